@@ -41,7 +41,7 @@ func (a bodies) declared(x *tree.Call) tree.Expr {
 	f := a.Catalog.Function(uint32(x.Fn.OID))
 	for i, oid := range f.ArgTypes {
 		if oid != f.Args[i] && a.Catalog.Domain(oid) != nil && tree.DomainOf(x.Args[i]) != oid {
-			x.Args[i] = Domains{a.Analyzer}.checked(x.Args[i], oid, x.Args[i].Position())
+			x.Args[i] = Domains(a).checked(x.Args[i], oid, x.Args[i].Position())
 		}
 	}
 	if x.Fn.ReturnsSet {
@@ -52,7 +52,7 @@ func (a bodies) declared(x *tree.Call) tree.Expr {
 		a.called(x.Fn)
 	}
 	if f.ResultType != f.Result && a.Catalog.Domain(f.ResultType) != nil {
-		return Domains{a.Analyzer}.checked(x, f.ResultType, x.Pos)
+		return Domains(a).checked(x, f.ResultType, x.Pos)
 	}
 	return x
 }
