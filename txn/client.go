@@ -172,11 +172,13 @@ func (c *Client) Index() raftlog.Index { return c.index }
 func (c *Client) Running() context.Context { return c.watcher.Running() }
 
 // moment returns the time and randomness of a transaction that begins now.
-func (c *Client) moment() raftlog.Moment {
-	m := raftlog.Moment{Time: c.Clock()}
-	binary.LittleEndian.PutUint64(m.Seed[:], c.random.Uint64())
-	binary.LittleEndian.PutUint64(m.Seed[8:], c.random.Uint64())
-	return m
+func (c *Client) moment() raftlog.Moment { return raftlog.Moment{Time: c.Clock(), Seed: c.seed()} }
+
+// seed returns the source of random values for a transaction, or for a query that runs only here.
+func (c *Client) seed() (s [16]byte) {
+	binary.LittleEndian.PutUint64(s[:], c.random.Uint64())
+	binary.LittleEndian.PutUint64(s[8:], c.random.Uint64())
+	return s
 }
 
 // Clock is the time in microseconds since 2000-01-01 UTC.

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/service/plans"
 )
 
@@ -45,12 +44,13 @@ func (t *Transaction) equip(under environment) {
 }
 
 // equipQuery makes the functions in the workspace answer for a query whose rows are no part
-// of what the log validates: also what only this node knows. Its time, randomness and
+// of what the log validates: also what only this node knows. Its time and
 // sequences stay those of the transaction.
 func (t *Transaction) equipQuery(cat *catalog.Catalog) {
 	t.place.under = environment{}
 	env := t.place.workspace.Env
 	env.Types = *t.ValueEnv(cat)
+	env.Begin(t.moment.Time, t.seed())
 	env.Clock = t.Clock
 	env.Session = t.host.Functions()
 	env.Catalog = t.catalogFunctions(cat)
@@ -60,14 +60,8 @@ func (t *Transaction) equipQuery(cat *catalog.Catalog) {
 
 // equipReader makes env answer for the query that begins outside of a workspace.
 func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
-	var moment raftlog.Moment
-	if c.tx != nil {
-		moment = c.tx.moment
-	} else {
-		moment = c.moment()
-	}
 	env.Types = *c.ValueEnv(cat)
-	env.Begin(moment.Time, moment.Seed)
+	env.Begin(env.Types.TransactionTime, c.seed())
 	env.Clock = c.Clock
 	env.StatementTime = c.Clock()
 	env.Session = c.host.Functions()
