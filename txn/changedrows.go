@@ -42,9 +42,9 @@ func (t *Transaction) watchRows() {
 
 // sources returns the relations that the transaction's rows in some relations depend on.
 func (t *script) sources(relations []uint32) []uint32 {
-	for _, st := range slices.Backward(t.steps) {
-		if st.rows || !slices.ContainsFunc(relations, st.plan.Changed) {
-			continue // rows that travel are what they are
+	for st := t.lastStatement(); st != nil; st = st.earlier { // rows that travel are what they are
+		if !slices.ContainsFunc(relations, st.plan.Changed) {
+			continue
 		}
 		for _, r := range st.plan.ReadsRelations {
 			if !slices.Contains(relations, r) {
@@ -69,8 +69,8 @@ func (st *step) coverRows() {
 // their digests. Very many rows never are: all nodes would hold them in memory. The lock
 // of their table has to do.
 func (t *script) uncovered(relations []uint32) (writes []*step) {
-	for _, st := range t.steps {
-		if p := st.plan; p.Kind == plan.Write && !st.whole && !st.bulk && !st.rows &&
+	for st := t.lastStatement(); st != nil; st = st.earlier {
+		if p := st.plan; p.Kind == plan.Write && !st.whole && !st.bulk &&
 			slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Whole != "" }) && slices.ContainsFunc(relations, p.Changed) {
 			writes = append(writes, st)
 		}
@@ -125,7 +125,7 @@ func (c *Client) barred(p *plans.Plan) bool {
 // the block has changed. validate tells that it could not: the rows of the query
 // themselves are to be the same at COMMIT.
 func (t *Transaction) showOwn(ctx context.Context, p *Portal) (validate bool, err error) {
-	if t.oneSnapshot() {
+	if t.oneSnapshot() || len(p.Plan.ReadsRelations) == 0 {
 		return false, nil
 	}
 	for range claimRounds {

@@ -162,6 +162,13 @@ type workspaceSequences struct {
 	of *Transaction
 }
 
+// knows tells whether what the workspace drew last counts, not what the session did. After a move it
+// has not drawn for rows that travel.
+func (q workspaceSequences) knows() bool {
+	t := q.of
+	return t.phase == Trial || t.values.OwnsAny() || t.place.reruns
+}
+
 // SetValue is setval.
 func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error {
 	if err := q.of.setValue(oid, value, called); err != nil {
@@ -171,14 +178,14 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 }
 
 func (q workspaceSequences) CurrentValue(oid uint32) (int64, error) {
-	if v, err := q.Sequences.CurrentValue(oid); err == nil {
+	if v, err := q.Sequences.CurrentValue(oid); err == nil && q.knows() {
 		return v, nil
 	}
 	return querySequences{q.of.Client}.CurrentValue(oid)
 }
 
 func (q workspaceSequences) LastValue() (int64, error) {
-	if v, err := q.Sequences.LastValue(); err == nil {
+	if v, err := q.Sequences.LastValue(); err == nil && q.knows() {
 		return v, nil
 	}
 	return querySequences{q.of.Client}.LastValue()

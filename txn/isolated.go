@@ -60,7 +60,7 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.place = place{workspace: newest, sequences: newest.Env.Sequences}
+	t.place = place{workspace: newest, sequences: newest.Env.Sequences, reruns: true}
 	defer func() {
 		t.place.close()
 		t.place = here

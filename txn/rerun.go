@@ -55,7 +55,9 @@ func (t *Transaction) rerun(ctx context.Context) error {
 	t.values.Again()
 	t.claims.changed.Forget()
 	r := rerun{Transaction: t}
+	t.place.reruns = true
 	err := r.all(ctx, &was)
+	t.place.reruns = false
 	t.place.replayed += time.Since(began)
 	if err != nil {
 		t.script.steps = was.steps

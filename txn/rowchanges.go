@@ -28,14 +28,26 @@ import (
 // statement. At REPEATABLE READ all that changes rows travels so, and of many the table is locked
 // (isolated.go).
 
+// statementsMax is from how many steps on all writes travel as rows. Those of a long loop are then a
+// few operations, which can go ahead of their entry.
+const statementsMax = 2048
+
 // rowsTravel tells whether the log is to have the rows that a write changes.
 func (w *writing) rowsTravel() bool {
 	p := w.Plan
 	switch {
-	case !w.mayTravel() || w.comparesReads():
+	case !w.mayTravel():
+		return false
+	case w.comparesReads() && !p.InsertsValues():
 		return false
 	case w.phase == Trial: // it is alone, and at its place in the log as good as here
 		return p.SkipsLocked()
+	case p.Effects.Has(effect.AsksDrawn): // the entry only knows what was drawn last
+		return true
+	case len(w.script.steps) >= statementsMax:
+		return true
+	case p.Temporary && !w.isolated():
+		return false
 	}
 	return p.Searches || !p.Bounded || w.isolated() && p.Effects.Has(effect.Updates|effect.Deletes)
 }
@@ -44,7 +56,7 @@ func (w *writing) rowsTravel() bool {
 // that are the transaction's own have to move there, too.
 func (w *writing) mayTravel() bool {
 	p := w.Plan
-	return p.ChangesRowsOnly() && w.script.takesRows && (!p.Temporary || w.isolated()) &&
+	return p.ChangesRowsOnly() && w.script.takesRows &&
 		(!p.Effects.Has(effect.Draws) || w.phase != Trial && !w.values.OwnsAny())
 }
 
@@ -89,6 +101,26 @@ func (w *writing) travel() bool {
 	st.travel(*w.changes, w.place.workspace)
 	w.values.Cut(w.drawn)
 	return true
+}
+
+// joinRows makes one operation of the row changes of a table that have the same text. Only their
+// order within the table matters.
+func joinRows(all []raftlog.Operation) []raftlog.Operation {
+	joined, last := all[:0], map[string]int{}
+	for _, op := range all {
+		switch at, ok := last[op.Table]; {
+		case op.Kind != raftlog.OpChangeRow:
+			clear(last)
+		case ok && joined[at].SQL == op.SQL:
+			joined[at].Params = append(joined[at].Params, op.Params...)
+			joined[at].Sets += op.Sets
+			continue
+		default:
+			last[op.Table], op.Params = len(joined), slices.Clip(op.Params)
+		}
+		joined = append(joined, op)
+	}
+	return joined
 }
 
 // travel replaces the operations by row changes.

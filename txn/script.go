@@ -40,6 +40,8 @@ type step struct {
 	settings   *settings.State
 	operations []raftlog.Operation // with the digests of what the client was shown
 	schema     ownSchema           // after it
+	earlier    *step               // the last one before it that travels as a statement
+	bytes      int64               // about the memory of the script up to it
 
 	whole bool // its digests cover the whole rows that it changed (changedrows.go)
 	bulk  bool // it changed more rows than are claimed one by one
@@ -73,7 +75,10 @@ func (t *script) add(p *plans.Plan, params []types.Value, under *settings.State)
 
 // push appends a step.
 func (t *script) push(st *step) {
-	st.schema = t.schema()
+	st.schema, st.earlier, st.bytes = t.schema(), t.lastStatement(), t.bytes()+stepBytes
+	for i := range st.params {
+		st.bytes += int64(len(st.params[i].Bytes))
+	}
 	if st.plan.Kind == plan.Schema {
 		if !st.schema.changed {
 			st.schema.changed, st.schema.base = true, st.plan.Version
@@ -93,13 +98,36 @@ func (t *script) push(st *step) {
 
 // cut takes the steps from number n on out of the script.
 func (t *script) cut(n int) (gone []*step) {
-	gone = t.steps[n:]
-	t.steps = t.steps[:n:n]
+	gone = slices.Clone(t.steps[n:])
+	t.steps = t.steps[:n]
 	return gone
 }
 
 // drop takes the newest step out of the script.
-func (t *script) drop() { t.cut(len(t.steps) - 1) }
+func (t *script) drop() { t.steps = t.steps[:len(t.steps)-1] }
+
+// stepBytes is about what a step takes besides its parameters.
+const stepBytes = 512
+
+// bytes is about how much memory the steps take.
+func (t *script) bytes() int64 {
+	if n := len(t.steps); n > 0 {
+		return t.steps[n-1].bytes
+	}
+	return 0
+}
+
+// lastStatement returns the newest step that does not travel as rows, or nil.
+func (t *script) lastStatement() *step {
+	if len(t.steps) == 0 {
+		return nil
+	}
+	last := t.steps[len(t.steps)-1]
+	if last.rows {
+		return last.earlier
+	}
+	return last
+}
 
 // schema returns the schema after the last step.
 func (t *script) schema() ownSchema {
@@ -213,6 +241,9 @@ func (t *script) operations(carried func(*settings.State) []raftlog.Setting) []r
 			all = append(all, sqlfsm.ChangeSettings(t.steps[i-1].number, carried(under)))
 		}
 		all = append(all, st.operations...)
+	}
+	if len(t.steps) > statementsMax { // else a conflict names its statement
+		return joinRows(all)
 	}
 	return all
 }

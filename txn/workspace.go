@@ -30,6 +30,7 @@ type place struct {
 	lost, broken bool
 	// newest tells that COMMIT may have it stand on another state than the transaction's one.
 	newest bool
+	reruns bool // steps run again
 
 	// What is known of the state (statementstate.go).
 	fresh    bool          // it has all that was acknowledged before the statement

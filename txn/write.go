@@ -74,6 +74,9 @@ func (c *Client) CheckWritable(command string) error {
 
 // write runs a write in the workspace.
 func (t *Transaction) write(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if t.script.bytes() > t.settings.WorkspaceBytes {
+		return result, errTooManyRows
+	}
 	if p.Plan.Effects == effect.Notifies && p.Plan.Result == nil { // NOTIFY depends on no data, and has no result
 		t.add(p)
 		return result, nil
@@ -100,7 +103,7 @@ type writing struct {
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
 func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
 	w := writing{Transaction: t, Portal: p}
-	if w.rows = w.rowsTravel(); w.rows { // what it finds or gives may come from rows that the transaction has changed
+	if w.rows = w.rowsTravel(); w.rows && !p.Plan.InsertsValues() { // it may take from rows that the transaction has changed
 		if _, err := w.showOwn(ctx, p); err != nil {
 			return raftlog.StatementResult{}, err
 		}
@@ -112,7 +115,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 		}
 	}
 	w.step = t.add(p)
-	if !w.rows && w.showsAtOnce() {
+	if !w.rows && (w.showsAtOnce() || p.Plan.Kind == plan.Write && p.Plan.Effects.Has(effect.AsksDrawn)) {
 		w.step.coverRows()
 	}
 	result, err := w.writeClaimed(ctx)

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -34,7 +35,7 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
 	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery()
 	op := emit.Insert(&a.Common, i)
-	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) {
+	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.Effects.Has(effect.AsksDrawn) {
 		op.Whole = ""
 	}
 	st.Ops = append(st.Ops, op)

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 )
@@ -18,6 +19,12 @@ func (p *Plan) SkipsLocked() bool { return p.Free != nil }
 // them.
 func (p *Plan) ChangesRowsOnly() bool {
 	return p.Kind == plan.Write && !p.Effects.Has(effect.Notifies|effect.SequenceRows|effect.TakesAdvisory)
+}
+
+// InsertsValues tells whether a write inserts what it says, whatever there is in tables.
+func (p *Plan) InsertsValues() bool {
+	insert, ok := p.Raw.Stmt.(*ast.InsertStmt)
+	return ok && p.Bounded && insert.OnConflict == nil && !p.Effects.Has(effect.Reads)
 }
 
 // Doubtful tells whether a write should have found its rows, and may have run on a
