@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/reloptions"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -106,13 +107,13 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 	case ast.ATChangeOwner:
 		t.changeOwner(t.r, c)
 	case ast.ATSetOptions:
-		t.r.Options = mergeOptions(t.r.Options, t.storageOptions(c.Options))
+		t.r.Options = reloptions.Merge(t.r.Options, reloptions.Read(&t.Reporter, c.Options))
 	case ast.ATResetOptions:
 		if slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Arg != nil }) {
 			t.Failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
 		}
 		t.r.Options = slices.DeleteFunc(t.r.Options, func(o string) bool {
-			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionName(o) == e.Name })
+			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && reloptions.Name(o) == e.Name })
 		})
 	case ast.ATSetLogged:
 		t.setPersistence('p')
@@ -136,23 +137,6 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 	default:
 		t.Fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
 	}
-}
-
-func optionName(option string) string {
-	for i := range option {
-		if option[i] == '=' {
-			return option[:i]
-		}
-	}
-	return option
-}
-
-// mergeOptions replaces the options that are set anew.
-func mergeOptions(old, set []string) []string {
-	kept := slices.DeleteFunc(slices.Clone(old), func(o string) bool {
-		return slices.ContainsFunc(set, func(n string) bool { return optionName(n) == optionName(o) })
-	})
-	return append(kept, set...)
 }
 
 // setPersistence is SET LOGGED and SET UNLOGGED. A logged table must not refer to one
@@ -201,7 +185,7 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 		switch {
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.edit.Index(found.OID)
-			index.Options = mergeOptions(index.Options, d.storageOptions(c.Options))
+			index.Options = reloptions.Merge(index.Options, reloptions.Read(&d.Reporter, c.Options))
 			if c.Kind == ast.ATResetOptions {
 				index.Options = nil
 			}

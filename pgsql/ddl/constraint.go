@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -74,7 +75,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	if column != "" {
 		names = []string{column}
 	}
-	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: d.storageOptions(def.Options)}
+	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: reloptions.Read(&d.Reporter, def.Options)}
 	columns := d.keyColumns(r, def, names, word)
 	for _, num := range columns {
 		c := r.ColumnByNum(num)

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
@@ -53,7 +54,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Index {
 	index := &catalog.Index{
 		Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Method: s.AccessMethod,
-		Options: d.storageOptions(s.Options),
+		Options: reloptions.Read(&d.Reporter, s.Options),
 	}
 	if index.Method == "" {
 		index.Method = "btree"

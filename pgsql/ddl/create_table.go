@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
@@ -31,7 +32,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	if s.Rel.Persistence == ast.Unlogged {
 		t.r.Persistence = 'u'
 	}
-	t.r.Options = d.storageOptions(s.Options)
+	t.r.Options = reloptions.Read(&d.Reporter, s.Options)
 	for _, elem := range s.Order {
 		switch elem := elem.(type) {
 		case *ast.ColumnDef:

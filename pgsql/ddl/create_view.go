@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/quote"
+	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -72,7 +73,7 @@ func (d viewing) viewOptions(s *ast.ViewStmt) []string {
 		default:
 			d.Failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", e.Name)
 		}
-		text, _ := optionText(e)
+		text, _ := reloptions.Text(e)
 		list = append(list, e.Name+"="+text)
 	}
 	return list

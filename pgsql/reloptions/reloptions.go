@@ -1,10 +1,13 @@
-package ddl
+// Package reloptions reads the storage parameters of tables, indexes and views: WITH (…).
+package reloptions
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -54,13 +57,13 @@ var storageOptionTypes = map[string]storageOption{
 	"vacuum_truncate":                       {boolean: true},
 }
 
-// storageOptions reads WITH (...) of tables and indexes. The catalog keeps them.
-func (d *Planner) storageOptions(options []ast.DefElem) []string {
+// Read reads WITH (...) of tables and indexes. The catalog keeps them.
+func Read(d *lookup.Reporter, options []ast.DefElem) []string {
 	var list []string
 	seen := map[[2]string]bool{}
 	for i := range options {
 		e := &options[i]
-		text, _ := optionText(e)
+		text, _ := Text(e)
 		if e.Namespace != "" && e.Namespace != "toast" {
 			d.Failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter namespace \"%s\"", e.Namespace)
 		}
@@ -134,8 +137,8 @@ func booleanWord(word string) (value, ok bool) {
 	return false, false
 }
 
-// optionText is the value of an option as reloptions keep it.
-func optionText(e *ast.DefElem) (string, bool) {
+// Text is the value of an option as reloptions keep it.
+func Text(e *ast.DefElem) (string, bool) {
 	switch v := e.Arg.(type) {
 	case nil:
 		return "true", true
@@ -152,4 +155,22 @@ func optionText(e *ast.DefElem) (string, bool) {
 		return "false", true
 	}
 	return "", false
+}
+
+// Name is that of an option as the catalog keeps it: name=value.
+func Name(option string) string {
+	for i := range option {
+		if option[i] == '=' {
+			return option[:i]
+		}
+	}
+	return option
+}
+
+// Merge replaces the options that are set anew.
+func Merge(old, set []string) []string {
+	kept := slices.DeleteFunc(slices.Clone(old), func(o string) bool {
+		return slices.ContainsFunc(set, func(n string) bool { return Name(n) == Name(o) })
+	})
+	return append(kept, set...)
 }
