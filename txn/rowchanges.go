@@ -106,8 +106,12 @@ func (w *writing) travel() bool {
 // joinRows makes one operation of the row changes of a table that have the same text. Only their
 // order within the table matters.
 func joinRows(all []raftlog.Operation) []raftlog.Operation {
-	joined, last := all[:0], map[string]int{}
+	joined, last, statement := all[:0], map[string]int{}, 0
 	for _, op := range all {
+		if op.Statement >= unnumberedFirst && op.Kind != raftlog.OpExec {
+			op.Statement = statement
+		}
+		statement = op.Statement
 		switch at, ok := last[op.Table]; {
 		case op.Kind != raftlog.OpChangeRow:
 			clear(last)

@@ -19,8 +19,9 @@ import (
 // where the transaction moves to another state (rerun.go). ROLLBACK TO cuts it. All that
 // follows from what was done is read from the steps that are left.
 type script struct {
-	steps  []*step
-	number int // of the next step
+	steps      []*step
+	number     int // of the next step
+	unnumbered int // how many steps have had no number of the log's
 
 	// takesRows tells that the log takes row changes (raftlog.Version3).
 	takesRows bool
@@ -71,6 +72,18 @@ func (t *script) add(p *plans.Plan, params []types.Value, under *settings.State)
 	t.number++
 	t.push(st)
 	return st
+}
+
+// unnumberedFirst is beyond the numbers that the statements of an entry may have.
+const unnumberedFirst = 1 << 24
+
+// unnumber gives the number of the newest step back. It is one of very many, whose rows travel.
+func (t *script) unnumber(st *step) {
+	t.number, st.number = st.number, unnumberedFirst+t.unnumbered
+	t.unnumbered++
+	for i := range st.operations {
+		st.operations[i].Statement = st.number
+	}
 }
 
 // push appends a step.

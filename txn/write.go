@@ -115,6 +115,9 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 		}
 	}
 	w.step = t.add(p)
+	if w.rows && p.Plan.Bounded && len(t.script.steps) > statementsMax {
+		t.script.unnumber(w.step)
+	}
 	if !w.rows && (w.showsAtOnce() || p.Plan.Kind == plan.Write && p.Plan.Effects.Has(effect.AsksDrawn)) {
 		w.step.coverRows()
 	}

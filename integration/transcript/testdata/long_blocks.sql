@@ -21,5 +21,11 @@ DO $$ BEGIN
   END LOOP;
 END $$;
 SELECT count(*), sum(length(note)) FROM child JOIN parent ON id = child.parent;
+-- More statements than an entry has numbers for.
+DO $$ BEGIN
+  FOR i IN 1..66000 LOOP INSERT INTO child VALUES (NULL, gen_random_uuid()); END LOOP;
+  ALTER TABLE child ADD later int;
+END $$;
+SELECT count(DISTINCT note) FROM child WHERE parent IS NULL;
 SET client_min_messages TO warning;
 DROP SCHEMA long_blocks CASCADE;
