@@ -2,10 +2,10 @@ package analyze
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/coerce"
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/operator"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
@@ -13,9 +13,8 @@ import (
 
 // Builder makes typed expressions of typed expressions: operators and conversions.
 type Builder struct {
-	coerce.Coercer
+	operator.Applier
 	Effects      effect.Set
-	Volatile     bool
 	KeptSequence bool // it draws from a sequence that is not temporary
 	body         *body
 	within       []*catalog.Function // whose bodies are being analyzed

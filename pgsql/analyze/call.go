@@ -233,7 +233,7 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		args[i] = a.operand(args[i], actual[i], args[i].Position())
+		args[i] = a.Operand(args[i], actual[i], args[i].Position())
 	}
 	if c.Variadic > 0 {
 		args = a.gatherVariadic(c, args, pos)

@@ -2,11 +2,9 @@ package analyze
 
 import (
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
@@ -203,14 +201,14 @@ func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
 	}
 	left := a.expr(s, e.Left)
 	right := a.expr(s, e.Right)
-	return a.makeOp(e.Op, left, right, e.Pos())
+	return a.MakeOp(e.Op, left, right, e.Pos())
 }
 
 func (a *Analyzer) unary(s *Scope, e *ast.UnaryExpr) tree.Expr {
 	if c := negated(e); c != nil {
 		return a.constant(c)
 	}
-	return a.makeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
+	return a.MakeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
 }
 
 // negated folds minus signs into a numeric literal, as PostgreSQL's grammar does
@@ -249,78 +247,6 @@ func negated(x ast.Expr) *ast.Const {
 		return nil
 	}
 	return &n
-}
-
-// makeOp resolves the operator and coerces the operands (make_op). left is nil
-// for a prefix operator.
-func (b *Builder) makeOp(name ast.Operator, left, right tree.Expr, pos int) tree.Expr {
-	if left == nil {
-		op := b.Operator(name, 0, right.Type(), pos)
-		right = b.operand(right, op.Right, pos)
-		return b.finishOp(op, []tree.Expr{right}, pos)
-	}
-	if l, ok := left.(*tree.Row); ok {
-		if r, ok := right.(*tree.Row); ok {
-			if l.Whole && r.Whole && (name.Is("=") || name.Is("<>")) && sameTypes(l.Args, r.Args) {
-				return b.distinctRows(l, r, name.Is("="), pos)
-			}
-			if l.Written() && r.Written() {
-				return b.compareRows(name, l.Args, r.Args, pos)
-			}
-		}
-	}
-	op := b.Operator(name, left.Type(), right.Type(), pos)
-	args := []tree.Expr{left, right}
-	b.operands(op, args, pos)
-	return b.finishOp(op, args, pos)
-}
-
-func sameTypes(xs, ys []tree.Expr) bool {
-	return slices.EqualFunc(xs, ys, func(x, y tree.Expr) bool { return x.Type() == y.Type() })
-}
-
-// operands coerces both operands to the operator's types, polymorphic ones
-// included.
-func (b *Builder) operands(op *builtin.Operator, args []tree.Expr, pos int) {
-	if !typeconv.IsPolymorphic(op.Left) && !typeconv.IsPolymorphic(op.Right) {
-		args[0] = b.operand(args[0], op.Left, pos)
-		args[1] = b.operand(args[1], op.Right, pos)
-		return
-	}
-	actual, _ := b.ResolveGenerics([]types.OID{args[0].Type(), args[1].Type()}, []types.OID{op.Left, op.Right}, op.Result, pos)
-	args[0] = b.operand(args[0], actual[0], pos)
-	args[1] = b.operand(args[1], actual[1], pos)
-}
-
-func (b *Builder) operand(x tree.Expr, oid types.OID, pos int) tree.Expr {
-	if x.Type() == oid {
-		return x
-	}
-	return b.CoerceType(x, oid, -1, typeconv.Implicit, pos)
-}
-
-// finishOp builds the node; its result type follows from the actual operands.
-func (b *Builder) finishOp(op *builtin.Operator, args []tree.Expr, pos int) tree.Expr {
-	if !op.Implemented() {
-		b.Fail(pos, pgerr.Unsupported("operator %s is not supported", b.operatorText(op)))
-	}
-	result := op.Result
-	if typeconv.IsPolymorphic(result) {
-		in := make([]types.OID, len(args))
-		declared := []types.OID{op.Left, op.Right}[2-len(args):]
-		for i, x := range args {
-			in[i] = x.Type()
-		}
-		_, result = b.ResolveGenerics(in, declared, result, pos)
-	}
-	if fn := builtin.FunctionByOID(op.Func); fn != nil && fn.Volatility == 'v' {
-		b.Volatile = true
-	}
-	return &tree.Op{Base: tree.Typed(result, -1, pos), Op: op, Args: args}
-}
-
-func (b *Builder) operatorText(op *builtin.Operator) string {
-	return typeconv.OperatorSignature(ast.Operator{Name: op.Name}, op.Left, op.Right, b.TypeText)
 }
 
 func (a *Analyzer) boolean(s *Scope, e *ast.BoolExpr) tree.Expr {
@@ -367,44 +293,10 @@ func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	if l, ok := left.(*tree.Row); ok {
 		if r, ok := right.(*tree.Row); ok {
-			return a.distinctRows(l, r, e.Not, e.Pos())
+			return a.DistinctRows(l, r, e.Not, e.Pos())
 		}
 	}
-	return a.makeDistinct(left, right, e.Not, e.Pos())
-}
-
-func (b *Builder) makeDistinct(left, right tree.Expr, not bool, pos int) tree.Expr {
-	if tree.IsNullConst(right) || tree.IsNullConst(left) {
-		x := left
-		if tree.IsNullConst(left) {
-			x = right
-		}
-		if x.Type() == types.UnknownOID {
-			x = b.ResolveUnknown(x)
-		}
-		return &tree.NullTest{Base: tree.TypedBool(pos), X: x, Not: !not}
-	}
-	op := b.Equality(left.Type(), right.Type(), pos)
-	args := []tree.Expr{left, right}
-	b.operands(op, args, pos)
-	b.finishOp(op, args, pos)
-	return &tree.Distinct{Base: tree.TypedBool(pos), Op: op, Left: args[0], Right: args[1], Not: not}
-}
-
-// distinctRows is IS [NOT] DISTINCT FROM over rows, field by field. It is also
-// what = and <> mean for two whole rows, where nulls are equal (record_eq).
-func (b *Builder) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
-	if len(l.Args) != len(r.Args) {
-		b.Failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
-	}
-	x := &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or}
-	if not {
-		x.Kind = tree.And
-	}
-	for i := range l.Args {
-		x.Args = append(x.Args, b.makeDistinct(l.Args[i], r.Args[i], not, pos))
-	}
-	return x
+	return a.MakeDistinct(left, right, e.Not, e.Pos())
 }
 
 // nullIf is NULLIF(a, b).
@@ -412,8 +304,8 @@ func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	op := a.Equality(left.Type(), right.Type(), e.Pos())
 	args := []tree.Expr{left, right}
-	a.operands(op, args, e.Pos())
-	a.finishOp(op, args, e.Pos())
+	a.Operands(op, args, e.Pos())
+	a.FinishOp(op, args, e.Pos())
 	return &tree.NullIf{Base: tree.Typed(args[0].Type(), args[0].Mod(), e.Pos()), Op: op, Left: args[0], Right: args[1]}
 }
 
@@ -459,7 +351,7 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 		cond := a.expr(s, w.When)
 		if c.Arg != nil {
 			test := &tree.CaseTest{Base: tree.Typed(c.Arg.Type(), c.Arg.Mod(), w.When.Pos()), Of: c}
-			cond = a.makeOp(ast.Operator{Name: "="}, test, cond, w.When.Pos())
+			cond = a.MakeOp(ast.Operator{Name: "="}, test, cond, w.When.Pos())
 		}
 		cond = a.CoerceBool(cond, "CASE/WHEN")
 		then := a.expr(s, w.Then)

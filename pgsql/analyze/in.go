@@ -4,7 +4,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // in is x [NOT] IN (list): PostgreSQL makes x = ANY (ARRAY[list]) of it where
@@ -16,7 +15,7 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 		list[i] = a.expr(s, item)
 	}
 	if row, ok := left.(*tree.Row); ok {
-		return a.rowIn(row, list, e)
+		return a.RowIn(row, list, e)
 	}
 	name := ast.Operator{Name: "="}
 	if e.Not {
@@ -30,11 +29,11 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 			}
 			op := a.Operator(name, left.Type(), oid, e.Pos())
 			args := []tree.Expr{left, list[0]}
-			a.operands(op, args, e.Pos())
-			a.finishOp(op, args, e.Pos())
+			a.Operands(op, args, e.Pos())
+			a.FinishOp(op, args, e.Pos())
 			list[0] = args[1]
 			for i := 1; i < len(list); i++ {
-				list[i] = a.operand(list[i], args[1].Type(), e.Pos())
+				list[i] = a.Operand(list[i], args[1].Type(), e.Pos())
 			}
 			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: op, Left: args[0], List: list, All: e.Not}
 			if oid != args[1].Type() {
@@ -48,31 +47,12 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 		x.Kind = tree.And
 	}
 	for _, item := range list {
-		x.Args = append(x.Args, a.makeOp(name, left, item, e.Pos()))
+		x.Args = append(x.Args, a.MakeOp(name, left, item, e.Pos()))
 	}
 	if len(x.Args) == 1 {
 		return x.Args[0]
 	}
 	return x
-}
-
-func (b *Builder) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
-	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
-	for _, item := range list {
-		r, ok := item.(*tree.Row)
-		if !ok {
-			b.Fail(e.Pos(), pgerr.Unsupported("comparison of a row with a value that is not written as a row is not supported"))
-		}
-		x.Args = append(x.Args, b.compareRows(ast.Operator{Name: "="}, row.Args, r.Args, e.Pos()))
-	}
-	var result tree.Expr = x
-	if len(x.Args) == 1 {
-		result = x.Args[0]
-	}
-	if e.Not {
-		result = &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Not, Args: []tree.Expr{result}}
-	}
-	return result
 }
 
 // between is x BETWEEN low AND high, as the two comparisons that it stands for.
@@ -81,14 +61,14 @@ func (a *Analyzer) between(s *Scope, e *ast.BetweenExpr) tree.Expr {
 	low, high := a.expr(s, e.Low), a.expr(s, e.High)
 	within := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.And, Args: []tree.Expr{
-			a.makeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
-			a.makeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
+			a.MakeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
+			a.MakeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
 		}}
 	}
 	outside := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or, Args: []tree.Expr{
-			a.makeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
-			a.makeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
+			a.MakeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
+			a.MakeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
 		}}
 	}
 	switch {
@@ -117,5 +97,5 @@ func (a *Analyzer) like(s *Scope, e *ast.LikeExpr) tree.Expr {
 	case e.Escape != nil:
 		pattern = a.callNamed("like_escape", []tree.Expr{pattern, a.expr(s, e.Escape)}, e.Pos())
 	}
-	return a.makeOp(ast.Operator{Name: e.Operator()}, x, pattern, e.Pos())
+	return a.MakeOp(ast.Operator{Name: e.Operator()}, x, pattern, e.Pos())
 }

@@ -155,7 +155,7 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 		}
 		l := c.usingColumn(left, name, "left")
 		r := c.usingColumn(right, name, "right")
-		conds.Args = append(conds.Args, c.makeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
+		conds.Args = append(conds.Args, c.MakeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
 		merged.cols = append(merged.cols, itemColumn{name, c.mergedColumn(t.Type, l, r)})
 	}
 	j.On = conds

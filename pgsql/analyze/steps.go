@@ -143,6 +143,6 @@ func (m Modifier) changeOf(k *Keeping, c *tree.Change, id tree.Expr) *tree.Chang
 	for _, set := range c.Set {
 		next.Set = append(next.Set, tree.Assignment{Column: set.Column, X: k.push(set.X)})
 	}
-	next.Where = m.makeOp(ast.Operator{Name: "="}, id, kept, -1)
+	next.Where = m.MakeOp(ast.Operator{Name: "="}, id, kept, -1)
 	return next
 }

@@ -78,7 +78,7 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 		op.Name = "="
 		link.OpName = "="
 	}
-	a.linkTests(link, op, left, cols, e.Pos())
+	a.LinkTests(link, op, left, cols, e.Pos())
 	return link
 }
 
@@ -107,8 +107,8 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 	}
 	item := &tree.SubVar{Base: tree.Typed(elem, -1, e.Pos())}
 	args := []tree.Expr{left, item}
-	a.operands(op, args, e.Pos())
-	a.finishOp(op, args, e.Pos())
+	a.Operands(op, args, e.Pos())
+	a.FinishOp(op, args, e.Pos())
 	x.Left = args[0]
 	if want := args[1].Type(); want != elem {
 		array = a.CoerceType(array, a.ArrayType(want, e.Pos()), -1, typeconv.Implicit, e.Pos())
