@@ -97,7 +97,7 @@ func (a *alone) rehearse(ctx context.Context, claims bool) (costly bool, err err
 		t.watchRows()
 		var result raftlog.StatementResult
 		result, err = t.runWrite(ctx, p)
-		if len(t.script.steps) > 0 && t.script.steps[0].rows {
+		if len(t.script.Steps) > 0 && t.script.Steps[0].Rows {
 			a.free = &result
 		}
 	} else {
@@ -129,7 +129,7 @@ func (a *alone) propose(ctx context.Context) (result raftlog.Result, err error) 
 	a.bring(e, a.settings, p.Plan.Effects)
 	if t := a.trial; t != nil {
 		if a.free != nil {
-			if operations = t.script.steps[0].operations; len(operations) == 0 {
+			if operations = t.script.Steps[0].Operations; len(operations) == 0 {
 				return raftlog.Result{Status: raftlog.Applied}, nil // all rows are locked
 			}
 		}

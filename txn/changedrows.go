@@ -1,14 +1,12 @@
 package txn
 
 import (
-	"bytes"
 	"context"
 	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/raftlog"
 	"polyreme/service/plans"
 	"polyreme/sqlfsm"
 )
@@ -38,64 +36,6 @@ func (t *Transaction) watchRows() {
 			t.node.Locks.Note(t.claims.owner, it)
 		}
 	})
-}
-
-// sources returns the relations that the transaction's rows in some relations depend on.
-func (t *script) sources(relations []uint32) []uint32 {
-	for st := t.lastStatement(); st != nil; st = st.earlier { // rows that travel are what they are
-		if !slices.ContainsFunc(relations, st.plan.Changed) {
-			continue
-		}
-		for _, r := range st.plan.ReadsRelations {
-			if !slices.Contains(relations, r) {
-				relations = append(slices.Clip(relations), r)
-			}
-		}
-	}
-	return relations
-}
-
-// coverRows has the digests of a step cover the whole rows that it changes.
-func (st *step) coverRows() {
-	st.whole = true
-	for i := range st.operations {
-		if whole := st.plan.Ops[i].Whole; whole != "" {
-			st.operations[i].SQL = whole
-		}
-	}
-}
-
-// uncovered returns the writes whose rows are in some relations, and are not covered by
-// their digests. Very many rows never are: all nodes would hold them in memory. The lock
-// of their table has to do.
-func (t *script) uncovered(relations []uint32) (writes []*step) {
-	for st := t.lastStatement(); st != nil; st = st.earlier {
-		if p := st.plan; p.Kind == plan.Write && !st.whole && !st.bulk &&
-			slices.ContainsFunc(p.Ops, func(op plan.Op) bool { return op.Whole != "" }) && slices.ContainsFunc(relations, p.Changed) {
-			writes = append(writes, st)
-		}
-	}
-	return writes
-}
-
-// confirms tells whether an operation that ran again gave what the client was shown.
-// The digest that it had then may be from before it covered whole rows.
-func (st *step) confirms(op *raftlog.Operation, got *raftlog.StatementResult) bool {
-	if bytes.Equal(op.Expect, got.Digest) {
-		return true
-	}
-	if !st.whole {
-		return false
-	}
-	digester, columns := raftlog.NewDigester(), 0
-	if op.Returns {
-		columns = len(st.plan.Result)
-		rows := NewValueRows(got.Rows)
-		for more, _ := rows.Next(); more; more, _ = rows.Next() {
-			digester.Row(rows.Row()[:min(columns, len(rows.Row()))])
-		}
-	}
-	return bytes.Equal(op.Expect, digester.Sum(nil, columns, got.Changed))
 }
 
 // meetsLocks tells whether a write outside of blocks may change rows that a block has
@@ -130,9 +70,9 @@ func (t *Transaction) showOwn(ctx context.Context, p *Portal) (validate bool, er
 	}
 	for range claimRounds {
 		reads := p.Plan.ReadsRelations
-		sources := t.script.sources(reads)
+		sources := t.script.Sources(reads)
 		items := t.claims.changed.Of(func(relation uint32) bool { return slices.Contains(sources, relation) }, true)
-		uncovered := t.script.uncovered(reads)
+		uncovered := t.script.Uncovered(reads)
 		if len(items) == 0 && len(uncovered) == 0 {
 			return false, nil
 		}
@@ -150,7 +90,7 @@ func (t *Transaction) showOwn(ctx context.Context, p *Portal) (validate bool, er
 			return false, nil
 		}
 		for _, st := range uncovered {
-			st.coverRows()
+			st.CoverRows()
 		}
 		if err := t.reachIndex(ctx, needed); err != nil {
 			return false, err

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // CommitImplicit ends a transaction that has no COMMIT of its own.
@@ -36,7 +37,7 @@ func (c *Client) Commit(ctx context.Context) error {
 		return err
 	}
 	t.committed = c.index
-	c.keepCreated(t.script.created())
+	c.keepCreated(t.script.Created())
 	c.listener.Commit(listening)
 	t.release(true)
 	c.Use(c.base, c.base) // SET LOCAL ends with it
@@ -48,7 +49,7 @@ type ending struct{ *Transaction }
 
 // decide has the log decide the transaction, if it writes, and answers the writes that wait.
 func (t ending) decide(ctx context.Context) error {
-	if !t.script.writes() && t.xact == 0 {
+	if !t.script.Writes() && t.xact == 0 {
 		// DROP … IF EXISTS of nothing writes nothing, and waits to be answered.
 		t.answerWaiting(&raftlog.Result{})
 		return nil
@@ -60,7 +61,7 @@ func (t ending) decide(ctx context.Context) error {
 		return err
 	}
 	t.claims.wake()
-	t.claims.land(ctx, t.script.written())
+	t.claims.land(ctx, t.script.Written())
 	if err := t.assignAsked(ctx); err != nil {
 		return err
 	}
@@ -100,23 +101,23 @@ func (t ending) checkLeft() error {
 	if t.place.workspace == nil || !t.place.workspace.Conn.DeferredForeignKeys() {
 		return nil
 	}
-	at := slices.IndexFunc(t.script.steps, func(st *step) bool { return st.rows })
+	at := slices.IndexFunc(t.script.Steps, func(st *script.Step) bool { return st.Rows })
 	if at < 0 {
 		return nil
 	}
 	err := t.place.workspace.CheckConstraints()
-	return t.translate(t.script.steps[at].plan, err)
+	return t.translate(t.script.Steps[at].Plan, err)
 }
 
 // refused is why the log did not take the transaction.
 func (t ending) refused(ctx context.Context, result *raftlog.Result) error {
-	st := t.script.numbered(result.Statement)
+	st := t.script.Numbered(result.Statement)
 	switch result.Status {
 	case raftlog.Conflict:
 		if e := result.Err; e != nil && e.Message != sqlfsm.ConcurrentUpdate {
 			return e // of its id
 		}
-		return conflict(st)
+		return script.Conflict(st)
 	case raftlog.Failed:
 		for i := range t.waiting {
 			if t.waiting[i].step == st {
@@ -124,7 +125,7 @@ func (t ending) refused(ctx context.Context, result *raftlog.Result) error {
 			}
 		}
 		if st != nil { // shown to the client already
-			return t.translate(st.plan, result.Err)
+			return t.translate(st.Plan, result.Err)
 		}
 		return result.Err
 	}
@@ -153,27 +154,27 @@ func (t ending) replanAtEnd(ctx context.Context, attempt int) error {
 // for its id.
 func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
 	e := &raftlog.Entry{Moment: t.moment, Xact: t.xact}
-	if !t.script.writes() {
+	if !t.script.Writes() {
 		return e, nil
 	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return nil, err
 	}
-	after, err := t.onCommit(cat, t.script.created(), t.changesSchema(), func(table uint32) bool { return t.script.wrote[table] }, t.script.number)
+	after, err := t.onCommit(cat, t.script.Created(), t.changesSchema(), func(table uint32) bool { return t.script.Wrote[table] }, t.script.Number)
 	if err != nil {
 		return nil, err
 	}
-	t.bring(e, t.script.steps[0].settings, t.script.effects())
+	t.bring(e, t.script.Steps[0].Settings, t.script.Effects())
 	e.Values, e.Owner = t.values.All(), t.claims.loggedOwner()
 	if t.place.workspace != nil {
 		e.Rehearsed, e.Costly = true, t.place.workspace.Costly()
-		if t.script.reads() {
+		if t.script.Reads() {
 			e.Snapshot = t.place.workspace.Index
 		}
 	}
-	e.Dependencies, e.ChangesSchema = t.script.dependencies(), t.changesSchema()
+	e.Dependencies, e.ChangesSchema = t.script.Dependencies(), t.changesSchema()
 	e.Costly = e.Costly || t.place.unseen > 0 // a large COPY
-	e.Operations = append(t.script.operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) }), after...)
+	e.Operations = append(t.script.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) }), after...)
 	return e, nil
 }

@@ -20,18 +20,13 @@ func (t *Transaction) DeferConstraints(ctx context.Context, p *Portal) error {
 	if err := t.enter(ctx); err != nil {
 		return err
 	}
-	op := raftlog.Operation{Kind: raftlog.OpDefer, Statement: t.script.number, Read: true}
+	op := raftlog.Operation{Kind: raftlog.OpDefer, Statement: t.script.Number, Read: true}
 	if _, err := t.place.workspace.Run(&op); err != nil {
 		return t.workspaceFailed(ctx, err)
 	}
-	t.note(p).operations = []raftlog.Operation{op}
+	t.note(p).Operations = []raftlog.Operation{op}
 	t.checksAtOnce = false
 	return nil
-}
-
-// defers tells whether the step is SET CONSTRAINTS ALL DEFERRED.
-func (st *step) defers() bool {
-	return len(st.operations) == 1 && st.operations[0].Kind == raftlog.OpDefer
 }
 
 // CheckConstraints is SET CONSTRAINTS ALL IMMEDIATE: it checks the foreign keys that the

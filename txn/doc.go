@@ -54,7 +54,7 @@
 //	SERIALIZABLE, but for an INSERT of what it says           the statement
 //	it notifies, or moves sequences that the transaction has  the statement
 //	made or set
-//	it asks for currval, or statementsMax steps came before   the rows that it changed
+//	it asks for currval, or thousands of steps came before    the rows that it changed
 //	UPDATE or DELETE at REPEATABLE READ (isolated.go)         the rows that it changed
 //	it changes rows by key, or inserts what it says           the statement
 //	it changes temporary tables, at READ COMMITTED            the statement

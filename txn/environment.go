@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/plans"
+	"polyreme/txn/script"
 )
 
 // environment is what a statement in the workspace goes by. Whatever runs there is given
@@ -189,4 +190,9 @@ func (q workspaceSequences) LastValue() (int64, error) {
 		return v, nil
 	}
 	return querySequences{q.of.Client}.LastValue()
+}
+
+// environmentOf is what a step goes by when it runs again.
+func environmentOf(st *script.Step, temporary int64) environment {
+	return environment{st.Plan.Catalog, st.Settings, temporary}
 }

@@ -2,7 +2,6 @@ package txn
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"polyreme/locks"
@@ -43,7 +42,7 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	t.claims.wake()
-	r, wrote := &t.claims.reads, p.Kind != plan.Read || len(t.script.wrote) > 0
+	r, wrote := &t.claims.reads, p.Kind != plan.Read || len(t.script.Wrote) > 0
 	r.Note(p, wrote)
 	if r.held == len(r.Tables) || !wrote && p.Last.Load() {
 		return nil
@@ -54,7 +53,7 @@ func (t *Transaction) holdReads(ctx context.Context, p *plans.Plan) error {
 	if t.place.workspace == nil || g.AsNewAs <= t.place.workspace.Index || t.place.stuck() || !t.place.affordable() {
 		return nil
 	}
-	if r.shown || !wrote && len(t.script.steps) > 0 {
+	if r.shown || !wrote && len(t.script.Steps) > 0 {
 		return nil // what only reads is never refused, and might be in a newer state
 	}
 	if err := t.reachIndex(ctx, g.AsNewAs); err != nil {
@@ -107,20 +106,4 @@ func (k *claims) land(ctx context.Context, tables []uint32) {
 	if len(read) > 0 {
 		k.ask(ctx, locks.Landing, read)
 	}
-}
-
-// written are the tables that the steps change.
-func (t *script) written() (tables []uint32) {
-	for _, st := range t.steps {
-		writes := st.plan.Writes
-		if st.plan.Kind == plan.Copy {
-			writes = st.plan.MayWrite
-		}
-		for _, table := range writes {
-			if !slices.Contains(tables, table) {
-				tables = append(tables, table)
-			}
-		}
-	}
-	return tables
 }

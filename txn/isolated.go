@@ -13,6 +13,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // REPEATABLE READ
@@ -28,7 +29,7 @@ import (
 // isolated tells whether the transaction has snapshot isolation. While older nodes do not know row
 // changes REPEATABLE READ is as strict as SERIALIZABLE.
 func (t *Transaction) isolated() bool {
-	return t.Isolation == ast.RepeatableRead && t.phase != Trial && t.script.takesRows
+	return t.Isolation == ast.RepeatableRead && t.phase != Trial && t.script.TakesRows
 }
 
 // comparesReads tells whether what the transaction reads must be the same when it commits.
@@ -51,8 +52,8 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 	if err := t.reachIndex(ctx, t.index); err != nil { // its locks may ask for it
 		return err
 	}
-	here, last := t.place, t.script.steps[len(t.script.steps)-1]
-	if !t.node.Store.Changed(last.plan.Touches, here.workspace.Index) {
+	here, last := t.place, t.script.Steps[len(t.script.Steps)-1]
+	if !t.node.Store.Changed(last.Plan.Touches, here.workspace.Index) {
 		return nil
 	}
 	began := time.Now()
@@ -85,29 +86,29 @@ type meeting struct{ *Transaction }
 
 // steps are those that decide about the last one: of the tables that it touches. Values of sequences
 // are given in the order of all.
-func (t meeting) steps(last *step) []*step {
+func (t meeting) steps(last *script.Step) []*script.Step {
 	t.values.Again()
 	if t.changesSchema() || len(t.values.All()) > 0 {
-		return t.script.steps
+		return t.script.Steps
 	}
-	return slices.DeleteFunc(slices.Clone(t.script.steps), func(st *step) bool {
-		return st != last && st.plan.Kind != plan.Utility &&
-			!slices.ContainsFunc(st.plan.MayWrite, func(table uint32) bool { return slices.Contains(last.plan.Touches, table) })
+	return slices.DeleteFunc(slices.Clone(t.script.Steps), func(st *script.Step) bool {
+		return st != last && st.Plan.Kind != plan.Utility &&
+			!slices.ContainsFunc(st.Plan.MayWrite, func(table uint32) bool { return slices.Contains(last.Plan.Touches, table) })
 	})
 }
 
-func (t meeting) meetStep(ctx context.Context, st *step) error {
-	t.equip(st.environment(t.temporary.number))
+func (t meeting) meetStep(ctx context.Context, st *script.Step) error {
+	t.equip(environmentOf(st, t.temporary.number))
 	t.watcher.Begin(ctx, t.place.workspace.Conn)
 	defer t.watcher.End()
-	for i := range st.operations {
-		op := &st.operations[i]
+	for i := range st.Operations {
+		op := &st.Operations[i]
 		got, err := t.place.workspace.Run(op)
 		if err != nil {
 			return t.inTheWay(st, t.workspaceFailed(ctx, err))
 		}
 		if op.Expect != nil && !bytes.Equal(op.Expect, got.Digest) {
-			return conflict(st)
+			return script.Conflict(st)
 		}
 	}
 	return nil
@@ -116,27 +117,27 @@ func (t meeting) meetStep(ctx context.Context, st *step) error {
 // inTheWay is the error of a step that only fails in the newest state. Where it would do something
 // else there, and not nothing, PostgreSQL asks for the transaction to be repeated: the row that it
 // refers to has gone, an action had to reach further, ON CONFLICT has a row.
-func (t meeting) inTheWay(st *step, err error) error {
+func (t meeting) inTheWay(st *script.Step, err error) error {
 	var e *pgerr.Error
 	if errors.As(err, &e) && e.Schema == sqlfsm.RawSchema {
-		insert, _ := st.plan.Raw.Stmt.(*ast.InsertStmt)
+		insert, _ := st.Plan.Raw.Stmt.(*ast.InsertStmt)
 		switch e.Code {
 		case pgerr.ForeignKeyViolation:
-			if e.Table == catalog.TablePhysical(st.plan.Target) || len(st.plan.Writes) > 1 {
-				return conflict(st)
+			if e.Table == catalog.TablePhysical(st.Plan.Target) || len(st.Plan.Writes) > 1 {
+				return script.Conflict(st)
 			}
 		case pgerr.UniqueViolation:
 			if insert != nil && insert.OnConflict != nil {
-				return conflict(st)
+				return script.Conflict(st)
 			}
 		}
 	}
-	return t.translate(st.plan, err)
+	return t.translate(st.Plan, err)
 }
 
 // findStaged has the workspace find what a large COPY has staged since the one state.
-func (t *rerun) findStaged(ctx context.Context, st *step) (done func(), err error) {
-	if t.reader == nil || len(st.operations) == 0 || st.operations[0].Kind != raftlog.OpStageExec {
+func (t *rerun) findStaged(ctx context.Context, st *script.Step) (done func(), err error) {
+	if t.reader == nil || len(st.Operations) == 0 || st.Operations[0].Kind != raftlog.OpStageExec {
 		return func() {}, nil
 	}
 	newest, err := t.node.Store.Reader(ctx)

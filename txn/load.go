@@ -178,12 +178,12 @@ func (t *Transaction) load(ctx context.Context, p *Portal, operations []raftlog.
 		}
 	}
 	st := t.note(p)
-	st.operations = operations
+	st.Operations = operations
 	for i := range operations {
-		operations[i].Statement = st.number
+		operations[i].Statement = st.Number
 	}
 	if aside {
-		t.place.unseen = len(t.script.steps) // most often nothing follows but COMMIT
+		t.place.unseen = len(t.script.Steps) // most often nothing follows but COMMIT
 		return nil
 	}
 	if _, err := t.runStep(ctx, st); err != nil {

@@ -202,7 +202,7 @@ func (q *lockedQuery) row(values []types.Value) lockedRow {
 
 // peek runs a query of p in the workspace without adding it to the block.
 func (q *lockedQuery) peek(ctx context.Context, sql string) (raftlog.StatementResult, error) {
-	running := []raftlog.Operation{q.Plan.Validated(q.script.number, sql, q.Params)}
+	running := []raftlog.Operation{q.Plan.Validated(q.script.Number, sql, q.Params)}
 	return q.run(ctx, q.environment(q.Plan), running)
 }
 
@@ -238,7 +238,7 @@ func (q *lockedQuery) tables(m locks.Mode) []locks.Item {
 // are still what the client was shown: those rows, and at SERIALIZABLE the whole query, so that
 // no other has come.
 func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow) error {
-	statement := q.script.number
+	statement := q.script.Number
 	var checks []raftlog.Operation
 	if q.comparesReads() && q.Plan.UnlimitedSQL == "" {
 		checks = append(checks, q.Plan.Validated(statement, q.Plan.SQL, q.Params))
@@ -257,7 +257,7 @@ func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow) error {
 		}
 		checks[i].Returns = false // the log needs the digest only
 	}
-	q.note(q.Portal).operations = checks
+	q.note(q.Portal).Operations = checks
 	if err := q.meetOthers(ctx); err != nil {
 		return err
 	}

@@ -131,13 +131,13 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 	if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
-	running := []raftlog.Operation{p.Plan.Validated(t.script.number, p.Plan.SQL, p.Params)}
+	running := []raftlog.Operation{p.Plan.Validated(t.script.Number, p.Plan.SQL, p.Params)}
 	result, err := t.run(ctx, t.environment(p.Plan), running)
 	if err != nil {
 		return err
 	}
 	running[0].Returns = false // the log needs the digest only
-	t.note(p).operations = running
+	t.note(p).Operations = running
 	p.Rows = NewValueRows(result.Rows)
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -13,8 +12,8 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // A block is planned for one schema, and so are the operations that it sends at
@@ -51,7 +50,7 @@ func (t *Transaction) replanShown(ctx context.Context) error {
 // again. The results must be what the client was shown; else the workspace is lost.
 func (t *Transaction) rerun(ctx context.Context) error {
 	began, was := time.Now(), t.script
-	t.script.steps, t.place.unseen = nil, 0
+	t.script.Steps, t.place.unseen = nil, 0
 	t.values.Again()
 	t.claims.changed.Forget()
 	r := rerun{Transaction: t}
@@ -60,7 +59,7 @@ func (t *Transaction) rerun(ctx context.Context) error {
 	t.place.reruns = false
 	t.place.replayed += time.Since(began)
 	if err != nil {
-		t.script.steps = was.steps
+		t.script.Steps = was.Steps
 		t.loseWorkspace()
 	}
 	return err
@@ -74,12 +73,12 @@ type rerun struct {
 }
 
 // all runs the steps that there were.
-func (r *rerun) all(ctx context.Context, was *script) (err error) {
-	if len(was.steps) > 0 {
+func (r *rerun) all(ctx context.Context, was *script.Script) (err error) {
+	if len(was.Steps) > 0 {
 		if r.schema, err = r.catalog(); err != nil {
 			return err
 		}
-		r.outdated = was.outdated(r.schema)
+		r.outdated = was.Outdated(r.schema)
 	}
 	set := 0 // savepoints
 	for i := 0; ; i++ {
@@ -88,33 +87,33 @@ func (r *rerun) all(ctx context.Context, was *script) (err error) {
 				return err
 			}
 		}
-		if i == len(was.steps) {
+		if i == len(was.Steps) {
 			return nil
 		}
-		st := was.steps[i]
+		st := was.Steps[i]
 		if r.outdated {
 			if st, err = r.replan(ctx, st); err != nil {
 				return err
 			}
 		}
-		r.script.push(st)
+		r.script.Push(st)
 		if err := r.run(ctx, st); err != nil {
 			return err
 		}
-		if st.schema.catalog != nil {
-			r.schema = st.schema.catalog
+		if st.Schema.Catalog != nil {
+			r.schema = st.Schema.Catalog
 		}
 	}
 }
 
 // run runs the operations of a step in the workspace, and compares what they give.
-func (r *rerun) run(ctx context.Context, st *step) error {
+func (r *rerun) run(ctx context.Context, st *script.Step) error {
 	w := r.place.workspace
-	records, open := st.rows && st.ran == nil, w.Conn.DeferredForeignKeys()
+	records, open := st.Rows && st.Ran == nil, w.Conn.DeferredForeignKeys()
 	if records {
 		w.Record()
 	}
-	r.equip(environment{r.schema, st.settings, r.temporary.number})
+	r.equip(environment{r.schema, st.Settings, r.temporary.number})
 	done, err := r.findStaged(ctx, st)
 	if err != nil {
 		return err
@@ -122,8 +121,8 @@ func (r *rerun) run(ctx context.Context, st *step) error {
 	defer done()
 	r.watcher.Begin(ctx, w.Conn)
 	defer r.watcher.End()
-	for i := range st.operations {
-		op := &st.operations[i]
+	for i := range st.Operations {
+		op := &st.Operations[i]
 		got, err := w.Run(op)
 		if err != nil {
 			return r.failure(st, op, r.workspaceFailed(ctx, err))
@@ -131,116 +130,71 @@ func (r *rerun) run(ctx context.Context, st *step) error {
 		if op.Expect == nil { // the client was shown nothing
 			continue
 		}
-		if !st.confirms(op, &got) {
-			return conflict(st)
+		if !st.Confirms(op, &got) {
+			return script.Conflict(st)
 		}
 		op.Expect = got.Digest
 	}
 	if records {
-		changes, ok, err := w.Recorded(st.number)
+		changes, ok, err := w.Recorded(st.Number)
 		if !ok || err != nil {
-			return cmp.Or(err, conflict(st))
+			return cmp.Or(err, script.Conflict(st))
 		}
-		st.travel(changes, w)
+		st.Travel(changes, w)
 	}
-	if st.rows && !st.open && !open && w.Conn.DeferredForeignKeys() {
-		return conflict(st) // others have given a row children, or taken its parent
+	if st.Rows && !st.Open && !open && w.Conn.DeferredForeignKeys() {
+		return script.Conflict(st) // others have given a row children, or taken its parent
 	}
 	return nil
 }
 
 // failure is the error of an operation that fails on another state, although the client had
 // an answer.
-func (r *rerun) failure(st *step, op *raftlog.Operation, err error) error {
+func (r *rerun) failure(st *script.Step, op *raftlog.Operation, err error) error {
 	var e *pgerr.Error
 	switch {
 	case !errors.As(err, &e) || strings.HasPrefix(e.Code, "53") || strings.HasPrefix(e.Code, "57") || strings.HasPrefix(e.Code, "XX"):
 		return err // not for what the state is
 	case op.Expect != nil, op.Kind == raftlog.OpChangeRow:
-		return conflict(st)
+		return script.Conflict(st)
 	}
-	return r.translate(st.plan, err)
+	return r.translate(st.Plan, err)
 }
 
 // replan makes the step that takes the place of one which was planned for another schema.
-func (r *rerun) replan(ctx context.Context, was *step) (*step, error) {
+func (r *rerun) replan(ctx context.Context, was *script.Step) (*script.Step, error) {
 	st := *was
-	if was.plan.Kind == plan.Utility { // SET CONSTRAINTS
+	if was.Plan.Kind == plan.Utility { // SET CONSTRAINTS
 		return &st, nil
 	}
-	if was.rows && r.isolated() { // to run it again would be to read another state
-		if st.plan = was.plan.Carry(r.schema); st.plan == nil {
+	if was.Rows && r.isolated() { // to run it again would be to read another state
+		if st.Plan = was.Plan.Carry(r.schema); st.Plan == nil {
 			return nil, errSchemaConflict()
 		}
 		return &st, nil
 	}
-	next, err := r.planSame(ctx, was.plan, r.schema)
-	if err != nil && was.plan.Kind == plan.Schema { // others have taken the name, or what it was for
+	next, err := r.planSame(ctx, was.Plan, r.schema)
+	if err != nil && was.Plan.Kind == plan.Schema { // others have taken the name, or what it was for
 		return nil, err
 	}
-	if err == nil && was.plan.OfRows {
+	if err == nil && was.Plan.OfRows {
 		next = next.Rows
 	}
-	if err != nil || next == nil || next.Kind != was.plan.Kind || !was.plan.SameResult(next) {
+	if err != nil || next == nil || next.Kind != was.Plan.Kind || !was.Plan.SameResult(next) {
 		return nil, errSchemaConflict()
 	}
-	st.plan = next
-	if next.Kind == plan.Write && st.rows {
-		st.ran = nil
-		return &st, st.writeAnew(was.ran)
+	st.Plan = next
+	if next.Kind == plan.Write && st.Rows {
+		st.Ran = nil
+		return &st, st.WriteAnew(was.Ran)
 	}
 	if next.Kind == plan.Write || next.Kind == plan.Schema {
-		return &st, st.writeAnew(was.operations)
+		return &st, st.WriteAnew(was.Operations)
 	}
-	if st.operations = was.translated(next); st.operations == nil {
+	if st.Operations = was.Translated(next); st.Operations == nil {
 		return nil, errSchemaConflict()
 	}
 	return &st, nil
-}
-
-// writeAnew makes the operations of a write as its plan has them. Their results must be
-// those of the old operations.
-func (st *step) writeAnew(old []raftlog.Operation) error {
-	st.operations = plans.AppendOperations(nil, st.plan.Statement, st.params, st.number)
-	if st.whole {
-		st.coverRows()
-	}
-	shown := make([][]byte, 0, len(old))
-	for i := range old {
-		if old[i].Expect != nil {
-			shown = append(shown, old[i].Expect)
-		}
-	}
-	if len(shown) == 0 {
-		return nil
-	}
-	for i := range st.operations {
-		if op := &st.operations[i]; op.Counts || op.Returns {
-			if len(shown) == 0 {
-				return conflict(st)
-			}
-			op.Expect, shown = shown[0], shown[1:]
-		}
-	}
-	if len(shown) > 0 {
-		return conflict(st)
-	}
-	return nil
-}
-
-// translated returns the operations of a query or of COPY in the words of its next plan; nil
-// where these have none.
-func (st *step) translated(next *plans.Plan) []raftlog.Operation {
-	operations := slices.Clone(st.operations)
-	before, after := statementTexts(st.plan), statementTexts(next)
-	for i := range operations {
-		at := slices.Index(before, operations[i].SQL)
-		if at < 0 || at >= len(after) {
-			return nil
-		}
-		operations[i].SQL = after[at]
-	}
-	return operations
 }
 
 // nameTaken tells whether an entry failed because others have given a name meanwhile that
@@ -249,15 +203,6 @@ func nameTaken(result *raftlog.Result) bool {
 	e := result.Err
 	return result.Status == raftlog.Failed && e != nil && e.Code == pgerr.UniqueViolation &&
 		e.Schema == sqlfsm.RawSchema && strings.HasPrefix(e.Table, "pg_")
-}
-
-// statementTexts are the texts that the operations of a query or COPY may have.
-func statementTexts(p *plans.Plan) []string {
-	texts := []string{p.Query()}
-	for _, l := range p.Locks {
-		texts = append(texts, l.Check)
-	}
-	return texts
 }
 
 // IsOfCommit tells whether a lock is one of those that COMMIT takes for itself.

@@ -13,6 +13,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // Writes whose rows travel
@@ -28,10 +29,6 @@ import (
 // statement. At REPEATABLE READ all that changes rows travels so, and of many the table is locked
 // (isolated.go).
 
-// statementsMax is from how many steps on all writes travel as rows. Those of a long loop are then a
-// few operations, which can go ahead of their entry.
-const statementsMax = 2048
-
 // rowsTravel tells whether the log is to have the rows that a write changes.
 func (w *writing) rowsTravel() bool {
 	p := w.Plan
@@ -44,7 +41,7 @@ func (w *writing) rowsTravel() bool {
 		return p.SkipsLocked()
 	case p.Effects.Has(effect.AsksDrawn): // the entry only knows what was drawn last
 		return true
-	case len(w.script.steps) >= statementsMax:
+	case len(w.script.Steps) >= script.StatementsMax:
 		return true
 	case p.Temporary && !w.isolated():
 		return false
@@ -56,15 +53,15 @@ func (w *writing) rowsTravel() bool {
 // that are the transaction's own have to move there, too.
 func (w *writing) mayTravel() bool {
 	p := w.Plan
-	return p.ChangesRowsOnly() && w.script.takesRows &&
+	return p.ChangesRowsOnly() && w.script.TakesRows &&
 		(!p.Effects.Has(effect.Draws) || w.phase != Trial && !w.values.OwnsAny())
 }
 
 // record runs the newest step of the script, and keeps what it does to rows.
 func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, err error) {
-	for i := range w.step.operations {
-		if each := w.step.plan.Ops[i].EachRow; each != "" {
-			w.step.operations[i].SQL = each
+	for i := range w.step.Operations {
+		if each := w.step.Plan.Ops[i].EachRow; each != "" {
+			w.step.Operations[i].SQL = each
 		}
 	}
 	w.drawn, w.changes, w.claims.changed.Touched = w.values.Mark(), nil, w.claims.changed.Touched[:0]
@@ -73,7 +70,7 @@ func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, e
 	if w.place.workspace == nil {
 		return result, err
 	}
-	changes, ok, failure := w.place.workspace.Recorded(w.step.number)
+	changes, ok, failure := w.place.workspace.Recorded(w.step.Number)
 	if err == nil {
 		err = failure
 	}
@@ -91,46 +88,16 @@ func (w *writing) owned() bool { return w.Plan.Effects.Has(effect.Draws) && w.va
 func (w *writing) travel() bool {
 	st := w.step
 	if w.changes == nil {
-		for i := range st.operations {
-			if op := &st.plan.Ops[i]; op.EachRow != "" {
-				st.operations[i].SQL = op.SQL
+		for i := range st.Operations {
+			if op := &st.Plan.Ops[i]; op.EachRow != "" {
+				st.Operations[i].SQL = op.SQL
 			}
 		}
 		return false
 	}
-	st.travel(*w.changes, w.place.workspace)
+	st.Travel(*w.changes, w.place.workspace)
 	w.values.Cut(w.drawn)
 	return true
-}
-
-// joinRows makes one operation of the row changes of a table that have the same text. Only their
-// order within the table matters.
-func joinRows(all []raftlog.Operation) []raftlog.Operation {
-	joined, last, statement := all[:0], map[string]int{}, 0
-	for _, op := range all {
-		if op.Statement >= unnumberedFirst && op.Kind != raftlog.OpExec {
-			op.Statement = statement
-		}
-		statement = op.Statement
-		switch at, ok := last[op.Table]; {
-		case op.Kind != raftlog.OpChangeRow:
-			clear(last)
-		case ok && joined[at].SQL == op.SQL:
-			joined[at].Params = append(joined[at].Params, op.Params...)
-			joined[at].Sets += op.Sets
-			continue
-		default:
-			last[op.Table], op.Params = len(joined), slices.Clip(op.Params)
-		}
-		joined = append(joined, op)
-	}
-	return joined
-}
-
-// travel replaces the operations by row changes.
-func (st *step) travel(changes []raftlog.Operation, in *sqlfsm.Workspace) {
-	st.rows, st.ran, st.operations = true, st.operations, changes
-	st.open = in.Conn.DeferredForeignKeys()
 }
 
 // dropClaims gives up the locks of rows among the claims after the first n that the write waited
@@ -181,7 +148,7 @@ func (w *writing) writeFree(ctx context.Context) (result raftlog.StatementResult
 		if !again {
 			w.Portal = &Portal{Plan: w.Plan.Rows, Params: append(slices.Clip(w.Params), plans.RowArray(rows))}
 			w.step = w.add(w.Portal)
-			if result, err = w.writeClaimed(ctx); err == nil && w.step.rows {
+			if result, err = w.writeClaimed(ctx); err == nil && w.step.Rows {
 				w.dropClaims(ctx, held)
 			}
 			return result, true, err
@@ -282,14 +249,14 @@ func tooMuchWork(err error) bool {
 
 // writeOnce runs a write again whose functions exceeded their share.
 func (w *writing) writeOnce(ctx context.Context) (raftlog.StatementResult, error) {
-	w.script.drop()
+	w.script.Drop()
 	w.step, w.rows = w.add(w.Portal), true
 	w.place.workspace.RunOnce(true)
 	result, err := w.writeClaimed(ctx)
 	if w.place.workspace != nil {
 		w.place.workspace.RunOnce(false)
 	}
-	if err == nil && !w.step.rows {
+	if err == nil && !w.step.Rows {
 		err = pgerr.New(pgerr.ProgramLimitExceeded, sqlfsm.TooMuchWork).WithHint("Write fewer rows at once.")
 	}
 	return result, err

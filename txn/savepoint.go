@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/sequence"
+	"polyreme/txn/script"
 )
 
 // savepoint is where ROLLBACK TO returns to. The workspace, if there is one, has all of the
@@ -35,7 +36,7 @@ type mark struct {
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
 	return mark{
-		steps: len(t.script.steps), claims: t.claims.held.Len(), locks: len(t.locks), listens: len(t.listens),
+		steps: len(t.script.Steps), claims: t.claims.held.Len(), locks: len(t.locks), listens: len(t.listens),
 		values: t.values.Mark(), settings: t.settings, base: t.base, checksAtOnce: t.checksAtOnce, readOnly: t.ReadOnly,
 	}
 }
@@ -105,10 +106,10 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 		return errBroken()
 	}
 	to := t.savepoints[at].mark
-	undone := t.script.cut(to.steps)
+	undone := t.script.Cut(to.steps)
 	if w := t.place.workspace; w != nil {
 		err := w.RollbackTo(savepointName(at))
-		if err == nil && deferred(undone) && !deferred(t.script.steps) {
+		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
 			err = w.CheckAtOnce()
 		}
 		if err != nil {
@@ -160,7 +161,7 @@ func (t *Transaction) restarts() bool {
 
 // setRestart is SAVEPOINT cockroach_restart.
 func (t *Transaction) setRestart() error {
-	untouched := !t.queried && t.place.workspace == nil && len(t.script.steps) == 0 && (t.claims.owner == 0 || t.restarts()) && t.xact == 0 && len(t.locks) == 0
+	untouched := !t.queried && t.place.workspace == nil && len(t.script.Steps) == 0 && (t.claims.owner == 0 || t.restarts()) && t.xact == 0 && len(t.locks) == 0
 	if !untouched || len(t.savepoints) > 0 && !t.restarts() {
 		return pgerr.Unsupported("SAVEPOINT %s is not supported after the first statement of a transaction", restartSavepoint).
 			WithHint("Use another name for a savepoint that is not to commit when it is released.")
@@ -211,11 +212,6 @@ func (t *Transaction) again() {
 	next.began, next.ReadOnly, next.listens = t.began, to.readOnly, t.listens[:to.listens]
 	next.savepoints = t.savepoints[:1]
 	t.Use(to.settings, to.base)
-}
-
-// deferred tells whether constraints are deferred in some steps.
-func deferred(steps []*step) bool {
-	return slices.ContainsFunc(steps, (*step).defers)
 }
 
 // Chain begins the next transaction with modes of the last.

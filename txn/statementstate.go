@@ -109,7 +109,7 @@ func (t *Transaction) readsOwnRow(ctx context.Context, p *Portal) (bool, error) 
 	}
 	relation := p.Plan.ReadsRelations[0]
 	row := locks.Item{Key: locks.Key{Relation: relation, Row: found.Column(0).Int64()}, Mode: locks.ForNoKeyUpdate}
-	return t.claims.held.Covers(row) && len(t.script.uncovered(p.Plan.ReadsRelations)) == 0, nil
+	return t.claims.held.Covers(row) && len(t.script.Uncovered(p.Plan.ReadsRelations)) == 0, nil
 }
 
 // ask waits until this node has all that was acknowledged before.

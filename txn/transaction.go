@@ -10,9 +10,9 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/service/plans"
 	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // Phase is where a transaction is in its life. The package's doc has the transitions.
@@ -44,7 +44,7 @@ type Transaction struct {
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
-	script       script
+	script       script.Script
 	savepoints   []savepoint
 	waiting      []waiting // the last steps of the script, which have not run yet
 	values       sequence.Drawn
@@ -62,7 +62,7 @@ type Transaction struct {
 // Begin starts a transaction.
 func (c *Client) Begin(phase Phase) *Transaction {
 	t := &Transaction{Client: c, phase: phase, moment: c.moment(), began: c.base, Modes: c.defaultModes()}
-	t.claims.Client, t.script.takesRows = c, c.node.Store.Version() >= raftlog.Version3
+	t.claims.Client, t.script.TakesRows = c, c.node.Store.Version() >= raftlog.Version3
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
 	c.tx = t
@@ -79,7 +79,7 @@ func (t *Transaction) release(committed bool) {
 	if t.reader != nil {
 		t.reader.Release()
 	}
-	t.claims.reads.Learn(len(t.script.wrote) > 0)
+	t.claims.reads.Learn(len(t.script.Wrote) > 0)
 	t.claims.release(t.committed)
 }
 
@@ -156,25 +156,25 @@ func (t *Transaction) oneSnapshot() bool {
 }
 
 // note makes the statement of p the newest of the transaction, without operations.
-func (t *Transaction) note(p *Portal) *step {
+func (t *Transaction) note(p *Portal) *script.Step {
 	for _, oid := range p.Plan.Sequences() {
 		t.values.Own(oid)
 	}
-	return t.script.add(p.Plan, p.Params, t.settings)
+	return t.script.Add(p.Plan, p.Params, t.settings)
 }
 
 // add makes the statement of p the newest of the transaction.
-func (t *Transaction) add(p *Portal) *step {
+func (t *Transaction) add(p *Portal) *script.Step {
 	st := t.note(p)
-	st.operations = plans.AppendOperations(st.first[:0], p.Plan.Statement, p.Params, st.number)
+	st.AsPlanned()
 	return st
 }
 
 // schema is that after the transaction's own DDL, nil without any.
-func (t *Transaction) schema() *catalog.Catalog { return t.script.schema().catalog }
+func (t *Transaction) schema() *catalog.Catalog { return t.script.Schema().Catalog }
 
 // changesSchema tells whether the transaction has DDL of its own.
-func (t *Transaction) changesSchema() bool { return t.script.schema().changed }
+func (t *Transaction) changesSchema() bool { return t.script.Schema().Changed }
 
 // Listen makes a change of what the client listens to when the transaction commits.
 func (t *Transaction) Listen(change notify.Change) { t.listens = append(t.listens, change) }

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/script"
 )
 
 // undoing is a transaction in ROLLBACK TO.
@@ -18,19 +19,19 @@ type undoing struct{ *Transaction }
 // around it. A read that came after one of them is made again without it, so that
 // others' changes to what it is about are still noticed. Where the workspace was
 // rebuilt, on a newer state, the reads must be what they were.
-func (t undoing) keepReads(ctx context.Context, undone []*step, rebuilt bool) error {
+func (t undoing) keepReads(ctx context.Context, undone []*script.Step, rebuilt bool) error {
 	if !t.comparesReads() {
 		return nil
 	}
 	wrote := false
 	for _, st := range undone {
 		var reads []raftlog.Operation
-		for _, op := range st.operations {
+		for _, op := range st.Operations {
 			if !op.Read {
 				wrote = true
 				continue
 			}
-			if op.Expect == nil || st.plan.Effects.Has(effect.Draws|effect.AsksDrawn) {
+			if op.Expect == nil || st.Plan.Effects.Has(effect.Draws|effect.AsksDrawn) {
 				continue // it gave nothing (SET CONSTRAINTS), or what the block drew and nobody else's
 			}
 			if wrote || rebuilt {
@@ -39,7 +40,7 @@ func (t undoing) keepReads(ctx context.Context, undone []*step, rebuilt bool) er
 				case err != nil && !needsUndone(err):
 					return err
 				case rebuilt && (wrote || err != nil || !bytes.Equal(again.Expect, op.Expect)):
-					return conflict(st)
+					return script.Conflict(st)
 				case err != nil:
 					continue
 				}
@@ -48,21 +49,21 @@ func (t undoing) keepReads(ctx context.Context, undone []*step, rebuilt bool) er
 			reads = append(reads, op)
 		}
 		if len(reads) > 0 {
-			st.operations = reads
-			t.script.push(st)
+			st.Operations = reads
+			t.script.Push(st)
 		}
 	}
 	return nil
 }
 
 // readAgain gives a read of a step with the digest of its result now.
-func (t undoing) readAgain(ctx context.Context, st *step, op raftlog.Operation) (raftlog.Operation, error) {
+func (t undoing) readAgain(ctx context.Context, st *script.Step, op raftlog.Operation) (raftlog.Operation, error) {
 	if err := t.enter(ctx); err != nil {
 		return op, err
 	}
 	op.Returns = true // rows, and so a digest
 	running := []raftlog.Operation{op}
-	_, err := t.run(ctx, st.environment(t.temporary.number), running)
+	_, err := t.run(ctx, environmentOf(st, t.temporary.number), running)
 	op = running[0]
 	op.Returns = false
 	return op, err

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
+	"polyreme/txn/script"
 )
 
 // Writes that wait
@@ -27,7 +28,7 @@ type Answer interface {
 // waiting is a write whose outcome is decided later.
 type waiting struct {
 	portal *Portal
-	step   *step
+	step   *script.Step
 	answer Answer
 }
 
@@ -70,7 +71,7 @@ func (t *Transaction) settleRivals(ctx context.Context) error {
 func (t *Transaction) takeWaiting() []waiting {
 	writes := t.waiting
 	t.waiting = nil
-	t.script.cut(len(t.script.steps) - len(writes))
+	t.script.Cut(len(t.script.Steps) - len(writes))
 	return writes
 }
 
@@ -113,8 +114,8 @@ func (t *Transaction) answerFailed(ctx context.Context, n int, cause error) erro
 func (t *Transaction) answerWaiting(result *raftlog.Result) {
 	for _, w := range t.waiting {
 		var done raftlog.StatementResult
-		if w.step.number < len(result.Statements) {
-			done = result.Statements[w.step.number]
+		if w.step.Number < len(result.Statements) {
+			done = result.Statements[w.step.Number]
 		}
 		w.answer.Fill(&done)
 	}

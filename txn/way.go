@@ -94,7 +94,7 @@ func (t *Transaction) readsFresh(p *plans.Plan) bool {
 		return false
 	}
 	for _, relation := range p.ReadsRelations {
-		if t.script.wrote[relation] {
+		if t.script.Wrote[relation] {
 			return false
 		}
 	}

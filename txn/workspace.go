@@ -12,6 +12,7 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/resultset"
+	"polyreme/txn/script"
 )
 
 // place is where a transaction does its work: a workspace over one state of the database.
@@ -158,8 +159,8 @@ func (t *Transaction) run(ctx context.Context, under environment, operations []r
 }
 
 // runStep runs a step for the first time.
-func (t *Transaction) runStep(ctx context.Context, st *step) (raftlog.StatementResult, error) {
-	return t.run(ctx, st.environment(t.temporary.number), st.operations)
+func (t *Transaction) runStep(ctx context.Context, st *script.Step) (raftlog.StatementResult, error) {
+	return t.run(ctx, environmentOf(st, t.temporary.number), st.Operations)
 }
 
 // query starts the query of p in the workspace. The client has its rows from there.

@@ -11,6 +11,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/plans"
 	"polyreme/service/sequence"
+	"polyreme/txn/script"
 )
 
 // replansMax is how often a statement is planned again because the schema
@@ -74,7 +75,7 @@ func (c *Client) CheckWritable(command string) error {
 
 // write runs a write in the workspace.
 func (t *Transaction) write(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if t.script.bytes() > t.settings.WorkspaceBytes {
+	if t.script.Bytes() > t.settings.WorkspaceBytes {
 		return result, errTooManyRows
 	}
 	if p.Plan.Effects == effect.Notifies && p.Plan.Result == nil { // NOTIFY depends on no data, and has no result
@@ -94,7 +95,7 @@ func (t *Transaction) write(ctx context.Context, p *Portal) (result raftlog.Stat
 type writing struct {
 	*Transaction
 	*Portal
-	step    *step                // its newest in the script
+	step    *script.Step         // its newest in the script
 	rows    bool                 // the log is to have the rows that it changes
 	changes *[]raftlog.Operation // these, where they can travel
 	drawn   sequence.Mark        // what nextval had given before
@@ -115,17 +116,17 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 		}
 	}
 	w.step = t.add(p)
-	if w.rows && p.Plan.Bounded && len(t.script.steps) > statementsMax {
-		t.script.unnumber(w.step)
+	if w.rows && p.Plan.Bounded && len(t.script.Steps) > script.StatementsMax {
+		t.script.Unnumber(w.step)
 	}
 	if !w.rows && (w.showsAtOnce() || p.Plan.Kind == plan.Write && p.Plan.Effects.Has(effect.AsksDrawn)) {
-		w.step.coverRows()
+		w.step.CoverRows()
 	}
 	result, err := w.writeClaimed(ctx)
 	if tooMuchWork(err) && w.mayTravel() {
 		return w.writeOnce(ctx)
 	}
-	w.step.bulk = !w.step.rows && result.Changed > locks.ItemsMax
+	w.step.Bulk = !w.step.Rows && result.Changed > locks.ItemsMax
 	return result, err
 }
 
@@ -226,9 +227,9 @@ var errTooManyRows = pgerr.New(pgerr.OutOfMemory, "transaction changes more rows
 // moveWithout moves the block without its newest step. Where the block stays where it is
 // this stays in it.
 func (w *writing) moveWithout(ctx context.Context, move func(context.Context) (bool, error)) (again bool, err error) {
-	w.script.drop()
+	w.script.Drop()
 	if again, err = move(ctx); err == nil && !again {
-		w.script.push(w.step)
+		w.script.Push(w.step)
 	}
 	return again, err
 }
@@ -247,14 +248,14 @@ func (w *writing) addAgain(ctx context.Context) error {
 	if err := w.freshPlan(ctx, w.Portal); err != nil {
 		return err
 	}
-	if w.Plan != w.step.plan {
-		w.step.plan = w.Plan
-		w.step.operations = plans.AppendOperations(nil, w.Plan.Statement, w.Params, w.step.number)
-		if w.step.whole {
-			w.step.coverRows()
+	if w.Plan != w.step.Plan {
+		w.step.Plan = w.Plan
+		w.step.Operations = plans.AppendOperations(nil, w.Plan.Statement, w.Params, w.step.Number)
+		if w.step.Whole {
+			w.step.CoverRows()
 		}
 	}
-	w.script.push(w.step)
+	w.script.Push(w.step)
 	return nil
 }
 
@@ -268,7 +269,7 @@ func (w *writing) claimsOf() func(relation uint32) bool {
 	}
 	var shown []uint32
 	if w.Plan.Result != nil && w.phase != Trial {
-		shown = w.script.sources(w.Plan.ReadsRelations)
+		shown = w.script.Sources(w.Plan.ReadsRelations)
 	}
 	return func(relation uint32) bool {
 		return w.rows || w.isolated() || w.claims.eager || w.Plan.InSteps || slices.Contains(shown, relation) || w.node.Locks.Active(relation)

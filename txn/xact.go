@@ -29,10 +29,10 @@ func (c *Client) assignXact(ctx context.Context) (int64, error) {
 // assignAsked gives the transaction an id that its writes ask for when they are
 // applied.
 func (t *Transaction) assignAsked(ctx context.Context) error {
-	if t.xact != 0 || !t.script.writes() {
+	if t.xact != 0 || !t.script.Writes() {
 		return nil
 	}
-	if !t.script.effects().Has(effect.AsksXact) {
+	if !t.script.Effects().Has(effect.AsksXact) {
 		return nil
 	}
 	_, err := t.assignXact(ctx)
@@ -68,7 +68,7 @@ func (x queryXact) AssignedID() (int64, error) {
 	switch t := x.tx; {
 	case t == nil:
 		return 0, nil
-	case t.script.writes():
+	case t.script.Writes():
 		return x.CurrentID()
 	default:
 		return t.xact, nil

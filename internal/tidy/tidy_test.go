@@ -26,7 +26,7 @@ var floors = map[string]int{
 	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
 	"pgsql/replay": 2,
 	"cluster":      3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
-	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3,
+	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
 	"pgwire": 4, "txn": 4,
 	"session":      5,
 	"node":         6,
@@ -41,6 +41,8 @@ var neighbours = map[[2]string]string{
 	{"pgsql/parse", "pgsql/parse/ast"}:    "the parser makes the tree",
 	{"pgsql/replay", "pgsql/plan"}:        "catalog functions print expressions",
 	{"service/sweep", "service/plans"}:    "a plan's operations",
+	{"txn/script", "service/plans"}:       "a step has its plan",
+	{"txn/script", "txn/resultset"}:       "rows that a step gave are compared",
 	{"service/rowlocks", "service/plans"}: "what a plan reads",
 }
 

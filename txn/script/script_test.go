@@ -1,4 +1,4 @@
-package txn
+package script
 
 import (
 	"slices"
@@ -17,16 +17,16 @@ func planned(kind plan.Kind, used ...raftlog.Dependency) *plans.Plan {
 	return &plans.Plan{Statement: &plan.Statement{Kind: kind}, Used: used}
 }
 
-func wrote(t *script, p *plans.Plan, under *settings.State) *step {
-	st := t.add(p, nil, under)
-	st.operations = []raftlog.Operation{{Statement: st.number, SQL: "write"}}
+func wrote(t *Script, p *plans.Plan, under *settings.State) *Step {
+	st := t.Add(p, nil, under)
+	st.Operations = []raftlog.Operation{{Statement: st.Number, SQL: "write"}}
 	return st
 }
 
 // TestScriptIsCut: what follows from steps that are undone does not count any more, but their
 // numbers are not given again.
 func TestScriptIsCut(t *testing.T) {
-	var s script
+	var s Script
 	state := settings.New()
 	altered := catalog.Empty()
 	wrote(&s, planned(plan.Write, raftlog.Dependency{Relation: 1, Version: 5}), state)
@@ -36,21 +36,21 @@ func TestScriptIsCut(t *testing.T) {
 	wrote(&s, planned(plan.Write, raftlog.Dependency{Relation: 2, Version: 8}), state)
 
 	want := []raftlog.Dependency{{Relation: 0, Version: 7}, {Relation: 1, Version: 5}}
-	if got := s.dependencies(); !slices.Equal(got, want) {
+	if got := s.Dependencies(); !slices.Equal(got, want) {
 		t.Errorf("depends on %v, want %v: what it has altered is its own", got, want)
 	}
-	if own := s.schema(); !own.changed || own.base != 7 || own.catalog != altered {
+	if own := s.Schema(); !own.Changed || own.base != 7 || own.Catalog != altered {
 		t.Errorf("schema %+v", own)
 	}
-	if gone := s.cut(1); len(gone) != 2 || s.schema().changed {
-		t.Errorf("%d steps undone, schema %+v", len(gone), s.schema())
+	if gone := s.Cut(1); len(gone) != 2 || s.Schema().Changed {
+		t.Errorf("%d steps undone, schema %+v", len(gone), s.Schema())
 	}
 	wrote(&s, planned(plan.Write, raftlog.Dependency{Relation: 2, Version: 6}), state)
 	want = []raftlog.Dependency{{Relation: 1, Version: 5}, {Relation: 2, Version: 6}}
-	if got := s.dependencies(); !slices.Equal(got, want) {
+	if got := s.Dependencies(); !slices.Equal(got, want) {
 		t.Errorf("depends on %v, want %v", got, want)
 	}
-	if st := s.numbered(3); st == nil || s.numbered(1) != nil {
+	if st := s.Numbered(3); st == nil || s.Numbered(1) != nil {
 		t.Error("a number was given twice")
 	}
 }
@@ -67,7 +67,7 @@ func TestScriptChangesSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var s script
+	var s Script
 	wrote(&s, planned(plan.Write), first)
 	wrote(&s, planned(plan.Write), other)
 	wrote(&s, planned(plan.Write), name)
@@ -75,7 +75,7 @@ func TestScriptChangesSettings(t *testing.T) {
 	asks.Effects = effect.AsksSettings
 	wrote(&s, asks, name)
 	var under []*settings.State
-	all := s.operations(func(state *settings.State) []raftlog.Setting {
+	all := s.Operations(func(state *settings.State) []raftlog.Setting {
 		under = append(under, state)
 		return nil
 	})
