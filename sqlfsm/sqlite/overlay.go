@@ -277,7 +277,7 @@ func (o *Overlay) beginRead() error {
 		_ = c.Rollback()
 		return failCode(rc, "open snapshot")
 	}
-	return nil
+	return c.readSchema() // now: reserve hides the wal-index, without which no page may be read
 }
 
 // joinFile takes the snapshot of a pin that reads the database file alone: all of the WAL was in it.

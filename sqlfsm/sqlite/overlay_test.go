@@ -255,6 +255,24 @@ func TestOverlayJoinsAPinDuringCheckpoints(t *testing.T) {
 	running.Wait()
 }
 
+// TestOverlayJoinsAnEarlierSchema has a workspace go back to a state whose schema is only in the WAL.
+func TestOverlayJoinsAnEarlierSchema(t *testing.T) {
+	path := tempPath(t)
+	w := openFile(t, path)
+	mustExec(t, w, accountsSQL)
+	for i := range 200 {
+		mustExec(t, w, fmt.Sprintf("CREATE TABLE early%d(a_column_with_a_long_name)", i))
+	}
+	o, c := openWorkspace(t, path, 64<<20)
+	pin := openFile(t, path)
+	must(t, pin.BeginRead())
+	mustExec(t, w, "CREATE TABLE later(x)")
+	o.Pin(pin)
+	must(t, o.Reset())
+	mustExec(t, c, "INSERT INTO early199 VALUES(1)")
+	wantRows(t, c, "0", "SELECT count(*) FROM sqlite_schema WHERE name = 'later'")
+}
+
 func TestOverlayMemoryLimit(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)

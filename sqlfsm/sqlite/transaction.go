@@ -53,7 +53,12 @@ func (c *Conn) BeginRead() error {
 	if err := c.Begin(); err != nil {
 		return err
 	}
-	// SQLite looks whether the schema is that of the snapshot, and parses it if not.
+	return c.readSchema()
+}
+
+// readSchema sees to it that the parsed schema is that of the transaction's snapshot. Where it cannot,
+// the transaction ends.
+func (c *Conn) readSchema() error {
 	if c.config.Schema != nil {
 		cookie, err := c.schema.cookie()
 		if err != nil {
