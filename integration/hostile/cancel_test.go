@@ -18,8 +18,8 @@ import (
 )
 
 var (
-	sweepTime = flag.Duration("hostile.sweep", 10*time.Second, "how long TestEveryCallEnds sends statements")
-	sweepLate = flag.Duration("hostile.late", 400*time.Millisecond,
+	sweepCalls = flag.Int("hostile.calls", 2000, "how many statements TestEveryCallEnds sends; the seed says which")
+	sweepLate  = flag.Duration("hostile.late", 400*time.Millisecond,
 		"how long a statement may work on after its timeout; beside other tests it takes several times the processor time")
 )
 
@@ -43,13 +43,15 @@ func TestEveryCallEnds(t *testing.T) {
 	}
 	work(fmt.Sprintf("SET search_path TO hostile, public; SET statement_timeout TO %d", sweepTimeout.Milliseconds()))
 	e := newExpressions(*seed)
-	sent, end := 0, time.Now().Add(*sweepTime)
-	for ; time.Now().Before(end) && !c.IsClosed(); sent++ {
+	for sent := range *sweepCalls {
 		sql := "SELECT count(" + e.single() + ")"
 		if sent < len(laborious) {
 			sql = laborious[sent]
 		}
 		took := work(sql)
+		if c.IsClosed() {
+			t.Fatalf("the connection has ended: %s", shorten(sql))
+		}
 		for again := 0; again < 3 && took > sweepTimeout+*sweepLate; again++ {
 			took = min(took, work(sql)) // the node may have done something else
 		}
@@ -57,7 +59,6 @@ func TestEveryCallEnds(t *testing.T) {
 			t.Errorf("%v of work after the timeout: %s", took-sweepTimeout, shorten(sql))
 		}
 	}
-	t.Logf("%d statements", sent)
 }
 
 // laborious are statements whose length makes the work.
@@ -68,6 +69,7 @@ var laborious = []string{
 	"SELECT 1 WHERE 0 IN (1" + strings.Repeat(",1", 1_000_000) + ")",
 	"VALUES (1)" + strings.Repeat(",(1)", 1_000_000),
 	strings.Repeat("SELECT 1;", 100_000),
+	"SELECT similarity('a', repeat('x', 10000000)), word_similarity('a', repeat('x', 10000000))",
 	"SELECT crypt('secret', gen_salt('bf', 31))",
 	"INSERT INTO hostile.victim VALUES (-1, crypt('secret', gen_salt('bf', 31)))",
 	"INSERT INTO hostile.victim SELECT -n, crypt('secret', '_zzzzabcd') FROM generate_series(1, 1000) n",

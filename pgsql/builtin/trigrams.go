@@ -1,7 +1,6 @@
 package builtin
 
 import (
-	"bytes"
 	"hash/crc32"
 	"slices"
 	"strconv"
@@ -88,28 +87,28 @@ func (e *Env) threshold(setting string) (float64, error) {
 	return strconv.ParseFloat(text, 64)
 }
 
-// words calls yield with each word of a text in lower case.
-func words(s []byte, yield func(word []byte)) {
-	lower := types.AppendLower(make([]byte, 0, len(s)), s)
-	letter := func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) }
-	for word := range bytes.FieldsFuncSeq(lower, func(c rune) bool { return !letter(c) }) {
-		yield(word)
-	}
-}
-
-// appendTrigrams appends the trigrams of a word in their order.
-func appendTrigrams(dst []trigram, word []byte) []trigram {
-	padded := append(append([]byte("  "), word...), ' ')
-	for {
-		_, first := utf8.DecodeRune(padded)
-		_, second := utf8.DecodeRune(padded[first:])
-		_, third := utf8.DecodeRune(padded[first+second:])
-		if third == 0 {
-			return dst
+// eachTrigram calls yield with the trigrams of a text in their order, and tells whether a word begins
+// and ends with each.
+func (e *Env) eachTrigram(s []byte, yield func(t trigram, starts, ends bool)) error {
+	first, second := ' ', ' '
+	var encoded [3 * utf8.UTFMax]byte
+	for at, size := 0, 1; size > 0; at += size {
+		if err := e.meter.Charge(trigramWork); err != nil {
+			return err
 		}
-		dst = append(dst, trigramOf(padded[:first+second+third]))
-		padded = padded[first:]
+		var c rune
+		if c, size = utf8.DecodeRune(s[at:]); !unicode.IsLetter(c) && !unicode.IsDigit(c) {
+			if c = ' '; second == ' ' {
+				continue
+			}
+		}
+		c = unicode.ToLower(c)
+		yield(trigramOf(utf8.AppendRune(utf8.AppendRune(utf8.AppendRune(encoded[:0], first), second), c)), second == ' ', c == ' ')
+		if first, second = second, c; c == ' ' {
+			first = ' '
+		}
 	}
+	return nil
 }
 
 func trigramOf(s []byte) trigram {
@@ -143,17 +142,23 @@ func (t trigram) String() string {
 
 // trigrams returns the trigrams of a text, sorted and each once.
 func (e *Env) trigrams(s []byte) ([]trigram, error) {
-	if err := e.meter.Charge(trigramWork * len(s)); err != nil {
+	var all []trigram
+	var seen map[trigram]bool // of a long text: sorting cannot be interrupted
+	if len(s) > 4096 {
+		seen = map[trigram]bool{}
+	}
+	err := e.eachTrigram(s, func(t trigram, _, _ bool) {
+		if !seen[t] {
+			if all = append(all, t); seen != nil {
+				seen[t] = true
+			}
+		}
+	})
+	if err != nil {
 		return nil, err
 	}
-	var all []trigram
-	words(s, func(word []byte) { all = appendTrigrams(all, word) })
-	return sortedTrigrams(all), nil
-}
-
-func sortedTrigrams(all []trigram) []trigram {
 	slices.SortFunc(all, compareTrigrams)
-	return slices.Compact(all)
+	return slices.Compact(all), nil
 }
 
 // compareTrigrams compares bytes as signed ones, as PostgreSQL does.
@@ -204,20 +209,14 @@ func wordSimilarity(strict bool) func(e *Env, a, b []byte) (float32, error) {
 		if err != nil {
 			return 0, err
 		}
-		if err := e.meter.Charge(trigramWork * len(b)); err != nil {
-			return 0, err
-		}
 		// The trigrams of the other text in order, and whether words begin and end there.
 		var in []trigram
 		var starts, ends []bool
-		words(b, func(word []byte) {
-			from := len(in)
-			in = appendTrigrams(in, word)
-			starts, ends = append(starts, make([]bool, len(in)-from)...), append(ends, make([]bool, len(in)-from)...)
-			starts[from], ends[len(in)-1] = true, true
+		err = e.eachTrigram(b, func(t trigram, first, last bool) {
+			in, starts, ends = append(in, t), append(starts, first), append(ends, last)
 		})
-		if len(want) == 0 || len(in) == 0 {
-			return 0, nil
+		if err != nil || len(want) == 0 || len(in) == 0 {
+			return 0, err
 		}
 		return e.bestPart(want, in, starts, ends, strict)
 	}
@@ -228,9 +227,6 @@ func wordSimilarity(strict bool) func(e *Env, a, b []byte) (float32, error) {
 // wanted: a trigram counts where it stands last.
 func (e *Env) bestPart(want, in []trigram, starts, ends []bool, strict bool) (best float32, err error) {
 	wanted := make([]bool, len(in))
-	for i, t := range in {
-		_, wanted[i] = slices.BinarySearchFunc(want, t, compareTrigrams)
-	}
 	share := func(found, distinct int) float32 { return float32(found) / float32(len(want)+distinct-found) }
 	last := map[trigram]int{}
 	found, distinct, start := 0, 0, -1
@@ -238,6 +234,10 @@ func (e *Env) bestPart(want, in []trigram, starts, ends []bool, strict bool) (be
 		start = 0
 	}
 	for end, t := range in {
+		if err := e.meter.Charge(trigramWork); err != nil {
+			return 0, err
+		}
+		_, wanted[end] = slices.BinarySearchFunc(want, t, compareTrigrams)
 		if start >= 0 || wanted[end] {
 			if _, seen := last[t]; !seen {
 				distinct++
