@@ -142,8 +142,18 @@ func bigFromDigits(s []byte, scale int32) Numeric {
 			digits = append(digits, c)
 		}
 	}
-	c, _ := new(big.Int).SetString(string(digits), 10)
-	return fromBig(c, scale)
+	return fromBig(readDigits(digits), scale)
+}
+
+// readDigits reads a long number by halves: SetString takes the square of its length.
+func readDigits(digits []byte) *big.Int {
+	if len(digits) <= 2048 {
+		n, _ := new(big.Int).SetString(string(digits), 10)
+		return n
+	}
+	half := len(digits) / 2
+	n := readDigits(digits[:half])
+	return n.Add(n.Mul(n, pow10(len(digits)-half)), readDigits(digits[half:]))
 }
 
 func parseNumericExponent(text, s []byte) (int, error) {
