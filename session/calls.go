@@ -14,6 +14,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/session/rowwise"
 	"polyreme/txn"
 )
 
@@ -22,6 +24,7 @@ type calls struct {
 	compiled map[functionKey]*compiled
 	reply    *pgwire.Reply // to the statement that runs
 	depth    int           // of the functions that run
+	triggers int           // among them
 	within   int           // subtransactions that they have open
 	atomic   bool          // the innermost cannot end the transaction
 }
@@ -110,6 +113,11 @@ func callFunction(ctx context.Context, s *Session, oid uint32, args []types.Valu
 	if err != nil {
 		return nil, err
 	}
+	if f.Trigger {
+		e := pgerr.New(pgerr.FeatureNotSupported, "trigger functions can only be called as triggers")
+		e.Where = "compilation of PL/pgSQL function \"" + f.declared.Name + "\" near line 1"
+		return nil, e
+	}
 	if f.declared.Strict && slices.ContainsFunc(args, types.Value.IsNull) {
 		return &plpgsql.Returned{}, nil
 	}
@@ -125,8 +133,13 @@ func (h *functionHost) invoke(ctx context.Context, f *compiled, args []types.Val
 	return got, err
 }
 
-// CallTrigger runs the function of a trigger. The row is that which it returns, nil for NULL.
-func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
+// RunRowwise implements txn.Host.
+func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
+	return rowwise.Run(ctx, h.client.Tx(), p, h.callTrigger)
+}
+
+// callTrigger is a rowwise.Caller.
+func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
 	host, leave, err := enterFunction(ctx, (*Session)(h), true)
 	if err != nil {
 		return nil, err
@@ -144,6 +157,8 @@ func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	if err != nil {
 		return nil, err
 	}
+	h.calls.triggers++
+	defer func() { h.calls.triggers-- }()
 	err = host.configured(f, func() (err error) {
 		row, err = plpgsql.CallTrigger(ctx, f.Function, host, t)
 		return err

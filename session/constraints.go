@@ -7,9 +7,11 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/txn"
 )
 
-// setConstraints is SET CONSTRAINTS: when the block's foreign keys are checked.
+// setConstraints is SET CONSTRAINTS: when the block's foreign keys are checked, and its constraint
+// triggers fire.
 // https://www.postgresql.org/docs/15/sql-set-constraints.html
 func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.ConstraintsSetStmt, r *pgwire.Reply) error {
 	if !s.client.InBlock() {
@@ -21,33 +23,25 @@ func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.Constrai
 	if err != nil {
 		return err
 	}
+	var named []uint32
 	for _, name := range t.Names {
-		if err := s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return s.checkDeferrable(cat, name) }); err != nil {
+		if err := s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return s.findConstraints(cat, name, t.Deferred, &named) }); err != nil {
 			return err
 		}
 	}
 	if err := s.client.Settle(ctx); err != nil {
 		return err
 	}
-	switch {
-	case t.Deferred:
-		err = s.client.Tx().DeferConstraints(ctx, &p.Portal)
-	case t.Names != nil:
-		err = pgerr.Unsupported("SET CONSTRAINTS of single constraints to IMMEDIATE is not supported").
-			WithHint("SET CONSTRAINTS ALL IMMEDIATE checks them all.")
-	default:
-		err = s.client.Tx().CheckConstraints(cat, p.Plan.Statement)
-	}
-	if err != nil {
+	if err := (txn.Constraints{Transaction: s.client.Tx()}).Set(ctx, &p.Portal, named, t.Deferred); err != nil {
 		return err
 	}
 	r.CommandComplete("SET CONSTRAINTS")
 	return nil
 }
 
-// checkDeferrable refuses names of constraints that are not there, or are not declared
+// findConstraints adds the constraints of a name to a list, and refuses to defer those that are not
 // deferrable. As in PostgreSQL the first schema of the search path that has one counts.
-func (s *Session) checkDeferrable(cat *catalog.Catalog, name *ast.RangeVar) error {
+func (s *Session) findConstraints(cat *catalog.Catalog, name *ast.RangeVar, deferred bool, list *[]uint32) error {
 	schemas := s.client.SearchPath()
 	if name.Schema != "" {
 		schema := cat.SchemaNamed(schemas, name.Schema)
@@ -64,10 +58,10 @@ func (s *Session) checkDeferrable(cat *catalog.Catalog, name *ast.RangeVar) erro
 			}
 			for i := range rel.Constraints {
 				if k := rel.Constraints[i]; k.Name == name.Name {
-					if !k.Deferrable {
+					if deferred && !k.Deferrable {
 						return pgerr.New(pgerr.WrongObjectType, "constraint %q is not deferrable", name.Name)
 					}
-					found = true
+					found, *list = true, append(*list, k.OID)
 				}
 			}
 		}

@@ -217,5 +217,7 @@ func (l *copyLoader) finish(ctx context.Context) error {
 	if err := l.flush(ctx); err != nil {
 		return err
 	}
-	return l.load.Finish(ctx)
+	skipped, err := l.load.Finish(ctx)
+	l.rows -= skipped
+	return err
 }

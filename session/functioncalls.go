@@ -19,6 +19,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.TextValue(""), f.sleep(args[0].Float64())
 	case "pg_cancel_backend", "pg_terminate_backend":
 		return f.callSignal(function, args)
+	case "pg_trigger_depth":
+		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
 		return types.TextValue(f.manager.config.Release), nil
 	}

@@ -123,6 +123,9 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 			return nil, err
 		}
 		result.Count = changed.Changed
+		if _, query := st.Raw.Stmt.(*ast.SelectStmt); query { // its WITH clause changes rows
+			result.Changes, result.Count = false, 0
+		}
 		if p.Plan.Result == nil {
 			return result, nil
 		}
@@ -143,7 +146,6 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.Result, rowsMax int) error {
 	txn.Watch(ctx, p.Rows)
 	defer txn.Unwatch(p.Rows)
-	const valueBytes = 40 // of a types.Value
 	var size int64
 	for rowsMax <= 0 || len(result.Rows) < rowsMax {
 		more, err := p.Rows.Next()
@@ -160,9 +162,8 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		row := make([]types.Value, len(p.Plan.Result))
 		for i := range row {
 			row[i] = p.Rows.Column(i).Clone()
-			size += valueBytes + int64(len(row[i].Bytes))
 		}
-		if size > h.client.Settings().WorkspaceBytes {
+		if size += types.Footprint(row); size > h.client.Settings().WorkspaceBytes {
 			return pgerr.New(pgerr.OutOfMemory, "the result of a query in a function takes more than %d kB", h.client.Settings().WorkspaceBytes>>10).
 				WithHint("Raise polyreme.workspace_mem.")
 		}

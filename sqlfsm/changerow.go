@@ -50,7 +50,12 @@ func (x *executor) changeRows(op *raftlog.Operation, result *raftlog.StatementRe
 // changed the row, or taken its key.
 func rowConflict(err error) bool {
 	_, violated := violationOf(err)
-	return violated || err == errRowChanged || err == errRowDeleted //nolint:errorlint // they come as they are
+	return violated || RowDiffers(err)
+}
+
+// RowDiffers tells whether a row change failed because the row is not as it was found.
+func RowDiffers(err error) bool {
+	return err == errRowChanged || err == errRowDeleted //nolint:errorlint // they come as they are
 }
 
 // changesRows tells whether a step of the entry travels as row changes.
@@ -81,6 +86,24 @@ func (x *executor) noteInsert(c *sqlite.Change) {
 func (w *Workspace) Numbers(relation uint32, row int64) bool {
 	lowest, known := w.view.executor.lowest["t"+strconv.FormatUint(uint64(relation), 10)]
 	return known && lowest != math.MinInt64 && row >= lowest
+}
+
+// PlaceOf returns a number for a row that stays the same where the workspace moves to another state:
+// its rowid, but for those that the transaction has inserted into a table that numbers them. These
+// are counted from 0 downwards.
+func (w *Workspace) PlaceOf(table string, rowid int64) int64 {
+	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 && rowid >= lowest {
+		return lowest - rowid
+	}
+	return rowid
+}
+
+// RowAt is the inverse of PlaceOf.
+func (w *Workspace) RowAt(table string, place int64) int64 {
+	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 && place <= 0 {
+		return lowest - place
+	}
+	return place
 }
 
 // Record has what the next operations do to rows kept, until Recorded is called. All that a

@@ -2,6 +2,8 @@ package sqlfsm
 
 import (
 	"errors"
+	"strconv"
+	"strings"
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -69,7 +71,7 @@ func (a *applier) checkDeferred(e *raftlog.Entry) error {
 		return nil
 	}
 	if e.ChangesSchema {
-		violated, err := stillViolated(a.writer.conn)
+		violated, err := stillViolated(a.writer.conn, nil)
 		if err != nil || violated == nil {
 			return err
 		}
@@ -79,12 +81,18 @@ func (a *applier) checkDeferred(e *raftlog.Entry) error {
 
 // stillViolated returns the error of the first row that names a key which is not there,
 // or nil: then what SQLite has counted was for constraints that are dropped.
-func stillViolated(conn *sqlite.Conn) (*pgerr.Error, error) {
+// waits, if not nil, tells the constraints that are not to be looked at yet.
+func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error, error) {
 	keys, err := foreignKeys(conn)
 	if err != nil {
 		return nil, err
 	}
+	all := true
 	for i := range keys {
+		if oid, _ := strconv.ParseUint(strings.TrimPrefix(keys[i].name, "f"), 10, 32); waits != nil && waits(uint32(oid)) {
+			all = false
+			continue
+		}
 		value, err := danglingKey(conn, &keys[i])
 		if err != nil {
 			return nil, err
@@ -95,7 +103,9 @@ func stillViolated(conn *sqlite.Conn) (*pgerr.Error, error) {
 			return &client, nil
 		}
 	}
-	conn.ForgiveForeignKeys()
+	if all {
+		conn.ForgiveForeignKeys()
+	}
 	return nil, nil
 }
 
@@ -109,11 +119,12 @@ func (w *Workspace) CheckAtOnce() error { return w.view.executor.checkAtOnce() }
 
 // CheckConstraints checks the foreign keys that the workspace has deferred so far. The
 // error is that of the first row that names a key which is not there.
-func (w *Workspace) CheckConstraints() error {
+// waits, if not nil, tells those that stay deferred.
+func (w *Workspace) CheckConstraints(waits func(oid uint32) bool) error {
 	if !w.Conn.DeferredForeignKeys() {
 		return nil
 	}
-	violated, err := stillViolated(w.Conn)
+	violated, err := stillViolated(w.Conn, waits)
 	if violated == nil {
 		return w.Err(err)
 	}

@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"strings"
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -20,6 +21,15 @@ const rowDigestColumnsMax = 1000
 func digestRow(encoded []byte) int64 {
 	sum := sha256.Sum256(encoded)
 	return int64(binary.LittleEndian.Uint64(sum[:]))
+}
+
+// SameRow returns the condition for columns to have the values of a row, and its one parameter.
+func SameRow(columns []string, row []types.Value) (sql string, param types.Value) {
+	var encoded []byte
+	for _, v := range row {
+		encoded = raftlog.AppendValue(encoded, v)
+	}
+	return rowDigest + "(" + strings.Join(columns, ", ") + ") = ?", types.IntValue(digestRow(encoded))
 }
 
 func registerRowDigest(conn *sqlite.Conn) error {

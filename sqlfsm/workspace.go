@@ -237,12 +237,12 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) error {
 	switch {
 	case errors.Is(err, sqlite.ErrStepLimit), errors.Is(err, sqlite.ErrWorkLimit):
 		return clientError(err)
-	case sqlite.Classify(err) != sqlite.Deterministic || w.Lost():
+	case sqlite.Classify(err) != sqlite.Deterministic || w.Lost() || RowDiffers(err):
 		return err
 	}
-	watch := w.view.executor.watch
-	w.view.executor.watch = nil
-	defer func() { w.view.executor.watch = watch }()
+	watch := w.view.executor.rowWatch // explain has a hook of its own
+	w.view.executor.rowWatch = rowWatch{}
+	defer func() { w.view.executor.rowWatch = watch }()
 	client, fault := explain(w.Conn, err, op, func(how manner, enough func() bool) error {
 		restore := w.view.sequences.rewind()
 		w.view.executor.rerun(how, enough)

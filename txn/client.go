@@ -93,6 +93,8 @@ type Host interface {
 	// CallFirst runs the functions that a statement calls before it, and adds their results to its
 	// parameters.
 	CallFirst(ctx context.Context, p *Portal) error
+	// RunRowwise runs a write that goes row by row in the transaction.
+	RunRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
 	// Terminate ends the connection of the client. Any goroutine may call it.
 	Terminate(why *pgerr.Error)
 }

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
+	"polyreme/service/notify"
 	"polyreme/sqlfsm"
 	"polyreme/txn/script"
 )
@@ -25,7 +26,11 @@ func (c *Client) CommitImplicit(ctx context.Context) error {
 // the transaction is over afterwards.
 func (c *Client) Commit(ctx context.Context) error {
 	t := c.tx
-	listening, err := c.prepareListening(ctx, t.listens)
+	var listening notify.Next
+	err := Constraints{t}.fire(ctx, nil)
+	if err == nil {
+		listening, err = c.prepareListening(ctx, t.listens)
+	}
 	if err == nil {
 		if err = (ending{t}).decide(ctx); err != nil {
 			c.listener.Undo(listening)
@@ -105,7 +110,7 @@ func (t ending) checkLeft() error {
 	if at < 0 {
 		return nil
 	}
-	err := t.place.workspace.CheckConstraints()
+	err := t.place.workspace.CheckConstraints(nil)
 	return t.translate(t.script.Steps[at].Plan, err)
 }
 

@@ -3,20 +3,73 @@ package txn
 import (
 	"context"
 	"errors"
+	"maps"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/plans"
 )
 
 // At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an
 // operation of the transaction, which keeps the statements that follow from failing there,
 // and IMMEDIATE is the workspace's alone: what is open is checked now, and again after each
-// statement.
+// statement. Constraint triggers wait here, and run as the last statements before COMMIT.
 
-// DeferConstraints is SET CONSTRAINTS ALL DEFERRED, the statement of p.
-func (t *Transaction) DeferConstraints(ctx context.Context, p *Portal) error {
+// constraints says when those of a transaction are checked. A copy stays as it is.
+type constraints struct {
+	all     ast.Tristate    // deferred by SET CONSTRAINTS ALL
+	named   map[uint32]bool // deferred by name since, or not
+	pending []deferredTrigger
+	amid    int // writes that run row by row: their foreign keys are open until they end
+}
+
+// deferredTrigger is the call of a constraint trigger for one row.
+type deferredTrigger struct {
+	constraint *catalog.Constraint
+	fire       func(context.Context) error
+}
+
+// Constraints is a transaction as its deferrable constraints see it.
+type Constraints struct{ *Transaction }
+
+// Deferred tells whether a constraint waits for the end of the transaction.
+func (t Constraints) Deferred(k *catalog.Constraint) bool {
+	if deferred, named := t.constraints.named[k.OID]; named {
+		return deferred
+	}
+	return k.Deferrable && (t.constraints.all == ast.On || t.constraints.all == ast.Unset && k.Deferred)
+}
+
+// Defer has a trigger fired when its constraint is not deferred any more.
+func (t Constraints) Defer(k *catalog.Constraint, fire func(context.Context) error) {
+	t.constraints.pending = append(t.constraints.pending, deferredTrigger{k, fire})
+}
+
+// Set is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
+func (t Constraints) Set(ctx context.Context, p *Portal, some []uint32, deferred bool) error {
+	c := &t.constraints
+	named := map[uint32]bool{}
+	switch {
+	case some != nil:
+		maps.Copy(named, c.named)
+	case deferred:
+		c.all = ast.On
+	default:
+		c.all = ast.Off
+	}
+	for _, oid := range some {
+		named[oid] = deferred
+	}
+	if c.named = named; !deferred {
+		if err := t.check(ctx); err != nil {
+			return err
+		}
+		return t.fire(ctx, t.Deferred)
+	}
 	if err := t.enter(ctx); err != nil {
 		return err
 	}
@@ -25,21 +78,65 @@ func (t *Transaction) DeferConstraints(ctx context.Context, p *Portal) error {
 		return t.workspaceFailed(ctx, err)
 	}
 	t.note(p).Operations = []raftlog.Operation{op}
-	t.checksAtOnce = false
 	return nil
 }
 
-// CheckConstraints is SET CONSTRAINTS ALL IMMEDIATE: it checks the foreign keys that the
-// transaction has deferred, in the words of a statement.
-func (t *Transaction) CheckConstraints(cat *catalog.Catalog, st *plan.Statement) error {
-	t.checksAtOnce = true
-	if t.place.workspace == nil {
+// check looks at the foreign keys that SET CONSTRAINTS has made immediate.
+func (t Constraints) check(ctx context.Context) error {
+	c, w := &t.constraints, t.place.workspace
+	if c.named == nil || c.amid > 0 || w == nil || !w.Conn.DeferredForeignKeys() {
 		return nil
 	}
-	err := t.place.workspace.CheckConstraints()
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	immediate := c.all == ast.Off
+	for _, deferred := range c.named {
+		immediate = immediate || !deferred
+	}
+	if !immediate {
+		return nil
+	}
+	err = w.CheckConstraints(func(oid uint32) bool {
+		_, k := cat.ConstraintByOID(oid)
+		return k != nil && t.Deferred(k)
+	})
 	var violated *pgerr.Error
 	if errors.As(err, &violated) {
-		return plan.TranslateError(cat, st, violated, rawValues, t.ValueEnv(cat))
+		return plan.TranslateError(cat, nil, violated, rawValues, t.ValueEnv(cat))
 	}
 	return err
+}
+
+// fire runs the triggers that wait, and those that they defer, but for those that wait on.
+func (t Constraints) fire(ctx context.Context, waits func(*catalog.Constraint) bool) error {
+	var left []deferredTrigger
+	for len(t.constraints.pending) > 0 {
+		due := t.constraints.pending
+		t.constraints.pending = nil
+		for _, d := range due {
+			if waits != nil && waits(d.constraint) {
+				left = append(left, d)
+			} else if err := d.fire(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	t.constraints.pending = left
+	return nil
+}
+
+// checkReplica refuses a write for which session_replication_role would switch foreign keys off.
+func checkReplica(p *plans.Plan, under *settings.State) error {
+	if !under.Replica || p.Target == 0 {
+		return nil
+	}
+	for _, oid := range append([]uint32{p.Target}, p.OtherTargets...) {
+		if r := p.Catalog.RelationByOID(oid); p.Catalog.HasForeignKeys(r) {
+			return pgerr.Unsupported("disabling the foreign keys of table \"%s\" is not supported", r.Name).
+				WithHint("Reset session_replication_role. ALTER TABLE ... DISABLE TRIGGER USER disables triggers alone.")
+		}
+	}
+	return nil
 }

@@ -41,6 +41,7 @@
 //
 // Writes (Client.writeWay):
 //
+//	with triggers, or functions for its rows                  (rowwise.go)   as parts, each in the workspace
 //	alone                                                     writeAlone     an entry; first a Trial, where its text does
 //	                                                                         not bound its work or others have locks
 //	in an implicit transaction without a workspace            writeLater     with the end of the transaction, or before

@@ -78,7 +78,7 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 	if here.workspace.Conn.DeferredForeignKeys() {
 		return nil
 	}
-	return meeting{t}.inTheWay(last, newest.CheckConstraints()) // of row changes they are left for the end
+	return meeting{t}.inTheWay(last, newest.CheckConstraints(nil)) // of row changes they are left for the end
 }
 
 // meeting is a transaction whose place is the newest state, for a while.

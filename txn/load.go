@@ -29,6 +29,9 @@ func (c *Client) Load(p *Portal) *Load { return &Load{client: c, portal: p} }
 
 // Add takes rows, whose values take about so many bytes.
 func (l *Load) Add(ctx context.Context, values []types.Value, rows, bytes int) error {
+	if l.portal.Plan.Rowwise != nil {
+		return l.keep(values, rows)
+	}
 	if l.stage == nil && l.bytes+bytes > loadEntryBytes {
 		l.stage = l.client.stage()
 		for _, op := range l.kept {
@@ -45,6 +48,17 @@ func (l *Load) Add(ctx context.Context, values []types.Value, rows, bytes int) e
 	op.Params, op.Sets = values, rows
 	l.kept = append(l.kept, op)
 	l.bytes += bytes
+	return nil
+}
+
+// keep takes rows that are written one by one when all are there.
+func (l *Load) keep(values []types.Value, rows int) error {
+	if l.bytes += int(types.Footprint(values)); int64(l.bytes) > l.client.settings.WorkspaceBytes {
+		return errTooManyRows
+	}
+	for i, width := 0, len(values)/rows; i < rows; i++ {
+		l.portal.Copied = append(l.portal.Copied, values[i*width:(i+1)*width])
+	}
 	return nil
 }
 
@@ -65,8 +79,20 @@ func (l *Load) Abandon() {
 	}
 }
 
-// Finish lets the rows take effect: at once outside of a transaction.
-func (l *Load) Finish(ctx context.Context) error {
+// Finish lets the rows take effect: at once outside of a transaction. It returns how many of them
+// triggers have left out.
+func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
+	if err := checkReplica(l.portal.Plan, l.client.settings); err != nil {
+		return 0, err
+	}
+	if l.portal.Plan.Rowwise == nil {
+		return 0, l.finishWhole(ctx)
+	}
+	result, err := l.client.writeRowwise(ctx, l.portal, true)
+	return int64(len(l.portal.Copied)) - result.Changed, err
+}
+
+func (l *Load) finishWhole(ctx context.Context) error {
 	operations := l.kept
 	if l.stage != nil {
 		if err := l.stage.Wait(); err != nil {

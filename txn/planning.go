@@ -120,13 +120,13 @@ func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Ca
 	c.settings = was.Settings
 	defer func() { c.settings = now }()
 	next, err := c.Plan(ctx, was.Raw, was.Text, was.Parameters(), cat, was.Literals)
-	if err != nil || was.ForCall == 0 {
-		return next, err
+	if err != nil {
+		return nil, err
 	}
-	if len(next.Calls) < was.ForCall || next.Calls[was.ForCall-1].Query == nil {
+	if next = next.Like(was); next == nil {
 		return nil, errSchemaConflict()
 	}
-	return next.OfCall(was.ForCall - 1), nil
+	return next, nil
 }
 
 // planSame is planAgain for a change of the schema that takes the place of the one before,

@@ -19,7 +19,11 @@ type Portal struct {
 	// Fixed tells that the client knows the columns: another plan must have the same.
 	Fixed bool
 
+	// Copied are the rows of a COPY FROM that goes row by row.
+	Copied [][]types.Value
+
 	called bool // Params has the results of the plan's Calls
+	whole  bool // it has begun as a write that does not go row by row
 }
 
 // Close ends the rows.
@@ -39,6 +43,9 @@ func (p *Portal) Renew(next *plans.Plan) error {
 		return errSchemaConflict()
 	}
 	p.Plan = next
+	if p.whole && next.Rowwise != nil {
+		return errRowwise
+	}
 	return nil
 }
 

@@ -109,7 +109,7 @@ func (r *rerun) all(ctx context.Context, was *script.Script) (err error) {
 // run runs the operations of a step in the workspace, and compares what they give.
 func (r *rerun) run(ctx context.Context, st *script.Step) error {
 	w := r.place.workspace
-	records, open := st.Rows && st.Ran == nil, w.Conn.DeferredForeignKeys()
+	records, open := st.Rows && st.Ran == nil && !st.Plan.Direct, w.Conn.DeferredForeignKeys()
 	if records {
 		w.Record()
 	}
@@ -180,10 +180,12 @@ func (r *rerun) replan(ctx context.Context, was *script.Step) (*script.Step, err
 	if err == nil && was.Plan.OfRows {
 		next = next.Rows
 	}
-	if err != nil || next == nil || next.Kind != was.Plan.Kind || !was.Plan.SameResult(next) {
+	if err != nil || next == nil || next.Kind != was.Plan.Kind || next.Rowwise != nil || !was.Plan.SameResult(next) {
 		return nil, errSchemaConflict()
 	}
-	st.Plan = next
+	if st.Plan = next; next.Direct { // its rows are what they are
+		return &st, nil
+	}
 	if next.Kind == plan.Write && st.Rows {
 		st.Ran = nil
 		return &st, st.WriteAnew(was.Ran)

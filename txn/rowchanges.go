@@ -59,7 +59,10 @@ func (w *writing) mayTravel() bool {
 
 // record runs the newest step of the script, and keeps what it does to rows.
 func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, err error) {
-	for i := range w.step.Operations {
+	if w.direct != nil {
+		w.step.Operations = w.direct()
+	}
+	for i := range w.step.Plan.Ops {
 		if each := w.step.Plan.Ops[i].EachRow; each != "" {
 			w.step.Operations[i].SQL = each
 		}
@@ -88,7 +91,7 @@ func (w *writing) owned() bool { return w.Plan.Effects.Has(effect.Draws) && w.va
 func (w *writing) travel() bool {
 	st := w.step
 	if w.changes == nil {
-		for i := range st.Operations {
+		for i := range st.Plan.Ops {
 			if op := &st.Plan.Ops[i]; op.EachRow != "" {
 				st.Operations[i].SQL = op.SQL
 			}
@@ -131,7 +134,7 @@ func (w *writing) writeFree(ctx context.Context) (result raftlog.StatementResult
 		if err != nil || len(rows) > locks.ItemsMax {
 			return result, false, err
 		}
-		g, taken, err := w.claimFree(ctx, rows)
+		g, taken, err := w.claimRows(ctx, rows, locks.Skip)
 		if err != nil {
 			return result, false, err
 		}
@@ -186,14 +189,18 @@ func (w *writing) findRows(ctx context.Context, locked []int64) ([]int64, error)
 	return slices.Compact(rows), nil
 }
 
-// claimFree claims the rows of a write, and returns those that others have.
-func (w *writing) claimFree(ctx context.Context, rows []int64) (g locks.Grant, taken []int64, err error) {
+// claimRows claims the rows of a write before it runs, and returns those that others have where it
+// does not wait for them.
+func (w *writing) claimRows(ctx context.Context, rows []int64, wait locks.Wait) (g locks.Grant, taken []int64, err error) {
+	if w.Plan.Temporary {
+		return g, nil, nil
+	}
+	table := locks.Item{Key: locks.Key{Relation: w.Plan.Target, Whole: true}, Mode: locks.RowExclusive}
 	mode := locks.ForNoKeyUpdate
 	if w.Plan.Effects.Has(effect.Deletes) {
 		mode = locks.ForUpdate
 	}
 	if w.barred(w.Plan) {
-		table := locks.Item{Key: locks.Key{Relation: w.Plan.Target, Whole: true}, Mode: locks.RowExclusive}
 		if _, err := w.claims.take(ctx, locks.Claim{Items: []locks.Item{table}}); err != nil {
 			return g, nil, err
 		}
@@ -204,12 +211,17 @@ func (w *writing) claimFree(ctx context.Context, rows []int64) (g locks.Grant, t
 			items = append(items, it)
 		}
 	}
-	if len(items) == 0 {
+	switch {
+	case len(items) == 0:
 		return g, nil, nil
+	case len(items) >= locks.ItemsMax:
+		items, wait = []locks.Item{locks.WholeTable(w.Plan.Target)}, locks.Block
+	case wait == locks.Block:
+		items = slices.Insert(items, 0, table)
 	}
-	g, err = w.claims.take(ctx, locks.Claim{Items: items, Wait: locks.Skip})
+	g, err = w.claims.take(ctx, locks.Claim{Items: items, Wait: wait})
 	for i, held := range g.Held {
-		if !held {
+		if !held && wait == locks.Skip {
 			taken = append(taken, items[i].Key.Row)
 		}
 	}

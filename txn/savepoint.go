@@ -29,15 +29,15 @@ type mark struct {
 	settings *settings.State // in force
 	base     *settings.State // outside of SET LOCAL
 
-	checksAtOnce bool
-	readOnly     bool
+	constraints constraints
+	readOnly    bool
 }
 
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
 	return mark{
 		steps: len(t.script.Steps), claims: t.claims.held.Len(), locks: len(t.locks), listens: len(t.listens),
-		values: t.values.Mark(), settings: t.settings, base: t.base, checksAtOnce: t.checksAtOnce, readOnly: t.ReadOnly,
+		values: t.values.Mark(), settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
 	}
 }
 
@@ -126,7 +126,7 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
-	t.checksAtOnce, t.ReadOnly = to.checksAtOnce, to.readOnly
+	t.constraints, t.ReadOnly = to.constraints, to.readOnly
 	t.Use(to.settings, to.base)
 	rebuilt := t.place.lost
 	if rebuilt {
@@ -213,6 +213,3 @@ func (t *Transaction) again() {
 	next.savepoints = t.savepoints[:1]
 	t.Use(to.settings, to.base)
 }
-
-// Chain begins the next transaction with modes of the last.
-func (c *Client) Chain(m Modes) { c.Begin(Explicit).Modes = m }

@@ -44,11 +44,11 @@ type Transaction struct {
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
-	script       script.Script
-	savepoints   []savepoint
-	waiting      []waiting // the last steps of the script, which have not run yet
-	values       sequence.Drawn
-	checksAtOnce bool // deferred constraints are checked after each statement
+	script      script.Script
+	savepoints  []savepoint
+	waiting     []waiting // the last steps of the script, which have not run yet
+	values      sequence.Drawn
+	constraints constraints
 
 	place  place
 	reader *sqlfsm.Reader // the one snapshot of a transaction that has one and does not write

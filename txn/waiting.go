@@ -151,7 +151,9 @@ func (t *Transaction) replanWaiting(ctx context.Context) error {
 		if !w.portal.Plan.SameResult(next) {
 			return ErrPlanChanged()
 		}
-		w.portal.Plan = next
+		if err := w.portal.Renew(next); err != nil {
+			return err
+		}
 		w.step = t.add(w.portal)
 		if own := t.schema(); own != nil {
 			cat = own

@@ -33,6 +33,8 @@ var wayNames = [...]string{
 // Way says which way a statement would take now.
 func (c *Client) Way(p *plans.Plan) string {
 	switch {
+	case p.Rowwise != nil:
+		return "a workspace, row by row, then the log"
 	case p.Kind == plan.Read || p.Kind == plan.Copy:
 		return wayNames[c.queryWay(p)]
 	case c.tx == nil && !p.Bounded && p.Kind == plan.Write:

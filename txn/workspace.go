@@ -152,10 +152,7 @@ func (t *Transaction) run(ctx context.Context, under environment, operations []r
 			result.Rows = got.Rows
 		}
 	}
-	if t.checksAtOnce {
-		return result, w.CheckConstraints()
-	}
-	return result, nil
+	return result, Constraints{t}.check(ctx)
 }
 
 // runStep runs a step for the first time.

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"polyreme/locks"
@@ -27,9 +28,24 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 			return result, false, err
 		}
 	}
+	if err := checkReplica(p.Plan, c.settings); err != nil {
+		return result, false, err
+	}
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}
+	if p.whole = p.Plan.Rowwise == nil; p.whole {
+		if result, later, err = c.writeWhole(ctx, p, last, hold); !errors.Is(err, errRowwise) || p.Plan.Rowwise == nil {
+			return result, later, err
+		}
+		p.whole = false
+	}
+	result, err = c.writeRowwise(ctx, p, last)
+	return result, false, err
+}
+
+// writeWhole is Write where SQLite runs the statement as a whole.
+func (c *Client) writeWhole(ctx context.Context, p *Portal, last bool, hold func() Answer) (result raftlog.StatementResult, later bool, err error) {
 	if p.Plan.Effects.Has(effect.Calls) {
 		return result, false, errCallsWithin()
 	}
@@ -75,8 +91,8 @@ func (c *Client) CheckWritable(command string) error {
 
 // write runs a write in the workspace.
 func (t *Transaction) write(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if t.script.Bytes() > t.settings.WorkspaceBytes {
-		return result, errTooManyRows
+	if err := t.checkRoom(); err != nil {
+		return result, err
 	}
 	if p.Plan.Effects == effect.Notifies && p.Plan.Result == nil { // NOTIFY depends on no data, and has no result
 		t.add(p)
@@ -91,6 +107,14 @@ func (t *Transaction) write(ctx context.Context, p *Portal) (result raftlog.Stat
 	return result, nil
 }
 
+// checkRoom refuses more steps where the script has all the memory that it may.
+func (t *Transaction) checkRoom() error {
+	if t.script.Bytes() > t.settings.WorkspaceBytes {
+		return errTooManyRows
+	}
+	return nil
+}
+
 // writing is a write that runs in the workspace.
 type writing struct {
 	*Transaction
@@ -99,6 +123,8 @@ type writing struct {
 	rows    bool                 // the log is to have the rows that it changes
 	changes *[]raftlog.Operation // these, where they can travel
 	drawn   sequence.Mark        // what nextval had given before
+	// direct makes the operations of a write that is given its rows (rowwise.go), nil for all others.
+	direct func() []raftlog.Operation
 }
 
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
@@ -116,7 +142,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 		}
 	}
 	w.step = t.add(p)
-	if w.rows && p.Plan.Bounded && len(t.script.Steps) > script.StatementsMax {
+	if w.rows && p.Plan.Bounded && (p.Plan.ForPart > 0 || len(t.script.Steps) > script.StatementsMax) {
 		t.script.Unnumber(w.step)
 	}
 	if !w.rows && (w.showsAtOnce() || p.Plan.Kind == plan.Write && p.Plan.Effects.Has(effect.AsksDrawn)) {
@@ -125,6 +151,9 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 	result, err := w.writeClaimed(ctx)
 	if tooMuchWork(err) && w.mayTravel() {
 		return w.writeOnce(ctx)
+	}
+	if err == nil && p.Plan.ForPart > 0 && len(w.step.Operations) == 0 { // it has drawn values, for rows that travel
+		t.script.Drop()
 	}
 	w.step.Bulk = !w.step.Rows && result.Changed > locks.ItemsMax
 	return result, err
@@ -150,7 +179,7 @@ func (w *writing) writeClaimed(ctx context.Context) (raftlog.StatementResult, er
 		result, err := w.execute(ctx)
 		var move func(context.Context) (bool, error)
 		switch {
-		case !w.place.fresh && w.place.workspace != nil && w.Plan.Doubtful(&result, err):
+		case !w.place.fresh && w.place.workspace != nil && !w.Plan.Direct && w.Plan.Doubtful(&result, err):
 			move = func(ctx context.Context) (bool, error) { return w.lookAgain(ctx) }
 		case err != nil:
 			return result, err
@@ -171,7 +200,7 @@ func (w *writing) writeClaimed(ctx context.Context) (raftlog.StatementResult, er
 				return result, err
 			}
 			if len(items) == 0 {
-				return result, w.settle(ctx, held, w.Plan.GivesKeys())
+				return result, w.settle(ctx, held, w.Plan.GivesKeys() || w.Plan.Direct)
 			}
 			g, err := w.claims.take(ctx, locks.Claim{Items: items, Keyed: w.Plan.Keyed()})
 			if err != nil {
@@ -211,7 +240,7 @@ func (w *writing) settle(ctx context.Context, held int, meets bool) error {
 	case !w.rows:
 	case w.travel():
 		w.dropClaims(ctx, held)
-	case w.isolated() && !w.owned():
+	case w.isolated() && !w.owned(), w.Plan.Direct:
 		return errTooManyRows
 	}
 	if meets {

@@ -25,7 +25,9 @@ func (e *expressions) statement(own string) []string {
 	e.column = ""
 	text := func() string { return "(" + e.any(e.IntN(depthMax+1)) + ")::text" }
 	id := 1 + e.IntN(60)
-	switch e.IntN(12) {
+	switch e.IntN(13) {
+	case 12:
+		return e.triggered("hostile." + own)
 	case 0, 1, 2:
 		return []string{"SELECT " + e.any(depthMax)}
 	case 3:
@@ -69,5 +71,18 @@ func (e *expressions) declared(table string) []string {
 	return []string{ // an attack ends with its first error: the table may be there
 		"DROP TABLE IF EXISTS " + table, "CREATE TABLE " + table + "(" + strings.Join(columns, ", ") + ")",
 		"INSERT INTO " + table + "(id) VALUES (1), (2)", "UPDATE " + table + " SET v = v || v WHERE id = 1", "DROP TABLE " + table,
+	}
+}
+
+// triggered attacks by a trigger, which may fire itself or never end.
+func (e *expressions) triggered(table string) []string {
+	e.column = "NEW.v"
+	then := []string{"NULL", "NULL", "INSERT INTO " + table + " VALUES (NEW.id + 1)", "LOOP DELETE FROM " + table + "; END LOOP"}[e.IntN(4)]
+	return []string{
+		"DROP TABLE IF EXISTS " + table, "CREATE TABLE " + table + "(id int, v text)",
+		fmt.Sprintf("CREATE OR REPLACE FUNCTION %s() RETURNS trigger LANGUAGE plpgsql AS $f$ BEGIN NEW.v := (%s)::text; %s; RETURN NEW; END $f$", table, e.any(2), then),
+		fmt.Sprintf("CREATE TRIGGER t %s INSERT OR UPDATE ON %s FOR EACH ROW EXECUTE FUNCTION %[2]s()", []string{"BEFORE", "AFTER"}[e.IntN(2)], table),
+		fmt.Sprintf("INSERT INTO %s SELECT n, 'v' FROM generate_series(1, %d) n", table, []int{2, 1000, 1000000}[e.IntN(3)]),
+		"UPDATE " + table + " SET v = v || v", "DROP TABLE " + table,
 	}
 }

@@ -21,7 +21,10 @@ type taken struct {
 }
 
 func (s *numbers) tables() string {
-	return "CREATE TABLE numbers(key int PRIMARY KEY, n int NOT NULL); INSERT INTO numbers VALUES (1, 0); CREATE TABLE numbered(n int)"
+	return "CREATE TABLE numbers(key int PRIMARY KEY, n int NOT NULL); INSERT INTO numbers VALUES (1, 0); CREATE TABLE numbered(n int);" +
+		`CREATE TABLE ticket(n int); CREATE FUNCTION number() RETURNS trigger LANGUAGE plpgsql AS
+		'BEGIN UPDATE numbers SET n = n + 1 WHERE key = 1 RETURNING n INTO NEW.n; RETURN NEW; END';
+		CREATE TRIGGER number BEFORE INSERT ON ticket FOR EACH ROW EXECUTE FUNCTION number()`
 }
 
 func (s *numbers) clients() int { return 3 }
@@ -36,7 +39,10 @@ func (s *numbers) step(w *worker) {
 		}
 		return err
 	}
-	switch w.random.IntN(4) {
+	switch w.random.IntN(5) {
+	case 4:
+		t.kind = "triggered"
+		t.outcome = outcomeOf(show("INSERT INTO ticket DEFAULT VALUES RETURNING n"))
 	case 0:
 		t.kind = "returned"
 		t.outcome = outcomeOf(show(raise + " RETURNING n"))

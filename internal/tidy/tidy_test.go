@@ -23,12 +23,12 @@ var floors = map[string]int{
 	"raftlog": 1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
 	"pgsql/builtin": 1, "pgsql/settings": 1, "pgsql/copyfmt": 1, "pgsql/textsearch": 1,
 	"sqlfsm": 2, "snapshot": 2, "locks": 2,
-	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
+	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/trigger": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
 	"pgsql/replay": 2,
 	"cluster":      3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
 	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
 	"pgwire": 4, "txn": 4,
-	"session":      5,
+	"session": 5, "session/rowwise": 5,
 	"node":         6,
 	"cmd/polyreme": 7,
 }
@@ -41,6 +41,7 @@ var neighbours = map[[2]string]string{
 	{"pgsql/parse", "pgsql/parse/ast"}:    "the parser makes the tree",
 	{"pgsql/replay", "pgsql/plan"}:        "catalog functions print expressions",
 	{"service/sweep", "service/plans"}:    "a plan's operations",
+	{"session", "session/rowwise"}:        "triggers are functions of the session",
 	{"txn/script", "service/plans"}:       "a step has its plan",
 	{"txn/script", "txn/resultset"}:       "rows that a step gave are compared",
 	{"service/rowlocks", "service/plans"}: "what a plan reads",
@@ -48,7 +49,7 @@ var neighbours = map[[2]string]string{
 
 // steps are the rooms of one floor through which a statement goes when it is planned. Each may
 // import those before it.
-var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/emit", "pgsql/deparse", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/ddl", "pgsql/plan"}
+var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/emit", "pgsql/deparse", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/ddl", "pgsql/plan"}
 
 // doors are the modules that only one room may import.
 var doors = map[string][]string{

@@ -268,6 +268,8 @@ func aggregateForbidden(c Clause) string {
 		return "index predicates"
 	case InGenerated:
 		return "column generation expressions"
+	case InTriggerWhen:
+		return "trigger WHEN conditions"
 	case InUsing:
 		return "transform expressions"
 	case inMergeWhen:

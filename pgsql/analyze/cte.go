@@ -42,7 +42,7 @@ func (c *selection) with(w *ast.WithClause) {
 			}
 			c.finishCTE(x, def)
 		}
-		if some, blind := changes(w); ok && some && (blind || tree.VolatileQuery(x.Query)) {
+		if some, blind := changes(w); ok && some && (blind || c.Steps.Rowwise && len(x.Query.Locking) > 0 || tree.VolatileQuery(x.Query)) {
 			c.keepCTE(x)
 		}
 		c.s.ctes = append(c.s.ctes, x)

@@ -292,7 +292,7 @@ func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	if l, ok := left.(*tree.Row); ok {
-		if r, ok := right.(*tree.Row); ok {
+		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() {
 			return a.DistinctRows(l, r, e.Not, e.Pos())
 		}
 	}

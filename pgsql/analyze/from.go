@@ -139,7 +139,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
 		if slices.Contains(c.updated, rel) {
-			c.Fail(rv.Pos(), pgerr.Unsupported("reading table \"%s\" after INSERT ... ON CONFLICT DO UPDATE in the same statement is not supported", rel.Name))
+			c.Steps.DemandRows()
 		}
 		if rel.View != nil && rel.View.Empty {
 			c.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).

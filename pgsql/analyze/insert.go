@@ -15,7 +15,7 @@ import (
 func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	sc, t, q := m.open(s.With, s.Rel, "insert into")
 	m.Effects |= effect.Inserts
-	p := &tree.Insert{With: q, Target: t.Entry, Columns: m.insertColumns(s, t)}
+	p := &tree.Insert{With: q, Target: t.Entry, Checks: t.checks, Columns: m.insertColumns(s, t)}
 	switch {
 	case s.Query == nil:
 		p.Columns = nil
@@ -91,7 +91,7 @@ func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 				xs[k] = nil
 				continue
 			}
-			xs[k] = m.assign(x, p.Columns[k], x.Position())
+			xs[k] = m.Assign(x, p.Columns[k], x.Position())
 		}
 		p.Rows[i] = xs
 	}
@@ -140,17 +140,17 @@ func (m Modifier) insertSelect(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 	p.Columns = append([]*catalog.Column{}, p.Columns[:len(cols)]...)
 	for i, t := range cols {
 		if t.X.Type() == types.UnknownOID {
-			t.X = m.assign(t.X, p.Columns[i], t.X.Position())
+			t.X = m.Assign(t.X, p.Columns[i], t.X.Position())
 		}
 	}
 	p.Source = m.QueryEntry(outer, q)
 	for i, c := range p.Columns {
 		m.checkGenerated(c, s.Override)
 		if s.Override == ast.OverrideUser && c.Identity != 0 {
-			p.Values = append(p.Values, m.defaultOf(c))
+			p.Values = append(p.Values, m.DefaultOf(c))
 			continue
 		}
-		p.Values = append(p.Values, m.assign(tree.NewVar(p.Source, i, cols[i].X.Position()), c, cols[i].X.Position()))
+		p.Values = append(p.Values, m.Assign(tree.NewVar(p.Source, i, cols[i].X.Position()), c, cols[i].X.Position()))
 	}
 }
 
@@ -160,7 +160,7 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 	for r, row := range p.Rows {
 		for i, x := range row {
 			if x == nil && p.Columns[i].Generated == 0 {
-				p.Rows[r][i] = m.defaultOf(p.Columns[i])
+				p.Rows[r][i] = m.DefaultOf(p.Columns[i])
 			}
 		}
 	}
@@ -173,10 +173,10 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 		}
 		p.Columns = append(p.Columns, c)
 		for r := range p.Rows {
-			p.Rows[r] = append(p.Rows[r], m.defaultOf(c))
+			p.Rows[r] = append(p.Rows[r], m.DefaultOf(c))
 		}
 		if p.Source != nil {
-			p.Values = append(p.Values, m.defaultOf(c))
+			p.Values = append(p.Values, m.DefaultOf(c))
 		}
 	}
 	m.computeGenerated(p)
@@ -274,6 +274,7 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 		if k.Kind != catalog.PrimaryKey && k.Kind != catalog.Unique {
 			m.Failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
 		}
+		c.Arbiter = k.Index
 		for _, num := range k.Columns {
 			c.Keys = append(c.Keys, tree.VarOf(c.Index, num))
 		}
@@ -297,8 +298,8 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 				continue
 			}
 		}
-		if keys := m.indexKeys(s, c.Index, ix); keysAmong(keys, wanted) && keysAmong(wanted, keys) {
-			c.Keys, c.Only = keys, only
+		if keys := m.IndexKeys(s, c.Index, ix); keysAmong(keys, wanted) && keysAmong(wanted, keys) {
+			c.Keys, c.Only, c.Arbiter = keys, only, ix.OID
 			return
 		}
 	}
@@ -316,8 +317,8 @@ func (m Modifier) inferElem(s *Scope, r *tree.Entry, el *ast.IndexElem) tree.Exp
 	return tree.VarOf(r, c.Num)
 }
 
-// indexKeys returns the keys of an index over an entry of its table.
-func (m Modifier) indexKeys(s *Scope, r *tree.Entry, ix *catalog.Index) []tree.Expr {
+// IndexKeys returns the keys of an index over an entry of its table.
+func (m Modifier) IndexKeys(s *Scope, r *tree.Entry, ix *catalog.Index) []tree.Expr {
 	keys := make([]tree.Expr, len(ix.Columns))
 	for i, c := range ix.Columns {
 		if c.Num != 0 {

@@ -110,6 +110,10 @@ func (g *merging) when(w *ast.MergeWhen) {
 		g.Effects |= effect.Updates
 		c.Set = g.assignments(s, tableWritten(g.target), w.Set)
 	}
+	if g.Steps.Rowwise {
+		g.Steps.First = append(g.Steps.First, tree.Step{Change: c, Query: q, Counts: true})
+		return
+	}
 	k := g.keep(q)
 	g.Steps.Last = append(g.Steps.Last, tree.Step{Change: g.changeOf(k, c, id), Counts: true})
 	g.once = append(g.once, k.rows)
@@ -126,6 +130,10 @@ func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
 	}
 	p.Given = p.Columns
 	g.CompleteColumns(p)
+	if g.Steps.Rowwise {
+		g.Steps.First = append(g.Steps.First, tree.Step{Insert: p, Query: q, Counts: true})
+		return
+	}
 	k := g.keep(q)
 	next := &tree.Insert{With: &tree.Query{Level: q.Level}, Target: g.target, Given: p.Given, Columns: p.Columns, Source: k.rows}
 	for _, x := range p.Rows[0] {

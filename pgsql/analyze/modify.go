@@ -17,8 +17,8 @@ type Modifier struct {
 	outer *selection // the query around it, of a statement in WITH
 }
 
-// assign makes x what the column stores (transformAssignedExpr).
-func (b *Builder) assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
+// Assign makes x what the column stores (transformAssignedExpr).
+func (b *Builder) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 	if x.Type() == c.Type && c.Typmod < 0 {
 		return x
 	}
@@ -31,13 +31,13 @@ func (b *Builder) assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 	return y
 }
 
-// defaultOf is the value that a column gets where none is given.
-func (m Modifier) defaultOf(c *catalog.Column) tree.Expr {
+// DefaultOf is the value that a column gets where none is given.
+func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
 	switch {
 	case c.Identity != 0 && c.OwnedSequence != 0:
 		return m.nextValue(c)
 	case c.Generated == 0 && m.storedDefault(c) != "":
-		return m.assign(m.catalogExprIn(&Scope{}, m.storedDefault(c), InDefault), c, -1)
+		return m.Assign(m.catalogExprIn(&Scope{}, m.storedDefault(c), InDefault), c, -1)
 	}
 	return &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)}
 }
@@ -54,7 +54,7 @@ func (m Modifier) storedDefault(c *catalog.Column) string {
 // nextValue is nextval() of the sequence that an identity column owns.
 func (m Modifier) nextValue(c *catalog.Column) tree.Expr {
 	x := m.callNamed("nextval", []tree.Expr{tree.NewInt(int64(c.OwnedSequence), types.RegclassOID)}, -1)
-	return m.assign(x, c, -1)
+	return m.Assign(x, c, -1)
 }
 
 // catalogExprIn analyzes a stored expression as part of the given clause.
@@ -80,7 +80,7 @@ func generatedColumns(rel *catalog.Relation) []*catalog.Column {
 // generatedValue is the expression of a generated column over the new values of
 // the others.
 func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, values func(num int16) tree.Expr) tree.Expr {
-	x := m.assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
+	x := m.Assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 		if v, ok := y.(*tree.Var); ok && v.Entry == r {
 			return values(r.Columns[v.Col].Num)

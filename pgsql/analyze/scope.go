@@ -35,13 +35,14 @@ const (
 	inWindow
 	inAggregate
 	inFilter
+	inMergeWhen
 	InDefault
 	InCheck
 	InIndex
 	InIndexPredicate
 	InGenerated
 	InUsing
-	inMergeWhen
+	InTriggerWhen
 )
 
 // Scope is one level of a query: what its names mean.
@@ -307,11 +308,11 @@ func (a *Analyzer) missingFrom(s *Scope, rel string, pos int) {
 }
 
 // systemColumn answers tableoid, ctid, xmin and xmax; the others have no counterpart.
-func (b *Builder) systemColumn(s *Scope, r *tree.Entry, name string, pos int) tree.Expr {
+func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) tree.Expr {
 	if r.Kind != tree.RelationEntry || r.Relation == nil || !IsSystemColumn(name) {
 		return nil
 	}
-	b.checkSystemColumn(s.clause, name, pos)
+	a.checkSystemColumn(s.clause, name, pos)
 	switch name {
 	case "tableoid":
 		return &tree.Const{Base: tree.Typed(types.OidOID, -1, pos), Val: types.IntValue(int64(r.Relation.OID))}
@@ -328,11 +329,15 @@ func (b *Builder) systemColumn(s *Scope, r *tree.Entry, name string, pos int) tr
 			return rowVersion(r, pos)
 		case "xmax":
 			if s.upserts { // PostgreSQL has locked the rows that were there
-				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: "iif(pg_row_updated($1), $2, 0)", Args: []tree.Expr{rowIDOf(r), rowVersion(r, pos)}}
+				sql := "iif(pg_row_updated($1), $2, 0)"
+				if a.Steps.Rowwise { // in the place of the rowid is whether there was one
+					sql = "iif($1, $2, 0)"
+				}
+				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: sql, Args: []tree.Expr{rowIDOf(r), rowVersion(r, pos)}}
 			}
 			return &tree.Const{Base: tree.Typed(types.XidOID, -1, pos), Val: types.IntValue(0)}
 		}
-		b.Fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
+		a.Fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
 	case "ctid":
 		return rowIDAs(types.TidOID, r, pos)
 	}

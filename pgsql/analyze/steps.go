@@ -44,7 +44,7 @@ func (k *Keeping) later(target *tree.Entry, returning []tree.Target, changed fun
 	out := slices.Clone(returning)
 	for i := range out {
 		if tree.HasQuery(out[i].X) {
-			k.Fail(out[i].X.Position(), pgerr.Unsupported("a sub-query in RETURNING is not supported in this statement"))
+			k.Steps.DemandRows()
 		}
 		out[i].X = tree.Rewrite(out[i].X, func(x tree.Expr) tree.Expr {
 			v, ok := x.(*tree.Var)

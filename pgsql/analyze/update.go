@@ -15,7 +15,7 @@ import (
 func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	sc, t, q := m.open(s.With, s.Rel, "update")
 	m.Effects |= effect.Updates
-	c := &tree.Change{From: q, Target: t.Entry, Where: t.shown}
+	c := &tree.Change{From: q, Target: t.Entry, Where: t.shown, Checks: t.checks}
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
 	c.Set = m.assignments(sc, t, s.Set)
 	m.finishChange(sc, c, s.Where, s.Returning)
@@ -76,11 +76,11 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 			if c.Generated != 0 {
 				continue
 			}
-			out = append(out, tree.Assignment{Column: c, X: m.defaultOf(c)})
+			out = append(out, tree.Assignment{Column: c, X: m.DefaultOf(c)})
 			continue
 		}
 		m.checkUpdatable(c)
-		out = append(out, tree.Assignment{Column: c, X: m.assign(x, c, x.Position())})
+		out = append(out, tree.Assignment{Column: c, X: m.Assign(x, c, x.Position())})
 	}
 	s.clause = saved
 	return m.regenerate(r, rel, out)

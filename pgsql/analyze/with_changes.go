@@ -35,6 +35,10 @@ func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	switch s := def.Query.(type) {
 	case *ast.InsertStmt:
 		p := m.Insert(s)
+		if m.Steps.Rowwise {
+			returning, k = m.rowwise(tree.Step{Insert: p}, &p.Returning)
+			break
+		}
 		if p.Conflict != nil {
 			k, returning = m.insertFirst(p)
 			break
@@ -57,7 +61,24 @@ func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	c.finishCTE(x, def)
 }
 
+// rowwise adds a step that goes row by row, and returns its RETURNING as later ones read it.
+func (m Modifier) rowwise(step tree.Step, returning *[]tree.Target) ([]tree.Target, *Keeping) {
+	k, kept := &Keeping{Modifier: m, query: &tree.Query{}}, slices.Clone(*returning)
+	if kept != nil {
+		k.rows = m.Steps.NewKept(&m.Common, &tree.Level{})
+	}
+	for i := range kept {
+		kept[i].X = k.push(kept[i].X)
+	}
+	*returning, step.Keep = k.query.Targets, k.rows
+	m.Steps.First = append(m.Steps.First, step)
+	return kept, k
+}
+
 func (m Modifier) changeInWith(c *tree.Change) ([]tree.Target, *Keeping) {
+	if m.Steps.Rowwise {
+		return m.rowwise(tree.Step{Change: c}, &c.Returning)
+	}
 	next, returning, k := m.ChangeLater(c)
 	m.Steps.Last = append(m.Steps.Last, tree.Step{Change: next})
 	return returning, k
@@ -68,7 +89,7 @@ func (m Modifier) changeInWith(c *tree.Change) ([]tree.Target, *Keeping) {
 func (m Modifier) insertFirst(p *tree.Insert) (*Keeping, []tree.Target) {
 	rel := p.Target.Relation
 	if slices.ContainsFunc(m.inserted, func(r *tree.Entry) bool { return r.Relation == rel }) {
-		m.Fail(-1, pgerr.Unsupported("several INSERT ... ON CONFLICT into table \"%s\" in one statement are not supported", rel.Name))
+		m.Steps.DemandRows()
 	}
 	returning := p.Returning
 	p.Returning = nil

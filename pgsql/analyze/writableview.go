@@ -20,6 +20,7 @@ type written struct {
 	view        *catalog.Relation // the statement names it, or nil
 	item        Item              // what its names mean
 	shown       tree.Expr         // the condition of the view
+	checks      []tree.ViewCheck  // what new rows must meet of it, from the innermost view on
 }
 
 // tableWritten is a table that a statement names.
@@ -27,6 +28,9 @@ func tableWritten(r *tree.Entry) *written { return &written{Entry: r, item: Item
 
 // verbs are how messages call the statements.
 var verbs = map[string][2]string{"insert into": {"inserting into", "INSERT"}, "update": {"updating", "UPDATE"}, "delete from": {"deleting from", "DELETE"}}
+
+// events are what the statements are to triggers.
+var events = map[string]catalog.TriggerType{"insert into": catalog.OnInsert, "update": catalog.OnUpdate, "delete from": catalog.OnDelete}
 
 // open opens the scope of a statement that changes a relation: its WITH clause and what it changes
 // under its alias.
@@ -40,20 +44,32 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
 	from := c.viewEntry(rel, rv.Pos())
-	table, columns, shown := m.table(rel, from, verb)
+	var checks []tree.ViewCheck
+	table, columns, shown := m.table(from, verb, false, &checks)
+	if table.View != nil || checks != nil && events[verb] != catalog.OnDelete {
+		m.Steps.DemandRows()
+	}
 	table.Owner, table.Target = &s.Level, true
 	table.Alias, table.Aliased = rel.Name, rv.Alias != nil
 	if rv.Alias != nil {
 		table.Alias = rv.Alias.Name
 	}
-	t := &written{Entry: table, view: rel, shown: shown}
+	t := &written{Entry: table, view: rel, shown: shown, checks: checks}
 	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true}
 	return s, t, q
 }
 
 // table returns the table whose rows the entry of a view shows, and what its columns are of these.
-func (m Modifier) table(view *catalog.Relation, r *tree.Entry, verb string) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
-	q := r.Query
+// A view with INSTEAD OF triggers is its own table. checked tells that one above has CASCADED CHECK OPTION.
+func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree.ViewCheck) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
+	q, view := r.Query, r.View
+	if view.WrittenInstead(events[verb]) {
+		r.Relation = view
+		for i, c := range view.Columns {
+			columns = append(columns, itemColumn{c.Name, tree.NewVar(r, i, -1)})
+		}
+		return r, columns, nil
+	}
 	if why := tree.NotWritable(q); why != "" {
 		words := verbs[verb]
 		m.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot %s view \"%s\"", verb, view.Name).WithDetail("%s", why).
@@ -65,7 +81,7 @@ func (m Modifier) table(view *catalog.Relation, r *tree.Entry, verb string) (tab
 		below := table
 		var of []itemColumn
 		var also tree.Expr
-		table, of, also = m.table(table.View, table, verb)
+		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', checks)
 		inner = func(x tree.Expr) tree.Expr {
 			if x == nil {
 				return nil
@@ -81,6 +97,9 @@ func (m Modifier) table(view *catalog.Relation, r *tree.Entry, verb string) (tab
 			})
 		}
 		shown = tree.Both(also, inner(shown))
+	}
+	if q.Where != nil && (checked || view.View.Check != 0) {
+		*checks = append(*checks, tree.ViewCheck{View: view.Name, Condition: inner(q.Where)})
 	}
 	for i, t := range q.Visible() {
 		columns = append(columns, itemColumn{r.Columns[i].Name, inner(t.X)})
@@ -145,7 +164,7 @@ func (m Modifier) columns(t *written, given int) []*catalog.Column {
 func WritableColumns(a *Analyzer, view *catalog.Relation) []bool {
 	s := &Scope{}
 	c := &selection{a, s, &tree.Query{Level: &s.Level}}
-	_, columns, _ := Modifier{Analyzer: a}.table(view, c.viewEntry(view, -1), "update")
+	_, columns, _ := Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))
 	writable := make([]bool, len(columns))
 	for i := range columns {
 		c, _ := tableColumn(columns[i].x)

@@ -111,6 +111,7 @@ const firstDeclared = 16384
 func registerCalls(r *registry) {
 	registerCalled(r, 0, "pg_sleep", "pg_sleep_for(interval)", "pg_sleep_until(timestamptz)", "pg_cancel_backend", "pg_terminate_backend",
 		"pg_reload_conf", "pg_export_snapshot", "pg_blocking_pids", "polyreme_version")
+	registerCalled(r, effect.Calls, "pg_trigger_depth")
 	registerCalled(r, effect.TakesAdvisory, "pg_advisory_unlock_all")
 	for _, lock := range []string{
 		"pg_advisory_lock", "pg_advisory_lock_shared", "pg_try_advisory_lock", "pg_try_advisory_lock_shared",

@@ -132,7 +132,7 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_addr", fact("server_addr"))
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
-	r.native("0", "pg_is_in_recovery", "pg_jit_available", "pg_trigger_depth")
+	r.native("0", "pg_is_in_recovery", "pg_jit_available")
 	r.native("(0 AND $1)", "row_security_active", "row_security_active_name",
 		"pg_relation_is_publishable", "pg_stat_get_numscans", "pg_stat_get_live_tuples", "pg_stat_get_dead_tuples")
 	// The argument stays in the text: a parameter in it must be bound.

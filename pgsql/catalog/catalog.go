@@ -52,6 +52,7 @@ const (
 	Check      byte = 'c'
 	ForeignKey byte = 'f'
 	Exclusion  byte = 'x'
+	ByTrigger  byte = 't'
 )
 
 // Catalog is the schema of the database at one version.
@@ -74,7 +75,7 @@ type Catalog struct {
 	relationNames  *versioned[objectName, *Relation]
 	typeNames      *versioned[objectName, *Type]
 	functionNames  *versioned[objectName, []*Function]
-	constraintHome *versioned[uint32, uint32]   // constraint to its relation
+	constraintHome *versioned[uint32, uint32]   // constraint or trigger to its relation
 	constraintUses *versioned[objectName, int]  // how many constraints of the schema have the name
 	referencing    *versioned[uint32, []uint32] // table to the relations with foreign keys to it, sorted
 	viewsOver      *versioned[uint32, []uint32] // relation to the views that read it, sorted
@@ -135,7 +136,8 @@ type Relation struct {
 	Options     []string      // reloptions, "fillfactor=70"
 	Version     uint64        // schema version of its last change
 	System      bool
-	Triggers    bool // relhastriggers: a foreign key is or was at either end
+	Triggers    []*Trigger // by name
+	HasTriggers bool       // relhastriggers: it has or had some, or a foreign key at either end
 }
 
 // Stored tells whether the relation has rows of its own: it is a table or a materialized view.
@@ -239,6 +241,16 @@ type View struct {
 	Keys    []uint32 // primary keys that its grouping relies on, ordered
 	Check   byte     // 'l' local, 'c' cascaded, 0
 	Empty   bool     // KindMatview: it has not been filled, and cannot be read
+}
+
+// CheckOption is View.Check as the options of a view have it.
+func CheckOption(options []string) byte {
+	for _, option := range options {
+		if level, ok := strings.CutPrefix(option, "check_option="); ok {
+			return level[0]
+		}
+	}
+	return 0
 }
 
 // ViewDependency is a column that a view reads; column 0 is the whole relation.

@@ -33,6 +33,9 @@ func (c *Catalog) addRelation(r *Relation) {
 		c.constraintHome.set(k.OID, r.OID)
 		c.constraintUses.set(name, c.constraintUses.get(name)+1)
 	}
+	for _, t := range r.Triggers {
+		c.constraintHome.set(t.OID, r.OID)
+	}
 	r.references(c, func(l *versioned[uint32, []uint32], to uint32) {
 		list := l.get(to)
 		if i, found := slices.BinarySearch(list, r.OID); !found {
@@ -57,6 +60,9 @@ func (c *Catalog) removeRelation(r *Relation) {
 			c.types.drop(t.OID)
 			c.typeNames.drop(objectName{t.Schema, t.Name})
 		}
+	}
+	for _, t := range r.Triggers {
+		c.constraintHome.drop(t.OID)
 	}
 	for _, k := range r.Constraints {
 		c.constraintHome.drop(k.OID)
@@ -134,6 +140,11 @@ func (r *Relation) clone() *Relation {
 	if r.Sequence != nil {
 		sequence := *r.Sequence
 		c.Sequence = &sequence
+	}
+	c.Triggers = nil
+	for _, t := range r.Triggers {
+		copied := *t
+		c.Triggers = append(c.Triggers, &copied)
 	}
 	c.Options = slices.Clone(r.Options)
 	return &c

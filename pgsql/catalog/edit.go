@@ -355,9 +355,9 @@ func (e *Edit) DropIndex(r *Relation, oid uint32) {
 func (e *Edit) NewConstraint(r *Relation, k *Constraint) *Constraint {
 	k.OID = e.NewOID()
 	if k.Kind == ForeignKey {
-		r.Triggers = true
+		r.HasTriggers = true
 		if referenced := e.Relation(k.RefRelation); referenced != nil {
-			referenced.Triggers = true
+			referenced.HasTriggers = true
 		}
 	}
 	r.Constraints = append(r.Constraints, k)
@@ -386,6 +386,9 @@ func (e *Edit) DropRelation(oid uint32) {
 	}
 	for _, k := range r.Constraints {
 		e.dropComments(PgConstraintOID, k.OID)
+	}
+	for _, t := range r.Triggers {
+		e.dropComments(PgTriggerOID, t.OID)
 	}
 	e.dropComments(PgClassOID, oid)
 	e.restarts = slices.DeleteFunc(e.restarts, func(s SequenceRestart) bool { return s.Sequence == oid })

@@ -296,6 +296,8 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 			return p.IndexColumn(r, i, sub-1, pretty), true
 		}
 		return p.Index(r, i, pretty), true
+	case "trigger":
+		return p.trigger(oid, pretty)
 	case "view":
 		if r := c.RelationByOID(oid); r != nil && r.View != nil {
 			return p.View(r, pretty), true

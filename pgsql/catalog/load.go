@@ -43,6 +43,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_depend", l.readDepends},
 		{"pg_index", l.readIndexes},
 		{"pg_constraint", l.readConstraints},
+		{"pg_trigger", l.readTriggers},
 		{"pg_description", l.readComments},
 	}
 	for _, step := range steps {
@@ -216,7 +217,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	r := &Relation{
 		OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), RowType: oidOf(v[3]), Owner: oidOf(v[4]),
 		Persistence: charOf(v[5]), Kind: charOf(v[6]), Options: textsOf(v[8]),
-		Triggers: v[9].Bool(), Columns: make([]*Column, v[7].Int64()),
+		HasTriggers: v[9].Bool(), Columns: make([]*Column, v[7].Int64()),
 	}
 	if r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}
@@ -300,14 +301,7 @@ func (l *loader) readViews() error {
 			r.View = &View{}
 		}
 		r.View.SQL, r.View.RuleOID = stringOf(v[2]), oidOf(v[0])
-		for _, option := range r.Options {
-			switch option {
-			case "check_option=local":
-				r.View.Check = 'l'
-			case "check_option=cascaded":
-				r.View.Check = 'c'
-			}
-		}
+		r.View.Check = CheckOption(r.Options)
 		l.rules[r.View.RuleOID] = r
 		return nil
 	})
@@ -454,6 +448,7 @@ func (l *loader) finish() *Catalog {
 			})
 			slices.Sort(r.View.Keys)
 		}
+		r.SortTriggers()
 		slices.SortFunc(r.Indexes, func(a, b *Index) int { return cmp.Compare(a.OID, b.OID) })
 		slices.SortFunc(r.Constraints, func(a, b *Constraint) int { return cmp.Compare(a.OID, b.OID) })
 	}

@@ -260,3 +260,8 @@ func sortedValues[K ~uint32, V any](m map[K]V) []V {
 	}
 	return values
 }
+
+// HasForeignKeys tells whether a table is at either end of one.
+func (c *Catalog) HasForeignKeys(r *Relation) bool {
+	return len(c.referencing.get(r.OID)) > 0 || slices.ContainsFunc(r.Constraints, func(k *Constraint) bool { return k.Kind == ForeignKey })
+}

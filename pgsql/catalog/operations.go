@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -158,15 +157,11 @@ func (r *row) pick(places []int) []types.Value {
 func (r *row) changed(old *row) []int {
 	var places []int
 	for i := range r.values {
-		if !sameValue(r.values[i], old.values[i]) {
+		if !r.values[i].Identical(old.values[i]) {
 			places = append(places, i)
 		}
 	}
 	return places
-}
-
-func sameValue(a, b types.Value) bool {
-	return a.Kind == b.Kind && a.Int64() == b.Int64() && bytes.Equal(a.Bytes, b.Bytes)
 }
 
 // opWriter collects statements; a run of equal ones becomes one with many sets.

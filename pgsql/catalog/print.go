@@ -74,6 +74,8 @@ func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 		if k.NoInherit {
 			b.WriteString(" NO INHERIT")
 		}
+	case ByTrigger:
+		b.WriteString("TRIGGER")
 	case ForeignKey:
 		p.foreignKey(&b, r, k)
 	}

@@ -134,11 +134,6 @@ func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
 		t.edit.SetDefault(c, "")
 		return
 	}
-	for _, k := range t.r.Constraints {
-		if (k.OnDelete == 'd' || k.OnUpdate == 'd') && slices.Contains(k.Columns, c.Num) {
-			t.Fail(-1, errSetDefault())
-		}
-	}
 	t.edit.SetDefault(c, t.defaultText(c, cmd.Expr))
 }
 
@@ -276,6 +271,9 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 			d.depend(view, t.describe(view)+" depends on "+name)
 		}
 	}
+	for _, using := range t.triggersOf(t.r).Using(c.Num) {
+		d.dropDependentTrigger(t.old, using, name)
+	}
 	var generated []*catalog.Column
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
@@ -392,6 +390,10 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 
 // checkTypeUsers refuses to change the type of a column that others use.
 func (t *alteration) checkTypeUsers(c *catalog.Column) {
+	for _, using := range t.triggersOf(t.r).Using(c.Num) {
+		t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
+			WithDetail("%s depends on column \"%s\"", t.describeTrigger(t.old, using), c.Name))
+	}
 	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
 			t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").

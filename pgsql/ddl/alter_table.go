@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/emit"
@@ -135,7 +136,9 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 			t.Fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
 		}
 	default:
-		t.Fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
+		if !t.triggersOf(t.r).Enable(c) {
+			t.Fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
+		}
 	}
 }
 
@@ -353,6 +356,9 @@ func (t *alteration) dropConstraint(c *ast.AlterTableCmd) {
 // tables that need it.
 func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBehavior, name string) {
 	switch k.Kind {
+	case catalog.ByTrigger:
+		of := "trigger" + strings.TrimPrefix(name, "constraint")
+		t.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, of).WithHint("You can drop %s instead.", of))
 	case catalog.Check, catalog.ForeignKey:
 		t.edit.DropConstraint(t.r, k.OID)
 		t.define()

@@ -35,6 +35,9 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		n := len(s.Names)
 		r := d.alterTarget(rangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
 		d.edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
+	case ast.ObjectTrigger:
+		n := len(s.Names) - 1
+		d.edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(rangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
 		schema := d.edit.Schema(s.Names[0])
 		if schema == nil {

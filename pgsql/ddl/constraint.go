@@ -302,9 +302,6 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 			d.checkGeneratedAction("ON UPDATE", k.OnUpdate, "cnd")
 			d.checkGeneratedAction("ON DELETE", k.OnDelete, "nd")
 		}
-		if (k.OnDelete == 'd' || k.OnUpdate == 'd') && c.Default != "" {
-			d.Fail(-1, errSetDefault())
-		}
 		if types.StrictDecl(c.Type) == types.StrictDecl(to.Type) && typeconv.Category(c.Type) == typeconv.Category(to.Type) &&
 			(c.Type == to.Type || !types.IsDeclared(c.Type)) {
 			continue
@@ -322,9 +319,4 @@ func (d *Planner) checkGeneratedAction(event string, action byte, writing string
 	if strings.IndexByte(writing, action) >= 0 {
 		d.Failf(-1, pgerr.SyntaxError, "invalid %s action for foreign key constraint containing generated column", event)
 	}
-}
-
-// errSetDefault refuses a default other than NULL where a foreign key sets it.
-func errSetDefault() *pgerr.Error {
-	return pgerr.Unsupported("foreign key action SET DEFAULT is not supported on columns with a default")
 }

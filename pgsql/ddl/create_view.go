@@ -25,9 +25,6 @@ func (d *Planner) CreateView(s *ast.ViewStmt) *Change { return viewing{d}.create
 type viewing struct{ *Planner }
 
 func (d viewing) create(s *ast.ViewStmt) *Change {
-	if s.Check != ast.CheckNone {
-		d.Fail(-1, pgerr.Unsupported("WITH CHECK OPTION is not supported"))
-	}
 	if s.Recursive {
 		d.Fail(-1, pgerr.Unsupported("CREATE RECURSIVE VIEW is not supported; use WITH RECURSIVE in the view's query"))
 	}
@@ -40,12 +37,16 @@ func (d viewing) create(s *ast.ViewStmt) *Change {
 	}
 	schema := d.creationSchema(d.viewName(s))
 	view := d.viewOf(s.Query, q)
+	view.Check = catalog.CheckOption(reloptions.OfView(&d.Reporter, s))
+	if why := tree.NotWritable(q); why != "" && view.Check != 0 {
+		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why))
+	}
 	columns := d.viewColumns(s, q)
 	if old := d.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
 		d.replaceView(s, old, view, columns)
 	} else {
 		r := d.edit.NewView(schema, s.Rel.Name, d.owner(), view)
-		r.Options = d.viewOptions(s)
+		r.Options = reloptions.OfView(&d.Reporter, s)
 		for _, c := range columns {
 			d.addViewColumn(r, c)
 		}
@@ -62,21 +63,6 @@ func (d viewing) viewOf(sel *ast.SelectStmt, q *tree.Query) *catalog.View {
 	slices.Sort(d.Keys)
 	view.Keys = slices.Clip(slices.Compact(d.Keys))
 	return view
-}
-
-func (d viewing) viewOptions(s *ast.ViewStmt) []string {
-	var list []string
-	for i := range s.Options {
-		e := &s.Options[i]
-		switch e.Name {
-		case "security_barrier", "security_invoker":
-		default:
-			d.Failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", e.Name)
-		}
-		text, _ := reloptions.Text(e)
-		list = append(list, e.Name+"="+text)
-	}
-	return list
 }
 
 func (d viewing) addViewColumn(r *catalog.Relation, c viewColumn) {
@@ -159,7 +145,7 @@ func (d viewing) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catal
 		d.addViewColumn(r, n)
 	}
 	view.RuleOID = r.View.RuleOID
-	r.View, r.Options = view, d.viewOptions(s)
+	r.View, r.Options = view, reloptions.OfView(&d.Reporter, s)
 }
 
 // viewText returns the text to keep of the query, and what it depends on.
@@ -213,18 +199,19 @@ func (d viewing) viewBounds(sel *ast.SelectStmt) (from, to int) {
 	for _, stmt := range stmts {
 		if sel.Pos() >= stmt.Start && sel.Pos() <= stmt.End {
 			from = bodyStart(d.SQL, stmt.Start)
-			return from, from + withoutData(d.SQL[from:stmt.End])
+			return from, from + queryLength(d.SQL[from:stmt.End])
 		}
 	}
 	d.Fail(-1, pgerr.New(pgerr.InternalError, "query of the view is not in the source"))
 	return 0, 0
 }
 
-// withoutData returns the length of a query without the words WITH [NO] DATA behind it.
-func withoutData(text string) int {
+// queryLength returns the length of a query without WITH … DATA or WITH … CHECK OPTION behind it.
+func queryLength(text string) int {
 	tokens, err := parse.Options{}.Tokens(text)
-	if n := len(tokens) - 2; err == nil && n > 1 && tokens[n].Text == "data" {
-		if n--; tokens[n].Text == "no" {
+	if n := len(tokens) - 2; err == nil && n > 1 && (tokens[n].Text == "data" || tokens[n].Text == "option") {
+		n--
+		for n > 0 && slices.Contains([]string{"no", "check", "local", "cascaded"}, tokens[n].Text) {
 			n--
 		}
 		if tokens[n].Text == "with" && tokens[n].Kind == parse.TokenWord {

@@ -16,6 +16,8 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
 		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension:
+	case ast.ObjectTrigger:
+		return d.dropTrigger(s)
 	default:
 		return d.dropOther(s)
 	}

@@ -26,6 +26,7 @@ func (d *dropper) dropFunction(f *catalog.Function, name string) {
 		return
 	}
 	d.functions[uint32(f.OID)] = true
+	d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 	d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 }
 
@@ -55,6 +56,7 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 		}
 	}
 	d.inOrder(list)
+	d.triggerUsers(name, func(t *catalog.Trigger) bool { return uses(t.When) })
 }
 
 // goes tells whether a column is dropped with its type.

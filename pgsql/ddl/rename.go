@@ -21,6 +21,9 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameColumn(s)
 	case ast.ObjectTableConstraint:
 		return d.renameConstraint(s)
+	case ast.ObjectTrigger:
+		d.triggersOf(d.NamedRelation(s.Rel)).Rename(s.Sub, s.NewName)
+		return d.change()
 	case ast.ObjectSchema:
 		return d.renameSchema(s)
 	case ast.ObjectType_, ast.ObjectDomain:
@@ -153,6 +156,9 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
 		d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
 	}
 	d.renameInTexts(changed, c, s.NewName)
+	if len(r.Triggers) > 0 {
+		d.triggersOf(r).RenameColumn(c.Num, s.NewName)
+	}
 	for _, i := range changed.Indexes {
 		for n := range i.Columns {
 			if key := &i.Columns[n]; key.Num == c.Num && key.Name == c.Name {

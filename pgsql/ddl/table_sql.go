@@ -123,7 +123,7 @@ func (d *definer) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name
 		case 'c':
 			sql += on.event + "CASCADE"
 		case 'n', 'd':
-			// The columns of SET DEFAULT have no default, which is NULL.
+			// What would SET DEFAULT goes row by row, where SQLite does not act.
 			sql += on.event + "SET NULL"
 		}
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 // Truncate plans TRUNCATE: a DELETE of all rows of each table, referencing
-// tables first.
-func (d *Planner) Truncate(s *ast.TruncateStmt) *Change {
+// tables first. It returns the tables, too.
+func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 	c := &Change{}
 	d.Effects |= effect.Deletes
 	var rels []*catalog.Relation
@@ -52,7 +52,7 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) *Change {
 			}
 		}
 	}
-	return c
+	return c, rels
 }
 
 // restartSequence sets a sequence back to its start.

@@ -14,6 +14,9 @@ func (p *deparser) variable(x *tree.Var) {
 			p.s("VALUE")
 			return
 		}
+		if x.Entry.Kind == tree.TriggerEntry {
+			p.s(x.Entry.Alias, ".")
+		}
 		p.s(catalog.QuoteIdent(x.Entry.Columns[x.Col].Name))
 		return
 	}

@@ -146,6 +146,10 @@ func (p *deparser) rare(x tree.Expr) {
 			p.s(catalog.QuoteIdent(p.query.names[x.Entry]), ".*") // its fields keep their names
 			return
 		}
+		if x.OfTrigger() {
+			p.s(x.Entry.Alias, ".*")
+			return
+		}
 		p.s("ROW(")
 		p.list(x.Args, true)
 		p.s(")")

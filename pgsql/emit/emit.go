@@ -175,6 +175,17 @@ func (w *writer) float(f float64) {
 
 // column writes a reference to a column of a range table entry.
 func (e *emitter) column(r *tree.Entry, col int) {
+	if b := e.common.Binding; b != nil {
+		if n, bound := b.Column(r, col); bound {
+			e.s("(")
+			e.parameter(n)
+			if c := types.Collation(r.Columns[col].OID); c != "" { // as the column has
+				e.s(" COLLATE ", c)
+			}
+			e.s(")")
+			return
+		}
+	}
 	switch {
 	case e.bare == r:
 		if e.prefix != "" {

@@ -64,15 +64,18 @@ func (e *emitter) expr(x tree.Expr) {
 	}
 }
 
-// paramsDirect is how many parameters a statement may have that SQLite knows as such.
+// ParamsDirect is how many parameters a statement may have that SQLite knows as such.
 // With more, all are in lists of paramsListed (sqlite.BindAll).
 const (
-	paramsDirect = 32766
+	ParamsDirect = 32766
 	paramsListed = 128
 )
 
 func (e *emitter) parameter(n int) {
-	if max(e.common.Params, e.rowsParam) <= paramsDirect {
+	if e.common.Binding != nil {
+		n = e.common.Binding.Parameter(n)
+	}
+	if e.common.Binding != nil || max(e.common.Params, e.rowsParam) <= ParamsDirect {
 		e.s("?")
 		e.int(n)
 		return

@@ -45,6 +45,15 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	return f
 }
 
+// Unlocked writes a query whose sub-queries with SKIP LOCKED leave out the rows of a table that a
+// parameter has. skips tells that there are such.
+func Unlocked(common *tree.Common, q *tree.Query, table *catalog.Relation, parameter int) (sql string, skips bool) {
+	e := newEmitter(common)
+	e.lockable, e.rowsParam = table, parameter
+	e.query(q, topLevel)
+	return e.text(), e.skips
+}
+
 func (e *emitter) amongRows(parameter int) {
 	e.s(" IN (SELECT value FROM json_each(")
 	e.parameter(parameter)

@@ -253,6 +253,9 @@ func reorders(item tree.FromItem) bool {
 func (e *emitter) leaf(r *tree.Entry) {
 	switch r.Kind {
 	case tree.RelationEntry:
+		if e.common.Binding != nil {
+			e.common.Binding.Reads(r.Relation.OID)
+		}
 		if r.Relation.Kind == catalog.KindSequence {
 			e.s("(SELECT last_value, 0 AS log_cnt, is_called FROM polyreme_sequence WHERE oid = ")
 			e.int(int(r.Relation.OID))

@@ -31,7 +31,7 @@ func (b *Applier) MakeOp(name ast.Operator, left, right tree.Expr, pos int) tree
 	}
 	if l, ok := left.(*tree.Row); ok {
 		if r, ok := right.(*tree.Row); ok {
-			if l.Whole && r.Whole && (name.Is("=") || name.Is("<>")) && sameTypes(l.Args, r.Args) {
+			if l.Whole && r.Whole && !l.OfTrigger() && (name.Is("=") || name.Is("<>")) && sameTypes(l.Args, r.Args) {
 				return b.DistinctRows(l, r, name.Is("="), pos)
 			}
 			if l.Written() && r.Written() {

@@ -48,8 +48,10 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterSystem()
 	case kwExtension:
 		return p.alterExtension()
+	case kwTrigger:
+		return p.alterTrigger()
 	case kwAggregate, kwCollation, kwConversion, kwLanguage, kwOperator, kwPolicy, kwPublication,
-		kwRule, kwServer, kwStatistics, kwSubscription, kwTablespace, kwTrigger:
+		kwRule, kwServer, kwStatistics, kwSubscription, kwTablespace:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

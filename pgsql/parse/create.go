@@ -22,14 +22,12 @@ func (p *parser) createStmt() ast.Stmt {
 		procedure := p.at(kwProcedure)
 		p.advance()
 		return p.createFunction(replace, procedure)
-	case kwRule, kwTrigger, kwAggregate, kwTransform:
+	case kwRule, kwAggregate, kwTransform:
 		word := p.tok.str
 		p.advance()
 		return p.unsupported("CREATE " + strings.ToUpper(word))
-	case kwConstraint:
-		p.advance()
-		p.expect(kwTrigger)
-		return p.unsupported("CREATE CONSTRAINT TRIGGER")
+	case kwConstraint, kwTrigger:
+		return p.createTrigger(replace)
 	case kwTrusted, kwProcedural, kwLanguage:
 		p.accept(kwTrusted)
 		p.accept(kwProcedural)
@@ -182,10 +180,8 @@ func schemaElement(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.CreateStmt:
 		return s.Server == ""
-	case *ast.IndexStmt, *ast.CreateSeqStmt, *ast.ViewStmt, *ast.GrantStmt:
+	case *ast.IndexStmt, *ast.CreateSeqStmt, *ast.ViewStmt, *ast.GrantStmt, *ast.CreateTrigStmt:
 		return true
-	case *ast.Unsupported:
-		return s.Kind == "CREATE TRIGGER" || s.Kind == "CREATE CONSTRAINT TRIGGER"
 	}
 	return false
 }

@@ -122,7 +122,6 @@ func TestBackslashEscapes(t *testing.T) {
 // TestUnsupported checks that statements of kinds that we do not have are named.
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
-		"CREATE TRIGGER t BEFORE INSERT ON a EXECUTE FUNCTION f()":           "CREATE TRIGGER",
 		"CREATE OR REPLACE RULE r AS ON INSERT TO t DO (SELECT 1; NOTIFY x)": "CREATE RULE",
 		"CREATE TEXT SEARCH PARSER p (start = f)":                            "CREATE TEXT SEARCH PARSER",
 		"ALTER PUBLICATION p ADD TABLE t":                                    "ALTER PUBLICATION",

@@ -142,7 +142,7 @@ func (st *Statement) finishCalls() {
 
 func isDeclared(x tree.Expr) bool {
 	f, ok := x.(*tree.Call)
-	return ok && f.Fn.Declared()
+	return ok && (f.Fn.Declared() || f.Fn.Effects.Has(effect.Calls))
 }
 
 func (c *caller) query(q *tree.Query) {

@@ -157,6 +157,12 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	}
 	in.Rows = [][]tree.Expr{row}
 	analyze.Modifier{Analyzer: a.Analyzer}.CompleteColumns(in)
+	step := tree.Step{Insert: in, Counts: true}
+	if a.demandRowsOf(st, &step); a.Steps.Rowwise {
+		a.Common.Params = len(row)
+		a.rowwise(st, nil, step).Kind = Copy
+		return
+	}
 	op := emit.Insert(&a.Common, in)
 	p.SQL = op.SQL
 	st.Ops = []emit.Op{{SQL: p.SQL, Verb: op.Verb, Counts: true}}

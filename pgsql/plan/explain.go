@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/parse/ast"
@@ -38,6 +39,10 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	switch {
 	case p.Statement.SQL != "":
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.SQL
+	case p.Statement.Rowwise != nil:
+		if at := slices.IndexFunc(p.Statement.Rowwise.Parts, func(s *Statement) bool { return s.SQL != "" && s.ReadsRelations != nil }); at >= 0 {
+			p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.Rowwise.Parts[at].SQL
+		}
 	case p.Statement.Kind == Write && len(p.Statement.Ops) > 0:
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.Ops[0].SQL
 	}
@@ -101,15 +106,24 @@ func (p *ExplainPlan) Details(way string) []string {
 		effects = "none"
 	}
 	lines := []string{"Effects: " + effects, "Way: " + way}
-	if p.Statement.SQL != "" {
-		lines = append(lines, "SQLite: "+p.Statement.SQL)
-	}
-	for _, op := range p.Statement.Ops {
-		if op.SQL != "" {
-			lines = append(lines, "SQLite: "+op.SQL)
-		}
+	for _, sql := range p.Statement.Texts() {
+		lines = append(lines, "SQLite: "+sql)
 	}
 	return lines
+}
+
+// Texts are those that SQLite runs for the statement.
+func (st *Statement) Texts() []string {
+	texts := []string{st.SQL}
+	for _, op := range st.Ops {
+		texts = append(texts, op.SQL)
+	}
+	if st.Rowwise != nil {
+		for _, part := range st.Rowwise.Parts {
+			texts = append(texts, part.Texts()...)
+		}
+	}
+	return slices.DeleteFunc(texts, func(sql string) bool { return sql == "" })
 }
 
 // head names the statement.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"errors"
 	"strings"
 
 	"polyreme/pgsql/analyze"
@@ -11,6 +12,7 @@ import (
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -94,6 +96,8 @@ type Writing struct {
 	Parents      []Parent    // of the foreign keys that it gives rows
 	Searches     bool        // an UPDATE or DELETE by more than a key: others may make rows match, or not
 	Free         *emit.Free  // of one that takes rows with SKIP LOCKED
+	Rowwise      *Rowwise    // in the place of Ops, where it goes row by row
+	Direct       bool        // it is the part of such a write that is given rows to change
 	target       *catalog.Relation
 	insertion    []keyValue // what an INSERT of one row gives each column
 }
@@ -121,9 +125,17 @@ func (st *Statement) Command() string { return strings.TrimSuffix(st.Tag, " 0") 
 
 // Plan analyzes one statement of the source text sql and emits its SQL.
 func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
+	st, err := planAs(stmt, sql, opt, false)
+	if errors.Is(err, tree.ErrRowwise) {
+		return planAs(stmt, sql, opt, true)
+	}
+	return st, err
+}
+
+func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, rowwise bool) (*Statement, error) {
 	opt.Variables = stmt.Variables
 	a := newPlanner(sql, opt)
-	a.Planning = true
+	a.Planning, a.Steps.Rowwise = true, rowwise
 	return a.finished(func() *Statement {
 		st := a.statement(stmt.Stmt)
 		st.Node = stmt.Stmt
@@ -154,6 +166,9 @@ func (a planner) finish(st *Statement) {
 	if a.hasSteps() && !a.Steps.Written {
 		a.Fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}
+	if st.Target != 0 && (a.Effects.Has(effect.Calls) || st.InSteps && a.Effects.Has(effect.Locks)) {
+		a.Steps.DemandRows()
+	}
 	st.Params = a.ParamTypes()
 	st.Volatile = st.Volatile || a.Volatile
 	st.Effects = a.Effects
@@ -180,4 +195,5 @@ func (a planner) finish(st *Statement) {
 		st.relyOn(a.Catalog.RelationByOID(n.OID))
 	}
 	st.finishCalls()
+	st.finishParts()
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
-	"polyreme/pgwire/pgerr"
 )
 
 // merge plans MERGE.
@@ -16,6 +15,10 @@ func (a planner) merge(s *ast.MergeStmt) *Statement {
 	target := analyze.Modifier{Analyzer: a.Analyzer}.Merge(s)
 	a.ParamTypes()
 	st := writeOf(target.Relation, "MERGE", nil)
+	if a.Steps.Rowwise {
+		a.rowwise(st, nil).Rowwise.Merges = true
+		return st
+	}
 	a.first(st)
 	a.last(st)
 	return st
@@ -41,6 +44,7 @@ func (a planner) last(st *Statement) {
 
 func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 	if s.Insert != nil || s.Change != nil {
+		a.demandRowsOf(st, s)
 		rel := s.Table()
 		if st.Target == 0 {
 			st.Target, st.target = rel.OID, rel
@@ -82,6 +86,9 @@ func (a planner) keysOf(st *Statement, s *tree.Step) {
 
 // selectSteps plans a query whose WITH clause changes rows.
 func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
+	if a.Steps.Rowwise {
+		return a.rowwise(st, q)
+	}
 	st.Kind = Write
 	a.first(st)
 	st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.Common, q), Returns: true})
@@ -90,13 +97,10 @@ func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
 }
 
 // insertSteps plans an INSERT whose WITH clause changes rows as well.
-func (a planner) insertSteps(i *tree.Insert) *Statement {
-	st := writeOf(i.Target.Relation, "INSERT 0", i.Returning)
+func (a planner) insertSteps(st *Statement, i *tree.Insert) *Statement {
 	returning := i.Returning
-	for _, t := range returning {
-		if tree.HasQuery(t.X) {
-			a.Fail(t.X.Position(), pgerr.Unsupported("a sub-query in RETURNING is not supported in this statement"))
-		}
+	if asksQuery(returning) {
+		a.Steps.DemandRows()
 	}
 	i.Returning = nil
 	next, _, _ := analyze.Modifier{Analyzer: a.Analyzer}.InsertLater(i)
@@ -108,8 +112,7 @@ func (a planner) insertSteps(i *tree.Insert) *Statement {
 }
 
 // changeSteps plans an UPDATE or DELETE whose WITH clause changes rows as well.
-func (a planner) changeSteps(c *tree.Change, tag string) *Statement {
-	st := writeOf(c.Target.Relation, tag, c.Returning)
+func (a planner) changeSteps(st *Statement, c *tree.Change) *Statement {
 	next, returning, kept := analyze.Modifier{Analyzer: a.Analyzer}.ChangeLater(c)
 	a.first(st)
 	if len(returning) > 0 {

@@ -76,6 +76,8 @@ func objectWord(o ast.ObjectType) string {
 		return "TYPE"
 	case ast.ObjectDomain, ast.ObjectDomainConstraint:
 		return "DOMAIN"
+	case ast.ObjectTrigger:
+		return "TRIGGER"
 	case ast.ObjectExtension:
 		return "EXTENSION"
 	}

@@ -213,23 +213,28 @@ func (t *translation) rowText(columns []string) string {
 	if t.rel == nil || len(t.values) != len(columns) {
 		return ""
 	}
-	b := []byte("Failing row contains (")
-	first := true
+	var known []*catalog.Column
+	var row []types.Value
 	for _, c := range t.rel.Columns {
-		at := slices.Index(columns, c.Physical)
-		if at < 0 || c.Dropped {
-			continue
+		if at := slices.Index(columns, c.Physical); at >= 0 && !c.Dropped {
+			known, row = append(known, c), append(row, t.values[at])
 		}
-		if !first {
+	}
+	return failingRow(known, row, t.env)
+}
+
+func failingRow(columns []*catalog.Column, row []types.Value, env *types.Env) string {
+	b := []byte("Failing row contains (")
+	for i, c := range columns {
+		if i > 0 {
 			b = append(b, ", "...)
 		}
-		first = false
-		if t.values[at].IsNull() {
+		if row[i].IsNull() {
 			b = append(b, "null"...)
 			continue
 		}
 		start := len(b)
-		b = types.AppendText(b, c.Type, c.Typmod, t.values[at], t.env)
+		b = types.AppendText(b, c.Type, c.Typmod, row[i], env)
 		b = clip(b, start)
 	}
 	return string(append(b, ")."...))

@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
-	"polyreme/pgwire/pgerr"
 )
 
 // writeOf begins the plan of a statement that changes rows of a table.
@@ -25,11 +24,15 @@ func writeOf(rel *catalog.Relation, tag string, returning []tree.Target) *Statem
 func (a planner) insert(s *ast.InsertStmt) *Statement {
 	i := analyze.Modifier{Analyzer: a.Analyzer}.Insert(s)
 	a.ParamTypes()
-	if a.hasSteps() {
-		return a.insertSteps(i)
-	}
 	rel := i.Target.Relation
-	st := writeOf(rel, "INSERT 0", i.Returning)
+	st, step := writeOf(rel, "INSERT 0", i.Returning), tree.Step{Insert: i, Counts: true}
+	switch {
+	case a.Steps.Rowwise:
+		return a.rowwise(st, nil, step)
+	case a.hasSteps():
+		return a.insertSteps(st, i)
+	}
+	a.demandRowsOf(st, &step)
 	a.callFirstInserted(st, i)
 	st.Keys = insertedKeys(rel, i.Given)
 	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
@@ -62,12 +65,19 @@ func (a planner) delete(s *ast.DeleteStmt) *Statement {
 
 func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.ParamTypes()
-	if a.hasSteps() {
-		return a.changeSteps(c, tag)
+	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
+	if !a.hasSteps() {
+		a.callFirstChanged(st, c)
 	}
-	a.checkReturning(c)
-	st := writeOf(c.Target.Relation, tag, c.Returning)
-	a.callFirstChanged(st, c)
+	switch {
+	case a.Steps.Rowwise:
+		return a.rowwise(st, nil, step)
+	case a.hasSteps():
+		return a.changeSteps(st, c)
+	case emit.ReturnsOthers(c) && (a.Volatile || asksQuery(c.Returning)): // it would be computed before the change
+		a.Steps.DemandRows()
+	}
+	a.demandRowsOf(st, &step)
 	st.Ops = emit.Change(&a.Common, c)
 	st.Searches = c.Where == nil || !emit.KeyAlone(c.Target, c.Where)
 	if len(st.Ops) == 1 {
@@ -77,18 +87,7 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 	return st
 }
 
-// checkReturning refuses what RETURNING would compute at another time than the change, where
-// it reads other tables.
-func (a planner) checkReturning(c *tree.Change) {
-	if !emit.ReturnsOthers(c) {
-		return
-	}
-	if a.Volatile {
-		a.Fail(-1, pgerr.Unsupported("RETURNING columns of other tables with volatile functions is not supported"))
-	}
-	for _, t := range c.Returning {
-		if tree.HasQuery(t.X) {
-			a.Fail(t.X.Position(), pgerr.Unsupported("RETURNING columns of other tables with a sub-query is not supported"))
-		}
-	}
+// asksQuery tells whether RETURNING has a sub-query.
+func asksQuery(returning []tree.Target) bool {
+	return slices.ContainsFunc(returning, func(t tree.Target) bool { return tree.HasQuery(t.X) })
 }

@@ -174,3 +174,29 @@ func Merge(old, set []string) []string {
 	})
 	return append(kept, set...)
 }
+
+// OfView reads the options of a view, WITH CHECK OPTION among them.
+func OfView(d *lookup.Reporter, s *ast.ViewStmt) (list []string) {
+	for i := range s.Options {
+		e := &s.Options[i]
+		text, _ := Text(e)
+		switch e.Name {
+		case "security_barrier", "security_invoker":
+		case "check_option":
+			if text != "local" && text != "cascaded" {
+				d.Fail(-1, pgerr.New(pgerr.InvalidParameterValue, "invalid value for enum option \"check_option\": %s", text).
+					WithDetail("Valid values are \"local\" and \"cascaded\"."))
+			}
+		default:
+			d.Failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", e.Name)
+		}
+		list = append(list, e.Name+"="+text)
+	}
+	switch s.Check {
+	case ast.CheckLocal:
+		list = append(list, "check_option=local")
+	case ast.CheckCascaded:
+		list = append(list, "check_option=cascaded")
+	}
+	return list
+}

@@ -159,7 +159,7 @@ var here = map[string][]change{
 	"server_encoding":                     {reported, always("UTF8")},
 	"server_version":                      {reported, always(ServerVersion)},
 	"server_version_num":                  {always(versionNum)},
-	"session_replication_role":            {only("origin")},
+	"session_replication_role":            {kept(func(s *State, value string) { s.Replica = value == "replica" })},
 	"standard_conforming_strings":         {reported, kept(func(s *State, value string) { s.ConformingStrings = value == "on" })},
 	"statement_timeout":                   {limit(func(s *State) *time.Duration { return &s.StatementTimeout })},
 	"temp_tablespaces":                    {checked(checkTemporaryTablespaces)},

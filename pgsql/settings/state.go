@@ -43,6 +43,7 @@ type State struct {
 	WorkspaceBytes    int64
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
+	Replica           bool // session_replication_role says so
 	MessageLevel      int  // rank of client_min_messages
 
 	// Replayed are the parameters that results of a write depend on and that

@@ -3,8 +3,19 @@ package tree
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
 	Interrupts
-	entries int // range table entries, which are numbered from 1
-	Params  int // $1 to $n
+	entries int     // range table entries, which are numbered from 1
+	Params  int     // $1 to $n
+	Binding Binding // of the part of the statement that is being written, nil where it has no parts
+}
+
+// Binding is what a query has from outside that runs by itself, as a part of its statement.
+type Binding interface {
+	// Column tells whether a column is a parameter, and which.
+	Column(r *Entry, col int) (param int, bound bool)
+	// Parameter returns the part's own number for a parameter.
+	Parameter(n int) int
+	// Reads notes a relation that the part reads.
+	Reads(relation uint32)
 }
 
 // NewEntry numbers a range table entry.

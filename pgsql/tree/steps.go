@@ -1,6 +1,10 @@
 package tree
 
-import "polyreme/pgsql/catalog"
+import (
+	"errors"
+
+	"polyreme/pgsql/catalog"
+)
 
 // Steps are how a statement runs that changes rows in more than one place. As none of its parts
 // may see what another has changed, they first find out what to do, and do it then:
@@ -11,11 +15,25 @@ import "polyreme/pgsql/catalog"
 //
 // INSERT … ON CONFLICT knows its rows only when it has run, and is among the first. Who reads its
 // table afterwards leaves them out (Entry.Without).
+//
+// A statement that goes row by row has all its steps in First, as they were written. Query is where
+// a clause of MERGE has its rows from then, and Keep has what RETURNING gives.
 type Steps struct {
 	First   []Step
 	Last    []Step
 	Written bool // the plan has them
+	Rowwise bool // the statement goes row by row
 	kept    int
+}
+
+// ErrRowwise ends the analysis of a statement that has to go row by row, and did not know.
+var ErrRowwise = errors.New("the statement goes row by row")
+
+// DemandRows has the statement go row by row.
+func (s *Steps) DemandRows() {
+	if !s.Rowwise {
+		panic(Interruption{ErrRowwise})
+	}
 }
 
 // Step is one of Query, Insert, Change and Once.

@@ -244,6 +244,10 @@ type Row struct {
 // the operators of the fields, other rows by those of type record.
 func (r *Row) Written() bool { return !r.Whole && r.Column == nil }
 
+// OfTrigger tells whether the row is old or new in WHEN: the catalog keeps it as a whole, with
+// columns that come later.
+func (r *Row) OfTrigger() bool { return r.Entry != nil && r.Entry.Kind == TriggerEntry }
+
 // RowCompare is a comparison of two rows by <, <=, > or >=.
 type RowCompare struct {
 	Base
@@ -397,18 +401,26 @@ type Insert struct {
 	Rows      [][]Expr          // VALUES
 	Source    *Entry            // SELECT
 	Values    []Expr            // SELECT: what each column gets, over source
+	Checks    []ViewCheck
 	Conflict  *Conflict
 	Returning []Target
 }
 
+// ViewCheck is the condition of a view WITH CHECK OPTION.
+type ViewCheck struct {
+	View      string
+	Condition Expr
+}
+
 // Conflict is ON CONFLICT.
 type Conflict struct {
-	Index  *Entry // the target again: what keys and predicate are over
-	Keys   []Expr // of the unique index that it is about; nil: of any
-	Only   Expr   // the index's predicate
-	Update bool
-	Set    []Assignment
-	Where  Expr
+	Index   *Entry // the target again: what keys and predicate are over
+	Keys    []Expr // of the unique index that it is about; nil: of any
+	Only    Expr   // the index's predicate
+	Arbiter uint32 // its OID
+	Update  bool
+	Set     []Assignment
+	Where   Expr
 }
 
 // Change is UPDATE or DELETE.
@@ -416,6 +428,7 @@ type Change struct {
 	From      *Query // has the WITH clause, and what FROM or USING names
 	Target    *Entry
 	Deletes   bool
+	Checks    []ViewCheck
 	Set       []Assignment
 	Where     Expr
 	Returning []Target
@@ -444,6 +457,7 @@ const (
 	FunctionEntry
 	CTEEntry
 	ExcludedEntry // excluded of ON CONFLICT
+	TriggerEntry  // old or new in WHEN of a trigger
 	KeptEntry     // rows that an earlier step has kept (Steps), or that a parameter has
 )
 

@@ -1,6 +1,9 @@
 package types
 
-import "math"
+import (
+	"bytes"
+	"math"
+)
 
 // Kind is the SQLite storage class of a Value.
 type Kind uint8
@@ -68,4 +71,18 @@ func (v Value) Clone() Value {
 		v.Bytes = append(make([]byte, 0, len(v.Bytes)), v.Bytes...)
 	}
 	return v
+}
+
+// Identical tells whether two values are stored alike. Equal ones may not be: 1.0 and 1.00.
+func (v Value) Identical(other Value) bool {
+	return v.Kind == other.Kind && v.Int64() == other.Int64() && bytes.Equal(v.Bytes, other.Bytes)
+}
+
+// Footprint is how many bytes of memory a row takes.
+func Footprint(row []Value) (size int64) {
+	const valueBytes = 40
+	for i := range row {
+		size += valueBytes + int64(len(row[i].Bytes))
+	}
+	return size
 }

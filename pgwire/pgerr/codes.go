@@ -56,6 +56,7 @@ const (
 	TransactionTimeout                             = "25P04"
 	InvalidSQLStatementName                        = "26000"
 	TriggeredDataChangeViolation                   = "27000"
+	WithCheckOptionViolation                       = "44000"
 	InvalidAuthorizationSpec                       = "28000"
 	InvalidPassword                                = "28P01"
 	DependentObjectsStillExist                     = "2BP01"

@@ -35,6 +35,15 @@ type Plan struct {
 	MayWrite []uint32             // those, and all others that a statement which writes names
 	OIDs     catalog.OIDs         // that the objects which it makes have
 
+	Kin
+
+	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
+	// query wrote nothing after it.
+	Last *atomic.Bool
+}
+
+// Kin is about the plans that are made of another one.
+type Kin struct {
 	// Rows changes the rows that a statement with SKIP LOCKED has found to be free, nil for
 	// all others. OfRows tells that this is such a plan.
 	Rows   *Plan
@@ -43,10 +52,9 @@ type Plan struct {
 	// ForCall is 0, but for the plan of the query that makes the arguments of a call: its number
 	// among Calls, from 1.
 	ForCall int
-
-	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
-	// query wrote nothing after it.
-	Last *atomic.Bool
+	// ForPart is the same for the parts of a write that goes row by row.
+	ForPart int
+	parts   []*Plan // without a catalog
 }
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
@@ -67,7 +75,36 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 			p.Writes = reached(cat, append([]uint32{st.Target}, st.OtherTargets...))
 		}
 	}
+	if st.Rowwise != nil {
+		for _, part := range st.Rowwise.Parts {
+			planned := New(part, raw, text, cat)
+			planned.Catalog, planned.ForPart = nil, len(p.parts)+1
+			p.parts = append(p.parts, planned)
+		}
+	}
 	return p
+}
+
+// OfPart makes the plan of part number i.
+func (p *Plan) OfPart(i int) *Plan {
+	part := *p.parts[i]
+	part.Version, part.Catalog, part.Private = p.Version, p.Catalog, p.Private
+	part.Meaning, part.Settings, part.Literals = p.Meaning, p.Settings, p.Literals
+	return &part
+}
+
+// Like returns the plan that is made of p as another was made of an earlier plan of the statement,
+// nil where there is none.
+func (p *Plan) Like(was *Plan) *Plan {
+	switch call, part := was.ForCall-1, was.ForPart-1; {
+	case call < 0 && part < 0:
+		return p
+	case call >= 0 && call < len(p.Calls) && p.Calls[call].Query != nil:
+		return p.OfCall(call)
+	case part >= 0 && part < len(p.parts) && was.SamePart(p.parts[part].Statement):
+		return p.OfPart(part)
+	}
+	return nil
 }
 
 // OfFree makes the plan that changes the rows which p found to be free.

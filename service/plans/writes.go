@@ -56,7 +56,7 @@ func (p *Plan) ListsLocks() bool { return len(p.Used) == 0 && p.Effects.Has(effe
 // touched are the tables whose content decides about a statement, foreign keys included.
 func touched(st *plan.Statement, cat *catalog.Catalog) []uint32 {
 	relations := st.ReadsRelations
-	if st.Kind != plan.Write {
+	if st.Kind != plan.Write && st.Rowwise == nil {
 		return relations
 	}
 	for _, oid := range st.ReadsRelations {

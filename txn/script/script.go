@@ -73,12 +73,21 @@ func (t *Script) Add(p *plans.Plan, params []types.Value, under *settings.State)
 // unnumberedFirst is beyond the numbers that the statements of an entry may have.
 const unnumberedFirst = 1 << 24
 
-// Unnumber gives the number of the newest step back. It is one of very many, whose rows travel.
+// Unnumber gives the number of the newest step back. It may be one of very many, and its rows travel.
 func (t *Script) Unnumber(st *Step) {
 	t.Number, st.Number = st.Number, unnumberedFirst+t.unnumbered
 	t.unnumbered++
 	for i := range st.Operations {
 		st.Operations[i].Statement = st.Number
+	}
+}
+
+// number gives the operations of such steps a number that no step has.
+func (t *Script) number(all []raftlog.Operation) {
+	for i := range all {
+		if op := &all[i]; op.Statement >= unnumberedFirst && op.Kind != raftlog.OpExec {
+			op.Statement = t.Number
+		}
 	}
 }
 
@@ -96,13 +105,18 @@ func (t *Script) Push(st *Step) {
 			st.Schema.Catalog = next
 		}
 	}
-	for _, relation := range st.Plan.MayWrite {
+	t.MayWrite(st.Plan.MayWrite)
+	t.Steps = append(t.Steps, st)
+}
+
+// MayWrite notes that the transaction may change rows of some tables.
+func (t *Script) MayWrite(relations []uint32) {
+	for _, relation := range relations {
 		if t.Wrote == nil {
 			t.Wrote = map[uint32]bool{}
 		}
 		t.Wrote[relation] = true
 	}
-	t.Steps = append(t.Steps, st)
 }
 
 // Cut takes the steps from number n on out of the script.
@@ -251,7 +265,10 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting) []r
 		}
 		all = append(all, st.Operations...)
 	}
-	if len(t.Steps) > StatementsMax { // else a conflict names its statement
+	if t.unnumbered > 0 {
+		t.number(all)
+	}
+	if t.unnumbered > 0 || len(t.Steps) > StatementsMax { // else a conflict names its statement
 		return joinRows(all)
 	}
 	return all
@@ -298,12 +315,8 @@ func (t *Script) Uncovered(relations []uint32) (writes []*Step) {
 // joinRows makes one operation of the row changes of a table that have the same text. Only their
 // order within the table matters.
 func joinRows(all []raftlog.Operation) []raftlog.Operation {
-	joined, last, statement := all[:0], map[string]int{}, 0
+	joined, last := all[:0], map[string]int{}
 	for _, op := range all {
-		if op.Statement >= unnumberedFirst && op.Kind != raftlog.OpExec {
-			op.Statement = statement
-		}
-		statement = op.Statement
 		switch at, ok := last[op.Table]; {
 		case op.Kind != raftlog.OpChangeRow:
 			clear(last)
@@ -348,6 +361,9 @@ func Deferred(steps []*Step) bool {
 // Travel replaces the operations by row changes.
 func (st *Step) Travel(changes []raftlog.Operation, in *sqlfsm.Workspace) {
 	st.Rows, st.Ran, st.Operations = true, st.Operations, changes
+	if st.Plan.Direct { // it never runs again
+		st.Ran = nil
+	}
 	st.Open = in.Conn.DeferredForeignKeys()
 }
 

@@ -100,7 +100,7 @@ func Character(source string, offset int) int {
 // Unsupported is a statement of a kind that PostgreSQL has and Polyreme does
 // not. The text after the words of Kind is checked only for its tokens.
 type Unsupported struct {
-	Kind string // the command's words, such as "CREATE TRIGGER"
+	Kind string // the command's words, such as "CREATE RULE"
 }
 
 // DropBehavior is the CASCADE or RESTRICT at the end of a DROP.

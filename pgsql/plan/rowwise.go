@@ -1,0 +1,296 @@
+package plan
+
+import (
+	"reflect"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
+)
+
+// Writes that go row by row
+//
+// SQLite cannot stop within a write for a function that has statements of its own. So a write that
+// fires triggers, or calls such functions for its rows, is planned as parts: queries that find its
+// rows and compute their values, and changes of single rows. session/rowwise runs them, and the
+// functions between them. docs/decisions/0037 has the reasons.
+
+// Rowwise is the plan of such a write.
+type Rowwise struct {
+	Parts  []*Statement
+	Stages []Stage
+	Result *Formula // the query after WITH, or TRUNCATE itself; nil where the last stage gives the result
+	Merges bool     // it is MERGE
+	// Params is how many parameters the parts have in common: the client's, those of Calls, the rows
+	// that stages keep, and last the rows that SKIP LOCKED leaves out.
+	Params int
+}
+
+// Stage is a statement of WITH, a clause of MERGE, or the write itself.
+type Stage struct {
+	Query  *Formula   // whose rows are kept; or
+	Change *RowChange // whose RETURNING is
+	Keep   int        // the parameter that gets the rows, 0 where nobody reads them
+	Counts bool       // its rows are those of the command tag
+	Hidden bool       // later stages read its table, and must not see the change
+}
+
+// Formula is a part and what it is given. It works on a frame: the values that belong to one row.
+type Formula struct {
+	Part    int   // NoPart where its one row is what Params says
+	Params  []int // for each of its own: $n of the statement, or ^slot of the frame
+	Columns int
+	Into    []int // the slots that its columns go to, if they do
+}
+
+// NoPart is the part of a formula that computes nothing.
+const NoPart = -1
+
+// The first slots of a frame. Those of the old row follow, then those of the new one, then what is
+// needed of other tables.
+const (
+	SlotPlace = iota // of the row in its table
+	SlotFound        // 1 where there is an old row, else 0
+	slotOld
+)
+
+// RowChange is INSERT, UPDATE, DELETE or TRUNCATE of one relation.
+type RowChange struct {
+	Relation *catalog.Relation
+	Columns  []*catalog.Column // of its rows
+	Event    catalog.TriggerType
+	Slots    int // of a frame
+
+	Find      *Formula   // a frame for each row; of ON CONFLICT and of an action, given the frame of their cause
+	Skips     bool       // Find leaves out rows that others have locked
+	Where     *Formula   // of ON CONFLICT DO UPDATE
+	Values    []*Formula // new values that are computed when it is the row's turn
+	Sets      []int      // slots that the statement assigns
+	Generated *Formula
+	Checks    []RowCheck // WITH CHECK OPTION
+	Conflict  *RowChange // of the row that is in the way; without an Event for DO NOTHING
+	Returning *Formula
+	Triggers  []RowTrigger // that the event fires, by name
+	Keys      []Reference  // foreign keys, at either end
+
+	// The parts that write. WriteMany claims no keys: the log finds out who was first.
+	Write, WriteMany int
+}
+
+// Old is the slot of column number i of the old row.
+func (c *RowChange) Old(i int) int { return slotOld + i }
+
+// New is the slot of column number i of the new row.
+func (c *RowChange) New(i int) int { return slotOld + len(c.Columns) + i }
+
+// at is the place of a column in rows.
+func (c *RowChange) at(num int16) int {
+	return slices.IndexFunc(c.Columns, func(column *catalog.Column) bool { return column.Num == num })
+}
+
+// RowTrigger is a trigger with what is planned of it.
+type RowTrigger struct {
+	*catalog.Trigger
+	Condition *Formula // nil for always
+	Assigns   *Formula // in the place of a function of PostgreSQL's
+}
+
+// RowCheck is the condition of a view that new rows must meet.
+type RowCheck struct {
+	View      string
+	Condition *Formula
+}
+
+// Reference is a foreign key as a row at one of its ends sees it.
+type Reference struct {
+	catalog.ForeignKeyRef
+	Referenced bool       // the row is the one that others refer to
+	Places     []int      // of the key in the row
+	Action     *RowChange // on those that refer to it, or nil
+	Restricts  bool       // its check cannot be deferred
+	Dangles    *Formula   // has a row where the key is referred to, and is not there
+}
+
+// demandRows has the statement planned row by row if an event needs that. sets tells the columns
+// of an UPDATE.
+func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
+	seen := map[action]bool{}
+	var reach func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool)
+	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
+		if len(fired(rel, event, sets)) > 0 {
+			a.Steps.DemandRows()
+		}
+		for _, ref := range a.referring(rel, event, sets) {
+			act := action{ref, event}
+			if !act.acts() || seen[act] {
+				continue
+			}
+			seen[act] = true
+			st.relyOn(ref.Relation) // it may get triggers
+			if act.kind() == 'd' {
+				a.Steps.DemandRows() // SQLite does not know the defaults
+			}
+			reach(ref.Relation, act.causes(), act.sets)
+		}
+	}
+	reach(rel, event, sets)
+}
+
+// demandRowsOf is demandRows for a step.
+func (a planner) demandRowsOf(st *Statement, s *tree.Step) {
+	if s.Change != nil {
+		a.demandRows(st, s.Table(), eventOf(s.Change), s.Change.Sets)
+		return
+	}
+	a.demandRows(st, s.Table(), catalog.OnInsert, nil)
+	if k := s.Insert.Conflict; k != nil && k.Update {
+		a.demandRows(st, s.Table(), catalog.OnUpdate, (&tree.Change{Set: k.Set}).Sets)
+	}
+}
+
+func eventOf(c *tree.Change) catalog.TriggerType {
+	if c.Deletes {
+		return catalog.OnDelete
+	}
+	return catalog.OnUpdate
+}
+
+// fired returns the triggers that an event may fire.
+func fired(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (list []*catalog.Trigger) {
+	for _, t := range rel.Triggers {
+		if t.Enabled != 'D' && t.Type.Has(event) && (event != catalog.OnUpdate || t.Columns == nil || setsAny(rel, t.Columns, sets)) {
+			list = append(list, t)
+		}
+	}
+	return list
+}
+
+func setsAny(rel *catalog.Relation, nums []int16, sets func(*catalog.Column) bool) bool {
+	return slices.ContainsFunc(nums, func(num int16) bool { return sets(rel.ColumnByNum(num)) })
+}
+
+// rowPlanner makes a Rowwise.
+type rowPlanner struct {
+	planner
+	st      *Statement
+	actions map[action]*RowChange
+}
+
+// rowwise completes the plan of a statement with the steps of its WITH clause, and those given.
+// result is its query, if it is one.
+func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *Statement {
+	p := rowPlanner{a, st, map[action]*RowChange{}}
+	steps := append(a.Steps.First, own...)
+	for _, s := range steps {
+		if s.Keep != nil {
+			a.Common.Params++
+			s.Keep.Param = a.Common.Params
+		}
+	}
+	a.Common.Params++
+	r := &Rowwise{Params: a.Common.Params}
+	st.Kind, st.Rowwise, a.Steps.Written = Write, r, true
+	for i := range steps {
+		stage := p.stage(&steps[i])
+		if stage.Change != nil {
+			p.hide(stage.Change.Find)
+		}
+		p.hide(stage.Query)
+		r.Stages = append(r.Stages, stage)
+	}
+	if result != nil {
+		r.Result = p.formula(result, nil)
+		p.hide(r.Result)
+	}
+	return st
+}
+
+func (p rowPlanner) stage(s *tree.Step) Stage {
+	stage := Stage{Counts: s.Counts}
+	if s.Keep != nil {
+		stage.Keep = s.Keep.Param
+	}
+	switch {
+	case s.Insert != nil:
+		stage.Change = p.insert(s.Insert, s.Query)
+	case s.Change != nil:
+		stage.Change = p.change(s.Change, s.Query)
+	default:
+		stage.Query = p.formula(lockingWithin(s.Query), nil)
+		return stage
+	}
+	if rel := s.Table(); p.st.Target == 0 {
+		p.st.Target, p.st.target = rel.OID, rel
+	} else if rel.OID != p.st.Target {
+		p.st.OtherTargets = append(p.st.OtherTargets, rel.OID)
+	}
+	return stage
+}
+
+// lockingWithin returns the query of WITH itself in the place of one that keeps its rows, where it
+// locks them: only the outermost query does.
+func lockingWithin(keeps *tree.Query) *tree.Query {
+	last := len(keeps.CTEs) - 1
+	q := *keeps.CTEs[last].Query
+	if len(q.Locking) == 0 || len(q.Visible()) != len(keeps.Targets) {
+		return keeps
+	}
+	q.CTEs, q.Recurse = append(keeps.CTEs[:last:last], q.CTEs...), q.Recurse || keeps.Recurse
+	return &q
+}
+
+// hide marks the stages so far whose tables a query reads.
+func (p rowPlanner) hide(from *Formula) {
+	if from == nil || from.Part == NoPart {
+		return
+	}
+	r := p.st.Rowwise
+	for i, s := range r.Stages {
+		if s.Change != nil && slices.Contains(r.Parts[from.Part].ReadsRelations, s.Change.Relation.OID) {
+			r.Stages[i].Hidden = true
+		}
+	}
+}
+
+// truncate plans TRUNCATE.
+func (a planner) truncate(s *ast.TruncateStmt) *Statement {
+	change, tables := ddl.New(a.Analyzer).Truncate(s)
+	st := a.schemaChange(change)
+	st.Tag = "TRUNCATE TABLE"
+	if !slices.ContainsFunc(tables, func(r *catalog.Relation) bool { return fired(r, catalog.OnTruncate, nil) != nil }) {
+		return st
+	}
+	itself := *st
+	a.finish(&itself)
+	st.Ops, st.Rowwise = nil, &Rowwise{Parts: []*Statement{&itself}, Result: &Formula{}}
+	for _, rel := range tables {
+		c := rowPlanner{planner: a, st: st}.begin(rel, catalog.OnTruncate)
+		c.triggers(nil)
+		st.Rowwise.Stages = append(st.Rowwise.Stages, Stage{Change: c.RowChange})
+	}
+	return st
+}
+
+// finishParts gives the parts that use tables what the statement is made for.
+func (st *Statement) finishParts() {
+	if st.Rowwise == nil {
+		return
+	}
+	for _, part := range st.Rowwise.Parts {
+		part.Params, part.path, part.Tag = st.Params, st.path, st.Tag
+		if len(part.ReadsRelations) > 0 {
+			part.Depends, part.names = st.Depends, st.names
+		}
+	}
+}
+
+// SamePart tells whether the part of another plan of the statement can take the place of this one.
+func (st *Statement) SamePart(other *Statement) bool {
+	if st.Direct {
+		return other.Direct && st.Target == other.Target && st.Effects == other.Effects &&
+			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers)
+	}
+	return st.SQL == other.SQL && reflect.DeepEqual(st.Ops, other.Ops)
+}

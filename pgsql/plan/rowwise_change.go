@@ -1,0 +1,366 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/emit"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/trigger"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// changing is a RowChange in the making.
+type changing struct {
+	rowPlanner
+	*RowChange
+	target *tree.Entry
+	find   *tree.Query // gets its columns as they are needed
+	into   []int       // the slots of these
+}
+
+func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *changing {
+	c := &RowChange{Relation: rel, Event: event}
+	c.Columns = slices.DeleteFunc(slices.Clone(rel.Columns), func(c *catalog.Column) bool { return c.Dropped })
+	c.Slots = c.New(len(c.Columns))
+	return &changing{rowPlanner: p, RowChange: c}
+}
+
+// within is a query without rows yet under the WITH clause of another.
+func within(with *tree.Query) *tree.Query {
+	return &tree.Query{Level: with.Level, CTEs: with.CTEs, Recurse: with.Recurse}
+}
+
+// insert plans INSERT. from has the rows of a clause of MERGE, else it is nil.
+func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
+	c := p.begin(i.Target.Relation, catalog.OnInsert)
+	c.target, c.find = i.Target, cmp.Or(from, within(i.With))
+	var set []tree.Assignment
+	for n, x := range c.inserted(i) {
+		set = append(set, tree.Assignment{Column: i.Columns[n], X: x})
+	}
+	c.assign(set)
+	if i.Conflict != nil {
+		c.Conflict = c.conflict(i)
+	}
+	c.finish(func(column *catalog.Column) bool { return slices.Contains(i.Given, column) }, i.Returning, i.Checks)
+	return c.RowChange
+}
+
+// inserted has Find give the rows of an INSERT, and returns the values of its columns.
+func (c *changing) inserted(i *tree.Insert) []tree.Expr {
+	if i.Source != nil {
+		c.find.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
+		return i.Values
+	}
+	values := slices.Clone(i.Rows[0])
+	if len(i.Rows) == 1 {
+		return values
+	}
+	// What all rows have alike, a default for one, is computed when it is their turn.
+	var differ []int
+	rows := make([][]tree.Expr, len(i.Rows))
+	for n, x := range values {
+		if i.Columns[n].Generated == 0 && slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return !tree.Equal(row[n], x) }) {
+			differ = append(differ, n)
+		}
+	}
+	for r, row := range i.Rows {
+		for _, n := range differ {
+			rows[r] = append(rows[r], row[n])
+		}
+		rows[r] = append(rows[r], tree.NewInt(1, types.Int4OID)) // there may be no others
+	}
+	item, columns := c.Common.ValuesEntry(c.find, rows)
+	c.find.From = []tree.FromItem{item}
+	for k, n := range differ {
+		values[n] = columns[k]
+	}
+	return values
+}
+
+// change plans UPDATE or DELETE. from has the rows of a clause of MERGE, else it is nil.
+func (p rowPlanner) change(of *tree.Change, from *tree.Query) *RowChange {
+	c := p.begin(of.Target.Relation, eventOf(of))
+	if from == nil {
+		from = within(of.From)
+		from.From, from.Where = append([]tree.FromItem{&tree.FromEntry{Entry: of.Target}}, of.From.From...), of.Where
+	}
+	c.findOld(of.Target, from)
+	c.assign(of.Set)
+	c.finish(of.Sets, of.Returning, of.Checks)
+	return c.RowChange
+}
+
+// findOld has Find give the rows of an entry of a query. Their places come first.
+func (c *changing) findOld(target *tree.Entry, q *tree.Query) {
+	c.target, c.find = target, q
+	if c.Relation.Stored() {
+		c.found(tree.Presence(target, -1), SlotPlace)
+	}
+	for i, column := range c.Columns {
+		c.found(tree.VarOf(target, column.Num), c.Old(i))
+	}
+}
+
+// found has Find compute a slot.
+func (c *changing) found(x tree.Expr, slot int) {
+	c.find.Targets, c.into = append(c.find.Targets, tree.Target{X: x}), append(c.into, slot)
+}
+
+// assign plans the new values. Find may run twice, and so what has effects waits for the row's
+// turn; sub-queries must not see the rows before it.
+func (c *changing) assign(set []tree.Assignment) {
+	for _, s := range set {
+		if s.Column.Generated != 0 {
+			continue
+		}
+		slot := c.New(c.at(s.Column.Num))
+		c.Sets = append(c.Sets, slot)
+		var effects effect.Set
+		tree.Walk(s.X, noteEffects(&effects))
+		if !effects.Has(effect.Calls|effect.Draws|effect.AsksDrawn|effect.Notifies) || tree.HasQuery(s.X) {
+			c.found(s.X, slot)
+			continue
+		}
+		value := c.compute(c.seeing(c.Old), s.X)
+		value.Into = []int{slot}
+		c.Values = append(c.Values, value)
+	}
+}
+
+// compute makes a formula of expressions over the frame.
+func (c *changing) compute(in slots, list ...tree.Expr) *Formula {
+	q := &tree.Query{}
+	if c.find != nil && slices.ContainsFunc(list, tree.HasQuery) {
+		q = within(c.find)
+	}
+	q.Level = &tree.Level{Query: q}
+	for _, x := range list {
+		q.Targets = append(q.Targets, tree.Target{X: x})
+	}
+	return c.formula(q, in)
+}
+
+// seeing binds the columns of the target to the old or the new row, and has Find bring those of
+// the other tables.
+func (c *changing) seeing(row func(int) int) slots {
+	return func(r *tree.Entry, col int) int {
+		column := &r.Columns[col]
+		switch {
+		case r != c.target && r.Owner != c.target.Owner:
+			return -1
+		case r != c.target:
+			return c.extra(r, col)
+		case column.OID == types.TidOID && column.Hidden:
+			c.Fail(-1, pgerr.Unsupported("ctid is not supported in this place of a statement that goes row by row").WithHint("Use the table's key."))
+		case column.Hidden:
+			return SlotFound
+		}
+		return row(c.at(column.Num))
+	}
+}
+
+// extra returns the slot of a column of another table.
+func (c *changing) extra(r *tree.Entry, col int) int {
+	var x tree.Expr = &tree.Var{Base: tree.Typed(r.Columns[col].OID, r.Columns[col].Typmod, -1), Entry: r, Col: col}
+	if r.Kind == tree.ExcludedEntry { // the new row of the frame that Find is given
+		at := c.at(r.Columns[col].Num)
+		x = inSlot(c.New(at), c.Columns[at])
+	}
+	for i, t := range c.find.Targets {
+		if c.into[i] >= c.New(len(c.Columns)) && tree.Equal(t.X, x) {
+			return c.into[i]
+		}
+	}
+	c.found(x, c.Slots)
+	c.Slots++
+	return c.Slots - 1
+}
+
+// finish plans what follows from the new values. gives tells the columns that the statement names.
+func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Target, checks []tree.ViewCheck) {
+	c.triggers(gives)
+	after := c.seeing(c.New)
+	if c.Event == catalog.OnDelete {
+		after = c.seeing(c.Old)
+	} else {
+		c.generate()
+	}
+	for _, k := range checks {
+		c.Checks = append(c.Checks, RowCheck{k.View, c.compute(after, k.Condition)})
+	}
+	if returning != nil {
+		var list []tree.Expr
+		for _, t := range returning {
+			list = append(list, t.X)
+		}
+		c.Returning = c.compute(after, list...)
+	}
+	c.finishFind()
+	if c.Relation.Stored() {
+		c.writes(gives)
+	}
+}
+
+func (c *changing) finishFind() {
+	if len(c.into) == 0 && !tree.OnlyComputes(c.find) { // there are rows all the same
+		c.found(tree.NewInt(0, types.Int4OID), SlotFound)
+	}
+	c.Find = c.written(c.find, nil, func() (sql string) {
+		if c.Event == catalog.OnInsert {
+			return emit.Query(&c.Common, c.find)
+		}
+		sql, c.Skips = emit.Unlocked(&c.Common, c.find, c.Relation, c.st.Rowwise.Params)
+		return sql
+	})
+	c.Find.Into = c.into
+}
+
+// writes makes the parts that write rows, and plans the foreign keys.
+func (c *changing) writes(gives func(*catalog.Column) bool) {
+	rel := c.Relation
+	changes := gives
+	if c.Event == catalog.OnInsert || slices.ContainsFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.Before) }) {
+		changes = func(*catalog.Column) bool { return true }
+	}
+	many := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes}
+	many.Writing, many.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
+	few := many
+	switch c.Event {
+	case catalog.OnInsert:
+		given := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return !gives(k) && (k.Default != "" || k.Identity != 0) })
+		few.Effects, few.Keys, few.Parents = effect.Inserts, insertedKeys(rel, given), referenced(c.Catalog, rel, changes)
+	case catalog.OnUpdate:
+		few.Effects, few.Keys, few.Parents = effect.Updates, assignedKeys(rel, changes), referenced(c.Catalog, rel, changes)
+	}
+	many.Effects = few.Effects
+	c.Write, c.WriteMany = c.add(&few), c.add(&many)
+	c.references(changes)
+}
+
+// overRow analyzes expressions of the catalog over the new row.
+func (c *changing) overRow(columns []*catalog.Column, text func(*catalog.Column) string) *Formula {
+	s := &analyze.Scope{}
+	own := c.RelationEntry(s, c.Relation)
+	s.Items = []analyze.Item{analyze.ItemOf(own)}
+	var list []tree.Expr
+	var into []int
+	for _, column := range columns {
+		list, into = append(list, c.Assign(c.CatalogExpr(s, text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
+	}
+	f := c.compute(func(r *tree.Entry, col int) int {
+		if r != own {
+			return -1
+		}
+		return c.New(col)
+	}, list...)
+	f.Into = into
+	return f
+}
+
+// generate plans the stored generated columns.
+func (c *changing) generate() {
+	if columns := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return k.Generated == 0 }); len(columns) > 0 {
+		c.Generated = c.overRow(columns, func(k *catalog.Column) string { return k.Default })
+	}
+}
+
+// triggers plans those that the event fires.
+func (c *changing) triggers(sets func(*catalog.Column) bool) {
+	for _, t := range fired(c.Relation, c.Event, sets) {
+		planned := RowTrigger{Trigger: t}
+		if t.When != "" {
+			in := trigger.ScopeOf(c.Analyzer, c.Relation)
+			planned.Condition = c.compute(func(r *tree.Entry, col int) int {
+				switch r {
+				case in.Old:
+					return c.Old(col)
+				case in.New:
+					return c.New(col)
+				}
+				return -1
+			}, c.CatalogExpr(in.Scope, t.When))
+		}
+		if t.Function == catalog.TSVectorUpdate || t.Function == catalog.TSVectorUpdateColumn {
+			vector, from, text := trigger.TSVector(&c.Reporter, c.Relation, t, c.Event)
+			if c.Event == catalog.OnUpdate && !slices.ContainsFunc(from, sets) {
+				continue
+			}
+			planned.Assigns = c.overRow([]*catalog.Column{vector}, func(*catalog.Column) string { return text })
+		}
+		c.Triggers = append(c.Triggers, planned)
+	}
+}
+
+// conflict plans ON CONFLICT: an UPDATE of the row that has the key of the new one.
+func (c *changing) conflict(i *tree.Insert) *RowChange {
+	if !c.Relation.Stored() {
+		return nil // a view has no keys
+	}
+	k, q := i.Conflict, within(i.With)
+	q.From, q.Where = []tree.FromItem{&tree.FromEntry{Entry: i.Target}}, c.sameKey(k)
+	if q.Where == nil {
+		return nil
+	}
+	u := c.begin(c.Relation, 0)
+	u.findOld(i.Target, q)
+	if !k.Update {
+		u.finishFind()
+		return u.RowChange
+	}
+	u.Event = catalog.OnUpdate
+	if k.Where != nil {
+		u.Where = u.compute(u.seeing(u.Old), k.Where)
+	}
+	var list []tree.Expr
+	for _, s := range k.Set {
+		if s.Column.Generated == 0 {
+			list, u.Sets = append(list, s.X), append(u.Sets, u.New(u.at(s.Column.Num)))
+		}
+	}
+	u.Values = []*Formula{u.compute(u.seeing(u.Old), list...)}
+	u.Values[0].Into = u.Sets
+	u.finish((&tree.Change{Set: k.Set}).Sets, i.Returning, i.Checks)
+	return u.RowChange
+}
+
+// sameKey is the condition for a row of the target to be in the way of the new one; nil where none
+// can be.
+func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
+	s := &analyze.Scope{Items: []analyze.Item{analyze.ItemOf(c.target)}}
+	ofNew := func(x tree.Expr) tree.Expr {
+		return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+			if v, ok := y.(*tree.Var); ok && v.Entry == c.target {
+				return inSlot(c.New(v.Col), c.Columns[v.Col])
+			}
+			return nil
+		})
+	}
+	some := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
+	for _, index := range c.Relation.Indexes {
+		if !index.Unique || k.Arbiter != 0 && k.Arbiter != index.OID {
+			continue
+		}
+		op, same := "=", tree.Expr(nil)
+		if index.NullsNotDistinct {
+			op = "IS"
+		}
+		for _, key := range (analyze.Modifier{Analyzer: c.Analyzer}).IndexKeys(s, c.target, index) {
+			same = tree.Both(same, equal(key, op, ofNew(key)))
+		}
+		if index.Where != "" {
+			only := c.CatalogExpr(s, index.Where)
+			same = tree.Both(same, tree.Both(only, ofNew(only)))
+		}
+		some.Args = append(some.Args, same)
+	}
+	if len(some.Args) == 0 {
+		return nil
+	}
+	return some
+}

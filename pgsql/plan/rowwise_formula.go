@@ -1,0 +1,129 @@
+package plan
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/emit"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// slots tells which slot of the frame has a column, -1 for none.
+type slots func(r *tree.Entry, col int) int
+
+// binding numbers the parameters of a part while it is written.
+type binding struct {
+	slots   slots
+	params  []int
+	numbers map[int]int
+	reads   []uint32
+}
+
+// Column implements tree.Binding.
+func (b *binding) Column(r *tree.Entry, col int) (param int, bound bool) {
+	if b.slots == nil {
+		return 0, false
+	}
+	slot := b.slots(r, col)
+	return ^slot, slot >= 0
+}
+
+// Parameter implements tree.Binding.
+func (b *binding) Parameter(n int) int {
+	if b.numbers[n] == 0 {
+		b.params = append(b.params, n)
+		b.numbers[n] = len(b.params)
+	}
+	return b.numbers[n]
+}
+
+// Reads implements tree.Binding.
+func (b *binding) Reads(relation uint32) {
+	if !slices.Contains(b.reads, relation) {
+		b.reads = append(b.reads, relation)
+	}
+}
+
+// formula makes a part of a query, some of whose columns are in the frame.
+func (p rowPlanner) formula(q *tree.Query, in slots) *Formula {
+	return p.written(q, in, func() string { return emit.Query(&p.Common, q) })
+}
+
+// written is formula with a way to write the query.
+func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formula {
+	b := &binding{slots: in, numbers: map[int]int{}}
+	if params, ok := b.picks(q); ok {
+		return &Formula{Part: NoPart, Params: params, Columns: len(params)}
+	}
+	p.Common.Binding = b
+	defer func() { p.Common.Binding = nil }()
+	part := &Statement{Kind: Read, Effects: p.Effects & (effect.SequenceRows | effect.AsksSettings | effect.AsksLocks)}
+	tree.WalkQuery(q, noteEffects(&part.Effects))
+	p.resultColumns(part, q)
+	p.lockTargets(part, q)
+	part.SQL = write()
+	p.lockTexts(part, q)
+	if part.ReadsRelations = b.reads; len(b.params) > emit.ParamsDirect {
+		p.Fail(-1, pgerr.Unsupported("more than %d parameters are not supported in this statement", emit.ParamsDirect).WithHint("Write fewer rows at once."))
+	}
+	if part.Effects.Has(effect.Draws | effect.Notifies) { // as for any query
+		part.Kind, part.Ops, part.SQL = Write, []emit.Op{{SQL: part.SQL, Returns: true}}, ""
+		part.Searches, part.Bounded, part.Temporary = true, len(b.reads) == 0, !p.KeptSequence && !part.Effects.Has(effect.Notifies)
+	}
+	return &Formula{Part: p.add(part), Params: b.params, Columns: len(part.Columns)}
+}
+
+// picks returns the parameters and slots that a query consists of, if it does.
+func (b *binding) picks(q *tree.Query) (params []int, ok bool) {
+	if !tree.OnlyComputes(q) {
+		return nil, false
+	}
+	for _, t := range q.Targets {
+		n, bound := 0, false
+		switch x := t.X.(type) {
+		case *tree.Param:
+			n, bound = x.Num, true
+		case *tree.Var:
+			n, bound = b.Column(x.Entry, x.Col)
+		}
+		if !bound {
+			return nil, false
+		}
+		params = append(params, n)
+	}
+	return params, true
+}
+
+// noteEffects adds those of the functions that a walk comes to.
+func noteEffects(to *effect.Set) func(tree.Expr) bool {
+	return func(x tree.Expr) bool {
+		if f, ok := x.(*tree.Call); ok && f.Body == nil {
+			*to |= f.Fn.Effects
+		}
+		return true
+	}
+}
+
+// add returns the number of a new part.
+func (p rowPlanner) add(part *Statement) int {
+	r := p.st.Rowwise
+	r.Parts = append(r.Parts, part)
+	return len(r.Parts) - 1
+}
+
+// inSlot is the value of a column that the frame has.
+func inSlot(slot int, c *catalog.Column) tree.Expr {
+	return &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: ^slot}
+}
+
+// equal compares two values as an index over the first does. op is SQLite's = or IS.
+func equal(x tree.Expr, op string, y tree.Expr) tree.Expr {
+	sql := "($1 " + op + " $2)"
+	if c := types.Collation(x.Type()); c != "" {
+		sql = "($1 " + op + " $2 COLLATE " + c + ")"
+	}
+	return &tree.Template{Base: tree.TypedBool(-1), SQL: sql, Args: []tree.Expr{x, y}}
+}

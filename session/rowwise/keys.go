@@ -1,0 +1,72 @@
+package rowwise
+
+import (
+	"slices"
+
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
+	"polyreme/txn"
+)
+
+// key returns the row whose key a foreign key has to follow or to check, nil where the event
+// leaves it nothing to do.
+func (e event) key(k *plan.Reference) []types.Value {
+	both := e.row()
+	row, other := both.New, both.Old
+	if k.Referenced {
+		row, other = other, row
+	}
+	if row == nil || slices.ContainsFunc(k.Places, func(i int) bool { return row[i].IsNull() }) ||
+		other != nil && !slices.ContainsFunc(k.Places, func(i int) bool { return !row[i].Identical(other[i]) }) {
+		return nil
+	}
+	return row
+}
+
+// act runs the actions of foreign keys, for the rows that these change as well.
+func (r *run) act() error {
+	for i := 0; i < len(r.events); i++ {
+		e := r.events[i]
+		for n := range e.Keys {
+			k := &e.Keys[n]
+			if k.Action == nil || e.key(k) == nil {
+				continue
+			}
+			if err := r.begin(k.Action); err != nil {
+				return err
+			}
+			frames, err := r.find(k.Action, e.frame)
+			if err != nil {
+				return err
+			}
+			r.changed = map[place]bool{} // it is a statement of its own
+			if _, err := r.change(&plan.Stage{Change: k.Action}, frames); err != nil {
+				return err
+			}
+			r.end(k.Action)
+		}
+	}
+	return nil
+}
+
+// check finds the foreign key that misses a row, if one does that is not deferred.
+func (r *run) check() error {
+	if len(r.events) == 0 || !r.tx.Dangles() {
+		return nil
+	}
+	for _, e := range r.events {
+		for n := range e.Keys {
+			k := &e.Keys[n]
+			row := e.key(k)
+			if row == nil || !k.Restricts && txn.Constraints(r.tx).Deferred(k.Constraint) {
+				continue
+			}
+			if missed, err := r.query(k.Dangles, e.frame); err != nil {
+				return err
+			} else if len(missed) > 0 {
+				return k.Violation(r.plan.Catalog, row, r.tx.ValueEnv(r.plan.Catalog))
+			}
+		}
+	}
+	return nil
+}

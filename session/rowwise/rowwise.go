@@ -1,0 +1,186 @@
+// Package rowwise runs writes that go row by row (plan.Rowwise), and fires their triggers.
+// https://www.postgresql.org/docs/15/trigger-definition.html
+//
+//	BEFORE STATEMENT triggers                                       triggers.go
+//	the rows are found, and locked                                  rows.go
+//	for each: its values, BEFORE ROW triggers, the write, RETURNING
+//	actions of foreign keys, which are such changes too; checks     keys.go
+//	AFTER ROW and AFTER STATEMENT triggers                          triggers.go
+//
+// All of it runs once, on the client's node, as statements of its transaction. The log has the rows.
+package rowwise
+
+import (
+	"context"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plpgsql"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/plans"
+	"polyreme/txn"
+)
+
+// Caller runs the function of a trigger. The row is that which it returns, nil for NULL.
+type Caller func(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error)
+
+// run is one execution of a write.
+type run struct {
+	*plan.Rowwise
+	ctx    context.Context
+	tx     txn.Rowwise
+	call   Caller
+	plan   *plans.Plan
+	params []types.Value
+	copied [][]types.Value // the rows of COPY
+	began  int             // txn.Rowwise.Changes
+	bytes  int64           // that rows take
+
+	changed   map[place]bool // no row changes twice
+	postponed []event        // rows that are not written yet
+	events    []event        // that are done, in order
+	subjects  map[subject]*statement
+	result    raftlog.StatementResult
+}
+
+// Run runs the write of p in a transaction.
+func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
+	r := &run{
+		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: txn.Rowwise{Transaction: tx}, call: call, plan: p.Plan, copied: p.Copied,
+		changed: map[place]bool{}, subjects: map[subject]*statement{},
+	}
+	r.params, r.began = make([]types.Value, r.Params), r.tx.Changes()
+	copy(r.params, p.Params)
+	r.result.Rows.Columns = len(p.Plan.Result)
+	for _, phase := range [...]func() error{r.before, r.stages, r.act, r.check, r.after} {
+		if err := phase(); err != nil {
+			return raftlog.StatementResult{}, err
+		}
+	}
+	return r.result, nil
+}
+
+// stages makes the changes that the statement itself says. None of its queries may see them: those
+// whose rows nobody reads are made last, and of the others the writes wait where that is needed.
+func (r *run) stages() error {
+	found := make([][]frame, len(r.Stages))
+	for i := range r.Stages {
+		s := &r.Stages[i]
+		var rows [][]types.Value
+		var err error
+		if s.Query != nil {
+			rows, err = r.query(s.Query, nil)
+		} else if found[i], err = r.find(s.Change, nil); err == nil && s.Keep > 0 {
+			rows, err = r.change(s, found[i])
+		}
+		if err != nil {
+			return err
+		}
+		if s.Keep > 0 {
+			r.params[s.Keep-1] = builtin.RowList(rows)
+		}
+	}
+	if r.Result != nil {
+		if err := r.show(r.query(r.Result, nil)); err != nil {
+			return err
+		}
+	}
+	if err := r.flush(); err != nil {
+		return err
+	}
+	for _, counts := range [...]bool{true, false} {
+		for i := range r.Stages {
+			if s := &r.Stages[i]; s.Keep == 0 && s.Counts == counts {
+				if err := r.show(r.change(s, found[i])); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	r.endAll()
+	return nil
+}
+
+// show adds rows to the client's result.
+func (r *run) show(rows [][]types.Value, err error) error {
+	for _, row := range rows {
+		r.result.Rows.Append(row)
+	}
+	return err
+}
+
+// query runs a formula on a frame.
+func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+	params := make([]types.Value, len(f.Params))
+	for i, n := range f.Params {
+		if n > 0 {
+			params[i] = r.params[n-1]
+		} else {
+			params[i] = in[^n]
+		}
+	}
+	if f.Part == plan.NoPart {
+		return [][]types.Value{params}, nil
+	}
+	p := &txn.Portal{Plan: r.plan.OfPart(f.Part), Params: params}
+	if p.Plan.Kind == plan.Read {
+		err = r.tx.Read(r.ctx, p)
+	} else {
+		var result raftlog.StatementResult
+		result, _, err = r.tx.Write(r.ctx, p, false, nil)
+		p.Rows = txn.NewValueRows(result.Rows)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	txn.Watch(r.ctx, p.Rows)
+	defer txn.Unwatch(p.Rows)
+	defer func(before int64) { r.bytes = before }(r.bytes) // who keeps them counts them
+	for {
+		if more, err := p.Rows.Next(); err != nil || !more {
+			return rows, err
+		}
+		row := make([]types.Value, f.Columns)
+		for i := range row {
+			row[i] = p.Rows.Column(i).Clone()
+		}
+		if err := r.keep(row); err != nil {
+			return nil, err
+		}
+		rows = append(rows, row)
+	}
+}
+
+// keep counts values that stay in memory.
+func (r *run) keep(row []types.Value) error {
+	room := r.tx.Settings().WorkspaceBytes
+	if r.bytes += types.Footprint(row); r.bytes > room {
+		return pgerr.New(pgerr.OutOfMemory, "the rows of the statement take more than %d kB", room>>10).
+			WithHint("Write fewer rows at once, or raise polyreme.workspace_mem.")
+	}
+	return nil
+}
+
+// compute puts what a formula gives into its frame. There may be none.
+func (r *run) compute(f *plan.Formula, in frame) error {
+	if f == nil {
+		return nil
+	}
+	rows, err := r.query(f, in)
+	if err == nil {
+		in.take(f, rows[0])
+	}
+	return err
+}
+
+// holds tells whether a condition is true of a frame. There may be none.
+func (r *run) holds(f *plan.Formula, in frame) (bool, error) {
+	if f == nil {
+		return true, nil
+	}
+	rows, err := r.query(f, in)
+	return err == nil && !rows[0][0].IsNull() && rows[0][0].Bool(), err
+}

@@ -1,0 +1,179 @@
+package rowwise
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plpgsql"
+	"polyreme/pgsql/types"
+	"polyreme/txn"
+)
+
+// subject is what triggers for the statement fire once for.
+type subject struct {
+	relation uint32
+	event    catalog.TriggerType
+}
+
+// statement is what a run has of a subject.
+type statement struct {
+	fields   []plpgsql.Field
+	end      int             // the event at which its AFTER STATEMENT triggers fire
+	old, new *plpgsql.Result // its transition tables, once they are needed
+}
+
+func subjectOf(c *plan.RowChange) subject { return subject{c.Relation.OID, c.Event} }
+
+// own returns the changes that the statement itself says, in the order in which they begin.
+func (r *run) own() (changes []*plan.RowChange) {
+	for _, counts := range [...]bool{true, false} {
+		for _, s := range r.Stages {
+			if c := s.Change; c != nil && s.Counts == counts {
+				if changes = append(changes, c); c.Conflict != nil && c.Conflict.Event != 0 {
+					changes = append(changes, c.Conflict)
+				}
+			}
+		}
+	}
+	if r.Merges {
+		order := []catalog.TriggerType{catalog.OnInsert, catalog.OnUpdate, catalog.OnDelete}
+		slices.SortStableFunc(changes, func(a, b *plan.RowChange) int { return slices.Index(order, a.Event) - slices.Index(order, b.Event) })
+	}
+	return changes
+}
+
+// before fires the BEFORE STATEMENT triggers.
+func (r *run) before() error {
+	for _, c := range r.own() {
+		if err := r.begin(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// begin fires those of a change, unless its subject has begun.
+func (r *run) begin(c *plan.RowChange) error {
+	if r.subjects[subjectOf(c)] != nil {
+		return nil
+	}
+	r.subjects[subjectOf(c)] = &statement{fields: plpgsql.FieldsOf(c.Relation)}
+	return r.fireAll(event{c, nil}, catalog.Before)
+}
+
+// endAll ends what before has begun.
+func (r *run) endAll() {
+	changes := r.own()
+	if len(changes) > 0 && changes[0].Event != catalog.OnTruncate {
+		slices.Reverse(changes)
+	}
+	for _, c := range changes {
+		r.end(c)
+	}
+}
+
+// end has the AFTER STATEMENT triggers of a change fire after the events so far.
+func (r *run) end(c *plan.RowChange) {
+	r.subjects[subjectOf(c)].end = len(r.events)
+	r.events = append(r.events, event{c, nil})
+}
+
+// after fires the AFTER triggers.
+func (r *run) after() error {
+	for i, e := range r.events {
+		if e.frame != nil || r.subjects[subjectOf(e.RowChange)].end == i {
+			if err := r.fireAll(e, 0); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// fires tells whether a trigger is for an event at a time.
+func (r *run) fires(t *plan.RowTrigger, e event, timing catalog.TriggerType) (bool, error) {
+	if t.Type&(catalog.Before|catalog.InsteadOf) != timing || t.Type.Has(catalog.ForEachRow) != (e.frame != nil) || !t.Fires(r.tx.Settings().Replica) {
+		return false, nil
+	}
+	return r.holds(t.Condition, e.frame)
+}
+
+// fireAll fires the triggers whose results do not count.
+func (r *run) fireAll(e event, timing catalog.TriggerType) error {
+	for i := range e.Triggers {
+		t := &e.Triggers[i]
+		if fires, err := r.fires(t, e, timing); err != nil {
+			return err
+		} else if !fires {
+			continue
+		}
+		call, data := r.call, r.data(t, e)
+		fire := func(ctx context.Context) error {
+			_, err := call(ctx, t.Function, data)
+			return err
+		}
+		if k, tx := e.Relation.ConstraintByOID(t.Constraint), txn.Constraints(r.tx); k != nil && tx.Deferred(k) {
+			tx.Defer(k, fire)
+		} else if err := fire(r.ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// beforeRow fires the BEFORE ROW or INSTEAD OF triggers. Each may change the new row, or say that
+// the event does not happen.
+func (r *run) beforeRow(e event) (goesOn bool, err error) {
+	timing, row := catalog.Before, e.row()
+	if !e.Relation.Stored() {
+		timing = catalog.InsteadOf
+	}
+	for i := range e.Triggers {
+		t := &e.Triggers[i]
+		fires, err := r.fires(t, e, timing)
+		switch {
+		case !fires:
+		case t.Assigns != nil:
+			err = r.compute(t.Assigns, e.frame)
+		case t.Function == catalog.SuppressRedundantUpdates:
+			if slices.EqualFunc(row.Old, row.New, types.Value.Identical) {
+				return false, nil
+			}
+		default:
+			var given []types.Value
+			if given, err = r.call(r.ctx, t.Function, r.data(t, e)); given == nil {
+				return false, err
+			}
+			copy(row.New, given)
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// data is what the function of a trigger sees.
+func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
+	of, row := r.subjects[subjectOf(e.RowChange)], e.row()
+	data := &plpgsql.Trigger{
+		Name: t.Name, When: t.Type.Timing(), Level: t.Type.Level(), Operation: e.Event.Operation(), Args: t.Args,
+		Relation: e.Relation.OID, Schema: e.Relation.SchemaName, Table: e.Relation.Name, Fields: of.fields, Old: row.Old, New: row.New,
+	}
+	if t.OldTable == "" && t.NewTable == "" {
+		return data
+	}
+	if of.old == nil {
+		of.old, of.new = &plpgsql.Result{Fields: of.fields}, &plpgsql.Result{Fields: of.fields}
+		for _, other := range r.events {
+			if other.frame != nil && subjectOf(other.RowChange) == subjectOf(e.RowChange) {
+				of.old.Rows, of.new.Rows = append(of.old.Rows, other.row().Old), append(of.new.Rows, other.row().New)
+			}
+		}
+	}
+	data.Transitions = map[string]*plpgsql.Result{t.OldTable: of.old, t.NewTable: of.new}
+	delete(data.Transitions, "")
+	return data
+}

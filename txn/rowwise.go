@@ -1,0 +1,161 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/plans"
+	"polyreme/txn/script"
+)
+
+// Writes that go row by row
+//
+// The host runs such a write (plan.Rowwise) as several statements of the transaction, with those of
+// its triggers between them. The rows are locked before a trigger sees them, and travel as row
+// changes.
+
+// errRowwise ends a write that turns out to go row by row: others have made a trigger.
+var errRowwise = errSchemaConflict()
+
+// writeRowwise runs such a write. One that is a transaction of its own runs again where others
+// have changed its rows under it.
+func (c *Client) writeRowwise(ctx context.Context, p *Portal, last bool) (result raftlog.StatementResult, err error) {
+	if c.tx != nil || !last {
+		return c.runRowwise(ctx, p)
+	}
+	for range claimRounds {
+		if result, err = c.runRowwise(ctx, p); err != nil {
+			c.Rollback()
+		} else {
+			err = c.Commit(ctx)
+		}
+		if pgerr.Code(err) != pgerr.SerializationFailure || pgerr.From(err).Hint == "" { // without: a function's own
+			break
+		}
+	}
+	return result, err
+}
+
+func (c *Client) runRowwise(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if c.tx == nil {
+		c.Begin(Implicit)
+	}
+	t := c.tx
+	if !t.script.TakesRows {
+		return result, pgerr.Unsupported("this statement is not supported while nodes of an older release are in the cluster").WithHint("Upgrade all nodes.")
+	}
+	if err := c.Settle(ctx); err != nil {
+		return result, err
+	}
+	defer Calls{c}.AskOnce()()
+	if err := t.holdReads(ctx, p.Plan); err != nil {
+		return result, err
+	}
+	defer t.claims.rest()
+	was := p.Plan
+	if err := t.stateFor(ctx, p); err != nil {
+		return result, err
+	}
+	if was.Kind == plan.Copy && (p.Plan.Rowwise == nil || !slices.Equal(was.Columns, p.Plan.Columns)) {
+		p.Plan = was // its rows are read already
+		return result, errSchemaConflict()
+	}
+	if p.Plan.Rowwise == nil { // its triggers have been dropped
+		return t.write(ctx, p)
+	}
+	t.script.MayWrite(p.Plan.MayWrite) // its queries read the workspace
+	t.constraints.amid++
+	defer func() { t.constraints.amid-- }()
+	return c.host.RunRowwise(ctx, p)
+}
+
+// Rowwise is a transaction as such a write sees it.
+type Rowwise struct{ *Transaction }
+
+// Claim locks the rows that a change is about. find returns their rowids, given those that are to be
+// skipped; it is called again where others had them. The result is their places, which stay the same
+// where the transaction moves.
+func (t Rowwise) Claim(ctx context.Context, p *Portal, of *plan.RowChange, find func(locked []int64) ([]int64, error)) ([]int64, error) {
+	w := writing{Transaction: t.Transaction, Portal: p}
+	var locked []int64
+	for range claimRounds {
+		rows, err := find(locked)
+		if err != nil || len(rows) == 0 {
+			return nil, err
+		}
+		wait := locks.Block
+		if of.Skips {
+			wait = locks.Skip
+		}
+		g, taken, err := w.claimRows(ctx, slices.Compact(slices.Sorted(slices.Values(rows))), wait)
+		again := len(taken) > 0
+		if err == nil && again {
+			locked, err = w.lockedRows(ctx, p.Plan.Target, append(locked, taken...))
+		} else if err == nil {
+			again, err = t.catchLocks(ctx, g)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !again {
+			for i, row := range rows {
+				rows[i] = t.PlaceOf(of, row)
+			}
+			return rows, nil
+		}
+	}
+	return nil, errChangedTooOften
+}
+
+// PlaceOf is the place of a row that a query has just found.
+func (t Rowwise) PlaceOf(of *plan.RowChange, rowid int64) int64 {
+	return t.place.workspace.PlaceOf(of.Relation.Physical, rowid)
+}
+
+// Change writes rows, by a part of the plan that is for that. A single one that is refused leaves
+// the transaction as it was.
+func (t Rowwise) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {
+	for some := range slices.Chunk(rows, locks.ItemsMax) {
+		if err := cmp.Or(t.checkRoom(), t.enter(ctx)); err != nil {
+			return err
+		}
+		if err := t.freshPlan(ctx, p); err != nil {
+			return err
+		}
+		before := len(t.script.Steps)
+		w := writing{Transaction: t.Transaction, Portal: p, rows: true, step: t.note(p)}
+		t.script.Unnumber(w.step)
+		w.direct = func() (operations []raftlog.Operation) {
+			for i := range some {
+				rowid := t.place.workspace.RowAt(of.Relation.Physical, some[i].Place)
+				operations = append(operations, some[i].Operation(of, rowid, w.step.Number))
+			}
+			return operations
+		}
+		if _, err := w.writeClaimed(ctx); err != nil {
+			if !w.step.Rows {
+				t.script.Cut(before)
+			}
+			return t.translate(p.Plan, err)
+		}
+	}
+	return nil
+}
+
+// Dangles tells whether any foreign key misses a row.
+func (t Rowwise) Dangles() bool { return t.place.workspace.Conn.DeferredForeignKeys() }
+
+// Changes returns how far the transaction is, for ChangedSince.
+func (t Rowwise) Changes() int { return len(t.script.Steps) }
+
+// ChangedSince tells whether another statement than that of p has changed its table since.
+func (t Rowwise) ChangedSince(changes int, p *plans.Plan) bool {
+	return slices.ContainsFunc(t.script.Steps[changes:], func(st *script.Step) bool {
+		return st.Plan.Statement != p.Statement && st.Plan.Changed(p.Target)
+	})
+}
