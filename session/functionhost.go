@@ -25,6 +25,10 @@ type functionHost struct {
 
 var _ plpgsql.Host = (*functionHost)(nil)
 
+// failure makes an error the client's before the function adds its context: one that says that a wait
+// has ended becomes the timeout or the cancellation that ended it.
+func (h *functionHost) failure(err *error) { *err = txn.Failure(h.ctx, *err) }
+
 // Options implements plpgsql.Types.
 func (h *functionHost) Options() parse.Options {
 	return parse.Options{
@@ -35,6 +39,7 @@ func (h *functionHost) Options() parse.Options {
 
 // Type implements plpgsql.Types.
 func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, err error) {
+	defer h.failure(&err)
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
 		return t, err
@@ -76,7 +81,8 @@ func relationNamed(names []string) *ast.RangeVar {
 }
 
 // Row implements plpgsql.Types.
-func (h *functionHost) Row(name []string) ([]plpgsql.Field, error) {
+func (h *functionHost) Row(name []string) (_ []plpgsql.Field, err error) {
+	defer h.failure(&err)
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
 		return nil, err
@@ -110,7 +116,8 @@ func (h *functionHost) Notice(e *pgerr.Error) {
 func (h *functionHost) Room() int64 { return h.client.Settings().WorkspaceBytes }
 
 // Run implements plpgsql.Host.
-func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []types.Value, rowsMax int) (*plpgsql.Result, error) {
+func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []types.Value, rowsMax int) (_ *plpgsql.Result, err error) {
+	defer h.failure(&err)
 	p, fields, err := h.start(ctx, st, params)
 	if err != nil {
 		return nil, err
@@ -238,7 +245,8 @@ func (h *functionHost) refuse(stmt ast.Stmt) error {
 }
 
 // Within implements plpgsql.Host: a subtransaction is a savepoint that no client can name.
-func (h *functionHost) Within(ctx context.Context, f func() error) error {
+func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
+	defer h.failure(&err)
 	if err := h.client.Settle(ctx); err != nil {
 		return err
 	}
@@ -250,7 +258,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) error {
 		return err
 	}
 	h.calls.within++
-	err := f()
+	err = f()
 	h.calls.within--
 	if err == nil {
 		err = tx.Release(ctx, name)
@@ -271,7 +279,8 @@ func (h *functionHost) Within(ctx context.Context, f func() error) error {
 }
 
 // End implements plpgsql.Host.
-func (h *functionHost) End(ctx context.Context, commit, chain bool) error {
+func (h *functionHost) End(ctx context.Context, commit, chain bool) (err error) {
+	defer h.failure(&err)
 	if h.calls.atomic {
 		return pgerr.New(pgerr.InvalidTransactionTermination, "invalid transaction termination")
 	}
@@ -299,7 +308,8 @@ func (h *functionHost) End(ctx context.Context, commit, chain bool) error {
 }
 
 // Open implements plpgsql.Host.
-func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statement, params []types.Value, options ast.CursorOptions) (string, error) {
+func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statement, params []types.Value, options ast.CursorOptions) (_ string, err error) {
+	defer h.failure(&err)
 	for n := 1; name == "" || n > 1 && h.cursors[name] != nil; n++ {
 		name = fmt.Sprintf("<unnamed portal %d>", n)
 	}
