@@ -1,6 +1,7 @@
 package plpgsql
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -17,7 +18,7 @@ import (
 
 // transitions are those of a call.
 type transitions struct {
-	names  string // of all
+	names  string // of all, with their columns
 	tables []transition
 }
 
@@ -34,7 +35,7 @@ func newTransitions(all map[string]*Result) (t transitions, err error) {
 		if len(r.Fields) > builtin.RowSetColumnsMax {
 			return t, pgerr.Unsupported("transition tables with more than %d columns are not supported", builtin.RowSetColumnsMax)
 		}
-		t.names += name + "\x00"
+		t.names += fmt.Sprintf("%q %v", name, r.Fields)
 		t.tables = append(t.tables, transition{name, r.Fields, builtin.RowList(r.Rows)})
 	}
 	return t, nil

@@ -116,6 +116,8 @@ DELETE FROM parent WHERE id = 1;
 DELETE FROM parent WHERE id > 0;
 SELECT * FROM toy;
 DELETE FROM parent;
+ALTER TABLE child DROP id CASCADE;
+DELETE FROM child;
 
 -- Constraint triggers.
 CREATE TABLE booking (amount int);
