@@ -68,6 +68,14 @@ func enterFunction(ctx context.Context, s *Session, atomic bool) (h *functionHos
 	return &functionHost{Session: s, ctx: ctx}, func() { was.depth, was.atomic = depth, outer; done() }, nil
 }
 
+// inBlock tells whether other statements may follow in the transaction, as they do in a function.
+func inBlock(s *Session) bool {
+	if s.calls.depth > 0 && s.client.Tx() == nil {
+		s.client.Begin(txn.Implicit)
+	}
+	return s.calls.depth > 0 || s.client.InBlock()
+}
+
 var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
@@ -195,8 +203,8 @@ func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 		}
 		f.outside, f.inside = outside, inside
 	}
-	inside := f.inside
-	h.client.Use(inside, h.client.Base())
+	inside, base := f.inside, h.client.Base()
+	h.client.Use(inside, base)
 	return func() {
 		now := h.client.Settings()
 		if now == inside {
@@ -205,7 +213,12 @@ func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 		}
 		for _, set := range f.declared.Config { // others that the function has set stay
 			name, _, _ := strings.Cut(set, "=")
-			if back, err := now.ResetTo(outside, name); err == nil {
+			to := outside
+			was, _ := base.Get(name)
+			if is, _ := h.client.Base().Get(name); is != was { // by SET without LOCAL
+				to = h.client.Base()
+			}
+			if back, err := now.ResetTo(to, name); err == nil {
 				now = back
 			}
 		}
@@ -231,9 +244,12 @@ func (h *functionHost) compiled(oid uint32, args []types.Value) (*compiled, []ty
 		}
 		args = values
 	}
-	if declared.Procedure() && declared.AllArgs != nil {
-		modes, i := declared.ArgModes, -1
-		args = slices.DeleteFunc(args, func(types.Value) bool { i++; return modes[i] == 'o' })
+	for i := len(declared.ArgModes) - 1; i >= 0 && declared.Procedure(); i-- {
+		if declared.ArgModes[i] == 'o' { // CALL gives these, too
+			if args = slices.Delete(args, i, i+1); actual != nil {
+				actual = slices.Delete(actual, i, i+1)
+			}
+		}
 	}
 	f, err := h.compile(cat, declared, 0, actual)
 	return f, args, err
@@ -276,12 +292,8 @@ func (h *functionHost) check(p *portal) error {
 	name := f.Name + "()"
 	actual := slices.Clone(f.Args) // any type will do
 	for i, oid := range actual {
-		switch {
-		case !typeconv.IsPolymorphic(oid):
-		case types.ByOID(oid).Name == "anyarray", types.ByOID(oid).Name == "anycompatiblearray":
-			actual[i] = types.Int4ArrayOID
-		default:
-			actual[i] = types.Int4OID
+		if typeconv.IsPolymorphic(oid) {
+			actual[i] = typeconv.Over(oid, types.Int4OID)
 		}
 	}
 	_, err := plpgsql.Compile(plpgsql.SignatureOf(p.Plan.NewCatalog, f, name, actual), f.Body, h)

@@ -14,7 +14,7 @@ import (
 // triggers fire.
 // https://www.postgresql.org/docs/15/sql-set-constraints.html
 func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.ConstraintsSetStmt, r *pgwire.Reply) error {
-	if !s.client.InBlock() {
+	if !inBlock(s) {
 		s.notice(warning(pgerr.NoActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"), r)
 		r.CommandComplete("SET CONSTRAINTS")
 		return nil

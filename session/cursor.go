@@ -69,7 +69,7 @@ func (all cursors) keep(savepoints int) {
 // declare runs DECLARE: the query runs at once.
 func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorStmt, r *pgwire.Reply) error {
 	hold := t.Options&ast.CursorHold != 0
-	if !hold && !s.client.InBlock() {
+	if !hold && !inBlock(s) {
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "DECLARE CURSOR can only be used in transaction blocks")
 	}
 	if s.cursors[t.Name] != nil || s.portals[t.Name] != nil {

@@ -88,7 +88,7 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	}
 	base := s.client.Base()
 	if local {
-		if !s.client.InBlock() {
+		if !inBlock(s) {
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"), r)
 			return nil
 		}
@@ -132,7 +132,7 @@ func (s *Session) assignTransaction(name, value string, isDefault bool) (handled
 // setModes is SET TRANSACTION and SET SESSION CHARACTERISTICS.
 func (s *Session) setModes(t *ast.VariableSetStmt, r *pgwire.Reply) error {
 	if t.Name == "TRANSACTION" {
-		if !s.client.InBlock() {
+		if !inBlock(s) {
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"), r)
 		} else if err := s.client.Tx().SetModes(t.Modes); err != nil {
 			return err

@@ -113,7 +113,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 
 // lock is LOCK TABLE.
 func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) error {
-	if !s.client.InBlock() {
+	if !inBlock(s) {
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
 	}
 	cat, err := s.client.Catalog(ctx)

@@ -185,7 +185,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	}
 	args, result := a.coerceArgs(c, args, pos)
 	if fn.Called() {
-		return bodies{a}.declared(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Name: name, Defaults: max(0, len(args)-given)})
+		return bodies{a}.declared(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
 	}
 	a.called(fn)
 	switch fn.Name {

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
@@ -23,5 +24,5 @@ func (a *Analyzer) Procedure(e *ast.FuncCall) *tree.Call {
 		args = reorder(c, args)
 	}
 	args, _ = a.coerceArgs(c, args, e.Pos())
-	return &tree.Call{Base: tree.Typed(types.VoidOID, -1, e.Pos()), Fn: c.Fn, Args: args}
+	return &tree.Call{Base: tree.Typed(types.VoidOID, -1, e.Pos()), Fn: lookup.Actual(c.Fn, args), Args: args}
 }

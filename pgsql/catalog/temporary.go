@@ -100,6 +100,11 @@ func (c *Catalog) TemporarySchemas() []*Schema {
 			filled[s.OID] = s
 		}
 	}
+	for _, f := range c.functions.all() {
+		if s := all[f.SchemaOID]; s != nil {
+			filled[s.OID] = s
+		}
+	}
 	return sortedValues(filled)
 }
 

@@ -1,6 +1,9 @@
 package catalog
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // What a change of the schema relies on
 //
@@ -91,7 +94,10 @@ func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
 		}
 	}
 	for _, oid := range sortedKeys(e.functions) {
-		if e.base.Function(oid) != nil { // what calls it may be in the making
+		if old := e.base.Function(oid); old != nil && strings.HasPrefix(old.Schema, TemporaryAlias) { // one session has it
+			yield(oid, old.Version)
+			continue
+		} else if old != nil { // what calls it may be in the making
 			yield(0, e.base.Version)
 			return
 		}

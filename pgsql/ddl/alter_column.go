@@ -265,7 +265,8 @@ func (t *alteration) textUses(text string, num int16) bool {
 // dropColumnUsers drops, or refuses for, the views and generated columns that
 // use the column.
 func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavior, name string) {
-	d := &dropper{Planner: t.Planner, cascade: behavior == ast.Cascade, quiet: t.quiet, gone: map[uint32]bool{}, roots: []root{{name: name}}}
+	d := newDropper(t.Planner, behavior)
+	d.quiet, d.roots = t.quiet, []root{{name: name}}
 	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
 			d.depend(view, t.describe(view)+" depends on "+name)

@@ -376,7 +376,8 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 
 // dropReferences drops the foreign keys that point to the key k.
 func (t *alteration) dropReferences(k *catalog.Constraint, behavior ast.DropBehavior, name string) {
-	d := &dropper{Planner: t.Planner, cascade: behavior == ast.Cascade, quiet: t.quiet, gone: map[uint32]bool{}, roots: []root{{name: name}}}
+	d := newDropper(t.Planner, behavior)
+	d.quiet, d.roots = t.quiet, []root{{name: name}}
 	for _, ref := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
 		if ref.Constraint.Index != k.Index {
 			continue

@@ -21,10 +21,7 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	default:
 		return d.dropOther(s)
 	}
-	drop := &dropper{
-		Planner: d, cascade: s.Behavior == ast.Cascade, gone: map[uint32]bool{}, going: map[uint32]bool{}, types: map[types.OID]bool{},
-		functions: map[uint32]bool{},
-	}
+	drop := newDropper(d, s.Behavior)
 	for _, names := range s.Names {
 		drop.target(s, names)
 	}
@@ -73,6 +70,13 @@ type dropper struct {
 
 	blockers []string // RESTRICT: what depends
 	cascades []string // CASCADE: what goes too
+}
+
+func newDropper(d *Planner, behavior ast.DropBehavior) *dropper {
+	return &dropper{
+		Planner: d, cascade: behavior == ast.Cascade, gone: map[uint32]bool{}, going: map[uint32]bool{}, types: map[types.OID]bool{},
+		functions: map[uint32]bool{},
+	}
 }
 
 // root is an object that the statement names: how messages call it.

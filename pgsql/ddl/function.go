@@ -26,8 +26,8 @@ func CreateFunction(d *Planner, s *ast.CreateFunctionStmt) (*Change, *catalog.Fu
 func (d callable) create(s *ast.CreateFunctionStmt) (*Change, *catalog.Function) {
 	rv := rangeVarOf(s.Name)
 	schema := d.schemaFor(rv.Schema, rv.Name, -1)
-	if lookup.IsTemporaryName(schema.Name) {
-		d.Fail(-1, pgerr.Unsupported("functions in a schema of temporary relations are not supported"))
+	if lookup.IsTemporaryName(schema.Name) && !d.IsOwnTemporary(schema.Name) {
+		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", schema.Name)
 	}
 	f := routine.Declaration{Analyzer: d.Analyzer}.Read(s, d.owner())
 	if old := d.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes); old != nil {

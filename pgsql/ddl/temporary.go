@@ -108,16 +108,21 @@ func (d *Planner) DropTemporary() *Change {
 			all = append(all, r)
 		}
 	}
-	if len(all) == 0 {
+	functions := slices.DeleteFunc(d.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
+	if len(all)+len(functions) == 0 {
 		return nil
 	}
-	d.dropAll(all)
+	d.dropAll(all, functions...)
 	return d.change()
 }
 
 // dropAll drops relations with everything that depends on them, and says nothing.
-func (d *Planner) dropAll(relations []*catalog.Relation) {
-	drop := &dropper{Planner: d, cascade: true, gone: map[uint32]bool{}, going: map[uint32]bool{}, quiet: true}
+func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.Function) {
+	drop := newDropper(d, ast.Cascade)
+	drop.quiet = true
+	for _, f := range functions {
+		drop.roots = append(drop.roots, root{function: f})
+	}
 	for _, r := range relations {
 		if s := r.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
 			drop.roots = append(drop.roots, root{name: d.describe(r), relation: r})

@@ -76,6 +76,11 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 	}
 	for i := range cands {
 		if typeconv.SameOIDs(cands[i].Args, in) {
+			if slices.ContainsFunc(cands[i+1:], func(c typeconv.Candidate) bool {
+				return c.Fn.Called() && c.Fn.Schema == cands[i].Fn.Schema && typeconv.SameOIDs(c.Args, in) && len(c.Fn.Args) != len(cands[i].Fn.Args)
+			}) {
+				break // by their defaults both fit
+			}
 			return l.chosen(&cands[i], call), 0
 		}
 	}
@@ -141,9 +146,12 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 				add(f)
 			}
 		}
+		if IsTemporaryName(schema) && n.schema == "" { // as in PostgreSQL it is not searched for functions
+			continue
+		}
 		if s := l.Catalog.SchemaNamed(n.path, schema); s != nil {
 			for _, f := range l.Catalog.FunctionsNamed(s.OID, name) {
-				add(f.Function)
+				add(asCalled(f))
 			}
 		}
 	}
@@ -255,6 +263,9 @@ type Call struct {
 func (l *Names) withRow(f *catalog.Function) *builtin.Function {
 	row := l.Catalog.TypeByOID(f.ResultType)
 	isRow := row != nil && row.Relation != 0
+	if f.Procedure() {
+		return asCalled(f)
+	}
 	if f.ReturnsSet && !isRow || !isRow && (f.ResultType != types.RecordOID || f.ArgModes == "") {
 		return f.Function
 	}
@@ -310,4 +321,14 @@ func (l *Names) functionMissing(call *ast.FuncCall, in []types.OID, names []stri
 	}
 	l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", sig).
 		WithHint("No function matches the given name and argument types. You might need to add explicit type casts."))
+}
+
+// asCalled is a function with the arguments that a call has: of a procedure the OUT ones, too.
+func asCalled(f *catalog.Function) *builtin.Function {
+	if !f.Procedure() || f.AllArgs == nil {
+		return f.Function
+	}
+	called := *f.Function
+	called.Args, called.ArgModes = f.AllArgs, strings.ReplaceAll(f.ArgModes, "o", "b")
+	return &called
 }

@@ -1,6 +1,11 @@
 package lookup
 
 import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -28,47 +33,40 @@ func (l *Names) ResolveGenerics(in, declared []types.OID, result types.OID, pos 
 }
 
 func (l *Names) actualType(d, elem, compat, in types.OID, pos int) types.OID {
-	switch d {
-	case types.AnyelementOID, types.AnynonarrayOID, types.AnyenumOID:
-		if elem == 0 {
-			l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type because input has type unknown")
-		}
-		return elem
-	case types.AnyarrayOID:
-		if elem == 0 {
-			if in == types.AnyarrayOID {
-				return in
-			}
-			l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type because input has type unknown")
-		}
-		if in != 0 && in != types.UnknownOID && types.ElemOf(in) == elem {
-			return in
-		}
-		return l.ArrayType(elem, pos)
-	case types.AnyrangeOID, types.AnymultirangeOID:
-		if elem == 0 {
-			l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type because input has type unknown")
-		}
-		of := types.RangeOf(elem)
-		if d == types.AnymultirangeOID {
-			of = types.MultirangeOf(elem)
-		}
-		if of == 0 {
-			l.Failf(pos, pgerr.UndefinedObject, "could not find range type for data type %s", types.FormatType(elem, -1))
-		}
-		return of
-	case types.AnycompatibleOID, types.AnycompatiblenonarrayOID:
-		if compat == 0 {
-			return types.TextOID
-		}
-		return compat
-	case types.AnycompatiblearrayOID:
-		if compat == 0 {
-			return types.TextArrayOID
-		}
-		return l.ArrayType(compat, pos)
+	if typeconv.IsCompatible(d) {
+		elem = cmp.Or(compat, types.TextOID)
 	}
-	return d
+	switch {
+	case !typeconv.IsPolymorphic(d):
+		return d
+	case d == types.AnyarrayOID && (elem == 0 && in == d || elem != 0 && types.ElemOf(in) == elem):
+		return in
+	case elem == 0:
+		l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type because input has type unknown")
+	case typeconv.IsOfRanges(d) && typeconv.Over(d, elem) == 0:
+		l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type %s because input has type unknown", l.TypeText(d))
+	case d == types.AnyarrayOID, d == types.AnycompatiblearrayOID:
+		return l.ArrayType(elem, pos)
+	}
+	return typeconv.Over(d, elem)
+}
+
+// Actual returns a function that a schema declares with the types that its results have for some
+// arguments.
+func Actual(fn *builtin.Function, args []tree.Expr) *builtin.Function {
+	if !slices.ContainsFunc(fn.AllArgs, typeconv.IsPolymorphic) {
+		return fn
+	}
+	in := make([]types.OID, len(args))
+	for i, x := range args {
+		in[i] = x.Type()
+	}
+	actual := *fn
+	actual.AllArgs = nil
+	for _, oid := range fn.AllArgs {
+		actual.AllArgs = append(actual.AllArgs, typeconv.Concrete(oid, in, fn.Args))
+	}
+	return &actual
 }
 
 // ArrayType returns the array over elem or raises 42704.

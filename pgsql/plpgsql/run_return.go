@@ -82,6 +82,8 @@ func (c *call) given(j jump) (*Returned, error) {
 			got.Value = makeRecord(fields, row)
 		}
 		return got, nil
+	case c.isVoid() && c.sql:
+		return &Returned{}, nil
 	case c.isVoid():
 		return &Returned{Value: types.TextValue("")}, nil
 	case j.kind != returns:

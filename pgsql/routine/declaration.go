@@ -210,18 +210,19 @@ func (d Declaration) checkPolymorphic(f *catalog.Function) {
 			outs = append(outs, oid)
 		}
 	}
-	family := func(oid types.OID) bool {
-		t := types.ByOID(oid)
-		return t != nil && strings.HasPrefix(t.Name, "anycompatible")
-	}
 	for _, out := range outs {
 		if !typeconv.IsPolymorphic(out) || slices.ContainsFunc(f.ArgTypes, func(in types.OID) bool {
-			return typeconv.IsPolymorphic(in) && family(in) == family(out)
+			return typeconv.IsPolymorphic(in) && typeconv.IsCompatible(in) == typeconv.IsCompatible(out) && (typeconv.IsOfRanges(in) || !typeconv.IsOfRanges(out))
 		}) {
 			continue
 		}
 		any := "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
-		if family(out) {
+		switch {
+		case typeconv.IsOfRanges(out) && typeconv.IsCompatible(out):
+			any = "anycompatiblerange or anycompatiblemultirange"
+		case typeconv.IsOfRanges(out):
+			any = "anyrange or anymultirange"
+		case typeconv.IsCompatible(out):
 			any = "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange"
 		}
 		d.Fail(-1, pgerr.New(pgerr.InvalidFunctionDefinition, "cannot determine result data type").

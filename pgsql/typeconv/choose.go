@@ -254,11 +254,11 @@ func Candidates(fns []*builtin.Function, nargs int, names []string, expandVariad
 // preferNoVariadic drops a variadic candidate where a plain one has the same
 // argument types.
 func preferNoVariadic(cands []Candidate) []Candidate {
-	out := cands[:0]
+	out := make([]Candidate, 0, len(cands))
 	for i, c := range cands {
 		shadowed := false
 		for j, d := range cands {
-			if i != j && SameOIDs(c.Args, d.Args) && (c.Variadic > 0 && d.Variadic == 0 || c.defaults > d.defaults && c.Variadic == d.Variadic) {
+			if i != j && SameOIDs(c.Args, d.Args) && (c.Variadic > 0 && d.Variadic == 0 || c.defaults > d.defaults && c.Variadic == d.Variadic && !c.Fn.Called()) {
 				shadowed = true
 			}
 		}

@@ -19,15 +19,54 @@ func IsPolymorphic(oid types.OID) bool {
 
 const anycompatiblemultirangeOID types.OID = 4538
 
+// IsCompatible tells whether a polymorphic type is of the family of anycompatible.
+func IsCompatible(oid types.OID) bool {
+	switch oid {
+	case types.AnycompatibleOID, types.AnycompatiblearrayOID, types.AnycompatiblenonarrayOID, types.AnycompatiblerangeOID, anycompatiblemultirangeOID:
+		return true
+	}
+	return false
+}
+
+// IsOfRanges tells whether a polymorphic type stands for ranges or multiranges.
+func IsOfRanges(oid types.OID) bool {
+	return oid == types.AnyrangeOID || oid == types.AnymultirangeOID || oid == types.AnycompatiblerangeOID || oid == anycompatiblemultirangeOID
+}
+
+// Over returns the type that a polymorphic one is where its family stands for elem, 0 for none.
+func Over(oid, elem types.OID) types.OID {
+	switch oid {
+	case types.AnyarrayOID, types.AnycompatiblearrayOID:
+		return types.ArrayOf(elem)
+	case types.AnyrangeOID, types.AnycompatiblerangeOID:
+		return types.RangeOf(elem)
+	case types.AnymultirangeOID, anycompatiblemultirangeOID:
+		return types.MultirangeOf(elem)
+	}
+	return elem
+}
+
+// within is the inverse of Over.
+func within(oid, actual types.OID) types.OID {
+	switch {
+	case oid == types.AnyarrayOID, oid == types.AnycompatiblearrayOID:
+		return types.ElemOf(actual)
+	case !IsOfRanges(oid):
+		return actual
+	case Over(oid, types.RangeElem(actual)) == actual:
+		return types.RangeElem(actual)
+	}
+	return 0
+}
+
 // consistentGenerics is check_generic_type_consistency: do the actual types fit
 // the polymorphic ones?
 func consistentGenerics(in, declared []types.OID) bool {
 	elem, compat, ok := GenericTypes(in, declared)
-	_ = compat
 	if !ok {
 		return false
 	}
-	for i, d := range declared {
+	for _, d := range declared {
 		switch d {
 		case types.AnynonarrayOID:
 			if elem != 0 && Elem(elem) != 0 {
@@ -37,8 +76,8 @@ func consistentGenerics(in, declared []types.OID) bool {
 			if t := types.ByOID(elem); elem != 0 && (t == nil || t.Kind != 'e') {
 				return false
 			}
-		case types.AnycompatiblerangeOID, anycompatiblemultirangeOID:
-			if in[i] != types.UnknownOID {
+		case types.AnycompatiblenonarrayOID:
+			if Elem(compat) != 0 {
 				return false
 			}
 		}
@@ -50,44 +89,28 @@ func consistentGenerics(in, declared []types.OID) bool {
 // for; 0 where all arguments are unknown.
 func GenericTypes(in, declared []types.OID) (elem, compat types.OID, ok bool) {
 	var compatible []types.OID
+	var fixed types.OID // by a range: it is not converted
 	for i, d := range declared {
 		t := in[i]
 		if t == types.UnknownOID || t == 0 {
 			continue
 		}
-		switch d {
-		case types.AnyelementOID, types.AnynonarrayOID, types.AnyenumOID:
-			if elem != 0 && elem != t {
-				return 0, 0, false
-			}
-			elem = t
-		case types.AnyarrayOID:
-			if t == types.AnyarrayOID {
-				continue
-			}
-			e := types.ElemOf(t)
-			if e == 0 || elem != 0 && elem != e {
-				return 0, 0, false
-			}
+		if !IsPolymorphic(d) || d == types.AnyarrayOID && t == d {
+			continue
+		}
+		switch e := within(d, t); {
+		case e == 0, !IsCompatible(d) && elem != 0 && elem != e, IsCompatible(d) && IsOfRanges(d) && fixed != 0 && fixed != e:
+			return 0, 0, false
+		case !IsCompatible(d):
 			elem = e
-		case types.AnyrangeOID, types.AnymultirangeOID:
-			e := types.RangeElem(t)
-			if e == 0 || elem != 0 && elem != e || (types.RangeOf(e) == t) != (d == types.AnyrangeOID) {
-				return 0, 0, false
-			}
-			elem = e
-		case types.AnycompatibleOID, types.AnycompatiblenonarrayOID:
-			compatible = append(compatible, t)
-		case types.AnycompatiblearrayOID:
-			e := types.ElemOf(t)
-			if e == 0 {
-				return 0, 0, false
-			}
+		case IsOfRanges(d):
+			compatible, fixed = append(compatible, e), e
+		default:
 			compatible = append(compatible, e)
 		}
 	}
 	if len(compatible) > 0 {
-		if compat = commonOfTypes(compatible); compat == 0 {
+		if compat = commonOfTypes(compatible); compat == 0 || fixed != 0 && compat != fixed {
 			return 0, 0, false
 		}
 	}
@@ -122,18 +145,8 @@ func Concrete(oid types.OID, actual, declared []types.OID) types.OID {
 		return oid
 	}
 	elem, compat, _ := GenericTypes(actual, declared)
-	compat = cmp.Or(compat, types.TextOID)
-	switch oid {
-	case types.AnyarrayOID:
-		return types.ArrayOf(elem)
-	case types.AnyrangeOID:
-		return types.RangeOf(elem)
-	case types.AnymultirangeOID:
-		return types.MultirangeOf(elem)
-	case types.AnycompatibleOID, types.AnycompatiblenonarrayOID:
-		return compat
-	case types.AnycompatiblearrayOID:
-		return types.ArrayOf(compat)
+	if IsCompatible(oid) {
+		elem = cmp.Or(compat, types.TextOID)
 	}
-	return elem
+	return Over(oid, elem)
 }

@@ -1,0 +1,30 @@
+-- OUT arguments, polymorphic ones, defaults, and where functions live.
+CREATE SCHEMA functions_signatures;
+SET search_path TO functions_signatures;
+CREATE PROCEDURE add(OUT sum int, VARIADIC parts int[]) LANGUAGE sql AS 'SELECT parts[1] + parts[2]';
+CALL add(NULL, 11, 12);
+CREATE PROCEDURE same(a anyelement, OUT b anyelement) LANGUAGE plpgsql AS 'BEGIN b := a; END';
+CALL same(1.5, NULL);
+CALL same(b => NULL, a => 1);
+CREATE FUNCTION dup(a anyelement, OUT one anyelement, OUT two anyarray) LANGUAGE sql AS 'SELECT a, ARRAY[a, a]';
+SELECT dup(22), * FROM dup('x'::text);
+CREATE FUNCTION ends(r anycompatiblerange, x anycompatible) RETURNS anycompatiblearray LANGUAGE sql AS 'SELECT ARRAY[lower(r), x]';
+SELECT ends(numrange(1.5, 3), 7);
+SELECT ends(int4range(1, 3), 7.5);
+CREATE FUNCTION bad(anyelement) RETURNS anyrange LANGUAGE sql AS 'SELECT NULL';
+CREATE FUNCTION two(a int = 1) RETURNS void LANGUAGE sql AS 'SELECT a';
+SELECT two() IS NULL;
+CREATE FUNCTION two(a int = 1, b int = 2) RETURNS int LANGUAGE sql AS 'SELECT b';
+SELECT two(1);
+CREATE TABLE t ();
+CREATE FUNCTION local() RETURNS text LANGUAGE plpgsql AS $$
+BEGIN LOCK TABLE t; SET LOCAL work_mem = '2MB'; RETURN current_setting('work_mem'); END $$;
+SELECT local();
+SHOW work_mem;
+CREATE FUNCTION pg_temp.mine() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 1; END';
+SELECT pg_temp.mine();
+SELECT mine();
+DISCARD TEMP;
+SELECT count(*) FROM pg_proc WHERE proname = 'mine';
+SET client_min_messages TO warning;
+DROP SCHEMA functions_signatures CASCADE;
