@@ -118,7 +118,7 @@ func (c *Client) ValueEnv(cat *catalog.Catalog) *types.Env {
 		name, _ := facts.Name(kind, uint32(oid), c.SearchPath())
 		return name
 	}
-	f.env.Enum = facts.Enum
+	f.env.Enum, f.env.Fields = facts.Enum, facts.Fields
 	return &f.env
 }
 

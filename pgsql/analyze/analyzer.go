@@ -20,7 +20,7 @@ type Builder struct {
 	within       []*catalog.Function // whose bodies are being analyzed
 	path         []string            // that they run with
 	inlined      int                 // bodies of functions that are in the statement
-	Fields       bool                // a function is called as a field of its row
+	FieldCalls   bool                // a function is called as a field of its row
 }
 
 // Analyzer makes typed trees of the syntax trees of expressions, queries and statements that

@@ -282,7 +282,7 @@ func (a bodies) asDeclared(q *tree.Query, columns []tree.Column) *tree.Query {
 	for i := range q.Visible() {
 		given = append(given, tree.NewVar(rows, i, -1))
 	}
-	if row, ok := given[0].(*tree.Row); ok && len(given) == 1 {
+	if row, ok := a.Fields(given[0]); ok && len(given) == 1 {
 		given = row.Args
 	}
 	if len(given) != len(columns) {

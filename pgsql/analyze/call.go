@@ -116,7 +116,7 @@ func (a *Analyzer) functionField(s *Scope, it *Item, name string, pos int) tree.
 	if f == nil || f.ReturnsSet {
 		return nil
 	}
-	a.Fields = true
+	a.FieldCalls = true
 	call := &ast.FuncCall{At: ast.NoPos, Name: []string{f.Schema, name}}
 	c, _ := a.Function(call, []types.OID{types.OID(r.RowType)}, nil)
 	return a.buildCall(c, name, []tree.Expr{a.wholeRow(s, it, pos)}, pos)
@@ -231,6 +231,10 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			if fn.Name != "pg_typeof" && fn.Name != "pg_collation_for" { // which tell that a literal is unknown
 				args[i] = a.ResolveUnknown(args[i])
 			}
+			continue
+		}
+		if f := a.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(f.ArgTypes[i]) {
+			args[i], _ = a.Fields(a.Operand(args[i], f.ArgTypes[i], args[i].Position()))
 			continue
 		}
 		args[i] = a.Operand(args[i], actual[i], args[i].Position())

@@ -99,6 +99,7 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 	case *ast.RowExpr:
 		row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, e.Pos())}
 		for _, x := range a.exprList(s, e.Args) {
+			row.Untyped = append(row.Untyped, x.Type() == types.UnknownOID)
 			row.Args = append(row.Args, a.ResolveUnknown(x))
 		}
 		return row
@@ -272,7 +273,7 @@ func boolTestName(e *ast.BooleanTest) string {
 // nullTest is IS [NOT] NULL; over a row it asks for each field.
 func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 	x := a.expr(s, e.X)
-	row, ok := x.(*tree.Row)
+	row, ok := a.Fields(x)
 	if !ok {
 		if x.Type() == types.UnknownOID {
 			x = a.ResolveUnknown(x)

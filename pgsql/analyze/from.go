@@ -92,6 +92,9 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 			return c.tableExpr(q)
 		}
 		r := c.rangeFunction(t)
+		if slices.ContainsFunc(r.Columns, isSpread) {
+			return &tree.FromEntry{Entry: r}, []Item{c.spread(r, t.Alias)}
+		}
 		if r.Lateral && !r.Query.SingleRow {
 			if p, it, ok := pullUp(c.s, r); ok {
 				return p, []Item{it}
@@ -154,7 +157,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	case catalog.KindIndex:
 		c.Fail(rv.Pos(), pgerr.New(pgerr.WrongObjectType, "cannot open relation \"%s\"", rel.Name).WithDetail("This operation is not supported for indexes."))
 	default:
-		c.Fail(rv.Pos(), pgerr.New(pgerr.WrongObjectType, "cannot open relation \"%s\"", rel.Name))
+		c.Failf(rv.Pos(), pgerr.WrongObjectType, "\"%s\" is a composite type", rel.Name)
 	}
 	c.applyAlias(r, rv.Alias)
 	return r
@@ -240,7 +243,7 @@ func (b *Builder) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
 func exposeFields(cols []tree.Column, q *tree.Query) []tree.Column {
 	for i, t := range q.Visible() {
 		row, ok := t.X.(*tree.Row)
-		if !ok || len(row.Args) == 0 {
+		if !ok || len(row.Args) == 0 || types.IsComposite(row.OID) {
 			continue
 		}
 		for k, f := range row.Args {
@@ -313,6 +316,7 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 				name = columnName(f.Call)
 			}
 			r.Columns = append(r.Columns, tree.CallColumns(call, columnName(f.Call))...)
+			r.Columns[len(r.Columns)-1].Spread = types.IsComposite(call.Type())
 		}
 	}
 	c.s.lateral, c.s.clause = saved, clause
@@ -328,13 +332,38 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 			tree.NumberParts(r)
 		}
 	}
-	if t.Alias != nil {
+	if t.Alias != nil && !slices.ContainsFunc(r.Columns, isSpread) {
 		if len(r.Columns) == 1+b2i(t.Ordinality) && !named {
 			r.Columns[0].Name = t.Alias.Name
 		}
 		c.applyAlias(r, t.Alias)
 	}
 	return r
+}
+
+func isSpread(c tree.Column) bool { return c.Spread }
+
+// spread is the name of a function in FROM that gives values of a composite type.
+func (b *Builder) spread(r *tree.Entry, alias *ast.Alias) Item {
+	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
+	for i, c := range r.Columns {
+		x := tree.NewVar(r, i, -1)
+		fields := []tree.Target{{X: x, Name: c.Name}}
+		if row, _ := b.Fields(x); c.Spread {
+			fields = fieldsOf(row)
+		}
+		for _, f := range fields {
+			it.cols, named.Columns = append(it.cols, itemColumn{x: f.X}), append(named.Columns, tree.Column{Name: f.Name})
+		}
+	}
+	b.applyAlias(named, alias)
+	for i := range it.cols {
+		it.cols[i].name = named.Columns[i].Name
+	}
+	if it.name = named.Alias; len(r.Columns) == 1 {
+		it.whole = tree.NewVar(r, 0, -1)
+	}
+	return it
 }
 
 func b2i(b bool) int {
@@ -382,6 +411,13 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	if !ok {
 		return x
 	}
+	rowType := types.RecordOID
+	if d := a.Catalog.Function(uint32(f.Fn.OID)); d != nil && types.IsComposite(d.ResultType) {
+		if rowType = d.ResultType; !d.ReturnsSet { // it has columns only in FROM
+			f.Fn, f.Base = d.Function, tree.Typed(rowType, -1, f.Pos)
+			return f
+		}
+	}
 	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy {
 		name := aggregateForbidden(s.clause)
 		if name == "" {
@@ -400,7 +436,7 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	first := len(q.Sets.Columns)
 	for i, call := range q.Sets.Function.Calls {
 		if tree.Equal(call, f) {
-			return srfRef(q.Sets, q.SetStart[i], len(tree.FunctionColumns(f, "")), e.Pos())
+			return srfRef(q.Sets, rowType, q.SetStart[i], len(tree.FunctionColumns(f, "")), e.Pos())
 		}
 	}
 	cols := tree.FunctionColumns(f, f.Fn.Name)
@@ -411,14 +447,14 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	if tree.SeveralCorrelated(q.Sets) {
 		tree.NumberParts(q.Sets)
 	}
-	return srfRef(q.Sets, first, len(cols), e.Pos())
+	return srfRef(q.Sets, rowType, first, len(cols), e.Pos())
 }
 
-func srfRef(r *tree.Entry, first, n, pos int) tree.Expr {
-	if n == 1 {
+func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {
+	if n == 1 && rowType == types.RecordOID {
 		return tree.NewVar(r, first, pos)
 	}
-	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos)}
+	row := &tree.Row{Base: tree.Typed(rowType, -1, pos)}
 	for i := range n {
 		row.Args = append(row.Args, tree.NewVar(r, first+i, pos))
 		row.Names = append(row.Names, r.Columns[first+i].Name)

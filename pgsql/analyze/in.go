@@ -23,7 +23,7 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	}
 	if len(list) > 1 {
 		all := append([]tree.Expr{left}, list...)
-		if oid := a.CommonType(all, ""); oid != 0 && oid != types.RecordOID && !tree.HasVars(list) {
+		if oid := a.CommonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) {
 			for i := range list {
 				list[i] = a.CoerceCommon(list[i], oid, "IN")
 			}

@@ -71,9 +71,10 @@ type Item struct {
 	schema  string
 	Entry   *tree.Entry
 	cols    []itemColumn
-	hasCols bool // its columns are found by their bare names
-	hasRel  bool // it is found by its own name
-	barred  bool // a LATERAL item may not read it: the join between them keeps its rows without it
+	whole   tree.Expr // that cols are the fields of, or nil
+	hasCols bool      // its columns are found by their bare names
+	hasRel  bool      // it is found by its own name
+	barred  bool      // a LATERAL item may not read it: the join between them keeps its rows without it
 }
 
 // itemColumn is a column of a join.
@@ -389,6 +390,9 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 		a.Fail(pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
 			WithDetail("This would cause the generated column to depend on its own value."))
 	}
+	if it.whole != nil {
+		return it.whole
+	}
 	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && len(it.Entry.Columns) == 1 {
 		return it.column(0, pos)
 	}
@@ -399,6 +403,9 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	}
 	if it.Entry != nil {
 		row.Present = tree.Presence(it.Entry, pos)
+		if oid := tree.RowType(row); types.IsComposite(oid) && a.Catalog.Composite(oid) != nil {
+			row.OID = oid
+		}
 	}
 	return row
 }

@@ -188,7 +188,7 @@ func (a *Analyzer) expandRow(s *Scope, e *ast.IndirectionExpr) []tree.Target {
 	} else {
 		x = a.expr(s, &inner)
 	}
-	row, ok := x.(*tree.Row)
+	row, ok := a.Fields(x)
 	if !ok {
 		a.Failf(e.Pos(), pgerr.WrongObjectType, "type %s is not composite", a.TypeText(x.Type()))
 	}

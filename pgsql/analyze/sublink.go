@@ -222,7 +222,7 @@ func (a *Analyzer) indirection(s *Scope, e *ast.IndirectionExpr) tree.Expr {
 
 // field selects a named field of a row.
 func (b *Builder) field(x tree.Expr, name string, pos int) tree.Expr {
-	row, ok := x.(*tree.Row)
+	row, ok := b.Fields(x)
 	if !ok {
 		b.Failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, b.TypeText(x.Type()))
 	}
@@ -233,6 +233,9 @@ func (b *Builder) field(x tree.Expr, name string, pos int) tree.Expr {
 	}
 	if len(row.Names) == 0 && len(name) == 2 && name[0] == 'f' && name[1] >= '1' && int(name[1]-'1') < len(row.Args) {
 		return row.Args[name[1]-'1']
+	}
+	if types.IsComposite(x.Type()) {
+		b.Failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, b.TypeText(x.Type()))
 	}
 	b.Failf(pos, pgerr.UndefinedColumn, "could not identify column \"%s\" in record data type", name)
 	return nil

@@ -106,6 +106,9 @@ func (m Modifier) assignPart(s *Scope, r *tree.Entry, t *ast.ResTarget, c *catal
 
 // elementSet is old with the element that t names changed to x.
 func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catalog.Column, x tree.Expr) tree.Expr {
+	if t.Indirection[0].Kind == ast.FieldStep {
+		return m.WithField(old, c.Name, t.Indirection, x, t.Pos())
+	}
 	elem := types.ElemOf(c.Type)
 	if c.Type == types.JSONBOID {
 		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))

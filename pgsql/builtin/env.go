@@ -73,9 +73,9 @@ func (e *Env) SetTypes(t types.Env) {
 	e.Types = t
 	e.Types.Meter = e.meter
 	if e.names.RegIn == nil {
-		e.names = types.Env{RegIn: e.regIn, RegOut: e.regOut, Enum: e.enum}
+		e.names = types.Env{RegIn: e.regIn, RegOut: e.regOut, Enum: e.enum, Fields: e.fields}
 	}
-	e.Types.RegIn, e.Types.RegOut, e.Types.Enum = e.names.RegIn, e.names.RegOut, e.names.Enum
+	e.Types.RegIn, e.Types.RegOut, e.Types.Enum, e.Types.Fields = e.names.RegIn, e.names.RegOut, e.names.Enum, e.names.Fields
 }
 
 // Begin starts a transaction (or a log entry): its time and the seed of all
@@ -158,6 +158,8 @@ type Catalog interface {
 	Name(kind types.OID, oid uint32, path []string) (name string, ok bool)
 	// Enum returns an enum, or nil.
 	Enum(oid types.OID) *types.Enum
+	// Fields returns those of a composite type.
+	Fields(oid types.OID) []types.RecordField
 	// FormatType names types that are not built in.
 	FormatType(oid types.OID, typmod int32) (string, bool)
 	// Visible tells whether an object is found by its bare name. Class is the

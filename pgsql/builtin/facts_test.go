@@ -102,6 +102,8 @@ func (f *facts) WritableColumns(oid uint32) []bool {
 	return nil
 }
 
+func (f *facts) Fields(types.OID) []types.RecordField { return nil }
+
 func (f *facts) Enum(types.OID) *types.Enum { return nil }
 
 func (f *facts) Describe(class, oid uint32, sub int) (string, bool) {

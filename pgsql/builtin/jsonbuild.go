@@ -18,6 +18,9 @@ func (e *Env) appendJSONField(dst []byte, oid types.OID, typmod int32, v types.V
 	if v.IsNull() {
 		return append(dst, "null"...)
 	}
+	if types.IsRow(oid) {
+		return e.appendJSONRecord(dst, v, false)
+	}
 	switch oid {
 	case types.BoolOID:
 		return strconv.AppendBool(dst, v.Bool())
@@ -27,8 +30,6 @@ func (e *Env) appendJSONField(dst []byte, oid types.OID, typmod int32, v types.V
 		return append(dst, v.Bytes...)
 	case types.HstoreOID:
 		return types.AppendHstoreJSON(dst, types.HstorePairs(v), false)
-	case types.RecordOID:
-		return e.appendJSONRecord(dst, v, false)
 	case types.Float4OID, types.Float8OID, types.NumericOID:
 		from := len(dst)
 		dst = types.AppendText(dst, oid, -1, v, &e.Types)
@@ -262,7 +263,7 @@ func (e *Env) appendBuiltObject(b []byte, args []argument, binary bool) ([]byte,
 
 // appendJSONKey writes a value as the key of an object.
 func (e *Env) appendJSONKey(b []byte, x argument) ([]byte, error) {
-	if x.oid == types.JSONOID || x.oid == types.JSONBOID || x.oid == types.RecordOID || types.ElemOf(x.oid) != 0 {
+	if x.oid == types.JSONOID || x.oid == types.JSONBOID || types.IsRow(x.oid) || types.ElemOf(x.oid) != 0 {
 		return nil, jsonError("key value must be scalar, not array, composite, or json")
 	}
 	switch x.oid {
@@ -344,7 +345,7 @@ func appendTextObject(keys, values []types.Value) ([]byte, error) {
 func registerJSONAggregates(r *registry) {
 	r.support("json_item", false, func(e *Env, a []types.Value) (types.Value, error) {
 		v := e.text(e.appendJSON(e.buffer(), types.OID(a[1].Int64()), a[0]))
-		if oid := types.OID(a[1].Int64()); !a[0].IsNull() && (types.ElemOf(oid) != 0 || oid == types.RecordOID) {
+		if oid := types.OID(a[1].Int64()); !a[0].IsNull() && (types.ElemOf(oid) != 0 || types.IsRow(oid)) {
 			v.Kind = types.Blob // json_agg begins a new line for an array or a row
 		}
 		return v, nil

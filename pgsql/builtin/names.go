@@ -290,3 +290,11 @@ func qualifiedFunction(f *Function) string {
 	}
 	return quote.Ident(f.Name)
 }
+
+// fields is types.Env.Fields.
+func (e *Env) fields(oid types.OID) []types.RecordField {
+	if e.Catalog == nil {
+		return nil
+	}
+	return e.Catalog.Fields(oid)
+}

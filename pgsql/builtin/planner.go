@@ -77,6 +77,7 @@ func registerPlanner(r *registry) {
 		return types.IntValue(firstXact + int64(crc32.ChecksumIEEE(a[0].Bytes))%(math.MaxUint32-firstXact)), nil
 	})
 	r.support("row_value", false, rowValue)
+	r.support("row_field", true, rowField)
 }
 
 // firstXact is PostgreSQL's FirstNormalTransactionId: smaller numbers mean something else.
@@ -128,4 +129,15 @@ func rowValue(e *Env, a []types.Value) (types.Value, error) {
 		fields = fields[n+int(size):]
 	}
 	return e.text(b), nil
+}
+
+// rowField is field number a[1] of the row a[0], from 0 on.
+func rowField(_ *Env, a []types.Value) (types.Value, error) {
+	r := types.ReadRecord(a[0].Bytes)
+	for range a[1].Int64() + 1 {
+		if !r.Next() {
+			return types.Value{}, r.Err()
+		}
+	}
+	return r.Value, nil
 }

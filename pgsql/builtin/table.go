@@ -129,7 +129,7 @@ func implementations() *registry {
 		registerJSONChanges,
 		registerJSONSets, registerJSONPaths, registerRanges, registerTextSearch,
 		registerSeries,
-		registerRowSets,
+		registerRowSets, registerPopulate,
 		registerMoment,
 		registerInputOutput,
 		registerPlanner,

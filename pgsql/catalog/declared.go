@@ -40,7 +40,7 @@ func (c *Catalog) VersionOf(oid uint32) uint64 {
 func (c *Catalog) Types() []*Type {
 	var declared []*Type
 	for oid, t := range c.types.all() {
-		if types.IsDeclared(oid) && t.Elem == 0 {
+		if types.IsDeclared(oid) && t.Elem == 0 && t.Relation == 0 {
 			declared = append(declared, t)
 		}
 	}
@@ -243,7 +243,7 @@ func (p *Printer) showTypes(text string) string {
 
 // enumText is a value that the catalog keeps, as clients write it.
 func (p *Printer) enumText(stored string, oid types.OID) string {
-	v, err := types.ParseText(oid, -1, []byte(stored), nil)
+	v, err := types.ParseText(oid, -1, []byte(stored), p.Catalog.StoredEnv())
 	if err != nil {
 		return stored
 	}

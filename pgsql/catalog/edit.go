@@ -210,7 +210,7 @@ func (e *Edit) TypeNameTaken(schema uint32, name string) bool {
 	if t == nil {
 		return false
 	}
-	if types.IsDeclared(t.OID) {
+	if types.IsDeclared(t.OID) && e.base.Composite(t.OID) == nil {
 		_, changed := e.types[cmp.Or(t.Elem, t.OID)]
 		return !changed
 	}
@@ -281,9 +281,10 @@ func (e *Edit) newRelation(schema *Schema, name string, owner uint32, kind byte)
 
 // newRowType gives r its composite type and the array over it.
 func (e *Edit) newRowType(r *Relation) {
-	array := e.NewOID()
-	row := e.NewOID()
-	r.ArrayType, r.RowType = array, row
+	e.NewOID() // the objects after it are numbered as in PostgreSQL
+	e.NewOID()
+	r.RowType = uint32(types.CompositeOID(r.OID))
+	r.ArrayType = r.RowType + 1
 }
 
 // NewColumn appends a column to the table or view. Its remaining fields are
@@ -390,6 +391,7 @@ func (e *Edit) DropRelation(oid uint32) {
 	for _, t := range r.Triggers {
 		e.dropComments(PgTriggerOID, t.OID)
 	}
+	e.dropComments(PgTypeOID, r.RowType)
 	e.dropComments(PgClassOID, oid)
 	e.restarts = slices.DeleteFunc(e.restarts, func(s SequenceRestart) bool { return s.Sequence == oid })
 	e.relations[oid] = nil

@@ -64,7 +64,7 @@ func (c *Catalog) changeExtensions(changed map[uint32]*Extension) {
 }
 
 // Object is what has the version of the type: itself, or its extension.
-func (t *Type) Object() uint32 { return cmp.Or(t.Extension, uint32(t.OID)) }
+func (t *Type) Object() uint32 { return cmp.Or(t.Extension, t.Relation, uint32(t.OID)) }
 
 // addMembers adds the types and functions of an extension.
 func (c *Catalog) addMembers(x *Extension) {

@@ -228,6 +228,9 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 // Enum returns an enum, or nil.
 func (f *Functions) Enum(oid types.OID) *types.Enum { return f.Current().Enum(oid) }
 
+// Fields returns those of a composite type.
+func (f *Functions) Fields(oid types.OID) []types.RecordField { return f.Current().Fields(oid) }
+
 // FormatType names types that are not built in.
 func (f *Functions) FormatType(oid types.OID, typmod int32) (string, bool) {
 	if f.Current().anyType(oid) == nil {

@@ -190,10 +190,12 @@ func (l *loader) readClasses() error {
 		if err != nil {
 			return err
 		}
-		if r.RowType != 0 {
-			r.ArrayType = r.RowType - 1 // newRowType draws them in this order
+		if types.IsComposite(types.OID(r.RowType)) {
+			r.ArrayType = r.RowType + 1
+		} else if r.RowType != 0 { // of a release in which no value could have the type
+			r.ArrayType = r.RowType - 1
 		}
-		if r.Kind != KindView {
+		if r.Kind != KindView && r.Kind != KindComposite {
 			r.Physical = TablePhysical(r.OID)
 		}
 		if r.Stored() {

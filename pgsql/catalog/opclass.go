@@ -78,6 +78,8 @@ func binaryCoercible(oid types.OID) types.OID {
 		return types.AnyrangeOID
 	case t.Kind == 'm':
 		return types.AnymultirangeOID
+	case t.Kind == 'c':
+		return types.RecordOID
 	case t.Kind == 'e':
 		return types.AnyenumOID
 	}

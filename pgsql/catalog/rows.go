@@ -156,7 +156,7 @@ func (w *rowWriter) class(r *Relation) {
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(r.Kind), number(len(r.Columns)),
 		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(false), flag(false), flag(false), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(false), zero, zero, zero, null, textArray(r.Options), null)
-	if r.Kind != KindIndex {
+	if r.Kind != KindIndex && r.Kind != KindComposite {
 		w.depend(PgClassOID, r.OID, 0, PgNamespaceOID, r.Schema, 0, 'n')
 	}
 }
@@ -239,7 +239,12 @@ func (w *rowWriter) rowType(r *Relation) {
 	w.typ(array, &typeSupport{
 		category: 'A', subscript: 6179, input: 750, output: 751, receive: 2400, send: 2401, analyze: 3816,
 	})
-	w.depend(PgTypeOID, uint32(row.OID), 0, PgClassOID, r.OID, 0, 'i')
+	if r.Kind == KindComposite {
+		w.depend(PgClassOID, r.OID, 0, PgTypeOID, r.RowType, 0, 'i')
+		w.depend(PgTypeOID, r.RowType, 0, PgNamespaceOID, r.Schema, 0, 'n')
+	} else {
+		w.depend(PgTypeOID, uint32(row.OID), 0, PgClassOID, r.OID, 0, 'i')
+	}
 	w.depend(PgTypeOID, uint32(array.OID), 0, PgTypeOID, uint32(row.OID), 0, 'i')
 }
 

@@ -20,8 +20,8 @@ func (e *Edit) touchUsed() {
 		if r == nil {
 			continue
 		}
-		before := e.base.relations.get(oid).uses()
-		for _, used := range r.uses() {
+		before := e.base.relations.get(oid).uses(e.base)
+		for _, used := range r.uses(e.base) {
 			if old := e.base.relations.get(used); old == nil || old.System || slices.Contains(before, used) {
 				continue
 			}
@@ -31,7 +31,7 @@ func (e *Edit) touchUsed() {
 }
 
 // uses are the relations that r refers to.
-func (r *Relation) uses() []uint32 {
+func (r *Relation) uses(in *Catalog) []uint32 {
 	if r == nil {
 		return nil
 	}
@@ -43,6 +43,9 @@ func (r *Relation) uses() []uint32 {
 	}
 	for _, c := range r.Columns {
 		used = append(used, UsedRelations(c.Default)...)
+		if of := in.Composite(c.Type); of != nil {
+			used = append(used, of.OID)
+		}
 	}
 	if r.View != nil {
 		for _, d := range r.View.Depends {

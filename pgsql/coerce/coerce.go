@@ -1,6 +1,8 @@
 package coerce
 
 import (
+	"cmp"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
@@ -32,6 +34,14 @@ func (b *Coercer) CoerceType(x tree.Expr, target types.OID, typmod int32, ctx ty
 	}
 	if p, ok := x.(*tree.Param); ok && source == types.UnknownOID {
 		return b.fixParam(p, target, pos)
+	}
+	if row, ok := x.(*tree.Row); ok && target == types.RecordOID {
+		return x
+	} else if ok && types.IsComposite(target) && row.Column == nil && row.Entry == nil {
+		return b.toComposite(row, target, ctx, pos)
+	}
+	if types.IsComposite(cmp.Or(types.ElemOf(target), target)) {
+		b.UseType(target)
 	}
 	if c, ok := x.(*tree.Const); ok {
 		if folded := b.foldConst(c, target, typmod, ctx, pos); folded != nil {
@@ -218,11 +228,11 @@ func (b *Coercer) CommonType(xs []tree.Expr, context string) types.OID {
 	cat, pref := typeconv.Category(best), typeconv.Preferred(typeconv.Category(best), best)
 	for _, x := range xs[1:] {
 		t := x.Type()
-		if t == types.UnknownOID || t == best {
+		if t == types.UnknownOID || t == best || t == types.RecordOID && types.IsComposite(best) {
 			continue
 		}
 		switch {
-		case best == types.UnknownOID:
+		case best == types.UnknownOID, best == types.RecordOID && types.IsComposite(t):
 			best, bestExpr, cat = t, x, typeconv.Category(t)
 			pref = typeconv.Preferred(cat, t)
 		case typeconv.Category(t) != cat:

@@ -186,6 +186,8 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 	for i := range s.Cmds {
 		c := &s.Cmds[i]
 		switch {
+		case s.Object == ast.ObjectType_:
+			declaration{d}.alterComposite(d.edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.edit.Index(found.OID)
 			index.Options = reloptions.Merge(index.Options, reloptions.Read(&d.Reporter, c.Options))

@@ -171,7 +171,7 @@ func (d *Planner) checkCompression(c *catalog.Column, method string) {
 
 // checkStorable refuses types that no column may have.
 func (d *Planner) checkStorable(column string, oid types.OID) {
-	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' {
+	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' && !types.IsComposite(oid) {
 		d.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.TypeText(oid))
 	}
 }

@@ -168,7 +168,7 @@ func (d viewing) viewText(sel *ast.SelectStmt, q *tree.Query) (string, []catalog
 			splices = append(splices, deparse.Splice{At: t.Pos(), End: deparse.NameEnd(d.SQL, t.Pos()), Text: catalog.TypeMark(oid)})
 		}
 	}
-	if d.Fields {
+	if d.FieldCalls {
 		d.Fail(-1, pgerr.Unsupported("functions called as columns are not supported in views").WithHint("Write f(t) in the place of t.f."))
 	}
 	for _, call := range d.Calls {

@@ -66,7 +66,8 @@ type dropper struct {
 
 	functions map[uint32]bool // declared functions to be dropped
 
-	typeUsers []typeUser // what uses them in tables
+	used      map[types.OID]bool // declared types that relations use; nil before it is asked
+	typeUsers []typeUser         // what uses them in tables
 
 	blockers []string // RESTRICT: what depends
 	cascades []string // CASCADE: what goes too
@@ -99,6 +100,8 @@ func kindWord(kind byte) string {
 		return "index"
 	case catalog.KindSequence:
 		return "sequence"
+	case catalog.KindComposite:
+		return "type"
 	case catalog.KindMatview:
 		return "materialized view"
 	}
@@ -113,6 +116,8 @@ func objectKind(o ast.ObjectType) byte {
 		return catalog.KindIndex
 	case ast.ObjectSequence:
 		return catalog.KindSequence
+	case ast.ObjectType_:
+		return catalog.KindComposite
 	case ast.ObjectMatView:
 		return catalog.KindMatview
 	}
@@ -344,8 +349,10 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	if r.Sequence != nil {
 		d.sequenceUsers(r, name)
 	}
-	if r.RowType != 0 {
-		d.functionsOfType("type "+d.typeText(types.OID(r.RowType)), func(oid types.OID) bool { return uint32(oid) == r.RowType })
+	if t := d.Catalog.TypeByOID(types.OID(r.RowType)); t != nil && d.usedType(t) {
+		d.dropType(t, "type "+d.typeText(t.OID))
+	} else if t != nil {
+		d.functionsOfType("type "+d.typeText(types.OID(r.RowType)), func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
 	}
 }
 

@@ -17,7 +17,7 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		return d.renameRelation(s)
-	case ast.ObjectColumn:
+	case ast.ObjectColumn, ast.ObjectAttribute:
 		return d.renameColumn(s)
 	case ast.ObjectTableConstraint:
 		return d.renameConstraint(s)
@@ -27,6 +27,9 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 	case ast.ObjectSchema:
 		return d.renameSchema(s)
 	case ast.ObjectType_, ast.ObjectDomain:
+		if rel := (declaration{d}).composite(s.Names); rel != nil {
+			return d.renameRelation(&ast.RenameStmt{Object: ast.ObjectType_, Rel: rel, NewName: s.NewName})
+		}
 		return declaration{d}.rename(s)
 	case ast.ObjectDomainConstraint:
 		return declaration{d}.renameDomainCheck(s)
@@ -81,7 +84,11 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
 	case ast.ObjectType_, ast.ObjectDomain:
-		return declaration{d}.setSchema(s)
+		rel := declaration{d}.composite(s.Names)
+		if rel == nil {
+			return declaration{d}.setSchema(s)
+		}
+		s = &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Rel: rel, NewSchema: s.NewSchema}
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
 		return callable{d}.setSchema(s)
 	case ast.ObjectExtension:
@@ -262,7 +269,11 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
-		d.edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.role(&s.NewOwner).OID
+		if rel := (declaration{d}).composite(s.Names); rel != nil {
+			d.edit.Relation(d.NamedRelation(rel).OID).Owner = d.role(&s.NewOwner).OID
+		} else {
+			d.edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.role(&s.NewOwner).OID
+		}
 		return d.change()
 	}
 	if s.Function != nil && s.Object != ast.ObjectAggregate {

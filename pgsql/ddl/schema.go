@@ -65,6 +65,7 @@ func (d *definer) change() *Change {
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed = d.edit.Changed()
+	d.checkRowTypes(c.Catalog, c.Changed)
 	return c
 }
 

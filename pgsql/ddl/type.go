@@ -118,6 +118,9 @@ func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
 		d.required(text, "type "+d.typeText(t.Elem))
 	case t.Extension != 0:
 		d.required(text, "extension "+d.Catalog.ExtensionByOID(t.Extension).Name)
+	case t.Relation != 0 && d.Catalog.RelationByOID(t.Relation).Kind == catalog.KindComposite:
+		d.roots = append(d.roots, root{name: text, relation: d.Catalog.RelationByOID(t.Relation)})
+		return
 	case t.Relation != 0:
 		d.required(text, d.describe(d.Catalog.RelationByOID(t.Relation)))
 	}
@@ -150,7 +153,7 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 			continue
 		}
 		d.sooner(at, func() {
-			if r.Kind == catalog.KindTable {
+			if r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite {
 				d.typeInTable(t, name, r)
 			} else if r.View != nil && namesType(r.View.SQL, t) {
 				d.depend(r, d.describe(r)+" depends on "+name)
@@ -164,10 +167,18 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 		}
 	}
 	for _, r := range slices.Backward(relations) {
-		if r.Kind == catalog.KindTable && !r.System && !d.gone[r.OID] && !d.going[r.OID] {
+		if (r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite) && !r.System && !d.gone[r.OID] && !d.going[r.OID] {
 			d.sooner(at, func() { d.columnsOfType(r, t.Array, "type "+d.typeText(t.Array)) })
 		}
 	}
+}
+
+// usedType tells whether a relation or a domain uses a type. Most row types are used by none.
+func (d *dropper) usedType(t *catalog.Type) bool {
+	if d.used == nil {
+		d.used = d.Catalog.TypesInUse()
+	}
+	return d.used[t.OID] || d.used[t.Array]
 }
 
 // typesOf returns the declared types of a schema in the order in which they were made.
@@ -256,6 +267,10 @@ func (d *dropper) dropTypeUsers() {
 	slices.SortStableFunc(d.typeUsers, func(a, b typeUser) int { return cmp.Compare(a.table, b.table) })
 	for _, u := range d.typeUsers {
 		if d.gone[u.table] {
+			continue
+		}
+		if r := d.edit.Relation(u.table); r.Kind == catalog.KindComposite {
+			d.edit.DropColumn(r, u.column)
 			continue
 		}
 		if t == nil || t.r.OID != u.table {

@@ -142,17 +142,14 @@ func (p *deparser) rare(x tree.Expr) {
 			p.s("::", p.typeText(x.OID, -1))
 		}
 	case *tree.Row:
-		if x.Entry != nil && p.query != nil && p.query.names[x.Entry] != "" {
-			p.s(catalog.QuoteIdent(p.query.names[x.Entry]), ".*") // its fields keep their names
-			return
+		p.row(x)
+	case *tree.FieldSelect:
+		if v, ok := x.X.(*tree.Var); ok && v.Entry.Columns[v.Col].Spread {
+			p.unknown()
 		}
-		if x.OfTrigger() {
-			p.s(x.Entry.Alias, ".*")
-			return
-		}
-		p.s("ROW(")
-		p.list(x.Args, true)
-		p.s(")")
+		p.s("(")
+		p.expr(x.X, true)
+		p.s(").", catalog.QuoteIdent(x.Name))
 	case *tree.Subscript:
 		p.subscript(x)
 	case *tree.Checked:
@@ -572,5 +569,23 @@ func (p *deparser) subscript(x *tree.Subscript) {
 			p.expr(x.Upper[i], false)
 		}
 		p.s("]")
+	}
+}
+
+func (p *deparser) row(x *tree.Row) {
+	switch {
+	case x.Column != nil:
+		p.expr(x.Column, true)
+	case x.Entry != nil && p.query != nil && p.query.names[x.Entry] != "":
+		p.s(catalog.QuoteIdent(p.query.names[x.Entry]), ".*") // its fields keep their names
+	case x.OfTrigger():
+		p.s(x.Entry.Alias, ".*")
+	default:
+		p.s("ROW(")
+		p.list(x.Args, true)
+		p.s(")")
+		if x.Entry == nil && types.IsComposite(x.OID) {
+			p.s("::", p.typeText(x.OID, -1))
+		}
 	}
 }

@@ -1,10 +1,12 @@
 package emit
 
 import (
+	"bytes"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -135,7 +137,13 @@ func (w *writer) value(v types.Value) {
 	case types.Float:
 		w.float(v.Float64())
 	case types.Text:
-		w.quote(v.Bytes)
+		if bytes.IndexByte(v.Bytes, 0) < 0 && utf8.Valid(v.Bytes) {
+			w.quote(v.Bytes)
+			break
+		}
+		w.s("CAST(") // a row, which is text for the sake of its collation
+		w.value(types.Value{Kind: types.Blob, Bytes: v.Bytes})
+		w.s(" AS TEXT)")
 	case types.Blob:
 		w.s("x'")
 		const digits = "0123456789abcdef"

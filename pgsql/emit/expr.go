@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/tree"
@@ -103,6 +104,10 @@ func (e *emitter) rareExpr(x tree.Expr) {
 		e.array(x)
 	case *tree.Row:
 		e.row(x)
+	case *tree.FieldSelect:
+		e.s("row_field(")
+		e.expr(x.X)
+		e.s(", ", strconv.Itoa(x.Field), ")")
 	case *tree.RowCompare:
 		e.rowCompare(x)
 	case *tree.Subscript:

@@ -1,4 +1,4 @@
-// Package jsonrecord has json_to_record, json_populate_record and their kin, which give rows whose
+// Package jsonrecord has json_to_record and its kin, which give rows whose
 // columns the query says. They become a sub-query that takes each column out of the JSON value:
 //
 //	json_to_recordset(x) AS r(a int, b text)
@@ -39,51 +39,17 @@ func Query(names *lookup.Names, t *ast.RangeFunction) *ast.RangeSubselect {
 	if len(columns) == 0 {
 		columns = t.Funcs[0].Columns
 	}
-	switch {
-	case strings.HasPrefix(name, "to_record") && len(args) == 1:
-		if len(columns) == 0 {
-			c.Failf(call.Pos(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
-		}
-	case strings.HasPrefix(name, "populate_record") && len(args) == 2:
-		if columns = c.rowColumns(args[0]); columns == nil {
-			return nil
-		}
-		args = args[1:]
-	default:
+	if !strings.HasPrefix(name, "to_record") || len(args) != 1 {
 		return nil
+	}
+	if len(columns) == 0 {
+		c.Failf(call.Pos(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
 	}
 	alias := &ast.Alias{Name: call.Name[len(call.Name)-1]}
 	if t.Alias != nil && t.Alias.Name != "" {
 		alias = t.Alias
 	}
 	return &ast.RangeSubselect{At: t.At, Lateral: true, Query: c.values(kind, strings.HasSuffix(name, "set"), args[0], columns), Alias: alias}
-}
-
-// rowColumns are the columns of the table that NULL::table names, nil for anything else.
-func (c query) rowColumns(x ast.Expr) []ast.ColumnDef {
-	cast, ok := x.(*ast.TypeCast)
-	if !ok {
-		return nil
-	}
-	if null, ok := cast.X.(*ast.Const); !ok || null.Kind != ast.ConstNull {
-		return nil
-	}
-	rv := &ast.RangeVar{At: ast.NoPos, Name: cast.Type.Names[len(cast.Type.Names)-1]}
-	if len(cast.Type.Names) > 1 {
-		rv.Schema = cast.Type.Names[len(cast.Type.Names)-2]
-	}
-	rel := c.FindRelation(rv)
-	if rel == nil {
-		return nil
-	}
-	var columns []ast.ColumnDef
-	for _, column := range rel.Columns {
-		if column.Dropped {
-			continue
-		}
-		columns = append(columns, ast.ColumnDef{At: ast.NoPos, Name: column.Name, Type: c.NameOfType(column.Type, column.Typmod)})
-	}
-	return columns
 }
 
 // values is the query that takes the columns out of a value, or out of each item of an array.
@@ -112,6 +78,10 @@ func (c query) field(kind string, column *ast.ColumnDef) ast.Expr {
 	switch elem := typeconv.Elem(oid); {
 	case oid == types.JSONOID || oid == types.JSONBOID:
 		return &ast.TypeCast{At: column.At, X: c.parseExpr("CASE WHEN r.v->>" + key + " IS NOT NULL THEN r.v->" + key + " END"), Type: column.Type}
+	case types.IsComposite(oid):
+		call := c.parseExpr(kind + "_populate_record(NULL::int, CASE WHEN r.v->>" + key + " IS NOT NULL THEN r.v->" + key + " END)").(*ast.FuncCall)
+		call.Args[0].(*ast.TypeCast).Type = column.Type
+		return call
 	case elem != 0:
 		x := c.parseExpr("CASE WHEN r.v->>" + key + " IS NOT NULL THEN ARRAY(SELECT i FROM " + kind + "_array_elements_text(r.v->" + key + ") AS i) END")
 		return &ast.TypeCast{At: column.At, X: x, Type: column.Type}

@@ -40,6 +40,9 @@ func (l *Names) stored() bool { return !l.Source && (l.Views > 0 || !l.Planning)
 func (l *Names) UseType(oid types.OID) {
 	if t := l.Catalog.Declared(oid); t != nil && !slices.Contains(l.Types, t) {
 		l.Types = append(l.Types, t)
+		for _, f := range l.Catalog.Fields(t.OID) {
+			l.UseType(f.Type)
+		}
 	}
 }
 
@@ -74,6 +77,12 @@ func (l *Names) DeclaredName(t *ast.TypeName) types.OID {
 func (l *Names) enum(oid types.OID) *types.Enum {
 	l.UseType(oid)
 	return l.Catalog.Enum(oid)
+}
+
+// FieldsOf returns the fields of a composite type, which the statement depends on then.
+func (l *Names) FieldsOf(oid types.OID) []types.RecordField {
+	l.UseType(oid)
+	return l.Catalog.Fields(oid)
 }
 
 // CastEnv is the environment in which a constant of one type is converted to another.

@@ -178,7 +178,7 @@ func (l *Names) plainRows(in []types.OID) []types.OID {
 	}
 	in = slices.Clone(in)
 	for i, oid := range in {
-		if l.isRow(oid) {
+		if l.isRow(oid) && !types.IsComposite(oid) {
 			in[i] = types.RecordOID
 		}
 	}

@@ -12,7 +12,7 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	switch {
 	case types.IsDeclared(oid) && l.stored():
 		l.UseType(oid)
-		return nil
+		return l.Catalog.StoredEnv()
 	case types.IsDeclared(oid), !typeconv.Foldable(oid):
 		return l.catalogEnv()
 	}
@@ -23,7 +23,7 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 func (l *Names) catalogEnv() *types.Env {
 	if l.regEnv == nil {
 		env := *l.Options.Literals
-		env.RegIn, env.Enum = l.regIn, l.enum
+		env.RegIn, env.Enum, env.Fields = l.regIn, l.enum, l.FieldsOf
 		env.RegOut = func(_ types.OID, object int64) string { return l.TypeText(types.OID(object)) } // in errors
 		l.regEnv = &env
 	}

@@ -14,10 +14,7 @@ import (
 // SignatureType resolves the type of an argument or a result of a function, which may be a domain,
 // a pseudo-type, or the rows of a table. Type modifiers mean nothing there.
 func (l *Names) SignatureType(t *ast.TypeName) types.OID {
-	if row := l.rowType(t); row != nil {
-		if len(t.ArrayBounds) > 0 {
-			l.Fail(t.Pos(), pgerr.Unsupported("arrays of rows are not supported"))
-		}
+	if row := l.rowType(t); row != nil && len(t.ArrayBounds) == 0 {
 		l.Use(l.Catalog.RelationByOID(row.Relation))
 		return row.OID
 	}

@@ -107,7 +107,7 @@ func (b *bodyCheck) result(last *Statement) {
 		}
 		return
 	}
-	if len(given) == 1 && given[0].Type == types.RecordOID {
+	if len(given) == 1 && types.IsRow(given[0].Type) {
 		return
 	}
 	for i, c := range given {

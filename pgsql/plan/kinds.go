@@ -39,6 +39,7 @@ func allKinds() []kind {
 		changes("ALTER EXTENSION", (*ddl.Planner).AlterExtension),
 		changes("ALTER SEQUENCE", (*ddl.Planner).AlterSequence),
 		changes("CREATE TYPE", ddl.CreateEnum),
+		changes("CREATE TYPE", ddl.CreateComposite),
 		changes("ALTER TYPE", ddl.AlterEnum),
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, ddl.AlterFunction),
@@ -78,7 +79,6 @@ func allKinds() []kind {
 // refusedKinds are not there yet.
 func refusedKinds() []kind {
 	return []kind{
-		refused[*ast.CompositeTypeStmt]("CREATE TYPE"),
 		refused[*ast.AlterTableMoveAllStmt]("ALTER TABLE ALL IN TABLESPACE"),
 		refused[*ast.CreateRoleStmt]("CREATE ROLE"),
 		refused[*ast.AlterRoleStmt]("ALTER ROLE"),

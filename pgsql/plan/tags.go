@@ -72,7 +72,7 @@ func objectWord(o ast.ObjectType) string {
 		return "ROUTINE"
 	case ast.ObjectAggregate:
 		return "AGGREGATE"
-	case ast.ObjectType_:
+	case ast.ObjectType_, ast.ObjectAttribute:
 		return "TYPE"
 	case ast.ObjectDomain, ast.ObjectDomainConstraint:
 		return "DOMAIN"

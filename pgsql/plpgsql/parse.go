@@ -443,7 +443,7 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	}
 	name, err := parse.ParseTypeName(p.body[first.Start:last.End])
 	p.check(first, err)
-	if v.typ, err = p.types.Type(name); err != nil && names != nil {
+	if v.typ, err = p.types.Type(name); (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
 		if fields, _ := p.types.Row(names); fields != nil { // the type that each table is
 			v.record, v.row = true, names
 			return

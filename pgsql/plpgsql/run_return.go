@@ -25,7 +25,7 @@ type datum struct {
 	row    []types.Value // nil where it is NULL
 }
 
-func (d *datum) isRow() bool  { return d.typ.OID == types.RecordOID }
+func (d *datum) isRow() bool  { return types.IsRow(d.typ.OID) }
 func (d *datum) isNull() bool { return d.row == nil && d.value.IsNull() }
 
 // datum computes what RETURN has behind it.

@@ -246,7 +246,7 @@ func (c *call) set(ctx context.Context, to target, v types.Value, from Type) err
 
 // setRecord gives a record the fields of a row.
 func (c *call) setRecord(number int, v types.Value, from Type) error {
-	if from.OID != types.RecordOID {
+	if !types.IsRow(from.OID) {
 		if v.IsNull() {
 			return c.setRow(number, nil, nil)
 		}

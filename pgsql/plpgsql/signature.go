@@ -101,7 +101,7 @@ func (p *parser) arguments() {
 	for i := range f.Args {
 		a := &f.Args[i]
 		byNumber := "$" + strconv.Itoa(i+1)
-		v := &variable{name: a.Name, typ: a.Type, record: a.Type.OID == types.RecordOID, row: a.Row}
+		v := &variable{name: a.Name, typ: a.Type, record: types.IsRow(a.Type.OID), row: a.Row}
 		if v.name == "" {
 			v.name = byNumber
 		}

@@ -87,7 +87,7 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 // fit makes a row of the last statement one of the result: its columns, or the row that its only
 // column is. (check_sql_fn_retval)
 func (c *call) fit(fields []Field, row []types.Value, want []Field) ([]types.Value, error) {
-	if len(fields) == 1 && fields[0].Type.OID == types.RecordOID && c.givesRow() {
+	if len(fields) == 1 && types.IsRow(fields[0].Type.OID) && c.givesRow() {
 		if row[0].IsNull() {
 			return make([]types.Value, len(want)), nil
 		}

@@ -383,3 +383,15 @@ func (x *Default) Operand(int) *Expr { return nil }
 func (x *Default) Copied() Expr { return x }
 
 func (x *Default) Same(Expr) bool { return false }
+
+func (x *FieldSelect) Operand(i int) *Expr { return only(&x.X, i) }
+
+func (x *FieldSelect) Copied() Expr {
+	y := *x
+	return &y
+}
+
+func (x *FieldSelect) Same(other Expr) bool {
+	y, ok := other.(*FieldSelect)
+	return ok && y.Field == x.Field
+}

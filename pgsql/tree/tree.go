@@ -238,11 +238,20 @@ type Row struct {
 	Entry   *Entry // that relation, nil for a join
 	Present Expr   // of a relation's row: NULL where an outer join found none; or nil
 	Column  Expr   // has the row as a value already; or nil
+	Untyped []bool // of ROW(…): which of Args are text only for want of a type
 }
 
 // Written tells whether the row is ROW(…): such rows are compared field by field with
 // the operators of the fields, other rows by those of type record.
 func (r *Row) Written() bool { return !r.Whole && r.Column == nil }
+
+// FieldSelect is a field of a value of a composite type.
+type FieldSelect struct {
+	Base
+	X     Expr
+	Field int // from 0 on
+	Name  string
+}
 
 // OfTrigger tells whether the row is old or new in WHEN: the catalog keeps it as a whole, with
 // columns that come later.
@@ -494,6 +503,7 @@ type Column struct {
 	Fields   []int    // of a row: the hidden columns with its fields
 	Names    []string // of those
 	Hidden   bool
+	Spread   bool      // of a function in FROM: the query sees its fields as columns
 	Presence bool      // never NULL in a row of the entry
 	Domain   types.OID // that the column has, 0 for none: OID is the type that it is over
 }

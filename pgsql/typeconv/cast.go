@@ -34,8 +34,11 @@ const (
 
 // FindPathway is PostgreSQL's find_coercion_pathway.
 func FindPathway(target, source types.OID, ctx Context) pathway {
-	if source == target {
+	switch {
+	case source == target, types.IsComposite(source) && target == types.RecordOID:
 		return PathRelabel
+	case source == types.RecordOID && types.IsComposite(target):
+		return pathFunc
 	}
 	if c := types.CastLookup(source, target); c != nil {
 		if !castAllowed(c.Context, ctx) {
@@ -189,6 +192,9 @@ func DependsOnSettings(source, target types.OID) bool {
 // Immutable tells whether the conversion always gives the same, as the volatility of its
 // functions has it.
 func Immutable(source, target types.OID) bool {
+	if types.IsComposite(source) && target == types.RecordOID {
+		return true
+	}
 	if c := types.CastLookup(source, target); c != nil && c.Method == 'f' {
 		f := builtin.FunctionByOID(c.Func)
 		return f == nil || f.Volatility == 'i'

@@ -122,7 +122,9 @@ func commonOfTypes(oids []types.OID) types.OID {
 	best := oids[0]
 	for _, t := range oids[1:] {
 		switch {
-		case t == best:
+		case t == best, t == types.RecordOID && types.IsComposite(best):
+		case best == types.RecordOID && types.IsComposite(t):
+			best = t
 		case Category(t) != Category(best):
 			return 0
 		case !Preferred(Category(best), best) && CanCoerce([]types.OID{best}, []types.OID{t}, Implicit) &&

@@ -44,7 +44,7 @@ func AllCasts(yield func(*CastEntry) bool) {
 // other, so that a cast has nothing to do. PostgreSQL's binary casts are more: there an int4
 // and an oid have the same bytes.
 func SameStorage(from, to OID) bool {
-	if from == to {
+	if from == to || IsComposite(from) && to == RecordOID {
 		return true
 	}
 	if to == CitextOID {
@@ -176,6 +176,9 @@ func convertOther(from, to OID, typmod int32, v Value, env *Env) (Value, error) 
 	elemFrom, elemTo := ElemOf(from), ElemOf(to)
 	if elemFrom != 0 && elemTo != 0 {
 		return mapArray(v, func(e Value) (Value, error) { return Cast(elemFrom, elemTo, -1, e, true, env) })
+	}
+	if IsRow(from) && IsComposite(to) {
+		return convertRow(to, v, env)
 	}
 	if to == RecordOID || to == AnyOID || to == AnyarrayOID {
 		return v, nil

@@ -13,11 +13,12 @@ import "sync/atomic"
 //	0x70000000 + 8 n + 1    the array over it
 //	0x70000000 + 8 n + 2    a domain; its values have the type that it is over
 //	0x70000000 + 8 n + 3    the array over it
+//	0x70000000 + 8 n + 4    a composite type: the rows of the relation n
+//	0x70000000 + 8 n + 5    the array over it
 //	0x70000000 + 8 n + 6    a type of an extension, whose number is in the program
 //	0x70000000 + 8 n + 7    the array over it
 //
-// The other two are free, for composite types. No other object gets an OID of this range
-// (service/oid).
+// No other object gets an OID of this range (service/oid).
 const (
 	DeclaredFrom OID = 0x70000000
 	DeclaredEnd  OID = 0x80000000
@@ -58,7 +59,9 @@ func declaredByOID(oid OID) *Type {
 	switch oid % declaredStep {
 	case 0:
 		t = enumType(oid)
-	case 1:
+	case 4:
+		t = compositeType(oid)
+	case 1, 5:
 		t = arrayType(declaredByOID(oid - 1))
 	case 6, 7:
 		t = extensionTypes[oid]

@@ -64,6 +64,9 @@ type Env struct {
 	// Enum returns an enum, nil where there is none of that OID. Where it is nil, values are
 	// read and written as their numbers: so the texts of the catalog keep them.
 	Enum func(oid OID) *Enum
+
+	// Fields returns those of a composite type.
+	Fields func(oid OID) []RecordField
 }
 
 // DefaultEnv returns PostgreSQL's default settings: UTC, ISO, MDY.

@@ -15,7 +15,7 @@ func init() {
 
 // A row value says by itself what its fields are, so that it may go wherever a value
 // goes: through sub-queries, aggregates, arrays and JSON functions. Its storage form
-// is a TEXT that only RecordCollation compares. It is never stored in a table.
+// is a TEXT that only RecordCollation compares.
 //
 //	each field:
 //	  uvarint  length of the description, then the description:

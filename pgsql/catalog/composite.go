@@ -1,0 +1,107 @@
+package catalog
+
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// Composite returns the relation whose rows a type, or the array over it, is of; or nil.
+func (c *Catalog) Composite(oid types.OID) *Relation {
+	if t := c.Declared(oid); t != nil && t.Relation != 0 {
+		return c.RelationByOID(t.Relation)
+	}
+	return nil
+}
+
+// Fields returns those of a composite type.
+func (c *Catalog) Fields(oid types.OID) (fields []types.RecordField) {
+	r := c.Composite(oid)
+	if r == nil {
+		return nil
+	}
+	for _, column := range r.Columns {
+		if !column.Dropped {
+			fields = append(fields, types.RecordField{Name: column.Name, Type: column.Type, Typmod: column.Typmod})
+		}
+	}
+	return fields
+}
+
+// StoredEnv is the environment of the constants in the catalog's texts.
+func (c *Catalog) StoredEnv() *types.Env {
+	env := types.DefaultEnv()
+	env.Fields = c.Fields
+	return env
+}
+
+// Within tells whether values of a type have rows of a relation in them.
+func (c *Catalog) Within(relation uint32, oid types.OID) bool {
+	seen := map[uint32]bool{}
+	var has func(*Column) bool
+	has = func(column *Column) bool {
+		r := c.Composite(column.Type)
+		if r == nil || seen[r.OID] {
+			return false
+		}
+		seen[r.OID] = true
+		return r.OID == relation || slices.ContainsFunc(r.Columns, has)
+	}
+	return has(&Column{Type: oid})
+}
+
+// Storing returns a column of a table that has rows of a relation in it, or nil.
+func (c *Catalog) Storing(relation uint32) (*Relation, *Column) {
+	for _, r := range c.relations.all() {
+		for _, column := range r.Columns {
+			if types.IsDeclared(column.Type) && r.Stored() && c.Within(relation, column.Type) {
+				return r, column
+			}
+		}
+	}
+	return nil, nil
+}
+
+// TypesInUse returns the declared types that columns, views, constraints, indexes and domains use.
+func (c *Catalog) TypesInUse() map[types.OID]bool {
+	used := map[types.OID]bool{}
+	note := func(oid types.OID, text string) {
+		if types.IsDeclared(oid) {
+			used[oid] = true
+		}
+		for _, named := range UsedTypes(text) {
+			used[named] = true
+		}
+	}
+	for _, r := range c.relations.all() {
+		if r.System {
+			continue
+		}
+		for _, column := range r.Columns {
+			note(column.Type, column.Default)
+		}
+		for _, k := range r.Constraints {
+			note(0, k.Expr)
+		}
+		for _, i := range r.Indexes {
+			note(0, i.Where)
+			for _, key := range i.Columns {
+				note(0, key.Expr)
+			}
+		}
+		if r.View != nil {
+			note(0, r.View.SQL)
+		}
+	}
+	for _, t := range c.Types() {
+		note(t.Base, t.Default)
+	}
+	return used
+}
+
+// NewComposite creates a composite type without attributes in the schema.
+func (e *Edit) NewComposite(schema *Schema, name string, owner uint32) *Relation {
+	r := e.newRelation(schema, name, owner, KindComposite)
+	e.newRowType(r)
+	return r
+}
