@@ -28,6 +28,7 @@ type cursor struct {
 	at       int      // 0 before the first row, the number of all plus 1 after the last
 	hold     bool
 	scroll   bool
+	binary   bool
 	open     bool // the transaction that declared it is in progress
 	level    int  // how many savepoints that had then
 }
@@ -106,7 +107,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	}
 	c := &cursor{
 		plan: query.Plan, sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
-		rest: query.Rows, bytesMax: s.client.Settings().WorkspaceBytes,
+		binary: options&ast.CursorBinary != 0, rest: query.Rows, bytesMax: s.client.Settings().WorkspaceBytes,
 	}
 	if err := c.load(ctx); err != nil {
 		c.end()
@@ -213,6 +214,9 @@ func (s *Session) fetch(ctx context.Context, p *portal, t *ast.FetchStmt, r *pgw
 		own := *p.Plan
 		own.Result, own.Encode = c.plan.Result, c.plan.Encode
 		p.Plan = &own
+	}
+	if c.binary && p.plain { // else Bind has said the formats
+		p.formats = []int16{pgwire.FormatBinary}
 	}
 	p.Rows = txn.NewValueRows(all)
 	return false, nil

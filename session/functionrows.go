@@ -127,7 +127,7 @@ func (s *functions) listCursors([]types.Value) []builtin.Row {
 		c := s.cursors[name]
 		rows = append(rows, builtin.Row{
 			"name": types.TextValue(name), "statement": types.TextValue(c.sql), "is_holdable": types.BoolValue(c.hold),
-			"is_binary": types.BoolValue(false), "is_scrollable": types.BoolValue(c.scroll), "creation_time": types.IntValue(c.made),
+			"is_binary": types.BoolValue(c.binary), "is_scrollable": types.BoolValue(c.scroll), "creation_time": types.IntValue(c.made),
 		})
 	}
 	return rows

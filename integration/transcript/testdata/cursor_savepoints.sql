@@ -23,4 +23,9 @@ insert into u values (1, 5), (1, 6) on conflict (k) do update set v = excluded.v
 insert into u values (2, 5), (2, 6) on conflict (k) do update set k = 7;
 insert into u values (11, 5), (1, 6),(11, 3) on conflict (k) do update set k = excluded.k + 20;
 select * from u order by k;
+begin;
+declare raw binary cursor for select x'6f617273'::int;
+fetch raw;
+select is_binary from pg_cursors where name = 'raw';
+commit;
 drop schema cursor_savepoints cascade;
