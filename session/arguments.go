@@ -31,7 +31,11 @@ func callUpTo(ctx context.Context, s *Session, p *txn.Portal, n int) error {
 				return err
 			}
 			if value = got.Value; call.Set {
-				value = builtin.RowList(got.Rows)
+				rows, err := got.RowsAs(call.Defined)
+				if err != nil {
+					return err
+				}
+				value = builtin.RowList(rows)
 			}
 		}
 		p.Params = append(slices.Clip(p.Params), value)

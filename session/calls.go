@@ -88,12 +88,12 @@ func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value,
 }
 
 // CallSet implements builtin.FunctionCaller.
-func (f *functions) CallSet(oid uint32, args []types.Value) ([][]types.Value, error) {
+func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
 	got, err := f.callAmid(oid, args)
 	if err != nil {
 		return nil, err
 	}
-	return got.Rows, nil
+	return got.RowsAs(defined)
 }
 
 // callAmid calls a function for a query that runs.

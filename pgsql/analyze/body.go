@@ -231,7 +231,8 @@ func (a bodies) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
 	copy(fn.ArgNames, call.Fn.ArgNames)
 	fn.ArgModes = strings.Repeat("i", len(fn.Args)) + strings.Repeat("t", len(columns))
 	for i := range columns {
-		oid, _ := a.TypeName(columns[i].Type)
+		oid, typmod := a.TypeName(columns[i].Type)
+		fn.Defined = types.AppendRecord(fn.Defined, types.AppendRecordField(nil, types.RecordField{Type: oid, Typmod: typmod}), types.Value{})
 		fn.AllArgs, fn.ArgNames = append(fn.AllArgs, oid), append(fn.ArgNames, columns[i].Name)
 	}
 	if len(columns) == 1 {
@@ -253,7 +254,7 @@ func (a bodies) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	}
 	f := a.Catalog.Function(uint32(x.Fn.OID))
 	sel := a.onlySelect(f)
-	if sel == nil || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
+	if sel == nil || x.Fn.Defined != nil || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
 		return nil
 	}
 	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence

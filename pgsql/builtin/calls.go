@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"encoding/hex"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,8 +25,8 @@ type Caller interface {
 // FunctionCaller runs functions that schemas declare. Of a polymorphic one each argument comes
 // after its type, which is an OID.
 type FunctionCaller interface {
-	CallFunction(oid uint32, args []types.Value) (types.Value, error) // one value
-	CallSet(oid uint32, args []types.Value) ([][]types.Value, error)  // rows of a function in FROM
+	CallFunction(oid uint32, args []types.Value) (types.Value, error)                // one value
+	CallSet(oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) // rows of a function in FROM
 }
 
 const (
@@ -42,12 +43,12 @@ func registerDeclared(r *registry) {
 		}
 		return caller.CallFunction(uint32(a[0].Int64()), a[1:])
 	})
-	r.supportSet("polyreme_rows", 1+2*declaredArgsMax, declaredColumns(declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet("polyreme_rows", 2+2*declaredArgsMax, declaredColumns(declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		caller, ok := e.Session.(FunctionCaller)
 		if !ok {
 			return nil, errDeclared()
 		}
-		rows, err := caller.CallSet(uint32(a[0].Int64()), a[1:])
+		rows, err := caller.CallSet(uint32(a[0].Int64()), a[1].Bytes, a[2:])
 		return &tableRows{rows: rows}, err
 	})
 }
@@ -77,7 +78,7 @@ func (f *Function) Declare() {
 	}
 	f.SQL, f.Columns = "polyreme_call("+oid+args+")", nil
 	if f.ReturnsSet {
-		f.SQL, f.Columns = "polyreme_rows("+oid+args+")", declaredColumns(max(1, f.outs()))
+		f.SQL, f.Columns = "polyreme_rows("+oid+",x'"+hex.EncodeToString(f.Defined)+"'"+args+")", declaredColumns(max(1, f.outs()))
 	}
 	f.BySession, f.Effects = true, effect.Calls
 }

@@ -38,6 +38,9 @@ type Function struct {
 	DistinctSQL string
 	// Columns are the visible columns of a set-returning function's table.
 	Columns []string
+	// Defined is the column definition list of a call of a function that returns record, as a
+	// stored row of NULLs.
+	Defined []byte
 
 	// BySession tells that the call goes to the session (Caller): it works only
 	// where a client's session runs the statement itself.

@@ -166,6 +166,9 @@ func configValue(name, value string) string {
 // sqlBody is print_function_sqlbody. The statement of RETURN is a SELECT without a semicolon.
 func (p *Printer) sqlBody(f *Function) string {
 	text := p.ExprText(f.Body, false)
+	if text == "" {
+		return "BEGIN ATOMIC\nEND"
+	}
 	if !strings.HasSuffix(text, ";") {
 		return "RETURN " + strings.TrimPrefix(text, "SELECT ")
 	}

@@ -19,6 +19,7 @@ import (
 type Call struct {
 	Function uint32 // 0: the result is the value of Query
 	Set      bool   // the function gives rows
+	Defined  []byte // their columns, see builtin.Function
 	Args     []Argument
 	Query    *Statement // has the arguments in its first row, where Args do not say them
 	Outs     []int      // of a procedure: which of its arguments the columns of the result are
@@ -267,7 +268,7 @@ func (c *caller) free(f *tree.Call) bool {
 // add has a function called before the statement, and returns the number of the parameter with
 // its result.
 func (c *caller) add(f *tree.Call, set bool) int {
-	call := Call{Function: uint32(f.Fn.OID), Set: set}
+	call := Call{Function: uint32(f.Fn.OID), Set: set, Defined: f.Fn.Defined}
 	for i := range f.Args {
 		f.Args[i] = c.expr(f.Args[i], true)
 	}

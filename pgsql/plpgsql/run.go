@@ -61,6 +61,8 @@ type Returned struct {
 	Value  types.Value     // of a function that gives one; a row is a record
 	Fields []Field         // of the rows
 	Rows   [][]types.Value // of a set, or the one row that the value is
+
+	records *call // that gave the rows, where its signature does not say their columns
 }
 
 // Call runs a function with the values of its IN arguments.

@@ -19,6 +19,9 @@ func (c *call) openCursor(ctx context.Context, s *openCursor) error {
 	if at.IsNull() && s.bound {
 		name = c.variables[s.variable].name
 	}
+	if v := c.variables[s.variable]; name == "" && v.constant {
+		return pgerr.New(pgerr.ErrorInAssignment, "variable \"%s\" is declared CONSTANT", v.name)
+	}
 	name, err = c.host.Open(ctx, name, st, params, s.options)
 	if err != nil {
 		return c.explain(err, e)

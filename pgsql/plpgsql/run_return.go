@@ -1,6 +1,7 @@
 package plpgsql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -70,11 +71,11 @@ func (c *call) returns(ctx context.Context, s *returnStatement) (err error) {
 func (c *call) given(j jump) (*Returned, error) {
 	switch {
 	case c.ReturnsSet:
-		fields := c.fields()
-		if fields == nil {
-			fields = c.result.columns
+		got := &Returned{Fields: c.fields(), Rows: c.result.rows}
+		if got.Fields == nil {
+			got.Fields, got.records = c.result.columns, c
 		}
-		return &Returned{Fields: fields, Rows: c.result.rows}, nil
+		return got, nil
 	case len(c.out) > 0:
 		fields, row := c.fields(), c.outs()
 		got := &Returned{Fields: fields, Rows: [][]types.Value{row}, Value: row[0]}
@@ -96,7 +97,7 @@ func (c *call) given(j jump) (*Returned, error) {
 	got := &Returned{Value: v}
 	if c.givesRow() {
 		if got.Fields = c.fields(); got.Fields == nil {
-			got.Fields = c.result.fields
+			got.Fields, got.records = c.result.fields, c
 		}
 		if c.result.row == nil {
 			c.result.row = make([]types.Value, len(got.Fields))
@@ -104,6 +105,38 @@ func (c *call) given(j jump) (*Returned, error) {
 		got.Rows = [][]types.Value{c.result.row}
 	}
 	return got, nil
+}
+
+// RowsAs returns the rows for a query whose column definition list has the fields of the stored row
+// defined; 42804 where theirs are others. Without a list, each row of type record is one value.
+func (r *Returned) RowsAs(defined []byte) ([][]types.Value, error) {
+	if r.records == nil {
+		return r.Rows, nil
+	}
+	want, nulls, err := readRecord(types.TextBytes(defined))
+	rows := slices.Clone(r.Rows)
+	for i := 0; i < len(rows) && err == nil; i++ {
+		switch {
+		case len(want) == 0:
+			rows[i] = []types.Value{makeRecord(r.Fields[:len(rows[i])], rows[i])}
+		case len(rows[i]) == 0:
+			rows[i] = nulls
+		case r.records.sql:
+			rows[i], err = r.records.fit(r.Fields, rows[i], want)
+		default:
+			err = match(r.Fields, want, "returned record type does not match expected record type")
+		}
+	}
+	return rows, err
+}
+
+// columnsAre notes the columns of rows of a set whose signature does not say them: all have the same.
+func (c *call) columnsAre(fields []Field) error {
+	if c.result.columns == nil {
+		c.result.columns = fields
+		return nil
+	}
+	return match(fields, c.result.columns, "returned record type does not match expected record type")
 }
 
 // single makes the value of RETURN one of the result's type.
@@ -192,8 +225,7 @@ func (c *call) returnNext(ctx context.Context, s *returnNext) error {
 	case !d.isRow():
 		return errNoRow()
 	case want == nil:
-		c.result.columns = d.fields
-		return c.add(d.row)
+		return cmp.Or(c.columnsAre(d.fields), c.add(d.row))
 	}
 	message := "returned record type does not match expected record type"
 	if s.variable >= 0 {
@@ -215,8 +247,11 @@ func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
 		return pgerr.New(pgerr.SyntaxError, "%s query does not return tuples", strings.ToUpper(command))
 	}
 	if want := c.fields(); want == nil {
-		c.result.columns = got.Fields
-	} else if err := match(got.Fields, want, "structure of query does not match function result type"); err != nil {
+		err = c.columnsAre(got.Fields)
+	} else {
+		err = match(got.Fields, want, "structure of query does not match function result type")
+	}
+	if err != nil {
 		return c.explain(err, e)
 	}
 	for _, row := range got.Rows {

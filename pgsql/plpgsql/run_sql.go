@@ -456,7 +456,7 @@ func (c *call) take(ctx context.Context, into []target, strict bool, got *Result
 		}
 		return c.store(ctx, into, got.Fields, nil)
 	}
-	if len(got.Rows) > 1 && (strict || got.Changes) {
+	if strict && len(got.Rows) > 1 || got.Changes && got.Count > 1 {
 		return pgerr.New(pgerr.TooManyRows, "query returned more than one row").
 			WithHint("Make sure the query returns a single row, or use LIMIT 1.")
 	}

@@ -57,7 +57,6 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 		return jump{}, err
 	}
 	want := c.fields()
-	c.result.columns = got.Fields
 	for _, row := range got.Rows {
 		if row, err = c.fit(got.Fields, row, want); err != nil {
 			return jump{}, err
@@ -74,7 +73,7 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 		case c.givesRow():
 			fields := want
 			if fields == nil {
-				fields = got.Fields
+				fields = c.result.columns
 			}
 			c.result.datum = datum{typ: Type{types.RecordOID, -1}, fields: fields, row: row}
 		default:
@@ -97,7 +96,7 @@ func (c *call) fit(fields []Field, row []types.Value, want []Field) ([]types.Val
 		}
 	}
 	if want == nil {
-		return row, nil
+		return row, c.columnsAre(fields)
 	}
 	if len(row) != len(want) {
 		return nil, pgerr.New(pgerr.InvalidFunctionDefinition, "return type mismatch in function declared to return %s", types.FormatType(c.Result.OID, -1)).

@@ -29,6 +29,8 @@ func (d Declaration) Read(s *ast.CreateFunctionStmt, owner uint32) *catalog.Func
 	d.body(f, s, given)
 	d.signature(f, s)
 	switch {
+	case f.Atomic && slices.ContainsFunc(f.ArgTypes, typeconv.IsPolymorphic):
+		d.Failf(-1, pgerr.InvalidFunctionDefinition, "SQL function with unquoted function body cannot have polymorphic arguments")
 	case given["rows"] && !f.ReturnsSet:
 		d.Failf(-1, pgerr.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	case !given["rows"] && f.ReturnsSet:

@@ -26,5 +26,21 @@ SELECT pg_temp.mine();
 SELECT mine();
 DISCARD TEMP;
 SELECT count(*) FROM pg_proc WHERE proname = 'mine';
+-- Rows whose columns only the query says.
+\set VERBOSITY sqlstate
+CREATE FUNCTION pairs() RETURNS SETOF record LANGUAGE sql AS $$ VALUES (1, 'one'), (2, 'two') $$;
+CREATE FUNCTION mixed(both_ bool) RETURNS SETOF record LANGUAGE plpgsql AS $$
+BEGIN RETURN QUERY SELECT 1, 'one'; IF both_ THEN RETURN QUERY SELECT 'two', 2; END IF; END $$;
+SELECT pairs();
+SELECT * FROM pairs() AS p (n numeric(4, 2), t text);
+SELECT * FROM pairs() AS p (n int);
+SELECT * FROM mixed(false) AS p (n int, t text);
+SELECT * FROM mixed(false) AS p (n int, t int[]);
+SELECT * FROM (VALUES (false)) v (b), mixed(b) AS p (n int, t jsonb);
+SELECT * FROM mixed(true) AS p (n int, t text);
+CREATE TABLE twice (n int);
+DO $$ DECLARE x int; BEGIN INSERT INTO twice VALUES (1), (2) RETURNING n INTO x; END $$;
+DO $$ DECLARE c CONSTANT refcursor; BEGIN OPEN c FOR SELECT 1; END $$;
+CREATE FUNCTION head(x anyarray) RETURNS anyelement RETURN x[1];
 SET client_min_messages TO warning;
 DROP SCHEMA functions_signatures CASCADE;
