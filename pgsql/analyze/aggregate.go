@@ -125,6 +125,11 @@ func (b *Builder) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 		case "<":
 		case ">":
 			k.Desc = true
+		case "~<~", "~>~": // by bytes, as text is sorted anyway
+			k.Desc = sb.Using.Name == "~>~"
+			if t := x.Type(); t != types.TextOID && t != types.VarcharOID && t != types.BpcharOID {
+				b.Failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", b.TypeText(t), sb.Using.Name)
+			}
 		default:
 			b.Fail(sb.Pos(), pgerr.New(pgerr.WrongObjectType, "operator %s is not a valid ordering operator", sb.Using.Name).
 				WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families."))
@@ -147,6 +152,8 @@ func (b *Builder) sortable(x tree.Expr, pos int) {
 	case types.JSONOID, types.JsonpathOID, types.XMLOID, types.PointOID:
 		b.Fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
+	case types.ArrayOf(types.JSONBOID):
+		b.Fail(pos, pgerr.Unsupported("sorting by jsonb[] is not supported").WithHint("Sort by to_jsonb() of the array."))
 	}
 	b.comparable(x)
 }
@@ -162,7 +169,8 @@ func (b *Builder) comparable(x tree.Expr) {
 	case types.JSONOID, types.JsonpathOID, types.XMLOID, types.PointOID:
 		b.Failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", b.TypeText(x.Type()))
 	}
-	if t != x.Type() && types.Collation(t) != "" {
+	// Equal jsonb values have equal bytes, but for zeros at the end of a number.
+	if t != x.Type() && types.Collation(t) != "" && t != types.JSONBOID {
 		b.Fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", b.TypeText(x.Type())))
 	}
 }

@@ -69,6 +69,9 @@ func isInteger(t types.OID) bool {
 
 // canCast tells whether types.Cast converts the pair.
 func canCast(from, to types.OID) bool {
+	if from == types.RecordOID && types.IsComposite(to) {
+		return true
+	}
 	f, t := types.ByOID(from), types.ByOID(to)
 	if f == nil || t == nil || !f.Implemented || !t.Implemented {
 		return false

@@ -175,6 +175,7 @@ type Catalog interface {
 	Describe(class, oid uint32, sub int) (text string, ok bool)
 	// RoleName is pg_get_userbyid; RoleByName its inverse.
 	RoleName(oid uint32) (name string, ok bool)
+	IndexColumnProperties(index uint32, column int) map[string]bool
 	RoleByName(name string) (oid uint32, ok bool)
 	// SerialSequence is pg_get_serial_sequence, already qualified and quoted.
 	SerialSequence(relation uint32, column string) (name string, ok bool, err error)

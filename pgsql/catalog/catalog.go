@@ -138,7 +138,11 @@ type Relation struct {
 	System      bool
 	Triggers    []*Trigger // by name
 	HasTriggers bool       // relhastriggers: it has or had some, or a foreign key at either end
+	RowSecurity RowSecurity
 }
+
+// RowSecurity is relrowsecurity and relforcerowsecurity. Neither binds a superuser.
+type RowSecurity struct{ Enabled, Forced bool }
 
 // Stored tells whether the relation has rows of its own: it is a table or a materialized view.
 func (r *Relation) Stored() bool { return r.Kind == KindTable || r.Kind == KindMatview }

@@ -81,6 +81,11 @@ func (c *Catalog) FunctionWith(schema uint32, name string, args []types.OID) *Fu
 // addFunction adds a declared function to the catalog.
 func (c *Catalog) addFunction(f *Function) {
 	f.Args, f.AllArgs, f.Result = c.valueTypes(f.ArgTypes), c.valueTypes(f.AllTypes), c.valueType(f.ResultType)
+	for i, oid := range f.AllTypes {
+		if types.IsComposite(oid) && (f.ArgModes[i] == 'o' || f.ArgModes[i] == 't') { // a column of the result
+			f.AllArgs[i] = oid
+		}
+	}
 	if f.Extension == 0 {
 		f.Declare()
 	}

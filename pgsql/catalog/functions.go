@@ -313,6 +313,22 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 	return "", false
 }
 
+// IndexColumnProperties is what pg_index_column_has_property knows of a column, counted from 1.
+func (f *Functions) IndexColumnProperties(index uint32, column int) map[string]bool {
+	i := f.Current().Index(index)
+	switch {
+	case i == nil || column < 1 || column > len(i.Columns)+len(i.Include):
+		return nil
+	case column > len(i.Columns):
+		return map[string]bool{"orderable": false, "distance_orderable": false, "returnable": true}
+	}
+	key, btree := i.Columns[column-1], i.Method == "btree"
+	return map[string]bool{
+		"asc": btree && !key.Desc, "desc": key.Desc, "nulls_first": key.NullsFirst, "nulls_last": btree && !key.NullsFirst,
+		"orderable": btree, "distance_orderable": false, "returnable": btree, "search_array": btree, "search_nulls": btree,
+	}
+}
+
 // ExprText is pg_get_expr of an expression of the catalog.
 func (f *Functions) ExprText(text string, pretty bool) string {
 	return f.printer(f.path()).ExprText(text, pretty)

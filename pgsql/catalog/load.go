@@ -182,7 +182,7 @@ func (l *loader) schema(oid uint32) *Schema {
 
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
-	relhastriggers, relispopulated`
+	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -219,7 +219,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	r := &Relation{
 		OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), RowType: oidOf(v[3]), Owner: oidOf(v[4]),
 		Persistence: charOf(v[5]), Kind: charOf(v[6]), Options: textsOf(v[8]),
-		HasTriggers: v[9].Bool(), Columns: make([]*Column, v[7].Int64()),
+		HasTriggers: v[9].Bool(), RowSecurity: RowSecurity{v[11].Bool(), v[12].Bool()}, Columns: make([]*Column, v[7].Int64()),
 	}
 	if r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}

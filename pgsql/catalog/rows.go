@@ -154,7 +154,8 @@ func (w *rowWriter) class(r *Relation) {
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
 		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(r.Kind), number(len(r.Columns)),
-		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(false), flag(false), flag(false), flag(r.View == nil || !r.View.Empty),
+		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(false),
+		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(false), zero, zero, zero, null, textArray(r.Options), null)
 	if r.Kind != KindIndex && r.Kind != KindComposite {
 		w.depend(PgClassOID, r.OID, 0, PgNamespaceOID, r.Schema, 0, 'n')

@@ -116,6 +116,10 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.r.Options = slices.DeleteFunc(t.r.Options, func(o string) bool {
 			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && reloptions.Name(o) == e.Name })
 		})
+	case ast.ATEnableRowSecurity, ast.ATDisableRowSecurity:
+		t.r.RowSecurity.Enabled = c.Kind == ast.ATEnableRowSecurity
+	case ast.ATForceRowSecurity, ast.ATNoForceRowSecurity:
+		t.r.RowSecurity.Forced = c.Kind == ast.ATForceRowSecurity
 	case ast.ATSetLogged:
 		t.setPersistence('p')
 	case ast.ATSetUnlogged:
