@@ -12,7 +12,7 @@ REF      ?= main
 # docs/decisions/0012 says what the setting is for.
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 
-.PHONY: build demo check quick lint test race sim integration hostile fuzz bench bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race sim integration apps hostile fuzz bench bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -58,6 +58,9 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m ./integration/...
+
+apps: setup build ## real programs, installed and put to work (APP=river)
+	go test -count=1 -timeout 0 -v ./integration/apps -apps -run 'TestApps/$(APP)'
 
 hostile: build ## random valid statements that hurt, against three nodes (TIME=1h SEED=7)
 	go test -count=1 -timeout 0 -v ./integration/hostile -hostile.wait=2s -hostile.late=100ms -hostile.calls=50000 -hostile.time=$(or $(TIME),10m) -hostile.seed=$(or $(SEED),1)

@@ -1,0 +1,62 @@
+package apps
+
+import (
+	"context"
+	"flag"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"polyreme/integration/harness"
+	"polyreme/internal/golden"
+)
+
+var wanted = flag.Bool("apps", false, "install and run the programs")
+
+const runTimeMax = 20 * time.Minute // with its installation
+
+func TestApps(t *testing.T) {
+	if !*wanted {
+		t.Skip("installs programs for some minutes: make apps")
+	}
+	here, err := filepath.Abs("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scripts, _ := filepath.Glob(filepath.Join(here, "*.sh"))
+	for _, script := range scripts {
+		name := strings.TrimSuffix(filepath.Base(script), ".sh")
+		t.Run(name, func(t *testing.T) {
+			if dsn := golden.Oracle(); dsn != "" {
+				run(t, name, script, dsn)
+				return
+			}
+			nodes := harness.Start(t, 3).Nodes
+			run(t, name, script, nodes[1].DSN())
+			harness.CompareFiles(t, nodes)
+		})
+	}
+}
+
+func run(t *testing.T, name, script, dsn string) {
+	address, err := url.Parse(dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	address.RawQuery = "sslmode=disable"
+	ctx, done := context.WithTimeout(t.Context(), runTimeMax)
+	defer done()
+	cmd := exec.CommandContext(ctx, "bash", script)
+	cmd.Env = append(os.Environ(), "BASH_ENV="+filepath.Join(filepath.Dir(script), "library.bash"), "APP="+name, "WORK="+t.TempDir(),
+		"DATABASE_URL="+address.String(), "PGHOST="+address.Hostname(), "PGPORT="+address.Port(), "PGUSER=postgres", "PGDATABASE=postgres")
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out[max(0, len(out)-8000):])
+	}
+}
