@@ -12,14 +12,18 @@ import (
 // https://www.postgresql.org/docs/15/functions-json.html#FUNCTIONS-JSON-PROCESSING-TABLE
 func registerPopulate(r *registry) {
 	for _, kind := range []string{"json", "jsonb"} {
-		r.typed(kind+"_populate_record", "$1,$2,@1", func(e *Env, a []types.Value) (types.Value, error) {
+		args := "$1,$2,@1"
+		if kind == "json" {
+			args += ",$3" // use_json_as_text, which PostgreSQL does not look at either
+		}
+		r.typed(kind+"_populate_record", args, func(e *Env, a []types.Value) (types.Value, error) {
 			if a[1].IsNull() {
 				return a[0], nil
 			}
 			return populateRow(e, types.OID(a[2].Int64()), a[0], a[1].Bytes)
 		})
 		name := kind + "_populate_recordset"
-		r.set(name, "$1,$2,@1", []string{"value"}, func(e *Env, a []types.Value) (Rows, error) {
+		r.set(name, args, []string{"value"}, func(e *Env, a []types.Value) (Rows, error) {
 			if k := types.JSONKind(a[1].Bytes); k != '[' && k != 0 {
 				return nil, pgerr.New(pgerr.InvalidParameterValue, "cannot call %s on a non-array", name)
 			}
