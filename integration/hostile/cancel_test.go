@@ -70,6 +70,8 @@ var laborious = []string{
 	"VALUES (1)" + strings.Repeat(",(1)", 1_000_000),
 	strings.Repeat("SELECT 1;", 100_000),
 	"SELECT similarity('a', repeat('x', 10000000)), word_similarity('a', repeat('x', 10000000))",
+	"SELECT current_setting(repeat('x', 30000000))",
+	"SELECT websearch_to_tsquery(repeat('x', 30000000))",
 	"SELECT crypt('secret', gen_salt('bf', 31))",
 	"INSERT INTO hostile.victim VALUES (-1, crypt('secret', gen_salt('bf', 31)))",
 	"INSERT INTO hostile.victim SELECT -n, crypt('secret', '_zzzzabcd') FROM generate_series(1, 1000) n",

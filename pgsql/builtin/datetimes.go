@@ -290,10 +290,10 @@ func registerDatetimeCasts(r *registry) {
 
 func registerZones(r *registry) {
 	r.scalar("timestamp_zone", func(_ *Env, a []types.Value) (types.Value, error) {
-		return integer(types.TimestampAtZone(string(a[0].Bytes), a[1].Int64()))
+		return integer(types.TimestampAtZone(givenName(a[0]), a[1].Int64()))
 	})
 	r.scalar("timestamptz_zone", func(_ *Env, a []types.Value) (types.Value, error) {
-		return integer(types.TimestamptzAtZone(string(a[0].Bytes), a[1].Int64()))
+		return integer(types.TimestamptzAtZone(givenName(a[0]), a[1].Int64()))
 	})
 	r.scalar("timestamp_izone", func(_ *Env, a []types.Value) (types.Value, error) {
 		return integer(types.TimestampAtOffset(types.IntervalOf(a[0]), a[1].Int64()))
@@ -302,7 +302,7 @@ func registerZones(r *registry) {
 		return integer(types.TimestamptzAtOffset(types.IntervalOf(a[0]), a[1].Int64()))
 	})
 	r.scalar("timetz_zone", func(e *Env, a []types.Value) (types.Value, error) {
-		t, err := types.TimetzAtZone(string(a[0].Bytes), types.TimetzOf(a[1]), e.Types.TransactionTime)
+		t, err := types.TimetzAtZone(givenName(a[0]), types.TimetzOf(a[1]), e.Types.TransactionTime)
 		if err != nil {
 			return types.Value{}, err
 		}
@@ -323,14 +323,14 @@ func registerExtract(r *registry) {
 		"timestamptz": types.TimestamptzOID, "interval": types.IntervalOID,
 	} {
 		r.scalar("extract_"+name, func(e *Env, a []types.Value) (types.Value, error) {
-			n, null, err := types.Extract(string(a[0].Bytes), oid, a[1], &e.Types)
+			n, null, err := types.Extract(givenName(a[0]), oid, a[1], &e.Types)
 			if err != nil || null {
 				return types.Value{}, err
 			}
 			return e.numeric(n), nil
 		})
 		part := func(e *Env, a []types.Value) (types.Value, error) {
-			n, null, err := types.Extract(string(a[0].Bytes), oid, a[1], &e.Types)
+			n, null, err := types.Extract(givenName(a[0]), oid, a[1], &e.Types)
 			if err != nil || null {
 				return types.Value{}, err
 			}
@@ -345,23 +345,23 @@ func registerExtract(r *registry) {
 		if err != nil {
 			return types.Value{}, err
 		}
-		n, null, err := types.Extract(string(a[0].Bytes), types.TimestampOID, types.IntValue(ts), &e.Types)
+		n, null, err := types.Extract(givenName(a[0]), types.TimestampOID, types.IntValue(ts), &e.Types)
 		if err != nil || null {
 			return types.Value{}, err
 		}
 		return types.Float8Value(n.Float64()), nil
 	})
 	r.scalar("timestamp_trunc", func(_ *Env, a []types.Value) (types.Value, error) {
-		return integer(types.DateTrunc(string(a[0].Bytes), a[1].Int64()))
+		return integer(types.DateTrunc(givenName(a[0]), a[1].Int64()))
 	})
 	r.scalar("timestamptz_trunc", func(e *Env, a []types.Value) (types.Value, error) {
-		return integer(types.DateTruncTZ(string(a[0].Bytes), a[1].Int64(), e.Types.TimeZone))
+		return integer(types.DateTruncTZ(givenName(a[0]), a[1].Int64(), e.Types.TimeZone))
 	})
 	r.scalar("timestamptz_trunc_zone", func(_ *Env, a []types.Value) (types.Value, error) {
-		return integer(types.DateTruncZone(string(a[0].Bytes), a[1].Int64(), string(a[2].Bytes)))
+		return integer(types.DateTruncZone(givenName(a[0]), a[1].Int64(), givenName(a[2])))
 	})
 	r.scalar("interval_trunc", func(_ *Env, a []types.Value) (types.Value, error) {
-		return interval(types.DateTruncInterval(string(a[0].Bytes), types.IntervalOf(a[1])))
+		return interval(types.DateTruncInterval(givenName(a[0]), types.IntervalOf(a[1])))
 	})
 }
 
@@ -388,7 +388,7 @@ func registerMake(r *registry) {
 		if err != nil {
 			return types.Value{}, err
 		}
-		return integer(types.TimestampInZone(string(a[6].Bytes), ts))
+		return integer(types.TimestampInZone(givenName(a[6]), ts))
 	})
 	r.scalar("make_interval", func(_ *Env, a []types.Value) (types.Value, error) {
 		if s := a[6].Float8(); math.IsNaN(s) || math.IsInf(s, 0) {

@@ -55,6 +55,9 @@ func unsupportedRegexp(what string) error {
 
 // parseRegexpFlags reads the flags argument of a function.
 func parseRegexpFlags(s []byte, allowGlobal bool, function string) (f regexpFlags, err error) {
+	if len(s) > pieceBytes {
+		return f, pgerr.New(pgerr.ProgramLimitExceeded, "too many regular expression options")
+	}
 	for i, c := range s {
 		switch c {
 		case 'g':

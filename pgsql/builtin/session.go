@@ -94,13 +94,13 @@ func contains(list []string, s string) bool {
 
 func registerSettings(r *registry) {
 	show := needSession("current_setting", func(_ *Env, s Session, a []types.Value) (types.Value, error) {
-		if v, ok := s.Setting(string(a[0].Bytes)); ok {
+		if v, ok := s.Setting(givenName(a[0])); ok {
 			return types.TextValue(v), nil
 		}
 		if len(a) > 1 && a[1].Bool() {
 			return types.Value{}, nil
 		}
-		return types.Value{}, pgerr.New(pgerr.UndefinedObject, "unrecognized configuration parameter \"%s\"", a[0].Bytes)
+		return types.Value{}, pgerr.New(pgerr.UndefinedObject, "unrecognized configuration parameter \"%s\"", givenName(a[0]))
 	})
 	r.scalar("show_config_by_name", show)
 	r.scalar("show_config_by_name_missing_ok", show)

@@ -38,10 +38,10 @@ func registerText(r *registry) {
 	r.scalar("bit_length(text)", bitLength)
 	r.scalar("bit_length(bytea)", bitLength)
 	r.scalar("lower", func(e *Env, a []types.Value) (types.Value, error) {
-		return e.text(types.AppendLower(e.buffer(), a[0].Bytes)), nil
+		return inPieces(e, a[0].Bytes, firstPiece, types.AppendLower)
 	})
 	r.scalar("upper", func(e *Env, a []types.Value) (types.Value, error) {
-		return e.text(appendMapped(e.buffer(), a[0].Bytes, upperRune)), nil
+		return inPieces(e, a[0].Bytes, firstPiece, func(dst, s []byte) []byte { return appendMapped(dst, s, upperRune) })
 	})
 	r.scalar("initcap", initcap)
 	registerSubstrings(r)
@@ -50,7 +50,7 @@ func registerText(r *registry) {
 	r.scalar("replace_text", replaceText)
 	r.scalar("translate", translate)
 	r.scalar("text_reverse", func(e *Env, a []types.Value) (types.Value, error) {
-		return e.text(appendReversed(e.buffer(), a[0].Bytes)), nil
+		return inPieces(e, a[0].Bytes, lastPiece, appendReversed)
 	})
 	r.scalar("split_part", splitPart)
 	r.scalar("ascii", ascii)
@@ -117,7 +117,7 @@ func appendMapped(dst, s []byte, f func(rune) rune) []byte {
 // initcap capitalises the letters that follow no letter or digit.
 func initcap(e *Env, a []types.Value) (types.Value, error) {
 	inWord := false
-	return e.text(appendMapped(e.buffer(), a[0].Bytes, func(c rune) rune {
+	next := func(c rune) rune {
 		if inWord {
 			c = types.LowerRune(c)
 		} else {
@@ -125,7 +125,8 @@ func initcap(e *Env, a []types.Value) (types.Value, error) {
 		}
 		inWord = unicode.IsLetter(c) || unicode.IsDigit(c)
 		return c
-	})), nil
+	}
+	return inPieces(e, a[0].Bytes, firstPiece, func(dst, s []byte) []byte { return appendMapped(dst, s, next) })
 }
 
 func join(e *Env, a []types.Value) (types.Value, error) {

@@ -62,7 +62,10 @@ func HstoreValue(pairs []HstorePair) Value {
 }
 
 func appendHstoreText(dst []byte, s string) []byte {
-	dst = append(dst, '"')
+	dst = append(slices.Grow(dst, len(s)+len(`""=>NULL`)), '"')
+	if !strings.Contains(s, `"`) && !strings.Contains(s, `\`) {
+		return append(append(dst, s...), '"')
+	}
 	for i := range len(s) {
 		if s[i] == '"' || s[i] == '\\' {
 			dst = append(dst, '\\')

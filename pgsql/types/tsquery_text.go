@@ -85,7 +85,7 @@ func (w *tsWords) next() ([]byte, error) {
 	}
 	start := w.pos
 	var word []byte
-	for w.pos < len(w.text) {
+	for w.pos < len(w.text) && (!w.query || len(word) <= LexemeBytesMax) { // of a longer one the caller has seen enough
 		c := w.text[w.pos]
 		switch {
 		case c == '\\' && !w.web:

@@ -44,3 +44,4 @@ SELECT unistr('\0041'), parse_ident('a."B".c');
 SELECT 'é' LIKE '_', lower('ß'), upper('ß');
 SELECT * FROM regexp_matches('a=1;b=2', '(\w)=(\d)', 'g') AS m;
 SELECT num_nulls(1, NULL, 2), num_nonnulls(1, NULL, 2), nullif(1, 1), nullif('a', 'b'), coalesce(NULL, NULL, 'z');
+SELECT md5(upper(s)), md5(lower(s)), md5(initcap(s)), md5(reverse(s)) FROM repeat('aB€c 𝄞De', 30000) s;
