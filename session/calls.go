@@ -129,7 +129,12 @@ func callFunction(ctx context.Context, s *Session, oid uint32, args []types.Valu
 	if f.declared.Strict && slices.ContainsFunc(args, types.Value.IsNull) {
 		return &plpgsql.Returned{}, nil
 	}
-	return h.invoke(ctx, f, args)
+	settings, base := s.client.Settings(), s.client.Base()
+	got, err := h.invoke(ctx, f, args)
+	if err != nil { // there may be no transaction that takes its SET back
+		s.client.Use(settings, base)
+	}
+	return got, err
 }
 
 // invoke runs a function with the values of its arguments.

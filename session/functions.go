@@ -36,7 +36,7 @@ func (f *functions) Setting(name string) (string, bool) {
 // SetSetting is set_config().
 func (f *functions) SetSetting(name, value string, local bool) (string, error) {
 	s := (*Session)(f)
-	if err := s.assign(name, value, false, local && s.client.Tx() != nil && s.client.Tx().Explicit(), nil); err != nil {
+	if err := s.assign(name, value, false, local, nil); err != nil {
 		return "", err
 	}
 	return s.setting(name)

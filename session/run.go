@@ -165,6 +165,7 @@ func (s *Session) Sync(ctx context.Context, r *pgwire.Reply) error {
 	switch tx := s.client.Tx(); {
 	case tx == nil:
 		s.dropPortals()
+		endLocal(s.client)
 		return nil
 	case tx.Explicit():
 		return s.Flush(ctx, r)

@@ -88,7 +88,7 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	}
 	base := s.client.Base()
 	if local {
-		if !inBlock(s) {
+		if r != nil && !inBlock(s) { // that of set_config lasts until Sync
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"), r)
 			return nil
 		}
@@ -189,3 +189,6 @@ func (s *Session) show(p *portal, name string) error {
 	p.Rows = textRows(3, values...)
 	return nil
 }
+
+// endLocal takes back what set_config has set locally for statements that needed no transaction.
+func endLocal(c *txn.Client) { c.Use(c.Base(), c.Base()) }

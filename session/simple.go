@@ -27,7 +27,9 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 	}
 	tx := s.client.Tx()
 	switch {
-	case tx == nil || tx.Explicit():
+	case tx == nil:
+		endLocal(s.client)
+	case tx.Explicit():
 	case err != nil || tx.Failed():
 		s.client.Rollback()
 	default:
