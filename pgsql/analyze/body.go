@@ -254,7 +254,9 @@ func (a bodies) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	}
 	f := a.Catalog.Function(uint32(x.Fn.OID))
 	sel := a.onlySelect(f)
-	if sel == nil || x.Fn.Defined != nil || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
+	// The function fits its rows to lengths and scales, which columns do not say.
+	fits := x.Fn.Defined != nil || slices.ContainsFunc(a.FieldsOf(f.ResultType), func(c types.RecordField) bool { return c.Typmod >= 0 })
+	if sel == nil || fits || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
 		return nil
 	}
 	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence

@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/builtin"
@@ -43,6 +44,18 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 		return a.setCall(s, e, x)
 	}
 	return x
+}
+
+// fieldByCall is name(row) as a way to say (row).name, or nil. A function that takes the row goes first.
+func (b *Builder) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
+	if len(args) != 1 || len(e.Name) != 1 || e.Over != nil || !types.IsRow(args[0].Type()) {
+		return nil
+	}
+	row, ok := b.Fields(args[0])
+	if !ok || !slices.Contains(row.Names, e.Name[0]) || b.Takes(e, tree.RowType(args[0])) {
+		return nil
+	}
+	return b.field(row, e.Name[0], e.Pos())
 }
 
 // callArgsMax is how many arguments a call may have.
@@ -87,6 +100,9 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 	in := make([]types.OID, len(args))
 	for i, x := range args {
 		in[i] = tree.RowType(x)
+	}
+	if x := a.fieldByCall(e, args); x != nil {
+		return nil, nil, x
 	}
 	c, to := a.Function(e, in, names)
 	if to != 0 {

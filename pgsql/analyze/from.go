@@ -20,9 +20,7 @@ func (a *Analyzer) lateralFunction(s *Scope, r *tree.Entry) {
 		return
 	}
 	if len(r.Function.Calls) != 1 || r.Function.Ordinality || tree.SetReturning(r.Function.Calls[0]) || !tree.ReadsOwner(r.Function.Calls[0], &s.Level) {
-		if tree.SeveralCorrelated(r) {
-			tree.NumberParts(r)
-		}
+		a.numberParts(r)
 		return
 	}
 	r.Kind, r.Lateral = tree.SubqueryEntry, true
@@ -328,9 +326,7 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 	if t.Ordinality {
 		r.Columns = append(r.Columns, tree.Column{Name: "ordinality", OID: types.Int8OID, Typmod: -1})
 		tree.NameSetColumns(r)
-		if tree.SeveralCorrelated(r) {
-			tree.NumberParts(r)
-		}
+		c.numberParts(r)
 	}
 	if t.Alias != nil && !slices.ContainsFunc(r.Columns, isSpread) {
 		if len(r.Columns) == 1+b2i(t.Ordinality) && !named {
@@ -444,10 +440,20 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	q.SetStart = append(q.SetStart, first)
 	q.Sets.Columns = append(q.Sets.Columns, cols...)
 	tree.NameSetColumns(q.Sets)
-	if tree.SeveralCorrelated(q.Sets) {
-		tree.NumberParts(q.Sets)
-	}
+	a.numberParts(q.Sets)
 	return srfRef(q.Sets, rowType, first, len(cols), e.Pos())
+}
+
+// numberParts prepares an entry whose calls are made once for the number of their rows, and again for the rows.
+func (b *Builder) numberParts(r *tree.Entry) {
+	if !tree.SeveralCorrelated(r) {
+		return
+	}
+	if at := slices.IndexFunc(r.Function.Calls, tree.IsVolatile); at >= 0 {
+		b.Fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
+			WithHint("Call each in FROM by itself, and join them by WITH ORDINALITY."))
+	}
+	tree.NumberParts(r)
 }
 
 func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {

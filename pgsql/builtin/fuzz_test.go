@@ -8,7 +8,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// FuzzRegexp translates any pattern: it compiles or is refused with 2201B.
+// FuzzRegexp translates any pattern: it compiles or is refused with 2201B or 0A000.
 func FuzzRegexp(f *testing.F) {
 	for _, p := range []string{"a(b|c)*", `\mfoo\M`, "[[:alpha:]-]", "a{2,3}?", "(?i)x", "***=a.b", `[\d\]]`, `\u00e9`, "[a-", "^*", "(?#x)y"} {
 		f.Add(p, "foo bar")
@@ -20,7 +20,7 @@ func FuzzRegexp(f *testing.F) {
 		env := NewEnv()
 		re, err := env.regexp([]byte(pattern), regexpFlags{})
 		if err != nil {
-			if pgerr.Code(err) != pgerr.InvalidRegularExpression {
+			if code := pgerr.Code(err); code != pgerr.InvalidRegularExpression && code != pgerr.FeatureNotSupported {
 				t.Errorf("%q: %v", pattern, err)
 			}
 			return

@@ -49,7 +49,7 @@ func invalidRegexp(format string, args ...any) *pgerr.Error {
 }
 
 func unsupportedRegexp(what string) error {
-	return invalidRegexp("%s are not supported", what).WithHint(
+	return pgerr.Unsupported("%s are not supported in regular expressions", what).WithHint(
 		"Polyreme's regular expressions take linear time: they have no back references and no lookaround.")
 }
 

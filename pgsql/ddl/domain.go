@@ -32,6 +32,9 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *Change {
 	if t := types.ByOID(oid); t == nil || t.Kind == 'p' {
 		d.Failf(s.Type.Pos(), pgerr.DatatypeMismatch, "\"%s\" is not a valid base type for a domain", s.Type)
 	}
+	if types.IsComposite(oid) {
+		d.Fail(-1, pgerr.Unsupported("domains over composite types are not supported").WithHint("Give the columns of the type a CHECK."))
+	}
 	if len(s.Collation) > 0 {
 		d.CheckCollation(s.Collation, -1)
 		if catalog.TypeCollation(oid) == 0 {

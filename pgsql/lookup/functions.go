@@ -166,6 +166,12 @@ func (l *Names) signature(f *builtin.Function) []types.OID {
 	return f.Args
 }
 
+// Takes tells whether a function of the call's name takes arguments of these types.
+func (l *Names) Takes(call *ast.FuncCall, in ...types.OID) bool {
+	fns := l.takingRows(l.functionsNamed(call.Name, call.Pos()), in)
+	return len(typeconv.MatchArgTypes(l.plainRows(in), typeconv.Candidates(fns, len(in), nil, true))) > 0
+}
+
 func (l *Names) isRow(oid types.OID) bool {
 	t := l.Catalog.TypeByOID(oid)
 	return t != nil && t.Relation != 0

@@ -481,6 +481,9 @@ func (p *parser) diagnostics() statement {
 		if !ok {
 			p.fail(at, pgerr.SyntaxError, "\"%s\" is not a known variable", at.Text)
 		}
+		if p.function.variables[to.variable].record && to.field == "" {
+			p.fail(at, pgerr.SyntaxError, "\"%s\" is not a scalar variable", at.Text)
+		}
 		if !p.accept(":=") {
 			p.expect("=")
 		}

@@ -545,6 +545,7 @@ func (c *call) executeDynamic(ctx context.Context, s *executeDynamic) error {
 		return err
 	}
 	c.count = got.Count // FOUND stays
+	got.Changes = false // EXECUTE takes the first of several rows of a write, too
 	if s.into != nil && got.Fields == nil {
 		return pgerr.New(pgerr.SyntaxError, "INTO used with a command that cannot return data")
 	}
