@@ -31,7 +31,7 @@ var classNames = [classes]string{
 }
 
 // sqliteWords are messages that no PostgreSQL writes.
-var sqliteWords = regexp.MustCompile(`(?i)no such (table|column|function|index|savepoint|collation)|near "[^"]*": syntax error|` +
+var sqliteWords = regexp.MustCompile(`(?i)no such (table|column:|function|index|savepoint|collation)|near "[^"]*": syntax error|` +
 	`constraint failed|datatype mismatch|SQL logic error|sqlite|misuse of|ambiguous column name|wrong number of arguments to function`)
 
 // compare says how an answer differs from PostgreSQL's. The cause is a line that is
