@@ -205,7 +205,7 @@ func (r *replayed) judge(o *outcome, e Exchange, got Answer) {
 	line := strings.Join(strings.Fields(o.sql), " ")
 	for _, reason := range r.reasons {
 		if reason.pattern.MatchString(line) || reason.pattern.MatchString(o.file+": "+line) {
-			o.class, o.cause = accepted, reason.text
+			o.class, o.cause = accepted, classNames[o.class]+": "+reason.text
 			return
 		}
 	}

@@ -74,7 +74,7 @@ func (r report) String() string {
 	for _, c := range []class{silent, foreign, different} {
 		total.writeCauses(&b, c, -1)
 	}
-	for _, c := range []class{refused, unsupported, otherCode, otherMessage, otherNotices} {
+	for _, c := range []class{refused, unsupported, otherCode, otherMessage, otherNotices, accepted} {
 		total.writeCauses(&b, c, 3)
 	}
 	return b.String()
