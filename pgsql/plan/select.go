@@ -57,6 +57,7 @@ func (a planner) keyText(q *tree.Query) string {
 
 // resultColumns describes the visible targets.
 func (a planner) resultColumns(st *Statement, q *tree.Query) {
+	st.Columns = []Column{} // rows without columns are rows still
 	for _, t := range q.Visible() {
 		st.Columns = append(st.Columns, resultColumn(t))
 	}

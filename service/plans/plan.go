@@ -60,7 +60,7 @@ type Kin struct {
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
 	p := &Plan{Statement: st, Raw: raw, Text: text, Version: cat.Version, Catalog: cat, Last: new(atomic.Bool)}
-	if st.Kind != plan.Copy && len(st.Columns) > 0 {
+	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}
 	for _, d := range st.Depends {

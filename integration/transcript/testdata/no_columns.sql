@@ -1,0 +1,22 @@
+-- Rows without columns are described as any others.
+CREATE SCHEMA no_columns;
+SET search_path TO no_columns;
+CREATE TABLE t (id serial);
+INSERT INTO t VALUES (1), (2);
+SELECT;
+SELECT FROM t;
+SELECT FROM t FOR UPDATE;
+SELECT FROM t WHERE nextval('t_id_seq') > 0;
+WITH w AS (INSERT INTO t VALUES (3) RETURNING id) SELECT FROM w;
+PREPARE q AS SELECT FROM t;
+EXECUTE q;
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SELECT FROM t;
+DECLARE c CURSOR FOR SELECT FROM t;
+FETCH 2 FROM c;
+COMMIT;
+CREATE TABLE u AS SELECT FROM t;
+TABLE u;
+DO $$ BEGIN PERFORM FROM t; ASSERT found; PERFORM FROM t WHERE id = 9; ASSERT NOT found; END $$;
+SET client_min_messages TO warning;
+DROP SCHEMA no_columns CASCADE;
