@@ -12,6 +12,9 @@ import (
 // aggregate writes an aggregate call: its template is a call whose parentheses
 // take DISTINCT and ORDER BY.
 func (e *emitter) aggregate(x *tree.Aggregate) {
+	if e.hoisted.write(e, x) {
+		return
+	}
 	args := x.Args
 	if len(x.Direct) > 0 {
 		args = append(append([]tree.Expr{}, x.Direct...), x.Args...)
@@ -114,6 +117,9 @@ func (w *writer) direction(k *tree.SortKey) {
 }
 
 func (e *emitter) window(x *tree.WindowCall) {
+	if e.hoisted.write(e, x) {
+		return
+	}
 	n := len(x.Args)
 	if (x.Fn.Name == "ntile" || x.Fn.Name == "nth_value") && tree.IsNull(x.Args[n-1]) {
 		e.s("first_value(NULL)")

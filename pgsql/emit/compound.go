@@ -35,7 +35,7 @@ func (e *emitter) operand(q, parent *tree.Query, left bool) {
 	grouped := q.Grouping && needsCollation(parent)
 	if plain && !grouped && q.Op == ast.SetOpNone && q.Values == nil {
 		e.collated = needsCollation(parent)
-		e.selectBody(q, inner, nil)
+		e.query(q, inner)
 		return
 	}
 	if q.Recast {

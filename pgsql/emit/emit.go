@@ -23,7 +23,8 @@ type emitter struct {
 	joins     int // || between texts
 	verb      int // Op.Verb
 
-	body *frame // of the function whose body is written, nil outside
+	body    *frame   // of the function whose body is written, nil outside
+	hoisted *hoisted // nil where no query around is written as two
 
 	collated bool // the next SELECT's columns carry their collations
 
@@ -183,6 +184,9 @@ func (w *writer) float(f float64) {
 
 // column writes a reference to a column of a range table entry.
 func (e *emitter) column(r *tree.Entry, col int) {
+	if e.hoisted != nil && e.hoisted.write(e, columnOf{r, col}) {
+		return
+	}
 	if b := e.common.Binding; b != nil {
 		if n, bound := b.Column(r, col); bound {
 			e.s("(")

@@ -26,9 +26,17 @@ func Query(c *tree.Common, q *tree.Query) string {
 
 // query writes a query.
 func (e *emitter) query(q *tree.Query, m mode) {
+	around := e.hoisted
+	defer func() { e.hoisted = around }()
+	if around != nil && around.rows.Query == q {
+		e.hoisted = around.outer
+	}
 	e.with(q)
 	if tree.SetsLast(q) {
 		q = e.splitSets(q)
+	}
+	if aggregates, windows := strays(q); aggregates || windows {
+		q = hoist(e, q, windows)
 	}
 	switch {
 	case q.Op != ast.SetOpNone:

@@ -14,7 +14,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.inList(x)
 		return
 	}
-	native := !x.All && tree.NativeOp(x.Op, "=") || x.All && tree.NativeOp(x.Op, "<>")
+	native := isIn(x)
 	if native && tree.Contains(x.Array, isAggregate) { // SQLite has none in FROM that is another query's
 		if x.All {
 			e.s("NOT ")
@@ -52,6 +52,11 @@ func isAggregate(x tree.Expr) bool {
 	return ok
 }
 
+// isIn tells whether x is SQLite's IN or NOT IN.
+func isIn(x *tree.ArrayOp) bool {
+	return !x.All && tree.NativeOp(x.Op, "=") || x.All && tree.NativeOp(x.Op, "<>")
+}
+
 // inArray writes x [NOT] IN over the elements of an array.
 func (e *emitter) inArray(x *tree.ArrayOp) {
 	e.s("(")
@@ -87,7 +92,7 @@ func (e *emitter) quantify(all bool, test, rows func()) {
 }
 
 func (e *emitter) inList(x *tree.ArrayOp) {
-	if !x.All && tree.NativeOp(x.Op, "=") || x.All && tree.NativeOp(x.Op, "<>") {
+	if isIn(x) {
 		e.s("(")
 		e.compared(x.Left)
 		if x.All {
