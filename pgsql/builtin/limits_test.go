@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -74,12 +75,21 @@ func extreme(all map[types.OID][]string, oid types.OID, n int) (types.Value, boo
 	return v.Clone(), err == nil
 }
 
+// processorTime is how long the process has computed.
+func processorTime(t *testing.T) time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano())
+}
+
 // TestExtremeArguments calls every function, operator and cast with arguments that
 // explode. Each gives an answer or an error for the client, within bounds of time and
 // memory that do not depend on the arguments.
 func TestExtremeArguments(t *testing.T) {
-	t.Parallel()
-	const slow = 3 * time.Second // some 50 ms on a machine without other load
+	// Not beside other tests: time and memory are those of the process.
+	const slow = 3 * time.Second // of a processor; some 50 ms are usual
 	conn, _ := openTest(t)
 	all := extremes()
 	call := func(name, sql string, args []types.OID, n int) {
@@ -103,7 +113,7 @@ func TestExtremeArguments(t *testing.T) {
 		conn.LimitWork(1 << 23)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		began := time.Now()
+		began := processorTime(t)
 		for range 100 {
 			more, err := stmt.Step()
 			if err == nil && more {
@@ -117,7 +127,7 @@ func TestExtremeArguments(t *testing.T) {
 			}
 			break
 		}
-		took := time.Since(began)
+		took := processorTime(t) - began
 		runtime.ReadMemStats(&after)
 		if size := after.TotalAlloc - before.TotalAlloc; took > slow || size > 512<<20 {
 			t.Errorf("%s, arguments %d: took %v and %d MB", name, n, took, size>>20)

@@ -47,12 +47,15 @@ func registerLtree(r *registry) {
 	}
 	r.scalar("subpath(ltree,int4)", subpath)
 	r.scalar("subpath(ltree,int4,int4)", subpath)
-	index := func(_ *Env, a []types.Value) (types.Value, error) {
+	index := func(e *Env, a []types.Value) (types.Value, error) {
 		labels, part, start := types.Labels(a[0]), types.Labels(a[1]), int(intArg(a, 2, 0))
 		if start < 0 {
 			start = max(len(labels)+start, 0)
 		}
 		for i := start; i+len(part) <= len(labels) && len(part) > 0; i++ {
+			if err := e.meter.Charge(2 * len(a[1].Bytes)); err != nil {
+				return types.Value{}, err
+			}
 			if slices.Equal(labels[i:i+len(part)], part) {
 				return types.IntValue(int64(i)), nil
 			}
@@ -105,47 +108,56 @@ func commonPath(paths []types.Value) types.Value {
 	return types.TextValue(strings.Join(common, "."))
 }
 
+// ltreeTest is an operator between two values that are not NULL.
+type ltreeTest func(e *Env, a, b types.Value) (bool, error)
+
 // registerLtreeMatches implements the operators between paths, and with patterns: each for one
 // path, for some of an array, and the other way round.
 func registerLtreeMatches(r *registry) {
-	above := func(a, b types.Value) (bool, error) {
+	above := func(_ *Env, a, b types.Value) (bool, error) {
 		x, y := string(a.Bytes), string(b.Bytes)
 		return x == "" || x == y || strings.HasPrefix(y, x+"."), nil
 	}
-	below := func(a, b types.Value) (bool, error) { return above(b, a) }
-	like := func(a, pattern types.Value) (bool, error) {
+	below := func(e *Env, a, b types.Value) (bool, error) { return above(e, b, a) }
+	like := func(e *Env, a, pattern types.Value) (bool, error) {
 		q, err := types.ParseLquery(string(pattern.Bytes))
-		return err == nil && q.Matches(types.Labels(a)), err
+		if err != nil {
+			return false, err
+		}
+		return q.Matches(types.Labels(a), e.meter)
 	}
-	test := func(f func(a, b types.Value) (bool, error), x, y int) Scalar {
+	test := func(f ltreeTest, x, y int) Scalar {
 		return func(e *Env, a []types.Value) (types.Value, error) {
 			if err := e.meter.Charge(ltreeWork * (len(a[0].Bytes) + len(a[1].Bytes))); err != nil {
 				return types.Value{}, err
 			}
-			ok, err := f(a[x], a[y])
+			ok, err := f(e, a[x], a[y])
 			return types.BoolValue(ok), err
 		}
 	}
 	// first returns the first element of an array that f holds for.
-	first := func(f func(a, b types.Value) (bool, error), array, b types.Value) (types.Value, error) {
+	first := func(e *Env, f ltreeTest, array, b types.Value) (types.Value, error) {
 		for r := types.ReadArray(array.Bytes); r.Next(); {
 			if r.Elem.IsNull() {
 				return types.Value{}, pgerr.New(pgerr.NullValueNotAllowed, "array must not contain nulls")
 			}
-			if ok, err := f(r.Elem, b); ok || err != nil {
+			if err := e.meter.Charge(ltreeWork * len(b.Bytes)); err != nil { // b is read again for each
+				return types.Value{}, err
+			}
+			if ok, err := f(e, r.Elem, b); ok || err != nil {
 				return r.Elem, err
 			}
 		}
 		return types.Value{}, nil
 	}
-	some := func(f func(a, b types.Value) (bool, error)) func(a, b types.Value) (bool, error) {
-		return func(a, b types.Value) (bool, error) {
-			found, err := first(f, a, b)
+	some := func(f ltreeTest) ltreeTest {
+		return func(e *Env, a, b types.Value) (bool, error) {
+			found, err := first(e, f, a, b)
 			return !found.IsNull(), err
 		}
 	}
-	likeSome := func(a, patterns types.Value) (bool, error) {
-		return some(func(pattern, a types.Value) (bool, error) { return like(a, pattern) })(patterns, a)
+	likeSome := func(e *Env, a, patterns types.Value) (bool, error) {
+		return some(func(e *Env, pattern, a types.Value) (bool, error) { return like(e, a, pattern) })(e, patterns, a)
 	}
 	for key, f := range map[string]Scalar{
 		"ltree_isparent(ltree,ltree)": test(above, 0, 1), "ltree_risparent(ltree,ltree)": test(below, 0, 1),
@@ -158,14 +170,14 @@ func registerLtreeMatches(r *registry) {
 	} {
 		r.scalar(key, f)
 	}
-	for key, f := range map[string]func(a, b types.Value) (bool, error){
+	for key, f := range map[string]ltreeTest{
 		"_ltree_extract_isparent(_ltree,ltree)": above, "_ltree_extract_risparent(_ltree,ltree)": below, "_ltq_extract_regex(_ltree,lquery)": like,
 	} {
 		r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
 			if err := e.meter.Charge(ltreeWork * (len(a[0].Bytes) + len(a[1].Bytes))); err != nil {
 				return types.Value{}, err
 			}
-			return first(f, a[0], a[1])
+			return first(e, f, a[0], a[1])
 		})
 	}
 }

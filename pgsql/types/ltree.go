@@ -247,29 +247,36 @@ func (v *lqueryLabel) matches(label string) bool {
 
 // Matches tells whether the pattern matches all labels of a path. It notes which numbers of labels
 // the levels so far can have matched, so that it never goes back.
-func (q Lquery) Matches(labels []string) bool {
+func (q Lquery) Matches(labels []string, m *Meter) (bool, error) {
+	const compareWork = 8
 	reached := make([]bool, len(labels)+1)
 	reached[0] = true
 	for i := range q {
 		next := make([]bool, len(labels)+1)
 		level := &q[i]
-		run := 0 // how many labels before the place match the level
+		run := 0   // how many labels before the place match the level
+		last := -1 // the nearest place that is reached and leaves the level its least
+		size := 1
+		for _, v := range level.variants {
+			size += len(v.text)
+		}
 		for end := range next {
 			if end > 0 {
+				if err := m.Charge(compareWork * size * len(labels[end-1])); err != nil {
+					return false, err
+				}
 				if level.matches(labels[end-1]) {
 					run++
 				} else {
 					run = 0
 				}
 			}
-			for n := level.least; n <= min(run, level.most); n++ {
-				if reached[end-n] {
-					next[end] = true
-					break
-				}
+			if end >= level.least && reached[end-level.least] {
+				last = end - level.least
 			}
+			next[end] = last >= 0 && end-last <= min(run, level.most)
 		}
 		reached = next
 	}
-	return reached[len(labels)]
+	return reached[len(labels)], nil
 }
