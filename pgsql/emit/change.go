@@ -77,7 +77,9 @@ func (e changeEmitter) insertSource(i *tree.Insert) {
 		return
 	}
 	e.s("SELECT ")
+	restore := e.anchored(anchorIn(i.Source))
 	e.storedList(i, i.Values)
+	restore()
 	e.s(" FROM ")
 	e.leaf(i.Source)
 	e.s(" WHERE 1")
@@ -100,6 +102,7 @@ func (e changeEmitter) conflict(i *tree.Insert) {
 		return
 	}
 	e.s(" DO UPDATE SET ")
+	defer e.anchored(anchorIn(i.Target))()
 	for n, set := range c.Set {
 		e.comma(n)
 		e.name(set.Column.Physical)
@@ -163,6 +166,7 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 
 // change writes UPDATE or DELETE up to its condition, which may be another one than its own.
 func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
+	defer e.anchored(anchorIn(c.Target))()
 	switch {
 	case c.Deletes:
 		e.delete(c, where)
@@ -232,11 +236,13 @@ func (w *writer) rowID(r *tree.Entry) {
 // selfFrom writes FROM target, others WHERE condition.
 func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
 	e.s(" FROM ")
+	restore := e.anchored(nil)
 	e.leaf(r)
 	for _, item := range q.From {
 		e.s(", ")
 		e.fromItem(item, true)
 	}
+	restore()
 	if where != nil {
 		e.s(" WHERE ")
 		e.conjunction(where)

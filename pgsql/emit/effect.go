@@ -32,7 +32,9 @@ func (e *emitter) sorted(q *tree.Query, m mode) {
 			e.s(", ")
 		}
 		if q.Postponed(i) {
+			restore := e.anchored(&rawExpr{write: func(e *emitter) { e.s("m1") }})
 			e.expr(tree.Rewrite(t.X, func(x tree.Expr) tree.Expr { return fromWithin(x, &read) }))
+			restore()
 			t.X = &tree.Const{Base: tree.Typed(t.X.Type(), t.X.Mod(), -1)}
 		} else {
 			e.s("m")

@@ -45,6 +45,7 @@ type writer struct {
 	buf    []byte
 	bare   *tree.Entry // this entry's columns are written without alias (RETURNING)
 	prefix string      // of bare columns: the table's name
+	anchor tree.Expr   // some column of the row that an expression is computed for, or nil (volatile.go)
 }
 
 // Bare writes x with the columns of r under their own names alone, as constraints and

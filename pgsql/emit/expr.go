@@ -14,6 +14,9 @@ import (
 // expr writes an expression.
 func (e *emitter) expr(x tree.Expr) {
 	e.common.Check()
+	if volatileFirst(e, x) {
+		return
+	}
 	switch x := x.(type) {
 	case *tree.Var:
 		e.column(x.Entry, x.Col)
@@ -289,7 +292,15 @@ func (e *emitter) caseOperand(x tree.Expr) {
 
 func (e *emitter) caseExpr(x *tree.Case) {
 	e.s("CASE")
-	for _, w := range x.Whens {
+	operand, values := volatileCase(x)
+	if operand != nil {
+		e.s(" ")
+		e.compared(operand)
+	}
+	for i, w := range x.Whens {
+		if operand != nil {
+			w.When = values[i]
+		}
 		e.s(" WHEN ")
 		e.caseOperand(w.When)
 		e.s(" THEN ")
@@ -400,6 +411,14 @@ func (e *emitter) distinct(x *tree.Distinct) {
 }
 
 func (e *emitter) nullIf(x *tree.NullIf) {
+	if tree.NativeOp(x.Op, "=") && tree.IsVolatile(x.Left) {
+		e.s("nullif(")
+		e.compared(x.Left)
+		e.s(", ")
+		e.expr(x.Right)
+		e.s(")")
+		return
+	}
 	e.s("CASE WHEN ")
 	e.expand(x.Op.SQL, []tree.Expr{x.Left, x.Right}, types.BoolOID, false, false)
 	e.s(" THEN NULL ELSE ")

@@ -58,16 +58,10 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 			return
 		case *tree.WindowCall:
 			windows = windows || within
-		case *tree.Choice:
-			within = within || x.Kind != tree.Coalesce
 		case *tree.ArrayOp: // its array is in FROM, where no aggregate of another query may be
 			aggregates = aggregates || !isIn(x) && tree.Contains(x.Array, isAggregate)
-			within = within || x.Array != nil
-		case *tree.Call:
-			within = within || x.Body != nil
-		case *tree.SubLink, *tree.Checked:
-			within = true
 		}
+		within = within || encloses(x)
 		for i := 0; x.Operand(i) != nil; i++ {
 			look(*x.Operand(i), within)
 		}

@@ -26,6 +26,7 @@ func Query(c *tree.Common, q *tree.Query) string {
 
 // query writes a query.
 func (e *emitter) query(q *tree.Query, m mode) {
+	defer e.anchored(nil)()
 	around := e.hoisted
 	defer func() { e.hoisted = around }()
 	if around != nil && around.rows.Query == q {
@@ -102,6 +103,7 @@ func (e *emitter) with(q *tree.Query) {
 
 // selectBody writes SELECT … up to HAVING. extra, if set, writes more columns.
 func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
+	defer e.anchored(anchorOf(q))()
 	e.s("SELECT ")
 	if q.Distinct {
 		e.s("DISTINCT ")
@@ -156,6 +158,7 @@ func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
 }
 
 func (e *emitter) fromClause(q *tree.Query) {
+	defer e.anchored(nil)()
 	if len(q.From) == 0 && q.Sets == nil {
 		return
 	}
@@ -316,6 +319,7 @@ func volatileTargets(q *tree.Query) bool {
 
 // orderBy writes the keys: those in the select list by number.
 func (e *emitter) orderBy(q *tree.Query) {
+	defer e.anchored(anchorOf(q))()
 	written := 0
 	for i := range q.Order {
 		k := &q.Order[i]

@@ -1,0 +1,28 @@
+-- A volatile operand is computed once for each row.
+CREATE SCHEMA volatile_operands;
+SET search_path TO volatile_operands;
+CREATE SEQUENCE s;
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE FUNCTION twice(bigint) RETURNS bigint STRICT LANGUAGE sql AS 'SELECT $1 + $1';
+CREATE TABLE t (gone int, id int PRIMARY KEY, v bigint DEFAULT greatest(nextval('s'), 0));
+ALTER TABLE t DROP gone;
+INSERT INTO t SELECT generate_series(1, 3) RETURNING *;
+SELECT greatest(nextval('s'), 0) FROM t;
+SELECT id, least(nextval('s'), 99) FROM t ORDER BY -id LIMIT 2;
+SELECT nextval('s')::positive FROM t a JOIN t b USING (id);
+SELECT twice(twice(nextval('s'))) FROM generate_series(1, 2);
+SELECT nextval('s') > ALL (SELECT max(id) + 12 FROM t) FROM (VALUES (1), (2), (3)) v;
+SELECT nextval('s') > ANY ('{18,18,18}') FROM t;
+SELECT CASE nextval('s') % 3 WHEN 0 THEN 'a' WHEN 1 THEN 'b' WHEN 2 THEN 'c' END FROM t;
+SELECT nullif(nextval('s') * 1.0, 24) FROM t;
+SELECT greatest(nextval('s') + count(*), 0) FROM t GROUP BY id;
+UPDATE t SET v = greatest(nextval('s'), 0) RETURNING v;
+INSERT INTO t VALUES (1, 0), (2, 0) ON CONFLICT (id) DO UPDATE SET v = twice(nextval('s')) RETURNING v;
+BEGIN;
+UPDATE t SET v = greatest(nextval('s'), 0) RETURNING v;
+COMMIT;
+SELECT count(DISTINCT greatest(random(), 0)), count(CASE floor(random() * 2) WHEN 0 THEN 0 WHEN 1 THEN 1 END) FROM generate_series(1, 100);
+SELECT count(*) BETWEEN 1 AND 99 FROM generate_series(1, 100) WHERE least(random(), 1) < 0.5;
+SELECT count(DISTINCT r) FROM (SELECT generate_series(1, 100), least(random(), 1) r) s;
+SET client_min_messages TO warning;
+DROP SCHEMA volatile_operands CASCADE;
