@@ -179,6 +179,7 @@ func readReasons(path string) ([]reason, error) {
 			continue
 		}
 		if line == "" {
+			after = true
 			continue
 		}
 		pattern, err := regexp.Compile("(?is)" + line)
