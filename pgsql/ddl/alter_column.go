@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -46,7 +47,7 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 	if notNull {
 		t.setNotNull(column)
 		if value == "NULL" {
-			t.checks = append(t.checks, raiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
+			t.checks = append(t.checks, define.RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
 		}
 	}
 	for _, p := range later {
@@ -72,13 +73,13 @@ func (t *alteration) defaultSQL(c *catalog.Column) string {
 	if text == "" {
 		return "NULL"
 	}
-	s := t.relationScope(t.r)
+	s := t.RelationScope(t.r)
 	x := t.CatalogExpr(s, text)
 	y, ok := t.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
 	if !ok {
 		t.Failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.TypeText(c.Type))
 	}
-	return t.bareSQL(s.Items[0].Entry, y)
+	return t.BareSQL(s.Items[0].Entry, y)
 }
 
 func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
@@ -131,10 +132,10 @@ func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
 		t.Fail(-1, e)
 	}
 	if cmd.Expr == nil {
-		t.edit.SetDefault(c, "")
+		t.Edit.SetDefault(c, "")
 		return
 	}
-	t.edit.SetDefault(c, t.defaultText(c, cmd.Expr))
+	t.Edit.SetDefault(c, t.defaultText(c, cmd.Expr))
 }
 
 // identity is ADD GENERATED AS IDENTITY, SET (options), DROP IDENTITY and DROP
@@ -161,7 +162,7 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 			return
 		}
 		t.requireIdentity(c)
-		t.edit.DropRelation(c.OwnedSequence)
+		t.Edit.DropRelation(c.OwnedSequence)
 		c.Identity, c.OwnedSequence = 0, 0
 	case ast.ATDropExpression:
 		if c.Generated == 0 {
@@ -172,7 +173,7 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
 		}
 		c.Generated = 0
-		t.edit.SetDefault(c, "")
+		t.Edit.SetDefault(c, "")
 	}
 }
 
@@ -205,7 +206,7 @@ func (t *alteration) setIdentity(c *catalog.Column, options []ast.DefElem) {
 		}
 	}
 	if len(rest) > 0 {
-		t.changeSequence(t.edit.Relation(c.OwnedSequence), rest)
+		t.changeSequence(t.Edit.Relation(c.OwnedSequence), rest)
 	}
 }
 
@@ -219,7 +220,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 		t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", cmd.Name, t.r.Name)
 		return
 	}
-	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.describe(t.old)
+	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.Describe(t.old)
 	t.dropColumnUsers(c, cmd.Behavior, name)
 	for _, k := range slices.Clone(t.r.Constraints) {
 		if slices.Contains(k.Columns, c.Num) {
@@ -232,18 +233,18 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 		}
 	}
 	if c.OwnedSequence != 0 {
-		t.edit.DropRelation(c.OwnedSequence)
+		t.Edit.DropRelation(c.OwnedSequence)
 	}
 	t.addedDomain(c, 0) // SQLite keeps a column that a constraint names
 	t.native = append(t.native, emit.Op{SQL: "ALTER TABLE " + t.r.Physical + " DROP COLUMN " + c.Physical})
-	t.edit.DropColumn(t.r, c.Num)
+	t.Edit.DropColumn(t.r, c.Num)
 }
 
 func (t *alteration) dropIndex(i *catalog.Index) {
 	if i.Physical != "" {
 		t.native = append(t.native, emit.Op{SQL: "DROP INDEX " + i.Physical})
 	}
-	t.edit.DropIndex(t.r, i.OID)
+	t.Edit.DropIndex(t.r, i.OID)
 }
 
 // indexUses tells whether the index has the column in a key, an expression, its
@@ -259,7 +260,7 @@ func (t *alteration) indexUses(i *catalog.Index, num int16) bool {
 
 // textUses tells whether an expression of the catalog over r uses the column.
 func (t *alteration) textUses(text string, num int16) bool {
-	return text != "" && slices.Contains(usedColumns(t.r, t.CatalogExpr(t.relationScope(t.r), text)), num)
+	return text != "" && slices.Contains(define.UsedColumns(t.r, t.CatalogExpr(t.RelationScope(t.r), text)), num)
 }
 
 // dropColumnUsers drops, or refuses for, the views and generated columns that
@@ -269,7 +270,7 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
 	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
-			d.depend(view, t.describe(view)+" depends on "+name)
+			d.depend(view, t.Describe(view)+" depends on "+name)
 		}
 	}
 	for _, using := range t.triggersOf(t.r).Using(c.Num) {
@@ -278,7 +279,7 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 	var generated []*catalog.Column
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
-			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.describe(t.old)
+			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.Describe(t.old)
 			d.blockers = append(d.blockers, text+" depends on "+name)
 			d.cascades = append(d.cascades, text)
 			generated = append(generated, other)
@@ -299,7 +300,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.checkTypeUsers(c)
 	oid, typmod, domain := t.ValueType(cmd.Type)
 	t.checkStorable(c.Name, oid)
-	s := t.relationScope(t.old)
+	s := t.RelationScope(t.old)
 	var x tree.Expr
 	if cmd.Expr != nil {
 		x = t.ExprIn(s, cmd.Expr, analyze.InUsing)
@@ -314,7 +315,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		}
 		t.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.TypeText(oid)).WithHint("%s", hint))
 	}
-	value := t.bareSQL(s.Items[0].Entry, y)
+	value := t.BareSQL(s.Items[0].Entry, y)
 	t.source[c.Num] = value
 	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
 	switch {
@@ -364,7 +365,7 @@ func (t *alteration) retypeSequence(c *catalog.Column) {
 	default:
 		t.Failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
 	}
-	s := t.edit.Relation(c.OwnedSequence).Sequence
+	s := t.Edit.Relation(c.OwnedSequence).Sequence
 	low, high := typeBounds(s.Type)
 	newLow, newHigh := typeBounds(c.Type)
 	if s.Min == low {
@@ -398,7 +399,7 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
 			t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
-				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.describe(view), c.Name))
+				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.Describe(view), c.Name))
 		}
 	}
 	if c.Generated != 0 {

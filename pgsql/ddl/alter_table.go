@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
@@ -15,23 +16,23 @@ import (
 // edit and notes how the stored table follows: by SQLite's own ALTER TABLE
 // (native), or, where SQLite has none for it, by a rebuild of the whole table
 // from its final definition (rebuild.go).
-func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
+func (d *Planner) AlterTable(s *ast.AlterTableStmt) *define.Change {
 	found := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if found == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
 	if found.Kind != catalog.KindTable {
 		d.alterOther(found, s)
-		return d.change()
+		return d.Finish()
 	}
-	t := &alteration{Planner: d, old: found, r: d.edit.Relation(found.OID), source: map[int16]string{}}
+	t := &alteration{Planner: d, old: found, r: d.Edit.Relation(found.OID), source: map[int16]string{}}
 	cmds := slices.Clone(s.Cmds)
 	slices.SortStableFunc(cmds, func(x, y ast.AlterTableCmd) int { return pass(&x) - pass(&y) })
 	for i := range cmds {
 		t.command(&cmds[i], s.Rel)
 	}
 	t.finish()
-	return d.change()
+	return d.Finish()
 }
 
 // alteration is an ALTER TABLE in the making.
@@ -174,14 +175,14 @@ func (t *alteration) setPersistence(to byte) {
 	}
 	t.r.Persistence = to
 	for _, s := range t.Catalog.OwnedSequences(t.r.OID) {
-		t.edit.Relation(s.OID).Persistence = to
+		t.Edit.Relation(s.OID).Persistence = to
 	}
 }
 
 func (d *Planner) changeOwner(r *catalog.Relation, c *ast.AlterTableCmd) {
 	r.Owner = d.role(&c.Role).OID
 	for _, s := range d.Catalog.OwnedSequences(r.OID) {
-		d.edit.Relation(s.OID).Owner = r.Owner
+		d.Edit.Relation(s.OID).Owner = r.Owner
 	}
 }
 
@@ -191,15 +192,15 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 		c := &s.Cmds[i]
 		switch {
 		case s.Object == ast.ObjectType_:
-			declaration{d}.alterComposite(d.edit.Relation(found.OID), c)
+			declaration{d}.alterComposite(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
-			_, index := d.edit.Index(found.OID)
+			_, index := d.Edit.Index(found.OID)
 			index.Options = reloptions.Merge(index.Options, reloptions.Read(&d.Reporter, c.Options))
 			if c.Kind == ast.ATResetOptions {
 				index.Options = nil
 			}
 		case found.Index == nil && c.Kind == ast.ATChangeOwner:
-			d.changeOwner(d.edit.Relation(found.OID), c)
+			d.changeOwner(d.Edit.Relation(found.OID), c)
 		default:
 			d.Fail(-1, pgerr.Unsupported("this form of ALTER on \"%s\" is not supported", found.Name))
 		}
@@ -252,13 +253,13 @@ func (t *alteration) addedCheck(k *catalog.Constraint) {
 	e.Constraint = k.Name
 	e = unvalidated(k, e)
 	t.raise(k.Columns, e, "",
-		"SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalExpr(t.r, k.Expr))
+		"SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
 	t.define()
 }
 
 // define gives the stored table the definition that it has by now.
 func (t *alteration) define() {
-	op := t.defineOp(t.r, t.r.Physical)
+	op := t.DefineOp(t.r, t.r.Physical)
 	if last := len(t.native) - 1; last >= 0 && t.native[last].Step == emit.DefineTable {
 		t.native = t.native[:last]
 	}
@@ -273,9 +274,9 @@ func (t *alteration) violation(code, format string, args ...any) *pgerr.Error {
 }
 
 // raise adds a check of the rows that are there: of the table as it is, where it can be
-// asked of that, or else once the columns are as they will be. detail is that of raiseIf.
+// asked of that, or else once the columns are as they will be. detail is that of define.RaiseIf.
 func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string) {
-	check := raiseIf(e, detail, query)
+	check := define.RaiseIf(e, detail, query)
 	for _, num := range columns {
 		old := t.old.ColumnByNum(num)
 		if old == nil || old.Dropped || old.Type != t.r.ColumnByNum(num).Type {
@@ -305,7 +306,7 @@ func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
 		return
 	}
 	if def.IndexName == "" && i.Physical != "" {
-		t.native = append(t.native, t.indexOp(t.r, i))
+		t.native = append(t.native, t.IndexOp(t.r, i))
 	}
 }
 
@@ -315,13 +316,13 @@ func (t *alteration) raiseDuplicates(i *catalog.Index) {
 	if old := t.old.ColumnByNum(num); old != nil && !old.Dropped {
 		e := t.violation(pgerr.UniqueViolation, "could not create unique index \"%s\"", i.Name)
 		e.Constraint = i.Name
-		t.raise([]int16{num}, e, keyDetail([]*catalog.Column{old}, "is duplicated."),
+		t.raise([]int16{num}, e, define.KeyDetail([]*catalog.Column{old}, "is duplicated."),
 			"SELECT "+old.Physical+" FROM "+t.old.Physical+" GROUP BY 1 HAVING count(*) > 1 ORDER BY 1")
 	}
 }
 
 func (t *alteration) addedForeignKey(k *catalog.Constraint) {
-	ref, asked := t.edit.Peek(k.RefRelation), k.Columns
+	ref, asked := t.Edit.Peek(k.RefRelation), k.Columns
 	if ref.OID == t.r.OID {
 		asked = slices.Concat(k.Columns, k.RefColumns)
 	}
@@ -340,7 +341,7 @@ func (t *alteration) addedForeignKey(k *catalog.Constraint) {
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
 	e = unvalidated(k, e)
-	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."),
+	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."),
 		"SELECT "+names+" FROM "+t.old.Physical+" AS t WHERE "+present+" AND NOT EXISTS (SELECT 1 FROM "+ref.Physical+" AS p WHERE "+match+")")
 	t.define()
 }
@@ -355,7 +356,7 @@ func (t *alteration) dropConstraint(c *ast.AlterTableCmd) {
 		t.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of relation \"%s\" does not exist, skipping", c.Name, t.r.Name)
 		return
 	}
-	t.removeConstraint(k, c.Behavior, "constraint "+catalog.QuoteIdent(k.Name)+" on "+t.describe(t.old))
+	t.removeConstraint(k, c.Behavior, "constraint "+catalog.QuoteIdent(k.Name)+" on "+t.Describe(t.old))
 }
 
 // removeConstraint takes a constraint away, with the foreign keys of other
@@ -366,7 +367,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 		of := "trigger" + strings.TrimPrefix(name, "constraint")
 		t.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, of).WithHint("You can drop %s instead.", of))
 	case catalog.Check, catalog.ForeignKey:
-		t.edit.DropConstraint(t.r, k.OID)
+		t.Edit.DropConstraint(t.r, k.OID)
 		t.define()
 		return
 	}
@@ -375,7 +376,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	if index.Physical != "" {
 		t.native = append(t.native, emit.Op{SQL: "DROP INDEX " + index.Physical})
 	}
-	t.edit.DropConstraint(t.r, k.OID)
+	t.Edit.DropConstraint(t.r, k.OID)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID
 }
@@ -388,21 +389,21 @@ func (t *alteration) dropReferences(k *catalog.Constraint, behavior ast.DropBeha
 		if ref.Constraint.Index != k.Index {
 			continue
 		}
-		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + t.describe(ref.Relation)
+		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + t.Describe(ref.Relation)
 		d.blockers = append(d.blockers, text+" depends on index "+catalog.QuoteIdent(k.Name))
 		d.cascades = append(d.cascades, text)
 		switch {
 		case !d.cascade:
 		case ref.Relation.OID == t.r.OID:
-			t.edit.DropConstraint(t.r, ref.Constraint.OID)
+			t.Edit.DropConstraint(t.r, ref.Constraint.OID)
 			t.define()
 		default:
-			t.dropForeignKey(ref)
+			t.DropForeignKey(ref)
 		}
 	}
 	for _, v := range t.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(v.View.Keys, k.OID) {
-			d.depend(v, t.describe(v)+" depends on "+name)
+			d.depend(v, t.Describe(v)+" depends on "+name)
 		}
 	}
 	d.report()

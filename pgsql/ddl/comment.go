@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -12,7 +13,7 @@ import (
 )
 
 // Comment plans COMMENT ON.
-func (d *Planner) Comment(s *ast.CommentStmt) *Change {
+func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
 	text := ""
 	if s.Comment != nil {
 		text = *s.Comment
@@ -23,27 +24,27 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if s.Object == ast.ObjectTable && r.Kind != catalog.KindTable {
 			d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
-		d.edit.SetComment(catalog.PgClassOID, r.OID, 0, text)
+		d.Edit.SetComment(catalog.PgClassOID, r.OID, 0, text)
 	case ast.ObjectColumn:
 		n := len(s.Names)
 		if n < 2 {
 			d.Failf(-1, pgerr.SyntaxError, "column name must be qualified")
 		}
 		r := d.alterTarget(rangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
-		d.edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
+		d.Edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
 	case ast.ObjectTableConstraint:
 		n := len(s.Names)
 		r := d.alterTarget(rangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
-		d.edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
 	case ast.ObjectTrigger:
 		n := len(s.Names) - 1
-		d.edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(rangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(rangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
-		schema := d.edit.Schema(s.Names[0])
+		schema := d.Edit.Schema(s.Names[0])
 		if schema == nil {
 			d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", s.Names[0])
 		}
-		d.edit.SetComment(catalog.PgNamespaceOID, schema.OID, 0, text)
+		d.Edit.SetComment(catalog.PgNamespaceOID, schema.OID, 0, text)
 	case ast.ObjectDomainConstraint:
 		n := len(s.Names) - 1
 		t := declaration{d}.declared(s.Names[:n])
@@ -51,7 +52,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if at < 0 {
 			d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Names[n], d.typeText(t.OID))
 		}
-		d.edit.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
+		d.Edit.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
 	case ast.ObjectType_, ast.ObjectDomain:
 		oid := declaration{d}.findType(s.Type.Names)
 		if oid == 0 {
@@ -60,16 +61,16 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if types.IsBuiltin(oid) {
 			d.Failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 		}
-		d.edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
+		d.Edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
-		d.edit.SetComment(catalog.PgProcOID, uint32(callable{d}.find(s.Object, s.Function, false).OID), 0, text)
+		d.Edit.SetComment(catalog.PgProcOID, uint32(callable{d}.find(s.Object, s.Function, false).OID), 0, text)
 	case ast.ObjectExtension:
 		if s.Names[0] == extension.Language {
-			return d.nothing() // its comment is the system's
+			return d.Nothing() // its comment is the system's
 		}
-		d.edit.SetComment(catalog.PgExtensionOID, d.extension().Named(s.Names[0]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgExtensionOID, d.extension().Named(s.Names[0]).OID, 0, text)
 	default:
 		d.Fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
 	}
-	return d.change()
+	return d.Finish()
 }

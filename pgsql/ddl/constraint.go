@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/typeconv"
@@ -38,18 +39,18 @@ func (d *definer) explicitName(r *catalog.Relation, name string) {
 // addCheck adds a check constraint to the catalog.
 func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *catalog.Constraint {
 	d.explicitName(r, def.Name)
-	x := d.CoerceBool(d.ExprIn(d.relationScope(r), def.Expr, analyze.InCheck), "CHECK")
-	columns := usedColumns(r, x)
+	x := d.CoerceBool(d.ExprIn(d.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
+	columns := define.UsedColumns(r, x)
 	name := def.Name
 	if name == "" {
 		name2 := ""
 		if len(columns) == 1 {
 			name2 = r.ColumnByNum(columns[0]).Name
 		}
-		name = d.constraintName(r, name2, "check")
+		name = d.ConstraintName(r, name2, "check")
 	}
-	return d.edit.NewConstraint(r, &catalog.Constraint{
-		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.deparse(x),
+	return d.Edit.NewConstraint(r, &catalog.Constraint{
+		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.Deparse(x),
 		Validated: !def.NotValid, NoInherit: def.NoInherit,
 	})
 }
@@ -87,28 +88,28 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	}
 	index.Include = d.keyColumns(r, def, def.Including, word)
 	index.Name = d.keyName(r, def, primary, append(slices.Clone(names), def.Including...))
-	k := d.edit.NewConstraint(r, &catalog.Constraint{Name: index.Name, Kind: catalog.Unique, Columns: columns, Validated: true, NoInherit: true})
+	k := d.Edit.NewConstraint(r, &catalog.Constraint{Name: index.Name, Kind: catalog.Unique, Columns: columns, Validated: true, NoInherit: true})
 	k.NoInherit = false
 	if primary {
 		k.Kind = catalog.PrimaryKey
 	}
 	index.Constraint = k.OID
-	k.Index = d.edit.NewIndex(r, index).OID
+	k.Index = d.Edit.NewIndex(r, index).OID
 	return k
 }
 
 func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, primary bool, names []string) string {
 	if def.Name != "" {
 		d.explicitName(r, def.Name)
-		if d.edit.NameTaken(r.Schema, def.Name) {
+		if d.Edit.NameTaken(r.Schema, def.Name) {
 			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", def.Name)
 		}
 		return def.Name
 	}
 	if primary {
-		return d.relationName(r.Schema, r.Name, "", "pkey")
+		return d.RelationName(r.Schema, r.Name, "", "pkey")
 	}
-	return d.relationName(r.Schema, r.Name, keyNames(names), "key")
+	return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "key")
 }
 
 func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []string, word string) []int16 {
@@ -167,7 +168,7 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 		d.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, k.Name)
 		index.Name = k.Name
 	}
-	d.edit.NewConstraint(r, k)
+	d.Edit.NewConstraint(r, k)
 	index.Constraint = k.OID
 	return k
 }
@@ -200,10 +201,10 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 		d.Failf(-1, pgerr.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
 	}
 	if k.Name == "" {
-		k.Name = d.constraintName(r, keyNames(names), "fkey")
+		k.Name = d.ConstraintName(r, define.KeyNames(names), "fkey")
 	}
 	d.checkForeignForm(r, ref, def, k)
-	return d.edit.NewConstraint(r, k)
+	return d.Edit.NewConstraint(r, k)
 }
 
 // referenced resolves the table that a foreign key points to; it may be the
@@ -219,8 +220,8 @@ func (d *Planner) referenced(r *catalog.Relation, rv *ast.RangeVar) *catalog.Rel
 	if found.Kind != catalog.KindTable {
 		d.Failf(-1, pgerr.WrongObjectType, "referenced relation \"%s\" is not a table", found.Name)
 	}
-	d.checkChangeable(found)
-	return d.edit.Peek(found.OID)
+	d.CheckChangeable(found)
+	return d.Edit.Peek(found.OID)
 }
 
 func (d *Planner) foreignColumns(r *catalog.Relation, names []string) []int16 {

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
@@ -17,7 +18,7 @@ import (
 )
 
 // CreateIndex plans CREATE INDEX.
-func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
+func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 	found := d.NamedRelation(s.Rel)
 	switch found.Kind {
 	case catalog.KindTable, catalog.KindMatview:
@@ -27,27 +28,27 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	default:
 		d.Failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
 	}
-	d.checkChangeable(found)
+	d.CheckChangeable(found)
 	d.checkTablespace(s.Tablespace)
-	if s.Name != "" && d.edit.NameTaken(found.Schema, s.Name) {
+	if s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name) {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
-			return d.nothing()
+			return d.Nothing()
 		}
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
 	}
-	r := d.edit.Relation(found.OID)
+	r := d.Edit.Relation(found.OID)
 	index := d.readIndex(r, s)
 	if index.Name == "" {
-		index.Name = d.relationName(r.Schema, r.Name, keyNames(indexNames(index, r)), "idx")
+		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
 	}
-	d.edit.NewIndex(r, index)
+	d.Edit.NewIndex(r, index)
 	r.SettleRowID()
 	if index.Physical != "" {
 		d.checkKeySizes(r, index)
-		d.step(d.indexOp(r, index))
+		d.Add(d.IndexOp(r, index))
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // readIndex makes the index that the statement describes.
@@ -72,9 +73,9 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 		index.Include = append(index.Include, d.indexColumn(r, e.Name).Num)
 	}
 	if s.Where != nil {
-		x := d.CoerceBool(d.ExprIn(d.relationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
+		x := d.CoerceBool(d.ExprIn(d.RelationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
 		d.checkImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
-		index.Where = d.deparse(x)
+		index.Where = d.Deparse(x)
 	}
 	return index
 }
@@ -98,7 +99,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) {
 		if key.Num != 0 {
 			sql = r.ColumnByNum(key.Num).Physical
 		} else {
-			sql = d.physicalExpr(r, key.Expr)
+			sql = d.PhysicalExpr(r, key.Expr)
 		}
 		long = append(long, "octet_length("+sql+") > "+strconv.Itoa(keyBytesMax))
 	}
@@ -107,10 +108,10 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) {
 	}
 	query := "SELECT 1 FROM " + r.Physical + " WHERE (" + strings.Join(long, " OR ") + ")"
 	if index.Where != "" {
-		query += " AND " + d.physicalExpr(r, index.Where)
+		query += " AND " + d.PhysicalExpr(r, index.Where)
 	}
 	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
-	d.step(emit.Op{SQL: raiseIf(e, "", query)})
+	d.Add(emit.Op{SQL: define.RaiseIf(e, "", query)})
 }
 
 // checkMethod refuses access methods that do not exist, and says so where the
@@ -153,7 +154,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 		c := d.indexColumn(r, e.Name)
 		key.Num, key.Type, key.Typmod, key.Collation = c.Num, c.Type, c.Typmod, c.Collation
 	} else {
-		x := d.ResolveUnknown(d.ExprIn(d.relationScope(r), e.Expr, analyze.InIndex))
+		x := d.ResolveUnknown(d.ExprIn(d.RelationScope(r), e.Expr, analyze.InIndex))
 		explicit := uint32(0)
 		for c, ok := x.(*tree.Collate); ok; c, ok = x.(*tree.Collate) {
 			if explicit == 0 {
@@ -166,7 +167,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 			key.Num, key.Type, key.Typmod, key.Collation, key.Name = c.Num, c.Type, c.Typmod, c.Collation, c.Name
 		} else {
 			d.checkImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
-			key.Expr, key.Type, key.Typmod = d.deparse(x), x.Type(), x.Mod()
+			key.Expr, key.Type, key.Typmod = d.Deparse(x), x.Type(), x.Mod()
 			if f, ok := x.(*tree.Call); ok {
 				key.Name = f.Fn.Name
 			} else {
@@ -235,66 +236,4 @@ func indexNames(index *catalog.Index, r *catalog.Relation) []string {
 		names = append(names, r.ColumnByNum(num).Name)
 	}
 	return names
-}
-
-// indexSQL returns the statement that creates the physical index, with a condition if that
-// is not "".
-func (d *definer) indexSQL(r *catalog.Relation, i *catalog.Index, where string) string {
-	b := append(make([]byte, 0, 128), "CREATE "...)
-	if i.Unique {
-		b = append(b, "UNIQUE "...)
-	}
-	b = append(b, "INDEX "+i.Physical+" ON "+r.Physical+" ("...)
-	for n, key := range i.Columns {
-		if n > 0 {
-			b = append(b, ", "...)
-		}
-		b = append(b, d.indexKeySQL(r, i, key)...)
-		if key.Desc {
-			b = append(b, " DESC"...)
-		}
-	}
-	b = append(b, ')')
-	if where != "" {
-		b = append(b, " WHERE "+where...)
-	}
-	return string(b)
-}
-
-// indexKeySQL is one key. SQLite takes NULLs to differ from each other: where
-// they must not, a value of another storage class stands for NULL.
-func (d *definer) indexKeySQL(r *catalog.Relation, i *catalog.Index, key catalog.IndexColumn) string {
-	sql, collation := "", types.Collation(key.Type)
-	if key.Num != 0 {
-		sql = r.ColumnByNum(key.Num).Physical
-		if !i.NullsNotDistinct {
-			return sql
-		}
-	} else {
-		sql = d.physicalExpr(r, key.Expr)
-		if sql[0] == '\'' {
-			sql = "+" + sql // by itself SQLite would take a text for the name of a column
-		}
-	}
-	if i.NullsNotDistinct && i.Unique {
-		marker := "x''"
-		if types.StrictDecl(key.Type) == "BLOB" {
-			marker = "''"
-		}
-		sql = "ifnull(" + sql + ", " + marker + ")"
-	}
-	if collation != "" {
-		sql += " COLLATE " + collation
-	}
-	return sql
-}
-
-// StandsForNull tells whether a value that an index has in the place of one of a type stands
-// for NULL.
-func StandsForNull(oid types.OID, v types.Value) bool {
-	marker := types.Blob
-	if types.StrictDecl(oid) == "BLOB" {
-		marker = types.Text
-	}
-	return v.Kind == marker && len(v.Bytes) == 0
 }

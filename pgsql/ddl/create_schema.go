@@ -4,12 +4,13 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
 
 // CreateSchema plans CREATE SCHEMA.
-func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *Change {
+func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *define.Change {
 	owner := d.owner()
 	name := s.Name
 	if s.Role != nil {
@@ -23,15 +24,15 @@ func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *Change {
 		d.Fail(-1, pgerr.New(pgerr.ReservedName, "unacceptable schema name \"%s\"", name).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas."))
 	}
-	if d.edit.Schema(name) != nil {
+	if d.Edit.Schema(name) != nil {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateSchema, "schema \"%s\" already exists, skipping", name)
-			return d.nothing()
+			return d.Nothing()
 		}
 		d.Failf(-1, pgerr.DuplicateSchema, "schema \"%s\" already exists", name)
 	}
-	d.edit.NewSchema(name, owner)
-	return d.change()
+	d.Edit.NewSchema(name, owner)
+	return d.Finish()
 }
 
 // role resolves a role.

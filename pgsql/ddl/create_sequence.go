@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -12,24 +13,24 @@ import (
 )
 
 // CreateSequence plans CREATE SEQUENCE.
-func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *Change {
+func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *define.Change {
 	schema := d.creationSchema(lookup.WithoutPlace(s.Rel))
-	if d.edit.NameTaken(schema.OID, s.Rel.Name) {
+	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
-			return d.nothing()
+			return d.Nothing()
 		}
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
 	d.newSequence(schema, s.Rel.Name, types.Int8OID, s.Options)
-	return d.change()
+	return d.Finish()
 }
 
 // newSequence creates a sequence with the given options.
 func (d *Planner) newSequence(schema *catalog.Schema, name string, typ types.OID, options []ast.DefElem) *catalog.Relation {
 	o := &sequenceOptions{Planner: d, def: &catalog.Sequence{Type: typ, Increment: 1, Cache: 1}, fresh: true}
 	o.read(options)
-	r := d.edit.NewSequence(schema, name, d.owner(), o.def)
+	r := d.Edit.NewSequence(schema, name, d.owner(), o.def)
 	o.own(r)
 	return r
 }
@@ -218,10 +219,10 @@ func (o *sequenceOptions) own(r *catalog.Relation) {
 	}
 	if r.Sequence.Identity {
 		o.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot change ownership of identity sequence").
-			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, o.edit.Peek(r.Sequence.OwnedBy).Name))
+			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, o.Edit.Peek(r.Sequence.OwnedBy).Name))
 	}
 	if old := r.Sequence.OwnedBy; old != 0 {
-		if table := o.edit.Relation(old); table != nil {
+		if table := o.Edit.Relation(old); table != nil {
 			table.Columns[r.Sequence.OwnedColumn-1].OwnedSequence = 0
 		}
 		r.Sequence.OwnedBy, r.Sequence.OwnedColumn = 0, 0
@@ -240,20 +241,20 @@ func (o *sequenceOptions) own(r *catalog.Relation) {
 	if found.Schema != r.Schema {
 		o.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "sequence must be in same schema as table it is linked to")
 	}
-	table := o.edit.Relation(found.OID)
+	table := o.Edit.Relation(found.OID)
 	c := o.column(table, o.ownedBy[n-1])
 	r.Sequence.OwnedBy, r.Sequence.OwnedColumn = table.OID, c.Num
 	c.OwnedSequence = r.OID
 }
 
 // AlterSequence plans ALTER SEQUENCE.
-func (d *Planner) AlterSequence(s *ast.AlterSeqStmt) *Change {
+func (d *Planner) AlterSequence(s *ast.AlterSeqStmt) *define.Change {
 	r := d.findKind(s.Rel, catalog.KindSequence, "sequence", s.MissingOk)
 	if r == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
-	d.changeSequence(d.edit.Relation(r.OID), s.Options)
-	return d.change()
+	d.changeSequence(d.Edit.Relation(r.OID), s.Options)
+	return d.Finish()
 }
 
 // changeSequence applies the options of ALTER SEQUENCE to r.
@@ -262,7 +263,7 @@ func (d *Planner) changeSequence(r *catalog.Relation, options []ast.DefElem) {
 	o.read(options)
 	o.own(r)
 	if o.restart != nil {
-		d.edit.RestartSequence(r.OID, *o.restart, false)
+		d.Edit.RestartSequence(r.OID, *o.restart, false)
 	}
 }
 
@@ -280,6 +281,6 @@ func (d *Planner) findKind(rv *ast.RangeVar, kind byte, what string, missingOk b
 	if r.Kind != kind {
 		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a %s", rv.Name, what)
 	}
-	d.checkChangeable(r)
+	d.CheckChangeable(r)
 	return r
 }

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
@@ -17,13 +18,13 @@ import (
 const columnsMax = 1600 // MaxHeapAttributeNumber
 
 // CreateTable plans CREATE TABLE.
-func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
+func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
 	d.checkCreateForm(s)
 	schema := d.creationSchema(s.Rel)
-	if d.edit.NameTaken(schema.OID, s.Rel.Name) {
+	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
-			return d.nothing()
+			return d.Nothing()
 		}
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
@@ -49,10 +50,10 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	}
 	t.addConstraints()
 	if d.materialized != nil {
-		d.edit.Materialize(t.r, d.materialized)
+		d.Edit.Materialize(t.r, d.materialized)
 	}
 	t.create()
-	return d.change()
+	return d.Finish()
 }
 
 // checkCreateForm refuses the forms of CREATE TABLE that are not there.
@@ -93,11 +94,11 @@ type pending struct {
 }
 
 func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
-	if d.edit.TypeNameTaken(schema.OID, name) {
+	if d.Edit.TypeNameTaken(schema.OID, name) {
 		d.Fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
 			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type."))
 	}
-	return &newTable{Planner: d, r: d.edit.NewTable(schema, name, d.owner()), schema: schema}
+	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.owner()), schema: schema}
 }
 
 // serialType returns the integer type that a serial pseudo-type stands for.
@@ -132,7 +133,7 @@ func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
 		typ, typmod, domain = t.ValueType(def.Type)
 		t.checkStorable(def.Name, typ)
 	}
-	c := t.edit.NewColumn(t.r, def.Name, typ, typmod)
+	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
 	t.setCollation(c, def.Collation)
 	t.checkCompression(c, def.Compression)
@@ -194,12 +195,12 @@ func (d *Planner) setCollation(c *catalog.Column, names []string) {
 
 // addSerial makes the sequence of a serial column.
 func (t *newTable) addSerial(c *catalog.Column) {
-	name := t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
+	name := t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	sequence := t.newSequence(t.schema, name, c.Type, nil)
 	sequence.Persistence = t.r.Persistence
 	sequence.Sequence.OwnedBy, sequence.Sequence.OwnedColumn = t.r.OID, c.Num
 	c.OwnedSequence, c.NotNull = sequence.OID, true
-	t.edit.SetDefault(c, catalog.NextvalDefault(sequence.OID))
+	t.Edit.SetDefault(c, catalog.NextvalDefault(sequence.OID))
 }
 
 // columnConstraint applies one constraint written at a column.
@@ -221,7 +222,7 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		}
 		t.checkOnce(c, k, state)
 		state.hasDefault = true
-		t.edit.SetDefault(c, t.defaultText(c, k.Expr))
+		t.Edit.SetDefault(c, t.defaultText(c, k.Expr))
 	case ast.ConstraintIdentity:
 		if state.identity {
 			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple identity specifications for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
@@ -283,7 +284,7 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 		}
 	}
 	if name == "" {
-		name = t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
+		name = t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	}
 	sequence := t.newSequence(t.schema, name, c.Type, k.Options)
 	sequence.Persistence = t.r.Persistence
@@ -339,7 +340,7 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" {
 		return "" // the same as none
 	}
-	return d.deparse(x)
+	return d.Deparse(x)
 }
 
 // addConstraints adds the constraints that waited: keys first, so that the
@@ -363,7 +364,7 @@ func (t *newTable) addConstraints() {
 
 // generate sets the expression of a generated column.
 func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Constraint) string {
-	x := d.analyzeDefault(d.relationScope(r), c, k.Expr, analyze.InGenerated)
+	x := d.analyzeDefault(d.RelationScope(r), c, k.Expr, analyze.InGenerated)
 	tree.Walk(x, func(x tree.Expr) bool {
 		switch x := x.(type) {
 		case *tree.Row:
@@ -384,7 +385,7 @@ func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Co
 }
 
 func (t *newTable) generate(c *catalog.Column, k *ast.Constraint) {
-	t.edit.SetDefault(c, t.generateText(t.r, c, k))
+	t.Edit.SetDefault(c, t.generateText(t.r, c, k))
 }
 
 // checkImmutable refuses stable and volatile functions, also those of casts.
@@ -442,7 +443,7 @@ func (t *newTable) like(l *ast.TableLike) {
 		if t.r.Column(c.Name) != nil {
 			t.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", c.Name)
 		}
-		n := t.edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
+		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
 		numbers[c.Num] = n.Num
 		switch {
@@ -453,19 +454,19 @@ func (t *newTable) like(l *ast.TableLike) {
 		case c.Generated != 0:
 			if has(ast.LikeGenerated) {
 				n.Generated = c.Generated
-				t.edit.SetDefault(n, c.Default)
+				t.Edit.SetDefault(n, c.Default)
 			}
 		case c.Default != "" && has(ast.LikeDefaults):
-			t.edit.SetDefault(n, c.Default)
+			t.Edit.SetDefault(n, c.Default)
 		}
 		if text := t.Catalog.Comment(catalog.PgClassOID, from.OID, int32(c.Num)); text != "" && has(ast.LikeComments) {
-			t.edit.SetComment(catalog.PgClassOID, t.r.OID, int32(n.Num), text)
+			t.Edit.SetComment(catalog.PgClassOID, t.r.OID, int32(n.Num), text)
 		}
 	}
 	if has(ast.LikeConstraints) {
 		for _, k := range from.Constraints {
 			if k.Kind == catalog.Check {
-				t.edit.NewConstraint(t.r, &catalog.Constraint{
+				t.Edit.NewConstraint(t.r, &catalog.Constraint{
 					Name: k.Name, Kind: k.Kind, Columns: renumber(k.Columns, numbers), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit,
 				})
 			}
@@ -498,28 +499,28 @@ func (t *newTable) likeIndexes(from *catalog.Relation, numbers map[int16]int16) 
 		for _, num := range n.Include {
 			names = append(names, t.r.ColumnByNum(num).Name)
 		}
-		label, name2 := "idx", keyNames(names)
+		label, name2 := "idx", define.KeyNames(names)
 		switch {
 		case i.Primary:
 			label, name2 = "pkey", ""
 		case i.Constraint != 0:
 			label = "key"
 		}
-		n.Name = t.relationName(t.schema.OID, t.r.Name, name2, label)
+		n.Name = t.RelationName(t.schema.OID, t.r.Name, name2, label)
 		n.Constraint = 0
-		created := t.edit.NewIndex(t.r, &n)
+		created := t.Edit.NewIndex(t.r, &n)
 		if i.Constraint == 0 {
 			continue
 		}
 		k := *from.ConstraintByOID(i.Constraint)
 		k.Columns, k.Name, k.Index = renumber(k.Columns, numbers), n.Name, created.OID
-		created.Constraint = t.edit.NewConstraint(t.r, &k).OID
+		created.Constraint = t.Edit.NewConstraint(t.r, &k).OID
 	}
 }
 
 // create emits the physical table and its indexes.
 func (t *newTable) create() {
 	t.r.SettleRowID()
-	t.sqlite(t.tableSQL(t.r, t.r.Physical))
-	t.createIndexes(t.r)
+	t.AddSQL(t.TableSQL(t.r, t.r.Physical))
+	t.CreateIndexes(t.r)
 }

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
@@ -19,12 +20,12 @@ import (
 // CreateView plans CREATE VIEW. The catalog keeps the query's text with every
 // relation qualified and every * of its select lists spelled out, so that it
 // means the same whatever the search path and whatever columns come later.
-func (d *Planner) CreateView(s *ast.ViewStmt) *Change { return viewing{d}.create(s) }
+func (d *Planner) CreateView(s *ast.ViewStmt) *define.Change { return viewing{d}.create(s) }
 
 // viewing makes views.
 type viewing struct{ *Planner }
 
-func (d viewing) create(s *ast.ViewStmt) *Change {
+func (d viewing) create(s *ast.ViewStmt) *define.Change {
 	if s.Recursive {
 		d.Fail(-1, pgerr.Unsupported("CREATE RECURSIVE VIEW is not supported; use WITH RECURSIVE in the view's query"))
 	}
@@ -45,7 +46,7 @@ func (d viewing) create(s *ast.ViewStmt) *Change {
 	if old := d.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
 		d.replaceView(s, old, view, columns)
 	} else {
-		r := d.edit.NewView(schema, s.Rel.Name, d.owner(), view)
+		r := d.Edit.NewView(schema, s.Rel.Name, d.owner(), view)
 		r.Options = reloptions.OfView(&d.Reporter, s)
 		for _, c := range columns {
 			d.addViewColumn(r, c)
@@ -53,7 +54,7 @@ func (d viewing) create(s *ast.ViewStmt) *Change {
 	}
 	d.CheckOthers()
 	d.Relations, d.Effects = nil, 0 // the plan itself reads nothing
-	return d.change()
+	return d.Finish()
 }
 
 // viewOf is what the catalog keeps of a view's query.
@@ -66,7 +67,7 @@ func (d viewing) viewOf(sel *ast.SelectStmt, q *tree.Query) *catalog.View {
 }
 
 func (d viewing) addViewColumn(r *catalog.Relation, c viewColumn) {
-	column := d.edit.NewColumn(r, c.name, c.oid, c.typmod)
+	column := d.Edit.NewColumn(r, c.name, c.oid, c.typmod)
 	column.Physical, column.Domain = "", c.domain
 }
 
@@ -125,8 +126,8 @@ func (d viewing) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catal
 	if old.Kind != catalog.KindView {
 		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a view", s.Rel.Name)
 	}
-	d.checkChangeable(old)
-	r := d.edit.Relation(old.OID)
+	d.CheckChangeable(old)
+	r := d.Edit.Relation(old.OID)
 	if len(columns) < len(r.Columns) {
 		d.Failf(-1, pgerr.InvalidTableDefinition, "cannot drop columns from view")
 	}

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -17,14 +18,16 @@ import (
 // casts test them by themselves (analyze/domain.go).
 
 // CreateDomain plans CREATE DOMAIN.
-func CreateDomain(d *Planner, s *ast.CreateDomainStmt) *Change {
+func CreateDomain(d *Planner, s *ast.CreateDomainStmt) *define.Change {
 	return declaration{d}.createDomain(s)
 }
 
 // AlterDomain plans ALTER DOMAIN but for its names, schema and owner.
-func AlterDomain(d *Planner, s *ast.AlterDomainStmt) *Change { return declaration{d}.alterDomain(s) }
+func AlterDomain(d *Planner, s *ast.AlterDomainStmt) *define.Change {
+	return declaration{d}.alterDomain(s)
+}
 
-func (d declaration) createDomain(s *ast.CreateDomainStmt) *Change {
+func (d declaration) createDomain(s *ast.CreateDomainStmt) *define.Change {
 	schema, name := d.newTypeName(s.Name)
 	base := *s.Type
 	base.At = ast.NoPos
@@ -41,7 +44,7 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *Change {
 			d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(oid))
 		}
 	}
-	t := d.edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.owner(), oid, typmod)
+	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.owner(), oid, typmod)
 	if over != 0 {
 		of := d.Catalog.Declared(over)
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText
@@ -67,7 +70,7 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *Change {
 			d.refuseConstraint(k)
 		}
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // refuseConstraint raises the error for what only tables have.
@@ -94,7 +97,7 @@ func (d declaration) setDomainDefault(t *catalog.Type, e ast.Expr) {
 	if e == nil {
 		return
 	}
-	oid, typmod := d.edit.Domain(t.OID).Base()
+	oid, typmod := d.Edit.Domain(t.OID).Base()
 	t.Default = d.defaultText(&catalog.Column{Name: t.Name, Type: oid, Typmod: typmod}, e)
 	t.DefaultText = (&catalog.Printer{Catalog: d.Catalog, Path: d.Options.SearchPath}).ExprText(t.Default, false)
 }
@@ -109,32 +112,32 @@ func (d declaration) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catal
 		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain \"%s\" already exists", name, t.Name)
 	}
 	for n := 0; name == "" || def.Name == "" && taken(name); n++ {
-		if name = objectName(t.Name, "", "check"); n > 0 {
-			name = objectName(t.Name, "", "check"+strconv.Itoa(n))
+		if name = define.ObjectName(t.Name, "", "check"); n > 0 {
+			name = define.ObjectName(t.Name, "", "check"+strconv.Itoa(n))
 		}
 	}
-	of := d.edit.Domain(t.OID)
+	of := d.Edit.Domain(t.OID)
 	x := d.CoerceBool(d.ExprIn(analyze.Domains{Analyzer: d.Analyzer}.Scope(of, "c1"), def.Expr, analyze.InCheck), "CHECK")
-	k := &catalog.Constraint{OID: d.edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.deparse(x), Validated: !def.NotValid}
+	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.Deparse(x), Validated: !def.NotValid}
 	t.Checks = append(slices.Clone(t.Checks), k)
-	d.physicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
+	d.PhysicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
 	return k
 }
 
-func (d declaration) alterDomain(s *ast.AlterDomainStmt) *Change {
+func (d declaration) alterDomain(s *ast.AlterDomainStmt) *define.Change {
 	found := d.declared(s.Names)
 	if found.Kind != 'd' {
 		d.Failf(-1, pgerr.WrongObjectType, "%s is not a domain", d.typeText(found.OID))
 	}
-	t := d.edit.Type(found.OID)
+	t := d.Edit.Type(found.OID)
 	at := slices.IndexFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.Name })
 	switch s.Kind {
 	case ast.DomainSetDefault:
 		d.setDomainDefault(t, s.Expr)
-		return d.change()
+		return d.Finish()
 	case ast.DomainSetNotNull, ast.DomainDropNotNull:
 		if t.NotNull == (s.Kind == ast.DomainSetNotNull) {
-			return d.nothing()
+			return d.Nothing()
 		}
 		if t.NotNull = !t.NotNull; t.NotNull {
 			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", func(c *catalog.Column) string { return c.Physical + " IS NULL" })
@@ -152,7 +155,7 @@ func (d declaration) alterDomain(s *ast.AlterDomainStmt) *Change {
 				d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of domain \"%s\" does not exist", s.Name, t.Name)
 			}
 			d.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of domain \"%s\" does not exist, skipping", s.Name, t.Name)
-			return d.nothing()
+			return d.Nothing()
 		}
 		t.Checks = slices.Delete(slices.Clone(t.Checks), at, at+1)
 	case ast.DomainValidateConstraint:
@@ -163,12 +166,12 @@ func (d declaration) alterDomain(s *ast.AlterDomainStmt) *Change {
 		t.Checks = slices.Clone(t.Checks)
 		k.Validated, t.Checks[at] = true, &k
 		d.validateDomain(t, &k)
-		return d.change()
+		return d.Finish()
 	}
 	for _, r := range d.domainUsers(t) {
-		d.step(d.defineOp(d.edit.Relation(r.OID), r.Physical))
+		d.Add(d.DefineOp(d.Edit.Relation(r.OID), r.Physical))
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // domainUsers returns the tables with columns of the domain, or of one over it.
@@ -192,22 +195,22 @@ func (d declaration) checkUsers(t *catalog.Type, code, message string, condition
 			}
 			e := pgerr.New(code, message, c.Name, r.Name)
 			e.Schema, e.Table, e.Column = r.SchemaName, r.Name, c.Name
-			d.sqlite(raiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE "+condition(c)))
+			d.AddSQL(define.RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE "+condition(c)))
 		}
 	}
 }
 
 // validateDomain checks the values that are there.
 func (d declaration) validateDomain(t *catalog.Type, k *catalog.Constraint) {
-	of := d.edit.Domain(t.OID)
+	of := d.Edit.Domain(t.OID)
 	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", func(c *catalog.Column) string {
-		return "NOT " + d.physicalExpr(of.Value(c.Physical), k.Expr)
+		return "NOT " + d.PhysicalExpr(of.Value(c.Physical), k.Expr)
 	})
 }
 
 // renameDomainCheck is ALTER DOMAIN … RENAME CONSTRAINT.
-func (d declaration) renameDomainCheck(s *ast.RenameStmt) *Change {
-	t := d.edit.Type(d.declared(s.Names).OID)
+func (d declaration) renameDomainCheck(s *ast.RenameStmt) *define.Change {
+	t := d.Edit.Type(d.declared(s.Names).OID)
 	t.Checks = slices.Clone(t.Checks)
 	for i, k := range t.Checks {
 		if k.Name == s.NewName {
@@ -217,21 +220,11 @@ func (d declaration) renameDomainCheck(s *ast.RenameStmt) *Change {
 			renamed := *k
 			renamed.Name = s.NewName
 			t.Checks[i] = &renamed
-			return d.change()
+			return d.Finish()
 		}
 	}
 	d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Sub, d.typeText(t.OID))
 	return nil
-}
-
-// domainSQL returns the constraints that a column has from its domain, for CREATE TABLE.
-func (d *definer) domainSQL(c *catalog.Column) []byte {
-	var b []byte
-	of := d.edit.Domain(c.Domain)
-	for _, k := range of.Checks() {
-		b = append(b, ", CONSTRAINT "+catalog.DomainPhysical(c, k)+" CHECK ("+d.physicalExpr(of.Value(c.Physical), k.Expr)+")"...)
-	}
-	return b
 }
 
 // addedDomain gives a column its domain, which its values must fit.
@@ -243,7 +236,7 @@ func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
 		value, tests := analyze.Domains{Analyzer: t.Analyzer}.Tests(t.Catalog.Domain(domain), c.Physical)
 		for _, test := range tests {
 			sql, _ := emit.Bare(&t.Common, value, test.Condition)
-			check := raiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
+			check := define.RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
 			t.later = append(t.later, check) // of the values that it will have
 			t.native = append(t.native, emit.Op{SQL: check})
 		}

@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // Drop plans DROP TABLE, VIEW, INDEX, SEQUENCE, SCHEMA and TYPE.
-func (d *Planner) Drop(s *ast.DropStmt) *Change {
+func (d *Planner) Drop(s *ast.DropStmt) *define.Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
 		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension:
@@ -32,21 +33,21 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 		drop.targetFunction(s, &s.Functions[i])
 	}
 	if len(drop.roots) == 0 {
-		return d.nothing()
+		return d.Nothing()
 	}
 	drop.run()
-	return d.change()
+	return d.Finish()
 }
 
 // dropOther answers for the kinds of objects that no user has.
-func (d *Planner) dropOther(s *ast.DropStmt) *Change {
+func (d *Planner) dropOther(s *ast.DropStmt) *define.Change {
 	if s.MissingOk {
 		switch s.Object {
 		case ast.ObjectAggregate:
 			for _, f := range s.Functions {
 				d.Notice(pgerr.SuccessfulCompletion, "function %s() does not exist, skipping", strings.Join(f.Name, "."))
 			}
-			return d.nothing()
+			return d.Nothing()
 		}
 	}
 	d.Fail(-1, pgerr.Unsupported("DROP of this kind of object is not supported"))
@@ -91,23 +92,6 @@ type root struct {
 	extension *catalog.Extension
 }
 
-// kindWord is the kind of a relation in messages.
-func kindWord(kind byte) string {
-	switch kind {
-	case catalog.KindView:
-		return "view"
-	case catalog.KindIndex:
-		return "index"
-	case catalog.KindSequence:
-		return "sequence"
-	case catalog.KindComposite:
-		return "type"
-	case catalog.KindMatview:
-		return "materialized view"
-	}
-	return "table"
-}
-
 func objectKind(o ast.ObjectType) byte {
 	switch o {
 	case ast.ObjectView:
@@ -146,20 +130,20 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	r := d.FindRelation(rv)
 	if r == nil {
 		if !s.MissingOk {
-			d.Failf(-1, missingCode(kind), "%s \"%s\" does not exist", kindWord(kind), strings.Join(names, "."))
+			d.Failf(-1, missingCode(kind), "%s \"%s\" does not exist", define.KindWord(kind), strings.Join(names, "."))
 		}
-		d.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", kindWord(kind), strings.Join(names, "."))
+		d.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", define.KindWord(kind), strings.Join(names, "."))
 		return
 	}
 	if r.Kind != kind {
-		word := kindWord(kind)
+		word := define.KindWord(kind)
 		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word).
-			WithHint("Use DROP %s to remove %s %s.", strings.ToUpper(kindWord(r.Kind)), article(kindWord(r.Kind)), kindWord(r.Kind)))
+			WithHint("Use DROP %s to remove %s %s.", strings.ToUpper(define.KindWord(r.Kind)), article(define.KindWord(r.Kind)), define.KindWord(r.Kind)))
 	}
 	if r.System {
 		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
-	d.roots = append(d.roots, root{name: d.describe(r), relation: r, index: r.Index})
+	d.roots = append(d.roots, root{name: d.Describe(r), relation: r, index: r.Index})
 }
 
 func missingCode(kind byte) string {
@@ -201,11 +185,6 @@ func (d *dropper) targetSchema(s *ast.DropStmt, name string) {
 	}
 }
 
-// describe is the relation in messages, qualified where it is not visible.
-func (d *definer) describe(r *catalog.Relation) string {
-	return kindWord(r.Kind) + " " + d.Catalog.RelationName(r, d.Options.SearchPath)
-}
-
 // run drops the roots.
 func (d *dropper) run() {
 	for _, r := range d.roots {
@@ -238,22 +217,22 @@ func (d *dropper) run() {
 	d.dropRelations()
 	for _, t := range d.Catalog.Types() {
 		if d.types[t.OID] && t.Extension == 0 {
-			d.edit.DropType(t.OID)
+			d.Edit.DropType(t.OID)
 		}
 	}
 	for _, f := range d.Catalog.Functions() {
 		if d.functions[uint32(f.OID)] && f.Extension == 0 {
-			d.edit.DropFunction(uint32(f.OID))
+			d.Edit.DropFunction(uint32(f.OID))
 		}
 	}
 	for _, x := range d.Catalog.Extensions() {
 		if d.gone[x.OID] {
-			d.edit.DropExtension(x.OID)
+			d.Edit.DropExtension(x.OID)
 		}
 	}
 	for _, r := range d.roots {
 		if r.schema != nil {
-			d.edit.DropSchema(r.schema.OID)
+			d.Edit.DropSchema(r.schema.OID)
 		}
 	}
 }
@@ -268,7 +247,7 @@ func (d *dropper) dropRelations() {
 		d.dropRelation(oid)
 	}
 	if len(tables) > 0 {
-		d.dropTables(tables)
+		d.DropTables(tables)
 	}
 }
 
@@ -297,7 +276,7 @@ func (d *dropper) schemaContents(r root) {
 		}
 		d.going[relation.OID] = true
 		if s := relation.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
-			contents = append(contents, dependent{relation.OID, func() { d.depend(relation, d.describe(relation)+" depends on "+r.name) }})
+			contents = append(contents, dependent{relation.OID, func() { d.depend(relation, d.Describe(relation)+" depends on "+r.name) }})
 		}
 	}
 	for _, t := range d.typesOf(r.schema.OID) {
@@ -322,8 +301,8 @@ func (d *dropper) depend(r *catalog.Relation, why string) {
 	}
 	d.gone[r.OID] = true
 	d.blockers = append(d.blockers, why)
-	d.cascades = append(d.cascades, d.describe(r))
-	d.dependents(r, d.describe(r))
+	d.cascades = append(d.cascades, d.Describe(r))
+	d.dependents(r, d.Describe(r))
 	d.order = append(d.order, r.OID)
 }
 
@@ -337,11 +316,11 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 		}
 	}
 	for _, v := range d.Catalog.ViewsOver(r.OID) {
-		d.depend(v, d.describe(v)+" depends on "+name)
+		d.depend(v, d.Describe(v)+" depends on "+name)
 	}
 	for _, ref := range d.Catalog.ReferencingForeignKeys(r.OID) {
 		if !d.gone[ref.Relation.OID] && !d.going[ref.Relation.OID] {
-			text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.describe(ref.Relation)
+			text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
 			d.blockers = append(d.blockers, text+" depends on "+name)
 			d.cascades = append(d.cascades, text)
 		}
@@ -360,7 +339,7 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 	if s := r.Sequence; s.Identity && !d.gone[s.OwnedBy] {
 		table := d.Catalog.RelationByOID(s.OwnedBy)
-		column := "column " + catalog.QuoteIdent(table.Columns[s.OwnedColumn-1].Name) + " of " + d.describe(table)
+		column := "column " + catalog.QuoteIdent(table.Columns[s.OwnedColumn-1].Name) + " of " + d.Describe(table)
 		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, column).
 			WithHint("You can drop %s instead.", column))
 	}
@@ -372,11 +351,11 @@ func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 			if !slices.Contains(catalog.UsedRelations(c.Default), r.OID) {
 				continue
 			}
-			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(table)
+			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.Describe(table)
 			d.blockers = append(d.blockers, text+" depends on "+name)
 			d.cascades = append(d.cascades, text)
 			if d.cascade {
-				d.edit.SetDefault(d.edit.Relation(table.OID).Columns[c.Num-1], "")
+				d.Edit.SetDefault(d.Edit.Relation(table.OID).Columns[c.Num-1], "")
 			}
 		}
 	}
@@ -420,7 +399,7 @@ func (d *dropper) cascadeNotice() {
 func (d *dropper) detachReferences(oid uint32) {
 	for _, ref := range d.Catalog.ReferencingForeignKeys(oid) {
 		if !d.gone[ref.Relation.OID] {
-			d.dropForeignKey(ref)
+			d.DropForeignKey(ref)
 		}
 	}
 }
@@ -429,18 +408,18 @@ func (d *dropper) detachReferences(oid uint32) {
 func (d *dropper) dropRelation(oid uint32) {
 	if r := d.Catalog.RelationByOID(oid); r.Kind == catalog.KindSequence {
 		if s := r.Sequence; s.OwnedBy != 0 && !d.gone[s.OwnedBy] {
-			d.edit.Relation(s.OwnedBy).Columns[s.OwnedColumn-1].OwnedSequence = 0
+			d.Edit.Relation(s.OwnedBy).Columns[s.OwnedColumn-1].OwnedSequence = 0
 		}
 	}
-	d.edit.DropRelation(oid)
+	d.Edit.DropRelation(oid)
 }
 
 // dropIndexRoot drops an index that is not a constraint's.
 func (d *dropper) dropIndexRoot(r root) {
-	table, index := d.edit.Index(r.index.OID)
+	table, index := d.Edit.Index(r.index.OID)
 	if index.Constraint != 0 {
 		k := table.ConstraintByOID(index.Constraint)
-		text := "constraint " + catalog.QuoteIdent(k.Name) + " on " + d.describe(table)
+		text := "constraint " + catalog.QuoteIdent(k.Name) + " on " + d.Describe(table)
 		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", r.name, text).
 			WithHint("You can drop %s instead.", text))
 	}
@@ -448,15 +427,15 @@ func (d *dropper) dropIndexRoot(r root) {
 		if ref.Constraint.Index != index.OID {
 			continue
 		}
-		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.describe(ref.Relation)
+		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
 		d.blockers = append(d.blockers, text+" depends on "+r.name)
 		d.cascades = append(d.cascades, text)
 		if d.cascade {
-			d.dropForeignKey(ref)
+			d.DropForeignKey(ref)
 		}
 	}
 	if index.Physical != "" {
-		d.sqlite("DROP INDEX " + index.Physical)
+		d.AddSQL("DROP INDEX " + index.Physical)
 	}
-	d.edit.DropIndex(table, index.OID)
+	d.Edit.DropIndex(table, index.OID)
 }

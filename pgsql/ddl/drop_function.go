@@ -37,7 +37,7 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 		switch {
 		case r.System || d.gone[r.OID] || d.going[r.OID]:
 		case r.View != nil && uses(r.View.SQL):
-			list = append(list, dependent{r.OID, func() { d.depend(r, d.describe(r)+" depends on "+name) }})
+			list = append(list, dependent{r.OID, func() { d.depend(r, d.Describe(r)+" depends on "+name) }})
 		case r.Kind == catalog.KindTable:
 			list = append(list, d.callsInTable(r, name, uses)...)
 		}
@@ -73,7 +73,7 @@ func (d *dropper) callsInTable(r *catalog.Relation, name string, uses func(strin
 	add := func(made uint32, text string, u typeUser) {
 		list = append(list, dependent{made, func() { d.useOfType(text, name, u) }})
 	}
-	on := " of " + d.describe(r)
+	on := " of " + d.Describe(r)
 	for _, c := range r.Columns {
 		switch {
 		case !uses(c.Default) || d.goes(r, c.Num):
@@ -85,7 +85,7 @@ func (d *dropper) callsInTable(r *catalog.Relation, name string, uses func(strin
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check && uses(k.Expr) && !slices.ContainsFunc(k.Columns, func(num int16) bool { return d.goes(r, num) }) {
-			add(k.OID, "constraint "+catalog.QuoteIdent(k.Name)+" on "+d.describe(r), typeUser{table: r.OID, object: k.OID})
+			add(k.OID, "constraint "+catalog.QuoteIdent(k.Name)+" on "+d.Describe(r), typeUser{table: r.OID, object: k.OID})
 		}
 	}
 	for _, i := range r.Indexes {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -13,12 +14,14 @@ import (
 )
 
 // CreateEnum plans CREATE TYPE … AS ENUM.
-func CreateEnum(d *Planner, s *ast.CreateEnumStmt) *Change { return declaration{d}.createEnum(s) }
+func CreateEnum(d *Planner, s *ast.CreateEnumStmt) *define.Change {
+	return declaration{d}.createEnum(s)
+}
 
 // AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.
-func AlterEnum(d *Planner, s *ast.AlterEnumStmt) *Change { return declaration{d}.alterEnum(s) }
+func AlterEnum(d *Planner, s *ast.AlterEnumStmt) *define.Change { return declaration{d}.alterEnum(s) }
 
-func (d declaration) createEnum(s *ast.CreateEnumStmt) *Change {
+func (d declaration) createEnum(s *ast.CreateEnumStmt) *define.Change {
 	schema, name := d.newTypeName(s.Name)
 	for i, label := range s.Labels {
 		d.checkLabel(label)
@@ -26,13 +29,13 @@ func (d declaration) createEnum(s *ast.CreateEnumStmt) *Change {
 			d.Failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
 		}
 	}
-	d.edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.owner(), s.Labels)
-	return d.change()
+	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.owner(), s.Labels)
+	return d.Finish()
 }
 
 func (d declaration) checkLabel(label string) {
-	if len(label) > identifierMax {
-		d.Fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", identifierMax))
+	if len(label) > define.IdentifierMax {
+		d.Fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", define.IdentifierMax))
 	}
 }
 
@@ -43,7 +46,7 @@ func (d declaration) newTypeName(names []string) (schema *catalog.Schema, name s
 	if lookup.IsTemporaryName(schema.Name) {
 		d.Fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
 	}
-	if d.edit.TypeNameTaken(schema.OID, rv.Name) {
+	if d.Edit.TypeNameTaken(schema.OID, rv.Name) {
 		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
 	}
 	return schema, rv.Name
@@ -56,13 +59,13 @@ func (d declaration) arrayName(schema uint32, name string) string {
 		if n > 0 {
 			label = strconv.Itoa(n)
 		}
-		if array := objectName("", name, label); array != name && !d.edit.TypeNameTaken(schema, array) {
+		if array := define.ObjectName("", name, label); array != name && !d.Edit.TypeNameTaken(schema, array) {
 			return array
 		}
 	}
 }
 
-func (d declaration) alterEnum(s *ast.AlterEnumStmt) *Change {
+func (d declaration) alterEnum(s *ast.AlterEnumStmt) *define.Change {
 	if oid := d.findType(s.Name); oid != 0 && d.Catalog.Enum(oid) == nil {
 		d.Failf(-1, pgerr.WrongObjectType, "%s is not an enum", d.typeText(oid))
 	}
@@ -75,20 +78,20 @@ func (d declaration) alterEnum(s *ast.AlterEnumStmt) *Change {
 			d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
 		}
 		values[at].Label = s.NewLabel
-		d.edit.Type(t.OID).Enum = types.NewEnum(values)
-		return d.change()
+		d.Edit.Type(t.OID).Enum = types.NewEnum(values)
+		return d.Finish()
 	}
 	d.checkLabel(s.NewLabel)
 	if _, taken := t.Enum.Orders[s.NewLabel]; taken {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateObject, "enum label \"%s\" already exists, skipping", s.NewLabel)
-			return d.nothing()
+			return d.Nothing()
 		}
 		d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
 	}
-	values = append(values, types.EnumValue{OID: d.edit.NewOID(), Order: d.newOrder(t, s), Label: s.NewLabel})
-	d.edit.Type(t.OID).Enum = types.NewEnum(values)
-	return d.change()
+	values = append(values, types.EnumValue{OID: d.Edit.NewOID(), Order: d.newOrder(t, s), Label: s.NewLabel})
+	d.Edit.Type(t.OID).Enum = types.NewEnum(values)
+	return d.Finish()
 }
 
 // enumValue returns the place of a value, or raises 22023.

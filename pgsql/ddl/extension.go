@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -14,21 +15,21 @@ import (
 
 // extension is for statements about extensions.
 func (d *Planner) extension() *extension.Planner {
-	return &extension.Planner{Analyzer: d.Analyzer, Edit: d.edit, Home: func(schema, name string) *catalog.Schema { return d.schemaFor(schema, name, -1) }}
+	return &extension.Planner{Analyzer: d.Analyzer, Edit: d.Edit, Home: func(schema, name string) *catalog.Schema { return d.schemaFor(schema, name, -1) }}
 }
 
 // CreateExtension plans CREATE EXTENSION.
-func (d *Planner) CreateExtension(s *ast.CreateExtensionStmt) *Change {
+func (d *Planner) CreateExtension(s *ast.CreateExtensionStmt) *define.Change {
 	if !d.extension().Create(s, d.owner()) {
-		return d.nothing()
+		return d.Nothing()
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // AlterExtension plans ALTER EXTENSION … UPDATE.
-func (d *Planner) AlterExtension(s *ast.AlterExtensionStmt) *Change {
+func (d *Planner) AlterExtension(s *ast.AlterExtensionStmt) *define.Change {
 	d.extension().Update(s)
-	return d.nothing()
+	return d.Nothing()
 }
 
 // targetExtension resolves a name of DROP EXTENSION.
@@ -113,7 +114,7 @@ func (d *dropper) usersOfOperator(op *builtin.Operator, views map[uint32][]*buil
 	name := "operator " + text
 	for _, r := range d.Catalog.Relations() {
 		if slices.Contains(views[r.OID], op) && !d.gone[r.OID] && !d.going[r.OID] {
-			d.depend(r, d.describe(r)+" depends on "+name)
+			d.depend(r, d.Describe(r)+" depends on "+name)
 		}
 	}
 	mark := catalog.OperatorMark(op)

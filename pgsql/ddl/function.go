@@ -6,10 +6,10 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/routine"
-	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -19,11 +19,11 @@ import (
 type callable struct{ *Planner }
 
 // CreateFunction plans CREATE FUNCTION and CREATE PROCEDURE. Its body is for the caller to check.
-func CreateFunction(d *Planner, s *ast.CreateFunctionStmt) (*Change, *catalog.Function) {
+func CreateFunction(d *Planner, s *ast.CreateFunctionStmt) (*define.Change, *catalog.Function) {
 	return callable{d}.create(s)
 }
 
-func (d callable) create(s *ast.CreateFunctionStmt) (*Change, *catalog.Function) {
+func (d callable) create(s *ast.CreateFunctionStmt) (*define.Change, *catalog.Function) {
 	rv := rangeVarOf(s.Name)
 	schema := d.schemaFor(rv.Schema, rv.Name, -1)
 	if lookup.IsTemporaryName(schema.Name) && !d.IsOwnTemporary(schema.Name) {
@@ -33,9 +33,9 @@ func (d callable) create(s *ast.CreateFunctionStmt) (*Change, *catalog.Function)
 	if old := d.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes); old != nil {
 		f = d.replace(s, old, f)
 	} else {
-		f = d.edit.NewFunction(schema, f)
+		f = d.Edit.NewFunction(schema, f)
 	}
-	return d.change(), f
+	return d.Finish(), f
 }
 
 // replace is CREATE OR REPLACE FUNCTION on an existing one.
@@ -63,7 +63,7 @@ func (d callable) replace(s *ast.CreateFunctionStmt, old, f *catalog.Function) *
 	if len(f.Defaults) < len(old.Defaults) {
 		refuse("cannot remove parameter defaults from existing function")
 	}
-	changed := d.edit.Function(uint32(old.OID))
+	changed := d.Edit.Function(uint32(old.OID))
 	call := *f.Function
 	call.OID, call.Schema = old.OID, old.Schema
 	owner, schema := old.Owner, old.SchemaOID
@@ -83,15 +83,15 @@ func (d callable) redefineUsers(f *catalog.Function) {
 			continue
 		}
 		if slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool { return uses(k.Expr) }) {
-			changed := d.edit.Relation(r.OID)
-			later = append(later, func() { d.step(d.defineOp(changed, r.Physical)) })
+			changed := d.Edit.Relation(r.OID)
+			later = append(later, func() { d.Add(d.DefineOp(changed, r.Physical)) })
 		}
 		for _, i := range r.Indexes {
 			if i.Physical != "" && (uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) })) {
-				changed := d.edit.Relation(r.OID)
+				changed := d.Edit.Relation(r.OID)
 				later = append(later, func() {
-					d.sqlite("DROP INDEX " + i.Physical)
-					d.step(d.indexOp(changed, i))
+					d.AddSQL("DROP INDEX " + i.Physical)
+					d.Add(d.IndexOp(changed, i))
 				})
 			}
 		}
@@ -100,7 +100,7 @@ func (d callable) redefineUsers(f *catalog.Function) {
 		return
 	}
 	before := d.Names // the statement does not rely on what it makes
-	d.Catalog = d.edit.Catalog()
+	d.Catalog = d.Edit.Catalog()
 	for _, redefine := range later {
 		redefine()
 	}
@@ -205,38 +205,38 @@ func systemFunction(o *ast.ObjectWithArgs, args []types.OID) *builtin.Function {
 }
 
 // AlterFunction plans ALTER FUNCTION with attributes.
-func AlterFunction(d *Planner, s *ast.AlterFunctionStmt) *Change {
+func AlterFunction(d *Planner, s *ast.AlterFunctionStmt) *define.Change {
 	r := callable{d}
-	f := d.edit.Function(uint32(r.find(s.Object, &s.Function, false).OID))
+	f := d.Edit.Function(uint32(r.find(s.Object, &s.Function, false).OID))
 	given := routine.Declaration{Analyzer: d.Analyzer}.Attributes(f, s.Options)
 	if given["rows"] && !f.ReturnsSet {
 		d.Failf(-1, pgerr.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // rename is ALTER FUNCTION … RENAME TO.
-func (d callable) rename(s *ast.RenameStmt) *Change {
+func (d callable) rename(s *ast.RenameStmt) *define.Change {
 	f := d.find(s.Object, s.Function, false)
 	d.checkFree(f, f.SchemaOID, s.NewName)
-	d.edit.Function(uint32(f.OID)).Name = s.NewName
-	return d.change()
+	d.Edit.Function(uint32(f.OID)).Name = s.NewName
+	return d.Finish()
 }
 
 // setSchema is ALTER FUNCTION … SET SCHEMA.
-func (d callable) setSchema(s *ast.AlterObjectSchemaStmt) *Change {
+func (d callable) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 	f := d.find(s.Object, s.Function, false)
 	schema := d.schemaFor(s.NewSchema, f.Name, -1)
 	if schema.OID == f.SchemaOID {
-		return d.nothing()
+		return d.Nothing()
 	}
 	if lookup.IsTemporaryName(schema.Name) {
 		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
 	d.checkFree(f, schema.OID, f.Name)
-	changed := d.edit.Function(uint32(f.OID))
+	changed := d.Edit.Function(uint32(f.OID))
 	changed.SchemaOID, changed.Schema = schema.OID, schema.Name
-	return d.change()
+	return d.Finish()
 }
 
 func (d callable) checkFree(f *catalog.Function, schema uint32, name string) {
@@ -244,15 +244,4 @@ func (d callable) checkFree(f *catalog.Function, schema uint32, name string) {
 		d.Failf(-1, pgerr.DuplicateFunction, "function %s already exists in schema \"%s\"",
 			typeconv.CallSignature([]string{name}, f.ArgTypes, nil, d.typeText), d.Catalog.SchemaByOID(schema).Name)
 	}
-}
-
-// refuseCalls raises 0A000 where an expression calls a function that the session would have to run.
-func (d *definer) refuseCalls(x tree.Expr) {
-	tree.Walk(x, func(y tree.Expr) bool {
-		if f, ok := y.(*tree.Call); ok && f.Fn.Called() && f.Body == nil {
-			d.Fail(-1, pgerr.Unsupported("function %s is not supported in a constraint or an index", f.Fn.Name).
-				WithHint("A function in SQL whose body is one SELECT without tables can be used there."))
-		}
-		return true
-	})
 }

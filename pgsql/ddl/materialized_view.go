@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
@@ -13,7 +14,7 @@ import (
 
 // RefreshMaterializedView plans REFRESH: all rows go, and those that the query gives now come.
 // Others see the old rows until then, so that CONCURRENTLY changes nothing but what it asks for.
-func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
+func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Change {
 	r := d.Relation(lookup.WithoutPlace(s.Rel))
 	if r.Kind != catalog.KindMatview {
 		d.Failf(-1, pgerr.FeatureNotSupported, "\"%s\" is not a materialized view", r.Name)
@@ -22,13 +23,13 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
 		d.checkConcurrently(s, r)
 	}
 	d.Use(r)
-	c := &Change{}
+	c := &define.Change{}
 	if r.View.Empty != s.WithNoData {
-		changed := d.edit.Relation(r.OID)
+		changed := d.Edit.Relation(r.OID)
 		view := *r.View
 		view.Empty = s.WithNoData
 		changed.View = &view
-		c = d.change()
+		c = d.Finish()
 	}
 	d.Effects |= effect.Deletes
 	c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})

@@ -12,7 +12,7 @@ import (
 // finish emits what the actions noted.
 func (t *alteration) finish() {
 	for _, check := range t.checks {
-		t.sqlite(check)
+		t.AddSQL(check)
 	}
 	t.r.SettleRowID()
 	if t.again {
@@ -20,10 +20,10 @@ func (t *alteration) finish() {
 		return
 	}
 	if len(t.update) > 0 {
-		t.step(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
+		t.Add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
 	}
 	for _, op := range t.native {
-		t.step(op)
+		t.Add(op)
 	}
 }
 
@@ -34,19 +34,19 @@ func (t *alteration) rebuild() {
 		return k.Kind == catalog.ForeignKey && k.RefRelation == t.r.OID
 	})
 	if itself { // it has no index on the key yet, without which SQLite refuses rows
-		t.step(emit.Op{Step: emit.CheckNoKeys})
+		t.Add(emit.Op{Step: emit.CheckNoKeys})
 	}
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
-	t.sqlite(t.tableSQL(t.r, name))
-	t.step(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
+	t.AddSQL(t.TableSQL(t.r, name))
+	t.Add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
 	if itself {
-		t.step(emit.Op{Step: emit.CheckKeys})
+		t.Add(emit.Op{Step: emit.CheckKeys})
 	}
-	t.dropTables([]string{t.old.Physical})
-	t.step(t.defineOp(t.r, name))
-	t.createIndexes(t.r)
+	t.DropTables([]string{t.old.Physical})
+	t.Add(t.DefineOp(t.r, name))
+	t.CreateIndexes(t.r)
 	for _, check := range t.later {
-		t.sqlite(check)
+		t.AddSQL(check)
 	}
 }
 

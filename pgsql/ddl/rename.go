@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse"
@@ -13,7 +14,7 @@ import (
 
 // Rename plans ALTER … RENAME. Only the catalog changes: physical names come
 // from OIDs.
-func (d *Planner) Rename(s *ast.RenameStmt) *Change {
+func (d *Planner) Rename(s *ast.RenameStmt) *define.Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		return d.renameRelation(s)
@@ -23,7 +24,7 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameConstraint(s)
 	case ast.ObjectTrigger:
 		d.triggersOf(d.NamedRelation(s.Rel)).Rename(s.Sub, s.NewName)
-		return d.change()
+		return d.Finish()
 	case ast.ObjectSchema:
 		return d.renameSchema(s)
 	case ast.ObjectType_, ast.ObjectDomain:
@@ -51,36 +52,36 @@ func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk
 		r = d.NamedRelation(rv) // raises
 	}
 	if kind := objectKind(object); object != ast.ObjectTable && r.Kind != kind {
-		word := kindWord(kind)
+		word := define.KindWord(kind)
 		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word)
 	}
-	d.checkChangeable(r)
+	d.CheckChangeable(r)
 	return r
 }
 
-func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
+func (d *Planner) renameRelation(s *ast.RenameStmt) *define.Change {
 	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if r == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
-	if d.edit.NameTaken(r.Schema, s.NewName) {
+	if d.Edit.NameTaken(r.Schema, s.NewName) {
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 	}
 	if r.Index != nil {
-		table, index := d.edit.Index(r.OID)
+		table, index := d.Edit.Index(r.OID)
 		index.Name = s.NewName
 		if index.Constraint != 0 {
 			table.ConstraintByOID(index.Constraint).Name = s.NewName
 		}
-		return d.change()
+		return d.Finish()
 	}
 	d.retarget(r, r.SchemaName, s.NewName)
-	d.edit.Relation(r.OID).Name = s.NewName
-	return d.change()
+	d.Edit.Relation(r.OID).Name = s.NewName
+	return d.Finish()
 }
 
 // SetSchema plans ALTER … SET SCHEMA.
-func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
+func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
 	case ast.ObjectType_, ast.ObjectDomain:
@@ -93,15 +94,15 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 		return callable{d}.setSchema(s)
 	case ast.ObjectExtension:
 		if !d.extension().SetSchema(s) {
-			return d.nothing()
+			return d.Nothing()
 		}
-		return d.change()
+		return d.Finish()
 	default:
 		d.Fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
 	}
 	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if r == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
 	if d.IsOwnTemporary(s.NewSchema) || lookup.IsTemporaryName(s.NewSchema) || r.IsTemporary() {
 		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
@@ -116,20 +117,20 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 		if schema.OID == m.Schema {
 			continue
 		}
-		if d.edit.NameTaken(schema.OID, m.Name) {
+		if d.Edit.NameTaken(schema.OID, m.Name) {
 			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
 		}
 		d.retarget(m, schema.Name, m.Name)
-		moved := d.edit.Relation(m.OID)
+		moved := d.Edit.Relation(m.OID)
 		moved.Schema, moved.SchemaName = schema.OID, schema.Name
 	}
-	return d.change()
+	return d.Finish()
 }
 
 // retarget rewrites the text of the views over r for its new name.
 func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
 	for _, view := range d.Catalog.ViewsOver(r.OID) {
-		v := d.edit.Relation(view.OID)
+		v := d.Edit.Relation(view.OID)
 		text := v.View.SQL
 		stmts, err := parse.Parse(text)
 		d.Check(-1, err)
@@ -148,13 +149,13 @@ func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
 	}
 }
 
-func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
+func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
 	object := s.Relation
 	r := d.alterTarget(s.Rel, object, s.MissingOk)
 	if r == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
-	changed := d.edit.Relation(r.OID)
+	changed := d.Edit.Relation(r.OID)
 	c := changed.Column(s.Sub)
 	if c == nil {
 		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
@@ -174,7 +175,7 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
 		}
 	}
 	d.renameInViews(r, c, s.NewName)
-	return d.change()
+	return d.Finish()
 }
 
 // renameInTexts rewrites the expressions over r that use the column c.
@@ -183,7 +184,7 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 		if text == "" || !strings.Contains(text, c.Name) {
 			return text
 		}
-		s := d.relationScope(r)
+		s := d.RelationScope(r)
 		x := d.CatalogExpr(s, text)
 		for i := range s.Items[0].Entry.Columns {
 			if col := &s.Items[0].Entry.Columns[i]; col.Num == c.Num {
@@ -192,7 +193,7 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 		}
 		d.Views++
 		defer func() { d.Views-- }()
-		return d.deparse(x)
+		return d.Deparse(x)
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check {
@@ -212,24 +213,24 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 	}
 }
 
-func (d *Planner) renameConstraint(s *ast.RenameStmt) *Change {
+func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 	r := d.alterTarget(s.Rel, ast.ObjectTable, s.MissingOk)
 	if r == nil {
-		return d.nothing()
+		return d.Nothing()
 	}
-	changed := d.edit.Relation(r.OID)
+	changed := d.Edit.Relation(r.OID)
 	k := d.constraint(changed, s.Sub)
 	if changed.Constraint(s.NewName) != nil {
 		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", s.NewName, r.Name)
 	}
 	if k.Kind == catalog.PrimaryKey || k.Kind == catalog.Unique {
-		if d.edit.NameTaken(r.Schema, s.NewName) {
+		if d.Edit.NameTaken(r.Schema, s.NewName) {
 			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 		}
 		changed.IndexByOID(k.Index).Name = s.NewName
 	}
 	k.Name = s.NewName
-	return d.change()
+	return d.Finish()
 }
 
 // constraint returns the constraint of that name, or raises 42704.
@@ -241,9 +242,9 @@ func (d *Planner) constraint(r *catalog.Relation, name string) *catalog.Constrai
 	return k
 }
 
-func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
+func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
 	old := s.Names[len(s.Names)-1]
-	schema := d.edit.Schema(old)
+	schema := d.Edit.Schema(old)
 	switch {
 	case schema == nil:
 		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", old)
@@ -251,7 +252,7 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", old)
 	case lookup.IsTemporaryName(old):
 		d.Fail(-1, pgerr.Unsupported("a schema of temporary relations cannot be renamed"))
-	case d.edit.Schema(s.NewName) != nil:
+	case d.Edit.Schema(s.NewName) != nil:
 		d.Failf(-1, pgerr.DuplicateSchema, "schema \"%s\" already exists", s.NewName)
 	case strings.HasPrefix(s.NewName, "pg_"):
 		d.Fail(-1, pgerr.New(pgerr.ReservedName, "unacceptable schema name \"%s\"", s.NewName).
@@ -262,32 +263,32 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 			d.retarget(r, s.NewName, r.Name)
 		}
 	}
-	d.edit.RenameSchema(schema.OID, s.NewName)
-	return d.change()
+	d.Edit.RenameSchema(schema.OID, s.NewName)
+	return d.Finish()
 }
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
-func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
+func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
 		if rel := (declaration{d}).composite(s.Names); rel != nil {
-			d.edit.Relation(d.NamedRelation(rel).OID).Owner = d.role(&s.NewOwner).OID
+			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.role(&s.NewOwner).OID
 		} else {
-			d.edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.role(&s.NewOwner).OID
+			d.Edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.role(&s.NewOwner).OID
 		}
-		return d.change()
+		return d.Finish()
 	}
 	if s.Function != nil && s.Object != ast.ObjectAggregate {
 		f := callable{d}.find(s.Object, s.Function, false)
-		d.edit.Function(uint32(f.OID)).Owner = d.role(&s.NewOwner).OID
-		return d.change()
+		d.Edit.Function(uint32(f.OID)).Owner = d.role(&s.NewOwner).OID
+		return d.Finish()
 	}
 	if s.Object != ast.ObjectSchema {
 		d.Fail(-1, pgerr.Unsupported("OWNER TO of this kind of object is not supported"))
 	}
 	name := s.Names[len(s.Names)-1]
-	if d.edit.Schema(name) == nil {
+	if d.Edit.Schema(name) == nil {
 		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	}
-	d.edit.SetSchemaOwner(d.edit.Schema(name).OID, d.role(&s.NewOwner).OID)
-	return d.change()
+	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.role(&s.NewOwner).OID)
+	return d.Finish()
 }

@@ -34,9 +34,9 @@ func (d *Planner) renameInViews(r *catalog.Relation, c *catalog.Column, to strin
 		return
 	}
 	for _, w := range done {
-		d.edit.Relation(w.view.OID).View.SQL = w.now
+		d.Edit.Relation(w.view.OID).View.SQL = w.now
 	}
-	after := d.edit.Catalog()
+	after := d.Edit.Catalog()
 	for _, w := range done {
 		if sql, err := emittedQuery(after, w.now); err != nil || sql != w.before {
 			d.refuseRename(w.view)

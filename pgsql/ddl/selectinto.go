@@ -3,6 +3,7 @@ package ddl
 import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
@@ -13,7 +14,7 @@ import (
 )
 
 // SelectInto plans SELECT … INTO: CREATE TABLE AS with another spelling.
-func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
+func (d *Planner) SelectInto(s *ast.SelectStmt) *define.Change {
 	plain := *s
 	plain.Into = nil
 	return d.CreateTableAs(&ast.CreateTableAsStmt{Into: s.Into, Query: &plain})
@@ -21,7 +22,7 @@ func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
 
 // CreateTableAs plans CREATE TABLE AS: the table of the query's columns, and an
 // INSERT of its rows.
-func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
+func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *define.Change {
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
 		d.Fail(-1, pgerr.Unsupported("CREATE TABLE AS EXECUTE is not supported"))

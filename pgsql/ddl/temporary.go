@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
@@ -15,13 +16,6 @@ import (
 // a session that has no schema for such yet: the session gets one and plans again.
 var ErrNeedsTemporary = pgerr.New(pgerr.InternalError, "the session has no schema of temporary relations")
 
-// OnCommit is what happens to a temporary table when the transaction that created
-// it commits, and every later one.
-type OnCommit struct {
-	Relation uint32
-	Drop     bool // ON COMMIT DROP; else DELETE ROWS
-}
-
 // temporarySchema returns the schema in which temporary relations go. It is made
 // with the first of them, and stays.
 func (d *Planner) temporarySchema() *catalog.Schema {
@@ -29,10 +23,10 @@ func (d *Planner) temporarySchema() *catalog.Schema {
 	if own == "" {
 		panic(ErrNeedsTemporary)
 	}
-	if s := d.edit.Schema(own); s != nil {
+	if s := d.Edit.Schema(own); s != nil {
 		return s
 	}
-	return d.edit.NewSchema(own, catalog.BootstrapUserOID)
+	return d.Edit.NewSchema(own, catalog.BootstrapUserOID)
 }
 
 // checkPersistence refuses a relation that the schema, which the statement names,
@@ -74,9 +68,9 @@ func (d *Planner) onCommitOf(s *ast.CreateStmt, r *catalog.Relation) {
 	}
 	switch s.OnCommit {
 	case ast.OnCommitDrop:
-		d.onCommit = &OnCommit{Relation: r.OID, Drop: true}
+		d.OnCommit = &define.OnCommit{Relation: r.OID, Drop: true}
 	case ast.OnCommitDeleteRows:
-		d.onCommit = &OnCommit{Relation: r.OID}
+		d.OnCommit = &define.OnCommit{Relation: r.OID}
 	}
 }
 
@@ -97,7 +91,7 @@ func (d *Planner) viewName(s *ast.ViewStmt) *ast.RangeVar {
 
 // DropTemporary plans the drop of the session's own temporary relations; nil where
 // there are none.
-func (d *Planner) DropTemporary() *Change {
+func (d *Planner) DropTemporary() *define.Change {
 	own := d.Catalog.Schema(d.Temporary)
 	if own == nil {
 		return nil
@@ -113,7 +107,7 @@ func (d *Planner) DropTemporary() *Change {
 		return nil
 	}
 	d.dropAll(all, functions...)
-	return d.change()
+	return d.Finish()
 }
 
 // dropAll drops relations with everything that depends on them, and says nothing.
@@ -125,17 +119,17 @@ func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.F
 	}
 	for _, r := range relations {
 		if s := r.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
-			drop.roots = append(drop.roots, root{name: d.describe(r), relation: r})
+			drop.roots = append(drop.roots, root{name: d.Describe(r), relation: r})
 		}
 	}
 	drop.run()
 }
 
 // DiscardTemporary plans DISCARD TEMP.
-func (d *Planner) DiscardTemporary() *Change {
+func (d *Planner) DiscardTemporary() *define.Change {
 	c := d.DropTemporary()
 	if c == nil {
-		c = d.nothing()
+		c = d.Nothing()
 	}
 	c.Temporary = true
 	return c
@@ -143,7 +137,7 @@ func (d *Planner) DiscardTemporary() *Change {
 
 // EndTransaction plans what ON COMMIT asks for: the tables to drop, and all that are to be
 // empty; of those, dirty tells which may have rows.
-func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *Change {
+func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *define.Change {
 	rels := d.temporaryTables(empty)
 	for _, r := range rels {
 		for _, ref := range d.Catalog.ReferencingForeignKeys(r.OID) {
@@ -153,7 +147,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 			}
 		}
 	}
-	c := &Change{}
+	c := &define.Change{}
 	for _, r := range d.childrenFirst(rels) {
 		if dirty(r.OID) {
 			d.Use(r)
@@ -163,7 +157,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 	}
 	if gone := d.temporaryTables(drop); len(gone) > 0 {
 		d.dropAll(gone)
-		dropped := d.change()
+		dropped := d.Finish()
 		dropped.Ops = append(c.Ops, dropped.Ops...)
 		return dropped
 	}

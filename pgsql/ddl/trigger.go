@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/trigger"
 	"polyreme/pgwire/pgerr"
@@ -13,27 +14,27 @@ import (
 func (d *definer) triggersOf(r *catalog.Relation) trigger.Planner {
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindView {
 		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "relation \"%s\" cannot have triggers", r.Name).
-			WithDetail("This operation is not supported for %ss.", strings.Replace(kindWord(r.Kind), "index", "indexe", 1)))
+			WithDetail("This operation is not supported for %ss.", strings.Replace(define.KindWord(r.Kind), "index", "indexe", 1)))
 	}
-	d.checkChangeable(r)
-	return trigger.Planner{Analyzer: d.Analyzer, Edit: d.edit, On: d.edit.Relation(r.OID), Deparse: d.deparse}
+	d.CheckChangeable(r)
+	return trigger.Planner{Analyzer: d.Analyzer, Edit: d.Edit, On: d.Edit.Relation(r.OID), Deparse: d.Deparse}
 }
 
 // CreateTrigger plans CREATE TRIGGER.
-func CreateTrigger(d *Planner, s *ast.CreateTrigStmt) *Change {
+func CreateTrigger(d *Planner, s *ast.CreateTrigStmt) *define.Change {
 	d.triggersOf(d.NamedRelation(s.Rel)).Create(s)
 	d.Effects = 0 // of WHEN
-	return d.change()
+	return d.Finish()
 }
 
 // dropTrigger plans DROP TRIGGER.
-func (d *definer) dropTrigger(s *ast.DropStmt) *Change {
+func (d *definer) dropTrigger(s *ast.DropStmt) *define.Change {
 	rv, name, owner := rangeVarOf(s.Owner), s.Names[0][0], strings.Join(s.Owner, ".")
 	switch r := d.FindRelation(rv); {
 	case !s.MissingOk || r != nil && r.Trigger(name) != nil:
 		p := d.triggersOf(d.NamedRelation(rv))
-		d.edit.DropTrigger(p.On, p.Named(name))
-		return d.change()
+		d.Edit.DropTrigger(p.On, p.Named(name))
+		return d.Finish()
 	case r != nil:
 		d.Notice(pgerr.SuccessfulCompletion, "trigger \"%s\" for relation \"%s\" does not exist, skipping", name, owner)
 	case rv.Schema != "" && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil:
@@ -41,12 +42,12 @@ func (d *definer) dropTrigger(s *ast.DropStmt) *Change {
 	default:
 		d.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", owner)
 	}
-	return d.nothing()
+	return d.Nothing()
 }
 
 // describeTrigger is a trigger in messages.
 func (d *definer) describeTrigger(r *catalog.Relation, t *catalog.Trigger) string {
-	return "trigger " + t.Name + " on " + d.describe(r)
+	return "trigger " + t.Name + " on " + d.Describe(r)
 }
 
 // triggerUsers notes that the triggers go which use something.
@@ -62,9 +63,9 @@ func (d *dropper) triggerUsers(name string, uses func(*catalog.Trigger) bool) {
 
 // dropDependentTrigger notes that a trigger goes because of something else.
 func (d *dropper) dropDependentTrigger(r *catalog.Relation, t *catalog.Trigger, on string) {
-	if changed := d.edit.Relation(r.OID); changed.Trigger(t.Name) != nil {
+	if changed := d.Edit.Relation(r.OID); changed.Trigger(t.Name) != nil {
 		d.blockers = append(d.blockers, d.describeTrigger(r, t)+" depends on "+on)
 		d.cascades = append(d.cascades, d.describeTrigger(r, t))
-		d.edit.DropTrigger(changed, t)
+		d.Edit.DropTrigger(changed, t)
 	}
 }

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
@@ -11,8 +12,8 @@ import (
 
 // Truncate plans TRUNCATE: a DELETE of all rows of each table, referencing
 // tables first. It returns the tables, too.
-func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
-	c := &Change{}
+func (d *Planner) Truncate(s *ast.TruncateStmt) (*define.Change, []*catalog.Relation) {
+	c := &define.Change{}
 	d.Effects |= effect.Deletes
 	var rels []*catalog.Relation
 	for _, rv := range s.Rels {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
@@ -62,33 +63,33 @@ func (d *definer) typeText(oid types.OID) string {
 }
 
 // rename is ALTER TYPE … RENAME TO.
-func (d declaration) rename(s *ast.RenameStmt) *Change {
+func (d declaration) rename(s *ast.RenameStmt) *define.Change {
 	t := d.declared(s.Names)
-	if d.edit.TypeNameTaken(t.Schema, s.NewName) {
+	if d.Edit.TypeNameTaken(t.Schema, s.NewName) {
 		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", s.NewName)
 	}
-	changed := d.edit.Type(t.OID)
+	changed := d.Edit.Type(t.OID)
 	changed.Name, changed.ArrayName = s.NewName, ""
 	changed.ArrayName = d.arrayName(t.Schema, s.NewName)
-	return d.change()
+	return d.Finish()
 }
 
 // setSchema is ALTER TYPE … SET SCHEMA.
-func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *Change {
+func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 	t := d.declared(s.Names)
 	schema := d.schemaFor(s.NewSchema, t.Name, -1)
 	switch {
 	case schema.OID == t.Schema:
-		return d.nothing()
+		return d.Nothing()
 	case lookup.IsTemporaryName(schema.Name):
 		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	case d.edit.TypeNameTaken(schema.OID, t.Name):
+	case d.Edit.TypeNameTaken(schema.OID, t.Name):
 		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", t.Name, schema.Name)
 	}
-	changed := d.edit.Type(t.OID)
+	changed := d.Edit.Type(t.OID)
 	changed.Schema, changed.ArrayName = schema.OID, ""
 	changed.ArrayName = d.arrayName(schema.OID, t.Name)
-	return d.change()
+	return d.Finish()
 }
 
 // targetType resolves a name of DROP TYPE.
@@ -122,7 +123,7 @@ func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
 		d.roots = append(d.roots, root{name: text, relation: d.Catalog.RelationByOID(t.Relation)})
 		return
 	case t.Relation != 0:
-		d.required(text, d.describe(d.Catalog.RelationByOID(t.Relation)))
+		d.required(text, d.Describe(d.Catalog.RelationByOID(t.Relation)))
 	}
 	d.roots = append(d.roots, root{name: text, declared: t})
 }
@@ -156,7 +157,7 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 			if r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite {
 				d.typeInTable(t, name, r)
 			} else if r.View != nil && namesType(r.View.SQL, t) {
-				d.depend(r, d.describe(r)+" depends on "+name)
+				d.depend(r, d.Describe(r)+" depends on "+name)
 			}
 		})
 	}
@@ -225,11 +226,11 @@ func (d *dropper) columnsOfType(r *catalog.Relation, oid types.OID, name string)
 		if cmp.Or(c.Domain, c.Type) != oid {
 			continue
 		}
-		text := "column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(r)
+		text := "column " + catalog.QuoteIdent(c.Name) + " of " + d.Describe(r)
 		d.useOfType(text, name, typeUser{table: r.OID, column: c.Num})
 		for _, view := range d.Catalog.ViewsOver(r.OID) {
 			if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: r.OID, Column: c.Num}) {
-				d.depend(view, d.describe(view)+" depends on "+text)
+				d.depend(view, d.Describe(view)+" depends on "+text)
 			}
 		}
 	}
@@ -242,7 +243,7 @@ func (d *dropper) typeInTable(t *catalog.Type, name string, r *catalog.Relation)
 	goes := func(num int16) bool {
 		return num > 0 && d.Catalog.Declared(cmp.Or(r.Columns[num-1].Domain, r.Columns[num-1].Type)) == t
 	}
-	on := " of " + d.describe(r)
+	on := " of " + d.Describe(r)
 	for _, c := range r.Columns {
 		if !goes(c.Num) && namesType(c.Default, t) {
 			d.useOfType("default value for column "+catalog.QuoteIdent(c.Name)+on, name, typeUser{table: r.OID, column: c.Num, byName: true})
@@ -250,7 +251,7 @@ func (d *dropper) typeInTable(t *catalog.Type, name string, r *catalog.Relation)
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check && namesType(k.Expr, t) && !slices.ContainsFunc(k.Columns, goes) {
-			d.useOfType("constraint "+catalog.QuoteIdent(k.Name)+" on "+d.describe(r), name, typeUser{table: r.OID, object: k.OID})
+			d.useOfType("constraint "+catalog.QuoteIdent(k.Name)+" on "+d.Describe(r), name, typeUser{table: r.OID, object: k.OID})
 		}
 	}
 	for _, i := range r.Indexes {
@@ -269,19 +270,19 @@ func (d *dropper) dropTypeUsers() {
 		if d.gone[u.table] {
 			continue
 		}
-		if r := d.edit.Relation(u.table); r.Kind == catalog.KindComposite {
-			d.edit.DropColumn(r, u.column)
+		if r := d.Edit.Relation(u.table); r.Kind == catalog.KindComposite {
+			d.Edit.DropColumn(r, u.column)
 			continue
 		}
 		if t == nil || t.r.OID != u.table {
 			if t != nil {
 				t.finish()
 			}
-			t = &alteration{Planner: d.Planner, old: d.Catalog.RelationByOID(u.table), r: d.edit.Relation(u.table), source: map[int16]string{}, quiet: true}
+			t = &alteration{Planner: d.Planner, old: d.Catalog.RelationByOID(u.table), r: d.Edit.Relation(u.table), source: map[int16]string{}, quiet: true}
 		}
 		switch k := t.r.ConstraintByOID(u.object); {
 		case u.byName:
-			t.edit.SetDefault(t.r.Columns[u.column-1], "")
+			t.Edit.SetDefault(t.r.Columns[u.column-1], "")
 		case u.column != 0:
 			if c := t.r.Columns[u.column-1]; !c.Dropped {
 				t.dropColumn(&ast.AlterTableCmd{Name: c.Name, Behavior: ast.Cascade})

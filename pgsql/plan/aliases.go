@@ -2,6 +2,7 @@ package plan
 
 import (
 	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
 )
@@ -11,7 +12,7 @@ type (
 	Options  = lookup.Options
 	Op       = emit.Op
 	Free     = emit.Free
-	OnCommit = ddl.OnCommit
+	OnCommit = define.OnCommit
 )
 
 // ErrNeedsTemporary is ddl.ErrNeedsTemporary.

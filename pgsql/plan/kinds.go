@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -119,11 +120,11 @@ func planned[S ast.Stmt](plan func(planner, S) *Statement) kind {
 }
 
 // changes is a statement about the schema.
-func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *ddl.Change) kind {
+func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *define.Change) kind {
 	return changesAs(func(S) string { return tag }, change)
 }
 
-func changesAs[S ast.Stmt](tag func(S) string, change func(*ddl.Planner, S) *ddl.Change) kind {
+func changesAs[S ast.Stmt](tag func(S) string, change func(*ddl.Planner, S) *define.Change) kind {
 	return planned(func(a planner, s S) *Statement {
 		st := a.schemaChange(change(ddl.New(a.Analyzer), s))
 		if st.Tag == "" {
@@ -160,7 +161,7 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 }
 
 // schemaChange is the plan of a change of the schema.
-func (a planner) schemaChange(c *ddl.Change) *Statement {
+func (a planner) schemaChange(c *define.Change) *Statement {
 	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit}
 	if c.Catalog == nil {

@@ -7,7 +7,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
@@ -115,7 +115,7 @@ type SchemaChange struct {
 	NewCatalog *catalog.Catalog
 	Changes    []uint32          // relations and schemas that a change of the schema changes
 	Restarts   []uint32          // sequences that go back to their start
-	OnCommit   *ddl.OnCommit     // of a temporary table that is created
+	OnCommit   *define.OnCommit  // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
 }
 

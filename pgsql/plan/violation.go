@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -343,7 +343,7 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 	names, values := make([]string, len(t.values)), make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
-		if index.NullsNotDistinct && ddl.StandsForNull(c.Type, v) {
+		if index.NullsNotDistinct && define.StandsForNull(c.Type, v) {
 			v = types.Value{}
 		}
 		names[i], values[i] = printer.IndexColumn(t.rel, index, i, true), t.valueText(c.Type, c.Typmod, v)

@@ -1,4 +1,4 @@
-package ddl
+package define
 
 import (
 	"strings"
@@ -11,17 +11,17 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// createIndexes emits the physical indexes of r.
-func (d *definer) createIndexes(r *catalog.Relation) {
+// CreateIndexes emits the physical indexes of r.
+func (d *Definer) CreateIndexes(r *catalog.Relation) {
 	for _, i := range r.Indexes {
 		if i.Physical != "" {
-			d.step(d.indexOp(r, i))
+			d.Add(d.IndexOp(r, i))
 		}
 	}
 }
 
-// tableSQL returns CREATE TABLE for the physical form of r under a name.
-func (d *definer) tableSQL(r *catalog.Relation, name string) string {
+// TableSQL returns CREATE TABLE for the physical form of r under a name.
+func (d *Definer) TableSQL(r *catalog.Relation, name string) string {
 	b := append(make([]byte, 0, 512), "CREATE TABLE "+name+" ("...)
 	if r.RowID == catalog.RowIDColumn {
 		b = append(b, "rid INTEGER PRIMARY KEY, "...)
@@ -56,34 +56,34 @@ func (d *definer) tableSQL(r *catalog.Relation, name string) string {
 	return string(append(b, ") STRICT"...))
 }
 
-// dropForeignKey takes a foreign key away from a table.
-func (d *definer) dropForeignKey(ref catalog.ForeignKeyRef) {
-	r := d.edit.Relation(ref.Relation.OID)
-	d.edit.DropConstraint(r, ref.Constraint.OID)
-	d.step(d.defineOp(r, r.Physical))
+// DropForeignKey takes a foreign key away from a table.
+func (d *Definer) DropForeignKey(ref catalog.ForeignKeyRef) {
+	r := d.Edit.Relation(ref.Relation.OID)
+	d.Edit.DropConstraint(r, ref.Constraint.OID)
+	d.Add(d.DefineOp(r, r.Physical))
 }
 
-func (d *definer) columnSQL(r *catalog.Relation, c *catalog.Column) string {
+func (d *Definer) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 	if c.Physical == r.RowID {
 		return c.Physical + " INTEGER PRIMARY KEY"
 	}
 	sql := c.Physical + " " + types.StrictDecl(c.Type)
-	if c.NotNull || c.Domain != 0 && d.edit.Domain(c.Domain).NotNull() {
+	if c.NotNull || c.Domain != 0 && d.Edit.Domain(c.Domain).NotNull() {
 		sql += " NOT NULL"
 	}
 	return sql
 }
 
-func (d *definer) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
-	return "CONSTRAINT " + k.Physical() + " CHECK (" + d.physicalExpr(r, k.Expr) + ")"
+func (d *Definer) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
+	return "CONSTRAINT " + k.Physical() + " CHECK (" + d.PhysicalExpr(r, k.Expr) + ")"
 }
 
 // constantsMax is how many constants a constraint or an index may have as operands: SQLite
 // compares each with all before it (emitter.another).
 const constantsMax = 5000
 
-// bareSQL is the SQL of an expression in a constraint or an index.
-func (d *definer) bareSQL(r *tree.Entry, x tree.Expr) string {
+// BareSQL is the SQL of an expression in a constraint or an index.
+func (d *Definer) BareSQL(r *tree.Entry, x tree.Expr) string {
 	sql, constants := emit.Bare(&d.Common, r, x)
 	if constants > constantsMax {
 		d.Fail(-1, pgerr.New(pgerr.StatementTooComplex, "statement is too complex").
@@ -92,12 +92,12 @@ func (d *definer) bareSQL(r *tree.Entry, x tree.Expr) string {
 	return sql
 }
 
-// physicalExpr emits an expression of the catalog over bare column names.
-func (d *definer) physicalExpr(r *catalog.Relation, text string) string {
-	s := d.relationScope(r)
+// PhysicalExpr emits an expression of the catalog over bare column names.
+func (d *Definer) PhysicalExpr(r *catalog.Relation, text string) string {
+	s := d.RelationScope(r)
 	x := d.CatalogExpr(s, text)
-	d.refuseCalls(x)
-	sql := d.bareSQL(s.Items[0].Entry, x)
+	d.RefuseCalls(x)
+	sql := d.BareSQL(s.Items[0].Entry, x)
 	if strings.Contains(sql, "(SELECT ") {
 		d.Fail(-1, pgerr.Unsupported("the expression %s is not supported in a constraint or index", text))
 	}
@@ -106,8 +106,8 @@ func (d *definer) physicalExpr(r *catalog.Relation, text string) string {
 
 // foreignKeySQL is a foreign key of r, which is created under a name: its
 // references to itself are to that.
-func (d *definer) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name string) string {
-	ref := d.edit.Peek(k.RefRelation)
+func (d *Definer) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name string) string {
+	ref := d.Edit.Peek(k.RefRelation)
 	if ref.OID != r.OID {
 		name = ref.Physical
 	}
@@ -143,4 +143,25 @@ func physicalColumns(r *catalog.Relation, nums []int16) string {
 		names[i] = r.Columns[num-1].Physical
 	}
 	return strings.Join(names, ", ")
+}
+
+// domainSQL returns the constraints that a column has from its domain, for CREATE TABLE.
+func (d *Definer) domainSQL(c *catalog.Column) []byte {
+	var b []byte
+	of := d.Edit.Domain(c.Domain)
+	for _, k := range of.Checks() {
+		b = append(b, ", CONSTRAINT "+catalog.DomainPhysical(c, k)+" CHECK ("+d.PhysicalExpr(of.Value(c.Physical), k.Expr)+")"...)
+	}
+	return b
+}
+
+// RefuseCalls raises 0A000 where an expression calls a function that the session would have to run.
+func (d *Definer) RefuseCalls(x tree.Expr) {
+	tree.Walk(x, func(y tree.Expr) bool {
+		if f, ok := y.(*tree.Call); ok && f.Fn.Called() && f.Body == nil {
+			d.Fail(-1, pgerr.Unsupported("function %s is not supported in a constraint or an index", f.Fn.Name).
+				WithHint("A function in SQL whose body is one SELECT without tables can be used there."))
+		}
+		return true
+	})
 }

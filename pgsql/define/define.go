@@ -1,0 +1,122 @@
+// Package define holds a change of the schema in the making: the catalog's edit, and the
+// operations by which SQLite's tables follow it. Statements are planned with it in pgsql/ddl.
+package define
+
+import (
+	"slices"
+
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/deparse"
+	"polyreme/pgsql/emit"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Definer is such a change.
+type Definer struct {
+	*analyze.Analyzer
+	Edit     *catalog.Edit
+	Ops      []emit.Op
+	OnCommit *OnCommit
+}
+
+// Change is what a statement about the schema does.
+type Change struct {
+	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
+	Ops       []emit.Op
+	Changed   []uint32  // relations and schemas
+	Restarts  []uint32  // sequences that go back to their start
+	OnCommit  *OnCommit // of a temporary table that is created
+	Temporary bool      // nothing but temporary relations changes
+	Fills     bool      // a table that is created gets the rows of a query
+	Relies    func(func(relation uint32, version uint64))
+}
+
+// Finish ends the change.
+func (d *Definer) Finish() *Change {
+	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.OnCommit, Relies: d.Edit.ReliesOn}
+	// The catalog's rows first: the default of a new column may draw from a
+	// sequence that is made here.
+	for _, op := range d.Edit.Operations() {
+		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+	}
+	c.Ops = append(c.Ops, d.Ops...)
+	c.Changed = d.Edit.Changed()
+	d.checkRowTypes(c.Catalog, c.Changed)
+	return c
+}
+
+// Nothing is the plan of a statement that has nothing to do (IF EXISTS).
+func (d *Definer) Nothing() *Change { return &Change{Catalog: d.Catalog} }
+
+// CheckChangeable refuses to change a relation of the system.
+func (d *Definer) CheckChangeable(r *catalog.Relation) {
+	if r.System {
+		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
+	}
+	if d.IsOthers(r) {
+		d.Failf(-1, pgerr.FeatureNotSupported, "cannot alter temporary tables of other sessions")
+	}
+}
+
+// RelationScope is a scope in which only the columns of r are visible.
+func (d *Definer) RelationScope(r *catalog.Relation) *analyze.Scope {
+	s := &analyze.Scope{}
+	used := d.Relations
+	entry := d.RelationEntry(s, r)
+	d.Relations = used // it may be in the making
+	s.Items = []analyze.Item{analyze.ItemOf(entry)}
+	return s
+}
+
+// Deparse returns the text that the catalog keeps of an expression.
+func (d *Definer) Deparse(x tree.Expr) string {
+	source := d.SQL
+	if d.Views > 0 {
+		source = ""
+	}
+	text, bad := deparse.Expr(x, source)
+	if bad != nil {
+		d.Fail(bad.Position(), pgerr.Unsupported("this expression is not supported in the definition of a table, view or index"))
+	}
+	return text
+}
+
+// UsedColumns returns the numbers of r's columns in x, in order.
+func UsedColumns(r *catalog.Relation, x tree.Expr) []int16 {
+	var nums []int16
+	tree.Walk(x, func(x tree.Expr) bool {
+		if v, ok := x.(*tree.Var); ok && v.Entry.Relation == r {
+			nums = append(nums, v.Entry.Columns[v.Col].Num)
+		}
+		return true
+	})
+	slices.Sort(nums)
+	return slices.Compact(nums)
+}
+
+// OnCommit is what happens to a temporary table when the transaction that created
+// it commits, and every later one.
+type OnCommit struct {
+	Relation uint32
+	Drop     bool // ON COMMIT DROP; else DELETE ROWS
+}
+
+// checkRowTypes refuses to give other fields to rows that are stored: each value has its own.
+func (d *Definer) checkRowTypes(next *catalog.Catalog, changed []uint32) {
+	for _, oid := range changed {
+		r := next.RelationByOID(oid)
+		if r == nil || d.Catalog.RelationByOID(oid) == nil || slices.Equal(next.Fields(types.OID(r.RowType)), d.Catalog.Fields(types.OID(r.RowType))) {
+			continue
+		}
+		if slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return next.Within(oid, c.Type) }) {
+			d.Failf(-1, pgerr.InvalidTableDefinition, "composite type %s cannot be made a member of itself", r.Name)
+		}
+		if table, c := next.Storing(oid); table != nil {
+			d.Fail(-1, pgerr.Unsupported("cannot alter type \"%s\" because column \"%s.%s\" uses it", r.Name, table.Name, c.Name).
+				WithHint("Make a new type, and change the column to it with USING."))
+		}
+	}
+}
