@@ -58,6 +58,7 @@ type request struct {
 const (
 	agePeriod        = 5 * time.Second        // how often the readers' age is looked at
 	drainTimeMax     = 100 * time.Millisecond // how long leases are held up for a truncation
+	holdTimeMax      = 200 * time.Millisecond // how long the writer waits for a checkpoint
 	overlapAgeMax    = time.Second            // an older lease makes a truncation pointless
 	readersEndedStep = 2                      // divides the age from which leases end when the log is too large
 	backlogFactor    = 8                      // times CheckpointBytes that the writer may be ahead
@@ -112,7 +113,8 @@ func (c *checkpointer) grown(bytes int64) {
 }
 
 // hold lets the writer wait for a checkpoint when it runs away from the
-// background: once for each backlog, for readers may keep it from shrinking.
+// background: once for each backlog, for readers may keep it from shrinking. All writes wait
+// with it, and so it goes on after holdTimeMax unless the log is too large.
 func (c *checkpointer) hold(bytes, due int64) {
 	if bytes < c.heldAt {
 		c.heldAt = 0
@@ -121,15 +123,20 @@ func (c *checkpointer) hold(bytes, due int64) {
 		return
 	}
 	c.heldAt = bytes
-	err := c.do(func() error {
-		if c.conn == nil {
-			return nil
+	var over <-chan time.Time
+	if bytes < c.store.config.LogBytesMax {
+		over = time.After(holdTimeMax)
+	}
+	r := request{func() error { c.copyPages(); return nil }, make(chan error, 1)}
+	for requests := c.requests; ; requests = nil {
+		select {
+		case requests <- r:
+			continue
+		case <-r.done:
+		case <-over:
+		case <-c.quit:
 		}
-		_, err := c.passive()
-		return err
-	})
-	if err != nil && !errors.Is(err, ErrClosed) {
-		_ = c.store.fatal(err)
+		return
 	}
 }
 
@@ -178,11 +185,7 @@ func (c *checkpointer) close() error {
 
 // background does what the log's size asks for.
 func (c *checkpointer) background() {
-	if c.conn == nil || c.store.Fault() != nil {
-		return
-	}
-	if _, err := c.passive(); err != nil {
-		_ = c.store.fatal(err)
+	if !c.copyPages() {
 		return
 	}
 	if err := c.shorten(); err != nil {
@@ -190,6 +193,18 @@ func (c *checkpointer) background() {
 		return
 	}
 	c.limitReaders()
+}
+
+// copyPages is a passive checkpoint whose failure stops the node. It tells whether that goes on.
+func (c *checkpointer) copyPages() bool {
+	if c.conn == nil || c.store.Fault() != nil {
+		return false
+	}
+	_, err := c.passive()
+	if err != nil {
+		_ = c.store.fatal(err)
+	}
+	return err == nil
 }
 
 // shorten truncates a log that is too large. A truncation that readers
