@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/plans"
@@ -145,6 +146,23 @@ func (t Rowwise) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows
 		}
 	}
 	return nil
+}
+
+// Assert runs the query of a constraint, and returns so many columns of the row that violates it, or
+// nil. COMMIT fails if it finds one at its place in the log.
+func (t Rowwise) Assert(ctx context.Context, p *Portal, columns int) ([]types.Value, error) {
+	if err := cmp.Or(t.checkRoom(), t.readValidated(ctx, p)); err != nil {
+		return nil, err
+	}
+	defer p.Close()
+	if found, err := p.Rows.Next(); !found {
+		return nil, err
+	}
+	row := make([]types.Value, columns)
+	for i := range row {
+		row[i] = p.Rows.Column(i).Clone()
+	}
+	return row, nil
 }
 
 // Dangles tells whether any foreign key misses a row.

@@ -271,13 +271,13 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 		if k == nil {
 			m.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", in.Constraint, rel.Name)
 		}
-		if k.Kind != catalog.PrimaryKey && k.Kind != catalog.Unique {
+		if k.Kind == catalog.Exclusion && c.Update {
+			m.Failf(-1, pgerr.WrongObjectType, "ON CONFLICT DO UPDATE not supported with exclusion constraints")
+		}
+		if !k.OwnsIndex() {
 			m.Failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
 		}
-		c.Arbiter = k.Index
-		for _, num := range k.Columns {
-			c.Keys = append(c.Keys, tree.VarOf(c.Index, num))
-		}
+		c.Arbiter, c.Keys = k.Index, m.IndexKeys(s, c.Index, rel.IndexByOID(k.Index))
 		return
 	}
 	var wanted []tree.Expr

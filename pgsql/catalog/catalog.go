@@ -177,7 +177,8 @@ type Constraint struct {
 	RefColumns  []int16
 	OnDelete    byte // 'a' no action, 'r' restrict, 'c' cascade, 'n' set null, 'd' set default
 	OnUpdate    byte
-	Match       byte // 's' simple, 'f' full
+	SetColumns  []int16 // of ON DELETE SET NULL (…) and SET DEFAULT (…); nil for all
+	Match       byte    // 's' simple, 'f' full
 	Deferrable  bool
 	Deferred    bool
 	Validated   bool
@@ -216,10 +217,11 @@ type Index struct {
 	Unique           bool
 	Primary          bool
 	NullsNotDistinct bool
-	Deferrable       bool   // backs a deferrable constraint: indimmediate is false
-	Where            string // PostgreSQL expression text of a partial index
-	Method           string // "btree", "hash", ...
-	Constraint       uint32 // the constraint that it backs, 0 none
+	Deferrable       bool        // backs a deferrable constraint: indimmediate is false
+	Where            string      // PostgreSQL expression text of a partial index
+	Method           string      // "btree", "hash", ...
+	Constraint       uint32      // the constraint that it backs, 0 none
+	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
 	Options          []string
 }
 
@@ -304,7 +306,7 @@ const RowIDColumn = "rid"
 // SettleRowID sets RowID: the column of a primary key over a single integer
 // column is SQLite's rowid itself, and its index exists in the catalog only;
 // any other table has a hidden column. Indexes of other methods than
-// btree and hash exist in the catalog only. ADD and DROP PRIMARY KEY rebuild the
+// btree and hash exist in the catalog only, unless they have a constraint. ADD and DROP PRIMARY KEY rebuild the
 // table where that changes.
 func (r *Relation) SettleRowID() {
 	if !r.Stored() || r.System {
@@ -313,7 +315,7 @@ func (r *Relation) SettleRowID() {
 	r.RowID = RowIDColumn
 	for _, i := range r.Indexes {
 		i.Physical = ""
-		if i.Method == "btree" || i.Method == "hash" {
+		if i.Method == "btree" || i.Method == "hash" || i.Excludes != nil {
 			i.Physical = IndexPhysical(i.OID)
 		}
 	}

@@ -128,6 +128,7 @@ func (r *Relation) clone() *Relation {
 		copied := *index
 		copied.Columns = slices.Clone(index.Columns)
 		copied.Include = slices.Clone(index.Include)
+		copied.Excludes = slices.Clone(index.Excludes)
 		copied.Options = slices.Clone(index.Options)
 		c.Indexes[i] = &copied
 	}

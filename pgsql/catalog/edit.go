@@ -370,7 +370,7 @@ func (e *Edit) DropConstraint(r *Relation, oid uint32) {
 	k := r.ConstraintByOID(oid)
 	r.Constraints = slices.DeleteFunc(r.Constraints, func(k *Constraint) bool { return k.OID == oid })
 	e.dropComments(PgConstraintOID, oid)
-	if k != nil && (k.Kind == PrimaryKey || k.Kind == Unique) {
+	if k != nil && k.OwnsIndex() {
 		e.DropIndex(r, k.Index)
 	}
 }

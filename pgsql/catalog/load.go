@@ -405,7 +405,7 @@ func (l *loader) indexKeys(relation *Relation, i *Index, v []types.Value) {
 
 func (l *loader) readConstraints() error {
 	columns := `oid, conname, contype, condeferrable, condeferred, convalidated, conrelid, conindid, confrelid,
-		confupdtype, confdeltype, confmatchtype, connoinherit, conkey, confkey, conbin`
+		confupdtype, confdeltype, confmatchtype, connoinherit, conkey, confkey, conbin, confdelsetcols, conexclop`
 	return l.changed(columns, "pg_constraint ON conrelid = relation", func(v []types.Value) error {
 		r := l.relations[oidOf(v[6])]
 		if r == nil {
@@ -414,7 +414,7 @@ func (l *loader) readConstraints() error {
 		k := &Constraint{
 			OID: oidOf(v[0]), Name: stringOf(v[1]), Kind: charOf(v[2]), Deferrable: v[3].Bool(), Deferred: v[4].Bool(),
 			Validated: v[5].Bool(), Index: oidOf(v[7]), RefRelation: oidOf(v[8]),
-			Columns: shortsOf(v[13]), RefColumns: shortsOf(v[14]), Expr: stringOf(v[15]),
+			Columns: shortsOf(v[13]), RefColumns: shortsOf(v[14]), Expr: stringOf(v[15]), SetColumns: shortsOf(v[16]),
 		}
 		switch k.Kind {
 		case ForeignKey:
@@ -422,8 +422,11 @@ func (l *loader) readConstraints() error {
 		case Check:
 			k.NoInherit = v[12].Bool()
 		}
-		if i := r.IndexByOID(k.Index); i != nil && (k.Kind == PrimaryKey || k.Kind == Unique) {
+		if i := r.IndexByOID(k.Index); i != nil && k.OwnsIndex() {
 			i.Constraint = k.OID
+			for _, op := range numbersOf(v[17]) {
+				i.Excludes = append(i.Excludes, types.OID(op))
+			}
 		}
 		r.Constraints = append(r.Constraints, k)
 		return nil

@@ -74,6 +74,8 @@ func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 		if k.NoInherit {
 			b.WriteString(" NO INHERIT")
 		}
+	case Exclusion:
+		p.exclusion(&b, r, r.IndexByOID(k.Index), pretty)
 	case ByTrigger:
 		b.WriteString("TRIGGER")
 	case ForeignKey:
@@ -114,6 +116,9 @@ func (p *Printer) foreignKey(b *strings.Builder, r *Relation, k *Constraint) {
 			b.WriteString(on.event + "SET DEFAULT")
 		}
 	}
+	if k.SetColumns != nil {
+		b.WriteString(" (" + columnNames(r, k.SetColumns) + ")")
+	}
 }
 
 // columnNames returns the names of the columns, quoted and separated by commas.
@@ -138,13 +143,24 @@ func (p *Printer) Index(r *Relation, i *Index, pretty bool) string {
 	if pretty {
 		name = p.Catalog.RelationName(r, p.Path)
 	}
-	b.WriteString("INDEX " + QuoteIdent(i.Name) + " ON " + name + " USING " + QuoteIdent(i.Method) + " (")
+	b.WriteString("INDEX " + QuoteIdent(i.Name) + " ON " + name)
+	p.indexKeys(&b, r, i, pretty, func(int) string { return "" })
+	if i.Where != "" {
+		b.WriteString(" WHERE " + p.ExprText(i.Where, pretty))
+	}
+	return b.String()
+}
+
+// indexKeys writes the definition of an index from USING up to its predicate. after follows each key.
+func (p *Printer) indexKeys(b *strings.Builder, r *Relation, i *Index, pretty bool, after func(n int) string) {
+	b.WriteString(" USING " + QuoteIdent(i.Method) + " (")
 	for n := range i.Columns {
 		if n > 0 {
 			b.WriteString(", ")
 		}
 		b.WriteString(p.IndexColumn(r, i, n, pretty))
-		p.indexColumnOptions(&b, r, i, n)
+		p.indexColumnOptions(b, r, i, n)
+		b.WriteString(after(n))
 	}
 	b.WriteString(")")
 	if len(i.Include) > 0 {
@@ -156,10 +172,6 @@ func (p *Printer) Index(r *Relation, i *Index, pretty bool) string {
 	if len(i.Options) > 0 {
 		b.WriteString(" WITH (" + optionsText(i.Options) + ")")
 	}
-	if i.Where != "" {
-		b.WriteString(" WHERE " + p.ExprText(i.Where, pretty))
-	}
-	return b.String()
 }
 
 // IndexColumn returns the key column n (from 0) of an index, without its options.

@@ -313,7 +313,7 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 	}
 	keys = append(keys, i.Include...)
 	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.Unique),
-		flag(i.NullsNotDistinct), flag(i.Primary), flag(false), flag(!i.Deferrable), flag(false), flag(true),
+		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(false), flag(true),
 		flag(false), flag(true), flag(true), flag(false), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)
@@ -357,10 +357,14 @@ func (w *rowWriter) constraint(r *Relation, k *Constraint) {
 	if k.Kind == ForeignKey {
 		update, remove, match = k.OnUpdate, k.OnDelete, k.Match
 	}
+	operators := null
+	if k.Kind == Exclusion {
+		operators = array(r.IndexByOID(k.Index).Excludes)
+	}
 	w.add(pgConstraint, number(k.OID), text(k.Name), number(r.Schema), char(k.Kind), flag(k.Deferrable),
 		flag(k.Deferred), flag(k.Validated), number(r.OID), zero, number(k.Index), zero, number(k.RefRelation),
 		char(update), char(remove), char(match), flag(true), zero, flag(k.NoInherit || k.Kind != Check),
-		array(k.Columns), array(k.RefColumns), null, null, null, null, null, expr(k.Expr))
+		array(k.Columns), array(k.RefColumns), null, null, null, array(k.SetColumns), operators, expr(k.Expr))
 	for _, num := range k.Columns {
 		w.depend(PgConstraintOID, k.OID, 0, PgClassOID, r.OID, num, 'a')
 	}

@@ -58,8 +58,7 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 			t.addedKey(t.addKey(t.r, p.def, column.Name), p.def)
 		case ast.ConstraintForeign:
 			t.addedForeignKey(t.addForeignKey(t.r, p.def, column.Name))
-		case ast.ConstraintExclusion:
-			t.Fail(-1, pgerr.Unsupported("EXCLUDE constraints are not supported"))
+
 		}
 	}
 }
@@ -223,7 +222,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.Describe(t.old)
 	t.dropColumnUsers(c, cmd.Behavior, name)
 	for _, k := range slices.Clone(t.r.Constraints) {
-		if slices.Contains(k.Columns, c.Num) {
+		if slices.Contains(k.Columns, c.Num) || k.OwnsIndex() && t.indexUses(t.r.IndexByOID(k.Index), c.Num) {
 			t.removeConstraint(k, cmd.Behavior, name)
 		}
 	}
@@ -276,12 +275,16 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 	for _, using := range t.triggersOf(t.r).Using(c.Num) {
 		d.dropDependentTrigger(t.old, using, name)
 	}
+	for _, i := range t.r.Indexes {
+		if i.Excludes != nil && t.indexUses(i, c.Num) && !slices.Contains(t.r.ConstraintByOID(i.Constraint).Columns, c.Num) {
+			d.note("constraint "+catalog.QuoteIdent(i.Name)+" on "+t.Describe(t.old), name)
+		}
+	}
 	var generated []*catalog.Column
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
 			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.Describe(t.old)
-			d.blockers = append(d.blockers, text+" depends on "+name)
-			d.cascades = append(d.cascades, text)
+			d.note(text, name)
 			generated = append(generated, other)
 		}
 	}
@@ -322,7 +325,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
 		t.again = true // what is declared over the column means something else now
 	case keeps:
-	case c.Physical == t.old.RowID:
+	case c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
 		t.again = true
 	default:
 		t.update = append(t.update, c.Physical+" = "+value)
@@ -385,6 +388,9 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 				key.Type, key.Typmod, key.Collation = c.Type, c.Typmod, c.Collation
 				t.checkIndexable(c.Type, i.Method)
 				key.OpClass = catalog.DefaultOpClass(i.Method, c.Type)
+				if i.Excludes != nil {
+					i.Excludes[n] = t.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
+				}
 			}
 		}
 	}

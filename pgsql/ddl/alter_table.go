@@ -94,6 +94,8 @@ func (t *alteration) command(c *ast.AlterTableCmd, rv *ast.RangeVar) {
 		t.addConstraint(c.Constraint)
 	case ast.ATDropConstraint:
 		t.dropConstraint(c)
+	case ast.ATAlterConstraint:
+		t.alterConstraint(c.Constraint)
 	case ast.ATValidateConstraint:
 		t.validate(c.Name)
 	case ast.ATAddIdentity, ast.ATSetIdentity, ast.ATDropIdentity, ast.ATDropExpression:
@@ -220,16 +222,33 @@ func (t *alteration) addConstraint(def *ast.Constraint) {
 	case ast.ConstraintForeign:
 		t.addedForeignKey(t.addForeignKey(t.r, def, ""))
 	default:
-		t.Fail(-1, pgerr.Unsupported("EXCLUDE constraints are not supported"))
+		t.addedKey(t.addExclusion(t.r, def), def)
 	}
 }
 
-// validate is VALIDATE CONSTRAINT: what was added NOT VALID holds already.
-func (t *alteration) validate(name string) {
+// named returns a constraint, or raises 42704.
+func (t *alteration) named(name string) *catalog.Constraint {
 	k := t.r.Constraint(name)
 	if k == nil {
 		t.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of relation \"%s\" does not exist", name, t.r.Name)
 	}
+	return k
+}
+
+// alterConstraint is ALTER CONSTRAINT.
+func (t *alteration) alterConstraint(def *ast.Constraint) {
+	k := t.named(def.Name)
+	if k.Kind != catalog.ForeignKey {
+		t.Failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key constraint", k.Name, t.r.Name)
+	}
+	k.Deferrable, k.Deferred = def.Deferrable || def.InitiallyDeferred, def.InitiallyDeferred
+	t.Edit.Relation(k.RefRelation) // its plans know when the key is checked
+	t.define()
+}
+
+// validate is VALIDATE CONSTRAINT: what was added NOT VALID holds already.
+func (t *alteration) validate(name string) {
+	k := t.named(name)
 	if k.Kind != catalog.Check && k.Kind != catalog.ForeignKey {
 		t.Failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
 	}
@@ -306,7 +325,9 @@ func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
 		return
 	}
 	if def.IndexName == "" && i.Physical != "" {
-		t.native = append(t.native, t.IndexOp(t.r, i))
+		t.native = append(t.native, t.IndexOps(t.r, i)...)
+	} else if i.Deferrable {
+		t.Fail(-1, pgerr.Unsupported("USING INDEX is not supported for deferrable constraints").WithHint("Name the columns, and drop the index."))
 	}
 }
 
@@ -343,6 +364,9 @@ func (t *alteration) addedForeignKey(k *catalog.Constraint) {
 	e = unvalidated(k, e)
 	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."),
 		"SELECT "+names+" FROM "+t.old.Physical+" AS t WHERE "+present+" AND NOT EXISTS (SELECT 1 FROM "+ref.Physical+" AS p WHERE "+match+")")
+	if mixed := define.MixesNulls(t.r, k); mixed != "" {
+		t.raise(k.Columns, e.WithDetail(define.MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
+	}
 	t.define()
 }
 

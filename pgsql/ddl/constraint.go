@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
+	"polyreme/pgsql/exclusion"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/typeconv"
@@ -25,7 +26,7 @@ func (t *newTable) addConstraint(def *ast.Constraint, column string) {
 	case ast.ConstraintForeign:
 		t.addForeignKey(t.r, def, column).Validated = true
 	case ast.ConstraintExclusion:
-		t.Fail(def.Pos(), pgerr.Unsupported("EXCLUDE constraints are not supported"))
+		t.addExclusion(t.r, def)
 	}
 }
 
@@ -65,9 +66,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			d.Failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 		}
 	}
-	if def.Deferrable {
-		d.Fail(def.Pos(), pgerr.Unsupported("deferrable unique constraints are not supported"))
-	}
+
 	d.checkTablespace(def.Tablespace)
 	if def.IndexName != "" {
 		return d.adoptIndex(r, def, primary)
@@ -87,18 +86,49 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num})
 	}
 	index.Include = d.keyColumns(r, def, def.Including, word)
-	index.Name = d.keyName(r, def, primary, append(slices.Clone(names), def.Including...))
-	k := d.Edit.NewConstraint(r, &catalog.Constraint{Name: index.Name, Kind: catalog.Unique, Columns: columns, Validated: true, NoInherit: true})
-	k.NoInherit = false
-	if primary {
-		k.Kind = catalog.PrimaryKey
+	return d.addIndexed(r, def, index, append(slices.Clone(names), def.Including...))
+}
+
+// addExclusion adds an EXCLUDE constraint, and its index, to the catalog.
+func (d *Planner) addExclusion(r *catalog.Relation, def *ast.Constraint) *catalog.Constraint {
+	d.checkTablespace(def.Tablespace)
+	s := &ast.IndexStmt{AccessMethod: def.AccessMethod, Options: def.Options, Where: def.Where}
+	for _, x := range def.Exclusions {
+		s.Elems = append(s.Elems, x.Elem)
 	}
-	index.Constraint = k.OID
+	index := d.readIndex(r, s)
+	index.Include = d.keyColumns(r, def, def.Including, "exclusion")
+	exclusion.Constraint{Analyzer: d.Analyzer, Table: r, Index: index}.Declare(def.Exclusions)
+	return d.addIndexed(r, def, index, indexNames(index, r))
+}
+
+// addIndexed adds a constraint with its index, whose columns have some names.
+func (d *definer) addIndexed(r *catalog.Relation, def *ast.Constraint, index *catalog.Index, names []string) *catalog.Constraint {
+	index.Name = d.keyName(r, def, names)
+	k := d.constrain(r, def, index)
 	k.Index = d.Edit.NewIndex(r, index).OID
 	return k
 }
 
-func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, primary bool, names []string) string {
+// constrain adds the constraint of an index.
+func (d *definer) constrain(r *catalog.Relation, def *ast.Constraint, index *catalog.Index) *catalog.Constraint {
+	k := d.Edit.NewConstraint(r, &catalog.Constraint{
+		Name: index.Name, Kind: catalog.Exclusion, Index: index.OID, Validated: true,
+		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred,
+	})
+	if index.Primary {
+		k.Kind = catalog.PrimaryKey
+	} else if index.Unique {
+		k.Kind = catalog.Unique
+	}
+	for _, key := range index.Columns {
+		k.Columns = append(k.Columns, key.Num)
+	}
+	index.Constraint, index.Deferrable = k.OID, k.Deferrable
+	return k
+}
+
+func (d *definer) keyName(r *catalog.Relation, def *ast.Constraint, names []string) string {
 	if def.Name != "" {
 		d.explicitName(r, def.Name)
 		if d.Edit.NameTaken(r.Schema, def.Name) {
@@ -106,8 +136,11 @@ func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, primary bool
 		}
 		return def.Name
 	}
-	if primary {
+	switch def.Kind {
+	case ast.ConstraintPrimary:
 		return d.RelationName(r.Schema, r.Name, "", "pkey")
+	case ast.ConstraintExclusion:
+		return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "excl")
 	}
 	return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "key")
 }
@@ -147,30 +180,21 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 		d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is a partial index", def.IndexName).
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))
 	}
-	k := &catalog.Constraint{Name: def.Name, Kind: catalog.Unique, Index: index.OID, Validated: true}
+
 	for _, key := range index.Columns {
 		if key.Num == 0 {
 			d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
-		k.Columns = append(k.Columns, key.Num)
 		if primary {
 			r.ColumnByNum(key.Num).NotNull = true
 		}
 	}
-	if primary {
-		k.Kind, index.Primary = catalog.PrimaryKey, true
+	if index.Primary = primary; def.Name != "" && def.Name != index.Name {
+		d.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, def.Name)
+		index.Name = def.Name
 	}
-	switch {
-	case k.Name == "":
-		k.Name = index.Name
-	case k.Name != index.Name:
-		d.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, k.Name)
-		index.Name = k.Name
-	}
-	d.Edit.NewConstraint(r, k)
-	index.Constraint = k.OID
-	return k
+	return d.constrain(r, def, index)
 }
 
 // checkIndexable refuses types that the access method has no operator class for.
@@ -243,6 +267,9 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 		if pk == nil {
 			d.Failf(-1, pgerr.UndefinedObject, "there is no primary key for referenced table \"%s\"", ref.Name)
 		}
+		if pk.Deferrable {
+			d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable primary key for referenced table \"%s\"", ref.Name)
+		}
 		k.RefColumns, k.Index = slices.Clone(pk.Columns), pk.Index
 		return
 	}
@@ -252,6 +279,9 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 			k.Index = i.OID
 			return
 		}
+	}
+	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
+		d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
 	}
 	d.Failf(-1, pgerr.InvalidForeignKey, "there is no unique constraint matching given keys for referenced table \"%s\"", ref.Name)
 }
@@ -286,16 +316,19 @@ func fkAction(a ast.FKAction) byte {
 // checkForeignForm refuses what SQLite's foreign keys cannot do, and types that
 // do not compare.
 func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
-	switch {
-	case def.Match == ast.MatchPartial:
+	switch def.Match {
+	case ast.MatchPartial:
 		d.Failf(-1, pgerr.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
-	case def.Match == ast.MatchFull && len(k.Columns) > 1:
-		d.Fail(-1, pgerr.Unsupported("MATCH FULL over several columns is not supported"))
-	case len(def.OnDeleteColumns) > 0:
-		d.Fail(-1, pgerr.Unsupported("column lists of ON DELETE SET are not supported"))
-	}
-	if def.Match == ast.MatchFull {
+	case ast.MatchFull:
 		k.Match = 'f'
+	}
+	for n, num := range d.foreignColumns(r, def.OnDeleteColumns) {
+		if !slices.Contains(k.Columns, num) {
+			d.Failf(-1, pgerr.InvalidColumnReference, "column \"%s\" referenced in ON DELETE SET action must be part of foreign key", def.OnDeleteColumns[n])
+		}
+		if !slices.Contains(k.SetColumns, num) {
+			k.SetColumns = append(k.SetColumns, num)
+		}
 	}
 	for n, num := range k.Columns {
 		c, to := r.ColumnByNum(num), ref.ColumnByNum(k.RefColumns[n])

@@ -39,6 +39,9 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 	}
 	r := d.Edit.Relation(found.OID)
 	index := d.readIndex(r, s)
+	if index.Method != "btree" && index.Method != "hash" {
+		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented: the index is recorded but not used", index.Method)
+	}
 	if index.Name == "" {
 		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
 	}
@@ -46,7 +49,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 	r.SettleRowID()
 	if index.Physical != "" {
 		d.checkKeySizes(r, index)
-		d.Add(d.IndexOp(r, index))
+		d.Ops = append(d.Ops, d.IndexOps(r, index)...)
 	}
 	return d.Finish()
 }
@@ -114,8 +117,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) {
 	d.Add(emit.Op{SQL: define.RaiseIf(e, "", query)})
 }
 
-// checkMethod refuses access methods that do not exist, and says so where the
-// index does not speed anything up.
+// checkMethod refuses access methods that do not exist, or cannot do what is asked.
 func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
 	if catalog.AccessMethodOID(index.Method) == 0 || index.Method == "heap" {
 		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
@@ -127,8 +129,7 @@ func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
 		if len(s.Elems) > 1 {
 			d.Failf(-1, pgerr.FeatureNotSupported, "access method \"hash\" does not support multicolumn indexes")
 		}
-	default:
-		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented: the index is recorded but not used", index.Method)
+
 	}
 	if index.Unique {
 		d.Failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)

@@ -503,6 +503,8 @@ func (t *newTable) likeIndexes(from *catalog.Relation, numbers map[int16]int16) 
 		switch {
 		case i.Primary:
 			label, name2 = "pkey", ""
+		case i.Excludes != nil:
+			label = "excl"
 		case i.Constraint != 0:
 			label = "key"
 		}

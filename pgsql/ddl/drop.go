@@ -321,8 +321,7 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	for _, ref := range d.Catalog.ReferencingForeignKeys(r.OID) {
 		if !d.gone[ref.Relation.OID] && !d.going[ref.Relation.OID] {
 			text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
-			d.blockers = append(d.blockers, text+" depends on "+name)
-			d.cascades = append(d.cascades, text)
+			d.note(text, name)
 		}
 	}
 	if r.Sequence != nil {
@@ -352,13 +351,17 @@ func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 				continue
 			}
 			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.Describe(table)
-			d.blockers = append(d.blockers, text+" depends on "+name)
-			d.cascades = append(d.cascades, text)
+			d.note(text, name)
 			if d.cascade {
 				d.Edit.SetDefault(d.Edit.Relation(table.OID).Columns[c.Num-1], "")
 			}
 		}
 	}
+}
+
+// note takes down that an object depends on one that goes.
+func (d *dropper) note(object, on string) {
+	d.blockers, d.cascades = append(d.blockers, object+" depends on "+on), append(d.cascades, object)
 }
 
 // report raises 2BP01 for RESTRICT, or tells what CASCADE drops.
@@ -428,8 +431,7 @@ func (d *dropper) dropIndexRoot(r root) {
 			continue
 		}
 		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
-		d.blockers = append(d.blockers, text+" depends on "+r.name)
-		d.cascades = append(d.cascades, text)
+		d.note(text, r.name)
 		if d.cascade {
 			d.DropForeignKey(ref)
 		}

@@ -105,8 +105,7 @@ func (d *dropper) dropDependentFunction(f *catalog.Function, on string) {
 		return
 	}
 	text := "function " + d.signatureText(f)
-	d.blockers = append(d.blockers, text+" depends on "+on)
-	d.cascades = append(d.cascades, text)
+	d.note(text, on)
 	d.dropFunction(f, text)
 }
 

@@ -49,8 +49,7 @@ func (d *dropper) extensionsOfSchema(schema uint32, on string) (list []dependent
 		}
 		list = append(list, dependent{x.OID, func() {
 			if text := "extension " + x.Name; !d.gone[x.OID] {
-				d.blockers = append(d.blockers, text+" depends on "+on)
-				d.cascades = append(d.cascades, text)
+				d.note(text, on)
 				d.dropExtension(x)
 			}
 		}})

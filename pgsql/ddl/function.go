@@ -91,7 +91,7 @@ func (d callable) redefineUsers(f *catalog.Function) {
 				changed := d.Edit.Relation(r.OID)
 				later = append(later, func() {
 					d.AddSQL("DROP INDEX " + i.Physical)
-					d.Add(d.IndexOp(changed, i))
+					d.Ops = append(d.Ops, d.IndexOps(changed, i)...)
 				})
 			}
 		}

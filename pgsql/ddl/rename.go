@@ -223,7 +223,7 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 	if changed.Constraint(s.NewName) != nil {
 		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", s.NewName, r.Name)
 	}
-	if k.Kind == catalog.PrimaryKey || k.Kind == catalog.Unique {
+	if k.OwnsIndex() {
 		if d.Edit.NameTaken(r.Schema, s.NewName) {
 			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 		}

@@ -190,8 +190,7 @@ func (d *dropper) typesOf(schema uint32) []*catalog.Type {
 // dropDependentType notes that a type goes because of something else.
 func (d *dropper) dropDependentType(t *catalog.Type, on string) {
 	text := "type " + d.typeText(t.OID)
-	d.blockers = append(d.blockers, text+" depends on "+on)
-	d.cascades = append(d.cascades, text)
+	d.note(text, on)
 	d.dropType(t, text)
 }
 
@@ -215,8 +214,7 @@ func (d *dropper) useOfType(text, name string, u typeUser) {
 	if slices.Contains(d.cascades, text) {
 		return
 	}
-	d.blockers = append(d.blockers, text+" depends on "+name)
-	d.cascades = append(d.cascades, text)
+	d.note(text, name)
 	d.typeUsers = append(d.typeUsers, u)
 }
 

@@ -9,11 +9,12 @@ import (
 // is not "".
 func (d *Definer) indexSQL(r *catalog.Relation, i *catalog.Index, where string) string {
 	b := append(make([]byte, 0, 128), "CREATE "...)
-	if i.Unique {
+	if i.Immediate() {
 		b = append(b, "UNIQUE "...)
 	}
 	b = append(b, "INDEX "+i.Physical+" ON "+r.Physical+" ("...)
-	for n, key := range i.Columns {
+	for n, at := range i.StoredOrder() {
+		key := i.Columns[at]
 		if n > 0 {
 			b = append(b, ", "...)
 		}
@@ -44,7 +45,7 @@ func (d *Definer) indexKeySQL(r *catalog.Relation, i *catalog.Index, key catalog
 			sql = "+" + sql // by itself SQLite would take a text for the name of a column
 		}
 	}
-	if i.NullsNotDistinct && i.Unique {
+	if i.NullsNotDistinct && i.Immediate() {
 		marker := "x''"
 		if types.StrictDecl(key.Type) == "BLOB" {
 			marker = "''"

@@ -24,21 +24,24 @@ func (d *Definer) DropTables(names []string) {
 	d.Add(op)
 }
 
-// IndexOp creates the physical index.
-func (d *Definer) IndexOp(r *catalog.Relation, i *catalog.Index) emit.Op {
+// IndexOps creates the physical index, and checks its constraint.
+func (d *Definer) IndexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	op := emit.Op{}
-	if i.Unique {
+	if i.Immediate() {
 		op.Step, op.Params = emit.MakeUniqueIndex, []types.Value{}
 	}
 	where := ""
 	if i.Where != "" {
 		where = d.PhysicalExpr(r, i.Where)
-		if i.Unique {
+		if i.Immediate() {
 			op.Params = append(op.Params, types.TextValue(where))
 		}
 	}
 	op.SQL = d.indexSQL(r, i, where)
-	return op
+	if i.Asserted() {
+		return []emit.Op{op, {SQL: d.raiseConflict(r, i)}}
+	}
+	return []emit.Op{op}
 }
 
 // AddSQL adds a physical statement.

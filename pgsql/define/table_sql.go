@@ -15,7 +15,7 @@ import (
 func (d *Definer) CreateIndexes(r *catalog.Relation) {
 	for _, i := range r.Indexes {
 		if i.Physical != "" {
-			d.Add(d.IndexOp(r, i))
+			d.Ops = append(d.Ops, d.IndexOps(r, i)...)
 		}
 	}
 }
@@ -134,6 +134,9 @@ func (d *Definer) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name
 			d.Effects |= effect.Defers
 		}
 	}
+	if mixed := MixesNulls(r, k); mixed != "" {
+		sql += ", CONSTRAINT m" + k.Physical()[1:] + " CHECK (NOT " + mixed + ")"
+	}
 	return sql
 }
 
@@ -164,4 +167,13 @@ func (d *Definer) RefuseCalls(x tree.Expr) {
 		}
 		return true
 	})
+}
+
+// MixesNulls is the condition under which a row violates MATCH FULL, "" where none can.
+func MixesNulls(r *catalog.Relation, k *catalog.Constraint) string {
+	if k.Match != 'f' || len(k.Columns) == 1 {
+		return ""
+	}
+	list := physicalColumns(r, k.Columns)
+	return "(coalesce(" + list + ") IS NOT NULL AND (" + strings.ReplaceAll(list, ",", " IS NULL OR") + " IS NULL))"
 }

@@ -106,7 +106,7 @@ func KeyAlone(r *tree.Entry, where tree.Expr) bool {
 		return true
 	}
 	for _, ix := range r.Relation.Indexes {
-		if ix.Unique && ix.Where == "" && len(ix.Columns) == terms &&
+		if ix.Immediate() && ix.Where == "" && len(ix.Columns) == terms &&
 			!slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool { return !fixed[c.Num] }) {
 			return true
 		}

@@ -63,17 +63,18 @@ type RowChange struct {
 	Event    catalog.TriggerType
 	Slots    int // of a frame
 
-	Find      *Formula   // a frame for each row; of ON CONFLICT and of an action, given the frame of their cause
-	Skips     bool       // Find leaves out rows that others have locked
-	Where     *Formula   // of ON CONFLICT DO UPDATE
-	Values    []*Formula // new values that are computed when it is the row's turn
-	Sets      []int      // slots that the statement assigns
-	Generated *Formula
-	Checks    []RowCheck // WITH CHECK OPTION
-	Conflict  *RowChange // of the row that is in the way; without an Event for DO NOTHING
-	Returning *Formula
-	Triggers  []RowTrigger // that the event fires, by name
-	Keys      []Reference  // foreign keys, at either end
+	Find       *Formula   // a frame for each row; of ON CONFLICT and of an action, given the frame of their cause
+	Skips      bool       // Find leaves out rows that others have locked
+	Where      *Formula   // of ON CONFLICT DO UPDATE
+	Values     []*Formula // new values that are computed when it is the row's turn
+	Sets       []int      // slots that the statement assigns
+	Generated  *Formula
+	Checks     []RowCheck // WITH CHECK OPTION
+	Conflict   *RowChange // of the row that is in the way; without an Event for DO NOTHING
+	Returning  *Formula
+	Triggers   []RowTrigger // that the event fires, by name
+	Keys       []Reference  // foreign keys, at either end
+	Exclusions []Exclusion
 
 	// The parts that write. WriteMany claims no keys: the log finds out who was first.
 	Write, WriteMany int
@@ -119,7 +120,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 	seen := map[action]bool{}
 	var reach func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool)
 	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
-		if len(fired(rel, event, sets)) > 0 {
+		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 {
 			a.Steps.DemandRows()
 		}
 		for _, ref := range a.referring(rel, event, sets) {
@@ -129,8 +130,8 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 			}
 			seen[act] = true
 			st.relyOn(ref.Relation) // it may get triggers
-			if act.kind() == 'd' {
-				a.Steps.DemandRows() // SQLite does not know the defaults
+			if act.kind() == 'd' || ref.Constraint.SetColumns != nil {
+				a.Steps.DemandRows() // SQLite does not know the defaults, and sets all columns
 			}
 			reach(ref.Relation, act.causes(), act.sets)
 		}

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
+	"polyreme/pgsql/exclusion"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/trigger"
 	"polyreme/pgsql/types"
@@ -241,6 +242,7 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	many.Effects = few.Effects
 	c.Write, c.WriteMany = c.add(&few), c.add(&many)
 	c.references(changes)
+	c.exclusions(changes)
 }
 
 // overRow analyzes expressions of the catalog over the new row.
@@ -332,32 +334,19 @@ func (c *changing) conflict(i *tree.Insert) *RowChange {
 // sameKey is the condition for a row of the target to be in the way of the new one; nil where none
 // can be.
 func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
-	s := &analyze.Scope{Items: []analyze.Item{analyze.ItemOf(c.target)}}
-	ofNew := func(x tree.Expr) tree.Expr {
-		return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
-			if v, ok := y.(*tree.Var); ok && v.Entry == c.target {
-				return inSlot(c.New(v.Col), c.Columns[v.Col])
-			}
-			return nil
-		})
-	}
 	some := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
 	for _, index := range c.Relation.Indexes {
-		if !index.Unique || k.Arbiter != 0 && k.Arbiter != index.OID {
+		if !index.Unique && index.Excludes == nil || k.Arbiter != 0 && k.Arbiter != index.OID {
 			continue
 		}
-		op, same := "=", tree.Expr(nil)
-		if index.NullsNotDistinct {
-			op = "IS"
+		if index.Deferrable {
+			e := pgerr.New(pgerr.ObjectNotInPrerequisiteState, "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+			e.Schema, e.Table, e.Constraint = c.Relation.SchemaName, c.Relation.Name, index.Name
+			c.Fail(-1, e)
 		}
-		for _, key := range (analyze.Modifier{Analyzer: c.Analyzer}).IndexKeys(s, c.target, index) {
-			same = tree.Both(same, equal(key, op, ofNew(key)))
-		}
-		if index.Where != "" {
-			only := c.CatalogExpr(s, index.Where)
-			same = tree.Both(same, tree.Both(only, ofNew(only)))
-		}
-		some.Args = append(some.Args, same)
+		by := exclusion.Constraint{Analyzer: c.Analyzer, Table: c.Relation, Index: index}
+		row := by.RowOf(c.target)
+		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newColumn)))
 	}
 	if len(some.Args) == 0 {
 		return nil

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/tree"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -117,13 +116,4 @@ func (p rowPlanner) add(part *Statement) int {
 // inSlot is the value of a column that the frame has.
 func inSlot(slot int, c *catalog.Column) tree.Expr {
 	return &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: ^slot}
-}
-
-// equal compares two values as an index over the first does. op is SQLite's = or IS.
-func equal(x tree.Expr, op string, y tree.Expr) tree.Expr {
-	sql := "($1 " + op + " $2)"
-	if c := types.Collation(x.Type()); c != "" {
-		sql = "($1 " + op + " $2 COLLATE " + c + ")"
-	}
-	return &tree.Template{Base: tree.TypedBool(-1), SQL: sql, Args: []tree.Expr{x, y}}
 }

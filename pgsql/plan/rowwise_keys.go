@@ -38,7 +38,12 @@ func (a action) causes() catalog.TriggerType {
 	return catalog.OnUpdate
 }
 
-func (a action) sets(c *catalog.Column) bool { return slices.Contains(a.Constraint.Columns, c.Num) }
+func (a action) sets(c *catalog.Column) bool {
+	if some := a.Constraint.SetColumns; some != nil && a.event == catalog.OnDelete {
+		return slices.Contains(some, c.Num)
+	}
+	return slices.Contains(a.Constraint.Columns, c.Num)
+}
 
 // referring returns the foreign keys from which an event may take what they refer to.
 func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
@@ -104,8 +109,9 @@ func (c *changing) action(act action, places []int) *RowChange {
 	var set []tree.Assignment
 	for i, num := range act.Constraint.Columns {
 		column, key := act.Relation.ColumnByNum(num), c.Columns[places[i]]
-		q.Where = tree.Both(q.Where, equal(tree.VarOf(rows, num), "=", inSlot(c.Old(places[i]), key)))
+		q.Where = tree.Both(q.Where, tree.Compare(tree.VarOf(rows, num), "=", inSlot(c.Old(places[i]), key)))
 		switch {
+		case !act.sets(column):
 		case act.kind() == 'd':
 			set = append(set, tree.Assignment{Column: column, X: analyze.Modifier{Analyzer: c.Analyzer}.DefaultOf(column)})
 		case act.kind() == 'n':

@@ -340,15 +340,15 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 		return "", false
 	}
 	printer := catalog.Printer{Catalog: t.cat, Path: t.path, Expr: func(text string, pretty bool) string { return PrintExpr(nil, nil, text, pretty) }}
-	names, values := make([]string, len(t.values)), make([]string, len(t.values))
+	values := make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
 		if index.NullsNotDistinct && define.StandsForNull(c.Type, v) {
 			v = types.Value{}
 		}
-		names[i], values[i] = printer.IndexColumn(t.rel, index, i, true), t.valueText(c.Type, c.Typmod, v)
+		values[i] = t.valueText(c.Type, c.Typmod, v)
 	}
-	return pairText(names, values), true
+	return pairText([]string{printer.KeyNames(t.rel, index)}, values), true
 }
 
 func (t *translation) valueText(oid types.OID, typmod int32, v types.Value) string {
@@ -363,6 +363,10 @@ func pairText(names, values []string) string {
 }
 
 func (t *translation) check() *pgerr.Error {
+	if _, ok := physicalOID(t.raw.Constraint, 'm'); ok {
+		t.raw = &pgerr.Error{Constraint: "f" + t.raw.Constraint[1:]}
+		return t.foreignKey().WithDetail(define.MixedNulls)
+	}
 	if oid, ok := physicalOID(t.raw.Constraint, 'k'); ok {
 		if rel, k := t.cat.ConstraintByOID(oid); k != nil {
 			t.rel = rel

@@ -103,3 +103,12 @@ func ConstInt(x Expr) (int64, bool) {
 	}
 	return c.Val.Int64(), true
 }
+
+// Compare compares two values as an index over the first does. op is SQLite's.
+func Compare(x Expr, op string, y Expr) Expr {
+	sql := "($1 " + op + " $2)"
+	if c := types.Collation(x.Type()); c != "" {
+		sql = "($1 " + op + " $2 COLLATE " + c + ")"
+	}
+	return &Template{Base: TypedBool(-1), SQL: sql, Args: []Expr{x, y}}
+}

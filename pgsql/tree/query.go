@@ -357,7 +357,7 @@ func UniqueMatch(r *Entry, cond Expr) bool {
 		return true
 	}
 	for _, ix := range r.Relation.Indexes {
-		if !ix.Unique || ix.Where != "" {
+		if !ix.Immediate() || ix.Where != "" {
 			continue
 		}
 		all := true

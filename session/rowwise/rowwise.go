@@ -4,7 +4,7 @@
 //	BEFORE STATEMENT triggers                                       triggers.go
 //	the rows are found, and locked                                  rows.go
 //	for each: its values, BEFORE ROW triggers, the write, RETURNING
-//	actions of foreign keys, which are such changes too; checks     keys.go
+//	actions of foreign keys, which are such changes too; checks     keys.go, assert.go
 //	AFTER ROW and AFTER STATEMENT triggers                          triggers.go
 //
 // All of it runs once, on the client's node, as statements of its transaction. The log has the rows.
@@ -54,7 +54,7 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 	r.params, r.began = make([]types.Value, r.Params), r.tx.Changes()
 	copy(r.params, p.Params)
 	r.result.Rows.Columns = len(p.Plan.Result)
-	for _, phase := range [...]func() error{r.before, r.stages, r.act, r.check, r.after} {
+	for _, phase := range [...]func() error{r.before, r.stages, r.act, r.exclude, r.check, r.after} {
 		if err := phase(); err != nil {
 			return raftlog.StatementResult{}, err
 		}
@@ -111,8 +111,8 @@ func (r *run) show(rows [][]types.Value, err error) error {
 	return err
 }
 
-// query runs a formula on a frame.
-func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+// arguments are the parameters of a formula on a frame.
+func (r *run) arguments(f *plan.Formula, in frame) []types.Value {
 	params := make([]types.Value, len(f.Params))
 	for i, n := range f.Params {
 		if n > 0 {
@@ -121,6 +121,12 @@ func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error)
 			params[i] = in[^n]
 		}
 	}
+	return params
+}
+
+// query runs a formula on a frame.
+func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+	params := r.arguments(f, in)
 	if f.Part == plan.NoPart {
 		return [][]types.Value{params}, nil
 	}
