@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -61,7 +62,7 @@ func (s *Session) findConstraints(cat *catalog.Catalog, name *ast.RangeVar, defe
 					if deferred && !k.Deferrable {
 						return pgerr.New(pgerr.WrongObjectType, "constraint %q is not deferrable", name.Name)
 					}
-					found, *list = true, append(*list, k.OID)
+					found, *list = true, append(*list, withPartitions(cat, rel, k)...)
 				}
 			}
 		}
@@ -70,4 +71,17 @@ func (s *Session) findConstraints(cat *catalog.Catalog, name *ast.RangeVar, defe
 		}
 	}
 	return pgerr.New(pgerr.UndefinedObject, "constraint %q does not exist", name.Name)
+}
+
+// withPartitions returns a constraint and those that partitions have by it.
+func withPartitions(cat *catalog.Catalog, rel *catalog.Relation, k *catalog.Constraint) []uint32 {
+	all := []uint32{k.OID}
+	for _, partition := range cat.Family(rel) {
+		for _, below := range partition.Constraints {
+			if slices.Contains(all, below.Parent) {
+				all = append(all, below.OID)
+			}
+		}
+	}
+	return all
 }

@@ -132,7 +132,11 @@ func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) er
 		if err != nil {
 			return err
 		}
-		items = append(items, locks.Item{Key: locks.Key{Relation: rel.OID, Whole: true}, Mode: m})
+		for _, table := range cat.Family(rel) {
+			if table == rel || !name.Only {
+				items = append(items, locks.Item{Key: locks.Key{Relation: table.OID, Whole: true}, Mode: m})
+			}
+		}
 	}
 	wait := locks.Block
 	if t.NoWait {

@@ -125,21 +125,30 @@ func errSchemaUnstable() error {
 // readValidated runs a query in the workspace and adds it to what the log
 // validates.
 func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
+	rows, err := t.validate(ctx, p, 0)
+	if err == nil {
+		p.Rows = NewValueRows(rows)
+	}
+	return err
+}
+
+// validate makes a query a step, and returns its rows. sets is that of its operation.
+func (t *Transaction) validate(ctx context.Context, p *Portal, sets int) (rows raftlog.Rows, err error) {
 	if err := t.enter(ctx); err != nil {
-		return err
+		return rows, err
 	}
 	if err := t.freshPlan(ctx, p); err != nil {
-		return err
+		return rows, err
 	}
 	running := []raftlog.Operation{p.Plan.Validated(t.script.Number, p.Plan.SQL, p.Params)}
+	running[0].Sets = sets
 	result, err := t.run(ctx, t.environment(p.Plan), running)
 	if err != nil {
-		return err
+		return rows, err
 	}
 	running[0].Returns = false // the log needs the digest only
 	t.note(p).Operations = running
-	p.Rows = NewValueRows(result.Rows)
-	return nil
+	return result.Rows, nil
 }
 
 // readWorkspace starts a query that sees what the transaction did.

@@ -78,42 +78,45 @@ func (c *Client) runRowwise(ctx context.Context, p *Portal) (result raftlog.Stat
 // Rowwise is a transaction as such a write sees it.
 type Rowwise struct{ *Transaction }
 
-// Claim locks the rows that a change is about. find returns their rowids, given those that are to be
-// skipped; it is called again where others had them. The result is their places, which stay the same
-// where the transaction moves.
-func (t Rowwise) Claim(ctx context.Context, p *Portal, of *plan.RowChange, find func(locked []int64) ([]int64, error)) ([]int64, error) {
-	w := writing{Transaction: t.Transaction, Portal: p}
-	var locked []int64
-	for range claimRounds {
-		rows, err := find(locked)
-		if err != nil || len(rows) == 0 {
-			return nil, err
-		}
-		wait := locks.Block
-		if of.Skips {
-			wait = locks.Skip
-		}
-		g, taken, err := w.claimRows(ctx, slices.Compact(slices.Sorted(slices.Values(rows))), wait)
-		again := len(taken) > 0
-		if err == nil && again {
-			locked, err = w.lockedRows(ctx, p.Plan.Target, append(locked, taken...))
-		} else if err == nil {
-			again, err = t.catchLocks(ctx, g)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if !again {
-			for i, row := range rows {
-				rows[i] = t.PlaceOf(of, row)
-			}
-			return rows, nil
-		}
-	}
-	return nil, errChangedTooOften
+// Found are rows of one table, by their rowids.
+type Found struct {
+	Write *plans.Plan // the part that is to change them
+	Rows  []int64
 }
 
-// PlaceOf is the place of a row that a query has just found.
+// Claim locks the rows that a change is about. find returns them, given those by table that are to be
+// skipped; it is called again where others had them.
+func (t Rowwise) Claim(ctx context.Context, skips bool, find func(locked map[uint32][]int64) ([]Found, error)) error {
+	locked, wait := map[uint32][]int64{}, locks.Block
+	if skips {
+		wait = locks.Skip
+	}
+	for range claimRounds {
+		found, err := find(locked)
+		if err != nil || len(found) == 0 {
+			return err
+		}
+		newest, again := locks.Grant{}, false
+		for _, of := range found {
+			w, table := writing{Transaction: t.Transaction, Portal: &Portal{Plan: of.Write}}, of.Write.Target
+			g, taken, err := w.claimRows(ctx, slices.Compact(slices.Sorted(slices.Values(of.Rows))), wait)
+			if err == nil && len(taken) > 0 {
+				again = true
+				locked[table], err = w.lockedRows(ctx, table, append(locked[table], taken...))
+			}
+			if err != nil {
+				return err
+			}
+			newest.AsNewAs, newest.Unlocked = max(newest.AsNewAs, g.AsNewAs), max(newest.Unlocked, g.Unlocked)
+		}
+		if moved, err := t.catchLocks(ctx, newest); err != nil || !moved && !again {
+			return err
+		}
+	}
+	return errChangedTooOften
+}
+
+// PlaceOf is the place of a row that a query has just found. It stays where the transaction moves.
 func (t Rowwise) PlaceOf(of *plan.RowChange, rowid int64) int64 {
 	return t.place.workspace.PlaceOf(of.Relation.Physical, rowid)
 }
@@ -148,21 +151,19 @@ func (t Rowwise) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows
 	return nil
 }
 
-// Assert runs the query of a constraint, and returns so many columns of the row that violates it, or
-// nil. COMMIT fails if it finds one at its place in the log.
-func (t Rowwise) Assert(ctx context.Context, p *Portal, columns int) ([]types.Value, error) {
-	if err := cmp.Or(t.checkRoom(), t.readValidated(ctx, p)); err != nil {
+// Assert runs the query of a constraint for so many sets of parameters, and returns a row that violates
+// it, or nil. COMMIT fails if it finds one at its place in the log.
+func (t Rowwise) Assert(ctx context.Context, p *Portal, sets int) ([]types.Value, error) {
+	if err := t.checkRoom(); err != nil {
 		return nil, err
 	}
-	defer p.Close()
-	if found, err := p.Rows.Next(); !found {
-		return nil, err
+	rows, err := t.validate(ctx, p, sets)
+	if found := NewValueRows(rows); err == nil {
+		if more, _ := found.Next(); more {
+			return found.Row(), nil
+		}
 	}
-	row := make([]types.Value, columns)
-	for i := range row {
-		row[i] = p.Rows.Column(i).Clone()
-	}
-	return row, nil
+	return nil, err
 }
 
 // Dangles tells whether any foreign key misses a row.

@@ -278,6 +278,10 @@ func aggregateForbidden(c Clause) string {
 		return "column generation expressions"
 	case InTriggerWhen:
 		return "trigger WHEN conditions"
+	case InPartitionKey:
+		return "partition key expressions"
+	case InPartitionBound:
+		return "partition bound"
 	case InUsing:
 		return "transform expressions"
 	case inMergeWhen:

@@ -139,14 +139,15 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	var r *tree.Entry
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
-		if slices.Contains(c.updated, rel) {
-			c.Steps.DemandRows()
-		}
+
 		if rel.View != nil && rel.View.Empty {
 			c.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
 		}
 		r = c.RelationEntry(c.s, rel)
+		if c.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
+			c.Steps.DemandRows()
+		}
 		c.Effects |= effect.Reads
 	case catalog.KindView:
 		r = c.viewEntry(rel, rv.Pos())

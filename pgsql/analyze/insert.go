@@ -274,7 +274,7 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 		if k.Kind == catalog.Exclusion && c.Update {
 			m.Failf(-1, pgerr.WrongObjectType, "ON CONFLICT DO UPDATE not supported with exclusion constraints")
 		}
-		if !k.OwnsIndex() {
+		if !k.OwnsIndex() || rel.IndexByOID(k.Index).Invalid {
 			m.Failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
 		}
 		c.Arbiter, c.Keys = k.Index, m.IndexKeys(s, c.Index, rel.IndexByOID(k.Index))
@@ -289,7 +289,7 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 		where = m.CoerceBool(m.ExprIn(s, in.Where, InIndexPredicate), "WHERE")
 	}
 	for _, ix := range rel.Indexes {
-		if !ix.Unique {
+		if !ix.Unique || ix.Invalid {
 			continue
 		}
 		var only tree.Expr

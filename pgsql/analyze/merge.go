@@ -30,7 +30,7 @@ type merging struct {
 func (m Modifier) Merge(s *ast.MergeStmt) *tree.Entry {
 	rel := m.TargetRelation(s.Rel, "merge into")
 	sc, q := m.writeScope(s.With)
-	r := m.targetEntry(sc, s.Rel, rel)
+	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
 	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
 	g.join(q)
 	var last [2]bool

@@ -130,9 +130,12 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 	return s, q
 }
 
-// targetEntry makes the entry of a table that is changed.
-func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation) *tree.Entry {
+// targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
+func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
 	r := m.RelationEntry(s, rel)
+	if m.Descend(r, only); r.Family != nil {
+		m.Steps.DemandRows()
+	}
 	r.Target = true
 	m.applyAlias(r, rv.Alias)
 	return r

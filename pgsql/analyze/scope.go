@@ -43,6 +43,8 @@ const (
 	InGenerated
 	InUsing
 	InTriggerWhen
+	InPartitionKey
+	InPartitionBound
 )
 
 // Scope is one level of a query: what its names mean.
@@ -223,13 +225,15 @@ func (a *Analyzer) findColumn(s *Scope, name string, pos int) tree.Expr {
 		return found
 	}
 	for i := range s.Items {
-		if it := &s.Items[i]; it.hasCols && it.Entry != nil && len(s.Items) == 1 {
-			if x := a.systemColumn(s, it.Entry, name, pos); x != nil {
-				return x
+		if it := &s.Items[i]; it.hasCols && it.Entry != nil {
+			if x := a.systemColumn(s, it.Entry, name, pos); x != nil && found != nil {
+				a.Failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
+			} else if x != nil {
+				found = x
 			}
 		}
 	}
-	return nil
+	return found
 }
 
 func (a *Analyzer) qualifiedColumn(s *Scope, schema, rel, name string, pos int) tree.Expr {
@@ -316,7 +320,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 	a.checkSystemColumn(s.clause, name, pos)
 	switch name {
 	case "tableoid":
-		return &tree.Const{Base: tree.Typed(types.OidOID, -1, pos), Val: types.IntValue(int64(r.Relation.OID))}
+		return tree.TableOID(r, pos)
 	case "xmin", "xmax", "cmin", "cmax":
 		if r.Relation.System {
 			oid := types.XidOID
@@ -359,6 +363,8 @@ func (b *Builder) checkSystemColumn(in Clause, name string, pos int) {
 	switch {
 	case in == InIndex || in == InIndexPredicate:
 		b.FailSystemIndex()
+	case in == InPartitionKey:
+		b.Failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
 	case name == "tableoid":
 	case in == InCheck:
 		b.Failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)

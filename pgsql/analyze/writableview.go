@@ -39,14 +39,14 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 	if rel == nil || rel.Kind != catalog.KindView {
 		rel = m.TargetRelation(rv, verb)
 		s, q := m.writeScope(w)
-		return s, tableWritten(m.targetEntry(s, rv, rel)), q
+		return s, tableWritten(m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)), q
 	}
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
 	from := c.viewEntry(rel, rv.Pos())
 	var checks []tree.ViewCheck
 	table, columns, shown := m.table(from, verb, false, &checks)
-	if table.View != nil || checks != nil && events[verb] != catalog.OnDelete {
+	if table.View != nil || table.Family != nil || checks != nil && events[verb] != catalog.OnDelete {
 		m.Steps.DemandRows()
 	}
 	table.Owner, table.Target = &s.Level, true

@@ -189,6 +189,9 @@ type Catalog interface {
 	// WritableColumns tells of each column whether it can be written to; nil where the relation
 	// cannot.
 	WritableColumns(oid uint32) []bool
+	// PartitionLinks tells the parent, 0 for the root, and the partitions of a table or an index
+	// that is partitioned or is a partition.
+	PartitionLinks(oid uint32) (parent uint32, partitions []uint32, leaf, ok bool)
 }
 
 // buffer returns the scratch memory, empty. A result in it lives until the next

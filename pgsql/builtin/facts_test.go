@@ -276,3 +276,5 @@ func TestPercentileOfIntervals(t *testing.T) {
 		t.Errorf("percentile_cont = %s", text)
 	}
 }
+
+func (f *facts) PartitionLinks(uint32) (uint32, []uint32, bool, bool) { return 0, nil, false, false }

@@ -48,7 +48,7 @@ func registerSchema(r *registry) {
 	r.native("$1", "pg_relation_filenode")
 	r.native("($1 & 4294967295)", "xid8toxid")
 	r.native("(CASE WHEN $1 IS NOT NULL THEN '' END)", "pg_tablespace_location")
-	r.native("(CASE WHEN $1 IS NULL THEN NULL END)", "pg_column_compression", "pg_partition_root")
+	r.native("(CASE WHEN $1 IS NULL THEN NULL END)", "pg_column_compression")
 	r.scalar("booland_statefunc", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(a[0].Bool() && a[1].Bool()), nil
 	})
@@ -56,8 +56,7 @@ func registerSchema(r *registry) {
 		return types.BoolValue(a[0].Bool() || a[1].Bool()), nil
 	})
 	none := func(*Env, []types.Value) (Rows, error) { return &valueRows{}, nil }
-	r.set("pg_partition_ancestors", "$1", []string{"value"}, none)
-	r.set("pg_partition_tree", "$1", []string{"relid", "parentrelid", "isleaf", "level"}, none)
+	registerPartitions(r)
 	r.set("pg_prepared_xact", "", []string{"transaction", "gid", "prepared", "ownerid", "dbid"}, none)
 	registerZoneTables(r)
 }

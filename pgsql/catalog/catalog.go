@@ -79,6 +79,7 @@ type Catalog struct {
 	constraintUses *versioned[objectName, int]  // how many constraints of the schema have the name
 	referencing    *versioned[uint32, []uint32] // table to the relations with foreign keys to it, sorted
 	viewsOver      *versioned[uint32, []uint32] // relation to the views that read it, sorted
+	children       *versioned[uint32, []uint32] // table to those that inherit from it, sorted
 	ownedSequences *versioned[uint32, []uint32] // table to the sequences that its columns own, sorted
 }
 
@@ -139,6 +140,7 @@ type Relation struct {
 	Triggers    []*Trigger // by name
 	HasTriggers bool       // relhastriggers: it has or had some, or a foreign key at either end
 	RowSecurity RowSecurity
+	Lineage
 }
 
 // RowSecurity is relrowsecurity and relforcerowsecurity. Neither binds a superuser.
@@ -163,6 +165,7 @@ type Column struct {
 	Physical      string // "" when dropped
 	Collation     uint32
 	OwnedSequence uint32 // the serial or identity sequence, 0 none
+	Heritage
 }
 
 // Constraint is a row of pg_constraint.
@@ -183,6 +186,8 @@ type Constraint struct {
 	Deferred    bool
 	Validated   bool
 	NoInherit   bool
+	Parent      uint32 // of a partition's key or foreign key: that of the partitioned table
+	Heritage
 }
 
 // Physical returns the name of a check or foreign key constraint in SQLite.
@@ -222,6 +227,8 @@ type Index struct {
 	Method           string      // "btree", "hash", ...
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
+	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
+	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
 	Options          []string
 }
 

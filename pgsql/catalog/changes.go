@@ -58,7 +58,7 @@ func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 		relationNames: c.relationNames.next(), typeNames: c.typeNames.next(),
 		functions: c.functions.next(), functionNames: c.functionNames.next(),
 		constraintHome: c.constraintHome.next(), constraintUses: c.constraintUses.next(), referencing: c.referencing.next(),
-		viewsOver: c.viewsOver.next(), ownedSequences: c.ownedSequences.next(),
+		viewsOver: c.viewsOver.next(), ownedSequences: c.ownedSequences.next(), children: c.children.next(),
 	}
 	if len(by.schemas) > 0 {
 		next.schemas = maps.Clone(c.schemas)

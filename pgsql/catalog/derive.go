@@ -103,6 +103,9 @@ func (r *Relation) references(c *Catalog, note func(l *versioned[uint32, []uint3
 			note(c.viewsOver, d.Relation)
 		}
 	}
+	for _, parent := range r.Parents {
+		note(c.children, parent)
+	}
 	if r.Sequence != nil && r.Sequence.OwnedBy != 0 {
 		note(c.ownedSequences, r.Sequence.OwnedBy)
 	}
@@ -166,6 +169,10 @@ func indexRelation(r *Relation, i *Index) *Relation {
 		Options:     i.Options,
 		Version:     r.Version,
 		System:      r.System,
+		Lineage:     Lineage{Key: r.Key, HasSubclass: r.Key != nil && r.HasSubclass},
+	}
+	if i.Parent != 0 {
+		relation.Parents = []uint32{i.Parent}
 	}
 	for n, key := range i.Columns {
 		relation.Columns = append(relation.Columns, &Column{

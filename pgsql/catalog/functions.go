@@ -299,6 +299,9 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 			return p.IndexColumn(r, i, sub-1, pretty), true
 		}
 		return p.Index(r, i, pretty), true
+	case "partkey", "partition_constraint":
+		text = p.partitioning(what, c.RelationByOID(oid))
+		return text, text != ""
 	case "trigger":
 		return p.trigger(oid, pretty)
 	case "view":

@@ -44,6 +44,8 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_index", l.readIndexes},
 		{"pg_constraint", l.readConstraints},
 		{"pg_trigger", l.readTriggers},
+		{"pg_inherits", l.readParents},
+		{"pg_partitioned_table", l.readPartitionKeys},
 		{"pg_description", l.readComments},
 	}
 	for _, step := range steps {
@@ -182,7 +184,7 @@ func (l *loader) schema(oid uint32) *Schema {
 
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
-	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity`
+	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -221,6 +223,9 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 		Persistence: charOf(v[5]), Kind: charOf(v[6]), Options: textsOf(v[8]),
 		HasTriggers: v[9].Bool(), RowSecurity: RowSecurity{v[11].Bool(), v[12].Bool()}, Columns: make([]*Column, v[7].Int64()),
 	}
+	if r.HasSubclass, r.Bound = v[13].Bool(), parseBound(stringOf(v[14])); r.Kind == kindPartitioned {
+		r.Kind = KindTable
+	}
 	if r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}
 	}
@@ -234,7 +239,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 
 func (l *loader) readColumns() error {
 	columns := `attrelid, attname, atttypid, attnum, atttypmod, attnotnull, attidentity, attgenerated,
-		attisdropped, attcollation`
+		attisdropped, attcollation, attinhcount, attislocal`
 	err := l.changed(columns, "pg_attribute ON attrelid = relation AND attnum > 0", func(v []types.Value) error {
 		return l.column(l.relations[oidOf(v[0])], v)
 	})
@@ -251,7 +256,7 @@ func (l *loader) column(r *Relation, v []types.Value) error {
 	column := &Column{
 		Name: stringOf(v[1]), Type: types.OID(oidOf(v[2])), Num: shortOf(v[3]), Typmod: int32(v[4].Int64()),
 		NotNull: v[5].Bool(), Identity: charOf(v[6]), Generated: charOf(v[7]), Dropped: v[8].Bool(),
-		Collation: oidOf(v[9]),
+		Collation: oidOf(v[9]), Heritage: Heritage{shortOf(v[10]), !v[11].Bool()},
 	}
 	if r == nil || int(column.Num) > len(r.Columns) {
 		return fmt.Errorf("relation %d: no column %d", oidOf(v[0]), column.Num)
@@ -362,7 +367,7 @@ func (l *loader) ownSequences() {
 
 func (l *loader) readIndexes() error {
 	columns := `indexrelid, indrelid, indnkeyatts, indisunique, indnullsnotdistinct, indisprimary, indimmediate,
-		indkey, indcollation, indclass, indoption, indexprs, indpred, relam`
+		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid`
 	return l.changed(columns, "pg_index ON indrelid = relation CROSS JOIN pg_class ON oid = indexrelid", func(v []types.Value) error {
 		relation, r := l.indexes[oidOf(v[0])], l.relations[oidOf(v[1])]
 		if relation == nil || r == nil {
@@ -371,7 +376,7 @@ func (l *loader) readIndexes() error {
 		i := &Index{
 			OID: relation.OID, Table: r.OID, Name: relation.Name, Physical: IndexPhysical(relation.OID),
 			Unique: v[3].Bool(), NullsNotDistinct: v[4].Bool(), Primary: v[5].Bool(), Deferrable: !v[6].Bool(),
-			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options,
+			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)
@@ -405,7 +410,7 @@ func (l *loader) indexKeys(relation *Relation, i *Index, v []types.Value) {
 
 func (l *loader) readConstraints() error {
 	columns := `oid, conname, contype, condeferrable, condeferred, convalidated, conrelid, conindid, confrelid,
-		confupdtype, confdeltype, confmatchtype, connoinherit, conkey, confkey, conbin, confdelsetcols, conexclop`
+		confupdtype, confdeltype, confmatchtype, connoinherit, conkey, confkey, conbin, confdelsetcols, conexclop, conparentid, coninhcount, conislocal`
 	return l.changed(columns, "pg_constraint ON conrelid = relation", func(v []types.Value) error {
 		r := l.relations[oidOf(v[6])]
 		if r == nil {
@@ -415,6 +420,7 @@ func (l *loader) readConstraints() error {
 			OID: oidOf(v[0]), Name: stringOf(v[1]), Kind: charOf(v[2]), Deferrable: v[3].Bool(), Deferred: v[4].Bool(),
 			Validated: v[5].Bool(), Index: oidOf(v[7]), RefRelation: oidOf(v[8]),
 			Columns: shortsOf(v[13]), RefColumns: shortsOf(v[14]), Expr: stringOf(v[15]), SetColumns: shortsOf(v[16]),
+			Parent: oidOf(v[18]), Heritage: Heritage{shortOf(v[19]), !v[20].Bool()},
 		}
 		switch k.Kind {
 		case ForeignKey:

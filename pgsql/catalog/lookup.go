@@ -189,6 +189,11 @@ func (r *Relation) Column(name string) *Column {
 	return nil
 }
 
+// LiveColumns returns those that are not dropped, in a slice of their own.
+func (r *Relation) LiveColumns() []*Column {
+	return slices.DeleteFunc(slices.Clone(r.Columns), func(c *Column) bool { return c.Dropped })
+}
+
 // ColumnByNum returns the column num, dropped or not, or nil.
 func (r *Relation) ColumnByNum(num int16) *Column {
 	if num < 1 || int(num) > len(r.Columns) {
@@ -263,5 +268,5 @@ func sortedValues[K ~uint32, V any](m map[K]V) []V {
 
 // HasForeignKeys tells whether a table is at either end of one.
 func (c *Catalog) HasForeignKeys(r *Relation) bool {
-	return len(c.referencing.get(r.OID)) > 0 || slices.ContainsFunc(r.Constraints, func(k *Constraint) bool { return k.Kind == ForeignKey })
+	return len(c.ReferringTo(r)) > 0 || slices.ContainsFunc(r.Constraints, func(k *Constraint) bool { return k.Kind == ForeignKey })
 }

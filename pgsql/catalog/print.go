@@ -23,6 +23,9 @@ type Printer struct {
 // ExprText returns an expression of the catalog (a default, a check, ...) as
 // pg_get_expr shows it.
 func (p *Printer) ExprText(text string, pretty bool) string {
+	if b := parseBound(text); b != nil {
+		return p.bound(b)
+	}
 	text = p.showOperators(p.showFunctions(p.showTypes(text)))
 	text = ReplaceRelations(text, func(oid uint32) string {
 		if r := p.Catalog.RelationByOID(oid); r != nil {
@@ -142,6 +145,9 @@ func (p *Printer) Index(r *Relation, i *Index, pretty bool) string {
 	name := QualifiedName(temporaryName(r, p.Path), r.Name)
 	if pretty {
 		name = p.Catalog.RelationName(r, p.Path)
+	}
+	if r.Key != nil {
+		name = "ONLY " + name
 	}
 	b.WriteString("INDEX " + QuoteIdent(i.Name) + " ON " + name)
 	p.indexKeys(&b, r, i, pretty, func(int) string { return "" })

@@ -151,12 +151,19 @@ func (w *rowWriter) class(r *Relation) {
 	case KindView:
 		tuples = -1
 	}
+	kind := r.Kind
+	if r.Key != nil && r.Index != nil {
+		kind, filenode, pages = kindPartitionedIndex, 0, 0
+	} else if r.Key != nil {
+		kind, filenode, am = kindPartitioned, 0, 0
+	}
+	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
 		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,
-		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(r.Kind), number(len(r.Columns)),
-		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(false),
+		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
+		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
-		char(identity), flag(false), zero, zero, zero, null, textArray(r.Options), null)
+		char(identity), flag(r.isPartition()), zero, zero, zero, null, textArray(r.Options), expr(r.Bound.text()))
 	if r.Kind != KindIndex && r.Kind != KindComposite {
 		w.depend(PgClassOID, r.OID, 0, PgNamespaceOID, r.Schema, 0, 'n')
 	}
@@ -178,7 +185,7 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(-1), number(length),
 		number(column.Num), number(dimensions), number(-1), number(typmod), flag(byVal), char(align),
 		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(false),
-		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(true), zero,
+		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
 		number(column.Collation), null, null, null, null)
 	if types.IsDeclared(oid) && r.Kind != KindIndex {
 		w.depend(PgClassOID, r.OID, column.Num, PgTypeOID, uint32(oid), 0, 'n')
@@ -313,7 +320,7 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 	}
 	keys = append(keys, i.Include...)
 	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.Unique),
-		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(false), flag(true),
+		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(false), flag(!i.Invalid),
 		flag(false), flag(true), flag(true), flag(false), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)
@@ -362,8 +369,8 @@ func (w *rowWriter) constraint(r *Relation, k *Constraint) {
 		operators = array(r.IndexByOID(k.Index).Excludes)
 	}
 	w.add(pgConstraint, number(k.OID), text(k.Name), number(r.Schema), char(k.Kind), flag(k.Deferrable),
-		flag(k.Deferred), flag(k.Validated), number(r.OID), zero, number(k.Index), zero, number(k.RefRelation),
-		char(update), char(remove), char(match), flag(true), zero, flag(k.NoInherit || k.Kind != Check),
+		flag(k.Deferred), flag(k.Validated), number(r.OID), zero, number(k.Index), number(k.Parent), number(k.RefRelation),
+		char(update), char(remove), char(match), flag(!k.NotLocal), number(k.Inherited), flag(k.NoInherit || k.Kind != Check && k.Parent == 0),
 		array(k.Columns), array(k.RefColumns), null, null, null, array(k.SetColumns), operators, expr(k.Expr))
 	for _, num := range k.Columns {
 		w.depend(PgConstraintOID, k.OID, 0, PgClassOID, r.OID, num, 'a')

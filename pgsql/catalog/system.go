@@ -255,7 +255,7 @@ func newCatalog(version uint64, nextOID uint32) *Catalog {
 		typeNames: newVersionedBy[objectName, *Type](objectName.compare), constraintHome: newVersioned[uint32, uint32](),
 		constraintUses: newVersionedBy[objectName, int](objectName.compare),
 		referencing:    newVersioned[uint32, []uint32](), viewsOver: newVersioned[uint32, []uint32](),
-		ownedSequences: newVersioned[uint32, []uint32](),
+		ownedSequences: newVersioned[uint32, []uint32](), children: newVersioned[uint32, []uint32](),
 	}
 	for _, schema := range s.schemas {
 		c.schemas[schema.OID] = schema

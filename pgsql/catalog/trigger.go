@@ -79,6 +79,7 @@ type Trigger struct {
 	Columns  []int16 // UPDATE OF
 	When     string  // PostgreSQL expression text over old and new, "" for none
 	Args     []string
+	Parent   uint32 // of a partition's trigger: that of the partitioned table, 0 none
 
 	OldTable, NewTable string // REFERENCING
 
@@ -111,10 +112,15 @@ func (r *Relation) SortTriggers() {
 	slices.SortFunc(r.Triggers, func(a, b *Trigger) int { return strings.Compare(a.Name, b.Name) })
 }
 
-// DropTrigger removes a trigger from its relation.
+// DropTrigger removes a trigger from its relation, and from the partitions of that.
 func (e *Edit) DropTrigger(r *Relation, t *Trigger) {
 	r.Triggers = slices.DeleteFunc(r.Triggers, func(other *Trigger) bool { return other.OID == t.OID })
 	e.dropComments(PgTriggerOID, t.OID)
+	for _, partition := range e.Children(r.OID) {
+		if below := partition.Trigger(t.Name); below != nil && below.Parent == t.OID {
+			e.DropTrigger(e.Relation(partition.OID), below)
+		}
+	}
 	if t.Constraint != 0 {
 		e.DropConstraint(r, t.Constraint)
 	}
@@ -128,7 +134,7 @@ func (w *rowWriter) trigger(r *Relation, t *Trigger) {
 	for _, a := range t.Args {
 		args = append(append(args, a...), 0)
 	}
-	w.add(pgTrigger, number(t.OID), number(r.OID), zero, text(t.Name), number(t.Function), number(int(t.Type)), char(t.Enabled),
+	w.add(pgTrigger, number(t.OID), number(r.OID), number(t.Parent), text(t.Name), number(t.Function), number(int(t.Type)), char(t.Enabled),
 		flag(false), zero, zero, number(t.Constraint), flag(t.Deferrable), flag(t.Deferred), number(len(t.Args)),
 		vector(t.Columns), types.BlobValue(args), expr(t.When), expr(t.OldTable), expr(t.NewTable))
 	w.depend(PgTriggerOID, t.OID, 0, PgClassOID, r.OID, 0, 'a')
@@ -146,7 +152,7 @@ func (w *rowWriter) trigger(r *Relation, t *Trigger) {
 
 func (l *loader) readTriggers() error {
 	columns := `tgrelid, oid, tgname, tgfoid, tgtype, tgenabled, tgconstraint, tgdeferrable, tginitdeferred, tgattr, tgargs,
-		tgqual, tgoldtable, tgnewtable`
+		tgqual, tgoldtable, tgnewtable, tgparentid`
 	return l.changed(columns, "pg_trigger ON tgrelid = relation", func(v []types.Value) error {
 		r := l.relations[oidOf(v[0])]
 		if r == nil {
@@ -155,7 +161,7 @@ func (l *loader) readTriggers() error {
 		t := &Trigger{
 			OID: oidOf(v[1]), Name: stringOf(v[2]), Function: oidOf(v[3]), Type: TriggerType(v[4].Int64()), Enabled: charOf(v[5]),
 			Constraint: oidOf(v[6]), Deferrable: v[7].Bool(), Deferred: v[8].Bool(), Columns: shortsOf(v[9]),
-			When: stringOf(v[11]), OldTable: stringOf(v[12]), NewTable: stringOf(v[13]),
+			When: stringOf(v[11]), OldTable: stringOf(v[12]), NewTable: stringOf(v[13]), Parent: oidOf(v[14]),
 		}
 		if args, some := strings.CutSuffix(stringOf(v[10]), "\x00"); some {
 			t.Args = strings.Split(args, "\x00")

@@ -29,14 +29,28 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 	}
 	n := &newTable{Planner: t.Planner, r: t.r, schema: t.Catalog.SchemaByOID(t.r.Schema)}
 	column := n.addColumn(def)
-	notNull, domain := column.NotNull, column.Domain
 	later := n.later
 	for _, p := range later {
 		if p.def.Kind == ast.ConstraintGenerated {
 			n.generate(column, p.def)
 		}
 	}
-	value := t.defaultSQL(column)
+	t.Fill(column)
+	for _, p := range later {
+		switch p.def.Kind {
+		case ast.ConstraintCheck:
+			t.Enforce(t.addCheck(t.r, p.def, column.Name))
+		case ast.ConstraintPrimary, ast.ConstraintUnique:
+			t.addedKey(t.addKey(t.r, p.def, column.Name), p.def)
+		case ast.ConstraintForeign:
+			t.Enforce(t.addForeignKey(t.r, p.def, column.Name))
+		}
+	}
+}
+
+// Fill implements inherit.Table.
+func (t *alteration) Fill(column *catalog.Column) {
+	value, notNull, domain := t.defaultSQL(column), column.NotNull, column.Domain
 	column.NotNull, column.Domain = false, 0
 	t.define()
 	t.source[column.Num] = value
@@ -48,17 +62,6 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 		t.setNotNull(column)
 		if value == "NULL" {
 			t.checks = append(t.checks, define.RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
-		}
-	}
-	for _, p := range later {
-		switch p.def.Kind {
-		case ast.ConstraintCheck:
-			t.addedCheck(t.addCheck(t.r, p.def, column.Name))
-		case ast.ConstraintPrimary, ast.ConstraintUnique:
-			t.addedKey(t.addKey(t.r, p.def, column.Name), p.def)
-		case ast.ConstraintForeign:
-			t.addedForeignKey(t.addForeignKey(t.r, p.def, column.Name))
-
 		}
 	}
 }
@@ -341,6 +344,12 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.retypeIndexes(c)
 	if c.OwnedSequence != 0 && c.Identity != 0 {
 		t.retypeSequence(c)
+	}
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.ForeignKey && !keeps && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
+			t.Fail(-1, pgerr.Unsupported("changing the values of a column that refers to a partitioned table is not supported").
+				WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
+		}
 	}
 	t.addedDomain(c, domain)
 	t.r.SettleRowID()

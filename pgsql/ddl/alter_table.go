@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
+	"polyreme/pgsql/inherit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
 	"polyreme/pgwire/pgerr"
@@ -25,14 +26,37 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *define.Change {
 		d.alterOther(found, s)
 		return d.Finish()
 	}
-	t := &alteration{Planner: d, old: found, r: d.Edit.Relation(found.OID), source: map[int16]string{}}
+	t := d.alter(found.OID)
+	t.only = s.Rel.Only
 	cmds := slices.Clone(s.Cmds)
 	slices.SortStableFunc(cmds, func(x, y ast.AlterTableCmd) int { return pass(&x) - pass(&y) })
 	for i := range cmds {
-		t.command(&cmds[i], s.Rel)
+		d.family().Alter(t.r, &cmds[i], t.only)
 	}
-	t.finish()
 	return d.Finish()
+}
+
+// alter returns what the statement does to a table.
+func (d *Planner) alter(oid uint32) *alteration {
+	at := slices.IndexFunc(d.altered, func(t *alteration) bool { return t.r.OID == oid })
+	if at < 0 {
+		at = len(d.altered)
+		d.altered = append(d.altered, &alteration{Planner: d, old: d.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid), source: map[int16]string{}})
+	}
+	return d.altered[at]
+}
+
+// family passes changes on between parents and children.
+func (d *Planner) family() inherit.Planner {
+	return inherit.Planner{Definer: d.Definer, Altered: func(r *catalog.Relation) inherit.Table { return d.alter(r.OID) }}
+}
+
+// Finish ends the change, and that of each table.
+func (d *Planner) Finish() *define.Change {
+	for _, t := range d.altered {
+		t.finish()
+	}
+	return d.Definer.Finish()
 }
 
 // alteration is an ALTER TABLE in the making.
@@ -47,6 +71,7 @@ type alteration struct {
 	source map[int16]string  // rebuild: what a column's values are made from, over the old table
 	again  bool              // a rebuild is needed
 	quiet  bool              // what CASCADE drops is told by another
+	only   bool              // the statement names it with ONLY
 }
 
 // pass orders the actions as PostgreSQL does: what is dropped goes first,
@@ -75,8 +100,8 @@ func pass(c *ast.AlterTableCmd) int {
 	return 3
 }
 
-// command applies one action.
-func (t *alteration) command(c *ast.AlterTableCmd, rv *ast.RangeVar) {
+// Command implements inherit.Table.
+func (t *alteration) Command(c *ast.AlterTableCmd) {
 	switch c.Kind {
 	case ast.ATAddColumn:
 		t.addColumn(c)
@@ -143,7 +168,7 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 			t.Fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
 		}
 	default:
-		if !t.triggersOf(t.r).Enable(c) {
+		if !t.triggersOf(t.r).Enable(c, t.only) {
 			t.Fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
 		}
 	}
@@ -201,6 +226,8 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			if c.Kind == ast.ATResetOptions {
 				index.Options = nil
 			}
+		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
+			d.family().AttachIndex(found, c.Rel)
 		case found.Index == nil && c.Kind == ast.ATChangeOwner:
 			d.changeOwner(d.Edit.Relation(found.OID), c)
 		default:
@@ -213,14 +240,14 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 func (t *alteration) addConstraint(def *ast.Constraint) {
 	switch def.Kind {
 	case ast.ConstraintCheck:
-		t.addedCheck(t.addCheck(t.r, def, ""))
+		t.Enforce(t.addCheck(t.r, def, ""))
 	case ast.ConstraintPrimary, ast.ConstraintUnique:
 		if def.Kind == ast.ConstraintPrimary && t.r.PrimaryKey() != nil {
 			t.Failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
 		}
 		t.addedKey(t.addKey(t.r, def, ""), def)
 	case ast.ConstraintForeign:
-		t.addedForeignKey(t.addForeignKey(t.r, def, ""))
+		t.Enforce(t.addForeignKey(t.r, def, ""))
 	default:
 		t.addedKey(t.addExclusion(t.r, def), def)
 	}
@@ -267,12 +294,23 @@ func unvalidated(k *catalog.Constraint, e *pgerr.Error) *pgerr.Error {
 	return u
 }
 
-func (t *alteration) addedCheck(k *catalog.Constraint) {
-	e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
-	e.Constraint = k.Name
-	e = unvalidated(k, e)
-	t.raise(k.Columns, e, "",
-		"SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
+// Enforce implements inherit.Table.
+func (t *alteration) Enforce(k *catalog.Constraint) {
+	if k.Kind == catalog.ForeignKey {
+		t.raiseDangling(k)
+	} else {
+		e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
+		e.Constraint = k.Name
+		t.raise(k.Columns, unvalidated(k, e), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
+	}
+	t.define()
+}
+
+// Confine implements inherit.Table.
+func (t *alteration) Confine(message string) {
+	if within := t.PartitionSQL(t.r); within != "" && message != "" {
+		t.raise(nil, t.violation(pgerr.CheckViolation, message, t.r.Name), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+within)
+	}
 	t.define()
 }
 
@@ -317,17 +355,20 @@ func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
 			}
 		}
 	}
+	if def.IndexName != "" && k.Deferrable {
+		t.Fail(-1, pgerr.Unsupported("USING INDEX is not supported for deferrable constraints").WithHint("Name the columns, and drop the index."))
+	}
+	t.Build(t.r.IndexByOID(k.Index))
+}
+
+// Build implements inherit.Table.
+func (t *alteration) Build(i *catalog.Index) {
 	t.r.SettleRowID()
-	i := t.r.IndexByOID(k.Index)
-	if t.r.RowID != t.old.RowID {
+	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 		t.raiseDuplicates(i)
-		return
-	}
-	if def.IndexName == "" && i.Physical != "" {
-		t.native = append(t.native, t.IndexOps(t.r, i)...)
-	} else if i.Deferrable {
-		t.Fail(-1, pgerr.Unsupported("USING INDEX is not supported for deferrable constraints").WithHint("Name the columns, and drop the index."))
+	} else if i.Physical != "" && t.old.IndexByOID(i.OID) == nil {
+		t.native = slices.Concat(t.native, t.checkKeySizes(t.r, i), t.IndexOps(t.r, i))
 	}
 }
 
@@ -342,32 +383,21 @@ func (t *alteration) raiseDuplicates(i *catalog.Index) {
 	}
 }
 
-func (t *alteration) addedForeignKey(k *catalog.Constraint) {
+// raiseDangling checks the rows against a new foreign key.
+func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	ref, asked := t.Edit.Peek(k.RefRelation), k.Columns
 	if ref.OID == t.r.OID {
 		asked = slices.Concat(k.Columns, k.RefColumns)
 	}
-	match, present, names := "", "", ""
-	var columns []*catalog.Column
-	for n, num := range k.Columns {
-		c, to := t.r.ColumnByNum(num), ref.ColumnByNum(k.RefColumns[n])
-		if n > 0 {
-			match, present, names = match+" AND ", present+" AND ", names+", "
-		}
-		match += "p." + to.Physical + " = t." + c.Physical
-		present += "t." + c.Physical + " IS NOT NULL"
-		names += "t." + c.Physical
-		columns = append(columns, c)
-	}
+	columns, values := define.KeyOf(t.r, k.Columns)
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
 	e = unvalidated(k, e)
-	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."),
-		"SELECT "+names+" FROM "+t.old.Physical+" AS t WHERE "+present+" AND NOT EXISTS (SELECT 1 FROM "+ref.Physical+" AS p WHERE "+match+")")
+	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
+		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(t.Edit.Family(ref), k.RefColumns, values))
 	if mixed := define.MixesNulls(t.r, k); mixed != "" {
 		t.raise(k.Columns, e.WithDetail(define.MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
 	}
-	t.define()
 }
 
 // dropConstraint is DROP CONSTRAINT.
@@ -397,6 +427,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	}
 	t.dropReferences(k, behavior, name)
 	index := t.r.IndexByOID(k.Index)
+	t.checkDetached(index)
 	if index.Physical != "" {
 		t.native = append(t.native, emit.Op{SQL: "DROP INDEX " + index.Physical})
 	}
@@ -413,9 +444,7 @@ func (t *alteration) dropReferences(k *catalog.Constraint, behavior ast.DropBeha
 		if ref.Constraint.Index != k.Index {
 			continue
 		}
-		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + t.Describe(ref.Relation)
-		d.blockers = append(d.blockers, text+" depends on index "+catalog.QuoteIdent(k.Name))
-		d.cascades = append(d.cascades, text)
+		d.noteForeignKey(ref, "index "+catalog.QuoteIdent(k.Name))
 		switch {
 		case !d.cascade:
 		case ref.Relation.OID == t.r.OID:

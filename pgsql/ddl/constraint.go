@@ -39,18 +39,13 @@ func (d *definer) explicitName(r *catalog.Relation, name string) {
 
 // addCheck adds a check constraint to the catalog.
 func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *catalog.Constraint {
-	d.explicitName(r, def.Name)
 	x := d.CoerceBool(d.ExprIn(d.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
 	columns := define.UsedColumns(r, x)
 	name := def.Name
 	if name == "" {
-		name2 := ""
-		if len(columns) == 1 {
-			name2 = r.ColumnByNum(columns[0]).Name
-		}
-		name = d.ConstraintName(r, name2, "check")
+		name = d.CheckName(r, columns)
 	}
-	return d.Edit.NewConstraint(r, &catalog.Constraint{
+	return d.family().DeclareCheck(r, &catalog.Constraint{
 		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.Deparse(x),
 		Validated: !def.NotValid, NoInherit: def.NoInherit,
 	})
@@ -264,7 +259,7 @@ func (d *Planner) foreignColumns(r *catalog.Relation, names []string) []int16 {
 func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
 	if len(def.RefColumns) == 0 {
 		pk := ref.PrimaryKey()
-		if pk == nil {
+		if pk == nil || ref.IndexByOID(pk.Index).Invalid {
 			d.Failf(-1, pgerr.UndefinedObject, "there is no primary key for referenced table \"%s\"", ref.Name)
 		}
 		if pk.Deferrable {
@@ -275,7 +270,7 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	}
 	k.RefColumns = d.foreignColumns(ref, def.RefColumns)
 	for _, i := range ref.Indexes {
-		if i.Unique && i.Where == "" && !i.Deferrable && !i.NullsNotDistinct && sameColumns(i, k.RefColumns) {
+		if i.Immediate() && i.Where == "" && !i.Invalid && !i.NullsNotDistinct && sameColumns(i, k.RefColumns) {
 			k.Index = i.OID
 			return
 		}

@@ -30,6 +30,9 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 	}
 	d.CheckChangeable(found)
 	d.checkTablespace(s.Tablespace)
+	if s.Concurrently && found.Key != nil && !found.IsTemporary() {
+		d.Failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
+	}
 	if s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name) {
 		if s.IfNotExists {
 			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
@@ -46,11 +49,8 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
 	}
 	d.Edit.NewIndex(r, index)
-	r.SettleRowID()
-	if index.Physical != "" {
-		d.checkKeySizes(r, index)
-		d.Ops = append(d.Ops, d.IndexOps(r, index)...)
-	}
+	d.alter(r.OID).Build(index)
+	d.family().Indexed(r, index, s.Rel.Only)
 	return d.Finish()
 }
 
@@ -77,7 +77,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 	}
 	if s.Where != nil {
 		x := d.CoerceBool(d.ExprIn(d.RelationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
-		d.checkImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+		d.CheckImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 		index.Where = d.Deparse(x)
 	}
 	return index
@@ -89,9 +89,9 @@ const keyBytesMax = 256 << 10
 
 // checkKeySizes refuses an index of values that are too long, before it is built: a few rows
 // of some megabytes would hold up all writes.
-func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) {
+func (d *definer) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emit.Op {
 	if index.Method != "btree" {
-		return
+		return nil
 	}
 	var long []string
 	for _, key := range index.Columns {
@@ -107,14 +107,14 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) {
 		long = append(long, "octet_length("+sql+") > "+strconv.Itoa(keyBytesMax))
 	}
 	if len(long) == 0 {
-		return
+		return nil
 	}
 	query := "SELECT 1 FROM " + r.Physical + " WHERE (" + strings.Join(long, " OR ") + ")"
 	if index.Where != "" {
 		query += " AND " + d.PhysicalExpr(r, index.Where)
 	}
 	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
-	d.Add(emit.Op{SQL: define.RaiseIf(e, "", query)})
+	return []emit.Op{{SQL: define.RaiseIf(e, "", query)}}
 }
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.
@@ -167,7 +167,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 			c := r.ColumnByNum(v.Entry.Columns[v.Col].Num)
 			key.Num, key.Type, key.Typmod, key.Collation, key.Name = c.Num, c.Type, c.Typmod, c.Collation, c.Name
 		} else {
-			d.checkImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+			d.CheckImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 			key.Expr, key.Type, key.Typmod = d.Deparse(x), x.Type(), x.Mod()
 			if f, ok := x.(*tree.Call); ok {
 				key.Name = f.Fn.Name

@@ -1,12 +1,9 @@
 package ddl
 
 import (
-	"slices"
-
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/tree"
@@ -34,6 +31,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
 		t.r.Persistence = 'u'
 	}
 	t.r.Options = reloptions.Read(&d.Reporter, s.Options)
+	d.family().Begin(t.r, s)
 	for _, elem := range s.Order {
 		switch elem := elem.(type) {
 		case *ast.ColumnDef:
@@ -48,7 +46,9 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
 			d.Failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 		}
 	}
+	d.family().Complete(t.r, s)
 	t.addConstraints()
+	d.family().Created(t.r)
 	if d.materialized != nil {
 		d.Edit.Materialize(t.r, d.materialized)
 	}
@@ -63,10 +63,8 @@ func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 		d.Fail(-1, pgerr.Unsupported("foreign tables are not supported"))
 	case s.OfType != nil:
 		d.Fail(-1, pgerr.Unsupported("typed tables are not supported"))
-	case s.PartitionOf != nil, s.PartitionBy != nil:
-		d.Fail(-1, pgerr.Unsupported("partitioned tables are not supported"))
-	case len(s.Inherits) > 0:
-		d.Fail(-1, pgerr.Unsupported("table inheritance is not supported"))
+	case s.PartitionBy != nil && s.AccessMethod != "":
+		d.Failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
 	case s.AccessMethod != "" && s.AccessMethod != "heap":
 		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
 	}
@@ -124,7 +122,22 @@ type columnState struct {
 
 // addColumn adds a column; its table-like constraints wait.
 func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
-	t.checkColumnName(def)
+	var state columnState
+	c := t.typedColumn(def, &state)
+	for _, k := range def.Constraints {
+		t.columnConstraint(c, k, &state)
+	}
+	return c
+}
+
+// typedColumn returns the column of a definition, before its constraints.
+func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.Column {
+	if def.Type == nil {
+		return t.family().Option(t.r, def)
+	}
+	if analyze.IsSystemColumn(def.Name) {
+		t.Failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", def.Name)
+	}
 	typ, typmod, domain := types.OID(0), int32(-1), types.OID(0)
 	serial := serialType(def.Type)
 	if serial != 0 {
@@ -137,24 +150,11 @@ func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
 	c.Domain = domain
 	t.setCollation(c, def.Collation)
 	t.checkCompression(c, def.Compression)
-	var state columnState
-	if serial != 0 {
+	if c = t.family().Declared(t.r); serial != 0 {
 		t.addSerial(c)
 		state.hasDefault = true
 	}
-	for _, k := range def.Constraints {
-		t.columnConstraint(c, k, &state)
-	}
 	return c
-}
-
-func (t *newTable) checkColumnName(def *ast.ColumnDef) {
-	if analyze.IsSystemColumn(def.Name) {
-		t.Failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", def.Name)
-	}
-	if t.r.Column(def.Name) != nil {
-		t.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", def.Name)
-	}
 }
 
 // checkCompression checks the COMPRESSION of a column, which has no effect here.
@@ -303,7 +303,7 @@ func (d *Planner) defaultText(c *catalog.Column, e ast.Expr) string {
 
 // analyzeDefault analyzes an expression that is assigned to the column.
 func (d *Planner) analyzeDefault(s *analyze.Scope, c *catalog.Column, e ast.Expr, in analyze.Clause) tree.Expr {
-	if ref := findColumnRef(e); ref != nil && in == analyze.InDefault {
+	if ref := define.FindColumnRef(e); ref != nil && in == analyze.InDefault {
 		d.Failf(ref.Pos(), pgerr.FeatureNotSupported, "cannot use column reference in DEFAULT expression")
 	}
 	volatile, effects, kept := d.Volatile, d.Effects, d.KeptSequence
@@ -380,50 +380,12 @@ func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Co
 		}
 		return true
 	})
-	d.checkImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
+	d.CheckImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
 	return d.storedExpr(x, c, "generated")
 }
 
 func (t *newTable) generate(c *catalog.Column, k *ast.Constraint) {
 	t.Edit.SetDefault(c, t.generateText(t.r, c, k))
-}
-
-// checkImmutable refuses stable and volatile functions, also those of casts.
-func (d *Planner) checkImmutable(x tree.Expr, message, code string) {
-	tree.Walk(x, func(x tree.Expr) bool {
-		mutable := false
-		switch x := x.(type) {
-		case *tree.Call:
-			mutable = x.Fn.Volatility != 'i'
-			if x.Body != nil && (!mutable || !tree.HasQuery(x.Body)) {
-				for _, arg := range x.Args {
-					d.checkImmutable(arg, message, code)
-				}
-				if mutable { // as it was declared; its body may be better than that
-					d.checkImmutable(x.Body, message, code)
-				}
-				return false
-			}
-		case *tree.Cast:
-			mutable = x.Run && !typeconv.Immutable(x.X.Type(), x.OID)
-		}
-		if mutable {
-			d.Failf(-1, code, "%s", message)
-		}
-		return true
-	})
-}
-
-// findColumnRef returns the first column reference directly in e, or nil.
-func findColumnRef(e ast.Expr) *ast.ColumnRef {
-	var found *ast.ColumnRef
-	deparse.VisitNodes(e, func(n any) bool {
-		if ref, ok := n.(*ast.ColumnRef); ok && found == nil {
-			found = ref
-		}
-		return found == nil
-	})
-	return found
 }
 
 // like copies the columns of another table.
@@ -435,17 +397,10 @@ func (t *newTable) like(l *ast.TableLike) {
 		t.Failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
 	}
 	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
-	numbers := map[int16]int16{}
-	for _, c := range from.Columns {
-		if c.Dropped {
-			continue
-		}
-		if t.r.Column(c.Name) != nil {
-			t.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", c.Name)
-		}
+	for _, c := range from.LiveColumns() {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
-		numbers[c.Num] = n.Num
+		n = t.family().Declared(t.r)
 		switch {
 		case c.Identity != 0:
 			if has(ast.LikeIdentity) {
@@ -467,56 +422,15 @@ func (t *newTable) like(l *ast.TableLike) {
 		for _, k := range from.Constraints {
 			if k.Kind == catalog.Check {
 				t.Edit.NewConstraint(t.r, &catalog.Constraint{
-					Name: k.Name, Kind: k.Kind, Columns: renumber(k.Columns, numbers), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit,
+					Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit,
 				})
 			}
 		}
 	}
 	if has(ast.LikeIndexes) {
-		t.likeIndexes(from, numbers)
-	}
-}
-
-func renumber(nums []int16, numbers map[int16]int16) []int16 {
-	out := make([]int16, len(nums))
-	for i, num := range nums {
-		out[i] = numbers[num]
-	}
-	return out
-}
-
-// likeIndexes copies the indexes, with the constraints that they back.
-func (t *newTable) likeIndexes(from *catalog.Relation, numbers map[int16]int16) {
-	for _, i := range from.Indexes {
-		n := *i
-		n.Columns = slices.Clone(i.Columns)
-		var names []string
-		for j := range n.Columns {
-			n.Columns[j].Num = numbers[n.Columns[j].Num]
-			names = append(names, n.Columns[j].Name)
+		for _, i := range from.Indexes {
+			t.CopyIndex(t.r, from, i)
 		}
-		n.Include = renumber(i.Include, numbers)
-		for _, num := range n.Include {
-			names = append(names, t.r.ColumnByNum(num).Name)
-		}
-		label, name2 := "idx", define.KeyNames(names)
-		switch {
-		case i.Primary:
-			label, name2 = "pkey", ""
-		case i.Excludes != nil:
-			label = "excl"
-		case i.Constraint != 0:
-			label = "key"
-		}
-		n.Name = t.RelationName(t.schema.OID, t.r.Name, name2, label)
-		n.Constraint = 0
-		created := t.Edit.NewIndex(t.r, &n)
-		if i.Constraint == 0 {
-			continue
-		}
-		k := *from.ConstraintByOID(i.Constraint)
-		k.Columns, k.Name, k.Index = renumber(k.Columns, numbers), n.Name, created.OID
-		created.Constraint = t.Edit.NewConstraint(t.r, &k).OID
 	}
 }
 

@@ -143,6 +143,9 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	if r.System {
 		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
+	if s.Concurrently && r.Key != nil && !r.IsTemporary() {
+		d.Failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
+	}
 	d.roots = append(d.roots, root{name: d.Describe(r), relation: r, index: r.Index})
 }
 
@@ -190,6 +193,7 @@ func (d *dropper) run() {
 	for _, r := range d.roots {
 		if r.relation != nil && r.index == nil {
 			d.gone[r.relation.OID] = true
+			d.goWith(r.relation)
 		}
 	}
 	for _, r := range d.roots {
@@ -249,6 +253,34 @@ func (d *dropper) dropRelations() {
 	if len(tables) > 0 {
 		d.DropTables(tables)
 	}
+	for _, oid := range d.order {
+		d.family().Dropped(d.Catalog.RelationByOID(oid))
+	}
+}
+
+// goWith notes that the partitions of a table go, of which nothing is said.
+func (d *dropper) goWith(r *catalog.Relation) {
+	if r.Key != nil {
+		for _, partition := range d.Catalog.Family(r) {
+			d.going[partition.OID] = true
+		}
+	}
+}
+
+// referring returns the foreign keys that cannot stay without a table. Those to a table that it is a
+// partition of are left to that one, if it goes too.
+func (d *dropper) referring(r *catalog.Relation) []catalog.ForeignKeyRef {
+	return slices.DeleteFunc(d.Catalog.ReferringTo(r), func(ref catalog.ForeignKeyRef) bool {
+		to := ref.Constraint.RefRelation
+		return d.gone[ref.Relation.OID] || d.going[ref.Relation.OID] || to != r.OID && (d.gone[to] || d.going[to])
+	})
+}
+
+// noteForeignKey takes down that a foreign key depends on something; a partition's copy goes silently.
+func (d *dropper) noteForeignKey(ref catalog.ForeignKeyRef, on string) {
+	if ref.Constraint.Parent == 0 {
+		d.note("constraint "+catalog.QuoteIdent(ref.Constraint.Name)+" on "+d.Describe(ref.Relation), on)
+	}
 }
 
 // dependent is an object that goes because of another.
@@ -275,6 +307,9 @@ func (d *dropper) schemaContents(r root) {
 			continue
 		}
 		d.going[relation.OID] = true
+		if relation.Bound != nil && d.Catalog.RelationByOID(relation.Parents[0]).Schema == relation.Schema {
+			continue
+		}
 		if s := relation.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
 			contents = append(contents, dependent{relation.OID, func() { d.depend(relation, d.Describe(relation)+" depends on "+r.name) }})
 		}
@@ -318,11 +353,18 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	for _, v := range d.Catalog.ViewsOver(r.OID) {
 		d.depend(v, d.Describe(v)+" depends on "+name)
 	}
-	for _, ref := range d.Catalog.ReferencingForeignKeys(r.OID) {
-		if !d.gone[ref.Relation.OID] && !d.going[ref.Relation.OID] {
-			text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
-			d.note(text, name)
+	d.goWith(r)
+	for _, child := range d.Catalog.Children(r.OID) {
+		if r.Key == nil {
+			d.depend(child, d.Describe(child)+" depends on "+name)
+		} else if !d.gone[child.OID] {
+			d.gone[child.OID] = true
+			d.dependents(child, d.Describe(child))
+			d.order = append(d.order, child.OID)
 		}
+	}
+	for _, ref := range d.referring(r) {
+		d.noteForeignKey(ref, name)
 	}
 	if r.Sequence != nil {
 		d.sequenceUsers(r, name)
@@ -400,10 +442,8 @@ func (d *dropper) cascadeNotice() {
 // detachReferences takes away the foreign keys that point to the table from tables that
 // stay.
 func (d *dropper) detachReferences(oid uint32) {
-	for _, ref := range d.Catalog.ReferencingForeignKeys(oid) {
-		if !d.gone[ref.Relation.OID] {
-			d.DropForeignKey(ref)
-		}
+	for _, ref := range d.referring(d.Catalog.RelationByOID(oid)) {
+		d.DropForeignKey(ref)
 	}
 }
 
@@ -420,18 +460,33 @@ func (d *dropper) dropRelation(oid uint32) {
 // dropIndexRoot drops an index that is not a constraint's.
 func (d *dropper) dropIndexRoot(r root) {
 	table, index := d.Edit.Index(r.index.OID)
-	if index.Constraint != 0 {
+	if index == nil { // it has gone with another
+		return
+	}
+	if d.checkDetached(index); index.Constraint != 0 {
 		k := table.ConstraintByOID(index.Constraint)
 		text := "constraint " + catalog.QuoteIdent(k.Name) + " on " + d.Describe(table)
 		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", r.name, text).
 			WithHint("You can drop %s instead.", text))
 	}
+	d.dropIndex(table, index, r.name)
+}
+
+// checkDetached refuses to drop an index of a partition while its table has the one that it belongs to.
+func (d *definer) checkDetached(i *catalog.Index) {
+	if _, parent := d.Edit.Index(i.Parent); parent != nil {
+		own, above := d.Describe(d.Catalog.RelationByOID(i.OID)), d.Describe(d.Catalog.RelationByOID(parent.OID))
+		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", own, above).WithHint("You can drop %s instead.", above))
+	}
+}
+
+// dropIndex drops an index with those of partitions that are attached to it.
+func (d *dropper) dropIndex(table *catalog.Relation, index *catalog.Index, name string) {
 	for _, ref := range d.Catalog.ReferencingForeignKeys(table.OID) {
 		if ref.Constraint.Index != index.OID {
 			continue
 		}
-		text := "constraint " + catalog.QuoteIdent(ref.Constraint.Name) + " on " + d.Describe(ref.Relation)
-		d.note(text, r.name)
+		d.noteForeignKey(ref, name)
 		if d.cascade {
 			d.DropForeignKey(ref)
 		}
@@ -440,4 +495,13 @@ func (d *dropper) dropIndexRoot(r root) {
 		d.AddSQL("DROP INDEX " + index.Physical)
 	}
 	d.Edit.DropIndex(table, index.OID)
+	for _, partition := range d.Edit.Children(table.OID) {
+		switch below := partition.IndexBelow(index.OID); {
+		case below == nil:
+		case below.Constraint != 0:
+			d.alter(partition.OID).removeConstraint(partition.ConstraintByOID(below.Constraint), ast.Restrict, name)
+		default:
+			d.dropIndex(d.Edit.Relation(partition.OID), below, name)
+		}
+	}
 }

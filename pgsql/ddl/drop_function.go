@@ -36,7 +36,7 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 	for _, r := range d.Catalog.Relations() {
 		switch {
 		case r.System || d.gone[r.OID] || d.going[r.OID]:
-		case r.View != nil && uses(r.View.SQL):
+		case r.View != nil && uses(r.View.SQL), uses(r.Key.Expressions()):
 			list = append(list, dependent{r.OID, func() { d.depend(r, d.Describe(r)+" depends on "+name) }})
 		case r.Kind == catalog.KindTable:
 			list = append(list, d.callsInTable(r, name, uses)...)

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -155,31 +156,38 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
 	if r == nil {
 		return d.Nothing()
 	}
-	changed := d.Edit.Relation(r.OID)
-	c := changed.Column(s.Sub)
-	if c == nil {
+	if r.Column(s.Sub) == nil {
 		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
 	}
-	if changed.Column(s.NewName) != nil {
+	tables := d.family().Renaming(r, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })
+	for _, table := range tables {
+		d.renameInTable(table, s)
+	}
+	d.renameInViews(tables, s.Sub, s.NewName)
+	return d.Finish()
+}
+
+// renameInTable has what a table declares use the new name of a column.
+func (d *definer) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
+	c := r.Column(s.Sub)
+	if r.Column(s.NewName) != nil {
 		d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
 	}
-	d.renameInTexts(changed, c, s.NewName)
+	d.renameInTexts(r, c, s.NewName)
 	if len(r.Triggers) > 0 {
 		d.triggersOf(r).RenameColumn(c.Num, s.NewName)
 	}
-	for _, i := range changed.Indexes {
+	for _, i := range r.Indexes {
 		for n := range i.Columns {
 			if key := &i.Columns[n]; key.Num == c.Num && key.Name == c.Name {
 				key.Name = s.NewName
 			}
 		}
 	}
-	d.renameInViews(r, c, s.NewName)
-	return d.Finish()
 }
 
 // renameInTexts rewrites the expressions over r that use the column c.
-func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name string) {
+func (d *definer) renameInTexts(r *catalog.Relation, c *catalog.Column, name string) {
 	rewrite := func(text string) string {
 		if text == "" || !strings.Contains(text, c.Name) {
 			return text
@@ -206,6 +214,12 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 			i.Columns[n].Expr = rewrite(i.Columns[n].Expr)
 		}
 	}
+	if r.Key != nil {
+		r.Key = &catalog.PartitionKey{Strategy: r.Key.Strategy, Columns: slices.Clone(r.Key.Columns), Default: r.Key.Default}
+		for n := range r.Key.Columns {
+			r.Key.Columns[n].Expr = rewrite(r.Key.Columns[n].Expr)
+		}
+	}
 	for _, other := range r.Columns {
 		if other.Generated != 0 {
 			other.Default = rewrite(other.Default)
@@ -220,8 +234,13 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 	}
 	changed := d.Edit.Relation(r.OID)
 	k := d.constraint(changed, s.Sub)
-	if changed.Constraint(s.NewName) != nil {
-		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", s.NewName, r.Name)
+	tables := []*catalog.Relation{changed}
+	if k.Kind == catalog.Check && !k.NoInherit {
+		tables = d.family().Renaming(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
+	}
+	for _, table := range tables {
+		d.explicitName(table, s.NewName)
+		table.Constraint(s.Sub).Name = s.NewName
 	}
 	if k.OwnsIndex() {
 		if d.Edit.NameTaken(r.Schema, s.NewName) {
@@ -229,7 +248,6 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 		}
 		changed.IndexByOID(k.Index).Name = s.NewName
 	}
-	k.Name = s.NewName
 	return d.Finish()
 }
 

@@ -12,24 +12,27 @@ import (
 // renameInViews rewrites the queries of the views that use the column. A text
 // is kept only if it is planned, against the schema after the change, to the
 // very statement of the one before.
-func (d *Planner) renameInViews(r *catalog.Relation, c *catalog.Column, to string) {
-	n := &deparse.Renamed{Relation: r.OID, Num: c.Num, From: c.Name, To: to}
+func (d *Planner) renameInViews(tables []*catalog.Relation, from, to string) {
 	type rewritten struct {
 		view        *catalog.Relation
 		before, now string
 	}
 	var done []rewritten
-	for _, view := range d.Catalog.ViewsOver(r.OID) {
-		if !usesColumn(view, n) {
-			continue
+	for _, r := range tables {
+		c := r.Column(from)
+		n := &deparse.Renamed{Relation: r.OID, Num: c.Num, From: from, To: to}
+		for _, view := range d.Catalog.ViewsOver(r.OID) {
+			if !usesColumn(view, n) {
+				continue
+			}
+			before, text, err := renamedQuery(d.Catalog, view, n)
+			if err != nil {
+				d.refuseRename(view)
+			}
+			done = append(done, rewritten{view, before, text})
 		}
-		before, text, err := renamedQuery(d.Catalog, view, n)
-		if err != nil {
-			d.refuseRename(view)
-		}
-		done = append(done, rewritten{view, before, text})
+		c.Name = to
 	}
-	c.Name = to
 	if len(done) == 0 {
 		return
 	}

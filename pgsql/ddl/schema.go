@@ -9,7 +9,10 @@ import (
 )
 
 // Planner plans statements about the schema.
-type Planner struct{ definer }
+type Planner struct {
+	definer
+	altered []*alteration // tables whose rows have yet to follow the catalog
+}
 
 // definer is what the plans of all statements have in common.
 type definer struct {
@@ -20,7 +23,7 @@ type definer struct {
 
 // New begins a change of the schema.
 func New(a *analyze.Analyzer) *Planner {
-	d := &Planner{definer{Definer: &define.Definer{Analyzer: a, Edit: a.Catalog.Edit()}}}
+	d := &Planner{definer: definer{Definer: &define.Definer{Analyzer: a, Edit: a.Catalog.Edit()}}}
 	if a.Options.OIDs != nil {
 		d.Edit.Take(a.Options.OIDs)
 	}

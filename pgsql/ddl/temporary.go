@@ -140,7 +140,7 @@ func (d *Planner) DiscardTemporary() *define.Change {
 func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *define.Change {
 	rels := d.temporaryTables(empty)
 	for _, r := range rels {
-		for _, ref := range d.Catalog.ReferencingForeignKeys(r.OID) {
+		for _, ref := range d.Catalog.ReferringTo(r) {
 			if !containsRelation(rels, ref.Relation) {
 				d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
 					WithDetail("Table \"%s\" references \"%s\", but they do not have the same ON COMMIT setting.", ref.Relation.Name, r.Name))

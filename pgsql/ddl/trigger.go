@@ -22,7 +22,9 @@ func (d *definer) triggersOf(r *catalog.Relation) trigger.Planner {
 
 // CreateTrigger plans CREATE TRIGGER.
 func CreateTrigger(d *Planner, s *ast.CreateTrigStmt) *define.Change {
-	d.triggersOf(d.NamedRelation(s.Rel)).Create(s)
+	p := d.triggersOf(d.NamedRelation(s.Rel))
+	p.Create(s)
+	d.family().Triggered(p.On, p.On.Trigger(s.Name), s.Replace)
 	d.Effects = 0 // of WHEN
 	return d.Finish()
 }
@@ -33,6 +35,11 @@ func (d *definer) dropTrigger(s *ast.DropStmt) *define.Change {
 	switch r := d.FindRelation(rv); {
 	case !s.MissingOk || r != nil && r.Trigger(name) != nil:
 		p := d.triggersOf(d.NamedRelation(rv))
+		if t := p.Named(name); t.Parent != 0 {
+			above := d.describeTrigger(d.Edit.Peek(r.Parents[0]), t)
+			d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", d.describeTrigger(r, t), above).
+				WithHint("You can drop %s instead.", above))
+		}
 		d.Edit.DropTrigger(p.On, p.Named(name))
 		return d.Finish()
 	case r != nil:
@@ -63,7 +70,7 @@ func (d *dropper) triggerUsers(name string, uses func(*catalog.Trigger) bool) {
 
 // dropDependentTrigger notes that a trigger goes because of something else.
 func (d *dropper) dropDependentTrigger(r *catalog.Relation, t *catalog.Trigger, on string) {
-	if changed := d.Edit.Relation(r.OID); changed.Trigger(t.Name) != nil {
+	if changed := d.Edit.Relation(r.OID); changed.Trigger(t.Name) != nil && t.Parent == 0 {
 		d.blockers = append(d.blockers, d.describeTrigger(r, t)+" depends on "+on)
 		d.cascades = append(d.cascades, d.describeTrigger(r, t))
 		d.Edit.DropTrigger(changed, t)

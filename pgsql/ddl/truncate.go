@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -26,10 +27,18 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*define.Change, []*catalog.Rela
 		if rel.System {
 			d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", rel.Name)
 		}
-		rels = addRelation(rels, rel)
+		if rv.Only && rel.Key != nil {
+			d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot truncate only a partitioned table").
+				WithHint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly."))
+		}
+		all := tree.Entry{Relation: rel}
+		d.Descend(&all, rv.Only)
+		for _, table := range append([]*catalog.Relation{rel}, all.Family...) {
+			rels = addRelation(rels, table)
+		}
 	}
 	for i := 0; i < len(rels); i++ {
-		for _, ref := range d.Catalog.ReferencingForeignKeys(rels[i].OID) {
+		for _, ref := range d.Catalog.ReferringTo(rels[i]) {
 			if containsRelation(rels, ref.Relation) {
 				continue
 			}

@@ -154,7 +154,9 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 			continue
 		}
 		d.sooner(at, func() {
-			if r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite {
+			if d.partitionedBy(r, t) {
+				d.depend(r, d.Describe(r)+" depends on "+name)
+			} else if r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite {
 				d.typeInTable(t, name, r)
 			} else if r.View != nil && namesType(r.View.SQL, t) {
 				d.depend(r, d.Describe(r)+" depends on "+name)
@@ -216,6 +218,13 @@ func (d *dropper) useOfType(text, name string, u typeUser) {
 	}
 	d.note(text, name)
 	d.typeUsers = append(d.typeUsers, u)
+}
+
+// partitionedBy tells whether the partition key of a table needs a type.
+func (d *dropper) partitionedBy(r *catalog.Relation, t *catalog.Type) bool {
+	return r.Key != nil && (namesType(r.Key.Expressions(), t) || slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
+		return (cmp.Or(c.Domain, c.Type) == t.OID || c.Type == t.Array) && !c.Dropped && d.family().InKey(r, c)
+	}))
 }
 
 // columnsOfType notes the columns that have the type, and the views that read them.

@@ -9,7 +9,9 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/emit"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
+	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -119,4 +121,71 @@ func (d *Definer) checkRowTypes(next *catalog.Catalog, changed []uint32) {
 				WithHint("Make a new type, and change the column to it with USING."))
 		}
 	}
+}
+
+// CheckImmutable refuses stable and volatile functions, also those of casts.
+func (d *Definer) CheckImmutable(x tree.Expr, message, code string) {
+	tree.Walk(x, func(x tree.Expr) bool {
+		mutable := false
+		switch x := x.(type) {
+		case *tree.Call:
+			mutable = x.Fn.Volatility != 'i'
+			if x.Body != nil && (!mutable || !tree.HasQuery(x.Body)) {
+				for _, arg := range x.Args {
+					d.CheckImmutable(arg, message, code)
+				}
+				if mutable { // as it was declared; its body may be better than that
+					d.CheckImmutable(x.Body, message, code)
+				}
+				return false
+			}
+		case *tree.Cast:
+			mutable = x.Run && !typeconv.Immutable(x.X.Type(), x.OID)
+		}
+		if mutable {
+			d.Failf(-1, code, "%s", message)
+		}
+		return true
+	})
+}
+
+// FindColumnRef returns the first column reference directly in e, or nil.
+func FindColumnRef(e ast.Expr) *ast.ColumnRef {
+	var found *ast.ColumnRef
+	deparse.VisitNodes(e, func(n any) bool {
+		if ref, ok := n.(*ast.ColumnRef); ok && found == nil {
+			found = ref
+		}
+		return found == nil
+	})
+	return found
+}
+
+// CopyIndex gives a table an index of another, with the constraint that it backs.
+func (d *Definer) CopyIndex(r, from *catalog.Relation, i *catalog.Index) *catalog.Index {
+	n := *i
+	n.Columns, n.Include, n.Parent, n.Invalid = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false
+	var names []string
+	for j, key := range n.Columns {
+		n.Columns[j].Num, names = r.Renumber(from, []int16{key.Num})[0], append(names, key.Name)
+	}
+	for _, num := range n.Include {
+		names = append(names, r.ColumnByNum(num).Name)
+	}
+	label, name2 := "idx", KeyNames(names)
+	switch {
+	case i.Primary:
+		label, name2 = "pkey", ""
+	case i.Excludes != nil:
+		label = "excl"
+	case i.Constraint != 0:
+		label = "key"
+	}
+	n.Name = d.RelationName(r.Schema, r.Name, name2, label)
+	if d.Edit.NewIndex(r, &n); i.Constraint != 0 {
+		k := *from.ConstraintByOID(i.Constraint)
+		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}
+		n.Constraint = d.Edit.NewConstraint(r, &k).OID
+	}
+	return &n
 }

@@ -104,3 +104,11 @@ func KindWord(kind byte) string {
 	}
 	return "table"
 }
+
+// CheckName chooses a name for a check of r over some columns.
+func (d *Definer) CheckName(r *catalog.Relation, columns []int16) string {
+	if len(columns) == 1 {
+		return d.ConstraintName(r, r.ColumnByNum(columns[0]).Name, "check")
+	}
+	return d.ConstraintName(r, "", "check")
+}

@@ -40,6 +40,14 @@ func KeyDetail(columns []*catalog.Column, says string) string {
 	return "'Key ' || " + keyText(strings.Join(names, ", "), values) + " || " + sqliteText(" "+says)
 }
 
+// KeyOf returns some columns of a table, and their values where that is called t.
+func KeyOf(r *catalog.Relation, nums []int16) (columns []*catalog.Column, values []string) {
+	for _, num := range nums {
+		columns, values = append(columns, r.ColumnByNum(num)), append(values, "t."+r.ColumnByNum(num).Physical)
+	}
+	return columns, values
+}
+
 func keyText(names string, values []string) string {
 	return sqliteText("("+names+")=(") + " || " + strings.Join(values, " || ', ' || ") + " || ')'"
 }

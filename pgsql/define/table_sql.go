@@ -45,8 +45,16 @@ func (d *Definer) TableSQL(r *catalog.Relation, name string) string {
 		case catalog.Check:
 			b = append(b, ", "+d.checkSQL(r, k)...)
 		case catalog.ForeignKey:
-			b = append(b, ", "+d.foreignKeySQL(r, k, name)...)
+			if d.Edit.Peek(k.RefRelation).Key == nil { // else a query follows each write
+				b = append(b, ", "+d.foreignKeySQL(r, k, name)...)
+			}
+			if mixed := MixesNulls(r, k); mixed != "" {
+				b = append(b, ", CONSTRAINT m"+k.Physical()[1:]+" CHECK (NOT "+mixed+")"...)
+			}
 		}
+	}
+	if within := d.PartitionSQL(r); within != "" {
+		b = append(b, ", CONSTRAINT "+r.PartitionCheck()+" CHECK ("+within+")"...)
 	}
 	for _, c := range r.Columns {
 		if c.Domain != 0 && !c.Dropped {
@@ -54,6 +62,18 @@ func (d *Definer) TableSQL(r *catalog.Relation, name string) string {
 		}
 	}
 	return string(append(b, ") STRICT"...))
+}
+
+// PartitionSQL is the condition for the rows that a partition may have, "" for all. A partitioned
+// table has none.
+func (d *Definer) PartitionSQL(r *catalog.Relation) string {
+	if r.Key != nil {
+		return "0"
+	}
+	if text := d.Edit.PartitionConstraint(r); text != "" {
+		return d.PhysicalExpr(r, text)
+	}
+	return ""
 }
 
 // DropForeignKey takes a foreign key away from a table.
@@ -134,9 +154,7 @@ func (d *Definer) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name
 			d.Effects |= effect.Defers
 		}
 	}
-	if mixed := MixesNulls(r, k); mixed != "" {
-		sql += ", CONSTRAINT m" + k.Physical()[1:] + " CHECK (NOT " + mixed + ")"
-	}
+
 	return sql
 }
 

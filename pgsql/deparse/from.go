@@ -51,6 +51,9 @@ func (p *deparser) table(r *tree.Entry) {
 		alias = alias || name != r.View.Name
 		own = LiveNames(r.View)
 	case r.Kind == tree.RelationEntry:
+		if r.Only {
+			p.s("ONLY ")
+		}
 		p.s(p.query.Cat.RelationName(r.Relation, p.query.Path))
 		alias = alias || name != r.Relation.Name
 		own = LiveNames(r.Relation)

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
@@ -26,12 +25,13 @@ type emitter struct {
 	body    *frame   // of the function whose body is written, nil outside
 	hoisted *hoisted // nil where no query around is written as two
 
-	collated bool // the next SELECT's columns carry their collations
+	where    tree.Expr // WHERE of the query whose FROM is written
+	collated bool      // the next SELECT's columns carry their collations
 
 	// lockable is the target of a write whose rows are found first (found.go), rowsParam
 	// the parameter that has rows of it: those that are locked, or with picks those that
 	// were taken. skips tells that a query skips locked ones.
-	lockable     *catalog.Relation
+	lockable     *tree.Entry
 	rowsParam    int
 	picks, skips bool
 }

@@ -21,7 +21,7 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	array := common.Params + 1
 	f := &Free{}
 	e := newChangeEmitter(common)
-	e.lockable, e.rowsParam = r.Relation, array
+	e.lockable, e.rowsParam = r, array
 	e.with(c.From)
 	e.s("SELECT ")
 	e.rowID(r)
@@ -37,7 +37,7 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 		picked = tree.Both(c.Where, picked)
 	}
 	e = newChangeEmitter(common)
-	e.lockable, e.rowsParam, e.picks = r.Relation, array, true
+	e.lockable, e.rowsParam, e.picks = r, array, true
 	e.with(c.From)
 	e.change(c, picked)
 	e.writeReturning(r, c.Returning)
@@ -46,8 +46,8 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 }
 
 // Unlocked writes a query whose sub-queries with SKIP LOCKED leave out the rows of a table that a
-// parameter has. skips tells that there are such.
-func Unlocked(common *tree.Common, q *tree.Query, table *catalog.Relation, parameter int) (sql string, skips bool) {
+// parameter has: of one with descendants as "tableoid:rowid". skips tells that there are such.
+func Unlocked(common *tree.Common, q *tree.Query, table *tree.Entry, parameter int) (sql string, skips bool) {
 	e := newEmitter(common)
 	e.lockable, e.rowsParam = table, parameter
 	e.query(q, topLevel)
@@ -76,17 +76,22 @@ func (e *emitter) lockedRows(q *tree.Query) {
 	if !e.picks {
 		e.s("NOT ")
 	}
-	e.rowID(r)
+	if r.Family != nil {
+		e.expand("($1 || ':' || $2)", []tree.Expr{tree.TableOID(r, -1), tree.Presence(r, -1)}, 0, false, false)
+	} else {
+		e.rowID(r)
+	}
 	e.amongRows(e.rowsParam)
 }
 
-// skipped returns the entry in FROM whose locked rows a query skips, if that is rel.
-func skipped(q *tree.Query, rel *catalog.Relation) *tree.Entry {
-	if rel == nil || !slices.ContainsFunc(q.Locking, func(l ast.LockingClause) bool { return l.Wait == ast.LockWaitSkip }) {
+// skipped returns the entry in FROM whose locked rows a query skips, if that has the rows of target.
+func skipped(q *tree.Query, target *tree.Entry) *tree.Entry {
+	if target == nil || !slices.ContainsFunc(q.Locking, func(l ast.LockingClause) bool { return l.Wait == ast.LockWaitSkip }) {
 		return nil
 	}
 	for _, item := range q.From {
-		if leaf, ok := item.(*tree.FromEntry); ok && leaf.Entry.Kind == tree.RelationEntry && leaf.Entry.Relation == rel {
+		if leaf, ok := item.(*tree.FromEntry); ok && leaf.Entry.Kind == tree.RelationEntry && leaf.Entry.Relation == target.Relation &&
+			len(leaf.Entry.Family) == len(target.Family) {
 			return leaf.Entry
 		}
 	}

@@ -162,6 +162,8 @@ func (e *emitter) fromClause(q *tree.Query) {
 	if len(q.From) == 0 && q.Sets == nil {
 		return
 	}
+	defer func(around tree.Expr) { e.where = around }(e.where)
+	e.where = q.Where
 	e.s(" FROM ")
 	for i, item := range q.From {
 		leaf, ok := item.(*tree.FromEntry)
@@ -271,6 +273,10 @@ func (e *emitter) leaf(r *tree.Entry) {
 			e.s("(SELECT last_value, 0 AS log_cnt, is_called FROM polyreme_sequence WHERE oid = ")
 			e.int(int(r.Relation.OID))
 			e.s(")")
+			break
+		}
+		if r.Family != nil {
+			family(e, r)
 			break
 		}
 		if r.Without != nil {

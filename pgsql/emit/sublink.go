@@ -15,7 +15,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		return
 	}
 	native := isIn(x)
-	if native && tree.Contains(x.Array, isAggregate) { // SQLite has none in FROM that is another query's
+	if native && (e.single() || tree.Contains(x.Array, isAggregate)) { // SQLite has no aggregate in FROM that is another query's
 		if x.All {
 			e.s("NOT ")
 		}

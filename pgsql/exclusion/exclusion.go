@@ -43,15 +43,9 @@ func (c Constraint) RowOf(r *tree.Entry) Row {
 
 // Given is a row whose columns come from elsewhere.
 func (r Row) Given(column func(i int) tree.Expr) Row {
-	replace := func(x tree.Expr) tree.Expr {
-		if v, ok := x.(*tree.Var); ok && v.Entry == r.Entry {
-			return column(v.Col)
-		}
-		return nil
-	}
-	given := Row{Indexed: tree.Rewrite(r.Indexed, replace)}
+	given := Row{Indexed: tree.Given(r.Indexed, r.Entry, column)}
 	for _, key := range r.Keys {
-		given.Keys = append(given.Keys, tree.Rewrite(key, replace))
+		given.Keys = append(given.Keys, tree.Given(key, r.Entry, column))
 	}
 	return given
 }
@@ -64,10 +58,7 @@ func (c Constraint) Pair(column func(i int) tree.Expr) *tree.Query {
 	known := first
 	if column != nil {
 		known = first.Given(column)
-		q.Where = first.Indexed
-		for i, key := range first.Keys {
-			q.Where = tree.Both(q.Where, c.same(key, known.Keys[i]))
-		}
+		q.Where = tree.Compare(tree.Presence(first.Entry, -1), "=", c.anyLike(known))
 	}
 	q.Where = tree.Both(q.Where, c.Conflict(second, known))
 	q.Where = tree.Both(q.Where, c.neighbours(second, known))
@@ -76,6 +67,16 @@ func (c Constraint) Pair(column func(i int) tree.Expr) *tree.Query {
 		q.Targets = append(q.Targets, tree.Target{X: key})
 	}
 	return q
+}
+
+// anyLike is the rowid of a row that has the key of another. One stands for all such.
+func (c Constraint) anyLike(other Row) tree.Expr {
+	q, rows := c.query(1)
+	q.Where, q.Targets = rows[0].Indexed, []tree.Target{{X: tree.Presence(rows[0].Entry, -1)}}
+	for i, key := range rows[0].Keys {
+		q.Where = tree.Both(q.Where, c.same(key, other.Keys[i]))
+	}
+	return &tree.SubLink{Base: tree.Typed(types.Int8OID, -1, -1), Kind: ast.ExprSubLink, Query: q}
 }
 
 // query begins one for at most one result, over n rows of the table.

@@ -1,10 +1,12 @@
 package lookup
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -166,6 +168,20 @@ func (l *Names) Use(r *catalog.Relation) {
 		}
 	}
 	l.Relations = append(l.Relations, r)
+}
+
+// Descend has an entry stand for the descendants of its table, too, unless it is named with ONLY.
+func (l *Names) Descend(r *tree.Entry, only bool) {
+	if r.Only = only; only || !r.Relation.HasSubclass && r.Relation.Key == nil {
+		return
+	}
+	family := slices.DeleteFunc(l.Catalog.Family(r.Relation), func(t *catalog.Relation) bool { return t != r.Relation && l.IsOthers(t) })
+	if len(family) > 1 || r.Relation.Key != nil {
+		r.Family = family
+	}
+	for _, table := range r.Family {
+		l.Use(table)
+	}
 }
 
 // Text is one that is analyzed, and what decides about the names in it.

@@ -251,6 +251,7 @@ func (p *parser) partitionBound() *ast.PartitionBound {
 		return b
 	}
 	p.expectAll(kwFor, kwValues)
+	b.At = p.here()
 	switch {
 	case p.accept(kwWith):
 		p.hashBound(b)

@@ -119,6 +119,9 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 	rel := a.NamedRelation(s.Rel)
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
+		if rel.Key != nil {
+			a.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from partitioned table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
+		}
 	case catalog.KindView:
 		a.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from view \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
 	case catalog.KindSequence:

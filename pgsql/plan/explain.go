@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -17,6 +18,7 @@ type ExplainPlan struct {
 	Analyze   bool   // the statement is run too
 	Verbose   bool
 	Costs     bool
+	names     *strings.Replacer // from those that tables and indexes have in SQLite
 }
 
 // ExplainRow is a row of EXPLAIN QUERY PLAN.
@@ -36,6 +38,14 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 		a.Fail(-1, pgerr.Unsupported("EXPLAIN of this statement is not supported"))
 	}
 	a.finish(p.Statement)
+	var names []string
+	for _, r := range a.Relations {
+		names = append(names, catalog.TablePhysical(r.OID)+" ", r.Name+" ")
+		for _, i := range r.Indexes {
+			names = append(names, catalog.IndexPhysical(i.OID)+" ", i.Name+" ")
+		}
+	}
+	p.names = strings.NewReplacer(names...)
 	switch {
 	case p.Statement.SQL != "":
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.SQL
@@ -90,7 +100,7 @@ func (p *ExplainPlan) Lines(rows []ExplainRow) []string {
 	var visit func(parent int64, depth int)
 	visit = func(parent int64, depth int) {
 		for _, r := range children[parent] {
-			lines = append(lines, strings.Repeat("  ", depth)+"->  "+r.Detail)
+			lines = append(lines, strings.Repeat("  ", depth)+"->  "+strings.TrimSpace(p.names.Replace(r.Detail+" ")))
 			visit(r.ID, depth+3)
 		}
 	}

@@ -41,7 +41,7 @@ func (a planner) lockItem(st *Statement, q *tree.Query, item tree.FromItem) {
 		return
 	}
 	r := leaf.Entry
-	lock := RowLock{Relation: r.Relation.OID, Name: r.Relation.Name}
+	var lock RowLock
 	claimed := false
 	for _, clause := range q.Locking {
 		if clause.Rels != nil && !names(clause.Rels, r.Alias) {
@@ -56,10 +56,17 @@ func (a planner) lockItem(st *Statement, q *tree.Query, item tree.FromItem) {
 	if !claimed {
 		return
 	}
-	lock.Check = "SELECT * FROM " + catalog.TablePhysical(r.Relation.OID) + " WHERE rowid = ?1"
-	st.Locks = append(st.Locks, lock)
-	r.Columns = append(r.Columns, tree.Column{OID: types.Int8OID, Typmod: -1, Physical: "rowid", Hidden: true})
-	q.Targets = append(q.Targets, tree.Target{X: tree.NewVar(r, len(r.Columns)-1, -1), Hidden: true})
+	add := func(table *catalog.Relation, rowid tree.Expr) {
+		lock.Relation, lock.Name, lock.Check = table.OID, table.Name, "SELECT * FROM "+table.Physical+" WHERE rowid = ?1"
+		st.Locks, q.Targets = append(st.Locks, lock), append(q.Targets, tree.Target{X: rowid, Hidden: true})
+	}
+	if r.Family == nil {
+		add(r.Relation, tree.Presence(r, -1))
+	}
+	for _, table := range r.Family {
+		args := []tree.Expr{tree.TableOID(r, -1), tree.NewInt(int64(table.OID), types.OidOID), tree.Presence(r, -1)}
+		add(table, &tree.Template{Base: tree.Typed(types.Int8OID, -1, -1), SQL: "iif($1 = $2, $3, NULL)", Args: args})
+	}
 }
 
 func names(list []*ast.RangeVar, alias string) bool {

@@ -99,6 +99,7 @@ type Writing struct {
 	Rowwise      *Rowwise    // in the place of Ops, where it goes row by row
 	Direct       bool        // it is the part of such a write that is given rows to change
 	target       *catalog.Relation
+	asserted     []uint32   // Direct: the constraints whose queries have to follow it
 	insertion    []keyValue // what an INSERT of one row gives each column
 }
 

@@ -53,6 +53,7 @@ const NoPart = -1
 const (
 	SlotPlace = iota // of the row in its table
 	SlotFound        // 1 where there is an old row, else 0
+	SlotTable        // the OID of that table
 	slotOld
 )
 
@@ -78,6 +79,8 @@ type RowChange struct {
 
 	// The parts that write. WriteMany claims no keys: the log finds out who was first.
 	Write, WriteMany int
+
+	Family
 }
 
 // Old is the slot of column number i of the old row.
@@ -110,6 +113,7 @@ type Reference struct {
 	Referenced bool       // the row is the one that others refer to
 	Places     []int      // of the key in the row
 	Action     *RowChange // on those that refer to it, or nil
+	Asserted   bool       // SQLite does not know it: it refers to a partitioned table
 	Restricts  bool       // its check cannot be deferred
 	Dangles    *Formula   // has a row where the key is referred to, and is not there
 }
@@ -120,18 +124,22 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 	seen := map[action]bool{}
 	var reach func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool)
 	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
-		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 {
+		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 || event == catalog.OnInsert && rel.Key != nil ||
+			slices.ContainsFunc(ownKeys(rel, event, sets), a.asserted) {
 			a.Steps.DemandRows()
 		}
 		for _, ref := range a.referring(rel, event, sets) {
-			act := action{ref, event}
+			if a.asserted(ref) {
+				a.Steps.DemandRows()
+			}
+			act := action{ref, event, rel.OID}
 			if !act.acts() || seen[act] {
 				continue
 			}
 			seen[act] = true
 			st.relyOn(ref.Relation) // it may get triggers
-			if act.kind() == 'd' || ref.Constraint.SetColumns != nil {
-				a.Steps.DemandRows() // SQLite does not know the defaults, and sets all columns
+			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate {
+				a.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
 			}
 			reach(ref.Relation, act.causes(), act.sets)
 		}
@@ -249,7 +257,9 @@ func (p rowPlanner) hide(from *Formula) {
 	}
 	r := p.st.Rowwise
 	for i, s := range r.Stages {
-		if s.Change != nil && slices.Contains(r.Parts[from.Part].ReadsRelations, s.Change.Relation.OID) {
+		if s.Change != nil && slices.ContainsFunc(r.Parts[from.Part].ReadsRelations, func(oid uint32) bool {
+			return oid == s.Change.Relation.OID || s.Change.Members[oid] != nil
+		}) {
 			r.Stages[i].Hidden = true
 		}
 	}
@@ -281,7 +291,7 @@ func (st *Statement) finishParts() {
 	}
 	for _, part := range st.Rowwise.Parts {
 		part.Params, part.path, part.Tag = st.Params, st.path, st.Tag
-		if len(part.ReadsRelations) > 0 {
+		if len(part.ReadsRelations) > 0 && (!part.Direct || part.Depends == nil) {
 			part.Depends, part.names = st.Depends, st.names
 		}
 	}
@@ -290,7 +300,7 @@ func (st *Statement) finishParts() {
 // SamePart tells whether the part of another plan of the statement can take the place of this one.
 func (st *Statement) SamePart(other *Statement) bool {
 	if st.Direct {
-		return other.Direct && st.Target == other.Target && st.Effects == other.Effects &&
+		return other.Direct && st.Target == other.Target && st.Effects == other.Effects && slices.Equal(st.asserted, other.asserted) &&
 			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers)
 	}
 	return st.SQL == other.SQL && reflect.DeepEqual(st.Ops, other.Ops)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
@@ -22,11 +21,14 @@ type changing struct {
 	target *tree.Entry
 	find   *tree.Query // gets its columns as they are needed
 	into   []int       // the slots of these
+
+	upserts bool                    // it is that of ON CONFLICT DO UPDATE
+	ignores *tree.Conflict          // DO NOTHING, which is for each partition to plan
+	above   []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
 }
 
 func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *changing {
-	c := &RowChange{Relation: rel, Event: event}
-	c.Columns = slices.DeleteFunc(slices.Clone(rel.Columns), func(c *catalog.Column) bool { return c.Dropped })
+	c := &RowChange{Relation: rel, Event: event, Columns: rel.LiveColumns()}
 	c.Slots = c.New(len(c.Columns))
 	return &changing{rowPlanner: p, RowChange: c}
 }
@@ -45,7 +47,10 @@ func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 		set = append(set, tree.Assignment{Column: i.Columns[n], X: x})
 	}
 	c.assign(set)
-	if i.Conflict != nil {
+
+	if c.Relation.Key != nil && i.Conflict != nil && !i.Conflict.Update {
+		c.ignores = i.Conflict
+	} else if i.Conflict != nil {
 		c.Conflict = c.conflict(i)
 	}
 	c.finish(func(column *catalog.Column) bool { return slices.Contains(i.Given, column) }, i.Returning, i.Checks)
@@ -103,6 +108,9 @@ func (c *changing) findOld(target *tree.Entry, q *tree.Query) {
 	if c.Relation.Stored() {
 		c.found(tree.Presence(target, -1), SlotPlace)
 	}
+	if target.Family != nil {
+		c.found(tree.TableOID(target, -1), SlotTable)
+	}
 	for i, column := range c.Columns {
 		c.found(tree.VarOf(target, column.Num), c.Old(i))
 	}
@@ -159,6 +167,8 @@ func (c *changing) seeing(row func(int) int) slots {
 			return c.extra(r, col)
 		case column.OID == types.TidOID && column.Hidden:
 			c.Fail(-1, pgerr.Unsupported("ctid is not supported in this place of a statement that goes row by row").WithHint("Use the table's key."))
+		case column.Physical == tree.TableOIDColumn:
+			return SlotTable
 		case column.Hidden:
 			return SlotFound
 		}
@@ -203,7 +213,9 @@ func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Tar
 		c.Returning = c.compute(after, list...)
 	}
 	c.finishFind()
-	if c.Relation.Stored() {
+	if spreads(c.target, c.Event) {
+		c.spread(gives)
+	} else if c.Relation.Stored() {
 		c.writes(gives)
 	}
 }
@@ -216,7 +228,7 @@ func (c *changing) finishFind() {
 		if c.Event == catalog.OnInsert {
 			return emit.Query(&c.Common, c.find)
 		}
-		sql, c.Skips = emit.Unlocked(&c.Common, c.find, c.Relation, c.st.Rowwise.Params)
+		sql, c.Skips = emit.Unlocked(&c.Common, c.find, c.target, c.st.Rowwise.Params)
 		return sql
 	})
 	c.Find.Into = c.into
@@ -231,6 +243,14 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	}
 	many := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes}
 	many.Writing, many.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
+	for _, i := range excluding(rel, c.Event, changes) {
+		many.asserted = append(many.asserted, i.Constraint)
+	}
+	for _, ref := range append(c.referring(rel, c.Event, changes), ownKeys(rel, c.Event, changes)...) {
+		if c.asserted(ref) {
+			many.asserted = append(many.asserted, ref.Constraint.OID)
+		}
+	}
 	few := many
 	switch c.Event {
 	case catalog.OnInsert:
@@ -245,22 +265,14 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	c.exclusions(changes)
 }
 
-// overRow analyzes expressions of the catalog over the new row.
+// overRow assigns expressions of the catalog over the new row to columns.
 func (c *changing) overRow(columns []*catalog.Column, text func(*catalog.Column) string) *Formula {
-	s := &analyze.Scope{}
-	own := c.RelationEntry(s, c.Relation)
-	s.Items = []analyze.Item{analyze.ItemOf(own)}
 	var list []tree.Expr
 	var into []int
 	for _, column := range columns {
-		list, into = append(list, c.Assign(c.CatalogExpr(s, text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
+		list, into = append(list, c.Assign(c.overNew(text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
 	}
-	f := c.compute(func(r *tree.Entry, col int) int {
-		if r != own {
-			return -1
-		}
-		return c.New(col)
-	}, list...)
+	f := c.compute(nil, list...)
 	f.Into = into
 	return f
 }
@@ -315,7 +327,7 @@ func (c *changing) conflict(i *tree.Insert) *RowChange {
 		u.finishFind()
 		return u.RowChange
 	}
-	u.Event = catalog.OnUpdate
+	u.Event, u.upserts = catalog.OnUpdate, true
 	if k.Where != nil {
 		u.Where = u.compute(u.seeing(u.Old), k.Where)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/emit"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -19,6 +20,7 @@ import (
 type action struct {
 	catalog.ForeignKeyRef
 	event catalog.TriggerType
+	on    uint32 // the table of the event, which may be a partition of that
 }
 
 func (a action) kind() byte {
@@ -50,49 +52,74 @@ func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, set
 	if event == catalog.OnInsert {
 		return nil
 	}
-	for _, ref := range a.Catalog.ReferencingForeignKeys(rel.OID) {
-		if event == catalog.OnDelete || setsAny(rel, ref.Constraint.RefColumns, sets) {
+	for _, ref := range a.Catalog.ReferringTo(rel) {
+		if event == catalog.OnDelete || setsAny(rel, a.referredColumns(rel, ref), sets) {
 			refs = append(refs, ref)
 		}
 	}
 	return refs
 }
 
+// referredColumns are those of a table that a foreign key refers to.
+func (a planner) referredColumns(rel *catalog.Relation, ref catalog.ForeignKeyRef) []int16 {
+	return rel.Renumber(a.Catalog.RelationByOID(ref.Constraint.RefRelation), ref.Constraint.RefColumns)
+}
+
+// ownKeys returns the foreign keys of a table to which an event may give new values.
+func ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
+	for _, k := range rel.Constraints {
+		if k.Kind == catalog.ForeignKey && (event == catalog.OnInsert || event == catalog.OnUpdate && setsAny(rel, k.Columns, sets)) {
+			refs = append(refs, catalog.ForeignKeyRef{Relation: rel, Constraint: k})
+		}
+	}
+	return refs
+}
+
+// asserted is Reference.Asserted.
+func (a planner) asserted(ref catalog.ForeignKeyRef) bool {
+	return a.Catalog.RelationByOID(ref.Constraint.RefRelation).Key != nil
+}
+
 // references plans the foreign keys at both ends of the rows.
 func (c *changing) references(changes func(*catalog.Column) bool) {
-	for _, ref := range c.referring(c.Relation, c.Event, changes) {
-		act, r := action{ref, c.Event}, c.reference(ref, ref.Constraint.RefColumns, c.Old)
+	c.referredTo(slices.DeleteFunc(c.referring(c.Relation, c.Event, changes), func(ref catalog.ForeignKeyRef) bool { return slices.Contains(c.above, ref) }))
+	for _, ref := range ownKeys(c.Relation, c.Event, changes) {
+		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, c.New))
+	}
+}
+
+// referredTo plans foreign keys that refer to the rows. Of a partitioned table's the partitions have
+// copies: those check, and it acts, for an action may move rows.
+func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
+	for _, ref := range refs {
+		act, r := action{ref, c.Event, c.Relation.OID}, c.reference(ref, c.referredColumns(c.Relation, ref), c.Old)
 		r.Referenced, r.Restricts = true, act.kind() != 'a'
-		if act.acts() {
+		if act.acts() && ref.Constraint.Parent == 0 {
 			r.Action = c.action(act, r.Places)
 		}
 		c.RowChange.Keys = append(c.RowChange.Keys, r)
-	}
-	for _, k := range c.Relation.Constraints {
-		if k.Kind == catalog.ForeignKey && c.Event != catalog.OnDelete && setsAny(c.Relation, k.Columns, changes) {
-			c.RowChange.Keys = append(c.RowChange.Keys, c.reference(catalog.ForeignKeyRef{Relation: c.Relation, Constraint: k}, k.Columns, c.New))
-		}
 	}
 }
 
 // reference plans the check of a key that some columns of the old or the new row have.
 func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row func(int) int) Reference {
-	r := Reference{ForeignKeyRef: ref, Dangles: &Formula{}}
-	for _, num := range columns {
+	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref), Dangles: &Formula{}}
+	var values []string
+	for i, num := range columns {
+		values = append(values, "?"+strconv.Itoa(i+1))
 		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, ^row(c.at(num)))
 	}
-	has := func(rel *catalog.Relation, nums []int16) string {
-		same := make([]string, len(nums))
-		for i, num := range nums {
-			same[i] = rel.ColumnByNum(num).Physical + " = ?" + strconv.Itoa(i+1)
-		}
-		return "EXISTS (SELECT 1 FROM " + rel.Physical + " WHERE " + strings.Join(same, " AND ") + ")"
+	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
+	parents := c.Catalog.Family(c.Catalog.RelationByOID(k.RefRelation))
+	part := &Statement{
+		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values) + " THEN " + emit.HasKey(own, k.Columns, values) + " END",
 	}
-	k, parent := ref.Constraint, c.Catalog.RelationByOID(ref.Constraint.RefRelation)
-	r.Dangles.Part = c.add(&Statement{
-		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + has(parent, k.RefColumns) + " THEN " + has(ref.Relation, k.Columns) + " END",
-		Basis: Basis{ReadsRelations: []uint32{ref.Relation.OID, parent.OID}},
-	})
+	for _, table := range append(own, parents...) {
+		if part.ReadsRelations = append(part.ReadsRelations, table.OID); r.Asserted {
+			c.Use(table)
+		}
+	}
+	r.Dangles.Part = c.add(part)
 	return r
 }
 
@@ -105,6 +132,7 @@ func (c *changing) action(act action, places []int) *RowChange {
 	c.actions[act] = child.RowChange
 	s := &analyze.Scope{}
 	rows := c.RelationEntry(s, act.Relation)
+	c.Descend(rows, act.Relation.Key == nil)
 	q := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: rows}}}
 	var set []tree.Assignment
 	for i, num := range act.Constraint.Columns {

@@ -339,7 +339,7 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 	if len(t.values) != len(index.Columns) {
 		return "", false
 	}
-	printer := catalog.Printer{Catalog: t.cat, Path: t.path, Expr: func(text string, pretty bool) string { return PrintExpr(nil, nil, text, pretty) }}
+
 	values := make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
@@ -348,7 +348,11 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 		}
 		values[i] = t.valueText(c.Type, c.Typmod, v)
 	}
-	return pairText([]string{printer.KeyNames(t.rel, index)}, values), true
+	return pairText([]string{t.printer().KeyNames(t.rel, index)}, values), true
+}
+
+func (t *translation) printer() *catalog.Printer {
+	return &catalog.Printer{Catalog: t.cat, Path: t.path, Expr: func(text string, pretty bool) string { return PrintExpr(nil, nil, text, pretty) }}
 }
 
 func (t *translation) valueText(oid types.OID, typmod int32, v types.Value) string {
@@ -362,7 +366,16 @@ func pairText(names, values []string) string {
 	return "(" + strings.Join(names, ", ") + ")=(" + strings.Join(values, ", ") + ")"
 }
 
+// outside is the error of a row that its partition is not for.
+func (t *translation) outside(row string) *pgerr.Error {
+	return t.base(pgerr.CheckViolation, "new row for relation \"%s\" violates partition constraint", t.rel.Name).WithDetail("%s", row)
+}
+
 func (t *translation) check() *pgerr.Error {
+	if oid, ok := physicalOID(t.raw.Constraint, 'p'); ok && t.cat.RelationByOID(oid) != nil {
+		t.rel = t.cat.RelationByOID(oid)
+		return t.outside(t.rowText(strings.Split(t.raw.Column, ",")))
+	}
 	if _, ok := physicalOID(t.raw.Constraint, 'm'); ok {
 		t.raw = &pgerr.Error{Constraint: "f" + t.raw.Constraint[1:]}
 		return t.foreignKey().WithDetail(define.MixedNulls)
@@ -423,9 +436,12 @@ func (t *translation) foreignKey() *pgerr.Error {
 // stillReferenced is the error of the referenced side; its key is named by the
 // referenced columns.
 func (t *translation) stillReferenced(rel, referenced *catalog.Relation, k *catalog.Constraint) *pgerr.Error {
+	for k.Parent != 0 { // as it was declared
+		rel, k = t.cat.ConstraintByOID(k.Parent)
+	}
 	e := t.base(pgerr.ForeignKeyViolation, "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
 		referenced.Name, k.Name, rel.Name)
-	e.Constraint = k.Name
+	e.Schema, e.Table, e.Constraint = rel.SchemaName, rel.Name, k.Name
 	columns := strings.Split(t.raw.Column, ",")
 	if text, ok := t.keyText(columns, columnNames(referenced, k.RefColumns)); ok {
 		e.Detail = "Key " + text + " is still referenced from table \"" + rel.Name + "\"."

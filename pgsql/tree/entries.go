@@ -1,6 +1,10 @@
 package tree
 
-import "polyreme/pgsql/types"
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+)
 
 // Presence returns a column that is NULL only in the rows in which an outer join
 // found no row of the entry, or nil where it has none.
@@ -28,6 +32,36 @@ func Presence(r *Entry, pos int) Expr {
 	}
 	r.Columns = append(r.Columns, c)
 	return &Var{Base: Typed(types.Int8OID, -1, pos), Entry: r, Col: len(r.Columns) - 1}
+}
+
+// TableOIDColumn is the column of an entry with descendants that tells the table of a row.
+const TableOIDColumn = "tableoid"
+
+// TableOID is the system column of that name.
+func TableOID(r *Entry, pos int) Expr {
+	if r.Family == nil {
+		return &Const{Base: Typed(types.OidOID, -1, pos), Val: types.IntValue(int64(r.Relation.OID))}
+	}
+	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Physical == TableOIDColumn })
+	if at < 0 {
+		at = len(r.Columns)
+		r.Columns = append(r.Columns, Column{Name: TableOIDColumn, OID: types.OidOID, Typmod: -1, Physical: TableOIDColumn, Hidden: true})
+	}
+	return NewVar(r, at, pos)
+}
+
+// Given returns x, which has no sub-query, with other expressions for the columns of an entry.
+func Given(x Expr, r *Entry, column func(i int) Expr) Expr {
+	return Rewrite(x, func(y Expr) Expr {
+		switch v, ok := y.(*Var); {
+		case !ok || v.Entry != r:
+			return nil
+		case r.Columns[v.Col].Presence:
+			return NewInt(1, types.Int8OID)
+		default:
+			return column(v.Col)
+		}
+	})
 }
 
 // ValuesEntry makes rows a sub-query in the FROM clause of q, and returns its columns.

@@ -345,7 +345,7 @@ func BoundedFrom(q *Query) bool {
 // UniqueMatch tells whether the condition fixes all columns of a unique key of
 // the relation to values that do not come from it.
 func UniqueMatch(r *Entry, cond Expr) bool {
-	if cond == nil || r.Relation == nil {
+	if cond == nil || r.Relation == nil || r.Family != nil {
 		return false
 	}
 	fixed := map[int16]bool{}

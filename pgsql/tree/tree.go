@@ -479,7 +479,9 @@ type Entry struct {
 	Aliased  bool
 	Owner    *Level
 	Relation *catalog.Relation
-	View     *catalog.Relation // whose query stands here
+	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
+	Only     bool                // it was written with ONLY
+	View     *catalog.Relation   // whose query stands here
 	Query    *Query
 	CTE      *CTE
 	Function *TableFunction

@@ -51,6 +51,9 @@ func (p Planner) Create(s *ast.CreateTrigStmt) {
 		if old.Constraint != 0 {
 			p.Failf(-1, pgerr.DuplicateObject, "trigger \"%s\" for relation \"%s\" is a constraint trigger", s.Name, p.On.Name)
 		}
+		if old.Parent != 0 {
+			p.Failf(-1, pgerr.DuplicateObject, "trigger \"%s\" for relation \"%s\" is an internal or a child trigger", s.Name, p.On.Name)
+		}
 		t.OID = old.OID
 		*old = *t
 		return
@@ -159,15 +162,33 @@ func (p Planner) Named(name string) *catalog.Trigger {
 
 // Rename is ALTER TRIGGER … RENAME TO.
 func (p Planner) Rename(name, to string) {
-	if t := p.Named(name); name != to {
-		p.checkFree(to)
-		t.Name = to
-		p.On.SortTriggers()
+	if p.Named(name).Parent != 0 {
+		p.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot rename trigger \"%s\" on table \"%s\"", name, p.On.Name).
+			WithHint("Rename the trigger on the partitioned table \"%s\" instead.", p.Edit.Peek(p.On.Parents[0]).Name))
+	}
+	if name != to {
+		p.each(p.Named(name), func(p Planner, t *catalog.Trigger) {
+			p.checkFree(to)
+			t.Name = to
+			p.On.SortTriggers()
+		})
+	}
+}
+
+// each changes a trigger and the copies that partitions have of it.
+func (p Planner) each(t *catalog.Trigger, change func(Planner, *catalog.Trigger)) {
+	name := t.Name
+	change(p, t)
+	for _, partition := range p.Edit.Children(p.On.OID) {
+		if below := partition.Trigger(name); below != nil && below.Parent == t.OID {
+			p.On = p.Edit.Relation(partition.OID)
+			p.each(p.On.Trigger(name), change)
+		}
 	}
 }
 
 // Enable is ENABLE and DISABLE TRIGGER. It returns false for other actions of ALTER TABLE.
-func (p Planner) Enable(c *ast.AlterTableCmd) bool {
+func (p Planner) Enable(c *ast.AlterTableCmd, only bool) bool {
 	var enabled byte
 	switch c.Kind {
 	case ast.ATEnableTrigger, ast.ATEnableTriggerAll, ast.ATEnableTriggerUser:
@@ -190,7 +211,9 @@ func (p Planner) Enable(c *ast.AlterTableCmd) bool {
 		triggers = []*catalog.Trigger{p.Named(c.Name)}
 	}
 	for _, t := range triggers {
-		t.Enabled = enabled
+		if t.Enabled = enabled; !only {
+			p.each(t, func(_ Planner, t *catalog.Trigger) { t.Enabled = enabled })
+		}
 	}
 	return true
 }

@@ -24,6 +24,32 @@ func HashExtended(oid OID, v Value, seed int64) int64 {
 	return int64(hashBytesExtended(ByOID(oid).hashed(buf[:0], v, nil), uint64(seed)))
 }
 
+// hashedAs is the type whose hash function serves another.
+func hashedAs(oid OID) OID {
+	switch oid {
+	case DateOID, BoolOID:
+		return Int4OID
+	case TimestamptzOID:
+		return TimestampOID
+	case VarcharOID:
+		return TextOID
+	}
+	return oid
+}
+
+// HashesPartitions tells whether PartitionHash knows a type.
+func HashesPartitions(oid OID) bool { return Hashes(hashedAs(oid)) }
+
+// PartitionHash adds a column to the hash of a partition key, which begins with 0. It is PostgreSQL's
+// number, for dumps have the rows by partition.
+func PartitionHash(hash uint64, oid OID, v Value) uint64 {
+	const seed, offset = 0x7A5B22367996DCFD, 0x49a0f4dd15e5a8e3
+	if v.IsNull() {
+		return hash
+	}
+	return hash ^ (uint64(HashExtended(hashedAs(oid), v, seed)) + offset + hash<<54 + hash>>7)
+}
+
 // hashedInt4 is what hash_uint32 reads of a number.
 func hashedInt4(dst []byte, v Value, _ *Env) []byte {
 	return binary.LittleEndian.AppendUint32(dst, uint32(v.Int64()))

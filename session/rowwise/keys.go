@@ -1,6 +1,7 @@
 package rowwise
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/plan"
@@ -51,22 +52,25 @@ func (r *run) act() error {
 
 // check finds the foreign key that misses a row, if one does that is not deferred.
 func (r *run) check() error {
-	if len(r.events) == 0 || !r.tx.Dangles() {
-		return nil
-	}
+	var asserted assertions
+	dangles := len(r.events) > 0 && r.tx.Dangles()
 	for _, e := range r.events {
 		for n := range e.Keys {
-			k := &e.Keys[n]
-			row := e.key(k)
-			if row == nil || !k.Restricts && txn.Constraints(r.tx).Deferred(k.Constraint) {
-				continue
-			}
-			if missed, err := r.query(k.Dangles, e.frame); err != nil {
-				return err
-			} else if len(missed) > 0 {
-				return k.Violation(r.plan.Catalog, row, r.tx.ValueEnv(r.plan.Catalog))
+			switch k := &e.Keys[n]; {
+			case e.key(k) == nil:
+			case k.Asserted:
+				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
+				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, violation: violation}, e)
+			case dangles && (k.Restricts || !txn.Constraints(r.tx).Deferred(k.Constraint)):
+				if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) > 0 {
+					return cmp.Or(err, r.dangling(k, e))
+				}
 			}
 		}
 	}
-	return nil
+	return r.assert(asserted)
+}
+
+func (r *run) dangling(k *plan.Reference, e event) error {
+	return k.Violation(r.plan.Catalog, e.key(k), r.tx.ValueEnv(r.plan.Catalog))
 }

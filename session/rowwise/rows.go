@@ -3,6 +3,7 @@ package rowwise
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -32,6 +33,7 @@ func (f frame) take(from *plan.Formula, row []types.Value) {
 type event struct {
 	*plan.RowChange
 	frame frame
+	named *event // the same as the table sees it that the statement names, where that has descendants
 }
 
 // row returns the old and the new row, as far as the event has them.
@@ -54,6 +56,8 @@ type place struct {
 	row      int64
 }
 
+func (e event) place() place { return place{uint32(e.frame[plan.SlotTable].Int64()), e.row().Place} }
+
 // find returns the rows of a change, locked where they are there. cause is the frame that it follows
 // from, if any.
 func (r *run) find(c *plan.RowChange, cause frame) (frames []frame, err error) {
@@ -63,15 +67,21 @@ func (r *run) find(c *plan.RowChange, cause frame) (frames []frame, err error) {
 	case c.Event == catalog.OnInsert && r.plan.Kind == plan.Copy:
 		rows, err = r.findCopied(c)
 	case c.Event.Has(catalog.OnUpdate|catalog.OnDelete) && c.Relation.Stored():
-		rows, err = r.findLocked(c, cause)
+		return r.findLocked(c, cause)
 	default:
 		rows, err = r.query(c.Find, cause)
 	}
 	if err != nil {
 		return nil, err
 	}
+	return r.frames(c, rows)
+}
+
+// frames makes those of the rows of Find.
+func (r *run) frames(c *plan.RowChange, rows [][]types.Value) (frames []frame, err error) {
 	for i, row := range rows {
 		f := make(frame, c.Slots)
+		f[plan.SlotTable] = types.IntValue(int64(c.Relation.OID))
 		f.take(c.Find, row)
 		f[plan.SlotFound], rows[i] = types.BoolValue(c.Event != catalog.OnInsert), nil
 		if err := r.keep(f); err != nil {
@@ -100,21 +110,56 @@ func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
 	return rows, nil
 }
 
-func (r *run) findLocked(c *plan.RowChange, cause frame) (rows [][]types.Value, err error) {
-	places, err := r.tx.Claim(r.ctx, &txn.Portal{Plan: r.plan.OfPart(c.Write)}, c, func(locked []int64) (ids []int64, err error) {
-		if c.Skips {
-			r.params[r.Params-1] = plans.RowArray(locked)
+func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err error) {
+	before := r.bytes
+	err = r.tx.Claim(r.ctx, c.Skips, func(locked map[uint32][]int64) ([]txn.Found, error) {
+		if r.bytes = before; c.Skips {
+			r.params[r.Params-1] = skipped(c, locked)
 		}
-		rows, err = r.query(c.Find, cause)
-		for _, row := range rows {
-			ids = append(ids, row[0].Int64())
+		rows, err := r.query(c.Find, cause)
+		if err == nil {
+			frames, err = r.frames(c, rows)
 		}
-		return ids, err
+		return r.byTable(c, frames), err
 	})
-	for i, at := range places {
-		rows[i][0] = types.IntValue(at)
+	for i := 0; err == nil && i < len(frames); i++ {
+		if frames[i], err = r.complete(c, frames[i]); err == nil {
+			r.settle(c, frames[i])
+		}
 	}
-	return rows, err
+	return frames, err
+}
+
+// settle puts the place of a row where its frame has the rowid.
+func (r *run) settle(c *plan.RowChange, f frame) {
+	f[plan.SlotPlace] = types.IntValue(r.tx.PlaceOf(table(c, f), f[plan.SlotPlace].Int64()))
+}
+
+// byTable sorts rows by their tables, in an order that is the same for all who lock.
+func (r *run) byTable(c *plan.RowChange, frames []frame) (found []txn.Found) {
+	for _, f := range frames {
+		of := table(c, f)
+		at, there := slices.BinarySearchFunc(found, of.Relation.OID, func(x txn.Found, oid uint32) int { return cmp.Compare(x.Write.Target, oid) })
+		if !there {
+			found = slices.Insert(found, at, txn.Found{Write: r.plan.OfPart(of.Write)})
+		}
+		found[at].Rows = append(found[at].Rows, f[plan.SlotPlace].Int64())
+	}
+	return found
+}
+
+// skipped is the parameter of emit.Unlocked.
+func skipped(c *plan.RowChange, locked map[uint32][]int64) types.Value {
+	if c.Members == nil {
+		return plans.RowArray(locked[c.Relation.OID])
+	}
+	var list []string
+	for table, rows := range locked {
+		for _, row := range rows {
+			list = append(list, fmt.Sprintf(`"%d:%d"`, table, row))
+		}
+	}
+	return types.TextValue("[" + strings.Join(list, ",") + "]")
 }
 
 // changing is a stage whose rows take their turns.
@@ -129,11 +174,11 @@ type changing struct {
 
 // change makes the changes of a stage, and returns the rows of RETURNING.
 func (r *run) change(s *plan.Stage, frames []frame) ([][]types.Value, error) {
-	c := changing{run: r, Stage: s, rows: len(frames), hidden: s.Hidden && s.Keep > 0, together: !r.looks(s.Change)}
+	c := changing{run: r, Stage: s, rows: len(frames), hidden: s.Hidden && s.Keep > 0, together: len(frames) > 1 && !r.looks(s.Change)}
 	earlier := r.postponed
 	r.postponed = nil
 	for _, f := range frames {
-		if err := cmp.Or(context.Cause(r.ctx), c.turn(event{s.Change, f})); err != nil {
+		if err := cmp.Or(context.Cause(r.ctx), c.turn(event{RowChange: s.Change, frame: f})); err != nil {
 			return nil, err
 		}
 	}
@@ -150,6 +195,11 @@ func (r *run) looks(c *plan.RowChange) bool {
 	calls := func(f *plan.Formula) bool {
 		return f != nil && f.Part != plan.NoPart && r.Parts[f.Part].Effects.Has(effect.Calls)
 	}
+	for _, m := range c.Members {
+		if r.looks(m.RowChange) || m.Leave != nil && (r.looks(m.Leave) || r.looks(m.Arrive)) {
+			return true
+		}
+	}
 	return c.Conflict != nil || calls(c.Returning) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
 		slices.ContainsFunc(c.Triggers, func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) })
 }
@@ -157,32 +207,43 @@ func (r *run) looks(c *plan.RowChange) bool {
 // turn changes one row.
 func (c *changing) turn(e event) error {
 	if e.Event != catalog.OnInsert && e.Relation.Stored() {
-		at := place{e.Relation.OID, e.row().Place}
-		if c.changed[at] && c.Merges {
+		if c.changed[e.place()] && c.Merges {
 			return errTwice("MERGE", "not more than one source row matches any one target row")
-		} else if c.changed[at] {
+		} else if c.changed[e.place()] {
 			return nil
 		}
-		c.changed[at] = true
+		c.changed[e.place()] = true
 	}
-	counted := types.Footprint(e.frame)
+	c.bytes -= types.Footprint(e.frame) // it counts again when it is complete
 	for _, f := range e.Values {
 		if err := c.compute(f, e.frame); err != nil {
 			return err
 		}
 	}
+	e, err := c.descend(e)
+	if err != nil {
+		return err
+	}
+	return c.finish(e)
+}
+
+// finish is the rest of a row's turn, in the table that stores it.
+func (c *changing) finish(e event) error {
 	if goesOn, err := c.beforeRow(e); err != nil || !goesOn {
+		return cmp.Or(err, c.keep(e.frame))
+	}
+	if err := cmp.Or(c.compute(e.Generated, e.frame), c.keep(e.frame)); err != nil {
 		return err
 	}
-	if err := c.compute(e.Generated, e.frame); err != nil {
+	if strays, err := c.strays(e); err != nil {
 		return err
-	}
-	c.bytes -= counted
-	if err := c.keep(e.frame); err != nil {
-		return err
+	} else if strays {
+		return c.move(e)
 	}
 	if e.Conflict != nil {
-		return c.upsert(e)
+		return c.upsert(e, e)
+	} else if e.named != nil && e.named.Conflict != nil {
+		return c.upsert(e, e.up())
 	}
 	if err := c.store(e); err != nil {
 		return err
@@ -208,6 +269,9 @@ func (c *changing) store(e event) error {
 
 // done notes that a row has changed.
 func (c *changing) done(e event) error {
+	if e.named != nil {
+		c.events, e = append(c.events, e), e.up()
+	}
 	for i := range e.Checks {
 		if shown, err := c.holds(e.Checks[i].Condition, e.frame); err != nil {
 			return err
@@ -230,14 +294,17 @@ func (c *changing) done(e event) error {
 	return c.keep(rows[0])
 }
 
-// upsert is INSERT … ON CONFLICT of one row.
-func (c *changing) upsert(e event) error {
+// upsert is INSERT … ON CONFLICT of one row: as it is stored, and as the table sees it that has the clause.
+func (c *changing) upsert(stored, e event) error {
 	k := e.Conflict
 	rivals, err := c.find(k, e.frame)
 	if err == nil && len(rivals) == 0 {
-		refusal := c.store(e)
+		refusal := c.store(stored)
 		if refusal == nil {
-			return c.inserted(e)
+			if err := c.inserted(e); err != nil {
+				return err
+			}
+			return c.done(stored)
 		}
 		if pgerr.Code(refusal) != pgerr.UniqueViolation || c.tx.Isolation >= ast.RepeatableRead {
 			return refusal
@@ -249,8 +316,8 @@ func (c *changing) upsert(e event) error {
 	if err != nil || k.Event == 0 {
 		return err
 	}
-	rival := event{k, rivals[0]}
-	if c.changed[place{k.Relation.OID, rival.row().Place}] {
+	rival := event{RowChange: k, frame: rivals[0]}
+	if c.changed[rival.place()] {
 		return errTwice("ON CONFLICT DO UPDATE", "no rows proposed for insertion within the same command have duplicate constrained values")
 	}
 	if wanted, err := c.holds(k.Where, rival.frame); err != nil || !wanted {
@@ -259,29 +326,30 @@ func (c *changing) upsert(e event) error {
 	return c.turn(rival)
 }
 
-// inserted is done for a row that later ones of ON CONFLICT DO UPDATE must not find.
+// inserted notes a row that later ones of ON CONFLICT DO UPDATE must not find.
 func (c *changing) inserted(e event) error {
-	if c.rows > 1 && e.Conflict.Event != 0 {
-		rows, err := c.query(e.Conflict.Find, e.frame)
-		if err != nil {
-			return err
-		}
-		for _, row := range rows {
-			c.changed[place{e.Relation.OID, c.tx.PlaceOf(e.RowChange, row[0].Int64())}] = true
-		}
+	if c.rows == 1 || e.Conflict.Event == 0 {
+		return nil
 	}
-	return c.done(e)
+	rows, err := c.query(e.Conflict.Find, e.frame)
+	for _, row := range rows {
+		in := table(e.RowChange, e.frame)
+		c.changed[place{in.Relation.OID, c.tx.PlaceOf(in, row[0].Int64())}] = true
+	}
+	return err
 }
 
-// flush writes the rows that have waited.
+// flush writes the rows that have waited, those of one table together.
 func (r *run) flush() error {
+	all := len(r.postponed)
+	slices.SortStableFunc(r.postponed, func(a, b event) int { return cmp.Compare(a.Relation.OID, b.Relation.OID) })
 	for len(r.postponed) > 0 {
 		of := r.postponed[0].RowChange
 		var rows []plans.Row
 		for ; len(r.postponed) > 0 && r.postponed[0].RowChange == of; r.postponed = r.postponed[1:] {
 			rows = append(rows, r.postponed[0].row())
 		}
-		err := r.write(of, rows, len(rows))
+		err := r.write(of, rows, all)
 		if of.Conflict != nil && pgerr.Code(err) == pgerr.UniqueViolation {
 			err = r.lateConflict(of, rows, err)
 		}

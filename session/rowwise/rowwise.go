@@ -4,6 +4,7 @@
 //	BEFORE STATEMENT triggers                                       triggers.go
 //	the rows are found, and locked                                  rows.go
 //	for each: its values, BEFORE ROW triggers, the write, RETURNING
+//	  in the partition or the child that stores it                  family.go
 //	actions of foreign keys, which are such changes too; checks     keys.go, assert.go
 //	AFTER ROW and AFTER STATEMENT triggers                          triggers.go
 //

@@ -20,11 +20,19 @@ type subject struct {
 // statement is what a run has of a subject.
 type statement struct {
 	fields   []plpgsql.Field
+	begun    bool
 	end      int             // the event at which its AFTER STATEMENT triggers fire
 	old, new *plpgsql.Result // its transition tables, once they are needed
 }
 
 func subjectOf(c *plan.RowChange) subject { return subject{c.Relation.OID, c.Event} }
+
+func (r *run) statement(c *plan.RowChange) *statement {
+	if r.subjects[subjectOf(c)] == nil {
+		r.subjects[subjectOf(c)] = &statement{fields: plpgsql.FieldsOf(c.Relation)}
+	}
+	return r.subjects[subjectOf(c)]
+}
 
 // own returns the changes that the statement itself says, in the order in which they begin.
 func (r *run) own() (changes []*plan.RowChange) {
@@ -56,11 +64,12 @@ func (r *run) before() error {
 
 // begin fires those of a change, unless its subject has begun.
 func (r *run) begin(c *plan.RowChange) error {
-	if r.subjects[subjectOf(c)] != nil {
+	s := r.statement(c)
+	if s.begun {
 		return nil
 	}
-	r.subjects[subjectOf(c)] = &statement{fields: plpgsql.FieldsOf(c.Relation)}
-	return r.fireAll(event{c, nil}, catalog.Before)
+	s.begun = true
+	return r.fireAll(event{RowChange: c}, catalog.Before)
 }
 
 // endAll ends what before has begun.
@@ -77,7 +86,7 @@ func (r *run) endAll() {
 // end has the AFTER STATEMENT triggers of a change fire after the events so far.
 func (r *run) end(c *plan.RowChange) {
 	r.subjects[subjectOf(c)].end = len(r.events)
-	r.events = append(r.events, event{c, nil})
+	r.events = append(r.events, event{RowChange: c})
 }
 
 // after fires the AFTER triggers.
@@ -157,7 +166,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 
 // data is what the function of a trigger sees.
 func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
-	of, row := r.subjects[subjectOf(e.RowChange)], e.row()
+	of, row := r.statement(e.RowChange), e.row()
 	data := &plpgsql.Trigger{
 		Name: t.Name, When: t.Type.Timing(), Level: t.Type.Level(), Operation: e.Event.Operation(), Args: t.Args,
 		Relation: e.Relation.OID, Schema: e.Relation.SchemaName, Table: e.Relation.Name, Fields: of.fields, Old: row.Old, New: row.New,
@@ -168,7 +177,7 @@ func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
 	if of.old == nil {
 		of.old, of.new = &plpgsql.Result{Fields: of.fields}, &plpgsql.Result{Fields: of.fields}
 		for _, other := range r.events {
-			if other.frame != nil && subjectOf(other.RowChange) == subjectOf(e.RowChange) {
+			if other.frame != nil && other.named == nil && subjectOf(other.RowChange) == subjectOf(e.RowChange) {
 				of.old.Rows, of.new.Rows = append(of.old.Rows, other.row().Old), append(of.new.Rows, other.row().New)
 			}
 		}

@@ -1,0 +1,41 @@
+-- tables that inherit from others
+CREATE SCHEMA inheritance;
+SET search_path = inheritance;
+CREATE TABLE city (id int PRIMARY KEY, name text NOT NULL, people numeric DEFAULT 0 CHECK (people >= 0), CONSTRAINT own CHECK (id < 100) NO INHERIT);
+CREATE TABLE port (depth int, name text);
+CREATE TABLE capital (state text, shout text GENERATED ALWAYS AS (upper(name)) STORED) INHERITS (city);
+CREATE TABLE both_ (people numeric) INHERITS (port, capital);
+\d+ capital
+INSERT INTO city VALUES (1, 'a', 9);
+INSERT INTO capital VALUES (1, 'b', 10, 'B');
+INSERT INTO both_ (id, name, depth, state) VALUES (100, 'c', 12, 'C');
+INSERT INTO capital VALUES (2, 'x', -1);
+SELECT tableoid::regclass, * FROM city ORDER BY people;
+SELECT * FROM ONLY city;
+SELECT (SELECT name FROM city WHERE id = 1);
+UPDATE city SET name = name || name, people = people + 1 RETURNING tableoid::regclass, *;
+UPDATE ONLY city SET people = 0;
+SELECT * FROM both_;
+CREATE VIEW plain AS SELECT name FROM ONLY city;
+SELECT pg_get_viewdef('plain'), * FROM plain;
+ALTER TABLE city ADD depth int, ADD founded int DEFAULT 1200;
+ALTER TABLE city RENAME name TO called;
+ALTER TABLE capital DROP founded;
+ALTER TABLE city DROP people;
+SELECT attname, attislocal, attinhcount FROM pg_attribute WHERE attrelid = 'both_'::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum;
+ALTER TABLE city INHERIT both_;
+ALTER TABLE port INHERIT city;
+ALTER TABLE both_ NO INHERIT capital;
+SELECT * FROM city ORDER BY name;
+ALTER TABLE both_ INHERIT city;
+DELETE FROM city WHERE name > 'b' RETURNING name;
+-- a trigger that hands rows on, as before there were partitions
+CREATE FUNCTION hand_on() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO capital (id, name) VALUES (NEW.id, NEW.name); RETURN NULL; END $$;
+CREATE TRIGGER hand_on BEFORE INSERT ON city FOR EACH ROW EXECUTE FUNCTION hand_on();
+INSERT INTO city VALUES (5, 'e');
+TRUNCATE ONLY city;
+SELECT tableoid::regclass, name FROM city;
+DROP TABLE port;
+DROP TABLE port CASCADE;
+SET client_min_messages = warning;
+DROP SCHEMA inheritance CASCADE;

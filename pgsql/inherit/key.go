@@ -1,0 +1,119 @@
+package inherit
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/reloptions"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+const keyColumnsMax = 32 // PARTITION_MAX_KEYS
+
+// key reads PARTITION BY.
+func (p Planner) key(r *catalog.Relation, s *ast.PartitionSpec) *catalog.PartitionKey {
+	k := &catalog.PartitionKey{Strategy: strings.ToLower(s.Strategy)[0]}
+	switch {
+	case !strings.EqualFold(k.StrategyName(), s.Strategy):
+		p.Failf(-1, pgerr.InvalidParameterValue, "unrecognized partitioning strategy \"%s\"", s.Strategy)
+	case len(s.Elems) > keyColumnsMax:
+		p.Failf(-1, pgerr.TooManyColumns, "cannot partition using more than %d columns", keyColumnsMax)
+	case k.Strategy == catalog.ByList && len(s.Elems) > 1:
+		p.Failf(-1, pgerr.InvalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
+	case len(r.Options) > 0:
+		p.Failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", reloptions.Name(r.Options[0]))
+	}
+	for i := range s.Elems {
+		e := &s.Elems[i]
+		x := p.keyExpr(r, e, i+1)
+		key := catalog.KeyColumn{OpClass: p.opClass(k.Strategy, x.Type(), e), Collation: catalog.TypeCollation(x.Type())}
+		if v, ok := x.(*tree.Var); ok {
+			key.Num = v.Entry.Columns[v.Col].Num
+			key.Collation = r.ColumnByNum(key.Num).Collation
+		} else {
+			key.Expr = p.Deparse(x)
+			p.PhysicalExpr(r, key.Expr) // the partitions have it in a constraint
+		}
+		if e.Collation != nil {
+			p.CheckCollation(e.Collation, -1)
+			key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1])
+		}
+		k.Columns = append(k.Columns, key)
+	}
+	return k
+}
+
+// keyExpr analyzes column number n of a key.
+func (p Planner) keyExpr(r *catalog.Relation, e *ast.IndexElem, n int) tree.Expr {
+	written := e.Expr
+	switch {
+	case written != nil:
+	case analyze.IsSystemColumn(e.Name):
+		p.Failf(e.Pos(), pgerr.InvalidObjectDefinition, "cannot use system column \"%s\" in partition key", e.Name)
+	case r.Column(e.Name) == nil:
+		p.Failf(e.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in partition key does not exist", e.Name)
+	default:
+		written = &ast.ColumnRef{At: e.At, Names: []string{e.Name}}
+	}
+	x := tree.WithoutCollate(p.ExprIn(p.RelationScope(r), written, analyze.InPartitionKey))
+	if t := types.ByOID(x.Type()); t == nil || t.Kind == 'p' {
+		p.Failf(-1, pgerr.InvalidTableDefinition, "partition key column %d has pseudo-type %s", n, p.TypeText(x.Type()))
+	}
+	if tree.Contains(x, func(y tree.Expr) bool { row, ok := y.(*tree.Row); return ok && row.Whole }) {
+		p.Fail(e.Pos(), pgerr.Unsupported("a whole row in a partition key is not supported").WithHint("Name its columns."))
+	}
+	p.CheckImmutable(x, "functions in partition key expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+	used := define.UsedColumns(r, x)
+	if used == nil {
+		p.Failf(-1, pgerr.InvalidObjectDefinition, "cannot use constant expression as partition key")
+	}
+	for _, num := range used {
+		if c := r.ColumnByNum(num); c.Generated != 0 {
+			p.Fail(e.Pos(), pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column in partition key").
+				WithDetail("Column \"%s\" is a generated column.", c.Name))
+		}
+	}
+	return x
+}
+
+// opClass finds the operator class of a column of a key. All of a type order alike here.
+func (p Planner) opClass(strategy byte, oid types.OID, e *ast.IndexElem) uint32 {
+	method := "btree"
+	if strategy == catalog.ByHash {
+		method = "hash"
+	}
+	class := catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))
+	if e.OpClass != nil {
+		name := e.OpClass[len(e.OpClass)-1]
+		if class = catalog.OpClassByName(method, name); !p.Catalog.HasOpClass(class) {
+			p.Failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, method)
+		}
+	}
+	if !p.Catalog.HasOpClass(class) {
+		p.Fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", p.TypeText(oid), method).
+			WithHint("You must specify a %s operator class or define a default %[1]s operator class for the data type.", method))
+	}
+	if strategy == catalog.ByHash && !types.HashesPartitions(oid) {
+		p.Fail(-1, pgerr.Unsupported("hash partitioning by type %s is not supported", p.TypeText(oid)).WithHint("Partition by a cast of the column to text."))
+	}
+	return class.OID
+}
+
+// keyOf analyzes the key of a partitioned table.
+func (p Planner) keyOf(r *catalog.Relation) (key []tree.Expr) {
+	for _, text := range r.KeyTexts() {
+		key = append(key, p.CatalogExpr(p.RelationScope(r), text))
+	}
+	return key
+}
+
+// InKey tells whether a table is partitioned by a column.
+func (p Planner) InKey(r *catalog.Relation, c *catalog.Column) bool {
+	return r.Key != nil && slices.ContainsFunc(p.keyOf(r), func(x tree.Expr) bool { return slices.Contains(define.UsedColumns(r, x), c.Num) })
+}

@@ -1,0 +1,203 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// A write to a table with descendants finds its rows, computes their values and RETURNING, and fires
+// triggers for the statement as one to that table. Between these each row is one of the table that
+// stores it, with that one's triggers and constraints.
+
+// Family is what a RowChange has of the descendants of its table.
+type Family struct {
+	Members map[uint32]*Member // the tables that store rows; nil where the change is of one table alone
+	Route   *Route             // where a new row may belong to another partition than the old one
+	Within  *Formula           // what new rows meet where the table is a partition itself
+}
+
+// Member is the change of rows of one such table. Its Find, if any, gives the columns that it has
+// more, for the frame of the statement's table.
+type Member struct {
+	*RowChange
+	Places []int // that the columns of the statement's table have in its rows
+
+	Leave, Arrive *RowChange // DELETE and INSERT of a row that UPDATE moves; nil where none may
+}
+
+// Route finds the partition of a new row.
+type Route struct {
+	Table *catalog.Relation
+	Key   *Formula // nil for a table that stores rows
+	Below []*Route // the default partition last
+	types []types.OID
+}
+
+// Choose returns the partition for what Key gives.
+func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.Env) (*Route, error) {
+	key := make([]catalog.Datum, len(values))
+	for i, v := range values {
+		key[i].Value = v
+	}
+	for _, below := range r.Below {
+		if b := below.Table.Bound; b.Default || b.Holds(key) {
+			return below, nil
+		}
+	}
+	t := &translation{cat: cat, rel: r.Table, env: env}
+	texts := make([]string, len(values))
+	for i, v := range values {
+		texts[i] = string(clip([]byte(t.valueText(r.types[i], -1, v)), 0))
+	}
+	return nil, t.base(pgerr.CheckViolation, "no partition of relation \"%s\" found for row", r.Table.Name).
+		WithDetail("Partition key of the failing row contains (%s) = (%s).", t.printer().PartitionColumns(r.Table, true, false), strings.Join(texts, ", "))
+}
+
+// Outside is the error for a row that does not meet Within.
+func (c *RowChange) Outside(row []types.Value, env *types.Env) error {
+	return (&translation{rel: c.Relation}).outside(failingRow(c.Columns, row, env))
+}
+
+// spreads tells whether a write to an entry is one to its descendants.
+func spreads(target *tree.Entry, event catalog.TriggerType) bool {
+	if event == catalog.OnInsert {
+		return target.Relation.Key != nil
+	}
+	return target.Family != nil
+}
+
+// spread plans the descendants. gives tells the columns that the statement names.
+func (c *changing) spread(gives func(*catalog.Column) bool) {
+	all := tree.Entry{Relation: c.Relation} // new rows are routed, also where ONLY is read
+	c.Descend(&all, false)
+	family := all.Family
+	moves := c.Event == catalog.OnUpdate && c.mayMove(family, gives)
+	c.Triggers = slices.DeleteFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.ForEachRow) })
+	c.Members, c.Generated = map[uint32]*Member{}, nil
+	if c.Relation.Key != nil { // for these a row that moves is updated
+		c.referredTo(c.referring(c.Relation, c.Event, func(*catalog.Column) bool { return true }))
+	}
+	// A new partition leaves the parts of the others their numbers.
+	slices.SortFunc(family, func(a, b *catalog.Relation) int { return cmp.Compare(a.OID, b.OID) })
+	for _, table := range family {
+		if table.Key == nil {
+			c.Members[table.OID] = c.member(table, gives, moves && !c.upserts)
+			c.st.OtherTargets = append(c.st.OtherTargets, table.OID)
+		}
+	}
+	if moves || c.Event == catalog.OnInsert {
+		c.Route = c.route(c.Relation)
+		if text := c.Catalog.Edit().PartitionConstraint(c.Relation); text != "" {
+			c.Within = c.compute(nil, c.overNew(text))
+		}
+	}
+}
+
+// mayMove tells whether an UPDATE may change the key of a partitioned table.
+func (c *changing) mayMove(family []*catalog.Relation, sets func(*catalog.Column) bool) bool {
+	return c.Relation.Key != nil && (c.Relation.Bound != nil || slices.ContainsFunc(family, func(table *catalog.Relation) bool {
+		if table.Key == nil {
+			return slices.ContainsFunc(table.Triggers, func(t *catalog.Trigger) bool { return t.Type.Has(catalog.Before) })
+		}
+		return slices.ContainsFunc(table.Key.Columns, func(key catalog.KeyColumn) bool {
+			return key.Num == 0 || sets(c.Relation.Column(table.ColumnByNum(key.Num).Name))
+		})
+	}))
+}
+
+// overNew analyzes an expression of the catalog over the new row.
+func (c *changing) overNew(text string) tree.Expr {
+	s := &analyze.Scope{}
+	own := c.RelationEntry(s, c.Relation)
+	s.Items = []analyze.Item{analyze.ItemOf(own)}
+	return tree.Given(c.CatalogExpr(s, text), own, c.newColumn)
+}
+
+func (c *changing) route(table *catalog.Relation) *Route {
+	r := &Route{Table: table}
+	if table.Key == nil {
+		return r
+	}
+	var key []tree.Expr
+	for i, text := range table.KeyTexts() {
+		key = append(key, c.overNew(text))
+		r.types = append(r.types, key[i].Type())
+	}
+	r.Key = c.compute(nil, key...)
+	for _, partition := range c.Catalog.Children(table.OID) {
+		r.Below = append(r.Below, c.route(partition))
+	}
+	return r
+}
+
+func (c *changing) member(table *catalog.Relation, gives func(*catalog.Column) bool, moves bool) *Member {
+	c.Common.Check()
+	own := c.stored(table, c.Event, func(column *catalog.Column) bool {
+		same := c.Relation.Column(column.Name)
+		return same != nil && gives(same)
+	})
+	m := &Member{RowChange: own.RowChange}
+	for _, column := range c.Columns {
+		m.Places = append(m.Places, own.at(table.Column(column.Name).Num))
+	}
+	if moves {
+		all := func(*catalog.Column) bool { return true }
+		m.Leave, m.Arrive = c.stored(table, catalog.OnDelete, all).RowChange, c.stored(table, catalog.OnInsert, all).RowChange
+	}
+	s := &analyze.Scope{}
+	own.target = c.RelationEntry(s, table)
+	q := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: own.target}}}
+	if c.ignores != nil {
+		own.Conflict = own.conflict(&tree.Insert{With: q, Target: own.target, Conflict: &tree.Conflict{Arbiter: c.below(table, c.ignores.Arbiter)}})
+	}
+	if len(own.Columns) > len(c.Columns) {
+		own.find, q.Where = q, tree.Compare(tree.Presence(own.target, -1), "=", inSlot(SlotPlace, &catalog.Column{Type: types.Int8OID}))
+		for i, column := range own.Columns {
+			if !slices.Contains(m.Places, i) {
+				own.found(tree.VarOf(own.target, column.Num), own.Old(i))
+			}
+		}
+		own.finishFind()
+	}
+	return m
+}
+
+// below returns the index of a partition that is attached to one of the statement's table; 0 stays.
+func (c *changing) below(table *catalog.Relation, index uint32) uint32 {
+	if index == 0 || table == c.Relation {
+		return index
+	}
+	return table.IndexBelow(c.below(c.Catalog.RelationByOID(table.Parents[0]), index)).OID
+}
+
+// stored plans what a descendant does with a row.
+func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gives func(*catalog.Column) bool) *changing {
+	m := c.begin(table, event)
+	m.triggers(gives)
+	m.Triggers = slices.DeleteFunc(m.Triggers, func(t RowTrigger) bool { return !t.Type.Has(catalog.ForEachRow) })
+	if event != catalog.OnDelete {
+		m.generate()
+	}
+	if c.Relation.Key != nil {
+		m.above = c.Catalog.ReferringTo(c.Relation)
+	}
+	m.writes(gives)
+	for _, n := range [...]int{m.Write, m.WriteMany} { // other partitions may come and go
+		part := c.st.Rowwise.Parts[n]
+		if part.asserted != nil { // but not where a foreign key goes over all
+			continue
+		}
+		part.relyOn(table)
+		for _, parent := range part.Parents {
+			part.relyOn(c.Catalog.RelationByOID(parent.Relation))
+		}
+	}
+	return m
+}
