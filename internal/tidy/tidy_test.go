@@ -19,7 +19,7 @@ import (
 // of one floor that may see each other are listed in neighbours.
 var floors = map[string]int{
 	"pgwire/pgerr": -1, "pgsql/syscat": -1, // the ground: everybody may
-	"pgsql/types": 0, "pgsql/effect": 0, "pgsql/quote": 0, "pgsql/crypt": 0,
+	"pgsql/types": 0, "pgsql/effect": 0, "pgsql/quote": 0, "pgsql/crypt": 0, "pgsql/geometry": 0,
 	"raftlog": 1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
 	"pgsql/builtin": 1, "pgsql/settings": 1, "pgsql/copyfmt": 1, "pgsql/textsearch": 1,
 	"sqlfsm": 2, "snapshot": 2, "locks": 2,
@@ -34,6 +34,7 @@ var floors = map[string]int{
 }
 
 var neighbours = map[[2]string]string{
+	{"pgsql/types", "pgsql/geometry"}:     "casts between shapes",
 	{"pgsql/builtin", "sqlfsm/sqlite"}:    "functions are registered on connections",
 	{"pgsql/builtin", "pgsql/textsearch"}: "functions of text search",
 	{"pgsql/builtin", "pgsql/settings"}:   "pg_settings_get_flags() reads the table",

@@ -148,11 +148,10 @@ func (b *Builder) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 // sortable raises 42883 for a type without an order.
 func (b *Builder) sortable(x tree.Expr, pos int) {
 	t := x.Type()
-	switch t {
-	case types.JSONOID, types.JsonpathOID, types.XMLOID, types.PointOID:
+	if types.Unordered(t) {
 		b.Fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
-	case types.ArrayOf(types.JSONBOID):
+	} else if t == types.ArrayOf(types.JSONBOID) {
 		b.Fail(pos, pgerr.Unsupported("sorting by jsonb[] is not supported").WithHint("Sort by to_jsonb() of the array."))
 	}
 	b.comparable(x)
@@ -165,8 +164,7 @@ func (b *Builder) comparable(x tree.Expr) {
 	if e := types.ElemOf(t); e != 0 && typeconv.Category(t) == 'A' {
 		t = e
 	}
-	switch t {
-	case types.JSONOID, types.JsonpathOID, types.XMLOID, types.PointOID:
+	if types.Unordered(t) {
 		b.Failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", b.TypeText(x.Type()))
 	}
 	// Equal jsonb values have equal bytes, but for zeros at the end of a number.

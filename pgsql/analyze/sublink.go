@@ -253,6 +253,10 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 	if container == types.NameOID && len(steps) == 1 && steps[0].Kind == ast.IndexStep {
 		return a.nameByte(x, a.subscriptIndex(s, steps[0].Upper), pos)
 	}
+	if t := types.ByOID(container); t != nil && t.Category == 'G' && t.Elem != 0 && len(steps) == 1 && steps[0].Kind == ast.IndexStep {
+		args := []tree.Expr{x, a.subscriptIndex(s, steps[0].Upper), tree.NewInt(int64(types.ByOID(t.Elem).Len), types.Int4OID)}
+		return &tree.Template{Base: tree.Typed(t.Elem, -1, pos), SQL: "shape_part($*)", Args: args}
+	}
 	if elem == 0 || typeconv.Category(container) != 'A' {
 		a.Failf(pos, pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", a.TypeText(container))
 	}

@@ -113,6 +113,9 @@ func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catal
 	if c.Type == types.JSONBOID {
 		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))
 	}
+	if typeconv.Category(c.Type) == 'G' {
+		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a geometric value is not supported").WithHint("Assign the whole, as in point(1, p[1])."))
+	}
 	if elem == 0 || typeconv.Category(c.Type) != 'A' {
 		m.Failf(t.Pos(), pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", m.TypeText(c.Type))
 	}

@@ -116,7 +116,7 @@ func implementations() *registry {
 		registerNetwork,
 		registerMacaddr,
 		registerBitStrings, registerEnums,
-		registerMoney,
+		registerMoney, registerGeometric, registerLSN,
 		registerACL,
 		registerHashes,
 		registerFormatting,

@@ -31,6 +31,8 @@
 //	tsvector                      BLOB     see tsvector.go                      native (memcmp)
 //	tsquery                       TEXT     see tsquery.go                       pg_tsquery
 //	enums                         REAL     their number, see enum.go            native
+//	pg_lsn                        BLOB     eight bytes                          native (memcmp)
+//	point, box and their kin      BLOB     see geometric.go                     none in PostgreSQL
 //	arrays                        BLOB     see array.go                         native (memcmp)
 //
 // Infinite dates are the smallest and largest int32, infinite timestamps the

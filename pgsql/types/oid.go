@@ -30,6 +30,12 @@ const (
 	JSONArrayOID             OID = 199
 	Xid8ArrayOID             OID = 271
 	PointOID                 OID = 600
+	LsegOID                  OID = 601
+	PathOID                  OID = 602
+	BoxOID                   OID = 603
+	PolygonOID               OID = 604
+	LineOID                  OID = 628
+	CircleOID                OID = 718
 	CidrOID                  OID = 650
 	CidrArrayOID             OID = 651
 	Float4OID                OID = 700

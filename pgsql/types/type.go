@@ -171,3 +171,9 @@ func StrictDecl(oid OID) string {
 	}
 	return cmp.Or(t.class, "TEXT")
 }
+
+// Unordered tells whether values of a type can be neither sorted nor grouped.
+func Unordered(oid OID) bool {
+	t := ByOID(oid)
+	return oid == JSONOID || oid == JsonpathOID || oid == XMLOID || t != nil && t.Category == 'G'
+}
