@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"bytes"
+	"math"
 	"regexp"
 	"regexp/syntax"
 	"strings"
@@ -31,6 +32,11 @@ type expression struct {
 	context  bool   // what is before a position can decide whether it matches there
 	anchored bool   // it matches only at the start of the text
 	prefix   []byte // of every match
+
+	groups   []condition // of the program; nil where all are the pattern's
+	folds    bool        // case does not matter
+	size     int         // its instructions, with those of conditions
+	bytesMax int         // that a match may have
 }
 
 func newExpression(source string, longest bool) (*expression, error) {
@@ -46,7 +52,10 @@ func newExpression(source string, longest bool) (*expression, error) {
 	if err != nil {
 		return nil, invalidRegexp("%v", err)
 	}
-	x := &expression{program: program, longest: longest}
+	x := &expression{program: program, longest: longest, size: len(program.Inst), bytesMax: size * utf8.UTFMax}
+	if unbounded(parsed) {
+		x.bytesMax = math.MaxInt32
+	}
 	if x.re, err = regexp.Compile(source); err != nil {
 		return nil, invalidRegexp("%v", err)
 	}
@@ -96,7 +105,7 @@ func (e *Env) search(x *expression, text []byte) search { return search{env: e, 
 
 // matches tells whether the expression is in the text.
 func (e *Env) matches(x *expression, text []byte) (bool, error) {
-	if work := len(text) * len(x.program.Inst); work <= plainWorkMax {
+	if work := len(text) * len(x.program.Inst); work <= plainWorkMax && x.groups == nil {
 		return x.re.Match(text), e.meter.Charge(work)
 	}
 	s := e.search(x, text)
@@ -123,6 +132,9 @@ func (s *search) next() (match []int, err error) {
 }
 
 func (s *search) find() ([]int, error) {
+	if s.x.groups != nil {
+		return backtrack(s.x, s.env.meter, s.text, s.at)
+	}
 	work := (len(s.text) - s.at + 1) * len(s.x.program.Inst)
 	if s.m == nil && work <= plainWorkMax && (s.at == 0 || !s.x.context) {
 		match := s.x.re.FindSubmatchIndex(s.text[s.at:])

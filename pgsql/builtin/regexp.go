@@ -3,6 +3,7 @@ package builtin
 import (
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -10,8 +11,8 @@ import (
 )
 
 // PostgreSQL's advanced regular expressions are translated to Go's RE2 syntax.
-// What RE2 cannot do (back references, lookaround, word boundaries whose side is
-// not known) is refused with 2201B. RE2 takes time in proportion to the text and to
+// What RE2 cannot do (back references, lookaround) is left to a search by
+// backtracking (regexpback.go). RE2 takes time in proportion to the text and to
 // the size of the expression, which regexpSizeMax bounds; long searches charge the
 // meter as they go (matcher).
 //
@@ -46,11 +47,6 @@ func invalidRegexp(format string, args ...any) *pgerr.Error {
 	e := pgerr.New(pgerr.InvalidRegularExpression, format, args...)
 	e.Message = "invalid regular expression: " + e.Message
 	return e
-}
-
-func unsupportedRegexp(what string) error {
-	return pgerr.Unsupported("%s are not supported in regular expressions", what).WithHint(
-		"Polyreme's regular expressions take linear time: they have no back references and no lookaround.")
 }
 
 // parseRegexpFlags reads the flags argument of a function.
@@ -119,7 +115,7 @@ func (e *Env) regexp(pattern []byte, flags regexpFlags) (*expression, error) {
 	if err != nil {
 		return nil, err
 	}
-	return re, e.meter.Charge(regexpWork * len(re.program.Inst))
+	return re, e.meter.Charge(regexpWork * re.size)
 }
 
 // regexpWork is what compiling one instruction of an expression is charged.
@@ -147,13 +143,18 @@ func compileRegexp(pattern string, flags regexpFlags) (*expression, error) {
 		return nil, err
 	}
 	if t.flags.basic {
-		return nil, unsupportedRegexp("basic regular expressions")
+		return nil, pgerr.Unsupported("basic regular expressions are not supported").WithHint("Write an advanced one, without the option b.")
 	}
 	if t.flags.literal {
 		t.out.WriteString(regexp.QuoteMeta(t.in))
 	} else if err := t.run(); err != nil {
 		return nil, err
 	}
+	return t.compile()
+}
+
+// compile makes the expression that has been translated.
+func (t *translator) compile() (*expression, error) {
 	options := "(?"
 	if t.flags.ignoreCase {
 		options += "i"
@@ -172,7 +173,14 @@ func compileRegexp(pattern string, flags regexpFlags) (*expression, error) {
 	if t.boundGroup {
 		text, t.lazy = preferBounds(text)
 	}
-	return newExpression(text, !t.lazy)
+	x, err := newExpression(text, !t.lazy)
+	if err != nil || t.within == 0 && !slices.ContainsFunc(t.groups, func(c condition) bool { return c != condition{} }) {
+		return x, err
+	}
+	if x.groups, x.folds, x.size = t.groups, t.flags.ignoreCase, x.size+t.size; x.size > regexpSizeMax {
+		return nil, invalidRegexp("regular expression is too complex")
+	}
+	return x, nil
 }
 
 // translator rewrites one expression.
@@ -181,7 +189,11 @@ type translator struct {
 	out   strings.Builder
 	flags regexpFlags
 	lazy  bool
-	depth int
+
+	groups []condition
+	opened []int // the parentheses around: the numbers of their groups, 0 for none
+	within int   // how many lookaround constraints it is in
+	size   int   // of those that are compiled
 	// atom tells whether a quantifier may come here; quantified that the last
 	// atom has one already.
 	atom, quantified bool
@@ -248,11 +260,14 @@ func (t *translator) prefix() error {
 
 func (t *translator) run() error {
 	for t.in != "" {
+		if t.in[0] == ')' && t.within > 0 && len(t.opened) == 0 {
+			return nil
+		}
 		if err := t.step(); err != nil {
 			return err
 		}
 	}
-	if t.depth > 0 {
+	if t.within+len(t.opened) > 0 {
 		return invalidRegexp("parentheses () not balanced")
 	}
 	return nil
@@ -285,10 +300,10 @@ func (t *translator) step() error {
 	case '(':
 		return t.open()
 	case ')':
-		if t.depth == 0 {
+		if len(t.opened) == 0 {
 			return invalidRegexp("parentheses () not balanced")
 		}
-		t.depth--
+		t.opened = t.opened[:len(t.opened)-1]
 		t.emit(")", 1, false)
 	case '[':
 		return t.bracket()
@@ -387,22 +402,29 @@ func boundNumber(s string) (n int, ok bool) {
 }
 
 func (t *translator) open() error {
-	t.depth++
 	switch {
 	case strings.HasPrefix(t.in, "(?:"):
+		t.opened = append(t.opened, 0)
 		t.mark("(?:", 3)
 	case strings.HasPrefix(t.in, "(?#"):
-		t.depth--
+
 		end := strings.IndexByte(t.in, ')')
 		if end < 0 {
 			return invalidRegexp("parentheses () not balanced")
 		}
 		t.in = t.in[end+1:]
-	case strings.HasPrefix(t.in, "(?=") || strings.HasPrefix(t.in, "(?!") || strings.HasPrefix(t.in, "(?<"):
-		return unsupportedRegexp("lookahead and lookbehind constraints")
+	case strings.HasPrefix(t.in, "(?=") || strings.HasPrefix(t.in, "(?!"):
+		return t.lookaround(3)
+	case strings.HasPrefix(t.in, "(?<=") || strings.HasPrefix(t.in, "(?<!"):
+		return t.lookaround(4)
 	case strings.HasPrefix(t.in, "(?"):
 		return invalidRegexp("quantifier operand invalid")
+	case t.within > 0:
+		t.opened = append(t.opened, 0)
+		t.mark("(?:", 1)
 	default:
+		t.groups = append(t.groups, condition{})
+		t.opened = append(t.opened, len(t.groups))
 		t.mark("(", 1)
 	}
 	return nil
@@ -437,10 +459,14 @@ func (t *translator) escape() error {
 		return t.wordStart()
 	case 'M':
 		if !t.lastWord {
-			return unsupportedRegexp("\\M constraints after anything but a word character")
+			t.in = `\M(?!\w)` + t.in[2:]
 		}
 		t.mark(`\b`, 2)
 		return nil
+	case '1', '2', '3', '4', '5', '6', '7', '8', '9':
+		if is, err := t.backReference(); is {
+			return err
+		}
 	}
 	r, n, err := t.character()
 	if err != nil {
@@ -455,7 +481,7 @@ func (t *translator) wordStart() error {
 	rest := t.in[2:]
 	r, _ := utf8.DecodeRuneInString(rest)
 	if !isWord(r) && !strings.HasPrefix(rest, `\w`) && !strings.HasPrefix(rest, `\d`) {
-		return unsupportedRegexp("\\m constraints before anything but a word character")
+		t.in = `\m(?=\w)` + rest
 	}
 	t.mark(`\b`, 2)
 	return nil
@@ -476,16 +502,14 @@ func (t *translator) character() (r rune, n int, err error) {
 		return t.hexadecimal(2, 8)
 	case c == 'c' && len(t.in) > 2:
 		return rune(t.in[2] & 0x1f), 3, nil
-	case c == '0':
-		n, r = 2, 0
+	case c == '0' || isOctal(c) && len(t.in) > 2 && isOctal(t.in[2]):
+		n, r = 1, 0
 		for n < len(t.in) && n < 4 && isOctal(t.in[n]) {
 			r = r<<3 | rune(t.in[n]-'0')
 			n++
 		}
 		return r, n, nil
-	case c >= '1' && c <= '9':
-		return 0, 0, unsupportedRegexp("back references")
-	case c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z':
+	case c >= '1' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z':
 		return 0, 0, invalidRegexp("invalid escape \\ sequence")
 	}
 	r, size := utf8.DecodeRuneInString(t.in[1:])
@@ -515,11 +539,8 @@ func (t *translator) bracket() error {
 		t.in = `\m` + t.in[7:]
 		return t.wordStart()
 	case strings.HasPrefix(t.in, "[[:>:]]"):
-		if !t.lastWord {
-			return unsupportedRegexp("[[:>:]] constraints after anything but a word character")
-		}
-		t.mark(`\b`, 7)
-		return nil
+		t.in = `\M` + t.in[7:]
+		return t.escape()
 	}
 	out := []byte("[")
 	i := 1
