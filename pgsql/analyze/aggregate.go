@@ -151,8 +151,8 @@ func (b *Builder) sortable(x tree.Expr, pos int) {
 	if types.Unordered(t) {
 		b.Fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
-	} else if t == types.ArrayOf(types.JSONBOID) {
-		b.Fail(pos, pgerr.Unsupported("sorting by jsonb[] is not supported").WithHint("Sort by to_jsonb() of the array."))
+	} else if t == types.ArrayOf(types.JSONBOID) || t == types.RecordArrayOID {
+		b.Fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", b.TypeText(t)).WithHint("Sort by ROW() of the array."))
 	}
 	b.comparable(x)
 }

@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/recursion"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -21,9 +22,7 @@ func (c *selection) with(w *ast.WithClause) {
 				c.Failf(def.Pos(), pgerr.DuplicateAlias, "WITH query name \"%s\" specified more than once", def.Name)
 			}
 		}
-		if def.Search != nil || def.Cycle != nil {
-			c.Fail(def.Pos(), pgerr.Unsupported("SEARCH and CYCLE clauses are not supported"))
-		}
+
 		c.ctes++
 		x := &tree.CTE{Name: def.Name, ID: c.ctes, Materialize: def.Materialize}
 		sel, ok := def.Query.(*ast.SelectStmt)
@@ -42,12 +41,37 @@ func (c *selection) with(w *ast.WithClause) {
 			}
 			c.finishCTE(x, def)
 		}
+		if def.Search != nil || def.Cycle != nil {
+			recursion.Query{Reporter: &c.Reporter, CTE: x, Expr: c.exprOver, Around: c.around}.Traverse(def)
+		}
 		if some, blind := changes(w); ok && some && (blind || c.Steps.Rowwise && len(x.Query.Locking) > 0 || tree.VolatileQuery(x.Query)) {
 			c.keepCTE(x)
 		}
 		c.s.ctes = append(c.s.ctes, x)
 		c.q.CTEs = append(c.q.CTEs, x)
 	}
+}
+
+// exprOver is recursion.Query.Expr.
+func (c *selection) exprOver(e ast.Expr, columns ...tree.Expr) tree.Expr {
+	it := Item{hasCols: true}
+	for i, x := range columns {
+		it.cols = append(it.cols, itemColumn{string(rune('a' + i)), x})
+	}
+	defer func(of ast.Variables) { c.Options.Variables = of }(c.Options.Variables)
+	c.Options.Variables = nil
+	return c.expr(&Scope{Items: []Item{it}}, e)
+}
+
+// around is recursion.Query.Around.
+func (c *selection) around(q *tree.Query) *tree.Query {
+	s := &Scope{}
+	r := c.QueryEntry(s, q)
+	s.Query = &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: r}}}
+	for i, t := range q.Visible() {
+		s.Query.Targets = append(s.Query.Targets, tree.Target{X: tree.NewVar(r, i, -1), Name: t.Name})
+	}
+	return s.Query
 }
 
 // finishCTE gives a common table expression the columns of its query.
@@ -94,9 +118,9 @@ func (c *selection) recursiveCTE(x *tree.CTE, def *ast.CommonTableExpr, sel *ast
 		c.cteColumns(x, def, x.Query)
 		return
 	}
-	c.checkRecursiveRefs(x, def)
+	recursion.CheckRefs(&c.Reporter, x, def)
 	x.Refs = 0
-	c.checkRecursiveForm(sel)
+	recursion.CheckForm(&c.Reporter, sel)
 	c.checkRecursiveTypes(x, def)
 	if !sel.All && slices.ContainsFunc(x.Columns, func(column tree.Column) bool { return !hashable(column.OID) }) {
 		c.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "could not implement recursive UNION").
@@ -114,47 +138,6 @@ func hashable(oid types.OID) bool {
 		return false
 	}
 	return true
-}
-
-// checkRecursiveRefs raises 42P19 unless the recursive term reads the query once,
-// in its own FROM clause and not within an outer join.
-func (c *selection) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
-	term := x.Query.Right
-	message := ""
-	switch {
-	case x.Refs > 1:
-		message = "must not appear more than once"
-	case term.Op != ast.SetOpNone || len(term.CTEs) > 0:
-		c.Fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported"))
-	case x.RefLevel != term.Level:
-		message = "must not appear within a subquery"
-	case term.HasAgg:
-		c.Failf(-1, pgerr.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
-	}
-	for _, item := range term.From {
-		if tree.OuterJoined(item, func(r *tree.Entry) bool { return r.CTE == x }, false) {
-			message = "must not appear within an outer join"
-		}
-	}
-	if message != "" {
-		c.Failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" %s", def.Name, message)
-	}
-}
-
-// checkRecursiveForm raises 0A000 for clauses that a recursive query cannot have.
-func (c *selection) checkRecursiveForm(sel *ast.SelectStmt) {
-	clause, pos := "", -1
-	switch {
-	case len(sel.OrderBy) > 0:
-		clause, pos = "ORDER BY", sel.OrderBy[0].Pos()
-	case sel.Offset != nil:
-		clause, pos = "OFFSET", sel.Offset.Pos()
-	case sel.Limit != nil:
-		clause, pos = "LIMIT", sel.Limit.Pos()
-	default:
-		return
-	}
-	c.Failf(pos, pgerr.FeatureNotSupported, "%s in a recursive query is not implemented", clause)
 }
 
 // checkRecursiveTypes raises 42804 where the recursive term widened a column.
@@ -191,7 +174,7 @@ func (c *selection) cteEntry(x *tree.CTE, rv *ast.RangeVar) *tree.Entry {
 	r := c.NewEntry(c.s, tree.CTEEntry)
 	r.CTE = x
 	x.Refs++
-	x.RefLevel = &c.s.Level
+	x.Ref = r
 	r.Alias = x.Name
 	r.Columns = append([]tree.Column{}, x.Columns...)
 	for i := range r.Columns {

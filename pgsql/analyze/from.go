@@ -102,12 +102,33 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 	case *ast.JoinExpr:
 		return c.join(t)
 	case *ast.RangeTableSample:
-		c.Fail(t.Pos(), pgerr.Unsupported("TABLESAMPLE is not supported"))
+		r := c.rangeVar(t.Rel)
+		r.Sample = c.sample(r, t)
+		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
 	case *ast.RangeTableFunc:
 		c.Fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
 	}
 	c.Fail(t.Pos(), pgerr.Unsupported("this FROM item is not supported"))
 	return nil, nil
+}
+
+// sample analyzes TABLESAMPLE. Both methods take each row by itself.
+func (c *selection) sample(r *tree.Entry, t *ast.RangeTableSample) []tree.Expr {
+	switch method := t.Method[len(t.Method)-1]; {
+	case r.Relation == nil || !r.Relation.Stored():
+		c.Failf(t.Rel.Pos(), pgerr.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
+	case method != "system" && method != "bernoulli":
+		c.Failf(t.Pos(), pgerr.UndefinedObject, "tablesample method %s does not exist", method)
+	case len(t.Args) != 1:
+		c.Failf(t.Pos(), pgerr.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(t.Args))
+	}
+	number := func(e ast.Expr) tree.Expr {
+		return c.CoerceCommon(c.ExprIn(c.s, e, inFromFunction), types.Float8OID, "TABLESAMPLE")
+	}
+	if t.Repeatable == nil {
+		return []tree.Expr{number(t.Args[0]), c.callNamed("random", nil, -1)}
+	}
+	return []tree.Expr{number(t.Args[0]), number(t.Repeatable)}
 }
 
 // ItemOf is the name that an entry brings into its scope.

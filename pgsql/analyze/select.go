@@ -58,7 +58,7 @@ func (c *selection) plainSelect(sel *ast.SelectStmt) {
 	if sel.Having != nil {
 		c.q.Having = c.CoerceBool(c.ExprIn(c.s, sel.Having, inHaving), "HAVING")
 	}
-	c.orderBy(sel.OrderBy)
+	c.orderBy(sel)
 	c.groupBy(sel)
 	c.distinctClause(sel)
 	c.limits(sel)
@@ -264,7 +264,7 @@ func (c *selection) valuesQuery(sel *ast.SelectStmt) {
 	}
 	c.s.Items = []Item{{Entry: r, hasCols: true}}
 	c.s.clause = inOther
-	c.orderBy(sel.OrderBy)
+	c.orderBy(sel)
 	c.limits(sel)
 	c.s.Items = nil
 	c.q.SingleRow = len(c.q.Values) == 1

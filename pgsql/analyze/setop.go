@@ -26,7 +26,7 @@ func (c *selection) setOperation(sel *ast.SelectStmt) {
 	c.q.Out = r
 	c.s.Items = []Item{{Entry: r, hasCols: true}}
 	n := len(c.q.Targets)
-	c.orderBy(sel.OrderBy)
+	c.orderBy(sel)
 	if len(c.q.Targets) > n {
 		c.Fail(c.q.Targets[n].X.Position(), pgerr.New(pgerr.FeatureNotSupported, "invalid %s ORDER BY clause", "UNION/INTERSECT/EXCEPT").
 			WithDetail("Only result column names can be used, not expressions or functions.").

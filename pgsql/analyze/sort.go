@@ -5,15 +5,22 @@ import (
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // orderBy analyzes ORDER BY of a query whose targets are known. Keys that are
 // not in the select list become junk targets.
-func (c *selection) orderBy(list []ast.SortBy) {
-	for _, sb := range list {
+func (c *selection) orderBy(sel *ast.SelectStmt) {
+	for _, sb := range sel.OrderBy {
 		i := c.sortTarget(sb.X, "ORDER BY", inOrderBy, true)
 		c.q.Targets[i].X = c.ResolveUnknown(c.q.Targets[i].X)
+		if x := c.q.Targets[i].X; types.Collation(types.ElemOf(x.Type())) != "" && sel.Targets != nil && !sel.Distinct && !tree.IsVolatile(x) {
+			// SQLite sorts arrays by their bytes, and rows by what is in them.
+			row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, x.Position()), Args: []tree.Expr{x}}
+			present := &tree.NullTest{Base: tree.TypedBool(-1), X: x, Not: true}
+			i = c.q.FindTarget(&tree.Case{Base: row.Base, Whens: []tree.When{{When: present, Then: row}}, Else: &tree.Const{Base: row.Base}})
+		}
 		k := c.sortKey(sb, c.q.Targets[i].X)
 		k.Target = i
 		duplicate := false

@@ -97,7 +97,7 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 		array = a.CoerceType(array, a.ArrayType(elem, e.Pos()), -1, typeconv.Implicit, e.Pos())
 	}
 	elem := types.ElemOf(array.Type())
-	if elem == 0 || typeconv.Category(array.Type()) != 'A' {
+	if elem == 0 {
 		a.Failf(e.Pos(), pgerr.WrongObjectType, "op ANY/ALL (array) requires array on right side")
 	}
 	op := a.Operator(e.Op, left.Type(), elem, e.Pos())

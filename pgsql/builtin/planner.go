@@ -35,6 +35,7 @@ const NullRowNumber = math.MinInt64
 //	                              updated the row (ON CONFLICT DO UPDATE)
 //	pg_row_updated(row)           whether the statement has updated the row, and not
 //	                              inserted it
+//	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
 //	pg_row_version(row)           xmin: a number for the content of a row
 //	row_value(fields, value, ...) a row (types.AppendRecord); fields describes them
 func registerPlanner(r *registry) {
@@ -76,6 +77,7 @@ func registerPlanner(r *registry) {
 	r.support("pg_row_version", true, func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.IntValue(firstXact + int64(crc32.ChecksumIEEE(a[0].Bytes))%(math.MaxUint32-firstXact)), nil
 	})
+	r.support("pg_sample", false, sampled)
 	r.support("row_value", false, rowValue)
 	r.support("row_field", true, rowField)
 }
@@ -140,4 +142,17 @@ func rowField(_ *Env, a []types.Value) (types.Value, error) {
 		}
 	}
 	return r.Value, nil
+}
+
+func sampled(_ *Env, a []types.Value) (types.Value, error) {
+	switch percent := a[1].Float8(); {
+	case a[1].IsNull():
+		return types.Value{}, pgerr.New(pgerr.InvalidTablesampleArgument, "TABLESAMPLE parameter cannot be null")
+	case a[2].IsNull():
+		return types.Value{}, pgerr.New(pgerr.InvalidTablesampleRepeat, "TABLESAMPLE REPEATABLE parameter cannot be null")
+	case percent >= 0 && percent <= 100:
+		lot := uint32(types.HashExtended(types.Int8OID, a[0], int64(math.Float64bits(a[2].Float8()))))
+		return types.BoolValue(float64(lot) < percent/100*(1<<32)), nil
+	}
+	return types.Value{}, pgerr.New(pgerr.InvalidTablesampleArgument, "sample percentage must be between 0 and 100")
 }

@@ -46,6 +46,8 @@ func (p *deparser) table(r *tree.Entry) {
 	alias := r.Aliased
 	var own []string
 	switch {
+	case r.Sample != nil:
+		p.unknown()
 	case r.View != nil:
 		p.s(p.query.Cat.RelationName(r.View, p.query.Path))
 		alias = alias || name != r.View.Name

@@ -165,6 +165,9 @@ func (p *deparser) with(q *tree.Query) {
 		if i > 0 {
 			p.s(", ")
 		}
+		if c.Traversed {
+			p.unknown()
+		}
 		p.s(catalog.QuoteIdent(c.Name))
 		p.columnAliases(c.Columns, targetNames(c.Query))
 		p.s(" AS ", [...]string{"", "MATERIALIZED ", "NOT MATERIALIZED "}[c.Materialize], "(")

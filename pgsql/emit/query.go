@@ -266,6 +266,14 @@ func reorders(item tree.FromItem) bool {
 func (e *emitter) leaf(r *tree.Entry) {
 	switch r.Kind {
 	case tree.RelationEntry:
+		if r.Sample != nil {
+			all := *r
+			all.Sample = nil
+			e.s("(SELECT rowid, * FROM ")
+			e.leaf(&all)
+			e.expand(" WHERE pg_sample(rowid, (SELECT $1), (SELECT $2)))", r.Sample, 0, false, false)
+			break
+		}
 		if e.common.Binding != nil {
 			e.common.Binding.Reads(r.Relation.OID)
 		}

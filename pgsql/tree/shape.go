@@ -93,6 +93,9 @@ func NotWritable(q *Query) string {
 	}
 	if len(q.From) == 1 {
 		if f, ok := q.From[0].(*FromEntry); ok && (f.Entry.View != nil || f.Entry.Kind == RelationEntry && f.Entry.Relation.Kind == catalog.KindTable) {
+			if f.Entry.Sample != nil {
+				return "Views containing TABLESAMPLE are not automatically updatable."
+			}
 			return ""
 		}
 	}

@@ -131,7 +131,7 @@ type Case struct {
 	Base
 	Arg   Expr
 	Whens []When
-	Else  Expr // nil: NULL
+	Else  Expr
 }
 
 // When is WHEN … THEN ….
@@ -452,7 +452,8 @@ type CTE struct {
 	Recursive   bool
 	Working     bool // its recursive term is being analyzed
 	Refs        int
-	RefLevel    *Level // of the reference in the recursive term
+	Ref         *Entry // the last reference: at first that of the recursive term
+	Traversed   bool   // it has the columns of SEARCH or CYCLE
 	Materialize ast.CTEMaterialize
 }
 
@@ -481,6 +482,7 @@ type Entry struct {
 	Relation *catalog.Relation
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
 	Only     bool                // it was written with ONLY
+	Sample   []Expr              // TABLESAMPLE: the percentage and the seed
 	View     *catalog.Relation   // whose query stands here
 	Query    *Query
 	CTE      *CTE

@@ -66,6 +66,7 @@ func WalkFrom(item FromItem, visit func(Expr) bool) {
 		Walk(f.On, visit)
 	case *FromEntry:
 		WalkQuery(f.Entry.Query, visit)
+		walkAll(f.Entry.Sample, visit)
 		if f.Entry.Function != nil {
 			walkAll(f.Entry.Function.Calls, visit)
 		}

@@ -30,6 +30,8 @@ const (
 	InvalidRegularExpression                       = "2201B"
 	InvalidRowCountInLimit                         = "2201W"
 	InvalidRowCountInOffset                        = "2201X"
+	InvalidTablesampleRepeat                       = "2202G"
+	InvalidTablesampleArgument                     = "2202H"
 	CharacterNotInRepertoire                       = "22021"
 	InvalidParameterValue                          = "22023"
 	InvalidEscapeSequence                          = "22025"
