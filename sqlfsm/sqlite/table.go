@@ -35,36 +35,12 @@ type TableFunction struct {
 	Rows func(args []types.Value) (RowIterator, error)
 }
 
-// Table is a read-only table over Go rows.
-type Table struct {
-	Columns []string
-	// Key is the column whose equality with a value Rows can use; -1 none.
-	Key           int
-	EstimatedRows int64 // 0 means 100
-	// Rows starts the rows. If key is not nil, the rows whose Key column equals
-	// it suffice; others are filtered by SQLite.
-	Rows func(key *types.Value) (RowIterator, error)
-}
-
 // CreateTableFunction makes f usable as name(args…) in FROM, also correlated:
 // arguments may be columns of tables to its left.
 func (c *Conn) CreateTableFunction(name string, f TableFunction) error {
 	m := &module{conn: c, columns: len(f.Columns), args: len(f.Args), estimate: f.EstimatedRows}
 	m.rows = f.Rows
 	m.schema = declaration(f.Columns, f.Args)
-	return m.register(name)
-}
-
-// CreateTable makes t readable as the table name, with no CREATE statement.
-func (c *Conn) CreateTable(name string, t Table) error {
-	m := &module{conn: c, columns: len(t.Columns), key: t.Key, keyed: t.Key >= 0, estimate: t.EstimatedRows}
-	m.rows = func(args []types.Value) (RowIterator, error) {
-		if len(args) == 0 {
-			return t.Rows(nil)
-		}
-		return t.Rows(&args[0])
-	}
-	m.schema = declaration(t.Columns, nil)
 	return m.register(name)
 }
 
@@ -92,12 +68,11 @@ func declaration(columns, hidden []string) string {
 // SQLite's vtab and cursor objects are C memory: the vtab is the bare
 // sqlite3_vtab, a cursor has the place of its Go part in cursors behind it.
 type module struct {
-	conn     *Conn
-	schema   string
-	columns  int
-	args     int  // hidden columns, after the others
-	key      int  // the pushed-down column of a Table
-	keyed    bool // key is valid
+	conn    *Conn
+	schema  string
+	columns int
+	args    int // hidden columns, after the others
+
 	estimate int64
 	rows     func(args []types.Value) (RowIterator, error)
 
@@ -206,9 +181,7 @@ func (m *module) bestIndex(_ *libc.TLS, _, info uintptr) int32 {
 	given := 0
 	argv := int32(0)
 	first, last := m.columns, m.columns+m.args
-	if m.keyed {
-		first, last = m.key, m.key+1
-	}
+
 	for column := first; column < last; column++ {
 		found, blocked := -1, false
 		for i, k := range constraints {
@@ -224,16 +197,14 @@ func (m *module) bestIndex(_ *libc.TLS, _, info uintptr) int32 {
 			}
 		}
 		if found < 0 {
-			if blocked && !m.keyed {
+			if blocked {
 				return lib.SQLITE_CONSTRAINT // the tables that it depends on come first
 			}
 			continue
 		}
 		argv++
 		usage[found].FargvIndex = argv
-		if !m.keyed {
-			usage[found].Fomit = 1
-		}
+		usage[found].Fomit = 1
 		given |= 1 << (column - first)
 	}
 	x.FidxNum = int32(given)
@@ -241,9 +212,7 @@ func (m *module) bestIndex(_ *libc.TLS, _, info uintptr) int32 {
 	if rows <= 0 {
 		rows = 100
 	}
-	if m.keyed && given != 0 {
-		rows = max(1, rows/10)
-	}
+
 	x.FestimatedRows = rows
 	x.FestimatedCost = float64(rows) + 1
 	return lib.SQLITE_OK

@@ -112,32 +112,3 @@ func TestTableFunctionPanic(t *testing.T) {
 	}
 	wantRows(t, c, "1", "SELECT 1")
 }
-
-func TestGoTable(t *testing.T) {
-	c := openTemp(t)
-	var keys []string
-	must(t, c.CreateTable("pg_settings", Table{
-		Columns: []string{"name", "setting"},
-		Key:     0,
-		Rows: func(key *types.Value) (RowIterator, error) {
-			if key == nil {
-				keys = append(keys, "all")
-			} else {
-				keys = append(keys, render(*key))
-			}
-			return &list{rows: [][]types.Value{
-				{types.TextValue("a"), types.IntValue(1)},
-				{types.TextValue("b"), types.IntValue(2)},
-			}}, nil
-		},
-	}))
-	wantRows(t, c, "a|1 b|2", "SELECT * FROM pg_settings")
-	wantRows(t, c, "2", "SELECT setting FROM pg_settings WHERE name='b'")
-	wantRows(t, c, "a", "SELECT name FROM pg_settings WHERE setting=1")
-	if got := strings.Join(keys, ","); got != "all,b,all" {
-		t.Errorf("keys %s", got)
-	}
-	if err := c.Exec("DELETE FROM pg_settings"); Classify(err) != Deterministic {
-		t.Errorf("delete: %v", err)
-	}
-}
