@@ -22,7 +22,7 @@ func registerPGP(r *registry) {
 			if mode == 't' && o.Unicode {
 				mode = 'u'
 			}
-			seconds := uint32(e.Types.TransactionTime/1_000_000 + 946684800)
+			seconds := uint32(e.Types.TransactionTime/1_000_000 + postgresEpoch)
 			b, err := crypt.EncryptPGP(a[0].Bytes, string(a[1].Bytes), o, mode, seconds, e.randomSource(), e.meter.Charge)
 			return types.BlobValue(b), err
 		}
