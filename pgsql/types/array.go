@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"polyreme/pgwire/pgerr"
 )
@@ -92,6 +93,11 @@ func (a *Array) Value() Value { return BlobValue(AppendArray(nil, a)) }
 
 // AppendArray appends the storage form of a to dst.
 func AppendArray(dst []byte, a *Array) []byte {
+	size := 2 + 8*len(a.Dims)
+	for _, v := range a.Elems {
+		size += 3 + len(v.Bytes)
+	}
+	dst = slices.Grow(dst, size)
 	for _, v := range a.Elems {
 		dst = AppendArrayElem(dst, v)
 	}
@@ -303,6 +309,9 @@ func (r *ArrayReader) dims(into []ArrayDim) ([]ArrayDim, error) {
 // DecodeArray reads a stored array. Its elements may alias blob.
 func DecodeArray(blob []byte) (Array, error) {
 	var a Array
+	if tail := len(blob) - 10; tail > 0 && blob[tail] == arrayEnd && blob[tail+1] == 1 { // a guess: it has one dimension
+		a.Elems = make([]Value, 0, min(int(binary.BigEndian.Uint32(blob[tail+2:])), tail, ArrayItemsMax))
+	}
 	r := ReadArray(blob)
 	for r.Next() {
 		if len(a.Elems) == ArrayItemsMax {
