@@ -62,7 +62,8 @@ integration: build ## real processes, psql, pgbench and drivers
 apps: setup build ## real programs, installed and put to work (APP=river)
 	go test -count=1 -timeout 0 -v ./integration/apps -apps -run 'TestApps/$(APP)'
 
-hostile: build ## random valid statements that hurt, against three nodes (TIME=1h SEED=7)
+hostile: build ## rolling restarts, then random valid statements that hurt, on three nodes (TIME=1h SEED=7)
+	go test -count=1 ./integration/cluster -run TestRollingRestart -restart.rounds=20 -restart.wait=300ms
 	go test -count=1 -timeout 0 -v ./integration/hostile -hostile.wait=2s -hostile.late=100ms -hostile.calls=50000 -hostile.time=$(or $(TIME),10m) -hostile.seed=$(or $(SEED),1)
 
 pg-compare: setup ## the SQL transcripts and the drivers against PostgreSQL itself

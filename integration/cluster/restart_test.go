@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"context"
+	"flag"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,11 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/integration/harness"
+)
+
+var (
+	restartRounds = flag.Int("restart.rounds", 2, "how often TestRollingRestart restarts each node")
+	restartWait   = flag.Duration("restart.wait", 700*time.Millisecond, "the longest that a write may take meanwhile; an election takes one to three seconds")
 )
 
 // pacer writes through one node all the time and remembers its longest wait. Between
@@ -73,7 +79,7 @@ func (p *pacer) pause(away bool) {
 // while clients of all nodes write. Those of the other nodes see no error, and none of
 // them waits for an election.
 func TestRollingRestart(t *testing.T) {
-	const rounds, waitMax = 2, 700 * time.Millisecond // an election takes one to three seconds
+	rounds, waitMax := *restartRounds, *restartWait
 	c := harness.Start(t, 3)
 	c.Nodes[0].MustQuery("CREATE TABLE paced(id int PRIMARY KEY, n int); INSERT INTO paced VALUES (1, 0), (2, 0), (3, 0)")
 	ctx, stop := context.WithCancel(context.Background())
