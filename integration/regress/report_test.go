@@ -71,10 +71,10 @@ func (r report) String() string {
 		fmt.Fprintf(&b, " %9.2f", 100*float64(n)/float64(max(1, total.statements)))
 	}
 	b.WriteString("\n")
-	for _, c := range []class{silent, foreign, different} {
+	for _, c := range []class{silent, foreign, different, accepted} {
 		total.writeCauses(&b, c, -1)
 	}
-	for _, c := range []class{refused, unsupported, otherCode, otherMessage, otherNotices, accepted} {
+	for _, c := range []class{refused, unsupported, otherCode, otherMessage, otherNotices} {
 		total.writeCauses(&b, c, 3)
 	}
 	return b.String()
