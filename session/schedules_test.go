@@ -17,6 +17,7 @@ func TestSchedules(t *testing.T) {
 		t.Skip("integration/isolation asks PostgreSQL")
 	}
 	golden.Files(t, "../integration/isolation/testdata/*.txt", func(t *testing.T, name, text string) {
+		t.Parallel()
 		synctest.Test(t, func(t *testing.T) {
 			var servers []*pgconn.Config
 			for _, n := range sqltest.Start(t, 3).Nodes {

@@ -16,6 +16,7 @@ func TestTranscripts(t *testing.T) {
 		t.Skip("integration/transcript asks PostgreSQL")
 	}
 	golden.Files(t, "../integration/transcript/testdata/*.sql", func(t *testing.T, name, script string) {
+		t.Parallel()
 		want, err := os.ReadFile(name + ".out")
 		if err != nil {
 			t.Fatal(err)
