@@ -324,6 +324,9 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	value := t.BareSQL(s.Items[0].Entry, y)
 	t.source[c.Num] = value
 	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
+	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
+		t.checkNoKey(c)
+	}
 	switch {
 	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
 		t.again = true // what is declared over the column means something else now
@@ -345,12 +348,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	if c.OwnedSequence != 0 && c.Identity != 0 {
 		t.retypeSequence(c)
 	}
-	for _, k := range t.r.Constraints {
-		if k.Kind == catalog.ForeignKey && !keeps && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
-			t.Fail(-1, pgerr.Unsupported("changing the values of a column that refers to a partitioned table is not supported").
-				WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
-		}
-	}
+
 	t.addedDomain(c, domain)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID
@@ -426,9 +424,22 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 				WithDetail("Column \"%s\" is used by generated column \"%s\".", c.Name, other.Name))
 		}
 	}
+}
+
+// checkNoKey refuses new values for a column where SQLite would not check its foreign key.
+func (t *alteration) checkNoKey(c *catalog.Column) {
+	refuse := func(k *catalog.Constraint) {
+		t.Fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
+			WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
+	}
 	for _, ref := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
-		if ref.Relation.OID != t.r.OID && slices.Contains(ref.Constraint.RefColumns, c.Num) {
-			t.Fail(-1, pgerr.Unsupported("changing the type of a column that a foreign key references is not supported"))
+		if (ref.Relation.OID != t.r.OID || t.r.Key != nil) && slices.Contains(ref.Constraint.RefColumns, c.Num) {
+			refuse(ref.Constraint)
+		}
+	}
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
+			refuse(k)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package define
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -40,7 +42,9 @@ func (d *Definer) TableSQL(r *catalog.Relation, name string) string {
 	if first && r.RowID == catalog.RowIDColumn {
 		b = b[:len(b)-2]
 	}
-	for _, k := range r.Constraints {
+	// PostgreSQL tries checks by name, and foreign keys as they were made.
+	place := func(k *catalog.Constraint) string { return map[byte]string{catalog.Check: k.Name}[k.Kind] }
+	for _, k := range slices.SortedStableFunc(slices.Values(r.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(place(a), place(b)) }) {
 		switch k.Kind {
 		case catalog.Check:
 			b = append(b, ", "+d.checkSQL(r, k)...)

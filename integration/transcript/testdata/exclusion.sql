@@ -73,6 +73,10 @@ CREATE TABLE wrong (id int REFERENCES item (place));
 ALTER TABLE item ALTER place TYPE int USING least(place + 0, 3) + place * 0;
 ALTER TABLE zoo ADD UNIQUE (cage) DEFERRABLE;
 SELECT * FROM item ORDER BY id;
+BEGIN;
+INSERT INTO item (id, place) VALUES (20, 20);
+ALTER TABLE item RENAME place TO rank;
+COMMIT;
 -- MATCH FULL, columns of ON DELETE SET, ALTER CONSTRAINT
 CREATE TABLE author (tenant int, id int, PRIMARY KEY (tenant, id));
 CREATE TABLE post (tenant int, author int, CONSTRAINT wrote FOREIGN KEY (tenant, author) REFERENCES author ON DELETE SET NULL (author));
@@ -91,5 +95,14 @@ ALTER TABLE post ADD CONSTRAINT whole FOREIGN KEY (tenant, author) REFERENCES au
 INSERT INTO post VALUES (NULL, NULL);
 INSERT INTO post VALUES (1, NULL);
 \d post
+-- a key becomes wider under its foreign keys; checks are tried by name
+ALTER TABLE author ADD CONSTRAINT z CHECK (id > 0), ADD CONSTRAINT a CHECK (id <> ALL (ARRAY[0] || (tenant + 7)));
+ALTER TABLE author ALTER id TYPE bigint;
+ALTER TABLE post ALTER author TYPE bigint USING author::bigint;
+INSERT INTO author VALUES (1, 0);
+INSERT INTO author VALUES (1, 5000000000);
+INSERT INTO post VALUES (1, 5000000000);
+INSERT INTO post VALUES (1, 5000000001);
+SELECT * FROM post ORDER BY 1, 2;
 SET client_min_messages = warning;
 DROP SCHEMA exclusion CASCADE;
