@@ -132,6 +132,9 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	o.Counts, o.Returns, o.Read = flags&opCounts != 0, flags&opReturns != 0, flags&opRead != 0
 	o.Sequences, o.Defers = flags&opSequences != 0, flags&opDefers != 0
 	o.Statement = r.int()
+	if flags&opSteps != 0 {
+		o.StepsMax = int64(min(r.uvarint(), math.MaxInt64))
+	}
 	if flags&opStage != 0 {
 		o.Stage = r.uvarint()
 	}

@@ -28,7 +28,7 @@
 //
 // Entry:
 //
-//	version       byte     2, or 3 where operations may change rows as found
+//	version       byte     2; from 3 on operations may change rows as found
 //	flags         uvarint  1 changes the schema, 2 has a request id, 4 rehearsed; the
 //	                       others as below. Those from 1024 on are for later versions
 //	request       3 × uvarint session, lane, sequence (flag 2)
@@ -52,8 +52,9 @@
 //	kind       byte
 //	flags      uvarint  1 counts, 2 returns, 4 read, 8 expect, 16 stage, 32 sets,
 //	                    64 begins with INSERT or UPDATE, 128 verb, 256 sequences,
-//	                    512 defers, 1024 table; others are for later versions
+//	                    512 defers, 1024 table, 2048 steps; others are for later versions
 //	statement  uvarint
+//	steps      uvarint (flag 2048, from version 4 on)
 //	stage      uvarint (flag 16)
 //	expect     string (flag 8)
 //	sets       uvarint (flag 32)

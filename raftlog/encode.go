@@ -37,6 +37,7 @@ const (
 	opSequences
 	opDefers
 	opTable
+	opSteps
 
 	opFlagsEnd
 )
@@ -91,7 +92,7 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 	}
 	dst = binary.AppendUvarint(dst, uint64(len(e.Operations)))
 	for i := range e.Operations {
-		dst = appendOperation(dst, &e.Operations[i])
+		dst = appendOperation(dst, version, &e.Operations[i])
 	}
 	return dst
 }
@@ -125,13 +126,16 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 	return dst
 }
 
-func appendOperation(dst []byte, o *Operation) []byte {
+func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	flags := bitIf(o.Counts, opCounts) | bitIf(o.Returns, opReturns) | bitIf(o.Read, opRead) | bitIf(o.Expect != nil, opExpect) |
 		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) |
 		bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
-		bitIf(o.Table != "", opTable)
+		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version >= Version4, opSteps)
 	dst = binary.AppendUvarint(append(dst, byte(o.Kind)), flags)
 	dst = binary.AppendUvarint(dst, uint64(o.Statement))
+	if flags&opSteps != 0 {
+		dst = binary.AppendUvarint(dst, uint64(o.StepsMax))
+	}
 	if flags&opStage != 0 {
 		dst = binary.AppendUvarint(dst, o.Stage)
 	}
@@ -185,7 +189,7 @@ func appendBytes(dst, b []byte) []byte {
 // Upper bounds of encoded parts, for one allocation per entry.
 const (
 	entryHeaderBytes     = 3 + 3*binary.MaxVarintLen64 + binary.MaxVarintLen64 + 16 + 3*5
-	operationHeaderBytes = 3 + 5*5 + binary.MaxVarintLen64
+	operationHeaderBytes = 3 + 5*5 + 2*binary.MaxVarintLen64
 	valueHeaderBytes     = 1 + 5
 	valueNumberBytes     = 1 + binary.MaxVarintLen64
 )

@@ -135,6 +135,15 @@ type Operation struct {
 	Stage     uint64        // for the stage kinds
 	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
 	Expect    []byte        // nil, or the digest of the result that the client was shown
+	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
+	Took      Cost          // in a workspace, if it has run in one; it is not in the log
+}
+
+// Cost is what an operation has taken.
+type Cost struct {
+	Steps int64 // of SQLite's machine
+	Work  int64 // about nanoseconds, by these and by what functions have charged
+	Rows  int64 // that changed
 }
 
 // Entry is one transaction or control command, as the log carries it.

@@ -95,6 +95,7 @@ func sampleEntries() map[string]*Entry {
 				{Kind: OpExec, SQL: "WITH w AS (SELECT 'UPDATE') INSERT INTO t SELECT * FROM w", Verb: 34},
 			},
 		},
+		"limited": {Operations: []Operation{{Kind: OpExec, SQL: "DELETE FROM t16384 WHERE c2 > 0", Counts: true, StepsMax: 1 << 24}}},
 		"rows": {
 			Operations: []Operation{
 				{
@@ -187,12 +188,12 @@ func TestGolden(t *testing.T) {
 		golden.File(t, filepath.Join("testdata", name+".hex"), hex.Dump(encoded))
 	}
 	for name, e := range sampleEntries() {
-		for version, file := range map[Version]string{Version1: "entry-", Version2: "entry2-", Version3: "entry3-"} {
+		for version, file := range map[Version]string{Version1: "entry-", Version2: "entry2-", Version3: "entry3-", Version4: "entry4-"} {
 			if version == Version1 && e.Database != "" {
 				continue // it has no databases
 			}
-			if (name == "rows") != (version == Version3) {
-				continue // what else changed in version 3 is the first byte
+			if (name == "rows") != (version == Version3) || (name == "limited") != (version == Version4) {
+				continue // what else changed in these is the first byte
 			}
 			b := EncodeEntryAs(version, e)
 			check(file+name, b)

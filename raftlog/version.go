@@ -19,7 +19,9 @@ const (
 	// system catalogs (pgsql/syscat).
 	Version3
 
-	Newest = Version3 // that this release knows
+	Version4 // operations have a limit of steps
+
+	Newest = Version4 // that this release knows
 )
 
 // ErrVersion is within the error about an encoding or a file of a later version.

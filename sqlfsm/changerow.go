@@ -112,6 +112,9 @@ func (w *Workspace) Record() {
 	w.view.executor.log = &rowLog{room: int(w.view.memoryLimit) - w.recorded}
 }
 
+// Discard ends Record where the rows are not wanted.
+func (w *Workspace) Discard() { w.view.executor.log = nil }
+
 // Recorded returns what operations have done to rows since Record, as operations of a client
 // statement, which do the same on another state where the rows are as they were found, and fail
 // on all others. ok is false where there are none, or too many rows: then the operations

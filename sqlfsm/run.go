@@ -160,6 +160,10 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 // operation runs one operation and tells whether its result is the expected.
 func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, error) {
 	x := &a.executor
+	if most := a.store.config.stepsMax; op.StepsMax > 0 {
+		a.writer.conn.SetVMStepLimit(min(op.StepsMax, most))
+		defer a.writer.conn.SetVMStepLimit(most)
+	}
 	if op.Table != "" {
 		err := x.run(e.Request.Session, op, &x.statements[op.Statement], false)
 		if rowConflict(err) {

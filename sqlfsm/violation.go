@@ -54,7 +54,7 @@ func clientError(err error) *pgerr.Error {
 		return client
 	}
 	if errors.Is(err, sqlite.ErrStepLimit) {
-		return pgerr.New(pgerr.ProgramLimitExceeded, "statement exceeds the limit of execution steps").
+		return pgerr.New(pgerr.ProgramLimitExceeded, TooManySteps).
 			WithHint("Split the statement into smaller ones.")
 	}
 	if errors.Is(err, sqlite.ErrWorkLimit) {

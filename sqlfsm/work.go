@@ -25,6 +25,9 @@ const (
 // TooMuchWork is the message of an entry or operation whose functions used up their share.
 const TooMuchWork = "functions do more work than a write may"
 
+// TooManySteps is that of an operation which has used up its steps.
+const TooManySteps = "statement exceeds the limit of execution steps"
+
 func errTooMuchWork() *pgerr.Error {
 	return pgerr.New(pgerr.ProgramLimitExceeded, TooMuchWork).
 		WithHint("Compute the values with SELECT first, or write fewer rows at once.")

@@ -196,9 +196,10 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 			return raftlog.StatementResult{}, w.Err(err)
 		}
 	}
-	before := w.Conn.Worked()
+	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
 	err := w.view.run(op, &w.results[0])
-	w.worked += w.Conn.Worked() - before
+	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
+	w.worked += op.Took.Work
 	if err != nil {
 		return raftlog.StatementResult{}, w.clientError(op, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 	"polyreme/service/plans"
+	"polyreme/txn/script"
 )
 
 // alone is a write that is a transaction of its own: one entry of the log, whose result is
@@ -19,6 +20,7 @@ type alone struct {
 	moment    raftlog.Moment
 	xact      int64
 	rehearsed bool                     // it has run in a workspace
+	ran       []raftlog.Operation      // there
 	free      *raftlog.StatementResult // of that, where it changed rows with SKIP LOCKED
 	long      bool                     // and applying it takes long
 	trial     *Transaction             // that has its locks, or nil
@@ -36,7 +38,8 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (result raftlog.Stat
 		meets := a.trial == nil && c.meetsLocks(p.Plan)
 		if meets || attempt == 0 && !p.Plan.Bounded && p.Plan.Kind == plan.Write {
 			costly, err := a.rehearse(ctx, meets)
-			if costly {
+			if costly || err == nil && script.Surplus(a.ran) > script.LightWork {
+				a.releaseLocks()
 				return c.writeCostly(ctx, p)
 			}
 			if err != nil {
@@ -57,7 +60,8 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (result raftlog.Stat
 			}
 			return result, nil
 		case raftlog.Failed:
-			if !a.rehearsed && tooMuchWork(log.Err) {
+			if !a.rehearsed && tooMuchWork(log.Err) || tooManySteps(log.Err) {
+				a.releaseLocks()
 				return c.writeCostly(ctx, p)
 			}
 			return result, c.translate(p.Plan, log.Err)
@@ -99,11 +103,14 @@ func (a *alone) rehearse(ctx context.Context, claims bool) (costly bool, err err
 		result, err = t.runWrite(ctx, p)
 		if len(t.script.Steps) > 0 && t.script.Steps[0].Rows {
 			a.free = &result
+		} else if len(t.script.Steps) > 0 {
+			a.ran = t.script.Steps[0].Operations
 		}
 	} else {
 		began := time.Now()
 		var result raftlog.StatementResult
-		result, err = t.run(ctx, t.environment(p.Plan), plans.AppendOperations(nil, p.Plan.Statement, p.Params, 0))
+		a.ran = plans.AppendOperations(nil, p.Plan.Statement, p.Params, 0)
+		result, err = t.run(ctx, t.environment(p.Plan), a.ran)
 		costly = a.rowsTravel(result.Changed) &&
 			(tooMuchWork(err) || err == nil && time.Since(began) > costlyTime)
 	}
@@ -127,6 +134,11 @@ func (a *alone) propose(ctx context.Context) (result raftlog.Result, err error) 
 	operations := plans.AppendOperations(nil, p.Plan.Statement, p.Params, 0)
 	e := &raftlog.Entry{Moment: a.moment, Xact: a.xact, Rehearsed: a.rehearsed && p.Plan.Kind == plan.Write, Costly: a.long || goesOverRows(p.Plan)}
 	a.bring(e, a.settings, p.Plan.Effects)
+	for i := range min(len(operations), len(a.ran)) {
+		operations[i].Took = a.ran[i].Took
+	}
+	e.Operations = operations
+	script.AllowSteps(e)
 	if t := a.trial; t != nil {
 		if a.free != nil {
 			if operations = t.script.Steps[0].Operations; len(operations) == 0 {

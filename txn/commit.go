@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -88,7 +89,7 @@ func (t ending) decide(ctx context.Context) error {
 			return nil
 		case result.Status == raftlog.SchemaChanged:
 			err = t.replanAtEnd(ctx, attempt)
-		case result.Status == raftlog.Failed && !shown && tooMuchWork(result.Err):
+		case result.Status == raftlog.Failed && !shown && (tooMuchWork(result.Err) || tooManySteps(result.Err)):
 			shown = true
 			err = t.Settle(ctx)
 		default:
@@ -124,6 +125,9 @@ func (t ending) refused(ctx context.Context, result *raftlog.Result) error {
 		}
 		return script.Conflict(st)
 	case raftlog.Failed:
+		if tooManySteps(result.Err) { // others have given it more to read
+			return script.Conflict(st)
+		}
 		for i := range t.waiting {
 			if t.waiting[i].step == st {
 				return t.answerFailed(ctx, i, result.Err)
@@ -163,7 +167,7 @@ func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
 		return e, nil
 	}
 	cat, err := t.Catalog(ctx)
-	if err != nil {
+	if err = cmp.Or(err, t.script.CheckWork()); err != nil {
 		return nil, err
 	}
 	after, err := t.onCommit(cat, t.script.Created(), t.changesSchema(), func(table uint32) bool { return t.script.Wrote[table] }, t.script.Number)
@@ -180,6 +184,8 @@ func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
 	}
 	e.Dependencies, e.ChangesSchema = t.script.Dependencies(), t.changesSchema()
 	e.Costly = e.Costly || t.place.unseen > 0 // a large COPY
-	e.Operations = append(t.script.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) }), after...)
+	e.Operations = t.script.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) })
+	script.AllowSteps(e)
+	e.Operations = append(e.Operations, after...)
 	return e, nil
 }

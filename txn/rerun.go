@@ -190,8 +190,13 @@ func (r *rerun) replan(ctx context.Context, was *script.Step) (*script.Step, err
 		st.Ran = nil
 		return &st, st.WriteAnew(was.Ran)
 	}
+	if st.Filling != nil && (!next.Fills || next.Ops[len(next.Ops)-1].SQL != was.Plan.Ops[len(was.Plan.Ops)-1].SQL) {
+		return nil, errSchemaConflict()
+	}
 	if next.Kind == plan.Write || next.Kind == plan.Schema {
-		return &st, st.WriteAnew(was.Operations)
+		err := st.WriteAnew(was.Operations)
+		st.Fill(st.Filling)
+		return &st, err
 	}
 	if st.Operations = was.Translated(next); st.Operations == nil {
 		return nil, errSchemaConflict()

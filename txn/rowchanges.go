@@ -26,14 +26,14 @@ import (
 // has their locks.
 //
 // Above locks.ItemsMax rows are not locked one by one. An UPDATE or DELETE of more stays a
-// statement. At REPEATABLE READ all that changes rows travels so, and of many the table is locked
+// statement, unless it takes much for them (script/steps.go). At REPEATABLE READ all that changes rows travels so, and of many the table is locked
 // (isolated.go).
 
 // rowsTravel tells whether the log is to have the rows that a write changes.
 func (w *writing) rowsTravel() bool {
 	p := w.Plan
 	switch {
-	case !w.mayTravel():
+	case p.Fills || !w.mayTravel():
 		return false
 	case w.comparesReads() && !p.InsertsValues():
 		return false
@@ -53,8 +53,13 @@ func (w *writing) rowsTravel() bool {
 // that are the transaction's own have to move there, too.
 func (w *writing) mayTravel() bool {
 	p := w.Plan
-	return p.ChangesRowsOnly() && w.script.TakesRows &&
+	return (p.ChangesRowsOnly() || p.FillsOnly()) && w.script.TakesRows &&
 		(!p.Effects.Has(effect.Draws) || w.phase != Trial && !w.values.OwnsAny())
+}
+
+// mayRunOnce is mayTravel where the log need not see whether the write would read the same.
+func (w *writing) mayRunOnce() bool {
+	return w.mayTravel() && (!w.comparesReads() || !w.Plan.Effects.Has(effect.Reads) && !w.Plan.Searches && !w.Plan.InSteps)
 }
 
 // record runs the newest step of the script, and keeps what it does to rows.
@@ -68,19 +73,42 @@ func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, e
 		}
 	}
 	w.drawn, w.changes, w.claims.changed.Touched = w.values.Mark(), nil, w.claims.changed.Touched[:0]
+	operations, under := w.step.Operations, environmentOf(w.step, w.temporary.number)
+	if last := len(operations) - 1; w.Plan.Fills {
+		if result, err = w.run(ctx, under, operations[:last]); err != nil {
+			return result, err
+		}
+		operations = operations[last:]
+	}
 	w.place.workspace.Record()
-	result, err = w.runStep(ctx, w.step)
-	if w.place.workspace == nil {
+	result, err = w.run(ctx, under, operations)
+	switch {
+	case w.place.workspace == nil:
+	case err != nil || w.owned() || !w.prefersRows():
+		w.place.workspace.Discard()
+	default:
+		changes, ok, err := w.place.workspace.Recorded(w.step.Number)
+		if ok {
+			w.changes = &changes
+		}
 		return result, err
 	}
-	changes, ok, failure := w.place.workspace.Recorded(w.step.Number)
-	if err == nil {
-		err = failure
-	}
-	if few := len(w.claims.changed.Touched) <= locks.ItemsMax; ok && (few || w.isolated()) && !w.owned() {
-		w.changes = &changes
-	}
 	return result, err
+}
+
+// prefersRows tells whether the rows that the write has just changed are to take its place.
+func (w *writing) prefersRows() bool {
+	few := len(w.claims.changed.Touched) <= locks.ItemsMax
+	if w.rows && (few || w.isolated()) {
+		return true
+	}
+	surplus := w.place.surplus + script.Surplus(w.step.Operations)
+	if surplus <= script.LightWork {
+		w.place.surplus = surplus
+		return false
+	}
+	w.claims.eager = w.claims.eager || w.rows // the table, then
+	return true
 }
 
 // owned tells whether the write has moved a sequence that is the transaction's own.
@@ -254,9 +282,14 @@ func (w *writing) lockedRows(ctx context.Context, relation uint32, rows []int64)
 const costlyTime = 50 * time.Millisecond
 
 // tooMuchWork tells whether a write was refused for what its functions cost.
-func tooMuchWork(err error) bool {
+func tooMuchWork(err error) bool { return says(err, sqlfsm.TooMuchWork) }
+
+// tooManySteps tells whether an operation took longer in the log than was known of it.
+func tooManySteps(err error) bool { return says(err, sqlfsm.TooManySteps) }
+
+func says(err error, message string) bool {
 	var e *pgerr.Error
-	return errors.As(err, &e) && e != nil && e.Message == sqlfsm.TooMuchWork
+	return errors.As(err, &e) && e != nil && e.Message == message
 }
 
 // writeOnce runs a write again whose functions exceeded their share.

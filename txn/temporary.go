@@ -153,7 +153,11 @@ func (c *Client) onCommit(cat *catalog.Catalog, created []plan.OnCommit, changes
 	if st == nil || err != nil {
 		return nil, err
 	}
-	return plans.AppendOperations(nil, st, nil, statement), nil
+	operations := plans.AppendOperations(nil, st, nil, statement)
+	for i := range operations {
+		operations[i].StepsMax = 0 // their tables bound them
+	}
+	return operations, nil
 }
 
 // onCommitAlone is onCommit for a statement that is a transaction of its own.

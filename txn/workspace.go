@@ -39,6 +39,7 @@ type place struct {
 	taken    time.Time     // when the transaction moved there
 	worked   time.Duration // by the transaction's own statements
 	replayed time.Duration // by running them again
+	surplus  int64         // script.Surplus of the writes whose rows could have traveled
 }
 
 // closeRows ends the queries that read the workspace.

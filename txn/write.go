@@ -121,6 +121,7 @@ type writing struct {
 	*Portal
 	step    *script.Step         // its newest in the script
 	rows    bool                 // the log is to have the rows that it changes
+	ifHeavy bool                 // else: it is to have them if the write takes much for them
 	changes *[]raftlog.Operation // these, where they can travel
 	drawn   sequence.Mark        // what nextval had given before
 	// direct makes the operations of a write that is given its rows (rowwise.go), nil for all others.
@@ -141,7 +142,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 			return result, err
 		}
 	}
-	w.step = t.add(p)
+	w.step, w.ifHeavy = t.add(p), !w.rows && !p.Plan.Bounded && t.phase != Trial && w.mayRunOnce()
 	if w.rows && p.Plan.Bounded && (p.Plan.ForPart > 0 || len(t.script.Steps) > script.StatementsMax) {
 		t.script.Unnumber(w.step)
 	}
@@ -149,7 +150,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (raftlog.Statemen
 		w.step.CoverRows()
 	}
 	result, err := w.writeClaimed(ctx)
-	if tooMuchWork(err) && w.mayTravel() {
+	if tooMuchWork(err) && !p.Plan.Fills && w.mayRunOnce() {
 		return w.writeOnce(ctx)
 	}
 	if err == nil && p.Plan.ForPart > 0 && len(w.step.Operations) == 0 { // it has drawn values, for rows that travel
@@ -227,7 +228,7 @@ func (w *writing) writeClaimed(ctx context.Context) (raftlog.StatementResult, er
 
 // execute runs the step, and keeps what it does to rows where that is to travel.
 func (w *writing) execute(ctx context.Context) (raftlog.StatementResult, error) {
-	if w.rows {
+	if w.rows || w.ifHeavy {
 		return w.record(ctx)
 	}
 	return w.runStep(ctx, w.step)
@@ -237,6 +238,11 @@ func (w *writing) execute(ctx context.Context) (raftlog.StatementResult, error) 
 // others may be in its way.
 func (w *writing) settle(ctx context.Context, held int, meets bool) error {
 	switch {
+	case w.Plan.Fills && w.changes != nil:
+		w.step.Fill(w.changes)
+		w.values.Cut(w.drawn)
+	case !w.rows && w.ifHeavy:
+		w.travel()
 	case !w.rows:
 	case w.travel():
 		w.dropClaims(ctx, held)

@@ -62,3 +62,52 @@ func TestCostlyExpressions(t *testing.T) {
 		}
 	}
 }
+
+// A query without end stays on its client's node, whatever write it is a part of.
+func TestEndlessQueriesInWrites(t *testing.T) {
+	cluster := harness.Start(t, 3)
+	a, b := cluster.Nodes[1].Connect(), cluster.Nodes[2].Connect()
+	defer a.Close(context.Background())
+	defer b.Close(context.Background())
+	const endless = "(SELECT count(*) FROM n a, n b, n c, n d WHERE a.i + b.i > c.i + d.i)"
+	sqltest.Expect(t, a, `CREATE TABLE t(id int PRIMARY KEY, v bigint); INSERT INTO t VALUES (1, 0), (2, 0);
+		CREATE TABLE n AS SELECT generate_series(1, 1000) i; CREATE TEMP TABLE own(v bigint);
+		CREATE MATERIALIZED VIEW m AS `+endless+` WITH NO DATA;
+		CREATE FUNCTION f() RETURNS bigint STABLE LANGUAGE sql RETURN `+endless, "")
+	sqltest.Expect(t, a, "SET statement_timeout = '700ms'", "")
+	for _, sql := range []string{
+		"CREATE TABLE x AS " + endless,
+		"CREATE TEMP TABLE x AS " + endless,
+		"CREATE MATERIALIZED VIEW x AS " + endless,
+		"REFRESH MATERIALIZED VIEW m",
+		"UPDATE t SET v = 1 WHERE id = 1 AND " + endless + " > 0",
+		"DELETE FROM t WHERE id = 1 RETURNING " + endless,
+		"INSERT INTO t VALUES (3, f())",
+		"INSERT INTO own " + endless,
+		"CREATE TABLE x(); INSERT INTO t SELECT 3, " + endless,
+	} {
+		sqltest.Expect(t, a, sql, "ERROR 57014")
+		sqltest.Expect(t, b, "UPDATE t SET v = v + 1 WHERE id = 2", "")
+	}
+}
+
+// A write that reads more than every node may repeat goes into the log as its rows, or not at all.
+func TestLongQueriesInWrites(t *testing.T) {
+	cluster := harness.Start(t, 3)
+	a, b := cluster.Nodes[1].Connect(), cluster.Nodes[2].Connect()
+	defer a.Close(context.Background())
+	defer b.Close(context.Background())
+	const long = "(SELECT count(*) FROM n a, n b WHERE a.i > b.i)"
+	sqltest.Expect(t, a, "CREATE TABLE n AS SELECT generate_series(1, 4200) i, 0::bigint v; CREATE TEMP TABLE own(v bigint)", "")
+	for _, c := range []struct{ sql, want string }{
+		{"CREATE MATERIALIZED VIEW m AS " + long, ""},
+		{"REFRESH MATERIALIZED VIEW m", ""},
+		{"UPDATE n SET v = " + long, ""},
+		{"BEGIN; CREATE TABLE x AS " + long + "; UPDATE x SET count = count + 1; UPDATE n SET v = v + " + long + "; COMMIT", ""},
+		{"INSERT INTO own " + long + " RETURNING v", "8817900"},
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE; " + long + "; INSERT INTO x VALUES (0); COMMIT", "ERROR 54000"},
+	} {
+		sqltest.Expect(t, a, c.sql, c.want)
+	}
+	sqltest.Expect(t, b, "SELECT concat_ws('|', (TABLE m), (TABLE x), min(v), max(v)) FROM n", "8817900|8817901|17635800|17635800")
+}

@@ -37,7 +37,7 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 		d.Effects |= effect.Inserts
 		op := d.fill(r, d.StoredQuery(r.View.SQL))
 		op.Counts = false
-		c.Ops = append(c.Ops, op)
+		c.Fills, c.Ops = true, append(c.Ops, op)
 	}
 	return c
 }

@@ -81,7 +81,7 @@ func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) emit.Op {
 		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
 	}
 	op := emit.Insert(&d.Common, p)
-	return emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: true}
+	return emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: true, Queries: true}
 }
 
 // typeNameOf writes a type as the grammar would give it.

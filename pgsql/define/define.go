@@ -32,7 +32,7 @@ type Change struct {
 	Restarts  []uint32  // sequences that go back to their start
 	OnCommit  *OnCommit // of a temporary table that is created
 	Temporary bool      // nothing but temporary relations changes
-	Fills     bool      // a table that is created gets the rows of a query
+	Fills     bool      // its last operation puts the rows of a query into a table
 	Relies    func(func(relation uint32, version uint64))
 }
 

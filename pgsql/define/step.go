@@ -3,6 +3,7 @@ package define
 import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/emit"
+	"polyreme/pgsql/exclusion"
 	"polyreme/pgsql/types"
 )
 
@@ -39,7 +40,7 @@ func (d *Definer) IndexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	}
 	op.SQL = d.indexSQL(r, i, where)
 	if i.Asserted() {
-		return []emit.Op{op, {SQL: d.raiseConflict(r, i)}}
+		return []emit.Op{op, {SQL: d.raiseConflict(r, i), Queries: !exclusion.Served(i)}}
 	}
 	return []emit.Op{op}
 }

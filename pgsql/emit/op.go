@@ -30,6 +30,7 @@ type Op struct {
 	// EachRow is a DELETE of all rows that goes from one to the next, "" where SQL does so.
 	EachRow string
 	Counts  bool          // its changed rows count into the tag
+	Queries bool          // of a change of the schema: the size of its table does not bound its work
 	Returns bool          // its rows are those of RETURNING
 	Params  []types.Value // of catalog rows: the op has its own parameters, not the client's
 	Sets    int           // SQL runs once for each len(Params)/Sets of Params; 0 means 1

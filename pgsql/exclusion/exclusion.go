@@ -117,13 +117,20 @@ func (c Constraint) same(x, y tree.Expr) tree.Expr {
 	return tree.Compare(x, "=", y)
 }
 
+// Served tells whether the index finds the rows that conflict with one: all its operators are =, but
+// for one && of ranges.
+func Served(index *catalog.Index) bool {
+	others := slices.DeleteFunc(index.StoredOrder(), func(i int) bool { return index.OperatorName(i) == "=" })
+	return len(others) == 0 ||
+		len(others) == 1 && index.OperatorName(others[0]) == "&&" && builtin.OperatorByOID(index.Excludes[others[0]]).Left == types.AnyrangeOID
+}
+
 // neighbours has a B-tree serve ranges that must not overlap: where any two do, so do two that
 // follow each other in it, and one of them is new. It is nil for other constraints.
 func (c Constraint) neighbours(row, of Row) tree.Expr {
 	order := c.Index.StoredOrder()
 	last, equal := order[len(order)-1], order[:len(order)-1]
-	if c.Index.OperatorName(last) != "&&" || builtin.OperatorByOID(c.Index.Excludes[last]).Left != types.AnyrangeOID ||
-		slices.ContainsFunc(equal, func(i int) bool { return c.Index.OperatorName(i) != "=" }) {
+	if c.Index.OperatorName(last) == "=" || !Served(c.Index) {
 		return nil
 	}
 	own := of.Keys[last]

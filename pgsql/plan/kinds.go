@@ -173,7 +173,11 @@ func (a planner) schemaChange(c *define.Change) *Statement {
 		a.Fail(-1, pgerr.Unsupported("calling a function for the rows of a table while its definition changes is not supported").
 			WithHint("Write the rows by a statement of their own: INSERT or UPDATE."))
 	}
-	if c.Fills {
+	for i := range st.Ops { // a new value may come from a function in SQL
+		op := &st.Ops[i]
+		op.Queries = op.Queries || op.Verb != 0 && strings.Contains(op.SQL, "(SELECT ")
+	}
+	if st.Fills = c.Fills; c.Fills && st.Ops[len(st.Ops)-1].Counts {
 		st.Tag, st.TagCount = "SELECT", true
 	}
 	if c.Relies != nil {

@@ -115,6 +115,7 @@ type Locking struct {
 type SchemaChange struct {
 	NewCatalog *catalog.Catalog
 	Changes    []uint32          // relations and schemas that a change of the schema changes
+	Fills      bool              // its last operation puts the rows of a query into a table
 	Restarts   []uint32          // sequences that go back to their start
 	OnCommit   *define.OnCommit  // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check

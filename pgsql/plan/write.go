@@ -36,7 +36,7 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	a.callFirstInserted(st, i)
 	st.Keys = insertedKeys(rel, i.Given)
 	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
-	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery()
+	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
 	op := emit.Insert(&a.Common, i)
 	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.Effects.Has(effect.AsksDrawn) {
 		op.Whole = ""
@@ -83,7 +83,7 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 	if len(st.Ops) == 1 {
 		st.Free = emit.FreeRows(&a.Common, c)
 	}
-	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery()
+	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
 	return st
 }
 

@@ -30,6 +30,9 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets,
 			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers,
 		})
+		if st.Kind == plan.Write || op.Queries {
+			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)
+		}
 	}
 	return dst
 }
@@ -51,6 +54,9 @@ func RowArray(rows []int64) types.Value {
 func (p *Plan) Validated(number int, sql string, params []types.Value) raftlog.Operation {
 	return raftlog.Operation{
 		Kind: raftlog.OpExec, Statement: number, SQL: sql, Params: params, Returns: true, Read: true,
-		Sequences: p.Effects.Has(effect.SequenceRows),
+		Sequences: p.Effects.Has(effect.SequenceRows), StepsMax: stepsFor(sql),
 	}
 }
+
+// stepsFor is how many steps of SQLite's machine a text may take by its length alone.
+func stepsFor(sql string) int64 { return 2000 + 8*int64(len(sql)) }

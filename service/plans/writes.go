@@ -18,8 +18,13 @@ func (p *Plan) SkipsLocked() bool { return p.Free != nil }
 // ChangesRowsOnly tells whether a write does nothing but change rows, and draw from sequences for
 // them.
 func (p *Plan) ChangesRowsOnly() bool {
-	return p.Kind == plan.Write && !p.Effects.Has(effect.Notifies|effect.SequenceRows|effect.TakesAdvisory)
+	return p.Kind == plan.Write && !p.Effects.Has(beyondRows)
 }
+
+// FillsOnly is ChangesRowsOnly for the query by which a change of the schema fills a table.
+func (p *Plan) FillsOnly() bool { return p.Fills && !p.Effects.Has(beyondRows) }
+
+const beyondRows = effect.Notifies | effect.SequenceRows | effect.TakesAdvisory
 
 // InsertsValues tells whether a write inserts what it says, whatever there is in tables.
 func (p *Plan) InsertsValues() bool {

@@ -27,6 +27,7 @@ type bounds struct {
 	workLeft    int64       // of their share, without the portion that the meter has
 	workLimited bool
 	worked      int64 // all that was given to the meter, and the steps of statements
+	stepped     int64 // these
 }
 
 // interruption is how others end a connection's statements.
@@ -106,6 +107,7 @@ func (c *Conn) tick() int32 {
 		c.workLeft += progressPeriod * workPerStep
 	}
 	c.worked += progressPeriod * workOfStep
+	c.stepped += progressPeriod
 	if c.current == nil {
 		return 0
 	}

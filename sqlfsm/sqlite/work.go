@@ -48,6 +48,9 @@ func (c *Conn) LimitWork(share int64) {
 // on connections with a limit of steps, or of workspaces.
 func (c *Conn) Worked() int64 { return c.worked - max(c.meter.Left(), 0) }
 
+// Stepped is Worked for the steps alone, and counts them.
+func (c *Conn) Stepped() int64 { return c.stepped }
+
 // WorkLeft returns what is left of the share.
 func (c *Conn) WorkLeft() int64 { return c.workLeft + c.meter.Left() }
 

@@ -52,6 +52,8 @@ type Step struct {
 	Ran  []raftlog.Operation // then: what it ran, nil where that has to run again
 	Open bool                // then: it left foreign keys for the end to be satisfied
 
+	Filling *[]raftlog.Operation // of a change of the schema: the rows in the place of its query (Fill), or nil
+
 	first [1]raftlog.Operation // where most have their operations
 }
 
