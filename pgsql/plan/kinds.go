@@ -165,7 +165,7 @@ func (a planner) schemaChange(c *define.Change) *Statement {
 	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit}
 	if c.Catalog == nil {
-		st.Kind = Write
+		st.Kind, st.Clears = Write, true
 	}
 	if slices.ContainsFunc(c.Ops, func(op emit.Op) bool {
 		return strings.Contains(op.SQL, "polyreme_call(") || strings.Contains(op.SQL, "polyreme_rows(")

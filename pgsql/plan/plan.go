@@ -116,6 +116,7 @@ type SchemaChange struct {
 	NewCatalog *catalog.Catalog
 	Changes    []uint32          // relations and schemas that a change of the schema changes
 	Fills      bool              // its last operation puts the rows of a query into a table
+	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
 	Restarts   []uint32          // sequences that go back to their start
 	OnCommit   *define.OnCommit  // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check

@@ -18,7 +18,7 @@ func (p *Plan) SkipsLocked() bool { return p.Free != nil }
 // ChangesRowsOnly tells whether a write does nothing but change rows, and draw from sequences for
 // them.
 func (p *Plan) ChangesRowsOnly() bool {
-	return p.Kind == plan.Write && !p.Effects.Has(beyondRows)
+	return p.Kind == plan.Write && !p.Clears && !p.Effects.Has(beyondRows)
 }
 
 // FillsOnly is ChangesRowsOnly for the query by which a change of the schema fills a table.

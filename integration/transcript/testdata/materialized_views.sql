@@ -60,3 +60,16 @@ SELECT * FROM elsewhere.kept FOR SHARE;
 SELECT k.* FROM elsewhere.kept k, (VALUES (1)) v(a) FOR UPDATE OF k;
 REINDEX TABLE CONCURRENTLY pg_class;
 DROP SCHEMA elsewhere CASCADE;
+
+-- A table is emptied as a whole at REPEATABLE READ, too.
+CREATE TABLE cleared AS SELECT 1 AS a;
+CREATE MATERIALIZED VIEW cleared_view AS SELECT a FROM cleared;
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+TRUNCATE cleared;
+INSERT INTO cleared VALUES (2), (3);
+REFRESH MATERIALIZED VIEW cleared_view;
+DELETE FROM cleared WHERE a = 2;
+COMMIT;
+TABLE cleared;
+TABLE cleared_view;
+DROP TABLE cleared CASCADE;
