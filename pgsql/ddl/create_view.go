@@ -283,6 +283,10 @@ func (d viewing) expandStars(sel *ast.SelectStmt, q *tree.Query, splices *[]depa
 		for _, t := range targets[at:end] {
 			parts = append(parts, starColumn(t))
 		}
+		if ref.At == ast.NoPos { // TABLE t
+			*splices = append(*splices, deparse.Splice{At: sel.Pos(), End: sel.Pos() + len("TABLE"), Text: "SELECT " + strings.Join(parts, ", ") + " FROM "})
+			return
+		}
 		stop := ref.Pos() + strings.IndexByte(d.SQL[ref.Pos():], '*') + 1
 		*splices = append(*splices, deparse.Splice{At: ref.Pos(), End: stop, Text: strings.Join(parts, ", ")})
 		at = end

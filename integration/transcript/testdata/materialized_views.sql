@@ -73,3 +73,13 @@ COMMIT;
 TABLE cleared;
 TABLE cleared_view;
 DROP TABLE cleared CASCADE;
+
+-- TABLE stands for the columns that there are.
+CREATE TABLE whole AS SELECT 1 AS a;
+CREATE VIEW whole_view AS WITH w AS (SELECT a FROM whole) TABLE w UNION ALL (TABLE"whole" ORDER BY 1);
+CREATE MATERIALIZED VIEW whole_copy AS WITH w AS (TABLE whole) TABLE w;
+ALTER TABLE whole ADD b int;
+REFRESH MATERIALIZED VIEW whole_copy;
+TABLE whole_view UNION ALL TABLE whole_copy;
+DROP VIEW whole_view;
+DROP TABLE whole CASCADE;
