@@ -316,6 +316,9 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 	if h.cursors[name] != nil || h.portals[name] != nil {
 		return "", pgerr.New(pgerr.DuplicateCursor, "cursor \"%s\" already in use", name)
 	}
+	if h.client.Tx() == nil { // with which the cursor ends
+		h.client.Begin(txn.Implicit)
+	}
 	p, _, err := h.start(ctx, st, params)
 	if err != nil {
 		return "", err

@@ -11,6 +11,7 @@ import (
 // scope has the names that are declared at one place, and those around it.
 type scope struct {
 	parent   *scope
+	end      int // of soFar: one more than the number of variables that there were; else 0
 	label    string
 	names    map[string]int
 	function *Function
@@ -21,6 +22,13 @@ func (s *scope) child(label string) *scope {
 	return &scope{parent: s, label: label, names: map[string]int{}, function: s.function, conflict: s.conflict}
 }
 
+// soFar is the scope without what is declared in it later.
+func (s *scope) soFar() *scope {
+	earlier := *s
+	earlier.end = len(s.function.variables) + 1
+	return &earlier
+}
+
 func (s *scope) declare(name string, number int) { s.names[name] = number }
 
 // find returns the variable that a qualified name begins with, and the names behind it: the
@@ -28,7 +36,7 @@ func (s *scope) declare(name string, number int) { s.names[name] = number }
 func (s *scope) find(names []string) (number int, rest []string, ok bool) {
 	fits := func(s *scope, names []string) bool {
 		number, ok = s.names[names[0]]
-		return ok && (len(names) == 1 || s.function.variables[number].record)
+		return ok && (s.end == 0 || number+1 < s.end) && (len(names) == 1 || s.function.variables[number].record)
 	}
 	for ; s != nil; s = s.parent {
 		if fits(s, names) {

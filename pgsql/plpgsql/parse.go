@@ -379,6 +379,7 @@ func (p *parser) variable(b *block, name string) {
 	if isAny(p.tok(), ":=", "=", "default") {
 		p.advance()
 		v.initial = p.expression(";")
+		v.initial.scope = p.scope.soFar()
 	} else if v.notNull {
 		p.fail(at, pgerr.NullValueNotAllowed, "variable \"%s\" must have a default value, since it's declared NOT NULL", name)
 	}

@@ -192,3 +192,11 @@ CREATE FUNCTION path() RETURNS text SET search_path = pg_catalog LANGUAGE plpgsq
 SELECT path(), current_setting('search_path');
 SET client_min_messages = warning;
 DROP SCHEMA fn CASCADE;
+
+-- A cursor that is left open ends with its transaction. A default sees what is declared before it.
+CREATE FUNCTION leaves_open(x int) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE y int := x + 1; x int := x * 10; c CURSOR FOR SELECT x + y;
+BEGIN OPEN c; FETCH c INTO y; RETURN y; END $$;
+SELECT leaves_open(1);
+SELECT leaves_open(2);
+DROP FUNCTION leaves_open;
