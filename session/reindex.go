@@ -61,6 +61,17 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	return err
 }
 
+// concurrently returns the command that makes or drops an index CONCURRENTLY, "" for all others.
+func concurrently(stmt ast.Stmt) string {
+	if create, ok := stmt.(*ast.IndexStmt); ok && create.Concurrently {
+		return "CREATE INDEX"
+	}
+	if drop, ok := stmt.(*ast.DropStmt); ok && drop.Concurrently {
+		return "DROP INDEX"
+	}
+	return ""
+}
+
 func errSystemConcurrently() error {
 	return pgerr.New(pgerr.FeatureNotSupported, "cannot reindex system catalogs concurrently")
 }

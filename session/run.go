@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn"
 )
@@ -20,6 +21,9 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 		return true, err
 	}
 	if tx := s.client.Tx(); tx != nil && p.Plan.Kind != plan.Utility {
+		if command := concurrently(p.Plan.Raw.Stmt); command != "" && s.client.InBlock() {
+			return true, pgerr.New(pgerr.ActiveSQLTransaction, "%s CONCURRENTLY cannot run inside a transaction block", command)
+		}
 		tx.Queried()
 	}
 	switch p.Plan.Kind {
