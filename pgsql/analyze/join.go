@@ -38,7 +38,9 @@ func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
 	}
 	using := t.Using
 	if t.Natural {
-		using = commonNames(lnames, rnames)
+		if using = commonNames(lnames, rnames); c.Options.Spelled != nil {
+			c.Options.Spelled[t] = using
+		}
 		if len(using) == 0 {
 			return c.finishJoin(j, t, append(lnames, rnames...))
 		}
@@ -103,7 +105,6 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 	if t.Alias == nil {
 		return j, names
 	}
-	j.Aliased = true
 	it := Item{name: t.Alias.Name, hasCols: true, hasRel: true}
 	for i := range names {
 		if !names[i].hasCols {
@@ -120,6 +121,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 	for i, n := range t.Alias.Columns {
 		it.cols[i].name = n
 	}
+	j.Alias, j.Columns = t.Alias, appendItem(nil, &it, -1)
 	return j, []Item{it}
 }
 
@@ -158,7 +160,7 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 		conds.Args = append(conds.Args, c.MakeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
 		merged.cols = append(merged.cols, itemColumn{name, c.mergedColumn(t.Type, l, r)})
 	}
-	j.On = conds
+	j.On, j.UsingAlias, j.Columns = conds, t.UsingAlias, appendItem(nil, &merged, -1)
 	if len(conds.Args) == 1 {
 		j.On = conds.Args[0]
 	}
@@ -205,6 +207,10 @@ func (b *Builder) mergedColumn(kind ast.JoinType, l, r tree.Expr) tree.Expr {
 	oid := b.CommonType([]tree.Expr{l, r}, "JOIN/USING")
 	lc, rc := b.CoerceCommon(l, oid, "JOIN/USING"), b.CoerceCommon(r, oid, "JOIN/USING")
 	switch kind {
+	case ast.JoinInner:
+		if lc != l && rc == r {
+			return rc
+		}
 	case ast.JoinRight:
 		return rc
 	case ast.JoinFull:

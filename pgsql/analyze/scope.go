@@ -188,6 +188,7 @@ func (a *Analyzer) bareColumn(s *Scope, ref *ast.ColumnRef) tree.Expr {
 			continue
 		}
 		if x := a.findColumn(level, name, ref.Pos()); x != nil {
+			spelled(a, s, ref, tree.Target{X: x, Name: name})
 			return x
 		}
 	}

@@ -143,7 +143,7 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 				out = appendItem(out, it, ref.Pos())
 			}
 		}
-		return out
+		return spelled(a, s, ref, out...)
 	}
 	schema := ""
 	if len(ref.Names) > 1 {
@@ -159,7 +159,7 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 	if it == nil {
 		a.missingFrom(s, name, ref.Pos())
 	}
-	return appendItem(out, it, ref.Pos())
+	return spelled(a, s, ref, appendItem(out, it, ref.Pos())...)
 }
 
 func hasVisible(s *Scope) bool {

@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -42,6 +43,9 @@ func (c *selection) sortTarget(e ast.Expr, clauseName string, in Clause, names b
 	case *ast.ColumnRef:
 		if len(e.Names) == 1 && !e.Star {
 			if i := c.outputNamed(e, clauseName, names); i >= 0 {
+				if !names && c.Options.Spelled != nil { // a later column of that name would come first
+					c.Options.Spelled[e] = []string{strconv.Itoa(i + 1)}
+				}
 				return i
 			}
 		}

@@ -51,7 +51,7 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 	if p.Query != nil {
 		sql = p.Query(r, pretty)
 	}
-	return sql + ";"
+	return p.showFunctions(p.showTypes(sql)) + ";"
 }
 
 // Constraint returns pg_get_constraintdef.

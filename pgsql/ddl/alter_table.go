@@ -33,6 +33,9 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *define.Change {
 	for i := range cmds {
 		d.family().Alter(t.r, &cmds[i], t.only)
 	}
+	if slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn }) {
+		return d.keepingViews(d.Finish())
+	}
 	return d.Finish()
 }
 

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 )
 
 // CreateView plans CREATE VIEW. The catalog keeps the query's text with every
-// relation qualified and every * of its select lists spelled out, so that it
+// relation and column qualified and every * and NATURAL spelled out, so that it
 // means the same whatever the search path and whatever columns come later.
 func (d *Planner) CreateView(s *ast.ViewStmt) *define.Change { return viewing{d}.create(s) }
 
@@ -37,7 +38,7 @@ func (d viewing) create(s *ast.ViewStmt) *define.Change {
 		d.Failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
 	}
 	schema := d.creationSchema(d.viewName(s))
-	view := d.viewOf(s.Query, q)
+	view := d.viewOf(s.Query)
 	view.Check = catalog.CheckOption(reloptions.OfView(&d.Reporter, s))
 	if why := tree.NotWritable(q); why != "" && view.Check != 0 {
 		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why))
@@ -57,10 +58,13 @@ func (d viewing) create(s *ast.ViewStmt) *define.Change {
 	return d.Finish()
 }
 
-// viewOf is what the catalog keeps of a view's query.
-func (d viewing) viewOf(sel *ast.SelectStmt, q *tree.Query) *catalog.View {
+// viewOf is what the catalog keeps of a view's query, which has been analyzed.
+func (d viewing) viewOf(sel *ast.SelectStmt) *catalog.View {
+	d.Options.Spelled = map[any][]string{}
+	written := analyze.New(d.SQL, d.Options)
+	written.Planning, written.Prints = true, true // no function's body takes the place of its arguments
 	view := &catalog.View{}
-	view.SQL, view.Depends = d.viewText(sel, q)
+	view.SQL, view.Depends = d.viewText(sel, written.Query(&analyze.Scope{}, sel))
 	slices.Sort(d.Keys)
 	view.Keys = slices.Clip(slices.Compact(d.Keys))
 	return view
@@ -175,17 +179,28 @@ func (d viewing) viewText(sel *ast.SelectStmt, q *tree.Query) (string, []catalog
 	for _, call := range d.Calls {
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
-	d.expandStars(sel, q, &splices)
+	natural := d.spellColumns(sel, &splices)
 	d.settleLiterals(q, &splices)
 	d.settleEnums(sel, q, &splices)
-	return d.canonicalQuery(deparse.ApplySplices(d.SQL, from, to, splices)), viewDependencies(q, direct)
+	return d.canonicalQuery(deparse.ApplySplices(d.SQL, from, to, splices), natural), viewDependencies(q, direct)
 }
 
 // canonicalQuery prints a query anew: without comments, in one form of blanks
-// and parentheses.
-func (d viewing) canonicalQuery(text string) string {
+// and parentheses, and with the given columns in the place of each NATURAL.
+func (d viewing) canonicalQuery(text string, natural [][]string) string {
 	stmts, err := parse.Parse(text)
 	d.Check(-1, err)
+	deparse.VisitNodes(stmts[0].Stmt, func(n any) bool {
+		if j, ok := n.(*ast.JoinExpr); ok && j.Natural {
+			j.Natural, j.Using, natural = false, natural[0], natural[1:]
+			if j.Using == nil && j.Type == ast.JoinInner {
+				j.Type = ast.JoinCross
+			} else if j.Using == nil {
+				j.On = &ast.Const{Kind: ast.ConstString, Text: "true"}
+			}
+		}
+		return true
+	})
 	canonical, ok := ast.Deparse(stmts[0].Stmt)
 	if !ok {
 		d.Fail(-1, pgerr.New(pgerr.InternalError, "query of the view cannot be printed"))
@@ -258,65 +273,36 @@ func bodyStart(text string, at int) int {
 	return at
 }
 
-// expandStars replaces each * of the outermost select lists.
-func (d viewing) expandStars(sel *ast.SelectStmt, q *tree.Query, splices *[]deparse.Splice) {
-	if sel.Op != ast.SetOpNone {
-		if q.Left != nil && q.Right != nil {
-			d.expandStars(sel.Left, q.Left, splices)
-			d.expandStars(sel.Right, q.Right, splices)
+// spellColumns puts the names of tables before columns, and columns in the place of stars. It returns
+// what each NATURAL JOIN is USING.
+func (d viewing) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (natural [][]string) {
+	put := func(ref any, at, end int, format string) {
+		if list := d.Options.Spelled[ref]; len(list) > 0 {
+			*splices = append(*splices, deparse.Splice{At: at, End: end, Text: fmt.Sprintf(format, strings.Join(list, ", "))})
 		}
-		return
 	}
-	targets := queryTargets(q)
-	at := 0
-	for i, rt := range sel.Targets {
-		ref, ok := rt.Value.(*ast.ColumnRef)
-		if !ok || !ref.Star {
-			at++
-			continue
-		}
-		end := len(targets) - starsAfter(sel.Targets[i+1:], targets)
-		if end < at {
-			return
-		}
-		var parts []string
-		for _, t := range targets[at:end] {
-			parts = append(parts, starColumn(t))
-		}
-		if ref.At == ast.NoPos { // TABLE t
-			*splices = append(*splices, deparse.Splice{At: sel.Pos(), End: sel.Pos() + len("TABLE"), Text: "SELECT " + strings.Join(parts, ", ") + " FROM "})
-			return
-		}
-		stop := ref.Pos() + strings.IndexByte(d.SQL[ref.Pos():], '*') + 1
-		*splices = append(*splices, deparse.Splice{At: ref.Pos(), End: stop, Text: strings.Join(parts, ", ")})
-		at = end
-	}
-}
-
-// starsAfter counts the columns that the remaining items of a select list give.
-func starsAfter(rest []ast.ResTarget, targets []tree.Target) int {
-	n := 0
-	for _, rt := range rest {
-		ref, ok := rt.Value.(*ast.ColumnRef)
-		if !ok || !ref.Star {
-			n++
-			continue
-		}
-		for _, t := range targets {
-			if t.X.Position() == ref.Pos() {
-				n++
+	deparse.VisitNodes(sel, func(node any) bool {
+		switch n := node.(type) {
+		case *ast.SelectStmt:
+			if len(n.Targets) == 1 && n.Targets[0].At == ast.NoPos {
+				put(n.Targets[0].Value, n.Pos(), n.Pos()+len("TABLE"), "SELECT %s FROM ")
+			}
+		case *ast.JoinExpr:
+			if n.Natural {
+				natural = append(natural, d.Options.Spelled[n])
+			}
+		case *ast.ColumnRef:
+			switch {
+			case n.At == ast.NoPos:
+			case n.Star:
+				put(n, n.Pos(), n.Pos()+strings.IndexByte(d.SQL[n.Pos():], '*')+1, " %s ")
+			default:
+				put(n, n.Pos(), deparse.NameEnd(d.SQL, n.Pos()), " %s ")
 			}
 		}
-	}
-	return n
-}
-
-// starColumn is how a column that * stands for is written.
-func starColumn(t tree.Target) string {
-	if v, ok := t.X.(*tree.Var); ok {
-		return catalog.QuoteIdent(v.Entry.Alias) + "." + catalog.QuoteIdent(v.Entry.Columns[v.Col].Name)
-	}
-	return catalog.QuoteIdent(t.Name)
+		return true
+	})
+	return natural
 }
 
 // viewDependencies returns the columns of the direct relations that q uses.

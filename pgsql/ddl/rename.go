@@ -164,7 +164,7 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
 		d.renameInTable(table, s)
 	}
 	d.renameInViews(tables, s.Sub, s.NewName)
-	return d.Finish()
+	return d.keepingViews(d.Finish())
 }
 
 // renameInTable has what a table declares use the new name of a column.

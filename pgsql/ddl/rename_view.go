@@ -1,8 +1,11 @@
 package ddl
 
 import (
+	"slices"
+
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
@@ -79,4 +82,33 @@ func emittedQuery(c *catalog.Catalog, text string) (sql string, err error) {
 	defer lookup.Recover(&err)
 	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
 	return emit.Query(&a.Common, a.StoredQuery(text)), nil
+}
+
+// keepingViews refuses a change of columns after which the text of a view would mean something else:
+// USING finds a name twice, or the aliases in t(a, b) go to other columns.
+func (d *Planner) keepingViews(c *define.Change) *define.Change {
+	for _, oid := range c.Changed {
+		for _, view := range c.Catalog.ViewsOver(oid) {
+			before, broken := columnsRead(d.Catalog, d.Catalog.RelationByOID(view.OID))
+			now, err := columnsRead(c.Catalog, view)
+			lost := slices.ContainsFunc(before, func(dep catalog.ViewDependency) bool { return dep.Column > 0 && !slices.Contains(now, dep) })
+			if broken == nil && (err != nil || lost) {
+				d.Fail(-1, pgerr.Unsupported("changing what the names of columns in view \"%s\" stand for is not supported", view.Name).
+					WithHint("Drop the view first, and create it again afterwards."))
+			}
+		}
+	}
+	return c
+}
+
+// columnsRead returns the columns that the text of a view names.
+func columnsRead(c *catalog.Catalog, view *catalog.Relation) (columns []catalog.ViewDependency, err error) {
+	defer lookup.Recover(&err)
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
+	a.Prints = true
+	direct := map[uint32]bool{}
+	for _, dep := range view.View.Depends {
+		direct[dep.Relation] = true
+	}
+	return viewDependencies(a.StoredQuery(view.View.SQL), direct), nil
 }

@@ -47,7 +47,7 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *define.Change {
 		create.Order = append(create.Order, def)
 	}
 	if s.MatView {
-		d.materialized = viewing{d}.viewOf(sel, q)
+		d.materialized = viewing{d}.viewOf(sel)
 		d.materialized.Empty = s.Into.WithNoData
 	}
 	c := d.CreateTable(create)

@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"bytes"
 	"strconv"
 	"strings"
 
@@ -84,6 +85,10 @@ func (p *deparser) s(parts ...string) {
 
 // expr writes x. Implicit casts are shown where show is set.
 func (p *deparser) expr(x tree.Expr, show bool) {
+	if table, column := p.joinColumn(x); column != "" {
+		p.s(table, catalog.QuoteIdent(column))
+		return
+	}
 	switch x := x.(type) {
 	case *tree.Var:
 		p.variable(x)
@@ -166,6 +171,15 @@ func (p *deparser) rare(x tree.Expr) {
 		p.inQuery(x)
 	default:
 		panic(unprintable{x})
+	}
+}
+
+// element writes x where t.* would stand for the columns of t: get_rule_expr_toplevel.
+func (p *deparser) element(x tree.Expr, show bool) {
+	if p.expr(x, show); bytes.HasSuffix(p.buf, []byte(".*")) {
+		if row, ok := x.(*tree.Row); ok {
+			p.s("::", p.typeText(row.OID, -1))
+		}
 	}
 }
 
@@ -392,9 +406,9 @@ func (p *deparser) written(x *tree.Call) bool {
 	}
 	if x.Fn.Name == "timezone" && len(x.Args) == 2 {
 		p.s("(")
-		p.operand(x.Args[1], x, true)
+		p.operand(x.Args[1], nil, true) // no commas separate them
 		p.s(" AT TIME ZONE ")
-		p.operand(x.Args[0], x, true)
+		p.operand(x.Args[0], nil, true)
 		p.s(")")
 		return true
 	}
@@ -582,7 +596,12 @@ func (p *deparser) row(x *tree.Row) {
 		p.s(x.Entry.Alias, ".*")
 	default:
 		p.s("ROW(")
-		p.list(x.Args, true)
+		for i, field := range x.Args {
+			if i > 0 {
+				p.s(", ")
+			}
+			p.element(field, true)
+		}
 		p.s(")")
 		if x.Entry == nil && types.IsComposite(x.OID) {
 			p.s("::", p.typeText(x.OID, -1))

@@ -118,7 +118,7 @@ func (p *deparser) tableFunction(r *tree.Entry) {
 		case !ok || f.Fn.Name != "unnest" || len(f.Args) != 1:
 			p.unknown()
 		default:
-			p.s([...]string{"unnest(", ", "}[min(i, 1)])
+			p.s([...]string{"UNNEST(", ", "}[min(i, 1)])
 			p.expr(f.Args[0], true)
 		}
 	}
@@ -130,11 +130,65 @@ func (p *deparser) tableFunction(r *tree.Entry) {
 	}
 }
 
+// joinColumn tells whether x has a name only as the column of a join: of one with an alias, which is
+// table, or of a FULL JOIN that merges it.
+func (p *deparser) joinColumn(x tree.Expr) (table, column string) {
+	if p.query == nil {
+		return "", ""
+	}
+	for _, j := range p.query.joins {
+		at := slices.IndexFunc(j.Columns, func(c tree.Target) bool { return tree.Equal(c.X, x) })
+		switch {
+		case at >= 0 && j.Alias != nil:
+			return catalog.QuoteIdent(j.Alias.Name) + ".", j.Columns[at].Name
+		case at >= 0 && j.Kind == ast.JoinFull && j.Columns[at].X == x && p.query.merged(j.Columns[at].Name) == 1:
+			return "", j.Columns[at].Name
+		}
+	}
+	return "", ""
+}
+
+// merged counts the columns of that name which the tables so far have after USING has merged them.
+func (p *Printer) merged(name string) (n int) {
+	for r := range p.names { // in any order: they are counted
+		if slices.ContainsFunc(r.Columns, func(c tree.Column) bool { return c.Name == name }) {
+			n++
+		}
+	}
+	for _, j := range p.joins {
+		if slices.Contains(j.Using, name) {
+			n--
+		}
+	}
+	return n
+}
+
 func (p *deparser) join(j *tree.Join) {
-	if j.Aliased {
+	outside := p.query.joins
+	p.query.joins = slices.DeleteFunc(slices.Clone(outside), func(other *tree.Join) bool { return other == j })
+	defer func() { p.query.joins = outside }()
+	if j.Alias == nil {
+		p.open()
+		p.joinSides(j)
+		p.close()
+		return
+	}
+	if p.query.Renamed != nil {
 		p.unknown()
 	}
-	p.open()
+	p.s("(")
+	p.joinSides(j)
+	p.s(") ", catalog.QuoteIdent(j.Alias.Name))
+	if j.Alias.Columns != nil {
+		var columns []tree.Column
+		for _, c := range j.Columns {
+			columns = append(columns, tree.Column{Name: c.Name})
+		}
+		p.columnAliases(columns, nil)
+	}
+}
+
+func (p *deparser) joinSides(j *tree.Join) {
 	p.fromItem(j.Left)
 	word := " JOIN "
 	switch j.Kind {
@@ -150,8 +204,8 @@ func (p *deparser) join(j *tree.Join) {
 		}
 	}
 	p.clause(word, indentJoin)
-	_, nested := j.Right.(*tree.Join)
-	if nested = nested && p.pretty; nested {
+	right, nested := j.Right.(*tree.Join)
+	if nested = nested && p.pretty && right.Alias == nil; nested {
 		p.s("(")
 	}
 	p.fromItem(j.Right)
@@ -168,6 +222,9 @@ func (p *deparser) join(j *tree.Join) {
 			names = append(names, catalog.QuoteIdent(n))
 		}
 		p.s(" USING (", strings.Join(names, ", "), ")")
+		if j.UsingAlias != nil {
+			p.s(" AS ", catalog.QuoteIdent(j.UsingAlias.Name))
+		}
 	case j.On != nil:
 		p.s(" ON ")
 		p.open()
@@ -176,5 +233,4 @@ func (p *deparser) join(j *tree.Join) {
 	case j.Kind != ast.JoinInner && j.Kind != ast.JoinCross:
 		p.s(" ON TRUE")
 	}
-	p.close()
 }

@@ -38,6 +38,7 @@ type Printer struct {
 	Path    []string
 	names   map[*tree.Entry]string // of the tables in the queries being printed
 	taken   map[string]bool
+	joins   []*tree.Join                // of these queries, outer ones first, but for those being printed
 	calls   map[*tree.Entry]*tree.Query // of set-returning functions in select lists
 	Renamed *Renamed
 }
@@ -130,6 +131,12 @@ func (p *deparser) nameTables(q *tree.Query) (added []string) {
 	visit = func(item tree.FromItem) {
 		switch f := item.(type) {
 		case *tree.Join:
+			if p.query.joins = append(p.query.joins, f); f.Alias != nil {
+				if p.query.taken[f.Alias.Name] {
+					p.unknown()
+				}
+				p.query.taken[f.Alias.Name], added = true, append(added, f.Alias.Name)
+			}
 			visit(f.Left)
 			visit(f.Right)
 		case *tree.FromEntry:
@@ -340,7 +347,7 @@ func (p *deparser) values(rows [][]tree.Expr) {
 			if k > 0 {
 				p.s(",")
 			}
-			p.expr(x, false)
+			p.element(x, false)
 		}
 		p.s(")")
 	}
@@ -386,7 +393,10 @@ func (p *deparser) target(t *tree.Target, i int, c queryContext) {
 	if v, ok := x.(*tree.Var); ok && p.query.calls[v.Entry] == nil {
 		known = p.columnName(v.Entry, v.Col)
 	}
-	p.expr(x, true)
+	if _, column := p.joinColumn(x); column != "" {
+		known = column
+	}
+	p.element(x, true)
 	if i < len(c.columns) {
 		name = c.columns[i]
 	}
@@ -438,6 +448,9 @@ func (p *deparser) sortExpr(x tree.Expr) {
 	case *tree.Cast:
 		c := types.CastLookup(x.X.Type(), x.OID)
 		paren = p.pretty || c != nil && c.Method == 'f'
+	}
+	if _, column := p.joinColumn(x); column != "" {
+		paren = false
 	}
 	if paren {
 		p.s("(")

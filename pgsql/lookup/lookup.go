@@ -135,6 +135,9 @@ type Options struct {
 	Variables  ast.Variables // of the function around the statement, or nil
 	SkipBodies bool          // check_function_bodies is off
 
+	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
+	Spelled map[any][]string
+
 	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
 	// error ends that, and is what Plan returns.
 	Interrupted func() error

@@ -182,6 +182,9 @@ func OfView(d *lookup.Reporter, s *ast.ViewStmt) (list []string) {
 		text, _ := Text(e)
 		switch e.Name {
 		case "security_barrier", "security_invoker":
+			if _, ok := booleanWord(strings.ToLower(text)); !ok {
+				d.Failf(-1, pgerr.InvalidParameterValue, "invalid value for boolean option \"%s\": %s", e.Name, text)
+			}
 		case "check_option":
 			if text != "local" && text != "cascaded" {
 				d.Fail(-1, pgerr.New(pgerr.InvalidParameterValue, "invalid value for enum option \"check_option\": %s", text).

@@ -530,7 +530,10 @@ type Join struct {
 	Left, Right FromItem
 	On          Expr
 	Using       []string // of which on was made
-	Aliased     bool
+
+	// For printing.
+	Alias, UsingAlias *ast.Alias
+	Columns           []Target // all where it has an alias, else those of Using
 }
 
 func (*FromEntry) FromItem() {}
