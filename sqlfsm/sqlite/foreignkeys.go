@@ -61,7 +61,7 @@ func (c *Conn) referring(table string) (keys []uintptr, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s.Release()
+		s.Close() // from the cache it would parse nothing the next time
 		if found = findTable(c.tls, c.db, name, 0); found == 0 {
 			return nil, definitionError("no such table: " + table)
 		}

@@ -39,3 +39,18 @@ func TestLeaveForeignKeys(t *testing.T) {
 		t.Errorf("no such table: %v", err)
 	}
 }
+
+// A rollback has SQLite forget the schema, but leaves the statements in the cache.
+func TestLeaveForeignKeysAfterRollbacks(t *testing.T) {
+	c := openTemp(t)
+	mustExec(t, c, "CREATE TABLE p(a INTEGER PRIMARY KEY) STRICT")
+	mustExec(t, c, "BEGIN")
+	must(t, c.Savepoint("s"))
+	for range 3 {
+		mustExec(t, c, "CREATE TABLE other(a INT) STRICT")
+		must(t, c.RollbackTo("s"))
+		done, err := c.LeaveForeignKeys("p")
+		must(t, err)
+		done()
+	}
+}
