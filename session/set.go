@@ -86,9 +86,9 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	if err != nil {
 		return err
 	}
-	base := s.client.Base()
+	base, within := s.client.Base(), inBlock(s) // the transaction of a function begins before its SET
 	if local {
-		if r != nil && !inBlock(s) { // that of set_config lasts until Sync
+		if r != nil && !within { // that of set_config lasts until Sync
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"), r)
 			return nil
 		}

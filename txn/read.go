@@ -28,7 +28,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 			return err
 		}
 		defer c.tx.claims.rest()
-	} else if c.tx != nil {
+	} else if c.tx != nil && (way != readWorkspace || p.Plan.ReadsShared()) {
 		c.tx.claims.reads.shown = true
 	}
 	switch way {

@@ -79,12 +79,12 @@ func (c *Client) writeWay(last, waits bool) way {
 // read phase: what was read is part of what is validated.) So must currval and
 // lastval of sequences whose values are the transaction's own: in the log's order another
 // may have drawn the value that the client was shown. What pg_locks shows is not the
-// transaction's to rely on.
+// transaction's to rely on, and nobody else can change what a query without tables shows.
 func (t *Transaction) validates(p *plans.Plan) bool {
 	if t.ReadOnly && !t.hadTemporary || p.Kind != plan.Read || p.ListsLocks() {
 		return false
 	}
-	return t.comparesReads() || t.Explicit() && p.Effects.Has(effect.Locks) ||
+	return t.comparesReads() && p.ReadsShared() || t.Explicit() && p.Effects.Has(effect.Locks) ||
 		t.place.workspace != nil && t.values.OwnsAny() && p.Effects.Has(effect.AsksDrawn)
 }
 

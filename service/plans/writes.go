@@ -106,3 +106,8 @@ func reached(cat *catalog.Catalog, tables []uint32) (all []uint32) {
 
 // acts tells whether a foreign key's action changes rows.
 func acts(action byte) bool { return action != 'a' && action != 'r' && action != 0 }
+
+// ReadsShared tells whether a query may show anything that other transactions write.
+func (p *Plan) ReadsShared() bool {
+	return len(p.Used) > 0 || p.Effects&^(effect.AsksSettings|effect.AsksXact) != 0
+}

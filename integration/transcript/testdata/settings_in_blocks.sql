@@ -16,3 +16,21 @@ set settings_in_blocks.who to 'b'; execute p;
 begin; set local settings_in_blocks.who to 'c'; execute p; set local settings_in_blocks.who to 'd'; execute p; commit;
 select i, t from e where i = 11 order by t;
 drop schema settings_in_blocks cascade;
+
+-- A function that fails takes its SET back, whenever it began to write.
+CREATE TABLE set_then (tenant text);
+CREATE FUNCTION set_then() RETURNS int LANGUAGE plpgsql AS $$
+BEGIN SET app.tenant = 'other'; INSERT INTO set_then VALUES (''); RAISE 'no'; END $$;
+SET app.tenant = 'own';
+SELECT set_then();
+SHOW app.tenant;
+-- set_config works at every level.
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SELECT set_config('app.tenant', 'first', true);
+INSERT INTO set_then VALUES (current_setting('app.tenant'));
+SELECT set_config('app.tenant', 'second', true);
+INSERT INTO set_then VALUES (current_setting('app.tenant'));
+COMMIT;
+SELECT tenant, current_setting('app.tenant') FROM set_then;
+DROP TABLE set_then;
+DROP FUNCTION set_then;
