@@ -451,7 +451,9 @@ func (c *Client) sweep(ctx context.Context) {
 		return
 	}
 	for _, node := range c.table.Nodes() {
-		if node == c.run {
+		if node == c.run { // its own may have got locks after their entry was applied
+			below, live, _ := c.live()
+			c.table.Keep(node, below, live)
 			continue
 		}
 		c.mu.Lock()

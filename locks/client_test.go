@@ -253,3 +253,23 @@ func TestCommitted(t *testing.T) {
 		a.Committed("nonsense", 1)
 	})
 }
+
+// A node applies the entry of its own block, becomes the leader, and gives the block the rows that it
+// had noted, all before the block learns that it has committed.
+func TestLeaderFreesItsOwn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{leader: "gone"}
+		c := NewClient(member{w, "a"})
+		over, lives := c.NewOwner(1), c.NewOwner(2)
+		c.Note(over, Item{row(1), ForUpdate})
+		c.Committed(c.Name(over), 7)
+		w.leader = "a"
+		go c.Run(t.Context())
+		c.Acquire(t.Context(), lives, Claim{Items: []Item{{row(2), ForUpdate}}})
+		c.Done(over)
+		time.Sleep(2 * aliveInterval)
+		if list, _ := c.List(t.Context()); len(list) != 1 || list[0].Owner.ID != lives {
+			t.Errorf("the locks: %+v", list)
+		}
+	})
+}
