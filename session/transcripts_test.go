@@ -10,7 +10,8 @@ import (
 	"polyreme/internal/sqltest"
 )
 
-// TestTranscripts runs the scripts of integration/transcript on a node in this process.
+// TestTranscripts runs the scripts of integration/transcript on a node in this process; a second one
+// must get the same results from the log.
 func TestTranscripts(t *testing.T) {
 	if golden.Oracle() != "" {
 		t.Skip("integration/transcript asks PostgreSQL")
@@ -23,7 +24,7 @@ func TestTranscripts(t *testing.T) {
 		}
 		synctest.Test(t, func(t *testing.T) {
 			file := filepath.Base(name) + ".sql"
-			got := sqltest.Transcript(t, sqltest.Start(t, 1).Nodes[0].Config(), file, script)
+			got := sqltest.Transcript(t, sqltest.Start(t, 2).Nodes[0].Config(), file, script)
 			golden.Compare(t, file, sqltest.Undescribed(string(want), script), got)
 		})
 	})

@@ -73,7 +73,7 @@ const lockWait = 10 * time.Second
 
 func openApplier(s *Store) (*applier, error) {
 	writer, err := s.connect(sqlite.Config{
-		CacheKiB: s.config.WriterCacheKiB, StatementCacheSize: writerStatements,
+		CacheKiB: s.config.WriterCacheKiB, StatementCacheSize: s.config.WriterStatements,
 	})
 	if err != nil {
 		return nil, err

@@ -63,9 +63,10 @@ type Config struct {
 	// entries between notified is not known here.
 	OnReplaced func()
 
-	Readers        int // most readers leased at the same time: one more query waits
-	WriterCacheKiB int
-	ReaderCacheKiB int
+	Readers          int // most readers leased at the same time: one more query waits
+	WriterCacheKiB   int
+	WriterStatements int // that stay prepared; negative for none
+	ReaderCacheKiB   int
 
 	CheckpointBytes int64         // size of the write-ahead log that starts a checkpoint
 	TruncateBytes   int64         // size of its file that starts one which shortens it
@@ -90,6 +91,7 @@ func (c *Config) setDefaults() {
 	}
 	orInt(&c.Readers, readersDefault)
 	orInt(&c.WriterCacheKiB, writerCacheKiBDefault)
+	orInt(&c.WriterStatements, writerStatements)
 	orInt(&c.ReaderCacheKiB, readerCacheKiBDefault)
 	orInt64(&c.CheckpointBytes, checkpointBytesDefault)
 	orInt64(&c.TruncateBytes, truncateBytesDefault)

@@ -84,6 +84,7 @@ func (n *Node) openStore(dir string) error {
 		Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
 		Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
 		OnNotify: n.listeners.Deliver, OnReplaced: n.listeners.Replaced, OnReleased: n.released,
+		WriterStatements: -len(n.cluster.Nodes), // only the first keeps any: no result may depend on that
 	})
 	if err != nil {
 		return err
