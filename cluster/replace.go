@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -60,12 +61,12 @@ func (n *Node) removeReplaced(q joinRequest) error {
 	return nil
 }
 
-// Peers returns the addresses of the other members.
+// Peers returns the addresses of the other members: what they have said, where the configuration is behind.
 func (n *Node) Peers() []string {
 	var addrs []string
 	for _, s := range n.Servers() {
 		if s.ID != raft.ServerID(n.cfg.ID) {
-			addrs = append(addrs, addressOf(s))
+			addrs = append(addrs, cmp.Or(n.peers.addressOf(string(s.ID)), addressOf(s)))
 		}
 	}
 	return addrs

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -53,6 +54,9 @@ func TestMoves(t *testing.T) {
 					last = i
 				}
 				c.write(last, "after")
+				if peers := c.nodes[last].Peers(); !slices.Contains(peers, c.addr((last+1)%3)) && !slices.Contains(peers, c.addr((last+2)%3)) {
+					t.Errorf("to be healed now, a node would ask %v", peers)
+				}
 				time.Sleep(10 * time.Second)
 				if got := c.settle(); len(got) != 2 {
 					t.Errorf("values = %v", got)

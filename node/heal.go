@@ -240,10 +240,12 @@ func (n *Node) keepMembers(ctx context.Context) {
 			}
 			kept = members
 		}
+		if ctx.Err() != nil {
+			return
+		}
 		select {
 		case <-tick.C:
-		case <-ctx.Done():
-			return
+		case <-ctx.Done(): // once more: the day may be this one
 		}
 	}
 }
