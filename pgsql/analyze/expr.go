@@ -312,7 +312,10 @@ func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
 
 // list is COALESCE, GREATEST and LEAST.
 func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.Expr, pos int) tree.Expr {
-	args := a.exprList(s, list)
+	args := make([]tree.Expr, len(list))
+	for i, e := range list {
+		args[i] = a.expr(s, e)
+	}
 	oid := a.CommonType(args, name)
 	for i := range args {
 		args[i] = a.CoerceCommon(args[i], oid, name)

@@ -26,13 +26,7 @@ func (p *Printer) ExprText(text string, pretty bool) string {
 	if b := parseBound(text); b != nil {
 		return p.bound(b)
 	}
-	text = p.showOperators(p.showFunctions(p.showTypes(text)))
-	text = ReplaceRelations(text, func(oid uint32) string {
-		if r := p.Catalog.RelationByOID(oid); r != nil {
-			return p.Catalog.RelationName(r, p.Path)
-		}
-		return oidText(oid)
-	})
+	text = p.showOperators(p.showNames(text))
 	if exprs := splitExprs(text); len(exprs) > 1 {
 		for i, e := range exprs {
 			exprs[i] = p.ExprText(e, pretty)
@@ -51,7 +45,17 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 	if p.Query != nil {
 		sql = p.Query(r, pretty)
 	}
-	return p.showFunctions(p.showTypes(sql)) + ";"
+	return p.showNames(sql) + ";"
+}
+
+// showNames puts the names of types, functions and relations in the place of their numbers.
+func (p *Printer) showNames(text string) string {
+	return ReplaceRelations(p.showFunctions(p.showTypes(text)), func(oid uint32) string {
+		if r := p.Catalog.RelationByOID(oid); r != nil {
+			return p.Catalog.RelationName(r, p.Path)
+		}
+		return oidText(oid)
+	})
 }
 
 // Constraint returns pg_get_constraintdef.

@@ -123,6 +123,12 @@ func (b *Coercer) CoerceTypmod(x tree.Expr, typmod int32, ctx typeconv.Context, 
 	return &tree.Cast{Base: tree.Typed(oid, typmod, x.Position()), X: x, Run: true, Length: true, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
 }
 
+// Literal is a quoted constant, and what it was read as.
+type Literal struct {
+	Text  string
+	Value tree.Const
+}
+
 // foldConst converts a constant at plan time; nil means that it must be done
 // at run time.
 func (b *Coercer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx typeconv.Context, pos int) tree.Expr {
@@ -141,6 +147,9 @@ func (b *Coercer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx t
 		}
 		v, err := types.ParseText(target, mod, c.Val.Bytes, b.InputEnv(target))
 		b.Check(c.Pos, err)
+		if b.Options.Spelled != nil {
+			b.Literals = append(b.Literals, Literal{string(c.Val.Bytes), tree.Const{Base: as, Val: v.Clone()}})
+		}
 		return &tree.Const{Base: as, Val: v.Clone()}
 	}
 	switch typeconv.FindPathway(target, c.OID, ctx) {

@@ -12,6 +12,8 @@ type Coercer struct {
 	lookup.Names
 	Params []*Param
 	Stored bool // an expression that the catalog keeps, for sessions with other settings
+
+	Literals []Literal // that have got a type, where Options.Spelled is set
 }
 
 // Param is what is known of $n.

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/coerce"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse"
@@ -60,11 +61,8 @@ func (d viewing) create(s *ast.ViewStmt) *define.Change {
 
 // viewOf is what the catalog keeps of a view's query, which has been analyzed.
 func (d viewing) viewOf(sel *ast.SelectStmt) *catalog.View {
-	d.Options.Spelled = map[any][]string{}
-	written := analyze.New(d.SQL, d.Options)
-	written.Planning, written.Prints = true, true // no function's body takes the place of its arguments
 	view := &catalog.View{}
-	view.SQL, view.Depends = d.viewText(sel, written.Query(&analyze.Scope{}, sel))
+	view.SQL, view.Depends = d.viewText(sel)
 	slices.Sort(d.Keys)
 	view.Keys = slices.Clip(slices.Compact(d.Keys))
 	return view
@@ -154,7 +152,11 @@ func (d viewing) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catal
 }
 
 // viewText returns the text to keep of the query, and what it depends on.
-func (d viewing) viewText(sel *ast.SelectStmt, q *tree.Query) (string, []catalog.ViewDependency) {
+func (d viewing) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependency) {
+	d.Options.Spelled = map[any][]string{}
+	written := analyze.New(d.SQL, d.Options)
+	written.Planning, written.Prints = true, true // no function's body takes the place of its arguments
+	q := written.Query(&analyze.Scope{}, sel)
 	from, to := d.viewBounds(sel)
 	var splices []deparse.Splice
 	direct := map[uint32]bool{}
@@ -176,12 +178,11 @@ func (d viewing) viewText(sel *ast.SelectStmt, q *tree.Query) (string, []catalog
 	if d.FieldCalls {
 		d.Fail(-1, pgerr.Unsupported("functions called as columns are not supported in views").WithHint("Write f(t) in the place of t.f."))
 	}
-	for _, call := range d.Calls {
+	for _, call := range written.Calls {
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
 	natural := d.spellColumns(sel, &splices)
-	d.settleLiterals(q, &splices)
-	d.settleEnums(sel, q, &splices)
+	splices = append(splices, d.settleLiterals(sel, written.Literals, direct)...)
 	return d.canonicalQuery(deparse.ApplySplices(d.SQL, from, to, splices), natural), viewDependencies(q, direct)
 }
 
@@ -336,62 +337,30 @@ func viewDependencies(q *tree.Query, direct map[uint32]bool) []catalog.ViewDepen
 	return list
 }
 
-// settleLiterals replaces the literals of dates and times by texts that mean the same
-// under all settings: who reads the view may have another TimeZone or DateStyle.
-func (d viewing) settleLiterals(q *tree.Query, splices *[]deparse.Splice) {
-	plain := types.DefaultEnv()
-	tree.WalkQuery(q, func(x tree.Expr) bool {
-		c, ok := x.(*tree.Const)
-		if !ok || c.Val.IsNull() || !slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID, types.IntervalOID}, c.OID) {
-			return true
+// settleLiterals replaces literals by texts that mean the same to every reader, and later: dates and
+// times whatever TimeZone and DateStyle, values of enums and relations by their numbers. It adds the
+// tables among these to direct.
+func (d viewing) settleLiterals(sel *ast.SelectStmt, read []coerce.Literal, direct map[uint32]bool) (splices []deparse.Splice) {
+	written := deparse.QueryLiterals(sel)
+	for _, l := range read {
+		c, own := l.Value, written[l.Value.Pos]
+		if own == nil || own.Text != l.Text {
+			continue // of another view
 		}
-		at, end := quotedAfter(d.SQL, c.Pos)
-		if at == end || slices.ContainsFunc(*splices, func(s deparse.Splice) bool { return s.At == at }) {
-			return true
+		oid, cast := c.OID, ""
+		switch {
+		case types.IsDeclared(oid):
+			cast = "::" + catalog.TypeMark(oid)
+		case oid == types.RegclassOID:
+			oid, cast = types.OidOID, "::regclass"
+			if r := d.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && r.Stored() {
+				direct[r.OID] = true
+			}
+		case !slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID, types.IntervalOID}, oid):
+			continue
 		}
-		// A constant of another view, whose text this is not, is not the value of that literal.
-		v, err := types.ParseText(c.OID, -1, []byte(strings.ReplaceAll(d.SQL[at+1:end-1], "''", "'")), d.Options.Literals)
-		if err == nil && types.Compare(c.OID, v, c.Val) == 0 {
-			*splices = append(*splices, deparse.Splice{At: at, End: end, Text: "'" + string(types.AppendText(nil, c.OID, -1, c.Val, plain)) + "'"})
-		}
-		return true
-	})
-}
-
-// settleEnums replaces the literals that are values of enums by their numbers, which stay when
-// the values are renamed.
-func (d viewing) settleEnums(sel *ast.SelectStmt, q *tree.Query, splices *[]deparse.Splice) {
-	var literals map[int]*ast.Const
-	tree.WalkQuery(q, func(x tree.Expr) bool {
-		c, ok := x.(*tree.Const)
-		if !ok || !types.IsDeclared(c.OID) || c.Val.IsNull() {
-			return true
-		}
-		if literals == nil {
-			literals = deparse.QueryLiterals(sel)
-		}
-		literal := literals[c.Pos]
-		if literal == nil {
-			return true // of another view
-		}
-		if v, err := types.ParseText(c.OID, -1, []byte(literal.Text), d.InputEnv(c.OID)); err != nil || types.Compare(c.OID, v, c.Val) != 0 {
-			return true
-		}
-		delete(literals, c.Pos)
-		text := quote.Literal(string(types.AppendText(nil, c.OID, -1, c.Val, nil))) + "::" + catalog.TypeMark(c.OID)
-		*splices = append(*splices, deparse.Splice{At: c.Pos, End: deparse.LiteralEnd(d.SQL, c.Pos), Text: text})
-		return true
-	})
-}
-
-// quotedAfter returns where the literal at a position begins and ends, which may have the
-// name of its type before it; the same offset twice where there is none.
-func quotedAfter(text string, at int) (from, to int) {
-	for at >= 0 && at < len(text) && (deparse.IsWordByte(text[at]) || text[at] == ' ') {
-		at++
+		text := quote.Literal(string(types.AppendText(nil, oid, -1, c.Val, types.DefaultEnv()))) + cast
+		splices = append(splices, deparse.Splice{At: c.Pos, End: deparse.LiteralEnd(d.SQL, c.Pos), Text: text})
 	}
-	if at < 0 || at >= len(text) || text[at] != '\'' {
-		return 0, 0
-	}
-	return at, catalog.QuotedEnd(text, at)
+	return splices
 }

@@ -48,6 +48,11 @@ TABLE called;
 TABLE unnamed;
 CREATE VIEW zoned AS SELECT (now() + amount * interval '1 day') AT TIME ZONE (name || '') AS t FROM l;
 SELECT pg_get_viewdef('zoned', true) LIKE '%((now() + %) AT TIME ZONE (l.name%';
+CREATE VIEW constants AS SELECT 'o'::regclass AS r, 'fine'::mood::text AS m, 'fine'::mood = ANY ('{fine}') AS among,
+  interval '90' minute AS i, date '1/2/2020' AS d, coalesce(o.*, o.*)::text AS whole FROM o;
+SET DateStyle = DMY;
+TABLE constants;
+SELECT pg_get_viewdef('constants') LIKE '%''o''::regclass%';
 CREATE VIEW barred WITH (security_barrier = 100) AS SELECT 1;
 SET client_min_messages = warning;
 DROP TABLE l, r, o CASCADE;
