@@ -170,7 +170,8 @@ func TestStopFreesLocks(t *testing.T) {
 		if took := <-ended; took > soon {
 			t.Errorf("%s took %v to stop", stopped.Name, took)
 		}
-		if err := <-waits; err == nil || !strings.Contains(err.Error(), "57P01") {
+		// Who has handed over forgets the locks of rows at its next sweep, which may come first.
+		if err := <-waits; err == nil && stopped != leader || err != nil && !strings.Contains(err.Error(), "57P01") {
 			t.Errorf("the client that waited got %v", err)
 		}
 		keeper.Exec(ctx, "ROLLBACK").ReadAll()
