@@ -11,13 +11,11 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/service/notify"
 	"polyreme/service/oid"
 	"polyreme/service/plans"
 	"polyreme/service/sequence"
-	"polyreme/service/sweep"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
 	"polyreme/txn"
@@ -54,7 +52,8 @@ type Config struct {
 type Manager struct {
 	config  Config
 	node    *txn.Node // what it has for transactions
-	sweeper *sweep.Sweeper
+	chores  sync.WaitGroup
+	stop    context.CancelFunc // ends them
 	started time.Time
 
 	mu       sync.Mutex // guards sessions
@@ -77,13 +76,7 @@ func NewManager(config Config) *Manager {
 	}
 	m := &Manager{config: config, started: config.Now(), sessions: map[*Session]struct{}{}}
 	m.node = newNode(&m.config)
-	m.sweeper = sweep.New(sweep.Config{
-		Catalog: m.node.Catalogs.Newest, Store: config.Store, Now: config.Now, Leads: config.Leads, Logger: config.Logger,
-		Propose: func(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
-			result, _, err := config.Log.Propose(ctx, e)
-			return result, err
-		},
-	})
+	m.stop = func() {}
 	return m
 }
 
@@ -113,13 +106,16 @@ func (m *Manager) XactState(id int64) xactid.State { return m.node.Xacts.State(i
 // Start begins what the manager does by itself. Close ends it.
 func (m *Manager) Start() {
 	m.node.Advisory.Start()
-	m.sweeper.Start()
+	var ctx context.Context
+	ctx, m.stop = context.WithCancel(context.Background())
+	m.startChores(ctx)
 }
 
 // Close ends what Start began. Until ctx ends it releases the advisory locks of
 // the sessions that have ended.
 func (m *Manager) Close(ctx context.Context) {
-	m.sweeper.Close()
+	m.stop()
+	m.chores.Wait()
 	m.node.Advisory.Close(ctx)
 }
 

@@ -2,7 +2,9 @@ package session
 
 import (
 	"context"
+	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -56,6 +58,9 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 		}
 		s.manager.node.Plans.Put(key, p)
 	}
+	if !p.Bounded && slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) }) {
+		return nil, nil
+	}
 	params := make([]types.Value, len(literals))
 	env := s.client.ValueEnv(cat)
 	for i := range literals {
@@ -77,4 +82,11 @@ func literalValue(l *parse.Literal, oid types.OID, env *types.Env) (types.Value,
 	}
 	v, err := types.ParseText(oid, -1, []byte(l.Text), env)
 	return v, err == nil
+}
+
+// indexesExpressions tells whether a table has indexes that only fit statements with their constants.
+func indexesExpressions(r *catalog.Relation) bool {
+	return r != nil && slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool {
+		return i.Where != "" || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return key.Num == 0 })
+	})
 }

@@ -157,7 +157,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		if columns, err = x.step(stmt, op, result, digest); err != nil {
 			return err
 		}
-		if op.Kind == raftlog.OpChangeRow && x.conn.TotalChanges() != before+1 {
+		if op.Kind == raftlog.OpChangeRow && (x.conn.TotalChanges() == before || x.conn.Changes() != 1) {
 			return x.rowDiffers(op, params[set*width])
 		}
 		// A statement that is not INSERT, UPDATE or DELETE leaves the number of

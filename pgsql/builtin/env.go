@@ -42,12 +42,13 @@ type Env struct {
 	// gives a number that stands for a NULL.
 	Noting bool
 
-	meter   *types.Meter // never nil
-	names   types.Env    // the functions by which types look up names in Catalog, made once
-	seed    [16]byte
-	random  *rand.ChaCha8
-	scratch []byte
-	regexps regexpCache
+	meter    *types.Meter // never nil
+	names    types.Env    // the functions by which types look up names in Catalog, made once
+	seed     [16]byte
+	random   *rand.ChaCha8
+	scratch  []byte
+	searched []types.Value // the statement's last search, with its index, if that has named all rows
+	regexps  regexpCache
 
 	templates
 }
@@ -84,7 +85,7 @@ func (e *Env) Begin(transactionTime int64, seed [16]byte) {
 	e.Types.TransactionTime = transactionTime
 	e.StatementTime = transactionTime
 	e.seed = seed
-	e.random = nil
+	e.random, e.searched = nil, nil
 }
 
 // Aside keeps what functions answer by for a statement while others run within it. back returns

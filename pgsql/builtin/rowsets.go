@@ -19,10 +19,10 @@ func registerRowSets(r *registry) {
 		columns[i] = "m" + strconv.Itoa(i+1)
 	}
 	r.supportSet("row_set", 1, columns, func(_ *Env, a []types.Value) (Rows, error) {
-		if len(a) == 0 || a[0].IsNull() {
+		if len(a) == 0 {
 			return &rowSet{}, nil
 		}
-		return &rowSet{row: make([]types.Value, a[0].Bytes[0]), rest: a[0].Bytes[1:]}, nil
+		return rowsOf(a[0]), nil
 	})
 }
 
@@ -83,4 +83,12 @@ func (s *rowSet) Next() ([]types.Value, error) {
 		}
 	}
 	return s.row, nil
+}
+
+// rowsOf returns the rows of what row_list has made.
+func rowsOf(v types.Value) *rowSet {
+	if v.IsNull() {
+		return &rowSet{}
+	}
+	return &rowSet{row: make([]types.Value, v.Bytes[0]), rest: v.Bytes[1:]}
 }

@@ -137,7 +137,7 @@ func implementations() *registry {
 		registerSessionSets,
 		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
 		registerIntarray, registerLtree, registerStatements,
-		registerOrders,
+		registerOrders, registerInverted,
 	} {
 		register(r)
 	}

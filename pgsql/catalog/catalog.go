@@ -225,6 +225,7 @@ type Index struct {
 	Deferrable       bool        // backs a deferrable constraint: indimmediate is false
 	Where            string      // PostgreSQL expression text of a partial index
 	Method           string      // "btree", "hash", ...
+	Inverted         bool        // Physical is a table (inverted.go)
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
 	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
@@ -313,7 +314,7 @@ const RowIDColumn = "rid"
 // SettleRowID sets RowID: the column of a primary key over a single integer
 // column is SQLite's rowid itself, and its index exists in the catalog only;
 // any other table has a hidden column. Indexes of other methods than
-// btree and hash exist in the catalog only, unless they have a constraint. ADD and DROP PRIMARY KEY rebuild the
+// btree and hash exist in the catalog only, unless they are inverted or have a constraint. ADD and DROP PRIMARY KEY rebuild the
 // table where that changes.
 func (r *Relation) SettleRowID() {
 	if !r.Stored() || r.System {
@@ -322,7 +323,7 @@ func (r *Relation) SettleRowID() {
 	r.RowID = RowIDColumn
 	for _, i := range r.Indexes {
 		i.Physical = ""
-		if i.Method == "btree" || i.Method == "hash" || i.Excludes != nil {
+		if i.Method == "btree" || i.Method == "hash" || i.Inverted || i.Excludes != nil {
 			i.Physical = IndexPhysical(i.OID)
 		}
 	}

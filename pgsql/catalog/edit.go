@@ -340,6 +340,7 @@ func (e *Edit) NewIndex(r *Relation, index *Index) *Index {
 	for i := range index.Columns {
 		fillIndexColumn(r, index, i)
 	}
+	index.Inverted = index.Invertible()
 	r.Indexes = append(r.Indexes, index)
 	return index
 }

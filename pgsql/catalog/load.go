@@ -367,7 +367,7 @@ func (l *loader) ownSequences() {
 
 func (l *loader) readIndexes() error {
 	columns := `indexrelid, indrelid, indnkeyatts, indisunique, indnullsnotdistinct, indisprimary, indimmediate,
-		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid`
+		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages`
 	return l.changed(columns, "pg_index ON indrelid = relation CROSS JOIN pg_class ON oid = indexrelid", func(v []types.Value) error {
 		relation, r := l.indexes[oidOf(v[0])], l.relations[oidOf(v[1])]
 		if relation == nil || r == nil {
@@ -376,7 +376,7 @@ func (l *loader) readIndexes() error {
 		i := &Index{
 			OID: relation.OID, Table: r.OID, Name: relation.Name, Physical: IndexPhysical(relation.OID),
 			Unique: v[3].Bool(), NullsNotDistinct: v[4].Bool(), Primary: v[5].Bool(), Deferrable: !v[6].Bool(),
-			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
+			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(), Inverted: v[15].Int64() == invertedPages,
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)

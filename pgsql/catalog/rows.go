@@ -157,6 +157,9 @@ func (w *rowWriter) class(r *Relation) {
 	} else if r.Key != nil {
 		kind, filenode, am = kindPartitioned, 0, 0
 	}
+	if r.Index != nil && r.Index.Inverted {
+		pages = invertedPages
+	}
 	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
 		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,

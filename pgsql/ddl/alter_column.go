@@ -243,9 +243,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 }
 
 func (t *alteration) dropIndex(i *catalog.Index) {
-	if i.Physical != "" {
-		t.native = append(t.native, emit.Op{SQL: "DROP INDEX " + i.Physical})
-	}
+	t.native = append(t.native, define.DropIndexOps(i)...)
 	t.Edit.DropIndex(t.r, i.OID)
 }
 
@@ -328,7 +326,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.checkNoKey(c)
 	}
 	switch {
-	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
+	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && (t.inTexts(c.Num) || len(t.r.StoredTables()) > 1):
 		t.again = true // what is declared over the column means something else now
 	case keeps:
 	case c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
@@ -392,9 +390,12 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 	for _, i := range t.r.Indexes {
 		for n := range i.Columns {
 			if key := &i.Columns[n]; key.Num == c.Num {
-				key.Type, key.Typmod, key.Collation = c.Type, c.Typmod, c.Collation
-				t.checkIndexable(c.Type, i.Method)
-				key.OpClass = catalog.DefaultOpClass(i.Method, c.Type)
+				named := &ast.IndexElem{}
+				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) {
+					named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
+				}
+				key.Type, key.Typmod, key.Collation, key.OpClass = c.Type, c.Typmod, c.Collation, catalog.DefaultOpClass(i.Method, c.Type)
+				t.indexOpClass(i, key, named)
 				if i.Excludes != nil {
 					i.Excludes[n] = t.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
 				}

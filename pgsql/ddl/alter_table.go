@@ -431,9 +431,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	t.dropReferences(k, behavior, name)
 	index := t.r.IndexByOID(k.Index)
 	t.checkDetached(index)
-	if index.Physical != "" {
-		t.native = append(t.native, emit.Op{SQL: "DROP INDEX " + index.Physical})
-	}
+	t.native = append(t.native, define.DropIndexOps(index)...)
 	t.Edit.DropConstraint(t.r, k.OID)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID

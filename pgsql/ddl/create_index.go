@@ -42,13 +42,12 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 	}
 	r := d.Edit.Relation(found.OID)
 	index := d.readIndex(r, s)
-	if index.Method != "btree" && index.Method != "hash" {
-		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented: the index is recorded but not used", index.Method)
-	}
 	if index.Name == "" {
 		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
 	}
-	d.Edit.NewIndex(r, index)
+	if d.Edit.NewIndex(r, index); index.Method != "btree" && index.Method != "hash" && !index.Inverted {
+		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
+	}
 	d.alter(r.OID).Build(index)
 	d.family().Indexed(r, index, s.Rel.Only)
 	return d.Finish()
@@ -194,7 +193,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 	return key
 }
 
-func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {
+func (d *definer) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {
 	if len(e.OpClass) == 0 {
 		d.checkIndexable(key.Type, index.Method)
 		return

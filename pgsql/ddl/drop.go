@@ -246,7 +246,7 @@ func (d *dropper) dropRelations() {
 	var tables []string
 	for _, oid := range d.order {
 		if r := d.Catalog.RelationByOID(oid); r.Stored() {
-			tables = append(tables, r.Physical)
+			tables = append(tables, r.StoredTables()...)
 		}
 		d.dropRelation(oid)
 	}
@@ -491,9 +491,7 @@ func (d *dropper) dropIndex(table *catalog.Relation, index *catalog.Index, name 
 			d.DropForeignKey(ref)
 		}
 	}
-	if index.Physical != "" {
-		d.AddSQL("DROP INDEX " + index.Physical)
-	}
+	d.Ops = append(d.Ops, define.DropIndexOps(index)...)
 	d.Edit.DropIndex(table, index.OID)
 	for _, partition := range d.Edit.Children(table.OID) {
 		switch below := partition.IndexBelow(index.OID); {

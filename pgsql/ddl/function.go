@@ -90,8 +90,7 @@ func (d callable) redefineUsers(f *catalog.Function) {
 			if i.Physical != "" && (uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) })) {
 				changed := d.Edit.Relation(r.OID)
 				later = append(later, func() {
-					d.AddSQL("DROP INDEX " + i.Physical)
-					d.Ops = append(d.Ops, d.IndexOps(changed, i)...)
+					d.Ops = slices.Concat(d.Ops, define.DropIndexOps(i), d.IndexOps(changed, i))
 				})
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -32,7 +31,7 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 		c = d.Finish()
 	}
 	d.Effects |= effect.Deletes
-	c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
+	c.Ops = append(c.Ops, d.ClearOps(r)...)
 	if !s.WithNoData {
 		d.Effects |= effect.Inserts
 		op := d.fill(r, d.StoredQuery(r.View.SQL))

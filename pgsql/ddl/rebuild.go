@@ -42,7 +42,7 @@ func (t *alteration) rebuild() {
 	if itself {
 		t.Add(emit.Op{Step: emit.CheckKeys})
 	}
-	t.DropTables([]string{t.old.Physical})
+	t.DropTables(t.old.StoredTables())
 	t.Add(t.DefineOp(t.r, name))
 	t.CreateIndexes(t.r)
 	for _, check := range t.later {

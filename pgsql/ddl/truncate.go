@@ -53,7 +53,7 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*define.Change, []*catalog.Rela
 	}
 	for _, rel := range d.childrenFirst(rels) {
 		d.Use(rel)
-		c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + rel.Physical})
+		c.Ops = append(c.Ops, d.ClearOps(rel)...)
 		if s.RestartIdentity {
 			for _, seq := range d.Catalog.OwnedSequences(rel.OID) {
 				c.Ops = append(c.Ops, restartSequence(seq))

@@ -27,6 +27,9 @@ func (d *Definer) DropTables(names []string) {
 
 // IndexOps creates the physical index, and checks its constraint.
 func (d *Definer) IndexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
+	if i.Inverted {
+		return d.Invert(r, i).create()
+	}
 	op := emit.Op{}
 	if i.Immediate() {
 		op.Step, op.Params = emit.MakeUniqueIndex, []types.Value{}

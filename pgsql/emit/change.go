@@ -167,6 +167,7 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 // change writes UPDATE or DELETE up to its condition, which may be another one than its own.
 func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
 	defer e.anchored(anchorIn(c.Target))()
+	e.scanned = append(e.scanned, c.Target)
 	switch {
 	case c.Deletes:
 		e.delete(c, where)

@@ -25,8 +25,10 @@ type emitter struct {
 	body    *frame   // of the function whose body is written, nil outside
 	hoisted *hoisted // nil where no query around is written as two
 
-	where    tree.Expr // WHERE of the query whose FROM is written
-	collated bool      // the next SELECT's columns carry their collations
+	where     tree.Expr     // WHERE of the query whose FROM is written
+	scanned   []*tree.Entry // the tables of that query, so far
+	searching bool          // the value of a search is written, which is repeated
+	collated  bool          // the next SELECT's columns carry their collations
 
 	// lockable is the target of a write whose rows are found first (found.go), rowsParam
 	// the parameter that has rows of it: those that are locked, or with picks those that
@@ -317,8 +319,13 @@ func (e *emitter) argType(args []tree.Expr, i int, variadic bool) {
 
 // conjunction writes a condition of WHERE or ON: there NULL is as good as false.
 func (e *emitter) conjunction(x tree.Expr) {
+	writeConjuncts(e, x)
+	withSearches(e, x)
+}
+
+func writeConjuncts(e *emitter, x tree.Expr) {
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.And && len(b.Args) > 0 {
-		e.chain(" AND ", len(b.Args), func(i int) { e.conjunction(b.Args[i]) })
+		e.chain(" AND ", len(b.Args), func(i int) { writeConjuncts(e, b.Args[i]) })
 		return
 	}
 	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") {

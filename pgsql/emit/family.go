@@ -37,30 +37,35 @@ func family(e *emitter, r *tree.Entry) {
 			e.s(" UNION ALL ")
 		}
 		if len(parts) <= compoundMax {
-			union(e, r.Relation, parts)
+			union(e, r, parts)
 			break
 		}
 		e.s("SELECT * FROM (")
-		union(e, r.Relation, parts[i:min(i+compoundMax, len(parts))])
+		union(e, r, parts[i:min(i+compoundMax, len(parts))])
 		e.s(")")
 	}
 	e.s(")")
 }
 
-func union(e *emitter, root *catalog.Relation, parts []part) {
+func union(e *emitter, r *tree.Entry, parts []part) {
 	for i, p := range parts {
 		if e.common.Check(); i > 0 {
 			e.s(" UNION ALL ")
 		}
 		e.s("SELECT rowid AS rowid, ", strconv.FormatUint(uint64(p.table.OID), 10), " AS ", tree.TableOIDColumn)
-		for _, c := range root.Columns {
+		for _, c := range r.Relation.Columns {
 			if !c.Dropped {
 				e.s(", ", p.table.Column(c.Name).Physical, " AS ", c.Physical)
 			}
 		}
+		words := " WHERE "
 		if e.s(" FROM ", p.table.Physical); p.only != nil {
-			e.s(" WHERE ")
+			e.s(words)
 			e.expr(p.only)
+			words = " AND "
+		}
+		if hasInverted(p.table) && (r.Owner.Query == nil || !tree.OuterJoinedEntry(r.Owner.Query, r)) {
+			searcher{e, r, p.table, e.where}.write(words, "rowid")
 		}
 		if e.common.Binding != nil {
 			e.common.Binding.Reads(p.table.OID)

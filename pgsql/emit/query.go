@@ -27,8 +27,9 @@ func Query(c *tree.Common, q *tree.Query) string {
 // query writes a query.
 func (e *emitter) query(q *tree.Query, m mode) {
 	defer e.anchored(nil)()
-	around := e.hoisted
-	defer func() { e.hoisted = around }()
+	around, scanned := e.hoisted, e.scanned
+	defer func() { e.hoisted, e.scanned = around, scanned }()
+	e.scanned = nil
 	if around != nil && around.rows.Query == q {
 		e.hoisted = around.outer
 	}
@@ -292,6 +293,7 @@ func (e *emitter) leaf(r *tree.Entry) {
 			break
 		}
 		e.name(r.Relation.Physical)
+		e.scanned = append(e.scanned, r)
 	case tree.KeptEntry:
 		if r.Param > 0 {
 			e.s("row_set(")

@@ -159,7 +159,11 @@ func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
 // planner makes the plans of statements.
 type planner struct{ *analyze.Analyzer }
 
-func newPlanner(sql string, opt lookup.Options) planner { return planner{analyze.New(sql, opt)} }
+func newPlanner(sql string, opt lookup.Options) planner {
+	a := planner{analyze.New(sql, opt)}
+	a.Common.Stored = a.storedOver
+	return a
+}
 
 // finish fills what all statements have in common.
 func (a planner) finish(st *Statement) {

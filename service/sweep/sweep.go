@@ -43,73 +43,23 @@ func Drop(ctx context.Context, cat *catalog.Catalog, schema string, now time.Tim
 	return false, result.Unexpected()
 }
 
-// Config configures a Sweeper.
-type Config struct {
-	Catalog func(ctx context.Context) (*catalog.Catalog, error) // the newest here
+// Sweeper drops the temporary relations that sessions have left behind: whose node died, or
+// could not reach the others when they ended. It works on the leader only.
+type Sweeper struct {
 	Propose Propose
 	Store   *sqlfsm.Store
 	Now     func() time.Time
-	Leads   func() bool // tells whether this node leads the cluster
 	Logger  *slog.Logger
 }
 
-// Sweeper drops the temporary relations that sessions have left behind: whose node
-// died, or could not reach the others when they ended. It works on the leader only.
-type Sweeper struct {
-	config Config
-	stop   context.CancelFunc
-	swept  chan struct{} // closed when run has ended; nil: never started
-}
+// sweepLimit bounds one attempt to drop what is in a schema.
+const sweepLimit = 10 * time.Second
 
-// New returns a Sweeper. Start begins its work.
-func New(config Config) *Sweeper { return &Sweeper{config: config} }
-
-const (
-	// sweepInterval is how often schemas without an owner are looked for.
-	sweepInterval = time.Second
-	// sweepLimit bounds one attempt to drop what is in one.
-	sweepLimit = 10 * time.Second
-)
-
-// Start begins to look for what is left behind. Close ends it.
-func (w *Sweeper) Start() {
-	ctx, stop := context.WithCancel(context.Background())
-	w.stop, w.swept = stop, make(chan struct{})
-	go func() {
-		defer close(w.swept)
-		w.run(ctx)
-	}()
-}
-
-// Close ends what Start began.
-func (w *Sweeper) Close() {
-	if w.swept != nil {
-		w.stop()
-		<-w.swept
-	}
-}
-
-func (w *Sweeper) run(ctx context.Context) {
-	look := time.NewTicker(sweepInterval)
-	defer look.Stop()
-	for {
-		select {
-		case <-look.C:
-			if w.config.Leads() {
-				w.sweep(ctx)
-			}
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// sweep drops the contents of the schemas whose lock nobody has. A session that
+// Sweep drops the contents of the schemas whose lock nobody has. A session that
 // takes the lock meanwhile does not use the schema before it is empty, and what it
 // makes there then has another schema version than the drop depends on.
-func (w *Sweeper) sweep(ctx context.Context) {
-	cat, err := w.config.Catalog(ctx)
-	if err != nil || cat.Version != uint64(w.config.Store.SchemaVersion()) {
+func (w *Sweeper) Sweep(ctx context.Context, cat *catalog.Catalog) {
+	if cat.Version != uint64(w.Store.SchemaVersion()) {
 		return // newer than the locks that can be seen: the next time
 	}
 	schemas := cat.TemporarySchemas()
@@ -118,7 +68,7 @@ func (w *Sweeper) sweep(ctx context.Context) {
 	}
 	// After the catalog: who has made one of its relations is among the owners.
 	owned := map[string]bool{}
-	for _, row := range w.config.Store.AdvisoryLocks() {
+	for _, row := range w.Store.AdvisoryLocks() {
 		if row.Lock.Temporary {
 			owned[catalog.TemporarySchema(row.Lock.Key)] = true
 		}
@@ -134,10 +84,10 @@ func (w *Sweeper) sweep(ctx context.Context) {
 func (w *Sweeper) empty(ctx context.Context, cat *catalog.Catalog, schema string) {
 	ctx, done := context.WithTimeout(ctx, sweepLimit)
 	defer done()
-	dropped, err := Drop(ctx, cat, schema, w.config.Now(), w.config.Propose)
+	dropped, err := Drop(ctx, cat, schema, w.Now(), w.Propose)
 	if dropped && err == nil {
-		w.config.Logger.Info("temporary relations without a session dropped", "schema", schema)
+		w.Logger.Info("temporary relations without a session dropped", "schema", schema)
 		return
 	}
-	w.config.Logger.Debug("temporary relations without a session not dropped yet", "schema", schema, "err", err)
+	w.Logger.Debug("temporary relations without a session not dropped yet", "schema", schema, "err", err)
 }

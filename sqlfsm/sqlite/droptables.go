@@ -59,7 +59,7 @@ func (c *schema) dropTables(tables []string) error {
 // roots returns the root pages of the tables and their indexes, and how many of the tables
 // there are.
 func (c *schema) roots(tables map[string]bool) (pages []int32, found int, err error) {
-	s, err := c.Prepare("SELECT rootpage, type = 'table' FROM sqlite_schema WHERE tbl_name IN (" + nameList(tables) + ")")
+	s, err := c.Prepare("SELECT rootpage, type = 'table' FROM sqlite_schema WHERE rootpage > 0 AND tbl_name IN (" + nameList(tables) + ")")
 	if err != nil {
 		return nil, 0, err
 	}

@@ -107,7 +107,7 @@ func (c *Conn) authorize(_ *libc.TLS, _ uintptr, action int32, z1, z2, z3, z4 ui
 		c.schema.adds(arg2)
 	case ActionDropTable:
 		c.schema.alters(arg1)
-	case ActionDropIndex, ActionAlterTable:
+	case ActionDropIndex, ActionAlterTable, ActionCreateTrigger, ActionDropTrigger:
 		c.schema.alters(arg2)
 	}
 	if c.trusted || c.hooks.allow(Action(action), arg1, arg2, libc.GoString(z3), libc.GoString(z4)) {
@@ -190,7 +190,7 @@ func (h *Change) value(rc int32) types.Value {
 }
 
 // SetChangeHook calls hook before each row that a statement of the connection
-// inserts, updates or deletes, in tables with a rowid or without (SQLite's
+// inserts, updates or deletes, in tables with a rowid (SQLite's
 // preupdate hook); nil removes it. The hook must not use the connection. While
 // a hook is set, "DELETE FROM t" without WHERE goes row by row.
 func (c *Conn) SetChangeHook(hook func(*Change)) {
@@ -211,6 +211,9 @@ func (c *Conn) preupdate(_ *libc.TLS, _, _ uintptr, op int32, _, table uintptr, 
 			c.failLater(panicError(e))
 		}
 	}()
+	if at[lib.TPreUpdate](at[lib.Tsqlite3](c.db).FpPreUpdate).FpPk != 0 { // the table of an inverted index
+		return
+	}
 	c.hooks.row = Change{Op: ChangeOp(op), Table: view(table, cLength(table)), OldRowID: oldRow, NewRowID: newRow, conn: c}
 	c.hooks.change(&c.hooks.row)
 }

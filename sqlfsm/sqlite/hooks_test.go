@@ -53,11 +53,8 @@ func TestChangeHook(t *testing.T) {
 		"18 t d0 NULL,NULL,NULL>1,x,1.5f",
 		"18 child d0 NULL,NULL>9,1",
 		"23 t d0 1,x,1.5f>1,y,1.5f",
-		"18 w d0 NULL,NULL>k,1",
-		"23 w d0 k,1>k,2",
 		"9 t d0 1,y,1.5f>NULL,NULL,NULL",
 		"9 child d1 9,1>NULL,NULL",
-		"9 w d0 k,2>NULL,NULL",
 	}
 	if got := strings.Join(seen, "\n"); got != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))

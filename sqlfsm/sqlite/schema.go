@@ -48,7 +48,7 @@ type schemaChange struct {
 	objects       []schemaObject
 }
 
-// schemaObject is a row of sqlite_schema: a table or an index on it.
+// schemaObject is a row of sqlite_schema: a table, or an index or a trigger on it.
 type schemaObject struct{ kind, name, table, root, sql string }
 
 // What a SchemaLog keeps at most. Who is behind by more parses all.
@@ -344,6 +344,11 @@ func (c *schema) change(change *schemaChange) bool {
 		if err != nil {
 			return false
 		}
+		if p := findTable(c.tls, c.db, name, 0); p != 0 {
+			for t := at[lib.TTable](p); t.FpTrigger != 0; {
+				unlinkTrigger(c.tls, c.db, 0, at[lib.TTrigger](t.FpTrigger).FzName)
+			}
+		}
 		unlinkTable(c.tls, c.db, 0, name)
 		libc.Xfree(c.tls, name)
 	}
@@ -419,3 +424,8 @@ func updateMeta(tls *libc.TLS, tree uintptr, place int32, number uint32) int32
 //
 //go:linkname dropTree modernc.org/sqlite/lib._sqlite3BtreeDropTable
 func dropTree(tls *libc.TLS, tree uintptr, root int32, moved uintptr) int32
+
+// unlinkTrigger takes a trigger out of the parsed schema.
+//
+//go:linkname unlinkTrigger modernc.org/sqlite/lib._sqlite3UnlinkAndDeleteTrigger
+func unlinkTrigger(tls *libc.TLS, db uintptr, database int32, name uintptr)

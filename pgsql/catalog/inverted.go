@@ -1,0 +1,40 @@
+package catalog
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
+)
+
+// invertedPages is relpages of an inverted index. Those that were recorded before there were any have 1.
+const invertedPages = 2
+
+// InvertedAs returns the type as which an inverted index has the values of a column, 0 where it has them not.
+func (key IndexColumn) InvertedAs() types.OID {
+	switch class := OpClassByOID(key.OpClass); {
+	case class != nil && strings.HasSuffix(class.Name, "_trgm_ops") && key.Type != types.BpcharOID:
+		return types.TextOID
+	case key.Type != types.TextOID && builtin.InvertedOperators(key.Type) != nil:
+		return key.Type
+	}
+	return 0
+}
+
+// Invertible tells whether a new index is to be an inverted one.
+func (i *Index) Invertible() bool {
+	return (i.Method == "gin" || i.Method == "gist" || i.Method == "spgist") && i.Excludes == nil &&
+		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.InvertedAs() != 0 })
+}
+
+// StoredTables are the tables that SQLite has of r: its own, and those of its inverted indexes.
+func (r *Relation) StoredTables() []string {
+	names := []string{r.Physical}
+	for _, i := range r.Indexes {
+		if i.Inverted {
+			names = append(names, i.Physical)
+		}
+	}
+	return names
+}

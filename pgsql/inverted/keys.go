@@ -1,0 +1,202 @@
+package inverted
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+	"strconv"
+
+	"polyreme/pgsql/types"
+)
+
+// Class is how the values of a type are indexed.
+type Class struct {
+	// Operators are those that it serves, with the indexed value on their left.
+	Operators []string
+	// Keys returns those of a value, perhaps some of them twice.
+	Keys func(v types.Value, meter *types.Meter) ([]string, error)
+	// Query returns what an operator asks for, whose right operand is a value of a type.
+	Query func(op string, oid types.OID, v types.Value, meter *types.Meter) (Query, error)
+}
+
+// ClassOf returns the class of a type, nil where it has none.
+func ClassOf(oid types.OID) *Class {
+	switch t := types.ByOID(oid); {
+	case oid == types.JSONBOID:
+		return documents(jsonKeys)
+	case t != nil && t.Name == "hstore":
+		return documents(hstoreKeys)
+	case oid == types.TsvectorOID:
+		return &Class{[]string{"@@"}, lexemes, textQuery}
+	case types.RangeElem(oid) != 0:
+		return ranges(types.RangeElem(oid))
+	case t != nil && t.IsArray():
+		return arrays(t.Elem)
+	}
+	return nil
+}
+
+// What keys begin with.
+const (
+	emptyKey = "0" // of an empty array or range
+	nameKey  = "n" // what the operator ? finds
+	valueKey = "v"
+)
+
+// keyWork is what a key costs, in about nanoseconds.
+const keyWork = 200
+
+func arrays(elem types.OID) *Class {
+	keys := func(v types.Value, meter *types.Meter) ([]string, error) {
+		found, err := elements(valueKey, elem, v, meter)
+		if len(found) == 0 {
+			found = []string{emptyKey}
+		}
+		return found, err
+	}
+	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
+		found, err := elements(valueKey, elem, v, meter)
+		switch op {
+		case "<@":
+			return AtLeast(1, append(found, emptyKey)...), err
+		case "&&":
+			return AtLeast(1, found...), err
+		}
+		return All(found...), err
+	}}
+}
+
+// elements are keys that equal elements of an array share.
+func elements(prefix string, elem types.OID, array types.Value, meter *types.Meter) (keys []string, err error) {
+	collation := types.Collation(elem)
+	for r := types.ReadArray(array.Bytes); err == nil && r.Next(); err = meter.Charge(keyWork) {
+		key := []byte(prefix)
+		switch v := r.Elem; {
+		case v.IsNull():
+			continue
+		case v.Kind == types.Int:
+			key = binary.AppendVarint(key, v.Int64())
+		case v.Kind == types.Float:
+			key = binary.BigEndian.AppendUint64(key, ordered(v.Float64()))
+		case collation == types.NumericCollation:
+			key = binary.BigEndian.AppendUint64(key, decimal(v.Bytes))
+		case collation == types.CitextCollation:
+			key = types.AppendLower(key, v.Bytes)
+		case collation == "": // with others, values may be equal that look different
+			key = append(key, v.Bytes...)
+		}
+		keys = append(keys, string(key))
+	}
+	return keys, err
+}
+
+// ordered gives no greater number for a smaller one, and the same for equal ones.
+func ordered(f float64) uint64 {
+	switch {
+	case math.IsNaN(f):
+		return math.MaxUint64
+	case f < 0:
+		return ^math.Float64bits(f)
+	}
+	return math.Float64bits(f) | 1<<63
+}
+
+// decimal is ordered for the text of a number.
+func decimal(text []byte) uint64 {
+	f, _ := strconv.ParseFloat(string(text), 64) // beyond its range an infinity
+	return ordered(f)
+}
+
+// documents have names at their top, and values at the ends of paths.
+func documents(keys func(types.Value, *types.Meter) ([]string, error)) *Class {
+	return &Class{[]string{"@>", "?", "?|", "?&"}, keys, func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
+		switch op {
+		case "?":
+			return All(nameKey + string(v.Bytes)), nil
+		case "@>":
+			all, err := keys(v, meter)
+			return All(slices.DeleteFunc(all, func(key string) bool { return key[:1] == nameKey })...), err
+		}
+		names, err := elements(nameKey, types.TextOID, v, meter)
+		if op == "?|" {
+			return AtLeast(1, names...), err
+		}
+		return All(names...), err
+	}}
+}
+
+// path is the hash (FNV-1a) of the names that lead to a value.
+type path uint64
+
+const top path = 14695981039346656037
+
+func (p path) to(name []byte) path {
+	for _, c := range name {
+		p = (p ^ path(c)) * 1099511628211
+	}
+	return p
+}
+
+func (p path) key() string { return string(binary.BigEndian.AppendUint64([]byte(valueKey), uint64(p))) }
+
+func hstoreKeys(v types.Value, meter *types.Meter) (keys []string, err error) {
+	for _, p := range types.HstorePairs(v) {
+		keys = append(keys, nameKey+p.Key, top.to([]byte(p.Key+"\x00"+p.Value)).key())
+	}
+	return keys, meter.Charge(keyWork * len(keys))
+}
+
+// jsonKeys leaves arrays out of paths, as jsonb_path_ops does: an array contains its element.
+func jsonKeys(v types.Value, meter *types.Meter) (keys []string, err error) {
+	var walk func(p path, text []byte)
+	walk = func(p path, text []byte) {
+		err = meter.Charge(keyWork + len(text))
+		switch c := text[0]; {
+		case c == '{' || c == '[':
+			for it := types.IterJSON(text); err == nil && it.Next(); {
+				if c == '{' && p == top {
+					keys = append(keys, nameKey+string(types.JSONUnquote(nil, it.Key)))
+				}
+				walk(p.to(it.Key), it.Value)
+			}
+			return
+		case c == '"' && p == top:
+			keys = append(keys, nameKey+string(types.JSONUnquote(nil, text)))
+		case c == '-' || '0' <= c && c <= '9':
+			text = binary.BigEndian.AppendUint64(nil, decimal(text))
+		}
+		keys = append(keys, p.to(text).key())
+	}
+	walk(top, v.Bytes)
+	return keys, err
+}
+
+func lexemes(v types.Value, meter *types.Meter) (keys []string, err error) {
+	for it := types.IterTSVector(v.Bytes); it.Next(); {
+		keys = append(keys, valueKey+string(it.Text))
+	}
+	return keys, meter.Charge(keyWork * len(keys))
+}
+
+func textQuery(_ string, _ types.OID, v types.Value, _ *types.Meter) (Query, error) {
+	q, err := types.ReadTSQuery(v.Bytes)
+	if q == nil || err != nil {
+		return AtLeast(1), err
+	}
+	return required(q.Required()), nil
+}
+
+// required translates a query without negations.
+func required(q *types.TSQuery) Query {
+	switch {
+	case q == nil:
+		return Query{}
+	case q.Op == types.TSOr:
+		return Query{Need: 1, Of: []Query{required(q.Left), required(q.Right)}}
+	case q.Op != types.TSWord:
+		return Query{Need: 2, Of: []Query{required(q.Left), required(q.Right)}}
+	case q.Prefix:
+		return prefixed(valueKey + string(q.Word))
+	}
+	return All(valueKey + string(q.Word))
+}

@@ -1,0 +1,69 @@
+package inverted
+
+import (
+	"encoding/binary"
+	"math"
+	"math/bits"
+	"strconv"
+
+	"polyreme/pgsql/types"
+)
+
+// A range has one key: its level, which is about the logarithm of its length, and where it begins.
+// Those of one level that overlap another range begin within it, or at most their length before it.
+
+// levelBits is how many bits longer the lengths are from one level to the next.
+const levelBits = 2
+
+func ranges(elem types.OID) *Class {
+	keys := func(v types.Value, _ *types.Meter) ([]string, error) {
+		all := types.ParseRanges(v.Bytes)
+		if len(all) == 0 {
+			return []string{emptyKey}, nil
+		}
+		from, to := hull(elem, all)
+		return []string{rangeKey((bits.Len64(to-from)+levelBits-1)/levelBits*levelBits, from)}, nil
+	}
+	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, oid types.OID, v types.Value, _ *types.Meter) (Query, error) {
+		point := types.Bound{Value: types.BoundText(v)}
+		asked := types.Ranges{{Lower: point, Upper: point}}
+		if types.RangeElem(oid) != 0 {
+			asked = types.ParseRanges(v.Bytes)
+		}
+		q := AtLeast(1)
+		if op == "<@" || op == "=" {
+			q = AtLeast(1, emptyKey)
+		} else if op == "@>" && len(asked) == 0 {
+			return Query{}, nil
+		}
+		if len(asked) == 0 {
+			return q, nil
+		}
+		from, to := hull(elem, asked)
+		if op == "@>" || op == "=" {
+			to = from
+		}
+		for level := 0; level <= 64; level += levelBits {
+			q.Of = append(q.Of, Query{From: rangeKey(level, from-min(from, 1<<level-1)), To: rangeKey(level, to)})
+		}
+		return q, nil
+	}}
+}
+
+func rangeKey(level int, from uint64) string {
+	return string(binary.BigEndian.AppendUint64(append([]byte(valueKey), byte(level)), from))
+}
+
+// hull returns the outer bounds of some ranges as numbers in the same order.
+func hull(elem types.OID, all types.Ranges) (from, to uint64) {
+	place := func(b types.Bound, infinite uint64) uint64 {
+		if b.Value == nil {
+			return infinite
+		} else if elem == types.NumericOID {
+			return decimal(b.Value)
+		}
+		n, _ := strconv.ParseInt(string(b.Value), 10, 64)
+		return uint64(n) ^ 1<<63
+	}
+	return place(all[0].Lower, 0), place(all[len(all)-1].Upper, math.MaxUint64)
+}

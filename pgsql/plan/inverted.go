@@ -1,0 +1,32 @@
+package plan
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/ddl"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/tree"
+)
+
+// storedOver is tree.Common.Stored.
+func (a planner) storedOver(r *tree.Entry, table *catalog.Relation, text string) tree.Expr {
+	x := a.CatalogExpr((&define.Definer{Analyzer: a.Analyzer}).RelationScope(table), text)
+	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+		if v, ok := y.(*tree.Var); ok {
+			if c := r.Relation.Column(v.Entry.Columns[v.Col].Name); c != nil {
+				return tree.VarOf(r, c.Num)
+			}
+		}
+		return nil
+	})
+}
+
+// FillIndex plans that an inverted index gets so many more rows. It counts 1 while others are left.
+func FillIndex(cat *catalog.Catalog, i *catalog.Index, rows int64) (*Statement, error) {
+	a := newPlanner("", lookup.Options{Catalog: cat})
+	return a.finished(func() *Statement {
+		ops := ddl.New(a.Analyzer).Invert(cat.RelationByOID(i.Table), i).Fill(rows)
+		ops[len(ops)-1].Counts = true
+		return &Statement{Kind: Utility, Ops: ops}
+	})
+}
