@@ -3,7 +3,6 @@ package analyze
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/collate"
@@ -112,7 +111,7 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 		a.Fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is a procedure", typeconv.CallSignature(e.Name, in, names, a.TypeText)).
 			WithHint("To call a procedure, use CALL."))
 	}
-	a.checkCallForm(e, c.Fn)
+	a.CheckCallForm(e, c.Fn)
 	if len(names) > 0 {
 		args = reorder(c, args)
 	}
@@ -147,37 +146,6 @@ func reorder(c *typeconv.Candidate, args []tree.Expr) []tree.Expr {
 	}
 	c.Args = c.Fn.Args
 	return out
-}
-
-// checkCallForm raises PostgreSQL's errors for clauses that the kind of
-// function does not take.
-func (b *Builder) checkCallForm(e *ast.FuncCall, fn *builtin.Function) {
-	name := strings.Join(e.Name, ".")
-	if fn.Kind == 'a' {
-		if e.WithinGroup != (tree.OrderedSet(fn) != 0) {
-			if e.WithinGroup {
-				b.Failf(e.Pos(), pgerr.WrongObjectType, "%s is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
-			}
-			b.Failf(e.Pos(), pgerr.WrongObjectType, "WITHIN GROUP is required for ordered-set aggregate %s", name)
-		}
-		return
-	}
-	switch {
-	case fn.Kind == 'w' && e.Over == nil:
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "window function %s requires an OVER clause", name)
-	case fn.Kind != 'w' && e.Over != nil:
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "OVER specified, but %s is not a window function nor an aggregate function", name)
-	case e.Star && fn.Kind != 'w':
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "%s(*) specified, but %s is not an aggregate function", name, name)
-	case e.Distinct && fn.Kind != 'w':
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "DISTINCT specified, but %s is not an aggregate function", name)
-	case e.WithinGroup:
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "WITHIN GROUP specified, but %s is not an aggregate function", name)
-	case len(e.OrderBy) > 0 && fn.Kind != 'w':
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "ORDER BY specified, but %s is not an aggregate function", name)
-	case e.Filter != nil && fn.Kind != 'w':
-		b.Failf(e.Pos(), pgerr.WrongObjectType, "FILTER specified, but %s is not an aggregate function", name)
-	}
 }
 
 func (a *Analyzer) buildCall(c *typeconv.Candidate, name string, args []tree.Expr, pos int) tree.Expr {

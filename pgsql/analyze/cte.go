@@ -78,7 +78,7 @@ func (c *selection) around(q *tree.Query) *tree.Query {
 func (c *selection) finishCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	c.cteColumns(x, def, x.Query)
 	if tree.PlainTargets(x.Query) {
-		x.Columns = exposeFields(x.Columns, x.Query)
+		x.Columns = tree.ExposeFields(x.Columns, x.Query)
 	}
 }
 

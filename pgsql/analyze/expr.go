@@ -1,10 +1,6 @@
 package analyze
 
 import (
-	"math"
-	"strconv"
-	"strings"
-
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
@@ -206,48 +202,10 @@ func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
 }
 
 func (a *Analyzer) unary(s *Scope, e *ast.UnaryExpr) tree.Expr {
-	if c := negated(e); c != nil {
+	if c := ast.Negated(e); c != nil {
 		return a.constant(c)
 	}
 	return a.MakeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
-}
-
-// negated folds minus signs into a numeric literal, as PostgreSQL's grammar does
-// (doNegate); nil where x is no such literal.
-func negated(x ast.Expr) *ast.Const {
-	e, ok := x.(*ast.UnaryExpr)
-	if !ok || !e.Op.Is("-") {
-		return nil
-	}
-	c, ok := e.X.(*ast.Const)
-	if !ok {
-		if c = negated(e.X); c == nil {
-			return nil
-		}
-	}
-	n := *c
-	switch c.Kind {
-	case ast.ConstInt4, ast.ConstInt8:
-		if c.Int == math.MinInt64 {
-			return nil
-		}
-		n.Int, n.Kind = -c.Int, ast.ConstInt8
-		if n.Int == int64(int32(n.Int)) {
-			n.Kind = ast.ConstInt4
-		}
-	case ast.ConstNumeric:
-		if digits, ok := strings.CutPrefix(c.Text, "-"); ok {
-			n.Text = digits
-		} else {
-			n.Text = "-" + c.Text
-		}
-		if v, err := strconv.ParseInt(n.Text, 10, 64); err == nil {
-			n.Kind, n.Int = ast.ConstInt8, v
-		}
-	default:
-		return nil
-	}
-	return &n
 }
 
 func (a *Analyzer) boolean(s *Scope, e *ast.BoolExpr) tree.Expr {

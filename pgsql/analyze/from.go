@@ -253,30 +253,9 @@ func (b *Builder) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
 		r.Columns = append(r.Columns, c)
 	}
 	if tree.PlainTargets(q) {
-		r.Columns = exposeFields(r.Columns, q)
+		r.Columns = tree.ExposeFields(r.Columns, q)
 	}
 	return r
-}
-
-// exposeFields gives the fields of rows among the columns of a sub-query hidden
-// columns of their own, so that (sub.row).field can be had.
-func exposeFields(cols []tree.Column, q *tree.Query) []tree.Column {
-	for i, t := range q.Visible() {
-		row, ok := t.X.(*tree.Row)
-		if !ok || len(row.Args) == 0 || types.IsComposite(row.OID) {
-			continue
-		}
-		for k, f := range row.Args {
-			if _, nested := f.(*tree.Row); nested {
-				continue
-			}
-			cols[i].Fields = append(cols[i].Fields, len(cols))
-			cols[i].Names = append(cols[i].Names, tree.FieldName(row, k))
-			cols = append(cols, tree.Column{OID: f.Type(), Typmod: f.Mod(), Hidden: true})
-			q.Targets = append(q.Targets, tree.Target{X: f, Hidden: true})
-		}
-	}
-	return cols
 }
 
 // applyAlias gives the entry its alias and column names.

@@ -1,9 +1,6 @@
 package analyze
 
 import (
-	"slices"
-
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -79,7 +76,7 @@ func isVolatileCall(x tree.Expr) bool {
 func (g *merging) when(w *ast.MergeWhen) {
 	s := g.scope
 	s.Items = g.items[b2i(w.Matched)]
-	id := rowIDOf(g.target)
+	id := tree.RowIDOf(g.target)
 	where := g.found[b2i(w.Matched)]
 	if w.Cond != nil {
 		cond := g.CoerceBool(g.ExprIn(s, w.Cond, inMergeWhen), "WHEN")
@@ -143,39 +140,4 @@ func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
 		k.push(tree.NewInt(1, types.Int4OID)) // there are rows all the same
 	}
 	g.Steps.Last = append(g.Steps.Last, tree.Step{Insert: next, Counts: true})
-}
-
-// Ordered returns the last steps of a statement in an order in which no foreign key is violated
-// on the way, as far as there is one: what refers to others is deleted first and inserted last.
-func (a *Analyzer) Ordered() []tree.Step {
-	steps := slices.Clone(a.Steps.Last)
-	rank := func(s *tree.Step) int {
-		switch {
-		case s.Insert != nil:
-			return 2
-		case s.Change.Deletes:
-			return 0
-		}
-		return 1
-	}
-	refers := func(from, to *tree.Step) bool {
-		return slices.ContainsFunc(a.Catalog.ReferencingForeignKeys(to.Table().OID), func(k catalog.ForeignKeyRef) bool { return k.Relation == from.Table() })
-	}
-	slices.SortStableFunc(steps, func(x, y tree.Step) int {
-		if r := rank(&x) - rank(&y); r != 0 {
-			return r
-		}
-		before := refers(&x, &y)
-		if x.Insert != nil {
-			before = refers(&y, &x)
-		}
-		switch {
-		case before && x.Table() != y.Table():
-			return -1
-		case x.Table() != y.Table() && (x.Insert == nil && refers(&y, &x) || x.Insert != nil && refers(&x, &y)):
-			return 1
-		}
-		return 0
-	})
-	return steps
 }

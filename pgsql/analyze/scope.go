@@ -332,20 +332,20 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		}
 		switch name {
 		case "xmin":
-			return rowVersion(r, pos)
+			return tree.RowVersion(r, pos)
 		case "xmax":
 			if s.upserts { // PostgreSQL has locked the rows that were there
 				sql := "iif(pg_row_updated($1), $2, 0)"
 				if a.Steps.Rowwise { // in the place of the rowid is whether there was one
 					sql = "iif($1, $2, 0)"
 				}
-				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: sql, Args: []tree.Expr{rowIDOf(r), rowVersion(r, pos)}}
+				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: sql, Args: []tree.Expr{tree.RowIDOf(r), tree.RowVersion(r, pos)}}
 			}
 			return &tree.Const{Base: tree.Typed(types.XidOID, -1, pos), Val: types.IntValue(0)}
 		}
 		a.Fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
 	case "ctid":
-		return rowIDAs(types.TidOID, r, pos)
+		return tree.RowIDAs(types.TidOID, r, pos)
 	}
 	return nil
 }
@@ -377,18 +377,6 @@ func (b *Builder) checkSystemColumn(in Clause, name string, pos int) {
 // FailSystemIndex refuses an index on a system column.
 func (b *Builder) FailSystemIndex() {
 	b.Failf(-1, pgerr.FeatureNotSupported, "index creation on system columns is not supported")
-}
-
-// rowVersion is xmin: programs compare it to find out whether a row is still as they have read
-// it. So a number for its content does, where PostgreSQL has that of the transaction.
-func rowVersion(r *tree.Entry, pos int) tree.Expr {
-	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos)}
-	for i := range r.Columns {
-		if !r.Columns[i].Hidden {
-			row.Args = append(row.Args, tree.NewVar(r, i, pos))
-		}
-	}
-	return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: "iif($1 IS NULL, NULL, pg_row_version($2))", Args: []tree.Expr{rowIDOf(r), row}}
 }
 
 // wholeRow makes the row of all columns of an item.

@@ -62,19 +62,6 @@ func (k *Keeping) later(target *tree.Entry, returning []tree.Target, changed fun
 	return out
 }
 
-// rowIDOf is the SQLite rowid of an entry's rows.
-func rowIDOf(r *tree.Entry) tree.Expr { return rowIDAs(types.Int8OID, r, -1) }
-
-// rowIDAs is the rowid as a value of a type that stores it as it is.
-func rowIDAs(oid types.OID, r *tree.Entry, pos int) tree.Expr {
-	at := slices.IndexFunc(r.Columns, func(c tree.Column) bool { return c.Physical == "rowid" && c.OID == oid })
-	if at < 0 {
-		at = len(r.Columns)
-		r.Columns = append(r.Columns, tree.Column{OID: oid, Typmod: -1, Physical: "rowid", Hidden: true})
-	}
-	return &tree.Var{Base: tree.Typed(oid, -1, pos), Entry: r, Col: at}
-}
-
 // Rows is a query of the kept rows.
 func (k *Keeping) Rows() *tree.Query {
 	return &tree.Query{Level: k.rows.Owner, From: []tree.FromItem{&tree.FromEntry{Entry: k.rows}}}
@@ -119,7 +106,7 @@ func (m Modifier) InsertLater(p *tree.Insert) (*tree.Insert, []tree.Target, *Kee
 func (m Modifier) ChangeLater(c *tree.Change) (*tree.Change, []tree.Target, *Keeping) {
 	q := &tree.Query{Level: c.From.Level, CTEs: c.From.CTEs, Recurse: c.From.Recurse, Where: c.Where}
 	q.From = append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...)
-	id := rowIDOf(c.Target)
+	id := tree.RowIDOf(c.Target)
 	if len(c.From.From) > 0 { // a row that several match changes once
 		q.Group, q.Grouping = []tree.Expr{id}, true
 	}

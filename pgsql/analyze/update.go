@@ -168,7 +168,7 @@ func (m Modifier) assignedValue(s *Scope, t *ast.ResTarget, multi map[ast.Expr]*
 		return src.row[source.Column-1]
 	}
 	col := src.query.Visible()[source.Column-1]
-	return &tree.SubLink{Base: tree.Typed(col.X.Type(), col.X.Mod(), source.Pos()), Kind: ast.ExprSubLink, Query: pick(src.query, source.Column-1)}
+	return &tree.SubLink{Base: tree.Typed(col.X.Type(), col.X.Mod(), source.Pos()), Kind: ast.ExprSubLink, Query: tree.Pick(src.query, source.Column-1)}
 }
 
 func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
@@ -191,18 +191,6 @@ func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
 		m.Failf(source.Source.Pos(), pgerr.SyntaxError, "number of columns does not match number of values")
 	}
 	return src
-}
-
-// pick is the query that gives only one column of another.
-func pick(q *tree.Query, col int) *tree.Query {
-	r := &tree.Entry{Kind: tree.SubqueryEntry, Query: q, Owner: &tree.Level{}}
-	for _, t := range q.Visible() {
-		r.Columns = append(r.Columns, tree.Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()})
-	}
-	return &tree.Query{
-		Level: r.Owner, From: []tree.FromItem{&tree.FromEntry{Entry: r}}, SingleRow: q.SingleRow,
-		Targets: []tree.Target{{X: tree.NewVar(r, col, -1), Name: r.Columns[col].Name}},
-	}
 }
 
 // regenerate adds the stored generated columns, computed from the new values.

@@ -96,7 +96,7 @@ func (m Modifier) insertFirst(p *tree.Insert) (*Keeping, []tree.Target) {
 	next, _, k := m.InsertLater(p)
 	rows := m.Steps.NewKept(&m.Common, k.rows.Owner)
 	rows.Relation, rows.Columns = rel, []tree.Column{{OID: types.Int8OID, Typmod: -1}}
-	args := []tree.Expr{rowIDOf(p.Target)}
+	args := []tree.Expr{tree.RowIDOf(p.Target)}
 	var out []tree.Target
 	for i, t := range returning {
 		args = append(args, t.X)

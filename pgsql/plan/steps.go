@@ -37,7 +37,7 @@ func (a planner) first(st *Statement) {
 
 // last appends the operations that change the rows that were kept.
 func (a planner) last(st *Statement) {
-	for _, s := range a.Ordered() {
+	for _, s := range a.Steps.Ordered(a.Catalog) {
 		st.Ops = append(st.Ops, a.step(st, &s))
 	}
 }

@@ -430,3 +430,15 @@ func (q *Query) Output(col int) *Target {
 	}
 	return nil
 }
+
+// Pick is the query that gives only one column of another.
+func Pick(q *Query, col int) *Query {
+	r := &Entry{Kind: SubqueryEntry, Query: q, Owner: &Level{}}
+	for _, t := range q.Visible() {
+		r.Columns = append(r.Columns, Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()})
+	}
+	return &Query{
+		Level: r.Owner, From: []FromItem{&FromEntry{Entry: r}}, SingleRow: q.SingleRow,
+		Targets: []Target{{X: NewVar(r, col, -1), Name: r.Columns[col].Name}},
+	}
+}

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"errors"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 )
@@ -61,4 +62,39 @@ func (s *Step) Table() *catalog.Relation {
 		return s.Insert.Target.Relation
 	}
 	return s.Change.Target.Relation
+}
+
+// Ordered returns the last steps of a statement in an order in which no foreign key is violated
+// on the way, as far as there is one: what refers to others is deleted first and inserted last.
+func (all *Steps) Ordered(cat *catalog.Catalog) []Step {
+	steps := slices.Clone(all.Last)
+	rank := func(s *Step) int {
+		switch {
+		case s.Insert != nil:
+			return 2
+		case s.Change.Deletes:
+			return 0
+		}
+		return 1
+	}
+	refers := func(from, to *Step) bool {
+		return slices.ContainsFunc(cat.ReferencingForeignKeys(to.Table().OID), func(k catalog.ForeignKeyRef) bool { return k.Relation == from.Table() })
+	}
+	slices.SortStableFunc(steps, func(x, y Step) int {
+		if r := rank(&x) - rank(&y); r != 0 {
+			return r
+		}
+		before := refers(&x, &y)
+		if x.Insert != nil {
+			before = refers(&y, &x)
+		}
+		switch {
+		case before && x.Table() != y.Table():
+			return -1
+		case x.Table() != y.Table() && (x.Insert == nil && refers(&y, &x) || x.Insert != nil && refers(&x, &y)):
+			return 1
+		}
+		return 0
+	})
+	return steps
 }

@@ -1,0 +1,53 @@
+package tree
+
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// ExposeFields gives the fields of rows among the columns of a sub-query hidden
+// columns of their own, so that (sub.row).field can be had.
+func ExposeFields(cols []Column, q *Query) []Column {
+	for i, t := range q.Visible() {
+		row, ok := t.X.(*Row)
+		if !ok || len(row.Args) == 0 || types.IsComposite(row.OID) {
+			continue
+		}
+		for k, f := range row.Args {
+			if _, nested := f.(*Row); nested {
+				continue
+			}
+			cols[i].Fields = append(cols[i].Fields, len(cols))
+			cols[i].Names = append(cols[i].Names, FieldName(row, k))
+			cols = append(cols, Column{OID: f.Type(), Typmod: f.Mod(), Hidden: true})
+			q.Targets = append(q.Targets, Target{X: f, Hidden: true})
+		}
+	}
+	return cols
+}
+
+// RowIDOf is the SQLite rowid of an entry's rows.
+func RowIDOf(r *Entry) Expr { return RowIDAs(types.Int8OID, r, -1) }
+
+// RowIDAs is the rowid as a value of a type that stores it as it is.
+func RowIDAs(oid types.OID, r *Entry, pos int) Expr {
+	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Physical == "rowid" && c.OID == oid })
+	if at < 0 {
+		at = len(r.Columns)
+		r.Columns = append(r.Columns, Column{OID: oid, Typmod: -1, Physical: "rowid", Hidden: true})
+	}
+	return &Var{Base: Typed(oid, -1, pos), Entry: r, Col: at}
+}
+
+// RowVersion is xmin: programs compare it to find out whether a row is still as they have read
+// it. So a number for its content does, where PostgreSQL has that of the transaction.
+func RowVersion(r *Entry, pos int) Expr {
+	row := &Row{Base: Typed(types.RecordOID, -1, pos)}
+	for i := range r.Columns {
+		if !r.Columns[i].Hidden {
+			row.Args = append(row.Args, NewVar(r, i, pos))
+		}
+	}
+	return &Template{Base: Typed(types.XidOID, -1, pos), SQL: "iif($1 IS NULL, NULL, pg_row_version($2))", Args: []Expr{RowIDOf(r), row}}
+}
