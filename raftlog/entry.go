@@ -80,6 +80,7 @@ const (
 	OpCheckSkipped   // this is what was skipped: TEXT lines of index and digest; who has others is another database
 	OpDigest         // digest rows, to compare nodes: TEXT table, INTEGER rowid that they come after, most rows, most bytes
 	OpRaiseVersion   // the version Params[0] (INTEGER) is in force from now on, unless a later one is
+	OpFinishPrepared // the prepared transaction Params[0] (TEXT) commits if Params[1] (INTEGER), and goes
 
 	opControlEnd
 )
@@ -95,6 +96,7 @@ const (
 	OpDropTables                     // the tables Params go
 	OpUniqueIndex                    // SQL is a CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
 	OpChangeRow                      // SQL inserts, updates or deletes one row for each set of Params: see the package's doc
+	OpPrepare                        // the last: the transaction is kept as Params[0], for the role Params[1] (INTEGER)
 
 	opStepEnd
 )
@@ -107,6 +109,7 @@ var kindNames = map[OpKind]string{
 	OpDefer: "defer foreign keys", OpUncheck: "leave foreign keys unchecked", OpCheck: "check foreign keys", OpSet: "change settings",
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
 	OpChangeRow: "change rows as found",
+	OpPrepare:   "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 }
 
 // String says what the kind does.

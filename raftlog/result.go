@@ -20,10 +20,11 @@ const (
 	Fenced                // the request was given up before it applied: it never will
 	ResultLost            // applied before, but the outcome was too large to keep
 	Stale                 // a later request of the lane was applied: this one was decided long ago
+	Held                  // the prepared transaction with the id Session is in the way: propose again after its end
 	statusEnd
 )
 
-var statusNames = [...]string{"none", "applied", "failed", "schema changed", "session expired", "conflict", "fenced", "result lost", "stale"}
+var statusNames = [...]string{"none", "applied", "failed", "schema changed", "session expired", "conflict", "fenced", "result lost", "stale", "held"}
 
 // String names the status.
 func (s Status) String() string {

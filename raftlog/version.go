@@ -21,7 +21,9 @@ const (
 
 	Version4 // operations have a limit of steps
 
-	Newest = Version4 // that this release knows
+	Version5 // prepared transactions, large objects
+
+	Newest = Version5 // that this release knows
 )
 
 // ErrVersion is within the error about an encoding or a file of a later version.

@@ -22,6 +22,7 @@ listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
 timezone = 'UTC'
 max_connections = 200
+max_prepared_transactions = 100
 shared_buffers = 512MB
 max_wal_senders = 8
 hot_standby = on

@@ -18,6 +18,7 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_listening_channels": (*functions).listChannels,
 	"pg_lock_status":        (*functions).listLocks,
 	"pg_prepared_statement": (*functions).listPrepared,
+	"pg_prepared_xact":      (*functions).listTransactions,
 	"pg_stat_get_activity":  (*functions).listActivity,
 	"show_all_settings":     (*functions).listSettings,
 }

@@ -18,8 +18,10 @@ func (s *Session) transaction(ctx context.Context, t *ast.TransactionStmt, r *pg
 		return s.end(ctx, t, r)
 	case ast.TransSavepoint, ast.TransRelease, ast.TransRollbackTo:
 		return s.savepoint(ctx, t, r)
+	case ast.TransPrepare:
+		return prepareTransaction(ctx, s, t.GID, r)
 	}
-	return pgerr.Unsupported("two-phase commit is not supported")
+	return finishPrepared(ctx, s, t.GID, t.Kind == ast.TransCommitPrepared, r)
 }
 
 func warning(code, format string, args ...any) *pgerr.Error {

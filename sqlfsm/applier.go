@@ -22,6 +22,7 @@ type applier struct {
 	versions  versions
 	sequences *sequences
 	advisory  advisory
+	prepared  twoPhase
 	deferred  bool // some foreign key is DEFERRABLE INITIALLY DEFERRED, or was
 	executor  executor
 	decoder   raftlog.Decoder
@@ -33,11 +34,16 @@ type applier struct {
 	notifications notifications
 	lockChanges
 
+	validation
+
+	undoing
+}
+
+// validation knows which validated reads have to run again.
+type validation struct {
 	changes  tableChanges
 	snapshot raftlog.Index // that the entry's results were found in; 0 not known
 	skipped  uint64        // validated reads that did not run again
-
-	undoing
 }
 
 // lockChanges are those of row locks.
@@ -46,8 +52,8 @@ type lockChanges struct {
 	released []Released // by the entries of the group
 }
 
-// undoing knows the entries that SQLite answered by rolling the whole transaction back (the
-// step limit): the group is run again without them.
+// undoing knows the entries that SQLite answered by rolling the whole transaction back (the step limit), or that a prepared transaction holds up:
+// the group is run again without them.
 type undoing struct {
 	broken map[place]raftlog.Result
 	undone bool // such a rollback just happened
@@ -80,13 +86,14 @@ func openApplier(s *Store) (*applier, error) {
 	}
 	writer.conn.SetBusyTimeout(lockWait)
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
-	a.decoder.Known = s.config.Knows
+	a.decoder.Known, a.prepared.applier = s.config.Knows, a
 	a.sequences = newSequences(writer.conn)
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings = s.config.Settings
 	a.executor.ran = func(stmt *sqlite.Stmt) {
 		a.changes.note(stmt, a.where.index)
+		a.prepared.note(stmt)
 		s.recent.note(stmt, a.where.index, a.owner != "")
 	}
 	writer.env.Transactions = entryXact(0)
@@ -109,7 +116,7 @@ func (a *applier) reload() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := a.advisory.load(conn); err != nil {
+	if err := errors.Join(a.advisory.load(conn), a.prepared.load()); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -350,6 +357,8 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 		return a.digest(e)
 	case raftlog.OpRaiseVersion:
 		return a.raiseVersion(e)
+	case raftlog.OpFinishPrepared:
+		return a.prepared.finish(e)
 	}
 	if e.Xact != 0 {
 		return a.executeXact(e.Xact, e)
@@ -368,5 +377,10 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if !a.versions.hold(e.Dependencies) {
 		return raftlog.Result{Status: raftlog.SchemaChanged}, nil
 	}
-	return a.run(e)
+	if last := len(e.Operations) - 1; last >= 0 && e.Operations[last].Kind == raftlog.OpPrepare {
+		params := e.Operations[last].Params
+		e.Operations = e.Operations[:last]
+		return a.prepared.prepare(e, params)
+	}
+	return a.prepared.respecting(e)
 }

@@ -49,6 +49,7 @@
 //	polyreme_relation_version  versions that dependencies name; 0 is the schema
 //	polyreme_xact_range        the transaction ids that nodes have drawn
 //	polyreme_xact              outcomes by transaction id, for some hours
+//	polyreme_prepared          prepared transactions; made with the first
 //	polyreme_skipped           entries that an operator took out of the log
 //
 // # Errors of constraints

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -154,11 +155,12 @@ type Store struct {
 
 // fileState is what the Store knows of the file that is there now.
 type fileState struct {
-	sums    atomic.Pointer[sqlite.PageSums]
-	newest  atomic.Pointer[version]
-	parsed  atomic.Pointer[sqlite.SchemaLog]
-	schema  atomic.Uint64
-	inForce atomic.Uint32 // the version
+	sums     atomic.Pointer[sqlite.PageSums]
+	newest   atomic.Pointer[version]
+	parsed   atomic.Pointer[sqlite.SchemaLog]
+	schema   atomic.Uint64
+	prepared atomic.Pointer[[]*Prepared]
+	inForce  atomic.Uint32 // the version
 }
 
 // ErrClosed is returned by the methods of a closed Store.
@@ -213,6 +215,9 @@ func (s *Store) publish(a *applier) {
 		s.newest.Store(&version{state, a.applied.index, a.versions.schema()})
 	}
 	s.schema.Store(uint64(a.versions.schema()))
+	if was := s.prepared.Load(); was == nil || !slices.Equal(*was, a.prepared.all) {
+		s.prepared.Store(new(a.prepared.all))
+	}
 	s.inForce.Store(uint32(a.applied.version))
 	s.moves.Add(a.sequences.moves)
 	a.sequences.moves = 0

@@ -146,7 +146,7 @@ func (a *applier) settleXact(e *raftlog.Entry) (raftlog.Result, error) {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "no transaction id to settle")), nil
 	}
 	fate, _, err := lookUpXact(a.writer.conn, params[0].Int64())
-	if err == nil && fate == XactUndecided {
+	if err == nil && fate == XactUndecided && !a.prepared.has(params[0].Int64()) {
 		err = a.recordXact(params[0].Int64(), false)
 	}
 	return raftlog.Result{Status: raftlog.Applied}, err
@@ -177,7 +177,7 @@ func (a *applier) executeXact(id int64, e *raftlog.Entry) (raftlog.Result, error
 	a.writer.env.Transactions = entryXact(id)
 	result, err := a.executeEntry(e)
 	a.writer.env.Transactions = entryXact(0)
-	if err != nil {
+	if err != nil || a.prepared.has(id) {
 		return result, err
 	}
 	switch result.Status {

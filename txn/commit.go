@@ -162,7 +162,7 @@ func (t ending) replanAtEnd(ctx context.Context, attempt int) error {
 // entry makes the log entry of the transaction. One that only read has none but
 // for its id.
 func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
-	e := &raftlog.Entry{Moment: t.moment, Xact: t.xact}
+	e := &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: t.script.Ending}
 	if !t.script.Writes() {
 		return e, nil
 	}
@@ -186,6 +186,6 @@ func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
 	e.Costly = e.Costly || t.place.unseen > 0 // a large COPY
 	e.Operations = t.script.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) })
 	script.AllowSteps(e)
-	e.Operations = append(e.Operations, after...)
+	e.Operations = append(append(e.Operations, after...), t.script.Ending...)
 	return e, nil
 }

@@ -57,6 +57,11 @@ func (c *Client) bring(e *raftlog.Entry, state *settings.State, effects effect.S
 func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
 	c.advisory.Guard(e)
 	result, index, err := c.node.Log.ProposeWithin(ctx, e, c.settings.CommitTimeout)
+	for err == nil && result.Status == raftlog.Held {
+		if err = awaitPrepared(ctx, c, int64(result.Session), index); err == nil {
+			result, index, err = c.node.Log.ProposeWithin(ctx, e, c.settings.CommitTimeout)
+		}
+	}
 	if err != nil {
 		return result, hintXact(e, err)
 	}

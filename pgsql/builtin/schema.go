@@ -55,9 +55,7 @@ func registerSchema(r *registry) {
 	r.scalar("boolor_statefunc", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(a[0].Bool() || a[1].Bool()), nil
 	})
-	none := func(*Env, []types.Value) (Rows, error) { return &valueRows{}, nil }
 	registerPartitions(r)
-	r.set("pg_prepared_xact", "", []string{"transaction", "gid", "prepared", "ownerid", "dbid"}, none)
 	registerZoneTables(r)
 }
 

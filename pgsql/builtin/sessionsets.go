@@ -28,6 +28,7 @@ var listed = map[string]string{
 	"pg_listening_channels": "",
 	"pg_lock_status":        "",
 	"pg_prepared_statement": "",
+	"pg_prepared_xact":      "",
 	"pg_stat_get_activity":  "$1",
 	"show_all_settings":     "",
 }

@@ -153,6 +153,7 @@ var here = map[string][]change{
 	"log_file_mode":                       {octal},
 	"log_timezone":                        {starts("UTC")},
 	"max_connections":                     {starts("1000")},
+	"max_prepared_transactions":           {starts("100")},
 	"max_stack_depth":                     {starts("2048")},
 	"password_encryption":                 {only("scram-sha-256")},
 	"search_path":                         {replayed, checked(checkSearchPath), kept(func(s *State, value string) { s.SearchPath = splitIdentifiers(value) })},

@@ -195,6 +195,8 @@ func (x *IDs) Status(ctx context.Context, id int64, limit time.Duration) (string
 		return "", err
 	}
 	switch fate {
+	case sqlfsm.XactUndecided: // it is prepared
+		return "in progress", nil
 	case sqlfsm.XactCommitted:
 		return "committed", nil
 	case sqlfsm.XactAborted:

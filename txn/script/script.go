@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/plans"
 	"polyreme/sqlfsm"
@@ -30,6 +31,9 @@ type Script struct {
 	// Wrote has the tables that the transaction may have changed rows of, also in steps
 	// that are undone.
 	Wrote map[uint32]bool
+
+	// Ending follows all other operations of the entry.
+	Ending []raftlog.Operation
 }
 
 // Step is a statement of a transaction: what the client gave, and what it was shown.
@@ -376,4 +380,19 @@ const StatementsMax = 2048
 // AsPlanned gives the step the operations of its plan.
 func (st *Step) AsPlanned() {
 	st.Operations = plans.AppendOperations(st.first[:0], st.Plan.Statement, st.Params, st.Number)
+}
+
+// Prepare has the entry end with op, a raftlog.OpPrepare, if it can be kept for later. listens tells
+// of LISTEN and UNLISTEN.
+func (t *Script) Prepare(op raftlog.Operation, listens bool) error {
+	switch {
+	case listens || t.Effects().Has(effect.Notifies):
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
+	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Temporary }):
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has operated on temporary objects")
+	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Kind == plan.Schema || st.Plan.Clears }):
+		return pgerr.Unsupported("cannot PREPARE a transaction that has changed the schema or truncated a table")
+	}
+	t.Ending = []raftlog.Operation{op}
+	return nil
 }

@@ -1,0 +1,83 @@
+package session
+
+import (
+	"cmp"
+	"context"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/txn"
+)
+
+// gidBytesMax is GIDSIZE - 1.
+const gidBytesMax = 199
+
+// prepareTransaction is PREPARE TRANSACTION.
+// https://www.postgresql.org/docs/15/sql-prepare-transaction.html
+func prepareTransaction(ctx context.Context, s *Session, gid string, r *pgwire.Reply) error {
+	if s.TxStatus() != 'T' {
+		return s.end(ctx, &ast.TransactionStmt{Kind: ast.TransRollback}, r)
+	}
+	err := cmp.Or(s.manager.needs(raftlog.Version5), s.client.Settle(ctx))
+	for _, c := range s.cursors {
+		if c.hold && c.open {
+			err = pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has created a cursor WITH HOLD")
+		}
+	}
+	if len(gid) > gidBytesMax {
+		err = pgerr.New(pgerr.InvalidParameterValue, "transaction identifier \"%s\" is too long", gid)
+	}
+	if err != nil {
+		s.client.Rollback()
+		return err
+	}
+	owner := types.IntValue(int64(catalog.BootstrapUserOID))
+	if err := txn.Prepare(ctx, s.client, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue(gid), owner}}); err != nil {
+		return err
+	}
+	r.CommandComplete("PREPARE TRANSACTION")
+	return nil
+}
+
+// finishPrepared is COMMIT PREPARED and ROLLBACK PREPARED.
+func finishPrepared(ctx context.Context, s *Session, gid string, commit bool, r *pgwire.Reply) error {
+	tag := "ROLLBACK PREPARED"
+	if commit {
+		tag = "COMMIT PREPARED"
+	}
+	if s.client.Tx() != nil {
+		return pgerr.New(pgerr.ActiveSQLTransaction, "%s cannot run inside a transaction block", tag)
+	}
+	if err := s.manager.needs(raftlog.Version5); err != nil {
+		return err
+	}
+	if err := s.client.Apply(ctx, raftlog.Operation{Kind: raftlog.OpFinishPrepared, Params: []types.Value{types.TextValue(gid), types.BoolValue(commit)}}); err != nil {
+		return err
+	}
+	r.CommandComplete(tag)
+	return nil
+}
+
+// needs refuses what not all nodes know yet.
+func (m *Manager) needs(version raftlog.Version) error {
+	if m.config.Store.Version() < version {
+		return pgerr.New(pgerr.FeatureNotSupported, "not all nodes of the cluster know this statement").WithHint("Upgrade them, and try again.")
+	}
+	return nil
+}
+
+// listTransactions makes the rows of pg_prepared_xacts.
+func (f *functions) listTransactions([]types.Value) (rows []builtin.Row) {
+	for _, p := range f.manager.config.Store.Prepared() {
+		rows = append(rows, builtin.Row{
+			"transaction": types.IntValue(int64(uint32(p.Xact))), "gid": types.TextValue(p.GID), "prepared": types.IntValue(p.Time),
+			"ownerid": types.IntValue(int64(p.Owner)), "dbid": types.IntValue(postgresDatabase),
+		})
+	}
+	return rows
+}
