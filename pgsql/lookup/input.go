@@ -13,7 +13,7 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	case types.IsDeclared(oid) && l.stored():
 		l.UseType(oid)
 		return l.Catalog.StoredEnv()
-	case types.IsDeclared(oid), !typeconv.Foldable(oid):
+	case types.IsDeclared(oid), !typeconv.Foldable(oid), types.ElemOf(oid) != 0 && !typeconv.Foldable(types.ElemOf(oid)):
 		return l.catalogEnv()
 	}
 	return l.Options.Literals

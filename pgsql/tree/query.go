@@ -129,8 +129,8 @@ func Inlined(r *Entry) bool {
 	return !VolatileQuery(q)
 }
 
-// SeveralCorrelated tells whether an entry is several set-returning functions of
-// which one reads columns of the query.
+// SeveralCorrelated tells whether an entry is several set-returning functions of which one
+// reads columns of the query, or of one around it.
 func SeveralCorrelated(r *Entry) bool {
 	if r.Kind != FunctionEntry || len(r.Function.Calls) < 2 {
 		return false
@@ -140,7 +140,7 @@ func SeveralCorrelated(r *Entry) bool {
 		if !SetReturning(c) {
 			return false
 		}
-		reads = reads || ReadsOwner(c, r.Owner)
+		reads = reads || ReadsOwner(c, r.Owner) || ContainsVar(c) && !HasQuery(c)
 	}
 	return reads
 }

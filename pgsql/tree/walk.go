@@ -43,6 +43,9 @@ func WalkQuery(q *Query, visit func(Expr) bool) {
 	for _, t := range q.Targets {
 		Walk(t.X, visit)
 	}
+	if q.Sets != nil && q.Sets.Function != nil {
+		walkAll(q.Sets.Function.Calls, visit)
+	}
 	Walk(q.Where, visit)
 	Walk(q.Having, visit)
 	Walk(q.Limit, visit)
