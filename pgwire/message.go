@@ -3,6 +3,7 @@ package pgwire
 import (
 	"encoding/binary"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -36,11 +37,11 @@ func closeMessage(dst []byte, at int) []byte {
 
 func appendString(dst []byte, s string) []byte { return append(append(dst, s...), 0) }
 
-func appendRowDescription(dst []byte, columns []Column, formats []int16) []byte {
+func appendRowDescription(dst []byte, columns []Column, formats []int16, to *charset.Encoding) []byte {
 	dst, at := open(dst, 'T')
 	dst = binary.BigEndian.AppendUint16(dst, uint16(len(columns)))
 	for i, c := range columns {
-		dst = appendString(dst, c.Name)
+		dst = appendString(dst, to.Message(c.Name))
 		dst = binary.BigEndian.AppendUint32(dst, c.Relation)
 		dst = binary.BigEndian.AppendUint16(dst, uint16(c.Attnum))
 		dst = binary.BigEndian.AppendUint32(dst, uint32(c.Type))
@@ -73,7 +74,7 @@ func appendParameterDescription(dst []byte, params []types.OID) []byte {
 }
 
 // appendError writes an ErrorResponse (kind 'E') or NoticeResponse ('N').
-func appendError(dst []byte, kind byte, e *pgerr.Error) []byte {
+func appendError(dst []byte, kind byte, e *pgerr.Error, to *charset.Encoding) []byte {
 	severity := e.Severity
 	if severity == "" {
 		severity = "ERROR"
@@ -82,14 +83,14 @@ func appendError(dst []byte, kind byte, e *pgerr.Error) []byte {
 	field := func(code byte, s string) {
 		if s != "" {
 			dst = append(dst, code)
-			dst = appendString(dst, s)
+			dst = appendString(dst, to.Message(s))
 		}
 	}
 	field('S', severity)
 	field('V', severity)
 	field('C', e.Code)
 	dst = append(dst, 'M') // mandatory, even when empty
-	dst = appendString(dst, e.Message)
+	dst = appendString(dst, to.Message(e.Message))
 	field('D', e.Detail)
 	field('H', e.Hint)
 	position := func(code byte, p int) {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"time"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -22,6 +23,9 @@ const (
 // Reply is the ordered stream of answers to one client. It is not safe for
 // concurrent use: it belongs to the goroutine that serves the connection.
 type Reply struct {
+	// Encoding is that of names and messages. Values come converted.
+	Encoding *charset.Encoding
+
 	conn *conn
 	out  []byte // answers in order, up to the first held place
 	// held are the places of answers not known yet, each with what follows it.
@@ -136,7 +140,7 @@ func (r *Reply) SettleBefore(i int) {
 // RowDescription announces the columns of the rows that follow.
 func (r *Reply) RowDescription(columns []Column, formats []int16) {
 	t := r.target()
-	*t = appendRowDescription(*t, columns, formats)
+	*t = appendRowDescription(*t, columns, formats, r.Encoding)
 }
 
 // ParameterDescription announces the parameter types of a statement.
@@ -210,7 +214,7 @@ func (r *Reply) PortalSuspended() { r.empty('s') }
 func (r *Reply) ParameterStatus(name, value string) {
 	t := r.target()
 	dst, at := open(*t, 'S')
-	*t = closeMessage(appendString(appendString(dst, name), value), at)
+	*t = closeMessage(appendString(appendString(dst, name), r.Encoding.Message(value)), at)
 }
 
 // Notice sends a message that is not an error. Severity "" means NOTICE.
@@ -221,7 +225,7 @@ func (r *Reply) Notice(e *pgerr.Error) {
 		e = &c
 	}
 	t := r.target()
-	*t = appendError(*t, 'N', e)
+	*t = appendError(*t, 'N', e, r.Encoding)
 }
 
 // Notification tells of a NOTIFY by the session pid.
@@ -229,7 +233,7 @@ func (r *Reply) Notification(pid uint32, channel, payload string) {
 	t := r.target()
 	dst, at := open(*t, 'A')
 	dst = binary.BigEndian.AppendUint32(dst, pid)
-	*t = closeMessage(appendString(appendString(dst, channel), payload), at)
+	*t = closeMessage(appendString(appendString(dst, r.Encoding.Message(channel)), r.Encoding.Message(payload)), at)
 	r.wrote()
 }
 
@@ -237,7 +241,7 @@ func (r *Reply) Notification(pid uint32, channel, payload string) {
 // the answers of a batch that is settled late.
 func (r *Reply) Error(e *pgerr.Error) {
 	t := r.target()
-	*t = appendError(*t, 'E', e)
+	*t = appendError(*t, 'E', e, r.Encoding)
 }
 
 func (r *Reply) readyForQuery(status byte) {

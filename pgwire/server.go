@@ -175,7 +175,7 @@ func (s *Server) refuse(c net.Conn, err error) {
 		e = &fatal
 	}
 	c.SetWriteDeadline(time.Now().Add(time.Second))
-	c.Write(appendError(nil, 'E', e))
+	c.Write(appendError(nil, 'E', e, nil))
 }
 
 func (s *Server) register(c *conn) error {

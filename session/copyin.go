@@ -1,12 +1,15 @@
 package session
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"unicode/utf8"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/copyfmt"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -75,24 +78,19 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 		names[i] = c.Columns[i].Name
 	}
 	l := &copyLoader{
-		load: s.client.Load(&p.Portal), plan: c, binary: c.Format == plan.CopyBinary,
+		load: s.client.Load(&p.Portal), plan: c, from: cmp.Or(c.Encoding, r.Encoding), binary: c.Format == plan.CopyBinary,
 		decoder: copyfmt.NewDecoder(copyOptions(c), names), env: s.client.ValueEnv(p.Plan.Catalog),
 	}
 	in := r.CopyIn(wireFormat(c), len(c.Columns))
 	defer l.load.Abandon()
-	for {
+	for last := false; !last; {
 		piece, err := in.Next()
-		if errors.Is(err, io.EOF) {
-			l.decoder.End()
-			if err := l.take(ctx); err != nil {
-				return err
-			}
-			break
+		if last = errors.Is(err, io.EOF); last || err == nil {
+			err = l.feed(piece, last)
 		}
 		if err != nil {
 			return err
 		}
-		l.decoder.Feed(piece)
 		if err := l.take(ctx); err != nil {
 			return err
 		}
@@ -112,6 +110,8 @@ type copyLoader struct {
 	load    *txn.Load
 	plan    *plan.CopyPlan
 	binary  bool
+	from    *charset.Encoding
+	begun   []byte // of a line that is not converted yet
 	decoder copyfmt.Decoder
 	env     *types.Env
 
@@ -119,6 +119,26 @@ type copyLoader struct {
 	params []types.Value // of the rows that are handed over next
 	sets   int           // how many these are
 	memory []byte        // that the params refer to
+}
+
+// feed gives the decoder a piece of data. Lines are converted as a whole: a character may be in two pieces.
+func (l *copyLoader) feed(piece []byte, last bool) error {
+	if l.from.Converts() && !l.binary {
+		end := bytes.LastIndexAny(piece, "\r\n") + 1
+		if end == 0 && !last && len(l.begun) < types.ValueBytesMax {
+			l.begun = append(l.begun, piece...)
+			return nil
+		}
+		lines, err := l.from.Decode(append(l.begun, piece[:end]...))
+		if err != nil {
+			return err
+		}
+		l.begun, piece = append(l.begun[:0], piece[end:]...), lines
+	}
+	if l.decoder.Feed(piece); last {
+		l.decoder.End()
+	}
+	return nil
 }
 
 // take parses the rows that have arrived.
@@ -160,6 +180,12 @@ func (l *copyLoader) value(i int, field copyfmt.Field) (types.Value, error) {
 	at := len(l.memory)
 	l.memory = append(l.memory, field...)
 	own := l.memory[at:len(l.memory):len(l.memory)]
+	if l.binary && l.from.Converts() {
+		var err error
+		if own, err = convert(l.from.Decode, column.Type, pgwire.FormatBinary, own); err != nil {
+			return types.Value{}, err
+		}
+	}
 	if l.binary {
 		return types.ParseBinary(column.Type, column.Typmod, own, l.env)
 	}

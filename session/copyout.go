@@ -1,9 +1,11 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/copyfmt"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -21,7 +23,7 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 	txn.Watch(ctx, query.Rows)
 	defer txn.Unwatch(query.Rows)
 	c := query.Plan.Copy
-	o := &copyOutput{options: copyOptions(c), env: s.client.ValueEnv(query.Plan.Catalog)}
+	o := &copyOutput{columns: c.Columns, to: cmp.Or(c.Encoding, r.Encoding), options: copyOptions(c), env: s.client.ValueEnv(query.Plan.Catalog)}
 	for _, column := range c.Columns {
 		if c.Format == plan.CopyBinary {
 			o.encoders = append(o.encoders, types.BinaryEncoder(column.Type, column.ValueMod()))
@@ -40,7 +42,9 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 		if !more {
 			break
 		}
-		o.row(query.Rows)
+		if err := o.row(query.Rows); err != nil {
+			return err
+		}
 		r.CopyData(o.buf)
 		n++
 		if err := r.Err(); err != nil {
@@ -57,6 +61,8 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 
 // copyOutput formats rows.
 type copyOutput struct {
+	columns  []plan.Column
+	to       *charset.Encoding
 	options  copyfmt.Options
 	encoders []types.Encoder
 	env      *types.Env
@@ -90,19 +96,22 @@ func (o *copyOutput) begin(c *plan.CopyPlan, r *pgwire.Reply) {
 				o.buf = copyfmt.AppendText(o.buf, []byte(column.Name), &o.options)
 			}
 		}
-		r.CopyData(append(o.buf, '\n'))
+		r.CopyData([]byte(o.to.Message(string(o.buf) + "\n")))
 	}
 }
 
 // row formats one row into buf.
-func (o *copyOutput) row(source txn.Rows) {
+func (o *copyOutput) row(source txn.Rows) (err error) {
 	o.buf = o.start()
 	if o.options.Format == copyfmt.Binary {
 		o.buf = binary.BigEndian.AppendUint16(o.buf, uint16(len(o.encoders)))
 		for i, encode := range o.encoders {
-			o.buf = pgwire.AppendValue(o.buf, encode, source.Column(i), o.env)
+			at := len(o.buf)
+			if o.buf, err = encodeLast(o.to, o.columns[i].Type, pgwire.FormatBinary, pgwire.AppendValue(o.buf, encode, source.Column(i), o.env), at); err != nil {
+				return err
+			}
 		}
-		return
+		return nil
 	}
 	for i, encode := range o.encoders {
 		if i > 0 {
@@ -122,5 +131,6 @@ func (o *copyOutput) row(source txn.Rows) {
 			o.buf = copyfmt.AppendText(o.buf, field, &o.options)
 		}
 	}
-	o.buf = append(o.buf, '\n')
+	o.buf, err = o.to.Encode(append(o.buf, '\n'))
+	return err
 }

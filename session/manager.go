@@ -133,6 +133,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	if err := s.checkStart(ctx); err != nil {
 		return nil, err
 	}
+	r.Encoding = state.Encoding
 	state.Reported(nil, r.ParameterStatus)
 	s.reported = state
 	s.rests()

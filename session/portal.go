@@ -137,7 +137,13 @@ func (s *Session) bindParams(p *portal, m *pgproto3.Bind) error {
 		memory = append(memory, data...)
 		own := memory[at:len(memory):len(memory)]
 		var err error
-		switch f := pgwire.FormatOf(m.ParameterFormatCodes, i); f {
+		f := pgwire.FormatOf(m.ParameterFormatCodes, i)
+		if from := s.client.Settings().Encoding; from.Converts() {
+			if own, err = convert(from.Decode, want[i], f, own); err != nil {
+				return err
+			}
+		}
+		switch f {
 		case pgwire.FormatText:
 			if err = types.CheckUTF8(own); err == nil {
 				p.Params[i], err = types.ParseText(want[i], -1, own, env)

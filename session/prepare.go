@@ -30,6 +30,10 @@ const preparedMax = 10000
 
 // Parse implements pgwire.Session.
 func (s *Session) Parse(ctx context.Context, name, sql string, params []uint32, r *pgwire.Reply) error {
+	sql, err := decodeText(s.client.Settings().Encoding, sql)
+	if err != nil {
+		return s.failBatch(ctx, err)
+	}
 	s.begins(sql)
 	planning, done := s.limitPlanning(ctx, sql)
 	defer done()

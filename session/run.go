@@ -16,7 +16,7 @@ import (
 // last tells that nothing of its transaction follows. done tells that it has been answered,
 // or will be; else p.Rows are its rows.
 func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, r *pgwire.Reply) (done bool, err error) {
-	s.calls.reply = r
+	s.calls.reply, r.Encoding = r, s.client.Settings().Encoding
 	if err := s.client.Refusal(p.Plan.Raw.Stmt); err != nil {
 		return true, err
 	}
@@ -50,7 +50,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		}
 	}
 	var hold func() txn.Answer
-	if (rowsMax == 0 || p.Plan.Result == nil) && r.Holds() < pgwire.HoldsMax {
+	if p.Plan.Result != nil && r.Encoding.Converts() {
+		last = false // its rows may fail to be converted, and then it must not have committed
+	} else if (rowsMax == 0 || p.Plan.Result == nil) && r.Holds() < pgwire.HoldsMax {
 		hold = func() txn.Answer { return &heldAnswer{s, p, r, r.Hold()} }
 	}
 	result, later, err := s.client.Write(ctx, &p.Portal, last, hold)
@@ -102,10 +104,9 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 	var n int64
 	for {
 		more, err := rows.Next()
-		if err != nil || !more {
+		if err != nil || !more || p.sendRow(rows, encoders, env, r) != nil {
 			break
 		}
-		sendRow(rows, encoders, env, r)
 		n++
 	}
 	if slices.ContainsFunc(p.Plan.Ops, func(op plan.Op) bool { return op.Counts }) {
@@ -115,12 +116,18 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 }
 
 // sendRow sends the row at which rows stand.
-func sendRow(rows txn.Rows, encoders []types.Encoder, env *types.Env, r *pgwire.Reply) {
+func (p *portal) sendRow(rows txn.Rows, encoders []types.Encoder, env *types.Env, r *pgwire.Reply) (err error) {
 	dst := r.StartRow(len(encoders))
 	for i, encode := range encoders {
-		dst = pgwire.AppendValue(dst, encode, rows.Column(i), env)
+		at := len(dst)
+		if dst = pgwire.AppendValue(dst, encode, rows.Column(i), env); r.Encoding != nil {
+			if dst, err = encodeLast(r.Encoding, p.Plan.Result[i].Type, pgwire.FormatOf(p.formats, i), dst, at); err != nil {
+				return err
+			}
+		}
 	}
 	r.EndRow(dst)
+	return r.Err()
 }
 
 // sendRows sends rows of a started portal.
@@ -143,9 +150,8 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 			s.complete(p, n, r)
 			return nil
 		}
-		sendRow(p.Rows, encoders, env, r)
 		n++
-		if err := r.Err(); err != nil {
+		if err := p.sendRow(p.Rows, encoders, env, r); err != nil {
 			p.Close()
 			return err
 		}

@@ -124,6 +124,7 @@ func (s *Session) dropPortals() {
 // PostgreSQL does before it says that it is ready.
 func (s *Session) report(r *pgwire.Reply) {
 	if now := s.client.Settings(); s.reported != now {
+		r.Encoding = now.Encoding
 		now.Reported(s.reported, r.ParameterStatus)
 		s.reported = now
 	}

@@ -16,10 +16,13 @@ import (
 // https://www.postgresql.org/docs/15/protocol-flow.html#PROTOCOL-FLOW-MULTI-STATEMENT
 func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error {
 	defer s.report(r)
+	sql, err := decodeText(s.client.Settings().Encoding, sql)
 	s.begins(sql)
 	delete(s.statements, "") // a simple query ends the unnamed statement and portal
 	s.ClosePortal("")
-	err := s.queryAll(ctx, sql, r)
+	if err == nil {
+		err = s.queryAll(ctx, sql, r)
+	}
 	if err != nil {
 		err = txn.Failure(ctx, err)
 		s.client.Fail()

@@ -20,7 +20,8 @@ import (
 var floors = map[string]int{
 	"pgwire/pgerr": -1, "pgsql/syscat": -1, // the ground: everybody may
 	"pgsql/types": 0, "pgsql/effect": 0, "pgsql/quote": 0, "pgsql/crypt": 0, "pgsql/geometry": 0,
-	"raftlog": 1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
+	"pgsql/charset": 0,
+	"raftlog":       1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
 	"pgsql/builtin": 1, "pgsql/settings": 1, "pgsql/copyfmt": 1, "pgsql/textsearch": 1,
 	"pgsql/inverted": 1,
 	"sqlfsm":         2, "snapshot": 2, "locks": 2,

@@ -39,8 +39,6 @@ func registerBinary(r *registry) {
 	}
 	r.scalar("binary_encode", binaryEncode)
 	r.scalar("binary_decode", binaryDecode)
-	r.scalar("pg_convert_from", convertFrom)
-	r.scalar("pg_convert_to", convertTo)
 }
 
 func (e *Env) blob(b []byte) types.Value {
@@ -327,37 +325,6 @@ func decodeEscape(dst, s []byte) ([]byte, error) {
 
 func isOctal(c byte) bool { return c >= '0' && c <= '7' }
 
-// encodingName reduces a name as PostgreSQL does: letters and digits, lower case.
-func encodingName(name []byte) string {
-	var b []byte
-	for _, c := range name {
-		switch {
-		case c >= 'A' && c <= 'Z':
-			b = append(b, c+'a'-'A')
-		case c >= 'a' && c <= 'z' || c >= '0' && c <= '9':
-			b = append(b, c)
-		}
-	}
-	return string(b)
-}
-
-func convertFrom(e *Env, a []types.Value) (types.Value, error) {
-	switch encodingName(a[1].Bytes) {
-	case "utf8", "unicode", "sqlascii":
-		return types.TextBytes(a[0].Bytes), checkUTF8(a[0].Bytes)
-	case "latin1", "iso88591":
-		b := e.buffer()
-		for _, c := range a[0].Bytes {
-			if c == 0 {
-				return types.Value{}, checkUTF8([]byte{0})
-			}
-			b = utf8.AppendRune(b, rune(c))
-		}
-		return e.text(b), nil
-	}
-	return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "invalid source encoding name \"%s\"", a[1].Bytes)
-}
-
 // checkUTF8 raises 22021 for invalid UTF-8 and NUL.
 func checkUTF8(s []byte) error {
 	for i := 0; i < len(s); {
@@ -388,25 +355,4 @@ func invalidBytes(s []byte) error {
 		text += "0x" + hex.EncodeToString([]byte{c})
 	}
 	return pgerr.New(pgerr.CharacterNotInRepertoire, "invalid byte sequence for encoding \"UTF8\": %s", text)
-}
-
-func convertTo(e *Env, a []types.Value) (types.Value, error) {
-	switch encodingName(a[1].Bytes) {
-	case "utf8", "unicode", "sqlascii":
-		return types.BlobValue(a[0].Bytes), nil
-	case "latin1", "iso88591":
-		b := e.buffer()
-		for s := a[0].Bytes; len(s) > 0; {
-			c, n := utf8.DecodeRune(s)
-			if c > 0xff {
-				text := strings.TrimPrefix(pgerr.From(invalidBytes(s[:n])).Message, "invalid byte sequence for encoding \"UTF8\": ")
-				return types.Value{}, pgerr.New(pgerr.UntranslatableCharacter,
-					"character with byte sequence %s in encoding \"UTF8\" has no equivalent in encoding \"LATIN1\"", text)
-			}
-			b = append(b, byte(c))
-			s = s[n:]
-		}
-		return e.blob(b), nil
-	}
-	return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "invalid destination encoding name \"%s\"", a[1].Bytes)
 }

@@ -197,37 +197,6 @@ func registerSequences(r *registry) {
 	r.does(effect.AsksDrawn, "currval_oid", "lastval")
 }
 
-// encodingNames are PostgreSQL's encodings by their numbers.
-var encodingNames = [...]string{
-	"SQL_ASCII", "EUC_JP", "EUC_CN", "EUC_KR", "EUC_TW", "EUC_JIS_2004", "UTF8", "MULE_INTERNAL", "LATIN1", "LATIN2",
-	"LATIN3", "LATIN4", "LATIN5", "LATIN6", "LATIN7", "LATIN8", "LATIN9", "LATIN10", "WIN1256", "WIN1258", "WIN866",
-	"WIN874", "KOI8R", "WIN1251", "WIN1252", "ISO_8859_5", "ISO_8859_6", "ISO_8859_7", "ISO_8859_8", "WIN1250",
-	"WIN1253", "WIN1254", "WIN1255", "WIN1257", "KOI8U", "SJIS", "BIG5", "GBK", "UHC", "GB18030", "JOHAB", "SHIFT_JIS_2004",
-}
-
-func registerEncodings(r *registry) {
-	r.scalar("PG_encoding_to_char", func(_ *Env, a []types.Value) (types.Value, error) {
-		if n := a[0].Int64(); n >= 0 && n < int64(len(encodingNames)) {
-			return types.TextValue(encodingNames[n]), nil
-		}
-		return types.TextValue(""), nil
-	})
-	r.scalar("PG_char_to_encoding", func(_ *Env, a []types.Value) (types.Value, error) {
-		want := encodingName(a[0].Bytes)
-		if want == "unicode" {
-			want = "utf8"
-		}
-		for i, name := range encodingNames {
-			if encodingName([]byte(name)) == want {
-				return types.IntValue(int64(i)), nil
-			}
-		}
-		return types.IntValue(-1), nil
-	})
-	r.native("'UTF8'", "getdatabaseencoding", "pg_client_encoding")
-	r.native("(CASE $1 WHEN 6 THEN 4 ELSE 1 END)", "pg_encoding_max_length_sql")
-}
-
 // timeOfDay is timeofday(): the clock in the old text form.
 func timeOfDay(e *Env) string {
 	env := e.Types

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
@@ -25,6 +26,7 @@ const (
 // CopyPlan is COPY: for TO, SQL is a query; for FROM, an INSERT whose parameters
 // ?1… are the columns in storage form, with their typmods applied on input.
 type CopyPlan struct {
+	Encoding   *charset.Encoding // nil is client_encoding
 	From       bool
 	Columns    []Column
 	SQL        string
@@ -236,11 +238,10 @@ func (o *copyOptions) read(d *ast.DefElem) {
 	case "freeze":
 		o.plan.Freeze = defOn(d)
 	case "encoding":
-		switch defText(d) {
-		case "UTF8", "utf8", "UTF-8", "utf-8", "unicode", "UNICODE":
-		default:
-			o.Fail(d.Pos(), pgerr.Unsupported("COPY encodings other than UTF8 are not supported"))
+		if o.plan.Encoding = charset.Named(defText(d)); o.plan.Encoding == nil {
+			o.Failf(d.Pos(), pgerr.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name")
 		}
+		o.Check(-1, o.plan.Encoding.Check())
 	default:
 		o.Failf(d.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", d.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
 )
 
@@ -123,7 +124,11 @@ var here = map[string][]change{
 	"block_size":            {always("4096")},
 	"bytea_output":          {replayed, kept(func(s *State, value string) { s.Env.ByteaEscape = value == "escape" })},
 	"check_function_bodies": {kept(func(s *State, value string) { s.SkipBodies = value == "off" })},
-	"client_encoding":       {reported, starts("UTF8"), checked(checkClientEncoding)},
+	"client_encoding": {reported, starts("UTF8"), checked(checkClientEncoding), kept(func(s *State, value string) {
+		if value != "UTF8" {
+			s.Encoding = charset.Named(value)
+		}
+	})},
 	"client_min_messages": {func(p *Parameter) {
 		p.keep = func(s *State, p *Parameter, value string) { s.MessageLevel = slices.Index(p.Values, value) }
 	}},

@@ -31,7 +31,7 @@ func TestSetAndShow(t *testing.T) {
 		{"timezone", "Nowhere/Land", `22023 invalid value for parameter "TimeZone": "Nowhere/Land"`},
 		{"extra_float_digits", "3", "3"},
 		{"client_encoding", "utf-8", "UTF8"},
-		{"client_encoding", "latin1", `0A000 client encoding "latin1" is not supported`},
+		{"client_encoding", "latin1", "LATIN1"},
 		{"server_version", "16", `55P02 parameter "server_version" cannot be changed`},
 		{"max_connections", "5", `55P02 parameter "max_connections" cannot be changed without restarting the server`},
 		{"my.own", "kept", "kept"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -29,17 +30,12 @@ type State struct {
 	set map[string]string // canonical values of parameters that are not at their default, by lower-case name
 
 	// Derived values.
-	Env               types.Env
-	SearchPath        []string // as set, "$user" not replaced
-	Temporary         string   // TemporarySchema of a log entry, "" for none
-	ReadConsistency   Consistency
-	MaxStaleness      time.Duration
-	CommitTimeout     time.Duration
-	StatementTimeout  time.Duration // 0 is none, as for the next three
-	TransactionLimit  time.Duration
-	IdleTimeout       time.Duration
-	IdleInTransaction time.Duration
-	LockTimeout       time.Duration // 0 is none
+	Env             types.Env
+	SearchPath      []string // as set, "$user" not replaced
+	Temporary       string   // TemporarySchema of a log entry, "" for none
+	ReadConsistency Consistency
+	Timeouts
+	Encoding          *charset.Encoding // client_encoding; nil is UTF8
 	WorkspaceBytes    int64
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
@@ -55,6 +51,17 @@ type State struct {
 	// InputKey distinguishes states in which the text of a constant means different
 	// values.
 	InputKey string
+}
+
+// Timeouts are the limits of time in a State.
+type Timeouts struct {
+	MaxStaleness      time.Duration
+	CommitTimeout     time.Duration
+	StatementTimeout  time.Duration // 0 is none, as for those below
+	TransactionLimit  time.Duration
+	IdleTimeout       time.Duration
+	IdleInTransaction time.Duration
+	LockTimeout       time.Duration
 }
 
 // TemporarySchema names what a log entry carries beside parameters: the schema with

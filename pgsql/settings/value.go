@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -281,24 +282,6 @@ func checkApplicationName(value string) (string, error) {
 	return string(b), nil
 }
 
-func checkClientEncoding(value string) (string, error) {
-	name := strings.Map(func(r rune) rune {
-		if r == '-' || r == '_' || r == ' ' || r == '\'' || r == '"' {
-			return -1
-		}
-		return r
-	}, lower(value))
-	switch name {
-	case "utf8", "unicode":
-		return "UTF8", nil
-	case "sqlascii":
-		return "SQL_ASCII", nil
-	}
-	e := pgerr.Unsupported("client encoding %q is not supported", value)
-	e.Hint = "Use UTF8."
-	return "", e
-}
-
 var dateOutputs = map[string]types.DateOutput{"iso": types.DateISO, "sql": types.DateSQL, "postgres": types.DatePostgres, "german": types.DateGerman}
 
 var dateOutputNames = map[types.DateOutput]string{types.DateISO: "ISO", types.DateSQL: "SQL", types.DatePostgres: "Postgres", types.DateGerman: "German"}
@@ -470,4 +453,12 @@ func splitIdentifiers(list string) []string {
 		}
 	}
 	return names
+}
+
+func checkClientEncoding(value string) (string, error) {
+	e := charset.Named(value)
+	if e == nil {
+		return "", pgerr.New(pgerr.InvalidParameterValue, "invalid value for parameter \"client_encoding\": \"%s\"", value)
+	}
+	return e.Name, e.Check()
 }
