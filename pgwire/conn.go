@@ -277,10 +277,7 @@ func (c *conn) handle(kind byte, body []byte) (err error) {
 	case 'X':
 		return errFatal
 	case 'F':
-		c.session.Fail()
-		c.fail(pgerr.Unsupported("the function call protocol message is not supported").
-			WithHint("Call the function with SELECT."))
-		return c.afterQuery()
+		return c.functionCall(body)
 	case 'd', 'c', 'f':
 		return nil // left over from a COPY that failed: ignored, as PostgreSQL does
 	case 'p':
@@ -295,6 +292,19 @@ func (c *conn) query(body []byte) error {
 		return c.fatal(badMessage(err))
 	}
 	if err := c.session.Query(c.statementContext(), m.String, &c.reply); err != nil {
+		if err := c.fail(c.cause(err)); err != nil {
+			return err
+		}
+	}
+	return c.afterQuery()
+}
+
+func (c *conn) functionCall(body []byte) error {
+	var m pgproto3.FunctionCall
+	if err := m.Decode(body); err != nil {
+		return c.fatal(badMessage(err))
+	}
+	if err := c.session.FunctionCall(c.statementContext(), &m, &c.reply); err != nil {
 		if err := c.fail(c.cause(err)); err != nil {
 			return err
 		}

@@ -204,6 +204,13 @@ func (r *Reply) startTag() *[]byte {
 // transaction that ends with its statement has failed.
 func (r *Reply) TakeBack() { r.out = r.out[:min(r.tag, len(r.out))] }
 
+// FunctionCallResponse gives the result of a function, as AppendValue has written it.
+func (r *Reply) FunctionCallResponse(value []byte) {
+	t := r.target()
+	dst, at := open(*t, 'V')
+	*t = closeMessage(append(dst, value...), at)
+}
+
 // EmptyQueryResponse answers a query string without a statement.
 func (r *Reply) EmptyQueryResponse() { r.empty('I') }
 

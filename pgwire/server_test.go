@@ -90,7 +90,8 @@ func (e *echo) copy(r *Reply) error {
 	}
 }
 
-func (e *echo) Query(ctx context.Context, sql string, r *Reply) error { return e.run(ctx, sql, r) }
+func (e *echo) FunctionCall(context.Context, *pgproto3.FunctionCall, *Reply) error { return nil }
+func (e *echo) Query(ctx context.Context, sql string, r *Reply) error              { return e.run(ctx, sql, r) }
 
 func (e *echo) Parse(_ context.Context, name, sql string, _ []uint32, _ *Reply) error {
 	if strings.HasPrefix(sql, "fail parse") {

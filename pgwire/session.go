@@ -17,6 +17,8 @@ import (
 type Session interface {
 	// Query runs the statements of a simple query string and answers each.
 	Query(ctx context.Context, sql string, r *Reply) error
+	// FunctionCall calls a function by its OID, and ends the implicit transaction.
+	FunctionCall(ctx context.Context, m *pgproto3.FunctionCall, r *Reply) error
 
 	Parse(ctx context.Context, name, sql string, paramTypes []uint32, r *Reply) error
 	// Bind makes a portal. The message's slices are valid during the call only.

@@ -15,6 +15,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/session/largeobject"
 	"polyreme/session/rowwise"
 	"polyreme/txn"
 )
@@ -22,6 +23,8 @@ import (
 // calls are the functions of schemas as a session runs them.
 type calls struct {
 	compiled map[functionKey]*compiled
+	system   map[string]*plpgsql.Statement // of built-in functions, by their texts
+	objects  largeobject.Descriptors
 	reply    *pgwire.Reply // to the statement that runs
 	depth    int           // of the functions that run
 	triggers int           // among them
@@ -98,12 +101,8 @@ func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) ([][
 
 // callAmid calls a function for a query that runs.
 func (f *functions) callAmid(oid uint32, args []types.Value) (got *plpgsql.Returned, err error) {
-	own := make([]types.Value, len(args))
-	for i := range args {
-		own[i] = args[i].Clone()
-	}
 	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) (err error) {
-		got, err = callFunction(ctx, (*Session)(f), oid, own)
+		got, err = callFunction(ctx, (*Session)(f), oid, cloned(args))
 		return err
 	})
 	return got, err

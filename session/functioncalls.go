@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"polyreme/pgsql/builtin"
@@ -23,6 +24,9 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
 		return types.TextValue(f.manager.config.Release), nil
+	}
+	if strings.HasPrefix(function, "be_lo") {
+		return f.callLargeObject(function, args)
 	}
 	if result, known, err := f.client.CallAdvisory(function, args); known {
 		return result, err

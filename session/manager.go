@@ -8,6 +8,7 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/locks"
+	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -127,6 +128,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	}
 	s := &Session{
 		manager: m, start: start, began: m.config.Now(), listener: m.config.Listeners.Listener(start.Wake), defaults: state,
+		calls:      calls{system: map[string]*plpgsql.Statement{}},
 		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
 	}
 	s.client = txn.NewClient(m.node, (*host)(s), start.PID, state, s.listener)

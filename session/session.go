@@ -96,6 +96,7 @@ func (h *host) Warn(e *pgerr.Error) {
 // those WITH HOLD of one that has committed.
 func (h *host) Ended(committed bool) {
 	s := (*Session)(h)
+	s.calls.objects = nil
 	s.dropPortals()
 	for name, c := range s.cursors {
 		if !c.hold || !committed && c.open {

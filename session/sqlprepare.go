@@ -78,7 +78,7 @@ func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.Exe
 	}
 	raw := execute.Raw
 	var err error
-	if raw.Stmt, err = s.argumentQuery(t, planned); err != nil {
+	if raw.Stmt, err = argumentQuery(t, planned); err != nil {
 		return nil, err
 	}
 	cat, err := s.client.Catalog(ctx)
@@ -109,7 +109,7 @@ func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.Exe
 
 // argumentQuery makes the query that converts the arguments of EXECUTE. Its
 // expressions are EXECUTE's own, so that errors point into its text.
-func (s *Session) argumentQuery(t *ast.ExecuteStmt, planned *plans.Plan) (ast.Stmt, error) {
+func argumentQuery(t *ast.ExecuteStmt, planned *plans.Plan) (ast.Stmt, error) {
 	var sql strings.Builder
 	sql.WriteString("SELECT ")
 	for i, oid := range planned.Params {

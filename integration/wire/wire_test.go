@@ -166,7 +166,7 @@ func TestMalformed(t *testing.T) {
 		{"no such portal", []pgproto3.FrontendMessage{&pgproto3.Execute{Portal: "nothing"}, sync}, "ERROR 34000 Ready(I)"},
 		{"describe what", []pgproto3.FrontendMessage{&pgproto3.Describe{ObjectType: 'X'}, sync}, "ERROR 08P01 Ready(I)"},
 		{"two statements", []pgproto3.FrontendMessage{parse("SELECT 1; SELECT 2"), sync}, "ERROR 42601 Ready(I)"},
-		{"function call", []pgproto3.FrontendMessage{&pgproto3.FunctionCall{Function: 1}}, "ERROR 0A000 Ready(I)"},
+		{"function call", []pgproto3.FrontendMessage{&pgproto3.FunctionCall{Function: 1}}, "ERROR 42883 Ready(I)"},
 		{"COPY data out of place", []pgproto3.FrontendMessage{&pgproto3.CopyData{Data: []byte("x")}, &pgproto3.CopyDone{}, sync}, "Ready(I)"},
 		{"query within COPY", []pgproto3.FrontendMessage{&pgproto3.Query{String: "COPY t FROM STDIN"}, &pgproto3.Query{String: "SELECT 1"}}, "CopyIn FATAL 08P01 closed"},
 	} {

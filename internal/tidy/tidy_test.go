@@ -32,11 +32,13 @@ var floors = map[string]int{
 	"service/backfill": 3,
 	"pgwire":           4, "txn": 4,
 	"session": 5, "session/rowwise": 5,
-	"node":         6,
-	"cmd/polyreme": 7,
+	"session/largeobject": 5,
+	"node":                6,
+	"cmd/polyreme":        7,
 }
 
 var neighbours = map[[2]string]string{
+	{"session", "session/largeobject"}:    "they are functions of the session",
 	{"service/backfill", "service/plans"}: "a plan's operations",
 	{"pgsql/builtin", "pgsql/inverted"}:   "functions write and search inverted indexes",
 	{"pgsql/types", "pgsql/geometry"}:     "casts between shapes",

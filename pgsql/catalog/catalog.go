@@ -13,25 +13,27 @@ const FirstUserOID uint32 = 16384
 
 // OIDs of PostgreSQL's own objects that code names.
 const (
-	PgCatalogOID         uint32 = 11
-	DefaultCollationOID  uint32 = 100
-	PgToastOID           uint32 = 99
-	PublicOID            uint32 = 2200
-	BootstrapUserOID     uint32 = 10   // the superuser "postgres"
-	DatabaseOID          uint32 = 5    // the one database
-	HeapAccessMethodOID  uint32 = 2    // pg_am "heap"
-	BtreeAccessMethodOID uint32 = 403  // pg_am "btree"
-	HashAccessMethodOID  uint32 = 405  // pg_am "hash"
-	PgTypeOID            uint32 = 1247 // class OIDs, as pg_depend and pg_description use them
-	PgAttributeOID       uint32 = 1249
-	PgProcOID            uint32 = 1255
-	PgClassOID           uint32 = 1259
-	PgDatabaseOID        uint32 = 1262
-	PgAuthIDOID          uint32 = 1260
-	PgAttrdefOID         uint32 = 2604
-	PgConstraintOID      uint32 = 2606
-	PgNamespaceOID       uint32 = 2615
-	PgRewriteOID         uint32 = 2618
+	PgCatalogOID             uint32 = 11
+	DefaultCollationOID      uint32 = 100
+	PgToastOID               uint32 = 99
+	PublicOID                uint32 = 2200
+	BootstrapUserOID         uint32 = 10   // the superuser "postgres"
+	DatabaseOID              uint32 = 5    // the one database
+	HeapAccessMethodOID      uint32 = 2    // pg_am "heap"
+	BtreeAccessMethodOID     uint32 = 403  // pg_am "btree"
+	HashAccessMethodOID      uint32 = 405  // pg_am "hash"
+	PgTypeOID                uint32 = 1247 // class OIDs, as pg_depend and pg_description use them
+	PgAttributeOID           uint32 = 1249
+	PgProcOID                uint32 = 1255
+	PgClassOID               uint32 = 1259
+	PgDatabaseOID            uint32 = 1262
+	PgAuthIDOID              uint32 = 1260
+	PgAttrdefOID             uint32 = 2604
+	PgConstraintOID          uint32 = 2606
+	PgLargeObjectOID         uint32 = 2613
+	PgLargeObjectMetadataOID uint32 = 2995
+	PgNamespaceOID           uint32 = 2615
+	PgRewriteOID             uint32 = 2618
 )
 
 // Relation kinds (pg_class.relkind).

@@ -103,7 +103,9 @@ func (s *system) readClasses() map[uint32]*Relation {
 		r.SchemaName = schemas[r.Schema]
 		if r.Kind == KindTable {
 			r.Physical = r.Name
-			if r.Schema != PgCatalogOID {
+			if r.OfLargeObjects() {
+				r.Physical = TablePhysical(r.OID)
+			} else if r.Schema != PgCatalogOID {
 				r.Physical = r.SchemaName + "_" + r.Name
 			}
 		}
@@ -229,7 +231,7 @@ func servedIndex(r *Relation, i *Index) bool {
 	switch r.Name {
 	case "pg_aggregate", "pg_amop", "pg_amproc", "pg_attrdef", "pg_attribute", "pg_auth_members", "pg_authid",
 		"pg_cast", "pg_class", "pg_collation", "pg_constraint", "pg_database", "pg_depend", "pg_description",
-		"pg_enum", "pg_index", "pg_inherits", "pg_namespace", "pg_opclass", "pg_operator", "pg_opfamily",
+		"pg_enum", "pg_index", "pg_inherits", "pg_largeobject", "pg_namespace", "pg_opclass", "pg_operator", "pg_opfamily",
 		"pg_proc", "pg_range", "pg_rewrite", "pg_sequence", "pg_shdescription", "pg_trigger", "pg_type":
 		return true
 	}
@@ -269,4 +271,9 @@ func newCatalog(version uint64, nextOID uint32) *Catalog {
 	}
 	c.deriveSchemas()
 	return c
+}
+
+// OfLargeObjects tells whether r is one of the two catalogs whose rows change as those of users' tables do.
+func (r *Relation) OfLargeObjects() bool {
+	return r.OID == PgLargeObjectOID || r.OID == PgLargeObjectMetadataOID
 }

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -287,6 +288,12 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
+	if s.Object == ast.ObjectLargeObject {
+		row := catalog.TablePhysical(catalog.PgLargeObjectMetadataOID) + "%s WHERE oid = " + s.Names[0]
+		d.AddSQL(define.RaiseIf(pgerr.New(pgerr.UndefinedObject, "large object %s does not exist", s.Names[0]), "", fmt.Sprintf("SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM "+row+")", "")))
+		d.AddSQL(fmt.Sprintf("UPDATE "+row, fmt.Sprint(" SET lomowner = ", d.role(&s.NewOwner).OID)))
+		return d.Finish()
+	}
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
 		if rel := (declaration{d}).composite(s.Names); rel != nil {
 			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.role(&s.NewOwner).OID

@@ -32,7 +32,7 @@ func (l *Names) TargetRelation(rv *ast.RangeVar, verb string) *catalog.Relation 
 	rel := l.Relation(rv)
 	switch rel.Kind {
 	case catalog.KindTable:
-		if rel.System {
+		if rel.System && !rel.OfLargeObjects() {
 			l.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for table %s", rel.Name)
 		}
 		return rel

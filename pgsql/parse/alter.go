@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"fmt"
 	"strings"
 
 	"polyreme/pgsql/parse/ast"
@@ -79,7 +80,10 @@ func (p *parser) alterTwoWords() ast.Stmt {
 		return p.unsupported("ALTER EVENT TRIGGER")
 	case kwLarge:
 		p.expectAll(kwLarge, kwObject)
-		return p.unsupported("ALTER LARGE OBJECT")
+		s := &ast.AlterOwnerStmt{Object: ast.ObjectLargeObject, Names: []string{fmt.Sprint(p.defNumber())}}
+		p.expectAll(kwOwner, kwTo)
+		s.NewOwner = p.roleSpec()
+		return s
 	case kwProcedural:
 		p.expectAll(kwProcedural, kwLanguage)
 		return p.unsupported("ALTER LANGUAGE")

@@ -80,6 +80,8 @@ func objectWord(o ast.ObjectType) string {
 		return "TRIGGER"
 	case ast.ObjectExtension:
 		return "EXTENSION"
+	case ast.ObjectLargeObject:
+		return "LARGE OBJECT"
 	}
 	return "TABLE"
 }

@@ -1,0 +1,75 @@
+package session
+
+import (
+	"context"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plpgsql"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/txn"
+)
+
+// Built-in functions that run statements, as those of schemas do.
+
+// callLargeObject runs a function on large objects for a query that runs.
+func (f *functions) callLargeObject(function string, args []types.Value) (v types.Value, err error) {
+	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+		h, leave, err := enterFunction(ctx, (*Session)(f), true)
+		if err != nil {
+			return err
+		}
+		defer leave()
+		inBlock(h.Session) // descriptors end with a transaction
+		v, err = f.calls.objects.Call(h, function, cloned(args))
+		return err
+	})
+	return v, err
+}
+
+func cloned(args []types.Value) []types.Value {
+	own := make([]types.Value, len(args))
+	for i := range args {
+		own[i] = args[i].Clone()
+	}
+	return own
+}
+
+// parsed returns the one statement of a text.
+func (h *functionHost) parsed(sql string) (*plpgsql.Statement, error) {
+	raws, err := h.Options().Parse(sql)
+	if err != nil {
+		return nil, err
+	} else if len(raws) != 1 {
+		return nil, pgerr.New(pgerr.InvalidParameterValue, "the text is not one statement")
+	}
+	return &plpgsql.Statement{Text: sql, Raw: raws[0]}, nil
+}
+
+// System implements largeobject.Host.
+func (h *functionHost) System(sql string, params ...types.Value) (rows [][]types.Value, err error) {
+	st := h.calls.system[sql]
+	if st == nil {
+		if st, err = h.parsed(sql); err != nil {
+			return nil, err
+		}
+		h.calls.system[sql] = st
+	}
+	result, err := h.Run(h.ctx, st, params, 0)
+	if err != nil {
+		return nil, err
+	}
+	return result.Rows, nil
+}
+
+// NewOID implements largeobject.Host.
+func (h *functionHost) NewOID() (uint32, error) {
+	oids, err := h.manager.node.OIDs.Take(h.ctx, 1, h.client.Settings().CommitTimeout)
+	if err == nil {
+		h.manager.node.OIDs.Give(catalog.OIDs{Next: oids.Next + 1, End: oids.End})
+	}
+	return oids.Next, err
+}
+
+// Role implements largeobject.Host.
+func (h *functionHost) Role() uint32 { return catalog.BootstrapUserOID }
