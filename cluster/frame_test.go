@@ -85,7 +85,7 @@ func TestFaults(t *testing.T) {
 			t.Errorf("%v arrives as %v", err, got)
 		}
 	}
-	sent := pgerr.New(pgerr.ObjectInUse, "busy").WithHint("wait")
+	sent := &pgerr.Error{Code: pgerr.ObjectInUse, Message: "busy", Hint: "wait"}
 	var got *pgerr.Error
 	if !errors.As(decodeFault(encodeFault(sent)), &got) || *got != *sent {
 		t.Errorf("%v arrives as %v", sent, got)

@@ -107,7 +107,10 @@ func appendError(dst []byte, kind byte, e *pgerr.Error, to *charset.Encoding) []
 	field('c', e.Column)
 	field('d', e.DataType)
 	field('n', e.Constraint)
-	field('R', e.Routine)
+	file, line, routine := e.Location()
+	field('F', file)
+	position('L', line)
+	field('R', routine)
 	dst = append(dst, 0)
 	return closeMessage(dst, at)
 }

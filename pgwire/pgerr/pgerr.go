@@ -6,8 +6,12 @@
 package pgerr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"runtime"
+	"strings"
 )
 
 // Error is a client-visible error. Code is the five-character SQLSTATE.
@@ -30,6 +34,9 @@ type Error struct {
 	DataType   string
 	Constraint string
 	Routine    string // of PostgreSQL's source, for the few errors that clients know by it
+
+	// Callers are the program counters at which New was called, on this node.
+	Callers [3]uintptr
 }
 
 // Error gives the message with its SQLSTATE.
@@ -37,10 +44,27 @@ func (e *Error) Error() string { return e.Message + " (SQLSTATE " + e.Code + ")"
 
 // New returns an error with the SQLSTATE code and the formatted message.
 func New(code, format string, args ...any) *Error {
-	if len(args) == 0 {
-		return &Error{Code: code, Message: format}
+	e := &Error{Code: code, Message: format}
+	if len(args) > 0 {
+		e.Message = fmt.Sprintf(format, args...)
 	}
-	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
+	runtime.Callers(2, e.Callers[:])
+	return e
+}
+
+// Location tells where in our source the error was made; of one that came through the log, where it is sent.
+func (e *Error) Location() (file string, line int, routine string) {
+	callers := e.Callers
+	if callers[0] == 0 {
+		runtime.Callers(2, callers[:])
+	}
+	for frames := runtime.CallersFrames(callers[:]); ; {
+		f, more := frames.Next()
+		_, routine, _ = strings.Cut(filepath.Base(f.Function), ".")
+		if !more || routine != "Unsupported" && !strings.HasSuffix(routine, "Failf") {
+			return filepath.Base(f.File), f.Line, cmp.Or(e.Routine, routine)
+		}
+	}
 }
 
 // Unsupported returns 0A000 for a feature that Polyreme does not have.
