@@ -276,35 +276,28 @@ func (t *alteration) alterConstraint(def *ast.Constraint) {
 	t.define()
 }
 
-// validate is VALIDATE CONSTRAINT: what was added NOT VALID holds already.
+// validate is VALIDATE CONSTRAINT.
 func (t *alteration) validate(name string) {
 	k := t.named(name)
 	if k.Kind != catalog.Check && k.Kind != catalog.ForeignKey {
 		t.Failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
 	}
-	k.Validated = true
-}
-
-// unvalidated makes e the error of a constraint that is added NOT VALID. SQLite
-// has no constraints that some rows violate; where none does the constraint is
-// only not known to hold.
-func unvalidated(k *catalog.Constraint, e *pgerr.Error) *pgerr.Error {
-	if k.Validated {
-		return e
+	if !k.Validated {
+		k.Validated = true
+		t.Enforce(k)
 	}
-	u := pgerr.Unsupported("NOT VALID is not supported where rows violate the constraint")
-	u.Schema, u.Table, u.Constraint = e.Schema, e.Table, k.Name
-	return u
 }
 
 // Enforce implements inherit.Table.
 func (t *alteration) Enforce(k *catalog.Constraint) {
-	if k.Kind == catalog.ForeignKey {
+	switch {
+	case !k.Validated:
+	case k.Kind == catalog.ForeignKey:
 		t.raiseDangling(k)
-	} else {
+	default:
 		e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
 		e.Constraint = k.Name
-		t.raise(k.Columns, unvalidated(k, e), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
+		t.raise(k.Columns, e, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
 	}
 	t.define()
 }
@@ -395,7 +388,6 @@ func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	columns, values := define.KeyOf(t.r, k.Columns)
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
-	e = unvalidated(k, e)
 	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
 		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(t.Edit.Family(ref), k.RefColumns, values))
 	if mixed := define.MixesNulls(t.r, k); mixed != "" {

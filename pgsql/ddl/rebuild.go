@@ -37,7 +37,9 @@ func (t *alteration) rebuild() {
 		t.Add(emit.Op{Step: emit.CheckNoKeys})
 	}
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
-	t.AddSQL(t.TableSQL(t.r, name))
+	valid := *t.r // the rows may violate the others
+	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
+	t.AddSQL(t.TableSQL(&valid, name))
 	t.Add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
 	if itself {
 		t.Add(emit.Op{Step: emit.CheckKeys})

@@ -191,6 +191,15 @@ func (e changeEmitter) update(c *tree.Change, where tree.Expr) {
 		e.s(" = ")
 		e.expr(v.X)
 	}
+	for _, k := range c.Target.Relation.Constraints { // SQLite only tries the checks of columns that are set
+		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
+			continue
+		}
+		if column := c.Target.Relation.ColumnByNum(k.Columns[0]); column != nil && !c.Sets(column) {
+			e.s(", ", column.Physical, " = ")
+			e.expr(tree.VarOf(c.Target, column.Num))
+		}
+	}
 	e.fromClause(c.From)
 	if where != nil {
 		e.s(" WHERE ")
