@@ -26,6 +26,8 @@ type cursor struct {
 	rest     txn.Rows // the rows after these, or nil
 	bytesMax int64    // for rows
 	at       int      // 0 before the first row, the number of all plus 1 after the last
+	tables   tracked  // their columns are within the capacity of each row
+	tx       txn.Rowwise
 	hold     bool
 	scroll   bool
 	binary   bool
@@ -102,11 +104,14 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	if tx := s.client.Tx(); tx != nil {
 		tx.Queried()
 	}
+	var tables tracked
+	query.Plan, tables = track(ctx, s, query.Plan)
 	if err := s.client.Read(ctx, &query.Portal); err != nil {
 		return err
 	}
 	c := &cursor{
-		plan: query.Plan, sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
+		tables: tables, tx: txn.Rowwise{Transaction: s.client.Tx()},
+		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
 		binary: options&ast.CursorBinary != 0, rest: query.Rows, bytesMax: s.client.Settings().WorkspaceBytes,
 	}
 	if err := c.load(ctx); err != nil {
@@ -138,12 +143,13 @@ func (c *cursor) load(ctx context.Context) error {
 			c.end()
 			return nil
 		}
-		row := make([]types.Value, len(c.plan.Result))
+		row := make([]types.Value, len(c.plan.Result)+2*len(c.tables))
 		for i := range row {
 			row[i] = c.rest.Column(i).Clone()
 			size += valueBytes + int64(len(row[i].Bytes))
 		}
-		c.rows = append(c.rows, row)
+		c.locate(row)
+		c.rows = append(c.rows, row[:len(c.plan.Result)])
 	}
 	return nil
 }

@@ -20,6 +20,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.TextValue(""), f.sleep(args[0].Float64())
 	case "pg_cancel_backend", "pg_terminate_backend":
 		return f.callSignal(function, args)
+	case builtin.CurrentOf.Name:
+		return f.currentOf(args)
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -114,6 +115,22 @@ func (t Rowwise) Claim(ctx context.Context, skips bool, find func(locked map[uin
 		}
 	}
 	return errChangedTooOften
+}
+
+// Place is PlaceOf for a row that any query of the transaction has just found.
+func (t Rowwise) Place(table uint32, rowid int64) int64 {
+	if t.place.workspace == nil {
+		return rowid
+	}
+	return t.place.workspace.PlaceOf(catalog.TablePhysical(table), rowid)
+}
+
+// RowAt is the inverse of Place.
+func (t Rowwise) RowAt(table uint32, place int64) int64 {
+	if t.place.workspace == nil {
+		return place
+	}
+	return t.place.workspace.RowAt(catalog.TablePhysical(table), place)
 }
 
 // PlaceOf is the place of a row that a query has just found. It stays where the transaction moves.

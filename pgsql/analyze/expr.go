@@ -105,8 +105,6 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 		return a.indirection(s, e)
 	case *ast.SetToDefault:
 		a.Failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
-	case *ast.CurrentOfExpr:
-		a.Fail(e.Pos(), pgerr.Unsupported("WHERE CURRENT OF is not supported"))
 	case *ast.GroupingFunc:
 		return a.grouping(s, e)
 	case *ast.XMLExpr, *ast.XMLSerialize:

@@ -33,7 +33,9 @@ func (m Modifier) Delete(s *ast.DeleteStmt) *tree.Change {
 }
 
 func (m Modifier) finishChange(s *Scope, c *tree.Change, where ast.Expr, returning []ast.ResTarget) {
-	if where != nil {
+	if cursor, ok := where.(*ast.CurrentOfExpr); ok {
+		c.Where = tree.Both(c.Where, m.currentOf(c.Target, cursor))
+	} else if where != nil {
 		c.Where = tree.Both(c.Where, m.CoerceBool(m.ExprIn(s, where, inWhere), "WHERE"))
 	}
 	c.Where = tree.Both(c.Where, c.From.Pulled)

@@ -109,7 +109,11 @@ func (f *Function) Called() bool { return f.Declared() && f.Extension == "" }
 // firstDeclared is the first OID that objects of users have.
 const firstDeclared = 16384
 
+// CurrentOf finds the row of WHERE CURRENT OF. It is in no catalog.
+var CurrentOf = &Function{Name: "polyreme_current_of", SQL: "polyreme_current_of($1,$2,$3)", Kind: 'f', Volatility: 's', BySession: true, Effects: effect.Calls}
+
 func registerCalls(r *registry) {
+	r.support(CurrentOf.Name, true, bySession(CurrentOf.Name))
 	registerCalled(r, 0, "pg_sleep", "pg_sleep_for(interval)", "pg_sleep_until(timestamptz)", "pg_cancel_backend", "pg_terminate_backend",
 		"pg_reload_conf", "pg_export_snapshot", "pg_blocking_pids", "polyreme_version")
 	registerCalled(r, effect.Calls, "pg_trigger_depth", "be_lo_creat", "be_lo_create", "be_lo_from_bytea", "be_lo_open", "be_lo_close",
@@ -134,15 +138,18 @@ func registerCalls(r *registry) {
 // registerCalled has the session serve the functions with the keys.
 func registerCalled(r *registry, effects effect.Set, keys ...string) {
 	for _, key := range keys {
-		name := sqliteName(key)
-		r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
-			caller, ok := e.Session.(Caller)
-			if !ok {
-				return types.Value{}, unsupportedFunction(name)
-			}
-			return caller.Call(name, a)
-		})
+		r.scalar(key, bySession(sqliteName(key)))
 		r.byKey[key].session = true
 	}
 	r.does(effects, keys...)
+}
+
+func bySession(name string) Scalar {
+	return func(e *Env, a []types.Value) (types.Value, error) {
+		caller, ok := e.Session.(Caller)
+		if !ok {
+			return types.Value{}, unsupportedFunction(name)
+		}
+		return caller.Call(name, a)
+	}
 }

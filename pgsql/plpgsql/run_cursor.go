@@ -75,11 +75,7 @@ func (c *call) forCursor(ctx context.Context, s *forQuery) (jump, error) {
 		return jump{}, err
 	}
 	name := string(c.values[s.cursor].scalar.Bytes)
-	got, err := c.host.Fetch(&ast.FetchStmt{Cursor: name, Count: ast.FetchAll})
-	if err != nil {
-		return jump{}, err
-	}
-	j, err := c.rows(ctx, s, got)
+	j, err := c.cursorRows(ctx, s, name)
 	if err != nil {
 		return jump{}, err
 	}
@@ -131,4 +127,22 @@ func (c *call) closeCursor(s *closeCursor) error {
 		return err
 	}
 	return c.host.CloseCursor(name)
+}
+
+// cursorRows fetches a row for each turn, so that the body finds the cursor on it.
+func (c *call) cursorRows(ctx context.Context, s *forQuery, name string) (jump, error) {
+	for found := false; ; found = true {
+		got, err := c.host.Fetch(&ast.FetchStmt{Cursor: name, Count: 1})
+		if err != nil || len(got.Rows) == 0 {
+			c.setFound(found)
+			return jump{}, err
+		}
+		if err := c.store(ctx, s.to, got.Fields, got.Rows[0]); err != nil {
+			return jump{}, err
+		}
+		if ends, out, err := c.turn(ctx, s.body, s.name); ends {
+			c.setFound(true)
+			return out, err
+		}
+	}
 }

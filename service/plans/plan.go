@@ -230,3 +230,13 @@ func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
 	}
 	return &next
 }
+
+// Without describes the result of a query without its last n columns.
+func (p *Plan) Without(n int) *Plan {
+	if n == 0 {
+		return p
+	}
+	st := *p.Statement
+	st.Columns = st.Columns[:len(st.Columns)-n]
+	return New(&st, p.Raw, p.Text, p.Catalog)
+}

@@ -1,0 +1,93 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/service/plans"
+)
+
+// WHERE CURRENT OF: a cursor over plain rows of tables has two more columns than its client sees for
+// each of them, tableoid and ctid.
+
+// tracked are the tables whose rows a cursor knows: those that its query names once, and not in a sub-query.
+type tracked []uint32
+
+// track returns the plan of a cursor's query with those columns, if it can have them.
+func track(ctx context.Context, s *Session, p *plans.Plan) (*plans.Plan, tracked) {
+	q, ok := p.Raw.Stmt.(*ast.SelectStmt)
+	if !ok || q.Op != ast.SetOpNone || q.Distinct || len(q.DistinctOn)+len(q.GroupBy) > 0 {
+		return p, nil
+	}
+	wider, raw, tables := *q, p.Raw, tracked{}
+	for from := slices.Clone(q.From); len(from) > 0; from = from[1:] {
+		switch item := from[0].(type) {
+		case *ast.JoinExpr:
+			from = append(from, item.Left, item.Right)
+		case *ast.RangeVar:
+			if r, _ := s.resolve(p.Catalog, item); r != nil && r.Kind == catalog.KindTable && !r.System {
+				name := item.Name
+				if item.Alias != nil {
+					name = item.Alias.Name
+				}
+				for _, column := range []string{"tableoid", "ctid"} {
+					wider.Targets = append(slices.Clip(wider.Targets), ast.ResTarget{At: ast.NoPos, Value: &ast.ColumnRef{At: ast.NoPos, Names: []string{name, column}}})
+				}
+				tables = append(tables, r.OID)
+			}
+		}
+	}
+	// SERIALIZABLE compares what a query gives, and new rows may get another ctid at COMMIT.
+	if tx := s.client.Tx(); len(tables) == 0 || tx == nil || tx.Isolation == ast.Serializable && len(q.Locking) == 0 {
+		return p, nil
+	}
+	raw.Stmt = &wider
+	next, err := s.client.Plan(ctx, raw, p.Text, p.Parameters(), p.Catalog, p.Literals)
+	if err != nil || len(next.Params) != len(p.Params) { // as with aggregates
+		return p, nil
+	}
+	return next, tables
+}
+
+// locate notes where a row that has just been read is, in a way that holds when the transaction moves.
+func (c *cursor) locate(row []types.Value) {
+	for pair := range slices.Chunk(row[len(c.plan.Result):], 2) {
+		if !pair[1].IsNull() {
+			pair[1] = types.IntValue(c.tx.Place(uint32(pair[0].Int64()), pair[1].Int64()))
+		}
+	}
+}
+
+// currentOf takes a cursor, the table that a statement names, and that or a descendant of it. It gives the
+// ctid of the cursor's row if it is in the latter.
+func (f *functions) currentOf(args []types.Value) (none types.Value, err error) {
+	name := string(args[0].Bytes)
+	c := f.cursors[name]
+	if c == nil {
+		return none, pgerr.New(pgerr.InvalidCursorName, "cursor \"%s\" does not exist", name)
+	} else if !c.open {
+		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is held from a previous transaction", name)
+	}
+	has := func(table uint32) bool {
+		return slices.ContainsFunc(c.plan.Catalog.Family(c.plan.Catalog.RelationByOID(table)), func(r *catalog.Relation) bool { return int64(r.OID) == args[1].Int64() })
+	}
+	n := slices.IndexFunc(c.tables, has)
+	if n < 0 || slices.ContainsFunc(c.tables[n+1:], has) {
+		table := f.client.ValueEnv(c.plan.Catalog).RegOut(types.RegclassOID, args[1].Int64())
+		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table)
+	} else if c.at < 1 || c.at > c.count() {
+		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
+	}
+	row, err := c.row(c.at)
+	if err != nil {
+		return none, err
+	}
+	if pair := row[len(row):cap(row)][2*n:]; pair[0].Identical(args[2]) && !pair[1].IsNull() {
+		return types.IntValue(c.tx.RowAt(uint32(args[2].Int64()), pair[1].Int64())), nil
+	}
+	return none, nil
+}
