@@ -141,6 +141,8 @@ func (w *rowWriter) declared(t *Type, domain Domain) {
 		return
 	case t.Enum != nil:
 		w.enum(t)
+	case t.Kind != 'd':
+		w.ranges(t)
 	default:
 		w.domain(t, domain)
 	}
@@ -167,7 +169,7 @@ func (l *loader) readTypes() error {
 	}
 	err := l.changed(`t.oid, t.typname, t.typnamespace, t.typowner, a.oid, a.typname, t.typtype, t.typbasetype, t.typtypmod,
 		t.typnotnull, t.typdefaultbin, t.typdefault`,
-		"pg_type AS t ON t.oid = relation CROSS JOIN pg_type AS a ON a.oid = t.typarray AND t.typtype IN ('e', 'd')", func(v []types.Value) error {
+		"pg_type AS t ON t.oid = relation CROSS JOIN pg_type AS a ON a.oid = t.typarray AND t.typtype IN ('e', 'd', 'r', 'm')", func(v []types.Value) error {
 			t := &Type{
 				OID: types.OID(oidOf(v[0])), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Kind: charOf(v[6]),
 				Array: types.OID(oidOf(v[4])), ArrayName: stringOf(v[5]), Base: types.OID(oidOf(v[7])), Typmod: int32(v[8].Int64()),

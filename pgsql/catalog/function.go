@@ -86,7 +86,9 @@ func (c *Catalog) addFunction(f *Function) {
 			f.AllArgs[i] = oid
 		}
 	}
-	if f.Extension == 0 {
+	if f.Constructs() {
+		f.asConstructor()
+	} else if f.Extension == 0 {
 		f.Declare()
 	}
 	c.functions.set(uint32(f.OID), f)
@@ -189,6 +191,9 @@ func (w *rowWriter) function(f *Function) {
 		number(len(f.Defaults)), number(f.ResultType), vector(f.ArgTypes), array(f.AllTypes), textArray(strings.Split(f.ArgModes, "")),
 		textArray(f.ArgNames), expr(joinExprs(f.Defaults)), null, source, null, body, textArray(f.Config), null)
 	w.depend(PgProcOID, uint32(f.OID), 0, PgNamespaceOID, f.SchemaOID, 0, 'n')
+	if f.Constructs() {
+		w.depend(PgProcOID, uint32(f.OID), 0, PgTypeOID, uint32(f.ResultType), 0, 'i')
+	}
 	for _, oid := range f.usedTypes() {
 		w.depend(PgProcOID, uint32(f.OID), 0, PgTypeOID, uint32(oid), 0, 'n')
 	}

@@ -15,6 +15,8 @@ func (d *dropper) targetFunction(s *ast.DropStmt, o *ast.ObjectWithArgs) {
 	if f := (callable{d.Planner}).find(s.Object, o, s.MissingOk); f != nil {
 		if x := d.Catalog.ExtensionByOID(f.Extension); x != nil {
 			d.required("function "+d.signatureText(f), "extension "+x.Name)
+		} else if f.Constructs() {
+			d.required("function "+d.signatureText(f), "type "+d.typeText(f.ResultType))
 		}
 		d.roots = append(d.roots, root{name: "function " + d.signatureText(f), function: f})
 	}
@@ -105,7 +107,9 @@ func (d *dropper) dropDependentFunction(f *catalog.Function, on string) {
 		return
 	}
 	text := "function " + d.signatureText(f)
-	d.note(text, on)
+	if !f.Constructs() {
+		d.note(text, on)
+	}
 	d.dropFunction(f, text)
 }
 

@@ -81,6 +81,8 @@ func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 	switch {
 	case schema.OID == t.Schema:
 		return d.Nothing()
+	case types.RangeElem(t.OID) != 0:
+		d.Fail(-1, pgerr.Unsupported("types of ranges cannot be moved to another schema"))
 	case lookup.IsTemporaryName(schema.Name):
 		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	case d.Edit.TypeNameTaken(schema.OID, t.Name):
@@ -117,6 +119,9 @@ func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
 		d.Failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", text)
 	case t.Elem != 0:
 		d.required(text, "type "+d.typeText(t.Elem))
+	case t.Kind == 'm':
+		ranges, _ := types.RangeKin(t.OID)
+		d.required(text, "type "+d.typeText(ranges))
 	case t.Extension != 0:
 		d.required(text, "extension "+d.Catalog.ExtensionByOID(t.Extension).Name)
 	case t.Relation != 0 && d.Catalog.RelationByOID(t.Relation).Kind == catalog.KindComposite:
@@ -146,6 +151,9 @@ type typeUser struct {
 // in which it was made, what depends on an array before what depends on its elements.
 func (d *dropper) dropType(t *catalog.Type, name string) {
 	d.types[t.OID] = true
+	if _, multi := types.RangeKin(t.OID); t.Kind == 'r' {
+		defer d.dropType(d.Catalog.TypeByOID(multi), "type "+d.typeText(multi))
+	}
 	d.functionsOfType(name, func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
 	at := len(d.blockers)
 	relations := d.Catalog.Relations()
@@ -186,7 +194,7 @@ func (d *dropper) usedType(t *catalog.Type) bool {
 
 // typesOf returns the declared types of a schema in the order in which they were made.
 func (d *dropper) typesOf(schema uint32) []*catalog.Type {
-	return slices.DeleteFunc(d.Catalog.Types(), func(t *catalog.Type) bool { return t.Schema != schema || t.Extension != 0 })
+	return slices.DeleteFunc(d.Catalog.Types(), func(t *catalog.Type) bool { return t.Schema != schema || t.Extension != 0 || t.Kind == 'm' })
 }
 
 // dropDependentType notes that a type goes because of something else.

@@ -59,7 +59,7 @@ func hull(elem types.OID, all types.Ranges) (from, to uint64) {
 	place := func(b types.Bound, infinite uint64) uint64 {
 		if b.Value == nil {
 			return infinite
-		} else if elem == types.NumericOID {
+		} else if elem == types.NumericOID || elem == types.Float4OID || elem == types.Float8OID {
 			return decimal(b.Value)
 		}
 		n, _ := strconv.ParseInt(string(b.Value), 10, 64)

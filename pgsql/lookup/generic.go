@@ -25,11 +25,14 @@ func (l *Names) ResolveGenerics(in, declared []types.OID, result types.OID, pos 
 	if !ok {
 		l.Failf(pos, pgerr.DatatypeMismatch, "arguments declared \"anyelement\" are not all alike")
 	}
+	actual := func(d, given types.OID) types.OID {
+		return l.actualType(cmp.Or(typeconv.RangeAmong(d, in, declared), d), elem, compat, given, pos)
+	}
 	out := make([]types.OID, len(declared))
 	for i, d := range declared {
-		out[i] = l.actualType(d, elem, compat, in[i], pos)
+		out[i] = actual(d, in[i])
 	}
-	return out, l.actualType(result, elem, compat, 0, pos)
+	return out, actual(result, 0)
 }
 
 func (l *Names) actualType(d, elem, compat, in types.OID, pos int) types.OID {

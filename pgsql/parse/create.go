@@ -209,7 +209,7 @@ func (p *parser) createType() ast.Stmt {
 		p.expect(')')
 		return s
 	case p.accept(kwRange):
-		return p.unsupported("CREATE TYPE")
+		return &ast.CreateRangeStmt{Name: name, Options: p.relOptions()}
 	}
 	s := &ast.CompositeTypeStmt{Name: p.rangeVarOf(at, name)}
 	if p.at2('(', ')') {

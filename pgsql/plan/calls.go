@@ -143,7 +143,7 @@ func (st *Statement) finishCalls() {
 
 func isDeclared(x tree.Expr) bool {
 	f, ok := x.(*tree.Call)
-	return ok && (f.Fn.Declared() || f.Fn.Effects.Has(effect.Calls))
+	return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls))
 }
 
 func (c *caller) query(q *tree.Query) {
@@ -193,7 +193,7 @@ func (c *caller) function(r *tree.Entry) {
 		}
 		return
 	}
-	if !f.Fn.Declared() || !c.free(f) || len(r.Columns) > builtin.RowSetColumnsMax {
+	if !f.Fn.Called() || !c.free(f) || len(r.Columns) > builtin.RowSetColumnsMax {
 		return
 	}
 	r.Kind, r.Function, r.Param = tree.KeptEntry, nil, c.add(f, true)
@@ -237,7 +237,7 @@ func (c *caller) expr(x tree.Expr, once bool) tree.Expr {
 				return y
 			}
 		case *tree.Call:
-			if !y.Fn.Declared() || y.Fn.ReturnsSet || !once && tree.IsVolatile(y) || !c.free(y) {
+			if !y.Fn.Called() || y.Fn.ReturnsSet || !once && tree.IsVolatile(y) || !c.free(y) {
 				return nil
 			}
 			return &tree.Param{Base: y.Base, Num: c.add(y, false)}

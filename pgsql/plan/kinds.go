@@ -40,6 +40,7 @@ func allKinds() []kind {
 		changes("ALTER EXTENSION", (*ddl.Planner).AlterExtension),
 		changes("ALTER SEQUENCE", (*ddl.Planner).AlterSequence),
 		changes("CREATE TYPE", ddl.CreateEnum),
+		changes("CREATE TYPE", ddl.CreateRange),
 		changes("CREATE TYPE", ddl.CreateComposite),
 		changes("ALTER TYPE", ddl.AlterEnum),
 		planned(planner.createFunction),

@@ -53,7 +53,7 @@ func within(oid, actual types.OID) types.OID {
 		return types.ElemOf(actual)
 	case !IsOfRanges(oid):
 		return actual
-	case Over(oid, types.RangeElem(actual)) == actual:
+	case kin(oid, actual) == actual:
 		return types.RangeElem(actual)
 	}
 	return 0
@@ -99,6 +99,8 @@ func GenericTypes(in, declared []types.OID) (elem, compat types.OID, ok bool) {
 			continue
 		}
 		switch e := within(d, t); {
+		case IsOfRanges(d) && RangeAmong(d, in, declared) != t:
+			return 0, 0, false
 		case e == 0, !IsCompatible(d) && elem != 0 && elem != e, IsCompatible(d) && IsOfRanges(d) && fixed != 0 && fixed != e:
 			return 0, 0, false
 		case !IsCompatible(d):
@@ -150,5 +152,24 @@ func Concrete(oid types.OID, actual, declared []types.OID) types.OID {
 	if IsCompatible(oid) {
 		elem = cmp.Or(compat, types.TextOID)
 	}
-	return Over(oid, elem)
+	return cmp.Or(RangeAmong(oid, actual, declared), Over(oid, elem))
+}
+
+// RangeAmong returns the type that a polymorphic one of ranges has by the first such argument of its family, or 0.
+func RangeAmong(oid types.OID, in, declared []types.OID) types.OID {
+	for i, d := range declared {
+		if IsOfRanges(oid) && IsOfRanges(d) && IsCompatible(d) == IsCompatible(oid) && kin(oid, in[i]) != 0 {
+			return kin(oid, in[i])
+		}
+	}
+	return 0
+}
+
+// kin returns the ranges or the multiranges, as a polymorphic type says, that belong to an actual one.
+func kin(oid, actual types.OID) types.OID {
+	ranges, multiranges := types.RangeKin(actual)
+	if oid == types.AnyrangeOID || oid == types.AnycompatiblerangeOID {
+		return ranges
+	}
+	return multiranges
 }

@@ -1,6 +1,9 @@
 package types
 
-import "sync/atomic"
+import (
+	"cmp"
+	"sync/atomic"
+)
 
 // Types that schemas declare
 //
@@ -15,7 +18,7 @@ import "sync/atomic"
 //	0x70000000 + 8 n + 3    the array over it
 //	0x70000000 + 8 n + 4    a composite type: the rows of the relation n
 //	0x70000000 + 8 n + 5    the array over it
-//	0x70000000 + 8 n + 6    a type of an extension, whose number is in the program
+//	0x70000000 + 8 n + 6    a type of an extension, whose number is in the program, or of ranges
 //	0x70000000 + 8 n + 7    the array over it
 //
 // No other object gets an OID of this range (service/oid).
@@ -64,7 +67,7 @@ func declaredByOID(oid OID) *Type {
 	case 1, 5:
 		t = arrayType(declaredByOID(oid - 1))
 	case 6, 7:
-		t = extensionTypes[oid]
+		t = cmp.Or(extensionTypes[oid], declaredRange(oid))
 	}
 	if t == nil {
 		return nil

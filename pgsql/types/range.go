@@ -14,21 +14,29 @@ import (
 // multirange is its ranges in braces: they are in order, and neither meet nor overlap.
 func init() {
 	for _, t := range rangeTypes {
-		implement(t.oid, behaviour{
-			input:     func(_ int32, text []byte, env *Env) (Value, error) { return rangeIn(t, text, env) },
-			receive:   func(_ int32, data []byte, env *Env) (Value, error) { return rangeRecv(t, data, env) },
-			output:    func(dst []byte, v Value, env *Env) []byte { return rangeOut(dst, t, ParseRanges(v.Bytes), env) },
-			send:      func(dst []byte, v Value, env *Env) []byte { return rangeSend(dst, t, ParseRanges(v.Bytes), env) },
-			collation: RangeCollation, compare: CompareRanges,
-			to: map[OID]conversion{t.multi: func(v Value, _ int32) (Value, error) { return ParseRanges(v.Bytes).Value(), nil }},
-		})
-		implement(t.multi, behaviour{
-			input:     func(_ int32, text []byte, env *Env) (Value, error) { return multirangeIn(t, text, env) },
-			receive:   func(_ int32, data []byte, env *Env) (Value, error) { return multirangeRecv(t, data, env) },
-			output:    func(dst []byte, v Value, env *Env) []byte { return multirangeOut(dst, t, v, env) },
-			send:      func(dst []byte, v Value, env *Env) []byte { return multirangeSend(dst, t, v, env) },
-			collation: RangeCollation, compare: CompareRanges,
-		})
+		implement(t.oid, t.ofRanges())
+		implement(t.multi, t.ofMultiranges())
+	}
+}
+
+func (t *rangeType) ofRanges() behaviour {
+	return behaviour{
+		input:     func(_ int32, text []byte, env *Env) (Value, error) { return rangeIn(t, text, env) },
+		receive:   func(_ int32, data []byte, env *Env) (Value, error) { return rangeRecv(t, data, env) },
+		output:    func(dst []byte, v Value, env *Env) []byte { return rangeOut(dst, t, ParseRanges(v.Bytes), env) },
+		send:      func(dst []byte, v Value, env *Env) []byte { return rangeSend(dst, t, ParseRanges(v.Bytes), env) },
+		collation: RangeCollation, compare: CompareRanges,
+		to: map[OID]conversion{t.multi: func(v Value, _ int32) (Value, error) { return ParseRanges(v.Bytes).Value(), nil }},
+	}
+}
+
+func (t *rangeType) ofMultiranges() behaviour {
+	return behaviour{
+		input:     func(_ int32, text []byte, env *Env) (Value, error) { return multirangeIn(t, text, env) },
+		receive:   func(_ int32, data []byte, env *Env) (Value, error) { return multirangeRecv(t, data, env) },
+		output:    func(dst []byte, v Value, env *Env) []byte { return multirangeOut(dst, t, v, env) },
+		send:      func(dst []byte, v Value, env *Env) []byte { return multirangeSend(dst, t, v, env) },
+		collation: RangeCollation, compare: CompareRanges,
 	}
 }
 
@@ -53,7 +61,7 @@ var rangeTypes = []*rangeType{
 	{oid: 3926, multi: 4536, elem: Int8OID, discrete: true},
 }
 
-func rangeTypeOf(is func(*rangeType) bool) *rangeType {
+func builtinRange(is func(*rangeType) bool) *rangeType {
 	if i := slices.IndexFunc(rangeTypes, is); i >= 0 {
 		return rangeTypes[i]
 	}
@@ -62,17 +70,17 @@ func rangeTypeOf(is func(*rangeType) bool) *rangeType {
 
 // RangeElem returns the type of the bounds of a type of ranges or multiranges, or 0.
 func RangeElem(oid OID) OID {
-	return rangeTypeOf(func(t *rangeType) bool { return t.oid == oid || t.multi == oid }).elem
+	return rangeTypeOf(oid).elem
 }
 
 // RangeOf returns the type of ranges over elem, or 0.
 func RangeOf(elem OID) OID {
-	return rangeTypeOf(func(t *rangeType) bool { return t.elem == elem }).oid
+	return builtinRange(func(t *rangeType) bool { return t.elem == elem }).oid
 }
 
 // MultirangeOf returns the type of multiranges over elem, or 0.
 func MultirangeOf(elem OID) OID {
-	return rangeTypeOf(func(t *rangeType) bool { return t.elem == elem }).multi
+	return builtinRange(func(t *rangeType) bool { return t.elem == elem }).multi
 }
 
 // Bound is an end of a range: a number as text, or nil for infinity.
@@ -195,7 +203,7 @@ func CompareEnds(upper, lower Bound) int {
 
 // MakeRange makes a stored range of two bounds as a client gives them.
 func MakeRange(oid OID, lower, upper Bound) (Value, error) {
-	t := rangeTypeOf(func(t *rangeType) bool { return t.oid == oid })
+	t := rangeTypeOf(oid)
 	r, ok, err := t.settle(Range{lower, upper})
 	if err != nil || !ok {
 		return EmptyRange(), err

@@ -130,16 +130,24 @@ func (p *rangeParser) value(text []byte) ([]byte, error) {
 
 // BoundText is the text that a range keeps of a bound, nil for NULL.
 func BoundText(v Value) []byte {
-	if v.Kind == Int {
+	switch v.Kind {
+	case Int:
 		return NumericInt(v.Int64()).Append(nil)
+	case Float:
+		n, _ := ParseText(NumericOID, -1, AppendFloat(nil, v.Float64(), 64, 1), nil)
+		return n.Bytes
 	}
 	return bytes.Clone(v.Bytes)
 }
 
 // BoundValue is the value that a range has as a bound.
 func BoundValue(elem OID, text []byte) Value {
-	if elem == NumericOID {
+	switch elem {
+	case NumericOID:
 		return TextBytes(text)
+	case Float4OID, Float8OID:
+		v, _ := float8In(text)
+		return v
 	}
 	n, _, _ := parseInt(text)
 	return IntValue(n)

@@ -95,6 +95,12 @@ type AlterExtensionStmt struct {
 	Version string
 }
 
+// CreateRangeStmt is CREATE TYPE … AS RANGE.
+type CreateRangeStmt struct {
+	Name    []string
+	Options []DefElem
+}
+
 // CreateEnumStmt is CREATE TYPE … AS ENUM.
 type CreateEnumStmt struct {
 	Name   []string
@@ -361,6 +367,7 @@ func (*AlterObjectSchemaStmt) stmt()      {}
 func (*CommentStmt) stmt()                {}
 func (*CreateExtensionStmt) stmt()        {}
 func (*AlterExtensionStmt) stmt()         {}
+func (*CreateRangeStmt) stmt()            {}
 func (*CreateEnumStmt) stmt()             {}
 func (*AlterEnumStmt) stmt()              {}
 func (*CompositeTypeStmt) stmt()          {}

@@ -1,0 +1,56 @@
+package catalog
+
+import (
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
+)
+
+var pgRange = newTable("pg_range", `rngtypid* rngsubtype rngmultitypid rngcollation rngsubopc rngcanonical rngsubdiff`)
+
+// NewRange creates a type of ranges over elem and that of its multiranges, whose names, schemas and
+// owners are given, with the functions that make their values.
+func (e *Edit) NewRange(elem types.OID, r, multi *Type) {
+	for r.OID == 0 || e.peekType(r.OID) != nil {
+		r.OID, multi.OID = types.RangeKin(types.RangeOID(elem, e.NewOID()))
+	}
+	for _, t := range []*Type{r, multi} {
+		t.Kind, t.Array, t.Typmod, e.types[t.OID] = types.ByOID(t.OID).Kind, t.OID+1, -1, t
+	}
+	constructor := func(t *Type, source string, args ...types.OID) *Function {
+		return e.NewFunction(e.base.schemas[t.Schema], &Function{
+			Function: &builtin.Function{Name: t.Name, Kind: 'f', Volatility: 'i', Strict: t == multi},
+			Owner:    t.Owner, ArgTypes: args, ResultType: t.OID, Language: "internal", Body: source, Parallel: 's', Cost: 1,
+		})
+	}
+	constructor(r, "range_constructor2", elem, elem)
+	constructor(r, "range_constructor3", elem, elem, types.TextOID)
+	constructor(multi, "multirange_constructor0")
+	constructor(multi, "multirange_constructor1", r.OID)
+	f := constructor(multi, "multirange_constructor2", r.Array)
+	f.Variadic, f.AllTypes, f.ArgModes = r.OID, f.ArgTypes, "v"
+}
+
+// Constructs tells whether the function is a part of the type of ranges that it gives.
+func (f *Function) Constructs() bool { return f.Language == "internal" }
+
+// asConstructor has it computed as those of PostgreSQL's own ranges are.
+func (f *Function) asConstructor() {
+	for _, own := range slices.Concat(builtin.Functions("int4range"), builtin.Functions("int4multirange")) {
+		if own.Source == f.Body {
+			f.SQL, f.Function.Language = own.SQL, own.Language
+		}
+	}
+}
+
+func (w *rowWriter) ranges(t *Type) {
+	r, multi := types.RangeKin(t.OID)
+	if t.OID == multi {
+		w.typ(t, &typeSupport{category: 'R', input: 4231, output: 4232, receive: 4233, send: 4234, analyze: 4242})
+		w.depend(PgTypeOID, uint32(multi), 0, PgTypeOID, uint32(r), 0, 'i')
+		return
+	}
+	w.typ(t, &typeSupport{category: 'R', input: 3834, output: 3835, receive: 3836, send: 3837, analyze: 3916})
+	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), zero, number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
+}

@@ -1,0 +1,56 @@
+package ddl
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// CreateRange plans CREATE TYPE … AS RANGE.
+func CreateRange(p *Planner, s *ast.CreateRangeStmt) *define.Change {
+	d, multi := declaration{p}, slices.Clone(s.Name)
+	if last := &multi[len(multi)-1]; strings.Contains(*last, "range") {
+		*last = strings.Replace(*last, "range", "multirange", 1)
+	} else {
+		*last = define.ObjectName(*last, "", "multirange")
+	}
+	var elem, domain types.OID
+	for _, o := range s.Options {
+		name, _ := o.Arg.(*ast.TypeName)
+		if word, plain := o.Arg.(ast.DefString); plain {
+			name = &ast.TypeName{Names: []string{string(word)}}
+		}
+		switch {
+		case o.Name == "subtype" && name != nil:
+			elem, _, domain = d.ValueType(name)
+		case o.Name == "multirange_type_name" && name != nil:
+			multi = name.Names
+		case o.Name == "subtype_diff": // it only helps PostgreSQL's GiST
+		default:
+			d.Fail(-1, pgerr.Unsupported("attribute \"%s\" of a type of ranges is not supported", o.Name))
+		}
+	}
+	if elem == 0 {
+		d.Failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
+	} else if types.RangeOID(elem, 0) == 0 || domain != 0 {
+		d.Fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
+	}
+	named := func(names []string) *catalog.Type {
+		schema, name := d.newTypeName(names)
+		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.owner()}
+	}
+	r, m := named(s.Name), named(multi)
+	if r.Name == m.Name && r.Schema == m.Schema {
+		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", r.Name)
+	} else if r.Schema != m.Schema {
+		d.Fail(-1, pgerr.Unsupported("multiranges in another schema than their ranges are not supported"))
+	}
+	d.Edit.NewRange(elem, r, m)
+	return d.Finish()
+}
