@@ -27,6 +27,7 @@ var floors = map[string]int{
 	"sqlfsm":         2, "snapshot": 2, "locks": 2,
 	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/trigger": 2, "pgsql/exclusion": 2, "pgsql/define": 2, "pgsql/inherit": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/recursion": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
 	"pgsql/replay": 2,
+	"pgsql/sqlxml": 2,
 	"cluster":      3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
 	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
 	"service/backfill": 3,
@@ -57,7 +58,7 @@ var neighbours = map[[2]string]string{
 
 // steps are the rooms of one floor through which a statement goes when it is planned. Each may
 // import those before it.
-var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/plan"}
+var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/plan"}
 
 // doors are the modules that only one room may import.
 var doors = map[string][]string{

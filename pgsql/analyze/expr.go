@@ -4,6 +4,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/sqlxml"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
@@ -91,6 +92,7 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 
 // rareExpr analyzes the nodes that are not on the common path.
 func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
+	xml := sqlxml.Builder{Coercer: &a.Coercer, Operand: func(e ast.Expr) tree.Expr { return a.expr(s, e) }}
 	switch e := e.(type) {
 	case *ast.RowExpr:
 		row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, e.Pos())}
@@ -107,8 +109,10 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 		a.Failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
 	case *ast.GroupingFunc:
 		return a.grouping(s, e)
-	case *ast.XMLExpr, *ast.XMLSerialize:
-		a.Fail(e.Pos(), pgerr.Unsupported("XML is not supported"))
+	case *ast.XMLExpr:
+		return xml.Expr(e)
+	case *ast.XMLSerialize:
+		return xml.Serialize(e)
 	case *ast.NamedArg:
 		a.Failf(e.Pos(), pgerr.SyntaxError, "named argument is not allowed here")
 	}

@@ -9,7 +9,7 @@ import (
 // types, which can be called by name like any other.
 func registerInputOutput(r *registry) {
 	for t := range types.All {
-		if !t.Implemented || t.IsArray() || t.Kind != 'b' {
+		if !t.Implemented || t.IsArray() || t.Kind != 'b' || t.Name == "txid_snapshot" { // which has the functions of pg_snapshot
 			continue
 		}
 		oid := t.OID

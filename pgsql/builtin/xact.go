@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/effect"
@@ -52,4 +53,24 @@ func registerTransactions(r *registry) {
 // has yet. Ids are unsigned.
 func ErrFutureXact(id int64) error {
 	return pgerr.New(pgerr.InvalidParameterValue, "transaction ID %s is in the future", strconv.FormatUint(uint64(id), 10))
+}
+
+// registerSnapshots implements the functions over values of pg_snapshot.
+func registerSnapshots(r *registry) {
+	for i, key := range []string{"pg_snapshot_xmin", "pg_snapshot_xmax"} {
+		r.scalar(key, func(_ *Env, a []types.Value) (types.Value, error) {
+			return types.IntValue(int64(types.SnapshotIDs(a[0].Bytes)[i])), nil
+		})
+	}
+	r.set("pg_snapshot_xip", "$1", []string{"value"}, func(_ *Env, a []types.Value) (Rows, error) {
+		var rows valueRows
+		for _, id := range types.SnapshotIDs(a[0].Bytes)[2:] {
+			rows.values = append(rows.values, types.IntValue(int64(id)))
+		}
+		return &rows, nil
+	})
+	r.scalar("pg_visible_in_snapshot", func(_ *Env, a []types.Value) (types.Value, error) {
+		id, ids := uint64(a[0].Int64()), types.SnapshotIDs(a[1].Bytes)
+		return types.BoolValue(id < ids[1] && !slices.Contains(ids[2:], id)), nil
+	})
 }

@@ -175,4 +175,6 @@ var here = map[string][]change{
 	"timezone_abbreviations":  {starts("Default")},
 	"transform_null_equals":   {only("off")},
 	"unix_socket_permissions": {octal},
+	"xmlbinary":               {only("base64")},
+	"xmloption":               {only("content")},
 }

@@ -61,7 +61,7 @@ func SameStorage(from, to OID) bool {
 		return to == Int4OID
 	case Float4OID:
 		return to == Float8OID
-	case TextOID, VarcharOID, NameOID, BpcharOID, JSONOID, JSONBOID, NumericOID:
+	case TextOID, VarcharOID, NameOID, BpcharOID, JSONOID, JSONBOID, NumericOID, XMLOID:
 		return to == TextOID || to == VarcharOID || from == JSONBOID && to == JSONOID
 	case BitOID, VarbitOID:
 		return to == BitOID || to == VarbitOID

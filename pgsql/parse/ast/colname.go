@@ -53,6 +53,12 @@ func figureName(e Expr) (string, int) {
 		return "row", 2
 	case *CoalesceExpr:
 		return "coalesce", 2
+	case *XMLSerialize:
+		return "xmlserialize", 2
+	case *XMLExpr:
+		if e.Op != XMLIsDocument {
+			return [...]string{"xmlconcat", "xmlelement", "xmlforest", "xmlparse", "xmlpi", "xmlroot"}[e.Op], 2
+		}
 	case *MinMaxExpr:
 		if e.Least {
 			return "least", 2
