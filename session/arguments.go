@@ -25,18 +25,18 @@ func callUpTo(ctx context.Context, s *Session, p *txn.Portal, n int) error {
 		switch call := &p.Plan.Calls[i]; {
 		case call.Function == 0:
 			value = args[0]
+		case call.Set:
+			rows, err := callSet(ctx, s, call.Function, call.Defined, args)
+			if err != nil {
+				return err
+			}
+			value = builtin.RowList(rows)
 		default:
 			got, err := callFunction(ctx, s, call.Function, args)
 			if err != nil {
 				return err
 			}
-			if value = got.Value; call.Set {
-				rows, err := got.RowsAs(call.Defined)
-				if err != nil {
-					return err
-				}
-				value = builtin.RowList(rows)
-			}
+			value = got.Value
 		}
 		p.Params = append(slices.Clip(p.Params), value)
 	}

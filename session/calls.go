@@ -83,29 +83,35 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value, err error) {
-	got, err := f.callAmid(oid, args)
-	if err != nil {
-		return v, err
-	}
-	return got.Value, nil
+	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+		got, err := callFunction(ctx, (*Session)(f), oid, cloned(args))
+		if err == nil {
+			v = got.Value
+		}
+		return err
+	})
+	return v, err
 }
 
 // CallSet implements builtin.FunctionCaller.
-func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
-	got, err := f.callAmid(oid, args)
+func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
+	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+		rows, err = callSet(ctx, (*Session)(f), oid, defined, cloned(args))
+		return err
+	})
+	return rows, err
+}
+
+// callSet is callFunction for one that gives rows.
+func callSet(ctx context.Context, s *Session, oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
+	if f := builtin.FunctionByOID(types.OID(oid)); f != nil {
+		return tableFunction(ctx, s, f, defined, args)
+	}
+	got, err := callFunction(ctx, s, oid, args)
 	if err != nil {
 		return nil, err
 	}
 	return got.RowsAs(defined)
-}
-
-// callAmid calls a function for a query that runs.
-func (f *functions) callAmid(oid uint32, args []types.Value) (got *plpgsql.Returned, err error) {
-	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) (err error) {
-		got, err = callFunction(ctx, (*Session)(f), oid, cloned(args))
-		return err
-	})
-	return got, err
 }
 
 // callFunction runs a function that a schema declares. Of a polymorphic one each argument comes

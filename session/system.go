@@ -3,10 +3,12 @@ package session
 import (
 	"context"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/session/tablefunc"
 	"polyreme/txn"
 )
 
@@ -73,3 +75,48 @@ func (h *functionHost) NewOID() (uint32, error) {
 
 // Role implements largeobject.Host.
 func (h *functionHost) Role() uint32 { return catalog.BootstrapUserOID }
+
+// tableFunction runs a function of the extension tablefunc. defined are the columns that the query wants.
+func tableFunction(ctx context.Context, s *Session, f *builtin.Function, defined []byte, args []types.Value) ([][]types.Value, error) {
+	h, leave, err := enterFunction(ctx, s, true)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	var want []types.RecordField
+	for r := types.ReadRecord(defined); r.Next(); {
+		want = append(want, types.RecordField{Type: r.Type, Typmod: r.Typmod})
+	}
+	if want == nil {
+		want = []types.RecordField{{Type: f.Result, Typmod: -1}}
+	}
+	rows, err := (&tablefunc.Call{Query: h.texts, Width: len(want), Room: h.Room()}).Run(f.Name, args)
+	for _, row := range rows {
+		for i := 0; i < len(row) && err == nil; i++ {
+			if !row[i].IsNull() {
+				row[i], err = types.ParseText(want[i].Type, want[i].Typmod, row[i].Bytes, h.Env())
+			}
+		}
+	}
+	return rows, err
+}
+
+// texts is tablefunc.Call.Query.
+func (h *functionHost) texts(sql string) ([][]types.Value, int, error) {
+	st, err := h.parsed(sql)
+	if err != nil {
+		return nil, 0, err
+	}
+	result, err := h.Run(h.ctx, st, nil, 0)
+	if err != nil {
+		return nil, 0, inBody(err, sql)
+	}
+	for _, row := range result.Rows {
+		for i, f := range result.Fields {
+			if !row[i].IsNull() {
+				row[i] = types.TextBytes(types.AppendText(nil, f.Type.OID, f.Type.Typmod, row[i], h.Env()))
+			}
+		}
+	}
+	return result.Rows, len(result.Fields), nil
+}

@@ -34,11 +34,13 @@ var floors = map[string]int{
 	"pgwire":           4, "txn": 4,
 	"session": 5, "session/rowwise": 5,
 	"session/largeobject": 5,
+	"session/tablefunc":   5,
 	"node":                6,
 	"cmd/polyreme":        7,
 }
 
 var neighbours = map[[2]string]string{
+	{"session", "session/tablefunc"}:      "they are functions of the session",
 	{"session", "session/largeobject"}:    "they are functions of the session",
 	{"service/backfill", "service/plans"}: "a plan's operations",
 	{"pgsql/builtin", "pgsql/inverted"}:   "functions write and search inverted indexes",

@@ -104,7 +104,9 @@ func (f *Function) Declared() bool { return f.OID >= firstDeclared }
 
 // Called tells whether the function has a body of users, which the session runs or the statement
 // takes in.
-func (f *Function) Called() bool { return f.Declared() && f.Extension == "" && f.Language != 'i' }
+func (f *Function) Called() bool {
+	return f.Declared() && (f.Extension == "" || f.Extension == "tablefunc") && f.Language != 'i'
+}
 
 // firstDeclared is the first OID that objects of users have.
 const firstDeclared = 16384

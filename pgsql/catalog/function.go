@@ -88,7 +88,7 @@ func (c *Catalog) addFunction(f *Function) {
 	}
 	if f.Constructs() {
 		f.asConstructor()
-	} else if f.Extension == 0 {
+	} else if f.Called() {
 		f.Declare()
 	}
 	c.functions.set(uint32(f.OID), f)

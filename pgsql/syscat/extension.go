@@ -12,7 +12,7 @@ import (
 // it. The OIDs of what they own follow from their places: add new ones at the end.
 var extensionNames = []string{
 	"uuid-ossp", "pgcrypto", "citext", "pg_trgm", "hstore", "btree_gin", "btree_gist", "unaccent", "fuzzystrmatch", "intarray",
-	"ltree", "pg_stat_statements",
+	"ltree", "pg_stat_statements", "tablefunc",
 }
 
 // MemberCatalogs are the catalogs in which extensions have rows, in the order in which a

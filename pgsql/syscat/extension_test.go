@@ -47,6 +47,12 @@ func TestExtensions(t *testing.T) {
 		if err := conn.Exec(t.Context(), `CREATE EXTENSION "`+name+`"`).Close(); err != nil {
 			t.Fatal(err)
 		}
+		for n := 2; name == "tablefunc" && n <= 4; n++ { // extensions have no composite types here
+			sql := "ALTER EXTENSION tablefunc DROP FUNCTION crosstab%d; ALTER EXTENSION tablefunc DROP TYPE tablefunc_crosstab_%[1]d; DROP TYPE tablefunc_crosstab_%[1]d CASCADE"
+			if err := conn.Exec(t.Context(), fmt.Sprintf(sql, n)).Close(); err != nil {
+				t.Fatal(err)
+			}
+		}
 		text := extensionText(t, conn, name, number, called)
 		if err := conn.Exec(t.Context(), `DROP EXTENSION "`+name+`"`).Close(); err != nil {
 			t.Fatal(err)

@@ -1,0 +1,12 @@
+CREATE EXTENSION tablefunc;
+CREATE TABLE haul (boat text, month int, tons numeric);
+INSERT INTO haul VALUES ('Argo', 1, 1.5), ('Argo', 3, 2), ('Argo', 4, 9), ('Paralus', 3, NULL), (NULL, 2, 4);
+SELECT * FROM crosstab('TABLE haul ORDER BY 1, 2') AS (boat text, a numeric, b numeric);
+SELECT * FROM crosstab('SELECT boat, length(boat), month, tons FROM haul ORDER BY 1', 'SELECT generate_series(1, 3)') AS (boat text, n int, a numeric(5, 2), b int, c text);
+SELECT * FROM crosstab('TABLE haul', 'VALUES (1)') AS (boat text, a int, b int);
+CREATE TABLE chain (id, up) AS VALUES (1, NULL), (2, 1), (3, 1), (4, 2), (5, 4);
+SELECT * FROM connectby('chain', 'id', 'up', 'id DESC', '1', 2, '/') AS (id int, up int, level int, branch text, pos int);
+SELECT * FROM connectby('chain', 'id', 'up', '2', 0) AS (id int, up int, level int);
+SELECT count(*), round(avg(x)), round(stddev(x)) FROM normal_rand(5000, 7, 2) x;
+DROP TABLE haul, chain;
+DROP EXTENSION tablefunc;
