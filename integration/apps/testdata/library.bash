@@ -32,6 +32,16 @@ go_program() {
   go build -mod=mod -o bin/program .
 }
 
+# go_source MODULE@VERSION: where its files are.
+go_source() { go mod download -json "$1" | sed -n 's/.*"Dir": "\(.*\)",/\1/p'; }
+
+# go_suite PACKAGE@VERSION…: builds the tests of the first as bin/suite.
+go_suite() {
+  once go mod init suite
+  once go get -t "$@"
+  go test -mod=mod -vet=off -c -o bin/suite "${1%@*}"
+}
+
 free_port() { node -e 's = net.createServer().listen(0, () => { process.stdout.write(`${s.address().port}`); s.close() })'; }
 
 # soon COMMAND…: waits for it to succeed.
