@@ -14,4 +14,4 @@ USER 65532:65532
 VOLUME /data
 EXPOSE 5432 7432 8432
 ENTRYPOINT ["/polyreme"]
-CMD ["start", "--data", "/data", "--insecure", "--sql-addr", "0.0.0.0:5432", "--peer-addr", "0.0.0.0:7432", "--http-addr", "0.0.0.0:8432"]
+CMD ["start", "--data", "/data", "--sql-addr", "0.0.0.0:5432", "--peer-addr", "0.0.0.0:7432", "--http-addr", "0.0.0.0:8432"]

@@ -54,6 +54,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -skip '^TestSimulation'
 	$(SIM) -run 'TestSimulation$$' -sim.seeds=$(or $(SEEDS),80)
 	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=$(or $(SEEDS),60)
+	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),16)
 
 integration: build ## real processes, psql, pgbench and drivers

@@ -1,5 +1,5 @@
 # Three nodes on one machine: docker compose up, then psql -h 127.0.0.1 -p 5432 -U postgres
-# The ports are open on the loopback address only: nothing is encrypted yet.
+# The ports are open on the loopback address only: this is a laboratory, without TLS and passwords.
 x-node: &node
   image: polyreme
   build: .

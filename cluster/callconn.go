@@ -183,6 +183,9 @@ func (c *callConn) writeBriefly(b []byte) (int, error) {
 	if c.now != nil {
 		return c.now.Write(b)
 	}
+	if _, encrypted := c.conn.(interface{ NetConn() net.Conn }); encrypted {
+		return 0, nil // TLS does not go on after a deadline
+	}
 	return c.writeWithin(b, writeBrief)
 }
 

@@ -424,14 +424,14 @@ func TestExpiredSession(t *testing.T) {
 		defer c.close()
 		c.write(1, "a")
 		c.settle()
-		first := c.nodes[1].proposals.sessions.current
+		first := c.nodes[1].proposals.sessions.current[0]
 		for _, d := range c.nodes {
 			d.machine.mu.Lock()
 			delete(d.machine.state.Sessions, first)
 			d.machine.mu.Unlock()
 		}
 		c.write(1, "b")
-		if second := c.nodes[1].proposals.sessions.current; second == first {
+		if second := c.nodes[1].proposals.sessions.current[0]; second == first {
 			t.Error("the node goes on with an expired session")
 		}
 		c.settle()
@@ -444,13 +444,13 @@ func TestSessionsExpireByLogTime(t *testing.T) {
 		defer c.close()
 		c.write(1, "a")
 		c.write(2, "a")
-		gone := c.nodes[2].proposals.sessions.current
+		gone := c.nodes[2].proposals.sessions.current[0]
 		c.stop(2)
 		time.Sleep(20 * time.Second)
 		m := c.nodes[0].machine
 		m.mu.Lock()
 		_, there := m.state.Sessions[gone]
-		_, alive := m.state.Sessions[c.nodes[1].proposals.sessions.current]
+		_, alive := m.state.Sessions[c.nodes[1].proposals.sessions.current[0]]
 		m.mu.Unlock()
 		if there || !alive {
 			t.Errorf("the session of the stopped node is kept: %v; that of a running one: %v", there, alive)

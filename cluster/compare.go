@@ -18,7 +18,7 @@ const comparePeriod = 2 * time.Second
 type Replica interface {
 	// NextDigest returns the operation that has every node digest a part of its data, or
 	// nil when there is none that may have changed since it was digested.
-	NextDigest(ctx context.Context) (*raftlog.Operation, error)
+	NextDigest(ctx context.Context) (database uint32, _ *raftlog.Operation, _ error)
 	// DigestAt returns the digest that was made at an index of the log, nil if it is not
 	// known any more.
 	DigestAt(index raftlog.Index) []byte
@@ -39,9 +39,9 @@ func (c comparison) run(ctx context.Context) {
 		if len(n.Servers()) < 2 || n.cfg.Machine.Version() < raftlog.Version2 {
 			continue // older releases do not know the operation
 		}
-		op, err := n.cfg.Replica.NextDigest(ctx)
+		database, op, err := n.cfg.Replica.NextDigest(ctx)
 		if err == nil && op != nil {
-			o := n.control(op.Kind, op.Params...)
+			o := n.control(database, op.Kind, op.Params...)
 			if err = o.err; err == nil {
 				n.stats.Comparisons.Add(1)
 				c.judge(ctx, o.index)

@@ -105,6 +105,8 @@ type Hooks struct {
 
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string
+	// Databases, if set, returns those that are in use, the first included.
+	Databases func() []uint32
 }
 
 // Timing holds the durations of a node; zero fields mean the defaults.

@@ -69,6 +69,8 @@ func readGreeting(r io.Reader) (greeting, error) {
 	switch {
 	case string(head[:4]) == "HTTP":
 		return greeting{}, &strangerError{"an HTTP port, not the peer port of a node"}
+	case string(head[:4]) == "TLS ":
+		return greeting{}, &strangerError{"a node that lets others in only with --token"}
 	case head[0] == 'E' && head[1] == 0: // an ErrorResponse
 		return greeting{}, &strangerError{"a port for PostgreSQL clients, not the peer port of a node"}
 	case head[0] != 'P' || head[1] != 'R':

@@ -92,7 +92,7 @@ func (h *holders) end(id string, silent time.Duration) {
 	n := h.node
 	a := raftlog.Advisory{Action: raftlog.AdvisoryEnd, Holder: raftlog.AdvisoryHolder{Node: id}}
 	op := a.Operation()
-	if _, err := n.applyControl(op.Kind, op.Params...); err != nil {
+	if err := n.controlAll(op.Kind, op.Params...); err != nil {
 		n.log.Debug("advisory locks of a silent node not released", "node", id, "err", err)
 		return
 	}

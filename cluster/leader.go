@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -154,12 +155,25 @@ func statusError(r *raftlog.Result) error {
 
 // applyControl proposes a control command outside the Ledger, as the leader.
 func (n *Node) applyControl(kind raftlog.OpKind, params ...types.Value) (raftlog.Result, error) {
-	o := n.control(kind, params...)
+	o := n.control(0, kind, params...)
 	return o.result, o.err
 }
 
-func (n *Node) control(kind raftlog.OpKind, params ...types.Value) outcome {
+// controlAll is applyControl for each database that is in use.
+func (n *Node) controlAll(kind raftlog.OpKind, params ...types.Value) (err error) {
+	databases := []uint32{0}
+	if n.cfg.Databases != nil {
+		databases = n.cfg.Databases()
+	}
+	for _, database := range databases {
+		err = cmp.Or(err, n.control(database, kind, params...).err)
+	}
+	return err
+}
+
+func (n *Node) control(database uint32, kind raftlog.OpKind, params ...types.Value) outcome {
 	e := raftlog.Entry{
+		Database:   database,
 		Moment:     raftlog.Moment{Time: clock()},
 		Operations: []raftlog.Operation{{Kind: kind, Params: params}},
 	}
@@ -171,7 +185,7 @@ func (n *Node) control(kind raftlog.OpKind, params ...types.Value) outcome {
 func (l *leadership) expireSessions(ctx context.Context) {
 	n := l.node
 	before := clock() - n.cfg.Timing.SessionExpiry.Microseconds()
-	if _, err := n.applyControl(raftlog.OpExpireSessions, types.IntValue(before)); err != nil && ctx.Err() == nil {
+	if err := n.controlAll(raftlog.OpExpireSessions, types.IntValue(before)); err != nil && ctx.Err() == nil {
 		n.log.Debug("sessions not expired", "err", err)
 	}
 }

@@ -169,8 +169,7 @@ func (m *machine) entryLocked(id uint64, e *raftlog.Entry) raftlog.Result {
 		return r
 	case e.Request.Sequence < line.Sequence:
 		return raftlog.Result{Status: raftlog.Stale}
-	case e.Request.Sequence > line.Sequence+1:
-		panic("a sequence was skipped")
+
 	}
 	r := m.executeLocked(id, e)
 	lanes[e.Request.Lane] = ledgerLine{e.Request.Sequence, raftlog.EncodeResult(&r)}

@@ -194,6 +194,14 @@ func (n *Node) Servers() []raft.Server {
 	return f.Configuration().Servers
 }
 
+// Members returns their ids.
+func (n *Node) Members() (ids []string) {
+	for _, s := range n.Servers() {
+		ids = append(ids, string(s.ID))
+	}
+	return ids
+}
+
 // clock returns this node's time as the log tells it.
 func clock() int64 { return raftlog.Microseconds(time.Now()) }
 

@@ -58,28 +58,28 @@ func (p *proposals) run(ctx context.Context, e *raftlog.Entry, limit time.Durati
 		return p.notSent(err)
 	}
 	for {
-		session, err := p.sessions.get(w)
+		session, err := p.sessions.get(w, e.Database)
 		if err != nil {
 			p.sessions.release(l)
 			return p.notSent(err)
 		}
 		if l.session != session {
-			l.session, l.sequence = session, 0
+			l.session = session             // its sequence goes on: it may come back to the session of another database
 			w.until = time.Now().Add(limit) // the session may have been long to come
 		}
 		e.Request = raftlog.RequestID{Session: session, Lane: l.number, Sequence: l.sequence + 1}
-		t := attempts{node: n, data: n.encode(e), costly: e.Costly}
+		t := attempts{node: n, data: n.encode(e), costly: e.Costly || e.Shares}
 		if len(t.data) > raftlog.EntryBytesMax {
 			p.sessions.release(l)
 			return raftlog.Result{}, 0, errTooLarge(len(t.data))
 		}
 		o, err := p.runSized(w, &t)
 		if err != nil {
-			return p.giveUp(l, e.Request, t.sent, err)
+			return p.giveUp(l, e, t.sent, err)
 		}
 		l.sequence++
 		if o.result.Status == raftlog.SessionExpired {
-			p.sessions.expired(session)
+			p.sessions.expired(e.Database, session)
 			if !t.doubt {
 				continue
 			}
@@ -145,7 +145,7 @@ func (p *proposals) notSent(err error) (raftlog.Result, raftlog.Index, error) {
 
 // giveUp ends a proposal without an outcome: whichever of the entry and its
 // fence is applied first decides.
-func (p *proposals) giveUp(l *lane, id raftlog.RequestID, sent bool, why error) (raftlog.Result, raftlog.Index, error) {
+func (p *proposals) giveUp(l *lane, e *raftlog.Entry, sent bool, why error) (raftlog.Result, raftlog.Index, error) {
 	n := p.node
 	if !sent {
 		p.sessions.release(l)
@@ -153,7 +153,7 @@ func (p *proposals) giveUp(l *lane, id raftlog.RequestID, sent bool, why error) 
 	}
 	l.sequence++
 	n.stats.Fences.Add(1)
-	fence := &attempts{node: n, data: p.fence(id)}
+	fence := &attempts{node: n, data: p.fence(e)}
 	o, err := fence.run(patience{n.group.ctx, time.Now().Add(n.cfg.Timing.FenceLimit)})
 	if err == nil && o.result.Status != raftlog.SessionExpired {
 		p.sessions.release(l)
@@ -179,9 +179,9 @@ func (p *proposals) giveUp(l *lane, id raftlog.RequestID, sent bool, why error) 
 // ever bounds what has no limit.
 const ever = 365 * 24 * time.Hour
 
-func (p *proposals) fence(id raftlog.RequestID) []byte {
+func (p *proposals) fence(e *raftlog.Entry) []byte {
 	return p.node.encode(&raftlog.Entry{
-		Request:    id,
+		Request: e.Request, Database: e.Database,
 		Moment:     raftlog.Moment{Time: clock()},
 		Operations: []raftlog.Operation{{Kind: raftlog.OpFence}},
 	})

@@ -30,9 +30,9 @@ type sessions struct {
 	slots chan struct{} // one per lane in use
 	large chan struct{} // one per large entry under way
 
-	mu      sync.Mutex // guards all below
-	free    []*lane    // last in, first out: few lanes stay few
-	current uint64     // the session's id; 0: none
+	mu      sync.Mutex        // guards all below
+	free    []*lane           // last in, first out: few lanes stay few
+	current map[uint32]uint64 // the session's id in each database's Ledger; 0: none
 	opening chan struct{}
 }
 
@@ -44,7 +44,7 @@ type lane struct {
 
 func newSessions(n *Node) *sessions {
 	s := &sessions{
-		node:  n,
+		node: n, current: map[uint32]uint64{},
 		slots: make(chan struct{}, lanesMax),
 		large: make(chan struct{}, largeEntriesMax),
 		free:  make([]*lane, lanesMax),
@@ -94,12 +94,12 @@ func (s *sessions) release(l *lane) {
 }
 
 // get returns the current session, opening one if there is none.
-func (s *sessions) get(w patience) (uint64, error) {
+func (s *sessions) get(w patience, database uint32) (uint64, error) {
 	for {
 		s.mu.Lock()
-		if s.current != 0 {
-			defer s.mu.Unlock()
-			return s.current, nil
+		if id := s.current[database]; id != 0 {
+			s.mu.Unlock()
+			return id, nil
 		}
 		first := s.opening == nil
 		if first {
@@ -108,9 +108,9 @@ func (s *sessions) get(w patience) (uint64, error) {
 		opening := s.opening
 		s.mu.Unlock()
 		if first {
-			id, err := s.open(w)
+			id, err := s.open(w, database)
 			s.mu.Lock()
-			s.current = id
+			s.current[database] = id
 			s.opening = nil
 			close(opening)
 			s.mu.Unlock()
@@ -131,9 +131,10 @@ func (s *sessions) get(w patience) (uint64, error) {
 
 // open puts an OpOpenSession into the log. It may be sent again: a session that
 // nobody uses expires.
-func (s *sessions) open(w patience) (uint64, error) {
+func (s *sessions) open(w patience, database uint32) (uint64, error) {
 	e := raftlog.Entry{
-		Moment: raftlog.Moment{Time: clock()},
+		Database: database,
+		Moment:   raftlog.Moment{Time: clock()},
 		Operations: []raftlog.Operation{{
 			Kind: raftlog.OpOpenSession, Params: []types.Value{types.TextValue(s.node.cfg.ID)},
 		}},
@@ -151,11 +152,11 @@ func (s *sessions) open(w patience) (uint64, error) {
 }
 
 // expired forgets the session id, unless it was replaced already.
-func (s *sessions) expired(id uint64) {
+func (s *sessions) expired(database uint32, id uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.current == id {
-		s.current = 0
+	if s.current[database] == id {
+		delete(s.current, database)
 	}
 }
 
@@ -163,7 +164,7 @@ func (s *sessions) expired(id uint64) {
 func (s *sessions) keepAliveLoop(ctx context.Context) {
 	for sleep(ctx, s.node.cfg.Timing.KeepAlive) {
 		s.mu.Lock()
-		id := s.current
+		id := s.current[0] // those of other databases expire, so that these can rest
 		s.mu.Unlock()
 		if id == 0 {
 			continue

@@ -486,6 +486,12 @@ func (c *Client) live() (below uint64, live []uint64, active bool) {
 	return (c.next + 1) << 32, slices.Collect(maps.Keys(c.owners)), len(c.active) > 0
 }
 
+// Idle tells that nobody has had locks of late.
+func (c *Client) Idle() bool {
+	_, _, active := c.live()
+	return !active
+}
+
 // Serve answers another node's request.
 func (c *Client) Serve(ctx context.Context, payload []byte) ([]byte, error) {
 	r, err := decodeRequest(payload)

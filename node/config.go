@@ -2,12 +2,14 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 
 	"polyreme/cluster"
 	"polyreme/raftlog"
+	"polyreme/trust"
 )
 
 // Config configures a node.
@@ -21,11 +23,9 @@ type Config struct {
 	AdvertiseSQL  string   // the SQL address as clients dial it; default SQLAddr
 	Join          []string // peer addresses of the cluster to join; none: bootstrap
 	NonVoter      bool
-	// Insecure allows to listen on addresses that other machines can reach,
-	// although nothing is encrypted and nobody is asked for a password.
-	Insecure bool
-	Logger   *slog.Logger
-	Timing   cluster.Timing
+	Security
+	Logger *slog.Logger
+	Timing cluster.Timing
 	// Network is how the node listens and dials; nil is TCP.
 	Network Network
 	// LogSegmentBytes is the size of the raft log's files; 0 is the default.
@@ -78,19 +78,20 @@ func (c *Config) check() error {
 		if *a.addr == "" {
 			*a.addr = a.def
 		}
-		host, _, err := net.SplitHostPort(*a.addr)
-		if err != nil {
+		if _, _, err := net.SplitHostPort(*a.addr); err != nil {
 			return fmt.Errorf("%s %q is not HOST:PORT: %w", a.flag, *a.addr, err)
-		}
-		if !c.Insecure && !isLoopback(host) {
-			return fmt.Errorf("%s %s can be reached from other machines, but connections are neither encrypted nor authenticated: "+
-				"use a loopback address such as 127.0.0.1, or give --insecure on a network you trust", a.flag, *a.addr)
 		}
 	}
 	for _, addr := range c.Join {
 		if _, _, err := net.SplitHostPort(addr); err != nil {
 			return fmt.Errorf("--join %q is not HOST:PORT: %w", addr, err)
 		}
+	}
+	if p := c.Peers; p != (trust.Files{}) && (p.Cert == "" || p.Key == "" || p.CA == "") {
+		return errors.New("give --peer-cert, --peer-key and --peer-ca together")
+	}
+	if c.Insecure && (c.Secure || c.Token != "" || c.Clients != trust.Files{} || c.Peers != trust.Files{}) {
+		return errors.New("--insecure goes with no flag about TLS: leave one out")
 	}
 	if c.Network == nil {
 		c.Network = tcp{}

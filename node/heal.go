@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,9 +12,12 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/raftlog"
+	"polyreme/raftlog/durable"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/trust"
 )
 
 // Healing
@@ -138,11 +140,14 @@ func heal(config Config, damage error) error {
 func findLeader(config Config, members []string) error {
 	ctx, done := context.WithTimeout(context.Background(), leaderLimit)
 	defer done()
-	dial := tcp{}.Dial
-	if config.Network != nil {
-		dial = config.Network.Dial
+	if err := config.check(); err != nil {
+		return err
 	}
-	return cluster.FindLeader(ctx, dial, members)
+	k, err := config.keeper()
+	if err != nil {
+		return err
+	}
+	return cluster.FindLeader(ctx, over(k, config.Network.Dial), members)
 }
 
 // healAlone mends what a directory can without others, and says how; "" where it
@@ -152,12 +157,15 @@ func healAlone(dir string) (how string, err error) {
 	state, logErr := raftlog.Examine(log)
 	recorded, recordErr := snapshot.Recorded(dir)
 	if logErr == nil && recordErr == nil && !recorded && state.First == 1 {
-		for _, suffix := range []string{"-wal", "-shm", sqlite.SumsSuffix, ""} {
-			if err := os.Remove(database + suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		for _, suffix := range []string{"-wal", "-shm", sqlite.SumsSuffix, snapshot.OthersSuffix, ""} {
+			if err := os.RemoveAll(database + suffix); err != nil {
 				return "", err
 			}
 		}
-		return "the database from the log", syncDir(dir)
+		return "the database from the log", durable.SyncDir(dir)
+	}
+	if _, err := os.Stat(databases.OthersDir(dir)); err == nil { // without the log nobody knows what each lacks
+		return "", nil
 	}
 	meta, err := sqlfsm.Inspect(database)
 	if err != nil || len(meta.Configuration.Servers) == 0 {
@@ -203,14 +211,14 @@ func (id *identity) setAside(dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		if name := e.Name(); name != asideDir && name != identityFile && name != "lock" && name != "lost+found" {
+		if name := e.Name(); name != asideDir && name != trust.Dir && name != identityFile && name != "lock" && name != "lost+found" {
 			target := filepath.Join(aside, name)
 			if err := errors.Join(os.RemoveAll(target), os.Rename(filepath.Join(dir, name), target)); err != nil {
 				return fmt.Errorf("set damaged files aside: %w", err)
 			}
 		}
 	}
-	if err := errors.Join(syncDir(aside), syncDir(dir)); err != nil {
+	if err := errors.Join(durable.SyncDir(aside), durable.SyncDir(dir)); err != nil {
 		return err
 	}
 	id.Repair.Aside = false
@@ -235,7 +243,7 @@ func (n *Node) keepMembers(ctx context.Context) {
 		members := n.cluster.Peers()
 		slices.Sort(members)
 		if len(members) > 0 && !slices.Equal(members, kept) {
-			if err := writeDurably(path, []byte(strings.Join(members, "\n")+"\n")); err != nil {
+			if err := durable.WriteFile(path, []byte(strings.Join(members, "\n")+"\n")); err != nil {
 				n.log.Warn("addresses of the members not kept", "err", err)
 			}
 			kept = members

@@ -2,11 +2,15 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"net"
 	"net/http"
 	"net/http/pprof"
+	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -40,6 +44,7 @@ func (n *Node) handler() http.Handler {
 	mux.HandleFunc("GET /status", n.status)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("POST /cluster/join", n.postJoin)
+	mux.HandleFunc("POST /cluster/rotate-ca", n.postRotate)
 	mux.HandleFunc("POST /cluster/leave", n.postLeave)
 	mux.HandleFunc("POST /cluster/transfer-leader", n.postTransfer)
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
@@ -79,7 +84,7 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	if err == nil && sync {
 		err = n.cluster.WaitApplied(ctx, index)
 	}
-	if err == nil && n.store.SchemaVersion() == 0 {
+	if err == nil && n.store.First().SchemaVersion() == 0 {
 		err = errors.New("the node has no data yet")
 	}
 	if err != nil {
@@ -132,16 +137,19 @@ func (n *Node) mayJoin(ctx context.Context, to []string) error {
 	if len(to) == 0 {
 		return errors.New("no address to join: give one with --to PEER_ADDR")
 	}
+	if n.keeper != nil {
+		return errors.New("this node has a CA of its own: start a new one with --join and --token instead")
+	}
 	if len(n.cluster.Servers()) > 1 {
 		return errors.New("this node is already a member of a cluster of several nodes: let it leave first")
 	}
-	reader, err := n.store.Reader(ctx)
+	reader, err := n.store.First().Reader(ctx)
 	if err != nil {
 		return err
 	}
 	defer reader.Release()
 	if reader.Schema > 0 {
-		objects, err := reader.Conn.QueryInt64("SELECT count(*) FROM pg_class WHERE oid >= 16384")
+		objects, err := reader.Conn.QueryInt64("SELECT count(*) FROM (SELECT oid FROM pg_class UNION SELECT oid FROM pg_database UNION SELECT oid FROM pg_authid) WHERE oid >= 16384")
 		if err != nil {
 			return err
 		}
@@ -200,4 +208,29 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(code)
 	w.Write(append(body, '\n'))
+}
+
+// crowd keeps the connections of the HTTP port few: one more than crowdMax ends the oldest.
+type crowd struct {
+	mu    sync.Mutex // guards conns
+	conns []net.Conn
+}
+
+const crowdMax = 64
+
+func (c *crowd) note(conn net.Conn, state http.ConnState) {
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state == http.StateClosed {
+		c.conns = slices.DeleteFunc(c.conns, func(other net.Conn) bool { return other == conn })
+	} else if state == http.StateNew {
+		c.conns = append(c.conns, conn)
+	}
+	if len(c.conns) > crowdMax {
+		c.conns[0].Close()
+		c.conns = c.conns[1:]
+	}
 }

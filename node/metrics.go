@@ -37,7 +37,8 @@ func newMetrics(n *Node) *metrics {
 			prometheus.CounterOpts{Name: "polyreme_" + name, Help: help}, func() float64 { return float64(f()) }))
 	}
 	gauge("applied_index", "The last log index that the database has applied.", func() float64 { return float64(n.store.AppliedIndex()) })
-	gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.SchemaVersion()) })
+	gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
+	gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
 	gauge("connections", "Open client connections.", func() float64 { return float64(n.sql.Connections()) })
 	gauge("leader", "1 when this node leads the cluster.", func() float64 {
 		if n.cluster.IsLeader() {
@@ -45,7 +46,7 @@ func newMetrics(n *Node) *metrics {
 		}
 		return 0
 	})
-	counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.Stats().Scrubbed })
+	counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.First().Stats().Scrubbed })
 	counter("heals_total", "How often damaged data of this node were replaced.", n.identity.heals)
 	stats := func() *cluster.Stats { return n.cluster.Stats() }
 	counter("proposals_total", "Log entries proposed by this node's clients.", func() uint64 { return stats().Proposals.Load() })

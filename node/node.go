@@ -16,29 +16,30 @@ import (
 	"time"
 
 	"polyreme/cluster"
-	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/replay"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/notify"
+	"polyreme/raftlog/durable"
 	"polyreme/session"
+	"polyreme/session/database"
+	"polyreme/session/login"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/trust"
 )
 
 const (
-	joinProbe     = 3 * time.Second  // for one address of --join to answer
-	drainLimit    = 15 * time.Second // for statements to finish at a stop
-	releaseLimit  = 2 * time.Second  // for advisory locks to be released at a stop
-	handOverLimit = 5 * time.Second  // for the leadership to move at a stop
-	brokenLimit   = time.Second      // for statements to finish on a node that cannot go on
-	signalLimit   = 2 * time.Second  // for the other nodes to say whether they have a session
-	cancelMethod  = 200              // of the peer port: a CancelRequest for another node
-	signalMethod  = 201              // of the peer port: a signal for a session of another node
-	xactMethod    = 210              // of the peer port: whether a transaction is in progress
+	joinProbe       = 3 * time.Second  // for one address of --join to answer
+	drainLimit      = 15 * time.Second // for statements to finish at a stop
+	releaseLimit    = 2 * time.Second  // for advisory locks to be released at a stop
+	handOverLimit   = 5 * time.Second  // for the leadership to move at a stop
+	brokenLimit     = time.Second      // for statements to finish on a node that cannot go on
+	cancelMethod    = 200              // of the peer port: a CancelRequest for another node
+	authorityMethod = 220              // of the peer port: the roots of the cluster, at a rotation
 )
 
 // Node is a running server.
@@ -52,12 +53,13 @@ type Node struct {
 	ports ports
 
 	snapshots *snapshot.Store
-	store     *sqlfsm.Store
+	store     *databases.Machine
 	raftLog   *raftlog.Store
 	cluster   *cluster.Node
-	listeners *notify.Hub
-	locks     atomic.Pointer[locks.Client] // nil until the node serves
 	sessions  *session.Manager
+	keeper    *trust.Keeper // nil without TLS
+	gate      *login.Gate
+	serves    atomic.Bool
 	sql       *pgwire.Server
 	http      *http.Server
 	metrics   *metrics
@@ -126,7 +128,7 @@ func Open(config Config) (*Node, error) {
 }
 
 func (n *Node) open() error {
-	steps := []func() error{n.planFiles, n.listen, n.openDir, n.openData, n.openCluster, n.serve}
+	steps := []func() error{n.planFiles, n.listen, n.openDir, n.openData, n.openCluster, n.openServers, n.serve}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
@@ -174,6 +176,9 @@ func (n *Node) openDir() error {
 		if err := checkEmpty(dir); err != nil {
 			return err
 		}
+		if err := n.secure(); err != nil {
+			return err
+		}
 		if err := n.probe(n.config.Join); err != nil {
 			return err
 		}
@@ -191,7 +196,7 @@ func (n *Node) openDir() error {
 		n.identity = newIdentity(n.config.Join)
 		return n.identity.save(dir)
 	}
-	return n.identity.setAside(dir)
+	return errors.Join(n.secure(), n.identity.setAside(dir))
 }
 
 // checkEmpty refuses to put a new node into a directory of something else.
@@ -204,7 +209,7 @@ func checkEmpty(dir string) error {
 		return fmt.Errorf("read data directory: %w", err)
 	}
 	for _, e := range entries {
-		if e.Name() != "lock" && e.Name() != "lost+found" {
+		if e.Name() != "lock" && e.Name() != trust.Dir && e.Name() != "lost+found" {
 			return fmt.Errorf("data directory %s holds other files (%s) but no node: choose an empty directory with --data", dir, e.Name())
 		}
 	}
@@ -219,7 +224,7 @@ func (n *Node) probe(join []string) error {
 	var failures []string
 	for _, addr := range join {
 		ctx, done := context.WithTimeout(context.Background(), joinProbe)
-		err := cluster.Probe(ctx, n.dialOther, addr)
+		err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr)
 		done()
 		if err == nil {
 			return nil
@@ -257,11 +262,11 @@ func (n *Node) openData() error {
 	if err != nil {
 		return err
 	}
-	n.listeners = notify.NewHub()
-	n.store, err = sqlfsm.Open(sqlfsm.Config{
-		Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows,
-		Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
-		Readers: n.clients, OnNotify: n.listeners.Deliver, OnReplaced: n.listeners.Replaced, OnReleased: n.released,
+	n.store, err = databases.Open(func() sqlfsm.Config {
+		return sqlfsm.Config{
+			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients,
+			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
+		}
 	})
 	if err != nil {
 		return err
@@ -282,7 +287,7 @@ func (n *Node) openData() error {
 	if err := n.raftLog.DropBelow(snapshotIndex); err != nil {
 		return err
 	}
-	return n.raftLog.CheckReaches(n.store.AppliedIndex(), snapshotIndex)
+	return n.raftLog.CheckReaches(n.store.First().AppliedIndex(), snapshotIndex)
 }
 
 // openCluster starts raft.
@@ -291,14 +296,14 @@ func (n *Node) openCluster() error {
 	if name == "" {
 		name, _ = os.Hostname()
 	}
-	machine := cluster.FSM(n.store.FSM())
+	machine := cluster.FSM(n.store)
 	if n.config.StateMachine != nil {
 		machine = n.config.StateMachine(machine)
 	}
 	var err error
 	n.cluster, err = cluster.Open(cluster.Config{
 		ID: n.identity.ID, Cluster: n.identity.Cluster, Seeds: n.config.Join, Knows: n.config.Knows, Logger: n.log,
-		Listener: n.ports.peer, Dial: n.config.Network.Dial,
+		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial),
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
 		About: cluster.About{
 			Name: name, Version: Version, Note: n.identity.note(),
@@ -307,14 +312,14 @@ func (n *Node) openCluster() error {
 		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrade: n.upgrade, OnFatal: n.fatal, Holders: n.store.AdvisoryNodes},
+		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrade: n.upgrade, OnFatal: n.fatal, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
 	})
 	return err
 }
 
 // genesis returns the first entry of the log, unless the database has it.
 func (n *Node) genesis() *raftlog.Entry {
-	if n.store.SchemaVersion() != 0 {
+	if n.store.First().SchemaVersion() != 0 {
 		return nil
 	}
 	return replay.Genesis(time.Now())
@@ -326,7 +331,7 @@ func (n *Node) upgrade(ctx context.Context) (*raftlog.Entry, error) {
 	if n.store.Version() < syscat.Version {
 		return nil, nil
 	}
-	reader, err := n.store.Reader(ctx)
+	reader, err := n.store.First().Reader(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -334,27 +339,32 @@ func (n *Node) upgrade(ctx context.Context) (*raftlog.Entry, error) {
 	return replay.Upgrade(reader.Conn, time.Now())
 }
 
+// openServers makes what serves clients.
+func (n *Node) openServers() error {
+	n.sessions = session.NewManager(session.Config{
+		Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log}), Gate: n.gate, Release: Version,
+		Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
+	})
+	config := pgwire.Config{
+		Sessions: n.sessions, Admit: n.sessions.Admit, Logger: n.log, CancelElsewhere: n.cancelElsewhere,
+		ConnectionsMax: n.clients, StrangersMax: strangersMax,
+	}
+	if n.keeper != nil {
+		config.TLS = n.clientTLS
+		n.cluster.Handle(authorityMethod, n.takeAuthority)
+	}
+	n.sql = pgwire.NewServer(config)
+	n.cluster.Handle(cancelMethod, n.cancelHere)
+	n.http = &http.Server{
+		Handler: http.NewCrossOriginProtection().Handler(n.guarded(n.handler())), ConnState: new(crowd).note,
+		ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 8 << 10, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
+	}
+	n.serves.Store(true)
+	return nil
+}
+
 // serve starts the SQL and HTTP servers, and the join if there is one to do.
 func (n *Node) serve() error {
-	claims := locks.NewClient(lockPeers{n.cluster, n.store})
-	n.cluster.Handle(lockMethod, claims.Serve)
-	n.cluster.HandleNow(lockMethod, grantNow(claims))
-	n.locks.Store(claims)
-	n.sessions = session.NewManager(session.Config{
-		Log: n.cluster, Store: n.store, Locks: claims, Logger: n.log, Listeners: n.listeners,
-		Node: n.identity.ID, AskXact: n.askXact, Leads: n.cluster.IsLeader, SignalElsewhere: n.signalElsewhere,
-		Release: Version, Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
-	})
-	n.sessions.Start()
-	n.listeners.Relay(n.cluster.PushCommit)
-	n.sql = pgwire.NewServer(pgwire.Config{
-		Sessions: n.sessions, Logger: n.log, CancelElsewhere: n.cancelElsewhere,
-		ConnectionsMax: n.clients, StrangersMax: strangersMax,
-	})
-	n.cluster.Handle(cancelMethod, n.cancelHere)
-	n.cluster.Handle(signalMethod, n.signalHere)
-	n.cluster.Handle(xactMethod, n.answerXact)
-	n.http = &http.Server{Handler: n.handler(), ReadHeaderTimeout: 10 * time.Second}
 	n.running.Add(2)
 	go func() {
 		defer n.running.Done()
@@ -370,11 +380,9 @@ func (n *Node) serve() error {
 	}()
 	ctx, stop := context.WithCancel(context.Background())
 	n.stopWork = stop
-	n.running.Add(1)
-	go func() {
-		defer n.running.Done()
-		claims.Run(ctx)
-	}()
+	if n.keeper != nil && len(n.identity.Joining) == 0 {
+		n.running.Go(func() { n.setPassword(ctx) })
+	}
 	n.running.Go(func() { n.watchRemoval(ctx) })
 	n.running.Go(func() { n.keepMembers(ctx) })
 	n.running.Go(func() { n.tellSkipped(ctx) })
@@ -488,9 +496,7 @@ func (n *Node) releaseLocks(limit time.Duration) {
 	if n.sessions != nil {
 		n.sessions.Close(ctx)
 	}
-	if claims := n.locks.Load(); claims != nil {
-		claims.Leave(ctx)
-	}
+
 	if n.stopWork != nil {
 		n.stopWork()
 	}
@@ -514,7 +520,7 @@ func (n *Node) resign() {
 func (n *Node) Failed() <-chan error { return n.end.failed }
 
 // Store returns the database of the node, for tests that compare nodes.
-func (n *Node) Store() *sqlfsm.Store { return n.store }
+func (n *Node) Store() *databases.Machine { return n.store }
 
 func (n *Node) close() error {
 	var errs []error
@@ -555,5 +561,5 @@ func wipe(dir string) error {
 			return fmt.Errorf("clear data directory: %w", err)
 		}
 	}
-	return syncDir(dir)
+	return durable.SyncDir(dir)
 }

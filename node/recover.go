@@ -11,6 +11,7 @@ import (
 
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
 )
 
 const (
@@ -47,8 +48,11 @@ func openStopped(dir string) (*stoppedNode, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, errors.Join(err, n.close())
 	}
-	n.applied = raftlog.Index(meta.Index)
+
 	if n.log, err = raftlog.OpenStore(raftlog.StoreConfig{Dir: filepath.Join(dir, logDir)}); err != nil {
+		return nil, errors.Join(err, n.close())
+	}
+	if n.applied, err = databases.Applied(dir, raftlog.Index(meta.Index), n.log); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	return n, nil
@@ -165,7 +169,7 @@ func (n *Node) proposeSkipped(ctx context.Context) error {
 	if err := n.store.WaitApplied(ctx, index); err != nil {
 		return err
 	}
-	e, err := n.store.CheckSkipped(ctx)
+	e, err := n.store.First().CheckSkipped(ctx)
 	if err != nil || e == nil {
 		return err
 	}

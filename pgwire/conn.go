@@ -32,7 +32,6 @@ type conn struct {
 	session Session
 	pid     uint32
 	secret  []byte
-	first   *startup
 
 	skipToSync bool
 	inMessage  bool // a message is being handled
@@ -65,7 +64,7 @@ type messages struct {
 }
 
 func newConn(s *Server, c net.Conn, first *startup) *conn {
-	n := &conn{server: s, net: c, first: first, secret: newSecret(first.minor)}
+	n := &conn{server: s, net: c, secret: newSecret(first.minor)}
 	n.frames = newFrameReader(c, n.beforeBlock, n.interrupted)
 	n.reply = Reply{conn: n, filling: -1}
 	n.ctx, n.cancel = context.WithCancelCause(s.ctx)
@@ -76,9 +75,9 @@ func newConn(s *Server, c net.Conn, first *startup) *conn {
 var errFatal = errors.New("connection ended by a fatal error")
 
 // serve runs the connection to its end.
-func (c *conn) serve() {
+func (c *conn) serve(start Startup) {
 	defer func() { c.cancel(nil) }()
-	if err := c.open(); err != nil {
+	if err := c.open(start); err != nil {
 		c.server.refuse(c.net, err)
 		return
 	}
@@ -98,17 +97,9 @@ func (c *conn) serve() {
 }
 
 // open makes the session and completes startup.
-func (c *conn) open() error {
-	s := Startup{User: c.first.parameters["user"], Database: c.first.parameters["database"], Parameters: c.first.parameters, PID: c.pid, Wake: c.wake, Terminate: c.terminate, Cancel: func() { c.cancelStatement(ErrCanceledByUser) }}
-	if s.Database == "" {
-		s.Database = s.User
-	}
-	if a := c.net.RemoteAddr(); a != nil {
-		s.RemoteAddr = a.String()
-	}
-	delete(s.Parameters, "user")
-	delete(s.Parameters, "database")
-	c.reply.out = appendStartupAnswer(c.reply.out, c.first)
+func (c *conn) open(s Startup) error {
+	s.PID, s.Wake, s.Terminate, s.Cancel = c.pid, c.wake, c.terminate, func() { c.cancelStatement(ErrCanceledByUser) }
+	c.reply.out = append(c.reply.out, 'R', 0, 0, 0, 8, 0, 0, 0, 0) // AuthenticationOk
 	ctx, done := context.WithTimeout(c.ctx, c.server.config.StartupTimeout)
 	defer done()
 	session, err := c.server.config.Sessions.NewSession(ctx, s, &c.reply)
@@ -116,7 +107,6 @@ func (c *conn) open() error {
 		return err
 	}
 	c.session = session
-	c.first = nil
 	c.reply.out = appendBackendKeyData(c.reply.out, c.pid, c.secret)
 	c.reply.readyForQuery(session.TxStatus())
 	c.ready = true

@@ -4,10 +4,12 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -33,6 +35,10 @@ const (
 type Config struct {
 	Sessions Sessions
 	Logger   *slog.Logger
+	// TLS makes the configuration of a connection, with one certificate; nil refuses to encrypt.
+	TLS func() *tls.Config
+	// Admit has a client prove who it is, and returns its role; nil admits all.
+	Admit func(context.Context, *Candidate) (uint32, error)
 	// CancelElsewhere is called for a cancel request whose connection is not
 	// on this node. It may be nil.
 	CancelElsewhere func(ctx context.Context, pid uint32, secret []byte)
@@ -53,7 +59,7 @@ type Server struct {
 
 	mu        sync.Mutex // guards the fields below
 	conns     map[uint32]*conn
-	starting  int
+	starting  []stranger // the oldest first
 	listeners map[net.Listener]struct{}
 	draining  bool
 	retired   *pgerr.Error   // why nobody is served any more, nil while clients are
@@ -118,13 +124,19 @@ func (s *Server) Serve(l net.Listener) error {
 // begin starts the goroutine of one connection, unless there are too many.
 func (s *Server) begin(c net.Conn) {
 	s.mu.Lock()
-	refused := s.draining || s.starting >= s.config.StrangersMax+s.config.ConnectionsMax-len(s.conns)
+	full := len(s.starting) >= s.config.StrangersMax+s.config.ConnectionsMax-len(s.conns)
+	if full && time.Since(s.starting[0].since) > strangerTime {
+		s.starting[0].Close()
+		s.starting, full = s.starting[1:], false
+	}
+	refused := s.draining || full
 	if !refused {
-		s.starting++
+		s.starting = append(s.starting, stranger{c, time.Now()})
 		s.running.Add(1)
 	}
 	s.mu.Unlock()
 	if refused {
+		s.refuse(c, errTooMany)
 		c.Close()
 		return
 	}
@@ -141,27 +153,51 @@ func (s *Server) begin(c net.Conn) {
 // start carries a connection through startup and serves it.
 func (s *Server) start(netConn net.Conn) {
 	netConn.SetDeadline(time.Now().Add(s.config.StartupTimeout))
-	first, err := readStartup(netConn)
+	who := &Candidate{conn: netConn}
+	defer func() { who.conn.Close() }()
+	first, err := s.greet(who)
 	s.mu.Lock()
-	s.starting--
+	s.starting = slices.DeleteFunc(s.starting, func(o stranger) bool { return o.Conn == netConn })
 	s.mu.Unlock()
 	if err != nil {
-		s.refuse(netConn, err)
+		s.refuse(who.conn, err)
 		return
 	}
 	if first.cancel != nil {
 		s.cancel(first.cancel)
 		return
 	}
-	c := newConn(s, netConn, first)
+	c := newConn(s, who.conn, first)
 	if err := s.register(c); err != nil {
-		s.refuse(netConn, err)
+		s.refuse(who.conn, err)
 		return
 	}
 	defer s.unregister(c)
-	netConn.SetReadDeadline(time.Time{})
-	c.serve()
+	netConn.SetDeadline(time.Time{})
+	c.serve(who.Startup)
 }
+
+func (s *Server) greet(who *Candidate) (first *startup, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			s.config.Logger.Error("panic at the start of a connection", "panic", p)
+			err = errFatal
+		}
+	}()
+	if first, err = readStartup(who, s.config.TLS); err == nil && first.cancel == nil {
+		err = s.admit(who, first)
+	}
+	return first, err
+}
+
+// stranger is a connection whose client is not admitted yet.
+type stranger struct {
+	net.Conn
+	since time.Time
+}
+
+// strangerTime is how long one is safe from having to make room for the next.
+const strangerTime = time.Second
 
 // refuse tells a client why it is not served, when the reason is one to tell.
 func (s *Server) refuse(c net.Conn, err error) {
@@ -178,6 +214,8 @@ func (s *Server) refuse(c net.Conn, err error) {
 	c.Write(appendError(nil, 'E', e, nil))
 }
 
+var errTooMany = pgerr.New(pgerr.TooManyConnections, "sorry, too many clients already")
+
 func (s *Server) register(c *conn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -188,7 +226,7 @@ func (s *Server) register(c *conn) error {
 		return s.retired
 	}
 	if len(s.conns) >= s.config.ConnectionsMax {
-		return pgerr.New(pgerr.TooManyConnections, "sorry, too many clients already")
+		return errTooMany
 	}
 	for {
 		var b [4]byte
@@ -256,7 +294,7 @@ func (s *Server) watchClients() {
 		}
 		s.mu.Unlock()
 		for _, c := range busy {
-			if c.longRunning() && peerClosed(c.net) {
+			if c.longRunning() && peerClosed(socket(c.net)) {
 				c.cancelStatement(errClientGone)
 			}
 		}
@@ -287,6 +325,9 @@ func (s *Server) Shutdown(ctx context.Context) {
 	}
 	for _, c := range s.conns {
 		c.drain()
+	}
+	for _, c := range s.starting {
+		c.Close()
 	}
 	s.mu.Unlock()
 	if first {

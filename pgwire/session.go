@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"context"
+	"crypto/tls"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -60,6 +61,8 @@ type Startup struct {
 	Parameters map[string]string // the others: application_name, options, …
 	PID        uint32            // the number that CancelRequest and pg_backend_pid use
 	RemoteAddr string
+	Role       uint32               // as which it was admitted
+	TLS        *tls.ConnectionState // nil without
 
 	// Wake makes the connection call Deliver as soon as the client is idle. Any
 	// goroutine may call it; it does not wait.

@@ -3,6 +3,7 @@ package pgwire
 import (
 	"bytes"
 	"crypto/rand"
+	"crypto/tls"
 	"encoding/binary"
 	"io"
 	"net"
@@ -42,17 +43,32 @@ type cancelRequest struct {
 // readStartup reads up to and including the StartupMessage or CancelRequest.
 // It reads exactly the bytes of each message and not one more, so that
 // nothing sent ahead of an encryption handshake could be taken for its
-// content. Requests to encrypt are answered 'N'.
-func readStartup(c net.Conn) (*startup, error) {
-	for range encryptTriesMax {
-		body, err := readStartupPacket(c)
+// content. Requests to encrypt are answered 'N' where there is no TLS.
+func readStartup(c *Candidate, config func() *tls.Config) (*startup, error) {
+	for try := range encryptTriesMax {
+		var head [4]byte
+		if _, err := io.ReadFull(c.conn, head[:]); err != nil {
+			return nil, err
+		}
+		if try == 0 && head[0] == tlsHandshake && config != nil {
+			if err := c.encrypt(config(), head[:]); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		body, err := readStartupPacket(c.conn, head)
 		if err != nil {
 			return nil, err
 		}
 		code := binary.BigEndian.Uint32(body)
 		switch code {
 		case sslRequestCode, gssRequestCode:
-			if _, err := c.Write([]byte{'N'}); err != nil {
+			if code == gssRequestCode || config == nil || c.TLS != nil {
+				_, err = c.conn.Write([]byte{'N'})
+			} else if _, err = c.conn.Write([]byte{'S'}); err == nil {
+				err = c.encrypt(config(), nil)
+			}
+			if err != nil {
 				return nil, err
 			}
 		case cancelRequestCode:
@@ -70,11 +86,7 @@ func readStartup(c net.Conn) (*startup, error) {
 	return nil, protocolError("too many requests to encrypt the connection")
 }
 
-func readStartupPacket(c net.Conn) ([]byte, error) {
-	var head [4]byte
-	if _, err := io.ReadFull(c, head[:]); err != nil {
-		return nil, err
-	}
+func readStartupPacket(c net.Conn, head [4]byte) ([]byte, error) {
 	length := int(int32(binary.BigEndian.Uint32(head[:])))
 	if length < 8 || length > startupBytesMax {
 		return nil, protocolError("invalid length of startup packet")
@@ -136,19 +148,15 @@ func protocolError(message string) error {
 	return &pgerr.Error{Severity: "FATAL", Code: pgerr.ProtocolViolation, Message: message}
 }
 
-// appendStartupAnswer writes all that precedes the session's own parameters.
-func appendStartupAnswer(dst []byte, s *startup) []byte {
-	if s.negotiate {
-		var at int
-		dst, at = open(dst, 'v')
-		dst = binary.BigEndian.AppendUint32(dst, uint32(protocolMajor<<16|s.minor))
-		dst = binary.BigEndian.AppendUint32(dst, uint32(len(s.unknownOptions)))
-		for _, o := range s.unknownOptions {
-			dst = appendString(dst, o)
-		}
-		dst = closeMessage(dst, at)
+// appendNegotiation tells a client what we speak of what it has asked for.
+func appendNegotiation(dst []byte, s *startup) []byte {
+	dst, at := open(dst, 'v')
+	dst = binary.BigEndian.AppendUint32(dst, uint32(protocolMajor<<16|s.minor))
+	dst = binary.BigEndian.AppendUint32(dst, uint32(len(s.unknownOptions)))
+	for _, o := range s.unknownOptions {
+		dst = appendString(dst, o)
 	}
-	return append(dst, 'R', 0, 0, 0, 8, 0, 0, 0, 0) // AuthenticationOk
+	return closeMessage(dst, at)
 }
 
 func appendBackendKeyData(dst []byte, pid uint32, secret []byte) []byte {

@@ -42,7 +42,7 @@ func (d *Decoder) Entry(b []byte, e *Entry) error {
 		return corrupt("version or flags of an entry")
 	}
 	*e = Entry{Settings: e.Settings[:0], Dependencies: e.Dependencies[:0], Operations: e.Operations, Drawn: e.Drawn[:0]}
-	e.ChangesSchema, e.Rehearsed = flags&entryChangesSchema != 0, flags&entryRehearsed != 0
+	e.ChangesSchema, e.Rehearsed, e.Shares = flags&entryChangesSchema != 0, flags&entryRehearsed != 0, flags&entryShares != 0
 	if flags&entryHasRequest != 0 {
 		e.Request.Session = r.uvarint()
 		lane := r.uvarint()
@@ -88,7 +88,7 @@ func (d *Decoder) Entry(b []byte, e *Entry) error {
 // brought reads what an entry brings of its session and of where it ran.
 func (d *Decoder) brought(r *reader, flags uint64, e *Entry) {
 	if flags&entryHasDatabase != 0 {
-		e.Database = d.intern(r.bytes())
+		e.Database = r.oid()
 	}
 	if flags&entryHasSnapshot != 0 {
 		e.Snapshot = Index(r.uvarint())
@@ -317,4 +317,29 @@ func (r *reader) value() types.Value {
 		r.fail("value kind")
 	}
 	return types.Value{}
+}
+
+// Address is as much of an entry as tells where it goes.
+type Address struct {
+	Database  uint32
+	Shares    bool
+	Requested bool // it has a request id
+}
+
+// AddressOf reads the head of an encoded entry. One that cannot be read is the first database's to refuse.
+func AddressOf(b []byte) Address {
+	r := reader{b: b}
+	r.byte()
+	flags := r.uvarint()
+	a := Address{Shares: flags&entryShares != 0, Requested: flags&entryHasRequest != 0}
+	if flags&entryHasDatabase != 0 {
+		for i := 0; i < 3 && a.Requested; i++ { // session, lane, sequence
+			r.uvarint()
+		}
+		a.Database = r.oid()
+	}
+	if r.err != nil {
+		return Address{}
+	}
+	return a
 }

@@ -22,6 +22,7 @@ const (
 	entryHasSender
 	entryHasXact
 
+	entryShares
 	entryFlagsEnd
 )
 
@@ -65,7 +66,7 @@ func AppendEntry(dst []byte, e *Entry) []byte { return appendEntry(dst, Newest, 
 
 func appendEntry(dst []byte, version Version, e *Entry) []byte {
 	flags := bitIf(e.ChangesSchema, entryChangesSchema) | bitIf(!e.Request.IsZero(), entryHasRequest) |
-		bitIf(e.Rehearsed, entryRehearsed) | bitIf(e.Database != "", entryHasDatabase) |
+		bitIf(e.Rehearsed, entryRehearsed) | bitIf(e.Database != 0, entryHasDatabase) | bitIf(e.Shares, entryShares) |
 		bitIf(e.Snapshot != 0, entryHasSnapshot) | bitIf(e.Owner != "", entryHasOwner) |
 		bitIf(len(e.Drawn) > 0, entryHasDrawn) | bitIf(len(e.Values) > 0, entryHasValues) |
 		bitIf(e.Sender != 0, entryHasSender) | bitIf(e.Xact != 0, entryHasXact)
@@ -103,7 +104,7 @@ const VerbFirst = len("INSERT")
 // appendBrought appends what an entry brings of its session and of where it ran.
 func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 	if flags&entryHasDatabase != 0 {
-		dst = appendString(dst, e.Database)
+		dst = binary.AppendUvarint(dst, uint64(e.Database))
 	}
 	if flags&entryHasSnapshot != 0 {
 		dst = binary.AppendUvarint(dst, uint64(e.Snapshot))
@@ -196,7 +197,7 @@ const (
 
 // entrySizeMax returns a close upper bound of the length of e's encoding.
 func entrySizeMax(e *Entry) int {
-	n := entryHeaderBytes + len(e.Dependencies)*15 + len(e.Owner) + len(e.Database) + 16*len(e.Drawn)
+	n := entryHeaderBytes + len(e.Dependencies)*15 + len(e.Owner) + binary.MaxVarintLen32 + 16*len(e.Drawn)
 	for i := range e.Settings {
 		n += 10 + len(e.Settings[i].Name) + len(e.Settings[i].Value)
 	}

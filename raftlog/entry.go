@@ -58,6 +58,12 @@ type Dependency struct {
 	Version  SchemaVersion
 }
 
+// Relations that stand for more than a table.
+const (
+	SharedRelation    = 2 // what all databases share: roles, databases, settings
+	AuthorityRelation = 3 // who may do what
+)
+
 // OpKind is what an Operation does.
 type OpKind uint8
 
@@ -152,7 +158,8 @@ type Cost struct {
 // Entry is one transaction or control command, as the log carries it.
 type Entry struct {
 	Request       RequestID
-	Database      string // that it is for; "" is the one that every cluster has
+	Database      uint32 // OID of the one that it is for; 0 is the first, which every cluster has
+	Shares        bool   // it changes what all databases share, and is alone in its batch
 	Moment        Moment
 	Settings      []Setting // sorted by name, non-default, only those results depend on
 	Dependencies  []Dependency

@@ -79,7 +79,7 @@ func sampleEntries() map[string]*Entry {
 			Sender: math.MaxUint32, Drawn: []Draw{{16400, 1 << 62}, {16402, -7}}, LastDrawn: 16402,
 			Values: map[uint32][]int64{16400: {1, 2, 3, 9, 10, 40}, 3: {-5, -10}, 4: {5, 5, 5}, 5: {7}},
 		},
-		"database": {Database: "shop", Request: RequestID{Session: 5, Sequence: 1}},
+		"database": {Database: 16384, Request: RequestID{Session: 5, Sequence: 1}},
 		"steps": {
 			ChangesSchema: true,
 			Operations: []Operation{
@@ -189,7 +189,7 @@ func TestGolden(t *testing.T) {
 	}
 	for name, e := range sampleEntries() {
 		for version, file := range map[Version]string{Version1: "entry-", Version2: "entry2-", Version3: "entry3-", Version4: "entry4-"} {
-			if version == Version1 && e.Database != "" {
+			if version == Version1 && e.Database != 0 {
 				continue // it has no databases
 			}
 			if (name == "rows") != (version == Version3) || (name == "limited") != (version == Version4) {

@@ -98,7 +98,7 @@ func skippedBatch(data []byte) []byte {
 			e = Entry{}
 		}
 		entries[i] = EncodeEntryAs(Version1, &Entry{ // on every node, whatever it knows
-			Request: e.Request, Moment: e.Moment,
+			Request: e.Request, Database: e.Database, Moment: e.Moment,
 			Operations: []Operation{{Kind: OpSkipped, Params: []types.Value{digest}}},
 		})
 	}

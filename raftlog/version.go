@@ -21,7 +21,7 @@ const (
 
 	Version4 // operations have a limit of steps
 
-	Version5 // prepared transactions, large objects
+	Version5 // prepared transactions, large objects, several databases, roles
 
 	Newest = Version5 // that this release knows
 )

@@ -2,20 +2,16 @@ package session
 
 import (
 	"context"
-	"net"
-	"strconv"
+	"math"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
-	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 )
 
 // activity is what a session lets others see of itself, in PostgreSQL's words.
@@ -89,50 +85,6 @@ func (a *activity) waitsFor(event string) (done func()) {
 	return func() { a.lock.Store(nil) }
 }
 
-// listActivity has a row for each session of this node.
-func (s *functions) listActivity(args []types.Value) []builtin.Row {
-	m, pid := s.manager, args[0]
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	rows := make([]builtin.Row, 0, len(m.sessions))
-	for other := range m.sessions {
-		if pid.IsNull() || pid.Int64() == int64(other.start.PID) {
-			rows = append(rows, other.activityRow())
-		}
-	}
-	return rows
-}
-
-// activityRow makes the session's row of pg_stat_get_activity(). Any goroutine may call it.
-func (s *Session) activityRow() builtin.Row {
-	row := builtin.Row{
-		"datid": types.IntValue(postgresDatabase), "pid": types.IntValue(int64(s.start.PID)),
-		"usesysid": types.IntValue(int64(catalog.BootstrapUserOID)), "backend_start": types.IntValue(raftlog.Microseconds(s.began)),
-		"backend_type": types.TextValue("client backend"),
-		"ssl":          types.BoolValue(false), "gss_auth": types.BoolValue(false), "gss_enc": types.BoolValue(false),
-	}
-	if host, port, err := net.SplitHostPort(s.start.RemoteAddr); err == nil {
-		n, _ := strconv.Atoi(port)
-		row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(n))
-	}
-	a := &s.activity
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	application, _ := a.settings.Get("application_name")
-	row["application_name"], row["state"], row["query"] = types.TextValue(application), types.TextValue(a.state), types.TextValue(a.query)
-	for column, moment := range map[string]int64{"xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange} {
-		if moment != 0 {
-			row[column] = types.IntValue(moment)
-		}
-	}
-	if w := a.lock.Load(); w != nil {
-		row["wait_event_type"], row["wait_event"] = types.TextValue("Lock"), types.TextValue(w.event)
-	} else if a.state != "active" {
-		row["wait_event_type"], row["wait_event"] = types.TextValue("Client"), types.TextValue("ClientRead")
-	}
-	return row
-}
-
 // byPID returns the session with a PID, nil if it is not on this node.
 func (m *Manager) byPID(pid int64) *Session {
 	m.mu.Lock()
@@ -173,11 +125,6 @@ func (m *Manager) Signal(pid int64, signal Signal) bool {
 	return true
 }
 
-// signal gives a signal to a session of any node.
-func (m *Manager) signal(ctx context.Context, pid int64, signal Signal) bool {
-	return m.Signal(pid, signal) || m.config.SignalElsewhere != nil && m.config.SignalElsewhere(ctx, pid, signal)
-}
-
 // callSignal is pg_cancel_backend and pg_terminate_backend.
 func (s *functions) callSignal(function string, args []types.Value) (types.Value, error) {
 	ctx, pid, signal, timeout := s.client.Running(), args[0].Int64(), SignalCancel, int64(0)
@@ -187,39 +134,21 @@ func (s *functions) callSignal(function string, args []types.Value) (types.Value
 	if timeout < 0 {
 		return types.Value{}, pgerr.New(pgerr.NumericValueOutOfRange, `"timeout" must not be negative`)
 	}
-	if !s.manager.signal(ctx, pid, signal) {
+	if found, err := send(ctx, (*Session)(s), pid, signal); err != nil {
+		return types.Value{}, err
+	} else if !found {
 		s.warnings = append(s.warnings, warning(pgerr.Warning, "PID %d is not a PostgreSQL backend process", pid))
 		return types.BoolValue(false), nil
 	}
 	if timeout == 0 || pid == int64(s.start.PID) {
 		return types.BoolValue(true), nil
 	}
-	gone, err := s.manager.waitGone(ctx, pid, timeout)
+	gone, err := await(ctx, time.Duration(min(timeout, math.MaxInt32))*time.Millisecond, func() bool { return !s.manager.signal(ctx, pid, SignalNone) })
 	if err == nil && !gone {
 		s.warnings = append(s.warnings,
 			warning(pgerr.Warning, "backend with PID %d did not terminate within %d milliseconds", pid, timeout))
 	}
 	return types.BoolValue(gone), err
-}
-
-// goneLook is how often waitGone looks, as PostgreSQL does.
-const goneLook = 100 * time.Millisecond
-
-// waitGone waits, up to so many milliseconds, until no session has a PID.
-func (m *Manager) waitGone(ctx context.Context, pid, limit int64) (bool, error) {
-	look := time.NewTicker(goneLook)
-	defer look.Stop()
-	for began := time.Now(); m.signal(ctx, pid, SignalNone); {
-		if time.Since(began).Milliseconds() >= limit {
-			return false, nil
-		}
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return false, context.Cause(ctx)
-		}
-	}
-	return true, nil
 }
 
 const (

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,12 +25,15 @@ import (
 type calls struct {
 	compiled map[functionKey]*compiled
 	system   map[string]*plpgsql.Statement // of built-in functions, by their texts
+	plain    [2]*settings.State            // the last that these had, before and after their search path
 	objects  largeobject.Descriptors
-	reply    *pgwire.Reply // to the statement that runs
-	depth    int           // of the functions that run
-	triggers int           // among them
-	within   int           // subtransactions that they have open
-	atomic   bool          // the innermost cannot end the transaction
+	reply    *pgwire.Reply      // to the statement that runs
+	depth    int                // of the functions that run
+	triggers int                // among them
+	definers int                // among them, with SECURITY DEFINER
+	acting   [2]*settings.State // outside and inside the last of these
+	within   int                // subtransactions that they have open
+	atomic   bool               // the innermost cannot end the transaction
 }
 
 // functionKey says what a function is compiled for.
@@ -153,7 +157,11 @@ func (h *functionHost) invoke(ctx context.Context, f *compiled, args []types.Val
 
 // RunRowwise implements txn.Host.
 func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
-	return rowwise.Run(ctx, h.client.Tx(), p, h.callTrigger)
+	result, err := rowwise.Run(ctx, h.client.Tx(), p, h.callTrigger)
+	if e, ok := errors.AsType[*pgerr.Error](err); ok && e.Detail != "" {
+		err = p.Plan.Discreet(p.Plan.Catalog, e)
+	}
+	return result, err
 }
 
 // callTrigger is a rowwise.Caller.
@@ -190,6 +198,9 @@ func errNoFunction(oid uint32) error {
 
 // configured runs a function under the settings of its SET clauses.
 func (h *functionHost) configured(f *compiled, run func() error) error {
+	if f.declared.Definer {
+		defer h.actAs(f.declared.Owner)()
+	}
 	if len(f.declared.Config) > 0 {
 		restore, err := h.configure(f)
 		if err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
@@ -20,6 +22,10 @@ func (s *Session) do(ctx context.Context, p *portal, t *ast.DoStmt, r *pgwire.Re
 		return pgerr.New(pgerr.FeatureNotSupported, "language \"%s\" does not support inline code execution", t.Language)
 	default:
 		return pgerr.New(pgerr.UndefinedObject, "language \"%s\" does not exist", t.Language)
+	}
+	cat, me := authority(s)
+	if o := cat.Object(catalog.PgLanguageOID, catalog.LanguageOID("plpgsql")); cat.Rights(me, o)&acl.Usage == 0 {
+		return o.Denied()
 	}
 	host, leave, err := enterFunction(ctx, s, false)
 	if err != nil {

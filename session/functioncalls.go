@@ -22,6 +22,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.callSignal(function, args)
 	case builtin.CurrentOf.Name:
 		return f.currentOf(args)
+	case "pg_database_size_oid", "pg_database_size_name":
+		return f.databaseSize(args[0])
+	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
+		return types.BoolValue(true), nil
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":

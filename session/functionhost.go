@@ -125,6 +125,9 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 	defer p.Close()
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
+		if err := beforeChange(ctx, h.Session, p.Plan); err != nil {
+			return nil, err
+		}
 		changed, _, err := h.client.Write(ctx, &p.Portal, false, nil)
 		if err != nil {
 			return nil, err

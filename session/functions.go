@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/replay"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
@@ -22,7 +21,6 @@ func (f *functions) SessionUser() string {
 	return v
 }
 
-func (f *functions) Database() string  { return replay.Database }
 func (f *functions) BackendPID() int64 { return int64(f.start.PID) }
 
 func (f *functions) SearchPath() []string { return f.client.SearchPath() }
@@ -48,7 +46,7 @@ func (f *functions) Fact(name string) types.Value {
 	case "server_start_time", "conf_load_time":
 		return types.IntValue(raftlog.Microseconds(f.manager.started))
 	case "notification_queue_usage":
-		return types.FloatValue(f.manager.config.Listeners.Usage())
+		return types.FloatValue(f.db.Listeners.Usage())
 	case "client_addr":
 		return addressValue(host)
 	case "client_port":

@@ -5,14 +5,13 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/txn"
 )
 
 // listLocks makes the rows of pg_locks: the advisory locks of all nodes.
 func (s *functions) listLocks([]types.Value) []builtin.Row {
-	store := s.manager.node.Store
+	store := s.db.Store
 	if err := store.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
 		return nil // the statement ends: it was canceled, or the node is
 	}
@@ -25,7 +24,7 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 		}
 		class, object, sub := l.Lock.Parts()
 		row := builtin.Row{
-			"locktype": types.TextValue("advisory"), "database": types.IntValue(postgresDatabase),
+			"locktype": types.TextValue("advisory"), "database": types.IntValue(int64(s.datid)),
 			"classid": types.IntValue(int64(class)), "objid": types.IntValue(int64(object)), "objsubid": types.IntValue(sub),
 			"virtualtransaction": types.TextValue(fmt.Sprintf("%d/0", l.Holder.Session)), "pid": types.IntValue(l.PID),
 			"mode": types.TextValue(l.Lock.Mode()), "granted": types.BoolValue(l.Granted), "fastpath": types.BoolValue(false),
@@ -38,12 +37,10 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 	return append(rows, s.listRowLocks()...)
 }
 
-const postgresDatabase = int64(catalog.DatabaseOID)
-
 // listRowLocks are the rows of pg_locks for row and table locks. A row is named by
 // its table only: it has no page and place there as in PostgreSQL.
 func (s *functions) listRowLocks() []builtin.Row {
-	list, err := s.manager.node.Locks.List(s.client.Running())
+	list, err := s.db.Locks.List(s.client.Running())
 	if err != nil {
 		return nil // the leader cannot be asked: nobody keeps them
 	}
@@ -57,7 +54,7 @@ func (s *functions) listRowLocks() []builtin.Row {
 			kind = "relation"
 		}
 		rows = append(rows, builtin.Row{
-			"locktype": types.TextValue(kind), "database": types.IntValue(postgresDatabase),
+			"locktype": types.TextValue(kind), "database": types.IntValue(int64(s.datid)),
 			"relation":           types.IntValue(int64(h.Item.Key.Relation)),
 			"virtualtransaction": types.TextValue(strconv.FormatUint(h.Owner.ID>>32, 10) + "/0"),
 			"pid":                types.IntValue(int64(uint32(h.Owner.ID))), "mode": types.TextValue(h.Item.Mode.String()),

@@ -2,154 +2,160 @@ package session
 
 import (
 	"context"
-	"log/slog"
+	"encoding/json"
 	"sync"
 	"time"
 
 	"polyreme/cluster"
-	"polyreme/locks"
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/advisorylock"
-	"polyreme/service/notify"
-	"polyreme/service/oid"
-	"polyreme/service/plans"
-	"polyreme/service/sequence"
-	"polyreme/service/xactid"
-	"polyreme/sqlfsm"
+	"polyreme/raftlog"
+	"polyreme/session/database"
+	"polyreme/session/login"
 	"polyreme/txn"
 )
 
 // Config configures a Manager.
 type Config struct {
-	Log    txn.Log
-	Store  *sqlfsm.Store
-	Locks  txn.Locks // nil: those of this node alone
-	Logger *slog.Logger
-	// Listeners gets the notifications of the store; nil is one that gets none.
-	Listeners *notify.Hub
-	// AskXact asks another node for its state of a transaction id; nil where
-	// there is none.
-	AskXact func(ctx context.Context, node string, id int64) (xactid.State, error)
-	// SignalElsewhere gives a signal to the session with a PID on another node, and tells
-	// whether there is one; nil where there is no other.
-	SignalElsewhere func(ctx context.Context, pid int64, signal Signal) bool
-	// Now is the clock from which transactions take their time; nil is
-	// time.Now.
-	Now func() time.Time
-	// Leads tells whether this node leads the cluster; nil is one that is alone.
-	Leads func() bool
-	// Nodes asks all nodes of the cluster how they are; nil where there is none.
+	Databases *database.Registry
+	Gate      *login.Gate
+	// Nodes asks all nodes of the cluster how they are.
 	Nodes   func(ctx context.Context) []cluster.NodeStatus
 	Release string // of this node
-	// Node is the id of this node, for ever. It holds its clients' advisory locks,
-	// and transaction ids lead back to it.
-	Node string
 }
 
 // Manager makes the sessions of one node and holds what they share.
 type Manager struct {
-	config  Config
-	node    *txn.Node // what it has for transactions
-	chores  sync.WaitGroup
-	stop    context.CancelFunc // ends them
+	config Config
+	*database.Registry
 	started time.Time
 
 	mu       sync.Mutex // guards sessions
 	sessions map[*Session]struct{}
 }
 
-// NewManager returns a Manager.
+// NewManager returns a Manager, which tells other nodes of its sessions.
 func NewManager(config Config) *Manager {
-	if config.Now == nil {
-		config.Now = time.Now
-	}
-	if config.Locks == nil {
-		config.Locks = locks.Alone()
-	}
-	if config.Listeners == nil {
-		config.Listeners = notify.NewHub()
-	}
-	if config.Leads == nil {
-		config.Leads = func() bool { return true }
-	}
-	m := &Manager{config: config, started: config.Now(), sessions: map[*Session]struct{}{}}
-	m.node = newNode(&m.config)
-	m.stop = func() {}
+	m := &Manager{config: config, Registry: config.Databases, started: time.Now(), sessions: map[*Session]struct{}{}}
+	m.Cluster.Handle(signalMethod, m.answerSignal)
+	m.Cluster.Handle(backendsMethod, func(context.Context, []byte) ([]byte, error) { return json.Marshal(m.backendsHere()) })
 	return m
 }
 
-// newNode makes what a node has for transactions.
-func newNode(c *Config) *txn.Node {
-	n := &txn.Node{
-		Log: c.Log, Store: c.Store, Locks: c.Locks, Now: c.Now, Leads: c.Leads, Logger: c.Logger,
-		Catalogs: plans.NewCatalogs(c.Store), Plans: plans.NewCache(), OIDs: oid.New(c.Log, c.Now),
-		Xacts:    xactid.New(xactid.Config{Node: c.Node, Log: c.Log, Store: c.Store, Now: c.Now, Ask: c.AskXact, Logger: c.Logger}),
-		Advisory: advisorylock.New(advisorylock.Config{Node: c.Node, Log: c.Log, Store: c.Store, Now: c.Now, Logger: c.Logger}),
+// currentLimit is how long a client waits for the newest roles and databases. A node that is cut off
+// goes by those that it has: it can serve stale reads only.
+const currentLimit = time.Second
+
+// Shared returns the roles, databases and rules by which clients are let in.
+func (m *Manager) Shared(ctx context.Context) (*catalog.Shared, error) {
+	limited, done := context.WithTimeout(ctx, currentLimit)
+	defer done()
+	cat, err := m.First.Current(limited)
+	if err != nil {
+		cat, err = m.First.Catalogs.Newest(ctx)
 	}
-	n.Values = sequence.New(sequence.Config{
-		Draw: func(ctx context.Context, oid uint32, count int, limit time.Duration) ([]int64, error) {
-			return sequence.Draw(ctx, c.Log, c.Now(), oid, count, limit)
-		},
-		Set: func(ctx context.Context, oid uint32, value int64, called bool, limit time.Duration) error {
-			return sequence.Set(ctx, c.Log, c.Now(), oid, value, called, limit)
-		},
-		Moves: c.Store.SequenceMoves, Now: c.Now, Definition: n.Catalogs.Sequence,
-	})
-	return n
+	if err != nil {
+		return nil, pgerr.New(pgerr.CannotConnectNow, "the database is not ready").
+			WithHint("This node has no data yet. Join it to a cluster or wait until it has caught up.")
+	}
+	return cat.Shared, nil
 }
 
-// XactState tells what this node knows of a transaction id that it gave out.
-func (m *Manager) XactState(id int64) xactid.State { return m.node.Xacts.State(id) }
-
-// Start begins what the manager does by itself. Close ends it.
-func (m *Manager) Start() {
-	m.node.Advisory.Start()
-	var ctx context.Context
-	ctx, m.stop = context.WithCancel(context.Background())
-	m.startChores(ctx)
-}
-
-// Close ends what Start began. Until ctx ends it releases the advisory locks of
-// the sessions that have ended.
-func (m *Manager) Close(ctx context.Context) {
-	m.stop()
-	m.chores.Wait()
-	m.node.Advisory.Close(ctx)
+// Admit is pgwire.Config.Admit.
+func (m *Manager) Admit(ctx context.Context, c *pgwire.Candidate) (uint32, error) {
+	shared, err := m.Shared(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return m.config.Gate.Admit(ctx, shared, c)
 }
 
 // NewSession implements pgwire.Sessions.
 func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwire.Reply) (pgwire.Session, error) {
-	state, err := startSettings(start)
+	db, err := m.enter(ctx, start)
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{
-		manager: m, start: start, began: m.config.Now(), listener: m.config.Listeners.Listener(start.Wake), defaults: state,
-		calls:      calls{system: map[string]*plpgsql.Statement{}},
-		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
+	var state *settings.State
+	cat, err := db.Catalogs.Newest(ctx)
+	if err == nil {
+		state, err = login.Settings(cat.Shared, start)
 	}
-	s.client = txn.NewClient(m.node, (*host)(s), start.PID, state, s.listener)
-	if err := s.checkStart(ctx); err != nil {
+	if err != nil {
+		db.Release()
 		return nil, err
 	}
-	r.Encoding = state.Encoding
-	state.Reported(nil, r.ParameterStatus)
-	s.reported = state
+	s := &Session{
+		manager: m, db: db, datid: cat.Current().OID, start: start, began: time.Now(), listener: db.Listeners.Listener(start.Wake),
+		defaults: state, reported: state, calls: calls{system: map[string]*plpgsql.Statement{}},
+		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
+	}
+	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener)
+	s.unwatch = context.AfterFunc(db.Open, func() { (*host)(s).Terminate(errDatabaseGone) })
 	s.rests()
 	m.mu.Lock()
 	m.sessions[s] = struct{}{}
 	m.mu.Unlock()
+	if err := m.checkLimits(ctx, cat.Attributes(start.Role), cat.Current()); err != nil {
+		s.Close()
+		return nil, err
+	}
+	if state.Is("log_connections", "on") {
+		logOf(s).Info("connection authorized", "remote", start.RemoteAddr, "tls", start.TLS != nil)
+	}
+	r.Encoding = state.Encoding
+	state.Reported(nil, r.ParameterStatus)
 	return s, nil
 }
 
-// Sessions returns how many sessions are open.
-func (m *Manager) Sessions() int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return len(m.sessions)
+var errDatabaseGone = &pgerr.Error{Severity: "FATAL", Code: pgerr.AdminShutdown, Message: "terminating connection because its database was dropped, or replaced by a newer state"}
+
+// enter opens the database that a client has named.
+func (m *Manager) enter(ctx context.Context, start pgwire.Startup) (*database.Database, error) {
+	cat, err := m.First.Catalogs.Newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d := cat.Database(start.Database)
+	switch {
+	case d == nil:
+		err = pgerr.New(pgerr.InvalidCatalogName, "database \"%s\" does not exist", start.Database)
+	case !d.AllowsConnections:
+		err = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "database \"%s\" is not currently accepting connections", d.Name)
+	case cat.Rights(start.Role, cat.Object(catalog.PgDatabaseOID, d.OID))&acl.Connect == 0:
+		err = pgerr.New(pgerr.InsufficientPrivilege, "permission denied for database \"%s\"", d.Name).WithDetail("User does not have CONNECT privilege.")
+	case d.File() != 0:
+		if err = m.needs(ctx, raftlog.Version5); err == nil {
+			err = m.MakeTemplates(ctx)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m.Use(d.File())
+}
+
+// checkLimits counts the sessions of all nodes.
+func (m *Manager) checkLimits(ctx context.Context, role *catalog.Role, d *catalog.Database) error {
+	if role.Superuser || role.ConnectionLimit < 0 && d.ConnectionLimit < 0 {
+		return nil
+	}
+	roles, databases := map[uint32]int64{}, map[uint32]int64{}
+	for _, b := range m.backends(ctx) {
+		roles[b.Role]++
+		databases[b.Database]++
+	}
+	if role.ConnectionLimit >= 0 && roles[role.OID] > role.ConnectionLimit {
+		return pgerr.New(pgerr.TooManyConnections, "too many connections for role \"%s\"", role.Name)
+	}
+	if d.ConnectionLimit >= 0 && databases[d.OID] > d.ConnectionLimit {
+		return pgerr.New(pgerr.TooManyConnections, "too many connections for database \"%s\"", d.Name)
+	}
+	return nil
 }
 
 func (m *Manager) forget(s *Session) {
@@ -158,102 +164,25 @@ func (m *Manager) forget(s *Session) {
 	m.mu.Unlock()
 }
 
-// startSettings applies the startup parameters of a client.
-func startSettings(start pgwire.Startup) (*settings.State, error) {
-	state := settings.New().Override("session_authorization", start.User)
-	set := func(name, value string) error {
-		next, err := state.With(name, value)
-		if err != nil {
-			e := *pgerr.From(err)
-			e.Severity = "FATAL"
-			return &e
-		}
-		state = next
+// needs refuses what not all nodes know yet. Those of a new cluster find out in a moment.
+func (m *Manager) needs(ctx context.Context, version raftlog.Version) error {
+	if known, _ := await(ctx, currentLimit, func() bool { return m.Machine.Version() >= version }); known {
 		return nil
 	}
-	for name, value := range start.Parameters {
-		switch name {
-		case "options":
-			pairs, err := splitOptions(value)
-			if err != nil {
-				return nil, err
-			}
-			for _, p := range pairs {
-				if err := set(p[0], p[1]); err != nil {
-					return nil, err
-				}
-			}
-		case "replication":
-			if value != "false" && value != "off" && value != "0" && value != "no" {
-				e := pgerr.Unsupported("replication connections are not supported")
-				e.Severity = "FATAL"
-				return nil, e
-			}
-		default:
-			if err := set(name, value); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return state, nil
+	return pgerr.New(pgerr.FeatureNotSupported, "not all nodes of the cluster know this statement").WithHint("Upgrade them, and try again.")
 }
 
-// splitOptions reads the command-line options of the startup parameter
-// "options": -c name=value and --name=value; a backslash quotes a character.
-func splitOptions(options string) ([][2]string, error) {
-	var words []string
-	var word []byte
-	in := false
-	for i := 0; i < len(options); i++ {
-		switch c := options[i]; {
-		case c == '\\' && i+1 < len(options):
-			i++
-			word = append(word, options[i])
-			in = true
-		case c == ' ' || c == '\t' || c == '\n':
-			if in {
-				words = append(words, string(word))
-			}
-			word, in = word[:0], false
-		default:
-			word = append(word, c)
-			in = true
+// await asks again and again, within a limit, until something is so.
+func await(ctx context.Context, limit time.Duration, is func() bool) (bool, error) {
+	for began, pause := time.Now(), time.Millisecond; !is(); pause = min(2*pause, 100*time.Millisecond) {
+		if time.Since(began) >= limit {
+			return false, nil
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return false, context.Cause(ctx)
 		}
 	}
-	if in {
-		words = append(words, string(word))
-	}
-	var pairs [][2]string
-	for i := 0; i < len(words); i++ {
-		w := words[i]
-		switch {
-		case w == "-c" && i+1 < len(words):
-			i++
-			w = words[i]
-		case len(w) > 2 && w[:2] == "-c" || len(w) > 2 && w[:2] == "--":
-			w = w[2:]
-		default:
-			return nil, &pgerr.Error{Severity: "FATAL", Code: pgerr.SyntaxError, Message: "invalid command-line argument for server process: " + w}
-		}
-		name, value, ok := cut(w, '=')
-		if !ok {
-			return nil, &pgerr.Error{Severity: "FATAL", Code: pgerr.SyntaxError, Message: "-c " + w + " requires a value"}
-		}
-		for j := range name {
-			if name[j] == '-' {
-				name = name[:j] + "_" + name[j+1:]
-			}
-		}
-		pairs = append(pairs, [2]string{name, value})
-	}
-	return pairs, nil
-}
-
-func cut(s string, sep byte) (before, after string, found bool) {
-	for i := range len(s) {
-		if s[i] == sep {
-			return s[:i], s[i+1:], true
-		}
-	}
-	return s, "", false
+	return true, nil
 }

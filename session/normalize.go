@@ -34,7 +34,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 	if !ok {
 		return nil, nil
 	}
-	cat, err := s.manager.node.Catalogs.Newest(ctx)
+	cat, err := s.db.Catalogs.Newest(ctx)
 	if err != nil {
 		return nil, nil
 	}
@@ -42,7 +42,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 	if !shared {
 		return nil, nil
 	}
-	p := s.manager.node.Plans.Get(key, cat)
+	p := s.db.Plans.Get(key, cat)
 	if p == nil {
 		declared := make([]uint32, len(literals))
 		for i := range literals {
@@ -56,7 +56,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 		if p, err = s.client.Plan(ctx, raws[0], keySQL, declared, cat, s.client.Settings()); err != nil || p.Kind != plan.Read && p.Kind != plan.Write {
 			return nil, nil
 		}
-		s.manager.node.Plans.Put(key, p)
+		s.db.Plans.Put(key, p)
 	}
 	if !p.Bounded && slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) }) {
 		return nil, nil

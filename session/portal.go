@@ -229,6 +229,7 @@ func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bo
 		return nil
 	}
 	if !p.started {
+		defer logged(s, p.Plan)()
 		p.started = true
 		for _, n := range p.Plan.Notices {
 			s.notice(n, r)

@@ -68,7 +68,7 @@ func (s *Session) plan(ctx context.Context, sql string, params []uint32) (*plans
 		return nil, err
 	}
 	if key, shared := s.sharedKey(sql, params); shared {
-		if p := s.manager.node.Plans.Get(key, cat); p != nil {
+		if p := s.db.Plans.Get(key, cat); p != nil {
 			return p, nil
 		}
 	}
@@ -94,7 +94,7 @@ func (s *Session) planOnly(ctx context.Context, raw ast.RawStmt, sql string, par
 		return nil, err
 	}
 	if shared && p.Kind != plan.Schema && p.Kind != plan.Utility {
-		s.manager.node.Plans.Put(key, p)
+		s.db.Plans.Put(key, p)
 	}
 	return p, nil
 }
@@ -188,7 +188,7 @@ func (s *Session) revalidate(ctx context.Context, p *portal, cat *catalog.Catalo
 	}
 	shared := s.client.Shares()
 	if shared {
-		if next := s.manager.node.Plans.Get(key, cat); next != nil {
+		if next := s.db.Plans.Get(key, cat); next != nil {
 			return p.Renew(next)
 		}
 	}
@@ -197,7 +197,7 @@ func (s *Session) revalidate(ctx context.Context, p *portal, cat *catalog.Catalo
 		return err
 	}
 	if shared && next.Kind != plan.Schema && next.Meaning == key.Meaning {
-		s.manager.node.Plans.Put(key, next)
+		s.db.Plans.Put(key, next)
 	}
 	return p.Renew(next)
 }

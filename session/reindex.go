@@ -1,12 +1,12 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/replay"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 )
@@ -36,7 +36,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	case t.Rel != nil:
 		var rel *catalog.Relation
 		if rel, err = s.relation(ctx, cat, t.Rel); err == nil {
-			err = checkReindexed(rel, kind)
+			err = cmp.Or(checkReindexed(rel, kind), mayMaintain(s, rel.Object()))
 			if err == nil && rel.System && concurrently {
 				err = errSystemConcurrently()
 			}
@@ -45,14 +45,15 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 		err = pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX %s cannot run inside a transaction block", kind)
 	case kind == "SCHEMA":
 		err = s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error {
-			if cat.SchemaNamed(s.client.SearchPath(), t.Name) == nil {
+			schema := cat.SchemaNamed(s.client.SearchPath(), t.Name)
+			if schema == nil {
 				return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Name)
 			}
-			return nil
+			return mayMaintain(s, cat.Object(catalog.PgNamespaceOID, schema.OID))
 		})
 	case kind == "SYSTEM" && concurrently:
 		err = errSystemConcurrently()
-	case t.Name != "" && t.Name != replay.Database:
+	case t.Name != "" && t.Name != cat.Current().Name:
 		err = pgerr.New(pgerr.FeatureNotSupported, "can only reindex the currently open database")
 	}
 	if err == nil {

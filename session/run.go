@@ -49,6 +49,10 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 			return true, err
 		}
 	}
+	if err := beforeChange(ctx, s, p.Plan); err != nil {
+		return true, err
+	}
+	last = last || standsAlone(p.Plan.Raw.Stmt)
 	var hold func() txn.Answer
 	if p.Plan.Result != nil && r.Encoding.Converts() {
 		last = false // its rows may fail to be converted, and then it must not have committed

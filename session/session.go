@@ -1,16 +1,14 @@
 package session
 
 import (
-	"context"
-	"fmt"
 	"time"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/replay"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/notify"
+	"polyreme/session/database"
 	"polyreme/txn"
 )
 
@@ -18,6 +16,9 @@ import (
 // the client's connection.
 type Session struct {
 	manager  *Manager
+	db       *database.Database
+	datid    uint32      // its OID
+	unwatch  func() bool // ends the watch for its end
 	start    pgwire.Startup
 	began    time.Time
 	client   *txn.Client
@@ -35,23 +36,6 @@ type Session struct {
 	dropped  bool            // an answer that was held has been given up
 	warnings []*pgerr.Error  // of functions, for the client before the next row
 	columns  []pgwire.Column // reused
-}
-
-// checkStart refuses databases that do not exist, and all while there is no data yet.
-func (s *Session) checkStart(ctx context.Context) error {
-	if s.start.Database != replay.Database {
-		return &pgerr.Error{
-			Severity: "FATAL", Code: pgerr.InvalidCatalogName, Message: fmt.Sprintf("database %q does not exist", s.start.Database),
-			Hint: fmt.Sprintf("A cluster has one database, %q.", replay.Database),
-		}
-	}
-	if _, err := s.client.Catalog(ctx); err != nil {
-		return &pgerr.Error{
-			Severity: "FATAL", Code: pgerr.CannotConnectNow, Message: "the database is not ready",
-			Detail: err.Error(), Hint: "This node has no data yet. Join it to a cluster or wait until it has caught up.",
-		}
-	}
-	return nil
 }
 
 // TxStatus implements pgwire.Session.
@@ -74,6 +58,11 @@ func (s *Session) Close() {
 	s.cursors.closeAll()
 	s.client.Close()
 	s.manager.forget(s)
+	s.unwatch()
+	s.db.Release()
+	if s.defaults.Is("log_disconnections", "on") {
+		logOf(s).Info("disconnection", "session time", time.Since(s.began))
+	}
 }
 
 // host is the session as its transactions see it.

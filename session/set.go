@@ -1,7 +1,6 @@
 package session
 
 import (
-	"context"
 	"strings"
 
 	"polyreme/pgsql/parse/ast"
@@ -14,7 +13,7 @@ import (
 
 // set runs SET and RESET.
 // https://www.postgresql.org/docs/15/sql-set.html
-func (s *Session) set(ctx context.Context, t *ast.VariableSetStmt, r *pgwire.Reply) error {
+func (s *Session) set(t *ast.VariableSetStmt, r *pgwire.Reply) error {
 	switch t.Kind {
 	case ast.VarSetMulti:
 		return s.setModes(t, r)
@@ -23,13 +22,7 @@ func (s *Session) set(ctx context.Context, t *ast.VariableSetStmt, r *pgwire.Rep
 	case ast.VarSetCurrent:
 		return pgerr.Unsupported("SET … FROM CURRENT is not supported")
 	case ast.VarResetAll:
-		keep := s.defaults
-		for _, name := range []string{"session_authorization", "role"} {
-			if v, _ := s.client.Settings().Get(name); v != "" {
-				keep = keep.Override(name, v)
-			}
-		}
-		s.client.Use(keep, keep)
+		s.client.Use(s.defaults.As(s.client.Settings().Identity()), s.defaults.As(s.client.Base().Identity()))
 		r.CommandComplete("RESET")
 		return nil
 	}
@@ -37,11 +30,7 @@ func (s *Session) set(ctx context.Context, t *ast.VariableSetStmt, r *pgwire.Rep
 	if err != nil {
 		return err
 	}
-	if !isDefault {
-		if err := s.checkNames(ctx, t.Name, value); err != nil {
-			return err
-		}
-	}
+
 	if err := s.assign(t.Name, value, isDefault, t.Local, r); err != nil {
 		return err
 	}
@@ -53,35 +42,12 @@ func (s *Session) set(ctx context.Context, t *ast.VariableSetStmt, r *pgwire.Rep
 	return nil
 }
 
-// checkNames validates the parameters whose values name roles.
-func (s *Session) checkNames(ctx context.Context, name, value string) error {
-	switch strings.ToLower(name) {
-	case "role", "session_authorization":
-		if value == "none" || value == s.start.User {
-			return nil
-		}
-		cat, err := s.client.Catalog(ctx)
-		if err != nil {
-			return err
-		}
-		if cat.Role(value) == nil {
-			return pgerr.New(pgerr.InvalidParameterValue, "role %q does not exist", value)
-		}
-	}
-	return nil
-}
-
 // assign sets one parameter for the session or, local, for the transaction.
 func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Reply) error {
 	if handled, err := s.assignTransaction(name, value, isDefault); handled {
 		return err
 	}
-	change := func(state *settings.State) (*settings.State, error) {
-		if isDefault {
-			return state.ResetTo(s.defaults, name)
-		}
-		return state.With(name, value)
-	}
+	change := func(state *settings.State) (*settings.State, error) { return changed(s, state, name, value, isDefault) }
 	next, err := change(s.client.Settings())
 	if err != nil {
 		return err

@@ -103,7 +103,7 @@ func (s *Session) cached(ctx context.Context, sql string) *plans.Plan {
 	if err != nil {
 		return nil
 	}
-	return s.manager.node.Plans.Get(key, cat)
+	return s.db.Plans.Get(key, cat)
 }
 
 // runSimple runs one statement of a query string to its end. Its parameters, if
@@ -116,6 +116,7 @@ func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []t
 	for _, n := range planned.Notices {
 		s.notice(n, r)
 	}
+	defer logged(s, planned)()
 	ctx, cancel := s.client.Limit(ctx)
 	defer cancel()
 	done, err := s.run(ctx, p, 0, last, r)

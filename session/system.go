@@ -3,9 +3,11 @@ package session
 import (
 	"context"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plpgsql"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/session/tablefunc"
@@ -50,6 +52,13 @@ func (h *functionHost) parsed(sql string) (*plpgsql.Statement, error) {
 
 // System implements largeobject.Host.
 func (h *functionHost) System(sql string, params ...types.Value) (rows [][]types.Value, err error) {
+	defer h.actAs(catalog.BootstrapUserOID)()
+	outside := h.client.Settings()
+	if h.calls.plain[0] != outside { // no function of the client's can be meant
+		h.calls.plain = [2]*settings.State{outside, outside.Override("search_path", "pg_catalog, pg_temp")}
+	}
+	h.client.Use(h.calls.plain[1], h.client.Base())
+	defer h.client.Use(outside, h.client.Base())
 	st := h.calls.system[sql]
 	if st == nil {
 		if st, err = h.parsed(sql); err != nil {
@@ -66,15 +75,24 @@ func (h *functionHost) System(sql string, params ...types.Value) (rows [][]types
 
 // NewOID implements largeobject.Host.
 func (h *functionHost) NewOID() (uint32, error) {
-	oids, err := h.manager.node.OIDs.Take(h.ctx, 1, h.client.Settings().CommitTimeout)
+	oids, err := h.db.OIDs.Take(h.ctx, 1, h.client.Settings().CommitTimeout)
 	if err == nil {
-		h.manager.node.OIDs.Give(catalog.OIDs{Next: oids.Next + 1, End: oids.End})
+		h.db.OIDs.Give(catalog.OIDs{Next: oids.Next + 1, End: oids.End})
 	}
 	return oids.Next, err
 }
 
 // Role implements largeobject.Host.
-func (h *functionHost) Role() uint32 { return catalog.BootstrapUserOID }
+func (h *functionHost) Role() uint32 { return h.client.Settings().Identity().Current }
+
+// May implements largeobject.Host.
+func (h *functionHost) May(owner uint32, list acl.List, all acl.Rights) bool {
+	cat, me := authority(h.Session)
+	if all == 0 || list == nil || cat.Attributes(me).Superuser {
+		return cat.ActsAs(me, owner) || h.client.Settings().Is("lo_compat_privileges", "on")
+	}
+	return list.Of(cat.Inherited(me), owner)&all == all || h.client.Settings().Is("lo_compat_privileges", "on")
+}
 
 // tableFunction runs a function of the extension tablefunc. defined are the columns that the query wants.
 func tableFunction(ctx context.Context, s *Session, f *builtin.Function, defined []byte, args []types.Value) ([][]types.Value, error) {

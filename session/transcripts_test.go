@@ -3,12 +3,16 @@ package session_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/synctest"
 
 	"polyreme/internal/golden"
 	"polyreme/internal/sqltest"
 )
+
+// byOwner are run by a role without attributes, in a database of its own.
+var byOwner = []string{"advisory", "settings_in_blocks", "xml", "plpgsql_functions"}
 
 // TestTranscripts runs the scripts of integration/transcript on a node in this process; a second one
 // must get the same results from the log.
@@ -24,7 +28,14 @@ func TestTranscripts(t *testing.T) {
 		}
 		synctest.Test(t, func(t *testing.T) {
 			file := filepath.Base(name) + ".sql"
-			got := sqltest.Transcript(t, sqltest.Start(t, 2).Nodes[0].Config(), file, script)
+			n := sqltest.Start(t, 2).Nodes[0]
+			config := n.Config()
+			if slices.Contains(byOwner, filepath.Base(name)) {
+				n.Query("CREATE USER app")
+				n.Query("CREATE DATABASE app OWNER app")
+				config.User, config.Database = "app", "app"
+			}
+			got := sqltest.Transcript(t, config, file, script)
 			golden.Compare(t, file, sqltest.Undescribed(string(want), script), got)
 		})
 	})

@@ -3,14 +3,15 @@ package session
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn"
 )
 
@@ -23,7 +24,7 @@ func prepareTransaction(ctx context.Context, s *Session, gid string, r *pgwire.R
 	if s.TxStatus() != 'T' {
 		return s.end(ctx, &ast.TransactionStmt{Kind: ast.TransRollback}, r)
 	}
-	err := cmp.Or(s.manager.needs(raftlog.Version5), s.client.Settle(ctx))
+	err := cmp.Or(s.manager.needs(ctx, raftlog.Version5), s.client.Settle(ctx))
 	for _, c := range s.cursors {
 		if c.hold && c.open {
 			err = pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has created a cursor WITH HOLD")
@@ -36,7 +37,7 @@ func prepareTransaction(ctx context.Context, s *Session, gid string, r *pgwire.R
 		s.client.Rollback()
 		return err
 	}
-	owner := types.IntValue(int64(catalog.BootstrapUserOID))
+	owner := types.IntValue(int64(s.client.Settings().Identity().Current))
 	if err := txn.Prepare(ctx, s.client, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue(gid), owner}}); err != nil {
 		return err
 	}
@@ -53,8 +54,16 @@ func finishPrepared(ctx context.Context, s *Session, gid string, commit bool, r 
 	if s.client.Tx() != nil {
 		return pgerr.New(pgerr.ActiveSQLTransaction, "%s cannot run inside a transaction block", tag)
 	}
-	if err := s.manager.needs(raftlog.Version5); err != nil {
+	if err := s.manager.needs(ctx, raftlog.Version5); err != nil {
 		return err
+	}
+	cat, me := currentAuthority(ctx, s)
+	if all := s.db.Store.Prepared(); !cat.Attributes(me).Superuser {
+		if at := slices.IndexFunc(all, func(p *sqlfsm.Prepared) bool { return p.GID == gid }); at < 0 {
+			return pgerr.New(pgerr.UndefinedObject, "prepared transaction with identifier \"%s\" does not exist", gid)
+		} else if all[at].Owner != me {
+			return pgerr.New(pgerr.InsufficientPrivilege, "permission denied to finish prepared transaction").WithHint("Must be superuser or the user that prepared the transaction.")
+		}
 	}
 	if err := s.client.Apply(ctx, raftlog.Operation{Kind: raftlog.OpFinishPrepared, Params: []types.Value{types.TextValue(gid), types.BoolValue(commit)}}); err != nil {
 		return err
@@ -63,20 +72,12 @@ func finishPrepared(ctx context.Context, s *Session, gid string, commit bool, r 
 	return nil
 }
 
-// needs refuses what not all nodes know yet.
-func (m *Manager) needs(version raftlog.Version) error {
-	if m.config.Store.Version() < version {
-		return pgerr.New(pgerr.FeatureNotSupported, "not all nodes of the cluster know this statement").WithHint("Upgrade them, and try again.")
-	}
-	return nil
-}
-
 // listTransactions makes the rows of pg_prepared_xacts.
 func (f *functions) listTransactions([]types.Value) (rows []builtin.Row) {
-	for _, p := range f.manager.config.Store.Prepared() {
+	for _, p := range f.db.Store.Prepared() {
 		rows = append(rows, builtin.Row{
 			"transaction": types.IntValue(int64(uint32(p.Xact))), "gid": types.TextValue(p.GID), "prepared": types.IntValue(p.Time),
-			"ownerid": types.IntValue(int64(p.Owner)), "dbid": types.IntValue(postgresDatabase),
+			"ownerid": types.IntValue(int64(p.Owner)), "dbid": types.IntValue(int64(f.datid)),
 		})
 	}
 	return rows

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
@@ -59,7 +60,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		if err := s.client.Settle(ctx); err != nil { // they run under the settings of before
 			return true, err
 		}
-		return true, s.set(ctx, t, r)
+		return true, s.set(t, r)
 	case *ast.VariableShowStmt:
 		return false, s.show(p, t.Name)
 	case *ast.PrepareStmt:
@@ -99,6 +100,9 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.CallStmt:
 		return call(ctx, s, p, r)
 	case *ast.CheckPointStmt:
+		if cat, me := authority(s); !cat.ActsAs(me, catalog.CheckpointRole) {
+			return true, pgerr.New(pgerr.InsufficientPrivilege, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
+		}
 		r.CommandComplete("CHECKPOINT") // every acknowledged write is durable in the log already
 		return true, nil
 	case *ast.Unsupported:
@@ -129,6 +133,9 @@ func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) er
 	var items []locks.Item
 	for _, name := range t.Rels {
 		rel, err := s.relation(ctx, cat, name)
+		if err == nil {
+			err = mayLock(ctx, s, rel, m)
+		}
 		if err != nil {
 			return err
 		}
@@ -192,11 +199,13 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		if err := checkVacuumColumns(relation, v.Columns, analyze); err != nil {
 			return err
 		}
-		if analyze && relation.Physical != "" && !relation.System {
+		if mayMaintain(s, relation.Object()) != nil {
+			s.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", relation.Name, strings.ToLower(tag)), r)
+		} else if analyze && relation.Physical != "" && !relation.System {
 			operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: `ANALYZE "` + relation.Physical + `"`})
 		}
 	}
-	if analyze && len(t.Rels) == 0 {
+	if analyze && len(t.Rels) == 0 && mayMaintain(s, &catalog.Object{}) == nil {
 		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "ANALYZE"})
 	}
 	if len(operations) > 0 {
@@ -214,7 +223,7 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 func (s *Session) discard(ctx context.Context, t *ast.DiscardStmt, r *pgwire.Reply) error {
 	switch t.Target {
 	case ast.DiscardAll:
-		if s.client.Tx() != nil {
+		if s.client.Tx() != nil || s.calls.depth > 0 {
 			return pgerr.New(pgerr.ActiveSQLTransaction, "DISCARD ALL cannot run inside a transaction block")
 		}
 		if err := s.client.UnlockAdvisory(ctx); err != nil {

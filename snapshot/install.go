@@ -54,7 +54,7 @@ func (s *Store) swap() error {
 	if err := s.at("swap"); err != nil {
 		return err
 	}
-	if err := removeDurably(s.config.Database+"-wal", s.config.Database+"-shm", s.config.Database+sqlite.SumsSuffix); err != nil {
+	if err := removeDurably(s.config.Database+"-wal", s.config.Database+"-shm", s.config.Database+sqlite.SumsSuffix, s.config.Database+OthersSuffix); err != nil {
 		return err
 	}
 	if err := s.at("log removed"); err != nil {
@@ -66,19 +66,10 @@ func (s *Store) swap() error {
 	if err := s.at("renamed"); err != nil {
 		return err
 	}
-	if err := s.swapSums(); err != nil {
+	if err := moveCompanions(s.path(stagedName), s.config.Database); err != nil {
 		return err
 	}
 	return s.at("swapped")
-}
-
-// swapSums renames the checksums of the staged file after it, unless that was done.
-func (s *Store) swapSums() error {
-	err := renameDurably(s.path(stagedName)+sqlite.SumsSuffix, s.config.Database+sqlite.SumsSuffix)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
 }
 
 // recover finishes or forgets what a crash left, and checks the database.
@@ -96,14 +87,14 @@ func (s *Store) recover() error {
 		// The rename was done; only the checksums and the settle step are missing.
 		r := *s.recorded
 		r.Kind = kindLive
-		err = errors.Join(s.swapSums(), writeRecord(s.path(metadataName), &r))
+		err = errors.Join(moveCompanions(s.path(stagedName), s.config.Database), writeRecord(s.path(metadataName), &r))
 		s.recorded = &r
 	case staged:
 		err = removeDurably(s.path(stagedName), s.path(stagedName)+sqlite.SumsSuffix)
 	}
 	if err == nil {
 		incoming := s.path(incomingName)
-		err = removeDurably(incoming, incoming+"-wal", incoming+"-shm", incoming+"-journal", incoming+sqlite.SumsSuffix)
+		err = removeDurably(incoming, incoming+OthersSuffix, s.path(stagedName)+OthersSuffix, incoming+"-wal", incoming+"-shm", incoming+"-journal", incoming+sqlite.SumsSuffix)
 	}
 	if err != nil {
 		return fmt.Errorf("recover snapshot: %w", err)
@@ -117,7 +108,11 @@ func (s *Store) finish() error {
 	if err != nil {
 		return err
 	}
-	if present {
+	several, err := exists(s.path(stagedName) + OthersSuffix) // then the first does not tell how far the node is
+	if err != nil {
+		return err
+	}
+	if present && !several {
 		own, err := s.config.Inspect(s.config.Database)
 		if err == nil && own.Index >= s.recorded.Meta.Index {
 			r := *s.recorded
@@ -152,6 +147,16 @@ func (s *Store) checkDatabase() error {
 	}
 	if own.Index < s.recorded.Applied {
 		return fmt.Errorf("%w: %s is at index %d, behind its snapshot at %d", raftlog.ErrDamaged, s.config.Database, own.Index, s.recorded.Applied)
+	}
+	return nil
+}
+
+// moveCompanions renames what belongs to a database file, as far as that was not done.
+func moveCompanions(from, to string) error {
+	for _, suffix := range []string{sqlite.SumsSuffix, OthersSuffix} {
+		if err := renameDurably(from+suffix, to+suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
 	return nil
 }

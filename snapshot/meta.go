@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/raftlog"
+	"polyreme/raftlog/durable"
 )
 
 // formatVersion is the version of the metadata file. A higher one on disk was
@@ -115,7 +116,7 @@ func renameDurably(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(to))
+	return durable.SyncDir(filepath.Dir(to))
 }
 
 // removeDurably removes the files that exist and fsyncs their directory, which
@@ -123,7 +124,10 @@ func renameDurably(from, to string) error {
 func removeDurably(paths ...string) error {
 	removed := false
 	for _, p := range paths {
-		err := os.Remove(p)
+		_, err := os.Lstat(p)
+		if err == nil {
+			err = os.RemoveAll(p)
+		}
 		switch {
 		case err == nil:
 			removed = true
@@ -134,17 +138,7 @@ func removeDurably(paths ...string) error {
 	if !removed {
 		return nil
 	}
-	return syncDir(filepath.Dir(paths[0]))
-}
-
-// syncDir makes the names in a directory durable.
-func syncDir(dir string) (err error) {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, d.Close()) }()
-	return d.Sync()
+	return durable.SyncDir(filepath.Dir(paths[0]))
 }
 
 // exists tells whether path names a file.

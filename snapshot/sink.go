@@ -26,11 +26,12 @@ type sink struct {
 	live    bool
 	applied uint64
 
-	file    *os.File
-	buffer  *bufio.Writer
-	sums    *sqlite.SumWriter // of its pages, as they arrived
-	decoder *decoder
-	done    bool
+	file     *os.File
+	buffer   *bufio.Writer
+	sums     *sqlite.SumWriter // of its pages, as they arrived
+	decoder  *decoder
+	unpacker unpacker
+	done     bool
 }
 
 var _ raft.SnapshotSink = (*sink)(nil)
@@ -52,7 +53,8 @@ func (k *sink) Write(p []byte) (int, error) {
 		k.file = f
 		k.buffer = bufio.NewWriterSize(f, 1<<20)
 		k.sums = sqlite.NewSumWriter(k.store.path(incomingName))
-		k.decoder = newDecoder(io.MultiWriter(k.buffer, k.sums))
+		k.unpacker = unpacker{dir: k.store.path(incomingName) + OthersSuffix, first: io.MultiWriter(k.buffer, k.sums)}
+		k.decoder = newDecoder(&k.unpacker)
 	}
 	n, err := k.decoder.Write(p)
 	if err != nil {
@@ -68,7 +70,7 @@ func (k *sink) Cancel() error {
 		return nil
 	}
 	k.done = true
-	return errors.Join(k.file.Close(), os.Remove(k.store.path(incomingName)))
+	return errors.Join(k.file.Close(), k.unpacker.drop(), os.Remove(k.store.path(incomingName)))
 }
 
 // Close records the snapshot: afterwards it survives a crash.
@@ -109,7 +111,7 @@ func (k *sink) seal() error {
 	if err := s.at("stamped"); err != nil {
 		return err
 	}
-	if err := renameDurably(incoming+sqlite.SumsSuffix, s.path(stagedName)+sqlite.SumsSuffix); err != nil {
+	if err := errors.Join(os.RemoveAll(s.path(stagedName)+OthersSuffix), moveCompanions(incoming, s.path(stagedName))); err != nil {
 		return fmt.Errorf("close snapshot: %w", err)
 	}
 	if err := renameDurably(incoming, s.path(stagedName)); err != nil {

@@ -66,9 +66,10 @@ const (
 
 // advisory applies operations on advisory locks. It belongs to the applier.
 type advisory struct {
-	conn    *sqlite.Conn
-	count   int64 // rows of the table
-	changes advisoryChanges
+	conn     *sqlite.Conn
+	count    int64  // rows of the table
+	database uint32 // for messages
+	changes  advisoryChanges
 }
 
 // advisoryChanges are what a group of entries did, for advisoryView.

@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -87,6 +88,7 @@ func openApplier(s *Store) (*applier, error) {
 	writer.conn.SetBusyTimeout(lockWait)
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
+	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
 	a.sequences = newSequences(writer.conn)
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
@@ -256,6 +258,9 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 	a.ledger.begin(index)
 	results := make([]raftlog.Result, len(a.batch.Entries))
 	for i, encoded := range a.batch.Entries {
+		if raftlog.AddressOf(encoded).Database != a.store.config.Database {
+			continue
+		}
 		if err := a.decoder.Entry(encoded, &a.entry); err != nil {
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
 		}

@@ -148,6 +148,9 @@ func (s *Store) NextDigest(ctx context.Context) (*raftlog.Operation, error) {
 	if err != nil {
 		return nil, r.Err(err)
 	}
+	if last.table == "" && s.config.Database != 0 { // it may be open for a short time only
+		last.table = tables[int(r.Index)%len(tables)]
+	}
 	for _, table := range tables {
 		if table > last.table && s.isNew(table) {
 			return digestOperation(table, math.MinInt64), nil

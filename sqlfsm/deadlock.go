@@ -70,7 +70,7 @@ func (k *deadlock) follow(w *AdvisoryRow) ([]string, error) {
 	at := q.place(w)
 	for _, j := range q.starts {
 		if r := &q.rows[j]; j < at && blocks(r, w) {
-			return []string{waitLine(w, r)}, nil
+			return []string{k.waitLine(w, r)}, nil
 		}
 	}
 	first := q.followed
@@ -88,7 +88,7 @@ func (k *deadlock) follow(w *AdvisoryRow) ([]string, error) {
 			continue
 		}
 		if rest, err := k.follow(next); rest != nil || err != nil {
-			return append([]string{waitLine(w, r)}, rest...), err
+			return append([]string{k.waitLine(w, r)}, rest...), err
 		}
 	}
 	return nil, nil
@@ -122,11 +122,11 @@ func (q *lockQueue) place(w *AdvisoryRow) int {
 }
 
 // waitLine says in PostgreSQL's words that w waits for r.
-func waitLine(w, r *AdvisoryRow) string {
+func (k *deadlock) waitLine(w, r *AdvisoryRow) string {
 	class, object, sub := w.Lock.Parts()
 	return fmt.Sprintf("Process %d waits for %s on advisory lock [%d,%d,%d,%d]; blocked by process %d.",
-		w.PID, w.Lock.Mode(), databaseOID, class, object, sub, r.PID)
+		w.PID, w.Lock.Mode(), k.locks.database, class, object, sub, r.PID)
 }
 
-// databaseOID is that of the one database.
-const databaseOID = 5
+// firstDatabaseOID is what clients are told of the database that entries call 0.
+const firstDatabaseOID = 5

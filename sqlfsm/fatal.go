@@ -20,7 +20,7 @@ func (s *Store) fatal(err error) error {
 		return s.Fault()
 	}
 	s.log.Error("this node cannot apply the log any more and stops; its data is in its last good state", "file", s.path, "error", err)
-	s.progress.close()
+	s.progress.Close()
 	s.config.OnFatal(f.err)
 	return f.err
 }

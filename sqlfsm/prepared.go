@@ -53,25 +53,15 @@ func (t *twoPhase) load() error {
 	if names, err := tableNames(t.writer.conn, "polyreme_prepared"); len(names) == 0 {
 		return err
 	}
-	s, err := t.writer.conn.Prepare("SELECT * FROM polyreme_prepared ORDER BY xact")
-	if err != nil {
-		return err
-	}
-	defer s.Release()
-	for {
-		if row, err := s.Step(); !row {
-			return err
-		}
-		row := make([]types.Value, s.ColumnCount())
-		for i := range row {
-			row[i] = s.Column(i).Clone()
-		}
+	rows, err := allRows(t.writer.conn, "polyreme_prepared")
+	for _, row := range rows {
 		p, err := decodePrepared(row)
 		if err != nil {
 			return err
 		}
 		t.all = append(t.all, p)
 	}
+	return err
 }
 
 func decodePrepared(row []types.Value) (*Prepared, error) {
@@ -170,6 +160,8 @@ func (t *twoPhase) prepare(e *raftlog.Entry, params []types.Value) (raftlog.Resu
 	}
 	owner := e.Owner
 	e.Owner, e.Snapshot = "", 0
+	// It was allowed, and needs its tables only. Other versions move with what databases share, which waits for nobody.
+	e.Dependencies = slices.DeleteFunc(e.Dependencies, func(d raftlog.Dependency) bool { return d.Relation <= raftlog.AuthorityRelation })
 	result, kept, err := t.rehearse(e)
 	if err != nil || result.Status != raftlog.Applied {
 		return result, err

@@ -8,18 +8,18 @@ import (
 	"polyreme/raftlog"
 )
 
-// progress is how far the file has come, and who waits for it.
-type progress struct {
+// Progress is how far a state machine has come, and who waits for it.
+type Progress struct {
 	index   atomic.Uint64
 	waiting atomic.Int64
 
 	mu     sync.Mutex    // guards moved and closed
-	moved  chan struct{} // closed by advance, when somebody waits
+	moved  chan struct{} // closed by Advance, when somebody waits
 	closed bool
 }
 
-// advance says that index is applied and committed.
-func (p *progress) advance(index raftlog.Index) {
+// Advance says that index is applied and committed.
+func (p *Progress) Advance(index raftlog.Index) {
 	p.index.Store(uint64(index))
 	if p.waiting.Load() == 0 {
 		return
@@ -29,23 +29,23 @@ func (p *progress) advance(index raftlog.Index) {
 	p.wake()
 }
 
-func (p *progress) wake() {
+func (p *Progress) wake() {
 	if p.moved != nil {
 		close(p.moved)
 		p.moved = nil
 	}
 }
 
-// close ends all waiting.
-func (p *progress) close() {
+// Close ends all waiting.
+func (p *Progress) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true
 	p.wake()
 }
 
-// wait returns when index is applied.
-func (p *progress) wait(ctx context.Context, index raftlog.Index) error {
+// Wait returns when index is applied.
+func (p *Progress) Wait(ctx context.Context, index raftlog.Index) error {
 	if p.index.Load() >= uint64(index) {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (p *progress) wait(ctx context.Context, index raftlog.Index) error {
 
 // AppliedIndex returns the index of the last entry in the committed state.
 func (s *Store) AppliedIndex() raftlog.Index {
-	return raftlog.Index(s.progress.index.Load())
+	return s.progress.Index()
 }
 
 // WaitApplied returns when the committed state contains the entry at index, or
@@ -87,9 +87,15 @@ func (s *Store) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	if err := s.Fault(); err != nil {
 		return err
 	}
-	err := s.progress.wait(ctx, index)
+	err := s.progress.Wait(ctx, index)
 	if fault := s.Fault(); err != nil && fault != nil {
 		return fault
 	}
 	return err
 }
+
+// Passed tells that the log has nothing more for this database up to an index. No entry is being applied.
+func (s *Store) Passed(index raftlog.Index) { s.progress.Advance(max(index, s.AppliedIndex())) }
+
+// Index returns how far it is.
+func (p *Progress) Index() raftlog.Index { return raftlog.Index(p.index.Load()) }

@@ -155,6 +155,11 @@ func describe(conn *sqlite.Conn) (raft.SnapshotMeta, error) {
 // meta, and leaves it whole in one durable file. It refuses a file that is not
 // a database of this version.
 func Stamp(path string, meta raft.SnapshotMeta) error {
+	return rewrite(path, func(conn *sqlite.Conn) error { return stamp(conn, meta) })
+}
+
+// rewrite changes a database that nobody has open, and leaves it whole in one durable file.
+func rewrite(path string, change func(*sqlite.Conn) error) error {
 	if _, err := os.Stat(path); err != nil {
 		return err
 	}
@@ -166,7 +171,9 @@ func Stamp(path string, meta raft.SnapshotMeta) error {
 	if err != nil {
 		return err
 	}
-	err = stamp(conn, meta)
+	if err = change(conn); err == nil {
+		_, _, err = conn.Checkpoint(sqlite.CheckpointTruncate)
+	}
 	if err := errors.Join(err, conn.Close(), sums.Save()); err != nil {
 		return fmt.Errorf("stamp %s: %w", path, err)
 	}
@@ -192,6 +199,5 @@ func stamp(conn *sqlite.Conn, meta raft.SnapshotMeta) error {
 			return err
 		}
 	}
-	_, _, err = conn.Checkpoint(sqlite.CheckpointTruncate)
-	return err
+	return nil
 }

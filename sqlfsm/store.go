@@ -32,8 +32,9 @@ const (
 
 // Config says where the file is and how it is used.
 type Config struct {
-	Dir    string // the data directory; the file is FileName in it
-	Logger *slog.Logger
+	Dir      string // the file is FileName in it
+	Database uint32 // that its entries name
+	Logger   *slog.Logger
 
 	// OnFatal is told, once, why the state machine stopped. The node must end.
 	OnFatal func(error)
@@ -139,7 +140,7 @@ type Store struct {
 	readers    pool
 	turns      *turns
 	checkpoint checkpointer
-	progress   progress
+	progress   Progress
 	advisory   advisoryView
 	recent     recentChanges
 	digests    digests
@@ -218,10 +219,13 @@ func (s *Store) publish(a *applier) {
 	if was := s.prepared.Load(); was == nil || !slices.Equal(*was, a.prepared.all) {
 		s.prepared.Store(new(a.prepared.all))
 	}
+	if s.config.Database != 0 { // there was none before
+		a.applied.version = max(a.applied.version, raftlog.Version5)
+	}
 	s.inForce.Store(uint32(a.applied.version))
 	s.moves.Add(a.sequences.moves)
 	a.sequences.moves = 0
-	s.progress.advance(a.applied.index)
+	s.progress.Advance(a.applied.index)
 }
 
 // version is what polyreme_applied has in a state of the file.
@@ -231,9 +235,19 @@ type version struct {
 	schema raftlog.SchemaVersion
 }
 
-// version returns which state a transaction sees. Mostly it is the newest, which is
-// known without a look into the file.
+// version returns which state a transaction sees. The newest one is that of all later entries of other databases, too.
 func (s *Store) version(conn *sqlite.Conn) (raftlog.Index, raftlog.SchemaVersion, error) {
+	passed := s.AppliedIndex()
+	index, schema, err := s.written(conn)
+	if v := s.newest.Load(); v != nil && v.index == index && v.schema == schema {
+		index = max(index, passed)
+	}
+	return index, schema, err
+}
+
+// written is what the file says of that state. Mostly it is the newest, which is
+// known without a look into the file.
+func (s *Store) written(conn *sqlite.Conn) (raftlog.Index, raftlog.SchemaVersion, error) {
 	if state, ok := conn.State(); ok {
 		if v := s.newest.Load(); v != nil && v.state == state {
 			return v.index, v.schema, nil
@@ -263,10 +277,12 @@ func (s *Store) Close() error {
 	if s.closed.Swap(true) {
 		return nil
 	}
-	s.progress.close()
+	s.progress.Close()
 	err := s.checkpoint.close()
 	s.readers.close()
-	return errors.Join(err, s.fsm.close())
+	err = errors.Join(err, s.fsm.close())
+	s.sums.Load().Retire()
+	return err
 }
 
 // FSM returns the state machine to give to raft.

@@ -77,7 +77,7 @@ func (c *Client) readOnce(ctx context.Context, p *Portal) error {
 	if err := c.SettleBefore(ctx, p); err != nil {
 		return err
 	}
-	readsTables := len(p.Plan.Used) > 0
+	readsTables := p.Plan.UsesSchema()
 	if t := c.tx; t != nil {
 		if err := t.claimOwn(ctx); err != nil {
 			return err

@@ -2,13 +2,14 @@ package txn
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/replay"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -65,9 +66,12 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 	}
 	options := plan.Options{
 		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), ParamTypes: declared, Env: c.ValueEnv(cat),
-		Literals: &literals.Env, User: c.User(), Database: replay.Database, OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
+		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
 		Interrupted: func() error { return context.Cause(ctx) },
 	}
+	who := c.settings.Identity()
+	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text
+	options.NoRowSecurity, options.MD5 = c.settings.Is("row_security", "off"), c.settings.Is("password_encryption", "md5")
 	drawn := c.oids
 	st, err := plan.Plan(raw, text, options)
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
@@ -146,7 +150,7 @@ func (c *Client) planSame(ctx context.Context, was *plans.Plan, cat *catalog.Cat
 // exist.
 func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*catalog.Catalog) error) error {
 	err := look(cat)
-	if err == nil || !unknownName(pgerr.Code(err)) && !types.IsUnknownLabel(err) || c.tx != nil && c.tx.schema() != nil {
+	if err == nil || !unknownName(pgerr.Code(err)) && !types.IsUnknownLabel(err) && !slices.Contains(ofAuthority, pgerr.Code(err)) || c.tx != nil && c.tx.schema() != nil {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -164,6 +168,9 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	}
 	return look(newer)
 }
+
+// ofAuthority are the errors that a newer state of privileges and databases may not give.
+var ofAuthority = []string{pgerr.InsufficientPrivilege, pgerr.InvalidCatalogName, "42P04", pgerr.DependentObjectsStillExist}
 
 // unknownName tells whether an error may come from a catalog that is behind.
 func unknownName(code string) bool {

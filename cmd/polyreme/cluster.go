@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"polyreme/cluster"
-	"polyreme/node"
 )
 
 const clusterText = `Show and change the members of a cluster, through the HTTP port of any node.
@@ -28,6 +27,7 @@ const adminLimit = 90 * time.Second
 func runCluster(ctx context.Context, args []string, out io.Writer) error {
 	actions := map[string]func(context.Context, []string, io.Writer) error{
 		"status": clusterStatus, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
+		"token": clusterToken, "certificate": clusterCertificate, "rotate-ca": clusterRotate,
 	}
 	if len(args) == 0 || isHelp(args[0]) {
 		fmt.Fprintln(out, clusterText)
@@ -45,7 +45,7 @@ func runCluster(ctx context.Context, args []string, out io.Writer) error {
 
 func clusterStatus(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster status", "Show the nodes of the cluster.\n\nExample:\n  polyreme cluster status --http-addr 127.0.0.1:8433", out)
-	addr := flags.String("http-addr", node.DefaultHTTPAddr, "HTTP address of any node")
+	addr := endpointFlags(flags, "any node")
 	asJSON := flags.Bool("json", false, "print JSON")
 	if err := parse(flags, args); err != nil {
 		return err
@@ -94,7 +94,7 @@ func printStatus(out io.Writer, s cluster.Status) error {
 
 func clusterJoin(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster join", "Tell a running, empty node to join a cluster.\n\nExample:\n  polyreme cluster join --http-addr 127.0.0.1:8435 --to 127.0.0.1:7432", out)
-	addr := flags.String("http-addr", node.DefaultHTTPAddr, "HTTP address of the empty node")
+	addr := endpointFlags(flags, "the empty node")
 	to := flags.String("to", "", "peer addresses of the cluster, separated by commas (required)")
 	if err := parse(flags, args); err != nil {
 		return err
@@ -117,12 +117,12 @@ func clusterJoin(ctx context.Context, args []string, out io.Writer) error {
 }
 
 // nodeID asks a node for its id.
-func nodeID(ctx context.Context, addr string) (string, error) {
+func nodeID(ctx context.Context, addr endpoint) (string, error) {
 	s, err := status(ctx, addr)
 	return s.Node, err
 }
 
-func status(ctx context.Context, addr string) (cluster.Status, error) {
+func status(ctx context.Context, addr endpoint) (cluster.Status, error) {
 	var s cluster.Status
 	body, err := request(ctx, http.MethodGet, addr, "/status", nil)
 	if err != nil {
@@ -133,7 +133,7 @@ func status(ctx context.Context, addr string) (cluster.Status, error) {
 
 // waitJoined waits until the node at addr, which had the id before, is a
 // member of a cluster of several under its new id.
-func waitJoined(ctx context.Context, addr, before string) error {
+func waitJoined(ctx context.Context, addr endpoint, before string) error {
 	ctx, done := context.WithTimeout(ctx, adminLimit)
 	defer done()
 	for {
@@ -150,7 +150,7 @@ func waitJoined(ctx context.Context, addr, before string) error {
 
 func clusterLeave(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster leave", "Remove a node from its cluster. A leader hands its leadership over first.\n\nExample:\n  polyreme cluster leave --node n3", out)
-	addr := flags.String("http-addr", node.DefaultHTTPAddr, "HTTP address of any node")
+	addr := endpointFlags(flags, "any node")
 	member := flags.String("node", "", "id or name of the node (default: the node asked)")
 	if err := parse(flags, args); err != nil {
 		return err
@@ -164,7 +164,7 @@ func clusterLeave(ctx context.Context, args []string, out io.Writer) error {
 
 func clusterTransfer(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster transfer-leader", "Make another node the leader.\n\nExample:\n  polyreme cluster transfer-leader --node n2", out)
-	addr := flags.String("http-addr", node.DefaultHTTPAddr, "HTTP address of any node")
+	addr := endpointFlags(flags, "any node")
 	member := flags.String("node", "", "id or name of the new leader (default: the one with the newest log)")
 	if err := parse(flags, args); err != nil {
 		return err
@@ -178,18 +178,22 @@ func clusterTransfer(ctx context.Context, args []string, out io.Writer) error {
 
 // request sends a request to the HTTP port of a node and returns the body of
 // its answer, or the error that it says.
-func request(ctx context.Context, method, addr, path string, body any) ([]byte, error) {
+func request(ctx context.Context, method string, addr endpoint, path string, body any) ([]byte, error) {
 	ctx, done := context.WithTimeout(ctx, adminLimit)
 	defer done()
 	data, err := json.Marshal(body)
 	if err != nil {
 		return nil, err
 	}
-	r, err := http.NewRequestWithContext(ctx, method, "http://"+addr+path, bytes.NewReader(data))
+	r, err := http.NewRequestWithContext(ctx, method, "http://"+addr.addr+path, bytes.NewReader(data))
 	if err != nil {
 		return nil, fmt.Errorf("--http-addr %q is not HOST:PORT: %w", addr, err)
 	}
-	response, err := http.DefaultClient.Do(r)
+	client, err := addr.client(r)
+	if err != nil {
+		return nil, err
+	}
+	response, err := client.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("no node answers at %s: give the HTTP address of a running node with --http-addr (%w)", addr, err)
 	}
@@ -200,6 +204,9 @@ func request(ctx context.Context, method, addr, path string, body any) ([]byte, 
 	}
 	if response.StatusCode < 300 {
 		return answer, nil
+	}
+	if bytes.Contains(answer, []byte("HTTPS")) {
+		return nil, fmt.Errorf("the node at %s uses TLS: give its data directory with --data DIR", addr)
 	}
 	var failure struct{ Error, Hint string }
 	if json.Unmarshal(answer, &failure) != nil || failure.Error == "" {

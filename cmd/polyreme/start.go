@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -50,7 +51,7 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	flags.StringVar(&config.Name, "name", "", "name of the node (default: the host's name)")
 	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a node that has data looks there for the others when addresses have changed")
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "serve reads, take no part in elections")
-	flags.BoolVar(&config.Insecure, "insecure", false, "allow addresses that other machines can reach, without encryption and passwords")
+	securityFlags(flags, &config.Security)
 	level := logLevel(flags)
 	if err := parse(flags, args); err != nil {
 		return err
@@ -59,6 +60,7 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 		return errors.New("no data directory: give one with --data DIR")
 	}
 	config.Join = splitList(*join)
+	config.Token, config.Password, config.Out = cmp.Or(config.Token, os.Getenv("POLYREME_TOKEN")), os.Getenv("POLYREME_PASSWORD"), out
 	// Go counts it as in use. It is never written, so the system gives no memory for it.
 	headroom := make([]byte, heapHeadroom)
 	defer runtime.KeepAlive(headroom)

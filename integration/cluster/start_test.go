@@ -168,9 +168,8 @@ func TestBadStart(t *testing.T) {
 		for _, test := range []struct{ args, want string }{
 			{"--no-such-flag", "no-such-flag"},
 			{"--sql-addr nonsense", "HOST:PORT"},
-			{"--sql-addr 0.0.0.0:0", "--insecure"},
-			{"--peer-addr :0", "--insecure"},
-			{"--http-addr [::]:0", "--insecure"},
+			{"--sql-addr 0.0.0.0:0 --join 127.0.0.1:1", "--token"},
+			{"--join 127.0.0.1:1 --token x", "no token"},
 			{"--join nonsense", "--join"},
 			{"stray", "unexpected argument"},
 		} {

@@ -61,10 +61,11 @@ type Node struct {
 	Join string
 	Args []string // further flags
 
-	t    testing.TB
-	cmd  *exec.Cmd
-	log  *os.File
-	exit chan struct{} // closed when the process has ended
+	secure bool
+	t      testing.TB
+	cmd    *exec.Cmd
+	log    *os.File
+	exit   chan struct{} // closed when the process has ended
 }
 
 // Cluster is several nodes on this machine.
@@ -128,7 +129,7 @@ func (n *Node) Start() {
 			log.Close()
 		})
 	}
-	n.cmd.Stdout, n.cmd.Stderr = n.log, n.log
+	n.cmd.Stdout, n.cmd.Stderr, n.cmd.Env = n.log, n.log, append(os.Environ(), "POLYREME_PASSWORD="+Password)
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := n.cmd.Start(); err != nil {
 		n.t.Fatal(err)
@@ -209,8 +210,16 @@ func (n *Node) WaitReady() {
 
 // Get asks the node's HTTP port.
 func (n *Node) Get(path string) (string, int, error) {
-	client := http.Client{Timeout: readyLimit}
-	r, err := client.Get("http://" + n.HTTP + path)
+	return n.GetAs("postgres:"+Password, path)
+}
+
+// GetAs is Get with USER:PASSWORD.
+func (n *Node) GetAs(who, path string) (string, int, error) {
+	client, scheme := http.Client{Timeout: readyLimit}, "http://"
+	if n.secure {
+		client.Transport, scheme = &http.Transport{TLSClientConfig: n.TLS(), DisableKeepAlives: true}, "https://"
+	}
+	r, err := client.Get(scheme + who + "@" + n.HTTP + path)
 	if err != nil {
 		return "", 0, err
 	}
@@ -233,7 +242,12 @@ func (n *Node) Status() (cluster.Status, error) {
 }
 
 // DSN returns the connection string of the node.
-func (n *Node) DSN() string { return "postgres://postgres@" + n.SQL + "/postgres?sslmode=disable" }
+func (n *Node) DSN() string {
+	if n.secure {
+		return n.DSNAs("postgres:"+Password, "postgres")
+	}
+	return "postgres://postgres@" + n.SQL + "/postgres?sslmode=disable"
+}
 
 // Connect opens a connection, which is closed at the end of the test.
 func (n *Node) Connect() *pgconn.PgConn {

@@ -86,7 +86,7 @@ func TestBadStartup(t *testing.T) {
 		{"protocol option", startup(3<<16, "user", "postgres", "_pq_.nothing", "1"), "Negotiate(196608) Ready(I)"},
 		{"no user", startup(3<<16, "database", "postgres"), "FATAL 28000 closed"},
 		{"no such database", startup(3<<16, "user", "postgres", "database", "two"), "FATAL 3D000 closed"},
-		{"user without a database", startup(3<<16, "user", "bob"), "FATAL 3D000 closed"},
+		{"unknown user", startup(3<<16, "user", "bob"), "FATAL 28000 closed"},
 		{"no terminator", append(append(length(4+4+8), 0, 3, 0, 0), "user\x00bob"...), "FATAL 08P01 closed"},
 		{"invalid UTF-8", startup(3<<16, "user", "\xff\xfe"), "FATAL 08P01 closed"},
 		{"unknown parameter", startup(3<<16, "user", "postgres", "nonsense", "1"), "FATAL 42704 closed"},

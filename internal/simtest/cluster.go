@@ -50,11 +50,12 @@ type member struct {
 
 // cluster is the nodes of a simulation. It lives inside a bubble.
 type cluster struct {
-	t       *testing.T
-	net     *memnet.Network
-	members []*member
-	log     *slog.Logger
-	latency time.Duration // of a message between two nodes, but for disasters
+	t        *testing.T
+	net      *memnet.Network
+	members  []*member
+	log      *slog.Logger
+	logBytes uint64        // after which a snapshot is taken and the log cut; 0 is the default
+	latency  time.Duration // of a message between two nodes, but for disasters
 }
 
 // hostNetwork is a host of memnet as a node wants it.
@@ -93,9 +94,9 @@ func (c *cluster) start(m *member) {
 	c.t.Helper()
 	addr := func(port int) string { return net.JoinHostPort(m.name, strconv.Itoa(port)) }
 	config := node.Config{
-		DataDir: m.dir, Name: m.name, Insecure: true, Logger: c.log.With("node", m.name),
+		DataDir: m.dir, Name: m.name, Security: node.Security{Insecure: true}, Logger: c.log.With("node", m.name),
 		SQLAddr: addr(sqlPort), PeerAddr: addr(peerPort), HTTPAddr: addr(httpPort),
-		Timing:  agreement.Timing{HolderSilence: holderSilence},
+		Timing:  agreement.Timing{HolderSilence: holderSilence, SnapshotBytes: c.logBytes, TrailingBytes: c.logBytes},
 		Network: hostNetwork{c.net.Host(m.name)}, LogSegmentBytes: segmentBytes,
 		Knows: m.knows,
 		StateMachine: func(f agreement.FSM) agreement.FSM {
@@ -148,7 +149,11 @@ func (c *cluster) close() {
 
 // connect opens a client connection to a member.
 func (c *cluster) connect(ctx context.Context, m *member) (*pgconn.PgConn, error) {
-	config, err := pgconn.ParseConfig("postgres://postgres@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/postgres?sslmode=disable")
+	return c.connectTo(ctx, m, "postgres")
+}
+
+func (c *cluster) connectTo(ctx context.Context, m *member, database string) (*pgconn.PgConn, error) {
+	config, err := pgconn.ParseConfig("postgres://postgres@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/" + database + "?sslmode=disable")
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func TestUpgrade(t *testing.T) {
 		own := func(want int64) {
 			t.Helper()
 			for _, m := range members {
-				r, err := m.run.Store().Reader(t.Context())
+				r, err := m.run.Store().First().Reader(t.Context())
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -14,14 +14,16 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"polyreme/cluster"
 	"polyreme/internal/memnet"
-	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/replay"
 	"polyreme/pgwire"
-	"polyreme/service/notify"
 	"polyreme/session"
+	"polyreme/session/database"
+	"polyreme/session/login"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
 )
 
 const (
@@ -42,15 +44,14 @@ type Cluster struct {
 // Node is what a node is above the log: its database, locks, sessions and SQL port.
 type Node struct {
 	Name     string // its host as well
-	Store    *sqlfsm.Store
+	Store    *databases.Machine
 	Sessions *session.Manager
 
-	cluster   *Cluster
-	listeners *notify.Hub
-	locks     *locks.Client
-	server    *pgwire.Server
-	proposer  proposer
-	entries   chan logged // to be applied; of the first node none
+	cluster  *Cluster
+	handlers [256]cluster.Handler
+	server   *pgwire.Server
+	proposer proposer
+	entries  chan logged // to be applied; of the first node none
 }
 
 // Start starts n nodes with empty databases, which end with the test. The first leads.
@@ -58,7 +59,7 @@ func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, net: memnet.New(), log: newLog()}
 	for i := range n {
-		node := &Node{cluster: c, Name: fmt.Sprintf("n%d", i+1), listeners: notify.NewHub(), entries: make(chan logged, behindMax)}
+		node := &Node{cluster: c, Name: fmt.Sprintf("n%d", i+1), entries: make(chan logged, behindMax), proposer: proposer{sessions: map[uint32]uint64{}}}
 		if err := node.openStore(newDir(t)); err != nil {
 			t.Fatal(err)
 		}
@@ -80,11 +81,13 @@ func (n *Node) openStore(dir string) error {
 		return err
 	}
 	var err error
-	n.Store, err = sqlfsm.Open(sqlfsm.Config{
-		Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
-		Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
-		OnNotify: n.listeners.Deliver, OnReplaced: n.listeners.Replaced, OnReleased: n.released,
-		WriterStatements: -len(n.cluster.Nodes), // only the first keeps any: no result may depend on that
+	statements := -len(n.cluster.Nodes) // only the first keeps any: no result may depend on that
+	n.Store, err = databases.Open(func() sqlfsm.Config {
+		return sqlfsm.Config{
+			Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
+			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
+			WriterStatements: statements,
+		}
 	})
 	if err != nil {
 		return err
@@ -102,21 +105,16 @@ func (n *Node) openStore(dir string) error {
 // serve starts everything above the log, as node.Node does.
 func (n *Node) serve() error {
 	t := n.cluster.t
-	n.locks = locks.NewClient(peers{n})
 	n.Sessions = session.NewManager(session.Config{
-		Log: n, Store: n.Store, Locks: n.locks, Logger: logger(n.Name), Listeners: n.listeners,
-		Node: n.Name, AskXact: n.cluster.askXact, Leads: n.leads, SignalElsewhere: n.signalElsewhere,
-		Nodes: n.cluster.status, Release: "test",
+		Databases: database.Open(database.Config{Cluster: n, Machine: n.Store, Logger: logger(n.Name)}),
+		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
 	})
-	n.Sessions.Start()
-	n.server = pgwire.NewServer(pgwire.Config{Sessions: n.Sessions, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere})
+	n.server = pgwire.NewServer(pgwire.Config{Sessions: n.Sessions, Admit: n.Sessions.Admit, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere})
 	listener, err := n.cluster.net.Host(n.Name).Listen(sqlPort)
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan struct{}, 2)
-	go func() { n.locks.Run(ctx); ended <- struct{}{} }()
+	ended := make(chan struct{}, 1)
 	go func() {
 		if err := n.server.Serve(listener); !errors.Is(err, net.ErrClosed) {
 			t.Errorf("node %s: serve SQL: %v", n.Name, err)
@@ -128,8 +126,6 @@ func (n *Node) serve() error {
 		defer done()
 		n.server.Shutdown(limited)
 		n.Sessions.Close(limited)
-		stop()
-		<-ended
 		<-ended
 	})
 	return nil

@@ -36,9 +36,12 @@ type logged struct {
 }
 
 // proposer is a node's run in the ledger. With one proposal at a time it needs one lane.
-type proposer struct{ session, sequence uint64 }
+type proposer struct {
+	sessions map[uint32]uint64 // by database
+	sequence uint64
+}
 
-// begin puts the newest version in force, and opens each node's session in the ledger.
+// begin puts the newest version in force.
 func (l *log) begin(nodes []*Node) error {
 	l.nodes = nodes
 	l.index = uint64(nodes[0].Store.AppliedIndex())
@@ -46,15 +49,6 @@ func (l *log) begin(nodes []*Node) error {
 		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(raftlog.Newest))},
 	}}}); err != nil {
 		return err
-	}
-	for _, n := range nodes {
-		r, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{{
-			Kind: raftlog.OpOpenSession, Params: []types.Value{types.TextValue(n.Name)},
-		}}})
-		if err != nil {
-			return err
-		}
-		n.proposer.session = r.Session
 	}
 	return nil
 }
@@ -75,7 +69,7 @@ func (l *log) append(e *raftlog.Entry) (raftlog.Result, error) {
 }
 
 func (n *Node) apply(entry *raft.Log) (raftlog.Result, error) {
-	switch r := n.Store.FSM().Apply(entry).(type) {
+	switch r := n.Store.Apply(entry).(type) {
 	case []raftlog.Result:
 		return r[0], nil
 	case error:
@@ -111,8 +105,12 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 	if ctx.Err() != nil {
 		return raftlog.Result{Status: raftlog.Fenced, Err: pgerr.New(pgerr.QueryCanceled, "canceling statement due to user request")}, 0, nil
 	}
+	if n.proposer.sessions[e.Database] == 0 {
+		opened, _ := l.append(&raftlog.Entry{Database: e.Database, Operations: []raftlog.Operation{{Kind: raftlog.OpOpenSession}}})
+		n.proposer.sessions[e.Database] = opened.Session
+	}
 	n.proposer.sequence++
-	e.Request = raftlog.RequestID{Session: n.proposer.session, Sequence: n.proposer.sequence}
+	e.Request = raftlog.RequestID{Session: n.proposer.sessions[e.Database], Sequence: n.proposer.sequence}
 	result, err := l.append(e)
 	if err != nil {
 		n.cluster.t.Error(err)

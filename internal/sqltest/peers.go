@@ -5,22 +5,14 @@ import (
 	"fmt"
 
 	"polyreme/cluster"
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
-	"polyreme/service/xactid"
-	"polyreme/session"
-	"polyreme/sqlfsm"
 )
-
-// leads tells whether the node is the first, which leads for ever.
-func (n *Node) leads() bool { return n == n.cluster.Nodes[0] }
 
 // status tells how the nodes are.
 func (c *Cluster) status(context.Context) []cluster.NodeStatus {
 	var all []cluster.NodeStatus
 	for _, n := range c.Nodes {
 		i := cluster.Info{ID: n.Name, Name: n.Name, Role: "follower", Version: "test", Applied: n.Store.AppliedIndex()}
-		if n.leads() {
+		if n.IsLeader() {
 			i.Role = "leader"
 		}
 		all = append(all, cluster.NodeStatus{Info: i, Voter: true})
@@ -38,61 +30,41 @@ func (c *Cluster) node(id string) (*Node, error) {
 	return nil, fmt.Errorf("there is no node %s", id)
 }
 
-// peers is how the locks of blocks reach the leader. It implements locks.Peers.
-type peers struct{ node *Node }
+// What follows makes a node a database.Cluster. The first leads for ever.
 
-func (p peers) ID() string                   { return p.node.Name }
-func (p peers) Leader() (id, address string) { return p.node.cluster.Nodes[0].Name, "" }
-func (p peers) IsLeader() bool               { return p.node.leads() }
+// ID is the node's name.
+func (n *Node) ID() string { return n.Name }
 
-func (p peers) Members() (ids []string) {
-	for _, n := range p.node.cluster.Nodes {
-		ids = append(ids, n.Name)
+// Leader returns that of the first.
+func (n *Node) Leader() (id, address string) { return n.cluster.Nodes[0].Name, "" }
+
+// IsLeader tells whether it is the first.
+func (n *Node) IsLeader() bool { return n == n.cluster.Nodes[0] }
+
+// Members returns the names of all.
+func (n *Node) Members() (ids []string) {
+	for _, other := range n.cluster.Nodes {
+		ids = append(ids, other.Name)
 	}
 	return ids
 }
 
-func (p peers) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {
-	n, err := p.node.cluster.node(id)
+// Handle registers what Call calls.
+func (n *Node) Handle(method uint8, h cluster.Handler) { n.handlers[method] = h }
+
+// HandleNow does nothing: no call has to be quick.
+func (*Node) HandleNow(uint8, cluster.NowHandler) {}
+
+// PushCommit does nothing: all nodes follow soon.
+func (*Node) PushCommit() {}
+
+// Call calls another node.
+func (n *Node) Call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
+	other, err := n.cluster.node(id)
 	if err != nil {
 		return nil, err
 	}
-	return n.locks.Serve(ctx, payload)
-}
-
-func (p peers) Unlocked(relation uint32, inserted bool) raftlog.Index {
-	return p.node.Store.Unlocked(relation, inserted)
-}
-
-func (p peers) Written(relation uint32) raftlog.Index { return p.node.Store.Written(relation) }
-
-// Settle implements locks.Peers: who proposes waits for the others before.
-func (p peers) Settle(ctx context.Context) {
-	p.node.Propose(ctx, &raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpNoop}}})
-}
-
-// released ends the locks of transactions that were applied.
-func (n *Node) released(owners []sqlfsm.Released) {
-	for _, o := range owners {
-		n.locks.Committed(o.Owner, o.Index)
-	}
-}
-
-func (c *Cluster) askXact(_ context.Context, id string, xact int64) (xactid.State, error) {
-	n, err := c.node(id)
-	if err != nil {
-		return 0, pgerr.From(err)
-	}
-	return n.Sessions.XactState(xact), nil
-}
-
-func (n *Node) signalElsewhere(_ context.Context, pid int64, signal session.Signal) bool {
-	for _, other := range n.cluster.Nodes {
-		if other != n && other.Sessions.Signal(pid, signal) {
-			return true
-		}
-	}
-	return false
+	return other.handlers[method](ctx, payload)
 }
 
 func (n *Node) cancelElsewhere(_ context.Context, pid uint32, secret []byte) {

@@ -20,26 +20,40 @@ import (
 var floors = map[string]int{
 	"pgwire/pgerr": -1, "pgsql/syscat": -1, // the ground: everybody may
 	"pgsql/types": 0, "pgsql/effect": 0, "pgsql/quote": 0, "pgsql/crypt": 0, "pgsql/geometry": 0,
-	"pgsql/charset": 0,
-	"raftlog":       1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
+	"pgsql/charset":   0,
+	"raftlog/durable": 0,
+	"pgsql/acl":       0,
+	"pgsql/hba":       0,
+	"pgsql/password":  0,
+	"raftlog":         1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
 	"pgsql/builtin": 1, "pgsql/settings": 1, "pgsql/copyfmt": 1, "pgsql/textsearch": 1,
 	"pgsql/inverted": 1,
+	"trust":          1,
 	"sqlfsm":         2, "snapshot": 2, "locks": 2,
 	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/trigger": 2, "pgsql/exclusion": 2, "pgsql/define": 2, "pgsql/inherit": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/recursion": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
-	"pgsql/replay": 2,
-	"pgsql/sqlxml": 2,
-	"cluster":      3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
+	"pgsql/replay":      2,
+	"pgsql/sqlxml":      2,
+	"pgsql/rowsecurity": 2,
+	"pgsql/authorize":   2,
+	"pgsql/admin":       2,
+	"cluster":           3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
 	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
 	"service/backfill": 3,
+	"sqlfsm/databases": 3,
 	"pgwire":           4, "txn": 4,
 	"session": 5, "session/rowwise": 5,
 	"session/largeobject": 5,
 	"session/tablefunc":   5,
+	"session/database":    5,
+	"session/login":       5,
 	"node":                6,
 	"cmd/polyreme":        7,
 }
 
 var neighbours = map[[2]string]string{
+	{"pgsql/types", "pgsql/acl"}:          "aclitem is a type",
+	{"session", "session/login"}:          "and begins with a login",
+	{"session", "session/database"}:       "a session is in a database",
 	{"session", "session/tablefunc"}:      "they are functions of the session",
 	{"session", "session/largeobject"}:    "they are functions of the session",
 	{"service/backfill", "service/plans"}: "a plan's operations",
@@ -60,13 +74,13 @@ var neighbours = map[[2]string]string{
 
 // steps are the rooms of one floor through which a statement goes when it is planned. Each may
 // import those before it.
-var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/plan"}
+var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/rowsecurity", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/authorize", "pgsql/admin", "pgsql/plan"}
 
 // doors are the modules that only one room may import.
 var doors = map[string][]string{
 	"modernc.org/":                     {"sqlfsm/sqlite"},
 	"github.com/hashicorp/raft-wal":    {"raftlog"},
-	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "snapshot", "cluster"},
+	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
 	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session"},
 	"github.com/prometheus/":           {"node"},
 	"database/sql":                     {},

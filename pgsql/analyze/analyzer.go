@@ -51,7 +51,8 @@ func New(sql string, opt lookup.Options) *Analyzer {
 	if opt.NamedPath == nil {
 		a.Options.NamedPath = opt.SearchPath
 	}
-	a.path = opt.SearchPath
+	a.path = a.Usable(opt.SearchPath)
+	a.Options.SearchPath, a.Options.NamedPath = a.path, a.Usable(a.Options.NamedPath)
 	a.DeclareParams(opt.ParamTypes)
 	a.Common.Pending = opt.Interrupted
 	return a

@@ -93,7 +93,7 @@ func (a bodies) onlySelect(f *catalog.Function) *ast.SelectStmt {
 		return nil // it calls itself
 	}
 	own := slices.ContainsFunc(f.Config, func(item string) bool { return !strings.HasPrefix(item, "search_path=") })
-	if f.Language != "sql" || f.Procedure() || own || a.Prints || a.inlined > bodiesMax {
+	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.Role().OID || a.Prints || a.inlined > bodiesMax {
 		return nil
 	}
 	stmts, err := parse.Parse(f.Body)
@@ -112,7 +112,7 @@ func (a bodies) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
 	b.names, b.around = lookup.InputNames(b.of.Function), a.body
 	path, recursive := a.path, a.recursive
 	if own := lookup.SearchPath(b.of, a.Options.User, catalog.OwnTemporary(path)); own != nil {
-		a.path = own
+		a.path = a.Usable(own)
 	}
 	around := a.Turn(lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true})
 	a.body, a.recursive, a.within = b, nil, append(a.within, b.of)

@@ -171,7 +171,9 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	if fn.Called() {
 		return bodies{a}.declared(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
 	}
-	a.called(fn)
+	if a.called(fn); pos >= 0 { // else nobody has written it, as for an identity
+		a.PermitCall(fn, args)
+	}
 	switch fn.Name {
 	case "pg_typeof":
 		if domain := tree.DomainOf(args[0]); domain != 0 {
@@ -272,7 +274,7 @@ func (a *Analyzer) CatalogExpr(s *Scope, text string) tree.Expr {
 
 // stored has a text of the catalog analyzed: names in it are qualified, and nobody's variables.
 func (a *Analyzer) stored(analyze func()) {
-	body, from := a.body, a.Turn(lookup.Text{SQL: a.SQL, Views: a.Views + 1, SearchPath: CatalogPath})
+	body, from := a.body, a.Turn(lookup.Text{SQL: a.SQL, Views: a.Views + 1, SearchPath: CatalogPath, Checker: a.Checker})
 	a.body = nil
 	analyze()
 	a.body = body

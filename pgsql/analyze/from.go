@@ -3,11 +3,13 @@ package analyze
 import (
 	"slices"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/jsonrecord"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -157,6 +159,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 		return r
 	}
 	rel := c.Relation(rv)
+	access := c.Access(rel)
 	var r *tree.Entry
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
@@ -179,6 +182,9 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	default:
 		c.Failf(rv.Pos(), pgerr.WrongObjectType, "\"%s\" is a composite type", rel.Name)
 	}
+	access.Need(acl.Select)
+	r.Access = access
+	r.Filter = Guard(c.Analyzer, r).Using(rowsecurity.Select, false)
 	c.applyAlias(r, rv.Alias)
 	return r
 }
@@ -231,7 +237,12 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 		c.Failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", rel.Name)
 	}
 	var q *tree.Query
-	c.stored(func() { q = c.Query(&Scope{}, sel) })
+	c.stored(func() {
+		if c.Checker = rel.Owner; rel.Says("security_invoker") {
+			c.Checker = 0
+		}
+		q = c.Query(&Scope{}, sel)
+	})
 	c.Use(rel)
 	r := c.QueryEntry(c.s, q)
 	r.Alias, r.Schema, r.View = rel.Name, rel.SchemaName, rel

@@ -3,9 +3,11 @@ package analyze
 import (
 	"slices"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -26,6 +28,7 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 		m.insertSelect(sc, p, s)
 	}
 	p.Given = p.Columns
+	t.need(acl.Insert, p.Given)
 	m.CompleteColumns(p)
 	sc.Items = []Item{t.item}
 	if c := s.OnConflict; c != nil && t.view != nil && (c.Infer != nil || c.DoUpdate) {
@@ -35,6 +38,11 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	sc.Items = []Item{t.item}
 	sc.upserts = p.Conflict != nil && p.Conflict.Update
 	p.Returning = m.returning(sc, s.Returning)
+	g := Guard(m.Analyzer, t.Entry)
+	if sc.upserts {
+		p.Conflict.Checks = m.checked(g.Found(rowsecurity.Update, t.reads(), "new"), g.New(rowsecurity.Update, t.reads()))
+	}
+	p.Checks = m.checked(g.New(rowsecurity.Insert, t.reads()), p.Checks)
 	return p
 }
 
@@ -243,6 +251,8 @@ func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.
 	out := &tree.Conflict{Update: c.DoUpdate}
 	if c.Infer != nil {
 		m.conflictTarget(p.Target.Relation, out, c.Infer)
+		out.Index.Access = p.Target.Access
+		tree.Named(&tree.Row{Args: out.Keys})
 	} else if c.DoUpdate {
 		m.Fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name)."))
@@ -252,7 +262,7 @@ func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.
 	}
 	m.Effects |= effect.Updates
 	excluded := m.RelationEntry(s, p.Target.Relation)
-	excluded.Kind, excluded.Alias, excluded.Aliased = tree.ExcludedEntry, "excluded", true
+	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, p.Target.Access
 	s.Items = []Item{ItemOf(p.Target), {name: "excluded", Entry: excluded, hasRel: true, hasCols: true}}
 	out.Set = m.assignments(s, tableWritten(p.Target), c.Set)
 	if c.Where != nil {

@@ -111,7 +111,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 			continue
 		}
 		for k, n := 0, names[i].count(); k < n; k++ {
-			it.cols = append(it.cols, itemColumn{names[i].colName(k), names[i].column(k, -1)})
+			it.cols = append(it.cols, itemColumn{names[i].colName(k), names[i].expr(k, -1)})
 		}
 	}
 	if len(t.Alias.Columns) > len(it.cols) {
@@ -121,7 +121,10 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 	for i, n := range t.Alias.Columns {
 		it.cols[i].name = n
 	}
-	j.Alias, j.Columns = t.Alias, appendItem(nil, &it, -1)
+	j.Alias = t.Alias
+	for i, column := range it.cols {
+		j.Columns = append(j.Columns, tree.Target{X: it.expr(i, -1), Name: column.name})
+	}
 	return j, []Item{it}
 }
 
@@ -232,7 +235,7 @@ func appendUnmerged(merged Item, items []Item, using []string) Item {
 					continue columns
 				}
 			}
-			merged.cols = append(merged.cols, itemColumn{name, items[i].column(c, -1)})
+			merged.cols = append(merged.cols, itemColumn{name, items[i].expr(c, -1)})
 		}
 	}
 	return merged

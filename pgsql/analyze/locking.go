@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -38,6 +39,11 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 		c.Failf(-1, pgerr.FeatureNotSupported, "%s is not allowed with %s", name, bad)
 	}
 	for _, l := range sel.Locking {
+		for _, item := range c.q.From {
+			if len(l.Rels) == 0 {
+				lockRows(c.Analyzer, item)
+			}
+		}
 		for _, rv := range l.Rels {
 			found := false
 			for i := range c.s.Items {
@@ -49,6 +55,7 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 				if it.Entry == nil {
 					c.Failf(rv.Pos(), pgerr.FeatureNotSupported, "%s cannot be applied to a join", name)
 				}
+				lockRows(c.Analyzer, &tree.FromEntry{Entry: it.Entry})
 			}
 			if !found {
 				c.Failf(rv.Pos(), pgerr.UndefinedTable, "relation \"%s\" in %s clause not found in FROM clause", rv.Name, name)

@@ -1,8 +1,10 @@
 package analyze
 
 import (
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -30,6 +32,7 @@ func (m Modifier) Merge(s *ast.MergeStmt) *tree.Entry {
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
 	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
 	g.join(q)
+	r.Filter = Guard(m.Analyzer, r).Using(rowsecurity.Select, false)
 	var last [2]bool
 	for i := range s.Whens {
 		w := &s.Whens[i]
@@ -88,6 +91,7 @@ func (g *merging) when(w *ast.MergeWhen) {
 		where = tree.Both(where, cond)
 	}
 	if w.Action == ast.MergeDoNothing {
+		g.target.Access.Need(acl.Select)
 		return
 	}
 	join := &tree.Join{Kind: ast.JoinInner, Left: g.source, Right: &tree.FromEntry{Entry: g.target}, On: g.on}
@@ -101,9 +105,12 @@ func (g *merging) when(w *ast.MergeWhen) {
 		return
 	}
 	c := &tree.Change{Target: g.target, Deletes: w.Action == ast.MergeDelete}
-	if c.Deletes {
+	if guard := Guard(g.Analyzer, g.target); c.Deletes {
 		g.Effects |= effect.Deletes
+		g.target.Access.Need(acl.Delete)
+		c.Checks = g.checked(guard.Found(rowsecurity.Delete, false, "target"))
 	} else {
+		c.Checks = g.checked(guard.Found(rowsecurity.Update, false, "target"), guard.New(rowsecurity.Update, true))
 		g.Effects |= effect.Updates
 		c.Set = g.assignments(s, tableWritten(g.target), w.Set)
 	}
@@ -125,7 +132,8 @@ func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
 		p.Columns = g.insertColumns(s, tableWritten(g.target))
 		g.insertValues(&Scope{parent: g.scope}, p, s)
 	}
-	p.Given = p.Columns
+	p.Given, p.Checks = p.Columns, g.checked(Guard(g.Analyzer, g.target).New(rowsecurity.Insert, false))
+	tableWritten(g.target).need(acl.Insert, p.Given)
 	g.CompleteColumns(p)
 	if g.Steps.Rowwise {
 		g.Steps.First = append(g.Steps.First, tree.Step{Insert: p, Query: q, Counts: true})

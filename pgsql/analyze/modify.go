@@ -136,7 +136,7 @@ func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation,
 	if m.Descend(r, only); r.Family != nil {
 		m.Steps.DemandRows()
 	}
-	r.Target = true
+	r.Target, r.Access = true, m.Access(rel)
 	m.applyAlias(r, rv.Alias)
 	return r
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -73,10 +74,11 @@ type Item struct {
 	schema  string
 	Entry   *tree.Entry
 	cols    []itemColumn
-	whole   tree.Expr // that cols are the fields of, or nil
-	hasCols bool      // its columns are found by their bare names
-	hasRel  bool      // it is found by its own name
-	barred  bool      // a LATERAL item may not read it: the join between them keeps its rows without it
+	whole   tree.Expr    // that cols are the fields of, or nil
+	access  *tree.Access // to the view whose columns cols are
+	hasCols bool         // its columns are found by their bare names
+	hasRel  bool         // it is found by its own name
+	barred  bool         // a LATERAL item may not read it: the join between them keeps its rows without it
 }
 
 // itemColumn is a column of a join.
@@ -103,7 +105,13 @@ func (it *Item) colName(i int) string {
 	return it.cols[i].name
 }
 
+// column is expr of one that the statement reads.
 func (it *Item) column(i, pos int) tree.Expr {
+	it.access.Need(acl.Select, int16(i+1))
+	return tree.Named(it.expr(i, pos))
+}
+
+func (it *Item) expr(i, pos int) tree.Expr {
 	if it.Entry != nil {
 		return tree.NewVar(it.Entry, i, pos)
 	}
@@ -172,7 +180,7 @@ func (a *Analyzer) columnRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	case 3:
 		return a.qualifiedColumn(s, ref.Names[0], ref.Names[1], ref.Names[2], ref.Pos())
 	case 4:
-		if ref.Names[0] != a.Options.Database {
+		if ref.Names[0] != a.Catalog.Current().Name {
 			a.Failf(ref.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: %s", strings.Join(ref.Names, "."))
 		}
 		return a.qualifiedColumn(s, ref.Names[1], ref.Names[2], ref.Names[3], ref.Pos())
@@ -319,6 +327,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		return nil
 	}
 	a.checkSystemColumn(s.clause, name, pos)
+	r.Access.Need(acl.Select, tree.WholeTable)
 	switch name {
 	case "tableoid":
 		return tree.TableOID(r, pos)

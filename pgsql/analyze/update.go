@@ -1,10 +1,12 @@
 package analyze
 
 import (
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/expressible"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
@@ -15,10 +17,11 @@ import (
 func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	sc, t, q := m.open(s.With, s.Rel, "update")
 	m.Effects |= effect.Updates
-	c := &tree.Change{From: q, Target: t.Entry, Where: t.shown, Checks: t.checks}
+	c := &tree.Change{From: q, Target: t.Entry}
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
 	c.Set = m.assignments(sc, t, s.Set)
-	m.finishChange(sc, c, s.Where, s.Returning)
+	m.finishChange(sc, c, t, rowsecurity.Update, s.Where, s.Returning)
+	c.Checks = m.checked(Guard(m.Analyzer, t.Entry).New(rowsecurity.Update, t.reads()), t.checks)
 	return c
 }
 
@@ -26,13 +29,14 @@ func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 func (m Modifier) Delete(s *ast.DeleteStmt) *tree.Change {
 	sc, t, q := m.open(s.With, s.Rel, "delete from")
 	m.Effects |= effect.Deletes
-	c := &tree.Change{From: q, Target: t.Entry, Deletes: true, Where: t.shown}
+	c := &tree.Change{From: q, Target: t.Entry, Deletes: true}
+	t.need(acl.Delete, nil)
 	sc.Items = m.writeFrom(sc, t.item, q, s.Using)
-	m.finishChange(sc, c, s.Where, s.Returning)
+	m.finishChange(sc, c, t, rowsecurity.Delete, s.Where, s.Returning)
 	return c
 }
 
-func (m Modifier) finishChange(s *Scope, c *tree.Change, where ast.Expr, returning []ast.ResTarget) {
+func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byte, where ast.Expr, returning []ast.ResTarget) {
 	if cursor, ok := where.(*ast.CurrentOfExpr); ok {
 		c.Where = tree.Both(c.Where, m.currentOf(c.Target, cursor))
 	} else if where != nil {
@@ -40,6 +44,11 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, where ast.Expr, returni
 	}
 	c.Where = tree.Both(c.Where, c.From.Pulled)
 	c.Returning = m.returning(s, returning)
+	shown := tree.Both
+	if t.barrier {
+		shown = tree.Behind
+	}
+	c.Where = tree.Behind(Guard(m.Analyzer, t.Entry).Using(command, t.reads()), shown(t.shown, c.Where))
 }
 
 // writeFrom analyzes FROM of UPDATE or USING of DELETE beside the target.
@@ -64,6 +73,7 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 	for i := range list {
 		t := &list[i]
 		c := m.column(written, t, "update")
+		written.need(acl.Update, []*catalog.Column{c})
 		if len(t.Indirection) > 0 {
 			out = m.assignPart(s, r, t, c, m.assignedValue(s, t, multi), out)
 			continue
@@ -92,7 +102,7 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 // changed. Several of them for one column follow each other.
 func (m Modifier) assignPart(s *Scope, r *tree.Entry, t *ast.ResTarget, c *catalog.Column, x tree.Expr, out []tree.Assignment) []tree.Assignment {
 	m.checkUpdatable(c)
-	old, at := tree.VarOf(r, c.Num), -1
+	old, at := tree.Named(tree.VarOf(r, c.Num)), -1
 	for i := range out {
 		if out[i].Column == c {
 			old, at = out[i].X, i

@@ -20,6 +20,8 @@ type written struct {
 	view        *catalog.Relation // the statement names it, or nil
 	item        Item              // what its names mean
 	shown       tree.Expr         // the condition of the view
+	between     []*tree.Access    // to the views under it
+	barrier     bool              // one of them all is a security_barrier
 	checks      []tree.ViewCheck  // what new rows must meet of it, from the innermost view on
 }
 
@@ -43,7 +45,7 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 	}
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
-	from := c.viewEntry(rel, rv.Pos())
+	access, from := m.Access(rel), c.viewEntry(rel, rv.Pos())
 	var checks []tree.ViewCheck
 	table, columns, shown := m.table(from, verb, false, &checks)
 	if table.View != nil || table.Family != nil || checks != nil && events[verb] != catalog.OnDelete {
@@ -55,7 +57,10 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 		table.Alias = rv.Alias.Name
 	}
 	t := &written{Entry: table, view: rel, shown: shown, checks: checks}
-	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true}
+	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true, access: access}
+	for table.Filter = nil; from != table; from = from.Query.From[0].(*tree.FromEntry).Entry {
+		t.between, t.barrier = append(t.between, from.Access), t.barrier || from.View.Says("security_barrier")
+	}
 	return s, t, q
 }
 
@@ -96,7 +101,7 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 				return nil
 			})
 		}
-		shown = tree.Both(also, inner(shown))
+		shown = tree.Behind(also, inner(shown))
 	}
 	if q.Where != nil && (checked || view.View.Check != 0) {
 		*checks = append(*checks, tree.ViewCheck{View: view.Name, Condition: inner(q.Where)})

@@ -129,7 +129,7 @@ type Sequences interface {
 type Session interface {
 	CurrentUser() string
 	SessionUser() string
-	Database() string
+
 	// SearchPath is where names are looked up, the session's own schema of temporary
 	// relations included, without the implicit pg_catalog; NamedPath is what of it
 	// search_path names. Not all of these schemas need exist.
@@ -151,6 +151,8 @@ type Session interface {
 // of PostgreSQL; ok is false where there is no such object, and the function
 // then answers NULL.
 type Catalog interface {
+	// Database is the name of the current one.
+	Database() string
 	// Resolve looks up the object that an identifier names: kind is regclass,
 	// regtype, regproc, regprocedure, regoper, regoperator, regnamespace,
 	// regrole or regcollation by its type OID.

@@ -3,6 +3,7 @@ package builtin
 import (
 	"testing"
 
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -132,7 +133,7 @@ func (f *facts) RelationSize(part string, _ uint32) (int64, bool) {
 // TestFacts checks the functions that ask the session and the catalog.
 func TestFacts(t *testing.T) {
 	conn, env := openTest(t)
-	f := &facts{settings: map[string]string{"work_mem": "4MB", "server_version": "15.99 (Test)"}}
+	f := &facts{settings: map[string]string{settings.CurrentOID: "10", "work_mem": "4MB", "server_version": "15.99 (Test)"}}
 	env.Session, env.Sequences, env.Catalog = f, f, f
 	if err := conn.Exec("INSERT INTO pg_class VALUES (1259, 'pg_class', 11), (1255, 'pg_proc', 11), (1262, 'pg_database', 11), (9999, 'pg_class', 2200);" +
 		"INSERT INTO pg_description VALUES (20000, 1259, 0, 'a comment'), (20000, 1259, 3, 'a column'), (20000, 1255, 3, 'no column');" +
@@ -202,8 +203,6 @@ func TestFacts(t *testing.T) {
 		{"has_table_privilege('ann', 20000::oid, 'SELECT')", `"t"`},
 		{"has_table_privilege('bob', 20000::oid, 'SELECT')", `ERROR 42704: "role \"bob\" does not exist"`},
 		{"has_column_privilege('item', 'price', 'SELECT')", `"t"`},
-		{"pg_database_size('shop') > 1000", `"t"`},
-		{"pg_database_size(NULL::oid)", "NULL"},
 		{"pg_relation_size(20000::regclass)", `"8192"`},
 		{"pg_total_relation_size(20000::regclass)", `"16384"`},
 		{"pg_relation_size(20000::regclass, 'x')", `ERROR 22023: "invalid fork name"`},

@@ -1,8 +1,11 @@
 package builtin
 
 import (
+	"strconv"
 	"strings"
 
+	"polyreme/pgsql/quote"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -19,6 +22,14 @@ func registerPrivileges(r *registry) {
 		for _, form := range two {
 			r.scalar("has_"+what+"_privilege_"+form, privilege(what, strings.Split(form, "_"), false))
 		}
+	}
+	for _, key := range []string{"row_security_active", "row_security_active_name"} {
+		r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
+			if e.Catalog == nil {
+				return types.BoolValue(false), nil
+			}
+			return privilege("row_security", []string{"name"}, false)(e, []types.Value{a[0], {}})
+		})
 	}
 	for _, form := range []string{"name", "name_name", "id_name"} {
 		r.scalar("has_parameter_privilege_"+form, privilege("parameter", strings.Split(form, "_"), false))
@@ -73,7 +84,9 @@ func (e *Env) privilegeRole(form []string, a []types.Value) (role uint32, rest [
 			return 0, a, nil
 		}
 	} else if e.Session != nil {
-		name = e.Session.CurrentUser()
+		oid, _ := e.Session.Setting(settings.CurrentOID)
+		n, _ := strconv.ParseUint(oid, 10, 32)
+		return uint32(n), a, nil
 	}
 	if e.Catalog == nil {
 		return 0, a, nil
@@ -92,12 +105,15 @@ func (e *Env) privilegeObject(what, form string, v types.Value) (oid uint32, nam
 		return uint32(v.Int64()), "", nil
 	}
 	kind := map[string]types.OID{
-		"table": types.RegclassOID, "sequence": types.RegclassOID, "column": types.RegclassOID, "any_column": types.RegclassOID,
+		"table": types.RegclassOID, "row_security": types.RegclassOID, "sequence": types.RegclassOID, "column": types.RegclassOID, "any_column": types.RegclassOID,
 		"schema": types.RegnamespaceOID, "function": types.RegprocedureOID, "type": types.RegtypeOID, "role": types.RegroleOID,
 	}[what]
 	name = string(v.Bytes)
 	if kind == 0 || e.Catalog == nil {
 		return 0, name, nil
+	}
+	if kind == types.RegnamespaceOID || kind == types.RegroleOID {
+		name = quote.Ident(name)
 	}
 	n, err := e.regIn(kind, name)
 	return uint32(n), name, err

@@ -33,8 +33,8 @@ func registerSession(r *registry) {
 		version, _ := s.Setting("server_version")
 		return types.TextValue("PostgreSQL " + version), nil
 	}))
-	r.scalar("current_database", needSession("current_database", func(_ *Env, s Session, _ []types.Value) (types.Value, error) {
-		return types.TextValue(s.Database()), nil
+	r.scalar("current_database", needSession("current_database", func(e *Env, _ Session, _ []types.Value) (types.Value, error) {
+		return types.TextValue(e.Catalog.Database()), nil
 	}))
 	r.scalar("current_user", needSession("current_user", func(_ *Env, s Session, _ []types.Value) (types.Value, error) {
 		return types.TextValue(s.CurrentUser()), nil
@@ -133,7 +133,7 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
 	r.native("0", "pg_is_in_recovery", "pg_jit_available")
-	r.native("(0 AND $1)", "row_security_active", "row_security_active_name",
+	r.native("(0 AND $1)",
 		"pg_relation_is_publishable", "pg_stat_get_numscans", "pg_stat_get_live_tuples", "pg_stat_get_dead_tuples")
 	// The argument stays in the text: a parameter in it must be bound.
 	r.native("(CASE WHEN $1 IS NULL THEN @1 ELSE @1 END)", "pg_typeof")

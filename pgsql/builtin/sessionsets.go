@@ -23,14 +23,16 @@ type Row map[string]types.Value
 
 // listed are the functions that a Lister serves, by their prosrc, and what they are called with.
 var listed = map[string]string{
-	"polyreme_nodes":        "",
-	"pg_cursor":             "",
-	"pg_listening_channels": "",
-	"pg_lock_status":        "",
-	"pg_prepared_statement": "",
-	"pg_prepared_xact":      "",
-	"pg_stat_get_activity":  "$1",
-	"show_all_settings":     "",
+	"polyreme_nodes":         "",
+	"pg_hba_file_rules":      "",
+	"pg_ident_file_mappings": "",
+	"pg_cursor":              "",
+	"pg_listening_channels":  "",
+	"pg_lock_status":         "",
+	"pg_prepared_statement":  "",
+	"pg_prepared_xact":       "",
+	"pg_stat_get_activity":   "$1",
+	"show_all_settings":      "",
 }
 
 // Listed returns the functions that a Lister serves, by their prosrc.

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,7 +19,7 @@ const (
 	PgToastOID               uint32 = 99
 	PublicOID                uint32 = 2200
 	BootstrapUserOID         uint32 = 10   // the superuser "postgres"
-	DatabaseOID              uint32 = 5    // the one database
+	DatabaseOID              uint32 = 5    // the first database
 	HeapAccessMethodOID      uint32 = 2    // pg_am "heap"
 	BtreeAccessMethodOID     uint32 = 403  // pg_am "btree"
 	HashAccessMethodOID      uint32 = 405  // pg_am "hash"
@@ -68,17 +69,23 @@ type Catalog struct {
 	functions *versioned[uint32, *Function]
 
 	extensions map[uint32]*Extension
-	roles      map[uint32]*Role
 	comments   *versioned[uint32, []comment] // by the OID of what they are on
+	grants     *versioned[uint32, []grant]   // the same
+	*Shared
+	authority
 
 	// Derived from the above.
 	schemaNames    map[string]*Schema
-	roleNames      map[string]*Role
 	relationNames  *versioned[objectName, *Relation]
 	typeNames      *versioned[objectName, *Type]
 	functionNames  *versioned[objectName, []*Function]
-	constraintHome *versioned[uint32, uint32]   // constraint or trigger to its relation
-	constraintUses *versioned[objectName, int]  // how many constraints of the schema have the name
+	constraintHome *versioned[uint32, uint32]  // constraint or trigger to its relation
+	constraintUses *versioned[objectName, int] // how many constraints of the schema have the name
+	dependents
+}
+
+// dependents are the relations that hang on others.
+type dependents struct {
 	referencing    *versioned[uint32, []uint32] // table to the relations with foreign keys to it, sorted
 	viewsOver      *versioned[uint32, []uint32] // relation to the views that read it, sorted
 	children       *versioned[uint32, []uint32] // table to those that inherit from it, sorted
@@ -107,15 +114,6 @@ type Schema struct {
 	Version uint64 // schema version of its last change
 }
 
-// Role is a row of pg_authid.
-type Role struct {
-	OID       uint32
-	Name      string
-	Superuser bool
-	Inherit   bool
-	CanLogin  bool
-}
-
 // Relation is what pg_class lists: a table, view, sequence or index. An index
 // is a Relation too, derived from its table's Indexes, so that names resolve.
 type Relation struct {
@@ -136,6 +134,7 @@ type Relation struct {
 	View        *View         // KindView, KindMatview
 	Sequence    *Sequence     // KindSequence
 	Index       *Index        // KindIndex
+	Policy      *Policy       // KindPolicy; it is replaced, not changed
 	Options     []string      // reloptions, "fillfactor=70"
 	Version     uint64        // schema version of its last change
 	System      bool
@@ -267,6 +266,15 @@ func CheckOption(options []string) byte {
 		}
 	}
 	return 0
+}
+
+// Says tells whether a relation, which may be nil, has a boolean option on.
+func (r *Relation) Says(option string) bool {
+	return r != nil && slices.ContainsFunc(r.Options, func(item string) bool {
+		name, value, _ := strings.Cut(item, "=")
+		v, err := types.ParseText(types.BoolOID, -1, []byte(value), nil)
+		return name == option && err == nil && v.Bool()
+	})
 }
 
 // ViewDependency is a column that a view reads; column 0 is the whole relation.

@@ -17,12 +17,15 @@ type changes struct {
 	functions  map[uint32]*Function
 	extensions map[uint32]*Extension
 	comments   map[uint32][]comment // all those on what has the OID
+	grants     map[uint32][]grant   // the same
+	shared     *Shared              // nil where it stays
+	authority                       // all defaults; versions are 0 where they stay
 }
 
 func newChanges() changes {
 	return changes{
 		schemas: map[uint32]*Schema{}, relations: map[uint32]*Relation{}, types: map[types.OID]*Type{}, functions: map[uint32]*Function{},
-		extensions: map[uint32]*Extension{}, comments: map[uint32][]comment{},
+		extensions: map[uint32]*Extension{}, comments: map[uint32][]comment{}, grants: map[uint32][]grant{},
 	}
 }
 
@@ -53,12 +56,12 @@ func setComment(comments []comment, c comment) []comment {
 func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 	next := &Catalog{
 		Version: version, NextOID: nextOID,
-		schemas: c.schemas, schemaNames: c.schemaNames, roles: c.roles, roleNames: c.roleNames, extensions: c.extensions,
+		schemas: c.schemas, schemaNames: c.schemaNames, Shared: c.Shared, authority: c.authority, grants: c.grants.next(), extensions: c.extensions,
 		relations: c.relations.next(), types: c.types.next(), comments: c.comments.next(),
 		relationNames: c.relationNames.next(), typeNames: c.typeNames.next(),
 		functions: c.functions.next(), functionNames: c.functionNames.next(),
-		constraintHome: c.constraintHome.next(), constraintUses: c.constraintUses.next(), referencing: c.referencing.next(),
-		viewsOver: c.viewsOver.next(), ownedSequences: c.ownedSequences.next(), children: c.children.next(),
+		constraintHome: c.constraintHome.next(), constraintUses: c.constraintUses.next(),
+		dependents: dependents{c.referencing.next(), c.viewsOver.next(), c.children.next(), c.ownedSequences.next()},
 	}
 	if len(by.schemas) > 0 {
 		next.schemas = maps.Clone(c.schemas)

@@ -21,6 +21,12 @@ func (c *Catalog) Enum(oid types.OID) *types.Enum {
 
 // VersionOf returns the version of a relation, a declared type or function, 0 where there is none.
 func (c *Catalog) VersionOf(oid uint32) uint64 {
+	switch oid {
+	case SharedRelation:
+		return c.sharedVersion
+	case AuthorityRelation:
+		return c.authorityVersion
+	}
 	if t := c.Declared(types.OID(oid)); t != nil {
 		return t.Version
 	}

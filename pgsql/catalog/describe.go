@@ -30,7 +30,7 @@ func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) 
 		return "", false
 	}
 	switch catalog.Name {
-	case "pg_class":
+	case "pg_class", "pg_policy":
 		return f.describeRelation(c.RelationByOID(oid), sub)
 	case "pg_constraint":
 		r, k := c.ConstraintByOID(oid)
@@ -50,7 +50,13 @@ func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) 
 	case "pg_cast", "pg_opclass", "pg_opfamily", "pg_ts_dict", "pg_ts_template":
 		return f.printer(f.path()).describeMember(catalog.Name, oid)
 	case "pg_database":
-		return "database postgres", oid == DatabaseOID
+		if d := c.DatabaseByOID(oid); d != nil {
+			return "database " + d.Name, true
+		}
+	case "pg_language":
+		if o := c.Object(class, oid); o != nil {
+			return "language " + o.Name, true
+		}
 	}
 	for _, d := range []struct {
 		catalog, word string
@@ -74,6 +80,10 @@ func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) 
 func (f *Functions) describeRelation(r *Relation, sub int) (text string, ok bool) {
 	if r == nil {
 		return "", false
+	}
+	if r.Policy != nil {
+		text, ok = f.describeRelation(f.Current().RelationByOID(r.Policy.Table), 0)
+		return "policy " + r.Name + " on " + text, ok
 	}
 	text = kindName(r.Kind) + " " + f.Current().RelationName(r, f.path())
 	if sub == 0 {

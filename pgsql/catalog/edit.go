@@ -41,11 +41,9 @@ var ErrNeedsOIDs = errors.New("catalog: reserved OIDs are used up")
 
 // Edit starts a change of the schema.
 func (c *Catalog) Edit() *Edit {
-	return &Edit{
-		base:    c,
-		oids:    &OIDs{Next: c.NextOID, End: math.MaxUint32},
-		changes: newChanges(),
-	}
+	e := &Edit{base: c, oids: &OIDs{Next: c.NextOID, End: math.MaxUint32}, changes: newChanges()}
+	e.Defaults = c.Defaults
+	return e
 }
 
 // Base returns the Catalog that the Edit started from.
@@ -87,6 +85,9 @@ func (e *Edit) Schema(name string) *Schema {
 
 // NewSchema creates a schema.
 func (e *Edit) NewSchema(name string, owner uint32) *Schema {
+	if _, temporary := TemporaryNumber(name); temporary { // sessions of all roles have it in turn
+		owner = BootstrapUserOID
+	}
 	s := &Schema{OID: e.NewOID(), Name: name, Owner: owner}
 	e.schemas[s.OID] = s
 	return s
@@ -393,6 +394,7 @@ func (e *Edit) DropRelation(oid uint32) {
 		e.dropComments(PgTriggerOID, t.OID)
 	}
 	e.dropComments(PgTypeOID, r.RowType)
+	e.dropComments(PgPolicyOID, oid)
 	e.dropComments(PgClassOID, oid)
 	e.restarts = slices.DeleteFunc(e.restarts, func(s SequenceRestart) bool { return s.Sequence == oid })
 	e.relations[oid] = nil
@@ -460,6 +462,8 @@ func (e *Edit) Catalog() *Catalog {
 		nextOID = e.oids.Next
 	}
 	e.done = e.base.with(&e.changes, e.Version(), nextOID)
+	e.settleGrants(e.done)
+	e.done.withAuthority(&e.changes)
 	return e.done
 }
 

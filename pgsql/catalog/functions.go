@@ -78,9 +78,9 @@ func (f *Functions) Resolve(kind types.OID, name string, path []string) (oid uin
 	case types.RegprocedureOID:
 		return c.procedureBySignature(name, path)
 	case types.RegoperOID:
-		return c.operatorByName(name, path)
+		return operatorByName(c, name, path)
 	case types.RegoperatorOID:
-		return c.operatorBySignature(name, path)
+		return operatorBySignature(c, name, path)
 	}
 	parts, valid := ParseName(name)
 	if !valid || len(parts) > 1 && (kind == types.RegnamespaceOID || kind == types.RegroleOID) {
@@ -337,6 +337,9 @@ func (f *Functions) ExprText(text string, pretty bool) string {
 	return f.printer(f.path()).ExprText(text, pretty)
 }
 
+// Database is current_database.
+func (f *Functions) Database() string { return f.Current().Current().Name }
+
 // RoleName is pg_get_userbyid.
 func (f *Functions) RoleName(oid uint32) (name string, ok bool) {
 	if r := f.Current().RoleByOID(oid); r != nil {
@@ -370,48 +373,6 @@ func (f *Functions) SerialSequence(relation uint32, column string) (name string,
 		}
 	}
 	return "", false, nil
-}
-
-// HasPrivilege decides the has_*_privilege family. There are no grants yet: a
-// superuser and an owner may all, anybody else may read.
-func (f *Functions) HasPrivilege(what string, role, object uint32, column string, privileges string) (has, ok bool, err error) {
-	c := f.Current()
-	r := c.RoleByOID(role)
-	if r == nil {
-		return false, false, nil
-	}
-	var owner uint32
-	switch what {
-	case "table", "column", "any_column", "sequence":
-		relation := c.RelationByOID(object)
-		if relation == nil {
-			return false, false, nil
-		}
-		owner = relation.Owner
-		if what == "column" && column != "" && relation.Column(column) == nil {
-			return false, false, pgerr.New(pgerr.UndefinedColumn, `column "%s" of relation "%s" does not exist`, column, relation.Name)
-		}
-	case "schema":
-		schema := c.SchemaByOID(object)
-		if schema == nil {
-			return false, false, nil
-		}
-		owner = schema.Owner
-	case "function":
-		if f := c.Function(object); f != nil {
-			owner = f.Owner
-		}
-	}
-	if r.Superuser || owner == role {
-		return true, true, nil
-	}
-	for _, privilege := range strings.FieldsFunc(strings.ToUpper(privileges), func(r rune) bool { return r == ',' }) {
-		switch strings.TrimSpace(privilege) {
-		case "SELECT", "USAGE", "CONNECT", "EXECUTE":
-			return true, true, nil
-		}
-	}
-	return false, true, nil
 }
 
 // RelationSize is the size in bytes.

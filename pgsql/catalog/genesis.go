@@ -25,6 +25,9 @@ func Genesis() []Op {
 	w.add(`INSERT INTO polyreme_catalog (id, next_oid, system_version) VALUES (1, ?1, ?2)`,
 		[]types.Value{types.IntValue(int64(FirstUserOID)), types.IntValue(syscat.Version)})
 	w.add(nextVersionSQL, nil)
+	for _, sql := range authoritySQL {
+		w.add(sql, nil)
+	}
 	tables := map[string]*Relation{}
 	for _, r := range s.relations {
 		if r.Kind == KindTable {

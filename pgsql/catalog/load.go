@@ -47,6 +47,9 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_inherits", l.readParents},
 		{"pg_partitioned_table", l.readPartitionKeys},
 		{"pg_description", l.readComments},
+		{"pg_policy", l.readPolicies},
+		{"privileges", l.readGrants},
+		{"shared catalogs", l.readShared},
 	}
 	for _, step := range steps {
 		if err := step.read(); err != nil {
@@ -137,7 +140,7 @@ func (l *loader) readVersions() error {
 	return l.query(sql, []types.Value{types.IntValue(int64(l.base.Version))}, func(v []types.Value) error {
 		object := v[0].Int64()
 		if object < 0 {
-			l.comments[uint32(-object)] = nil
+			l.comments[uint32(-object)], l.grants[uint32(-object)] = nil, nil
 			return nil
 		}
 		l.versions[uint32(object)] = uint64(v[1].Int64())
@@ -463,5 +466,7 @@ func (l *loader) finish() *Catalog {
 		slices.SortFunc(r.Indexes, func(a, b *Index) int { return cmp.Compare(a.OID, b.OID) })
 		slices.SortFunc(r.Constraints, func(a, b *Constraint) int { return cmp.Compare(a.OID, b.OID) })
 	}
-	return l.base.with(&l.changes, l.version, l.nextOID)
+	next := l.base.with(&l.changes, l.version, l.nextOID)
+	next.withAuthority(&l.changes)
+	return next
 }

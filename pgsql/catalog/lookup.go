@@ -93,12 +93,6 @@ func (c *Catalog) ResolveType(searchPath []string, name string) *Type {
 	return nil
 }
 
-// Role returns the role of that name, or nil.
-func (c *Catalog) Role(name string) *Role { return c.roleNames[name] }
-
-// RoleByOID returns the role oid, or nil.
-func (c *Catalog) RoleByOID(oid uint32) *Role { return c.roles[oid] }
-
 // Index returns the index oid, or nil.
 func (c *Catalog) Index(oid uint32) *Index {
 	if r := c.relations.get(oid); r != nil {

@@ -72,6 +72,7 @@ func (e *Edit) Operations() []Op {
 	}
 	e.addSequences(&w)
 	e.addVersions(&w, next)
+	e.addGrants(&w)
 	return w.ops
 }
 
@@ -130,6 +131,8 @@ func (e *Edit) rows() (before, after []row) {
 		was.comments(oid, e.base.comments.get(oid))
 		is.comments(oid, e.comments[oid])
 	}
+	was.authority(e, e.base)
+	is.authority(e, e.Catalog())
 	return was.rows, is.rows
 }
 

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/quote"
@@ -25,6 +26,9 @@ type Printer struct {
 func (p *Printer) ExprText(text string, pretty bool) string {
 	if b := parseBound(text); b != nil {
 		return p.bound(b)
+	}
+	if p.Expr != nil && slices.ContainsFunc(PolicyMarks[:], func(mark string) bool { return strings.HasPrefix(text, mark+NoExpressions) }) {
+		return p.Expr(text, pretty)
 	}
 	text = p.showOperators(p.showNames(text))
 	if exprs := splitExprs(text); len(exprs) > 1 {

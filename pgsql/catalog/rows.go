@@ -105,6 +105,10 @@ func (w *rowWriter) relation(r *Relation) {
 	if r == nil {
 		return
 	}
+	if r.Policy != nil {
+		w.policy(r)
+		return
+	}
 	w.class(r)
 	for _, column := range r.Columns {
 		w.attribute(r, column)

@@ -13,7 +13,6 @@ import (
 type system struct {
 	schemas    []*Schema
 	relations  []*Relation // tables and views, without the derived index relations
-	roles      []*Role
 	methods    map[string]uint32
 	methodName map[uint32]string
 	opClasses  []OpClass
@@ -202,11 +201,6 @@ func (s *system) readNames() {
 	for f := range syscat.Select("pg_collation", "oid collname") {
 		s.collations[fieldOID(f[0])] = f[1]
 	}
-	for f := range syscat.Select("pg_authid", "oid rolname rolsuper rolinherit rolcanlogin") {
-		s.roles = append(s.roles, &Role{
-			OID: fieldOID(f[0]), Name: f[1], Superuser: fieldBool(f[2]), Inherit: fieldBool(f[3]), CanLogin: fieldBool(f[4]),
-		})
-	}
 }
 
 // completeSystemTable gives a system table its rowid and its indexes' names.
@@ -250,14 +244,16 @@ func newCatalog(version uint64, nextOID uint32) *Catalog {
 	s := loadSystem()
 	c := &Catalog{
 		Version: version, NextOID: nextOID,
-		schemas: make(map[uint32]*Schema, len(s.schemas)), roles: map[uint32]*Role{}, roleNames: map[string]*Role{},
+		schemas: make(map[uint32]*Schema, len(s.schemas)), grants: newVersioned[uint32, []grant](),
 		relations: newVersioned[uint32, *Relation](), types: newVersioned[types.OID, *Type](),
 		functions: newVersioned[uint32, *Function](), extensions: map[uint32]*Extension{}, functionNames: newVersionedBy[objectName, []*Function](objectName.compare),
 		comments: newVersioned[uint32, []comment](), relationNames: newVersionedBy[objectName, *Relation](objectName.compare),
 		typeNames: newVersionedBy[objectName, *Type](objectName.compare), constraintHome: newVersioned[uint32, uint32](),
 		constraintUses: newVersionedBy[objectName, int](objectName.compare),
-		referencing:    newVersioned[uint32, []uint32](), viewsOver: newVersioned[uint32, []uint32](),
-		ownedSequences: newVersioned[uint32, []uint32](), children: newVersioned[uint32, []uint32](),
+		dependents: dependents{
+			referencing: newVersioned[uint32, []uint32](), viewsOver: newVersioned[uint32, []uint32](),
+			ownedSequences: newVersioned[uint32, []uint32](), children: newVersioned[uint32, []uint32](),
+		},
 	}
 	for _, schema := range s.schemas {
 		c.schemas[schema.OID] = schema
@@ -265,10 +261,7 @@ func newCatalog(version uint64, nextOID uint32) *Catalog {
 	for _, r := range s.relations {
 		c.addRelation(r)
 	}
-	for _, role := range s.roles {
-		c.roles[role.OID] = role
-		c.roleNames[role.Name] = role
-	}
+	c.Shared = firstShared(c)
 	c.deriveSchemas()
 	return c
 }

@@ -43,7 +43,15 @@ func Upgrade(query Query) (ops []Op, version uint64, err error) {
 			u.create(r)
 		}
 	}
+	u.ops.add(`UPDATE pg_namespace SET nspacl = ?1 WHERE oid = 2200 AND instr(nspacl, CAST('pg_database_owner' AS BLOB))`, // lists had names
+		[]types.Value{types.ACLValue(Empty().ACL(Empty().Owned(PublicOID)))})
+	for _, sql := range authoritySQL {
+		u.ops.add(sql, nil)
+	}
 	for _, name := range syscat.Names {
+		if u.shared && slices.ContainsFunc(sharedTables, func(t *table) bool { return t.name == name }) {
+			continue
+		}
 		if err := u.compare(tables[name], syscat.Open(name)); err != nil {
 			return nil, 0, fmt.Errorf("compare %s: %w", name, err)
 		}
@@ -59,6 +67,7 @@ type upgrade struct {
 	query   Query
 	changed map[string]bool // OIDs of the system's objects that users have changed or commented on
 	exists  map[string]bool // SQLite's tables and indexes
+	shared  bool            // users have changed roles or databases
 	ops     opWriter
 }
 
@@ -83,6 +92,8 @@ func (u *upgrade) readState() (version uint64, err error) {
 	err = u.query(`SELECT relation, version FROM polyreme_relation_version WHERE abs(relation) < 16384`, nil, func(v []types.Value) error {
 		if oid := v[0].Int64(); oid == SystemRelation {
 			version = uint64(v[1].Int64())
+		} else if oid == SharedRelation {
+			u.shared = true
 		} else {
 			u.changed[strconv.FormatInt(max(oid, -oid), 10)] = true
 		}

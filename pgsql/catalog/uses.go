@@ -66,6 +66,12 @@ func (e *Edit) Changed() []uint32 {
 	}
 	changed = append(changed, sortedKeys(e.functions)...)
 	changed = append(changed, sortedKeys(e.extensions)...)
+	if e.shared != nil {
+		changed = append(changed, SharedRelation)
+	}
+	if e.authorityVersion != 0 {
+		changed = append(changed, AuthorityRelation)
+	}
 	slices.Sort(changed)
 	return changed
 }
@@ -73,6 +79,13 @@ func (e *Edit) Changed() []uint32 {
 // ReliesOn calls yield with the relations, schemas, types and functions that have to be at the version
 // that the Edit saw when it takes effect; 0 is the whole schema.
 func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
+	if e.shared != nil {
+		yield(SharedRelation, e.base.sharedVersion)
+	}
+	yield(AuthorityRelation, e.base.authorityVersion)               // owners and default privileges
+	if e.shared != nil && len(e.shared.Roles) < len(e.base.Roles) { // they have nothing
+		yield(0, e.base.Version)
+	}
 	if len(e.extensions) > 0 { // what uses one, or has the name of a member, may be in the making
 		yield(0, e.base.Version)
 		return

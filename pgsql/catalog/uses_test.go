@@ -39,7 +39,7 @@ func TestReliesOn(t *testing.T) {
 	next := e.Catalog()
 	got := map[uint32]uint64{}
 	e.ReliesOn(func(oid uint32, version uint64) { got[oid] = version })
-	if len(got) != 2 || got[used.OID] != c.Version || got[PublicOID] != 0 {
+	if delete(got, AuthorityRelation); len(got) != 2 || got[used.OID] != c.Version || got[PublicOID] != 0 {
 		t.Errorf("a new view relies on %v, want its table at %d and its schema at 0", got, c.Version)
 	}
 	if v := next.RelationByOID(used.OID).Version; v != next.Version {
@@ -48,5 +48,9 @@ func TestReliesOn(t *testing.T) {
 
 	e = next.Edit()
 	e.NewSchema("s", BootstrapUserOID)
-	e.ReliesOn(func(oid uint32, version uint64) { t.Errorf("a new schema relies on %d at %d", oid, version) })
+	e.ReliesOn(func(oid uint32, version uint64) {
+		if oid != AuthorityRelation {
+			t.Errorf("a new schema relies on %d at %d", oid, version)
+		}
+	})
 }

@@ -210,7 +210,7 @@ func (t *alteration) setPersistence(to byte) {
 }
 
 func (d *Planner) changeOwner(r *catalog.Relation, c *ast.AlterTableCmd) {
-	r.Owner = d.role(&c.Role).OID
+	r.Owner = d.RoleOf(c.Role).OID
 	for _, s := range d.Catalog.OwnedSequences(r.OID) {
 		d.Edit.Relation(s.OID).Owner = r.Owner
 	}

@@ -20,7 +20,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
 	}
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
-		r := d.alterTarget(rangeVarOf(s.Names), s.Object, false)
+		r := d.alterTarget(RangeVarOf(s.Names), s.Object, false)
 		if s.Object == ast.ObjectTable && r.Kind != catalog.KindTable {
 			d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
@@ -30,15 +30,15 @@ func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
 		if n < 2 {
 			d.Failf(-1, pgerr.SyntaxError, "column name must be qualified")
 		}
-		r := d.alterTarget(rangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
+		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
 		d.Edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
 	case ast.ObjectTableConstraint:
 		n := len(s.Names)
-		r := d.alterTarget(rangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
+		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
 		d.Edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
 	case ast.ObjectTrigger:
 		n := len(s.Names) - 1
-		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(rangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(RangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
 		schema := d.Edit.Schema(s.Names[0])
 		if schema == nil {

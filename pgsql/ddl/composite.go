@@ -14,7 +14,7 @@ func CreateComposite(d *Planner, s *ast.CompositeTypeStmt) *define.Change {
 	if d.Edit.NameTaken(schema.OID, name) {
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", name)
 	}
-	r := d.Edit.NewComposite(schema, name, d.owner())
+	r := d.Edit.NewComposite(schema, name, d.Role().OID)
 	for _, def := range s.Columns {
 		if r.Column(def.Name) != nil {
 			d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", def.Name)
@@ -53,7 +53,7 @@ func (d declaration) alterComposite(r *catalog.Relation, c *ast.AlterTableCmd) {
 // composite returns the name of a composite type's relation, nil for other types.
 func (d declaration) composite(names []string) *ast.RangeVar {
 	if oid := d.findType(names); types.IsComposite(oid) && d.Catalog.Composite(oid).Kind == catalog.KindComposite {
-		return rangeVarOf(names)
+		return RangeVarOf(names)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package ddl
 import (
 	"strings"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -11,10 +10,10 @@ import (
 
 // CreateSchema plans CREATE SCHEMA.
 func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *define.Change {
-	owner := d.owner()
+	owner := d.Role().OID
 	name := s.Name
 	if s.Role != nil {
-		r := d.role(s.Role)
+		r := d.RoleOf(*s.Role)
 		owner = r.OID
 		if name == "" {
 			name = r.Name
@@ -33,22 +32,4 @@ func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *define.Change {
 	}
 	d.Edit.NewSchema(name, owner)
 	return d.Finish()
-}
-
-// role resolves a role.
-func (d *Planner) role(spec *ast.RoleSpec) *catalog.Role {
-	name := spec.Name
-	switch spec.Kind {
-	case ast.RolePublic:
-		name = "public"
-	case ast.RoleCurrentRole, ast.RoleCurrentUser, ast.RoleSessionUser:
-		if r := d.Catalog.RoleByOID(d.owner()); r != nil {
-			return r
-		}
-	}
-	r := d.Catalog.Role(name)
-	if r == nil {
-		d.Failf(-1, pgerr.UndefinedObject, "role \"%s\" does not exist", name)
-	}
-	return r
 }

@@ -30,7 +30,7 @@ func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *define.Change {
 func (d *Planner) newSequence(schema *catalog.Schema, name string, typ types.OID, options []ast.DefElem) *catalog.Relation {
 	o := &sequenceOptions{Planner: d, def: &catalog.Sequence{Type: typ, Increment: 1, Cache: 1}, fresh: true}
 	o.read(options)
-	r := d.Edit.NewSequence(schema, name, d.owner(), o.def)
+	r := d.Edit.NewSequence(schema, name, d.Role().OID, o.def)
 	o.own(r)
 	return r
 }

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
@@ -96,7 +97,7 @@ func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
 		d.Fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
 			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type."))
 	}
-	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.owner()), schema: schema}
+	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.Role().OID), schema: schema}
 }
 
 // serialType returns the integer type that a serial pseudo-type stands for.
@@ -396,6 +397,7 @@ func (t *newTable) like(l *ast.TableLike) {
 	default:
 		t.Failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
 	}
+	t.Require(acl.Select, catalog.PgClassOID, from.OID)
 	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
 	for _, c := range from.LiveColumns() {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)

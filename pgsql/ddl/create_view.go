@@ -48,7 +48,7 @@ func (d viewing) create(s *ast.ViewStmt) *define.Change {
 	if old := d.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
 		d.replaceView(s, old, view, columns)
 	} else {
-		r := d.Edit.NewView(schema, s.Rel.Name, d.owner(), view)
+		r := d.Edit.NewView(schema, s.Rel.Name, d.Role().OID, view)
 		r.Options = reloptions.OfView(&d.Reporter, s)
 		for _, c := range columns {
 			d.addViewColumn(r, c)
@@ -122,6 +122,9 @@ func queryTargets(q *tree.Query) []tree.Target {
 
 // replaceView is CREATE OR REPLACE VIEW on an existing one.
 func (d viewing) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catalog.View, columns []viewColumn) {
+	if !d.Catalog.ActsAs(d.Role().OID, old.Owner) {
+		d.Failf(-1, pgerr.InsufficientPrivilege, "must be owner of %s %s", old.Object().Word, old.Name)
+	}
 	if !s.Replace {
 		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}

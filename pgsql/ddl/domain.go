@@ -44,7 +44,7 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *define.Change {
 			d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(oid))
 		}
 	}
-	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.owner(), oid, typmod)
+	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.Role().OID, oid, typmod)
 	if over != 0 {
 		of := d.Catalog.Declared(over)
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText

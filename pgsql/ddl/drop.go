@@ -119,7 +119,7 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		return
 	}
 	kind := objectKind(s.Object)
-	rv := rangeVarOf(names)
+	rv := RangeVarOf(names)
 	if rv.Schema != "" && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil {
 		if !s.MissingOk {
 			d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
@@ -163,7 +163,8 @@ func article(word string) string {
 	return "a"
 }
 
-func rangeVarOf(names []string) *ast.RangeVar {
+// RangeVarOf is a qualified name as that of a relation.
+func RangeVarOf(names []string) *ast.RangeVar {
 	rv := &ast.RangeVar{At: ast.NoPos, Name: names[len(names)-1]}
 	if len(names) > 1 {
 		rv.Schema = names[len(names)-2]
@@ -334,9 +335,9 @@ func (d *dropper) depend(r *catalog.Relation, why string) {
 	if d.gone[r.OID] {
 		return
 	}
-	d.gone[r.OID] = true
-	d.blockers = append(d.blockers, why)
-	d.cascades = append(d.cascades, d.Describe(r))
+	if d.gone[r.OID] = true; r.Policy == nil || !d.gone[r.Policy.Table] && !d.going[r.Policy.Table] {
+		d.blockers, d.cascades = append(d.blockers, why), append(d.cascades, d.Describe(r))
+	}
 	d.dependents(r, d.Describe(r))
 	d.order = append(d.order, r.OID)
 }

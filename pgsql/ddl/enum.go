@@ -29,7 +29,7 @@ func (d declaration) createEnum(s *ast.CreateEnumStmt) *define.Change {
 			d.Failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
 		}
 	}
-	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.owner(), s.Labels)
+	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.Role().OID, s.Labels)
 	return d.Finish()
 }
 
@@ -41,7 +41,7 @@ func (d declaration) checkLabel(label string) {
 
 // newTypeName resolves the name of a new type, and checks that it is free.
 func (d declaration) newTypeName(names []string) (schema *catalog.Schema, name string) {
-	rv := rangeVarOf(names)
+	rv := RangeVarOf(names)
 	schema = d.schemaFor(rv.Schema, rv.Name, -1)
 	if lookup.IsTemporaryName(schema.Name) {
 		d.Fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))

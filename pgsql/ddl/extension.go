@@ -20,7 +20,7 @@ func (d *Planner) extension() *extension.Planner {
 
 // CreateExtension plans CREATE EXTENSION.
 func (d *Planner) CreateExtension(s *ast.CreateExtensionStmt) *define.Change {
-	if !d.extension().Create(s, d.owner()) {
+	if !d.extension().Create(s, d.Role().OID) {
 		return d.Nothing()
 	}
 	return d.Finish()

@@ -24,12 +24,12 @@ func CreateFunction(d *Planner, s *ast.CreateFunctionStmt) (*define.Change, *cat
 }
 
 func (d callable) create(s *ast.CreateFunctionStmt) (*define.Change, *catalog.Function) {
-	rv := rangeVarOf(s.Name)
+	rv := RangeVarOf(s.Name)
 	schema := d.schemaFor(rv.Schema, rv.Name, -1)
 	if lookup.IsTemporaryName(schema.Name) && !d.IsOwnTemporary(schema.Name) {
 		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", schema.Name)
 	}
-	f := routine.Declaration{Analyzer: d.Analyzer}.Read(s, d.owner())
+	f := routine.Declaration{Analyzer: d.Analyzer}.Read(s, d.Role().OID)
 	if old := d.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes); old != nil {
 		f = d.replace(s, old, f)
 	} else {
@@ -122,7 +122,7 @@ func (d callable) argTypes(o *ast.ObjectWithArgs) []types.OID {
 
 // find returns the function that a statement names, nil where it may be missing and is.
 func (d callable) find(object ast.ObjectType, o *ast.ObjectWithArgs, missingOk bool) *catalog.Function {
-	rv := rangeVarOf(o.Name)
+	rv := RangeVarOf(o.Name)
 	schemas := d.Options.SearchPath
 	if rv.Schema != "" {
 		if d.Catalog.SchemaNamed(schemas, rv.Schema) == nil {

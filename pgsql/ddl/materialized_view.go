@@ -34,7 +34,10 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 	c.Ops = append(c.Ops, d.ClearOps(r)...)
 	if !s.WithNoData {
 		d.Effects |= effect.Inserts
+		role := d.Options.Role
+		d.Options.Role = r.Owner
 		op := d.fill(r, d.StoredQuery(r.View.SQL))
+		d.Options.Role = role
 		op.Counts = false
 		c.Fills, c.Ops = true, append(c.Ops, op)
 	}

@@ -43,7 +43,7 @@ func CreateRange(p *Planner, s *ast.CreateRangeStmt) *define.Change {
 	}
 	named := func(names []string) *catalog.Type {
 		schema, name := d.newTypeName(names)
-		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.owner()}
+		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.Role().OID}
 	}
 	r, m := named(s.Name), named(multi)
 	if r.Name == m.Name && r.Schema == m.Schema {

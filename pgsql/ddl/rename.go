@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -288,23 +287,17 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
-	if s.Object == ast.ObjectLargeObject {
-		row := catalog.TablePhysical(catalog.PgLargeObjectMetadataOID) + "%s WHERE oid = " + s.Names[0]
-		d.AddSQL(define.RaiseIf(pgerr.New(pgerr.UndefinedObject, "large object %s does not exist", s.Names[0]), "", fmt.Sprintf("SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM "+row+")", "")))
-		d.AddSQL(fmt.Sprintf("UPDATE "+row, fmt.Sprint(" SET lomowner = ", d.role(&s.NewOwner).OID)))
-		return d.Finish()
-	}
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
 		if rel := (declaration{d}).composite(s.Names); rel != nil {
-			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.role(&s.NewOwner).OID
+			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.RoleOf(s.NewOwner).OID
 		} else {
-			d.Edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.role(&s.NewOwner).OID
+			d.Edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.RoleOf(s.NewOwner).OID
 		}
 		return d.Finish()
 	}
 	if s.Function != nil && s.Object != ast.ObjectAggregate {
 		f := callable{d}.find(s.Object, s.Function, false)
-		d.Edit.Function(uint32(f.OID)).Owner = d.role(&s.NewOwner).OID
+		d.Edit.Function(uint32(f.OID)).Owner = d.RoleOf(s.NewOwner).OID
 		return d.Finish()
 	}
 	if s.Object != ast.ObjectSchema {
@@ -314,6 +307,6 @@ func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
 	if d.Edit.Schema(name) == nil {
 		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	}
-	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.role(&s.NewOwner).OID)
+	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.RoleOf(s.NewOwner).OID)
 	return d.Finish()
 }

@@ -30,17 +30,9 @@ func New(a *analyze.Analyzer) *Planner {
 	return d
 }
 
-// owner is the role that new objects belong to.
-func (d *definer) owner() uint32 {
-	if r := d.Catalog.Role(d.Options.User); r != nil {
-		return r.OID
-	}
-	return catalog.BootstrapUserOID
-}
-
 // creationSchema returns the schema in which a new relation goes.
 func (d *Planner) creationSchema(rv *ast.RangeVar) *catalog.Schema {
-	if rv.Catalog != "" && rv.Catalog != d.Options.Database {
+	if rv.Catalog != "" && rv.Catalog != d.Catalog.Current().Name {
 		d.Fail(rv.Pos(), pgerr.New(pgerr.FeatureNotSupported, "cross-database references are not implemented: \"%s.%s.%s\"", rv.Catalog, rv.Schema, rv.Name))
 	}
 	if rv.Schema == "" && rv.Persistence == ast.Temporary {

@@ -31,7 +31,7 @@ func CreateTrigger(d *Planner, s *ast.CreateTrigStmt) *define.Change {
 
 // dropTrigger plans DROP TRIGGER.
 func (d *definer) dropTrigger(s *ast.DropStmt) *define.Change {
-	rv, name, owner := rangeVarOf(s.Owner), s.Names[0][0], strings.Join(s.Owner, ".")
+	rv, name, owner := RangeVarOf(s.Owner), s.Names[0][0], strings.Join(s.Owner, ".")
 	switch r := d.FindRelation(rv); {
 	case !s.MissingOk || r != nil && r.Trigger(name) != nil:
 		p := d.triggersOf(d.NamedRelation(rv))

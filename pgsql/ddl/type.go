@@ -18,7 +18,7 @@ type declaration struct{ *Planner }
 
 // findType returns the type that a statement about types names, 0 where there is none.
 func (d declaration) findType(names []string) types.OID {
-	rv := rangeVarOf(names)
+	rv := RangeVarOf(names)
 	if rv.Schema == "" || rv.Schema == "pg_catalog" {
 		if t := types.ByName(rv.Name); t != nil {
 			return t.OID
@@ -96,7 +96,7 @@ func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 
 // targetType resolves a name of DROP TYPE.
 func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
-	rv := rangeVarOf(name.Names)
+	rv := RangeVarOf(name.Names)
 	if rv.Schema != "" && s.MissingOk && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil {
 		d.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
 		return

@@ -85,6 +85,9 @@ func KeyNames(names []string) string {
 
 // Describe is the relation in messages, qualified where it is not visible.
 func (d *Definer) Describe(r *catalog.Relation) string {
+	if r.Policy != nil {
+		return "policy " + r.Name + " on " + d.Describe(d.Catalog.RelationByOID(r.Policy.Table))
+	}
 	return KindWord(r.Kind) + " " + d.Catalog.RelationName(r, d.Options.SearchPath)
 }
 

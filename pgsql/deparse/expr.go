@@ -162,6 +162,11 @@ func (p *deparser) rare(x tree.Expr) {
 		p.operand(x.X, x, false)
 		p.close()
 		p.s("::", p.typeText(x.Domain, -1))
+	case *tree.Template:
+		if !x.Checks {
+			panic(unprintable{x})
+		}
+		p.expr(x.Args[0], true)
 	case *tree.Collate:
 		p.open()
 		p.operand(x.X, x, true)

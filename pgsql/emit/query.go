@@ -265,6 +265,10 @@ func reorders(item tree.FromItem) bool {
 
 // leaf writes a range table entry with its alias.
 func (e *emitter) leaf(r *tree.Entry) {
+	if r.Filter != nil || r.View.Says("security_barrier") {
+		secured(e, r)
+		return
+	}
 	switch r.Kind {
 	case tree.RelationEntry:
 		if r.Sample != nil {
@@ -575,4 +579,22 @@ func (e *emitter) ties(q *tree.Query) {
 		e.count(q.Offset, "pg_offset", "0")
 	}
 	e.outerKeys(q)
+}
+
+// secured writes an entry that hides rows. SQLite moves no condition into a query with an OFFSET.
+func secured(e *emitter, r *tree.Entry) {
+	all := *r
+	all.Filter, all.View = nil, nil
+	if e.s("(SELECT "); r.Filter != nil {
+		e.s("rowid AS rowid, ")
+	}
+	e.s("* FROM ")
+	if e.leaf(&all); r.Filter != nil {
+		e.expand(" WHERE $1", []tree.Expr{r.Filter}, 0, false, false)
+	}
+	if !e.common.Leakproof {
+		e.s(" LIMIT -1 OFFSET 0")
+	}
+	e.s(") AS ")
+	e.alias(r)
 }

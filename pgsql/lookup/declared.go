@@ -55,6 +55,7 @@ func (l *Names) declaredType(t *ast.TypeName, found *catalog.Type) types.OID {
 	n := UsedName{path: l.Options.SearchPath, name: found.Name, isType: true, OID: uint32(found.OID)}
 	if len(t.Names) > 1 {
 		n.schema = t.Names[0]
+		l.enterSchema(n.schema, t.Pos())
 	}
 	l.Used = append(l.Used, n)
 	l.UseType(found.OID)

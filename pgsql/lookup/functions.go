@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -124,6 +125,7 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 	if schema != "" && l.Catalog.SchemaNamed(n.path, schema) == nil {
 		l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", schema)
 	}
+	l.enterSchema(schema, pos)
 	n.newest = n.newestFunction(l.Catalog)
 	l.Used = append(l.Used, n)
 	if n.newest == 0 {
@@ -245,6 +247,7 @@ func (n *UsedName) newestFunction(cat *catalog.Catalog) (version uint64) {
 
 // chosen notes that the statement calls a declared function.
 func (l *Names) chosen(c *typeconv.Candidate, call *ast.FuncCall) *typeconv.Candidate {
+	l.whenRun(acl.Execute, catalog.PgProcOID, uint32(c.Fn.OID))
 	if c.Fn.Declared() {
 		f := l.Catalog.Function(uint32(c.Fn.OID))
 		if l.Views == 0 && call.Pos() >= 0 {

@@ -113,6 +113,7 @@ func (n *UsedName) Find(cat *catalog.Catalog) *catalog.Relation {
 // lookUp returns the relation of that name, or nil.
 func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 	n := UsedName{path: l.Options.SearchPath, schema: rv.Schema, name: rv.Name}
+	l.enterSchema(rv.Schema, rv.Pos())
 	r := n.Find(l.Catalog)
 	if r != nil {
 		n.OID = r.OID
@@ -123,17 +124,21 @@ func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 
 // Options is what a statement's meaning depends on besides its text.
 type Options struct {
-	Catalog    *catalog.Catalog
-	SearchPath []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
-	NamedPath  []string    // where new relations go: catalog.NamedPath; nil is SearchPath
-	ParamTypes []types.OID // declared types of $1…; 0 is to be inferred
-	Env        *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
-	Literals   *types.Env  // what the text of a constant means; nil is Env
-	User       string
-	Database   string
-	OIDs       *catalog.OIDs // new objects draw from them; nil: all from the catalog's NextOID on
-	Variables  ast.Variables // of the function around the statement, or nil
-	SkipBodies bool          // check_function_bodies is off
+	Catalog           *catalog.Catalog
+	SearchPath        []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
+	NamedPath         []string    // where new relations go: catalog.NamedPath; nil is SearchPath
+	ParamTypes        []types.OID // declared types of $1…; 0 is to be inferred
+	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
+	Literals          *types.Env  // what the text of a constant means; nil is Env
+	User              string
+	Role, SessionRole uint32        // 0 is the system, for which nothing is checked
+	Defines           bool          // the statement keeps its queries and does not run them
+	NoRowSecurity     bool          // row_security is off
+	MD5               bool          // password_encryption says so
+	Random            func() string // for the salt of a password
+	OIDs              *catalog.OIDs // new objects draw from them; nil: all from the catalog's NextOID on
+	Variables         ast.Variables // of the function around the statement, or nil
+	SkipBodies        bool          // check_function_bodies is off
 
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
 	Spelled map[any][]string
@@ -146,6 +151,7 @@ type Options struct {
 // Names finds what names mean: relations, types, functions and operators.
 type Names struct {
 	Reporter
+	Authority
 	Options Options
 	Catalog *catalog.Catalog
 	Env     *types.Env
@@ -194,11 +200,13 @@ type Text struct {
 	SearchPath []string
 	Variables  ast.Variables
 	Source     bool
+	Checker    uint32
 }
 
 // Turn goes to another text, and returns the one before.
 func (l *Names) Turn(to Text) (from Text) {
-	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source}
+	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker}
+	l.Checker = to.Checker
 	l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source = to.SQL, to.Views, to.SearchPath, to.Variables, to.Source
 	return from
 }

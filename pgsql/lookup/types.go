@@ -195,7 +195,7 @@ func (l *Names) Relation(rv *ast.RangeVar) *catalog.Relation {
 
 // FindRelation resolves the name of a relation; it returns nil where there is none.
 func (l *Names) FindRelation(rv *ast.RangeVar) *catalog.Relation {
-	if rv.Catalog != "" && rv.Catalog != l.Options.Database {
+	if rv.Catalog != "" && rv.Catalog != l.Catalog.Current().Name {
 		l.Failf(rv.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: \"%s.%s.%s\"", rv.Catalog, rv.Schema, rv.Name)
 	}
 	return l.lookUp(rv)

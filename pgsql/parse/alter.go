@@ -51,7 +51,9 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterExtension()
 	case kwTrigger:
 		return p.alterTrigger()
-	case kwAggregate, kwCollation, kwConversion, kwLanguage, kwOperator, kwPolicy, kwPublication,
+	case kwPolicy:
+		return p.policy(false)
+	case kwAggregate, kwCollation, kwConversion, kwLanguage, kwOperator, kwPublication,
 		kwRule, kwServer, kwStatistics, kwSubscription, kwTablespace:
 		return p.unsupported("ALTER " + word)
 	}

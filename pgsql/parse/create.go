@@ -124,7 +124,9 @@ func (p *parser) createObject() ast.Stmt {
 		s := &ast.CreatedbStmt{Name: p.colID()}
 		s.Options = p.databaseOptions()
 		return s
-	case kwCast, kwConversion, kwCollation, kwOperator, kwPolicy, kwPublication, kwServer, kwStatistics,
+	case kwPolicy:
+		return p.policy(true)
+	case kwCast, kwConversion, kwCollation, kwOperator, kwPublication, kwServer, kwStatistics,
 		kwSubscription, kwTablespace, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:

@@ -3,12 +3,14 @@ package plan
 import (
 	"strconv"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/charset"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/tree"
 	"polyreme/pgwire/pgerr"
 )
@@ -135,8 +137,11 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 	sc := &analyze.Scope{}
 	r := a.RelationEntry(sc, rel)
 	q := &tree.Query{Level: &sc.Level, From: []tree.FromItem{&tree.FromEntry{Entry: r}}}
+	r.Access = a.Access(rel)
+	r.Access.Need(acl.Select)
+	r.Filter = analyze.Guard(a.Analyzer, r).Using(rowsecurity.Select, false)
 	for _, c := range a.copyColumns(rel, s.Columns) {
-		q.Targets = append(q.Targets, tree.Target{X: tree.VarOf(r, c.Num)})
+		q.Targets = append(q.Targets, tree.Target{X: tree.Named(tree.VarOf(r, c.Num))})
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 	}
 	p.SQL = emit.Query(&a.Common, q)
@@ -155,8 +160,13 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	r := a.RelationEntry(sc, rel)
 	in := &tree.Insert{With: &tree.Query{Level: &sc.Level}, Target: r}
 	in.Columns = a.copyColumns(rel, s.Columns)
+	if r.Access = a.Access(rel); analyze.Guard(a.Analyzer, r).Binds() {
+		a.Fail(-1, pgerr.Unsupported("COPY FROM not supported with row-level security").WithHint("Use INSERT statements instead."))
+	}
+	r.Access.Need(acl.Insert)
 	var row []tree.Expr
 	for i, c := range in.Columns {
+		r.Access.Need(acl.Insert, c.Num)
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 		row = append(row, &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1})
 	}

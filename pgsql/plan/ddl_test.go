@@ -12,6 +12,7 @@ import (
 	"polyreme/internal/golden"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 )
 
@@ -57,6 +58,8 @@ func (s *session) next(base *catalog.Catalog) *catalog.Catalog {
 type owner struct{ builtin.Session }
 
 func (owner) CurrentUser() string { return "postgres" }
+
+func (owner) Setting(name string) (string, bool) { return "10", name == settings.CurrentOID }
 
 func (owner) SearchPath() []string { return []string{"public"} }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/admin"
+	"polyreme/pgsql/authorize"
 	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/emit"
@@ -16,7 +18,7 @@ import (
 // and how it is planned.
 var kinds map[reflect.Type]kind
 
-func init() { kinds = kindsOf(append(allKinds(), refusedKinds()...)) } // EXPLAIN plans another one
+func init() { kinds = kindsOf(slices.Concat(allKinds(), adminKinds(), refusedKinds())) } // EXPLAIN plans another one
 
 func allKinds() []kind {
 	return []kind{
@@ -48,13 +50,9 @@ func allKinds() []kind {
 		changes("CREATE TRIGGER", ddl.CreateTrigger),
 		changes("CREATE DOMAIN", ddl.CreateDomain),
 		changes("ALTER DOMAIN", ddl.AlterDomain),
-		changesAs(func(s *ast.AlterOwnerStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterOwner),
-		changes("COMMENT", (*ddl.Planner).Comment),
 		planned(planner.truncate),
 		changesAs(alterTableTag, (*ddl.Planner).AlterTable),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
-		changesAs(renameTag, (*ddl.Planner).Rename),
-		changesAs(dropTag, (*ddl.Planner).Drop),
 
 		sessionsAs(transactionTag),
 		sessionsAs(setTag),
@@ -78,24 +76,42 @@ func allKinds() []kind {
 	}
 }
 
+// adminKinds may be about roles, privileges or databases.
+func adminKinds() []kind {
+	return []kind{
+		administers("CREATE ROLE", admin.Planner.CreateRole),
+		administers("ALTER ROLE", admin.Planner.AlterRole),
+		administers("ALTER ROLE", admin.Planner.AlterRoleSet),
+		administers("DROP ROLE", admin.Planner.DropRole),
+		administers("CREATE DATABASE", admin.Planner.CreateDatabase),
+		administers("ALTER DATABASE", admin.Planner.AlterDatabase),
+		administers("ALTER DATABASE", admin.Planner.AlterDatabaseSet),
+		administers("DROP DATABASE", admin.Planner.DropDatabase),
+		administers("ALTER SYSTEM", admin.Planner.AlterSystem),
+		administers("ALTER DEFAULT PRIVILEGES", admin.Planner.AlterDefaults),
+		administers("DROP OWNED", admin.Planner.DropOwned),
+		administers("REASSIGN OWNED", admin.Planner.ReassignOwned),
+		administers("COMMENT", admin.Planner.Comment),
+		administersAs(func(s *ast.GrantStmt) string { return either(s.Grant, "GRANT", "REVOKE") }, admin.Planner.Grant),
+		administersAs(func(s *ast.GrantRoleStmt) string { return either(s.Grant, "GRANT ROLE", "REVOKE ROLE") }, admin.Planner.GrantRole),
+		administersAs(func(s *ast.PolicyStmt) string { return either(s.Create, "CREATE POLICY", "ALTER POLICY") }, admin.Planner.Policy),
+		administersAs(func(s *ast.AlterOwnerStmt) string { return "ALTER " + objectWord(s.Object) }, admin.Planner.AlterOwner),
+		administersAs(renameTag, admin.Planner.Rename),
+		administersAs(dropTag, admin.Planner.Drop),
+	}
+}
+
+func either(first bool, a, b string) string {
+	if first {
+		return a
+	}
+	return b
+}
+
 // refusedKinds are not there yet.
 func refusedKinds() []kind {
 	return []kind{
 		refused[*ast.AlterTableMoveAllStmt]("ALTER TABLE ALL IN TABLESPACE"),
-		refused[*ast.CreateRoleStmt]("CREATE ROLE"),
-		refused[*ast.AlterRoleStmt]("ALTER ROLE"),
-		refused[*ast.AlterRoleSetStmt]("ALTER ROLE"),
-		refused[*ast.DropRoleStmt]("DROP ROLE"),
-		refused[*ast.CreatedbStmt]("CREATE DATABASE"),
-		refused[*ast.DropdbStmt]("DROP DATABASE"),
-		refused[*ast.AlterDatabaseStmt]("ALTER DATABASE"),
-		refused[*ast.AlterDatabaseSetStmt]("ALTER DATABASE"),
-		refused[*ast.GrantStmt]("GRANT"),
-		refused[*ast.GrantRoleStmt]("GRANT"),
-		refused[*ast.AlterDefaultPrivilegesStmt]("ALTER DEFAULT PRIVILEGES"),
-		refused[*ast.DropOwnedStmt]("DROP OWNED"),
-		refused[*ast.ReassignOwnedStmt]("REASSIGN OWNED"),
-		refused[*ast.AlterSystemStmt]("ALTER SYSTEM"),
 		refused[*ast.LoadStmt]("LOAD"),
 		refused[*ast.ClusterStmt]("CLUSTER"),
 	}
@@ -126,8 +142,22 @@ func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *define.Change
 }
 
 func changesAs[S ast.Stmt](tag func(S) string, change func(*ddl.Planner, S) *define.Change) kind {
+	return administersAs(tag, func(p admin.Planner, s S) *define.Change {
+		p.Statement(s)
+		return change(p.Planner, s)
+	})
+}
+
+// administers is one whose planner decides who may run it.
+func administers[S ast.Stmt](tag string, change func(admin.Planner, S) *define.Change) kind {
+	return administersAs(func(S) string { return tag }, change)
+}
+
+func (a planner) checker() authorize.Checker { return authorize.Checker{Planner: ddl.New(a.Analyzer)} }
+
+func administersAs[S ast.Stmt](tag func(S) string, change func(admin.Planner, S) *define.Change) kind {
 	return planned(func(a planner, s S) *Statement {
-		st := a.schemaChange(change(ddl.New(a.Analyzer), s))
+		st := a.schemaChange(change(admin.Planner{Checker: a.checker()}, s))
 		if st.Tag == "" {
 			st.Tag = tag(s)
 		}
@@ -163,6 +193,7 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 
 // schemaChange is the plan of a change of the schema.
 func (a planner) schemaChange(c *define.Change) *Statement {
+	a.checker().Change(c)
 	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit}
 	if c.Catalog == nil {

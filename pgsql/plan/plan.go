@@ -84,6 +84,7 @@ type Basis struct {
 	ReadsRelations []uint32
 	names          []lookup.UsedName
 	path           []string // that names were looked up in
+	role           uint32
 }
 
 // Writing is about INSERT, UPDATE and DELETE.
@@ -136,11 +137,19 @@ func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) 
 }
 
 func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, rowwise bool) (*Statement, error) {
-	opt.Variables = stmt.Variables
+	switch opt.Variables = stmt.Variables; s := stmt.Stmt.(type) {
+	case *ast.CreateTableAsStmt:
+		opt.Defines = s.Into.WithNoData
+	case *ast.ViewStmt, *ast.CreateFunctionStmt:
+		opt.Defines = true
+	}
 	a := newPlanner(sql, opt)
 	a.Planning, a.Steps.Rowwise = true, rowwise
 	return a.finished(func() *Statement {
 		st := a.statement(stmt.Stmt)
+		if s, ok := stmt.Stmt.(*ast.TruncateStmt); ok {
+			a.checker().Truncated(s)
+		}
 		st.Node = stmt.Stmt
 		return st
 	})
@@ -167,8 +176,11 @@ func newPlanner(sql string, opt lookup.Options) planner {
 
 // finish fills what all statements have in common.
 func (a planner) finish(st *Statement) {
-	if st.Kind == Utility {
+	if a.Permit(); st.Kind == Utility {
 		return
+	}
+	if st.role = a.Role().OID; a.AsksAuthority() {
+		st.rely(catalog.AuthorityRelation, a.Catalog.VersionOf(catalog.AuthorityRelation))
 	}
 	if a.hasSteps() && !a.Steps.Written {
 		a.Fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))

@@ -1,6 +1,10 @@
 package plan
 
 import (
+	"cmp"
+	"strings"
+
+	"polyreme/pgsql/admin"
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/deparse"
@@ -12,7 +16,13 @@ import (
 // PrintExpr reprints an expression of the catalog for a session: with pretty
 // it leaves out the parentheses that pg_get_expr(…, true) does. It is the Expr
 // of catalog.Functions.
-func PrintExpr(_ *catalog.Catalog, _ []string, text string, pretty bool) string {
+func PrintExpr(c *catalog.Catalog, path []string, text string, pretty bool) string {
+	for i, mark := range catalog.PolicyMarks {
+		if query, is := strings.CutPrefix(text, mark+catalog.NoExpressions); is {
+			condition, _ := admin.Condition(c, path, catalog.NoExpressions+query, i)
+			text = cmp.Or(condition, text)
+		}
+	}
 	if !pretty {
 		return text
 	}

@@ -105,7 +105,19 @@ type RowTrigger struct {
 type RowCheck struct {
 	View      string
 	Condition *Formula
+	When      CheckTime
+	refusal   string // by a policy
 }
+
+// CheckTime is when in the turn of a row it is checked.
+type CheckTime uint8
+
+// The times.
+const (
+	WhenStored   CheckTime = iota // CHECK OPTION
+	WhenFound                     // USING of a policy
+	WhenComputed                  // its WITH CHECK, to which the row must not be there yet
+)
 
 // Reference is a foreign key as a row at one of its ends sees it.
 type Reference struct {

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -203,7 +204,15 @@ func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Tar
 		c.generate()
 	}
 	for _, k := range checks {
-		c.Checks = append(c.Checks, RowCheck{k.View, c.compute(after, k.Condition)})
+		check, row, name := RowCheck{View: k.View}, after, either(k.Policy == "", "", ` "`+k.Policy+`"`)
+		if k.Found != "" {
+			check.When, row, name = WhenFound, c.seeing(c.Old), name+" (USING expression)"
+		} else if k.Table != "" {
+			check.When = WhenComputed
+		}
+		check.refusal = fmt.Sprintf("%s row violates row-level security policy%s for table \"%s\"", cmp.Or(k.Found, "new"), name, k.Table)
+		check.Condition = c.compute(row, k.Condition)
+		c.Checks = append(c.Checks, check)
 	}
 	if returning != nil {
 		var list []tree.Expr
@@ -339,7 +348,7 @@ func (c *changing) conflict(i *tree.Insert) *RowChange {
 	}
 	u.Values = []*Formula{u.compute(u.seeing(u.Old), list...)}
 	u.Values[0].Into = u.Sets
-	u.finish((&tree.Change{Set: k.Set}).Sets, i.Returning, i.Checks)
+	u.finish((&tree.Change{Set: k.Set}).Sets, i.Returning, k.Checks)
 	return u.RowChange
 }
 

@@ -169,6 +169,9 @@ func (r *Reference) Violation(cat *catalog.Catalog, row []types.Value, env *type
 
 // Violation is the error for a row that its view does not show.
 func (k *RowCheck) Violation(of *RowChange, row []types.Value, env *types.Env) error {
+	if k.When != WhenStored {
+		return pgerr.New(pgerr.InsufficientPrivilege, "%s", k.refusal)
+	}
 	return pgerr.New(pgerr.WithCheckOptionViolation, "new row violates check option for view \"%s\"", k.View).
 		WithDetail("%s", failingRow(of.Columns, row, env))
 }

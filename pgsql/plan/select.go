@@ -26,6 +26,9 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if a.hasSteps() {
 		return a.selectSteps(st, q)
 	}
+	if a.Common.Leakproof = a.AsksAuthority() && tree.Leakproof(q); !a.Common.Leakproof {
+		tree.PushDown(q)
+	}
 	a.callFirst(st, q)
 	a.lockTargets(st, q)
 	st.SQL = emit.Query(&a.Common, q)

@@ -172,7 +172,7 @@ func (s *session) run(op emit.Op, params []types.Value, yield func([]types.Value
 }
 
 func (s *session) options() lookup.Options {
-	return lookup.Options{Catalog: s.cat, SearchPath: []string{"public"}, User: "postgres", Database: "postgres", Env: &s.env.Types}
+	return lookup.Options{Catalog: s.cat, SearchPath: []string{"public"}, User: "postgres", Env: &s.env.Types}
 }
 
 // plan plans one statement.

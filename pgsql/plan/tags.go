@@ -80,6 +80,12 @@ func objectWord(o ast.ObjectType) string {
 		return "TRIGGER"
 	case ast.ObjectExtension:
 		return "EXTENSION"
+	case ast.ObjectRole:
+		return "ROLE"
+	case ast.ObjectDatabase:
+		return "DATABASE"
+	case ast.ObjectPolicy:
+		return "POLICY"
 	case ast.ObjectLargeObject:
 		return "LARGE OBJECT"
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/tree"
@@ -75,7 +76,29 @@ func TranslateError(cat *catalog.Catalog, st *Statement, err *pgerr.Error, value
 	if out.Schema == rawSchema {
 		out.Schema = ""
 	}
-	return out
+	return st.Discreet(t.cat, out)
+}
+
+// Discreet takes the values out of the error of a constraint, unless the role may read all of their table.
+func (st *Statement) Discreet(cat *catalog.Catalog, e *pgerr.Error) *pgerr.Error {
+	if st == nil || st.role == 0 || !strings.HasPrefix(e.Code, "23") && e.Code != pgerr.WithCheckOptionViolation {
+		return e
+	}
+	hidden := func(r *catalog.Relation) bool {
+		return r != nil && (cat.Binds(r, st.role) || cat.Rights(st.role, r.Object())&acl.Select == 0)
+	}
+	if !hidden(st.target) && !hidden(cat.Resolve([]string{e.Schema}, e.Table)) {
+		return e
+	}
+	bare := *e
+	bare.Detail = ""
+	if at := strings.LastIndex(e.Detail, ") is "); at >= 0 && e.Code == pgerr.ForeignKeyViolation {
+		bare.Detail = "Key" + e.Detail[at+1:]
+	}
+	if e.Code == pgerr.ExclusionViolation {
+		bare.Detail = "Key conflicts with existing key."
+	}
+	return &bare
 }
 
 type translation struct {

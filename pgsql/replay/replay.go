@@ -95,8 +95,15 @@ func addOperations(e *raftlog.Entry, ops []catalog.Op) {
 	}
 }
 
-// Database is the name of the one database of a cluster.
-const Database = "postgres"
+// Change is the entry of a change of the schema that no client has asked for.
+func Change(edit *catalog.Edit) *raftlog.Entry {
+	e := &raftlog.Entry{ChangesSchema: true}
+	addOperations(e, edit.Operations())
+	edit.ReliesOn(func(oid uint32, version uint64) {
+		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: oid, Version: raftlog.SchemaVersion(version)})
+	})
+	return e
+}
 
 // facts answers from the settings that an entry carries and nothing else.
 type facts struct{ state *settings.State }
@@ -117,7 +124,6 @@ func (f facts) SessionUser() string {
 	return v
 }
 
-func (f facts) Database() string  { return Database }
 func (f facts) BackendPID() int64 { return 0 }
 
 func (f facts) SearchPath() []string {

@@ -41,6 +41,7 @@ type State struct {
 	SkipBodies        bool // check_function_bodies is off
 	Replica           bool // session_replication_role says so
 	MessageLevel      int  // rank of client_min_messages
+	LogStatement      string
 
 	// Replayed are the parameters that results of a write depend on and that
 	// are not at their default, ordered by name: what a log entry carries.
@@ -62,6 +63,7 @@ type Timeouts struct {
 	IdleTimeout       time.Duration
 	IdleInTransaction time.Duration
 	LockTimeout       time.Duration
+	LogSlowerThan     time.Duration // less than 0 is never
 }
 
 // TemporarySchema names what a log entry carries beside parameters: the schema with
@@ -135,6 +137,12 @@ func (s *State) Get(name string) (string, bool) {
 	return "", false
 }
 
+// Is tells whether a parameter has a value.
+func (s *State) Is(name, value string) bool {
+	v, _ := s.Get(name)
+	return v == value
+}
+
 // Show returns the value of the parameter name as SHOW prints it.
 func (s *State) Show(name string) (string, error) {
 	v, ok := s.Get(name)
@@ -159,7 +167,7 @@ func (s *State) With(name, value string) (*State, error) {
 			return nil, err
 		}
 	} else {
-		if err := p.changeable(); err != nil {
+		if err := p.settable(); err != nil {
 			return nil, err
 		}
 		canonical, err := p.canonical(value)
@@ -196,7 +204,7 @@ func (s *State) ResetTo(base *State, name string) (*State, error) {
 			return nil, err
 		}
 	} else {
-		if err := p.changeable(); err != nil {
+		if err := p.settable(); err != nil {
 			return nil, err
 		}
 	}

@@ -65,7 +65,10 @@ func (p *Parameter) parse(value string) (string, error) {
 		if other, ok := enumSynonyms[word]; ok && !slices.Contains(p.Values, word) {
 			word = other
 		}
-		if slices.Contains(p.Values, word) || word == "info" && p.Name == "client_min_messages" {
+		if at := slices.IndexFunc(p.Values, func(v string) bool { return lower(v) == word }); at >= 0 {
+			return p.Values[at], nil
+		}
+		if word == "info" && p.Name == "client_min_messages" {
 			return word, nil
 		}
 		return "", p.invalid(value).WithHint("Available values: %s.", strings.Join(p.Values, ", "))

@@ -5,9 +5,10 @@ import "polyreme/pgsql/catalog"
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
 	Interrupts
-	entries int     // range table entries, which are numbered from 1
-	Params  int     // $1 to $n
-	Binding Binding // of the part of the statement that is being written, nil where it has no parts
+	Leakproof bool    // the statement is: its conditions need not be kept from hidden rows
+	entries   int     // range table entries, which are numbered from 1
+	Params    int     // $1 to $n
+	Binding   Binding // of the part of the statement that is being written, nil where it has no parts
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
 	Stored func(r *Entry, table *catalog.Relation, text string) Expr

@@ -318,8 +318,9 @@ type Collate struct {
 // templates of pgsql/builtin.
 type Template struct {
 	Base
-	SQL  string
-	Args []Expr
+	SQL    string
+	Args   []Expr
+	Checks bool // it only checks its operand, which is what was written
 }
 
 // Default is DEFAULT where INSERT or UPDATE allows it.
@@ -419,14 +420,25 @@ type Insert struct {
 type ViewCheck struct {
 	View      string
 	Condition Expr
+	// Of a policy, which is checked before the row is stored:
+	Table, Policy string
+	Found         string // where it is about the old row: what messages call that
+}
+
+// Visibility is which rows of an entry a statement gets, and by what right.
+type Visibility struct {
+	Sample []Expr // TABLESAMPLE: the percentage and the seed
+	Access *Access
+	Filter Expr // of a table: its policies; nil for all rows
 }
 
 // Conflict is ON CONFLICT.
 type Conflict struct {
-	Index   *Entry // the target again: what keys and predicate are over
-	Keys    []Expr // of the unique index that it is about; nil: of any
-	Only    Expr   // the index's predicate
-	Arbiter uint32 // its OID
+	Index   *Entry      // the target again: what keys and predicate are over
+	Keys    []Expr      // of the unique index that it is about; nil: of any
+	Only    Expr        // the index's predicate
+	Arbiter uint32      // its OID
+	Checks  []ViewCheck // of the update
 	Update  bool
 	Set     []Assignment
 	Where   Expr
@@ -482,8 +494,8 @@ type Entry struct {
 	Relation *catalog.Relation
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
 	Only     bool                // it was written with ONLY
-	Sample   []Expr              // TABLESAMPLE: the percentage and the seed
-	View     *catalog.Relation   // whose query stands here
+	Visibility
+	View     *catalog.Relation // whose query stands here
 	Query    *Query
 	CTE      *CTE
 	Function *TableFunction

@@ -70,6 +70,7 @@ func WalkFrom(item FromItem, visit func(Expr) bool) {
 	case *FromEntry:
 		WalkQuery(f.Entry.Query, visit)
 		walkAll(f.Entry.Sample, visit)
+		Walk(f.Entry.Filter, visit)
 		if f.Entry.Function != nil {
 			walkAll(f.Entry.Function.Calls, visit)
 		}

@@ -12,9 +12,7 @@ func init() {
 	for _, oid := range []OID{TextOID, UnknownOID, CstringOID, RefcursorOID} {
 		implement(oid, behaviour{input: asIs, hashed: bytesOut})
 	}
-	for _, oid := range []OID{PgNodeTreeOID, AclitemOID} {
-		implement(oid, behaviour{input: asIs, receive: refuseBinary(oid)})
-	}
+	implement(PgNodeTreeOID, behaviour{input: asIs, receive: refuseBinary(PgNodeTreeOID)})
 	implement(VarcharOID, behaviour{
 		input: withMods(varcharIn), spelling: "character varying", modifier: textModifier("varchar", varcharIn),
 	})

@@ -18,7 +18,7 @@ func TestNoLockOutlivesItsSession(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := sqltest.Start(t, 1).Nodes[0]
 		h := advisorylock.New(advisorylock.Config{
-			Node: "another", Log: node, Store: node.Store, Now: time.Now, Logger: slog.New(slog.DiscardHandler),
+			Node: "another", Log: node, Store: node.Store.First().Store, Now: time.Now, Logger: slog.New(slog.DiscardHandler),
 		})
 		take := func(holder raftlog.AdvisoryHolder, key int64) {
 			a := raftlog.Advisory{Action: raftlog.AdvisoryTry, Holder: holder, Locks: []raftlog.AdvisoryLock{{Key: key}}}
@@ -36,7 +36,7 @@ func TestNoLockOutlivesItsSession(t *testing.T) {
 		defer h.Close(t.Context())
 		h.Leave(leaves, true)
 		time.Sleep(time.Second)
-		if left := node.Store.AdvisoryLocks(); len(left) != 1 || left[0].Lock.Key != 1 {
+		if left := node.Store.First().AdvisoryLocks(); len(left) != 1 || left[0].Lock.Key != 1 {
 			t.Errorf("locks %v, want that of the session which stays", left)
 		}
 	})

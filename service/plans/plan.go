@@ -85,6 +85,11 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	return p
 }
 
+// UsesSchema tells whether the plan relies on more than its role's privileges.
+func (p *Plan) UsesSchema() bool {
+	return slices.ContainsFunc(p.Used, func(d raftlog.Dependency) bool { return d.Relation != raftlog.AuthorityRelation })
+}
+
 // OfPart makes the plan of part number i.
 func (p *Plan) OfPart(i int) *Plan {
 	part := *p.parts[i]

@@ -56,7 +56,7 @@ func (p *Plan) InKey(column string) bool {
 }
 
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.
-func (p *Plan) ListsLocks() bool { return len(p.Used) == 0 && p.Effects.Has(effect.AsksLocks) }
+func (p *Plan) ListsLocks() bool { return !p.UsesSchema() && p.Effects.Has(effect.AsksLocks) }
 
 // touched are the tables whose content decides about a statement, foreign keys included.
 func touched(st *plan.Statement, cat *catalog.Catalog) []uint32 {
@@ -109,5 +109,5 @@ func acts(action byte) bool { return action != 'a' && action != 'r' && action !=
 
 // ReadsShared tells whether a query may show anything that other transactions write.
 func (p *Plan) ReadsShared() bool {
-	return len(p.Used) > 0 || p.Effects&^(effect.AsksSettings|effect.AsksXact) != 0
+	return p.UsesSchema() || p.Effects&^(effect.AsksSettings|effect.AsksXact) != 0
 }

@@ -30,7 +30,7 @@ func TestWhatASessionLeftIsDropped(t *testing.T) {
 		}
 		exec(stays, "CREATE TEMP TABLE mine(a int)")
 		exec(loses, "CREATE TEMP TABLE theirs(a int)")
-		for _, row := range leader.Store.AdvisoryLocks() {
+		for _, row := range leader.Store.First().AdvisoryLocks() {
 			if row.Holder.Node != "n2" {
 				continue
 			}

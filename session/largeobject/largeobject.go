@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -20,6 +21,8 @@ type Host interface {
 	System(sql string, params ...types.Value) ([][]types.Value, error)
 	NewOID() (uint32, error)
 	Role() uint32 // the current one
+	// May tells whether it has all of some privileges on an object; for none, whether it owns it.
+	May(owner uint32, list acl.List, all acl.Rights) bool
 }
 
 // The modes of lo_open.

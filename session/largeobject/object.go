@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -46,7 +47,14 @@ func (o object) check(mode int64) error {
 	if err == nil && len(rows) == 0 {
 		return pgerr.New(pgerr.UndefinedObject, "large object %d does not exist", o.oid.Int64())
 	}
-	return err
+	needed := map[int64]acl.Rights{invRead: acl.Select, invWrite: acl.Select | acl.Update, invRead | invWrite: acl.Select | acl.Update}[mode&(invRead|invWrite)]
+	if err != nil || o.May(uint32(rows[0][0].Int64()), types.ACLOf(rows[0][1]), needed) {
+		return err
+	}
+	if needed == 0 {
+		return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of large object %d", o.oid.Int64())
+	}
+	return pgerr.New(pgerr.InsufficientPrivilege, "permission denied for large object %d", o.oid.Int64())
 }
 
 func checkTarget(of string, at int64) error {

@@ -215,6 +215,9 @@ func (c *changing) turn(e event) error {
 		c.changed[e.place()] = true
 	}
 	c.bytes -= types.Footprint(e.frame) // it counts again when it is complete
+	if err := c.checkRow(e, plan.WhenFound); err != nil {
+		return err
+	}
 	for _, f := range e.Values {
 		if err := c.compute(f, e.frame); err != nil {
 			return err
@@ -233,6 +236,9 @@ func (c *changing) finish(e event) error {
 		return cmp.Or(err, c.keep(e.frame))
 	}
 	if err := cmp.Or(c.compute(e.Generated, e.frame), c.keep(e.frame)); err != nil {
+		return err
+	}
+	if err := c.checkRow(e.up(), plan.WhenComputed); err != nil {
 		return err
 	}
 	if strays, err := c.strays(e); err != nil {
@@ -272,12 +278,8 @@ func (c *changing) done(e event) error {
 	if e.named != nil {
 		c.events, e = append(c.events, e), e.up()
 	}
-	for i := range e.Checks {
-		if shown, err := c.holds(e.Checks[i].Condition, e.frame); err != nil {
-			return err
-		} else if !shown {
-			return e.Checks[i].Violation(e.RowChange, e.row().New, c.tx.ValueEnv(c.plan.Catalog))
-		}
+	if err := c.checkRow(e, plan.WhenStored); err != nil {
+		return err
 	}
 	c.events = append(c.events, e)
 	if c.Counts {
@@ -389,4 +391,19 @@ func (r *run) write(of *plan.RowChange, rows []plans.Row, all int) error {
 			WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
 	}
 	return err
+}
+
+// checkRow refuses a row that a view or a policy does not allow.
+func (c *changing) checkRow(e event, when plan.CheckTime) error {
+	for _, k := range e.Checks {
+		if k.When != when {
+			continue
+		}
+		if allowed, err := c.holds(k.Condition, e.frame); err != nil {
+			return err
+		} else if !allowed {
+			return k.Violation(e.RowChange, e.row().New, c.tx.ValueEnv(c.plan.Catalog))
+		}
+	}
+	return nil
 }

@@ -320,6 +320,18 @@ type AlterDefaultPrivilegesStmt struct {
 	Action  *GrantStmt
 }
 
+// PolicyStmt is CREATE POLICY or ALTER POLICY.
+type PolicyStmt struct {
+	Create, Restrictive bool
+	Name                string
+	Rel                 *RangeVar
+	Command             byte // as pg_policy has it
+	Roles               []RoleSpec
+	Conditions          [2]string // USING and WITH CHECK as they are written, "" for none
+}
+
+func (*PolicyStmt) stmt() {}
+
 // DropOwnedStmt is DROP OWNED BY.
 type DropOwnedStmt struct {
 	Roles    []RoleSpec

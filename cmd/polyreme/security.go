@@ -1,0 +1,133 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"os"
+	"slices"
+	"time"
+
+	"polyreme/node"
+	"polyreme/trust"
+)
+
+// securityFlags are those of start.
+func securityFlags(flags *flag.FlagSet, s *node.Security) {
+	flags.BoolVar(&s.Insecure, "insecure", false, "no encryption and no passwords, although other machines can reach the node: for laboratories")
+	flags.BoolVar(&s.Secure, "secure", false, "TLS and passwords on loopback addresses too")
+	flags.StringVar(&s.Token, "token", "", "token to join with, from polyreme cluster token (default: $POLYREME_TOKEN)")
+	flags.Func("tls-host", "further names by which clients know the node, separated by commas", func(v string) error { s.Hosts = splitList(v); return nil })
+	flags.StringVar(&s.Clients.Cert, "tls-cert", "", "certificate to show to clients (default: one of the cluster's CA)")
+	flags.StringVar(&s.Clients.Key, "tls-key", "", "its key")
+	flags.StringVar(&s.Clients.CA, "tls-client-ca", "", "CA of the certificates of clients (default: the cluster's)")
+	flags.StringVar(&s.Peers.Cert, "peer-cert", "", "certificate to show to other nodes, in the place of a token")
+	flags.StringVar(&s.Peers.Key, "peer-key", "", "its key")
+	flags.StringVar(&s.Peers.CA, "peer-ca", "", "CA that signs the certificates of this cluster's nodes, and of no other server")
+	flags.BoolVar(&s.TrustLocal, "trust-local", false, "superusers on this machine need no password: for who is locked out")
+	flags.BoolVar(&s.OpenMetrics, "open-metrics", false, "/metrics and /readyz need no password")
+}
+
+func authorityOf(dir string) (trust.Authority, error) {
+	a, err := trust.Load(dir)
+	if a == nil && err == nil {
+		err = errors.New("give the data directory of a node that uses TLS with --data DIR")
+	}
+	return a, err
+}
+
+func clusterToken(_ context.Context, args []string, out io.Writer) error {
+	flags := newFlags("cluster token", "Print a token with which a node can join. Who has it can have all data.\n\nExample:\n  polyreme cluster token --data n1 --uses 2", out)
+	dir := flags.String("data", "", "data directory of a member (required)")
+	life := flags.Duration("ttl", time.Hour, "how long it is valid")
+	uses := flags.Uint("uses", 1, "how many nodes can join with it")
+	monitor := flags.Bool("monitor", false, "a bearer token for /status, /readyz and /metrics instead")
+	if err := parse(flags, args); err != nil {
+		return err
+	}
+	if *uses < 1 || *uses > math.MaxUint16 {
+		return fmt.Errorf("--uses must be between 1 and %d", math.MaxUint16)
+	}
+	a, err := authorityOf(*dir)
+	if err == nil {
+		_, err = fmt.Fprintln(out, a.Token(map[bool]trust.Purpose{false: trust.Join, true: trust.Monitor}[*monitor], *life, uint16(*uses)))
+	}
+	return err
+}
+
+func clusterCertificate(_ context.Context, args []string, out io.Writer) error {
+	flags := newFlags("cluster certificate", "Print a client certificate and its key.\n\nExample:\n  (umask 077; polyreme cluster certificate --data n1 --user shop > shop.pem)", out)
+	dir := flags.String("data", "", "data directory of a member (required)")
+	user := flags.String("user", "postgres", "the role")
+	life := flags.Duration("ttl", 365*24*time.Hour, "how long it is valid")
+	if err := parse(flags, args); err != nil {
+		return err
+	}
+	a, err := authorityOf(*dir)
+	if err != nil {
+		return err
+	}
+	c, err := a.Client(*user, *life)
+	if err == nil {
+		_, err = out.Write(slices.Concat(trust.PEM(c)))
+	}
+	return err
+}
+
+func clusterRotate(ctx context.Context, args []string, out io.Writer) error {
+	flags := newFlags("cluster rotate-ca", "Give the cluster a new CA, in two steps. All nodes must run.\n\nExample:\n  polyreme cluster rotate-ca --data n1", out)
+	addr := endpointFlags(flags, "any node")
+	finish := flags.Bool("finish", false, "the second step: sign with the new CA, and trust the old one no more")
+	if err := parse(flags, args); err != nil {
+		return err
+	}
+	path, done := "/cluster/rotate-ca", "both CAs are trusted: give clients the new "+trust.PublicFile+", and run this again with --finish"
+	if *finish {
+		path, done = path+"?finish", "rotated"
+	}
+	_, err := request(ctx, http.MethodPost, *addr, path, nil)
+	if err == nil {
+		fmt.Fprintln(out, done)
+	}
+	return err
+}
+
+// endpoint is the HTTP port of a node, and how to be let in.
+type endpoint struct{ addr, dir, ca string }
+
+func endpointFlags(flags *flag.FlagSet, of string) *endpoint {
+	e := new(endpoint)
+	flags.StringVar(&e.addr, "http-addr", node.DefaultHTTPAddr, "HTTP address of "+of)
+	flags.StringVar(&e.dir, "data", "", "with TLS: data directory of a node, whose keys let you in")
+	flags.StringVar(&e.ca, "ca", "", "with TLS: file of the node's CA; without --data, $PGUSER and $PGPASSWORD let you in")
+	return e
+}
+
+func (e endpoint) String() string { return e.addr }
+
+// client prepares a request.
+func (e endpoint) client(r *http.Request) (_ *http.Client, err error) {
+	if e.dir+e.ca == "" {
+		return http.DefaultClient, nil
+	}
+	config := new(tls.Config)
+	r.URL.Scheme = "https"
+	if r.SetBasicAuth(cmp.Or(os.Getenv("PGUSER"), "postgres"), os.Getenv("PGPASSWORD")); e.dir != "" {
+		a, err := authorityOf(e.dir)
+		if err != nil {
+			return nil, err
+		}
+		config.RootCAs = a.Pool()
+		r.Header.Set("Authorization", "Bearer "+a.Token(trust.Administer, adminLimit, 0).String())
+	}
+	if e.ca != "" {
+		config.RootCAs, err = trust.ReadPool(e.ca)
+	}
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true}}, err
+}

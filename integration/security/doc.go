@@ -1,0 +1,2 @@
+// Package security tests what docs/security.md promises, on real processes.
+package security

@@ -1,0 +1,154 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// databasesMax bounds the files that a snapshot has open at once.
+const databasesMax = 2000
+
+// database returns one of the current role's, for change.
+func (p Planner) database(name string) *catalog.Database {
+	d := p.Edit.Shared().Database(name)
+	if d == nil {
+		p.Failf(-1, pgerr.InvalidCatalogName, "database \"%s\" does not exist", name)
+	}
+	p.Own(p.Catalog.Object(catalog.PgDatabaseOID, d.OID))
+	return d
+}
+
+func (p Planner) mayCreate(verb string) {
+	if me := p.Role(); !me.Superuser && !me.CreateDB {
+		p.Deny("permission denied to %s database", verb)
+	}
+}
+
+func (p Planner) checkDatabaseName(name string) {
+	if p.Catalog.Database(name) != nil {
+		p.Failf(-1, "42P04", "database \"%s\" already exists", name)
+	}
+}
+
+// CreateDatabase plans CREATE DATABASE. The state machine copies the template's file.
+func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *define.Change {
+	shared, name := p.Edit.Shared(), "template1"
+	if given := p.options(s.Options)["template"]; given != nil {
+		name = fmt.Sprint(given)
+	}
+	p.mayCreate("create")
+	template := p.Catalog.Database(name)
+	switch {
+	case template == nil:
+		p.Failf(-1, pgerr.InvalidCatalogName, "template database \"%s\" does not exist", name)
+	case !template.Template && !p.Catalog.ActsAs(p.Role().OID, template.Owner):
+		p.Deny("permission denied to copy database \"%s\"", name)
+	case len(shared.Databases) >= databasesMax:
+		p.Failf(-1, pgerr.ProgramLimitExceeded, "a cluster can have at most %d databases", databasesMax)
+	}
+	d := catalog.Database{OID: shared.NewOID(), Owner: p.Role().OID, Name: s.Name, Collate: template.Collate, CType: template.CType, AllowsConnections: true, ConnectionLimit: -1}
+	for _, o := range s.Options {
+		p.createOption(&d, o)
+	}
+	p.Become(d.Owner)
+	p.checkDatabaseName(s.Name)
+	shared.Databases, shared.Files = append(shared.Databases, d), append(shared.Files, catalog.File{Database: d.OID, Template: template.File()})
+	return p.Finish()
+}
+
+// fixed are the options of which there is one value here, in its spellings.
+var fixed = map[string][]string{
+	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "locale": locales, "lc_collate": locales, "lc_ctype": locales, "locale_provider": {"LIBC"},
+	"tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
+}
+
+var locales = []string{"C", "POSIX", "C.UTF-8", "C.UTF8"}
+
+func (p Planner) createOption(d *catalog.Database, o ast.DefElem) {
+	switch value := fmt.Sprint(o.Arg); {
+	case o.Arg == nil, o.Name == "template", slices.Contains(fixed[o.Name], strings.ToUpper(value)):
+	case o.Name == "owner":
+		d.Owner = p.RoleOf(ast.RoleSpec{Name: value}).OID
+	default:
+		p.alterOption(d, o)
+	}
+}
+
+func (p Planner) alterOption(d *catalog.Database, o ast.DefElem) {
+	switch flag := map[string]*bool{"is_template": &d.Template, "allow_connections": &d.AllowsConnections}[o.Name]; {
+	case flag != nil:
+		v, err := types.ParseText(types.BoolOID, -1, fmt.Append(nil, o.Arg), nil)
+		if *flag = v.Bool(); err != nil {
+			p.Failf(-1, pgerr.SyntaxError, "%s requires a Boolean value", o.Name)
+		}
+	case o.Name == "connection_limit":
+		d.ConnectionLimit = p.connectionLimit(o.Arg)
+	case fixed[o.Name] != nil, o.Name == "icu_locale", o.Name == "oid", o.Name == "collation_version":
+		p.Fail(o.Pos(), pgerr.Unsupported("%s \"%v\" is not supported", o.Name, o.Arg).WithHint("Leave it out: all databases have the encoding UTF8 and the locale C."))
+	default:
+		p.Failf(o.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", o.Name)
+	}
+}
+
+// AlterDatabase plans ALTER DATABASE with options.
+func (p Planner) AlterDatabase(s *ast.AlterDatabaseStmt) *define.Change {
+	d := p.database(s.Name)
+	p.options(s.Options)
+	for _, o := range s.Options {
+		p.alterOption(d, o)
+	}
+	if !d.AllowsConnections && d.OID == p.Catalog.Current().OID {
+		p.Failf(-1, pgerr.InvalidParameterValue, "cannot disallow connections for current database")
+	}
+	return p.Finish()
+}
+
+func (p Planner) renameDatabase(from, to string) {
+	d := p.database(from)
+	p.mayCreate("rename")
+	p.checkDatabaseName(to)
+	if d.Name = to; d.OID == p.Catalog.Current().OID {
+		p.Failf(-1, pgerr.FeatureNotSupported, "current database cannot be renamed")
+	}
+}
+
+func (p Planner) giveDatabase(d *catalog.Database, to uint32) {
+	if d.Owner == to {
+		return
+	}
+	p.Become(to)
+	if p.mayCreate("change owner of"); d.ACL != nil {
+		d.ACL = d.ACL.Handed(d.Owner, to)
+	}
+	d.Owner = to
+}
+
+// DropDatabase plans DROP DATABASE. Who is connected to it is for the session to find out.
+func (p Planner) DropDatabase(s *ast.DropdbStmt) *define.Change {
+	if s.MissingOk && p.Catalog.Database(s.Name) == nil {
+		p.skip("database \"%s\"", s.Name)
+		p.Edit.Shared() // the log finds out if this node has missed it
+		return p.Finish()
+	}
+	d, shared := *p.database(s.Name), p.Edit.Shared()
+	switch {
+	case d.Template:
+		p.Failf(-1, pgerr.WrongObjectType, "cannot drop a template database")
+	case d.OID == p.Catalog.Current().OID:
+		p.Failf(-1, pgerr.ObjectInUse, "cannot drop the currently open database")
+	case d.OID == catalog.DatabaseOID || d.OID == catalog.Template0OID:
+		p.Fail(-1, pgerr.Unsupported("dropping database \"%s\" is not supported", d.Name).WithHint("The cluster needs it. It can be renamed and emptied."))
+	}
+	shared.Databases = slices.DeleteFunc(shared.Databases, func(o catalog.Database) bool { return o.OID == d.OID })
+	shared.Files = slices.DeleteFunc(shared.Files, func(f catalog.File) bool { return f.Database == d.OID })
+	shared.Settings = slices.DeleteFunc(shared.Settings, func(c catalog.Settings) bool { return c.Database == d.OID })
+	p.comment(catalog.PgDatabaseOID, d.OID, "")
+	return p.Finish()
+}

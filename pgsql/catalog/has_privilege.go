@@ -1,0 +1,111 @@
+package catalog
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/acl"
+	"polyreme/pgwire/pgerr"
+)
+
+// asked are the objects of has_*_privilege. Those without a class are the superuser's alone.
+var asked = map[string]struct {
+	class uint32
+	kind  acl.Kind
+}{
+	"table": {PgClassOID, acl.Table}, "sequence": {PgClassOID, acl.Sequence}, "column": {PgClassOID, acl.Column}, "any_column": {PgClassOID, acl.Column},
+	"schema": {PgNamespaceOID, acl.Schema}, "database": {PgDatabaseOID, acl.Database}, "function": {PgProcOID, acl.Function},
+	"type": {PgTypeOID, acl.Type}, "language": {PgLanguageOID, acl.Language},
+}
+
+// HasPrivilege decides the has_*_privilege family, pg_has_role and row_security_active. name is that of
+// a database, a language or a column, whose number comes after a #. ok is false where there is no such object.
+func (f *Functions) HasPrivilege(what string, role, object uint32, name, privileges string) (has, ok bool, err error) {
+	c, of := f.Current(), asked[what]
+	switch {
+	case what == "role":
+		has, err = c.hasRole(role, object, privileges)
+		return has, true, err
+	case what == "row_security":
+		return c.RelationByOID(object) != nil && c.Binds(c.RelationByOID(object), role), true, nil
+	case of.class == 0:
+		return c.Attributes(role).Superuser, true, nil
+	case what == "database" && name != "":
+		if c.Database(name) == nil {
+			return false, false, pgerr.New(pgerr.InvalidCatalogName, "database \"%s\" does not exist", name)
+		}
+		object = c.Database(name).OID
+	case what == "language" && name != "":
+		if object = LanguageOID(name); object == 0 {
+			return false, false, pgerr.New(pgerr.UndefinedObject, "language \"%s\" does not exist", name)
+		}
+	}
+	wanted, err := wantedRights(of.kind, privileges)
+	switch o := c.Object(of.class, object); {
+	case err != nil || o == nil:
+		return false, false, err
+	case what == "sequence" && o.Kind != acl.Sequence:
+		return false, false, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a sequence", o.Name)
+	case what == "any_column":
+		return c.May(role, c.RelationByOID(object), wanted, nil), true, nil
+	case what != "column":
+		return c.Rights(role, o)&wanted != 0, true, nil
+	}
+	num, err := askedColumn(c.RelationByOID(object), name)
+	return c.May(role, c.RelationByOID(object), wanted, []int16{num}), num != 0, err
+}
+
+func askedColumn(r *Relation, name string) (int16, error) {
+	n, bad := strconv.Atoi(strings.TrimPrefix(name, "#"))
+	for _, column := range r.Columns {
+		if column.Name == name || int(column.Num) == n {
+			if column.Dropped {
+				return 0, nil
+			}
+			return column.Num, nil
+		}
+	}
+	if system := []string{"ctid", "xmin", "cmin", "xmax", "cmax", "tableoid"}; slices.Contains(system, name) || n < 0 && -n <= len(system) {
+		return -1, nil
+	}
+	if bad != nil {
+		return 0, pgerr.New(pgerr.UndefinedColumn, `column "%s" of relation "%s" does not exist`, name, r.Name)
+	}
+	return 0, nil
+}
+
+func wantedRights(kind acl.Kind, privileges string) (wanted acl.Rights, err error) {
+	for word := range strings.SplitSeq(privileges, ",") {
+		name, option := strings.CutSuffix(strings.ToUpper(strings.TrimSpace(word)), " WITH GRANT OPTION")
+		one := acl.Named(name) & kind.All()
+		if one == 0 && name != "RULE" {
+			return 0, errPrivilegeType(word)
+		}
+		if option {
+			one = one.Options()
+		}
+		wanted |= one
+	}
+	return wanted, nil
+}
+
+func errPrivilegeType(word string) error {
+	return pgerr.New(pgerr.InvalidParameterValue, "unrecognized privilege type: \"%s\"", strings.TrimSpace(word))
+}
+
+func (s *Shared) hasRole(role, other uint32, privileges string) (has bool, err error) {
+	for word := range strings.SplitSeq(privileges, ",") {
+		switch strings.ToUpper(strings.TrimSpace(word)) {
+		case "USAGE":
+			has = has || s.ActsAs(role, other)
+		case "MEMBER":
+			has = has || s.MayBecome(role, other)
+		case "USAGE WITH GRANT OPTION", "USAGE WITH ADMIN OPTION", "MEMBER WITH GRANT OPTION", "MEMBER WITH ADMIN OPTION":
+			has = has || s.Administers(role, other)
+		default:
+			return false, errPrivilegeType(word)
+		}
+	}
+	return has, nil
+}

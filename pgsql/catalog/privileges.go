@@ -1,0 +1,283 @@
+package catalog
+
+import (
+	"regexp"
+	"slices"
+
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// The predefined roles. https://www.postgresql.org/docs/15/predefined-roles.html
+const (
+	MonitorRole       uint32 = 3373
+	ReadAllStatsRole  uint32 = 3375
+	SignalBackendRole uint32 = 4200
+	CheckpointRole    uint32 = 4544
+	DatabaseOwnerRole uint32 = 6171
+	readAllDataRole   uint32 = 6181
+	writeAllDataRole  uint32 = 6182
+)
+
+// PgLanguageOID is the class of languages.
+const PgLanguageOID uint32 = 2612
+
+// Memberships returns a role and all that it is a member of, directly or not.
+func (s *Shared) Memberships(role uint32) []uint32 { return s.closure(role, false) }
+
+// Inherited returns those of them whose privileges it has without SET ROLE.
+func (s *Shared) Inherited(role uint32) []uint32 { return s.closure(role, true) }
+
+func (s *Shared) closure(role uint32, inherited bool) []uint32 {
+	all := []uint32{role}
+	for i := 0; i < len(all); i++ {
+		if inherited && !s.Attributes(all[i]).Inherit {
+			continue
+		}
+		for _, m := range s.Members {
+			if m.Member == all[i] && !slices.Contains(all, m.Role) {
+				all = append(all, m.Role)
+			}
+		}
+		if all[i] == s.Current().Owner && all[i] != DatabaseOwnerRole {
+			all = append(all, DatabaseOwnerRole)
+		}
+	}
+	return all
+}
+
+// ActsAs tells whether a role has the privileges of another, as it needs those of an owner.
+func (s *Shared) ActsAs(role, other uint32) bool {
+	return s.Attributes(role).Superuser || slices.Contains(s.Inherited(role), other)
+}
+
+// MayBecome tells whether it may SET ROLE to another.
+func (s *Shared) MayBecome(role, other uint32) bool {
+	return s.Attributes(role).Superuser || slices.Contains(s.Memberships(role), other)
+}
+
+// Administers tells whether it has another WITH ADMIN OPTION.
+func (s *Shared) Administers(role, other uint32) bool {
+	return s.Attributes(role).Superuser || slices.ContainsFunc(s.Memberships(role), func(via uint32) bool {
+		m := s.Membership(other, via)
+		return m != nil && m.Admin
+	})
+}
+
+// Object is something that has an owner, and privileges unless it has no kind.
+type Object struct {
+	Class, OID    uint32
+	Sub           int16 // a column
+	Kind          acl.Kind
+	Word, Name    string // for messages
+	Owner, Schema uint32
+}
+
+// Object describes a relation as such.
+func (r *Relation) Object() *Object {
+	o := &Object{PgClassOID, r.OID, 0, acl.Table, kindName(r.Kind), r.Name, r.Owner, r.Schema}
+	if r.Kind == KindSequence {
+		o.Kind = acl.Sequence
+	}
+	return o
+}
+
+// Column is one of a relation.
+func (o Object) Column(num int16) *Object {
+	o.Sub, o.Kind = num, acl.Column
+	return &o
+}
+
+// Denied is the error of who lacks a privilege.
+func (o *Object) Denied() *pgerr.Error {
+	return pgerr.New(pgerr.InsufficientPrivilege, "permission denied for %s %s", o.Word, o.Name)
+}
+
+// Object finds one, or returns nil. An array stands for the type of its elements.
+func (c *Catalog) Object(class, oid uint32) *Object {
+	o := &Object{Class: class, OID: oid, Owner: BootstrapUserOID}
+	switch class {
+	case PgClassOID:
+		if r := c.RelationByOID(oid); r != nil && r.Policy == nil {
+			return r.Object()
+		}
+	case PgNamespaceOID:
+		if s := c.schemas[oid]; s != nil {
+			o.Kind, o.Word, o.Name, o.Owner = acl.Schema, "schema", s.Name, s.Owner
+		}
+	case PgDatabaseOID:
+		if d := c.DatabaseByOID(oid); d != nil {
+			o.Kind, o.Word, o.Name, o.Owner = acl.Database, "database", d.Name, d.Owner
+		}
+	case PgExtensionOID:
+		if x := c.extensions[oid]; x != nil {
+			o.Word, o.Name, o.Owner = "extension", x.Name, x.Owner
+		}
+	case PgProcOID:
+		if f := c.Function(oid); f != nil {
+			o.Kind, o.Word, o.Name, o.Owner, o.Schema = acl.Function, f.Word(), f.Name, f.Owner, f.SchemaOID
+		} else if f := builtin.FunctionByOID(types.OID(oid)); f != nil && oid < FirstUserOID {
+			o.Kind, o.Word, o.Name = acl.Function, "function", f.Name
+		}
+	case PgTypeOID:
+		if t := c.TypeByOID(types.OID(oid)); t != nil && t.Elem != 0 && t.Kind == 'b' {
+			return c.Object(class, uint32(t.Elem))
+		} else if t != nil {
+			o.Kind, o.Word, o.Name, o.Owner, o.Schema = acl.Type, "type", t.Name, t.Owner, t.Schema
+		} else if types.IsBuiltin(types.OID(oid)) {
+			o.Kind, o.Word, o.Name = acl.Type, "type", types.FormatType(types.OID(oid), -1)
+		}
+	case PgLanguageOID:
+		for _, name := range sortedKeys(languages()) {
+			if languages()[name] == oid {
+				o.Kind, o.Word, o.Name = acl.Language, "language", name
+			}
+		}
+	}
+	if o.Name == "" {
+		return nil
+	}
+	return o
+}
+
+// LanguageOID returns that of a language, 0 for none.
+func LanguageOID(name string) uint32 { return languages()[name] }
+
+// Owned returns the objects with an OID of Edit.Changed, nil if none has it.
+func (c *Catalog) Owned(oid uint32) (o *Object) {
+	if oid < FirstUserOID {
+		return c.Object(PgNamespaceOID, oid)
+	}
+	for _, class := range []uint32{PgClassOID, PgNamespaceOID, PgProcOID, PgTypeOID, PgExtensionOID} {
+		if o == nil {
+			o = c.Object(class, oid)
+		}
+	}
+	return o
+}
+
+// Of the system's relations and functions all are for everybody, but for these.
+var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(authid|shadow|statistic(_ext_data)?|largeobject|user_mapping|` +
+	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf))$`)
+
+// ACL returns the privileges on an object.
+func (c *Catalog) ACL(o *Object) acl.List {
+	if o.Kind == acl.Database && c.DatabaseByOID(o.OID).ACL != nil {
+		return c.DatabaseByOID(o.OID).ACL
+	}
+	if g := first(c.grants.get(o.OID), o.has); g != nil {
+		return g.list
+	}
+	list, all := o.Kind.Default(o.Owner), acl.Item{Grantor: o.Owner}
+	switch {
+	case o.OID >= FirstUserOID:
+	case o.Kind == acl.Function && reserved.MatchString(o.Name):
+		return list[1:]
+	case o.Kind == acl.Table && !reserved.MatchString(o.Name):
+		all.Rights = acl.Select
+	case o.Kind == acl.Schema && o.OID != PgToastOID:
+		all.Rights = acl.Usage
+	}
+	return list.With(all)
+}
+
+// Rights returns what a role may do with an object.
+func (c *Catalog) Rights(role uint32, o *Object) acl.Rights {
+	if c.Attributes(role).Superuser {
+		return ^acl.Rights(0)
+	}
+	if _, temporary := TemporaryNumber(o.Name); temporary && o.Kind == acl.Schema {
+		return acl.Usage | acl.Create
+	}
+	roles := c.Inherited(role)
+	has := c.ACL(o).Of(roles, o.Owner)
+	reads, writes := slices.Contains(roles, readAllDataRole), slices.Contains(roles, writeAllDataRole)
+	if o.Kind == acl.Schema && (reads || writes) {
+		has |= acl.Usage
+	}
+	if o.Class == PgClassOID && reads {
+		has |= acl.Select
+	}
+	if o.Class == PgClassOID && writes {
+		has |= acl.Insert | acl.Update | acl.Delete
+	}
+	if o.Class == PgClassOID && o.OID < FirstUserOID {
+		has &^= acl.Insert | acl.Update | acl.Delete | acl.Truncate
+	}
+	return has
+}
+
+// May tells whether a role has one of some privileges on a relation, or on each of some columns; of none
+// any column will do.
+func (c *Catalog) May(role uint32, r *Relation, one acl.Rights, columns []int16) bool {
+	o := r.Object()
+	lacks := func(num int16) bool { return c.Rights(role, o.Column(num))&one == 0 }
+	switch {
+	case c.Rights(role, o)&one != 0:
+		return true
+	case len(columns) > 0:
+		return !slices.ContainsFunc(columns, lacks)
+	}
+	return slices.ContainsFunc(r.Columns, func(column *Column) bool { return !lacks(column.Num) })
+}
+
+// Usable returns the schemas of a search path without those that a role may not use.
+func (c *Catalog) Usable(role uint32, path []string) []string {
+	return slices.DeleteFunc(slices.Clone(path), func(name string) bool {
+		s := c.Schema(name)
+		return s != nil && c.Rights(role, c.Object(PgNamespaceOID, s.OID))&acl.Usage == 0
+	})
+}
+
+// Holding is why a role cannot be dropped.
+type Holding struct {
+	*Object
+	Owns bool // else privileges on it name the role
+}
+
+// Holdings returns those of a role in this database, and the databases themselves.
+func (c *Catalog) Holdings(role uint32) (all []Holding) {
+	note := func(o *Object) {
+		if o.Owner == role {
+			all = append(all, Holding{o, true})
+		}
+	}
+	for _, d := range c.Databases {
+		if note(c.Object(PgDatabaseOID, d.OID)); d.Owner != role && d.ACL.Names(role) {
+			all = append(all, Holding{Object: c.Object(PgDatabaseOID, d.OID)})
+		}
+	}
+	for _, s := range c.Schemas() {
+		if _, temporary := TemporaryNumber(s.Name); !temporary {
+			note(c.Owned(s.OID))
+		}
+	}
+	for _, x := range c.Extensions() {
+		note(c.Owned(x.OID))
+	}
+	for _, r := range c.relations.all() {
+		if r.Index == nil && r.Policy == nil {
+			note(r.Object())
+		}
+	}
+	for _, t := range c.types.all() {
+		if t.Kind != 'b' && t.Relation == 0 {
+			note(c.Object(PgTypeOID, uint32(t.OID)))
+		}
+	}
+	for oid, f := range c.functions.all() {
+		if f.Extension == 0 {
+			note(c.Object(PgProcOID, oid))
+		}
+	}
+	for oid, grants := range c.grants.all() {
+		for _, g := range grants {
+			if o := g.object(c, oid); o != nil && o.Owner != role && g.list.Names(role) {
+				all = append(all, Holding{Object: o})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,174 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/types"
+)
+
+// Relations in dependencies that stand for more than a table; sqlfsm knows them too.
+const (
+	SharedRelation    = 2 // what all databases share
+	AuthorityRelation = 3 // who may do what
+)
+
+// The templates, which get their files when they are first needed.
+const (
+	Template1OID uint32 = 1
+	Template0OID uint32 = 4
+)
+
+// Shared is this database's copy of what all databases of a cluster have in common.
+type Shared struct {
+	Roles     []Role // by OID
+	Members   []Member
+	Databases []Database
+	Files     []File
+	Settings  []Settings
+	System    []string // ALTER SYSTEM: name=value
+	Comments  []SharedComment
+
+	generation, authority int64 // see sqlfsm.Shared
+	nextOID               uint32
+	own                   uint32 // the file of this database
+}
+
+// Role is a row of pg_authid.
+type Role struct {
+	OID                                                                        uint32
+	Name                                                                       string
+	Superuser, Inherit, CreateRole, CreateDB, CanLogin, Replication, BypassRLS bool
+	ConnectionLimit                                                            int64  // -1 for none
+	Password                                                                   string // its verifier, "" for none
+	ValidUntil                                                                 types.Value
+}
+
+// Member is a row of pg_auth_members.
+type Member struct {
+	Role, Member, Grantor uint32
+	Admin                 bool
+}
+
+// Database is a row of pg_database.
+type Database struct {
+	OID, Owner                  uint32
+	Name, Collate, CType        string
+	Template, AllowsConnections bool
+	ConnectionLimit             int64 // -1 for none
+	ACL                         acl.List
+}
+
+// File is the number by which the log knows the database.
+func (d *Database) File() uint32 {
+	if d.OID == DatabaseOID {
+		return 0
+	}
+	return d.OID
+}
+
+// File is that of a database other than the first, and what it began as a copy of; itself for nothing.
+type File struct{ Database, Template uint32 }
+
+// Settings is a row of pg_db_role_setting; 0 stands for all.
+type Settings struct {
+	Database, Role uint32
+	Config         []string // name=value
+}
+
+// SharedComment is a row of pg_shdescription.
+type SharedComment struct {
+	OID, Class uint32
+	Text       string
+}
+
+func first[T any](list []T, is func(*T) bool) *T {
+	for i := range list {
+		if is(&list[i]) {
+			return &list[i]
+		}
+	}
+	return nil
+}
+
+// Role returns the role of that name, or nil.
+func (s *Shared) Role(name string) *Role {
+	return first(s.Roles, func(r *Role) bool { return r.Name == name })
+}
+
+// RoleByOID returns the role oid, or nil.
+func (s *Shared) RoleByOID(oid uint32) *Role {
+	return first(s.Roles, func(r *Role) bool { return r.OID == oid })
+}
+
+// Attributes returns the role oid; one that was dropped has none.
+func (s *Shared) Attributes(oid uint32) *Role { return cmp.Or(s.RoleByOID(oid), &Role{OID: oid}) }
+
+// Database returns the database of that name, or nil.
+func (s *Shared) Database(name string) *Database {
+	return first(s.Databases, func(d *Database) bool { return d.Name == name })
+}
+
+// DatabaseByOID returns the database oid, or nil.
+func (s *Shared) DatabaseByOID(oid uint32) *Database {
+	return first(s.Databases, func(d *Database) bool { return d.OID == oid })
+}
+
+// Current returns the database whose copy this is.
+func (s *Shared) Current() *Database { return s.DatabaseByOID(cmp.Or(s.own, DatabaseOID)) }
+
+// HasFile tells whether a database has its file.
+func (s *Shared) HasFile(oid uint32) bool {
+	return oid == DatabaseOID || first(s.Files, func(f *File) bool { return f.Database == oid }) != nil
+}
+
+// Membership returns that of a role in another, or nil.
+func (s *Shared) Membership(role, member uint32) *Member {
+	return first(s.Members, func(m *Member) bool { return m.Role == role && m.Member == member })
+}
+
+// Config returns the settings of a role in a database.
+func (s *Shared) Config(database, role uint32) []string {
+	return cmp.Or(first(s.Settings, func(c *Settings) bool { return c.Database == database && c.Role == role }), &Settings{}).Config
+}
+
+// Setting returns what ALTER SYSTEM has given a parameter, or "".
+func (s *Shared) Setting(name string) string {
+	for _, set := range s.System {
+		if n, value, _ := strings.Cut(set, "="); n == name {
+			return value
+		}
+	}
+	return ""
+}
+
+// NewOID returns one for a role or a database.
+func (s *Shared) NewOID() uint32 {
+	s.nextOID++
+	return s.nextOID - 1
+}
+
+// Shared returns what databases share, for change. Lists within its rows are to be replaced.
+func (e *Edit) Shared() *Shared {
+	if e.shared == nil {
+		s := *e.base.Shared
+		s.Roles, s.Members, s.Databases, s.Files = slices.Clone(s.Roles), slices.Clone(s.Members), slices.Clone(s.Databases), slices.Clone(s.Files)
+		s.Settings, s.Comments = slices.Clone(s.Settings), slices.Clone(s.Comments)
+		s.generation++
+		e.shared = &s
+	}
+	return e.shared
+}
+
+// changesAuthority tells whether somebody who was there before may do other things now.
+func (s *Shared) changesAuthority(old *Shared) bool {
+	return !slices.Equal(s.Members, old.Members) || slices.ContainsFunc(old.Roles, func(was Role) bool {
+		is := s.Attributes(was.OID)
+		return is.Name != was.Name || is.Superuser != was.Superuser || is.Inherit != was.Inherit || is.BypassRLS != was.BypassRLS
+	}) || slices.ContainsFunc(old.Databases, func(was Database) bool {
+		is := s.DatabaseByOID(was.OID)
+		return is != nil && (is.Owner != was.Owner || !slices.Equal(is.ACL, was.ACL) || (is.ACL == nil) != (was.ACL == nil))
+	})
+}

@@ -1,0 +1,119 @@
+package catalog
+
+import (
+	"cmp"
+	"strings"
+
+	"polyreme/pgsql/syscat"
+	"polyreme/pgsql/types"
+)
+
+// authoritySQL makes the tables of our own that have what is shared, and privileges.
+var authoritySQL = []string{
+	`CREATE TABLE IF NOT EXISTS polyreme_shared (id INTEGER PRIMARY KEY, generation INTEGER, authority INTEGER, next_oid INTEGER, own INTEGER) STRICT`,
+	`INSERT OR IGNORE INTO polyreme_shared VALUES (1, 0, 0, 16384, 0)`,
+	`CREATE TABLE IF NOT EXISTS polyreme_file (oid INTEGER PRIMARY KEY, template INTEGER) STRICT`,
+	`CREATE TABLE IF NOT EXISTS polyreme_setting (rid INTEGER PRIMARY KEY, setting TEXT) STRICT`,
+	`CREATE TABLE IF NOT EXISTS polyreme_acl (rid INTEGER PRIMARY KEY, object INTEGER, class INTEGER, sub INTEGER, acl ANY, UNIQUE (object, class, sub)) STRICT`,
+}
+
+var (
+	sharedState   = newTable("polyreme_shared", `id* generation authority next_oid own`)
+	sharedFile    = newTable("polyreme_file", `oid* template`)
+	sharedSetting = newTable("polyreme_setting", `setting*`)
+	pgAuthID      = newTable("pg_authid", `oid* rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication
+		rolbypassrls rolconnlimit rolpassword rolvaliduntil`)
+	pgAuthMembers = newTable("pg_auth_members", `roleid* member* grantor admin_option`)
+	pgDatabase    = newTable("pg_database", `oid* datdba datname datcollate datctype datistemplate datallowconn datconnlimit datacl
+		encoding datlocprovider datfrozenxid datminmxid dattablespace`)
+	pgDBRoleSetting = newTable("pg_db_role_setting", `setdatabase* setrole* setconfig`)
+	pgSHDescription = newTable("pg_shdescription", `objoid* classoid* description`)
+
+	sharedTables = []*table{sharedState, sharedFile, sharedSetting, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription}
+)
+
+func (w *rowWriter) shared(s *Shared) {
+	const utf8, defaultTablespace = 6, 1663
+	w.add(sharedState, number(1), number(s.generation), number(s.authority), number(s.nextOID), number(s.own))
+	for _, f := range s.Files {
+		w.add(sharedFile, number(f.Database), number(f.Template))
+	}
+	for _, set := range s.System {
+		w.add(sharedSetting, text(set))
+	}
+	for _, r := range s.Roles {
+		w.add(pgAuthID, number(r.OID), text(r.Name), flag(r.Superuser), flag(r.Inherit), flag(r.CreateRole), flag(r.CreateDB), flag(r.CanLogin),
+			flag(r.Replication), flag(r.BypassRLS), number(r.ConnectionLimit), expr(r.Password), r.ValidUntil)
+	}
+	for _, m := range s.Members {
+		w.add(pgAuthMembers, number(m.Role), number(m.Member), number(m.Grantor), flag(m.Admin))
+	}
+	for _, d := range s.Databases {
+		w.add(pgDatabase, number(d.OID), number(d.Owner), text(d.Name), text(d.Collate), text(d.CType), flag(d.Template), flag(d.AllowsConnections),
+			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char('c'), zero, zero, number(defaultTablespace))
+	}
+	for _, c := range s.Settings {
+		w.add(pgDBRoleSetting, number(c.Database), number(c.Role), textArray(c.Config))
+	}
+	for _, c := range s.Comments {
+		w.add(pgSHDescription, number(c.OID), number(c.Class), text(c.Text))
+	}
+}
+
+// read is the inverse, for one row.
+func (s *Shared) read(t *table, v []types.Value) {
+	switch t {
+	case sharedState:
+		s.generation, s.authority, s.nextOID, s.own = v[1].Int64(), v[2].Int64(), oidOf(v[3]), oidOf(v[4])
+	case sharedFile:
+		s.Files = append(s.Files, File{oidOf(v[0]), oidOf(v[1])})
+	case sharedSetting:
+		s.System = append(s.System, stringOf(v[0]))
+	case pgAuthID:
+		s.Roles = append(s.Roles, Role{
+			oidOf(v[0]), stringOf(v[1]), v[2].Bool(), v[3].Bool(), v[4].Bool(), v[5].Bool(), v[6].Bool(), v[7].Bool(), v[8].Bool(),
+			v[9].Int64(), stringOf(v[10]), v[11],
+		})
+	case pgAuthMembers:
+		s.Members = append(s.Members, Member{oidOf(v[0]), oidOf(v[1]), oidOf(v[2]), v[3].Bool()})
+	case pgDatabase:
+		s.Databases = append(s.Databases, Database{
+			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), stringOf(v[3]), stringOf(v[4]), v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]),
+		})
+	case pgDBRoleSetting:
+		s.Settings = append(s.Settings, Settings{oidOf(v[0]), oidOf(v[1]), textsOf(v[2])})
+	case pgSHDescription:
+		s.Comments = append(s.Comments, SharedComment{oidOf(v[0]), oidOf(v[1]), stringOf(v[2])})
+	}
+}
+
+// all reads the rows of a table.
+func (l *loader) all(t *table, row func([]types.Value)) error {
+	return l.query("SELECT "+strings.Join(t.columns, ", ")+" FROM "+t.name+" ORDER BY rowid", nil, func(v []types.Value) error { row(v); return nil })
+}
+
+func (l *loader) readShared() (err error) {
+	if l.sharedVersion = l.versions[SharedRelation]; l.sharedVersion == 0 {
+		return nil
+	}
+	l.shared = new(Shared)
+	for _, t := range sharedTables {
+		err = cmp.Or(err, l.all(t, func(v []types.Value) { l.shared.read(t, v) }))
+	}
+	return err
+}
+
+// firstShared is what a new cluster has.
+func firstShared(c *Catalog) *Shared {
+	s := &Shared{nextOID: FirstUserOID}
+	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgSHDescription} {
+		for fields := range syscat.Select(t.name, strings.Join(t.columns, " ")) {
+			values := make([]types.Value, len(fields))
+			for i := range values {
+				values[i] = fieldValue(c.Relation(PgCatalogOID, t.name).Column(t.columns[i]), fields[i])
+			}
+			s.read(t, values)
+		}
+	}
+	return s
+}

@@ -1,0 +1,120 @@
+// Package rowsecurity puts the policies of tables into statements.
+// https://www.postgresql.org/docs/15/sql-createpolicy.html, "Policies Applied by Command Type"
+package rowsecurity
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/deparse"
+	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// The commands of policies.
+const (
+	Select = 'r'
+	Insert = 'a'
+	Update = 'w'
+	Delete = 'd'
+)
+
+// Guard is the policies of one entry of a statement.
+type Guard struct {
+	*lookup.Names
+	Entry *tree.Entry
+	// Analyze reads a stored condition in which the entry has a name.
+	Analyze func(name string, condition ast.Expr) tree.Expr
+}
+
+// Binds tells whether there are any to respect.
+func (g Guard) Binds() bool {
+	a := g.Entry.Access
+	if a == nil || !g.Catalog.Binds(a.Relation, a.Role) {
+		return false
+	}
+	if g.Options.NoRowSecurity {
+		e := pgerr.New(pgerr.InsufficientPrivilege, "query would be affected by row-level security policy for table \"%s\"", a.Relation.Name)
+		if g.Catalog.ActsAs(a.Role, a.Relation.Owner) {
+			e.Hint = "To disable the policy for the table's owner, use ALTER TABLE NO FORCE ROW LEVEL SECURITY."
+		}
+		g.Fail(-1, e)
+	}
+	return true
+}
+
+// Using is what the rows meet that exist for a command, and for SELECT where it reads them; nil for all.
+func (g Guard) Using(command byte, reads bool) (all tree.Expr) {
+	for _, k := range g.Found(command, reads, "") {
+		all = tree.Behind(all, k.Condition)
+	}
+	return all
+}
+
+// Found is the same as checks of old rows, which messages call so.
+func (g Guard) Found(command byte, reads bool, row string) []tree.ViewCheck {
+	checks := g.checks(command, false, reads)
+	for i := range checks {
+		checks[i].Found = row
+	}
+	return checks
+}
+
+// New is what new rows have to meet.
+func (g Guard) New(command byte, reads bool) []tree.ViewCheck { return g.checks(command, true, reads) }
+
+// checks are one for the permissive policies, and one for each restrictive.
+func (g Guard) checks(command byte, fresh, reads bool) []tree.ViewCheck {
+	if !g.Binds() {
+		return nil
+	}
+	table, roles := g.Entry.Relation, append(g.Catalog.Inherited(g.Entry.Access.Role), acl.Public)
+	checks, either := []tree.ViewCheck{{Table: table.Name, Condition: tree.NewInt(0, types.BoolOID)}}, []tree.Expr{}
+	for _, r := range g.Catalog.Policies(table.OID) {
+		p, which := r.Policy, 0
+		if fresh && p.Has[1] {
+			which = 1
+		}
+		switch {
+		case p.Command != command && p.Command != '*', !p.Has[which], !slices.ContainsFunc(p.Roles, func(role uint32) bool { return slices.Contains(roles, role) }):
+		case p.Permissive:
+			either = append(either, g.condition(r, which))
+		default:
+			checks = append(checks, tree.ViewCheck{Table: table.Name, Policy: r.Name, Condition: g.condition(r, which)})
+		}
+	}
+	if len(either) == 1 {
+		checks[0].Condition = either[0]
+	} else if len(either) > 1 {
+		checks[0].Condition = &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or, Args: either}
+	}
+	if reads {
+		checks = append(checks, g.checks(Select, false, false)...)
+	}
+	return checks
+}
+
+// condition analyzes one of a policy's two. It needs no privileges on its own table.
+func (g Guard) condition(policy *catalog.Relation, which int) tree.Expr {
+	stmts, err := parse.Parse(policy.View.SQL)
+	g.Check(-1, err)
+	sel, table := stmts[0].Stmt.(*ast.SelectStmt), g.Entry.Relation
+	if slices.Contains(g.Policed, table.OID) && len(deparse.QueryRelations(sel)) > 1 {
+		g.Failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in policy for relation \"%s\"", table.Name)
+	}
+	access, checker, policed, columns := g.Entry.Access, g.Checker, g.Policed, slices.Clone(g.Entry.Columns)
+	for i, c := range table.LiveColumns() {
+		g.Entry.Columns[i].Name = c.Name
+	} // an alias may have given them others
+	g.Entry.Access, g.Checker, g.Policed = nil, access.Role, append(slices.Clip(policed), table.OID)
+	x := g.Analyze(cmp.Or(sel.From[0].(*ast.RangeVar).Alias, &ast.Alias{Name: table.Name}).Name, sel.Targets[which].Value)
+	g.Entry.Access, g.Checker, g.Policed = access, checker, policed
+	copy(g.Entry.Columns, columns)
+	return x
+}

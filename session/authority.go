@@ -1,0 +1,135 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"strings"
+
+	"polyreme/locks"
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/hba"
+	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/session/login"
+)
+
+// authority returns the catalog by which the session's role may do things. Without one only the first superuser may.
+func authority(s *Session) (_ *catalog.Catalog, role uint32) {
+	cat, _ := s.client.Catalog(s.db.Open)
+	return cmp.Or(cat, catalog.Empty()), s.client.Settings().Identity().Current
+}
+
+// currentAuthority is authority for what no plan checks: with what was acknowledged on other nodes.
+func currentAuthority(ctx context.Context, s *Session) (_ *catalog.Catalog, role uint32) {
+	if s.client.Settings().ReadConsistency == settings.Linearizable {
+		s.manager.Shared(ctx)
+	}
+	return authority(s)
+}
+
+// changed returns settings after SET or RESET, if the session may.
+func changed(s *Session, state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
+	switch key := strings.ToLower(name); {
+	case key == "role", key == "session_authorization":
+		return changedRole(s, state, key, value, isDefault)
+	case settings.ForAll(name) != nil:
+		if cat, me := authority(s); !cat.Attributes(me).Superuser {
+			return nil, settings.ForAll(name)
+		}
+	}
+	if isDefault {
+		return state.ResetTo(s.defaults, name)
+	}
+	return state.With(name, value)
+}
+
+func changedRole(s *Session, state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
+	switch cat, _ := currentAuthority(s.db.Open, s); {
+	case s.calls.definers > 0:
+		return nil, pgerr.New(pgerr.InsufficientPrivilege, "cannot set parameter \"%s\" within security-definer function", name)
+	case name == "role" && isDefault:
+		return login.SetRole(cat.Shared, state, s.defaults.Identity().Role)
+	case name == "role":
+		return login.SetRole(cat.Shared, state, value)
+	case isDefault:
+		return state.As(s.defaults.Identity()), nil
+	default:
+		return login.SetSession(cat.Shared, state, s.start.Role, value)
+	}
+}
+
+// actAs makes another role the current one, until restore is called.
+func (h *functionHost) actAs(role uint32) (restore func()) {
+	cat, me := authority(h.Session)
+	outside, c := h.client.Settings(), &h.calls
+	if c.definers++; me != role {
+		if c.acting[0] != outside || c.acting[1].Identity().Current != role {
+			c.acting = [2]*settings.State{outside, login.Acting(outside, cat.Attributes(role).Name, cat.Attributes(role))}
+		}
+		h.client.Use(c.acting[1], h.client.Base())
+	}
+	inside := h.client.Settings()
+	return func() {
+		if c.definers--; h.client.Settings() != inside {
+			outside = h.client.Settings().As(outside.Identity())
+		}
+		h.client.Use(outside, h.client.Base())
+	}
+}
+
+// mayMaintain tells why the session's role cannot VACUUM or REINDEX an object.
+func mayMaintain(s *Session, o *catalog.Object) error {
+	if cat, me := authority(s); cat.ActsAs(me, o.Owner) || cat.ActsAs(me, cat.Current().Owner) {
+		return nil
+	}
+	return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", o.Word, o.Name)
+}
+
+// mayLock is the same for LOCK TABLE.
+func mayLock(ctx context.Context, s *Session, r *catalog.Relation, mode locks.Mode) error {
+	one := acl.Update | acl.Delete | acl.Truncate
+	switch mode {
+	case locks.AccessShare:
+		one = acl.Select
+	case locks.RowExclusive:
+		one |= acl.Insert
+	}
+	if cat, me := currentAuthority(ctx, s); cat.Rights(me, r.Object())&one == 0 {
+		return r.Object().Denied()
+	}
+	return nil
+}
+
+// listRules makes the rows of pg_hba_file_rules.
+func (f *functions) listRules([]types.Value) (rows []builtin.Row) {
+	cat, _ := authority((*Session)(f))
+	for _, r := range f.manager.config.Gate.Rules(cat.Shared) {
+		row := builtin.Row{
+			"line_number": types.IntValue(int64(r.Line)), "type": types.TextValue(r.Type), "database": textArray(r.Databases),
+			"user_name": textArray(r.Users), "address": types.TextValue("all"), "auth_method": types.TextValue(r.Method),
+		}
+		if n := r.Network; n.IsValid() {
+			row["address"], row["netmask"] = types.TextValue(n.Addr().String()), types.TextValue(net.IP(net.CIDRMask(n.Bits(), n.Addr().BitLen())).String())
+		}
+		if rows = append(rows, row); len(r.Options) > 0 {
+			row["options"] = textArray(r.Options)
+		}
+	}
+	return rows
+}
+
+// listMappings makes those of pg_ident_file_mappings.
+func (f *functions) listMappings([]types.Value) (rows []builtin.Row) {
+	cat, _ := authority((*Session)(f))
+	all, _ := hba.ParseMaps(cat.Setting(settings.Ident))
+	for _, m := range all {
+		rows = append(rows, builtin.Row{
+			"line_number": types.IntValue(int64(m.Line)), "map_name": types.TextValue(m.Map), "sys_name": types.TextValue(m.Name), "pg_username": types.TextValue(m.User),
+		})
+	}
+	return rows
+}

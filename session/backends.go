@@ -1,0 +1,146 @@
+package session
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/binary"
+	"encoding/json"
+	"math"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+)
+
+// Methods of the peer port.
+const (
+	signalMethod   = 201 // a Signal and a PID (uint32, big endian); the answer is a 1 where the session is there
+	backendsMethod = 202 // the answer is []backend, as JSON
+)
+
+// backend is a session as those of all nodes see it.
+type backend struct {
+	PID, Role, Database uint32
+	Remote              string
+	Texts               map[string]string // columns of pg_stat_get_activity()
+	Numbers             map[string]int64
+}
+
+func (m *Manager) backendsHere() (all []backend) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for s := range m.sessions {
+		all = append(all, s.backend())
+	}
+	return all
+}
+
+// backends returns the sessions of all nodes that answer.
+func (m *Manager) backends(ctx context.Context) []backend {
+	all := m.backendsHere()
+	m.AskOthers(ctx, backendsMethod, nil, func(reply []byte) bool {
+		var more []backend
+		if json.Unmarshal(reply, &more) == nil {
+			all = append(all, more...)
+		}
+		return false
+	})
+	return all
+}
+
+// backend describes the session. Any goroutine may call it.
+func (s *Session) backend() backend {
+	a := &s.activity
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	application, _ := a.settings.Get("application_name")
+	b := backend{
+		PID: s.start.PID, Role: s.start.Role, Database: s.datid, Remote: s.start.RemoteAddr,
+		Texts:   map[string]string{"application_name": application, "state": a.state, "query": a.query, "backend_type": "client backend"},
+		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
+	}
+	if w := a.lock.Load(); w != nil {
+		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Lock", w.event
+	} else if a.state != "active" {
+		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Client", "ClientRead"
+	}
+	if t := s.start.TLS; t != nil {
+		b.Texts["sslversion"], b.Texts["sslcipher"] = strings.Replace(tls.VersionName(t.Version), " ", "v", 1), tls.CipherSuiteName(t.CipherSuite)
+	}
+	return b
+}
+
+// listActivity makes the rows of pg_stat_get_activity(). What others do is not for everybody.
+func (f *functions) listActivity(args []types.Value) (rows []builtin.Row) {
+	cat, me := authority((*Session)(f))
+	for _, b := range f.manager.backends(f.client.Running()) {
+		if !args[0].IsNull() && args[0].Int64() != int64(b.PID) {
+			continue
+		}
+		row := builtin.Row{
+			"datid": types.IntValue(int64(b.Database)), "pid": types.IntValue(int64(b.PID)), "usesysid": types.IntValue(int64(b.Role)),
+			"application_name": types.TextValue(b.Texts["application_name"]), "query": types.TextValue("<insufficient privilege>"),
+		}
+		if rows = append(rows, row); cat.ActsAs(me, b.Role) || cat.ActsAs(me, catalog.ReadAllStatsRole) {
+			b.show(row)
+		}
+	}
+	return rows
+}
+
+func (b *backend) show(row builtin.Row) {
+	row["ssl"], row["gss_auth"], row["gss_enc"] = types.BoolValue(b.Texts["sslversion"] != ""), types.BoolValue(false), types.BoolValue(false)
+	if host, port, err := net.SplitHostPort(b.Remote); err == nil {
+		n, _ := strconv.Atoi(port)
+		row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(n))
+	}
+	for column, text := range b.Texts {
+		row[column] = types.TextValue(text)
+	}
+	for column, n := range b.Numbers {
+		if n != 0 || column == "backend_start" {
+			row[column] = types.IntValue(n)
+		}
+	}
+}
+
+// signal gives a signal to a session of any node, and tells whether there is one.
+func (m *Manager) signal(ctx context.Context, pid int64, signal Signal) bool {
+	found := m.Signal(pid, signal)
+	if !found && pid > 0 && pid <= math.MaxInt32 {
+		m.AskOthers(ctx, signalMethod, binary.BigEndian.AppendUint32([]byte{byte(signal)}, uint32(pid)), func(reply []byte) bool {
+			found = found || string(reply) == "\x01"
+			return found
+		})
+	}
+	return found
+}
+
+func (m *Manager) answerSignal(_ context.Context, payload []byte) ([]byte, error) {
+	if len(payload) == 5 && m.Signal(int64(binary.BigEndian.Uint32(payload[1:])), Signal(payload[0])) {
+		return []byte{1}, nil
+	}
+	return []byte{0}, nil
+}
+
+// send is signal, if the session's role may.
+func send(ctx context.Context, s *Session, pid int64, signal Signal) (found bool, err error) {
+	if cat, me := authority(s); !cat.Attributes(me).Superuser {
+		all, words := s.manager.backends(ctx), map[Signal][3]string{SignalCancel: {"cancel", "query", "canceled"}, SignalTerminate: {"terminate", "process", "terminated"}}[signal]
+		switch at := slices.IndexFunc(all, func(b backend) bool { return int64(b.PID) == pid }); {
+		case at < 0:
+			return false, nil
+		case cat.Attributes(all[at].Role).Superuser:
+			return true, pgerr.New(pgerr.InsufficientPrivilege, "must be a superuser to %s superuser %s", words[0], words[1])
+		case !cat.ActsAs(me, all[at].Role) && !cat.ActsAs(me, catalog.SignalBackendRole):
+			return true, pgerr.New(pgerr.InsufficientPrivilege, "must be a member of the role whose %s is being %s or member of pg_signal_backend", words[1], words[2])
+		}
+	}
+	return s.manager.signal(ctx, pid, signal), nil
+}

@@ -1,0 +1,154 @@
+package database
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"slices"
+	"sync"
+	"time"
+
+	"polyreme/cluster"
+	"polyreme/raftlog"
+	"polyreme/service/xactid"
+	"polyreme/sqlfsm/databases"
+	"polyreme/txn"
+)
+
+// Cluster is the log and the other nodes; *cluster.Node is one.
+type Cluster interface {
+	txn.Log
+	ID() string
+	Leader() (id, addr string)
+	IsLeader() bool
+	Members() []string
+	Call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error)
+	Handle(method uint8, h cluster.Handler)
+	HandleNow(method uint8, h cluster.NowHandler)
+	PushCommit()
+}
+
+// Methods of the peer port that are about the first database. Each next one is the same about another, whose
+// OID comes before the payload (uint32, big endian).
+const (
+	lockMethod = cluster.MethodUserMin + 1
+	xactMethod = 210 // whether a transaction is in progress
+)
+
+// within is the cluster as one database sees it: its txn.Log and its locks.Peers.
+type within struct {
+	Cluster
+	file *databases.File
+}
+
+func (w within) addressed(e *raftlog.Entry) *raftlog.Entry {
+	e.Database = w.file.Database
+	e.Shares = e.ChangesSchema && slices.ContainsFunc(e.Dependencies, func(d raftlog.Dependency) bool { return d.Relation == raftlog.SharedRelation })
+	return e
+}
+
+func (w within) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
+	return w.Cluster.Propose(ctx, w.addressed(e))
+}
+
+func (w within) ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error) {
+	return w.Cluster.ProposeWithin(ctx, w.addressed(e), limit)
+}
+
+func (w within) Unlocked(relation uint32, inserted bool) raftlog.Index {
+	return w.file.Unlocked(relation, inserted)
+}
+
+func (w within) Written(relation uint32) raftlog.Index { return w.file.Written(relation) }
+
+// Settle proposes nothing: what was proposed before is before it in the log.
+func (w within) Settle(ctx context.Context) {
+	w.Propose(ctx, &raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpNoop}}})
+}
+
+func (w within) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {
+	return w.call(ctx, id, lockMethod, payload)
+}
+
+func (w within) call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
+	if w.file.Database == 0 {
+		return w.Call(ctx, id, method, payload)
+	}
+	return w.Call(ctx, id, method+1, append(binary.BigEndian.AppendUint32(nil, w.file.Database), payload...))
+}
+
+// askXact asks another node whether a transaction that it began is in progress.
+func (w within) askXact(ctx context.Context, id string, xact int64) (xactid.State, error) {
+	reply, err := w.call(ctx, id, xactMethod, binary.BigEndian.AppendUint64(nil, uint64(xact)))
+	if err != nil || len(reply) != 1 {
+		return 0, cmp.Or(err, raftlog.ErrCorrupt)
+	}
+	return xactid.State(reply[0]), nil
+}
+
+type handler func(*Database, context.Context, []byte) ([]byte, error)
+
+func (r *Registry) listen() {
+	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact} {
+		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
+		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
+	}
+	r.Cluster.HandleNow(lockMethod, func(payload []byte) ([]byte, error) { return r.First.grantNow(r.First.Open, payload) })
+	r.Cluster.HandleNow(lockMethod+1, func(payload []byte) ([]byte, error) { return r.pass(r.First.Open, (*Database).grantNow, payload) })
+}
+
+func (r *Registry) pass(ctx context.Context, h handler, payload []byte) ([]byte, error) {
+	if len(payload) < 4 {
+		return nil, raftlog.ErrCorrupt
+	}
+	d, err := r.Use(binary.BigEndian.Uint32(payload))
+	if err != nil {
+		return nil, err
+	}
+	defer d.Release()
+	return h(d, ctx, payload[4:])
+}
+
+func (d *Database) answerLocks(ctx context.Context, payload []byte) ([]byte, error) {
+	return d.locks.Serve(ctx, payload)
+}
+
+// grantNow answers requests for locks that are free.
+func (d *Database) grantNow(_ context.Context, payload []byte) ([]byte, error) {
+	if reply, ok := d.locks.ServeNow(payload); ok {
+		return reply, nil
+	}
+	return nil, cluster.ErrLater
+}
+
+func (d *Database) answerXact(_ context.Context, payload []byte) ([]byte, error) {
+	if len(payload) != 8 {
+		return nil, raftlog.ErrCorrupt
+	}
+	return []byte{byte(d.Xacts.State(int64(binary.BigEndian.Uint64(payload))))}, nil
+}
+
+// askLimit bounds the wait for a node that may be down.
+const askLimit = 2 * time.Second
+
+// AskOthers calls all other nodes, and gives take one reply at a time until it has enough.
+func (r *Registry) AskOthers(ctx context.Context, method uint8, payload []byte, take func(reply []byte) (enough bool)) {
+	ctx, done := context.WithTimeout(ctx, askLimit)
+	defer done()
+	var turn sync.Mutex
+	var calls sync.WaitGroup
+	for _, id := range r.Cluster.Members() {
+		if id == r.Cluster.ID() {
+			continue
+		}
+		calls.Go(func() {
+			reply, err := r.Cluster.Call(ctx, id, method, payload)
+			turn.Lock()
+			defer turn.Unlock()
+			if err == nil && take(reply) {
+				done()
+			}
+		})
+	}
+	calls.Wait()
+}

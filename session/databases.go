@@ -1,0 +1,131 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"polyreme/pgsql/acl"
+	"polyreme/pgsql/admin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/plans"
+)
+
+// vacateLimit is how long a statement waits for the clients of a database to leave, as in PostgreSQL.
+const vacateLimit = 5 * time.Second
+
+// beforeChange sees to what the plan of a change of the schema cannot know: other sessions and other databases.
+func beforeChange(ctx context.Context, s *Session, p *plans.Plan) error {
+	if p.Kind == plan.Schema {
+		audit(s, p)
+	}
+	if !slices.Contains(p.Changes, catalog.SharedRelation) && !slices.Contains(p.Changes, catalog.AuthorityRelation) {
+		return nil
+	}
+	if err := s.manager.needs(ctx, raftlog.Version5); err != nil {
+		return err
+	}
+	if standsAlone(p.Raw.Stmt) && (s.client.Tx() != nil || s.calls.depth > 0) {
+		return pgerr.New(pgerr.ActiveSQLTransaction, "%s cannot run inside a transaction block", p.Tag)
+	}
+	switch t := p.Raw.Stmt.(type) {
+	case *ast.CreatedbStmt:
+		template := cmp.Or(p.NewCatalog.Files[len(p.NewCatalog.Files)-1].Template, catalog.DatabaseOID)
+		if template == catalog.Template0OID || template == catalog.Template1OID {
+			return s.manager.MakeTemplates(ctx)
+		} // the copy is of one moment, whoever is there
+		return cmp.Or(s.manager.MakeTemplates(ctx), vacate(ctx, s, "source database", p.Catalog.DatabaseByOID(template), false))
+	case *ast.DropdbStmt:
+		cat, _ := currentAuthority(ctx, s)
+		return vacate(ctx, s, "database", cat.Database(t.Name), len(t.Options) > 0)
+	case *ast.RenameStmt:
+		if t.Object == ast.ObjectDatabase {
+			return vacate(ctx, s, "database", p.Catalog.Database(t.Names[0]), false)
+		}
+	case *ast.DropRoleStmt:
+		for _, d := range p.Catalog.Databases {
+			if err := checkElsewhere(ctx, s, p, d); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// standsAlone tells whether a statement has to be a transaction of its own.
+func standsAlone(stmt ast.Stmt) bool {
+	switch stmt.(type) {
+	case *ast.CreatedbStmt, *ast.DropdbStmt, *ast.AlterSystemStmt:
+		return true
+	}
+	return false
+}
+
+// vacate waits until nobody else is connected to a database, if there is one.
+func vacate(ctx context.Context, s *Session, word string, d *catalog.Database, force bool) (refusal error) {
+	var others []backend
+	empty, err := await(ctx, vacateLimit, func() bool {
+		others = slices.DeleteFunc(s.manager.backends(ctx), func(b backend) bool { return d == nil || b.Database != d.OID || b.PID == s.start.PID })
+		for i := 0; force && refusal == nil && i < len(others); i++ {
+			_, refusal = send(ctx, s, int64(others[i].PID), SignalTerminate)
+		}
+		return len(others) == 0 || force
+	})
+	if empty || err != nil {
+		return cmp.Or(err, refusal)
+	}
+	e := pgerr.New(pgerr.ObjectInUse, "%s \"%s\" is being accessed by other users", word, d.Name)
+	if len(others) == 1 {
+		return e.WithDetail("There is 1 other session using the database.")
+	}
+	return e.WithDetail("There are %d other sessions using the database.", len(others))
+}
+
+// checkElsewhere refuses to drop roles that have something in another database. What they get there at the
+// same moment stays, and is nobody's: an OID is not given again.
+func checkElsewhere(ctx context.Context, s *Session, p *plans.Plan, d catalog.Database) error {
+	if d.OID == s.datid || d.OID == catalog.Template0OID || !p.Catalog.HasFile(d.OID) {
+		return nil
+	}
+	other, err := s.manager.Use(d.File())
+	if err != nil {
+		return err
+	}
+	defer other.Release()
+	cat, err := other.Current(ctx)
+	for _, r := range p.Catalog.Roles {
+		if err != nil || p.NewCatalog.RoleByOID(r.OID) != nil {
+			continue
+		}
+		shared := func(line string) bool {
+			return strings.HasPrefix(line, "owner of database ") || strings.HasPrefix(line, "privileges for database ")
+		}
+		if n := len(slices.DeleteFunc(admin.Dependents(cat, nil, r.OID), shared)); n > 0 {
+			return admin.ErrInUse(&r, fmt.Sprintf("%d object%s in database %s", n, "s"[:min(n-1, 1)], d.Name))
+		}
+	}
+	return err
+}
+
+// databaseSize is pg_database_size.
+func (f *functions) databaseSize(which types.Value) (none types.Value, err error) {
+	cat, me := authority((*Session)(f))
+	d := cmp.Or(cat.Database(string(which.Bytes)), cat.DatabaseByOID(uint32(which.Int64())))
+	if d == nil && which.Kind == types.Int {
+		return none, nil
+	} else if d == nil {
+		return none, pgerr.New(pgerr.InvalidCatalogName, "database \"%s\" does not exist", which.Bytes)
+	}
+	if o := cat.Object(catalog.PgDatabaseOID, d.OID); cat.Rights(me, o)&acl.Connect == 0 && !cat.ActsAs(me, catalog.ReadAllStatsRole) {
+		return none, o.Denied()
+	}
+	return types.IntValue(f.manager.Machine.Size(d.File())), nil
+}

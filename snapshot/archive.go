@@ -1,0 +1,107 @@
+package snapshot
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"polyreme/raftlog/durable"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Of several databases a stream carries an archive, in the place of the one file:
+//
+//	magic     "plyrarch"
+//	contents  a line of JSON: name and size of each file, within the stream's first chunk
+//	files     their bytes, and then those of the first database
+const archiveMagic = "plyrarch"
+
+// OthersSuffix is what the name of the directory with all other databases has more than that of the first.
+const OthersSuffix = "-others"
+
+// File is a file in that directory.
+type File struct {
+	Name string
+	Size int64 // more than 0
+}
+
+// ArchiveHead returns what precedes the bytes of files.
+func ArchiveHead(files []File) []byte {
+	contents, _ := json.Marshal(files) // strings and numbers
+	return fmt.Appendf(nil, "%s%s\n", archiveMagic, contents)
+}
+
+// unpacker takes the chunks of a stream, and makes each file but the first database durable.
+type unpacker struct {
+	dir   string
+	first io.Writer
+	begun bool
+	left  []File // of the first the size that is left
+	file  *os.File
+	sums  *sqlite.SumWriter
+}
+
+func (u *unpacker) Write(chunk []byte) (_ int, err error) {
+	rest := chunk
+	if !u.begun {
+		u.begun = true
+		rest, err = u.head(chunk)
+	}
+	for err == nil && len(rest) > 0 && len(u.left) > 0 {
+		n := min(u.left[0].Size, int64(len(rest)))
+		err, rest = u.add(rest[:n]), rest[n:]
+	}
+	if err == nil {
+		_, err = u.first.Write(rest)
+	}
+	return len(chunk), err
+}
+
+func (u *unpacker) head(chunk []byte) (rest []byte, err error) {
+	rest, several := bytes.CutPrefix(chunk, []byte(archiveMagic))
+	if !several {
+		return chunk, u.drop()
+	}
+	contents, rest, _ := bytes.Cut(rest, []byte("\n"))
+	if json.Unmarshal(contents, &u.left) != nil || slices.ContainsFunc(u.left, func(f File) bool { return f.Size <= 0 || !filepath.IsLocal(f.Name) }) {
+		return nil, fmt.Errorf("%w: its list of files", errStream)
+	}
+	return rest, u.drop()
+}
+
+// add writes the next bytes of a file.
+func (u *unpacker) add(data []byte) (err error) {
+	path := filepath.Join(u.dir, u.left[0].Name)
+	if u.file == nil {
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			return err
+		}
+		if u.file, err = os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err != nil {
+			return err
+		}
+		u.sums = sqlite.NewSumWriter(path)
+	}
+	_, err = io.MultiWriter(u.file, u.sums).Write(data)
+	if u.left[0].Size -= int64(len(data)); err != nil || u.left[0].Size > 0 {
+		return err
+	}
+	if filepath.Ext(path) == ".sqlite" {
+		err = u.sums.Save()
+	}
+	err = errors.Join(err, u.file.Sync(), u.file.Close(), durable.SyncDir(filepath.Dir(path)), durable.SyncDir(u.dir))
+	u.file, u.left = nil, u.left[1:]
+	return err
+}
+
+// drop removes what was received.
+func (u *unpacker) drop() error {
+	if u.file != nil {
+		u.file.Close()
+	}
+	return os.RemoveAll(u.dir)
+}

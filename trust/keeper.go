@@ -1,0 +1,119 @@
+package trust
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+)
+
+// Files are certificates that an operator brings, in the place of the authority's. They are read again when they change.
+type Files struct {
+	Cert, Key string
+	CA        string // of those at the other end
+}
+
+// nodeLife is how long a node's certificate is valid. It makes the next when half of that is over.
+const nodeLife = 90 * 24 * time.Hour
+
+// Keeper has the certificates of a node. Its methods may be called from any goroutine.
+type Keeper struct {
+	Hosts          []string // by which clients know the node
+	Clients, Peers Files
+	Logger         *slog.Logger
+
+	mu        sync.Mutex // guards what follows
+	authority Authority
+	sides     map[Files]side
+}
+
+// side is what a node shows, and whom it believes.
+type side struct {
+	certificate tls.Certificate
+	others      *x509.CertPool
+	stamp       string // of the files
+	renew       time.Time
+}
+
+// Authority returns the cluster's.
+func (k *Keeper) Authority() Authority {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.authority
+}
+
+// Adopt makes an authority the node's, before anything else and at a rotation.
+func (k *Keeper) Adopt(a Authority) (err error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	sides := map[Files]side{}
+	for _, f := range []Files{k.Clients, k.Peers} {
+		if sides[f], err = k.read(a, f); err != nil {
+			return err
+		}
+	}
+	k.authority, k.sides = a, sides
+	return nil
+}
+
+func (f Files) stamp() (text string) {
+	for _, path := range []string{f.Cert, f.Key, f.CA} {
+		if info, err := os.Stat(path); err == nil {
+			text += fmt.Sprint(info.ModTime(), info.Size())
+		}
+	}
+	return text
+}
+
+func (k *Keeper) read(a Authority, f Files) (s side, err error) {
+	s = side{others: a.Pool(), stamp: f.stamp(), renew: time.Now().Add(nodeLife / 2).Round(0)}
+	if f.Cert+f.Key == "" {
+		s.certificate, err = a.Node(k.Hosts, nodeLife)
+	} else if s.certificate, err = tls.LoadX509KeyPair(f.Cert, f.Key); err != nil {
+		err = fmt.Errorf("certificate %q with key %q: %w", f.Cert, f.Key, err)
+	}
+	if err == nil && f.CA != "" {
+		s.others, err = ReadPool(f.CA)
+	}
+	return s, err
+}
+
+// ReadPool reads a file of certificates.
+func ReadPool(path string) (*x509.CertPool, error) {
+	text, err := os.ReadFile(path)
+	if pool := x509.NewCertPool(); pool.AppendCertsFromPEM(text) {
+		return pool, nil
+	}
+	return nil, cmp.Or(err, fmt.Errorf("%s has no certificates", path))
+}
+
+func (k *Keeper) side(f Files) side {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if old := k.sides[f]; old.stamp != f.stamp() || time.Now().After(old.renew) {
+		next, err := k.read(k.authority, f)
+		if err != nil {
+			k.Logger.Warn("the certificates stay those of before", "err", err)
+			next.certificate, next.others = old.certificate, old.others
+		}
+		k.sides[f] = next
+	}
+	return k.sides[f]
+}
+
+// ForClients configures one connection of the SQL or the HTTP port.
+func (k *Keeper) ForClients() *tls.Config {
+	s := k.side(k.Clients)
+	return &tls.Config{
+		Certificates: []tls.Certificate{s.certificate}, ClientCAs: s.others, ClientAuth: tls.VerifyClientCertIfGiven,
+		MinVersion: tls.VersionTLS12, SessionTicketsDisabled: true,
+		CipherSuites: []uint16{
+			tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,
+			tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256,
+		},
+	}
+}
