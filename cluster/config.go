@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"time"
@@ -114,6 +115,7 @@ type Timing struct {
 	Heartbeat     time.Duration // a follower without its leader, or a leader without a majority, for so long looks for a new one
 	Election      time.Duration
 	Commit        time.Duration // followers learn of a commit when the log was silent for so long
+	Lease         time.Duration // of a follower's read lease, and so the longest that a write waits for one
 	ProposalLimit time.Duration // after so long without an outcome a write is given up
 	FenceLimit    time.Duration // how long a given-up write is tried to be fenced
 	KeepAlive     time.Duration // between signs of life of a session
@@ -122,6 +124,9 @@ type Timing struct {
 	SnapshotBytes uint64        // a snapshot is taken after so many bytes of log
 	TrailingBytes uint64        // so much of the log is kept behind a snapshot
 }
+
+// DefaultLease is that of Timing.Lease.
+const DefaultLease = 200 * time.Millisecond
 
 // Defaults of Timing: facts measured in docs/decisions, failover takes about two
 // heartbeats.
@@ -134,6 +139,7 @@ func (t Timing) withDefaults() Timing {
 	set(&t.Heartbeat, time.Second)
 	set(&t.Election, time.Second)
 	set(&t.Commit, 10*time.Millisecond)
+	set(&t.Lease, DefaultLease)
 	set(&t.ProposalLimit, 30*time.Second)
 	set(&t.FenceLimit, 5*time.Second)
 	set(&t.KeepAlive, 10*time.Minute)
@@ -154,6 +160,8 @@ func (c *Config) check() error {
 		return errors.New("open cluster: no node id")
 	case c.Listener == nil || c.Dial == nil || c.Advertise == "":
 		return errors.New("open cluster: no peer port")
+	case c.Timing.Lease < 0 || c.Timing.Lease > promiseTime:
+		return fmt.Errorf("open cluster: a read lease lasts between 0 and %v", promiseTime)
 	case c.FSM == nil || c.Machine == nil || c.Log == nil || c.Snapshots == nil:
 		return errors.New("open cluster: no state machine, log or snapshots")
 	}

@@ -21,6 +21,9 @@ const (
 	methodRemoved
 	methodDigest
 	methodDiverged
+	methodPromise
+	methodLease
+	methodAnnounce
 )
 
 func (n *Node) registerCalls() {
@@ -28,6 +31,9 @@ func (n *Node) registerCalls() {
 	n.calls.handle(methodReadIndex, n.reads.serve)
 	n.calls.handleNow(methodReadIndex, n.reads.answer)
 	n.calls.handleNow(methodTerm, n.serveTerm)
+	n.calls.handleNow(methodPromise, n.reads.doorman.serve)
+	n.calls.handle(methodLease, n.reads.grantor.serve)
+	n.calls.handleNow(methodAnnounce, n.reads.tenant.hear)
 	n.calls.handle(methodInfo, n.serveInfo)
 	n.calls.handle(methodJoin, n.serveJoin)
 	n.calls.handle(methodLeave, n.serveLeave)

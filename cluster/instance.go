@@ -45,7 +45,7 @@ func (i *instance) start() error {
 	begun := make(chan struct{})
 	go func() { // which ends where the log is damaged: see tailLog
 		defer close(begun)
-		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, n), tailLog{n.cfg.Log, n.cfg.Snapshots}, n.cfg.Log, n.snapshots.installs, n.trans)
+		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, n), tailLog{n.cfg.Log, n.cfg.Snapshots}, &n.reads.doorman, n.snapshots.installs, n.trans)
 	}()
 	<-begun
 	if r == nil && err == nil {
@@ -62,6 +62,7 @@ func (i *instance) start() error {
 	i.now.Store(r)
 	n.group.start(func(ctx context.Context) { i.observe(ctx, r, events) })
 	if others, self := n.otherVoters(); self && len(others) == 0 {
+		n.reads.doorman.bind(0) // there are no leases
 		n.group.start(i.electSelf)
 	}
 	return nil

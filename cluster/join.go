@@ -217,7 +217,7 @@ func (n *Node) promoteCaughtUp(ctx context.Context, chases map[raft.ServerID]cha
 		if !begun || i.Applied < now.target || time.Since(now.began) > keepUpTime {
 			continue
 		}
-		if err := n.raft().AddVoter(s.ID, s.Address, 0, configTimeout).Error(); err != nil {
+		if err := n.unleased(func(r *raft.Raft) raft.Future { return r.AddVoter(s.ID, s.Address, 0, configTimeout) }); err != nil {
 			n.log.Debug("node not promoted", "node", string(s.ID), "err", err)
 			return true
 		}

@@ -152,8 +152,7 @@ func (n *Node) serveLeave(ctx context.Context, payload []byte) ([]byte, error) {
 	if i < 0 {
 		return nil, nil
 	}
-	f := n.raft().RemoveServer(servers[i].ID, 0, configTimeout)
-	if err := f.Error(); err != nil {
+	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.RemoveServer(servers[i].ID, 0, configTimeout) }); err != nil {
 		return nil, configError(err)
 	}
 	n.log.Info("node removed", "node", q.Node)
@@ -210,7 +209,7 @@ func (n *Node) transfer(ctx context.Context, id string) error {
 	if i < 0 {
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "node %q has no vote and cannot lead", id)
 	}
-	if err := n.raft().LeadershipTransferToServer(others[i].ID, others[i].Address).Error(); err != nil {
+	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(others[i].ID, others[i].Address) }); err != nil {
 		return fmt.Errorf("transfer leadership: %w", err)
 	}
 	return nil

@@ -54,6 +54,7 @@ type Stats struct {
 	ForwardEntries atomic.Uint64
 	ReadRounds     atomic.Uint64 // leadership proofs, and questions to the leader for its read index
 	Reads          atomic.Uint64 // reads that used one
+	LeasedReads    atomic.Uint64 // and those that needed none
 	LeaderChanges  atomic.Uint64
 	Installs       atomic.Uint64 // snapshots received
 	Comparisons    atomic.Uint64 // parts of the data that this node, as the leader, had all nodes compare
@@ -71,7 +72,7 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, log: cfg.Logger, group: newGroup(), appliers: newGroup()}
 	n.view.init(n.group.ctx)
-	n.reads.node, n.reads.leads.begin = n, n.reads.prove
+	n.reads.init(n)
 	n.search.node, n.search.removal = n, make(chan struct{})
 	n.end = sync.OnceValue(n.shutDown)
 	n.instance.node = n

@@ -38,7 +38,7 @@ func (c *commits) init(n *Node) {
 //	    which it applies all that was committed earlier (Raft §5.4.3).
 //
 // So a follower waits only where it is faster than the leader: while the leader is at an
-// entry that takes long. The leader waits for nobody. What is published stays so, and any
+// entry that takes long. The leader waits only for holders of leases. What is published stays so, and any
 // node may tell any other: after a change of the leader (3) ends all waiting, and until
 // there is one no node has reads to serve.
 type published struct {
@@ -51,15 +51,22 @@ type published struct {
 }
 
 func (p *published) raise(number *atomic.Uint64, to uint64) {
-	for old := number.Load(); old < to; old = number.Load() {
-		if number.CompareAndSwap(old, to) {
-			select {
-			case p.moved <- struct{}{}:
-			default:
-			}
-			return
+	if raise(number, to) {
+		select {
+		case p.moved <- struct{}{}:
+		default:
 		}
 	}
+}
+
+// raise tells whether it has moved a number that only grows.
+func raise(number *atomic.Uint64, to uint64) bool {
+	for old := number.Load(); old < to; old = number.Load() {
+		if number.CompareAndSwap(old, to) {
+			return true
+		}
+	}
+	return false
 }
 
 // upTo notes that entries up to an index are published.
@@ -109,6 +116,9 @@ func (n *Node) publish(ctx context.Context, index raftlog.Index, term raftlog.Te
 		case <-ctx.Done():
 		}
 		p.waiting.Store(false)
+	}
+	if uint64(index) > p.index.Load() {
+		n.reads.grantor.announce(ctx, uint64(index))
 	}
 	if ctx.Err() != nil {
 		return errClosing

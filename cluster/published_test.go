@@ -20,6 +20,8 @@ type witness struct {
 	least atomic.Int64 // values that must be there
 	reads atomic.Int64
 	back  atomic.Int64 // reads that saw fewer
+
+	leased bool // it reads by leases, and writes so seldom that they pay
 }
 
 // saw notes that there are n values.
@@ -37,7 +39,11 @@ func (w *witness) read(d *trialNode) {
 	least := w.least.Load()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	index, err := n.ReadIndex(ctx)
+	prove := n.ReadIndex
+	if w.leased {
+		prove = n.ReadIndexByLease
+	}
+	index, err := prove(ctx)
 	if err == nil {
 		err = d.machine.WaitApplied(ctx, index)
 	}
@@ -67,6 +73,9 @@ func (w *witness) work(c *trial) (stop func()) {
 					}
 				}
 				time.Sleep(time.Duration(random.IntN(20000)) * time.Microsecond)
+				if w.leased {
+					sleep(ctx, time.Duration(random.IntN(400))*time.Millisecond)
+				}
 			}
 		})
 		for range 2 {

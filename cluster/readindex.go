@@ -42,6 +42,17 @@ type reads struct {
 	asks  atomic.Pointer[asker]
 	proof atomic.Pointer[readProof] // the newest
 	voter atomic.Pointer[string]    // the id of the one that answered a proof last
+
+	doorman doorman
+	grantor grantor
+	tenant  tenant
+}
+
+func (q *reads) init(n *Node) {
+	q.node, q.leads.begin, q.tenant.node = n, q.prove, n
+	q.tenant.looked.Store(&look{})
+	q.doorman = doorman{StableStore: n.cfg.Log, node: n, until: time.Now().Add(promiseTime)}
+	q.grantor = grantor{node: n, turn: make(chan struct{}, 1), holders: map[string]time.Time{}, barred: map[string]time.Time{}}
 }
 
 // readProof says that at began the cluster's state was not newer than index.

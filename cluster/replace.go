@@ -54,7 +54,7 @@ func (n *Node) removeReplaced(q joinRequest) error {
 	if _, member := n.suffrage(q.Replaces); q.Replaces == "" || !member || q.Replaces == n.cfg.ID {
 		return nil
 	}
-	if err := n.raft().RemoveServer(raft.ServerID(q.Replaces), 0, configTimeout).Error(); err != nil {
+	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.RemoveServer(raft.ServerID(q.Replaces), 0, configTimeout) }); err != nil {
 		return configError(err)
 	}
 	n.log.Warn("member with damaged data removed", "node", q.Replaces, "name", q.Info.Name, "replaced by", q.ID)

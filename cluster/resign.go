@@ -55,6 +55,7 @@ func (n *Node) Abdicate(ctx context.Context) {
 			n.log.Warn("leadership not handed over", "err", err)
 		}
 	}
+	defer n.reads.grantor.suspend()()
 	next := succession{n}
 	r := n.raft()
 	timeouts := r.ReloadableConfig()
@@ -100,7 +101,7 @@ func (s succession) handOver(ctx context.Context) error {
 	n, err := s.node, errNoSuccessor
 	for _, next := range s.candidates(ctx, func(i Info) uint64 { return uint64(i.Applied) }) {
 		for {
-			err = n.raft().LeadershipTransferToServer(next.ID, next.Address).Error()
+			err = n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(next.ID, next.Address) })
 			// raft answers before it has forgotten an attempt that failed.
 			if !errors.Is(err, raft.ErrLeadershipTransferInProgress) || !sleep(ctx, leadRetry) {
 				break

@@ -56,6 +56,7 @@ func newMetrics(n *Node) *metrics {
 	counter("batch_entries_total", "Log entries packed into them.", func() uint64 { return stats().BatchEntries.Load() })
 	counter("forwards_total", "Batches forwarded to the leader.", func() uint64 { return stats().Forwards.Load() })
 	counter("reads_total", "Linearizable reads.", func() uint64 { return stats().Reads.Load() })
+	counter("leased_reads_total", "Linearizable reads that asked nobody.", func() uint64 { return stats().LeasedReads.Load() })
 	counter("read_rounds_total", "Leadership proofs for linearizable reads.", func() uint64 { return stats().ReadRounds.Load() })
 	counter("leader_changes_total", "Changes of leader that this node has seen.", func() uint64 { return stats().LeaderChanges.Load() })
 	counter("comparisons_total", "Parts of the data that this node, as the leader, had all nodes compare.", func() uint64 { return stats().Comparisons.Load() })

@@ -161,6 +161,8 @@ func (c *Client) reach(ctx context.Context) error {
 	var err error
 	switch {
 	case c.asked == askedOnce:
+	case c.settings.ReadConsistency == settings.Linearizable && !c.settings.QuorumReads:
+		needed, err = log.ReadIndexByLease(ctx)
 	case c.settings.ReadConsistency == settings.Linearizable:
 		needed, err = log.ReadIndex(ctx)
 	case c.settings.ReadConsistency == settings.Bounded:

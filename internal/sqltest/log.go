@@ -128,6 +128,9 @@ func (n *Node) ReadIndex(context.Context) (raftlog.Index, error) {
 	return n.cluster.Nodes[0].Store.AppliedIndex(), nil
 }
 
+// ReadIndexByLease implements session.Log.
+func (n *Node) ReadIndexByLease(ctx context.Context) (raftlog.Index, error) { return n.ReadIndex(ctx) }
+
 // ReadIndexWithin implements session.Log: no node is ever older than a moment.
 func (n *Node) ReadIndexWithin(context.Context, time.Duration) (raftlog.Index, error) {
 	return n.Store.AppliedIndex(), nil

@@ -52,6 +52,11 @@ func own() []*Parameter {
 			},
 		},
 		{
+			Name: "polyreme.read_proof", Default: "lease", Kind: Enum, Category: category, Values: []string{"lease", "quorum"},
+			Context: User, Description: "Sets how a linearizable read knows that it misses nothing.",
+			keep: func(s *State, _ *Parameter, value string) { s.QuorumReads = value == "quorum" },
+		},
+		{
 			Name: "polyreme.workspace_mem", Default: "262144", Kind: Integer, Category: category, Unit: "kB", Min: 1024, Max: maxInt,
 			keep:    func(s *State, _ *Parameter, value string) { s.WorkspaceBytes = integer(value) << 10 },
 			Context: User, Description: "Sets how much memory the uncommitted pages of one transaction may take.",

@@ -34,6 +34,7 @@ type State struct {
 	SearchPath      []string // as set, "$user" not replaced
 	Temporary       string   // TemporarySchema of a log entry, "" for none
 	ReadConsistency Consistency
+	QuorumReads     bool // polyreme.read_proof says so
 	Timeouts
 	Encoding          *charset.Encoding // client_encoding; nil is UTF8
 	WorkspaceBytes    int64
