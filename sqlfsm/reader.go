@@ -157,6 +157,8 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 		s := p.store
 		if own, err = s.connect(sqlite.Config{ReadOnly: true, CacheKiB: s.config.ReaderCacheKiB}); err == nil {
 			own.takeTurns(s.turns)
+			own.cache = &growing{turn: own.turn, conn: own.conn}
+			own.conn.SetPacer(own.cache)
 		}
 	}
 	if err != nil {
@@ -227,6 +229,7 @@ func (p *pool) finished(l *lease) (current bool) {
 func (p *pool) giveBack(own *connection, l *lease) {
 	own.turn.end()
 	err := own.conn.Rollback()
+	own.cache.shrink(p.store.config.ReaderCacheKiB)
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
 	own.env.Transactions = nil
 	keep := p.finished(l) && err == nil

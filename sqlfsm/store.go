@@ -303,9 +303,10 @@ func (s *Store) SequenceMoves() uint64 { return s.moves.Load() }
 
 // connection is a connection of the file with the state of its functions.
 type connection struct {
-	conn *sqlite.Conn
-	env  *builtin.Env
-	turn *turn // nil: its statements do not wait for others
+	cache *growing // of a reader
+	conn  *sqlite.Conn
+	env   *builtin.Env
+	turn  *turn // nil: its statements do not wait for others
 }
 
 // takeTurns has long statements of the connection wait for others.

@@ -3,6 +3,7 @@ package sqlite
 import (
 	"fmt"
 	"strconv"
+	_ "unsafe" // for linkname
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -356,9 +357,17 @@ func (c *Conn) MemoryUsed() int64 {
 // ReleaseMemory empties the page cache, but for pages that a transaction has changed.
 func (c *Conn) ReleaseMemory() { lib.Xsqlite3_db_release_memory(c.tls, c.db) }
 
+// SetCache is PRAGMA cache_size, also while a statement runs.
+func (c *Conn) SetCache(kiB int) {
+	setCacheSize(c.tls, at[lib.TDb](at[lib.Tsqlite3](c.db).FaDb).FpBt, int32(-kiB))
+}
+
 func (c *Conn) status(op int32) int64 {
 	if lib.Xsqlite3_db_status(c.tls, c.db, op, c.scratch+32, c.scratch+40, 0) != lib.SQLITE_OK {
 		return 0
 	}
 	return int64(*at[int32](c.scratch + 32))
 }
+
+//go:linkname setCacheSize modernc.org/sqlite/lib._sqlite3BtreeSetCacheSize
+func setCacheSize(tls *libc.TLS, tree uintptr, pages int32) int32
