@@ -35,6 +35,8 @@ func (s *Session) idleLimit(ready bool) (time.Duration, *pgerr.Error) {
 	switch {
 	case !ready:
 		return 0, nil
+	case s.client.Settings().IdleInTransaction == 0 && s.client.Settings().IdleTimeout == 0:
+		return 0, nil
 	case s.client.Tx() != nil && s.client.Tx().Explicit():
 		return s.client.Settings().IdleInTransaction, errIdleInTransactionTimeout()
 	}
