@@ -103,6 +103,7 @@ const (
 	OpUniqueIndex                    // SQL is a CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
 	OpChangeRow                      // SQL inserts, updates or deletes one row for each set of Params: see the package's doc
 	OpPrepare                        // the last: the transaction is kept as Params[0], for the role Params[1] (INTEGER)
+	OpEstimate                       // statistics: Params are the table, the index or "", and the numbers of each row of sqlite_stat1
 
 	opStepEnd
 )
@@ -114,8 +115,8 @@ var kindNames = map[OpKind]string{
 	OpSkipped: "skipped", OpCheckSkipped: "compare what was skipped", OpDigest: "digest rows", OpRaiseVersion: "raise the version",
 	OpDefer: "defer foreign keys", OpUncheck: "leave foreign keys unchecked", OpCheck: "check foreign keys", OpSet: "change settings",
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
-	OpChangeRow: "change rows as found",
-	OpPrepare:   "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
+	OpChangeRow: "change rows as found", OpEstimate: "record statistics",
+	OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 }
 
 // String says what the kind does.

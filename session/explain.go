@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"fmt"
 
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire"
@@ -22,7 +23,8 @@ func (s *Session) explain(ctx context.Context, p *portal, r *pgwire.Reply) error
 	var steps []plan.ExplainRow
 	if e.SQL != "" {
 		inner := *p.Plan
-		inner.Statement = &plan.Statement{Kind: plan.Read, SQL: e.SQL}
+		// SQLite would not plan the same text again when statistics have changed.
+		inner.Statement = &plan.Statement{Kind: plan.Read, SQL: fmt.Sprint(e.SQL, " --", s.db.Store.AppliedIndex())}
 		query := &portal{Portal: txn.Portal{Plan: &inner, Params: p.Params}}
 		if err := s.client.Read(ctx, &query.Portal); err != nil {
 			return err

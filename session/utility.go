@@ -190,7 +190,7 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 	if err != nil {
 		return err
 	}
-	var operations []raftlog.Operation
+	var tables []*catalog.Relation
 	for _, v := range t.Rels {
 		relation, err := s.relation(ctx, cat, v.Rel)
 		if err != nil {
@@ -201,19 +201,16 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		}
 		if mayMaintain(s, relation.Object()) != nil {
 			s.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", relation.Name, strings.ToLower(tag)), r)
-		} else if analyze && relation.Physical != "" && !relation.System {
-			operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: `ANALYZE "` + relation.Physical + `"`})
+		} else {
+			tables = append(tables, cat.Family(relation)...)
 		}
 	}
-	if analyze && len(t.Rels) == 0 && mayMaintain(s, &catalog.Object{}) == nil {
-		operations = append(operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "ANALYZE"})
+	if len(t.Rels) == 0 {
+		tables = slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return mayMaintain(s, r.Object()) != nil })
 	}
-	if len(operations) > 0 {
-		if s.client.Tx() != nil && s.client.Tx().Explicit() {
-			return pgerr.Unsupported("ANALYZE inside a transaction block is not supported")
-		}
-		if err := s.client.Apply(ctx, operations...); err != nil {
-			return err
+	if analyze {
+		if err := s.db.Analyze(ctx, tables); err != nil {
+			return txn.Failure(ctx, err)
 		}
 	}
 	r.CommandComplete(tag)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -32,11 +33,9 @@ func (x *executor) other(op *raftlog.Operation) error {
 			return x.conn.Define(string(op.Params[0].Bytes), op.SQL)
 		}
 	case raftlog.OpDropTables:
-		tables := make([]string, len(op.Params))
-		for i := range tables {
-			tables[i] = string(op.Params[i].Bytes)
-		}
-		return x.conn.DropTables(tables)
+		return x.conn.DropTables(textsOf(op.Params))
+	case raftlog.OpEstimate:
+		return x.conn.Estimate(textsOf(op.Params))
 	}
 	return pgerr.New(pgerr.ProtocolViolation, "operation not understood: %d", op.Kind)
 }
@@ -129,4 +128,11 @@ func (w *Workspace) CheckConstraints(waits func(oid uint32) bool) error {
 		return w.Err(err)
 	}
 	return violated
+}
+
+func textsOf(values []types.Value) (texts []string) {
+	for _, v := range values {
+		texts = append(texts, string(v.Bytes))
+	}
+	return texts
 }

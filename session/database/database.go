@@ -5,6 +5,7 @@ package database
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"polyreme/service/oid"
 	"polyreme/service/plans"
 	"polyreme/service/sequence"
+	"polyreme/service/statistics"
 	"polyreme/service/sweep"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
@@ -69,7 +71,29 @@ func start(c *Config, f *databases.File) *Database {
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
+	d.repeat((&statistics.Watcher{Analyzer: d.analyzer()}).Look)
 	return d
+}
+
+func (d *Database) analyzer() statistics.Analyzer {
+	return statistics.Analyzer{Propose: d.propose, Store: d.Store}
+}
+
+// Analyze gathers the statistics of tables, as far as they are committed.
+func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) error {
+	for {
+		cat, err := d.Current(ctx)
+		if err != nil {
+			return err
+		}
+		var now []*catalog.Relation
+		for _, r := range tables {
+			now = append(now, cat.RelationByOID(r.OID))
+		}
+		if err := d.analyzer().Analyze(ctx, now); !errors.Is(err, statistics.ErrAltered) {
+			return err
+		}
+	}
 }
 
 // close releases, until ctx ends, the locks that sessions have left.

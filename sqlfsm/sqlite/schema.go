@@ -277,6 +277,9 @@ func (c *schema) follow(cookie uint32) (ok bool) {
 	}
 	schema.Fschema_cookie = int32(cookie)
 	c.followed++
+	if slices.ContainsFunc(changes, func(change schemaChange) bool { return len(change.tables) > 0 }) {
+		loadStatistics(c.tls, c.db, 0) // who is interrupted goes without: it is not the writer
+	}
 	return true
 }
 

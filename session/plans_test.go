@@ -1,0 +1,33 @@
+package session_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"polyreme/internal/sqltest"
+)
+
+func wantPlan(t *testing.T, n *sqltest.Node, sql, part string) {
+	t.Helper()
+	if got := n.Query("EXPLAIN " + sql); !strings.Contains(got, part) {
+		t.Errorf("%s: no %s in %s", sql, part, got)
+	}
+}
+
+// TestStatistics: each node takes the better of two indexes, also when that becomes the other one.
+func TestStatistics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := sqltest.Start(t, 2).Nodes
+		const query = "SELECT * FROM t WHERE a = 1 AND b = 1"
+		nodes[0].Query("CREATE TABLE t (a int, b int); CREATE INDEX of_a ON t (a); CREATE INDEX of_b ON t (b); INSERT INTO t SELECT i, i % 2 FROM generate_series(1, 2000) i")
+		time.Sleep(10 * time.Second)
+		wantPlan(t, nodes[1], query, "of_a")
+		wantPlan(t, nodes[1], "SELECT * FROM t WHERE b = 7", "of_b")
+		nodes[0].Query("UPDATE t SET a = b, b = a; INSERT INTO t VALUES (0, 0)")
+		nodes[0].Query("BEGIN; CREATE TABLE u (); ANALYZE; COMMIT")
+		sqltest.Expect(t, nodes[1].Connect(), "SELECT reltuples FROM pg_class WHERE relname = 't'", "2001")
+		wantPlan(t, nodes[1], query, "of_b")
+	})
+}
