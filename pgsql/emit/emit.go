@@ -339,5 +339,10 @@ func writeConjuncts(e *emitter, x tree.Expr) {
 	if e.likePrefix(x) {
 		return
 	}
+	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {
+		all := append(implied(b), x)
+		e.chain(" AND ", len(all), func(i int) { e.expr(all[i]) })
+		return
+	}
 	e.expr(x)
 }

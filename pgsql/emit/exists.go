@@ -64,7 +64,7 @@ func membership(x *tree.SubLink) *tree.SubLink {
 		in.Compared = append(in.Compared, &tree.SubVar{Base: tree.Typed(own.Type(), own.Mod(), -1), Col: len(rows.Targets)})
 		rows.Targets = append(rows.Targets, tree.Target{X: own})
 	}
-	if len(in.Tests) == 0 || indexed(leaf.Entry, rows.Targets) || slices.ContainsFunc(in.Tests, ofOneRow) {
+	if len(in.Tests) == 0 || indexed(leaf.Entry, rows.Targets) && !narrower(leaf.Entry, rows.Where, in.Tests[0]) || slices.ContainsFunc(in.Tests, ofOneRow) {
 		return nil
 	}
 	in.Query = &rows
@@ -137,6 +137,19 @@ func indexed(r *tree.Entry, targets []tree.Target) bool {
 		return key != nil && key.Num == num || slices.ContainsFunc(r.Relation.Indexes, func(i *catalog.Index) bool {
 			return i.Columns[0].Num == num && i.Where == ""
 		})
+	})
+}
+
+// narrower tells whether an index finds the rows of the entry that meet a condition, while x is asked for all rows of a table that is summed up.
+func narrower(r *tree.Entry, where, x tree.Expr) bool {
+	v, ok := x.(*tree.Var)
+	if !ok || v.Entry.Relation == nil || v.Entry.Owner == nil || v.Entry.Owner.Query == nil {
+		return false
+	}
+	q := v.Entry.Owner.Query
+	return q.Grouping && len(conjuncts(q.Where)) == 1 && tree.HasQuery(q.Where) && slices.ContainsFunc(conjuncts(where), func(c tree.Expr) bool {
+		o, ok := c.(*tree.Op)
+		return ok && tree.NativeOp(o.Op, "=") && readingOf(o.Args[1], r) == reading{} && indexed(r, []tree.Target{{X: o.Args[0]}})
 	})
 }
 
