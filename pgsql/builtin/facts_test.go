@@ -142,7 +142,7 @@ func TestFacts(t *testing.T) {
 	}
 	h := &harness{conn: conn, env: env}
 	for _, c := range []struct{ expression, want string }{
-		{"version()", `"PostgreSQL 15.99 (Test)"`},
+		{"version()", `"PostgreSQL 15.99 (Test) on SQLite, compiled by Go, 64-bit"`},
 		{"current_database()", `"shop"`},
 		{"getpgusername()", `"ann"`},
 		{"current_schema()", `"app"`},

@@ -31,7 +31,7 @@ func fact(name string) Scalar {
 func registerSession(r *registry) {
 	r.scalar("pgsql_version", needSession("version", func(_ *Env, s Session, _ []types.Value) (types.Value, error) {
 		version, _ := s.Setting("server_version")
-		return types.TextValue("PostgreSQL " + version), nil
+		return types.TextValue("PostgreSQL " + version + " on SQLite, compiled by Go, 64-bit"), nil
 	}))
 	r.scalar("current_database", needSession("current_database", func(e *Env, _ Session, _ []types.Value) (types.Value, error) {
 		return types.TextValue(e.Catalog.Database()), nil
