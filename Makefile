@@ -59,6 +59,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m ./integration/...
+	go test -count=1 ./integration/apps -apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
 apps: setup build ## real programs, installed and put to work (APP=river)
 	go test -count=1 -timeout 0 -v ./integration/apps -apps -run 'TestApps/$(APP)'

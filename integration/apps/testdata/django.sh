@@ -6,7 +6,7 @@ manage() { /usr/bin/python3 manage.py "$@"; }
 manage startapp fleet
 cat >>site_/settings.py <<'END'
 INSTALLED_APPS += ['fleet', 'django.contrib.postgres']
-DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': 'postgres', 'TEST': {'NAME': 'postgres'}}}
+DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': 'postgres'}}
 END
 cat >>fleet/models.py <<'END'
 from django.contrib.postgres import fields, indexes
@@ -37,4 +37,4 @@ END
 manage makemigrations
 manage migrate
 says FleetBoat manage inspectdb
-manage test --keepdb
+manage test
