@@ -3,10 +3,13 @@ package session
 import (
 	"context"
 	"fmt"
+	"time"
 
+	"polyreme/pgsql/explain"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
-	"polyreme/pgwire/pgerr"
 	"polyreme/service/plans"
 	"polyreme/txn"
 )
@@ -17,10 +20,7 @@ func (s *Session) explain(ctx context.Context, p *portal, r *pgwire.Reply) error
 		return err
 	}
 	e := p.Plan.Explain
-	if e.Analyze {
-		return pgerr.Unsupported("EXPLAIN ANALYZE is not supported").WithHint("Use EXPLAIN without ANALYZE.")
-	}
-	var steps []plan.ExplainRow
+	var steps []explain.Row
 	if e.SQL != "" {
 		inner := *p.Plan
 		// SQLite would not plan the same text again when statistics have changed.
@@ -38,16 +38,42 @@ func (s *Session) explain(ctx context.Context, p *portal, r *pgwire.Reply) error
 			if !more {
 				break
 			}
-			steps = append(steps, plan.ExplainRow{
+			steps = append(steps, explain.Row{
 				ID: query.Rows.Column(0).Int64(), Parent: query.Rows.Column(1).Int64(),
 				Detail: string(query.Rows.Column(3).Bytes),
 			})
 		}
+		query.Close()
 	}
-	lines := e.Lines(steps)
+	report := explain.Report{Plan: e.Tree(steps)}
 	if e.Verbose {
-		lines = append(lines, e.Details(s.client.Way(plans.New(e.Statement, p.Plan.Raw, p.Plan.Text, p.Plan.Catalog)))...)
+		report.More = e.Details(s.client.Way(plans.New(e.Statement, p.Plan.Raw, p.Plan.Text, p.Plan.Catalog)))
 	}
-	p.Rows = textRows(1, lines...)
+	if e.Analyze {
+		report.Run = new(e.Shown)
+		if err := measure(ctx, s, p, report.Run); err != nil {
+			return err
+		}
+	}
+	p.Rows = textRows(1, report.Lines(e.Format)...)
 	return nil
+}
+
+// measure runs the statement of an EXPLAIN as a function would, and drops its rows.
+func measure(ctx context.Context, s *Session, p *portal, run *explain.Run) error {
+	host, leave, err := enterFunction(ctx, s, true)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if s.client.Tx() == nil {
+		s.client.Begin(txn.Implicit)
+	}
+	st, began := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}, time.Now()
+	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
+	result, err := host.Run(ctx, st, p.Params, plpgsql.NoRows)
+	if err == nil {
+		run.Rows, run.Milliseconds = result.Count, float64(time.Since(began).Microseconds())/1000
+	}
+	return err
 }

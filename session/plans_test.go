@@ -37,11 +37,11 @@ func TestConditionsThatFollow(t *testing.T) {
 		n := sqltest.Start(t, 1).Nodes[0]
 		n.Query("CREATE TABLE a AS SELECT i k, nullif(i % 3, 0) x FROM generate_series(1, 9) i; CREATE TABLE b AS TABLE a")
 		const or = "SELECT count(b.k) FROM a LEFT JOIN b ON a.k = b.k AND a.x = 1 AND b.x = 1 OR a.k = b.k AND a.x IS NULL"
-		wantPlan(t, n, or, "AUTOMATIC")
+		wantPlan(t, n, or, "Transient Index")
 		sqltest.Expect(t, n.Connect(), or, "6")
 		n.Query("CREATE INDEX ON b (k); CREATE INDEX of_x ON b (x)")
 		const exists = "SELECT count(*) FROM a WHERE NOT EXISTS (SELECT FROM b WHERE b.k = a.x AND b.x = 1)"
-		wantPlan(t, n, exists, "LIST SUBQUERY")
+		wantPlan(t, n, exists, "InitPlan")
 		sqltest.Expect(t, n.Connect(), exists, "6")
 	})
 }

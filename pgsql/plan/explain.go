@@ -1,35 +1,31 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // ExplainPlan is EXPLAIN of a statement. The session runs SQL, if there is any,
-// and gives its rows to Lines.
+// and gives its rows to Tree.
 type ExplainPlan struct {
 	Statement *Statement
 	SQL       string // EXPLAIN QUERY PLAN of the statement's SQLite SQL
 	Analyze   bool   // the statement is run too
 	Verbose   bool
-	Costs     bool
-	names     *strings.Replacer // from those that tables and indexes have in SQLite
-}
-
-// ExplainRow is a row of EXPLAIN QUERY PLAN.
-type ExplainRow struct {
-	ID, Parent int64
-	Detail     string
+	Format    string
+	Shown     explain.Run // which of its figures
+	names     explain.Names
 }
 
 // explain plans EXPLAIN.
 func (a planner) explain(s *ast.ExplainStmt) *Statement {
-	p := &ExplainPlan{Costs: true}
+	p := &ExplainPlan{Shown: explain.Run{Timing: true, Summary: true}}
 	for _, o := range s.Options {
 		a.explainOption(p, &o)
 	}
@@ -38,14 +34,7 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 		a.Fail(-1, pgerr.Unsupported("EXPLAIN of this statement is not supported"))
 	}
 	a.finish(p.Statement)
-	var names []string
-	for _, r := range a.Relations {
-		names = append(names, catalog.TablePhysical(r.OID)+" ", r.Name+" ")
-		for _, i := range r.Indexes {
-			names = append(names, catalog.IndexPhysical(i.OID)+" ", i.Name+" ")
-		}
-	}
-	p.names = strings.NewReplacer(names...)
+	p.names = explain.NamesOf(a.Relations, a.Common.Entries)
 	switch {
 	case p.Statement.SQL != "":
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.SQL
@@ -58,7 +47,7 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	}
 	return &Statement{
 		Kind: Explain, Tag: "EXPLAIN", Explain: p,
-		Columns: []Column{{Name: "QUERY PLAN", Type: types.TextOID, Typmod: -1}},
+		Columns: []Column{{Name: "QUERY PLAN", Type: cmp.Or(explainTypes[p.Format], types.TextOID), Typmod: -1}},
 	}
 }
 
@@ -77,49 +66,41 @@ func (a planner) explainOption(p *ExplainPlan, o *ast.DefElem) {
 		p.Analyze = on
 	case "verbose":
 		p.Verbose = on
-	case "costs":
-		p.Costs = on
-	case "buffers", "settings", "summary", "timing", "wal":
+	case "timing":
+		p.Shown.Timing = on
+	case "summary":
+		p.Shown.Summary = on
+	case "costs", "buffers", "settings", "wal":
+		if on {
+			a.Notices = append(a.Notices, &pgerr.Error{Severity: "NOTICE", Code: pgerr.FeatureNotSupported, Message: "EXPLAIN shows no " + o.Name})
+		}
 	case "format":
-		if v, ok := o.Arg.(ast.DefString); !ok || !strings.EqualFold(string(v), "text") {
-			a.Fail(o.Pos(), pgerr.Unsupported("EXPLAIN formats other than text are not supported"))
+		v, _ := o.Arg.(ast.DefString)
+		if p.Format = strings.ToLower(string(v)); explainTypes[p.Format] == 0 {
+			a.Failf(o.Pos(), pgerr.InvalidParameterValue, "unrecognized value for EXPLAIN option \"format\": \"%s\"", v)
 		}
 	default:
 		a.Failf(o.Pos(), pgerr.SyntaxError, "unrecognized EXPLAIN option \"%s\"", o.Name)
 	}
 }
 
-// Lines makes the rows of "QUERY PLAN": the tree of SQLite's plan in PostgreSQL's
-// layout, the names of tables put back.
-func (p *ExplainPlan) Lines(rows []ExplainRow) []string {
-	lines := []string{p.head()}
-	children := map[int64][]ExplainRow{}
-	for _, r := range rows {
-		children[r.Parent] = append(children[r.Parent], r)
+var explainTypes = map[string]types.OID{"text": types.TextOID, "yaml": types.TextOID, "json": types.JSONOID, "xml": types.XMLOID}
+
+// Tree makes the plan that is shown.
+func (p *ExplainPlan) Tree(rows []explain.Row) *explain.Node {
+	top, st := p.names.Tree(rows), p.Statement
+	if st.target == nil {
+		return top
 	}
-	var visit func(parent int64, depth int)
-	visit = func(parent int64, depth int) {
-		for _, r := range children[parent] {
-			lines = append(lines, strings.Repeat("  ", depth)+"->  "+strings.TrimSpace(p.names.Replace(r.Detail+" ")))
-			visit(r.ID, depth+3)
-		}
-	}
-	visit(0, 1)
-	return lines
+	verb := strings.Fields(st.Tag)[0]
+	return &explain.Node{Type: verb[:1] + strings.ToLower(verb[1:]), Relation: st.target.Name, Plans: []*explain.Node{top}}
 }
 
-// Details are the rows that VERBOSE adds: what the statement does, which way it takes, and
-// SQLite's texts.
-func (p *ExplainPlan) Details(way string) []string {
-	effects := p.Statement.Effects.String()
-	if effects == "" {
-		effects = "none"
+// Details are what VERBOSE adds: what the statement does, which way it takes, and SQLite's texts.
+func (p *ExplainPlan) Details(way string) explain.Fields {
+	return explain.Fields{
+		{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")}, {Name: "Way", Value: way}, {Name: "SQLite", Value: strings.Join(p.Statement.Texts(), "; ")},
 	}
-	lines := []string{"Effects: " + effects, "Way: " + way}
-	for _, sql := range p.Statement.Texts() {
-		lines = append(lines, "SQLite: "+sql)
-	}
-	return lines
 }
 
 // Texts are those that SQLite runs for the statement.
@@ -134,17 +115,4 @@ func (st *Statement) Texts() []string {
 		}
 	}
 	return slices.DeleteFunc(texts, func(sql string) bool { return sql == "" })
-}
-
-// head names the statement.
-func (p *ExplainPlan) head() string {
-	st := p.Statement
-	if st.target != nil {
-		verb := strings.Fields(st.Tag)[0]
-		return verb[:1] + strings.ToLower(verb[1:]) + " on " + st.target.Name
-	}
-	if len(st.ReadsRelations) == 0 && !strings.Contains(st.SQL, " FROM ") {
-		return "Result"
-	}
-	return "Query"
 }

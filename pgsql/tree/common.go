@@ -5,10 +5,10 @@ import "polyreme/pgsql/catalog"
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
 	Interrupts
-	Leakproof bool    // the statement is: its conditions need not be kept from hidden rows
-	entries   int     // range table entries, which are numbered from 1
-	Params    int     // $1 to $n
-	Binding   Binding // of the part of the statement that is being written, nil where it has no parts
+	Leakproof bool     // the statement is: its conditions need not be kept from hidden rows
+	Entries   []*Entry // by their numbers, from 1
+	Params    int      // $1 to $n
+	Binding   Binding  // of the part of the statement that is being written, nil where it has no parts
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
 	Stored func(r *Entry, table *catalog.Relation, text string) Expr
@@ -26,8 +26,8 @@ type Binding interface {
 
 // NewEntry numbers a range table entry.
 func (c *Common) NewEntry(owner *Level, kind EntryKind) *Entry {
-	c.entries++
-	return &Entry{Kind: kind, ID: c.entries, Owner: owner}
+	c.Entries = append(c.Entries, &Entry{Kind: kind, ID: len(c.Entries) + 1, Owner: owner})
+	return c.Entries[len(c.Entries)-1]
 }
 
 // Interrupts end work over a statement that nobody wants any more.
