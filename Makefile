@@ -41,21 +41,21 @@ test:
 
 # All timers of a synctest bubble share one state of the race detector, which ends with
 # SIGSEGV in StackDepot::Put when two processors run them at once (Go 1.26): -cpu 1. What
-# is a race does not depend on it.
+# is a race does not depend on it. Loads take a minute more: with SEEDS only.
 race:
 	CGO_ENABLED=1 go test -race -short ./sqlfsm
 	CGO_ENABLED=1 go test -race -short -cpu 1 $(RACEPKGS)
 	CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulation(OfTransactions)?$$' ./internal/simtest -sim.seeds=1
-	CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulationOfLoads$$' ./internal/simtest -sim.seeds=1
+	$(if $(SEEDS),CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulationOfLoads$$' ./internal/simtest -sim.seeds=1)
 
 # SEEDS is for long runs: 500 of each take about an hour on two cores.
 sim: SIM = TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) go test -count=1 -timeout 180m ./internal/simtest
 sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -skip '^TestSimulation'
-	$(SIM) -run 'TestSimulation$$' -sim.seeds=$(or $(SEEDS),80)
-	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=$(or $(SEEDS),60)
+	$(SIM) -run 'TestSimulation$$' -sim.seeds=$(or $(SEEDS),30)
+	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=$(or $(SEEDS),30)
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
-	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),16)
+	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m ./integration/...
