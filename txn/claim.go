@@ -15,6 +15,9 @@ import (
 // for changed the rows under it.
 const claimRounds = 20
 
+// queueRounds is the same where it takes the next row of a queue: workers that are nearer to the leader may be first many times.
+const queueRounds = 1000
+
 // claims are the locks of rows and tables that a transaction has at the leader, and the rows
 // that it has changed without.
 type claims struct {

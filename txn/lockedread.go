@@ -34,7 +34,7 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 		return err
 	}
 	q := lockedQuery{t, p}
-	for range claimRounds {
+	for range queueRounds {
 		rows, again, err := q.claimRows(ctx)
 		if err != nil {
 			return err

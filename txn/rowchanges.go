@@ -157,7 +157,7 @@ func (w *writing) dropClaims(ctx context.Context, n int) {
 func (w *writing) writeFree(ctx context.Context) (result raftlog.StatementResult, ok bool, err error) {
 	var locked []int64
 	held := w.claims.held.Len()
-	for range claimRounds {
+	for range queueRounds {
 		rows, err := w.findRows(ctx, locked)
 		if err != nil || len(rows) > locks.ItemsMax {
 			return result, false, err
