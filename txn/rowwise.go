@@ -88,11 +88,11 @@ type Found struct {
 // Claim locks the rows that a change is about. find returns them, given those by table that are to be
 // skipped; it is called again where others had them.
 func (t Rowwise) Claim(ctx context.Context, skips bool, find func(locked map[uint32][]int64) ([]Found, error)) error {
-	locked, wait := map[uint32][]int64{}, locks.Block
+	locked, wait, rounds := map[uint32][]int64{}, locks.Block, claimRounds
 	if skips {
-		wait = locks.Skip
+		wait, rounds = locks.Skip, queueRounds
 	}
-	for range claimRounds {
+	for range rounds {
 		found, err := find(locked)
 		if err != nil || len(found) == 0 {
 			return err
