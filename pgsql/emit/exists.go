@@ -51,7 +51,7 @@ func membership(x *tree.SubLink) *tree.SubLink {
 	in := &tree.SubLink{Base: x.Base, Kind: ast.AnySubLink, OpName: "="}
 	rows := *q
 	rows.Targets, rows.Order, rows.Where, rows.Limit = nil, nil, nil, nil
-	for _, condition := range conjuncts(q.Where) {
+	for _, condition := range tree.Conjuncts(q.Where) {
 		if r := readingOf(condition, leaf.Entry); !r.others && !r.unclear {
 			rows.Where = tree.Both(rows.Where, condition)
 			continue
@@ -69,22 +69,6 @@ func membership(x *tree.SubLink) *tree.SubLink {
 	}
 	in.Query = &rows
 	return in
-}
-
-// conjuncts are the conditions that x joins with AND.
-func conjuncts(x tree.Expr) []tree.Expr {
-	if x == nil {
-		return nil
-	}
-	b, ok := x.(*tree.Bool)
-	if !ok || b.Kind != tree.And {
-		return []tree.Expr{x}
-	}
-	var all []tree.Expr
-	for _, arg := range b.Args {
-		all = append(all, conjuncts(arg)...)
-	}
-	return all
 }
 
 // reading tells whose columns an expression reads.
@@ -147,7 +131,7 @@ func narrower(r *tree.Entry, where, x tree.Expr) bool {
 		return false
 	}
 	q := v.Entry.Owner.Query
-	return q.Grouping && len(conjuncts(q.Where)) == 1 && tree.HasQuery(q.Where) && slices.ContainsFunc(conjuncts(where), func(c tree.Expr) bool {
+	return q.Grouping && len(tree.Conjuncts(q.Where)) == 1 && tree.HasQuery(q.Where) && slices.ContainsFunc(tree.Conjuncts(where), func(c tree.Expr) bool {
 		o, ok := c.(*tree.Op)
 		return ok && tree.NativeOp(o.Op, "=") && readingOf(o.Args[1], r) == reading{} && indexed(r, []tree.Target{{X: o.Args[0]}})
 	})

@@ -92,7 +92,7 @@ func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
 			list = append(list, restriction{r.Relation.ColumnByNum(r.Columns[v.Col].Num).Name, name, values})
 		}
 	}
-	for _, x := range conjuncts(where) {
+	for _, x := range tree.Conjuncts(where) {
 		if o, ok := x.(*tree.Op); ok && len(o.Args) == 2 {
 			add(o.Args[0], o.Op, o.Op.Name, o.Args[1:])
 			add(o.Args[1], o.Op, mirrored[o.Op.Name], o.Args[:1])

@@ -28,7 +28,7 @@ func implied(or *tree.Bool) (all []tree.Expr) {
 	}
 	var branches [][]tree.Expr
 	for _, arg := range or.Args {
-		plain := slices.DeleteFunc(conjuncts(arg), func(x tree.Expr) bool { return !tree.Harmless(x) })
+		plain := slices.DeleteFunc(tree.Conjuncts(arg), func(x tree.Expr) bool { return !tree.Harmless(x) })
 		branches = append(branches, plain[:min(len(plain), impliedMax)])
 	}
 	for _, x := range branches[0] {

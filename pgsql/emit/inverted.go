@@ -139,7 +139,7 @@ func (s searcher) known(value tree.Expr) bool {
 
 // implies tells whether the condition says all that the predicate of an index does.
 func (s searcher) implies(predicate string) bool {
-	return predicate == "" || !slices.ContainsFunc(conjuncts(s.common.Stored(s.entry, s.table, predicate)), func(needed tree.Expr) bool {
-		return !slices.ContainsFunc(conjuncts(s.where), func(x tree.Expr) bool { return tree.Equal(relabelled(x), relabelled(needed)) })
+	return predicate == "" || !slices.ContainsFunc(tree.Conjuncts(s.common.Stored(s.entry, s.table, predicate)), func(needed tree.Expr) bool {
+		return !slices.ContainsFunc(tree.Conjuncts(s.where), func(x tree.Expr) bool { return tree.Equal(relabelled(x), relabelled(needed)) })
 	})
 }

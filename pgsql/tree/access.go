@@ -114,29 +114,19 @@ func Leakproof(q *Query) bool {
 	return !QueryContains(&rest, leaks)
 }
 
-func conjuncts(x Expr, each func(Expr)) {
-	if b, ok := x.(*Bool); ok && b.Kind == And {
-		for _, arg := range b.Args {
-			conjuncts(arg, each)
-		}
-	} else if x != nil {
-		each(x)
-	}
-}
-
 // Behind is guard AND x, where the parts of x that could tell of a row see only those that pass the guard.
 func Behind(guard, x Expr) Expr {
 	if guard == nil {
 		return x
 	}
 	all, hidden := guard, Expr(nil)
-	conjuncts(x, func(part Expr) {
+	for _, part := range Conjuncts(x) {
 		if Contains(part, leaks) {
 			hidden = Both(hidden, part)
 		} else {
 			all = Both(all, part)
 		}
-	})
+	}
 	if hidden == nil {
 		return all
 	}
@@ -145,10 +135,10 @@ func Behind(guard, x Expr) Expr {
 
 // PushDown repeats the comparisons of WHERE with constants in the filters of their tables, where indexes serve them.
 func PushDown(q *Query) {
-	conjuncts(q.Where, func(x Expr) {
+	for _, x := range Conjuncts(q.Where) {
 		op, ok := x.(*Op)
 		if !ok || len(op.Args) != 2 {
-			return
+			continue
 		}
 		column := op.Args[0]
 		if c, ok := column.(*Cast); ok {
@@ -157,5 +147,5 @@ func PushDown(q *Query) {
 		if v, ok := column.(*Var); ok && v.Entry.Filter != nil && v.Entry.Owner == q.Level && !readsRow(op.Args[1]) && !HasQuery(op) && !Contains(op, leaks) {
 			v.Entry.Filter = Both(v.Entry.Filter, op)
 		}
-	})
+	}
 }

@@ -112,3 +112,19 @@ func Compare(x Expr, op string, y Expr) Expr {
 	}
 	return &Template{Base: TypedBool(-1), SQL: sql, Args: []Expr{x, y}}
 }
+
+// Conjuncts are the conditions that x joins with AND.
+func Conjuncts(x Expr) []Expr {
+	if x == nil {
+		return nil
+	}
+	b, ok := x.(*Bool)
+	if !ok || b.Kind != And {
+		return []Expr{x}
+	}
+	var all []Expr
+	for _, arg := range b.Args {
+		all = append(all, Conjuncts(arg)...)
+	}
+	return all
+}
