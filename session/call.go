@@ -41,9 +41,7 @@ func call(ctx context.Context, s *Session, p *portal, r *pgwire.Reply) (done boo
 	if len(f.declared.Config) > 0 || f.declared.Definer {
 		s.calls.atomic = true
 	}
-	if s.client.Tx() == nil {
-		s.client.Begin(txn.Implicit)
-	}
+	needTransaction(s.client)
 	got, err := h.invoke(ctx, f, args)
 	if err != nil {
 		return true, err

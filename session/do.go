@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn"
 )
 
 // do runs DO: a function without a name, whose statements are the client's.
@@ -36,9 +35,7 @@ func (s *Session) do(ctx context.Context, p *portal, t *ast.DoStmt, r *pgwire.Re
 	if err != nil {
 		return inText(err, p.Plan.Text, t.Body)
 	}
-	if s.client.Tx() == nil {
-		s.client.Begin(txn.Implicit)
-	}
+	needTransaction(s.client)
 	if _, err := plpgsql.Call(ctx, function, host, nil); err != nil {
 		return err
 	}

@@ -66,9 +66,7 @@ func measure(ctx context.Context, s *Session, p *portal, run *explain.Run) error
 		return err
 	}
 	defer leave()
-	if s.client.Tx() == nil {
-		s.client.Begin(txn.Implicit)
-	}
+	needTransaction(s.client)
 	st, began := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}, time.Now()
 	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
 	result, err := host.Run(ctx, st, p.Params, plpgsql.NoRows)

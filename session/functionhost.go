@@ -253,9 +253,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	if err := h.client.Settle(ctx); err != nil {
 		return err
 	}
-	if h.client.Tx() == nil {
-		h.client.Begin(txn.Implicit)
-	}
+	needTransaction(h.client)
 	tx, name := h.client.Tx(), fmt.Sprintf("\x00%d", h.calls.within)
 	if err := tx.Savepoint(name); err != nil {
 		return err
@@ -319,9 +317,7 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 	if h.cursors[name] != nil || h.portals[name] != nil {
 		return "", pgerr.New(pgerr.DuplicateCursor, "cursor \"%s\" already in use", name)
 	}
-	if h.client.Tx() == nil { // with which the cursor ends
-		h.client.Begin(txn.Implicit)
-	}
+	needTransaction(h.client) // with which the cursor ends
 	p, _, err := h.start(ctx, st, params)
 	if err != nil {
 		return "", err

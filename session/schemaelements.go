@@ -9,16 +9,13 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/plans"
-	"polyreme/txn"
 )
 
 // createSchema is CREATE SCHEMA with statements that make what is in it. They run one after the
 // other, with the schema before all others in the search path.
 // (transformCreateSchemaStmtElements)
 func (h *functionHost) createSchema(p *portal, t *ast.CreateSchemaStmt) error {
-	if h.client.Tx() == nil {
-		h.client.Begin(txn.Implicit)
-	}
+	needTransaction(h.client)
 	name := t.Name
 	if name == "" {
 		name = t.Role.Name

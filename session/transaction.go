@@ -124,3 +124,10 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 	}
 	return nil
 }
+
+// needTransaction begins one that ends with the client's batch, if none runs.
+func needTransaction(c *txn.Client) {
+	if c.Tx() == nil {
+		c.Begin(txn.Implicit)
+	}
+}
