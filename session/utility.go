@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/statistics"
 	"polyreme/txn"
 )
 
@@ -209,7 +211,9 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		tables = slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return mayMaintain(s, r.Object()) != nil })
 	}
 	if analyze {
-		if err := s.db.Analyze(ctx, tables); err != nil {
+		if err := s.db.Analyze(ctx, tables); errors.Is(err, statistics.ErrTooEarly) {
+			s.notice(warning(pgerr.Warning, "%v", err), r)
+		} else if err != nil {
 			return txn.Failure(ctx, err)
 		}
 	}

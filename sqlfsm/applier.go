@@ -137,7 +137,7 @@ func (a *applier) schemaChanged(follows bool) error {
 	}
 	a.sequences.forget()
 	a.changes.forget(max(a.applied.index, a.where.index))
-	a.store.recent.forget(max(a.applied.index, a.where.index))
+	a.store.recent.forget(max(a.applied.index, a.where.index), follows)
 	conn.DropStatements()
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }

@@ -16,15 +16,19 @@ type recentChanges struct {
 	last  map[uint32]raftlog.Index // by OID
 	// unlocked is when an entry without locks wrote to a relation last.
 	unlocked map[uint32]writes
+	analyzed raftlog.Index
 }
 
 // writes are the last entries that changed rows, and that inserted some.
 type writes struct{ changed, inserted raftlog.Index }
 
-// forget begins anew: nothing is known of the states before index.
-func (r *recentChanges) forget(index raftlog.Index) {
+// forget begins anew: nothing is known of the states before index. follows tells that only the schema has changed.
+func (r *recentChanges) forget(index raftlog.Index, follows bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if !follows {
+		r.analyzed = index
+	}
 	r.since, r.last, r.unlocked = index, map[uint32]raftlog.Index{}, map[uint32]writes{}
 }
 
@@ -35,6 +39,9 @@ func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index, locks bool)
 	for _, a := range stmt.Accesses() {
 		if !a.Write {
 			continue
+		}
+		if a.Table == "pg_statistic" && !a.Changes {
+			r.analyzed = index
 		}
 		if relation, ok := userTable(a.Table); ok {
 			r.last[relation] = index
@@ -87,4 +94,12 @@ func (s *Store) Unlocked(relation uint32, inserted bool) raftlog.Index {
 		w.inserted = 0
 	}
 	return max(r.since, w.changed, w.inserted)
+}
+
+// Analyzed returns an index that is not before the last entry which added to pg_statistic.
+func (s *Store) Analyzed() raftlog.Index {
+	r := &s.recent
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.analyzed
 }

@@ -19,6 +19,7 @@ import (
 	"polyreme/service/oid"
 	"polyreme/service/plans"
 	"polyreme/service/sequence"
+	"polyreme/service/statistics"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
@@ -72,12 +73,13 @@ type Node struct {
 	Leads  func() bool // tells whether this node leads the cluster
 	Logger *slog.Logger
 
-	Catalogs *plans.Catalogs
-	Plans    *plans.Cache
-	Xacts    *xactid.IDs
-	OIDs     *oid.Reserve
-	Values   *sequence.Source
-	Advisory *advisorylock.Holders
+	Catalogs   *plans.Catalogs
+	Plans      *plans.Cache
+	Statistics *statistics.Known
+	Xacts      *xactid.IDs
+	OIDs       *oid.Reserve
+	Values     *sequence.Source
+	Advisory   *advisorylock.Holders
 }
 
 // Host is the session of a client, as its transactions see it.

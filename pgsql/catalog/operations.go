@@ -17,9 +17,10 @@ const (
 	setRelationVersionSQL = `INSERT INTO polyreme_relation_version (relation, version)` +
 		` SELECT ?1, version FROM polyreme_relation_version WHERE relation = 0` +
 		` ON CONFLICT (relation) DO UPDATE SET version = excluded.version`
-	setNextOIDSQL   = `UPDATE polyreme_catalog SET next_oid = ?1`
-	dropSequenceSQL = `DELETE FROM polyreme_sequence WHERE oid = ?1`
-	setSequenceSQL  = `INSERT INTO polyreme_sequence (oid, last_value, is_called) VALUES (?1, ?2, ?3)` +
+	setNextOIDSQL    = `UPDATE polyreme_catalog SET next_oid = ?1`
+	dropStatisticSQL = `DELETE FROM pg_statistic WHERE starelid = ?1 AND staattnum = ?2`
+	dropSequenceSQL  = `DELETE FROM polyreme_sequence WHERE oid = ?1`
+	setSequenceSQL   = `INSERT INTO polyreme_sequence (oid, last_value, is_called) VALUES (?1, ?2, ?3)` +
 		` ON CONFLICT (oid) DO UPDATE SET last_value = excluded.last_value, is_called = excluded.is_called`
 )
 
@@ -71,9 +72,25 @@ func (e *Edit) Operations() []Op {
 		}
 	}
 	e.addSequences(&w)
+	e.dropStatistics(&w)
 	e.addVersions(&w, next)
 	e.addGrants(&w)
 	return w.ops
+}
+
+// dropStatistics forgets the values of columns that are gone, or of another type.
+func (e *Edit) dropStatistics(w *opWriter) {
+	for _, oid := range sortedKeys(e.relations) {
+		was, is := e.base.relations.get(oid), cmp.Or(e.relations[oid], &Relation{})
+		if was == nil || !was.Stored() {
+			continue
+		}
+		for _, c := range was.LiveColumns() {
+			if now := is.ColumnByNum(c.Num); now == nil || now.Dropped || now.Type != c.Type {
+				w.add(dropStatisticSQL, []types.Value{number(oid), number(c.Num)})
+			}
+		}
+	}
 }
 
 // addSequences sets and drops the states of sequences.

@@ -1,4 +1,4 @@
-// Package statistics tells SQLite's planner how many rows tables have, and how many an index finds for a value.
+// Package statistics tells SQLite's planner how many rows tables have and how many an index finds, and ours which values columns have.
 // One node counts, on a reader, and the log carries the numbers: no write waits for that. docs/decisions/0047.
 package statistics
 
@@ -6,10 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/distribution"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
@@ -26,9 +30,10 @@ const valuesMin = 16
 
 // counted is a table's statistics.
 type counted struct {
-	table *catalog.Relation
-	rows  int64
-	lines []line
+	table   *catalog.Relation
+	rows    int64
+	lines   []line
+	columns map[int16]*distribution.Column
 }
 
 // line is a row of sqlite_stat1: all rows, and those for a value of the first column, of the first two, and so on.
@@ -37,30 +42,36 @@ type line struct {
 	numbers []int64
 }
 
-// ErrAltered tells that nothing was recorded: one of the tables is no more what it was.
-var ErrAltered = errors.New("a table was altered while it was analyzed")
+// ErrAltered tells that not all was recorded: one of the tables is no more what it was.
+var ErrAltered = pgerr.New(pgerr.SerializationFailure, "a table was altered while it was analyzed").WithHint("Try again.")
+
+// ErrTooEarly is for the first moment of a cluster, and for the time of an upgrade.
+var ErrTooEarly = errors.New("nothing is analyzed until all nodes are known to run this release")
 
 // Analyze is ANALYZE.
-func (a Analyzer) Analyze(ctx context.Context, tables []*catalog.Relation) error {
+func (a Analyzer) Analyze(ctx context.Context, cat *catalog.Catalog, tables []*catalog.Relation) error {
+	if a.Store.Version() < raftlog.Version5 {
+		return ErrTooEarly
+	}
 	var all []counted
 	for _, r := range tables {
 		if !has(r) {
 			continue
 		}
-		c, err := a.count(ctx, r)
+		c, err := a.count(ctx, cat.Version, r)
 		if err != nil {
 			return err
 		}
 		all = append(all, c)
 	}
-	return a.record(ctx, all)
+	return a.record(ctx, cat, all)
 }
 
 func has(r *catalog.Relation) bool {
-	return r != nil && r.Stored() && r.Physical != "" && !r.System && !r.IsTemporary()
+	return r != nil && r.Stored() && r.Physical != "" && !r.System
 }
 
-func (a Analyzer) count(ctx context.Context, table *catalog.Relation) (c counted, err error) {
+func (a Analyzer) count(ctx context.Context, schema uint64, table *catalog.Relation) (c counted, err error) {
 	r, err := a.Store.Reader(ctx)
 	if err != nil {
 		return c, err
@@ -91,6 +102,12 @@ func (a Analyzer) count(ctx context.Context, table *catalog.Relation) (c counted
 			}
 		}
 	}
+	if err == nil {
+		c.columns, err = describe(r.Conn, table, float64(c.rows))
+	}
+	if err != nil && uint64(r.Schema) != schema {
+		return c, ErrAltered
+	}
 	return c, r.Err(err)
 }
 
@@ -108,27 +125,49 @@ func perValue(conn *sqlite.Conn, table, index string, rows int64) (each []int64,
 	return each, err
 }
 
-func (a Analyzer) record(ctx context.Context, all []counted) error {
-	if len(all) == 0 || a.Store.Version() < raftlog.Version5 {
-		return nil
+// entryBytesMax bounds an entry that tells of several tables.
+const entryBytesMax = 1 << 20
+
+func (a Analyzer) record(ctx context.Context, cat *catalog.Catalog, all []counted) error {
+	for n := len(all); n > 0; n = min(n, len(all)) {
+		e := entryOf(all[:n], valueEnv(cat))
+		if n > 1 && len(raftlog.EncodeEntry(e)) > entryBytesMax {
+			n /= 2
+			continue
+		}
+		all = all[n:]
+		switch result, err := a.Propose(ctx, e); {
+		case err != nil:
+			return err
+		case result.Status == raftlog.SchemaChanged:
+			return ErrAltered
+		case result.Status != raftlog.Applied:
+			return result.Unexpected()
+		}
 	}
+	return nil
+}
+
+func entryOf(all []counted, env *types.Env) *raftlog.Entry {
 	e := &raftlog.Entry{Rehearsed: true}
 	estimate := raftlog.Operation{Kind: raftlog.OpEstimate}
 	shown := raftlog.Operation{Kind: raftlog.OpExec, SQL: "UPDATE pg_class SET reltuples = CAST(?2 AS REAL) WHERE oid = ?1", Sets: len(all)}
 	for _, c := range all {
 		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: c.table.OID, Version: raftlog.SchemaVersion(c.table.Version)})
 		shown.Params = append(shown.Params, types.IntValue(int64(c.table.OID)), types.IntValue(int64(float32(c.rows))))
+		oid := types.IntValue(int64(c.table.OID))
+		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM pg_statistic WHERE starelid = ?1", Params: []types.Value{oid}})
+		insert := raftlog.Operation{Kind: raftlog.OpExec, SQL: insertColumn, Sets: len(c.columns)}
+		for _, num := range slices.Sorted(maps.Keys(c.columns)) {
+			insert.Params = append(append(insert.Params, oid, types.IntValue(int64(num))), stored(c.columns[num], float64(c.rows), env)...)
+		}
+		if insert.Sets > 0 {
+			e.Operations = append(e.Operations, insert)
+		}
 		for _, l := range c.lines {
 			estimate.Params = append(estimate.Params, types.TextValue(c.table.Physical), types.TextValue(l.index), types.TextValue(strings.Trim(fmt.Sprint(l.numbers), "[]")))
 		}
 	}
-	e.Operations = []raftlog.Operation{estimate, shown}
-	result, err := a.Propose(ctx, e)
-	if err == nil && result.Status == raftlog.SchemaChanged {
-		err = ErrAltered
-	}
-	if err == nil && result.Status == raftlog.Failed {
-		err = result.Unexpected()
-	}
-	return err
+	e.Operations = append(e.Operations, shown, estimate)
+	return e
 }

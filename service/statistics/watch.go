@@ -1,7 +1,6 @@
 package statistics
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -12,14 +11,17 @@ import (
 )
 
 const (
-	restMin    = 5 * time.Second
-	restFactor = 100 // times as long as it took, a table is not counted again
-	roundLimit = 10 * time.Minute
+	restMin     = 5 * time.Second
+	restFactor  = 100 // times as long as it took, a table is not counted again
+	roundFactor = 10  // and none is
+	roundLimit  = 10 * time.Minute
+	distanceMax = 0.2 // by which a share of a large table's rows may have changed
 )
 
 // Watcher analyzes tables as they change, in a database that has a large one. It belongs to one goroutine.
 type Watcher struct {
 	Analyzer
+	Known  *Known
 	tables map[uint32]*watched
 	next   time.Time
 }
@@ -28,49 +30,71 @@ type watched struct {
 	now, recorded counted
 	at            raftlog.Index
 	next          time.Time
+	due           bool // now is to be recorded
 }
 
 // Look is to be called again and again.
 func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
-	if time.Now().Before(w.next) {
+	if time.Now().Before(w.next) || w.Store.Version() < raftlog.Version5 {
 		return
 	}
 	ctx, done := context.WithTimeout(ctx, roundLimit)
 	defer done()
+	began := time.Now()
 	tables, changed, large := map[uint32]*watched{}, []counted{}, false
 	for _, r := range cat.Relations() {
-		if !has(r) {
+		if !has(r) || r.IsTemporary() {
 			continue
 		}
-		t := cmp.Or(w.tables[r.OID], &watched{})
+		t := w.tables[r.OID]
+		if t == nil {
+			t = w.takeOver(ctx, cat, r)
+		}
 		tables[r.OID] = t
-		w.refresh(ctx, t, r)
-		if large = large || t.now.rows >= sqlite.RowsMin; t.now.of(r) && !(t.recorded.of(r) && slices.EqualFunc(t.now.lines, t.recorded.lines, alike)) {
+		w.refresh(ctx, cat, t, r)
+		if large = large || t.now.rows >= sqlite.RowsMin; t.due && t.now.of(r) {
 			changed = append(changed, t.now)
 		}
 	}
-	if large && w.record(ctx, changed) == nil {
+	if large && w.record(ctx, cat, changed) == nil {
 		for _, c := range changed {
-			tables[c.table.OID].recorded = c
+			t := tables[c.table.OID]
+			t.recorded, t.due = c, false
 		}
 	}
-	w.tables, w.next = tables, time.Now().Add(restMin)
+	w.tables, w.next = tables, time.Now().Add(max(restMin, roundFactor*time.Since(began)))
 }
 
-func (w *Watcher) refresh(ctx context.Context, t *watched, r *catalog.Relation) {
+// takeOver lets what an earlier leader has recorded of a table stand until this node sees it written.
+func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog, r *catalog.Relation) *watched {
+	known, _ := w.Known.Table(ctx, cat, r.OID) // else it is counted
+	if known == nil {
+		return &watched{}
+	}
+	return &watched{now: counted{table: r, rows: int64(known.Rows)}, at: w.Store.Analyzed()}
+}
+
+func (w *Watcher) refresh(ctx context.Context, cat *catalog.Catalog, t *watched, r *catalog.Relation) {
 	began, at := time.Now(), w.Store.AppliedIndex()
 	if began.Before(t.next) || t.now.of(r) && w.Store.Written(r.OID) <= t.at {
 		return
 	}
-	if c, err := w.count(ctx, r); err == nil {
-		t.now, t.at = c, at
+	if c, err := w.count(ctx, cat.Version, r); err == nil {
+		t.now, t.at, t.due = c, at, !t.recorded.of(r) || c.differs(t.recorded)
 	}
 	t.next = began.Add(restFactor * time.Since(began))
 }
 
 func (c counted) of(r *catalog.Relation) bool { return c.table != nil && c.table.Version == r.Version }
 
-// alike tells whether no number differs by more than a quarter.
-func alike(a, b line) bool {
-	return slices.EqualFunc(a.numbers, b.numbers, func(x, y int64) bool { return 4*max(x, y) <= 5*min(x, y) })
+// differs tells whether plans might: a number has changed by a quarter, or rows have other values. A small table must have doubled.
+func (c counted) differs(was counted) bool {
+	alike := func(a, b line) bool {
+		return slices.EqualFunc(a.numbers, b.numbers, func(x, y int64) bool { return 4*max(x, y) <= 5*min(x, y) })
+	}
+	moved := func(of *catalog.Column) bool {
+		now, then := c.columns[of.Num], was.columns[of.Num]
+		return now != nil && then != nil && now.Distance(then) > distanceMax
+	}
+	return c.rows > 2*was.rows || !slices.EqualFunc(c.lines, was.lines, alike) || c.rows >= sqlite.RowsMin && slices.ContainsFunc(c.table.Columns, moved)
 }

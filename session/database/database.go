@@ -51,7 +51,7 @@ func start(c *Config, f *databases.File) *Database {
 	d := &Database{file: f, Listeners: notify.NewHub(), locks: locks.NewClient(log)}
 	d.Node = &txn.Node{
 		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger,
-		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), OIDs: oid.New(log, time.Now),
+		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Logger: c.Logger}),
 	}
@@ -71,7 +71,7 @@ func start(c *Config, f *databases.File) *Database {
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
-	d.repeat((&statistics.Watcher{Analyzer: d.analyzer()}).Look)
+	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
 	return d
 }
 
@@ -79,9 +79,11 @@ func (d *Database) analyzer() statistics.Analyzer {
 	return statistics.Analyzer{Propose: d.propose, Store: d.Store}
 }
 
+const analyzeTries = 10
+
 // Analyze gathers the statistics of tables, as far as they are committed.
 func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) error {
-	for {
+	for range analyzeTries {
 		cat, err := d.Current(ctx)
 		if err != nil {
 			return err
@@ -90,10 +92,11 @@ func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) erro
 		for _, r := range tables {
 			now = append(now, cat.RelationByOID(r.OID))
 		}
-		if err := d.analyzer().Analyze(ctx, now); !errors.Is(err, statistics.ErrAltered) {
+		if err := d.analyzer().Analyze(ctx, cat, now); !errors.Is(err, statistics.ErrAltered) {
 			return err
 		}
 	}
+	return statistics.ErrAltered
 }
 
 // close releases, until ctx ends, the locks that sessions have left.

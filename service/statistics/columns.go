@@ -1,0 +1,139 @@
+package statistics
+
+import (
+	"fmt"
+	"strings"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/distribution"
+	"polyreme/pgsql/types"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Columns are described from a sample, and kept in pg_statistic: common values in its first slot, bounds in the second,
+// the correlation in the third. Values are there as texts.
+
+const (
+	targetMax     = 100  // default_statistics_target
+	targetsMax    = 2000 // of all columns of a table, which bounds sample and entry
+	rowsPerTarget = 300  // Chaudhuri, Motwani and Narasayya 1998, "Random Sampling for Histogram Construction"
+
+	insertColumn = "INSERT INTO pg_statistic VALUES (NULL, ?1, ?2, 0, ?3, ?4, ?5, iif(?6 ISNULL, 0, 1), iif(?8 ISNULL, 0, 2), iif(?9 ISNULL, 0, 3)," +
+		" 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, ?7, NULL, ?9, NULL, NULL, CAST(?6 AS TEXT), CAST(?8 AS TEXT), NULL, NULL, NULL)"
+	selectColumns = "SELECT reltuples, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3" +
+		" FROM pg_statistic, pg_class WHERE oid = starelid AND starelid = ?1"
+)
+
+// each gives the rows of a query to take.
+func each(conn *sqlite.Conn, sql string, param types.Value, take func(column func(int) types.Value)) error {
+	s, err := conn.Prepare(sql)
+	if err != nil {
+		return err
+	}
+	defer s.Release()
+	err = s.Bind(1, param)
+	for more := err == nil; more; {
+		if more, err = s.Step(); more {
+			take(s.Column)
+		}
+	}
+	return err
+}
+
+// describe samples a table of so many rows.
+func describe(conn *sqlite.Conn, table *catalog.Relation, rows float64) (map[int16]*distribution.Column, error) {
+	columns := table.LiveColumns()
+	if columns = columns[:min(len(columns), targetsMax/2)]; len(columns) == 0 || rows == 0 {
+		return nil, nil
+	}
+	target, samples, list := min(targetMax, targetsMax/len(columns)), make([]distribution.Sample, len(columns)), []string{}
+	for i, c := range columns {
+		samples[i].Type = c.Type
+		list = append(list, fmt.Sprintf("iif(octet_length(%s) > %d, NULL, %[1]s), octet_length(%[1]s)", c.Physical, distribution.ValueBytesMax))
+	}
+	sql := "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE pg_sample(rowid, ?1, 0.0)"
+	err := each(conn, sql, types.FloatValue(100*min(1, float64(target*rowsPerTarget)/rows)), func(column func(int) types.Value) {
+		for i := range samples {
+			samples[i].Add(column(2*i), int(column(2*i+1).Int64()))
+		}
+	})
+	described := map[int16]*distribution.Column{}
+	for i := 0; i < len(columns) && err == nil; i++ {
+		described[columns[i].Num] = samples[i].Describe(rows, target)
+	}
+	return described, err
+}
+
+// valueEnv is what the texts of values are written and read with.
+func valueEnv(cat *catalog.Catalog) *types.Env {
+	env := builtin.NewEnv()
+	env.Catalog = &catalog.Functions{Current: func() *catalog.Catalog { return cat }, Path: func() []string { return []string{"pg_catalog"} }}
+	return &env.Types
+}
+
+func float4(f float64) types.Value { return types.FloatValue(float64(float32(f))) }
+
+// arrayOf is NULL for no elements.
+func arrayOf[T any](elements []T, value func(T) types.Value) types.Value {
+	if len(elements) == 0 {
+		return types.Value{}
+	}
+	var values []types.Value
+	for _, x := range elements {
+		values = append(values, value(x))
+	}
+	return new(types.NewArray(values)).Value()
+}
+
+func elementsOf(v types.Value) []types.Value {
+	array, _ := types.DecodeArray(v.Clone().Bytes) // NULL has none
+	return array.Elems
+}
+
+// stored gives the parameters of insertColumn, from the third on.
+func stored(c *distribution.Column, rows float64, env *types.Env) []types.Value {
+	text := func(v types.Value) types.Value { return types.TextBytes(types.AppendText(nil, c.Type, -1, v, env)) }
+	distinct, correlation := c.Distinct, []float64{}
+	if distinct > rows/10 { // they grow with the table
+		distinct /= -rows
+	}
+	if c.Common != nil || c.Bounds != nil {
+		correlation = append(correlation, c.Correlation)
+	}
+	return []types.Value{
+		float4(c.Nulls), types.IntValue(int64(c.Width)), float4(distinct),
+		arrayOf(c.Common, text), arrayOf(c.Frequencies, float4), arrayOf(c.Bounds, text), arrayOf(correlation, float4),
+	}
+}
+
+// load reads what is stored of a table, but for columns whose texts are no values any more: an enum's were renamed.
+func load(conn *sqlite.Conn, table *catalog.Relation, env *types.Env) (*distribution.Table, error) {
+	t := &distribution.Table{Columns: map[int16]*distribution.Column{}}
+	return t, each(conn, selectColumns, types.IntValue(int64(table.OID)), func(column func(int) types.Value) {
+		of := table.ColumnByNum(int16(column(1).Int64()))
+		if t.Rows = column(0).Float8(); of == nil {
+			return
+		}
+		c := &distribution.Column{
+			Type: of.Type, Nulls: column(2).Float8(), Width: int(column(3).Int64()), Distinct: max(column(4).Float8(), -t.Rows*column(4).Float8()),
+			Common: elementsOf(column(5)), Bounds: elementsOf(column(7)),
+		}
+		for _, v := range elementsOf(column(6)) {
+			c.Frequencies = append(c.Frequencies, v.Float8())
+		}
+		for _, v := range elementsOf(column(8)) {
+			c.Correlation = v.Float8()
+		}
+		if parseAll(c.Type, c.Common, env) == nil && parseAll(c.Type, c.Bounds, env) == nil {
+			t.Columns[of.Num] = c
+		}
+	})
+}
+
+func parseAll(oid types.OID, texts []types.Value, env *types.Env) (err error) {
+	for i := 0; i < len(texts) && err == nil; i++ {
+		texts[i], err = types.ParseText(oid, -1, texts[i].Bytes, env)
+	}
+	return err
+}
