@@ -142,7 +142,7 @@ func (c *Client) readTablesOnce(ctx context.Context, p *Portal) error {
 // openOnce makes the rows of p, which release reader.
 func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
 	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, p.Plan.Query())
+	rows, err := c.open(ctx, p, reader.Conn, ownText)
 	if err != nil {
 		reader.Release()
 		return err

@@ -104,7 +104,7 @@ func (t Constraints) check(ctx context.Context) error {
 	})
 	var violated *pgerr.Error
 	if errors.As(err, &violated) {
-		return plan.TranslateError(cat, nil, violated, rawValues, t.ValueEnv(cat))
+		return plan.TranslateError(cat, nil, violated, plans.RawValues, t.ValueEnv(cat))
 	}
 	return err
 }

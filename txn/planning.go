@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
-	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -13,7 +12,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/service/oid"
 	"polyreme/service/plans"
 )
@@ -64,15 +62,8 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 	for i, oid := range params {
 		declared[i] = types.OID(oid)
 	}
-	options := plan.Options{
-		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), ParamTypes: declared, Env: c.ValueEnv(cat),
-		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
-		Interrupted: func() error { return context.Cause(ctx) },
-	}
-	who := c.settings.Identity()
-	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text
-	options.NoRowSecurity, options.MD5 = c.settings.Is("row_security", "off"), c.settings.Is("password_encryption", "md5")
-	drawn := c.oids
+	options, drawn := optionsOf(ctx, c, cat, literals), c.oids
+	options.ParamTypes = declared
 	st, err := plan.Plan(raw, text, options)
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
 		switch {
@@ -97,6 +88,18 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 		p.Rows = p.OfFree()
 	}
 	return p, nil
+}
+
+func optionsOf(ctx context.Context, c *Client, cat *catalog.Catalog, literals *settings.State) plan.Options {
+	options := plan.Options{
+		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), Env: c.ValueEnv(cat),
+		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
+		Interrupted: func() error { return context.Cause(ctx) },
+	}
+	who := c.settings.Identity()
+	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text
+	options.NoRowSecurity, options.MD5 = c.settings.Is("row_security", "off"), c.settings.Is("password_encryption", "md5")
+	return options
 }
 
 // Refresh plans p again when the catalog has another version than it was made
@@ -150,7 +153,7 @@ func (c *Client) planSame(ctx context.Context, was *plans.Plan, cat *catalog.Cat
 // exist.
 func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*catalog.Catalog) error) error {
 	err := look(cat)
-	if err == nil || !unknownName(pgerr.Code(err)) && !types.IsUnknownLabel(err) && !slices.Contains(ofAuthority, pgerr.Code(err)) || c.tx != nil && c.tx.schema() != nil {
+	if err == nil || !plans.MayBeStale(err) || c.tx != nil && c.tx.schema() != nil {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -167,19 +170,6 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 		return err
 	}
 	return look(newer)
-}
-
-// ofAuthority are the errors that a newer state of privileges and databases may not give.
-var ofAuthority = []string{pgerr.InsufficientPrivilege, pgerr.InvalidCatalogName, "42P04", pgerr.DependentObjectsStillExist}
-
-// unknownName tells whether an error may come from a catalog that is behind.
-func unknownName(code string) bool {
-	switch code {
-	case pgerr.UndefinedTable, pgerr.UndefinedColumn, pgerr.UndefinedObject, pgerr.UndefinedFunction,
-		pgerr.InvalidSchemaName, pgerr.DuplicateTable, pgerr.DuplicateObject, pgerr.DuplicateColumn, pgerr.DuplicateSchema:
-		return true
-	}
-	return false
 }
 
 // freshPlan makes sure that p is planned for the newest catalog here, and that the
@@ -223,7 +213,7 @@ func (t *Transaction) snapshotPlan(ctx context.Context, p *Portal) error {
 // refreshBack is Refresh for the one state that a transaction sees.
 func (c *Client) refreshBack(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
 	err := c.Refresh(ctx, p, cat)
-	if unknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
+	if plans.UnknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
 		return errSchemaConflict()
 	}
 	return err
@@ -238,23 +228,5 @@ func errSchemaConflict() error {
 // translate gives the error that PostgreSQL would report for a failed
 // operation of a plan.
 func (c *Client) translate(p *plans.Plan, err error) error {
-	var e *pgerr.Error
-	if !errors.As(err, &e) {
-		return err
-	}
-	return plan.TranslateError(p.Catalog, p.Statement, e, rawValues, c.ValueEnv(p.Catalog))
-}
-
-// rawValues decodes the values that a raw error carries.
-func rawValues(detail string) ([]types.Value, error) {
-	var values []types.Value
-	for rest := []byte(detail); len(rest) > 0; {
-		var one [1]types.Value
-		var err error
-		if rest, err = raftlog.DecodeValues(rest, one[:]); err != nil {
-			return nil, err
-		}
-		values = append(values, one[0])
-	}
-	return values, nil
+	return p.Translate(err, c.ValueEnv(p.Catalog))
 }

@@ -70,8 +70,16 @@ var (
 // NewValueRows returns the rows of a result.
 func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues(r) }
 
+// ownText stands for that of the portal's query.
+const ownText = ""
+
 // open prepares sql on conn and binds the parameters of p.
-func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql string) (*resultset.Query, error) {
+func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql string) (_ *resultset.Query, err error) {
+	if sql == ownText {
+		if sql, err = textOf(ctx, c, p); err != nil {
+			return nil, err
+		}
+	}
 	c.watcher.Begin(ctx, conn)
 	stmt, err := conn.Prepare(sql)
 	c.watcher.End()

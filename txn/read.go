@@ -63,7 +63,7 @@ func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 		}
 	}
 	t.equipReader(t.reader.Env, p.Plan.Catalog)
-	rows, err := t.open(ctx, p, t.reader.Conn, p.Plan.Query())
+	rows, err := t.open(ctx, p, t.reader.Conn, ownText)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (c *Client) tryNewest(ctx context.Context, p *Portal) (done bool, err error
 		return false, err
 	}
 	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, p.Plan.Query())
+	rows, err := c.open(ctx, p, reader.Conn, ownText)
 	if err != nil {
 		reader.Release()
 		return uint64(c.node.Store.SchemaVersion()) == cat.Version, err
@@ -172,7 +172,7 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 
 // startHere starts a query in the workspace as it is.
 func (t *Transaction) startHere(ctx context.Context, p *Portal) error {
-	rows, err := t.query(ctx, p, p.Plan.Query())
+	rows, err := t.query(ctx, p, ownText)
 	if err != nil {
 		return err
 	}

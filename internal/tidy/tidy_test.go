@@ -38,6 +38,7 @@ var floors = map[string]int{
 	"pgsql/authorize":   2,
 	"pgsql/admin":       2,
 	"pgsql/explain":     2,
+	"pgsql/optimize":    2,
 	"cluster":           3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
 	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
 	"service/backfill":   3,
@@ -77,7 +78,7 @@ var neighbours = map[[2]string]string{
 
 // steps are the rooms of one floor through which a statement goes when it is planned. Each may
 // import those before it.
-var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/rowsecurity", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/authorize", "pgsql/admin", "pgsql/explain", "pgsql/plan"}
+var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/rowsecurity", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/authorize", "pgsql/admin", "pgsql/optimize", "pgsql/explain", "pgsql/plan"}
 
 // doors are the modules that only one room may import.
 var doors = map[string][]string{

@@ -43,7 +43,7 @@ func registerDeclared(r *registry) {
 		}
 		return caller.CallFunction(uint32(a[0].Int64()), a[1:])
 	})
-	r.supportSet("polyreme_rows", 2+2*declaredArgsMax, declaredColumns(declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet("polyreme_rows", 2+2*declaredArgsMax, numbered("c", declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		caller, ok := e.Session.(FunctionCaller)
 		if !ok {
 			return nil, errDeclared()
@@ -58,10 +58,11 @@ func errDeclared() error {
 		WithHint("Only functions in SQL whose body is one SELECT can be called where no session runs the statement.")
 }
 
-func declaredColumns(n int) []string {
+// numbered are the names of n columns.
+func numbered(letter string, n int) []string {
 	columns := make([]string, n)
 	for i := range columns {
-		columns[i] = "c" + strconv.Itoa(i+1)
+		columns[i] = letter + strconv.Itoa(i+1)
 	}
 	return columns
 }
@@ -78,7 +79,7 @@ func (f *Function) Declare() {
 	}
 	f.SQL, f.Columns = "polyreme_call("+oid+args+")", nil
 	if f.ReturnsSet {
-		f.SQL, f.Columns = "polyreme_rows("+oid+",x'"+hex.EncodeToString(f.Defined)+"'"+args+")", declaredColumns(max(1, f.outs()))
+		f.SQL, f.Columns = "polyreme_rows("+oid+",x'"+hex.EncodeToString(f.Defined)+"'"+args+")", numbered("c", max(1, f.outs()))
 	}
 	f.BySession, f.Effects = true, effect.Calls
 }

@@ -38,6 +38,7 @@ func registerComparisons(r *registry) {
 	r.typed("btarraycmp", "$1,$2,@1", arrayCmp)
 	r.support("array_cmp", true, arrayCmp)
 	registerMixedDates(r)
+	r.support("pg_time_bound", true, timeBound)
 }
 
 var comparisonOperators = [...]struct{ name, sql string }{
@@ -86,6 +87,30 @@ func registerMixedDates(r *registry) {
 			return types.IntValue(int64(cmp.Compare(asTimestamp(e, a[0]), narrow(e, a[1])))), nil
 		})
 	}
+}
+
+// timeBound is pg_time_bound(value, its type, another type, side), among date, timestamp and timestamptz. With side -1 no value
+// of the other type that is at least the given one is below the result; with 1 none that is at most so is above.
+func timeBound(e *Env, a []types.Value) (types.Value, error) {
+	t, from, to, side := a[0].Int64(), types.OID(a[1].Int64()), types.OID(a[2].Int64()), a[3].Int64()
+	if from == types.DateOID {
+		t = dateMicroseconds(t)
+	}
+	const far = 6000 * 365 * microsecondsPerDay
+	switch {
+	case t < -far || t > far:
+		return types.IntValue(max(side, 0)*timeInfinity + max(-side, 0)*timeMinusInfinity), nil
+	case to == types.TimestamptzOID:
+		t = localToUTC(e, t)
+	case from == types.TimestamptzOID: // clocks may be set around then
+		offset := func(at int64) int64 { return side * (at - localToUTC(e, at)) }
+		near := t + side*offset(t)
+		t += side * max(offset(near-2*microsecondsPerDay), offset(near+2*microsecondsPerDay))
+	}
+	if to == types.DateOID {
+		t = (t+2*far)/microsecondsPerDay - 2*far/microsecondsPerDay
+	}
+	return types.IntValue(t), nil
 }
 
 // dateMicroseconds is midnight of a date as a timestamp; dates beyond the range

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/types"
+	"polyreme/sqlfsm/sqlite"
 )
 
 // Env is what functions on one connection may know besides their arguments. Its
@@ -42,6 +43,7 @@ type Env struct {
 	// gives a number that stands for a NULL.
 	Noting bool
 
+	conn     *sqlite.Conn // once it is registered
 	meter    *types.Meter // never nil
 	names    types.Env    // the functions by which types look up names in Catalog, made once
 	seed     [16]byte

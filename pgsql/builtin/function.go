@@ -67,6 +67,19 @@ func (f *Function) Signature() string {
 	return s + ")"
 }
 
+// Try computes a call outside of any statement. The result is NULL where that cannot be done, or fails.
+func (f *Function) Try(settings *types.Env, args []types.Value) types.Value {
+	if f.scalar == nil || anyNull(args) || len(args) != len(f.Args) {
+		return types.Value{}
+	}
+	e := &Env{meter: &types.Meter{}, StatementTime: settings.TransactionTime}
+	e.SetTypes(*settings)
+	if v, err := f.scalar(e, args); err == nil {
+		return v
+	}
+	return types.Value{}
+}
+
 func anyNull(args []types.Value) bool {
 	for i := range args {
 		if args[i].Kind == types.Null {

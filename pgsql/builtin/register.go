@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"fmt"
+	"slices"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -13,7 +14,7 @@ import (
 // from now on.
 func Register(conn *sqlite.Conn, env *Env) error {
 	t := Builtins()
-	env.meter = conn.Meter()
+	env.conn, env.meter = conn, conn.Meter()
 	env.Types.Meter = env.meter
 	if err := registerCollations(conn); err != nil {
 		return err
@@ -97,19 +98,22 @@ func (c *caller) call(ctx *sqlite.Context, args *sqlite.Args) {
 	} else {
 		values = make([]types.Value, n)
 	}
-	size := 0
-	for i := range values {
-		v := args.Value(i)
-		if c.strict && v.Kind == types.Null {
-			return
-		}
-		size += len(v.Bytes)
-		values[i] = v
+	size, null := args.Values(values)
+	if null && c.strict {
+		return
 	}
 	if c.numeric {
 		size += digitsWork(values)
 	}
-	v, err := c.env.run(c.run, values, size)
+	// That it reads its arguments and makes its result is charged here; a function charges only what it does beyond.
+	if err := c.env.meter.Charge(size); err != nil {
+		ctx.ResultError(err)
+		return
+	}
+	v, err := c.run(c.env, values)
+	if err == nil {
+		err = c.env.made(&v)
+	}
 	if err != nil {
 		ctx.ResultError(err)
 		return
@@ -117,23 +121,12 @@ func (c *caller) call(ctx *sqlite.Context, args *sqlite.Args) {
 	switch v.Kind {
 	case types.Int:
 		ctx.ResultInt64(v.Int64())
+	case types.Text:
+		ctx.ResultText(v.Bytes)
 	case types.Null:
 	default:
 		ctx.ResultValue(v)
 	}
-}
-
-// run calls a function whose arguments have size bytes. That it reads them and makes its
-// result is charged here; a function charges only what it does beyond.
-func (e *Env) run(f Scalar, a []types.Value, size int) (types.Value, error) {
-	if err := e.meter.Charge(size); err != nil {
-		return types.Value{}, err
-	}
-	v, err := f(e, a)
-	if err != nil {
-		return v, err
-	}
-	return v, e.made(&v)
 }
 
 // made checks and charges a result.
@@ -172,15 +165,10 @@ func registerAggregate(conn *sqlite.Conn, env *Env, a *aggregateEntry) error {
 
 // load reads the arguments; it answers false for a row to be left out.
 func (g *group) load(args *sqlite.Args) bool {
-	g.args = g.args[:0]
-	size := 0
-	for i := range args.Len() {
-		v := args.Value(i)
-		if g.entry.skipNulls && v.Kind == types.Null {
-			return false
-		}
-		g.args = append(g.args, v)
-		size += len(v.Bytes)
+	g.args = slices.Grow(g.args[:0], args.Len())[:args.Len()]
+	size, null := args.Values(g.args)
+	if null && g.entry.skipNulls {
+		return false
 	}
 	if g.entry.numeric {
 		size += digitsWork(g.args)

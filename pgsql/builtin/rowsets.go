@@ -1,8 +1,6 @@
 package builtin
 
 import (
-	"strconv"
-
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -14,11 +12,8 @@ const RowSetColumnsMax = 200
 // rows of a sub-query, and row_set gives them back in FROM as m1, m2, ….
 func registerRowSets(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "row_list", make: func() Aggregate { return &rowList{} }})
-	columns := make([]string, RowSetColumnsMax)
-	for i := range columns {
-		columns[i] = "m" + strconv.Itoa(i+1)
-	}
-	r.supportSet("row_set", 1, columns, func(_ *Env, a []types.Value) (Rows, error) {
+	registerHashTables(r)
+	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(_ *Env, a []types.Value) (Rows, error) {
 		if len(a) == 0 {
 			return &rowSet{}, nil
 		}

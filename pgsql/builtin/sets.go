@@ -24,6 +24,9 @@ func registerSets(conn *sqlite.Conn, env *Env, sets []setEntry) error {
 			if err != nil {
 				return nil, err
 			}
+			if own, ok := rows.(sqlite.Identified); ok {
+				return &identifiedRows{rowIterator{rows: rows}, own}, nil
+			}
 			return &rowIterator{rows: rows}, nil
 		}
 		if err := conn.CreateTableFunction(s.name, f); err != nil {
@@ -37,6 +40,11 @@ func registerSets(conn *sqlite.Conn, env *Env, sets []setEntry) error {
 type rowIterator struct {
 	rows Rows
 	row  []types.Value
+}
+
+type identifiedRows struct {
+	rowIterator
+	sqlite.Identified
 }
 
 // Next implements sqlite.RowIterator.

@@ -350,3 +350,8 @@ func (r *Relation) SettleRowID() {
 		}
 	}
 }
+
+// HasColumn tells whether one of its keys is that column; for 0, an expression.
+func (i *Index) HasColumn(num int16) bool {
+	return slices.ContainsFunc(i.Columns, func(c IndexColumn) bool { return c.Num == num })
+}

@@ -15,6 +15,8 @@ type Facts struct {
 	Params []types.Value
 	Env    *types.Env
 	Probed bool // the query reports its steps, for EXPLAIN ANALYZE
+
+	NoScans, NoHashGroups, NoHashJoins bool // enable_seqscan, enable_hashagg and enable_hashjoin are off
 }
 
 // Table is what the last ANALYZE has found. It is immutable.

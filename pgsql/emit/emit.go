@@ -336,7 +336,8 @@ func writeConjuncts(e *emitter, x tree.Expr) {
 		e.exists(l, true)
 		return
 	}
-	if e.likePrefix(x) {
+	timeBounds(e, x)
+	if advised(e, x) || e.likePrefix(x) {
 		return
 	}
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {

@@ -80,14 +80,12 @@ type restriction struct {
 	values []tree.Expr
 }
 
-var mirrored = map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
-
 // restrictions finds those of an entry. None holds for NULL, so outer joins do not matter.
 func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
 	varies := func(x tree.Expr) bool { return tree.ContainsVar(x) || tree.IsVolatile(x) }
 	add := func(column tree.Expr, op *builtin.Operator, name string, values []tree.Expr) {
 		v, ok := tree.WithoutRelabel(column).(*tree.Var)
-		if ok && v.Entry == r && !r.Columns[v.Col].Hidden && mirrored[name] != "" && tree.NativeOp(op, op.Name) &&
+		if ok && v.Entry == r && !r.Columns[v.Col].Hidden && tree.Mirrored[name] != "" && tree.NativeOp(op, op.Name) &&
 			types.Collation(v.OID) == types.Collation(column.Type()) && !slices.ContainsFunc(values, varies) {
 			list = append(list, restriction{r.Relation.ColumnByNum(r.Columns[v.Col].Num).Name, name, values})
 		}
@@ -95,7 +93,7 @@ func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
 	for _, x := range tree.Conjuncts(where) {
 		if o, ok := x.(*tree.Op); ok && len(o.Args) == 2 {
 			add(o.Args[0], o.Op, o.Op.Name, o.Args[1:])
-			add(o.Args[1], o.Op, mirrored[o.Op.Name], o.Args[:1])
+			add(o.Args[1], o.Op, tree.Mirrored[o.Op.Name], o.Args[:1])
 		} else if o, ok := x.(*tree.ArrayOp); ok && !o.All && o.Array == nil {
 			add(o.Left, o.Op, o.Op.Name, o.List)
 		}

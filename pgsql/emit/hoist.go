@@ -27,18 +27,6 @@ type columnOf struct {
 	column int
 }
 
-// afterGrouping are the expressions of a query that may have aggregates and window functions.
-func afterGrouping(q *tree.Query) []tree.Expr {
-	all := append([]tree.Expr{q.Having}, q.On...)
-	for i := range q.Targets {
-		all = append(all, q.Targets[i].X)
-	}
-	for i := range q.Order {
-		all = append(all, q.Order[i].X)
-	}
-	return all
-}
-
 // strays tells whether SQLite would take aggregates, and window functions, of q for another query's.
 func strays(q *tree.Query) (aggregates, windows bool) {
 	if !q.Grouping && !q.HasWindow {
@@ -59,14 +47,14 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 		case *tree.WindowCall:
 			windows = windows || within
 		case *tree.ArrayOp: // its array is in FROM, where no aggregate of another query may be
-			aggregates = aggregates || !isIn(x) && tree.Contains(x.Array, isAggregate)
+			aggregates = aggregates || !isIn(x) && tree.Contains(x.Array, tree.IsAggregate)
 		}
 		within = within || encloses(x)
 		for i := 0; x.Operand(i) != nil; i++ {
 			look(*x.Operand(i), within)
 		}
 	}
-	for _, x := range afterGrouping(q) {
+	for _, x := range q.AfterGrouping() {
 		look(x, false)
 	}
 	return aggregates, windows
@@ -86,8 +74,11 @@ func hoist(e *emitter, q *tree.Query, windows bool) *tree.Query {
 	if !windows {
 		upper.Where, lower.Having = q.Having, nil
 		upper.HasWindow, lower.HasWindow = q.HasWindow, false
+		if q.Hashing == tree.GroupByHash {
+			lower.Hashing = tree.HashGroups
+		}
 	}
-	for _, x := range append(afterGrouping(upper), upper.Where) {
+	for _, x := range append(upper.AfterGrouping(), upper.Where) {
 		h.gather(x)
 	}
 	return upper

@@ -3,7 +3,9 @@ package emit
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
 )
 
 // Of an OR over several tables SQLite can ask nothing before it has joined them all. What follows from it is written beside it:
@@ -53,4 +55,30 @@ func implied(or *tree.Bool) (all []tree.Expr) {
 		}
 	}
 	return all
+}
+
+// timeBounds writes before a comparison of a column with a time of another type, which is a call, the range that
+// follows from it in the column's own: an index serves that.
+func timeBounds(e *emitter, x tree.Expr) {
+	o, ok := x.(*tree.Op)
+	times := []types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID}
+	if !ok || o.Op.Left == o.Op.Right || !slices.Contains(times, o.Op.Left) || !slices.Contains(times, o.Op.Right) || tree.Mirrored[o.Op.Name] == "" || e.bare != nil {
+		return
+	}
+	for i, op := range []string{o.Op.Name, tree.Mirrored[o.Op.Name]} {
+		v, ok := o.Args[i].(*tree.Var)
+		if !ok || v.Entry.Plain() && !inIndex(v) || tree.MayRead(o.Args[1-i], v.Entry) || tree.IsVolatile(o.Args[1-i]) {
+			continue
+		}
+		if op[0] != '<' {
+			e.expand("$1 >= pg_time_bound($2,@2,@1,-1) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
+		}
+		if op[0] != '>' {
+			e.expand("$1 <= pg_time_bound($2,@2,@1,1) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
+		}
+	}
+}
+
+func inIndex(v *tree.Var) bool {
+	return slices.ContainsFunc(v.Entry.Relation.Indexes, func(i *catalog.Index) bool { return i.HasColumn(v.Entry.Columns[v.Col].Num) })
 }

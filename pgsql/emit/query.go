@@ -37,10 +37,12 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	if tree.SetsLast(q) {
 		q = e.splitSets(q)
 	}
-	if aggregates, windows := strays(q); aggregates || windows {
+	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash {
 		q = hoist(e, q, windows)
 	}
 	switch {
+	case q.Hashing >= tree.HashGroups:
+		hashTable(e, q)
 	case q.Op != ast.SetOpNone:
 		e.compound(q, m)
 	case q.Values != nil:
@@ -168,7 +170,11 @@ func (e *emitter) fromClause(q *tree.Query) {
 	e.s(" FROM ")
 	for i, item := range q.From {
 		leaf, ok := item.(*tree.FromEntry)
-		e.comma(i)
+		if ok && e.common.Placed[leaf.Entry] {
+			e.s(" CROSS JOIN ")
+		} else {
+			e.comma(i)
+		}
 		if ok && tree.SeveralCorrelated(leaf.Entry) {
 			e.sideBySide(leaf.Entry)
 			continue
@@ -314,21 +320,27 @@ func (e *emitter) leaf(r *tree.Entry) {
 			e.lateralLeaf(r)
 			return
 		}
-		e.s("(")
-		if volatileTargets(r.Query) {
-			e.s("WITH m AS MATERIALIZED (")
-			e.query(r.Query, inner)
-			e.s(") SELECT * FROM m")
-		} else {
-			e.query(r.Query, inner)
-		}
-		e.s(")")
+		subquery(e, r)
 	case tree.FunctionEntry:
 		e.function(r)
 		return
 	}
 	e.s(" AS ")
-	e.alias(r)
+	if e.alias(r); e.common.Sequential[r] {
+		e.s(" NOT INDEXED")
+	}
+}
+
+func subquery(e *emitter, r *tree.Entry) {
+	before, after := "(", ")"
+	if r.Hashed() {
+		before, after = "hashed_rows((", "))"
+	} else if volatileTargets(r.Query) {
+		before, after = "(WITH m AS MATERIALIZED (", ") SELECT * FROM m)"
+	}
+	e.s(before)
+	e.query(r.Query, inner)
+	e.s(after)
 }
 
 // volatileTargets tells whether the select list of a sub-query is volatile:

@@ -15,7 +15,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		return
 	}
 	native := isIn(x)
-	if native && (e.single() || tree.Contains(x.Array, isAggregate)) { // SQLite has no aggregate in FROM that is another query's
+	if native && (e.single() || tree.Contains(x.Array, tree.IsAggregate)) { // SQLite has no aggregate in FROM that is another query's
 		if x.All {
 			e.s("NOT ")
 		}
@@ -45,11 +45,6 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.unnest(x.Array)
 	})
 	e.s(" END")
-}
-
-func isAggregate(x tree.Expr) bool {
-	_, ok := x.(*tree.Aggregate)
-	return ok
 }
 
 // isIn tells whether x is SQLite's IN or NOT IN.

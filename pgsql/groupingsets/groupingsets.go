@@ -266,12 +266,10 @@ func (g *spread) keepEmpty(own tree.FromItem, from []tree.FromItem, isEmpty tree
 		return // there is one row
 	}
 	var there tree.Expr
-	for _, item := range from {
-		eachEntry(item, func(r *tree.Entry) {
-			if there == nil && !tree.OuterJoinedEntry(g.q, r) {
-				there = tree.Presence(r, -1)
-			}
-		})
+	for _, r := range tree.Leaves(from...) {
+		if there == nil && !tree.OuterJoinedEntry(g.q, r) {
+			there = tree.Presence(r, -1)
+		}
 	}
 	if there == nil {
 		g.Fail(-1, pgerr.Unsupported("the grouping set () over this FROM clause is not supported"))
@@ -296,14 +294,4 @@ func (g *spread) keepEmpty(own tree.FromItem, from []tree.FromItem, isEmpty tree
 		})
 		return x
 	})
-}
-
-func eachEntry(item tree.FromItem, visit func(*tree.Entry)) {
-	switch f := item.(type) {
-	case *tree.FromEntry:
-		visit(f.Entry)
-	case *tree.Join:
-		eachEntry(f.Left, visit)
-		eachEntry(f.Right, visit)
-	}
 }

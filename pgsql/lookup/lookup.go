@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/distribution"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
@@ -131,14 +132,15 @@ type Options struct {
 	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
 	Literals          *types.Env  // what the text of a constant means; nil is Env
 	User              string
-	Role, SessionRole uint32        // 0 is the system, for which nothing is checked
-	Defines           bool          // the statement keeps its queries and does not run them
-	NoRowSecurity     bool          // row_security is off
-	MD5               bool          // password_encryption says so
-	Random            func() string // for the salt of a password
-	OIDs              *catalog.OIDs // new objects draw from them; nil: all from the catalog's NextOID on
-	Variables         ast.Variables // of the function around the statement, or nil
-	SkipBodies        bool          // check_function_bodies is off
+	Role, SessionRole uint32              // 0 is the system, for which nothing is checked
+	Defines           bool                // the statement keeps its queries and does not run them
+	NoRowSecurity     bool                // row_security is off
+	MD5               bool                // password_encryption says so
+	Random            func() string       // for the salt of a password
+	OIDs              *catalog.OIDs       // new objects draw from them; nil: all from the catalog's NextOID on
+	Variables         ast.Variables       // of the function around the statement, or nil
+	SkipBodies        bool                // check_function_bodies is off
+	Facts             *distribution.Facts // that a query is optimized for; nil leaves it to SQLite
 
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
 	Spelled map[any][]string

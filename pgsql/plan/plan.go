@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/optimize"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
@@ -85,6 +86,8 @@ type Basis struct {
 	names          []lookup.UsedName
 	path           []string // that names were looked up in
 	role           uint32
+	// Questions are those of a query that may have a better text for Options.Facts, nil for other statements.
+	Questions *optimize.Questions
 }
 
 // Writing is about INSERT, UPDATE and DELETE.

@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
+	"polyreme/pgsql/optimize"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 )
@@ -31,8 +32,9 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.callFirst(st, q)
 	a.lockTargets(st, q)
-	st.SQL = emit.Query(&a.Common, q)
 	st.Bounded = tree.BoundedQuery(q)
+	a.optimize(st, q)
+	st.SQL = emit.Query(&a.Common, q)
 	st.KeySQL = a.keyText(q)
 	a.lockTexts(st, q)
 	if a.Effects.Has(effect.Draws | effect.Notifies) {
@@ -43,6 +45,17 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		st.SQL = ""
 	}
 	return st
+}
+
+// optimize lets statistics decide about a query for which the order of its work makes no difference.
+func (a planner) optimize(st *Statement, q *tree.Query) {
+	if tree.BoundedFrom(q) || st.Bounded || a.Volatile || len(st.Calls) > 0 || a.Effects.Has(effect.Locks|effect.Calls) {
+		return
+	}
+	st.Questions = optimize.Ask(&a.Common, q)
+	if f := a.Options.Facts; f != nil && st.Questions != nil && st.Questions.Matter(f) {
+		optimize.Query(&a.Common, q, f)
+	}
 }
 
 // keyText is the query for the rowid of the row that a query finds by its key, "" for

@@ -5,6 +5,7 @@ import "polyreme/pgsql/catalog"
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
 	Interrupts
+	Advice
 	Leakproof bool     // the statement is: its conditions need not be kept from hidden rows
 	Entries   []*Entry // by their numbers, from 1
 	Params    int      // $1 to $n

@@ -35,3 +35,6 @@ func NativeOp(op *builtin.Operator, name string) bool {
 	}
 	return ok && rest == name+" $2)"
 }
+
+// Mirrored has for each comparison that an index serves the one with its operands swapped.
+var Mirrored = map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}

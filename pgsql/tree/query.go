@@ -442,3 +442,21 @@ func Pick(q *Query, col int) *Query {
 		Targets: []Target{{X: NewVar(r, col, -1), Name: r.Columns[col].Name}},
 	}
 }
+
+// AfterGrouping are the expressions of a query that may have aggregates and window functions.
+func (q *Query) AfterGrouping() []Expr {
+	all := append([]Expr{q.Having}, q.On...)
+	for i := range q.Targets {
+		all = append(all, q.Targets[i].X)
+	}
+	for i := range q.Order {
+		all = append(all, q.Order[i].X)
+	}
+	return all
+}
+
+// IsAggregate tells whether x is the call of one.
+func IsAggregate(x Expr) bool {
+	_, ok := x.(*Aggregate)
+	return ok
+}

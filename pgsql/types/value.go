@@ -29,6 +29,11 @@ type Value struct {
 	Bytes []byte // Text, Blob
 }
 
+// Set makes v in its place, which is faster than to copy one. number is an integer, or the bits of a float.
+func (v *Value) Set(kind Kind, number int64, bytes []byte) {
+	v.Kind, v.num, v.Bytes = kind, number, bytes
+}
+
 // IntValue returns the INTEGER v.
 func IntValue(v int64) Value { return Value{Kind: Int, num: v} }
 

@@ -55,6 +55,8 @@ type Kin struct {
 	// ForPart is the same for the parts of a write that goes row by row.
 	ForPart int
 	parts   []*Plan // without a catalog
+
+	variants *variants // of a query with Questions
 }
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
@@ -65,6 +67,9 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	}
 	for _, d := range st.Depends {
 		p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
+	}
+	if st.Questions != nil {
+		p.variants = &variants{}
 	}
 	p.Touches = touched(st, cat)
 	if st.Kind != plan.Read {

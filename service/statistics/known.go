@@ -43,6 +43,15 @@ func (k *Known) Table(ctx context.Context, cat *catalog.Catalog, oid uint32) (t 
 	return t, nil
 }
 
+// Tables returns those that some relations have.
+func (k *Known) Tables(ctx context.Context, cat *catalog.Catalog, oids []uint32) (all map[uint32]*distribution.Table, err error) {
+	all = map[uint32]*distribution.Table{}
+	for i := 0; i < len(oids) && err == nil; i++ {
+		all[oids[i]], err = k.Table(ctx, cat, oids[i])
+	}
+	return all, err
+}
+
 // read does not wait for a connection: who asks may hold one, as all others do.
 func (k *Known) read(ctx context.Context, cat *catalog.Catalog, r *catalog.Relation) (*distribution.Table, error) {
 	now, cancel := context.WithCancel(ctx)

@@ -99,6 +99,18 @@ func (x *Context) ResultError(err error) {
 	lib.Xsqlite3_result_error(x.tls, x.p, p, int32(min(len(msg), lendBytesMax)))
 }
 
+// Hold lets a function keep something until its statement is reset. Held returns it by the number.
+func (c *Conn) Hold(v any) int64 {
+	if c.current == nil { // an aggregate ends because its statement is reset
+		return -1
+	}
+	c.current.held = append(c.current.held, v)
+	return int64(len(c.current.held) - 1)
+}
+
+// Held returns what a function of the running statement has given to Hold.
+func (c *Conn) Held(number int64) any { return c.current.held[number] }
+
 // transient tells SQLite to copy what it is given.
 const transient = ^uintptr(0)
 
@@ -185,6 +197,23 @@ func (a *Args) Bytes(i int) []byte { return cellBytes(a.tls, a.cell(i)) }
 
 // Value returns argument i; text and blobs are not copied.
 func (a *Args) Value(i int) types.Value { return cellValue(a.tls, a.cell(i)) }
+
+// Values is Value for all. It tells how many bytes they have, and whether one is NULL.
+func (a *Args) Values(into []types.Value) (size int, null bool) {
+	for i, p := range unsafe.Slice(at[uintptr](a.argv), a.n) {
+		switch m := at[cell](p); m.Fflags & (flagNull | flagText | flagInt | flagReal | flagBlob | flagIntReal) {
+		case flagInt:
+			into[i].Set(types.Int, cellInt(m), nil)
+		case flagText:
+			into[i].Set(types.Text, 0, view(m.Fz, int(m.Fn)))
+		default:
+			into[i] = cellValue(a.tls, m)
+			null = null || into[i].Kind == types.Null
+		}
+		size += len(into[i].Bytes)
+	}
+	return size, null
+}
 
 // CreateFunction makes fn callable as name with nArgs arguments (-1: any) in
 // SQL of this connection. It replaces a function of the same name and number

@@ -22,6 +22,7 @@ type Stmt struct {
 	raise int   // place after the instruction that raiseCookie stands in for; 0: none
 
 	accesses []Access
+	held     []any // by its functions, in this execution
 
 	arena arena
 
@@ -217,7 +218,7 @@ func (s *Stmt) Reset() {
 		return
 	}
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
-	s.busy = false
+	s.busy, s.held = false, nil
 	if !s.bound {
 		return
 	}

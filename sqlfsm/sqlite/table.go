@@ -22,6 +22,9 @@ type RowIterator interface {
 	Close()
 }
 
+// Identified is a RowIterator whose rows have ids of their own.
+type Identified interface{ RowID() int64 }
+
 // TableFunction is a table-valued function: in FROM it is called like a
 // function and has columns like a table. Its rowid counts rows from 1 (WITH
 // ORDINALITY).
@@ -324,5 +327,8 @@ func (m *module) column(tls *libc.TLS, p, ctx uintptr, i int32) (rc int32) {
 
 func (m *module) rowid(_ *libc.TLS, p, out uintptr) int32 {
 	*at[int64](out) = m.cursor(p).rowid
+	if rows, ok := m.cursor(p).rows.(Identified); ok {
+		*at[int64](out) = rows.RowID()
+	}
 	return lib.SQLITE_OK
 }

@@ -1,0 +1,189 @@
+package optimize
+
+import (
+	"slices"
+	"strconv"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/emit"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
+)
+
+// hashGroups has a query group by a hash table, if it can and that pays.
+func (o optimizer) hashGroups(q *tree.Query) bool {
+	if len(q.Group) == 0 || o.facts.NoHashGroups || slices.ContainsFunc(tree.Conjuncts(q.Having), ungrouped) ||
+		slices.ContainsFunc(q.Group, func(x tree.Expr) bool { return !emit.Hashable(x.Type()) }) {
+		return false
+	}
+	cells, bytes, can := len(q.Group), 0, true
+	for _, x := range q.AfterGrouping() {
+		tree.Walk(x, func(y tree.Expr) bool {
+			switch y := y.(type) {
+
+			case *tree.Aggregate:
+				name, _ := y.Fn.Hashed()
+				cells, can = cells+1, can && name != "" && !y.Distinct && len(y.Order) == 0
+				return false
+			case *tree.Var:
+				cells, bytes = cells+1, bytes+2*o.width(y)
+			}
+			return true
+		})
+	}
+	rows := o.Joined(scanned(q.From...))
+	if can = can && rows >= worthRows && cells <= builtin.HashColumnsMax && o.groupsAtMost(q, rows)*float64(cells*cellBytes+bytes) < memoryMax; can {
+		q.Hashing = tree.GroupByHash
+	}
+	return can
+}
+
+// groupsAtMost takes an expression to have as many values as its columns together.
+func (o optimizer) groupsAtMost(q *tree.Query, rows float64) float64 {
+	most := 1.0
+	for _, x := range q.Group {
+		tree.Walk(x, func(y tree.Expr) bool {
+			if v, ok := y.(*tree.Var); ok && o.described(v) != nil {
+				most *= o.values(v)
+			} else if ok {
+				most *= o.size(v.Entry)
+			}
+			return true
+		})
+	}
+	return min(most, rows)
+}
+
+// quadratic is a join by equalities for which SQLite reads all rows of its inner side for each of the outer: it makes
+// no transient index of an expression, nor for a RIGHT or FULL JOIN.
+type quadratic struct {
+	inner        *tree.Entry
+	outer        []*tree.Entry
+	on           *tree.Expr
+	keys, probes []tree.Expr // of the inner and of the outer side
+	filters      []tree.Expr // without which inner rows are of no use
+}
+
+// quadraticJoins finds those of a query.
+func quadraticJoins(q *tree.Query) (all []quadratic) {
+	add := func(kind ast.JoinType, right tree.FromItem, on *tree.Expr, left ...tree.FromItem) {
+		leaf, ok := right.(*tree.FromEntry)
+		if !ok || !gatherable(leaf.Entry) {
+			return
+		}
+		j, asked := quadratic{inner: leaf.Entry, outer: tree.Leaves(left...), on: on}, tree.Conjuncts(*on)
+		if kind == ast.JoinInner && on != &q.Where && !slices.ContainsFunc(joins(q.From...), isOuter) {
+			asked = append(asked, tree.Conjuncts(q.Where)...)
+		}
+		if j.takes(kind, asked) && !slices.ContainsFunc(conjunctsOf(q), func(x tree.Expr) bool { return !slices.Contains(asked, x) && j.indexed(x) }) {
+			all = append(all, j)
+		}
+	}
+	for _, j := range joins(q.From...) {
+		add(j.Kind, j.Right, &j.On, j.Left)
+	}
+	for i := 1; i < len(q.From); i++ {
+		add(ast.JoinInner, q.From[i], &q.Where, q.From[:i]...)
+	}
+	return all
+}
+
+// gatherable tells whether the rows of an entry can be read by themselves, and lose nothing by it: emit.FilledTo looks into a sub-query.
+func gatherable(r *tree.Entry) bool {
+	if r.Hashed() || slices.ContainsFunc(r.Columns, func(c tree.Column) bool {
+		return c.Typmod < 0 && (c.OID == types.BpcharOID || c.OID == types.BpcharArrayOID)
+	}) {
+		return false
+	}
+	if r.Function != nil {
+		return !tree.HasVars(r.Function.Calls)
+	}
+	return !r.Lateral && (r.Source() != nil || r.Plain() && !r.Relation.System && !special(r))
+}
+
+// indexed tells whether a condition may lead to inner rows through an index.
+func (j *quadratic) indexed(x tree.Expr) bool {
+	_, test := x.(*tree.NullTest)
+	for i := 0; !test && x.Operand(i) != nil; i++ {
+		if tree.Reads(*x.Operand(i), j.inner) && len(leading(varOf(*x.Operand(i)))) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// takes sorts out the conditions, and tells whether the join is such a one.
+func (j *quadratic) takes(kind ast.JoinType, conditions []tree.Expr) bool {
+	keepsAll := kind == ast.JoinRight || kind == ast.JoinFull
+	for _, x := range conditions {
+		if readsOnly(x, j.inner) && !keepsAll {
+			j.filters = append(j.filters, x)
+		} else if j.indexed(x) {
+			return false
+		}
+		for i, o := 0, equality(x); o != nil && i < 2; i++ {
+			key, probe := o.Args[i], o.Args[1-i]
+			switch {
+			case !readsOnly(key, j.inner) || !readsOnly(probe, j.outer...):
+			case !keepsAll && (varOf(key) != nil || kind == ast.JoinInner && varOf(probe) != nil):
+				return false
+			case emit.Hashable(key.Type()) && emit.Hashable(probe.Type()) && key.Type() != types.BpcharOID && !(keepsAll && guarded(key, conditions)):
+				j.keys, j.probes = append(j.keys, key), append(j.probes, probe)
+			}
+		}
+	}
+	return j.keys != nil
+}
+
+// guarded tells whether other conditions may be what keeps a key from failing.
+func guarded(key tree.Expr, conditions []tree.Expr) bool {
+	return len(conditions) > 1 && varOf(key) == nil
+}
+
+// readsOnly tells whether x reads some of the entries, and nothing else.
+func readsOnly(x tree.Expr, entries ...*tree.Entry) bool {
+	return tree.ContainsVar(x) && !tree.HasQuery(x) && !tree.Contains(x, func(y tree.Expr) bool {
+		v, ok := y.(*tree.Var)
+		return ok && !slices.Contains(entries, v.Entry)
+	})
+}
+
+// hashJoins gives the quadratic joins of a query hash tables.
+func (o optimizer) hashJoins(q *tree.Query) {
+	const loopsMin = 4 // building one costs as much as that many scans
+	for _, j := range quadraticJoins(q) {
+		cells := len(o.used[j.inner]) + 1
+		if o.Joined(j.outer) >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
+			o.hashJoin(j)
+		}
+	}
+}
+
+// hashJoin moves what the inner entry reads into a query of its own, and has the entry read the table which that makes.
+func (o optimizer) hashJoin(j quadratic) {
+	r, q := j.inner, &tree.Query{Level: &tree.Level{}}
+	moved := o.common.NewEntry(q.Level, r.Kind)
+	id := moved.ID
+	*moved = *r
+	moved.ID, moved.Owner, q.Level.Query = id, q.Level, q
+	within := func(x tree.Expr) tree.Expr {
+		if v, ok := x.(*tree.Var); ok {
+			return &tree.Var{Base: v.Base, Entry: moved, Col: v.Col}
+		}
+		return nil
+	}
+	q.From, q.Where, q.Hashing = []tree.FromItem{&tree.FromEntry{Entry: moved}}, tree.Rewrite(allOf(j.filters), within), tree.HashRows
+	for _, key := range j.keys {
+		q.Group = append(q.Group, tree.Rewrite(key, within))
+	}
+	*r = tree.Entry{Kind: tree.SubqueryEntry, ID: r.ID, Alias: r.Alias, Owner: r.Owner, Query: q, Columns: slices.Clone(r.Columns)}
+	for col, c := range r.Columns {
+		if r.Columns[col].Physical = "rowid"; slices.Contains(o.used[r], col) {
+			q.Targets = append(q.Targets, tree.Target{X: &tree.Var{Base: tree.Typed(c.OID, c.Typmod, -1), Entry: moved, Col: col}})
+			r.Columns[col].Physical = "m" + strconv.Itoa(len(q.Targets))
+		}
+	}
+	r.Columns = append(r.Columns, tree.Column{OID: types.ByteaOID, Physical: "a2", Hidden: true})
+	*j.on = tree.Both(*j.on, tree.Compare(tree.NewVar(r, len(r.Columns)-1, -1), "=", emit.HashKey(j.probes)))
+}
