@@ -23,6 +23,7 @@ import (
 
 // calls are the functions of schemas as a session runs them.
 type calls struct {
+	probing  probing
 	compiled map[functionKey]*compiled
 	system   map[string]*plpgsql.Statement // of built-in functions, by their texts
 	plain    [2]*settings.State            // the last that these had, before and after their search path

@@ -2,64 +2,110 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"time"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
-	"polyreme/pgwire"
-	"polyreme/service/plans"
+	"polyreme/pgsql/settings"
+	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn"
 )
 
-// explain makes the rows of EXPLAIN from SQLite's query plan.
-func (s *Session) explain(ctx context.Context, p *portal, r *pgwire.Reply) error {
+// explain makes the rows of EXPLAIN.
+func (s *Session) explain(ctx context.Context, p *portal) error {
 	if err := s.client.SettleBefore(ctx, &p.Portal); err != nil {
 		return err
 	}
-	e := p.Plan.Explain
-	var steps []explain.Row
-	if e.SQL != "" {
-		inner := *p.Plan
-		// SQLite would not plan the same text again when statistics have changed.
-		inner.Statement = &plan.Statement{Kind: plan.Read, SQL: fmt.Sprint(e.SQL, " --", s.db.Store.AppliedIndex())}
-		query := &portal{Portal: txn.Portal{Plan: &inner, Params: p.Params}}
-		if err := s.client.Read(ctx, &query.Portal); err != nil {
-			return err
-		}
-		defer query.Close()
-		for {
-			more, err := query.Rows.Next()
-			if err != nil {
-				return err
-			}
-			if !more {
-				break
-			}
-			steps = append(steps, explain.Row{
-				ID: query.Rows.Column(0).Int64(), Parent: query.Rows.Column(1).Int64(),
-				Detail: string(query.Rows.Column(3).Bytes),
-			})
-		}
-		query.Close()
-	}
-	report := explain.Report{Plan: e.Tree(steps)}
-	if e.Verbose {
-		report.More = e.Details(s.client.Way(plans.New(e.Statement, p.Plan.Raw, p.Plan.Text, p.Plan.Catalog)))
-	}
-	if e.Analyze {
-		report.Run = new(e.Shown)
-		if err := measure(ctx, s, p, report.Run); err != nil {
+	if s.client.Settings().ReadConsistency == settings.Linearizable {
+		if _, err := s.db.Current(ctx); err != nil {
 			return err
 		}
 	}
-	p.Rows = textRows(1, report.Lines(e.Format)...)
+	report, began := explain.Report{Options: p.Plan.Explain.Options, Run: &explain.Run{}}, time.Now()
+	inner, err := explained(ctx, s, p)
+	if err != nil {
+		return err
+	}
+	e, err := explanation(ctx, s, inner, report.Analyze)
+	if err != nil {
+		return err
+	}
+	steps, err := stepsOf(ctx, s, e)
+	if err != nil {
+		return err
+	}
+	if report.Plan, report.Run.Planning = e.Tree(steps, inner.Plan.Text), time.Since(began); report.Verbose {
+		report.More = e.Details(s.client.Way(inner.Plan))
+	}
+	if report.Analyze {
+		inner.Text = e.Statement.SQL
+		if err := measure(ctx, s, inner, report.Run); err != nil {
+			return err
+		}
+		report.Run.Measure(report.Plan)
+	}
+	p.Rows = textRows(1, report.Lines()...)
 	return nil
 }
 
-// measure runs the statement of an EXPLAIN as a function would, and drops its rows.
+// explained returns the portal of the statement in an EXPLAIN.
+func explained(ctx context.Context, s *Session, p *portal) (*portal, error) {
+	st := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}
+	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
+	if t, ok := st.Raw.Stmt.(*ast.ExecuteStmt); ok {
+		inner, err := executed(ctx, s, p, t)
+		if err == nil && (inner == nil || inner.Plan.Kind > plan.Schema) {
+			err = plan.ErrNoExplanation()
+		}
+		return inner, err
+	}
+	inner, _, err := (&functionHost{s, ctx}).start(ctx, st, p.Params)
+	return inner, err
+}
+
+// explanation plans a statement as it would run now.
+func explanation(ctx context.Context, s *Session, p *portal, probed bool) (*plan.ExplainPlan, error) {
+	if p.Plan.Kind == plan.Schema {
+		return &plan.ExplainPlan{Statement: p.Plan.Statement}, nil
+	}
+	facts, err := txn.FactsOf(ctx, s.client, &p.Portal)
+	if err != nil {
+		return nil, err
+	}
+	around := *p.Plan
+	around.Raw.Stmt, facts.Probed = &ast.ExplainStmt{Query: p.Plan.Raw.Stmt}, probed
+	st, err := txn.PlanFor(ctx, s.client, &around, facts)
+	if err != nil {
+		return nil, err
+	}
+	return st.Explain, nil
+}
+
+// stepsOf asks SQLite for its plan.
+func stepsOf(ctx context.Context, s *Session, e *plan.ExplainPlan) (steps []explain.Row, err error) {
+	if e.SQL == "" {
+		return nil, nil
+	}
+	err = txn.Inspect(ctx, s.client, func(conn *sqlite.Conn) error {
+		stmt, err := conn.Prepare(e.SQL)
+		if err != nil {
+			return err
+		}
+		defer stmt.Close() // it would not be planned again when statistics have changed
+		for more := true; more; {
+			if more, err = stmt.Step(); more {
+				steps = append(steps, explain.Row{ID: stmt.ColumnInt64(0), Parent: stmt.ColumnInt64(1), Detail: string(stmt.ColumnBytes(3))})
+			}
+		}
+		return err
+	})
+	return steps, err
+}
+
+// measure runs a statement as a function would, and drops its rows.
 func measure(ctx context.Context, s *Session, p *portal, run *explain.Run) error {
 	host, leave, err := enterFunction(ctx, s, true)
 	if err != nil {
@@ -67,11 +113,22 @@ func measure(ctx context.Context, s *Session, p *portal, run *explain.Run) error
 	}
 	defer leave()
 	needTransaction(s.client)
-	st, began := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}, time.Now()
-	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
-	result, err := host.Run(ctx, st, p.Params, plpgsql.NoRows)
+	defer func(outer probing) { s.calls.probing = outer }(s.calls.probing)
+	s.calls.probing = probing{run, time.Now()}
+	result, err := host.runPortal(ctx, p, nil, plpgsql.NoRows)
 	if err == nil {
-		run.Rows, run.Milliseconds = result.Count, float64(time.Since(began).Microseconds())/1000
+		run.Rows, run.Took = result.Count, time.Since(s.calls.probing.began)
 	}
 	return err
+}
+
+// probing is about the statement that runs under EXPLAIN ANALYZE.
+type probing struct {
+	run   *explain.Run
+	began time.Time
+}
+
+// Probe implements builtin.Prober.
+func (f *functions) Probe(entry int, event builtin.Event, hit, read int64) {
+	f.calls.probing.run.Note(time.Since(f.calls.probing.began), entry, event, hit, read)
 }

@@ -122,6 +122,10 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 	if err != nil {
 		return nil, err
 	}
+	return h.runPortal(ctx, p, fields, rowsMax)
+}
+
+func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (*plpgsql.Result, error) {
 	defer p.Close()
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
@@ -133,7 +137,7 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 			return nil, err
 		}
 		result.Count = changed.Changed
-		if _, query := st.Raw.Stmt.(*ast.SelectStmt); query { // its WITH clause changes rows
+		if _, query := p.Plan.Raw.Stmt.(*ast.SelectStmt); query { // its WITH clause changes rows
 			result.Changes, result.Count = false, 0
 		}
 		if p.Plan.Result == nil {
@@ -146,7 +150,7 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 		h.calls.reply.TakeBack() // the tag
 		return result, nil
 	}
-	if _, ok := st.Raw.Stmt.(*ast.CallStmt); ok {
+	if _, ok := p.Plan.Raw.Stmt.(*ast.CallStmt); ok {
 		result.Outs = p.Plan.Calls[len(p.Plan.Calls)-1].Outs
 	}
 	return result, h.collect(ctx, p, result, rowsMax)

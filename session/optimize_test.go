@@ -49,11 +49,38 @@ func TestAdviceKeepsRows(t *testing.T) {
 			if got, want := sortedRows(t, n, sql), sortedRows(t, n, "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "+sql); !slices.Equal(got, want) {
 				t.Errorf("%s\n got %.300s\nwant %.300s", sql, fmt.Sprint(got), fmt.Sprint(want))
 			}
-			if strings.Contains(n.Query("EXPLAIN "+sql), "Hash") {
+			if strings.Contains(n.Query("EXPLAIN ANALYZE "+sql), "Hash") {
 				hashed++
 			}
 		}
-		t.Log(hashed, "with hash tables")
+		if hashed < 50 {
+			t.Errorf("only %d have hash tables", hashed)
+		}
+	})
+}
+
+func TestAdvice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		for _, c := range [][2]string{
+			{"SELECT * FROM sale WHERE state = 'sent' ORDER BY at DESC LIMIT 3", "of_time"},
+			{"SELECT * FROM sale WHERE state = 'open' ORDER BY at DESC LIMIT 3", "of_state"},
+			{"SELECT * FROM sale WHERE state = 'open' AND buyer = 3", "of_state"},
+			{"SELECT * FROM sale WHERE state = 'sent' AND buyer = 3", "of_buyer"},
+			{"SELECT total, count(*) FROM sale GROUP BY 1", "HashAggregate"},
+			{"SELECT * FROM (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v WHERE buyer = 3", "Index Cond"},
+			{"SELECT max(at) FROM sale WHERE total > 1", "of_time"},
+			{"SELECT * FROM generate_series(1, 9) a FULL JOIN generate_series(1, 9) b ON a = b", "Hash Full Join"},
+			{"SELECT * FROM sale WHERE id > 100 AND id <= 400", "rows=300 "},
+			{"(ANALYZE, TIMING off) SELECT count(*) FROM buyer b WHERE 41 = (SELECT count(*) FROM sale WHERE buyer = b.id) AND id < 8", "rows=1 loops=3)"},
+			{"ANALYZE SELECT count(*) FROM buyer WHERE land = '1'", "Rows Removed by Filter: 27"},
+		} {
+			wantPlan(t, n, c[0], c[1])
+		}
+		// The way shows in the order of the rows: by time, or by buyer.
+		conn := n.Connect()
+		sqltest.Expect(t, conn, "PREPARE p AS SELECT id FROM sale WHERE buyer >= $1 AND at >= $2 LIMIT 1; EXECUTE p(0, '2025-11-08')", "1493")
+		sqltest.Expect(t, conn, "EXECUTE p(35, '2025-01-03')", "42")
 	})
 }
 

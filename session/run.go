@@ -37,7 +37,7 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 	case plan.Copy:
 		return true, s.copy(ctx, p, last, r)
 	case plan.Explain:
-		return false, s.explain(ctx, p, r)
+		return false, s.explain(ctx, p)
 	}
 	return s.utility(ctx, p, last, r)
 }

@@ -48,23 +48,30 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 
 // executeSQL runs EXECUTE: the portal becomes one of the prepared statement.
 func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt, last bool, r *pgwire.Reply) (bool, error) {
-	st, err := s.statement(t.Name)
-	if err != nil || st.plan == nil {
-		return true, err
-	}
-	inner := &portal{Portal: txn.Portal{Plan: st.plan, Fixed: true}, statement: st, formats: p.formats, plain: p.plain, started: true}
-	if cat, err := s.client.Catalog(ctx); err != nil {
-		return true, err
-	} else if err := s.revalidate(ctx, inner, cat); err != nil {
-		return true, err
-	}
-	if inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan); err != nil {
+	inner, err := executed(ctx, s, p, t)
+	if err != nil || inner == nil {
 		return true, err
 	}
 	done, err := s.run(ctx, inner, 0, last, r)
 	inner.keepPlan()
 	p.Rows = inner.Rows
 	return done, err
+}
+
+// executed binds the statement that the EXECUTE in p names. An empty one has no portal.
+func executed(ctx context.Context, s *Session, p *portal, t *ast.ExecuteStmt) (*portal, error) {
+	st, err := s.statement(t.Name)
+	if err != nil || st.plan == nil {
+		return nil, err
+	}
+	inner := &portal{Portal: txn.Portal{Plan: st.plan, Fixed: true}, statement: st, formats: p.formats, plain: p.plain, started: true}
+	if cat, err := s.client.Catalog(ctx); err != nil {
+		return nil, err
+	} else if err := s.revalidate(ctx, inner, cat); err != nil {
+		return nil, err
+	}
+	inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan)
+	return inner, err
 }
 
 // arguments evaluates the expressions of EXECUTE as the parameter types.

@@ -39,6 +39,20 @@ func (s *Store) Reader(ctx context.Context) (*Reader, error) {
 	return r, nil
 }
 
+// Read gives look a Reader's connection, which the end of ctx interrupts.
+func (s *Store) Read(ctx context.Context, look func(*sqlite.Conn) error) error {
+	r, err := s.Reader(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.Release()
+	var w sqlite.Watcher
+	defer w.Forget()
+	w.Begin(ctx, r.Conn)
+	defer w.End()
+	return r.Err(look(r.Conn))
+}
+
 // Lease leases a connection without pinning a state: each statement on it sees
 // the newest state as it begins. Index and Schema are not set. A caller that
 // depends on the schema compares Store.SchemaVersion before the first step of

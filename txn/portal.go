@@ -18,6 +18,8 @@ type Portal struct {
 	Rows   Rows // nil when there are none (left)
 	// Fixed tells that the client knows the columns: another plan must have the same.
 	Fixed bool
+	// Text, unless it is "", is what runs for the plan's query where the log does not repeat that.
+	Text string
 
 	// Copied are the rows of a COPY FROM that goes row by row.
 	Copied [][]types.Value
@@ -41,6 +43,9 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	}
 	if p.called && !sameCalls(p.Plan, next) {
 		return errSchemaConflict()
+	}
+	if next.Statement != p.Plan.Statement {
+		p.Text = ""
 	}
 	p.Plan = next
 	if p.whole && next.Rowwise != nil {

@@ -80,6 +80,8 @@ func registerPlanner(r *registry) {
 	r.support("pg_sample", false, sampled)
 	r.support("row_value", false, rowValue)
 	r.support("row_field", true, rowField)
+	registerHashTables(r)
+	registerProbes(r)
 }
 
 // firstXact is PostgreSQL's FirstNormalTransactionId: smaller numbers mean something else.

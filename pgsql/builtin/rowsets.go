@@ -12,7 +12,7 @@ const RowSetColumnsMax = 200
 // rows of a sub-query, and row_set gives them back in FROM as m1, m2, ….
 func registerRowSets(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "row_list", make: func() Aggregate { return &rowList{} }})
-	registerHashTables(r)
+
 	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(_ *Env, a []types.Value) (Rows, error) {
 		if len(a) == 0 {
 			return &rowSet{}, nil

@@ -2,6 +2,7 @@ package deparse
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -20,6 +21,44 @@ import (
 // source is the text that x was analyzed from, "" where its positions are of another. bad is
 // the expression that cannot be written, if there is one.
 func Expr(x tree.Expr, source string) (text string, bad tree.Expr) {
+	return (&deparser{source: source}).whole(x)
+}
+
+// InPlan prints an expression for EXPLAIN.
+func InPlan(x tree.Expr, source string, qualifies func(*tree.Entry) bool) string {
+	text, _ := (&deparser{source: source, qualifies: qualifies}).whole(x)
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	for i := range lines {
+		lines[i] = strings.TrimSpace(lines[i])
+	}
+	return cmp.Or(strings.Join(lines, " "), "(…)")
+}
+
+// planned prints what is otherwise in a plan.
+func planned(p *deparser, x tree.Expr) bool {
+	switch x := x.(type) {
+	case *tree.Param:
+		p.s("$", strconv.Itoa(x.Num))
+	case *tree.SubLink:
+		p.s("(SubPlan)")
+	case *tree.Aggregate:
+		if p.s(x.Fn.Name, "("); x.Star {
+			p.s("*")
+		}
+		p.list(x.Args, true)
+		p.s(")")
+	case *tree.Var:
+		if x.Entry.Alias != "" && p.qualifies(x.Entry) {
+			p.s(catalog.QuoteIdent(x.Entry.Alias), ".")
+		}
+		p.s(catalog.QuoteIdent(cmp.Or(x.Entry.Columns[x.Col].Name, "?column?")))
+	default:
+		return false
+	}
+	return true
+}
+
+func (p *deparser) whole(x tree.Expr) (text string, bad tree.Expr) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -29,7 +68,6 @@ func Expr(x tree.Expr, source string) (text string, bad tree.Expr) {
 			panic(r)
 		}
 	}()
-	p := &deparser{source: source}
 	p.expr(x, false)
 	return string(p.buf), nil
 }
@@ -43,6 +81,8 @@ type deparser struct {
 	indent int
 	pretty bool     // only the parentheses that pg_get_expr(…, true) keeps
 	query  *Printer // nil within the definition of a table
+	// qualifies is set within a plan, and tells whose columns are written with their table's name.
+	qualifies func(*tree.Entry) bool
 }
 
 // open and close write the parentheses that pretty leaves out.
@@ -85,6 +125,9 @@ func (p *deparser) s(parts ...string) {
 
 // expr writes x. Implicit casts are shown where show is set.
 func (p *deparser) expr(x tree.Expr, show bool) {
+	if p.qualifies != nil && planned(p, x) {
+		return
+	}
 	if table, column := p.joinColumn(x); column != "" {
 		p.s(table, catalog.QuoteIdent(column))
 		return

@@ -152,12 +152,17 @@ func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
 		extra()
 	}
 	e.fromClause(q)
-	if q.Where != nil {
+	probed := e.common.Probed && len(q.From) > 0
+	if probed {
+		probedWhere(e, q)
+	} else if q.Where != nil {
 		e.s(" WHERE ")
 		e.conjunction(q.Where)
 	}
 	e.lockedRows(q)
-	e.groupBy(q)
+	if e.groupBy(q); probed && len(q.Group) > 0 {
+		probedHaving(e, q)
+	}
 }
 
 func (e *emitter) fromClause(q *tree.Query) {

@@ -1,14 +1,16 @@
-// Package explain shows SQLite's plans (https://sqlite.org/eqp.html) in the words and formats of PostgreSQL's EXPLAIN.
+// Package explain shows SQLite's plans (https://sqlite.org/eqp.html) in the words and formats of PostgreSQL's EXPLAIN, with the
+// estimates of pgsql/optimize.
 package explain
 
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/distribution"
+	"polyreme/pgsql/optimize"
 	"polyreme/pgsql/tree"
 )
 
@@ -20,147 +22,189 @@ type Row struct {
 
 // Node is a step of a plan.
 type Node struct {
-	Type, Index, Relation, Alias string
-	Details                      Fields
-	Plans                        []*Node
+	Type, Join, Index, Relation, Alias string
+	Details                            Fields
+	Plans                              []*Node
+
+	startup, cost, rows float64 // estimates for each loop
+	width               int
+	blocks              bool // it gives nothing before it has all
+	limit               float64
+
+	entry  *tree.Entry // whose probes count its rows
+	groups *tree.Query // of which it makes these
+	actual actual
 }
 
-// Names are the user's for what SQLite calls tables, indexes and entries.
-type Names map[string]named
-
-type named struct {
-	name  string
-	table *catalog.Relation
+// Above puts a node that passes rows on over another.
+func Above(kind string, n *Node) *Node {
+	return &Node{Type: kind, Plans: []*Node{n}, startup: n.startup, cost: n.cost, rows: n.rows, width: n.width}
 }
 
-// NamesOf collects those of a statement.
-func NamesOf(relations []*catalog.Relation, entries []*tree.Entry) Names {
-	n := Names{}
-	for _, r := range relations {
-		n[r.Physical] = named{r.Name, r}
-		for _, i := range r.Indexes {
-			n[catalog.IndexPhysical(i.OID)] = named{i.Name, r}
-		}
-	}
-	for _, r := range entries {
-		n["r"+strconv.Itoa(r.ID)] = named{r.Alias, r.Relation}
-	}
-	return n
-}
-
-// Tree makes the plan of rows.
-func (n Names) Tree(rows []Row) *Node {
-	b := builder{n, map[int64][]Row{}}
-	for _, r := range rows {
-		b.below[r.Parent] = append(b.below[r.Parent], r)
-	}
-	return b.query(0)
-}
-
-type builder struct {
-	names Names
-	below map[int64][]Row
-}
-
-// query puts together what SQLite lists side by side: loops from the outermost, subqueries and sorts.
-func (b builder) query(id int64) (top *Node) {
-	var beside []*Node
-	for _, r := range b.below[id] {
-		switch verb, rest, _ := strings.Cut(r.Detail, " "); verb {
-		case "SCAN", "SEARCH":
-			top = loop(top, b.scan(rest), rest)
-		case "MULTI-INDEX":
-			top = loop(top, b.arms("BitmapOr", r), rest)
-		case "COMPOUND", "MERGE":
-			top = loop(top, b.arms("Append", r), rest)
-		case "USE":
-			top = &Node{Type: "Sort", Details: Fields{{"For", strings.TrimPrefix(rest, "TEMP B-TREE FOR ")}}, Plans: []*Node{orResult(top)}}
-		case "BLOOM", "CREATE", "REUSE", "USING": // refinements of the steps around
-		default:
-			kind := map[string]string{"CORRELATED": "SubPlan", "SCALAR": "InitPlan", "LIST": "InitPlan", "MATERIALIZE": "Materialize", "RECURSIVE": "Recursive Union"}[verb]
-			beside = append(beside, &Node{Type: cmp.Or(kind, "Subquery"), Alias: b.names[rest].name, Plans: []*Node{b.query(r.ID)}})
-		}
-	}
-	top = orResult(top)
-	top.Plans = append(top.Plans, beside...)
+// gathering is Above for a node that takes all rows first, each for a cost.
+func gathering(kind string, n *Node, each float64) *Node {
+	top := Above(kind, n)
+	top.cost += n.rows * each
+	top.startup, top.blocks = top.cost, true
 	return top
 }
 
-func orResult(n *Node) *Node { return cmp.Or(n, &Node{Type: "Result"}) }
-
-func loop(outer, inner *Node, detail string) *Node {
-	if outer == nil {
-		return inner
-	}
-	join := &Node{Type: "Nested Loop", Plans: []*Node{outer, inner}}
-	if strings.HasSuffix(detail, "LEFT-JOIN") {
-		join.Details = Fields{{"Join Type", "Left"}}
-	} else if strings.Contains(detail, " EXISTS") {
-		join.Details = Fields{{"Join Type", "Semi"}}
-	}
-	return join
+// Statement is what is explained.
+type Statement struct {
+	Common    *tree.Common
+	Relations []*catalog.Relation
+	Facts     *distribution.Facts
+	Show      func(string) string // an expression as the catalog would keep it
+	Text      string              // that it was analyzed from; "" leaves expressions, and so constants, out of the plan
 }
 
-func (b builder) arms(kind string, of Row) *Node {
-	n := &Node{Type: kind}
-	for _, r := range b.below[of.ID] {
+// Tree makes the plan of rows.
+func (s Statement) Tree(rows []Row) *Node {
+	b := &builder{
+		Statement: s, Estimator: optimize.NewEstimator(s.Common.Top, s.Facts),
+		below: map[int64][]Row{}, entries: map[string]*tree.Entry{}, grouped: map[*tree.Level]bool{},
+	}
+	for _, r := range s.Relations {
+		b.entries[r.Physical] = &tree.Entry{Relation: r, Alias: r.Name}
+	}
+	for _, r := range s.Common.Entries {
+		if b.entries["r"+strconv.Itoa(r.ID)] = r; r.CTE != nil {
+			b.entries["w"+strconv.Itoa(r.CTE.ID)] = r
+		}
+	}
+	for _, r := range rows {
+		b.below[r.Parent] = append(b.below[r.Parent], r)
+	}
+	return b.query(0, s.Common.Top, true)
+}
+
+type builder struct {
+	Statement
+	*optimize.Estimator
+	below   map[int64][]Row
+	entries map[string]*tree.Entry // by SQLite's names
+	grouped map[*tree.Level]bool   // that have their Aggregate
+}
+
+// block puts together what SQLite lists side by side: sub-queries of FROM, loops from the outermost, other sub-queries and sorts.
+type block struct {
+	*builder
+	q       *tree.Query // nil until a table tells
+	rest    []Row
+	top     *Node
+	scanned []*tree.Entry
+	sources []Row // that no loop has read yet
+	beside  []*Node
+}
+
+// query makes the plan of the rows below one. whole is false where SQLite has made several queries of q, and this is an inner one.
+func (b *builder) query(id int64, q *tree.Query, whole bool) *Node {
+	k := &block{builder: b, q: q, rest: b.below[id]}
+	for len(k.rest) > 0 {
+		r := k.rest[0]
+		k.rest = k.rest[1:]
+		k.take(r)
+	}
+	for _, r := range k.sources {
+		k.beside = append(k.beside, Above("Materialize", b.query(r.ID, nil, true)))
+	}
+	if k.aggregate(); whole && k.q != nil && k.q.Limit != nil {
+		k.top = Above("Limit", k.top)
+		k.top.limit = b.Limit(k.q)
+		share := min(k.top.limit/k.top.rows, 1)
+		k.top.rows, k.top.cost = k.top.rows*share, k.top.startup+(k.top.cost-k.top.startup)*share
+	}
+	k.top.Plans = append(k.top.Plans, k.beside...)
+	return k.top
+}
+
+func (k *block) take(r Row) {
+	switch verb, rest, _ := strings.Cut(r.Detail, " "); verb {
+	case "SCAN", "SEARCH":
+		k.loop(k.scan(rest), rest)
+	case "MULTI-INDEX":
+		k.loop(k.bitmap(r), rest)
+	case "COMPOUND", "MERGE":
+		k.loop(k.arms(r), rest)
+	case "MATERIALIZE", "CO-ROUTINE":
+		k.sources = append(k.sources, r)
+	case "USE":
+		k.sort(rest)
+	case "SETUP":
+		k.top = Above("Recursive Union", k.query(r.ID, nil, true))
+	case "RECURSIVE":
+		k.beside = append(k.beside, k.query(r.ID, nil, true))
+	case "RIGHT-JOIN":
+		k.top.Join = map[string]string{"Left": "Full", "Inner": "Right"}[k.top.Join]
+	case "CORRELATED", "SCALAR", "LIST":
+		if n := k.query(r.ID, nil, true); n.Type != "Result" || n.Plans != nil { // else it only computes
+			k.beside = append(k.beside, Above(map[bool]string{true: "SubPlan", false: "InitPlan"}[verb == "CORRELATED"], n))
+		}
+	}
+}
+
+func (k *block) loop(inner *Node, detail string) {
+	if k.top == nil {
+		k.top = inner
+		return
+	}
+	n := Above("Nested Loop", k.top)
+	n.Join, n.Plans, n.width = "Inner", append(n.Plans, inner), n.width+inner.width
+	n.startup, n.cost, n.rows = n.startup+inner.startup, n.cost+inner.startup+n.rows*(inner.cost-inner.startup), n.rows*inner.rows
+	if inner.Type == "Hash" {
+		n.Type = "Hash Join"
+	}
+	if strings.HasSuffix(detail, "LEFT-JOIN") {
+		n.Join = "Left"
+	} else if strings.Contains(detail, " EXISTS") {
+		n.Join, n.rows = "Semi", min(n.rows, k.top.rows)
+	}
+	k.top = n
+}
+
+func (k *block) sort(purpose string) {
+	var keys []string
+	switch q := cmp.Or(k.q, &tree.Query{}); {
+	case k.top == nil || strings.HasSuffix(purpose, ")"): // within an aggregate
+		return
+	case strings.HasSuffix(purpose, "DISTINCT"):
+		k.aggregate()
+		k.top = Above("Unique", k.top)
+		k.top.rows = k.Rows(q)
+		return
+	case strings.HasSuffix(purpose, "GROUP BY"):
+		keys = k.texts(q.Group, nil)
+	default:
+		k.aggregate()
+		for i := 0; i < len(q.Order) && !q.HasWindow && k.Text != ""; i++ {
+			keys = append(keys, k.text(q.Order[i].X, nil)+map[bool]string{true: " DESC"}[q.Order[i].Desc])
+		}
+	}
+	k.top = gathering("Sort", k.top, optimize.SortCost)
+	k.top.Details = Fields{{"Sort Key", keys}}
+}
+
+// aggregate ends the loops of a query. SQLite does not list that it groups.
+func (k *block) aggregate() {
+	if k.top = cmp.Or(k.top, &Node{Type: "Result", rows: 1}); k.q == nil || !k.q.Grouping || k.q.Hashing != tree.NoHashing || k.grouped[k.q.Level] || k.q.From == nil {
+		return
+	}
+	k.top, k.grouped[k.q.Level] = gathering("Aggregate", k.top, 1), true
+	if k.top.rows, k.top.groups = k.Groups(k.q), k.q; len(k.q.Group) > 0 {
+		k.top.Type, k.top.Details = "GroupAggregate", Fields{{"Group Key", k.texts(k.q.Group, nil)}}
+	}
+}
+
+var setCommand = regexp.MustCompile(`EXCEPT|INTERSECT`)
+
+func (k *block) arms(of Row) *Node {
+	n := &Node{Type: "Append"}
+	for _, r := range k.below[of.ID] {
 		if command := setCommand.FindString(of.Detail + r.Detail); command != "" {
 			n.Type, n.Details = "SetOp", Fields{{"Command", command}}
 		}
-		n.Plans = append(n.Plans, b.query(r.ID))
+		arm := k.query(r.ID, nil, true)
+		n.Plans, n.rows, n.cost, n.width = append(n.Plans, arm), n.rows+arm.rows, n.cost+arm.cost, arm.width
 	}
 	return n
-}
-
-var (
-	setCommand = regexp.MustCompile(`EXCEPT|INTERSECT`)
-	access     = regexp.MustCompile(`USING ([A-Z ]*[A-Z]) ?(\w*) ?(\(.*\))?`)
-	word       = regexp.MustCompile(`\w+|[<>=]+`)
-)
-
-func (b builder) scan(detail string) *Node {
-	physical, _, _ := strings.Cut(detail, " ")
-	of := b.names[physical]
-	n := &Node{Type: "Subquery Scan", Alias: of.name}
-	switch {
-	case physical == "CONSTANT":
-		n.Type = "Result"
-	case strings.Contains(detail, "VIRTUAL TABLE"):
-		n.Type = "Function Scan"
-	case strings.Contains(detail, "VALUES"), strings.Contains(detail, "CONSTANT ROWS"):
-		n.Type = "Values Scan"
-	case of.table != nil && of.table.Key == nil:
-		n.Type, n.Relation = "Seq Scan", of.table.Name
-	}
-	m := access.FindStringSubmatch(detail)
-	if m == nil {
-		return n
-	}
-	switch n.Type, n.Index = "Index Scan", cmp.Or(b.names[m[2]].name, m[2]); {
-	case strings.HasPrefix(m[1], "AUTOMATIC"):
-		n.Type = "Transient Index Scan"
-	case m[1] == "COVERING INDEX":
-		n.Type = "Index Only Scan"
-	case m[2] == "" && of.table != nil && of.table.RowIDPrimaryKey() != nil:
-		n.Index = of.table.PrimaryKey().Name
-	}
-	if m[3] != "" {
-		n.Details = Fields{{"Index Cond", word.ReplaceAllStringFunc(m[3], of.spell)}}
-	}
-	return n
-}
-
-// spell gives a word of a condition as the user would write it.
-func (of named) spell(word string) string {
-	if strings.ContainsAny(word, "<>=") {
-		return " " + word + " "
-	}
-	table := cmp.Or(of.table, &catalog.Relation{})
-	if word == "rowid" {
-		word = cmp.Or(table.RowID, word)
-	}
-	if at := slices.IndexFunc(table.Columns, func(c *catalog.Column) bool { return c.Physical == word }); at >= 0 {
-		return table.Columns[at].Name
-	}
-	return word
 }

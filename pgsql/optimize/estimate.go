@@ -92,7 +92,7 @@ func conjunctsOf(q *tree.Query) (all []tree.Expr) {
 // scanned are the entries that SQLite has loops for.
 func scanned(items ...tree.FromItem) (all []*tree.Entry) {
 	for _, r := range tree.Leaves(items...) {
-		if merged(r) {
+		if r.Merged() {
 			all = append(all, scanned(r.Query.From...)...)
 		} else {
 			all = append(all, r)
@@ -225,6 +225,29 @@ func (e *Estimator) ready(before []*tree.Entry, r *tree.Entry) (ready []*conditi
 	return ready
 }
 
+// Conditions is what ready returns, as expressions.
+func (e *Estimator) Conditions(before []*tree.Entry, r *tree.Entry) (all []tree.Expr) {
+	for _, c := range e.ready(before, r) {
+		all = append(all, c.parts...)
+	}
+	return all
+}
+
+// Compared returns the columns for which an index may serve a condition.
+func Compared(x tree.Expr) (all []*tree.Var) {
+	switch x := x.(type) {
+	case *tree.Op:
+		if tree.Mirrored[x.Op.Name] != "" {
+			all = append(all, varOf(x.Args[0]), varOf(x.Args[1]))
+		}
+	case *tree.ArrayOp:
+		all = append(all, varOf(x.Left))
+	case *tree.NullTest:
+		all = append(all, varOf(x.X))
+	}
+	return slices.DeleteFunc(all, func(v *tree.Var) bool { return v == nil })
+}
+
 // Matches is how many rows of an entry there are for each row of some before it.
 func (e *Estimator) Matches(before []*tree.Entry, r *tree.Entry) float64 {
 	rows, ready := e.size(r), e.ready(before, r)
@@ -301,9 +324,12 @@ func (e *Estimator) Rows(q *tree.Query) (rows float64) {
 	if q.Having != nil {
 		rows *= e.share(q.Having)
 	}
-	e.rows[q] = max(min(rows, count(q.Limit, e.facts, rowsMax)), 1)
+	e.rows[q] = max(min(rows, e.Limit(q)), 1)
 	return e.rows[q]
 }
+
+// Limit is how many rows a query gives at most.
+func (e *Estimator) Limit(q *tree.Query) float64 { return count(q.Limit, e.facts, rowsMax) }
 
 // count is the value of LIMIT or OFFSET.
 func count(x tree.Expr, f *distribution.Facts, without float64) float64 {

@@ -14,7 +14,7 @@ const (
 	nearCost    = 2   // a row by its id: near the last one, or in a table that the processor's cache holds
 	farCost     = 10  // anywhere in a large table
 	descentCost = 4   // finding a key in an index
-	sortCost    = 5   // for each row, also of a transient index
+	SortCost    = 5   // for each row, also of a transient index
 	cachedRows  = 30_000
 )
 
@@ -96,9 +96,20 @@ func (e *Estimator) best(before []*tree.Entry, r *tree.Entry, loops float64) pat
 		}
 	}
 	if !joined && slices.ContainsFunc(ready, func(c *condition) bool { return len(c.reads) > 1 && equality(c.parts[0]) != nil }) {
-		paths = append(paths, path{once: rows + sortCost*e.Matches(nil, r), each: descentCost + e.Matches(before, r)})
+		paths = append(paths, path{once: rows + SortCost*e.Matches(nil, r), each: descentCost + e.Matches(before, r)})
 	}
 	return slices.MinFunc(paths, func(a, b path) int { return cmp.Compare(a.cost(loops), b.cost(loops)) })
+}
+
+// Cost is that of reading an entry after some others, by a search or as a whole: for the statement, and for each of their rows.
+func (e *Estimator) Cost(before []*tree.Entry, r *tree.Entry, searched bool) (once, each float64) {
+	if !searched {
+		return 0, e.size(r)
+	}
+	if p := e.best(before, r, e.Joined(before)); !p.sequential {
+		return p.once, p.each
+	}
+	return 0, descentCost + nearCost*e.Matches(before, r)
 }
 
 func (e *Estimator) descent(i *catalog.Index, r *tree.Entry) float64 {

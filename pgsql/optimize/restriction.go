@@ -43,14 +43,10 @@ func columnOf(v *tree.Var) column {
 // varOf returns the column that x is, or nil; of a sub-query that SQLite merges, its own.
 func varOf(x tree.Expr) *tree.Var {
 	v, _ := tree.WithoutRelabel(x).(*tree.Var)
-	if v != nil && merged(v.Entry) && v.Entry.Query.Output(v.Col) != nil {
+	if v != nil && v.Entry.Merged() && v.Entry.Query.Output(v.Col) != nil {
 		return varOf(v.Entry.Query.Output(v.Col).X)
 	}
 	return v
-}
-
-func merged(r *tree.Entry) bool {
-	return r.Query != nil && !r.Lateral && !r.Hashed() && tree.Simple(r.Query)
 }
 
 // restriction compares a column with values that are the same for all rows: it is one of some, or between two.

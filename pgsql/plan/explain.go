@@ -5,36 +5,55 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// ExplainPlan is EXPLAIN of a statement. The session runs SQL, if there is any,
+// ExplainPlan is EXPLAIN of a statement. When it is to run, the session plans it again with Options.Facts, runs SQL, if there is any,
 // and gives its rows to Tree.
 type ExplainPlan struct {
 	Statement *Statement
 	SQL       string // EXPLAIN QUERY PLAN of the statement's SQLite SQL
-	Analyze   bool   // the statement is run too
-	Verbose   bool
-	Format    string
-	Shown     explain.Run // which of its figures
-	names     explain.Names
+	Options   explain.Options
+	about     explain.Statement
+}
+
+// ErrNoExplanation is for statements that have no plan.
+func ErrNoExplanation() *pgerr.Error {
+	return pgerr.Unsupported("EXPLAIN of this statement is not supported")
 }
 
 // explain plans EXPLAIN.
 func (a planner) explain(s *ast.ExplainStmt) *Statement {
-	p := &ExplainPlan{Shown: explain.Run{Timing: true, Summary: true}}
+	p := &ExplainPlan{Options: explain.Options{Costs: true, Timing: true}}
 	for _, o := range s.Options {
-		a.explainOption(p, &o)
+		a.explainOption(&p.Options, &o)
+	}
+	if !slices.ContainsFunc(s.Options, func(o ast.DefElem) bool { return o.Name == "summary" }) {
+		p.Options.Summary = p.Options.Analyze
+	}
+	st := &Statement{
+		Kind: Explain, Tag: "EXPLAIN", Explain: p,
+		Columns: []Column{{Name: "QUERY PLAN", Type: cmp.Or(explainTypes[p.Options.Format], types.TextOID), Typmod: -1}},
+	}
+	if _, prepared := s.Query.(*ast.ExecuteStmt); prepared {
+		return st
 	}
 	p.Statement = a.statement(s.Query)
 	if p.Statement.Kind == Utility {
-		a.Fail(-1, pgerr.Unsupported("EXPLAIN of this statement is not supported"))
+		a.Fail(-1, ErrNoExplanation())
 	}
 	a.finish(p.Statement)
-	p.names = explain.NamesOf(a.Relations, a.Common.Entries)
+	if a.Options.Facts == nil {
+		return st
+	}
+	p.about = explain.Statement{Common: &a.Common, Relations: a.Relations, Facts: a.Options.Facts, Show: func(text string) string {
+		return (&catalog.Printer{Catalog: a.Catalog, Path: a.Options.SearchPath}).ExprText(text, false)
+	}}
 	switch {
 	case p.Statement.SQL != "":
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.SQL
@@ -45,13 +64,10 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	case p.Statement.Kind == Write && len(p.Statement.Ops) > 0:
 		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.Ops[0].SQL
 	}
-	return &Statement{
-		Kind: Explain, Tag: "EXPLAIN", Explain: p,
-		Columns: []Column{{Name: "QUERY PLAN", Type: cmp.Or(explainTypes[p.Format], types.TextOID), Typmod: -1}},
-	}
+	return st
 }
 
-func (a planner) explainOption(p *ExplainPlan, o *ast.DefElem) {
+func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 	on := true
 	switch v := o.Arg.(type) {
 	case ast.DefBool:
@@ -67,10 +83,14 @@ func (a planner) explainOption(p *ExplainPlan, o *ast.DefElem) {
 	case "verbose":
 		p.Verbose = on
 	case "timing":
-		p.Shown.Timing = on
+		p.Timing = on
 	case "summary":
-		p.Shown.Summary = on
-	case "costs", "buffers", "settings", "wal":
+		p.Summary = on
+	case "costs":
+		p.Costs = on
+	case "buffers":
+		p.Buffers = on
+	case "settings", "wal":
 		if on {
 			a.Notices = append(a.Notices, &pgerr.Error{Severity: "NOTICE", Code: pgerr.FeatureNotSupported, Message: "EXPLAIN shows no " + o.Name})
 		}
@@ -86,14 +106,18 @@ func (a planner) explainOption(p *ExplainPlan, o *ast.DefElem) {
 
 var explainTypes = map[string]types.OID{"text": types.TextOID, "yaml": types.TextOID, "json": types.JSONOID, "xml": types.XMLOID}
 
-// Tree makes the plan that is shown.
-func (p *ExplainPlan) Tree(rows []explain.Row) *explain.Node {
-	top, st := p.names.Tree(rows), p.Statement
+// Tree makes the plan that is shown. text is explain.Statement's.
+func (p *ExplainPlan) Tree(rows []explain.Row, text string) *explain.Node {
+	about := p.about
+	about.Common, about.Text = cmp.Or(about.Common, &tree.Common{}), text
+	top, st := about.Tree(rows), p.Statement
 	if st.target == nil {
 		return top
 	}
 	verb := strings.Fields(st.Tag)[0]
-	return &explain.Node{Type: verb[:1] + strings.ToLower(verb[1:]), Relation: st.target.Name, Plans: []*explain.Node{top}}
+	top = explain.Above(verb[:1]+strings.ToLower(verb[1:]), top)
+	top.Relation = st.target.Name
+	return top
 }
 
 // Details are what VERBOSE adds: what the statement does, which way it takes, and SQLite's texts.

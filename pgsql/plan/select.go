@@ -34,7 +34,9 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	a.lockTargets(st, q)
 	st.Bounded = tree.BoundedQuery(q)
 	a.optimize(st, q)
+	a.Common.Top, a.Common.Probed = q, a.Options.Facts != nil && a.Options.Facts.Probed
 	st.SQL = emit.Query(&a.Common, q)
+	a.Common.Probed = false
 	st.KeySQL = a.keyText(q)
 	a.lockTexts(st, q)
 	if a.Effects.Has(effect.Draws | effect.Notifies) {

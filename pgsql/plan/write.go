@@ -37,6 +37,9 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	st.Keys = insertedKeys(rel, i.Given)
 	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
 	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
+	if i.Source != nil {
+		a.Common.Top = i.Source.Query
+	}
 	op := emit.Insert(&a.Common, i)
 	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.Effects.Has(effect.AsksDrawn) {
 		op.Whole = ""
@@ -66,6 +69,7 @@ func (a planner) delete(s *ast.DeleteStmt) *Statement {
 func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.ParamTypes()
 	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
+	a.Common.Top = &tree.Query{From: append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...), Where: c.Where}
 	if !a.hasSteps() {
 		a.callFirstChanged(st, c)
 	}

@@ -23,6 +23,9 @@ const (
 // Hashed tells whether the entry reads a hash table that its query makes.
 func (r *Entry) Hashed() bool { return r.Query != nil && r.Query.Hashing >= HashGroups }
 
+// Merged tells whether the entry is a sub-query that SQLite is likely to make a part of the query around it.
+func (r *Entry) Merged() bool { return r.Query != nil && !r.Lateral && !r.Hashed() && Simple(r.Query) }
+
 // Source is the query that gives the rows of an entry, nil for a table or a function.
 func (r *Entry) Source() *Query {
 	if r.CTE != nil {

@@ -8,6 +8,7 @@ type Common struct {
 	Advice
 	Leakproof bool     // the statement is: its conditions need not be kept from hidden rows
 	Entries   []*Entry // by their numbers, from 1
+	Top       *Query   // what the statement reads, or nil
 	Params    int      // $1 to $n
 	Binding   Binding  // of the part of the statement that is being written, nil where it has no parts
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for

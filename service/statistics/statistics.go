@@ -72,43 +72,36 @@ func has(r *catalog.Relation) bool {
 }
 
 func (a Analyzer) count(ctx context.Context, schema uint64, table *catalog.Relation) (c counted, err error) {
-	r, err := a.Store.Reader(ctx)
-	if err != nil {
-		return c, err
-	}
-	defer r.Release()
-	interrupted := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		r.Conn.Interrupt()
-		close(interrupted)
+	err = a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
+		c, err = countOn(conn, table)
+		return err
 	})
-	defer func() {
-		if !stop() {
-			<-interrupted
-		}
-	}()
+	if err != nil && uint64(a.Store.SchemaVersion()) != schema {
+		err = ErrAltered
+	}
+	return c, err
+}
+
+func countOn(conn *sqlite.Conn, table *catalog.Relation) (c counted, err error) {
 	c.table = table
-	if there, err := r.Conn.QueryInt64("SELECT count(*) FROM pragma_table_info('" + table.Physical + "')"); there == 0 {
+	if there, err := conn.QueryInt64("SELECT count(*) FROM pragma_table_info('" + table.Physical + "')"); there == 0 {
 		return c, err
 	}
-	c.rows, err = r.Conn.QueryInt64("SELECT count(*) FROM " + table.Physical)
+	c.rows, err = conn.QueryInt64("SELECT count(*) FROM " + table.Physical)
 	rows := max(c.rows, sqlite.RowsMin)
 	c.lines = []line{{"", []int64{rows}}}
 	for _, index := range table.Indexes {
 		if err == nil && c.rows == rows && index.Physical != "" && !index.Inverted && index.Where == "" {
 			var each []int64
-			if each, err = perValue(r.Conn, table.Physical, index.Physical, rows); each != nil {
+			if each, err = perValue(conn, table.Physical, index.Physical, rows); each != nil {
 				c.lines = append(c.lines, line{index.Physical, append([]int64{rows}, each...)})
 			}
 		}
 	}
 	if err == nil {
-		c.columns, err = describe(r.Conn, table, float64(c.rows))
+		c.columns, err = describe(conn, table, float64(c.rows))
 	}
-	if err != nil && uint64(r.Schema) != schema {
-		return c, ErrAltered
-	}
-	return c, r.Err(err)
+	return c, err
 }
 
 // perValue reads an index in its order. One over expressions keeps SQLite's guess.
