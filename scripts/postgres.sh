@@ -10,7 +10,7 @@ as_postgres() {
   fi
 }
 
-# start_postgres DIR PORT: a new server with durable settings, C locale, UTC.
+# start_postgres DIR PORT [SETTINGS]: a new server with durable settings, C locale, UTC.
 start_postgres() {
   local dir=$1 port=$2
   mkdir -p "$dir"
@@ -26,6 +26,7 @@ max_prepared_transactions = 100
 shared_buffers = 512MB
 max_wal_senders = 8
 hot_standby = on
+${3:-}
 CONF
   as_postgres "$PG_BIN/pg_ctl" -D "$dir" -w start >>"$dir.log" 2>&1
 }

@@ -26,6 +26,11 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.databaseSize(args[0])
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
 		return types.BoolValue(true), nil
+	case "pg_stat_statements_info":
+		return f.statementsInfo(), nil
+	case "pg_stat_statements_reset_oid_oid_int8":
+		f.resetStatements(args)
+		return types.TextValue(""), nil
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":

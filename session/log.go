@@ -2,14 +2,17 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"strings"
 	"time"
 
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
+	"polyreme/pgwire/pgerr"
 	"polyreme/service/plans"
 )
 
@@ -24,28 +27,70 @@ func audit(s *Session, p *plans.Plan) {
 	}
 }
 
-// logged is log_statement for a statement that begins, and at its end log_min_duration_statement.
-func logged(s *Session, p *plans.Plan) (end func()) {
-	state := s.client.Settings()
+// began is log_statement for a statement of the client. It returns the time, where ended needs that.
+func began(s *Session, of *portal) (now time.Time) {
+	state, p := s.client.Settings(), of.Plan
 	level := state.LogStatement
 	if level == "all" || level != "none" && p.Kind == plan.Schema || level == "mod" && p.Effects.Has(effect.Changes) {
 		logOf(s).Info("statement", "statement", redacted(s, p))
 	}
-	if state.LogSlowerThan < 0 {
-		return func() {}
+	if tracks(s, p) {
+		of.tracked = time.Now()
 	}
-	began := time.Now()
-	return func() {
-		if took := time.Since(began); took >= state.LogSlowerThan {
-			logOf(s).Info("duration", "took", took, "statement", redacted(s, p))
-		}
+	if state.LogSlowerThan >= 0 || state.ExplainSlowerThan >= 0 {
+		now = time.Now()
 	}
+	return now
+}
+
+// ended is log_min_duration_statement and auto_explain.
+func ended(ctx context.Context, s *Session, p *portal, began time.Time, failure *error) {
+	if *failure == nil && (p.Plan.Kind == plan.Utility || p.Plan.Kind == plan.Copy) { // others are counted with their tags
+		count(s, p, 0)
+	}
+	if began.IsZero() {
+		return
+	}
+	state, took := s.client.Settings(), time.Since(began)
+	if state.LogSlowerThan >= 0 && took >= state.LogSlowerThan {
+		logOf(s).Info("duration", "took", took, "statement", redacted(s, p.Plan))
+	}
+	if *failure == nil && p.Plan.Kind <= plan.Write && state.ExplainSlowerThan >= 0 && took >= state.ExplainSlowerThan {
+		logOf(s).Info("plan", "took", took, "statement", redacted(s, p.Plan), "plan", loggedPlan(ctx, s, p))
+	}
+}
+
+const loggedPlanLimit = time.Second
+
+// loggedPlan has no constants. Where there is none, it says why.
+func loggedPlan(ctx context.Context, s *Session, p *portal) string {
+	if !s.client.Shares() {
+		return "none in a transaction that has changed the schema"
+	}
+	ctx, done := context.WithTimeout(ctx, loggedPlanLimit)
+	defer done()
+	e, err := explanation(ctx, s, p, false)
+	if err != nil {
+		return pgerr.Code(err)
+	}
+	steps, err := stepsOf(ctx, s, e)
+	if err != nil {
+		return pgerr.Code(err)
+	}
+	format, _ := s.client.Settings().Get("auto_explain.log_format")
+	return strings.Join(explain.Report{Options: explain.Options{Format: format, Costs: true}, Plan: e.Tree(steps, "")}.Lines(), "\n")
+}
+
+// tokensOf returns the beginning of a statement.
+func tokensOf(s *Session, p *plans.Plan) (string, []parse.Token) {
+	text := p.Text[min(p.Raw.Start, len(p.Text)):min(p.Raw.End, len(p.Text), p.Raw.Start+longText)]
+	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
+	return text, tokens
 }
 
 // redacted is the beginning of a statement without its strings, which may be passwords, and without comments.
 func redacted(s *Session, p *plans.Plan) string {
-	text := p.Text[min(p.Raw.Start, len(p.Text)):min(p.Raw.End, len(p.Text), p.Raw.Start+longText)]
-	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
+	text, tokens := tokensOf(s, p)
 	var b []byte
 	for i, t := range tokens {
 		if i > 0 && tokens[i-1].End < t.Start {

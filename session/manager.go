@@ -14,6 +14,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/querystats"
 	"polyreme/session/database"
 	"polyreme/session/login"
 	"polyreme/txn"
@@ -33,6 +34,7 @@ type Manager struct {
 	config Config
 	*database.Registry
 	started time.Time
+	counted querystats.Table
 
 	mu       sync.Mutex // guards sessions
 	sessions map[*Session]struct{}
@@ -41,6 +43,7 @@ type Manager struct {
 // NewManager returns a Manager, which tells other nodes of its sessions.
 func NewManager(config Config) *Manager {
 	m := &Manager{config: config, Registry: config.Databases, started: time.Now(), sessions: map[*Session]struct{}{}}
+	m.serveCounts()
 	m.Cluster.Handle(signalMethod, m.answerSignal)
 	m.Cluster.Handle(backendsMethod, func(context.Context, []byte) ([]byte, error) { return json.Marshal(m.backendsHere()) })
 	return m

@@ -45,3 +45,17 @@ func TestConditionsThatFollow(t *testing.T) {
 		sqltest.Expect(t, n.Connect(), exists, "6")
 	})
 }
+
+func TestStatementsOfAllNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := sqltest.Start(t, 2).Nodes
+		nodes[0].Query("CREATE EXTENSION pg_stat_statements; CREATE ROLE r PASSWORD 'secret'")
+		nodes[1].Query("TABLE pg_stat_statements")
+		nodes[0].Query("SELECT pg_sleep(1)")
+		nodes[1].Query("select PG_SLEEP( 3 )")
+		const sql = "SELECT string_agg(concat_ws(' ', calls, min_exec_time, mean_exec_time, stddev_exec_time), '') FROM pg_stat_statements WHERE query ~* 'sleep|secret'"
+		sqltest.Expect(t, nodes[0].Connect(), sql, "2 1000 2000 1000")
+		nodes[1].Query("SELECT pg_stat_statements_reset()")
+		sqltest.Expect(t, nodes[0].Connect(), "SELECT count(*) FROM pg_stat_statements WHERE query ~* 'sleep'", "0")
+	})
+}

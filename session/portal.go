@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -22,6 +23,7 @@ type portal struct {
 
 	started  bool
 	finished bool
+	tracked  time.Time // since when pg_stat_statements waits for its end, or zero
 }
 
 // encoders are those of the columns in the formats of Bind.
@@ -216,7 +218,7 @@ func (s *Session) Execute(ctx context.Context, name string, rowsMax uint32, last
 }
 
 // execute runs a portal up to rowsMax rows, 0 for all.
-func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bool, r *pgwire.Reply) error {
+func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bool, r *pgwire.Reply) (err error) {
 	if p.Plan == nil {
 		r.EmptyQueryResponse()
 		return nil
@@ -229,7 +231,7 @@ func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bo
 		return nil
 	}
 	if !p.started {
-		defer logged(s, p.Plan)()
+		defer ended(ctx, s, p, began(s, p), &err)
 		p.started = true
 		for _, n := range p.Plan.Notices {
 			s.notice(n, r)

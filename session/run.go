@@ -166,7 +166,7 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 
 // complete sends the tag of a statement that returned n rows.
 func (s *Session) complete(p *portal, n int64, r *pgwire.Reply) {
-	if p.Plan.TagCount {
+	if count(s, p, n); p.Plan.TagCount {
 		r.CommandCompleteCount(p.Plan.Tag, n)
 		return
 	}

@@ -108,7 +108,7 @@ func (s *Session) cached(ctx context.Context, sql string) *plans.Plan {
 
 // runSimple runs one statement of a query string to its end. Its parameters, if
 // it has any, are the constants of the text.
-func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []types.Value, last bool, r *pgwire.Reply) error {
+func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []types.Value, last bool, r *pgwire.Reply) (err error) {
 	if len(planned.Params) > len(params) {
 		return pgerr.New(pgerr.UndefinedParameter, "there is no parameter $1")
 	}
@@ -116,7 +116,7 @@ func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []t
 	for _, n := range planned.Notices {
 		s.notice(n, r)
 	}
-	defer logged(s, planned)()
+	defer ended(ctx, s, p, began(s, p), &err)
 	ctx, cancel := s.client.Limit(ctx)
 	defer cancel()
 	done, err := s.run(ctx, p, 0, last, r)

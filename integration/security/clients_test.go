@@ -58,8 +58,9 @@ func TestTwoApplications(t *testing.T) {
 			t.Errorf("%v: %d, %v", c, code, err)
 		}
 	}
+	n.MustQuery("LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SELECT FROM pg_am WHERE amname || '' = 'rosebud'")
 	log := nodes[0].Log() + n.Log()
-	if strings.Contains(log, "swordfish") || strings.Contains(log, "rosebud") || !strings.Contains(log, "CREATE USER shop") {
+	if strings.Contains(log, "swordfish") || strings.Contains(log, "rosebud") || !strings.Contains(log, "CREATE USER shop") || !strings.Contains(log, "on pg_am") {
 		t.Errorf("the log has a password, or lacks a statement:\n%s", log)
 	}
 }

@@ -44,6 +44,7 @@ var floors = map[string]int{
 	"service/backfill":   3,
 	"sqlfsm/databases":   3,
 	"service/statistics": 3,
+	"service/querystats": 3,
 	"pgwire":             4, "txn": 4,
 	"session": 5, "session/rowwise": 5,
 	"session/largeobject": 5,

@@ -84,6 +84,16 @@ func (f *Function) Declare() {
 	f.BySession, f.Effects = true, effect.Calls
 }
 
+// SpreadRow makes a function of the program that returns a row a table of that row, for FROM.
+func (f *Function) SpreadRow() {
+	fields := "1 AS rowid"
+	f.Columns = numbered("c", f.outs())
+	for i, name := range f.Columns {
+		fields += ", row_field(v, " + strconv.Itoa(i) + ") AS " + name
+	}
+	f.SQL = "(SELECT " + fields + " FROM (SELECT " + f.SQL + " AS v))"
+}
+
 // outs counts the output columns that the signature names.
 func (f *Function) outs() (n int) {
 	for i := range f.ArgModes {

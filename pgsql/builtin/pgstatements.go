@@ -1,16 +1,24 @@
 package builtin
 
 import (
+	"strings"
+
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
-// registerStatements implements the extension pg_stat_statements as it is on a server that has not
-// loaded its library: schemas may ask for it, and nothing is counted.
+// registerStatements has the session serve the extension pg_stat_statements. What that does not count is 0.
 func registerStatements(r *registry) {
-	missing := func() error {
-		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "pg_stat_statements must be loaded via shared_preload_libraries")
-	}
-	r.scalar("pg_stat_statements_reset(oid,oid,int8)", func(*Env, []types.Value) (types.Value, error) { return types.Value{}, missing() })
-	r.set("pg_stat_statements(bool)", "$1", outColumns("pg_stat_statements_1_10"), func(*Env, []types.Value) (Rows, error) { return nil, missing() })
+	registerCalled(r, 0, "pg_stat_statements_reset(oid,oid,int8)", "pg_stat_statements_info()")
+	columns := outColumns(statementsSource)
+	r.set("pg_stat_statements(bool)", "$1", columns, listing(statementsSource, columns, func(column string) types.Value {
+		switch {
+		case strings.HasSuffix(column, "_time"):
+			return types.FloatValue(0)
+		case column == "wal_bytes":
+			return types.TextValue("0")
+		}
+		return types.IntValue(0)
+	}))
 }
+
+const statementsSource = "pg_stat_statements_1_10"

@@ -36,19 +36,16 @@ var listed = map[string]string{
 }
 
 // Listed returns the functions that a Lister serves, by their prosrc.
-func Listed() []string { return slices.Sorted(maps.Keys(listed)) }
+func Listed() []string {
+	all := slices.AppendSeq([]string{statementsSource}, maps.Keys(listed))
+	slices.Sort(all)
+	return all
+}
 
 func registerSessionSets(r *registry) {
 	for key, args := range listed { // in any order: each for itself
 		columns := outColumns(key)
-		r.set(key, args, columns, func(e *Env, a []types.Value) (Rows, error) {
-			lister, ok := e.Session.(Lister)
-			if !ok {
-				return nil, unsupportedFunction(key)
-			}
-			rows, err := inOrder(columns, lister.List(key, a))
-			return &tableRows{rows: rows}, err
-		})
+		r.set(key, args, columns, listing(key, columns, func(string) types.Value { return types.Value{} }))
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
 	registerCounters(r)
@@ -57,8 +54,20 @@ func registerSessionSets(r *registry) {
 		"_pg_index_position(oid,int2)")
 }
 
+// listing has the Lister serve a function. missing gives what its rows lack.
+func listing(source string, columns []string, missing func(column string) types.Value) SetFunction {
+	return func(e *Env, a []types.Value) (Rows, error) {
+		lister, ok := e.Session.(Lister)
+		if !ok {
+			return nil, unsupportedFunction(source)
+		}
+		rows, err := inOrder(columns, lister.List(source, a), missing)
+		return &tableRows{rows: rows}, err
+	}
+}
+
 // inOrder gives rows the order of the columns.
-func inOrder(columns []string, rows []Row) ([][]types.Value, error) {
+func inOrder(columns []string, rows []Row, missing func(string) types.Value) ([][]types.Value, error) {
 	ordered := make([][]types.Value, len(rows))
 	for i, row := range rows {
 		ordered[i] = make([]types.Value, len(columns))
@@ -67,6 +76,8 @@ func inOrder(columns []string, rows []Row) ([][]types.Value, error) {
 			if v, ok := row[column]; ok {
 				ordered[i][n] = v
 				known++
+			} else {
+				ordered[i][n] = missing(column)
 			}
 		}
 		if known < len(row) {

@@ -20,8 +20,9 @@ type Extension struct {
 	Name    string
 	Schema  uint32
 	Owner   uint32
-	Edition string // extversion
-	Version uint64 // of the schema that made or changed it
+	Edition string   // extversion
+	Views   []uint32 // that it owns
+	Version uint64   // of the schema that made or changed it
 }
 
 // PgExtensionOID is the class of extensions.
@@ -42,6 +43,26 @@ func (c *Catalog) Extension(name string) *Extension {
 
 // ExtensionByOID returns the installed extension oid, or nil.
 func (c *Catalog) ExtensionByOID(oid uint32) *Extension { return c.extensions[oid] }
+
+// ViewsIn returns those that an extension owns.
+func (x *Extension) ViewsIn(c *Catalog) (all []*Relation) {
+	for _, oid := range x.Views {
+		if view := c.RelationByOID(oid); view != nil {
+			all = append(all, view)
+		}
+	}
+	return all
+}
+
+// ExtensionIn returns the extension that owns a relation, or nil.
+func (r *Relation) ExtensionIn(c *Catalog) *Extension {
+	for _, x := range c.extensions { // in any order: one has it
+		if slices.Contains(x.Views, r.OID) {
+			return x
+		}
+	}
+	return nil
+}
 
 // changeExtensions takes extensions away and adds others, with what they own.
 func (c *Catalog) changeExtensions(changed map[uint32]*Extension) {
@@ -138,6 +159,9 @@ func (w *rowWriter) extension(x *Extension) {
 	}
 	w.add(pgExtension, number(x.OID), text(x.Name), number(x.Owner), number(x.Schema), flag(true), text(x.Edition), null, null)
 	w.depend(PgExtensionOID, x.OID, 0, PgNamespaceOID, x.Schema, 0, 'n')
+	for _, view := range x.Views {
+		w.depend(PgClassOID, view, 0, PgExtensionOID, x.OID, 0, 'e')
+	}
 	of := syscat.ExtensionNamed(x.Name)
 	for _, r := range loadSystem().relations {
 		if slices.Contains(syscat.MemberCatalogs, r.Name) {
@@ -177,8 +201,12 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 
 // readExtensions reads the extensions that have changed.
 func (l *loader) readExtensions() error {
-	return l.changed("oid, extname, extnamespace, extowner, extversion", "pg_extension ON oid = relation", func(v []types.Value) error {
+	const views = "(SELECT group_concat(objid, ' ' ORDER BY objid) FROM pg_depend WHERE refclassid = 3079 AND refobjid = relation AND classid = 1259)"
+	return l.changed("oid, extname, extnamespace, extowner, extversion, "+views, "pg_extension ON oid = relation", func(v []types.Value) error {
 		x := &Extension{OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Edition: stringOf(v[4])}
+		for view := range strings.FieldsSeq(stringOf(v[5])) {
+			x.Views = append(x.Views, fieldOID(view))
+		}
 		x.Version = l.versions[x.OID]
 		l.extensions[x.OID] = x
 		delete(l.relations, x.OID)

@@ -219,7 +219,7 @@ func TestExtensionsRoundTrip(t *testing.T) {
 		e.Extension(x.OID).Schema = s.OID
 		c := db.apply(e)
 		for _, f := range c.Functions() {
-			if f.Schema != "s" || f.SQL != "" && f.BySession != (of.Name == "tablefunc") {
+			if f.Schema != "s" || f.SQL != "" && f.BySession != (of.Name == "tablefunc" || strings.HasPrefix(f.Name, "pg_stat_statements_")) {
 				t.Errorf("%s: function %s is in schema %s, by session %v", of.Name, f.Name, f.Schema, f.BySession)
 			}
 		}

@@ -143,6 +143,9 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	if r.System {
 		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
+	if x := r.ExtensionIn(d.Catalog); x != nil {
+		d.required(d.Describe(r), "extension "+x.Name)
+	}
 	if s.Concurrently && r.Key != nil && !r.IsTemporary() {
 		d.Failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
 	}
@@ -304,7 +307,7 @@ func (d *dropper) inOrder(list []dependent) {
 func (d *dropper) schemaContents(r root) {
 	var contents []dependent
 	for _, relation := range d.Catalog.Relations() {
-		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] {
+		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] || relation.ExtensionIn(d.Catalog) != nil {
 			continue
 		}
 		d.going[relation.OID] = true

@@ -62,6 +62,13 @@ func (d *dropper) extensionsOfSchema(schema uint32, on string) (list []dependent
 func (d *dropper) dropExtension(x *catalog.Extension) {
 	d.gone[x.OID] = true
 	at := len(d.blockers)
+	for _, view := range x.ViewsIn(d.Catalog) {
+		if !d.gone[view.OID] {
+			d.gone[view.OID] = true
+			d.dependents(view, d.Describe(view))
+			d.order = append(d.order, view.OID)
+		}
+	}
 	functions := builtin.FunctionsOf(x.Name)
 	for _, f := range functions {
 		d.functions[uint32(f.OID)] = true

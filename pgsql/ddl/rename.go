@@ -97,7 +97,7 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 		if !d.extension().SetSchema(s) {
 			return d.Nothing()
 		}
-		return d.Finish()
+		return moveAll(d, d.Catalog.Extension(s.Names[0]).ViewsIn(d.Catalog), d.schemaFor(s.NewSchema, s.Names[0], -1))
 	default:
 		d.Fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
 	}
@@ -113,8 +113,11 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot move an owned sequence into another schema").
 			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, d.Catalog.RelationByOID(r.Sequence.OwnedBy).Name))
 	}
-	move := append([]*catalog.Relation{r}, d.Catalog.OwnedSequences(r.OID)...)
-	for _, m := range move {
+	return moveAll(d, append([]*catalog.Relation{r}, d.Catalog.OwnedSequences(r.OID)...), schema)
+}
+
+func moveAll(d *Planner, relations []*catalog.Relation, schema *catalog.Schema) *define.Change {
+	for _, m := range relations {
 		if schema.OID == m.Schema {
 			continue
 		}

@@ -3,6 +3,9 @@
 package extension
 
 import (
+	"slices"
+
+	"polyreme/pgsql/acl"
 	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -54,7 +57,27 @@ func (p *Planner) Create(s *ast.CreateExtensionStmt, owner uint32) bool {
 	p.checkMembers(of, home)
 	x := p.Edit.NewExtension(home, of, owner)
 	p.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
+	for _, f := range builtin.FunctionsOf(x.Name) {
+		if args, shown := views[f.Name]; shown {
+			p.addView(x, home, f, args)
+		}
+		if f.Name == "pg_stat_statements_reset" {
+			p.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
+		}
+	}
 	return true
+}
+
+// views are the functions that have a view of their name, which all may read, and their arguments there.
+var views = map[string]string{"pg_stat_statements": "true", "pg_stat_statements_info": ""}
+
+func (p *Planner) addView(x *catalog.Extension, home *catalog.Schema, f *builtin.Function, args string) {
+	r := p.Edit.NewView(home, f.Name, x.Owner, &catalog.View{SQL: "SELECT * FROM " + catalog.FunctionMark(f) + "(" + args + ") AS " + f.Name})
+	for i := len(f.Args); i < len(f.AllArgs); i++ {
+		p.Edit.NewColumn(r, f.ArgNames[i], f.AllArgs[i], -1).Physical = ""
+	}
+	p.Edit.SetACL(r.Object(), append(slices.Clone(p.Edit.ACL(r.Object())), acl.Item{Grantee: acl.Public, Grantor: x.Owner, Rights: acl.Select}))
+	x.Views = append(x.Views, r.OID)
 }
 
 // errUnavailable is the error of an extension that is not in the program.
@@ -72,6 +95,9 @@ func (p *Planner) checkMembers(of *syscat.Extension, schema *catalog.Schema) {
 		}
 	}
 	for _, f := range builtin.FunctionsOf(of.Name) {
+		if _, shown := views[f.Name]; shown && p.Edit.TypeNameTaken(schema.OID, f.Name) {
+			p.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", f.Name)
+		}
 		if p.Catalog.FunctionWith(schema.OID, f.Name, f.Args) != nil {
 			p.Failf(-1, pgerr.DuplicateFunction, "function \"%s\" already exists with same argument types", f.Name)
 		}

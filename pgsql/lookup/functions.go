@@ -297,7 +297,11 @@ func (l *Names) withRow(f *catalog.Function) *builtin.Function {
 		}
 	}
 	called.ReturnsSet = true
-	called.Declare()
+	if f.Called() {
+		called.Declare()
+	} else {
+		called.SpreadRow()
+	}
 	return &called
 }
 

@@ -70,6 +70,7 @@ func allKinds() []kind {
 		sessions[*ast.UnlistenStmt]("UNLISTEN"),
 		sessions[*ast.ReindexStmt]("REINDEX"),
 		sessions[*ast.CheckPointStmt]("CHECKPOINT"),
+		sessions[*ast.LoadStmt]("LOAD"),
 		sessions[*ast.ConstraintsSetStmt]("SET CONSTRAINTS"),
 		sessions[*ast.DoStmt]("DO"),
 		planned(planner.call),
@@ -112,7 +113,7 @@ func either(first bool, a, b string) string {
 func refusedKinds() []kind {
 	return []kind{
 		refused[*ast.AlterTableMoveAllStmt]("ALTER TABLE ALL IN TABLESPACE"),
-		refused[*ast.LoadStmt]("LOAD"),
+
 		refused[*ast.ClusterStmt]("CLUSTER"),
 	}
 }

@@ -62,6 +62,24 @@ func own() []*Parameter {
 			Context: User, Description: "Sets how much memory the uncommitted pages of one transaction may take.",
 		},
 		{
+			Name: "auto_explain.log_min_duration", Default: "-1", Kind: Integer, Category: category, Unit: "ms", Min: -1, Max: maxInt,
+			keep:    limits(func(s *State) *time.Duration { return &s.ExplainSlowerThan }),
+			Context: Superuser, Description: "Sets from which duration on the plan of a statement is logged.",
+		},
+		{
+			Name: "auto_explain.log_format", Default: "text", Kind: Enum, Category: category, Values: []string{"text", "xml", "json", "yaml"},
+			Context: Superuser, Description: "Sets the format of logged plans.",
+		},
+		{
+			Name: "auto_explain.log_analyze", Default: "off", Kind: Bool, Category: category, supported: []string{"off"},
+			Context: Superuser, Description: "Logged plans have estimates only.",
+		},
+		{
+			Name: "pg_stat_statements.track", Default: "top", Kind: Enum, Category: category, Values: []string{"none", "top", "all"},
+			supported: []string{"none", "top"},
+			Context:   Superuser, Description: "Sets which statements pg_stat_statements counts.",
+		},
+		{
 			// PostgreSQL 17 has it.
 			Name: "transaction_timeout", Default: "0", Kind: Integer, Unit: "ms", Max: maxInt, Context: User,
 			keep:        limits(func(s *State) *time.Duration { return &s.TransactionLimit }),

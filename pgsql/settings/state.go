@@ -65,6 +65,7 @@ type Timeouts struct {
 	IdleInTransaction time.Duration
 	LockTimeout       time.Duration
 	LogSlowerThan     time.Duration // less than 0 is never
+	ExplainSlowerThan time.Duration // likewise
 }
 
 // TemporarySchema names what a log entry carries beside parameters: the schema with

@@ -13,7 +13,7 @@ import (
 	"polyreme/raftlog"
 )
 
-// Plan is a statement with its plan, ready to run. It is immutable, but for Last, and shared by
+// Plan is a statement with its plan, ready to run. It is immutable, but for Last and Fingerprint, and shared by
 // sessions.
 type Plan struct {
 	*plan.Statement
@@ -40,6 +40,14 @@ type Plan struct {
 	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
 	// query wrote nothing after it.
 	Last *atomic.Bool
+	// Fingerprint is set by who needs it first.
+	Fingerprint *atomic.Pointer[Fingerprint]
+}
+
+// Fingerprint is a statement as pg_stat_statements knows it.
+type Fingerprint struct {
+	Text string
+	ID   int64
 }
 
 // Kin is about the plans that are made of another one.
@@ -61,7 +69,7 @@ type Kin struct {
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
-	p := &Plan{Statement: st, Raw: raw, Text: text, Version: cat.Version, Catalog: cat, Last: new(atomic.Bool)}
+	p := &Plan{Statement: st, Raw: raw, Text: text, Version: cat.Version, Catalog: cat, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}

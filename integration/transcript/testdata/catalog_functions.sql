@@ -19,7 +19,7 @@ FROM pg_operator WHERE oid < 16384;
 SELECT 'relations', count(*), md5(string_agg(oid::regclass || pg_table_is_visible(oid)::text || relkind, ',' ORDER BY oid))
 FROM pg_class WHERE oid < 16384 AND relnamespace <> 99;
 SELECT 'settings', count(*), md5(string_agg(name || vartype || context || category || short_desc || coalesce(extra_desc, '') || coalesce(unit, '') || coalesce(enumvals::text, ''), ',' ORDER BY name COLLATE "C"))
-FROM pg_settings WHERE name NOT LIKE 'polyreme.%' AND name <> 'transaction_timeout';
+FROM pg_settings WHERE name NOT LIKE '%.%' AND name <> 'transaction_timeout';
 -- The question of SQLAlchemy for domains, which it asks before it describes any table.
 SELECT t.typname, format_type(t.typbasetype, t.typtypmod), NOT t.typnotnull AS nullable, t.typdefault,
   pg_type_is_visible(t.oid), n.nspname, condefs, connames

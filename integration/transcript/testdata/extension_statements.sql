@@ -1,8 +1,34 @@
--- pg_stat_statements, on a server that does not load its library.
+-- pg_stat_statements.
 CREATE SCHEMA ext_statements;
 SET search_path = ext_statements;
 CREATE EXTENSION pg_stat_statements;
-SELECT * FROM pg_stat_statements(true);
+CREATE TABLE counted (id int PRIMARY KEY, word text);
+SET pg_stat_statements.track = top;
 SELECT pg_stat_statements_reset();
+INSERT INTO counted VALUES (1, 'a'), (2, 'b');
+INSERT INTO counted VALUES (3, 'c'), (4, 'd');
+INSERT INTO counted VALUES (3, 'c'), (4, 'd');
+BEGIN;
+UPDATE counted SET word = 'e' WHERE id > 1;
+COMMIT;
+SELECT word FROM counted WHERE id < 3;
+select  word from COUNTED where id < 2;
+SET pg_stat_statements.track = none;
+DELETE FROM counted;
+SELECT query, calls, rows, total_exec_time >= 0, plans, jit_functions FROM pg_stat_statements WHERE query ~ 'counted' ORDER BY 1;
+SELECT dealloc, stats_reset <= now() FROM pg_stat_statements_info;
+CREATE ROLE ext_statements;
+GRANT USAGE ON SCHEMA ext_statements TO ext_statements;
+SET ROLE ext_statements;
+SELECT DISTINCT queryid, query FROM pg_stat_statements;
+SELECT pg_stat_statements_reset();
+RESET ROLE;
+DROP VIEW pg_stat_statements;
+CREATE VIEW slow AS SELECT query FROM pg_stat_statements;
+CREATE SCHEMA ext_statements_moved;
+ALTER EXTENSION pg_stat_statements SET SCHEMA ext_statements_moved;
+SELECT count(*) > 0 FROM slow;
 DROP EXTENSION pg_stat_statements;
-DROP SCHEMA ext_statements;
+DROP SCHEMA ext_statements_moved CASCADE;
+DROP SCHEMA ext_statements CASCADE;
+DROP ROLE ext_statements;
