@@ -107,18 +107,7 @@ func (c *Client) ValueEnv(cat *catalog.Catalog) *types.Env {
 	f.state = c.settings
 	f.env = c.settings.Env
 	f.env.TransactionTime = c.transactionTime()
-	f.env.RegIn = func(kind types.OID, name string) (int64, error) {
-		oid, ok, err := facts.Resolve(kind, name, c.SearchPath())
-		if err == nil && !ok {
-			err = types.UndefinedName(kind, name)
-		}
-		return int64(oid), err
-	}
-	f.env.RegOut = func(kind types.OID, oid int64) string {
-		name, _ := facts.Name(kind, uint32(oid), c.SearchPath())
-		return name
-	}
-	f.env.Enum, f.env.Fields = facts.Enum, facts.Fields
+	facts.Serve(&f.env)
 	return &f.env
 }
 

@@ -385,3 +385,19 @@ func (f *Functions) RelationSize(part string, oid uint32) (size int64, ok bool) 
 	}
 	return f.Size(part, oid), true
 }
+
+// Serve has input and output find names, labels and fields here.
+func (f *Functions) Serve(env *types.Env) {
+	env.RegIn = func(kind types.OID, name string) (int64, error) {
+		oid, ok, err := f.Resolve(kind, name, f.Path())
+		if err == nil && !ok {
+			err = types.UndefinedName(kind, name)
+		}
+		return int64(oid), err
+	}
+	env.RegOut = func(kind types.OID, oid int64) string {
+		name, _ := f.Name(kind, uint32(oid), f.Path())
+		return name
+	}
+	env.Enum, env.Fields = f.Enum, f.Fields
+}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/distribution"
 	"polyreme/pgsql/types"
@@ -67,9 +66,10 @@ func describe(conn *sqlite.Conn, table *catalog.Relation, rows float64) (map[int
 
 // valueEnv is what the texts of values are written and read with.
 func valueEnv(cat *catalog.Catalog) *types.Env {
-	env := builtin.NewEnv()
-	env.Catalog = &catalog.Functions{Current: func() *catalog.Catalog { return cat }, Path: func() []string { return []string{"pg_catalog"} }}
-	return &env.Types
+	env := *types.DefaultEnv()
+	names := catalog.Functions{Current: func() *catalog.Catalog { return cat }, Path: func() []string { return []string{"pg_catalog"} }}
+	names.Serve(&env)
+	return &env
 }
 
 func float4(f float64) types.Value { return types.FloatValue(float64(float32(f))) }
