@@ -31,7 +31,7 @@ type FSM interface {
 	// executed and nobody can see that yet. It returns when they may be seen; after an
 	// error they have not been applied, and may be applied again. Raft does not run
 	// while SetGate is called.
-	SetGate(gate func(last raftlog.Index, term raftlog.Term) error)
+	SetGate(gate func(of raftlog.Footprint, term raftlog.Term) error)
 }
 
 // Log is raft's log and its few durable numbers; *raftlog.Store is one. Entries

@@ -35,7 +35,7 @@ type gatedFSM struct {
 }
 
 func newGatedFSM(ctx context.Context, n *Node) gatedFSM {
-	n.cfg.FSM.SetGate(func(last raftlog.Index, term raftlog.Term) error { return n.publish(ctx, last, term) })
+	n.cfg.FSM.SetGate(func(of raftlog.Footprint, term raftlog.Term) error { return n.publish(ctx, of, term) })
 	return gatedFSM{n.cfg.FSM, n, ctx}
 }
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"polyreme/raftlog"
 )
 
 const (
@@ -114,20 +116,22 @@ func (g *grantor) holding(index uint64) map[string]time.Time {
 	return maps.Clone(g.holders)
 }
 
-// announce returns when no read by a lease can miss an index, or ctx has ended.
-func (g *grantor) announce(ctx context.Context, index uint64) {
+// announce returns when no read by a lease can miss some entries, or ctx has ended.
+func (g *grantor) announce(ctx context.Context, of raftlog.Footprint) {
+	g.node.reads.tenant.heard.Note(of)
 	var telling sync.WaitGroup
-	for id, until := range g.holding(index) {
-		telling.Go(func() { g.tell(ctx, id, until, index) })
+	for id, until := range g.holding(uint64(of.Last)) {
+		telling.Go(func() { g.tell(ctx, id, until, of) })
 	}
 	telling.Wait()
 }
 
-func (g *grantor) tell(ctx context.Context, id string, until time.Time, index uint64) {
+func (g *grantor) tell(ctx context.Context, id string, until time.Time, of raftlog.Footprint) {
+	payload, _ := binary.Append(nil, binary.LittleEndian, of) // its size is fixed
 	began := time.Now()
 	ctx, done := impatient(ctx, until.Sub(began))
 	defer done()
-	if _, err := g.node.calls.call(ctx, id, methodAnnounce, binary.LittleEndian.AppendUint64(nil, index)); err != nil {
+	if _, err := g.node.calls.call(ctx, id, methodAnnounce, payload); err != nil {
 		<-ctx.Done()
 	}
 	if excess := min(time.Since(began), promiseTime) - lagFree; excess > 0 {

@@ -18,7 +18,7 @@ import (
 //	    It counts from when it asked, the leader from when it answers (grantor.go).
 //	(4) The leader announces an entry before it publishes it, and waits until each holder has heard that or
 //	    has lost its lease.
-//	(5) A read looks at the lease, and then at the last index that its node has heard of.
+//	(5) A read looks at the lease, and then at the last index that its node has heard of for what it reads.
 //	(6) All leases end before voters change, and before a promise is released.
 //
 // So what was published before a read arrived was published by the leader of its lease or an earlier one, and
@@ -53,7 +53,7 @@ type grant struct {
 type tenant struct {
 	node *Node
 	lease
-	heard atomic.Uint64 // the highest index that was announced. It is committed, whoever leads later
+	heard raftlog.Footprints // what was announced. It is committed, whoever leads later
 
 	reads  atomic.Uint64 // since the last look
 	looked atomic.Pointer[look]
@@ -67,18 +67,22 @@ type look struct {
 // readsPerEntry is from where on a lease pays: each entry costs its holder an announcement and a question.
 const readsPerEntry = 4
 
-// ReadIndexByLease is ReadIndex for who trusts the rates of clocks. It asks nobody where it need not.
-func (n *Node) ReadIndexByLease(ctx context.Context) (raftlog.Index, error) {
+// ReadIndexByLease is ReadIndex for who trusts the rates of clocks, as far as it matters to a query. It asks nobody where it need not.
+func (n *Node) ReadIndexByLease(ctx context.Context, in raftlog.Interest) (raftlog.Index, error) {
 	t, now, published := &n.reads.tenant, time.Now(), &n.commits.published
 	t.count(now)
 	if n.reads.grantor.left(now) > 0 {
 		n.stats.LeasedReads.Add(1)
-		return published.readIndex(), nil
+		index := published.readIndex()
+		if needed, last := t.heard.Needed(in); last >= index {
+			index = min(index, needed)
+		}
+		return index, nil
 	}
 	if t.left(now) > 0 {
-		if heard := t.heard.Load(); heard <= min(published.index.Load(), n.raft().CommitIndex()) { // else a question brings it sooner
+		if needed, _ := t.heard.Needed(in); uint64(needed) <= min(published.index.Load(), n.raft().CommitIndex()) { // else a question brings it sooner
 			n.stats.LeasedReads.Add(1)
-			return raftlog.Index(heard), nil
+			return needed, nil
 		}
 	}
 	return n.ReadIndex(ctx)
@@ -110,16 +114,17 @@ func (t *tenant) renew(ctx context.Context) {
 	reply, _ := n.Call(ctx, n.view.get().id, methodLease, []byte(n.cfg.ID)) // without one reads ask
 	var g grant
 	if _, err := binary.Decode(reply, binary.LittleEndian, &g); err == nil && g.Length > 0 {
-		raise(&t.heard, g.Announced)
+		t.heard.Note(raftlog.Footprint{Last: raftlog.Index(g.Announced), Tables: raftlog.AllTables})
 		t.extend(asked, g.Length)
 	}
 }
 
-// hear takes an announcement: an index, uint64, little endian.
+// hear takes an announcement: a raftlog.Footprint, little endian.
 func (t *tenant) hear(payload []byte) ([]byte, error) {
-	if len(payload) != 8 {
+	var f raftlog.Footprint
+	if _, err := binary.Decode(payload, binary.LittleEndian, &f); err != nil {
 		return nil, raftlog.ErrCorrupt
 	}
-	raise(&t.heard, binary.LittleEndian.Uint64(payload))
+	t.heard.Note(f)
 	return nil, nil
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"polyreme/raftlog"
 )
 
 var leaseSeeds = flag.Int("lease.seeds", 8, "clusters that TestLeasesInTrouble runs")
@@ -111,6 +113,17 @@ var leaseRules = map[string]func(c *trial, broken bool){
 		c.nodes[3].machine.slow.Store(int64(time.Second))
 		c.write(0, "x")
 	},
+	"5 and what was not": func(c *trial, broken bool) {
+		c.nodes[3].machine.slow.Store(int64(time.Second))
+		c.write(0, "x")
+		of := raftlog.Footprint{After: c.nodes[0].machine.AppliedIndex()}
+		if c.write(0, otherEntry); broken {
+			of.After = 0
+		}
+		of.Last = c.nodes[0].machine.AppliedIndex()
+		c.nodes[3].reads.tenant.heard.Note(of) // before the grant
+		c.lease()
+	},
 	"6 leases end first": func(c *trial, broken bool) {
 		if c.lease(); broken {
 			clear(c.nodes[0].reads.grantor.holders)
@@ -146,6 +159,21 @@ func TestLeaseRules(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestReadsPassOtherTables(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, w := newLeaseTrial(t), witness{leased: true}
+		c.write(0, "x")
+		time.Sleep(time.Second)
+		c.lease()
+		c.nodes[3].machine.slow.Store(int64(time.Second))
+		c.write(0, otherEntry)
+		began := time.Now()
+		if w.read(c.nodes[3]); time.Since(began) > 0 || w.reads.Load() != 1 {
+			t.Errorf("the read waits %v", time.Since(began))
+		}
+	})
 }
 
 // TestFarHolder: a node that reads asks hardly anybody; when it is far, few writes wait for it.

@@ -22,7 +22,7 @@ import (
 // node that drives it, as a database file does.
 type machine struct {
 	slow  atomic.Int64 // how long it is at each batch, in ns
-	gate  func(last raftlog.Index, term raftlog.Term) error
+	gate  func(of raftlog.Footprint, term raftlog.Term) error
 	hasty atomic.Bool // wrong on purpose: shows what is not published
 
 	mu      sync.Mutex // guards all below
@@ -69,7 +69,7 @@ func (m *machine) AppliedIndex() raftlog.Index {
 	return m.state.Applied
 }
 
-func (m *machine) SetGate(gate func(last raftlog.Index, term raftlog.Term) error) { m.gate = gate }
+func (m *machine) SetGate(gate func(of raftlog.Footprint, term raftlog.Term) error) { m.gate = gate }
 
 func (m *machine) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	for {
@@ -95,6 +95,12 @@ func (m *machine) values() []string {
 
 func (m *machine) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
 
+// All values but otherEntry are in the table that a witness reads.
+const (
+	otherEntry = "of another table"
+	witnessed  = raftlog.Marks(1)
+)
+
 // longEntry is a value that takes a while to apply.
 const (
 	longEntry = "takes long"
@@ -110,7 +116,14 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 	}
 	last := logs[len(logs)-1]
 	gate := m.gate // a hasty machine may have another when it is called
-	show := func() error { return gate(raftlog.Index(last.Index), raftlog.Term(last.Term)) }
+	of := raftlog.Footprint{After: m.AppliedIndex(), Last: raftlog.Index(last.Index)}
+	for _, l := range logs {
+		var b raftlog.Batch
+		if b.Decode(l.Data) != nil || bytes.Count(l.Data, []byte(otherEntry)) < len(b.Entries) {
+			of.Tables = witnessed
+		}
+	}
+	show := func() error { return gate(of, raftlog.Term(last.Term)) }
 	if m.hasty.Load() {
 		go show()
 	} else if err := show(); err != nil {

@@ -107,8 +107,8 @@ func (p *published) tell(committed uint64, entries int) uint64 {
 // publish returns when the state machine may show what it has executed, up to an entry.
 // An error means that it must not take effect: ctx has ended, and with it the raft
 // instance whose entry it is.
-func (n *Node) publish(ctx context.Context, index raftlog.Index, term raftlog.Term) error {
-	p := &n.commits.published
+func (n *Node) publish(ctx context.Context, of raftlog.Footprint, term raftlog.Term) error {
+	p, index := &n.commits.published, of.Last
 	for ctx.Err() == nil && !p.covers(uint64(index), uint64(term)) {
 		p.waiting.Store(true)
 		select { // a leader's heartbeat at the latest
@@ -118,7 +118,7 @@ func (n *Node) publish(ctx context.Context, index raftlog.Index, term raftlog.Te
 		p.waiting.Store(false)
 	}
 	if uint64(index) > p.index.Load() {
-		n.reads.grantor.announce(ctx, uint64(index))
+		n.reads.grantor.announce(ctx, of)
 	}
 	if ctx.Err() != nil {
 		return errClosing

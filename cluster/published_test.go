@@ -41,7 +41,9 @@ func (w *witness) read(d *trialNode) {
 	defer cancel()
 	prove := n.ReadIndex
 	if w.leased {
-		prove = n.ReadIndexByLease
+		prove = func(ctx context.Context) (raftlog.Index, error) {
+			return n.ReadIndexByLease(ctx, raftlog.Interest{Tables: witnessed})
+		}
 	}
 	index, err := prove(ctx)
 	if err == nil {
@@ -50,7 +52,7 @@ func (w *witness) read(d *trialNode) {
 	if err != nil {
 		return
 	}
-	got := int64(len(d.machine.values()))
+	got := int64(len(slices.DeleteFunc(d.machine.values(), func(v string) bool { return v == otherEntry })))
 	w.reads.Add(1)
 	if got < least {
 		w.back.Add(1)
@@ -68,7 +70,9 @@ func (w *witness) work(c *trial) (stop func()) {
 		wg.Go(func() {
 			for ctx.Err() == nil {
 				if n := d.running(); n != nil {
-					if r, _, err := n.Propose(context.Background(), entry("x")); err == nil && r.Status == raftlog.Applied {
+					if w.leased && random.IntN(3) == 0 {
+						n.Propose(context.Background(), entry(otherEntry))
+					} else if r, _, err := n.Propose(context.Background(), entry("x")); err == nil && r.Status == raftlog.Applied {
 						w.saw(written.Add(1)) // at least so many are there
 					}
 				}

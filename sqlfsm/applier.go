@@ -92,7 +92,7 @@ func openApplier(s *Store) (*applier, error) {
 	a.sequences = newSequences(writer.conn)
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
-	a.executor.settings = s.config.Settings
+	a.executor.settings, a.executor.footprint = s.config.Settings, &footprint{}
 	a.executor.ran = func(stmt *sqlite.Stmt) {
 		a.changes.note(stmt, a.where.index)
 		a.prepared.note(stmt)
@@ -138,6 +138,7 @@ func (a *applier) schemaChanged(follows bool) error {
 	a.sequences.forget()
 	a.changes.forget(max(a.applied.index, a.where.index))
 	a.store.recent.forget(max(a.applied.index, a.where.index), follows)
+	a.executor.footprint.unlisted = raftlog.AllTables
 	conn.DropStatements()
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }
@@ -182,6 +183,7 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 	conn := a.writer.conn
 	a.notifications.take() // of an attempt that SQLite undid
 	a.released = nil
+	before := a.applied.index
 	a.advisory.changes.reset()
 	if err := conn.BeginImmediate(); err != nil {
 		return fmt.Errorf("begin: %w", err)
@@ -193,7 +195,7 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 		return err
 	}
 	if gate := a.store.fsm.gate; gate != nil {
-		if why := gate(a.applied.index, a.applied.term); why != nil {
+		if why := gate(a.takeFootprint(before), a.applied.term); why != nil {
 			if err := conn.Rollback(); err != nil {
 				return fmt.Errorf("rollback: %w", err)
 			}

@@ -135,6 +135,9 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	if (x.watch != nil || x.log != nil || x.updatesOnce) && !stmt.ReadOnly() {
 		defer x.watchRows(stmt, x.conn.TotalChanges())()
 	}
+	if x.footprint != nil && !stmt.ReadOnly() {
+		defer x.footprint.end(x.conn, stmt, x.footprint.watch(x.conn, op))
+	}
 	width := len(params) / sets
 	if width*sets != len(params) {
 		return pgerr.New(pgerr.ProtocolViolation, "operation has %d parameters for %d sets", len(params), sets)

@@ -15,13 +15,13 @@ type FSM struct {
 	store   *Store
 	applier *applier // nil after a failed Restore or Close
 	batch   [1]*raft.Log
-	gate    func(last raftlog.Index, term raftlog.Term) error // may be nil
+	gate    func(of raftlog.Footprint, term raftlog.Term) error // may be nil
 }
 
 // SetGate sets what is asked when a group of entries has been executed, before its
 // COMMIT: it returns when readers may see the state with the last of them. After an error
 // none of the group has been applied. Raft does not run while SetGate is called.
-func (f *FSM) SetGate(gate func(last raftlog.Index, term raftlog.Term) error) { f.gate = gate }
+func (f *FSM) SetGate(gate func(of raftlog.Footprint, term raftlog.Term) error) { f.gate = gate }
 
 var _ raft.BatchingFSM = (*FSM)(nil)
 

@@ -14,10 +14,10 @@ func TestGate(t *testing.T) {
 	m := newMachine(t)
 	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY) STRICT")
 	asked := 0
-	m.FSM().SetGate(func(last raftlog.Index, term raftlog.Term) error {
+	m.FSM().SetGate(func(of raftlog.Footprint, term raftlog.Term) error {
 		asked++
-		if last != raftlog.Index(m.index) || term != 1 {
-			t.Errorf("asked for entry %d of term %d, not %d", last, term, m.index)
+		if of.Last != raftlog.Index(m.index) || term != 1 {
+			t.Errorf("asked for entry %d of term %d, not %d", of.Last, term, m.index)
 		}
 		m.want("0", "SELECT count(*) FROM t1")
 		return nil
@@ -37,7 +37,7 @@ func TestRefusedGroup(t *testing.T) {
 	session := m.session()
 	before := m.AppliedIndex()
 	ends := errors.New("raft ends")
-	m.FSM().SetGate(func(raftlog.Index, raftlog.Term) error { return ends })
+	m.FSM().SetGate(func(raftlog.Footprint, raftlog.Term) error { return ends })
 	schema := entry("CREATE TABLE t2(c1 INTEGER PRIMARY KEY) STRICT", "INSERT INTO polyreme_relation_version VALUES(0, 7)")
 	schema.ChangesSchema = true
 	logs := []*raft.Log{
@@ -68,7 +68,7 @@ func TestRefusedGroup(t *testing.T) {
 func TestReadersWhileAGroupTakesLong(t *testing.T) {
 	m := newMachine(t)
 	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY) STRICT")
-	m.FSM().SetGate(func(raftlog.Index, raftlog.Term) error {
+	m.FSM().SetGate(func(raftlog.Footprint, raftlog.Term) error {
 		if err := m.checkpoint.do(m.checkpoint.truncate); err != nil {
 			t.Error(err)
 		}

@@ -27,9 +27,10 @@ func (c *RowChange) Sets(columns []int) bool {
 
 // rowWatch is who is told of the rows that operations change.
 type rowWatch struct {
-	watch   func(RowChange) // may be nil
-	watched uint64          // how many rows have changed under the hook
-	log     *rowLog         // of the statement, where it is kept
+	watch     func(RowChange) // may be nil
+	watched   uint64          // how many rows have changed under the hook
+	footprint *footprint      // where the log is applied, else nil
+	log       *rowLog         // of the statement, where it is kept
 	// lowest has the first row that the transaction has inserted, of each table that
 	// numbers its rows. It is known while somebody watches.
 	lowest map[string]int64

@@ -37,7 +37,7 @@ type Log interface {
 	// ReadIndex returns an index such that data applied up to it holds every
 	// write acknowledged before the call.
 	ReadIndex(ctx context.Context) (raftlog.Index, error)
-	ReadIndexByLease(ctx context.Context) (raftlog.Index, error) // the same, trusting the rates of clocks
+	ReadIndexByLease(ctx context.Context, in raftlog.Interest) (raftlog.Index, error) // the same, trusting the rates of clocks
 	// ReadIndexWithin returns an index such that data applied up to it is at most
 	// stale old.
 	ReadIndexWithin(ctx context.Context, stale time.Duration) (raftlog.Index, error)

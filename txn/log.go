@@ -121,7 +121,7 @@ func (c *Client) newestCatalog(ctx context.Context) (*catalog.Catalog, error) {
 func (c *Client) prepareListening(ctx context.Context, changes []notify.Change) (notify.Next, error) {
 	next := c.listener.After(changes)
 	if next.Joins() {
-		if err := c.reach(ctx); err != nil {
+		if err := c.reach(ctx, raftlog.Interest{}); err != nil {
 			return notify.Next{}, err
 		}
 		c.listener.Join(next)
@@ -151,18 +151,18 @@ func (c *Client) freshen(ctx context.Context) error {
 	if c.tx != nil && c.tx.reader != nil {
 		return nil
 	}
-	return c.reach(ctx)
+	return c.reach(ctx, raftlog.Interest{})
 }
 
-// reach waits until this node is as new as the session's consistency level asks.
-func (c *Client) reach(ctx context.Context) error {
+// reach waits until this node is as new as the session's consistency level asks, for a query.
+func (c *Client) reach(ctx context.Context, in raftlog.Interest) error {
 	log := c.node.Log
 	var needed raftlog.Index
 	var err error
 	switch {
 	case c.asked == askedOnce:
 	case c.settings.ReadConsistency == settings.Linearizable && !c.settings.QuorumReads:
-		needed, err = log.ReadIndexByLease(ctx)
+		needed, err = log.ReadIndexByLease(ctx, in)
 	case c.settings.ReadConsistency == settings.Linearizable:
 		needed, err = log.ReadIndex(ctx)
 	case c.settings.ReadConsistency == settings.Bounded:

@@ -39,6 +39,13 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	case readWorkspace:
 		return c.tx.readWorkspace(ctx, p)
 	}
+	if in := p.Plan.Interest(p.Params); way == readNewest && c.asked == askAlways && in.Tables != 0 {
+		if err := c.reach(ctx, in); err != nil {
+			return err
+		} else if uint64(c.node.Store.SchemaVersion()) == p.Plan.Version { // else it may read other tables
+			return c.readNewest(ctx, p)
+		}
+	}
 	if err := c.freshen(ctx); err != nil {
 		return err
 	}

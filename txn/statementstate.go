@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
+	"polyreme/raftlog"
 	"polyreme/service/plans"
 )
 
@@ -115,7 +116,7 @@ func (t *Transaction) readsOwnRow(ctx context.Context, p *Portal) (bool, error) 
 // ask waits until this node has all that was acknowledged before.
 func (t *Transaction) ask(ctx context.Context) error {
 	t.place.fresh = true
-	return t.reach(ctx)
+	return t.reach(ctx, raftlog.Interest{})
 }
 
 // behind tells whether a table that the statement touches has changed since the state

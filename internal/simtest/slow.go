@@ -26,9 +26,9 @@ func (s slowMachine) ApplyBatch(logs []*raft.Log) []any {
 }
 
 // SetGate has a hasty member show its state whether it may or not.
-func (s slowMachine) SetGate(gate func(raftlog.Index, raftlog.Term) error) {
+func (s slowMachine) SetGate(gate func(raftlog.Footprint, raftlog.Term) error) {
 	if s.member.hasty {
-		s.FSM.SetGate(func(last raftlog.Index, term raftlog.Term) error {
+		s.FSM.SetGate(func(last raftlog.Footprint, term raftlog.Term) error {
 			go gate(last, term)
 			return nil
 		})

@@ -19,6 +19,7 @@ type log struct {
 	turn  chan struct{} // holds one token, for who appends
 	nodes []*Node
 	index uint64
+	heard raftlog.Footprints
 }
 
 func newLog() log { return log{turn: make(chan struct{}, 1)} }
@@ -44,6 +45,10 @@ type proposer struct {
 // begin puts the newest version in force.
 func (l *log) begin(nodes []*Node) error {
 	l.nodes = nodes
+	nodes[0].Store.SetGate(func(of raftlog.Footprint, _ raftlog.Term) error {
+		l.heard.Note(of)
+		return nil
+	})
 	l.index = uint64(nodes[0].Store.AppliedIndex())
 	if _, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{{
 		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(raftlog.Newest))},
@@ -129,7 +134,10 @@ func (n *Node) ReadIndex(context.Context) (raftlog.Index, error) {
 }
 
 // ReadIndexByLease implements session.Log.
-func (n *Node) ReadIndexByLease(ctx context.Context) (raftlog.Index, error) { return n.ReadIndex(ctx) }
+func (n *Node) ReadIndexByLease(_ context.Context, in raftlog.Interest) (raftlog.Index, error) {
+	needed, _ := n.cluster.log.heard.Needed(in)
+	return min(needed, n.cluster.Nodes[0].Store.AppliedIndex()), nil
+}
 
 // ReadIndexWithin implements session.Log: no node is ever older than a moment.
 func (n *Node) ReadIndexWithin(context.Context, time.Duration) (raftlog.Index, error) {

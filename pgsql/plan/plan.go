@@ -110,9 +110,16 @@ type Writing struct {
 // Locking is about the rows that a query claims.
 type Locking struct {
 	KeySQL       string    // where it reads one row of a table by its key: that row's SQLite rowid
+	RowID        RowID     // the same without a query, where it reads nothing else and the key is the rowid
 	Locks        []RowLock // FOR UPDATE and its kin
 	LimitSQL     string    // with SKIP LOCKED: LIMIT and OFFSET as a row, -1 for none
 	UnlimitedSQL string    // and the query without them
+}
+
+// RowID is a parameter, from 1, or a constant. The zero value is none.
+type RowID struct {
+	Param int
+	Value types.Value
 }
 
 // SchemaChange is about statements that change the schema.

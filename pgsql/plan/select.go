@@ -37,7 +37,9 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	a.Common.Top, a.Common.Probed = q, a.Options.Facts != nil && a.Options.Facts.Probed
 	st.SQL = emit.Query(&a.Common, q)
 	a.Common.Probed = false
-	st.KeySQL = a.keyText(q)
+	if st.KeySQL = a.keyText(q); st.KeySQL != "" && tree.SubLinks(q) == nil {
+		st.RowID = rowIDOf(q)
+	}
 	a.lockTexts(st, q)
 	if a.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
@@ -71,6 +73,25 @@ func (a planner) keyText(q *tree.Query) string {
 		return ""
 	}
 	return emit.Rows(&a.Common, r, q.Where)
+}
+
+// rowIDOf finds the one that a query over one table asks for.
+func rowIDOf(q *tree.Query) RowID {
+	r := tree.Leaves(q.From...)[0]
+	key := r.Relation.RowIDPrimaryKey()
+	for _, x := range tree.Conjuncts(q.Where) {
+		o, ok := x.(*tree.Op)
+		if !ok || key == nil || !tree.NativeOp(o.Op, "=") || !tree.Equal(o.Args[0], tree.VarOf(r, key.Num)) {
+			continue
+		}
+		switch value := o.Args[1].(type) {
+		case *tree.Param:
+			return RowID{Param: value.Num}
+		case *tree.Const:
+			return RowID{Value: value.Val}
+		}
+	}
+	return RowID{}
 }
 
 // resultColumns describes the visible targets.

@@ -31,6 +31,7 @@ type Plan struct {
 
 	Used     []raftlog.Dependency // relations, at the versions that it was made for
 	Touches  []uint32             // tables whose content decides about it
+	sees     raftlog.Marks        // whose changes a query has to wait for; 0 is all
 	Writes   []uint32             // tables that it changes, by foreign keys' actions, too
 	MayWrite []uint32             // those, and all others that a statement which writes names
 	OIDs     catalog.OIDs         // that the objects which it makes have
@@ -79,7 +80,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Questions != nil {
 		p.variants = &variants{}
 	}
-	p.Touches = touched(st, cat)
+	p.Touches, p.sees = touched(st, cat), seen(st, cat)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)
 	}
@@ -137,7 +138,7 @@ func (p *Plan) OfFree() *Plan {
 // OfCall makes the plan of the query for call number i.
 func (p *Plan) OfCall(i int) *Plan {
 	next := *p
-	next.Statement, next.Result, next.ForCall = p.Calls[i].Query, nil, i+1
+	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
 	return &next
 }
 

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 )
 
@@ -110,4 +111,30 @@ func acts(action byte) bool { return action != 'a' && action != 'r' && action !=
 // ReadsShared tells whether a query may show anything that other transactions write.
 func (p *Plan) ReadsShared() bool {
 	return p.UsesSchema() || p.Effects&^(effect.AsksSettings|effect.AsksXact) != 0
+}
+
+// seen returns the tables of a query that asks for nothing but their rows, else none.
+func seen(st *plan.Statement, cat *catalog.Catalog) (tables raftlog.Marks) {
+	if st.Kind != plan.Read || st.Effects != effect.Reads || st.Volatile {
+		return 0
+	}
+	for _, oid := range st.ReadsRelations {
+		if r := cat.RelationByOID(oid); r == nil || r.System || r.Sequence != nil {
+			return 0
+		}
+		tables |= raftlog.TableMark(oid)
+	}
+	return tables
+}
+
+// Interest is what a query reads with some parameters.
+func (p *Plan) Interest(params []types.Value) raftlog.Interest {
+	in, key := raftlog.Interest{Tables: p.sees}, p.RowID.Value
+	if n := p.RowID.Param; n > 0 && n <= len(params) {
+		key = params[n-1]
+	}
+	if key.Kind == types.Int {
+		in.Row = raftlog.RowMark(p.ReadsRelations[0], key.Int64())
+	}
+	return in
 }

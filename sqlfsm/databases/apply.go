@@ -12,14 +12,17 @@ import (
 )
 
 // SetGate implements cluster.FSM. One database at a time asks the gate.
-func (m *Machine) SetGate(gate func(last raftlog.Index, term raftlog.Term) error) {
+func (m *Machine) SetGate(gate func(of raftlog.Footprint, term raftlog.Term) error) {
 	m.applying.Lock()
 	defer m.applying.Unlock()
 	asking := make(turn, 1)
-	m.gate = func(last raftlog.Index, term raftlog.Term) error {
+	m.gate = func(of raftlog.Footprint, term raftlog.Term) error {
 		asking.Lock()
 		defer asking.Unlock()
-		return gate(last, term)
+		if of.After = max(of.After, m.AppliedIndex()); m.several { // one speaks for all
+			of.Tables = raftlog.AllTables
+		}
+		return gate(of, term)
 	}
 }
 
@@ -124,7 +127,7 @@ func (g *group) merge(results []any) {
 
 func (m *Machine) apply(g *group) (err error) {
 	last := g.logs[len(g.logs)-1]
-	switch {
+	switch m.several = g.barrier || len(g.parts) > 1; {
 	case m.Fault() != nil:
 		return m.Fault()
 	case g.barrier:
@@ -153,7 +156,7 @@ func (m *Machine) applyPart(p *part) error {
 	f, err := m.Use(p.Database)
 	if errors.Is(err, ErrDropped) {
 		p.refuse()
-		return m.gate(raftlog.Index(last.Index), raftlog.Term(last.Term))
+		return m.gate(raftlog.Footprint{Last: raftlog.Index(last.Index)}, raftlog.Term(last.Term))
 	} else if err != nil {
 		return m.stop(err)
 	}

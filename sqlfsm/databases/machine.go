@@ -30,7 +30,8 @@ type Machine struct {
 
 	applying turn         // held while files change by the log; guards what follows
 	term     raftlog.Term // of the last entry
-	gate     func(raftlog.Index, raftlog.Term) error
+	gate     func(raftlog.Footprint, raftlog.Term) error
+	several  bool // the group that is applied is for more than one database
 	batch    raftlog.Batch
 
 	syncing turn // held while files are made durable, closed or removed; taken after applying
@@ -66,7 +67,7 @@ var ErrDropped = pgerr.New(pgerr.InvalidCatalogName, "the database does not exis
 func Open(config func() sqlfsm.Config) (m *Machine, err error) {
 	m = &Machine{
 		config: config, applying: make(turn, 1), syncing: make(turn, 1),
-		dir: OthersDir(config().Dir), gate: func(raftlog.Index, raftlog.Term) error { return nil },
+		dir: OthersDir(config().Dir), gate: func(raftlog.Footprint, raftlog.Term) error { return nil },
 	}
 	if m.first, err = m.openFile(0, config().Dir); err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (m *Machine) openFile(database uint32, dir string) (f *File, err error) {
 	if f.Store, err = sqlfsm.Open(c); err != nil {
 		return nil, err
 	}
-	f.FSM().SetGate(func(last raftlog.Index, term raftlog.Term) error { return m.gate(last, term) })
+	f.FSM().SetGate(func(of raftlog.Footprint, term raftlog.Term) error { return m.gate(of, term) })
 	return f, nil
 }
 

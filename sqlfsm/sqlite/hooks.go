@@ -205,6 +205,9 @@ func (c *Conn) SetChangeHook(hook func(*Change)) {
 	lib.Xsqlite3_preupdate_hook(c.tls, c.db, funcPointer(c.hooks.preupdate), 0)
 }
 
+// HasChangeHook tells whether one is set.
+func (c *Conn) HasChangeHook() bool { return c.hooks.change != nil }
+
 func (c *Conn) preupdate(_ *libc.TLS, _, _ uintptr, op int32, _, table uintptr, oldRow, newRow int64) {
 	defer func() {
 		if e := recover(); e != nil {

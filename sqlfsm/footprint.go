@@ -1,0 +1,51 @@
+package sqlfsm
+
+import (
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// footprint gathers what a group changes, so that reads of anything else need not wait for it.
+type footprint struct{ listed, unlisted, rows raftlog.Marks }
+
+// listedSetsMax is beyond how many rows of an operation nearly all marks would be set.
+const listedSetsMax = 64
+
+// watch begins with an operation that writes, and tells whether its rows are listed: those of INSERT and UPDATE. A DELETE of all
+// rows must not meet a hook: where SQLite prepares it anew, which is on some nodes only, it would take other steps.
+func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
+	lists := !conn.HasChangeHook() && op.Sets <= listedSetsMax && op.Verb != 0
+	if lists {
+		conn.SetChangeHook(f.row)
+	}
+	return lists
+}
+
+func (f *footprint) row(c *sqlite.Change) {
+	if oid, ok := userTable(string(c.Table)); ok {
+		f.listed |= raftlog.TableMark(oid)
+		f.rows |= raftlog.RowMark(oid, c.OldRowID) | raftlog.RowMark(oid, c.NewRowID)
+	}
+}
+
+// end follows the operation.
+func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt, listed bool) {
+	if listed {
+		conn.SetChangeHook(nil)
+		return
+	}
+	for _, a := range stmt.Accesses() {
+		if oid, ok := userTable(a.Table); ok && a.Write {
+			f.unlisted |= raftlog.TableMark(oid)
+		}
+	}
+}
+
+// takeFootprint returns that of the group. Who listens has what was notified before any query.
+func (a *applier) takeFootprint(after raftlog.Index) raftlog.Footprint {
+	f := *a.executor.footprint
+	if *a.executor.footprint = (footprint{}); len(a.notifications.sent) > 0 {
+		f.unlisted = raftlog.AllTables
+	}
+	return raftlog.Footprint{After: after, Last: a.applied.index, Tables: f.listed | f.unlisted, Listed: f.listed &^ f.unlisted, Rows: f.rows}
+}
