@@ -263,6 +263,8 @@ func (c *checkpointer) truncate() error {
 		return nil
 	}
 	defer c.unlock()
+	readers.stir()
+	defer readers.settle()
 	_, _, err := c.conn.Checkpoint(sqlite.CheckpointTruncate)
 	switch {
 	case err == nil:

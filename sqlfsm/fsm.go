@@ -71,6 +71,7 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 		return nil
 	}
 	s.checkpoint.lock()
+	s.readers.stir()
 	err := f.applier.group(logs, results)
 	frames := f.applier.writer.conn.WALBytes()
 	s.checkpoint.unlock()

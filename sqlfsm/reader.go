@@ -58,6 +58,25 @@ func (s *Store) Read(ctx context.Context, look func(*sqlite.Conn) error) error {
 // depends on the schema compares Store.SchemaVersion before the first step of
 // its statement and after it.
 func (s *Store) Lease(ctx context.Context) (*Reader, error) {
+	r, err := s.borrow(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return r.unless(r.Conn.Rollback())
+}
+
+// unless gives the reader back if there is an error.
+func (r *Reader) unless(err error) (*Reader, error) {
+	if err = r.Err(err); err != nil {
+		r.lease.keeps = false
+		r.Release()
+		return nil, err
+	}
+	return r, nil
+}
+
+// borrow leases a connection as it is, perhaps with a transaction (kept.go).
+func (s *Store) borrow(ctx context.Context) (*Reader, error) {
 	r := &Reader{}
 	own, err := s.readers.take(ctx, &r.lease)
 	if err != nil {
@@ -106,6 +125,7 @@ type lease struct {
 	store      *Store
 	began      time.Time
 	generation uint64
+	keeps      bool          // its transaction may stay for the next
 	stream     bool          // sends a snapshot: not bound by age
 	end        func()        // interrupts the connection; does not wait
 	ended      chan struct{} // closed when the lease was ended from outside
@@ -137,6 +157,7 @@ var (
 type pool struct {
 	store *Store
 	slots chan struct{} // one for each lease of a read connection
+	calm  calm
 
 	mu         sync.Mutex // guards what follows
 	idle       idleStack[*connection]
@@ -242,7 +263,10 @@ func (p *pool) finished(l *lease) (current bool) {
 // giveBack takes a read connection back.
 func (p *pool) giveBack(own *connection, l *lease) {
 	own.turn.end()
-	err := own.conn.Rollback()
+	var err error
+	if !l.keeps || own.cache.grown {
+		err = own.conn.Rollback()
+	}
 	own.cache.shrink(p.store.config.ReaderCacheKiB)
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
 	own.env.Transactions = nil
@@ -250,7 +274,10 @@ func (p *pool) giveBack(own *connection, l *lease) {
 	own.conn.ClearInterrupt() // nobody can interrupt it any more
 	if keep {
 		p.mu.Lock()
-		if keep = !p.closed && l.generation == p.generation; keep {
+		if own.calm != p.calm.now.Load() {
+			err = own.conn.Rollback()
+		}
+		if keep = !p.closed && l.generation == p.generation && err == nil; keep {
 			p.idle.put(own)
 		}
 		p.mu.Unlock()

@@ -381,3 +381,36 @@ func TestIndexOfAState(t *testing.T) {
 	m.reopen()
 	look("after a restart")
 }
+
+// TestKeptTransactions: one that a reader keeps hides no write, whether it is idle then or in use, and holds up no checkpoint.
+func TestKeptTransactions(t *testing.T) {
+	m := newMachine(t)
+	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY) STRICT")
+	read := func(want int64) *Reader {
+		r, err := m.Newest(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := r.Conn.QueryInt64("SELECT count(*) FROM t1"); got != want || err != nil {
+			t.Errorf("%d rows, want %d: %v", got, want, err)
+		}
+		return r
+	}
+	for n := range int64(4) {
+		read(n).Release()
+		r := read(n)
+		if !r.Conn.InTransaction() {
+			t.Error("none is kept")
+		}
+		if n%2 == 0 {
+			r.Release()
+		}
+		m.must(entry("INSERT INTO t1 DEFAULT VALUES"))
+		r.Release()
+	}
+	read(4).Release()
+	read(4).Release()
+	if err := m.checkpoint.do(m.checkpoint.truncate); err != nil || m.checkpoint.truncations.Load() != 1 {
+		t.Errorf("the log is not truncated: %v", err)
+	}
+}

@@ -212,6 +212,7 @@ func (s *Store) load() error {
 
 // publish tells readers and waiters how far the file is.
 func (s *Store) publish(a *applier) {
+	s.readers.settle()
 	if state, ok := a.writer.conn.State(); ok {
 		s.newest.Store(&version{state, a.applied.index, a.versions.schema()})
 	}
@@ -304,6 +305,7 @@ func (s *Store) SequenceMoves() uint64 { return s.moves.Load() }
 // connection is a connection of the file with the state of its functions.
 type connection struct {
 	cache *growing // of a reader
+	calm  uint64   // in which it was used last (kept.go)
 	conn  *sqlite.Conn
 	env   *builtin.Env
 	turn  *turn // nil: its statements do not wait for others

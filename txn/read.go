@@ -100,7 +100,7 @@ func (c *Client) tryNewest(ctx context.Context, p *Portal) (done bool, err error
 	if err := c.Refresh(ctx, p, cat); err != nil {
 		return false, err
 	}
-	reader, err := c.node.Store.Lease(ctx)
+	reader, err := c.node.Store.Newest(ctx)
 	if err != nil {
 		return false, err
 	}
