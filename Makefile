@@ -12,7 +12,7 @@ REF      ?= main
 # docs/decisions/0012 says what the setting is for.
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 
-.PHONY: build demo check quick lint test race sim integration apps hostile fuzz bench bench-queries bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race sim integration apps hostile fuzz bench bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -93,6 +93,9 @@ bench: build ## throughput and latency beside PostgreSQL, in one run
 
 bench-queries: build ## 62 reporting queries beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh
+
+bench-functions: build ## built-in functions beside PostgreSQL
+	scripts/with-postgres.sh scripts/bench-functions.sh
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...

@@ -49,7 +49,7 @@ cpu() {
   local sum child
   sum=$(awk '{sub(/.*\) /, ""); print $12 + $13 + $14 + $15}' "/proc/$1/stat")
   for child in $(pgrep -P "$1"); do sum=$((sum + $(cpu "$child" 2>/dev/null || echo 0))); done
-  echo "$sum"
+  echo "${sum:-0}" # it may have ended
 }
 
 # busiest CLIENTS FLAGS PORTS PID...: runs pgbench, and prints transactions per second and

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -74,14 +75,18 @@ var All = []*Encoding{
 
 // Named returns the encoding of a name, of which letters and digits count, or nil.
 func Named(name string) *Encoding {
-	name = strings.Replace(reduced(name), "windows", "win", 1)
-	for _, e := range All {
-		if reduced(e.Name) == name || slices.Contains(strings.Fields(e.aliases), name) {
-			return e
+	return byName()[strings.Replace(reduced(name), "windows", "win", 1)]
+}
+
+var byName = sync.OnceValue(func() map[string]*Encoding {
+	all := map[string]*Encoding{}
+	for _, e := range slices.Backward(All) {
+		for _, name := range append(strings.Fields(e.aliases), reduced(e.Name)) {
+			all[name] = e
 		}
 	}
-	return nil
-}
+	return all
+})
 
 func reduced(name string) string {
 	return strings.Map(func(c rune) rune {

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"math/bits"
 	"strconv"
+	"sync"
 
 	"polyreme/pgwire/pgerr"
 )
@@ -136,8 +137,8 @@ var pow10Small = [...]int64{
 }
 
 func pow10(n int) *big.Int {
-	if n < len(pow10Small) {
-		return big.NewInt(pow10Small[n])
+	if known := powersOf10(); n < len(known) {
+		return new(big.Int).Set(known[n])
 	}
 	return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
 }
@@ -386,3 +387,12 @@ func bigDivRound(a, b *big.Int, truncate bool) *big.Int {
 	}
 	return q.Add(q, big.NewInt(1))
 }
+
+// powersOf10 are those that most divisions and logarithms need.
+var powersOf10 = sync.OnceValue(func() []*big.Int {
+	all := []*big.Int{big.NewInt(1)}
+	for i := range 200 {
+		all = append(all, new(big.Int).Mul(all[i], big.NewInt(10)))
+	}
+	return all
+})
