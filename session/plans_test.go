@@ -59,3 +59,17 @@ func TestStatementsOfAllNodes(t *testing.T) {
 		sqltest.Expect(t, nodes[0].Connect(), "SELECT count(*) FROM pg_stat_statements WHERE query ~* 'sleep'", "0")
 	})
 }
+
+func TestOrderOfAllKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query("CREATE TABLE t (a int, b int, PRIMARY KEY (a, b)); INSERT INTO t VALUES (1, 1)")
+		for _, sql := range []string{"TABLE t ORDER BY a, b LIMIT 1", "SELECT a, count(*) FROM t GROUP BY a ORDER BY a LIMIT 1"} {
+			if plan := n.Query("EXPLAIN " + sql); strings.Contains(plan, "Sort") {
+				t.Error(plan)
+			}
+		}
+		sqltest.Expect(t, n.Connect(), "SELECT a FROM generate_series(1, 2) i LEFT JOIN t ON a = i ORDER BY a LIMIT 1", "1")
+		sqltest.Expect(t, n.Connect(), "SELECT a FROM t GROUP BY ROLLUP (a) ORDER BY a LIMIT 1", "1")
+	})
+}

@@ -2,6 +2,7 @@ package emit
 
 import (
 	"fmt"
+	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
@@ -109,11 +110,23 @@ func (w *writer) direction(k *tree.SortKey) {
 	if k.Desc {
 		w.s(" DESC")
 	}
+	if neverNullColumn(k.X) { // SQLite's own place for NULL lets it take the order of groups, and of all keys of an index
+		return
+	}
 	if k.NullsFirst {
 		w.s(" NULLS FIRST")
 	} else {
 		w.s(" NULLS LAST")
 	}
+}
+
+func neverNullColumn(x tree.Expr) bool {
+	v, ok := x.(*tree.Var)
+	if !ok || !v.Entry.Plain() || v.Entry.Owner == nil || v.Entry.Owner.Query == nil {
+		return false
+	}
+	q, c := v.Entry.Owner.Query, v.Entry.Relation.ColumnByNum(v.Entry.Columns[v.Col].Num)
+	return c != nil && c.NotNull && slices.Contains(tree.Leaves(q.From...), v.Entry) && !tree.OuterJoinedEntry(q, v.Entry)
 }
 
 func (e *emitter) window(x *tree.WindowCall) {
