@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"polyreme/raftlog"
@@ -18,9 +17,6 @@ const (
 	// forwardCostly says that a batch has one entry, which is costly. An older leader does
 	// not look at it.
 	forwardCostly = 1
-	// forwardPauses bounds how long a call waits for the clients that the one
-	// before it answered.
-	forwardPauses = 1
 )
 
 // forwarder carries this node's entries to the leader, many in one call.
@@ -33,8 +29,6 @@ type forwarder struct {
 	node  *Node
 	queue *queue
 	slots chan struct{} // one for each call under way
-	// answered is how many entries the newest answer was for.
-	answered atomic.Int32
 }
 
 const (
@@ -55,7 +49,9 @@ func (f *forwarder) close() { failAll(f.queue.close(), errClosing) }
 
 // work sends what waits, without waiting for the answers.
 func (f *forwarder) work(ctx context.Context) {
-	for f.queue.gather(ctx, int(f.answered.Load()), forwardPauses) {
+	a := newAlarm()
+	defer a.close()
+	for f.queue.gather(ctx, a) {
 		select {
 		case f.slots <- struct{}{}:
 		case <-ctx.Done():
@@ -75,7 +71,7 @@ func (f *forwarder) work(ctx context.Context) {
 func (f *forwarder) send(batch []*proposal) {
 	n := f.node
 	v := n.view.get()
-	c := &forwarding{forwarder: f, batch: batch}
+	c := &forwarding{forwarder: f, batch: batch, began: time.Now()}
 	if v.id == "" {
 		c.fail(errNotLeader)
 		return
@@ -118,6 +114,7 @@ func (f *forwarder) send(batch []*proposal) {
 type forwarding struct {
 	forwarder *forwarder
 	batch     []*proposal
+	began     time.Time
 
 	mu    sync.Mutex // guards all below
 	over  bool
@@ -203,11 +200,11 @@ func (c *forwarding) take(f frame) {
 	}
 	n.stats.Forwards.Add(1)
 	n.stats.ForwardEntries.Add(uint64(len(c.batch)))
-	c.forwarder.answered.Store(int32(len(c.batch)))
 	newest := raftlog.Index(0)
 	for _, o := range outs {
 		newest = max(newest, o.index)
 	}
+	c.forwarder.queue.expect(len(c.batch), min(time.Since(c.began), gatherMax)/2)
 	n.commits.hearsay.hear(uint64(newest), term)
 	for i, p := range c.batch {
 		p.finish(outs[i])

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,14 +12,9 @@ import (
 	"polyreme/raftlog"
 )
 
-const (
-	// pauseTime is the unit in which a batch waits for more. Timers are too
-	// coarse for it: an idle process sleeps in whole milliseconds.
-	pauseTime = 50 * time.Microsecond
-	// pausesMax bounds how long a batch waits for the clients that the one
-	// before it answered: their next entries mostly come within this time.
-	pausesMax = 6
-)
+// gatherMax bounds how long after its answers the next batch waits for the same clients. It never waits longer than the
+// last one took, and a follower half as long: its batch is to reach the leader in time.
+const gatherMax = time.Millisecond
 
 // outcome is the answer to one attempt to propose an entry. err means that the
 // attempt failed; unless neverApplied(err), the entry may still be applied.
@@ -78,111 +72,6 @@ func neverApplied(err error) bool {
 		errors.Is(err, raft.ErrLeadershipTransferInProgress)
 }
 
-// queue holds proposals until a worker takes a batch of them. A costly one goes alone, and
-// between two of these goes what else waits: nobody waits for more than one of them, however
-// many there are.
-type queue struct {
-	mu     sync.Mutex // guards what follows
-	items  []*proposal
-	costly []*proposal
-	turn   bool // of a costly one: others went before
-	closed bool
-
-	kick chan struct{} // capacity 1: items may be not empty
-}
-
-func newQueue() *queue { return &queue{kick: make(chan struct{}, 1)} }
-
-// push adds proposals; it returns false when the queue is closed.
-func (q *queue) push(ps ...*proposal) bool {
-	q.mu.Lock()
-	if q.closed {
-		q.mu.Unlock()
-		return false
-	}
-	first := len(q.items)+len(q.costly) == 0
-	for _, p := range ps {
-		if p.costly {
-			q.costly = append(q.costly, p)
-		} else {
-			q.items = append(q.items, p)
-		}
-	}
-	q.mu.Unlock()
-	if first { // otherwise the worker knows
-		select {
-		case q.kick <- struct{}{}:
-		default:
-		}
-	}
-	return true
-}
-
-// waiting returns how many proposals wait.
-func (q *queue) waiting() int {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return len(q.items) + len(q.costly)
-}
-
-// gather waits until there is a proposal, and then until there are as many as
-// expected, that at most for a few pauses. It returns false when ctx ends.
-//
-// Clients that got their answers from one batch send their next entries at
-// nearly the same time. Without this wait the first of them would go alone and
-// the others would wait for a whole batch.
-func (q *queue) gather(ctx context.Context, expected, pauses int) bool {
-	n := q.waiting()
-	for n == 0 {
-		select {
-		case <-q.kick:
-			n = q.waiting()
-		case <-ctx.Done():
-			return false
-		}
-	}
-	for ; n < min(expected, raftlog.BatchEntriesMax) && pauses > 0; pauses-- {
-		pause()
-		n = q.waiting()
-	}
-	return true
-}
-
-// take moves the next batch into dst: as many as one raft log entry may carry.
-func (q *queue) take(dst []*proposal) []*proposal {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if len(q.costly) > 0 && (q.turn || len(q.items) == 0) {
-		dst = append(dst, q.costly[0])
-		q.costly[0] = nil
-		q.costly, q.turn = q.costly[1:], false
-		return dst
-	}
-	q.turn = true
-	n, bytes := 0, 0
-	for n < len(q.items) && n < raftlog.BatchEntriesMax {
-		bytes += len(q.items[n].data)
-		if n > 0 && bytes > raftlog.BatchBytesMax {
-			break
-		}
-		n++
-	}
-	dst = append(dst, q.items[:n]...)
-	left := copy(q.items, q.items[n:])
-	clear(q.items[left:])
-	q.items = q.items[:left]
-	return dst
-}
-
-func (q *queue) close() []*proposal {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.closed = true
-	items := append(q.items, q.costly...)
-	q.items, q.costly = nil, nil
-	return items
-}
-
 // packer is the leader's way into the log: it packs the entries that wait into
 // raft log entries.
 type packer struct {
@@ -200,15 +89,15 @@ func (k *packer) close() { failAll(k.queue.close(), errClosing) }
 // raft replicates them one by one, and what waits meanwhile shares the next.
 func (k *packer) work(ctx context.Context) {
 	var batch []*proposal
-	expected, pauses := 0, 0
-	for k.queue.gather(ctx, expected, pauses) {
+	a := newAlarm()
+	defer a.close()
+	for k.queue.gather(ctx, a) {
 		if batch = k.queue.take(batch[:0]); len(batch) == 0 {
 			continue
 		}
 		began := time.Now()
 		outs := k.apply(batch)
-		pauses = min(int(time.Since(began)/4/pauseTime), pausesMax)
-		expected = len(batch) + k.queue.waiting()
+		k.queue.expect(len(batch), min(time.Since(began), gatherMax))
 		for i, o := range outs {
 			batch[i].finish(o)
 		}
