@@ -3,17 +3,27 @@ package cluster
 import (
 	"context"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// hearsay is what a follower hears of commits in the leader's answers to it: they say
+// hearsay is what a follower knows to be committed before raft does: the leader's answers say
 // how far the log is committed, and in which term that entry was made. Its client has
 // the answer to a write, and will want to see it, before the next append tells raft.
+//
+// It is also what raft is not told yet. Each SQLite transaction writes some pages whatever it has, so while entries
+// follow each other closely and nobody here has had to wait for one, they are applied together, once in applyPause.
 type hearsay struct {
 	node   *Node
 	newest atomic.Pointer[committed]
+	wanted atomic.Int64 // when somebody began to wait for an entry last (UnixNano)
 }
+
+const (
+	applyPause = 5 * time.Millisecond   // less than Timing.Commit, after which the leader tells of the last entry
+	wantedTime = 100 * time.Millisecond // without such pauses, after somebody has waited
+)
 
 // committed says that the log is committed up to an entry.
 type committed struct{ index, term uint64 }
@@ -22,19 +32,40 @@ type committed struct{ index, term uint64 }
 // has answered is published.
 func (h *hearsay) hear(index, term uint64) {
 	h.node.commits.published.upTo(index)
-	if term == 0 { // the leader does not know yet
-		return
+	if term != 0 { // else the leader does not know yet
+		h.note(index, term)
+		h.pass()
 	}
-	for {
-		old := h.newest.Load()
-		if old != nil && old.index >= index {
+}
+
+func (h *hearsay) note(index, term uint64) {
+	for old := h.newest.Load(); old == nil || old.index < index; old = h.newest.Load() {
+		if h.newest.CompareAndSwap(old, &committed{index, term}) {
 			return
 		}
-		if h.newest.CompareAndSwap(old, &committed{index, term}) {
-			break
-		}
 	}
+}
+
+// canWait tells whether the state machine has its pause.
+func (h *hearsay) canWait() bool {
+	now := time.Now().UnixNano()
+	within := func(limit time.Duration, of *atomic.Int64) bool { return uint64(now-of.Load()) < uint64(limit) } // not if the clock was set back
+	return within(applyPause, &h.node.instance.applied) && !within(wantedTime, &h.wanted)
+}
+
+// want tells that somebody waits for an entry to be applied.
+func (h *hearsay) want() {
+	h.wanted.Store(time.Now().UnixNano())
 	h.pass()
+}
+
+// withhold takes the commit index out of an append, if that can wait and is of the entry before. The leader has yet to tell
+// of the new entries then, and with them of this one.
+func (h *hearsay) withhold(r *raft.AppendEntriesRequest) {
+	if len(r.Entries) > 0 && r.LeaderCommitIndex == r.PrevLogEntry && r.PrevLogTerm == r.Term && h.canWait() {
+		h.note(r.PrevLogEntry, r.Term)
+		r.LeaderCommitIndex = 0
+	}
 }
 
 // pass lets raft know, if it has the entry and does not know that it is committed. It
@@ -43,7 +74,7 @@ func (h *hearsay) hear(index, term uint64) {
 func (h *hearsay) pass() {
 	n, c := h.node, h.newest.Load()
 	r := n.raft()
-	if c == nil || r.CommitIndex() >= c.index || r.LastIndex() < c.index {
+	if c == nil || r.CommitIndex() >= c.index || r.LastIndex() < c.index || h.canWait() {
 		return
 	}
 	leader := n.view.get()

@@ -67,8 +67,10 @@ func (w *news) pushTo(ctx context.Context, to raft.Server, request *raft.AppendE
 }
 
 // PushCommit has all other nodes apply at once what this node, if it is the leader,
-// has applied, unless entries that follow are about to tell them. It does not wait.
+// has applied, unless entries that follow are about to tell them. A follower takes it
+// that more of this kind will come. It does not wait.
 func (n *Node) PushCommit() {
+	n.commits.hearsay.want()
 	if n.proposals.packer.queue.waiting() == 0 {
 		n.commits.news.push(func(raft.ServerID) bool { return true })
 	}

@@ -1,9 +1,12 @@
 package cluster
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"polyreme/raftlog"
 )
 
 // TestNewsOfCommits has followers apply what is committed soon after the last
@@ -26,8 +29,8 @@ func TestNewsOfCommits(t *testing.T) {
 	})
 }
 
-// TestHearsay has a follower apply its client's write at once: the answer to the write
-// says that it is committed.
+// TestHearsay has a follower apply its client's write as soon as that is waited for: the
+// answer to the write says that it is committed.
 func TestHearsay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTrialTimed(t, 3, Timing{Commit: time.Hour}) // nobody tells it otherwise
@@ -39,11 +42,46 @@ func TestHearsay(t *testing.T) {
 			}
 			for range 20 {
 				index := c.write(i, "x")
-				time.Sleep(2 * pushWaitMin) // the follower may store the entry after the others
-				if got := c.nodes[i].machine.AppliedIndex(); got < index {
-					t.Errorf("node %d has applied %d of %d", i, got, index)
+				ctx, done := context.WithTimeout(t.Context(), 2*pushWaitMin) // the follower may store the entry after the others
+				if err := c.nodes[i].WaitApplied(ctx, index); err != nil {
+					t.Errorf("node %d has applied %d of %d", i, c.nodes[i].machine.AppliedIndex(), index)
 				}
+				done()
 			}
+		}
+	})
+}
+
+// TestApplyPause has a follower apply entries together while nobody waits there, and yet soon.
+func TestApplyPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTrial(t, 3)
+		defer c.close()
+		l := c.leader(-1)
+		f := c.nodes[(l+1)%3]
+		const writes = 40
+		steps := func() int {
+			states := map[raftlog.Index]bool{}
+			for range writes {
+				c.write(l, "x")
+				time.Sleep(applyPause / 10)
+				states[f.machine.AppliedIndex()] = true
+			}
+			return len(states)
+		}
+		time.Sleep(2 * wantedTime)
+		began := time.Now()
+		n := steps()
+		if pauses := int(time.Since(began) / applyPause); n > pauses+2 || n < pauses/2 || n > writes/2 {
+			t.Errorf("%d entries are applied in %d steps, within %d pauses", writes, n, pauses)
+		}
+		time.Sleep(3 * Timing{}.withDefaults().Commit / 2)
+		if got, want := f.machine.AppliedIndex(), c.nodes[l].machine.AppliedIndex(); got != want {
+			t.Errorf("%d of %d are applied in the end", got, want)
+		}
+		f.WaitApplied(t.Context(), 0)
+		if n := steps(); n < writes-2 {
+			t.Errorf("%d entries are applied in %d steps after somebody has waited", writes, n)
 		}
 	})
 }

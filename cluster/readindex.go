@@ -120,8 +120,10 @@ func (q *reads) index(ctx context.Context) (raftlog.Index, error) {
 
 // WaitApplied returns when this node has applied the log up to an index that it was told
 // of. It gives up when the log does not come any more: the node was cut off, or removed.
+// For a while the node applies each entry at once (hearsay).
 func (n *Node) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	m := n.cfg.Machine
+	n.commits.hearsay.want()
 	for m.AppliedIndex() < index {
 		limited, done := context.WithTimeoutCause(ctx, readLimit, errLimit)
 		err := m.WaitApplied(limited, index)

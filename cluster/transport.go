@@ -156,6 +156,7 @@ func (t *transport) serveAppend(payload []byte) ([]byte, error) {
 	// Before raft has it, which may be waiting for the state machine.
 	t.node.commits.published.ledBy(request.Term)
 	t.node.commits.published.upTo(published)
+	t.node.commits.hearsay.withhold(request)
 	done := make(chan raft.RPCResponse, 1)
 	select {
 	case t.requests <- raft.RPC{Command: request, RespChan: done}:

@@ -12,7 +12,7 @@ import (
 // listLocks makes the rows of pg_locks: the advisory locks of all nodes.
 func (s *functions) listLocks([]types.Value) []builtin.Row {
 	store := s.db.Store
-	if err := store.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
+	if err := s.db.Log.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
 		return nil // the statement ends: it was canceled, or the node is
 	}
 	locks := store.AdvisoryLocks()

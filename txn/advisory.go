@@ -42,6 +42,7 @@ func (c advisoryClient) Wait(ctx context.Context, stop <-chan struct{}, holder r
 	ctx, done := c.limitLock(ctx)
 	defer done()
 	defer c.host.Waits("advisory")()
+	c.node.Log.WaitApplied(ctx, c.index) // has the grant applied without a pause; a failure is met again
 	err := c.node.Store.WaitAdvisory(ctx, stop, c.index, holder, l)
 	c.index = max(c.index, c.node.Store.AppliedIndex())
 	return err

@@ -105,7 +105,7 @@ const ownSchemaWait = 2 * time.Second
 func (c *Client) awaitSchema(ctx context.Context) {
 	ctx, done := context.WithTimeout(context.WithoutCancel(ctx), ownSchemaWait)
 	defer done()
-	c.node.Store.WaitApplied(ctx, c.index)
+	c.node.Log.WaitApplied(ctx, c.index)
 }
 
 // newestCatalog waits for the newest schema.
@@ -142,7 +142,7 @@ func (c *Client) awaitOwn(ctx context.Context, e *raftlog.Entry, index raftlog.I
 	}
 	ctx, done := context.WithTimeout(ctx, ownNotificationsWait)
 	defer done()
-	c.node.Store.WaitApplied(ctx, index)
+	c.node.Log.WaitApplied(ctx, index)
 }
 
 // freshen waits until this node is as new as the session's consistency level
