@@ -6,12 +6,16 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"polyreme/raftlog/durable"
 )
 
 const (
 	// spareName is the file being prepared for the next segment.
-	spareName   = "spare"
-	zeroesBytes = 1 << 20
+	spareName = "spare"
+	// zeroesBytes is a page. Linux caches a file in pieces as large as the writes that made it (large folios), and
+	// each append and each sync goes through all blocks of its piece.
+	zeroesBytes = 4 << 10
 )
 
 // segmentFiles is the VFS of the log's segments. A segment is written full of
@@ -132,6 +136,7 @@ func writeZeroes(path string, size uint64) error {
 		}
 		left -= n
 	}
+	durable.Trickle(path, 0, int64(size))
 	return errors.Join(f.Sync(), f.Close())
 }
 

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -61,6 +62,7 @@ const (
 	holdTimeMax      = 200 * time.Millisecond // how long the writer waits for a checkpoint
 	overlapAgeMax    = time.Second            // an older lease makes a truncation pointless
 	readersEndedStep = 2                      // divides the age from which leases end when the log is too large
+	hurryFactor      = 2                      // times CheckpointBytes from which on a checkpoint does not spare the disk
 	backlogFactor    = 8                      // times CheckpointBytes that the writer may be ahead
 	streamLogFactor  = 4                      // a snapshot stream may hold that many times LogBytesMax
 )
@@ -185,6 +187,9 @@ func (c *checkpointer) close() error {
 
 // background does what the log's size asks for.
 func (c *checkpointer) background() {
+	if done, size := c.done.Load(), c.size.Load(); size-done < hurryFactor*c.store.config.CheckpointBytes {
+		durable.Trickle(c.store.path+"-wal", done, size)
+	}
 	if !c.copyPages() {
 		return
 	}

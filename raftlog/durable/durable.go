@@ -1,4 +1,5 @@
-// Package durable writes small files so that they survive a power cut, whole or not at all.
+// Package durable writes small files so that they survive a power cut, whole or not at all, and large ones so
+// that the disk has time for others.
 package durable
 
 import (
