@@ -155,9 +155,10 @@ var (
 // pool hands out read connections. Leases without a connection of the pool
 // (workspaces) are registered in it too, so that they can be ended.
 type pool struct {
-	store *Store
-	slots chan struct{} // one for each lease of a read connection
-	calm  calm
+	store    *Store
+	slots    chan struct{} // one for each lease of a read connection
+	calm     calm
+	favoured quota // of its readers
 
 	mu         sync.Mutex // guards what follows
 	idle       idleStack[*connection]
@@ -189,12 +190,7 @@ func (p *pool) take(ctx context.Context, l *lease) (*connection, error) {
 	}
 	own, err := p.admit(ctx, l, true)
 	if err == nil && own == nil {
-		s := p.store
-		if own, err = s.connect(sqlite.Config{ReadOnly: true, CacheKiB: s.config.ReaderCacheKiB}); err == nil {
-			own.takeTurns(s.turns)
-			own.cache = &growing{turn: own.turn, conn: own.conn}
-			own.conn.SetPacer(own.cache)
-		}
+		own, err = p.openReader()
 	}
 	if err != nil {
 		<-p.slots
@@ -231,7 +227,7 @@ func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, err
 		p.begun++
 		var own *connection
 		if want {
-			own, _ = p.idle.take(func(*connection) bool { return true })
+			own = p.takeIdleLocked()
 		}
 		p.mu.Unlock()
 		return own, nil
@@ -267,7 +263,7 @@ func (p *pool) giveBack(own *connection, l *lease) {
 	if !l.keeps || own.cache.grown {
 		err = own.conn.Rollback()
 	}
-	own.cache.shrink(p.store.config.ReaderCacheKiB)
+	own.cache.shrink()
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
 	own.env.Transactions = nil
 	keep := p.finished(l) && err == nil
@@ -283,7 +279,7 @@ func (p *pool) giveBack(own *connection, l *lease) {
 		p.mu.Unlock()
 	}
 	if !keep {
-		p.store.closeQuietly(own.conn)
+		p.closeReader(own)
 	}
 	<-p.slots
 }
@@ -378,7 +374,7 @@ func (p *pool) trim() {
 
 func (p *pool) discard(idle []*connection, views []*view) {
 	for _, own := range idle {
-		p.store.closeQuietly(own.conn)
+		p.closeReader(own)
 	}
 	for _, v := range views {
 		p.store.closeView(v)

@@ -414,3 +414,40 @@ func TestKeptTransactions(t *testing.T) {
 		t.Errorf("the log is not truncated: %v", err)
 	}
 }
+
+// TestFavouredReaders: after many readers at once a single one has a table in its cache that those of the others cannot hold, and keeps it
+// over a commit.
+func TestFavouredReaders(t *testing.T) {
+	m := newMachine(t)
+	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 BLOB) STRICT")
+	m.must(entry("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 400) INSERT INTO t1 SELECT i, zeroblob(3000) FROM n"))
+	for range 2 { // those that are closed leave their places to others
+		var all []*Reader
+		for range 2 * favouredMax {
+			r, err := m.Reader(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			all = append(all, r)
+		}
+		for _, r := range all {
+			r.Release()
+		}
+		var read int64
+		for range 2 {
+			m.must(entry("INSERT INTO t1 DEFAULT VALUES"))
+			if err := m.Read(t.Context(), func(conn *sqlite.Conn) error {
+				conn.PagesUsed()
+				_, err := conn.QueryInt64("SELECT sum(length(c2)) FROM t1")
+				_, read = conn.PagesUsed()
+				return err
+			}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if read > 4 {
+			t.Errorf("%d pages are read again", read)
+		}
+		m.readers.retire(errReplaced)
+	}
+}

@@ -6,37 +6,89 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// A reader's cache is small, for there are many. A long query that goes through an index would read the same pages
-// from the file again and again: a few at a time get a large one, until their connection is given back.
+// A reader's cache is small, for there are many. But short queries run one after the other on each processor, so a few
+// readers can serve nearly all of them: those are favoured, with a cache that holds the tables which are in use.
+//
+// A long query that goes through an index would read the same pages from the file again and again: a few at a time
+// get a larger one, until their connection is given back.
 const (
+	favouredFactor = 4 // times Config.ReaderCacheKiB
+	favouredMax    = 4 // in a database
+
 	roomyKiB   = 64 << 10
 	roomyMax   = 2
 	roomyTurns = 5 // after which a query is long
 )
 
-// roomy counts them, over all databases.
-var roomy atomic.Int32
+// quota counts who has something that few may.
+type quota struct{ taken atomic.Int32 }
+
+func (q *quota) take(most int32) bool {
+	n := q.taken.Load()
+	return n < most && q.taken.CompareAndSwap(n, n+1)
+}
+
+func (q *quota) giveBack() { q.taken.Add(-1) }
+
+// roomy is over all databases.
+var roomy quota
+
+func (p *pool) openReader() (*connection, error) {
+	s, favoured := p.store, p.favoured.take(favouredMax)
+	config := sqlite.Config{ReadOnly: true, CacheKiB: s.config.ReaderCacheKiB, KeepsCache: favoured}
+	if favoured {
+		config.CacheKiB *= favouredFactor
+	}
+	own, err := s.connect(config)
+	if err != nil {
+		if favoured {
+			p.favoured.giveBack()
+		}
+		return nil, err
+	}
+	own.takeTurns(s.turns)
+	own.favoured, own.cache = favoured, &growing{turn: own.turn, conn: own.conn, usualKiB: config.CacheKiB}
+	own.conn.SetPacer(own.cache)
+	return own, nil
+}
+
+func (p *pool) closeReader(own *connection) {
+	if own.favoured {
+		p.favoured.giveBack()
+	}
+	p.store.closeQuietly(own.conn)
+}
+
+// takeIdleLocked returns nil where no reader is idle.
+func (p *pool) takeIdleLocked() *connection {
+	own, ok := p.idle.take(func(c *connection) bool { return c.favoured })
+	if !ok {
+		own, _ = p.idle.take(func(*connection) bool { return true })
+	}
+	return own
+}
 
 // growing is the sqlite.Pacer of a reader.
 type growing struct {
 	*turn
-	conn  *sqlite.Conn
-	grown bool
+	conn     *sqlite.Conn
+	usualKiB int
+	grown    bool
 }
 
 func (g *growing) Pace(first bool, interrupted <-chan struct{}) {
 	g.turn.Pace(first, interrupted)
-	if n := roomy.Load(); g.had >= roomyTurns && !g.grown && n < roomyMax && roomy.CompareAndSwap(n, n+1) {
+	if g.had >= roomyTurns && !g.grown && roomy.take(roomyMax) {
 		g.grown = true
 		g.conn.SetCache(roomyKiB)
 	}
 }
 
-func (g *growing) shrink(toKiB int) {
+func (g *growing) shrink() {
 	if g.grown {
 		g.grown = false
-		g.conn.SetCache(toKiB)
+		g.conn.SetCache(g.usualKiB)
 		g.conn.ReleaseMemory() // the few pages that would stay are all over the heap
-		roomy.Add(-1)
+		roomy.giveBack()
 	}
 }

@@ -304,11 +304,12 @@ func (s *Store) SequenceMoves() uint64 { return s.moves.Load() }
 
 // connection is a connection of the file with the state of its functions.
 type connection struct {
-	cache *growing // of a reader
-	calm  uint64   // in which it was used last (kept.go)
-	conn  *sqlite.Conn
-	env   *builtin.Env
-	turn  *turn // nil: its statements do not wait for others
+	cache    *growing // of a reader
+	favoured bool     // a reader with a large cache (roomy.go)
+	calm     uint64   // in which it was used last (kept.go)
+	conn     *sqlite.Conn
+	env      *builtin.Env
+	turn     *turn // nil: its statements do not wait for others
 }
 
 // takeTurns has long statements of the connection wait for others.

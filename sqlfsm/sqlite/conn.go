@@ -31,6 +31,7 @@ type Config struct {
 	VFS                string    // default DefaultVFS
 	ReadOnly           bool      // PRAGMA query_only: writes fail, the WAL is still used
 	CacheKiB           int       // page cache; default SQLite's 2000 KiB
+	KeepsCache         bool      // all of it outlives the commits of others, and not only a small one
 	StatementCacheSize int       // idle prepared statements kept; default 256, negative none
 	ValueBytesMax      int       // longest string, blob or row; default and at most types.ValueBytesMax
 	Sums               *PageSums // compared with what is read from the file; nil: nothing is

@@ -38,7 +38,7 @@ const (
 	// costs less.
 	warmFramesMax = 1024
 	// warmPagesMax bounds the cache that a connection takes from one snapshot to the
-	// next, 1 MiB: each of the idle connections may have that much.
+	// next, 1 MiB: each of the idle connections may have that much (but see Config.KeepsCache).
 	warmPagesMax = 256
 )
 
@@ -71,7 +71,7 @@ func (c *Conn) refresh() {
 	cache := at[lib.TPCache](pager.FpPCache)
 	pages := at[lib.TPCache1](cache.FpCache).FnPage
 	if now.FaSalt != known.FaSalt || now.FmxFrame != last || last < known.FmxFrame || now.FnPage < known.FnPage ||
-		last-known.FmxFrame > warmFramesMax || pages > warmPagesMax || cache.FnRefSum != 0 || pager.FpBackup != 0 {
+		last-known.FmxFrame > warmFramesMax || pages > warmPagesMax && !c.config.KeepsCache || cache.FnRefSum != 0 || pager.FpBackup != 0 {
 		return
 	}
 	for frame := known.FmxFrame + 1; frame <= last; frame++ {
