@@ -93,10 +93,16 @@ func (s *Session) planOnly(ctx context.Context, raw ast.RawStmt, sql string, par
 	if err != nil {
 		return nil, err
 	}
-	if shared && p.Kind != plan.Schema && p.Kind != plan.Utility {
+	if shared && (p.Kind != plan.Schema && p.Kind != plan.Utility || beginsOrEnds(raw.Stmt)) {
 		s.db.Plans.Put(key, p)
 	}
 	return p, nil
+}
+
+// beginsOrEnds tells whether a statement is BEGIN, COMMIT or ROLLBACK, whose texts are the same again and again.
+func beginsOrEnds(stmt ast.Stmt) bool {
+	control, ok := stmt.(*ast.TransactionStmt)
+	return ok && slices.Contains([]ast.TransactionKind{ast.TransBegin, ast.TransStart, ast.TransCommit, ast.TransRollback}, control.Kind)
 }
 
 // sharedKey gives the key under which sessions share the plan of a text. shared is false
