@@ -55,8 +55,8 @@ func (d *Digester) Sum(dst []byte, columns int, changed int64) []byte {
 	d.buf = binary.AppendUvarint(d.buf, d.rows)
 	d.buf = binary.AppendUvarint(d.buf, uint64(changed))
 	d.flush()
-	var sum [sha256.Size]byte
-	return append(dst, d.hash.Sum(sum[:0])[:DigestBytes]...)
+	d.buf = d.hash.Sum(d.buf)
+	return append(dst, d.buf[:DigestBytes]...)
 }
 
 // DigestStatement returns the digest of a statement whose rows are encoded: it

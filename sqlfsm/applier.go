@@ -92,7 +92,7 @@ func openApplier(s *Store) (*applier, error) {
 	a.sequences = newSequences(writer.conn)
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
-	a.executor.settings, a.executor.footprint = s.config.Settings, &footprint{}
+	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
 	a.executor.ran = func(stmt *sqlite.Stmt) {
 		a.changes.note(stmt, a.where.index)
 		a.prepared.note(stmt)

@@ -6,7 +6,16 @@ import (
 )
 
 // footprint gathers what a group changes, so that reads of anything else need not wait for it.
-type footprint struct{ listed, unlisted, rows raftlog.Marks }
+type footprint struct {
+	listed, unlisted, rows raftlog.Marks
+	hook                   func(*sqlite.Change) // row, as a value made once
+}
+
+func newFootprint() *footprint {
+	f := &footprint{}
+	f.hook = f.row
+	return f
+}
 
 // listedSetsMax is beyond how many rows of an operation nearly all marks would be set.
 const listedSetsMax = 64
@@ -16,7 +25,7 @@ const listedSetsMax = 64
 func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
 	lists := !conn.HasChangeHook() && op.Sets <= listedSetsMax && op.Verb != 0
 	if lists {
-		conn.SetChangeHook(f.row)
+		conn.SetChangeHook(f.hook)
 	}
 	return lists
 }
@@ -44,7 +53,7 @@ func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt, listed bool) {
 // takeFootprint returns that of the group. Who listens has what was notified before any query.
 func (a *applier) takeFootprint(after raftlog.Index) raftlog.Footprint {
 	f := *a.executor.footprint
-	if *a.executor.footprint = (footprint{}); len(a.notifications.sent) > 0 {
+	if *a.executor.footprint = (footprint{hook: f.hook}); len(a.notifications.sent) > 0 {
 		f.unlisted = raftlog.AllTables
 	}
 	return raftlog.Footprint{After: after, Last: a.applied.index, Tables: f.listed | f.unlisted, Listed: f.listed &^ f.unlisted, Rows: f.rows}

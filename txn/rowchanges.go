@@ -288,8 +288,8 @@ func tooMuchWork(err error) bool { return says(err, sqlfsm.TooMuchWork) }
 func tooManySteps(err error) bool { return says(err, sqlfsm.TooManySteps) }
 
 func says(err error, message string) bool {
-	var e *pgerr.Error
-	return errors.As(err, &e) && e != nil && e.Message == message
+	e, ok := errors.AsType[*pgerr.Error](err)
+	return ok && e != nil && e.Message == message
 }
 
 // writeOnce runs a write again whose functions exceeded their share.
