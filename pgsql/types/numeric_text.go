@@ -205,9 +205,9 @@ func (n Numeric) ApplyTypmod(typmod int32) (Numeric, error) {
 	if !ok || n.form == numericNaN {
 		return n, nil
 	}
-	overflow := pgerr.New(pgerr.NumericValueOutOfRange, "numeric field overflow")
+	overflow := func() *pgerr.Error { return pgerr.New(pgerr.NumericValueOutOfRange, "numeric field overflow") }
 	if n.form != numericFinite {
-		return n, overflow.WithDetail("A field with precision %d, scale %d cannot hold an infinite value.", precision, scale)
+		return n, overflow().WithDetail("A field with precision %d, scale %d cannot hold an infinite value.", precision, scale)
 	}
 	n = n.rescale(scale, false)
 	if whole := precision - scale; n.Sign() != 0 && n.decimalExponent() >= whole {
@@ -215,7 +215,7 @@ func (n Numeric) ApplyTypmod(typmod int32) (Numeric, error) {
 		if whole != 0 {
 			limit = "10^" + strconv.Itoa(whole)
 		}
-		return n, overflow.WithDetail("A field with precision %d, scale %d must round to an absolute value less than %s.", precision, scale, limit)
+		return n, overflow().WithDetail("A field with precision %d, scale %d must round to an absolute value less than %s.", precision, scale, limit)
 	}
 	return n, nil
 }
