@@ -139,28 +139,59 @@ func (f fixed) ln(n Numeric) *big.Int {
 		num = new(big.Int).Lsh(num, uint(-k))
 	}
 	m := wide.quo(num, den)
-	// Square roots bring m near 1, where the series is short. Each costs a bit.
-	const near, rootsMax = 10, 10
-	one := wide.one()
-	roots := uint(0)
-	for ; roots < rootsMax && uint(new(big.Int).Sub(m, one).BitLen())+near > wide.bits && !wide.refused(); roots++ {
-		m.Lsh(m, wide.bits)
-		m.Sqrt(m)
+	var sum *big.Int
+	if step := new(big.Int).Rsh(m, wide.bits-lnStepBits).Int64(); wide.bits <= commonFixed.bits && step >= lnStepMin {
+		sum = wide.lnRatio(m, new(big.Int).Lsh(big.NewInt(step), wide.bits-lnStepBits))
+		sum.Add(sum, new(big.Int).Rsh(commonLns()[step-lnStepMin], commonFixed.bits-wide.bits))
+	} else {
+		sum = wide.lnByRoots(m)
 	}
-	t := wide.quo(new(big.Int).Sub(m, one), new(big.Int).Add(m, one))
-	square := wide.mul(t, t)
-	sum := new(big.Int).Set(t)
-	term := new(big.Int).Set(t)
-	for i := int64(3); term.Sign() != 0; i += 2 {
-		term = wide.mul(term, square)
-		if term.CmpAbs(big.NewInt(1)) <= 0 {
-			break
-		}
-		sum.Add(sum, new(big.Int).Quo(term, big.NewInt(i)))
-	}
-	sum.Lsh(sum, roots+1)
 	sum.Add(sum, new(big.Int).Mul(wide.ln2(), big.NewInt(int64(k))))
 	return sum.Rsh(sum, guard)
+}
+
+// Steps of 2^-lnStepBits divide what is between 1/2 and 2.
+const (
+	lnStepBits = 7
+	lnStepMin  = 1 << (lnStepBits - 1)
+)
+
+// commonLns are the logarithms of these steps, as commonLn2 is that of 2: from the nearest the series is short.
+var commonLns = sync.OnceValue(func() (all []*big.Int) {
+	f := fixed{commonFixed.bits + guardBits, &numericWork{meter: new(Meter)}}
+	at := func(step int64) *big.Int { return new(big.Int).Lsh(big.NewInt(step), f.bits-lnStepBits) }
+	sum := new(big.Int).Neg(f.computeLn2())
+	for step := int64(lnStepMin); step <= 4*lnStepMin; step++ {
+		if step == 2*lnStepMin { // that of 1 is exact
+			sum.SetInt64(0)
+		}
+		all = append(all, new(big.Int).Rsh(sum, guardBits))
+		sum.Add(sum, f.lnRatio(at(step+1), at(step)))
+	}
+	return all
+})
+
+// lnByRoots is the logarithm of m, which square roots bring near 1. Each costs a bit.
+func (f fixed) lnByRoots(m *big.Int) *big.Int {
+	const near, rootsMax = 10, 10
+	one, roots := f.one(), uint(0)
+	for ; roots < rootsMax && uint(new(big.Int).Sub(m, one).BitLen())+near > f.bits && !f.refused(); roots++ {
+		m.Sqrt(m.Lsh(m, f.bits))
+	}
+	ln := f.lnRatio(m, one)
+	return ln.Lsh(ln, roots)
+}
+
+// lnRatio is the logarithm of a/b, for two that are near each other: 2 atanh((a-b)/(a+b)).
+func (f fixed) lnRatio(a, b *big.Int) *big.Int {
+	term := f.quo(new(big.Int).Sub(a, b), new(big.Int).Add(a, b))
+	square, sum := f.mul(term, term), new(big.Int).Set(term)
+	var product, part, rest big.Int
+	for i := int64(3); !f.refused() && term.Rsh(product.Mul(term, square), f.bits).BitLen() > 1; i += 2 {
+		part.QuoRem(term, big.NewInt(i), &rest)
+		sum.Add(sum, &part)
+	}
+	return sum.Lsh(sum, 1)
 }
 
 // exp returns e to the power x.
@@ -174,13 +205,13 @@ func (f fixed) exp(x *big.Int) *big.Int {
 	r := new(big.Int).Sub(x, new(big.Int).Mul(k, ln2))
 	r.Rsh(r, halvings)
 	sum, term := wide.one(), wide.one()
-	for i := int64(1); term.Sign() != 0; i++ {
-		term = wide.mul(term, r)
-		term.Quo(term, big.NewInt(i))
+	var product, rest big.Int
+	for i := int64(1); term.Sign() != 0 && !wide.refused(); i++ {
+		term.Rsh(product.Mul(term, r), wide.bits).QuoRem(term, big.NewInt(i), &rest)
 		sum.Add(sum, term)
 	}
-	for range halvings {
-		sum = wide.mul(sum, sum)
+	for i := uint(0); i < halvings && !wide.refused(); i++ {
+		sum.Rsh(product.Mul(sum, sum), wide.bits)
 	}
 	shift := int(k.Int64()) - int(wide.bits-f.bits)
 	if shift >= 0 {
