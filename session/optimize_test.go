@@ -2,6 +2,7 @@ package session_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -26,13 +27,117 @@ func startShop(t *testing.T) *sqltest.Node {
 	return n
 }
 
-// TestAdviceKeepsRows compares random queries with what SQLite makes of them alone.
-func TestAdviceKeepsRows(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 3))
-	pick := func(list string) string {
+// picker chooses among texts that semicolons divide.
+func picker(random *rand.Rand) func(list string) string {
+	return func(list string) string {
 		all := strings.Split(list, ";")
 		return all[random.IntN(len(all))]
 	}
+}
+
+// wantSameRows compares a query with what SQLite makes of it alone.
+func wantSameRows(t *testing.T, n *sqltest.Node, sql string) {
+	t.Helper()
+	if got, want := sortedRows(t, n, sql), sortedRows(t, n, "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "+sql); !slices.Equal(got, want) {
+		t.Errorf("%s\n got %.300s\nwant %.300s", sql, fmt.Sprint(got), fmt.Sprint(want))
+	}
+}
+
+// TestRewritesKeepRows has random queries of each shape that is rewritten, and of those near it.
+func TestRewritesKeepRows(t *testing.T) {
+	pick := picker(rand.New(rand.NewPCG(2, 3)))
+	where := func() string { return pick("true;true;k > 20;k IS NOT NULL;n <> 3;id % 600 > 0;s < '9'") }
+	limit := func() string {
+		return pick("LIMIT 3;LIMIT 1;LIMIT 0;LIMIT 2 OFFSET 3;LIMIT 2 OFFSET NULL;LIMIT 900;LIMIT ALL")
+	}
+	direction := func() string { return pick(";DESC;NULLS FIRST;DESC NULLS LAST") }
+	shapes := map[string]func() string{ // by what the text for SQLite has then
+		" IN (SELECT r": func() string {
+			return fmt.Sprintf("SELECT id FROM item i WHERE %s EXISTS (SELECT FROM %s WHERE %s AND %s) AND %s ORDER BY id %s", pick(";;;NOT"),
+				pick("sale s;sale s JOIN buyer b ON b.id = buyer;sale s JOIN buyer b ON b.id = buyer AND b.id < i.k;sale s LEFT JOIN buyer b ON b.id = buyer"),
+				pick("s.id = i.id;s.id = k;buyer = k;total = n AND s.id = i.id;s.id > k"), pick("state = 'open';at < '2025-01-04';s.id < 0;buyer < i.k"), where(), pick(";;LIMIT 400"))
+		},
+		"EXISTS (SELECT": func() string {
+			return fmt.Sprintf("SELECT id FROM item i WHERE %s (SELECT %s FROM %s WHERE %s) AND %s", pick("k IN;id IN;id = ANY;k NOT IN;id > ANY"), pick("s.id;buyer;buyer;s.id + 1"),
+				pick("sale s;sale s;sale s JOIN buyer b ON b.id = buyer;sale s LEFT JOIN buyer b ON b.id = buyer"), pick("true;total > 4;buyer IS NULL;s.id > i.k"),
+				pick("k = 7;k IS NULL;id = 8;id < 4;true ORDER BY id LIMIT 3"))
+		},
+		"AND EXISTS (SELECT": func() string {
+			return fmt.Sprintf("WITH w AS (SELECT * FROM item WHERE k > 3) SELECT %s FROM %s i LEFT JOIN (%s ON %s) ON %s WHERE %s", pick("i.id, s, b;i.id, s.id, b.id IS NULL"), pick("item;w"),
+				pick("sale s JOIN buyer b;buyer b JOIN sale s;sale s LEFT JOIN buyer b;sale s RIGHT JOIN buyer b"),
+				pick("b.id = buyer;b.id = buyer AND credit > total;b.id = buyer;b.id = coalesce(buyer, 7)"),
+				pick("s.id = k;s.id = i.id AND total > 2;b.id = k;s.id = k AND credit > 2"), pick("i.id < 90;k = 14;i.id < 90 AND b.id IS NULL"))
+		},
+		"m1 = ": func() string {
+			return fmt.Sprintf("SELECT i.id, i.s, count(*), sum(c) FROM item i %s JOIN (SELECT buyer, count(*) c FROM sale GROUP BY 1) x ON x.buyer = %s WHERE %s GROUP BY i.s, i.id, x.c",
+				pick("LEFT;LEFT;FULL"), pick("i.id;i.id;k"), pick("i.id = 7;i.id = 99;k = 7;i.id = 7 OR k = 14"))
+		},
+		"(SELECT max(": func() string {
+			return fmt.Sprintf("SELECT max(%s), %s FROM item WHERE %s", pick("id;k;s"), pick("min(k);min(n)::int, min(s);max(id) - min(id);count(*);min(k) FILTER (WHERE id > 900);1"), where())
+		},
+		"SELECT DISTINCT r": func() string {
+			key := pick("k;n;s")
+			return fmt.Sprintf(pick("SELECT count(*), sum(id) FROM item WHERE %[2]s GROUP BY %[1]s ORDER BY %[1]s %[3]s %[4]s;"+
+				"SELECT sum(id) FROM item WHERE %[2]s GROUP BY id %% 2, %[1]s ORDER BY %[1]s %[3]s, id %% 2 %[4]s;"+
+				"SELECT sum(id) FROM item WHERE %[2]s GROUP BY %[1]s HAVING min(id) > 50 ORDER BY %[1]s %[3]s %[4]s;"+
+				"SELECT sum(id) FROM item WHERE %[2]s GROUP BY ROLLUP (%[1]s) ORDER BY %[1]s %[3]s, 1 %[4]s;"+
+				"SELECT DISTINCT ON (%[1]s) id FROM item WHERE %[2]s ORDER BY %[1]s %[3]s, id DESC %[4]s"), key, where(), direction(), limit())
+		},
+		"LIMIT pg_limit(max(": func() string {
+			return fmt.Sprintf("SELECT x.* FROM (SELECT id, row_number() OVER (%s ORDER BY k %s, id) r, %s FROM item WHERE %s) x %s WHERE %s", pick(";;;PARTITION BY id % 2"), direction(),
+				pick("1;1;count(*) OVER ();rank() OVER (ORDER BY s)"), where(), pick(";FULL JOIN buyer b ON b.id = x.id"), pick("r <= 5;r < 4;7 >= r;r = 3;r BETWEEN 3 AND 6;r < -1;r < 2.5;r > 1990"))
+		},
+	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		n.Query(`CREATE TABLE item AS SELECT i id, nullif(i * 7 % 500, 1) k, round(nullif(i % 400, 9), i % 3) n, nullif(i % 450, 2)::text s FROM generate_series(1, 2000) i;
+			ALTER TABLE item ADD PRIMARY KEY (id); CREATE INDEX ON item (k); CREATE INDEX ON item (n); CREATE INDEX ON item (s)`)
+		n.Query("ANALYZE")
+		for _, sign := range slices.Sorted(maps.Keys(shapes)) {
+			rewritten := 0
+			for range 40 {
+				sql := shapes[sign]()
+				if wantSameRows(t, n, sql); strings.Contains(n.Query("EXPLAIN (ANALYZE, VERBOSE) "+sql), sign) {
+					rewritten++
+				}
+			}
+			if rewritten < 4 {
+				t.Errorf("only %d have %q", rewritten, sign)
+			}
+		}
+	})
+}
+
+// TestOptions: conditions that a parameter switches off have their index, and no plan serves other options than its own.
+func TestOptions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		wantPlan(t, n, "SELECT * FROM sale WHERE (NULL::int IS NULL OR id = NULL) AND (3 IS NULL OR buyer = 3 AND total > 1)", "of_buyer")
+		conn := n.Connect()
+		// This condition is no option, although it comes to stand in a WHERE.
+		sqltest.Expect(t, conn, "PREPARE j(int) AS SELECT count(s.id) FROM sale a LEFT JOIN (sale s JOIN buyer b ON b.id = s.buyer AND $1 IS NULL) ON s.id = a.id WHERE a.id < 3; EXECUTE j(NULL)", "2")
+		sqltest.Expect(t, conn, "EXECUTE j(1)", "0")
+		pick := picker(rand.New(rand.NewPCG(3, 3)))
+		for i := range 25 {
+			part := func() string {
+				return pick("($1 IS NULL OR buyer = $1);(id < $1 OR $1 = 0 OR $2 IS NOT NULL);($2 <> '' AND total > 3 OR NOT $3);buyer = coalesce($1, buyer);NOT ($3 OR id > 70);" +
+					"CASE WHEN $3 THEN buyer = 7 WHEN $2 = 'a' THEN false ELSE true END;CASE WHEN id < 9 THEN $3 WHEN $3 THEN id > 99 ELSE $1 = 7 END;$3;1 = 0")
+			}
+			sql := "SELECT count(*) FROM sale WHERE " + part() + pick(" AND ; AND ; OR ") + part()
+			sqltest.Expect(t, conn, fmt.Sprintf("PREPARE p%d(int, text, bool) AS %s; SELECT 1", i, sql), "1")
+			for range 12 {
+				a, b, c := pick("NULL;0;7"), pick("NULL;'';'a'"), pick("NULL;true;false")
+				want := n.Query("SET enable_seqscan = off; " + strings.NewReplacer("$1", a+"::int", "$2", b+"::text", "$3", c+"::bool").Replace(sql))
+				sqltest.Expect(t, conn, fmt.Sprintf("EXECUTE p%d(%s, %s, %s)", i, a, b, c), want)
+			}
+		}
+	})
+}
+
+// TestAdviceKeepsRows compares random queries with what SQLite makes of them alone.
+func TestAdviceKeepsRows(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 3))
+	pick := picker(random)
 	synctest.Test(t, func(t *testing.T) {
 		n, hashed := startShop(t), 0
 		for range 150 {
@@ -46,9 +151,7 @@ func TestAdviceKeepsRows(t *testing.T) {
 				pick("count(b.id), sum(total);min(land), max(total)::int, min(state);avg(s.id) FILTER (WHERE credit > 3);greatest(rank() OVER (ORDER BY count(*)), 2);"+
 					"count(DISTINCT buyer);(SELECT max(id) FROM buyer);bool_or(total > 9), stddev(buyer), regr_count(buyer, credit)")+
 				rows+" GROUP BY "+key+pick(";; HAVING count(*) > 100"), 4))
-			if got, want := sortedRows(t, n, sql), sortedRows(t, n, "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "+sql); !slices.Equal(got, want) {
-				t.Errorf("%s\n got %.300s\nwant %.300s", sql, fmt.Sprint(got), fmt.Sprint(want))
-			}
+			wantSameRows(t, n, sql)
 			if strings.Contains(n.Query("EXPLAIN ANALYZE "+sql), "Hash") {
 				hashed++
 			}
@@ -70,6 +173,7 @@ func TestAdvice(t *testing.T) {
 			{"SELECT total, count(*) FROM sale GROUP BY 1", "HashAggregate"},
 			{"SELECT * FROM (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v WHERE buyer = 3", "Index Cond"},
 			{"SELECT max(at) FROM sale WHERE total > 1", "of_time"},
+			{"SELECT max(at) FROM sale WHERE state = 'sent'", "of_time"},
 			{"SELECT * FROM generate_series(1, 9) a FULL JOIN generate_series(1, 9) b ON a = b", "Hash Full Join"},
 			{"SELECT * FROM sale WHERE id > 100 AND id <= 400", "rows=300 "},
 			{"(ANALYZE, TIMING off) SELECT count(*) FROM buyer b WHERE 41 = (SELECT count(*) FROM sale WHERE buyer = b.id) AND id < 8", "rows=1 loops=3)"},

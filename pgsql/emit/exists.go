@@ -33,38 +33,51 @@ func (e *emitter) exists(x *tree.SubLink, condition bool) {
 	e.s(" IS TRUE)")
 }
 
-// membership returns the test of IN that an EXISTS amounts to, nil where there is none, or
-// where it would not be faster.
+// membership is Membership where the schema alone tells that it is faster.
 func membership(x *tree.SubLink) *tree.SubLink {
+	leaves := tree.Leaves(x.Query.From...)
+	if len(leaves) != 1 {
+		return nil
+	}
+	in, r := Membership(x), leaves[0]
+	if in == nil || indexed(r, in.Query.Targets) && !narrower(r, in.Query.Where, in.Tests[0]) || slices.ContainsFunc(in.Tests, ofOneRow) {
+		return nil
+	}
+	return in
+}
+
+// Membership returns the test of IN that an EXISTS amounts to, but for NULL in place of false; nil where there is none.
+func Membership(x *tree.SubLink) *tree.SubLink {
 	q := x.Query
-	if !tree.PlainTargets(q) || len(q.From) != 1 || q.Grouping || q.HasWindow || q.Sets != nil ||
-		len(q.CTEs) > 0 || q.Offset != nil || len(q.Locking) > 0 {
+	if !tree.PlainTargets(q) || q.Grouping || q.HasWindow || q.Sets != nil || len(q.CTEs) > 0 || q.Offset != nil || len(q.Locking) > 0 {
 		return nil
 	}
 	if n, ok := tree.ConstInt(q.Limit); q.Limit != nil && (!ok || n < 1) {
 		return nil
 	}
-	leaf, ok := q.From[0].(*tree.FromEntry)
-	if !ok || leaf.Entry.Relation == nil || leaf.Entry.Relation.Kind != catalog.KindTable || leaf.Entry.Relation.System {
+	leaves := tree.Leaves(q.From...)
+	if slices.ContainsFunc(leaves, func(r *tree.Entry) bool {
+		return r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System
+	}) {
 		return nil
 	}
 	in := &tree.SubLink{Base: x.Base, Kind: ast.AnySubLink, OpName: "="}
 	rows := *q
 	rows.Targets, rows.Order, rows.Where, rows.Limit = nil, nil, nil, nil
 	for _, condition := range tree.Conjuncts(q.Where) {
-		if r := readingOf(condition, leaf.Entry); !r.others && !r.unclear {
+		if r := readingOf(condition, leaves...); !r.others && !r.unclear {
 			rows.Where = tree.Both(rows.Where, condition)
 			continue
 		}
-		own, asked := equated(condition, leaf.Entry)
+		own, asked := equated(condition, leaves)
 		if own == nil {
 			return nil
 		}
-		in.Tests = append(in.Tests, asked)
+		in.Tests, in.Ops = append(in.Tests, asked), append(in.Ops, condition.(*tree.Op).Op)
 		in.Compared = append(in.Compared, &tree.SubVar{Base: tree.Typed(own.Type(), own.Mod(), -1), Col: len(rows.Targets)})
 		rows.Targets = append(rows.Targets, tree.Target{X: own})
 	}
-	if len(in.Tests) == 0 || indexed(leaf.Entry, rows.Targets) && !narrower(leaf.Entry, rows.Where, in.Tests[0]) || slices.ContainsFunc(in.Tests, ofOneRow) {
+	if len(in.Tests) == 0 {
 		return nil
 	}
 	in.Query = &rows
@@ -73,17 +86,17 @@ func membership(x *tree.SubLink) *tree.SubLink {
 
 // reading tells whose columns an expression reads.
 type reading struct {
-	own     bool // those of the entry
+	own     bool // those of the entries
 	others  bool
 	unclear bool // it has more in it, or not the same value each time
 }
 
-func readingOf(x tree.Expr, r *tree.Entry) (of reading) {
+func readingOf(x tree.Expr, entries ...*tree.Entry) (of reading) {
 	tree.Walk(x, func(y tree.Expr) bool {
 		switch y := y.(type) {
 		case *tree.Var:
-			of.own = of.own || y.Entry == r
-			of.others = of.others || y.Entry != r
+			own := slices.Contains(entries, y.Entry)
+			of.own, of.others = of.own || own, of.others || !own
 		case *tree.SubLink, *tree.SubVar, *tree.Aggregate, *tree.WindowCall, *tree.Row, *rawExpr:
 			of.unclear = true
 		case *tree.Call:
@@ -94,16 +107,16 @@ func readingOf(x tree.Expr, r *tree.Entry) (of reading) {
 	return of
 }
 
-// equated returns the sides of a condition that compares something of the entry with something
+// equated returns the sides of a condition that compares something of the entries with something
 // of others, nil if it is another.
-func equated(condition tree.Expr, r *tree.Entry) (own, other tree.Expr) {
+func equated(condition tree.Expr, entries []*tree.Entry) (own, other tree.Expr) {
 	o, ok := condition.(*tree.Op)
 	if !ok || !tree.NativeOp(o.Op, "=") || len(o.Args) != 2 {
 		return nil, nil
 	}
 	for i := range 2 {
 		own, other = o.Args[i], o.Args[1-i]
-		if readingOf(own, r) == (reading{own: true}) && readingOf(other, r) == (reading{others: true}) {
+		if readingOf(own, entries...) == (reading{own: true}) && readingOf(other, entries...) == (reading{others: true}) {
 			return own, other
 		}
 	}

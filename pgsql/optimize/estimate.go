@@ -331,6 +331,9 @@ func (e *Estimator) Rows(q *tree.Query) (rows float64) {
 // Limit is how many rows a query gives at most.
 func (e *Estimator) Limit(q *tree.Query) float64 { return count(q.Limit, e.facts, rowsMax) }
 
+// wanted is how many rows a query makes until it has given these.
+func (e *Estimator) wanted(q *tree.Query) float64 { return e.Limit(q) + count(q.Offset, e.facts, 0) }
+
 // count is the value of LIMIT or OFFSET.
 func count(x tree.Expr, f *distribution.Facts, without float64) float64 {
 	if v := valueAs(types.Int8OID, x, f); !v.IsNull() {

@@ -162,25 +162,16 @@ func (o optimizer) hashJoins(q *tree.Query) {
 
 // hashJoin moves what the inner entry reads into a query of its own, and has the entry read the table which that makes.
 func (o optimizer) hashJoin(j quadratic) {
-	r, q := j.inner, &tree.Query{Level: &tree.Level{}}
-	moved := o.common.NewEntry(q.Level, r.Kind)
-	id := moved.ID
-	*moved = *r
-	moved.ID, moved.Owner, q.Level.Query = id, q.Level, q
-	within := func(x tree.Expr) tree.Expr {
-		if v, ok := x.(*tree.Var); ok {
-			return &tree.Var{Base: v.Base, Entry: moved, Col: v.Col}
-		}
-		return nil
-	}
-	q.From, q.Where, q.Hashing = []tree.FromItem{&tree.FromEntry{Entry: moved}}, tree.Rewrite(allOf(j.filters), within), tree.HashRows
+	r := j.inner
+	q, copied := o.over(r, allOf(j.filters))
+	q.Hashing = tree.HashRows
 	for _, key := range j.keys {
-		q.Group = append(q.Group, tree.Rewrite(key, within))
+		q.Group = append(q.Group, copied(key))
 	}
 	*r = tree.Entry{Kind: tree.SubqueryEntry, ID: r.ID, Alias: r.Alias, Owner: r.Owner, Query: q, Columns: slices.Clone(r.Columns)}
 	for col, c := range r.Columns {
 		if r.Columns[col].Physical = "rowid"; slices.Contains(o.used[r], col) {
-			q.Targets = append(q.Targets, tree.Target{X: &tree.Var{Base: tree.Typed(c.OID, c.Typmod, -1), Entry: moved, Col: col}})
+			q.Targets = append(q.Targets, tree.Target{X: copied(&tree.Var{Base: tree.Typed(c.OID, c.Typmod, -1), Entry: r, Col: col})})
 			r.Columns[col].Physical = "m" + strconv.Itoa(len(q.Targets))
 		}
 	}

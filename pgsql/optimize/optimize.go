@@ -21,19 +21,32 @@ const (
 type optimizer struct {
 	*Estimator
 	common *tree.Common
+	top    *tree.Query
 }
 
 // Query changes a statement that only reads into one with the same rows, and gives c its Advice.
 func Query(c *tree.Common, q *tree.Query, f *distribution.Facts) {
 	c.Shares, c.Unindexed, c.Sequential, c.Placed = map[tree.Expr]float64{}, map[tree.Expr]bool{}, map[*tree.Entry]bool{}, map[*tree.Entry]bool{}
-	o := optimizer{NewEstimator(q, f), c}
-	for _, link := range tree.SubLinks(q) {
-		if link.Kind != ast.ExistsSubLink && standsAlone(link.Query) {
-			o.query(link.Query, true)
+	o := optimizer{&Estimator{facts: f}, c, q}
+	if !f.NoScans {
+		tree.EachQuery(q, func(q *tree.Query) { decideOptions(q, f) }) // first: it is to find those that Ask has found
+		tree.EachQuery(q, o.simplify)
+	}
+	o.estimateAnew()
+	o.query(q, true)
+	// Sub-queries come after the queries that have them, which may make others of them, and new ones.
+	for seen, more := map[*tree.Query]bool{}, true; more; {
+		more = false
+		for _, link := range tree.SubLinks(q) {
+			if !seen[link.Query] && link.Kind != ast.ExistsSubLink && standsAlone(link.Query) {
+				o.query(link.Query, true)
+				seen[link.Query], more = true, true
+			}
 		}
 	}
-	o.query(q, true)
 }
+
+func (o optimizer) estimateAnew() { *o.Estimator = *NewEstimator(o.top, o.facts) }
 
 // standsAlone tells whether SQLite runs a sub-query once.
 func standsAlone(q *tree.Query) bool {
@@ -47,6 +60,9 @@ func standsAlone(q *tree.Query) bool {
 // query plans one that runs once. whole tells that those around it take all its rows, and move no conditions into it.
 func (o optimizer) query(q *tree.Query, whole bool) {
 	o.common.Check()
+	if whole && !o.facts.NoScans && q.Sets == nil && len(conjunctsOf(q)) <= conditionsMax {
+		o.rewrite(q)
+	}
 	all := whole && readsAll(q)
 	o.below(q, all)
 	if len(q.From) == 0 || q.Sets != nil || len(conjunctsOf(q)) > conditionsMax {
@@ -97,19 +113,15 @@ func narrows(q *tree.Query, r *tree.Entry) bool {
 
 // readsAll tells whether no order of an index lets a query end early, or begin to answer early.
 func readsAll(q *tree.Query) bool {
-	has := func(x tree.Expr, wanted func(name string) bool) bool {
-		return tree.Contains(x, func(y tree.Expr) bool {
-			call, ok := y.(*tree.Aggregate)
-			return ok && wanted(call.Fn.Name)
-		})
+	needsAll := func(x tree.Expr) bool {
+		call, ok := x.(*tree.Aggregate)
+		return ok && !isExtreme(call)
 	}
 	switch {
 	case q.Grouping && len(q.Group) == 0:
-		return slices.ContainsFunc(q.Targets, func(t tree.Target) bool {
-			return has(t.X, func(name string) bool { return name != "min" && name != "max" })
-		})
+		return slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return tree.Contains(t.X, needsAll) })
 	case q.Grouping:
-		return q.Limit == nil || len(q.Order) > 0 && has(q.Order[0].X, func(string) bool { return true })
+		return q.Limit == nil || len(q.Order) > 0 && tree.Contains(q.Order[0].X, tree.IsAggregate)
 	}
 	return q.Limit == nil && (len(q.Order) == 0 || len(q.On) > 0 || len(leading(varOf(q.Order[0].X))) == 0 && q.Op == ast.SetOpNone)
 }
@@ -144,18 +156,20 @@ func special(r *tree.Entry) bool {
 	return slices.ContainsFunc(r.Relation.Indexes, func(i *catalog.Index) bool { return i.Where != "" || i.Inverted || i.HasColumn(0) })
 }
 
-// takeOrderedIndex has ORDER BY … LIMIT walk the index that has the order, rather than sort all rows of a frequent value.
+// takeOrderedIndex has ORDER BY … LIMIT, min and max walk the index that has the order, rather than read all rows of a frequent value.
 func (o optimizer) takeOrderedIndex(q *tree.Query) {
 	const caution = 10 // the rows that match may lie at the other end
-	if q.Limit == nil || len(q.Order) == 0 || q.Grouping || q.HasWindow || !tree.PlainTargets(q) {
-		return
+	var key *tree.Var
+	wanted, entries := 1.0, scanned(q.From...)
+	if ends := extremesOf(q); len(ends) == 1 {
+		key = varOf(ends[0].Args[0])
+	} else if q.Limit != nil && len(q.Order) > 0 && !q.Grouping && !q.HasWindow && tree.PlainTargets(q) {
+		key, wanted = varOf(q.Order[0].X), o.wanted(q)
 	}
-	key, entries := varOf(q.Order[0].X), scanned(q.From...)
 	if len(leading(key)) == 0 || isRowID(key.Entry, columnOf(key).num) { // each index has that order too
 		return
 	}
-	wanted := count(q.Limit, o.facts, rowsMax) + count(q.Offset, o.facts, 0)
-	walked := wanted/o.Joined(entries) + 1/o.values(key)*float64(len(q.Order)-1)
+	walked := wanted/o.Joined(entries) + 1/o.values(key)*float64(max(len(q.Order)-1, 0))
 	for _, c := range o.conditions[key.Entry] {
 		if c.known && !same(c.of, key) && onlyAlone(c.of) && c.share > caution*max(walked, 0.005) {
 			for _, x := range c.parts {

@@ -20,6 +20,7 @@ const (
 type Questions struct {
 	restrictions []restriction // with parameters, or with the time
 	counts       []tree.Expr   // LIMIT and OFFSET
+	options      []tree.Expr
 	quadratic    bool
 }
 
@@ -30,7 +31,9 @@ func Ask(c *tree.Common, q *tree.Query) *Questions {
 	}
 	asked := &Questions{}
 	tree.EachQuery(q, func(q *tree.Query) {
-		for _, c := range conditionsOf(q) {
+		options, rest := optionsOf(q.Where)
+		asked.options = append(asked.options, options...)
+		for _, c := range conditionsOf(&tree.Query{From: q.From, Where: rest}) {
 			if c.of != nil && !c.constant() {
 				asked.restrictions = append(asked.restrictions, c.restriction)
 			}
@@ -53,7 +56,7 @@ func (q *Questions) Matter(f *distribution.Facts) bool {
 	return q.quadratic
 }
 
-// Answer is the same for facts that can share a plan: each restriction finds as many rows, within a factor of 4.
+// Answer is the same for facts that can share a plan: each restriction finds as many rows, within a factor of 4, and the same options are given.
 // It is "" where SQLite needs no advice. tables are those of the query.
 func (q *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 	magnitude := func(rows float64) byte { return byte(math.Log2(max(rows, fewRows)) / 2) }
@@ -79,6 +82,9 @@ func (q *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 	}
 	for _, x := range q.counts {
 		answer = append(answer, magnitude(count(x, f, rowsMax)))
+	}
+	for _, x := range q.options {
+		answer = append(answer, byte(truthOf(x, f)))
 	}
 	return string(answer)
 }

@@ -53,7 +53,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 
 // optimize lets statistics decide about a query for which the order of its work makes no difference.
 func (a planner) optimize(st *Statement, q *tree.Query) {
-	if tree.BoundedFrom(q) || st.Bounded || a.Volatile || len(st.Calls) > 0 || a.Effects.Has(effect.Locks|effect.Calls) {
+	if st.Bounded || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || a.Volatile || len(st.Calls) > 0 || a.Effects.Has(effect.Locks|effect.Calls) {
 		return
 	}
 	st.Questions = optimize.Ask(&a.Common, q)
