@@ -211,6 +211,17 @@ func TestHashJoinsInCorners(t *testing.T) {
 	})
 }
 
+// TestManyJoinsInParentheses: taken out, they would be more tables than SQLite joins.
+func TestManyJoinsInParentheses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sql := "SELECT count(*) FROM sale a"
+		for i := range 33 {
+			sql += fmt.Sprintf(" LEFT JOIN (buyer b%d JOIN buyer c%[1]d ON c%[1]d.id = b%[1]d.id) ON b%[1]d.id = a.buyer", i)
+		}
+		sqltest.Expect(t, startShop(t).Connect(), sql+" WHERE a.id < 3", "2")
+	})
+}
+
 // TestTimesOfOtherTypes: an index serves them, and misses no row where clocks are set.
 func TestTimesOfOtherTypes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

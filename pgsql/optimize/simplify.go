@@ -7,10 +7,16 @@ import (
 	"polyreme/pgsql/tree"
 )
 
+// reshapedMax is how many tables a join may have whose shape is changed: SQLite joins 64 at once.
+const reshapedMax = 32
+
 // simplify gives a query the shape that SQLite does best with, whatever its tables hold.
 func (o optimizer) simplify(q *tree.Query) {
 	inlineCTEs(q)
 	dropDependentKeys(q)
+	if len(scanned(q.From...)) > reshapedMax || len(conjunctsOf(q)) > conditionsMax {
+		return
+	}
 	for _, j := range joins(q.From...) { // from below
 		if j.Kind == ast.JoinRight && !slices.ContainsFunc(tree.Leaves(j), func(r *tree.Entry) bool { return r.Lateral || r.Function != nil }) {
 			j.Kind, j.Left, j.Right = ast.JoinLeft, j.Right, j.Left // SQLite always begins on the left
@@ -115,6 +121,7 @@ func carryConstants(q *tree.Query, j *tree.Join) {
 			alike := sides[0].OID == sides[1].OID || slices.Contains(integers, sides[0].OID) && slices.Contains(integers, sides[1].OID)
 			if op := equality(x); op != nil && alike && tree.Equal(op.Args[0], sides[1]) && given(op.Args[1]) != nil {
 				j.On = tree.Both(j.On, &tree.Op{Base: op.Base, Op: op.Op, Args: []tree.Expr{sides[0], op.Args[1]}})
+				break
 			}
 		}
 	}
