@@ -181,7 +181,7 @@ func (p Polygon) Contains(q Polygon) bool {
 func (p Polygon) isLeftBy(s Segment) bool {
 	cuts := []Point{s.P, s.Q}
 	for edge := range p.edges {
-		if at := s.Crossing(edge); at != nil {
+		if at := s.Crossing(edge); at != nil && !slices.Contains(cuts[:2], *at) {
 			cuts = append(cuts, *at)
 		}
 	}
