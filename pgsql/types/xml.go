@@ -53,6 +53,21 @@ func (d XMLDeclaration) Append(dst []byte) []byte {
 // xmlWork is what reading a byte costs.
 const xmlWork = 40
 
+// chargedReader charges for a text as it is read: one token may be all of it.
+type chargedReader struct {
+	io.Reader
+	meter   *Meter
+	refused error
+}
+
+func (r *chargedReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	if r.refused == nil {
+		r.refused = r.meter.Charge(xmlWork * n)
+	}
+	return n, cmp.Or(r.refused, err)
+}
+
 // CheckXML tells why a text is not well-formed, as a document or as content: 2200M, 2200N.
 func CheckXML(text []byte, document bool, meter *Meter) error {
 	invalid := pgerr.New("2200N", "invalid XML content")
@@ -60,12 +75,12 @@ func CheckXML(text []byte, document bool, meter *Meter) error {
 		invalid = pgerr.New("2200M", "invalid XML document")
 	}
 	_, text = CutXMLDeclaration(text)
-	d := xml.NewDecoder(bytes.NewReader(text))
+	source := &chargedReader{Reader: bytes.NewReader(text), meter: meter}
+	d := xml.NewDecoder(source)
 	for depth, roots, loose := 0, 0, false; ; {
-		at := d.InputOffset()
 		token, err := d.Token()
-		if err := meter.Charge(xmlWork * int(d.InputOffset()-at)); err != nil {
-			return err
+		if source.refused != nil {
+			return source.refused
 		}
 		switch t := token.(type) {
 		case nil:
