@@ -2,6 +2,7 @@ package session_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -34,6 +35,30 @@ func TestErrorAtTheEndOfAMessage(t *testing.T) {
 			if complete, code := exec("INSERT INTO a VALUES (1); INSERT INTO b VALUES (2, " + n + ")"); complete != 1 || code != pgerr.ForeignKeyViolation {
 				t.Errorf("%s: %d statements complete, then %s", n, complete, code)
 			}
+		}
+	})
+}
+
+// TestEndOfManyStatements: statement_timeout counts for each statement of a query string,
+// while a cancel request ends them all.
+func TestEndOfManyStatements(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		conn := sqltest.Start(t, 1).Nodes[0].Connect()
+		sqltest.Expect(t, conn, "SET statement_timeout = '1s'", "")
+		if _, err := conn.Exec(t.Context(), strings.Repeat("SELECT pg_sleep(0.6);", 3)).ReadAll(); err != nil {
+			t.Errorf("three statements, each within the timeout: %v", err)
+		}
+
+		const statements = 100_000 // more answers than the connection holds
+		results := conn.Exec(t.Context(), strings.Repeat("SELECT 1;", statements))
+		synctest.Wait()
+		if err := conn.CancelRequest(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		answered, err := results.ReadAll()
+		var e *pgconn.PgError
+		if !errors.As(err, &e) || e.Code != pgerr.QueryCanceled || len(answered) == 0 || len(answered) > statements/2 {
+			t.Errorf("after a cancel request: %d answers, then %v", len(answered), err)
 		}
 	})
 }

@@ -68,7 +68,7 @@ var laborious = []string{
 	"SELECT cardinality(ARRAY[1" + strings.Repeat(",1", 1_000_000) + "])",
 	"SELECT 1 WHERE 0 IN (1" + strings.Repeat(",1", 1_000_000) + ")",
 	"VALUES (1)" + strings.Repeat(",(1)", 1_000_000),
-	strings.Repeat("SELECT 1;", 100_000),
+	strings.Repeat("SELECT 1;", 1_000_000) + ")", // none may run: each would have a timeout of its own
 	"SELECT similarity('a', repeat('x', 10000000)), word_similarity('a', repeat('x', 10000000))",
 	"SELECT (repeat('a.', 30000) || 'a')::ltree ~ ('b' || repeat('.*', 30000))::lquery",
 	"SELECT array_fill('a'::ltree, ARRAY[30000]) ? array_fill('b'::lquery, ARRAY[30000])",
