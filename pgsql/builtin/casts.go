@@ -51,9 +51,9 @@ func nativeCast(from, to types.OID) (template string, ok bool) {
 	switch {
 	case types.SameStorage(from, to):
 		return "$1", true
-	case isInteger(from) && (to == types.NumericOID || to == types.TextOID || to == types.VarcharOID):
+	case types.IsInteger(from) && (to == types.NumericOID || to == types.TextOID || to == types.VarcharOID):
 		return "CAST($1 AS TEXT)", true
-	case isInteger(from) && to == types.Float8OID:
+	case types.IsInteger(from) && to == types.Float8OID:
 		return "CAST($1 AS REAL)", true
 	case from == types.BoolOID && (to == types.TextOID || to == types.VarcharOID):
 		return "(CASE $1 WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)", true
@@ -61,10 +61,6 @@ func nativeCast(from, to types.OID) (template string, ok bool) {
 		return "($1 <> 0)", true
 	}
 	return "", false
-}
-
-func isInteger(t types.OID) bool {
-	return t == types.Int2OID || t == types.Int4OID || t == types.Int8OID
 }
 
 // canCast tells whether types.Cast converts the pair.

@@ -183,6 +183,11 @@ func (e *Estimator) operatorShare(x *tree.Op) float64 {
 	return matchShare
 }
 
+// analyzed tells whether an entry is a plain table that has statistics.
+func (e *Estimator) analyzed(r *tree.Entry) bool {
+	return r.Plain() && e.facts.Tables[r.Relation.OID] != nil
+}
+
 func (e *Estimator) described(x tree.Expr) *distribution.Column {
 	return columnOf(varOf(x)).in(e.facts)
 }

@@ -186,7 +186,7 @@ func (o optimizer) understood(q *tree.Query) bool {
 		return false
 	}
 	return !slices.ContainsFunc(leaves, func(r *tree.Entry) bool {
-		return !r.Plain() || o.facts.Tables[r.Relation.OID] == nil || slices.ContainsFunc(o.conditions[r], func(c *condition) bool { return o.obscure(r, c) })
+		return !o.analyzed(r) || slices.ContainsFunc(o.conditions[r], func(c *condition) bool { return o.obscure(r, c) })
 	})
 }
 

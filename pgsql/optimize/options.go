@@ -22,15 +22,13 @@ func isOption(x tree.Expr) bool {
 		return given(x.X) != nil
 	case *tree.Op:
 		return (tree.NativeOp(x.Op, "=") || tree.NativeOp(x.Op, "<>")) && !slices.ContainsFunc(x.Args, func(arg tree.Expr) bool {
-			return given(arg) == nil || !slices.Contains(integers, arg.Type()) && arg.Type() != types.TextOID && arg.Type() != types.BoolOID
+			return given(arg) == nil || !types.IsInteger(arg.Type()) && arg.Type() != types.TextOID && arg.Type() != types.BoolOID
 		})
 	case *tree.Bool:
 		return x.Kind == tree.Not && given(x.Args[0]) != nil
 	}
 	return given(x) != nil
 }
-
-var integers = []types.OID{types.Int2OID, types.Int4OID, types.Int8OID}
 
 // given returns the parameter or constant that x is, or nil. A row is none: it is NULL with its fields.
 func given(x tree.Expr) tree.Expr {

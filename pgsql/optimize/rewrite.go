@@ -40,7 +40,7 @@ func (o optimizer) over(r *tree.Entry, where tree.Expr) (q *tree.Query, copied f
 // largeTable returns the one table of a query that can be asked again, if it is worth it.
 func (o optimizer) largeTable(q *tree.Query) *tree.Entry {
 	leaves := tree.Leaves(q.From...)
-	if len(leaves) != 1 || !leaves[0].Plain() || o.facts.Tables[leaves[0].Relation.OID] == nil || o.Joined(leaves) < worthRows ||
+	if len(leaves) != 1 || !o.analyzed(leaves[0]) || o.Joined(leaves) < worthRows ||
 		q.Having != nil || q.HasWindow || tree.HasQuery(q.Where) || tree.Outside(q) != nil {
 		return nil
 	}
@@ -127,7 +127,7 @@ func limitRowNumbers(q *tree.Query) {
 		if len(within.among) == 1 {
 			last = within.among[0]
 		}
-		if v == nil || last == nil || given(last) == nil || !slices.Contains(integers, last.Type()) || !slices.Contains(tree.Leaves(q.From...), v.Entry) {
+		if v == nil || last == nil || given(last) == nil || !types.IsInteger(last.Type()) || !slices.Contains(tree.Leaves(q.From...), v.Entry) {
 			continue
 		}
 		if sub := v.Entry.Source(); sub != nil && !v.Entry.Lateral && (v.Entry.CTE == nil || v.Entry.CTE.Refs == 1) && numbersAll(sub, sub.Output(v.Col)) {

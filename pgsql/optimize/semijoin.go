@@ -42,7 +42,7 @@ func (o optimizer) chooseSemiJoins(q *tree.Query) (changed bool) {
 func (o optimizer) analyzedJoin(q *tree.Query) bool {
 	leaves := tree.Leaves(q.From...)
 	return len(leaves) > 0 && len(leaves) <= joinedMax && !slices.ContainsFunc(joins(q.From...), isOuter) &&
-		!slices.ContainsFunc(leaves, func(r *tree.Entry) bool { return !r.Plain() || o.facts.Tables[r.Relation.OID] == nil || special(r) })
+		!slices.ContainsFunc(leaves, func(r *tree.Entry) bool { return !o.analyzed(r) || special(r) })
 }
 
 // existence returns the EXISTS that an IN amounts to, but for false in place of NULL; nil where there is none.

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types"
 )
 
 // reshapedMax is how many tables a join may have whose shape is changed: SQLite joins 64 at once.
@@ -40,7 +41,7 @@ func inlineCTEs(q *tree.Query) {
 
 // dropDependentKeys takes the other columns of a table out of a GROUP BY that has its rowid: that alone is in an order which SQLite has.
 func dropDependentKeys(q *tree.Query) {
-	columnOf := func(x tree.Expr) (r *tree.Entry, rowID bool) {
+	entryOf := func(x tree.Expr) (r *tree.Entry, rowID bool) {
 		if v, ok := x.(*tree.Var); ok && v.Entry.Plain() {
 			key := v.Entry.Relation.RowIDPrimaryKey()
 			return v.Entry, key != nil && key.Num == v.Entry.Columns[v.Col].Num
@@ -49,12 +50,12 @@ func dropDependentKeys(q *tree.Query) {
 	}
 	keyed := map[*tree.Entry]bool{}
 	for _, x := range q.Group {
-		if r, rowID := columnOf(x); rowID {
+		if r, rowID := entryOf(x); rowID {
 			keyed[r] = true
 		}
 	}
 	q.Group = slices.DeleteFunc(slices.Clone(q.Group), func(x tree.Expr) bool {
-		r, rowID := columnOf(x)
+		r, rowID := entryOf(x)
 		return keyed[r] && !rowID
 	})
 }
@@ -118,7 +119,7 @@ func carryConstants(q *tree.Query, j *tree.Join) {
 	}
 	for _, sides := range equated(j.On, leaf.Entry) {
 		for _, x := range tree.Conjuncts(q.Where) {
-			alike := sides[0].OID == sides[1].OID || slices.Contains(integers, sides[0].OID) && slices.Contains(integers, sides[1].OID)
+			alike := sides[0].OID == sides[1].OID || types.IsInteger(sides[0].OID) && types.IsInteger(sides[1].OID)
 			if op := equality(x); op != nil && alike && tree.Equal(op.Args[0], sides[1]) && given(op.Args[1]) != nil {
 				j.On = tree.Both(j.On, &tree.Op{Base: op.Base, Op: op.Op, Args: []tree.Expr{sides[0], op.Args[1]}})
 				break

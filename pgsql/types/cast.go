@@ -40,6 +40,9 @@ func AllCasts(yield func(*CastEntry) bool) {
 	}
 }
 
+// IsInteger tells whether a type is smallint, integer or bigint.
+func IsInteger(oid OID) bool { return oid == Int2OID || oid == Int4OID || oid == Int8OID }
+
 // SameStorage tells whether every value of one type is stored as the same value of the
 // other, so that a cast has nothing to do. PostgreSQL's binary casts are more: there an int4
 // and an oid have the same bytes.
