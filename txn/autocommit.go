@@ -132,7 +132,7 @@ func (a *alone) rowsTravel(changed int64) bool {
 func (a *alone) propose(ctx context.Context) (result raftlog.Result, err error) {
 	p := a.portal
 	operations := plans.AppendOperations(nil, p.Plan.Statement, p.Params, 0)
-	e := &raftlog.Entry{Moment: a.moment, Xact: a.xact, Rehearsed: a.rehearsed && p.Plan.Kind == plan.Write, Costly: a.long || goesOverRows(p.Plan)}
+	e := &raftlog.Entry{Moment: a.moment, Xact: a.xact, Rehearsed: a.rehearsed && p.Plan.Kind == plan.Write, Costly: a.long || p.Plan.GoesOverRows()}
 	a.bring(e, a.settings, p.Plan.Effects)
 	for i := range min(len(operations), len(a.ran)) {
 		operations[i].Took = a.ran[i].Took
@@ -171,15 +171,6 @@ func (a *alone) propose(ctx context.Context) (result raftlog.Result, err error) 
 		a.awaitSchema(ctx)
 	}
 	return result, nil
-}
-
-// goesOverRows tells whether a change of the schema may read or write all rows of a table.
-func goesOverRows(p *plans.Plan) bool {
-	switch p.Raw.Stmt.(type) {
-	case *ast.IndexStmt, *ast.AlterTableStmt, *ast.CreateTableAsStmt, *ast.RefreshMatViewStmt:
-		return true
-	}
-	return false
 }
 
 // replan plans the write for the newest schema.

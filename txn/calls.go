@@ -4,9 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
 	"polyreme/txn/resultset"
 )
 
@@ -95,9 +93,4 @@ func errBroken() error {
 // stepped tells whether SQLite steps a query of the workspace: we are in a function that it calls.
 func (p *place) stepped() bool {
 	return slices.ContainsFunc(p.open, func(q *resultset.Query) bool { return q.Steps() })
-}
-
-// sameCalls tells whether the parameters that one plan has from functions are those of another.
-func sameCalls(a, b *plans.Plan) bool {
-	return slices.EqualFunc(a.Calls, b.Calls, func(a, b plan.Call) bool { return a.Function == b.Function && a.Set == b.Set })
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/plans"
@@ -124,19 +123,5 @@ func (t Constraints) fire(ctx context.Context, waits func(*catalog.Constraint) b
 		}
 	}
 	t.constraints.pending = left
-	return nil
-}
-
-// checkReplica refuses a write for which session_replication_role would switch foreign keys off.
-func checkReplica(p *plans.Plan, under *settings.State) error {
-	if !under.Replica || p.Target == 0 {
-		return nil
-	}
-	for _, oid := range append([]uint32{p.Target}, p.OtherTargets...) {
-		if r := p.Catalog.RelationByOID(oid); p.Catalog.HasForeignKeys(r) {
-			return pgerr.Unsupported("disabling the foreign keys of table \"%s\" is not supported", r.Name).
-				WithHint("Reset session_replication_role. ALTER TABLE ... DISABLE TRIGGER USER disables triggers alone.")
-		}
-	}
 	return nil
 }

@@ -82,7 +82,7 @@ func (l *Load) Abandon() {
 // Finish lets the rows take effect: at once outside of a transaction. It returns how many of them
 // triggers have left out.
 func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
-	if err := checkReplica(l.portal.Plan, l.client.settings); err != nil {
+	if err := l.portal.Plan.CheckReplica(l.client.settings); err != nil {
 		return 0, err
 	}
 	if l.portal.Plan.Rowwise == nil {

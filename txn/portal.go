@@ -41,7 +41,7 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	if p.Fixed && !p.Plan.SameResult(next) {
 		return ErrPlanChanged()
 	}
-	if p.called && !sameCalls(p.Plan, next) {
+	if p.called && !p.Plan.SameCalls(next) {
 		return errSchemaConflict()
 	}
 	if next.Statement != p.Plan.Statement {

@@ -28,7 +28,7 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 			return result, false, err
 		}
 	}
-	if err := checkReplica(p.Plan, c.settings); err != nil {
+	if err := p.Plan.CheckReplica(c.settings); err != nil {
 		return result, false, err
 	}
 	if err := c.callFirst(ctx, p); err != nil {

@@ -23,7 +23,7 @@ func TestPlansKeepFewVersions(t *testing.T) {
 	cat := catalog.Empty()
 	for i := range 1000 {
 		next, oid := tableAdded(cat)
-		p := &Plan{Statement: &plan.Statement{}, Version: next.Version, Catalog: next, Touches: []uint32{oid}}
+		p := &Plan{Statement: &plan.Statement{}, Circumstances: Circumstances{Version: next.Version, Catalog: next}, Touches: []uint32{oid}}
 		cat = next
 		cache.Put(Key{Text: fmt.Sprint(i)}, p)
 	}
@@ -46,7 +46,7 @@ func TestPlansTakeBoundedMemory(t *testing.T) {
 	cat := catalog.Empty()
 	for i := range 20000 {
 		sql := fmt.Sprint(i, strings.Repeat(" ", i%2*5000))
-		cache.Put(Key{Text: sql}, &Plan{Statement: &plan.Statement{}, Text: sql, Version: cat.Version, Catalog: cat})
+		cache.Put(Key{Text: sql}, &Plan{Statement: &plan.Statement{}, Text: sql, Circumstances: Circumstances{Version: cat.Version, Catalog: cat}})
 		if cache.bytes > bytesMax {
 			t.Fatalf("%d bytes after %d plans", cache.bytes, i+1)
 		}

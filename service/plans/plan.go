@@ -17,14 +17,9 @@ import (
 // sessions.
 type Plan struct {
 	*plan.Statement
-	Raw      ast.RawStmt
-	Text     string // the source text that the offsets of Raw refer to
-	Version  uint64 // of the catalog it was made for
-	Catalog  *catalog.Catalog
-	Private  bool // the catalog is that of a transaction with DDL: others may have its version too
-	Meaning  Meaning
-	Settings *settings.State // it was made under
-	Literals *settings.State // that the texts of its constants were read under
+	Raw  ast.RawStmt
+	Text string // the source text that the offsets of Raw refer to
+	Circumstances
 
 	Result []plan.Column        // that the client is shown, nil for none
 	Encode [2]([]types.Encoder) // of the columns, in text and in binary format
@@ -43,6 +38,16 @@ type Plan struct {
 	Last *atomic.Bool
 	// Fingerprint is set by who needs it first.
 	Fingerprint *atomic.Pointer[Fingerprint]
+}
+
+// Circumstances are those that a plan was made under.
+type Circumstances struct {
+	Version  uint64 // of the catalog
+	Catalog  *catalog.Catalog
+	Private  bool // the catalog is that of a transaction with DDL: others may have its version too
+	Meaning  Meaning
+	Settings *settings.State
+	Literals *settings.State // that the texts of its constants were read under
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -70,7 +75,8 @@ type Kin struct {
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
-	p := &Plan{Statement: st, Raw: raw, Text: text, Version: cat.Version, Catalog: cat, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
+	p := &Plan{Statement: st, Raw: raw, Text: text, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
+	p.Version, p.Catalog = cat.Version, cat
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}
@@ -107,8 +113,7 @@ func (p *Plan) UsesSchema() bool {
 // OfPart makes the plan of part number i.
 func (p *Plan) OfPart(i int) *Plan {
 	part := *p.parts[i]
-	part.Version, part.Catalog, part.Private = p.Version, p.Catalog, p.Private
-	part.Meaning, part.Settings, part.Literals = p.Meaning, p.Settings, p.Literals
+	part.Circumstances = p.Circumstances
 	return &part
 }
 
@@ -158,6 +163,11 @@ func (p *Plan) SameResult(other *Plan) bool {
 	return slices.EqualFunc(p.Result, other.Result, func(x, y plan.Column) bool {
 		return x.Name == y.Name && x.Type == y.Type && x.Typmod == y.Typmod
 	})
+}
+
+// SameCalls tells whether the parameters that one plan has from functions are those of another.
+func (p *Plan) SameCalls(other *Plan) bool {
+	return slices.EqualFunc(p.Calls, other.Calls, func(a, b plan.Call) bool { return a.Function == b.Function && a.Set == b.Set })
 }
 
 // Query is the SQLite text of a statement that reads.

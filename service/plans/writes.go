@@ -7,7 +7,9 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
@@ -137,4 +139,27 @@ func (p *Plan) Interest(params []types.Value) raftlog.Interest {
 		in.Row = raftlog.RowMark(p.ReadsRelations[0], key.Int64())
 	}
 	return in
+}
+
+// GoesOverRows tells whether a change of the schema may read or write all rows of a table.
+func (p *Plan) GoesOverRows() bool {
+	switch p.Raw.Stmt.(type) {
+	case *ast.IndexStmt, *ast.AlterTableStmt, *ast.CreateTableAsStmt, *ast.RefreshMatViewStmt:
+		return true
+	}
+	return false
+}
+
+// CheckReplica refuses a write for which session_replication_role would switch foreign keys off.
+func (p *Plan) CheckReplica(under *settings.State) error {
+	if !under.Replica || p.Target == 0 {
+		return nil
+	}
+	for _, oid := range append([]uint32{p.Target}, p.OtherTargets...) {
+		if r := p.Catalog.RelationByOID(oid); p.Catalog.HasForeignKeys(r) {
+			return pgerr.Unsupported("disabling the foreign keys of table \"%s\" is not supported", r.Name).
+				WithHint("Reset session_replication_role. ALTER TABLE ... DISABLE TRIGGER USER disables triggers alone.")
+		}
+	}
+	return nil
 }
