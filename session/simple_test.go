@@ -85,3 +85,12 @@ func TestIndexOfLongValues(t *testing.T) {
 		}
 	}
 }
+
+// TestUnvalidatedCheck: it holds for each row that is changed, also where the new values come from a query.
+func TestUnvalidatedCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		conn := startShop(t).Connect()
+		sqltest.Expect(t, conn, "ALTER TABLE sale ADD CHECK (buyer <> 7) NOT VALID", "")
+		sqltest.Expect(t, conn, "UPDATE sale SET total = (SELECT 1) WHERE buyer = 7", "ERROR 23514")
+	})
+}

@@ -191,20 +191,28 @@ func (e changeEmitter) update(c *tree.Change, where tree.Expr) {
 		e.s(" = ")
 		e.expr(v.X)
 	}
-	for _, k := range c.Target.Relation.Constraints { // SQLite only tries the checks of columns that are set
-		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
-			continue
-		}
-		if column := c.Target.Relation.ColumnByNum(k.Columns[0]); column != nil && !c.Sets(column) {
-			e.s(", ", column.Physical, " = ")
-			e.expr(tree.VarOf(c.Target, column.Num))
-		}
+	for _, column := range rechecked(c) {
+		e.s(", ", column.Physical, " = ")
+		e.expr(tree.VarOf(c.Target, column.Num))
 	}
 	e.fromClause(c.From)
 	if where != nil {
 		e.s(" WHERE ")
 		e.conjunction(where)
 	}
+}
+
+// rechecked are the columns that are set to themselves for checks that are NOT VALID: SQLite only tries those of columns that are set.
+func rechecked(c *tree.Change) (columns []*catalog.Column) {
+	for _, k := range c.Target.Relation.Constraints {
+		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
+			continue
+		}
+		if column := c.Target.Relation.ColumnByNum(k.Columns[0]); column != nil && !c.Sets(column) {
+			columns = append(columns, column)
+		}
+	}
+	return columns
 }
 
 // updateFromSelf computes all new values in a query first, and then writes them
@@ -220,6 +228,9 @@ func (e changeEmitter) updateFromSelf(c *tree.Change, where tree.Expr) {
 		e.name(v.Column.Physical)
 		e.s(" = s.v")
 		e.int(i + 1)
+	}
+	for _, column := range rechecked(c) {
+		e.s(", ", column.Physical, " = u.", column.Physical)
 	}
 	e.s(" FROM (SELECT ")
 	e.rowID(c.Target)
