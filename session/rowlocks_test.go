@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"polyreme/internal/sqltest"
@@ -145,4 +146,15 @@ func TestJobQueue(t *testing.T) {
 	if got := cluster.Nodes[2].Query("SELECT count(*), count(DISTINCT job) FROM log"); got != fmt.Sprintf("%d|%d", jobs, jobs) {
 		t.Errorf("%s jobs were done", got)
 	}
+}
+
+// TestSkipLockedInJoin: the sub-query of a write skips locked rows also where their table is joined with another.
+func TestSkipLockedInJoin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		const take = `BEGIN; SET lock_timeout = 100; UPDATE sale SET total = 0
+			WHERE id IN (SELECT s.id FROM sale s JOIN buyer b ON b.id = buyer ORDER BY 1 LIMIT 1 FOR UPDATE OF s SKIP LOCKED) RETURNING id`
+		sqltest.Expect(t, n.Connect(), take, "1")
+		sqltest.Expect(t, n.Connect(), take, "2")
+	})
 }

@@ -89,10 +89,9 @@ func skipped(q *tree.Query, target *tree.Entry) *tree.Entry {
 	if target == nil || !slices.ContainsFunc(q.Locking, func(l ast.LockingClause) bool { return l.Wait == ast.LockWaitSkip }) {
 		return nil
 	}
-	for _, item := range q.From {
-		if leaf, ok := item.(*tree.FromEntry); ok && leaf.Entry.Kind == tree.RelationEntry && leaf.Entry.Relation == target.Relation &&
-			len(leaf.Entry.Family) == len(target.Family) {
-			return leaf.Entry
+	for _, r := range tree.Leaves(q.From...) {
+		if r.Kind == tree.RelationEntry && r.Relation == target.Relation && len(r.Family) == len(target.Family) {
+			return r
 		}
 	}
 	return nil
