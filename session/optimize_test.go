@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"polyreme/internal/sqltest"
 )
 
@@ -38,7 +40,7 @@ func picker(random *rand.Rand) func(list string) string {
 // wantSameRows compares a query with what SQLite makes of it alone.
 func wantSameRows(t *testing.T, n *sqltest.Node, sql string) {
 	t.Helper()
-	if got, want := sortedRows(t, n, sql), sortedRows(t, n, "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "+sql); !slices.Equal(got, want) {
+	if got, want := sortedRows(t, n, sql), sortedRows(t, n, unadvised+sql); !slices.Equal(got, want) {
 		t.Errorf("%s\n got %.300s\nwant %.300s", sql, fmt.Sprint(got), fmt.Sprint(want))
 	}
 }
@@ -188,9 +190,13 @@ func TestAdvice(t *testing.T) {
 	})
 }
 
-func sortedRows(t *testing.T, n *sqltest.Node, sql string) (rows []string) {
+func sortedRows(t *testing.T, n *sqltest.Node, sql string) []string {
 	conn := n.Connect()
 	defer conn.Close(t.Context())
+	return sortedResult(t, conn, sql)
+}
+
+func sortedResult(t *testing.T, conn *pgconn.PgConn, sql string) (rows []string) {
 	results, err := conn.Exec(t.Context(), sql).ReadAll()
 	if err != nil {
 		t.Errorf("%s: %v", sql, err)

@@ -43,9 +43,9 @@ func (p *portal) encoders() []types.Encoder {
 	return mixed
 }
 
-// keepPlan has the prepared statement go on with the plan that its portal has now.
+// keepPlan has the prepared statement go on with the plan that its portal has now, unless that is for its parameters alone.
 func (p *portal) keepPlan() {
-	if p.statement != nil && p.Plan != nil && p.Plan.Kind != plan.Utility {
+	if p.statement != nil && p.Plan != nil && p.Plan.Kind != plan.Utility && p.Plan.Facts == nil {
 		p.statement.plan = p.Plan
 	}
 }

@@ -58,12 +58,18 @@ func (c *Client) Key(text string, params []uint32, literals *settings.State) pla
 // Plan plans a statement of text against a catalog. literals are the settings that its
 // constants were read under.
 func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params []uint32, cat *catalog.Catalog, literals *settings.State) (*plans.Plan, error) {
+	return planWith(ctx, c, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
+}
+
+// planWith is Plan under the catalog, the literals and the facts of some circumstances.
+func planWith(ctx context.Context, c *Client, raw ast.RawStmt, text string, params []uint32, under plans.Circumstances) (*plans.Plan, error) {
+	cat, literals := under.Catalog, under.Literals
 	declared := make([]types.OID, len(params))
 	for i, oid := range params {
 		declared[i] = types.OID(oid)
 	}
 	options, drawn := optionsOf(ctx, c, cat, literals), c.oids
-	options.ParamTypes = declared
+	options.ParamTypes, options.Facts = declared, under.Facts
 	st, err := plan.Plan(raw, text, options)
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
 		switch {
@@ -83,7 +89,7 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 	p := plans.New(st, raw, text, cat)
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
-	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
+	p.Meaning, p.Settings, p.Literals, p.Facts = c.Meaning(literals), c.settings, literals, under.Facts
 	if st.Free != nil {
 		p.Rows = p.OfFree()
 	}
@@ -121,12 +127,12 @@ func (c *Client) Refresh(ctx context.Context, p *Portal, cat *catalog.Catalog) e
 }
 
 // planAgain plans a statement against cat, with the parameter types that its values already
-// have, under the settings that it was planned with.
+// have, under the settings and for the facts that it was planned with.
 func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Catalog) (*plans.Plan, error) {
 	now := c.settings
 	c.settings = was.Settings
 	defer func() { c.settings = now }()
-	next, err := c.Plan(ctx, was.Raw, was.Text, was.Parameters(), cat, was.Literals)
+	next, err := planWith(ctx, c, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts})
 	if err != nil {
 		return nil, err
 	}

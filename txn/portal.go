@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 
 	"polyreme/pgsql/types"
@@ -79,11 +80,13 @@ func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues
 const ownText = ""
 
 // open prepares sql on conn and binds the parameters of p.
-func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql string) (_ *resultset.Query, err error) {
-	if sql == ownText {
-		if sql, err = textOf(ctx, c, p); err != nil {
+func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql string) (*resultset.Query, error) {
+	if sql = cmp.Or(sql, p.Text); sql == ownText {
+		best, err := advised(ctx, c, p)
+		if err != nil {
 			return nil, err
 		}
+		sql = best.Query()
 	}
 	c.watcher.Begin(ctx, conn)
 	stmt, err := conn.Prepare(sql)

@@ -24,6 +24,9 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	}
 	way := c.queryWay(p.Plan)
 	if way == readLocked || way == readValidated {
+		if err := advise(ctx, c, p); err != nil {
+			return err
+		}
 		if err := c.tx.holdReads(ctx, p.Plan); err != nil {
 			return err
 		}

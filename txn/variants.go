@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 
 	"polyreme/pgsql/distribution"
@@ -11,35 +10,45 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// textOf returns the SQLite text of a query that runs only here: the best for its tables and parameters as they are.
-// What the log runs again has the plan's own.
-func textOf(ctx context.Context, c *Client, p *Portal) (string, error) {
-	if p.Plan.Questions == nil || p.Text != "" {
-		return cmp.Or(p.Text, p.Plan.Query()), nil
+// advised returns the best plan of a portal for its tables and parameters as they are. The log has texts, and so nodes need
+// not agree on that.
+func advised(ctx context.Context, c *Client, p *Portal) (*plans.Plan, error) {
+	if p.Plan.Questions == nil || p.Plan.Facts != nil || p.Plan.ForCall > 0 {
+		return p.Plan, nil
 	}
 	facts, err := FactsOf(ctx, c, p)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	return p.Plan.Variant(facts, func() (*plan.Statement, error) { return PlanFor(ctx, c, p.Plan, facts) })
+}
+
+// advise gives the portal that plan. One that becomes a step keeps it to the end of its transaction.
+func advise(ctx context.Context, c *Client, p *Portal) error {
+	next, err := advised(ctx, c, p)
+	if err == nil {
+		p.Plan = next
+	}
+	return err
 }
 
 // FactsOf returns what is known of the tables and parameters of a statement.
 func FactsOf(ctx context.Context, c *Client, p *Portal) (*distribution.Facts, error) {
 	tables, err := c.node.Statistics.Tables(ctx, p.Plan.Catalog, p.Plan.ReadsRelations)
-	off := func(name string) bool { return c.queryWay(p.Plan) == readValidated || c.settings.Is(name, "off") }
+	off := func(name string) bool { return c.settings.Is(name, "off") }
 	return &distribution.Facts{
 		Tables: tables, Params: p.Params, Env: c.ValueEnv(p.Plan.Catalog),
 		NoScans: off("enable_seqscan"), NoHashGroups: off("enable_hashagg"), NoHashJoins: off("enable_hashjoin"),
 	}, err
 }
 
-// PlanFor plans a statement again, for some facts.
+// PlanFor plans a statement again, for some facts. What it makes has the same OIDs.
 func PlanFor(ctx context.Context, c *Client, was *plans.Plan, facts *distribution.Facts) (*plan.Statement, error) {
 	defer func(now *settings.State) { c.settings = now }(c.settings)
 	c.settings = was.Settings
 	options := optionsOf(ctx, c, was.Catalog, was.Literals)
-	options.ParamTypes, options.Facts = was.Params, facts
+	oids := was.OIDs
+	options.ParamTypes, options.Facts, options.OIDs = was.Params, facts, &oids
 	return plan.Plan(was.Raw, was.Text, options)
 }
 

@@ -34,6 +34,9 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}
+	if err := advise(ctx, c, p); err != nil {
+		return result, false, err
+	}
 	if p.whole = p.Plan.Rowwise == nil; p.whole {
 		if result, later, err = c.writeWhole(ctx, p, last, hold); !errors.Is(err, errRowwise) || p.Plan.Rowwise == nil {
 			return result, later, err

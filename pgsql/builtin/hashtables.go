@@ -15,7 +15,7 @@ import (
 //	JOIN hashed_rows((SELECT hash_rows(hash_key(key…), a, b) FROM t)) AS r ON r.a2 = hash_key(key…)
 //
 // The text has an aggregate for each column, with $ for each of its arguments and ? for a filter after them.
-// Keys are equal where their storage forms are. Nothing of this is in the log.
+// Keys are equal where their storage forms are. The log may have such texts: rows and groups come in the order in which they were gathered.
 
 const (
 	// HashColumnsMax is how many columns hashed_rows has: m1, m2, ….

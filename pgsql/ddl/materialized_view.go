@@ -36,10 +36,8 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 		d.Effects |= effect.Inserts
 		role := d.Options.Role
 		d.Options.Role = r.Owner
-		op := d.fill(r, d.StoredQuery(r.View.SQL))
+		c.Fill = d.fill(r, d.StoredQuery(r.View.SQL))
 		d.Options.Role = role
-		op.Counts = false
-		c.Fills, c.Ops = true, append(c.Ops, op)
 	}
 	return c
 }

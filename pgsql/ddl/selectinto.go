@@ -5,7 +5,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
@@ -56,7 +55,7 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *define.Change {
 	}
 	rel := newRelation(d.Catalog, c.Catalog, c.Changed, s.Into.Rel)
 	d.Effects |= effect.Inserts
-	c.Fills, c.Ops = true, append(c.Ops, d.fill(rel, q))
+	c.Fill, c.Counts = d.fill(rel, q), true
 	return c
 }
 
@@ -71,7 +70,7 @@ func newRelation(old, cat *catalog.Catalog, changed []uint32, rv *ast.RangeVar) 
 }
 
 // fill is the INSERT of the query's rows into a new table.
-func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) emit.Op {
+func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *tree.Insert {
 	s := &analyze.Scope{}
 	target := d.NewEntry(s, tree.RelationEntry)
 	target.Relation = rel
@@ -80,8 +79,7 @@ func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) emit.Op {
 		p.Columns = append(p.Columns, rel.Columns[i])
 		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
 	}
-	op := emit.Insert(&d.Common, p)
-	return emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: true, Queries: true}
+	return p
 }
 
 // typeNameOf writes a type as the grammar would give it.

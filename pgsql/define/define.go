@@ -28,11 +28,12 @@ type Definer struct {
 type Change struct {
 	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
 	Ops       []emit.Op
-	Changed   []uint32  // relations and schemas
-	Restarts  []uint32  // sequences that go back to their start
-	OnCommit  *OnCommit // of a temporary table that is created
-	Temporary bool      // nothing but temporary relations changes
-	Fills     bool      // its last operation puts the rows of a query into a table
+	Changed   []uint32     // relations and schemas
+	Restarts  []uint32     // sequences that go back to their start
+	OnCommit  *OnCommit    // of a temporary table that is created
+	Temporary bool         // nothing but temporary relations changes
+	Fill      *tree.Insert // puts the rows of a query into a table, after Ops; or nil
+	Counts    bool         // the client is told how many
 	Relies    func(func(relation uint32, version uint64))
 }
 

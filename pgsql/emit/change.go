@@ -171,7 +171,7 @@ func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
 	switch {
 	case c.Deletes:
 		e.delete(c, where)
-	case c.AssignsByQuery():
+	case c.AssignsByQuery() || slices.ContainsFunc(tree.Leaves(c.From.From...), (*tree.Entry).Hashed): // UPDATE's own FROM loses hidden columns
 		e.updateFromSelf(c, where)
 	default:
 		e.update(c, where)

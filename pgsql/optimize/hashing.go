@@ -69,7 +69,7 @@ type quadratic struct {
 func quadraticJoins(q *tree.Query) (all []quadratic) {
 	add := func(kind ast.JoinType, right tree.FromItem, on *tree.Expr, left ...tree.FromItem) {
 		leaf, ok := right.(*tree.FromEntry)
-		if !ok || !gatherable(leaf.Entry) {
+		if !ok || !gatherable(leaf.Entry) || len(q.Locking) > 0 { // locked rows are skipped where their table is read
 			return
 		}
 		j, asked := quadratic{inner: leaf.Entry, outer: tree.Leaves(left...), on: on}, tree.Conjuncts(*on)

@@ -22,12 +22,14 @@ type optimizer struct {
 	*Estimator
 	common *tree.Common
 	top    *tree.Query
+	target *tree.Entry // of top, that is changed; or nil
 }
 
-// Query changes a statement that only reads into one with the same rows, and gives c its Advice.
-func Query(c *tree.Common, q *tree.Query, f *distribution.Facts) {
+// Query changes a query of a statement into one with the same rows, and gives c the Advice for it. Where it finds the rows of
+// an UPDATE or DELETE, target is its first entry: that stays the first, and a table.
+func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Facts) {
 	c.Shares, c.Unindexed, c.Sequential, c.Placed = map[tree.Expr]float64{}, map[tree.Expr]bool{}, map[*tree.Entry]bool{}, map[*tree.Entry]bool{}
-	o := optimizer{&Estimator{facts: f}, c, q}
+	o := optimizer{&Estimator{facts: f}, c, q, target}
 	if !f.NoScans {
 		tree.EachQuery(q, func(q *tree.Query) { decideOptions(q, f) }) // first: it is to find those that Ask has found
 		tree.EachQuery(q, o.simplify)
@@ -72,9 +74,11 @@ func (o optimizer) query(q *tree.Query, whole bool) {
 		o.tellShares(q)
 		o.takeOrderedIndex(q)
 	}
-	if all && !o.facts.NoScans && o.understood(q) {
+	switch {
+	case !all || q == o.top && o.target != nil:
+	case !o.facts.NoScans && o.understood(q):
 		o.placeAndGroup(q)
-	} else if all && !slices.ContainsFunc(q.Group, o.clustered) {
+	case !slices.ContainsFunc(q.Group, o.clustered):
 		o.hashGroups(q)
 	}
 	if whole && !o.facts.NoHashJoins {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/distribution"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/tree"
 )
 
@@ -16,20 +17,42 @@ const (
 	fewRows = 16
 )
 
-// Questions are what the best plan of a query depends on.
+// Takes tells whether a query can be planned here: it is not too large, and the order of its work makes no difference.
+// A volatile function may be in a select list, which is computed once for each row in any case.
+func Takes(c *tree.Common, q *tree.Query) bool {
+	listed := map[tree.Expr]int{}
+	tree.Parts(q, func(q *tree.Query) {
+		for _, t := range q.Targets {
+			if !tree.HasQuery(t.X) {
+				tree.Walk(t.X, func(x tree.Expr) bool {
+					listed[x]++
+					return true
+				})
+			}
+		}
+	})
+	return len(c.Entries) <= entriesMax && !tree.QueryContains(q, func(x tree.Expr) bool {
+		f, ok := x.(*tree.Call)
+		listed[x]--
+		return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls|effect.TakesAdvisory) || f.Volatile() && listed[x] < 0)
+	})
+}
+
+// Questions are what the best plan of a statement depends on. The zero value has none.
 type Questions struct {
 	restrictions []restriction // with parameters, or with the time
 	counts       []tree.Expr   // LIMIT and OFFSET
 	options      []tree.Expr
 	quadratic    bool
+	some         bool
 }
 
-// Ask returns those of a statement, nil where it is too large to be planned here.
-func Ask(c *tree.Common, q *tree.Query) *Questions {
-	if len(c.Entries) > entriesMax {
-		return nil
-	}
-	asked := &Questions{}
+// Any tells whether a query was added.
+func (asked *Questions) Any() bool { return asked.some }
+
+// Add adds those of another query of the statement.
+func (asked *Questions) Add(q *tree.Query) {
+	asked.some = true
 	tree.EachQuery(q, func(q *tree.Query) {
 		options, rest := optionsOf(q.Where)
 		asked.options = append(asked.options, options...)
@@ -43,24 +66,23 @@ func Ask(c *tree.Common, q *tree.Query) *Questions {
 		}
 		asked.quadratic = asked.quadratic || len(conjunctsOf(q)) <= conditionsMax && quadraticJoins(q) != nil
 	})
-	return asked
 }
 
 // Matter tells whether SQLite needs advice: a table is large, or a join quadratic.
-func (q *Questions) Matter(f *distribution.Facts) bool {
+func (asked *Questions) Matter(f *distribution.Facts) bool {
 	for _, t := range f.Tables { // in any order: one is enough
 		if t != nil && t.Rows >= worthRows {
 			return true
 		}
 	}
-	return q.quadratic
+	return asked.quadratic
 }
 
 // Answer is the same for facts that can share a plan: each restriction finds as many rows, within a factor of 4, and the same options are given.
 // It is "" where SQLite needs no advice. tables are those of the query.
-func (q *Questions) Answer(f *distribution.Facts, tables []uint32) string {
+func (asked *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 	magnitude := func(rows float64) byte { return byte(math.Log2(max(rows, fewRows)) / 2) }
-	if !q.Matter(f) {
+	if !asked.Matter(f) {
 		return ""
 	}
 	answer := make([]byte, 0, 64)
@@ -73,17 +95,17 @@ func (q *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 		}
 	}
 
-	for i := range q.restrictions {
-		if share, known := q.restrictions[i].share(f); known {
-			answer = append(answer, magnitude(share*f.Tables[q.restrictions[i].table].Rows))
+	for i := range asked.restrictions {
+		if share, known := asked.restrictions[i].share(f); known {
+			answer = append(answer, magnitude(share*f.Tables[asked.restrictions[i].table].Rows))
 		} else {
 			answer = append(answer, 0)
 		}
 	}
-	for _, x := range q.counts {
+	for _, x := range asked.counts {
 		answer = append(answer, magnitude(count(x, f, rowsMax)))
 	}
-	for _, x := range q.options {
+	for _, x := range asked.options {
 		answer = append(answer, byte(truthOf(x, f)))
 	}
 	return string(answer)

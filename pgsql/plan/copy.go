@@ -76,6 +76,7 @@ func (a planner) copyQuery(p *CopyPlan, s *ast.CopyStmt) {
 		p.Columns = append(p.Columns, resultColumn(t))
 	}
 	a.noCopyParams()
+	a.advise(q, nil)
 	p.SQL = emit.Query(&a.Common, q)
 }
 

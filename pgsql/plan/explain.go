@@ -130,6 +130,9 @@ func (p *ExplainPlan) Details(way string) explain.Fields {
 // Texts are those that SQLite runs for the statement.
 func (st *Statement) Texts() []string {
 	texts := []string{st.SQL}
+	if st.Copy != nil && !st.Copy.From {
+		texts = append(texts, st.Copy.SQL)
+	}
 	for _, op := range st.Ops {
 		texts = append(texts, op.SQL)
 	}

@@ -195,6 +195,11 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 // schemaChange is the plan of a change of the schema.
 func (a planner) schemaChange(c *define.Change) *Statement {
 	a.checker().Change(c)
+	if c.Fill != nil {
+		a.adviseInsert(c.Fill)
+		op := emit.Insert(&a.Common, c.Fill)
+		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: c.Counts, Queries: true})
+	}
 	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit}
 	if c.Catalog == nil {
@@ -210,7 +215,7 @@ func (a planner) schemaChange(c *define.Change) *Statement {
 		op := &st.Ops[i]
 		op.Queries = op.Queries || op.Verb != 0 && strings.Contains(op.SQL, "(SELECT ")
 	}
-	if st.Fills = c.Fills; c.Fills && st.Ops[len(st.Ops)-1].Counts {
+	if st.Fills = c.Fill != nil; c.Counts {
 		st.Tag, st.TagCount = "SELECT", true
 	}
 	if c.Relies != nil {

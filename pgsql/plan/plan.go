@@ -86,7 +86,7 @@ type Basis struct {
 	names          []lookup.UsedName
 	path           []string // that names were looked up in
 	role           uint32
-	// Questions are those of a query that may have a better text for Options.Facts, nil for other statements.
+	// Questions are those of a statement that may have better texts for Options.Facts, else nil.
 	Questions *optimize.Questions
 }
 
@@ -176,10 +176,13 @@ func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
 }
 
 // planner makes the plans of statements.
-type planner struct{ *analyze.Analyzer }
+type planner struct {
+	*analyze.Analyzer
+	asked *optimize.Questions
+}
 
 func newPlanner(sql string, opt lookup.Options) planner {
-	a := planner{analyze.New(sql, opt)}
+	a := planner{analyze.New(sql, opt), &optimize.Questions{}}
 	a.Common.Stored = a.storedOver
 	return a
 }
@@ -218,6 +221,9 @@ func (a planner) finish(st *Statement) {
 	}
 	for _, x := range a.Extensions {
 		st.rely(x.OID, x.Version)
+	}
+	if a.asked.Any() {
+		st.Questions = a.asked
 	}
 	st.names, st.path = a.Used, a.Options.SearchPath
 	for _, n := range a.Used {

@@ -23,9 +23,10 @@ type changing struct {
 	find   *tree.Query // gets its columns as they are needed
 	into   []int       // the slots of these
 
-	upserts bool                    // it is that of ON CONFLICT DO UPDATE
-	ignores *tree.Conflict          // DO NOTHING, which is for each partition to plan
-	above   []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
+	searches bool                    // find is a query that the client wrote
+	upserts  bool                    // it is that of ON CONFLICT DO UPDATE
+	ignores  *tree.Conflict          // DO NOTHING, which is for each partition to plan
+	above    []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
 }
 
 func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *changing {
@@ -42,7 +43,7 @@ func within(with *tree.Query) *tree.Query {
 // insert plans INSERT. from has the rows of a clause of MERGE, else it is nil.
 func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 	c := p.begin(i.Target.Relation, catalog.OnInsert)
-	c.target, c.find = i.Target, cmp.Or(from, within(i.With))
+	c.target, c.find, c.searches = i.Target, cmp.Or(from, within(i.With)), i.Source != nil
 	var set []tree.Assignment
 	for n, x := range c.inserted(i) {
 		set = append(set, tree.Assignment{Column: i.Columns[n], X: x})
@@ -94,8 +95,7 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 func (p rowPlanner) change(of *tree.Change, from *tree.Query) *RowChange {
 	c := p.begin(of.Target.Relation, eventOf(of))
 	if from == nil {
-		from = within(of.From)
-		from.From, from.Where = append([]tree.FromItem{&tree.FromEntry{Entry: of.Target}}, of.From.From...), of.Where
+		from, c.searches = rowsOf(of), true
 	}
 	c.findOld(of.Target, from)
 	c.assign(of.Set)
@@ -232,6 +232,11 @@ func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Tar
 func (c *changing) finishFind() {
 	if len(c.into) == 0 && !tree.OnlyComputes(c.find) { // there are rows all the same
 		c.found(tree.NewInt(0, types.Int4OID), SlotFound)
+	}
+	if c.searches && len(c.Steps.First) == 0 {
+		c.advise(c.find, tree.Leaves(c.find.From...)[0])
+	} else if c.searches {
+		c.adviseStep(c.find)
 	}
 	c.Find = c.written(c.find, nil, func() (sql string) {
 		if c.Event == catalog.OnInsert {

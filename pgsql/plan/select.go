@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/emit"
-	"polyreme/pgsql/optimize"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/tree"
 )
@@ -33,7 +32,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	a.callFirst(st, q)
 	a.lockTargets(st, q)
 	st.Bounded = tree.BoundedQuery(q)
-	a.optimize(st, q)
+	a.advise(q, nil)
 	a.Common.Top, a.Common.Probed = q, a.Options.Facts != nil && a.Options.Facts.Probed
 	st.SQL = emit.Query(&a.Common, q)
 	a.Common.Probed = false
@@ -49,17 +48,6 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		st.SQL = ""
 	}
 	return st
-}
-
-// optimize lets statistics decide about a query for which the order of its work makes no difference.
-func (a planner) optimize(st *Statement, q *tree.Query) {
-	if st.Bounded || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || a.Volatile || len(st.Calls) > 0 || a.Effects.Has(effect.Locks|effect.Calls) {
-		return
-	}
-	st.Questions = optimize.Ask(&a.Common, q)
-	if f := a.Options.Facts; f != nil && st.Questions != nil && st.Questions.Matter(f) {
-		optimize.Query(&a.Common, q, f)
-	}
 }
 
 // keyText is the query for the rowid of the row that a query finds by its key, "" for

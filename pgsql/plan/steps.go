@@ -54,6 +54,8 @@ func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 		} else if !slices.Contains(st.OtherTargets, rel.OID) {
 			st.OtherTargets = append(st.OtherTargets, rel.OID)
 		}
+	} else if s.Query != nil && st.Tag != "MERGE" { // whose clauses have one source
+		a.adviseStep(s.Query)
 	}
 	return emit.StepOf(&a.Common, s)
 }

@@ -37,7 +37,7 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	st.Keys = insertedKeys(rel, i.Given)
 	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
 	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
-	if i.Source != nil {
+	if a.adviseInsert(i); i.Source != nil {
 		a.Common.Top = i.Source.Query
 	}
 	op := emit.Insert(&a.Common, i)
@@ -69,7 +69,7 @@ func (a planner) delete(s *ast.DeleteStmt) *Statement {
 func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.ParamTypes()
 	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
-	a.Common.Top = &tree.Query{From: append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...), Where: c.Where}
+	a.Common.Top = rowsOf(c)
 	if !a.hasSteps() {
 		a.callFirstChanged(st, c)
 	}
@@ -82,12 +82,12 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 		a.Steps.DemandRows()
 	}
 	a.demandRowsOf(st, &step)
-	st.Ops = emit.Change(&a.Common, c)
 	st.Searches = c.Where == nil || !emit.KeyAlone(c.Target, c.Where)
-	if len(st.Ops) == 1 {
+	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
+	a.Common.Top = a.adviseChange(c)
+	if st.Ops = emit.Change(&a.Common, c); len(st.Ops) == 1 {
 		st.Free = emit.FreeRows(&a.Common, c)
 	}
-	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
 	return st
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/distribution"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
@@ -48,6 +49,8 @@ type Circumstances struct {
 	Meaning  Meaning
 	Settings *settings.State
 	Literals *settings.State // that the texts of its constants were read under
+	// Facts, unless nil, are what it was advised for. Such a plan is right for their parameters alone, and is not shared.
+	Facts *distribution.Facts
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -70,7 +73,7 @@ type Kin struct {
 	ForPart int
 	parts   []*Plan // without a catalog
 
-	variants *variants // of a query with Questions
+	variants *variants // of a statement with Questions
 }
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.

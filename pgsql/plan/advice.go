@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"slices"
+
+	"polyreme/pgsql/optimize"
+	"polyreme/pgsql/tree"
+)
+
+// advise notes what the best plan of a query depends on, and lets Options.Facts decide about it, if there are any.
+// The query is to be written next. target is optimize.Query's.
+func (a planner) advise(q *tree.Query, target *tree.Entry) {
+	if tree.BoundedQuery(q) || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || !optimize.Takes(&a.Common, q) {
+		return
+	}
+	a.asked.Add(q)
+	if f := a.Options.Facts; f != nil && a.asked.Matter(f) {
+		optimize.Query(&a.Common, q, target, f)
+	}
+}
+
+// adviseInsert is advise for INSERT … SELECT.
+func (a planner) adviseInsert(i *tree.Insert) {
+	if i.Source == nil {
+		return
+	}
+	q := within(i.With)
+	q.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
+	a.advise(q, nil)
+	i.With.CTEs = q.CTEs
+}
+
+// adviseChange is advise for UPDATE and DELETE. It returns the query for their rows.
+func (a planner) adviseChange(c *tree.Change) *tree.Query {
+	q := rowsOf(c)
+	for _, set := range c.Set {
+		q.Targets = append(q.Targets, tree.Target{X: set.X})
+	}
+	if !asksQuery(c.Returning) { // SQLite runs these while rows change
+		q.Targets = append(q.Targets, c.Returning...)
+	}
+	a.advise(q, c.Target)
+	c.From.CTEs, c.Where = q.CTEs, q.Where
+	return q
+}
+
+// adviseStep is advise for the query of a step, unless it has parts that those of other steps have too.
+func (a planner) adviseStep(q *tree.Query) {
+	if len(q.From) > 0 && !slices.ContainsFunc(q.CTEs, func(c *tree.CTE) bool { return c.Refs > 0 && !readsKept(c.Query) }) {
+		a.advise(q, tree.Leaves(q.From...)[0])
+	}
+}
+
+func readsKept(q *tree.Query) bool {
+	leaves := tree.Leaves(q.From...)
+	return len(leaves) == 1 && leaves[0].Kind == tree.KeptEntry && q.Where == nil
+}
+
+// rowsOf is the query for the rows that a change is about, without columns yet.
+func rowsOf(c *tree.Change) *tree.Query {
+	q := within(c.From)
+	q.From, q.Where = append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...), c.Where
+	return q
+}
