@@ -248,3 +248,13 @@ func TestTimesOfOtherTypes(t *testing.T) {
 		}
 	})
 }
+
+// TestHashedKeysCompareAsNumbers: what comes out of a hash table has no collation, as a column has.
+func TestHashedKeysCompareAsNumbers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		conn := startShop(t).Connect()
+		sqltest.Expect(t, conn, "SELECT total::int n FROM sale WHERE total <> 11 GROUP BY total ORDER BY total", "0 1 2 4 5 6 7 8 9 10")
+		sqltest.Expect(t, conn, "SELECT count(*) FROM (SELECT FROM sale GROUP BY total HAVING total IN (2, 5.00) OR count(*) = 0) g", "2")
+		sqltest.Expect(t, conn, "SELECT rank() OVER (ORDER BY total) FROM sale WHERE total <> 11 GROUP BY total ORDER BY total::int", "1 2 3 4 5 6 7 8 9 10")
+	})
+}

@@ -233,16 +233,16 @@ func (w *writer) columnName(r *tree.Entry, col int) {
 }
 
 // collate writes the COLLATE that a value of x's type compares under. Columns of
-// stored relations have it already.
-func (w *writer) collate(x tree.Expr) {
+// stored relations have it already, unless they come from a lower query, which may be a hash table.
+func (e *emitter) collate(x tree.Expr) {
 	c := types.Collation(x.Type())
 	if c == "" {
 		return
 	}
-	if v, ok := x.(*tree.Var); ok && v.Entry.Kind == tree.RelationEntry && w.bare != v.Entry {
+	if v, ok := x.(*tree.Var); ok && v.Entry.Kind == tree.RelationEntry && e.bare != v.Entry && e.hoisted.of(columnOf{v.Entry, v.Col}) == nil {
 		return
 	}
-	w.s(" COLLATE ", c)
+	e.s(" COLLATE ", c)
 }
 
 // compared writes x as the left operand of a comparison.

@@ -31,7 +31,7 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	}
 	picked := tree.Expr(&rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
 		e.rowID(r)
-		e.amongRows(array)
+		amongRows(e, array)
 	}})
 	if len(c.From.From) > 0 {
 		picked = tree.Both(c.Where, picked)
@@ -54,7 +54,7 @@ func Unlocked(common *tree.Common, q *tree.Query, table *tree.Entry, parameter i
 	return e.text(), e.skips
 }
 
-func (e *emitter) amongRows(parameter int) {
+func amongRows(e *emitter, parameter int) {
 	e.s(" IN (SELECT value FROM json_each(")
 	e.parameter(parameter)
 	e.s("))")
@@ -81,7 +81,7 @@ func (e *emitter) lockedRows(q *tree.Query) {
 	} else {
 		e.rowID(r)
 	}
-	e.amongRows(e.rowsParam)
+	amongRows(e, e.rowsParam)
 }
 
 // skipped returns the entry in FROM whose locked rows a query skips, if that has the rows of target.

@@ -120,13 +120,20 @@ func (h *hoisted) add(key any, x tree.Expr) {
 	}
 }
 
-// write writes the column that stands for key, if there is one.
-func (h *hoisted) write(e *emitter, key any) bool {
+// of returns the one, h or around it, that has a column for key; or nil.
+func (h *hoisted) of(key any) *hoisted {
 	for ; h != nil; h = h.outer {
-		if column, ok := h.columns[key]; ok {
-			e.column(h.rows, column)
-			return true
+		if _, ok := h.columns[key]; ok {
+			break
 		}
 	}
-	return false
+	return h
+}
+
+// write writes the column that stands for key, if there is one.
+func (h *hoisted) write(e *emitter, key any) bool {
+	if h = h.of(key); h != nil {
+		e.column(h.rows, h.columns[key])
+	}
+	return h != nil
 }
