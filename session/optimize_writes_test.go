@@ -40,7 +40,11 @@ func randomWrite(random *rand.Rand) string {
 		" DELETE FROM sale s USING " + others + " WHERE " + joined + pick(";; RETURNING s.id, b.id"),
 		" INSERT INTO sale (id, buyer, total) SELECT -min(s.id), count(*), sum(total) " + rows + " GROUP BY total" + pick(";; ON CONFLICT DO NOTHING; RETURNING *"),
 		", d AS (DELETE FROM sale s USING " + others + " WHERE " + joined + " RETURNING s.*) INSERT INTO sale (id, total) SELECT -id, total FROM d",
-	}[random.IntN(6)]
+		", c AS (SELECT s.id FROM sale s WHERE " + asked + " ORDER BY at LIMIT 9 " + pick(";FOR UPDATE") + "), u AS (UPDATE sale s SET " + set + " FROM c WHERE c.id + 0 = s.id + 0 RETURNING s.id)" +
+			" SELECT * FROM u" + pick("; JOIN c USING (id); LEFT JOIN w USING (id)"),
+		" MERGE INTO sale t USING (SELECT min(s.id) * 2 id, row_number() OVER (ORDER BY total) r " + rows + " GROUP BY total) m ON m.id = t.id" +
+			" WHEN MATCHED AND r <= 2 THEN DELETE WHEN MATCHED THEN UPDATE SET total = r WHEN NOT MATCHED THEN INSERT (id, total) VALUES (m.id, r)",
+	}[random.IntN(8)]
 }
 
 // textsOf returns what SQLite would run for a statement.
@@ -101,7 +105,11 @@ func TestWritesHaveAdvice(t *testing.T) {
 			"UPDATE sale SET total = 0 WHERE id IN (%s FOR UPDATE SKIP LOCKED) RETURNING id",
 			stamped + "; DELETE FROM sale WHERE id = (%s) RETURNING id",
 			"WITH d AS (DELETE FROM sale WHERE id = (%s) RETURNING id) TABLE d",
+			"WITH c AS (%s FOR UPDATE SKIP LOCKED), d AS (DELETE FROM sale USING c WHERE c.id = sale.id RETURNING c.id) TABLE d",
+			"WITH c AS (%s), d AS (DELETE FROM sale USING c WHERE c.id = sale.id RETURNING c.id) TABLE d",
 			"INSERT INTO seen (id) %s RETURNING id",
+			"INSERT INTO seen (id) VALUES ((%s)) RETURNING id",
+			"MERGE INTO seen USING (%s) s ON false WHEN NOT MATCHED THEN INSERT (id) VALUES (s.id); SELECT id FROM seen",
 			"SELECT id FROM (SELECT random(), * FROM (%s) a) b WHERE least_buyer(1) > 0",
 			"CREATE TABLE made AS %s; TABLE made",
 			"CREATE MATERIALIZED VIEW made AS %s WITH NO DATA; REFRESH MATERIALIZED VIEW made; TABLE made",

@@ -25,8 +25,8 @@ type merging struct {
 	once   []*tree.Entry
 }
 
-// Merge analyzes MERGE, and adds its steps. It returns the target.
-func (m Modifier) Merge(s *ast.MergeStmt) *tree.Entry {
+// Merge analyzes MERGE, and adds its steps. It returns the target, and a query without columns over the source.
+func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 	rel := m.TargetRelation(s.Rel, "merge into")
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
@@ -47,7 +47,7 @@ func (m Modifier) Merge(s *ast.MergeStmt) *tree.Entry {
 	if len(g.once) > 0 {
 		m.Steps.First = append(m.Steps.First, tree.Step{Once: g.once})
 	}
-	return r
+	return r, &tree.Query{Level: q.Level, CTEs: q.CTEs, Recurse: q.Recurse, From: []tree.FromItem{g.source}}
 }
 
 // join analyzes USING and ON.

@@ -19,13 +19,19 @@ func (a planner) advise(q *tree.Query, target *tree.Entry) {
 	}
 }
 
-// adviseInsert is advise for INSERT … SELECT.
+// adviseInsert is advise for the queries of INSERT.
 func (a planner) adviseInsert(i *tree.Insert) {
-	if i.Source == nil {
-		return
-	}
 	q := within(i.With)
-	q.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
+	if i.Source != nil {
+		q.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
+	}
+	for _, row := range i.Rows {
+		for _, x := range row {
+			if tree.HasQuery(x) {
+				q.Targets = append(q.Targets, tree.Target{X: x})
+			}
+		}
+	}
 	a.advise(q, nil)
 	i.With.CTEs = q.CTEs
 }
@@ -44,9 +50,27 @@ func (a planner) adviseChange(c *tree.Change) *tree.Query {
 	return q
 }
 
-// adviseStep is advise for the query of a step, unless it has parts that those of other steps have too.
+// adviseStep is advise for the query of a step, unless it reads a query of WITH that those of other steps read too.
 func (a planner) adviseStep(q *tree.Query) {
-	if len(q.From) > 0 && !slices.ContainsFunc(q.CTEs, func(c *tree.CTE) bool { return c.Refs > 0 && !readsKept(c.Query) }) {
+	body, readers := *q, map[*tree.CTE]map[*tree.Entry]bool{}
+	note := func(q *tree.Query) {
+		for _, r := range tree.Leaves(q.From...) {
+			if readers[r.CTE] == nil {
+				readers[r.CTE] = map[*tree.Entry]bool{}
+			}
+			readers[r.CTE][r] = true
+		}
+	}
+	body.CTEs = nil
+	tree.EachQuery(&body, note)
+	for _, c := range slices.Backward(q.CTEs) {
+		if readers[c] != nil {
+			tree.EachQuery(c.Query, note)
+		}
+	}
+	own := slices.DeleteFunc(slices.Clone(q.CTEs), func(c *tree.CTE) bool { return readers[c] == nil })
+	if len(q.From) > 0 && !q.Recurse && !slices.ContainsFunc(own, func(c *tree.CTE) bool { return len(readers[c]) != c.Refs && !readsKept(c.Query) }) {
+		q.CTEs = own
 		a.advise(q, tree.Leaves(q.From...)[0])
 	}
 }

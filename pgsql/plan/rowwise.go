@@ -239,7 +239,9 @@ func (p rowPlanner) stage(s *tree.Step) Stage {
 	case s.Change != nil:
 		stage.Change = p.change(s.Change, s.Query)
 	default:
-		stage.Query = p.formula(lockingWithin(s.Query), nil)
+		q := lockingWithin(s.Query)
+		p.adviseStep(q)
+		stage.Query = p.formula(q, nil)
 		return stage
 	}
 	if rel := s.Table(); p.st.Target == 0 {

@@ -233,9 +233,7 @@ func (c *changing) finishFind() {
 	if len(c.into) == 0 && !tree.OnlyComputes(c.find) { // there are rows all the same
 		c.found(tree.NewInt(0, types.Int4OID), SlotFound)
 	}
-	if c.searches && len(c.Steps.First) == 0 {
-		c.advise(c.find, tree.Leaves(c.find.From...)[0])
-	} else if c.searches {
+	if c.searches {
 		c.adviseStep(c.find)
 	}
 	c.Find = c.written(c.find, nil, func() (sql string) {

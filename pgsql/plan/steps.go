@@ -12,8 +12,11 @@ import (
 
 // merge plans MERGE.
 func (a planner) merge(s *ast.MergeStmt) *Statement {
-	target := analyze.Modifier{Analyzer: a.Analyzer}.Merge(s)
+	target, source := analyze.Modifier{Analyzer: a.Analyzer}.Merge(s)
 	a.ParamTypes()
+	if len(tree.Leaves(source.From...)) == 1 { // a join is not the same to all clauses, each of which has its conditions
+		a.adviseStep(source)
+	}
 	st := writeOf(target.Relation, "MERGE", nil)
 	if a.Steps.Rowwise {
 		a.rowwise(st, nil).Rowwise.Merges = true
