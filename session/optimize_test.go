@@ -70,6 +70,25 @@ func TestRewritesKeepRows(t *testing.T) {
 				pick("b.id = buyer;b.id = buyer AND credit > total;b.id = buyer;b.id = coalesce(buyer, 7)"),
 				pick("s.id = k;s.id = i.id AND total > 2;b.id = k;s.id = k AND credit > 2"), pick("i.id < 90;k = 14;i.id < 90 AND b.id IS NULL"))
 		},
+		"iif((r": func() string {
+			return fmt.Sprintf("SELECT id FROM item i WHERE NOT EXISTS (SELECT FROM sale s JOIN buyer b ON b.id = buyer WHERE %s AND %s) AND %s",
+				pick("s.id = k;buyer = k;total = n AND s.id = i.id"), pick("state = 'open';at < '2025-01-04';s.id < 0;buyer < i.k"), where())
+		},
+		"iif(((r": func() string {
+			return fmt.Sprintf(pick("SELECT id FROM item WHERE (%s) NOT IN (SELECT %s FROM sale WHERE %s) AND id < 600;SELECT id FROM item WHERE (%s) <> ALL (SELECT %s FROM sale WHERE %s) AND id < 600"),
+				pick("k, n;k % 37, id % 11;id, n"), pick("buyer, total;id, total;buyer, id % 11;NULL::int, NULL::numeric"), pick("id < 99;id < 0;total > 3 AND buyer > 3;id < 99 GROUP BY id"))
+		},
+		"LIMIT 1)": func() string {
+			return fmt.Sprintf("SELECT id FROM item WHERE %s (%s %s %s (SELECT %s)) AND id %% 7 = 0", pick(";;;NOT"), "n", pick("<;<=;>;>=;<>;="), pick("ANY;ALL"),
+				pick("credit FROM buyer;credit FROM buyer WHERE credit > 2;credit FROM buyer WHERE id < 0;NULL::numeric;total * 10 FROM sale ORDER BY id DESC LIMIT 3;credit FROM buyer WHERE id > k"))
+		},
+		"hash_rows(": func() string {
+			sub := fmt.Sprintf("FROM sale s WHERE %s AND %s", pick("total = n;total + 1 = n;buyer + 0 = k AND total = i.id % 11;s.id % 500 = k"),
+				pick("s.id <> i.id;s.id > i.id;s.id BETWEEN i.id AND i.id + 99;buyer + 0 > 7;total < (SELECT max(credit) FROM buyer WHERE id > k)"))
+			return fmt.Sprintf(pick("SELECT id, EXISTS (SELECT %s) FROM item i WHERE id < 60;SELECT id FROM item i WHERE NOT EXISTS (SELECT %s) AND id < 60;"+
+				"SELECT id, (SELECT (count(*), min(s.id))::text %s) FROM item i WHERE id < 60;SELECT id, (SELECT s %s ORDER BY at LIMIT 1) FROM item i WHERE id < 60;"+
+				"SELECT id FROM item i WHERE k %% 37 IN (SELECT buyer %s) AND id < 60"), sub)
+		},
 		"m1 = ": func() string {
 			return fmt.Sprintf("SELECT i.id, i.s, count(*), sum(c) FROM item i %s JOIN (SELECT buyer, count(*) c FROM sale GROUP BY 1) x ON x.buyer = %s WHERE %s GROUP BY i.s, i.id, x.c",
 				pick("LEFT;LEFT;FULL"), pick("i.id;i.id;k"), pick("i.id = 7;i.id = 99;k = 7;i.id = 7 OR k = 14"))
@@ -106,6 +125,26 @@ func TestRewritesKeepRows(t *testing.T) {
 			if rewritten < 4 {
 				t.Errorf("only %d have %q", rewritten, sign)
 			}
+		}
+	})
+}
+
+// TestNegations: a condition that is turned for an index holds for the same rows.
+func TestNegations(t *testing.T) {
+	random := rand.New(rand.NewPCG(5, 3))
+	pick := picker(random)
+	var condition func(depth int) string
+	condition = func(depth int) string {
+		if depth == 0 {
+			return pick("buyer;id;total;buyer::int8") + pick(" = 7; <> 7; < 7; <= 7; > 7; >= 7; IS NULL; IS NOT NULL; = NULL; IN (3, 7)")
+		}
+		return fmt.Sprintf(pick("NOT (%[1]s);NOT (%s OR %s);NOT (%s AND %s);(%[1]s) = false;(%[1]s) = true;(%s) = (%s);(%s OR %s)"), condition(depth-1), condition(random.IntN(depth)))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		wantSameRows(t, n, "SELECT count(*) FROM sale WHERE NOT ((buyer, total) IS NULL OR id > 900)")
+		for range 200 {
+			wantSameRows(t, n, "SELECT count(*), sum(id) FROM sale WHERE "+condition(1+random.IntN(3)))
 		}
 	})
 }
@@ -173,6 +212,12 @@ func TestAdvice(t *testing.T) {
 			{"SELECT * FROM sale WHERE state = 'open' AND buyer = 3", "of_state"},
 			{"SELECT * FROM sale WHERE state = 'sent' AND buyer = 3", "of_buyer"},
 			{"SELECT total, count(*) FROM sale GROUP BY 1", "HashAggregate"},
+			{"SELECT * FROM sale WHERE NOT (buyer <> 3 OR total < 0)", "of_buyer"},
+			{"SELECT * FROM sale WHERE (buyer IS NOT NULL) = false", "of_buyer"},
+			{"SELECT count(*) FROM sale a JOIN sale b ON a.total + 1 = b.total * 2 AND a.id <> b.id AND a.at < b.at", "Hash"},
+			{"SELECT count(*) FROM buyer b LEFT JOIN sale s ON b.credit = s.total + 1 WHERE b.id + 0 = b.id * 1", "Hash"},
+			{"SELECT count(*) FROM buyer b JOIN sale s ON b.credit * 2 = s.total", "Index Scan on sale"},
+			{"SELECT * FROM buyer b JOIN (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v ON v.buyer = b.id WHERE land = '1'", "HashAggregate"},
 			{"SELECT * FROM (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v WHERE buyer = 3", "Index Cond"},
 			{"SELECT max(at) FROM sale WHERE total > 1", "of_time"},
 			{"SELECT max(at) FROM sale WHERE state = 'sent'", "of_time"},

@@ -128,6 +128,11 @@ func equality(x tree.Expr) *tree.Op {
 	return nil
 }
 
+func isUnequal(x tree.Expr) bool {
+	o, ok := x.(*tree.Op)
+	return ok && o.Op.Name == "<>"
+}
+
 // readsOf returns those of some entries that x reads.
 func readsOf(x tree.Expr, among []*tree.Entry) (reads []*tree.Entry) {
 	tree.Walk(x, func(y tree.Expr) bool {
@@ -276,6 +281,19 @@ func (e *Estimator) Matches(before []*tree.Entry, r *tree.Entry) float64 {
 	}
 	if e.nullable[r] || len(before) == 0 {
 		return max(rows, 1)
+	}
+	return rows
+}
+
+// surelyLeft is how many rows of an entry are left by those of its conditions whose share is no guess.
+func (e *Estimator) surelyLeft(r *tree.Entry) float64 {
+	rows := e.size(r)
+	for _, c := range e.ready(nil, r) {
+		if tree.UniqueMatch(r, c.parts[0]) {
+			return 1
+		} else if c.known {
+			rows *= c.share
+		}
 	}
 	return rows
 }

@@ -63,6 +63,7 @@ type quadratic struct {
 	on           *tree.Expr
 	keys, probes []tree.Expr // of the inner and of the outer side
 	filters      []tree.Expr // without which inner rows are of no use
+	nested       bool        // the inner side is in a sub-query
 }
 
 // quadraticJoins finds those of a query.
@@ -89,6 +90,29 @@ func quadraticJoins(q *tree.Query) (all []quadratic) {
 	return all
 }
 
+// repeatedScan returns what a sub-query is to the queries around it, if it reads all of a table for each of their rows.
+func repeatedScan(link *tree.SubLink) *quadratic {
+	q := link.Query
+	leaves := tree.Leaves(q.From...)
+	if len(leaves) != 1 || !leaves[0].Plain() || !gatherable(leaves[0]) || len(q.Locking) > 0 || len(conjunctsOf(q)) > conditionsMax ||
+		link.Kind == ast.ExistsSubLink && emit.Membership(link) != nil ||
+		tree.Contains(q.Where, func(x tree.Expr) bool { _, argument := x.(*tree.Argument); return argument }) {
+		return nil
+	}
+	j := &quadratic{inner: leaves[0], on: &q.Where, nested: true}
+	tree.Walk(q.Where, func(x tree.Expr) bool {
+		if v, ok := x.(*tree.Var); ok && v.Entry != j.inner && !slices.Contains(j.outer, v.Entry) {
+			j.outer = append(j.outer, v.Entry)
+		}
+		_, other := x.(*tree.SubLink)
+		return !other
+	})
+	if !j.takes(ast.JoinInner, tree.Conjuncts(q.Where)) {
+		return nil
+	}
+	return j
+}
+
 // gatherable tells whether the rows of an entry can be read by themselves, and lose nothing by it: emit.FilledTo looks into a sub-query.
 func gatherable(r *tree.Entry) bool {
 	if r.Hashed() || slices.ContainsFunc(r.Columns, func(c tree.Column) bool {
@@ -105,7 +129,7 @@ func gatherable(r *tree.Entry) bool {
 // indexed tells whether a condition may lead to inner rows through an index.
 func (j *quadratic) indexed(x tree.Expr) bool {
 	_, test := x.(*tree.NullTest)
-	for i := 0; !test && x.Operand(i) != nil; i++ {
+	for i := 0; !test && !isUnequal(x) && x.Operand(i) != nil; i++ {
 		if tree.Reads(*x.Operand(i), j.inner) && len(leading(varOf(*x.Operand(i)))) > 0 {
 			return true
 		}
@@ -115,18 +139,21 @@ func (j *quadratic) indexed(x tree.Expr) bool {
 
 // takes sorts out the conditions, and tells whether the join is such a one.
 func (j *quadratic) takes(kind ast.JoinType, conditions []tree.Expr) bool {
-	keepsAll := kind == ast.JoinRight || kind == ast.JoinFull
+	keepsAll, bounds := kind == ast.JoinRight || kind == ast.JoinFull, 0
 	for _, x := range conditions {
 		if readsOnly(x, j.inner) && !keepsAll {
 			j.filters = append(j.filters, x)
 		} else if j.indexed(x) {
-			return false
+			op, ok := x.(*tree.Op)
+			if bounds++; !ok || !isBound(op.Op) || bounds > 1 { // one bound leaves half of the index
+				return false
+			}
 		}
 		for i, o := 0, equality(x); o != nil && i < 2; i++ {
 			key, probe := o.Args[i], o.Args[1-i]
 			switch {
 			case !readsOnly(key, j.inner) || !readsOnly(probe, j.outer...):
-			case !keepsAll && (varOf(key) != nil || kind == ast.JoinInner && varOf(probe) != nil):
+			case !keepsAll && !j.nested && (varOf(key) != nil || kind == ast.JoinInner && varOf(probe) != nil):
 				return false
 			case emit.Hashable(key.Type()) && emit.Hashable(probe.Type()) && key.Type() != types.BpcharOID && !(keepsAll && guarded(key, conditions)):
 				j.keys, j.probes = append(j.keys, key), append(j.probes, probe)
@@ -151,12 +178,19 @@ func readsOnly(x tree.Expr, entries ...*tree.Entry) bool {
 
 // hashJoins gives the quadratic joins of a query hash tables.
 func (o optimizer) hashJoins(q *tree.Query) {
-	const loopsMin = 4 // building one costs as much as that many scans
 	for _, j := range quadraticJoins(q) {
-		cells := len(o.used[j.inner]) + 1
-		if o.Joined(j.outer) >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
-			o.hashJoin(j)
-		}
+		o.hashIfPays(j)
+	}
+}
+
+func (o optimizer) hashIfPays(j quadratic) {
+	const loopsMin = 4 // building one costs as much as that many scans
+	cells, loops := len(o.used[j.inner])+1, o.Joined(j.outer)
+	if len(j.outer) == 1 { // a table too many costs little, one too few has no bound
+		loops = max(loops, o.surelyLeft(j.outer[0]))
+	}
+	if loops >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
+		o.hashJoin(j)
 	}
 }
 

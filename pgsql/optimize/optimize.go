@@ -20,16 +20,17 @@ const (
 
 type optimizer struct {
 	*Estimator
-	common *tree.Common
-	top    *tree.Query
-	target *tree.Entry // of top, that is changed; or nil
+	common  *tree.Common
+	top     *tree.Query
+	target  *tree.Entry // of top, that is changed; or nil
+	planned map[*tree.Query]bool
 }
 
 // Query changes a query of a statement into one with the same rows, and gives c the Advice for it. Where it finds the rows of
 // an UPDATE or DELETE, target is its first entry: that stays the first, and a table.
 func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Facts) {
 	c.Shares, c.Unindexed, c.Sequential, c.Placed = map[tree.Expr]float64{}, map[tree.Expr]bool{}, map[*tree.Entry]bool{}, map[*tree.Entry]bool{}
-	o := optimizer{&Estimator{facts: f}, c, q, target}
+	o := optimizer{&Estimator{facts: f}, c, q, target, map[*tree.Query]bool{}}
 	if !f.NoScans {
 		tree.EachQuery(q, func(q *tree.Query) { decideOptions(q, f) }) // first: it is to find those that Ask has found
 		tree.EachQuery(q, o.simplify)
@@ -37,13 +38,18 @@ func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Fa
 	o.estimateAnew()
 	o.query(q, true)
 	// Sub-queries come after the queries that have them, which may make others of them, and new ones.
-	for seen, more := map[*tree.Query]bool{}, true; more; {
+	for more := true; more; {
 		more = false
 		for _, link := range tree.SubLinks(q) {
-			if !seen[link.Query] && link.Kind != ast.ExistsSubLink && standsAlone(link.Query) {
+			if !o.planned[link.Query] && link.Kind != ast.ExistsSubLink && standsAlone(link.Query) {
 				o.query(link.Query, true)
-				seen[link.Query], more = true, true
+				more = true
 			}
+		}
+	}
+	for _, link := range tree.SubLinks(q) {
+		if j := repeatedScan(link); j != nil && !f.NoHashJoins {
+			o.hashIfPays(*j)
 		}
 	}
 }
@@ -61,7 +67,10 @@ func standsAlone(q *tree.Query) bool {
 
 // query plans one that runs once. whole tells that those around it take all its rows, and move no conditions into it.
 func (o optimizer) query(q *tree.Query, whole bool) {
-	o.common.Check()
+	if o.common.Check(); o.planned[q] { // a reworded condition has it twice
+		return
+	}
+	o.planned[q] = true
 	if whole && !o.facts.NoScans && q.Sets == nil && len(conjunctsOf(q)) <= conditionsMax {
 		o.rewrite(q)
 	}
@@ -108,10 +117,18 @@ func (o optimizer) below(q *tree.Query, all bool) {
 func narrows(q *tree.Query, r *tree.Entry) bool {
 	conjuncts, leaves := conjunctsOf(q), tree.Leaves(q.From...)
 	return q.Having != nil || slices.ContainsFunc(conjuncts, func(x tree.Expr) bool {
-		if v, fixed := restrictionOf(x); v != nil && fixed.among != nil {
+		if v, fixed := restrictionOf(x); v != nil && fixed.among != nil && joinsBy(conjuncts, v) {
 			return true
 		}
 		return tree.Reads(x, r) && !slices.ContainsFunc(leaves, func(other *tree.Entry) bool { return other != r && tree.Reads(x, other) })
+	})
+}
+
+// joinsBy tells whether a column is equal to another.
+func joinsBy(conjuncts []tree.Expr, v *tree.Var) bool {
+	return slices.ContainsFunc(conjuncts, func(x tree.Expr) bool {
+		op := equality(x)
+		return op != nil && varOf(op.Args[0]) != nil && varOf(op.Args[1]) != nil && (same(varOf(op.Args[0]), v) || same(varOf(op.Args[1]), v))
 	})
 }
 
@@ -206,7 +223,7 @@ func (o optimizer) obscure(r *tree.Entry, c *condition) bool {
 		})
 	case special(r):
 		return true
-	case c.known:
+	case c.known || isUnequal(c.parts[0]):
 		return false
 	}
 	return tree.Contains(c.parts[0], func(x tree.Expr) bool {

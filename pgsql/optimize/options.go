@@ -32,7 +32,7 @@ func isOption(x tree.Expr) bool {
 
 // given returns the parameter or constant that x is, or nil. A row is none: it is NULL with its fields.
 func given(x tree.Expr) tree.Expr {
-	if t := types.ByOID(x.Type()); t == nil || t.Category == 'C' || t.Category == 'P' {
+	if isRow(x) {
 		return nil
 	}
 	switch x := x.(type) {
@@ -44,6 +44,12 @@ func given(x tree.Expr) tree.Expr {
 		}
 	}
 	return nil
+}
+
+// isRow tells whether x may be one.
+func isRow(x tree.Expr) bool {
+	t := types.ByOID(x.Type())
+	return t == nil || t.Category == 'C' || t.Category == 'P'
 }
 
 // truth is that of a condition, for which NULL is as good as false.

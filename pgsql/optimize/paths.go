@@ -95,10 +95,17 @@ func (e *Estimator) best(before []*tree.Entry, r *tree.Entry, loops float64) pat
 			joined = joined || len(before) > 0 && share < narrowed(i, r, e.ready(nil, r))
 		}
 	}
-	if !joined && slices.ContainsFunc(ready, func(c *condition) bool { return len(c.reads) > 1 && equality(c.parts[0]) != nil }) {
+	if !joined && slices.ContainsFunc(ready, func(c *condition) bool { return c.gathers(r) }) {
 		paths = append(paths, path{once: rows + SortCost*e.Matches(nil, r), each: descentCost + e.Matches(before, r)})
 	}
 	return slices.MinFunc(paths, func(a, b path) int { return cmp.Compare(a.cost(loops), b.cost(loops)) })
+}
+
+// gathers tells whether the rows of an entry can be gathered for a condition: by SQLite, if its side of an equality is a column, or in
+// a hash table, if neither is.
+func (c *condition) gathers(r *tree.Entry) bool {
+	return len(c.reads) > 1 && equality(c.parts[0]) != nil &&
+		(c.sides == [2]*tree.Var{} || slices.ContainsFunc(c.sides[:], func(v *tree.Var) bool { return v != nil && v.Entry == r }))
 }
 
 // Cost is that of reading an entry after some others, by a search or as a whole: for the statement, and for each of their rows.

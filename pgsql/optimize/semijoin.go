@@ -8,12 +8,17 @@ import (
 	"polyreme/pgsql/tree"
 )
 
-// chooseSemiJoins writes each EXISTS and IN of WHERE as the cheaper of the two. SQLite asks EXISTS for each row of the query. Of IN it
+// chooseSemiJoins writes each [NOT] EXISTS and IN of WHERE as the cheaper of the two. SQLite asks EXISTS for each row of the query. Of IN it
 // gathers all values first, and may begin with them.
 func (o optimizer) chooseSemiJoins(q *tree.Query) (changed bool) {
-	for _, x := range tree.Conjuncts(q.Where) {
+	conjuncts := tree.Conjuncts(q.Where)
+	for i, x := range conjuncts {
+		not, negated := x.(*tree.Bool)
+		if negated = negated && not.Kind == tree.Not; negated {
+			x = not.Args[0]
+		}
 		link, ok := x.(*tree.SubLink)
-		if !ok || link.Not || !o.analyzedJoin(link.Query) {
+		if !ok || link.Not || negated && link.Kind != ast.ExistsSubLink || !o.analyzedJoin(link.Query) {
 			continue
 		}
 		in, exists := link, link
@@ -33,7 +38,10 @@ func (o optimizer) chooseSemiJoins(q *tree.Query) (changed bool) {
 			continue
 		}
 		*link.Query, other.Query = *other.Query, link.Query // its entries know it by its address
-		*link, changed = *other, true
+		if *link, changed = *other, true; negated {
+			conjuncts[i] = notTrue(link)
+			q.Where = allOf(conjuncts)
+		}
 	}
 	return changed
 }

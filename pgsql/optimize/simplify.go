@@ -18,6 +18,7 @@ func (o optimizer) simplify(q *tree.Query) {
 	if len(scanned(q.From...)) > reshapedMax || len(conjunctsOf(q)) > conditionsMax {
 		return
 	}
+	reword(q)
 	for _, j := range joins(q.From...) { // from below
 		if j.Kind == ast.JoinRight && !slices.ContainsFunc(tree.Leaves(j), func(r *tree.Entry) bool { return r.Lateral || r.Function != nil }) {
 			j.Kind, j.Left, j.Right = ast.JoinLeft, j.Right, j.Left // SQLite always begins on the left

@@ -80,11 +80,18 @@ func Parts(q *Query, visit func(*Query)) {
 	Parts(q.Right, visit)
 }
 
-// EachQuery calls visit with a query and all that are in it.
+// EachQuery calls visit with a query and all that are in it, once with each.
 func EachQuery(q *Query, visit func(*Query)) {
-	Parts(q, visit)
+	seen := map[*Query]bool{}
+	once := func(q *Query) {
+		if !seen[q] {
+			seen[q] = true
+			visit(q)
+		}
+	}
+	Parts(q, once)
 	for _, link := range SubLinks(q) {
-		Parts(link.Query, visit)
+		Parts(link.Query, once)
 	}
 }
 
