@@ -228,6 +228,11 @@ func TestAdvice(t *testing.T) {
 		} {
 			wantPlan(t, n, c[0], c[1])
 		}
+		for _, sql := range []string{"WHERE random() < 2 GROUP BY total", "GROUP BY total, random() < 2", "GROUP BY total ORDER BY random()"} {
+			if plan := n.Query("EXPLAIN ANALYZE SELECT random() FROM sale " + sql); strings.Contains(plan, "Hash") {
+				t.Errorf("%s has advice, although it is volatile: %s", sql, plan)
+			}
+		}
 		// The way shows in the order of the rows: by time, or by buyer.
 		conn := n.Connect()
 		sqltest.Expect(t, conn, "PREPARE p AS SELECT id FROM sale WHERE buyer >= $1 AND at >= $2 LIMIT 1; EXECUTE p(0, '2025-11-08')", "1493")

@@ -21,21 +21,29 @@ const (
 // Takes tells whether a query can be planned here: it is not too large, and the order of its work makes no difference.
 // A volatile function may be in a select list, which is computed once for each row in any case.
 func Takes(c *tree.Common, q *tree.Query) bool {
-	listed := map[tree.Expr]int{}
+	if len(c.Entries) > entriesMax {
+		return false
+	}
+	elsewhere := 0 // volatile calls outside of select lists
+	count := func(step int) func(tree.Expr) bool {
+		return func(x tree.Expr) bool {
+			if f, ok := x.(*tree.Call); ok && f.Volatile() {
+				elsewhere += step
+			}
+			return true
+		}
+	}
+	tree.WalkQuery(q, count(1))
 	tree.Parts(q, func(q *tree.Query) {
 		for _, t := range q.Targets {
-			if !tree.HasQuery(t.X) {
-				tree.Walk(t.X, func(x tree.Expr) bool {
-					listed[x]++
-					return true
-				})
+			if elsewhere > 0 && !tree.HasQuery(t.X) {
+				tree.Walk(t.X, count(-1))
 			}
 		}
 	})
-	return len(c.Entries) <= entriesMax && !tree.QueryContains(q, func(x tree.Expr) bool {
+	return elsewhere == 0 && !tree.QueryContains(q, func(x tree.Expr) bool {
 		f, ok := x.(*tree.Call)
-		listed[x]--
-		return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls|effect.TakesAdvisory) || f.Volatile() && listed[x] < 0)
+		return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls|effect.TakesAdvisory))
 	})
 }
 
