@@ -87,7 +87,12 @@ func TestRewritesKeepRows(t *testing.T) {
 				pick("s.id <> i.id;s.id > i.id;s.id BETWEEN i.id AND i.id + 99;buyer + 0 > 7;total < (SELECT max(credit) FROM buyer WHERE id > k)"))
 			return fmt.Sprintf(pick("SELECT id, EXISTS (SELECT %s) FROM item i WHERE id < 60;SELECT id FROM item i WHERE NOT EXISTS (SELECT %s) AND id < 60;"+
 				"SELECT id, (SELECT (count(*), min(s.id))::text %s) FROM item i WHERE id < 60;SELECT id, (SELECT s %s ORDER BY at LIMIT 1) FROM item i WHERE id < 60;"+
+				"SELECT i.id, x.* FROM item i LEFT JOIN LATERAL (SELECT s.* %s ORDER BY at LIMIT 2) x ON true WHERE i.id < 60;SELECT i.id, x.* FROM item i, LATERAL (SELECT at %s) x WHERE i.id < 60;"+
 				"SELECT id FROM item i WHERE k %% 37 IN (SELECT buyer %s) AND id < 60"), sub)
+		},
+		"CROSS JOIN": func() string {
+			return fmt.Sprintf("SELECT i.id, s.id FROM sale s %s JOIN item i ON %s WHERE %s ORDER BY %s %s, 1, 2 %s", pick(";;;LEFT"), pick("i.id = s.id;k = s.id;k = buyer"),
+				pick("true;total > 4;i.id % 2 = 0"), pick("at;s.id;i.id"), direction(), limit())
 		},
 		"m1 = ": func() string {
 			return fmt.Sprintf("SELECT i.id, i.s, count(*), sum(c) FROM item i %s JOIN (SELECT buyer, count(*) c FROM sale GROUP BY 1) x ON x.buyer = %s WHERE %s GROUP BY i.s, i.id, x.c",
@@ -216,6 +221,7 @@ func TestAdvice(t *testing.T) {
 			{"SELECT * FROM sale WHERE (buyer IS NOT NULL) = false", "of_buyer"},
 			{"SELECT count(*) FROM sale a JOIN sale b ON a.total + 1 = b.total * 2 AND a.id <> b.id AND a.at < b.at", "Hash"},
 			{"SELECT count(*) FROM buyer b LEFT JOIN sale s ON b.credit = s.total + 1 WHERE b.id + 0 = b.id * 1", "Hash"},
+			{"SELECT * FROM buyer b, LATERAL (SELECT max(at) FROM sale WHERE total = credit) s", "Hash"},
 			{"SELECT count(*) FROM buyer b JOIN sale s ON b.credit * 2 = s.total", "Index Scan on sale"},
 			{"SELECT * FROM buyer b JOIN (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v ON v.buyer = b.id WHERE land = '1'", "HashAggregate"},
 			{"SELECT * FROM (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v WHERE buyer = 3", "Index Cond"},

@@ -90,12 +90,29 @@ func quadraticJoins(q *tree.Query) (all []quadratic) {
 	return all
 }
 
+// repeatedScans finds the sub-queries in a query that are such joins.
+func repeatedScans(top *tree.Query) (all []quadratic) {
+	gathered, nested := map[*tree.Query]bool{}, map[*tree.Query]bool{}
+	for _, link := range tree.SubLinks(top) {
+		nested[link.Query], gathered[link.Query] = true, link.Kind == ast.ExistsSubLink && emit.Membership(link) != nil
+	}
+	tree.EachQuery(top, func(q *tree.Query) {
+		for _, r := range tree.Leaves(q.From...) {
+			nested[r.Query] = nested[r.Query] || r.Lateral
+		}
+		if nested[q] && !gathered[q] {
+			if j := repeatedScan(q); j != nil {
+				all = append(all, *j)
+			}
+		}
+	})
+	return all
+}
+
 // repeatedScan returns what a sub-query is to the queries around it, if it reads all of a table for each of their rows.
-func repeatedScan(link *tree.SubLink) *quadratic {
-	q := link.Query
+func repeatedScan(q *tree.Query) *quadratic {
 	leaves := tree.Leaves(q.From...)
 	if len(leaves) != 1 || !leaves[0].Plain() || !gatherable(leaves[0]) || len(q.Locking) > 0 || len(conjunctsOf(q)) > conditionsMax ||
-		link.Kind == ast.ExistsSubLink && emit.Membership(link) != nil ||
 		tree.Contains(q.Where, func(x tree.Expr) bool { _, argument := x.(*tree.Argument); return argument }) {
 		return nil
 	}
@@ -176,21 +193,17 @@ func readsOnly(x tree.Expr, entries ...*tree.Entry) bool {
 	})
 }
 
-// hashJoins gives the quadratic joins of a query hash tables.
-func (o optimizer) hashJoins(q *tree.Query) {
-	for _, j := range quadraticJoins(q) {
-		o.hashIfPays(j)
-	}
-}
-
-func (o optimizer) hashIfPays(j quadratic) {
+// hashWhatPays gives joins hash tables.
+func (o optimizer) hashWhatPays(all []quadratic) {
 	const loopsMin = 4 // building one costs as much as that many scans
-	cells, loops := len(o.used[j.inner])+1, o.Joined(j.outer)
-	if len(j.outer) == 1 { // a table too many costs little, one too few has no bound
-		loops = max(loops, o.surelyLeft(j.outer[0]))
-	}
-	if loops >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
-		o.hashJoin(j)
+	for _, j := range all {
+		cells, loops := len(o.used[j.inner])+1, o.Joined(j.outer)
+		if len(j.outer) == 1 { // a table too many costs little, one too few has no bound
+			loops = max(loops, o.surelyLeft(j.outer[0]))
+		}
+		if loops >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
+			o.hashJoin(j)
+		}
 	}
 }
 

@@ -16,6 +16,8 @@ const (
 	// memoryMax is how many bytes a sort or a hash table that SQLite would do without may be expected to take.
 	memoryMax = 128 << 20
 	cellBytes = 80 // of each value there, besides its own
+	// caution is by how much a walk in the order of an index must seem cheaper: the rows that match may lie at the other end.
+	caution = 10
 )
 
 type optimizer struct {
@@ -47,10 +49,8 @@ func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Fa
 			}
 		}
 	}
-	for _, link := range tree.SubLinks(q) {
-		if j := repeatedScan(link); j != nil && !f.NoHashJoins {
-			o.hashIfPays(*j)
-		}
+	if !f.NoHashJoins {
+		o.hashWhatPays(repeatedScans(q))
 	}
 }
 
@@ -91,7 +91,7 @@ func (o optimizer) query(q *tree.Query, whole bool) {
 		o.hashGroups(q)
 	}
 	if whole && !o.facts.NoHashJoins {
-		o.hashJoins(q)
+		o.hashWhatPays(quadraticJoins(q))
 	}
 }
 
@@ -179,13 +179,13 @@ func special(r *tree.Entry) bool {
 
 // takeOrderedIndex has ORDER BY … LIMIT, min and max walk the index that has the order, rather than read all rows of a frequent value.
 func (o optimizer) takeOrderedIndex(q *tree.Query) {
-	const caution = 10 // the rows that match may lie at the other end
 	var key *tree.Var
 	wanted, entries := 1.0, scanned(q.From...)
 	if ends := extremesOf(q); len(ends) == 1 {
 		key = varOf(ends[0].Args[0])
 	} else if q.Limit != nil && len(q.Order) > 0 && !q.Grouping && !q.HasWindow && tree.PlainTargets(q) {
 		key, wanted = varOf(q.Order[0].X), o.wanted(q)
+		o.beginWithOrder(q, key)
 	}
 	if len(leading(key)) == 0 || isRowID(key.Entry, columnOf(key).num) { // each index has that order too
 		return
@@ -197,6 +197,25 @@ func (o optimizer) takeOrderedIndex(q *tree.Query) {
 				o.common.Unindexed[x] = true
 			}
 		}
+	}
+}
+
+// beginWithOrder has a join with ORDER BY … LIMIT begin with the table whose index has the order, where few of its rows give enough.
+func (o optimizer) beginWithOrder(q *tree.Query, key *tree.Var) {
+	leaves := tree.Leaves(q.From...)
+	if len(leaves) < 2 || len(leading(key)) == 0 || !slices.Contains(leaves, key.Entry) || !o.understood(q) {
+		return
+	}
+	first := key.Entry
+	rest := o.cheapest(slices.DeleteFunc(slices.Clone(leaves), func(r *tree.Entry) bool { return r == first }), first)
+	for i := 1; i < len(rest.entries); i++ {
+		if p := o.best(rest.entries[:i], rest.entries[i], 1); p.once > 0 || p.sequential { // that would not be less for fewer rows
+			return
+		}
+	}
+	walked := o.wanted(q)/rest.rows + 1/o.values(key)*float64(len(q.Order)-1)
+	if caution*walked*(farCost*o.size(first)+rest.cost) < o.cheapest(leaves).cost {
+		o.place(q, rest.entries)
 	}
 }
 

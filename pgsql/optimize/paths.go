@@ -135,10 +135,10 @@ type order struct {
 // joinedMax is for how many entries all orders are tried.
 const joinedMax = 8
 
-// cheapest finds the best order for each subset of the entries, and so for all.
-func (e *Estimator) cheapest(entries []*tree.Entry) order {
+// cheapest finds the best order for each subset of the entries, and so for all. They come after some others.
+func (e *Estimator) cheapest(entries []*tree.Entry, before ...*tree.Entry) order {
 	best := make([]order, 1<<len(entries))
-	best[0].rows = 1
+	best[0] = order{entries: before, rows: e.Joined(before)}
 	for set := range best {
 		for i, r := range entries {
 			from, to := &best[set], &best[set|1<<i]

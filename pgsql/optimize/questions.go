@@ -3,7 +3,6 @@ package optimize
 import (
 	"encoding/binary"
 	"math"
-	"slices"
 	"strconv"
 
 	"polyreme/pgsql/distribution"
@@ -75,7 +74,7 @@ func (asked *Questions) Add(q *tree.Query) {
 		}
 		asked.quadratic = asked.quadratic || len(conjunctsOf(q)) <= conditionsMax && quadraticJoins(q) != nil
 	})
-	asked.quadratic = asked.quadratic || slices.ContainsFunc(tree.SubLinks(q), func(link *tree.SubLink) bool { return repeatedScan(link) != nil })
+	asked.quadratic = asked.quadratic || repeatedScans(q) != nil
 }
 
 // Matter tells whether SQLite needs advice: a table is large, or a join quadratic.
