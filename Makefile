@@ -91,7 +91,7 @@ bench: build ## throughput and latency beside PostgreSQL, in one run
 	scripts/bench.sh
 	scripts/bench-transactions.sh
 
-bench-queries: build ## 62 reporting queries, and 101 of applications, beside PostgreSQL
+bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh
 
 bench-functions: build ## built-in functions beside PostgreSQL

@@ -10,5 +10,13 @@ for _ in $(seq 100); do sql "$ours" -c SELECT 2>/dev/null && break || sleep 0.2;
 
 # milliseconds SERVER NAME is the best of three times of $query. Its rows go to the file NAME.
 milliseconds() {
-  sql "$1" -o "$dir/$2" -c '\timing' -c "$query" -c "$query" -c "$query" | awk '{ print $2 }' | sort -n | sed -n 1p
+  sql "$1" -o "$dir/$2" -c '\timing' -c "$query" -c "$query" -c "$query" | least
 }
+
+# undone is the same for a write, which is rolled back each time. The file gets its tag, too.
+undone() {
+  local once=(-c BEGIN -c '\timing on' -c "$query" -c '\timing off' -c ROLLBACK)
+  sql "$1" -o "$dir/$2" -v QUIET=off "${once[@]}" "${once[@]}" "${once[@]}" | grep ^Time: | least
+}
+
+least() { awk '{ print $2 }' | sort -n | sed -n 1p; }
