@@ -221,7 +221,7 @@ func TestAdvice(t *testing.T) {
 			{"SELECT * FROM sale WHERE (buyer IS NOT NULL) = false", "of_buyer"},
 			{"SELECT count(*) FROM sale a JOIN sale b ON a.total + 1 = b.total * 2 AND a.id <> b.id AND a.at < b.at", "Hash"},
 			{"SELECT count(*) FROM buyer b LEFT JOIN sale s ON b.credit = s.total + 1 WHERE b.id + 0 = b.id * 1", "Hash"},
-			{"SELECT * FROM buyer b, LATERAL (SELECT max(at) FROM sale WHERE total = credit) s", "Hash"},
+			{"SELECT * FROM buyer b, LATERAL (SELECT sum(id) FROM sale WHERE total = credit) s", "Hash"},
 			{"SELECT count(*) FROM buyer b JOIN sale s ON b.credit * 2 = s.total", "Index Scan on sale"},
 			{"SELECT * FROM buyer b JOIN (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v ON v.buyer = b.id WHERE land = '1'", "HashAggregate"},
 			{"SELECT * FROM (SELECT buyer, total, count(*) FROM sale GROUP BY 1, 2) v WHERE buyer = 3", "Index Cond"},
@@ -312,5 +312,24 @@ func TestHashedKeysCompareAsNumbers(t *testing.T) {
 		sqltest.Expect(t, conn, "SELECT total::int n FROM sale WHERE total <> 11 GROUP BY total ORDER BY total", "0 1 2 4 5 6 7 8 9 10")
 		sqltest.Expect(t, conn, "SELECT count(*) FROM (SELECT FROM sale GROUP BY total HAVING total IN (2, 5.00) OR count(*) = 0) g", "2")
 		sqltest.Expect(t, conn, "SELECT rank() OVER (ORDER BY total) FROM sale WHERE total <> 11 GROUP BY total ORDER BY total::int", "1 2 3 4 5 6 7 8 9 10")
+	})
+}
+
+// TestSubqueriesWithoutHashTables: where one would be slower than a walk along an index, or would compute what fails.
+func TestSubqueriesWithoutHashTables(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startShop(t)
+		for _, sub := range []string{
+			"(SELECT id FROM sale b WHERE b.total = a.total AND b.at < a.at ORDER BY at DESC LIMIT 1)",
+			"(SELECT id FROM sale b WHERE b.total = a.total ORDER BY at DESC LIMIT 1)",
+			"(SELECT max(at) FROM sale b WHERE b.total = a.total)",
+			"EXISTS (SELECT FROM sale b WHERE b.total = a.total AND b.id > a.id)",
+		} {
+			if plan := n.Query("EXPLAIN VERBOSE SELECT " + sub + " FROM sale a"); strings.Contains(plan, "hash_rows") {
+				t.Errorf("%s: %s", sub, plan)
+			}
+		}
+		n.Query("CREATE TABLE note AS SELECT * FROM (VALUES (7, '1'), (99, 'none')) v(buyer, about)")
+		sqltest.Expect(t, n.Connect(), "SELECT sum((SELECT count(*) FROM note n WHERE n.buyer = s.buyer AND about::int = s.id)) FROM sale s", "1")
 	})
 }

@@ -33,16 +33,16 @@ func (o optimizer) hashGroups(q *tree.Query) bool {
 		})
 	}
 	rows := o.Joined(scanned(q.From...))
-	if can = can && rows >= worthRows && cells <= builtin.HashColumnsMax && o.groupsAtMost(q, rows)*float64(cells*cellBytes+bytes) < memoryMax; can {
+	if can = can && rows >= worthRows && cells <= builtin.HashColumnsMax && o.combinationsAtMost(q.Group, rows)*float64(cells*cellBytes+bytes) < memoryMax; can {
 		q.Hashing = tree.GroupByHash
 	}
 	return can
 }
 
-// groupsAtMost takes an expression to have as many values as its columns together.
-func (o optimizer) groupsAtMost(q *tree.Query, rows float64) float64 {
+// combinationsAtMost takes an expression to have as many values as its columns together.
+func (o optimizer) combinationsAtMost(keys []tree.Expr, rows float64) float64 {
 	most := 1.0
-	for _, x := range q.Group {
+	for _, x := range keys {
 		tree.Walk(x, func(y tree.Expr) bool {
 			if v, ok := y.(*tree.Var); ok && o.described(v) != nil {
 				most *= o.values(v)
@@ -64,6 +64,7 @@ type quadratic struct {
 	keys, probes []tree.Expr // of the inner and of the outer side
 	filters      []tree.Expr // without which inner rows are of no use
 	nested       bool        // the inner side is in a sub-query
+	walks        bool        // which may end at the first match that an index leads to
 }
 
 // quadraticJoins finds those of a query.
@@ -92,16 +93,18 @@ func quadraticJoins(q *tree.Query) (all []quadratic) {
 
 // repeatedScans finds the sub-queries in a query that are such joins.
 func repeatedScans(top *tree.Query) (all []quadratic) {
-	gathered, nested := map[*tree.Query]bool{}, map[*tree.Query]bool{}
+	nested, exists := map[*tree.Query]bool{}, map[*tree.Query]bool{}
 	for _, link := range tree.SubLinks(top) {
-		nested[link.Query], gathered[link.Query] = true, link.Kind == ast.ExistsSubLink && emit.Membership(link) != nil
+		exists[link.Query] = link.Kind == ast.ExistsSubLink
+		nested[link.Query] = !exists[link.Query] || emit.Membership(link) == nil // else its values are gathered anyway
 	}
 	tree.EachQuery(top, func(q *tree.Query) {
 		for _, r := range tree.Leaves(q.From...) {
 			nested[r.Query] = nested[r.Query] || r.Lateral
 		}
-		if nested[q] && !gathered[q] {
+		if nested[q] {
 			if j := repeatedScan(q); j != nil {
+				j.walks = endsEarly(q, j, exists[q])
 				all = append(all, *j)
 			}
 		}
@@ -128,6 +131,14 @@ func repeatedScan(q *tree.Query) *quadratic {
 		return nil
 	}
 	return j
+}
+
+// endsEarly tells whether a sub-query may walk along an index, and end at its first match.
+func endsEarly(q *tree.Query, j *quadratic, exists bool) bool {
+	if exists {
+		return slices.ContainsFunc(tree.Conjuncts(q.Where), j.indexed)
+	}
+	return len(extremesOf(q)) == 1 || q.Limit != nil && !q.Grouping && (len(q.Order) == 0 || len(leading(varOf(q.Order[0].X))) > 0)
 }
 
 // gatherable tells whether the rows of an entry can be read by themselves, and lose nothing by it: emit.FilledTo looks into a sub-query.
@@ -172,6 +183,7 @@ func (j *quadratic) takes(kind ast.JoinType, conditions []tree.Expr) bool {
 			case !readsOnly(key, j.inner) || !readsOnly(probe, j.outer...):
 			case !keepsAll && !j.nested && (varOf(key) != nil || kind == ast.JoinInner && varOf(probe) != nil):
 				return false
+			case j.nested && mayFail(key) && slices.ContainsFunc(conditions, func(y tree.Expr) bool { return y != x && !readsOnly(y, j.inner) }):
 			case emit.Hashable(key.Type()) && emit.Hashable(probe.Type()) && key.Type() != types.BpcharOID && !(keepsAll && guarded(key, conditions)):
 				j.keys, j.probes = append(j.keys, key), append(j.probes, probe)
 			}
@@ -183,6 +195,17 @@ func (j *quadratic) takes(kind ast.JoinType, conditions []tree.Expr) bool {
 // guarded tells whether other conditions may be what keeps a key from failing.
 func guarded(key tree.Expr, conditions []tree.Expr) bool {
 	return len(conditions) > 1 && varOf(key) == nil
+}
+
+// mayFail tells whether a key has what is often guarded: a cast, but to text, or a division.
+func mayFail(key tree.Expr) bool {
+	return tree.Contains(key, func(x tree.Expr) bool {
+		if op, ok := x.(*tree.Op); ok {
+			return op.Op.Name == "/"
+		}
+		cast, ok := x.(*tree.Cast)
+		return ok && cast.Run && cast.OID != types.TextOID
+	})
 }
 
 // readsOnly tells whether x reads some of the entries, and nothing else.
@@ -200,6 +223,9 @@ func (o optimizer) hashWhatPays(all []quadratic) {
 		cells, loops := len(o.used[j.inner])+1, o.Joined(j.outer)
 		if len(j.outer) == 1 { // a table too many costs little, one too few has no bound
 			loops = max(loops, o.surelyLeft(j.outer[0]))
+		}
+		if keys := o.combinationsAtMost(j.keys, rowsMax); j.walks && keys*keys < o.size(j.inner) { // a walk passes fewer rows than a key has
+			continue
 		}
 		if loops >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
 			o.hashJoin(j)

@@ -34,7 +34,7 @@ func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Fa
 	c.Shares, c.Unindexed, c.Sequential, c.Placed = map[tree.Expr]float64{}, map[tree.Expr]bool{}, map[*tree.Entry]bool{}, map[*tree.Entry]bool{}
 	o := optimizer{&Estimator{facts: f}, c, q, target, map[*tree.Query]bool{}}
 	if !f.NoScans {
-		tree.EachQuery(q, func(q *tree.Query) { decideOptions(q, f) }) // first: it is to find those that Ask has found
+		tree.EachQuery(q, func(q *tree.Query) { decideOptions(q, f) }) // first: it is to find those that Questions has
 		tree.EachQuery(q, o.simplify)
 	}
 	o.estimateAnew()
