@@ -45,6 +45,9 @@ func fillTable(t *testing.T, c *harness.Cluster) {
 		})
 	}
 	c.Leader().MustQuery("INSERT INTO t VALUES (0, 'last')")
+	for _, n := range c.Nodes { // a log starts over when its node applies that, which a follower may do later
+		n.MustQuery("SELECT v FROM t WHERE id = 0")
+	}
 }
 
 const bulkSum = "SELECT count(*), min(v), max(v), sum(length(v)) FROM t"
