@@ -47,7 +47,7 @@ func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 	if len(g.once) > 0 {
 		m.Steps.First = append(m.Steps.First, tree.Step{Once: g.once})
 	}
-	return r, &tree.Query{Level: q.Level, CTEs: q.CTEs, Recurse: q.Recurse, From: []tree.FromItem{g.source}}
+	return r, tree.Within(q, g.source)
 }
 
 // join analyzes USING and ON.
@@ -99,7 +99,8 @@ func (g *merging) when(w *ast.MergeWhen) {
 		join.Kind = ast.JoinLeft
 		where = tree.Both(where, &tree.NullTest{Base: tree.TypedBool(-1), X: id})
 	}
-	q := &tree.Query{Level: g.with.Level, CTEs: g.with.CTEs, Recurse: g.with.Recurse, From: []tree.FromItem{join}, Where: where}
+	q := tree.Within(g.with, join)
+	q.Where = where
 	if w.Action == ast.MergeInsert {
 		g.insert(w, q)
 		return

@@ -70,9 +70,9 @@ func (k *Keeping) Rows() *tree.Query {
 // InsertLater makes the steps of an INSERT: its rows are found before anything changes. It returns
 // the INSERT that is left, and what RETURNING is of the rows.
 func (m Modifier) InsertLater(p *tree.Insert) (*tree.Insert, []tree.Target, *Keeping) {
-	q := &tree.Query{Level: p.With.Level, CTEs: p.With.CTEs, Recurse: p.With.Recurse}
+	q := tree.Within(p.With)
 	k := m.keep(q)
-	next := &tree.Insert{With: &tree.Query{Level: p.With.Level, CTEs: p.With.CTEs, Recurse: p.With.Recurse}, Target: p.Target, Given: p.Given, Columns: p.Columns, Source: k.rows, Conflict: p.Conflict}
+	next := &tree.Insert{With: tree.Within(p.With), Target: p.Target, Given: p.Given, Columns: p.Columns, Source: k.rows, Conflict: p.Conflict}
 	values := p.Values
 	switch {
 	case p.Source != nil:
@@ -104,9 +104,7 @@ func (m Modifier) InsertLater(p *tree.Insert) (*tree.Insert, []tree.Target, *Kee
 // ChangeLater makes the steps of an UPDATE or DELETE: its rows and their new values are found
 // before anything changes. It returns the change that is left, and what RETURNING is of the rows.
 func (m Modifier) ChangeLater(c *tree.Change) (*tree.Change, []tree.Target, *Keeping) {
-	q := &tree.Query{Level: c.From.Level, CTEs: c.From.CTEs, Recurse: c.From.Recurse, Where: c.Where}
-	q.From = append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...)
-	id := tree.RowIDOf(c.Target)
+	q, id := c.Rows(), tree.RowIDOf(c.Target)
 	if len(c.From.From) > 0 { // a row that several match changes once
 		q.Group, q.Grouping = []tree.Expr{id}, true
 	}

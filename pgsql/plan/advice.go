@@ -21,7 +21,7 @@ func (a planner) advise(q *tree.Query, target *tree.Entry) {
 
 // adviseInsert is advise for the queries of INSERT.
 func (a planner) adviseInsert(i *tree.Insert) {
-	q := within(i.With)
+	q := tree.Within(i.With)
 	if i.Source != nil {
 		q.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
 	}
@@ -38,7 +38,7 @@ func (a planner) adviseInsert(i *tree.Insert) {
 
 // adviseChange is advise for UPDATE and DELETE. It returns the query for their rows.
 func (a planner) adviseChange(c *tree.Change) *tree.Query {
-	q := rowsOf(c)
+	q := c.Rows()
 	for _, set := range c.Set {
 		q.Targets = append(q.Targets, tree.Target{X: set.X})
 	}
@@ -78,11 +78,4 @@ func (a planner) adviseStep(q *tree.Query) {
 func readsKept(q *tree.Query) bool {
 	leaves := tree.Leaves(q.From...)
 	return len(leaves) == 1 && leaves[0].Kind == tree.KeptEntry && q.Where == nil
-}
-
-// rowsOf is the query for the rows that a change is about, without columns yet.
-func rowsOf(c *tree.Change) *tree.Query {
-	q := within(c.From)
-	q.From, q.Where = append([]tree.FromItem{&tree.FromEntry{Entry: c.Target}}, c.From.From...), c.Where
-	return q
 }

@@ -35,15 +35,10 @@ func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *cha
 	return &changing{rowPlanner: p, RowChange: c}
 }
 
-// within is a query without rows yet under the WITH clause of another.
-func within(with *tree.Query) *tree.Query {
-	return &tree.Query{Level: with.Level, CTEs: with.CTEs, Recurse: with.Recurse}
-}
-
 // insert plans INSERT. from has the rows of a clause of MERGE, else it is nil.
 func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 	c := p.begin(i.Target.Relation, catalog.OnInsert)
-	c.target, c.find, c.searches = i.Target, cmp.Or(from, within(i.With)), i.Source != nil
+	c.target, c.find, c.searches = i.Target, cmp.Or(from, tree.Within(i.With)), i.Source != nil
 	var set []tree.Assignment
 	for n, x := range c.inserted(i) {
 		set = append(set, tree.Assignment{Column: i.Columns[n], X: x})
@@ -95,7 +90,7 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 func (p rowPlanner) change(of *tree.Change, from *tree.Query) *RowChange {
 	c := p.begin(of.Target.Relation, eventOf(of))
 	if from == nil {
-		from, c.searches = rowsOf(of), true
+		from, c.searches = of.Rows(), true
 	}
 	c.findOld(of.Target, from)
 	c.assign(of.Set)
@@ -147,7 +142,7 @@ func (c *changing) assign(set []tree.Assignment) {
 func (c *changing) compute(in slots, list ...tree.Expr) *Formula {
 	q := &tree.Query{}
 	if c.find != nil && slices.ContainsFunc(list, tree.HasQuery) {
-		q = within(c.find)
+		q = tree.Within(c.find)
 	}
 	q.Level = &tree.Level{Query: q}
 	for _, x := range list {
@@ -328,7 +323,7 @@ func (c *changing) conflict(i *tree.Insert) *RowChange {
 	if !c.Relation.Stored() {
 		return nil // a view has no keys
 	}
-	k, q := i.Conflict, within(i.With)
+	k, q := i.Conflict, tree.Within(i.With)
 	q.From, q.Where = []tree.FromItem{&tree.FromEntry{Entry: i.Target}}, c.sameKey(k)
 	if q.Where == nil {
 		return nil

@@ -69,7 +69,7 @@ func (a planner) delete(s *ast.DeleteStmt) *Statement {
 func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.ParamTypes()
 	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
-	a.Common.Top = rowsOf(c)
+	a.Common.Top = c.Rows()
 	if !a.hasSteps() {
 		a.callFirstChanged(st, c)
 	}

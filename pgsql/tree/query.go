@@ -219,6 +219,18 @@ func (q *Query) DistinctBeforeSets() bool {
 	return len(q.On) > 0 && len(q.Order) > 0
 }
 
+// Within is a query without columns yet, over some items, under the WITH clause of another.
+func Within(with *Query, from ...FromItem) *Query {
+	return &Query{Level: with.Level, CTEs: with.CTEs, Recurse: with.Recurse, From: from}
+}
+
+// Rows is the query for the rows that a change is about, without columns yet. The target is its first entry.
+func (c *Change) Rows() *Query {
+	q := Within(c.From, &FromEntry{Entry: c.Target})
+	q.From, q.Where = append(q.From, c.From.From...), c.Where
+	return q
+}
+
 // AssignsByQuery tells whether a new value comes from a sub-query: SQLite would
 // run it while rows change, PostgreSQL's sees none of the changes.
 func (c *Change) AssignsByQuery() bool {
