@@ -8,8 +8,8 @@ import (
 	"net"
 
 	"polyreme/cluster"
+	"polyreme/cluster/trust"
 	"polyreme/raftlog"
-	"polyreme/trust"
 )
 
 // Config configures a node.

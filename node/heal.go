@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/cluster/trust"
 	"polyreme/raftlog"
 	"polyreme/raftlog/durable"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/trust"
 )
 
 // Healing

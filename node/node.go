@@ -16,20 +16,20 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/cluster/trust"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/replay"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/raftlog/durable"
+	"polyreme/service/database"
 	"polyreme/session"
-	"polyreme/session/database"
 	"polyreme/session/login"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
-	"polyreme/trust"
+	"polyreme/sqlfsm/replay"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"polyreme/trust"
+	"polyreme/cluster/trust"
 )
 
 // postRotate takes a step of a rotation. Each reaches all nodes before the next, so that each always trusts

@@ -18,13 +18,13 @@ import (
 	"strings"
 	"time"
 
+	"polyreme/cluster/trust"
+	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/password"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/session/login"
-	"polyreme/trust"
 )
 
 // Security says how a node protects itself. One that only its own machine can reach does not, unless it is asked to.

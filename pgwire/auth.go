@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/xdg-go/scram"
 
-	"polyreme/pgsql/password"
+	"polyreme/pgsql/auth/password"
 )
 
 // Candidate is a client that has yet to prove who it is. Each method asks it for the password of a verifier,

@@ -3,8 +3,8 @@ package pgwire
 import (
 	"encoding/binary"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

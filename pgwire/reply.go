@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"time"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

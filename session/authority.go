@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"polyreme/locks"
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/auth/hba"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/hba"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

@@ -9,9 +9,9 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
-	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"

@@ -9,11 +9,11 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"polyreme/pgsql/charset"
-	"polyreme/pgsql/copyfmt"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire"
+	"polyreme/pgwire/copyfmt"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
 )

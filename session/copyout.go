@@ -5,11 +5,11 @@ import (
 	"context"
 	"encoding/binary"
 
-	"polyreme/pgsql/charset"
-	"polyreme/pgsql/copyfmt"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire"
+	"polyreme/pgwire/copyfmt"
 	"polyreme/txn"
 )
 

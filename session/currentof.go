@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // WHERE CURRENT OF: a cursor over plain rows of tables has two more columns than its client sees for

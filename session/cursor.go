@@ -11,8 +11,8 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // cursor is the result of DECLARE, kept in memory so that it scrolls and

@@ -8,15 +8,15 @@ import (
 	"strings"
 	"time"
 
-	"polyreme/pgsql/acl"
-	"polyreme/pgsql/admin"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // vacateLimit is how long a statement waits for the clients of a database to leave, as in PostgreSQL.

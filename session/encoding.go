@@ -3,8 +3,8 @@ package session
 import (
 	"encoding/binary"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/sqlfsm/sqlite"

@@ -13,8 +13,8 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // functionHost runs the SQL of a function as statements of the session's transaction.

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 func logOf(s *Session) *slog.Logger {

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"polyreme/cluster"
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/database"
 	"polyreme/service/querystats"
-	"polyreme/session/database"
 	"polyreme/session/login"
 	"polyreme/txn"
 )

@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // normalizeBytesMax is the longest statement that is looked up without its

@@ -12,8 +12,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // prepared is a prepared statement: of Parse, or of SQL's PREPARE.

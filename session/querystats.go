@@ -11,8 +11,8 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/service/querystats"
+	"polyreme/txn/plans"
 )
 
 // pg_stat_statements shows the sums of all nodes that answer. Each counts in memory, in databases that have the extension.

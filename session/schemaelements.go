@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // createSchema is CREATE SCHEMA with statements that make what is in it. They run one after the

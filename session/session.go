@@ -7,8 +7,8 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/service/database"
 	"polyreme/service/notify"
-	"polyreme/session/database"
 	"polyreme/txn"
 )
 

@@ -8,8 +8,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // Query implements pgwire.Session.

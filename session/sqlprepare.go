@@ -11,8 +11,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // prepareSQL runs PREPARE.

@@ -8,7 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 

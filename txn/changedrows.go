@@ -7,8 +7,8 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 // Rows that a block changes

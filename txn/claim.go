@@ -7,8 +7,8 @@ import (
 	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/rowlocks"
 	"polyreme/sqlfsm"
+	"polyreme/txn/rowlocks"
 )
 
 // claimRounds bounds how often a statement runs again because what it waited

@@ -17,12 +17,12 @@ import (
 	"polyreme/service/advisorylock"
 	"polyreme/service/notify"
 	"polyreme/service/oid"
-	"polyreme/service/plans"
 	"polyreme/service/sequence"
 	"polyreme/service/statistics"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/plans"
 )
 
 // Log is where writes are ordered and reads learn how new their data must be.

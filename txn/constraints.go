@@ -10,7 +10,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an

@@ -6,11 +6,11 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/replay"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
+	"polyreme/sqlfsm/replay"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 

@@ -7,8 +7,8 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/service/plans"
-	"polyreme/service/rowlocks"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
 )
 
 // What SERIALIZABLE transactions have read

@@ -7,9 +7,9 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/types"
-	"polyreme/service/plans"
-	"polyreme/service/rowlocks"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
+	"polyreme/txn/rowlocks"
 )
 
 // newKeys returns what the rows claim to which a write has given keys.

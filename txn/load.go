@@ -6,8 +6,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
-	"polyreme/service/staging"
+	"polyreme/txn/plans"
+	"polyreme/txn/staging"
 )
 
 // loadEntryBytes is how much data COPY sends in one entry. What is larger

@@ -2,7 +2,7 @@ package txn
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/replay"
+	"polyreme/sqlfsm/replay"
 )
 
 // User is the name of the current user.

@@ -13,7 +13,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/oid"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // A statement is planned for the catalog of the state that it will see. Where it turns out to

@@ -7,8 +7,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 )
 

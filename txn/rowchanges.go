@@ -11,8 +11,8 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 

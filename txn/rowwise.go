@@ -11,7 +11,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 

@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // The state that a statement sees at READ COMMITTED

@@ -9,8 +9,8 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
-	"polyreme/service/plans"
 	"polyreme/service/sweep"
+	"polyreme/txn/plans"
 )
 
 // temporary is what a session knows of its temporary relations. They are relations

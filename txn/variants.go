@@ -3,11 +3,11 @@ package txn
 import (
 	"context"
 
-	"polyreme/pgsql/distribution"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/settings"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/plans"
 )
 
 // advised returns the best plan of a portal for its tables and parameters as they are. The log has texts, and so nodes need

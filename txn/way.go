@@ -3,7 +3,7 @@ package txn
 import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // way is how a statement runs. The package's doc has them as a table.

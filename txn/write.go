@@ -10,8 +10,8 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/service/sequence"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 

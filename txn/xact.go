@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // assignXact gives the transaction in progress an id, if it has none.

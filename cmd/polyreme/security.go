@@ -14,8 +14,8 @@ import (
 	"slices"
 	"time"
 
+	"polyreme/cluster/trust"
 	"polyreme/node"
-	"polyreme/trust"
 )
 
 // securityFlags are those of start.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"polyreme/trust"
+	"polyreme/cluster/trust"
 )
 
 // Password is that of postgres in a cluster of StartSecure.

@@ -17,13 +17,13 @@ import (
 	"polyreme/cluster"
 	"polyreme/internal/memnet"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/replay"
 	"polyreme/pgwire"
+	"polyreme/service/database"
 	"polyreme/session"
-	"polyreme/session/database"
 	"polyreme/session/login"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/replay"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/replay"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/replay"
 )
 
 // memory is a file system in memory, where there is one: nothing here is about disks.

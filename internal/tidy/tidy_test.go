@@ -15,71 +15,41 @@ import (
 	"testing"
 )
 
-// floors are the floors of the house: a room imports only rooms below it. Rooms
-// of one floor that may see each other are listed in neighbours.
-var floors = map[string]int{
-	"pgwire/pgerr": -1, "pgsql/syscat": -1, // the ground: everybody may
-	"pgsql/types": 0, "pgsql/effect": 0, "pgsql/quote": 0, "pgsql/crypt": 0, "pgsql/geometry": 0,
-	"pgsql/charset":   0,
-	"raftlog/durable": 0,
-	"pgsql/acl":       0,
-	"pgsql/hba":       0,
-	"pgsql/password":  0,
-	"raftlog":         1, "sqlfsm/sqlite": 1, "pgsql/parse": 1, "pgsql/parse/ast": 1, "pgsql/catalog": 1,
-	"pgsql/builtin": 1, "pgsql/settings": 1, "pgsql/copyfmt": 1, "pgsql/textsearch": 1,
-	"pgsql/inverted":     1,
-	"trust":              1,
-	"pgsql/distribution": 1,
-	"sqlfsm":             2, "snapshot": 2, "locks": 2,
-	"pgsql/tree": 2, "pgsql/typeconv": 2, "pgsql/lookup": 2, "pgsql/coerce": 2, "pgsql/operator": 2, "pgsql/collate": 2, "pgsql/routine": 2, "pgsql/extension": 2, "pgsql/reloptions": 2, "pgsql/trigger": 2, "pgsql/exclusion": 2, "pgsql/define": 2, "pgsql/inherit": 2, "pgsql/groupingsets": 2, "pgsql/expressible": 2, "pgsql/jsonrecord": 2, "pgsql/recursion": 2, "pgsql/emit": 2, "pgsql/deparse": 2, "pgsql/analyze": 2, "pgsql/ddl": 2, "pgsql/plan": 2, "pgsql/plpgsql": 3,
-	"pgsql/replay":      2,
-	"pgsql/sqlxml":      2,
-	"pgsql/rowsecurity": 2,
-	"pgsql/authorize":   2,
-	"pgsql/admin":       2,
-	"pgsql/explain":     2,
-	"pgsql/optimize":    2,
-	"cluster":           3, "service/advisorylock": 3, "service/notify": 3, "service/oid": 3, "service/plans": 3, "service/sequence": 3,
-	"service/rowlocks": 3, "service/staging": 3, "service/sweep": 3, "service/xactid": 3, "txn/resultset": 3, "txn/script": 3,
-	"service/backfill":   3,
-	"sqlfsm/databases":   3,
-	"service/statistics": 3,
-	"service/querystats": 3,
-	"pgwire":             4, "txn": 4,
-	"session": 5, "session/rowwise": 5,
-	"session/largeobject": 5,
-	"session/tablefunc":   5,
-	"session/database":    5,
-	"session/login":       5,
-	"node":                6,
-	"cmd/polyreme":        7,
-}
+// order lists the packages of the product from the bottom up: each imports only those before it.
+var order = strings.Fields(`
+	pgwire/pgerr pgsql/syscat pgsql/effect pgsql/parse/quote
+	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
+	pgsql/types/geometry pgsql/types/charset pgsql/types
 
-var neighbours = map[[2]string]string{
-	{"pgsql/types", "pgsql/acl"}:          "aclitem is a type",
-	{"session", "session/login"}:          "and begins with a login",
-	{"session", "session/database"}:       "a session is in a database",
-	{"session", "session/tablefunc"}:      "they are functions of the session",
-	{"session", "session/largeobject"}:    "they are functions of the session",
-	{"service/backfill", "service/plans"}: "a plan's operations",
-	{"pgsql/builtin", "pgsql/inverted"}:   "functions write and search inverted indexes",
-	{"pgsql/types", "pgsql/geometry"}:     "casts between shapes",
-	{"pgsql/builtin", "sqlfsm/sqlite"}:    "functions are registered on connections",
-	{"pgsql/builtin", "pgsql/textsearch"}: "functions of text search",
-	{"pgsql/builtin", "pgsql/settings"}:   "pg_settings_get_flags() reads the table",
-	{"pgsql/catalog", "pgsql/builtin"}:    "calls of declared functions are resolved as those of built-in ones",
-	{"pgsql/parse", "pgsql/parse/ast"}:    "the parser makes the tree",
-	{"pgsql/replay", "pgsql/plan"}:        "catalog functions print expressions",
-	{"service/sweep", "service/plans"}:    "a plan's operations",
-	{"session", "session/rowwise"}:        "triggers are functions of the session",
-	{"txn/script", "service/plans"}:       "a step has its plan",
-	{"txn/script", "txn/resultset"}:       "rows that a step gave are compared",
-	{"service/rowlocks", "service/plans"}: "what a plan reads",
-}
+	raftlog/durable raftlog sqlfsm/sqlite snapshot cluster/trust
 
-// steps are the rooms of one floor through which a statement goes when it is planned. Each may
-// import those before it.
-var steps = []string{"pgsql/tree", "pgsql/typeconv", "pgsql/lookup", "pgsql/coerce", "pgsql/operator", "pgsql/collate", "pgsql/groupingsets", "pgsql/expressible", "pgsql/jsonrecord", "pgsql/recursion", "pgsql/emit", "pgsql/deparse", "pgsql/sqlxml", "pgsql/rowsecurity", "pgsql/analyze", "pgsql/routine", "pgsql/extension", "pgsql/reloptions", "pgsql/trigger", "pgsql/exclusion", "pgsql/define", "pgsql/inherit", "pgsql/ddl", "pgsql/authorize", "pgsql/admin", "pgsql/optimize", "pgsql/explain", "pgsql/plan"}
+	pgsql/parse/ast pgsql/parse pgsql/settings
+	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin
+	pgsql/catalog
+
+	sqlfsm sqlfsm/databases locks
+
+	pgsql/plan/optimize/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
+	pgsql/plan/emit pgsql/plan/deparse
+	pgsql/coerce pgsql/operator pgsql/collate pgsql/groupingsets pgsql/expressible pgsql/jsonrecord
+	pgsql/recursion pgsql/sqlxml pgsql/rowsecurity pgsql/plan/analyze
+	pgsql/routine pgsql/extension pgsql/reloptions pgsql/trigger pgsql/exclusion pgsql/define
+	pgsql/inherit pgsql/plan/ddl
+	pgsql/authorize pgsql/plan/admin
+	pgsql/plan/optimize pgsql/plan/explain pgsql/plan
+	sqlfsm/replay pgsql/plpgsql
+
+	txn/plans txn/resultset txn/script txn/rowlocks txn/staging
+	service/advisorylock service/notify service/oid service/sequence service/xactid
+	service/statistics service/querystats service/backfill service/sweep
+	txn
+
+	cluster service/database
+
+	pgwire/copyfmt pgwire
+	session/login session/rowwise session/largeobject session/tablefunc session
+	node cmd/polyreme
+`)
 
 // doors are the modules that only one room may import.
 var doors = map[string][]string{
@@ -89,7 +59,7 @@ var doors = map[string][]string{
 	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session"},
 	"github.com/prometheus/":           {"node"},
 	"database/sql":                     {},
-	"github.com/blevesearch/":          {"pgsql/textsearch"},
+	"github.com/blevesearch/":          {"pgsql/builtin/textsearch"},
 }
 
 type file struct {
@@ -154,40 +124,39 @@ func parseTree(base string) (files []file, err error) {
 	return files, err
 }
 
+// inProduct tells whether a file is compiled into the binary.
+func (f *file) inProduct() bool {
+	return !f.test && !strings.HasPrefix(f.room, "internal/") && !strings.HasPrefix(f.room, "integration")
+}
+
 func TestImportsGoDown(t *testing.T) {
+	seen := map[string]bool{}
 	for _, f := range load(t) {
-		own, known := floors[f.room]
-		if f.test || !known {
-			if !known && !strings.HasPrefix(f.room, "internal/") && !strings.HasPrefix(f.room, "integration") && !f.test {
-				t.Errorf("%s: room %s has no floor: give it one in internal/tidy", f.path, f.room)
-			}
+		if !f.inProduct() {
 			continue
 		}
-		for _, i := range f.ast.Imports {
-			path, _ := strconv.Unquote(i.Path.Value)
-			room, ok := strings.CutPrefix(path, "polyreme/")
-			if !ok {
-				continue
+		seen[f.room] = true
+		own := slices.Index(order, f.room)
+		if own < 0 {
+			t.Errorf("%s: package %s has no place in the order of imports: give it one in internal/tidy", f.path, f.room)
+			continue
+		}
+		for _, other := range f.imports() {
+			if !slices.Contains(order[:own], other) {
+				t.Errorf("%s imports %s, which does not come before it in the order of imports", f.path, other)
 			}
-			other, known := floors[room]
-			if !known {
-				t.Errorf("%s imports %s, which is no room of the product", f.path, path)
-				continue
-			}
-			before := slices.Index(steps, room)
-			if before >= 0 && before < slices.Index(steps, f.room) {
-				continue
-			}
-			if other >= own && neighbours[[2]string{f.room, room}] == "" {
-				t.Errorf("%s (floor %d) imports %s (floor %d): imports go down only", f.path, own, path, other)
-			}
+		}
+	}
+	for _, name := range order {
+		if !seen[name] {
+			t.Errorf("the order of imports has %s, which is no package", name)
 		}
 	}
 }
 
 func TestOneDoorPerPillar(t *testing.T) {
 	for _, f := range load(t) {
-		if f.test || strings.HasPrefix(f.room, "internal/") || strings.HasPrefix(f.room, "integration") {
+		if !f.inProduct() {
 			continue
 		}
 		for _, i := range f.ast.Imports {

@@ -6,9 +6,9 @@ import (
 	"cmp"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -3,7 +3,7 @@ package authorize
 import (
 	"slices"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 )

@@ -1,7 +1,7 @@
 package builtin
 
 import (
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -7,7 +7,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-import g "polyreme/pgsql/geometry"
+import g "polyreme/pgsql/types/geometry"
 
 // registerGeometric implements the functions and operators of the geometric types.
 func registerGeometric(r *registry) {

@@ -3,7 +3,7 @@ package builtin
 import (
 	"strings"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -10,7 +10,7 @@ import (
 	"hash"
 	"strings"
 
-	"polyreme/pgsql/crypt"
+	"polyreme/pgsql/builtin/crypt"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -1,7 +1,7 @@
 package builtin
 
 import (
-	"polyreme/pgsql/crypt"
+	"polyreme/pgsql/builtin/crypt"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

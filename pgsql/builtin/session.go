@@ -2,7 +2,7 @@ package builtin
 
 import (
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

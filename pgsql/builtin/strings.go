@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

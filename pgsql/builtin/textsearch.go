@@ -3,12 +3,12 @@ package builtin
 import (
 	"strings"
 
-	"polyreme/pgsql/textsearch"
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// registerTextSearch implements full text search; what it does is in pgsql/textsearch. Many
+// registerTextSearch implements full text search; what it does is in pgsql/builtin/textsearch. Many
 // functions have a form with a configuration before their arguments, whose key ends in _byid, and
 // one that takes the session's.
 func registerTextSearch(r *registry) {

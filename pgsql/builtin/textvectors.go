@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"polyreme/pgsql/textsearch"
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

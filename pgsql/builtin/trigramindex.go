@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"polyreme/pgsql/inverted"
+	"polyreme/pgsql/builtin/inverted"
 	"polyreme/pgsql/types"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 )
 

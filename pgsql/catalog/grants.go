@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgwire/pgerr"
 )
 

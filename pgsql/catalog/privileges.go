@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

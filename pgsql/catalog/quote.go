@@ -3,7 +3,7 @@ package catalog
 import (
 	"strings"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 )
 
 // QuoteIdent returns the identifier as it must be written in SQL.

@@ -1,7 +1,7 @@
 package coerce
 
 import (
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 

@@ -1,8 +1,8 @@
 package coerce
 
 import (
-	"polyreme/pgsql/lookup"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

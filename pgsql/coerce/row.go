@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -2,7 +2,7 @@ package coerce
 
 import (
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 

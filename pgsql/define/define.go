@@ -1,17 +1,17 @@
 // Package define holds a change of the schema in the making: the catalog's edit, and the
-// operations by which SQLite's tables follow it. Statements are planned with it in pgsql/ddl.
+// operations by which SQLite's tables follow it. Statements are planned with it in pgsql/plan/ddl.
 package define
 
 import (
 	"slices"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/deparse"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin/inverted"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
-	"polyreme/pgsql/inverted"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 

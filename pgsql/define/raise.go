@@ -6,8 +6,8 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/exclusion"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -2,8 +2,8 @@ package define
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/exclusion"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 

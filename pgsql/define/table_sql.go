@@ -7,8 +7,8 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -8,11 +8,11 @@ import (
 	"cmp"
 	"slices"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

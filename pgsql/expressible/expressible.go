@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
 type checker struct{ *lookup.Reporter }
 
-// Check raises 0A000 for a query that pgsql/emit cannot write; it writes all others. q is whole but
+// Check raises 0A000 for a query that pgsql/plan/emit cannot write; it writes all others. q is whole but
 // for the queries around it.
 func Check(r *lookup.Reporter, q *tree.Query) {
 	a := checker{r}

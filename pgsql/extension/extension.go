@@ -5,14 +5,14 @@ package extension
 import (
 	"slices"
 
-	"polyreme/pgsql/acl"
-	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/syscat"
-	"polyreme/pgsql/tree"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -14,9 +14,9 @@ package groupingsets
 import (
 	"slices"
 
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"strings"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

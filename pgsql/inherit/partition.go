@@ -5,8 +5,8 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 

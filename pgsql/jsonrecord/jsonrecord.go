@@ -10,11 +10,11 @@ package jsonrecord
 import (
 	"strings"
 
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/quote"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/parse/quote"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

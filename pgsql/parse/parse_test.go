@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 )
 
 // TestQuoteIdent checks that names are quoted exactly where the parser's table of

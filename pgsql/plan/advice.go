@@ -3,8 +3,8 @@ package plan
 import (
 	"slices"
 
-	"polyreme/pgsql/optimize"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/optimize"
+	"polyreme/pgsql/plan/tree"
 )
 
 // advise notes what the best plan of a query depends on, and lets Options.Facts decide about it, if there are any.

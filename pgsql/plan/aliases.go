@@ -1,10 +1,10 @@
 package plan
 
 import (
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/emit"
-	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
 )
 
 // What callers see of the rooms behind this one.

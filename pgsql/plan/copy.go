@@ -3,15 +3,15 @@ package plan
 import (
 	"strconv"
 
-	"polyreme/pgsql/acl"
-	"polyreme/pgsql/analyze"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/rowsecurity"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

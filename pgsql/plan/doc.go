@@ -1,10 +1,10 @@
 // Package plan turns a parsed PostgreSQL statement into SQLite SQL. It is the front of the rooms
 // that do it, one step each:
 //
-//	pgsql/analyze  syntax tree → typed tree: what names and operators mean, and every type
-//	pgsql/emit     typed tree → SQLite SQL
-//	pgsql/ddl      statements about the schema → the next catalog, and SQLite SQL
-//	pgsql/deparse  typed tree → PostgreSQL SQL, for the catalog and for people
+//	pgsql/plan/analyze  syntax tree → typed tree: what names and operators mean, and every type
+//	pgsql/plan/emit     typed tree → SQLite SQL
+//	pgsql/plan/ddl      statements about the schema → the next catalog, and SQLite SQL
+//	pgsql/plan/deparse  typed tree → PostgreSQL SQL, for the catalog and for people
 //
 // What a query looks like at each step is in docs/hacking.md. kinds.go has a row for each kind of
 // statement.

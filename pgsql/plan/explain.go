@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/explain"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/explain"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

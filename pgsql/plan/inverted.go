@@ -2,10 +2,10 @@ package plan
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/lookup"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 )
 
 // storedOver is tree.Common.Stored.

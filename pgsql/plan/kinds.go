@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/admin"
 	"polyreme/pgsql/authorize"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/admin"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -2,9 +2,9 @@ package plan
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 

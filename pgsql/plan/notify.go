@@ -3,8 +3,8 @@ package plan
 import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 

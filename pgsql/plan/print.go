@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"strings"
 
-	"polyreme/pgsql/admin"
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/deparse"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/admin"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/lookup"
 )
 
 // PrintExpr reprints an expression of the catalog for a session: with pretty

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/tree"
 )
 
 // Writes that go row by row

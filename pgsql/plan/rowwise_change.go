@@ -7,9 +7,9 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/exclusion"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/trigger"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"

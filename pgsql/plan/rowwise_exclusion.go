@@ -5,7 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exclusion"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,8 +5,8 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -1,13 +1,13 @@
 package plan
 
 import (
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 )
 
 // selectStatement plans a SELECT, VALUES or set operation.

@@ -9,9 +9,9 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm/sqlite"

@@ -3,11 +3,11 @@ package plan
 import (
 	"slices"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 )
 
 // merge plans MERGE.

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/ddl"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/lookup"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/lookup"
 )
 
 // finishTemporary tells whether the statement changes temporary relations only.

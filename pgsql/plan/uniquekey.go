@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/analyze"
 )
 
 // UniqueKey is a unique key of which an INSERT or UPDATE says the values.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/define"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

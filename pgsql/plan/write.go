@@ -3,12 +3,12 @@ package plan
 import (
 	"slices"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/emit"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
 )
 
 // writeOf begins the plan of a statement that changes rows of a table.

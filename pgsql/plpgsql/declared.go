@@ -2,7 +2,7 @@ package plpgsql
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 

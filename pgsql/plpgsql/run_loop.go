@@ -3,7 +3,7 @@ package plpgsql
 import (
 	"context"
 
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

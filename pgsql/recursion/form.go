@@ -1,9 +1,9 @@
 package recursion
 
 import (
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
 )
 

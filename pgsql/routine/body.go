@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgwire/pgerr"
 )
 

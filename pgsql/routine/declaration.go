@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/analyze"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/deparse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/settings"
-	"polyreme/pgsql/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -1,3 +1,3 @@
 // Package routine reads what CREATE FUNCTION and CREATE PROCEDURE declare: the signature, the
-// attributes, settings and the body as the catalog keeps it. pgsql/ddl changes the schema by it.
+// attributes, settings and the body as the catalog keeps it. pgsql/plan/ddl changes the schema by it.
 package routine

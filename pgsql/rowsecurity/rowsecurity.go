@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"slices"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/deparse"
-	"polyreme/pgsql/lookup"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

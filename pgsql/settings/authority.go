@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"polyreme/pgsql/hba"
+	"polyreme/pgsql/auth/hba"
 	"polyreme/pgwire/pgerr"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 )
 
 const (

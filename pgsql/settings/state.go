@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

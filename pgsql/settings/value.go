@@ -10,8 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"polyreme/pgsql/charset"
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
 

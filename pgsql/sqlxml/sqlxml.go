@@ -10,8 +10,8 @@ import (
 
 	"polyreme/pgsql/coerce"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/tree"
-	"polyreme/pgsql/typeconv"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

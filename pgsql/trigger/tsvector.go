@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/lookup"
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strconv"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 )
 
 // An aclitem has OIDs where clients have names, so that roles can be renamed.

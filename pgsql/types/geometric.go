@@ -11,7 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-import g "polyreme/pgsql/geometry"
+import g "polyreme/pgsql/types/geometry"
 
 // The geometric types are stored as BLOBs: their coordinates as float8 in network order, and behind
 // those of a path a byte for whether it is closed. They have no order.

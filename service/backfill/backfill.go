@@ -11,8 +11,8 @@ import (
 	"polyreme/pgsql/define"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 const (

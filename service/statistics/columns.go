@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/distribution"
+	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/distribution"
+	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/sqlfsm"
 )
 

@@ -13,8 +13,8 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 // Propose carries an entry through the log.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

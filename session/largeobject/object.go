@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"polyreme/pgsql/acl"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"polyreme/pgsql/auth/hba"
+	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/hba"
-	"polyreme/pgsql/password"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"

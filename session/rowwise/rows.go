@@ -13,10 +13,10 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/plans"
-	"polyreme/service/rowlocks"
 	"polyreme/sqlfsm"
 	"polyreme/txn"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 

@@ -20,8 +20,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // Caller runs the function of a trigger. The row is that which it returns, nil for NULL.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )

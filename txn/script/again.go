@@ -6,8 +6,8 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 )
 

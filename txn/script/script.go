@@ -13,8 +13,8 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 // Script is what a transaction has done, in order. COMMIT sends it, and it runs again

@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
-	"polyreme/service/plans"
+	"polyreme/txn/plans"
 )
 
 // planned is a statement that uses relations at versions.

@@ -3,7 +3,7 @@ package ast
 import (
 	"strconv"
 
-	"polyreme/pgsql/quote"
+	"polyreme/pgsql/parse/quote"
 )
 
 // String returns the canonical text of an expression: operators are in

@@ -1,0 +1,64 @@
+package analyze
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/rowsecurity"
+)
+
+// Guard returns the policies of an entry.
+func Guard(a *Analyzer, r *tree.Entry) rowsecurity.Guard {
+	return rowsecurity.Guard{Names: &a.Names, Entry: r, Analyze: func(name string, e ast.Expr) (x tree.Expr) {
+		s := &Scope{Items: []Item{{name: name, schema: r.Schema, Entry: r, hasCols: true, hasRel: true}}}
+		a.stored(func() { x = a.CoerceBool(a.ExprIn(s, e, inWhere), "POLICY") })
+		return x
+	}}
+}
+
+// need notes a privilege on columns of the table, and on the views that lead to it.
+func (t *written) need(right acl.Rights, columns []*catalog.Column) {
+	for _, a := range append(t.between, t.Access, t.item.access) {
+		a.Need(right)
+	}
+	for _, a := range t.between {
+		a.Need(right, tree.WholeTable)
+	}
+	for _, c := range columns {
+		if c.Generated == 0 {
+			t.Access.Need(right, c.Num)
+			t.item.access.Need(right, 1+int16(slices.IndexFunc(t.item.cols, func(of itemColumn) bool { shown, _ := tableColumn(of.x); return shown == c })))
+		}
+	}
+}
+
+// reads tells whether the statement has named columns of what it changes.
+func (t *written) reads() bool { return cmp.Or(t.item.access, t.Access).Reads() }
+
+// checked returns checks of rows, for which a write goes row by row.
+func (m Modifier) checked(checks ...[]tree.ViewCheck) []tree.ViewCheck {
+	all := slices.Concat(checks...)
+	if len(all) > 0 {
+		m.Steps.DemandRows()
+	}
+	return all
+}
+
+// lockRows notes that a query locks the rows of an item of FROM.
+func lockRows(a *Analyzer, item tree.FromItem) {
+	if j, ok := item.(*tree.Join); ok {
+		lockRows(a, j.Left)
+		lockRows(a, j.Right)
+		return
+	}
+	r := item.(*tree.FromEntry).Entry
+	r.Access.Need(acl.Update)
+	r.Filter = tree.Behind(Guard(a, r).Using(rowsecurity.Update, false), r.Filter)
+	for _, below := range cmp.Or(r.Query, &tree.Query{}).From {
+		lockRows(a, below)
+	}
+}

@@ -1,0 +1,308 @@
+package analyze
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// A function in SQL whose body is one SELECT becomes part of the statement that calls it. Nobody
+// runs it then: it works wherever expressions do, in constraints and indexes, too, and on every
+// node. All others are called (builtin.FunctionCaller).
+
+// bodies puts the bodies of functions into a statement.
+type bodies struct{ *Analyzer }
+
+// body is the function whose body is being analyzed.
+type body struct {
+	of     *catalog.Function
+	names  []string    // of the arguments
+	args   []tree.Expr // of the call
+	rows   bool        // the arguments themselves stand in the body, which is an item of FROM
+	around *body
+}
+
+const (
+	bodyDepthMax = 50   // bodies in bodies
+	bodiesMax    = 1000 // in a statement
+)
+
+// declared completes the call of a function that a schema declares.
+func (a bodies) declared(x *tree.Call) tree.Expr {
+	f := a.Catalog.Function(uint32(x.Fn.OID))
+	for i, oid := range f.ArgTypes {
+		if oid != f.Args[i] && a.Catalog.Domain(oid) != nil && tree.DomainOf(x.Args[i]) != oid {
+			x.Args[i] = Domains(a).checked(x.Args[i], oid, x.Args[i].Position())
+		}
+	}
+	if x.Fn.ReturnsSet {
+		return x // its place decides
+	}
+	a.inline(x)
+	if x.Body == nil {
+		a.called(x.Fn)
+	}
+	if f.ResultType != f.Result && a.Catalog.Domain(f.ResultType) != nil {
+		return Domains(a).checked(x, f.ResultType, x.Pos)
+	}
+	return x
+}
+
+// called notes what a call of a function does.
+func (a *Analyzer) called(fn *builtin.Function) {
+	a.Volatile = a.Volatile || fn.Volatility == 'v'
+	a.Effects |= fn.Effects
+}
+
+// inline gives a call of a function in SQL its body, if that can be part of the statement.
+func (a bodies) inline(x *tree.Call) {
+	f := a.Catalog.Function(uint32(x.Fn.OID))
+	if x.Fn.ReturnsSet || f.ResultType == types.VoidOID || f.ResultType == types.RecordOID {
+		return
+	}
+	sel := a.onlySelect(f)
+	if sel == nil {
+		return
+	}
+	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence
+	q := a.bodyQuery(&body{of: f, args: x.Args}, sel)
+	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
+		x.Body = a.bodyResult(f, q, x.OID)
+		if tree.Separable(x) {
+			x.Strict = f.Strict && !tree.NullWith(x.Body, len(x.Args))
+			return
+		}
+		x.Body = nil
+	}
+	a.Volatile, a.Effects, a.KeptSequence = volatile, effects, kept
+}
+
+// onlySelect returns the query that a function consists of, nil if it is not one, or runs with
+// settings of its own.
+func (a bodies) onlySelect(f *catalog.Function) *ast.SelectStmt {
+	if slices.Contains(a.within, f) || len(a.within) > bodyDepthMax {
+		return nil // it calls itself
+	}
+	own := slices.ContainsFunc(f.Config, func(item string) bool { return !strings.HasPrefix(item, "search_path=") })
+	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.Role().OID || a.Prints || a.inlined > bodiesMax {
+		return nil
+	}
+	stmts, err := parse.Parse(f.Body)
+	if err != nil || len(stmts) != 1 {
+		return nil
+	}
+	sel, ok := stmts[0].Stmt.(*ast.SelectStmt)
+	if !ok || sel.Into != nil || len(sel.Locking) > 0 || sel.With.Changes() {
+		return nil
+	}
+	return sel
+}
+
+// bodyQuery analyzes the query of a function as one of the user's, with the names that it sees.
+func (a bodies) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
+	b.names, b.around = lookup.InputNames(b.of.Function), a.body
+	path, recursive := a.path, a.recursive
+	if own := lookup.SearchPath(b.of, a.Options.User, catalog.OwnTemporary(path)); own != nil {
+		a.path = a.Usable(own)
+	}
+	around := a.Turn(lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true})
+	a.body, a.recursive, a.within = b, nil, append(a.within, b.of)
+	a.inlined++
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case *pgerr.Error:
+			panic(lookup.InBody(r, b.of))
+		default:
+			panic(r)
+		}
+	}()
+	q := a.Query(&Scope{}, sel)
+	a.Turn(around)
+	a.path, a.recursive = path, recursive
+	a.body, a.within = b.around, a.within[:len(a.within)-1]
+	return q
+}
+
+// Variable implements ast.Variables: columns go before arguments.
+func (b *body) Variable(names []string) (*ast.Variable, error) {
+	if len(names) > 1 && names[0] == b.of.Name {
+		if v := b.variable(names[1:]); v != nil {
+			return v, nil
+		}
+	}
+	return b.variable(names), nil
+}
+
+func (b *body) variable(names []string) *ast.Variable {
+	i := slices.Index(b.names, names[0])
+	if i < 0 || names[0] == "" {
+		return nil
+	}
+	v := &ast.Variable{Param: i + 1, Name: names[0], Conflict: ast.ConflictColumn}
+	if len(names) == 1 {
+		return v
+	}
+	row, ok := b.args[i].(*tree.Row)
+	if !ok || len(names) > 2 {
+		return nil
+	}
+	field := slices.Index(row.Names, names[1])
+	if field < 0 {
+		return nil
+	}
+	v.Param += (field + 1) * fieldParam
+	return v
+}
+
+// fieldParam times n is added to the number of an argument for its field n.
+const fieldParam = 1 << 20
+
+// argument is $n in the body of a function.
+func (b *Builder) argument(p *ast.ParamRef) tree.Expr {
+	n, field := p.Number%fieldParam, p.Number/fieldParam
+	if n < 1 || n > len(b.body.args) {
+		b.Failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+	}
+	x := b.body.args[n-1]
+	row, isRow := x.(*tree.Row)
+	if field > 0 {
+		x = row.Args[field-1]
+	} else if isRow {
+		fields := &tree.Row{Base: tree.Typed(row.OID, -1, -1), Names: row.Names, Whole: row.Whole}
+		for i := range row.Args {
+			fields.Args = append(fields.Args, b.argument(&ast.ParamRef{At: ast.NoPos, Number: n + (i+1)*fieldParam}))
+		}
+		return fields
+	}
+	switch x := x.(type) {
+	case *tree.Const:
+		return &tree.Const{Base: tree.Typed(x.OID, -1, -1), Val: x.Val}
+	case *tree.Param:
+		return x
+	}
+	if b.body.rows {
+		return x
+	}
+	return &tree.Argument{Base: tree.Typed(x.Type(), -1, -1), Num: n, Field: field}
+}
+
+// bodyResult makes the first column of the first row the result.
+func (a bodies) bodyResult(f *catalog.Function, q *tree.Query, result types.OID) tree.Expr {
+	x := q.Visible()[0].X
+	if !tree.OnlyComputes(q) {
+		q.SingleRow = true // it may have more: SQLite takes the first
+		x = &tree.SubLink{Base: tree.Typed(x.Type(), x.Mod(), -1), Kind: ast.ExprSubLink, Query: q}
+	}
+	y, ok := a.CoerceTo(x, result, -1, typeconv.Assignment, -1)
+	if !ok {
+		a.Fail(-1, lookup.InBody(pgerr.New(pgerr.InvalidFunctionDefinition, "return type mismatch in function declared to return %s", a.TypeText(f.ResultType)).
+			WithDetail("Actual return type is %s.", a.TypeText(x.Type())), f))
+	}
+	return y
+}
+
+// recordCall gives the call of a function that returns record the columns that the query defines.
+func (a bodies) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
+	call, ok := x.(*tree.Call)
+	if !ok || !call.Fn.Called() || call.OID != types.RecordOID || strings.ContainsAny(call.Fn.ArgModes, "obt") {
+		if len(columns) > 0 {
+			if !ok || !call.Fn.Called() {
+				a.Fail(x.Position(), pgerr.Unsupported("a column definition list is not supported"))
+			}
+			a.Failf(x.Position(), pgerr.SyntaxError, "a column definition list is only allowed for functions returning \"record\"")
+		}
+		return x
+	}
+	if len(columns) == 0 {
+		a.Failf(x.Position(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
+	}
+	fn := *call.Fn
+	fn.AllArgs, fn.ArgNames = slices.Clone(fn.Args), make([]string, len(fn.Args))
+	copy(fn.ArgNames, call.Fn.ArgNames)
+	fn.ArgModes = strings.Repeat("i", len(fn.Args)) + strings.Repeat("t", len(columns))
+	for i := range columns {
+		oid, typmod := a.TypeName(columns[i].Type)
+		fn.Defined = types.AppendRecord(fn.Defined, types.AppendRecordField(nil, types.RecordField{Type: oid, Typmod: typmod}), types.Value{})
+		fn.AllArgs, fn.ArgNames = append(fn.AllArgs, oid), append(fn.ArgNames, columns[i].Name)
+	}
+	if len(columns) == 1 {
+		fn.Result = fn.AllArgs[len(fn.Args)]
+	}
+	fn.ReturnsSet = true
+	fn.Declare()
+	called := *call
+	called.Fn, called.OID, called.Body = &fn, fn.Result, nil
+	return &called
+}
+
+// rowsOf makes the call of a function in SQL in FROM the query that it consists of, or returns nil.
+// columns are those that the function declares.
+func (a bodies) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
+	x, ok := call.(*tree.Call)
+	if !ok || !x.Fn.Called() || !x.Fn.ReturnsSet {
+		return nil
+	}
+	f := a.Catalog.Function(uint32(x.Fn.OID))
+	sel := a.onlySelect(f)
+	// The function fits its rows to lengths and scales, which columns do not say.
+	fits := x.Fn.Defined != nil || slices.ContainsFunc(a.FieldsOf(f.ResultType), func(c types.RecordField) bool { return c.Typmod >= 0 })
+	if sel == nil || fits || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
+		return nil
+	}
+	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence
+	q := a.bodyQuery(&body{of: f, args: x.Args, rows: true}, sel)
+	if tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
+		if q = a.asDeclared(q, columns); q != nil {
+			return q
+		}
+	}
+	a.Volatile, a.Effects, a.KeptSequence = volatile, effects, kept
+	return nil
+}
+
+// asDeclared converts the columns of a query to those of its function, nil where that is an error
+// which the function has to report.
+func (a bodies) asDeclared(q *tree.Query, columns []tree.Column) *tree.Query {
+	if slices.EqualFunc(q.Visible(), columns, func(t *tree.Target, c tree.Column) bool { return t.X.Type() == c.OID }) {
+		return q
+	}
+	s := &Scope{}
+	around := &tree.Query{Level: &s.Level}
+	s.Query = around
+	rows := a.QueryEntry(s, q)
+	around.From = []tree.FromItem{&tree.FromEntry{Entry: rows}}
+	var given []tree.Expr
+	for i := range q.Visible() {
+		given = append(given, tree.NewVar(rows, i, -1))
+	}
+	if row, ok := a.Fields(given[0]); ok && len(given) == 1 {
+		given = row.Args
+	}
+	if len(given) != len(columns) {
+		return nil
+	}
+	for i := range columns {
+		x, ok := a.CoerceTo(given[i], columns[i].OID, -1, typeconv.Assignment, -1)
+		if !ok {
+			return nil
+		}
+		around.Targets = append(around.Targets, tree.Target{X: x, Name: columns[i].Name})
+	}
+	return around
+}
+
+// Arguments are the names by which the statements of a function in SQL call its arguments, $1 and so
+// on.
+func Arguments(f *catalog.Function) ast.Variables {
+	return &body{of: f, names: lookup.InputNames(f.Function), args: make([]tree.Expr, len(f.Args))}
+}

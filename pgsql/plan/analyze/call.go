@@ -1,0 +1,311 @@
+package analyze
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/collate"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// call analyzes a function call of any kind.
+func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
+	args, names := a.callArgs(s, e)
+	var ordered []tree.SortKey
+	if e.WithinGroup {
+		// The aggregated arguments follow the direct ones in resolution.
+		ordered = a.aggregateOrder(s, e.OrderBy)
+		for _, k := range ordered {
+			args = append(args, k.X)
+		}
+	}
+	c, args, cast := a.resolveCall(e, args, names)
+	if cast != nil {
+		return cast
+	}
+	switch {
+	case e.Over != nil:
+		return a.windowCall(s, e, c, args)
+	case c.Fn.Kind == 'a':
+		return a.aggregateCall(s, e, c, args, ordered)
+	}
+	name := e.Name[len(e.Name)-1]
+	x := a.buildCallForm(c, name, args, e.Variadic, e.Pos())
+	if c.Fn.ReturnsSet {
+		a.called(c.Fn)
+		return a.setCall(s, e, x)
+	}
+	return x
+}
+
+// fieldByCall is name(row) as a way to say (row).name, or nil. A function that takes the row goes first.
+func (b *Builder) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
+	if len(args) != 1 || len(e.Name) != 1 || e.Over != nil || !types.IsRow(args[0].Type()) {
+		return nil
+	}
+	row, ok := b.Fields(args[0])
+	if !ok || !slices.Contains(row.Names, e.Name[0]) || b.Takes(e, tree.RowType(args[0])) {
+		return nil
+	}
+	return b.field(row, e.Name[0], e.Pos())
+}
+
+// callArgsMax is how many arguments a call may have.
+const callArgsMax = 100
+
+// callArgs analyzes the arguments and the names of the named ones.
+func (a *Analyzer) callArgs(s *Scope, e *ast.FuncCall) (args []tree.Expr, names []string) {
+	if len(e.Args) > callArgsMax {
+		a.Failf(e.Pos(), pgerr.TooManyArguments, "cannot pass more than %d arguments to a function", callArgsMax)
+	}
+	for _, arg := range e.Args {
+		if n, ok := arg.(*ast.NamedArg); ok {
+			for _, other := range names {
+				if other == n.Name {
+					a.Failf(n.Pos(), pgerr.SyntaxError, "argument name \"%s\" used more than once", n.Name)
+				}
+			}
+			names = append(names, n.Name)
+			args = append(args, a.expr(s, n.X))
+			continue
+		}
+		if len(names) > 0 {
+			a.Failf(arg.Pos(), pgerr.SyntaxError, "positional argument cannot follow named argument")
+		}
+		if ref, ok := arg.(*ast.ColumnRef); ok && ref.Star {
+			row := a.wholeRowRef(s, ref)
+			args = append(args, row)
+			continue
+		}
+		x := a.expr(s, arg)
+		if p, ok := x.(*tree.Param); ok && p.OID == types.VoidOID {
+			continue // JDBC's {? = call f(?)} declares its result as a parameter of type void
+		}
+		args = append(args, x)
+	}
+	return args, names
+}
+
+// resolveCall finds the function that a call names, and puts the arguments in its
+// order. A call that is a cast in disguise gives the cast instead.
+func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string) (c *typeconv.Candidate, ordered []tree.Expr, cast tree.Expr) {
+	in := make([]types.OID, len(args))
+	for i, x := range args {
+		in[i] = tree.RowType(x)
+	}
+	if x := a.fieldByCall(e, args); x != nil {
+		return nil, nil, x
+	}
+	c, to := a.Function(e, in, names)
+	if to != 0 {
+		return nil, nil, a.castExplicit(args[0], to, -1, e.Pos())
+	}
+	if c.Fn.Kind == 'p' {
+		a.Fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is a procedure", typeconv.CallSignature(e.Name, in, names, a.TypeText)).
+			WithHint("To call a procedure, use CALL."))
+	}
+	a.CheckCallForm(e, c.Fn)
+	if len(names) > 0 {
+		args = reorder(c, args)
+	}
+	return c, args, nil
+}
+
+// functionField is row.f where f is a function of the row.
+func (a *Analyzer) functionField(s *Scope, it *Item, name string, pos int) tree.Expr {
+	if it.Entry == nil {
+		return nil
+	}
+	r := cmp.Or(it.Entry.View, it.Entry.Relation)
+	if r == nil || r.RowType == 0 || r.System {
+		return nil
+	}
+	f := a.FunctionOver(name, types.OID(r.RowType))
+	if f == nil || f.ReturnsSet {
+		return nil
+	}
+	a.FieldCalls = true
+	call := &ast.FuncCall{At: ast.NoPos, Name: []string{f.Schema, name}}
+	c, _ := a.Function(call, []types.OID{types.OID(r.RowType)}, nil)
+	return a.buildCall(c, name, []tree.Expr{a.wholeRow(s, it, pos)}, pos)
+}
+
+// reorder puts named arguments in the order of the parameters; places to be
+// filled by defaults are nil.
+func reorder(c *typeconv.Candidate, args []tree.Expr) []tree.Expr {
+	out := make([]tree.Expr, len(c.Fn.Args))
+	for i, at := range c.Order {
+		out[at] = args[i]
+	}
+	c.Args = c.Fn.Args
+	return out
+}
+
+func (a *Analyzer) buildCall(c *typeconv.Candidate, name string, args []tree.Expr, pos int) tree.Expr {
+	return a.buildCallForm(c, name, args, false, pos)
+}
+
+// buildCallForm coerces the arguments, fills in defaults, gathers variadic ones
+// and makes the node.
+func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree.Expr, variadic bool, pos int) tree.Expr {
+	fn := c.Fn
+	a.checkFunction(fn, name, pos)
+	if variadic {
+		last := args[len(args)-1]
+		if t := last.Type(); t != types.UnknownOID && types.ElemOf(t) == 0 {
+			a.Failf(last.Position(), pgerr.DatatypeMismatch, "VARIADIC argument must be an array")
+		}
+	}
+	given := len(args)
+	for given > 0 && args[given-1] == nil {
+		given--
+	}
+	args, result := a.coerceArgs(c, args, pos)
+	if fn.Called() {
+		return bodies{a}.declared(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
+	}
+	if a.called(fn); pos >= 0 { // else nobody has written it, as for an identity
+		a.PermitCall(fn, args)
+	}
+	switch fn.Name {
+	case "pg_typeof":
+		if domain := tree.DomainOf(args[0]); domain != 0 {
+			return &tree.Const{Base: tree.Typed(result, -1, pos), Val: types.IntValue(int64(domain))}
+		}
+	case "pg_collation_for":
+		if collate.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
+			return a.Collator.For(args[0], pos)
+		}
+	case "currval":
+		a.IsTemporarySequence(args[0])
+	case "nextval", "setval":
+		a.KeptSequence = a.KeptSequence || !a.IsTemporarySequence(args[0])
+	}
+	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Variadic: variadic, Name: name}
+}
+
+func (b *Builder) checkFunction(fn *builtin.Function, name string, pos int) {
+	if !fn.Implemented() {
+		b.Fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
+	}
+}
+
+// coerceArgs makes the arguments what the function declares and returns the
+// actual result type.
+func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) ([]tree.Expr, types.OID) {
+	fn := c.Fn
+	given := len(args)
+	declared := c.Args
+	args = a.fillDefaults(fn, args, pos)
+	if len(args) > len(declared) {
+		declared = append(append([]types.OID{}, declared...), fn.Args[given:]...)
+	}
+	in := make([]types.OID, len(args))
+	for i, x := range args {
+		in[i] = x.Type()
+	}
+	actual, result := a.ResolveGenerics(in, declared, fn.Result, pos)
+	for i := range args {
+		if actual[i] == types.AnyOID {
+			if fn.Name != "pg_typeof" && fn.Name != "pg_collation_for" { // which tell that a literal is unknown
+				args[i] = a.ResolveUnknown(args[i])
+			}
+			continue
+		}
+		if f := a.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(f.ArgTypes[i]) {
+			args[i], _ = a.Fields(a.Operand(args[i], f.ArgTypes[i], args[i].Position()))
+			continue
+		}
+		args[i] = a.Operand(args[i], actual[i], args[i].Position())
+	}
+	if c.Variadic > 0 {
+		args = a.gatherVariadic(c, args, pos)
+	}
+	return args, result
+}
+
+// gatherVariadic makes one array of the last arguments.
+func (b *Builder) gatherVariadic(c *typeconv.Candidate, args []tree.Expr, pos int) []tree.Expr {
+	fixed := len(args) - c.Variadic
+	rest := args[fixed:]
+	elem := rest[0].Type()
+	array := &tree.Array{Base: tree.Typed(b.ArrayType(elem, pos), -1, pos), Elem: elem, Elems: append([]tree.Expr{}, rest...)}
+	return append(append([]tree.Expr{}, args[:fixed]...), array)
+}
+
+// fillDefaults adds the expressions of arguments that were left out.
+func (a *Analyzer) fillDefaults(fn *builtin.Function, args []tree.Expr, pos int) []tree.Expr {
+	if len(fn.Defaults) == 0 {
+		return args
+	}
+	first := len(fn.Args) - len(fn.Defaults)
+	for len(args) < len(fn.Args) && len(args) >= first {
+		args = append(args, nil)
+	}
+	for i, x := range args {
+		if x == nil {
+			args[i] = a.CatalogExpr(&Scope{}, fn.Defaults[i-first])
+		}
+	}
+	return args
+}
+
+// CatalogPath is the search path of stored text: other names are qualified.
+var CatalogPath = []string{"pg_catalog"}
+
+// CatalogExpr analyzes an expression that is stored as text: a default, a check,
+// an index expression. Positions in it mean nothing to the client.
+func (a *Analyzer) CatalogExpr(s *Scope, text string) tree.Expr {
+	e, err := parse.ParseExpr(text)
+	if err != nil {
+		a.Fail(-1, pgerr.New(pgerr.InternalError, "stored expression %q does not parse: %v", text, err))
+	}
+	var x tree.Expr
+	a.stored(func() { x = a.expr(s, e) })
+	return x
+}
+
+// stored has a text of the catalog analyzed: names in it are qualified, and nobody's variables.
+func (a *Analyzer) stored(analyze func()) {
+	body, from := a.body, a.Turn(lookup.Text{SQL: a.SQL, Views: a.Views + 1, SearchPath: CatalogPath, Checker: a.Checker})
+	a.body = nil
+	analyze()
+	a.body = body
+	a.Turn(from)
+}
+
+// valueFunction is CURRENT_DATE and its kin.
+func (a *Analyzer) valueFunction(s *Scope, e *ast.SQLValueFunction) tree.Expr {
+	now := func(oid types.OID) tree.Expr {
+		x := a.callNamed("now", nil, e.Pos())
+		mod := int32(e.Precision)
+		y, _ := a.CoerceTo(x, oid, mod, typeconv.Explicit, e.Pos())
+		return y
+	}
+	switch e.Kind {
+	case ast.CurrentDate:
+		return now(types.DateOID)
+	case ast.CurrentTime:
+		return now(types.TimetzOID)
+	case ast.CurrentTimestamp:
+		return now(types.TimestamptzOID)
+	case ast.LocalTime:
+		return now(types.TimeOID)
+	case ast.LocalTimestamp:
+		return now(types.TimestampOID)
+	case ast.SessionUser:
+		return a.callNamed("session_user", nil, e.Pos())
+	case ast.CurrentCatalog:
+		return a.callNamed("current_database", nil, e.Pos())
+	case ast.CurrentSchema:
+		return a.callNamed("current_schema", nil, e.Pos())
+	}
+	return a.callNamed("current_user", nil, e.Pos())
+}

@@ -1,0 +1,388 @@
+package analyze
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/collate"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/sqlxml"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// ExprIn analyzes an expression that stands in the given clause.
+func (a *Analyzer) ExprIn(s *Scope, e ast.Expr, c Clause) tree.Expr {
+	saved := s.clause
+	s.clause = c
+	x := a.expr(s, e)
+	s.clause = saved
+	return x
+}
+
+// expr analyzes an expression.
+func (a *Analyzer) expr(s *Scope, e ast.Expr) tree.Expr {
+	a.Enter(e.Pos())
+	x := a.exprNode(s, e)
+	a.Leave()
+	return x
+}
+
+func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
+	switch e := e.(type) {
+	case *ast.Const:
+		return a.constant(e)
+	case *ast.ColumnRef:
+		if e.Star {
+			return a.wholeRowRef(s, e)
+		}
+		return a.columnRef(s, e)
+	case *ast.ParamRef:
+		if a.Options.Variables != nil {
+			return a.numbered(e)
+		}
+		return a.param(e)
+	case *ast.BinaryExpr:
+		return a.binary(s, e)
+	case *ast.UnaryExpr:
+		return a.unary(s, e)
+	case *ast.BoolExpr:
+		return a.boolean(s, e)
+	case *ast.NotExpr:
+		x := a.CoerceBool(a.expr(s, e.X), "NOT")
+		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Not, Args: []tree.Expr{x}}
+	case *ast.NullTest:
+		return a.nullTest(s, e)
+	case *ast.BooleanTest:
+		return &tree.BoolTest{Base: tree.TypedBool(e.Pos()), X: a.CoerceBool(a.expr(s, e.X), boolTestName(e)), Kind: e.Kind, Not: e.Not}
+	case *ast.DistinctExpr:
+		return a.distinct(s, e)
+	case *ast.InExpr:
+		return a.in(s, e)
+	case *ast.BetweenExpr:
+		return a.between(s, e)
+	case *ast.LikeExpr:
+		return a.like(s, e)
+	case *ast.ScalarArrayExpr:
+		return a.scalarArray(s, e)
+	case *ast.SubLink:
+		return a.subLink(s, e)
+	case *ast.CaseExpr:
+		return a.caseExpr(s, e)
+	case *ast.CoalesceExpr:
+		return a.list(s, tree.Coalesce, "COALESCE", e.Args, e.Pos())
+	case *ast.NullIfExpr:
+		return a.nullIf(s, e)
+	case *ast.MinMaxExpr:
+		if e.Least {
+			return a.list(s, tree.Least, "LEAST", e.Args, e.Pos())
+		}
+		return a.list(s, tree.Greatest, "GREATEST", e.Args, e.Pos())
+	case *ast.TypeCast:
+		return a.typeCast(s, e)
+	case *ast.CollateExpr:
+		return a.collate(s, e)
+	case *ast.FuncCall:
+		return a.call(s, e)
+	case *ast.SQLValueFunction:
+		return a.valueFunction(s, e)
+	}
+	return a.rareExpr(s, e)
+}
+
+// rareExpr analyzes the nodes that are not on the common path.
+func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
+	xml := sqlxml.Builder{Coercer: &a.Coercer, Operand: func(e ast.Expr) tree.Expr { return a.expr(s, e) }}
+	switch e := e.(type) {
+	case *ast.RowExpr:
+		row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, e.Pos())}
+		for _, x := range a.exprList(s, e.Args) {
+			row.Untyped = append(row.Untyped, x.Type() == types.UnknownOID)
+			row.Args = append(row.Args, a.ResolveUnknown(x))
+		}
+		return row
+	case *ast.ArrayExpr:
+		return a.array(s, e)
+	case *ast.IndirectionExpr:
+		return a.indirection(s, e)
+	case *ast.SetToDefault:
+		a.Failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
+	case *ast.GroupingFunc:
+		return a.grouping(s, e)
+	case *ast.XMLExpr:
+		return xml.Expr(e)
+	case *ast.XMLSerialize:
+		return xml.Serialize(e)
+	case *ast.NamedArg:
+		a.Failf(e.Pos(), pgerr.SyntaxError, "named argument is not allowed here")
+	}
+	a.Fail(e.Pos(), pgerr.Unsupported("expression %T is not supported", e))
+	return nil
+}
+
+// exprList analyzes expressions; t.* among them is expanded.
+func (a *Analyzer) exprList(s *Scope, list []ast.Expr) []tree.Expr {
+	out := make([]tree.Expr, 0, len(list))
+	for _, e := range list {
+		if ref, ok := e.(*ast.ColumnRef); ok && ref.Star {
+			for _, t := range a.expandStar(s, ref) {
+				out = append(out, t.X)
+			}
+			continue
+		}
+		out = append(out, a.expr(s, e))
+	}
+	return out
+}
+
+// valueOrDefault analyzes what INSERT or UPDATE gives a column.
+func (a *Analyzer) valueOrDefault(s *Scope, e ast.Expr) tree.Expr {
+	if _, ok := e.(*ast.SetToDefault); ok {
+		return &tree.Default{Base: tree.Typed(types.UnknownOID, -1, e.Pos())}
+	}
+	return a.expr(s, e)
+}
+
+// exprsOrDefault is exprList for such values.
+func (a *Analyzer) exprsOrDefault(s *Scope, list []ast.Expr) []tree.Expr {
+	out := make([]tree.Expr, 0, len(list))
+	for i, e := range list {
+		if ref, ok := e.(*ast.ColumnRef); ok && ref.Star {
+			out = append(out, a.exprList(s, list[i:i+1])...)
+			continue
+		}
+		out = append(out, a.valueOrDefault(s, e))
+	}
+	return out
+}
+
+// constant gives a literal its type.
+func (b *Builder) constant(c *ast.Const) tree.Expr {
+	x := &tree.Const{Base: tree.Typed(types.UnknownOID, -1, c.Pos())}
+	switch c.Kind {
+	case ast.ConstNull:
+	case ast.ConstBool:
+		x.OID, x.Val = types.BoolOID, types.BoolValue(c.Bool())
+	case ast.ConstInt4:
+		x.OID, x.Val = types.Int4OID, types.IntValue(c.Int)
+	case ast.ConstInt8:
+		x.OID, x.Val = types.Int8OID, types.IntValue(c.Int)
+	case ast.ConstNumeric:
+		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), b.Env)
+		b.Check(c.Pos(), err)
+		x.OID, x.Val = types.NumericOID, v.Clone()
+	case ast.ConstString:
+		x.Val = types.TextValue(c.Text)
+	case ast.ConstBitString:
+		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), b.Env)
+		b.Check(c.Pos(), err)
+		x.OID, x.Val = types.BitOID, v.Clone()
+	}
+	return x
+}
+
+// param is $n, of the statement or of the function whose body this is.
+func (b *Builder) param(p *ast.ParamRef) tree.Expr {
+	if b.body != nil {
+		return b.argument(p)
+	}
+	if f, ok := b.Options.Variables.(*body); ok && p.Number > len(f.args) {
+		b.Failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+	}
+	return b.Param(p.Number, p.Pos())
+}
+
+func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
+	if e.Op.Is("=") || e.Op.Is("<>") || e.Op.Is("<") || e.Op.Is("<=") || e.Op.Is(">") || e.Op.Is(">=") {
+		if x := a.rowComparison(s, e); x != nil {
+			return x
+		}
+	}
+	left := a.expr(s, e.Left)
+	right := a.expr(s, e.Right)
+	return a.MakeOp(e.Op, left, right, e.Pos())
+}
+
+func (a *Analyzer) unary(s *Scope, e *ast.UnaryExpr) tree.Expr {
+	if c := ast.Negated(e); c != nil {
+		return a.constant(c)
+	}
+	return a.MakeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
+}
+
+func (a *Analyzer) boolean(s *Scope, e *ast.BoolExpr) tree.Expr {
+	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Args: make([]tree.Expr, 0, len(e.Args))}
+	name := "AND"
+	if e.Op == ast.Or {
+		x.Kind, name = tree.Or, "OR"
+	}
+	for _, arg := range e.Args {
+		x.Args = append(x.Args, a.CoerceBool(a.expr(s, arg), name))
+	}
+	return x
+}
+
+func boolTestName(e *ast.BooleanTest) string {
+	name := "IS "
+	if e.Not {
+		name += "NOT "
+	}
+	return name + [...]string{"TRUE", "FALSE", "UNKNOWN"}[e.Kind]
+}
+
+// nullTest is IS [NOT] NULL; over a row it asks for each field.
+func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
+	x := a.expr(s, e.X)
+	row, ok := a.Fields(x)
+	if !ok {
+		if x.Type() == types.UnknownOID {
+			x = a.ResolveUnknown(x)
+		}
+		return &tree.NullTest{Base: tree.TypedBool(e.Pos()), X: x, Not: e.Not}
+	}
+	if len(row.Args) == 0 { // all its fields are null, and all are not
+		return &tree.Const{Base: tree.TypedBool(e.Pos()), Val: types.BoolValue(true)}
+	}
+	all := &tree.Bool{Base: tree.TypedBool(e.Pos())}
+	for _, f := range row.Args {
+		all.Args = append(all.Args, &tree.NullTest{Base: tree.TypedBool(e.Pos()), X: f, Not: e.Not})
+	}
+	return all
+}
+
+func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
+	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
+	if l, ok := left.(*tree.Row); ok {
+		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() {
+			return a.DistinctRows(l, r, e.Not, e.Pos())
+		}
+	}
+	return a.MakeDistinct(left, right, e.Not, e.Pos())
+}
+
+// nullIf is NULLIF(a, b).
+func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
+	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
+	op := a.Equality(left.Type(), right.Type(), e.Pos())
+	args := []tree.Expr{left, right}
+	a.Operands(op, args, e.Pos())
+	a.FinishOp(op, args, e.Pos())
+	return &tree.NullIf{Base: tree.Typed(args[0].Type(), args[0].Mod(), e.Pos()), Op: op, Left: args[0], Right: args[1]}
+}
+
+// list is COALESCE, GREATEST and LEAST.
+func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.Expr, pos int) tree.Expr {
+	args := make([]tree.Expr, len(list))
+	for i, e := range list {
+		args[i] = a.expr(s, e)
+	}
+	oid := a.CommonType(args, name)
+	for i := range args {
+		args[i] = a.CoerceCommon(args[i], oid, name)
+	}
+	if kind != tree.Coalesce {
+		// The comparison must exist for the type.
+		a.Operator(ast.Operator{Name: "<"}, oid, oid, pos)
+	}
+	x := &tree.Choice{Base: tree.Typed(oid, tree.CommonTypmod(args, oid), pos), Kind: kind, Args: args}
+	if kind == tree.Coalesce {
+		a.noSetsIn(s, x, "COALESCE")
+	}
+	return x
+}
+
+// noSetsIn raises an error where a set-returning function is in an expression that
+// need not compute all its parts.
+func (a *Analyzer) noSetsIn(s *Scope, x tree.Expr, what string) {
+	if at := setWithin(s, x); at != nil {
+		a.Fail(at.Position(), pgerr.New(pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", what).WithHint(setHint))
+	}
+}
+
+// caseExpr is CASE; CASE x WHEN y is CASE WHEN x = y.
+func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
+	c := &tree.Case{Base: tree.Typed(0, -1, e.Pos())}
+	if e.Arg != nil {
+		c.Arg = a.ResolveUnknown(a.expr(s, e.Arg))
+	}
+	results := make([]tree.Expr, 0, len(e.Whens)+1)
+	if e.Else != nil {
+		results = append(results, a.expr(s, e.Else))
+	} else {
+		results = append(results, &tree.Const{Base: tree.Typed(types.UnknownOID, -1, -1)})
+	}
+	for _, w := range e.Whens {
+		cond := a.expr(s, w.When)
+		if c.Arg != nil {
+			test := &tree.CaseTest{Base: tree.Typed(c.Arg.Type(), c.Arg.Mod(), w.When.Pos()), Of: c}
+			cond = a.MakeOp(ast.Operator{Name: "="}, test, cond, w.When.Pos())
+		}
+		cond = a.CoerceBool(cond, "CASE/WHEN")
+		then := a.expr(s, w.Then)
+		c.Whens = append(c.Whens, tree.When{When: cond, Then: then})
+		results = append(results, then)
+	}
+	// PostgreSQL puts ELSE first when it chooses the type.
+	c.OID = a.CommonType(results, "CASE")
+	for i := range results {
+		results[i] = a.CoerceCommon(results[i], c.OID, "CASE/WHEN")
+	}
+	for i := range c.Whens {
+		c.Whens[i].Then = results[i+1]
+	}
+	c.Else = results[0]
+	c.Typmod = tree.CommonTypmod(results, c.OID)
+	a.noSetsIn(s, c, "CASE")
+	return c
+}
+
+// typeCast is x::t.
+func (a *Analyzer) typeCast(s *Scope, e *ast.TypeCast) tree.Expr {
+	oid, typmod, domain := a.ValueType(e.Type)
+	x := castTo(a, s, e, oid, typmod)
+	if domain != 0 {
+		x = Domains{a}.checked(x, domain, e.Pos())
+	}
+	return x
+}
+
+func castTo(a *Analyzer, s *Scope, e *ast.TypeCast, oid types.OID, typmod int32) tree.Expr {
+	if l, ok := e.X.(*ast.ArrayExpr); ok {
+		if elem := typeconv.Elem(oid); elem != 0 {
+			return a.arrayOf(s, l, elem, oid, typmod)
+		}
+	}
+	x := a.expr(s, e.X)
+	if e.Input {
+		return a.CoerceTypmod(a.castExplicit(x, oid, -1, e.Pos()), typmod, typeconv.Assignment, e.Pos())
+	}
+	return a.castExplicit(x, oid, typmod, e.Pos())
+}
+
+func (b *Builder) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int) tree.Expr {
+	y, ok := b.CoerceTo(x, oid, typmod, typeconv.Explicit, x.Position())
+	if !ok {
+		b.Failf(pos, pgerr.CannotCoerce, "cannot cast type %s to %s", b.TypeText(x.Type()), b.TypeText(oid))
+	}
+	if c, ok := y.(*tree.Cast); ok && y != x {
+		c.Implicit = false
+	}
+	if _, constant := y.(*tree.Const); typmod < 0 && y.Type() == oid && y.Mod() >= 0 && !constant {
+		return &tree.Cast{Base: tree.Typed(oid, -1, pos), X: y, Explicit: true} // without the length
+	}
+	return y
+}
+
+// collate is x COLLATE name.
+func (a *Analyzer) collate(s *Scope, e *ast.CollateExpr) tree.Expr {
+	x := a.expr(s, e.X)
+	a.CheckCollation(e.Collation, e.Pos())
+	if x.Type() == types.UnknownOID {
+		x = a.ResolveUnknown(x)
+	}
+	if !collate.Collatable(x.Type()) {
+		a.Failf(e.Pos(), pgerr.DatatypeMismatch, "collations are not supported by type %s", a.TypeText(x.Type()))
+	}
+	a.Collator.Named = true
+	return &tree.Collate{Base: tree.Typed(x.Type(), x.Mod(), e.Pos()), X: x, Collation: catalog.CollationOID(e.Collation[len(e.Collation)-1])}
+}

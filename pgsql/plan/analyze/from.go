@@ -1,0 +1,481 @@
+package analyze
+
+import (
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/jsonrecord"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/rowsecurity"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// lateralFunction makes a function that gives one row and reads columns of the
+// query a LATERAL sub-query of one row.
+func (a *Analyzer) lateralFunction(s *Scope, r *tree.Entry) {
+	if r.Function == nil {
+		return
+	}
+	if len(r.Function.Calls) != 1 || r.Function.Ordinality || tree.SetReturning(r.Function.Calls[0]) || !tree.ReadsOwner(r.Function.Calls[0], &s.Level) {
+		a.numberParts(r)
+		return
+	}
+	r.Kind, r.Lateral = tree.SubqueryEntry, true
+	r.Query = &tree.Query{Level: &tree.Level{}, Targets: []tree.Target{{X: r.Function.Calls[0], Name: r.Columns[0].Name}}, SingleRow: true}
+	r.Function = nil
+}
+
+// declaredRows puts the query of a declared function in the place of its call, or notes that it is
+// called.
+func (a *Analyzer) declaredRows(s *Scope, r *tree.Entry) {
+	if len(r.Function.Calls) == 1 && !r.Function.Ordinality {
+		if q := (bodies{a}).rowsOf(r.Function.Calls[0], r.Columns); q != nil {
+			r.Kind, r.Query, r.Lateral, r.Function = tree.SubqueryEntry, q, readsScope(q, s), nil
+			for i := range r.Columns {
+				r.Columns[i].Physical = ""
+			}
+			return
+		}
+	}
+	for _, x := range r.Function.Calls {
+		if f, ok := x.(*tree.Call); ok && f.Fn.Called() && f.Fn.ReturnsSet {
+			a.called(f.Fn)
+		}
+	}
+}
+
+// from analyzes the FROM clause: its items become the names of the scope.
+func (c *selection) from(list []ast.TableExpr) {
+	c.s.from = true
+	for _, t := range list {
+		item, names := c.tableExpr(t)
+		for i := range names {
+			if names[i].hasRel {
+				c.checkAlias(c.s.Items, &names[i], t.Pos())
+			}
+		}
+		c.s.Items = append(c.s.Items, names...)
+		if p, ok := item.(*pulledUp); ok {
+			item = p.item
+			c.q.Pulled = tree.Both(c.q.Pulled, p.cond)
+		}
+		c.q.From = append(c.q.From, item)
+	}
+	c.s.from = false
+}
+
+// tableExpr analyzes one item of FROM and returns the names it brings.
+func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
+	c.Enter(t.Pos())
+	defer c.Leave()
+	switch t := t.(type) {
+	case *ast.RangeVar:
+		r := c.rangeVar(t)
+		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
+	case *ast.RangeSubselect:
+		r := c.rangeSubselect(t)
+		if r.Lateral && !r.Query.SingleRow {
+			if p, it, ok := pullUp(c.s, r); ok {
+				return p, []Item{it}
+			}
+		}
+		it := ItemOf(r)
+		it.hasRel = t.Alias != nil
+		return &tree.FromEntry{Entry: r}, []Item{it}
+	case *ast.RangeFunction:
+		if q := jsonrecord.Query(&c.Names, t); q != nil {
+			return c.tableExpr(q)
+		}
+		r := c.rangeFunction(t)
+		if slices.ContainsFunc(r.Columns, isSpread) {
+			return &tree.FromEntry{Entry: r}, []Item{c.spread(r, t.Alias)}
+		}
+		if r.Lateral && !r.Query.SingleRow {
+			if p, it, ok := pullUp(c.s, r); ok {
+				return p, []Item{it}
+			}
+		}
+		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
+	case *ast.JoinExpr:
+		return c.join(t)
+	case *ast.RangeTableSample:
+		r := c.rangeVar(t.Rel)
+		r.Sample = c.sample(r, t)
+		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
+	case *ast.RangeTableFunc:
+		c.Fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
+	}
+	c.Fail(t.Pos(), pgerr.Unsupported("this FROM item is not supported"))
+	return nil, nil
+}
+
+// sample analyzes TABLESAMPLE. Both methods take each row by itself.
+func (c *selection) sample(r *tree.Entry, t *ast.RangeTableSample) []tree.Expr {
+	switch method := t.Method[len(t.Method)-1]; {
+	case r.Relation == nil || !r.Relation.Stored():
+		c.Failf(t.Rel.Pos(), pgerr.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
+	case method != "system" && method != "bernoulli":
+		c.Failf(t.Pos(), pgerr.UndefinedObject, "tablesample method %s does not exist", method)
+	case len(t.Args) != 1:
+		c.Failf(t.Pos(), pgerr.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(t.Args))
+	}
+	number := func(e ast.Expr) tree.Expr {
+		return c.CoerceCommon(c.ExprIn(c.s, e, inFromFunction), types.Float8OID, "TABLESAMPLE")
+	}
+	if t.Repeatable == nil {
+		return []tree.Expr{number(t.Args[0]), c.callNamed("random", nil, -1)}
+	}
+	return []tree.Expr{number(t.Args[0]), number(t.Repeatable)}
+}
+
+// ItemOf is the name that an entry brings into its scope.
+func ItemOf(r *tree.Entry) Item {
+	it := Item{name: r.Alias, Entry: r, hasCols: true, hasRel: true}
+	if !r.Aliased {
+		it.schema = r.Schema
+	}
+	return it
+}
+
+// rangeVar resolves a name in FROM: a common table expression, a relation or a
+// view.
+func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
+	if rv.Schema == "" && rv.Catalog == "" {
+		if x := c.s.findCTE(rv.Name); x != nil {
+			return c.cteEntry(x, rv)
+		}
+		for _, def := range c.recursive {
+			if def.Name == rv.Name {
+				c.Failf(def.Pos(), pgerr.InvalidRecursion, "recursive query \"%s\" does not have the form non-recursive-term UNION [ALL] recursive-term", def.Name)
+			}
+		}
+	}
+	if r := c.transitionTable(rv); r != nil {
+		return r
+	}
+	rel := c.Relation(rv)
+	access := c.Access(rel)
+	var r *tree.Entry
+	switch rel.Kind {
+	case catalog.KindTable, catalog.KindMatview:
+
+		if rel.View != nil && rel.View.Empty {
+			c.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
+				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
+		}
+		r = c.RelationEntry(c.s, rel)
+		if c.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
+			c.Steps.DemandRows()
+		}
+		c.Effects |= effect.Reads
+	case catalog.KindView:
+		r = c.viewEntry(rel, rv.Pos())
+	case catalog.KindSequence:
+		r = c.sequenceEntry(c.s, rel, rv.Pos())
+	case catalog.KindIndex:
+		c.Fail(rv.Pos(), pgerr.New(pgerr.WrongObjectType, "cannot open relation \"%s\"", rel.Name).WithDetail("This operation is not supported for indexes."))
+	default:
+		c.Failf(rv.Pos(), pgerr.WrongObjectType, "\"%s\" is a composite type", rel.Name)
+	}
+	access.Need(acl.Select)
+	r.Access = access
+	r.Filter = Guard(c.Analyzer, r).Using(rowsecurity.Select, false)
+	c.applyAlias(r, rv.Alias)
+	return r
+}
+
+// sequenceEntry is SELECT … FROM sequence: the state of the sequence.
+func (b *Builder) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.Entry {
+	r := b.NewEntry(s, tree.RelationEntry)
+	r.Relation, r.Alias, r.Schema = rel, rel.Name, rel.SchemaName
+	b.Effects |= effect.SequenceRows
+	r.Columns = []tree.Column{
+		{Name: "last_value", OID: types.Int8OID, Typmod: -1, Physical: "last_value", Relation: rel.OID, Num: 1},
+		{Name: "log_cnt", OID: types.Int8OID, Typmod: -1, Physical: "log_cnt", Relation: rel.OID, Num: 2},
+		{Name: "is_called", OID: types.BoolOID, Typmod: -1, Physical: "is_called", Relation: rel.OID, Num: 3},
+	}
+	b.Use(rel)
+	return r
+}
+
+// viewEntry expands a view: its stored query stands in its place.
+func (c *selection) viewEntry(rel *catalog.Relation, pos int) *tree.Entry {
+	r := c.textEntry(rel, rel.View.SQL, pos)
+	i := 0
+	for _, column := range rel.Columns {
+		if column.Dropped {
+			continue
+		}
+		if i < len(r.Columns) {
+			r.Columns[i].Name = column.Name
+			r.Columns[i].Relation, r.Columns[i].Num = rel.OID, column.Num
+			if column.Type < 10000 {
+				r.Columns[i].OID, r.Columns[i].Typmod = column.Type, column.Typmod
+			}
+		}
+		i++
+	}
+	return r
+}
+
+// textEntry analyzes the query text of a view as a sub-query.
+func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.Entry {
+	stmts, err := parse.Parse(sql)
+	if err != nil || len(stmts) != 1 {
+		c.Fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" does not parse: %v", rel.Name, err))
+	}
+	sel, ok := stmts[0].Stmt.(*ast.SelectStmt)
+	if !ok {
+		c.Fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" is not a query", rel.Name))
+	}
+	if c.Views > viewDepthMax {
+		c.Failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", rel.Name)
+	}
+	var q *tree.Query
+	c.stored(func() {
+		if c.Checker = rel.Owner; rel.Says("security_invoker") {
+			c.Checker = 0
+		}
+		q = c.Query(&Scope{}, sel)
+	})
+	c.Use(rel)
+	r := c.QueryEntry(c.s, q)
+	r.Alias, r.Schema, r.View = rel.Name, rel.SchemaName, rel
+	return r
+}
+
+// viewDepthMax bounds views over views.
+const viewDepthMax = 100
+
+// QueryEntry makes the entry of a sub-query.
+func (b *Builder) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
+	r := b.NewEntry(s, tree.SubqueryEntry)
+	r.Query = q
+	for _, t := range q.Visible() {
+		c := tree.Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod(), Domain: tree.DomainOf(t.X)}
+		if v, ok := t.X.(*tree.Var); ok {
+			c.Relation, c.Num = v.Entry.Columns[v.Col].Relation, v.Entry.Columns[v.Col].Num
+		}
+		r.Columns = append(r.Columns, c)
+	}
+	if tree.PlainTargets(q) {
+		r.Columns = tree.ExposeFields(r.Columns, q)
+	}
+	return r
+}
+
+// applyAlias gives the entry its alias and column names.
+func (b *Builder) applyAlias(r *tree.Entry, alias *ast.Alias) {
+	if alias == nil {
+		return
+	}
+	r.Alias, r.Aliased = alias.Name, true
+	it := Item{Entry: r}
+	if n := it.count(); len(alias.Columns) > n {
+		b.Failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
+	}
+	for i, name := range alias.Columns {
+		r.Columns[i].Name = name
+	}
+}
+
+func (c *selection) rangeSubselect(t *ast.RangeSubselect) *tree.Entry {
+	saved := c.s.lateral
+	c.s.lateral = t.Lateral
+	q := c.subquery(c.s, t.Query, nil)
+	c.s.lateral = saved
+	r := c.QueryEntry(c.s, q)
+	r.Lateral = t.Lateral && readsScope(q, c.s)
+	c.applyAlias(r, t.Alias)
+	return r
+}
+
+// readsScope tells whether the query reads columns of the scope s.
+func readsScope(q *tree.Query, s *Scope) bool {
+	return tree.QueryContains(q, func(x tree.Expr) bool {
+		v, ok := x.(*tree.Var)
+		return ok && v.Entry.Owner == &s.Level
+	})
+}
+
+// rangeFunction analyzes a function in FROM; its arguments may refer to the
+// items before it.
+func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
+	saved, clause := c.s.lateral, c.s.clause
+	c.s.lateral, c.s.clause = true, inFromFunction
+	r := c.NewEntry(c.s, tree.FunctionEntry)
+	r.Function = &tree.TableFunction{Ordinality: t.Ordinality}
+	name := ""
+	for _, f := range t.Funcs {
+		calls := c.tableCalls(c.s, f.Call)
+		columns := f.Columns
+		if len(t.Funcs) == 1 && len(columns) == 0 {
+			columns = t.Columns
+		}
+		if len(calls) > 0 {
+			calls[0] = bodies{c.Analyzer}.recordCall(calls[0], columns)
+		}
+		for _, call := range calls {
+			r.Function.Calls = append(r.Function.Calls, call)
+			if name == "" {
+				name = columnName(f.Call)
+			}
+			r.Columns = append(r.Columns, tree.CallColumns(call, columnName(f.Call))...)
+			r.Columns[len(r.Columns)-1].Spread = types.IsComposite(call.Type())
+		}
+	}
+	c.s.lateral, c.s.clause = saved, clause
+	r.Alias = name
+	tree.NameSetColumns(r)
+	named := tree.NamedResult(r)
+	c.declaredRows(c.s, r)
+	c.lateralFunction(c.s, r)
+	if t.Ordinality {
+		r.Columns = append(r.Columns, tree.Column{Name: "ordinality", OID: types.Int8OID, Typmod: -1})
+		tree.NameSetColumns(r)
+		c.numberParts(r)
+	}
+	if t.Alias != nil && !slices.ContainsFunc(r.Columns, isSpread) {
+		if len(r.Columns) == 1+b2i(t.Ordinality) && !named {
+			r.Columns[0].Name = t.Alias.Name
+		}
+		c.applyAlias(r, t.Alias)
+	}
+	return r
+}
+
+func isSpread(c tree.Column) bool { return c.Spread }
+
+// spread is the name of a function in FROM that gives values of a composite type.
+func (b *Builder) spread(r *tree.Entry, alias *ast.Alias) Item {
+	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
+	for i, c := range r.Columns {
+		x := tree.NewVar(r, i, -1)
+		fields := []tree.Target{{X: x, Name: c.Name}}
+		if row, _ := b.Fields(x); c.Spread {
+			fields = fieldsOf(row)
+		}
+		for _, f := range fields {
+			it.cols, named.Columns = append(it.cols, itemColumn{x: f.X}), append(named.Columns, tree.Column{Name: f.Name})
+		}
+	}
+	b.applyAlias(named, alias)
+	for i := range it.cols {
+		it.cols[i].name = named.Columns[i].Name
+	}
+	if it.name = named.Alias; len(r.Columns) == 1 {
+		it.whole = tree.NewVar(r, 0, -1)
+	}
+	return it
+}
+
+func b2i(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// tableCalls analyzes the call; unnest of several arrays is one call for each.
+func (a *Analyzer) tableCalls(s *Scope, e ast.Expr) []tree.Expr {
+	call, ok := e.(*ast.FuncCall)
+	if !ok {
+		return []tree.Expr{a.expr(s, e)}
+	}
+	if call.Name[len(call.Name)-1] == "unnest" && len(call.Args) > 1 {
+		var out []tree.Expr
+		for _, arg := range call.Args {
+			one := *call
+			one.Args = []ast.Expr{arg}
+			out = append(out, a.tableCall(s, &one))
+		}
+		return out
+	}
+	return []tree.Expr{a.tableCall(s, call)}
+}
+
+// tableCall analyzes one call in FROM without the rewriting of the select list.
+func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall) tree.Expr {
+	args, names := a.callArgs(s, e)
+	c, args, cast := a.resolveCall(e, args, names)
+	if cast != nil {
+		return cast
+	}
+	if c.Fn.Kind == 'a' {
+		a.Failf(e.Pos(), pgerr.GroupingError, "aggregate functions are not allowed in functions in FROM")
+	}
+	return a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos())
+}
+
+// setCall is a set-returning function outside of FROM. In a select list it
+// becomes a FROM item of its own, joined to each row.
+func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
+	f, ok := x.(*tree.Call)
+	if !ok {
+		return x
+	}
+	rowType := types.RecordOID
+	if d := a.Catalog.Function(uint32(f.Fn.OID)); d != nil && types.IsComposite(d.ResultType) {
+		if rowType = d.ResultType; !d.ReturnsSet { // it has columns only in FROM
+			f.Fn, f.Base = d.Function, tree.Typed(rowType, -1, f.Pos)
+			return f
+		}
+	}
+	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy {
+		name := aggregateForbidden(s.clause)
+		if name == "" {
+			name = "this context"
+		}
+		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", name)
+	}
+	q := s.Query
+	if q.Sets != nil && tree.Reads(f, q.Sets) {
+		a.Fail(e.Pos(), pgerr.Unsupported("nested set-returning functions are not supported"))
+	}
+	if q.Sets == nil {
+		q.Sets = a.NewEntry(s, tree.FunctionEntry)
+		q.Sets.Function = &tree.TableFunction{}
+	}
+	first := len(q.Sets.Columns)
+	for i, call := range q.Sets.Function.Calls {
+		if tree.Equal(call, f) {
+			return srfRef(q.Sets, rowType, q.SetStart[i], len(tree.FunctionColumns(f, "")), e.Pos())
+		}
+	}
+	cols := tree.FunctionColumns(f, f.Fn.Name)
+	q.Sets.Function.Calls = append(q.Sets.Function.Calls, f)
+	q.SetStart = append(q.SetStart, first)
+	q.Sets.Columns = append(q.Sets.Columns, cols...)
+	tree.NameSetColumns(q.Sets)
+	a.numberParts(q.Sets)
+	return srfRef(q.Sets, rowType, first, len(cols), e.Pos())
+}
+
+// numberParts prepares an entry whose calls are made once for the number of their rows, and again for the rows.
+func (b *Builder) numberParts(r *tree.Entry) {
+	if !tree.SeveralCorrelated(r) {
+		return
+	}
+	if at := slices.IndexFunc(r.Function.Calls, tree.IsVolatile); at >= 0 {
+		b.Fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
+			WithHint("Call each in FROM by itself, and join them by WITH ORDINALITY."))
+	}
+	tree.NumberParts(r)
+}
+
+func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {
+	if n == 1 && rowType == types.RecordOID {
+		return tree.NewVar(r, first, pos)
+	}
+	row := &tree.Row{Base: tree.Typed(rowType, -1, pos)}
+	for i := range n {
+		row.Args = append(row.Args, tree.NewVar(r, first+i, pos))
+		row.Names = append(row.Names, r.Columns[first+i].Name)
+	}
+	return row
+}

@@ -1,0 +1,58 @@
+package analyze
+
+import (
+	"polyreme/pgsql/groupingsets"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// groupBy analyzes GROUP BY.
+func (c *selection) groupBy(sel *ast.SelectStmt) {
+	for _, e := range sel.GroupBy {
+		c.q.GroupItems = append(c.q.GroupItems, c.groupItem(e))
+	}
+	if !c.Prints && (len(sel.GroupBy) > 0 || c.s.asksSet) {
+		groupingsets.Spread(&c.Reporter, c.q, c.s.asksSet)
+	}
+}
+
+// groupItem analyzes an item of GROUP BY.
+func (c *selection) groupItem(e ast.Expr) tree.GroupItem {
+	if g, ok := e.(*ast.GroupingSet); ok {
+		item := tree.GroupItem{Set: true, Kind: g.Kind}
+		for _, inner := range g.Content {
+			item.Items = append(item.Items, c.groupItem(inner))
+		}
+		if g.Kind == ast.Cube && len(item.Items) > groupingsets.CubeMax {
+			c.Failf(g.Pos(), pgerr.TooManyColumns, "CUBE is limited to %d elements", groupingsets.CubeMax)
+		}
+		return item
+	}
+	row, ok := e.(*ast.RowExpr)
+	if !ok || row.Explicit {
+		return tree.GroupItem{Keys: []int{c.groupKey(e)}}
+	}
+	item := tree.GroupItem{}
+	for _, f := range row.Args {
+		item.Keys = append(item.Keys, c.groupKey(f))
+	}
+	return item
+}
+
+// grouping analyzes GROUPING (…).
+func (a *Analyzer) grouping(s *Scope, e *ast.GroupingFunc) tree.Expr {
+	if msg := aggregateForbidden(s.clause); msg != "" || s.Query == nil {
+		a.Failf(e.Pos(), pgerr.GroupingError, "grouping operations are not allowed in %s", msg)
+	}
+	if len(e.Args) > 31 {
+		a.Failf(e.Pos(), pgerr.TooManyArguments, "GROUPING must have fewer than 32 arguments")
+	}
+	x := &tree.GroupingCall{Base: tree.Typed(types.Int4OID, -1, e.Pos())}
+	for _, arg := range e.Args {
+		x.Args = append(x.Args, a.expr(s, arg))
+	}
+	s.asksSet = true
+	return x
+}

@@ -1,0 +1,101 @@
+package analyze
+
+import (
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// in is x [NOT] IN (list): PostgreSQL makes x = ANY (ARRAY[list]) of it where
+// the elements have a common type, else a chain of OR.
+func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
+	left := a.expr(s, e.X)
+	list := make([]tree.Expr, len(e.List))
+	for i, item := range e.List {
+		list[i] = a.expr(s, item)
+	}
+	if row, ok := left.(*tree.Row); ok {
+		return a.RowIn(row, list, e)
+	}
+	name := ast.Operator{Name: "="}
+	if e.Not {
+		name.Name = "<>"
+	}
+	if len(list) > 1 {
+		all := append([]tree.Expr{left}, list...)
+		if oid := a.CommonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) {
+			for i := range list {
+				list[i] = a.CoerceCommon(list[i], oid, "IN")
+			}
+			op := a.Operator(name, left.Type(), oid, e.Pos())
+			args := []tree.Expr{left, list[0]}
+			a.Operands(op, args, e.Pos())
+			a.FinishOp(op, args, e.Pos())
+			list[0] = args[1]
+			for i := 1; i < len(list); i++ {
+				list[i] = a.Operand(list[i], args[1].Type(), e.Pos())
+			}
+			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: op, Left: args[0], List: list, All: e.Not}
+			if oid != args[1].Type() {
+				x.Elem = oid
+			}
+			return x
+		}
+	}
+	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
+	if e.Not {
+		x.Kind = tree.And
+	}
+	for _, item := range list {
+		x.Args = append(x.Args, a.MakeOp(name, left, item, e.Pos()))
+	}
+	if len(x.Args) == 1 {
+		return x.Args[0]
+	}
+	return x
+}
+
+// between is x BETWEEN low AND high, as the two comparisons that it stands for.
+func (a *Analyzer) between(s *Scope, e *ast.BetweenExpr) tree.Expr {
+	x := a.expr(s, e.X)
+	low, high := a.expr(s, e.Low), a.expr(s, e.High)
+	within := func(low, high tree.Expr) tree.Expr {
+		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.And, Args: []tree.Expr{
+			a.MakeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
+			a.MakeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
+		}}
+	}
+	outside := func(low, high tree.Expr) tree.Expr {
+		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or, Args: []tree.Expr{
+			a.MakeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
+			a.MakeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
+		}}
+	}
+	switch {
+	case e.Symmetric && e.Not:
+		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.And, Args: []tree.Expr{outside(low, high), outside(high, low)}}
+	case e.Symmetric:
+		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or, Args: []tree.Expr{within(low, high), within(high, low)}}
+	case e.Not:
+		return outside(low, high)
+	}
+	return within(low, high)
+}
+
+// like is LIKE, ILIKE or SIMILAR TO; the last two arguments become a pattern by
+// PostgreSQL's own helper functions.
+func (a *Analyzer) like(s *Scope, e *ast.LikeExpr) tree.Expr {
+	x := a.expr(s, e.X)
+	pattern := a.expr(s, e.Pattern)
+	switch {
+	case e.Kind == ast.SimilarTo:
+		args := []tree.Expr{pattern}
+		if e.Escape != nil {
+			args = append(args, a.expr(s, e.Escape))
+		}
+		pattern = a.callNamed("similar_to_escape", args, e.Pos())
+	case e.Escape != nil:
+		pattern = a.callNamed("like_escape", []tree.Expr{pattern, a.expr(s, e.Escape)}, e.Pos())
+	}
+	return a.MakeOp(ast.Operator{Name: e.Operator()}, x, pattern, e.Pos())
+}

@@ -1,0 +1,152 @@
+package analyze
+
+import (
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/rowsecurity"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// merging is a MERGE under analysis. Each WHEN clause is a step of its own: a query for the rows
+// that it is about, which are kept, and a change made of them.
+type merging struct {
+	Modifier
+	stmt   *ast.MergeStmt
+	target *tree.Entry
+	with   *tree.Query
+	source tree.FromItem
+	scope  *Scope
+	items  [2][]Item // what is visible in WHEN; by MergeWhen.Matched
+	on     tree.Expr
+	found  [2]tree.Expr // that no clause before was for the pair; by MergeWhen.Matched
+	once   []*tree.Entry
+}
+
+// Merge analyzes MERGE, and adds its steps. It returns the target, and a query without columns over the source.
+func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
+	rel := m.TargetRelation(s.Rel, "merge into")
+	sc, q := m.writeScope(s.With)
+	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
+	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
+	g.join(q)
+	r.Filter = Guard(m.Analyzer, r).Using(rowsecurity.Select, false)
+	var last [2]bool
+	for i := range s.Whens {
+		w := &s.Whens[i]
+		if last[b2i(w.Matched)] {
+			m.Failf(-1, pgerr.SyntaxError, "unreachable WHEN clause specified after unconditional WHEN clause")
+		}
+		last[b2i(w.Matched)] = w.Cond == nil
+	}
+	for i := range s.Whens {
+		g.when(&s.Whens[i])
+	}
+	if len(g.once) > 0 {
+		m.Steps.First = append(m.Steps.First, tree.Step{Once: g.once})
+	}
+	return r, tree.Within(q, g.source)
+}
+
+// join analyzes USING and ON.
+func (g *merging) join(q *tree.Query) {
+	(&selection{g.Analyzer, g.scope, q}).from([]ast.TableExpr{g.stmt.Source})
+	g.source, q.From = q.From[0], nil
+	target := ItemOf(g.target)
+	for i := range g.scope.Items {
+		if it := &g.scope.Items[i]; it.hasRel && it.name == target.name {
+			g.Fail(-1, pgerr.New(pgerr.DuplicateAlias, "name \"%s\" specified more than once", it.name).
+				WithDetail("The name is used both as MERGE target table and data source."))
+		}
+	}
+	g.items = [2][]Item{g.scope.Items, append([]Item{target}, g.scope.Items...)}
+	g.scope.Items = g.items[1]
+	g.scope.parent = &Scope{from: true, Items: []Item{target}} // where it is not visible it is there
+	g.on = tree.Both(g.CoerceBool(g.ExprIn(g.scope, g.stmt.On, inJoinOn), "JOIN/ON"), q.Pulled)
+	if len(g.stmt.Whens) > 1 && (tree.IsVolatile(g.on) || tree.QueryContains(&tree.Query{From: []tree.FromItem{g.source}}, isVolatileCall)) {
+		g.Fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported"))
+	}
+}
+
+func isVolatileCall(x tree.Expr) bool {
+	f, ok := x.(*tree.Call)
+	return ok && f.Fn.Volatility == 'v'
+}
+
+// when adds the steps of a WHEN clause.
+func (g *merging) when(w *ast.MergeWhen) {
+	s := g.scope
+	s.Items = g.items[b2i(w.Matched)]
+	id := tree.RowIDOf(g.target)
+	where := g.found[b2i(w.Matched)]
+	if w.Cond != nil {
+		cond := g.CoerceBool(g.ExprIn(s, w.Cond, inMergeWhen), "WHEN")
+		if tree.IsVolatile(cond) {
+			g.Fail(cond.Position(), pgerr.Unsupported("volatile functions in WHEN of MERGE are not supported"))
+		}
+		rest := &tree.BoolTest{Base: tree.TypedBool(-1), X: cond, Kind: ast.TestTrue, Not: true}
+		g.found[b2i(w.Matched)] = tree.Both(where, rest)
+		where = tree.Both(where, cond)
+	}
+	if w.Action == ast.MergeDoNothing {
+		g.target.Access.Need(acl.Select)
+		return
+	}
+	join := &tree.Join{Kind: ast.JoinInner, Left: g.source, Right: &tree.FromEntry{Entry: g.target}, On: g.on}
+	if !w.Matched {
+		join.Kind = ast.JoinLeft
+		where = tree.Both(where, &tree.NullTest{Base: tree.TypedBool(-1), X: id})
+	}
+	q := tree.Within(g.with, join)
+	q.Where = where
+	if w.Action == ast.MergeInsert {
+		g.insert(w, q)
+		return
+	}
+	c := &tree.Change{Target: g.target, Deletes: w.Action == ast.MergeDelete}
+	if guard := Guard(g.Analyzer, g.target); c.Deletes {
+		g.Effects |= effect.Deletes
+		g.target.Access.Need(acl.Delete)
+		c.Checks = g.checked(guard.Found(rowsecurity.Delete, false, "target"))
+	} else {
+		c.Checks = g.checked(guard.Found(rowsecurity.Update, false, "target"), guard.New(rowsecurity.Update, true))
+		g.Effects |= effect.Updates
+		c.Set = g.assignments(s, tableWritten(g.target), w.Set)
+	}
+	if g.Steps.Rowwise {
+		g.Steps.First = append(g.Steps.First, tree.Step{Change: c, Query: q, Counts: true})
+		return
+	}
+	k := g.keep(q)
+	g.Steps.Last = append(g.Steps.Last, tree.Step{Change: g.changeOf(k, c, id), Counts: true})
+	g.once = append(g.once, k.rows)
+}
+
+func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
+	g.Effects |= effect.Inserts
+	s := &ast.InsertStmt{At: w.At, Rel: g.stmt.Rel, Columns: w.Columns, Override: w.Override}
+	p := &tree.Insert{With: g.with, Target: g.target, Rows: [][]tree.Expr{{}}}
+	if w.Values != nil {
+		s.Query = &ast.SelectStmt{Values: [][]ast.Expr{w.Values}}
+		p.Columns = g.insertColumns(s, tableWritten(g.target))
+		g.insertValues(&Scope{parent: g.scope}, p, s)
+	}
+	p.Given, p.Checks = p.Columns, g.checked(Guard(g.Analyzer, g.target).New(rowsecurity.Insert, false))
+	tableWritten(g.target).need(acl.Insert, p.Given)
+	g.CompleteColumns(p)
+	if g.Steps.Rowwise {
+		g.Steps.First = append(g.Steps.First, tree.Step{Insert: p, Query: q, Counts: true})
+		return
+	}
+	k := g.keep(q)
+	next := &tree.Insert{With: &tree.Query{Level: q.Level}, Target: g.target, Given: p.Given, Columns: p.Columns, Source: k.rows}
+	for _, x := range p.Rows[0] {
+		next.Values = append(next.Values, k.push(x))
+	}
+	if len(next.Values) == 0 {
+		k.push(tree.NewInt(1, types.Int4OID)) // there are rows all the same
+	}
+	g.Steps.Last = append(g.Steps.Last, tree.Step{Insert: next, Counts: true})
+}

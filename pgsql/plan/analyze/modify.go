@@ -1,0 +1,142 @@
+package analyze
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Modifier analyzes statements that change rows.
+type Modifier struct {
+	*Analyzer
+	outer *selection // the query around it, of a statement in WITH
+}
+
+// Assign makes x what the column stores (transformAssignedExpr).
+func (b *Builder) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
+	if x.Type() == c.Type && c.Typmod < 0 {
+		return x
+	}
+	y, ok := b.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, pos)
+	if !ok {
+		b.Fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but expression is of type %s",
+			c.Name, b.TypeText(c.Type), b.TypeText(x.Type())).
+			WithHint("You will need to rewrite or cast the expression."))
+	}
+	return y
+}
+
+// DefaultOf is the value that a column gets where none is given.
+func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
+	switch {
+	case c.Identity != 0 && c.OwnedSequence != 0:
+		return m.nextValue(c)
+	case c.Generated == 0 && m.storedDefault(c) != "":
+		return m.Assign(m.catalogExprIn(&Scope{}, m.storedDefault(c), InDefault), c, -1)
+	}
+	return &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)}
+}
+
+// storedDefault is the text of a column's default, "" for none. It may be that of a domain, which
+// the statement depends on then.
+func (m Modifier) storedDefault(c *catalog.Column) string {
+	if c.Domain != 0 && c.Default == "" {
+		m.UseType(c.Domain)
+	}
+	return m.Catalog.DefaultOf(c)
+}
+
+// nextValue is nextval() of the sequence that an identity column owns.
+func (m Modifier) nextValue(c *catalog.Column) tree.Expr {
+	x := m.callNamed("nextval", []tree.Expr{tree.NewInt(int64(c.OwnedSequence), types.RegclassOID)}, -1)
+	return m.Assign(x, c, -1)
+}
+
+// catalogExprIn analyzes a stored expression as part of the given clause.
+func (a *Analyzer) catalogExprIn(s *Scope, text string, c Clause) tree.Expr {
+	saved := s.clause
+	s.clause = c
+	x := a.CatalogExpr(s, text)
+	s.clause = saved
+	return x
+}
+
+// generatedColumns lists the stored generated columns.
+func generatedColumns(rel *catalog.Relation) []*catalog.Column {
+	var out []*catalog.Column
+	for _, c := range rel.Columns {
+		if c.Generated != 0 && !c.Dropped {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// generatedValue is the expression of a generated column over the new values of
+// the others.
+func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, values func(num int16) tree.Expr) tree.Expr {
+	x := m.Assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
+	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+		if v, ok := y.(*tree.Var); ok && v.Entry == r {
+			return values(r.Columns[v.Col].Num)
+		}
+		return nil
+	})
+}
+
+// returning analyzes RETURNING.
+func (m Modifier) returning(s *Scope, list []ast.ResTarget) []tree.Target {
+	if len(list) == 0 {
+		return nil
+	}
+	s.clause = inReturning
+	s.Query = nil
+	targets := m.targetList(s, list)
+	if len(targets) == 0 {
+		m.Failf(list[0].Pos(), pgerr.SyntaxError, "RETURNING must have at least one column")
+	}
+	for i := range targets {
+		targets[i].X = m.ResolveUnknown(targets[i].X)
+	}
+	s.clause = inOther
+	return targets
+}
+
+// ColumnByNum returns the live column of the relation, or nil.
+func ColumnByNum(rel *catalog.Relation, num int16) *catalog.Column {
+	for _, c := range rel.Columns {
+		if c.Num == num {
+			return c
+		}
+	}
+	return nil
+}
+
+// writeScope opens the scope of a statement that changes rows, with its WITH clause.
+func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
+	s := &Scope{}
+	q := &tree.Query{Level: &s.Level}
+	if m.outer != nil {
+		s.parent, q.CTEs, q.Recurse = m.outer.s, slices.Clip(m.outer.q.CTEs), m.outer.q.Recurse
+	}
+	if w != nil {
+		(&selection{m.Analyzer, s, q}).with(w)
+	}
+	return s, q
+}
+
+// targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
+func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
+	r := m.RelationEntry(s, rel)
+	if m.Descend(r, only); r.Family != nil {
+		m.Steps.DemandRows()
+	}
+	r.Target, r.Access = true, m.Access(rel)
+	m.applyAlias(r, rv.Alias)
+	return r
+}

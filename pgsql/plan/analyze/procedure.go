@@ -1,0 +1,28 @@
+package analyze
+
+import (
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Procedure analyzes what CALL calls.
+func (a *Analyzer) Procedure(e *ast.FuncCall) *tree.Call {
+	args, names := a.callArgs(&Scope{}, e)
+	in := make([]types.OID, len(args))
+	for i, x := range args {
+		in[i] = x.Type()
+	}
+	c, to := a.Function(e, in, names)
+	if to != 0 || c.Fn.Kind != 'p' {
+		a.Fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is not a procedure", typeconv.CallSignature(e.Name, in, names, a.TypeText)).WithHint("To call a function, use SELECT."))
+	}
+	if len(names) > 0 {
+		args = reorder(c, args)
+	}
+	args, _ = a.coerceArgs(c, args, e.Pos())
+	return &tree.Call{Base: tree.Typed(types.VoidOID, -1, e.Pos()), Fn: lookup.Actual(c.Fn, args), Args: args}
+}

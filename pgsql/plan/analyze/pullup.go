@@ -1,0 +1,48 @@
+package analyze
+
+import (
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+)
+
+// A LATERAL sub-query that only joins, filters and computes is merged into the
+// query around it (PostgreSQL's pull_up_subqueries): its tables become tables of
+// the outer FROM, its condition part of the join's, its columns expressions.
+
+// mergeRule says how the join around the item that is being analyzed lets a LATERAL
+// sub-query merge.
+type mergeRule uint8
+
+const (
+	mergeFreely  mergeRule = iota
+	mergeColumns           // on the right of LEFT JOIN: columns become NULL, expressions may not
+	mergeNever
+)
+
+// pulledUp is a LATERAL sub-query on its way into the query around it: the
+// condition has yet to find its place.
+type pulledUp struct {
+	item tree.FromItem
+	cond tree.Expr
+}
+
+func (*pulledUp) FromItem() {}
+
+// pullUp merges the sub-query of r into the scope s, or answers ok = false.
+func pullUp(s *Scope, r *tree.Entry) (p *pulledUp, it Item, ok bool) {
+	q := r.Query
+	if !tree.Simple(q) || tree.FromReads(q, &s.Level) || s.merge == mergeNever || s.merge == mergeColumns && !tree.OnlyColumns(q) {
+		return nil, Item{}, false
+	}
+	item := q.From[0]
+	for _, next := range q.From[1:] {
+		item = &tree.Join{Kind: ast.JoinInner, Left: item, Right: next}
+	}
+	tree.Adopt(item, &s.Level)
+	it = Item{name: r.Alias, hasCols: true, hasRel: true}
+	targets := q.Visible()
+	for i := range targets {
+		it.cols = append(it.cols, itemColumn{r.Columns[i].Name, targets[i].X})
+	}
+	return &pulledUp{item, q.Where}, it, true
+}

@@ -1,0 +1,230 @@
+package analyze
+
+import (
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/expressible"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/rowsecurity"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Update analyzes UPDATE.
+func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
+	sc, t, q := m.open(s.With, s.Rel, "update")
+	m.Effects |= effect.Updates
+	c := &tree.Change{From: q, Target: t.Entry}
+	sc.Items = m.writeFrom(sc, t.item, q, s.From)
+	c.Set = m.assignments(sc, t, s.Set)
+	m.finishChange(sc, c, t, rowsecurity.Update, s.Where, s.Returning)
+	c.Checks = m.checked(Guard(m.Analyzer, t.Entry).New(rowsecurity.Update, t.reads()), t.checks)
+	return c
+}
+
+// Delete analyzes DELETE.
+func (m Modifier) Delete(s *ast.DeleteStmt) *tree.Change {
+	sc, t, q := m.open(s.With, s.Rel, "delete from")
+	m.Effects |= effect.Deletes
+	c := &tree.Change{From: q, Target: t.Entry, Deletes: true}
+	t.need(acl.Delete, nil)
+	sc.Items = m.writeFrom(sc, t.item, q, s.Using)
+	m.finishChange(sc, c, t, rowsecurity.Delete, s.Where, s.Returning)
+	return c
+}
+
+func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byte, where ast.Expr, returning []ast.ResTarget) {
+	if cursor, ok := where.(*ast.CurrentOfExpr); ok {
+		c.Where = tree.Both(c.Where, m.currentOf(c.Target, cursor))
+	} else if where != nil {
+		c.Where = tree.Both(c.Where, m.CoerceBool(m.ExprIn(s, where, inWhere), "WHERE"))
+	}
+	c.Where = tree.Both(c.Where, c.From.Pulled)
+	c.Returning = m.returning(s, returning)
+	shown := tree.Both
+	if t.barrier {
+		shown = tree.Behind
+	}
+	c.Where = tree.Behind(Guard(m.Analyzer, t.Entry).Using(command, t.reads()), shown(t.shown, c.Where))
+}
+
+// writeFrom analyzes FROM of UPDATE or USING of DELETE beside the target.
+func (m Modifier) writeFrom(s *Scope, target Item, q *tree.Query, list []ast.TableExpr) []Item {
+	(&selection{m.Analyzer, s, q}).from(list)
+	expressible.CheckFrom(&m.Reporter, q)
+	for i := range s.Items {
+		if s.Items[i].hasRel {
+			m.checkAlias([]Item{target}, &s.Items[i], -1)
+		}
+	}
+	return append([]Item{target}, s.Items...)
+}
+
+// assignments analyzes SET.
+func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) []tree.Assignment {
+	r, rel := written.Entry, written.Relation
+	var out []tree.Assignment
+	saved := s.clause
+	s.clause = inUpdateSet
+	multi := map[ast.Expr]*multiSource{}
+	for i := range list {
+		t := &list[i]
+		c := m.column(written, t, "update")
+		written.need(acl.Update, []*catalog.Column{c})
+		if len(t.Indirection) > 0 {
+			out = m.assignPart(s, r, t, c, m.assignedValue(s, t, multi), out)
+			continue
+		}
+		for _, other := range out {
+			if other.Column == c {
+				m.Failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
+			}
+		}
+		x := m.assignedValue(s, t, multi)
+		if _, ok := x.(*tree.Default); ok {
+			if c.Generated != 0 {
+				continue
+			}
+			out = append(out, tree.Assignment{Column: c, X: m.DefaultOf(c)})
+			continue
+		}
+		m.checkUpdatable(c)
+		out = append(out, tree.Assignment{Column: c, X: m.Assign(x, c, x.Position())})
+	}
+	s.clause = saved
+	return m.regenerate(r, rel, out)
+}
+
+// assignPart analyzes SET column[i] = value: the column's array with that element
+// changed. Several of them for one column follow each other.
+func (m Modifier) assignPart(s *Scope, r *tree.Entry, t *ast.ResTarget, c *catalog.Column, x tree.Expr, out []tree.Assignment) []tree.Assignment {
+	m.checkUpdatable(c)
+	old, at := tree.Named(tree.VarOf(r, c.Num)), -1
+	for i := range out {
+		if out[i].Column == c {
+			old, at = out[i].X, i
+		}
+	}
+	y := m.elementSet(s, old, t, c, x)
+	if at >= 0 {
+		out[at].X = y
+		return out
+	}
+	return append(out, tree.Assignment{Column: c, X: y})
+}
+
+// elementSet is old with the element that t names changed to x.
+func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catalog.Column, x tree.Expr) tree.Expr {
+	if t.Indirection[0].Kind == ast.FieldStep {
+		return m.WithField(old, c.Name, t.Indirection, x, t.Pos())
+	}
+	elem := types.ElemOf(c.Type)
+	if c.Type == types.JSONBOID {
+		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))
+	}
+	if typeconv.Category(c.Type) == 'G' {
+		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a geometric value is not supported").WithHint("Assign the whole, as in point(1, p[1])."))
+	}
+	if elem == 0 || typeconv.Category(c.Type) != 'A' {
+		m.Failf(t.Pos(), pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", m.TypeText(c.Type))
+	}
+	var indexes []tree.Expr
+	for _, step := range t.Indirection {
+		if step.Kind != ast.IndexStep {
+			m.Fail(t.Pos(), pgerr.Unsupported("assignment to a slice or field of a column is not supported"))
+		}
+		indexes = append(indexes, m.subscriptIndex(s, step.Upper))
+	}
+	y, ok := m.CoerceTo(x, elem, c.Typmod, typeconv.Assignment, x.Position())
+	if !ok {
+		m.Fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscripted assignment to \"%s\" requires type %s but expression is of type %s",
+			c.Name, m.TypeText(elem), m.TypeText(x.Type())).
+			WithHint("You will need to rewrite or cast the expression."))
+	}
+	args := append([]tree.Expr{old, y}, indexes...)
+	return &tree.Template{Base: tree.Typed(c.Type, c.Typmod, t.Pos()), SQL: "array_set($*)", Args: args}
+}
+
+func (m Modifier) checkUpdatable(c *catalog.Column) {
+	switch {
+	case c.Generated != 0:
+		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
+			WithDetail("Column \"%s\" is a generated column.", c.Name))
+	case c.Identity == 'a':
+		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
+			WithDetail("Column \"%s\" is an identity column defined as GENERATED ALWAYS.", c.Name))
+	}
+}
+
+// multiSource is the source of SET (a, b) = source.
+type multiSource struct {
+	row   []tree.Expr
+	query *tree.Query
+}
+
+// assignedValue analyzes the source of one target of SET.
+func (m Modifier) assignedValue(s *Scope, t *ast.ResTarget, multi map[ast.Expr]*multiSource) tree.Expr {
+	source, ok := t.Value.(*ast.MultiAssign)
+	if !ok {
+		return m.valueOrDefault(s, t.Value)
+	}
+	src := multi[source.Source]
+	if src == nil {
+		src = m.multiSource(s, source)
+		multi[source.Source] = src
+	}
+	if src.query == nil {
+		return src.row[source.Column-1]
+	}
+	col := src.query.Visible()[source.Column-1]
+	return &tree.SubLink{Base: tree.Typed(col.X.Type(), col.X.Mod(), source.Pos()), Kind: ast.ExprSubLink, Query: tree.Pick(src.query, source.Column-1)}
+}
+
+func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
+	src := &multiSource{}
+	n := 0
+	switch x := source.Source.(type) {
+	case *ast.RowExpr:
+		src.row = m.exprsOrDefault(s, x.Args)
+		n = len(src.row)
+	case *ast.SubLink:
+		if x.Kind != ast.ExprSubLink {
+			m.Failf(x.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+		}
+		src.query = m.subquery(s, x.Query, nil)
+		n = len(src.query.Visible())
+	default:
+		m.Failf(source.Source.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+	}
+	if n != source.Columns {
+		m.Failf(source.Source.Pos(), pgerr.SyntaxError, "number of columns does not match number of values")
+	}
+	return src
+}
+
+// regenerate adds the stored generated columns, computed from the new values.
+func (m Modifier) regenerate(r *tree.Entry, rel *catalog.Relation, set []tree.Assignment) []tree.Assignment {
+	generated := generatedColumns(rel)
+	if len(generated) == 0 {
+		return set
+	}
+	s := &Scope{}
+	own := m.RelationEntry(s, rel)
+	s.Items = []Item{ItemOf(own)}
+	given := set
+	for _, c := range generated {
+		x := m.generatedValue(s, own, c, func(num int16) tree.Expr {
+			for _, v := range given {
+				if v.Column.Num == num {
+					return v.X
+				}
+			}
+			return tree.VarOf(r, num)
+		})
+		set = append(set, tree.Assignment{Column: c, X: x})
+	}
+	return set
+}

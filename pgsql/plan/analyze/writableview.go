@@ -1,0 +1,179 @@
+package analyze
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgwire/pgerr"
+)
+
+// A view that shows rows of one table as they are can be written to: the statement changes the
+// table, whose columns have the names and the order of the view's, and of whose rows those exist
+// that the view shows.
+// https://www.postgresql.org/docs/15/sql-createview.html#SQL-CREATEVIEW-UPDATABLE-VIEWS
+
+// written is what a statement changes.
+type written struct {
+	*tree.Entry                   // the table
+	view        *catalog.Relation // the statement names it, or nil
+	item        Item              // what its names mean
+	shown       tree.Expr         // the condition of the view
+	between     []*tree.Access    // to the views under it
+	barrier     bool              // one of them all is a security_barrier
+	checks      []tree.ViewCheck  // what new rows must meet of it, from the innermost view on
+}
+
+// tableWritten is a table that a statement names.
+func tableWritten(r *tree.Entry) *written { return &written{Entry: r, item: ItemOf(r)} }
+
+// verbs are how messages call the statements.
+var verbs = map[string][2]string{"insert into": {"inserting into", "INSERT"}, "update": {"updating", "UPDATE"}, "delete from": {"deleting from", "DELETE"}}
+
+// events are what the statements are to triggers.
+var events = map[string]catalog.TriggerType{"insert into": catalog.OnInsert, "update": catalog.OnUpdate, "delete from": catalog.OnDelete}
+
+// open opens the scope of a statement that changes a relation: its WITH clause and what it changes
+// under its alias.
+func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
+	rel := m.FindRelation(rv)
+	if rel == nil || rel.Kind != catalog.KindView {
+		rel = m.TargetRelation(rv, verb)
+		s, q := m.writeScope(w)
+		return s, tableWritten(m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)), q
+	}
+	s, q := m.writeScope(w)
+	c := &selection{m.Analyzer, s, q}
+	access, from := m.Access(rel), c.viewEntry(rel, rv.Pos())
+	var checks []tree.ViewCheck
+	table, columns, shown := m.table(from, verb, false, &checks)
+	if table.View != nil || table.Family != nil || checks != nil && events[verb] != catalog.OnDelete {
+		m.Steps.DemandRows()
+	}
+	table.Owner, table.Target = &s.Level, true
+	table.Alias, table.Aliased = rel.Name, rv.Alias != nil
+	if rv.Alias != nil {
+		table.Alias = rv.Alias.Name
+	}
+	t := &written{Entry: table, view: rel, shown: shown, checks: checks}
+	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true, access: access}
+	for table.Filter = nil; from != table; from = from.Query.From[0].(*tree.FromEntry).Entry {
+		t.between, t.barrier = append(t.between, from.Access), t.barrier || from.View.Says("security_barrier")
+	}
+	return s, t, q
+}
+
+// table returns the table whose rows the entry of a view shows, and what its columns are of these.
+// A view with INSTEAD OF triggers is its own table. checked tells that one above has CASCADED CHECK OPTION.
+func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree.ViewCheck) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
+	q, view := r.Query, r.View
+	if view.WrittenInstead(events[verb]) {
+		r.Relation = view
+		for i, c := range view.Columns {
+			columns = append(columns, itemColumn{c.Name, tree.NewVar(r, i, -1)})
+		}
+		return r, columns, nil
+	}
+	if why := tree.NotWritable(q); why != "" {
+		words := verbs[verb]
+		m.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot %s view \"%s\"", verb, view.Name).WithDetail("%s", why).
+			WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.", words[0], words[1], words[1]))
+	}
+	table, shown = q.From[0].(*tree.FromEntry).Entry, q.Where
+	inner := func(x tree.Expr) tree.Expr { return x }
+	if table.View != nil {
+		below := table
+		var of []itemColumn
+		var also tree.Expr
+		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', checks)
+		inner = func(x tree.Expr) tree.Expr {
+			if x == nil {
+				return nil
+			}
+			return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+				if v, ok := y.(*tree.Var); ok && v.Entry == below {
+					return of[v.Col].x
+				}
+				if link, ok := y.(*tree.SubLink); ok && tree.Reads(link, below) {
+					m.Fail(-1, pgerr.Unsupported("cannot %s view \"%s\": a sub-query of it reads another view", verb, view.Name))
+				}
+				return nil
+			})
+		}
+		shown = tree.Behind(also, inner(shown))
+	}
+	if q.Where != nil && (checked || view.View.Check != 0) {
+		*checks = append(*checks, tree.ViewCheck{View: view.Name, Condition: inner(q.Where)})
+	}
+	for i, t := range q.Visible() {
+		columns = append(columns, itemColumn{r.Columns[i].Name, inner(t.X)})
+	}
+	return table, columns, shown
+}
+
+// column finds a column that INSERT or UPDATE names.
+func (m Modifier) column(t *written, target *ast.ResTarget, verb string) *catalog.Column {
+	if t.view == nil {
+		return m.TargetColumn(t.Relation, target)
+	}
+	i := slices.IndexFunc(t.item.cols, func(c itemColumn) bool { return c.name == target.Name })
+	if i < 0 {
+		m.Failf(target.Pos(), pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", target.Name, t.view.Name)
+	}
+	return m.columnOf(t, i, verb)
+}
+
+// columnOf returns the table's column that column i of the view shows.
+func (m Modifier) columnOf(t *written, i int, verb string) *catalog.Column {
+	c, isColumn := tableColumn(t.item.cols[i].x)
+	if c != nil {
+		return c
+	}
+	detail := "View columns that are not columns of their base relation are not updatable."
+	if isColumn {
+		detail = "View columns that refer to system columns are not updatable."
+	}
+	m.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot %s column \"%s\" of view \"%s\"", verb, t.item.cols[i].name, t.view.Name).
+		WithDetail("%s", detail))
+	return nil
+}
+
+// tableColumn returns the column that an expression is; nil with isColumn is one of the system's.
+func tableColumn(x tree.Expr) (c *catalog.Column, isColumn bool) {
+	v, ok := x.(*tree.Var)
+	if !ok {
+		return nil, false
+	}
+	return ColumnByNum(v.Entry.Relation, v.Entry.Columns[v.Col].Num), true
+}
+
+// columns are those that INSERT fills where it names none.
+func (m Modifier) columns(t *written, given int) []*catalog.Column {
+	var out []*catalog.Column
+	if t.view == nil {
+		for _, c := range t.Relation.Columns {
+			if !c.Dropped {
+				out = append(out, c)
+			}
+		}
+		return out
+	}
+	for i := range min(given, len(t.item.cols)) {
+		out = append(out, m.columnOf(t, i, "insert into"))
+	}
+	return out
+}
+
+// WritableColumns tells which columns of a view can be written to, nil where the view cannot.
+func WritableColumns(a *Analyzer, view *catalog.Relation) []bool {
+	s := &Scope{}
+	c := &selection{a, s, &tree.Query{Level: &s.Level}}
+	_, columns, _ := Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))
+	writable := make([]bool, len(columns))
+	for i := range columns {
+		c, _ := tableColumn(columns[i].x)
+		writable[i] = c != nil
+	}
+	return writable
+}

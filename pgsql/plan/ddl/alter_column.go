@@ -1,0 +1,446 @@
+package ddl
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// addColumn is ADD COLUMN.
+func (t *alteration) addColumn(c *ast.AlterTableCmd) {
+	def := c.Column
+	if t.r.Column(def.Name) != nil {
+		if c.IfNotExists {
+			t.Notice(pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists, skipping", def.Name, t.r.Name)
+			return
+		}
+		t.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", def.Name, t.r.Name)
+	}
+	if len(t.r.Columns) >= columnsMax {
+		t.Failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
+	}
+	n := &newTable{Planner: t.Planner, r: t.r, schema: t.Catalog.SchemaByOID(t.r.Schema)}
+	column := n.addColumn(def)
+	later := n.later
+	for _, p := range later {
+		if p.def.Kind == ast.ConstraintGenerated {
+			n.generate(column, p.def)
+		}
+	}
+	t.Fill(column)
+	for _, p := range later {
+		switch p.def.Kind {
+		case ast.ConstraintCheck:
+			t.Enforce(t.addCheck(t.r, p.def, column.Name))
+		case ast.ConstraintPrimary, ast.ConstraintUnique:
+			t.addedKey(t.addKey(t.r, p.def, column.Name), p.def)
+		case ast.ConstraintForeign:
+			t.Enforce(t.addForeignKey(t.r, p.def, column.Name))
+		}
+	}
+}
+
+// Fill implements inherit.Table.
+func (t *alteration) Fill(column *catalog.Column) {
+	value, notNull, domain := t.defaultSQL(column), column.NotNull, column.Domain
+	column.NotNull, column.Domain = false, 0
+	t.define()
+	t.source[column.Num] = value
+	if value != "NULL" {
+		t.native = append(t.native, emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst})
+	}
+	t.addedDomain(column, domain)
+	if notNull {
+		t.setNotNull(column)
+		if value == "NULL" {
+			t.checks = append(t.checks, define.RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
+		}
+	}
+}
+
+// defaultSQL is the value that rows which are there get in a new column.
+func (t *alteration) defaultSQL(c *catalog.Column) string {
+	text := t.Catalog.DefaultOf(c)
+	if c.Identity != 0 {
+		text = catalog.NextvalDefault(c.OwnedSequence)
+	}
+	if text == "" {
+		return "NULL"
+	}
+	s := t.RelationScope(t.r)
+	x := t.CatalogExpr(s, text)
+	y, ok := t.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
+	if !ok {
+		t.Failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.TypeText(c.Type))
+	}
+	return t.BareSQL(s.Items[0].Entry, y)
+}
+
+func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
+	e := t.violation(pgerr.NotNullViolation, "column \"%s\" of relation \"%s\" contains null values", c.Name, t.r.Name)
+	e.Column = c.Name
+	return e
+}
+
+// setNotNull is SET NOT NULL.
+func (t *alteration) setNotNull(c *catalog.Column) {
+	if c.NotNull {
+		return
+	}
+	c.NotNull = true
+	t.raise([]int16{c.Num}, t.nullsError(c), "",
+		"SELECT 1 FROM "+t.r.Physical+" WHERE "+c.Physical+" IS NULL")
+	t.define()
+}
+
+// dropNotNull is DROP NOT NULL.
+func (t *alteration) dropNotNull(cmd *ast.AlterTableCmd) {
+	c := t.column(t.r, cmd.Name)
+	if pk := t.r.PrimaryKey(); pk != nil && slices.Contains(pk.Columns, c.Num) {
+		t.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is in a primary key", c.Name)
+	}
+	if c.Identity != 0 {
+		t.Failf(-1, pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is an identity column", c.Name, t.r.Name)
+	}
+	if c.NotNull {
+		c.NotNull = false
+		t.define()
+	}
+}
+
+// columnDefault is SET DEFAULT and DROP DEFAULT.
+func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
+	c := t.column(t.r, cmd.Name)
+	if c.Identity != 0 {
+		e := pgerr.New(pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is an identity column", c.Name, t.r.Name)
+		if cmd.Expr == nil {
+			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.")
+		}
+		t.Fail(-1, e)
+	}
+	if c.Generated != 0 {
+		e := pgerr.New(pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is a generated column", c.Name, t.r.Name)
+		if cmd.Expr == nil {
+			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
+		}
+		t.Fail(-1, e)
+	}
+	if cmd.Expr == nil {
+		t.Edit.SetDefault(c, "")
+		return
+	}
+	t.Edit.SetDefault(c, t.defaultText(c, cmd.Expr))
+}
+
+// identity is ADD GENERATED AS IDENTITY, SET (options), DROP IDENTITY and DROP
+// EXPRESSION.
+func (t *alteration) identity(cmd *ast.AlterTableCmd) {
+	c := t.column(t.r, cmd.Name)
+	switch cmd.Kind {
+	case ast.ATAddIdentity:
+		switch {
+		case !c.NotNull:
+			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" must be declared NOT NULL before identity can be added", c.Name, t.r.Name)
+		case c.Identity != 0:
+			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is already an identity column", c.Name, t.r.Name)
+		case c.Default != "":
+			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" already has a default value", c.Name, t.r.Name)
+		}
+		(&newTable{Planner: t.Planner, r: t.r, schema: t.Catalog.SchemaByOID(t.r.Schema)}).addIdentity(c, cmd.Constraint)
+	case ast.ATSetIdentity:
+		t.requireIdentity(c)
+		t.setIdentity(c, cmd.Options)
+	case ast.ATDropIdentity:
+		if c.Identity == 0 && cmd.MissingOk {
+			t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not an identity column, skipping", c.Name, t.r.Name)
+			return
+		}
+		t.requireIdentity(c)
+		t.Edit.DropRelation(c.OwnedSequence)
+		c.Identity, c.OwnedSequence = 0, 0
+	case ast.ATDropExpression:
+		if c.Generated == 0 {
+			if cmd.MissingOk {
+				t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not a stored generated column, skipping", c.Name, t.r.Name)
+				return
+			}
+			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
+		}
+		c.Generated = 0
+		t.Edit.SetDefault(c, "")
+	}
+}
+
+func (t *alteration) requireIdentity(c *catalog.Column) {
+	if c.Identity == 0 {
+		t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not an identity column", c.Name, t.r.Name)
+	}
+}
+
+// setIdentity is SET GENERATED and the sequence options of an identity column.
+func (t *alteration) setIdentity(c *catalog.Column, options []ast.DefElem) {
+	var rest []ast.DefElem
+	for _, e := range options {
+		if e.Name != "generated" {
+			rest = append(rest, e)
+			continue
+		}
+		c.Identity = 'd'
+		switch v := e.Arg.(type) {
+		case ast.DefString:
+			if v == "always" || v == "a" {
+				c.Identity = 'a'
+			}
+		case ast.DefBool:
+			if v {
+				c.Identity = 'a'
+			}
+		case ast.DefInt:
+			c.Identity = byte(v)
+		}
+	}
+	if len(rest) > 0 {
+		t.changeSequence(t.Edit.Relation(c.OwnedSequence), rest)
+	}
+}
+
+// dropColumn is DROP COLUMN.
+func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
+	c := t.r.Column(cmd.Name)
+	if c == nil {
+		if !cmd.MissingOk {
+			t.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", cmd.Name, t.r.Name)
+		}
+		t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", cmd.Name, t.r.Name)
+		return
+	}
+	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.Describe(t.old)
+	t.dropColumnUsers(c, cmd.Behavior, name)
+	for _, k := range slices.Clone(t.r.Constraints) {
+		if slices.Contains(k.Columns, c.Num) || k.OwnsIndex() && t.indexUses(t.r.IndexByOID(k.Index), c.Num) {
+			t.removeConstraint(k, cmd.Behavior, name)
+		}
+	}
+	for _, i := range slices.Clone(t.r.Indexes) {
+		if t.indexUses(i, c.Num) {
+			t.dropIndex(i)
+		}
+	}
+	if c.OwnedSequence != 0 {
+		t.Edit.DropRelation(c.OwnedSequence)
+	}
+	t.addedDomain(c, 0) // SQLite keeps a column that a constraint names
+	t.native = append(t.native, emit.Op{SQL: "ALTER TABLE " + t.r.Physical + " DROP COLUMN " + c.Physical})
+	t.Edit.DropColumn(t.r, c.Num)
+}
+
+func (t *alteration) dropIndex(i *catalog.Index) {
+	t.native = append(t.native, define.DropIndexOps(i)...)
+	t.Edit.DropIndex(t.r, i.OID)
+}
+
+// indexUses tells whether the index has the column in a key, an expression, its
+// predicate or its included columns.
+func (t *alteration) indexUses(i *catalog.Index, num int16) bool {
+	if slices.Contains(i.Include, num) || t.textUses(i.Where, num) {
+		return true
+	}
+	return slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool {
+		return key.Num == num || t.textUses(key.Expr, num)
+	})
+}
+
+// textUses tells whether an expression of the catalog over r uses the column.
+func (t *alteration) textUses(text string, num int16) bool {
+	return text != "" && slices.Contains(define.UsedColumns(t.r, t.CatalogExpr(t.RelationScope(t.r), text)), num)
+}
+
+// dropColumnUsers drops, or refuses for, the views and generated columns that
+// use the column.
+func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavior, name string) {
+	d := newDropper(t.Planner, behavior)
+	d.quiet, d.roots = t.quiet, []root{{name: name}}
+	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
+		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
+			d.depend(view, t.Describe(view)+" depends on "+name)
+		}
+	}
+	for _, using := range t.triggersOf(t.r).Using(c.Num) {
+		d.dropDependentTrigger(t.old, using, name)
+	}
+	for _, i := range t.r.Indexes {
+		if i.Excludes != nil && t.indexUses(i, c.Num) && !slices.Contains(t.r.ConstraintByOID(i.Constraint).Columns, c.Num) {
+			d.note("constraint "+catalog.QuoteIdent(i.Name)+" on "+t.Describe(t.old), name)
+		}
+	}
+	var generated []*catalog.Column
+	for _, other := range t.r.Columns {
+		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
+			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.Describe(t.old)
+			d.note(text, name)
+			generated = append(generated, other)
+		}
+	}
+	d.report()
+	for _, oid := range d.order {
+		d.dropRelation(oid)
+	}
+	for _, other := range generated {
+		t.dropColumn(&ast.AlterTableCmd{Name: other.Name, Behavior: behavior})
+	}
+}
+
+// alterType is ALTER COLUMN TYPE.
+func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
+	c := t.column(t.r, cmd.Name)
+	t.checkTypeUsers(c)
+	oid, typmod, domain := t.ValueType(cmd.Type)
+	t.checkStorable(c.Name, oid)
+	s := t.RelationScope(t.old)
+	var x tree.Expr
+	if cmd.Expr != nil {
+		x = t.ExprIn(s, cmd.Expr, analyze.InUsing)
+	} else {
+		x = tree.NewVar(s.Items[0].Entry, s.Items[0].Find(c.Name), -1)
+	}
+	y, ok := t.CoerceTo(x, oid, typmod, typeconv.Assignment, -1)
+	if !ok {
+		what, hint := "column \""+c.Name+"\"", "You might need to specify \"USING "+catalog.QuoteIdent(c.Name)+"::"+t.FullTypeText(oid, typmod)+"\"."
+		if cmd.Expr != nil {
+			what, hint = "result of USING clause for column \""+c.Name+"\"", "You might need to add an explicit cast."
+		}
+		t.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.TypeText(oid)).WithHint("%s", hint))
+	}
+	value := t.BareSQL(s.Items[0].Entry, y)
+	t.source[c.Num] = value
+	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
+	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
+		t.checkNoKey(c)
+	}
+	switch {
+	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && (t.inTexts(c.Num) || len(t.r.StoredTables()) > 1):
+		t.again = true // what is declared over the column means something else now
+	case keeps:
+	case c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
+		t.again = true
+	default:
+		t.update = append(t.update, c.Physical+" = "+value)
+	}
+	if c.Default != "" {
+		d := t.CatalogExpr(&analyze.Scope{}, c.Default)
+		if _, ok := t.CoerceTo(d, oid, typmod, typeconv.Assignment, -1); !ok {
+			t.Failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.TypeText(oid))
+		}
+	}
+	c.Type, c.Typmod, c.Collation = oid, typmod, catalog.TypeCollation(oid)
+	t.setCollation(c, cmd.Collation)
+	t.retypeIndexes(c)
+	if c.OwnedSequence != 0 && c.Identity != 0 {
+		t.retypeSequence(c)
+	}
+
+	t.addedDomain(c, domain)
+	t.r.SettleRowID()
+	t.again = t.again || t.r.RowID != t.old.RowID
+}
+
+// inTexts tells whether a check, an index expression or a predicate uses the column.
+func (t *alteration) inTexts(num int16) bool {
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.Check && slices.Contains(k.Columns, num) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(t.r.Indexes, func(i *catalog.Index) bool {
+		return t.textUses(i.Where, num) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool {
+			return t.textUses(key.Expr, num)
+		})
+	})
+}
+
+// retypeSequence makes an identity's sequence follow its column's type.
+func (t *alteration) retypeSequence(c *catalog.Column) {
+	switch c.Type {
+	case types.Int2OID, types.Int4OID, types.Int8OID:
+	default:
+		t.Failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+	}
+	s := t.Edit.Relation(c.OwnedSequence).Sequence
+	low, high := typeBounds(s.Type)
+	newLow, newHigh := typeBounds(c.Type)
+	if s.Min == low {
+		s.Min = newLow
+	}
+	if s.Max == high {
+		s.Max = newHigh
+	}
+	s.Type = c.Type
+}
+
+// retypeIndexes makes the keys over the column follow its type.
+func (t *alteration) retypeIndexes(c *catalog.Column) {
+	for _, i := range t.r.Indexes {
+		for n := range i.Columns {
+			if key := &i.Columns[n]; key.Num == c.Num {
+				named := &ast.IndexElem{}
+				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) {
+					named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
+				}
+				key.Type, key.Typmod, key.Collation, key.OpClass = c.Type, c.Typmod, c.Collation, catalog.DefaultOpClass(i.Method, c.Type)
+				t.indexOpClass(i, key, named)
+				if i.Excludes != nil {
+					i.Excludes[n] = t.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
+				}
+			}
+		}
+	}
+}
+
+// checkTypeUsers refuses to change the type of a column that others use.
+func (t *alteration) checkTypeUsers(c *catalog.Column) {
+	for _, using := range t.triggersOf(t.r).Using(c.Num) {
+		t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
+			WithDetail("%s depends on column \"%s\"", t.describeTrigger(t.old, using), c.Name))
+	}
+	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
+		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
+			t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
+				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.Describe(view), c.Name))
+		}
+	}
+	if c.Generated != 0 {
+		return
+	}
+	for _, other := range t.r.Columns {
+		if other.Generated != 0 && t.textUses(other.Default, c.Num) {
+			t.Fail(-1, pgerr.New(pgerr.SyntaxError, "cannot alter type of a column used by a generated column").
+				WithDetail("Column \"%s\" is used by generated column \"%s\".", c.Name, other.Name))
+		}
+	}
+}
+
+// checkNoKey refuses new values for a column where SQLite would not check its foreign key.
+func (t *alteration) checkNoKey(c *catalog.Column) {
+	refuse := func(k *catalog.Constraint) {
+		t.Fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
+			WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
+	}
+	for _, ref := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
+		if (ref.Relation.OID != t.r.OID || t.r.Key != nil) && slices.Contains(ref.Constraint.RefColumns, c.Num) {
+			refuse(ref.Constraint)
+		}
+	}
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
+			refuse(k)
+		}
+	}
+}

@@ -1,0 +1,351 @@
+package ddl
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/exclusion"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/reloptions"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// addConstraint adds a constraint of CREATE TABLE; column is where it was
+// written, or "" for a table constraint.
+func (t *newTable) addConstraint(def *ast.Constraint, column string) {
+	switch def.Kind {
+	case ast.ConstraintCheck:
+		t.addCheck(t.r, def, column).Validated = true // NOT VALID is about rows that are there
+	case ast.ConstraintPrimary, ast.ConstraintUnique:
+		t.addKey(t.r, def, column)
+	case ast.ConstraintForeign:
+		t.addForeignKey(t.r, def, column).Validated = true
+	case ast.ConstraintExclusion:
+		t.addExclusion(t.r, def)
+	}
+}
+
+// explicitName checks the name that a constraint was given.
+func (d *definer) explicitName(r *catalog.Relation, name string) {
+	if name != "" && r.Constraint(name) != nil {
+		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", name, r.Name)
+	}
+}
+
+// addCheck adds a check constraint to the catalog.
+func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *catalog.Constraint {
+	x := d.CoerceBool(d.ExprIn(d.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
+	columns := define.UsedColumns(r, x)
+	name := def.Name
+	if name == "" {
+		name = d.CheckName(r, columns)
+	}
+	return d.family().DeclareCheck(r, &catalog.Constraint{
+		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.Deparse(x),
+		Validated: !def.NotValid, NoInherit: def.NoInherit,
+	})
+}
+
+// addKey adds a primary key or unique constraint, and its index, to the catalog.
+func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string) *catalog.Constraint {
+	primary := def.Kind == ast.ConstraintPrimary
+	word := "unique"
+	if primary {
+		word = "primary key"
+		if r.PrimaryKey() != nil {
+			d.Failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
+		}
+	}
+
+	d.checkTablespace(def.Tablespace)
+	if def.IndexName != "" {
+		return d.adoptIndex(r, def, primary)
+	}
+	names := def.Columns
+	if column != "" {
+		names = []string{column}
+	}
+	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: reloptions.Read(&d.Reporter, def.Options)}
+	columns := d.keyColumns(r, def, names, word)
+	for _, num := range columns {
+		c := r.ColumnByNum(num)
+		if primary {
+			c.NotNull = true
+		}
+		d.checkIndexable(c.Type, "btree")
+		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num})
+	}
+	index.Include = d.keyColumns(r, def, def.Including, word)
+	return d.addIndexed(r, def, index, append(slices.Clone(names), def.Including...))
+}
+
+// addExclusion adds an EXCLUDE constraint, and its index, to the catalog.
+func (d *Planner) addExclusion(r *catalog.Relation, def *ast.Constraint) *catalog.Constraint {
+	d.checkTablespace(def.Tablespace)
+	s := &ast.IndexStmt{AccessMethod: def.AccessMethod, Options: def.Options, Where: def.Where}
+	for _, x := range def.Exclusions {
+		s.Elems = append(s.Elems, x.Elem)
+	}
+	index := d.readIndex(r, s)
+	index.Include = d.keyColumns(r, def, def.Including, "exclusion")
+	exclusion.Constraint{Analyzer: d.Analyzer, Table: r, Index: index}.Declare(def.Exclusions)
+	return d.addIndexed(r, def, index, indexNames(index, r))
+}
+
+// addIndexed adds a constraint with its index, whose columns have some names.
+func (d *definer) addIndexed(r *catalog.Relation, def *ast.Constraint, index *catalog.Index, names []string) *catalog.Constraint {
+	index.Name = d.keyName(r, def, names)
+	k := d.constrain(r, def, index)
+	k.Index = d.Edit.NewIndex(r, index).OID
+	return k
+}
+
+// constrain adds the constraint of an index.
+func (d *definer) constrain(r *catalog.Relation, def *ast.Constraint, index *catalog.Index) *catalog.Constraint {
+	k := d.Edit.NewConstraint(r, &catalog.Constraint{
+		Name: index.Name, Kind: catalog.Exclusion, Index: index.OID, Validated: true,
+		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred,
+	})
+	if index.Primary {
+		k.Kind = catalog.PrimaryKey
+	} else if index.Unique {
+		k.Kind = catalog.Unique
+	}
+	for _, key := range index.Columns {
+		k.Columns = append(k.Columns, key.Num)
+	}
+	index.Constraint, index.Deferrable = k.OID, k.Deferrable
+	return k
+}
+
+func (d *definer) keyName(r *catalog.Relation, def *ast.Constraint, names []string) string {
+	if def.Name != "" {
+		d.explicitName(r, def.Name)
+		if d.Edit.NameTaken(r.Schema, def.Name) {
+			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", def.Name)
+		}
+		return def.Name
+	}
+	switch def.Kind {
+	case ast.ConstraintPrimary:
+		return d.RelationName(r.Schema, r.Name, "", "pkey")
+	case ast.ConstraintExclusion:
+		return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "excl")
+	}
+	return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "key")
+}
+
+func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []string, word string) []int16 {
+	var columns []int16
+	for _, name := range names {
+		c := r.Column(name)
+		if c == nil {
+			d.Failf(def.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in key does not exist", name)
+		}
+		if slices.Contains(columns, c.Num) {
+			d.Failf(def.Pos(), pgerr.DuplicateColumn, "column \"%s\" appears twice in %s constraint", name, word)
+		}
+		columns = append(columns, c.Num)
+	}
+	return columns
+}
+
+// adoptIndex makes an existing unique index the constraint's (USING INDEX).
+func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary bool) *catalog.Constraint {
+	var index *catalog.Index
+	for _, i := range r.Indexes {
+		if i.Name == def.IndexName {
+			index = i
+		}
+	}
+	switch {
+	case index == nil:
+		d.Failf(def.Pos(), pgerr.UndefinedObject, "index \"%s\" does not exist", def.IndexName)
+	case index.Constraint != 0:
+		d.Failf(def.Pos(), pgerr.ObjectNotInPrerequisiteState, "index \"%s\" is already associated with a constraint", def.IndexName)
+	case !index.Unique:
+		d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a unique index", def.IndexName).
+			WithDetail("Cannot create a primary key or unique constraint using such an index."))
+	case index.Where != "":
+		d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is a partial index", def.IndexName).
+			WithDetail("Cannot create a primary key or unique constraint using such an index."))
+	}
+
+	for _, key := range index.Columns {
+		if key.Num == 0 {
+			d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
+				WithDetail("Cannot create a primary key or unique constraint using such an index."))
+		}
+		if primary {
+			r.ColumnByNum(key.Num).NotNull = true
+		}
+	}
+	if index.Primary = primary; def.Name != "" && def.Name != index.Name {
+		d.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, def.Name)
+		index.Name = def.Name
+	}
+	return d.constrain(r, def, index)
+}
+
+// checkIndexable refuses types that the access method has no operator class for.
+func (d *definer) checkIndexable(oid types.OID, method string) {
+	if !d.Catalog.HasOpClass(catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))) {
+		d.Fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", d.TypeText(oid), method).
+			WithHint("You must specify an operator class for the index or define a default operator class for the data type."))
+	}
+}
+
+// addForeignKey adds a foreign key to the catalog.
+func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column string) *catalog.Constraint {
+	d.explicitName(r, def.Name)
+	names := def.Columns
+	if column != "" {
+		names = []string{column}
+	}
+	ref := d.referenced(r, def.RefTable)
+	d.checkReferencePersistence(r, ref)
+	k := &catalog.Constraint{
+		Kind: catalog.ForeignKey, Name: def.Name, RefRelation: ref.OID,
+		OnDelete: fkAction(def.OnDelete), OnUpdate: fkAction(def.OnUpdate), Match: 's',
+		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred, Validated: !def.NotValid,
+	}
+	k.Columns = d.foreignColumns(r, names)
+	d.referencedKey(ref, def, k)
+	if len(k.Columns) != len(k.RefColumns) {
+		d.Failf(-1, pgerr.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
+	}
+	if k.Name == "" {
+		k.Name = d.ConstraintName(r, define.KeyNames(names), "fkey")
+	}
+	d.checkForeignForm(r, ref, def, k)
+	return d.Edit.NewConstraint(r, k)
+}
+
+// referenced resolves the table that a foreign key points to; it may be the
+// one in the making.
+func (d *Planner) referenced(r *catalog.Relation, rv *ast.RangeVar) *catalog.Relation {
+	if rv.Name == r.Name && (rv.Schema == r.SchemaName || rv.Schema == "" && d.FindRelation(rv) == nil) {
+		return r
+	}
+	found := d.NamedRelation(rv)
+	if found.OID == r.OID {
+		return r
+	}
+	if found.Kind != catalog.KindTable {
+		d.Failf(-1, pgerr.WrongObjectType, "referenced relation \"%s\" is not a table", found.Name)
+	}
+	d.CheckChangeable(found)
+	return d.Edit.Peek(found.OID)
+}
+
+func (d *Planner) foreignColumns(r *catalog.Relation, names []string) []int16 {
+	var columns []int16
+	for _, name := range names {
+		c := r.Column(name)
+		if c == nil {
+			d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" referenced in foreign key constraint does not exist", name)
+		}
+		columns = append(columns, c.Num)
+	}
+	return columns
+}
+
+// referencedKey finds the key of ref that the foreign key points to.
+func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
+	if len(def.RefColumns) == 0 {
+		pk := ref.PrimaryKey()
+		if pk == nil || ref.IndexByOID(pk.Index).Invalid {
+			d.Failf(-1, pgerr.UndefinedObject, "there is no primary key for referenced table \"%s\"", ref.Name)
+		}
+		if pk.Deferrable {
+			d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable primary key for referenced table \"%s\"", ref.Name)
+		}
+		k.RefColumns, k.Index = slices.Clone(pk.Columns), pk.Index
+		return
+	}
+	k.RefColumns = d.foreignColumns(ref, def.RefColumns)
+	for _, i := range ref.Indexes {
+		if i.Immediate() && i.Where == "" && !i.Invalid && !i.NullsNotDistinct && sameColumns(i, k.RefColumns) {
+			k.Index = i.OID
+			return
+		}
+	}
+	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
+		d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
+	}
+	d.Failf(-1, pgerr.InvalidForeignKey, "there is no unique constraint matching given keys for referenced table \"%s\"", ref.Name)
+}
+
+// sameColumns tells whether the keys of i are the columns, in any order.
+func sameColumns(i *catalog.Index, columns []int16) bool {
+	if len(i.Columns) != len(columns) {
+		return false
+	}
+	for _, key := range i.Columns {
+		if key.Num == 0 || !slices.Contains(columns, key.Num) {
+			return false
+		}
+	}
+	return true
+}
+
+func fkAction(a ast.FKAction) byte {
+	switch a {
+	case ast.FKRestrict:
+		return 'r'
+	case ast.FKCascade:
+		return 'c'
+	case ast.FKSetNull:
+		return 'n'
+	case ast.FKSetDefault:
+		return 'd'
+	}
+	return 'a'
+}
+
+// checkForeignForm refuses what SQLite's foreign keys cannot do, and types that
+// do not compare.
+func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
+	switch def.Match {
+	case ast.MatchPartial:
+		d.Failf(-1, pgerr.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
+	case ast.MatchFull:
+		k.Match = 'f'
+	}
+	for n, num := range d.foreignColumns(r, def.OnDeleteColumns) {
+		if !slices.Contains(k.Columns, num) {
+			d.Failf(-1, pgerr.InvalidColumnReference, "column \"%s\" referenced in ON DELETE SET action must be part of foreign key", def.OnDeleteColumns[n])
+		}
+		if !slices.Contains(k.SetColumns, num) {
+			k.SetColumns = append(k.SetColumns, num)
+		}
+	}
+	for n, num := range k.Columns {
+		c, to := r.ColumnByNum(num), ref.ColumnByNum(k.RefColumns[n])
+		if c.Generated != 0 {
+			d.checkGeneratedAction("ON UPDATE", k.OnUpdate, "cnd")
+			d.checkGeneratedAction("ON DELETE", k.OnDelete, "nd")
+		}
+		if types.StrictDecl(c.Type) == types.StrictDecl(to.Type) && typeconv.Category(c.Type) == typeconv.Category(to.Type) &&
+			(c.Type == to.Type || !types.IsDeclared(c.Type)) {
+			continue
+		}
+		if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) || typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
+			d.Fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.TypeText(c.Type), d.TypeText(to.Type)))
+		}
+		d.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
+			WithDetail("Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s.", c.Name, to.Name, d.TypeText(c.Type), d.TypeText(to.Type)))
+	}
+}
+
+// checkGeneratedAction refuses an action that would write a generated column.
+func (d *Planner) checkGeneratedAction(event string, action byte, writing string) {
+	if strings.IndexByte(writing, action) >= 0 {
+		d.Failf(-1, pgerr.SyntaxError, "invalid %s action for foreign key constraint containing generated column", event)
+	}
+}

@@ -1,0 +1,239 @@
+package ddl
+
+import (
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/collate"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/reloptions"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// CreateIndex plans CREATE INDEX.
+func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
+	found := d.NamedRelation(s.Rel)
+	switch found.Kind {
+	case catalog.KindTable, catalog.KindMatview:
+	case catalog.KindView:
+		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name).
+			WithDetail("This operation is not supported for views."))
+	default:
+		d.Failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
+	}
+	d.CheckChangeable(found)
+	d.checkTablespace(s.Tablespace)
+	if s.Concurrently && found.Key != nil && !found.IsTemporary() {
+		d.Failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
+	}
+	if s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name) {
+		if s.IfNotExists {
+			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
+			return d.Nothing()
+		}
+		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
+	}
+	r := d.Edit.Relation(found.OID)
+	index := d.readIndex(r, s)
+	if index.Name == "" {
+		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
+	}
+	if d.Edit.NewIndex(r, index); index.Method != "btree" && index.Method != "hash" && !index.Inverted {
+		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
+	}
+	d.alter(r.OID).Build(index)
+	d.family().Indexed(r, index, s.Rel.Only)
+	return d.Finish()
+}
+
+// readIndex makes the index that the statement describes.
+func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Index {
+	index := &catalog.Index{
+		Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Method: s.AccessMethod,
+		Options: reloptions.Read(&d.Reporter, s.Options),
+	}
+	if index.Method == "" {
+		index.Method = "btree"
+	}
+	d.checkMethod(index, s)
+	for i := range s.Elems {
+		index.Columns = append(index.Columns, d.indexElem(r, index, &s.Elems[i]))
+	}
+	nameExpressions(index)
+	for i := range s.Including {
+		e := &s.Including[i]
+		if e.Expr != nil {
+			d.Failf(-1, pgerr.FeatureNotSupported, "expressions are not supported in included columns")
+		}
+		index.Include = append(index.Include, d.indexColumn(r, e.Name).Num)
+	}
+	if s.Where != nil {
+		x := d.CoerceBool(d.ExprIn(d.RelationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
+		d.CheckImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+		index.Where = d.Deparse(x)
+	}
+	return index
+}
+
+// keyBytesMax is what no key of PostgreSQL's B-trees can have: its limit is 2704 bytes, after
+// a compression that makes nothing 90 times smaller.
+const keyBytesMax = 256 << 10
+
+// checkKeySizes refuses an index of values that are too long, before it is built: a few rows
+// of some megabytes would hold up all writes.
+func (d *definer) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emit.Op {
+	if index.Method != "btree" {
+		return nil
+	}
+	var long []string
+	for _, key := range index.Columns {
+		if decl := types.StrictDecl(key.Type); !strings.HasPrefix(decl, "TEXT") && decl != "BLOB" {
+			continue
+		}
+		sql := ""
+		if key.Num != 0 {
+			sql = r.ColumnByNum(key.Num).Physical
+		} else {
+			sql = d.PhysicalExpr(r, key.Expr)
+		}
+		long = append(long, "octet_length("+sql+") > "+strconv.Itoa(keyBytesMax))
+	}
+	if len(long) == 0 {
+		return nil
+	}
+	query := "SELECT 1 FROM " + r.Physical + " WHERE (" + strings.Join(long, " OR ") + ")"
+	if index.Where != "" {
+		query += " AND " + d.PhysicalExpr(r, index.Where)
+	}
+	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
+	return []emit.Op{{SQL: define.RaiseIf(e, "", query)}}
+}
+
+// checkMethod refuses access methods that do not exist, or cannot do what is asked.
+func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
+	if catalog.AccessMethodOID(index.Method) == 0 || index.Method == "heap" {
+		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
+	}
+	switch index.Method {
+	case "btree":
+		return
+	case "hash":
+		if len(s.Elems) > 1 {
+			d.Failf(-1, pgerr.FeatureNotSupported, "access method \"hash\" does not support multicolumn indexes")
+		}
+
+	}
+	if index.Unique {
+		d.Failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)
+	}
+}
+
+func (d *Planner) indexColumn(r *catalog.Relation, name string) *catalog.Column {
+	c := r.Column(name)
+	if c == nil {
+		if analyze.IsSystemColumn(name) {
+			d.FailSystemIndex()
+		}
+		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
+	}
+	return c
+}
+
+// indexElem reads one key of CREATE INDEX.
+func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.IndexElem) catalog.IndexColumn {
+	key := catalog.IndexColumn{Typmod: -1, Desc: e.Dir == ast.SortDesc, Name: e.Name}
+	key.NullsFirst = e.Nulls == ast.NullsFirst || e.Nulls == ast.NullsDefault && key.Desc
+	if e.Expr == nil {
+		c := d.indexColumn(r, e.Name)
+		key.Num, key.Type, key.Typmod, key.Collation = c.Num, c.Type, c.Typmod, c.Collation
+	} else {
+		x := d.ResolveUnknown(d.ExprIn(d.RelationScope(r), e.Expr, analyze.InIndex))
+		explicit := uint32(0)
+		for c, ok := x.(*tree.Collate); ok; c, ok = x.(*tree.Collate) {
+			if explicit == 0 {
+				explicit = c.Collation
+			}
+			x = c.X
+		}
+		if v, ok := x.(*tree.Var); ok {
+			c := r.ColumnByNum(v.Entry.Columns[v.Col].Num)
+			key.Num, key.Type, key.Typmod, key.Collation, key.Name = c.Num, c.Type, c.Typmod, c.Collation, c.Name
+		} else {
+			d.CheckImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+			key.Expr, key.Type, key.Typmod = d.Deparse(x), x.Type(), x.Mod()
+			if f, ok := x.(*tree.Call); ok {
+				key.Name = f.Fn.Name
+			} else {
+				key.Name = ast.ColumnName(e.Expr)
+			}
+			if key.Name == "" || key.Name == "?column?" {
+				key.Name = "expr"
+			}
+		}
+		if explicit != 0 {
+			key.Collation = explicit
+		}
+	}
+	if len(e.Collation) > 0 {
+		if !collate.Collatable(key.Type) {
+			d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(key.Type))
+		}
+		if key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1]); key.Collation == 0 {
+			d.Failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", e.Collation[len(e.Collation)-1])
+		}
+	}
+	d.indexOpClass(index, &key, e)
+	return key
+}
+
+func (d *definer) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {
+	if len(e.OpClass) == 0 {
+		d.checkIndexable(key.Type, index.Method)
+		return
+	}
+	name := e.OpClass[len(e.OpClass)-1]
+	c := catalog.OpClassByName(index.Method, name)
+	if !d.Catalog.HasOpClass(c) {
+		d.Failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)
+	}
+	if len(e.OpClassOpts) > 0 {
+		d.Failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
+	}
+	if !typeconv.CanCoerce([]types.OID{key.Type}, []types.OID{c.Input}, typeconv.Implicit) {
+		d.Failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", name, d.TypeText(key.Type))
+	}
+	key.OpClass = c.OID
+}
+
+// nameExpressions makes the names of an index's columns differ, as
+// ChooseIndexColumnNames does.
+func nameExpressions(index *catalog.Index) {
+	taken := map[string]bool{}
+	for i := range index.Columns {
+		key := &index.Columns[i]
+		name := key.Name
+		for n := 1; taken[name]; n++ {
+			name = key.Name + strconv.Itoa(n)
+		}
+		key.Name = name
+		taken[name] = true
+	}
+}
+
+func indexNames(index *catalog.Index, r *catalog.Relation) []string {
+	var names []string
+	for _, key := range index.Columns {
+		names = append(names, key.Name)
+	}
+	for _, num := range index.Include {
+		names = append(names, r.ColumnByNum(num).Name)
+	}
+	return names
+}

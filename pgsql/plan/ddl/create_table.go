@@ -1,0 +1,444 @@
+package ddl
+
+import (
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/reloptions"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+const columnsMax = 1600 // MaxHeapAttributeNumber
+
+// CreateTable plans CREATE TABLE.
+func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
+	d.checkCreateForm(s)
+	schema := d.creationSchema(s.Rel)
+	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
+		if s.IfNotExists {
+			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
+			return d.Nothing()
+		}
+		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
+	}
+	t := d.newTable(schema, s.Rel.Name)
+	d.onCommitOf(s, t.r)
+	if s.Rel.Persistence == ast.Unlogged {
+		t.r.Persistence = 'u'
+	}
+	t.r.Options = reloptions.Read(&d.Reporter, s.Options)
+	d.family().Begin(t.r, s)
+	for _, elem := range s.Order {
+		switch elem := elem.(type) {
+		case *ast.ColumnDef:
+			t.addColumn(elem)
+		case *ast.TableLike:
+			t.like(elem)
+		case *ast.Constraint:
+			t.later = append(t.later, pending{elem, ""})
+		}
+		d.Common.Check()
+		if len(t.r.Columns) > columnsMax {
+			d.Failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
+		}
+	}
+	d.family().Complete(t.r, s)
+	t.addConstraints()
+	d.family().Created(t.r)
+	if d.materialized != nil {
+		d.Edit.Materialize(t.r, d.materialized)
+	}
+	t.create()
+	return d.Finish()
+}
+
+// checkCreateForm refuses the forms of CREATE TABLE that are not there.
+func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
+	switch {
+	case s.Server != "":
+		d.Fail(-1, pgerr.Unsupported("foreign tables are not supported"))
+	case s.OfType != nil:
+		d.Fail(-1, pgerr.Unsupported("typed tables are not supported"))
+	case s.PartitionBy != nil && s.AccessMethod != "":
+		d.Failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
+	case s.AccessMethod != "" && s.AccessMethod != "heap":
+		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
+	}
+	d.checkTablespace(s.Tablespace)
+}
+
+func (d *Planner) checkTablespace(name string) {
+	if name != "" && name != "pg_default" {
+		d.Failf(-1, pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
+	}
+}
+
+// newTable is a table in the making.
+type newTable struct {
+	*Planner
+	r      *catalog.Relation
+	schema *catalog.Schema
+	later  []pending // constraints, added when all columns are known
+}
+
+// pending is a constraint and the column that it was written at, or "".
+type pending struct {
+	def    *ast.Constraint
+	column string
+}
+
+func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
+	if d.Edit.TypeNameTaken(schema.OID, name) {
+		d.Fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
+			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type."))
+	}
+	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.Role().OID), schema: schema}
+}
+
+// serialType returns the integer type that a serial pseudo-type stands for.
+func serialType(t *ast.TypeName) types.OID {
+	if len(t.Names) != 1 || len(t.ArrayBounds) > 0 {
+		return 0
+	}
+	switch t.Names[0] {
+	case "smallserial", "serial2":
+		return types.Int2OID
+	case "serial", "serial4":
+		return types.Int4OID
+	case "bigserial", "serial8":
+		return types.Int8OID
+	}
+	return 0
+}
+
+// columnState is what has been said about a column.
+type columnState struct {
+	null, notNull, hasDefault, identity, generated bool
+}
+
+// addColumn adds a column; its table-like constraints wait.
+func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
+	var state columnState
+	c := t.typedColumn(def, &state)
+	for _, k := range def.Constraints {
+		t.columnConstraint(c, k, &state)
+	}
+	return c
+}
+
+// typedColumn returns the column of a definition, before its constraints.
+func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.Column {
+	if def.Type == nil {
+		return t.family().Option(t.r, def)
+	}
+	if analyze.IsSystemColumn(def.Name) {
+		t.Failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", def.Name)
+	}
+	typ, typmod, domain := types.OID(0), int32(-1), types.OID(0)
+	serial := serialType(def.Type)
+	if serial != 0 {
+		typ = serial
+	} else {
+		typ, typmod, domain = t.ValueType(def.Type)
+		t.checkStorable(def.Name, typ)
+	}
+	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
+	c.Domain = domain
+	t.setCollation(c, def.Collation)
+	t.checkCompression(c, def.Compression)
+	if c = t.family().Declared(t.r); serial != 0 {
+		t.addSerial(c)
+		state.hasDefault = true
+	}
+	return c
+}
+
+// checkCompression checks the COMPRESSION of a column, which has no effect here.
+func (d *Planner) checkCompression(c *catalog.Column, method string) {
+	if method == "" || method == "default" {
+		return
+	}
+	if t := types.ByOID(c.Type); t != nil && t.Storage == 'p' {
+		d.Failf(-1, pgerr.FeatureNotSupported, "column data type %s does not support compression", d.TypeText(c.Type))
+	}
+	if method != "pglz" && method != "lz4" {
+		d.Failf(-1, pgerr.InvalidParameterValue, "invalid compression method \"%s\"", method)
+	}
+}
+
+// checkStorable refuses types that no column may have.
+func (d *Planner) checkStorable(column string, oid types.OID) {
+	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' && !types.IsComposite(oid) {
+		d.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.TypeText(oid))
+	}
+}
+
+// setCollation sets an explicit COLLATE. All collations here order by bytes.
+func (d *Planner) setCollation(c *catalog.Column, names []string) {
+	if len(names) == 0 {
+		return
+	}
+	name := names[len(names)-1]
+	oid := catalog.CollationOID(name)
+	if oid == 0 {
+		d.Failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
+	}
+	if c.Collation == 0 {
+		d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(c.Type))
+	}
+	c.Collation = oid
+}
+
+// addSerial makes the sequence of a serial column.
+func (t *newTable) addSerial(c *catalog.Column) {
+	name := t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
+	sequence := t.newSequence(t.schema, name, c.Type, nil)
+	sequence.Persistence = t.r.Persistence
+	sequence.Sequence.OwnedBy, sequence.Sequence.OwnedColumn = t.r.OID, c.Num
+	c.OwnedSequence, c.NotNull = sequence.OID, true
+	t.Edit.SetDefault(c, catalog.NextvalDefault(sequence.OID))
+}
+
+// columnConstraint applies one constraint written at a column.
+func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state *columnState) {
+	switch k.Kind {
+	case ast.ConstraintNull:
+		if state.notNull || state.identity {
+			t.conflictingNull(c, k)
+		}
+		state.null = true
+	case ast.ConstraintNotNull:
+		if state.null {
+			t.conflictingNull(c, k)
+		}
+		state.notNull, c.NotNull = true, true
+	case ast.ConstraintDefault:
+		if state.hasDefault {
+			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple default values specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+		}
+		t.checkOnce(c, k, state)
+		state.hasDefault = true
+		t.Edit.SetDefault(c, t.defaultText(c, k.Expr))
+	case ast.ConstraintIdentity:
+		if state.identity {
+			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple identity specifications for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+		}
+		t.checkOnce(c, k, state)
+		if state.null {
+			t.conflictingNull(c, k)
+		}
+		state.identity = true
+		t.addIdentity(c, k)
+	case ast.ConstraintGenerated:
+		if state.generated {
+			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple generation clauses specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+		}
+		t.checkOnce(c, k, state)
+		state.generated = true
+		c.Generated = 's'
+		t.later = append(t.later, pending{k, c.Name})
+	default:
+		t.later = append(t.later, pending{k, c.Name})
+	}
+}
+
+func (t *newTable) conflictingNull(c *catalog.Column, k *ast.Constraint) {
+	t.Failf(k.Pos(), pgerr.SyntaxError, "conflicting NULL/NOT NULL declarations for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+}
+
+// checkOnce refuses two of default, identity and generation.
+func (t *newTable) checkOnce(c *catalog.Column, k *ast.Constraint, state *columnState) {
+	names := func(default_, identity, generated bool) (string, bool) {
+		switch {
+		case default_ && identity:
+			return "default and identity", true
+		case default_ && generated:
+			return "default and generation expression", true
+		case identity && generated:
+			return "identity and generation expression", true
+		}
+		return "", false
+	}
+	both, clash := names(state.hasDefault || k.Kind == ast.ConstraintDefault,
+		state.identity || k.Kind == ast.ConstraintIdentity, state.generated || k.Kind == ast.ConstraintGenerated)
+	if clash {
+		t.Failf(k.Pos(), pgerr.SyntaxError, "both %s specified for column \"%s\" of table \"%s\"", both, c.Name, t.r.Name)
+	}
+}
+
+// addIdentity makes the sequence of an identity column.
+func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
+	switch c.Type {
+	case types.Int2OID, types.Int4OID, types.Int8OID:
+	default:
+		t.Failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+	}
+	name := ""
+	for _, e := range k.Options {
+		if names, ok := e.Arg.(ast.DefNames); ok && e.Name == "sequence_name" {
+			name = names[len(names)-1]
+		}
+	}
+	if name == "" {
+		name = t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
+	}
+	sequence := t.newSequence(t.schema, name, c.Type, k.Options)
+	sequence.Persistence = t.r.Persistence
+	s := sequence.Sequence
+	s.OwnedBy, s.OwnedColumn, s.Identity = t.r.OID, c.Num, true
+	c.OwnedSequence, c.NotNull, c.Identity = sequence.OID, true, 'd'
+	if k.Always {
+		c.Identity = 'a'
+	}
+}
+
+// defaultText analyzes a DEFAULT and returns its canonical text.
+func (d *Planner) defaultText(c *catalog.Column, e ast.Expr) string {
+	return d.storedExpr(d.analyzeDefault(&analyze.Scope{}, c, e, analyze.InDefault), c, "default")
+}
+
+// analyzeDefault analyzes an expression that is assigned to the column.
+func (d *Planner) analyzeDefault(s *analyze.Scope, c *catalog.Column, e ast.Expr, in analyze.Clause) tree.Expr {
+	if ref := define.FindColumnRef(e); ref != nil && in == analyze.InDefault {
+		d.Failf(ref.Pos(), pgerr.FeatureNotSupported, "cannot use column reference in DEFAULT expression")
+	}
+	volatile, effects, kept := d.Volatile, d.Effects, d.KeptSequence
+	d.Stored = true
+	x := d.ExprIn(s, e, in)
+	d.Stored = false
+	d.Volatile, d.Effects, d.KeptSequence = volatile, effects, kept
+	return x
+}
+
+// storedExpr checks that x can be assigned to the column and returns the text
+// that the catalog keeps: of x itself where its type is known, so that the
+// assignment's own coercion is not written twice.
+func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string {
+	y, ok := d.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, x.Position())
+	if !ok {
+		kind := "default expression"
+		if what == "generated" {
+			kind = "generation expression"
+		}
+		d.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but %s is of type %s",
+			c.Name, d.TypeText(c.Type), kind, d.TypeText(x.Type())).
+			WithHint("You will need to rewrite or cast the expression."))
+	}
+	if x.Type() == types.UnknownOID {
+		x = y
+		if k, ok := y.(*tree.Cast); ok && k.Length {
+			x = k.X
+		}
+		if k, ok := x.(*tree.Const); ok {
+			x = &tree.Const{Base: tree.Typed(k.OID, -1, k.Pos), Val: k.Val}
+		}
+	}
+	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" {
+		return "" // the same as none
+	}
+	return d.Deparse(x)
+}
+
+// addConstraints adds the constraints that waited: keys first, so that the
+// others find them.
+func (t *newTable) addConstraints() {
+	for _, p := range t.later {
+		if p.def.Kind == ast.ConstraintGenerated {
+			t.generate(t.r.Column(p.column), p.def)
+		}
+	}
+	order := []ast.ConstraintKind{ast.ConstraintCheck, ast.ConstraintPrimary, ast.ConstraintUnique, ast.ConstraintExclusion, ast.ConstraintForeign}
+	for _, kind := range order {
+		for _, p := range t.later {
+			if p.def.Kind == kind {
+				t.addConstraint(p.def, p.column)
+			}
+		}
+	}
+	t.later = nil
+}
+
+// generate sets the expression of a generated column.
+func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Constraint) string {
+	x := d.analyzeDefault(d.RelationScope(r), c, k.Expr, analyze.InGenerated)
+	tree.Walk(x, func(x tree.Expr) bool {
+		switch x := x.(type) {
+		case *tree.Row:
+			if x.Whole {
+				d.Fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
+					WithDetail("This would cause the generated column to depend on its own value."))
+			}
+		case *tree.Var:
+			if used := r.ColumnByNum(x.Entry.Columns[x.Col].Num); x.Entry.Relation == r && used != nil && used.Generated != 0 {
+				d.Fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column \"%s\" in column generation expression", used.Name).
+					WithDetail("A generated column cannot reference another generated column."))
+			}
+		}
+		return true
+	})
+	d.CheckImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
+	return d.storedExpr(x, c, "generated")
+}
+
+func (t *newTable) generate(c *catalog.Column, k *ast.Constraint) {
+	t.Edit.SetDefault(c, t.generateText(t.r, c, k))
+}
+
+// like copies the columns of another table.
+func (t *newTable) like(l *ast.TableLike) {
+	from := t.NamedRelation(l.Rel)
+	switch from.Kind {
+	case catalog.KindTable, catalog.KindView, catalog.KindMatview:
+	default:
+		t.Failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
+	}
+	t.Require(acl.Select, catalog.PgClassOID, from.OID)
+	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
+	for _, c := range from.LiveColumns() {
+		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
+		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
+		n = t.family().Declared(t.r)
+		switch {
+		case c.Identity != 0:
+			if has(ast.LikeIdentity) {
+				t.addIdentity(n, &ast.Constraint{Always: c.Identity == 'a'})
+			}
+		case c.Generated != 0:
+			if has(ast.LikeGenerated) {
+				n.Generated = c.Generated
+				t.Edit.SetDefault(n, c.Default)
+			}
+		case c.Default != "" && has(ast.LikeDefaults):
+			t.Edit.SetDefault(n, c.Default)
+		}
+		if text := t.Catalog.Comment(catalog.PgClassOID, from.OID, int32(c.Num)); text != "" && has(ast.LikeComments) {
+			t.Edit.SetComment(catalog.PgClassOID, t.r.OID, int32(n.Num), text)
+		}
+	}
+	if has(ast.LikeConstraints) {
+		for _, k := range from.Constraints {
+			if k.Kind == catalog.Check {
+				t.Edit.NewConstraint(t.r, &catalog.Constraint{
+					Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit,
+				})
+			}
+		}
+	}
+	if has(ast.LikeIndexes) {
+		for _, i := range from.Indexes {
+			t.CopyIndex(t.r, from, i)
+		}
+	}
+}
+
+// create emits the physical table and its indexes.
+func (t *newTable) create() {
+	t.r.SettleRowID()
+	t.AddSQL(t.TableSQL(t.r, t.r.Physical))
+	t.CreateIndexes(t.r)
+}

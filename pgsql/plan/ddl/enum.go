@@ -1,0 +1,144 @@
+package ddl
+
+import (
+	"math"
+	"slices"
+	"strconv"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// CreateEnum plans CREATE TYPE … AS ENUM.
+func CreateEnum(d *Planner, s *ast.CreateEnumStmt) *define.Change {
+	return declaration{d}.createEnum(s)
+}
+
+// AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.
+func AlterEnum(d *Planner, s *ast.AlterEnumStmt) *define.Change { return declaration{d}.alterEnum(s) }
+
+func (d declaration) createEnum(s *ast.CreateEnumStmt) *define.Change {
+	schema, name := d.newTypeName(s.Name)
+	for i, label := range s.Labels {
+		d.checkLabel(label)
+		if slices.Contains(s.Labels[:i], label) {
+			d.Failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
+		}
+	}
+	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.Role().OID, s.Labels)
+	return d.Finish()
+}
+
+func (d declaration) checkLabel(label string) {
+	if len(label) > define.IdentifierMax {
+		d.Fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", define.IdentifierMax))
+	}
+}
+
+// newTypeName resolves the name of a new type, and checks that it is free.
+func (d declaration) newTypeName(names []string) (schema *catalog.Schema, name string) {
+	rv := RangeVarOf(names)
+	schema = d.schemaFor(rv.Schema, rv.Name, -1)
+	if lookup.IsTemporaryName(schema.Name) {
+		d.Fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
+	}
+	if d.Edit.TypeNameTaken(schema.OID, rv.Name) {
+		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
+	}
+	return schema, rv.Name
+}
+
+// arrayName chooses a name for the array over a type, as makeArrayTypeName does.
+func (d declaration) arrayName(schema uint32, name string) string {
+	for n := 0; ; n++ {
+		label := ""
+		if n > 0 {
+			label = strconv.Itoa(n)
+		}
+		if array := define.ObjectName("", name, label); array != name && !d.Edit.TypeNameTaken(schema, array) {
+			return array
+		}
+	}
+}
+
+func (d declaration) alterEnum(s *ast.AlterEnumStmt) *define.Change {
+	if oid := d.findType(s.Name); oid != 0 && d.Catalog.Enum(oid) == nil {
+		d.Failf(-1, pgerr.WrongObjectType, "%s is not an enum", d.typeText(oid))
+	}
+	t := d.declared(s.Name)
+	values := slices.Clone(t.Enum.Values)
+	if s.Rename {
+		at := d.enumValue(t, s.OldLabel)
+		d.checkLabel(s.NewLabel)
+		if _, taken := t.Enum.Orders[s.NewLabel]; taken {
+			d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
+		}
+		values[at].Label = s.NewLabel
+		d.Edit.Type(t.OID).Enum = types.NewEnum(values)
+		return d.Finish()
+	}
+	d.checkLabel(s.NewLabel)
+	if _, taken := t.Enum.Orders[s.NewLabel]; taken {
+		if s.IfNotExists {
+			d.Notice(pgerr.DuplicateObject, "enum label \"%s\" already exists, skipping", s.NewLabel)
+			return d.Nothing()
+		}
+		d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
+	}
+	values = append(values, types.EnumValue{OID: d.Edit.NewOID(), Order: d.newOrder(t, s), Label: s.NewLabel})
+	d.Edit.Type(t.OID).Enum = types.NewEnum(values)
+	return d.Finish()
+}
+
+// enumValue returns the place of a value, or raises 22023.
+func (d declaration) enumValue(t *catalog.Type, label string) int {
+	at := slices.IndexFunc(t.Enum.Values, func(v types.EnumValue) bool { return v.Label == label })
+	if at < 0 {
+		d.Failf(-1, pgerr.InvalidParameterValue, "\"%s\" is not an existing enum label", label)
+	}
+	return at
+}
+
+// newOrder chooses the number of a value that is added. No row of a table is written anew, so
+// that the numbers which are there stay.
+func (d declaration) newOrder(t *catalog.Type, s *ast.AlterEnumStmt) float64 {
+	values := t.Enum.Values
+	if len(values) == 0 {
+		return 1
+	}
+	neighbor, far := len(values)-1, len(values)
+	if s.HasNeighbor {
+		neighbor = d.enumValue(t, s.Neighbor)
+		if far = neighbor + 1; !s.After {
+			far = neighbor - 1
+		}
+	}
+	switch far {
+	case -1:
+		return values[0].Order - 1
+	case len(values):
+		return values[far-1].Order + 1
+	}
+	order := between(values[far].Order, values[neighbor].Order)
+	if order == values[far].Order || order == values[neighbor].Order {
+		d.Fail(-1, pgerr.New(pgerr.ProgramLimitExceeded, "enum %s has no room for a value between \"%s\" and \"%s\"",
+			d.TypeText(t.OID), values[min(far, neighbor)].Label, values[max(far, neighbor)].Label).
+			WithHint("Add it in another place, or make a new type and change the columns to it."))
+	}
+	return order
+}
+
+// between returns a number between two. It is the middle, as in PostgreSQL, while there is much
+// room. Then it is near to the first: the next value is likely to go between it and the second,
+// beside which this one was asked for. So there is room for more than 400 in one place.
+func between(far, neighbor float64) float64 {
+	part := 2.0
+	if math.Abs(neighbor-far) < 1.0/1024 {
+		part = 16
+	}
+	return far + (neighbor-far)/part
+}

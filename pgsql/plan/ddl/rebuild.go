@@ -1,0 +1,76 @@
+package ddl
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+)
+
+// finish emits what the actions noted.
+func (t *alteration) finish() {
+	for _, check := range t.checks {
+		t.AddSQL(check)
+	}
+	t.r.SettleRowID()
+	if t.again {
+		t.rebuild()
+		return
+	}
+	if len(t.update) > 0 {
+		t.Add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
+	}
+	for _, op := range t.native {
+		t.Add(op)
+	}
+}
+
+// rebuild makes the table anew from its definition: a new table, the rows, the
+// name, the indexes. Row ids stay, so that the order of rows does.
+func (t *alteration) rebuild() {
+	itself := slices.ContainsFunc(t.r.Constraints, func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.ForeignKey && k.RefRelation == t.r.OID
+	})
+	if itself { // it has no index on the key yet, without which SQLite refuses rows
+		t.Add(emit.Op{Step: emit.CheckNoKeys})
+	}
+	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
+	valid := *t.r // the rows may violate the others
+	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
+	t.AddSQL(t.TableSQL(&valid, name))
+	t.Add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
+	if itself {
+		t.Add(emit.Op{Step: emit.CheckKeys})
+	}
+	t.DropTables(t.old.StoredTables())
+	t.Add(t.DefineOp(t.r, name))
+	t.CreateIndexes(t.r)
+	for _, check := range t.later {
+		t.AddSQL(check)
+	}
+}
+
+// copySQL moves the rows into the new table.
+func (t *alteration) copySQL(name string) string {
+	var into, from []string
+	if t.r.RowID == catalog.RowIDColumn {
+		into, from = append(into, catalog.RowIDColumn), append(from, t.old.RowID)
+	}
+	for _, c := range t.r.Columns {
+		if c.Dropped {
+			continue
+		}
+		value, changed := t.source[c.Num]
+		if !changed {
+			value = c.Physical
+		}
+		if value == "NULL" && types.StrictDecl(c.Type) != "" && !c.NotNull {
+			continue
+		}
+		into, from = append(into, c.Physical), append(from, value)
+	}
+	return "INSERT INTO " + name + " (" + strings.Join(into, ", ") + ") SELECT " + strings.Join(from, ", ") +
+		" FROM " + t.old.Physical + " ORDER BY " + t.old.RowID
+}

@@ -1,0 +1,315 @@
+package ddl
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgwire/pgerr"
+)
+
+// Rename plans ALTER … RENAME. Only the catalog changes: physical names come
+// from OIDs.
+func (d *Planner) Rename(s *ast.RenameStmt) *define.Change {
+	switch s.Object {
+	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
+		return d.renameRelation(s)
+	case ast.ObjectColumn, ast.ObjectAttribute:
+		return d.renameColumn(s)
+	case ast.ObjectTableConstraint:
+		return d.renameConstraint(s)
+	case ast.ObjectTrigger:
+		d.triggersOf(d.NamedRelation(s.Rel)).Rename(s.Sub, s.NewName)
+		return d.Finish()
+	case ast.ObjectSchema:
+		return d.renameSchema(s)
+	case ast.ObjectType_, ast.ObjectDomain:
+		if rel := (declaration{d}).composite(s.Names); rel != nil {
+			return d.renameRelation(&ast.RenameStmt{Object: ast.ObjectType_, Rel: rel, NewName: s.NewName})
+		}
+		return declaration{d}.rename(s)
+	case ast.ObjectDomainConstraint:
+		return declaration{d}.renameDomainCheck(s)
+	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
+		return callable{d}.rename(s)
+	}
+	d.Fail(-1, pgerr.Unsupported("RENAME of this kind of object is not supported"))
+	return nil
+}
+
+// alterTarget resolves the relation of an ALTER; ALTER TABLE takes any kind.
+func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk bool) *catalog.Relation {
+	r := d.FindRelation(rv)
+	if r == nil && missingOk {
+		d.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
+		return nil
+	}
+	if r == nil {
+		r = d.NamedRelation(rv) // raises
+	}
+	if kind := objectKind(object); object != ast.ObjectTable && r.Kind != kind {
+		word := define.KindWord(kind)
+		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word)
+	}
+	d.CheckChangeable(r)
+	return r
+}
+
+func (d *Planner) renameRelation(s *ast.RenameStmt) *define.Change {
+	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
+	if r == nil {
+		return d.Nothing()
+	}
+	if d.Edit.NameTaken(r.Schema, s.NewName) {
+		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
+	}
+	if r.Index != nil {
+		table, index := d.Edit.Index(r.OID)
+		index.Name = s.NewName
+		if index.Constraint != 0 {
+			table.ConstraintByOID(index.Constraint).Name = s.NewName
+		}
+		return d.Finish()
+	}
+	d.retarget(r, r.SchemaName, s.NewName)
+	d.Edit.Relation(r.OID).Name = s.NewName
+	return d.Finish()
+}
+
+// SetSchema plans ALTER … SET SCHEMA.
+func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
+	switch s.Object {
+	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
+	case ast.ObjectType_, ast.ObjectDomain:
+		rel := declaration{d}.composite(s.Names)
+		if rel == nil {
+			return declaration{d}.setSchema(s)
+		}
+		s = &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Rel: rel, NewSchema: s.NewSchema}
+	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
+		return callable{d}.setSchema(s)
+	case ast.ObjectExtension:
+		if !d.extension().SetSchema(s) {
+			return d.Nothing()
+		}
+		return moveAll(d, d.Catalog.Extension(s.Names[0]).ViewsIn(d.Catalog), d.schemaFor(s.NewSchema, s.Names[0], -1))
+	default:
+		d.Fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
+	}
+	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
+	if r == nil {
+		return d.Nothing()
+	}
+	if d.IsOwnTemporary(s.NewSchema) || lookup.IsTemporaryName(s.NewSchema) || r.IsTemporary() {
+		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+	}
+	schema := d.schemaFor(s.NewSchema, r.Name, -1)
+	if r.Sequence != nil && r.Sequence.OwnedBy != 0 {
+		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot move an owned sequence into another schema").
+			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, d.Catalog.RelationByOID(r.Sequence.OwnedBy).Name))
+	}
+	return moveAll(d, append([]*catalog.Relation{r}, d.Catalog.OwnedSequences(r.OID)...), schema)
+}
+
+func moveAll(d *Planner, relations []*catalog.Relation, schema *catalog.Schema) *define.Change {
+	for _, m := range relations {
+		if schema.OID == m.Schema {
+			continue
+		}
+		if d.Edit.NameTaken(schema.OID, m.Name) {
+			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
+		}
+		d.retarget(m, schema.Name, m.Name)
+		moved := d.Edit.Relation(m.OID)
+		moved.Schema, moved.SchemaName = schema.OID, schema.Name
+	}
+	return d.Finish()
+}
+
+// retarget rewrites the text of the views over r for its new name.
+func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
+	for _, view := range d.Catalog.ViewsOver(r.OID) {
+		v := d.Edit.Relation(view.OID)
+		text := v.View.SQL
+		stmts, err := parse.Parse(text)
+		d.Check(-1, err)
+		var splices []deparse.Splice
+		for _, rv := range deparse.QueryRelations(stmts[0].Stmt) {
+			if rv.Schema != r.SchemaName || rv.Name != r.Name {
+				continue
+			}
+			replacement := catalog.QualifiedName(schema, name)
+			if rv.Alias == nil && name != r.Name {
+				replacement += " " + catalog.QuoteIdent(r.Name) // its columns are called by it
+			}
+			splices = append(splices, deparse.Splice{At: rv.Pos(), End: deparse.NameEnd(text, rv.Pos()), Text: replacement})
+		}
+		v.View.SQL = deparse.ApplySplices(text, 0, len(text), splices)
+	}
+}
+
+func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
+	object := s.Relation
+	r := d.alterTarget(s.Rel, object, s.MissingOk)
+	if r == nil {
+		return d.Nothing()
+	}
+	if r.Column(s.Sub) == nil {
+		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
+	}
+	tables := d.family().Renaming(r, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })
+	for _, table := range tables {
+		d.renameInTable(table, s)
+	}
+	d.renameInViews(tables, s.Sub, s.NewName)
+	return d.keepingViews(d.Finish())
+}
+
+// renameInTable has what a table declares use the new name of a column.
+func (d *definer) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
+	c := r.Column(s.Sub)
+	if r.Column(s.NewName) != nil {
+		d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
+	}
+	d.renameInTexts(r, c, s.NewName)
+	if len(r.Triggers) > 0 {
+		d.triggersOf(r).RenameColumn(c.Num, s.NewName)
+	}
+	for _, i := range r.Indexes {
+		for n := range i.Columns {
+			if key := &i.Columns[n]; key.Num == c.Num && key.Name == c.Name {
+				key.Name = s.NewName
+			}
+		}
+	}
+}
+
+// renameInTexts rewrites the expressions over r that use the column c.
+func (d *definer) renameInTexts(r *catalog.Relation, c *catalog.Column, name string) {
+	rewrite := func(text string) string {
+		if text == "" || !strings.Contains(text, c.Name) {
+			return text
+		}
+		s := d.RelationScope(r)
+		x := d.CatalogExpr(s, text)
+		for i := range s.Items[0].Entry.Columns {
+			if col := &s.Items[0].Entry.Columns[i]; col.Num == c.Num {
+				col.Name = name
+			}
+		}
+		d.Views++
+		defer func() { d.Views-- }()
+		return d.Deparse(x)
+	}
+	for _, k := range r.Constraints {
+		if k.Kind == catalog.Check {
+			k.Expr = rewrite(k.Expr)
+		}
+	}
+	for _, i := range r.Indexes {
+		i.Where = rewrite(i.Where)
+		for n := range i.Columns {
+			i.Columns[n].Expr = rewrite(i.Columns[n].Expr)
+		}
+	}
+	if r.Key != nil {
+		r.Key = &catalog.PartitionKey{Strategy: r.Key.Strategy, Columns: slices.Clone(r.Key.Columns), Default: r.Key.Default}
+		for n := range r.Key.Columns {
+			r.Key.Columns[n].Expr = rewrite(r.Key.Columns[n].Expr)
+		}
+	}
+	for _, other := range r.Columns {
+		if other.Generated != 0 {
+			other.Default = rewrite(other.Default)
+		}
+	}
+}
+
+func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
+	r := d.alterTarget(s.Rel, ast.ObjectTable, s.MissingOk)
+	if r == nil {
+		return d.Nothing()
+	}
+	changed := d.Edit.Relation(r.OID)
+	k := d.constraint(changed, s.Sub)
+	tables := []*catalog.Relation{changed}
+	if k.Kind == catalog.Check && !k.NoInherit {
+		tables = d.family().Renaming(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
+	}
+	for _, table := range tables {
+		d.explicitName(table, s.NewName)
+		table.Constraint(s.Sub).Name = s.NewName
+	}
+	if k.OwnsIndex() {
+		if d.Edit.NameTaken(r.Schema, s.NewName) {
+			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
+		}
+		changed.IndexByOID(k.Index).Name = s.NewName
+	}
+	return d.Finish()
+}
+
+// constraint returns the constraint of that name, or raises 42704.
+func (d *Planner) constraint(r *catalog.Relation, name string) *catalog.Constraint {
+	k := r.Constraint(name)
+	if k == nil {
+		d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", name, r.Name)
+	}
+	return k
+}
+
+func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
+	old := s.Names[len(s.Names)-1]
+	schema := d.Edit.Schema(old)
+	switch {
+	case schema == nil:
+		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", old)
+	case schema.System:
+		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", old)
+	case lookup.IsTemporaryName(old):
+		d.Fail(-1, pgerr.Unsupported("a schema of temporary relations cannot be renamed"))
+	case d.Edit.Schema(s.NewName) != nil:
+		d.Failf(-1, pgerr.DuplicateSchema, "schema \"%s\" already exists", s.NewName)
+	case strings.HasPrefix(s.NewName, "pg_"):
+		d.Fail(-1, pgerr.New(pgerr.ReservedName, "unacceptable schema name \"%s\"", s.NewName).
+			WithDetail("The prefix \"pg_\" is reserved for system schemas."))
+	}
+	for _, r := range d.Catalog.Relations() {
+		if r.Schema == schema.OID && r.Kind != catalog.KindIndex {
+			d.retarget(r, s.NewName, r.Name)
+		}
+	}
+	d.Edit.RenameSchema(schema.OID, s.NewName)
+	return d.Finish()
+}
+
+// AlterOwner plans ALTER … OWNER TO of schemas and types.
+func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
+	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
+		if rel := (declaration{d}).composite(s.Names); rel != nil {
+			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.RoleOf(s.NewOwner).OID
+		} else {
+			d.Edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.RoleOf(s.NewOwner).OID
+		}
+		return d.Finish()
+	}
+	if s.Function != nil && s.Object != ast.ObjectAggregate {
+		f := callable{d}.find(s.Object, s.Function, false)
+		d.Edit.Function(uint32(f.OID)).Owner = d.RoleOf(s.NewOwner).OID
+		return d.Finish()
+	}
+	if s.Object != ast.ObjectSchema {
+		d.Fail(-1, pgerr.Unsupported("OWNER TO of this kind of object is not supported"))
+	}
+	name := s.Names[len(s.Names)-1]
+	if d.Edit.Schema(name) == nil {
+		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
+	}
+	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.RoleOf(s.NewOwner).OID)
+	return d.Finish()
+}

@@ -1,0 +1,176 @@
+package ddl
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgwire/pgerr"
+)
+
+// ErrNeedsTemporary is the error of a statement that makes a temporary relation for
+// a session that has no schema for such yet: the session gets one and plans again.
+var ErrNeedsTemporary = pgerr.New(pgerr.InternalError, "the session has no schema of temporary relations")
+
+// temporarySchema returns the schema in which temporary relations go. It is made
+// with the first of them, and stays.
+func (d *Planner) temporarySchema() *catalog.Schema {
+	own := d.Temporary
+	if own == "" {
+		panic(ErrNeedsTemporary)
+	}
+	if s := d.Edit.Schema(own); s != nil {
+		return s
+	}
+	return d.Edit.NewSchema(own, catalog.BootstrapUserOID)
+}
+
+// checkPersistence refuses a relation that the schema, which the statement names,
+// is not for (RangeVarAdjustRelationPersistence).
+func (d *Planner) checkPersistence(rv *ast.RangeVar, s *catalog.Schema) {
+	temporary, own := lookup.IsTemporaryName(s.Name), s.Name == d.Temporary
+	switch {
+	case temporary && rv.Persistence == ast.Unlogged:
+		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "only temporary relations may be created in temporary schemas")
+	case temporary && !own:
+		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create relations in temporary schemas of other sessions")
+	case !temporary && rv.Persistence == ast.Temporary:
+		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema")
+	}
+}
+
+// checkReferencePersistence refuses foreign keys from relations to such that may go
+// before them.
+func (d *Planner) checkReferencePersistence(r, ref *catalog.Relation) {
+	switch {
+	case r.Persistence == 'p' && ref.Persistence != 'p':
+		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on permanent tables may reference only permanent tables")
+	case r.Persistence == 'u' && ref.IsTemporary():
+		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on unlogged tables may reference only permanent or unlogged tables")
+	case r.IsTemporary() && !ref.IsTemporary():
+		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables may reference only temporary tables")
+	case d.IsOthers(ref):
+		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables must involve temporary tables of this session")
+	}
+}
+
+// onCommitOf notes the ON COMMIT of a table that is created.
+func (d *Planner) onCommitOf(s *ast.CreateStmt, r *catalog.Relation) {
+	if s.OnCommit == ast.OnCommitNone {
+		return
+	}
+	if !r.IsTemporary() {
+		d.Fail(-1, errOnCommit())
+	}
+	switch s.OnCommit {
+	case ast.OnCommitDrop:
+		d.OnCommit = &define.OnCommit{Relation: r.OID, Drop: true}
+	case ast.OnCommitDeleteRows:
+		d.OnCommit = &define.OnCommit{Relation: r.OID}
+	}
+}
+
+func errOnCommit() *pgerr.Error {
+	return pgerr.New(pgerr.InvalidTableDefinition, "ON COMMIT can only be used on temporary tables")
+}
+
+// viewName is the name of a new view: one that reads temporary relations is
+// temporary itself.
+func (d *Planner) viewName(s *ast.ViewStmt) *ast.RangeVar {
+	rv := *s.Rel
+	if rv.Persistence == ast.Permanent && slices.ContainsFunc(d.Relations, (*catalog.Relation).IsTemporary) {
+		rv.Persistence = ast.Temporary
+		d.Notice(pgerr.SuccessfulCompletion, "view \"%s\" will be a temporary view", rv.Name)
+	}
+	return lookup.WithoutPlace(&rv)
+}
+
+// DropTemporary plans the drop of the session's own temporary relations; nil where
+// there are none.
+func (d *Planner) DropTemporary() *define.Change {
+	own := d.Catalog.Schema(d.Temporary)
+	if own == nil {
+		return nil
+	}
+	var all []*catalog.Relation
+	for _, r := range d.Catalog.Relations() {
+		if r.Schema == own.OID && r.Kind != catalog.KindIndex {
+			all = append(all, r)
+		}
+	}
+	functions := slices.DeleteFunc(d.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
+	if len(all)+len(functions) == 0 {
+		return nil
+	}
+	d.dropAll(all, functions...)
+	return d.Finish()
+}
+
+// dropAll drops relations with everything that depends on them, and says nothing.
+func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.Function) {
+	drop := newDropper(d, ast.Cascade)
+	drop.quiet = true
+	for _, f := range functions {
+		drop.roots = append(drop.roots, root{function: f})
+	}
+	for _, r := range relations {
+		if s := r.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
+			drop.roots = append(drop.roots, root{name: d.Describe(r), relation: r})
+		}
+	}
+	drop.run()
+}
+
+// DiscardTemporary plans DISCARD TEMP.
+func (d *Planner) DiscardTemporary() *define.Change {
+	c := d.DropTemporary()
+	if c == nil {
+		c = d.Nothing()
+	}
+	c.Temporary = true
+	return c
+}
+
+// EndTransaction plans what ON COMMIT asks for: the tables to drop, and all that are to be
+// empty; of those, dirty tells which may have rows.
+func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *define.Change {
+	rels := d.temporaryTables(empty)
+	for _, r := range rels {
+		for _, ref := range d.Catalog.ReferringTo(r) {
+			if !containsRelation(rels, ref.Relation) {
+				d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
+					WithDetail("Table \"%s\" references \"%s\", but they do not have the same ON COMMIT setting.", ref.Relation.Name, r.Name))
+			}
+		}
+	}
+	c := &define.Change{}
+	for _, r := range d.childrenFirst(rels) {
+		if dirty(r.OID) {
+			d.Use(r)
+			d.Effects |= effect.Deletes
+			c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
+		}
+	}
+	if gone := d.temporaryTables(drop); len(gone) > 0 {
+		d.dropAll(gone)
+		dropped := d.Finish()
+		dropped.Ops = append(c.Ops, dropped.Ops...)
+		return dropped
+	}
+	return c
+}
+
+// temporaryTables returns those of the tables that are still there.
+func (d *Planner) temporaryTables(oids []uint32) []*catalog.Relation {
+	var tables []*catalog.Relation
+	for _, oid := range oids {
+		if r := d.Catalog.RelationByOID(oid); r != nil && r.IsTemporary() {
+			tables = append(tables, r)
+		}
+	}
+	return tables
+}

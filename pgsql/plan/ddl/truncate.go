@@ -1,0 +1,114 @@
+package ddl
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/define"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Truncate plans TRUNCATE: a DELETE of all rows of each table, referencing
+// tables first. It returns the tables, too.
+func (d *Planner) Truncate(s *ast.TruncateStmt) (*define.Change, []*catalog.Relation) {
+	c := &define.Change{}
+	d.Effects |= effect.Deletes
+	var rels []*catalog.Relation
+	for _, rv := range s.Rels {
+		name := *rv
+		name.At = ast.NoPos // PostgreSQL shows no place
+		rel := d.Relation(&name)
+		if rel.Kind != catalog.KindTable {
+			d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", rel.Name)
+		}
+		if rel.System {
+			d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", rel.Name)
+		}
+		if rv.Only && rel.Key != nil {
+			d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot truncate only a partitioned table").
+				WithHint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly."))
+		}
+		all := tree.Entry{Relation: rel}
+		d.Descend(&all, rv.Only)
+		for _, table := range append([]*catalog.Relation{rel}, all.Family...) {
+			rels = addRelation(rels, table)
+		}
+	}
+	for i := 0; i < len(rels); i++ {
+		for _, ref := range d.Catalog.ReferringTo(rels[i]) {
+			if containsRelation(rels, ref.Relation) {
+				continue
+			}
+			if s.Behavior != ast.Cascade {
+				d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot truncate a table referenced in a foreign key constraint").
+					WithDetail("Table \"%s\" references \"%s\".", ref.Relation.Name, rels[i].Name).
+					WithHint("Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE.", ref.Relation.Name))
+			}
+			d.Notice(pgerr.SuccessfulCompletion, "truncate cascades to table \"%s\"", ref.Relation.Name)
+			rels = addRelation(rels, ref.Relation)
+		}
+	}
+	for _, rel := range d.childrenFirst(rels) {
+		d.Use(rel)
+		c.Ops = append(c.Ops, d.ClearOps(rel)...)
+		if s.RestartIdentity {
+			for _, seq := range d.Catalog.OwnedSequences(rel.OID) {
+				c.Ops = append(c.Ops, restartSequence(seq))
+				c.Restarts = append(c.Restarts, seq.OID)
+				d.Effects |= effect.SequenceRows
+			}
+		}
+	}
+	return c, rels
+}
+
+// restartSequence sets a sequence back to its start.
+func restartSequence(seq *catalog.Relation) emit.Op {
+	return emit.Op{
+		SQL:    "UPDATE polyreme_sequence SET last_value = ?2, is_called = 0 WHERE oid = ?1",
+		Params: []types.Value{types.IntValue(int64(seq.OID)), types.IntValue(seq.Sequence.Start)},
+	}
+}
+
+func addRelation(rels []*catalog.Relation, rel *catalog.Relation) []*catalog.Relation {
+	if containsRelation(rels, rel) {
+		return rels
+	}
+	return append(rels, rel)
+}
+
+func containsRelation(rels []*catalog.Relation, rel *catalog.Relation) bool {
+	for _, r := range rels {
+		if r == rel {
+			return true
+		}
+	}
+	return false
+}
+
+// childrenFirst orders tables so that each comes before those that it
+// references, as far as there are no cycles.
+func (d *Planner) childrenFirst(rels []*catalog.Relation) []*catalog.Relation {
+	var out []*catalog.Relation
+	seen := map[*catalog.Relation]bool{}
+	var visit func(*catalog.Relation)
+	visit = func(rel *catalog.Relation) {
+		if seen[rel] {
+			return
+		}
+		seen[rel] = true
+		for _, ref := range d.Catalog.ReferencingForeignKeys(rel.OID) {
+			if containsRelation(rels, ref.Relation) {
+				visit(ref.Relation)
+			}
+		}
+		out = append(out, rel)
+	}
+	for _, rel := range rels {
+		visit(rel)
+	}
+	return out
+}

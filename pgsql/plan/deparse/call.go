@@ -1,0 +1,245 @@
+package deparse
+
+import (
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+)
+
+// variable writes a column: within a query under the name of its table.
+func (p *deparser) variable(x *tree.Var) {
+	if p.query == nil {
+		if x.Entry.Relation.IsValue() {
+			p.s("VALUE")
+			return
+		}
+		if x.Entry.Kind == tree.TriggerEntry {
+			p.s(x.Entry.Alias, ".")
+		}
+		p.s(catalog.QuoteIdent(x.Entry.Columns[x.Col].Name))
+		return
+	}
+	if q := p.query.calls[x.Entry]; q != nil {
+		p.setCall(q, x)
+		return
+	}
+	table, ok := p.query.names[x.Entry]
+	if !ok || x.Entry.Columns[x.Col].Hidden {
+		p.unknown()
+	}
+	p.s(catalog.QuoteIdent(table), ".", catalog.QuoteIdent(p.columnName(x.Entry, x.Col)))
+}
+
+// columnName is the name of a table's column in the text being written.
+func (p *deparser) columnName(r *tree.Entry, col int) string {
+	c := &r.Columns[col]
+	if n := p.query.Renamed; n.in(r) && c.Num == n.Num && c.Name == n.From {
+		return n.To
+	}
+	return c.Name
+}
+
+// setCall writes the set-returning function that x stands for.
+func (p *deparser) setCall(q *tree.Query, x *tree.Var) {
+	for i, first := range q.SetStart {
+		last := i+1 == len(q.SetStart) && first+1 == len(q.Sets.Columns) || i+1 < len(q.SetStart) && q.SetStart[i+1] == first+1
+		if first == x.Col && last {
+			p.expr(q.Sets.Function.Calls[i], true)
+			return
+		}
+	}
+	p.unknown()
+}
+
+// inQuery writes what only queries have.
+func (p *deparser) inQuery(x tree.Expr) {
+	if p.query == nil {
+		p.unknown()
+	}
+	switch x := x.(type) {
+	case *tree.Aggregate:
+		p.aggregate(x)
+	case *tree.WindowCall:
+		p.functionName(x.Fn)
+		p.arguments(x.Args, x.Star)
+		p.s(")")
+		p.filter(x.Filter)
+		p.s(" OVER ")
+		if x.Win.Name != "" {
+			p.s(catalog.QuoteIdent(x.Win.Name))
+		} else {
+			p.window(x.Win)
+		}
+	case *tree.SubLink:
+		p.subLink(x)
+	}
+}
+
+// functionName begins a call. The catalog keeps declared functions by their OIDs.
+func (p *deparser) functionName(f *builtin.Function) {
+	switch {
+	case f.Declared() && p.shows():
+		show := catalog.Printer{Catalog: p.query.Cat, Path: p.query.Path}
+		p.s(show.FunctionName(p.query.Cat.Function(uint32(f.OID))), "(")
+		return
+	case f.Declared():
+		p.s(catalog.FunctionMark(f), "(")
+		return
+	case f.Schema != "" && f.Schema != "pg_catalog":
+		p.s(catalog.QuoteIdent(f.Schema), ".")
+	}
+	p.s(catalog.QuoteIdent(f.Name), "(")
+}
+
+func (p *deparser) arguments(args []tree.Expr, star bool) {
+	if star {
+		p.s("*")
+	}
+	p.list(args, true)
+}
+
+func (p *deparser) filter(x tree.Expr) {
+	if x != nil {
+		p.s(" FILTER (WHERE ")
+		p.expr(x, false)
+		p.s(")")
+	}
+}
+
+func (p *deparser) aggregate(x *tree.Aggregate) {
+	p.functionName(x.Fn)
+	if x.Distinct {
+		p.s("DISTINCT ")
+	}
+	if x.Direct != nil {
+		p.list(x.Direct, true)
+		p.s(") WITHIN GROUP (ORDER BY ")
+		p.orderKeys(x.Order, false)
+	} else {
+		p.arguments(x.Args, x.Star)
+		if keys := aggregateKeys(x); len(keys) > 0 {
+			p.s(" ORDER BY ")
+			p.orderKeys(keys, false)
+		}
+	}
+	p.s(")")
+	p.filter(x.Filter)
+}
+
+// aggregateKeys are the keys of ORDER BY as they were written, arguments as they
+// are passed.
+func aggregateKeys(x *tree.Aggregate) []tree.SortKey {
+	if !x.Distinct {
+		return x.Order
+	}
+	var keys []tree.SortKey
+	for _, k := range x.Order {
+		if k.X == x.Args[0] {
+			continue // that of DISTINCT itself
+		}
+		for _, arg := range x.Args {
+			if tree.Equal(tree.WithoutRelabel(arg), k.X) {
+				k.X = arg
+			}
+		}
+		keys = append(keys, k)
+	}
+	return keys
+}
+
+// window is get_rule_windowspec.
+func (p *deparser) window(w *tree.Window) {
+	p.s("(")
+	space := ""
+	if len(w.Partition) > 0 {
+		p.s("PARTITION BY ")
+		p.sortExprs(w.Partition)
+		space = " "
+	}
+	if len(w.Order) > 0 {
+		p.s(space, "ORDER BY ")
+		p.orderKeys(w.Order, false)
+		space = " "
+	}
+	if f := w.Frame; f != nil {
+		p.s(space, map[ast.FrameMode]string{ast.FrameRange: "RANGE ", ast.FrameRows: "ROWS ", ast.FrameGroups: "GROUPS "}[f.Mode])
+		if f.Between {
+			p.s("BETWEEN ")
+		}
+		p.bound(f.Start.Kind, w.Start)
+		if f.Between {
+			p.s(" AND ")
+			p.bound(f.End.Kind, w.End)
+		}
+		p.s([...]string{"", " EXCLUDE CURRENT ROW", " EXCLUDE GROUP", " EXCLUDE TIES"}[f.Exclude])
+	}
+	p.s(")")
+}
+
+func (p *deparser) bound(kind ast.BoundKind, offset tree.Expr) {
+	if offset != nil {
+		p.count(offset)
+		p.s(" ")
+	}
+	switch kind {
+	case ast.UnboundedPreceding:
+		p.s("UNBOUNDED PRECEDING")
+	case ast.UnboundedFollowing:
+		p.s("UNBOUNDED FOLLOWING")
+	case ast.CurrentRow:
+		p.s("CURRENT ROW")
+	case ast.OffsetPreceding:
+		p.s("PRECEDING")
+	case ast.OffsetFollowing:
+		p.s("FOLLOWING")
+	}
+}
+
+// subLink is get_sublink_expr.
+func (p *deparser) subLink(x *tree.SubLink) {
+	if x.Not {
+		p.open()
+		p.s("NOT ")
+	}
+	if x.Kind == ast.ArraySubLink {
+		p.s("ARRAY(")
+	} else {
+		p.s("(")
+	}
+	switch len(x.Tests) {
+	case 0:
+	case 1:
+		p.expr(x.Tests[0], true)
+	default:
+		p.s("(")
+		p.list(x.Tests, true)
+		p.s(")")
+	}
+	inner := true
+	switch x.Kind {
+	case ast.ExistsSubLink:
+		p.s("EXISTS ")
+	case ast.AnySubLink:
+		if x.OpName == "=" {
+			p.s(" IN ")
+		} else {
+			p.s(" ", x.OpName, " ANY ")
+		}
+	case ast.AllSubLink:
+		p.s(" ", x.OpName, " ALL ")
+	default:
+		inner = false
+	}
+	if inner {
+		p.s("(")
+	}
+	p.nested(x.Query, false)
+	if inner {
+		p.s(")")
+	}
+	p.s(")")
+	if x.Not {
+		p.close()
+	}
+}

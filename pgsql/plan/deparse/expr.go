@@ -1,0 +1,658 @@
+package deparse
+
+import (
+	"bytes"
+	"cmp"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// Expr returns the text that the catalog keeps of a typed expression over
+// one relation, in the form that PostgreSQL's pg_get_expr shows (ruleutils.c):
+// every operator in parentheses, every constant with its type, implicit casts
+// written out within operators and calls but not at the top.
+//
+// source is the text that x was analyzed from, "" where its positions are of another. bad is
+// the expression that cannot be written, if there is one.
+func Expr(x tree.Expr, source string) (text string, bad tree.Expr) {
+	return (&deparser{source: source}).whole(x)
+}
+
+// InPlan prints an expression for EXPLAIN.
+func InPlan(x tree.Expr, source string, qualifies func(*tree.Entry) bool) string {
+	text, _ := (&deparser{source: source, qualifies: qualifies}).whole(x)
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	for i := range lines {
+		lines[i] = strings.TrimSpace(lines[i])
+	}
+	return cmp.Or(strings.Join(lines, " "), "(…)")
+}
+
+// planned prints what is otherwise in a plan.
+func planned(p *deparser, x tree.Expr) bool {
+	switch x := x.(type) {
+	case *tree.Param:
+		p.s("$", strconv.Itoa(x.Num))
+	case *tree.SubLink:
+		p.s("(SubPlan)")
+	case *tree.Aggregate:
+		if p.s(x.Fn.Name, "("); x.Star {
+			p.s("*")
+		}
+		p.list(x.Args, true)
+		p.s(")")
+	case *tree.Var:
+		if x.Entry.Alias != "" && p.qualifies(x.Entry) {
+			p.s(catalog.QuoteIdent(x.Entry.Alias), ".")
+		}
+		p.s(catalog.QuoteIdent(cmp.Or(x.Entry.Columns[x.Col].Name, "?column?")))
+	default:
+		return false
+	}
+	return true
+}
+
+func (p *deparser) whole(x tree.Expr) (text string, bad tree.Expr) {
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case unprintable:
+			bad = r.x
+		default:
+			panic(r)
+		}
+	}()
+	p.expr(x, false)
+	return string(p.buf), nil
+}
+
+// unprintable is the panic of a deparser that does not know x; x is nil for a query.
+type unprintable struct{ x tree.Expr }
+
+type deparser struct {
+	source string
+	buf    []byte
+	indent int
+	pretty bool     // only the parentheses that pg_get_expr(…, true) keeps
+	query  *Printer // nil within the definition of a table
+	// qualifies is set within a plan, and tells whose columns are written with their table's name.
+	qualifies func(*tree.Entry) bool
+}
+
+// open and close write the parentheses that pretty leaves out.
+func (p *deparser) open() {
+	if !p.pretty {
+		p.s("(")
+	}
+}
+
+func (p *deparser) close() {
+	if !p.pretty {
+		p.s(")")
+	}
+}
+
+// operand writes x below parent: get_rule_expr_paren.
+func (p *deparser) operand(x, parent tree.Expr, show bool) {
+	if !p.pretty || p.simple(x, parent, show) {
+		p.expr(x, show)
+		return
+	}
+	p.s("(")
+	p.expr(x, show)
+	p.s(")")
+}
+
+// keyword starts a line with a word, as appendContextKeyword does.
+func (p *deparser) keyword(word string) {
+	for len(p.buf) > 0 && p.buf[len(p.buf)-1] == ' ' {
+		p.buf = p.buf[:len(p.buf)-1]
+	}
+	p.s("\n", strings.Repeat(" ", p.indent), word)
+}
+
+func (p *deparser) s(parts ...string) {
+	for _, part := range parts {
+		p.buf = append(p.buf, part...)
+	}
+}
+
+// expr writes x. Implicit casts are shown where show is set.
+func (p *deparser) expr(x tree.Expr, show bool) {
+	if p.qualifies != nil && planned(p, x) {
+		return
+	}
+	if table, column := p.joinColumn(x); column != "" {
+		p.s(table, catalog.QuoteIdent(column))
+		return
+	}
+	switch x := x.(type) {
+	case *tree.Var:
+		p.variable(x)
+	case *tree.Const:
+		p.constant(x)
+	case *tree.Cast:
+		p.cast(x, show)
+	case *tree.Op:
+		p.operator(x)
+	case *tree.Call:
+		p.function(x)
+	case *tree.Bool:
+		p.boolean(x)
+	case *tree.NullTest:
+		p.open()
+		p.operand(x.X, x, true)
+		p.s(" IS ", notWord(x.Not), "NULL")
+		p.close()
+	case *tree.BoolTest:
+		p.open()
+		p.operand(x.X, x, false)
+		p.s(" IS ", notWord(x.Not), boolTestWord(x.Kind))
+		p.close()
+	case *tree.Distinct:
+		p.distinct(x)
+	case *tree.NullIf:
+		p.s("NULLIF(")
+		p.expr(x.Left, true)
+		p.s(", ")
+		p.expr(x.Right, true)
+		p.s(")")
+	case *tree.ArrayOp:
+		p.arrayOp(x)
+	case *tree.Case:
+		p.caseExpr(x)
+	case *tree.Choice:
+		p.s(listWord(x.Kind), "(")
+		p.list(x.Args, true)
+		p.s(")")
+	default:
+		p.rare(x)
+	}
+}
+
+func (p *deparser) rare(x tree.Expr) {
+	switch x := x.(type) {
+	case *tree.GroupingCall:
+		p.s("GROUPING(")
+		p.list(x.Args, true)
+		p.s(")")
+	case *tree.Array:
+		p.s("ARRAY[")
+		p.list(x.Elems, true)
+		p.s("]")
+		if len(x.Elems) == 0 {
+			p.s("::", p.typeText(x.OID, -1))
+		}
+	case *tree.Row:
+		p.row(x)
+	case *tree.FieldSelect:
+		if v, ok := x.X.(*tree.Var); ok && v.Entry.Columns[v.Col].Spread {
+			p.unknown()
+		}
+		p.s("(")
+		p.expr(x.X, true)
+		p.s(").", catalog.QuoteIdent(x.Name))
+	case *tree.Subscript:
+		p.subscript(x)
+	case *tree.Checked:
+		p.open()
+		p.operand(x.X, x, false)
+		p.close()
+		p.s("::", p.typeText(x.Domain, -1))
+	case *tree.Template:
+		if !x.Checks {
+			panic(unprintable{x})
+		}
+		p.expr(x.Args[0], true)
+	case *tree.Collate:
+		p.open()
+		p.operand(x.X, x, true)
+		p.s(" COLLATE ", catalog.QuoteIdent(catalog.CollationName(x.Collation)))
+		p.close()
+	case *tree.Aggregate, *tree.WindowCall, *tree.SubLink:
+		p.inQuery(x)
+	default:
+		panic(unprintable{x})
+	}
+}
+
+// element writes x where t.* would stand for the columns of t: get_rule_expr_toplevel.
+func (p *deparser) element(x tree.Expr, show bool) {
+	if p.expr(x, show); bytes.HasSuffix(p.buf, []byte(".*")) {
+		if row, ok := x.(*tree.Row); ok {
+			p.s("::", p.typeText(row.OID, -1))
+		}
+	}
+}
+
+func notWord(not bool) string {
+	if not {
+		return "NOT "
+	}
+	return ""
+}
+
+func boolTestWord(kind ast.BoolTestKind) string {
+	switch kind {
+	case ast.TestTrue:
+		return "TRUE"
+	case ast.TestFalse:
+		return "FALSE"
+	}
+	return "UNKNOWN"
+}
+
+func listWord(kind tree.ChoiceKind) string {
+	switch kind {
+	case tree.Greatest:
+		return "GREATEST"
+	case tree.Least:
+		return "LEAST"
+	}
+	return "COALESCE"
+}
+
+func (p *deparser) list(xs []tree.Expr, show bool) {
+	for i, x := range xs {
+		if i > 0 {
+			p.s(", ")
+		}
+		p.expr(x, show)
+	}
+}
+
+// constant is get_const_expr.
+func (p *deparser) constant(x *tree.Const) {
+	if x.Val.IsNull() {
+		p.s("NULL")
+		if x.OID != types.UnknownOID {
+			p.s("::", p.typeText(x.OID, x.Typmod))
+		}
+		return
+	}
+	text := p.valueText(x)
+	label := true
+	switch x.OID {
+	case types.BoolOID:
+		p.s(map[bool]string{true: "true", false: "false"}[x.Val.Bool()])
+		return
+	case types.Int4OID:
+		label = text[0] == '-'
+		if !label {
+			p.s(text)
+			return
+		}
+	case types.NumericOID:
+		if isPlainNumber(text) {
+			switch {
+			case x.Typmod >= 0:
+				p.s(text, "::", p.typeText(x.OID, x.Typmod))
+			case !strings.Contains(text, "."):
+				p.open()
+				p.s(text)
+				p.close()
+				p.s("::numeric") // an integer that was coerced
+			default:
+				p.s(text)
+			}
+			return
+		}
+	case types.UnknownOID:
+		label = false
+	}
+	// Never the E form: the text is read with standard_conforming_strings on.
+	p.s("'", strings.ReplaceAll(text, "'", "''"), "'")
+	if label {
+		p.s("::", p.typeText(x.OID, x.Typmod))
+	}
+}
+
+// valueText is the constant in the form that its type's input reads back
+// whatever the session's settings. regclass is kept as a number.
+func (p *deparser) valueText(x *tree.Const) string {
+	oid := x.OID
+	switch oid {
+	case types.UnknownOID:
+		oid = types.TextOID
+	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegnamespaceOID, types.RegroleOID:
+		oid = types.OidOID
+	}
+	env := types.DefaultEnv()
+	if types.IsDeclared(oid) && p.shows() {
+		env.Enum = p.query.Cat.Enum
+	}
+	return string(types.AppendText(nil, oid, x.Typmod, x.Val, env))
+}
+
+// shows tells whether a client is to read the text. The catalog keeps declared types by their
+// OIDs.
+func (p *deparser) shows() bool { return p.query != nil && p.query.Renamed == nil }
+
+// typeText writes the name of a type.
+func (p *deparser) typeText(oid types.OID, typmod int32) string {
+	switch {
+	case !types.IsDeclared(oid):
+		return types.FormatType(oid, typmod)
+	case p.shows():
+		return (&catalog.Printer{Catalog: p.query.Cat, Path: p.query.Path}).TypeName(oid, typmod)
+	}
+	return catalog.TypeMark(oid)
+}
+
+func isPlainNumber(text string) bool {
+	for i := range len(text) {
+		if c := text[i]; c != '.' && (c < '0' || c > '9') {
+			return false
+		}
+	}
+	return text != ""
+}
+
+func (p *deparser) cast(x *tree.Cast, show bool) {
+	if x.Implicit && !x.Explicit && !show {
+		p.operand(x.X, x, show)
+		return
+	}
+	if word := p.timeKeyword(x); word != "" {
+		p.s(word)
+		return
+	}
+	typmod := x.Typmod
+	if !x.Length {
+		typmod = -1
+	} else if inner, ok := x.X.(*tree.Cast); ok && inner.OID == x.OID {
+		x = &tree.Cast{Base: x.Base, X: inner.X} // type and length in one
+	}
+	p.castOperand(x, show)
+	p.s("::", p.typeText(x.OID, typmod))
+}
+
+// castOperand writes what a cast is of.
+func (p *deparser) castOperand(x *tree.Cast, show bool) {
+	if p.pretty {
+		p.operand(x.X, x, show)
+		return
+	}
+	switch inner := x.X.(type) {
+	case *tree.Const:
+		if inner.OID == x.OID || inner.OID == types.UnknownOID {
+			p.expr(inner, show)
+			return
+		}
+		p.s("(")
+		p.expr(inner, show)
+		p.s(")")
+	case *tree.Op, *tree.Bool, *tree.NullTest, *tree.BoolTest, *tree.Distinct, *tree.ArrayOp:
+		p.expr(inner, show) // has parentheses
+	default:
+		p.s("(")
+		p.expr(inner, show)
+		p.s(")")
+	}
+}
+
+// operatorName is an operator as it stands between its operands. The catalog keeps those of
+// extensions by their OIDs.
+func (p *deparser) operatorName(op *builtin.Operator) string {
+	switch {
+	case op.Extension == "":
+		return op.Name
+	case p.shows():
+		return (&catalog.Printer{Catalog: p.query.Cat, Path: p.query.Path}).OperatorName(op)
+	}
+	return catalog.OperatorMark(op)
+}
+
+func (p *deparser) operator(x *tree.Op) {
+	p.open()
+	if len(x.Args) == 2 {
+		p.operand(x.Args[0], x, true)
+		p.s(" ")
+	}
+	p.s(p.operatorName(x.Op), " ")
+	p.operand(x.Args[len(x.Args)-1], x, true)
+	p.close()
+}
+
+func (p *deparser) function(x *tree.Call) {
+	if !x.Fn.Declared() && p.written(x) {
+		return
+	}
+	p.functionName(x.Fn)
+	gathered := x.Variadic || x.Fn.Variadic != 0 && x.Fn.Variadic != types.AnyOID
+	for i, arg := range x.Args[:len(x.Args)-x.Defaults] {
+		if i > 0 {
+			p.s(", ")
+		}
+		if gathered && i == len(x.Args)-1 {
+			p.s("VARIADIC ")
+		}
+		p.expr(arg, true)
+	}
+	p.s(")")
+}
+
+// written writes the calls of functions that SQL has another form for.
+func (p *deparser) written(x *tree.Call) bool {
+	if word := p.sourceKeyword(x); word != "" {
+		p.s(word)
+		return true
+	}
+	if x.Fn.Name == "extract" && len(x.Args) == 2 {
+		if field, ok := x.Args[0].(*tree.Const); ok {
+			p.s("EXTRACT(", string(field.Val.Bytes), " FROM ")
+			p.expr(x.Args[1], true)
+			p.s(")")
+			return true
+		}
+	}
+	if x.Fn.Name == "timezone" && len(x.Args) == 2 {
+		p.s("(")
+		p.operand(x.Args[1], nil, true) // no commas separate them
+		p.s(" AT TIME ZONE ")
+		p.operand(x.Args[0], nil, true)
+		p.s(")")
+		return true
+	}
+	return false
+}
+
+// sourceKeyword returns the word of SQL that stands in the source where the
+// call is: CURRENT_TIMESTAMP is analyzed as now() but shown as written.
+func (p *deparser) sourceKeyword(x *tree.Call) string {
+	if x.Pos < 0 || x.Pos >= len(p.source) || len(x.Args) > 0 {
+		return ""
+	}
+	rest := p.source[x.Pos:]
+	for _, word := range [...]string{
+		"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "LOCALTIMESTAMP", "LOCALTIME",
+		"CURRENT_USER", "CURRENT_ROLE", "CURRENT_CATALOG", "CURRENT_SCHEMA", "SESSION_USER",
+	} {
+		if len(rest) >= len(word) && strings.EqualFold(rest[:len(word)], word) {
+			return word
+		}
+	}
+	return ""
+}
+
+// timeKeyword is sourceKeyword for those that are analyzed as a cast of now().
+func (p *deparser) timeKeyword(x *tree.Cast) string {
+	inner, typmod := x.X, int32(-1)
+	if x.Length {
+		typmod = x.Typmod
+	}
+	if c, ok := inner.(*tree.Cast); ok && x.Length {
+		inner = c.X
+	}
+	f, ok := inner.(*tree.Call)
+	if !ok || f.Fn.Name != "now" {
+		return ""
+	}
+	word := p.sourceKeyword(f)
+	if word != "" && typmod >= 0 {
+		word += "(" + strconv.Itoa(int(typmod)) + ")"
+	}
+	return word
+}
+
+func (p *deparser) boolean(x *tree.Bool) {
+	p.open()
+	switch x.Kind {
+	case tree.Not:
+		p.s("NOT ")
+		p.operand(x.Args[0], x, false)
+	default:
+		word := " AND "
+		if x.Kind == tree.Or {
+			word = " OR "
+		}
+		for i, arg := range x.Args {
+			if i > 0 {
+				p.s(word)
+			}
+			p.operand(arg, x, false)
+		}
+	}
+	p.close()
+}
+
+func (p *deparser) distinct(x *tree.Distinct) {
+	if x.Not {
+		p.open()
+		p.s("NOT ")
+	}
+	p.open()
+	p.operand(x.Left, x, true)
+	p.s(" IS DISTINCT FROM ")
+	p.operand(x.Right, x, true)
+	p.close()
+	if x.Not {
+		p.close()
+	}
+}
+
+func (p *deparser) arrayOp(x *tree.ArrayOp) {
+	word := " ANY ("
+	if x.All {
+		word = " ALL ("
+	}
+	p.open()
+	p.operand(x.Left, x, true)
+	p.s(" ", p.operatorName(x.Op), word)
+	if x.Array != nil {
+		p.operand(x.Array, x, true)
+	} else {
+		p.arrayList(x)
+	}
+	p.s(")")
+	p.close()
+}
+
+// arrayList writes the list of IN. PostgreSQL makes an array of the elements'
+// common type, and converts that for the operator.
+func (p *deparser) arrayList(x *tree.ArrayOp) {
+	elem := x.Elem
+	for _, item := range x.List {
+		if _, ok := item.(*tree.Const); !ok {
+			elem = 0
+		}
+	}
+	if elem == 0 {
+		p.s("ARRAY[")
+		p.list(x.List, true)
+		p.s("]")
+		return
+	}
+	p.open()
+	p.s("ARRAY[")
+	for i, item := range x.List {
+		c := *item.(*tree.Const)
+		c.OID = elem
+		if i > 0 {
+			p.s(", ")
+		}
+		p.constant(&c)
+	}
+	p.s("]")
+	p.close()
+	p.s("::", p.typeText(types.ArrayOf(x.List[0].Type()), -1))
+}
+
+func (p *deparser) caseExpr(x *tree.Case) {
+	p.keyword("CASE")
+	p.indent += 4
+	if x.Arg != nil {
+		p.s(" ")
+		p.expr(x.Arg, true)
+	}
+	for _, w := range x.Whens {
+		p.keyword("WHEN ")
+		when := w.When
+		if op, ok := when.(*tree.Op); ok && x.Arg != nil && len(op.Args) == 2 {
+			when = op.Args[1]
+		}
+		p.expr(when, false)
+		p.s(" THEN ")
+		p.expr(w.Then, true)
+	}
+	p.keyword("ELSE ")
+	if x.Else != nil {
+		p.expr(x.Else, true)
+	} else {
+		p.s("NULL::", p.typeText(x.OID, x.Typmod))
+	}
+	p.indent -= 4
+	p.keyword("END")
+}
+
+func (p *deparser) subscript(x *tree.Subscript) {
+	if _, ok := x.X.(*tree.Var); ok {
+		p.expr(x.X, true)
+	} else {
+		p.s("(")
+		p.expr(x.X, true)
+		p.s(")")
+	}
+	for i := range x.Upper {
+		p.s("[")
+		if x.Slice {
+			if x.Lower[i] != nil {
+				p.expr(x.Lower[i], false)
+			}
+			p.s(":")
+		}
+		if x.Upper[i] != nil {
+			p.expr(x.Upper[i], false)
+		}
+		p.s("]")
+	}
+}
+
+func (p *deparser) row(x *tree.Row) {
+	switch {
+	case x.Column != nil:
+		p.expr(x.Column, true)
+	case x.Entry != nil && p.query != nil && p.query.names[x.Entry] != "":
+		p.s(catalog.QuoteIdent(p.query.names[x.Entry]), ".*") // its fields keep their names
+	case x.OfTrigger():
+		p.s(x.Entry.Alias, ".*")
+	default:
+		p.s("ROW(")
+		for i, field := range x.Args {
+			if i > 0 {
+				p.s(", ")
+			}
+			p.element(field, true)
+		}
+		p.s(")")
+		if x.Entry == nil && types.IsComposite(x.OID) {
+			p.s("::", p.typeText(x.OID, -1))
+		}
+	}
+}

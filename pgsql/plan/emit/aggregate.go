@@ -1,0 +1,188 @@
+package emit
+
+import (
+	"fmt"
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// aggregate writes an aggregate call: its template is a call whose parentheses
+// take DISTINCT and ORDER BY.
+func (e *emitter) aggregate(x *tree.Aggregate) {
+	if e.hoisted.write(e, x) {
+		return
+	}
+	args := x.Args
+	if len(x.Direct) > 0 {
+		args = append(append([]tree.Expr{}, x.Direct...), x.Args...)
+	}
+	if x.Distinct && len(args) == 2 {
+		e.distinctText(x)
+		return
+	}
+	order := x.Order
+	if tree.OrderedSet(x.Fn) != 0 && len(order) > 0 {
+		args = append([]tree.Expr{}, args...)
+	}
+	e.aggregateCall(x.Fn, shown(x.Fn.Name, args), x.OID, x.Star, x.Distinct, order)
+	e.filter(x.Filter)
+}
+
+// distinctText writes string_agg(DISTINCT x, separator): SQLite takes DISTINCT
+// with one argument only, so an array is gathered and its elements joined.
+func (e *emitter) distinctText(x *tree.Aggregate) {
+	gather := implemented("array_agg", types.AnynonarrayOID)
+	join := implemented("array_to_string", types.AnyarrayOID, types.TextOID)
+	array := &rawExpr{Base: tree.Typed(types.TextArrayOID, -1, x.Pos), write: func(e *emitter) {
+		e.aggregateCall(gather, x.Args[:1], types.TextArrayOID, false, true, x.Order)
+		e.s(" FILTER (WHERE ")
+		e.expr(x.Args[0])
+		e.s(" IS NOT NULL")
+		if x.Filter != nil {
+			e.s(" AND ")
+			e.expr(x.Filter)
+		}
+		e.s(")")
+	}}
+	e.expand(join.SQL, []tree.Expr{array, x.Args[1]}, types.TextOID, false, false)
+}
+
+func (e *emitter) filter(x tree.Expr) {
+	if x != nil {
+		e.s(" FILTER (WHERE ")
+		e.expr(x)
+		e.s(")")
+	}
+}
+
+func (e *emitter) aggregateCall(fn *builtin.Function, args []tree.Expr, result types.OID, star, distinct bool, order []tree.SortKey) {
+	sql := fn.SQL
+	if distinct && fn.DistinctSQL != "" {
+		sql = fn.DistinctSQL
+	}
+	e.aggregateTemplate(sql, fn, args, result, star, distinct, order)
+}
+
+func (e *emitter) aggregateTemplate(sql string, fn *builtin.Function, args []tree.Expr, result types.OID, star, distinct bool, order []tree.SortKey) {
+	if star || fn.Name == "count" && len(args) == 0 {
+		e.s("count(*)")
+		return
+	}
+	open, end := -1, len(sql)-1
+	for i := range sql {
+		if sql[i] == '(' {
+			open = i
+			break
+		}
+	}
+	if open < 0 || sql[end] != ')' {
+		panic(fmt.Sprintf("aggregate template %q", sql))
+	}
+	name := sql[:open]
+	e.s(name, "(")
+	if distinct {
+		e.s("DISTINCT ")
+	}
+	collated := distinct || name == "min" || name == "max"
+	e.expand(sql[open+1:end], args, result, false, collated)
+	if len(order) > 0 {
+		e.s(" ORDER BY ")
+		e.keys(order)
+	}
+	e.s(")")
+}
+
+// keys writes sort keys as expressions.
+func (e *emitter) keys(keys []tree.SortKey) {
+	for i := range keys {
+		e.comma(i)
+		e.expr(keys[i].X)
+		e.collate(keys[i].X)
+		e.direction(&keys[i])
+	}
+}
+
+func (w *writer) direction(k *tree.SortKey) {
+	if k.Desc {
+		w.s(" DESC")
+	}
+	if neverNullColumn(k.X) { // SQLite's own place for NULL lets it take the order of groups, and of all keys of an index
+		return
+	}
+	if k.NullsFirst {
+		w.s(" NULLS FIRST")
+	} else {
+		w.s(" NULLS LAST")
+	}
+}
+
+func neverNullColumn(x tree.Expr) bool {
+	v, ok := x.(*tree.Var)
+	if !ok || !v.Entry.Plain() || v.Entry.Owner == nil || v.Entry.Owner.Query == nil {
+		return false
+	}
+	q, c := v.Entry.Owner.Query, v.Entry.Relation.ColumnByNum(v.Entry.Columns[v.Col].Num)
+	return c != nil && c.NotNull && slices.Contains(tree.Leaves(q.From...), v.Entry) && !tree.OuterJoinedEntry(q, v.Entry)
+}
+
+func (e *emitter) window(x *tree.WindowCall) {
+	if e.hoisted.write(e, x) {
+		return
+	}
+	n := len(x.Args)
+	if (x.Fn.Name == "ntile" || x.Fn.Name == "nth_value") && tree.IsNull(x.Args[n-1]) {
+		e.s("first_value(NULL)")
+	} else if x.Fn.Kind == 'w' {
+		e.expand(x.Fn.OverSQL, x.Args, x.OID, false, false)
+	} else {
+		e.aggregateTemplate(x.Fn.OverSQL, x.Fn, x.Args, x.OID, x.Star, false, nil)
+	}
+	e.filter(x.Filter)
+	e.s(" OVER (")
+	if len(x.Win.Partition) > 0 {
+		e.s("PARTITION BY ")
+		for i, p := range x.Win.Partition {
+			e.comma(i)
+			e.compared(p)
+		}
+	}
+	if len(x.Win.Order) > 0 {
+		e.s(" ORDER BY ")
+		e.keys(x.Win.Order)
+	}
+	e.frame(x.Win)
+	e.s(")")
+}
+
+func (e *emitter) frame(w *tree.Window) {
+	f := w.Frame
+	if f == nil {
+		return
+	}
+	e.s([...]string{" RANGE", " ROWS", " GROUPS"}[f.Mode], " BETWEEN ")
+	e.bound(f.Start.Kind, w.Start)
+	e.s(" AND ")
+	e.bound(f.End.Kind, w.End)
+	e.s([...]string{"", " EXCLUDE CURRENT ROW", " EXCLUDE GROUP", " EXCLUDE TIES"}[f.Exclude])
+}
+
+func (e *emitter) bound(kind ast.BoundKind, offset tree.Expr) {
+	switch kind {
+	case ast.UnboundedPreceding:
+		e.s("UNBOUNDED PRECEDING")
+	case ast.OffsetPreceding:
+		e.expr(offset)
+		e.s(" PRECEDING")
+	case ast.CurrentRow:
+		e.s("CURRENT ROW")
+	case ast.OffsetFollowing:
+		e.expr(offset)
+		e.s(" FOLLOWING")
+	case ast.UnboundedFollowing:
+		e.s("UNBOUNDED FOLLOWING")
+	}
+}

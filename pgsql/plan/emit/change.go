@@ -1,0 +1,405 @@
+package emit
+
+import (
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
+)
+
+// changeEmitter writes statements that change rows.
+type changeEmitter struct{ *emitter }
+
+func newChangeEmitter(c *tree.Common) changeEmitter { return changeEmitter{newEmitter(c)} }
+
+// Insert writes INSERT.
+func Insert(c *tree.Common, i *tree.Insert) Op {
+	e := newChangeEmitter(c)
+	e.insert(i)
+	return changing(e, i.Target.Relation, i.Returning)
+}
+
+func (e changeEmitter) insert(i *tree.Insert) {
+	e.with(i.With)
+	e.verb = len(e.buf) + VerbFirst
+	e.s("INSERT INTO ")
+	e.name(i.Target.Relation.Physical)
+	e.s(" AS ")
+	e.alias(i.Target)
+	if len(i.Columns) == 0 {
+		e.insertNothing(i)
+	} else {
+		e.columnList(i.Columns)
+		e.insertSource(i)
+	}
+	if i.Conflict != nil {
+		e.conflict(i)
+	}
+	e.writeReturning(i.Target, i.Returning)
+}
+
+// insertNothing writes rows whose columns are all NULL: SQLite numbers the hidden row id.
+func (e changeEmitter) insertNothing(i *tree.Insert) {
+	e.s("(rid) ")
+	if i.Source != nil {
+		e.s("SELECT NULL FROM ")
+		e.leaf(i.Source)
+		e.s(" WHERE 1")
+		return
+	}
+	e.s("VALUES (NULL)")
+	for range len(i.Rows) - 1 {
+		e.s(", (NULL)")
+	}
+}
+
+func (e changeEmitter) columnList(columns []*catalog.Column) {
+	e.s("(")
+	for i, c := range columns {
+		e.comma(i)
+		e.name(c.Physical)
+	}
+	e.s(") ")
+}
+
+func (e changeEmitter) insertSource(i *tree.Insert) {
+	if i.Source == nil {
+		e.s("VALUES ")
+		for n, row := range i.Rows {
+			e.comma(n)
+			e.s("(")
+			constants := e.constants
+			e.storedList(i, row)
+			e.constants = constants // each row is prepared by itself
+			e.s(")")
+		}
+		return
+	}
+	e.s("SELECT ")
+	restore := e.anchored(anchorIn(i.Source))
+	e.storedList(i, i.Values)
+	restore()
+	e.s(" FROM ")
+	e.leaf(i.Source)
+	e.s(" WHERE 1")
+}
+
+func (e changeEmitter) storedList(i *tree.Insert, row []tree.Expr) {
+	for n, x := range row {
+		e.comma(n)
+		e.stored(i.Target.Relation, i.Columns[n], x)
+	}
+}
+
+// conflict writes ON CONFLICT.
+func (e changeEmitter) conflict(i *tree.Insert) {
+	c := i.Conflict
+	e.s(" ON CONFLICT ")
+	e.conflictTarget(c)
+	if !c.Update {
+		e.s(" DO NOTHING")
+		return
+	}
+	e.s(" DO UPDATE SET ")
+	defer e.anchored(anchorIn(i.Target))()
+	for n, set := range c.Set {
+		e.comma(n)
+		e.name(set.Column.Physical)
+		e.s(" = ")
+		e.expr(set.X)
+	}
+	once := len(i.Rows) != 1
+	if once {
+		// SQLite would update a row again that the statement has inserted or updated.
+		// CASE: PostgreSQL looks at that before WHERE.
+		e.s(" WHERE CASE WHEN pg_update_once(")
+		e.alias(i.Target)
+		e.s(".rowid) THEN ")
+	} else if c.Where != nil {
+		e.s(" WHERE ")
+	}
+	if c.Where != nil {
+		e.expr(c.Where)
+	} else if once {
+		e.s("1")
+	}
+	if once {
+		e.s(" END")
+	}
+}
+
+func (e changeEmitter) conflictTarget(c *tree.Conflict) {
+	if c.Keys == nil {
+		return
+	}
+	bare, prefix := e.bare, e.prefix
+	e.bare, e.prefix = c.Index, ""
+	e.s("(")
+	e.list(c.Keys)
+	e.s(")")
+	if c.Only != nil {
+		e.s(" WHERE ")
+		e.expr(c.Only)
+	}
+	e.bare, e.prefix = bare, prefix
+}
+
+// Change writes UPDATE or DELETE. Where RETURNING reads other tables than the target, a
+// query for it comes first.
+func Change(common *tree.Common, c *tree.Change) []Op {
+	var ops []Op
+	returning := c.Returning
+	if ReturnsOthers(c) {
+		ops, returning = append(ops, returningFirst(common, c)), nil
+	}
+	e := newChangeEmitter(common)
+	e.with(c.From)
+	e.change(c, c.Where)
+	e.writeReturning(c.Target, returning)
+	op := changing(e, c.Target.Relation, returning)
+	if c.Deletes && c.Where == nil && len(c.From.From) == 0 && !op.Returns {
+		op.Whole, op.EachRow = "", op.SQL+" WHERE 1"
+	}
+	return append(ops, op)
+}
+
+// change writes UPDATE or DELETE up to its condition, which may be another one than its own.
+func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
+	defer e.anchored(anchorIn(c.Target))()
+	e.scanned = append(e.scanned, c.Target)
+	switch {
+	case c.Deletes:
+		e.delete(c, where)
+	case c.AssignsByQuery() || slices.ContainsFunc(tree.Leaves(c.From.From...), (*tree.Entry).Hashed): // UPDATE's own FROM loses hidden columns
+		e.updateFromSelf(c, where)
+	default:
+		e.update(c, where)
+	}
+}
+
+func (e changeEmitter) update(c *tree.Change, where tree.Expr) {
+	e.verb = len(e.buf) + VerbFirst
+	e.s("UPDATE ")
+	e.name(c.Target.Relation.Physical)
+	e.s(" AS ")
+	e.alias(c.Target)
+	e.s(" SET ")
+	for i, v := range c.Set {
+		e.comma(i)
+		e.name(v.Column.Physical)
+		e.s(" = ")
+		e.expr(v.X)
+	}
+	for _, column := range rechecked(c) {
+		e.s(", ", column.Physical, " = ")
+		e.expr(tree.VarOf(c.Target, column.Num))
+	}
+	e.fromClause(c.From)
+	if where != nil {
+		e.s(" WHERE ")
+		e.conjunction(where)
+	}
+}
+
+// rechecked are the columns that are set to themselves for checks that are NOT VALID: SQLite only tries those of columns that are set.
+func rechecked(c *tree.Change) (columns []*catalog.Column) {
+	for _, k := range c.Target.Relation.Constraints {
+		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
+			continue
+		}
+		if column := c.Target.Relation.ColumnByNum(k.Columns[0]); column != nil && !c.Sets(column) {
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
+
+// updateFromSelf computes all new values in a query first, and then writes them
+// row by row.
+func (e changeEmitter) updateFromSelf(c *tree.Change, where tree.Expr) {
+	rel := c.Target.Relation
+	e.verb = len(e.buf) + VerbFirst
+	e.s("UPDATE ")
+	e.name(rel.Physical)
+	e.s(" AS u SET ")
+	for i, v := range c.Set {
+		e.comma(i)
+		e.name(v.Column.Physical)
+		e.s(" = s.v")
+		e.int(i + 1)
+	}
+	for _, column := range rechecked(c) {
+		e.s(", ", column.Physical, " = u.", column.Physical)
+	}
+	e.s(" FROM (SELECT ")
+	e.rowID(c.Target)
+	e.s(" AS k")
+	for i, v := range c.Set {
+		e.s(", ")
+		e.expr(v.X)
+		e.s(" AS v")
+		e.int(i + 1)
+	}
+	e.selfFrom(c.Target, c.From, where)
+	e.s(") AS s WHERE u.")
+	e.name(rel.RowID)
+	e.s(" = s.k")
+}
+
+// rowID writes the SQLite rowid of an entry's rows.
+func (w *writer) rowID(r *tree.Entry) {
+	w.alias(r)
+	w.s(".")
+	w.name(r.Relation.RowID)
+}
+
+// selfFrom writes FROM target, others WHERE condition.
+func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
+	e.s(" FROM ")
+	restore := e.anchored(nil)
+	e.leaf(r)
+	for _, item := range q.From {
+		e.s(", ")
+		e.fromItem(item, true)
+	}
+	restore()
+	if where != nil {
+		e.s(" WHERE ")
+		e.conjunction(where)
+	}
+}
+
+// delete writes DELETE; USING becomes a query of the row ids.
+func (e changeEmitter) delete(c *tree.Change, where tree.Expr) {
+	e.s("DELETE FROM ")
+	e.name(c.Target.Relation.Physical)
+	if len(c.From.From) == 0 {
+		e.s(" AS ")
+		e.alias(c.Target)
+		if where != nil {
+			e.s(" WHERE ")
+			e.conjunction(where)
+		}
+		return
+	}
+	e.s(" AS u WHERE u.")
+	e.name(c.Target.Relation.RowID)
+	e.s(" IN (SELECT ")
+	e.rowID(c.Target)
+	e.selfFrom(c.Target, c.From, where)
+	e.s(")")
+}
+
+// stored writes the value of a column. SQLite numbers a NULL in its rowid; the
+// empty text in its place is refused with a datatype mismatch, which
+// TranslateError knows to be a NULL.
+func (e changeEmitter) stored(rel *catalog.Relation, c *catalog.Column, x tree.Expr) {
+	if c.Physical == rel.RowID && !neverNull(x) {
+		e.s("ifnull(")
+		e.expr(x)
+		e.s(", ", builtin.NoRowID, "())")
+		return
+	}
+	e.expr(x)
+}
+
+func neverNull(x tree.Expr) bool {
+	switch x := x.(type) {
+	case *tree.Const:
+		return !x.Val.IsNull()
+	case *tree.Cast:
+		return neverNull(x.X)
+	case *tree.Call:
+		return x.Fn.Name == "nextval"
+	}
+	return false
+}
+
+// writeReturning writes RETURNING. There SQLite knows the table by its own name
+// only, and no other table.
+func (e changeEmitter) writeReturning(r *tree.Entry, targets []tree.Target) {
+	if len(targets) == 0 {
+		return
+	}
+	e.bare, e.prefix = r, r.Relation.Physical
+	e.s(" RETURNING ")
+	for i, t := range targets {
+		e.comma(i)
+		e.expr(t.X)
+	}
+	e.bare, e.prefix = nil, ""
+}
+
+// changing is the operation that changes rows of a table, with RETURNING.
+func changing(e changeEmitter, rel *catalog.Relation, returning []tree.Target) Op {
+	op := Op{SQL: e.text(), Verb: e.verb, Counts: true, Returns: len(returning) > 0}
+	op.Whole = returningWhole(op.SQL, rel, op.Returns)
+	return op
+}
+
+// returningWhole is the text of a write that returns its rows with all their columns,
+// after those that the text returns already.
+func returningWhole(sql string, rel *catalog.Relation, returns bool) string {
+	b := make([]byte, 0, len(sql)+16+8*len(rel.Columns))
+	b = append(b, sql...)
+	separator := " RETURNING "
+	if returns {
+		separator = ", "
+	}
+	for _, c := range rel.Columns {
+		if !c.Dropped {
+			b = append(append(b, separator...), c.Physical...)
+			separator = ", "
+		}
+	}
+	return string(b)
+}
+
+// ReturnsOthers tells whether RETURNING reads columns of other tables than the
+// target.
+func ReturnsOthers(c *tree.Change) bool {
+	return slices.ContainsFunc(c.Returning, func(t tree.Target) bool {
+		return tree.Contains(t.X, func(x tree.Expr) bool {
+			v, ok := x.(*tree.Var)
+			return ok && v.Entry.Owner == c.Target.Owner && v.Entry != c.Target
+		})
+	})
+}
+
+// returningFirst is RETURNING as a query of its own, which runs before the rows
+// change: one row for each row of the target, with the new values in place of
+// the old ones.
+func returningFirst(common *tree.Common, c *tree.Change) Op {
+	e := newChangeEmitter(common)
+	e.with(c.From)
+	e.s("SELECT ")
+	for i, t := range c.Returning {
+		e.comma(i)
+		e.expr(tree.Rewrite(t.X, func(x tree.Expr) tree.Expr {
+			v, ok := x.(*tree.Var)
+			if !ok || v.Entry != c.Target {
+				return nil
+			}
+			for _, s := range c.Set {
+				if s.Column.Num == c.Target.Columns[v.Col].Num {
+					return s.X
+				}
+			}
+			return nil
+		}))
+	}
+	e.selfFrom(c.Target, c.From, c.Where)
+	e.s(" GROUP BY ")
+	e.rowID(c.Target)
+	return Op{SQL: e.text(), Returns: true}
+}
+
+// Rows is the query for the rowids of the rows of an entry that a condition finds.
+func Rows(c *tree.Common, r *tree.Entry, where tree.Expr) string {
+	e := newChangeEmitter(c)
+	e.s("SELECT ")
+	e.rowID(r)
+	e.selfFrom(r, &tree.Query{}, where)
+	return e.text()
+}

@@ -1,0 +1,633 @@
+package emit
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// expr writes an expression.
+func (e *emitter) expr(x tree.Expr) {
+	e.common.Check()
+	if volatileFirst(e, x) {
+		return
+	}
+	switch x := x.(type) {
+	case *tree.Var:
+		e.column(x.Entry, x.Col)
+	case *tree.Const:
+		e.value(x.Val)
+	case *tree.Param:
+		e.parameter(x.Num)
+	case *tree.Op:
+		if x.Op.SQL == builtin.Concatenation && e.longJoin(x) {
+			return
+		}
+		e.template(x.Op.SQL, e.operands(matched(x.Op, x.Args)), x.OID)
+	case *tree.Call:
+		e.call(x)
+	case *tree.Cast:
+		e.cast(x)
+	case apart:
+		e.s("(SELECT ")
+		e.expr(x.Expr)
+		e.s(")")
+	case filled:
+		e.filled(x)
+	case *tree.Collate:
+		e.expr(x.X)
+	case *tree.Bool:
+		e.bool(x)
+	case *tree.NullTest:
+		e.s("(")
+		e.expr(x.X)
+		if x.Not {
+			e.s(" IS NOT NULL)")
+		} else {
+			e.s(" IS NULL)")
+		}
+	case *tree.BoolTest:
+		e.boolTest(x)
+	case *tree.Case:
+		e.caseExpr(x)
+	case *tree.Choice:
+		e.listExpr(x)
+	case *tree.Aggregate:
+		e.aggregate(x)
+	case *tree.SubLink:
+		e.subLink(x)
+	case *tree.ArrayOp:
+		e.arrayOp(x)
+	default:
+		e.rareExpr(x)
+	}
+}
+
+// ParamsDirect is how many parameters a statement may have that SQLite knows as such.
+// With more, all are in lists of paramsListed (sqlite.BindAll).
+const (
+	ParamsDirect = 32766
+	paramsListed = 128
+)
+
+func (e *emitter) parameter(n int) {
+	if e.common.Binding != nil {
+		n = e.common.Binding.Parameter(n)
+	}
+	if e.common.Binding != nil || max(e.common.Params, e.rowsParam) <= ParamsDirect {
+		e.s("?")
+		e.int(n)
+		return
+	}
+	e.s("pg_parameter(?")
+	e.int(1 + (n-1)/paramsListed)
+	e.s(",")
+	e.int((n - 1) % paramsListed)
+	e.s(")")
+}
+
+func (e *emitter) rareExpr(x tree.Expr) {
+	switch x := x.(type) {
+	case *tree.Distinct:
+		e.distinct(x)
+	case *tree.NullIf:
+		e.nullIf(x)
+	case *tree.CaseTest:
+		e.expr(x.Of.Arg)
+	case *tree.Argument:
+		inlining{e}.argument(x)
+	case *tree.Checked:
+		e.checked(x)
+	case *tree.Array:
+		e.array(x)
+	case *tree.Row:
+		e.row(x)
+	case *tree.FieldSelect:
+		e.s("row_field(")
+		e.expr(x.X)
+		e.s(", ", strconv.Itoa(x.Field), ")")
+	case *tree.RowCompare:
+		e.rowCompare(x)
+	case *tree.Subscript:
+		e.subscript(x)
+	case *tree.WindowCall:
+		e.window(x)
+	case *tree.Template:
+		e.expand(x.SQL, x.Args, x.OID, false, false)
+	case *rawExpr:
+		x.write(e)
+	case *tree.SubVar:
+		e.s("m")
+		e.int(x.Col + 1)
+	default:
+		panic(fmt.Sprintf("cannot emit %T", x))
+	}
+}
+
+// template writes an operator or function; a template that is not in
+// parentheses, nor a call, gets them.
+func (e *emitter) template(sql string, args []tree.Expr, result types.OID) {
+	atom := sql[len(sql)-1] == ')'
+	if !atom {
+		e.s("(")
+	}
+	e.expand(sql, args, result, false, false)
+	if !atom {
+		e.s(")")
+	}
+}
+
+func (e *emitter) call(x *tree.Call) {
+	if x.Body != nil {
+		inlining{e}.call(x)
+		return
+	}
+	e.s("(")
+	e.expand(x.Fn.SQL, shown(x.Fn.Name, x.Args), x.OID, x.Variadic, false)
+	e.s(")")
+}
+
+func (e *emitter) cast(x *tree.Cast) {
+	if !x.Run {
+		// A column would bring the collation of its own type to comparisons.
+		if types.Collation(x.X.Type()) == "" || types.Collation(x.OID) != "" {
+			e.expr(x.X)
+			return
+		}
+		e.s("(")
+		e.expr(x.X)
+		e.s(" COLLATE BINARY)")
+		return
+	}
+	at := len(e.buf)
+	e.expr(x.X)
+	source := x.X.Type()
+	if source == types.UnknownOID {
+		source = types.TextOID
+	}
+	sql, ok := builtin.CastSQL(source, x.OID, x.Typmod, x.Explicit, string(e.buf[at:]))
+	if !ok {
+		panic(fmt.Sprintf("cannot emit the cast from %s to %s", types.FormatType(source, -1), types.FormatType(x.OID, -1)))
+	}
+	e.buf = append(e.buf[:at], sql...)
+}
+
+// checked writes a value that becomes one of a domain: it is computed once, and tested.
+func (e *emitter) checked(x *tree.Checked) {
+	if len(x.Tests) == 0 {
+		e.expr(x.X)
+		return
+	}
+	e.s("(SELECT CASE")
+	bare, prefix := e.bare, e.prefix
+	e.bare, e.prefix = x.Value, ""
+	for _, t := range x.Tests {
+		e.s(" WHEN NOT ")
+		e.expr(t.Condition)
+		e.s(" THEN pg_raise(")
+		for i, field := range [...]string{t.Error.Code, t.Error.Message, "", t.Error.Schema, "", "", t.Error.Constraint} {
+			e.comma(i)
+			e.quote([]byte(field))
+		}
+		e.s(")")
+	}
+	e.bare, e.prefix = bare, prefix
+	e.s(" ELSE ", x.Value.Columns[0].Physical, " END FROM (SELECT ")
+	e.expr(x.X)
+	e.s(" AS ", x.Value.Columns[0].Physical, "))")
+}
+
+// boolWidth is the number of terms of AND or OR in one run: SQLite's parser
+// makes a chain as deep as it is long, and its depth is limited.
+const boolWidth = 200
+
+func (e *emitter) bool(x *tree.Bool) {
+	if x.Kind == tree.Not {
+		e.s("(NOT ")
+		e.expr(x.Args[0])
+		e.s(")")
+		return
+	}
+	word := " AND "
+	if x.Kind == tree.Or {
+		word = " OR "
+	}
+	e.s("(")
+	e.chain(word, len(x.Args), func(i int) { e.expr(x.Args[i]) })
+	e.s(")")
+}
+
+// chain writes n terms joined by word, in groups where there are many.
+func (e *emitter) chain(word string, n int, term func(int)) {
+	for i := range n {
+		if i > 0 {
+			e.s(word)
+		}
+		if n > boolWidth && i%boolWidth == 0 {
+			e.s("(")
+		}
+		term(i)
+		if n > boolWidth && (i%boolWidth == boolWidth-1 || i == n-1) {
+			e.s(")")
+		}
+	}
+}
+
+func (e *emitter) boolTest(x *tree.BoolTest) {
+	e.s("(")
+	e.expr(x.X)
+	e.s(" IS ")
+	if x.Not {
+		e.s("NOT ")
+	}
+	e.s([...]string{"TRUE", "FALSE", "NULL"}[x.Kind], ")")
+}
+
+// SQLite compares each constant among the operands of a query with all before it while it
+// prepares the query, and cannot be stopped there. It does not do so with what a sub-query
+// gives: the constants after the first constantsCompared are written as one. Those in VALUES,
+// IN and ANY are no operands.
+const constantsCompared = 500
+
+// apart is a constant that is written as a sub-query.
+type apart struct{ tree.Expr }
+
+// operands returns the operands of an operator as they are to be written.
+func (e *emitter) operands(args []tree.Expr) []tree.Expr {
+	written := args
+	for i, x := range args {
+		if e.another(x) {
+			if &written[0] == &args[0] {
+				written = slices.Clone(args)
+			}
+			written[i] = apart{x}
+		}
+	}
+	return written
+}
+
+// another counts x if it is a constant, and tells whether it is one to be written apart.
+func (e *emitter) another(x tree.Expr) bool {
+	switch x.(type) {
+	case *tree.Const, *tree.Param:
+		e.constants++
+	default:
+		return false
+	}
+	return !e.single() && e.constants > constantsCompared
+}
+
+// caseOperand writes an operand of CASE.
+func (e *emitter) caseOperand(x tree.Expr) {
+	if e.another(x) {
+		x = apart{x}
+	}
+	e.expr(x)
+}
+
+func (e *emitter) caseExpr(x *tree.Case) {
+	e.s("CASE")
+	operand, values := volatileCase(x)
+	if operand != nil {
+		e.s(" ")
+		e.compared(operand)
+	}
+	for i, w := range x.Whens {
+		if operand != nil {
+			w.When = values[i]
+		}
+		e.s(" WHEN ")
+		e.caseOperand(w.When)
+		e.s(" THEN ")
+		e.caseOperand(w.Then)
+	}
+	e.s(" ELSE ")
+	e.expr(x.Else)
+	e.s(" END")
+}
+
+func (e *emitter) listExpr(x *tree.Choice) {
+	if len(x.Args) == 1 {
+		e.expr(x.Args[0])
+		return
+	}
+	if x.Kind == tree.Coalesce {
+		e.s("coalesce(")
+		e.list(x.Args)
+		e.s(")")
+		return
+	}
+	if e.single() {
+		e.s("(")
+		e.extreme(x, len(x.Args)-1)
+		e.s(")")
+		return
+	}
+	// GREATEST and LEAST pass over nulls, as aggregates do.
+	fn := "max"
+	if x.Kind == tree.Least {
+		fn = "min"
+	}
+	e.s("(SELECT ", fn, "(v")
+	if c := types.Collation(x.OID); c != "" {
+		e.s(" COLLATE ", c)
+	}
+	e.s(") FROM (")
+	for i, arg := range x.Args {
+		if i > 0 {
+			e.s(" UNION ALL ")
+		}
+		e.s("SELECT ")
+		e.expr(arg)
+		if i == 0 {
+			e.s(" AS v")
+		}
+	}
+	e.s("))")
+}
+
+// extreme writes GREATEST or LEAST of the arguments up to the given one without a
+// sub-query, which CHECK and indexes may not have.
+func (e *emitter) extreme(x *tree.Choice, last int) {
+	if last == 0 {
+		e.expr(x.Args[0])
+		return
+	}
+	e.s("CASE WHEN ")
+	e.extreme(x, last-1)
+	e.s(" IS NULL THEN ")
+	e.expr(x.Args[last])
+	e.s(" WHEN ")
+	e.extreme(x, last-1)
+	if c := types.Collation(x.OID); c != "" {
+		e.s(" COLLATE ", c)
+	}
+	if x.Kind == tree.Greatest {
+		e.s(" < ")
+	} else {
+		e.s(" > ")
+	}
+	e.expr(x.Args[last])
+	e.s(" THEN ")
+	e.expr(x.Args[last])
+	e.s(" ELSE ")
+	e.extreme(x, last-1)
+	e.s(" END")
+}
+
+func (e *emitter) distinct(x *tree.Distinct) {
+	if tree.NativeOp(x.Op, "=") {
+		e.s("(")
+		e.compared(x.Left)
+		if x.Not {
+			e.s(" IS ")
+		} else {
+			e.s(" IS NOT ")
+		}
+		e.expr(x.Right)
+		e.s(")")
+		return
+	}
+	if x.Not {
+		e.s("(NOT ")
+	}
+	e.s("CASE WHEN ")
+	e.expr(x.Left)
+	e.s(" IS NULL THEN ")
+	e.expr(x.Right)
+	e.s(" IS NOT NULL WHEN ")
+	e.expr(x.Right)
+	e.s(" IS NULL THEN 1 ELSE NOT (")
+	e.expand(x.Op.SQL, []tree.Expr{x.Left, x.Right}, types.BoolOID, false, false)
+	e.s(") END")
+	if x.Not {
+		e.s(")")
+	}
+}
+
+func (e *emitter) nullIf(x *tree.NullIf) {
+	if tree.NativeOp(x.Op, "=") && tree.IsVolatile(x.Left) {
+		e.s("nullif(")
+		e.compared(x.Left)
+		e.s(", ")
+		e.expr(x.Right)
+		e.s(")")
+		return
+	}
+	e.s("CASE WHEN ")
+	e.expand(x.Op.SQL, []tree.Expr{x.Left, x.Right}, types.BoolOID, false, false)
+	e.s(" THEN NULL ELSE ")
+	e.expr(x.Left)
+	e.s(" END")
+}
+
+func (e *emitter) array(x *tree.Array) {
+	if len(x.Elems) == 0 {
+		empty := types.NewArray(nil)
+		e.value(empty.Value())
+		return
+	}
+	parts := make([]string, len(x.Elems))
+	for i, item := range x.Elems {
+		at := len(e.buf)
+		e.expr(item)
+		parts[i] = string(e.buf[at:])
+		e.buf = e.buf[:at]
+	}
+	if x.Nested {
+		e.s(builtin.NestedArrayConstructor(parts))
+	} else {
+		e.s(builtin.ArrayConstructor(parts))
+	}
+}
+
+// rowPartFields is how many fields one call of row_value gets: SQLite bounds the
+// arguments of a function.
+const rowPartFields = 100
+
+// row writes a row as a value. That of a relation is NULL where an outer join found
+// none.
+func (e *emitter) row(x *tree.Row) {
+	if x.Column != nil {
+		e.expr(x.Column)
+		return
+	}
+	optional := x.Whole && e.nullable(x)
+	if optional {
+		e.s("iif(")
+		if x.Present != nil {
+			e.expr(x.Present)
+		} else {
+			e.s("coalesce(NULL, ")
+			e.list(x.Args)
+			e.s(")")
+		}
+		e.s(" IS NOT NULL, ")
+	}
+	e.s("(")
+	for i := 0; i == 0 || i < len(x.Args); i += rowPartFields {
+		if i > 0 {
+			e.s(" || ")
+		}
+		part := x.Args[i:min(i+rowPartFields, len(x.Args))]
+		var fields []byte
+		for k, f := range part {
+			field := types.AppendRecordField(nil, types.RecordField{Name: tree.FieldName(x, i+k), Type: f.Type(), Typmod: f.Mod()})
+			fields = append(binary.AppendUvarint(fields, uint64(len(field))), field...)
+		}
+		e.s("row_value(")
+		e.value(types.BlobValue(fields))
+		for _, f := range part {
+			e.s(", ")
+			e.expr(f)
+		}
+		e.s(")")
+	}
+	e.s(")")
+	if optional {
+		e.s(", NULL)")
+	}
+}
+
+// nullable tells whether an outer join may have found no row for a whole-row
+// reference.
+func (e *emitter) nullable(x *tree.Row) bool {
+	for _, f := range x.Args {
+		if v, ok := f.(*tree.Var); ok {
+			return v.Entry.Owner != nil && v.Entry.Owner.Query != nil && tree.OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
+		}
+	}
+	return false
+}
+
+// rowCompare writes row values: all comparisons are SQLite's own.
+func (e *emitter) rowCompare(x *tree.RowCompare) {
+	e.s("((")
+	for i, f := range x.Left {
+		e.comma(i)
+		e.compared(f)
+	}
+	e.s(") ", x.Op, " (")
+	e.list(x.Right)
+	e.s("))")
+}
+
+func (e *emitter) subscript(x *tree.Subscript) {
+	if !x.Slice {
+		if x.OID == types.JSONBOID && x.X.Type() == types.JSONBOID {
+			e.s("jsonb_get(")
+		} else {
+			e.s("array_get(")
+		}
+		e.expr(x.X)
+		for _, i := range x.Upper {
+			e.s(", ")
+			e.expr(i)
+		}
+		e.s(")")
+		return
+	}
+	e.s("array_slice(")
+	e.expr(x.X)
+	e.s(", ")
+	e.int(sliceMask(x))
+	for i := range x.Upper {
+		e.s(", ")
+		e.optional(x.Lower[i])
+		e.s(", ")
+		e.optional(x.Upper[i])
+	}
+	e.s(")")
+}
+
+// sliceMask tells which bounds of a slice are left out: bit 2i the lower and bit
+// 2i+1 the upper one of dimension i.
+func sliceMask(x *tree.Subscript) int {
+	mask := 0
+	for i := range x.Upper {
+		if x.Lower[i] == nil {
+			mask |= 1 << (2 * i)
+		}
+		if x.Upper[i] == nil {
+			mask |= 2 << (2 * i)
+		}
+	}
+	return mask
+}
+
+func (e *emitter) optional(x tree.Expr) {
+	if x == nil {
+		e.s("0")
+		return
+	}
+	e.expr(x)
+}
+
+// likePrefix adds to LIKE with a constant pattern the range that its prefix
+// spans, so that an index on the column serves it.
+func (e *emitter) likePrefix(x tree.Expr) bool {
+	o, ok := x.(*tree.Op)
+	if !ok || o.Op.Name != "~~" || len(o.Args) != 2 {
+		return false
+	}
+	c, ok := o.Args[1].(*tree.Const)
+	if !ok || c.Val.Kind != types.Text {
+		return false
+	}
+	v, ok := tree.WithoutRelabel(tree.WithoutCollate(tree.WithoutRelabel(o.Args[0]))).(*tree.Var)
+	if !ok || v.Entry.Kind != tree.RelationEntry || v.OID == types.BpcharOID || v.OID == types.ByteaOID {
+		return false
+	}
+	prefix := literalPrefix(c.Val.Bytes)
+	if len(prefix) == 0 {
+		return false
+	}
+	e.s("(")
+	e.expr(v)
+	e.s(" >= ")
+	e.quote(prefix)
+	if next := successor(prefix); next != nil {
+		e.s(" AND ")
+		e.expr(v)
+		e.s(" < ")
+		e.quote(next)
+	}
+	e.s(" AND ")
+	e.expr(x)
+	e.s(")")
+	return true
+}
+
+// literalPrefix returns what a LIKE pattern begins with.
+func literalPrefix(pattern []byte) []byte {
+	var out []byte
+	for i := 0; i < len(pattern); i++ {
+		switch pattern[i] {
+		case '%', '_':
+			return out
+		case '\\':
+			if i++; i == len(pattern) {
+				return out
+			}
+		}
+		out = append(out, pattern[i])
+	}
+	return out
+}
+
+// successor returns the least ASCII-terminated text above all that begin with
+// prefix, or nil where its last byte has no successor.
+func successor(prefix []byte) []byte {
+	last := prefix[len(prefix)-1]
+	if last >= 0x7e {
+		return nil
+	}
+	out := append([]byte{}, prefix...)
+	out[len(out)-1]++
+	return out
+}

@@ -1,0 +1,84 @@
+package emit
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// Of an OR over several tables SQLite can ask nothing before it has joined them all. What follows from it is written beside it:
+//
+//	a.k = b.k AND a.x = 1 AND b.y = 2 OR a.k = b.k AND a.x = 3
+//	a.k = b.k AND (a.x = 1 OR a.x = 3)
+
+// impliedMax bounds the branches that are looked at, and the conditions of each.
+const impliedMax = 16
+
+// implied returns these conditions. They cannot fail, whichever rows they see.
+func implied(or *tree.Bool) (all []tree.Expr) {
+	var entries []*tree.Entry
+	tree.Walk(or, func(x tree.Expr) bool {
+		if v, ok := x.(*tree.Var); ok && !slices.Contains(entries, v.Entry) {
+			entries = append(entries, v.Entry)
+		}
+		return true
+	})
+	if len(entries) < 2 || len(or.Args) > impliedMax {
+		return nil
+	}
+	var branches [][]tree.Expr
+	for _, arg := range or.Args {
+		plain := slices.DeleteFunc(tree.Conjuncts(arg), func(x tree.Expr) bool { return !tree.Harmless(x) })
+		branches = append(branches, plain[:min(len(plain), impliedMax)])
+	}
+	for _, x := range branches[0] {
+		lacks := func(branch []tree.Expr) bool {
+			return !slices.ContainsFunc(branch, func(y tree.Expr) bool { return tree.Equal(x, y) })
+		}
+		if !slices.ContainsFunc(branches, lacks) {
+			all = append(all, x)
+		}
+	}
+	for _, r := range entries {
+		own := &tree.Bool{Base: or.Base, Kind: tree.Or, Args: make([]tree.Expr, len(branches))}
+		for i, branch := range branches {
+			for _, x := range branch {
+				if readingOf(x, r) == (reading{own: true}) {
+					own.Args[i] = tree.Both(own.Args[i], x)
+				}
+			}
+		}
+		if !slices.Contains(own.Args, nil) {
+			all = append(all, own)
+		}
+	}
+	return all
+}
+
+// timeBounds writes before a comparison of a column with a time of another type, which is a call, the range that
+// follows from it in the column's own: an index serves that.
+func timeBounds(e *emitter, x tree.Expr) {
+	o, ok := x.(*tree.Op)
+	times := []types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID}
+	if !ok || o.Op.Left == o.Op.Right || !slices.Contains(times, o.Op.Left) || !slices.Contains(times, o.Op.Right) || tree.Mirrored[o.Op.Name] == "" || e.bare != nil {
+		return
+	}
+	for i, op := range []string{o.Op.Name, tree.Mirrored[o.Op.Name]} {
+		v, ok := o.Args[i].(*tree.Var)
+		if !ok || v.Entry.Plain() && !inIndex(v) || tree.MayRead(o.Args[1-i], v.Entry) || tree.IsVolatile(o.Args[1-i]) {
+			continue
+		}
+		if op[0] != '<' {
+			e.expand("$1 >= pg_time_bound($2,@2,@1,-1) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
+		}
+		if op[0] != '>' {
+			e.expand("$1 <= pg_time_bound($2,@2,@1,1) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
+		}
+	}
+}
+
+func inIndex(v *tree.Var) bool {
+	return slices.ContainsFunc(v.Entry.Relation.Indexes, func(i *catalog.Index) bool { return i.HasColumn(v.Entry.Columns[v.Col].Num) })
+}

@@ -1,0 +1,116 @@
+package emit
+
+import (
+	"slices"
+
+	"polyreme/pgsql/plan/tree"
+)
+
+// A volatile operand is computed once for each row. That needs care where an expression is written
+// with its operand in several places, or as a sub-query: SQLite runs one only once unless it reads a
+// column of the query around. Such operands are computed first, beside any such column, the anchor:
+//
+//	(SELECT r2.m1 > 1 OR r2.m1 > 2 FROM (SELECT random() AS m1, r1.c1 AS anchor) AS r2)
+
+// anchorOf returns some column of the rows that q reads, or nil.
+func anchorOf(q *tree.Query) tree.Expr {
+	r := q.Sets
+	if len(q.From) > 0 {
+		item := q.From[0]
+		for join, ok := item.(*tree.Join); ok; join, ok = item.(*tree.Join) {
+			item = join.Left
+		}
+		r = item.(*tree.FromEntry).Entry
+	}
+	return anchorIn(r)
+}
+
+func anchorIn(r *tree.Entry) tree.Expr {
+	if r == nil || len(r.Columns) == 0 {
+		return nil
+	}
+	return tree.NewVar(r, 0, -1)
+}
+
+// anchored sets the anchor for the expressions that are written until restore is called.
+func (w *writer) anchored(x tree.Expr) (restore func()) {
+	was := w.anchor
+	w.anchor = x
+	return func() { w.anchor = was }
+}
+
+// volatileFirst writes x with its volatile operands computed first, if it needs that.
+func volatileFirst(e *emitter, x tree.Expr) bool {
+	if e.single() || !encloses(x) {
+		return false
+	}
+	var first []int
+	for i := 0; x.Operand(i) != nil; i++ {
+		if _, row := (*x.Operand(i)).(*tree.Row); !row && tree.IsVolatile(*x.Operand(i)) {
+			first = append(first, i)
+		}
+	}
+	if first == nil || e.anchor == nil {
+		return false
+	}
+	values, over := e.common.NewEntry(nil, tree.SubqueryEntry), x.Copied()
+	for n, i := range first {
+		operand := over.Operand(i)
+		values.Columns = append(values.Columns, tree.Column{OID: (*operand).Type(), Typmod: (*operand).Mod()})
+		*operand = tree.NewVar(values, n, -1)
+	}
+	e.s("(SELECT ")
+	e.expr(over)
+	e.s(" FROM (SELECT ")
+	for n, i := range first {
+		e.expr(*x.Operand(i))
+		e.s(" AS ")
+		e.columnName(values, n)
+		e.s(", ")
+	}
+	e.expr(e.anchor)
+	e.s(" AS anchor) AS ")
+	e.alias(values)
+	e.s(")")
+	return true
+}
+
+// encloses tells whether the operands of x may be written within a sub-query.
+func encloses(x tree.Expr) bool {
+	switch x := x.(type) {
+	case *tree.Choice:
+		return x.Kind != tree.Coalesce
+	case *tree.ArrayOp:
+		return x.Array != nil || !isIn(x)
+	case *tree.Call:
+		repeats := func(uses int) bool { return uses > 1 }
+		return x.Body != nil && (x.Strict || slices.ContainsFunc(x.Uses(), repeats) || tree.Contains(x.Body, mayEnclose))
+	case *tree.SubLink, *tree.Checked:
+		return true
+	}
+	return false
+}
+
+// mayEnclose is encloses without a look into further bodies.
+func mayEnclose(x tree.Expr) bool {
+	if call, ok := x.(*tree.Call); ok {
+		return call.Body != nil
+	}
+	return encloses(x)
+}
+
+// volatileCase returns the operand and the values of a CASE over a volatile operand, where SQLite's
+// CASE of that form compares as PostgreSQL does; else nil.
+func volatileCase(x *tree.Case) (operand tree.Expr, values []tree.Expr) {
+	if !tree.IsVolatile(x.Arg) {
+		return nil, nil
+	}
+	for _, w := range x.Whens {
+		test, ok := w.When.(*tree.Op)
+		if !ok || !tree.NativeOp(test.Op, "=") || operand != nil && operand.Type() != test.Args[0].Type() {
+			return nil, nil
+		}
+		operand, values = test.Args[0], append(values, test.Args[1])
+	}
+	return operand, values
+}

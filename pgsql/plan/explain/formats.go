@@ -1,0 +1,238 @@
+package explain
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"html"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"polyreme/pgsql/catalog"
+)
+
+// Fields are named values in an order: texts, numbers, Fields and []Fields.
+type Fields []Field
+
+// Field is one of them.
+type Field struct {
+	Name  string
+	Value any
+}
+
+// Options are those of EXPLAIN.
+type Options struct {
+	Format                                            string
+	Analyze, Verbose, Costs, Buffers, Timing, Summary bool
+}
+
+// Report is the answer to EXPLAIN.
+type Report struct {
+	Options
+	Plan *Node
+	Run  *Run
+	More Fields
+}
+
+// costOfRow makes the costs of pgsql/plan/optimize about as large as PostgreSQL's.
+const costOfRow = 0.02
+
+// Lines returns the rows of "QUERY PLAN".
+func (r Report) Lines() []string {
+	switch r.Format {
+	case "json":
+		return []string{jsonOf([]Fields{r.fields()}, "  ")}
+	case "yaml":
+		return []string{yaml([]Fields{r.fields()}, "")[1:]}
+	case "xml":
+		return []string{`<explain xmlns="http://www.postgresql.org/2009/explain">` + xml(Fields{{"Query", r.fields()}}, "") + "</explain>"}
+	}
+	lines := append(r.text(r.Plan, ""), r.More.lines("", "")...)
+	return append(lines, r.summary().lines("", " ms")...)
+}
+
+func (all Fields) lines(indent, unit string) (lines []string) {
+	for _, f := range all.given() {
+		if list, ok := f.Value.([]string); ok {
+			f.Value = strings.Join(list, ", ")
+		}
+		lines = append(lines, fmt.Sprintf("%s%s: %v%s", indent, f.Name, f.Value, unit))
+	}
+	return lines
+}
+
+// given leaves out those that are empty.
+func (all Fields) given() Fields {
+	return slices.DeleteFunc(slices.Clone(all), func(f Field) bool {
+		list, ok := f.Value.([]string)
+		return f.Value == "" || ok && list == nil
+	})
+}
+
+func (all Fields) values() (values []any) {
+	for _, f := range all {
+		values = append(values, f.Value)
+	}
+	return values
+}
+
+func number(f float64, digits int) json.Number {
+	return json.Number(strconv.FormatFloat(min(f, 1e18), 'f', digits, 64))
+}
+
+func milliseconds(d time.Duration, loops float64) json.Number {
+	return number(1000*d.Seconds()/max(loops, 1), 3)
+}
+
+func (r Report) summary() (all Fields) {
+	if r.Summary {
+		all = Fields{{"Planning Time", milliseconds(r.Run.Planning, 1)}}
+	}
+	if r.Summary && r.Analyze {
+		all = append(all, Field{"Execution Time", milliseconds(r.Run.Took, 1)})
+	}
+	return all
+}
+
+// figures are those of a node that are shown.
+type figures struct{ costs, times, rows, removed, buffers Fields }
+
+func (r Report) figures(n *Node) (f figures) {
+	if r.Costs {
+		f.costs = Fields{{"Startup Cost", number(n.startup*costOfRow, 2)}, {"Total Cost", number(n.cost*costOfRow, 2)}, {"Plan Rows", number(max(n.rows, 1), 0)}, {"Plan Width", n.width}}
+	}
+	a := n.actual
+	if !a.counted {
+		return f
+	}
+	f.rows = Fields{{"Actual Rows", number(a.rows/max(a.loops, 1), 0)}, {"Actual Loops", number(a.loops, 0)}}
+	if r.Timing {
+		f.times = Fields{{"Actual Startup Time", milliseconds(a.first, a.loops)}, {"Actual Total Time", milliseconds(a.time, a.loops)}}
+	}
+	if a.removed > 0 && n.Type != "Bitmap Heap Scan" { // which tests rows twice
+		f.removed = Fields{{"Rows Removed by Filter", number(a.removed/max(a.loops, 1), 0)}}
+	}
+	if r.Buffers && a.hit+a.read > 0 {
+		f.buffers = Fields{{"Shared Hit Blocks", a.hit}, {"Shared Read Blocks", a.read}}
+	}
+	return f
+}
+
+func (n *Node) title() string {
+	title := n.Type
+	if n.Join != "" && n.Join != "Inner" {
+		title = strings.TrimSuffix(title, " Join") + " " + n.Join + " Join"
+	}
+	if n.Index != "" {
+		title += " using " + catalog.QuoteIdent(n.Index)
+	}
+	if on := cmp.Or(n.Relation, n.Alias); on != "" {
+		if title += " on " + catalog.QuoteIdent(on); n.Alias != on && n.Alias != "" {
+			title += " " + catalog.QuoteIdent(n.Alias)
+		}
+	}
+	return title
+}
+
+func (r Report) text(n *Node, lead string) []string {
+	head, indent, f := lead+n.title(), strings.Repeat(" ", len(lead)+2), r.figures(n)
+	if f.costs != nil {
+		head += fmt.Sprintf("  (cost=%v..%v rows=%v width=%v)", f.costs.values()...)
+	}
+	switch {
+	case !n.actual.counted:
+	case n.actual.loops == 0:
+		head += " (never executed)"
+	case f.times != nil:
+		head += fmt.Sprintf(" (actual time=%v..%v rows=%v loops=%v)", append(f.times, f.rows...).values()...)
+	default:
+		head += fmt.Sprintf(" (actual rows=%v loops=%v)", f.rows.values()...)
+	}
+	lines := append([]string{head}, slices.Concat(n.Details, f.removed).lines(indent, "")...)
+	if f.buffers != nil {
+		lines = append(lines, indent+fmt.Sprintf("Buffers: shared hit=%v read=%v", f.buffers.values()...))
+	}
+	for _, below := range n.Plans {
+		lines = append(lines, r.text(below, indent+"->  ")...)
+	}
+	return lines
+}
+
+func (r Report) fields() Fields {
+	return slices.Concat(Fields{{"Plan", r.node(r.Plan)}}, r.More, r.summary())
+}
+
+var strategies = map[string]string{"Aggregate": "Plain", "GroupAggregate": "Sorted", "HashAggregate": "Hashed"}
+
+func (r Report) node(n *Node) Fields {
+	f, all := r.figures(n), Fields{
+		{"Node Type", n.Type}, {"Strategy", strategies[n.Type]}, {"Join Type", n.Join}, {"Index Name", n.Index}, {"Relation Name", n.Relation}, {"Alias", n.Alias},
+	}
+	if strategies[n.Type] != "" {
+		all[0].Value = "Aggregate"
+	}
+	all = slices.Concat(all, f.costs, f.times, f.rows, n.Details, f.removed, f.buffers).given()
+	var plans []Fields
+	for _, below := range n.Plans {
+		plans = append(plans, r.node(below))
+	}
+	if plans != nil {
+		all = append(all, Field{"Plans", plans})
+	}
+	return all
+}
+
+// MarshalJSON keeps the order.
+func (all Fields) MarshalJSON() ([]byte, error) {
+	var members []string
+	for _, f := range all {
+		members = append(members, jsonOf(f.Name, "")+":"+jsonOf(f.Value, ""))
+	}
+	return []byte("{" + strings.Join(members, ",") + "}"), nil
+}
+
+func jsonOf(v any, indent string) string {
+	var text strings.Builder
+	e := json.NewEncoder(&text)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", indent)
+	_ = e.Encode(v) // texts and numbers
+	return strings.TrimSpace(text.String())
+}
+
+func yaml(value any, indent string) (text string) {
+	switch v := value.(type) {
+	case Fields:
+		for _, f := range v {
+			text += "\n" + indent + f.Name + ": " + yaml(f.Value, indent+"  ")
+		}
+	case []Fields:
+		for _, item := range v {
+			text += "\n" + indent + "- " + strings.TrimLeft(yaml(item, indent+"  "), "\n ")
+		}
+	default:
+		return jsonOf(v, "")
+	}
+	return text
+}
+
+func xml(value any, indent string) (text string) {
+	all, ok := value.(Fields)
+	if plans, many := value.([]Fields); many {
+		for _, plan := range plans {
+			all = append(all, Field{"Plan", plan})
+		}
+	} else if items, many := value.([]string); many {
+		for _, item := range items {
+			all = append(all, Field{"Item", item})
+		}
+	} else if !ok {
+		return html.EscapeString(fmt.Sprint(value))
+	}
+	for _, f := range all {
+		text += fmt.Sprintf("\n%s  <%s>%s</%[2]s>", indent, strings.ReplaceAll(f.Name, " ", "-"), xml(f.Value, indent+"  "))
+	}
+	return text + "\n" + indent
+}

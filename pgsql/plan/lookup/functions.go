@@ -1,0 +1,347 @@
+package lookup
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Operator finds the operator for the operand types; left is 0 for a prefix
+// operator. It raises 42883 or 42725.
+func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *builtin.Operator {
+	ops := l.operatorsNamed(name)
+	if op := typeconv.ExactOperator(ops, left, right); op != nil {
+		return l.usedOperator(op)
+	}
+	in := []types.OID{left, right}
+	if left == 0 {
+		in = in[1:]
+	}
+	var cands []typeconv.Candidate
+	for _, op := range ops {
+		if (op.Left == 0) != (left == 0) {
+			continue
+		}
+		args := []types.OID{op.Left, op.Right}
+		if left == 0 {
+			args = args[1:]
+		}
+		cands = append(cands, typeconv.Candidate{Op: op, Args: args})
+	}
+	cands = typeconv.MatchArgTypes(in, cands)
+	switch len(cands) {
+	case 0:
+		l.operatorMissing(name, left, right, pos)
+	case 1:
+		return l.usedOperator(cands[0].Op)
+	}
+	best := typeconv.SelectCandidate(in, cands)
+	if best == nil {
+		l.Fail(pos, pgerr.New(pgerr.AmbiguousFunction, "operator is not unique: %s", typeconv.OperatorSignature(name, left, right, l.TypeText)).
+			WithHint("Could not choose a best candidate operator. You might need to add explicit type casts."))
+	}
+	return l.usedOperator(best.Op)
+}
+
+func (l *Names) operatorMissing(name ast.Operator, left, right types.OID, pos int) {
+	hint := "No operator matches the given name and argument types. You might need to add explicit type casts."
+	if left == 0 {
+		hint = "No operator matches the given name and argument type. You might need to add an explicit type cast."
+	}
+	l.Fail(pos, pgerr.New(pgerr.UndefinedFunction, "operator does not exist: %s", typeconv.OperatorSignature(name, left, right, l.TypeText)).WithHint("%s", hint))
+}
+
+// Equality finds the operator = for two types.
+func (l *Names) Equality(left, right types.OID, pos int) *builtin.Operator {
+	return l.Operator(ast.Operator{Name: "="}, left, right, pos)
+}
+
+// Function finds the function of a call by PostgreSQL's rules (func_get_detail). The type of a
+// table's row may be that of the table.
+// It returns nil with cast set where the call is a cast written as a call, and
+// raises 42883 or 42725 where there is none.
+func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (found *typeconv.Candidate, cast types.OID) {
+	_, name := catalog.MarkedFunction(call.Name[len(call.Name)-1])
+	var cands []typeconv.Candidate
+	given := in
+	in = l.plainRows(in)
+	if fns := l.takingRows(l.functionsNamed(call.Name, call.Pos()), given); fns != nil {
+		cands = typeconv.Candidates(fns, len(in), names, !call.Variadic)
+	}
+	for i := range cands {
+		if typeconv.SameOIDs(cands[i].Args, in) {
+			if slices.ContainsFunc(cands[i+1:], func(c typeconv.Candidate) bool {
+				return c.Fn.Called() && c.Fn.Schema == cands[i].Fn.Schema && typeconv.SameOIDs(c.Args, in) && len(c.Fn.Args) != len(cands[i].Fn.Args)
+			}) {
+				break // by their defaults both fit
+			}
+			return l.chosen(&cands[i], call), 0
+		}
+	}
+	if len(in) == 1 && len(names) == 0 && len(call.Name) <= 2 && !call.Star && call.Over == nil {
+		if t := typeconv.CastByCall(name, in[0]); t != 0 {
+			return nil, t
+		}
+	}
+	matches := typeconv.MatchArgTypes(in, cands)
+	switch len(matches) {
+	case 0:
+		l.functionMissing(call, given, names)
+	case 1:
+		return l.chosen(&matches[0], call), 0
+	}
+	best := typeconv.SelectCandidate(in, matches)
+	if best == nil {
+		l.Fail(call.Pos(), pgerr.New(pgerr.AmbiguousFunction, "function %s is not unique", typeconv.CallSignature(call.Name, in, names, l.TypeText)).
+			WithHint("Could not choose a best candidate function. You might need to add explicit type casts."))
+	}
+	return l.chosen(best, call), 0
+}
+
+// functionsNamed returns the functions of a qualified or bare name, those that the search path
+// finds first at the front.
+func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
+	name, schema := names[len(names)-1], ""
+	if len(names) > 1 {
+		schema = names[len(names)-2]
+	}
+	if oid, _ := catalog.MarkedFunction(name); oid != 0 && l.stored() {
+		if f := l.Catalog.Function(oid); f != nil {
+			return []*builtin.Function{f.Function}
+		}
+	}
+	system := systemFunctions(name, schema)
+	if schema == "pg_catalog" {
+		return system
+	}
+	n := UsedName{path: l.Options.SearchPath, schema: schema, name: name, isFunction: true}
+	if schema != "" && l.Catalog.SchemaNamed(n.path, schema) == nil {
+		l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", schema)
+	}
+	l.enterSchema(schema, pos)
+	n.newest = n.newestFunction(l.Catalog)
+	l.Used = append(l.Used, n)
+	if n.newest == 0 {
+		return system
+	}
+	var found []*builtin.Function
+	add := func(f *builtin.Function) {
+		if !slices.ContainsFunc(found, func(hides *builtin.Function) bool { return slices.Equal(l.signature(hides), l.signature(f)) }) {
+			found = append(found, f)
+		}
+	}
+	if !slices.Contains(n.schemas(), "pg_catalog") {
+		for _, f := range system {
+			add(f)
+		}
+	}
+	for _, schema := range n.schemas() {
+		if schema == "pg_catalog" {
+			for _, f := range system {
+				add(f)
+			}
+		}
+		if IsTemporaryName(schema) && n.schema == "" { // as in PostgreSQL it is not searched for functions
+			continue
+		}
+		if s := l.Catalog.SchemaNamed(n.path, schema); s != nil {
+			for _, f := range l.Catalog.FunctionsNamed(s.OID, name) {
+				add(asCalled(f))
+			}
+		}
+	}
+	return found
+}
+
+// signature returns the types of the arguments as they were declared.
+func (l *Names) signature(f *builtin.Function) []types.OID {
+	if f.Declared() {
+		return l.Catalog.Function(uint32(f.OID)).ArgTypes
+	}
+	return f.Args
+}
+
+// Takes tells whether a function of the call's name takes arguments of these types.
+func (l *Names) Takes(call *ast.FuncCall, in ...types.OID) bool {
+	fns := l.takingRows(l.functionsNamed(call.Name, call.Pos()), in)
+	return len(typeconv.MatchArgTypes(l.plainRows(in), typeconv.Candidates(fns, len(in), nil, true))) > 0
+}
+
+func (l *Names) isRow(oid types.OID) bool {
+	t := l.Catalog.TypeByOID(oid)
+	return t != nil && t.Relation != 0
+}
+
+// plainRows has record in the place of the types of tables' rows.
+func (l *Names) plainRows(in []types.OID) []types.OID {
+	if !slices.ContainsFunc(in, l.isRow) {
+		return in
+	}
+	in = slices.Clone(in)
+	for i, oid := range in {
+		if l.isRow(oid) && !types.IsComposite(oid) {
+			in[i] = types.RecordOID
+		}
+	}
+	return in
+}
+
+// takingRows leaves out the functions that take the rows of other tables.
+func (l *Names) takingRows(fns []*builtin.Function, in []types.OID) []*builtin.Function {
+	if !slices.ContainsFunc(in, l.isRow) {
+		return fns
+	}
+	return slices.DeleteFunc(slices.Clone(fns), func(f *builtin.Function) bool {
+		if !f.Declared() {
+			return false
+		}
+		for i, oid := range l.signature(f) {
+			if i < len(in) && oid != in[i] && l.isRow(oid) && l.isRow(in[i]) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// FunctionOver returns the declared function of one argument, which is a row of the type, that a
+// column reference may mean; nil if there is none.
+func (l *Names) FunctionOver(name string, row types.OID) *catalog.Function {
+	for _, schema := range l.Options.SearchPath {
+		if s := l.Catalog.Schema(schema); s != nil {
+			if f := l.Catalog.FunctionWith(s.OID, name, []types.OID{row}); f != nil {
+				return f
+			}
+		}
+	}
+	return nil
+}
+
+// schemas are those in which a name is looked up.
+func (n *UsedName) schemas() []string {
+	if n.schema != "" {
+		return []string{n.schema}
+	}
+	return n.path
+}
+
+// newestFunction returns the version of the newest of the declared functions that a call may mean.
+// Another can only be chosen once there is a newer one.
+func (n *UsedName) newestFunction(cat *catalog.Catalog) (version uint64) {
+	for _, schema := range n.schemas() {
+		if s := cat.SchemaNamed(n.path, schema); s != nil {
+			for _, f := range cat.FunctionsNamed(s.OID, n.name) {
+				version = max(version, f.Version)
+			}
+		}
+	}
+	return version
+}
+
+// chosen notes that the statement calls a declared function.
+func (l *Names) chosen(c *typeconv.Candidate, call *ast.FuncCall) *typeconv.Candidate {
+	l.whenRun(acl.Execute, catalog.PgProcOID, uint32(c.Fn.OID))
+	if c.Fn.Declared() {
+		f := l.Catalog.Function(uint32(c.Fn.OID))
+		if l.Views == 0 && call.Pos() >= 0 {
+			l.Calls = append(l.Calls, Call{call.Pos(), f})
+		}
+		if !slices.Contains(l.Functions, f) {
+			l.Functions = append(l.Functions, f)
+		}
+		c.Fn = l.withRow(f)
+	}
+	return c
+}
+
+// Call is where a statement calls a declared function.
+type Call struct {
+	Pos      int // of the name
+	Function *catalog.Function
+}
+
+// withRow returns the function as it is called. One that gives a row has the columns of that, and
+// stands in FROM as those do that return sets.
+func (l *Names) withRow(f *catalog.Function) *builtin.Function {
+	row := l.Catalog.TypeByOID(f.ResultType)
+	isRow := row != nil && row.Relation != 0
+	if f.Procedure() {
+		return asCalled(f)
+	}
+	if f.ReturnsSet && !isRow || !isRow && (f.ResultType != types.RecordOID || f.ArgModes == "") {
+		return f.Function
+	}
+	called := *f.Function
+	if isRow {
+		called.AllArgs, called.ArgNames = slices.Clone(f.Args), make([]string, len(f.Args))
+		copy(called.ArgNames, f.ArgNames)
+		called.ArgModes = strings.Repeat("i", len(f.Args))
+		n, relation := 0, l.Catalog.RelationByOID(row.Relation)
+		l.Used = append(l.Used, UsedName{schema: relation.SchemaName, name: relation.Name, OID: relation.OID}) // whose columns it has
+		for _, c := range relation.Columns {
+			if !c.Dropped {
+				called.AllArgs, called.ArgNames, called.ArgModes = append(called.AllArgs, c.Type), append(called.ArgNames, c.Name), called.ArgModes+"t"
+				called.Result = c.Type
+				n++
+			}
+		}
+		if n != 1 {
+			called.Result = types.RecordOID
+		}
+	}
+	called.ReturnsSet = true
+	if f.Called() {
+		called.Declare()
+	} else {
+		called.SpreadRow()
+	}
+	return &called
+}
+
+// systemFunctions returns the built-in functions of a name.
+func systemFunctions(name, schema string) []*builtin.Function {
+	fns := builtin.Functions(name)
+	all := schema == "" || schema == "pg_catalog"
+	for _, fn := range fns {
+		all = all && fn.Schema == ""
+	}
+	if all {
+		return fns
+	}
+	var out []*builtin.Function
+	for _, fn := range fns {
+		if fn.Schema == schema || fn.Schema == "" && (schema == "pg_catalog" || schema == "") {
+			out = append(out, fn)
+		}
+	}
+	return out
+}
+
+func (l *Names) functionMissing(call *ast.FuncCall, in []types.OID, names []string) {
+	called := slices.Clone(call.Name)
+	_, called[len(called)-1] = catalog.MarkedFunction(called[len(called)-1])
+	sig := typeconv.CallSignature(called, in, names, l.TypeText)
+	if call.Star || len(call.OrderBy) > 0 && !call.WithinGroup {
+		l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", sig).
+			WithHint("No function matches the given name and argument types. You might need to add explicit type casts."))
+	}
+	l.Fail(call.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", sig).
+		WithHint("No function matches the given name and argument types. You might need to add explicit type casts."))
+}
+
+// asCalled is a function with the arguments that a call has: of a procedure the OUT ones, too.
+func asCalled(f *catalog.Function) *builtin.Function {
+	if !f.Procedure() || f.AllArgs == nil {
+		return f.Function
+	}
+	called := *f.Function
+	called.Args, called.ArgModes = f.AllArgs, strings.ReplaceAll(f.ArgModes, "o", "b")
+	return &called
+}

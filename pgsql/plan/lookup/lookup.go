@@ -1,0 +1,214 @@
+package lookup
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// CheckCollation raises an error where no such collation is there.
+func (l *Names) CheckCollation(name []string, pos int) {
+	switch name[len(name)-1] {
+	case "C", "POSIX", "default", "ucs_basic":
+		return
+	}
+	if len(name) == 1 || name[0] == "pg_catalog" {
+		switch name[len(name)-1] {
+		case "en_US", "en_US.utf8", "C.utf8", "C.UTF-8", "und-x-icu", "unicode":
+			l.Fail(pos, pgerr.Unsupported("collation \"%s\" is not supported", strings.Join(name, ".")))
+		}
+	}
+	l.Failf(pos, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", strings.Join(name, "."))
+}
+
+// TargetRelation resolves the relation that INSERT, UPDATE, DELETE or TRUNCATE
+// changes and checks that it can be.
+func (l *Names) TargetRelation(rv *ast.RangeVar, verb string) *catalog.Relation {
+	rel := l.Relation(rv)
+	switch rel.Kind {
+	case catalog.KindTable:
+		if rel.System && !rel.OfLargeObjects() {
+			l.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for table %s", rel.Name)
+		}
+		return rel
+	case catalog.KindView:
+		l.Fail(rv.Pos(), pgerr.Unsupported("cannot %s view \"%s\": updatable views are not supported", verb, rel.Name))
+	case catalog.KindMatview:
+		l.Failf(-1, pgerr.WrongObjectType, "cannot change materialized view \"%s\"", rel.Name)
+	case catalog.KindSequence:
+		l.Failf(-1, pgerr.WrongObjectType, "cannot change sequence \"%s\"", rel.Name)
+	}
+	l.Failf(-1, pgerr.WrongObjectType, "cannot change relation \"%s\"", rel.Name)
+	return nil
+}
+
+// TargetColumn finds a column that INSERT or UPDATE names.
+func (l *Names) TargetColumn(rel *catalog.Relation, t *ast.ResTarget) *catalog.Column {
+	c := rel.Column(t.Name)
+	if c == nil {
+		if t.Name == "ctid" || t.Name == "xmin" || t.Name == "tableoid" {
+			l.Failf(t.Pos(), pgerr.FeatureNotSupported, "cannot assign to system column \"%s\"", t.Name)
+		}
+		l.Failf(t.Pos(), pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", t.Name, rel.Name)
+	}
+	return c
+}
+
+// UsedName is a name that a plan has looked up, and what it found.
+type UsedName struct {
+	path         []string
+	schema, name string
+	isType       bool
+	OID          uint32
+
+	isFunction bool
+	newest     uint64 // newestFunction
+}
+
+// Holds tells whether the name means the same in another catalog.
+func (n *UsedName) Holds(cat *catalog.Catalog) bool {
+	if n.isFunction {
+		return n.newestFunction(cat) <= n.newest
+	}
+	return n.Means(cat) == n.OID
+}
+
+// Means returns the OID of what the name means in another catalog, 0 for nothing.
+func (n *UsedName) Means(cat *catalog.Catalog) uint32 {
+	if !n.isType {
+		if r := n.Find(cat); r != nil {
+			return r.OID
+		}
+		return 0
+	}
+	t := cat.ResolveType(n.path, n.name)
+	if n.schema != "" {
+		if s := cat.SchemaNamed(n.path, n.schema); s != nil {
+			t = cat.Type(s.OID, n.name)
+		}
+	}
+	if t == nil {
+		return 0
+	}
+	return uint32(t.OID)
+}
+
+// Find looks the name up in another catalog.
+func (n *UsedName) Find(cat *catalog.Catalog) *catalog.Relation {
+	if n.schema == "" {
+		return cat.Resolve(n.path, n.name)
+	}
+	s := cat.SchemaNamed(n.path, n.schema)
+	if s == nil {
+		return nil
+	}
+	return cat.Relation(s.OID, n.name)
+}
+
+// lookUp returns the relation of that name, or nil.
+func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
+	n := UsedName{path: l.Options.SearchPath, schema: rv.Schema, name: rv.Name}
+	l.enterSchema(rv.Schema, rv.Pos())
+	r := n.Find(l.Catalog)
+	if r != nil {
+		n.OID = r.OID
+		l.Used = append(l.Used, n)
+	}
+	return r
+}
+
+// Options is what a statement's meaning depends on besides its text.
+type Options struct {
+	Catalog           *catalog.Catalog
+	SearchPath        []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
+	NamedPath         []string    // where new relations go: catalog.NamedPath; nil is SearchPath
+	ParamTypes        []types.OID // declared types of $1…; 0 is to be inferred
+	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
+	Literals          *types.Env  // what the text of a constant means; nil is Env
+	User              string
+	Role, SessionRole uint32              // 0 is the system, for which nothing is checked
+	Defines           bool                // the statement keeps its queries and does not run them
+	NoRowSecurity     bool                // row_security is off
+	MD5               bool                // password_encryption says so
+	Random            func() string       // for the salt of a password
+	OIDs              *catalog.OIDs       // new objects draw from them; nil: all from the catalog's NextOID on
+	Variables         ast.Variables       // of the function around the statement, or nil
+	SkipBodies        bool                // check_function_bodies is off
+	Facts             *distribution.Facts // that a query is optimized for; nil leaves it to SQLite
+
+	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
+	Spelled map[any][]string
+
+	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
+	// error ends that, and is what Plan returns.
+	Interrupted func() error
+}
+
+// Names finds what names mean: relations, types, functions and operators.
+type Names struct {
+	Reporter
+	Authority
+	Options Options
+	Catalog *catalog.Catalog
+	Env     *types.Env
+	regEnv  *types.Env // env with the catalog of the plan; made when it is needed
+
+	Temporary   string               // the session's schema of temporary relations, "" for none
+	Relations   []*catalog.Relation  // all that is read or written
+	Types       []*catalog.Type      // declared ones, whose names or values were looked up
+	Functions   []*catalog.Function  // declared ones that are called
+	Extensions  []*catalog.Extension // whose operators are used
+	Calls       []Call               // of them in the text of the statement itself
+	Used        []UsedName           // that relations, types and functions were looked up by
+	WholeSchema bool
+	Planning    bool // a statement, not the text of something in the catalog
+	Source      bool // the body of a function, which is as the user has written it
+}
+
+// Use records that the statement depends on r.
+func (l *Names) Use(r *catalog.Relation) {
+	for _, u := range l.Relations {
+		if u == r {
+			return
+		}
+	}
+	l.Relations = append(l.Relations, r)
+}
+
+// Descend has an entry stand for the descendants of its table, too, unless it is named with ONLY.
+func (l *Names) Descend(r *tree.Entry, only bool) {
+	if r.Only = only; only || !r.Relation.HasSubclass && r.Relation.Key == nil {
+		return
+	}
+	family := slices.DeleteFunc(l.Catalog.Family(r.Relation), func(t *catalog.Relation) bool { return t != r.Relation && l.IsOthers(t) })
+	if len(family) > 1 || r.Relation.Key != nil {
+		r.Family = family
+	}
+	for _, table := range r.Family {
+		l.Use(table)
+	}
+}
+
+// Text is one that is analyzed, and what decides about the names in it.
+type Text struct {
+	SQL        string
+	Views      int
+	SearchPath []string
+	Variables  ast.Variables
+	Source     bool
+	Checker    uint32
+}
+
+// Turn goes to another text, and returns the one before.
+func (l *Names) Turn(to Text) (from Text) {
+	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker}
+	l.Checker = to.Checker
+	l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source = to.SQL, to.Views, to.SearchPath, to.Variables, to.Source
+	return from
+}

@@ -1,0 +1,151 @@
+package tree
+
+import (
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+)
+
+// Access is what a statement does with one of its entries, as a role whose privileges have to be checked.
+// Nil needs none.
+type Access struct {
+	Relation *catalog.Relation
+	Role     uint32
+	Needs    map[acl.Rights][]int16 // each privilege, on which columns; on none is on any
+}
+
+// WholeTable is a column on which nobody has privileges, as all of the system's.
+const WholeTable = -1
+
+// Need notes a privilege.
+func (a *Access) Need(right acl.Rights, columns ...int16) {
+	if a == nil {
+		return
+	}
+	had := a.Needs[right]
+	for _, c := range columns {
+		if !slices.Contains(had, c) {
+			had = append(had, c)
+		}
+	}
+	a.Needs[right] = had
+}
+
+// Reads tells whether the values of rows may matter.
+func (a *Access) Reads() bool { return a == nil || a.Needs[acl.Select] != nil }
+
+// Named notes that a statement names what x is made of, and returns x.
+func Named(x Expr) Expr {
+	Walk(x, func(y Expr) bool {
+		if v, ok := y.(*Var); ok {
+			v.Entry.Access.Need(acl.Select, v.Entry.Columns[v.Col].Num)
+		}
+		return true
+	})
+	return x
+}
+
+// SQLite computes conditions in any order: that of a client may be given rows which a policy or a
+// view is about to hide. It must not then, unless it can tell nothing of them, not even by an error.
+
+// leaks tells whether a node may tell of what its operands read.
+func leaks(x Expr) bool {
+	switch x := x.(type) {
+	case *Var, *Const, *Param, *Bool, *NullTest, *BoolTest, *Collate, *SubVar:
+		return false
+	case *Op:
+		if compares(x.Op) {
+			return false
+		}
+	case *ArrayOp:
+		if compares(x.Op) {
+			return false
+		}
+	case *Cast:
+		if !x.Run {
+			return false
+		}
+	case *SubLink:
+		if x.Kind == ast.ExistsSubLink || x.Kind == ast.AnySubLink {
+			return leakyRows(x.Query)
+		}
+	case *Call:
+		if x.Fn.Volatility == 'v' {
+			return true
+		}
+	}
+	return readsRow(x)
+}
+
+// Harmless tells whether x only compares columns and constants.
+func Harmless(x Expr) bool {
+	return !Contains(x, func(y Expr) bool {
+		switch y.(type) {
+		case *Call, *SubLink, *SubVar, *Template, *Aggregate:
+			return true
+		}
+		return leaks(y)
+	})
+}
+
+func readsRow(x Expr) bool {
+	return Contains(x, func(y Expr) bool { _, is := y.(*Var); return is })
+}
+
+func compares(op *builtin.Operator) bool {
+	t := types.ByOID(op.Left)
+	return slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, op.Name) && t != nil && t.Kind == 'b' &&
+		(t.Category == 'N' || t.Category == 'S' || op.Left == op.Right && t.Category != 'G')
+}
+
+// leakyRows tells whether a count of rows comes from a row around the query: it may be negative.
+func leakyRows(q *Query) bool {
+	return readsRow(q.Limit) || readsRow(q.Offset)
+}
+
+// Leakproof tells whether nothing but the results of a whole query could tell of a row.
+func Leakproof(q *Query) bool {
+	rest := *q
+	rest.Targets = slices.DeleteFunc(slices.Clone(q.Targets), func(t Target) bool { return !HasQuery(t.X) })
+	return !QueryContains(&rest, leaks)
+}
+
+// Behind is guard AND x, where the parts of x that could tell of a row see only those that pass the guard.
+func Behind(guard, x Expr) Expr {
+	if guard == nil {
+		return x
+	}
+	all, hidden := guard, Expr(nil)
+	for _, part := range Conjuncts(x) {
+		if Contains(part, leaks) {
+			hidden = Both(hidden, part)
+		} else {
+			all = Both(all, part)
+		}
+	}
+	if hidden == nil {
+		return all
+	}
+	return Both(all, &Template{Base: TypedBool(-1), SQL: "(CASE WHEN $1 THEN $2 END)", Args: []Expr{guard, hidden}})
+}
+
+// PushDown repeats the comparisons of WHERE with constants in the filters of their tables, where indexes serve them.
+func PushDown(q *Query) {
+	for _, x := range Conjuncts(q.Where) {
+		op, ok := x.(*Op)
+		if !ok || len(op.Args) != 2 {
+			continue
+		}
+		column := op.Args[0]
+		if c, ok := column.(*Cast); ok {
+			column = c.X
+		}
+		if v, ok := column.(*Var); ok && v.Entry.Filter != nil && v.Entry.Owner == q.Level && !readsRow(op.Args[1]) && !HasQuery(op) && !Contains(op, leaks) {
+			v.Entry.Filter = Both(v.Entry.Filter, op)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+// Package database keeps what a node has for the clients of each database: plans, locks, listeners, values
+// of sequences. It starts that when a database is opened, and closes one that nobody needs.
+package database
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/raftlog"
+	"polyreme/service/advisorylock"
+	"polyreme/service/backfill"
+	"polyreme/service/notify"
+	"polyreme/service/oid"
+	"polyreme/service/sequence"
+	"polyreme/service/statistics"
+	"polyreme/service/sweep"
+	"polyreme/service/xactid"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/replay"
+	"polyreme/txn"
+	"polyreme/txn/plans"
+)
+
+// Database is one that is open.
+type Database struct {
+	*txn.Node
+	Listeners *notify.Hub
+	// Open ends when the database is dropped, or replaced by a snapshot.
+	Open context.Context
+
+	file    *databases.File
+	locks   *locks.Client
+	stop    context.CancelFunc
+	running sync.WaitGroup
+	users   atomic.Int64
+	idle    atomic.Int64 // looks since it was used
+}
+
+// Release ends a use.
+func (d *Database) Release() { d.users.Add(-1) }
+
+func start(c *Config, f *databases.File) *Database {
+	log := within{c.Cluster, f}
+	d := &Database{file: f, Listeners: notify.NewHub(), locks: locks.NewClient(log)}
+	d.Node = &txn.Node{
+		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger,
+		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
+		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
+		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Logger: c.Logger}),
+	}
+	d.Values = sequence.New(sequence.Config{
+		Draw: func(ctx context.Context, of uint32, count int, limit time.Duration) ([]int64, error) {
+			return sequence.Draw(ctx, log, time.Now(), of, count, limit)
+		},
+		Set: func(ctx context.Context, of uint32, value int64, called bool, limit time.Duration) error {
+			return sequence.Set(ctx, log, time.Now(), of, value, called, limit)
+		},
+		Moves: f.SequenceMoves, Now: time.Now, Definition: d.Catalogs.Sequence,
+	})
+	d.Open, d.stop = context.WithCancel(context.Background())
+	d.Listeners.Relay(c.Cluster.PushCommit)
+	f.Observer.Store(&databases.Observer{OnNotify: d.Listeners.Deliver, OnReplaced: d.Listeners.Replaced, OnReleased: d.released, OnGone: d.stop})
+	d.Advisory.Start()
+	d.running.Go(func() { d.locks.Run(d.Open) })
+	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
+	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
+	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
+	return d
+}
+
+func (d *Database) analyzer() statistics.Analyzer {
+	return statistics.Analyzer{Propose: d.propose, Store: d.Store}
+}
+
+const analyzeTries = 10
+
+// Analyze gathers the statistics of tables, as far as they are committed.
+func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) error {
+	for range analyzeTries {
+		cat, err := d.Current(ctx)
+		if err != nil {
+			return err
+		}
+		var now []*catalog.Relation
+		for _, r := range tables {
+			now = append(now, cat.RelationByOID(r.OID))
+		}
+		if err := d.analyzer().Analyze(ctx, cat, now); !errors.Is(err, statistics.ErrAltered) {
+			return err
+		}
+	}
+	return statistics.ErrAltered
+}
+
+// close releases, until ctx ends, the locks that sessions have left.
+func (d *Database) close(ctx context.Context) {
+	d.Advisory.Close(ctx)
+	d.locks.Leave(ctx)
+	d.stop()
+	d.running.Wait()
+	d.file.Release()
+}
+
+// released ends the locks of transactions that were applied here.
+func (d *Database) released(owners []sqlfsm.Released) {
+	for _, o := range owners {
+		d.locks.Committed(o.Owner, o.Index)
+	}
+}
+
+func (d *Database) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
+	result, _, err := d.Log.Propose(ctx, e)
+	return result, err
+}
+
+// repeat has the leader look for what is to be done without a client.
+func (d *Database) repeat(chore func(context.Context, *catalog.Catalog)) {
+	d.running.Go(func() {
+		each(d.Open, func() {
+			if !d.Leads() {
+				return
+			}
+			if cat, err := d.Catalogs.Newest(d.Open); err == nil {
+				chore(d.Open, cat)
+			}
+		})
+	})
+}
+
+// each runs look once in a second, until ctx ends.
+func each(ctx context.Context, look func()) {
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C:
+			look()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// Current returns the catalog with all that was acknowledged before, on any node.
+func (d *Database) Current(ctx context.Context) (*catalog.Catalog, error) {
+	index, err := d.Log.ReadIndex(ctx)
+	if err = cmp.Or(err, d.Log.WaitApplied(ctx, index)); err != nil {
+		return nil, err
+	}
+	return d.Catalogs.Newest(ctx)
+}
+
+// Change has the log take a change of what databases share, if change finds one to make.
+func (d *Database) Change(ctx context.Context, change func(*catalog.Shared) (changed bool)) error {
+	for {
+		cat, err := d.Current(ctx)
+		if err != nil {
+			return err
+		}
+		edit := cat.Edit()
+		if !change(edit.Shared()) {
+			return nil
+		}
+		if result, err := d.propose(ctx, replay.Change(edit)); err != nil || result.Status == raftlog.Applied {
+			return err
+		} else if result.Status != raftlog.SchemaChanged {
+			return result.Unexpected()
+		}
+	}
+}

@@ -1,0 +1,153 @@
+package database
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"sync"
+	"time"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/replay"
+)
+
+// Config is what databases are made of.
+type Config struct {
+	Cluster Cluster
+	Machine *databases.Machine
+	Logger  *slog.Logger
+}
+
+// Registry has those of a node. Its methods may be called from any goroutine.
+type Registry struct {
+	Config
+	First   *Database // is always open
+	stop    context.CancelFunc
+	tending sync.WaitGroup
+
+	mu   sync.Mutex // guards open, which is nil after Close
+	open map[*databases.File]*Database
+}
+
+const (
+	idleLooks  = 20 // seconds after which a database is closed: longer than row locks last without a word
+	crowd      = 32 // open ones, of some megabytes each, beyond which they close sooner
+	closeLimit = 2 * time.Second
+)
+
+// Open starts a Registry, and has it answer other nodes.
+func Open(c Config) *Registry {
+	r := &Registry{Config: c, open: map[*databases.File]*Database{}}
+	r.First, _ = r.Use(0)
+	r.listen()
+	var ctx context.Context
+	ctx, r.stop = context.WithCancel(context.Background())
+	r.tending.Go(func() { each(ctx, func() { r.tend(ctx) }) })
+	return r
+}
+
+// Use returns the database that has a file, until Release.
+func (r *Registry) Use(file uint32) (*Database, error) {
+	f, err := r.Machine.Use(file)
+	if err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	d := r.open[f]
+	if d != nil || r.open == nil {
+		f.Release()
+	} else {
+		d = start(&r.Config, f)
+		r.open[f] = d
+	}
+	if d == nil {
+		return nil, sqlfsm.ErrClosed
+	}
+	d.users.Add(1)
+	d.idle.Store(0)
+	return d, nil
+}
+
+// tend starts the databases that the log has opened, and closes those that are idle or gone.
+func (r *Registry) tend(ctx context.Context) {
+	r.mu.Lock()
+	known := maps.Clone(r.open)
+	r.mu.Unlock()
+	for _, f := range r.Machine.Files() {
+		if f.Used() || len(f.AdvisoryNodes()) > 0 {
+			if d, err := r.Use(f.Database); err == nil {
+				d.Release()
+			}
+		} else if known[f] == nil && f.Compact() == nil {
+			r.Machine.Rest(f)
+		}
+	}
+	for _, d := range known {
+		if r.retire(d) {
+			limited, done := context.WithTimeout(ctx, closeLimit)
+			d.close(limited)
+			done()
+		}
+	}
+}
+
+func (r *Registry) retire(d *Database) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	looks := int64(idleLooks)
+	if len(r.open) > crowd && d.locks.Idle() {
+		looks = 2
+	}
+	if !d.file.Gone() && (d.users.Load() > 0 || d.idle.Add(1) < looks) {
+		return false
+	}
+	delete(r.open, d.file)
+	return true
+}
+
+// Close ends all. Until ctx ends it releases the locks of the sessions that have ended.
+func (r *Registry) Close(ctx context.Context) {
+	r.stop()
+	r.tending.Wait()
+	r.mu.Lock()
+	open := r.open
+	r.open = nil
+	r.mu.Unlock()
+	for _, d := range open {
+		d.close(ctx)
+	}
+}
+
+// MakeTemplates gives template0 and template1 their files, as far as nobody has: a cluster that keeps to
+// one database has one file.
+func (r *Registry) MakeTemplates(ctx context.Context) error {
+	if cat, err := r.First.Catalogs.Newest(ctx); err != nil || len(cat.Files) > 1 {
+		return err
+	}
+	give := func(database uint32) error {
+		err := r.First.Change(ctx, func(s *catalog.Shared) bool {
+			lacks := !s.HasFile(database) && s.DatabaseByOID(database) != nil
+			s.Files = append(s.Files, catalog.File{Database: database, Template: catalog.Template0OID})
+			return lacks
+		})
+		if err == nil {
+			_, err = r.First.Current(ctx)
+		}
+		return err
+	}
+	if err := give(catalog.Template0OID); err != nil {
+		return err
+	}
+	genesis := replay.Genesis(time.Now())
+	genesis.Database, genesis.Shares = catalog.Template0OID, true // it gets its copy right after
+	if result, _, err := r.Cluster.Propose(ctx, genesis); err != nil {
+		return err
+	} else if result.Status != raftlog.Applied && result.Status != raftlog.SchemaChanged {
+		return result.Unexpected()
+	}
+	return give(catalog.Template1OID)
+}

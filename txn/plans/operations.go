@@ -1,0 +1,62 @@
+package plans
+
+import (
+	"strconv"
+
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+)
+
+// steps are the log's kinds of a plan's steps.
+var steps = [...]raftlog.OpKind{
+	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
+	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
+}
+
+// AppendOperations appends the operations of a write, as the log has them. given are the
+// parameters of its client, number is the statement's in the entry.
+func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types.Value, number int) []raftlog.Operation {
+	sequences, defers := st.Kind == plan.Schema || st.Effects.Has(effect.SequenceRows), st.Effects.Has(effect.Defers)
+	for i := range st.Ops {
+		op := &st.Ops[i]
+		params := op.Params
+		if params == nil && op.Step == emit.RunSQL {
+			params = given
+		}
+		dst = append(dst, raftlog.Operation{
+			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets,
+			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers,
+		})
+		if st.Kind == plan.Write || op.Queries {
+			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)
+		}
+	}
+	return dst
+}
+
+// RowArray is the parameter that has the SQLite rowids of rows.
+func RowArray(rows []int64) types.Value {
+	b := []byte{'['}
+	for i, row := range rows {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = strconv.AppendInt(b, row, 10)
+	}
+	return types.TextValue(string(append(b, ']')))
+}
+
+// Validated is a query of the statement that the log makes again: what it gives must be what
+// the client was shown.
+func (p *Plan) Validated(number int, sql string, params []types.Value) raftlog.Operation {
+	return raftlog.Operation{
+		Kind: raftlog.OpExec, Statement: number, SQL: sql, Params: params, Returns: true, Read: true,
+		Sequences: p.Effects.Has(effect.SequenceRows), StepsMax: stepsFor(sql),
+	}
+}
+
+// stepsFor is how many steps of SQLite's machine a text may take by its length alone.
+func stepsFor(sql string) int64 { return 2000 + 8*int64(len(sql)) }

@@ -1,0 +1,274 @@
+package plans
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+)
+
+// Plan is a statement with its plan, ready to run. It is immutable, but for Last and Fingerprint, and shared by
+// sessions.
+type Plan struct {
+	*plan.Statement
+	Raw  ast.RawStmt
+	Text string // the source text that the offsets of Raw refer to
+	Circumstances
+
+	Result []plan.Column        // that the client is shown, nil for none
+	Encode [2]([]types.Encoder) // of the columns, in text and in binary format
+
+	Used     []raftlog.Dependency // relations, at the versions that it was made for
+	Touches  []uint32             // tables whose content decides about it
+	sees     raftlog.Marks        // whose changes a query has to wait for; 0 is all
+	Writes   []uint32             // tables that it changes, by foreign keys' actions, too
+	MayWrite []uint32             // those, and all others that a statement which writes names
+	OIDs     catalog.OIDs         // that the objects which it makes have
+
+	Kin
+
+	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
+	// query wrote nothing after it.
+	Last *atomic.Bool
+	// Fingerprint is set by who needs it first.
+	Fingerprint *atomic.Pointer[Fingerprint]
+}
+
+// Circumstances are those that a plan was made under.
+type Circumstances struct {
+	Version  uint64 // of the catalog
+	Catalog  *catalog.Catalog
+	Private  bool // the catalog is that of a transaction with DDL: others may have its version too
+	Meaning  Meaning
+	Settings *settings.State
+	Literals *settings.State // that the texts of its constants were read under
+	// Facts, unless nil, are what it was advised for. Such a plan is right for their parameters alone, and is not shared.
+	Facts *distribution.Facts
+}
+
+// Fingerprint is a statement as pg_stat_statements knows it.
+type Fingerprint struct {
+	Text string
+	ID   int64
+}
+
+// Kin is about the plans that are made of another one.
+type Kin struct {
+	// Rows changes the rows that a statement with SKIP LOCKED has found to be free, nil for
+	// all others. OfRows tells that this is such a plan.
+	Rows   *Plan
+	OfRows bool
+
+	// ForCall is 0, but for the plan of the query that makes the arguments of a call: its number
+	// among Calls, from 1.
+	ForCall int
+	// ForPart is the same for the parts of a write that goes row by row.
+	ForPart int
+	parts   []*Plan // without a catalog
+
+	variants *variants // of a statement with Questions
+}
+
+// New wraps the plan of a statement of text, made for cat, with what running it needs.
+func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
+	p := &Plan{Statement: st, Raw: raw, Text: text, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
+	p.Version, p.Catalog = cat.Version, cat
+	if st.Kind != plan.Copy && st.Columns != nil {
+		p.Show(st.Columns)
+	}
+	for _, d := range st.Depends {
+		p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
+	}
+	if st.Questions != nil {
+		p.variants = &variants{}
+	}
+	p.Touches, p.sees = touched(st, cat), seen(st, cat)
+	if st.Kind != plan.Read {
+		p.MayWrite = reached(cat, st.ReadsRelations)
+	}
+	if st.Kind == plan.Write {
+		if p.Writes = p.MayWrite; st.Target != 0 {
+			p.Writes = reached(cat, append([]uint32{st.Target}, st.OtherTargets...))
+		}
+	}
+	if st.Rowwise != nil {
+		for _, part := range st.Rowwise.Parts {
+			planned := New(part, raw, text, cat)
+			planned.Catalog, planned.ForPart = nil, len(p.parts)+1
+			p.parts = append(p.parts, planned)
+		}
+	}
+	return p
+}
+
+// UsesSchema tells whether the plan relies on more than its role's privileges.
+func (p *Plan) UsesSchema() bool {
+	return slices.ContainsFunc(p.Used, func(d raftlog.Dependency) bool { return d.Relation != raftlog.AuthorityRelation })
+}
+
+// OfPart makes the plan of part number i.
+func (p *Plan) OfPart(i int) *Plan {
+	part := *p.parts[i]
+	part.Circumstances = p.Circumstances
+	return &part
+}
+
+// Like returns the plan that is made of p as another was made of an earlier plan of the statement,
+// nil where there is none.
+func (p *Plan) Like(was *Plan) *Plan {
+	switch call, part := was.ForCall-1, was.ForPart-1; {
+	case call < 0 && part < 0:
+		return p
+	case call >= 0 && call < len(p.Calls) && p.Calls[call].Query != nil:
+		return p.OfCall(call)
+	case part >= 0 && part < len(p.parts) && was.SamePart(p.parts[part].Statement):
+		return p.OfPart(part)
+	}
+	return nil
+}
+
+// OfFree makes the plan that changes the rows which p found to be free.
+func (p *Plan) OfFree() *Plan {
+	st := *p.Statement
+	st.Ops, st.Free = []plan.Op{p.Free.Op}, nil
+	next := *p
+	next.Statement, next.OfRows = &st, true
+	return &next
+}
+
+// OfCall makes the plan of the query for call number i.
+func (p *Plan) OfCall(i int) *Plan {
+	next := *p
+	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
+	return &next
+}
+
+// Show sets the columns of the result.
+func (p *Plan) Show(columns []plan.Column) {
+	p.Result, p.Encode = columns, [2][]types.Encoder{make([]types.Encoder, len(columns)), make([]types.Encoder, len(columns))}
+	for i := range columns {
+		c := &columns[i]
+		p.Encode[0][i] = types.TextEncoder(c.Type, c.ValueMod())
+		p.Encode[1][i] = types.BinaryEncoder(c.Type, c.ValueMod())
+	}
+}
+
+// SameResult tells whether a client that was told the columns of one plan can take the rows
+// of the other.
+func (p *Plan) SameResult(other *Plan) bool {
+	return slices.EqualFunc(p.Result, other.Result, func(x, y plan.Column) bool {
+		return x.Name == y.Name && x.Type == y.Type && x.Typmod == y.Typmod
+	})
+}
+
+// SameCalls tells whether the parameters that one plan has from functions are those of another.
+func (p *Plan) SameCalls(other *Plan) bool {
+	return slices.EqualFunc(p.Calls, other.Calls, func(a, b plan.Call) bool { return a.Function == b.Function && a.Set == b.Set })
+}
+
+// Query is the SQLite text of a statement that reads.
+func (p *Plan) Query() string {
+	if p.Kind == plan.Copy {
+		return p.Copy.SQL
+	}
+	return p.SQL
+}
+
+// sourceMax is how much of a statement an error shows, in bytes.
+const sourceMax = 200
+
+// Source is the statement's text, as far as errors show it. Constants may be
+// parameters in it.
+func (p *Plan) Source() string {
+	if p.Raw.Start < 0 || p.Raw.Start > p.Raw.End || p.Raw.End > len(p.Text) {
+		return ""
+	}
+	text := strings.TrimSpace(p.Text[p.Raw.Start:p.Raw.End])
+	if len(text) <= sourceMax {
+		return text
+	}
+	return strings.ToValidUTF8(text[:sourceMax], "") + "…"
+}
+
+// Parameters are the types that the parameters have.
+func (p *Plan) Parameters() []uint32 {
+	params := make([]uint32, len(p.Params))
+	for i, oid := range p.Params {
+		params[i] = uint32(oid)
+	}
+	return params
+}
+
+// Created is the table with ON COMMIT that the statement creates, if any.
+func (p *Plan) Created() []plan.OnCommit {
+	if p.OnCommit == nil {
+		return nil
+	}
+	return []plan.OnCommit{*p.OnCommit}
+}
+
+// Sequences are those that the statement makes, alters or sets back.
+func (p *Plan) Sequences() (sequences []uint32) {
+	for _, oid := range p.Changes {
+		if p.NewCatalog.Sequence(oid) != nil {
+			sequences = append(sequences, oid)
+		}
+	}
+	return append(sequences, p.Restarts...)
+}
+
+// Changed tells whether the statement changes rows of a table.
+func (p *Plan) Changed(table uint32) bool { return slices.Contains(p.Writes, table) }
+
+// NewerThan tells whether the plan is for tables as they have become after a version
+// of the schema.
+func (p *Plan) NewerThan(version raftlog.SchemaVersion) bool {
+	if p.Kind == plan.Schema {
+		return p.Version > uint64(version)
+	}
+	return slices.ContainsFunc(p.Used, func(d raftlog.Dependency) bool { return d.Relation != 0 && d.Version > version })
+}
+
+// Fits tells whether the plan was made for the catalog.
+func (p *Plan) Fits(cat *catalog.Catalog) bool {
+	return p.Kind == plan.Utility || p.Version == cat.Version && (!p.Private || p.Catalog == cat)
+}
+
+// Carry returns the plan for another catalog, in which nothing has changed that it is
+// about, or nil.
+func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
+	if p.Private || !p.Holds(cat) {
+		return nil
+	}
+	for _, oid := range p.Touches { // foreign keys and what is at their other ends
+		was, is := p.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
+		if was == nil || is == nil || was.Version != is.Version {
+			return nil
+		}
+	}
+	next := *p
+	next.Version, next.Catalog = cat.Version, cat
+	if next.Rows != nil {
+		found := *next.Rows
+		found.Version, found.Catalog = cat.Version, cat
+		next.Rows = &found
+	}
+	return &next
+}
+
+// Without describes the result of a query without its last n columns.
+func (p *Plan) Without(n int) *Plan {
+	if n == 0 {
+		return p
+	}
+	st := *p.Statement
+	st.Columns = st.Columns[:len(st.Columns)-n]
+	return New(&st, p.Raw, p.Text, p.Catalog)
+}
