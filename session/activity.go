@@ -134,7 +134,7 @@ func (s *functions) callSignal(function string, args []types.Value) (types.Value
 	if timeout < 0 {
 		return types.Value{}, pgerr.New(pgerr.NumericValueOutOfRange, `"timeout" must not be negative`)
 	}
-	if found, err := send(ctx, (*Session)(s), pid, signal); err != nil {
+	if found, err := (*Session)(s).sendSignal(ctx, pid, signal); err != nil {
 		return types.Value{}, err
 	} else if !found {
 		s.warnings = append(s.warnings, warning(pgerr.Warning, "PID %d is not a PostgreSQL backend process", pid))

@@ -11,13 +11,13 @@ import (
 
 // CallFirst implements txn.Host.
 func (h *host) CallFirst(ctx context.Context, p *txn.Portal) error {
-	return callUpTo(ctx, (*Session)(h), p, len(p.Plan.Calls))
+	return (*Session)(h).callUpTo(ctx, p, len(p.Plan.Calls))
 }
 
 // callUpTo makes the first n calls of a statement.
-func callUpTo(ctx context.Context, s *Session, p *txn.Portal, n int) error {
+func (s *Session) callUpTo(ctx context.Context, p *txn.Portal, n int) error {
 	for i := range n {
-		args, err := arguments(ctx, s, p, i)
+		args, err := s.callArguments(ctx, p, i)
 		if err != nil {
 			return err
 		}
@@ -26,13 +26,13 @@ func callUpTo(ctx context.Context, s *Session, p *txn.Portal, n int) error {
 		case call.Function == 0:
 			value = args[0]
 		case call.Set:
-			rows, err := callSet(ctx, s, call.Function, call.Defined, args)
+			rows, err := s.callSet(ctx, call.Function, call.Defined, args)
 			if err != nil {
 				return err
 			}
 			value = builtin.RowList(rows)
 		default:
-			got, err := callFunction(ctx, s, call.Function, args)
+			got, err := s.callFunction(ctx, call.Function, args)
 			if err != nil {
 				return err
 			}
@@ -43,8 +43,8 @@ func callUpTo(ctx context.Context, s *Session, p *txn.Portal, n int) error {
 	return nil
 }
 
-// arguments computes those of call number i.
-func arguments(ctx context.Context, s *Session, p *txn.Portal, i int) ([]types.Value, error) {
+// callArguments computes those of call number i.
+func (s *Session) callArguments(ctx context.Context, p *txn.Portal, i int) ([]types.Value, error) {
 	call := &p.Plan.Calls[i]
 	args := make([]types.Value, len(call.Args))
 	if call.Query == nil {

@@ -18,26 +18,26 @@ import (
 )
 
 // authority returns the catalog by which the session's role may do things. Without one only the first superuser may.
-func authority(s *Session) (_ *catalog.Catalog, role uint32) {
+func (s *Session) authority() (_ *catalog.Catalog, role uint32) {
 	cat, _ := s.client.Catalog(s.db.Open)
 	return cmp.Or(cat, catalog.Empty()), s.client.Settings().Identity().Current
 }
 
 // currentAuthority is authority for what no plan checks: with what was acknowledged on other nodes.
-func currentAuthority(ctx context.Context, s *Session) (_ *catalog.Catalog, role uint32) {
+func (s *Session) currentAuthority(ctx context.Context) (_ *catalog.Catalog, role uint32) {
 	if s.client.Settings().ReadConsistency == settings.Linearizable {
 		s.manager.Shared(ctx)
 	}
-	return authority(s)
+	return s.authority()
 }
 
-// changed returns settings after SET or RESET, if the session may.
-func changed(s *Session, state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
+// changedSetting returns settings after SET or RESET, if the session may.
+func (s *Session) changedSetting(state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
 	switch key := strings.ToLower(name); {
 	case key == "role", key == "session_authorization":
-		return changedRole(s, state, key, value, isDefault)
+		return s.changedRole(state, key, value, isDefault)
 	case settings.ForAll(name) != nil:
-		if cat, me := authority(s); !cat.Attributes(me).Superuser {
+		if cat, me := s.authority(); !cat.Attributes(me).Superuser {
 			return nil, settings.ForAll(name)
 		}
 	}
@@ -47,8 +47,8 @@ func changed(s *Session, state *settings.State, name, value string, isDefault bo
 	return state.With(name, value)
 }
 
-func changedRole(s *Session, state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
-	switch cat, _ := currentAuthority(s.db.Open, s); {
+func (s *Session) changedRole(state *settings.State, name, value string, isDefault bool) (*settings.State, error) {
+	switch cat, _ := s.currentAuthority(s.db.Open); {
 	case s.calls.definers > 0:
 		return nil, pgerr.New(pgerr.InsufficientPrivilege, "cannot set parameter \"%s\" within security-definer function", name)
 	case name == "role" && isDefault:
@@ -64,7 +64,7 @@ func changedRole(s *Session, state *settings.State, name, value string, isDefaul
 
 // actAs makes another role the current one, until restore is called.
 func (h *functionHost) actAs(role uint32) (restore func()) {
-	cat, me := authority(h.Session)
+	cat, me := h.Session.authority()
 	outside, c := h.client.Settings(), &h.calls
 	if c.definers++; me != role {
 		if c.acting[0] != outside || c.acting[1].Identity().Current != role {
@@ -82,15 +82,15 @@ func (h *functionHost) actAs(role uint32) (restore func()) {
 }
 
 // mayMaintain tells why the session's role cannot VACUUM or REINDEX an object.
-func mayMaintain(s *Session, o *catalog.Object) error {
-	if cat, me := authority(s); cat.ActsAs(me, o.Owner) || cat.ActsAs(me, cat.Current().Owner) {
+func (s *Session) mayMaintain(o *catalog.Object) error {
+	if cat, me := s.authority(); cat.ActsAs(me, o.Owner) || cat.ActsAs(me, cat.Current().Owner) {
 		return nil
 	}
 	return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", o.Word, o.Name)
 }
 
 // mayLock is the same for LOCK TABLE.
-func mayLock(ctx context.Context, s *Session, r *catalog.Relation, mode locks.Mode) error {
+func (s *Session) mayLock(ctx context.Context, r *catalog.Relation, mode locks.Mode) error {
 	one := acl.Update | acl.Delete | acl.Truncate
 	switch mode {
 	case locks.AccessShare:
@@ -98,7 +98,7 @@ func mayLock(ctx context.Context, s *Session, r *catalog.Relation, mode locks.Mo
 	case locks.RowExclusive:
 		one |= acl.Insert
 	}
-	if cat, me := currentAuthority(ctx, s); cat.Rights(me, r.Object())&one == 0 {
+	if cat, me := s.currentAuthority(ctx); cat.Rights(me, r.Object())&one == 0 {
 		return r.Object().Denied()
 	}
 	return nil
@@ -106,7 +106,7 @@ func mayLock(ctx context.Context, s *Session, r *catalog.Relation, mode locks.Mo
 
 // listRules makes the rows of pg_hba_file_rules.
 func (f *functions) listRules([]types.Value) (rows []builtin.Row) {
-	cat, _ := authority((*Session)(f))
+	cat, _ := (*Session)(f).authority()
 	for _, r := range f.manager.config.Gate.Rules(cat.Shared) {
 		row := builtin.Row{
 			"line_number": types.IntValue(int64(r.Line)), "type": types.TextValue(r.Type), "database": textArray(r.Databases),
@@ -124,7 +124,7 @@ func (f *functions) listRules([]types.Value) (rows []builtin.Row) {
 
 // listMappings makes those of pg_ident_file_mappings.
 func (f *functions) listMappings([]types.Value) (rows []builtin.Row) {
-	cat, _ := authority((*Session)(f))
+	cat, _ := (*Session)(f).authority()
 	all, _ := hba.ParseMaps(cat.Setting(settings.Ident))
 	for _, m := range all {
 		rows = append(rows, builtin.Row{

@@ -78,7 +78,7 @@ func (s *Session) backend() backend {
 
 // listActivity makes the rows of pg_stat_get_activity(). What others do is not for everybody.
 func (f *functions) listActivity(args []types.Value) (rows []builtin.Row) {
-	cat, me := authority((*Session)(f))
+	cat, me := (*Session)(f).authority()
 	for _, b := range f.manager.backends(f.client.Running()) {
 		if !args[0].IsNull() && args[0].Int64() != int64(b.PID) {
 			continue
@@ -129,9 +129,9 @@ func (m *Manager) answerSignal(_ context.Context, payload []byte) ([]byte, error
 	return []byte{0}, nil
 }
 
-// send is signal, if the session's role may.
-func send(ctx context.Context, s *Session, pid int64, signal Signal) (found bool, err error) {
-	if cat, me := authority(s); !cat.Attributes(me).Superuser {
+// sendSignal is signal, if the session's role may.
+func (s *Session) sendSignal(ctx context.Context, pid int64, signal Signal) (found bool, err error) {
+	if cat, me := s.authority(); !cat.Attributes(me).Superuser {
 		all, words := s.manager.backends(ctx), map[Signal][3]string{SignalCancel: {"cancel", "query", "canceled"}, SignalTerminate: {"terminate", "process", "terminated"}}[signal]
 		switch at := slices.IndexFunc(all, func(b backend) bool { return int64(b.PID) == pid }); {
 		case at < 0:

@@ -11,7 +11,7 @@ import (
 // call runs CALL. done tells that it has been answered; else p.Rows is the row of the procedure's
 // OUT arguments.
 // https://www.postgresql.org/docs/15/sql-call.html
-func call(ctx context.Context, s *Session, p *portal, r *pgwire.Reply) (done bool, err error) {
+func (s *Session) call(ctx context.Context, p *portal, r *pgwire.Reply) (done bool, err error) {
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return true, err
@@ -22,14 +22,14 @@ func call(ctx context.Context, s *Session, p *portal, r *pgwire.Reply) (done boo
 		}
 	}
 	last := len(p.Plan.Calls) - 1
-	if err := callUpTo(ctx, s, &p.Portal, last); err != nil {
+	if err := s.callUpTo(ctx, &p.Portal, last); err != nil {
 		return true, err
 	}
-	args, err := arguments(ctx, s, &p.Portal, last)
+	args, err := s.callArguments(ctx, &p.Portal, last)
 	if err != nil {
 		return true, err
 	}
-	h, leave, err := enterFunction(ctx, s, false)
+	h, leave, err := s.enterFunction(ctx, false)
 	if err != nil {
 		return true, err
 	}

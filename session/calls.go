@@ -60,7 +60,7 @@ const (
 
 // enterFunction begins a function, which can end the transaction where it is not atomic. leave ends
 // it.
-func enterFunction(ctx context.Context, s *Session, atomic bool) (h *functionHost, leave func(), err error) {
+func (s *Session) enterFunction(ctx context.Context, atomic bool) (h *functionHost, leave func(), err error) {
 	was := &s.calls
 	depth, outer := was.depth, was.atomic
 	kB, _ := s.client.Settings().Get("max_stack_depth")
@@ -77,7 +77,7 @@ func enterFunction(ctx context.Context, s *Session, atomic bool) (h *functionHos
 }
 
 // inBlock tells whether other statements may follow in the transaction, as they do in a function.
-func inBlock(s *Session) bool {
+func (s *Session) inBlock() bool {
 	if s.calls.depth > 0 && s.client.Tx() == nil {
 		s.client.Begin(txn.Implicit)
 	}
@@ -89,7 +89,7 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value, err error) {
 	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
-		got, err := callFunction(ctx, (*Session)(f), oid, cloned(args))
+		got, err := (*Session)(f).callFunction(ctx, oid, cloned(args))
 		if err == nil {
 			v = got.Value
 		}
@@ -101,18 +101,18 @@ func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value,
 // CallSet implements builtin.FunctionCaller.
 func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
 	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
-		rows, err = callSet(ctx, (*Session)(f), oid, defined, cloned(args))
+		rows, err = (*Session)(f).callSet(ctx, oid, defined, cloned(args))
 		return err
 	})
 	return rows, err
 }
 
 // callSet is callFunction for one that gives rows.
-func callSet(ctx context.Context, s *Session, oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
+func (s *Session) callSet(ctx context.Context, oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
 	if f := builtin.FunctionByOID(types.OID(oid)); f != nil {
-		return tableFunction(ctx, s, f, defined, args)
+		return s.tableFunction(ctx, f, defined, args)
 	}
-	got, err := callFunction(ctx, s, oid, args)
+	got, err := s.callFunction(ctx, oid, args)
 	if err != nil {
 		return nil, err
 	}
@@ -121,8 +121,8 @@ func callSet(ctx context.Context, s *Session, oid uint32, defined []byte, args [
 
 // callFunction runs a function that a schema declares. Of a polymorphic one each argument comes
 // after its type.
-func callFunction(ctx context.Context, s *Session, oid uint32, args []types.Value) (*plpgsql.Returned, error) {
-	h, leave, err := enterFunction(ctx, s, true)
+func (s *Session) callFunction(ctx context.Context, oid uint32, args []types.Value) (*plpgsql.Returned, error) {
+	h, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +167,7 @@ func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.Statement
 
 // callTrigger is a rowwise.Caller.
 func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
-	host, leave, err := enterFunction(ctx, (*Session)(h), true)
+	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 // triggers fire.
 // https://www.postgresql.org/docs/15/sql-set-constraints.html
 func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.ConstraintsSetStmt, r *pgwire.Reply) error {
-	if !inBlock(s) {
+	if !s.inBlock() {
 		s.notice(warning(pgerr.NoActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"), r)
 		r.CommandComplete("SET CONSTRAINTS")
 		return nil

@@ -18,7 +18,7 @@ import (
 type tracked []uint32
 
 // track returns the plan of a cursor's query with those columns, if it can have them.
-func track(ctx context.Context, s *Session, p *plans.Plan) (*plans.Plan, tracked) {
+func (s *Session) track(ctx context.Context, p *plans.Plan) (*plans.Plan, tracked) {
 	q, ok := p.Raw.Stmt.(*ast.SelectStmt)
 	if !ok || q.Op != ast.SetOpNone || q.Distinct || len(q.DistinctOn)+len(q.GroupBy) > 0 {
 		return p, nil

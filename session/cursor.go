@@ -72,7 +72,7 @@ func (all cursors) keep(savepoints int) {
 // declare runs DECLARE: the query runs at once.
 func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorStmt, r *pgwire.Reply) error {
 	hold := t.Options&ast.CursorHold != 0
-	if !hold && !inBlock(s) {
+	if !hold && !s.inBlock() {
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "DECLARE CURSOR can only be used in transaction blocks")
 	}
 	if s.cursors[t.Name] != nil || s.portals[t.Name] != nil {
@@ -105,7 +105,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 		tx.Queried()
 	}
 	var tables tracked
-	query.Plan, tables = track(ctx, s, query.Plan)
+	query.Plan, tables = s.track(ctx, query.Plan)
 	if err := s.client.Read(ctx, &query.Portal); err != nil {
 		return err
 	}

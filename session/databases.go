@@ -23,9 +23,9 @@ import (
 const vacateLimit = 5 * time.Second
 
 // beforeChange sees to what the plan of a change of the schema cannot know: other sessions and other databases.
-func beforeChange(ctx context.Context, s *Session, p *plans.Plan) error {
+func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 	if p.Kind == plan.Schema {
-		audit(s, p)
+		s.audit(p)
 	}
 	if !slices.Contains(p.Changes, catalog.SharedRelation) && !slices.Contains(p.Changes, catalog.AuthorityRelation) {
 		return nil
@@ -42,17 +42,17 @@ func beforeChange(ctx context.Context, s *Session, p *plans.Plan) error {
 		if template == catalog.Template0OID || template == catalog.Template1OID {
 			return s.manager.MakeTemplates(ctx)
 		} // the copy is of one moment, whoever is there
-		return cmp.Or(s.manager.MakeTemplates(ctx), vacate(ctx, s, "source database", p.Catalog.DatabaseByOID(template), false))
+		return cmp.Or(s.manager.MakeTemplates(ctx), s.vacate(ctx, "source database", p.Catalog.DatabaseByOID(template), false))
 	case *ast.DropdbStmt:
-		cat, _ := currentAuthority(ctx, s)
-		return vacate(ctx, s, "database", cat.Database(t.Name), len(t.Options) > 0)
+		cat, _ := s.currentAuthority(ctx)
+		return s.vacate(ctx, "database", cat.Database(t.Name), len(t.Options) > 0)
 	case *ast.RenameStmt:
 		if t.Object == ast.ObjectDatabase {
-			return vacate(ctx, s, "database", p.Catalog.Database(t.Names[0]), false)
+			return s.vacate(ctx, "database", p.Catalog.Database(t.Names[0]), false)
 		}
 	case *ast.DropRoleStmt:
 		for _, d := range p.Catalog.Databases {
-			if err := checkElsewhere(ctx, s, p, d); err != nil {
+			if err := s.checkElsewhere(ctx, p, d); err != nil {
 				return err
 			}
 		}
@@ -70,12 +70,12 @@ func standsAlone(stmt ast.Stmt) bool {
 }
 
 // vacate waits until nobody else is connected to a database, if there is one.
-func vacate(ctx context.Context, s *Session, word string, d *catalog.Database, force bool) (refusal error) {
+func (s *Session) vacate(ctx context.Context, word string, d *catalog.Database, force bool) (refusal error) {
 	var others []backend
 	empty, err := await(ctx, vacateLimit, func() bool {
 		others = slices.DeleteFunc(s.manager.backends(ctx), func(b backend) bool { return d == nil || b.Database != d.OID || b.PID == s.start.PID })
 		for i := 0; force && refusal == nil && i < len(others); i++ {
-			_, refusal = send(ctx, s, int64(others[i].PID), SignalTerminate)
+			_, refusal = s.sendSignal(ctx, int64(others[i].PID), SignalTerminate)
 		}
 		return len(others) == 0 || force
 	})
@@ -91,7 +91,7 @@ func vacate(ctx context.Context, s *Session, word string, d *catalog.Database, f
 
 // checkElsewhere refuses to drop roles that have something in another database. What they get there at the
 // same moment stays, and is nobody's: an OID is not given again.
-func checkElsewhere(ctx context.Context, s *Session, p *plans.Plan, d catalog.Database) error {
+func (s *Session) checkElsewhere(ctx context.Context, p *plans.Plan, d catalog.Database) error {
 	if d.OID == s.datid || d.OID == catalog.Template0OID || !p.Catalog.HasFile(d.OID) {
 		return nil
 	}
@@ -117,7 +117,7 @@ func checkElsewhere(ctx context.Context, s *Session, p *plans.Plan, d catalog.Da
 
 // databaseSize is pg_database_size.
 func (f *functions) databaseSize(which types.Value) (none types.Value, err error) {
-	cat, me := authority((*Session)(f))
+	cat, me := (*Session)(f).authority()
 	d := cmp.Or(cat.Database(string(which.Bytes)), cat.DatabaseByOID(uint32(which.Int64())))
 	if d == nil && which.Kind == types.Int {
 		return none, nil

@@ -22,11 +22,11 @@ func (s *Session) do(ctx context.Context, p *portal, t *ast.DoStmt, r *pgwire.Re
 	default:
 		return pgerr.New(pgerr.UndefinedObject, "language \"%s\" does not exist", t.Language)
 	}
-	cat, me := authority(s)
+	cat, me := s.authority()
 	if o := cat.Object(catalog.PgLanguageOID, catalog.LanguageOID("plpgsql")); cat.Rights(me, o)&acl.Usage == 0 {
 		return o.Denied()
 	}
-	host, leave, err := enterFunction(ctx, s, false)
+	host, leave, err := s.enterFunction(ctx, false)
 	if err != nil {
 		return err
 	}

@@ -25,15 +25,15 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 		}
 	}
 	report, began := explain.Report{Options: p.Plan.Explain.Options, Run: &explain.Run{}}, time.Now()
-	inner, err := explained(ctx, s, p)
+	inner, err := s.explained(ctx, p)
 	if err != nil {
 		return err
 	}
-	e, err := explanation(ctx, s, inner, report.Analyze)
+	e, err := s.explanation(ctx, inner, report.Analyze)
 	if err != nil {
 		return err
 	}
-	steps, err := stepsOf(ctx, s, e)
+	steps, err := s.stepsOf(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 	}
 	if report.Analyze {
 		inner.Text = e.Statement.SQL
-		if err := measure(ctx, s, inner, report.Run); err != nil {
+		if err := s.measure(ctx, inner, report.Run); err != nil {
 			return err
 		}
 		report.Run.Measure(report.Plan)
@@ -52,11 +52,11 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 }
 
 // explained returns the portal of the statement in an EXPLAIN.
-func explained(ctx context.Context, s *Session, p *portal) (*portal, error) {
+func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 	st := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}
 	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
 	if t, ok := st.Raw.Stmt.(*ast.ExecuteStmt); ok {
-		inner, err := executed(ctx, s, p, t)
+		inner, err := s.executed(ctx, p, t)
 		if err == nil && (inner == nil || inner.Plan.Kind > plan.Schema) {
 			err = plan.ErrNoExplanation()
 		}
@@ -67,7 +67,7 @@ func explained(ctx context.Context, s *Session, p *portal) (*portal, error) {
 }
 
 // explanation plans a statement as it would run now.
-func explanation(ctx context.Context, s *Session, p *portal, probed bool) (*plan.ExplainPlan, error) {
+func (s *Session) explanation(ctx context.Context, p *portal, probed bool) (*plan.ExplainPlan, error) {
 	if p.Plan.Kind == plan.Schema {
 		return &plan.ExplainPlan{Statement: p.Plan.Statement}, nil
 	}
@@ -85,7 +85,7 @@ func explanation(ctx context.Context, s *Session, p *portal, probed bool) (*plan
 }
 
 // stepsOf asks SQLite for its plan.
-func stepsOf(ctx context.Context, s *Session, e *plan.ExplainPlan) (steps []explain.Row, err error) {
+func (s *Session) stepsOf(ctx context.Context, e *plan.ExplainPlan) (steps []explain.Row, err error) {
 	if e.SQL == "" {
 		return nil, nil
 	}
@@ -106,8 +106,8 @@ func stepsOf(ctx context.Context, s *Session, e *plan.ExplainPlan) (steps []expl
 }
 
 // measure runs a statement as a function would, and drops its rows.
-func measure(ctx context.Context, s *Session, p *portal, run *explain.Run) error {
-	host, leave, err := enterFunction(ctx, s, true)
+func (s *Session) measure(ctx context.Context, p *portal, run *explain.Run) error {
+	host, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 func (s *Session) FunctionCall(ctx context.Context, m *pgproto3.FunctionCall, r *pgwire.Reply) error {
 	limited, done := s.client.Limit(ctx)
 	defer done()
-	result, err := fastPath(limited, s, m, r)
+	result, err := s.fastPath(limited, m, r)
 	if err != nil {
 		err = s.failBatch(limited, err)
 	}
@@ -32,8 +32,8 @@ func (s *Session) FunctionCall(ctx context.Context, m *pgproto3.FunctionCall, r 
 }
 
 // fastPath returns the result after its length.
-func fastPath(ctx context.Context, s *Session, m *pgproto3.FunctionCall, r *pgwire.Reply) ([]byte, error) {
-	p, err := planFastPath(ctx, s, m)
+func (s *Session) fastPath(ctx context.Context, m *pgproto3.FunctionCall, r *pgwire.Reply) ([]byte, error) {
+	p, err := s.planFastPath(ctx, m)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func fastPath(ctx context.Context, s *Session, m *pgproto3.FunctionCall, r *pgwi
 	return encodeLast(r.Encoding, p.Plan.Result[0].Type, p.formats[0], result, 0)
 }
 
-func planFastPath(ctx context.Context, s *Session, m *pgproto3.FunctionCall) (*portal, error) {
+func (s *Session) planFastPath(ctx context.Context, m *pgproto3.FunctionCall) (*portal, error) {
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return nil, err

@@ -129,7 +129,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 	defer p.Close()
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
-		if err := beforeChange(ctx, h.Session, p.Plan); err != nil {
+		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
 		changed, _, err := h.client.Write(ctx, &p.Portal, false, nil)

@@ -16,25 +16,25 @@ import (
 	"polyreme/txn/plans"
 )
 
-func logOf(s *Session) *slog.Logger {
+func (s *Session) logger() *slog.Logger {
 	return s.manager.Logger.With("pid", s.start.PID, "user", s.start.User, "database", s.start.Database)
 }
 
 // audit logs a change of the schema, also one that a function makes, before it runs: it may still fail or be rolled back.
-func audit(s *Session, p *plans.Plan) {
+func (s *Session) audit(p *plans.Plan) {
 	if !p.Temporary && p.Catalog.Setting(settings.Audit) != "off" {
-		logOf(s).Info("audit", "role", s.client.User(), "statement", redacted(s, p))
+		s.logger().Info("audit", "role", s.client.User(), "statement", s.redacted(p))
 	}
 }
 
-// began is log_statement for a statement of the client. It returns the time, where ended needs that.
-func began(s *Session, of *portal) (now time.Time) {
+// statementBegan is log_statement for a statement of the client. It returns the time, where ended needs that.
+func (s *Session) statementBegan(of *portal) (now time.Time) {
 	state, p := s.client.Settings(), of.Plan
 	level := state.LogStatement
 	if level == "all" || level != "none" && p.Kind == plan.Schema || level == "mod" && p.Effects.Has(effect.Changes) {
-		logOf(s).Info("statement", "statement", redacted(s, p))
+		s.logger().Info("statement", "statement", s.redacted(p))
 	}
-	if tracks(s, p) {
+	if s.tracks(p) {
 		of.tracked = time.Now()
 	}
 	if state.LogSlowerThan >= 0 || state.ExplainSlowerThan >= 0 {
@@ -43,37 +43,37 @@ func began(s *Session, of *portal) (now time.Time) {
 	return now
 }
 
-// ended is log_min_duration_statement and auto_explain.
-func ended(ctx context.Context, s *Session, p *portal, began time.Time, failure *error) {
+// statementEnded is log_min_duration_statement and auto_explain.
+func (s *Session) statementEnded(ctx context.Context, p *portal, began time.Time, failure *error) {
 	if *failure == nil && (p.Plan.Kind == plan.Utility || p.Plan.Kind == plan.Copy) { // others are counted with their tags
-		count(s, p, 0)
+		s.countQuery(p, 0)
 	}
 	if began.IsZero() {
 		return
 	}
 	state, took := s.client.Settings(), time.Since(began)
 	if state.LogSlowerThan >= 0 && took >= state.LogSlowerThan {
-		logOf(s).Info("duration", "took", took, "statement", redacted(s, p.Plan))
+		s.logger().Info("duration", "took", took, "statement", s.redacted(p.Plan))
 	}
 	if *failure == nil && p.Plan.Kind <= plan.Write && state.ExplainSlowerThan >= 0 && took >= state.ExplainSlowerThan {
-		logOf(s).Info("plan", "took", took, "statement", redacted(s, p.Plan), "plan", loggedPlan(ctx, s, p))
+		s.logger().Info("plan", "took", took, "statement", s.redacted(p.Plan), "plan", s.loggedPlan(ctx, p))
 	}
 }
 
 const loggedPlanLimit = time.Second
 
 // loggedPlan has no constants. Where there is none, it says why.
-func loggedPlan(ctx context.Context, s *Session, p *portal) string {
+func (s *Session) loggedPlan(ctx context.Context, p *portal) string {
 	if !s.client.Shares() {
 		return "none in a transaction that has changed the schema"
 	}
 	ctx, done := context.WithTimeout(ctx, loggedPlanLimit)
 	defer done()
-	e, err := explanation(ctx, s, p, false)
+	e, err := s.explanation(ctx, p, false)
 	if err != nil {
 		return pgerr.Code(err)
 	}
-	steps, err := stepsOf(ctx, s, e)
+	steps, err := s.stepsOf(ctx, e)
 	if err != nil {
 		return pgerr.Code(err)
 	}
@@ -82,15 +82,15 @@ func loggedPlan(ctx context.Context, s *Session, p *portal) string {
 }
 
 // tokensOf returns the beginning of a statement.
-func tokensOf(s *Session, p *plans.Plan) (string, []parse.Token) {
+func (s *Session) tokensOf(p *plans.Plan) (string, []parse.Token) {
 	text := p.Text[min(p.Raw.Start, len(p.Text)):min(p.Raw.End, len(p.Text), p.Raw.Start+longText)]
 	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
 	return text, tokens
 }
 
 // redacted is the beginning of a statement without its strings, which may be passwords, and without comments.
-func redacted(s *Session, p *plans.Plan) string {
-	text, tokens := tokensOf(s, p)
+func (s *Session) redacted(p *plans.Plan) string {
+	text, tokens := s.tokensOf(p)
 	var b []byte
 	for i, t := range tokens {
 		if i > 0 && tokens[i-1].End < t.Start {

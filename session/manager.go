@@ -108,7 +108,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 		return nil, err
 	}
 	if state.Is("log_connections", "on") {
-		logOf(s).Info("connection authorized", "remote", start.RemoteAddr, "tls", start.TLS != nil)
+		s.logger().Info("connection authorized", "remote", start.RemoteAddr, "tls", start.TLS != nil)
 	}
 	r.Encoding = state.Encoding
 	state.Reported(nil, r.ParameterStatus)

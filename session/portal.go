@@ -231,7 +231,7 @@ func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bo
 		return nil
 	}
 	if !p.started {
-		defer ended(ctx, s, p, began(s, p), &err)
+		defer s.statementEnded(ctx, p, s.statementBegan(p), &err)
 		p.started = true
 		for _, n := range p.Plan.Notices {
 			s.notice(n, r)

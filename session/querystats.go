@@ -35,19 +35,19 @@ func (m *Manager) serveCounts() {
 	})
 }
 
-func tracks(s *Session, p *plans.Plan) bool {
+func (s *Session) tracks(p *plans.Plan) bool {
 	return p.Catalog.Extension("pg_stat_statements") != nil && !s.client.Settings().Is("pg_stat_statements.track", "none")
 }
 
-// count takes down that a statement has ended well.
-func count(s *Session, p *portal, rows int64) {
+// countQuery takes down that a statement has ended well.
+func (s *Session) countQuery(p *portal, rows int64) {
 	if p.tracked.IsZero() {
 		return
 	}
 	took, known := time.Since(p.tracked), p.Plan.Fingerprint.Load()
 	if known == nil {
 		known = &plans.Fingerprint{}
-		known.Text, known.ID = querystats.Normalize(tokensOf(s, p.Plan))
+		known.Text, known.ID = querystats.Normalize(s.tokensOf(p.Plan))
 		known.Text = cmp.Or(known.Text, p.Plan.Command())
 		p.Plan.Fingerprint.Store(known)
 	}
@@ -73,7 +73,7 @@ func (m *Manager) counts(ctx context.Context) querystats.Counts {
 }
 
 func (f *functions) listStatements(args []types.Value) (rows []builtin.Row) {
-	cat, me := authority((*Session)(f))
+	cat, me := (*Session)(f).authority()
 	for _, e := range f.manager.counts(f.client.Running()).Entries {
 		mean := e.Total / float64(e.Calls)
 		row := builtin.Row{

@@ -36,7 +36,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	case t.Rel != nil:
 		var rel *catalog.Relation
 		if rel, err = s.relation(ctx, cat, t.Rel); err == nil {
-			err = cmp.Or(checkReindexed(rel, kind), mayMaintain(s, rel.Object()))
+			err = cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object()))
 			if err == nil && rel.System && concurrently {
 				err = errSystemConcurrently()
 			}
@@ -49,7 +49,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			if schema == nil {
 				return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Name)
 			}
-			return mayMaintain(s, cat.Object(catalog.PgNamespaceOID, schema.OID))
+			return s.mayMaintain(cat.Object(catalog.PgNamespaceOID, schema.OID))
 		})
 	case kind == "SYSTEM" && concurrently:
 		err = errSystemConcurrently()

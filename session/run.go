@@ -49,7 +49,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 			return true, err
 		}
 	}
-	if err := beforeChange(ctx, s, p.Plan); err != nil {
+	if err := s.beforeChange(ctx, p.Plan); err != nil {
 		return true, err
 	}
 	last = last || standsAlone(p.Plan.Raw.Stmt)
@@ -166,7 +166,7 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 
 // complete sends the tag of a statement that returned n rows.
 func (s *Session) complete(p *portal, n int64, r *pgwire.Reply) {
-	if count(s, p, n); p.Plan.TagCount {
+	if s.countQuery(p, n); p.Plan.TagCount {
 		r.CommandCompleteCount(p.Plan.Tag, n)
 		return
 	}

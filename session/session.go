@@ -61,7 +61,7 @@ func (s *Session) Close() {
 	s.unwatch()
 	s.db.Release()
 	if s.defaults.Is("log_disconnections", "on") {
-		logOf(s).Info("disconnection", "session time", time.Since(s.began))
+		s.logger().Info("disconnection", "session time", time.Since(s.began))
 	}
 }
 

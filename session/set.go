@@ -47,12 +47,12 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	if handled, err := s.assignTransaction(name, value, isDefault); handled {
 		return err
 	}
-	change := func(state *settings.State) (*settings.State, error) { return changed(s, state, name, value, isDefault) }
+	change := func(state *settings.State) (*settings.State, error) { return s.changedSetting(state, name, value, isDefault) }
 	next, err := change(s.client.Settings())
 	if err != nil {
 		return err
 	}
-	base, within := s.client.Base(), inBlock(s) // the transaction of a function begins before its SET
+	base, within := s.client.Base(), s.inBlock() // the transaction of a function begins before its SET
 	if local {
 		if r != nil && !within { // that of set_config lasts until Sync
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"), r)
@@ -98,7 +98,7 @@ func (s *Session) assignTransaction(name, value string, isDefault bool) (handled
 // setModes is SET TRANSACTION and SET SESSION CHARACTERISTICS.
 func (s *Session) setModes(t *ast.VariableSetStmt, r *pgwire.Reply) error {
 	if t.Name == "TRANSACTION" {
-		if !inBlock(s) {
+		if !s.inBlock() {
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"), r)
 		} else if err := s.client.Tx().SetModes(t.Modes); err != nil {
 			return err

@@ -116,7 +116,7 @@ func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []t
 	for _, n := range planned.Notices {
 		s.notice(n, r)
 	}
-	defer ended(ctx, s, p, began(s, p), &err)
+	defer s.statementEnded(ctx, p, s.statementBegan(p), &err)
 	ctx, cancel := s.client.Limit(ctx)
 	defer cancel()
 	done, err := s.run(ctx, p, 0, last, r)

@@ -48,7 +48,7 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 
 // executeSQL runs EXECUTE: the portal becomes one of the prepared statement.
 func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt, last bool, r *pgwire.Reply) (bool, error) {
-	inner, err := executed(ctx, s, p, t)
+	inner, err := s.executed(ctx, p, t)
 	if err != nil || inner == nil {
 		return true, err
 	}
@@ -59,7 +59,7 @@ func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt,
 }
 
 // executed binds the statement that the EXECUTE in p names. An empty one has no portal.
-func executed(ctx context.Context, s *Session, p *portal, t *ast.ExecuteStmt) (*portal, error) {
+func (s *Session) executed(ctx context.Context, p *portal, t *ast.ExecuteStmt) (*portal, error) {
 	st, err := s.statement(t.Name)
 	if err != nil || st.plan == nil {
 		return nil, err

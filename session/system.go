@@ -19,12 +19,12 @@ import (
 // callLargeObject runs a function on large objects for a query that runs.
 func (f *functions) callLargeObject(function string, args []types.Value) (v types.Value, err error) {
 	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
-		h, leave, err := enterFunction(ctx, (*Session)(f), true)
+		h, leave, err := (*Session)(f).enterFunction(ctx, true)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		inBlock(h.Session) // descriptors end with a transaction
+		h.Session.inBlock() // descriptors end with a transaction
 		v, err = f.calls.objects.Call(h, function, cloned(args))
 		return err
 	})
@@ -87,7 +87,7 @@ func (h *functionHost) Role() uint32 { return h.client.Settings().Identity().Cur
 
 // May implements largeobject.Host.
 func (h *functionHost) May(owner uint32, list acl.List, all acl.Rights) bool {
-	cat, me := authority(h.Session)
+	cat, me := h.Session.authority()
 	if all == 0 || list == nil || cat.Attributes(me).Superuser {
 		return cat.ActsAs(me, owner) || h.client.Settings().Is("lo_compat_privileges", "on")
 	}
@@ -95,8 +95,8 @@ func (h *functionHost) May(owner uint32, list acl.List, all acl.Rights) bool {
 }
 
 // tableFunction runs a function of the extension tablefunc. defined are the columns that the query wants.
-func tableFunction(ctx context.Context, s *Session, f *builtin.Function, defined []byte, args []types.Value) ([][]types.Value, error) {
-	h, leave, err := enterFunction(ctx, s, true)
+func (s *Session) tableFunction(ctx context.Context, f *builtin.Function, defined []byte, args []types.Value) ([][]types.Value, error) {
+	h, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}

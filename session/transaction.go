@@ -19,9 +19,9 @@ func (s *Session) transaction(ctx context.Context, t *ast.TransactionStmt, r *pg
 	case ast.TransSavepoint, ast.TransRelease, ast.TransRollbackTo:
 		return s.savepoint(ctx, t, r)
 	case ast.TransPrepare:
-		return prepareTransaction(ctx, s, t.GID, r)
+		return s.prepareTransaction(ctx, t.GID, r)
 	}
-	return finishPrepared(ctx, s, t.GID, t.Kind == ast.TransCommitPrepared, r)
+	return s.finishPrepared(ctx, t.GID, t.Kind == ast.TransCommitPrepared, r)
 }
 
 func warning(code, format string, args ...any) *pgerr.Error {

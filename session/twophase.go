@@ -20,7 +20,7 @@ const gidBytesMax = 199
 
 // prepareTransaction is PREPARE TRANSACTION.
 // https://www.postgresql.org/docs/15/sql-prepare-transaction.html
-func prepareTransaction(ctx context.Context, s *Session, gid string, r *pgwire.Reply) error {
+func (s *Session) prepareTransaction(ctx context.Context, gid string, r *pgwire.Reply) error {
 	if s.TxStatus() != 'T' {
 		return s.end(ctx, &ast.TransactionStmt{Kind: ast.TransRollback}, r)
 	}
@@ -46,7 +46,7 @@ func prepareTransaction(ctx context.Context, s *Session, gid string, r *pgwire.R
 }
 
 // finishPrepared is COMMIT PREPARED and ROLLBACK PREPARED.
-func finishPrepared(ctx context.Context, s *Session, gid string, commit bool, r *pgwire.Reply) error {
+func (s *Session) finishPrepared(ctx context.Context, gid string, commit bool, r *pgwire.Reply) error {
 	tag := "ROLLBACK PREPARED"
 	if commit {
 		tag = "COMMIT PREPARED"
@@ -57,7 +57,7 @@ func finishPrepared(ctx context.Context, s *Session, gid string, commit bool, r 
 	if err := s.manager.needs(ctx, raftlog.Version5); err != nil {
 		return err
 	}
-	cat, me := currentAuthority(ctx, s)
+	cat, me := s.currentAuthority(ctx)
 	if all := s.db.Store.Prepared(); !cat.Attributes(me).Superuser {
 		if at := slices.IndexFunc(all, func(p *sqlfsm.Prepared) bool { return p.GID == gid }); at < 0 {
 			return pgerr.New(pgerr.UndefinedObject, "prepared transaction with identifier \"%s\" does not exist", gid)

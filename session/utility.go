@@ -100,11 +100,11 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.DoStmt:
 		return true, s.do(ctx, p, t, r)
 	case *ast.CallStmt:
-		return call(ctx, s, p, r)
+		return s.call(ctx, p, r)
 	case *ast.LoadStmt:
 		return true, load(t, r)
 	case *ast.CheckPointStmt:
-		if cat, me := authority(s); !cat.ActsAs(me, catalog.CheckpointRole) {
+		if cat, me := s.authority(); !cat.ActsAs(me, catalog.CheckpointRole) {
 			return true, pgerr.New(pgerr.InsufficientPrivilege, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
 		}
 		r.CommandComplete("CHECKPOINT") // every acknowledged write is durable in the log already
@@ -121,7 +121,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 
 // lock is LOCK TABLE.
 func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) error {
-	if !inBlock(s) {
+	if !s.inBlock() {
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
 	}
 	cat, err := s.client.Catalog(ctx)
@@ -138,7 +138,7 @@ func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) er
 	for _, name := range t.Rels {
 		rel, err := s.relation(ctx, cat, name)
 		if err == nil {
-			err = mayLock(ctx, s, rel, m)
+			err = s.mayLock(ctx, rel, m)
 		}
 		if err != nil {
 			return err
@@ -203,14 +203,14 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		if err := checkVacuumColumns(relation, v.Columns, analyze); err != nil {
 			return err
 		}
-		if mayMaintain(s, relation.Object()) != nil {
+		if s.mayMaintain(relation.Object()) != nil {
 			s.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", relation.Name, strings.ToLower(tag)), r)
 		} else {
 			tables = append(tables, cat.Family(relation)...)
 		}
 	}
 	if len(t.Rels) == 0 {
-		tables = slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return mayMaintain(s, r.Object()) != nil })
+		tables = slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return s.mayMaintain(r.Object()) != nil })
 	}
 	if analyze {
 		if err := s.db.Analyze(ctx, tables); errors.Is(err, statistics.ErrTooEarly) {
