@@ -23,7 +23,9 @@ const (
 
 	Version5 // prepared transactions, large objects, several databases, roles
 
-	Newest = Version5 // that this release knows
+	Version6 // is that of release 0.2.0
+
+	Newest = Version6 // that this release knows
 )
 
 // ErrVersion is within the error about an encoding or a file of a later version.
