@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/routine"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -26,7 +26,7 @@ func (s *Session) set(t *ast.VariableSetStmt, r *pgwire.Reply) error {
 		r.CommandComplete("RESET")
 		return nil
 	}
-	value, isDefault, err := routine.SettingValue(t)
+	value, isDefault, err := ddl.SettingValue(t)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,9 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	if handled, err := s.assignTransaction(name, value, isDefault); handled {
 		return err
 	}
-	change := func(state *settings.State) (*settings.State, error) { return s.changedSetting(state, name, value, isDefault) }
+	change := func(state *settings.State) (*settings.State, error) {
+		return s.changedSetting(state, name, value, isDefault)
+	}
 	next, err := change(s.client.Settings())
 	if err != nil {
 		return err

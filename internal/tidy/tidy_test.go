@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -30,12 +31,7 @@ var order = strings.Fields(`
 	sqlfsm sqlfsm/databases locks
 
 	pgsql/plan/optimize/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
-	pgsql/plan/emit pgsql/plan/deparse
-	pgsql/coerce pgsql/operator pgsql/collate pgsql/groupingsets pgsql/expressible pgsql/jsonrecord
-	pgsql/recursion pgsql/sqlxml pgsql/rowsecurity pgsql/plan/analyze
-	pgsql/routine pgsql/extension pgsql/reloptions pgsql/trigger pgsql/exclusion pgsql/define
-	pgsql/inherit pgsql/plan/ddl
-	pgsql/authorize pgsql/plan/admin
+	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
 	pgsql/plan/optimize pgsql/plan/explain pgsql/plan
 	sqlfsm/replay pgsql/plpgsql
 
@@ -176,6 +172,33 @@ func TestOneDoorPerPillar(t *testing.T) {
 			}
 			if !allowed {
 				t.Errorf("%s imports %s: only %v may", f.path, path, doors[longest])
+			}
+		}
+	}
+}
+
+// TestPlannerHasItsParts: a struct of the planner has a part from another of the planner's packages as a
+// named field, so that a reader sees whose method is called. Only the nodes of the typed tree, which are
+// plain data, may be embedded.
+func TestPlannerHasItsParts(t *testing.T) {
+	for _, f := range load(t) {
+		if !f.inProduct() || !strings.HasPrefix(f.room+"/", "pgsql/plan/") {
+			continue
+		}
+		parts := map[string]bool{}
+		for _, other := range f.imports() {
+			parts[filepath.Base(other)] = strings.HasPrefix(other, "pgsql/plan/") && other != "pgsql/plan/tree"
+		}
+		for n := range ast.Preorder(f.ast) {
+			s, ok := n.(*ast.StructType)
+			if !ok {
+				continue
+			}
+			for _, field := range s.Fields.List {
+				name := strings.TrimPrefix(types.ExprString(field.Type), "*")
+				if from, _, qualified := strings.Cut(name, "."); len(field.Names) == 0 && qualified && parts[from] {
+					t.Errorf("%s: the struct embeds %s: give the field a name", f.set.Position(field.Pos()), name)
+				}
 			}
 		}
 	}

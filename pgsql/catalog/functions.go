@@ -78,9 +78,9 @@ func (f *Functions) Resolve(kind types.OID, name string, path []string) (oid uin
 	case types.RegprocedureOID:
 		return c.procedureBySignature(name, path)
 	case types.RegoperOID:
-		return operatorByName(c, name, path)
+		return c.operatorByName(name, path)
 	case types.RegoperatorOID:
-		return operatorBySignature(c, name, path)
+		return c.operatorBySignature(name, path)
 	}
 	parts, valid := ParseName(name)
 	if !valid || len(parts) > 1 && (kind == types.RegnamespaceOID || kind == types.RegroleOID) {

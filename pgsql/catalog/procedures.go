@@ -103,7 +103,7 @@ func (c *Catalog) proceduresNamed(name string, parts, path []string) ([]uint32, 
 }
 
 // procedureArgs returns the types of the arguments of any function.
-func procedureArgs(c *Catalog, oid uint32) []types.OID {
+func (c *Catalog) procedureArgs(oid uint32) []types.OID {
 	if f := c.Function(oid); f != nil {
 		return f.ArgTypes
 	}
@@ -134,7 +134,7 @@ func (c *Catalog) procedureBySignature(text string, path []string) (oid uint32, 
 	}
 	oids, err := c.proceduresNamed(name, parts, path)
 	for _, oid := range oids {
-		if slices.Equal(procedureArgs(c, oid), args) {
+		if slices.Equal(c.procedureArgs(oid), args) {
 			return oid, true, nil
 		}
 	}
@@ -238,7 +238,7 @@ func (c *Catalog) operatorsNamed(name string, path []string) ([]uint32, error) {
 }
 
 // operatorByName is regoper's input: the name must be unique.
-func operatorByName(c *Catalog, name string, path []string) (oid uint32, ok bool, err error) {
+func (c *Catalog) operatorByName(name string, path []string) (oid uint32, ok bool, err error) {
 	oids, err := c.operatorsNamed(name, path)
 	switch {
 	case len(oids) == 0:
@@ -250,7 +250,7 @@ func operatorByName(c *Catalog, name string, path []string) (oid uint32, ok bool
 }
 
 // operatorBySignature is regoperator's input: name(left, right).
-func operatorBySignature(c *Catalog, text string, path []string) (oid uint32, ok bool, err error) {
+func (c *Catalog) operatorBySignature(text string, path []string) (oid uint32, ok bool, err error) {
 	name, args, err := c.parseSignature(text, path)
 	switch {
 	case err != nil:

@@ -104,7 +104,7 @@ func (l *loader) readShared() (err error) {
 }
 
 // firstShared is what a new cluster has.
-func firstShared(c *Catalog) *Shared {
+func (c *Catalog) firstShared() *Shared {
 	s := &Shared{nextOID: FirstUserOID}
 	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgSHDescription} {
 		for fields := range syscat.Select(t.name, strings.Join(t.columns, " ")) {

@@ -261,7 +261,7 @@ func newCatalog(version uint64, nextOID uint32) *Catalog {
 	for _, r := range s.relations {
 		c.addRelation(r)
 	}
-	c.Shared = firstShared(c)
+	c.Shared = c.firstShared()
 	c.deriveSchemas()
 	return c
 }

@@ -10,12 +10,12 @@ import (
 // advise notes what the best plan of a query depends on, and lets Options.Facts decide about it, if there are any.
 // The query is to be written next. target is optimize.Query's.
 func (a planner) advise(q *tree.Query, target *tree.Entry) {
-	if tree.BoundedQuery(q) || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || !optimize.Takes(&a.Common, q) {
+	if tree.BoundedQuery(q) || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || !optimize.Takes(&a.names.Common, q) {
 		return
 	}
 	a.asked.Add(q)
-	if f := a.Options.Facts; f != nil && a.asked.Matter(f) {
-		optimize.Query(&a.Common, q, target, f)
+	if f := a.names.Options.Facts; f != nil && a.asked.Matter(f) {
+		optimize.Query(&a.names.Common, q, target, f)
 	}
 }
 

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
@@ -12,7 +11,7 @@ type (
 	Options  = lookup.Options
 	Op       = emit.Op
 	Free     = emit.Free
-	OnCommit = define.OnCommit
+	OnCommit = ddl.OnCommit
 )
 
 // ErrNeedsTemporary is ddl.ErrNeedsTemporary.

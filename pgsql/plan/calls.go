@@ -33,8 +33,8 @@ type Argument struct {
 
 // call plans CALL: its last call is that of the procedure.
 func (a planner) call(s *ast.CallStmt) *Statement {
-	f := a.Procedure(s.Call)
-	st := &Statement{Kind: Utility, Tag: "CALL", Params: a.ParamTypes()}
+	f := a.analyzer.Procedure(s.Call)
+	st := &Statement{Kind: Utility, Tag: "CALL", Params: a.analyzer.ParamTypes()}
 	c := caller{planner: a, whole: true}
 	c.add(f, false)
 	last := &c.calls[len(c.calls)-1]
@@ -69,7 +69,7 @@ type caller struct {
 
 // callFirst takes the calls out of a query.
 func (a planner) callFirst(st *Statement, q *tree.Query) {
-	if !a.Effects.Has(effect.Calls) {
+	if !a.names.Found.Effects.Has(effect.Calls) {
 		return
 	}
 	c := caller{planner: a, level: q.Level, whole: len(q.CTEs) == 0}
@@ -79,7 +79,7 @@ func (a planner) callFirst(st *Statement, q *tree.Query) {
 
 // callFirstInserted takes the calls out of an INSERT.
 func (a planner) callFirstInserted(st *Statement, i *tree.Insert) {
-	if !a.Effects.Has(effect.Calls) {
+	if !a.names.Found.Effects.Has(effect.Calls) {
 		return
 	}
 	c := caller{planner: a, whole: i.With == nil || len(i.With.CTEs) == 0}
@@ -100,7 +100,7 @@ func (a planner) callFirstInserted(st *Statement, i *tree.Insert) {
 
 // callFirstChanged takes the calls out of an UPDATE or DELETE.
 func (a planner) callFirstChanged(st *Statement, change *tree.Change) {
-	if !a.Effects.Has(effect.Calls) {
+	if !a.names.Found.Effects.Has(effect.Calls) {
 		return
 	}
 	c := caller{planner: a}
@@ -128,7 +128,7 @@ func returnsDeclared(targets []tree.Target) bool {
 func (c *caller) done(st *Statement, left bool) {
 	st.Calls = c.calls
 	if !left {
-		c.Effects &^= effect.Calls
+		c.names.DoesNot(effect.Calls)
 	}
 }
 
@@ -214,9 +214,9 @@ func (c *caller) source(r *tree.Entry) {
 	if !tree.QueryContains(r.Query, isDeclared) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
 		return
 	}
-	c.calls = append(c.calls, Call{Query: &Statement{Kind: Read, Effects: effect.Calls, SQL: emit.RowList(&c.Common, r.Query, len(r.Columns))}})
-	c.Common.Params++
-	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.Common.Params
+	c.calls = append(c.calls, Call{Query: &Statement{Kind: Read, Effects: effect.Calls, SQL: emit.RowList(&c.names.Common, r.Query, len(r.Columns))}})
+	c.names.Common.Params++
+	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.names.Common.Params
 	for i := range r.Columns {
 		r.Columns[i].Physical = ""
 	}
@@ -293,11 +293,11 @@ func (c *caller) add(f *tree.Call, set bool) int {
 		if anyDeclared(args) { // under CASE
 			call.Query.Effects = effect.Calls
 		}
-		call.Query.SQL = emit.Query(&c.Common, q)
+		call.Query.SQL = emit.Query(&c.names.Common, q)
 	}
 	c.calls = append(c.calls, call)
-	c.Common.Params++
-	return c.Common.Params
+	c.names.Common.Params++
+	return c.names.Common.Params
 }
 
 // argument returns an argument that needs no query.

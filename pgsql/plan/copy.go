@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire/pgerr"
 )
@@ -49,7 +48,7 @@ type CopyPlan struct {
 // copyStatement plans COPY.
 func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 	if s.Filename != "" || s.Program {
-		a.Fail(-1, pgerr.Unsupported("COPY to or from a file or a program is not supported: use STDIN and STDOUT"))
+		a.fail(-1, pgerr.Unsupported("COPY to or from a file or a program is not supported: use STDIN and STDOUT"))
 	}
 	p := &CopyPlan{From: s.From}
 	st := &Statement{Kind: Copy, Tag: "COPY", TagCount: true, Copy: p}
@@ -69,20 +68,20 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 func (a planner) copyQuery(p *CopyPlan, s *ast.CopyStmt) {
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
-		a.Fail(-1, pgerr.Unsupported("COPY of a statement that changes data is not supported"))
+		a.fail(-1, pgerr.Unsupported("COPY of a statement that changes data is not supported"))
 	}
-	q := a.Query(&analyze.Scope{}, sel)
+	q := a.analyzer.Query(&analyze.Scope{}, sel)
 	for _, t := range q.Visible() {
 		p.Columns = append(p.Columns, resultColumn(t))
 	}
 	a.noCopyParams()
 	a.advise(q, nil)
-	p.SQL = emit.Query(&a.Common, q)
+	p.SQL = emit.Query(&a.names.Common, q)
 }
 
 func (a planner) noCopyParams() {
-	if len(a.Params) > 0 {
-		a.Failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
+	if len(a.analyzer.Params) > 0 {
+		a.failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
 	}
 }
 
@@ -100,15 +99,15 @@ func (a planner) copyColumns(rel *catalog.Relation, names []string) []*catalog.C
 	for _, n := range names {
 		c := rel.Column(n)
 		if c == nil {
-			a.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", n, rel.Name)
+			a.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", n, rel.Name)
 		}
 		if c.Generated != 0 {
-			a.Fail(-1, pgerr.New(pgerr.InvalidColumnReference, "column \"%s\" is a generated column", n).
+			a.fail(-1, pgerr.New(pgerr.InvalidColumnReference, "column \"%s\" is a generated column", n).
 				WithDetail("Generated columns cannot be used in COPY."))
 		}
 		for _, other := range out {
 			if other == c {
-				a.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", n)
+				a.failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", n)
 			}
 		}
 		out = append(out, c)
@@ -121,48 +120,48 @@ func describeColumn(rel *catalog.Relation, c *catalog.Column) Column {
 }
 
 func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
-	rel := a.NamedRelation(s.Rel)
+	rel := a.names.NamedRelation(s.Rel)
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
 		if rel.Key != nil {
-			a.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from partitioned table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
+			a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from partitioned table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
 		}
 	case catalog.KindView:
-		a.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from view \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
+		a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from view \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
 	case catalog.KindSequence:
-		a.Failf(-1, pgerr.WrongObjectType, "cannot copy from sequence \"%s\"", rel.Name)
+		a.failf(-1, pgerr.WrongObjectType, "cannot copy from sequence \"%s\"", rel.Name)
 	default:
-		a.Failf(-1, pgerr.WrongObjectType, "cannot copy from non-table relation \"%s\"", rel.Name)
+		a.failf(-1, pgerr.WrongObjectType, "cannot copy from non-table relation \"%s\"", rel.Name)
 	}
 	p.Relation = rel
 	sc := &analyze.Scope{}
-	r := a.RelationEntry(sc, rel)
+	r := a.analyzer.RelationEntry(sc, rel)
 	q := &tree.Query{Level: &sc.Level, From: []tree.FromItem{&tree.FromEntry{Entry: r}}}
-	r.Access = a.Access(rel)
+	r.Access = a.names.Access(rel)
 	r.Access.Need(acl.Select)
-	r.Filter = analyze.Guard(a.Analyzer, r).Using(rowsecurity.Select, false)
+	r.Filter = a.analyzer.Policies(r).Using(analyze.PolicySelect, false)
 	for _, c := range a.copyColumns(rel, s.Columns) {
 		q.Targets = append(q.Targets, tree.Target{X: tree.Named(tree.VarOf(r, c.Num))})
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 	}
-	p.SQL = emit.Query(&a.Common, q)
+	p.SQL = emit.Query(&a.names.Common, q)
 }
 
 // copyFrom plans the INSERT that stores one row.
 func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	if s.Where != nil {
-		a.Fail(-1, pgerr.Unsupported("COPY FROM with WHERE is not supported"))
+		a.fail(-1, pgerr.Unsupported("COPY FROM with WHERE is not supported"))
 	}
-	rel := a.TargetRelation(s.Rel, "copy to")
-	a.Effects |= effect.Inserts
+	rel := a.names.TargetRelation(s.Rel, "copy to")
+	a.names.Does(effect.Inserts)
 	p.Relation = rel
 	st.Target, st.target = rel.OID, rel
 	sc := &analyze.Scope{}
-	r := a.RelationEntry(sc, rel)
+	r := a.analyzer.RelationEntry(sc, rel)
 	in := &tree.Insert{With: &tree.Query{Level: &sc.Level}, Target: r}
 	in.Columns = a.copyColumns(rel, s.Columns)
-	if r.Access = a.Access(rel); analyze.Guard(a.Analyzer, r).Binds() {
-		a.Fail(-1, pgerr.Unsupported("COPY FROM not supported with row-level security").WithHint("Use INSERT statements instead."))
+	if r.Access = a.names.Access(rel); a.analyzer.Policies(r).Binds() {
+		a.fail(-1, pgerr.Unsupported("COPY FROM not supported with row-level security").WithHint("Use INSERT statements instead."))
 	}
 	r.Access.Need(acl.Insert)
 	var row []tree.Expr
@@ -172,14 +171,14 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 		row = append(row, &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1})
 	}
 	in.Rows = [][]tree.Expr{row}
-	analyze.Modifier{Analyzer: a.Analyzer}.CompleteColumns(in)
+	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
-	if a.demandRowsOf(st, &step); a.Steps.Rowwise {
-		a.Common.Params = len(row)
+	if a.demandRowsOf(st, &step); a.analyzer.Steps.Rowwise {
+		a.names.Common.Params = len(row)
 		a.rowwise(st, nil, step).Kind = Copy
 		return
 	}
-	op := emit.Insert(&a.Common, in)
+	op := emit.Insert(&a.names.Common, in)
 	p.SQL = op.SQL
 	st.Ops = []emit.Op{{SQL: p.SQL, Verb: op.Verb, Counts: true}}
 }
@@ -208,7 +207,7 @@ func (o *copyOptions) read(d *ast.DefElem) {
 		o.seen = map[string]bool{}
 	}
 	if o.seen[d.Name] {
-		o.Failf(d.Pos(), pgerr.SyntaxError, "conflicting or redundant options")
+		o.failf(d.Pos(), pgerr.SyntaxError, "conflicting or redundant options")
 	}
 	o.seen[d.Name] = true
 	switch d.Name {
@@ -221,7 +220,7 @@ func (o *copyOptions) read(d *ast.DefElem) {
 		case "binary":
 			o.plan.Format = CopyBinary
 		default:
-			o.Failf(d.Pos(), pgerr.InvalidParameterValue, "COPY format \"%s\" not recognized", text)
+			o.failf(d.Pos(), pgerr.InvalidParameterValue, "COPY format \"%s\" not recognized", text)
 		}
 	case "delimiter":
 		o.delimiter, o.hasDelimiter = defText(d), true
@@ -231,7 +230,7 @@ func (o *copyOptions) read(d *ast.DefElem) {
 		text := defText(d)
 		if text == "match" {
 			if !o.plan.From {
-				o.Failf(-1, pgerr.FeatureNotSupported, "cannot use \"match\" with HEADER in COPY TO")
+				o.failf(-1, pgerr.FeatureNotSupported, "cannot use \"match\" with HEADER in COPY TO")
 			}
 			o.plan.HeaderOnly = true
 		}
@@ -250,11 +249,11 @@ func (o *copyOptions) read(d *ast.DefElem) {
 		o.plan.Freeze = defOn(d)
 	case "encoding":
 		if o.plan.Encoding = charset.Named(defText(d)); o.plan.Encoding == nil {
-			o.Failf(d.Pos(), pgerr.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name")
+			o.failf(d.Pos(), pgerr.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name")
 		}
-		o.Check(-1, o.plan.Encoding.Check())
+		o.names.Check(-1, o.plan.Encoding.Check())
 	default:
-		o.Failf(d.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", d.Name)
+		o.failf(d.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", d.Name)
 	}
 }
 
@@ -265,11 +264,11 @@ func (o *copyOptions) finish() {
 	if p.Format == CopyBinary {
 		switch {
 		case o.hasDelimiter:
-			o.Failf(-1, pgerr.SyntaxError, "cannot specify DELIMITER in BINARY mode")
+			o.failf(-1, pgerr.SyntaxError, "cannot specify DELIMITER in BINARY mode")
 		case o.hasNull:
-			o.Failf(-1, pgerr.SyntaxError, "cannot specify NULL in BINARY mode")
+			o.failf(-1, pgerr.SyntaxError, "cannot specify NULL in BINARY mode")
 		case p.Header:
-			o.Failf(-1, pgerr.FeatureNotSupported, "cannot specify HEADER in BINARY mode")
+			o.failf(-1, pgerr.FeatureNotSupported, "cannot specify HEADER in BINARY mode")
 		}
 	}
 	p.Delimiter, p.Null = '\t', `\N`
@@ -285,9 +284,9 @@ func (o *copyOptions) finish() {
 	p.Quote, p.Escape = '"', '"'
 	switch {
 	case !csv && o.quote != "":
-		o.Failf(-1, pgerr.FeatureNotSupported, "COPY quote available only in CSV mode")
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY quote available only in CSV mode")
 	case !csv && o.escape != "":
-		o.Failf(-1, pgerr.FeatureNotSupported, "COPY escape available only in CSV mode")
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY escape available only in CSV mode")
 	}
 	if o.quote != "" {
 		p.Quote = o.oneByte(o.quote, "COPY quote must be a single one-byte character")
@@ -297,10 +296,10 @@ func (o *copyOptions) finish() {
 		p.Escape = o.oneByte(o.escape, "COPY escape must be a single one-byte character")
 	}
 	if p.Delimiter == '\n' || p.Delimiter == '\r' {
-		o.Failf(-1, pgerr.InvalidParameterValue, "COPY delimiter cannot be newline or carriage return")
+		o.failf(-1, pgerr.InvalidParameterValue, "COPY delimiter cannot be newline or carriage return")
 	}
 	if csv && p.Delimiter == p.Quote {
-		o.Failf(-1, pgerr.InvalidParameterValue, "COPY delimiter and quote must be different")
+		o.failf(-1, pgerr.InvalidParameterValue, "COPY delimiter and quote must be different")
 	}
 	p.ForceQuote = o.columns(o.forceQuote, "force quote", csv && !p.From, "COPY force quote available only in CSV mode")
 	p.ForceNot = o.columns(o.forceNot, "force not null", csv && p.From, "COPY force not null available only in CSV mode")
@@ -309,7 +308,7 @@ func (o *copyOptions) finish() {
 
 func (o *copyOptions) oneByte(s, message string) byte {
 	if len(s) != 1 {
-		o.Failf(-1, pgerr.FeatureNotSupported, "%s", message)
+		o.failf(-1, pgerr.FeatureNotSupported, "%s", message)
 	}
 	return s[0]
 }
@@ -320,7 +319,7 @@ func (o *copyOptions) columns(d *ast.DefElem, _ string, allowed bool, message st
 		return nil
 	}
 	if !allowed {
-		o.Failf(-1, pgerr.FeatureNotSupported, "%s", message)
+		o.failf(-1, pgerr.FeatureNotSupported, "%s", message)
 	}
 	out := make([]bool, len(o.plan.Columns))
 	list, ok := d.Arg.(ast.DefList)
@@ -350,7 +349,7 @@ func (o *copyOptions) columns(d *ast.DefElem, _ string, allowed bool, message st
 			}
 		}
 		if !found {
-			o.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
+			o.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
 		}
 	}
 	return out

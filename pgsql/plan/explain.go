@@ -45,14 +45,14 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 	}
 	p.Statement = a.statement(s.Query)
 	if p.Statement.Kind == Utility {
-		a.Fail(-1, ErrNoExplanation())
+		a.fail(-1, ErrNoExplanation())
 	}
 	a.finish(p.Statement)
-	if a.Options.Facts == nil {
+	if a.names.Options.Facts == nil {
 		return st
 	}
-	p.about = explain.Statement{Common: &a.Common, Relations: a.Relations, Facts: a.Options.Facts, Show: func(text string) string {
-		return (&catalog.Printer{Catalog: a.Catalog, Path: a.Options.SearchPath}).ExprText(text, false)
+	p.about = explain.Statement{Common: &a.names.Common, Relations: a.names.Found.Relations, Facts: a.names.Options.Facts, Show: func(text string) string {
+		return (&catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}).ExprText(text, false)
 	}}
 	switch {
 	case p.Statement.SQL != "":
@@ -92,15 +92,15 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 		p.Buffers = on
 	case "settings", "wal":
 		if on {
-			a.Notices = append(a.Notices, &pgerr.Error{Severity: "NOTICE", Code: pgerr.FeatureNotSupported, Message: "EXPLAIN shows no " + o.Name})
+			a.names.Notice(pgerr.FeatureNotSupported, "EXPLAIN shows no %s", o.Name)
 		}
 	case "format":
 		v, _ := o.Arg.(ast.DefString)
 		if p.Format = strings.ToLower(string(v)); explainTypes[p.Format] == 0 {
-			a.Failf(o.Pos(), pgerr.InvalidParameterValue, "unrecognized value for EXPLAIN option \"format\": \"%s\"", v)
+			a.failf(o.Pos(), pgerr.InvalidParameterValue, "unrecognized value for EXPLAIN option \"format\": \"%s\"", v)
 		}
 	default:
-		a.Failf(o.Pos(), pgerr.SyntaxError, "unrecognized EXPLAIN option \"%s\"", o.Name)
+		a.failf(o.Pos(), pgerr.SyntaxError, "unrecognized EXPLAIN option \"%s\"", o.Name)
 	}
 }
 

@@ -17,14 +17,14 @@ import (
 
 // createFunction plans CREATE FUNCTION and CREATE PROCEDURE.
 func (a planner) createFunction(s *ast.CreateFunctionStmt) *Statement {
-	change, f := ddl.CreateFunction(ddl.New(a.Analyzer), s)
+	change, f := ddl.New(a.analyzer).CreateFunction(s)
 	st := a.schemaChange(change)
 	st.Function = f
 	st.Tag = "CREATE " + strings.ToUpper(f.Word())
-	if f.Language == "sql" && (f.Atomic || !a.Options.SkipBodies) {
+	if f.Language == "sql" && (f.Atomic || !a.names.Options.SkipBodies) {
 		b := bodyCheck{planner: a, f: f, catalog: change.Catalog}
 		if !f.Atomic {
-			b.literal = literalOf(a.SQL, s)
+			b.literal = literalOf(a.names.SQL, s)
 		}
 		b.check()
 	}
@@ -45,7 +45,7 @@ func (b *bodyCheck) check() {
 	if slices.ContainsFunc(b.f.ArgTypes, typeconv.IsPolymorphic) {
 		return
 	}
-	opt := b.Options
+	opt := b.names.Options
 	opt.Catalog, opt.ParamTypes, opt.OIDs, opt.Variables = b.catalog, b.f.Args, nil, nil
 	if path := lookup.SearchPath(b.f, opt.User, catalog.OwnTemporary(opt.SearchPath)); path != nil {
 		opt.SearchPath, opt.NamedPath = path, nil
@@ -73,7 +73,7 @@ func (b *bodyCheck) fail(err error) {
 	}
 	e := *pgerr.From(err)
 	if e.Position > 0 && b.literal > 0 {
-		e.Position += ast.Character(b.SQL, b.literal) - 1
+		e.Position += ast.Character(b.names.SQL, b.literal) - 1
 	} else {
 		e.Position = 0
 		e.Where = strings.TrimPrefix(e.Where+"\nSQL function \""+b.f.Name+"\"", "\n")
@@ -124,7 +124,7 @@ func (b *bodyCheck) result(last *Statement) {
 }
 
 func (b *bodyCheck) typeText(oid types.OID) string {
-	return (&catalog.Printer{Catalog: b.catalog, Path: b.Options.SearchPath}).TypeName(oid, -1)
+	return (&catalog.Printer{Catalog: b.catalog, Path: b.names.Options.SearchPath}).TypeName(oid, -1)
 }
 
 // columns are the types of the row that the function returns, nil where it returns a value.

@@ -2,7 +2,7 @@ package plan
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
+	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
@@ -10,7 +10,7 @@ import (
 
 // storedOver is tree.Common.Stored.
 func (a planner) storedOver(r *tree.Entry, table *catalog.Relation, text string) tree.Expr {
-	x := a.CatalogExpr((&define.Definer{Analyzer: a.Analyzer}).RelationScope(table), text)
+	x := a.analyzer.CatalogExpr(a.analyzer.RelationScope(table), text)
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 		if v, ok := y.(*tree.Var); ok {
 			if c := r.Relation.Column(v.Entry.Columns[v.Col].Name); c != nil {
@@ -23,9 +23,9 @@ func (a planner) storedOver(r *tree.Entry, table *catalog.Relation, text string)
 
 // FillIndex plans that an inverted index gets so many more rows. It counts 1 while others are left.
 func FillIndex(cat *catalog.Catalog, i *catalog.Index, rows int64) (*Statement, error) {
-	a := newPlanner("", lookup.Options{Catalog: cat})
+	a := newPlanner("", lookup.Options{Catalog: cat}, analyze.CatalogText)
 	return a.finished(func() *Statement {
-		ops := ddl.New(a.Analyzer).Invert(cat.RelationByOID(i.Table), i).Fill(rows)
+		ops := ddl.New(a.analyzer).Invert(cat.RelationByOID(i.Table), i).Fill(rows)
 		ops[len(ops)-1].Counts = true
 		return &Statement{Kind: Utility, Ops: ops}
 	})

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/authorize"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/plan/ddl"
@@ -41,15 +39,15 @@ func allKinds() []kind {
 		changes("CREATE EXTENSION", (*ddl.Planner).CreateExtension),
 		changes("ALTER EXTENSION", (*ddl.Planner).AlterExtension),
 		changes("ALTER SEQUENCE", (*ddl.Planner).AlterSequence),
-		changes("CREATE TYPE", ddl.CreateEnum),
-		changes("CREATE TYPE", ddl.CreateRange),
-		changes("CREATE TYPE", ddl.CreateComposite),
-		changes("ALTER TYPE", ddl.AlterEnum),
+		changes("CREATE TYPE", (*ddl.Planner).CreateEnum),
+		changes("CREATE TYPE", (*ddl.Planner).CreateRange),
+		changes("CREATE TYPE", (*ddl.Planner).CreateComposite),
+		changes("ALTER TYPE", (*ddl.Planner).AlterEnum),
 		planned(planner.createFunction),
-		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, ddl.AlterFunction),
-		changes("CREATE TRIGGER", ddl.CreateTrigger),
-		changes("CREATE DOMAIN", ddl.CreateDomain),
-		changes("ALTER DOMAIN", ddl.AlterDomain),
+		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),
+		changes("CREATE TRIGGER", (*ddl.Planner).CreateTrigger),
+		changes("CREATE DOMAIN", (*ddl.Planner).CreateDomain),
+		changes("ALTER DOMAIN", (*ddl.Planner).AlterDomain),
 		planned(planner.truncate),
 		changesAs(alterTableTag, (*ddl.Planner).AlterTable),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
@@ -138,27 +136,28 @@ func planned[S ast.Stmt](plan func(planner, S) *Statement) kind {
 }
 
 // changes is a statement about the schema.
-func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *define.Change) kind {
+func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *ddl.Change) kind {
 	return changesAs(func(S) string { return tag }, change)
 }
 
-func changesAs[S ast.Stmt](tag func(S) string, change func(*ddl.Planner, S) *define.Change) kind {
-	return administersAs(tag, func(p admin.Planner, s S) *define.Change {
-		p.Statement(s)
-		return change(p.Planner, s)
+func changesAs[S ast.Stmt](tag func(S) string, change func(*ddl.Planner, S) *ddl.Change) kind {
+	return administersAs(tag, func(p admin.Planner, s S) *ddl.Change {
+		p.Authorize(s)
+		return change(p.DDL(), s)
 	})
 }
 
 // administers is one whose planner decides who may run it.
-func administers[S ast.Stmt](tag string, change func(admin.Planner, S) *define.Change) kind {
+func administers[S ast.Stmt](tag string, change func(admin.Planner, S) *ddl.Change) kind {
 	return administersAs(func(S) string { return tag }, change)
 }
 
-func (a planner) checker() authorize.Checker { return authorize.Checker{Planner: ddl.New(a.Analyzer)} }
+// admin begins a change of the schema for which privileges are checked.
+func (a planner) admin() admin.Planner { return admin.New(ddl.New(a.analyzer)) }
 
-func administersAs[S ast.Stmt](tag func(S) string, change func(admin.Planner, S) *define.Change) kind {
+func administersAs[S ast.Stmt](tag func(S) string, change func(admin.Planner, S) *ddl.Change) kind {
 	return planned(func(a planner, s S) *Statement {
-		st := a.schemaChange(change(admin.Planner{Checker: a.checker()}, s))
+		st := a.schemaChange(change(a.admin(), s))
 		if st.Tag == "" {
 			st.Tag = tag(s)
 		}
@@ -176,7 +175,7 @@ func sessionsAs[S ast.Stmt](tag func(S) string) kind {
 // refused is a statement that is not there yet.
 func refused[S ast.Stmt](name string) kind {
 	return planned(func(a planner, _ S) *Statement {
-		a.Fail(-1, pgerr.Unsupported("%s is not supported", name))
+		a.fail(-1, pgerr.Unsupported("%s is not supported", name))
 		return nil
 	})
 }
@@ -187,17 +186,17 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 		return k.plan(a, stmt)
 	}
 	if u, ok := stmt.(*ast.Unsupported); ok {
-		a.Fail(-1, pgerr.Unsupported("%s is not supported", u.Kind))
+		a.fail(-1, pgerr.Unsupported("%s is not supported", u.Kind))
 	}
 	return &Statement{Kind: Utility}
 }
 
 // schemaChange is the plan of a change of the schema.
-func (a planner) schemaChange(c *define.Change) *Statement {
-	a.checker().Change(c)
+func (a planner) schemaChange(c *ddl.Change) *Statement {
+	a.admin().AuthorizeChange(c)
 	if c.Fill != nil {
 		a.adviseInsert(c.Fill)
-		op := emit.Insert(&a.Common, c.Fill)
+		op := emit.Insert(&a.names.Common, c.Fill)
 		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: c.Counts, Queries: true})
 	}
 	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
@@ -208,7 +207,7 @@ func (a planner) schemaChange(c *define.Change) *Statement {
 	if slices.ContainsFunc(c.Ops, func(op emit.Op) bool {
 		return strings.Contains(op.SQL, "polyreme_call(") || strings.Contains(op.SQL, "polyreme_rows(")
 	}) {
-		a.Fail(-1, pgerr.Unsupported("calling a function for the rows of a table while its definition changes is not supported").
+		a.fail(-1, pgerr.Unsupported("calling a function for the rows of a table while its definition changes is not supported").
 			WithHint("Write the rows by a statement of their own: INSERT or UPDATE."))
 	}
 	for i := range st.Ops { // a new value may come from a function in SQL
@@ -228,7 +227,7 @@ func (a planner) schemaChange(c *define.Change) *Statement {
 func (a planner) createSchema(s *ast.CreateSchemaStmt) *Statement {
 	st := &Statement{Kind: Utility}
 	if len(s.Elems) == 0 {
-		st = a.schemaChange(ddl.New(a.Analyzer).CreateSchema(s))
+		st = a.schemaChange(ddl.New(a.analyzer).CreateSchema(s))
 	}
 	st.Tag = "CREATE SCHEMA"
 	return st
@@ -239,7 +238,7 @@ func (a planner) discard(s *ast.DiscardStmt) *Statement {
 	if s.Target != ast.DiscardTemp {
 		return &Statement{Kind: Utility, Tag: [...]string{"DISCARD ALL", "DISCARD PLANS", "DISCARD SEQUENCES"}[s.Target]}
 	}
-	st := a.schemaChange(ddl.New(a.Analyzer).DiscardTemporary())
+	st := a.schemaChange(ddl.New(a.analyzer).DiscardTemporary())
 	st.Tag = "DISCARD TEMP"
 	return st
 }

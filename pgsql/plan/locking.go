@@ -88,9 +88,9 @@ func (a planner) lockTexts(st *Statement, q *tree.Query) {
 	if !skips || q.Limit == nil && q.Offset == nil || len(q.On) > 0 || q.WithTies {
 		return
 	}
-	st.LimitSQL = emit.Limit(&a.Common, q)
+	st.LimitSQL = emit.Limit(&a.names.Common, q)
 	limit, offset := q.Limit, q.Offset
 	q.Limit, q.Offset = nil, nil
-	st.UnlimitedSQL = emit.Query(&a.Common, q)
+	st.UnlimitedSQL = emit.Query(&a.names.Common, q)
 	q.Limit, q.Offset = limit, offset
 }

@@ -10,8 +10,8 @@ import (
 
 // notify plans NOTIFY: a call of pg_notify() without its row.
 func (a planner) notify(s *ast.NotifyStmt) *Statement {
-	a.Check(-1, builtin.CheckNotification(s.Channel, s.Payload))
-	a.Effects |= effect.Notifies
+	a.names.Check(-1, builtin.CheckNotification(s.Channel, s.Payload))
+	a.names.Does(effect.Notifies)
 	return &Statement{
 		Kind: Write, Tag: "NOTIFY", Bounded: true,
 		Ops: []emit.Op{{

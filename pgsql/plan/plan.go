@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/optimize"
@@ -129,7 +129,7 @@ type SchemaChange struct {
 	Fills      bool              // its last operation puts the rows of a query into a table
 	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
 	Restarts   []uint32          // sequences that go back to their start
-	OnCommit   *define.OnCommit  // of a temporary table that is created
+	OnCommit   *ddl.OnCommit     // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
 }
 
@@ -139,26 +139,25 @@ func (st *Statement) Command() string { return strings.TrimSuffix(st.Tag, " 0") 
 
 // Plan analyzes one statement of the source text sql and emits its SQL.
 func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
-	st, err := planAs(stmt, sql, opt, false)
+	st, err := planAs(stmt, sql, opt, analyze.Statement)
 	if errors.Is(err, tree.ErrRowwise) {
-		return planAs(stmt, sql, opt, true)
+		return planAs(stmt, sql, opt, analyze.Statement|analyze.Rowwise)
 	}
 	return st, err
 }
 
-func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, rowwise bool) (*Statement, error) {
+func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, mode analyze.Mode) (*Statement, error) {
 	switch opt.Variables = stmt.Variables; s := stmt.Stmt.(type) {
 	case *ast.CreateTableAsStmt:
 		opt.Defines = s.Into.WithNoData
 	case *ast.ViewStmt, *ast.CreateFunctionStmt:
 		opt.Defines = true
 	}
-	a := newPlanner(sql, opt)
-	a.Planning, a.Steps.Rowwise = true, rowwise
+	a := newPlanner(sql, opt, mode)
 	return a.finished(func() *Statement {
 		st := a.statement(stmt.Stmt)
 		if s, ok := stmt.Stmt.(*ast.TruncateStmt); ok {
-			a.checker().Truncated(s)
+			a.admin().AuthorizeTruncate(s)
 		}
 		st.Node = stmt.Stmt
 		return st
@@ -177,57 +176,67 @@ func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
 
 // planner makes the plans of statements.
 type planner struct {
-	*analyze.Analyzer
-	asked *optimize.Questions
+	analyzer *analyze.Analyzer
+	names    *lookup.Names // the analyzer's
+	asked    *optimize.Questions
 }
 
-func newPlanner(sql string, opt lookup.Options) planner {
-	a := planner{analyze.New(sql, opt), &optimize.Questions{}}
-	a.Common.Stored = a.storedOver
+func newPlanner(sql string, opt lookup.Options, mode analyze.Mode) planner {
+	analyzer := analyze.New(sql, opt, mode)
+	a := planner{analyzer, analyzer.Names(), &optimize.Questions{}}
+	a.names.Common.Stored = a.storedOver
 	return a
+}
+
+// fail raises err at a byte offset of the statement, or at none for -1.
+func (a planner) fail(pos int, err *pgerr.Error) { a.names.Fail(pos, err) }
+
+// failf raises a new error.
+func (a planner) failf(pos int, code, format string, args ...any) {
+	a.fail(pos, pgerr.New(code, format, args...))
 }
 
 // finish fills what all statements have in common.
 func (a planner) finish(st *Statement) {
-	if a.Permit(); st.Kind == Utility {
+	if a.names.Permit(); st.Kind == Utility {
 		return
 	}
-	if st.role = a.Role().OID; a.AsksAuthority() {
-		st.rely(catalog.AuthorityRelation, a.Catalog.VersionOf(catalog.AuthorityRelation))
+	if st.role = a.names.Role().OID; a.names.AsksAuthority() {
+		st.rely(catalog.AuthorityRelation, a.names.Catalog.VersionOf(catalog.AuthorityRelation))
 	}
-	if a.hasSteps() && !a.Steps.Written {
-		a.Fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
+	if a.hasSteps() && !a.analyzer.Steps.Written {
+		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}
-	if st.Target != 0 && (a.Effects.Has(effect.Calls) || st.InSteps && a.Effects.Has(effect.Locks)) {
-		a.Steps.DemandRows()
+	if st.Target != 0 && (a.names.Found.Effects.Has(effect.Calls) || st.InSteps && a.names.Found.Effects.Has(effect.Locks)) {
+		a.analyzer.Steps.DemandRows()
 	}
-	st.Params = a.ParamTypes()
-	st.Volatile = st.Volatile || a.Volatile
-	st.Effects = a.Effects
-	st.Notices = append(st.Notices, a.Notices...)
+	st.Params = a.analyzer.ParamTypes()
+	st.Volatile = st.Volatile || a.names.Found.Volatile
+	st.Effects = a.names.Found.Effects
+	st.Notices = append(st.Notices, a.names.Found.Notices...)
 	a.finishTemporary(st)
-	if a.WholeSchema {
-		st.rely(0, a.Catalog.Version)
+	if a.names.Found.WholeSchema {
+		st.rely(0, a.names.Catalog.Version)
 	}
-	for _, r := range a.Relations {
+	for _, r := range a.names.Found.Relations {
 		st.ReadsRelations = append(st.ReadsRelations, r.OID)
 		st.relyOn(r)
 	}
-	for _, t := range a.Types {
+	for _, t := range a.names.Found.Types {
 		st.rely(t.Object(), t.Version)
 	}
-	for _, f := range a.Functions {
+	for _, f := range a.names.Found.Functions {
 		st.rely(f.Object(), f.Version)
 	}
-	for _, x := range a.Extensions {
+	for _, x := range a.names.Found.Extensions {
 		st.rely(x.OID, x.Version)
 	}
 	if a.asked.Any() {
 		st.Questions = a.asked
 	}
-	st.names, st.path = a.Used, a.Options.SearchPath
-	for _, n := range a.Used {
-		st.relyOn(a.Catalog.RelationByOID(n.OID))
+	st.names, st.path = a.names.Found.Used, a.names.Options.SearchPath
+	for _, n := range a.names.Found.Used {
+		st.relyOn(a.names.Catalog.RelationByOID(n.OID))
 	}
 	st.finishCalls()
 	st.finishParts()

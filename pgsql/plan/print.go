@@ -53,8 +53,7 @@ func PrintQuery(c *catalog.Catalog, path []string, view *catalog.Relation, prett
 }
 
 func printQuery(c *catalog.Catalog, path []string, view *catalog.Relation, sel *ast.SelectStmt, pretty bool) (text string, err error) {
-	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
-	a.Prints = true
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	defer lookup.Recover(&err)
 	q := a.Query(&analyze.Scope{}, sel)
 	return deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, deparse.LiveNames(view), pretty)
@@ -80,5 +79,5 @@ func shortNames(c *catalog.Catalog, path []string, text string, sel *ast.SelectS
 func WritableColumns(c *catalog.Catalog, view *catalog.Relation) (writable []bool) {
 	var err error
 	defer lookup.Recover(&err) // it is not writable
-	return analyze.WritableColumns(analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}), view)
+	return analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText).WritableColumns(view)
 }

@@ -12,7 +12,7 @@ import (
 // ResolveType returns the OID and typmod of a type as written, such as the
 // parameter types of PREPARE.
 func ResolveType(cat *catalog.Catalog, path []string, name *ast.TypeName) (oid types.OID, typmod int32, err error) {
-	a := analyze.New("", lookup.Options{Catalog: cat, SearchPath: path})
+	a := analyze.New("", lookup.Options{Catalog: cat, SearchPath: path}, analyze.CatalogText)
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -22,6 +22,6 @@ func ResolveType(cat *catalog.Catalog, path []string, name *ast.TypeName) (oid t
 			panic(r)
 		}
 	}()
-	oid, typmod = a.TypeName(name)
+	oid, typmod = a.Names().TypeName(name)
 	return oid, typmod, nil
 }

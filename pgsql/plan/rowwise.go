@@ -138,11 +138,11 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
 		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 || event == catalog.OnInsert && rel.Key != nil ||
 			slices.ContainsFunc(ownKeys(rel, event, sets), a.asserted) {
-			a.Steps.DemandRows()
+			a.analyzer.Steps.DemandRows()
 		}
 		for _, ref := range a.referring(rel, event, sets) {
 			if a.asserted(ref) {
-				a.Steps.DemandRows()
+				a.analyzer.Steps.DemandRows()
 			}
 			act := action{ref, event, rel.OID}
 			if !act.acts() || seen[act] {
@@ -151,7 +151,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 			seen[act] = true
 			st.relyOn(ref.Relation) // it may get triggers
 			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate {
-				a.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
+				a.analyzer.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
 			}
 			reach(ref.Relation, act.causes(), act.sets)
 		}
@@ -203,16 +203,16 @@ type rowPlanner struct {
 // result is its query, if it is one.
 func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *Statement {
 	p := rowPlanner{a, st, map[action]*RowChange{}}
-	steps := append(a.Steps.First, own...)
+	steps := append(a.analyzer.Steps.First, own...)
 	for _, s := range steps {
 		if s.Keep != nil {
-			a.Common.Params++
-			s.Keep.Param = a.Common.Params
+			a.names.Common.Params++
+			s.Keep.Param = a.names.Common.Params
 		}
 	}
-	a.Common.Params++
-	r := &Rowwise{Params: a.Common.Params}
-	st.Kind, st.Rowwise, a.Steps.Written = Write, r, true
+	a.names.Common.Params++
+	r := &Rowwise{Params: a.names.Common.Params}
+	st.Kind, st.Rowwise, a.analyzer.Steps.Written = Write, r, true
 	for i := range steps {
 		stage := p.stage(&steps[i])
 		if stage.Change != nil {
@@ -281,7 +281,7 @@ func (p rowPlanner) hide(from *Formula) {
 
 // truncate plans TRUNCATE.
 func (a planner) truncate(s *ast.TruncateStmt) *Statement {
-	change, tables := ddl.New(a.Analyzer).Truncate(s)
+	change, tables := ddl.New(a.analyzer).Truncate(s)
 	st := a.schemaChange(change)
 	st.Tag = "TRUNCATE TABLE"
 	if !slices.ContainsFunc(tables, func(r *catalog.Relation) bool { return fired(r, catalog.OnTruncate, nil) != nil }) {

@@ -7,10 +7,9 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/exclusion"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/trigger"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -78,7 +77,7 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 		}
 		rows[r] = append(rows[r], tree.NewInt(1, types.Int4OID)) // there may be no others
 	}
-	item, columns := c.Common.ValuesEntry(c.find, rows)
+	item, columns := c.names.Common.ValuesEntry(c.find, rows)
 	c.find.From = []tree.FromItem{item}
 	for k, n := range differ {
 		values[n] = columns[k]
@@ -162,7 +161,7 @@ func (c *changing) seeing(row func(int) int) slots {
 		case r != c.target:
 			return c.extra(r, col)
 		case column.OID == types.TidOID && column.Hidden:
-			c.Fail(-1, pgerr.Unsupported("ctid is not supported in this place of a statement that goes row by row").WithHint("Use the table's key."))
+			c.fail(-1, pgerr.Unsupported("ctid is not supported in this place of a statement that goes row by row").WithHint("Use the table's key."))
 		case column.Physical == tree.TableOIDColumn:
 			return SlotTable
 		case column.Hidden:
@@ -233,9 +232,9 @@ func (c *changing) finishFind() {
 	}
 	c.Find = c.written(c.find, nil, func() (sql string) {
 		if c.Event == catalog.OnInsert {
-			return emit.Query(&c.Common, c.find)
+			return emit.Query(&c.names.Common, c.find)
 		}
-		sql, c.Skips = emit.Unlocked(&c.Common, c.find, c.target, c.st.Rowwise.Params)
+		sql, c.Skips = emit.Unlocked(&c.names.Common, c.find, c.target, c.st.Rowwise.Params)
 		return sql
 	})
 	c.Find.Into = c.into
@@ -262,9 +261,9 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	switch c.Event {
 	case catalog.OnInsert:
 		given := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return !gives(k) && (k.Default != "" || k.Identity != 0) })
-		few.Effects, few.Keys, few.Parents = effect.Inserts, insertedKeys(rel, given), referenced(c.Catalog, rel, changes)
+		few.Effects, few.Keys, few.Parents = effect.Inserts, insertedKeys(rel, given), referenced(c.names.Catalog, rel, changes)
 	case catalog.OnUpdate:
-		few.Effects, few.Keys, few.Parents = effect.Updates, assignedKeys(rel, changes), referenced(c.Catalog, rel, changes)
+		few.Effects, few.Keys, few.Parents = effect.Updates, assignedKeys(rel, changes), referenced(c.names.Catalog, rel, changes)
 	}
 	many.Effects = few.Effects
 	c.Write, c.WriteMany = c.add(&few), c.add(&many)
@@ -277,7 +276,7 @@ func (c *changing) overRow(columns []*catalog.Column, text func(*catalog.Column)
 	var list []tree.Expr
 	var into []int
 	for _, column := range columns {
-		list, into = append(list, c.Assign(c.overNew(text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
+		list, into = append(list, c.analyzer.Assign(c.overNew(text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
 	}
 	f := c.compute(nil, list...)
 	f.Into = into
@@ -296,7 +295,7 @@ func (c *changing) triggers(sets func(*catalog.Column) bool) {
 	for _, t := range fired(c.Relation, c.Event, sets) {
 		planned := RowTrigger{Trigger: t}
 		if t.When != "" {
-			in := trigger.ScopeOf(c.Analyzer, c.Relation)
+			in := c.analyzer.TriggerScope(c.Relation)
 			planned.Condition = c.compute(func(r *tree.Entry, col int) int {
 				switch r {
 				case in.Old:
@@ -305,10 +304,10 @@ func (c *changing) triggers(sets func(*catalog.Column) bool) {
 					return c.New(col)
 				}
 				return -1
-			}, c.CatalogExpr(in.Scope, t.When))
+			}, c.analyzer.CatalogExpr(in.Scope, t.When))
 		}
 		if t.Function == catalog.TSVectorUpdate || t.Function == catalog.TSVectorUpdateColumn {
-			vector, from, text := trigger.TSVector(&c.Reporter, c.Relation, t, c.Event)
+			vector, from, text := ddl.TSVectorTrigger(c.names, c.Relation, t, c.Event)
 			if c.Event == catalog.OnUpdate && !slices.ContainsFunc(from, sets) {
 				continue
 			}
@@ -361,9 +360,9 @@ func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
 		if index.Deferrable {
 			e := pgerr.New(pgerr.ObjectNotInPrerequisiteState, "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
 			e.Schema, e.Table, e.Constraint = c.Relation.SchemaName, c.Relation.Name, index.Name
-			c.Fail(-1, e)
+			c.fail(-1, e)
 		}
-		by := exclusion.Constraint{Analyzer: c.Analyzer, Table: c.Relation, Index: index}
+		by := ddl.NewExclusion(c.analyzer, c.Relation, index)
 		row := by.RowOf(c.target)
 		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newColumn)))
 	}

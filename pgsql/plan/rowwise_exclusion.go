@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/exclusion"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -32,7 +32,7 @@ func excluding(rel *catalog.Relation, event catalog.TriggerType, sets func(*cata
 // exclusions plans them.
 func (c *changing) exclusions(changes func(*catalog.Column) bool) {
 	for _, i := range excluding(c.Relation, c.Event, changes) {
-		pair := exclusion.Constraint{Analyzer: c.Analyzer, Table: c.Relation, Index: i}.Pair(c.newColumn)
+		pair := ddl.NewExclusion(c.analyzer, c.Relation, i).Pair(c.newColumn)
 		c.Exclusions = append(c.Exclusions, Exclusion{c.Relation.ConstraintByOID(i.Constraint), c.formula(pair, nil)})
 	}
 }

@@ -76,7 +76,7 @@ func spreads(target *tree.Entry, event catalog.TriggerType) bool {
 // spread plans the descendants. gives tells the columns that the statement names.
 func (c *changing) spread(gives func(*catalog.Column) bool) {
 	all := tree.Entry{Relation: c.Relation} // new rows are routed, also where ONLY is read
-	c.Descend(&all, false)
+	c.names.Descend(&all, false)
 	family := all.Family
 	moves := c.Event == catalog.OnUpdate && c.mayMove(family, gives)
 	c.Triggers = slices.DeleteFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.ForEachRow) })
@@ -94,7 +94,7 @@ func (c *changing) spread(gives func(*catalog.Column) bool) {
 	}
 	if moves || c.Event == catalog.OnInsert {
 		c.Route = c.route(c.Relation)
-		if text := c.Catalog.Edit().PartitionConstraint(c.Relation); text != "" {
+		if text := c.names.Catalog.Edit().PartitionConstraint(c.Relation); text != "" {
 			c.Within = c.compute(nil, c.overNew(text))
 		}
 	}
@@ -115,9 +115,9 @@ func (c *changing) mayMove(family []*catalog.Relation, sets func(*catalog.Column
 // overNew analyzes an expression of the catalog over the new row.
 func (c *changing) overNew(text string) tree.Expr {
 	s := &analyze.Scope{}
-	own := c.RelationEntry(s, c.Relation)
+	own := c.analyzer.RelationEntry(s, c.Relation)
 	s.Items = []analyze.Item{analyze.ItemOf(own)}
-	return tree.Given(c.CatalogExpr(s, text), own, c.newColumn)
+	return tree.Given(c.analyzer.CatalogExpr(s, text), own, c.newColumn)
 }
 
 func (c *changing) route(table *catalog.Relation) *Route {
@@ -131,14 +131,14 @@ func (c *changing) route(table *catalog.Relation) *Route {
 		r.types = append(r.types, key[i].Type())
 	}
 	r.Key = c.compute(nil, key...)
-	for _, partition := range c.Catalog.Children(table.OID) {
+	for _, partition := range c.names.Catalog.Children(table.OID) {
 		r.Below = append(r.Below, c.route(partition))
 	}
 	return r
 }
 
 func (c *changing) member(table *catalog.Relation, gives func(*catalog.Column) bool, moves bool) *Member {
-	c.Common.Check()
+	c.names.Common.Check()
 	own := c.stored(table, c.Event, func(column *catalog.Column) bool {
 		same := c.Relation.Column(column.Name)
 		return same != nil && gives(same)
@@ -152,7 +152,7 @@ func (c *changing) member(table *catalog.Relation, gives func(*catalog.Column) b
 		m.Leave, m.Arrive = c.stored(table, catalog.OnDelete, all).RowChange, c.stored(table, catalog.OnInsert, all).RowChange
 	}
 	s := &analyze.Scope{}
-	own.target = c.RelationEntry(s, table)
+	own.target = c.analyzer.RelationEntry(s, table)
 	q := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: own.target}}}
 	if c.ignores != nil {
 		own.Conflict = own.conflict(&tree.Insert{With: q, Target: own.target, Conflict: &tree.Conflict{Arbiter: c.below(table, c.ignores.Arbiter)}})
@@ -174,7 +174,7 @@ func (c *changing) below(table *catalog.Relation, index uint32) uint32 {
 	if index == 0 || table == c.Relation {
 		return index
 	}
-	return table.IndexBelow(c.below(c.Catalog.RelationByOID(table.Parents[0]), index)).OID
+	return table.IndexBelow(c.below(c.names.Catalog.RelationByOID(table.Parents[0]), index)).OID
 }
 
 // stored plans what a descendant does with a row.
@@ -186,7 +186,7 @@ func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gi
 		m.generate()
 	}
 	if c.Relation.Key != nil {
-		m.above = c.Catalog.ReferringTo(c.Relation)
+		m.above = c.names.Catalog.ReferringTo(c.Relation)
 	}
 	m.writes(gives)
 	for _, n := range [...]int{m.Write, m.WriteMany} { // other partitions may come and go
@@ -196,7 +196,7 @@ func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gi
 		}
 		part.relyOn(table)
 		for _, parent := range part.Parents {
-			part.relyOn(c.Catalog.RelationByOID(parent.Relation))
+			part.relyOn(c.names.Catalog.RelationByOID(parent.Relation))
 		}
 	}
 	return m

@@ -48,7 +48,7 @@ func (b *binding) Reads(relation uint32) {
 
 // formula makes a part of a query, some of whose columns are in the frame.
 func (p rowPlanner) formula(q *tree.Query, in slots) *Formula {
-	return p.written(q, in, func() string { return emit.Query(&p.Common, q) })
+	return p.written(q, in, func() string { return emit.Query(&p.names.Common, q) })
 }
 
 // written is formula with a way to write the query.
@@ -57,20 +57,20 @@ func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formu
 	if params, ok := b.picks(q); ok {
 		return &Formula{Part: NoPart, Params: params, Columns: len(params)}
 	}
-	p.Common.Binding = b
-	defer func() { p.Common.Binding = nil }()
-	part := &Statement{Kind: Read, Effects: p.Effects & (effect.SequenceRows | effect.AsksSettings | effect.AsksLocks)}
+	p.names.Common.Binding = b
+	defer func() { p.names.Common.Binding = nil }()
+	part := &Statement{Kind: Read, Effects: p.names.Found.Effects & (effect.SequenceRows | effect.AsksSettings | effect.AsksLocks)}
 	tree.WalkQuery(q, noteEffects(&part.Effects))
 	p.resultColumns(part, q)
 	p.lockTargets(part, q)
 	part.SQL = write()
 	p.lockTexts(part, q)
 	if part.ReadsRelations = b.reads; len(b.params) > emit.ParamsDirect {
-		p.Fail(-1, pgerr.Unsupported("more than %d parameters are not supported in this statement", emit.ParamsDirect).WithHint("Write fewer rows at once."))
+		p.fail(-1, pgerr.Unsupported("more than %d parameters are not supported in this statement", emit.ParamsDirect).WithHint("Write fewer rows at once."))
 	}
 	if part.Effects.Has(effect.Draws | effect.Notifies) { // as for any query
 		part.Kind, part.Ops, part.SQL = Write, []emit.Op{{SQL: part.SQL, Returns: true}}, ""
-		part.Searches, part.Bounded, part.Temporary = true, len(b.reads) == 0, !p.KeptSequence && !part.Effects.Has(effect.Notifies)
+		part.Searches, part.Bounded, part.Temporary = true, len(b.reads) == 0, !p.names.Found.KeptSequence && !part.Effects.Has(effect.Notifies)
 	}
 	return &Formula{Part: p.add(part), Params: b.params, Columns: len(part.Columns)}
 }

@@ -52,7 +52,7 @@ func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, set
 	if event == catalog.OnInsert {
 		return nil
 	}
-	for _, ref := range a.Catalog.ReferringTo(rel) {
+	for _, ref := range a.names.Catalog.ReferringTo(rel) {
 		if event == catalog.OnDelete || setsAny(rel, a.referredColumns(rel, ref), sets) {
 			refs = append(refs, ref)
 		}
@@ -62,7 +62,7 @@ func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, set
 
 // referredColumns are those of a table that a foreign key refers to.
 func (a planner) referredColumns(rel *catalog.Relation, ref catalog.ForeignKeyRef) []int16 {
-	return rel.Renumber(a.Catalog.RelationByOID(ref.Constraint.RefRelation), ref.Constraint.RefColumns)
+	return rel.Renumber(a.names.Catalog.RelationByOID(ref.Constraint.RefRelation), ref.Constraint.RefColumns)
 }
 
 // ownKeys returns the foreign keys of a table to which an event may give new values.
@@ -77,7 +77,7 @@ func ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalo
 
 // asserted is Reference.Asserted.
 func (a planner) asserted(ref catalog.ForeignKeyRef) bool {
-	return a.Catalog.RelationByOID(ref.Constraint.RefRelation).Key != nil
+	return a.names.Catalog.RelationByOID(ref.Constraint.RefRelation).Key != nil
 }
 
 // references plans the foreign keys at both ends of the rows.
@@ -110,13 +110,13 @@ func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row fun
 		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, ^row(c.at(num)))
 	}
 	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
-	parents := c.Catalog.Family(c.Catalog.RelationByOID(k.RefRelation))
+	parents := c.names.Catalog.Family(c.names.Catalog.RelationByOID(k.RefRelation))
 	part := &Statement{
 		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values) + " THEN " + emit.HasKey(own, k.Columns, values) + " END",
 	}
 	for _, table := range append(own, parents...) {
 		if part.ReadsRelations = append(part.ReadsRelations, table.OID); r.Asserted {
-			c.Use(table)
+			c.names.Use(table)
 		}
 	}
 	r.Dangles.Part = c.add(part)
@@ -131,8 +131,8 @@ func (c *changing) action(act action, places []int) *RowChange {
 	child := c.begin(act.Relation, act.causes())
 	c.actions[act] = child.RowChange
 	s := &analyze.Scope{}
-	rows := c.RelationEntry(s, act.Relation)
-	c.Descend(rows, act.Relation.Key == nil)
+	rows := c.analyzer.RelationEntry(s, act.Relation)
+	c.names.Descend(rows, act.Relation.Key == nil)
 	q := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: rows}}}
 	var set []tree.Assignment
 	for i, num := range act.Constraint.Columns {
@@ -141,11 +141,11 @@ func (c *changing) action(act action, places []int) *RowChange {
 		switch {
 		case !act.sets(column):
 		case act.kind() == 'd':
-			set = append(set, tree.Assignment{Column: column, X: analyze.Modifier{Analyzer: c.Analyzer}.DefaultOf(column)})
+			set = append(set, tree.Assignment{Column: column, X: c.analyzer.Modifier().DefaultOf(column)})
 		case act.kind() == 'n':
 			set = append(set, tree.Assignment{Column: column, X: &tree.Const{Base: tree.Typed(column.Type, -1, -1)}})
 		case act.event == catalog.OnUpdate:
-			set = append(set, tree.Assignment{Column: column, X: c.Assign(inSlot(c.New(places[i]), key), column, -1)})
+			set = append(set, tree.Assignment{Column: column, X: c.analyzer.Assign(inSlot(c.New(places[i]), key), column, -1)})
 		}
 	}
 	child.findOld(rows, q)

@@ -13,34 +13,34 @@ import (
 // selectStatement plans a SELECT, VALUES or set operation.
 func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if s.Into != nil {
-		st := a.schemaChange(ddl.New(a.Analyzer).SelectInto(s))
+		st := a.schemaChange(ddl.New(a.analyzer).SelectInto(s))
 		if st.Tag == "" {
 			st.Tag = "CREATE TABLE AS"
 		}
 		return st
 	}
-	q := a.Query(&analyze.Scope{}, s)
+	q := a.analyzer.Query(&analyze.Scope{}, s)
 	st := &Statement{Kind: Read, Tag: "SELECT", TagCount: true}
 	a.resultColumns(st, q)
-	a.ParamTypes()
+	a.analyzer.ParamTypes()
 	if a.hasSteps() {
 		return a.selectSteps(st, q)
 	}
-	if a.Common.Leakproof = a.AsksAuthority() && tree.Leakproof(q); !a.Common.Leakproof {
+	if a.names.Common.Leakproof = a.names.AsksAuthority() && tree.Leakproof(q); !a.names.Common.Leakproof {
 		tree.PushDown(q)
 	}
 	a.callFirst(st, q)
 	a.lockTargets(st, q)
 	st.Bounded = tree.BoundedQuery(q)
 	a.advise(q, nil)
-	a.Common.Top, a.Common.Probed = q, a.Options.Facts != nil && a.Options.Facts.Probed
-	st.SQL = emit.Query(&a.Common, q)
-	a.Common.Probed = false
+	a.names.Common.Top, a.names.Common.Probed = q, a.names.Options.Facts != nil && a.names.Options.Facts.Probed
+	st.SQL = emit.Query(&a.names.Common, q)
+	a.names.Common.Probed = false
 	if st.KeySQL = a.keyText(q); st.KeySQL != "" && tree.SubLinks(q) == nil {
 		st.RowID = rowIDOf(q)
 	}
 	a.lockTexts(st, q)
-	if a.Effects.Has(effect.Draws | effect.Notifies) {
+	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
 		st.Kind = Write
@@ -57,10 +57,10 @@ func (a planner) keyText(q *tree.Query) string {
 		return ""
 	}
 	r := q.From[0].(*tree.FromEntry).Entry
-	if r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System || a.Volatile || len(a.Relations) != 1 {
+	if r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System || a.names.Found.Volatile || len(a.names.Found.Relations) != 1 {
 		return ""
 	}
-	return emit.Rows(&a.Common, r, q.Where)
+	return emit.Rows(&a.names.Common, r, q.Where)
 }
 
 // rowIDOf finds the one that a query over one table asks for.

@@ -5,20 +5,19 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 )
 
 // merge plans MERGE.
 func (a planner) merge(s *ast.MergeStmt) *Statement {
-	target, source := analyze.Modifier{Analyzer: a.Analyzer}.Merge(s)
-	a.ParamTypes()
+	target, source := a.analyzer.Modifier().Merge(s)
+	a.analyzer.ParamTypes()
 	if len(tree.Leaves(source.From...)) == 1 { // a join is not the same to all clauses, each of which has its conditions
 		a.adviseStep(source)
 	}
 	st := writeOf(target.Relation, "MERGE", nil)
-	if a.Steps.Rowwise {
+	if a.analyzer.Steps.Rowwise {
 		a.rowwise(st, nil).Rowwise.Merges = true
 		return st
 	}
@@ -28,19 +27,19 @@ func (a planner) merge(s *ast.MergeStmt) *Statement {
 }
 
 // hasSteps tells whether the statement changes rows in its WITH clause.
-func (a planner) hasSteps() bool { return len(a.Steps.First) > 0 }
+func (a planner) hasSteps() bool { return len(a.analyzer.Steps.First) > 0 }
 
 // first appends the operations that keep rows.
 func (a planner) first(st *Statement) {
-	a.Steps.Written, st.InSteps = true, true
-	for i := range a.Steps.First {
-		st.Ops = append(st.Ops, a.step(st, &a.Steps.First[i]))
+	a.analyzer.Steps.Written, st.InSteps = true, true
+	for i := range a.analyzer.Steps.First {
+		st.Ops = append(st.Ops, a.step(st, &a.analyzer.Steps.First[i]))
 	}
 }
 
 // last appends the operations that change the rows that were kept.
 func (a planner) last(st *Statement) {
-	for _, s := range a.Steps.Ordered(a.Catalog) {
+	for _, s := range a.analyzer.Steps.Ordered(a.names.Catalog) {
 		st.Ops = append(st.Ops, a.step(st, &s))
 	}
 }
@@ -60,7 +59,7 @@ func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 	} else if s.Query != nil && st.Tag != "MERGE" { // whose clauses have one source
 		a.adviseStep(s.Query)
 	}
-	return emit.StepOf(&a.Common, s)
+	return emit.StepOf(&a.names.Common, s)
 }
 
 // keysOf adds the keys that a step gives rows of the target.
@@ -82,7 +81,7 @@ func (a planner) keysOf(st *Statement, s *tree.Step) {
 			st.Keys = append(st.Keys, k)
 		}
 	}
-	for _, p := range referenced(a.Catalog, st.target, gives) {
+	for _, p := range referenced(a.names.Catalog, st.target, gives) {
 		if !slices.ContainsFunc(st.Parents, func(other Parent) bool { return other.SQL == p.SQL }) {
 			st.Parents = append(st.Parents, p)
 		}
@@ -91,12 +90,12 @@ func (a planner) keysOf(st *Statement, s *tree.Step) {
 
 // selectSteps plans a query whose WITH clause changes rows.
 func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
-	if a.Steps.Rowwise {
+	if a.analyzer.Steps.Rowwise {
 		return a.rowwise(st, q)
 	}
 	st.Kind = Write
 	a.first(st)
-	st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.Common, q), Returns: true})
+	st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.names.Common, q), Returns: true})
 	a.last(st)
 	return st
 }
@@ -105,12 +104,12 @@ func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
 func (a planner) insertSteps(st *Statement, i *tree.Insert) *Statement {
 	returning := i.Returning
 	if asksQuery(returning) {
-		a.Steps.DemandRows()
+		a.analyzer.Steps.DemandRows()
 	}
 	i.Returning = nil
-	next, _, _ := analyze.Modifier{Analyzer: a.Analyzer}.InsertLater(i)
+	next, _, _ := a.analyzer.Modifier().InsertLater(i)
 	next.Returning = returning
-	a.Steps.Last = append(a.Steps.Last, tree.Step{Insert: next, Counts: true})
+	a.analyzer.Steps.Last = append(a.analyzer.Steps.Last, tree.Step{Insert: next, Counts: true})
 	a.first(st)
 	a.last(st)
 	return st
@@ -118,14 +117,14 @@ func (a planner) insertSteps(st *Statement, i *tree.Insert) *Statement {
 
 // changeSteps plans an UPDATE or DELETE whose WITH clause changes rows as well.
 func (a planner) changeSteps(st *Statement, c *tree.Change) *Statement {
-	next, returning, kept := analyze.Modifier{Analyzer: a.Analyzer}.ChangeLater(c)
+	next, returning, kept := a.analyzer.Modifier().ChangeLater(c)
 	a.first(st)
 	if len(returning) > 0 {
 		q := kept.Rows()
 		q.Targets = returning
-		st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.Common, q), Returns: true})
+		st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.names.Common, q), Returns: true})
 	}
-	a.Steps.Last = append(a.Steps.Last, tree.Step{Change: next, Counts: true})
+	a.analyzer.Steps.Last = append(a.analyzer.Steps.Last, tree.Step{Change: next, Counts: true})
 	a.last(st)
 	return st
 }

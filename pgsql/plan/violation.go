@@ -7,7 +7,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -366,7 +366,7 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 	values := make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
-		if index.NullsNotDistinct && define.StandsForNull(c.Type, v) {
+		if index.NullsNotDistinct && ddl.StandsForNull(c.Type, v) {
 			v = types.Value{}
 		}
 		values[i] = t.valueText(c.Type, c.Typmod, v)
@@ -401,7 +401,7 @@ func (t *translation) check() *pgerr.Error {
 	}
 	if _, ok := physicalOID(t.raw.Constraint, 'm'); ok {
 		t.raw = &pgerr.Error{Constraint: "f" + t.raw.Constraint[1:]}
-		return t.foreignKey().WithDetail(define.MixedNulls)
+		return t.foreignKey().WithDetail(ddl.MixedNulls)
 	}
 	if oid, ok := physicalOID(t.raw.Constraint, 'k'); ok {
 		if rel, k := t.cat.ConstraintByOID(oid); k != nil {

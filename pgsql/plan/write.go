@@ -6,7 +6,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 )
@@ -22,12 +21,12 @@ func writeOf(rel *catalog.Relation, tag string, returning []tree.Target) *Statem
 
 // insert plans INSERT.
 func (a planner) insert(s *ast.InsertStmt) *Statement {
-	i := analyze.Modifier{Analyzer: a.Analyzer}.Insert(s)
-	a.ParamTypes()
+	i := a.analyzer.Modifier().Insert(s)
+	a.analyzer.ParamTypes()
 	rel := i.Target.Relation
 	st, step := writeOf(rel, "INSERT 0", i.Returning), tree.Step{Insert: i, Counts: true}
 	switch {
-	case a.Steps.Rowwise:
+	case a.analyzer.Steps.Rowwise:
 		return a.rowwise(st, nil, step)
 	case a.hasSteps():
 		return a.insertSteps(st, i)
@@ -35,13 +34,13 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	a.demandRowsOf(st, &step)
 	a.callFirstInserted(st, i)
 	st.Keys = insertedKeys(rel, i.Given)
-	st.Parents = referenced(a.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
+	st.Parents = referenced(a.names.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
 	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
 	if a.adviseInsert(i); i.Source != nil {
-		a.Common.Top = i.Source.Query
+		a.names.Common.Top = i.Source.Query
 	}
-	op := emit.Insert(&a.Common, i)
-	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.Effects.Has(effect.AsksDrawn) {
+	op := emit.Insert(&a.names.Common, i)
+	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.names.Found.Effects.Has(effect.AsksDrawn) {
 		op.Whole = ""
 	}
 	st.Ops = append(st.Ops, op)
@@ -53,40 +52,40 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 
 // update plans UPDATE.
 func (a planner) update(s *ast.UpdateStmt) *Statement {
-	c := analyze.Modifier{Analyzer: a.Analyzer}.Update(s)
+	c := a.analyzer.Modifier().Update(s)
 	st := a.change(c, "UPDATE")
 	if !a.hasSteps() {
-		st.Keys, st.Parents = assignedKeys(c.Target.Relation, c.Sets), referenced(a.Catalog, c.Target.Relation, c.Sets)
+		st.Keys, st.Parents = assignedKeys(c.Target.Relation, c.Sets), referenced(a.names.Catalog, c.Target.Relation, c.Sets)
 	}
 	return st
 }
 
 // delete plans DELETE.
 func (a planner) delete(s *ast.DeleteStmt) *Statement {
-	return a.change(analyze.Modifier{Analyzer: a.Analyzer}.Delete(s), "DELETE")
+	return a.change(a.analyzer.Modifier().Delete(s), "DELETE")
 }
 
 func (a planner) change(c *tree.Change, tag string) *Statement {
-	a.ParamTypes()
+	a.analyzer.ParamTypes()
 	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
-	a.Common.Top = c.Rows()
+	a.names.Common.Top = c.Rows()
 	if !a.hasSteps() {
 		a.callFirstChanged(st, c)
 	}
 	switch {
-	case a.Steps.Rowwise:
+	case a.analyzer.Steps.Rowwise:
 		return a.rowwise(st, nil, step)
 	case a.hasSteps():
 		return a.changeSteps(st, c)
-	case emit.ReturnsOthers(c) && (a.Volatile || asksQuery(c.Returning)): // it would be computed before the change
-		a.Steps.DemandRows()
+	case emit.ReturnsOthers(c) && (a.names.Found.Volatile || asksQuery(c.Returning)): // it would be computed before the change
+		a.analyzer.Steps.DemandRows()
 	}
 	a.demandRowsOf(st, &step)
 	st.Searches = c.Where == nil || !emit.KeyAlone(c.Target, c.Where)
 	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
-	a.Common.Top = a.adviseChange(c)
-	if st.Ops = emit.Change(&a.Common, c); len(st.Ops) == 1 {
-		st.Free = emit.FreeRows(&a.Common, c)
+	a.names.Common.Top = a.adviseChange(c)
+	if st.Ops = emit.Change(&a.names.Common, c); len(st.Ops) == 1 {
+		st.Free = emit.FreeRows(&a.names.Common, c)
 	}
 	return st
 }

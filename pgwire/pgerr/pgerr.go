@@ -61,7 +61,7 @@ func (e *Error) Location() (file string, line int, routine string) {
 	for frames := runtime.CallersFrames(callers[:]); ; {
 		f, more := frames.Next()
 		_, routine, _ = strings.Cut(filepath.Base(f.Function), ".")
-		if !more || routine != "Unsupported" && !strings.HasSuffix(routine, "Failf") {
+		if !more || routine != "Unsupported" && !strings.HasSuffix(routine, ".Failf") && !strings.HasSuffix(routine, ".failf") {
 			return filepath.Base(f.File), f.Line, cmp.Or(e.Routine, routine)
 		}
 	}

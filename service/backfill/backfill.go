@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
@@ -53,7 +53,7 @@ func (f *Filler) fill(ctx context.Context, cat *catalog.Catalog, index *catalog.
 	if err != nil {
 		return err
 	}
-	left, err := r.Conn.QueryInt64(define.Unfilled(index.Index))
+	left, err := r.Conn.QueryInt64(ddl.Unfilled(index.Index))
 	if r.Release(); err != nil || left == 0 {
 		return err
 	}

@@ -8,9 +8,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/auth/acl"
-	"polyreme/pgsql/authorize"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
@@ -46,11 +44,11 @@ func (p Planner) granting(s *ast.GrantStmt) granting {
 	g, on := granting{p, s, p.grantees(s.Grantees), 0}, grantable[s.Object]
 	switch {
 	case on.kind == 0:
-		p.Fail(-1, pgerr.Unsupported("privileges on this kind of object are not supported"))
-	case s.Grantor != nil && p.RoleOf(*s.Grantor).OID != p.Role().OID:
-		p.Failf(-1, pgerr.FeatureNotSupported, "grantor must be current user")
+		p.fail(-1, pgerr.Unsupported("privileges on this kind of object are not supported"))
+	case s.Grantor != nil && p.names.RoleOf(*s.Grantor).OID != p.names.Role().OID:
+		p.failf(-1, pgerr.FeatureNotSupported, "grantor must be current user")
 	case s.Grant && s.GrantOption && slices.Contains(g.grantees, acl.Public):
-		p.Failf(-1, invalidGrant, "grant options can only be granted to roles")
+		p.failf(-1, invalidGrant, "grant options can only be granted to roles")
 	case s.Privileges == nil:
 		g.rights = acl.All
 	}
@@ -62,7 +60,7 @@ func (p Planner) granting(s *ast.GrantStmt) granting {
 		if one.Columns == nil {
 			g.rights |= p.right(one.Name, valid, on.word)
 		} else if on.kind != acl.Table || s.Target == ast.GrantDefaults {
-			p.Failf(-1, invalidGrant, "column privileges are only valid for relations")
+			p.failf(-1, invalidGrant, "column privileges are only valid for relations")
 		}
 	}
 	return g
@@ -73,7 +71,7 @@ func (p Planner) grantees(specs []ast.RoleSpec) (all []uint32) {
 		if spec.Kind == ast.RolePublic {
 			all = append(all, acl.Public)
 		} else {
-			all = append(all, p.RoleOf(spec).OID)
+			all = append(all, p.names.RoleOf(spec).OID)
 		}
 	}
 	return all
@@ -85,21 +83,21 @@ func (p Planner) right(name string, valid acl.Rights, word string) acl.Rights {
 	case name == "":
 		return acl.All
 	case one == 0 && name != "rule":
-		p.Failf(-1, pgerr.SyntaxError, "unrecognized privilege type \"%s\"", name)
+		p.failf(-1, pgerr.SyntaxError, "unrecognized privilege type \"%s\"", name)
 	case one&^valid != 0:
-		p.Failf(-1, invalidGrant, "invalid privilege type %s for %s", one, word)
+		p.failf(-1, invalidGrant, "invalid privilege type %s for %s", one, word)
 	}
 	return one
 }
 
 // Grant plans GRANT and REVOKE on objects.
-func (p Planner) Grant(s *ast.GrantStmt) *define.Change {
+func (p Planner) Grant(s *ast.GrantStmt) *ddl.Change {
 	g := p.granting(s)
 	for _, name := range s.Rels {
-		g.onRelation(p.NamedRelation(name))
+		g.onRelation(p.names.NamedRelation(name))
 	}
 	for i := range s.Functions {
-		g.on(p.Catalog.Object(catalog.PgProcOID, ddl.FindFunction(p.Planner, s.Object, &s.Functions[i], false)), g.rights)
+		g.on(p.names.Catalog.Object(catalog.PgProcOID, p.ddl.FunctionOID(s.Object, &s.Functions[i], false)), g.rights)
 	}
 	for _, names := range s.Names {
 		switch {
@@ -111,36 +109,36 @@ func (p Planner) Grant(s *ast.GrantStmt) *define.Change {
 			g.on(p.object(s.Object, names), g.rights)
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) object(kind ast.ObjectType, names []string) *catalog.Object {
-	o := p.Find(authorize.Named{Type: kind, Names: names})
+	o := p.findObject(namedObject{kind: kind, names: names})
 	switch {
 	case o == nil:
 		code := map[ast.ObjectType]string{ast.ObjectSchema: pgerr.InvalidSchemaName, ast.ObjectDatabase: pgerr.InvalidCatalogName}[kind]
-		p.Failf(-1, cmp.Or(code, pgerr.UndefinedObject), "%s \"%s\" does not exist", grantable[kind].word, strings.Join(names, "."))
-	case o.Kind == acl.Type && ddl.FindType(p.Planner, names) != o.OID:
-		p.Fail(-1, pgerr.New(invalidGrant, "cannot set privileges of array types").WithHint("Set the privileges of the element type instead."))
-	case kind == ast.ObjectDomain && p.Catalog.Domain(types.OID(o.OID)) == nil:
-		p.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a domain", o.Name)
+		p.failf(-1, cmp.Or(code, pgerr.UndefinedObject), "%s \"%s\" does not exist", grantable[kind].word, strings.Join(names, "."))
+	case o.Kind == acl.Type && p.ddl.TypeOID(names) != o.OID:
+		p.fail(-1, pgerr.New(invalidGrant, "cannot set privileges of array types").WithHint("Set the privileges of the element type instead."))
+	case kind == ast.ObjectDomain && p.names.Catalog.Domain(types.OID(o.OID)) == nil:
+		p.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a domain", o.Name)
 	case kind == ast.ObjectLanguage && (o.Name == "c" || o.Name == "internal"):
-		p.Failf(-1, pgerr.WrongObjectType, "language \"%s\" is not trusted", o.Name)
+		p.failf(-1, pgerr.WrongObjectType, "language \"%s\" is not trusted", o.Name)
 	}
 	return o
 }
 
 func (g granting) onAllIn(schema uint32) {
-	g.Require(acl.Usage, catalog.PgNamespaceOID, schema)
-	g.WholeSchema = true
-	for _, r := range g.Catalog.Relations() {
+	g.names.Require(acl.Usage, catalog.PgNamespaceOID, schema)
+	g.names.UseWholeSchema()
+	for _, r := range g.names.Catalog.Relations() {
 		if r.Schema == schema && r.Object().Kind == grantable[g.s.Object].kind && r.Index == nil && r.Kind != catalog.KindComposite {
 			g.onRelation(r)
 		}
 	}
-	for _, f := range g.Catalog.Functions() {
+	for _, f := range g.names.Catalog.Functions() {
 		if f.SchemaOID == schema && (g.s.Object == ast.ObjectRoutine || f.Word() == grantable[g.s.Object].word) {
-			g.on(g.Catalog.Object(catalog.PgProcOID, uint32(f.OID)), g.rights)
+			g.on(g.names.Catalog.Object(catalog.PgProcOID, uint32(f.OID)), g.rights)
 		}
 	}
 }
@@ -149,39 +147,39 @@ func (g granting) onRelation(r *catalog.Relation) {
 	o := r.Object()
 	switch foreign := g.rights != acl.All && g.rights&^o.Kind.All() != 0; {
 	case r.Index != nil:
-		g.Failf(-1, pgerr.WrongObjectType, "\"%s\" is an index", r.Name)
+		g.failf(-1, pgerr.WrongObjectType, "\"%s\" is an index", r.Name)
 	case r.Kind == catalog.KindComposite:
-		g.Failf(-1, pgerr.WrongObjectType, "\"%s\" is a composite type", r.Name)
+		g.failf(-1, pgerr.WrongObjectType, "\"%s\" is a composite type", r.Name)
 	case g.s.Object == ast.ObjectSequence && o.Kind != acl.Sequence:
-		g.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a sequence", r.Name)
+		g.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a sequence", r.Name)
 	case foreign && o.Kind == acl.Sequence:
-		g.warn(invalidGrant, "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges", r.Name)
+		g.names.Warning(invalidGrant, "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges", r.Name)
 	case foreign:
-		g.Failf(-1, invalidGrant, "invalid privilege type USAGE for table")
+		g.failf(-1, invalidGrant, "invalid privilege type USAGE for table")
 	}
 	g.on(o, g.rights)
 	for _, c := range r.Columns {
-		if !g.s.Grant && g.Edit.ACL(o.Column(c.Num)) != nil {
+		if !g.s.Grant && g.ddl.Edit.ACL(o.Column(c.Num)) != nil {
 			g.on(o.Column(c.Num), g.rights)
 		}
 	}
 	for _, one := range g.s.Privileges {
 		for _, name := range one.Columns {
-			g.on(o.Column(g.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num), g.right(one.Name, acl.Column.All(), "column"))
+			g.on(o.Column(g.names.TargetColumn(r, &ast.ResTarget{At: ast.NoPos, Name: name}).Num), g.right(one.Name, acl.Column.All(), "column"))
 		}
 	}
 }
 
 // on changes the privileges on an object, as far as the current role has their grant options.
 func (g granting) on(o *catalog.Object, rights acl.Rights) {
-	wanted, list := rights&o.Kind.All(), g.Edit.ACL(o)
+	wanted, list := rights&o.Kind.All(), g.ddl.Edit.ACL(o)
 	if wanted == 0 {
 		return
 	}
 	known, name := list, `"`+o.Name+`"`
 	if o.Sub != 0 {
-		r := g.Catalog.RelationByOID(o.OID)
-		known, name = list.With(g.Edit.ACL(r.Object())...), fmt.Sprintf(`column "%s" of relation %s`, r.ColumnByNum(o.Sub).Name, name)
+		r := g.names.Catalog.RelationByOID(o.OID)
+		known, name = list.With(g.ddl.Edit.ACL(r.Object())...), fmt.Sprintf(`column "%s" of relation %s`, r.ColumnByNum(o.Sub).Name, name)
 	}
 	grantor, given := g.grantor(known, o.Owner, wanted)
 	code, verb := notRevoked, "could be revoked"
@@ -189,22 +187,22 @@ func (g granting) on(o *catalog.Object, rights acl.Rights) {
 		code, verb = notGranted, "were granted"
 	}
 	switch {
-	case given == 0 && known.Of(g.Catalog.Inherited(g.Role().OID), o.Owner) == 0:
-		g.Fail(-1, o.Denied())
+	case given == 0 && known.Of(g.names.Catalog.Inherited(g.names.Role().OID), o.Owner) == 0:
+		g.fail(-1, o.Denied())
 	case given == 0:
-		g.warn(code, "no privileges %s for %s", verb, name)
+		g.names.Warning(code, "no privileges %s for %s", verb, name)
 	case given != wanted && rights != acl.All:
-		g.warn(code, "not all privileges %s for %s", verb, name)
+		g.names.Warning(code, "not all privileges %s for %s", verb, name)
 	}
-	g.Edit.SetACL(o, g.changed(list, o.Owner, grantor, given))
+	g.ddl.Edit.SetACL(o, g.changed(list, o.Owner, grantor, given))
 }
 
 // grantor chooses, among the roles whose privileges the current one has, that which can give the most.
 func (g granting) grantor(list acl.List, owner uint32, wanted acl.Rights) (grantor uint32, given acl.Rights) {
-	if g.Catalog.ActsAs(g.Role().OID, owner) {
+	if g.names.Catalog.ActsAs(g.names.Role().OID, owner) {
 		return owner, wanted
 	}
-	for _, role := range g.Catalog.Inherited(g.Role().OID) {
+	for _, role := range g.names.Catalog.Inherited(g.names.Role().OID) {
 		if can := list.Of([]uint32{role}, owner).Grantable() & wanted; bits.OnesCount32(uint32(can)) > bits.OnesCount32(uint32(given)) {
 			grantor, given = role, can
 		}
@@ -228,14 +226,14 @@ func (g granting) changed(list acl.List, owner, grantor uint32, rights acl.Right
 		item, dependent := acl.Item{Grantee: grantee, Grantor: grantor, Rights: g.meant(rights)}, false
 		if g.s.Grant {
 			options := func(l acl.List) acl.Rights {
-				return (l.Of(g.Catalog.Inherited(grantor), owner) & item.Rights).Grantable()
+				return (l.Of(g.names.Catalog.Inherited(grantor), owner) & item.Rights).Grantable()
 			}
 			if options(g.stripped(list, owner, grantee)) != options(list) {
-				g.Failf(-1, invalidGrant, "grant options cannot be granted back to your own grantor")
+				g.failf(-1, invalidGrant, "grant options cannot be granted back to your own grantor")
 			}
 			list = list.With(item)
-		} else if list, dependent = list.Without(item, owner, g.Catalog.Inherited); dependent && g.s.Behavior != ast.Cascade {
-			g.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "dependent privileges exist").WithHint("Use CASCADE to revoke them too."))
+		} else if list, dependent = list.Without(item, owner, g.names.Catalog.Inherited); dependent && g.s.Behavior != ast.Cascade {
+			g.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "dependent privileges exist").WithHint("Use CASCADE to revoke them too."))
 		}
 	}
 	return list
@@ -245,25 +243,25 @@ func (g granting) changed(list acl.List, owner, grantor uint32, rights acl.Right
 func (p Planner) stripped(list acl.List, owner, role uint32) acl.List {
 	for _, item := range list {
 		if item.Grantee == role {
-			list, _ = list.Without(item, owner, p.Catalog.Inherited)
+			list, _ = list.Without(item, owner, p.names.Catalog.Inherited)
 		}
 	}
 	return list
 }
 
 // AlterDefaults plans ALTER DEFAULT PRIVILEGES.
-func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *define.Change {
+func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *ddl.Change {
 	g, kind, roles := p.granting(s.Action), grantable[s.Action.Object].kind, s.Roles
 	if kind == acl.Schema && s.Schemas != nil {
-		p.Failf(-1, invalidGrant, "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS")
+		p.failf(-1, invalidGrant, "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS")
 	}
 	if roles == nil {
 		roles = []ast.RoleSpec{{Kind: ast.RoleCurrentUser}}
 	}
 	for _, spec := range roles {
-		d := catalog.DefaultACL{Role: p.RoleOf(spec).OID, Kind: kind}
+		d := catalog.DefaultACL{Role: p.names.RoleOf(spec).OID, Kind: kind}
 		change := func(list acl.List) acl.List { return g.changed(list, d.Role, d.Role, g.rights&kind.All()) }
-		if p.Become(d.Role); s.Schemas == nil {
+		if p.become(d.Role); s.Schemas == nil {
 			p.changeDefault(d, change)
 		}
 		for _, name := range s.Schemas {
@@ -271,7 +269,7 @@ func (p Planner) AlterDefaults(s *ast.AlterDefaultPrivilegesStmt) *define.Change
 			p.changeDefault(d, change)
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) changeDefault(d catalog.DefaultACL, change func(acl.List) acl.List) {
@@ -279,14 +277,14 @@ func (p Planner) changeDefault(d catalog.DefaultACL, change func(acl.List) acl.L
 	if d.Schema == 0 {
 		usual = d.Kind.Default(d.Role)
 	}
-	all := slices.Clone(p.Edit.Defaults)
+	all := slices.Clone(p.ddl.Edit.Defaults)
 	at := slices.IndexFunc(all, func(o catalog.DefaultACL) bool { return o.Role == d.Role && o.Schema == d.Schema && o.Kind == d.Kind })
 	if at < 0 {
-		d.OID, d.List = p.Edit.NewOID(), usual
+		d.OID, d.List = p.ddl.Edit.NewOID(), usual
 		at, all = len(all), append(all, d)
 	}
 	if all[at].List = change(all[at].List).Sorted(); slices.Equal(all[at].List, usual) {
 		all = slices.Delete(all, at, at+1)
 	}
-	p.Edit.SetDefaults(all)
+	p.ddl.Edit.SetDefaults(all)
 }

@@ -6,7 +6,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -18,18 +18,18 @@ func (p Planner) largeObject(name string) string {
 	oid, _ := strconv.ParseUint(name, 10, 32)
 	where := fmt.Sprint("oid = ", oid)
 	row := "SELECT 1 FROM " + largeObjects + " WHERE " + where
-	p.AddSQL(define.RaiseIf(pgerr.New(pgerr.UndefinedObject, "large object %s does not exist", name), "", "SELECT 1 WHERE NOT EXISTS ("+row+")"))
-	if !p.Role().Superuser {
-		for _, role := range p.Catalog.Inherited(p.Role().OID) {
+	p.ddl.AddSQL(ddl.RaiseIf(pgerr.New(pgerr.UndefinedObject, "large object %s does not exist", name), "", "SELECT 1 WHERE NOT EXISTS ("+row+")"))
+	if !p.names.Role().Superuser {
+		for _, role := range p.names.Catalog.Inherited(p.names.Role().OID) {
 			row += fmt.Sprint(" AND lomowner <> ", role)
 		}
-		p.AddSQL(define.RaiseIf(pgerr.New(pgerr.InsufficientPrivilege, "must be owner of large object %s", name), "", row))
+		p.ddl.AddSQL(ddl.RaiseIf(pgerr.New(pgerr.InsufficientPrivilege, "must be owner of large object %s", name), "", row))
 	}
 	return where
 }
 
 func (p Planner) giveLargeObjects(where string, to uint32) {
-	p.AddSQL(fmt.Sprintf("UPDATE %s SET lomowner = %d, lomacl = acl_handed(lomacl, lomowner, %[2]d) WHERE %s", largeObjects, to, where))
+	p.ddl.AddSQL(fmt.Sprintf("UPDATE %s SET lomowner = %d, lomacl = acl_handed(lomacl, lomowner, %[2]d) WHERE %s", largeObjects, to, where))
 }
 
 func (g granting) onLargeObject(name string) {
@@ -40,12 +40,12 @@ func (g granting) onLargeObject(name string) {
 }
 
 func (p Planner) grantLargeObjects(where string, grant bool, grantee uint32, rights acl.Rights) {
-	p.AddSQL(fmt.Sprintf("UPDATE %s SET lomacl = acl_changed(lomacl, lomowner, %t, %d, %d) WHERE %s", largeObjects, grant, grantee, uint32(rights), where))
+	p.ddl.AddSQL(fmt.Sprintf("UPDATE %s SET lomacl = acl_changed(lomacl, lomowner, %t, %d, %d) WHERE %s", largeObjects, grant, grantee, uint32(rights), where))
 }
 
 func (p Planner) dropLargeObjects(owner uint32) {
 	owned := fmt.Sprint(largeObjects, " WHERE lomowner = ", owner)
-	p.AddSQL("DELETE FROM " + catalog.TablePhysical(catalog.PgLargeObjectOID) + " WHERE loid IN (SELECT oid FROM " + owned + ")")
-	p.AddSQL("DELETE FROM " + owned)
+	p.ddl.AddSQL("DELETE FROM " + catalog.TablePhysical(catalog.PgLargeObjectOID) + " WHERE loid IN (SELECT oid FROM " + owned + ")")
+	p.ddl.AddSQL("DELETE FROM " + owned)
 	p.grantLargeObjects("lomacl NOTNULL", false, owner, acl.All)
 }

@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
@@ -41,82 +40,82 @@ func policiesFor(cat *catalog.Catalog, role uint32) []*catalog.Relation {
 // owners resolves roles whose objects the current one may dispose of.
 func (p Planner) owners(specs []ast.RoleSpec, verb, of string) (all []uint32) {
 	for _, spec := range specs {
-		r := p.RoleOf(spec)
-		if !p.Catalog.ActsAs(p.Role().OID, r.OID) {
-			p.Deny("permission denied to %s objects", verb)
+		r := p.names.RoleOf(spec)
+		if !p.names.Catalog.ActsAs(p.names.Role().OID, r.OID) {
+			p.deny("permission denied to %s objects", verb)
 		}
 		if r.OID < catalog.FirstUserOID {
-			p.Failf(-1, pgerr.DependentObjectsStillExist, "cannot %s %s owned by role %s because they are required by the database system", verb, of, r.Name)
+			p.failf(-1, pgerr.DependentObjectsStillExist, "cannot %s %s owned by role %s because they are required by the database system", verb, of, r.Name)
 		}
 		if !slices.Contains(all, r.OID) {
 			all = append(all, r.OID)
 		}
 	}
-	p.WholeSchema = true
+	p.names.UseWholeSchema()
 	return all
 }
 
 // ReassignOwned plans REASSIGN OWNED.
-func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *define.Change {
-	to := p.RoleOf(s.NewRole).OID
-	if !p.Catalog.ActsAs(p.Role().OID, to) {
-		p.Deny("permission denied to reassign objects")
+func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
+	to := p.names.RoleOf(s.NewRole).OID
+	if !p.names.Catalog.ActsAs(p.names.Role().OID, to) {
+		p.deny("permission denied to reassign objects")
 	}
 	for _, role := range p.owners(s.Roles, "reassign", "ownership of objects") {
 		p.giveLargeObjects(fmt.Sprint("lomowner = ", role), to)
-		for _, h := range p.Catalog.Holdings(role) {
+		for _, h := range p.names.Catalog.Holdings(role) {
 			switch {
 			case !h.Owns:
 			case h.Class == catalog.PgDatabaseOID:
 				p.giveDatabase(p.database(h.Name), to)
 			case h.Class == catalog.PgNamespaceOID:
-				p.Edit.SetSchemaOwner(h.OID, to)
+				p.ddl.Edit.SetSchemaOwner(h.OID, to)
 			case h.Class == catalog.PgClassOID:
-				p.Edit.Relation(h.OID).Owner = to
+				p.ddl.Edit.Relation(h.OID).Owner = to
 			case h.Class == catalog.PgProcOID:
-				p.Edit.Function(h.OID).Owner = to
+				p.ddl.Edit.Function(h.OID).Owner = to
 			case h.Class == catalog.PgExtensionOID:
-				p.Edit.Extension(h.OID).Owner = to
+				p.ddl.Edit.Extension(h.OID).Owner = to
 			default:
-				p.Edit.Type(types.OID(h.OID)).Owner = to
+				p.ddl.Edit.Type(types.OID(h.OID)).Owner = to
 			}
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 // DropOwned plans DROP OWNED.
-func (p Planner) DropOwned(s *ast.DropOwnedStmt) *define.Change {
+func (p Planner) DropOwned(s *ast.DropOwnedStmt) *ddl.Change {
 	var owned []*catalog.Object
 	for _, role := range p.owners(s.Roles, "drop", "objects") {
-		for _, h := range p.Catalog.Holdings(role) {
+		for _, h := range p.names.Catalog.Holdings(role) {
 			if h.Owns && h.Kind != acl.Database {
 				owned = append(owned, h.Object)
-			} else if !h.Owns && p.Catalog.ActsAs(p.Role().OID, h.Owner) {
-				p.Edit.SetACL(h.Object, slices.DeleteFunc(p.stripped(p.Edit.ACL(h.Object), h.Owner, role).With(), func(i acl.Item) bool { return i.Grantor == role }))
+			} else if !h.Owns && p.names.Catalog.ActsAs(p.names.Role().OID, h.Owner) {
+				p.ddl.Edit.SetACL(h.Object, slices.DeleteFunc(p.stripped(p.ddl.Edit.ACL(h.Object), h.Owner, role).With(), func(i acl.Item) bool { return i.Grantor == role }))
 			}
 		}
 		p.dropLargeObjects(role)
 		p.leavePolicies(role)
-		p.Edit.SetDefaults(slices.DeleteFunc(slices.Clone(p.Edit.Defaults), func(d catalog.DefaultACL) bool { return d.Role == role }))
-		for _, d := range p.Edit.Defaults {
+		p.ddl.Edit.SetDefaults(slices.DeleteFunc(slices.Clone(p.ddl.Edit.Defaults), func(d catalog.DefaultACL) bool { return d.Role == role }))
+		for _, d := range p.ddl.Edit.Defaults {
 			p.changeDefault(d, func(list acl.List) acl.List { return p.stripped(list, d.Role, role) })
 		}
 	}
-	ddl.DropAll(p.Planner, owned, s.Behavior)
-	return p.Finish()
+	p.ddl.DropAll(owned, s.Behavior)
+	return p.ddl.Finish()
 }
 
 // leavePolicies takes a role out of them. It cannot free itself of a restrictive one so.
 func (p Planner) leavePolicies(role uint32) {
-	for _, old := range policiesFor(p.Catalog, role) {
+	for _, old := range policiesFor(p.names.Catalog, role) {
 		if !old.Policy.Permissive {
-			p.Own(p.Catalog.Owned(old.Policy.Table))
+			p.own(p.names.Catalog.Owned(old.Policy.Table))
 		}
-		r := p.Edit.Relation(old.OID)
+		r := p.ddl.Edit.Relation(old.OID)
 		r.Policy = new(*r.Policy)
 		if r.Policy.Roles = slices.DeleteFunc(slices.Clone(r.Policy.Roles), func(o uint32) bool { return o == role }); len(r.Policy.Roles) == 0 {
-			p.Edit.DropRelation(r.OID)
+			p.ddl.Edit.DropRelation(r.OID)
 		}
 	}
 }

@@ -8,20 +8,18 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 func (p Planner) findPolicy(table *catalog.Relation, name string) *catalog.Relation {
-	for _, r := range p.Catalog.Policies(table.OID) {
+	for _, r := range p.names.Catalog.Policies(table.OID) {
 		if r.Name == name {
 			return r
 		}
@@ -30,76 +28,76 @@ func (p Planner) findPolicy(table *catalog.Relation, name string) *catalog.Relat
 }
 
 func (p Planner) policy(on *ast.RangeVar, name string) *catalog.Relation {
-	r := p.findPolicy(p.NamedRelation(on), name)
+	r := p.findPolicy(p.names.NamedRelation(on), name)
 	if r == nil {
-		p.Failf(-1, pgerr.UndefinedObject, "policy \"%s\" for table \"%s\" does not exist", name, on.Name)
+		p.failf(-1, pgerr.UndefinedObject, "policy \"%s\" for table \"%s\" does not exist", name, on.Name)
 	}
 	return r
 }
 
 func (p Planner) checkPolicyName(table *catalog.Relation, name string) {
 	if p.findPolicy(table, name) != nil {
-		p.Failf(-1, pgerr.DuplicateObject, "policy \"%s\" for table \"%s\" already exists", name, table.Name)
+		p.failf(-1, pgerr.DuplicateObject, "policy \"%s\" for table \"%s\" already exists", name, table.Name)
 	}
 }
 
 // Policy plans CREATE POLICY and ALTER POLICY.
-func (p Planner) Policy(s *ast.PolicyStmt) *define.Change {
-	table, conditions := p.NamedRelation(s.Rel), s.Conditions
-	p.Own(table.Object())
-	if p.CheckChangeable(table); table.Kind != catalog.KindTable {
-		p.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", table.Name)
+func (p Planner) Policy(s *ast.PolicyStmt) *ddl.Change {
+	table, conditions := p.names.NamedRelation(s.Rel), s.Conditions
+	p.own(table.Object())
+	if p.ddl.CheckChangeable(table); table.Kind != catalog.KindTable {
+		p.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", table.Name)
 	}
 	var r *catalog.Relation
 	if s.Create {
 		p.checkPolicyName(table, s.Name)
-		r = p.Edit.NewPolicy(s.Name, catalog.Policy{Table: table.OID, Command: s.Command, Permissive: !s.Restrictive, Roles: []uint32{acl.Public}})
+		r = p.ddl.Edit.NewPolicy(s.Name, catalog.Policy{Table: table.OID, Command: s.Command, Permissive: !s.Restrictive, Roles: []uint32{acl.Public}})
 	} else {
-		r = p.Edit.Relation(p.policy(s.Rel, s.Name).OID)
+		r = p.ddl.Edit.Relation(p.policy(s.Rel, s.Name).OID)
 		r.Policy = new(*r.Policy)
 	}
 	if s.Roles != nil {
 		r.Policy.Roles = p.grantees(s.Roles)
 	}
 	if len(r.Policy.Roles) > 1 && slices.Contains(r.Policy.Roles, acl.Public) {
-		p.warn(pgerr.InvalidParameterValue, "ignoring specified roles other than PUBLIC")
+		p.names.Warning(pgerr.InvalidParameterValue, "ignoring specified roles other than PUBLIC")
 		r.Policy.Roles = []uint32{acl.Public}
 	}
 	for i := range conditions {
 		if conditions[i] == "" && r.Policy.Has[i] {
-			kept, err := Condition(p.Catalog, nil, r.View.SQL, i)
-			p.Check(-1, err)
+			kept, err := Condition(p.names.Catalog, nil, r.View.SQL, i)
+			p.names.Check(-1, err)
 			conditions[i] = "(" + kept + ")"
 		}
 		r.Policy.Has[i] = conditions[i] != ""
 	}
 	switch k := r.Policy; {
-	case k.Has[1] && (k.Command == rowsecurity.Select || k.Command == rowsecurity.Delete):
-		p.Failf(-1, pgerr.SyntaxError, "WITH CHECK cannot be applied to SELECT or DELETE")
-	case k.Has[0] && k.Command == rowsecurity.Insert:
-		p.Failf(-1, pgerr.SyntaxError, "only WITH CHECK expression allowed for INSERT")
+	case k.Has[1] && (k.Command == analyze.PolicySelect || k.Command == analyze.PolicyDelete):
+		p.failf(-1, pgerr.SyntaxError, "WITH CHECK cannot be applied to SELECT or DELETE")
+	case k.Has[0] && k.Command == analyze.PolicyInsert:
+		p.failf(-1, pgerr.SyntaxError, "only WITH CHECK expression allowed for INSERT")
 	}
 	r.View = p.query(table, conditions)
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 // query is the View of a policy.
 func (p Planner) query(table *catalog.Relation, conditions [2]string) *catalog.View {
-	view, q, err := ddl.ViewOf(p.Planner, fmt.Sprintf("SELECT %s AS a, %s AS b FROM %s",
+	view, q, err := p.ddl.ViewOf(fmt.Sprintf("SELECT %s AS a, %s AS b FROM %s",
 		cmp.Or(conditions[0], "true"), cmp.Or(conditions[1], "true"), catalog.QualifiedName(table.SchemaName, table.Name)))
 	switch {
 	case err != nil:
-		p.Fail(-1, pgerr.From(err).At(0))
+		p.fail(-1, pgerr.From(err).At(0))
 	case q.HasAgg:
-		p.Failf(-1, pgerr.GroupingError, "aggregate functions are not allowed in policy expressions")
+		p.failf(-1, pgerr.GroupingError, "aggregate functions are not allowed in policy expressions")
 	case q.HasWindow || q.Sets != nil:
-		p.Failf(-1, pgerr.FeatureNotSupported, "window and set-returning functions are not allowed in policy expressions")
+		p.failf(-1, pgerr.FeatureNotSupported, "window and set-returning functions are not allowed in policy expressions")
 	case conditions == [2]string{}:
 		view.SQL = catalog.NoExpressions
 	}
 	for _, t := range q.Targets {
 		if t.X.Type() != types.BoolOID {
-			p.Failf(-1, pgerr.DatatypeMismatch, "argument of POLICY must be type boolean, not type %s", p.TypeText(t.X.Type()))
+			p.failf(-1, pgerr.DatatypeMismatch, "argument of POLICY must be type boolean, not type %s", p.names.TypeText(t.X.Type()))
 		}
 	}
 	view.Keys = nil
@@ -109,8 +107,7 @@ func (p Planner) query(table *catalog.Relation, conditions [2]string) *catalog.V
 // Condition prints one of the two expressions of a policy's query, as pg_get_expr does.
 func Condition(cat *catalog.Catalog, path []string, query string, which int) (text string, err error) {
 	defer lookup.Recover(&err)
-	a := analyze.New(query, lookup.Options{Catalog: cat, SearchPath: analyze.CatalogPath})
-	a.Prints = true
+	a := analyze.New(query, lookup.Options{Catalog: cat, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	q := a.StoredQuery(query)
 	if text, bad := deparse.Expr(q.Targets[which].X, query); bad == nil && !tree.HasQuery(q.Targets[which].X) {
 		return (&catalog.Printer{Catalog: cat, Path: path}).ExprText(text, false), nil
@@ -119,6 +116,6 @@ func Condition(cat *catalog.Catalog, path []string, query string, which int) (te
 	table := q.From[0].(*tree.FromEntry).Entry
 	table.Alias, table.Aliased, q.Targets = table.Relation.Name, false, q.Targets[which:which+1]
 	text, err = deparse.Query(q, query, &deparse.Printer{Cat: cat, Path: path}, []string{end}, false)
-	a.Check(-1, err)
+	a.Names().Check(-1, err)
 	return strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(text[:strings.LastIndex(text, " AS "+end)]), "SELECT")), nil
 }

@@ -8,66 +8,66 @@ import (
 
 	"polyreme/pgsql/auth/password"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // manage requires CREATEROLE, and a superuser for one.
 func (p Planner) manage(r *catalog.Role, ofSuperuser, otherwise string) {
-	switch me := p.Role(); {
+	switch me := p.names.Role(); {
 	case me.Superuser:
 	case r.Superuser:
-		p.Deny("%s", ofSuperuser)
+		p.deny("%s", ofSuperuser)
 	case !me.CreateRole:
-		p.Deny("%s", otherwise)
+		p.deny("%s", otherwise)
 	}
 }
 
 func (p Planner) checkReserved(name, detail string) {
 	if strings.HasPrefix(name, "pg_") {
-		p.Fail(-1, pgerr.New(pgerr.ReservedName, "role name \"%s\" is reserved", name).WithDetail("%s", detail))
+		p.fail(-1, pgerr.New(pgerr.ReservedName, "role name \"%s\" is reserved", name).WithDetail("%s", detail))
 	}
 }
 
 const reservedNames = `Role names starting with "pg_" are reserved.`
 
 func (p Planner) checkRoleName(name string) {
-	if p.checkReserved(name, reservedNames); p.Catalog.Role(name) != nil {
-		p.Failf(-1, pgerr.DuplicateObject, "role \"%s\" already exists", name)
+	if p.checkReserved(name, reservedNames); p.names.Catalog.Role(name) != nil {
+		p.failf(-1, pgerr.DuplicateObject, "role \"%s\" already exists", name)
 	}
 }
 
 // CreateRole plans CREATE ROLE, USER and GROUP.
-func (p Planner) CreateRole(s *ast.CreateRoleStmt) *define.Change {
-	shared, options := p.Edit.Shared(), p.options(s.Options)
+func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
+	shared, options := p.ddl.Edit.Shared(), p.options(s.Options)
 	r := &catalog.Role{OID: shared.NewOID(), Name: s.Name, Inherit: true, CanLogin: s.Kind == "USER", ConnectionLimit: -1}
 	switch p.setAttributes(r, s.Options); {
-	case p.Role().Superuser || r.Superuser:
+	case p.names.Role().Superuser || r.Superuser:
 	case r.Replication:
-		p.Deny("must be superuser to create replication users")
+		p.deny("must be superuser to create replication users")
 	case r.BypassRLS:
-		p.Deny("must be superuser to create bypassrls users")
+		p.deny("must be superuser to create bypassrls users")
 	}
 	p.manage(r, "must be superuser to create superusers", "permission denied to create role")
 	p.checkRoleName(s.Name)
 	shared.Roles = append(shared.Roles, *r)
 	for _, group := range p.roles(options["addroleto"]) {
-		p.addMember(group, r, p.Role().OID, false)
+		p.addMember(group, r, p.names.Role().OID, false)
 	}
 	for _, list := range []string{"adminmembers", "rolemembers"} {
 		for _, member := range p.roles(options[list]) {
-			p.addMember(r, member, p.Role().OID, list == "adminmembers")
+			p.addMember(r, member, p.names.Role().OID, list == "adminmembers")
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) roles(arg ast.DefArg) (all []*catalog.Role) {
 	list, _ := arg.(ast.DefList)
 	for _, one := range list {
-		all = append(all, p.RoleOf(one.(ast.DefRole).Role))
+		all = append(all, p.names.RoleOf(one.(ast.DefRole).Role))
 	}
 	return all
 }
@@ -85,14 +85,14 @@ func (p Planner) setAttributes(r *catalog.Role, options []ast.DefElem) {
 			r.ConnectionLimit = p.connectionLimit(o.Arg)
 		case o.Name == "validUntil":
 			var err error
-			r.ValidUntil, err = types.ParseText(types.TimestamptzOID, -1, []byte(text), p.Env)
-			p.Check(-1, err)
+			r.ValidUntil, err = types.ParseText(types.TimestamptzOID, -1, []byte(text), p.names.Env)
+			p.names.Check(-1, err)
 		case o.Name == "password" && o.Arg == nil:
 			r.Password = ""
 		case o.Name == "password":
 			r.Password = p.verifier(r.Name, string(text))
 		case o.Name == "sysid":
-			p.Notice(pgerr.SuccessfulCompletion, "SYSID can no longer be specified")
+			p.names.Notice(pgerr.SuccessfulCompletion, "SYSID can no longer be specified")
 		}
 	}
 }
@@ -101,95 +101,95 @@ func (p Planner) setAttributes(r *catalog.Role, options []ast.DefElem) {
 func (p Planner) verifier(user, text string) string {
 	switch _, ready := password.Credentials(text); {
 	case text == "" || password.Fits(text, user, ""):
-		p.Notice(pgerr.SuccessfulCompletion, "empty string is not a valid password, clearing password")
+		p.names.Notice(pgerr.SuccessfulCompletion, "empty string is not a valid password, clearing password")
 		return ""
 	case ready || password.IsMD5(text):
 		return text
-	case p.Options.MD5:
+	case p.names.Options.MD5:
 		return password.MD5(text, user)
 	}
-	return password.SCRAM(text, p.Options.Random())
+	return password.SCRAM(text, p.names.Options.Random())
 }
 
 // AlterRole plans ALTER ROLE with attributes, and ALTER GROUP.
-func (p Planner) AlterRole(s *ast.AlterRoleStmt) *define.Change {
+func (p Planner) AlterRole(s *ast.AlterRoleStmt) *ddl.Change {
 	p.checkReserved(s.Role.Name, "Cannot alter reserved roles.")
-	r, options := p.Edit.Shared().RoleByOID(p.RoleOf(s.Role).OID), p.options(s.Options)
+	r, options := p.ddl.Edit.Shared().RoleByOID(p.names.RoleOf(s.Role).OID), p.options(s.Options)
 	switch _, sets := options["password"]; {
-	case p.Role().Superuser:
+	case p.names.Role().Superuser:
 	case r.Superuser || options["superuser"] != nil:
-		p.Deny("must be superuser to alter superuser roles or change superuser attribute")
+		p.deny("must be superuser to alter superuser roles or change superuser attribute")
 	case r.Replication || options["isreplication"] != nil:
-		p.Deny("must be superuser to alter replication roles or change replication attribute")
+		p.deny("must be superuser to alter replication roles or change replication attribute")
 	case options["bypassrls"] != nil:
-		p.Deny("must be superuser to change bypassrls attribute")
-	case !p.Role().CreateRole && (len(options) != 1 || !sets || r.OID != p.Role().OID):
-		p.Deny("permission denied")
+		p.deny("must be superuser to change bypassrls attribute")
+	case !p.names.Role().CreateRole && (len(options) != 1 || !sets || r.OID != p.names.Role().OID):
+		p.deny("permission denied")
 	}
 	if p.setAttributes(r, s.Options); r.OID == catalog.BootstrapUserOID && !r.Superuser {
-		p.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "the bootstrap user must have the SUPERUSER attribute").WithHint("Give it NOLOGIN instead."))
+		p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "the bootstrap user must have the SUPERUSER attribute").WithHint("Give it NOLOGIN instead."))
 	}
 	for _, member := range p.roles(options["rolemembers"]) {
 		if s.Drop {
 			p.dropMember(r, member, false)
 		} else {
-			p.addMember(r, member, p.Role().OID, false)
+			p.addMember(r, member, p.names.Role().OID, false)
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) renameRole(from, to string) {
-	r := p.Edit.Shared().RoleByOID(p.RoleOf(ast.RoleSpec{Name: from}).OID)
+	r := p.ddl.Edit.Shared().RoleByOID(p.names.RoleOf(ast.RoleSpec{Name: from}).OID)
 	switch r.OID {
-	case p.Options.SessionRole:
-		p.Failf(-1, pgerr.FeatureNotSupported, "session user cannot be renamed")
-	case p.Role().OID:
-		p.Failf(-1, pgerr.FeatureNotSupported, "current user cannot be renamed")
+	case p.names.Options.SessionRole:
+		p.failf(-1, pgerr.FeatureNotSupported, "session user cannot be renamed")
+	case p.names.Role().OID:
+		p.failf(-1, pgerr.FeatureNotSupported, "current user cannot be renamed")
 	}
 	p.checkReserved(from, reservedNames)
 	p.checkRoleName(to)
 	p.manage(r, "must be superuser to rename superusers", "permission denied to rename role")
 	if r.Name = to; password.IsMD5(r.Password) {
 		r.Password = ""
-		p.Notice(pgerr.SuccessfulCompletion, "MD5 password cleared because of role rename")
+		p.names.Notice(pgerr.SuccessfulCompletion, "MD5 password cleared because of role rename")
 	}
 }
 
 // DropRole plans DROP ROLE. What it has in other databases is for the session to find out.
-func (p Planner) DropRole(s *ast.DropRoleStmt) *define.Change {
+func (p Planner) DropRole(s *ast.DropRoleStmt) *ddl.Change {
 	p.manage(&catalog.Role{}, "", "permission denied to drop role")
 	for _, spec := range s.Roles {
 		if spec.Kind != ast.RoleNamed {
-			p.Failf(-1, pgerr.InvalidParameterValue, "cannot use special role specifier in DROP ROLE")
+			p.failf(-1, pgerr.InvalidParameterValue, "cannot use special role specifier in DROP ROLE")
 		}
-		if s.MissingOk && p.Catalog.Role(spec.Name) == nil {
+		if s.MissingOk && p.names.Catalog.Role(spec.Name) == nil {
 			p.skip("role \"%s\"", spec.Name)
 			continue
 		}
-		r, shared := p.RoleOf(spec), p.Edit.Shared()
+		r, shared := p.names.RoleOf(spec), p.ddl.Edit.Shared()
 		p.checkUnused(r)
 		shared.Roles = slices.DeleteFunc(shared.Roles, func(o catalog.Role) bool { return o.OID == r.OID })
 		shared.Members = slices.DeleteFunc(shared.Members, func(m catalog.Member) bool { return m.Role == r.OID || m.Member == r.OID })
 		shared.Settings = slices.DeleteFunc(shared.Settings, func(c catalog.Settings) bool { return c.Role == r.OID })
 		p.comment(catalog.PgAuthIDOID, r.OID, "")
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) checkUnused(r *catalog.Role) {
 	switch p.manage(r, "must be superuser to drop superusers", ""); {
-	case r.OID == p.Role().OID:
-		p.Failf(-1, pgerr.ObjectInUse, "current user cannot be dropped")
-	case r.OID == p.Options.SessionRole:
-		p.Failf(-1, pgerr.ObjectInUse, "session user cannot be dropped")
+	case r.OID == p.names.Role().OID:
+		p.failf(-1, pgerr.ObjectInUse, "current user cannot be dropped")
+	case r.OID == p.names.Options.SessionRole:
+		p.failf(-1, pgerr.ObjectInUse, "session user cannot be dropped")
 	case r.OID < catalog.FirstUserOID:
-		p.Failf(-1, pgerr.DependentObjectsStillExist, "cannot drop role %s because it is required by the database system", r.Name)
+		p.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop role %s because it is required by the database system", r.Name)
 	}
-	if lines := Dependents(p.Catalog, p.Options.SearchPath, r.OID); lines != nil {
-		p.Fail(-1, ErrInUse(r, lines...))
+	if lines := Dependents(p.names.Catalog, p.names.Options.SearchPath, r.OID); lines != nil {
+		p.fail(-1, ErrInUse(r, lines...))
 	}
-	p.AddSQL(define.RaiseIf(ErrInUse(r, "owner of large objects"), "", fmt.Sprint("SELECT 1 FROM ", largeObjects, " WHERE lomowner = ", r.OID)))
+	p.ddl.AddSQL(ddl.RaiseIf(ErrInUse(r, "owner of large objects"), "", fmt.Sprint("SELECT 1 FROM ", largeObjects, " WHERE lomowner = ", r.OID)))
 }
 
 // ErrInUse refuses to drop a role.
@@ -200,56 +200,56 @@ func ErrInUse(r *catalog.Role, dependents ...string) *pgerr.Error {
 }
 
 // GrantRole plans GRANT and REVOKE of memberships.
-func (p Planner) GrantRole(s *ast.GrantRoleStmt) *define.Change {
-	grantor := p.RoleOf(*cmp.Or(s.Grantor, &ast.RoleSpec{Kind: ast.RoleCurrentUser})).OID
+func (p Planner) GrantRole(s *ast.GrantRoleStmt) *ddl.Change {
+	grantor := p.names.RoleOf(*cmp.Or(s.Grantor, &ast.RoleSpec{Kind: ast.RoleCurrentUser})).OID
 	for _, granted := range s.Roles {
 		if granted.Columns != nil {
-			p.Failf(-1, invalidGrant, "column names cannot be included in GRANT/REVOKE ROLE")
+			p.failf(-1, invalidGrant, "column names cannot be included in GRANT/REVOKE ROLE")
 		}
 		for _, member := range s.Grantees {
-			if group := p.RoleOf(ast.RoleSpec{Name: granted.Name}); s.Grant {
-				p.addMember(group, p.RoleOf(member), grantor, s.AdminOpt)
+			if group := p.names.RoleOf(ast.RoleSpec{Name: granted.Name}); s.Grant {
+				p.addMember(group, p.names.RoleOf(member), grantor, s.AdminOpt)
 			} else {
-				p.dropMember(group, p.RoleOf(member), s.AdminOpt)
+				p.dropMember(group, p.names.RoleOf(member), s.AdminOpt)
 			}
 		}
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 func (p Planner) administer(group *catalog.Role) {
-	if group.Superuser || !p.Catalog.Administers(p.Role().OID, group.OID) {
+	if group.Superuser || !p.names.Catalog.Administers(p.names.Role().OID, group.OID) {
 		p.manage(group, "must be superuser to alter superusers", fmt.Sprintf("must have admin option on role \"%s\"", group.Name))
 	}
 }
 
 func (p Planner) addMember(group, member *catalog.Role, grantor uint32, admin bool) {
-	shared := p.Edit.Shared()
+	shared := p.ddl.Edit.Shared()
 	p.administer(group)
 	switch m := shared.Membership(group.OID, member.OID); {
 	case group.OID == catalog.DatabaseOwnerRole:
-		p.Failf(-1, pgerr.InternalError, "role \"%s\" cannot have explicit members", group.Name)
+		p.failf(-1, pgerr.InternalError, "role \"%s\" cannot have explicit members", group.Name)
 	case member.OID == catalog.DatabaseOwnerRole:
-		p.Failf(-1, pgerr.InternalError, "role \"%s\" cannot be a member of any role", member.Name)
-	case grantor != p.Role().OID && !p.Role().Superuser:
-		p.Deny("must be superuser to set grantor")
+		p.failf(-1, pgerr.InternalError, "role \"%s\" cannot be a member of any role", member.Name)
+	case grantor != p.names.Role().OID && !p.names.Role().Superuser:
+		p.deny("must be superuser to set grantor")
 	case slices.Contains(shared.Memberships(group.OID), member.OID):
-		p.Failf(-1, invalidGrant, "role \"%s\" is a member of role \"%s\"", group.Name, member.Name)
+		p.failf(-1, invalidGrant, "role \"%s\" is a member of role \"%s\"", group.Name, member.Name)
 	case m == nil:
 		shared.Members = append(shared.Members, catalog.Member{Role: group.OID, Member: member.OID, Grantor: grantor, Admin: admin})
 	case admin && !m.Admin:
 		m.Admin, m.Grantor = true, grantor
 	default:
-		p.Notice(pgerr.SuccessfulCompletion, "role \"%s\" is already a member of role \"%s\"", member.Name, group.Name)
+		p.names.Notice(pgerr.SuccessfulCompletion, "role \"%s\" is already a member of role \"%s\"", member.Name, group.Name)
 	}
 }
 
 func (p Planner) dropMember(group, member *catalog.Role, onlyAdmin bool) {
-	shared := p.Edit.Shared()
+	shared := p.ddl.Edit.Shared()
 	p.administer(group)
 	switch m := shared.Membership(group.OID, member.OID); {
 	case m == nil:
-		p.warn(pgerr.Warning, "role \"%s\" is not a member of role \"%s\"", member.Name, group.Name)
+		p.names.Warning(pgerr.Warning, "role \"%s\" is not a member of role \"%s\"", member.Name, group.Name)
 	case onlyAdmin:
 		m.Admin = false
 	default:

@@ -6,51 +6,50 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/routine"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 )
 
 // AlterRoleSet plans ALTER ROLE … SET.
-func (p Planner) AlterRoleSet(s *ast.AlterRoleSetStmt) *define.Change {
+func (p Planner) AlterRoleSet(s *ast.AlterRoleSetStmt) *ddl.Change {
 	var role, database uint32
 	if s.Role != nil {
 		p.checkReserved(s.Role.Name, "Cannot alter reserved roles.")
-		if role = p.RoleOf(*s.Role).OID; role != p.Role().OID {
-			p.manage(p.RoleOf(*s.Role), "must be superuser to alter superusers", "permission denied")
+		if role = p.names.RoleOf(*s.Role).OID; role != p.names.Role().OID {
+			p.manage(p.names.RoleOf(*s.Role), "must be superuser to alter superusers", "permission denied")
 		}
 	}
-	switch d := p.Catalog.Database(s.Database); {
+	switch d := p.names.Catalog.Database(s.Database); {
 	case d != nil && role != 0:
 		database = d.OID
 	case s.Database != "":
 		database = p.database(s.Database).OID
-	case role == 0 && !p.Role().Superuser:
-		p.Deny("must be superuser to alter settings globally")
+	case role == 0 && !p.names.Role().Superuser:
+		p.deny("must be superuser to alter settings globally")
 	}
-	shared := p.Edit.Shared()
+	shared := p.ddl.Edit.Shared()
 	config := p.configured(shared.Config(database, role), s.Set, settings.ForRole)
 	shared.Settings = slices.DeleteFunc(shared.Settings, func(c catalog.Settings) bool { return c.Database == database && c.Role == role })
 	if len(config) > 0 {
 		shared.Settings = append(shared.Settings, catalog.Settings{Database: database, Role: role, Config: config})
 	}
-	return p.Finish()
+	return p.ddl.Finish()
 }
 
 // AlterDatabaseSet plans ALTER DATABASE … SET.
-func (p Planner) AlterDatabaseSet(s *ast.AlterDatabaseSetStmt) *define.Change {
+func (p Planner) AlterDatabaseSet(s *ast.AlterDatabaseSetStmt) *ddl.Change {
 	return p.AlterRoleSet(&ast.AlterRoleSetStmt{Database: s.Name, Set: s.Set})
 }
 
 // AlterSystem plans ALTER SYSTEM, which is about all nodes.
-func (p Planner) AlterSystem(s *ast.AlterSystemStmt) *define.Change {
-	if !p.Role().Superuser {
-		p.Deny("permission denied to set parameter \"%s\"", cmp.Or(s.Set.Name, "all"))
+func (p Planner) AlterSystem(s *ast.AlterSystemStmt) *ddl.Change {
+	if !p.names.Role().Superuser {
+		p.deny("permission denied to set parameter \"%s\"", cmp.Or(s.Set.Name, "all"))
 	}
-	p.Edit.Shared().System = p.configured(p.Catalog.System, s.Set, settings.ForCluster)
-	return p.Finish()
+	p.ddl.Edit.Shared().System = p.configured(p.names.Catalog.System, s.Set, settings.ForCluster)
+	return p.ddl.Finish()
 }
 
 // configured returns a list of name=value after SET or RESET.
@@ -59,22 +58,22 @@ func (p Planner) configured(list []string, set *ast.VariableSetStmt, check func(
 	if known := settings.Lookup(name); known != nil {
 		name = known.Name
 	}
-	if !p.Role().Superuser {
-		p.Check(-1, settings.ForAll(name))
+	if !p.names.Role().Superuser {
+		p.names.Check(-1, settings.ForAll(name))
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(item string) bool {
 		had, _, _ := strings.Cut(item, "=")
-		return had == name || set.Kind == ast.VarResetAll && (p.Role().Superuser || settings.ForAll(had) == nil)
+		return had == name || set.Kind == ast.VarResetAll && (p.names.Role().Superuser || settings.ForAll(had) == nil)
 	})
 	switch set.Kind {
 	case ast.VarResetAll, ast.VarReset, ast.VarSetDefault:
 		return list
 	case ast.VarSetMulti, ast.VarSetCurrent, ast.VarSetSnapshot:
-		p.Fail(-1, pgerr.Unsupported("this form of SET is not supported here").WithHint("Write SET name = value."))
+		p.fail(-1, pgerr.Unsupported("this form of SET is not supported here").WithHint("Write SET name = value."))
 	}
-	value, _, err := routine.SettingValue(set)
-	p.Check(-1, err)
+	value, _, err := ddl.SettingValue(set)
+	p.names.Check(-1, err)
 	value, err = check(name, value)
-	p.Check(-1, err)
+	p.names.Check(-1, err)
 	return append(list, name+"="+value)
 }

@@ -8,12 +8,11 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 )
 
-// Guard returns the policies of an entry.
-func Guard(a *Analyzer, r *tree.Entry) rowsecurity.Guard {
-	return rowsecurity.Guard{Names: &a.Names, Entry: r, Analyze: func(name string, e ast.Expr) (x tree.Expr) {
+// Policies returns the policies of an entry.
+func (a *Analyzer) Policies(r *tree.Entry) Guard {
+	return Guard{Analyzer: a, entry: r, analyze: func(name string, e ast.Expr) (x tree.Expr) {
 		s := &Scope{Items: []Item{{name: name, schema: r.Schema, Entry: r, hasCols: true, hasRel: true}}}
 		a.stored(func() { x = a.CoerceBool(a.ExprIn(s, e, inWhere), "POLICY") })
 		return x
@@ -49,16 +48,16 @@ func (m Modifier) checked(checks ...[]tree.ViewCheck) []tree.ViewCheck {
 }
 
 // lockRows notes that a query locks the rows of an item of FROM.
-func lockRows(a *Analyzer, item tree.FromItem) {
+func (a *Analyzer) lockRows(item tree.FromItem) {
 	if j, ok := item.(*tree.Join); ok {
-		lockRows(a, j.Left)
-		lockRows(a, j.Right)
+		a.lockRows(j.Left)
+		a.lockRows(j.Right)
 		return
 	}
 	r := item.(*tree.FromEntry).Entry
 	r.Access.Need(acl.Update)
-	r.Filter = tree.Behind(Guard(a, r).Using(rowsecurity.Update, false), r.Filter)
+	r.Filter = tree.Behind(a.Policies(r).Using(PolicyUpdate, false), r.Filter)
 	for _, below := range cmp.Or(r.Query, &tree.Query{}).From {
-		lockRows(a, below)
+		a.lockRows(below)
 	}
 }

@@ -20,7 +20,7 @@ func (a *Analyzer) aggregateCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidat
 	}
 	a.checkFunction(fn, name, e.Pos())
 	if !e.Star && len(args) == 0 && len(fn.Args) == 0 {
-		a.Failf(e.Pos(), pgerr.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
+		a.failf(e.Pos(), pgerr.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
 	}
 	args, result := a.coerceArgs(c, args, e.Pos())
 	x := &tree.Aggregate{Base: tree.Typed(result, -1, e.Pos()), Fn: fn, Args: args, Distinct: e.Distinct, Star: e.Star}
@@ -49,7 +49,7 @@ func (a *Analyzer) aggregateCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidat
 // noSets raises an error where a set-returning function is in a call.
 func (a *Analyzer) noSets(s *Scope, call tree.Expr, what string) {
 	if at := setWithin(s, call); at != nil {
-		a.Fail(at.Position(), pgerr.New(pgerr.FeatureNotSupported, "%s calls cannot contain set-returning function calls", what).WithHint(setHint))
+		a.fail(at.Position(), pgerr.New(pgerr.FeatureNotSupported, "%s calls cannot contain set-returning function calls", what).WithHint(setHint))
 	}
 }
 
@@ -70,14 +70,14 @@ func setWithin(s *Scope, x tree.Expr) (found tree.Expr) {
 }
 
 // checkDistinctAggregate raises the rule on ORDER BY within DISTINCT aggregates.
-func (a *Builder) checkDistinctAggregate(x *tree.Aggregate) {
+func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 	for _, k := range x.Order {
 		found := false
 		for _, arg := range x.Args {
 			found = found || tree.Equal(tree.WithoutImplicit(arg), k.X)
 		}
 		if !found {
-			a.Failf(k.X.Position(), pgerr.InvalidColumnReference, "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
+			a.failf(k.X.Position(), pgerr.InvalidColumnReference, "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
 		}
 	}
 	if len(x.Args) == 1 {
@@ -87,7 +87,7 @@ func (a *Builder) checkDistinctAggregate(x *tree.Aggregate) {
 		return
 	}
 	if len(x.Args) > 1 && (x.Fn.Name != "string_agg" || x.Args[0].Type() != types.TextOID) {
-		a.Fail(x.Pos, pgerr.Unsupported("DISTINCT with an aggregate of several arguments is not supported"))
+		a.fail(x.Pos, pgerr.Unsupported("DISTINCT with an aggregate of several arguments is not supported"))
 	}
 	if len(x.Order) == 0 {
 		x.Order = []tree.SortKey{{X: x.Args[0], Target: -1}}
@@ -115,7 +115,7 @@ func (a *Analyzer) aggregateOrder(s *Scope, list []ast.SortBy) []tree.SortKey {
 }
 
 // sortKey gives a key its direction and place of nulls.
-func (b *Builder) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
+func (b *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 	k := tree.SortKey{X: x, Target: -1}
 	switch sb.Dir {
 	case ast.SortDesc:
@@ -128,10 +128,10 @@ func (b *Builder) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 		case "~<~", "~>~": // by bytes, as text is sorted anyway
 			k.Desc = sb.Using.Name == "~>~"
 			if t := x.Type(); t != types.TextOID && t != types.VarcharOID && t != types.BpcharOID {
-				b.Failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", b.TypeText(t), sb.Using.Name)
+				b.failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", b.names.TypeText(t), sb.Using.Name)
 			}
 		default:
-			b.Fail(sb.Pos(), pgerr.New(pgerr.WrongObjectType, "operator %s is not a valid ordering operator", sb.Using.Name).
+			b.fail(sb.Pos(), pgerr.New(pgerr.WrongObjectType, "operator %s is not a valid ordering operator", sb.Using.Name).
 				WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families."))
 		}
 	}
@@ -146,30 +146,30 @@ func (b *Builder) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 }
 
 // sortable raises 42883 for a type without an order.
-func (b *Builder) sortable(x tree.Expr, pos int) {
+func (b *Analyzer) sortable(x tree.Expr, pos int) {
 	t := x.Type()
 	if types.Unordered(t) {
-		b.Fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.TypeText(t)).
+		b.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.names.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
 	} else if t == types.ArrayOf(types.JSONBOID) || t == types.RecordArrayOID {
-		b.Fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", b.TypeText(t)).WithHint("Sort by ROW() of the array."))
+		b.fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", b.names.TypeText(t)).WithHint("Sort by ROW() of the array."))
 	}
 	b.comparable(x)
 }
 
 // comparable raises 42883 for a type without equality, and 0A000 where its
 // storage does not compare.
-func (b *Builder) comparable(x tree.Expr) {
+func (b *Analyzer) comparable(x tree.Expr) {
 	t := x.Type()
 	if e := types.ElemOf(t); e != 0 && typeconv.Category(t) == 'A' {
 		t = e
 	}
 	if types.Unordered(t) {
-		b.Failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", b.TypeText(x.Type()))
+		b.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", b.names.TypeText(x.Type()))
 	}
 	// Equal jsonb values have equal bytes, but for zeros at the end of a number.
 	if t != x.Type() && types.Collation(t) != "" && t != types.JSONBOID {
-		b.Fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", b.TypeText(x.Type())))
+		b.fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", b.names.TypeText(x.Type())))
 	}
 }
 
@@ -180,13 +180,13 @@ func (a *Analyzer) placeAggregate(s *Scope, x *tree.Aggregate) {
 	x.Owner = &owner.Level
 	a.noNested(x, x.Owner)
 	if owner != s {
-		a.Fail(x.Pos, pgerr.Unsupported("an aggregate of an outer query is not supported in a sub-query"))
+		a.fail(x.Pos, pgerr.Unsupported("an aggregate of an outer query is not supported in a sub-query"))
 	}
 	if msg := aggregateForbidden(owner.clause); msg != "" {
-		a.Failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in %s", msg)
+		a.failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in %s", msg)
 	}
 	if owner.Query == nil {
-		a.Failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in this context")
+		a.failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in this context")
 	}
 	owner.Query.HasAgg = true
 }
@@ -225,16 +225,16 @@ func aggregateOwner(s *Scope, x *tree.Aggregate) *Scope {
 	return owner
 }
 
-func (a *Builder) noNested(x *tree.Aggregate, owner *tree.Level) {
+func (a *Analyzer) noNested(x *tree.Aggregate, owner *tree.Level) {
 	for _, arg := range x.Args {
 		tree.Walk(arg, func(e tree.Expr) bool {
 			switch e := e.(type) {
 			case *tree.Aggregate:
 				if e.Owner == owner {
-					a.Failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot be nested")
+					a.failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot be nested")
 				}
 			case *tree.WindowCall:
-				a.Failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot contain window function calls")
+				a.failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot contain window function calls")
 			}
 			return true
 		})
@@ -305,26 +305,26 @@ func (a *Analyzer) windowCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidate, 
 	fn := c.Fn
 	a.checkFunction(fn, name, e.Pos())
 	if msg := windowForbidden(s.clause); msg != "" {
-		a.Failf(e.Pos(), pgerr.WindowingError, "window functions are not allowed in %s", msg)
+		a.failf(e.Pos(), pgerr.WindowingError, "window functions are not allowed in %s", msg)
 	}
 	switch {
 	case s.Query == nil:
-		a.Failf(e.Pos(), pgerr.WindowingError, "window functions are not allowed in this context")
+		a.failf(e.Pos(), pgerr.WindowingError, "window functions are not allowed in this context")
 	case e.Distinct:
-		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "DISTINCT is not implemented for window functions")
+		a.failf(e.Pos(), pgerr.FeatureNotSupported, "DISTINCT is not implemented for window functions")
 	case len(e.OrderBy) > 0:
-		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "aggregate ORDER BY is not implemented for window functions")
+		a.failf(e.Pos(), pgerr.FeatureNotSupported, "aggregate ORDER BY is not implemented for window functions")
 	case e.Filter != nil && fn.Kind == 'w':
-		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "FILTER is not implemented for non-aggregate window functions")
+		a.failf(e.Pos(), pgerr.FeatureNotSupported, "FILTER is not implemented for non-aggregate window functions")
 	}
 	if fn.Kind != 'w' && !e.Star && len(args) == 0 && len(fn.Args) == 0 {
-		a.Failf(e.Pos(), pgerr.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
+		a.failf(e.Pos(), pgerr.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
 	}
 	args, result := a.coerceArgs(c, args, e.Pos())
 	for _, arg := range args {
 		tree.Walk(arg, func(x tree.Expr) bool {
 			if w, ok := x.(*tree.WindowCall); ok {
-				a.Failf(w.Pos, pgerr.WindowingError, "window function calls cannot be nested")
+				a.failf(w.Pos, pgerr.WindowingError, "window function calls cannot be nested")
 			}
 			return true
 		})
@@ -347,7 +347,7 @@ func (a *Analyzer) windowOf(s *Scope, def *ast.WindowDef) *tree.Window {
 				return w
 			}
 		}
-		a.Failf(def.Pos(), pgerr.UndefinedObject, "window \"%s\" does not exist", def.Ref)
+		a.failf(def.Pos(), pgerr.UndefinedObject, "window \"%s\" does not exist", def.Ref)
 	}
 	return a.windowDef(s, def)
 }
@@ -367,13 +367,13 @@ func (a *Analyzer) windowDef(s *Scope, def *ast.WindowDef) *tree.Window {
 		}
 		switch {
 		case ref == nil:
-			a.Failf(def.Pos(), pgerr.UndefinedObject, "window \"%s\" does not exist", def.Ref)
+			a.failf(def.Pos(), pgerr.UndefinedObject, "window \"%s\" does not exist", def.Ref)
 		case len(def.PartitionBy) > 0:
-			a.Failf(def.Pos(), pgerr.WindowingError, "cannot override PARTITION BY clause of window \"%s\"", def.Ref)
+			a.failf(def.Pos(), pgerr.WindowingError, "cannot override PARTITION BY clause of window \"%s\"", def.Ref)
 		case len(def.OrderBy) > 0 && len(ref.Order) > 0:
-			a.Failf(def.Pos(), pgerr.WindowingError, "cannot override ORDER BY clause of window \"%s\"", def.Ref)
+			a.failf(def.Pos(), pgerr.WindowingError, "cannot override ORDER BY clause of window \"%s\"", def.Ref)
 		case ref.Frame != nil:
-			a.Failf(def.Pos(), pgerr.WindowingError, "cannot copy window \"%s\" because it has a frame clause", def.Ref)
+			a.failf(def.Pos(), pgerr.WindowingError, "cannot copy window \"%s\" because it has a frame clause", def.Ref)
 		}
 		w.Partition, w.Order = ref.Partition, ref.Order
 	}
@@ -395,26 +395,26 @@ func (a *Analyzer) windowDef(s *Scope, def *ast.WindowDef) *tree.Window {
 func (a *Analyzer) frame(s *Scope, w *tree.Window, f *ast.WindowFrame) {
 	switch {
 	case f.Start.Kind == ast.UnboundedFollowing:
-		a.Failf(f.Pos(), pgerr.WindowingError, "frame start cannot be UNBOUNDED FOLLOWING")
+		a.failf(f.Pos(), pgerr.WindowingError, "frame start cannot be UNBOUNDED FOLLOWING")
 	case f.End.Kind == ast.UnboundedPreceding:
-		a.Failf(f.Pos(), pgerr.WindowingError, "frame end cannot be UNBOUNDED PRECEDING")
+		a.failf(f.Pos(), pgerr.WindowingError, "frame end cannot be UNBOUNDED PRECEDING")
 	case f.Start.Kind == ast.CurrentRow && f.End.Kind == ast.OffsetPreceding:
-		a.Failf(f.Pos(), pgerr.WindowingError, "frame starting from current row cannot have preceding rows")
+		a.failf(f.Pos(), pgerr.WindowingError, "frame starting from current row cannot have preceding rows")
 	case f.Start.Kind == ast.OffsetFollowing && (f.End.Kind == ast.OffsetPreceding || f.End.Kind == ast.CurrentRow):
-		a.Failf(f.Pos(), pgerr.WindowingError, "frame starting from following row cannot have preceding rows")
+		a.failf(f.Pos(), pgerr.WindowingError, "frame starting from following row cannot have preceding rows")
 	case f.Mode == ast.FrameGroups && len(w.Order) == 0:
-		a.Failf(f.Pos(), pgerr.WindowingError, "GROUPS mode requires an ORDER BY clause")
+		a.failf(f.Pos(), pgerr.WindowingError, "GROUPS mode requires an ORDER BY clause")
 	}
 	offset := f.Start.Offset != nil || f.End.Offset != nil
 	if f.Mode == ast.FrameRange && offset {
 		if len(w.Order) != 1 {
-			a.Failf(f.Pos(), pgerr.WindowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
+			a.failf(f.Pos(), pgerr.WindowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
 		}
 		switch w.Order[0].X.Type() {
 		case types.Int2OID, types.Int4OID, types.Int8OID, types.Float4OID, types.Float8OID:
 		default:
-			a.Fail(f.Pos(), pgerr.Unsupported("RANGE with offset PRECEDING/FOLLOWING over %s is not supported",
-				a.TypeText(w.Order[0].X.Type())))
+			a.fail(f.Pos(), pgerr.Unsupported("RANGE with offset PRECEDING/FOLLOWING over %s is not supported",
+				a.names.TypeText(w.Order[0].X.Type())))
 		}
 	}
 	oid := types.Int8OID
@@ -430,17 +430,17 @@ func (a *Analyzer) frameOffset(s *Scope, f *ast.WindowFrame, oid types.OID, e as
 		return nil
 	}
 	x := a.expr(s, e)
-	x = a.CoerceSpecific(x, oid, [...]string{"RANGE", "ROWS", "GROUPS"}[f.Mode])
+	x = a.coerceSpecific(x, oid, [...]string{"RANGE", "ROWS", "GROUPS"}[f.Mode])
 	c, ok := x.(*tree.Const)
 	if !ok {
-		a.Fail(x.Position(), pgerr.Unsupported("a frame offset that is not a constant is not supported"))
+		a.fail(x.Position(), pgerr.Unsupported("a frame offset that is not a constant is not supported"))
 	}
 	which := "starting"
 	if e == f.End.Offset {
 		which = "ending"
 	}
 	if c.Val.IsNull() {
-		a.Failf(-1, pgerr.NullValueNotAllowed, "frame %s offset must not be null", which)
+		a.failf(-1, pgerr.NullValueNotAllowed, "frame %s offset must not be null", which)
 	}
 	size := float64(c.Val.Int64())
 	if oid == types.Float4OID || oid == types.Float8OID {
@@ -448,11 +448,11 @@ func (a *Analyzer) frameOffset(s *Scope, f *ast.WindowFrame, oid types.OID, e as
 	}
 	switch {
 	case f.Mode != ast.FrameRange && size < 0:
-		a.Failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "frame %s offset must not be negative", which)
+		a.failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "frame %s offset must not be negative", which)
 	case !(size >= 0):
-		a.Failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "invalid preceding or following size in window function")
+		a.failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "invalid preceding or following size in window function")
 	case math.IsInf(size, 1):
-		a.Fail(x.Position(), pgerr.Unsupported("an infinite frame offset is not supported"))
+		a.fail(x.Position(), pgerr.Unsupported("an infinite frame offset is not supported"))
 	}
 	return x
 }

@@ -2,58 +2,72 @@ package analyze
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/collate"
-	"polyreme/pgsql/effect"
-	"polyreme/pgsql/operator"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
-
-// Builder makes typed expressions of typed expressions: operators and conversions.
-type Builder struct {
-	operator.Applier
-	Effects      effect.Set
-	KeptSequence bool // it draws from a sequence that is not temporary
-	body         *body
-	within       []*catalog.Function // whose bodies are being analyzed
-	path         []string            // that they run with
-	inlined      int                 // bodies of functions that are in the statement
-	FieldCalls   bool                // a function is called as a field of its row
-}
 
 // Analyzer makes typed trees of the syntax trees of expressions, queries and statements that
 // change rows.
 type Analyzer struct {
-	Builder
-	Collator  collate.Collator
-	Prints    bool // the tree is to be printed, not to run
+	names    *lookup.Names
+	Collator Collator
+	prints   bool // the tree is to be printed, not to run
+
+	Params     []*Param
+	Literals   []Literal // that have got a type, where Options.Spelled is set
+	forCatalog bool      // the expression is one that the catalog keeps, for sessions with other settings
+
+	body    *body
+	within  []*catalog.Function // whose bodies are being analyzed
+	path    []string            // that they run with
+	inlined int                 // bodies of functions that are in the statement
+
 	ctes      int
-	Keys      []uint32               // primary keys that grouping relies on
 	recursive []*ast.CommonTableExpr // of WITH RECURSIVE, without the form of a recursive query
-	Steps     tree.Steps             // of a statement that changes rows in several places
-	inserted  []*tree.Entry          // of INSERT … ON CONFLICT among them: the tables' rows (Without)
-	updated   []*catalog.Relation    // tables that such have changed otherwise
+
+	// The definition of a view has to know these.
+	Keys       []uint32 // primary keys that grouping relies on
+	FieldCalls bool     // a function is called as a field of its row
+
+	Steps    tree.Steps          // of a statement that changes rows in several places
+	inserted []*tree.Entry       // of INSERT … ON CONFLICT among them: the tables' rows (Without)
+	updated  []*catalog.Relation // tables that such have changed otherwise
 }
 
-// New returns an analyzer of the statement in sql.
-func New(sql string, opt lookup.Options) *Analyzer {
-	a := &Analyzer{}
-	a.SQL, a.Options, a.Catalog, a.Env, a.Temporary = sql, opt, opt.Catalog, opt.Env, catalog.OwnTemporary(opt.SearchPath)
-	a.Collator.Reporter = &a.Reporter
-	if a.Env == nil {
-		a.Env = types.DefaultEnv()
-	}
-	if opt.Literals == nil {
-		a.Options.Literals = a.Env
-	}
-	if opt.NamedPath == nil {
-		a.Options.NamedPath = opt.SearchPath
-	}
-	a.path = a.Usable(opt.SearchPath)
-	a.Options.SearchPath, a.Options.NamedPath = a.path, a.Usable(a.Options.NamedPath)
-	a.DeclareParams(opt.ParamTypes)
-	a.Common.Pending = opt.Interrupted
+// Mode says what a text is, and what it is analyzed for. Modes are combined with |.
+type Mode uint8
+
+// CatalogText is the mode of a text that the catalog keeps, and that is to run.
+const CatalogText Mode = 0
+
+// Modes.
+const (
+	Statement Mode = 1 << iota // the text is a statement, as a client has written it
+	Printing                   // the tree is to be printed, not to run
+	Rowwise                    // a write is to go row by row
+)
+
+// New returns an analyzer of the text sql.
+func New(sql string, opt lookup.Options, mode Mode) *Analyzer {
+	names := lookup.New(sql, opt, mode&Statement != 0)
+	a := &Analyzer{names: names, Collator: Collator{names: names}, prints: mode&Printing != 0, path: names.Options.SearchPath}
+	a.Steps.Rowwise = mode&Rowwise != 0
+	a.declareParams(opt.ParamTypes)
 	return a
+}
+
+// Names returns what looks up the names of the text, and has what analysis has found.
+func (a *Analyzer) Names() *lookup.Names { return a.names }
+
+// Modifier returns an analyzer of a statement that changes rows and is in no WITH clause.
+func (a *Analyzer) Modifier() Modifier { return Modifier{Analyzer: a} }
+
+// fail raises err at a byte offset of the statement, or at none for -1.
+func (a *Analyzer) fail(pos int, err *pgerr.Error) { a.names.Fail(pos, err) }
+
+// failf raises a new error.
+func (a *Analyzer) failf(pos int, code, format string, args ...any) {
+	a.fail(pos, pgerr.New(code, format, args...))
 }

@@ -19,9 +19,6 @@ import (
 // runs it then: it works wherever expressions do, in constraints and indexes, too, and on every
 // node. All others are called (builtin.FunctionCaller).
 
-// bodies puts the bodies of functions into a statement.
-type bodies struct{ *Analyzer }
-
 // body is the function whose body is being analyzed.
 type body struct {
 	of     *catalog.Function
@@ -36,36 +33,38 @@ const (
 	bodiesMax    = 1000 // in a statement
 )
 
-// declared completes the call of a function that a schema declares.
-func (a bodies) declared(x *tree.Call) tree.Expr {
-	f := a.Catalog.Function(uint32(x.Fn.OID))
+// declaredCall completes the call of a function that a schema declares.
+func (a *Analyzer) declaredCall(x *tree.Call) tree.Expr {
+	f := a.names.Catalog.Function(uint32(x.Fn.OID))
 	for i, oid := range f.ArgTypes {
-		if oid != f.Args[i] && a.Catalog.Domain(oid) != nil && tree.DomainOf(x.Args[i]) != oid {
-			x.Args[i] = Domains(a).checked(x.Args[i], oid, x.Args[i].Position())
+		if oid != f.Args[i] && a.names.Catalog.Domain(oid) != nil && tree.DomainOf(x.Args[i]) != oid {
+			x.Args[i] = a.checkedDomain(x.Args[i], oid, x.Args[i].Position())
 		}
 	}
 	if x.Fn.ReturnsSet {
 		return x // its place decides
 	}
-	a.inline(x)
+	a.inlineBody(x)
 	if x.Body == nil {
 		a.called(x.Fn)
 	}
-	if f.ResultType != f.Result && a.Catalog.Domain(f.ResultType) != nil {
-		return Domains(a).checked(x, f.ResultType, x.Pos)
+	if f.ResultType != f.Result && a.names.Catalog.Domain(f.ResultType) != nil {
+		return a.checkedDomain(x, f.ResultType, x.Pos)
 	}
 	return x
 }
 
 // called notes what a call of a function does.
 func (a *Analyzer) called(fn *builtin.Function) {
-	a.Volatile = a.Volatile || fn.Volatility == 'v'
-	a.Effects |= fn.Effects
+	if fn.Volatility == 'v' {
+		a.names.MarkVolatile()
+	}
+	a.names.Does(fn.Effects)
 }
 
-// inline gives a call of a function in SQL its body, if that can be part of the statement.
-func (a bodies) inline(x *tree.Call) {
-	f := a.Catalog.Function(uint32(x.Fn.OID))
+// inlineBody gives a call of a function in SQL its body, if that can be part of the statement.
+func (a *Analyzer) inlineBody(x *tree.Call) {
+	f := a.names.Catalog.Function(uint32(x.Fn.OID))
 	if x.Fn.ReturnsSet || f.ResultType == types.VoidOID || f.ResultType == types.RecordOID {
 		return
 	}
@@ -73,7 +72,7 @@ func (a bodies) inline(x *tree.Call) {
 	if sel == nil {
 		return
 	}
-	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence
+	undo := a.names.Tentatively()
 	q := a.bodyQuery(&body{of: f, args: x.Args}, sel)
 	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
 		x.Body = a.bodyResult(f, q, x.OID)
@@ -83,17 +82,17 @@ func (a bodies) inline(x *tree.Call) {
 		}
 		x.Body = nil
 	}
-	a.Volatile, a.Effects, a.KeptSequence = volatile, effects, kept
+	undo()
 }
 
 // onlySelect returns the query that a function consists of, nil if it is not one, or runs with
 // settings of its own.
-func (a bodies) onlySelect(f *catalog.Function) *ast.SelectStmt {
+func (a *Analyzer) onlySelect(f *catalog.Function) *ast.SelectStmt {
 	if slices.Contains(a.within, f) || len(a.within) > bodyDepthMax {
 		return nil // it calls itself
 	}
 	own := slices.ContainsFunc(f.Config, func(item string) bool { return !strings.HasPrefix(item, "search_path=") })
-	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.Role().OID || a.Prints || a.inlined > bodiesMax {
+	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.names.Role().OID || a.prints || a.inlined > bodiesMax {
 		return nil
 	}
 	stmts, err := parse.Parse(f.Body)
@@ -108,13 +107,13 @@ func (a bodies) onlySelect(f *catalog.Function) *ast.SelectStmt {
 }
 
 // bodyQuery analyzes the query of a function as one of the user's, with the names that it sees.
-func (a bodies) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
+func (a *Analyzer) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
 	b.names, b.around = lookup.InputNames(b.of.Function), a.body
 	path, recursive := a.path, a.recursive
-	if own := lookup.SearchPath(b.of, a.Options.User, catalog.OwnTemporary(path)); own != nil {
-		a.path = a.Usable(own)
+	if own := lookup.SearchPath(b.of, a.names.Options.User, catalog.OwnTemporary(path)); own != nil {
+		a.path = a.names.Usable(own)
 	}
-	around := a.Turn(lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true})
+	around := a.names.Turn(lookup.Text{SQL: b.of.Body, SearchPath: a.path, Variables: b, Source: true})
 	a.body, a.recursive, a.within = b, nil, append(a.within, b.of)
 	a.inlined++
 	defer func() {
@@ -127,7 +126,7 @@ func (a bodies) bodyQuery(b *body, sel *ast.SelectStmt) *tree.Query {
 		}
 	}()
 	q := a.Query(&Scope{}, sel)
-	a.Turn(around)
+	a.names.Turn(around)
 	a.path, a.recursive = path, recursive
 	a.body, a.within = b.around, a.within[:len(a.within)-1]
 	return q
@@ -168,10 +167,10 @@ func (b *body) variable(names []string) *ast.Variable {
 const fieldParam = 1 << 20
 
 // argument is $n in the body of a function.
-func (b *Builder) argument(p *ast.ParamRef) tree.Expr {
+func (b *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 	n, field := p.Number%fieldParam, p.Number/fieldParam
 	if n < 1 || n > len(b.body.args) {
-		b.Failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+		b.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
 	x := b.body.args[n-1]
 	row, isRow := x.(*tree.Row)
@@ -197,7 +196,7 @@ func (b *Builder) argument(p *ast.ParamRef) tree.Expr {
 }
 
 // bodyResult makes the first column of the first row the result.
-func (a bodies) bodyResult(f *catalog.Function, q *tree.Query, result types.OID) tree.Expr {
+func (a *Analyzer) bodyResult(f *catalog.Function, q *tree.Query, result types.OID) tree.Expr {
 	x := q.Visible()[0].X
 	if !tree.OnlyComputes(q) {
 		q.SingleRow = true // it may have more: SQLite takes the first
@@ -205,33 +204,33 @@ func (a bodies) bodyResult(f *catalog.Function, q *tree.Query, result types.OID)
 	}
 	y, ok := a.CoerceTo(x, result, -1, typeconv.Assignment, -1)
 	if !ok {
-		a.Fail(-1, lookup.InBody(pgerr.New(pgerr.InvalidFunctionDefinition, "return type mismatch in function declared to return %s", a.TypeText(f.ResultType)).
-			WithDetail("Actual return type is %s.", a.TypeText(x.Type())), f))
+		a.fail(-1, lookup.InBody(pgerr.New(pgerr.InvalidFunctionDefinition, "return type mismatch in function declared to return %s", a.names.TypeText(f.ResultType)).
+			WithDetail("Actual return type is %s.", a.names.TypeText(x.Type())), f))
 	}
 	return y
 }
 
 // recordCall gives the call of a function that returns record the columns that the query defines.
-func (a bodies) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
+func (a *Analyzer) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
 	call, ok := x.(*tree.Call)
 	if !ok || !call.Fn.Called() || call.OID != types.RecordOID || strings.ContainsAny(call.Fn.ArgModes, "obt") {
 		if len(columns) > 0 {
 			if !ok || !call.Fn.Called() {
-				a.Fail(x.Position(), pgerr.Unsupported("a column definition list is not supported"))
+				a.fail(x.Position(), pgerr.Unsupported("a column definition list is not supported"))
 			}
-			a.Failf(x.Position(), pgerr.SyntaxError, "a column definition list is only allowed for functions returning \"record\"")
+			a.failf(x.Position(), pgerr.SyntaxError, "a column definition list is only allowed for functions returning \"record\"")
 		}
 		return x
 	}
 	if len(columns) == 0 {
-		a.Failf(x.Position(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
+		a.failf(x.Position(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
 	}
 	fn := *call.Fn
 	fn.AllArgs, fn.ArgNames = slices.Clone(fn.Args), make([]string, len(fn.Args))
 	copy(fn.ArgNames, call.Fn.ArgNames)
 	fn.ArgModes = strings.Repeat("i", len(fn.Args)) + strings.Repeat("t", len(columns))
 	for i := range columns {
-		oid, typmod := a.TypeName(columns[i].Type)
+		oid, typmod := a.names.TypeName(columns[i].Type)
 		fn.Defined = types.AppendRecord(fn.Defined, types.AppendRecordField(nil, types.RecordField{Type: oid, Typmod: typmod}), types.Value{})
 		fn.AllArgs, fn.ArgNames = append(fn.AllArgs, oid), append(fn.ArgNames, columns[i].Name)
 	}
@@ -247,32 +246,32 @@ func (a bodies) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
 
 // rowsOf makes the call of a function in SQL in FROM the query that it consists of, or returns nil.
 // columns are those that the function declares.
-func (a bodies) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
+func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	x, ok := call.(*tree.Call)
 	if !ok || !x.Fn.Called() || !x.Fn.ReturnsSet {
 		return nil
 	}
-	f := a.Catalog.Function(uint32(x.Fn.OID))
+	f := a.names.Catalog.Function(uint32(x.Fn.OID))
 	sel := a.onlySelect(f)
 	// The function fits its rows to lengths and scales, which columns do not say.
-	fits := x.Fn.Defined != nil || slices.ContainsFunc(a.FieldsOf(f.ResultType), func(c types.RecordField) bool { return c.Typmod >= 0 })
+	fits := x.Fn.Defined != nil || slices.ContainsFunc(a.names.FieldsOf(f.ResultType), func(c types.RecordField) bool { return c.Typmod >= 0 })
 	if sel == nil || fits || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
 		return nil
 	}
-	volatile, effects, kept := a.Volatile, a.Effects, a.KeptSequence
+	undo := a.names.Tentatively()
 	q := a.bodyQuery(&body{of: f, args: x.Args, rows: true}, sel)
 	if tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
 		if q = a.asDeclared(q, columns); q != nil {
 			return q
 		}
 	}
-	a.Volatile, a.Effects, a.KeptSequence = volatile, effects, kept
+	undo()
 	return nil
 }
 
 // asDeclared converts the columns of a query to those of its function, nil where that is an error
 // which the function has to report.
-func (a bodies) asDeclared(q *tree.Query, columns []tree.Column) *tree.Query {
+func (a *Analyzer) asDeclared(q *tree.Query, columns []tree.Column) *tree.Query {
 	if slices.EqualFunc(q.Visible(), columns, func(t *tree.Target, c tree.Column) bool { return t.X.Type() == c.OID }) {
 		return q
 	}
@@ -285,7 +284,7 @@ func (a bodies) asDeclared(q *tree.Query, columns []tree.Column) *tree.Query {
 	for i := range q.Visible() {
 		given = append(given, tree.NewVar(rows, i, -1))
 	}
-	if row, ok := a.Fields(given[0]); ok && len(given) == 1 {
+	if row, ok := a.fields(given[0]); ok && len(given) == 1 {
 		given = row.Args
 	}
 	if len(given) != len(columns) {

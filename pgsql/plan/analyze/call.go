@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -46,12 +45,12 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 }
 
 // fieldByCall is name(row) as a way to say (row).name, or nil. A function that takes the row goes first.
-func (b *Builder) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
+func (b *Analyzer) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
 	if len(args) != 1 || len(e.Name) != 1 || e.Over != nil || !types.IsRow(args[0].Type()) {
 		return nil
 	}
-	row, ok := b.Fields(args[0])
-	if !ok || !slices.Contains(row.Names, e.Name[0]) || b.Takes(e, tree.RowType(args[0])) {
+	row, ok := b.fields(args[0])
+	if !ok || !slices.Contains(row.Names, e.Name[0]) || b.names.Takes(e, tree.RowType(args[0])) {
 		return nil
 	}
 	return b.field(row, e.Name[0], e.Pos())
@@ -63,13 +62,13 @@ const callArgsMax = 100
 // callArgs analyzes the arguments and the names of the named ones.
 func (a *Analyzer) callArgs(s *Scope, e *ast.FuncCall) (args []tree.Expr, names []string) {
 	if len(e.Args) > callArgsMax {
-		a.Failf(e.Pos(), pgerr.TooManyArguments, "cannot pass more than %d arguments to a function", callArgsMax)
+		a.failf(e.Pos(), pgerr.TooManyArguments, "cannot pass more than %d arguments to a function", callArgsMax)
 	}
 	for _, arg := range e.Args {
 		if n, ok := arg.(*ast.NamedArg); ok {
 			for _, other := range names {
 				if other == n.Name {
-					a.Failf(n.Pos(), pgerr.SyntaxError, "argument name \"%s\" used more than once", n.Name)
+					a.failf(n.Pos(), pgerr.SyntaxError, "argument name \"%s\" used more than once", n.Name)
 				}
 			}
 			names = append(names, n.Name)
@@ -77,7 +76,7 @@ func (a *Analyzer) callArgs(s *Scope, e *ast.FuncCall) (args []tree.Expr, names 
 			continue
 		}
 		if len(names) > 0 {
-			a.Failf(arg.Pos(), pgerr.SyntaxError, "positional argument cannot follow named argument")
+			a.failf(arg.Pos(), pgerr.SyntaxError, "positional argument cannot follow named argument")
 		}
 		if ref, ok := arg.(*ast.ColumnRef); ok && ref.Star {
 			row := a.wholeRowRef(s, ref)
@@ -103,15 +102,15 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 	if x := a.fieldByCall(e, args); x != nil {
 		return nil, nil, x
 	}
-	c, to := a.Function(e, in, names)
+	c, to := a.names.Function(e, in, names)
 	if to != 0 {
 		return nil, nil, a.castExplicit(args[0], to, -1, e.Pos())
 	}
 	if c.Fn.Kind == 'p' {
-		a.Fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is a procedure", typeconv.CallSignature(e.Name, in, names, a.TypeText)).
+		a.fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is a procedure", typeconv.CallSignature(e.Name, in, names, a.names.TypeText)).
 			WithHint("To call a procedure, use CALL."))
 	}
-	a.CheckCallForm(e, c.Fn)
+	a.names.CheckCallForm(e, c.Fn)
 	if len(names) > 0 {
 		args = reorder(c, args)
 	}
@@ -127,13 +126,13 @@ func (a *Analyzer) functionField(s *Scope, it *Item, name string, pos int) tree.
 	if r == nil || r.RowType == 0 || r.System {
 		return nil
 	}
-	f := a.FunctionOver(name, types.OID(r.RowType))
+	f := a.names.FunctionOver(name, types.OID(r.RowType))
 	if f == nil || f.ReturnsSet {
 		return nil
 	}
 	a.FieldCalls = true
 	call := &ast.FuncCall{At: ast.NoPos, Name: []string{f.Schema, name}}
-	c, _ := a.Function(call, []types.OID{types.OID(r.RowType)}, nil)
+	c, _ := a.names.Function(call, []types.OID{types.OID(r.RowType)}, nil)
 	return a.buildCall(c, name, []tree.Expr{a.wholeRow(s, it, pos)}, pos)
 }
 
@@ -160,7 +159,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	if variadic {
 		last := args[len(args)-1]
 		if t := last.Type(); t != types.UnknownOID && types.ElemOf(t) == 0 {
-			a.Failf(last.Position(), pgerr.DatatypeMismatch, "VARIADIC argument must be an array")
+			a.failf(last.Position(), pgerr.DatatypeMismatch, "VARIADIC argument must be an array")
 		}
 	}
 	given := len(args)
@@ -169,10 +168,10 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	}
 	args, result := a.coerceArgs(c, args, pos)
 	if fn.Called() {
-		return bodies{a}.declared(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
+		return a.declaredCall(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
 	}
 	if a.called(fn); pos >= 0 { // else nobody has written it, as for an identity
-		a.PermitCall(fn, args)
+		a.names.PermitCall(fn, args)
 	}
 	switch fn.Name {
 	case "pg_typeof":
@@ -180,20 +179,22 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 			return &tree.Const{Base: tree.Typed(result, -1, pos), Val: types.IntValue(int64(domain))}
 		}
 	case "pg_collation_for":
-		if collate.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
-			return a.Collator.For(args[0], pos)
+		if Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
+			return a.Collator.collationFor(args[0], pos)
 		}
 	case "currval":
-		a.IsTemporarySequence(args[0])
+		a.names.IsTemporarySequence(args[0])
 	case "nextval", "setval":
-		a.KeptSequence = a.KeptSequence || !a.IsTemporarySequence(args[0])
+		if !a.names.IsTemporarySequence(args[0]) {
+			a.names.MarkKeptSequence()
+		}
 	}
 	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Variadic: variadic, Name: name}
 }
 
-func (b *Builder) checkFunction(fn *builtin.Function, name string, pos int) {
+func (b *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
 	if !fn.Implemented() {
-		b.Fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
+		b.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
 	}
 }
 
@@ -211,7 +212,7 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 	for i, x := range args {
 		in[i] = x.Type()
 	}
-	actual, result := a.ResolveGenerics(in, declared, fn.Result, pos)
+	actual, result := a.names.ResolveGenerics(in, declared, fn.Result, pos)
 	for i := range args {
 		if actual[i] == types.AnyOID {
 			if fn.Name != "pg_typeof" && fn.Name != "pg_collation_for" { // which tell that a literal is unknown
@@ -219,11 +220,11 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		if f := a.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(f.ArgTypes[i]) {
-			args[i], _ = a.Fields(a.Operand(args[i], f.ArgTypes[i], args[i].Position()))
+		if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(f.ArgTypes[i]) {
+			args[i], _ = a.fields(a.coerceOperand(args[i], f.ArgTypes[i], args[i].Position()))
 			continue
 		}
-		args[i] = a.Operand(args[i], actual[i], args[i].Position())
+		args[i] = a.coerceOperand(args[i], actual[i], args[i].Position())
 	}
 	if c.Variadic > 0 {
 		args = a.gatherVariadic(c, args, pos)
@@ -232,11 +233,11 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 }
 
 // gatherVariadic makes one array of the last arguments.
-func (b *Builder) gatherVariadic(c *typeconv.Candidate, args []tree.Expr, pos int) []tree.Expr {
+func (b *Analyzer) gatherVariadic(c *typeconv.Candidate, args []tree.Expr, pos int) []tree.Expr {
 	fixed := len(args) - c.Variadic
 	rest := args[fixed:]
 	elem := rest[0].Type()
-	array := &tree.Array{Base: tree.Typed(b.ArrayType(elem, pos), -1, pos), Elem: elem, Elems: append([]tree.Expr{}, rest...)}
+	array := &tree.Array{Base: tree.Typed(b.names.ArrayType(elem, pos), -1, pos), Elem: elem, Elems: append([]tree.Expr{}, rest...)}
 	return append(append([]tree.Expr{}, args[:fixed]...), array)
 }
 
@@ -265,7 +266,7 @@ var CatalogPath = []string{"pg_catalog"}
 func (a *Analyzer) CatalogExpr(s *Scope, text string) tree.Expr {
 	e, err := parse.ParseExpr(text)
 	if err != nil {
-		a.Fail(-1, pgerr.New(pgerr.InternalError, "stored expression %q does not parse: %v", text, err))
+		a.fail(-1, pgerr.New(pgerr.InternalError, "stored expression %q does not parse: %v", text, err))
 	}
 	var x tree.Expr
 	a.stored(func() { x = a.expr(s, e) })
@@ -274,11 +275,11 @@ func (a *Analyzer) CatalogExpr(s *Scope, text string) tree.Expr {
 
 // stored has a text of the catalog analyzed: names in it are qualified, and nobody's variables.
 func (a *Analyzer) stored(analyze func()) {
-	body, from := a.body, a.Turn(lookup.Text{SQL: a.SQL, Views: a.Views + 1, SearchPath: CatalogPath, Checker: a.Checker})
+	body, from := a.body, a.names.Turn(lookup.Text{SQL: a.names.SQL, Views: a.names.Views + 1, SearchPath: CatalogPath, Checker: a.names.Checker})
 	a.body = nil
 	analyze()
 	a.body = body
-	a.Turn(from)
+	a.names.Turn(from)
 }
 
 // valueFunction is CURRENT_DATE and its kin.

@@ -4,10 +4,8 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/recursion"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -19,7 +17,7 @@ func (c *selection) with(w *ast.WithClause) {
 	for i, def := range w.CTEs {
 		for _, other := range w.CTEs[:i] {
 			if other.Name == def.Name {
-				c.Failf(def.Pos(), pgerr.DuplicateAlias, "WITH query name \"%s\" specified more than once", def.Name)
+				c.failf(def.Pos(), pgerr.DuplicateAlias, "WITH query name \"%s\" specified more than once", def.Name)
 			}
 		}
 
@@ -42,7 +40,7 @@ func (c *selection) with(w *ast.WithClause) {
 			c.finishCTE(x, def)
 		}
 		if def.Search != nil || def.Cycle != nil {
-			recursion.Query{Reporter: &c.Reporter, CTE: x, Expr: c.exprOver, Around: c.around}.Traverse(def)
+			traversal{Analyzer: c.Analyzer, cte: x, exprOver: c.exprOver, around: c.around}.traverse(def)
 		}
 		if some, blind := changes(w); ok && some && (blind || c.Steps.Rowwise && len(x.Query.Locking) > 0 || tree.VolatileQuery(x.Query)) {
 			c.keepCTE(x)
@@ -52,18 +50,17 @@ func (c *selection) with(w *ast.WithClause) {
 	}
 }
 
-// exprOver is recursion.Query.Expr.
+// exprOver is Query.Expr.
 func (c *selection) exprOver(e ast.Expr, columns ...tree.Expr) tree.Expr {
 	it := Item{hasCols: true}
 	for i, x := range columns {
 		it.cols = append(it.cols, itemColumn{string(rune('a' + i)), x})
 	}
-	defer func(of ast.Variables) { c.Options.Variables = of }(c.Options.Variables)
-	c.Options.Variables = nil
+	defer c.names.HideVariables()()
 	return c.expr(&Scope{Items: []Item{it}}, e)
 }
 
-// around is recursion.Query.Around.
+// around is Query.Around.
 func (c *selection) around(q *tree.Query) *tree.Query {
 	s := &Scope{}
 	r := c.QueryEntry(s, q)
@@ -92,7 +89,7 @@ func (c *selection) cteColumns(x *tree.CTE, def *ast.CommonTableExpr, q *tree.Qu
 		x.Columns = append(x.Columns, col)
 	}
 	if len(def.Columns) > len(x.Columns) {
-		c.Failf(def.Pos(), pgerr.InvalidColumnReference, "WITH query \"%s\" has %d columns available but %d columns specified", def.Name, len(x.Columns), len(def.Columns))
+		c.failf(def.Pos(), pgerr.InvalidColumnReference, "WITH query \"%s\" has %d columns available but %d columns specified", def.Name, len(x.Columns), len(def.Columns))
 	}
 	for i, n := range def.Columns {
 		x.Columns[i].Name = n
@@ -118,12 +115,12 @@ func (c *selection) recursiveCTE(x *tree.CTE, def *ast.CommonTableExpr, sel *ast
 		c.cteColumns(x, def, x.Query)
 		return
 	}
-	recursion.CheckRefs(&c.Reporter, x, def)
+	c.checkRecursiveRefs(x, def)
 	x.Refs = 0
-	recursion.CheckForm(&c.Reporter, sel)
+	c.checkRecursiveForm(sel)
 	c.checkRecursiveTypes(x, def)
 	if !sel.All && slices.ContainsFunc(x.Columns, func(column tree.Column) bool { return !hashable(column.OID) }) {
-		c.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "could not implement recursive UNION").
+		c.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "could not implement recursive UNION").
 			WithDetail("All column datatypes must be hashable."))
 	}
 }
@@ -144,9 +141,9 @@ func hashable(oid types.OID) bool {
 func (c *selection) checkRecursiveTypes(x *tree.CTE, def *ast.CommonTableExpr) {
 	for i, t := range x.Query.Visible() {
 		if t.X.Type() != x.Columns[i].OID || t.X.Mod() != x.Columns[i].Typmod {
-			c.Fail(x.Query.Left.Visible()[i].X.Position(), pgerr.New(pgerr.DatatypeMismatch,
+			c.fail(x.Query.Left.Visible()[i].X.Position(), pgerr.New(pgerr.DatatypeMismatch,
 				"recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall",
-				def.Name, i+1, c.FullTypeText(x.Columns[i].OID, x.Columns[i].Typmod), c.FullTypeText(t.X.Type(), t.X.Mod())).
+				def.Name, i+1, c.names.FullTypeText(x.Columns[i].OID, x.Columns[i].Typmod), c.names.FullTypeText(t.X.Type(), t.X.Mod())).
 				WithHint("Cast the output of the non-recursive term to the correct type."))
 		}
 		c.checkRecursiveCollation(x, def, i)
@@ -154,14 +151,14 @@ func (c *selection) checkRecursiveTypes(x *tree.CTE, def *ast.CommonTableExpr) {
 }
 
 func (c *selection) checkRecursiveCollation(x *tree.CTE, def *ast.CommonTableExpr, col int) {
-	if !c.Collator.Named || !collate.Collatable(x.Columns[col].OID) {
+	if !c.Collator.named || !Collatable(x.Columns[col].OID) {
 		return
 	}
-	first, overall := c.Collator.Output(x.Query.Left, col), c.Collator.Output(x.Query, col)
-	if first.OID != overall.OID {
-		c.Fail(x.Query.Left.Visible()[col].X.Position(), pgerr.New(pgerr.CollationMismatch,
+	first, overall := c.Collator.output(x.Query.Left, col), c.Collator.output(x.Query, col)
+	if first.oid != overall.oid {
+		c.fail(x.Query.Left.Visible()[col].X.Position(), pgerr.New(pgerr.CollationMismatch,
 			"recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but collation \"%s\" overall",
-			def.Name, col+1, catalog.CollationName(first.OID), catalog.CollationName(overall.OID)).
+			def.Name, col+1, catalog.CollationName(first.oid), catalog.CollationName(overall.oid)).
 			WithHint("Use the COLLATE clause to set the collation of the non-recursive term."))
 	}
 }
@@ -169,7 +166,7 @@ func (c *selection) checkRecursiveCollation(x *tree.CTE, def *ast.CommonTableExp
 // cteEntry makes the entry of a reference to a common table expression.
 func (c *selection) cteEntry(x *tree.CTE, rv *ast.RangeVar) *tree.Entry {
 	if x.Query == nil && !x.Working {
-		c.Failf(rv.Pos(), pgerr.FeatureNotSupported, "WITH query \"%s\" does not have a RETURNING clause", x.Name)
+		c.failf(rv.Pos(), pgerr.FeatureNotSupported, "WITH query \"%s\" does not have a RETURNING clause", x.Name)
 	}
 	r := c.NewEntry(c.s, tree.CTEEntry)
 	r.CTE = x

@@ -13,11 +13,11 @@ import (
 // currentOf is WHERE CURRENT OF: the session tells which row it is.
 func (m Modifier) currentOf(target *tree.Entry, e *ast.CurrentOfExpr) tree.Expr {
 	var cursor tree.Expr = &tree.Const{Base: tree.Typed(types.TextOID, -1, -1), Val: types.TextValue(e.Cursor)}
-	if m.Options.Variables != nil {
+	if m.names.Options.Variables != nil {
 		cursor = cmp.Or(m.variable(nil, &ast.ColumnRef{At: e.At, Names: []string{e.Cursor}}), cursor)
 	}
 	if target.View != nil || !target.Aliased && target.Alias != target.Relation.Name {
-		m.Failf(-1, pgerr.FeatureNotSupported, "WHERE CURRENT OF on a view is not implemented")
+		m.failf(-1, pgerr.FeatureNotSupported, "WHERE CURRENT OF on a view is not implemented")
 	}
 	m.called(builtin.CurrentOf)
 	args := []tree.Expr{cursor, tree.NewInt(int64(target.Relation.OID), types.OidOID), tree.TableOID(target, -1)}

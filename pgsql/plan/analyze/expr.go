@@ -2,11 +2,9 @@ package analyze
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/collate"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/sqlxml"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -22,9 +20,9 @@ func (a *Analyzer) ExprIn(s *Scope, e ast.Expr, c Clause) tree.Expr {
 
 // expr analyzes an expression.
 func (a *Analyzer) expr(s *Scope, e ast.Expr) tree.Expr {
-	a.Enter(e.Pos())
+	a.names.Enter(e.Pos())
 	x := a.exprNode(s, e)
-	a.Leave()
+	a.names.Leave()
 	return x
 }
 
@@ -38,7 +36,7 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 		}
 		return a.columnRef(s, e)
 	case *ast.ParamRef:
-		if a.Options.Variables != nil {
+		if a.names.Options.Variables != nil {
 			return a.numbered(e)
 		}
 		return a.param(e)
@@ -92,7 +90,7 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 
 // rareExpr analyzes the nodes that are not on the common path.
 func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
-	xml := sqlxml.Builder{Coercer: &a.Coercer, Operand: func(e ast.Expr) tree.Expr { return a.expr(s, e) }}
+	xml := xmlBuilder{Analyzer: a, operand: func(e ast.Expr) tree.Expr { return a.expr(s, e) }}
 	switch e := e.(type) {
 	case *ast.RowExpr:
 		row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, e.Pos())}
@@ -106,17 +104,17 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 	case *ast.IndirectionExpr:
 		return a.indirection(s, e)
 	case *ast.SetToDefault:
-		a.Failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
+		a.failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
 	case *ast.GroupingFunc:
 		return a.grouping(s, e)
 	case *ast.XMLExpr:
-		return xml.Expr(e)
+		return xml.build(e)
 	case *ast.XMLSerialize:
-		return xml.Serialize(e)
+		return xml.serialize(e)
 	case *ast.NamedArg:
-		a.Failf(e.Pos(), pgerr.SyntaxError, "named argument is not allowed here")
+		a.failf(e.Pos(), pgerr.SyntaxError, "named argument is not allowed here")
 	}
-	a.Fail(e.Pos(), pgerr.Unsupported("expression %T is not supported", e))
+	a.fail(e.Pos(), pgerr.Unsupported("expression %T is not supported", e))
 	return nil
 }
 
@@ -157,7 +155,7 @@ func (a *Analyzer) exprsOrDefault(s *Scope, list []ast.Expr) []tree.Expr {
 }
 
 // constant gives a literal its type.
-func (b *Builder) constant(c *ast.Const) tree.Expr {
+func (b *Analyzer) constant(c *ast.Const) tree.Expr {
 	x := &tree.Const{Base: tree.Typed(types.UnknownOID, -1, c.Pos())}
 	switch c.Kind {
 	case ast.ConstNull:
@@ -168,28 +166,28 @@ func (b *Builder) constant(c *ast.Const) tree.Expr {
 	case ast.ConstInt8:
 		x.OID, x.Val = types.Int8OID, types.IntValue(c.Int)
 	case ast.ConstNumeric:
-		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), b.Env)
-		b.Check(c.Pos(), err)
+		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), b.names.Env)
+		b.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.NumericOID, v.Clone()
 	case ast.ConstString:
 		x.Val = types.TextValue(c.Text)
 	case ast.ConstBitString:
-		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), b.Env)
-		b.Check(c.Pos(), err)
+		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), b.names.Env)
+		b.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.BitOID, v.Clone()
 	}
 	return x
 }
 
 // param is $n, of the statement or of the function whose body this is.
-func (b *Builder) param(p *ast.ParamRef) tree.Expr {
+func (b *Analyzer) param(p *ast.ParamRef) tree.Expr {
 	if b.body != nil {
 		return b.argument(p)
 	}
-	if f, ok := b.Options.Variables.(*body); ok && p.Number > len(f.args) {
-		b.Failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+	if f, ok := b.names.Options.Variables.(*body); ok && p.Number > len(f.args) {
+		b.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
-	return b.Param(p.Number, p.Pos())
+	return b.paramRef(p.Number, p.Pos())
 }
 
 func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
@@ -200,14 +198,14 @@ func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
 	}
 	left := a.expr(s, e.Left)
 	right := a.expr(s, e.Right)
-	return a.MakeOp(e.Op, left, right, e.Pos())
+	return a.makeOp(e.Op, left, right, e.Pos())
 }
 
 func (a *Analyzer) unary(s *Scope, e *ast.UnaryExpr) tree.Expr {
 	if c := ast.Negated(e); c != nil {
 		return a.constant(c)
 	}
-	return a.MakeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
+	return a.makeOp(e.Op, nil, a.expr(s, e.X), e.Pos())
 }
 
 func (a *Analyzer) boolean(s *Scope, e *ast.BoolExpr) tree.Expr {
@@ -233,7 +231,7 @@ func boolTestName(e *ast.BooleanTest) string {
 // nullTest is IS [NOT] NULL; over a row it asks for each field.
 func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 	x := a.expr(s, e.X)
-	row, ok := a.Fields(x)
+	row, ok := a.fields(x)
 	if !ok {
 		if x.Type() == types.UnknownOID {
 			x = a.ResolveUnknown(x)
@@ -254,16 +252,16 @@ func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	if l, ok := left.(*tree.Row); ok {
 		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() {
-			return a.DistinctRows(l, r, e.Not, e.Pos())
+			return a.distinctRows(l, r, e.Not, e.Pos())
 		}
 	}
-	return a.MakeDistinct(left, right, e.Not, e.Pos())
+	return a.makeDistinct(left, right, e.Not, e.Pos())
 }
 
 // nullIf is NULLIF(a, b).
 func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
-	op := a.Equality(left.Type(), right.Type(), e.Pos())
+	op := a.names.Equality(left.Type(), right.Type(), e.Pos())
 	args := []tree.Expr{left, right}
 	a.Operands(op, args, e.Pos())
 	a.FinishOp(op, args, e.Pos())
@@ -276,13 +274,13 @@ func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.
 	for i, e := range list {
 		args[i] = a.expr(s, e)
 	}
-	oid := a.CommonType(args, name)
+	oid := a.commonType(args, name)
 	for i := range args {
-		args[i] = a.CoerceCommon(args[i], oid, name)
+		args[i] = a.coerceCommon(args[i], oid, name)
 	}
 	if kind != tree.Coalesce {
 		// The comparison must exist for the type.
-		a.Operator(ast.Operator{Name: "<"}, oid, oid, pos)
+		a.names.Operator(ast.Operator{Name: "<"}, oid, oid, pos)
 	}
 	x := &tree.Choice{Base: tree.Typed(oid, tree.CommonTypmod(args, oid), pos), Kind: kind, Args: args}
 	if kind == tree.Coalesce {
@@ -295,7 +293,7 @@ func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.
 // need not compute all its parts.
 func (a *Analyzer) noSetsIn(s *Scope, x tree.Expr, what string) {
 	if at := setWithin(s, x); at != nil {
-		a.Fail(at.Position(), pgerr.New(pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", what).WithHint(setHint))
+		a.fail(at.Position(), pgerr.New(pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", what).WithHint(setHint))
 	}
 }
 
@@ -315,7 +313,7 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 		cond := a.expr(s, w.When)
 		if c.Arg != nil {
 			test := &tree.CaseTest{Base: tree.Typed(c.Arg.Type(), c.Arg.Mod(), w.When.Pos()), Of: c}
-			cond = a.MakeOp(ast.Operator{Name: "="}, test, cond, w.When.Pos())
+			cond = a.makeOp(ast.Operator{Name: "="}, test, cond, w.When.Pos())
 		}
 		cond = a.CoerceBool(cond, "CASE/WHEN")
 		then := a.expr(s, w.Then)
@@ -323,9 +321,9 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 		results = append(results, then)
 	}
 	// PostgreSQL puts ELSE first when it chooses the type.
-	c.OID = a.CommonType(results, "CASE")
+	c.OID = a.commonType(results, "CASE")
 	for i := range results {
-		results[i] = a.CoerceCommon(results[i], c.OID, "CASE/WHEN")
+		results[i] = a.coerceCommon(results[i], c.OID, "CASE/WHEN")
 	}
 	for i := range c.Whens {
 		c.Whens[i].Then = results[i+1]
@@ -338,15 +336,15 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 
 // typeCast is x::t.
 func (a *Analyzer) typeCast(s *Scope, e *ast.TypeCast) tree.Expr {
-	oid, typmod, domain := a.ValueType(e.Type)
-	x := castTo(a, s, e, oid, typmod)
+	oid, typmod, domain := a.names.ValueType(e.Type)
+	x := a.castTo(s, e, oid, typmod)
 	if domain != 0 {
-		x = Domains{a}.checked(x, domain, e.Pos())
+		x = a.checkedDomain(x, domain, e.Pos())
 	}
 	return x
 }
 
-func castTo(a *Analyzer, s *Scope, e *ast.TypeCast, oid types.OID, typmod int32) tree.Expr {
+func (a *Analyzer) castTo(s *Scope, e *ast.TypeCast, oid types.OID, typmod int32) tree.Expr {
 	if l, ok := e.X.(*ast.ArrayExpr); ok {
 		if elem := typeconv.Elem(oid); elem != 0 {
 			return a.arrayOf(s, l, elem, oid, typmod)
@@ -354,15 +352,15 @@ func castTo(a *Analyzer, s *Scope, e *ast.TypeCast, oid types.OID, typmod int32)
 	}
 	x := a.expr(s, e.X)
 	if e.Input {
-		return a.CoerceTypmod(a.castExplicit(x, oid, -1, e.Pos()), typmod, typeconv.Assignment, e.Pos())
+		return a.coerceTypmod(a.castExplicit(x, oid, -1, e.Pos()), typmod, typeconv.Assignment, e.Pos())
 	}
 	return a.castExplicit(x, oid, typmod, e.Pos())
 }
 
-func (b *Builder) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int) tree.Expr {
+func (b *Analyzer) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int) tree.Expr {
 	y, ok := b.CoerceTo(x, oid, typmod, typeconv.Explicit, x.Position())
 	if !ok {
-		b.Failf(pos, pgerr.CannotCoerce, "cannot cast type %s to %s", b.TypeText(x.Type()), b.TypeText(oid))
+		b.failf(pos, pgerr.CannotCoerce, "cannot cast type %s to %s", b.names.TypeText(x.Type()), b.names.TypeText(oid))
 	}
 	if c, ok := y.(*tree.Cast); ok && y != x {
 		c.Implicit = false
@@ -376,13 +374,13 @@ func (b *Builder) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int
 // collate is x COLLATE name.
 func (a *Analyzer) collate(s *Scope, e *ast.CollateExpr) tree.Expr {
 	x := a.expr(s, e.X)
-	a.CheckCollation(e.Collation, e.Pos())
+	a.names.CheckCollation(e.Collation, e.Pos())
 	if x.Type() == types.UnknownOID {
 		x = a.ResolveUnknown(x)
 	}
-	if !collate.Collatable(x.Type()) {
-		a.Failf(e.Pos(), pgerr.DatatypeMismatch, "collations are not supported by type %s", a.TypeText(x.Type()))
+	if !Collatable(x.Type()) {
+		a.failf(e.Pos(), pgerr.DatatypeMismatch, "collations are not supported by type %s", a.names.TypeText(x.Type()))
 	}
-	a.Collator.Named = true
+	a.Collator.named = true
 	return &tree.Collate{Base: tree.Typed(x.Type(), x.Mod(), e.Pos()), X: x, Collation: catalog.CollationOID(e.Collation[len(e.Collation)-1])}
 }

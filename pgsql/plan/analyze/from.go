@@ -6,11 +6,9 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/jsonrecord"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -34,7 +32,7 @@ func (a *Analyzer) lateralFunction(s *Scope, r *tree.Entry) {
 // called.
 func (a *Analyzer) declaredRows(s *Scope, r *tree.Entry) {
 	if len(r.Function.Calls) == 1 && !r.Function.Ordinality {
-		if q := (bodies{a}).rowsOf(r.Function.Calls[0], r.Columns); q != nil {
+		if q := a.rowsOf(r.Function.Calls[0], r.Columns); q != nil {
 			r.Kind, r.Query, r.Lateral, r.Function = tree.SubqueryEntry, q, readsScope(q, s), nil
 			for i := range r.Columns {
 				r.Columns[i].Physical = ""
@@ -71,8 +69,8 @@ func (c *selection) from(list []ast.TableExpr) {
 
 // tableExpr analyzes one item of FROM and returns the names it brings.
 func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
-	c.Enter(t.Pos())
-	defer c.Leave()
+	c.names.Enter(t.Pos())
+	defer c.names.Leave()
 	switch t := t.(type) {
 	case *ast.RangeVar:
 		r := c.rangeVar(t)
@@ -88,7 +86,7 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		it.hasRel = t.Alias != nil
 		return &tree.FromEntry{Entry: r}, []Item{it}
 	case *ast.RangeFunction:
-		if q := jsonrecord.Query(&c.Names, t); q != nil {
+		if q := c.jsonRecordQuery(t); q != nil {
 			return c.tableExpr(q)
 		}
 		r := c.rangeFunction(t)
@@ -108,9 +106,9 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		r.Sample = c.sample(r, t)
 		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
 	case *ast.RangeTableFunc:
-		c.Fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
+		c.fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
 	}
-	c.Fail(t.Pos(), pgerr.Unsupported("this FROM item is not supported"))
+	c.fail(t.Pos(), pgerr.Unsupported("this FROM item is not supported"))
 	return nil, nil
 }
 
@@ -118,14 +116,14 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 func (c *selection) sample(r *tree.Entry, t *ast.RangeTableSample) []tree.Expr {
 	switch method := t.Method[len(t.Method)-1]; {
 	case r.Relation == nil || !r.Relation.Stored():
-		c.Failf(t.Rel.Pos(), pgerr.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
+		c.failf(t.Rel.Pos(), pgerr.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
 	case method != "system" && method != "bernoulli":
-		c.Failf(t.Pos(), pgerr.UndefinedObject, "tablesample method %s does not exist", method)
+		c.failf(t.Pos(), pgerr.UndefinedObject, "tablesample method %s does not exist", method)
 	case len(t.Args) != 1:
-		c.Failf(t.Pos(), pgerr.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(t.Args))
+		c.failf(t.Pos(), pgerr.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(t.Args))
 	}
 	number := func(e ast.Expr) tree.Expr {
-		return c.CoerceCommon(c.ExprIn(c.s, e, inFromFunction), types.Float8OID, "TABLESAMPLE")
+		return c.coerceCommon(c.ExprIn(c.s, e, inFromFunction), types.Float8OID, "TABLESAMPLE")
 	}
 	if t.Repeatable == nil {
 		return []tree.Expr{number(t.Args[0]), c.callNamed("random", nil, -1)}
@@ -151,55 +149,55 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 		}
 		for _, def := range c.recursive {
 			if def.Name == rv.Name {
-				c.Failf(def.Pos(), pgerr.InvalidRecursion, "recursive query \"%s\" does not have the form non-recursive-term UNION [ALL] recursive-term", def.Name)
+				c.failf(def.Pos(), pgerr.InvalidRecursion, "recursive query \"%s\" does not have the form non-recursive-term UNION [ALL] recursive-term", def.Name)
 			}
 		}
 	}
 	if r := c.transitionTable(rv); r != nil {
 		return r
 	}
-	rel := c.Relation(rv)
-	access := c.Access(rel)
+	rel := c.names.Relation(rv)
+	access := c.names.Access(rel)
 	var r *tree.Entry
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
 
 		if rel.View != nil && rel.View.Empty {
-			c.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
+			c.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
 		}
 		r = c.RelationEntry(c.s, rel)
-		if c.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
+		if c.names.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
 			c.Steps.DemandRows()
 		}
-		c.Effects |= effect.Reads
+		c.names.Does(effect.Reads)
 	case catalog.KindView:
 		r = c.viewEntry(rel, rv.Pos())
 	case catalog.KindSequence:
 		r = c.sequenceEntry(c.s, rel, rv.Pos())
 	case catalog.KindIndex:
-		c.Fail(rv.Pos(), pgerr.New(pgerr.WrongObjectType, "cannot open relation \"%s\"", rel.Name).WithDetail("This operation is not supported for indexes."))
+		c.fail(rv.Pos(), pgerr.New(pgerr.WrongObjectType, "cannot open relation \"%s\"", rel.Name).WithDetail("This operation is not supported for indexes."))
 	default:
-		c.Failf(rv.Pos(), pgerr.WrongObjectType, "\"%s\" is a composite type", rel.Name)
+		c.failf(rv.Pos(), pgerr.WrongObjectType, "\"%s\" is a composite type", rel.Name)
 	}
 	access.Need(acl.Select)
 	r.Access = access
-	r.Filter = Guard(c.Analyzer, r).Using(rowsecurity.Select, false)
+	r.Filter = c.Policies(r).Using(PolicySelect, false)
 	c.applyAlias(r, rv.Alias)
 	return r
 }
 
 // sequenceEntry is SELECT … FROM sequence: the state of the sequence.
-func (b *Builder) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.Entry {
+func (b *Analyzer) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.Entry {
 	r := b.NewEntry(s, tree.RelationEntry)
 	r.Relation, r.Alias, r.Schema = rel, rel.Name, rel.SchemaName
-	b.Effects |= effect.SequenceRows
+	b.names.Does(effect.SequenceRows)
 	r.Columns = []tree.Column{
 		{Name: "last_value", OID: types.Int8OID, Typmod: -1, Physical: "last_value", Relation: rel.OID, Num: 1},
 		{Name: "log_cnt", OID: types.Int8OID, Typmod: -1, Physical: "log_cnt", Relation: rel.OID, Num: 2},
 		{Name: "is_called", OID: types.BoolOID, Typmod: -1, Physical: "is_called", Relation: rel.OID, Num: 3},
 	}
-	b.Use(rel)
+	b.names.Use(rel)
 	return r
 }
 
@@ -227,23 +225,25 @@ func (c *selection) viewEntry(rel *catalog.Relation, pos int) *tree.Entry {
 func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.Entry {
 	stmts, err := parse.Parse(sql)
 	if err != nil || len(stmts) != 1 {
-		c.Fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" does not parse: %v", rel.Name, err))
+		c.fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" does not parse: %v", rel.Name, err))
 	}
 	sel, ok := stmts[0].Stmt.(*ast.SelectStmt)
 	if !ok {
-		c.Fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" is not a query", rel.Name))
+		c.fail(-1, pgerr.New(pgerr.InternalError, "stored query of \"%s\" is not a query", rel.Name))
 	}
-	if c.Views > viewDepthMax {
-		c.Failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", rel.Name)
+	if c.names.Views > viewDepthMax {
+		c.failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", rel.Name)
 	}
 	var q *tree.Query
 	c.stored(func() {
-		if c.Checker = rel.Owner; rel.Says("security_invoker") {
-			c.Checker = 0
+		if rel.Says("security_invoker") {
+			c.names.CheckAs(0)
+		} else {
+			c.names.CheckAs(rel.Owner)
 		}
 		q = c.Query(&Scope{}, sel)
 	})
-	c.Use(rel)
+	c.names.Use(rel)
 	r := c.QueryEntry(c.s, q)
 	r.Alias, r.Schema, r.View = rel.Name, rel.SchemaName, rel
 	return r
@@ -253,7 +253,7 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 const viewDepthMax = 100
 
 // QueryEntry makes the entry of a sub-query.
-func (b *Builder) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
+func (b *Analyzer) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
 	r := b.NewEntry(s, tree.SubqueryEntry)
 	r.Query = q
 	for _, t := range q.Visible() {
@@ -270,14 +270,14 @@ func (b *Builder) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
 }
 
 // applyAlias gives the entry its alias and column names.
-func (b *Builder) applyAlias(r *tree.Entry, alias *ast.Alias) {
+func (b *Analyzer) applyAlias(r *tree.Entry, alias *ast.Alias) {
 	if alias == nil {
 		return
 	}
 	r.Alias, r.Aliased = alias.Name, true
 	it := Item{Entry: r}
 	if n := it.count(); len(alias.Columns) > n {
-		b.Failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
+		b.failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
 	}
 	for i, name := range alias.Columns {
 		r.Columns[i].Name = name
@@ -318,7 +318,7 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 			columns = t.Columns
 		}
 		if len(calls) > 0 {
-			calls[0] = bodies{c.Analyzer}.recordCall(calls[0], columns)
+			calls[0] = c.recordCall(calls[0], columns)
 		}
 		for _, call := range calls {
 			r.Function.Calls = append(r.Function.Calls, call)
@@ -352,12 +352,12 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 func isSpread(c tree.Column) bool { return c.Spread }
 
 // spread is the name of a function in FROM that gives values of a composite type.
-func (b *Builder) spread(r *tree.Entry, alias *ast.Alias) Item {
+func (b *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
 	for i, c := range r.Columns {
 		x := tree.NewVar(r, i, -1)
 		fields := []tree.Target{{X: x, Name: c.Name}}
-		if row, _ := b.Fields(x); c.Spread {
+		if row, _ := b.fields(x); c.Spread {
 			fields = fieldsOf(row)
 		}
 		for _, f := range fields {
@@ -407,7 +407,7 @@ func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall) tree.Expr {
 		return cast
 	}
 	if c.Fn.Kind == 'a' {
-		a.Failf(e.Pos(), pgerr.GroupingError, "aggregate functions are not allowed in functions in FROM")
+		a.failf(e.Pos(), pgerr.GroupingError, "aggregate functions are not allowed in functions in FROM")
 	}
 	return a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos())
 }
@@ -420,7 +420,7 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 		return x
 	}
 	rowType := types.RecordOID
-	if d := a.Catalog.Function(uint32(f.Fn.OID)); d != nil && types.IsComposite(d.ResultType) {
+	if d := a.names.Catalog.Function(uint32(f.Fn.OID)); d != nil && types.IsComposite(d.ResultType) {
 		if rowType = d.ResultType; !d.ReturnsSet { // it has columns only in FROM
 			f.Fn, f.Base = d.Function, tree.Typed(rowType, -1, f.Pos)
 			return f
@@ -431,11 +431,11 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 		if name == "" {
 			name = "this context"
 		}
-		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", name)
+		a.failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", name)
 	}
 	q := s.Query
 	if q.Sets != nil && tree.Reads(f, q.Sets) {
-		a.Fail(e.Pos(), pgerr.Unsupported("nested set-returning functions are not supported"))
+		a.fail(e.Pos(), pgerr.Unsupported("nested set-returning functions are not supported"))
 	}
 	if q.Sets == nil {
 		q.Sets = a.NewEntry(s, tree.FunctionEntry)
@@ -457,12 +457,12 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 }
 
 // numberParts prepares an entry whose calls are made once for the number of their rows, and again for the rows.
-func (b *Builder) numberParts(r *tree.Entry) {
+func (b *Analyzer) numberParts(r *tree.Entry) {
 	if !tree.SeveralCorrelated(r) {
 		return
 	}
 	if at := slices.IndexFunc(r.Function.Calls, tree.IsVolatile); at >= 0 {
-		b.Fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
+		b.fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
 			WithHint("Call each in FROM by itself, and join them by WITH ORDINALITY."))
 	}
 	tree.NumberParts(r)

@@ -1,7 +1,6 @@
 package analyze
 
 import (
-	"polyreme/pgsql/groupingsets"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -13,8 +12,8 @@ func (c *selection) groupBy(sel *ast.SelectStmt) {
 	for _, e := range sel.GroupBy {
 		c.q.GroupItems = append(c.q.GroupItems, c.groupItem(e))
 	}
-	if !c.Prints && (len(sel.GroupBy) > 0 || c.s.asksSet) {
-		groupingsets.Spread(&c.Reporter, c.q, c.s.asksSet)
+	if !c.prints && (len(sel.GroupBy) > 0 || c.s.asksSet) {
+		c.spreadGroupingSets(c.q, c.s.asksSet)
 	}
 }
 
@@ -25,8 +24,8 @@ func (c *selection) groupItem(e ast.Expr) tree.GroupItem {
 		for _, inner := range g.Content {
 			item.Items = append(item.Items, c.groupItem(inner))
 		}
-		if g.Kind == ast.Cube && len(item.Items) > groupingsets.CubeMax {
-			c.Failf(g.Pos(), pgerr.TooManyColumns, "CUBE is limited to %d elements", groupingsets.CubeMax)
+		if g.Kind == ast.Cube && len(item.Items) > cubeMax {
+			c.failf(g.Pos(), pgerr.TooManyColumns, "CUBE is limited to %d elements", cubeMax)
 		}
 		return item
 	}
@@ -44,10 +43,10 @@ func (c *selection) groupItem(e ast.Expr) tree.GroupItem {
 // grouping analyzes GROUPING (…).
 func (a *Analyzer) grouping(s *Scope, e *ast.GroupingFunc) tree.Expr {
 	if msg := aggregateForbidden(s.clause); msg != "" || s.Query == nil {
-		a.Failf(e.Pos(), pgerr.GroupingError, "grouping operations are not allowed in %s", msg)
+		a.failf(e.Pos(), pgerr.GroupingError, "grouping operations are not allowed in %s", msg)
 	}
 	if len(e.Args) > 31 {
-		a.Failf(e.Pos(), pgerr.TooManyArguments, "GROUPING must have fewer than 32 arguments")
+		a.failf(e.Pos(), pgerr.TooManyArguments, "GROUPING must have fewer than 32 arguments")
 	}
 	x := &tree.GroupingCall{Base: tree.Typed(types.Int4OID, -1, e.Pos())}
 	for _, arg := range e.Args {

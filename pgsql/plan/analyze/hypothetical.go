@@ -27,7 +27,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 		for i, x := range args {
 			in[i] = x.Type()
 		}
-		a.Fail(e.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", typeconv.CallSignature(e.Name, in, nil, a.TypeText)).
+		a.fail(e.Pos(), pgerr.New(pgerr.UndefinedFunction, "function %s does not exist", typeconv.CallSignature(e.Name, in, nil, a.names.TypeText)).
 			WithHint("To use the hypothetical-set aggregate %s, the number of hypothetical direct arguments (here %d) must match the number of ordering columns (here %d).",
 				fn.Name, len(row), len(keys)))
 	}
@@ -35,7 +35,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 	if e.Filter != nil {
 		filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
-	before, equal := a.SortsBefore(keys, row)
+	before, equal := a.sortsBefore(keys, row)
 	count := func(condition tree.Expr, distinct ...tree.Expr) tree.Expr {
 		x := &tree.Aggregate{
 			Base: tree.Typed(types.Int8OID, -1, e.Pos()), Fn: countFunction(len(distinct)), Args: distinct,
@@ -54,7 +54,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 		return result(types.Int8OID, "(1 + $1)", count(before))
 	case "dense_rank":
 		if len(keys) > 1 {
-			a.Fail(e.Pos(), pgerr.Unsupported("dense_rank() within a group of several keys is not supported"))
+			a.fail(e.Pos(), pgerr.Unsupported("dense_rank() within a group of several keys is not supported"))
 		}
 		null := &tree.NullTest{Base: tree.TypedBool(-1), X: keys[0].X}
 		return result(types.Int8OID, "(1 + $1 + ($2 > 0))", count(before, keys[0].X), count(tree.Both(before, null)))

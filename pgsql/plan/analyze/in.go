@@ -15,7 +15,7 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 		list[i] = a.expr(s, item)
 	}
 	if row, ok := left.(*tree.Row); ok {
-		return a.RowIn(row, list, e)
+		return a.rowIn(row, list, e)
 	}
 	name := ast.Operator{Name: "="}
 	if e.Not {
@@ -23,17 +23,17 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	}
 	if len(list) > 1 {
 		all := append([]tree.Expr{left}, list...)
-		if oid := a.CommonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) {
+		if oid := a.commonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) {
 			for i := range list {
-				list[i] = a.CoerceCommon(list[i], oid, "IN")
+				list[i] = a.coerceCommon(list[i], oid, "IN")
 			}
-			op := a.Operator(name, left.Type(), oid, e.Pos())
+			op := a.names.Operator(name, left.Type(), oid, e.Pos())
 			args := []tree.Expr{left, list[0]}
 			a.Operands(op, args, e.Pos())
 			a.FinishOp(op, args, e.Pos())
 			list[0] = args[1]
 			for i := 1; i < len(list); i++ {
-				list[i] = a.Operand(list[i], args[1].Type(), e.Pos())
+				list[i] = a.coerceOperand(list[i], args[1].Type(), e.Pos())
 			}
 			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: op, Left: args[0], List: list, All: e.Not}
 			if oid != args[1].Type() {
@@ -47,7 +47,7 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 		x.Kind = tree.And
 	}
 	for _, item := range list {
-		x.Args = append(x.Args, a.MakeOp(name, left, item, e.Pos()))
+		x.Args = append(x.Args, a.makeOp(name, left, item, e.Pos()))
 	}
 	if len(x.Args) == 1 {
 		return x.Args[0]
@@ -61,14 +61,14 @@ func (a *Analyzer) between(s *Scope, e *ast.BetweenExpr) tree.Expr {
 	low, high := a.expr(s, e.Low), a.expr(s, e.High)
 	within := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.And, Args: []tree.Expr{
-			a.MakeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
-			a.MakeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
+			a.makeOp(ast.Operator{Name: ">="}, x, low, e.Pos()),
+			a.makeOp(ast.Operator{Name: "<="}, x, high, e.Pos()),
 		}}
 	}
 	outside := func(low, high tree.Expr) tree.Expr {
 		return &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or, Args: []tree.Expr{
-			a.MakeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
-			a.MakeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
+			a.makeOp(ast.Operator{Name: "<"}, x, low, e.Pos()),
+			a.makeOp(ast.Operator{Name: ">"}, x, high, e.Pos()),
 		}}
 	}
 	switch {
@@ -97,5 +97,5 @@ func (a *Analyzer) like(s *Scope, e *ast.LikeExpr) tree.Expr {
 	case e.Escape != nil:
 		pattern = a.callNamed("like_escape", []tree.Expr{pattern, a.expr(s, e.Escape)}, e.Pos())
 	}
-	return a.MakeOp(ast.Operator{Name: e.Operator()}, x, pattern, e.Pos())
+	return a.makeOp(ast.Operator{Name: e.Operator()}, x, pattern, e.Pos())
 }

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -16,7 +15,7 @@ import (
 // Insert analyzes INSERT.
 func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	sc, t, q := m.open(s.With, s.Rel, "insert into")
-	m.Effects |= effect.Inserts
+	m.names.Does(effect.Inserts)
 	p := &tree.Insert{With: q, Target: t.Entry, Checks: t.checks, Columns: m.insertColumns(s, t)}
 	switch {
 	case s.Query == nil:
@@ -32,17 +31,17 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	m.CompleteColumns(p)
 	sc.Items = []Item{t.item}
 	if c := s.OnConflict; c != nil && t.view != nil && (c.Infer != nil || c.DoUpdate) {
-		m.Fail(c.Pos(), pgerr.Unsupported("ON CONFLICT with a target is not supported for views"))
+		m.fail(c.Pos(), pgerr.Unsupported("ON CONFLICT with a target is not supported for views"))
 	}
 	p.Conflict = m.onConflict(sc, p, s.OnConflict)
 	sc.Items = []Item{t.item}
 	sc.upserts = p.Conflict != nil && p.Conflict.Update
 	p.Returning = m.returning(sc, s.Returning)
-	g := Guard(m.Analyzer, t.Entry)
+	g := m.Policies(t.Entry)
 	if sc.upserts {
-		p.Conflict.Checks = m.checked(g.Found(rowsecurity.Update, t.reads(), "new"), g.New(rowsecurity.Update, t.reads()))
+		p.Conflict.Checks = m.checked(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()))
 	}
-	p.Checks = m.checked(g.New(rowsecurity.Insert, t.reads()), p.Checks)
+	p.Checks = m.checked(g.newRows(PolicyInsert, t.reads()), p.Checks)
 	return p
 }
 
@@ -64,12 +63,12 @@ func (m Modifier) insertColumns(s *ast.InsertStmt, t *written) []*catalog.Column
 	for i := range s.Columns {
 		named := &s.Columns[i]
 		if len(named.Indirection) > 0 {
-			m.Fail(named.Pos(), pgerr.Unsupported("assignment to a part of a column is not supported"))
+			m.fail(named.Pos(), pgerr.Unsupported("assignment to a part of a column is not supported"))
 		}
 		c := m.column(t, named, "insert into")
 		for _, other := range out {
 			if other == c {
-				m.Failf(named.Pos(), pgerr.DuplicateColumn, "column \"%s\" specified more than once", c.Name)
+				m.failf(named.Pos(), pgerr.DuplicateColumn, "column \"%s\" specified more than once", c.Name)
 			}
 		}
 		out = append(out, c)
@@ -85,7 +84,7 @@ func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 	p.Rows = make([][]tree.Expr, len(rows))
 	for i, row := range rows {
 		if len(row) != len(rows[0]) {
-			m.Failf(row[0].Pos(), pgerr.SyntaxError, "VALUES lists must all be the same length")
+			m.failf(row[0].Pos(), pgerr.SyntaxError, "VALUES lists must all be the same length")
 		}
 		xs := m.exprsOrDefault(sc, row)
 		m.checkWidth(p, s, len(xs), row, xs)
@@ -112,10 +111,10 @@ func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 // way around.
 func (m Modifier) checkWidth(p *tree.Insert, s *ast.InsertStmt, n int, row []ast.Expr, xs []tree.Expr) {
 	if n > len(p.Columns) {
-		m.Failf(xs[len(p.Columns)].Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
+		m.failf(xs[len(p.Columns)].Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
 	}
 	if len(s.Columns) > 0 && n < len(p.Columns) {
-		m.Failf(s.Columns[n].Pos(), pgerr.SyntaxError, "INSERT has more target columns than expressions")
+		m.failf(s.Columns[n].Pos(), pgerr.SyntaxError, "INSERT has more target columns than expressions")
 	}
 }
 
@@ -124,10 +123,10 @@ func (m Modifier) checkWidth(p *tree.Insert, s *ast.InsertStmt, n int, row []ast
 func (m Modifier) checkGenerated(c *catalog.Column, override ast.Override) {
 	switch {
 	case c.Generated != 0:
-		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "cannot insert a non-DEFAULT value into column \"%s\"", c.Name).
+		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "cannot insert a non-DEFAULT value into column \"%s\"", c.Name).
 			WithDetail("Column \"%s\" is a generated column.", c.Name))
 	case c.Identity == 'a' && override == ast.OverrideNone:
-		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "cannot insert a non-DEFAULT value into column \"%s\"", c.Name).
+		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "cannot insert a non-DEFAULT value into column \"%s\"", c.Name).
 			WithDetail("Column \"%s\" is an identity column defined as GENERATED ALWAYS.", c.Name).
 			WithHint("Use OVERRIDING SYSTEM VALUE to override."))
 	}
@@ -140,10 +139,10 @@ func (m Modifier) insertSelect(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 	q := m.Query(sub, s.Query)
 	cols := q.Visible()
 	if len(cols) > len(p.Columns) {
-		m.Failf(cols[len(p.Columns)].X.Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
+		m.failf(cols[len(p.Columns)].X.Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
 	}
 	if len(s.Columns) > 0 && len(cols) < len(p.Columns) {
-		m.Failf(s.Columns[len(cols)].Pos(), pgerr.SyntaxError, "INSERT has more target columns than expressions")
+		m.failf(s.Columns[len(cols)].Pos(), pgerr.SyntaxError, "INSERT has more target columns than expressions")
 	}
 	p.Columns = append([]*catalog.Column{}, p.Columns[:len(cols)]...)
 	for i, t := range cols {
@@ -254,13 +253,13 @@ func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.
 		out.Index.Access = p.Target.Access
 		tree.Named(&tree.Row{Args: out.Keys})
 	} else if c.DoUpdate {
-		m.Fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
+		m.fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name)."))
 	}
 	if !c.DoUpdate {
 		return out
 	}
-	m.Effects |= effect.Updates
+	m.names.Does(effect.Updates)
 	excluded := m.RelationEntry(s, p.Target.Relation)
 	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, p.Target.Access
 	s.Items = []Item{ItemOf(p.Target), {name: "excluded", Entry: excluded, hasRel: true, hasCols: true}}
@@ -279,13 +278,13 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 	if in.Constraint != "" {
 		k := rel.Constraint(in.Constraint)
 		if k == nil {
-			m.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", in.Constraint, rel.Name)
+			m.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", in.Constraint, rel.Name)
 		}
 		if k.Kind == catalog.Exclusion && c.Update {
-			m.Failf(-1, pgerr.WrongObjectType, "ON CONFLICT DO UPDATE not supported with exclusion constraints")
+			m.failf(-1, pgerr.WrongObjectType, "ON CONFLICT DO UPDATE not supported with exclusion constraints")
 		}
 		if !k.OwnsIndex() || rel.IndexByOID(k.Index).Invalid {
-			m.Failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
+			m.failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
 		}
 		c.Arbiter, c.Keys = k.Index, m.IndexKeys(s, c.Index, rel.IndexByOID(k.Index))
 		return
@@ -313,7 +312,7 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 			return
 		}
 	}
-	m.Failf(-1, pgerr.InvalidColumnReference, "there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	m.failf(-1, pgerr.InvalidColumnReference, "there is no unique or exclusion constraint matching the ON CONFLICT specification")
 }
 
 func (m Modifier) inferElem(s *Scope, r *tree.Entry, el *ast.IndexElem) tree.Expr {
@@ -322,7 +321,7 @@ func (m Modifier) inferElem(s *Scope, r *tree.Entry, el *ast.IndexElem) tree.Exp
 	}
 	c := r.Relation.Column(el.Name)
 	if c == nil {
-		m.Failf(el.Pos(), pgerr.UndefinedColumn, "column \"%s\" does not exist", el.Name)
+		m.failf(el.Pos(), pgerr.UndefinedColumn, "column \"%s\" does not exist", el.Name)
 	}
 	return tree.VarOf(r, c.Num)
 }

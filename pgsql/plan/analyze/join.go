@@ -38,8 +38,8 @@ func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
 	}
 	using := t.Using
 	if t.Natural {
-		if using = commonNames(lnames, rnames); c.Options.Spelled != nil {
-			c.Options.Spelled[t] = using
+		if using = commonNames(lnames, rnames); c.names.Options.Spelled != nil {
+			c.names.Options.Spelled[t] = using
 		}
 		if len(using) == 0 {
 			return c.finishJoin(j, t, append(lnames, rnames...))
@@ -70,7 +70,7 @@ func (c *selection) checkReach(j *tree.Join, pos int) {
 	noteEntries(j, within)
 	tree.WalkFrom(j, func(x tree.Expr) bool {
 		if v, ok := x.(*tree.Var); ok && v.Entry.Owner == &c.s.Level && !within[v.Entry] {
-			c.Fail(pos, pgerr.Unsupported("a LATERAL reference from within a RIGHT or FULL JOIN to table \"%s\" outside of it is not supported", v.Entry.Alias).
+			c.fail(pos, pgerr.Unsupported("a LATERAL reference from within a RIGHT or FULL JOIN to table \"%s\" outside of it is not supported", v.Entry.Alias).
 				WithHint("Make the join a sub-query: LATERAL (SELECT ... FROM ...)."))
 		}
 		return true
@@ -115,7 +115,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 		}
 	}
 	if len(t.Alias.Columns) > len(it.cols) {
-		c.Failf(-1, pgerr.InvalidColumnReference, "join expression \"%s\" has %d columns available but %d columns specified",
+		c.failf(-1, pgerr.InvalidColumnReference, "join expression \"%s\" has %d columns available but %d columns specified",
 			t.Alias.Name, len(it.cols), len(t.Alias.Columns))
 	}
 	for i, n := range t.Alias.Columns {
@@ -155,12 +155,12 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 	for i, name := range using {
 		for _, other := range using[:i] {
 			if other == name {
-				c.Failf(-1, pgerr.DuplicateColumn, "column name \"%s\" appears more than once in USING clause", name)
+				c.failf(-1, pgerr.DuplicateColumn, "column name \"%s\" appears more than once in USING clause", name)
 			}
 		}
 		l := c.usingColumn(left, name, "left")
 		r := c.usingColumn(right, name, "right")
-		conds.Args = append(conds.Args, c.MakeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
+		conds.Args = append(conds.Args, c.makeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
 		merged.cols = append(merged.cols, itemColumn{name, c.mergedColumn(t.Type, l, r)})
 	}
 	j.On, j.UsingAlias, j.Columns = conds, t.UsingAlias, appendItem(nil, &merged, -1)
@@ -185,7 +185,7 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 	return out
 }
 
-func (b *Builder) usingColumn(items []Item, name, side string) tree.Expr {
+func (b *Analyzer) usingColumn(items []Item, name, side string) tree.Expr {
 	var found tree.Expr
 	for i := range items {
 		if !items[i].hasCols {
@@ -193,22 +193,22 @@ func (b *Builder) usingColumn(items []Item, name, side string) tree.Expr {
 		}
 		n := items[i].Find(name)
 		if n == -2 || n >= 0 && found != nil {
-			b.Failf(-1, pgerr.AmbiguousColumn, "common column name \"%s\" appears more than once in %s table", name, side)
+			b.failf(-1, pgerr.AmbiguousColumn, "common column name \"%s\" appears more than once in %s table", name, side)
 		}
 		if n >= 0 {
 			found = items[i].column(n, -1)
 		}
 	}
 	if found == nil {
-		b.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" specified in USING clause does not exist in %s table", name, side)
+		b.failf(-1, pgerr.UndefinedColumn, "column \"%s\" specified in USING clause does not exist in %s table", name, side)
 	}
 	return found
 }
 
 // mergedColumn is the value of a USING column by the kind of join.
-func (b *Builder) mergedColumn(kind ast.JoinType, l, r tree.Expr) tree.Expr {
-	oid := b.CommonType([]tree.Expr{l, r}, "JOIN/USING")
-	lc, rc := b.CoerceCommon(l, oid, "JOIN/USING"), b.CoerceCommon(r, oid, "JOIN/USING")
+func (b *Analyzer) mergedColumn(kind ast.JoinType, l, r tree.Expr) tree.Expr {
+	oid := b.commonType([]tree.Expr{l, r}, "JOIN/USING")
+	lc, rc := b.coerceCommon(l, oid, "JOIN/USING"), b.coerceCommon(r, oid, "JOIN/USING")
 	switch kind {
 	case ast.JoinInner:
 		if lc != l && rc == r {

@@ -33,15 +33,15 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 	case c.q.Sets != nil:
 		bad = "set-returning functions in the target list"
 	case c.q.Values != nil:
-		c.Failf(-1, pgerr.FeatureNotSupported, "%s cannot be applied to VALUES", name)
+		c.failf(-1, pgerr.FeatureNotSupported, "%s cannot be applied to VALUES", name)
 	}
 	if bad != "" {
-		c.Failf(-1, pgerr.FeatureNotSupported, "%s is not allowed with %s", name, bad)
+		c.failf(-1, pgerr.FeatureNotSupported, "%s is not allowed with %s", name, bad)
 	}
 	for _, l := range sel.Locking {
 		for _, item := range c.q.From {
 			if len(l.Rels) == 0 {
-				lockRows(c.Analyzer, item)
+				c.lockRows(item)
 			}
 		}
 		for _, rv := range l.Rels {
@@ -53,12 +53,12 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 				}
 				found = true
 				if it.Entry == nil {
-					c.Failf(rv.Pos(), pgerr.FeatureNotSupported, "%s cannot be applied to a join", name)
+					c.failf(rv.Pos(), pgerr.FeatureNotSupported, "%s cannot be applied to a join", name)
 				}
-				lockRows(c.Analyzer, &tree.FromEntry{Entry: it.Entry})
+				c.lockRows(&tree.FromEntry{Entry: it.Entry})
 			}
 			if !found {
-				c.Failf(rv.Pos(), pgerr.UndefinedTable, "relation \"%s\" in %s clause not found in FROM clause", rv.Name, name)
+				c.failf(rv.Pos(), pgerr.UndefinedTable, "relation \"%s\" in %s clause not found in FROM clause", rv.Name, name)
 			}
 		}
 	}
@@ -66,7 +66,7 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 		c.lockable(&c.s.Items[i], sel.Locking)
 	}
 	c.q.Locking = sel.Locking
-	c.Effects |= effect.Locks
+	c.names.Does(effect.Locks)
 }
 
 // lockable refuses to lock rows that only REFRESH changes. (CheckValidRowMarkRel)
@@ -76,7 +76,7 @@ func (c *selection) lockable(it *Item, clauses []ast.LockingClause) {
 	}
 	for _, l := range clauses {
 		if len(l.Rels) == 0 || slices.ContainsFunc(l.Rels, func(rv *ast.RangeVar) bool { return rv.Name == it.name }) {
-			c.Failf(-1, pgerr.WrongObjectType, "cannot lock rows in materialized view \"%s\"", it.Entry.Relation.Name)
+			c.failf(-1, pgerr.WrongObjectType, "cannot lock rows in materialized view \"%s\"", it.Entry.Relation.Name)
 		}
 	}
 }

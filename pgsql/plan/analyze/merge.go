@@ -5,7 +5,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -27,17 +26,17 @@ type merging struct {
 
 // Merge analyzes MERGE, and adds its steps. It returns the target, and a query without columns over the source.
 func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
-	rel := m.TargetRelation(s.Rel, "merge into")
+	rel := m.names.TargetRelation(s.Rel, "merge into")
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
 	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
 	g.join(q)
-	r.Filter = Guard(m.Analyzer, r).Using(rowsecurity.Select, false)
+	r.Filter = m.Policies(r).Using(PolicySelect, false)
 	var last [2]bool
 	for i := range s.Whens {
 		w := &s.Whens[i]
 		if last[b2i(w.Matched)] {
-			m.Failf(-1, pgerr.SyntaxError, "unreachable WHEN clause specified after unconditional WHEN clause")
+			m.failf(-1, pgerr.SyntaxError, "unreachable WHEN clause specified after unconditional WHEN clause")
 		}
 		last[b2i(w.Matched)] = w.Cond == nil
 	}
@@ -57,7 +56,7 @@ func (g *merging) join(q *tree.Query) {
 	target := ItemOf(g.target)
 	for i := range g.scope.Items {
 		if it := &g.scope.Items[i]; it.hasRel && it.name == target.name {
-			g.Fail(-1, pgerr.New(pgerr.DuplicateAlias, "name \"%s\" specified more than once", it.name).
+			g.fail(-1, pgerr.New(pgerr.DuplicateAlias, "name \"%s\" specified more than once", it.name).
 				WithDetail("The name is used both as MERGE target table and data source."))
 		}
 	}
@@ -66,7 +65,7 @@ func (g *merging) join(q *tree.Query) {
 	g.scope.parent = &Scope{from: true, Items: []Item{target}} // where it is not visible it is there
 	g.on = tree.Both(g.CoerceBool(g.ExprIn(g.scope, g.stmt.On, inJoinOn), "JOIN/ON"), q.Pulled)
 	if len(g.stmt.Whens) > 1 && (tree.IsVolatile(g.on) || tree.QueryContains(&tree.Query{From: []tree.FromItem{g.source}}, isVolatileCall)) {
-		g.Fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported"))
+		g.fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported"))
 	}
 }
 
@@ -84,7 +83,7 @@ func (g *merging) when(w *ast.MergeWhen) {
 	if w.Cond != nil {
 		cond := g.CoerceBool(g.ExprIn(s, w.Cond, inMergeWhen), "WHEN")
 		if tree.IsVolatile(cond) {
-			g.Fail(cond.Position(), pgerr.Unsupported("volatile functions in WHEN of MERGE are not supported"))
+			g.fail(cond.Position(), pgerr.Unsupported("volatile functions in WHEN of MERGE are not supported"))
 		}
 		rest := &tree.BoolTest{Base: tree.TypedBool(-1), X: cond, Kind: ast.TestTrue, Not: true}
 		g.found[b2i(w.Matched)] = tree.Both(where, rest)
@@ -106,13 +105,13 @@ func (g *merging) when(w *ast.MergeWhen) {
 		return
 	}
 	c := &tree.Change{Target: g.target, Deletes: w.Action == ast.MergeDelete}
-	if guard := Guard(g.Analyzer, g.target); c.Deletes {
-		g.Effects |= effect.Deletes
+	if guard := g.Policies(g.target); c.Deletes {
+		g.names.Does(effect.Deletes)
 		g.target.Access.Need(acl.Delete)
-		c.Checks = g.checked(guard.Found(rowsecurity.Delete, false, "target"))
+		c.Checks = g.checked(guard.found(PolicyDelete, false, "target"))
 	} else {
-		c.Checks = g.checked(guard.Found(rowsecurity.Update, false, "target"), guard.New(rowsecurity.Update, true))
-		g.Effects |= effect.Updates
+		c.Checks = g.checked(guard.found(PolicyUpdate, false, "target"), guard.newRows(PolicyUpdate, true))
+		g.names.Does(effect.Updates)
 		c.Set = g.assignments(s, tableWritten(g.target), w.Set)
 	}
 	if g.Steps.Rowwise {
@@ -125,7 +124,7 @@ func (g *merging) when(w *ast.MergeWhen) {
 }
 
 func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
-	g.Effects |= effect.Inserts
+	g.names.Does(effect.Inserts)
 	s := &ast.InsertStmt{At: w.At, Rel: g.stmt.Rel, Columns: w.Columns, Override: w.Override}
 	p := &tree.Insert{With: g.with, Target: g.target, Rows: [][]tree.Expr{{}}}
 	if w.Values != nil {
@@ -133,7 +132,7 @@ func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
 		p.Columns = g.insertColumns(s, tableWritten(g.target))
 		g.insertValues(&Scope{parent: g.scope}, p, s)
 	}
-	p.Given, p.Checks = p.Columns, g.checked(Guard(g.Analyzer, g.target).New(rowsecurity.Insert, false))
+	p.Given, p.Checks = p.Columns, g.checked(g.Policies(g.target).newRows(PolicyInsert, false))
 	tableWritten(g.target).need(acl.Insert, p.Given)
 	g.CompleteColumns(p)
 	if g.Steps.Rowwise {

@@ -15,7 +15,7 @@ func (a *Analyzer) missingColumn(s *Scope, rel, name string, pos int) {
 	if hint := similarColumn(s, rel, name); hint != "" {
 		err = err.WithHint("%s", hint)
 	}
-	a.Fail(pos, err)
+	a.fail(pos, err)
 }
 
 // similarColumn makes the hint.

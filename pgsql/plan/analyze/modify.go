@@ -18,14 +18,14 @@ type Modifier struct {
 }
 
 // Assign makes x what the column stores (transformAssignedExpr).
-func (b *Builder) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
+func (b *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 	if x.Type() == c.Type && c.Typmod < 0 {
 		return x
 	}
 	y, ok := b.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, pos)
 	if !ok {
-		b.Fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but expression is of type %s",
-			c.Name, b.TypeText(c.Type), b.TypeText(x.Type())).
+		b.fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but expression is of type %s",
+			c.Name, b.names.TypeText(c.Type), b.names.TypeText(x.Type())).
 			WithHint("You will need to rewrite or cast the expression."))
 	}
 	return y
@@ -46,9 +46,9 @@ func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
 // the statement depends on then.
 func (m Modifier) storedDefault(c *catalog.Column) string {
 	if c.Domain != 0 && c.Default == "" {
-		m.UseType(c.Domain)
+		m.names.UseType(c.Domain)
 	}
-	return m.Catalog.DefaultOf(c)
+	return m.names.Catalog.DefaultOf(c)
 }
 
 // nextValue is nextval() of the sequence that an identity column owns.
@@ -98,7 +98,7 @@ func (m Modifier) returning(s *Scope, list []ast.ResTarget) []tree.Target {
 	s.Query = nil
 	targets := m.targetList(s, list)
 	if len(targets) == 0 {
-		m.Failf(list[0].Pos(), pgerr.SyntaxError, "RETURNING must have at least one column")
+		m.failf(list[0].Pos(), pgerr.SyntaxError, "RETURNING must have at least one column")
 	}
 	for i := range targets {
 		targets[i].X = m.ResolveUnknown(targets[i].X)
@@ -133,10 +133,10 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 // targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
 func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
 	r := m.RelationEntry(s, rel)
-	if m.Descend(r, only); r.Family != nil {
+	if m.names.Descend(r, only); r.Family != nil {
 		m.Steps.DemandRows()
 	}
-	r.Target, r.Access = true, m.Access(rel)
+	r.Target, r.Access = true, m.names.Access(rel)
 	m.applyAlias(r, rv.Alias)
 	return r
 }

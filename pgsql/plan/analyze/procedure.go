@@ -16,9 +16,9 @@ func (a *Analyzer) Procedure(e *ast.FuncCall) *tree.Call {
 	for i, x := range args {
 		in[i] = x.Type()
 	}
-	c, to := a.Function(e, in, names)
+	c, to := a.names.Function(e, in, names)
 	if to != 0 || c.Fn.Kind != 'p' {
-		a.Fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is not a procedure", typeconv.CallSignature(e.Name, in, names, a.TypeText)).WithHint("To call a function, use SELECT."))
+		a.fail(e.Pos(), pgerr.New(pgerr.WrongObjectType, "%s is not a procedure", typeconv.CallSignature(e.Name, in, names, a.names.TypeText)).WithHint("To call a function, use SELECT."))
 	}
 	if len(names) > 0 {
 		args = reorder(c, args)

@@ -15,7 +15,7 @@ func (a *Analyzer) rowComparison(s *Scope, e *ast.BinaryExpr) tree.Expr {
 	}
 	switch r := e.Right.(type) {
 	case *ast.RowExpr:
-		return a.CompareRows(e.Op, a.exprList(s, l.Args), a.exprList(s, r.Args), e.Pos())
+		return a.compareRows(e.Op, a.exprList(s, l.Args), a.exprList(s, r.Args), e.Pos())
 	case *ast.SubLink:
 		if r.Kind == ast.ExprSubLink {
 			return a.rowCompareQuery(s, e, l, r)
@@ -30,15 +30,15 @@ func (a *Analyzer) rowCompareQuery(s *Scope, e *ast.BinaryExpr, l *ast.RowExpr, 
 	left := a.exprList(s, l.Args)
 	cols := q.Visible()
 	if len(cols) > len(left) {
-		a.Failf(r.Pos(), pgerr.SyntaxError, "subquery has too many columns")
+		a.failf(r.Pos(), pgerr.SyntaxError, "subquery has too many columns")
 	}
 	if len(cols) < len(left) {
-		a.Failf(r.Pos(), pgerr.SyntaxError, "subquery has too few columns")
+		a.failf(r.Pos(), pgerr.SyntaxError, "subquery has too few columns")
 	}
 	if e.Op.Name != "=" {
-		a.Fail(e.Pos(), pgerr.Unsupported("comparison of a row and a sub-query by %s is not supported", e.Op.Name))
+		a.fail(e.Pos(), pgerr.Unsupported("comparison of a row and a sub-query by %s is not supported", e.Op.Name))
 	}
 	link := &tree.SubLink{Base: tree.TypedBool(e.Pos()), Kind: ast.AnySubLink, Query: q, OpName: "="}
-	a.LinkTests(link, ast.Operator{Name: "="}, left, cols, e.Pos())
+	a.linkTests(link, ast.Operator{Name: "="}, left, cols, e.Pos())
 	return link
 }

@@ -134,8 +134,8 @@ func (it *Item) Find(name string) int {
 }
 
 // NewEntry numbers a range table entry.
-func (b *Builder) NewEntry(s *Scope, kind tree.EntryKind) *tree.Entry {
-	return b.Common.NewEntry(&s.Level, kind)
+func (b *Analyzer) NewEntry(s *Scope, kind tree.EntryKind) *tree.Entry {
+	return b.names.Common.NewEntry(&s.Level, kind)
 }
 
 // RelationEntry makes the entry of a stored relation.
@@ -150,10 +150,10 @@ func (a *Analyzer) RelationEntry(s *Scope, rel *catalog.Relation) *tree.Entry {
 			r.Columns = append(r.Columns, tree.Column{
 				Name: c.Name, OID: c.Type, Typmod: c.Typmod, Physical: c.Physical, Relation: rel.OID, Num: c.Num, Domain: c.Domain,
 			})
-			a.Collator.Named = a.Collator.Named || !rel.System && c.Collation != catalog.TypeCollation(c.Type)
+			a.Collator.named = a.Collator.named || !rel.System && c.Collation != catalog.TypeCollation(c.Type)
 		}
 	}
-	a.Use(rel)
+	a.names.Use(rel)
 	for _, rows := range a.inserted {
 		if rows.Relation == rel {
 			r.Without = rows
@@ -167,7 +167,7 @@ func (s *Scope) visible() bool { return !s.from || s.lateral }
 
 // columnRef resolves a name to a column, or to the whole row of a relation.
 func (a *Analyzer) columnRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
-	if a.Options.Variables != nil {
+	if a.names.Options.Variables != nil {
 		if x := a.variable(s, ref); x != nil {
 			return x
 		}
@@ -180,12 +180,12 @@ func (a *Analyzer) columnRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	case 3:
 		return a.qualifiedColumn(s, ref.Names[0], ref.Names[1], ref.Names[2], ref.Pos())
 	case 4:
-		if ref.Names[0] != a.Catalog.Current().Name {
-			a.Failf(ref.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: %s", strings.Join(ref.Names, "."))
+		if ref.Names[0] != a.names.Catalog.Current().Name {
+			a.failf(ref.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: %s", strings.Join(ref.Names, "."))
 		}
 		return a.qualifiedColumn(s, ref.Names[1], ref.Names[2], ref.Names[3], ref.Pos())
 	}
-	a.Failf(ref.Pos(), pgerr.SyntaxError, "improper qualified name (too many dotted names): %s", strings.Join(ref.Names, "."))
+	a.failf(ref.Pos(), pgerr.SyntaxError, "improper qualified name (too many dotted names): %s", strings.Join(ref.Names, "."))
 	return nil
 }
 
@@ -196,7 +196,7 @@ func (a *Analyzer) bareColumn(s *Scope, ref *ast.ColumnRef) tree.Expr {
 			continue
 		}
 		if x := a.findColumn(level, name, ref.Pos()); x != nil {
-			spelled(a, s, ref, tree.Target{X: x, Name: name})
+			a.spelled(s, ref, tree.Target{X: x, Name: name})
 			return x
 		}
 	}
@@ -224,7 +224,7 @@ func (a *Analyzer) findColumn(s *Scope, name string, pos int) tree.Expr {
 		}
 		switch n := it.Find(name); {
 		case n == -2 || n >= 0 && found != nil:
-			a.Failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
+			a.failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
 		case n >= 0:
 			a.reachable(it, pos)
 			found = it.column(n, pos)
@@ -236,7 +236,7 @@ func (a *Analyzer) findColumn(s *Scope, name string, pos int) tree.Expr {
 	for i := range s.Items {
 		if it := &s.Items[i]; it.hasCols && it.Entry != nil {
 			if x := a.systemColumn(s, it.Entry, name, pos); x != nil && found != nil {
-				a.Failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
+				a.failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
 			} else if x != nil {
 				found = x
 			}
@@ -252,7 +252,7 @@ func (a *Analyzer) qualifiedColumn(s *Scope, schema, rel, name string, pos int) 
 	}
 	switch n := it.Find(name); {
 	case n == -2:
-		a.Failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
+		a.failf(pos, pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", name)
 	case n >= 0:
 		return it.column(n, pos)
 	}
@@ -281,7 +281,7 @@ func (a *Analyzer) findItem(s *Scope, schema, rel string, pos int) *Item {
 				continue
 			}
 			if found != nil {
-				a.Failf(pos, pgerr.AmbiguousAlias, "table reference \"%s\" is ambiguous", rel)
+				a.failf(pos, pgerr.AmbiguousAlias, "table reference \"%s\" is ambiguous", rel)
 			}
 			found = it
 		}
@@ -294,9 +294,9 @@ func (a *Analyzer) findItem(s *Scope, schema, rel string, pos int) *Item {
 }
 
 // reachable raises 42P10 where a LATERAL item reads one that it may not.
-func (b *Builder) reachable(it *Item, pos int) {
+func (b *Analyzer) reachable(it *Item, pos int) {
 	if it.barred {
-		b.Fail(pos, pgerr.New(pgerr.InvalidColumnReference, "invalid reference to FROM-clause entry for table \"%s\"", it.name).
+		b.fail(pos, pgerr.New(pgerr.InvalidColumnReference, "invalid reference to FROM-clause entry for table \"%s\"", it.name).
 			WithDetail("The combining JOIN type must be INNER or LEFT for a LATERAL reference."))
 	}
 }
@@ -309,16 +309,16 @@ func (a *Analyzer) missingFrom(s *Scope, rel string, pos int) {
 				continue
 			}
 			if it.name == rel {
-				a.Fail(pos, pgerr.New(pgerr.UndefinedTable, "invalid reference to FROM-clause entry for table \"%s\"", rel).
+				a.fail(pos, pgerr.New(pgerr.UndefinedTable, "invalid reference to FROM-clause entry for table \"%s\"", rel).
 					WithHint("There is an entry for table \"%s\", but it cannot be referenced from this part of the query.", rel))
 			}
 			if it.Entry != nil && it.Entry.Relation != nil && it.Entry.Aliased && it.Entry.Relation.Name == rel {
-				a.Fail(pos, pgerr.New(pgerr.UndefinedTable, "invalid reference to FROM-clause entry for table \"%s\"", rel).
+				a.fail(pos, pgerr.New(pgerr.UndefinedTable, "invalid reference to FROM-clause entry for table \"%s\"", rel).
 					WithHint("Perhaps you meant to reference the table alias \"%s\".", it.name))
 			}
 		}
 	}
-	a.Failf(pos, pgerr.UndefinedTable, "missing FROM-clause entry for table \"%s\"", rel)
+	a.failf(pos, pgerr.UndefinedTable, "missing FROM-clause entry for table \"%s\"", rel)
 }
 
 // systemColumn answers tableoid, ctid, xmin and xmax; the others have no counterpart.
@@ -352,7 +352,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 			}
 			return &tree.Const{Base: tree.Typed(types.XidOID, -1, pos), Val: types.IntValue(0)}
 		}
-		a.Fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
+		a.fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
 	case "ctid":
 		return tree.RowIDAs(types.TidOID, r, pos)
 	}
@@ -369,29 +369,29 @@ func IsSystemColumn(name string) bool {
 }
 
 // checkSystemColumn refuses a system column where a table's definition may not have it.
-func (b *Builder) checkSystemColumn(in Clause, name string, pos int) {
+func (b *Analyzer) checkSystemColumn(in Clause, name string, pos int) {
 	switch {
 	case in == InIndex || in == InIndexPredicate:
 		b.FailSystemIndex()
 	case in == InPartitionKey:
-		b.Failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
+		b.failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
 	case name == "tableoid":
 	case in == InCheck:
-		b.Failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)
+		b.failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)
 	case in == InGenerated:
-		b.Failf(pos, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in column generation expression", name)
+		b.failf(pos, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in column generation expression", name)
 	}
 }
 
 // FailSystemIndex refuses an index on a system column.
-func (b *Builder) FailSystemIndex() {
-	b.Failf(-1, pgerr.FeatureNotSupported, "index creation on system columns is not supported")
+func (b *Analyzer) FailSystemIndex() {
+	b.failf(-1, pgerr.FeatureNotSupported, "index creation on system columns is not supported")
 }
 
 // wholeRow makes the row of all columns of an item.
 func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	if s.clause == InGenerated {
-		a.Fail(pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
+		a.fail(pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
 			WithDetail("This would cause the generated column to depend on its own value."))
 	}
 	if it.whole != nil {
@@ -407,7 +407,7 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	}
 	if it.Entry != nil {
 		row.Present = tree.Presence(it.Entry, pos)
-		if oid := tree.RowType(row); types.IsComposite(oid) && a.Catalog.Composite(oid) != nil {
+		if oid := tree.RowType(row); types.IsComposite(oid) && a.names.Catalog.Composite(oid) != nil {
 			row.OID = oid
 		}
 	}
@@ -434,7 +434,7 @@ func typeFieldName(it *Item, i int, x tree.Expr) string {
 // wholeRowRef is t.* where one expression is wanted.
 func (a *Analyzer) wholeRowRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	if len(ref.Names) == 0 {
-		a.Failf(ref.Pos(), pgerr.SyntaxError, "row expansion via \"*\" is not supported here")
+		a.failf(ref.Pos(), pgerr.SyntaxError, "row expansion via \"*\" is not supported here")
 	}
 	schema, n := "", len(ref.Names)
 	if n > 1 {
@@ -448,7 +448,7 @@ func (a *Analyzer) wholeRowRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 }
 
 // checkAlias raises 42712 where a name is used twice.
-func (b *Builder) checkAlias(items []Item, it *Item, pos int) {
+func (b *Analyzer) checkAlias(items []Item, it *Item, pos int) {
 	for i := range items {
 		other := &items[i]
 		if !other.hasRel || other.name != it.name {
@@ -458,7 +458,7 @@ func (b *Builder) checkAlias(items []Item, it *Item, pos int) {
 			!other.Entry.Aliased && !it.Entry.Aliased && other.Entry.Relation != it.Entry.Relation {
 			continue
 		}
-		b.Failf(-1, pgerr.DuplicateAlias, "table name \"%s\" specified more than once", it.name)
+		b.failf(-1, pgerr.DuplicateAlias, "table name \"%s\" specified more than once", it.name)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/expressible"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -20,12 +19,12 @@ type selection struct {
 
 // Query analyzes a SELECT at any level.
 func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
-	a.Enter(sel.Pos())
-	defer a.Leave()
+	a.names.Enter(sel.Pos())
+	defer a.names.Leave()
 	q := &tree.Query{Level: &s.Level}
 	s.Query = q
 	if sel.Into != nil {
-		a.Failf(sel.Into.Pos(), pgerr.SyntaxError, "SELECT ... INTO is not allowed here")
+		a.failf(sel.Into.Pos(), pgerr.SyntaxError, "SELECT ... INTO is not allowed here")
 	}
 	c := &selection{a, s, q}
 	if sel.With != nil {
@@ -39,8 +38,8 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 	default:
 		c.plainSelect(sel)
 	}
-	a.Collator.Check(q)
-	expressible.Check(&a.Reporter, q)
+	a.Collator.check(q)
+	a.checkExpressible(q)
 	c.locking(sel)
 	return q
 }
@@ -86,7 +85,7 @@ func (c *selection) windowClause(sel *ast.SelectStmt) {
 	for _, def := range sel.Windows {
 		for _, w := range c.s.windows {
 			if w.Name == def.Name {
-				c.Failf(def.Pos(), pgerr.WindowingError, "window \"%s\" is already defined", def.Name)
+				c.failf(def.Pos(), pgerr.WindowingError, "window \"%s\" is already defined", def.Name)
 			}
 		}
 		w := c.windowDef(c.s, def)
@@ -120,7 +119,7 @@ func (a *Analyzer) targetList(s *Scope, list []ast.ResTarget) []tree.Target {
 		out = append(out, tree.Target{X: x, Name: name})
 	}
 	if len(out) > targetsMax {
-		a.Failf(-1, pgerr.TooManyColumns, "target lists can have at most %d entries", targetsMax)
+		a.failf(-1, pgerr.TooManyColumns, "target lists can have at most %d entries", targetsMax)
 	}
 	return out
 }
@@ -136,14 +135,14 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 	var out []tree.Target
 	if len(ref.Names) == 0 {
 		if !hasVisible(s) {
-			a.Failf(ref.Pos(), pgerr.SyntaxError, "SELECT * with no tables specified is not valid")
+			a.failf(ref.Pos(), pgerr.SyntaxError, "SELECT * with no tables specified is not valid")
 		}
 		for i := range s.Items {
 			if it := &s.Items[i]; it.hasCols {
 				out = appendItem(out, it, ref.Pos())
 			}
 		}
-		return spelled(a, s, ref, out...)
+		return a.spelled(s, ref, out...)
 	}
 	schema := ""
 	if len(ref.Names) > 1 {
@@ -151,7 +150,7 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 	}
 	name := ref.Names[len(ref.Names)-1]
 	it := a.findItem(s, schema, name, ref.Pos())
-	if it == nil && a.Options.Variables != nil {
+	if it == nil && a.names.Options.Variables != nil {
 		if row, ok := a.variable(s, ref).(*tree.Row); ok {
 			return fieldsOf(row)
 		}
@@ -159,7 +158,7 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 	if it == nil {
 		a.missingFrom(s, name, ref.Pos())
 	}
-	return spelled(a, s, ref, appendItem(out, it, ref.Pos())...)
+	return a.spelled(s, ref, appendItem(out, it, ref.Pos())...)
 }
 
 func hasVisible(s *Scope) bool {
@@ -188,9 +187,9 @@ func (a *Analyzer) expandRow(s *Scope, e *ast.IndirectionExpr) []tree.Target {
 	} else {
 		x = a.expr(s, &inner)
 	}
-	row, ok := a.Fields(x)
+	row, ok := a.fields(x)
 	if !ok {
-		a.Failf(e.Pos(), pgerr.WrongObjectType, "type %s is not composite", a.TypeText(x.Type()))
+		a.failf(e.Pos(), pgerr.WrongObjectType, "type %s is not composite", a.names.TypeText(x.Type()))
 	}
 	return fieldsOf(row)
 }
@@ -209,30 +208,30 @@ func (c *selection) limits(sel *ast.SelectStmt) {
 	if sel.Offset != nil {
 		c.q.Offset = c.limitExpr(c.s, sel.Offset, inOffset, "OFFSET")
 		if n, ok := tree.ConstInt(c.q.Offset); ok && n < 0 {
-			c.Failf(-1, pgerr.InvalidRowCountInOffset, "OFFSET must not be negative")
+			c.failf(-1, pgerr.InvalidRowCountInOffset, "OFFSET must not be negative")
 		}
 	}
 	if sel.Limit != nil {
 		c.q.Limit = c.limitExpr(c.s, sel.Limit, inLimit, "LIMIT")
 		if n, ok := tree.ConstInt(c.q.Limit); ok && n < 0 {
-			c.Failf(-1, pgerr.InvalidRowCountInLimit, "LIMIT must not be negative")
+			c.failf(-1, pgerr.InvalidRowCountInLimit, "LIMIT must not be negative")
 		}
 	}
 	if c.q.WithTies {
 		if len(c.q.Order) == 0 {
-			c.Failf(-1, pgerr.SyntaxError, "WITH TIES cannot be specified without ORDER BY clause")
+			c.failf(-1, pgerr.SyntaxError, "WITH TIES cannot be specified without ORDER BY clause")
 		}
 		if tree.IsNull(tree.WithoutImplicit(c.q.Limit)) {
-			c.Failf(-1, pgerr.InvalidRowCountInLimit, "row count cannot be null in FETCH FIRST ... WITH TIES clause")
+			c.failf(-1, pgerr.InvalidRowCountInLimit, "row count cannot be null in FETCH FIRST ... WITH TIES clause")
 		}
 	}
 }
 
 func (a *Analyzer) limitExpr(s *Scope, e ast.Expr, c Clause, name string) tree.Expr {
-	x := a.CoerceSpecific(a.ExprIn(s, e, c), types.Int8OID, name)
+	x := a.coerceSpecific(a.ExprIn(s, e, c), types.Int8OID, name)
 	tree.Walk(x, func(v tree.Expr) bool {
 		if v, ok := v.(*tree.Var); ok && v.Entry.Owner == &s.Level {
-			a.Failf(v.Pos, pgerr.InvalidColumnReference, "argument of %s must not contain variables", name)
+			a.failf(v.Pos, pgerr.InvalidColumnReference, "argument of %s must not contain variables", name)
 		}
 		return true
 	})
@@ -249,9 +248,9 @@ func (c *selection) valuesQuery(sel *ast.SelectStmt) {
 		for r := range c.q.Values {
 			column[r] = c.q.Values[r][i]
 		}
-		oid := c.CommonType(column, "VALUES")
+		oid := c.commonType(column, "VALUES")
 		for r := range column {
-			column[r] = c.CoerceCommon(column[r], oid, "VALUES")
+			column[r] = c.coerceCommon(column[r], oid, "VALUES")
 			c.q.Values[r][i] = column[r]
 		}
 		cols[i] = tree.Column{Name: "column" + strconv.Itoa(i+1), OID: oid, Typmod: tree.CommonTypmod(column, oid)}
@@ -280,7 +279,7 @@ func (a *Analyzer) valuesRows(s *Scope, rows [][]ast.Expr) [][]tree.Expr {
 	out := make([][]tree.Expr, len(rows))
 	for i, row := range rows {
 		if len(row) != len(rows[0]) {
-			a.Failf(row[0].Pos(), pgerr.SyntaxError, "VALUES lists must all be the same length")
+			a.failf(row[0].Pos(), pgerr.SyntaxError, "VALUES lists must all be the same length")
 		}
 		out[i] = a.exprList(s, row)
 	}

@@ -28,13 +28,13 @@ func (c *selection) setOperation(sel *ast.SelectStmt) {
 	n := len(c.q.Targets)
 	c.orderBy(sel)
 	if len(c.q.Targets) > n {
-		c.Fail(c.q.Targets[n].X.Position(), pgerr.New(pgerr.FeatureNotSupported, "invalid %s ORDER BY clause", "UNION/INTERSECT/EXCEPT").
+		c.fail(c.q.Targets[n].X.Position(), pgerr.New(pgerr.FeatureNotSupported, "invalid %s ORDER BY clause", "UNION/INTERSECT/EXCEPT").
 			WithDetail("Only result column names can be used, not expressions or functions.").
 			WithHint("Add the expression/function to every SELECT, or move the UNION into a FROM clause."))
 	}
 	c.limits(sel)
 	if c.q.WithTies {
-		c.Fail(-1, pgerr.Unsupported("WITH TIES over a set operation is not supported"))
+		c.fail(-1, pgerr.Unsupported("WITH TIES over a set operation is not supported"))
 	}
 	c.s.Items = nil
 }
@@ -52,11 +52,11 @@ func (a *Analyzer) matchColumns(q *tree.Query, name string, pos int) {
 		if len(right) > 0 {
 			pos = right[0].X.Position()
 		}
-		a.Failf(pos, pgerr.SyntaxError, "each %s query must have the same number of columns", name)
+		a.failf(pos, pgerr.SyntaxError, "each %s query must have the same number of columns", name)
 	}
 	for i := range left {
 		pair := []tree.Expr{left[i].X, right[i].X}
-		oid := a.CommonType(pair, name)
+		oid := a.commonType(pair, name)
 		mod := tree.CommonTypmod(pair, oid)
 		a.recast(q.Left, i, oid, name)
 		a.recast(q.Right, i, oid, name)
@@ -76,16 +76,16 @@ func (a *Analyzer) recast(q *tree.Query, i int, oid types.OID, name string) {
 	switch {
 	case q.Op != ast.SetOpNone:
 		q.Recast = true
-		t.X = a.CoerceCommon(t.X, oid, name)
+		t.X = a.coerceCommon(t.X, oid, name)
 	case q.Values != nil:
 		for _, row := range q.Values {
-			row[i] = a.CoerceCommon(row[i], oid, name)
+			row[i] = a.coerceCommon(row[i], oid, name)
 		}
 		v := t.X.(*tree.Var)
 		v.Entry.Columns[v.Col].OID = oid
 		v.OID = oid
 	default:
-		t.X = a.CoerceCommon(t.X, oid, name)
+		t.X = a.coerceCommon(t.X, oid, name)
 		for k := range q.Order {
 			if q.Order[k].Target == i {
 				q.Order[k].X = t.X

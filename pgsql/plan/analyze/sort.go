@@ -43,15 +43,15 @@ func (c *selection) sortTarget(e ast.Expr, clauseName string, in Clause, names b
 	case *ast.ColumnRef:
 		if len(e.Names) == 1 && !e.Star {
 			if i := c.outputNamed(e, clauseName, names); i >= 0 {
-				if !names && c.Options.Spelled != nil { // a later column of that name would come first
-					c.Options.Spelled[e] = []string{strconv.Itoa(i + 1)}
+				if !names && c.names.Options.Spelled != nil { // a later column of that name would come first
+					c.names.Options.Spelled[e] = []string{strconv.Itoa(i + 1)}
 				}
 				return i
 			}
 		}
 	case *ast.Const:
 		if e.Kind != ast.ConstInt4 {
-			c.Failf(e.Pos(), pgerr.SyntaxError, "non-integer constant in %s", clauseName)
+			c.failf(e.Pos(), pgerr.SyntaxError, "non-integer constant in %s", clauseName)
 		}
 		n := 0
 		for i := range c.q.Targets {
@@ -62,7 +62,7 @@ func (c *selection) sortTarget(e ast.Expr, clauseName string, in Clause, names b
 				return i
 			}
 		}
-		c.Failf(e.Pos(), pgerr.InvalidColumnReference, "%s position %d is not in select list", clauseName, e.Int)
+		c.failf(e.Pos(), pgerr.InvalidColumnReference, "%s position %d is not in select list", clauseName, e.Int)
 	}
 	x := c.ExprIn(c.s, e, in)
 	return c.q.FindTarget(x)
@@ -84,7 +84,7 @@ func (c *selection) outputNamed(ref *ast.ColumnRef, clauseName string, first boo
 			continue
 		}
 		if found >= 0 && !tree.Equal(c.q.Targets[found].X, t.X) {
-			c.Failf(ref.Pos(), pgerr.AmbiguousColumn, "%s \"%s\" is ambiguous", clauseName, name)
+			c.failf(ref.Pos(), pgerr.AmbiguousColumn, "%s \"%s\" is ambiguous", clauseName, name)
 		}
 		if found < 0 {
 			found = i
@@ -105,7 +105,7 @@ func (c *selection) distinctClause(sel *ast.SelectStmt) {
 	c.q.Distinct = true
 	for _, k := range c.q.Order {
 		if c.q.Targets[k.Target].Junk {
-			c.Failf(k.X.Position(), pgerr.InvalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
+			c.failf(k.X.Position(), pgerr.InvalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 		}
 	}
 	for i := range c.q.Targets {
@@ -136,7 +136,7 @@ func (c *selection) distinctOn(sel *ast.SelectStmt) {
 			continue
 		}
 		if matched < len(slices.Compact(slices.Sorted(slices.Values(on)))) {
-			c.Failf(k.X.Position(), pgerr.InvalidColumnReference, "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
+			c.failf(k.X.Position(), pgerr.InvalidColumnReference, "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
 		}
 		break
 	}
@@ -151,10 +151,10 @@ func (c *selection) groupKey(e ast.Expr) int {
 		switch y := y.(type) {
 		case *tree.Aggregate:
 			if y.Owner == &c.s.Level {
-				c.Failf(y.Pos, pgerr.GroupingError, "aggregate functions are not allowed in GROUP BY")
+				c.failf(y.Pos, pgerr.GroupingError, "aggregate functions are not allowed in GROUP BY")
 			}
 		case *tree.WindowCall:
-			c.Failf(y.Pos, pgerr.WindowingError, "window functions are not allowed in GROUP BY")
+			c.failf(y.Pos, pgerr.WindowingError, "window functions are not allowed in GROUP BY")
 		}
 		return true
 	})
@@ -223,13 +223,13 @@ func (g *groupCheck) check(x tree.Expr) {
 
 func (g *groupCheck) fail(v *tree.Var) {
 	if v.Entry == g.q.Sets {
-		g.a.Fail(v.Pos, pgerr.Unsupported("set-returning functions in a select list with grouping are not supported"))
+		g.a.fail(v.Pos, pgerr.Unsupported("set-returning functions in a select list with grouping are not supported"))
 	}
 	name := v.Entry.Alias + "." + v.Entry.Columns[v.Col].Name
 	if v.Entry.Alias == "" {
 		name = v.Entry.Columns[v.Col].Name
 	}
-	g.a.Failf(v.Pos, pgerr.GroupingError, "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function", name)
+	g.a.failf(v.Pos, pgerr.GroupingError, "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function", name)
 }
 
 // dependent tells whether the column is determined by the grouped columns: all
@@ -253,7 +253,7 @@ func (g *groupCheck) dependent(v *tree.Var) bool {
 			return false
 		}
 	}
-	if g.a.Views == 0 {
+	if g.a.names.Views == 0 {
 		g.a.Keys = append(g.a.Keys, pk.OID)
 	}
 	return true

@@ -27,8 +27,8 @@ func (s *Scope) spell(column tree.Target) (text string, qualified bool) {
 
 // spelled notes the columns that a name or a star stands for, if Options.Spelled asks for them and
 // each can be named. It returns them.
-func spelled(a *Analyzer, s *Scope, ref *ast.ColumnRef, columns ...tree.Target) []tree.Target {
-	if a.Options.Spelled == nil {
+func (a *Analyzer) spelled(s *Scope, ref *ast.ColumnRef, columns ...tree.Target) []tree.Target {
+	if a.names.Options.Spelled == nil {
 		return columns
 	}
 	var list []string
@@ -40,6 +40,6 @@ func spelled(a *Analyzer, s *Scope, ref *ast.ColumnRef, columns ...tree.Target) 
 		}
 		list = append(list, text)
 	}
-	a.Options.Spelled[ref] = list
+	a.names.Options.Spelled[ref] = list
 	return columns
 }

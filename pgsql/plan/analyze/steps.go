@@ -20,7 +20,7 @@ type Keeping struct {
 
 // keep adds a step that keeps the rows of q, which gets its columns from push.
 func (m Modifier) keep(q *tree.Query) *Keeping {
-	k := &Keeping{m, q, m.Steps.NewKept(&m.Common, q.Level)}
+	k := &Keeping{m, q, m.Steps.NewKept(&m.names.Common, q.Level)}
 	m.Steps.First = append(m.Steps.First, tree.Step{Query: q, Keep: k.rows})
 	return k
 }
@@ -30,7 +30,7 @@ func (k *Keeping) push(x tree.Expr) tree.Expr {
 	at := slices.IndexFunc(k.query.Targets, func(t tree.Target) bool { return tree.Equal(t.X, x) && !tree.IsVolatile(x) })
 	if at < 0 {
 		if at = len(k.query.Targets); at == builtin.RowSetColumnsMax {
-			k.Fail(-1, pgerr.Unsupported("more than %d columns are not supported in this statement", builtin.RowSetColumnsMax))
+			k.fail(-1, pgerr.Unsupported("more than %d columns are not supported in this statement", builtin.RowSetColumnsMax))
 		}
 		k.query.Targets = append(k.query.Targets, tree.Target{X: x})
 		k.rows.Columns = append(k.rows.Columns, tree.Column{OID: x.Type(), Typmod: x.Mod()})
@@ -80,7 +80,7 @@ func (m Modifier) InsertLater(p *tree.Insert) (*tree.Insert, []tree.Target, *Kee
 	case len(p.Rows) == 1:
 		values = p.Rows[0]
 	default:
-		item, columns := m.Common.ValuesEntry(q, p.Rows)
+		item, columns := m.names.Common.ValuesEntry(q, p.Rows)
 		q.From, values = []tree.FromItem{item}, columns
 	}
 	for _, x := range values {
@@ -128,6 +128,6 @@ func (m Modifier) changeOf(k *Keeping, c *tree.Change, id tree.Expr) *tree.Chang
 	for _, set := range c.Set {
 		next.Set = append(next.Set, tree.Assignment{Column: set.Column, X: k.push(set.X)})
 	}
-	next.Where = m.MakeOp(ast.Operator{Name: "="}, id, kept, -1)
+	next.Where = m.makeOp(ast.Operator{Name: "="}, id, kept, -1)
 	return next
 }

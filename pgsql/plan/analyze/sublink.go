@@ -19,7 +19,7 @@ func (a *Analyzer) subquery(s *Scope, sel *ast.SelectStmt, ctes []*tree.CTE) *tr
 
 func (a *Analyzer) subLink(s *Scope, e *ast.SubLink) tree.Expr {
 	if s.clause >= InDefault { // what a table declares
-		a.Failf(e.Pos(), pgerr.FeatureNotSupported, "cannot use subquery in %s", strings.TrimSuffix(aggregateForbidden(s.clause), "s"))
+		a.failf(e.Pos(), pgerr.FeatureNotSupported, "cannot use subquery in %s", strings.TrimSuffix(aggregateForbidden(s.clause), "s"))
 	}
 	switch e.Kind {
 	case ast.ExistsSubLink:
@@ -29,7 +29,7 @@ func (a *Analyzer) subLink(s *Scope, e *ast.SubLink) tree.Expr {
 		q := a.subquery(s, e.Query, nil)
 		cols := q.Visible()
 		if len(cols) != 1 {
-			a.Failf(e.Pos(), pgerr.SyntaxError, "subquery must return only one column")
+			a.failf(e.Pos(), pgerr.SyntaxError, "subquery must return only one column")
 		}
 		return &tree.SubLink{Base: tree.Typed(cols[0].X.Type(), cols[0].X.Mod(), e.Pos()), Kind: e.Kind, Query: q}
 	case ast.ArraySubLink:
@@ -43,12 +43,12 @@ func (a *Analyzer) arraySubLink(s *Scope, e *ast.SubLink) tree.Expr {
 	q := a.subquery(s, e.Query, nil)
 	cols := q.Visible()
 	if len(cols) != 1 {
-		a.Failf(e.Pos(), pgerr.SyntaxError, "subquery must return only one column")
+		a.failf(e.Pos(), pgerr.SyntaxError, "subquery must return only one column")
 	}
 	elem := cols[0].X.Type()
 	oid := elem
 	if typeconv.Elem(elem) == 0 {
-		oid = a.ArrayType(elem, e.Pos())
+		oid = a.names.ArrayType(elem, e.Pos())
 	}
 	return &tree.SubLink{Base: tree.Typed(oid, cols[0].X.Mod(), e.Pos()), Kind: e.Kind, Query: q}
 }
@@ -68,9 +68,9 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 	cols := q.Visible()
 	switch {
 	case len(cols) > len(left):
-		a.Failf(e.Pos(), pgerr.SyntaxError, "subquery has too many columns")
+		a.failf(e.Pos(), pgerr.SyntaxError, "subquery has too many columns")
 	case len(cols) < len(left):
-		a.Failf(e.Pos(), pgerr.SyntaxError, "subquery has too few columns")
+		a.failf(e.Pos(), pgerr.SyntaxError, "subquery has too few columns")
 	}
 	link := &tree.SubLink{Base: tree.TypedBool(e.Pos()), Kind: e.Kind, Query: q, OpName: e.Op.Name, Not: e.Not}
 	op := e.Op
@@ -78,7 +78,7 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 		op.Name = "="
 		link.OpName = "="
 	}
-	a.LinkTests(link, op, left, cols, e.Pos())
+	a.linkTests(link, op, left, cols, e.Pos())
 	return link
 }
 
@@ -92,18 +92,18 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 		if elem == types.UnknownOID {
 			elem = types.TextOID
 		} else if typeconv.Category(elem) == 'U' && typeconv.ExactOperator(builtin.Operators(e.Op.Name), elem, elem) == nil {
-			elem = a.Operator(e.Op, elem, types.UnknownOID, e.Pos()).Right // a tsvector @@ tsqueries
+			elem = a.names.Operator(e.Op, elem, types.UnknownOID, e.Pos()).Right // a tsvector @@ tsqueries
 		}
-		array = a.CoerceType(array, a.ArrayType(elem, e.Pos()), -1, typeconv.Implicit, e.Pos())
+		array = a.coerceType(array, a.names.ArrayType(elem, e.Pos()), -1, typeconv.Implicit, e.Pos())
 	}
 	elem := types.ElemOf(array.Type())
 	if elem == 0 {
-		a.Failf(e.Pos(), pgerr.WrongObjectType, "op ANY/ALL (array) requires array on right side")
+		a.failf(e.Pos(), pgerr.WrongObjectType, "op ANY/ALL (array) requires array on right side")
 	}
-	op := a.Operator(e.Op, left.Type(), elem, e.Pos())
+	op := a.names.Operator(e.Op, left.Type(), elem, e.Pos())
 	x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), All: e.All, Op: op}
 	if op.Result != types.BoolOID {
-		a.Failf(e.Pos(), pgerr.WrongObjectType, "op ANY/ALL (array) requires operator to yield boolean")
+		a.failf(e.Pos(), pgerr.WrongObjectType, "op ANY/ALL (array) requires operator to yield boolean")
 	}
 	item := &tree.SubVar{Base: tree.Typed(elem, -1, e.Pos())}
 	args := []tree.Expr{left, item}
@@ -111,7 +111,7 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 	a.FinishOp(op, args, e.Pos())
 	x.Left = args[0]
 	if want := args[1].Type(); want != elem {
-		array = a.CoerceType(array, a.ArrayType(want, e.Pos()), -1, typeconv.Implicit, e.Pos())
+		array = a.coerceType(array, a.names.ArrayType(want, e.Pos()), -1, typeconv.Implicit, e.Pos())
 	}
 	x.Op = op
 	x.Array = array
@@ -153,21 +153,21 @@ const listMax = 1000
 // array is ARRAY[…] without a type of its own.
 func (a *Analyzer) array(s *Scope, e *ast.ArrayExpr) tree.Expr {
 	if len(e.Elems) == 0 {
-		a.Fail(e.Pos(), pgerr.New(pgerr.IndeterminateDatatype, "cannot determine type of empty array").
+		a.fail(e.Pos(), pgerr.New(pgerr.IndeterminateDatatype, "cannot determine type of empty array").
 			WithHint("Explicitly cast to the desired type, for example ARRAY[]::integer[]."))
 	}
 	x := &tree.Array{Base: tree.Typed(0, -1, e.Pos())}
 	for _, item := range e.Elems {
 		x.Elems = append(x.Elems, a.expr(s, item))
 	}
-	oid := a.CommonType(x.Elems, "ARRAY")
+	oid := a.commonType(x.Elems, "ARRAY")
 	for i := range x.Elems {
-		x.Elems[i] = a.CoerceCommon(x.Elems[i], oid, "ARRAY")
+		x.Elems[i] = a.coerceCommon(x.Elems[i], oid, "ARRAY")
 	}
 	if elem := typeconv.Elem(oid); elem != 0 {
 		x.OID, x.Elem, x.Nested = oid, elem, true
 	} else {
-		x.OID, x.Elem = a.ArrayType(oid, e.Pos()), oid
+		x.OID, x.Elem = a.names.ArrayType(oid, e.Pos()), oid
 	}
 	x.Typmod = tree.CommonTypmod(x.Elems, oid)
 	return x
@@ -207,7 +207,7 @@ func (a *Analyzer) indirection(s *Scope, e *ast.IndirectionExpr) tree.Expr {
 			x = a.field(x, step.Name, e.Pos())
 			i++
 		case ast.StarStep:
-			a.Failf(e.Pos(), pgerr.SyntaxError, "row expansion via \"*\" is not supported here")
+			a.failf(e.Pos(), pgerr.SyntaxError, "row expansion via \"*\" is not supported here")
 		default:
 			n := i
 			for n < len(e.Steps) && (e.Steps[n].Kind == ast.IndexStep || e.Steps[n].Kind == ast.SliceStep) {
@@ -221,10 +221,10 @@ func (a *Analyzer) indirection(s *Scope, e *ast.IndirectionExpr) tree.Expr {
 }
 
 // field selects a named field of a row.
-func (b *Builder) field(x tree.Expr, name string, pos int) tree.Expr {
-	row, ok := b.Fields(x)
+func (b *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
+	row, ok := b.fields(x)
 	if !ok {
-		b.Failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, b.TypeText(x.Type()))
+		b.failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, b.names.TypeText(x.Type()))
 	}
 	for i, n := range row.Names {
 		if n == name {
@@ -235,9 +235,9 @@ func (b *Builder) field(x tree.Expr, name string, pos int) tree.Expr {
 		return row.Args[name[1]-'1']
 	}
 	if types.IsComposite(x.Type()) {
-		b.Failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, b.TypeText(x.Type()))
+		b.failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, b.names.TypeText(x.Type()))
 	}
-	b.Failf(pos, pgerr.UndefinedColumn, "could not identify column \"%s\" in record data type", name)
+	b.failf(pos, pgerr.UndefinedColumn, "could not identify column \"%s\" in record data type", name)
 	return nil
 }
 
@@ -258,10 +258,10 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 		return &tree.Template{Base: tree.Typed(t.Elem, -1, pos), SQL: "shape_part($*)", Args: args}
 	}
 	if elem == 0 || typeconv.Category(container) != 'A' {
-		a.Failf(pos, pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", a.TypeText(container))
+		a.failf(pos, pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", a.names.TypeText(container))
 	}
 	if len(steps) > arrayDimsMax {
-		a.Failf(-1, pgerr.ProgramLimitExceeded, "number of array dimensions (%d) exceeds the maximum allowed (%d)", len(steps), arrayDimsMax)
+		a.failf(-1, pgerr.ProgramLimitExceeded, "number of array dimensions (%d) exceeds the maximum allowed (%d)", len(steps), arrayDimsMax)
 	}
 	sub := &tree.Subscript{Base: tree.Typed(elem, x.Mod(), pos), X: x}
 	for _, step := range steps {
@@ -284,7 +284,7 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 }
 
 // nameByte is name[i], which counts from 0 and is a "char".
-func (b *Builder) nameByte(x, index tree.Expr, pos int) tree.Expr {
+func (b *Analyzer) nameByte(x, index tree.Expr, pos int) tree.Expr {
 	return &tree.Template{Base: tree.Typed(types.CharOID, -1, pos), SQL: "substr($1, $2 + 1, 1)", Args: []tree.Expr{x, index}}
 }
 
@@ -295,7 +295,7 @@ func (a *Analyzer) subscriptIndex(s *Scope, e ast.Expr) tree.Expr {
 	x := a.expr(s, e)
 	y, ok := a.CoerceTo(x, types.Int4OID, -1, typeconv.Assignment, x.Position())
 	if !ok {
-		a.Failf(x.Position(), pgerr.DatatypeMismatch, "array subscript must have type integer")
+		a.failf(x.Position(), pgerr.DatatypeMismatch, "array subscript must have type integer")
 	}
 	return y
 }
@@ -311,7 +311,7 @@ func (a *Analyzer) jsonSubscript(s *Scope, x tree.Expr, steps []ast.Indirection,
 					at = bound.Pos()
 				}
 			}
-			a.Failf(at, pgerr.DatatypeMismatch, "jsonb subscript does not support slices")
+			a.failf(at, pgerr.DatatypeMismatch, "jsonb subscript does not support slices")
 		}
 		key := a.expr(s, step.Upper)
 		sub.Lower = append(sub.Lower, nil)
@@ -321,7 +321,7 @@ func (a *Analyzer) jsonSubscript(s *Scope, x tree.Expr, steps []ast.Indirection,
 }
 
 // jsonKey makes a subscript text or an integer.
-func (b *Builder) jsonKey(key tree.Expr) tree.Expr {
+func (b *Analyzer) jsonKey(key tree.Expr) tree.Expr {
 	if key.Type() == types.UnknownOID {
 		return b.ResolveUnknown(key)
 	}
@@ -330,7 +330,7 @@ func (b *Builder) jsonKey(key tree.Expr) tree.Expr {
 			return y
 		}
 	}
-	b.Fail(key.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscript type %s is not supported", b.TypeText(key.Type())).
+	b.fail(key.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscript type %s is not supported", b.names.TypeText(key.Type())).
 		WithHint("jsonb subscript must be coercible to either integer or text."))
 	return nil
 }
@@ -342,6 +342,6 @@ func (a *Analyzer) callNamed(name string, args []tree.Expr, pos int) tree.Expr {
 		in[i] = x.Type()
 	}
 	call := &ast.FuncCall{At: ast.At(pos), Name: []string{"pg_catalog", name}}
-	c, _ := a.Function(call, in, nil)
+	c, _ := a.names.Function(call, in, nil)
 	return a.buildCall(c, name, args, pos)
 }

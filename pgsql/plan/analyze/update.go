@@ -4,11 +4,9 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/expressible"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/rowsecurity"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -16,23 +14,23 @@ import (
 // Update analyzes UPDATE.
 func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	sc, t, q := m.open(s.With, s.Rel, "update")
-	m.Effects |= effect.Updates
+	m.names.Does(effect.Updates)
 	c := &tree.Change{From: q, Target: t.Entry}
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
 	c.Set = m.assignments(sc, t, s.Set)
-	m.finishChange(sc, c, t, rowsecurity.Update, s.Where, s.Returning)
-	c.Checks = m.checked(Guard(m.Analyzer, t.Entry).New(rowsecurity.Update, t.reads()), t.checks)
+	m.finishChange(sc, c, t, PolicyUpdate, s.Where, s.Returning)
+	c.Checks = m.checked(m.Policies(t.Entry).newRows(PolicyUpdate, t.reads()), t.checks)
 	return c
 }
 
 // Delete analyzes DELETE.
 func (m Modifier) Delete(s *ast.DeleteStmt) *tree.Change {
 	sc, t, q := m.open(s.With, s.Rel, "delete from")
-	m.Effects |= effect.Deletes
+	m.names.Does(effect.Deletes)
 	c := &tree.Change{From: q, Target: t.Entry, Deletes: true}
 	t.need(acl.Delete, nil)
 	sc.Items = m.writeFrom(sc, t.item, q, s.Using)
-	m.finishChange(sc, c, t, rowsecurity.Delete, s.Where, s.Returning)
+	m.finishChange(sc, c, t, PolicyDelete, s.Where, s.Returning)
 	return c
 }
 
@@ -48,13 +46,13 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byt
 	if t.barrier {
 		shown = tree.Behind
 	}
-	c.Where = tree.Behind(Guard(m.Analyzer, t.Entry).Using(command, t.reads()), shown(t.shown, c.Where))
+	c.Where = tree.Behind(m.Policies(t.Entry).Using(command, t.reads()), shown(t.shown, c.Where))
 }
 
 // writeFrom analyzes FROM of UPDATE or USING of DELETE beside the target.
 func (m Modifier) writeFrom(s *Scope, target Item, q *tree.Query, list []ast.TableExpr) []Item {
 	(&selection{m.Analyzer, s, q}).from(list)
-	expressible.CheckFrom(&m.Reporter, q)
+	m.checkExpressibleFrom(q)
 	for i := range s.Items {
 		if s.Items[i].hasRel {
 			m.checkAlias([]Item{target}, &s.Items[i], -1)
@@ -80,7 +78,7 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 		}
 		for _, other := range out {
 			if other.Column == c {
-				m.Failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
+				m.failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
 			}
 		}
 		x := m.assignedValue(s, t, multi)
@@ -119,29 +117,29 @@ func (m Modifier) assignPart(s *Scope, r *tree.Entry, t *ast.ResTarget, c *catal
 // elementSet is old with the element that t names changed to x.
 func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catalog.Column, x tree.Expr) tree.Expr {
 	if t.Indirection[0].Kind == ast.FieldStep {
-		return m.WithField(old, c.Name, t.Indirection, x, t.Pos())
+		return m.withField(old, c.Name, t.Indirection, x, t.Pos())
 	}
 	elem := types.ElemOf(c.Type)
 	if c.Type == types.JSONBOID {
-		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))
+		m.fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))
 	}
 	if typeconv.Category(c.Type) == 'G' {
-		m.Fail(t.Pos(), pgerr.Unsupported("assignment to a part of a geometric value is not supported").WithHint("Assign the whole, as in point(1, p[1])."))
+		m.fail(t.Pos(), pgerr.Unsupported("assignment to a part of a geometric value is not supported").WithHint("Assign the whole, as in point(1, p[1])."))
 	}
 	if elem == 0 || typeconv.Category(c.Type) != 'A' {
-		m.Failf(t.Pos(), pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", m.TypeText(c.Type))
+		m.failf(t.Pos(), pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", m.names.TypeText(c.Type))
 	}
 	var indexes []tree.Expr
 	for _, step := range t.Indirection {
 		if step.Kind != ast.IndexStep {
-			m.Fail(t.Pos(), pgerr.Unsupported("assignment to a slice or field of a column is not supported"))
+			m.fail(t.Pos(), pgerr.Unsupported("assignment to a slice or field of a column is not supported"))
 		}
 		indexes = append(indexes, m.subscriptIndex(s, step.Upper))
 	}
 	y, ok := m.CoerceTo(x, elem, c.Typmod, typeconv.Assignment, x.Position())
 	if !ok {
-		m.Fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscripted assignment to \"%s\" requires type %s but expression is of type %s",
-			c.Name, m.TypeText(elem), m.TypeText(x.Type())).
+		m.fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscripted assignment to \"%s\" requires type %s but expression is of type %s",
+			c.Name, m.names.TypeText(elem), m.names.TypeText(x.Type())).
 			WithHint("You will need to rewrite or cast the expression."))
 	}
 	args := append([]tree.Expr{old, y}, indexes...)
@@ -151,10 +149,10 @@ func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catal
 func (m Modifier) checkUpdatable(c *catalog.Column) {
 	switch {
 	case c.Generated != 0:
-		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
+		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
 			WithDetail("Column \"%s\" is a generated column.", c.Name))
 	case c.Identity == 'a':
-		m.Fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
+		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
 			WithDetail("Column \"%s\" is an identity column defined as GENERATED ALWAYS.", c.Name))
 	}
 }
@@ -192,15 +190,15 @@ func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
 		n = len(src.row)
 	case *ast.SubLink:
 		if x.Kind != ast.ExprSubLink {
-			m.Failf(x.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+			m.failf(x.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 		}
 		src.query = m.subquery(s, x.Query, nil)
 		n = len(src.query.Visible())
 	default:
-		m.Failf(source.Source.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+		m.failf(source.Source.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 	}
 	if n != source.Columns {
-		m.Failf(source.Source.Pos(), pgerr.SyntaxError, "number of columns does not match number of values")
+		m.failf(source.Source.Pos(), pgerr.SyntaxError, "number of columns does not match number of values")
 	}
 	return src
 }

@@ -12,7 +12,7 @@ import (
 // variable returns what a name means in the function around the statement, nil where it is a
 // column's or nobody's.
 func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
-	v, err := a.Options.Variables.Variable(ref.Names)
+	v, err := a.names.Options.Variables.Variable(ref.Names)
 	if v == nil && err == nil {
 		return nil
 	}
@@ -21,12 +21,12 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 			return nil
 		}
 		if v.Conflict == ast.ConflictError {
-			a.Fail(ref.Pos(), pgerr.New(pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", ref.Names[len(ref.Names)-1]).
+			a.fail(ref.Pos(), pgerr.New(pgerr.AmbiguousColumn, "column reference \"%s\" is ambiguous", ref.Names[len(ref.Names)-1]).
 				WithDetail("It could refer to either a PL/pgSQL variable or a table column."))
 		}
 	}
 	if err != nil {
-		a.Fail(-1, pgerr.From(err))
+		a.fail(-1, pgerr.From(err))
 	}
 	if v.Null && !ref.Star {
 		return &tree.Const{Base: tree.Typed(types.RecordOID, -1, ref.Pos())}
@@ -34,7 +34,7 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	if a.body != nil {
 		return a.argument(&ast.ParamRef{At: ast.At(ref.Pos()), Number: v.Param})
 	}
-	return a.Variable(v, ref.Pos())
+	return a.variableValue(v, ref.Pos())
 }
 
 // numbered is $n in a function: one of its arguments, where these are variables.
@@ -47,7 +47,7 @@ func (a *Analyzer) numbered(p *ast.ParamRef) tree.Expr {
 
 // transitionTable returns the rows that a name means in the function around the statement, or nil.
 func (c *selection) transitionTable(rv *ast.RangeVar) *tree.Entry {
-	in, ok := c.Options.Variables.(ast.Tables)
+	in, ok := c.names.Options.Variables.(ast.Tables)
 	if !ok || rv.Schema != "" {
 		return nil
 	}

@@ -10,10 +10,10 @@ import (
 // StoredQuery analyzes the text of a stored query.
 func (a *Analyzer) StoredQuery(text string) *tree.Query {
 	stmts, err := parse.Parse(text)
-	a.Check(-1, err)
+	a.names.Check(-1, err)
 	sel, ok := stmts[0].Stmt.(*ast.SelectStmt)
 	if !ok {
-		a.Fail(-1, pgerr.New(pgerr.InternalError, "stored query is not a query"))
+		a.fail(-1, pgerr.New(pgerr.InternalError, "stored query is not a query"))
 	}
 	return a.Query(&Scope{}, sel)
 }

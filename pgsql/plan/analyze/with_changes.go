@@ -27,7 +27,7 @@ func changes(w *ast.WithClause) (some, blind bool) {
 // changingCTE analyzes INSERT, UPDATE or DELETE in WITH: what refers to it reads its RETURNING.
 func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	if c.s.parent != nil {
-		c.Failf(def.Pos(), pgerr.FeatureNotSupported, "WITH clause containing a data-modifying statement must be at the top level")
+		c.failf(def.Pos(), pgerr.FeatureNotSupported, "WITH clause containing a data-modifying statement must be at the top level")
 	}
 	m := Modifier{Analyzer: c.Analyzer, outer: c}
 	var returning []tree.Target
@@ -51,7 +51,7 @@ func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	case *ast.DeleteStmt:
 		returning, k = m.changeInWith(m.Delete(s))
 	default:
-		c.Failf(def.Pos(), pgerr.FeatureNotSupported, "MERGE not supported in WITH query")
+		c.failf(def.Pos(), pgerr.FeatureNotSupported, "MERGE not supported in WITH query")
 	}
 	if returning == nil {
 		return // nothing may refer to it
@@ -65,7 +65,7 @@ func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 func (m Modifier) rowwise(step tree.Step, returning *[]tree.Target) ([]tree.Target, *Keeping) {
 	k, kept := &Keeping{Modifier: m, query: &tree.Query{}}, slices.Clone(*returning)
 	if kept != nil {
-		k.rows = m.Steps.NewKept(&m.Common, &tree.Level{})
+		k.rows = m.Steps.NewKept(&m.names.Common, &tree.Level{})
 	}
 	for i := range kept {
 		kept[i].X = k.push(kept[i].X)
@@ -94,7 +94,7 @@ func (m Modifier) insertFirst(p *tree.Insert) (*Keeping, []tree.Target) {
 	returning := p.Returning
 	p.Returning = nil
 	next, _, k := m.InsertLater(p)
-	rows := m.Steps.NewKept(&m.Common, k.rows.Owner)
+	rows := m.Steps.NewKept(&m.names.Common, k.rows.Owner)
 	rows.Relation, rows.Columns = rel, []tree.Column{{OID: types.Int8OID, Typmod: -1}}
 	args := []tree.Expr{tree.RowIDOf(p.Target)}
 	var out []tree.Target
@@ -120,7 +120,7 @@ func (c *selection) keepCTE(x *tree.CTE) {
 	inner := *x
 	inner.Refs = 1
 	q := &tree.Query{Level: &tree.Level{}, CTEs: append(slices.Clip(c.q.CTEs), &inner), Recurse: c.q.Recurse}
-	r := c.Common.NewEntry(q.Level, tree.CTEEntry)
+	r := c.names.Common.NewEntry(q.Level, tree.CTEEntry)
 	r.CTE, r.Columns = &inner, slices.Clone(x.Columns)
 	q.From = []tree.FromItem{&tree.FromEntry{Entry: r}}
 	k := Modifier{Analyzer: c.Analyzer}.keep(q)

@@ -37,15 +37,15 @@ var events = map[string]catalog.TriggerType{"insert into": catalog.OnInsert, "up
 // open opens the scope of a statement that changes a relation: its WITH clause and what it changes
 // under its alias.
 func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
-	rel := m.FindRelation(rv)
+	rel := m.names.FindRelation(rv)
 	if rel == nil || rel.Kind != catalog.KindView {
-		rel = m.TargetRelation(rv, verb)
+		rel = m.names.TargetRelation(rv, verb)
 		s, q := m.writeScope(w)
 		return s, tableWritten(m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)), q
 	}
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
-	access, from := m.Access(rel), c.viewEntry(rel, rv.Pos())
+	access, from := m.names.Access(rel), c.viewEntry(rel, rv.Pos())
 	var checks []tree.ViewCheck
 	table, columns, shown := m.table(from, verb, false, &checks)
 	if table.View != nil || table.Family != nil || checks != nil && events[verb] != catalog.OnDelete {
@@ -77,7 +77,7 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 	}
 	if why := tree.NotWritable(q); why != "" {
 		words := verbs[verb]
-		m.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot %s view \"%s\"", verb, view.Name).WithDetail("%s", why).
+		m.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot %s view \"%s\"", verb, view.Name).WithDetail("%s", why).
 			WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.", words[0], words[1], words[1]))
 	}
 	table, shown = q.From[0].(*tree.FromEntry).Entry, q.Where
@@ -96,7 +96,7 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 					return of[v.Col].x
 				}
 				if link, ok := y.(*tree.SubLink); ok && tree.Reads(link, below) {
-					m.Fail(-1, pgerr.Unsupported("cannot %s view \"%s\": a sub-query of it reads another view", verb, view.Name))
+					m.fail(-1, pgerr.Unsupported("cannot %s view \"%s\": a sub-query of it reads another view", verb, view.Name))
 				}
 				return nil
 			})
@@ -115,11 +115,11 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 // column finds a column that INSERT or UPDATE names.
 func (m Modifier) column(t *written, target *ast.ResTarget, verb string) *catalog.Column {
 	if t.view == nil {
-		return m.TargetColumn(t.Relation, target)
+		return m.names.TargetColumn(t.Relation, target)
 	}
 	i := slices.IndexFunc(t.item.cols, func(c itemColumn) bool { return c.name == target.Name })
 	if i < 0 {
-		m.Failf(target.Pos(), pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", target.Name, t.view.Name)
+		m.failf(target.Pos(), pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", target.Name, t.view.Name)
 	}
 	return m.columnOf(t, i, verb)
 }
@@ -134,7 +134,7 @@ func (m Modifier) columnOf(t *written, i int, verb string) *catalog.Column {
 	if isColumn {
 		detail = "View columns that refer to system columns are not updatable."
 	}
-	m.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot %s column \"%s\" of view \"%s\"", verb, t.item.cols[i].name, t.view.Name).
+	m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot %s column \"%s\" of view \"%s\"", verb, t.item.cols[i].name, t.view.Name).
 		WithDetail("%s", detail))
 	return nil
 }
@@ -166,7 +166,7 @@ func (m Modifier) columns(t *written, given int) []*catalog.Column {
 }
 
 // WritableColumns tells which columns of a view can be written to, nil where the view cannot.
-func WritableColumns(a *Analyzer, view *catalog.Relation) []bool {
+func (a *Analyzer) WritableColumns(view *catalog.Relation) []bool {
 	s := &Scope{}
 	c := &selection{a, s, &tree.Query{Level: &s.Level}}
 	_, columns, _ := Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -19,15 +18,15 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 	def := c.Column
 	if t.r.Column(def.Name) != nil {
 		if c.IfNotExists {
-			t.Notice(pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists, skipping", def.Name, t.r.Name)
+			t.names.Notice(pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists, skipping", def.Name, t.r.Name)
 			return
 		}
-		t.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", def.Name, t.r.Name)
+		t.failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", def.Name, t.r.Name)
 	}
 	if len(t.r.Columns) >= columnsMax {
-		t.Failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
+		t.failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 	}
-	n := &newTable{Planner: t.Planner, r: t.r, schema: t.Catalog.SchemaByOID(t.r.Schema)}
+	n := &newTable{Planner: t.Planner, r: t.r, schema: t.names.Catalog.SchemaByOID(t.r.Schema)}
 	column := n.addColumn(def)
 	later := n.later
 	for _, p := range later {
@@ -35,21 +34,21 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 			n.generate(column, p.def)
 		}
 	}
-	t.Fill(column)
+	t.fillColumn(column)
 	for _, p := range later {
 		switch p.def.Kind {
 		case ast.ConstraintCheck:
-			t.Enforce(t.addCheck(t.r, p.def, column.Name))
+			t.enforce(t.addCheck(t.r, p.def, column.Name))
 		case ast.ConstraintPrimary, ast.ConstraintUnique:
 			t.addedKey(t.addKey(t.r, p.def, column.Name), p.def)
 		case ast.ConstraintForeign:
-			t.Enforce(t.addForeignKey(t.r, p.def, column.Name))
+			t.enforce(t.addForeignKey(t.r, p.def, column.Name))
 		}
 	}
 }
 
-// Fill implements inherit.Table.
-func (t *alteration) Fill(column *catalog.Column) {
+// fillColumn implements inherit.Table.
+func (t *alteration) fillColumn(column *catalog.Column) {
 	value, notNull, domain := t.defaultSQL(column), column.NotNull, column.Domain
 	column.NotNull, column.Domain = false, 0
 	t.define()
@@ -61,27 +60,27 @@ func (t *alteration) Fill(column *catalog.Column) {
 	if notNull {
 		t.setNotNull(column)
 		if value == "NULL" {
-			t.checks = append(t.checks, define.RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
+			t.checks = append(t.checks, RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
 		}
 	}
 }
 
 // defaultSQL is the value that rows which are there get in a new column.
 func (t *alteration) defaultSQL(c *catalog.Column) string {
-	text := t.Catalog.DefaultOf(c)
+	text := t.names.Catalog.DefaultOf(c)
 	if c.Identity != 0 {
 		text = catalog.NextvalDefault(c.OwnedSequence)
 	}
 	if text == "" {
 		return "NULL"
 	}
-	s := t.RelationScope(t.r)
-	x := t.CatalogExpr(s, text)
-	y, ok := t.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
+	s := t.analyzer.RelationScope(t.r)
+	x := t.analyzer.CatalogExpr(s, text)
+	y, ok := t.analyzer.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
 	if !ok {
-		t.Failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.TypeText(c.Type))
+		t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(c.Type))
 	}
-	return t.BareSQL(s.Items[0].Entry, y)
+	return t.bareSQL(s.Items[0].Entry, y)
 }
 
 func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
@@ -105,10 +104,10 @@ func (t *alteration) setNotNull(c *catalog.Column) {
 func (t *alteration) dropNotNull(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
 	if pk := t.r.PrimaryKey(); pk != nil && slices.Contains(pk.Columns, c.Num) {
-		t.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is in a primary key", c.Name)
+		t.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is in a primary key", c.Name)
 	}
 	if c.Identity != 0 {
-		t.Failf(-1, pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is an identity column", c.Name, t.r.Name)
+		t.failf(-1, pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is an identity column", c.Name, t.r.Name)
 	}
 	if c.NotNull {
 		c.NotNull = false
@@ -124,14 +123,14 @@ func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
 		if cmd.Expr == nil {
 			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.")
 		}
-		t.Fail(-1, e)
+		t.fail(-1, e)
 	}
 	if c.Generated != 0 {
 		e := pgerr.New(pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is a generated column", c.Name, t.r.Name)
 		if cmd.Expr == nil {
 			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
 		}
-		t.Fail(-1, e)
+		t.fail(-1, e)
 	}
 	if cmd.Expr == nil {
 		t.Edit.SetDefault(c, "")
@@ -148,19 +147,19 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 	case ast.ATAddIdentity:
 		switch {
 		case !c.NotNull:
-			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" must be declared NOT NULL before identity can be added", c.Name, t.r.Name)
+			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" must be declared NOT NULL before identity can be added", c.Name, t.r.Name)
 		case c.Identity != 0:
-			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is already an identity column", c.Name, t.r.Name)
+			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is already an identity column", c.Name, t.r.Name)
 		case c.Default != "":
-			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" already has a default value", c.Name, t.r.Name)
+			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" already has a default value", c.Name, t.r.Name)
 		}
-		(&newTable{Planner: t.Planner, r: t.r, schema: t.Catalog.SchemaByOID(t.r.Schema)}).addIdentity(c, cmd.Constraint)
+		(&newTable{Planner: t.Planner, r: t.r, schema: t.names.Catalog.SchemaByOID(t.r.Schema)}).addIdentity(c, cmd.Constraint)
 	case ast.ATSetIdentity:
 		t.requireIdentity(c)
 		t.setIdentity(c, cmd.Options)
 	case ast.ATDropIdentity:
 		if c.Identity == 0 && cmd.MissingOk {
-			t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not an identity column, skipping", c.Name, t.r.Name)
+			t.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not an identity column, skipping", c.Name, t.r.Name)
 			return
 		}
 		t.requireIdentity(c)
@@ -169,10 +168,10 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 	case ast.ATDropExpression:
 		if c.Generated == 0 {
 			if cmd.MissingOk {
-				t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not a stored generated column, skipping", c.Name, t.r.Name)
+				t.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" is not a stored generated column, skipping", c.Name, t.r.Name)
 				return
 			}
-			t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
+			t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a stored generated column", c.Name, t.r.Name)
 		}
 		c.Generated = 0
 		t.Edit.SetDefault(c, "")
@@ -181,7 +180,7 @@ func (t *alteration) identity(cmd *ast.AlterTableCmd) {
 
 func (t *alteration) requireIdentity(c *catalog.Column) {
 	if c.Identity == 0 {
-		t.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not an identity column", c.Name, t.r.Name)
+		t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not an identity column", c.Name, t.r.Name)
 	}
 }
 
@@ -217,12 +216,12 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 	c := t.r.Column(cmd.Name)
 	if c == nil {
 		if !cmd.MissingOk {
-			t.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", cmd.Name, t.r.Name)
+			t.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", cmd.Name, t.r.Name)
 		}
-		t.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", cmd.Name, t.r.Name)
+		t.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", cmd.Name, t.r.Name)
 		return
 	}
-	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.Describe(t.old)
+	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.describe(t.old)
 	t.dropColumnUsers(c, cmd.Behavior, name)
 	for _, k := range slices.Clone(t.r.Constraints) {
 		if slices.Contains(k.Columns, c.Num) || k.OwnsIndex() && t.indexUses(t.r.IndexByOID(k.Index), c.Num) {
@@ -243,7 +242,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 }
 
 func (t *alteration) dropIndex(i *catalog.Index) {
-	t.native = append(t.native, define.DropIndexOps(i)...)
+	t.native = append(t.native, dropIndexOps(i)...)
 	t.Edit.DropIndex(t.r, i.OID)
 }
 
@@ -260,7 +259,7 @@ func (t *alteration) indexUses(i *catalog.Index, num int16) bool {
 
 // textUses tells whether an expression of the catalog over r uses the column.
 func (t *alteration) textUses(text string, num int16) bool {
-	return text != "" && slices.Contains(define.UsedColumns(t.r, t.CatalogExpr(t.RelationScope(t.r), text)), num)
+	return text != "" && slices.Contains(usedColumns(t.r, t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), text)), num)
 }
 
 // dropColumnUsers drops, or refuses for, the views and generated columns that
@@ -268,23 +267,23 @@ func (t *alteration) textUses(text string, num int16) bool {
 func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavior, name string) {
 	d := newDropper(t.Planner, behavior)
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
-	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
+	for _, view := range t.names.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
-			d.depend(view, t.Describe(view)+" depends on "+name)
+			d.depend(view, t.describe(view)+" depends on "+name)
 		}
 	}
-	for _, using := range t.triggersOf(t.r).Using(c.Num) {
+	for _, using := range t.triggersOf(t.r).using(c.Num) {
 		d.dropDependentTrigger(t.old, using, name)
 	}
 	for _, i := range t.r.Indexes {
 		if i.Excludes != nil && t.indexUses(i, c.Num) && !slices.Contains(t.r.ConstraintByOID(i.Constraint).Columns, c.Num) {
-			d.note("constraint "+catalog.QuoteIdent(i.Name)+" on "+t.Describe(t.old), name)
+			d.note("constraint "+catalog.QuoteIdent(i.Name)+" on "+t.describe(t.old), name)
 		}
 	}
 	var generated []*catalog.Column
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
-			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.Describe(t.old)
+			text := "column " + catalog.QuoteIdent(other.Name) + " of " + t.describe(t.old)
 			d.note(text, name)
 			generated = append(generated, other)
 		}
@@ -302,24 +301,24 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
 	t.checkTypeUsers(c)
-	oid, typmod, domain := t.ValueType(cmd.Type)
+	oid, typmod, domain := t.names.ValueType(cmd.Type)
 	t.checkStorable(c.Name, oid)
-	s := t.RelationScope(t.old)
+	s := t.analyzer.RelationScope(t.old)
 	var x tree.Expr
 	if cmd.Expr != nil {
-		x = t.ExprIn(s, cmd.Expr, analyze.InUsing)
+		x = t.analyzer.ExprIn(s, cmd.Expr, analyze.InUsing)
 	} else {
 		x = tree.NewVar(s.Items[0].Entry, s.Items[0].Find(c.Name), -1)
 	}
-	y, ok := t.CoerceTo(x, oid, typmod, typeconv.Assignment, -1)
+	y, ok := t.analyzer.CoerceTo(x, oid, typmod, typeconv.Assignment, -1)
 	if !ok {
-		what, hint := "column \""+c.Name+"\"", "You might need to specify \"USING "+catalog.QuoteIdent(c.Name)+"::"+t.FullTypeText(oid, typmod)+"\"."
+		what, hint := "column \""+c.Name+"\"", "You might need to specify \"USING "+catalog.QuoteIdent(c.Name)+"::"+t.names.FullTypeText(oid, typmod)+"\"."
 		if cmd.Expr != nil {
 			what, hint = "result of USING clause for column \""+c.Name+"\"", "You might need to add an explicit cast."
 		}
-		t.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.TypeText(oid)).WithHint("%s", hint))
+		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
-	value := t.BareSQL(s.Items[0].Entry, y)
+	value := t.bareSQL(s.Items[0].Entry, y)
 	t.source[c.Num] = value
 	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
 	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
@@ -335,9 +334,9 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.update = append(t.update, c.Physical+" = "+value)
 	}
 	if c.Default != "" {
-		d := t.CatalogExpr(&analyze.Scope{}, c.Default)
-		if _, ok := t.CoerceTo(d, oid, typmod, typeconv.Assignment, -1); !ok {
-			t.Failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.TypeText(oid))
+		d := t.analyzer.CatalogExpr(&analyze.Scope{}, c.Default)
+		if _, ok := t.analyzer.CoerceTo(d, oid, typmod, typeconv.Assignment, -1); !ok {
+			t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(oid))
 		}
 	}
 	c.Type, c.Typmod, c.Collation = oid, typmod, catalog.TypeCollation(oid)
@@ -371,7 +370,7 @@ func (t *alteration) retypeSequence(c *catalog.Column) {
 	switch c.Type {
 	case types.Int2OID, types.Int4OID, types.Int8OID:
 	default:
-		t.Failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+		t.failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
 	}
 	s := t.Edit.Relation(c.OwnedSequence).Sequence
 	low, high := typeBounds(s.Type)
@@ -397,7 +396,7 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 				key.Type, key.Typmod, key.Collation, key.OpClass = c.Type, c.Typmod, c.Collation, catalog.DefaultOpClass(i.Method, c.Type)
 				t.indexOpClass(i, key, named)
 				if i.Excludes != nil {
-					i.Excludes[n] = t.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
+					i.Excludes[n] = t.names.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
 				}
 			}
 		}
@@ -406,14 +405,14 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 
 // checkTypeUsers refuses to change the type of a column that others use.
 func (t *alteration) checkTypeUsers(c *catalog.Column) {
-	for _, using := range t.triggersOf(t.r).Using(c.Num) {
-		t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
+	for _, using := range t.triggersOf(t.r).using(c.Num) {
+		t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
 			WithDetail("%s depends on column \"%s\"", t.describeTrigger(t.old, using), c.Name))
 	}
-	for _, view := range t.Catalog.ViewsOver(t.r.OID) {
+	for _, view := range t.names.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
-			t.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
-				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.Describe(view), c.Name))
+			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
+				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.describe(view), c.Name))
 		}
 	}
 	if c.Generated != 0 {
@@ -421,7 +420,7 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 	}
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && t.textUses(other.Default, c.Num) {
-			t.Fail(-1, pgerr.New(pgerr.SyntaxError, "cannot alter type of a column used by a generated column").
+			t.fail(-1, pgerr.New(pgerr.SyntaxError, "cannot alter type of a column used by a generated column").
 				WithDetail("Column \"%s\" is used by generated column \"%s\".", c.Name, other.Name))
 		}
 	}
@@ -430,10 +429,10 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 // checkNoKey refuses new values for a column where SQLite would not check its foreign key.
 func (t *alteration) checkNoKey(c *catalog.Column) {
 	refuse := func(k *catalog.Constraint) {
-		t.Fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
+		t.fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
 			WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
 	}
-	for _, ref := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
+	for _, ref := range t.names.Catalog.ReferencingForeignKeys(t.r.OID) {
 		if (ref.Relation.OID != t.r.OID || t.r.Key != nil) && slices.Contains(ref.Constraint.RefColumns, c.Num) {
 			refuse(ref.Constraint)
 		}

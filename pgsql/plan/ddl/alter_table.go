@@ -5,11 +5,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
-	"polyreme/pgsql/inherit"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
-	"polyreme/pgsql/reloptions"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -17,7 +14,7 @@ import (
 // edit and notes how the stored table follows: by SQLite's own ALTER TABLE
 // (native), or, where SQLite has none for it, by a rebuild of the whole table
 // from its final definition (rebuild.go).
-func (d *Planner) AlterTable(s *ast.AlterTableStmt) *define.Change {
+func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	found := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if found == nil {
 		return d.Nothing()
@@ -31,7 +28,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *define.Change {
 	cmds := slices.Clone(s.Cmds)
 	slices.SortStableFunc(cmds, func(x, y ast.AlterTableCmd) int { return pass(&x) - pass(&y) })
 	for i := range cmds {
-		d.family().Alter(t.r, &cmds[i], t.only)
+		d.alterFamily(t.r, &cmds[i], t.only)
 	}
 	if slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn }) {
 		return d.keepingViews(d.Finish())
@@ -44,22 +41,9 @@ func (d *Planner) alter(oid uint32) *alteration {
 	at := slices.IndexFunc(d.altered, func(t *alteration) bool { return t.r.OID == oid })
 	if at < 0 {
 		at = len(d.altered)
-		d.altered = append(d.altered, &alteration{Planner: d, old: d.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid), source: map[int16]string{}})
+		d.altered = append(d.altered, &alteration{Planner: d, old: d.names.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid), source: map[int16]string{}})
 	}
 	return d.altered[at]
-}
-
-// family passes changes on between parents and children.
-func (d *Planner) family() inherit.Planner {
-	return inherit.Planner{Definer: d.Definer, Altered: func(r *catalog.Relation) inherit.Table { return d.alter(r.OID) }}
-}
-
-// Finish ends the change, and that of each table.
-func (d *Planner) Finish() *define.Change {
-	for _, t := range d.altered {
-		t.finish()
-	}
-	return d.Definer.Finish()
 }
 
 // alteration is an ALTER TABLE in the making.
@@ -103,8 +87,8 @@ func pass(c *ast.AlterTableCmd) int {
 	return 3
 }
 
-// Command implements inherit.Table.
-func (t *alteration) Command(c *ast.AlterTableCmd) {
+// command implements Table.
+func (t *alteration) command(c *ast.AlterTableCmd) {
 	switch c.Kind {
 	case ast.ATAddColumn:
 		t.addColumn(c)
@@ -139,13 +123,13 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 	case ast.ATChangeOwner:
 		t.changeOwner(t.r, c)
 	case ast.ATSetOptions:
-		t.r.Options = reloptions.Merge(t.r.Options, reloptions.Read(&t.Reporter, c.Options))
+		t.r.Options = mergeOptions(t.r.Options, t.readOptions(c.Options))
 	case ast.ATResetOptions:
 		if slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Arg != nil }) {
-			t.Failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
+			t.failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
 		}
 		t.r.Options = slices.DeleteFunc(t.r.Options, func(o string) bool {
-			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && reloptions.Name(o) == e.Name })
+			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionName(o) == e.Name })
 		})
 	case ast.ATEnableRowSecurity, ast.ATDisableRowSecurity:
 		t.r.RowSecurity.Enabled = c.Kind == ast.ATEnableRowSecurity
@@ -162,17 +146,17 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 				t.checkCompression(column, c.Word)
 			}
 		}
-		t.Notice(pgerr.SuccessfulCompletion, "column storage and statistics settings have no effect")
+		t.names.Notice(pgerr.SuccessfulCompletion, "column storage and statistics settings have no effect")
 	case ast.ATSetTablespace:
 		t.checkTablespace(c.Name)
 	case ast.ATDropOids, ast.ATDropCluster:
 	case ast.ATReplicaIdentity:
 		if c.Word != "default" {
-			t.Fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
+			t.fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
 		}
 	default:
-		if !t.triggersOf(t.r).Enable(c, t.only) {
-			t.Fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
+		if !t.triggersOf(t.r).enable(c, t.only) {
+			t.fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
 		}
 	}
 }
@@ -184,34 +168,34 @@ func (t *alteration) setPersistence(to byte) {
 		return
 	}
 	if t.r.IsTemporary() {
-		t.Failf(-1, pgerr.InvalidTableDefinition, "cannot change logged status of table \"%s\" because it is temporary", t.r.Name)
+		t.failf(-1, pgerr.InvalidTableDefinition, "cannot change logged status of table \"%s\" because it is temporary", t.r.Name)
 	}
 	refuse := func(other *catalog.Relation, toWord, otherWord string) {
 		if other != nil && other.OID != t.r.OID && other.Persistence != to {
-			t.Failf(-1, pgerr.InvalidTableDefinition, "could not change table \"%s\" to %s because it references %s table \"%s\"",
+			t.failf(-1, pgerr.InvalidTableDefinition, "could not change table \"%s\" to %s because it references %s table \"%s\"",
 				t.r.Name, toWord, otherWord, other.Name)
 		}
 	}
 	if to == 'u' {
-		for _, k := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
+		for _, k := range t.names.Catalog.ReferencingForeignKeys(t.r.OID) {
 			refuse(k.Relation, "unlogged", "logged")
 		}
 	} else {
 		for _, k := range t.r.Constraints {
 			if k.Kind == catalog.ForeignKey {
-				refuse(t.Catalog.RelationByOID(k.RefRelation), "logged", "unlogged")
+				refuse(t.names.Catalog.RelationByOID(k.RefRelation), "logged", "unlogged")
 			}
 		}
 	}
 	t.r.Persistence = to
-	for _, s := range t.Catalog.OwnedSequences(t.r.OID) {
+	for _, s := range t.names.Catalog.OwnedSequences(t.r.OID) {
 		t.Edit.Relation(s.OID).Persistence = to
 	}
 }
 
 func (d *Planner) changeOwner(r *catalog.Relation, c *ast.AlterTableCmd) {
-	r.Owner = d.RoleOf(c.Role).OID
-	for _, s := range d.Catalog.OwnedSequences(r.OID) {
+	r.Owner = d.names.RoleOf(c.Role).OID
+	for _, s := range d.names.Catalog.OwnedSequences(r.OID) {
 		d.Edit.Relation(s.OID).Owner = r.Owner
 	}
 }
@@ -222,19 +206,19 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 		c := &s.Cmds[i]
 		switch {
 		case s.Object == ast.ObjectType_:
-			declaration{d}.alterComposite(d.Edit.Relation(found.OID), c)
+			d.alterComposite(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.Edit.Index(found.OID)
-			index.Options = reloptions.Merge(index.Options, reloptions.Read(&d.Reporter, c.Options))
+			index.Options = mergeOptions(index.Options, d.readOptions(c.Options))
 			if c.Kind == ast.ATResetOptions {
 				index.Options = nil
 			}
 		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
-			d.family().AttachIndex(found, c.Rel)
+			d.attachIndex(found, c.Rel)
 		case found.Index == nil && c.Kind == ast.ATChangeOwner:
 			d.changeOwner(d.Edit.Relation(found.OID), c)
 		default:
-			d.Fail(-1, pgerr.Unsupported("this form of ALTER on \"%s\" is not supported", found.Name))
+			d.fail(-1, pgerr.Unsupported("this form of ALTER on \"%s\" is not supported", found.Name))
 		}
 	}
 }
@@ -243,14 +227,14 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 func (t *alteration) addConstraint(def *ast.Constraint) {
 	switch def.Kind {
 	case ast.ConstraintCheck:
-		t.Enforce(t.addCheck(t.r, def, ""))
+		t.enforce(t.addCheck(t.r, def, ""))
 	case ast.ConstraintPrimary, ast.ConstraintUnique:
 		if def.Kind == ast.ConstraintPrimary && t.r.PrimaryKey() != nil {
-			t.Failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
+			t.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
 		}
 		t.addedKey(t.addKey(t.r, def, ""), def)
 	case ast.ConstraintForeign:
-		t.Enforce(t.addForeignKey(t.r, def, ""))
+		t.enforce(t.addForeignKey(t.r, def, ""))
 	default:
 		t.addedKey(t.addExclusion(t.r, def), def)
 	}
@@ -260,7 +244,7 @@ func (t *alteration) addConstraint(def *ast.Constraint) {
 func (t *alteration) named(name string) *catalog.Constraint {
 	k := t.r.Constraint(name)
 	if k == nil {
-		t.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of relation \"%s\" does not exist", name, t.r.Name)
+		t.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of relation \"%s\" does not exist", name, t.r.Name)
 	}
 	return k
 }
@@ -269,7 +253,7 @@ func (t *alteration) named(name string) *catalog.Constraint {
 func (t *alteration) alterConstraint(def *ast.Constraint) {
 	k := t.named(def.Name)
 	if k.Kind != catalog.ForeignKey {
-		t.Failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key constraint", k.Name, t.r.Name)
+		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key constraint", k.Name, t.r.Name)
 	}
 	k.Deferrable, k.Deferred = def.Deferrable || def.InitiallyDeferred, def.InitiallyDeferred
 	t.Edit.Relation(k.RefRelation) // its plans know when the key is checked
@@ -280,16 +264,16 @@ func (t *alteration) alterConstraint(def *ast.Constraint) {
 func (t *alteration) validate(name string) {
 	k := t.named(name)
 	if k.Kind != catalog.Check && k.Kind != catalog.ForeignKey {
-		t.Failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
+		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
 	}
 	if !k.Validated {
 		k.Validated = true
-		t.Enforce(k)
+		t.enforce(k)
 	}
 }
 
-// Enforce implements inherit.Table.
-func (t *alteration) Enforce(k *catalog.Constraint) {
+// enforce implements Table.
+func (t *alteration) enforce(k *catalog.Constraint) {
 	switch {
 	case !k.Validated:
 	case k.Kind == catalog.ForeignKey:
@@ -297,14 +281,14 @@ func (t *alteration) Enforce(k *catalog.Constraint) {
 	default:
 		e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
 		e.Constraint = k.Name
-		t.raise(k.Columns, e, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.PhysicalExpr(t.r, k.Expr))
+		t.raise(k.Columns, e, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalExpr(t.r, k.Expr))
 	}
 	t.define()
 }
 
-// Confine implements inherit.Table.
-func (t *alteration) Confine(message string) {
-	if within := t.PartitionSQL(t.r); within != "" && message != "" {
+// confine implements Table.
+func (t *alteration) confine(message string) {
+	if within := t.partitionSQL(t.r); within != "" && message != "" {
 		t.raise(nil, t.violation(pgerr.CheckViolation, message, t.r.Name), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+within)
 	}
 	t.define()
@@ -312,7 +296,7 @@ func (t *alteration) Confine(message string) {
 
 // define gives the stored table the definition that it has by now.
 func (t *alteration) define() {
-	op := t.DefineOp(t.r, t.r.Physical)
+	op := t.defineOp(t.r, t.r.Physical)
 	if last := len(t.native) - 1; last >= 0 && t.native[last].Step == emit.DefineTable {
 		t.native = t.native[:last]
 	}
@@ -327,9 +311,9 @@ func (t *alteration) violation(code, format string, args ...any) *pgerr.Error {
 }
 
 // raise adds a check of the rows that are there: of the table as it is, where it can be
-// asked of that, or else once the columns are as they will be. detail is that of define.RaiseIf.
+// asked of that, or else once the columns are as they will be. detail is that of RaiseIf.
 func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string) {
-	check := define.RaiseIf(e, detail, query)
+	check := RaiseIf(e, detail, query)
 	for _, num := range columns {
 		old := t.old.ColumnByNum(num)
 		if old == nil || old.Dropped || old.Type != t.r.ColumnByNum(num).Type {
@@ -352,19 +336,19 @@ func (t *alteration) addedKey(k *catalog.Constraint, def *ast.Constraint) {
 		}
 	}
 	if def.IndexName != "" && k.Deferrable {
-		t.Fail(-1, pgerr.Unsupported("USING INDEX is not supported for deferrable constraints").WithHint("Name the columns, and drop the index."))
+		t.fail(-1, pgerr.Unsupported("USING INDEX is not supported for deferrable constraints").WithHint("Name the columns, and drop the index."))
 	}
-	t.Build(t.r.IndexByOID(k.Index))
+	t.build(t.r.IndexByOID(k.Index))
 }
 
-// Build implements inherit.Table.
-func (t *alteration) Build(i *catalog.Index) {
+// build implements Table.
+func (t *alteration) build(i *catalog.Index) {
 	t.r.SettleRowID()
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 		t.raiseDuplicates(i)
 	} else if i.Physical != "" && t.old.IndexByOID(i.OID) == nil {
-		t.native = slices.Concat(t.native, t.checkKeySizes(t.r, i), t.IndexOps(t.r, i))
+		t.native = slices.Concat(t.native, t.checkKeySizes(t.r, i), t.indexOps(t.r, i))
 	}
 }
 
@@ -374,7 +358,7 @@ func (t *alteration) raiseDuplicates(i *catalog.Index) {
 	if old := t.old.ColumnByNum(num); old != nil && !old.Dropped {
 		e := t.violation(pgerr.UniqueViolation, "could not create unique index \"%s\"", i.Name)
 		e.Constraint = i.Name
-		t.raise([]int16{num}, e, define.KeyDetail([]*catalog.Column{old}, "is duplicated."),
+		t.raise([]int16{num}, e, keyDetail([]*catalog.Column{old}, "is duplicated."),
 			"SELECT "+old.Physical+" FROM "+t.old.Physical+" GROUP BY 1 HAVING count(*) > 1 ORDER BY 1")
 	}
 }
@@ -385,13 +369,13 @@ func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	if ref.OID == t.r.OID {
 		asked = slices.Concat(k.Columns, k.RefColumns)
 	}
-	columns, values := define.KeyOf(t.r, k.Columns)
+	columns, values := keyOf(t.r, k.Columns)
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
-	t.raise(asked, e, define.KeyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
+	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
 		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(t.Edit.Family(ref), k.RefColumns, values))
-	if mixed := define.MixesNulls(t.r, k); mixed != "" {
-		t.raise(k.Columns, e.WithDetail(define.MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
+	if mixed := mixesNulls(t.r, k); mixed != "" {
+		t.raise(k.Columns, e.WithDetail(MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
 	}
 }
 
@@ -400,12 +384,12 @@ func (t *alteration) dropConstraint(c *ast.AlterTableCmd) {
 	k := t.r.Constraint(c.Name)
 	if k == nil {
 		if !c.MissingOk {
-			t.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of relation \"%s\" does not exist", c.Name, t.r.Name)
+			t.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of relation \"%s\" does not exist", c.Name, t.r.Name)
 		}
-		t.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of relation \"%s\" does not exist, skipping", c.Name, t.r.Name)
+		t.names.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of relation \"%s\" does not exist, skipping", c.Name, t.r.Name)
 		return
 	}
-	t.removeConstraint(k, c.Behavior, "constraint "+catalog.QuoteIdent(k.Name)+" on "+t.Describe(t.old))
+	t.removeConstraint(k, c.Behavior, "constraint "+catalog.QuoteIdent(k.Name)+" on "+t.describe(t.old))
 }
 
 // removeConstraint takes a constraint away, with the foreign keys of other
@@ -414,7 +398,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	switch k.Kind {
 	case catalog.ByTrigger:
 		of := "trigger" + strings.TrimPrefix(name, "constraint")
-		t.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, of).WithHint("You can drop %s instead.", of))
+		t.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, of).WithHint("You can drop %s instead.", of))
 	case catalog.Check, catalog.ForeignKey:
 		t.Edit.DropConstraint(t.r, k.OID)
 		t.define()
@@ -423,7 +407,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	t.dropReferences(k, behavior, name)
 	index := t.r.IndexByOID(k.Index)
 	t.checkDetached(index)
-	t.native = append(t.native, define.DropIndexOps(index)...)
+	t.native = append(t.native, dropIndexOps(index)...)
 	t.Edit.DropConstraint(t.r, k.OID)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID
@@ -433,7 +417,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 func (t *alteration) dropReferences(k *catalog.Constraint, behavior ast.DropBehavior, name string) {
 	d := newDropper(t.Planner, behavior)
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
-	for _, ref := range t.Catalog.ReferencingForeignKeys(t.r.OID) {
+	for _, ref := range t.names.Catalog.ReferencingForeignKeys(t.r.OID) {
 		if ref.Constraint.Index != k.Index {
 			continue
 		}
@@ -444,12 +428,12 @@ func (t *alteration) dropReferences(k *catalog.Constraint, behavior ast.DropBeha
 			t.Edit.DropConstraint(t.r, ref.Constraint.OID)
 			t.define()
 		default:
-			t.DropForeignKey(ref)
+			t.dropForeignKey(ref)
 		}
 	}
-	for _, v := range t.Catalog.ViewsOver(t.r.OID) {
+	for _, v := range t.names.Catalog.ViewsOver(t.r.OID) {
 		if slices.Contains(v.View.Keys, k.OID) {
-			d.depend(v, t.Describe(v)+" depends on "+name)
+			d.depend(v, t.describe(v)+" depends on "+name)
 		}
 	}
 	d.report()

@@ -5,15 +5,13 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
-	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // Comment plans COMMENT ON.
-func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
+func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	text := ""
 	if s.Comment != nil {
 		text = *s.Comment
@@ -22,13 +20,13 @@ func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		r := d.alterTarget(RangeVarOf(s.Names), s.Object, false)
 		if s.Object == ast.ObjectTable && r.Kind != catalog.KindTable {
-			d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
+			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
 		d.Edit.SetComment(catalog.PgClassOID, r.OID, 0, text)
 	case ast.ObjectColumn:
 		n := len(s.Names)
 		if n < 2 {
-			d.Failf(-1, pgerr.SyntaxError, "column name must be qualified")
+			d.failf(-1, pgerr.SyntaxError, "column name must be qualified")
 		}
 		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
 		d.Edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
@@ -38,39 +36,39 @@ func (d *Planner) Comment(s *ast.CommentStmt) *define.Change {
 		d.Edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
 	case ast.ObjectTrigger:
 		n := len(s.Names) - 1
-		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.NamedRelation(RangeVarOf(s.Names[:n]))).Named(s.Names[n]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.names.NamedRelation(RangeVarOf(s.Names[:n]))).named(s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
 		schema := d.Edit.Schema(s.Names[0])
 		if schema == nil {
-			d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", s.Names[0])
+			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", s.Names[0])
 		}
 		d.Edit.SetComment(catalog.PgNamespaceOID, schema.OID, 0, text)
 	case ast.ObjectDomainConstraint:
 		n := len(s.Names) - 1
-		t := declaration{d}.declared(s.Names[:n])
+		t := d.declaredType(s.Names[:n])
 		at := slices.IndexFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.Names[n] })
 		if at < 0 {
-			d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Names[n], d.typeText(t.OID))
+			d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Names[n], d.typeText(t.OID))
 		}
 		d.Edit.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
 	case ast.ObjectType_, ast.ObjectDomain:
-		oid := declaration{d}.findType(s.Type.Names)
+		oid := d.findType(s.Type.Names)
 		if oid == 0 {
-			d.Failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(s.Type.Names, "."))
+			d.failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(s.Type.Names, "."))
 		}
 		if types.IsBuiltin(oid) {
-			d.Failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
+			d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 		}
 		d.Edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
-		d.Edit.SetComment(catalog.PgProcOID, uint32(callable{d}.find(s.Object, s.Function, false).OID), 0, text)
+		d.Edit.SetComment(catalog.PgProcOID, uint32(d.findFunction(s.Object, s.Function, false).OID), 0, text)
 	case ast.ObjectExtension:
-		if s.Names[0] == extension.Language {
+		if s.Names[0] == languageExtension {
 			return d.Nothing() // its comment is the system's
 		}
-		d.Edit.SetComment(catalog.PgExtensionOID, d.extension().Named(s.Names[0]).OID, 0, text)
+		d.Edit.SetComment(catalog.PgExtensionOID, d.installedExtension(s.Names[0]).OID, 0, text)
 	default:
-		d.Fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
+		d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
 	}
 	return d.Finish()
 }

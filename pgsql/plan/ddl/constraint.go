@@ -5,12 +5,9 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
-	"polyreme/pgsql/exclusion"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -31,22 +28,22 @@ func (t *newTable) addConstraint(def *ast.Constraint, column string) {
 }
 
 // explicitName checks the name that a constraint was given.
-func (d *definer) explicitName(r *catalog.Relation, name string) {
+func (d *Planner) explicitName(r *catalog.Relation, name string) {
 	if name != "" && r.Constraint(name) != nil {
-		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", name, r.Name)
+		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", name, r.Name)
 	}
 }
 
 // addCheck adds a check constraint to the catalog.
 func (d *Planner) addCheck(r *catalog.Relation, def *ast.Constraint, _ string) *catalog.Constraint {
-	x := d.CoerceBool(d.ExprIn(d.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
-	columns := define.UsedColumns(r, x)
+	x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.RelationScope(r), def.Expr, analyze.InCheck), "CHECK")
+	columns := usedColumns(r, x)
 	name := def.Name
 	if name == "" {
-		name = d.CheckName(r, columns)
+		name = d.checkName(r, columns)
 	}
-	return d.family().DeclareCheck(r, &catalog.Constraint{
-		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.Deparse(x),
+	return d.declareCheck(r, &catalog.Constraint{
+		Name: name, Kind: catalog.Check, Columns: columns, Expr: d.deparse(x),
 		Validated: !def.NotValid, NoInherit: def.NoInherit,
 	})
 }
@@ -58,7 +55,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	if primary {
 		word = "primary key"
 		if r.PrimaryKey() != nil {
-			d.Failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
+			d.failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 		}
 	}
 
@@ -70,7 +67,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 	if column != "" {
 		names = []string{column}
 	}
-	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: reloptions.Read(&d.Reporter, def.Options)}
+	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: d.readOptions(def.Options)}
 	columns := d.keyColumns(r, def, names, word)
 	for _, num := range columns {
 		c := r.ColumnByNum(num)
@@ -93,12 +90,12 @@ func (d *Planner) addExclusion(r *catalog.Relation, def *ast.Constraint) *catalo
 	}
 	index := d.readIndex(r, s)
 	index.Include = d.keyColumns(r, def, def.Including, "exclusion")
-	exclusion.Constraint{Analyzer: d.Analyzer, Table: r, Index: index}.Declare(def.Exclusions)
+	NewExclusion(d.analyzer, r, index).declare(def.Exclusions)
 	return d.addIndexed(r, def, index, indexNames(index, r))
 }
 
 // addIndexed adds a constraint with its index, whose columns have some names.
-func (d *definer) addIndexed(r *catalog.Relation, def *ast.Constraint, index *catalog.Index, names []string) *catalog.Constraint {
+func (d *Planner) addIndexed(r *catalog.Relation, def *ast.Constraint, index *catalog.Index, names []string) *catalog.Constraint {
 	index.Name = d.keyName(r, def, names)
 	k := d.constrain(r, def, index)
 	k.Index = d.Edit.NewIndex(r, index).OID
@@ -106,7 +103,7 @@ func (d *definer) addIndexed(r *catalog.Relation, def *ast.Constraint, index *ca
 }
 
 // constrain adds the constraint of an index.
-func (d *definer) constrain(r *catalog.Relation, def *ast.Constraint, index *catalog.Index) *catalog.Constraint {
+func (d *Planner) constrain(r *catalog.Relation, def *ast.Constraint, index *catalog.Index) *catalog.Constraint {
 	k := d.Edit.NewConstraint(r, &catalog.Constraint{
 		Name: index.Name, Kind: catalog.Exclusion, Index: index.OID, Validated: true,
 		Deferrable: def.Deferrable || def.InitiallyDeferred, Deferred: def.InitiallyDeferred,
@@ -123,21 +120,21 @@ func (d *definer) constrain(r *catalog.Relation, def *ast.Constraint, index *cat
 	return k
 }
 
-func (d *definer) keyName(r *catalog.Relation, def *ast.Constraint, names []string) string {
+func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, names []string) string {
 	if def.Name != "" {
 		d.explicitName(r, def.Name)
 		if d.Edit.NameTaken(r.Schema, def.Name) {
-			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", def.Name)
+			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", def.Name)
 		}
 		return def.Name
 	}
 	switch def.Kind {
 	case ast.ConstraintPrimary:
-		return d.RelationName(r.Schema, r.Name, "", "pkey")
+		return d.relationName(r.Schema, r.Name, "", "pkey")
 	case ast.ConstraintExclusion:
-		return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "excl")
+		return d.relationName(r.Schema, r.Name, keyNames(names), "excl")
 	}
-	return d.RelationName(r.Schema, r.Name, define.KeyNames(names), "key")
+	return d.relationName(r.Schema, r.Name, keyNames(names), "key")
 }
 
 func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []string, word string) []int16 {
@@ -145,10 +142,10 @@ func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []s
 	for _, name := range names {
 		c := r.Column(name)
 		if c == nil {
-			d.Failf(def.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in key does not exist", name)
+			d.failf(def.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in key does not exist", name)
 		}
 		if slices.Contains(columns, c.Num) {
-			d.Failf(def.Pos(), pgerr.DuplicateColumn, "column \"%s\" appears twice in %s constraint", name, word)
+			d.failf(def.Pos(), pgerr.DuplicateColumn, "column \"%s\" appears twice in %s constraint", name, word)
 		}
 		columns = append(columns, c.Num)
 	}
@@ -165,20 +162,20 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 	}
 	switch {
 	case index == nil:
-		d.Failf(def.Pos(), pgerr.UndefinedObject, "index \"%s\" does not exist", def.IndexName)
+		d.failf(def.Pos(), pgerr.UndefinedObject, "index \"%s\" does not exist", def.IndexName)
 	case index.Constraint != 0:
-		d.Failf(def.Pos(), pgerr.ObjectNotInPrerequisiteState, "index \"%s\" is already associated with a constraint", def.IndexName)
+		d.failf(def.Pos(), pgerr.ObjectNotInPrerequisiteState, "index \"%s\" is already associated with a constraint", def.IndexName)
 	case !index.Unique:
-		d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a unique index", def.IndexName).
+		d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a unique index", def.IndexName).
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))
 	case index.Where != "":
-		d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is a partial index", def.IndexName).
+		d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "\"%s\" is a partial index", def.IndexName).
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))
 	}
 
 	for _, key := range index.Columns {
 		if key.Num == 0 {
-			d.Fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
+			d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
 		if primary {
@@ -186,16 +183,16 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 		}
 	}
 	if index.Primary = primary; def.Name != "" && def.Name != index.Name {
-		d.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, def.Name)
+		d.names.Notice(pgerr.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"", index.Name, def.Name)
 		index.Name = def.Name
 	}
 	return d.constrain(r, def, index)
 }
 
 // checkIndexable refuses types that the access method has no operator class for.
-func (d *definer) checkIndexable(oid types.OID, method string) {
-	if !d.Catalog.HasOpClass(catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))) {
-		d.Fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", d.TypeText(oid), method).
+func (d *Planner) checkIndexable(oid types.OID, method string) {
+	if !d.names.Catalog.HasOpClass(catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))) {
+		d.fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", d.names.TypeText(oid), method).
 			WithHint("You must specify an operator class for the index or define a default operator class for the data type."))
 	}
 }
@@ -217,10 +214,10 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 	k.Columns = d.foreignColumns(r, names)
 	d.referencedKey(ref, def, k)
 	if len(k.Columns) != len(k.RefColumns) {
-		d.Failf(-1, pgerr.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
+		d.failf(-1, pgerr.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
 	}
 	if k.Name == "" {
-		k.Name = d.ConstraintName(r, define.KeyNames(names), "fkey")
+		k.Name = d.constraintName(r, keyNames(names), "fkey")
 	}
 	d.checkForeignForm(r, ref, def, k)
 	return d.Edit.NewConstraint(r, k)
@@ -229,15 +226,15 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 // referenced resolves the table that a foreign key points to; it may be the
 // one in the making.
 func (d *Planner) referenced(r *catalog.Relation, rv *ast.RangeVar) *catalog.Relation {
-	if rv.Name == r.Name && (rv.Schema == r.SchemaName || rv.Schema == "" && d.FindRelation(rv) == nil) {
+	if rv.Name == r.Name && (rv.Schema == r.SchemaName || rv.Schema == "" && d.names.FindRelation(rv) == nil) {
 		return r
 	}
-	found := d.NamedRelation(rv)
+	found := d.names.NamedRelation(rv)
 	if found.OID == r.OID {
 		return r
 	}
 	if found.Kind != catalog.KindTable {
-		d.Failf(-1, pgerr.WrongObjectType, "referenced relation \"%s\" is not a table", found.Name)
+		d.failf(-1, pgerr.WrongObjectType, "referenced relation \"%s\" is not a table", found.Name)
 	}
 	d.CheckChangeable(found)
 	return d.Edit.Peek(found.OID)
@@ -248,7 +245,7 @@ func (d *Planner) foreignColumns(r *catalog.Relation, names []string) []int16 {
 	for _, name := range names {
 		c := r.Column(name)
 		if c == nil {
-			d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" referenced in foreign key constraint does not exist", name)
+			d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" referenced in foreign key constraint does not exist", name)
 		}
 		columns = append(columns, c.Num)
 	}
@@ -260,10 +257,10 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	if len(def.RefColumns) == 0 {
 		pk := ref.PrimaryKey()
 		if pk == nil || ref.IndexByOID(pk.Index).Invalid {
-			d.Failf(-1, pgerr.UndefinedObject, "there is no primary key for referenced table \"%s\"", ref.Name)
+			d.failf(-1, pgerr.UndefinedObject, "there is no primary key for referenced table \"%s\"", ref.Name)
 		}
 		if pk.Deferrable {
-			d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable primary key for referenced table \"%s\"", ref.Name)
+			d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable primary key for referenced table \"%s\"", ref.Name)
 		}
 		k.RefColumns, k.Index = slices.Clone(pk.Columns), pk.Index
 		return
@@ -276,9 +273,9 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 		}
 	}
 	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
-		d.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
+		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
 	}
-	d.Failf(-1, pgerr.InvalidForeignKey, "there is no unique constraint matching given keys for referenced table \"%s\"", ref.Name)
+	d.failf(-1, pgerr.InvalidForeignKey, "there is no unique constraint matching given keys for referenced table \"%s\"", ref.Name)
 }
 
 // sameColumns tells whether the keys of i are the columns, in any order.
@@ -313,13 +310,13 @@ func fkAction(a ast.FKAction) byte {
 func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint, k *catalog.Constraint) {
 	switch def.Match {
 	case ast.MatchPartial:
-		d.Failf(-1, pgerr.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
+		d.failf(-1, pgerr.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
 	case ast.MatchFull:
 		k.Match = 'f'
 	}
 	for n, num := range d.foreignColumns(r, def.OnDeleteColumns) {
 		if !slices.Contains(k.Columns, num) {
-			d.Failf(-1, pgerr.InvalidColumnReference, "column \"%s\" referenced in ON DELETE SET action must be part of foreign key", def.OnDeleteColumns[n])
+			d.failf(-1, pgerr.InvalidColumnReference, "column \"%s\" referenced in ON DELETE SET action must be part of foreign key", def.OnDeleteColumns[n])
 		}
 		if !slices.Contains(k.SetColumns, num) {
 			k.SetColumns = append(k.SetColumns, num)
@@ -336,16 +333,16 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 			continue
 		}
 		if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) || typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
-			d.Fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.TypeText(c.Type), d.TypeText(to.Type)))
+			d.fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
 		}
-		d.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
-			WithDetail("Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s.", c.Name, to.Name, d.TypeText(c.Type), d.TypeText(to.Type)))
+		d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
+			WithDetail("Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s.", c.Name, to.Name, d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
 	}
 }
 
 // checkGeneratedAction refuses an action that would write a generated column.
 func (d *Planner) checkGeneratedAction(event string, action byte, writing string) {
 	if strings.IndexByte(writing, action) >= 0 {
-		d.Failf(-1, pgerr.SyntaxError, "invalid %s action for foreign key constraint containing generated column", event)
+		d.failf(-1, pgerr.SyntaxError, "invalid %s action for foreign key constraint containing generated column", event)
 	}
 }

@@ -5,51 +5,48 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/collate"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // CreateIndex plans CREATE INDEX.
-func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
-	found := d.NamedRelation(s.Rel)
+func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
+	found := d.names.NamedRelation(s.Rel)
 	switch found.Kind {
 	case catalog.KindTable, catalog.KindMatview:
 	case catalog.KindView:
-		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name).
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name).
 			WithDetail("This operation is not supported for views."))
 	default:
-		d.Failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
+		d.failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
 	}
 	d.CheckChangeable(found)
 	d.checkTablespace(s.Tablespace)
 	if s.Concurrently && found.Key != nil && !found.IsTemporary() {
-		d.Failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
 	}
 	if s.Name != "" && d.Edit.NameTaken(found.Schema, s.Name) {
 		if s.IfNotExists {
-			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
+			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Name)
 			return d.Nothing()
 		}
-		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Name)
 	}
 	r := d.Edit.Relation(found.OID)
 	index := d.readIndex(r, s)
 	if index.Name == "" {
-		index.Name = d.RelationName(r.Schema, r.Name, define.KeyNames(indexNames(index, r)), "idx")
+		index.Name = d.relationName(r.Schema, r.Name, keyNames(indexNames(index, r)), "idx")
 	}
 	if d.Edit.NewIndex(r, index); index.Method != "btree" && index.Method != "hash" && !index.Inverted {
-		d.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
+		d.names.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
 	}
-	d.alter(r.OID).Build(index)
-	d.family().Indexed(r, index, s.Rel.Only)
+	d.alter(r.OID).build(index)
+	d.passIndex(r, index, s.Rel.Only)
 	return d.Finish()
 }
 
@@ -57,7 +54,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *define.Change {
 func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Index {
 	index := &catalog.Index{
 		Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Method: s.AccessMethod,
-		Options: reloptions.Read(&d.Reporter, s.Options),
+		Options: d.readOptions(s.Options),
 	}
 	if index.Method == "" {
 		index.Method = "btree"
@@ -70,14 +67,14 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 	for i := range s.Including {
 		e := &s.Including[i]
 		if e.Expr != nil {
-			d.Failf(-1, pgerr.FeatureNotSupported, "expressions are not supported in included columns")
+			d.failf(-1, pgerr.FeatureNotSupported, "expressions are not supported in included columns")
 		}
 		index.Include = append(index.Include, d.indexColumn(r, e.Name).Num)
 	}
 	if s.Where != nil {
-		x := d.CoerceBool(d.ExprIn(d.RelationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
-		d.CheckImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
-		index.Where = d.Deparse(x)
+		x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.RelationScope(r), s.Where, analyze.InIndexPredicate), "WHERE")
+		d.checkImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+		index.Where = d.deparse(x)
 	}
 	return index
 }
@@ -88,7 +85,7 @@ const keyBytesMax = 256 << 10
 
 // checkKeySizes refuses an index of values that are too long, before it is built: a few rows
 // of some megabytes would hold up all writes.
-func (d *definer) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emit.Op {
+func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emit.Op {
 	if index.Method != "btree" {
 		return nil
 	}
@@ -101,7 +98,7 @@ func (d *definer) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 		if key.Num != 0 {
 			sql = r.ColumnByNum(key.Num).Physical
 		} else {
-			sql = d.PhysicalExpr(r, key.Expr)
+			sql = d.physicalExpr(r, key.Expr)
 		}
 		long = append(long, "octet_length("+sql+") > "+strconv.Itoa(keyBytesMax))
 	}
@@ -110,28 +107,28 @@ func (d *definer) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 	}
 	query := "SELECT 1 FROM " + r.Physical + " WHERE (" + strings.Join(long, " OR ") + ")"
 	if index.Where != "" {
-		query += " AND " + d.PhysicalExpr(r, index.Where)
+		query += " AND " + d.physicalExpr(r, index.Where)
 	}
 	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
-	return []emit.Op{{SQL: define.RaiseIf(e, "", query)}}
+	return []emit.Op{{SQL: RaiseIf(e, "", query)}}
 }
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.
 func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
 	if catalog.AccessMethodOID(index.Method) == 0 || index.Method == "heap" {
-		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
+		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
 	}
 	switch index.Method {
 	case "btree":
 		return
 	case "hash":
 		if len(s.Elems) > 1 {
-			d.Failf(-1, pgerr.FeatureNotSupported, "access method \"hash\" does not support multicolumn indexes")
+			d.failf(-1, pgerr.FeatureNotSupported, "access method \"hash\" does not support multicolumn indexes")
 		}
 
 	}
 	if index.Unique {
-		d.Failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)
+		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)
 	}
 }
 
@@ -139,9 +136,9 @@ func (d *Planner) indexColumn(r *catalog.Relation, name string) *catalog.Column 
 	c := r.Column(name)
 	if c == nil {
 		if analyze.IsSystemColumn(name) {
-			d.FailSystemIndex()
+			d.analyzer.FailSystemIndex()
 		}
-		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
+		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
 	}
 	return c
 }
@@ -154,7 +151,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 		c := d.indexColumn(r, e.Name)
 		key.Num, key.Type, key.Typmod, key.Collation = c.Num, c.Type, c.Typmod, c.Collation
 	} else {
-		x := d.ResolveUnknown(d.ExprIn(d.RelationScope(r), e.Expr, analyze.InIndex))
+		x := d.analyzer.ResolveUnknown(d.analyzer.ExprIn(d.analyzer.RelationScope(r), e.Expr, analyze.InIndex))
 		explicit := uint32(0)
 		for c, ok := x.(*tree.Collate); ok; c, ok = x.(*tree.Collate) {
 			if explicit == 0 {
@@ -166,8 +163,8 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 			c := r.ColumnByNum(v.Entry.Columns[v.Col].Num)
 			key.Num, key.Type, key.Typmod, key.Collation, key.Name = c.Num, c.Type, c.Typmod, c.Collation, c.Name
 		} else {
-			d.CheckImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
-			key.Expr, key.Type, key.Typmod = d.Deparse(x), x.Type(), x.Mod()
+			d.checkImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+			key.Expr, key.Type, key.Typmod = d.deparse(x), x.Type(), x.Mod()
 			if f, ok := x.(*tree.Call); ok {
 				key.Name = f.Fn.Name
 			} else {
@@ -182,32 +179,32 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 		}
 	}
 	if len(e.Collation) > 0 {
-		if !collate.Collatable(key.Type) {
-			d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(key.Type))
+		if !analyze.Collatable(key.Type) {
+			d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(key.Type))
 		}
 		if key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1]); key.Collation == 0 {
-			d.Failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", e.Collation[len(e.Collation)-1])
+			d.failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", e.Collation[len(e.Collation)-1])
 		}
 	}
 	d.indexOpClass(index, &key, e)
 	return key
 }
 
-func (d *definer) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {
+func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {
 	if len(e.OpClass) == 0 {
 		d.checkIndexable(key.Type, index.Method)
 		return
 	}
 	name := e.OpClass[len(e.OpClass)-1]
 	c := catalog.OpClassByName(index.Method, name)
-	if !d.Catalog.HasOpClass(c) {
-		d.Failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)
+	if !d.names.Catalog.HasOpClass(c) {
+		d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)
 	}
 	if len(e.OpClassOpts) > 0 {
-		d.Failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
+		d.failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
 	}
 	if !typeconv.CanCoerce([]types.OID{key.Type}, []types.OID{c.Input}, typeconv.Implicit) {
-		d.Failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", name, d.TypeText(key.Type))
+		d.failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", name, d.names.TypeText(key.Type))
 	}
 	key.OpClass = c.OID
 }

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
@@ -13,14 +12,14 @@ import (
 )
 
 // CreateSequence plans CREATE SEQUENCE.
-func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *define.Change {
+func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *Change {
 	schema := d.creationSchema(lookup.WithoutPlace(s.Rel))
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
-			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
+			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
 			return d.Nothing()
 		}
-		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
 	d.newSequence(schema, s.Rel.Name, types.Int8OID, s.Options)
 	return d.Finish()
@@ -30,7 +29,7 @@ func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *define.Change {
 func (d *Planner) newSequence(schema *catalog.Schema, name string, typ types.OID, options []ast.DefElem) *catalog.Relation {
 	o := &sequenceOptions{Planner: d, def: &catalog.Sequence{Type: typ, Increment: 1, Cache: 1}, fresh: true}
 	o.read(options)
-	r := d.Edit.NewSequence(schema, name, d.Role().OID, o.def)
+	r := d.Edit.NewSequence(schema, name, d.names.Role().OID, o.def)
 	o.own(r)
 	return r
 }
@@ -58,7 +57,7 @@ func (o *sequenceOptions) read(options []ast.DefElem) {
 	for i := range options {
 		e := &options[i]
 		if seen[e.Name] {
-			o.Failf(e.Pos(), pgerr.SyntaxError, "conflicting or redundant options")
+			o.failf(e.Pos(), pgerr.SyntaxError, "conflicting or redundant options")
 		}
 		seen[e.Name] = true
 		o.option(e)
@@ -72,13 +71,13 @@ func (o *sequenceOptions) option(e *ast.DefElem) {
 	case "as":
 		t, ok := e.Arg.(*ast.TypeName)
 		if !ok {
-			o.Failf(e.Pos(), pgerr.SyntaxError, "syntax error in sequence type")
+			o.failf(e.Pos(), pgerr.SyntaxError, "syntax error in sequence type")
 		}
-		oid, _ := o.TypeName(t)
+		oid, _ := o.names.TypeName(t)
 		switch oid {
 		case types.Int2OID, types.Int4OID, types.Int8OID:
 		default:
-			o.Failf(-1, pgerr.InvalidParameterValue, "sequence type must be smallint, integer, or bigint")
+			o.failf(-1, pgerr.InvalidParameterValue, "sequence type must be smallint, integer, or bigint")
 		}
 		o.retyped = !o.fresh && o.def.Type != oid
 		if o.retyped {
@@ -89,7 +88,7 @@ func (o *sequenceOptions) option(e *ast.DefElem) {
 	case "increment":
 		o.def.Increment = o.number(e)
 		if o.def.Increment == 0 {
-			o.Failf(-1, pgerr.InvalidParameterValue, "INCREMENT must not be zero")
+			o.failf(-1, pgerr.InvalidParameterValue, "INCREMENT must not be zero")
 		}
 	case "start":
 		o.start = new(o.number(e))
@@ -113,7 +112,7 @@ func (o *sequenceOptions) option(e *ast.DefElem) {
 	case "cache":
 		o.def.Cache = o.number(e)
 		if o.def.Cache <= 0 {
-			o.Failf(-1, pgerr.InvalidParameterValue, "CACHE (%d) must be greater than zero", o.def.Cache)
+			o.failf(-1, pgerr.InvalidParameterValue, "CACHE (%d) must be greater than zero", o.def.Cache)
 		}
 	case "cycle":
 		b, ok := e.Arg.(ast.DefBool)
@@ -124,7 +123,7 @@ func (o *sequenceOptions) option(e *ast.DefElem) {
 		}
 	case "sequence_name":
 	default:
-		o.Fail(e.Pos(), pgerr.Unsupported("sequence option %s is not supported", e.Name))
+		o.fail(e.Pos(), pgerr.Unsupported("sequence option %s is not supported", e.Name))
 	}
 }
 
@@ -138,9 +137,9 @@ func (o *sequenceOptions) number(e *ast.DefElem) int64 {
 		if err == nil {
 			return n
 		}
-		o.Failf(-1, pgerr.NumericValueOutOfRange, "value \"%s\" is out of range for type bigint", string(v))
+		o.failf(-1, pgerr.NumericValueOutOfRange, "value \"%s\" is out of range for type bigint", string(v))
 	}
-	o.Failf(e.Pos(), pgerr.SyntaxError, "%s requires a numeric value", e.Name)
+	o.failf(e.Pos(), pgerr.SyntaxError, "%s requires a numeric value", e.Name)
 	return 0
 }
 
@@ -168,7 +167,7 @@ func (o *sequenceOptions) bounds() {
 		}
 	}
 	if d.Max < low || d.Max > high {
-		o.Failf(-1, pgerr.InvalidParameterValue, "MAXVALUE (%d) is out of range for sequence data type %s", d.Max, o.TypeText(d.Type))
+		o.failf(-1, pgerr.InvalidParameterValue, "MAXVALUE (%d) is out of range for sequence data type %s", d.Max, o.names.TypeText(d.Type))
 	}
 	switch {
 	case o.min != nil:
@@ -180,10 +179,10 @@ func (o *sequenceOptions) bounds() {
 		}
 	}
 	if d.Min < low || d.Min > high {
-		o.Failf(-1, pgerr.InvalidParameterValue, "MINVALUE (%d) is out of range for sequence data type %s", d.Min, o.TypeText(d.Type))
+		o.failf(-1, pgerr.InvalidParameterValue, "MINVALUE (%d) is out of range for sequence data type %s", d.Min, o.names.TypeText(d.Type))
 	}
 	if d.Min >= d.Max {
-		o.Failf(-1, pgerr.InvalidParameterValue, "MINVALUE (%d) must be less than MAXVALUE (%d)", d.Min, d.Max)
+		o.failf(-1, pgerr.InvalidParameterValue, "MINVALUE (%d) must be less than MAXVALUE (%d)", d.Min, d.Max)
 	}
 }
 
@@ -199,16 +198,16 @@ func (o *sequenceOptions) settleStart() {
 		}
 	}
 	if d.Start < d.Min {
-		o.Failf(-1, pgerr.InvalidParameterValue, "START value (%d) cannot be less than MINVALUE (%d)", d.Start, d.Min)
+		o.failf(-1, pgerr.InvalidParameterValue, "START value (%d) cannot be less than MINVALUE (%d)", d.Start, d.Min)
 	}
 	if d.Start > d.Max {
-		o.Failf(-1, pgerr.InvalidParameterValue, "START value (%d) cannot be greater than MAXVALUE (%d)", d.Start, d.Max)
+		o.failf(-1, pgerr.InvalidParameterValue, "START value (%d) cannot be greater than MAXVALUE (%d)", d.Start, d.Max)
 	}
 	if o.restart != nil && *o.restart < d.Min {
-		o.Failf(-1, pgerr.InvalidParameterValue, "RESTART value (%d) cannot be less than MINVALUE (%d)", *o.restart, d.Min)
+		o.failf(-1, pgerr.InvalidParameterValue, "RESTART value (%d) cannot be less than MINVALUE (%d)", *o.restart, d.Min)
 	}
 	if o.restart != nil && *o.restart > d.Max {
-		o.Failf(-1, pgerr.InvalidParameterValue, "RESTART value (%d) cannot be greater than MAXVALUE (%d)", *o.restart, d.Max)
+		o.failf(-1, pgerr.InvalidParameterValue, "RESTART value (%d) cannot be greater than MAXVALUE (%d)", *o.restart, d.Max)
 	}
 }
 
@@ -218,7 +217,7 @@ func (o *sequenceOptions) own(r *catalog.Relation) {
 		return
 	}
 	if r.Sequence.Identity {
-		o.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot change ownership of identity sequence").
+		o.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot change ownership of identity sequence").
 			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, o.Edit.Peek(r.Sequence.OwnedBy).Name))
 	}
 	if old := r.Sequence.OwnedBy; old != 0 {
@@ -232,14 +231,14 @@ func (o *sequenceOptions) own(r *catalog.Relation) {
 	}
 	n := len(o.ownedBy)
 	if n < 2 {
-		o.Fail(-1, pgerr.New(pgerr.SyntaxError, "invalid OWNED BY option").WithHint("Specify OWNED BY table.column or OWNED BY NONE."))
+		o.fail(-1, pgerr.New(pgerr.SyntaxError, "invalid OWNED BY option").WithHint("Specify OWNED BY table.column or OWNED BY NONE."))
 	}
-	found := o.RelationByNames(o.ownedBy[:n-1], -1)
+	found := o.names.RelationByNames(o.ownedBy[:n-1], -1)
 	if found.Kind != catalog.KindTable {
-		o.Failf(-1, pgerr.WrongObjectType, "sequence cannot be owned by relation \"%s\"", found.Name)
+		o.failf(-1, pgerr.WrongObjectType, "sequence cannot be owned by relation \"%s\"", found.Name)
 	}
 	if found.Schema != r.Schema {
-		o.Failf(-1, pgerr.ObjectNotInPrerequisiteState, "sequence must be in same schema as table it is linked to")
+		o.failf(-1, pgerr.ObjectNotInPrerequisiteState, "sequence must be in same schema as table it is linked to")
 	}
 	table := o.Edit.Relation(found.OID)
 	c := o.column(table, o.ownedBy[n-1])
@@ -248,7 +247,7 @@ func (o *sequenceOptions) own(r *catalog.Relation) {
 }
 
 // AlterSequence plans ALTER SEQUENCE.
-func (d *Planner) AlterSequence(s *ast.AlterSeqStmt) *define.Change {
+func (d *Planner) AlterSequence(s *ast.AlterSeqStmt) *Change {
 	r := d.findKind(s.Rel, catalog.KindSequence, "sequence", s.MissingOk)
 	if r == nil {
 		return d.Nothing()
@@ -271,15 +270,15 @@ func (d *Planner) changeSequence(r *catalog.Relation, options []ast.DefElem) {
 // and a notice where there is none.
 func (d *Planner) findKind(rv *ast.RangeVar, kind byte, what string, missingOk bool) *catalog.Relation {
 	if missingOk {
-		r := d.FindRelation(rv)
+		r := d.names.FindRelation(rv)
 		if r == nil {
-			d.Notice(pgerr.UndefinedTable, "relation \"%s\" does not exist, skipping", rv.Name)
+			d.names.Notice(pgerr.UndefinedTable, "relation \"%s\" does not exist, skipping", rv.Name)
 			return nil
 		}
 	}
-	r := d.NamedRelation(rv)
+	r := d.names.NamedRelation(rv)
 	if r.Kind != kind {
-		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a %s", rv.Name, what)
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a %s", rv.Name, what)
 	}
 	d.CheckChangeable(r)
 	return r

@@ -3,12 +3,10 @@ package ddl
 import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -16,23 +14,23 @@ import (
 const columnsMax = 1600 // MaxHeapAttributeNumber
 
 // CreateTable plans CREATE TABLE.
-func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
+func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	d.checkCreateForm(s)
 	schema := d.creationSchema(s.Rel)
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
-			d.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
+			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
 			return d.Nothing()
 		}
-		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
 	t := d.newTable(schema, s.Rel.Name)
 	d.onCommitOf(s, t.r)
 	if s.Rel.Persistence == ast.Unlogged {
 		t.r.Persistence = 'u'
 	}
-	t.r.Options = reloptions.Read(&d.Reporter, s.Options)
-	d.family().Begin(t.r, s)
+	t.r.Options = d.readOptions(s.Options)
+	d.beginChild(t.r, s)
 	for _, elem := range s.Order {
 		switch elem := elem.(type) {
 		case *ast.ColumnDef:
@@ -42,14 +40,14 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
 		case *ast.Constraint:
 			t.later = append(t.later, pending{elem, ""})
 		}
-		d.Common.Check()
+		d.names.Common.Check()
 		if len(t.r.Columns) > columnsMax {
-			d.Failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
+			d.failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 		}
 	}
-	d.family().Complete(t.r, s)
+	d.completeChild(t.r, s)
 	t.addConstraints()
-	d.family().Created(t.r)
+	d.childCreated(t.r)
 	if d.materialized != nil {
 		d.Edit.Materialize(t.r, d.materialized)
 	}
@@ -61,20 +59,20 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *define.Change {
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 	switch {
 	case s.Server != "":
-		d.Fail(-1, pgerr.Unsupported("foreign tables are not supported"))
+		d.fail(-1, pgerr.Unsupported("foreign tables are not supported"))
 	case s.OfType != nil:
-		d.Fail(-1, pgerr.Unsupported("typed tables are not supported"))
+		d.fail(-1, pgerr.Unsupported("typed tables are not supported"))
 	case s.PartitionBy != nil && s.AccessMethod != "":
-		d.Failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
+		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
 	case s.AccessMethod != "" && s.AccessMethod != "heap":
-		d.Failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
+		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
 	}
 	d.checkTablespace(s.Tablespace)
 }
 
 func (d *Planner) checkTablespace(name string) {
 	if name != "" && name != "pg_default" {
-		d.Failf(-1, pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
+		d.failf(-1, pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
 	}
 }
 
@@ -94,10 +92,10 @@ type pending struct {
 
 func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
 	if d.Edit.TypeNameTaken(schema.OID, name) {
-		d.Fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
+		d.fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
 			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type."))
 	}
-	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.Role().OID), schema: schema}
+	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.names.Role().OID), schema: schema}
 }
 
 // serialType returns the integer type that a serial pseudo-type stands for.
@@ -134,24 +132,24 @@ func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
 // typedColumn returns the column of a definition, before its constraints.
 func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.Column {
 	if def.Type == nil {
-		return t.family().Option(t.r, def)
+		return t.columnOption(t.r, def)
 	}
 	if analyze.IsSystemColumn(def.Name) {
-		t.Failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", def.Name)
+		t.failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", def.Name)
 	}
 	typ, typmod, domain := types.OID(0), int32(-1), types.OID(0)
 	serial := serialType(def.Type)
 	if serial != 0 {
 		typ = serial
 	} else {
-		typ, typmod, domain = t.ValueType(def.Type)
+		typ, typmod, domain = t.names.ValueType(def.Type)
 		t.checkStorable(def.Name, typ)
 	}
 	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
 	t.setCollation(c, def.Collation)
 	t.checkCompression(c, def.Compression)
-	if c = t.family().Declared(t.r); serial != 0 {
+	if c = t.declareColumn(t.r); serial != 0 {
 		t.addSerial(c)
 		state.hasDefault = true
 	}
@@ -164,17 +162,17 @@ func (d *Planner) checkCompression(c *catalog.Column, method string) {
 		return
 	}
 	if t := types.ByOID(c.Type); t != nil && t.Storage == 'p' {
-		d.Failf(-1, pgerr.FeatureNotSupported, "column data type %s does not support compression", d.TypeText(c.Type))
+		d.failf(-1, pgerr.FeatureNotSupported, "column data type %s does not support compression", d.names.TypeText(c.Type))
 	}
 	if method != "pglz" && method != "lz4" {
-		d.Failf(-1, pgerr.InvalidParameterValue, "invalid compression method \"%s\"", method)
+		d.failf(-1, pgerr.InvalidParameterValue, "invalid compression method \"%s\"", method)
 	}
 }
 
 // checkStorable refuses types that no column may have.
 func (d *Planner) checkStorable(column string, oid types.OID) {
 	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' && !types.IsComposite(oid) {
-		d.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.TypeText(oid))
+		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.names.TypeText(oid))
 	}
 }
 
@@ -186,17 +184,17 @@ func (d *Planner) setCollation(c *catalog.Column, names []string) {
 	name := names[len(names)-1]
 	oid := catalog.CollationOID(name)
 	if oid == 0 {
-		d.Failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
+		d.failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
 	}
 	if c.Collation == 0 {
-		d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(c.Type))
+		d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(c.Type))
 	}
 	c.Collation = oid
 }
 
 // addSerial makes the sequence of a serial column.
 func (t *newTable) addSerial(c *catalog.Column) {
-	name := t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
+	name := t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	sequence := t.newSequence(t.schema, name, c.Type, nil)
 	sequence.Persistence = t.r.Persistence
 	sequence.Sequence.OwnedBy, sequence.Sequence.OwnedColumn = t.r.OID, c.Num
@@ -219,14 +217,14 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		state.notNull, c.NotNull = true, true
 	case ast.ConstraintDefault:
 		if state.hasDefault {
-			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple default values specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+			t.failf(k.Pos(), pgerr.SyntaxError, "multiple default values specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
 		}
 		t.checkOnce(c, k, state)
 		state.hasDefault = true
 		t.Edit.SetDefault(c, t.defaultText(c, k.Expr))
 	case ast.ConstraintIdentity:
 		if state.identity {
-			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple identity specifications for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+			t.failf(k.Pos(), pgerr.SyntaxError, "multiple identity specifications for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
 		}
 		t.checkOnce(c, k, state)
 		if state.null {
@@ -236,7 +234,7 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		t.addIdentity(c, k)
 	case ast.ConstraintGenerated:
 		if state.generated {
-			t.Failf(k.Pos(), pgerr.SyntaxError, "multiple generation clauses specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+			t.failf(k.Pos(), pgerr.SyntaxError, "multiple generation clauses specified for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
 		}
 		t.checkOnce(c, k, state)
 		state.generated = true
@@ -248,7 +246,7 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 }
 
 func (t *newTable) conflictingNull(c *catalog.Column, k *ast.Constraint) {
-	t.Failf(k.Pos(), pgerr.SyntaxError, "conflicting NULL/NOT NULL declarations for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
+	t.failf(k.Pos(), pgerr.SyntaxError, "conflicting NULL/NOT NULL declarations for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
 }
 
 // checkOnce refuses two of default, identity and generation.
@@ -267,7 +265,7 @@ func (t *newTable) checkOnce(c *catalog.Column, k *ast.Constraint, state *column
 	both, clash := names(state.hasDefault || k.Kind == ast.ConstraintDefault,
 		state.identity || k.Kind == ast.ConstraintIdentity, state.generated || k.Kind == ast.ConstraintGenerated)
 	if clash {
-		t.Failf(k.Pos(), pgerr.SyntaxError, "both %s specified for column \"%s\" of table \"%s\"", both, c.Name, t.r.Name)
+		t.failf(k.Pos(), pgerr.SyntaxError, "both %s specified for column \"%s\" of table \"%s\"", both, c.Name, t.r.Name)
 	}
 }
 
@@ -276,7 +274,7 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 	switch c.Type {
 	case types.Int2OID, types.Int4OID, types.Int8OID:
 	default:
-		t.Failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+		t.failf(-1, pgerr.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
 	}
 	name := ""
 	for _, e := range k.Options {
@@ -285,7 +283,7 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 		}
 	}
 	if name == "" {
-		name = t.RelationName(t.schema.OID, t.r.Name, c.Name, "seq")
+		name = t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	}
 	sequence := t.newSequence(t.schema, name, c.Type, k.Options)
 	sequence.Persistence = t.r.Persistence
@@ -304,29 +302,24 @@ func (d *Planner) defaultText(c *catalog.Column, e ast.Expr) string {
 
 // analyzeDefault analyzes an expression that is assigned to the column.
 func (d *Planner) analyzeDefault(s *analyze.Scope, c *catalog.Column, e ast.Expr, in analyze.Clause) tree.Expr {
-	if ref := define.FindColumnRef(e); ref != nil && in == analyze.InDefault {
-		d.Failf(ref.Pos(), pgerr.FeatureNotSupported, "cannot use column reference in DEFAULT expression")
+	if ref := findColumnRef(e); ref != nil && in == analyze.InDefault {
+		d.failf(ref.Pos(), pgerr.FeatureNotSupported, "cannot use column reference in DEFAULT expression")
 	}
-	volatile, effects, kept := d.Volatile, d.Effects, d.KeptSequence
-	d.Stored = true
-	x := d.ExprIn(s, e, in)
-	d.Stored = false
-	d.Volatile, d.Effects, d.KeptSequence = volatile, effects, kept
-	return x
+	return d.analyzer.KeptExpr(s, e, in)
 }
 
 // storedExpr checks that x can be assigned to the column and returns the text
 // that the catalog keeps: of x itself where its type is known, so that the
 // assignment's own coercion is not written twice.
 func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string {
-	y, ok := d.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, x.Position())
+	y, ok := d.analyzer.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, x.Position())
 	if !ok {
 		kind := "default expression"
 		if what == "generated" {
 			kind = "generation expression"
 		}
-		d.Fail(-1, pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but %s is of type %s",
-			c.Name, d.TypeText(c.Type), kind, d.TypeText(x.Type())).
+		d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but %s is of type %s",
+			c.Name, d.names.TypeText(c.Type), kind, d.names.TypeText(x.Type())).
 			WithHint("You will need to rewrite or cast the expression."))
 	}
 	if x.Type() == types.UnknownOID {
@@ -341,7 +334,7 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" {
 		return "" // the same as none
 	}
-	return d.Deparse(x)
+	return d.deparse(x)
 }
 
 // addConstraints adds the constraints that waited: keys first, so that the
@@ -365,23 +358,23 @@ func (t *newTable) addConstraints() {
 
 // generate sets the expression of a generated column.
 func (d *Planner) generateText(r *catalog.Relation, c *catalog.Column, k *ast.Constraint) string {
-	x := d.analyzeDefault(d.RelationScope(r), c, k.Expr, analyze.InGenerated)
+	x := d.analyzeDefault(d.analyzer.RelationScope(r), c, k.Expr, analyze.InGenerated)
 	tree.Walk(x, func(x tree.Expr) bool {
 		switch x := x.(type) {
 		case *tree.Row:
 			if x.Whole {
-				d.Fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
+				d.fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use whole-row variable in column generation expression").
 					WithDetail("This would cause the generated column to depend on its own value."))
 			}
 		case *tree.Var:
 			if used := r.ColumnByNum(x.Entry.Columns[x.Col].Num); x.Entry.Relation == r && used != nil && used.Generated != 0 {
-				d.Fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column \"%s\" in column generation expression", used.Name).
+				d.fail(x.Pos, pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column \"%s\" in column generation expression", used.Name).
 					WithDetail("A generated column cannot reference another generated column."))
 			}
 		}
 		return true
 	})
-	d.CheckImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
+	d.checkImmutable(x, "generation expression is not immutable", pgerr.InvalidObjectDefinition)
 	return d.storedExpr(x, c, "generated")
 }
 
@@ -391,18 +384,18 @@ func (t *newTable) generate(c *catalog.Column, k *ast.Constraint) {
 
 // like copies the columns of another table.
 func (t *newTable) like(l *ast.TableLike) {
-	from := t.NamedRelation(l.Rel)
+	from := t.names.NamedRelation(l.Rel)
 	switch from.Kind {
 	case catalog.KindTable, catalog.KindView, catalog.KindMatview:
 	default:
-		t.Failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
+		t.failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
 	}
-	t.Require(acl.Select, catalog.PgClassOID, from.OID)
+	t.names.Require(acl.Select, catalog.PgClassOID, from.OID)
 	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
 	for _, c := range from.LiveColumns() {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
-		n = t.family().Declared(t.r)
+		n = t.declareColumn(t.r)
 		switch {
 		case c.Identity != 0:
 			if has(ast.LikeIdentity) {
@@ -416,7 +409,7 @@ func (t *newTable) like(l *ast.TableLike) {
 		case c.Default != "" && has(ast.LikeDefaults):
 			t.Edit.SetDefault(n, c.Default)
 		}
-		if text := t.Catalog.Comment(catalog.PgClassOID, from.OID, int32(c.Num)); text != "" && has(ast.LikeComments) {
+		if text := t.names.Catalog.Comment(catalog.PgClassOID, from.OID, int32(c.Num)); text != "" && has(ast.LikeComments) {
 			t.Edit.SetComment(catalog.PgClassOID, t.r.OID, int32(n.Num), text)
 		}
 	}
@@ -431,7 +424,7 @@ func (t *newTable) like(l *ast.TableLike) {
 	}
 	if has(ast.LikeIndexes) {
 		for _, i := range from.Indexes {
-			t.CopyIndex(t.r, from, i)
+			t.copyIndex(t.r, from, i)
 		}
 	}
 }
@@ -439,6 +432,6 @@ func (t *newTable) like(l *ast.TableLike) {
 // create emits the physical table and its indexes.
 func (t *newTable) create() {
 	t.r.SettleRowID()
-	t.AddSQL(t.TableSQL(t.r, t.r.Physical))
-	t.CreateIndexes(t.r)
+	t.AddSQL(t.tableSQL(t.r, t.r.Physical))
+	t.createIndexes(t.r)
 }

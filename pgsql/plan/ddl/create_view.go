@@ -6,15 +6,12 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/coerce"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/reloptions"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -22,53 +19,48 @@ import (
 // CreateView plans CREATE VIEW. The catalog keeps the query's text with every
 // relation and column qualified and every * and NATURAL spelled out, so that it
 // means the same whatever the search path and whatever columns come later.
-func (d *Planner) CreateView(s *ast.ViewStmt) *define.Change { return viewing{d}.create(s) }
-
-// viewing makes views.
-type viewing struct{ *Planner }
-
-func (d viewing) create(s *ast.ViewStmt) *define.Change {
+func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 	if s.Recursive {
-		d.Fail(-1, pgerr.Unsupported("CREATE RECURSIVE VIEW is not supported; use WITH RECURSIVE in the view's query"))
+		d.fail(-1, pgerr.Unsupported("CREATE RECURSIVE VIEW is not supported; use WITH RECURSIVE in the view's query"))
 	}
-	q := d.Query(&analyze.Scope{}, s.Query)
-	if len(d.Steps.First) > 0 {
-		d.Failf(-1, pgerr.FeatureNotSupported, "views must not contain data-modifying statements in WITH")
+	q := d.analyzer.Query(&analyze.Scope{}, s.Query)
+	if len(d.analyzer.Steps.First) > 0 {
+		d.failf(-1, pgerr.FeatureNotSupported, "views must not contain data-modifying statements in WITH")
 	}
-	if len(d.Params) > 0 {
-		d.Failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
+	if len(d.analyzer.Params) > 0 {
+		d.failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
 	}
 	schema := d.creationSchema(d.viewName(s))
 	view := d.viewOf(s.Query)
-	view.Check = catalog.CheckOption(reloptions.OfView(&d.Reporter, s))
+	view.Check = catalog.CheckOption(d.viewOptions(s))
 	if why := tree.NotWritable(q); why != "" && view.Check != 0 {
-		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why))
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why))
 	}
 	columns := d.viewColumns(s, q)
-	if old := d.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
+	if old := d.names.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
 		d.replaceView(s, old, view, columns)
 	} else {
-		r := d.Edit.NewView(schema, s.Rel.Name, d.Role().OID, view)
-		r.Options = reloptions.OfView(&d.Reporter, s)
+		r := d.Edit.NewView(schema, s.Rel.Name, d.names.Role().OID, view)
+		r.Options = d.viewOptions(s)
 		for _, c := range columns {
 			d.addViewColumn(r, c)
 		}
 	}
-	d.CheckOthers()
-	d.Relations, d.Effects = nil, 0 // the plan itself reads nothing
+	d.names.CheckOthers()
+	d.names.ForgetQuery() // the plan itself reads nothing
 	return d.Finish()
 }
 
 // viewOf is what the catalog keeps of a view's query, which has been analyzed.
-func (d viewing) viewOf(sel *ast.SelectStmt) *catalog.View {
+func (d *Planner) viewOf(sel *ast.SelectStmt) *catalog.View {
 	view := &catalog.View{}
 	view.SQL, view.Depends = d.viewText(sel)
-	slices.Sort(d.Keys)
-	view.Keys = slices.Clip(slices.Compact(d.Keys))
+	slices.Sort(d.analyzer.Keys)
+	view.Keys = slices.Clip(slices.Compact(d.analyzer.Keys))
 	return view
 }
 
-func (d viewing) addViewColumn(r *catalog.Relation, c viewColumn) {
+func (d *Planner) addViewColumn(r *catalog.Relation, c viewColumn) {
 	column := d.Edit.NewColumn(r, c.name, c.oid, c.typmod)
 	column.Physical, column.Domain = "", c.domain
 }
@@ -81,7 +73,7 @@ type viewColumn struct {
 }
 
 // viewColumns returns the columns of the view.
-func (d viewing) viewColumns(s *ast.ViewStmt, q *tree.Query) []viewColumn {
+func (d *Planner) viewColumns(s *ast.ViewStmt, q *tree.Query) []viewColumn {
 	var columns []viewColumn
 	for _, t := range queryTargets(q) {
 		oid, typmod := t.X.Type(), t.X.Mod()
@@ -93,15 +85,15 @@ func (d viewing) viewColumns(s *ast.ViewStmt, q *tree.Query) []viewColumn {
 			name = s.Columns[len(columns)]
 		}
 		if slices.ContainsFunc(columns, func(c viewColumn) bool { return c.name == name }) {
-			d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", name)
+			d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", name)
 		}
 		if bt := types.ByOID(oid); bt != nil && bt.Kind == 'p' {
-			d.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", name, d.TypeText(oid))
+			d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", name, d.names.TypeText(oid))
 		}
 		columns = append(columns, viewColumn{name, oid, typmod, tree.DomainOf(t.X)})
 	}
 	if len(s.Columns) > len(columns) {
-		d.Failf(-1, pgerr.SyntaxError, "CREATE VIEW specifies more column names than columns")
+		d.failf(-1, pgerr.SyntaxError, "CREATE VIEW specifies more column names than columns")
 	}
 	return columns
 }
@@ -121,50 +113,49 @@ func queryTargets(q *tree.Query) []tree.Target {
 }
 
 // replaceView is CREATE OR REPLACE VIEW on an existing one.
-func (d viewing) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catalog.View, columns []viewColumn) {
-	if !d.Catalog.ActsAs(d.Role().OID, old.Owner) {
-		d.Failf(-1, pgerr.InsufficientPrivilege, "must be owner of %s %s", old.Object().Word, old.Name)
+func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catalog.View, columns []viewColumn) {
+	if !d.names.Catalog.ActsAs(d.names.Role().OID, old.Owner) {
+		d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of %s %s", old.Object().Word, old.Name)
 	}
 	if !s.Replace {
-		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
 	if old.Kind != catalog.KindView {
-		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a view", s.Rel.Name)
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a view", s.Rel.Name)
 	}
 	d.CheckChangeable(old)
 	r := d.Edit.Relation(old.OID)
 	if len(columns) < len(r.Columns) {
-		d.Failf(-1, pgerr.InvalidTableDefinition, "cannot drop columns from view")
+		d.failf(-1, pgerr.InvalidTableDefinition, "cannot drop columns from view")
 	}
 	for i, c := range r.Columns {
 		n := columns[i]
 		if c.Name != n.name {
-			d.Fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot change name of view column \"%s\" to \"%s\"", c.Name, n.name).
+			d.fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot change name of view column \"%s\" to \"%s\"", c.Name, n.name).
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead."))
 		}
 		if c.Type != n.oid || c.Typmod != n.typmod {
-			d.Failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
-				c.Name, d.FullTypeText(c.Type, c.Typmod), d.FullTypeText(n.oid, n.typmod))
+			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
+				c.Name, d.names.FullTypeText(c.Type, c.Typmod), d.names.FullTypeText(n.oid, n.typmod))
 		}
 	}
 	for _, n := range columns[len(r.Columns):] {
 		d.addViewColumn(r, n)
 	}
 	view.RuleOID = r.View.RuleOID
-	r.View, r.Options = view, reloptions.OfView(&d.Reporter, s)
+	r.View, r.Options = view, d.viewOptions(s)
 }
 
 // viewText returns the text to keep of the query, and what it depends on.
-func (d viewing) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependency) {
-	d.Options.Spelled = map[any][]string{}
-	written := analyze.New(d.SQL, d.Options)
-	written.Planning, written.Prints = true, true // no function's body takes the place of its arguments
+func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependency) {
+	d.names.RecordSpellings()
+	written := analyze.New(d.names.SQL, d.names.Options, analyze.Statement|analyze.Printing) // no function's body takes the place of its arguments
 	q := written.Query(&analyze.Scope{}, sel)
 	from, to := d.viewBounds(sel)
 	var splices []deparse.Splice
 	direct := map[uint32]bool{}
 	for _, rv := range deparse.QueryRelations(sel) {
-		r := d.FindRelation(rv)
+		r := d.names.FindRelation(rv)
 		if r == nil {
 			continue
 		}
@@ -174,26 +165,26 @@ func (d viewing) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependency
 		}
 	}
 	for _, t := range deparse.QueryTypes(sel) {
-		if oid := d.DeclaredName(t); oid != 0 {
-			splices = append(splices, deparse.Splice{At: t.Pos(), End: deparse.NameEnd(d.SQL, t.Pos()), Text: catalog.TypeMark(oid)})
+		if oid := d.names.DeclaredName(t); oid != 0 {
+			splices = append(splices, deparse.Splice{At: t.Pos(), End: deparse.NameEnd(d.names.SQL, t.Pos()), Text: catalog.TypeMark(oid)})
 		}
 	}
-	if d.FieldCalls {
-		d.Fail(-1, pgerr.Unsupported("functions called as columns are not supported in views").WithHint("Write f(t) in the place of t.f."))
+	if d.analyzer.FieldCalls {
+		d.fail(-1, pgerr.Unsupported("functions called as columns are not supported in views").WithHint("Write f(t) in the place of t.f."))
 	}
-	for _, call := range written.Calls {
-		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
+	for _, call := range written.Names().Found.Calls {
+		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.names.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
 	natural := d.spellColumns(sel, &splices)
 	splices = append(splices, d.settleLiterals(sel, written.Literals, direct)...)
-	return d.canonicalQuery(deparse.ApplySplices(d.SQL, from, to, splices), natural), viewDependencies(q, direct)
+	return d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural), viewDependencies(q, direct)
 }
 
 // canonicalQuery prints a query anew: without comments, in one form of blanks
 // and parentheses, and with the given columns in the place of each NATURAL.
-func (d viewing) canonicalQuery(text string, natural [][]string) string {
+func (d *Planner) canonicalQuery(text string, natural [][]string) string {
 	stmts, err := parse.Parse(text)
-	d.Check(-1, err)
+	d.names.Check(-1, err)
 	deparse.VisitNodes(stmts[0].Stmt, func(n any) bool {
 		if j, ok := n.(*ast.JoinExpr); ok && j.Natural {
 			j.Natural, j.Using, natural = false, natural[0], natural[1:]
@@ -207,22 +198,22 @@ func (d viewing) canonicalQuery(text string, natural [][]string) string {
 	})
 	canonical, ok := ast.Deparse(stmts[0].Stmt)
 	if !ok {
-		d.Fail(-1, pgerr.New(pgerr.InternalError, "query of the view cannot be printed"))
+		d.fail(-1, pgerr.New(pgerr.InternalError, "query of the view cannot be printed"))
 	}
 	return " " + canonical
 }
 
 // viewBounds finds the query in the source: what follows AS.
-func (d viewing) viewBounds(sel *ast.SelectStmt) (from, to int) {
-	stmts, err := parse.Parse(d.SQL)
-	d.Check(-1, err)
+func (d *Planner) viewBounds(sel *ast.SelectStmt) (from, to int) {
+	stmts, err := parse.Parse(d.names.SQL)
+	d.names.Check(-1, err)
 	for _, stmt := range stmts {
 		if sel.Pos() >= stmt.Start && sel.Pos() <= stmt.End {
-			from = bodyStart(d.SQL, stmt.Start)
-			return from, from + queryLength(d.SQL[from:stmt.End])
+			from = bodyStart(d.names.SQL, stmt.Start)
+			return from, from + queryLength(d.names.SQL[from:stmt.End])
 		}
 	}
-	d.Fail(-1, pgerr.New(pgerr.InternalError, "query of the view is not in the source"))
+	d.fail(-1, pgerr.New(pgerr.InternalError, "query of the view is not in the source"))
 	return 0, 0
 }
 
@@ -279,9 +270,9 @@ func bodyStart(text string, at int) int {
 
 // spellColumns puts the names of tables before columns, and columns in the place of stars. It returns
 // what each NATURAL JOIN is USING.
-func (d viewing) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (natural [][]string) {
+func (d *Planner) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (natural [][]string) {
 	put := func(ref any, at, end int, format string) {
-		if list := d.Options.Spelled[ref]; len(list) > 0 {
+		if list := d.names.Options.Spelled[ref]; len(list) > 0 {
 			*splices = append(*splices, deparse.Splice{At: at, End: end, Text: fmt.Sprintf(format, strings.Join(list, ", "))})
 		}
 	}
@@ -293,15 +284,15 @@ func (d viewing) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (n
 			}
 		case *ast.JoinExpr:
 			if n.Natural {
-				natural = append(natural, d.Options.Spelled[n])
+				natural = append(natural, d.names.Options.Spelled[n])
 			}
 		case *ast.ColumnRef:
 			switch {
 			case n.At == ast.NoPos:
 			case n.Star:
-				put(n, n.Pos(), n.Pos()+strings.IndexByte(d.SQL[n.Pos():], '*')+1, " %s ")
+				put(n, n.Pos(), n.Pos()+strings.IndexByte(d.names.SQL[n.Pos():], '*')+1, " %s ")
 			default:
-				put(n, n.Pos(), deparse.NameEnd(d.SQL, n.Pos()), " %s ")
+				put(n, n.Pos(), deparse.NameEnd(d.names.SQL, n.Pos()), " %s ")
 			}
 		}
 		return true
@@ -343,7 +334,7 @@ func viewDependencies(q *tree.Query, direct map[uint32]bool) []catalog.ViewDepen
 // settleLiterals replaces literals by texts that mean the same to every reader, and later: dates and
 // times whatever TimeZone and DateStyle, values of enums and relations by their numbers. It adds the
 // tables among these to direct.
-func (d viewing) settleLiterals(sel *ast.SelectStmt, read []coerce.Literal, direct map[uint32]bool) (splices []deparse.Splice) {
+func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, direct map[uint32]bool) (splices []deparse.Splice) {
 	written := deparse.QueryLiterals(sel)
 	for _, l := range read {
 		c, own := l.Value, written[l.Value.Pos]
@@ -356,14 +347,14 @@ func (d viewing) settleLiterals(sel *ast.SelectStmt, read []coerce.Literal, dire
 			cast = "::" + catalog.TypeMark(oid)
 		case oid == types.RegclassOID:
 			oid, cast = types.OidOID, "::regclass"
-			if r := d.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && r.Stored() {
+			if r := d.names.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && r.Stored() {
 				direct[r.OID] = true
 			}
 		case !slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID, types.IntervalOID}, oid):
 			continue
 		}
 		text := quote.Literal(string(types.AppendText(nil, oid, -1, c.Val, types.DefaultEnv()))) + cast
-		splices = append(splices, deparse.Splice{At: c.Pos, End: deparse.LiteralEnd(d.SQL, c.Pos), Text: text})
+		splices = append(splices, deparse.Splice{At: c.Pos, End: deparse.LiteralEnd(d.names.SQL, c.Pos), Text: text})
 	}
 	return splices
 }

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/emit"
@@ -18,35 +17,26 @@ import (
 // casts test them by themselves (analyze/domain.go).
 
 // CreateDomain plans CREATE DOMAIN.
-func CreateDomain(d *Planner, s *ast.CreateDomainStmt) *define.Change {
-	return declaration{d}.createDomain(s)
-}
-
-// AlterDomain plans ALTER DOMAIN but for its names, schema and owner.
-func AlterDomain(d *Planner, s *ast.AlterDomainStmt) *define.Change {
-	return declaration{d}.alterDomain(s)
-}
-
-func (d declaration) createDomain(s *ast.CreateDomainStmt) *define.Change {
+func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 	schema, name := d.newTypeName(s.Name)
 	base := *s.Type
 	base.At = ast.NoPos
-	oid, typmod, over := d.ValueType(&base)
+	oid, typmod, over := d.names.ValueType(&base)
 	if t := types.ByOID(oid); t == nil || t.Kind == 'p' {
-		d.Failf(s.Type.Pos(), pgerr.DatatypeMismatch, "\"%s\" is not a valid base type for a domain", s.Type)
+		d.failf(s.Type.Pos(), pgerr.DatatypeMismatch, "\"%s\" is not a valid base type for a domain", s.Type)
 	}
 	if types.IsComposite(oid) {
-		d.Fail(-1, pgerr.Unsupported("domains over composite types are not supported").WithHint("Give the columns of the type a CHECK."))
+		d.fail(-1, pgerr.Unsupported("domains over composite types are not supported").WithHint("Give the columns of the type a CHECK."))
 	}
 	if len(s.Collation) > 0 {
-		d.CheckCollation(s.Collation, -1)
+		d.names.CheckCollation(s.Collation, -1)
 		if catalog.TypeCollation(oid) == 0 {
-			d.Failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.TypeText(oid))
+			d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(oid))
 		}
 	}
-	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.Role().OID, oid, typmod)
+	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.names.Role().OID, oid, typmod)
 	if over != 0 {
-		of := d.Catalog.Declared(over)
+		of := d.names.Catalog.Declared(over)
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText
 	}
 	var null, notNull, hasDefault bool
@@ -55,12 +45,12 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *define.Change {
 		case ast.ConstraintNull, ast.ConstraintNotNull:
 			null, notNull = null || k.Kind == ast.ConstraintNull, notNull || k.Kind == ast.ConstraintNotNull
 			if null && notNull {
-				d.Failf(-1, pgerr.SyntaxError, "conflicting NULL/NOT NULL constraints")
+				d.failf(-1, pgerr.SyntaxError, "conflicting NULL/NOT NULL constraints")
 			}
 			t.NotNull = notNull
 		case ast.ConstraintDefault:
 			if hasDefault {
-				d.Failf(-1, pgerr.SyntaxError, "multiple default expressions")
+				d.failf(-1, pgerr.SyntaxError, "multiple default expressions")
 			}
 			hasDefault = true
 			d.setDomainDefault(t, k.Expr)
@@ -74,7 +64,7 @@ func (d declaration) createDomain(s *ast.CreateDomainStmt) *define.Change {
 }
 
 // refuseConstraint raises the error for what only tables have.
-func (d declaration) refuseConstraint(k *ast.Constraint) {
+func (d *Planner) refuseConstraint(k *ast.Constraint) {
 	word := ""
 	switch k.Kind {
 	case ast.ConstraintUnique:
@@ -86,48 +76,49 @@ func (d declaration) refuseConstraint(k *ast.Constraint) {
 	case ast.ConstraintForeign:
 		word = "foreign key"
 	default:
-		d.Failf(-1, pgerr.FeatureNotSupported, "specifying GENERATED not supported for domains")
+		d.failf(-1, pgerr.FeatureNotSupported, "specifying GENERATED not supported for domains")
 	}
-	d.Failf(-1, pgerr.SyntaxError, "%s constraints not possible for domains", word)
+	d.failf(-1, pgerr.SyntaxError, "%s constraints not possible for domains", word)
 }
 
 // setDomainDefault is DEFAULT; nil drops it.
-func (d declaration) setDomainDefault(t *catalog.Type, e ast.Expr) {
+func (d *Planner) setDomainDefault(t *catalog.Type, e ast.Expr) {
 	t.Default, t.DefaultText = "", ""
 	if e == nil {
 		return
 	}
 	oid, typmod := d.Edit.Domain(t.OID).Base()
 	t.Default = d.defaultText(&catalog.Column{Name: t.Name, Type: oid, Typmod: typmod}, e)
-	t.DefaultText = (&catalog.Printer{Catalog: d.Catalog, Path: d.Options.SearchPath}).ExprText(t.Default, false)
+	t.DefaultText = (&catalog.Printer{Catalog: d.names.Catalog, Path: d.names.Options.SearchPath}).ExprText(t.Default, false)
 }
 
 // addDomainCheck adds a constraint to the catalog.
-func (d declaration) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.Constraint {
+func (d *Planner) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.Constraint {
 	taken := func(name string) bool {
 		return slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == name })
 	}
 	name := def.Name
 	if name != "" && taken(name) {
-		d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain \"%s\" already exists", name, t.Name)
+		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain \"%s\" already exists", name, t.Name)
 	}
 	for n := 0; name == "" || def.Name == "" && taken(name); n++ {
-		if name = define.ObjectName(t.Name, "", "check"); n > 0 {
-			name = define.ObjectName(t.Name, "", "check"+strconv.Itoa(n))
+		if name = objectName(t.Name, "", "check"); n > 0 {
+			name = objectName(t.Name, "", "check"+strconv.Itoa(n))
 		}
 	}
 	of := d.Edit.Domain(t.OID)
-	x := d.CoerceBool(d.ExprIn(analyze.Domains{Analyzer: d.Analyzer}.Scope(of, "c1"), def.Expr, analyze.InCheck), "CHECK")
-	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.Deparse(x), Validated: !def.NotValid}
+	x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.DomainScope(of, "c1"), def.Expr, analyze.InCheck), "CHECK")
+	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.deparse(x), Validated: !def.NotValid}
 	t.Checks = append(slices.Clone(t.Checks), k)
-	d.PhysicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
+	d.physicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
 	return k
 }
 
-func (d declaration) alterDomain(s *ast.AlterDomainStmt) *define.Change {
-	found := d.declared(s.Names)
+// AlterDomain plans ALTER DOMAIN but for its names, schema and owner.
+func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
+	found := d.declaredType(s.Names)
 	if found.Kind != 'd' {
-		d.Failf(-1, pgerr.WrongObjectType, "%s is not a domain", d.typeText(found.OID))
+		d.failf(-1, pgerr.WrongObjectType, "%s is not a domain", d.typeText(found.OID))
 	}
 	t := d.Edit.Type(found.OID)
 	at := slices.IndexFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.Name })
@@ -152,15 +143,15 @@ func (d declaration) alterDomain(s *ast.AlterDomainStmt) *define.Change {
 	case ast.DomainDropConstraint:
 		if at < 0 {
 			if !s.MissingOk {
-				d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of domain \"%s\" does not exist", s.Name, t.Name)
+				d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of domain \"%s\" does not exist", s.Name, t.Name)
 			}
-			d.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of domain \"%s\" does not exist, skipping", s.Name, t.Name)
+			d.names.Notice(pgerr.SuccessfulCompletion, "constraint \"%s\" of domain \"%s\" does not exist, skipping", s.Name, t.Name)
 			return d.Nothing()
 		}
 		t.Checks = slices.Delete(slices.Clone(t.Checks), at, at+1)
 	case ast.DomainValidateConstraint:
 		if at < 0 {
-			d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of domain \"%s\" does not exist", s.Name, t.Name)
+			d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" of domain \"%s\" does not exist", s.Name, t.Name)
 		}
 		k := *t.Checks[at]
 		t.Checks = slices.Clone(t.Checks)
@@ -169,25 +160,25 @@ func (d declaration) alterDomain(s *ast.AlterDomainStmt) *define.Change {
 		return d.Finish()
 	}
 	for _, r := range d.domainUsers(t) {
-		d.Add(d.DefineOp(d.Edit.Relation(r.OID), r.Physical))
+		d.add(d.defineOp(d.Edit.Relation(r.OID), r.Physical))
 	}
 	return d.Finish()
 }
 
 // domainUsers returns the tables with columns of the domain, or of one over it.
-func (d declaration) domainUsers(t *catalog.Type) []*catalog.Relation {
-	return slices.DeleteFunc(d.Catalog.Relations(), func(r *catalog.Relation) bool {
+func (d *Planner) domainUsers(t *catalog.Type) []*catalog.Relation {
+	return slices.DeleteFunc(d.names.Catalog.Relations(), func(r *catalog.Relation) bool {
 		return !r.Stored() || !slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return d.hasDomain(c, t) })
 	})
 }
 
 // hasDomain tells whether the values of a column are tested by the domain.
-func (d declaration) hasDomain(c *catalog.Column, t *catalog.Type) bool {
-	return c.Domain != 0 && slices.ContainsFunc(d.Catalog.Domain(c.Domain), func(of *catalog.Type) bool { return of.OID == t.OID })
+func (d *Planner) hasDomain(c *catalog.Column, t *catalog.Type) bool {
+	return c.Domain != 0 && slices.ContainsFunc(d.names.Catalog.Domain(c.Domain), func(of *catalog.Type) bool { return of.OID == t.OID })
 }
 
 // checkUsers fails where a row that is there has a column for which the condition holds.
-func (d declaration) checkUsers(t *catalog.Type, code, message string, condition func(*catalog.Column) string) {
+func (d *Planner) checkUsers(t *catalog.Type, code, message string, condition func(*catalog.Column) string) {
 	for _, r := range d.domainUsers(t) {
 		for _, c := range r.Columns {
 			if !d.hasDomain(c, t) {
@@ -195,26 +186,26 @@ func (d declaration) checkUsers(t *catalog.Type, code, message string, condition
 			}
 			e := pgerr.New(code, message, c.Name, r.Name)
 			e.Schema, e.Table, e.Column = r.SchemaName, r.Name, c.Name
-			d.AddSQL(define.RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE "+condition(c)))
+			d.AddSQL(RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE "+condition(c)))
 		}
 	}
 }
 
 // validateDomain checks the values that are there.
-func (d declaration) validateDomain(t *catalog.Type, k *catalog.Constraint) {
+func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint) {
 	of := d.Edit.Domain(t.OID)
 	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", func(c *catalog.Column) string {
-		return "NOT " + d.PhysicalExpr(of.Value(c.Physical), k.Expr)
+		return "NOT " + d.physicalExpr(of.Value(c.Physical), k.Expr)
 	})
 }
 
 // renameDomainCheck is ALTER DOMAIN … RENAME CONSTRAINT.
-func (d declaration) renameDomainCheck(s *ast.RenameStmt) *define.Change {
-	t := d.Edit.Type(d.declared(s.Names).OID)
+func (d *Planner) renameDomainCheck(s *ast.RenameStmt) *Change {
+	t := d.Edit.Type(d.declaredType(s.Names).OID)
 	t.Checks = slices.Clone(t.Checks)
 	for i, k := range t.Checks {
 		if k.Name == s.NewName {
-			d.Failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain %s already exists", s.NewName, d.typeText(t.OID))
+			d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain %s already exists", s.NewName, d.typeText(t.OID))
 		}
 		if k.Name == s.Sub {
 			renamed := *k
@@ -223,7 +214,7 @@ func (d declaration) renameDomainCheck(s *ast.RenameStmt) *define.Change {
 			return d.Finish()
 		}
 	}
-	d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Sub, d.typeText(t.OID))
+	d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Sub, d.typeText(t.OID))
 	return nil
 }
 
@@ -233,10 +224,10 @@ func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
 		return
 	}
 	if c.Domain = domain; domain != 0 {
-		value, tests := analyze.Domains{Analyzer: t.Analyzer}.Tests(t.Catalog.Domain(domain), c.Physical)
+		value, tests := t.analyzer.DomainTests(t.names.Catalog.Domain(domain), c.Physical)
 		for _, test := range tests {
-			sql, _ := emit.Bare(&t.Common, value, test.Condition)
-			check := define.RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
+			sql, _ := emit.Bare(&t.names.Common, value, test.Condition)
+			check := RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
 			t.later = append(t.later, check) // of the values that it will have
 			t.native = append(t.native, emit.Op{SQL: check})
 		}

@@ -6,14 +6,13 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // Drop plans DROP TABLE, VIEW, INDEX, SEQUENCE, SCHEMA and TYPE.
-func (d *Planner) Drop(s *ast.DropStmt) *define.Change {
+func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
 		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension:
@@ -40,17 +39,17 @@ func (d *Planner) Drop(s *ast.DropStmt) *define.Change {
 }
 
 // dropOther answers for the kinds of objects that no user has.
-func (d *Planner) dropOther(s *ast.DropStmt) *define.Change {
+func (d *Planner) dropOther(s *ast.DropStmt) *Change {
 	if s.MissingOk {
 		switch s.Object {
 		case ast.ObjectAggregate:
 			for _, f := range s.Functions {
-				d.Notice(pgerr.SuccessfulCompletion, "function %s() does not exist, skipping", strings.Join(f.Name, "."))
+				d.names.Notice(pgerr.SuccessfulCompletion, "function %s() does not exist, skipping", strings.Join(f.Name, "."))
 			}
 			return d.Nothing()
 		}
 	}
-	d.Fail(-1, pgerr.Unsupported("DROP of this kind of object is not supported"))
+	d.fail(-1, pgerr.Unsupported("DROP of this kind of object is not supported"))
 	return nil
 }
 
@@ -120,36 +119,36 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	}
 	kind := objectKind(s.Object)
 	rv := RangeVarOf(names)
-	if rv.Schema != "" && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil {
+	if rv.Schema != "" && d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema) == nil {
 		if !s.MissingOk {
-			d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
+			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
 		}
-		d.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
+		d.names.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
 		return
 	}
-	r := d.FindRelation(rv)
+	r := d.names.FindRelation(rv)
 	if r == nil {
 		if !s.MissingOk {
-			d.Failf(-1, missingCode(kind), "%s \"%s\" does not exist", define.KindWord(kind), strings.Join(names, "."))
+			d.failf(-1, missingCode(kind), "%s \"%s\" does not exist", kindWord(kind), strings.Join(names, "."))
 		}
-		d.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", define.KindWord(kind), strings.Join(names, "."))
+		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", kindWord(kind), strings.Join(names, "."))
 		return
 	}
 	if r.Kind != kind {
-		word := define.KindWord(kind)
-		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word).
-			WithHint("Use DROP %s to remove %s %s.", strings.ToUpper(define.KindWord(r.Kind)), article(define.KindWord(r.Kind)), define.KindWord(r.Kind)))
+		word := kindWord(kind)
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word).
+			WithHint("Use DROP %s to remove %s %s.", strings.ToUpper(kindWord(r.Kind)), article(kindWord(r.Kind)), kindWord(r.Kind)))
 	}
 	if r.System {
-		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
+		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
-	if x := r.ExtensionIn(d.Catalog); x != nil {
-		d.required(d.Describe(r), "extension "+x.Name)
+	if x := r.ExtensionIn(d.names.Catalog); x != nil {
+		d.required(d.describe(r), "extension "+x.Name)
 	}
 	if s.Concurrently && r.Key != nil && !r.IsTemporary() {
-		d.Failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
 	}
-	d.roots = append(d.roots, root{name: d.Describe(r), relation: r, index: r.Index})
+	d.roots = append(d.roots, root{name: d.describe(r), relation: r, index: r.Index})
 }
 
 func missingCode(kind byte) string {
@@ -179,14 +178,14 @@ func RangeVarOf(names []string) *ast.RangeVar {
 }
 
 func (d *dropper) targetSchema(s *ast.DropStmt, name string) {
-	schema := d.Catalog.Schema(name)
+	schema := d.names.Catalog.Schema(name)
 	switch {
 	case schema == nil && s.MissingOk:
-		d.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", name)
+		d.names.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", name)
 	case schema == nil:
-		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
+		d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	case schema.System:
-		d.Failf(-1, pgerr.DependentObjectsStillExist, "cannot drop schema %s because it is required by the database system", name)
+		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop schema %s because it is required by the database system", name)
 	default:
 		d.roots = append(d.roots, root{name: "schema " + catalog.QuoteIdent(name), schema: schema})
 	}
@@ -223,17 +222,17 @@ func (d *dropper) run() {
 		d.detachReferences(oid)
 	}
 	d.dropRelations()
-	for _, t := range d.Catalog.Types() {
+	for _, t := range d.names.Catalog.Types() {
 		if d.types[t.OID] && t.Extension == 0 {
 			d.Edit.DropType(t.OID)
 		}
 	}
-	for _, f := range d.Catalog.Functions() {
+	for _, f := range d.names.Catalog.Functions() {
 		if d.functions[uint32(f.OID)] && f.Extension == 0 {
 			d.Edit.DropFunction(uint32(f.OID))
 		}
 	}
-	for _, x := range d.Catalog.Extensions() {
+	for _, x := range d.names.Catalog.Extensions() {
 		if d.gone[x.OID] {
 			d.Edit.DropExtension(x.OID)
 		}
@@ -249,23 +248,23 @@ func (d *dropper) run() {
 func (d *dropper) dropRelations() {
 	var tables []string
 	for _, oid := range d.order {
-		if r := d.Catalog.RelationByOID(oid); r.Stored() {
+		if r := d.names.Catalog.RelationByOID(oid); r.Stored() {
 			tables = append(tables, r.StoredTables()...)
 		}
 		d.dropRelation(oid)
 	}
 	if len(tables) > 0 {
-		d.DropTables(tables)
+		d.dropTables(tables)
 	}
 	for _, oid := range d.order {
-		d.family().Dropped(d.Catalog.RelationByOID(oid))
+		d.childDropped(d.names.Catalog.RelationByOID(oid))
 	}
 }
 
 // goWith notes that the partitions of a table go, of which nothing is said.
 func (d *dropper) goWith(r *catalog.Relation) {
 	if r.Key != nil {
-		for _, partition := range d.Catalog.Family(r) {
+		for _, partition := range d.names.Catalog.Family(r) {
 			d.going[partition.OID] = true
 		}
 	}
@@ -274,7 +273,7 @@ func (d *dropper) goWith(r *catalog.Relation) {
 // referring returns the foreign keys that cannot stay without a table. Those to a table that it is a
 // partition of are left to that one, if it goes too.
 func (d *dropper) referring(r *catalog.Relation) []catalog.ForeignKeyRef {
-	return slices.DeleteFunc(d.Catalog.ReferringTo(r), func(ref catalog.ForeignKeyRef) bool {
+	return slices.DeleteFunc(d.names.Catalog.ReferringTo(r), func(ref catalog.ForeignKeyRef) bool {
 		to := ref.Constraint.RefRelation
 		return d.gone[ref.Relation.OID] || d.going[ref.Relation.OID] || to != r.OID && (d.gone[to] || d.going[to])
 	})
@@ -283,7 +282,7 @@ func (d *dropper) referring(r *catalog.Relation) []catalog.ForeignKeyRef {
 // noteForeignKey takes down that a foreign key depends on something; a partition's copy goes silently.
 func (d *dropper) noteForeignKey(ref catalog.ForeignKeyRef, on string) {
 	if ref.Constraint.Parent == 0 {
-		d.note("constraint "+catalog.QuoteIdent(ref.Constraint.Name)+" on "+d.Describe(ref.Relation), on)
+		d.note("constraint "+catalog.QuoteIdent(ref.Constraint.Name)+" on "+d.describe(ref.Relation), on)
 	}
 }
 
@@ -306,16 +305,16 @@ func (d *dropper) inOrder(list []dependent) {
 // schemaContents collects all that is in a schema.
 func (d *dropper) schemaContents(r root) {
 	var contents []dependent
-	for _, relation := range d.Catalog.Relations() {
-		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] || relation.ExtensionIn(d.Catalog) != nil {
+	for _, relation := range d.names.Catalog.Relations() {
+		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] || relation.ExtensionIn(d.names.Catalog) != nil {
 			continue
 		}
 		d.going[relation.OID] = true
-		if relation.Bound != nil && d.Catalog.RelationByOID(relation.Parents[0]).Schema == relation.Schema {
+		if relation.Bound != nil && d.names.Catalog.RelationByOID(relation.Parents[0]).Schema == relation.Schema {
 			continue
 		}
 		if s := relation.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
-			contents = append(contents, dependent{relation.OID, func() { d.depend(relation, d.Describe(relation)+" depends on "+r.name) }})
+			contents = append(contents, dependent{relation.OID, func() { d.depend(relation, d.describe(relation)+" depends on "+r.name) }})
 		}
 	}
 	for _, t := range d.typesOf(r.schema.OID) {
@@ -325,7 +324,7 @@ func (d *dropper) schemaContents(r root) {
 			}
 		}})
 	}
-	for _, f := range d.Catalog.Functions() {
+	for _, f := range d.names.Catalog.Functions() {
 		if f.SchemaOID == r.schema.OID && f.Extension == 0 {
 			contents = append(contents, dependent{uint32(f.OID), func() { d.dropDependentFunction(f, r.name) }})
 		}
@@ -339,31 +338,31 @@ func (d *dropper) depend(r *catalog.Relation, why string) {
 		return
 	}
 	if d.gone[r.OID] = true; r.Policy == nil || !d.gone[r.Policy.Table] && !d.going[r.Policy.Table] {
-		d.blockers, d.cascades = append(d.blockers, why), append(d.cascades, d.Describe(r))
+		d.blockers, d.cascades = append(d.blockers, why), append(d.cascades, d.describe(r))
 	}
-	d.dependents(r, d.Describe(r))
+	d.dependents(r, d.describe(r))
 	d.order = append(d.order, r.OID)
 }
 
 // dependents collects what depends on r: views, foreign keys of other tables,
 // defaults over a sequence, and the sequences that it owns.
 func (d *dropper) dependents(r *catalog.Relation, name string) {
-	for _, s := range d.Catalog.OwnedSequences(r.OID) {
+	for _, s := range d.names.Catalog.OwnedSequences(r.OID) {
 		if !d.gone[s.OID] {
 			d.gone[s.OID] = true
 			d.order = append(d.order, s.OID)
 		}
 	}
-	for _, v := range d.Catalog.ViewsOver(r.OID) {
-		d.depend(v, d.Describe(v)+" depends on "+name)
+	for _, v := range d.names.Catalog.ViewsOver(r.OID) {
+		d.depend(v, d.describe(v)+" depends on "+name)
 	}
 	d.goWith(r)
-	for _, child := range d.Catalog.Children(r.OID) {
+	for _, child := range d.names.Catalog.Children(r.OID) {
 		if r.Key == nil {
-			d.depend(child, d.Describe(child)+" depends on "+name)
+			d.depend(child, d.describe(child)+" depends on "+name)
 		} else if !d.gone[child.OID] {
 			d.gone[child.OID] = true
-			d.dependents(child, d.Describe(child))
+			d.dependents(child, d.describe(child))
 			d.order = append(d.order, child.OID)
 		}
 	}
@@ -373,7 +372,7 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	if r.Sequence != nil {
 		d.sequenceUsers(r, name)
 	}
-	if t := d.Catalog.TypeByOID(types.OID(r.RowType)); t != nil && d.usedType(t) {
+	if t := d.names.Catalog.TypeByOID(types.OID(r.RowType)); t != nil && d.usedType(t) {
 		d.dropType(t, "type "+d.typeText(t.OID))
 	} else if t != nil {
 		d.functionsOfType("type "+d.typeText(types.OID(r.RowType)), func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
@@ -383,12 +382,12 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 // sequenceUsers collects the defaults that call nextval on the sequence.
 func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 	if s := r.Sequence; s.Identity && !d.gone[s.OwnedBy] {
-		table := d.Catalog.RelationByOID(s.OwnedBy)
-		column := "column " + catalog.QuoteIdent(table.Columns[s.OwnedColumn-1].Name) + " of " + d.Describe(table)
-		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, column).
+		table := d.names.Catalog.RelationByOID(s.OwnedBy)
+		column := "column " + catalog.QuoteIdent(table.Columns[s.OwnedColumn-1].Name) + " of " + d.describe(table)
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, column).
 			WithHint("You can drop %s instead.", column))
 	}
-	for _, table := range d.Catalog.Relations() {
+	for _, table := range d.names.Catalog.Relations() {
 		if d.gone[table.OID] || d.going[table.OID] || table.System {
 			continue
 		}
@@ -396,7 +395,7 @@ func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 			if !slices.Contains(catalog.UsedRelations(c.Default), r.OID) {
 				continue
 			}
-			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.Describe(table)
+			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(table)
 			d.note(text, name)
 			if d.cascade {
 				d.Edit.SetDefault(d.Edit.Relation(table.OID).Columns[c.Num-1], "")
@@ -422,7 +421,7 @@ func (d *dropper) report() {
 		}
 		e.Detail = strings.Join(d.blockers, "\n")
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
-		d.Fail(-1, e)
+		d.fail(-1, e)
 	}
 	if !d.quiet {
 		d.cascadeNotice()
@@ -432,28 +431,28 @@ func (d *dropper) report() {
 // cascadeNotice tells what CASCADE drops.
 func (d *dropper) cascadeNotice() {
 	if len(d.cascades) == 1 {
-		d.Notice(pgerr.SuccessfulCompletion, "drop cascades to %s", d.cascades[0])
+		d.names.Notice(pgerr.SuccessfulCompletion, "drop cascades to %s", d.cascades[0])
 		return
 	}
-	d.Notice(pgerr.SuccessfulCompletion, "drop cascades to %d other objects", len(d.cascades))
+	d.names.Notice(pgerr.SuccessfulCompletion, "drop cascades to %d other objects", len(d.cascades))
 	lines := make([]string, len(d.cascades))
 	for i, c := range d.cascades {
 		lines[i] = "drop cascades to " + c
 	}
-	d.Notices[len(d.Notices)-1].Detail = strings.Join(lines, "\n")
+	d.names.Detail(strings.Join(lines, "\n"))
 }
 
 // detachReferences takes away the foreign keys that point to the table from tables that
 // stay.
 func (d *dropper) detachReferences(oid uint32) {
-	for _, ref := range d.referring(d.Catalog.RelationByOID(oid)) {
-		d.DropForeignKey(ref)
+	for _, ref := range d.referring(d.names.Catalog.RelationByOID(oid)) {
+		d.dropForeignKey(ref)
 	}
 }
 
 // dropRelation takes one relation out of the catalog.
 func (d *dropper) dropRelation(oid uint32) {
-	if r := d.Catalog.RelationByOID(oid); r.Kind == catalog.KindSequence {
+	if r := d.names.Catalog.RelationByOID(oid); r.Kind == catalog.KindSequence {
 		if s := r.Sequence; s.OwnedBy != 0 && !d.gone[s.OwnedBy] {
 			d.Edit.Relation(s.OwnedBy).Columns[s.OwnedColumn-1].OwnedSequence = 0
 		}
@@ -469,33 +468,33 @@ func (d *dropper) dropIndexRoot(r root) {
 	}
 	if d.checkDetached(index); index.Constraint != 0 {
 		k := table.ConstraintByOID(index.Constraint)
-		text := "constraint " + catalog.QuoteIdent(k.Name) + " on " + d.Describe(table)
-		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", r.name, text).
+		text := "constraint " + catalog.QuoteIdent(k.Name) + " on " + d.describe(table)
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", r.name, text).
 			WithHint("You can drop %s instead.", text))
 	}
 	d.dropIndex(table, index, r.name)
 }
 
 // checkDetached refuses to drop an index of a partition while its table has the one that it belongs to.
-func (d *definer) checkDetached(i *catalog.Index) {
+func (d *Planner) checkDetached(i *catalog.Index) {
 	if _, parent := d.Edit.Index(i.Parent); parent != nil {
-		own, above := d.Describe(d.Catalog.RelationByOID(i.OID)), d.Describe(d.Catalog.RelationByOID(parent.OID))
-		d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", own, above).WithHint("You can drop %s instead.", above))
+		own, above := d.describe(d.names.Catalog.RelationByOID(i.OID)), d.describe(d.names.Catalog.RelationByOID(parent.OID))
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", own, above).WithHint("You can drop %s instead.", above))
 	}
 }
 
 // dropIndex drops an index with those of partitions that are attached to it.
 func (d *dropper) dropIndex(table *catalog.Relation, index *catalog.Index, name string) {
-	for _, ref := range d.Catalog.ReferencingForeignKeys(table.OID) {
+	for _, ref := range d.names.Catalog.ReferencingForeignKeys(table.OID) {
 		if ref.Constraint.Index != index.OID {
 			continue
 		}
 		d.noteForeignKey(ref, name)
 		if d.cascade {
-			d.DropForeignKey(ref)
+			d.dropForeignKey(ref)
 		}
 	}
-	d.Ops = append(d.Ops, define.DropIndexOps(index)...)
+	d.ops = append(d.ops, dropIndexOps(index)...)
 	d.Edit.DropIndex(table, index.OID)
 	for _, partition := range d.Edit.Children(table.OID) {
 		switch below := partition.IndexBelow(index.OID); {

@@ -12,8 +12,8 @@ import (
 
 // targetFunction resolves a function that DROP names.
 func (d *dropper) targetFunction(s *ast.DropStmt, o *ast.ObjectWithArgs) {
-	if f := (callable{d.Planner}).find(s.Object, o, s.MissingOk); f != nil {
-		if x := d.Catalog.ExtensionByOID(f.Extension); x != nil {
+	if f := d.findFunction(s.Object, o, s.MissingOk); f != nil {
+		if x := d.names.Catalog.ExtensionByOID(f.Extension); x != nil {
 			d.required("function "+d.signatureText(f), "extension "+x.Name)
 		} else if f.Constructs() {
 			d.required("function "+d.signatureText(f), "type "+d.typeText(f.ResultType))
@@ -35,24 +35,24 @@ func (d *dropper) dropFunction(f *catalog.Function, name string) {
 // users notes what has a text that uses something.
 func (d *dropper) users(name string, uses func(text string) bool) {
 	var list []dependent
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		switch {
 		case r.System || d.gone[r.OID] || d.going[r.OID]:
 		case r.View != nil && uses(r.View.SQL), uses(r.Key.Expressions()):
-			list = append(list, dependent{r.OID, func() { d.depend(r, d.Describe(r)+" depends on "+name) }})
+			list = append(list, dependent{r.OID, func() { d.depend(r, d.describe(r)+" depends on "+name) }})
 		case r.Kind == catalog.KindTable:
 			list = append(list, d.callsInTable(r, name, uses)...)
 		}
 	}
-	for _, t := range d.Catalog.Types() {
+	for _, t := range d.names.Catalog.Types() {
 		if !d.types[t.OID] && (uses(t.Default) || slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return uses(k.Expr) })) {
 			if d.cascade {
-				d.Fail(-1, pgerr.Unsupported("dropping a function together with the constraints of domain %s is not supported", d.typeText(t.OID)))
+				d.fail(-1, pgerr.Unsupported("dropping a function together with the constraints of domain %s is not supported", d.typeText(t.OID)))
 			}
 			d.blockers = append(d.blockers, "type "+d.typeText(t.OID)+" depends on "+name)
 		}
 	}
-	for _, other := range d.Catalog.Functions() {
+	for _, other := range d.names.Catalog.Functions() {
 		if slices.ContainsFunc(other.Defaults, uses) {
 			list = append(list, dependent{uint32(other.OID), func() { d.dropDependentFunction(other, name) }})
 		}
@@ -66,7 +66,7 @@ func (d *dropper) goes(r *catalog.Relation, num int16) bool {
 	if num <= 0 {
 		return false
 	}
-	t := d.Catalog.Declared(cmp.Or(r.Columns[num-1].Domain, r.Columns[num-1].Type))
+	t := d.names.Catalog.Declared(cmp.Or(r.Columns[num-1].Domain, r.Columns[num-1].Type))
 	return t != nil && d.types[t.OID]
 }
 
@@ -75,7 +75,7 @@ func (d *dropper) callsInTable(r *catalog.Relation, name string, uses func(strin
 	add := func(made uint32, text string, u typeUser) {
 		list = append(list, dependent{made, func() { d.useOfType(text, name, u) }})
 	}
-	on := " of " + d.Describe(r)
+	on := " of " + d.describe(r)
 	for _, c := range r.Columns {
 		switch {
 		case !uses(c.Default) || d.goes(r, c.Num):
@@ -87,7 +87,7 @@ func (d *dropper) callsInTable(r *catalog.Relation, name string, uses func(strin
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check && uses(k.Expr) && !slices.ContainsFunc(k.Columns, func(num int16) bool { return d.goes(r, num) }) {
-			add(k.OID, "constraint "+catalog.QuoteIdent(k.Name)+" on "+d.Describe(r), typeUser{table: r.OID, object: k.OID})
+			add(k.OID, "constraint "+catalog.QuoteIdent(k.Name)+" on "+d.describe(r), typeUser{table: r.OID, object: k.OID})
 		}
 	}
 	for _, i := range r.Indexes {
@@ -115,7 +115,7 @@ func (d *dropper) dropDependentFunction(f *catalog.Function, on string) {
 
 // functionsOfType notes the functions that have a type in their signature.
 func (d *dropper) functionsOfType(name string, is func(types.OID) bool) {
-	for _, f := range d.Catalog.Functions() {
+	for _, f := range d.names.Catalog.Functions() {
 		if is(f.ResultType) || slices.ContainsFunc(f.ArgTypes, is) || slices.ContainsFunc(f.AllTypes, is) {
 			d.dropDependentFunction(f, name)
 		}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
@@ -14,68 +13,62 @@ import (
 )
 
 // CreateEnum plans CREATE TYPE … AS ENUM.
-func CreateEnum(d *Planner, s *ast.CreateEnumStmt) *define.Change {
-	return declaration{d}.createEnum(s)
-}
-
-// AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.
-func AlterEnum(d *Planner, s *ast.AlterEnumStmt) *define.Change { return declaration{d}.alterEnum(s) }
-
-func (d declaration) createEnum(s *ast.CreateEnumStmt) *define.Change {
+func (d *Planner) CreateEnum(s *ast.CreateEnumStmt) *Change {
 	schema, name := d.newTypeName(s.Name)
 	for i, label := range s.Labels {
 		d.checkLabel(label)
 		if slices.Contains(s.Labels[:i], label) {
-			d.Failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
+			d.failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
 		}
 	}
-	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.Role().OID, s.Labels)
+	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.names.Role().OID, s.Labels)
 	return d.Finish()
 }
 
-func (d declaration) checkLabel(label string) {
-	if len(label) > define.IdentifierMax {
-		d.Fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", define.IdentifierMax))
+func (d *Planner) checkLabel(label string) {
+	if len(label) > identifierMax {
+		d.fail(-1, pgerr.New(pgerr.InvalidName, "invalid enum label \"%s\"", label).WithDetail("Labels must be %d bytes or less.", identifierMax))
 	}
 }
 
 // newTypeName resolves the name of a new type, and checks that it is free.
-func (d declaration) newTypeName(names []string) (schema *catalog.Schema, name string) {
+func (d *Planner) newTypeName(names []string) (schema *catalog.Schema, name string) {
 	rv := RangeVarOf(names)
 	schema = d.schemaFor(rv.Schema, rv.Name, -1)
 	if lookup.IsTemporaryName(schema.Name) {
-		d.Fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
+		d.fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
 	}
 	if d.Edit.TypeNameTaken(schema.OID, rv.Name) {
-		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
+		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
 	}
 	return schema, rv.Name
 }
 
 // arrayName chooses a name for the array over a type, as makeArrayTypeName does.
-func (d declaration) arrayName(schema uint32, name string) string {
+func (d *Planner) arrayName(schema uint32, name string) string {
 	for n := 0; ; n++ {
 		label := ""
 		if n > 0 {
 			label = strconv.Itoa(n)
 		}
-		if array := define.ObjectName("", name, label); array != name && !d.Edit.TypeNameTaken(schema, array) {
+		if array := objectName("", name, label); array != name && !d.Edit.TypeNameTaken(schema, array) {
 			return array
 		}
 	}
 }
 
-func (d declaration) alterEnum(s *ast.AlterEnumStmt) *define.Change {
-	if oid := d.findType(s.Name); oid != 0 && d.Catalog.Enum(oid) == nil {
-		d.Failf(-1, pgerr.WrongObjectType, "%s is not an enum", d.typeText(oid))
+// AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.
+func (d *Planner) AlterEnum(s *ast.AlterEnumStmt) *Change {
+	if oid := d.findType(s.Name); oid != 0 && d.names.Catalog.Enum(oid) == nil {
+		d.failf(-1, pgerr.WrongObjectType, "%s is not an enum", d.typeText(oid))
 	}
-	t := d.declared(s.Name)
+	t := d.declaredType(s.Name)
 	values := slices.Clone(t.Enum.Values)
 	if s.Rename {
 		at := d.enumValue(t, s.OldLabel)
 		d.checkLabel(s.NewLabel)
 		if _, taken := t.Enum.Orders[s.NewLabel]; taken {
-			d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
+			d.failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
 		}
 		values[at].Label = s.NewLabel
 		d.Edit.Type(t.OID).Enum = types.NewEnum(values)
@@ -84,10 +77,10 @@ func (d declaration) alterEnum(s *ast.AlterEnumStmt) *define.Change {
 	d.checkLabel(s.NewLabel)
 	if _, taken := t.Enum.Orders[s.NewLabel]; taken {
 		if s.IfNotExists {
-			d.Notice(pgerr.DuplicateObject, "enum label \"%s\" already exists, skipping", s.NewLabel)
+			d.names.Notice(pgerr.DuplicateObject, "enum label \"%s\" already exists, skipping", s.NewLabel)
 			return d.Nothing()
 		}
-		d.Failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
+		d.failf(-1, pgerr.DuplicateObject, "enum label \"%s\" already exists", s.NewLabel)
 	}
 	values = append(values, types.EnumValue{OID: d.Edit.NewOID(), Order: d.newOrder(t, s), Label: s.NewLabel})
 	d.Edit.Type(t.OID).Enum = types.NewEnum(values)
@@ -95,17 +88,17 @@ func (d declaration) alterEnum(s *ast.AlterEnumStmt) *define.Change {
 }
 
 // enumValue returns the place of a value, or raises 22023.
-func (d declaration) enumValue(t *catalog.Type, label string) int {
+func (d *Planner) enumValue(t *catalog.Type, label string) int {
 	at := slices.IndexFunc(t.Enum.Values, func(v types.EnumValue) bool { return v.Label == label })
 	if at < 0 {
-		d.Failf(-1, pgerr.InvalidParameterValue, "\"%s\" is not an existing enum label", label)
+		d.failf(-1, pgerr.InvalidParameterValue, "\"%s\" is not an existing enum label", label)
 	}
 	return at
 }
 
 // newOrder chooses the number of a value that is added. No row of a table is written anew, so
 // that the numbers which are there stay.
-func (d declaration) newOrder(t *catalog.Type, s *ast.AlterEnumStmt) float64 {
+func (d *Planner) newOrder(t *catalog.Type, s *ast.AlterEnumStmt) float64 {
 	values := t.Enum.Values
 	if len(values) == 0 {
 		return 1
@@ -125,8 +118,8 @@ func (d declaration) newOrder(t *catalog.Type, s *ast.AlterEnumStmt) float64 {
 	}
 	order := between(values[far].Order, values[neighbor].Order)
 	if order == values[far].Order || order == values[neighbor].Order {
-		d.Fail(-1, pgerr.New(pgerr.ProgramLimitExceeded, "enum %s has no room for a value between \"%s\" and \"%s\"",
-			d.TypeText(t.OID), values[min(far, neighbor)].Label, values[max(far, neighbor)].Label).
+		d.fail(-1, pgerr.New(pgerr.ProgramLimitExceeded, "enum %s has no room for a value between \"%s\" and \"%s\"",
+			d.names.TypeText(t.OID), values[min(far, neighbor)].Label, values[max(far, neighbor)].Label).
 			WithHint("Add it in another place, or make a new type and change the columns to it."))
 	}
 	return order

@@ -6,44 +6,37 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
-	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// extension is for statements about extensions.
-func (d *Planner) extension() *extension.Planner {
-	return &extension.Planner{Analyzer: d.Analyzer, Edit: d.Edit, Home: func(schema, name string) *catalog.Schema { return d.schemaFor(schema, name, -1) }}
-}
-
 // CreateExtension plans CREATE EXTENSION.
-func (d *Planner) CreateExtension(s *ast.CreateExtensionStmt) *define.Change {
-	if !d.extension().Create(s, d.Role().OID) {
+func (d *Planner) CreateExtension(s *ast.CreateExtensionStmt) *Change {
+	if !d.installExtension(s, d.names.Role().OID) {
 		return d.Nothing()
 	}
 	return d.Finish()
 }
 
 // AlterExtension plans ALTER EXTENSION … UPDATE.
-func (d *Planner) AlterExtension(s *ast.AlterExtensionStmt) *define.Change {
-	d.extension().Update(s)
+func (d *Planner) AlterExtension(s *ast.AlterExtensionStmt) *Change {
+	d.updateExtension(s)
 	return d.Nothing()
 }
 
 // targetExtension resolves a name of DROP EXTENSION.
 func (d *dropper) targetExtension(s *ast.DropStmt, name string) {
-	if s.MissingOk && name != extension.Language && d.Catalog.Extension(name) == nil {
-		d.Notice(pgerr.SuccessfulCompletion, "extension \"%s\" does not exist, skipping", name)
+	if s.MissingOk && name != languageExtension && d.names.Catalog.Extension(name) == nil {
+		d.names.Notice(pgerr.SuccessfulCompletion, "extension \"%s\" does not exist, skipping", name)
 		return
 	}
-	d.roots = append(d.roots, root{name: "extension " + name, extension: d.extension().Named(name)})
+	d.roots = append(d.roots, root{name: "extension " + name, extension: d.installedExtension(name)})
 }
 
 // extensionsOfSchema lists the extensions of a schema.
 func (d *dropper) extensionsOfSchema(schema uint32, on string) (list []dependent) {
-	for _, x := range d.Catalog.Extensions() {
+	for _, x := range d.names.Catalog.Extensions() {
 		if x.Schema != schema {
 			continue
 		}
@@ -62,10 +55,10 @@ func (d *dropper) extensionsOfSchema(schema uint32, on string) (list []dependent
 func (d *dropper) dropExtension(x *catalog.Extension) {
 	d.gone[x.OID] = true
 	at := len(d.blockers)
-	for _, view := range x.ViewsIn(d.Catalog) {
+	for _, view := range x.ViewsIn(d.names.Catalog) {
 		if !d.gone[view.OID] {
 			d.gone[view.OID] = true
-			d.dependents(view, d.Describe(view))
+			d.dependents(view, d.describe(view))
 			d.order = append(d.order, view.OID)
 		}
 	}
@@ -73,7 +66,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 	for _, f := range functions {
 		d.functions[uint32(f.OID)] = true
 	}
-	for _, t := range d.Catalog.Types() {
+	for _, t := range d.names.Catalog.Types() {
 		if t.Extension == x.OID {
 			d.types[t.OID] = true
 		}
@@ -81,17 +74,17 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 	for _, class := range slices.Backward(catalog.OpClassesOf(x.Name)) {
 		d.sooner(at, func() { d.indexesOfClass(class) })
 	}
-	views := extension.ViewOperators(d.Catalog)
+	views := viewOperators(d.names.Catalog)
 	for _, op := range slices.Backward(builtin.OperatorsOf(x.Name)) {
 		d.sooner(at, func() { d.usersOfOperator(op, views) })
 	}
 	for _, f := range slices.Backward(functions) {
-		name := "function " + d.signatureText(d.Catalog.Function(uint32(f.OID)))
+		name := "function " + d.signatureText(d.names.Catalog.Function(uint32(f.OID)))
 		d.sooner(at, func() {
 			d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 		})
 	}
-	for _, t := range slices.Backward(d.Catalog.Types()) {
+	for _, t := range slices.Backward(d.names.Catalog.Types()) {
 		if t.Extension == x.OID {
 			d.sooner(at, func() { d.dropType(t, "type "+d.typeText(t.OID)) })
 		}
@@ -101,7 +94,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 // indexesOfClass notes the indexes with an operator class.
 func (d *dropper) indexesOfClass(class *catalog.OpClass) {
 	name := "operator class " + class.Name + " for access method " + catalog.AccessMethodName(class.Method)
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		if r.System || !r.Stored() || d.gone[r.OID] || d.going[r.OID] {
 			continue
 		}
@@ -116,11 +109,11 @@ func (d *dropper) indexesOfClass(class *catalog.OpClass) {
 
 // usersOfOperator notes what uses an operator.
 func (d *dropper) usersOfOperator(op *builtin.Operator, views map[uint32][]*builtin.Operator) {
-	text, _ := (&catalog.Functions{Current: func() *catalog.Catalog { return d.Catalog }}).Name(types.RegoperatorOID, uint32(op.OID), d.Options.SearchPath)
+	text, _ := (&catalog.Functions{Current: func() *catalog.Catalog { return d.names.Catalog }}).Name(types.RegoperatorOID, uint32(op.OID), d.names.Options.SearchPath)
 	name := "operator " + text
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		if slices.Contains(views[r.OID], op) && !d.gone[r.OID] && !d.going[r.OID] {
-			d.depend(r, d.Describe(r)+" depends on "+name)
+			d.depend(r, d.describe(r)+" depends on "+name)
 		}
 	}
 	mark := catalog.OperatorMark(op)

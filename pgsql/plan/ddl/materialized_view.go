@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -13,16 +12,16 @@ import (
 
 // RefreshMaterializedView plans REFRESH: all rows go, and those that the query gives now come.
 // Others see the old rows until then, so that CONCURRENTLY changes nothing but what it asks for.
-func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Change {
-	r := d.Relation(lookup.WithoutPlace(s.Rel))
+func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
+	r := d.names.Relation(lookup.WithoutPlace(s.Rel))
 	if r.Kind != catalog.KindMatview {
-		d.Failf(-1, pgerr.FeatureNotSupported, "\"%s\" is not a materialized view", r.Name)
+		d.failf(-1, pgerr.FeatureNotSupported, "\"%s\" is not a materialized view", r.Name)
 	}
 	if s.Concurrently {
 		d.checkConcurrently(s, r)
 	}
-	d.Use(r)
-	c := &define.Change{}
+	d.names.Use(r)
+	c := &Change{}
 	if r.View.Empty != s.WithNoData {
 		changed := d.Edit.Relation(r.OID)
 		view := *r.View
@@ -30,14 +29,11 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 		changed.View = &view
 		c = d.Finish()
 	}
-	d.Effects |= effect.Deletes
-	c.Ops = append(c.Ops, d.ClearOps(r)...)
+	d.names.Does(effect.Deletes)
+	c.Ops = append(c.Ops, d.clearOps(r)...)
 	if !s.WithNoData {
-		d.Effects |= effect.Inserts
-		role := d.Options.Role
-		d.Options.Role = r.Owner
-		c.Fill = d.fill(r, d.StoredQuery(r.View.SQL))
-		d.Options.Role = role
+		d.names.Does(effect.Inserts)
+		d.names.AsRole(r.Owner, func() { c.Fill = d.fill(r, d.analyzer.StoredQuery(r.View.SQL)) })
 	}
 	return c
 }
@@ -45,15 +41,15 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *define.Cha
 func (d *Planner) checkConcurrently(s *ast.RefreshMatViewStmt, r *catalog.Relation) {
 	switch {
 	case s.WithNoData:
-		d.Failf(-1, pgerr.SyntaxError, "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together")
+		d.failf(-1, pgerr.SyntaxError, "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together")
 	case r.View.Empty:
-		d.Failf(-1, pgerr.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
+		d.failf(-1, pgerr.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
 	}
 	whole := func(i *catalog.Index) bool {
 		return i.Unique && i.Where == "" && !slices.ContainsFunc(i.Columns, func(k catalog.IndexColumn) bool { return k.Num == 0 })
 	}
 	if !slices.ContainsFunc(r.Indexes, whole) {
-		d.Fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot refresh materialized view \"%s.%s\" concurrently", r.SchemaName, r.Name).
+		d.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot refresh materialized view \"%s.%s\" concurrently", r.SchemaName, r.Name).
 			WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view."))
 	}
 }

@@ -6,19 +6,18 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
 // CreateRange plans CREATE TYPE … AS RANGE.
-func CreateRange(p *Planner, s *ast.CreateRangeStmt) *define.Change {
-	d, multi := declaration{p}, slices.Clone(s.Name)
+func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
+	multi := slices.Clone(s.Name)
 	if last := &multi[len(multi)-1]; strings.Contains(*last, "range") {
 		*last = strings.Replace(*last, "range", "multirange", 1)
 	} else {
-		*last = define.ObjectName(*last, "", "multirange")
+		*last = objectName(*last, "", "multirange")
 	}
 	var elem, domain types.OID
 	for _, o := range s.Options {
@@ -28,28 +27,28 @@ func CreateRange(p *Planner, s *ast.CreateRangeStmt) *define.Change {
 		}
 		switch {
 		case o.Name == "subtype" && name != nil:
-			elem, _, domain = d.ValueType(name)
+			elem, _, domain = d.names.ValueType(name)
 		case o.Name == "multirange_type_name" && name != nil:
 			multi = name.Names
 		case o.Name == "subtype_diff": // it only helps PostgreSQL's GiST
 		default:
-			d.Fail(-1, pgerr.Unsupported("attribute \"%s\" of a type of ranges is not supported", o.Name))
+			d.fail(-1, pgerr.Unsupported("attribute \"%s\" of a type of ranges is not supported", o.Name))
 		}
 	}
 	if elem == 0 {
-		d.Failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
+		d.failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
 	} else if types.RangeOID(elem, 0) == 0 || domain != 0 {
-		d.Fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
+		d.fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
 	}
 	named := func(names []string) *catalog.Type {
 		schema, name := d.newTypeName(names)
-		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.Role().OID}
+		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.names.Role().OID}
 	}
 	r, m := named(s.Name), named(multi)
 	if r.Name == m.Name && r.Schema == m.Schema {
-		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", r.Name)
+		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", r.Name)
 	} else if r.Schema != m.Schema {
-		d.Fail(-1, pgerr.Unsupported("multiranges in another schema than their ranges are not supported"))
+		d.fail(-1, pgerr.Unsupported("multiranges in another schema than their ranges are not supported"))
 	}
 	d.Edit.NewRange(elem, r, m)
 	return d.Finish()

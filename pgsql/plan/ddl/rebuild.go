@@ -20,10 +20,10 @@ func (t *alteration) finish() {
 		return
 	}
 	if len(t.update) > 0 {
-		t.Add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
+		t.add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
 	}
 	for _, op := range t.native {
-		t.Add(op)
+		t.add(op)
 	}
 }
 
@@ -34,19 +34,19 @@ func (t *alteration) rebuild() {
 		return k.Kind == catalog.ForeignKey && k.RefRelation == t.r.OID
 	})
 	if itself { // it has no index on the key yet, without which SQLite refuses rows
-		t.Add(emit.Op{Step: emit.CheckNoKeys})
+		t.add(emit.Op{Step: emit.CheckNoKeys})
 	}
 	name := "n" + strings.TrimPrefix(t.r.Physical, "t")
 	valid := *t.r // the rows may violate the others
 	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
-	t.AddSQL(t.TableSQL(&valid, name))
-	t.Add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
+	t.AddSQL(t.tableSQL(&valid, name))
+	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
 	if itself {
-		t.Add(emit.Op{Step: emit.CheckKeys})
+		t.add(emit.Op{Step: emit.CheckKeys})
 	}
-	t.DropTables(t.old.StoredTables())
-	t.Add(t.DefineOp(t.r, name))
-	t.CreateIndexes(t.r)
+	t.dropTables(t.old.StoredTables())
+	t.add(t.defineOp(t.r, name))
+	t.createIndexes(t.r)
 	for _, check := range t.later {
 		t.AddSQL(check)
 	}

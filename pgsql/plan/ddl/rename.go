@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
@@ -15,7 +14,7 @@ import (
 
 // Rename plans ALTER … RENAME. Only the catalog changes: physical names come
 // from OIDs.
-func (d *Planner) Rename(s *ast.RenameStmt) *define.Change {
+func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		return d.renameRelation(s)
@@ -24,49 +23,49 @@ func (d *Planner) Rename(s *ast.RenameStmt) *define.Change {
 	case ast.ObjectTableConstraint:
 		return d.renameConstraint(s)
 	case ast.ObjectTrigger:
-		d.triggersOf(d.NamedRelation(s.Rel)).Rename(s.Sub, s.NewName)
+		d.triggersOf(d.names.NamedRelation(s.Rel)).rename(s.Sub, s.NewName)
 		return d.Finish()
 	case ast.ObjectSchema:
 		return d.renameSchema(s)
 	case ast.ObjectType_, ast.ObjectDomain:
-		if rel := (declaration{d}).composite(s.Names); rel != nil {
+		if rel := d.composite(s.Names); rel != nil {
 			return d.renameRelation(&ast.RenameStmt{Object: ast.ObjectType_, Rel: rel, NewName: s.NewName})
 		}
-		return declaration{d}.rename(s)
+		return d.renameType(s)
 	case ast.ObjectDomainConstraint:
-		return declaration{d}.renameDomainCheck(s)
+		return d.renameDomainCheck(s)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
-		return callable{d}.rename(s)
+		return d.renameFunction(s)
 	}
-	d.Fail(-1, pgerr.Unsupported("RENAME of this kind of object is not supported"))
+	d.fail(-1, pgerr.Unsupported("RENAME of this kind of object is not supported"))
 	return nil
 }
 
 // alterTarget resolves the relation of an ALTER; ALTER TABLE takes any kind.
 func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk bool) *catalog.Relation {
-	r := d.FindRelation(rv)
+	r := d.names.FindRelation(rv)
 	if r == nil && missingOk {
-		d.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
+		d.names.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
 		return nil
 	}
 	if r == nil {
-		r = d.NamedRelation(rv) // raises
+		r = d.names.NamedRelation(rv) // raises
 	}
 	if kind := objectKind(object); object != ast.ObjectTable && r.Kind != kind {
-		word := define.KindWord(kind)
-		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word)
+		word := kindWord(kind)
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word)
 	}
 	d.CheckChangeable(r)
 	return r
 }
 
-func (d *Planner) renameRelation(s *ast.RenameStmt) *define.Change {
+func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if r == nil {
 		return d.Nothing()
 	}
 	if d.Edit.NameTaken(r.Schema, s.NewName) {
-		d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 	}
 	if r.Index != nil {
 		table, index := d.Edit.Index(r.OID)
@@ -82,47 +81,47 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *define.Change {
 }
 
 // SetSchema plans ALTER … SET SCHEMA.
-func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
+func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
 	case ast.ObjectType_, ast.ObjectDomain:
-		rel := declaration{d}.composite(s.Names)
+		rel := d.composite(s.Names)
 		if rel == nil {
-			return declaration{d}.setSchema(s)
+			return d.setTypeSchema(s)
 		}
 		s = &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Rel: rel, NewSchema: s.NewSchema}
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
-		return callable{d}.setSchema(s)
+		return d.setFunctionSchema(s)
 	case ast.ObjectExtension:
-		if !d.extension().SetSchema(s) {
+		if !d.moveExtension(s) {
 			return d.Nothing()
 		}
-		return moveAll(d, d.Catalog.Extension(s.Names[0]).ViewsIn(d.Catalog), d.schemaFor(s.NewSchema, s.Names[0], -1))
+		return d.moveAll(d.names.Catalog.Extension(s.Names[0]).ViewsIn(d.names.Catalog), d.schemaFor(s.NewSchema, s.Names[0], -1))
 	default:
-		d.Fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
+		d.fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
 	}
 	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
 	if r == nil {
 		return d.Nothing()
 	}
-	if d.IsOwnTemporary(s.NewSchema) || lookup.IsTemporaryName(s.NewSchema) || r.IsTemporary() {
-		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+	if d.names.IsOwnTemporary(s.NewSchema) || lookup.IsTemporaryName(s.NewSchema) || r.IsTemporary() {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
 	schema := d.schemaFor(s.NewSchema, r.Name, -1)
 	if r.Sequence != nil && r.Sequence.OwnedBy != 0 {
-		d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot move an owned sequence into another schema").
-			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, d.Catalog.RelationByOID(r.Sequence.OwnedBy).Name))
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot move an owned sequence into another schema").
+			WithDetail("Sequence \"%s\" is linked to table \"%s\".", r.Name, d.names.Catalog.RelationByOID(r.Sequence.OwnedBy).Name))
 	}
-	return moveAll(d, append([]*catalog.Relation{r}, d.Catalog.OwnedSequences(r.OID)...), schema)
+	return d.moveAll(append([]*catalog.Relation{r}, d.names.Catalog.OwnedSequences(r.OID)...), schema)
 }
 
-func moveAll(d *Planner, relations []*catalog.Relation, schema *catalog.Schema) *define.Change {
+func (d *Planner) moveAll(relations []*catalog.Relation, schema *catalog.Schema) *Change {
 	for _, m := range relations {
 		if schema.OID == m.Schema {
 			continue
 		}
 		if d.Edit.NameTaken(schema.OID, m.Name) {
-			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
+			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
 		}
 		d.retarget(m, schema.Name, m.Name)
 		moved := d.Edit.Relation(m.OID)
@@ -133,11 +132,11 @@ func moveAll(d *Planner, relations []*catalog.Relation, schema *catalog.Schema) 
 
 // retarget rewrites the text of the views over r for its new name.
 func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
-	for _, view := range d.Catalog.ViewsOver(r.OID) {
+	for _, view := range d.names.Catalog.ViewsOver(r.OID) {
 		v := d.Edit.Relation(view.OID)
 		text := v.View.SQL
 		stmts, err := parse.Parse(text)
-		d.Check(-1, err)
+		d.names.Check(-1, err)
 		var splices []deparse.Splice
 		for _, rv := range deparse.QueryRelations(stmts[0].Stmt) {
 			if rv.Schema != r.SchemaName || rv.Name != r.Name {
@@ -153,16 +152,16 @@ func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
 	}
 }
 
-func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
+func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
 	object := s.Relation
 	r := d.alterTarget(s.Rel, object, s.MissingOk)
 	if r == nil {
 		return d.Nothing()
 	}
 	if r.Column(s.Sub) == nil {
-		d.Failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
+		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
 	}
-	tables := d.family().Renaming(r, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })
+	tables := d.renameInFamily(r, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })
 	for _, table := range tables {
 		d.renameInTable(table, s)
 	}
@@ -171,14 +170,14 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *define.Change {
 }
 
 // renameInTable has what a table declares use the new name of a column.
-func (d *definer) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
+func (d *Planner) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
 	c := r.Column(s.Sub)
 	if r.Column(s.NewName) != nil {
-		d.Failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
+		d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
 	}
 	d.renameInTexts(r, c, s.NewName)
 	if len(r.Triggers) > 0 {
-		d.triggersOf(r).RenameColumn(c.Num, s.NewName)
+		d.triggersOf(r).renameInConditions(c.Num, s.NewName)
 	}
 	for _, i := range r.Indexes {
 		for n := range i.Columns {
@@ -190,21 +189,20 @@ func (d *definer) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
 }
 
 // renameInTexts rewrites the expressions over r that use the column c.
-func (d *definer) renameInTexts(r *catalog.Relation, c *catalog.Column, name string) {
+func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name string) {
 	rewrite := func(text string) string {
 		if text == "" || !strings.Contains(text, c.Name) {
 			return text
 		}
-		s := d.RelationScope(r)
-		x := d.CatalogExpr(s, text)
+		s := d.analyzer.RelationScope(r)
+		x := d.analyzer.CatalogExpr(s, text)
 		for i := range s.Items[0].Entry.Columns {
 			if col := &s.Items[0].Entry.Columns[i]; col.Num == c.Num {
 				col.Name = name
 			}
 		}
-		d.Views++
-		defer func() { d.Views-- }()
-		return d.Deparse(x)
+		defer d.names.InStoredText()()
+		return d.deparse(x)
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check {
@@ -230,7 +228,7 @@ func (d *definer) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 	}
 }
 
-func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
+func (d *Planner) renameConstraint(s *ast.RenameStmt) *Change {
 	r := d.alterTarget(s.Rel, ast.ObjectTable, s.MissingOk)
 	if r == nil {
 		return d.Nothing()
@@ -239,7 +237,7 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 	k := d.constraint(changed, s.Sub)
 	tables := []*catalog.Relation{changed}
 	if k.Kind == catalog.Check && !k.NoInherit {
-		tables = d.family().Renaming(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
+		tables = d.renameInFamily(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
 	}
 	for _, table := range tables {
 		d.explicitName(table, s.NewName)
@@ -247,7 +245,7 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 	}
 	if k.OwnsIndex() {
 		if d.Edit.NameTaken(r.Schema, s.NewName) {
-			d.Failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
+			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 		}
 		changed.IndexByOID(k.Index).Name = s.NewName
 	}
@@ -258,28 +256,28 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *define.Change {
 func (d *Planner) constraint(r *catalog.Relation, name string) *catalog.Constraint {
 	k := r.Constraint(name)
 	if k == nil {
-		d.Failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", name, r.Name)
+		d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for table \"%s\" does not exist", name, r.Name)
 	}
 	return k
 }
 
-func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
+func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 	old := s.Names[len(s.Names)-1]
 	schema := d.Edit.Schema(old)
 	switch {
 	case schema == nil:
-		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", old)
+		d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", old)
 	case schema.System:
-		d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", old)
+		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", old)
 	case lookup.IsTemporaryName(old):
-		d.Fail(-1, pgerr.Unsupported("a schema of temporary relations cannot be renamed"))
+		d.fail(-1, pgerr.Unsupported("a schema of temporary relations cannot be renamed"))
 	case d.Edit.Schema(s.NewName) != nil:
-		d.Failf(-1, pgerr.DuplicateSchema, "schema \"%s\" already exists", s.NewName)
+		d.failf(-1, pgerr.DuplicateSchema, "schema \"%s\" already exists", s.NewName)
 	case strings.HasPrefix(s.NewName, "pg_"):
-		d.Fail(-1, pgerr.New(pgerr.ReservedName, "unacceptable schema name \"%s\"", s.NewName).
+		d.fail(-1, pgerr.New(pgerr.ReservedName, "unacceptable schema name \"%s\"", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas."))
 	}
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		if r.Schema == schema.OID && r.Kind != catalog.KindIndex {
 			d.retarget(r, s.NewName, r.Name)
 		}
@@ -289,27 +287,27 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *define.Change {
 }
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
-func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *define.Change {
+func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
-		if rel := (declaration{d}).composite(s.Names); rel != nil {
-			d.Edit.Relation(d.NamedRelation(rel).OID).Owner = d.RoleOf(s.NewOwner).OID
+		if rel := d.composite(s.Names); rel != nil {
+			d.Edit.Relation(d.names.NamedRelation(rel).OID).Owner = d.names.RoleOf(s.NewOwner).OID
 		} else {
-			d.Edit.Type(declaration{d}.declared(s.Names).OID).Owner = d.RoleOf(s.NewOwner).OID
+			d.Edit.Type(d.declaredType(s.Names).OID).Owner = d.names.RoleOf(s.NewOwner).OID
 		}
 		return d.Finish()
 	}
 	if s.Function != nil && s.Object != ast.ObjectAggregate {
-		f := callable{d}.find(s.Object, s.Function, false)
-		d.Edit.Function(uint32(f.OID)).Owner = d.RoleOf(s.NewOwner).OID
+		f := d.findFunction(s.Object, s.Function, false)
+		d.Edit.Function(uint32(f.OID)).Owner = d.names.RoleOf(s.NewOwner).OID
 		return d.Finish()
 	}
 	if s.Object != ast.ObjectSchema {
-		d.Fail(-1, pgerr.Unsupported("OWNER TO of this kind of object is not supported"))
+		d.fail(-1, pgerr.Unsupported("OWNER TO of this kind of object is not supported"))
 	}
 	name := s.Names[len(s.Names)-1]
 	if d.Edit.Schema(name) == nil {
-		d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
+		d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	}
-	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.RoleOf(s.NewOwner).OID)
+	d.Edit.SetSchemaOwner(d.Edit.Schema(name).OID, d.names.RoleOf(s.NewOwner).OID)
 	return d.Finish()
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/emit"
@@ -24,11 +23,11 @@ func (d *Planner) renameInViews(tables []*catalog.Relation, from, to string) {
 	for _, r := range tables {
 		c := r.Column(from)
 		n := &deparse.Renamed{Relation: r.OID, Num: c.Num, From: from, To: to}
-		for _, view := range d.Catalog.ViewsOver(r.OID) {
+		for _, view := range d.names.Catalog.ViewsOver(r.OID) {
 			if !usesColumn(view, n) {
 				continue
 			}
-			before, text, err := renamedQuery(d.Catalog, view, n)
+			before, text, err := renamedQuery(d.names.Catalog, view, n)
 			if err != nil {
 				d.refuseRename(view)
 			}
@@ -51,7 +50,7 @@ func (d *Planner) renameInViews(tables []*catalog.Relation, from, to string) {
 }
 
 func (d *Planner) refuseRename(view *catalog.Relation) {
-	d.Fail(-1, pgerr.Unsupported("renaming a column that view \"%s\" uses in this way is not supported", view.Name))
+	d.fail(-1, pgerr.Unsupported("renaming a column that view \"%s\" uses in this way is not supported", view.Name))
 }
 
 func usesColumn(view *catalog.Relation, n *deparse.Renamed) bool {
@@ -70,8 +69,7 @@ func renamedQuery(c *catalog.Catalog, view *catalog.Relation, n *deparse.Renamed
 		return "", "", err
 	}
 	defer lookup.Recover(&err)
-	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
-	a.Prints = true
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	q := a.StoredQuery(view.View.SQL)
 	text, err = deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Renamed: n}, nil, false)
 	return sql, text, err
@@ -80,20 +78,20 @@ func renamedQuery(c *catalog.Catalog, view *catalog.Relation, n *deparse.Renamed
 // emittedQuery plans the text of a stored query.
 func emittedQuery(c *catalog.Catalog, text string) (sql string, err error) {
 	defer lookup.Recover(&err)
-	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
-	return emit.Query(&a.Common, a.StoredQuery(text)), nil
+	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText)
+	return emit.Query(&a.Names().Common, a.StoredQuery(text)), nil
 }
 
 // keepingViews refuses a change of columns after which the text of a view would mean something else:
 // USING finds a name twice, or the aliases in t(a, b) go to other columns.
-func (d *Planner) keepingViews(c *define.Change) *define.Change {
+func (d *Planner) keepingViews(c *Change) *Change {
 	for _, oid := range c.Changed {
 		for _, view := range c.Catalog.ViewsOver(oid) {
-			before, broken := columnsRead(d.Catalog, d.Catalog.RelationByOID(view.OID))
+			before, broken := columnsRead(d.names.Catalog, d.names.Catalog.RelationByOID(view.OID))
 			now, err := columnsRead(c.Catalog, view)
 			lost := slices.ContainsFunc(before, func(dep catalog.ViewDependency) bool { return dep.Column > 0 && !slices.Contains(now, dep) })
 			if broken == nil && (err != nil || lost) {
-				d.Fail(-1, pgerr.Unsupported("changing what the names of columns in view \"%s\" stand for is not supported", view.Name).
+				d.fail(-1, pgerr.Unsupported("changing what the names of columns in view \"%s\" stand for is not supported", view.Name).
 					WithHint("Drop the view first, and create it again afterwards."))
 			}
 		}
@@ -104,8 +102,7 @@ func (d *Planner) keepingViews(c *define.Change) *define.Change {
 // columnsRead returns the columns that the text of a view names.
 func columnsRead(c *catalog.Catalog, view *catalog.Relation) (columns []catalog.ViewDependency, err error) {
 	defer lookup.Recover(&err)
-	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath})
-	a.Prints = true
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	direct := map[uint32]bool{}
 	for _, dep := range view.View.Depends {
 		direct[dep.Relation] = true

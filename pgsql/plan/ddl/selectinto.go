@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
@@ -13,7 +12,7 @@ import (
 )
 
 // SelectInto plans SELECT … INTO: CREATE TABLE AS with another spelling.
-func (d *Planner) SelectInto(s *ast.SelectStmt) *define.Change {
+func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
 	plain := *s
 	plain.Into = nil
 	return d.CreateTableAs(&ast.CreateTableAsStmt{Into: s.Into, Query: &plain})
@@ -21,19 +20,19 @@ func (d *Planner) SelectInto(s *ast.SelectStmt) *define.Change {
 
 // CreateTableAs plans CREATE TABLE AS: the table of the query's columns, and an
 // INSERT of its rows.
-func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *define.Change {
+func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
-		d.Fail(-1, pgerr.Unsupported("CREATE TABLE AS EXECUTE is not supported"))
+		d.fail(-1, pgerr.Unsupported("CREATE TABLE AS EXECUTE is not supported"))
 	}
-	q := d.Query(&analyze.Scope{}, sel)
-	d.ParamTypes()
+	q := d.analyzer.Query(&analyze.Scope{}, sel)
+	d.analyzer.ParamTypes()
 	cols := q.Visible()
 	if len(s.Into.Columns) > len(cols) {
-		d.Failf(-1, pgerr.SyntaxError, "too many column names were specified")
+		d.failf(-1, pgerr.SyntaxError, "too many column names were specified")
 	}
 	if s.Into.OnCommit != ast.OnCommitNone && s.Into.Rel.Persistence != ast.Temporary {
-		d.Fail(-1, errOnCommit())
+		d.fail(-1, errOnCommit())
 	}
 	create := &ast.CreateStmt{Rel: lookup.WithoutPlace(s.Into.Rel), IfNotExists: s.IfNotExists, Options: s.Into.Options, OnCommit: s.Into.OnCommit}
 	for i, t := range cols {
@@ -41,20 +40,20 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *define.Change {
 		if i < len(s.Into.Columns) {
 			name = s.Into.Columns[i]
 		}
-		def := &ast.ColumnDef{At: ast.NoPos, Name: name, Type: d.typeNameOf(t.X, name), Collation: d.Collator.ColumnName(t.X, name)}
+		def := &ast.ColumnDef{At: ast.NoPos, Name: name, Type: d.typeNameOf(t.X, name), Collation: d.analyzer.Collator.ColumnName(t.X, name)}
 		create.Columns = append(create.Columns, def)
 		create.Order = append(create.Order, def)
 	}
 	if s.MatView {
-		d.materialized = viewing{d}.viewOf(sel)
+		d.materialized = d.viewOf(sel)
 		d.materialized.Empty = s.Into.WithNoData
 	}
 	c := d.CreateTable(create)
-	if c.Catalog == d.Catalog || s.Into.WithNoData {
+	if c.Catalog == d.names.Catalog || s.Into.WithNoData {
 		return c
 	}
-	rel := newRelation(d.Catalog, c.Catalog, c.Changed, s.Into.Rel)
-	d.Effects |= effect.Inserts
+	rel := newRelation(d.names.Catalog, c.Catalog, c.Changed, s.Into.Rel)
+	d.names.Does(effect.Inserts)
 	c.Fill, c.Counts = d.fill(rel, q), true
 	return c
 }
@@ -72,9 +71,9 @@ func newRelation(old, cat *catalog.Catalog, changed []uint32, rv *ast.RangeVar) 
 // fill is the INSERT of the query's rows into a new table.
 func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *tree.Insert {
 	s := &analyze.Scope{}
-	target := d.NewEntry(s, tree.RelationEntry)
+	target := d.analyzer.NewEntry(s, tree.RelationEntry)
 	target.Relation = rel
-	p := &tree.Insert{With: &tree.Query{Level: &s.Level}, Target: target, Source: d.QueryEntry(s, q)}
+	p := &tree.Insert{With: &tree.Query{Level: &s.Level}, Target: target, Source: d.analyzer.QueryEntry(s, q)}
 	for i := range p.Source.Columns {
 		p.Columns = append(p.Columns, rel.Columns[i])
 		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
@@ -87,11 +86,11 @@ func (d *Planner) typeNameOf(x tree.Expr, column string) *ast.TypeName {
 	oid, typmod := x.Type(), x.Mod()
 	t := types.ByOID(oid)
 	if t == nil || t.Kind == 'p' {
-		d.Failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.TypeText(oid))
+		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.names.TypeText(oid))
 	}
 	if domain := tree.DomainOf(x); domain != 0 {
-		declared := d.Catalog.Declared(domain)
-		return &ast.TypeName{At: ast.NoPos, Names: []string{d.Catalog.SchemaByOID(declared.Schema).Name, declared.Name}}
+		declared := d.names.Catalog.Declared(domain)
+		return &ast.TypeName{At: ast.NoPos, Names: []string{d.names.Catalog.SchemaByOID(declared.Schema).Name, declared.Name}}
 	}
-	return d.NameOfType(oid, typmod)
+	return d.names.NameOfType(oid, typmod)
 }

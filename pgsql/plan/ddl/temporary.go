@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
@@ -19,7 +18,7 @@ var ErrNeedsTemporary = pgerr.New(pgerr.InternalError, "the session has no schem
 // temporarySchema returns the schema in which temporary relations go. It is made
 // with the first of them, and stays.
 func (d *Planner) temporarySchema() *catalog.Schema {
-	own := d.Temporary
+	own := d.names.Temporary
 	if own == "" {
 		panic(ErrNeedsTemporary)
 	}
@@ -32,14 +31,14 @@ func (d *Planner) temporarySchema() *catalog.Schema {
 // checkPersistence refuses a relation that the schema, which the statement names,
 // is not for (RangeVarAdjustRelationPersistence).
 func (d *Planner) checkPersistence(rv *ast.RangeVar, s *catalog.Schema) {
-	temporary, own := lookup.IsTemporaryName(s.Name), s.Name == d.Temporary
+	temporary, own := lookup.IsTemporaryName(s.Name), s.Name == d.names.Temporary
 	switch {
 	case temporary && rv.Persistence == ast.Unlogged:
-		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "only temporary relations may be created in temporary schemas")
+		d.failf(rv.Pos(), pgerr.InvalidTableDefinition, "only temporary relations may be created in temporary schemas")
 	case temporary && !own:
-		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create relations in temporary schemas of other sessions")
+		d.failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create relations in temporary schemas of other sessions")
 	case !temporary && rv.Persistence == ast.Temporary:
-		d.Failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema")
+		d.failf(rv.Pos(), pgerr.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema")
 	}
 }
 
@@ -48,13 +47,13 @@ func (d *Planner) checkPersistence(rv *ast.RangeVar, s *catalog.Schema) {
 func (d *Planner) checkReferencePersistence(r, ref *catalog.Relation) {
 	switch {
 	case r.Persistence == 'p' && ref.Persistence != 'p':
-		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on permanent tables may reference only permanent tables")
+		d.failf(-1, pgerr.InvalidTableDefinition, "constraints on permanent tables may reference only permanent tables")
 	case r.Persistence == 'u' && ref.IsTemporary():
-		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on unlogged tables may reference only permanent or unlogged tables")
+		d.failf(-1, pgerr.InvalidTableDefinition, "constraints on unlogged tables may reference only permanent or unlogged tables")
 	case r.IsTemporary() && !ref.IsTemporary():
-		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables may reference only temporary tables")
-	case d.IsOthers(ref):
-		d.Failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables must involve temporary tables of this session")
+		d.failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables may reference only temporary tables")
+	case d.names.IsOthers(ref):
+		d.failf(-1, pgerr.InvalidTableDefinition, "constraints on temporary tables must involve temporary tables of this session")
 	}
 }
 
@@ -64,13 +63,13 @@ func (d *Planner) onCommitOf(s *ast.CreateStmt, r *catalog.Relation) {
 		return
 	}
 	if !r.IsTemporary() {
-		d.Fail(-1, errOnCommit())
+		d.fail(-1, errOnCommit())
 	}
 	switch s.OnCommit {
 	case ast.OnCommitDrop:
-		d.OnCommit = &define.OnCommit{Relation: r.OID, Drop: true}
+		d.onCommit = &OnCommit{Relation: r.OID, Drop: true}
 	case ast.OnCommitDeleteRows:
-		d.OnCommit = &define.OnCommit{Relation: r.OID}
+		d.onCommit = &OnCommit{Relation: r.OID}
 	}
 }
 
@@ -82,27 +81,27 @@ func errOnCommit() *pgerr.Error {
 // temporary itself.
 func (d *Planner) viewName(s *ast.ViewStmt) *ast.RangeVar {
 	rv := *s.Rel
-	if rv.Persistence == ast.Permanent && slices.ContainsFunc(d.Relations, (*catalog.Relation).IsTemporary) {
+	if rv.Persistence == ast.Permanent && slices.ContainsFunc(d.names.Found.Relations, (*catalog.Relation).IsTemporary) {
 		rv.Persistence = ast.Temporary
-		d.Notice(pgerr.SuccessfulCompletion, "view \"%s\" will be a temporary view", rv.Name)
+		d.names.Notice(pgerr.SuccessfulCompletion, "view \"%s\" will be a temporary view", rv.Name)
 	}
 	return lookup.WithoutPlace(&rv)
 }
 
 // DropTemporary plans the drop of the session's own temporary relations; nil where
 // there are none.
-func (d *Planner) DropTemporary() *define.Change {
-	own := d.Catalog.Schema(d.Temporary)
+func (d *Planner) DropTemporary() *Change {
+	own := d.names.Catalog.Schema(d.names.Temporary)
 	if own == nil {
 		return nil
 	}
 	var all []*catalog.Relation
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		if r.Schema == own.OID && r.Kind != catalog.KindIndex {
 			all = append(all, r)
 		}
 	}
-	functions := slices.DeleteFunc(d.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
+	functions := slices.DeleteFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
 	if len(all)+len(functions) == 0 {
 		return nil
 	}
@@ -119,14 +118,14 @@ func (d *Planner) dropAll(relations []*catalog.Relation, functions ...*catalog.F
 	}
 	for _, r := range relations {
 		if s := r.Sequence; s == nil || s.OwnedBy == 0 { // else it goes with its table
-			drop.roots = append(drop.roots, root{name: d.Describe(r), relation: r})
+			drop.roots = append(drop.roots, root{name: d.describe(r), relation: r})
 		}
 	}
 	drop.run()
 }
 
 // DiscardTemporary plans DISCARD TEMP.
-func (d *Planner) DiscardTemporary() *define.Change {
+func (d *Planner) DiscardTemporary() *Change {
 	c := d.DropTemporary()
 	if c == nil {
 		c = d.Nothing()
@@ -137,21 +136,21 @@ func (d *Planner) DiscardTemporary() *define.Change {
 
 // EndTransaction plans what ON COMMIT asks for: the tables to drop, and all that are to be
 // empty; of those, dirty tells which may have rows.
-func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *define.Change {
+func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) *Change {
 	rels := d.temporaryTables(empty)
 	for _, r := range rels {
-		for _, ref := range d.Catalog.ReferringTo(r) {
+		for _, ref := range d.names.Catalog.ReferringTo(r) {
 			if !containsRelation(rels, ref.Relation) {
-				d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
+				d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
 					WithDetail("Table \"%s\" references \"%s\", but they do not have the same ON COMMIT setting.", ref.Relation.Name, r.Name))
 			}
 		}
 	}
-	c := &define.Change{}
+	c := &Change{}
 	for _, r := range d.childrenFirst(rels) {
 		if dirty(r.OID) {
-			d.Use(r)
-			d.Effects |= effect.Deletes
+			d.names.Use(r)
+			d.names.Does(effect.Deletes)
 			c.Ops = append(c.Ops, emit.Op{SQL: "DELETE FROM " + r.Physical})
 		}
 	}
@@ -168,7 +167,7 @@ func (d *Planner) EndTransaction(drop, empty []uint32, dirty func(uint32) bool) 
 func (d *Planner) temporaryTables(oids []uint32) []*catalog.Relation {
 	var tables []*catalog.Relation
 	for _, oid := range oids {
-		if r := d.Catalog.RelationByOID(oid); r != nil && r.IsTemporary() {
+		if r := d.names.Catalog.RelationByOID(oid); r != nil && r.IsTemporary() {
 			tables = append(tables, r)
 		}
 	}

@@ -4,62 +4,60 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/trigger"
 	"polyreme/pgwire/pgerr"
 )
 
 // triggersOf begins a change of the triggers of a table or a view.
-func (d *definer) triggersOf(r *catalog.Relation) trigger.Planner {
+func (d *Planner) triggersOf(r *catalog.Relation) triggerChange {
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindView {
-		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "relation \"%s\" cannot have triggers", r.Name).
-			WithDetail("This operation is not supported for %ss.", strings.Replace(define.KindWord(r.Kind), "index", "indexe", 1)))
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "relation \"%s\" cannot have triggers", r.Name).
+			WithDetail("This operation is not supported for %ss.", strings.Replace(kindWord(r.Kind), "index", "indexe", 1)))
 	}
 	d.CheckChangeable(r)
-	return trigger.Planner{Analyzer: d.Analyzer, Edit: d.Edit, On: d.Edit.Relation(r.OID), Deparse: d.Deparse}
+	return triggerChange{Planner: d, on: d.Edit.Relation(r.OID)}
 }
 
 // CreateTrigger plans CREATE TRIGGER.
-func CreateTrigger(d *Planner, s *ast.CreateTrigStmt) *define.Change {
-	p := d.triggersOf(d.NamedRelation(s.Rel))
-	p.Create(s)
-	d.family().Triggered(p.On, p.On.Trigger(s.Name), s.Replace)
-	d.Effects = 0 // of WHEN
+func (d *Planner) CreateTrigger(s *ast.CreateTrigStmt) *Change {
+	p := d.triggersOf(d.names.NamedRelation(s.Rel))
+	p.create(s)
+	d.passTrigger(p.on, p.on.Trigger(s.Name), s.Replace)
+	d.names.DoesNot(d.names.Found.Effects) // of WHEN
 	return d.Finish()
 }
 
 // dropTrigger plans DROP TRIGGER.
-func (d *definer) dropTrigger(s *ast.DropStmt) *define.Change {
+func (d *Planner) dropTrigger(s *ast.DropStmt) *Change {
 	rv, name, owner := RangeVarOf(s.Owner), s.Names[0][0], strings.Join(s.Owner, ".")
-	switch r := d.FindRelation(rv); {
+	switch r := d.names.FindRelation(rv); {
 	case !s.MissingOk || r != nil && r.Trigger(name) != nil:
-		p := d.triggersOf(d.NamedRelation(rv))
-		if t := p.Named(name); t.Parent != 0 {
+		p := d.triggersOf(d.names.NamedRelation(rv))
+		if t := p.named(name); t.Parent != 0 {
 			above := d.describeTrigger(d.Edit.Peek(r.Parents[0]), t)
-			d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", d.describeTrigger(r, t), above).
+			d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", d.describeTrigger(r, t), above).
 				WithHint("You can drop %s instead.", above))
 		}
-		d.Edit.DropTrigger(p.On, p.Named(name))
+		d.Edit.DropTrigger(p.on, p.named(name))
 		return d.Finish()
 	case r != nil:
-		d.Notice(pgerr.SuccessfulCompletion, "trigger \"%s\" for relation \"%s\" does not exist, skipping", name, owner)
-	case rv.Schema != "" && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil:
-		d.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
+		d.names.Notice(pgerr.SuccessfulCompletion, "trigger \"%s\" for relation \"%s\" does not exist, skipping", name, owner)
+	case rv.Schema != "" && d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema) == nil:
+		d.names.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
 	default:
-		d.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", owner)
+		d.names.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", owner)
 	}
 	return d.Nothing()
 }
 
 // describeTrigger is a trigger in messages.
-func (d *definer) describeTrigger(r *catalog.Relation, t *catalog.Trigger) string {
-	return "trigger " + t.Name + " on " + d.Describe(r)
+func (d *Planner) describeTrigger(r *catalog.Relation, t *catalog.Trigger) string {
+	return "trigger " + t.Name + " on " + d.describe(r)
 }
 
 // triggerUsers notes that the triggers go which use something.
 func (d *dropper) triggerUsers(name string, uses func(*catalog.Trigger) bool) {
-	for _, r := range d.Catalog.Relations() {
+	for _, r := range d.names.Catalog.Relations() {
 		for _, t := range r.Triggers {
 			if !d.gone[r.OID] && !d.going[r.OID] && uses(t) {
 				d.dropDependentTrigger(r, t, name)

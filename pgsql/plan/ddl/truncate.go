@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
@@ -13,52 +12,52 @@ import (
 
 // Truncate plans TRUNCATE: a DELETE of all rows of each table, referencing
 // tables first. It returns the tables, too.
-func (d *Planner) Truncate(s *ast.TruncateStmt) (*define.Change, []*catalog.Relation) {
-	c := &define.Change{}
-	d.Effects |= effect.Deletes
+func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
+	c := &Change{}
+	d.names.Does(effect.Deletes)
 	var rels []*catalog.Relation
 	for _, rv := range s.Rels {
 		name := *rv
 		name.At = ast.NoPos // PostgreSQL shows no place
-		rel := d.Relation(&name)
+		rel := d.names.Relation(&name)
 		if rel.Kind != catalog.KindTable {
-			d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", rel.Name)
+			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", rel.Name)
 		}
 		if rel.System {
-			d.Failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", rel.Name)
+			d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", rel.Name)
 		}
 		if rv.Only && rel.Key != nil {
-			d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot truncate only a partitioned table").
+			d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot truncate only a partitioned table").
 				WithHint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly."))
 		}
 		all := tree.Entry{Relation: rel}
-		d.Descend(&all, rv.Only)
+		d.names.Descend(&all, rv.Only)
 		for _, table := range append([]*catalog.Relation{rel}, all.Family...) {
 			rels = addRelation(rels, table)
 		}
 	}
 	for i := 0; i < len(rels); i++ {
-		for _, ref := range d.Catalog.ReferringTo(rels[i]) {
+		for _, ref := range d.names.Catalog.ReferringTo(rels[i]) {
 			if containsRelation(rels, ref.Relation) {
 				continue
 			}
 			if s.Behavior != ast.Cascade {
-				d.Fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot truncate a table referenced in a foreign key constraint").
+				d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot truncate a table referenced in a foreign key constraint").
 					WithDetail("Table \"%s\" references \"%s\".", ref.Relation.Name, rels[i].Name).
 					WithHint("Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE.", ref.Relation.Name))
 			}
-			d.Notice(pgerr.SuccessfulCompletion, "truncate cascades to table \"%s\"", ref.Relation.Name)
+			d.names.Notice(pgerr.SuccessfulCompletion, "truncate cascades to table \"%s\"", ref.Relation.Name)
 			rels = addRelation(rels, ref.Relation)
 		}
 	}
 	for _, rel := range d.childrenFirst(rels) {
-		d.Use(rel)
-		c.Ops = append(c.Ops, d.ClearOps(rel)...)
+		d.names.Use(rel)
+		c.Ops = append(c.Ops, d.clearOps(rel)...)
 		if s.RestartIdentity {
-			for _, seq := range d.Catalog.OwnedSequences(rel.OID) {
+			for _, seq := range d.names.Catalog.OwnedSequences(rel.OID) {
 				c.Ops = append(c.Ops, restartSequence(seq))
 				c.Restarts = append(c.Restarts, seq.OID)
-				d.Effects |= effect.SequenceRows
+				d.names.Does(effect.SequenceRows)
 			}
 		}
 	}
@@ -100,7 +99,7 @@ func (d *Planner) childrenFirst(rels []*catalog.Relation) []*catalog.Relation {
 			return
 		}
 		seen[rel] = true
-		for _, ref := range d.Catalog.ReferencingForeignKeys(rel.OID) {
+		for _, ref := range d.names.Catalog.ReferencingForeignKeys(rel.OID) {
 			if containsRelation(rels, ref.Relation) {
 				visit(ref.Relation)
 			}

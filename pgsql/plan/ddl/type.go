@@ -6,31 +6,27 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/define"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// declaration is a statement about a type that a schema declares.
-type declaration struct{ *Planner }
-
 // findType returns the type that a statement about types names, 0 where there is none.
-func (d declaration) findType(names []string) types.OID {
+func (d *Planner) findType(names []string) types.OID {
 	rv := RangeVarOf(names)
 	if rv.Schema == "" || rv.Schema == "pg_catalog" {
 		if t := types.ByName(rv.Name); t != nil {
 			return t.OID
 		}
 	}
-	t := d.Catalog.ResolveType(d.Options.SearchPath, rv.Name)
+	t := d.names.Catalog.ResolveType(d.names.Options.SearchPath, rv.Name)
 	if rv.Schema != "" {
-		schema := d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema)
+		schema := d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema)
 		if schema == nil {
-			d.Failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
+			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
 		}
-		t = d.Catalog.Type(schema.OID, rv.Name)
+		t = d.names.Catalog.Type(schema.OID, rv.Name)
 	}
 	if t == nil {
 		return 0
@@ -38,35 +34,35 @@ func (d declaration) findType(names []string) types.OID {
 	return t.OID
 }
 
-// declared returns the type that an ALTER names, which a schema must have declared.
-func (d declaration) declared(names []string) *catalog.Type {
+// declaredType returns the type that an ALTER names, which a schema must have declared.
+func (d *Planner) declaredType(names []string) *catalog.Type {
 	oid := d.findType(names)
 	if oid == 0 {
-		d.Failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(names, "."))
+		d.failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(names, "."))
 	}
-	t := d.Catalog.TypeByOID(oid)
+	t := d.names.Catalog.TypeByOID(oid)
 	switch {
 	case t == nil:
-		d.Failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
+		d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 	case t.Elem != 0:
-		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot alter array type %s", d.typeText(oid)).
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot alter array type %s", d.typeText(oid)).
 			WithHint("You can alter type %s, which will alter the array type as well.", d.typeText(t.Elem)))
 	case t.Relation != 0:
-		d.Fail(-1, pgerr.New(pgerr.WrongObjectType, "%s is a table's row type", d.typeText(oid)).WithHint("Use ALTER TABLE instead."))
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "%s is a table's row type", d.typeText(oid)).WithHint("Use ALTER TABLE instead."))
 	}
 	return t
 }
 
 // typeText names any type of the catalog, row types too.
-func (d *definer) typeText(oid types.OID) string {
-	return (&catalog.Printer{Catalog: d.Catalog, Path: d.Options.SearchPath}).TypeName(oid, -1)
+func (d *Planner) typeText(oid types.OID) string {
+	return (&catalog.Printer{Catalog: d.names.Catalog, Path: d.names.Options.SearchPath}).TypeName(oid, -1)
 }
 
-// rename is ALTER TYPE … RENAME TO.
-func (d declaration) rename(s *ast.RenameStmt) *define.Change {
-	t := d.declared(s.Names)
+// renameType is ALTER TYPE … RENAME TO.
+func (d *Planner) renameType(s *ast.RenameStmt) *Change {
+	t := d.declaredType(s.Names)
 	if d.Edit.TypeNameTaken(t.Schema, s.NewName) {
-		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", s.NewName)
+		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", s.NewName)
 	}
 	changed := d.Edit.Type(t.OID)
 	changed.Name, changed.ArrayName = s.NewName, ""
@@ -74,19 +70,19 @@ func (d declaration) rename(s *ast.RenameStmt) *define.Change {
 	return d.Finish()
 }
 
-// setSchema is ALTER TYPE … SET SCHEMA.
-func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
-	t := d.declared(s.Names)
+// setTypeSchema is ALTER TYPE … SET SCHEMA.
+func (d *Planner) setTypeSchema(s *ast.AlterObjectSchemaStmt) *Change {
+	t := d.declaredType(s.Names)
 	schema := d.schemaFor(s.NewSchema, t.Name, -1)
 	switch {
 	case schema.OID == t.Schema:
 		return d.Nothing()
 	case types.RangeElem(t.OID) != 0:
-		d.Fail(-1, pgerr.Unsupported("types of ranges cannot be moved to another schema"))
+		d.fail(-1, pgerr.Unsupported("types of ranges cannot be moved to another schema"))
 	case lookup.IsTemporaryName(schema.Name):
-		d.Failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	case d.Edit.TypeNameTaken(schema.OID, t.Name):
-		d.Failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", t.Name, schema.Name)
+		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", t.Name, schema.Name)
 	}
 	changed := d.Edit.Type(t.OID)
 	changed.Schema, changed.ArrayName = schema.OID, ""
@@ -97,45 +93,45 @@ func (d declaration) setSchema(s *ast.AlterObjectSchemaStmt) *define.Change {
 // targetType resolves a name of DROP TYPE.
 func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
 	rv := RangeVarOf(name.Names)
-	if rv.Schema != "" && s.MissingOk && d.Catalog.SchemaNamed(d.Options.SearchPath, rv.Schema) == nil {
-		d.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
+	if rv.Schema != "" && s.MissingOk && d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema) == nil {
+		d.names.Notice(pgerr.SuccessfulCompletion, "schema \"%s\" does not exist, skipping", rv.Schema)
 		return
 	}
-	oid := declaration{d.Planner}.findType(name.Names)
+	oid := d.findType(name.Names)
 	if len(name.ArrayBounds) > 0 {
 		oid = types.ArrayOf(oid)
 	}
-	t := d.Catalog.TypeByOID(oid)
+	t := d.names.Catalog.TypeByOID(oid)
 	text := "type " + d.typeText(oid)
 	switch {
 	case oid == 0 && s.MissingOk:
-		d.Notice(pgerr.SuccessfulCompletion, "type \"%s\" does not exist, skipping", strings.Join(name.Names, "."))
+		d.names.Notice(pgerr.SuccessfulCompletion, "type \"%s\" does not exist, skipping", strings.Join(name.Names, "."))
 		return
 	case oid == 0:
-		d.Failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
-	case s.Object == ast.ObjectDomain && d.Catalog.Domain(oid) == nil:
-		d.Failf(-1, pgerr.WrongObjectType, "\"%s\" is not a domain", strings.Join(name.Names, "."))
+		d.failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
+	case s.Object == ast.ObjectDomain && d.names.Catalog.Domain(oid) == nil:
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a domain", strings.Join(name.Names, "."))
 	case t == nil:
-		d.Failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", text)
+		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", text)
 	case t.Elem != 0:
 		d.required(text, "type "+d.typeText(t.Elem))
 	case t.Kind == 'm':
 		ranges, _ := types.RangeKin(t.OID)
 		d.required(text, "type "+d.typeText(ranges))
 	case t.Extension != 0:
-		d.required(text, "extension "+d.Catalog.ExtensionByOID(t.Extension).Name)
-	case t.Relation != 0 && d.Catalog.RelationByOID(t.Relation).Kind == catalog.KindComposite:
-		d.roots = append(d.roots, root{name: text, relation: d.Catalog.RelationByOID(t.Relation)})
+		d.required(text, "extension "+d.names.Catalog.ExtensionByOID(t.Extension).Name)
+	case t.Relation != 0 && d.names.Catalog.RelationByOID(t.Relation).Kind == catalog.KindComposite:
+		d.roots = append(d.roots, root{name: text, relation: d.names.Catalog.RelationByOID(t.Relation)})
 		return
 	case t.Relation != 0:
-		d.required(text, d.Describe(d.Catalog.RelationByOID(t.Relation)))
+		d.required(text, d.describe(d.names.Catalog.RelationByOID(t.Relation)))
 	}
 	d.roots = append(d.roots, root{name: text, declared: t})
 }
 
 // required refuses to drop a part of another object.
 func (d *dropper) required(what, by string) {
-	d.Fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", what, by).
+	d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", what, by).
 		WithHint("You can drop %s instead.", by))
 }
 
@@ -152,26 +148,26 @@ type typeUser struct {
 func (d *dropper) dropType(t *catalog.Type, name string) {
 	d.types[t.OID] = true
 	if _, multi := types.RangeKin(t.OID); t.Kind == 'r' {
-		defer d.dropType(d.Catalog.TypeByOID(multi), "type "+d.typeText(multi))
+		defer d.dropType(d.names.Catalog.TypeByOID(multi), "type "+d.typeText(multi))
 	}
 	d.functionsOfType(name, func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
 	at := len(d.blockers)
-	relations := d.Catalog.Relations()
+	relations := d.names.Catalog.Relations()
 	for _, r := range slices.Backward(relations) {
 		if r.System || d.gone[r.OID] || d.going[r.OID] {
 			continue
 		}
 		d.sooner(at, func() {
 			if d.partitionedBy(r, t) {
-				d.depend(r, d.Describe(r)+" depends on "+name)
+				d.depend(r, d.describe(r)+" depends on "+name)
 			} else if r.Kind == catalog.KindTable || r.Kind == catalog.KindComposite {
 				d.typeInTable(t, name, r)
 			} else if r.View != nil && namesType(r.View.SQL, t) {
-				d.depend(r, d.Describe(r)+" depends on "+name)
+				d.depend(r, d.describe(r)+" depends on "+name)
 			}
 		})
 	}
-	for _, over := range slices.Backward(d.Catalog.Types()) {
+	for _, over := range slices.Backward(d.names.Catalog.Types()) {
 		checks := slices.ContainsFunc(over.Checks, func(k *catalog.Constraint) bool { return namesType(k.Expr, t) })
 		if !d.types[over.OID] && (over.Base == t.OID || over.Base == t.Array || checks || namesType(over.Default, t)) {
 			d.sooner(at, func() { d.dropDependentType(over, name) })
@@ -187,14 +183,14 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 // usedType tells whether a relation or a domain uses a type. Most row types are used by none.
 func (d *dropper) usedType(t *catalog.Type) bool {
 	if d.used == nil {
-		d.used = d.Catalog.TypesInUse()
+		d.used = d.names.Catalog.TypesInUse()
 	}
 	return d.used[t.OID] || d.used[t.Array]
 }
 
 // typesOf returns the declared types of a schema in the order in which they were made.
 func (d *dropper) typesOf(schema uint32) []*catalog.Type {
-	return slices.DeleteFunc(d.Catalog.Types(), func(t *catalog.Type) bool { return t.Schema != schema || t.Extension != 0 || t.Kind == 'm' })
+	return slices.DeleteFunc(d.names.Catalog.Types(), func(t *catalog.Type) bool { return t.Schema != schema || t.Extension != 0 || t.Kind == 'm' })
 }
 
 // dropDependentType notes that a type goes because of something else.
@@ -231,7 +227,7 @@ func (d *dropper) useOfType(text, name string, u typeUser) {
 // partitionedBy tells whether the partition key of a table needs a type.
 func (d *dropper) partitionedBy(r *catalog.Relation, t *catalog.Type) bool {
 	return r.Key != nil && (namesType(r.Key.Expressions(), t) || slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
-		return (cmp.Or(c.Domain, c.Type) == t.OID || c.Type == t.Array) && !c.Dropped && d.family().InKey(r, c)
+		return (cmp.Or(c.Domain, c.Type) == t.OID || c.Type == t.Array) && !c.Dropped && d.inPartitionKey(r, c)
 	}))
 }
 
@@ -241,11 +237,11 @@ func (d *dropper) columnsOfType(r *catalog.Relation, oid types.OID, name string)
 		if cmp.Or(c.Domain, c.Type) != oid {
 			continue
 		}
-		text := "column " + catalog.QuoteIdent(c.Name) + " of " + d.Describe(r)
+		text := "column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(r)
 		d.useOfType(text, name, typeUser{table: r.OID, column: c.Num})
-		for _, view := range d.Catalog.ViewsOver(r.OID) {
+		for _, view := range d.names.Catalog.ViewsOver(r.OID) {
 			if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: r.OID, Column: c.Num}) {
-				d.depend(view, d.Describe(view)+" depends on "+text)
+				d.depend(view, d.describe(view)+" depends on "+text)
 			}
 		}
 	}
@@ -256,9 +252,9 @@ func (d *dropper) columnsOfType(r *catalog.Relation, oid types.OID, name string)
 func (d *dropper) typeInTable(t *catalog.Type, name string, r *catalog.Relation) {
 	d.columnsOfType(r, t.OID, name)
 	goes := func(num int16) bool {
-		return num > 0 && d.Catalog.Declared(cmp.Or(r.Columns[num-1].Domain, r.Columns[num-1].Type)) == t
+		return num > 0 && d.names.Catalog.Declared(cmp.Or(r.Columns[num-1].Domain, r.Columns[num-1].Type)) == t
 	}
-	on := " of " + d.Describe(r)
+	on := " of " + d.describe(r)
 	for _, c := range r.Columns {
 		if !goes(c.Num) && namesType(c.Default, t) {
 			d.useOfType("default value for column "+catalog.QuoteIdent(c.Name)+on, name, typeUser{table: r.OID, column: c.Num, byName: true})
@@ -266,7 +262,7 @@ func (d *dropper) typeInTable(t *catalog.Type, name string, r *catalog.Relation)
 	}
 	for _, k := range r.Constraints {
 		if k.Kind == catalog.Check && namesType(k.Expr, t) && !slices.ContainsFunc(k.Columns, goes) {
-			d.useOfType("constraint "+catalog.QuoteIdent(k.Name)+" on "+d.Describe(r), name, typeUser{table: r.OID, object: k.OID})
+			d.useOfType("constraint "+catalog.QuoteIdent(k.Name)+" on "+d.describe(r), name, typeUser{table: r.OID, object: k.OID})
 		}
 	}
 	for _, i := range r.Indexes {
@@ -293,7 +289,7 @@ func (d *dropper) dropTypeUsers() {
 			if t != nil {
 				t.finish()
 			}
-			t = &alteration{Planner: d.Planner, old: d.Catalog.RelationByOID(u.table), r: d.Edit.Relation(u.table), source: map[int16]string{}, quiet: true}
+			t = &alteration{Planner: d.Planner, old: d.names.Catalog.RelationByOID(u.table), r: d.Edit.Relation(u.table), source: map[int16]string{}, quiet: true}
 		}
 		switch k := t.r.ConstraintByOID(u.object); {
 		case u.byName:

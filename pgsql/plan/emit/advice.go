@@ -8,7 +8,7 @@ import (
 )
 
 // advised writes a condition about which there is tree.Advice. https://sqlite.org/optoverview.html
-func advised(e *emitter, x tree.Expr) bool {
+func (e *emitter) advised(x tree.Expr) bool {
 	share, known := e.common.Shares[x]
 	switch {
 	case e.common.Unindexed[x]:
@@ -48,7 +48,7 @@ func canonical(values []tree.Expr) (keys []tree.Expr) {
 }
 
 // hashTable writes a query that makes one (pgsql/builtin/hashtables.go).
-func hashTable(e *emitter, q *tree.Query) {
+func (e *emitter) hashTable(q *tree.Query) {
 	call := &tree.Template{SQL: "hash_rows($*)", Args: []tree.Expr{HashKey(q.Group)}}
 	for _, t := range q.Targets {
 		call.Args = append(call.Args, t.X)

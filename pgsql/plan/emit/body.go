@@ -24,11 +24,8 @@ type frame struct {
 // repeats arguments, and so those of calls in them many times.
 const bodyBytesMax = 1 << 20
 
-// inlining writes bodies.
-type inlining struct{ *emitter }
-
-// call writes the body of a function in the place of its call.
-func (e inlining) call(x *tree.Call) {
+// inlineCall writes the body of a function in the place of its call.
+func (e *emitter) inlineCall(x *tree.Call) {
 	if len(e.buf) > bodyBytesMax {
 		panic(pgerr.New(pgerr.StatementTooComplex, "statement is too complex"))
 	}
@@ -74,7 +71,7 @@ func (e inlining) call(x *tree.Call) {
 	e.s(")")
 }
 
-func (e inlining) bodyOf(x *tree.Call, f *frame) {
+func (e *emitter) bodyOf(x *tree.Call, f *frame) {
 	e.body = f
 	if x.Strict {
 		e.s("CASE WHEN ")
@@ -95,7 +92,7 @@ func (e inlining) bodyOf(x *tree.Call, f *frame) {
 }
 
 // argument writes an argument where the body asks for it.
-func (e inlining) argument(x *tree.Argument) {
+func (e *emitter) argument(x *tree.Argument) {
 	f := e.body
 	arg := f.args[x.Num-1]
 	if x.Field > 0 {
@@ -112,7 +109,7 @@ func (e inlining) argument(x *tree.Argument) {
 
 // cheap tells whether an argument may as well be computed each time: it is a column or a constant,
 // or aggregates that the query around has computed.
-func (e inlining) cheap(x tree.Expr, of *frame) bool {
+func (e *emitter) cheap(x tree.Expr, of *frame) bool {
 	switch x := x.(type) {
 	case *tree.Const, *tree.Param:
 		return true

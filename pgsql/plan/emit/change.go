@@ -8,19 +8,14 @@ import (
 	"polyreme/pgsql/plan/tree"
 )
 
-// changeEmitter writes statements that change rows.
-type changeEmitter struct{ *emitter }
-
-func newChangeEmitter(c *tree.Common) changeEmitter { return changeEmitter{newEmitter(c)} }
-
 // Insert writes INSERT.
 func Insert(c *tree.Common, i *tree.Insert) Op {
-	e := newChangeEmitter(c)
+	e := newEmitter(c)
 	e.insert(i)
-	return changing(e, i.Target.Relation, i.Returning)
+	return e.changing(i.Target.Relation, i.Returning)
 }
 
-func (e changeEmitter) insert(i *tree.Insert) {
+func (e *emitter) insert(i *tree.Insert) {
 	e.with(i.With)
 	e.verb = len(e.buf) + VerbFirst
 	e.s("INSERT INTO ")
@@ -40,7 +35,7 @@ func (e changeEmitter) insert(i *tree.Insert) {
 }
 
 // insertNothing writes rows whose columns are all NULL: SQLite numbers the hidden row id.
-func (e changeEmitter) insertNothing(i *tree.Insert) {
+func (e *emitter) insertNothing(i *tree.Insert) {
 	e.s("(rid) ")
 	if i.Source != nil {
 		e.s("SELECT NULL FROM ")
@@ -54,7 +49,7 @@ func (e changeEmitter) insertNothing(i *tree.Insert) {
 	}
 }
 
-func (e changeEmitter) columnList(columns []*catalog.Column) {
+func (e *emitter) columnList(columns []*catalog.Column) {
 	e.s("(")
 	for i, c := range columns {
 		e.comma(i)
@@ -63,7 +58,7 @@ func (e changeEmitter) columnList(columns []*catalog.Column) {
 	e.s(") ")
 }
 
-func (e changeEmitter) insertSource(i *tree.Insert) {
+func (e *emitter) insertSource(i *tree.Insert) {
 	if i.Source == nil {
 		e.s("VALUES ")
 		for n, row := range i.Rows {
@@ -85,15 +80,15 @@ func (e changeEmitter) insertSource(i *tree.Insert) {
 	e.s(" WHERE 1")
 }
 
-func (e changeEmitter) storedList(i *tree.Insert, row []tree.Expr) {
+func (e *emitter) storedList(i *tree.Insert, row []tree.Expr) {
 	for n, x := range row {
 		e.comma(n)
-		e.stored(i.Target.Relation, i.Columns[n], x)
+		e.storedValue(i.Target.Relation, i.Columns[n], x)
 	}
 }
 
 // conflict writes ON CONFLICT.
-func (e changeEmitter) conflict(i *tree.Insert) {
+func (e *emitter) conflict(i *tree.Insert) {
 	c := i.Conflict
 	e.s(" ON CONFLICT ")
 	e.conflictTarget(c)
@@ -129,7 +124,7 @@ func (e changeEmitter) conflict(i *tree.Insert) {
 	}
 }
 
-func (e changeEmitter) conflictTarget(c *tree.Conflict) {
+func (e *emitter) conflictTarget(c *tree.Conflict) {
 	if c.Keys == nil {
 		return
 	}
@@ -153,11 +148,11 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 	if ReturnsOthers(c) {
 		ops, returning = append(ops, returningFirst(common, c)), nil
 	}
-	e := newChangeEmitter(common)
+	e := newEmitter(common)
 	e.with(c.From)
 	e.change(c, c.Where)
 	e.writeReturning(c.Target, returning)
-	op := changing(e, c.Target.Relation, returning)
+	op := e.changing(c.Target.Relation, returning)
 	if c.Deletes && c.Where == nil && len(c.From.From) == 0 && !op.Returns {
 		op.Whole, op.EachRow = "", op.SQL+" WHERE 1"
 	}
@@ -165,7 +160,7 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 }
 
 // change writes UPDATE or DELETE up to its condition, which may be another one than its own.
-func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
+func (e *emitter) change(c *tree.Change, where tree.Expr) {
 	defer e.anchored(anchorIn(c.Target))()
 	e.scanned = append(e.scanned, c.Target)
 	switch {
@@ -178,7 +173,7 @@ func (e changeEmitter) change(c *tree.Change, where tree.Expr) {
 	}
 }
 
-func (e changeEmitter) update(c *tree.Change, where tree.Expr) {
+func (e *emitter) update(c *tree.Change, where tree.Expr) {
 	e.verb = len(e.buf) + VerbFirst
 	e.s("UPDATE ")
 	e.name(c.Target.Relation.Physical)
@@ -217,7 +212,7 @@ func rechecked(c *tree.Change) (columns []*catalog.Column) {
 
 // updateFromSelf computes all new values in a query first, and then writes them
 // row by row.
-func (e changeEmitter) updateFromSelf(c *tree.Change, where tree.Expr) {
+func (e *emitter) updateFromSelf(c *tree.Change, where tree.Expr) {
 	rel := c.Target.Relation
 	e.verb = len(e.buf) + VerbFirst
 	e.s("UPDATE ")
@@ -271,7 +266,7 @@ func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
 }
 
 // delete writes DELETE; USING becomes a query of the row ids.
-func (e changeEmitter) delete(c *tree.Change, where tree.Expr) {
+func (e *emitter) delete(c *tree.Change, where tree.Expr) {
 	e.s("DELETE FROM ")
 	e.name(c.Target.Relation.Physical)
 	if len(c.From.From) == 0 {
@@ -291,10 +286,10 @@ func (e changeEmitter) delete(c *tree.Change, where tree.Expr) {
 	e.s(")")
 }
 
-// stored writes the value of a column. SQLite numbers a NULL in its rowid; the
+// storedValue writes the value of a column. SQLite numbers a NULL in its rowid; the
 // empty text in its place is refused with a datatype mismatch, which
 // TranslateError knows to be a NULL.
-func (e changeEmitter) stored(rel *catalog.Relation, c *catalog.Column, x tree.Expr) {
+func (e *emitter) storedValue(rel *catalog.Relation, c *catalog.Column, x tree.Expr) {
 	if c.Physical == rel.RowID && !neverNull(x) {
 		e.s("ifnull(")
 		e.expr(x)
@@ -318,7 +313,7 @@ func neverNull(x tree.Expr) bool {
 
 // writeReturning writes RETURNING. There SQLite knows the table by its own name
 // only, and no other table.
-func (e changeEmitter) writeReturning(r *tree.Entry, targets []tree.Target) {
+func (e *emitter) writeReturning(r *tree.Entry, targets []tree.Target) {
 	if len(targets) == 0 {
 		return
 	}
@@ -332,7 +327,7 @@ func (e changeEmitter) writeReturning(r *tree.Entry, targets []tree.Target) {
 }
 
 // changing is the operation that changes rows of a table, with RETURNING.
-func changing(e changeEmitter, rel *catalog.Relation, returning []tree.Target) Op {
+func (e *emitter) changing(rel *catalog.Relation, returning []tree.Target) Op {
 	op := Op{SQL: e.text(), Verb: e.verb, Counts: true, Returns: len(returning) > 0}
 	op.Whole = returningWhole(op.SQL, rel, op.Returns)
 	return op
@@ -371,7 +366,7 @@ func ReturnsOthers(c *tree.Change) bool {
 // change: one row for each row of the target, with the new values in place of
 // the old ones.
 func returningFirst(common *tree.Common, c *tree.Change) Op {
-	e := newChangeEmitter(common)
+	e := newEmitter(common)
 	e.with(c.From)
 	e.s("SELECT ")
 	for i, t := range c.Returning {
@@ -397,7 +392,7 @@ func returningFirst(common *tree.Common, c *tree.Change) Op {
 
 // Rows is the query for the rowids of the rows of an entry that a condition finds.
 func Rows(c *tree.Common, r *tree.Entry, where tree.Expr) string {
-	e := newChangeEmitter(c)
+	e := newEmitter(c)
 	e.s("SELECT ")
 	e.rowID(r)
 	e.selfFrom(r, &tree.Query{}, where)

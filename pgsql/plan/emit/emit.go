@@ -319,13 +319,13 @@ func (e *emitter) argType(args []tree.Expr, i int, variadic bool) {
 
 // conjunction writes a condition of WHERE or ON: there NULL is as good as false.
 func (e *emitter) conjunction(x tree.Expr) {
-	writeConjuncts(e, x)
-	withSearches(e, x)
+	e.writeConjuncts(x)
+	e.withSearches(x)
 }
 
-func writeConjuncts(e *emitter, x tree.Expr) {
+func (e *emitter) writeConjuncts(x tree.Expr) {
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.And && len(b.Args) > 0 {
-		e.chain(" AND ", len(b.Args), func(i int) { writeConjuncts(e, b.Args[i]) })
+		e.chain(" AND ", len(b.Args), func(i int) { e.writeConjuncts(b.Args[i]) })
 		return
 	}
 	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") {
@@ -336,8 +336,8 @@ func writeConjuncts(e *emitter, x tree.Expr) {
 		e.exists(l, true)
 		return
 	}
-	timeBounds(e, x)
-	if advised(e, x) || e.likePrefix(x) {
+	e.timeBounds(x)
+	if e.advised(x) || e.likePrefix(x) {
 		return
 	}
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {

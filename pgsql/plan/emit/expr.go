@@ -14,7 +14,7 @@ import (
 // expr writes an expression.
 func (e *emitter) expr(x tree.Expr) {
 	e.common.Check()
-	if volatileFirst(e, x) {
+	if e.volatileFirst(x) {
 		return
 	}
 	switch x := x.(type) {
@@ -100,7 +100,7 @@ func (e *emitter) rareExpr(x tree.Expr) {
 	case *tree.CaseTest:
 		e.expr(x.Of.Arg)
 	case *tree.Argument:
-		inlining{e}.argument(x)
+		e.argument(x)
 	case *tree.Checked:
 		e.checked(x)
 	case *tree.Array:
@@ -144,7 +144,7 @@ func (e *emitter) template(sql string, args []tree.Expr, result types.OID) {
 
 func (e *emitter) call(x *tree.Call) {
 	if x.Body != nil {
-		inlining{e}.call(x)
+		e.inlineCall(x)
 		return
 	}
 	e.s("(")

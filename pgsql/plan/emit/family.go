@@ -26,7 +26,7 @@ type part struct {
 }
 
 // family writes an entry with descendants.
-func family(e *emitter, r *tree.Entry) {
+func (e *emitter) family(r *tree.Entry) {
 	parts := pruned(r, e.where)
 	if parts == nil {
 		parts = []part{{table: r.Relation}} // which is empty
@@ -37,17 +37,17 @@ func family(e *emitter, r *tree.Entry) {
 			e.s(" UNION ALL ")
 		}
 		if len(parts) <= compoundMax {
-			union(e, r, parts)
+			e.union(r, parts)
 			break
 		}
 		e.s("SELECT * FROM (")
-		union(e, r, parts[i:min(i+compoundMax, len(parts))])
+		e.union(r, parts[i:min(i+compoundMax, len(parts))])
 		e.s(")")
 	}
 	e.s(")")
 }
 
-func union(e *emitter, r *tree.Entry, parts []part) {
+func (e *emitter) union(r *tree.Entry, parts []part) {
 	for i, p := range parts {
 		if e.common.Check(); i > 0 {
 			e.s(" UNION ALL ")

@@ -20,7 +20,7 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	r := c.Target
 	array := common.Params + 1
 	f := &Free{}
-	e := newChangeEmitter(common)
+	e := newEmitter(common)
 	e.lockable, e.rowsParam = r, array
 	e.with(c.From)
 	e.s("SELECT ")
@@ -31,17 +31,17 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	}
 	picked := tree.Expr(&rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
 		e.rowID(r)
-		amongRows(e, array)
+		e.amongRows(array)
 	}})
 	if len(c.From.From) > 0 {
 		picked = tree.Both(c.Where, picked)
 	}
-	e = newChangeEmitter(common)
+	e = newEmitter(common)
 	e.lockable, e.rowsParam, e.picks = r, array, true
 	e.with(c.From)
 	e.change(c, picked)
 	e.writeReturning(r, c.Returning)
-	f.Op = changing(e, r.Relation, c.Returning)
+	f.Op = e.changing(r.Relation, c.Returning)
 	return f
 }
 
@@ -54,7 +54,7 @@ func Unlocked(common *tree.Common, q *tree.Query, table *tree.Entry, parameter i
 	return e.text(), e.skips
 }
 
-func amongRows(e *emitter, parameter int) {
+func (e *emitter) amongRows(parameter int) {
 	e.s(" IN (SELECT value FROM json_each(")
 	e.parameter(parameter)
 	e.s("))")
@@ -81,7 +81,7 @@ func (e *emitter) lockedRows(q *tree.Query) {
 	} else {
 		e.rowID(r)
 	}
-	amongRows(e, e.rowsParam)
+	e.amongRows(e.rowsParam)
 }
 
 // skipped returns the entry in FROM whose locked rows a query skips, if that has the rows of target.

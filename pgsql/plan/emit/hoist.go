@@ -62,7 +62,7 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 
 // hoist returns the upper query, which has the expressions of q as they are: from now on the
 // emitter writes columns of the lower one for what that computes.
-func hoist(e *emitter, q *tree.Query, windows bool) *tree.Query {
+func (e *emitter) hoist(q *tree.Query, windows bool) *tree.Query {
 	h := &hoisted{rows: e.common.NewEntry(q.Level, tree.SubqueryEntry), windows: windows, columns: map[any]int{}, outer: e.hoisted}
 	lower := *q
 	lower.CTEs, lower.Targets, lower.On, lower.Distinct, lower.Tail = nil, nil, nil, false, tree.Tail{}

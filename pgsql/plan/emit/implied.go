@@ -59,7 +59,7 @@ func implied(or *tree.Bool) (all []tree.Expr) {
 
 // timeBounds writes before a comparison of a column with a time of another type, which is a call, the range that
 // follows from it in the column's own: an index serves that.
-func timeBounds(e *emitter, x tree.Expr) {
+func (e *emitter) timeBounds(x tree.Expr) {
 	o, ok := x.(*tree.Op)
 	times := []types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID}
 	if !ok || o.Op.Left == o.Op.Right || !slices.Contains(times, o.Op.Left) || !slices.Contains(times, o.Op.Right) || tree.Mirrored[o.Op.Name] == "" || e.bare != nil {

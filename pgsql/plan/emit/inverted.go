@@ -40,7 +40,7 @@ func hasInverted(r *catalog.Relation) bool {
 }
 
 // withSearches writes the searches of a condition that has been written.
-func withSearches(e *emitter, where tree.Expr) {
+func (e *emitter) withSearches(where tree.Expr) {
 	var entries []*tree.Entry
 	tree.Walk(where, func(x tree.Expr) bool {
 		if v, ok := x.(*tree.Var); ok && v.Entry.Kind == tree.RelationEntry && hasInverted(v.Entry.Relation) && !slices.Contains(entries, v.Entry) {

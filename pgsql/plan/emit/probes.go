@@ -12,23 +12,23 @@ import (
 // This SQLite is built without counters for the steps of a plan, so under EXPLAIN ANALYZE conditions that are always true count.
 // It tests each in the loop of the last table that it reads: in their order, but those with a correlated sub-query last.
 
-func probe(e *emitter, function string, r *tree.Entry, event builtin.Event, at tree.Expr) {
+func (e *emitter) probe(function string, r *tree.Entry, event builtin.Event, at tree.Expr) {
 	e.expand(fmt.Sprintf("likelihood((%s(%d, %d, $1)), 1.0)", function, r.ID, event), []tree.Expr{at}, 0, false, false)
 }
 
 // probedWhere writes WHERE of a query that has a FROM.
-func probedWhere(e *emitter, q *tree.Query) {
+func (e *emitter) probedWhere(q *tree.Query) {
 	leaves := tree.Leaves(q.From...)
 	each := func(function string, event builtin.Event) {
 		for _, r := range leaves {
 			if at := rowOf(r); at != nil {
 				e.s(" AND ")
-				probe(e, function, r, event, at)
+				e.probe(function, r, event, at)
 			}
 		}
 	}
 	e.s(" WHERE ")
-	probe(e, "pg_probe_start", leaves[0], builtin.Started, cmp.Or[tree.Expr](tree.Outside(q), &tree.Const{}))
+	e.probe("pg_probe_start", leaves[0], builtin.Started, cmp.Or[tree.Expr](tree.Outside(q), &tree.Const{}))
 	if each("pg_probe", builtin.Visited); q.Where != nil {
 		e.s(" AND ")
 		e.conjunction(q.Where)
@@ -63,10 +63,10 @@ func nested(item tree.FromItem, r *tree.Entry) bool {
 }
 
 // probedHaving follows HAVING, or stands for it.
-func probedHaving(e *emitter, q *tree.Query) {
+func (e *emitter) probedHaving(q *tree.Query) {
 	if q.Having == nil {
 		e.s(" HAVING 1")
 	}
 	e.s(" AND ")
-	probe(e, "pg_probe", tree.Leaves(q.From...)[0], builtin.Grouped, &tree.Template{SQL: "count(*)"})
+	e.probe("pg_probe", tree.Leaves(q.From...)[0], builtin.Grouped, &tree.Template{SQL: "count(*)"})
 }

@@ -38,11 +38,11 @@ func (e *emitter) query(q *tree.Query, m mode) {
 		q = e.splitSets(q)
 	}
 	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash {
-		q = hoist(e, q, windows)
+		q = e.hoist(q, windows)
 	}
 	switch {
 	case q.Hashing >= tree.HashGroups:
-		hashTable(e, q)
+		e.hashTable(q)
 	case q.Op != ast.SetOpNone:
 		e.compound(q, m)
 	case q.Values != nil:
@@ -154,14 +154,14 @@ func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
 	e.fromClause(q)
 	probed := e.common.Probed && len(q.From) > 0
 	if probed {
-		probedWhere(e, q)
+		e.probedWhere(q)
 	} else if q.Where != nil {
 		e.s(" WHERE ")
 		e.conjunction(q.Where)
 	}
 	e.lockedRows(q)
 	if e.groupBy(q); probed && len(q.Group) > 0 {
-		probedHaving(e, q)
+		e.probedHaving(q)
 	}
 }
 
@@ -277,7 +277,7 @@ func reorders(item tree.FromItem) bool {
 // leaf writes a range table entry with its alias.
 func (e *emitter) leaf(r *tree.Entry) {
 	if r.Filter != nil || r.View.Says("security_barrier") {
-		secured(e, r)
+		e.secured(r)
 		return
 	}
 	switch r.Kind {
@@ -300,7 +300,7 @@ func (e *emitter) leaf(r *tree.Entry) {
 			break
 		}
 		if r.Family != nil {
-			family(e, r)
+			e.family(r)
 			break
 		}
 		if r.Without != nil {
@@ -325,7 +325,7 @@ func (e *emitter) leaf(r *tree.Entry) {
 			e.lateralLeaf(r)
 			return
 		}
-		subquery(e, r)
+		e.subquery(r)
 	case tree.FunctionEntry:
 		e.function(r)
 		return
@@ -336,7 +336,7 @@ func (e *emitter) leaf(r *tree.Entry) {
 	}
 }
 
-func subquery(e *emitter, r *tree.Entry) {
+func (e *emitter) subquery(r *tree.Entry) {
 	before, after := "(", ")"
 	if r.Hashed() {
 		before, after = "hashed_rows((", "))"
@@ -599,7 +599,7 @@ func (e *emitter) ties(q *tree.Query) {
 }
 
 // secured writes an entry that hides rows. SQLite moves no condition into a query with an OFFSET.
-func secured(e *emitter, r *tree.Entry) {
+func (e *emitter) secured(r *tree.Entry) {
 	all := *r
 	all.Filter, all.View = nil, nil
 	if e.s("(SELECT "); r.Filter != nil {

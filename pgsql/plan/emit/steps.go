@@ -16,7 +16,7 @@ func StepOf(c *tree.Common, s *tree.Step) Op {
 	e.s("SELECT pg_keep(")
 	e.int(s.Keep.Kept)
 	e.s(", ")
-	rowList(e, s.Query, len(s.Keep.Columns), ")")
+	e.rowList(s.Query, len(s.Keep.Columns), ")")
 	return Op{SQL: e.text()}
 }
 
@@ -24,11 +24,11 @@ func StepOf(c *tree.Common, s *tree.Step) Op {
 func RowList(c *tree.Common, q *tree.Query, columns int) string {
 	e := newEmitter(c)
 	e.s("SELECT ")
-	rowList(e, q, columns, "")
+	e.rowList(q, columns, "")
 	return e.text()
 }
 
-func rowList(e *emitter, q *tree.Query, columns int, end string) {
+func (e *emitter) rowList(q *tree.Query, columns int, end string) {
 	e.s("row_list(")
 	for i := range columns {
 		e.comma(i)

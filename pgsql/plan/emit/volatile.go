@@ -40,7 +40,7 @@ func (w *writer) anchored(x tree.Expr) (restore func()) {
 }
 
 // volatileFirst writes x with its volatile operands computed first, if it needs that.
-func volatileFirst(e *emitter, x tree.Expr) bool {
+func (e *emitter) volatileFirst(x tree.Expr) bool {
 	if e.single() || !encloses(x) {
 		return false
 	}

@@ -61,7 +61,7 @@ type Statement struct {
 // Tree makes the plan of rows.
 func (s Statement) Tree(rows []Row) *Node {
 	b := &builder{
-		Statement: s, Estimator: optimize.NewEstimator(s.Common.Top, s.Facts),
+		Statement: s, estimator: optimize.NewEstimator(s.Common.Top, s.Facts),
 		below: map[int64][]Row{}, entries: map[string]*tree.Entry{}, grouped: map[*tree.Level]bool{},
 	}
 	for _, r := range s.Relations {
@@ -80,10 +80,10 @@ func (s Statement) Tree(rows []Row) *Node {
 
 type builder struct {
 	Statement
-	*optimize.Estimator
-	below   map[int64][]Row
-	entries map[string]*tree.Entry // by SQLite's names
-	grouped map[*tree.Level]bool   // that have their Aggregate
+	estimator *optimize.Estimator
+	below     map[int64][]Row
+	entries   map[string]*tree.Entry // by SQLite's names
+	grouped   map[*tree.Level]bool   // that have their Aggregate
 }
 
 // block puts together what SQLite lists side by side: sub-queries of FROM, loops from the outermost, other sub-queries and sorts.
@@ -110,7 +110,7 @@ func (b *builder) query(id int64, q *tree.Query, whole bool) *Node {
 	}
 	if k.aggregate(); whole && k.q != nil && k.q.Limit != nil {
 		k.top = Above("Limit", k.top)
-		k.top.limit = b.Limit(k.q)
+		k.top.limit = b.estimator.Limit(k.q)
 		share := min(k.top.limit/k.top.rows, 1)
 		k.top.rows, k.top.cost = k.top.rows*share, k.top.startup+(k.top.cost-k.top.startup)*share
 	}
@@ -170,7 +170,7 @@ func (k *block) sort(purpose string) {
 	case strings.HasSuffix(purpose, "DISTINCT"):
 		k.aggregate()
 		k.top = Above("Unique", k.top)
-		k.top.rows = k.Rows(q)
+		k.top.rows = k.estimator.Rows(q)
 		return
 	case strings.HasSuffix(purpose, "GROUP BY"):
 		keys = k.texts(q.Group, nil)
@@ -190,7 +190,7 @@ func (k *block) aggregate() {
 		return
 	}
 	k.top, k.grouped[k.q.Level] = gathering("Aggregate", k.top, 1), true
-	if k.top.rows, k.top.groups = k.Groups(k.q), k.q; len(k.q.Group) > 0 {
+	if k.top.rows, k.top.groups = k.estimator.Groups(k.q), k.q; len(k.q.Group) > 0 {
 		k.top.Type, k.top.Details = "GroupAggregate", Fields{{"Group Key", k.texts(k.q.Group, nil)}}
 	}
 }

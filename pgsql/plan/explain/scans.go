@@ -29,9 +29,9 @@ func (k *block) scan(detail string) *Node {
 	if k.q == nil && r.Owner != nil {
 		k.q = r.Owner.Query
 	}
-	m, conditions := access.FindStringSubmatch(detail), k.Conditions(k.scanned, r)
-	once, each := k.Cost(k.scanned, r, m != nil && m[3] != "" || n.Type == "Hash")
-	n.startup, n.cost, n.rows, n.width = n.cost+once, n.cost+once+each, k.Matches(k.scanned, r), cmp.Or(k.Width(r), n.width)
+	m, conditions := access.FindStringSubmatch(detail), k.estimator.Conditions(k.scanned, r)
+	once, each := k.estimator.Cost(k.scanned, r, m != nil && m[3] != "" || n.Type == "Hash")
+	n.startup, n.cost, n.rows, n.width = n.cost+once, n.cost+once+each, k.estimator.Matches(k.scanned, r), cmp.Or(k.estimator.Width(r), n.width)
 	if k.scanned = append(k.scanned, r); r.Owner != nil && emit.Probed(r) {
 		n.entry = r
 	}

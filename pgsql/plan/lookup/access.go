@@ -3,6 +3,7 @@ package lookup
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
@@ -33,6 +34,25 @@ func (l *Names) AsksAuthority() bool { return l.Restricted() || len(l.accesses) 
 // Role returns the current one.
 func (l *Names) Role() *catalog.Role {
 	return l.Catalog.Attributes(cmp.Or(l.Options.Role, catalog.BootstrapUserOID))
+}
+
+// AsRole runs f with another current role.
+func (l *Names) AsRole(role uint32, f func()) {
+	before := l.Options.Role
+	l.Options.Role = role
+	f()
+	l.Options.Role = before
+}
+
+// CheckAs has the rest of the present text read with the privileges of a role; 0 is the current one.
+func (l *Names) CheckAs(role uint32) { l.Checker = role }
+
+// InPolicy runs f, which reads a policy of a table with the privileges of a role.
+func (l *Names) InPolicy(table, role uint32, f func()) {
+	checker, policed := l.Checker, l.Policed
+	l.Checker, l.Policed = role, append(slices.Clip(policed), table)
+	f()
+	l.Checker, l.Policed = checker, policed
 }
 
 // Access begins one to a relation.

@@ -34,12 +34,12 @@ func (l *Names) NameOfType(oid types.OID, typmod int32) *ast.TypeName {
 
 // stored tells whether a text of the catalog is analyzed. It names declared types by their
 // OIDs, and the values of enums by their numbers.
-func (l *Names) stored() bool { return !l.Source && (l.Views > 0 || !l.Planning) }
+func (l *Names) stored() bool { return !l.Source && (l.Views > 0 || !l.planning) }
 
 // UseType records that the statement depends on a type, if a schema declares it.
 func (l *Names) UseType(oid types.OID) {
-	if t := l.Catalog.Declared(oid); t != nil && !slices.Contains(l.Types, t) {
-		l.Types = append(l.Types, t)
+	if t := l.Catalog.Declared(oid); t != nil && !slices.Contains(l.Found.Types, t) {
+		l.Found.Types = append(l.Found.Types, t)
 		for _, f := range l.Catalog.Fields(t.OID) {
 			l.UseType(f.Type)
 		}
@@ -57,7 +57,7 @@ func (l *Names) declaredType(t *ast.TypeName, found *catalog.Type) types.OID {
 		n.schema = t.Names[0]
 		l.enterSchema(n.schema, t.Pos())
 	}
-	l.Used = append(l.Used, n)
+	l.Found.Used = append(l.Found.Used, n)
 	l.UseType(found.OID)
 	return found.OID
 }

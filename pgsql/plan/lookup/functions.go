@@ -127,7 +127,7 @@ func (l *Names) functionsNamed(names []string, pos int) []*builtin.Function {
 	}
 	l.enterSchema(schema, pos)
 	n.newest = n.newestFunction(l.Catalog)
-	l.Used = append(l.Used, n)
+	l.Found.Used = append(l.Found.Used, n)
 	if n.newest == 0 {
 		return system
 	}
@@ -251,11 +251,9 @@ func (l *Names) chosen(c *typeconv.Candidate, call *ast.FuncCall) *typeconv.Cand
 	if c.Fn.Declared() {
 		f := l.Catalog.Function(uint32(c.Fn.OID))
 		if l.Views == 0 && call.Pos() >= 0 {
-			l.Calls = append(l.Calls, Call{call.Pos(), f})
+			l.Found.Calls = append(l.Found.Calls, Call{call.Pos(), f})
 		}
-		if !slices.Contains(l.Functions, f) {
-			l.Functions = append(l.Functions, f)
-		}
+		l.UseFunction(f)
 		c.Fn = l.withRow(f)
 	}
 	return c
@@ -284,7 +282,7 @@ func (l *Names) withRow(f *catalog.Function) *builtin.Function {
 		copy(called.ArgNames, f.ArgNames)
 		called.ArgModes = strings.Repeat("i", len(f.Args))
 		n, relation := 0, l.Catalog.RelationByOID(row.Relation)
-		l.Used = append(l.Used, UsedName{schema: relation.SchemaName, name: relation.Name, OID: relation.OID}) // whose columns it has
+		l.Found.Used = append(l.Found.Used, UsedName{schema: relation.SchemaName, name: relation.Name, OID: relation.OID}) // whose columns it has
 		for _, c := range relation.Columns {
 			if !c.Dropped {
 				called.AllArgs, called.ArgNames, called.ArgModes = append(called.AllArgs, c.Type), append(called.ArgNames, c.Name), called.ArgModes+"t"

@@ -45,7 +45,7 @@ func (l *Names) regIn(oid types.OID, name string) (int64, error) {
 		}
 		l.lookUp(&rv) // the plan holds as long as the name means the same
 	} else {
-		l.WholeSchema = true
+		l.Found.WholeSchema = true
 	}
 	return int64(found), err
 }

@@ -118,7 +118,7 @@ func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 	r := n.Find(l.Catalog)
 	if r != nil {
 		n.OID = r.OID
-		l.Used = append(l.Used, n)
+		l.Found.Used = append(l.Found.Used, n)
 	}
 	return r
 }
@@ -159,26 +159,28 @@ type Names struct {
 	Env     *types.Env
 	regEnv  *types.Env // env with the catalog of the plan; made when it is needed
 
-	Temporary   string               // the session's schema of temporary relations, "" for none
-	Relations   []*catalog.Relation  // all that is read or written
-	Types       []*catalog.Type      // declared ones, whose names or values were looked up
-	Functions   []*catalog.Function  // declared ones that are called
-	Extensions  []*catalog.Extension // whose operators are used
-	Calls       []Call               // of them in the text of the statement itself
-	Used        []UsedName           // that relations, types and functions were looked up by
-	WholeSchema bool
-	Planning    bool // a statement, not the text of something in the catalog
-	Source      bool // the body of a function, which is as the user has written it
+	Temporary string // the session's schema of temporary relations, "" for none
+	Found     Findings
+	planning  bool // a statement, not the text of something in the catalog
+	Source    bool // the body of a function, which is as the user has written it
 }
 
-// Use records that the statement depends on r.
-func (l *Names) Use(r *catalog.Relation) {
-	for _, u := range l.Relations {
-		if u == r {
-			return
-		}
+// New begins to look up the names in sql. planning tells that sql is a statement, and not the text
+// of something in the catalog.
+func New(sql string, opt Options, planning bool) *Names {
+	l := &Names{Options: opt, Catalog: opt.Catalog, Env: opt.Env, Temporary: catalog.OwnTemporary(opt.SearchPath), planning: planning}
+	l.SQL, l.Common.Pending = sql, opt.Interrupted
+	if l.Env == nil {
+		l.Env = types.DefaultEnv()
 	}
-	l.Relations = append(l.Relations, r)
+	if opt.Literals == nil {
+		l.Options.Literals = l.Env
+	}
+	if opt.NamedPath == nil {
+		l.Options.NamedPath = opt.SearchPath
+	}
+	l.Options.SearchPath, l.Options.NamedPath = l.Usable(opt.SearchPath), l.Usable(l.Options.NamedPath)
+	return l
 }
 
 // Descend has an entry stand for the descendants of its table, too, unless it is named with ONLY.
@@ -211,4 +213,30 @@ func (l *Names) Turn(to Text) (from Text) {
 	l.Checker = to.Checker
 	l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source = to.SQL, to.Views, to.SearchPath, to.Variables, to.Source
 	return from
+}
+
+// InStoredText has what follows count as a text of the catalog, until end is called: its positions
+// are not those of the statement.
+func (l *Names) InStoredText() (end func()) {
+	l.Views++
+	return func() { l.Views-- }
+}
+
+// HideVariables hides those of the function around the statement, until end is called.
+func (l *Names) HideVariables() (end func()) {
+	variables := l.Options.Variables
+	l.Options.Variables = nil
+	return func() { l.Options.Variables = variables }
+}
+
+// RecordSpellings gives Options.Spelled an empty map, which analysis fills from now on.
+func (l *Names) RecordSpellings() { l.Options.Spelled = map[any][]string{} }
+
+// InCatalog runs f with another catalog. The statement does not come to depend on what f looks up.
+func (l *Names) InCatalog(cat *catalog.Catalog, f func()) {
+	before := *l
+	l.Catalog = cat
+	f()
+	before.Found.behavior = l.Found.behavior
+	*l = before
 }

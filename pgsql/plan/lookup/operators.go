@@ -43,8 +43,8 @@ func (l *Names) sees(x *catalog.Extension, schema string) bool {
 // usedOperator notes that the statement uses an operator.
 func (l *Names) usedOperator(op *builtin.Operator) *builtin.Operator {
 	if op.Extension != "" {
-		if x := l.Catalog.Extension(op.Extension); x != nil && !slices.Contains(l.Extensions, x) {
-			l.Extensions = append(l.Extensions, x)
+		if x := l.Catalog.Extension(op.Extension); x != nil && !slices.Contains(l.Found.Extensions, x) {
+			l.Found.Extensions = append(l.Found.Extensions, x)
 		}
 	}
 	return op

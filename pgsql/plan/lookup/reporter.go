@@ -10,13 +10,12 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Reporter raises errors about a text, and collects notices.
+// Reporter raises errors about a text.
 type Reporter struct {
-	Common  tree.Common
-	SQL     string
-	Views   int // positions are those of a stored text, not of sql
-	depth   int
-	Notices []*pgerr.Error
+	Common tree.Common
+	SQL    string
+	Views  int // positions are those of a stored text, not of sql
+	depth  int
 }
 
 // Recover turns the panic of fail into err. It is for defer.
@@ -55,13 +54,6 @@ func (r *Reporter) Check(pos int, err error) {
 	if err != nil {
 		r.Fail(pos, pgerr.From(err))
 	}
-}
-
-// Notice adds a notice for the client.
-func (r *Reporter) Notice(code, format string, args ...any) {
-	e := pgerr.New(code, format, args...)
-	e.Severity = "NOTICE"
-	r.Notices = append(r.Notices, e)
 }
 
 // depthMax bounds the recursion of analysis; SQLite's own expression depth

@@ -33,7 +33,7 @@ func (l *Names) IsTemporarySequence(arg tree.Expr) bool {
 		return false
 	}
 	r := l.Catalog.RelationByOID(uint32(k.Val.Int64()))
-	if r != nil && l.Planning && l.IsOthers(r) {
+	if r != nil && l.planning && l.IsOthers(r) {
 		l.Fail(-1, errOthers())
 	}
 	return r != nil && r.IsTemporary()
@@ -41,7 +41,7 @@ func (l *Names) IsTemporarySequence(arg tree.Expr) bool {
 
 // CheckOthers refuses to use temporary relations of other sessions.
 func (l *Names) CheckOthers() {
-	if slices.ContainsFunc(l.Relations, l.IsOthers) {
+	if slices.ContainsFunc(l.Found.Relations, l.IsOthers) {
 		l.Fail(-1, errOthers())
 	}
 }

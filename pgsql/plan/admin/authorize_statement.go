@@ -1,0 +1,120 @@
+package admin
+
+import (
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+)
+
+// Authorize checks what a statement about the schema names.
+func (c Planner) Authorize(stmt ast.Stmt) {
+	if c.names.Role().Superuser {
+		return
+	}
+	switch s := stmt.(type) {
+	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
+		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt: // by Change
+	case *ast.DropStmt:
+		c.authorizeDrop(s)
+	case *ast.CreateTrigStmt:
+		c.names.Require(acl.Trigger, catalog.PgClassOID, c.names.NamedRelation(s.Rel).OID)
+	default:
+		n, known := altered(stmt)
+		if !known {
+			c.deny("must be superuser")
+		}
+		o := c.findObject(n)
+		c.own(o)
+		if _, index := stmt.(*ast.IndexStmt); index && o != nil {
+			c.names.Require(acl.Create, catalog.PgNamespaceOID, o.Schema)
+		}
+	}
+}
+
+// altered returns the one object that a statement changes.
+func altered(stmt ast.Stmt) (_ namedObject, known bool) {
+	switch s := stmt.(type) {
+	case *ast.AlterTableStmt:
+		return namedObject{rel: s.Rel}, true
+	case *ast.IndexStmt:
+		return namedObject{rel: s.Rel}, true
+	case *ast.AlterSeqStmt:
+		return namedObject{rel: s.Rel}, true
+	case *ast.RefreshMatViewStmt:
+		return namedObject{rel: s.Rel}, true
+	case *ast.AlterExtensionStmt:
+		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
+	case *ast.AlterEnumStmt:
+		return namedObject{kind: ast.ObjectType_, names: s.Name}, true
+	case *ast.AlterDomainStmt:
+		return namedObject{kind: ast.ObjectType_, names: s.Names}, true
+	case *ast.AlterFunctionStmt:
+		return namedObject{kind: s.Object, function: &s.Function}, true
+	case *ast.AlterOwnerStmt:
+		return namedObject{s.Object, s.Names, nil, s.Function}, true
+	case *ast.AlterObjectSchemaStmt:
+		return namedObject{s.Object, s.Names, s.Rel, s.Function}, true
+	case *ast.RenameStmt:
+		return namedObject{s.Object, s.Names, s.Rel, s.Function}, true
+	case *ast.CommentStmt:
+		n := namedObject{s.Object, s.Names, nil, s.Function}
+		switch s.Object {
+		case ast.ObjectColumn, ast.ObjectTableConstraint, ast.ObjectDomainConstraint, ast.ObjectTrigger, ast.ObjectPolicy:
+			n.names = s.Names[:len(s.Names)-1]
+		case ast.ObjectType_, ast.ObjectDomain:
+			n.names = s.Type.Names
+		}
+		return n, true
+	}
+	return namedObject{}, false
+}
+
+// authorizeDrop is also for the owner of the schema that an object is in.
+func (c Planner) authorizeDrop(s *ast.DropStmt) {
+	if s.Owner != nil {
+		if o := c.findObject(namedObject{names: s.Owner}); o != nil {
+			o.Word = "relation"
+			c.own(o)
+		}
+		return
+	}
+	own := func(n namedObject) {
+		if o := c.findObject(n); o != nil && (o.Schema == 0 || !c.names.Catalog.ActsAs(c.names.Role().OID, c.names.Catalog.SchemaByOID(o.Schema).Owner)) {
+			c.own(o)
+		}
+	}
+	for _, names := range s.Names {
+		own(namedObject{kind: s.Object, names: names})
+	}
+	for _, t := range s.Types {
+		own(namedObject{kind: s.Object, names: t.Names})
+	}
+	for i := range s.Functions {
+		own(namedObject{kind: s.Object, function: &s.Functions[i]})
+	}
+}
+
+// AuthorizeTruncate checks the tables of a TRUNCATE that is planned. Descendants go with their parents.
+func (c Planner) AuthorizeTruncate(s *ast.TruncateStmt) {
+	var below []*catalog.Relation
+	for _, name := range s.Rels {
+		r := c.names.NamedRelation(name)
+		if c.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); !name.Only {
+			below = append(below, c.names.Catalog.Family(r)...)
+		}
+	}
+	for _, r := range c.names.Found.Relations {
+		if r.Stored() && !slices.Contains(below, r) {
+			if c.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); r.Key != nil {
+				below = append(below, c.names.Catalog.Family(r)...)
+			}
+		}
+		for _, sequence := range c.names.Catalog.OwnedSequences(r.OID) {
+			if s.RestartIdentity {
+				c.own(sequence.Object())
+			}
+		}
+	}
+}

@@ -1,0 +1,41 @@
+package analyze
+
+import (
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// sortsBefore returns the conditions that the keys sort before the row, and that they are equal
+// to it. It gives both the types that they have in common.
+func (b *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, equal tree.Expr) {
+	for i := len(keys) - 1; i >= 0; i-- {
+		k := &keys[i]
+		oid := b.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
+		k.X = b.coerceCommon(k.X, oid, "WITHIN GROUP")
+		pair := []tree.Expr{k.X, b.coerceCommon(row[i], oid, "WITHIN GROUP")}
+		first, last := "$1", "$2"
+		if k.NullsFirst {
+			first, last = last, first
+		}
+		compare := " < "
+		if k.Desc {
+			compare = " > "
+		}
+		collation := ""
+		if c := types.Collation(oid); c != "" {
+			collation = " COLLATE " + c
+		}
+		is := func(sql string) tree.Expr {
+			return &tree.Template{Base: tree.TypedBool(-1), SQL: sql, Args: pair}
+		}
+		ahead := is("(" + first + " IS NOT NULL AND (" + last + " IS NULL OR $1" + collation + compare + "$2))")
+		same := is("($1" + collation + " IS $2)")
+		if before == nil {
+			before, equal = ahead, same
+			continue
+		}
+		before = &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or, Args: []tree.Expr{ahead, tree.Both(same, before)}}
+		equal = tree.Both(same, equal)
+	}
+	return before, equal
+}

@@ -1,0 +1,174 @@
+package ddl
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Change is what a statement about the schema does.
+type Change struct {
+	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
+	Ops       []emit.Op
+	Changed   []uint32     // relations and schemas
+	Restarts  []uint32     // sequences that go back to their start
+	OnCommit  *OnCommit    // of a temporary table that is created
+	Temporary bool         // nothing but temporary relations changes
+	Fill      *tree.Insert // puts the rows of a query into a table, after Ops; or nil
+	Counts    bool         // the client is told how many
+	Relies    func(func(relation uint32, version uint64))
+}
+
+// Finish ends the change, and that of each table.
+func (d *Planner) Finish() *Change {
+	for _, t := range d.altered {
+		t.finish()
+	}
+	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn}
+	// The catalog's rows first: the default of a new column may draw from a
+	// sequence that is made here.
+	for _, op := range d.Edit.Operations() {
+		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+	}
+	c.Ops = append(c.Ops, d.ops...)
+	c.Changed = d.Edit.Changed()
+	d.checkRowTypes(c.Catalog, c.Changed)
+	return c
+}
+
+// Nothing is the plan of a statement that has nothing to do (IF EXISTS).
+func (d *Planner) Nothing() *Change { return &Change{Catalog: d.names.Catalog} }
+
+// CheckChangeable refuses to change a relation of the system.
+func (d *Planner) CheckChangeable(r *catalog.Relation) {
+	if r.System {
+		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
+	}
+	if d.names.IsOthers(r) {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot alter temporary tables of other sessions")
+	}
+}
+
+// deparse returns the text that the catalog keeps of an expression.
+func (d *Planner) deparse(x tree.Expr) string {
+	source := d.names.SQL
+	if d.names.Views > 0 {
+		source = ""
+	}
+	text, bad := deparse.Expr(x, source)
+	if bad != nil {
+		d.fail(bad.Position(), pgerr.Unsupported("this expression is not supported in the definition of a table, view or index"))
+	}
+	return text
+}
+
+// usedColumns returns the numbers of r's columns in x, in order.
+func usedColumns(r *catalog.Relation, x tree.Expr) []int16 {
+	var nums []int16
+	tree.Walk(x, func(x tree.Expr) bool {
+		if v, ok := x.(*tree.Var); ok && v.Entry.Relation == r {
+			nums = append(nums, v.Entry.Columns[v.Col].Num)
+		}
+		return true
+	})
+	slices.Sort(nums)
+	return slices.Compact(nums)
+}
+
+// OnCommit is what happens to a temporary table when the transaction that created
+// it commits, and every later one.
+type OnCommit struct {
+	Relation uint32
+	Drop     bool // ON COMMIT DROP; else DELETE ROWS
+}
+
+// checkRowTypes refuses to give other fields to rows that are stored: each value has its own.
+func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []uint32) {
+	for _, oid := range changed {
+		r := next.RelationByOID(oid)
+		if r == nil || d.names.Catalog.RelationByOID(oid) == nil || slices.Equal(next.Fields(types.OID(r.RowType)), d.names.Catalog.Fields(types.OID(r.RowType))) {
+			continue
+		}
+		if slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return next.Within(oid, c.Type) }) {
+			d.failf(-1, pgerr.InvalidTableDefinition, "composite type %s cannot be made a member of itself", r.Name)
+		}
+		if table, c := next.Storing(oid); table != nil {
+			d.fail(-1, pgerr.Unsupported("cannot alter type \"%s\" because column \"%s.%s\" uses it", r.Name, table.Name, c.Name).
+				WithHint("Make a new type, and change the column to it with USING."))
+		}
+	}
+}
+
+// checkImmutable refuses stable and volatile functions, also those of casts.
+func (d *Planner) checkImmutable(x tree.Expr, message, code string) {
+	tree.Walk(x, func(x tree.Expr) bool {
+		mutable := false
+		switch x := x.(type) {
+		case *tree.Call:
+			mutable = x.Fn.Volatility != 'i'
+			if x.Body != nil && (!mutable || !tree.HasQuery(x.Body)) {
+				for _, arg := range x.Args {
+					d.checkImmutable(arg, message, code)
+				}
+				if mutable { // as it was declared; its body may be better than that
+					d.checkImmutable(x.Body, message, code)
+				}
+				return false
+			}
+		case *tree.Cast:
+			mutable = x.Run && !typeconv.Immutable(x.X.Type(), x.OID)
+		}
+		if mutable {
+			d.failf(-1, code, "%s", message)
+		}
+		return true
+	})
+}
+
+// findColumnRef returns the first column reference directly in e, or nil.
+func findColumnRef(e ast.Expr) *ast.ColumnRef {
+	var found *ast.ColumnRef
+	deparse.VisitNodes(e, func(n any) bool {
+		if ref, ok := n.(*ast.ColumnRef); ok && found == nil {
+			found = ref
+		}
+		return found == nil
+	})
+	return found
+}
+
+// copyIndex gives a table an index of another, with the constraint that it backs.
+func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalog.Index {
+	n := *i
+	n.Columns, n.Include, n.Parent, n.Invalid = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false
+	var names []string
+	for j, key := range n.Columns {
+		n.Columns[j].Num, names = r.Renumber(from, []int16{key.Num})[0], append(names, key.Name)
+	}
+	for _, num := range n.Include {
+		names = append(names, r.ColumnByNum(num).Name)
+	}
+	label, name2 := "idx", keyNames(names)
+	switch {
+	case i.Primary:
+		label, name2 = "pkey", ""
+	case i.Excludes != nil:
+		label = "excl"
+	case i.Constraint != 0:
+		label = "key"
+	}
+	n.Name = d.relationName(r.Schema, r.Name, name2, label)
+	if d.Edit.NewIndex(r, &n); i.Constraint != 0 {
+		k := *from.ConstraintByOID(i.Constraint)
+		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}
+		n.Constraint = d.Edit.NewConstraint(r, &k).OID
+	}
+	return &n
+}

@@ -1,0 +1,180 @@
+package ddl
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// This file makes the queries for rows that must not be in a table together: by an EXCLUDE
+// constraint, or by a deferrable key, which is one with = for each column. SQLite has neither, and
+// so such a query follows each write, into the log as well (docs/decisions/0038).
+// https://www.postgresql.org/docs/15/sql-createtable.html#SQL-CREATETABLE-EXCLUDE
+
+// Exclusion is such a constraint, known by its index.
+type Exclusion struct {
+	analyzer *analyze.Analyzer
+	names    *lookup.Names
+	table    *catalog.Relation
+	index    *catalog.Index
+}
+
+// NewExclusion returns the constraint that an index of a table backs.
+func NewExclusion(a *analyze.Analyzer, table *catalog.Relation, index *catalog.Index) Exclusion {
+	return Exclusion{analyzer: a, names: a.Names(), table: table, index: index}
+}
+
+// ExclusionRow is a row of the table as the index sees it.
+type ExclusionRow struct {
+	entry   *tree.Entry
+	keys    []tree.Expr
+	indexed tree.Expr // the predicate, or nil
+}
+
+// RowOf is the row of an entry of the table.
+func (c Exclusion) RowOf(r *tree.Entry) ExclusionRow {
+	s := &analyze.Scope{Items: []analyze.Item{analyze.ItemOf(r)}}
+	row := ExclusionRow{entry: r, keys: c.analyzer.Modifier().IndexKeys(s, r, c.index)}
+	if c.index.Where != "" {
+		row.indexed = c.analyzer.CatalogExpr(s, c.index.Where)
+	}
+	return row
+}
+
+// Given is a row whose columns come from elsewhere.
+func (r ExclusionRow) Given(column func(i int) tree.Expr) ExclusionRow {
+	given := ExclusionRow{indexed: tree.Given(r.indexed, r.entry, column)}
+	for _, key := range r.keys {
+		given.keys = append(given.keys, tree.Given(key, r.entry, column))
+	}
+	return given
+}
+
+// Pair is the query for the keys of two rows that conflict. With column the first has the key of
+// the row whose columns that gives.
+func (c Exclusion) Pair(column func(i int) tree.Expr) *tree.Query {
+	q, rows := c.query(2)
+	first, second := rows[0], rows[1]
+	known := first
+	if column != nil {
+		known = first.Given(column)
+		q.Where = tree.Compare(tree.Presence(first.entry, -1), "=", c.anyLike(known))
+	}
+	q.Where = tree.Both(q.Where, c.Conflict(second, known))
+	q.Where = tree.Both(q.Where, c.neighbours(second, known))
+	q.Where = tree.Both(q.Where, tree.Compare(tree.Presence(first.entry, -1), "<>", tree.Presence(second.entry, -1)))
+	for _, key := range slices.Concat(first.keys, second.keys) {
+		q.Targets = append(q.Targets, tree.Target{X: key})
+	}
+	return q
+}
+
+// anyLike is the rowid of a row that has the key of another. One stands for all such.
+func (c Exclusion) anyLike(other ExclusionRow) tree.Expr {
+	q, rows := c.query(1)
+	q.Where, q.Targets = rows[0].indexed, []tree.Target{{X: tree.Presence(rows[0].entry, -1)}}
+	for i, key := range rows[0].keys {
+		q.Where = tree.Both(q.Where, c.same(key, other.keys[i]))
+	}
+	return &tree.SubLink{Base: tree.Typed(types.Int8OID, -1, -1), Kind: ast.ExprSubLink, Query: q}
+}
+
+// query begins one for at most one result, over n rows of the table.
+func (c Exclusion) query(n int) (q *tree.Query, rows []ExclusionRow) {
+	s := &analyze.Scope{}
+	q = &tree.Query{Level: &s.Level, SingleRow: true, Tail: tree.Tail{Limit: tree.NewInt(1, types.Int8OID)}}
+	s.Query = q
+	for range n {
+		r := c.analyzer.RelationEntry(s, c.table)
+		q.From, rows = append(q.From, &tree.FromEntry{Entry: r}), append(rows, c.RowOf(r))
+	}
+	return q, rows
+}
+
+// Conflict is the condition under which the index cannot have both rows. It may be a unique one.
+func (c Exclusion) Conflict(row, other ExclusionRow) tree.Expr {
+	all := tree.Both(row.indexed, other.indexed)
+	for i, key := range row.keys {
+		all = tree.Both(all, c.compare(i, key, other.keys[i]))
+	}
+	return all
+}
+
+// compare applies the operator of key number i.
+func (c Exclusion) compare(i int, x, y tree.Expr) tree.Expr {
+	if c.index.OperatorName(i) == "=" {
+		return c.same(x, y)
+	}
+	op, args := builtin.OperatorByOID(c.index.Excludes[i]), []tree.Expr{x, y}
+	c.analyzer.Operands(op, args, -1)
+	return c.analyzer.FinishOp(op, args, -1)
+}
+
+func (c Exclusion) same(x, y tree.Expr) tree.Expr {
+	if c.index.NullsNotDistinct {
+		return tree.Compare(x, "IS", y)
+	}
+	return tree.Compare(x, "=", y)
+}
+
+// indexServes tells whether the index finds the rows that conflict with one: all its operators are =, but
+// for one && of ranges.
+func indexServes(index *catalog.Index) bool {
+	others := slices.DeleteFunc(index.StoredOrder(), func(i int) bool { return index.OperatorName(i) == "=" })
+	return len(others) == 0 ||
+		len(others) == 1 && index.OperatorName(others[0]) == "&&" && builtin.OperatorByOID(index.Excludes[others[0]]).Left == types.AnyrangeOID
+}
+
+// neighbours has a B-tree serve ranges that must not overlap: where any two do, so do two that
+// follow each other in it, and one of them is new. It is nil for other constraints.
+func (c Exclusion) neighbours(row, of ExclusionRow) tree.Expr {
+	order := c.index.StoredOrder()
+	last, equal := order[len(order)-1], order[:len(order)-1]
+	if c.index.OperatorName(last) == "=" || !indexServes(c.index) {
+		return nil
+	}
+	own := of.keys[last]
+	next := func(side string) tree.Expr {
+		q, rows := c.query(1)
+		key := rows[0].keys[last]
+		q.Where = tree.Both(rows[0].indexed, tree.Compare(key, side, own))
+		for _, i := range equal {
+			q.Where = tree.Both(q.Where, c.same(rows[0].keys[i], of.keys[i]))
+		}
+		q.Targets, q.Order = []tree.Target{{X: key}}, []tree.SortKey{{X: key, Desc: side == "<", NullsFirst: side == ">"}}
+		typed := tree.Typed(own.Type(), -1, -1)
+		return &tree.Choice{Base: typed, Args: []tree.Expr{&tree.SubLink{Base: typed, Kind: ast.ExprSubLink, Query: q}, own}}
+	}
+	notEmpty := c.compare(last, own, own)
+	return tree.Both(notEmpty, tree.Both(tree.Compare(row.keys[last], ">=", next("<")), tree.Compare(row.keys[last], "<=", next(">"))))
+}
+
+// declare gives the index its operators, and refuses those that its method has not.
+func (c Exclusion) declare(elements []ast.Exclusion) {
+	method := c.index.Method
+	if method == "gin" || method == "brin" {
+		c.names.Failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support exclusion constraints", method)
+	}
+	for i, key := range c.index.Columns {
+		op := c.names.Operator(elements[i].Op, key.Type, key.Type, -1)
+		name := op.Name + "(" + c.names.TypeText(op.Left) + "," + c.names.TypeText(op.Right) + ")"
+		switch {
+		case !slices.Contains([]string{"=", "<>", "&&", "-|-", "~="}, op.Name):
+			c.names.Fail(-1, pgerr.New(pgerr.WrongObjectType, "operator %s is not commutative", name).
+				WithDetail("Only commutative operators can be used in exclusion constraints."))
+		case op.Name != "=" && (method == "btree" || method == "hash"):
+			class := catalog.OpClassByOID(cmp.Or(key.OpClass, catalog.DefaultOpClass(method, key.Type)))
+			c.names.Fail(-1, pgerr.New(pgerr.WrongObjectType, "operator %s is not a member of operator family \"%s\"", name, class.Name).
+				WithDetail("The exclusion operator must be related to the index operator class for the constraint."))
+		}
+		c.index.Excludes = append(c.index.Excludes, op.OID)
+	}
+}

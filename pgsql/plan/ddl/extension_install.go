@@ -1,0 +1,162 @@
+package ddl
+
+import (
+	"slices"
+
+	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/syscat"
+	"polyreme/pgwire/pgerr"
+)
+
+// This file plans what is done with extensions: they are in the program, and a statement makes
+// one visible in a schema.
+
+// languageExtension is the extension that every database has.
+const languageExtension = "plpgsql"
+
+// installExtension is CREATE EXTENSION. It returns false where there is nothing to do.
+func (p *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) bool {
+	if s.Name == languageExtension || p.names.Catalog.Extension(s.Name) != nil {
+		if !s.IfNotExists {
+			p.failf(-1, pgerr.DuplicateObject, "extension \"%s\" already exists", s.Name)
+		}
+		p.names.Notice(pgerr.DuplicateObject, "extension \"%s\" already exists, skipping", s.Name)
+		return false
+	}
+	of := syscat.ExtensionNamed(s.Name)
+	if of == nil {
+		p.fail(-1, errUnavailable(s.Name))
+	}
+	schema := ""
+	for _, o := range s.Options { // no extension needs another: CASCADE has nothing to do
+		switch text, _ := o.Arg.(ast.DefString); o.Name {
+		case "schema":
+			schema = string(text)
+		case "new_version":
+			if string(text) != of.Version {
+				p.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no installation script nor update path for version \"%s\"", of.Name, text)
+			}
+		}
+	}
+	home := p.schemaFor(schema, s.Name, -1)
+	if lookup.IsTemporaryName(home.Name) {
+		p.fail(-1, pgerr.Unsupported("extensions in temporary schemas are not supported"))
+	}
+	p.checkMembers(of, home)
+	x := p.Edit.NewExtension(home, of, owner)
+	p.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
+	for _, f := range builtin.FunctionsOf(x.Name) {
+		if args, shown := extensionViews[f.Name]; shown {
+			p.addExtensionView(x, home, f, args)
+		}
+		if f.Name == "pg_stat_statements_reset" {
+			p.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
+		}
+	}
+	return true
+}
+
+// extensionViews are the functions that have a view of their name, which all may read, and their arguments there.
+var extensionViews = map[string]string{"pg_stat_statements": "true", "pg_stat_statements_info": ""}
+
+func (p *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f *builtin.Function, args string) {
+	r := p.Edit.NewView(home, f.Name, x.Owner, &catalog.View{SQL: "SELECT * FROM " + catalog.FunctionMark(f) + "(" + args + ") AS " + f.Name})
+	for i := len(f.Args); i < len(f.AllArgs); i++ {
+		p.Edit.NewColumn(r, f.ArgNames[i], f.AllArgs[i], -1).Physical = ""
+	}
+	p.Edit.SetACL(r.Object(), append(slices.Clone(p.Edit.ACL(r.Object())), acl.Item{Grantee: acl.Public, Grantor: x.Owner, Rights: acl.Select}))
+	x.Views = append(x.Views, r.OID)
+}
+
+// errUnavailable is the error of an extension that is not in the program.
+func errUnavailable(name string) *pgerr.Error {
+	return pgerr.New(pgerr.FeatureNotSupported, "extension \"%s\" is not available", name).
+		WithDetail("Could not open extension control file \"/usr/share/postgresql/15/extension/%s.control\": No such file or directory.", name).
+		WithHint("The extension must first be installed on the system where PostgreSQL is running.")
+}
+
+// checkMembers refuses a schema that has something of the name of a member.
+func (p *Planner) checkMembers(of *syscat.Extension, schema *catalog.Schema) {
+	for f := range of.Select("pg_type", "typname typelem") {
+		if f[1] == "0" && p.Edit.TypeNameTaken(schema.OID, f[0]) {
+			p.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", f[0])
+		}
+	}
+	for _, f := range builtin.FunctionsOf(of.Name) {
+		if _, shown := extensionViews[f.Name]; shown && p.Edit.TypeNameTaken(schema.OID, f.Name) {
+			p.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", f.Name)
+		}
+		if p.names.Catalog.FunctionWith(schema.OID, f.Name, f.Args) != nil {
+			p.failf(-1, pgerr.DuplicateFunction, "function \"%s\" already exists with same argument types", f.Name)
+		}
+	}
+}
+
+// installedExtension returns the installed extension of a name, or raises 42704.
+func (p *Planner) installedExtension(name string) *catalog.Extension {
+	x := p.names.Catalog.Extension(name)
+	if x == nil && name == languageExtension {
+		p.fail(-1, pgerr.Unsupported("the extension \"%s\" cannot be changed", name).WithHint("Every database has it."))
+	}
+	if x == nil {
+		p.failf(-1, pgerr.UndefinedObject, "extension \"%s\" does not exist", name)
+	}
+	return x
+}
+
+// updateExtension is ALTER EXTENSION … UPDATE: there is one version of each.
+func (p *Planner) updateExtension(s *ast.AlterExtensionStmt) {
+	x := p.installedExtension(s.Name)
+	if s.Version != "" && s.Version != x.Edition {
+		p.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no update path from version \"%s\" to version \"%s\"", x.Name, x.Edition, s.Version)
+	}
+	p.names.Notice(pgerr.SuccessfulCompletion, "version \"%s\" of extension \"%s\" is already installed", x.Edition, x.Name)
+}
+
+// moveExtension is ALTER EXTENSION … SET SCHEMA. It returns false where there is nothing to do.
+func (p *Planner) moveExtension(s *ast.AlterObjectSchemaStmt) bool {
+	x := p.installedExtension(s.Names[0])
+	schema := p.schemaFor(s.NewSchema, x.Name, -1)
+	switch {
+	case schema.OID == x.Schema:
+		return false
+	case lookup.IsTemporaryName(schema.Name):
+		p.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+	}
+	p.checkMembers(syscat.ExtensionNamed(x.Name), schema)
+	p.Edit.Extension(x.OID).Schema = schema.OID
+	return true
+}
+
+// viewOperators returns the operators of extensions that views use. Their texts are what users wrote,
+// which may say LIKE.
+func viewOperators(cat *catalog.Catalog) map[uint32][]*builtin.Operator {
+	used := map[uint32][]*builtin.Operator{}
+	for _, view := range cat.Relations() {
+		if view.View == nil || view.System {
+			continue
+		}
+		note := func(op *builtin.Operator) {
+			if op != nil && op.Extension != "" {
+				used[view.OID] = append(used[view.OID], op)
+			}
+		}
+		a := analyze.New(view.View.SQL, lookup.Options{Catalog: cat, SearchPath: analyze.CatalogPath}, analyze.Printing)
+		tree.WalkQuery(a.StoredQuery(view.View.SQL), func(x tree.Expr) bool {
+			switch x := x.(type) {
+			case *tree.Op:
+				note(x.Op)
+			case *tree.ArrayOp:
+				note(x.Op)
+			}
+			return true
+		})
+	}
+	return used
+}

@@ -1,0 +1,87 @@
+package ddl
+
+import (
+	"reflect"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgwire/pgerr"
+)
+
+// atomicText is what the catalog keeps of BEGIN ATOMIC … END and of RETURN: the statements, with
+// names that mean the same whatever the search path. The query of RETURN has no semicolon.
+func (d *Planner) atomicText(s *ast.CreateFunctionStmt) string {
+	body := d.freshBody(s)
+	if body == nil {
+		d.fail(-1, pgerr.New(pgerr.InternalError, "body of the function is not in the source"))
+	}
+	if s.Return != nil {
+		d.qualifyBody(body.Return)
+		return "SELECT " + ast.String(body.Return)
+	}
+	var b strings.Builder
+	for i, stmt := range body.Body {
+		d.qualifyBody(stmt)
+		text, ok := ast.Deparse(stmt)
+		if !ok {
+			d.fail(-1, pgerr.Unsupported("this statement is not supported in BEGIN ATOMIC"))
+		}
+		if i > 0 {
+			b.WriteByte('\n')
+		}
+		b.WriteString(" " + strings.TrimSpace(text) + ";")
+	}
+	return b.String()
+}
+
+// freshBody parses the statement again: that which is planned may be planned once more.
+func (d *Planner) freshBody(s *ast.CreateFunctionStmt) *ast.CreateFunctionStmt {
+	stmts, err := parse.Parse(d.names.SQL)
+	d.names.Check(-1, err)
+	for _, stmt := range stmts {
+		if fresh, ok := stmt.Stmt.(*ast.CreateFunctionStmt); ok && reflect.DeepEqual(fresh, s) {
+			return fresh
+		}
+	}
+	return nil
+}
+
+// qualifyBody gives the relations, types and functions of users in a syntax tree their schemas.
+func (d *Planner) qualifyBody(n any) {
+	ctes := map[string]bool{}
+	deparse.VisitNodes(n, func(n any) bool {
+		if c, ok := n.(*ast.CommonTableExpr); ok {
+			ctes[c.Name] = true
+		}
+		return true
+	})
+	deparse.VisitNodes(n, func(n any) bool {
+		switch n := n.(type) {
+		case *ast.RangeVar:
+			if n.Schema != "" || ctes[n.Name] {
+				break
+			}
+			if r := d.names.Catalog.Resolve(d.names.Options.SearchPath, n.Name); r != nil && r.Schema != catalog.PgCatalogOID {
+				n.Schema = r.SchemaName
+			}
+		case *ast.TypeName:
+			if t := d.names.Catalog.ResolveType(d.names.Options.SearchPath, n.Names[0]); len(n.Names) == 1 && d.names.DeclaredName(n) != 0 && t != nil {
+				n.Names = []string{d.names.Catalog.SchemaByOID(t.Schema).Name, t.Name}
+			}
+		case *ast.FuncCall:
+			if len(n.Name) > 1 {
+				break
+			}
+			for _, name := range d.names.Options.SearchPath {
+				if s := d.names.Catalog.Schema(name); s != nil && len(d.names.Catalog.FunctionsNamed(s.OID, n.Name[0])) > 0 {
+					n.Name = []string{name, n.Name[0]}
+					break
+				}
+			}
+		}
+		return true
+	})
+}

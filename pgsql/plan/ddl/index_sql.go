@@ -1,0 +1,69 @@
+package ddl
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+)
+
+// indexSQL returns the statement that creates the physical index, with a condition if that
+// is not "".
+func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) string {
+	b := append(make([]byte, 0, 128), "CREATE "...)
+	if i.Immediate() {
+		b = append(b, "UNIQUE "...)
+	}
+	b = append(b, "INDEX "+i.Physical+" ON "+r.Physical+" ("...)
+	for n, at := range i.StoredOrder() {
+		key := i.Columns[at]
+		if n > 0 {
+			b = append(b, ", "...)
+		}
+		b = append(b, d.indexKeySQL(r, i, key)...)
+		if key.Desc {
+			b = append(b, " DESC"...)
+		}
+	}
+	b = append(b, ')')
+	if where != "" {
+		b = append(b, " WHERE "+where...)
+	}
+	return string(b)
+}
+
+// indexKeySQL is one key. SQLite takes NULLs to differ from each other: where
+// they must not, a value of another storage class stands for NULL.
+func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, key catalog.IndexColumn) string {
+	sql, collation := "", types.Collation(key.Type)
+	if key.Num != 0 {
+		sql = r.ColumnByNum(key.Num).Physical
+		if !i.NullsNotDistinct {
+			return sql
+		}
+	} else {
+		sql = d.physicalExpr(r, key.Expr)
+		if sql[0] == '\'' {
+			sql = "+" + sql // by itself SQLite would take a text for the name of a column
+		}
+	}
+	if i.NullsNotDistinct && i.Immediate() {
+		marker := "x''"
+		if types.StrictDecl(key.Type) == "BLOB" {
+			marker = "''"
+		}
+		sql = "ifnull(" + sql + ", " + marker + ")"
+	}
+	if collation != "" {
+		sql += " COLLATE " + collation
+	}
+	return sql
+}
+
+// StandsForNull tells whether a value that an index has in the place of one of a type stands
+// for NULL.
+func StandsForNull(oid types.OID, v types.Value) bool {
+	marker := types.Blob
+	if types.StrictDecl(oid) == "BLOB" {
+		marker = types.Text
+	}
+	return v.Kind == marker && len(v.Bytes) == 0
+}

@@ -1,0 +1,133 @@
+package ddl
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/builtin/inverted"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+)
+
+// Inversion writes the SQL that keeps an inverted index: a table of keys, blocks and postings, and
+// SQLite's triggers on the indexed one. While it is not filled it has a row with the key x'00', whose
+// block is the first rowid that it lacks.
+type Inversion struct {
+	table, index string
+	columns      []string // that it depends on, the rowid first
+	values       string   // the arguments of inverted_postings
+	where        string
+}
+
+// firstRows is how many rows the statement indexes that makes an index. service/backfill does the others.
+const firstRows = 64
+
+// Invert returns the Inversion of an index.
+func (d *Planner) Invert(r *catalog.Relation, i *catalog.Index) *Inversion {
+	v := &Inversion{table: r.Physical, index: i.Physical, columns: []string{r.RowID}, values: r.RowID, where: "1"}
+	physical := func(text string) string {
+		for _, num := range usedColumns(r, d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text)) {
+			if name := r.ColumnByNum(num).Physical; !slices.Contains(v.columns, name) {
+				v.columns = append(v.columns, name)
+			}
+		}
+		return d.physicalExpr(r, text)
+	}
+	for n, key := range i.Columns {
+		if key.Num != 0 {
+			key.Expr = catalog.QuoteIdent(r.ColumnByNum(key.Num).Name)
+		}
+		if oid := key.InvertedAs(); oid != 0 {
+			v.values += fmt.Sprintf(", %d, %d, %s", n, oid, physical(key.Expr))
+		}
+	}
+	if i.Where != "" {
+		v.where = physical(i.Where)
+	}
+	return v
+}
+
+func (v *Inversion) create() []emit.Op {
+	changed := make([]string, len(v.columns))
+	for n, c := range v.columns {
+		changed[n] = "old." + c + " IS NOT new." + c + " COLLATE BINARY"
+	}
+	return append([]emit.Op{
+		{SQL: "CREATE TABLE " + v.index + " (k BLOB, b INTEGER, p BLOB, PRIMARY KEY (k, b)) STRICT, WITHOUT ROWID"},
+		v.trigger("e", "UPDATE ON "+v.index+" WHEN new.p = x''", "DELETE FROM "+v.index+" WHERE k = new.k AND b = new.b"),
+		v.trigger("i", "INSERT ON "+v.table, v.add(v.row("new"))),
+		v.trigger("u", "UPDATE OF "+strings.Join(v.columns, ", ")+" ON "+v.table+" WHEN "+strings.Join(changed, " OR "), v.remove()+"; "+v.add(v.row("new"))),
+		v.onDelete(),
+		{SQL: "INSERT INTO " + v.index + " SELECT x'00', rowid, NULL FROM " + v.table + " ORDER BY rowid LIMIT 1"},
+	}, v.Fill(firstRows)...)
+}
+
+func (v *Inversion) trigger(suffix, event, body string) emit.Op {
+	return emit.Op{SQL: "CREATE TRIGGER " + v.index + suffix + " AFTER " + event + " BEGIN " + body + "; END"}
+}
+
+func (v *Inversion) onDelete() emit.Op { return v.trigger("d", "DELETE ON "+v.table, v.remove()) }
+
+// unfilled is the first rowid that the index lacks, or NULL.
+func (v *Inversion) unfilled() string { return "(SELECT b FROM " + v.index + " WHERE k = x'00')" }
+
+// row is a query for the old or the new row of a trigger, if the index is filled that far.
+func (v *Inversion) row(which string) string {
+	list := make([]string, len(v.columns))
+	for n, c := range v.columns {
+		list[n] = which + "." + c + " AS " + c
+	}
+	return "SELECT " + strings.Join(list, ", ") + " WHERE (" + which + ".rowid >= " + v.unfilled() + ") IS NOT TRUE"
+}
+
+func (v *Inversion) postings(rows string) string {
+	return "row_set((SELECT inverted_postings(" + v.values + ") FROM (" + rows + ") WHERE " + v.where + "))"
+}
+
+func (v *Inversion) add(rows string) string {
+	return "INSERT INTO " + v.index + " SELECT m1, m2, m3 FROM " + v.postings(rows) + " WHERE 1 ON CONFLICT DO UPDATE SET p = inverted_union(p, excluded.p)"
+}
+
+func (v *Inversion) remove() string {
+	return fmt.Sprintf("UPDATE %s SET p = inverted_without(p, old.rowid) WHERE b = old.rowid >> %d AND k IN (SELECT m1 FROM %s)",
+		v.index, inverted.BlockBits, v.postings(v.row("old")))
+}
+
+// Fill indexes so many more rows.
+func (v *Inversion) Fill(rows int64) []emit.Op {
+	rest := " FROM " + v.table + " WHERE rowid >= " + v.unfilled() + " ORDER BY rowid LIMIT "
+	next, params := "(SELECT rowid"+rest+"1 OFFSET ?1)", []types.Value{types.IntValue(rows)}
+	return []emit.Op{
+		{SQL: v.add("SELECT " + strings.Join(v.columns, ", ") + rest + "?1"), Params: params},
+		{SQL: "DELETE FROM " + v.index + " WHERE k = x'00' AND NOT EXISTS " + next, Params: params},
+		{SQL: "UPDATE " + v.index + " SET b = " + next + " WHERE k = x'00'", Params: params},
+	}
+}
+
+// Unfilled is a query that gives 1 while an inverted index lacks rows.
+func Unfilled(i *catalog.Index) string { return "SELECT 1 FROM " + i.Physical + " WHERE k = x'00'" }
+
+// dropIndexOps drops what SQLite has of an index.
+func dropIndexOps(i *catalog.Index) []emit.Op {
+	switch {
+	case i.Physical == "":
+		return nil
+	case !i.Inverted:
+		return []emit.Op{{SQL: "DROP INDEX " + i.Physical}}
+	}
+	drop := "DROP TRIGGER " + i.Physical
+	return []emit.Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: emit.DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
+}
+
+// clearOps empties a table. With a trigger SQLite would go from one row to the next.
+func (d *Planner) clearOps(r *catalog.Relation) []emit.Op {
+	ops := []emit.Op{{SQL: "DELETE FROM " + r.Physical}}
+	for _, i := range r.Indexes {
+		if i.Inverted {
+			ops = slices.Concat([]emit.Op{{SQL: "DROP TRIGGER " + i.Physical + "d"}, {SQL: "DELETE FROM " + i.Physical}}, ops, []emit.Op{d.Invert(r, i).onDelete()})
+		}
+	}
+	return ops
+}

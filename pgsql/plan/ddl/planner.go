@@ -1,0 +1,44 @@
+package ddl
+
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgwire/pgerr"
+)
+
+// Planner plans one statement about the schema. It holds the change while it is made: the edit of
+// the catalog, and the operations by which SQLite's tables follow it.
+type Planner struct {
+	analyzer *analyze.Analyzer
+	names    *lookup.Names // the analyzer's
+
+	Edit     *catalog.Edit
+	ops      []emit.Op
+	onCommit *OnCommit
+	altered  []*alteration // tables whose rows have yet to follow the catalog
+
+	// materialized is the view whose rows the table has that is created, or nil.
+	materialized *catalog.View
+}
+
+// New begins a change of the schema.
+func New(a *analyze.Analyzer) *Planner {
+	d := &Planner{analyzer: a, names: a.Names(), Edit: a.Names().Catalog.Edit()}
+	if oids := d.names.Options.OIDs; oids != nil {
+		d.Edit.Take(oids)
+	}
+	return d
+}
+
+// fail raises err at a byte offset of the statement, or at none for -1.
+func (d *Planner) fail(pos int, err *pgerr.Error) { d.names.Fail(pos, err) }
+
+// failf raises a new error.
+func (d *Planner) failf(pos int, code, format string, args ...any) {
+	d.fail(pos, pgerr.New(code, format, args...))
+}
+
+// Names returns what looks up the names of the statement.
+func (d *Planner) Names() *lookup.Names { return d.names }

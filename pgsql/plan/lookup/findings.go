@@ -1,0 +1,106 @@
+package lookup
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgwire/pgerr"
+)
+
+// Findings is what analysis has found out about a statement: what it does, what its plan depends on,
+// and what the client is to be told. Other packages read it, and change it through the methods of Names.
+type Findings struct {
+	behavior
+
+	Relations   []*catalog.Relation  // all that is read or written
+	Types       []*catalog.Type      // declared types whose names or values were looked up
+	Functions   []*catalog.Function  // declared functions that are called
+	Extensions  []*catalog.Extension // whose operators are used
+	Calls       []Call               // of declared functions, in the text of the statement itself
+	Used        []UsedName           // the names that relations, types and functions were looked up by
+	WholeSchema bool                 // any change of the schema outdates the plan
+	Notices     []*pgerr.Error
+}
+
+// behavior is what a statement does when it runs.
+type behavior struct {
+	Effects      effect.Set
+	Volatile     bool // it has a volatile operator or function
+	KeptSequence bool // it draws from a sequence that is not temporary
+}
+
+// Does records effects of the statement.
+func (l *Names) Does(effects effect.Set) { l.Found.Effects |= effects }
+
+// DoesNot takes effects back that were recorded.
+func (l *Names) DoesNot(effects effect.Set) { l.Found.Effects &^= effects }
+
+// MarkVolatile records that the statement has a volatile operator or function.
+func (l *Names) MarkVolatile() { l.Found.Volatile = true }
+
+// MarkKeptSequence records that the statement draws from a sequence that is not temporary.
+func (l *Names) MarkKeptSequence() { l.Found.KeptSequence = true }
+
+// Tentatively precedes the analysis of an expression that may not run with the statement. Calling
+// undo takes back what has been recorded since about effects, volatility and sequences.
+func (l *Names) Tentatively() (undo func()) {
+	before := l.Found.behavior
+	return func() { l.Found.behavior = before }
+}
+
+// Use records that the statement depends on r.
+func (l *Names) Use(r *catalog.Relation) {
+	for _, u := range l.Found.Relations {
+		if u == r {
+			return
+		}
+	}
+	l.Found.Relations = append(l.Found.Relations, r)
+}
+
+// UseFunction records that the statement depends on a declared function.
+func (l *Names) UseFunction(f *catalog.Function) {
+	if !slices.Contains(l.Found.Functions, f) {
+		l.Found.Functions = append(l.Found.Functions, f)
+	}
+}
+
+// UseWholeSchema records that any change of the schema outdates the plan.
+func (l *Names) UseWholeSchema() { l.Found.WholeSchema = true }
+
+// WithoutUse runs f, and records no dependency on the relations that it uses. That is for relations
+// that are still being made.
+func (l *Names) WithoutUse(f func()) {
+	used := l.Found.Relations
+	f()
+	l.Found.Relations = used
+}
+
+// ForgetQuery drops the relations and effects found so far: they are those of a query that the
+// statement keeps and does not run.
+func (l *Names) ForgetQuery() { l.Found.Relations, l.Found.Effects = nil, 0 }
+
+// Notice adds a notice for the client.
+func (l *Names) Notice(code, format string, args ...any) {
+	l.tell("NOTICE", pgerr.New(code, format, args...))
+}
+
+// Warning adds a warning for the client.
+func (l *Names) Warning(code, format string, args ...any) {
+	l.tell("WARNING", pgerr.New(code, format, args...))
+}
+
+func (l *Names) tell(severity string, e *pgerr.Error) {
+	e.Severity = severity
+	l.Found.Notices = append(l.Found.Notices, e)
+}
+
+// Detail gives the last notice its detail.
+func (l *Names) Detail(text string) { l.Found.Notices[len(l.Found.Notices)-1].Detail = text }
+
+// Quietly drops the notices that are added until the function that it returns is called.
+func (l *Names) Quietly() (end func()) {
+	notices := l.Found.Notices
+	return func() { l.Found.Notices = notices }
+}
