@@ -154,7 +154,7 @@ func (n *Node) serveJoin(ctx context.Context, payload []byte) ([]byte, error) {
 		return nil, err
 	}
 	n.directory.put(q.Info)
-	if err := n.removeReplaced(q); err != nil {
+	if err := n.removeReplaced(ctx, q); err != nil {
 		return nil, err
 	}
 	if err := n.addMember(q); err != nil {
@@ -207,7 +207,7 @@ func (n *Node) promoteCaughtUp(ctx context.Context, chases map[raft.ServerID]cha
 		found = true
 		next := chase{target: n.cfg.Machine.AppliedIndex(), began: time.Now()}
 		i, err := n.infoOf(ctx, s)
-		if err != nil || i.NonVoter {
+		if err != nil || i.NonVoter || i.Resigned {
 			continue
 		}
 		now, begun := chases[s.ID]
@@ -217,7 +217,7 @@ func (n *Node) promoteCaughtUp(ctx context.Context, chases map[raft.ServerID]cha
 		if !begun || i.Applied < now.target || time.Since(now.began) > keepUpTime {
 			continue
 		}
-		if err := n.unleased(func(r *raft.Raft) raft.Future { return r.AddVoter(s.ID, s.Address, 0, configTimeout) }); err != nil {
+		if err := n.promote(ctx, s); err != nil {
 			n.log.Debug("node not promoted", "node", string(s.ID), "err", err)
 			return true
 		}

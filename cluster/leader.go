@@ -28,10 +28,14 @@ type leadership struct {
 	added    chan struct{} // capacity 1: there may be a new member
 	contacts contacts      // with the members
 	resigned atomic.Bool   // this node does not let itself be made the leader
+
+	changing  chan struct{}                 // capacity 1: held while the members are changed
+	successor atomic.Pointer[raft.ServerID] // the voter that the leadership is being handed to, or nil
 }
 
 func (l *leadership) init(n *Node) {
 	l.node, l.changes, l.added = n, make(chan bool, 64), make(chan struct{}, 1)
+	l.changing = make(chan struct{}, 1)
 	l.contacts.log = n.log
 	l.contacts.reset()
 }
@@ -103,7 +107,7 @@ func (l *leadership) lead(ctx context.Context) {
 				promote.Stop()
 			}
 		case <-addresses.C:
-			n.updateAddresses()
+			n.updateAddresses(ctx)
 			upgraded = upgraded || n.upgrade(ctx)
 		case <-expire.C:
 			l.expireSessions(ctx)

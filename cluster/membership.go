@@ -75,7 +75,8 @@ func configError(err error) error {
 }
 
 // Leave removes a member, named by its id or name, from the cluster; "" is this
-// node. A leader hands its leadership over first.
+// node. A leader hands its leadership over first. It refuses to remove a voter that the
+// majority needs.
 func (n *Node) Leave(ctx context.Context, node string) error {
 	if node == "" {
 		node = n.cfg.ID
@@ -83,6 +84,11 @@ func (n *Node) Leave(ctx context.Context, node string) error {
 	s, err := n.find(ctx, node)
 	if err != nil {
 		return err
+	}
+	if !n.IsLeader() { // the leader may be of a release that does not check
+		if err := n.checkDispensable(ctx, string(s.ID)); err != nil {
+			return err
+		}
 	}
 	payload, err := json.Marshal(memberRequest{Node: string(s.ID)})
 	if err != nil {
@@ -98,7 +104,7 @@ func (n *Node) Leave(ctx context.Context, node string) error {
 			return err
 		}
 		if !sleep(ctx, joinRetry) {
-			return fmt.Errorf("leave cluster: %w", err)
+			return fmt.Errorf("leave cluster: %w: members change only while a majority of them runs", err)
 		}
 	}
 }
@@ -117,16 +123,24 @@ func (n *Node) find(ctx context.Context, node string) (raft.Server, error) {
 			return s, nil
 		}
 	}
+	var named []raft.Server
 	for _, s := range servers {
 		i, err := n.infoOf(ctx, s)
 		if err != nil {
 			i, _ = n.directory.get(string(s.ID))
 		}
 		if i.Name == node && node != "" {
-			return s, nil
+			named = append(named, s)
 		}
 	}
-	return raft.Server{}, pgerr.New(pgerr.UndefinedObject, "node %q is not a member of the cluster", node)
+	const hint = "Give the id that polyreme cluster status shows."
+	switch len(named) {
+	case 0:
+		return raft.Server{}, pgerr.New(pgerr.UndefinedObject, "node %q is not a member of the cluster", node).WithHint(hint)
+	case 1:
+		return named[0], nil
+	}
+	return raft.Server{}, pgerr.New(pgerr.InvalidParameterValue, "%d nodes have the name %q", len(named), node).WithHint(hint)
 }
 
 func (n *Node) serveLeave(ctx context.Context, payload []byte) ([]byte, error) {
@@ -138,22 +152,16 @@ func (n *Node) serveLeave(ctx context.Context, payload []byte) ([]byte, error) {
 		return nil, errNotLeader
 	}
 	if q.Node == n.cfg.ID {
-		others, _ := n.otherVoters()
-		if len(others) == 0 {
-			return nil, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "the last voter cannot leave the cluster")
+		if err := n.checkDispensable(ctx, q.Node); err != nil {
+			return nil, err
 		}
 		if err := n.transfer(ctx, ""); err != nil {
 			return nil, err
 		}
 		return nil, errNotLeader // the caller asks the new leader
 	}
-	servers := n.Servers()
-	i := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.ID) == q.Node })
-	if i < 0 {
-		return nil, nil
-	}
-	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.RemoveServer(servers[i].ID, 0, configTimeout) }); err != nil {
-		return nil, configError(err)
+	if removed, err := n.remove(ctx, q.Node); !removed {
+		return nil, err
 	}
 	n.log.Info("node removed", "node", q.Node)
 	n.group.start(func(ctx context.Context) { n.tellRemoved(ctx, q.Node) })
@@ -161,7 +169,8 @@ func (n *Node) serveLeave(ctx context.Context, payload []byte) ([]byte, error) {
 }
 
 // TransferLeadership hands the leadership to another voter: the one named by id
-// or name, or the most advanced for "". Without another voter it does nothing.
+// or name, or the most advanced for "". Without another voter it does nothing. It refuses
+// a voter that does not answer or is behind.
 func (n *Node) TransferLeadership(ctx context.Context, to string) error {
 	id := ""
 	if to != "" {
@@ -200,6 +209,9 @@ func (n *Node) transfer(ctx context.Context, id string) error {
 		return nil
 	}
 	if id == "" {
+		if err := n.checkSuccessor(ctx, others); err != nil {
+			return err
+		}
 		if err := (succession{n}).handOver(ctx); err != nil {
 			return fmt.Errorf("transfer leadership: %w", err)
 		}
@@ -209,7 +221,10 @@ func (n *Node) transfer(ctx context.Context, id string) error {
 	if i < 0 {
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "node %q has no vote and cannot lead", id)
 	}
-	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(others[i].ID, others[i].Address) }); err != nil {
+	if err := n.checkSuccessor(ctx, others[i:i+1]); err != nil {
+		return err
+	}
+	if err := (succession{n}).handTo(others[i]); err != nil {
 		return fmt.Errorf("transfer leadership: %w", err)
 	}
 	return nil

@@ -50,12 +50,12 @@ func FindLeader(ctx context.Context, dial func(context.Context, string) (net.Con
 // removeReplaced removes the member in whose place a new one comes. That one has lost
 // its data: it must go first, so that it is not counted for a majority that it cannot
 // help with, and its address is free.
-func (n *Node) removeReplaced(q joinRequest) error {
-	if _, member := n.suffrage(q.Replaces); q.Replaces == "" || !member || q.Replaces == n.cfg.ID {
+func (n *Node) removeReplaced(ctx context.Context, q joinRequest) error {
+	if q.Replaces == "" || q.Replaces == n.cfg.ID {
 		return nil
 	}
-	if err := n.unleased(func(r *raft.Raft) raft.Future { return r.RemoveServer(raft.ServerID(q.Replaces), 0, configTimeout) }); err != nil {
-		return configError(err)
+	if removed, err := n.remove(ctx, q.Replaces); !removed {
+		return err
 	}
 	n.log.Warn("member with damaged data removed", "node", q.Replaces, "name", q.Info.Name, "replaced by", q.ID)
 	return nil

@@ -101,7 +101,7 @@ func (s succession) handOver(ctx context.Context) error {
 	n, err := s.node, errNoSuccessor
 	for _, next := range s.candidates(ctx, func(i Info) uint64 { return uint64(i.Applied) }) {
 		for {
-			err = n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(next.ID, next.Address) })
+			err = s.handTo(next)
 			// raft answers before it has forgotten an attempt that failed.
 			if !errors.Is(err, raft.ErrLeadershipTransferInProgress) || !sleep(ctx, leadRetry) {
 				break
@@ -113,6 +113,14 @@ func (s succession) handOver(ctx context.Context) error {
 		n.log.Debug("leadership not taken", "node", string(next.ID), "err", err)
 	}
 	return err
+}
+
+// handTo has raft hand over to one voter.
+func (s succession) handTo(next raft.Server) error {
+	n := s.node
+	n.leadership.successor.Store(&next.ID)
+	defer n.leadership.successor.CompareAndSwap(&next.ID, nil)
+	return n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(next.ID, next.Address) })
 }
 
 // candidates returns the other voters that answer and are not about to stop, those with

@@ -175,14 +175,20 @@ func (n *Node) Removed() <-chan struct{} { return n.search.removal }
 
 // updateAddresses brings the configuration up to date where members have moved. It
 // is the leader's.
-func (n *Node) updateAddresses() {
+func (n *Node) updateAddresses(ctx context.Context) {
 	for _, s := range n.Servers() {
 		addr := n.peers.addressOf(string(s.ID))
 		if addr == "" || addr == addressOf(s) {
 			continue
 		}
-		// Of a member, whatever its suffrage, AddNonvoter changes the address only.
-		if err := n.raft().AddNonvoter(s.ID, serverAddress(string(s.ID), addr), 0, configTimeout).Error(); err != nil {
+		err := n.changeMembers(ctx, func() error {
+			if _, member := n.suffrage(string(s.ID)); !member {
+				return errNotMember
+			}
+			// Of a member, whatever its suffrage, AddNonvoter changes the address only.
+			return n.raft().AddNonvoter(s.ID, serverAddress(string(s.ID), addr), 0, configTimeout).Error()
+		})
+		if err != nil {
 			n.log.Debug("address not updated", "node", string(s.ID), "err", err)
 			return
 		}
