@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,6 +40,7 @@ type trialNode struct {
 	learner bool
 	disk    *raftlog.Store // instead of log, if the trial is on disk
 	snaps   *raft.InmemSnapshotStore
+	opened  atomic.Int64 // counts the snapshots that were opened
 
 	mu    sync.Mutex // guards Node against running
 	*Node            // changed by the test's own goroutine only
@@ -105,7 +107,7 @@ func (c *trial) tryStart(i int) error {
 	node, err := Open(Config{
 		ID: "id-" + d.name, About: About{Name: d.name, Version: "test"}, Logger: c.log.With("node", d.name),
 		Listener: l, Dial: host.Dial, Advertise: c.addr(i), Seeds: d.seeds,
-		FSM: d.machine, Machine: d.machine, Log: log, Snapshots: d.snaps,
+		FSM: d.machine, Machine: d.machine, Log: log, Snapshots: countedSnapshots{d.snaps, &d.opened},
 		Bootstrap: i == 0, NonVoter: d.learner, Timing: c.timing,
 		Hooks: Hooks{Holders: d.machine.holders, Genesis: d.machine.genesis, OnFatal: func(err error) { c.t.Errorf("%s: %v", d.name, err) }},
 	})

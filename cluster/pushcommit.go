@@ -51,7 +51,7 @@ func (w *news) pushTo(ctx context.Context, to raft.Server, request *raft.AppendE
 	n := w.node
 	for wait := pushWaitMin; ; wait *= 2 {
 		var response raft.AppendEntriesResponse
-		if err := n.trans.AppendEntries(to.ID, to.Address, request, &response); err != nil {
+		if err := n.trans.sendAppend(to.ID, request, &response); err != nil {
 			n.log.Debug("commit not pushed", "node", string(to.ID), "err", err)
 			return
 		}
@@ -96,8 +96,8 @@ func newNews(n *Node) *news {
 // answered notes that a follower has accepted a request, and with it what is committed
 // and published of the log up to the request's last entry.
 func (w *news) answered(by raft.ServerID, r *raft.AppendEntriesRequest, known uint64) {
-	if r.PrevLogEntry == 0 && len(r.Entries) == 0 {
-		return // a heartbeat
+	if isHeartbeat(r) {
+		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -109,10 +109,10 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	return t.NetworkTransport.RequestPreVote(id, target, r, answer)
 }
 
-// AppendEntries sends entries and, while the follower stores them, makes this
+// sendAppend sends entries and, while the follower stores them, makes this
 // node's own copy durable. Of many entries it sends the first, and tells raft by
 // shortening the request: raft goes on from the last one in it.
-func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
+func (t *transport) sendAppend(id raft.ServerID, r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
 	log := t.node.cfg.Log
 	bytes := 0
 	for i, e := range r.Entries {

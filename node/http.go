@@ -64,8 +64,8 @@ func (n *Node) healthz(w http.ResponseWriter, _ *http.Request) {
 }
 
 // readyz tells whether the node can serve: the catalog is there, and it knows a
-// leader that answers. With ?sync it waits until all writes acknowledged
-// before have been applied here.
+// leader that answers, and it has applied the writes that were acknowledged before.
+// With ?sync it waits longer for that.
 func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	limit := readyLimit
 	sync := r.URL.Query().Has("sync")
@@ -81,7 +81,7 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	default:
 	}
 	index, err := n.cluster.ReadIndex(ctx)
-	if err == nil && sync {
+	if err == nil {
 		err = n.cluster.WaitApplied(ctx, index)
 	}
 	if err == nil && n.store.First().SchemaVersion() == 0 {
