@@ -39,7 +39,7 @@ func (n *Node) spent(w *patience) error {
 	if began == 0 || !errors.Is(err, errLimit) || n.commits.published.waiting.Load() && n.view.get().id == "" {
 		return err
 	}
-	worked := time.Since(time.Unix(0, began))
+	worked := n.uptime() - time.Duration(began)
 	if worked < longWork {
 		return err
 	}
@@ -60,7 +60,7 @@ type attempts struct {
 // machine gets on: it may have many of its kind before it.
 func (t *attempts) spent(w *patience) error {
 	err := t.node.spent(w)
-	if t.costly && errors.Is(err, errLimit) && time.Since(time.Unix(0, t.node.instance.applied.Load())) < 2*longWork {
+	if t.costly && errors.Is(err, errLimit) && t.node.uptime()-time.Duration(t.node.instance.applied.Load()) < 2*longWork {
 		w.until = time.Now().Add(longWork)
 		return nil
 	}

@@ -43,12 +43,13 @@ type callConn struct {
 	err     error
 
 	closed chan struct{} // closed once err is set
-	read   atomic.Int64  // when the last frame was read (UnixNano)
+	origin time.Time     // before anything was asked on the connection
+	read   atomic.Int64  // how long after origin the last frame was read
 }
 
 func newCallConn(c net.Conn, g *group, serve func(frame)) *callConn {
 	return &callConn{
-		conn: c, now: newNowWriter(c), group: g, serve: serve,
+		conn: c, now: newNowWriter(c), group: g, serve: serve, origin: time.Now().Add(-time.Hour),
 		waiting: make(map[uint64]waitingCall), closed: make(chan struct{}),
 	}
 }
@@ -276,7 +277,7 @@ func (p pendingCall) wait(ctx context.Context) ([]byte, error) {
 
 // silentSince ends the connection to a peer that has not sent a byte since.
 func (c *callConn) silentSince(began time.Time) {
-	if c.read.Load() < began.UnixNano() {
+	if time.Duration(c.read.Load()) < began.Sub(c.origin) {
 		c.fail(errConnection)
 	}
 }
@@ -290,7 +291,7 @@ func (c *callConn) readLoop() {
 			c.fail(errConnection)
 			return
 		}
-		c.read.Store(time.Now().UnixNano())
+		c.read.Store(int64(time.Since(c.origin)))
 		if f.kind == frameCall {
 			if c.serve == nil {
 				c.fail(errConnection)

@@ -45,8 +45,10 @@ type Log interface {
 	TrySync() error
 	// Unsynced returns the index of the first entry that is not durable, 0 for none.
 	Unsynced() raftlog.Index
-	// BytesAppended returns the bytes of entries stored since the log was opened.
-	BytesAppended() uint64
+	// Bytes returns how much the entries take on disk.
+	Bytes() uint64
+	// LastEntries returns how many entries at the end fit into a number of bytes.
+	LastEntries(bytes uint64) uint64
 }
 
 // Config says who a node is and what it is made of.
@@ -101,8 +103,6 @@ type Hooks struct {
 	Upgrade func(ctx context.Context) (*raftlog.Entry, error)
 	// OnFatal is called when the node cannot go on and must stop.
 	OnFatal func(error)
-	// SnapshotDue, if set, asks for a snapshot beyond what the log's size asks.
-	SnapshotDue func() bool
 
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string
@@ -121,7 +121,7 @@ type Timing struct {
 	KeepAlive     time.Duration // between signs of life of a session
 	SessionExpiry time.Duration // a session without a sign of life for so long ends
 	HolderSilence time.Duration // a node that does not answer for so long loses its clients' advisory locks
-	SnapshotBytes uint64        // a snapshot is taken after so many bytes of log
+	SnapshotBytes uint64        // a snapshot is taken when the log has so many bytes, and twice TrailingBytes
 	TrailingBytes uint64        // so much of the log is kept behind a snapshot
 }
 

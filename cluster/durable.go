@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -15,7 +14,7 @@ import (
 // know: it counts an entry as stored on this node when the append returns. These
 // gates keep what it concludes from that to itself until it is true:
 //
-//	transport.AppendEntries  followers are told of no commit beyond what is
+//	transport.sendAppend     followers are told of no commit beyond what is
 //	                         durable here: it may rest on our copy
 //	gatedFSM                 an entry is applied, and so answered or read, when it
 //	                         is durable
@@ -31,22 +30,26 @@ import (
 type gatedFSM struct {
 	FSM
 	node *Node
-	ctx  context.Context // ends with the raft instance
+	ctx  context.Context // ends with the raft instance, or when an entry was not applied
+	end  context.CancelFunc
 }
 
-func newGatedFSM(ctx context.Context, n *Node) gatedFSM {
+func newGatedFSM(ctx context.Context, end context.CancelFunc, n *Node) gatedFSM {
 	n.cfg.FSM.SetGate(func(of raftlog.Footprint, term raftlog.Term) error { return n.publish(ctx, of, term) })
-	return gatedFSM{n.cfg.FSM, n, ctx}
+	return gatedFSM{n.cfg.FSM, n, ctx, end}
 }
 
 func (f gatedFSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 func (f gatedFSM) ApplyBatch(logs []*raft.Log) []any {
 	err := f.sync(logs[len(logs)-1].Index)
+	if err != nil {
+		f.end() // raft takes the entries to be applied, whatever it is answered
+	}
 	now := &f.node.instance
-	now.applying.Store(time.Now().UnixNano())
+	now.applying.Store(int64(f.node.uptime()))
 	defer func() {
-		now.applied.Store(time.Now().UnixNano())
+		now.applied.Store(int64(f.node.uptime()))
 		now.applying.Store(0)
 	}()
 	results := make([]any, 0, len(logs))

@@ -17,7 +17,7 @@ import (
 type hearsay struct {
 	node   *Node
 	newest atomic.Pointer[committed]
-	wanted atomic.Int64 // when somebody began to wait for an entry last (UnixNano)
+	wanted atomic.Int64 // when somebody began to wait for an entry last (by Node.uptime)
 }
 
 const (
@@ -48,14 +48,14 @@ func (h *hearsay) note(index, term uint64) {
 
 // canWait tells whether the state machine has its pause.
 func (h *hearsay) canWait() bool {
-	now := time.Now().UnixNano()
-	within := func(limit time.Duration, of *atomic.Int64) bool { return uint64(now-of.Load()) < uint64(limit) } // not if the clock was set back
+	now := int64(h.node.uptime())
+	within := func(limit time.Duration, of *atomic.Int64) bool { return time.Duration(now-of.Load()) < limit }
 	return within(applyPause, &h.node.instance.applied) && !within(wantedTime, &h.wanted)
 }
 
 // want tells that somebody waits for an entry to be applied.
 func (h *hearsay) want() {
-	h.wanted.Store(time.Now().UnixNano())
+	h.wanted.Store(int64(h.node.uptime()))
 	h.pass()
 }
 

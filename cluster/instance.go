@@ -15,7 +15,7 @@ type instance struct {
 	node     *Node
 	now      atomic.Pointer[raft.Raft] // replaced by restart
 	endApply context.CancelFunc        // keeps the state machine from applying more for it
-	applying atomic.Int64              // since when the state machine is at a batch (UnixNano), or 0
+	applying atomic.Int64              // since when the state machine is at a batch (by Node.uptime), or 0
 	applied  atomic.Int64              // when it was done with the last one
 }
 
@@ -45,7 +45,7 @@ func (i *instance) start() error {
 	begun := make(chan struct{})
 	go func() { // which ends where the log is damaged: see tailLog
 		defer close(begun)
-		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, n), tailLog{n.cfg.Log, n.cfg.Snapshots}, &n.reads.doorman, n.snapshots.installs, n.trans)
+		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, end, n), tailLog{n.cfg.Log, n.cfg.Snapshots}, &n.reads.doorman, n.snapshots.installs, n.trans)
 	}()
 	<-begun
 	if r == nil && err == nil {

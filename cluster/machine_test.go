@@ -290,9 +290,8 @@ type memLog struct {
 	writing  chan struct{} // held by who writes or syncs
 	unsynced atomic.Uint64
 	crashed  atomic.Bool
-	full     atomic.Bool // appends fail
-	mu       sync.Mutex  // guards all below
-	bytes    uint64
+	full     atomic.Bool    // appends fail
+	mu       sync.Mutex     // guards all below
 	reads    map[uint64]int // of each entry
 	// Not nil: closed when the stall ends.
 	stall, syncStall chan struct{}
@@ -304,11 +303,9 @@ func newMemLog() *memLog {
 
 func (l *memLog) IsMonotonic() bool { return false }
 
-func (l *memLog) BytesAppended() uint64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.bytes
-}
+// A log in memory takes nothing on disk, and is cut only when a test says so.
+func (l *memLog) Bytes() uint64             { return 0 }
+func (l *memLog) LastEntries(uint64) uint64 { return 0 }
 
 // setStall makes appends and syncs wait.
 func (l *memLog) setStall() (end func()) { return l.hold(&l.stall) }
@@ -347,11 +344,6 @@ func (l *memLog) StoreLogs(logs []*raft.Log) error {
 	if err := l.settle(); err != nil {
 		return err
 	}
-	l.mu.Lock()
-	for _, g := range logs {
-		l.bytes += uint64(len(g.Data))
-	}
-	l.mu.Unlock()
 	if err := l.InmemStore.StoreLogs(logs); err != nil {
 		return err
 	}

@@ -37,6 +37,7 @@ type Node struct {
 	search     search
 	stats      Stats
 
+	origin time.Time   // of uptime
 	closed atomic.Bool // Close has begun
 	end    func() error
 }
@@ -70,7 +71,7 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	n := &Node{cfg: cfg, log: cfg.Logger, group: newGroup(), appliers: newGroup()}
+	n := &Node{cfg: cfg, log: cfg.Logger, group: newGroup(), appliers: newGroup(), origin: time.Now().Add(-time.Hour)}
 	n.view.init(n.group.ctx)
 	n.reads.init(n)
 	n.search.node, n.search.removal = n, make(chan struct{})
@@ -205,6 +206,10 @@ func (n *Node) Members() (ids []string) {
 
 // clock returns this node's time as the log tells it.
 func clock() int64 { return raftlog.Microseconds(time.Now()) }
+
+// uptime measures time where a time.Time does not fit, as in an atomic number. Setting the
+// clock does not move it. It begins at an hour, so that 0 stands for long ago.
+func (n *Node) uptime() time.Duration { return time.Since(n.origin) }
 
 // view is what a node knows of who leads.
 type view struct {

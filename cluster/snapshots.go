@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"polyreme/raftlog"
 )
 
 const (
 	snapshotPoll    = time.Second
-	trailingLogsMin = 64
-	trailingLogsMax = 1 << 20
+	trailingLogsMin = 2
 	snapshotRetry   = 30 * time.Second
 	installsPerLoop = 3 // of the same snapshot within installLoopTime
 	installLoopTime = time.Minute
@@ -26,27 +27,26 @@ type snapshots struct {
 	installs *installWatch
 }
 
-// run takes a snapshot, which cuts the log, when enough bytes of log
-// have gathered. raft's own triggers count entries, and ours hold from a hundred
-// bytes to megabytes.
+// run takes a snapshot, which cuts the log, when the log on disk has become too large. raft's
+// own triggers count entries, and ours hold from a hundred bytes to megabytes.
 func (s *snapshots) run(ctx context.Context) {
 	n := s.node
-	taken, index := uint64(0), n.raft().LastIndex()
-	var notBefore time.Time
+	bytesMax := max(n.cfg.Timing.SnapshotBytes, 2*n.cfg.Timing.TrailingBytes)
+	// The log stays large while the state machine is behind. Then another snapshot helps only
+	// when that has got on.
+	var taken raftlog.Index
 	for sleep(ctx, snapshotPoll) {
-		bytes := n.cfg.Log.BytesAppended()
-		due := bytes-taken >= n.cfg.Timing.SnapshotBytes || n.cfg.SnapshotDue != nil && n.cfg.SnapshotDue()
-		if !due || time.Now().Before(notBefore) {
+		applied := n.cfg.Machine.AppliedIndex()
+		if applied == taken || n.cfg.Log.Bytes() < bytesMax {
 			continue
 		}
-		last := n.raft().LastIndex()
-		s.setTrailing(bytes-taken, last-min(index, last))
-		if err := n.Snapshot(); err != nil {
-			n.log.Warn("snapshot not taken", "err", err)
-			notBefore = time.Now().Add(snapshotRetry)
-			continue
+		s.setTrailing()
+		if err := n.Snapshot(); err == nil {
+			taken = applied
+		} else if ctx.Err() == nil {
+			n.log.Warn("snapshot not taken: the log grows until one is", "err", err)
+			sleep(ctx, snapshotRetry)
 		}
-		taken, index = bytes, last
 	}
 }
 
@@ -61,15 +61,10 @@ func (n *Node) Snapshot() error {
 	return err
 }
 
-// setTrailing keeps about Timing.TrailingBytes of log behind the snapshot, by
-// the mean size of the entries since the last one.
-func (s *snapshots) setTrailing(bytes, entries uint64) {
+// setTrailing keeps about Timing.TrailingBytes of log behind the snapshot.
+func (s *snapshots) setTrailing() {
 	n := s.node
-	keep := uint64(trailingLogsMax)
-	if entries > 0 && bytes > 0 {
-		mean := max(bytes/entries, 1)
-		keep = min(max(n.cfg.Timing.TrailingBytes/mean, trailingLogsMin), trailingLogsMax)
-	}
+	keep := max(n.cfg.Log.LastEntries(n.cfg.Timing.TrailingBytes), trailingLogsMin)
 	c := n.raft().ReloadableConfig()
 	if c.TrailingLogs == keep {
 		return

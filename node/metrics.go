@@ -39,6 +39,7 @@ func newMetrics(n *Node) *metrics {
 	gauge("applied_index", "The last log index that the database has applied.", func() float64 { return float64(n.store.AppliedIndex()) })
 	gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
 	gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
+	gauge("log_bytes", "Bytes of the entries that the raft log has on disk.", func() float64 { return float64(n.raftLog.Bytes()) })
 	gauge("connections", "Open client connections.", func() float64 { return float64(n.sql.Connections()) })
 	gauge("leader", "1 when this node leads the cluster.", func() float64 {
 		if n.cluster.IsLeader() {

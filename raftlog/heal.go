@@ -32,7 +32,7 @@ func Examine(dir string) (State, error) {
 	if segments := meta.content.Segments.Segments; len(segments) > 0 {
 		s.First = Index(segments[0].MinIndex)
 	}
-	return s, errors.Join(checkSegments(dir, files, meta), files.Close())
+	return s, errors.Join(checkSegments(dir, files, meta, new(sizes)), files.Close())
 }
 
 // Empty makes the log in dir, which nobody has open, one without entries. Its term and

@@ -49,6 +49,7 @@ type segmentScan struct {
 	end     int // after the last whole append
 	entries int // in whole appends
 	sealed  bool
+	lengths []uint32 // of the entries' frames
 }
 
 // scan reads the appends of a segment up to the first that is not whole.
@@ -76,10 +77,18 @@ func (s *segmentScan) scan() {
 			at += frameHeaderBytes + (int(word)+7)&^7
 			if sealed = kind == frameIndex; !sealed {
 				entries++
+				s.lengths = append(s.lengths, word)
 			}
 		default:
 			return
 		}
+	}
+}
+
+// measure notes the sizes of those entries, up to the last, that still belong to the log.
+func (s *segmentScan) measure(info waltypes.SegmentInfo, last uint64, sizes *sizes) {
+	for index := max(info.MinIndex, info.BaseIndex); index <= last; index++ {
+		sizes.add(span{index, index, uint64(s.lengths[index-info.BaseIndex]) + 2*frameHeaderBytes})
 	}
 }
 
@@ -123,8 +132,8 @@ func allZero(b []byte) bool {
 
 // checkSegments reads all segments. It cuts off what a power cut left of the last
 // append, so that the file is zeroes from there on, and tells by an ErrDamaged
-// what is wrong otherwise.
-func checkSegments(dir string, files VFS, meta *metaStore) error {
+// what is wrong otherwise. It notes the sizes of the entries that it finds.
+func checkSegments(dir string, files VFS, meta *metaStore, sizes *sizes) error {
 	state, err := meta.Load(dir)
 	if err != nil {
 		return err
@@ -148,6 +157,7 @@ func checkSegments(dir string, files VFS, meta *metaStore) error {
 			}
 			if s.entries > 0 {
 				last = info.BaseIndex + uint64(s.entries) - 1
+				s.measure(info, last, sizes)
 			}
 			break
 		}
@@ -155,6 +165,7 @@ func checkSegments(dir string, files VFS, meta *metaStore) error {
 			return damaged("segment %s has %d sound entries of %d", segment.FileName(info), s.entries, info.MaxIndex-info.BaseIndex+1)
 		}
 		last = info.MaxIndex
+		s.measure(info, last, sizes)
 	}
 	if reached := meta.content.Reached; last < reached {
 		return damaged("it ends at index %d, but had reached %d", last, reached)

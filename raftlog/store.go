@@ -75,8 +75,8 @@ type Store struct {
 	failed atomic.Pointer[error]
 	once   sync.Once // calls OnFatal
 
-	appended atomic.Uint64 // bytes of entries stored since Open
-	busy     atomic.Int64  // when the append under way began (UnixNano), or 0
+	sizes    *sizes
+	busy     atomic.Uint64 // counts beginnings and ends of writes and syncs: it is odd during one
 	stop     chan struct{} // closed by Close
 	watched  chan struct{} // closed when the watchdog ended
 	closing  sync.Once
@@ -118,7 +118,8 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open log %s: %w", cfg.Dir, err)
 	}
-	if err := checkSegments(cfg.Dir, cfg.Files, meta); err != nil {
+	sizes := new(sizes)
+	if err := checkSegments(cfg.Dir, cfg.Files, meta, sizes); err != nil {
 		return nil, fmt.Errorf("open log %s: %w", cfg.Dir, err)
 	}
 	repaired, err := repairSealedTail(cfg.Dir, cfg.Files, meta, cfg.SegmentBytes)
@@ -142,7 +143,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 	}
 	s := &Store{
 		wal: w, meta: meta, skipped: meta.content.Skipped, cache: newCache(cacheEntries, cacheBytesMax), log: cfg.Logger, cfg: cfg,
-		writing: make(chan struct{}, 1), files: files,
+		writing: make(chan struct{}, 1), files: files, sizes: sizes,
 		stop: make(chan struct{}), watched: make(chan struct{}),
 	}
 	go s.watch()
@@ -213,9 +214,6 @@ func (s *Store) bounds() (first, last Index, err error) {
 	return Index(f), Index(l), errors.Join(err1, err2)
 }
 
-// BytesAppended returns the bytes of the entries stored since Open.
-func (s *Store) BytesAppended() uint64 { return s.appended.Load() }
-
 // Err returns the failure that stopped the log, or nil.
 func (s *Store) Err() error {
 	if p := s.failed.Load(); p != nil {
@@ -265,9 +263,9 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	}
 	s.unsynced.Store(logs[0].Index)
 	began := time.Now()
-	s.busy.Store(began.UnixNano())
+	s.busy.Add(1)
 	err := s.wal.StoreLogs(logs)
-	s.busy.Store(0)
+	s.busy.Add(1)
 	if err != nil {
 		return s.fail("append to the log", err)
 	}
@@ -275,7 +273,9 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if s.files.pending == nil { // a full segment was synced
 		s.synced()
 	}
-	s.appended.Add(uint64(bytes))
+	for _, l := range logs {
+		s.sizes.add(span{l.Index, l.Index, uint64(len(l.Data)) + entryOverheadBytes})
+	}
 	s.cache.put(logs)
 	return nil
 }
@@ -313,9 +313,9 @@ func (s *Store) settle() error {
 		return err
 	}
 	began := time.Now()
-	s.busy.Store(began.UnixNano())
+	s.busy.Add(1)
 	err := s.files.settle()
-	s.busy.Store(0)
+	s.busy.Add(1)
 	if err != nil {
 		return s.fail("sync the log", err)
 	}
@@ -354,7 +354,9 @@ func (s *Store) DeleteRange(low, high uint64) error {
 	if err := s.wal.DeleteRange(low, high); err != nil {
 		return s.fail("truncate the log", err)
 	}
-	return nil
+	first, last, err = s.bounds()
+	s.sizes.keep(uint64(first), uint64(last))
+	return err
 }
 
 // Set keeps a value of raft's (term, vote), durably.
@@ -411,18 +413,25 @@ func (s *Store) fail(what string, err error) error {
 // watch ends the node when an append hangs: raft's main loop is inside it, so
 // this node can neither lead nor step down, and would be kept as the leader by
 // its heartbeats.
+//
+// It counts how often it finds the same write under way, and reads no clock: the clock may be
+// set, and the whole process may be paused, while the disk is sound.
 func (s *Store) watch() {
+	const looksMax = 4
 	defer close(s.watched)
-	tick := time.NewTicker(s.cfg.StallLimit / 4)
+	tick := time.NewTicker(s.cfg.StallLimit / looksMax)
 	defer tick.Stop()
-	for {
+	for last, looks := uint64(0), 0; ; looks++ {
 		select {
 		case <-s.stop:
 			return
-		case now := <-tick.C:
-			if began := s.busy.Load(); began != 0 && now.UnixNano()-began > int64(s.cfg.StallLimit) {
-				s.fail("append to the log", fmt.Errorf("the disk has not answered for %v", s.cfg.StallLimit))
-			}
+		case <-tick.C:
+		}
+		if now := s.busy.Load(); now != last || now%2 == 0 {
+			last, looks = now, 0
+		}
+		if looks >= looksMax {
+			s.fail("append to the log", fmt.Errorf("the disk has not answered for %v", s.cfg.StallLimit))
 		}
 	}
 }
