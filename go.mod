@@ -13,12 +13,11 @@ require (
 	github.com/lib/pq v1.12.3
 	github.com/prometheus/client_golang v1.25.0
 	github.com/xdg-go/scram v1.4.0
+	github.com/xdg-go/stringprep v1.0.4
 	golang.org/x/crypto v0.57.0
 	modernc.org/libc v1.79.0
 	modernc.org/sqlite v1.61.1
 )
-
-require github.com/xdg-go/stringprep v1.0.4 // indirect
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect

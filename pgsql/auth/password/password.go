@@ -9,6 +9,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/xdg-go/scram"
@@ -28,7 +29,7 @@ var (
 // SCRAM makes the verifier of a password, with a salt from a random seed.
 func SCRAM(password, seed string) string {
 	salt := sha256.Sum256([]byte(seed))
-	return format(derive(password, scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: iterations}))
+	return format(derive(prepare(password), scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: iterations}))
 }
 
 // Mock makes one that no password fits, the same for the same seed.
@@ -37,11 +38,8 @@ func Mock(seed string) string {
 	return format(scram.StoredCredentials{KeyFactors: scram.KeyFactors{Salt: string(salt[:saltBytes]), Iters: iterations}, StoredKey: key, ServerKey: key})
 }
 
-func derive(password string, factors scram.KeyFactors) scram.StoredCredentials {
-	client, err := scram.SHA256.NewClient("", password, "")
-	if err != nil { // what SASLprep refuses PostgreSQL takes as it is
-		client, _ = scram.SHA256.NewClientUnprepped("", password, "")
-	}
+func derive(prepared string, factors scram.KeyFactors) scram.StoredCredentials {
+	client, _ := scram.SHA256.NewClientUnprepped("", prepared, "")
 	c, _ := client.GetStoredCredentialsWithError(factors) // without keys it fits nothing
 	return c
 }
@@ -74,7 +72,8 @@ func IsMD5(text string) bool { return md5Text.MatchString(text) }
 // Fits tells whether a verifier is that of a user's password.
 func Fits(verifier, user, password string) bool {
 	if c, ok := Credentials(verifier); ok {
-		return c.Iters <= iterationsMax && hmac.Equal(derive(password, c.KeyFactors).StoredKey, c.StoredKey)
+		fits := func(prepared string) bool { return hmac.Equal(derive(prepared, c.KeyFactors).StoredKey, c.StoredKey) }
+		return c.Iters <= iterationsMax && slices.ContainsFunc(slices.Compact([]string{prepare(password), prepareStrictly(password)}), fits)
 	}
 	return hmac.Equal([]byte(MD5(password, user)), []byte(verifier))
 }
