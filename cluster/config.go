@@ -103,6 +103,8 @@ type Hooks struct {
 	Upgrade func(ctx context.Context) (*raftlog.Entry, error)
 	// OnFatal is called when the node cannot go on and must stop.
 	OnFatal func(error)
+	// Warnings returns what the owner adds to Node.Warnings. The same trouble has the same text each time.
+	Warnings func() []string
 
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string

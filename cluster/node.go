@@ -35,6 +35,7 @@ type Node struct {
 	snapshots  snapshots
 	directory  directory
 	search     search
+	warnings   warnings
 	stats      Stats
 
 	origin time.Time   // of uptime
@@ -76,7 +77,7 @@ func Open(cfg Config) (*Node, error) {
 	n.reads.init(n)
 	n.search.node, n.search.removal = n, make(chan struct{})
 	n.end = sync.OnceValue(n.shutDown)
-	n.instance.node = n
+	n.instance.node, n.warnings.node = n, n
 	n.leadership.init(n)
 	n.proposals.init(n)
 	n.snapshots.node, n.snapshots.installs = n, newInstallWatch(n)
@@ -101,6 +102,7 @@ func Open(cfg Config) (*Node, error) {
 	n.group.start(n.snapshots.run)
 	n.group.start(n.proposals.sessions.keepAliveLoop)
 	n.group.start(n.search.run)
+	n.group.start(n.warnings.run)
 	n.proposals.packer.run()
 	n.proposals.forwarder.run()
 	return n, nil

@@ -35,6 +35,8 @@ type Info struct {
 	State    string          `json:"state"`          // what keeps it from taking part, "" for nothing
 	Resigned bool            `json:"resigned"`       // about to stop: does not take the leadership
 	Note     string          `json:"note,omitempty"` // what its operator should know
+
+	Warnings []string `json:"warnings,omitempty"` // what will fail unless its operator acts
 }
 
 // NodeStatus is a member of the cluster as Status found it.
@@ -87,6 +89,7 @@ func (n *Node) Info() Info {
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
 	}
+	i.Warnings = n.Warnings()
 	switch r.State() {
 	case raft.Leader:
 		i.Role = "leader"

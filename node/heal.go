@@ -98,7 +98,7 @@ func heal(config Config, damage error) error {
 	note := repair{When: time.Now().UTC(), Why: damage.Error(), Often: 1, Total: 1}
 	if last := id.Repair; last != nil {
 		note.Total += last.Total
-		if note.When.Sub(last.When) < healPeriod {
+		if note.When.Sub(last.When).Abs() < healPeriod {
 			note.Often += last.Often
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"polyreme/cluster"
+	"polyreme/cluster/trust"
 )
 
 // metrics are the figures that /metrics shows.
@@ -47,6 +48,11 @@ func newMetrics(n *Node) *metrics {
 		}
 		return 0
 	})
+	gauge("warnings", "Troubles that will make an election, a restart or new connections fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
+	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
+	if n.keeper != nil {
+		m.watchCertificates(n.keeper)
+	}
 	counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.First().Stats().Scrubbed })
 	counter("heals_total", "How often damaged data of this node were replaced.", n.identity.heals)
 	stats := func() *cluster.Stats { return n.cluster.Stats() }
@@ -63,6 +69,16 @@ func newMetrics(n *Node) *metrics {
 	counter("comparisons_total", "Parts of the data that this node, as the leader, had all nodes compare.", func() uint64 { return stats().Comparisons.Load() })
 	counter("snapshots_received_total", "Snapshots installed on this node.", func() uint64 { return stats().Installs.Load() })
 	return m
+}
+
+// watchCertificates shows when each certificate ends. Which ones there are depends on the flags alone.
+func (m *metrics) watchCertificates(k *trust.Keeper) {
+	for i, e := range k.Expiries() {
+		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "polyreme_certificate_expiry_timestamp_seconds", Help: "When a certificate expires that the node cannot renew by itself.",
+			ConstLabels: prometheus.Labels{"certificate": e.Name},
+		}, func() float64 { return float64(k.Expiries()[i].End.Unix()) }))
+	}
 }
 
 // appended is told of every append to the raft log.

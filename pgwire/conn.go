@@ -40,7 +40,7 @@ type conn struct {
 	draining   atomic.Bool
 	woken      atomic.Bool                 // the session has something to deliver
 	terminated atomic.Pointer[pgerr.Error] // why the connection is to end
-	// busySince is when the current message began to run (Unix ns), or 0.
+	// busySince is when the current message began to run (by Server.uptime), or 0.
 	busySince atomic.Int64
 
 	mu     sync.Mutex // guards ctx and cancel
@@ -238,7 +238,7 @@ func (c *conn) tooLarge(large *errTooLarge) error {
 
 // handle runs one message. An error ends the connection.
 func (c *conn) handle(kind byte, body []byte) (err error) {
-	c.busySince.Store(time.Now().UnixNano())
+	c.busySince.Store(c.server.uptime())
 	c.inMessage, c.ready = true, false
 	if c.idle.err != nil {
 		c.idle.err, c.idle.until = nil, time.Time{}
@@ -389,7 +389,7 @@ func (c *conn) cancelStatement(cause *pgerr.Error) {
 // interval at which clients are watched.
 func (c *conn) longRunning() bool {
 	since := c.busySince.Load()
-	return since != 0 && time.Now().UnixNano()-since > int64(gonePollInterval)
+	return since != 0 && c.server.uptime()-since > int64(gonePollInterval)
 }
 
 // cause gives the client-visible error of err. A statement that was canceled

@@ -3,7 +3,6 @@ package pgwire
 import (
 	"encoding/binary"
 	"io"
-	"time"
 
 	"polyreme/pgwire/pgerr"
 )
@@ -56,7 +55,7 @@ func (in *CopyIn) Next() ([]byte, error) {
 		return nil, io.EOF
 	}
 	for {
-		in.c.busySince.Store(time.Now().UnixNano())
+		in.c.busySince.Store(in.c.server.uptime())
 		kind, body, err := in.c.frames.next(in.c.server.config.MessageBytesMax)
 		if err != nil {
 			in.done = true

@@ -56,6 +56,7 @@ type Server struct {
 	config Config
 	ctx    context.Context // ends when statements must stop
 	stop   context.CancelCauseFunc
+	began  time.Time
 
 	mu        sync.Mutex // guards the fields below
 	conns     map[uint32]*conn
@@ -83,7 +84,7 @@ func NewServer(config Config) *Server {
 	}
 	ctx, stop := context.WithCancelCause(context.Background())
 	s := &Server{
-		config: config, ctx: ctx, stop: stop,
+		config: config, ctx: ctx, stop: stop, began: time.Now(),
 		conns: map[uint32]*conn{}, listeners: map[net.Listener]struct{}{}, quit: make(chan struct{}),
 	}
 	s.running.Add(1)
@@ -245,6 +246,9 @@ func (s *Server) unregister(c *conn) {
 	delete(s.conns, c.pid)
 	s.mu.Unlock()
 }
+
+// uptime returns the nanoseconds since the server began, which are never 0. Setting the clock does not change them.
+func (s *Server) uptime() int64 { return int64(time.Since(s.began)) + 1 }
 
 // Connections returns how many clients are connected.
 func (s *Server) Connections() int {

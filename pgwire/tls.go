@@ -3,6 +3,7 @@ package pgwire
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"io"
 	"net"
 )
@@ -30,10 +31,25 @@ func (c *Candidate) encrypt(config *tls.Config, begun []byte) error {
 		return err
 	}
 	under.from, c.conn, c.TLS, c.certificate = under.Conn, secure, new(secure.ConnectionState()), config.Certificates[0].Leaf
+	c.TLS.VerifiedChains = verifyClient(c.TLS.PeerCertificates, config.ClientCAs)
 	if begun != nil && c.TLS.NegotiatedProtocol != protocolName {
 		return protocolError("received direct SSL connection request without ALPN protocol negotiation extension")
 	}
 	return nil
+}
+
+// verifyClient returns the chains from a client's certificate to trusted roots. A certificate
+// without any does not end the connection: it counts as none, and a password may do.
+func verifyClient(shown []*x509.Certificate, roots *x509.CertPool) [][]*x509.Certificate {
+	if len(shown) == 0 || roots == nil {
+		return nil
+	}
+	between := x509.NewCertPool()
+	for _, c := range shown[1:] {
+		between.AddCert(c)
+	}
+	chains, _ := shown[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	return chains
 }
 
 // socket returns what a connection is over.

@@ -32,20 +32,22 @@ const (
 // Authority is the roots that are trusted, with their keys. The first signs.
 type Authority []tls.Certificate
 
-// NewAuthority makes one of one root.
+// NewAuthority makes one of one root. The root is valid long before it is made, too: unlike a
+// node's certificate it cannot be made anew when the clock turns out to have been ahead.
 func NewAuthority() (Authority, error) {
+	now := time.Now()
 	root, err := Authority{}.sign(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "Polyreme CA " + rand.Text()[:8]}, IsCA: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
-	}, authorityLife)
+	}, now.Add(-authorityLife), now.Add(authorityLife))
 	return Authority{root}, err
 }
 
-func (a Authority) sign(template *x509.Certificate, life time.Duration) (c tls.Certificate, err error) {
+func (a Authority) sign(template *x509.Certificate, from, until time.Time) (c tls.Certificate, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return c, err
 	}
-	template.NotBefore, template.NotAfter, template.BasicConstraintsValid = time.Now().Add(-clockSlack), time.Now().Add(life), true
+	template.NotBefore, template.NotAfter, template.BasicConstraintsValid = from, until, true
 	template.KeyUsage |= x509.KeyUsageDigitalSignature
 	signer := tls.Certificate{Leaf: template, PrivateKey: key}
 	if len(a) > 0 {
@@ -62,6 +64,10 @@ func (a Authority) sign(template *x509.Certificate, life time.Duration) (c tls.C
 
 // Node makes the certificate of a node that has some names and addresses. It has no common name: it is no role's.
 func (a Authority) Node(hosts []string, life time.Duration) (tls.Certificate, error) {
+	return a.nodeAt(time.Now(), hosts, life)
+}
+
+func (a Authority) nodeAt(now time.Time, hosts []string, life time.Duration) (tls.Certificate, error) {
 	t := &x509.Certificate{Subject: pkix.Name{Organization: []string{"Polyreme node"}}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
 	for _, host := range hosts {
 		if ip := net.ParseIP(host); ip != nil {
@@ -69,12 +75,13 @@ func (a Authority) Node(hosts []string, life time.Duration) (tls.Certificate, er
 		}
 		t.DNSNames = append(t.DNSNames, host) // where libpq before 15 looks for addresses, too
 	}
-	return a.sign(t, life)
+	return a.sign(t, now.Add(-clockSlack), now.Add(life))
 }
 
 // Client makes the certificate of a role.
 func (a Authority) Client(role string, life time.Duration) (tls.Certificate, error) {
-	return a.sign(&x509.Certificate{Subject: pkix.Name{CommonName: role}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, life)
+	t := &x509.Certificate{Subject: pkix.Name{CommonName: role}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
+	return a.sign(t, time.Now().Add(-clockSlack), time.Now().Add(life))
 }
 
 // Pool has the roots.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"log/slog"
 	"os"
@@ -26,6 +27,8 @@ type Keeper struct {
 	Clients, Peers Files
 	Logger         *slog.Logger
 
+	clock func() time.Time // of a test; nil is the machine's
+
 	mu        sync.Mutex // guards what follows
 	authority Authority
 	sides     map[Files]side
@@ -35,8 +38,10 @@ type Keeper struct {
 type side struct {
 	certificate tls.Certificate
 	others      *x509.CertPool
-	stamp       string // of the files
-	renew       time.Time
+	roots       []*x509.Certificate // those in others, if they are from a file
+	stamp       string              // of the files
+	made        time.Time           // by the time of day, as certificates count
+	unread      error               // why the files are not what is used
 }
 
 // Authority returns the cluster's.
@@ -70,46 +75,79 @@ func (f Files) stamp() (text string) {
 }
 
 func (k *Keeper) read(a Authority, f Files) (s side, err error) {
-	s = side{others: a.Pool(), stamp: f.stamp(), renew: time.Now().Add(nodeLife / 2).Round(0)}
+	s = side{others: a.Pool(), stamp: f.stamp(), made: k.now()}
 	if f.Cert+f.Key == "" {
-		s.certificate, err = a.Node(k.Hosts, nodeLife)
+		s.certificate, err = a.nodeAt(s.made, k.Hosts, nodeLife)
 	} else if s.certificate, err = tls.LoadX509KeyPair(f.Cert, f.Key); err != nil {
 		err = fmt.Errorf("certificate %q with key %q: %w", f.Cert, f.Key, err)
 	}
 	if err == nil && f.CA != "" {
-		s.others, err = ReadPool(f.CA)
+		s.roots, err = readRoots(f.CA)
+		s.others = poolOf(s.roots)
 	}
 	return s, err
 }
 
 // ReadPool reads a file of certificates.
 func ReadPool(path string) (*x509.CertPool, error) {
-	text, err := os.ReadFile(path)
-	if pool := x509.NewCertPool(); pool.AppendCertsFromPEM(text) {
-		return pool, nil
+	roots, err := readRoots(path)
+	if err != nil {
+		return nil, err
 	}
-	return nil, cmp.Or(err, fmt.Errorf("%s has no certificates", path))
+	return poolOf(roots), nil
+}
+
+func readRoots(path string) (roots []*x509.Certificate, _ error) {
+	text, err := os.ReadFile(path)
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if root, err := x509.ParseCertificate(block.Bytes); err == nil {
+			roots = append(roots, root)
+		}
+	}
+	if len(roots) == 0 {
+		return nil, cmp.Or(err, fmt.Errorf("%s has no certificates", path))
+	}
+	return roots, nil
+}
+
+func poolOf(roots []*x509.Certificate) *x509.CertPool {
+	pool := x509.NewCertPool()
+	for _, root := range roots {
+		pool.AddCert(root)
+	}
+	return pool
+}
+
+// now returns the time of day, without the monotonic reading that would hide a jump of the clock.
+func (k *Keeper) now() time.Time {
+	if k.clock != nil {
+		return k.clock().Round(0)
+	}
+	return time.Now().Round(0)
 }
 
 func (k *Keeper) side(f Files) side {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if old := k.sides[f]; old.stamp != f.stamp() || time.Now().After(old.renew) {
+	old := k.sides[f]
+	// The age is negative when the clock was set back: then the certificate may not be valid yet.
+	if age := k.now().Sub(old.made); age < 0 || age > nodeLife/2 || old.stamp != f.stamp() {
 		next, err := k.read(k.authority, f)
 		if err != nil {
 			k.Logger.Warn("the certificates stay those of before", "err", err)
-			next.certificate, next.others = old.certificate, old.others
+			next.certificate, next.others, next.roots, next.unread = old.certificate, old.others, old.roots, err
 		}
 		k.sides[f] = next
 	}
 	return k.sides[f]
 }
 
-// ForClients configures one connection of the SQL or the HTTP port.
+// ForClients configures one connection of the SQL or the HTTP port. A client's certificate is asked for
+// and not verified: libpq shows whichever it finds in the user's home, also when it has a password.
 func (k *Keeper) ForClients() *tls.Config {
 	s := k.side(k.Clients)
 	return &tls.Config{
-		Certificates: []tls.Certificate{s.certificate}, ClientCAs: s.others, ClientAuth: tls.VerifyClientCertIfGiven,
+		Certificates: []tls.Certificate{s.certificate}, ClientCAs: s.others, ClientAuth: tls.RequestClientCert,
 		MinVersion: tls.VersionTLS12, SessionTicketsDisabled: true,
 		CipherSuites: []uint16{
 			tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,

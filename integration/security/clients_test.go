@@ -2,11 +2,14 @@ package security
 
 import (
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"polyreme/cluster/trust"
 	"polyreme/integration/harness"
 )
 
@@ -89,6 +92,15 @@ host all all 127.0.0.0/8 md5'`)
 		psql(t, n.DSNAs(user, "postgres")+"&sslcert="+file+"&sslkey="+file, who, want)
 	}
 	psql(t, n.DSNAs("ann", "postgres"), who, "requires a valid client certificate")
+	// The certificate of another CA is as good as none.
+	foreign := writeCertificate(t, must(must(trust.NewAuthority()).Client("ann", time.Hour)))
+	for user, want := range map[string]string{"plain:x": "in as plain", "plain:y": "failed", "ann": "requires a valid client certificate"} {
+		psql(t, n.DSNAs(user, "postgres")+"&sslcert="+foreign+"&sslkey="+foreign, who, want)
+	}
+	for _, secret := range []string{"a\u200bb", "\u00ad", "\u1d2c", "\u00aa\u2003"} {
+		n.MustQuery("ALTER USER old PASSWORD '" + secret + "'")
+		psql(t, n.DSNAs("old:"+url.QueryEscape(secret), "postgres"), who, "in as old")
+	}
 	old := n.DSN() + "&ssl_max_protocol_version=TLSv1.2"
 	psql(t, old, "SELECT version FROM pg_stat_ssl", "TLSv1.2")
 	n.MustQuery("ALTER SYSTEM SET ssl_min_protocol_version = 'TLSv1.3'")
