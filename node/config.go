@@ -78,14 +78,12 @@ func (c *Config) check() error {
 		if *a.addr == "" {
 			*a.addr = a.def
 		}
-		if _, _, err := net.SplitHostPort(*a.addr); err != nil {
-			return fmt.Errorf("%s %q is not HOST:PORT: %w", a.flag, *a.addr, err)
+		if err := CheckAddress(a.flag, *a.addr); err != nil {
+			return err
 		}
 	}
-	for _, addr := range c.Join {
-		if _, _, err := net.SplitHostPort(addr); err != nil {
-			return fmt.Errorf("--join %q is not HOST:PORT: %w", addr, err)
-		}
+	if err := c.checkAddresses(); err != nil {
+		return err
 	}
 	if p := c.Peers; p != (trust.Files{}) && (p.Cert == "" || p.Key == "" || p.CA == "") {
 		return errors.New("give --peer-cert, --peer-key and --peer-ca together")
@@ -98,6 +96,19 @@ func (c *Config) check() error {
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	return nil
+}
+
+// checkFounder refuses flags that only a node which joins can obey, when the node is to begin a new cluster.
+func (c *Config) checkFounder() error {
+	const remedy = "give the peer address of a member with --join"
+	switch {
+	case len(c.Join) > 0:
+	case c.NonVoter:
+		return errors.New("a node with --non-voter cannot begin a cluster: " + remedy)
+	case c.Token != "":
+		return errors.New("a token (--token or POLYREME_TOKEN) is for joining a cluster: " + remedy + ", or leave the token out to begin a new one")
 	}
 	return nil
 }

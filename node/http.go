@@ -137,6 +137,11 @@ func (n *Node) mayJoin(ctx context.Context, to []string) error {
 	if len(to) == 0 {
 		return errors.New("no address to join: give one with --to PEER_ADDR")
 	}
+	for _, addr := range to {
+		if err := CheckAddress("--to", addr); err != nil {
+			return err
+		}
+	}
 	if n.keeper != nil {
 		return errors.New("this node has a CA of its own: start a new one with --join and --token instead")
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -173,7 +174,7 @@ func (n *Node) openDir() error {
 	}
 	fresh := n.identity == nil
 	if fresh {
-		if err := checkEmpty(dir); err != nil {
+		if err := cmp.Or(checkEmpty(dir), n.config.checkFounder()); err != nil {
 			return err
 		}
 		if err := n.secure(); err != nil {
@@ -312,7 +313,7 @@ func (n *Node) openCluster() error {
 		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrade: n.upgrade, OnFatal: n.fatal, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
+		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrade: n.upgrade, OnFatal: n.fatal, Warnings: n.warnings, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
 	})
 	return err
 }

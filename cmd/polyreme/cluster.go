@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/node"
 )
 
 const clusterText = `Show and change the members of a cluster, through the HTTP port of any node.
@@ -20,14 +21,27 @@ Usage:
   polyreme cluster status               [--http-addr ADDR] [--json]
   polyreme cluster join --to PEER_ADDR  [--http-addr ADDR]
   polyreme cluster leave                [--node ID|NAME] [--http-addr ADDR]
-  polyreme cluster transfer-leader      [--node ID|NAME] [--http-addr ADDR]`
+  polyreme cluster transfer-leader      [--node ID|NAME] [--http-addr ADDR]
+
+With TLS, where the commands above need --data DIR as well:
+  polyreme cluster token --data DIR        [--ttl DURATION] [--uses N] [--monitor]
+  polyreme cluster certificate --data DIR  [--user ROLE] [--ttl DURATION]
+  polyreme cluster rotate-ca --data DIR    [--finish] [--http-addr ADDR]
+
+Each of them explains itself with --help.`
 
 const adminLimit = 90 * time.Second
 
-func runCluster(ctx context.Context, args []string, out io.Writer) error {
-	actions := map[string]func(context.Context, []string, io.Writer) error{
+func clusterActions() map[string]func(context.Context, []string, io.Writer) error {
+	return map[string]func(context.Context, []string, io.Writer) error{
 		"status": clusterStatus, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
 		"token": clusterToken, "certificate": clusterCertificate, "rotate-ca": clusterRotate,
+	}
+}
+
+func runCluster(ctx context.Context, args []string, out io.Writer) error {
+	if len(args) > 1 && isHelp(args[0]) && !isHelp(args[1]) {
+		args = []string{args[1], "--help"}
 	}
 	if len(args) == 0 || isHelp(args[0]) {
 		fmt.Fprintln(out, clusterText)
@@ -36,7 +50,7 @@ func runCluster(ctx context.Context, args []string, out io.Writer) error {
 		}
 		return nil
 	}
-	action := actions[args[0]]
+	action := clusterActions()[args[0]]
 	if action == nil {
 		return fmt.Errorf("unknown action %q: see polyreme cluster --help", args[0])
 	}
@@ -87,6 +101,9 @@ func printStatus(out io.Writer, s cluster.Status) error {
 		if n.Note != "" {
 			fmt.Fprintf(out, "\n%s: %s", n.Name, n.Note)
 		}
+		for _, warning := range n.Warnings {
+			fmt.Fprintf(out, "\n%s: warning: %s", n.Name, warning)
+		}
 	}
 	_, err := fmt.Fprintf(out, "\nleader: %s\n", leader)
 	return err
@@ -101,6 +118,11 @@ func clusterJoin(ctx context.Context, args []string, out io.Writer) error {
 	}
 	if *to == "" {
 		return errors.New("no address to join: give one with --to PEER_ADDR")
+	}
+	for _, peer := range splitList(*to) {
+		if err := node.CheckAddress("--to", peer); err != nil {
+			return err
+		}
 	}
 	before, err := nodeID(ctx, *addr)
 	if err != nil {
@@ -181,6 +203,9 @@ func clusterTransfer(ctx context.Context, args []string, out io.Writer) error {
 func request(ctx context.Context, method string, addr endpoint, path string, body any) ([]byte, error) {
 	ctx, done := context.WithTimeout(ctx, adminLimit)
 	defer done()
+	if err := node.RefuseURL("--http-addr", addr.addr); err != nil {
+		return nil, err
+	}
 	data, err := json.Marshal(body)
 	if err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func main() {
 func run(ctx context.Context, args []string, out io.Writer) error {
 	switch {
 	case len(args) > 1 && isHelp(args[0]):
-		args = []string{args[1], "--help"}
+		args = append(slices.Clone(args[1:]), "--help")
 	case len(args) > 0 && slices.Contains([]string{"--version", "-version", "-v", "-V"}, args[0]):
 		args = append([]string{"version"}, args[1:]...)
 	case len(args) == 0 || isHelp(args[0]):

@@ -1,8 +1,13 @@
 package main
 
 import (
+	"context"
+	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestFirstWords: what people type first is answered, or refused with one line that says
@@ -18,6 +23,8 @@ func TestFirstWords(t *testing.T) {
 		{"start --help", "Run a node.", ""},
 		{"cluster --help", "polyreme cluster status", ""},
 		{"cluster status --help", "Show the nodes", ""},
+		{"help cluster token", "Print a token", ""},
+		{"cluster help leave", "Remove a node", ""},
 		{"demo --help", "Run a cluster", ""},
 		{"recover --help", "Take an entry out", ""},
 		{"stop", "", "see polyreme --help"},
@@ -37,6 +44,43 @@ func TestFirstWords(t *testing.T) {
 		if !strings.Contains(out.String(), test.out) || test.out == "" && out.Len() > 0 ||
 			!strings.Contains(said, test.err) || test.err == "" && err != nil || strings.Contains(said, "\n") {
 			t.Errorf("polyreme %s: %q, printed %.60q", test.args, said, out.String())
+		}
+	}
+}
+
+func TestClusterHelpIsWhole(t *testing.T) {
+	for action := range clusterActions() {
+		if !strings.Contains(clusterText, "polyreme cluster "+action+" ") {
+			t.Errorf("the help lacks %s", action)
+		}
+	}
+}
+
+// TestWrongFlags: flags that cannot mean what they say are refused before anything is written or dialled.
+func TestWrongFlags(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "data")
+	const start = "start --data DIR --sql-addr 127.0.0.1:0 --peer-addr 127.0.0.1:0 --http-addr 127.0.0.1:0 "
+	for args, want := range map[string]string{
+		start + "--non-voter":                                   "cannot begin a cluster",
+		start + "--token T":                                     "is for joining",
+		start + "--join http://127.0.0.1":                       "--join is given a URL",
+		start + "--join 127.0.0.1:1/":                           "is not HOST:PORT",
+		start + "--sql-addr postgres://127.0.0.1":               "--sql-addr is given a URL",
+		start + "--advertise-peer-addr tcp://127.0.0.1:1":       "--advertise-peer-addr is given a URL",
+		start + "--advertise-peer-addr 127.0.0.1":               "is not HOST:PORT",
+		start + "--advertise-sql-addr postgres://127.0.0.1:1":   "--advertise-sql-addr is given a URL",
+		start + "--secure --tls-host https://127.0.0.1":         "--tls-host is given a URL",
+		"cluster status --http-addr http://127.0.0.1:1":         "--http-addr is given a URL",
+		"cluster join --http-addr 127.0.0.1:1 --to tcp://[::1]": "--to is given a URL",
+	} {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // ends a node that has started
+		err := run(ctx, strings.Fields(strings.Replace(args, "DIR", dir, 1)), io.Discard)
+		cancel()
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("polyreme %s: got %v, want %q", args, err, want)
+		}
+		if _, err := os.Stat(dir); err == nil {
+			t.Fatalf("polyreme %s has made a data directory", args)
 		}
 	}
 }

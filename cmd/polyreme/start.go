@@ -52,7 +52,7 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	flags.StringVar(&config.Name, "name", "", "name of the node (default: the host's name)")
 	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a node that has data looks there for the others when addresses have changed")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
-	flags.BoolVar(&config.NonVoter, "non-voter", false, "serve reads, take no part in elections")
+	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
 	securityFlags(flags, &config.Security)
 	level := logLevel(flags)
 	if err := parse(flags, args); err != nil {
