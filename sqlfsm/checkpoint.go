@@ -313,7 +313,7 @@ func (c *checkpointer) limitReaders() {
 // this state again: SQLite reuses the log only after it has copied and synced
 // all of it.
 func (c *checkpointer) harden() error {
-	return c.do(func() error {
+	return c.store.mustSucceed(c.do(func() error {
 		if c.conn == nil {
 			return ErrClosed
 		}
@@ -322,7 +322,16 @@ func (c *checkpointer) harden() error {
 			return err
 		}
 		return syncFile(c.store.path + "-wal")
-	})
+	}))
+}
+
+// mustSucceed stops the node when a sync has failed, unless the store is closed. The kernel may
+// have dropped the pages, and would call the next attempt a success.
+func (s *Store) mustSucceed(err error) error {
+	if err == nil || errors.Is(err, ErrClosed) || s.closed.Load() {
+		return err
+	}
+	return s.fatal(err)
 }
 
 // syncFile makes a file and its name durable. SQLite keeps no locks on the

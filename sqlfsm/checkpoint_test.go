@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,4 +20,26 @@ func TestSlowCheckpointHoldsTheWriterBriefly(t *testing.T) {
 			t.Errorf("the writer went on after %v with a log that is too large", time.Since(began))
 		}
 	})
+}
+
+// TestFailedSyncStopsTheNode: a second attempt could succeed although the pages are lost.
+func TestFailedSyncStopsTheNode(t *testing.T) {
+	for name, sync := range map[string]func(*Store) error{
+		"snapshot": func(s *Store) error { return s.checkpoint.harden() }, "sync": (*Store).Sync, "compact": (*Store).Compact,
+	} {
+		m := newMachine(t)
+		m.script("CREATE TABLE t (n INTEGER)")
+		reader, err := m.Store.Reader(t.Context()) // it keeps a checkpoint from copying all
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.script("INSERT INTO t VALUES (1)")
+		if err := os.Rename(m.Store.path+"-wal", m.Store.path+"-away"); err != nil {
+			t.Fatal(err)
+		}
+		if err := sync(m.Store); err == nil || m.Store.Fault() == nil {
+			t.Errorf("%s: got %v, and the fault is %v", name, err, m.Store.Fault())
+		}
+		reader.Release()
+	}
 }

@@ -129,10 +129,12 @@ func (a *applier) adopt(s *Shared, own int64) (err error) {
 const setOwnSQL = "UPDATE polyreme_shared SET own = ?1"
 
 // Sync makes the committed state survive a power cut.
-func (s *Store) Sync() error { return syncFile(s.path + "-wal") }
+func (s *Store) Sync() error { return s.mustSucceed(syncFile(s.path + "-wal")) }
 
 // Compact moves all into the database file, where no reader is in the way.
-func (s *Store) Compact() error { return errors.Join(s.checkpoint.do(s.checkpoint.truncate), s.Sync()) }
+func (s *Store) Compact() error {
+	return errors.Join(s.mustSucceed(s.checkpoint.do(s.checkpoint.truncate)), s.Sync())
+}
 
 // CopyTo makes the durable file of a new database in a directory: the committed state, without what
 // is about this database's clients.
