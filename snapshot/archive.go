@@ -17,9 +17,12 @@ import (
 // Of several databases a stream carries an archive, in the place of the one file:
 //
 //	magic     "plyrarch"
-//	contents  a line of JSON: name and size of each file, within the stream's first chunk
+//	contents  a line of JSON: name and size of each file
 //	files     their bytes, and then those of the first database
 const archiveMagic = "plyrarch"
+
+// contentsBytesMax bounds that line. It is enough for a million databases.
+const contentsBytesMax = 64 << 20
 
 // OthersSuffix is what the name of the directory with all other databases has more than that of the first.
 const OthersSuffix = "-others"
@@ -40,6 +43,7 @@ func ArchiveHead(files []File) []byte {
 type unpacker struct {
 	dir   string
 	first io.Writer
+	held  []byte // the beginning of the stream, until the contents are whole
 	begun bool
 	left  []File // of the first the size that is left
 	file  *os.File
@@ -49,7 +53,6 @@ type unpacker struct {
 func (u *unpacker) Write(chunk []byte) (_ int, err error) {
 	rest := chunk
 	if !u.begun {
-		u.begun = true
 		rest, err = u.head(chunk)
 	}
 	for err == nil && len(rest) > 0 && len(u.left) > 0 {
@@ -62,12 +65,21 @@ func (u *unpacker) Write(chunk []byte) (_ int, err error) {
 	return len(chunk), err
 }
 
+// head takes a chunk while the contents are not whole, and returns the bytes that follow them.
 func (u *unpacker) head(chunk []byte) (rest []byte, err error) {
-	rest, several := bytes.CutPrefix(chunk, []byte(archiveMagic))
-	if !several {
+	if u.held == nil && !bytes.HasPrefix(chunk, []byte(archiveMagic)) {
+		u.begun = true
 		return chunk, u.drop()
 	}
-	contents, rest, _ := bytes.Cut(rest, []byte("\n"))
+	line, rest, whole := bytes.Cut(chunk, []byte("\n"))
+	if u.held = append(u.held, line...); len(u.held) > contentsBytesMax {
+		return nil, fmt.Errorf("%w: its list of files does not end", errStream)
+	}
+	if !whole {
+		return nil, nil
+	}
+	contents := u.held[len(archiveMagic):]
+	u.begun, u.held = true, nil
 	if json.Unmarshal(contents, &u.left) != nil || slices.ContainsFunc(u.left, func(f File) bool { return f.Size <= 0 || !filepath.IsLocal(f.Name) }) {
 		return nil, fmt.Errorf("%w: its list of files", errStream)
 	}
