@@ -492,6 +492,9 @@ func (c *Client) Idle() bool {
 	return !active
 }
 
+// Holds tells whether this node's table has owners, which it has only while the node leads.
+func (c *Client) Holds() bool { return len(c.table.Nodes()) > 0 }
+
 // Serve answers another node's request.
 func (c *Client) Serve(ctx context.Context, payload []byte) ([]byte, error) {
 	r, err := decodeRequest(payload)

@@ -1,7 +1,10 @@
 package node
 
 import (
+	"errors"
 	"fmt"
+	"math"
+	"os"
 	"syscall"
 )
 
@@ -16,6 +19,8 @@ const (
 	filesOwn = 22 + 2*6 + 4 + strangersMax
 	// filesPerClient are its connection, and two files each for a query and a transaction.
 	filesPerClient = 5
+	// filesToCome are what the log, the other nodes and the administrator may take beyond what they have.
+	filesToCome = 16
 )
 
 // planFiles decides how many clients may connect: a connection, or a query, that finds no
@@ -26,7 +31,7 @@ func (n *Node) planFiles() error {
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return fmt.Errorf("read the limit of open files: %w", err)
 	}
-	n.clients = clientsFor(limit.Cur)
+	n.files, n.clients = int(min(limit.Cur, math.MaxInt32)), clientsFor(limit.Cur)
 	if n.clients == 0 {
 		return fmt.Errorf("a node needs %d open files at least, and may have %d: raise the limit (ulimit -n)",
 			filesOwn+filesPerClient, limit.Cur)
@@ -40,4 +45,32 @@ func (n *Node) planFiles() error {
 // clientsFor returns how many clients a number of open files is enough for.
 func clientsFor(files uint64) int {
 	return int(min(max(files, filesOwn)-filesOwn, clientsMax*filesPerClient) / filesPerClient)
+}
+
+// spareFiles returns how many more files the databases may open, so that enough remain for the
+// clients that are connected and for the node itself.
+func (n *Node) spareFiles() int {
+	open, err := countOpenFiles()
+	if errors.Is(err, syscall.EMFILE) {
+		return 0
+	}
+	// On a system that does not tell, only the clients count.
+	if n.serves.Load() {
+		open += n.sql.Connections() * (filesPerClient - 1)
+	}
+	return n.files - filesToCome - open
+}
+
+// countOpenFiles asks the system how many descriptors the process has.
+func countOpenFiles() (int, error) {
+	if info, err := os.Stat("/proc/self/fd"); err == nil && info.Size() > 0 { // since Linux 6.2
+		return int(info.Size()), nil
+	}
+	dir, err := os.Open("/dev/fd")
+	if err != nil {
+		return 0, err
+	}
+	defer dir.Close()
+	names, err := dir.Readdirnames(0)
+	return len(names), err
 }

@@ -46,6 +46,7 @@ const (
 // Node is a running server.
 type Node struct {
 	config   Config
+	files    int // most open files
 	clients  int // most clients at the same time
 	log      *slog.Logger
 	lock     *raftlog.DirLock
@@ -263,12 +264,12 @@ func (n *Node) openData() error {
 	if err != nil {
 		return err
 	}
-	n.store, err = databases.Open(func() sqlfsm.Config {
+	n.store, err = databases.OpenWithin(func() sqlfsm.Config {
 		return sqlfsm.Config{
 			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients,
 			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
 		}
-	})
+	}, n.spareFiles)
 	if err != nil {
 		return err
 	}

@@ -78,6 +78,10 @@ var errFatal = errors.New("connection ended by a fatal error")
 func (c *conn) serve(start Startup) {
 	defer func() { c.cancel(nil) }()
 	if err := c.open(start); err != nil {
+		if !errors.As(err, new(*pgerr.Error)) {
+			c.server.config.Logger.Error("session not begun", "database", start.Database, "err", err)
+			err = pgerr.New(pgerr.CannotConnectNow, "could not begin a session: %v", err)
+		}
 		c.server.refuse(c.net, err)
 		return
 	}

@@ -58,8 +58,10 @@ type Node struct {
 	SQL  string
 	Peer string
 	HTTP string
-	Join string
-	Args []string // further flags
+	// Files is the limit of open files of the process; 0 leaves it as it is.
+	Files int
+	Join  string
+	Args  []string // further flags
 
 	secure bool
 	t      testing.TB
@@ -114,6 +116,9 @@ func (n *Node) Start() {
 		args = append(args, "--join", n.Join)
 	}
 	n.cmd = exec.Command(Binary(n.t), append(args, n.Args...)...)
+	if n.Files > 0 {
+		n.cmd = exec.Command("sh", append([]string{"-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, n.Files), "sh"}, n.cmd.Args...)...)
+	}
 	if n.log == nil {
 		log, err := os.Create(filepath.Join(n.t.TempDir(), n.Name+".log"))
 		if err != nil {

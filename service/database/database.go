@@ -32,7 +32,7 @@ import (
 type Database struct {
 	*txn.Node
 	Listeners *notify.Hub
-	// Open ends when the database is dropped, or replaced by a snapshot.
+	// Open ends when the database is dropped, replaced by a snapshot, or closed while nobody uses it.
 	Open context.Context
 
 	file    *databases.File
@@ -44,7 +44,10 @@ type Database struct {
 }
 
 // Release ends a use.
-func (d *Database) Release() { d.users.Add(-1) }
+func (d *Database) Release() {
+	d.users.Add(-1)
+	d.file.Release()
+}
 
 func start(c *Config, f *databases.File) *Database {
 	log := within{c.Cluster, f}
@@ -66,7 +69,10 @@ func start(c *Config, f *databases.File) *Database {
 	})
 	d.Open, d.stop = context.WithCancel(context.Background())
 	d.Listeners.Relay(c.Cluster.PushCommit)
-	f.Observer.Store(&databases.Observer{OnNotify: d.Listeners.Deliver, OnReplaced: d.Listeners.Replaced, OnReleased: d.released, OnGone: d.stop})
+	f.Observer.Store(&databases.Observer{
+		OnNotify: d.Listeners.Deliver, OnReplaced: d.Listeners.Replaced, OnReleased: d.released, OnGone: d.stop,
+		HasLocks: func() bool { return d.Open.Err() == nil && d.locks.Holds() },
+	})
 	d.Advisory.Start()
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
@@ -105,7 +111,6 @@ func (d *Database) close(ctx context.Context) {
 	d.locks.Leave(ctx)
 	d.stop()
 	d.running.Wait()
-	d.file.Release()
 }
 
 // released ends the locks of transactions that were applied here.

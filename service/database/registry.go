@@ -51,21 +51,20 @@ func Open(c Config) *Registry {
 
 // Use returns the database that has a file, until Release.
 func (r *Registry) Use(file uint32) (*Database, error) {
-	f, err := r.Machine.Use(file)
+	f, err := r.Machine.TryUse(file)
 	if err != nil {
 		return nil, err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	d := r.open[f]
-	if d != nil || r.open == nil {
+	if r.open == nil {
 		f.Release()
-	} else {
+		return nil, sqlfsm.ErrClosed
+	}
+	d := r.open[f]
+	if d == nil {
 		d = start(&r.Config, f)
 		r.open[f] = d
-	}
-	if d == nil {
-		return nil, sqlfsm.ErrClosed
 	}
 	d.users.Add(1)
 	d.idle.Store(0)

@@ -135,20 +135,35 @@ func (m *Machine) apply(g *group) (err error) {
 	case len(g.parts) == 1:
 		err = m.applyPart(g.parts[0])
 	default:
-		errs := make([]error, len(g.parts))
-		var running sync.WaitGroup
-		for i, p := range g.parts[1:] {
-			running.Go(func() { errs[i+1] = m.applyPart(p) })
-		}
-		errs[0] = m.applyPart(g.parts[0])
-		running.Wait()
-		err = cmp.Or(errs...)
+		err = m.applyParts(g.parts)
 	}
 	if err == nil {
 		m.term = raftlog.Term(last.Term)
 		m.pass(raftlog.Index(last.Index))
 	}
 	return err
+}
+
+// applyParts applies those of open databases in parallel. The others follow one at a time: there
+// may be no room to open them all.
+func (m *Machine) applyParts(parts []*part) error {
+	open, release := m.useOpen(func(*File) bool { return true })
+	errs := make([]error, len(parts))
+	var closed []int
+	var running sync.WaitGroup
+	for i, p := range parts {
+		if slices.ContainsFunc(open, func(f *File) bool { return f.Database == p.Database }) {
+			running.Go(func() { errs[i] = m.applyPart(p) })
+		} else {
+			closed = append(closed, i)
+		}
+	}
+	running.Wait()
+	release()
+	for _, i := range closed {
+		errs[i] = m.applyPart(parts[i])
+	}
+	return cmp.Or(errs...)
 }
 
 func (m *Machine) applyPart(p *part) error {

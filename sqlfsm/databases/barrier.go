@@ -84,6 +84,9 @@ func (m *Machine) create(o sqlfsm.Origin) error {
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
+	m.mu.Lock()
+	m.makeRoom(filesToApply, (*File).unneeded)
+	m.mu.Unlock()
 	if o.Template == o.Database {
 		f, err := m.openFile(o.Database, dir)
 		if err != nil {
@@ -121,11 +124,11 @@ func (m *Machine) syncOpen() (next manifest, err error) {
 		return next, nil
 	}
 	next.Files, next.Open = maps.Clone(next.Files), m.Databases()
-	for _, f := range m.Files() {
-		if f.written.Load() > uint64(next.Applied) {
-			next.note(f)
-			err = errors.Join(err, f.Sync())
-		}
+	written, release := m.useOpen(func(f *File) bool { return f.written.Load() > uint64(next.Applied) })
+	defer release()
+	for _, f := range written {
+		next.note(f)
+		err = errors.Join(err, f.Sync())
 	}
 	return next, err
 }

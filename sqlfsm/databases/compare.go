@@ -1,7 +1,6 @@
 package databases
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -34,20 +33,22 @@ func (m *Machine) digester(index raftlog.Index) *File {
 
 // Digest is sqlfsm.Store.Digest of all databases; the tables of others than the first come after their OID.
 func (m *Machine) Digest(ctx context.Context) (map[string][raftlog.DigestBytes]byte, error) {
-	others := &image{}
-	defer others.Close()
-	if _, err := m.useAll(others); err != nil {
+	all, err := m.first.Digest(ctx)
+	if err != nil {
 		return nil, err
 	}
-	all, err := m.first.Digest(ctx)
-	for _, f := range others.used {
-		own, failure := f.Digest(ctx)
-		if err = cmp.Or(err, failure); err != nil {
-			break
+	for _, database := range m.others() {
+		f, err := m.Use(database)
+		if err != nil {
+			return nil, err
+		}
+		own, err := f.Digest(ctx)
+		if f.Release(); err != nil {
+			return nil, err
 		}
 		for table, sum := range own { // in any order: it makes a map
-			all[fmt.Sprint(f.Database, "/", table)] = sum
+			all[fmt.Sprint(database, "/", table)] = sum
 		}
 	}
-	return all, err
+	return all, nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +23,8 @@ import (
 // Machine has the databases of a node. Its methods may be called from any goroutine.
 type Machine struct {
 	config   func() sqlfsm.Config
-	dir      string // of the others
+	spare    func() int // how many more files may be opened
+	dir      string     // of the others
 	first    *File
 	progress sqlfsm.Progress
 	fault    atomic.Pointer[error]
@@ -40,6 +42,8 @@ type Machine struct {
 	open     []*File    // the first is first
 	manifest manifest
 	shared   *sqlfsm.Shared
+	images   []*image // that are being read; changed in place
+	uses     uint64   // counts the uses of all files
 }
 
 // File is an open database.
@@ -51,6 +55,7 @@ type File struct {
 	used     atomic.Bool
 	gone     atomic.Bool
 	written  atomic.Uint64 // index of its last entry since it was opened
+	lastUse  uint64        // by Machine.uses, under its mu
 }
 
 // Observer is told what sqlfsm.Config describes, and that a file was closed while it was in use.
@@ -58,22 +63,29 @@ type Observer struct {
 	OnNotify           func([]sqlfsm.Notification)
 	OnReleased         func([]sqlfsm.Released)
 	OnReplaced, OnGone func()
+	// HasLocks tells whether there may be row locks in memory, which end when the file is closed.
+	HasLocks func() bool
 }
 
 // ErrDropped is for a database that is not there.
 var ErrDropped = pgerr.New(pgerr.InvalidCatalogName, "the database does not exist any more")
 
 // Open opens the databases of a data directory. config makes that of the first, anew for each.
-func Open(config func() sqlfsm.Config) (m *Machine, err error) {
+func Open(config func() sqlfsm.Config) (*Machine, error) {
+	return OpenWithin(config, func() int { return math.MaxInt })
+}
+
+// OpenWithin is Open for a process with a limit of open files. spare tells how many more the databases may take.
+func OpenWithin(config func() sqlfsm.Config, spare func() int) (m *Machine, err error) {
 	m = &Machine{
-		config: config, applying: make(turn, 1), syncing: make(turn, 1),
+		config: config, spare: spare, applying: make(turn, 1), syncing: make(turn, 1),
 		dir: OthersDir(config().Dir), gate: func(raftlog.Footprint, raftlog.Term) error { return nil },
 	}
 	if m.first, err = m.openFile(0, config().Dir); err != nil {
 		return nil, err
 	}
 	m.open = []*File{m.first}
-	if err := m.load(); err != nil {
+	if err := errors.Join(removeSpills(m.dir), m.load()); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
 	return m, nil
@@ -88,7 +100,7 @@ func dirOf(others string, database uint32) string {
 
 func (m *Machine) openFile(database uint32, dir string) (f *File, err error) {
 	f = &File{Database: database}
-	f.Observer.Store(&Observer{func([]sqlfsm.Notification) {}, func([]sqlfsm.Released) {}, func() {}, func() {}})
+	f.Observer.Store(&Observer{func([]sqlfsm.Notification) {}, func([]sqlfsm.Released) {}, func() {}, func() {}, func() bool { return false }})
 	c := m.config()
 	c.Dir, c.Database, c.OnFatal = dir, database, func(err error) { m.stop(err) }
 	c.OnNotify = func(sent []sqlfsm.Notification) { f.Observer.Load().OnNotify(sent) }
@@ -142,22 +154,38 @@ func (m *Machine) First() *File { return m.first }
 func (m *Machine) Use(database uint32) (*File, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	at := slices.IndexFunc(m.open, func(f *File) bool { return f.Database == database })
-	if at < 0 {
+	return m.use(database)
+}
+
+// use is Use while mu is held.
+func (m *Machine) use(database uint32) (f *File, err error) {
+	if f = m.find(database); f == nil {
 		if _, there := m.manifest.Files[database]; !there {
 			return nil, ErrDropped
 		}
-		f, err := m.wake(database)
-		if errors.Is(err, raftlog.ErrDamaged) {
+		if !m.makeRoom(filesToApply+filesPerDatabase, (*File).unneeded) {
+			m.makeRoom(filesPerDatabase, (*File).unused) // better to lose locks than to stop the node
+		}
+		if f, err = m.wake(database); errors.Is(err, raftlog.ErrDamaged) {
 			m.stop(err)
 		}
 		if err != nil {
 			return nil, err
 		}
-		at, m.open = len(m.open), append(slices.Clip(m.open), f)
+		m.open = append(slices.Clip(m.open), f)
 	}
-	m.open[at].users.Add(1)
-	return m.open[at], nil
+	m.uses++
+	f.lastUse = m.uses
+	f.users.Add(1)
+	return f, nil
+}
+
+// find returns a database if it is open. mu is held.
+func (m *Machine) find(database uint32) *File {
+	if at := slices.IndexFunc(m.open, func(f *File) bool { return f.Database == database }); at >= 0 {
+		return m.open[at]
+	}
+	return nil
 }
 
 func (m *Machine) wake(database uint32) (*File, error) {
@@ -172,6 +200,9 @@ func (m *Machine) wake(database uint32) (*File, error) {
 	if f.AppliedIndex() < m.manifest.Files[database] {
 		err = fmt.Errorf("%w: %s has lost the entries after %d", raftlog.ErrDamaged, f.Path(), f.AppliedIndex())
 	} else {
+		for _, i := range m.images {
+			i.woken(f)
+		}
 		err = f.FSM().Adopt(m.shared, m.manifest.Applied, 0)
 	}
 	if err != nil {
@@ -215,12 +246,12 @@ func (m *Machine) Rest(f *File) {
 	defer m.syncing.Unlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if f != m.first && !f.Gone() && f.users.Load() == 0 {
+	if f != m.first && !f.Gone() && f.idle() {
 		m.stop(errors.Join(f.Sync(), m.closeWhere(func(other *File) bool { return other == f })))
 	}
 }
 
-// closeWhere closes some files, whoever uses them. All mutexes are held.
+// closeWhere closes some files, whoever uses them. mu is held, and the other mutexes too unless nobody does.
 func (m *Machine) closeWhere(pick func(*File) bool) (err error) {
 	m.open = slices.DeleteFunc(slices.Clone(m.open), func(f *File) bool {
 		if f == m.first || !pick(f) {

@@ -1,19 +1,13 @@
 package databases
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"io"
-	"maps"
-	"path/filepath"
-	"slices"
 
 	"github.com/hashicorp/raft"
 
 	"polyreme/raftlog"
-	"polyreme/snapshot"
-	"polyreme/sqlfsm"
 )
 
 // stampFirst has the first database say how far all are: snapshots are described by it.
@@ -75,73 +69,4 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 		return m.stop(err)
 	}
 	return m.stop(m.load())
-}
-
-// image is the bytes of all files at one place in the log.
-type image struct {
-	io.Reader
-	used   []*File
-	pinned []io.ReadCloser
-}
-
-func (i *image) Close() (err error) {
-	for _, pages := range i.pinned {
-		err = errors.Join(err, pages.Close())
-	}
-	for _, f := range i.used {
-		f.Release()
-	}
-	return err
-}
-
-// useAll opens all databases but the first.
-func (m *Machine) useAll(i *image) (manifest, error) {
-	m.mu.Lock()
-	t := m.manifest
-	m.mu.Unlock()
-	for _, database := range slices.Sorted(maps.Keys(t.Files)) {
-		f, err := m.Use(database)
-		if err != nil {
-			return t, err
-		}
-		i.used = append(i.used, f)
-	}
-	return t, nil
-}
-
-// OpenImage is snapshot.OpenImage. Applying waits while the files are pinned, not while they are opened.
-func (m *Machine) OpenImage() (meta raft.SnapshotMeta, size int64, _ io.ReadCloser, err error) {
-	warm, i := &image{}, &image{}
-	defer warm.Close()
-	m.useAll(warm) // what fails does so again
-	m.applying.Lock()
-	defer m.applying.Unlock()
-	t, err := m.useAll(i)
-	if err = cmp.Or(err, m.stampFirst()); err != nil {
-		return meta, 0, nil, errors.Join(err, i.Close())
-	}
-	t.Applied = m.AppliedIndex()
-	text := t.encode()
-	files, parts := []snapshot.File{{Name: manifestName, Size: int64(len(text))}}, []io.Reader{nil}
-	for _, f := range append(slices.Clip(i.used), m.first) {
-		own, length, pages, err := f.OpenImage()
-		if err == nil {
-			i.pinned = append(i.pinned, pages)
-		}
-		if own.Index > uint64(t.Applied) {
-			err = errors.New("the databases are not at one place in the log yet")
-		}
-		if err != nil {
-			return meta, 0, nil, errors.Join(err, i.Close())
-		}
-		meta, size, parts = own, size+length, append(parts, pages)
-		files = append(files, snapshot.File{Name: filepath.Join(dirOf("", f.Database), sqlfsm.FileName), Size: length})
-	}
-	var head []byte
-	if t.Files != nil {
-		head = append(snapshot.ArchiveHead(files[:len(files)-1]), text...)
-	}
-	parts[0] = bytes.NewReader(head)
-	i.Reader = io.MultiReader(parts...)
-	return meta, size + int64(len(head)), i, nil
 }
