@@ -1,8 +1,11 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -74,18 +77,41 @@ func (m *Manager) Admit(ctx context.Context, c *pgwire.Candidate) (uint32, error
 	if err != nil {
 		return 0, err
 	}
-	return m.config.Gate.Admit(ctx, shared, c)
+	role, err := m.config.Gate.Admit(ctx, shared, c)
+	if strings.HasPrefix(pgerr.Code(err), "28") {
+		if cat, behind := m.current(ctx); behind != nil || cat.Generation() != shared.Generation() {
+			return 0, errBehind
+		}
+	}
+	return role, err
+}
+
+// errBehind takes the place of a refusal that may rest on old roles or databases.
+var errBehind = pgerr.New(pgerr.CannotConnectNow, "this node does not have the newest roles and databases yet").
+	WithHint("Try again when it has caught up, or connect to another node.")
+
+// current returns the catalog of the first database with all that was acknowledged, if the node has that soon.
+func (m *Manager) current(ctx context.Context) (*catalog.Catalog, error) {
+	ctx, done := context.WithTimeout(ctx, currentLimit)
+	defer done()
+	return m.First.Current(ctx)
 }
 
 // NewSession implements pgwire.Sessions.
 func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwire.Reply) (pgwire.Session, error) {
 	db, err := m.enter(ctx, start)
+	if slices.Contains(refusalsByCatalog, pgerr.Code(err)) {
+		if _, behind := m.current(ctx); behind != nil {
+			return nil, errBehind
+		}
+		db, err = m.enter(ctx, start)
+	}
 	if err != nil {
 		return nil, err
 	}
 	var state *settings.State
 	cat, err := db.Catalogs.Newest(ctx)
-	if err == nil {
+	if err = cmp.Or(err, m.Machine.CheckRoom()); err == nil {
 		state, err = login.Settings(cat.Shared, start)
 	}
 	if err != nil {
@@ -116,6 +142,9 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 }
 
 var errDatabaseGone = &pgerr.Error{Severity: "FATAL", Code: pgerr.AdminShutdown, Message: "terminating connection because its database was dropped, or replaced by a newer state"}
+
+// refusalsByCatalog are the errors of enter that hold only if the node has caught up.
+var refusalsByCatalog = []string{pgerr.InvalidCatalogName, pgerr.ObjectNotInPrerequisiteState, pgerr.InsufficientPrivilege}
 
 // enter opens the database that a client has named.
 func (m *Manager) enter(ctx context.Context, start pgwire.Startup) (*database.Database, error) {

@@ -153,7 +153,11 @@ func (c *cluster) connect(ctx context.Context, m *member) (*pgconn.PgConn, error
 }
 
 func (c *cluster) connectTo(ctx context.Context, m *member, database string) (*pgconn.PgConn, error) {
-	config, err := pgconn.ParseConfig("postgres://postgres@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/" + database + "?sslmode=disable")
+	return c.connectAs(ctx, m, database, "postgres")
+}
+
+func (c *cluster) connectAs(ctx context.Context, m *member, database, user string) (*pgconn.PgConn, error) {
+	config, err := pgconn.ParseConfig("postgres://" + user + "@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/" + database + "?sslmode=disable")
 	if err != nil {
 		return nil, err
 	}

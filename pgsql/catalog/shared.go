@@ -36,6 +36,9 @@ type Shared struct {
 	own                   uint32 // the file of this database
 }
 
+// Generation returns a number that grows with each change of what databases share.
+func (s *Shared) Generation() int64 { return s.generation }
+
 // Role is a row of pg_authid.
 type Role struct {
 	OID                                                                        uint32
