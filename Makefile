@@ -11,6 +11,7 @@ REF      ?= main
 
 # docs/decisions/0012 says what the setting is for.
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
+LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
 .PHONY: build demo check quick lint test race sim integration apps hostile fuzz bench bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 

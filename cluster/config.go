@@ -87,6 +87,7 @@ type Config struct {
 type About struct {
 	Name     string
 	Version  string // of the release
+	Revision string // the commit that the program was built from, "" if that is not known
 	SQLAddr  string
 	HTTPAddr string
 	Note     string // what its operator should know of the node
@@ -98,9 +99,8 @@ type Hooks struct {
 	// the machine has it already. The leader asks at the start of its term. The
 	// entry must be harmless when applied twice (a schema dependency does that).
 	Genesis func() *raftlog.Entry
-	// Upgrade returns the entry that brings the system catalogs up to this release, nil if
-	// they are. The leader asks when all nodes have the newest version that it knows.
-	Upgrade func(ctx context.Context) (*raftlog.Entry, error)
+	// Upgrader brings the databases up to this release, when all members have it.
+	Upgrader Upgrader
 	// OnFatal is called when the node cannot go on and must stop.
 	OnFatal func(error)
 	// Warnings returns what the owner adds to Node.Warnings. The same trouble has the same text each time.

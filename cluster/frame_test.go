@@ -15,7 +15,7 @@ import (
 )
 
 func TestGreeting(t *testing.T) {
-	sent := greeting{kind: kindCalls, to: "b", id: "a", cluster: "c", addr: "host:1"}
+	sent := greeting{version: peerVersion, kind: kindCalls, to: "b", id: "a", cluster: "c", addr: "host:1", release: release{"0.2.0", "abc", 6, 5}}
 	r := bytes.NewReader(append(sent.encode(), "more"...))
 	if got, err := readGreeting(r); got != sent || err != nil || r.Len() != len("more") {
 		t.Errorf("greeting = %+v, %v, %d bytes after it", got, err, r.Len())
@@ -31,7 +31,7 @@ func TestGreeting(t *testing.T) {
 }
 
 func FuzzGreeting(f *testing.F) {
-	f.Add(greeting{kind: kindRaft, id: "a", addr: "host:1"}.encode())
+	f.Add(greeting{version: peerVersion, kind: kindRaft, id: "a", addr: "host:1"}.encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if g, err := readGreeting(bytes.NewReader(b)); err == nil {
 			if again, err := readGreeting(bytes.NewReader(g.encode())); again != g || err != nil {

@@ -84,8 +84,8 @@ func (l *leadership) lead(ctx context.Context) {
 			return
 		}
 	}
-	upgraded := n.upgrade(ctx)
 	var watch sync.WaitGroup
+	watch.Go(func() { n.upgrade(ctx) })
 	watch.Go(func() { (&holders{n, map[string]time.Time{}}).watch(ctx) })
 	watch.Go(func() { comparison{n}.run(ctx) })
 	defer watch.Wait()
@@ -108,7 +108,6 @@ func (l *leadership) lead(ctx context.Context) {
 			}
 		case <-addresses.C:
 			n.updateAddresses(ctx)
-			upgraded = upgraded || n.upgrade(ctx)
 		case <-expire.C:
 			l.expireSessions(ctx)
 		}

@@ -83,7 +83,7 @@ func Open(cfg Config) (*Node, error) {
 	n.snapshots.node, n.snapshots.installs = n, newInstallWatch(n)
 	n.commits.init(n)
 	n.peers = newPeers(cfg.ID, cfg.Cluster, cfg.Advertise, cfg.Dial)
-	n.peers.configured = n.configuredAddress
+	n.peers.configured, n.peers.release, n.peers.refusals.log = n.configuredAddress, n.release, n.log
 	n.calls = newCalls(n.group, kindCalls, n.peers)
 	n.mux = newMux(cfg.Listener, n.peers, n.group, n.log)
 	n.trans = newTransport(n, raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"polyreme/raftlog"
 )
 
 const (
@@ -23,6 +25,8 @@ type peers struct {
 	connect   func(ctx context.Context, addr string) (net.Conn, error)
 	// configured returns the address of a member in the configuration, or "".
 	configured func(id string) string
+	release    func() release // of this node
+	refusals   refusals
 
 	mu      sync.Mutex // guards all below
 	cluster string     // "" until this node has joined one
@@ -34,13 +38,14 @@ func newPeers(id, cluster, advertise string, connect func(context.Context, strin
 	return &peers{
 		id: id, cluster: cluster, advertise: advertise, connect: connect,
 		configured: func(string) string { return "" },
+		release:    func() release { return release{knows: raftlog.Newest} },
 		places:     make(map[string][]string), said: map[string]string{id: advertise},
 	}
 }
 
 // greeting is what this node says to another.
-func (p *peers) greeting(kind byte, to string) greeting {
-	return greeting{kind: kind, to: to, id: p.id, cluster: p.clusterID(), addr: p.advertise}
+func (p *peers) greeting(version, kind byte, to string) greeting {
+	return greeting{version: version, kind: kind, to: to, id: p.id, cluster: p.clusterID(), addr: p.advertise, release: p.release()}
 }
 
 func (p *peers) clusterID() string {
@@ -151,13 +156,25 @@ func (p *peers) dial(ctx context.Context, id string, kind byte) (net.Conn, error
 
 // dialAt connects to the node at addr, which must have the id unless that is "".
 func (p *peers) dialAt(ctx context.Context, addr, id string, kind byte) (net.Conn, greeting, error) {
+	c, g, err := p.dialAs(ctx, peerVersion, addr, id, kind)
+	if errors.Is(err, errHangsUp) {
+		return p.dialAs(ctx, peerVersionOlder, addr, id, kind)
+	}
+	return c, g, err
+}
+
+// dialAs is dialAt with one version of the greeting.
+func (p *peers) dialAs(ctx context.Context, version byte, addr, id string, kind byte) (net.Conn, greeting, error) {
 	c, err := p.connect(ctx, addr)
 	if err != nil {
 		return nil, greeting{}, err
 	}
-	g, err := p.greet(ctx, c, p.greeting(kind, id))
+	g, err := p.greet(ctx, c, p.greeting(version, kind, id))
 	if err == nil {
 		err = p.meet(g)
+	}
+	if err == nil {
+		err = p.checkRelease(g)
 	}
 	if err == nil {
 		p.put(g.id, addr, true)
@@ -194,10 +211,13 @@ func (p *peers) greet(ctx context.Context, c net.Conn, ours greeting) (greeting,
 func (p *peers) answer(c net.Conn) (kind byte, err error) {
 	c.SetDeadline(time.Now().Add(greetingTimeout))
 	g, err := readGreeting(c)
+	if errors.Is(err, errFormat1) {
+		p.refusals.warn(MessageAllAtOnce, hostOf(c.RemoteAddr()), err)
+	}
 	if err != nil {
 		return 0, err
 	}
-	if _, err := c.Write(p.greeting(g.kind, g.id).encode()); err != nil {
+	if _, err := c.Write(p.greeting(g.version, g.kind, g.id).encode()); err != nil {
 		return 0, err
 	}
 	if err := p.meet(g); err != nil {
@@ -205,6 +225,9 @@ func (p *peers) answer(c net.Conn) (kind byte, err error) {
 	}
 	if g.to != "" && g.to != p.id {
 		return 0, fmt.Errorf("called for node %s", g.to)
+	}
+	if err := p.checkRelease(g); err != nil {
+		return 0, err
 	}
 	return g.kind, c.SetDeadline(time.Time{})
 }

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"io"
 	"net"
 )
 
@@ -14,7 +13,7 @@ func Probe(ctx context.Context, dial func(context.Context, string) (net.Conn, er
 	if err == nil {
 		return c.Close()
 	}
-	if errors.Is(err, io.EOF) {
+	if errors.Is(err, errHangsUp) {
 		return &strangerError{addr + ": not the peer port of a node, or one of another version: it hangs up"}
 	}
 	return err

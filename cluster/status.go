@@ -24,8 +24,10 @@ type Info struct {
 	SQLAddr  string          `json:"sql_addr"`
 	HTTPAddr string          `json:"http_addr"`
 	Version  string          `json:"version"`
-	Knows    raftlog.Version `json:"knows"` // the newest version of the log
-	Role     string          `json:"role"`  // leader, follower, candidate
+	Revision string          `json:"commit"` // that the program was built from, "" if that is not known
+	Knows    raftlog.Version `json:"knows"`  // the newest version of the log
+	Format   raftlog.Version `json:"format"` // the version that is in force; 0 from release 0.1.0, which does not say
+	Role     string          `json:"role"`   // leader, follower, candidate
 	NonVoter bool            `json:"non_voter"`
 	Term     uint64          `json:"term"`
 	Commit   raftlog.Index   `json:"commit_index"`
@@ -84,6 +86,7 @@ func (n *Node) Info() Info {
 	i := Info{
 		ID: n.cfg.ID, Name: n.cfg.Name, PeerAddr: n.cfg.Advertise,
 		SQLAddr: n.cfg.SQLAddr, HTTPAddr: n.cfg.HTTPAddr, Version: n.cfg.Version, Knows: n.cfg.Knows,
+		Revision: n.cfg.Revision, Format: n.cfg.Machine.Version(),
 		Role: "follower", NonVoter: n.cfg.NonVoter,
 		Term: r.CurrentTerm(), Commit: raftlog.Index(r.CommitIndex()),
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,

@@ -2,79 +2,126 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"time"
 
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
 // Nodes of two releases work in one cluster while it is upgraded node by node. What they
 // say to each other, and what applying the log does, follows the version in force
-// (raftlog.Version), which the database file keeps. The leader raises it when every member
-// knows the next one; a node that does not know it cannot join from then on.
+// (raftlog.Version), which the database file keeps and operators know as the format. The leader
+// raises it when every member knows the next one and a rehearsal of the upgrade has worked. Up to
+// then each node can go back to the older release, and from then on that release is refused.
+
+// Upgrader brings the databases of an older release up to this one.
+type Upgrader interface {
+	// Rehearse tells why Upgrade would fail. It changes nothing.
+	Rehearse(ctx context.Context) error
+	// Upgrade has the log take the entries that are needed, and tells whether there were any.
+	Upgrade(ctx context.Context, apply func(*raftlog.Entry) error) (upgraded bool, err error)
+}
+
+// upgradeRetry is the pause after an upgrade has failed. An attempt reads all databases.
+const upgradeRetry = 15 * time.Second
+
+// errNotYet is within the errors of an upgrade that only has to wait.
+var errNotYet = errors.New("the upgrade has to wait")
 
 // encode writes an entry so that all members can read it.
 func (n *Node) encode(e *raftlog.Entry) []byte {
 	return raftlog.EncodeEntryAs(n.cfg.Machine.Version(), e)
 }
 
-// upgrade is the leader's, again and again until it tells that nothing is left to do.
-func (n *Node) upgrade(ctx context.Context) (done bool) {
-	return n.raiseVersion(ctx) && n.upgradeCatalogs(ctx)
+// upgrade is the leader's work until the cluster and its databases have all that this release knows.
+func (n *Node) upgrade(ctx context.Context) {
+	for reported := ""; ; {
+		message, err := "the upgrade fails: the format stays, and the older release can still open the data", n.raiseVersion(ctx)
+		if err == nil {
+			message, err = "the system catalogs stay those of an older release for now", n.upgradeCatalogs(ctx)
+		}
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		pause := upgradeRetry
+		if errors.Is(err, errNotYet) {
+			pause = n.cfg.Timing.Heartbeat
+			n.log.Debug("not upgraded yet", "err", err)
+		} else if err.Error() != reported {
+			reported = err.Error()
+			n.log.Error(message, "err", err)
+		}
+		if !sleep(ctx, pause) {
+			return
+		}
+	}
 }
 
-// raiseVersion puts the newest version in force that all members know. It tells whether that is
+// raiseVersion puts the newest version in force that all members know. It returns nil when that is
 // the newest that this node knows.
-func (n *Node) raiseVersion(ctx context.Context) bool {
-	now, next := n.cfg.Machine.Version(), n.cfg.Knows
-	if now >= next {
-		return true
+func (n *Node) raiseVersion(ctx context.Context) error {
+	for n.cfg.Machine.Version() < n.cfg.Knows {
+		next, err := n.knownToAll(ctx)
+		if err == nil && n.cfg.Upgrader != nil {
+			if err = n.cfg.Upgrader.Rehearse(ctx); err == nil { // which may have taken long
+				next, err = n.knownToAll(ctx)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if _, err := n.applyControl(raftlog.OpRaiseVersion, types.IntValue(int64(next))); err != nil {
+			return fmt.Errorf("%w: %w", errNotYet, err)
+		}
+		n.log.Info("all nodes know a newer version: it is in force", "version", next)
 	}
+	return nil
+}
+
+// knownToAll returns the newest version that all members know, if it is not in force yet.
+func (n *Node) knownToAll(ctx context.Context) (raftlog.Version, error) {
+	next := n.cfg.Knows
 	for _, s := range n.Servers() {
 		i, err := n.infoOf(ctx, s)
-		if err != nil || i.Knows <= now {
-			return false // who does not answer may come back with the older release
+		if err != nil || i.Knows <= n.cfg.Machine.Version() { // who does not answer may come back with the older release
+			return 0, fmt.Errorf("%w for node %s", errNotYet, s.ID)
 		}
 		next = min(next, i.Knows)
 	}
-	if _, err := n.applyControl(raftlog.OpRaiseVersion, types.IntValue(int64(next))); err != nil {
-		n.log.Debug("version not raised", "err", err)
-		return false
-	}
-	n.log.Info("all nodes know a newer version: it is in force", "version", next)
-	return next == n.cfg.Knows
+	return next, nil
 }
 
-// upgradeCatalogs gives the database what this release's system catalogs have.
-func (n *Node) upgradeCatalogs(ctx context.Context) (done bool) {
-	if n.cfg.Upgrade == nil {
-		return true
+// upgradeCatalogs gives the databases what this release's system catalogs have.
+func (n *Node) upgradeCatalogs(ctx context.Context) error {
+	if n.cfg.Upgrader == nil {
+		return nil
 	}
-	e, err := n.cfg.Upgrade(ctx)
-	if err != nil {
-		n.log.Debug("system catalogs not compared", "err", err)
-		return false
-	}
-	if e == nil {
-		return true
-	}
-	o := n.proposals.packer.apply([]*proposal{newProposal(n.encode(e))})[0]
-	switch {
-	case o.err != nil || o.result.Status == raftlog.SchemaChanged: // somebody else's was first
-		return false
-	case o.result.Status != raftlog.Applied:
-		n.log.Error("the system catalogs stay those of an older release", "err", statusError(&o.result))
-	default:
+	upgraded, err := n.cfg.Upgrader.Upgrade(ctx, func(e *raftlog.Entry) error {
+		switch o := n.proposals.packer.apply([]*proposal{newProposal(n.encode(e))})[0]; {
+		case o.err != nil:
+			return fmt.Errorf("%w: %w", errNotYet, o.err)
+		case o.result.Status == raftlog.SchemaChanged:
+			return fmt.Errorf("%w: the schema has changed meanwhile", errNotYet)
+		case o.result.Err != nil:
+			return o.result.Err
+		case o.result.Status != raftlog.Applied:
+			return statusError(&o.result)
+		}
+		return nil
+	})
+	if upgraded && err == nil {
 		n.log.Info("the system catalogs are those of this release")
 	}
-	return true
+	return err
 }
 
-// checkKnows refuses a node that could not read the log.
+// checkKnows refuses a node that asks to join and could not read the log.
 func (n *Node) checkKnows(i Info) error {
-	if now := n.cfg.Machine.Version(); i.Knows < now {
-		return pgerr.New(pgerr.FeatureNotSupported, "the cluster has version %d, which release %s of node %s does not know", now, i.Version, i.ID).
-			WithHint("Start the node with the release of the other nodes.")
+	err := release{name: i.Version, commit: i.Revision, knows: i.Knows}.check(i.ID, n.release())
+	if err != nil {
+		n.peers.refusals.warn(messageRefusing, i.ID, err)
 	}
-	return nil
+	return err
 }

@@ -84,8 +84,8 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		err = n.cluster.WaitApplied(ctx, index)
 	}
-	if err == nil && n.store.First().SchemaVersion() == 0 {
-		err = errors.New("the node has no data yet")
+	if err == nil {
+		_, err = n.sessions.Catalog(ctx)
 	}
 	if err != nil {
 		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)

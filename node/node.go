@@ -19,7 +19,6 @@ import (
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/syscat"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -85,6 +84,9 @@ type end struct {
 
 // Run runs a node until ctx ends, which drains it, or until it fails.
 func Run(ctx context.Context, config Config) error {
+	if err := leaveFormat1(ctx, config); err != nil || ctx.Err() != nil {
+		return err
+	}
 	for {
 		n, err := Open(config)
 		if errors.Is(err, raftlog.ErrDamaged) {
@@ -308,13 +310,13 @@ func (n *Node) openCluster() error {
 		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial),
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
 		About: cluster.About{
-			Name: name, Version: Version, Note: n.identity.note(),
+			Name: name, Version: Version, Revision: Revision(), Note: n.identity.note(),
 			SQLAddr: advertised(n.config.AdvertiseSQL, n.ports.sql), HTTPAddr: n.ports.http.Addr().String(),
 		},
 		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrade: n.upgrade, OnFatal: n.fatal, Warnings: n.warnings, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
+		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrader: database.Upgrader{Machine: n.store}, OnFatal: n.fatal, Warnings: n.warnings, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
 	})
 	return err
 }
@@ -325,20 +327,6 @@ func (n *Node) genesis() *raftlog.Entry {
 		return nil
 	}
 	return replay.Genesis(time.Now())
-}
-
-// upgrade returns the entry that brings the system catalogs up to this release, if the version
-// in force allows it and they are not there.
-func (n *Node) upgrade(ctx context.Context) (*raftlog.Entry, error) {
-	if n.store.Version() < syscat.Version {
-		return nil, nil
-	}
-	reader, err := n.store.First().Reader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer reader.Release()
-	return replay.Upgrade(reader.Conn, time.Now())
 }
 
 // openServers makes what serves clients.
@@ -388,6 +376,7 @@ func (n *Node) serve() error {
 	n.running.Go(func() { n.watchRemoval(ctx) })
 	n.running.Go(func() { n.keepMembers(ctx) })
 	n.running.Go(func() { n.tellSkipped(ctx) })
+	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 	if len(n.identity.Joining) > 0 {
 		n.running.Add(1)
 		go func() {
@@ -396,7 +385,8 @@ func (n *Node) serve() error {
 		}()
 	}
 	n.log.Info("node started", "node", n.identity.ID, "sql", n.ports.sql.Addr().String(),
-		"peer", n.ports.peer.Addr().String(), "http", n.ports.http.Addr().String(), "data", n.config.DataDir)
+		"peer", n.ports.peer.Addr().String(), "http", n.ports.http.Addr().String(), "data", n.config.DataDir,
+		"release", Version, "commit", Revision())
 	return nil
 }
 

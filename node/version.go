@@ -1,12 +1,22 @@
 package node
 
-import "runtime/debug"
+import (
+	"runtime/debug"
+	"strings"
+)
 
 // Version is the release.
-const Version = "0.1.0"
+const Version = "0.2.0"
+
+// commit is set by make build, and by git archive (see .gitattributes). Go's own record of it is
+// missing in a worktree and in an archive.
+var commit = "$Format:%H$"
 
 // Revision returns the commit that the binary was built from, or "".
 func Revision() string {
+	if !strings.HasPrefix(commit, "$") {
+		return commit
+	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return ""

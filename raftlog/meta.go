@@ -147,6 +147,14 @@ func (m *metaStore) create(dir string) error {
 	return writeVote(dir, vote{}, true)
 }
 
+// HasFormat1 tells whether a directory has a log that only the release of Version1 has used. That
+// release cannot read it any more once OpenStore has.
+func HasFormat1(dir string) bool {
+	_, old := os.Stat(filepath.Join(dir, metadb.FileName))
+	_, converted := os.Stat(filepath.Join(dir, metaName))
+	return old == nil && errors.Is(converted, fs.ErrNotExist)
+}
+
 // readBolt reads the store of a log of an earlier release.
 func readBolt(dir string) (state waltypes.PersistentState, values map[string][]byte, err error) {
 	defer func() {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -62,11 +63,15 @@ func (m *Manager) Shared(ctx context.Context) (*catalog.Shared, error) {
 	defer done()
 	cat, err := m.First.Current(limited)
 	if err != nil {
-		cat, err = m.First.Catalogs.Newest(ctx)
+		cat, err = m.Catalog(ctx)
 	}
-	if err != nil {
+	if errors.Is(err, database.ErrNoData) {
 		return nil, pgerr.New(pgerr.CannotConnectNow, "the database is not ready").
 			WithHint("This node has no data yet. Join it to a cluster or wait until it has caught up.")
+	}
+	if err != nil { // the client is a stranger so far, and is not told what the catalog has
+		return nil, pgerr.New(pgerr.CannotConnectNow, "the database is not ready").
+			WithHint("This node cannot read its system catalogs. Its log says why.")
 	}
 	return cat.Shared, nil
 }

@@ -266,6 +266,9 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 		if err := a.decoder.Entry(encoded, &a.entry); err != nil {
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
 		}
+		if err := a.followVersion(encoded); err != nil {
+			return nil, err
+		}
 		a.where = place{index, i}
 		result, err := a.decide(&a.entry)
 		if err != nil {

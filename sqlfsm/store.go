@@ -76,6 +76,8 @@ type Config struct {
 	SnapshotAgeMax  time.Duration // age at which a reader is ended
 
 	Knows raftlog.Version // the newest version that this node knows; 0 is raftlog.Newest
+	// InForce, for a database other than the first, returns the version that is in force in the cluster.
+	InForce func() raftlog.Version
 
 	stepsMax int64 // VM steps of one statement in apply; the same on every node
 }

@@ -13,18 +13,32 @@ func (a *applier) raiseVersion(e *raftlog.Entry) (raftlog.Result, error) {
 	if len(params) != 1 || params[0].Kind != types.Int || params[0].Int64() < 1 || params[0].Int64() > 255 {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "no version to raise to")), nil
 	}
-	next := raftlog.Version(params[0].Int64())
-	if err := raftlog.CheckVersion("the cluster", next, a.store.config.Knows); err != nil {
-		return raftlog.Result{}, err
+	return raftlog.Result{Status: raftlog.Applied}, a.raiseTo(raftlog.Version(params[0].Int64()))
+}
+
+func (a *applier) raiseTo(next raftlog.Version) error {
+	if err := raftlog.CheckVersion("the cluster", next, a.store.config.Knows); err != nil || next <= a.applied.version {
+		return err
 	}
-	if next > a.applied.version {
-		if err := runWith(a.writer.conn, "UPDATE polyreme_applied SET format = ?1 WHERE id = 1", params[0]); err != nil {
-			return raftlog.Result{}, err
-		}
-		a.applied.version = next
+	a.applied.version = next
+	return runWith(a.writer.conn, "UPDATE polyreme_applied SET format = ?1 WHERE id = 1", types.IntValue(int64(next)))
+}
+
+// followVersion gives a database other than the first the version in which one of its entries is
+// written. The entry that put that version in force went to the first database alone. Up to version 5,
+// with which they came, the files of the others did not record one.
+func (a *applier) followVersion(encoded []byte) error {
+	if version := raftlog.Version(encoded[0]); a.store.config.Database != 0 && version > raftlog.Version5 {
+		return a.raiseTo(version)
 	}
-	return raftlog.Result{Status: raftlog.Applied}, nil
+	return nil
 }
 
 // Version returns the version that is in force in the last committed state.
-func (s *Store) Version() raftlog.Version { return raftlog.Version(s.inForce.Load()) }
+func (s *Store) Version() raftlog.Version {
+	own := raftlog.Version(s.inForce.Load())
+	if s.config.InForce != nil {
+		return max(own, s.config.InForce())
+	}
+	return own
+}

@@ -105,6 +105,7 @@ func printStatus(out io.Writer, s cluster.Status) error {
 			fmt.Fprintf(out, "\n%s: warning: %s", n.Name, warning)
 		}
 	}
+	printReleases(out, s)
 	_, err := fmt.Fprintf(out, "\nleader: %s\n", leader)
 	return err
 }

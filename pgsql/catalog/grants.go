@@ -110,7 +110,7 @@ func (e *Edit) settleGrants(next *Catalog) {
 		case was == nil && is != nil:
 			e.grantDefaults(is)
 		case was != nil:
-			if e.follow(next, was); r != nil && r.RowType != 0 {
+			if e.follow(next, was); r != nil && r.RowType != 0 && e.base.Object(PgTypeOID, r.RowType) != nil { // an upgrade gives new ones
 				e.follow(next, e.base.Object(PgTypeOID, r.RowType))
 			}
 			if is != nil && is.Owner != was.Owner {

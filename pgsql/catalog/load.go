@@ -23,14 +23,13 @@ func Load(query Query) (*Catalog, error) { return Empty().Next(query) }
 func (c *Catalog) Next(query Query) (*Catalog, error) {
 	l := &loader{
 		query: query, base: c, versions: map[uint32]uint64{}, indexes: map[uint32]*Relation{}, rules: map[uint32]*Relation{},
-		changes: newChanges(),
+		changes: newChanges(), source: "polyreme_relation_version",
 	}
 	steps := []struct {
 		name string
 		read func() error
 	}{
 		{"versions", l.readVersions},
-		{"next oid", l.readNextOID},
 		{"pg_namespace", l.readSchemas},
 		{"pg_extension", l.readExtensions},
 		{"pg_type", l.readTypes},
@@ -69,6 +68,8 @@ type loader struct {
 	version  uint64
 	nextOID  uint32
 	versions map[uint32]uint64
+	source   string // the table or query that gives the version of each object
+	after    int64  // objects of later versions are read
 	changes
 	indexes map[uint32]*Relation // index relations, as pg_class has them
 	rules   map[uint32]*Relation // pg_rewrite OID to its view
@@ -77,8 +78,8 @@ type loader struct {
 // changed runs a query of the form "SELECT columns FROM (relations changed since
 // base) from": the column relation is the OID of each.
 func (l *loader) changed(columns, from string, row func([]types.Value) error) error {
-	sql := "SELECT " + columns + " FROM polyreme_relation_version CROSS JOIN " + from + " WHERE version > ?1 AND relation <> 0"
-	return l.query(sql, []types.Value{types.IntValue(int64(l.base.Version))}, row)
+	sql := "SELECT " + columns + " FROM " + l.source + " CROSS JOIN " + from + " WHERE version > ?1 AND relation <> 0"
+	return l.query(sql, []types.Value{types.IntValue(l.after)}, row)
 }
 
 // Readers of a row's values.
@@ -136,8 +137,16 @@ func (l *loader) readVersions() error {
 	if err != nil || l.version == l.base.Version {
 		return err
 	}
-	sql := `SELECT relation, version FROM polyreme_relation_version WHERE version > ?1`
-	return l.query(sql, []types.Value{types.IntValue(int64(l.base.Version))}, func(v []types.Value) error {
+	state, err := readCatalogState(l.query)
+	if err != nil {
+		return err
+	}
+	l.nextOID, l.after = state.nextOID, int64(l.base.Version)
+	if state.systemVersion < allVersionedSince { // changes may have left no trace, so that all is read
+		l.base, l.source, l.after = Empty(), withUnversionedSQL, -1
+	}
+	sql := `SELECT relation, version FROM ` + l.source + ` WHERE version > ?1`
+	return l.query(sql, []types.Value{types.IntValue(l.after)}, func(v []types.Value) error {
 		object := v[0].Int64()
 		if object < 0 {
 			l.comments[uint32(-object)], l.grants[uint32(-object)] = nil, nil
@@ -160,11 +169,20 @@ func (l *loader) readVersions() error {
 	})
 }
 
-func (l *loader) readNextOID() error {
-	return l.query(`SELECT next_oid FROM polyreme_catalog`, nil, func(v []types.Value) error {
-		l.nextOID = oidOf(v[0])
+// catalogState is the row of polyreme_catalog.
+type catalogState struct {
+	nextOID       uint32
+	systemVersion int64 // the syscat.Version of the system's rows; 0 where the table has no such column yet
+}
+
+func readCatalogState(query Query) (state catalogState, err error) {
+	err = query(`SELECT * FROM polyreme_catalog`, nil, func(v []types.Value) error {
+		if state.nextOID = oidOf(v[1]); len(v) > 2 {
+			state.systemVersion = v[2].Int64()
+		}
 		return nil
 	})
+	return state, err
 }
 
 func (l *loader) readSchemas() error {
@@ -197,7 +215,7 @@ func (l *loader) readClasses() error {
 		}
 		if types.IsComposite(types.OID(r.RowType)) {
 			r.ArrayType = r.RowType + 1
-		} else if r.RowType != 0 { // of a release in which no value could have the type
+		} else if r.RowType != 0 { // of format 1, until the upgrade (format1.go)
 			r.ArrayType = r.RowType - 1
 		}
 		if r.Kind != KindView && r.Kind != KindComposite {

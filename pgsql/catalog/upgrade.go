@@ -20,22 +20,59 @@ const (
 	setSystemVersionSQL = `UPDATE polyreme_catalog SET system_version = ?1`
 )
 
-// Upgrade compares the system's own rows in a database with those of this release. It returns
-// the statements that make them the same, none if the database has them from this release or a
-// later one, and the version of SystemRelation on which they depend. What users have changed
-// (the schema public, comments on it) stays as it is.
-func Upgrade(query Query) (ops []Op, version uint64, err error) {
-	u := upgrade{query: query, changed: map[string]bool{}, exists: map[string]bool{}}
-	hasColumn, has, err := u.readVersion()
-	if err != nil || has >= syscat.Version {
-		return nil, 0, err
+// Upgrading is what brings a database of an older release up to this one.
+type Upgrading struct {
+	Ops []Op
+	// ReliesOn has the versions that objects must still have when the statements run.
+	ReliesOn []ObjectVersion
+	// Files are the other databases that the cluster has as long as that is so.
+	Files []File
+}
+
+// ObjectVersion is the version of the schema with which an object was changed last.
+type ObjectVersion struct {
+	OID     uint32
+	Version uint64
+}
+
+// Upgrade compares a database with what this release would have made: the system's own rows, and
+// those that record what users have made. It returns nil if the database is of this release or a
+// later one. What users have changed of the system's objects (the schema public) stays as it is.
+func Upgrade(query Query) (*Upgrading, error) {
+	state, err := readCatalogState(query)
+	if err != nil || state.systemVersion >= syscat.Version {
+		return nil, err
 	}
-	if !hasColumn {
+	c, err := Load(query)
+	if err != nil {
+		return nil, err
+	}
+	u := upgrade{query: query, changed: map[string]bool{oidText(PublicOID): true}, exists: map[string]bool{}}
+	version, err := u.readState()
+	if err != nil {
+		return nil, err
+	}
+	if state.systemVersion == 0 {
 		u.ops.add(addSystemVersionSQL, nil)
 	}
-	if version, err = u.readState(); err != nil {
-		return nil, 0, err
+	if err := u.systemRows(); err != nil {
+		return nil, err
 	}
+	edit := c.Edit()
+	edit.renumberRowTypes()
+	u.ops.ops = append(u.ops.ops, edit.Operations()...) // these make the next version of the schema
+	u.ops.add(addUnversionedSQL, nil)
+	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
+	u.ops.add(setSystemVersionSQL, []types.Value{types.IntValue(syscat.Version)})
+	result := &Upgrading{Ops: u.ops.ops, Files: c.Files, ReliesOn: []ObjectVersion{{SystemRelation, version}, {SharedRelation, c.sharedVersion}}}
+	edit.ReliesOn(func(oid uint32, version uint64) {
+		result.ReliesOn = append(result.ReliesOn, ObjectVersion{oid, version})
+	})
+	return result, nil
+}
+
+// systemRows makes the system's tables and rows those of this release.
+func (u *upgrade) systemRows() error {
 	tables := map[string]*Relation{}
 	for _, r := range loadSystem().relations {
 		if r.Kind == KindTable {
@@ -53,13 +90,10 @@ func Upgrade(query Query) (ops []Op, version uint64, err error) {
 			continue
 		}
 		if err := u.compare(tables[name], syscat.Open(name)); err != nil {
-			return nil, 0, fmt.Errorf("compare %s: %w", name, err)
+			return fmt.Errorf("compare %s: %w", name, err)
 		}
 	}
-	u.ops.add(nextVersionSQL, nil)
-	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
-	u.ops.add(setSystemVersionSQL, []types.Value{types.IntValue(syscat.Version)})
-	return u.ops.ops, version, nil
+	return nil
 }
 
 // upgrade collects what an older database lacks.
@@ -71,23 +105,7 @@ type upgrade struct {
 	ops     opWriter
 }
 
-// readVersion returns which release's rows the database has, if it can say so.
-func (u *upgrade) readVersion() (hasColumn bool, version int64, err error) {
-	err = u.query(`SELECT 1 FROM sqlite_schema WHERE name = 'polyreme_catalog' AND sql LIKE '%system_version%'`, nil,
-		func([]types.Value) error {
-			hasColumn = true
-			return nil
-		})
-	if err != nil || !hasColumn {
-		return false, 0, err
-	}
-	err = u.query(`SELECT system_version FROM polyreme_catalog`, nil, func(v []types.Value) error {
-		version = v[0].Int64()
-		return nil
-	})
-	return true, version, err
-}
-
+// readState finds out what the database has, and returns the version of SystemRelation.
 func (u *upgrade) readState() (version uint64, err error) {
 	err = u.query(`SELECT relation, version FROM polyreme_relation_version WHERE abs(relation) < 16384`, nil, func(v []types.Value) error {
 		if oid := v[0].Int64(); oid == SystemRelation {

@@ -79,11 +79,11 @@ func TestUpgrade(t *testing.T) {
 		addTable(e, e.Schema("public"), "t")
 		db.run(e.Operations())
 	}
-	ops, version, err := Upgrade(old.query)
-	if err != nil || len(ops) == 0 || version != 0 {
-		t.Fatalf("%d statements on version %d: %v", len(ops), version, err)
+	u, err := Upgrade(old.query)
+	if err != nil || u == nil || u.ReliesOn[0] != (ObjectVersion{SystemRelation, 0}) {
+		t.Fatalf("Upgrade = %v, %v", u != nil, err)
 	}
-	old.run(ops)
+	old.run(u.Ops)
 	want, got := fresh.systemTables(), old.systemTables()
 	for name, rows := range want {
 		if !slices.Equal(rows, got[name]) {
@@ -93,8 +93,8 @@ func TestUpgrade(t *testing.T) {
 	if c, err := Load(old.query); err != nil || c.Relation(PublicOID, "t") == nil || c.Schema("public").Owner != 6171 {
 		t.Errorf("what users had is gone: %v", err)
 	}
-	if ops, _, err := Upgrade(old.query); len(ops) > 0 || err != nil {
-		t.Errorf("upgraded again: %d statements, %v", len(ops), err)
+	if u, err := Upgrade(old.query); u != nil || err != nil {
+		t.Errorf("upgraded again: %v, %v", u != nil, err)
 	}
 }
 
@@ -115,11 +115,11 @@ func TestUpgradeOfTheRest(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ops, _, err := Upgrade(db.query)
+	u, err := Upgrade(db.query)
 	if err != nil {
 		t.Fatal(err)
 	}
-	db.run(ops)
+	db.run(u.Ops)
 	for name, rows := range db.systemTables() {
 		if !slices.Equal(rows, want[name]) {
 			t.Errorf("%s has %d rows, before %d, and not the same", name, len(rows), len(want[name]))

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"polyreme/pgsql/catalog"
@@ -24,9 +25,10 @@ type Config struct {
 // Registry has those of a node. Its methods may be called from any goroutine.
 type Registry struct {
 	Config
-	First   *Database // is always open
-	stop    context.CancelFunc
-	tending sync.WaitGroup
+	First      *Database // is always open
+	stop       context.CancelFunc
+	tending    sync.WaitGroup
+	unreadable atomic.Pointer[string] // the last failure of Catalog that was logged
 
 	mu   sync.Mutex // guards open, which is nil after Close
 	open map[*databases.File]*Database

@@ -106,6 +106,9 @@ func (m *Machine) openFile(database uint32, dir string) (f *File, err error) {
 	c.OnNotify = func(sent []sqlfsm.Notification) { f.Observer.Load().OnNotify(sent) }
 	c.OnReleased = func(owners []sqlfsm.Released) { f.Observer.Load().OnReleased(owners) }
 	c.OnReplaced = func() { f.Observer.Load().OnReplaced() }
+	if database != 0 {
+		c.InForce = m.Version
+	}
 	if f.Store, err = sqlfsm.Open(c); err != nil {
 		return nil, err
 	}

@@ -73,22 +73,6 @@ func Genesis(now time.Time) *raftlog.Entry {
 	return e
 }
 
-// Upgrade is the entry that makes the system's own rows in the database that conn sees those
-// of this release; nil if they are. The rows are in the entry, so that all nodes get the same.
-func Upgrade(conn *sqlite.Conn, now time.Time) (*raftlog.Entry, error) {
-	ops, version, err := catalog.Upgrade(queryOn(conn))
-	if err != nil || len(ops) == 0 {
-		return nil, err
-	}
-	e := &raftlog.Entry{
-		Moment:        raftlog.Moment{Time: raftlog.Microseconds(now)},
-		Dependencies:  []raftlog.Dependency{{Relation: catalog.SystemRelation, Version: raftlog.SchemaVersion(version)}},
-		ChangesSchema: true,
-	}
-	addOperations(e, ops)
-	return e, nil
-}
-
 func addOperations(e *raftlog.Entry, ops []catalog.Op) {
 	for _, op := range ops {
 		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL, Params: op.Params, Sets: op.Sets})

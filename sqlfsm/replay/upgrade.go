@@ -1,0 +1,55 @@
+package replay
+
+import (
+	"fmt"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Upgrade returns the entry that brings the database that conn sees up to this release, or nil if
+// it is. The rows are in the entry, so that all nodes get the same. It also returns the other
+// databases of the cluster: the entry is not applied if there is one more by then.
+func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err error) {
+	defer reportPanic(&err)
+	u, err := catalog.Upgrade(queryOn(conn))
+	if u == nil {
+		return nil, nil, err
+	}
+	e = &raftlog.Entry{ChangesSchema: true}
+	for _, object := range u.ReliesOn {
+		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: object.OID, Version: raftlog.SchemaVersion(object.Version)})
+	}
+	addOperations(e, u.Ops)
+	return e, u.Files, nil
+}
+
+// RehearseUpgrade upgrades the database that conn sees and reads the catalog that comes of it, to
+// find out whether that works. conn is in a transaction, which the caller rolls back.
+func RehearseUpgrade(conn *sqlite.Conn) (err error) {
+	defer reportPanic(&err)
+	query := queryOn(conn)
+	u, err := catalog.Upgrade(query)
+	if u == nil {
+		return err
+	}
+	for _, op := range u.Ops {
+		width := len(op.Params) / op.Sets
+		for set := range op.Sets {
+			if err := query(op.SQL, op.Params[set*width:][:width], func([]types.Value) error { return nil }); err != nil {
+				return fmt.Errorf("%.60s: %w", op.SQL, err)
+			}
+		}
+	}
+	_, err = catalog.Load(query)
+	return err
+}
+
+// reportPanic makes an error of the loader's panic over rows that do not fit together.
+func reportPanic(err *error) {
+	if r := recover(); r != nil {
+		*err = fmt.Errorf("the system catalogs contradict themselves: %v", r)
+	}
+}
