@@ -62,6 +62,8 @@ type Node struct {
 	Files int
 	Join  string
 	Args  []string // further flags
+	// Program is the binary that Start runs, "" for that of Binary.
+	Program string
 
 	secure bool
 	t      testing.TB
@@ -72,14 +74,21 @@ type Node struct {
 
 // Cluster is several nodes on this machine.
 type Cluster struct {
-	Nodes []*Node
-	t     testing.TB
+	Nodes   []*Node
+	program string // of the nodes that Add starts
+	t       testing.TB
 }
 
 // Start starts a cluster of n nodes and waits until all are voters.
 func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t}
+	return StartProgram(t, "", n)
+}
+
+// StartProgram is Start with another binary than that of Binary.
+func StartProgram(t testing.TB, program string, n int) *Cluster {
+	t.Helper()
+	c := &Cluster{t: t, program: program}
 	for range n {
 		c.Add()
 	}
@@ -91,6 +100,7 @@ func Start(t testing.TB, n int) *Cluster {
 func (c *Cluster) Add() *Node {
 	c.t.Helper()
 	n := NewNode(c.t, fmt.Sprintf("n%d", len(c.Nodes)+1))
+	n.Program = c.program
 	if len(c.Nodes) > 0 {
 		n.Join = c.Nodes[0].Peer
 	}
@@ -115,7 +125,11 @@ func (n *Node) Start() {
 	if n.Join != "" {
 		args = append(args, "--join", n.Join)
 	}
-	n.cmd = exec.Command(Binary(n.t), append(args, n.Args...)...)
+	program := n.Program
+	if program == "" {
+		program = Binary(n.t)
+	}
+	n.cmd = exec.Command(program, append(args, n.Args...)...)
 	if n.Files > 0 {
 		n.cmd = exec.Command("sh", append([]string{"-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, n.Files), "sh"}, n.cmd.Args...)...)
 	}

@@ -16,9 +16,16 @@ const Password = "sesame"
 // StartSecure is Start with TLS and passwords.
 func StartSecure(t testing.TB, count int) *Cluster {
 	t.Helper()
+	return StartSecureProgram(t, "", count)
+}
+
+// StartSecureProgram is StartSecure with another binary than that of Binary.
+func StartSecureProgram(t testing.TB, program string, count int) *Cluster {
+	t.Helper()
 	c := &Cluster{t: t}
 	for i := range count {
 		n := NewNode(t, fmt.Sprintf("n%d", i+1))
+		n.Program = program
 		if n.secure, n.Args = true, []string{"--secure"}; i > 0 {
 			n.Join, n.Args = c.Nodes[0].Peer, []string{"--token", c.Nodes[0].Command("token")}
 		}

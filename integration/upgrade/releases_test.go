@@ -1,0 +1,117 @@
+package upgrade
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"polyreme/integration/harness"
+	"polyreme/raftlog"
+)
+
+// releases are all that users may have, the oldest first.
+var releases = []release{
+	{"cec7856cb209cf45041d5059774d94f26d0cb4d1", raftlog.Version1},
+	{"7e31454cbe3241273c6d164d260cae7e0310ca3b", raftlog.Version5},
+}
+
+type release struct {
+	commit string
+	format raftlog.Version
+}
+
+func (r release) String() string { return r.commit[:7] }
+
+// rolls tells whether a cluster of the release can be upgraded node by node.
+func (r release) rolls() bool { return r.format >= raftlog.Version5 }
+
+// forEachRelease runs a test for each release.
+func forEachRelease(t *testing.T, test func(*testing.T, release)) {
+	t.Parallel()
+	for _, r := range releases {
+		t.Run(r.String(), func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
+	}
+}
+
+var binaryFlag = flag.String("binary", "", "the binary to upgrade to: a path, or the commit of a release (default: that of make build)")
+
+// current returns the binary under test.
+func current(t *testing.T) string {
+	t.Helper()
+	if *binaryFlag == "" {
+		return harness.Binary(t)
+	}
+	for _, r := range releases {
+		if strings.HasPrefix(r.commit, *binaryFlag) {
+			return r.binary(t)
+		}
+	}
+	return *binaryFlag
+}
+
+// building is held while a binary is looked for or built.
+var building sync.Mutex
+
+// binary returns the program of the release, which it builds unless the cache has it.
+func (r release) binary(t *testing.T) string {
+	t.Helper()
+	building.Lock()
+	defer building.Unlock()
+	r.git(t, "cat-file", "-e", r.commit)
+	cache, err := os.UserCacheDir()
+	check(t, err)
+	dir := filepath.Join(cache, "polyreme", "releases", r.commit)
+	path := filepath.Join(dir, "polyreme")
+	if _, err := os.Stat(path); err == nil {
+		return path
+	}
+	check(t, os.MkdirAll(dir, 0o755))
+	source := t.TempDir()
+	archive := filepath.Join(source, "source.tar")
+	r.git(t, "archive", "-o", archive, r.commit)
+	run(t, "tar", "-x", "-f", archive, "-C", source)
+	built := fmt.Sprintf("%s.%d", path, os.Getpid()) // another test run may be building it as well
+	build := exec.Command("go", "build", "-C", source, "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", built, "./cmd/polyreme")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build release %v: %v\n%s", r, err, out)
+	}
+	check(t, os.Rename(built, path))
+	return path
+}
+
+// git runs a command about the release's commit at the root of the repository.
+func (r release) git(t *testing.T, args ...string) string {
+	t.Helper()
+	out, err := harness.Run(t, nil, "git", append([]string{"-C", "../.."}, args...)...)
+	if err != nil {
+		t.Fatalf("the tests of upgrades build release %v from the history, which this copy of the repository lacks: "+
+			"run git fetch --unshallow, or work in a whole clone\ngit %s: %v\n%s", r, args[0], err, out)
+	}
+	return out
+}
+
+// run runs a program that must succeed, and returns what it prints.
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := harness.Run(t, []string{"LC_ALL=C", "PGCLIENTENCODING=UTF8"}, program, args...)
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s", filepath.Base(program), strings.Join(args, " "), err, out)
+	}
+	return out
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

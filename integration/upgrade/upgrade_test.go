@@ -1,0 +1,178 @@
+package upgrade
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"polyreme/integration/harness"
+	"polyreme/pgsql/syscat"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// TestUpgrade fills a cluster of each release with all that it had, and upgrades it as
+// docs/operations.md says. Then it is like a new one that has run the same statements.
+func TestUpgrade(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r release) {
+		c := harness.StartProgram(t, r.binary(t), 3)
+		behind := c.Nodes[2]
+		forget := rememberFiles(t, behind)
+		r.scripts(t, c.Nodes[0], "fill")
+		had := r.surface(t, r.binary(t), c)
+
+		behind.WaitReady()
+		if r.rolls() {
+			nodeByNode(t, r, c, forget)
+		} else {
+			allAtOnce(t, c, forget)
+		}
+
+		has := r.surface(t, current(t), c)
+		for _, item := range had {
+			if name, is := strings.CutPrefix(item, "setting "); is { // pg_settings leaves some out, as PostgreSQL's does
+				c.Nodes[0].MustQuery("SHOW " + name)
+			} else if _, found := slices.BinarySearch(has, item); !found {
+				t.Errorf("%s is gone", item)
+			}
+		}
+		fresh := harness.StartProgram(t, current(t), 1).Nodes[0]
+		r.scripts(t, fresh, "fill")
+		want := contents(t, fresh)
+		for _, n := range c.Nodes {
+			compare(t, "the contents of "+n.Name, want, contents(t, n))
+		}
+		compare(t, "the answers", r.scripts(t, fresh, "use"), r.scripts(t, c.Nodes[1], "use"))
+		compare(t, "the contents after more statements", contents(t, fresh), contents(t, behind))
+		harness.CompareFiles(t, c.Nodes)
+		for _, n := range c.Nodes {
+			checkAllUpgraded(t, n)
+		}
+	})
+}
+
+// allAtOnce stops all nodes, the last by a power cut, and starts them with the current binary.
+func allAtOnce(t *testing.T, c *harness.Cluster, forget func()) {
+	forget()
+	for _, n := range c.Nodes[:2] {
+		n.Stop()
+	}
+	for _, n := range c.Nodes {
+		n.Program = current(t)
+		n.Start()
+	}
+	waitUpgraded(t, c.Nodes...)
+}
+
+// nodeByNode upgrades a cluster while clients write at all nodes. On the way each release leads the
+// other, a node goes back to the older release, and a leader is killed.
+func nodeByNode(t *testing.T, r release, c *harness.Cluster, forget func()) {
+	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
+	lead := func(n *harness.Node) {
+		t.Helper()
+		eventually(t, n.Name+" leads", func() bool {
+			harness.Run(t, nil, n.Program, "cluster", "transfer-leader", "--http-addr", n.HTTP, "--node", n.Name) // which may fail under load
+			return c.Leader() == n
+		})
+	}
+	load := startLoad(t, c)
+	load.progress("before the upgrade")
+
+	lead(n1)
+	forget()
+	restart(n3, current(t))
+	load.progress("with an old leader and a new follower")
+	lead(n3)
+	load.progress("with a new leader and old followers")
+	restart(n3, r.binary(t))
+	load.progress("after a node has gone back")
+
+	restart(n3, current(t))
+	restart(n2, current(t))
+	lead(n2)
+	n2.Kill()
+	restart(n2, current(t))
+	load.progress("after a new leader was killed")
+
+	restart(n1, current(t))
+	waitUpgraded(t, c.Nodes...)
+	load.progress("in the new format")
+	load.finish()
+}
+
+// restart stops a node, if it runs, and waits until it is ready with a program.
+func restart(n *harness.Node, program string) {
+	if n.Running() {
+		n.Stop()
+	}
+	n.Program = program
+	n.Start()
+	n.WaitReady()
+}
+
+// waitUpgraded waits for the line with which the manual says that an upgrade is complete.
+func waitUpgraded(t *testing.T, nodes ...*harness.Node) {
+	t.Helper()
+	eventually(t, "the upgrade is complete", func() bool {
+		return slices.ContainsFunc(nodes, func(n *harness.Node) bool {
+			log := n.Log()
+			return strings.Contains(log[max(0, strings.LastIndex(log, "node started")):], "the system catalogs are those of this release")
+		})
+	})
+	for _, n := range nodes {
+		n.WaitReady()
+	}
+}
+
+func eventually(t *testing.T, what string, is func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !is(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("waited in vain until %s", what)
+		}
+	}
+}
+
+// rememberFiles copies the database files of a node. forget kills the node and puts the copy back, as
+// if nothing but the log had reached the disk since: the next program has to apply all of that.
+func rememberFiles(t *testing.T, n *harness.Node) (forget func()) {
+	files := func(dir string) []string {
+		names, err := filepath.Glob(filepath.Join(dir, sqlfsm.FileName+"*"))
+		check(t, err)
+		return names
+	}
+	kept := t.TempDir()
+	n.Stop()
+	run(t, "cp", append([]string{"-a", "-t", kept}, files(n.Dir)...)...)
+	restart(n, n.Program)
+	return func() {
+		n.Kill()
+		for _, name := range files(n.Dir) {
+			check(t, os.RemoveAll(name))
+		}
+		run(t, "cp", append([]string{"-a", "-t", n.Dir}, files(kept)...)...)
+	}
+}
+
+// checkAllUpgraded looks into each file of a node that has ended, since clients cannot enter all.
+func checkAllUpgraded(t *testing.T, n *harness.Node) {
+	others, err := filepath.Glob(filepath.Join(databases.OthersDir(n.Dir), "*", sqlfsm.FileName))
+	check(t, err)
+	for _, path := range append(others, filepath.Join(n.Dir, sqlfsm.FileName)) {
+		conn, err := sqlite.Open(sqlite.Config{Path: path, ReadOnly: true})
+		check(t, err)
+		format, err := conn.QueryInt64("SELECT format FROM polyreme_applied")
+		check(t, err)
+		catalogs, err := conn.QueryInt64("SELECT system_version FROM polyreme_catalog")
+		check(t, err)
+		check(t, conn.Close())
+		if format != int64(raftlog.Newest) || catalogs != syscat.Version {
+			t.Errorf("%s has format %d and the system catalogs of %d, want %d and %d", path, format, catalogs, raftlog.Newest, syscat.Version)
+		}
+	}
+}
