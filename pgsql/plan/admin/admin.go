@@ -1,5 +1,6 @@
 // Package admin plans the statements about roles, privileges, policies, databases and the settings of a
 // cluster, and decides who may run them. They are changes of the schema, and parts of transactions.
+// It also decides who may run the statements that pgsql/plan/ddl plans (authorize.go).
 package admin
 
 import (

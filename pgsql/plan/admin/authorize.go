@@ -22,50 +22,50 @@ type namedObject struct {
 }
 
 // findObject returns the object, or the table or domain that it is a part of; nil where there is none.
-func (c Planner) findObject(n namedObject) *catalog.Object {
+func (p Planner) findObject(n namedObject) *catalog.Object {
 	switch {
 	case n.rel != nil:
-		if r := c.names.FindRelation(lookup.WithoutPlace(n.rel)); r != nil {
+		if r := p.names.FindRelation(lookup.WithoutPlace(n.rel)); r != nil {
 			return r.Object()
 		}
 		return nil
 	case n.function != nil:
-		return c.names.Catalog.Object(catalog.PgProcOID, c.ddl.FunctionOID(n.kind, n.function, true))
+		return p.names.Catalog.Object(catalog.PgProcOID, p.ddl.FunctionOID(n.kind, n.function, true))
 	case len(n.names) == 0:
 		return nil
 	}
 	switch n.kind {
 	case ast.ObjectSchema:
-		return c.names.Catalog.Object(catalog.PgNamespaceOID, cmp.Or(c.names.Catalog.Schema(n.names[len(n.names)-1]), &catalog.Schema{}).OID)
+		return p.names.Catalog.Object(catalog.PgNamespaceOID, cmp.Or(p.names.Catalog.Schema(n.names[len(n.names)-1]), &catalog.Schema{}).OID)
 	case ast.ObjectDatabase:
-		return c.names.Catalog.Object(catalog.PgDatabaseOID, cmp.Or(c.names.Catalog.Database(n.names[0]), &catalog.Database{}).OID)
+		return p.names.Catalog.Object(catalog.PgDatabaseOID, cmp.Or(p.names.Catalog.Database(n.names[0]), &catalog.Database{}).OID)
 	case ast.ObjectExtension:
-		return c.names.Catalog.Object(catalog.PgExtensionOID, cmp.Or(c.names.Catalog.Extension(n.names[0]), &catalog.Extension{}).OID)
+		return p.names.Catalog.Object(catalog.PgExtensionOID, cmp.Or(p.names.Catalog.Extension(n.names[0]), &catalog.Extension{}).OID)
 	case ast.ObjectLanguage:
-		return c.names.Catalog.Object(catalog.PgLanguageOID, catalog.LanguageOID(n.names[0]))
+		return p.names.Catalog.Object(catalog.PgLanguageOID, catalog.LanguageOID(n.names[0]))
 	case ast.ObjectType_, ast.ObjectDomain, ast.ObjectDomainConstraint, ast.ObjectAttribute:
-		return c.names.Catalog.Object(catalog.PgTypeOID, c.ddl.TypeOID(n.names))
+		return p.names.Catalog.Object(catalog.PgTypeOID, p.ddl.TypeOID(n.names))
 	case ast.ObjectRole, ast.ObjectLargeObject: // their statements check by themselves
 		return nil
 	}
-	return c.findObject(namedObject{rel: ddl.RangeVarOf(n.names)})
+	return p.findObject(namedObject{rel: ddl.RangeVarOf(n.names)})
 }
 
 // deny raises 42501.
-func (c Planner) deny(format string, args ...any) {
-	c.failf(-1, pgerr.InsufficientPrivilege, format, args...)
+func (p Planner) deny(format string, args ...any) {
+	p.failf(-1, pgerr.InsufficientPrivilege, format, args...)
 }
 
 // own requires the privileges of an object's owner.
-func (c Planner) own(o *catalog.Object) {
-	if o != nil && !c.names.Catalog.ActsAs(c.names.Role().OID, o.Owner) {
-		c.deny("must be owner of %s %s", o.Word, o.Name)
+func (p Planner) own(o *catalog.Object) {
+	if o != nil && !p.names.Catalog.ActsAs(p.names.Role().OID, o.Owner) {
+		p.deny("must be owner of %s %s", o.Word, o.Name)
 	}
 }
 
 // become requires membership in a role.
-func (c Planner) become(role uint32) {
-	if !c.names.Catalog.MayBecome(c.names.Role().OID, role) {
-		c.deny("must be member of role \"%s\"", c.names.Catalog.Attributes(role).Name)
+func (p Planner) become(role uint32) {
+	if !p.names.Catalog.MayBecome(p.names.Role().OID, role) {
+		p.deny("must be member of role \"%s\"", p.names.Catalog.Attributes(role).Name)
 	}
 }

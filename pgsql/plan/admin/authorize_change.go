@@ -13,33 +13,33 @@ import (
 )
 
 // AuthorizeChange checks what a statement has made, moved, given away or come to rely on.
-func (c Planner) AuthorizeChange(change *ddl.Change) {
-	if c.names.Role().Superuser {
+func (p Planner) AuthorizeChange(change *ddl.Change) {
+	if p.names.Role().Superuser {
 		return
 	}
 	next := change.Catalog
 	for _, oid := range change.Changed {
-		was, is := c.names.Catalog.Owned(oid), next.Owned(oid)
+		was, is := p.names.Catalog.Owned(oid), next.Owned(oid)
 		if is == nil {
 			continue
 		}
-		c.authorizePlace(next, cmp.Or(was, &catalog.Object{}), is)
+		p.authorizePlace(next, cmp.Or(was, &catalog.Object{}), is)
 		switch is.Class {
 		case catalog.PgClassOID:
-			c.authorizeRelation(next, cmp.Or(c.names.Catalog.RelationByOID(oid), &catalog.Relation{}), next.RelationByOID(oid))
+			p.authorizeRelation(next, cmp.Or(p.names.Catalog.RelationByOID(oid), &catalog.Relation{}), next.RelationByOID(oid))
 		case catalog.PgProcOID:
-			c.authorizeFunction(c.names.Catalog.Function(oid), next.Function(oid))
+			p.authorizeFunction(p.names.Catalog.Function(oid), next.Function(oid))
 		case catalog.PgTypeOID:
 			if was == nil {
-				c.useTypes(next.TypeByOID(types.OID(oid)).Base)
+				p.useTypes(next.TypeByOID(types.OID(oid)).Base)
 			}
 		}
 	}
 }
 
-func (c Planner) useTypes(all ...types.OID) {
+func (p Planner) useTypes(all ...types.OID) {
 	for _, oid := range all {
-		c.names.Require(acl.Usage, catalog.PgTypeOID, uint32(oid))
+		p.names.Require(acl.Usage, catalog.PgTypeOID, uint32(oid))
 	}
 }
 
@@ -49,71 +49,71 @@ func isTemporary(schema string) bool {
 }
 
 // authorizePlace requires CREATE where an object has a new name or owner.
-func (c Planner) authorizePlace(next *catalog.Catalog, was, is *catalog.Object) {
-	database := c.names.Catalog.Current()
+func (p Planner) authorizePlace(next *catalog.Catalog, was, is *catalog.Object) {
+	database := p.names.Catalog.Current()
 	if *was == *is || is.Kind == acl.Schema && isTemporary(is.Name) {
 		return
 	}
 	if was.Owner != is.Owner {
-		c.become(is.Owner)
+		p.become(is.Owner)
 	}
 	switch schema := next.Object(catalog.PgNamespaceOID, is.Schema); {
 	case schema == nil:
-		c.names.Require(acl.Create, catalog.PgDatabaseOID, database.OID)
+		p.names.Require(acl.Create, catalog.PgDatabaseOID, database.OID)
 	case isTemporary(schema.Name):
-		if c.names.Lacks(acl.Temporary, catalog.PgDatabaseOID, database.OID) != nil {
-			c.deny("permission denied to create temporary tables in database \"%s\"", database.Name)
+		if p.names.Lacks(acl.Temporary, catalog.PgDatabaseOID, database.OID) != nil {
+			p.deny("permission denied to create temporary tables in database \"%s\"", database.Name)
 		}
 	case was.OID == 0 || was.Owner == is.Owner:
-		c.names.Require(acl.Create, schema.Class, schema.OID)
-	case c.names.Catalog.Rights(is.Owner, schema)&acl.Create == 0:
-		c.fail(-1, schema.Denied())
+		p.names.Require(acl.Create, schema.Class, schema.OID)
+	case p.names.Catalog.Rights(is.Owner, schema)&acl.Create == 0:
+		p.fail(-1, schema.Denied())
 	}
 }
 
-func (c Planner) authorizeRelation(next *catalog.Catalog, was, is *catalog.Relation) {
+func (p Planner) authorizeRelation(next *catalog.Catalog, was, is *catalog.Relation) {
 	for _, column := range is.Columns {
 		if old := was.ColumnByNum(column.Num); old == nil || old.Type != column.Type || old.Domain != column.Domain {
-			c.useTypes(cmp.Or(column.Domain, column.Type))
+			p.useTypes(cmp.Or(column.Domain, column.Type))
 		}
 	}
 	for _, parent := range is.Parents {
 		if !slices.Contains(was.Parents, parent) {
-			c.own(next.Owned(parent))
-			c.own(is.Object())
+			p.own(next.Owned(parent))
+			p.own(is.Object())
 		}
 	}
 	for _, k := range is.Constraints {
-		to := c.names.Catalog.RelationByOID(k.RefRelation)
-		if to != nil && k.Parent == 0 && was.ConstraintByOID(k.OID) == nil && !c.names.Catalog.May(c.names.Role().OID, to, acl.References, k.RefColumns) {
-			c.fail(-1, to.Object().Denied())
+		to := p.names.Catalog.RelationByOID(k.RefRelation)
+		if to != nil && k.Parent == 0 && was.ConstraintByOID(k.OID) == nil && !p.names.Catalog.May(p.names.Role().OID, to, acl.References, k.RefColumns) {
+			p.fail(-1, to.Object().Denied())
 		}
 	}
 	for _, t := range is.Triggers {
 		if !slices.ContainsFunc(was.Triggers, func(old *catalog.Trigger) bool { return old.OID == t.OID && old.Function == t.Function }) {
-			c.names.Require(acl.Execute, catalog.PgProcOID, t.Function)
+			p.names.Require(acl.Execute, catalog.PgProcOID, t.Function)
 		}
 	}
 	if s := is.Sequence; s != nil && (was.Sequence == nil || was.Sequence.OwnedBy != s.OwnedBy) {
-		c.own(next.Owned(s.OwnedBy))
+		p.own(next.Owned(s.OwnedBy))
 	}
 }
 
-func (c Planner) authorizeFunction(was, is *catalog.Function) {
+func (p Planner) authorizeFunction(was, is *catalog.Function) {
 	if was == nil || was.Schema == is.Schema { // else its schema was renamed, or it was named to be moved
-		c.own(c.names.Catalog.Object(catalog.PgProcOID, uint32(is.OID)))
+		p.own(p.names.Catalog.Object(catalog.PgProcOID, uint32(is.OID)))
 	}
 	fresh := was == nil || was.Body != is.Body || was.Language != is.Language
 	if is.Leakproof && (fresh || !was.Leakproof) {
-		c.deny("only superuser can define a leakproof function")
+		p.deny("only superuser can define a leakproof function")
 	}
 	if fresh && !is.Constructs() {
-		c.names.Require(acl.Usage, catalog.PgLanguageOID, catalog.LanguageOID(is.Language))
-		c.useTypes(append(slices.Clip(is.ArgTypes), is.ResultType)...)
+		p.names.Require(acl.Usage, catalog.PgLanguageOID, catalog.LanguageOID(is.Language))
+		p.useTypes(append(slices.Clip(is.ArgTypes), is.ResultType)...)
 	}
 	for _, set := range is.Config {
 		if name, _, _ := strings.Cut(set, "="); was == nil || !slices.Contains(was.Config, set) {
-			c.names.Check(-1, settings.ForAll(name))
+			p.names.Check(-1, settings.ForAll(name))
 		}
 	}
 }

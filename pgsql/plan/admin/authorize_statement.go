@@ -9,26 +9,26 @@ import (
 )
 
 // Authorize checks what a statement about the schema names.
-func (c Planner) Authorize(stmt ast.Stmt) {
-	if c.names.Role().Superuser {
+func (p Planner) Authorize(stmt ast.Stmt) {
+	if p.names.Role().Superuser {
 		return
 	}
 	switch s := stmt.(type) {
 	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt: // by Change
 	case *ast.DropStmt:
-		c.authorizeDrop(s)
+		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:
-		c.names.Require(acl.Trigger, catalog.PgClassOID, c.names.NamedRelation(s.Rel).OID)
+		p.names.Require(acl.Trigger, catalog.PgClassOID, p.names.NamedRelation(s.Rel).OID)
 	default:
 		n, known := altered(stmt)
 		if !known {
-			c.deny("must be superuser")
+			p.deny("must be superuser")
 		}
-		o := c.findObject(n)
-		c.own(o)
+		o := p.findObject(n)
+		p.own(o)
 		if _, index := stmt.(*ast.IndexStmt); index && o != nil {
-			c.names.Require(acl.Create, catalog.PgNamespaceOID, o.Schema)
+			p.names.Require(acl.Create, catalog.PgNamespaceOID, o.Schema)
 		}
 	}
 }
@@ -72,17 +72,17 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 }
 
 // authorizeDrop is also for the owner of the schema that an object is in.
-func (c Planner) authorizeDrop(s *ast.DropStmt) {
+func (p Planner) authorizeDrop(s *ast.DropStmt) {
 	if s.Owner != nil {
-		if o := c.findObject(namedObject{names: s.Owner}); o != nil {
+		if o := p.findObject(namedObject{names: s.Owner}); o != nil {
 			o.Word = "relation"
-			c.own(o)
+			p.own(o)
 		}
 		return
 	}
 	own := func(n namedObject) {
-		if o := c.findObject(n); o != nil && (o.Schema == 0 || !c.names.Catalog.ActsAs(c.names.Role().OID, c.names.Catalog.SchemaByOID(o.Schema).Owner)) {
-			c.own(o)
+		if o := p.findObject(n); o != nil && (o.Schema == 0 || !p.names.Catalog.ActsAs(p.names.Role().OID, p.names.Catalog.SchemaByOID(o.Schema).Owner)) {
+			p.own(o)
 		}
 	}
 	for _, names := range s.Names {
@@ -97,23 +97,23 @@ func (c Planner) authorizeDrop(s *ast.DropStmt) {
 }
 
 // AuthorizeTruncate checks the tables of a TRUNCATE that is planned. Descendants go with their parents.
-func (c Planner) AuthorizeTruncate(s *ast.TruncateStmt) {
+func (p Planner) AuthorizeTruncate(s *ast.TruncateStmt) {
 	var below []*catalog.Relation
 	for _, name := range s.Rels {
-		r := c.names.NamedRelation(name)
-		if c.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); !name.Only {
-			below = append(below, c.names.Catalog.Family(r)...)
+		r := p.names.NamedRelation(name)
+		if p.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); !name.Only {
+			below = append(below, p.names.Catalog.Family(r)...)
 		}
 	}
-	for _, r := range c.names.Found.Relations {
+	for _, r := range p.names.Found.Relations {
 		if r.Stored() && !slices.Contains(below, r) {
-			if c.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); r.Key != nil {
-				below = append(below, c.names.Catalog.Family(r)...)
+			if p.names.Require(acl.Truncate, catalog.PgClassOID, r.OID); r.Key != nil {
+				below = append(below, p.names.Catalog.Family(r)...)
 			}
 		}
-		for _, sequence := range c.names.Catalog.OwnedSequences(r.OID) {
+		for _, sequence := range p.names.Catalog.OwnedSequences(r.OID) {
 			if s.RestartIdentity {
-				c.own(sequence.Object())
+				p.own(sequence.Object())
 			}
 		}
 	}

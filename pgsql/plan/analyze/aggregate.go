@@ -115,7 +115,7 @@ func (a *Analyzer) aggregateOrder(s *Scope, list []ast.SortBy) []tree.SortKey {
 }
 
 // sortKey gives a key its direction and place of nulls.
-func (b *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
+func (a *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 	k := tree.SortKey{X: x, Target: -1}
 	switch sb.Dir {
 	case ast.SortDesc:
@@ -128,10 +128,10 @@ func (b *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 		case "~<~", "~>~": // by bytes, as text is sorted anyway
 			k.Desc = sb.Using.Name == "~>~"
 			if t := x.Type(); t != types.TextOID && t != types.VarcharOID && t != types.BpcharOID {
-				b.failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", b.names.TypeText(t), sb.Using.Name)
+				a.failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", a.names.TypeText(t), sb.Using.Name)
 			}
 		default:
-			b.fail(sb.Pos(), pgerr.New(pgerr.WrongObjectType, "operator %s is not a valid ordering operator", sb.Using.Name).
+			a.fail(sb.Pos(), pgerr.New(pgerr.WrongObjectType, "operator %s is not a valid ordering operator", sb.Using.Name).
 				WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families."))
 		}
 	}
@@ -141,35 +141,35 @@ func (b *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 	case ast.NullsDefault:
 		k.NullsFirst = k.Desc
 	}
-	b.sortable(x, sb.X.Pos())
+	a.sortable(x, sb.X.Pos())
 	return k
 }
 
 // sortable raises 42883 for a type without an order.
-func (b *Analyzer) sortable(x tree.Expr, pos int) {
+func (a *Analyzer) sortable(x tree.Expr, pos int) {
 	t := x.Type()
 	if types.Unordered(t) {
-		b.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", b.names.TypeText(t)).
+		a.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", a.names.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
 	} else if t == types.ArrayOf(types.JSONBOID) || t == types.RecordArrayOID {
-		b.fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", b.names.TypeText(t)).WithHint("Sort by ROW() of the array."))
+		a.fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", a.names.TypeText(t)).WithHint("Sort by ROW() of the array."))
 	}
-	b.comparable(x)
+	a.comparable(x)
 }
 
 // comparable raises 42883 for a type without equality, and 0A000 where its
 // storage does not compare.
-func (b *Analyzer) comparable(x tree.Expr) {
+func (a *Analyzer) comparable(x tree.Expr) {
 	t := x.Type()
 	if e := types.ElemOf(t); e != 0 && typeconv.Category(t) == 'A' {
 		t = e
 	}
 	if types.Unordered(t) {
-		b.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", b.names.TypeText(x.Type()))
+		a.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", a.names.TypeText(x.Type()))
 	}
 	// Equal jsonb values have equal bytes, but for zeros at the end of a number.
 	if t != x.Type() && types.Collation(t) != "" && t != types.JSONBOID {
-		b.fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", b.names.TypeText(x.Type())))
+		a.fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", a.names.TypeText(x.Type())))
 	}
 }
 

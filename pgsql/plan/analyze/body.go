@@ -167,19 +167,19 @@ func (b *body) variable(names []string) *ast.Variable {
 const fieldParam = 1 << 20
 
 // argument is $n in the body of a function.
-func (b *Analyzer) argument(p *ast.ParamRef) tree.Expr {
+func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 	n, field := p.Number%fieldParam, p.Number/fieldParam
-	if n < 1 || n > len(b.body.args) {
-		b.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+	if n < 1 || n > len(a.body.args) {
+		a.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
-	x := b.body.args[n-1]
+	x := a.body.args[n-1]
 	row, isRow := x.(*tree.Row)
 	if field > 0 {
 		x = row.Args[field-1]
 	} else if isRow {
 		fields := &tree.Row{Base: tree.Typed(row.OID, -1, -1), Names: row.Names, Whole: row.Whole}
 		for i := range row.Args {
-			fields.Args = append(fields.Args, b.argument(&ast.ParamRef{At: ast.NoPos, Number: n + (i+1)*fieldParam}))
+			fields.Args = append(fields.Args, a.argument(&ast.ParamRef{At: ast.NoPos, Number: n + (i+1)*fieldParam}))
 		}
 		return fields
 	}
@@ -189,7 +189,7 @@ func (b *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 	case *tree.Param:
 		return x
 	}
-	if b.body.rows {
+	if a.body.rows {
 		return x
 	}
 	return &tree.Argument{Base: tree.Typed(x.Type(), -1, -1), Num: n, Field: field}

@@ -45,15 +45,15 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 }
 
 // fieldByCall is name(row) as a way to say (row).name, or nil. A function that takes the row goes first.
-func (b *Analyzer) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
+func (a *Analyzer) fieldByCall(e *ast.FuncCall, args []tree.Expr) tree.Expr {
 	if len(args) != 1 || len(e.Name) != 1 || e.Over != nil || !types.IsRow(args[0].Type()) {
 		return nil
 	}
-	row, ok := b.fields(args[0])
-	if !ok || !slices.Contains(row.Names, e.Name[0]) || b.names.Takes(e, tree.RowType(args[0])) {
+	row, ok := a.fields(args[0])
+	if !ok || !slices.Contains(row.Names, e.Name[0]) || a.names.Takes(e, tree.RowType(args[0])) {
 		return nil
 	}
-	return b.field(row, e.Name[0], e.Pos())
+	return a.field(row, e.Name[0], e.Pos())
 }
 
 // callArgsMax is how many arguments a call may have.
@@ -192,9 +192,9 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Variadic: variadic, Name: name}
 }
 
-func (b *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
+func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
 	if !fn.Implemented() {
-		b.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
+		a.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
 	}
 }
 
@@ -233,11 +233,11 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 }
 
 // gatherVariadic makes one array of the last arguments.
-func (b *Analyzer) gatherVariadic(c *typeconv.Candidate, args []tree.Expr, pos int) []tree.Expr {
+func (a *Analyzer) gatherVariadic(c *typeconv.Candidate, args []tree.Expr, pos int) []tree.Expr {
 	fixed := len(args) - c.Variadic
 	rest := args[fixed:]
 	elem := rest[0].Type()
-	array := &tree.Array{Base: tree.Typed(b.names.ArrayType(elem, pos), -1, pos), Elem: elem, Elems: append([]tree.Expr{}, rest...)}
+	array := &tree.Array{Base: tree.Typed(a.names.ArrayType(elem, pos), -1, pos), Elem: elem, Elems: append([]tree.Expr{}, rest...)}
 	return append(append([]tree.Expr{}, args[:fixed]...), array)
 }
 

@@ -7,12 +7,12 @@ import (
 
 // sortsBefore returns the conditions that the keys sort before the row, and that they are equal
 // to it. It gives both the types that they have in common.
-func (b *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, equal tree.Expr) {
+func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, equal tree.Expr) {
 	for i := len(keys) - 1; i >= 0; i-- {
 		k := &keys[i]
-		oid := b.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
-		k.X = b.coerceCommon(k.X, oid, "WITHIN GROUP")
-		pair := []tree.Expr{k.X, b.coerceCommon(row[i], oid, "WITHIN GROUP")}
+		oid := a.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
+		k.X = a.coerceCommon(k.X, oid, "WITHIN GROUP")
+		pair := []tree.Expr{k.X, a.coerceCommon(row[i], oid, "WITHIN GROUP")}
 		first, last := "$1", "$2"
 		if k.NullsFirst {
 			first, last = last, first

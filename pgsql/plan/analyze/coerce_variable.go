@@ -7,13 +7,13 @@ import (
 )
 
 // variableValue is what a procedural language has for a name: a parameter, or a row of such.
-func (b *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
+func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 	if v.Param > 0 {
-		return b.paramRef(v.Param, pos)
+		return a.paramRef(v.Param, pos)
 	}
 	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true}
 	for i := range v.Fields {
-		row.Args = append(row.Args, b.variableValue(&v.Fields[i], pos))
+		row.Args = append(row.Args, a.variableValue(&v.Fields[i], pos))
 		row.Names = append(row.Names, v.Fields[i].Name)
 	}
 	return row

@@ -155,7 +155,7 @@ func (a *Analyzer) exprsOrDefault(s *Scope, list []ast.Expr) []tree.Expr {
 }
 
 // constant gives a literal its type.
-func (b *Analyzer) constant(c *ast.Const) tree.Expr {
+func (a *Analyzer) constant(c *ast.Const) tree.Expr {
 	x := &tree.Const{Base: tree.Typed(types.UnknownOID, -1, c.Pos())}
 	switch c.Kind {
 	case ast.ConstNull:
@@ -166,28 +166,28 @@ func (b *Analyzer) constant(c *ast.Const) tree.Expr {
 	case ast.ConstInt8:
 		x.OID, x.Val = types.Int8OID, types.IntValue(c.Int)
 	case ast.ConstNumeric:
-		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), b.names.Env)
-		b.names.Check(c.Pos(), err)
+		v, err := types.ParseText(types.NumericOID, -1, []byte(c.Text), a.names.Env)
+		a.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.NumericOID, v.Clone()
 	case ast.ConstString:
 		x.Val = types.TextValue(c.Text)
 	case ast.ConstBitString:
-		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), b.names.Env)
-		b.names.Check(c.Pos(), err)
+		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), a.names.Env)
+		a.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.BitOID, v.Clone()
 	}
 	return x
 }
 
 // param is $n, of the statement or of the function whose body this is.
-func (b *Analyzer) param(p *ast.ParamRef) tree.Expr {
-	if b.body != nil {
-		return b.argument(p)
+func (a *Analyzer) param(p *ast.ParamRef) tree.Expr {
+	if a.body != nil {
+		return a.argument(p)
 	}
-	if f, ok := b.names.Options.Variables.(*body); ok && p.Number > len(f.args) {
-		b.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
+	if f, ok := a.names.Options.Variables.(*body); ok && p.Number > len(f.args) {
+		a.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
-	return b.paramRef(p.Number, p.Pos())
+	return a.paramRef(p.Number, p.Pos())
 }
 
 func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
@@ -357,10 +357,10 @@ func (a *Analyzer) castTo(s *Scope, e *ast.TypeCast, oid types.OID, typmod int32
 	return a.castExplicit(x, oid, typmod, e.Pos())
 }
 
-func (b *Analyzer) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int) tree.Expr {
-	y, ok := b.CoerceTo(x, oid, typmod, typeconv.Explicit, x.Position())
+func (a *Analyzer) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos int) tree.Expr {
+	y, ok := a.CoerceTo(x, oid, typmod, typeconv.Explicit, x.Position())
 	if !ok {
-		b.failf(pos, pgerr.CannotCoerce, "cannot cast type %s to %s", b.names.TypeText(x.Type()), b.names.TypeText(oid))
+		a.failf(pos, pgerr.CannotCoerce, "cannot cast type %s to %s", a.names.TypeText(x.Type()), a.names.TypeText(oid))
 	}
 	if c, ok := y.(*tree.Cast); ok && y != x {
 		c.Implicit = false

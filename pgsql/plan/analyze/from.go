@@ -188,16 +188,16 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 }
 
 // sequenceEntry is SELECT … FROM sequence: the state of the sequence.
-func (b *Analyzer) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.Entry {
-	r := b.NewEntry(s, tree.RelationEntry)
+func (a *Analyzer) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.Entry {
+	r := a.NewEntry(s, tree.RelationEntry)
 	r.Relation, r.Alias, r.Schema = rel, rel.Name, rel.SchemaName
-	b.names.Does(effect.SequenceRows)
+	a.names.Does(effect.SequenceRows)
 	r.Columns = []tree.Column{
 		{Name: "last_value", OID: types.Int8OID, Typmod: -1, Physical: "last_value", Relation: rel.OID, Num: 1},
 		{Name: "log_cnt", OID: types.Int8OID, Typmod: -1, Physical: "log_cnt", Relation: rel.OID, Num: 2},
 		{Name: "is_called", OID: types.BoolOID, Typmod: -1, Physical: "is_called", Relation: rel.OID, Num: 3},
 	}
-	b.names.Use(rel)
+	a.names.Use(rel)
 	return r
 }
 
@@ -253,8 +253,8 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 const viewDepthMax = 100
 
 // QueryEntry makes the entry of a sub-query.
-func (b *Analyzer) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
-	r := b.NewEntry(s, tree.SubqueryEntry)
+func (a *Analyzer) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
+	r := a.NewEntry(s, tree.SubqueryEntry)
 	r.Query = q
 	for _, t := range q.Visible() {
 		c := tree.Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod(), Domain: tree.DomainOf(t.X)}
@@ -270,14 +270,14 @@ func (b *Analyzer) QueryEntry(s *Scope, q *tree.Query) *tree.Entry {
 }
 
 // applyAlias gives the entry its alias and column names.
-func (b *Analyzer) applyAlias(r *tree.Entry, alias *ast.Alias) {
+func (a *Analyzer) applyAlias(r *tree.Entry, alias *ast.Alias) {
 	if alias == nil {
 		return
 	}
 	r.Alias, r.Aliased = alias.Name, true
 	it := Item{Entry: r}
 	if n := it.count(); len(alias.Columns) > n {
-		b.failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
+		a.failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
 	}
 	for i, name := range alias.Columns {
 		r.Columns[i].Name = name
@@ -352,19 +352,19 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 func isSpread(c tree.Column) bool { return c.Spread }
 
 // spread is the name of a function in FROM that gives values of a composite type.
-func (b *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
+func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
 	for i, c := range r.Columns {
 		x := tree.NewVar(r, i, -1)
 		fields := []tree.Target{{X: x, Name: c.Name}}
-		if row, _ := b.fields(x); c.Spread {
+		if row, _ := a.fields(x); c.Spread {
 			fields = fieldsOf(row)
 		}
 		for _, f := range fields {
 			it.cols, named.Columns = append(it.cols, itemColumn{x: f.X}), append(named.Columns, tree.Column{Name: f.Name})
 		}
 	}
-	b.applyAlias(named, alias)
+	a.applyAlias(named, alias)
 	for i := range it.cols {
 		it.cols[i].name = named.Columns[i].Name
 	}
@@ -457,12 +457,12 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 }
 
 // numberParts prepares an entry whose calls are made once for the number of their rows, and again for the rows.
-func (b *Analyzer) numberParts(r *tree.Entry) {
+func (a *Analyzer) numberParts(r *tree.Entry) {
 	if !tree.SeveralCorrelated(r) {
 		return
 	}
 	if at := slices.IndexFunc(r.Function.Calls, tree.IsVolatile); at >= 0 {
-		b.fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
+		a.fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
 			WithHint("Call each in FROM by itself, and join them by WITH ORDINALITY."))
 	}
 	tree.NumberParts(r)

@@ -185,7 +185,7 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 	return out
 }
 
-func (b *Analyzer) usingColumn(items []Item, name, side string) tree.Expr {
+func (a *Analyzer) usingColumn(items []Item, name, side string) tree.Expr {
 	var found tree.Expr
 	for i := range items {
 		if !items[i].hasCols {
@@ -193,22 +193,22 @@ func (b *Analyzer) usingColumn(items []Item, name, side string) tree.Expr {
 		}
 		n := items[i].Find(name)
 		if n == -2 || n >= 0 && found != nil {
-			b.failf(-1, pgerr.AmbiguousColumn, "common column name \"%s\" appears more than once in %s table", name, side)
+			a.failf(-1, pgerr.AmbiguousColumn, "common column name \"%s\" appears more than once in %s table", name, side)
 		}
 		if n >= 0 {
 			found = items[i].column(n, -1)
 		}
 	}
 	if found == nil {
-		b.failf(-1, pgerr.UndefinedColumn, "column \"%s\" specified in USING clause does not exist in %s table", name, side)
+		a.failf(-1, pgerr.UndefinedColumn, "column \"%s\" specified in USING clause does not exist in %s table", name, side)
 	}
 	return found
 }
 
 // mergedColumn is the value of a USING column by the kind of join.
-func (b *Analyzer) mergedColumn(kind ast.JoinType, l, r tree.Expr) tree.Expr {
-	oid := b.commonType([]tree.Expr{l, r}, "JOIN/USING")
-	lc, rc := b.coerceCommon(l, oid, "JOIN/USING"), b.coerceCommon(r, oid, "JOIN/USING")
+func (a *Analyzer) mergedColumn(kind ast.JoinType, l, r tree.Expr) tree.Expr {
+	oid := a.commonType([]tree.Expr{l, r}, "JOIN/USING")
+	lc, rc := a.coerceCommon(l, oid, "JOIN/USING"), a.coerceCommon(r, oid, "JOIN/USING")
 	switch kind {
 	case ast.JoinInner:
 		if lc != l && rc == r {

@@ -18,14 +18,14 @@ type Modifier struct {
 }
 
 // Assign makes x what the column stores (transformAssignedExpr).
-func (b *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
+func (a *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 	if x.Type() == c.Type && c.Typmod < 0 {
 		return x
 	}
-	y, ok := b.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, pos)
+	y, ok := a.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, pos)
 	if !ok {
-		b.fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but expression is of type %s",
-			c.Name, b.names.TypeText(c.Type), b.names.TypeText(x.Type())).
+		a.fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" is of type %s but expression is of type %s",
+			c.Name, a.names.TypeText(c.Type), a.names.TypeText(x.Type())).
 			WithHint("You will need to rewrite or cast the expression."))
 	}
 	return y

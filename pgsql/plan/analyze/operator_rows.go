@@ -10,33 +10,33 @@ import (
 
 // distinctRows is IS [NOT] DISTINCT FROM over rows, field by field. It is also
 // what = and <> mean for two whole rows, where nulls are equal (record_eq).
-func (b *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
+func (a *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
 	if len(l.Args) != len(r.Args) {
-		b.failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
+		a.failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
 	}
 	x := &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or}
 	if not {
 		x.Kind = tree.And
 	}
 	for i := range l.Args {
-		x.Args = append(x.Args, b.makeDistinct(l.Args[i], r.Args[i], not, pos))
+		x.Args = append(x.Args, a.makeDistinct(l.Args[i], r.Args[i], not, pos))
 	}
 	return x
 }
 
 // compareRows is PostgreSQL's make_row_comparison_op.
-func (b *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos int) tree.Expr {
+func (a *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos int) tree.Expr {
 	if len(left) != len(right) {
-		b.failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
+		a.failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
 	}
 	if len(left) == 0 {
-		b.failf(pos, pgerr.FeatureNotSupported, "cannot compare rows of zero length")
+		a.failf(pos, pgerr.FeatureNotSupported, "cannot compare rows of zero length")
 	}
 	parts := make([]tree.Expr, len(left))
 	for i := range left {
-		parts[i] = b.makeOp(name, left[i], right[i], pos)
+		parts[i] = a.makeOp(name, left[i], right[i], pos)
 		if parts[i].Type() != types.BoolOID {
-			b.failf(pos, pgerr.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", b.names.TypeText(parts[i].Type()))
+			a.failf(pos, pgerr.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", a.names.TypeText(parts[i].Type()))
 		}
 	}
 	switch {
@@ -47,16 +47,16 @@ func (b *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos i
 	case name.Name == "<>":
 		return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: parts}
 	case name.Name == "<" || name.Name == "<=" || name.Name == ">" || name.Name == ">=":
-		return b.rowOrder(name.Name, parts, pos)
+		return a.rowOrder(name.Name, parts, pos)
 	}
-	b.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", name.Name).
+	a.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", name.Name).
 		WithHint("Row comparison operators must be associated with btree operator families."))
 	return nil
 }
 
 // rowOrder builds the node of an ordering comparison from the comparisons of
 // the fields.
-func (b *Analyzer) rowOrder(op string, parts []tree.Expr, pos int) tree.Expr {
+func (a *Analyzer) rowOrder(op string, parts []tree.Expr, pos int) tree.Expr {
 	x := &tree.RowCompare{Base: tree.TypedBool(pos), Op: op}
 	for _, p := range parts {
 		o, ok := p.(*tree.Op)
@@ -67,47 +67,47 @@ func (b *Analyzer) rowOrder(op string, parts []tree.Expr, pos int) tree.Expr {
 		x.Left = append(x.Left, o.Args[0])
 		x.Right = append(x.Right, o.Args[1])
 	}
-	b.checkRowOrder(x.Ops, pos)
+	a.checkRowOrder(x.Ops, pos)
 	return x
 }
 
 // checkRowOrder refuses an ordering of rows by operators that are not SQLite's own.
-func (b *Analyzer) checkRowOrder(ops []*builtin.Operator, pos int) {
+func (a *Analyzer) checkRowOrder(ops []*builtin.Operator, pos int) {
 	for _, op := range ops {
 		if !tree.IsComparison(op) {
-			b.fail(pos, pgerr.Unsupported("this comparison of rows is not supported"))
+			a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported"))
 		}
 	}
 }
 
 // linkTests resolves the comparisons of an ANY, ALL or IN sub-query.
-func (b *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.Expr, cols []*tree.Target, pos int) {
+func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.Expr, cols []*tree.Target, pos int) {
 	link.Tests = make([]tree.Expr, len(left))
 	link.Ops = make([]*builtin.Operator, len(left))
 	link.Compared = make([]tree.Expr, len(left))
 	for i := range left {
 		col := &tree.SubVar{Base: tree.Typed(cols[i].X.Type(), cols[i].X.Mod(), pos), Col: i}
-		x := b.makeOp(name, left[i], col, pos)
+		x := a.makeOp(name, left[i], col, pos)
 		o, ok := x.(*tree.Op)
 		if !ok || x.Type() != types.BoolOID {
-			b.failf(pos, pgerr.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", b.names.TypeText(x.Type()))
+			a.failf(pos, pgerr.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", a.names.TypeText(x.Type()))
 		}
 		link.Tests[i], link.Ops[i], link.Compared[i] = o.Args[0], o.Op, o.Args[1]
 	}
 	if len(left) > 1 && name.Name != "=" && name.Name != "<>" {
-		b.checkRowOrder(link.Ops, pos)
+		a.checkRowOrder(link.Ops, pos)
 	}
 }
 
 // rowIn is row [NOT] IN (list).
-func (b *Analyzer) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
+func (a *Analyzer) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
 	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
 	for _, item := range list {
 		r, ok := item.(*tree.Row)
 		if !ok {
-			b.fail(e.Pos(), pgerr.Unsupported("comparison of a row with a value that is not written as a row is not supported"))
+			a.fail(e.Pos(), pgerr.Unsupported("comparison of a row with a value that is not written as a row is not supported"))
 		}
-		x.Args = append(x.Args, b.compareRows(ast.Operator{Name: "="}, row.Args, r.Args, e.Pos()))
+		x.Args = append(x.Args, a.compareRows(ast.Operator{Name: "="}, row.Args, r.Args, e.Pos()))
 	}
 	var result tree.Expr = x
 	if len(x.Args) == 1 {

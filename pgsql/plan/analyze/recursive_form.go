@@ -8,18 +8,18 @@ import (
 
 // checkRecursiveRefs raises 42P19 unless the recursive term reads the query once,
 // in its own FROM clause and not within an outer join.
-func (c *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
+func (a *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
 	term := x.Query.Right
 	message := ""
 	switch {
 	case x.Refs > 1:
 		message = "must not appear more than once"
 	case term.Op != ast.SetOpNone || len(term.CTEs) > 0:
-		c.fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported"))
+		a.fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported"))
 	case x.Ref.Owner != term.Level:
 		message = "must not appear within a subquery"
 	case term.HasAgg:
-		c.failf(-1, pgerr.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
+		a.failf(-1, pgerr.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
 	}
 	for _, item := range term.From {
 		if tree.OuterJoined(item, func(r *tree.Entry) bool { return r.CTE == x }, false) {
@@ -27,12 +27,12 @@ func (c *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
 		}
 	}
 	if message != "" {
-		c.failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" %s", def.Name, message)
+		a.failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" %s", def.Name, message)
 	}
 }
 
 // checkRecursiveForm raises 0A000 for clauses that a recursive query cannot have.
-func (c *Analyzer) checkRecursiveForm(sel *ast.SelectStmt) {
+func (a *Analyzer) checkRecursiveForm(sel *ast.SelectStmt) {
 	clause, pos := "", -1
 	switch {
 	case len(sel.OrderBy) > 0:
@@ -44,5 +44,5 @@ func (c *Analyzer) checkRecursiveForm(sel *ast.SelectStmt) {
 	default:
 		return
 	}
-	c.failf(pos, pgerr.FeatureNotSupported, "%s in a recursive query is not implemented", clause)
+	a.failf(pos, pgerr.FeatureNotSupported, "%s in a recursive query is not implemented", clause)
 }

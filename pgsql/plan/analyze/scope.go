@@ -134,8 +134,8 @@ func (it *Item) Find(name string) int {
 }
 
 // NewEntry numbers a range table entry.
-func (b *Analyzer) NewEntry(s *Scope, kind tree.EntryKind) *tree.Entry {
-	return b.names.Common.NewEntry(&s.Level, kind)
+func (a *Analyzer) NewEntry(s *Scope, kind tree.EntryKind) *tree.Entry {
+	return a.names.Common.NewEntry(&s.Level, kind)
 }
 
 // RelationEntry makes the entry of a stored relation.
@@ -294,9 +294,9 @@ func (a *Analyzer) findItem(s *Scope, schema, rel string, pos int) *Item {
 }
 
 // reachable raises 42P10 where a LATERAL item reads one that it may not.
-func (b *Analyzer) reachable(it *Item, pos int) {
+func (a *Analyzer) reachable(it *Item, pos int) {
 	if it.barred {
-		b.fail(pos, pgerr.New(pgerr.InvalidColumnReference, "invalid reference to FROM-clause entry for table \"%s\"", it.name).
+		a.fail(pos, pgerr.New(pgerr.InvalidColumnReference, "invalid reference to FROM-clause entry for table \"%s\"", it.name).
 			WithDetail("The combining JOIN type must be INNER or LEFT for a LATERAL reference."))
 	}
 }
@@ -369,23 +369,23 @@ func IsSystemColumn(name string) bool {
 }
 
 // checkSystemColumn refuses a system column where a table's definition may not have it.
-func (b *Analyzer) checkSystemColumn(in Clause, name string, pos int) {
+func (a *Analyzer) checkSystemColumn(in Clause, name string, pos int) {
 	switch {
 	case in == InIndex || in == InIndexPredicate:
-		b.FailSystemIndex()
+		a.FailSystemIndex()
 	case in == InPartitionKey:
-		b.failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
+		a.failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
 	case name == "tableoid":
 	case in == InCheck:
-		b.failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)
+		a.failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)
 	case in == InGenerated:
-		b.failf(pos, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in column generation expression", name)
+		a.failf(pos, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in column generation expression", name)
 	}
 }
 
 // FailSystemIndex refuses an index on a system column.
-func (b *Analyzer) FailSystemIndex() {
-	b.failf(-1, pgerr.FeatureNotSupported, "index creation on system columns is not supported")
+func (a *Analyzer) FailSystemIndex() {
+	a.failf(-1, pgerr.FeatureNotSupported, "index creation on system columns is not supported")
 }
 
 // wholeRow makes the row of all columns of an item.
@@ -448,7 +448,7 @@ func (a *Analyzer) wholeRowRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 }
 
 // checkAlias raises 42712 where a name is used twice.
-func (b *Analyzer) checkAlias(items []Item, it *Item, pos int) {
+func (a *Analyzer) checkAlias(items []Item, it *Item, pos int) {
 	for i := range items {
 		other := &items[i]
 		if !other.hasRel || other.name != it.name {
@@ -458,7 +458,7 @@ func (b *Analyzer) checkAlias(items []Item, it *Item, pos int) {
 			!other.Entry.Aliased && !it.Entry.Aliased && other.Entry.Relation != it.Entry.Relation {
 			continue
 		}
-		b.failf(-1, pgerr.DuplicateAlias, "table name \"%s\" specified more than once", it.name)
+		a.failf(-1, pgerr.DuplicateAlias, "table name \"%s\" specified more than once", it.name)
 	}
 }
 

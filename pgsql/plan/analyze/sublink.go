@@ -221,10 +221,10 @@ func (a *Analyzer) indirection(s *Scope, e *ast.IndirectionExpr) tree.Expr {
 }
 
 // field selects a named field of a row.
-func (b *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
-	row, ok := b.fields(x)
+func (a *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
+	row, ok := a.fields(x)
 	if !ok {
-		b.failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, b.names.TypeText(x.Type()))
+		a.failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, a.names.TypeText(x.Type()))
 	}
 	for i, n := range row.Names {
 		if n == name {
@@ -235,9 +235,9 @@ func (b *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
 		return row.Args[name[1]-'1']
 	}
 	if types.IsComposite(x.Type()) {
-		b.failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, b.names.TypeText(x.Type()))
+		a.failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, a.names.TypeText(x.Type()))
 	}
-	b.failf(pos, pgerr.UndefinedColumn, "could not identify column \"%s\" in record data type", name)
+	a.failf(pos, pgerr.UndefinedColumn, "could not identify column \"%s\" in record data type", name)
 	return nil
 }
 
@@ -284,7 +284,7 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 }
 
 // nameByte is name[i], which counts from 0 and is a "char".
-func (b *Analyzer) nameByte(x, index tree.Expr, pos int) tree.Expr {
+func (a *Analyzer) nameByte(x, index tree.Expr, pos int) tree.Expr {
 	return &tree.Template{Base: tree.Typed(types.CharOID, -1, pos), SQL: "substr($1, $2 + 1, 1)", Args: []tree.Expr{x, index}}
 }
 
@@ -321,16 +321,16 @@ func (a *Analyzer) jsonSubscript(s *Scope, x tree.Expr, steps []ast.Indirection,
 }
 
 // jsonKey makes a subscript text or an integer.
-func (b *Analyzer) jsonKey(key tree.Expr) tree.Expr {
+func (a *Analyzer) jsonKey(key tree.Expr) tree.Expr {
 	if key.Type() == types.UnknownOID {
-		return b.ResolveUnknown(key)
+		return a.ResolveUnknown(key)
 	}
 	for _, target := range [...]types.OID{types.Int4OID, types.TextOID} {
-		if y, ok := b.CoerceTo(key, target, -1, typeconv.Implicit, key.Position()); ok {
+		if y, ok := a.CoerceTo(key, target, -1, typeconv.Implicit, key.Position()); ok {
 			return y
 		}
 	}
-	b.fail(key.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscript type %s is not supported", b.names.TypeText(key.Type())).
+	a.fail(key.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscript type %s is not supported", a.names.TypeText(key.Type())).
 		WithHint("jsonb subscript must be coercible to either integer or text."))
 	return nil
 }

@@ -21,17 +21,17 @@ import (
 const languageExtension = "plpgsql"
 
 // installExtension is CREATE EXTENSION. It returns false where there is nothing to do.
-func (p *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) bool {
-	if s.Name == languageExtension || p.names.Catalog.Extension(s.Name) != nil {
+func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) bool {
+	if s.Name == languageExtension || d.names.Catalog.Extension(s.Name) != nil {
 		if !s.IfNotExists {
-			p.failf(-1, pgerr.DuplicateObject, "extension \"%s\" already exists", s.Name)
+			d.failf(-1, pgerr.DuplicateObject, "extension \"%s\" already exists", s.Name)
 		}
-		p.names.Notice(pgerr.DuplicateObject, "extension \"%s\" already exists, skipping", s.Name)
+		d.names.Notice(pgerr.DuplicateObject, "extension \"%s\" already exists, skipping", s.Name)
 		return false
 	}
 	of := syscat.ExtensionNamed(s.Name)
 	if of == nil {
-		p.fail(-1, errUnavailable(s.Name))
+		d.fail(-1, errUnavailable(s.Name))
 	}
 	schema := ""
 	for _, o := range s.Options { // no extension needs another: CASCADE has nothing to do
@@ -40,23 +40,23 @@ func (p *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 			schema = string(text)
 		case "new_version":
 			if string(text) != of.Version {
-				p.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no installation script nor update path for version \"%s\"", of.Name, text)
+				d.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no installation script nor update path for version \"%s\"", of.Name, text)
 			}
 		}
 	}
-	home := p.schemaFor(schema, s.Name, -1)
+	home := d.schemaFor(schema, s.Name, -1)
 	if lookup.IsTemporaryName(home.Name) {
-		p.fail(-1, pgerr.Unsupported("extensions in temporary schemas are not supported"))
+		d.fail(-1, pgerr.Unsupported("extensions in temporary schemas are not supported"))
 	}
-	p.checkMembers(of, home)
-	x := p.Edit.NewExtension(home, of, owner)
-	p.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
+	d.checkMembers(of, home)
+	x := d.Edit.NewExtension(home, of, owner)
+	d.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
 	for _, f := range builtin.FunctionsOf(x.Name) {
 		if args, shown := extensionViews[f.Name]; shown {
-			p.addExtensionView(x, home, f, args)
+			d.addExtensionView(x, home, f, args)
 		}
 		if f.Name == "pg_stat_statements_reset" {
-			p.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
+			d.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
 		}
 	}
 	return true
@@ -65,12 +65,12 @@ func (p *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 // extensionViews are the functions that have a view of their name, which all may read, and their arguments there.
 var extensionViews = map[string]string{"pg_stat_statements": "true", "pg_stat_statements_info": ""}
 
-func (p *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f *builtin.Function, args string) {
-	r := p.Edit.NewView(home, f.Name, x.Owner, &catalog.View{SQL: "SELECT * FROM " + catalog.FunctionMark(f) + "(" + args + ") AS " + f.Name})
+func (d *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f *builtin.Function, args string) {
+	r := d.Edit.NewView(home, f.Name, x.Owner, &catalog.View{SQL: "SELECT * FROM " + catalog.FunctionMark(f) + "(" + args + ") AS " + f.Name})
 	for i := len(f.Args); i < len(f.AllArgs); i++ {
-		p.Edit.NewColumn(r, f.ArgNames[i], f.AllArgs[i], -1).Physical = ""
+		d.Edit.NewColumn(r, f.ArgNames[i], f.AllArgs[i], -1).Physical = ""
 	}
-	p.Edit.SetACL(r.Object(), append(slices.Clone(p.Edit.ACL(r.Object())), acl.Item{Grantee: acl.Public, Grantor: x.Owner, Rights: acl.Select}))
+	d.Edit.SetACL(r.Object(), append(slices.Clone(d.Edit.ACL(r.Object())), acl.Item{Grantee: acl.Public, Grantor: x.Owner, Rights: acl.Select}))
 	x.Views = append(x.Views, r.OID)
 }
 
@@ -82,55 +82,55 @@ func errUnavailable(name string) *pgerr.Error {
 }
 
 // checkMembers refuses a schema that has something of the name of a member.
-func (p *Planner) checkMembers(of *syscat.Extension, schema *catalog.Schema) {
+func (d *Planner) checkMembers(of *syscat.Extension, schema *catalog.Schema) {
 	for f := range of.Select("pg_type", "typname typelem") {
-		if f[1] == "0" && p.Edit.TypeNameTaken(schema.OID, f[0]) {
-			p.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", f[0])
+		if f[1] == "0" && d.Edit.TypeNameTaken(schema.OID, f[0]) {
+			d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", f[0])
 		}
 	}
 	for _, f := range builtin.FunctionsOf(of.Name) {
-		if _, shown := extensionViews[f.Name]; shown && p.Edit.TypeNameTaken(schema.OID, f.Name) {
-			p.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", f.Name)
+		if _, shown := extensionViews[f.Name]; shown && d.Edit.TypeNameTaken(schema.OID, f.Name) {
+			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", f.Name)
 		}
-		if p.names.Catalog.FunctionWith(schema.OID, f.Name, f.Args) != nil {
-			p.failf(-1, pgerr.DuplicateFunction, "function \"%s\" already exists with same argument types", f.Name)
+		if d.names.Catalog.FunctionWith(schema.OID, f.Name, f.Args) != nil {
+			d.failf(-1, pgerr.DuplicateFunction, "function \"%s\" already exists with same argument types", f.Name)
 		}
 	}
 }
 
 // installedExtension returns the installed extension of a name, or raises 42704.
-func (p *Planner) installedExtension(name string) *catalog.Extension {
-	x := p.names.Catalog.Extension(name)
+func (d *Planner) installedExtension(name string) *catalog.Extension {
+	x := d.names.Catalog.Extension(name)
 	if x == nil && name == languageExtension {
-		p.fail(-1, pgerr.Unsupported("the extension \"%s\" cannot be changed", name).WithHint("Every database has it."))
+		d.fail(-1, pgerr.Unsupported("the extension \"%s\" cannot be changed", name).WithHint("Every database has it."))
 	}
 	if x == nil {
-		p.failf(-1, pgerr.UndefinedObject, "extension \"%s\" does not exist", name)
+		d.failf(-1, pgerr.UndefinedObject, "extension \"%s\" does not exist", name)
 	}
 	return x
 }
 
 // updateExtension is ALTER EXTENSION … UPDATE: there is one version of each.
-func (p *Planner) updateExtension(s *ast.AlterExtensionStmt) {
-	x := p.installedExtension(s.Name)
+func (d *Planner) updateExtension(s *ast.AlterExtensionStmt) {
+	x := d.installedExtension(s.Name)
 	if s.Version != "" && s.Version != x.Edition {
-		p.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no update path from version \"%s\" to version \"%s\"", x.Name, x.Edition, s.Version)
+		d.failf(-1, pgerr.InvalidParameterValue, "extension \"%s\" has no update path from version \"%s\" to version \"%s\"", x.Name, x.Edition, s.Version)
 	}
-	p.names.Notice(pgerr.SuccessfulCompletion, "version \"%s\" of extension \"%s\" is already installed", x.Edition, x.Name)
+	d.names.Notice(pgerr.SuccessfulCompletion, "version \"%s\" of extension \"%s\" is already installed", x.Edition, x.Name)
 }
 
 // moveExtension is ALTER EXTENSION … SET SCHEMA. It returns false where there is nothing to do.
-func (p *Planner) moveExtension(s *ast.AlterObjectSchemaStmt) bool {
-	x := p.installedExtension(s.Names[0])
-	schema := p.schemaFor(s.NewSchema, x.Name, -1)
+func (d *Planner) moveExtension(s *ast.AlterObjectSchemaStmt) bool {
+	x := d.installedExtension(s.Names[0])
+	schema := d.schemaFor(s.NewSchema, x.Name, -1)
 	switch {
 	case schema.OID == x.Schema:
 		return false
 	case lookup.IsTemporaryName(schema.Name):
-		p.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
-	p.checkMembers(syscat.ExtensionNamed(x.Name), schema)
-	p.Edit.Extension(x.OID).Schema = schema.OID
+	d.checkMembers(syscat.ExtensionNamed(x.Name), schema)
+	d.Edit.Extension(x.OID).Schema = schema.OID
 	return true
 }
 

@@ -19,100 +19,100 @@ import (
 // https://www.postgresql.org/docs/15/ddl-partitioning.html
 
 // alterRows does something to the rows of a table, unless that is in the making.
-func (p *Planner) alterRows(r *catalog.Relation, do func(*alteration)) {
-	if p.names.Catalog.RelationByOID(r.OID) != nil {
-		do(p.alter(r.OID))
+func (d *Planner) alterRows(r *catalog.Relation, do func(*alteration)) {
+	if d.names.Catalog.RelationByOID(r.OID) != nil {
+		do(d.alter(r.OID))
 	}
 }
 
 // children returns those of a table, for change.
-func (p *Planner) children(r *catalog.Relation) []*catalog.Relation {
-	children := p.Edit.Children(r.OID)
+func (d *Planner) children(r *catalog.Relation) []*catalog.Relation {
+	children := d.Edit.Children(r.OID)
 	for i, child := range children {
-		p.names.Common.Check()
-		p.CheckChangeable(child)
-		children[i] = p.Edit.Relation(child.OID)
+		d.names.Common.Check()
+		d.CheckChangeable(child)
+		children[i] = d.Edit.Relation(child.OID)
 	}
 	return children
 }
 
 // partitions are the children of a partitioned table, and none of another.
-func (p *Planner) partitions(r *catalog.Relation) []*catalog.Relation {
+func (d *Planner) partitions(r *catalog.Relation) []*catalog.Relation {
 	if r.Key == nil {
 		return nil
 	}
-	return p.children(r)
+	return d.children(r)
 }
 
 // familyTable looks one up, for change.
-func (p *Planner) familyTable(rv *ast.RangeVar, action string) *catalog.Relation {
-	r := p.names.NamedRelation(rv)
+func (d *Planner) familyTable(rv *ast.RangeVar, action string) *catalog.Relation {
+	r := d.names.NamedRelation(rv)
 	switch {
 	case r.Kind == catalog.KindTable:
 	case action == "":
-		p.failf(-1, pgerr.WrongObjectType, "inherited relation \"%s\" is not a table or foreign table", r.Name)
+		d.failf(-1, pgerr.WrongObjectType, "inherited relation \"%s\" is not a table or foreign table", r.Name)
 	default:
-		p.failf(-1, pgerr.WrongObjectType, "ALTER action %s cannot be performed on relation \"%s\"", action, r.Name)
+		d.failf(-1, pgerr.WrongObjectType, "ALTER action %s cannot be performed on relation \"%s\"", action, r.Name)
 	}
-	p.CheckChangeable(r)
-	return p.Edit.Relation(r.OID)
+	d.CheckChangeable(r)
+	return d.Edit.Relation(r.OID)
 }
 
 // linkChild makes a table the child of another.
-func (p *Planner) linkChild(child, parent *catalog.Relation) {
+func (d *Planner) linkChild(child, parent *catalog.Relation) {
 	if slices.Contains(child.Parents, parent.OID) {
-		p.failf(-1, pgerr.DuplicateTable, "relation \"%s\" would be inherited from more than once", parent.Name)
+		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" would be inherited from more than once", parent.Name)
 	}
 	if parent.IsTemporary() && !child.IsTemporary() {
-		p.failf(-1, pgerr.WrongObjectType, "cannot inherit from temporary relation \"%s\"", parent.Name)
+		d.failf(-1, pgerr.WrongObjectType, "cannot inherit from temporary relation \"%s\"", parent.Name)
 	}
 	child.Parents, parent.HasSubclass = append(slices.Clip(child.Parents), parent.OID), true
 }
 
 // inherit is ALTER TABLE … INHERIT.
-func (p *Planner) inherit(child *catalog.Relation, rv *ast.RangeVar) {
-	p.checkUnpartitioned(child)
-	parent := p.familyTable(rv, "INHERIT")
+func (d *Planner) inherit(child *catalog.Relation, rv *ast.RangeVar) {
+	d.checkUnpartitioned(child)
+	parent := d.familyTable(rv, "INHERIT")
 	if parent.Key != nil {
-		p.failf(-1, pgerr.WrongObjectType, "cannot inherit from partitioned table \"%s\"", parent.Name)
+		d.failf(-1, pgerr.WrongObjectType, "cannot inherit from partitioned table \"%s\"", parent.Name)
 	} else if parent.Bound != nil {
-		p.failf(-1, pgerr.WrongObjectType, "cannot inherit from a partition")
+		d.failf(-1, pgerr.WrongObjectType, "cannot inherit from a partition")
 	}
-	p.checkCircle(child, parent)
-	p.checkTransitions(child, "an inheritance child", "in inheritance hierarchies")
-	p.linkChild(child, parent)
-	p.matchParent(child, parent)
+	d.checkCircle(child, parent)
+	d.checkTransitions(child, "an inheritance child", "in inheritance hierarchies")
+	d.linkChild(child, parent)
+	d.matchParent(child, parent)
 }
 
-func (p *Planner) checkUnpartitioned(r *catalog.Relation) {
+func (d *Planner) checkUnpartitioned(r *catalog.Relation) {
 	if r.Bound != nil {
-		p.failf(-1, pgerr.WrongObjectType, "cannot change inheritance of a partition")
+		d.failf(-1, pgerr.WrongObjectType, "cannot change inheritance of a partition")
 	} else if r.Key != nil {
-		p.failf(-1, pgerr.WrongObjectType, "cannot change inheritance of partitioned table")
+		d.failf(-1, pgerr.WrongObjectType, "cannot change inheritance of partitioned table")
 	}
 }
 
-func (p *Planner) checkCircle(child, parent *catalog.Relation) {
-	if slices.Contains(p.Edit.Family(child), parent) {
-		p.fail(-1, pgerr.New(pgerr.DuplicateTable, "circular inheritance not allowed").
+func (d *Planner) checkCircle(child, parent *catalog.Relation) {
+	if slices.Contains(d.Edit.Family(child), parent) {
+		d.fail(-1, pgerr.New(pgerr.DuplicateTable, "circular inheritance not allowed").
 			WithDetail("\"%s\" is already a child of \"%s\".", parent.Name, child.Name))
 	}
 }
 
 // matchParent has a table that was there inherit columns and checks, which it must have already.
-func (p *Planner) matchParent(child, parent *catalog.Relation) {
+func (d *Planner) matchParent(child, parent *catalog.Relation) {
 	for _, c := range parent.LiveColumns() {
 		own := child.Column(c.Name)
 		if own == nil {
-			p.failf(-1, pgerr.DatatypeMismatch, "child table is missing column \"%s\"", c.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "child table is missing column \"%s\"", c.Name)
 		}
-		switch p.checkSameType(child, own, c); {
+		switch d.checkSameType(child, own, c); {
 		case c.NotNull && !own.NotNull:
-			p.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be marked NOT NULL", c.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be marked NOT NULL", c.Name)
 		case c.Generated != 0 && own.Generated == 0:
-			p.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be a generated column", c.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be a generated column", c.Name)
 		case c.Generated != 0 && own.Default != c.Default:
-			p.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table has a conflicting generation expression", c.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table has a conflicting generation expression", c.Name)
 		}
 		gainParent(&own.Heritage, child)
 	}
@@ -120,11 +120,11 @@ func (p *Planner) matchParent(child, parent *catalog.Relation) {
 		own := child.Constraint(k.Name)
 		switch {
 		case own == nil || own.Kind != catalog.Check:
-			p.failf(-1, pgerr.DatatypeMismatch, "child table is missing constraint \"%s\"", k.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "child table is missing constraint \"%s\"", k.Name)
 		case own.Expr != k.Expr:
-			p.failf(-1, pgerr.DatatypeMismatch, "child table \"%s\" has different definition for check constraint \"%s\"", child.Name, k.Name)
+			d.failf(-1, pgerr.DatatypeMismatch, "child table \"%s\" has different definition for check constraint \"%s\"", child.Name, k.Name)
 		}
-		p.checkMergeable(own, k, "child table \""+child.Name+"\"")
+		d.checkMergeable(own, k, "child table \""+child.Name+"\"")
 		gainParent(&own.Heritage, child)
 	}
 }
@@ -133,11 +133,11 @@ func sameType(a, b *catalog.Column) bool {
 	return a.Type == b.Type && a.Typmod == b.Typmod && a.Domain == b.Domain
 }
 
-func (p *Planner) checkSameType(child *catalog.Relation, own, c *catalog.Column) {
+func (d *Planner) checkSameType(child *catalog.Relation, own, c *catalog.Column) {
 	if !sameType(own, c) {
-		p.failf(-1, pgerr.DatatypeMismatch, "child table \"%s\" has different type for column \"%s\"", child.Name, c.Name)
+		d.failf(-1, pgerr.DatatypeMismatch, "child table \"%s\" has different type for column \"%s\"", child.Name, c.Name)
 	} else if own.Collation != c.Collation {
-		p.failf(-1, pgerr.CollationMismatch, "child table \"%s\" has different collation for column \"%s\"", child.Name, c.Name)
+		d.failf(-1, pgerr.CollationMismatch, "child table \"%s\" has different collation for column \"%s\"", child.Name, c.Name)
 	}
 }
 
@@ -162,11 +162,11 @@ func loseParent(h *catalog.Heritage) {
 }
 
 // disinherit is ALTER TABLE … NO INHERIT.
-func (p *Planner) disinherit(child *catalog.Relation, rv *ast.RangeVar) {
-	p.checkUnpartitioned(child)
-	parent := p.familyTable(rv, "NO INHERIT")
+func (d *Planner) disinherit(child *catalog.Relation, rv *ast.RangeVar) {
+	d.checkUnpartitioned(child)
+	parent := d.familyTable(rv, "NO INHERIT")
 	if !slices.Contains(child.Parents, parent.OID) {
-		p.failf(-1, pgerr.UndefinedTable, "relation \"%s\" is not a parent of relation \"%s\"", parent.Name, child.Name)
+		d.failf(-1, pgerr.UndefinedTable, "relation \"%s\" is not a parent of relation \"%s\"", parent.Name, child.Name)
 	}
 	disown(child, parent)
 }
@@ -185,10 +185,10 @@ func disown(child, parent *catalog.Relation) {
 }
 
 // childDropped tells the parents that stay of a table that has gone.
-func (p *Planner) childDropped(r *catalog.Relation) {
+func (d *Planner) childDropped(r *catalog.Relation) {
 	for _, oid := range r.Parents {
-		if parent := p.Edit.Relation(oid); parent != nil && r.Bound != nil {
-			p.vacateDefault(parent, r.Bound)
+		if parent := d.Edit.Relation(oid); parent != nil && r.Bound != nil {
+			d.vacateDefault(parent, r.Bound)
 		}
 	}
 }

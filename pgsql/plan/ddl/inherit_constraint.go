@@ -9,40 +9,40 @@ import (
 )
 
 // copyConstraint gives a table a constraint of its parent.
-func (p *Planner) copyConstraint(r, parent *catalog.Relation, k *catalog.Constraint) *catalog.Constraint {
+func (d *Planner) copyConstraint(r, parent *catalog.Relation, k *catalog.Constraint) *catalog.Constraint {
 	own := *k
 	own.Columns, own.SetColumns, own.Heritage = r.Renumber(parent, k.Columns), r.Renumber(parent, k.SetColumns), inherited
 	if k.Kind != catalog.Check {
 		own.Parent = k.OID
 	}
-	return p.Edit.NewConstraint(r, &own)
+	return d.Edit.NewConstraint(r, &own)
 }
 
 // declareCheck adds a check to a table. It returns the inherited one where that is the same.
-func (p *Planner) declareCheck(r *catalog.Relation, k *catalog.Constraint) *catalog.Constraint {
+func (d *Planner) declareCheck(r *catalog.Relation, k *catalog.Constraint) *catalog.Constraint {
 	own := r.Constraint(k.Name)
 	if own == nil {
-		return p.Edit.NewConstraint(r, k)
+		return d.Edit.NewConstraint(r, k)
 	}
-	p.mergeCheck(r, own, k, own.NotLocal && (r.Bound == nil || p.names.Catalog.RelationByOID(r.OID) == nil))
+	d.mergeCheck(r, own, k, own.NotLocal && (r.Bound == nil || d.names.Catalog.RelationByOID(r.OID) == nil))
 	own.NotLocal = r.Bound != nil
 	return own
 }
 
 // mergeCheck refuses two checks of one name that cannot be one.
-func (p *Planner) mergeCheck(r *catalog.Relation, own, k *catalog.Constraint, may bool) {
+func (d *Planner) mergeCheck(r *catalog.Relation, own, k *catalog.Constraint, may bool) {
 	if !may || own.Expr != k.Expr {
-		p.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", k.Name, r.Name)
+		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", k.Name, r.Name)
 	}
-	p.checkMergeable(own, k, "relation \""+r.Name+"\"")
-	p.noticeMerged(k)
+	d.checkMergeable(own, k, "relation \""+r.Name+"\"")
+	d.noticeMerged(k)
 }
 
-func (p *Planner) noticeMerged(k *catalog.Constraint) {
-	p.names.Notice(pgerr.SuccessfulCompletion, "merging constraint \"%s\" with inherited definition", k.Name)
+func (d *Planner) noticeMerged(k *catalog.Constraint) {
+	d.names.Notice(pgerr.SuccessfulCompletion, "merging constraint \"%s\" with inherited definition", k.Name)
 }
 
-func (p *Planner) checkMergeable(own, k *catalog.Constraint, on string) {
+func (d *Planner) checkMergeable(own, k *catalog.Constraint, on string) {
 	var is string
 	switch {
 	case own.NoInherit:
@@ -54,86 +54,86 @@ func (p *Planner) checkMergeable(own, k *catalog.Constraint, on string) {
 	default:
 		return
 	}
-	p.failf(-1, pgerr.InvalidObjectDefinition, "constraint \"%s\" conflicts with %s constraint on %s", k.Name, is, on)
+	d.failf(-1, pgerr.InvalidObjectDefinition, "constraint \"%s\" conflicts with %s constraint on %s", k.Name, is, on)
 }
 
 // passConstraint passes a new constraint of a table on to its descendants, or with only refuses what must be.
-func (p *Planner) passConstraint(r *catalog.Relation, k *catalog.Constraint, only bool) {
+func (d *Planner) passConstraint(r *catalog.Relation, k *catalog.Constraint, only bool) {
 	switch {
 	case k.Kind == catalog.Check:
-		p.passCheck(r, k, only)
+		d.passCheck(r, k, only)
 	case k.Kind == catalog.ForeignKey:
-		p.passForeignKey(r, k, only)
+		d.passForeignKey(r, k, only)
 	case k.OwnsIndex():
 		for i := 0; k.Kind == catalog.PrimaryKey && i < len(k.Columns); i++ {
-			p.repeatForChildren(r, &ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: r.ColumnByNum(k.Columns[i]).Name}, only)
+			d.repeatForChildren(r, &ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: r.ColumnByNum(k.Columns[i]).Name}, only)
 		}
-		p.passIndex(r, r.IndexByOID(k.Index), only)
+		d.passIndex(r, r.IndexByOID(k.Index), only)
 	}
 }
 
-func (p *Planner) passCheck(r *catalog.Relation, k *catalog.Constraint, only bool) {
+func (d *Planner) passCheck(r *catalog.Relation, k *catalog.Constraint, only bool) {
 	if k.NoInherit && r.Key != nil {
-		p.failf(-1, pgerr.InvalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"%s\"", r.Name)
+		d.failf(-1, pgerr.InvalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"%s\"", r.Name)
 	} else if k.NoInherit {
 		return
 	}
-	for _, child := range p.children(r) {
+	for _, child := range d.children(r) {
 		if only {
-			p.failf(-1, pgerr.InvalidTableDefinition, "constraint must be added to child tables too")
+			d.failf(-1, pgerr.InvalidTableDefinition, "constraint must be added to child tables too")
 		}
 		if own := child.Constraint(k.Name); own != nil {
-			p.mergeCheck(child, own, k, true)
+			d.mergeCheck(child, own, k, true)
 			gainParent(&own.Heritage, child)
 			continue
 		}
-		own := p.copyConstraint(child, r, k)
-		p.alter(child.OID).enforce(own)
-		p.passCheck(child, own, false)
+		own := d.copyConstraint(child, r, k)
+		d.alter(child.OID).enforce(own)
+		d.passCheck(child, own, false)
 	}
 }
 
-func (p *Planner) passForeignKey(r *catalog.Relation, k *catalog.Constraint, only bool) {
-	to := p.Edit.Peek(k.RefRelation)
+func (d *Planner) passForeignKey(r *catalog.Relation, k *catalog.Constraint, only bool) {
+	to := d.Edit.Peek(k.RefRelation)
 	switch {
 	case r.Key != nil && only:
-		p.failf(-1, pgerr.WrongObjectType, "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name)
+		d.failf(-1, pgerr.WrongObjectType, "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name)
 	case r.Key != nil && !k.Validated:
-		p.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot add NOT VALID foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name).
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot add NOT VALID foreign key on partitioned table \"%s\" referencing relation \"%s\"", r.Name, to.Name).
 			WithDetail("This feature is not yet supported on partitioned tables."))
 	case to.Key != nil:
-		for _, partition := range p.Edit.Family(to) { // and so its writes are planned again
-			p.Edit.Relation(partition.OID).HasTriggers = true
+		for _, partition := range d.Edit.Family(to) { // and so its writes are planned again
+			d.Edit.Relation(partition.OID).HasTriggers = true
 		}
 	}
-	for _, partition := range p.partitions(r) {
-		p.takeForeignKey(partition, r, k)
+	for _, partition := range d.partitions(r) {
+		d.takeForeignKey(partition, r, k)
 	}
 }
 
 // takeForeignKey gives a partition one of its table, or attaches one that it has.
-func (p *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constraint) {
+func (d *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constraint) {
 	columns, set := r.Renumber(parent, k.Columns), r.Renumber(parent, k.SetColumns)
 	for _, own := range r.Constraints {
 		if own.Parent == 0 && own.Validated && own.RefRelation == k.RefRelation && own.Match == k.Match &&
 			slices.Equal(own.Columns, columns) && slices.Equal(own.SetColumns, set) && slices.Equal(own.RefColumns, k.RefColumns) &&
 			own.OnDelete == k.OnDelete && own.OnUpdate == k.OnUpdate && own.Deferrable == k.Deferrable && own.Deferred == k.Deferred {
 			own.Parent, own.Heritage = k.OID, inherited
-			p.Edit.Relation(k.RefRelation) // its plans have the actions
+			d.Edit.Relation(k.RefRelation) // its plans have the actions
 			return
 		}
 	}
-	own := p.copyConstraint(r, parent, k)
+	own := d.copyConstraint(r, parent, k)
 	if r.Constraint(k.Name) != own {
 		var names []string
 		for _, num := range columns {
 			names = append(names, r.ColumnByNum(num).Name)
 		}
-		own.Name = p.constraintName(r, keyNames(names), "fkey")
+		own.Name = d.constraintName(r, keyNames(names), "fkey")
 	}
-	p.alterRows(r, func(t *alteration) { t.enforce(own) })
-	for _, partition := range p.partitions(r) {
-		p.takeForeignKey(partition, r, own)
+	d.alterRows(r, func(t *alteration) { t.enforce(own) })
+	for _, partition := range d.partitions(r) {
+		d.takeForeignKey(partition, r, own)
 	}
 }
 

@@ -25,16 +25,16 @@ type bounding struct {
 }
 
 // partitionBound reads FOR VALUES, and refuses keys that another partition has.
-func (p *Planner) partitionBound(r, parent *catalog.Relation, s *ast.PartitionBound) *catalog.Bound {
-	b := bounding{p, &catalog.Bound{Default: s.Default}, s, r.Name, parent, p.partitionKeyOf(parent), p.Edit.Children(parent.OID)}
+func (d *Planner) partitionBound(r, parent *catalog.Relation, s *ast.PartitionBound) *catalog.Bound {
+	b := bounding{d, &catalog.Bound{Default: s.Default}, s, r.Name, parent, d.partitionKeyOf(parent), d.Edit.Children(parent.OID)}
 	for _, x := range b.key {
 		b.Bound.Types = append(b.Bound.Types, x.Type())
 	}
 	switch by := parent.Key.Strategy; {
 	case s.Default && by == catalog.ByHash:
-		p.failf(-1, pgerr.InvalidTableDefinition, "a hash-partitioned table may not have a default partition")
+		d.failf(-1, pgerr.InvalidTableDefinition, "a hash-partitioned table may not have a default partition")
 	case s.Default && parent.Key.Default != 0:
-		p.failf(s.Pos(), pgerr.InvalidObjectDefinition, "partition \"%s\" conflicts with existing default partition \"%s\"", r.Name, p.Edit.Peek(parent.Key.Default).Name)
+		d.failf(s.Pos(), pgerr.InvalidObjectDefinition, "partition \"%s\" conflicts with existing default partition \"%s\"", r.Name, d.Edit.Peek(parent.Key.Default).Name)
 	case s.Default:
 	case by == catalog.ByHash && s.Hash:
 		b.hash()
@@ -43,7 +43,7 @@ func (p *Planner) partitionBound(r, parent *catalog.Relation, s *ast.PartitionBo
 	case by == catalog.ByRange && s.From != nil:
 		b.span()
 	default:
-		p.failf(s.Pos(), pgerr.InvalidTableDefinition, "invalid bound specification for a %s partition", parent.Key.StrategyName())
+		d.failf(s.Pos(), pgerr.InvalidTableDefinition, "invalid bound specification for a %s partition", parent.Key.StrategyName())
 	}
 	return b.Bound
 }

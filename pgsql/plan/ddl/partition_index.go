@@ -9,24 +9,24 @@ import (
 )
 
 // passIndex gives the partitions of a table its new index. With only it waits for theirs to be attached.
-func (p *Planner) passIndex(r *catalog.Relation, i *catalog.Index, only bool) {
+func (d *Planner) passIndex(r *catalog.Relation, i *catalog.Index, only bool) {
 	if r.Key == nil {
 		return
 	}
-	p.checkLocalIndex(r, i)
+	d.checkLocalIndex(r, i)
 	if only {
-		i.Invalid = p.Edit.Children(r.OID) != nil
+		i.Invalid = d.Edit.Children(r.OID) != nil
 		return
 	}
-	for _, partition := range p.partitions(r) {
-		i.Invalid = p.takeIndex(partition, r, i).Invalid || i.Invalid
+	for _, partition := range d.partitions(r) {
+		i.Invalid = d.takeIndex(partition, r, i).Invalid || i.Invalid
 	}
 }
 
 // checkLocalIndex refuses a constraint that rows of two partitions could violate together.
-func (p *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
+func (d *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
 	if i.Excludes != nil {
-		p.failf(-1, pgerr.FeatureNotSupported, "exclusion constraints are not supported on partitioned tables")
+		d.failf(-1, pgerr.FeatureNotSupported, "exclusion constraints are not supported on partitioned tables")
 	}
 	word := "UNIQUE"
 	if i.Primary {
@@ -36,30 +36,30 @@ func (p *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
 		switch {
 		case !i.Unique:
 		case key.Num == 0:
-			p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported %s constraint with partition key definition", word).
+			d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unsupported %s constraint with partition key definition", word).
 				WithDetail("%s constraints cannot be used when partition keys include expressions.", word))
 		case !slices.ContainsFunc(i.Columns, func(c catalog.IndexColumn) bool { return c.Num == key.Num }):
-			p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unique constraint on partitioned table must include all partitioning columns").
+			d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "unique constraint on partitioned table must include all partitioning columns").
 				WithDetail("%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key.", word, r.Name, r.ColumnByNum(key.Num).Name))
 		}
 	}
 }
 
 // takeIndex gives a partition one of its table, or attaches one that it has.
-func (p *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *catalog.Index {
+func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *catalog.Index {
 	for _, own := range r.Indexes {
-		if own.Parent == 0 && (!own.Invalid || p.names.Catalog.Index(i.OID) == nil) && sameIndex(r, own, parent, i) && (i.Constraint == 0 || own.Constraint != 0) {
+		if own.Parent == 0 && (!own.Invalid || d.names.Catalog.Index(i.OID) == nil) && sameIndex(r, own, parent, i) && (i.Constraint == 0 || own.Constraint != 0) {
 			linkIndex(r, own, i)
 			return own
 		}
 	}
 	if i.Primary && r.PrimaryKey() != nil {
-		p.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
+		d.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 	}
-	own := p.copyIndex(r, parent, i)
+	own := d.copyIndex(r, parent, i)
 	linkIndex(r, own, i)
-	p.alterRows(r, func(t *alteration) { t.build(own) })
-	p.passIndex(r, own, false)
+	d.alterRows(r, func(t *alteration) { t.build(own) })
+	d.passIndex(r, own, false)
 	return own
 }
 
@@ -79,18 +79,18 @@ func linkIndex(r *catalog.Relation, own, to *catalog.Index) {
 }
 
 // attachIndex is ALTER INDEX … ATTACH PARTITION.
-func (p *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
-	found := p.names.NamedRelation(rv)
+func (d *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
+	found := d.names.NamedRelation(rv)
 	if to.Key == nil {
-		p.failf(-1, pgerr.WrongObjectType, "ALTER action ATTACH PARTITION cannot be performed on relation \"%s\"", to.Name)
+		d.failf(-1, pgerr.WrongObjectType, "ALTER action ATTACH PARTITION cannot be performed on relation \"%s\"", to.Name)
 	} else if found.Index == nil {
-		p.failf(-1, pgerr.InvalidObjectDefinition, "\"%s\" is not an index", found.Name)
+		d.failf(-1, pgerr.InvalidObjectDefinition, "\"%s\" is not an index", found.Name)
 	}
-	p.CheckChangeable(found)
-	parent, i := p.Edit.Index(to.OID)
-	r, own := p.Edit.Index(found.OID)
+	d.CheckChangeable(found)
+	parent, i := d.Edit.Index(to.OID)
+	r, own := d.Edit.Index(found.OID)
 	refuse := func(code, detail string, args ...any) {
-		p.fail(-1, pgerr.New(code, "cannot attach index \"%s\" as a partition of index \"%s\"", own.Name, i.Name).WithDetail(detail, args...))
+		d.fail(-1, pgerr.New(code, "cannot attach index \"%s\" as a partition of index \"%s\"", own.Name, i.Name).WithDetail(detail, args...))
 	}
 	switch {
 	case own.Parent == i.OID:
@@ -105,8 +105,8 @@ func (p *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
 	case i.Constraint != 0 && own.Constraint == 0:
 		refuse(pgerr.InvalidObjectDefinition, "The index \"%s\" belongs to a constraint in table \"%s\" but no constraint exists for index \"%s\".", i.Name, parent.Name, own.Name)
 	}
-	for linkIndex(r, own, i); i != nil; parent, i = p.Edit.Index(i.Parent) {
-		i.Invalid = slices.ContainsFunc(p.Edit.Children(parent.OID), func(partition *catalog.Relation) bool {
+	for linkIndex(r, own, i); i != nil; parent, i = d.Edit.Index(i.Parent) {
+		i.Invalid = slices.ContainsFunc(d.Edit.Children(parent.OID), func(partition *catalog.Relation) bool {
 			below := partition.IndexBelow(i.OID)
 			return below == nil || below.Invalid
 		})

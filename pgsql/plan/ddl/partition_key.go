@@ -15,31 +15,31 @@ import (
 const keyColumnsMax = 32 // PARTITION_MAX_KEYS
 
 // partitionKey reads PARTITION BY.
-func (p *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catalog.PartitionKey {
+func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catalog.PartitionKey {
 	k := &catalog.PartitionKey{Strategy: strings.ToLower(s.Strategy)[0]}
 	switch {
 	case !strings.EqualFold(k.StrategyName(), s.Strategy):
-		p.failf(-1, pgerr.InvalidParameterValue, "unrecognized partitioning strategy \"%s\"", s.Strategy)
+		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized partitioning strategy \"%s\"", s.Strategy)
 	case len(s.Elems) > keyColumnsMax:
-		p.failf(-1, pgerr.TooManyColumns, "cannot partition using more than %d columns", keyColumnsMax)
+		d.failf(-1, pgerr.TooManyColumns, "cannot partition using more than %d columns", keyColumnsMax)
 	case k.Strategy == catalog.ByList && len(s.Elems) > 1:
-		p.failf(-1, pgerr.InvalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
+		d.failf(-1, pgerr.InvalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
 	case len(r.Options) > 0:
-		p.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionName(r.Options[0]))
+		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionName(r.Options[0]))
 	}
 	for i := range s.Elems {
 		e := &s.Elems[i]
-		x := p.partitionKeyExpr(r, e, i+1)
-		key := catalog.KeyColumn{OpClass: p.partitionOpClass(k.Strategy, x.Type(), e), Collation: catalog.TypeCollation(x.Type())}
+		x := d.partitionKeyExpr(r, e, i+1)
+		key := catalog.KeyColumn{OpClass: d.partitionOpClass(k.Strategy, x.Type(), e), Collation: catalog.TypeCollation(x.Type())}
 		if v, ok := x.(*tree.Var); ok {
 			key.Num = v.Entry.Columns[v.Col].Num
 			key.Collation = r.ColumnByNum(key.Num).Collation
 		} else {
-			key.Expr = p.deparse(x)
-			p.physicalExpr(r, key.Expr) // the partitions have it in a constraint
+			key.Expr = d.deparse(x)
+			d.physicalExpr(r, key.Expr) // the partitions have it in a constraint
 		}
 		if e.Collation != nil {
-			p.names.CheckCollation(e.Collation, -1)
+			d.names.CheckCollation(e.Collation, -1)
 			key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1])
 		}
 		k.Columns = append(k.Columns, key)
@@ -48,32 +48,32 @@ func (p *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 }
 
 // partitionKeyExpr analyzes column number n of a key.
-func (p *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int) tree.Expr {
+func (d *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int) tree.Expr {
 	written := e.Expr
 	switch {
 	case written != nil:
 	case analyze.IsSystemColumn(e.Name):
-		p.failf(e.Pos(), pgerr.InvalidObjectDefinition, "cannot use system column \"%s\" in partition key", e.Name)
+		d.failf(e.Pos(), pgerr.InvalidObjectDefinition, "cannot use system column \"%s\" in partition key", e.Name)
 	case r.Column(e.Name) == nil:
-		p.failf(e.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in partition key does not exist", e.Name)
+		d.failf(e.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in partition key does not exist", e.Name)
 	default:
 		written = &ast.ColumnRef{At: e.At, Names: []string{e.Name}}
 	}
-	x := tree.WithoutCollate(p.analyzer.ExprIn(p.analyzer.RelationScope(r), written, analyze.InPartitionKey))
+	x := tree.WithoutCollate(d.analyzer.ExprIn(d.analyzer.RelationScope(r), written, analyze.InPartitionKey))
 	if t := types.ByOID(x.Type()); t == nil || t.Kind == 'p' {
-		p.failf(-1, pgerr.InvalidTableDefinition, "partition key column %d has pseudo-type %s", n, p.names.TypeText(x.Type()))
+		d.failf(-1, pgerr.InvalidTableDefinition, "partition key column %d has pseudo-type %s", n, d.names.TypeText(x.Type()))
 	}
 	if tree.Contains(x, func(y tree.Expr) bool { row, ok := y.(*tree.Row); return ok && row.Whole }) {
-		p.fail(e.Pos(), pgerr.Unsupported("a whole row in a partition key is not supported").WithHint("Name its columns."))
+		d.fail(e.Pos(), pgerr.Unsupported("a whole row in a partition key is not supported").WithHint("Name its columns."))
 	}
-	p.checkImmutable(x, "functions in partition key expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
+	d.checkImmutable(x, "functions in partition key expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 	used := usedColumns(r, x)
 	if used == nil {
-		p.failf(-1, pgerr.InvalidObjectDefinition, "cannot use constant expression as partition key")
+		d.failf(-1, pgerr.InvalidObjectDefinition, "cannot use constant expression as partition key")
 	}
 	for _, num := range used {
 		if c := r.ColumnByNum(num); c.Generated != 0 {
-			p.fail(e.Pos(), pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column in partition key").
+			d.fail(e.Pos(), pgerr.New(pgerr.InvalidObjectDefinition, "cannot use generated column in partition key").
 				WithDetail("Column \"%s\" is a generated column.", c.Name))
 		}
 	}
@@ -81,7 +81,7 @@ func (p *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int)
 }
 
 // partitionOpClass finds the operator class of a column of a key. All of a type order alike here.
-func (p *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexElem) uint32 {
+func (d *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexElem) uint32 {
 	method := "btree"
 	if strategy == catalog.ByHash {
 		method = "hash"
@@ -89,29 +89,29 @@ func (p *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexEle
 	class := catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))
 	if e.OpClass != nil {
 		name := e.OpClass[len(e.OpClass)-1]
-		if class = catalog.OpClassByName(method, name); !p.names.Catalog.HasOpClass(class) {
-			p.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, method)
+		if class = catalog.OpClassByName(method, name); !d.names.Catalog.HasOpClass(class) {
+			d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, method)
 		}
 	}
-	if !p.names.Catalog.HasOpClass(class) {
-		p.fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", p.names.TypeText(oid), method).
+	if !d.names.Catalog.HasOpClass(class) {
+		d.fail(-1, pgerr.New(pgerr.UndefinedObject, "data type %s has no default operator class for access method \"%s\"", d.names.TypeText(oid), method).
 			WithHint("You must specify a %s operator class or define a default %[1]s operator class for the data type.", method))
 	}
 	if strategy == catalog.ByHash && !types.HashesPartitions(oid) {
-		p.fail(-1, pgerr.Unsupported("hash partitioning by type %s is not supported", p.names.TypeText(oid)).WithHint("Partition by a cast of the column to text."))
+		d.fail(-1, pgerr.Unsupported("hash partitioning by type %s is not supported", d.names.TypeText(oid)).WithHint("Partition by a cast of the column to text."))
 	}
 	return class.OID
 }
 
 // partitionKeyOf analyzes the key of a partitioned table.
-func (p *Planner) partitionKeyOf(r *catalog.Relation) (key []tree.Expr) {
+func (d *Planner) partitionKeyOf(r *catalog.Relation) (key []tree.Expr) {
 	for _, text := range r.KeyTexts() {
-		key = append(key, p.analyzer.CatalogExpr(p.analyzer.RelationScope(r), text))
+		key = append(key, d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text))
 	}
 	return key
 }
 
 // inPartitionKey tells whether a table is partitioned by a column.
-func (p *Planner) inPartitionKey(r *catalog.Relation, c *catalog.Column) bool {
-	return r.Key != nil && slices.ContainsFunc(p.partitionKeyOf(r), func(x tree.Expr) bool { return slices.Contains(usedColumns(r, x), c.Num) })
+func (d *Planner) inPartitionKey(r *catalog.Relation, c *catalog.Column) bool {
+	return r.Key != nil && slices.ContainsFunc(d.partitionKeyOf(r), func(x tree.Expr) bool { return slices.Contains(usedColumns(r, x), c.Num) })
 }

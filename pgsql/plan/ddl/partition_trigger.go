@@ -13,49 +13,49 @@ func hasRowTransitions(t *catalog.Trigger) bool {
 
 // checkTransitions refuses a child with transition tables for rows: those are of the table that a
 // statement names.
-func (p *Planner) checkTransitions(r *catalog.Relation, as, where string) {
+func (d *Planner) checkTransitions(r *catalog.Relation, as, where string) {
 	if at := slices.IndexFunc(r.Triggers, hasRowTransitions); at >= 0 {
-		p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "trigger \"%s\" prevents table \"%s\" from becoming %s", r.Triggers[at].Name, r.Name, as).
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "trigger \"%s\" prevents table \"%s\" from becoming %s", r.Triggers[at].Name, r.Name, as).
 			WithDetail("ROW triggers with transition tables are not supported %s.", where))
 	}
 }
 
 // passTrigger gives the partitions of a table its new trigger.
-func (p *Planner) passTrigger(r *catalog.Relation, t *catalog.Trigger, replace bool) {
+func (d *Planner) passTrigger(r *catalog.Relation, t *catalog.Trigger, replace bool) {
 	switch {
 	case !hasRowTransitions(t):
 	case r.Key != nil:
-		p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "\"%s\" is a partitioned table", r.Name).
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "\"%s\" is a partitioned table", r.Name).
 			WithDetail("ROW triggers with transition tables are not supported on partitioned tables."))
 	case r.Bound != nil:
-		p.failf(-1, pgerr.FeatureNotSupported, "ROW triggers with transition tables are not supported on partitions")
+		d.failf(-1, pgerr.FeatureNotSupported, "ROW triggers with transition tables are not supported on partitions")
 	case r.Parents != nil:
-		p.failf(-1, pgerr.FeatureNotSupported, "ROW triggers with transition tables are not supported on inheritance children")
+		d.failf(-1, pgerr.FeatureNotSupported, "ROW triggers with transition tables are not supported on inheritance children")
 	}
-	for _, partition := range p.partitions(r) {
+	for _, partition := range d.partitions(r) {
 		if was := partition.Trigger(t.Name); was != nil && was.Parent == t.OID {
-			p.Edit.DropTrigger(partition, was)
+			d.Edit.DropTrigger(partition, was)
 		}
-		p.takeTrigger(partition, r, t, replace)
+		d.takeTrigger(partition, r, t, replace)
 	}
 }
 
 // takeTrigger gives a partition one of its table, if that is for rows.
-func (p *Planner) takeTrigger(r, parent *catalog.Relation, t *catalog.Trigger, replace bool) {
+func (d *Planner) takeTrigger(r, parent *catalog.Relation, t *catalog.Trigger, replace bool) {
 	if !t.Type.Has(catalog.ForEachRow) {
 		return
 	}
 	if was := r.Trigger(t.Name); was != nil && replace {
-		p.Edit.DropTrigger(r, was)
+		d.Edit.DropTrigger(r, was)
 	} else if was != nil {
-		p.failf(-1, pgerr.DuplicateObject, "trigger \"%s\" for relation \"%s\" already exists", t.Name, r.Name)
+		d.failf(-1, pgerr.DuplicateObject, "trigger \"%s\" for relation \"%s\" already exists", t.Name, r.Name)
 	}
 	own := *t
-	own.OID, own.Parent, own.Columns = p.Edit.NewOID(), t.OID, r.Renumber(parent, t.Columns)
+	own.OID, own.Parent, own.Columns = d.Edit.NewOID(), t.OID, r.Renumber(parent, t.Columns)
 	if t.Constraint != 0 {
-		own.Constraint = p.copyConstraint(r, parent, parent.ConstraintByOID(t.Constraint)).OID
+		own.Constraint = d.copyConstraint(r, parent, parent.ConstraintByOID(t.Constraint)).OID
 	}
 	r.Triggers, r.HasTriggers = append(r.Triggers, &own), true
 	r.SortTriggers()
-	p.passTrigger(r, &own, replace)
+	d.passTrigger(r, &own, replace)
 }
