@@ -70,14 +70,14 @@ type place struct {
 // writerStatements is how many prepared statements the writer keeps.
 const writerStatements = 1024
 
-// openApplier opens the writer, creates the tables of an empty file and loads
-// the state.
 // lockWait bounds how long a group waits for the write lock. Nobody but the
 // writer and a truncating checkpoint, which the token keeps apart, holds it for
 // long. But a connection that finds the log's header half changed takes it for a
 // moment to read the header again (walIndexReadHdr in SQLite's wal.c).
 const lockWait = 10 * time.Second
 
+// openApplier opens the writer, creates the tables of an empty file and loads
+// the state.
 func openApplier(s *Store) (*applier, error) {
 	writer, err := s.connect(sqlite.Config{
 		CacheKiB: s.config.WriterCacheKiB, StatementCacheSize: s.config.WriterStatements,

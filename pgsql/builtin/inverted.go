@@ -26,7 +26,7 @@ func invertedClass(e *Env, oid types.OID) *inverted.Class {
 	return inverted.ClassOf(oid)
 }
 
-// registerInverted registers what writes inverted indexes (pgsql/define) and searches them (pgsql/plan/emit).
+// registerInverted registers what writes inverted indexes (pgsql/plan/ddl) and searches them (pgsql/plan/emit).
 // A search is five arguments: the number of the index's column, its type, the operator, and the type and
 // the value of the other operand.
 func registerInverted(r *registry) {

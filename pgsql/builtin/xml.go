@@ -13,7 +13,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// registerXML implements what makes XML; pgsql/sqlxml calls most of it.
+// registerXML implements what makes XML; pgsql/plan/analyze calls most of it.
 // https://www.postgresql.org/docs/15/functions-xml.html
 func registerXML(r *registry) {
 	r.support("xml_parse", true, func(e *Env, a []types.Value) (types.Value, error) {

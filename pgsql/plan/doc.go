@@ -1,10 +1,13 @@
-// Package plan turns a parsed PostgreSQL statement into SQLite SQL. It is the front of the rooms
+// Package plan turns a parsed PostgreSQL statement into SQLite SQL. It is the front of the packages
 // that do it, one step each:
 //
-//	pgsql/plan/analyze  syntax tree → typed tree: what names and operators mean, and every type
-//	pgsql/plan/emit     typed tree → SQLite SQL
-//	pgsql/plan/ddl      statements about the schema → the next catalog, and SQLite SQL
-//	pgsql/plan/deparse  typed tree → PostgreSQL SQL, for the catalog and for people
+//	analyze   syntax tree → typed tree: what names and operators mean, and every type
+//	optimize  typed tree → the same with advice for SQLite, by statistics
+//	emit      typed tree → SQLite SQL
+//	ddl       statements about the schema → the next catalog, and SQLite SQL
+//	admin     the same for roles, privileges and databases; and who may change the schema
+//	deparse   typed tree → PostgreSQL SQL, for the catalog and for people
+//	explain   SQLite's plan → the output of EXPLAIN
 //
 // What a query looks like at each step is in docs/hacking.md. kinds.go has a row for each kind of
 // statement.

@@ -3,6 +3,9 @@
 // converted (pgsql/plan/typeconv), $n get their types, and what PostgreSQL refuses is refused with its
 // words.
 //
+// One Analyzer does it for a text. It has a lookup.Names, in whose Findings it records what the
+// statement does and depends on.
+//
 // A tree that comes out can be written for SQLite: what cannot is refused here as well, with
 // 0A000.
 package analyze
