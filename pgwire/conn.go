@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -281,11 +282,12 @@ func (c *conn) handle(kind byte, body []byte) (err error) {
 }
 
 func (c *conn) query(body []byte) error {
+	sql, body := takeLongText(body, 0)
 	var m pgproto3.Query
 	if err := m.Decode(body); err != nil {
 		return c.fatal(badMessage(err))
 	}
-	if err := c.session.Query(c.statementContext(), m.String, &c.reply); err != nil {
+	if err := c.session.Query(c.statementContext(), cmp.Or(sql, m.String), &c.reply); err != nil {
 		if err := c.fail(c.cause(err)); err != nil {
 			return err
 		}

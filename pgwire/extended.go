@@ -1,6 +1,8 @@
 package pgwire
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -43,10 +45,11 @@ func (c *conn) extended(kind byte, body []byte) error {
 }
 
 func (c *conn) runParse(ctx context.Context, body []byte) error {
+	sql, body := takeLongText(body, bytes.IndexByte(body, 0)+1) // it follows the name
 	if err := c.decoded.parse.Decode(body); err != nil {
 		return badMessage(err)
 	}
-	if err := c.session.Parse(ctx, c.decoded.parse.Name, c.decoded.parse.Query, c.decoded.parse.ParameterOIDs, &c.reply); err != nil {
+	if err := c.session.Parse(ctx, c.decoded.parse.Name, cmp.Or(sql, c.decoded.parse.Query), c.decoded.parse.ParameterOIDs, &c.reply); err != nil {
 		return err
 	}
 	c.reply.empty('1')
@@ -57,6 +60,7 @@ func (c *conn) runBind(ctx context.Context, body []byte) error {
 	if err := c.decoded.bind.Decode(body); err != nil {
 		return badMessage(err)
 	}
+	defer clear(c.decoded.bind.Parameters) // they would keep a large body
 	if err := c.session.Bind(ctx, &c.decoded.bind, &c.reply); err != nil {
 		return err
 	}

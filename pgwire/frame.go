@@ -1,18 +1,22 @@
 package pgwire
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"unsafe"
 )
 
 const (
 	readBufferBytes = 16 << 10
-	// bodyStepBytes is how far a body's buffer grows ahead of the bytes that
-	// have arrived.
+	// A body's buffer begins with at most bodyStepBytes, and grows by bodyGrowth when it is full. So
+	// a client must send bytes for the memory that it takes, and few of them are copied.
 	bodyStepBytes = 1 << 20
+	bodyGrowth    = 8
 	// bodyKeepBytes is the largest body buffer kept for the next message.
 	bodyKeepBytes = 1 << 20
 )
@@ -66,7 +70,8 @@ func (f *frameReader) read(b []byte) (int, error) {
 	return n, err
 }
 
-// next returns the next message. The body is valid until the next call.
+// next returns the next message. The body is valid until the next call; one of more than
+// bodyKeepBytes belongs to the caller.
 func (f *frameReader) next(max int) (kind byte, body []byte, err error) {
 	if err := f.fill(5); err != nil {
 		return 0, nil, err
@@ -133,15 +138,12 @@ func (f *frameReader) fill(n int) error {
 
 // large reads a body that does not fit the read buffer, growing as it comes.
 func (f *frameReader) large(size int) ([]byte, error) {
-	if cap(f.body) > bodyKeepBytes && size <= bodyKeepBytes {
-		f.body = nil
-	}
 	body := f.body[:0]
 	body = append(body, f.buf[f.r:f.w]...)
 	f.r, f.w = 0, 0
 	for len(body) < size {
 		if len(body) == cap(body) {
-			grown := make([]byte, len(body), min(size, max(2*cap(body), len(body)+bodyStepBytes)))
+			grown := make([]byte, len(body), min(size, max(bodyGrowth*cap(body), bodyStepBytes)))
 			copy(grown, body)
 			body = grown
 		}
@@ -151,8 +153,23 @@ func (f *frameReader) large(size int) ([]byte, error) {
 			return nil, unexpected(err)
 		}
 	}
-	f.body = body
+	if size <= bodyKeepBytes {
+		f.body = body
+	}
 	return body, nil
+}
+
+// takeLongText takes the string at an offset out of a body that belongs to the caller, without
+// copying it, and returns the body with an empty string in its place. Other bodies stay as they are.
+func takeLongText(body []byte, at int) (text string, rest []byte) {
+	if len(body) <= bodyKeepBytes {
+		return "", body
+	}
+	length := bytes.IndexByte(body[at:], 0)
+	if length < 0 {
+		return "", body
+	}
+	return unsafe.String(&body[at], length), slices.Concat(body[:at], body[at+length:])
 }
 
 func (f *frameReader) discard(size int) error {

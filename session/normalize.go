@@ -12,10 +12,6 @@ import (
 	"polyreme/txn/plans"
 )
 
-// normalizeBytesMax is the longest statement that is looked up without its
-// constants.
-const normalizeBytesMax = 8 << 10
-
 // literalTypes are the types that constants have before their place decides.
 var literalTypes = map[ast.ConstKind]uint32{
 	ast.ConstInt4: uint32(types.Int4OID), ast.ConstInt8: uint32(types.Int8OID),
@@ -27,7 +23,7 @@ var literalTypes = map[ast.ConstKind]uint32{
 // is none: the statement must be planned by itself then, which also finds its
 // errors.
 func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []types.Value) {
-	if len(sql) > normalizeBytesMax || !s.client.Settings().ConformingStrings {
+	if !s.client.Settings().ConformingStrings {
 		return nil, nil
 	}
 	text, literals, ok := parse.Normalize(sql)

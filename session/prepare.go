@@ -72,18 +72,18 @@ func (s *Session) plan(ctx context.Context, sql string, params []uint32) (*plans
 			return p, nil
 		}
 	}
-	raws, err := s.parseText(ctx, sql)
+	script, err := s.parseText(ctx, sql)
 	if err != nil {
 		return nil, err
 	}
-	switch len(raws) {
+	switch script.Count {
 	case 0:
 		return nil, nil
 	case 1:
 	default:
 		return nil, pgerr.New(pgerr.SyntaxError, "cannot insert multiple commands into a prepared statement")
 	}
-	return s.planOnly(ctx, raws[0], sql, params, cat)
+	return s.planOnly(ctx, script.Kept[0], sql, params, cat)
 }
 
 // planOnly plans the only statement of a text, and keeps the plan for others.
@@ -118,12 +118,12 @@ func (s *Session) sharedKey(sql string, params []uint32) (key plans.Key, shared 
 const longText = 64 << 10
 
 // parseText parses a text. A long one is given up with its statement.
-func (s *Session) parseText(ctx context.Context, sql string) ([]ast.RawStmt, error) {
+func (s *Session) parseText(ctx context.Context, sql string) (parse.Script, error) {
 	options := parse.Options{BackslashEscapes: !s.client.Settings().ConformingStrings}
 	if len(sql) > longText {
 		options.Interrupted = func() error { return context.Cause(ctx) }
 	}
-	return options.Parse(sql)
+	return options.ParseScript(sql)
 }
 
 // limitPlanning limits the time before a statement runs, which counts where its text is long.

@@ -53,26 +53,26 @@ func (s *Session) queryAll(ctx context.Context, sql string, r *pgwire.Reply) err
 	}
 	planning, done := s.limitPlanning(ctx, sql)
 	defer done()
-	raws, err := s.parseText(planning, sql)
+	script, err := s.parseText(planning, sql)
 	if err != nil {
 		return err
 	}
-	if len(raws) == 0 {
+	if script.Count == 0 {
 		r.EmptyQueryResponse()
 		return nil
 	}
-	if len(raws) == 1 {
+	if script.Count == 1 {
 		cat, err := s.client.Catalog(ctx)
 		if err != nil {
 			return err
 		}
-		p, err := s.planOnly(planning, raws[0], sql, nil, cat)
+		p, err := s.planOnly(planning, script.Kept[0], sql, nil, cat)
 		if err != nil {
 			return err
 		}
 		return s.runSimple(ctx, p, nil, true, r)
 	}
-	for i, raw := range raws {
+	for i, raw := range script.All() {
 		cat, err := s.client.Catalog(ctx)
 		if err != nil {
 			return err
@@ -81,7 +81,7 @@ func (s *Session) queryAll(ctx context.Context, sql string, r *pgwire.Reply) err
 		if err != nil {
 			return s.settleFirst(ctx, err)
 		}
-		last := i == len(raws)-1 && s.client.Tx() == nil
+		last := i == script.Count-1 && s.client.Tx() == nil
 		if s.client.Tx() == nil && !isTransactionControl(raw.Stmt) && (!last || p.Kind == plan.Utility) {
 			s.client.Begin(txn.Several)
 			last = false

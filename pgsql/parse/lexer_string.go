@@ -48,7 +48,7 @@ func (l *lexer) quoted(t *token, i int, escapes bool) {
 			return
 		}
 	}
-	buf := make([]byte, 0, 64)
+	buf := make([]byte, 0, quotedLength(src[i:], escapes))
 	nonASCII := false
 	for i < len(src) {
 		switch c := src[i]; {
@@ -75,6 +75,18 @@ func (l *lexer) quoted(t *token, i int, escapes bool) {
 		}
 	}
 	l.failNear("unterminated quoted string", t.pos, len(src))
+}
+
+// quotedLength returns how far the text of a string reaches, up to its closing quote.
+func quotedLength(text string, escapes bool) int {
+	for i := 0; i < len(text); i++ {
+		if text[i] == '\\' && escapes || strings.HasPrefix(text[i:], "''") {
+			i++
+		} else if text[i] == '\'' {
+			return i
+		}
+	}
+	return len(text)
 }
 
 // escape resolves the backslash escape at i, and tells whether it made a byte

@@ -19,7 +19,7 @@ import (
 //     a number is an ordinal or an expression is compared with another one;
 //   - as a pattern of LIKE and its kin, whose prefix the planner looks at;
 //   - as the name of a sequence or relation (nextval('s'), 't'::regclass);
-//   - prefixed strings (E'', U&'', B'', X'') and dollar-quoted ones.
+//   - prefixed strings (E'', U&'', B'', X'') and dollar-quoted ones, but for very long ones with E or $.
 //
 // Statements with GROUP BY, DISTINCT or their own parameters, INSERT … SELECT,
 // and all but SELECT, VALUES, INSERT, UPDATE and DELETE are not normalised.
@@ -31,6 +31,10 @@ import (
 
 // literalsMax bounds the parameters that a normalised statement has.
 const literalsMax = 512
+
+// keyBytesMax bounds what is left of a normalised statement. Its literals may be of any
+// length: as parameters they are copied far less often than as parts of a plan.
+const keyBytesMax = 8 << 10
 
 // Literal is a constant that Normalize took out: the value of parameter $n.
 type Literal struct {
@@ -112,9 +116,12 @@ func (n *normalizer) run() bool {
 	default:
 		return false
 	}
-	n.key = make([]byte, 0, len(n.lex.src)+16)
+	n.key = make([]byte, 0, min(len(n.lex.src), keyBytesMax)+16)
 	n.literals = make([]Literal, 0, 4)
 	for n.lex.next(&n.next); n.tok.kind != tEOF; n.step() {
+		if n.outgrows(n.tok.pos) {
+			return false
+		}
 		switch k := n.tok.kind; k {
 		case tInteger, tNumber, tString:
 			if n.replaceable() && !n.replace() {
@@ -147,9 +154,15 @@ func (n *normalizer) run() bool {
 
 // finish copies the rest of the source.
 func (n *normalizer) finish(end int) bool {
+	if n.outgrows(end) {
+		return false
+	}
 	n.key = append(n.key, strings.TrimRight(n.lex.src[n.copied:end], " \t\r\n")...)
 	return true
 }
+
+// outgrows tells whether the key becomes too long with the source up to an offset.
+func (n *normalizer) outgrows(end int) bool { return len(n.key)+end-n.copied > keyBytesMax }
 
 // step moves to the next token.
 func (n *normalizer) step() {
@@ -236,7 +249,9 @@ func (n *normalizer) afterOperand(k kind) bool {
 
 // replaceableString tells whether the string here can be a parameter.
 func (n *normalizer) replaceableString() bool {
-	if n.lex.src[n.tok.pos] != '\'' || !n.afterOperand(n.prev) {
+	first := n.lex.src[n.tok.pos]
+	longQuoted := len(n.tok.str) > keyBytesMax && (first == 'E' || first == 'e' || first == '$')
+	if first != '\'' && !longQuoted || !n.afterOperand(n.prev) {
 		return false
 	}
 	if n.prev == '(' && (n.prev2.kind == kwExtract || n.prev2.kind == tIdent && namesObject(n.prev2.str)) {

@@ -23,6 +23,8 @@
 package parse
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -74,7 +76,7 @@ func ParseTypeName(sql string) (*ast.TypeName, error) {
 // *pgerr.Error.
 func (o Options) Parse(sql string) ([]ast.RawStmt, error) {
 	var list []ast.RawStmt
-	if err := o.run(sql, func(p *parser) { list = p.statements() }); err != nil {
+	if err := o.run(sql, func(p *parser) { list = slices.Collect(p.statements) }); err != nil {
 		return nil, err
 	}
 	return list, nil
@@ -101,20 +103,22 @@ func (o Options) run(sql string, f func(*parser)) (err error) {
 }
 
 // statements parses statements up to the end of the text.
-func (p *parser) statements() []ast.RawStmt {
-	var list []ast.RawStmt
+func (p *parser) statements(yield func(ast.RawStmt) bool) {
 	for {
 		for p.accept(';') {
 		}
 		if p.at(tEOF) {
-			return list
+			return
 		}
 		start := p.tok.pos
 		p.height = 0
 		stmt := p.statement()
-		list = append(list, ast.RawStmt{Stmt: stmt, Start: start, End: p.end})
+		raw := ast.RawStmt{Stmt: stmt, Start: start, End: p.end}
 		if !p.at(tEOF) {
 			p.expect(';')
+		}
+		if !yield(raw) {
+			return
 		}
 	}
 }

@@ -10,6 +10,9 @@ type statementCache struct {
 	newest *Stmt
 }
 
+// cachedBytesMax is the longest statement that is kept. It takes several times its text.
+const cachedBytesMax = 1 << 20
+
 // take removes and returns the idle statement of sql, or nil.
 func (k *statementCache) take(sql string) *Stmt {
 	s := k.idle[sql]
@@ -22,7 +25,7 @@ func (k *statementCache) take(sql string) *Stmt {
 
 // put keeps s for later, unless there is already one like it.
 func (k *statementCache) put(s *Stmt) {
-	if k.limit == 0 || s.sql == "" || k.idle[s.sql] != nil {
+	if k.limit == 0 || s.sql == "" || len(s.sql) > cachedBytesMax || k.idle[s.sql] != nil {
 		s.finalize()
 		return
 	}

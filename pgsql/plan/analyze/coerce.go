@@ -1,7 +1,9 @@
 package analyze
 
 import (
+	"bytes"
 	"cmp"
+	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan/tree"
@@ -149,6 +151,10 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 		b.names.Check(c.Pos, err)
 		if b.names.Options.Spelled != nil {
 			b.Literals = append(b.Literals, Literal{string(c.Val.Bytes), tree.Const{Base: as, Val: v.Clone()}})
+		}
+		if len(v.Bytes) > 0 && bytes.Equal(v.Bytes, c.Val.Bytes) { // a long text needs no second copy
+			v.Bytes = slices.Clip(c.Val.Bytes)
+			return &tree.Const{Base: as, Val: v}
 		}
 		return &tree.Const{Base: as, Val: v.Clone()}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -149,6 +150,7 @@ func (w *writer) value(v types.Value) {
 		w.value(types.Value{Kind: types.Blob, Bytes: v.Bytes})
 		w.s(" AS TEXT)")
 	case types.Blob:
+		w.buf = slices.Grow(w.buf, 2*len(v.Bytes)+3)
 		w.s("x'")
 		const digits = "0123456789abcdef"
 		for _, b := range v.Bytes {
@@ -159,6 +161,7 @@ func (w *writer) value(v types.Value) {
 }
 
 func (w *writer) quote(b []byte) {
+	w.buf = slices.Grow(w.buf, len(b)+bytes.Count(b, []byte("'"))+2)
 	w.buf = append(w.buf, '\'')
 	for _, c := range b {
 		if c == '\'' {
