@@ -22,10 +22,15 @@ type Upgrader interface {
 	Rehearse(ctx context.Context) error
 	// Upgrade has the log take the entries that are needed, and tells whether there were any.
 	Upgrade(ctx context.Context, apply func(*raftlog.Entry) error) (upgraded bool, err error)
+	// Pending tells whether the databases of this node still are those of an older release.
+	Pending(ctx context.Context) bool
 }
 
-// upgradeRetry is the pause after an upgrade has failed. An attempt reads all databases.
-const upgradeRetry = 15 * time.Second
+const (
+	upgradeRetry = 15 * time.Second // after an upgrade has failed: an attempt reads all databases
+	upgradeWait  = 20 * time.Second
+	upgradePoll  = 100 * time.Millisecond
+)
 
 // errNotYet is within the errors of an upgrade that only has to wait.
 var errNotYet = errors.New("the upgrade has to wait")
@@ -63,10 +68,10 @@ func (n *Node) upgrade(ctx context.Context) {
 // the newest that this node knows.
 func (n *Node) raiseVersion(ctx context.Context) error {
 	for n.cfg.Machine.Version() < n.cfg.Knows {
-		next, err := n.knownToAll(ctx)
+		next, err := n.knownToAll(ctx, n.cfg.Machine.Version()+1)
 		if err == nil && n.cfg.Upgrader != nil {
 			if err = n.cfg.Upgrader.Rehearse(ctx); err == nil { // which may have taken long
-				next, err = n.knownToAll(ctx)
+				next, err = n.knownToAll(ctx, n.cfg.Machine.Version()+1)
 			}
 		}
 		if err != nil {
@@ -80,12 +85,12 @@ func (n *Node) raiseVersion(ctx context.Context) error {
 	return nil
 }
 
-// knownToAll returns the newest version that all members know, if it is not in force yet.
-func (n *Node) knownToAll(ctx context.Context) (raftlog.Version, error) {
+// knownToAll returns the newest version that all members know, unless it is before atLeast.
+func (n *Node) knownToAll(ctx context.Context, atLeast raftlog.Version) (raftlog.Version, error) {
 	next := n.cfg.Knows
 	for _, s := range n.Servers() {
 		i, err := n.infoOf(ctx, s)
-		if err != nil || i.Knows <= n.cfg.Machine.Version() { // who does not answer may come back with the older release
+		if err != nil || i.Knows < atLeast { // who does not answer may come back with the older release
 			return 0, fmt.Errorf("%w for node %s", errNotYet, s.ID)
 		}
 		next = min(next, i.Knows)
@@ -115,6 +120,18 @@ func (n *Node) upgradeCatalogs(ctx context.Context) error {
 		n.log.Info("the system catalogs are those of this release")
 	}
 	return err
+}
+
+// AwaitUpgrade waits while an upgrade is under way: all members have this release, and the databases
+// do not yet. It gives up after upgradeWait, since the node serves clients in the older format, too.
+func (n *Node) AwaitUpgrade(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
+	defer cancel()
+	for n.cfg.Upgrader != nil && n.cfg.Upgrader.Pending(ctx) {
+		if _, err := n.knownToAll(ctx, n.cfg.Knows); err != nil || !sleep(ctx, upgradePoll) {
+			return
+		}
+	}
 }
 
 // checkKnows refuses a node that asks to join and could not read the log.

@@ -65,7 +65,7 @@ func (n *Node) healthz(w http.ResponseWriter, _ *http.Request) {
 
 // readyz tells whether the node can serve: the catalog is there, and it knows a
 // leader that answers, and it has applied the writes that were acknowledged before.
-// With ?sync it waits longer for that.
+// With ?sync it waits longer for that, and for an upgrade that is under way.
 func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	limit := readyLimit
 	sync := r.URL.Query().Has("sync")
@@ -83,6 +83,9 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	index, err := n.cluster.ReadIndex(ctx)
 	if err == nil {
 		err = n.cluster.WaitApplied(ctx, index)
+	}
+	if err == nil && sync {
+		n.cluster.AwaitUpgrade(ctx)
 	}
 	if err == nil {
 		_, err = n.sessions.Catalog(ctx)

@@ -35,6 +35,12 @@ type ObjectVersion struct {
 	Version uint64
 }
 
+// NeedsUpgrade tells whether a database says that it is of an older release.
+func NeedsUpgrade(query Query) bool {
+	state, err := readCatalogState(query)
+	return err == nil && state.systemVersion < syscat.Version
+}
+
 // Upgrade compares a database with what this release would have made: the system's own rows, and
 // those that record what users have made. It returns nil if the database is of this release or a
 // later one. What users have changed of the system's objects (the schema public) stays as it is.

@@ -73,6 +73,16 @@ func (u Upgrader) Upgrade(ctx context.Context, apply func(*raftlog.Entry) error)
 	}
 }
 
+// Pending tells whether the system catalogs on this node are those of an older release.
+func (u Upgrader) Pending(ctx context.Context) bool {
+	reader, err := u.Machine.First().Reader(ctx)
+	if err != nil {
+		return false
+	}
+	defer reader.Release()
+	return reader.Schema != 0 && replay.NeedsUpgrade(reader.Conn)
+}
+
 // plan is replay.Upgrade for a database as it is now.
 func (u Upgrader) plan(ctx context.Context, database uint32) (e *raftlog.Entry, others []catalog.File, err error) {
 	err = u.with(database, func(f *databases.File) error {

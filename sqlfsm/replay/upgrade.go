@@ -9,6 +9,9 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
+// NeedsUpgrade tells whether the database that conn sees is of an older release.
+func NeedsUpgrade(conn *sqlite.Conn) bool { return catalog.NeedsUpgrade(queryOn(conn)) }
+
 // Upgrade returns the entry that brings the database that conn sees up to this release, or nil if
 // it is. The rows are in the entry, so that all nodes get the same. It also returns the other
 // databases of the cluster: the entry is not applied if there is one more by then.
