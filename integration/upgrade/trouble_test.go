@@ -36,14 +36,33 @@ func TestThroughAllReleases(t *testing.T) {
 			t.Errorf("release %v lets clients in, so that this test does not show what it is for", r)
 		}
 	}
-	restart(n, current(t))
-	waitUpgraded(t, n)
+	restart(n, current(t)) // which is ready when the upgrade is complete
+	n.MustQuery("SELECT (NULL::app.orders).total")
 
 	fresh := harness.StartProgram(t, current(t), 1).Nodes[0]
 	first.scripts(t, fresh, "fill")
 	fresh.MustQuery(standard)
 	compare(t, "the contents", contents(t, fresh), contents(t, n))
 	compare(t, "the answers", first.scripts(t, fresh, "use"), first.scripts(t, n, "use"))
+}
+
+// TestPreparedOnTableOfFormat1: a table keeps its old row type for as long as a prepared transaction needs it.
+func TestPreparedOnTableOfFormat1(t *testing.T) {
+	t.Parallel()
+	n := harness.StartProgram(t, releases[0].binary(t), 1).Nodes[0]
+	n.MustQuery("CREATE TABLE t (i int)")
+	restart(n, releases[1].binary(t))
+	waitUpgraded(t, n)
+	n.MustQuery("BEGIN; INSERT INTO t VALUES (7); PREPARE TRANSACTION 'old'")
+	n.Stop()
+	n.Program = current(t)
+	n.Start()
+	waitLogged(t, n, `system catalogs stay.*prepared transaction \\"old\\"`)
+	n.MustQuery("COMMIT PREPARED 'old'")
+	waitUpgraded(t, n)
+	if got := n.MustQuery("SELECT pg_typeof(ARRAY[t]), i FROM t"); got != "t[]|7" {
+		t.Errorf("the table has %q, want t[]|7", got)
+	}
 }
 
 // TestChangedPublicSchema: what users did to the one schema that the system has made stays.

@@ -26,12 +26,18 @@ func TestUpgrade(t *testing.T) {
 		r.scripts(t, c.Nodes[0], "fill")
 		had := r.surface(t, r.binary(t), c)
 
+		_, err := behind.Connect().Exec(t.Context(), "CREATE TEMPORARY TABLE scratch (i int); SELECT pg_advisory_lock(7)").ReadAll()
+		check(t, err)
 		behind.WaitReady()
 		if r.rolls() {
 			nodeByNode(t, r, c, forget)
 		} else {
 			allAtOnce(t, c, forget)
 		}
+
+		eventually(t, "what a session of the killed node had is gone", func() bool {
+			return c.Nodes[0].MustQuery("SELECT pg_try_advisory_lock(7), count(*) FROM pg_class WHERE relname = 'scratch'") == "t|0"
+		})
 
 		has := r.surface(t, current(t), c)
 		for _, item := range had {
@@ -70,7 +76,7 @@ func allAtOnce(t *testing.T, c *harness.Cluster, forget func()) {
 }
 
 // nodeByNode upgrades a cluster while clients write at all nodes. On the way each release leads the
-// other, a node goes back to the older release, and a leader is killed.
+// other, nodes of both join, a node goes back to the older release, and a leader is killed.
 func nodeByNode(t *testing.T, r release, c *harness.Cluster, forget func()) {
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	lead := func(n *harness.Node) {
@@ -80,6 +86,21 @@ func nodeByNode(t *testing.T, r release, c *harness.Cluster, forget func()) {
 			return c.Leader() == n
 		})
 	}
+	// visit has one more node join, which gets a snapshot from a leader of the other release, and leave again.
+	visit := func(name, program string) {
+		t.Helper()
+		n := harness.NewNode(t, name)
+		n.Program, n.Join, n.Args = program, n2.Peer, []string{"--non-voter"}
+		n.Start()
+		n.WaitReady()
+		const rows = "SELECT count(*) FROM stock.items"
+		if got, want := run(t, "psql", "-XAt", "-d", dsn(n, "shop"), "-c", rows), run(t, "psql", "-XAt", "-d", dsn(n2, "shop"), "-c", rows); got != want {
+			t.Errorf("%s has %s rows, want %s", name, got, want)
+		}
+		waitLogged(t, n, "joined the cluster")
+		run(t, program, "cluster", "leave", "--http-addr", n2.HTTP, "--node", name)
+		n.Kill()
+	}
 	load := startLoad(t, c)
 	load.progress("before the upgrade")
 
@@ -87,7 +108,9 @@ func nodeByNode(t *testing.T, r release, c *harness.Cluster, forget func()) {
 	forget()
 	restart(n3, current(t))
 	load.progress("with an old leader and a new follower")
+	visit("newer", current(t))
 	lead(n3)
+	visit("older", r.binary(t))
 	load.progress("with a new leader and old followers")
 	restart(n3, r.binary(t))
 	load.progress("after a node has gone back")
