@@ -12,10 +12,11 @@
 //  4. A node is its id: no message reaches another than the one that it is for, and
 //     members that have moved find each other again (peers.go, seek.go).
 //  5. A node whose state machine has other data than most others is told (compare.go).
+//  6. The voters change only if a majority of the new ones works (majority.go).
 //
-// One listener, the peer port, carries raft and our own calls (frame.go). Three
+// One listener, the peer port, carries raft and our own calls (frame.go). Four
 // defects of hashicorp/raft v1.7.3 are stepped around: the heartbeat fast path
 // (transport), VerifyLeader, which may be satisfied by an old answer
-// (readindex.go), and followers that install the same snapshot for ever
-// (install.go).
+// (readindex.go), followers that install the same snapshot for ever
+// (install.go), and the long pause for a follower that was absent (absence.go).
 package cluster

@@ -83,7 +83,7 @@ func (r *Registry) tend(ctx context.Context) {
 			if d, err := r.Use(f.Database); err == nil {
 				d.Release()
 			}
-		} else if known[f] == nil && f.Compact() == nil {
+		} else if known[f] == nil {
 			r.Machine.Rest(f)
 		}
 	}

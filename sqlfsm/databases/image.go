@@ -80,12 +80,14 @@ func (m *Machine) OpenImage() (meta raft.SnapshotMeta, size int64, _ io.ReadClos
 
 // prepareImage sees to it that few databases must be pinned at once, and that there is room for them.
 func (m *Machine) prepareImage() {
+	open := m.Databases()
 	for _, database := range m.others() {
-		if _, whole := m.sizeAtRest(database); whole {
+		if _, whole := m.sizeAtRest(database); whole || slices.Contains(open, database) {
 			continue
 		}
 		if f, err := m.Use(database); err == nil { // what fails does so again
-			f.Release() // it is compacted if it has to make room
+			f.Release()
+			m.Rest(f)
 		}
 	}
 	m.mu.Lock()

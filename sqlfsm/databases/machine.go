@@ -239,9 +239,9 @@ func (m *Machine) Databases() (all []uint32) {
 	return all
 }
 
-// Rest closes a database other than the first, unless it is in use or entries are being applied.
+// Rest closes a database other than the first, unless it is in use, has locks, or entries are being applied.
 func (m *Machine) Rest(f *File) {
-	if !m.applying.TryLock() {
+	if f == m.first || !f.unneeded() || f.Compact() != nil || !m.applying.TryLock() {
 		return
 	}
 	defer m.applying.Unlock()
@@ -249,7 +249,7 @@ func (m *Machine) Rest(f *File) {
 	defer m.syncing.Unlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if f != m.first && !f.Gone() && f.idle() {
+	if !f.Gone() && f.unneeded() {
 		m.stop(errors.Join(f.Sync(), m.closeWhere(func(other *File) bool { return other == f })))
 	}
 }

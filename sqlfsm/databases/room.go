@@ -61,11 +61,11 @@ func (m *Machine) makeRoom(files int, mayClose func(*File) bool) bool {
 // unused tells that nobody has the database in hand.
 func (f *File) unused() bool { return f.users.Load() == 0 }
 
-// idle tells that, moreover, no row locks would be forgotten if it were closed.
-func (f *File) idle() bool { return f.unused() && !f.Observer.Load().HasLocks() }
-
-// unneeded tells that, moreover, there are no advisory locks whose holders must be watched.
-func (f *File) unneeded() bool { return f.idle() && len(f.AdvisoryNodes()) == 0 }
+// unneeded tells that, moreover, it has neither row locks, which would be forgotten if it were
+// closed, nor advisory locks, whose holders are watched only while it is open.
+func (f *File) unneeded() bool {
+	return f.unused() && !f.Observer.Load().HasLocks() && len(f.AdvisoryNodes()) == 0
+}
 
 // useOpen returns those of the open databases that pick chooses. They stay open until release is called.
 func (m *Machine) useOpen(pick func(*File) bool) (files []*File, release func()) {
