@@ -171,6 +171,13 @@ func (n *Node) Leader() (id, addr string) {
 	return id, n.peers.addressOf(id)
 }
 
+// Leadership returns the leader's id, "" when none is known, and this node's term. The context ends when the
+// leader is another one.
+func (n *Node) Leadership() (id string, term raftlog.Term, lasts context.Context) {
+	v := n.view.get()
+	return v.id, raftlog.Term(n.raft().CurrentTerm()), v.ctx
+}
+
 // WaitLeader returns when a leader is known and, if that is this node, it is
 // ready to serve reads.
 func (n *Node) WaitLeader(ctx context.Context) error {

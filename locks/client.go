@@ -2,7 +2,7 @@ package locks
 
 import (
 	"context"
-	"iter"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -13,582 +13,422 @@ import (
 	"polyreme/raftlog"
 )
 
-// Peers is how a Client reaches the leader.
+// Peers is the cluster as the locks of one database see it.
 type Peers interface {
 	ID() string
-	// Leader returns the leader's id, "" when none is known.
-	Leader() (id, addr string)
+	// Leadership returns the leader's id, "" when none is known, and this node's term. The context
+	// ends when the leader is another one.
+	Leadership() (id string, term raftlog.Term, lasts context.Context)
 	IsLeader() bool
 	// Members returns the ids of all nodes.
 	Members() []string
-	// CallLocks sends a request to the Serve of another node's Client.
+	// CallLocks sends a message to the Serve of another node's Client.
 	CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error)
-	// Unlocked returns an index that is not before the last log entry which changed rows
-	// of a relation, or inserted some, without having locks.
-	Unlocked(relation uint32, inserted bool) raftlog.Index
-	// Written returns an index that is not before the last log entry which wrote to a relation.
+	// CatchUp waits until this node has applied all that is committed.
+	CatchUp(ctx context.Context) error
+	AppliedIndex() raftlog.Index
+	// Written returns an index that is not before the last entry which wrote to a relation.
 	Written(relation uint32) raftlog.Index
-	// Settle waits until the log has what this node proposed before the call.
-	Settle(ctx context.Context)
+	// Version is that of the log which is in force.
+	Version() raftlog.Version
 }
 
 const (
-	// aliveInterval is how often a node tells the leader which of its blocks live,
-	// while there are locks: a release may have got lost. After aliveLimit without
-	// a word all its locks are free.
-	aliveInterval = 2 * time.Second
-	aliveLimit    = 10 * time.Second
-	// activeLimit is for how long a node believes that a relation has locks.
-	activeLimit = 3 * aliveInterval
-	// activeMax bounds the relations that the leader names.
-	activeMax = 1 << 14
-	callLimit = 5 * time.Second
-	// tellLimit bounds how long the first locks of a relation wait for the other nodes.
-	tellLimit = 50 * time.Millisecond
+	// tick is how often nodes tell the leader which of their owners live, while there are locks, and
+	// how often the leader looks after nodes and gates.
+	tick = time.Second
+	// retryPause is the time between two attempts to reach the leader.
+	retryPause = 10 * time.Millisecond
+	// askLimit bounds a question for what pg_locks shows.
+	askLimit = 2 * time.Second
 )
 
-// Client is one node's part: it serves the Table while this node leads, and
-// takes the requests of its sessions to the leader.
+// Client is one node's part: it has the Holders of its sessions and the gates, takes requests to
+// the leader, and is that while the node leads.
 type Client struct {
 	peers Peers
 	run   string // the node's id and its start: what a node held before is not its own
-	table *Table
 
-	mu      sync.Mutex                   // guards all below
-	active  map[sign]time.Time           // until when somebody may hold locks
-	blind   map[uint64]*blind            // by owner of this node
-	next    uint64                       // number of the last owner
-	owners  map[uint64]struct{}          // of this node, that live
-	waiting map[Owner]context.CancelFunc // requests of other nodes being served
-	seen    map[string]time.Time         // when other nodes were heard of
-	queue   []request                    // to be sent
-	sending []request                    // on the way
-	kick    chan struct{}                // capacity 1: queue is not empty
+	mu        sync.Mutex // guards all below, and the Holders
+	holders   map[uint64]*Holder
+	lastOwner uint64
+	gates     gateList // as the leader has told them last
+	closed    map[gate]struct{}
+	informed  bool      // a leader has told this run of the node about the gates
+	hinted    time.Time // when a leader of format 5 did so last; zero if the last one was none
+	recalls   uint64    // how often a leader has asked for all locks
+	untold    bool      // the leader may have missed a release
+	leader    *leader   // of the term in which this node leads, or led last; else nil
 }
 
 // NewClient returns a Client; Run does its work in the background.
 func NewClient(peers Peers) *Client {
 	return &Client{
-		peers: peers, run: peers.ID() + "/" + strconv.FormatInt(time.Now().UnixNano(), 36), table: NewTable(), active: map[sign]time.Time{}, blind: map[uint64]*blind{},
-		owners: map[uint64]struct{}{}, waiting: map[Owner]context.CancelFunc{}, seen: map[string]time.Time{},
-		kick: make(chan struct{}, 1),
+		peers: peers, run: peers.ID() + "/" + strconv.FormatInt(time.Now().UnixNano(), 36),
+		holders: map[uint64]*Holder{}, closed: map[gate]struct{}{},
 	}
 }
 
-// Alone returns the Client of a node without others.
-func Alone() *Client { return NewClient(alone{}) }
+// nodeOf returns the id of the node that has a run.
+func nodeOf(run string) string { return run[:max(strings.LastIndexByte(run, '/'), 0)] }
 
-type alone struct{}
-
-func (alone) ID() string                          { return "alone" }
-func (alone) Leader() (id, addr string)           { return "alone", "" }
-func (alone) IsLeader() bool                      { return true }
-func (alone) Members() []string                   { return nil }
-func (alone) Unlocked(uint32, bool) raftlog.Index { return 0 }
-func (alone) Written(uint32) raftlog.Index        { return 0 }
-func (alone) Settle(context.Context)              {}
-func (alone) CallLocks(context.Context, string, []byte) ([]byte, error) {
-	return nil, nil
+// passes tells whether a lock is weak and its gate is open. The mutex is held.
+func (c *Client) passes(it Item) bool {
+	g, weak := it.gate()
+	_, closed := c.closed[g]
+	return weak && !closed
 }
 
-// NewOwner returns a number for a transaction block of a session, to be released
-// when that is over.
-func (c *Client) NewOwner(pid uint32) uint64 {
+// Introduce has the leader tell a node that has just started which gates are closed. Without a
+// leader they count as open: nothing can be written then.
+func (c *Client) Introduce(ctx context.Context) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.next++
-	owner := c.next<<32 | uint64(pid)
-	c.owners[owner] = struct{}{}
-	return owner
+	informed := c.informed
+	c.mu.Unlock()
+	if informed {
+		return
+	}
+	ctx, done := context.WithTimeout(ctx, 2*silentLimit)
+	defer done()
+	if _, err := c.callLeader(ctx, &message{op: opHello, owner: Owner{Node: c.run}}); err == nil {
+		c.mu.Lock()
+		c.informed = true
+		c.mu.Unlock()
+	}
 }
 
-// Active tells whether somebody may hold locks of a relation or its rows now. It is
-// a hint.
-func (c *Client) Active(relation uint32) bool { return c.sees(sign(relation)) }
+var errNoLeader = errors.New("the leader of locks is not known")
 
-// Barred tells whether somebody may hold a lock of a relation that excludes all writes,
-// also of new rows. It is a hint.
-func (c *Client) Barred(relation uint32) bool { return c.sees(sign(relation) | barred) }
-
-// Taken tells whether somebody may have rows of a relation FOR UPDATE, to which no others
-// may refer by a foreign key. It is a hint.
-func (c *Client) Taken(relation uint32) bool { return c.sees(sign(relation) | taken) }
-
-// Read tells whether a SERIALIZABLE transaction may hold what it has read of a relation.
-// It is a hint.
-func (c *Client) Read(relation uint32) bool { return c.sees(sign(relation) | read) }
-
-func (c *Client) sees(s sign) bool {
-	if c.peers.IsLeader() && c.table.Active(s) {
-		return true
-	}
+// leadership returns the leader's id, and a context that ends with ctx or when the leader is another.
+func (c *Client) leadership(ctx context.Context) (id string, lasts context.Context, done func(), err error) {
+	id, term, known := c.peers.Leadership()
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	until, known := c.active[s]
-	return known && time.Now().Before(until)
+	deposed := term < c.gates.term || term == c.gates.term && id != nodeOf(c.gates.run)
+	c.mu.Unlock()
+	if id == "" || deposed {
+		return "", nil, nil, errNoLeader
+	}
+	lasts, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(known, cancel)
+	return id, lasts, func() { stop(); cancel() }, nil
 }
 
-// expect notes what has locks for a while. It tells whether one of them is news, or
-// will soon be; and whether this node may have changed meanwhile what is held as read, since
-// it did not know of that.
-func (c *Client) expect(signs iter.Seq[sign]) (news, late bool) {
-	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for s := range signs {
-		if c.isNews(s, now) {
-			late = late || s&read != 0 && !c.active[s].After(now)
-			c.active[s], news = now.Add(activeLimit), true
-		}
-	}
-	return news, late
-}
-
-// isNews tells whether it is not known that a sign holds, or will soon not be.
-func (c *Client) isNews(s sign, now time.Time) bool {
-	return c.active[s].Sub(now) < activeLimit-aliveInterval
-}
-
-// expects tells whether all of that is known to have locks, and to the other nodes as well.
-func (c *Client) expects(signs iter.Seq[sign]) bool {
-	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for s := range signs {
-		if c.isNews(s, now) {
-			return false
-		}
-	}
-	return true
-}
-
-// signs are those of the items of a claim.
-func (c *Claim) signs(yield func(sign) bool) {
-	last, lastTaken := ^sign(0), sign(0)
-	for i := range c.Items {
-		it := &c.Items[i]
-		s := sign(it.Key.Relation)
-		switch it.Mode {
-		case SIRead:
-			if !yield(s | read) {
-				return
-			}
-			continue
-		case Landing:
-			continue
-		}
-		if it.Key.Whole && it.Mode.bit()&conflicts[RowExclusive] != 0 && !yield(s|barred) {
-			return
-		}
-		if !it.Key.Whole && it.Mode == ForUpdate && s != lastTaken {
-			if !yield(s | taken) {
-				return
-			}
-			lastTaken = s
-		}
-		if s != last {
-			if !yield(s) {
-				return
-			}
-			last = s
-		}
-	}
-}
-
-// Acquire claims items for an owner. Where the leader cannot be asked everything
-// is granted: validation decides.
-func (c *Client) Acquire(ctx context.Context, owner uint64, claim Claim) Grant {
-	o := Owner{c.run, owner}
-	leader, _ := c.peers.Leader()
-	if c.peers.IsLeader() {
-		return c.acquire(ctx, o, claim)
-	}
-	if leader == "" {
-		return everything(&claim)
-	}
-	c.expect(claim.signs)
-	r := request{op: opAcquire, owner: o, claim: claim, over: c.releases()}
-	reply, err := c.peers.CallLocks(ctx, leader, r.encode())
-	if ctx.Err() != nil {
-		c.send(request{op: opAbandon, owner: o})
-		return Grant{Outcome: Abandoned}
-	}
+// callLeader sends a message to the leader, once.
+func (c *Client) callLeader(ctx context.Context, m *message) ([]byte, error) {
+	id, ctx, done, err := c.leadership(ctx)
 	if err != nil {
-		return everything(&claim)
+		return nil, err
 	}
-	g, err := decodeGrant(reply, len(claim.Items))
-	if err != nil {
-		return everything(&claim)
-	}
-	return g
+	defer done()
+	return c.call(ctx, id, m)
 }
 
-// acquire claims items as the leader. The first locks of a relation are granted when the
-// other nodes know that it has some, or do not answer soon.
-func (c *Client) acquire(ctx context.Context, o Owner, claim Claim) Grant {
-	if news, late := c.expect(claim.signs); news {
-		limited, cancel := context.WithTimeout(ctx, tellLimit)
-		defer cancel()
-		c.tellActive(limited, slices.Collect(claim.signs))
-		if late {
-			c.peers.Settle(limited)
+func (c *Client) call(ctx context.Context, id string, m *message) ([]byte, error) {
+	if id == c.peers.ID() {
+		return c.serve(ctx, m)
+	}
+	if c.mixed() {
+		return c.callFormat5(ctx, id, m)
+	}
+	return c.peers.CallLocks(ctx, id, m.encode())
+}
+
+// tell sends the leader a message that needs no answer. What it misses, it learns from the next
+// sign of life.
+func (c *Client) tell(m *message) {
+	if l := c.leading(); l != nil {
+		l.take(m)
+		return
+	}
+	ctx, done := context.WithTimeout(context.Background(), tellLimit)
+	defer done()
+	if _, err := c.callLeader(ctx, m); err != nil {
+		c.mu.Lock()
+		c.untold = true
+		c.mu.Unlock()
+	}
+}
+
+// acquire has a leader answer a request.
+func (c *Client) acquire(ctx context.Context, o Owner, r *Request) Grant {
+	if l := c.leading(); l != nil {
+		if g, done := l.acquireNow(o, r); done {
+			return g
 		}
 	}
-	g := c.table.Acquire(ctx, o, claim)
-	c.unlocked(&g, &claim)
-	return g
-}
-
-// unlocked tells how new a state must be to have what was changed without locks.
-func (c *Client) unlocked(g *Grant, claim *Claim) {
-	if claim.Keyed != 0 {
-		g.Unlocked = c.peers.Unlocked(claim.Keyed, true)
-	}
-	for s := range claim.signs {
+	var lost time.Time // since when no leader answers
+	for {
+		began := time.Now()
+		g, err := c.acquireOnce(ctx, o, r)
 		switch {
-		case s.plain():
-			g.Unlocked = max(g.Unlocked, c.peers.Unlocked(uint32(s), false))
-		case s&read != 0:
-			g.AsNewAs = max(g.AsNewAs, c.peers.Written(uint32(s)))
+		case ctx.Err() != nil:
+			return Grant{Outcome: Abandoned}
+		case err == nil && g.Outcome < Abandoned:
+			return g
+		case lost.IsZero() || time.Since(began) > silentLimit: // it has waited at one
+			lost = time.Now()
+		case r.Patience > 0 && time.Since(lost) > r.Patience:
+			return Grant{Outcome: Unreachable}
 		}
+		pause(ctx, retryPause)
 	}
 }
 
-// everything grants all items, where nobody keeps them.
-func everything(c *Claim) Grant {
-	g := Grant{}
-	if c.Wait == Skip {
-		g.Held = slices.Repeat([]bool{true}, len(c.Items))
+func (c *Client) acquireOnce(ctx context.Context, o Owner, r *Request) (Grant, error) {
+	reply, err := c.callLeader(ctx, &message{op: opAcquire, owner: o, request: *r})
+	if err != nil {
+		return Grant{}, err
 	}
-	return g
+	return decodeGrant(reply, r)
 }
 
-// Name is what an entry calls an owner whose locks end with it (Committed).
-func (c *Client) Name(owner uint64) string { return c.run + "/" + strconv.FormatUint(owner, 36) }
+func pause(ctx context.Context, d time.Duration) {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+}
+
+// leading returns the leader's part while this node leads, else nil. Each term has a new one.
+func (c *Client) leading() *leader {
+	_, term, _ := c.peers.Leadership()
+	leads := c.peers.IsLeader()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !leads || term < c.gates.term {
+		return nil
+	}
+	if c.leader == nil || c.leader.term < term {
+		c.leader.resign()
+		c.leader = newLeader(c, term)
+	}
+	return c.leader
+}
 
 // Committed ends the locks of the owner that an entry named, which was applied at index.
 func (c *Client) Committed(name string, index raftlog.Index) {
 	cut := strings.LastIndexByte(name, '/')
 	id, err := strconv.ParseUint(name[cut+1:], 36, 64)
-	if cut <= 0 || err != nil {
-		return
-	}
-	// A node that does not lead has none, or those of a time when it did, which may come
-	// again before they are forgotten.
-	if o := (Owner{name[:cut], id}); c.peers.IsLeader() || c.table.Has(o) {
-		c.table.Release(o, index)
+	if l := c.leading(); l != nil && cut > 0 && err == nil {
+		l.table.Release(Owner{name[:cut], id}, index)
 	}
 }
 
-// Done forgets an owner whose locks ended with an entry that named it.
-func (c *Client) Done(owner uint64) {
-	c.mu.Lock()
-	delete(c.owners, owner)
-	delete(c.blind, owner)
-	c.mu.Unlock()
-}
-
-// Release gives up the locks of an owner, whose transaction was committed at
-// index, 0 for one that was not. It does not wait.
-func (c *Client) Release(owner uint64, index raftlog.Index) {
-	c.mu.Lock()
-	_, has := c.owners[owner]
-	delete(c.owners, owner)
-	delete(c.blind, owner)
-	c.mu.Unlock()
-	if !has {
-		return
-	}
-	o := Owner{c.run, owner}
-	c.table.Release(o, index)
-	if !c.peers.IsLeader() {
-		c.send(request{op: opRelease, owner: o, index: index})
-	}
-}
-
-// Undo gives up some locks of an owner, which goes on.
-func (c *Client) Undo(ctx context.Context, owner uint64, items []Item) {
-	o := Owner{c.run, owner}
-	c.table.Undo(o, items)
-	if c.peers.IsLeader() {
-		return
-	}
-	for part := range slices.Chunk(items, ItemsMax) {
-		c.call(ctx, "", &request{op: opUndo, owner: o, claim: Claim{Items: part}})
-	}
-}
-
-// Lapse gives up locks of an owner whose client sleeps. It does not wait.
-func (c *Client) Lapse(owner uint64, items []Item) {
-	o := Owner{c.run, owner}
-	c.table.Undo(o, items)
-	if !c.peers.IsLeader() {
-		c.send(request{op: opUndo, owner: o, claim: Claim{Items: items}})
-	}
-}
-
-// send queues a request that needs no answer.
-func (c *Client) send(r request) {
-	c.mu.Lock()
-	c.queue = append(c.queue, r)
-	c.mu.Unlock()
-	wake(c.kick)
-}
-
-func wake(ch chan struct{}) {
-	select {
-	case ch <- struct{}{}:
-	default:
-	}
-}
-
-// Run sends releases and signs of life, and as the leader forgets the locks of
-// nodes that are gone, until ctx ends.
+// Run sends signs of life, and does the leader's chores, until ctx ends.
 func (c *Client) Run(ctx context.Context) {
-	tick := time.NewTicker(aliveInterval)
-	defer tick.Stop()
+	ticker := time.NewTicker(tick)
+	defer ticker.Stop()
 	for {
 		select {
-		case <-c.kick:
-			c.sendQueued(ctx)
-		case <-tick.C:
-			c.sweep(ctx)
+		case <-ticker.C:
 		case <-ctx.Done():
 			return
 		}
+		c.forgetHints()
+		l := c.leading()
+		c.mu.Lock()
+		if l == nil {
+			c.leader.resign()
+			c.leader = nil
+		}
+		c.mu.Unlock()
+		if !c.Idle() {
+			c.sayAlive()
+		}
+		if l != nil {
+			l.tend(ctx)
+		}
 	}
 }
 
-func (c *Client) sendQueued(ctx context.Context) {
+// sayAlive tells the leader which owners of this node live.
+func (c *Client) sayAlive() {
 	c.mu.Lock()
-	queue := c.queue
-	c.queue, c.sending = nil, queue
+	c.untold = false
+	m := &message{op: opAlive, owner: Owner{c.run, (c.lastOwner + 1) << 32}, live: slices.Collect(maps.Keys(c.holders))}
 	c.mu.Unlock()
-	for i := range queue {
-		c.call(ctx, "", &queue[i])
-		c.mu.Lock()
-		c.sending = queue[i+1:]
-		c.mu.Unlock()
+	c.tell(m)
+}
+
+// Leave tells the leader, if it may not know, that the sessions of this node have ended.
+func (c *Client) Leave() {
+	if !c.Idle() {
+		c.sayAlive()
 	}
 }
 
-// releases are those that the leader may not have heard of yet, of many the last.
-func (c *Client) releases() (over []ending) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, list := range [][]request{c.sending, c.queue} {
-		for _, r := range list {
-			if r.op == opRelease {
-				over = append(over, ending{r.owner.ID, r.index})
-			}
-		}
-	}
-	return over[max(0, len(over)-overMax):]
-}
-
-// call sends a request to a node, "" for the leader, and drops the answer.
-func (c *Client) call(ctx context.Context, id string, r *request) {
-	if id == "" {
-		if id, _ = c.peers.Leader(); id == "" {
-			return
-		}
-	}
-	if id == c.peers.ID() {
-		c.Serve(ctx, r.encode())
-		return
-	}
-	limited, cancel := context.WithTimeout(ctx, callLimit)
-	defer cancel()
-	c.peers.CallLocks(limited, id, r.encode())
-}
-
-// tellActive tells all nodes which relations have, or will have, locks to respect, and
-// takes what their blocks have changed there.
-func (c *Client) tellActive(ctx context.Context, soon []sign) {
-	if !c.peers.IsLeader() {
-		return
-	}
-	active := append(c.table.Signs(activeMax-len(soon)), soon...)
-	if len(active) == 0 {
-		return
-	}
-	c.expect(slices.Values(active))
-	request := request{op: opActive, active: active}
-	payload := request.encode()
-	var calls sync.WaitGroup
-	for _, id := range c.peers.Members() {
-		if id == c.peers.ID() {
-			continue
-		}
-		calls.Go(func() {
-			if reply, err := c.peers.CallLocks(ctx, id, payload); err == nil {
-				if list, err := decodeConfession(reply); err == nil {
-					c.table.Adopt(list)
-				}
-			}
-		})
-	}
-	c.table.Adopt(c.confess(active))
-	calls.Wait()
-}
-
-// sweep says that this node lives, and as the leader looks for nodes that do not.
-func (c *Client) sweep(ctx context.Context) {
-	now := time.Now()
-	c.mu.Lock()
-	maps.DeleteFunc(c.active, func(_ sign, until time.Time) bool { return until.Before(now) })
-	c.mu.Unlock()
-	if !c.peers.IsLeader() {
-		for _, node := range c.table.Nodes() { // of a time as the leader
-			c.table.ReleaseNode(node)
-		}
-		c.mu.Lock()
-		clear(c.seen)
-		c.mu.Unlock()
-		if below, live, active := c.live(); len(live) > 0 || active {
-			c.call(ctx, "", &request{op: opAlive, owner: Owner{c.run, below}, live: live})
-		}
-		return
-	}
-	for _, node := range c.table.Nodes() {
-		if node == c.run { // its own may have got locks after their entry was applied
-			below, live, _ := c.live()
-			c.table.Keep(node, below, live)
-			continue
-		}
-		c.mu.Lock()
-		last, known := c.seen[node]
-		if !known {
-			c.seen[node] = now
-		}
-		c.mu.Unlock()
-		if known && now.Sub(last) > aliveLimit {
-			c.table.ReleaseNode(node)
-		}
-	}
-	limited, cancel := context.WithTimeout(ctx, callLimit)
-	defer cancel()
-	c.tellActive(limited, nil)
-}
-
-// Leave frees the locks of all owners of this node: their sessions have ended.
-func (c *Client) Leave(ctx context.Context) {
-	if below, _, active := c.live(); active {
-		c.call(ctx, "", &request{op: opAlive, owner: Owner{c.run, below}})
-	}
-}
-
-// live returns the owners of this node, and the first number that none has had. active
-// tells that there may be locks.
-func (c *Client) live() (below uint64, live []uint64, active bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return (c.next + 1) << 32, slices.Collect(maps.Keys(c.owners)), len(c.active) > 0
-}
-
-// Idle tells that nobody has had locks of late.
+// Idle tells that the leader keeps no locks as far as this node knows.
 func (c *Client) Idle() bool {
-	_, _, active := c.live()
-	return !active
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, h := range c.holders {
+		if h.known {
+			return false
+		}
+	}
+	return len(c.closed) == 0 && !c.untold
 }
 
-// Holds tells whether this node's table has owners, which it has only while the node leads.
-func (c *Client) Holds() bool { return len(c.table.Nodes()) > 0 }
+// Holds tells whether this node keeps locks as the leader.
+func (c *Client) Holds() bool {
+	l := c.leading()
+	return l != nil && len(l.table.Nodes()) > 0
+}
 
-// Serve answers another node's request.
+// Serve answers another node's message.
 func (c *Client) Serve(ctx context.Context, payload []byte) ([]byte, error) {
-	r, err := decodeRequest(payload)
+	m, err := decodeMessage(payload)
 	if err != nil {
 		return nil, err
 	}
-	c.mu.Lock()
-	c.seen[r.owner.Node] = time.Now()
-	c.mu.Unlock()
-	switch r.op {
-	case opAcquire:
-		return c.serveAcquire(ctx, &r)
-	case opAlive:
-		c.table.Keep(r.owner.Node, r.owner.ID, r.live)
-	case opUndo:
-		c.table.Undo(r.owner, r.claim.Items)
-	case opRelease:
-		c.table.Release(r.owner, r.index)
-	case opAbandon:
-		c.mu.Lock()
-		cancel := c.waiting[r.owner]
-		c.mu.Unlock()
-		if cancel != nil {
-			cancel()
-		}
-	case opList:
-		return encodeList(c.table.List()), nil
-	case opActive:
-		if _, late := c.expect(slices.Values(r.active)); late {
-			limited, cancel := context.WithTimeout(ctx, tellLimit)
-			defer cancel()
-			c.peers.Settle(limited)
-		}
-		return encodeConfession(c.run, c.confess(r.active)), nil
-	}
-	return nil, nil
+	return c.serve(ctx, &m)
 }
 
-// ServeNow answers a request at once if it asks for locks that are free. Else ok is false,
-// and the request is for Serve.
+// ServeNow answers a message at once if it asks for locks that are free. Else ok is false,
+// and the message is for Serve.
 func (c *Client) ServeNow(payload []byte) (reply []byte, ok bool) {
-	if len(payload) == 0 || payload[0] != opAcquire || !c.peers.IsLeader() {
+	if len(payload) == 0 || payload[0] != opAcquire {
 		return nil, false
 	}
-	r, err := decodeRequest(payload)
-	if err != nil || !c.expects(r.claim.signs) {
+	m, err := decodeMessage(payload)
+	l := c.leading()
+	if err != nil || l == nil {
 		return nil, false
 	}
-	c.release(&r)
-	g, done := c.table.AcquireNow(r.owner, r.claim)
-	c.unlocked(&g, &r.claim)
+	l.take(&m)
+	g, done := l.acquireNow(m.owner, &m.request)
 	return g.encode(), done
 }
 
-// release ends the owners whose releases come with a request.
-func (c *Client) release(r *request) {
-	for _, e := range r.over {
-		c.table.Release(Owner{r.owner.Node, e.id}, e.index)
+func (c *Client) serve(ctx context.Context, m *message) ([]byte, error) {
+	switch m.op {
+	case opGates:
+		return c.followGates(&m.gates)
+	case opHints:
+		return c.followHints(m.gates.closed), nil
+	case opWeak:
+		return encodeList(c.weakLocks()), nil
 	}
+	l := c.leading()
+	if l == nil {
+		return nil, errNoLeader
+	}
+	return l.serve(ctx, m)
 }
 
-// serveAcquire waits for locks as the leader.
-func (c *Client) serveAcquire(ctx context.Context, r *request) ([]byte, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+// followGates closes the gates that the leader names, opens all others, and hands in the locks that
+// the leader asks for.
+func (c *Client) followGates(list *gateList) ([]byte, error) {
 	c.mu.Lock()
-	c.waiting[r.owner] = cancel
-	c.mu.Unlock()
-	defer func() {
-		c.mu.Lock()
-		delete(c.waiting, r.owner)
-		c.mu.Unlock()
-	}()
-	if !c.peers.IsLeader() {
-		g := everything(&r.claim)
-		return g.encode(), nil
+	defer c.mu.Unlock()
+	if list.term < c.gates.term {
+		return nil, errNoLeader
 	}
-	c.release(r)
-	g := c.acquire(ctx, r.owner, r.claim)
-	return g.encode(), nil
+	if list.term > c.gates.term || list.run != c.gates.run || list.number > c.gates.number {
+		c.gates, c.informed, c.hinted = *list, true, time.Time{}
+		if !list.recall { // which gates are needed is not known before a recall has ended
+			clear(c.closed)
+		}
+		for _, g := range list.closed {
+			c.closed[g] = struct{}{}
+		}
+	}
+	if list.recall {
+		c.recalls++
+		return c.handIn(func(Item) bool { return true }), nil
+	}
+	return c.handIn(passedOneOf(list.closed[:list.fresh])), nil
 }
 
-// List returns all locks and waits. The owner's node is not told.
-func (c *Client) List(ctx context.Context) ([]Held, error) {
-	leader, _ := c.peers.Leader()
-	if c.peers.IsLeader() || leader == "" {
-		return c.table.List(), nil
+// passedOneOf returns a test for the weak locks of some gates.
+func passedOneOf(gates []gate) func(Item) bool {
+	if len(gates) == 0 {
+		return nil
 	}
-	limited, cancel := context.WithTimeout(ctx, callLimit)
-	defer cancel()
-	r := request{op: opList, owner: Owner{Node: c.run}}
-	reply, err := c.peers.CallLocks(limited, leader, r.encode())
+	return func(it Item) bool {
+		g, weak := it.gate()
+		return weak && slices.Contains(gates, g)
+	}
+}
+
+// handInMax bounds the locks that a node hands in at once; one message takes no more.
+const handInMax = 1 << 19
+
+// handIn returns the report of some locks, of none if wanted is nil. The mutex is held.
+func (c *Client) handIn(wanted func(Item) bool) []byte {
+	var list []Held
+	for _, h := range c.holders {
+		for i := 0; wanted != nil && i < len(h.list) && len(list) < handInMax; i++ {
+			if wanted(h.list[i]) {
+				list, h.known = append(list, Held{h.owner(), h.list[i], true}), true
+			}
+		}
+	}
+	return encodeReport(c.run, list)
+}
+
+// weakLocks returns the weak locks of tables that the sessions of this node hold.
+func (c *Client) weakLocks() (list []Held) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, h := range c.holders {
+		for _, it := range h.list {
+			if _, weak := it.gate(); weak && it.Key.Scope == WholeTable && it.shown() && len(list) < listMax {
+				list = append(list, Held{h.owner(), it, true})
+			}
+		}
+	}
+	return list
+}
+
+// List returns the locks and waits of all nodes that answer. Their owners have no Node.
+func (c *Client) List(ctx context.Context) ([]Held, error) {
+	list, err := c.Queued(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, done := context.WithTimeout(ctx, askLimit)
+	defer done()
+	members := c.peers.Members()
+	weak := make([][]Held, len(members))
+	var calls sync.WaitGroup
+	for i, id := range members {
+		calls.Go(func() {
+			if reply, err := c.call(ctx, id, &message{op: opWeak}); err == nil {
+				weak[i], _ = decodeList(reply) // a node that cannot be understood shows none
+			}
+		})
+	}
+	calls.Wait()
+	seen := map[Held]bool{}
+	return slices.DeleteFunc(append(list, slices.Concat(weak...)...), func(h Held) bool {
+		defer func() { seen[h] = true }()
+		return seen[h]
+	}), nil
+}
+
+// Queued is List without the locks on the fast path.
+func (c *Client) Queued(ctx context.Context) ([]Held, error) {
+	reply, err := c.inquire(ctx, opList)
 	if err != nil {
 		return nil, err
 	}
 	return decodeList(reply)
+}
+
+// Waits returns who waits for whom.
+func (c *Client) Waits(ctx context.Context) ([]Blocked, error) {
+	reply, err := c.inquire(ctx, opWaits)
+	if err != nil {
+		return nil, err
+	}
+	return decodeWaits(reply)
+}
+
+func (c *Client) inquire(ctx context.Context, op byte) ([]byte, error) {
+	ctx, done := context.WithTimeout(ctx, askLimit)
+	defer done()
+	return c.callLeader(ctx, &message{op: op, owner: Owner{Node: c.run}})
 }

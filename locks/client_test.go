@@ -11,265 +11,307 @@ import (
 	"polyreme/raftlog"
 )
 
-// world is a cluster of clients; the first leads.
+// world is a cluster of clients.
 type world struct {
-	leader string
+	t *testing.T
 
 	mu      sync.Mutex // guards all below
+	leader  string
+	term    raftlog.Term
+	lasts   context.Context
+	depose  context.CancelFunc
+	applied raftlog.Index
 	clients map[string]*Client
-	gone    map[string]bool
-	late    time.Duration // of releases
+	gone    map[string]bool // refuse calls, and make none
+	deaf    map[string]bool // do not answer
+	calls   int
+	lose    byte // messages of this kind get lost
 }
 
-func (w *world) client(id string) *Client {
+// newWorld has the nodes a, which leads, b and c. It needs a bubble.
+func newWorld(t *testing.T) (w *world, a, b, c *Client) {
+	w = &world{t: t, clients: map[string]*Client{}, gone: map[string]bool{}, deaf: map[string]bool{}}
+	w.elect("a")
+	a, b, c = w.start("a"), w.start("b"), w.start("c")
+	for _, client := range []*Client{a, b, c} {
+		client.Introduce(t.Context())
+	}
+	return w, a, b, c
+}
+
+func (w *world) start(id string) *Client {
+	c := NewClient(member{w, id})
+	w.with(func() { w.clients[id] = c })
+	go c.Run(w.t.Context())
+	return c
+}
+
+func (w *world) with(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.gone[id] {
-		return nil
-	}
-	return w.clients[id]
+	change()
+}
+
+func (w *world) elect(id string) {
+	w.with(func() {
+		if w.depose != nil {
+			w.depose()
+		}
+		w.leader, w.term = id, w.term+1
+		w.lasts, w.depose = context.WithCancel(context.Background())
+	})
 }
 
 type member struct {
-	world *world
-	id    string
+	*world
+	id string
 }
 
-func (m member) ID() string                { return m.id }
-func (m member) Leader() (id, addr string) { return m.world.leader, "" }
-func (m member) IsLeader() bool            { return m.world.leader == m.id }
+func (m member) ID() string                  { return m.id }
+func (member) Members() []string             { return []string{"a", "b", "c"} }
+func (member) CatchUp(context.Context) error { return nil }
+func (member) Written(uint32) raftlog.Index  { return 0 }
+func (member) Version() raftlog.Version      { return raftlog.Newest }
 
-func (member) Unlocked(uint32, bool) raftlog.Index { return 0 }
-func (member) Written(uint32) raftlog.Index        { return 0 }
-func (member) Settle(context.Context)              {}
+func (m member) Leadership() (id string, term raftlog.Term, lasts context.Context) {
+	m.with(func() { id, term, lasts = m.leader, m.term, m.lasts })
+	return id, term, lasts
+}
 
-func (m member) Members() []string {
-	m.world.mu.Lock()
-	defer m.world.mu.Unlock()
-	var ids []string
-	for id := range m.world.clients {
-		ids = append(ids, id)
-	}
-	return ids
+func (m member) IsLeader() (leads bool) {
+	m.with(func() { leads = m.leader == m.id })
+	return leads
+}
+
+func (m member) AppliedIndex() (index raftlog.Index) {
+	m.with(func() { index = m.applied })
+	return index
 }
 
 func (m member) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {
-	to := m.world.client(id)
-	if to == nil || m.world.client(m.id) == nil {
+	var to *Client
+	var deaf bool
+	m.with(func() {
+		if m.calls++; !m.gone[id] && !m.gone[m.id] && payload[0] != m.lose {
+			to, deaf = m.clients[id], m.deaf[id] || m.deaf[m.id]
+		}
+	})
+	switch {
+	case to == nil:
 		return nil, errors.New("not reached")
-	}
-	if payload[0] == opRelease {
-		time.Sleep(m.world.late)
+	case deaf:
+		<-ctx.Done()
+		return nil, ctx.Err()
 	}
 	return to.Serve(ctx, payload)
 }
 
-// TestClients: locks hold between nodes; those of a node that is gone, or was
-// started anew, are free after a while, and those of one that lives are not.
-func TestClients(t *testing.T) {
+// request has a holder ask for locks, and returns where the grant comes.
+func request(t *testing.T, h *Holder, wait Wait, items ...Item) <-chan Grant {
+	granted := make(chan Grant, 1)
+	go func() { granted <- h.Acquire(t.Context(), Request{Items: items, Wait: wait}) }()
+	synctest.Wait()
+	return granted
+}
+
+func expect(t *testing.T, what string, granted <-chan Grant, want Outcome) Grant {
+	t.Helper()
+	g := <-granted
+	if g.Outcome != want {
+		t.Errorf("%s: outcome %d, want %d", what, g.Outcome, want)
+	}
+	return g
+}
+
+// TestFastPath: each weak lock costs no message, is waited for by what excludes it, waits for that
+// in turn, and costs none again some time later.
+func TestFastPath(t *testing.T) {
+	for _, pair := range [][2]Item{
+		{OnTable(1, AccessShare), OnTable(1, AccessExclusive)},
+		{OnTable(1, RowExclusive), OnTable(1, Share)},
+		{OnRow(1, 7, ForKeyShare), OnRow(1, 7, ForUpdate)},
+		{OnRow(1, 7, FreshKey), OnRow(1, 7, ForUpdate)},
+		{OnAllRows(1, StraightWrite), OnRow(1, 7, ForNoKeyUpdate)},
+		{OnAllRows(1, StraightRefer), OnRow(1, 7, ForUpdate)},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w, _, b, c := newWorld(t)
+			weak, strong, before := b.NewHolder(1), c.NewHolder(2), w.calls
+			if _, ok := weak.Try(pair[:1]); !ok || w.calls != before {
+				t.Fatalf("%v is not on the fast path", pair[0])
+			}
+			granted := request(t, strong, Block, pair[1])
+			if len(granted) > 0 {
+				t.Fatalf("%v is granted beside %v", pair[1], pair[0])
+			}
+			weak.Release(5)
+			if g := expect(t, "after the weak lock", granted, Granted); g.AsNewAs() != 5 {
+				t.Errorf("%v needs entry %d, want 5", pair[1], g.AsNewAs())
+			}
+			if _, ok := weak.Try(pair[:1]); ok {
+				t.Errorf("%v passes beside %v", pair[0], pair[1])
+			}
+			w.with(func() { w.applied = 9 })
+			strong.Release(9)
+			time.Sleep(lingerTime + 2*tick)
+			if g, ok := weak.Try(pair[:1]); !ok || g.AsNewAs() != 9 {
+				t.Errorf("%v later: passes %v, needs entry %d", pair[0], ok, g.AsNewAs())
+			}
+		})
+	}
+}
+
+// TestChangeOfLeader: holders keep their locks, weak ones too, and who waits goes on waiting.
+func TestChangeOfLeader(t *testing.T) {
+	for _, oldLeaderDies := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			w, a, b, c := newWorld(t)
+			ofA, ofB, ofC := a.NewHolder(1), b.NewHolder(2), c.NewHolder(3)
+			request(t, ofA, Block, OnRow(1, 1, ForUpdate))
+			request(t, ofB, Block, OnRow(1, 2, ForUpdate), OnTable(2, AccessShare))
+			waits := request(t, ofC, Block, OnRow(1, 2, ForUpdate))
+			w.with(func() { w.gone["a"] = oldLeaderDies })
+			w.elect("c")
+			time.Sleep(tick / 2)
+			other := c.NewHolder(4)
+			expect(t, "the table of b", request(t, other, Fail, OnTable(2, AccessExclusive)), Busy)
+			expect(t, "the row of a", request(t, other, Fail, OnRow(1, 1, ForUpdate)), map[bool]Outcome{false: Busy, true: Granted}[oldLeaderDies])
+			if len(waits) > 0 {
+				t.Fatal("the row of b is granted twice")
+			}
+			ofB.Release(0)
+			expect(t, "the row that b had", waits, Granted)
+		})
+	}
+}
+
+// TestSilentNode: a node that does not answer holds up one request for a while and no later one, loses its locks, and
+// learns of the gates when it is back.
+func TestSilentNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "a", clients: map[string]*Client{}, gone: map[string]bool{}}
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		for _, id := range []string{"a", "b"} {
-			w.clients[id] = NewClient(member{w, id})
+		w, a, b, _ := newWorld(t)
+		request(t, b.NewHolder(2), Block, OnRow(1, 1, ForUpdate))
+		w.with(func() { w.deaf["b"] = true })
+		began, ofA := time.Now(), a.NewHolder(1)
+		expect(t, "a table", request(t, ofA, Block, OnTable(2, AccessExclusive)), Granted)
+		expect(t, "another", request(t, ofA, Block, OnTable(3, AccessExclusive)), Granted)
+		if took := time.Since(began); took != silentLimit {
+			t.Errorf("two tables have taken %v", took)
 		}
-		running, crash := context.WithCancel(ctx)
-		w.clients["c"] = NewClient(member{w, "c"})
-		go w.clients["a"].Run(ctx)
-		go w.clients["b"].Run(ctx)
-		go w.clients["c"].Run(running)
-		a, b, c := w.clients["a"], w.clients["b"], w.clients["c"]
-		claim := func(n int64, wait Wait) Claim { return Claim{Items: []Item{{row(n), ForUpdate}}, Wait: wait} }
-		ofB, ofC := b.NewOwner(2), c.NewOwner(3)
-		b.Acquire(ctx, ofB, claim(1, Block))
-		c.Acquire(ctx, ofC, claim(2, Block))
-		synctest.Wait()
-		if relation := row(1).Relation; !a.Active(relation) || !b.Active(relation) || !c.Active(relation) || b.Active(relation+1) {
-			t.Error("somebody does not know that there are locks")
+		expect(t, "the row of b", request(t, ofA, Block, OnRow(1, 1, ForUpdate)), Granted)
+		if took := time.Since(began); took < lostLimit || took > lostLimit+2*tick {
+			t.Errorf("the row was free after %v", took)
 		}
-		for _, client := range []*Client{a, b} {
-			list, err := client.List(ctx)
-			if err != nil || len(list) != 2 || uint32(list[0].Owner.ID)+uint32(list[1].Owner.ID) != 2+3 || !list[0].Granted {
-				t.Errorf("the list: %+v, %v", list, err)
-			}
-		}
-		if g := c.Acquire(ctx, ofC, claim(1, Fail)); g.Outcome != Busy {
-			t.Errorf("the lock of b: %+v", g)
-		}
-		waiting := make(chan Grant)
-		limited, cancel := context.WithTimeout(ctx, time.Second)
-		defer cancel()
-		go func() { waiting <- c.Acquire(limited, ofC, claim(1, Block)) }()
-		if g := <-waiting; g.Outcome != Abandoned {
-			t.Errorf("a wait that was given up: %+v", g)
-		}
-		crash() // and c starts anew
-		again := NewClient(member{w, "c"})
-		w.mu.Lock()
-		w.gone["b"] = true
-		w.clients["c"] = again
-		w.mu.Unlock()
-		go again.Run(ctx)
-		time.Sleep(aliveLimit / 2)
-		if g := a.Acquire(ctx, a.NewOwner(1), claim(1, Fail)); g.Outcome != Busy {
-			t.Errorf("the lock of b soon after it has gone: %+v", g)
-		}
-		time.Sleep(aliveLimit)
-		last := a.NewOwner(1)
-		for n := range int64(2) {
-			if g := a.Acquire(ctx, last, claim(n+1, Fail)); g.Outcome != Granted {
-				t.Errorf("lock %d of a node that is gone: %+v", n+1, g)
-			}
-		}
-		a.Release(last, 0)
-		time.Sleep(2 * activeLimit)
-		if b.Active(row(1).Relation) {
-			t.Error("b believes that there are locks for ever")
+		w.with(func() { w.deaf["b"] = false })
+		time.Sleep(3 * tick)
+		if _, ok := b.NewHolder(3).Try([]Item{OnTable(3, AccessShare)}); ok {
+			t.Error("b reads a table that is locked")
 		}
 	})
 }
 
-// TestLostRelease: what a node has released is free soon, although its words to
-// the leader got lost, and what it holds is not.
+// TestRestart: the locks of a node's earlier run are free as soon as it is back, and it knows the gates.
+func TestRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, a, b, _ := newWorld(t)
+		request(t, b.NewHolder(2), Block, OnRow(1, 1, ForUpdate))
+		request(t, a.NewHolder(1), Block, OnTable(2, AccessExclusive))
+		time.Sleep(time.Millisecond)
+		again := w.start("b").NewHolder(2)
+		expect(t, "a table that is locked", request(t, again, Fail, OnTable(2, AccessShare)), Busy)
+		expect(t, "its row of before", request(t, again, Fail, OnRow(1, 1, ForUpdate)), Granted)
+	})
+}
+
+// TestLostRelease: what a node has released is free soon, although its word to the leader got lost, and
+// what it holds is not.
 func TestLostRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "a", clients: map[string]*Client{}, gone: map[string]bool{}}
-		a, b := NewClient(member{w, "a"}), NewClient(member{w, "b"})
-		w.clients["a"], w.clients["b"] = a, b
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		go a.Run(ctx)
-		go b.Run(ctx)
-		claim := func(n int64) Claim { return Claim{Items: []Item{{row(n), ForUpdate}}, Wait: Fail} }
-		lost, kept := b.NewOwner(2), b.NewOwner(2)
-		b.Acquire(ctx, lost, claim(1))
-		b.Acquire(ctx, kept, claim(2))
-		cut := func(is bool) {
-			synctest.Wait()
-			w.mu.Lock()
-			w.gone["b"] = is
-			w.mu.Unlock()
+		w, a, b, _ := newWorld(t)
+		ends, stays, other := b.NewHolder(1), b.NewHolder(2), a.NewHolder(3)
+		request(t, ends, Block, OnRow(1, 1, ForUpdate))
+		request(t, stays, Block, OnRow(1, 2, ForUpdate))
+		w.with(func() { w.lose, w.applied = opRelease, 7 })
+		ends.Release(7)
+		time.Sleep(2 * tick)
+		if g := expect(t, "what was released", request(t, other, Fail, OnRow(1, 1, ForUpdate)), Granted); g.AsNewAs() != 7 {
+			t.Errorf("it needs entry %d, want 7", g.AsNewAs())
 		}
-		cut(true)
-		b.Release(lost, 0)
-		cut(false)
-		time.Sleep(2 * aliveInterval)
-		other := a.NewOwner(1)
-		if g := a.Acquire(ctx, other, claim(1)); g.Outcome != Granted {
-			t.Errorf("a lock whose release got lost: %+v", g)
-		}
-		if g := a.Acquire(ctx, other, claim(2)); g.Outcome != Busy {
-			t.Errorf("a lock of a node that said that it lives: %+v", g)
-		}
-		cut(true)
-		b.Release(kept, 0)
-		cut(false)
-		time.Sleep(2 * aliveInterval)
-		if g := a.Acquire(ctx, other, claim(2)); g.Outcome != Granted {
-			t.Errorf("the last lock of a node: %+v", g)
-		}
+		time.Sleep(2 * aliveLimit)
+		expect(t, "what is held", request(t, other, Fail, OnRow(1, 2, ForUpdate)), Busy)
 	})
 }
 
-// TestReleaseBeforeClaim: what a session has released it can claim again at once,
-// although its words take a while.
-func TestReleaseBeforeClaim(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "a", clients: map[string]*Client{}, gone: map[string]bool{}, late: time.Second}
-		a, b := NewClient(member{w, "a"}), NewClient(member{w, "b"})
-		w.clients["a"], w.clients["b"] = a, b
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		go a.Run(ctx)
-		go b.Run(ctx)
-		claim := Claim{Items: []Item{{row(1), ForUpdate}}, Wait: Fail}
-		for i := range 4 {
-			o := b.NewOwner(2)
-			if g := b.Acquire(ctx, o, claim); g.Outcome != Granted || g.AsNewAs < raftlog.Index(i) {
-				t.Errorf("claim %d: %+v", i, g)
-			}
-			b.Release(o, raftlog.Index(i+1))
-			if i%2 == 0 {
-				synctest.Wait() // on the way, or waiting
-			}
-		}
-		time.Sleep(10 * w.late)
-	})
-}
-
-// TestBlindRows: a row that a block has changed without asking for its lock is locked for
-// those who ask, on any node; others that were changed so may be changed again.
-func TestBlindRows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "a", clients: map[string]*Client{}, gone: map[string]bool{}}
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		for _, id := range []string{"a", "b", "c"} {
-			w.clients[id] = NewClient(member{w, id})
-			go w.clients[id].Run(ctx)
-		}
-		b, c := w.clients["b"], w.clients["c"]
-		first, second, third := b.NewOwner(1), b.NewOwner(2), c.NewOwner(3)
-		b.Note(first, Item{row(1), ForNoKeyUpdate})
-		b.Note(second, Item{Key{Relation: row(1).Relation + 1, Row: 1}, ForNoKeyUpdate})
-		g := c.Acquire(ctx, third, Claim{Items: []Item{{row(1), ForUpdate}, {row(2), ForUpdate}}, Wait: Skip})
-		if len(g.Held) != 2 || g.Held[0] || !g.Held[1] {
-			t.Errorf("SKIP LOCKED got %v of the rows", g.Held)
-		}
-		if g := c.Acquire(ctx, third, Claim{Items: []Item{{row(1), ForUpdate}}, Wait: Fail}); g.Outcome != Busy {
-			t.Errorf("NOWAIT: %+v", g)
-		}
-		if !b.Forget(second) {
-			t.Error("nobody knows of the second block, and yet it cannot be forgotten")
-		}
-		if b.Forget(first) {
-			t.Fatal("the leader has a lock of the first block, and it was forgotten")
-		}
-		b.Release(first, 7)
-		if g := c.Acquire(ctx, third, Claim{Items: []Item{{row(1), ForUpdate}}}); g.Outcome != Granted || g.AsNewAs != 7 {
-			t.Errorf("after its end: %+v", g)
-		}
-	})
-}
-
-// TestCommitted: the locks of a transaction end with its entry, where it is applied.
+// TestCommitted: the locks of a transaction end with its entry, without another message.
 func TestCommitted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "a", clients: map[string]*Client{}, gone: map[string]bool{}}
-		a, b := NewClient(member{w, "a"}), NewClient(member{w, "b"})
-		w.clients["a"], w.clients["b"] = a, b
-		owner := b.NewOwner(1)
-		b.Acquire(t.Context(), owner, Claim{Items: []Item{{row(1), ForUpdate}}})
-		b.Committed(b.Name(owner), 9) // it does not lead
-		if !a.Active(row(1).Relation) {
-			t.Error("the lock has gone too early")
+		w, a, b, c := newWorld(t)
+		h := b.NewHolder(1)
+		request(t, h, Block, OnRow(1, 1, ForUpdate))
+		waits := request(t, c.NewHolder(2), Block, OnRow(1, 1, ForUpdate))
+		a.Committed(h.Name(), 12)
+		if g := expect(t, "after the entry", waits, Granted); g.AsNewAs() != 12 {
+			t.Errorf("it needs entry %d, want 12", g.AsNewAs())
 		}
-		a.Committed(b.Name(owner), 9)
-		b.Done(owner)
-		if g := a.Acquire(t.Context(), a.NewOwner(2), Claim{Items: []Item{{row(1), ForUpdate}}, Wait: Fail}); g.Outcome != Granted || g.AsNewAs != 9 {
-			t.Errorf("after the entry: %+v", g)
+		before := w.calls
+		if h.Release(12); w.calls != before {
+			t.Error("the leader is told what it knows")
 		}
-		a.Committed("nonsense", 1)
 	})
 }
 
-// A node applies the entry of its own block, becomes the leader, and gives the block the rows that it
-// had noted, all before the block learns that it has committed.
-func TestLeaderFreesItsOwn(t *testing.T) {
+// TestGivingUp: a request that fails keeps nothing, and neither does Cut.
+func TestGivingUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{leader: "gone"}
-		c := NewClient(member{w, "a"})
-		over, lives := c.NewOwner(1), c.NewOwner(2)
-		c.Note(over, Item{row(1), ForUpdate})
-		c.Committed(c.Name(over), 7)
-		w.leader = "a"
-		go c.Run(t.Context())
-		c.Acquire(t.Context(), lives, Claim{Items: []Item{{row(2), ForUpdate}}})
-		c.Done(over)
-		time.Sleep(2 * aliveInterval)
-		if list, _ := c.List(t.Context()); len(list) != 1 || list[0].Owner.ID != lives {
-			t.Errorf("the locks: %+v", list)
+		_, a, b, c := newWorld(t)
+		request(t, a.NewHolder(1), Block, OnRow(1, 3, ForUpdate))
+		h := b.NewHolder(2)
+		request(t, h, Block, OnRow(1, 0, ForUpdate), OnRow(1, 1, ForUpdate))
+		limited, done := context.WithTimeout(t.Context(), time.Second)
+		defer done()
+		if g := h.Acquire(limited, Request{Items: []Item{OnRow(1, 2, ForUpdate), OnRow(1, 3, ForUpdate)}}); g.Outcome != Abandoned {
+			t.Errorf("a wait that was given up: %+v", g)
+		}
+		h.Cut(1)
+		other := c.NewHolder(3)
+		expect(t, "what it has given up", request(t, other, Fail, OnRow(1, 1, ForUpdate), OnRow(1, 2, ForUpdate)), Granted)
+		expect(t, "what it keeps", request(t, other, Fail, OnRow(1, 0, ForUpdate)), Busy)
+	})
+}
+
+// TestManyRows: they become one lock, unless another transaction holds a row of the table.
+func TestManyRows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, a, b, _ := newWorld(t)
+		var many []Item
+		for row := range int64(RowsMax + 1) {
+			many = append(many, OnRow(1, row, ForNoKeyUpdate))
+		}
+		large, small := b.NewHolder(1), a.NewHolder(2)
+		if request(t, large, Block, many...); len(large.Items()) != 1 {
+			t.Errorf("alone it holds %d locks", len(large.Items()))
+		}
+		expect(t, "a row that it has not named", request(t, small, Fail, OnRow(1, -1, ForUpdate)), Busy)
+		large.Release(0)
+		request(t, small, Block, OnRow(1, -1, ForUpdate))
+		if expect(t, "beside another", request(t, large, Block, many...), Granted); len(large.Items()) != len(many) {
+			t.Errorf("beside another it holds %d locks", len(large.Items()))
+		}
+	})
+}
+
+// TestNoLeader: a request waits for one as long as its patience lasts.
+func TestNoLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, _ := newWorld(t)
+		w.elect("")
+		r := Request{Items: []Item{OnRow(1, 1, ForUpdate)}, Patience: 5 * time.Second}
+		if g := b.NewHolder(1).Acquire(t.Context(), r); g.Outcome != Unreachable {
+			t.Errorf("without a leader: %+v", g)
+		}
+		time.AfterFunc(4*time.Second, func() { w.elect("c") })
+		if g := b.NewHolder(1).Acquire(t.Context(), r); g.Outcome != Granted {
+			t.Errorf("with one that comes: %+v", g)
 		}
 	})
 }

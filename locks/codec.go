@@ -7,134 +7,233 @@ import (
 	"polyreme/raftlog"
 )
 
-// A request to the leader:
+// message is what one node says to another about locks:
 //
-//	op     byte      1 acquire, 2 release, 3 abandon, 4 alive, 5 active, 6 list, 7 undo
-//	node   uvarint length, bytes
-//	owner  uvarint   of an alive: the first number not given out yet
-//	index  uvarint   of a release
-//	wait   byte      of an acquire, as what follows
-//	want   uvarint
-//	width  uvarint
-//	keyed  uvarint
-//	over   uvarint number, of each uvarint owner, uvarint index
-//	items  × uvarint relation, varint row, byte mode, byte 1 for a whole table
-//	live   × uvarint  of an alive, in place of items: its owners
-//	active × uvarint  of an active, in place of items: OIDs of relations, 2^32 more for a table
-//	                  to which nobody else may write, 2^33 more where rows are locked FOR UPDATE, 2^34
-//	                  more where SERIALIZABLE transactions hold what they have read
+//	op      byte      one of those below
+//	node    uvarint length, bytes: the run of the sender
+//	owner   uvarint   of opAlive: the first number that is not given out yet
+//	index   uvarint   of opRelease; of opAcquire and opUndo: the number of the request
+//	wait    byte
+//	want    uvarint
+//	width   uvarint
+//	flags   uvarint   1 yields; a node of format 5 has an OID here, which says nothing
+//	over    uvarint count, then uvarint owner, uvarint index: releases, from a node of format 5
 //
-// and the answer to an acquire:
+// and up to the end
 //
-//	outcome  byte
-//	flags    byte     1 waited, 2 held follows
-//	missed   uvarint
-//	index    uvarint
-//	unlocked uvarint
-//	held     × byte
+//	of opAlive   uvarint owners
+//	of opHints   uvarint gates
+//	of opGates   term, number, opened, fresh, recall, then the gates; each as the row of an item
+//	of others    items: uvarint relation, varint row, byte mode, byte scope
 //
-// and to a list, for each lock:
+// The answer to opAcquire:
 //
-//	owner     uvarint
-//	item      as above
-//	granted   byte
-type request struct {
-	op     byte
-	owner  Owner
-	index  raftlog.Index
-	claim  Claim
-	over   []ending
-	live   []uint64
-	active []sign
+//	outcome    byte
+//	flags      byte     1 waited, 2 held follows
+//	missed     uvarint
+//	committed  uvarint
+//	unknown    uvarint
+//	held       a byte for each item
+//
+// To opList and opWeak, for each lock: uvarint owner, item, byte granted. To opGates and opHints: the
+// node's run as uvarint length and bytes, then such a list. To opWaits: pairs of uvarint PIDs. A node of
+// format 5 answers nothing to what it does not know.
+type message struct {
+	op      byte
+	owner   Owner
+	index   raftlog.Index
+	request Request
+	over    []ending
+	live    []uint64
+	gates   gateList
 }
 
-// ending is a release that goes before an acquire, since the words of a node can
-// overtake each other.
+// ending is a release that comes with another message.
 type ending struct {
 	id    uint64
 	index raftlog.Index
 }
 
 const (
-	opAcquire = iota + 1
-	opRelease
-	opAbandon
-	opAlive
-	opActive
-	opList
-	opUndo
+	opAcquire = iota + 1 // lock items
+	opRelease            // the owner has ended
+	opAbandon            // the owner waits no more; for format 5
+	opAlive              // these owners of the node live
+	opHints              // from a leader of format 5: these gates are closed
+	opList               // what does the leader's table have?
+	opUndo               // the owner gives up items
+	opGates              // from the leader: these gates are closed, and no others
+	opHello              // the node has started
+	opWeak               // which weak locks of tables does the node have?
+	opWaits              // who waits for whom?
 
 	nodeBytesMax = 256
-	// liveMax bounds the owners that an alive names.
-	liveMax = 1 << 16
-	// overMax bounds the releases that an acquire brings.
-	overMax = 1 << 10
+	liveMax      = 1 << 16 // owners in opAlive
+	overMax      = 1 << 10 // releases in one message
 )
 
-var errBadRequest = errors.New("lock request not understood")
+var errBadMessage = errors.New("message about locks not understood")
 
-func (r *request) encode() []byte {
-	b := make([]byte, 0, 64+8*len(r.claim.Items))
-	b = append(b, r.op)
-	b = binary.AppendUvarint(b, uint64(len(r.owner.Node)))
-	b = append(b, r.owner.Node...)
-	b = binary.AppendUvarint(b, r.owner.ID)
-	b = binary.AppendUvarint(b, uint64(r.index))
-	b = append(b, byte(r.claim.Wait))
-	b = binary.AppendUvarint(b, uint64(r.claim.Want))
-	b = binary.AppendUvarint(b, uint64(r.claim.Width))
-	b = binary.AppendUvarint(b, uint64(r.claim.Keyed))
-	b = binary.AppendUvarint(b, uint64(len(r.over)))
-	for _, e := range r.over {
-		b = binary.AppendUvarint(binary.AppendUvarint(b, e.id), uint64(e.index))
+func (m *message) encode() []byte {
+	r, run, index := &m.request, m.owner.Node, uint64(m.index)
+	switch m.op {
+	case opAcquire, opUndo:
+		index = r.number
+	case opGates:
+		run = m.gates.run
 	}
-	for _, it := range r.claim.Items {
+	b := appendText(append(make([]byte, 0, 64+8*len(r.Items)), m.op), run)
+	b = appendNumbers(b, m.owner.ID, index, uint64(r.Wait), uint64(r.Want), uint64(r.Width), uint64(flag(r.Yields)), 0)
+	switch g := &m.gates; m.op {
+	case opAlive:
+		return appendNumbers(b, m.live...)
+	case opGates:
+		return appendGates(b, g)
+	case opHints:
+		return appendNumbers(b, g.closed...)
+	}
+	for _, it := range r.Items {
 		b = appendItem(b, it)
 	}
-	for _, id := range r.live {
-		b = binary.AppendUvarint(b, id)
-	}
-	for _, s := range r.active {
-		b = binary.AppendUvarint(b, uint64(s))
+	return b
+}
+
+// appendGates writes the numbers of a list as the rows of items, for a node of format 5 reads those in a
+// message that it does not know.
+func appendGates(b []byte, g *gateList) []byte {
+	for _, n := range append([]gate{gate(g.term), gate(g.number), gate(g.opened), gate(g.fresh), gate(flag(g.recall))}, g.closed...) {
+		b = appendItem(b, Item{Key: Key{Row: int64(n)}})
 	}
 	return b
+}
+
+func (d *reader) gates(run string) gateList {
+	next := func() uint64 { return uint64(d.item().Key.Row) }
+	g := gateList{run: run, term: raftlog.Term(next()), number: next(), opened: raftlog.Index(next())}
+	fresh := next()
+	for g.recall = next() != 0; d.more(); {
+		g.closed = append(g.closed, gate(next()))
+	}
+	d.bad = d.bad || fresh > uint64(len(g.closed))
+	g.fresh = int(fresh)
+	return g
+}
+
+func decodeMessage(b []byte) (message, error) {
+	d := reader{b: b}
+	m := message{op: d.byte(), owner: Owner{d.text(), d.uvarint()}}
+	if index := d.uvarint(); m.op == opRelease {
+		m.index = raftlog.Index(index)
+	} else {
+		m.request.number = index
+	}
+	r := &m.request
+	wait, want, width, flags, over := d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
+	if wait > uint64(Skip) || max(want, width) > 2*itemsMax || over > overMax {
+		return m, errBadMessage
+	}
+	r.Wait, r.Want, r.Width, r.Yields = Wait(wait), int(want), int(width), flags == 1
+	for range over {
+		m.over = append(m.over, ending{d.uvarint(), raftlog.Index(d.uvarint())})
+	}
+	if m.op == opGates {
+		m.gates = d.gates(m.owner.Node)
+	}
+	for d.more() {
+		switch m.op {
+		case opAlive:
+			m.live = append(m.live, d.uvarint())
+		case opHints:
+			m.gates.closed = append(m.gates.closed, gate(d.uvarint()))
+		default:
+			r.Items = append(r.Items, d.item())
+		}
+		d.bad = d.bad || len(m.live) > liveMax || len(r.Items) > 2*itemsMax
+	}
+	return m, d.err()
+}
+
+func appendNumbers[N ~uint64](b []byte, numbers ...N) []byte {
+	for _, n := range numbers {
+		b = binary.AppendUvarint(b, uint64(n))
+	}
+	return b
+}
+
+func appendText(b []byte, text string) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
+}
+
+func (d *reader) text() string {
+	n := d.uvarint()
+	if d.bad = d.bad || n > nodeBytesMax; d.bad {
+		return ""
+	}
+	return string(d.take(int(n)))
 }
 
 func appendItem(b []byte, it Item) []byte {
 	b = binary.AppendUvarint(b, uint64(it.Key.Relation))
 	b = binary.AppendVarint(b, it.Key.Row)
-	return append(b, byte(it.Mode), flag(it.Key.Whole))
+	return append(b, byte(it.Mode), byte(it.Key.Scope))
 }
 
-// item reads what appendItem wrote.
 func (d *reader) item() Item {
 	it := Item{Key: Key{Relation: uint32(d.uvarint()), Row: d.varint()}, Mode: Mode(d.byte())}
-	it.Key.Whole = d.byte() != 0
-	if it.Mode >= modes {
+	it.Key.Scope = Scope(d.byte())
+	if it.Mode >= intendKeyShare || it.Key.Scope > Turn || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
 		d.bad = true
 	}
 	return it
 }
 
-func encodeList(list []Held) []byte {
-	var b []byte
+func encodeList(list []Held) []byte { return appendList(nil, list) }
+
+func appendList(b []byte, list []Held) []byte {
 	for _, h := range list {
-		b = binary.AppendUvarint(b, h.Owner.ID)
-		b = append(appendItem(b, h.Item), flag(h.Granted))
+		b = append(appendItem(binary.AppendUvarint(b, h.Owner.ID), h.Item), flag(h.Granted))
 	}
 	return b
 }
 
 func decodeList(b []byte) ([]Held, error) {
 	d := reader{b: b}
-	var list []Held
-	for len(d.b) > 0 && !d.bad {
-		list = append(list, Held{Owner: Owner{ID: d.uvarint()}, Item: d.item(), Granted: d.byte() != 0})
+	list := d.list("")
+	return list, d.err()
+}
+
+func (d *reader) list(run string) (list []Held) {
+	for d.more() {
+		list = append(list, Held{Owner: Owner{run, d.uvarint()}, Item: d.item(), Granted: d.byte() != 0})
 	}
-	if d.bad {
-		return nil, errBadRequest
+	return list
+}
+
+func encodeReport(run string, list []Held) []byte { return appendList(appendText(nil, run), list) }
+
+// decodeReport gives the run "" for the empty answer of a node of format 5.
+func decodeReport(b []byte) (run string, list []Held, err error) {
+	d := reader{b: b}
+	if d.more() {
+		run = d.text()
+		list = d.list(run)
 	}
-	return list, nil
+	return run, list, d.err()
+}
+
+func encodeWaits(list []Blocked) (b []byte) {
+	for _, w := range list {
+		b = appendNumbers(b, uint64(w.PID), uint64(w.By))
+	}
+	return b
+}
+
+func decodeWaits(b []byte) (list []Blocked, err error) {
+	d := reader{b: b}
+	for d.more() {
+		list = append(list, Blocked{uint32(d.uvarint()), uint32(d.uvarint())})
+	}
+	return list, d.err()
 }
 
 func flag(on bool) byte {
@@ -144,82 +243,30 @@ func flag(on bool) byte {
 	return 0
 }
 
-func decodeRequest(b []byte) (request, error) {
-	d := reader{b: b}
-	r := request{op: d.byte()}
-	n := d.uvarint()
-	if n > nodeBytesMax {
-		return r, errBadRequest
-	}
-	r.owner.Node = string(d.take(int(n)))
-	r.owner.ID = d.uvarint()
-	r.index = raftlog.Index(d.uvarint())
-	r.claim.Wait = Wait(d.byte())
-	want, width := d.uvarint(), d.uvarint()
-	if max(want, width) > 2*ItemsMax {
-		return r, errBadRequest
-	}
-	r.claim.Want, r.claim.Width, r.claim.Keyed = int(want), int(width), uint32(d.uvarint())
-	over := d.uvarint()
-	if over > overMax {
-		return r, errBadRequest
-	}
-	for range over {
-		r.over = append(r.over, ending{d.uvarint(), raftlog.Index(d.uvarint())})
-	}
-	for r.op == opAlive && len(d.b) > 0 && !d.bad {
-		if len(r.live) == liveMax {
-			return r, errBadRequest
-		}
-		r.live = append(r.live, d.uvarint())
-	}
-	for r.op == opActive && len(d.b) > 0 && !d.bad {
-		if len(r.active) == activeMax {
-			return r, errBadRequest
-		}
-		r.active = append(r.active, sign(d.uvarint()))
-	}
-	for len(d.b) > 0 && !d.bad {
-		if len(r.claim.Items) == 2*ItemsMax {
-			return r, errBadRequest
-		}
-		r.claim.Items = append(r.claim.Items, d.item())
-	}
-	if d.bad || r.claim.Wait > Skip {
-		return r, errBadRequest
-	}
-	return r, nil
-}
-
 func (g *Grant) encode() []byte {
-	b := make([]byte, 0, 24+len(g.Held))
-	b = append(b, byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1)
-	b = binary.AppendUvarint(b, uint64(g.Missed))
-	b = binary.AppendUvarint(b, uint64(g.AsNewAs))
-	b = binary.AppendUvarint(b, uint64(g.Unlocked))
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1)
+	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
 	for _, h := range g.Held {
 		b = append(b, flag(h))
 	}
 	return b
 }
 
-func decodeGrant(b []byte, items int) (Grant, error) {
+// decodeGrant reads the answer to a request.
+func decodeGrant(b []byte, r *Request) (Grant, error) {
 	d := reader{b: b}
 	g := Grant{Outcome: Outcome(d.byte())}
-	flags := d.byte()
-	g.Waited = flags&1 != 0
-	missed := d.uvarint()
-	g.AsNewAs, g.Unlocked = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
+	flags, at := d.byte(), d.uvarint()
+	g.Waited, g.at = flags&1 != 0, int(at)
+	g.committed, g.unknown = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
 	if flags&2 != 0 {
-		for _, h := range d.take(items) {
+		for _, h := range d.take(len(r.Items)) {
 			g.Held = append(g.Held, h != 0)
 		}
 	}
-	if d.bad || len(d.b) > 0 || g.Outcome > Abandoned || missed > uint64(items) {
-		return g, errBadRequest
-	}
-	g.Missed = int(missed)
-	return g, nil
+	incomplete := g.Outcome == Granted && r.Wait == Skip && len(g.Held) != len(r.Items)
+	d.bad = d.bad || len(d.b) > 0 || g.Outcome > Abandoned || at > uint64(len(r.Items)) || incomplete
+	return g, d.err()
 }
 
 // reader reads fields; bad says that one was not there.
@@ -257,4 +304,13 @@ func (d *reader) varint() int64 {
 	d.take(max(n, 0))
 	d.bad = d.bad || n <= 0
 	return v
+}
+
+func (d *reader) more() bool { return len(d.b) > 0 && !d.bad }
+
+func (d *reader) err() error {
+	if d.bad {
+		return errBadMessage
+	}
+	return nil
 }

@@ -1,48 +1,63 @@
 package locks
 
 import (
+	"encoding/hex"
 	"reflect"
 	"testing"
 )
 
-func sample() request {
-	return request{op: opAcquire, owner: Owner{"node", 1 << 40}, index: 9, claim: Claim{Wait: Skip, Want: 3, Width: 1, Items: []Item{
-		{Key{Relation: 16384, Row: -5}, ForShare}, {Key{Relation: 1, Whole: true}, AccessExclusive},
-	}}, over: []ending{{2 << 32, 7}, {1 << 32, 0}}}
+func sample() message {
+	return message{op: opAcquire, owner: Owner{"node", 1 << 40}, request: Request{Wait: Skip, Want: 3, Width: 1, Yields: true, number: 9, Items: []Item{
+		OnRow(16384, -5, ForShare), OnTable(1, AccessExclusive),
+	}}}
 }
 
 func TestCodec(t *testing.T) {
-	want := sample()
-	b := want.encode()
-	if got, err := decodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("%+v, %v", got, err)
+	for _, want := range []message{
+		sample(),
+		{op: opAlive, owner: Owner{"node", 3 << 32}, live: []uint64{1 << 32, 2<<32 | 7}},
+		{op: opRelease, owner: Owner{"node", 5}, index: 77},
+		{op: opGates, owner: Owner{Node: "node"}, gates: gateList{run: "node", term: 2, number: 3, opened: 4, fresh: 1, recall: true, closed: []gate{7 | readsGate, 8}}},
+	} {
+		if got, err := decodeMessage(want.encode()); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%+v, %v; want %+v", got, err, want)
+		}
 	}
+	whole := sample()
+	b := whole.encode()
 	for i := range b {
-		if got, err := decodeRequest(b[:i]); err == nil && len(got.claim.Items) == len(want.claim.Items) {
+		if got, err := decodeMessage(b[:i]); err == nil && len(got.request.Items) == len(whole.request.Items) {
 			t.Errorf("%d of %d bytes are accepted", i, len(b))
 		}
 	}
-	alive := request{op: opAlive, owner: Owner{"node", 3 << 32}, live: []uint64{1 << 32, 2<<32 | 7}}
-	if got, err := decodeRequest(alive.encode()); err != nil || !reflect.DeepEqual(got, alive) {
-		t.Errorf("%+v, %v", got, err)
-	}
-	for _, want := range []Grant{
-		{Outcome: Deadlock, Missed: 1, Waited: true},
-		{AsNewAs: 1 << 50, Held: []bool{true, false}},
-	} {
-		if got, err := decodeGrant(want.encode(), 2); err != nil || !reflect.DeepEqual(got, want) {
+	for _, want := range []Grant{{Outcome: Deadlock, at: 1, Waited: true}, {committed: 1 << 50, unknown: 3, Held: []bool{true, false}}} {
+		if got, err := decodeGrant(want.encode(), &whole.request); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v, %v", got, err)
 		}
 	}
 }
 
+// TestRequestOfFormat5 has the bytes that such a node sends, with the OID of a table and a release.
+func TestRequestOfFormat5(t *testing.T) {
+	b, _ := hex.DecodeString("01016e05000000008080010102078080010e0200808001000601")
+	want := message{op: opAcquire, owner: Owner{"n", 5}, over: []ending{{2, 7}}, request: Request{Items: []Item{
+		OnRow(16384, 7, ForNoKeyUpdate), OnTable(16384, RowExclusive),
+	}}}
+	if got, err := decodeMessage(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 func FuzzLocks(f *testing.F) {
-	r := sample()
-	f.Add(r.encode())
+	m := sample()
+	f.Add(m.encode())
 	f.Fuzz(func(_ *testing.T, b []byte) {
-		decodeRequest(b)
-		decodeGrant(b, 3)
+		if got, err := decodeMessage(b); err == nil {
+			NewTable().AcquireNow(got.owner, &got.request)
+		}
+		decodeGrant(b, &m.request)
 		decodeList(b)
-		decodeConfession(b)
+		decodeReport(b)
+		decodeWaits(b)
 	})
 }

@@ -1,23 +1,35 @@
-// Package locks keeps the locks of transaction blocks: rows that FOR UPDATE and
-// its kin and the writes of a block claim, and tables that LOCK TABLE claims.
+// Package locks keeps the locks of transactions on tables, rows and unique keys, for a whole
+// cluster. The modes and what they exclude are PostgreSQL's (manual, 13.3).
 //
-// Locks are hints for progress. A transaction is decided by validation at the
-// log (package sqlfsm), so a lock that is lost, with the leader's memory for
-// one, costs at most a 40001; what it buys is that transactions which want the
-// same rows wait for each other instead of failing.
+// # Who keeps what
 //
-// The leader holds the Table. A Client carries the requests of its node's
-// sessions there. Because a waiter's snapshot may be older than the commit it
-// waited for, the Table remembers at which log index a lock was released, and
-// tells the next owner: what it reads must be as new as that.
+// A transaction has a Holder on its own node, which remembers all that it holds. The leader has
+// the Table, in which requests queue. A grant says how new a state must be to contain what earlier
+// holders committed, because a follower may not have applied that yet.
 //
-// Words of a node to the leader may get lost or overtake each other. So an owner that
-// was released never gets another lock, a claim brings the releases that may still
-// be on the way, and a node says every few seconds which of its owners live: the
-// others' locks are free.
+// # The fast path
 //
-// What SERIALIZABLE transactions have read (SIRead) is kept from those who are about to change it
-// (Landing), but only for a while: ReadsHeld.
+// Most locks are weak: they do not exclude each other, and what does exclude them is rare. These
+// cost no message. A Holder only notes them, as PostgreSQL's backends do (src/backend/storage/lmgr/
+// README, "Fast Path Locking"). Each kind of weak lock on a relation passes a gate. Before the leader
+// grants a lock that excludes a weak one, it closes that gate on all nodes, and they hand in what has
+// passed it. While a gate is closed its weak locks are asked of the leader, too. It opens again
+// when nobody has needed it closed for some seconds.
 //
-// The modes and what they exclude are PostgreSQL's (13.3 Explicit Locking).
+//	weak lock                        its gate is closed by
+//	ACCESS SHARE                     ACCESS EXCLUSIVE
+//	ROW SHARE, ROW EXCLUSIVE         SHARE and all stronger modes
+//	FOR KEY SHARE, StraightRefer     FOR UPDATE of any row of the table
+//	FreshKey, StraightWrite          any other lock of a row or key of the relation
+//	Landing                          SIRead
+//
+// # Faults
+//
+// A new leader grants nothing until the nodes have told it what their transactions hold, as the
+// clients of an NFS server do after its restart. So a change of leader costs no node its locks that
+// answers within silentLimit. A node that does not answer loses them. Its transactions go on, and the
+// conditions in their entries (package sqlfsm) refuse what is no longer true then.
+//
+// Messages may get lost or overtake each other. So an owner that was released never gets another
+// lock, and a node says every second which of its owners live: the locks of the others are free.
 package locks

@@ -1,9 +1,9 @@
 package locks
 
-// Mode is how a row or a table is claimed.
+// Mode is how a row or a table is locked. The numbers are those of the peer protocol.
 type Mode uint8
 
-// The modes of rows, then those of tables.
+// The modes of rows, those of tables, and our own.
 const (
 	ForKeyShare Mode = iota
 	ForShare
@@ -17,11 +17,28 @@ const (
 	ShareRowExclusive
 	Exclusive
 	AccessExclusive
-	// SIRead is of a table that a SERIALIZABLE transaction has read. It ends by itself after
-	// ReadsHeld, and keeps out nothing but Landing.
+	// SIRead locks a table that a SERIALIZABLE transaction has read. It ends by itself after
+	// ReadsHeld, and excludes nothing but Landing.
 	SIRead
-	// Landing is of a table that an entry changes which is on its way through the log.
+	// Landing locks a table while an entry that changes it is on its way through the log.
 	Landing
+	// FreshKey is ForUpdate of a unique key that a sequence or a random value has just given.
+	// Two transactions do not draw the same, so it is weak.
+	FreshKey
+	// StraightWrite locks all rows of a relation for a statement that goes straight to the log, and
+	// so does not know its rows. It excludes every lock of a row, but not its own kind.
+	StraightWrite
+	// StraightRefer is the same for the table that such a statement's foreign key refers to.
+	StraightRefer
+
+	// The leader takes an intention lock on all rows of a relation before it locks one of them, so
+	// that locks of one row and of all rows meet (Gray and others, Granularity of Locks and Degrees
+	// of Consistency in a Shared Data Base, 1976).
+	intendKeyShare
+	intendShare
+	intendNoKeyUpdate
+	intendUpdate
+
 	modes
 )
 
@@ -31,14 +48,25 @@ var modeNames = [modes]string{
 	"AccessShareLock", "RowShareLock", "ExclusiveLock", "AccessExclusiveLock",
 	"AccessShareLock", "RowShareLock", "RowExclusiveLock", "ShareUpdateExclusiveLock",
 	"ShareLock", "ShareRowExclusiveLock", "ExclusiveLock", "AccessExclusiveLock",
-	"SIReadLock", "RowExclusiveLock",
+	"SIReadLock",
 }
 
-// String is the mode's name in pg_locks.
+// String is the mode's name in pg_locks, "" for one that is not shown there.
 func (m Mode) String() string { return modeNames[m] }
 
+// Excludes tells whether two owners cannot hold one lock in the two modes.
+func (m Mode) Excludes(other Mode) bool { return conflicts[m]&other.bit() != 0 }
+
+// intention is the mode that a lock of a row has on all rows of its relation.
+func (m Mode) intention() Mode {
+	if m == FreshKey {
+		return intendUpdate
+	}
+	return intendKeyShare + m
+}
+
 // modeSet has a bit for each mode.
-type modeSet uint16
+type modeSet uint32
 
 func (m Mode) bit() modeSet { return 1 << m }
 
@@ -50,24 +78,44 @@ func setOf(modes ...Mode) modeSet {
 	return s
 }
 
-// conflicts tells with which modes of others a mode cannot be held. (Tables 13.2
-// and 13.3 of PostgreSQL's documentation.)
-var conflicts = [modes]modeSet{
-	ForKeyShare:    setOf(ForUpdate),
-	ForShare:       setOf(ForNoKeyUpdate, ForUpdate),
-	ForNoKeyUpdate: setOf(ForShare, ForNoKeyUpdate, ForUpdate),
-	ForUpdate:      setOf(ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate),
-
-	AccessShare:          setOf(AccessExclusive),
-	RowShare:             setOf(Exclusive, AccessExclusive),
-	RowExclusive:         setOf(Share, ShareRowExclusive, Exclusive, AccessExclusive),
-	ShareUpdateExclusive: setOf(ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive),
-	Share:                setOf(RowExclusive, ShareUpdateExclusive, ShareRowExclusive, Exclusive, AccessExclusive),
-	ShareRowExclusive:    setOf(RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive),
-	Exclusive:            setOf(RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive),
-	AccessExclusive: setOf(AccessShare, RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive,
-		Exclusive, AccessExclusive),
-
-	SIRead:  setOf(Landing),
-	Landing: setOf(SIRead),
+// all yields the modes in the set.
+func (s modeSet) all(yield func(Mode) bool) {
+	for m := Mode(0); s != 0; m, s = m+1, s>>1 {
+		if s&1 != 0 && !yield(m) {
+			return
+		}
+	}
 }
+
+var rowModes = setOf(ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate, FreshKey)
+
+// conflicts tells with which modes of others a mode cannot be held.
+var conflicts = func() (c [modes]modeSet) {
+	exclude := func(m Mode, others ...Mode) {
+		for _, other := range others {
+			c[m] |= other.bit()
+			c[other] |= m.bit()
+		}
+	}
+	// Table 13.3 of PostgreSQL's manual.
+	exclude(ForUpdate, ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate)
+	exclude(ForNoKeyUpdate, ForShare, ForNoKeyUpdate)
+	for m := range ForUpdate + 1 {
+		for other := range (c[m] & rowModes).all {
+			exclude(m.intention(), other)
+		}
+		exclude(StraightWrite, m, m.intention())
+	}
+	exclude(StraightRefer, ForUpdate, intendUpdate)
+	exclude(FreshKey, ForUpdate, FreshKey)
+
+	// Table 13.2.
+	exclude(AccessExclusive, AccessShare, RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive)
+	exclude(Exclusive, RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive)
+	exclude(ShareRowExclusive, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive)
+	exclude(Share, RowExclusive, ShareUpdateExclusive)
+	exclude(ShareUpdateExclusive, ShareUpdateExclusive)
+
+	exclude(SIRead, Landing)
+	return c
+}()

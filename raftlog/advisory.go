@@ -131,6 +131,13 @@ func (l AdvisoryLock) Parts() (class, object uint32, sub int64) {
 	return uint32(uint64(l.Key) >> 32), uint32(uint64(l.Key) & math.MaxUint32), sub
 }
 
+// Conflicts tells whether two sessions cannot have the two locks at once.
+func (l AdvisoryLock) Conflicts(other AdvisoryLock) bool {
+	both := l.Shared && other.Shared
+	l.Shared = other.Shared
+	return l == other && !both
+}
+
 // Mode returns PostgreSQL's name of the mode.
 func (l AdvisoryLock) Mode() string {
 	if l.Shared {

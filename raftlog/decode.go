@@ -38,10 +38,10 @@ func (d *Decoder) Entry(b []byte, e *Entry) error {
 		return err
 	}
 	flags := r.uvarint()
-	if version == 0 || flags >= entryFlagsEnd {
+	if version == 0 || flags >= entryFlagsEnd || version < Version6 && flags >= entryHasWrites {
 		return corrupt("version or flags of an entry")
 	}
-	*e = Entry{Settings: e.Settings[:0], Dependencies: e.Dependencies[:0], Operations: e.Operations, Drawn: e.Drawn[:0]}
+	*e = Entry{Settings: e.Settings[:0], Dependencies: e.Dependencies[:0], Operations: e.Operations, Drawn: e.Drawn[:0], Writes: e.Writes[:0]}
 	e.ChangesSchema, e.Rehearsed, e.Shares = flags&entryChangesSchema != 0, flags&entryRehearsed != 0, flags&entryShares != 0
 	if flags&entryHasRequest != 0 {
 		e.Request.Session = r.uvarint()
@@ -108,6 +108,16 @@ func (d *Decoder) brought(r *reader, flags uint64, e *Entry) {
 	if flags&entryHasXact != 0 {
 		if e.Xact = int64(r.uvarint()); e.Xact <= 0 {
 			r.fail("transaction id")
+		}
+	}
+	if flags&entryHasWrites != 0 {
+		for range r.count(1) {
+			e.Writes = append(e.Writes, r.oid())
+		}
+	}
+	if flags&entryHasConditions != 0 {
+		for range r.count(2) {
+			e.Unchanged = append(e.Unchanged, Condition{r.oid(), Index(r.uvarint())})
 		}
 	}
 }

@@ -29,8 +29,9 @@
 // Entry:
 //
 //	version       byte     2; from 3 on operations may change rows as found
-//	flags         uvarint  1 changes the schema, 2 has a request id, 4 rehearsed; the
-//	                       others as below. Those from 1024 on are for later versions
+//	flags         uvarint  1 changes the schema, 2 has a request id, 4 rehearsed,
+//	                       1024 shares; the others as below. Those from 8192 on are for
+//	                       later versions
 //	request       3 × uvarint session, lane, sequence (flag 2)
 //	database      string (flag 8)
 //	snapshot      uvarint (flag 16)
@@ -41,6 +42,9 @@
 //	              varint first, varint step, uvarint count (flag 128)
 //	sender        uvarint (flag 256)
 //	xact          uvarint (flag 512)
+//	writes        uvarint count, then uvarint relation (flag 2048, from version 6 on)
+//	unchanged     uvarint count, then uvarint relation, uvarint index (flag 4096, from
+//	              version 6 on)
 //	time          varint
 //	seed          16 bytes
 //	settings      uvarint count, then name and value strings

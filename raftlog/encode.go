@@ -23,6 +23,8 @@ const (
 	entryHasXact
 
 	entryShares
+	entryHasWrites
+	entryHasConditions
 	entryFlagsEnd
 )
 
@@ -70,6 +72,9 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 		bitIf(e.Snapshot != 0, entryHasSnapshot) | bitIf(e.Owner != "", entryHasOwner) |
 		bitIf(len(e.Drawn) > 0, entryHasDrawn) | bitIf(len(e.Values) > 0, entryHasValues) |
 		bitIf(e.Sender != 0, entryHasSender) | bitIf(e.Xact != 0, entryHasXact)
+	if version >= Version6 {
+		flags |= bitIf(len(e.Writes) > 0, entryHasWrites) | bitIf(len(e.Unchanged) > 0, entryHasConditions)
+	}
 	dst = binary.AppendUvarint(append(dst, byte(version)), flags)
 	if flags&entryHasRequest != 0 {
 		dst = binary.AppendUvarint(dst, e.Request.Session)
@@ -123,6 +128,18 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 	}
 	if flags&entryHasXact != 0 {
 		dst = binary.AppendUvarint(dst, uint64(e.Xact))
+	}
+	if flags&entryHasWrites != 0 {
+		dst = binary.AppendUvarint(dst, uint64(len(e.Writes)))
+		for _, table := range e.Writes {
+			dst = binary.AppendUvarint(dst, uint64(table))
+		}
+	}
+	if flags&entryHasConditions != 0 {
+		dst = binary.AppendUvarint(dst, uint64(len(e.Unchanged)))
+		for _, c := range e.Unchanged {
+			dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(c.Relation)), uint64(c.Index))
+		}
 	}
 	return dst
 }
@@ -197,7 +214,7 @@ const (
 
 // entrySizeMax returns a close upper bound of the length of e's encoding.
 func entrySizeMax(e *Entry) int {
-	n := entryHeaderBytes + len(e.Dependencies)*15 + len(e.Owner) + binary.MaxVarintLen32 + 16*len(e.Drawn)
+	n := entryHeaderBytes + (len(e.Dependencies)+len(e.Unchanged)+len(e.Writes))*15 + len(e.Owner) + binary.MaxVarintLen32 + 16*len(e.Drawn)
 	for i := range e.Settings {
 		n += 10 + len(e.Settings[i].Name) + len(e.Settings[i].Value)
 	}

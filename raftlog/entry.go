@@ -58,6 +58,13 @@ type Dependency struct {
 	Version  SchemaVersion
 }
 
+// Condition says that no entry after Index has changed rows of a relation. Relation 0 stands for the
+// entries of earlier versions, which do not say what they change.
+type Condition struct {
+	Relation uint32
+	Index    Index
+}
+
 // Relations that stand for more than a table.
 const (
 	SharedRelation    = 2 // what all databases share: roles, databases, settings
@@ -104,6 +111,9 @@ const (
 	OpChangeRow                      // SQL inserts, updates or deletes one row for each set of Params: see the package's doc
 	OpPrepare                        // the last: the transaction is kept as Params[0], for the role Params[1] (INTEGER)
 	OpEstimate                       // statistics: Params are the table, the index or "", and the numbers of each row of sqlite_stat1
+	// OpReturnValues, from Version6 on, gives values back that were drawn and not used: the sequence Params[0]
+	// goes on after Params[2] if the last value that it gave is Params[1]. All three are INTEGER.
+	OpReturnValues
 
 	opStepEnd
 )
@@ -115,7 +125,7 @@ var kindNames = map[OpKind]string{
 	OpSkipped: "skipped", OpCheckSkipped: "compare what was skipped", OpDigest: "digest rows", OpRaiseVersion: "raise the version",
 	OpDefer: "defer foreign keys", OpUncheck: "leave foreign keys unchecked", OpCheck: "check foreign keys", OpSet: "change settings",
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
-	OpChangeRow: "change rows as found", OpEstimate: "record statistics",
+	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
 	OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 }
 
@@ -147,6 +157,7 @@ type Operation struct {
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
+	Moves     bool          // OpChangeRow inserts rows that it has deleted before; that is not in the log
 }
 
 // Cost is what an operation has taken.
@@ -167,11 +178,16 @@ type Entry struct {
 	ChangesSchema bool
 	Operations    []Operation
 
+	// Writes are the tables whose rows the entry changes, and Unchanged what has to hold for it to be
+	// applied. Both are written from Version6 on.
+	Writes    []uint32
+	Unchanged []Condition
+
 	// Rehearsed tells that the transaction has run in a workspace: what it costs is known
-	// to be bearable, and it has a larger share of work than one that nobody has run yet.
+	// to be bearable, and the share of work of an entry that nobody has run does not bound it.
 	Rehearsed bool
-	// Snapshot is the state in which the results were found that the operations expect; 0
-	// where no read is validated.
+	// Snapshot is the state in which the results were found that the operations expect. Nodes of
+	// version 5 write it, and nothing depends on it.
 	Snapshot Index
 	// Xact is the id of the transaction, 0 for none.
 	Xact int64

@@ -34,6 +34,9 @@ type Interest struct {
 	Row    Marks // where it is one row of one table, there or not; else 0
 }
 
+// OnlySchema is the interest of who reads no table: a change of the schema has all marks.
+var OnlySchema = Interest{Tables: TableMark(0), Row: RowMark(0, 0)}
+
 // Footprints are those that a node has heard of. The zero value is ready for use.
 type Footprints struct {
 	mu                     sync.Mutex // guards what follows

@@ -21,10 +21,12 @@ const (
 	ResultLost            // applied before, but the outcome was too large to keep
 	Stale                 // a later request of the lane was applied: this one was decided long ago
 	Held                  // the prepared transaction with the id Session is in the way: propose again after its end
+	Outdated              // from Version6 on: the condition number Statement of Entry.Unchanged does not hold
+	TooCostly             // from Version6 on: an operation took more work or steps than the entry may; Err, Statement
 	statusEnd
 )
 
-var statusNames = [...]string{"none", "applied", "failed", "schema changed", "session expired", "conflict", "fenced", "result lost", "stale", "held"}
+var statusNames = [...]string{"none", "applied", "failed", "schema changed", "session expired", "conflict", "fenced", "result lost", "stale", "held", "outdated", "too costly"}
 
 // String names the status.
 func (s Status) String() string {

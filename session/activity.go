@@ -47,6 +47,7 @@ func (s *Session) begins(sql string) {
 		sql = strings.Clone(sql[:cut]) // the whole may be large, and is not kept for this
 	}
 	now := s.client.Clock()
+	s.client.Busy(now)
 	a := &s.activity
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -72,7 +72,7 @@ func (s *Session) enterFunction(ctx context.Context, atomic bool) (h *functionHo
 		outer = s.client.InBlock()
 	}
 	was.depth, was.atomic = depth+1, atomic || outer
-	done := txn.Calls{Client: s.client}.AskOnce()
+	done := s.client.AskOnce()
 	return &functionHost{Session: s, ctx: ctx}, func() { was.depth, was.atomic = depth, outer; done() }, nil
 }
 
@@ -88,7 +88,7 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value, err error) {
-	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+	err = f.client.Amid(func(ctx context.Context) error {
 		got, err := (*Session)(f).callFunction(ctx, oid, cloned(args))
 		if err == nil {
 			v = got.Value
@@ -100,7 +100,7 @@ func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value,
 
 // CallSet implements builtin.FunctionCaller.
 func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
-	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+	err = f.client.Amid(func(ctx context.Context) error {
 		rows, err = (*Session)(f).callSet(ctx, oid, defined, cloned(args))
 		return err
 	})

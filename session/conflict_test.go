@@ -3,7 +3,7 @@ package session_test
 import (
 	"context"
 	"errors"
-	"strings"
+	"fmt"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -15,37 +15,26 @@ import (
 // it in PostgreSQL's words, and its connection goes on.
 func TestConflicts(t *testing.T) {
 	c := sqltest.Start(t, 3)
-	c.Nodes[0].Query("CREATE TABLE t (a int PRIMARY KEY, b int); INSERT INTO t VALUES (1, 100)")
-	for _, test := range []struct{ name, statement, code, message, detail, after string }{
-		{"update of what was read", "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT b FROM t; UPDATE t SET b = b + 1 WHERE a = 1", "40001", "could not serialize access due to concurrent update", "The result of a statement has changed since: SELECT b FROM t", "1|101"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			first, second := c.Nodes[1].Connect(), c.Nodes[2].Connect()
-			for _, conn := range []*pgconn.PgConn{first, second} {
-				if _, err := conn.Exec(t.Context(), "BEGIN; "+test.statement).ReadAll(); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if _, err := first.Exec(t.Context(), "COMMIT").ReadAll(); err != nil {
-				t.Fatal(err)
-			}
-			_, err := second.Exec(t.Context(), "COMMIT").ReadAll()
-			var e *pgconn.PgError
-			if !errors.As(err, &e) || e.Code != test.code || !strings.HasPrefix(e.Message, test.message) || e.Detail != test.detail {
-				t.Errorf("the second got %+v", err)
-			}
-			if second.TxStatus() != 'I' {
-				t.Errorf("the second is in state %c", second.TxStatus())
-			}
-			if _, err := second.Exec(t.Context(), "SELECT 1").ReadAll(); err != nil {
-				t.Errorf("after it: %v", err)
-			}
-			for i, n := range c.Nodes {
-				if got := n.Query("SELECT a, b FROM t ORDER BY a"); got != test.after {
-					t.Errorf("node %d has %q, want %q", i+1, got, test.after)
-				}
-			}
-		})
+	c.Nodes[0].Query("CREATE TABLE t (a int PRIMARY KEY, b int); INSERT INTO t VALUES (1, 100), (2, 200)")
+	first, second := c.Nodes[1].Connect(), c.Nodes[2].Connect()
+	for i, conn := range []*pgconn.PgConn{first, second} {
+		sqltest.Expect(t, conn, fmt.Sprintf("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT b FROM t; UPDATE t SET b = b + 1 WHERE a = %d", i+1), "")
+	}
+	sqltest.Expect(t, first, "COMMIT", "")
+	_, err := second.Exec(t.Context(), "COMMIT").ReadAll()
+	var e *pgconn.PgError
+	if !errors.As(err, &e) || e.Code != "40001" || e.Message != "could not serialize access due to concurrent update" ||
+		e.Detail != "The result of a statement has changed since: SELECT b FROM t" {
+		t.Errorf("the second got %+v", err)
+	}
+	if second.TxStatus() != 'I' {
+		t.Errorf("the second is in state %c", second.TxStatus())
+	}
+	sqltest.Expect(t, second, "SELECT 1", "1")
+	for i, n := range c.Nodes {
+		if got := n.Query("SELECT a, b FROM t ORDER BY a"); got != "1|101\n2|200" {
+			t.Errorf("node %d has %q", i+1, got)
+		}
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn"
 )
 
 // setConstraints is SET CONSTRAINTS: when the block's foreign keys are checked, and its constraint
@@ -30,10 +29,10 @@ func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.Constrai
 			return err
 		}
 	}
-	if err := s.client.Settle(ctx); err != nil {
+	if err := s.client.Flush(ctx); err != nil {
 		return err
 	}
-	if err := (txn.Constraints{Transaction: s.client.Tx()}).Set(ctx, &p.Portal, named, t.Deferred); err != nil {
+	if err := s.client.Tx().SetConstraints(ctx, &p.Portal, named, t.Deferred); err != nil {
 		return err
 	}
 	r.CommandComplete("SET CONSTRAINTS")

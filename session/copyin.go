@@ -25,7 +25,10 @@ const (
 
 // copy runs COPY FROM STDIN or COPY TO STDOUT.
 func (s *Session) copy(ctx context.Context, p *portal, last bool, r *pgwire.Reply) error {
-	if err := s.client.SettleBefore(ctx, &p.Portal); err != nil {
+	if err := s.client.FlushBefore(ctx, &p.Portal); err != nil {
+		return err
+	}
+	if err := s.client.Admit(ctx, &p.Portal); err != nil {
 		return err
 	}
 	if !p.Plan.Copy.From {

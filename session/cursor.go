@@ -27,7 +27,7 @@ type cursor struct {
 	bytesMax int64    // for rows
 	at       int      // 0 before the first row, the number of all plus 1 after the last
 	tables   tracked  // their columns are within the capacity of each row
-	tx       txn.Rowwise
+	tx       *txn.Transaction
 	hold     bool
 	scroll   bool
 	binary   bool
@@ -110,7 +110,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 		return err
 	}
 	c := &cursor{
-		tables: tables, tx: txn.Rowwise{Transaction: s.client.Tx()},
+		tables: tables, tx: s.client.Tx(),
 		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
 		binary: options&ast.CursorBinary != 0, rest: query.Rows, bytesMax: s.client.Settings().WorkspaceBytes,
 	}

@@ -11,12 +11,11 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/settings"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn"
 )
 
 // explain makes the rows of EXPLAIN.
 func (s *Session) explain(ctx context.Context, p *portal) error {
-	if err := s.client.SettleBefore(ctx, &p.Portal); err != nil {
+	if err := s.client.FlushBefore(ctx, &p.Portal); err != nil {
 		return err
 	}
 	if s.client.Settings().ReadConsistency == settings.Linearizable {
@@ -71,13 +70,13 @@ func (s *Session) explanation(ctx context.Context, p *portal, probed bool) (*pla
 	if p.Plan.Kind == plan.Schema {
 		return &plan.ExplainPlan{Statement: p.Plan.Statement}, nil
 	}
-	facts, err := txn.FactsOf(ctx, s.client, &p.Portal)
+	facts, err := s.client.FactsOf(ctx, &p.Portal)
 	if err != nil {
 		return nil, err
 	}
 	around := *p.Plan
 	around.Raw.Stmt, facts.Probed = &ast.ExplainStmt{Query: p.Plan.Raw.Stmt}, probed
-	st, err := txn.PlanFor(ctx, s.client, &around, facts)
+	st, err := s.client.PlanFor(ctx, &around, facts)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +88,7 @@ func (s *Session) stepsOf(ctx context.Context, e *plan.ExplainPlan) (steps []exp
 	if e.SQL == "" {
 		return nil, nil
 	}
-	err = txn.Inspect(ctx, s.client, func(conn *sqlite.Conn) error {
+	err = s.client.Inspect(ctx, func(conn *sqlite.Conn) error {
 		stmt, err := conn.Prepare(e.SQL)
 		if err != nil {
 			return err

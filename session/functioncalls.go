@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/txn"
 )
 
 var _ builtin.Caller = (*functions)(nil)
@@ -31,6 +30,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_stat_statements_reset_oid_oid_int8":
 		f.resetStatements(args)
 		return types.TextValue(""), nil
+	case "pg_blocking_pids":
+		return f.blockingPIDs(args[0]), nil
+	case "pg_isolation_test_session_is_blocked":
+		return f.isBlocked(args[0], args[1])
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
@@ -56,7 +59,7 @@ func (f *functions) sleep(seconds float64) error {
 		return nil
 	}
 	ctx := f.client.Running()
-	defer txn.Calls{Client: f.client}.AskAgain()
+	defer f.client.AskAgain()
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {

@@ -254,7 +254,7 @@ func (h *functionHost) refuse(stmt ast.Stmt) error {
 // Within implements plpgsql.Host: a subtransaction is a savepoint that no client can name.
 func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	defer h.failure(&err)
-	if err := h.client.Settle(ctx); err != nil {
+	if err := h.client.Flush(ctx); err != nil {
 		return err
 	}
 	needTransaction(h.client)

@@ -2,11 +2,12 @@ package session
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
+	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
-	"polyreme/txn"
 )
 
 // listLocks makes the rows of pg_locks: the advisory locks of all nodes.
@@ -15,10 +16,10 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 	if err := s.db.Log.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
 		return nil // the statement ends: it was canceled, or the node is
 	}
-	locks := store.AdvisoryLocks()
-	rows := make([]builtin.Row, 0, len(locks))
-	for i := range locks {
-		l := &locks[i]
+	advisory := store.AdvisoryLocks()
+	rows := make([]builtin.Row, 0, len(advisory))
+	for i := range advisory {
+		l := &advisory[i]
 		if l.Lock.Temporary {
 			continue // the cluster's own
 		}
@@ -46,20 +47,41 @@ func (s *functions) listRowLocks() []builtin.Row {
 	}
 	rows := make([]builtin.Row, 0, len(list))
 	for _, h := range list {
-		if txn.IsOfCommit(h.Item) {
-			continue // of a COMMIT
-		}
 		kind := "tuple"
-		if h.Item.Key.Whole {
+		if h.Item.Key.Scope == locks.WholeTable {
 			kind = "relation"
 		}
 		rows = append(rows, builtin.Row{
 			"locktype": types.TextValue(kind), "database": types.IntValue(int64(s.datid)),
 			"relation":           types.IntValue(int64(h.Item.Key.Relation)),
 			"virtualtransaction": types.TextValue(strconv.FormatUint(h.Owner.ID>>32, 10) + "/0"),
-			"pid":                types.IntValue(int64(uint32(h.Owner.ID))), "mode": types.TextValue(h.Item.Mode.String()),
+			"pid":                types.IntValue(int64(h.Owner.PID())), "mode": types.TextValue(h.Item.Mode.String()),
 			"granted": types.BoolValue(h.Granted), "fastpath": types.BoolValue(false),
 		})
 	}
 	return rows
+}
+
+// blockers are the PIDs of the sessions that one waits for, on any node.
+func (s *functions) blockers(pid types.Value) (pids []types.Value) {
+	for _, w := range s.client.Waits(s.client.Running()) {
+		if by := types.IntValue(int64(w.By)); int64(w.PID) == pid.Int64() && !slices.ContainsFunc(pids, by.Identical) {
+			pids = append(pids, by)
+		}
+	}
+	return pids
+}
+
+// blockingPIDs is pg_blocking_pids.
+func (s *functions) blockingPIDs(pid types.Value) types.Value {
+	array := types.NewArray(s.blockers(pid))
+	return array.Value()
+}
+
+// isBlocked is pg_isolation_test_session_is_blocked: whether a session waits for one of some others.
+func (s *functions) isBlocked(pid, others types.Value) (types.Value, error) {
+	interesting, err := types.DecodeArray(others.Bytes)
+	return types.BoolValue(slices.ContainsFunc(s.blockers(pid), func(by types.Value) bool {
+		return slices.ContainsFunc(interesting.Elems, by.Identical)
+	})), err
 }

@@ -56,7 +56,7 @@ func TestNotifyConflict(t *testing.T) {
 	c.Nodes[0].Query("CREATE TABLE counter (n int); INSERT INTO counter VALUES (0)")
 	listener, sender, other := sqltest.Drive(t, c.Nodes[1].Config()), sqltest.Drive(t, c.Nodes[2].Config()), sqltest.Drive(t, c.Nodes[0].Config())
 	listener.Run("LISTEN x")
-	sender.Run("BEGIN ISOLATION LEVEL SERIALIZABLE", "SELECT n FROM counter", "NOTIFY x, 'lost'", "UPDATE counter SET n = n + 1")
+	sender.Run("BEGIN ISOLATION LEVEL SERIALIZABLE", "SELECT n FROM counter", "NOTIFY x, 'lost'", "INSERT INTO counter VALUES (1)")
 	other.Run("UPDATE counter SET n = 10")
 	var e *pgconn.PgError
 	if _, err := sender.Exec(sender.Ctx, "COMMIT"); !errors.As(err, &e) || e.Code != "40001" {

@@ -156,7 +156,7 @@ func TestAdviceOutlivesChanges(t *testing.T) {
 			for values, want := range map[string]string{"buyer >= 0 AND at >= '2025-11-08'": "1493", "buyer >= 35 AND at >= '2025-01-03'": "42"} {
 				sqltest.Run(conn, "BEGIN")
 				sqltest.Expect(t, conn, strings.NewReplacer("%s", "SELECT id FROM sale WHERE "+values+" LIMIT 1", "%d", want).Replace(statement), want)
-				n.Query(fmt.Sprintf("ALTER TABLE sale ADD c%d_%s int", i, want))
+				n.Query(fmt.Sprintf("CREATE VIEW v%d_%s AS SELECT id FROM sale", i, want))
 				sqltest.Expect(t, conn, "COMMIT", "")
 			}
 		}

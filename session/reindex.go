@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
@@ -34,13 +35,21 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	}
 	switch {
 	case t.Rel != nil:
-		var rel *catalog.Relation
-		if rel, err = s.relation(ctx, cat, t.Rel); err == nil {
-			err = cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object()))
-			if err == nil && rel.System && concurrently {
-				err = errSystemConcurrently()
+		_, err = s.lockNamed(ctx, t.Rel, locks.Block, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
+			if err := cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object())); err != nil {
+				return nil, err
 			}
-		}
+			if rel.Index != nil {
+				rel = cat.RelationByOID(rel.Index.Table)
+			}
+			switch {
+			case !concurrently:
+				return appendLocks(nil, cat, rel, true, locks.Share), nil
+			case rel.System:
+				return nil, errSystemConcurrently()
+			}
+			return appendLocks(nil, cat, rel, true, locks.ShareUpdateExclusive), nil
+		})
 	case s.client.InBlock():
 		err = pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX %s cannot run inside a transaction block", kind)
 	case kind == "SCHEMA":

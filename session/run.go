@@ -176,10 +176,10 @@ func (s *Session) complete(p *portal, n int64, r *pgwire.Reply) {
 // Sync implements pgwire.Session.
 func (s *Session) Sync(ctx context.Context, r *pgwire.Reply) error {
 	defer s.report(r)
+	defer s.client.Idle()
 	switch tx := s.client.Tx(); {
 	case tx == nil:
 		s.dropPortals()
-		endLocal(s.client)
 		return nil
 	case tx.Explicit():
 		return s.Flush(ctx, r)
@@ -195,7 +195,7 @@ func (s *Session) Sync(ctx context.Context, r *pgwire.Reply) error {
 func (s *Session) Flush(ctx context.Context, r *pgwire.Reply) error {
 	limited, done := s.client.Limit(ctx)
 	defer done()
-	if err := s.client.Settle(limited); err != nil {
+	if err := s.client.Flush(limited); err != nil {
 		s.client.Fail()
 		return txn.Failure(limited, err)
 	}
@@ -205,7 +205,7 @@ func (s *Session) Flush(ctx context.Context, r *pgwire.Reply) error {
 // settleFirst gives the client the answers of the writes before a statement
 // that failed: one of them may have failed first.
 func (s *Session) settleFirst(ctx context.Context, err error) error {
-	if earlier := s.client.Settle(ctx); earlier != nil {
+	if earlier := s.client.Flush(ctx); earlier != nil {
 		return earlier
 	}
 	return err

@@ -157,6 +157,3 @@ func (s *Session) show(p *portal, name string) error {
 	p.Rows = textRows(3, values...)
 	return nil
 }
-
-// endLocal takes back what set_config has set locally for statements that needed no transaction.
-func endLocal(c *txn.Client) { c.Use(c.Base(), c.Base()) }

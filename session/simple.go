@@ -16,6 +16,7 @@ import (
 // https://www.postgresql.org/docs/15/protocol-flow.html#PROTOCOL-FLOW-MULTI-STATEMENT
 func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error {
 	defer s.report(r)
+	defer s.client.Idle()
 	sql, err := decodeText(s.client.Settings().Encoding, sql)
 	s.begins(sql)
 	delete(s.statements, "") // a simple query ends the unnamed statement and portal
@@ -30,9 +31,7 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 	}
 	tx := s.client.Tx()
 	switch {
-	case tx == nil:
-		endLocal(s.client)
-	case tx.Explicit():
+	case tx == nil, tx.Explicit():
 	case err != nil || tx.Failed():
 		s.client.Rollback()
 	default:

@@ -11,14 +11,13 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/session/tablefunc"
-	"polyreme/txn"
 )
 
 // Built-in functions that run statements, as those of schemas do.
 
 // callLargeObject runs a function on large objects for a query that runs.
 func (f *functions) callLargeObject(function string, args []types.Value) (v types.Value, err error) {
-	err = txn.Calls{Client: f.client}.Amid(func(ctx context.Context) error {
+	err = f.client.Amid(func(ctx context.Context) error {
 		h, leave, err := (*Session)(f).enterFunction(ctx, true)
 		if err != nil {
 			return err

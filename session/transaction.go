@@ -41,7 +41,7 @@ func (s *Session) beginExplicit(ctx context.Context, t *ast.TransactionStmt, r *
 	case tx.Explicit():
 		s.notice(warning(pgerr.ActiveSQLTransaction, "there is already a transaction in progress"), r)
 	default: // the statements before it become a part of the block
-		if err := s.client.Settle(ctx); err != nil {
+		if err := s.client.Flush(ctx); err != nil {
 			return err
 		}
 		tx.MakeExplicit()
@@ -71,7 +71,7 @@ func (s *Session) end(ctx context.Context, t *ast.TransactionStmt, r *pgwire.Rep
 		if tx.Failed() {
 			tag = "ROLLBACK"
 		} else if explicit || t.Kind == ast.TransRollback {
-			if err := s.client.Settle(ctx); err != nil {
+			if err := s.client.Flush(ctx); err != nil {
 				return err
 			}
 		}
@@ -99,7 +99,7 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 		}
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "%s can only be used in transaction blocks", command)
 	}
-	if err := s.client.Settle(ctx); err != nil {
+	if err := s.client.Flush(ctx); err != nil {
 		return err
 	}
 	switch t.Kind {

@@ -12,7 +12,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn"
 )
 
 // gidBytesMax is GIDSIZE - 1.
@@ -24,7 +23,7 @@ func (s *Session) prepareTransaction(ctx context.Context, gid string, r *pgwire.
 	if s.TxStatus() != 'T' {
 		return s.end(ctx, &ast.TransactionStmt{Kind: ast.TransRollback}, r)
 	}
-	err := cmp.Or(s.manager.needs(ctx, raftlog.Version5), s.client.Settle(ctx))
+	err := cmp.Or(s.manager.needs(ctx, raftlog.Version5), s.client.Flush(ctx))
 	for _, c := range s.cursors {
 		if c.hold && c.open {
 			err = pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has created a cursor WITH HOLD")
@@ -38,7 +37,7 @@ func (s *Session) prepareTransaction(ctx context.Context, gid string, r *pgwire.
 		return err
 	}
 	owner := types.IntValue(int64(s.client.Settings().Identity().Current))
-	if err := txn.Prepare(ctx, s.client, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue(gid), owner}}); err != nil {
+	if err := s.client.Prepare(ctx, raftlog.Operation{Kind: raftlog.OpPrepare, Params: []types.Value{types.TextValue(gid), owner}}); err != nil {
 		return err
 	}
 	r.CommandComplete("PREPARE TRANSACTION")

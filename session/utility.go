@@ -17,6 +17,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/statistics"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // sessionStatement plans the statements whose result columns only the session
@@ -59,7 +60,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.TransactionStmt:
 		return true, s.transaction(ctx, t, r)
 	case *ast.VariableSetStmt:
-		if err := s.client.Settle(ctx); err != nil { // they run under the settings of before
+		if err := s.client.Flush(ctx); err != nil { // they run under the settings of before
 			return true, err
 		}
 		return true, s.set(t, r)
@@ -119,47 +120,6 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	return true, pgerr.Unsupported("%s is not supported", tag)
 }
 
-// lock is LOCK TABLE.
-func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) error {
-	if !s.inBlock() {
-		return pgerr.New(pgerr.NoActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
-	}
-	cat, err := s.client.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	m := locks.AccessShare + locks.Mode(t.Mode) - 1
-	if m > locks.RowExclusive {
-		if err := s.client.CheckWritable("LOCK TABLE"); err != nil {
-			return err
-		}
-	}
-	var items []locks.Item
-	for _, name := range t.Rels {
-		rel, err := s.relation(ctx, cat, name)
-		if err == nil {
-			err = s.mayLock(ctx, rel, m)
-		}
-		if err != nil {
-			return err
-		}
-		for _, table := range cat.Family(rel) {
-			if table == rel || !name.Only {
-				items = append(items, locks.Item{Key: locks.Key{Relation: table.OID, Whole: true}, Mode: m})
-			}
-		}
-	}
-	wait := locks.Block
-	if t.NoWait {
-		wait = locks.Fail
-	}
-	if err := s.client.Tx().LockTables(ctx, locks.Claim{Items: items, Wait: wait}); err != nil {
-		return err
-	}
-	r.CommandComplete("LOCK TABLE")
-	return nil
-}
-
 func checkVacuumColumns(r *catalog.Relation, columns []string, analyze bool) error {
 	if len(columns) > 0 && !analyze {
 		return pgerr.New(pgerr.FeatureNotSupported, "ANALYZE option must be specified when a column list is provided")
@@ -190,13 +150,31 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 			}
 		}
 	}
+	mode, wait := locks.ShareUpdateExclusive, locks.Block
+	for _, o := range t.Options {
+		switch o.Name {
+		case "full":
+			mode = locks.AccessExclusive
+		case "skip_locked":
+			wait = locks.Fail
+		}
+	}
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return err
 	}
 	var tables []*catalog.Relation
 	for _, v := range t.Rels {
-		relation, err := s.relation(ctx, cat, v.Rel)
+		relation, err := s.lockNamed(ctx, v.Rel, wait, func(newest *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
+			if cat = newest; !plans.Lockable(rel) || s.mayMaintain(rel.Object()) != nil {
+				return nil, nil
+			}
+			return []locks.Item{locks.OnTable(rel.OID, mode)}, nil
+		})
+		if wait == locks.Fail && pgerr.Code(err) == pgerr.LockNotAvailable {
+			s.notice(warning(pgerr.LockNotAvailable, "skipping %s of \"%s\" --- lock not available", strings.ToLower(tag), v.Rel.Name), r)
+			continue
+		}
 		if err != nil {
 			return err
 		}

@@ -24,27 +24,19 @@ type applier struct {
 	sequences *sequences
 	advisory  advisory
 	prepared  twoPhase
+	written   written
 	deferred  bool // some foreign key is DEFERRABLE INITIALLY DEFERRED, or was
 	executor  executor
 	decoder   raftlog.Decoder
 	batch     raftlog.Batch
 	entry     raftlog.Entry
+	format    raftlog.Version // that entry is written in
 	settings  []raftlog.Setting
 	settled   bool // settings are those that the functions see
 
 	notifications notifications
 	lockChanges
-
-	validation
-
 	undoing
-}
-
-// validation knows which validated reads have to run again.
-type validation struct {
-	changes  tableChanges
-	snapshot raftlog.Index // that the entry's results were found in; 0 not known
-	skipped  uint64        // validated reads that did not run again
 }
 
 // lockChanges are those of row locks.
@@ -94,9 +86,8 @@ func openApplier(s *Store) (*applier, error) {
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()
 	a.executor.ran = func(stmt *sqlite.Stmt) {
-		a.changes.note(stmt, a.where.index)
 		a.prepared.note(stmt)
-		s.recent.note(stmt, a.where.index, a.owner != "")
+		s.recent.note(stmt, a.where.index)
 	}
 	writer.env.Transactions = entryXact(0)
 	if err := prepareFile(writer.conn, s.config.Knows); err != nil {
@@ -118,7 +109,7 @@ func (a *applier) reload() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := errors.Join(a.advisory.load(conn), a.prepared.load()); err != nil {
+	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn)); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -132,12 +123,12 @@ func (a *applier) reload() (err error) {
 // there before, and what one entry has changed since.
 func (a *applier) schemaChanged(follows bool) error {
 	conn := a.writer.conn
-	if err := a.versions.update(conn); err != nil {
+	altered, err := a.versions.update(conn)
+	if err != nil {
 		return err
 	}
 	a.sequences.forget()
-	a.changes.forget(max(a.applied.index, a.where.index))
-	a.store.recent.forget(max(a.applied.index, a.where.index), follows)
+	a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index), follows)
 	a.executor.footprint.unlisted = raftlog.AllTables
 	conn.DropStatements()
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
@@ -269,7 +260,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 		if err := a.followVersion(encoded); err != nil {
 			return nil, err
 		}
-		a.where = place{index, i}
+		a.where, a.format = place{index, i}, raftlog.Version(encoded[0])
 		result, err := a.decide(&a.entry)
 		if err != nil {
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
@@ -279,7 +270,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			a.entry = raftlog.Entry{}
 		}
 	}
-	if err := a.sequences.flush(); err != nil {
+	if err := errors.Join(a.sequences.flush(), a.written.flush(a.writer.conn, index)); err != nil {
 		return nil, err
 	}
 	return results, a.ledger.flush(a.writer.conn)
@@ -339,7 +330,7 @@ func (a *applier) expireSessions(e *raftlog.Entry) (raftlog.Result, error) {
 		if err := a.ledger.expire(a.writer.conn, params[0].Int64()); err != nil {
 			return raftlog.Result{}, err
 		}
-		if err := a.forgetXacts(); err != nil {
+		if err := errors.Join(a.forgetXacts(), a.written.forgetDropped(a.writer.conn)); err != nil {
 			return raftlog.Result{}, err
 		}
 	}
@@ -387,10 +378,20 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if !a.versions.hold(e.Dependencies) {
 		return raftlog.Result{Status: raftlog.SchemaChanged}, nil
 	}
+	if err := a.written.begin(a.writer.conn, a.format); err != nil {
+		return raftlog.Result{}, err
+	}
+	if broken, err := a.written.broken(a.writer.conn, e.Unchanged); err != nil || broken >= 0 {
+		return raftlog.Result{Status: raftlog.Outdated, Statement: broken}, err
+	}
 	if last := len(e.Operations) - 1; last >= 0 && e.Operations[last].Kind == raftlog.OpPrepare {
 		params := e.Operations[last].Params
 		e.Operations = e.Operations[:last]
 		return a.prepared.prepare(e, params)
 	}
-	return a.prepared.respecting(e)
+	result, err := a.prepared.respecting(e)
+	if result.Status == raftlog.Applied {
+		a.written.note(e.Writes...)
+	}
+	return result, err
 }

@@ -181,7 +181,7 @@ func BenchmarkRowChanges(b *testing.B) {
 			b.Fatal(err)
 		}
 		if record {
-			changes, _, err = w.Recorded(0)
+			changes, _, err = recorded(w, 0)
 			if err != nil {
 				b.Fatal(err)
 			}

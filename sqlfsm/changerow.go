@@ -43,6 +43,10 @@ func (x *executor) changeRows(op *raftlog.Operation, result *raftlog.StatementRe
 		return err
 	}
 	defer done()
+	if op.Moves && x.numbers {
+		x.numbers = false
+		defer func() { x.numbers = true }()
+	}
 	return x.exec(op, result, false)
 }
 
@@ -73,7 +77,7 @@ func (x *executor) noteInsert(c *sqlite.Change) {
 		if x.lowest == nil {
 			x.lowest = map[string]int64{}
 		}
-		if t := (tableRows{Layout: c.Layout()}); !t.numbered() {
+		if !numbersRows(c.Layout()) {
 			x.lowest[string(c.Table)] = math.MinInt64
 			return
 		}
@@ -84,7 +88,11 @@ func (x *executor) noteInsert(c *sqlite.Change) {
 // Numbers tells whether the transaction has inserted the row itself, and its table numbers it: at the
 // log it may get another number.
 func (w *Workspace) Numbers(relation uint32, row int64) bool {
-	lowest, known := w.view.executor.lowest["t"+strconv.FormatUint(uint64(relation), 10)]
+	return w.view.executor.owns("t"+strconv.FormatUint(uint64(relation), 10), row)
+}
+
+func (x *executor) owns(table string, row int64) bool {
+	lowest, known := x.lowest[table]
 	return known && lowest != math.MinInt64 && row >= lowest
 }
 
@@ -92,8 +100,8 @@ func (w *Workspace) Numbers(relation uint32, row int64) bool {
 // its rowid, but for those that the transaction has inserted into a table that numbers them. These
 // are counted from 0 downwards.
 func (w *Workspace) PlaceOf(table string, rowid int64) int64 {
-	if lowest, known := w.view.executor.lowest[table]; known && lowest != math.MinInt64 && rowid >= lowest {
-		return lowest - rowid
+	if x := &w.view.executor; x.owns(table, rowid) {
+		return x.lowest[table] - rowid
 	}
 	return rowid
 }
@@ -104,27 +112,4 @@ func (w *Workspace) RowAt(table string, place int64) int64 {
 		return lowest - place
 	}
 	return place
-}
-
-// Record has what the next operations do to rows kept, until Recorded is called. All that a
-// transaction changes may take as much memory as its workspace.
-func (w *Workspace) Record() {
-	w.view.executor.log = &rowLog{room: int(w.view.memoryLimit) - w.recorded}
-}
-
-// Discard ends Record where the rows are not wanted.
-func (w *Workspace) Discard() { w.view.executor.log = nil }
-
-// Recorded returns what operations have done to rows since Record, as operations of a client
-// statement, which do the same on another state where the rows are as they were found, and fail
-// on all others. ok is false where there are none, or too many rows: then the operations
-// themselves have to run again.
-func (w *Workspace) Recorded(statement int) (operations []raftlog.Operation, ok bool, err error) {
-	x := &w.view.executor
-	log := x.log
-	x.log = nil
-	if operations, ok, err = log.operations(x.conn, statement, x.lowest); ok {
-		w.recorded += log.size()
-	}
-	return operations, ok, w.Err(err)
 }

@@ -15,6 +15,7 @@
 //
 //  1. the Ledger: a request that was decided before gets the same answer again;
 //  2. its dependencies: planned against another definition → SchemaChanged;
+//     its conditions: a table was written since → Outdated;
 //  3. its operations, under its Moment and settings, in a savepoint where more
 //     than one statement could have to be undone;
 //  4. its digests: an operation whose result differs from what the client was
@@ -47,6 +48,7 @@
 //	polyreme_advisory          advisory locks: who has them, who waits; and who owns which
 //	                           schema of temporary relations
 //	polyreme_relation_version  versions that dependencies name; 0 is the schema
+//	polyreme_written           the last entry that changed rows of each table
 //	polyreme_xact_range        the transaction ids that nodes have drawn
 //	polyreme_xact              outcomes by transaction id, for some hours
 //	polyreme_prepared          prepared transactions; made with the first

@@ -15,6 +15,7 @@ import (
 type indexed struct {
 	table string
 	terms []string // as SQL
+	where string   // the condition of a partial one
 }
 
 // indexOf reads the definition of an index. Its table is "" where there is none.
@@ -30,8 +31,14 @@ func indexOf(conn *sqlite.Conn, name string) (indexed, error) {
 	if row, err := stmt.Step(); err != nil || !row {
 		return indexed{}, err
 	}
-	table, terms := sqlite.IndexTerms(string(stmt.ColumnBytes(0)))
-	return indexed{table, terms}, nil
+	table, terms, where := sqlite.IndexTerms(string(stmt.ColumnBytes(0)))
+	return indexed{table, terms, where}, nil
+}
+
+// IndexOf returns what an index is over, and its condition if it has one, in SQLite's words.
+func (w *Workspace) IndexOf(name string) (terms []string, where string, err error) {
+	x, err := indexOf(w.Conn, name)
+	return x.terms, x.where, w.Err(err)
 }
 
 // keyOf gives the key that a row of the table has.
@@ -69,7 +76,7 @@ func firstRow(stmt *sqlite.Stmt, columns int) ([]types.Value, error) {
 // explainIndex finds the least key that is there twice among the rows of an index that was
 // to be made.
 func explainIndex(conn *sqlite.Conn, client *pgerr.Error, op *raftlog.Operation) error {
-	table, terms := sqlite.IndexTerms(op.SQL)
+	table, terms, _ := sqlite.IndexTerms(op.SQL)
 	if len(terms) == 0 {
 		return nil
 	}

@@ -132,8 +132,8 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	x.updatesOnce = slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool {
 		return a.Function == builtin.UpdateOnce || a.Function == builtin.RowUpdated
 	})
-	if (x.watch != nil || x.log != nil || x.updatesOnce) && !stmt.ReadOnly() {
-		defer x.watchRows(stmt, x.conn.TotalChanges())()
+	if (x.numbers || x.log != nil || x.updatesOnce) && !stmt.ReadOnly() {
+		defer x.watchRows(x.conn.TotalChanges())()
 	}
 	if x.footprint != nil && !stmt.ReadOnly() {
 		defer x.footprint.end(x.conn, stmt, x.footprint.watch(x.conn, op))

@@ -230,11 +230,11 @@ func TestRandomValuesInWorkspaceAndApply(t *testing.T) {
 	e := &raftlog.Entry{Moment: moment}
 	e.Operations = append(e.Operations, run(at(0)), run(at(0)))
 	rowsOf(t, w.Conn, "SELECT drandom(), drandom()")
-	if err := w.Savepoint("s"); err != nil {
+	if err := w.Savepoint(0); err != nil {
 		t.Fatal(err)
 	}
 	run(at(1))
-	if err := w.RollbackTo("s"); err != nil {
+	if err := w.RollbackTo(0); err != nil {
 		t.Fatal(err)
 	}
 	e.Operations = append(e.Operations, run(at(1)), run(at(2)))

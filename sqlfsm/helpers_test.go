@@ -74,7 +74,7 @@ func (m *machine) log(entries ...*raftlog.Entry) *raft.Log {
 // encode writes a test's entry, which has texts only: version 1 is read so that operations
 // are what they say.
 func encode(e *raftlog.Entry) []byte {
-	if changesRows(e) { // which version 1 does not have
+	if changesRows(e) || len(e.Writes)+len(e.Unchanged) > 0 { // which version 1 does not have
 		return raftlog.EncodeEntry(e)
 	}
 	return raftlog.EncodeEntryAs(raftlog.Version1, e)

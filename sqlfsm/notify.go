@@ -2,6 +2,7 @@ package sqlfsm
 
 import (
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
@@ -68,10 +69,18 @@ func (q *notifications) take() []Notification {
 	return sent
 }
 
-// unheard is the Notifier of workspaces: only what is applied is sent.
-type unheard struct{}
+// notified is the Notifier of workspaces. It keeps channels and payloads in turn: only what is applied is sent.
+type notified []types.Value
 
-func (unheard) Notify(string, string) error { return nil }
+func (n *notified) Notify(channel, payload string) error {
+	*n = append(*n, types.TextValue(channel), types.TextValue(payload))
+	return nil
+}
+
+// Notify is the operation that sends notifications, given their channels and payloads in turn.
+func Notify(pairs []types.Value) raftlog.Operation {
+	return raftlog.Operation{Kind: raftlog.OpExec, SQL: "SELECT pg_notify(?1, ?2)", Params: pairs, Sets: len(pairs) / 2}
+}
 
 // Released says that the transaction which held locks in the name of Owner was committed
 // at Index (raftlog.Entry.Owner).
@@ -82,6 +91,6 @@ type Released struct {
 
 // remember takes what the entry says of the session that it comes from.
 func (a *applier) remember(e *raftlog.Entry) {
-	a.snapshot, a.owner, a.notifications.pid = e.Snapshot, e.Owner, e.Sender
+	a.owner, a.notifications.pid = e.Owner, e.Sender
 	a.sequences.remember(e)
 }

@@ -198,7 +198,8 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
 		return result, nil, err
 	}
-	rows, ok, err := log.operations(t.writer.conn, 0, nil)
+	ok := !log.overflows && !log.foreign
+	rows, err := log.operations(t.writer.conn, 0)
 	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
 	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, &changes)), {}}
 	var steps int64
@@ -230,6 +231,10 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 	if result.Status = raftlog.Applied; params[1].Bool() {
 		if result, err = t.run(&p.changes); err != nil || result.Status != raftlog.Applied {
 			return result, err
+		}
+		for i := range p.changes.Operations {
+			table, _ := userTable(p.changes.Operations[i].Table)
+			t.written.note(table)
 		}
 	}
 	t.all = slices.Delete(slices.Clone(t.all), at, at+1)

@@ -213,12 +213,12 @@ func TestWorkspaces(t *testing.T) {
 	}
 	a, b := open(), open()
 	run(a, "UPDATE t1 SET n = 5")
-	if err := a.Savepoint("s"); err != nil {
+	if err := a.Savepoint(0); err != nil {
 		t.Fatal(err)
 	}
 	run(a, "CREATE TABLE t9(c1 INTEGER PRIMARY KEY) STRICT")
 	run(a, "DELETE FROM t1")
-	if err := a.RollbackTo("s"); err != nil {
+	if err := a.RollbackTo(0); err != nil {
 		t.Fatal(err)
 	}
 	run(b, "UPDATE t1 SET n = n + 7")

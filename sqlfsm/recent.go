@@ -1,6 +1,8 @@
 package sqlfsm
 
 import (
+	"slices"
+	"strings"
 	"sync"
 
 	"polyreme/raftlog"
@@ -11,29 +13,46 @@ import (
 // transaction need not move to the newest one where that makes no difference. What it
 // knows is never less than what readers can see.
 type recentChanges struct {
-	mu    sync.RWMutex // guards all below
-	since raftlog.Index
-	last  map[uint32]raftlog.Index // by OID
-	// unlocked is when an entry without locks wrote to a relation last.
-	unlocked map[uint32]writes
+	mu       sync.RWMutex // guards all below
+	since    raftlog.Index
+	last     map[uint32]raftlog.Index // by OID
+	system   raftlog.Index            // of any table of the system
 	analyzed raftlog.Index
 }
 
-// writes are the last entries that changed rows, and that inserted some.
-type writes struct{ changed, inserted raftlog.Index }
+// recentMax bounds the relations that are known: temporary ones come and go.
+const recentMax = 1 << 16
 
-// forget begins anew: nothing is known of the states before index. follows tells that only the schema has changed.
-func (r *recentChanges) forget(index raftlog.Index, follows bool) {
+// firstUserOID is that of the first relation which is not the system's.
+const firstUserOID = 16384
+
+// noteSchema takes down that the definitions of relations have changed at index. Unless that follows
+// from the state before, nothing is known of earlier ones any more.
+func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index, follows bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !follows {
 		r.analyzed = index
 	}
-	r.since, r.last, r.unlocked = index, map[uint32]raftlog.Index{}, map[uint32]writes{}
+	if !follows || len(r.last) > recentMax {
+		r.since, r.last = index, map[uint32]raftlog.Index{}
+		return
+	}
+	for _, relation := range altered {
+		r.last[relation] = index
+	}
 }
 
-// note takes down that the statement runs in the entry at index, which has locks or not.
-func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index, locks bool) {
+// of returns an index that is not before the last change of a relation. The mutex is held.
+func (r *recentChanges) of(relation uint32) raftlog.Index {
+	if relation < firstUserOID {
+		return max(r.since, r.system)
+	}
+	return max(r.since, r.last[relation])
+}
+
+// note takes down that the statement runs in the entry at index.
+func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, a := range stmt.Accesses() {
@@ -45,34 +64,18 @@ func (r *recentChanges) note(stmt *sqlite.Stmt, index raftlog.Index, locks bool)
 		}
 		if relation, ok := userTable(a.Table); ok {
 			r.last[relation] = index
-			if locks {
-				continue
-			}
-			w := r.unlocked[relation]
-			if a.Changes {
-				w.changed = index
-			} else {
-				w.inserted = index
-			}
-			r.unlocked[relation] = w
+		} else if strings.HasPrefix(a.Table, "pg_") {
+			r.system = index
 		}
 	}
 }
 
-// Changed tells whether one of the relations may have changed after the state at index.
+// Changed tells whether one of the relations may have changed, in its rows or its definition, after the state at index.
 func (s *Store) Changed(relations []uint32, index raftlog.Index) bool {
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	if index < r.since {
-		return true
-	}
-	for _, relation := range relations {
-		if r.last[relation] > index {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(relations, func(relation uint32) bool { return r.of(relation) > index })
 }
 
 // Written returns an index that is not before the last entry which wrote to a relation.
@@ -80,20 +83,7 @@ func (s *Store) Written(relation uint32) raftlog.Index {
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return max(r.since, r.last[relation])
-}
-
-// Unlocked returns an index that is not before the last entry which changed rows of a
-// relation, or inserted some, without having locks.
-func (s *Store) Unlocked(relation uint32, inserted bool) raftlog.Index {
-	r := &s.recent
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	w := r.unlocked[relation]
-	if !inserted {
-		w.inserted = 0
-	}
-	return max(r.since, w.changed, w.inserted)
+	return r.of(relation)
 }
 
 // Analyzed returns an index that is not before the last entry which added to pg_statistic.

@@ -1,67 +1,36 @@
 package sqlfsm
 
 import (
-	"slices"
 	"strconv"
 
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 )
 
-// RowChange is a row of a user's table that an operation changed.
-type RowChange struct {
-	Relation uint32
-	Row      int64 // its rowid before the change, of a new one after it
-	New      int64 // its rowid after the change, if it is still there
-	Inserted bool
-	Deleted  bool
-	All      bool // all rows of the relation were deleted; Row says nothing
-	change   *sqlite.Change
-}
-
-// Sets tells whether the change gives one of some columns a value that it did not have. They
-// are numbered as in SELECT *. It may be asked only by the function that is told of the
-// change.
-func (c *RowChange) Sets(columns []int) bool {
-	return c.Inserted || c.change != nil && slices.ContainsFunc(columns, c.change.Differs)
-}
-
-// rowWatch is who is told of the rows that operations change.
+// rowWatch is what is kept of the rows that operations change.
 type rowWatch struct {
-	watch     func(RowChange) // may be nil
-	watched   uint64          // how many rows have changed under the hook
-	footprint *footprint      // where the log is applied, else nil
-	log       *rowLog         // of the statement, where it is kept
-	// lowest has the first row that the transaction has inserted, of each table that
-	// numbers its rows. It is known while somebody watches.
-	lowest map[string]int64
+	watched   uint64     // how many rows have changed under the hook
+	footprint *footprint // where the log is applied, else nil
+	log       *rowLog    // of the statement, where it is kept
+	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is
+	// kept where numbers is set, which it is in a workspace but while rows only move.
+	lowest  map[string]int64
+	numbers bool
 }
 
-// WatchRows has f told of the rows that operations change, until it is called with nil or
-// the workspace ends. f must not use the workspace.
-func (w *Workspace) WatchRows(f func(RowChange)) { w.view.executor.watch = f }
-
-// watchRows tells of the changes that a prepared statement makes, and keeps them for
-// env.Changed, until the function that it returns is called. The hook comes after the preparation: a statement that
-// deletes all rows would go row by row with it (sqlite.Conn.SetChangeHook).
-func (x *executor) watchRows(stmt *sqlite.Stmt, before int64) (done func()) {
+// watchRows has the changes noted that a prepared statement makes, until the function that it returns is
+// called. The hook comes after the preparation: a statement that deletes all rows would go row by row
+// with it (sqlite.Conn.SetChangeHook).
+func (x *executor) watchRows(before int64) (done func()) {
 	told := x.watched
 	x.conn.SetChangeHook(x.rowChange)
 	return func() {
 		x.conn.SetChangeHook(nil)
 		x.env.Changed = nil
-		if x.watched != told || x.conn.TotalChanges() == before {
-			return
-		}
-		if x.log != nil {
-			x.log.lost = true
-		}
-		if x.watch == nil {
-			return
-		}
-		for _, a := range stmt.Accesses() {
-			if relation, ok := userTable(a.Table); ok && a.Write {
-				x.watch(RowChange{Relation: relation, Deleted: true, All: true})
-			}
+		if x.log != nil && x.watched == told && x.conn.TotalChanges() != before {
+			x.log.foreign = true
 		}
 	}
 }
@@ -69,7 +38,7 @@ func (x *executor) watchRows(stmt *sqlite.Stmt, before int64) (done func()) {
 func (x *executor) rowChange(c *sqlite.Change) {
 	x.watched++
 	if x.log != nil {
-		x.log.note(c)
+		x.log.note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
 	}
 	if x.updatesOnce && c.Op != sqlite.Delete && c.Depth() == 0 {
 		if x.env.Changed == nil {
@@ -77,19 +46,8 @@ func (x *executor) rowChange(c *sqlite.Change) {
 		}
 		x.env.Changed[c.NewRowID] = c.Op == sqlite.Update
 	}
-	if x.watch == nil {
-		return
-	}
-	relation, ok := userTable(string(c.Table))
-	switch {
-	case !ok:
-	case c.Op == sqlite.Insert:
+	if x.numbers && c.Op == sqlite.Insert {
 		x.noteInsert(c)
-		x.watch(RowChange{Relation: relation, Row: c.NewRowID, New: c.NewRowID, Inserted: true})
-	case c.Op == sqlite.Delete:
-		x.watch(RowChange{Relation: relation, Row: c.OldRowID, Deleted: true})
-	default:
-		x.watch(RowChange{Relation: relation, Row: c.OldRowID, New: c.NewRowID, change: c})
 	}
 }
 
@@ -100,4 +58,43 @@ func userTable(name string) (uint32, bool) {
 	}
 	oid, err := strconv.ParseUint(name[1:], 10, 32)
 	return uint32(oid), err == nil
+}
+
+// Changes is what the operations of one statement have done in a workspace.
+type Changes struct {
+	Tables   []*TableChanges // in the order of their first changes
+	Notified []types.Value   // channels and payloads in turn
+	// Foreign tells that they have changed more than single rows of users' tables, so that only they
+	// themselves can do it again.
+	Foreign bool
+
+	log *rowLog
+}
+
+// ErrTooManyRows refuses a statement whose transaction has changed as much as its workspace may.
+var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "transaction changes more rows than fit the workspace memory").
+	WithHint("Split the transaction into smaller ones or raise the workspace memory limit.")
+
+// Record has what the next operations do kept, until Changes is called. All that a
+// transaction changes may take as much memory as its workspace.
+func (w *Workspace) Record() {
+	w.view.executor.log, w.notified = &rowLog{room: int(w.view.memoryLimit) - w.recorded}, nil
+}
+
+// Changes ends Record. Where an operation has failed they are those up to its failure.
+func (w *Workspace) Changes() (Changes, error) {
+	log := w.view.executor.log
+	w.view.executor.log = nil
+	if log.overflows {
+		return Changes{}, ErrTooManyRows
+	}
+	w.recorded += log.size()
+	return Changes{Tables: log.tables, Notified: w.notified, Foreign: log.foreign, log: log}, nil
+}
+
+// RowOperations returns the last changes as operations of a client statement. They do the same on
+// another state where the rows are as they were found, and fail on all others.
+func (w *Workspace) RowOperations(c Changes, statement int) ([]raftlog.Operation, error) {
+	operations, err := c.log.operations(w.Conn, statement)
+	return operations, w.Err(err)
 }

@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/types"
@@ -23,13 +24,34 @@ func digestRow(encoded []byte) int64 {
 	return int64(binary.LittleEndian.Uint64(sum[:]))
 }
 
+// digestOf returns the digest of the values of a row. That of a very wide one is the digest of those of
+// its parts. scratch is memory that it may use.
+func digestOf(row []types.Value, scratch []byte) int64 {
+	if len(row) <= rowDigestColumnsMax {
+		return digestRow(raftlog.AppendValues(scratch, row))
+	}
+	var parts []types.Value
+	for part := range slices.Chunk(row, rowDigestColumnsMax) {
+		parts = append(parts, types.IntValue(digestOf(part, scratch)))
+	}
+	return digestOf(parts, scratch)
+}
+
+// digestSQL computes digestOf from columns.
+func digestSQL(columns []string) string {
+	if len(columns) <= rowDigestColumnsMax {
+		return rowDigest + "(" + strings.Join(columns, ", ") + ")"
+	}
+	var parts []string
+	for part := range slices.Chunk(columns, rowDigestColumnsMax) {
+		parts = append(parts, digestSQL(part))
+	}
+	return digestSQL(parts)
+}
+
 // SameRow returns the condition for columns to have the values of a row, and its one parameter.
 func SameRow(columns []string, row []types.Value) (sql string, param types.Value) {
-	var encoded []byte
-	for _, v := range row {
-		encoded = raftlog.AppendValue(encoded, v)
-	}
-	return rowDigest + "(" + strings.Join(columns, ", ") + ") = ?", types.IntValue(digestRow(encoded))
+	return digestSQL(columns) + " = ?", types.IntValue(digestOf(row, nil))
 }
 
 func registerRowDigest(conn *sqlite.Conn) error {

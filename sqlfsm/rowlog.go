@@ -15,7 +15,7 @@ import (
 
 // Steps as row changes
 //
-// A statement that its text does not bound runs once, in a workspace. What it did there to
+// A statement runs once, in a workspace. What it did there to
 // rows, foreign keys' actions included, is the step that the log has (raftlog.OpChangeRow):
 // for each row the digest of what was found, and what is there in the end.
 //
@@ -31,10 +31,12 @@ import (
 
 // rowLog keeps what a statement does to rows.
 type rowLog struct {
-	tables []*tableRows
-	values []byte // encoded
-	room   int    // bytes that they may take
-	lost   bool   // it does not have all
+	tables    []*TableChanges
+	values    []byte        // encoded
+	room      int           // bytes that they may take
+	overflows bool          // they would take more
+	foreign   bool          // something else has changed, too: a system table, or a table as a whole
+	old       []types.Value // of the row that changes now
 }
 
 // rowBytes is what each row adds to an entry besides its values.
@@ -44,95 +46,114 @@ const rowBytes = 24
 func (l *rowLog) size() int {
 	n := len(l.values)
 	for _, t := range l.tables {
-		n += rowBytes * len(t.rows)
+		n += rowBytes * len(t.Rows)
 	}
 	return n
 }
 
-// tableRows are the rows of a table.
-type tableRows struct {
-	name string
+// TableChanges are the rows of a table that a statement has changed.
+type TableChanges struct {
+	Relation uint32
 	sqlite.Layout
-	rows    []loggedRow
-	places  map[int64]int // in rows, by rowid; nil while no row can have come twice
+	Rows []ChangedRow // in the order of their first changes
+
+	name    string
+	log     *rowLog
+	places  map[int64]int // in Rows, by rowid; nil while no row can have come twice
 	highest int64         // rowid so far
 	sets    []bool        // columns that an UPDATE has given another value
 }
 
-// loggedRow is a row that was there before (found), or is there after the statement (stays).
-type loggedRow struct {
-	before, after int64 // its rowid
-	found, stays  bool
-	digest        int64 // of what was found
-	start, end    int   // of what stays, in rowLog.values
+// ChangedRow is a row that was there before the statement (Found), or is there after it (Stays).
+type ChangedRow struct {
+	Before, After int64 // its rowid
+	Found, Stays  bool
+	Own           bool      // it was found, but the transaction had inserted it, and its table numbers its rows
+	Differs       ColumnSet // columns that have another value than before; all of a new row
+
+	digest     int64 // of what was found
+	start, end int   // of what stays, in rowLog.values
 }
 
-// note takes down a change.
-func (l *rowLog) note(c *sqlite.Change) {
-	if l.lost {
+// ColumnSet has a bit for each column of a Layout. The last one stands for all from there on.
+type ColumnSet uint64
+
+// ColumnAt is the set of the column with a number.
+func ColumnAt(i int) ColumnSet { return 1 << min(i, 63) }
+
+// note takes down a change. own is ChangedRow.Own.
+func (l *rowLog) note(c *sqlite.Change, own bool) {
+	if l.overflows {
 		return
 	}
-	t := l.table(c)
-	if l.lost = t == nil; l.lost {
-		return
-	}
-	if c.Op == sqlite.Insert {
+	switch t := l.table(c); {
+	case t == nil:
+		l.foreign = true
+	case c.Op == sqlite.Insert:
 		start := len(l.values)
 		l.values = appendRow(l.values, &t.Layout, c.New)
-		t.add(loggedRow{before: c.NewRowID, after: c.NewRowID, stays: true, start: start, end: len(l.values)})
-	} else {
-		l.change(t, c)
+		t.add(ChangedRow{Before: c.NewRowID, After: c.NewRowID, Stays: true, Differs: ^ColumnSet(0), start: start, end: len(l.values)})
+	default:
+		l.change(t, c, own)
 	}
-	l.lost = l.size() > l.room
+	l.overflows = l.size() > l.room
 }
 
-// table returns the rows of the table that changes, nil where they cannot travel.
-func (l *rowLog) table(c *sqlite.Change) *tableRows {
+// table returns the rows of the table that changes, nil for one of the system.
+func (l *rowLog) table(c *sqlite.Change) *TableChanges {
 	for _, t := range l.tables {
 		if t.name == string(c.Table) {
 			return t
 		}
 	}
-	t := &tableRows{name: string(c.Table), Layout: c.Layout(), highest: math.MinInt64}
-	if !isUser(t.name) || len(t.Columns) > rowDigestColumnsMax {
+	relation, ok := userTable(string(c.Table))
+	if !ok {
 		return nil
 	}
+	t := &TableChanges{Relation: relation, Layout: c.Layout(), name: string(c.Table), log: l, highest: math.MinInt64}
 	t.sets = make([]bool, len(t.Columns))
 	l.tables = append(l.tables, t)
 	return t
 }
 
 // change notes an UPDATE or DELETE.
-func (l *rowLog) change(t *tableRows, c *sqlite.Change) {
-	at := t.find(c.OldRowID)
-	start := len(l.values)
-	if at < 0 {
-		l.values = appendRow(l.values, &t.Layout, c.Old)
-		at = t.add(loggedRow{before: c.OldRowID, after: c.OldRowID, found: true, digest: digestRow(l.values[start:])})
-		l.values = l.values[:start]
+func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
+	l.old = l.old[:0]
+	for i := range t.Columns {
+		if i != t.RowID {
+			l.old = append(l.old, c.Old(i))
+		}
 	}
-	row := &t.rows[at]
-	if row.stays = c.Op == sqlite.Update; !row.stays {
+	at, start := t.find(c.OldRowID), len(l.values)
+	if at < 0 {
+		at = t.add(ChangedRow{Before: c.OldRowID, After: c.OldRowID, Found: true, Own: own, digest: digestOf(l.old, l.values[start:])})
+	}
+	row := &t.Rows[at]
+	if row.Stays = c.Op == sqlite.Update; !row.Stays {
 		delete(t.places, c.OldRowID)
 		return
 	}
+	old := l.old
 	l.values = appendRow(l.values, &t.Layout, func(i int) types.Value {
-		if !t.sets[i] && c.Differs(i) {
-			t.sets[i] = true
+		v := c.New(i)
+		if !v.Identical(old[0]) {
+			t.sets[i], row.Differs = true, row.Differs|ColumnAt(i)
 		}
-		return c.New(i)
+		old = old[1:]
+		return v
 	})
 	row.start, row.end = start, len(l.values)
 	if c.NewRowID != c.OldRowID {
 		t.index()
 		delete(t.places, c.OldRowID)
-		row.after, t.places[c.NewRowID] = c.NewRowID, at
+		row.After, t.places[c.NewRowID] = c.NewRowID, at
+		row.Differs |= ColumnAt(max(t.RowID, 0))
 		t.highest = max(t.highest, c.NewRowID)
 	}
 }
 
 // find returns the number of a row that has changed before, or -1.
-func (t *tableRows) find(rowid int64) int {
+func (t *TableChanges) find(rowid int64) int {
 	if rowid > t.highest {
 		return -1
 	}
@@ -144,82 +165,72 @@ func (t *tableRows) find(rowid int64) int {
 }
 
 // index makes places: most statements go through a table in the order of its rows, and need none.
-func (t *tableRows) index() {
+func (t *TableChanges) index() {
 	if t.places != nil {
 		return
 	}
-	t.places = make(map[int64]int, len(t.rows))
-	for i := range t.rows {
-		if t.rows[i].stays {
-			t.places[t.rows[i].after] = i
+	t.places = make(map[int64]int, len(t.Rows))
+	for i := range t.Rows {
+		if t.Rows[i].Stays {
+			t.places[t.Rows[i].After] = i
 		}
 	}
 }
 
-func (t *tableRows) add(row loggedRow) int {
-	t.rows = append(t.rows, row)
-	t.highest = max(t.highest, row.after)
+func (t *TableChanges) add(row ChangedRow) int {
+	t.Rows = append(t.Rows, row)
+	t.highest = max(t.highest, row.After)
 	if t.places != nil {
-		t.places[row.after] = len(t.rows) - 1
+		t.places[row.After] = len(t.Rows) - 1
 	}
-	return len(t.rows) - 1
+	return len(t.Rows) - 1
 }
 
-// operations returns the changes as operations of a client statement. lowest has the first row
-// that the transaction has inserted before, of each table that numbers its rows. ok is false where
-// not all were kept.
-func (l *rowLog) operations(conn *sqlite.Conn, statement int, lowest map[string]int64) (operations []raftlog.Operation, ok bool, err error) {
-	if l.lost {
-		return nil, false, nil
-	}
+// operations returns the changes as operations of a client statement.
+func (l *rowLog) operations(conn *sqlite.Conn, statement int) (operations []raftlog.Operation, err error) {
 	for _, t := range l.tables {
-		w := rowWriter{tableRows: t, values: l.values, statement: statement, own: math.MaxInt64}
-		if first, inserted := lowest[t.name]; inserted && t.numbered() {
-			w.own = first
-		}
+		w := rowWriter{TableChanges: t, statement: statement}
 		if err := w.write(conn); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 		operations = append(operations, w.operations...)
 	}
-	return operations, true, nil
+	return operations, nil
 }
 
-// numbered tells whether the table numbers its rows.
-func (t *tableRows) numbered() bool { return t.RowID >= 0 && t.Columns[t.RowID] == rowNumber }
+// numbersRows tells whether a table numbers its rows.
+func numbersRows(t sqlite.Layout) bool { return t.RowID >= 0 && t.Columns[t.RowID] == rowNumber }
 
 // rowNumber is the column in which tables without a key that could do so number their rows.
 const rowNumber = "rid"
 
 // rowWriter makes operations of the rows of a table.
 type rowWriter struct {
-	*tableRows
-	values     []byte
+	*TableChanges
 	statement  int
-	own        int64 // rows from here on are the transaction's own
 	top        int64 // the table's last row when operations on those run
 	operations []raftlog.Operation
 }
 
 // write makes the operations.
 func (w *rowWriter) write(conn *sqlite.Conn) error {
-	moves := len(w.rows) > 1 && slices.ContainsFunc(w.numbers(), func(i int) bool { return w.sets[i] && w.Unique[i] })
-	var changed, gone, moved, added, ownChanged, ownGone []loggedRow
-	for _, row := range w.rows {
-		own, moves := row.found && row.before >= w.own, moves || row.before != row.after
+	moves := len(w.Rows) > 1 && slices.ContainsFunc(w.numbers(), func(i int) bool { return w.sets[i] && w.Unique[i] })
+	var changed, gone, moved, added, ownChanged, ownGone []ChangedRow
+	for _, row := range w.Rows {
+		own, moves := row.Own, moves || row.Before != row.After
 		switch {
-		case !row.found && !row.stays:
-		case !row.found:
+		case !row.Found && !row.Stays:
+		case !row.Found:
 			added = append(added, row)
-		case own && row.stays:
+		case own && row.Stays:
 			ownChanged = append(ownChanged, row)
 		case own:
 			ownGone = append(ownGone, row)
-		case row.stays && !moves:
+		case row.Stays && !moves:
 			changed = append(changed, row)
 		default:
 			gone = append(gone, row)
-			if row.stays {
+			if row.Stays {
 				moved = append(moved, row)
 			}
 		}
@@ -234,9 +245,9 @@ func (w *rowWriter) write(conn *sqlite.Conn) error {
 			return err
 		}
 		// They go in their order, so that the last row stays the same up to the last of them.
-		slices.SortFunc(ownGone, func(a, b loggedRow) int { return cmp.Compare(a.before, b.before) })
+		slices.SortFunc(ownGone, func(a, b ChangedRow) int { return cmp.Compare(a.Before, b.Before) })
 		if w.top = last; len(ownGone) > 0 {
-			w.top = max(last, ownGone[len(ownGone)-1].before)
+			w.top = max(last, ownGone[len(ownGone)-1].Before)
 		}
 		w.delete(ownGone, true)
 		w.top = last
@@ -249,10 +260,10 @@ func (w *rowWriter) write(conn *sqlite.Conn) error {
 
 // last returns the last row that was there before the statement, and still is. Those that it has
 // added come after it.
-func (w *rowWriter) last(conn *sqlite.Conn, added []loggedRow) (int64, error) {
+func (w *rowWriter) last(conn *sqlite.Conn, added []ChangedRow) (int64, error) {
 	first := int64(math.MaxInt64)
 	for i := range added {
-		first = min(first, added[i].after)
+		first = min(first, added[i].After)
 	}
 	return conn.QueryInt64("SELECT ifnull(max(rowid), 0) FROM " + w.name + " WHERE rowid < " + strconv.FormatInt(first, 10))
 }
@@ -276,12 +287,12 @@ func (w *rowWriter) where(own bool) string {
 	if w.RowID >= 0 {
 		columns = slices.Delete(columns, w.RowID, w.RowID+1)
 	}
-	return " WHERE rowid = " + place + " AND " + rowDigest + "(" + strings.Join(columns, ", ") + ") = ?2"
+	return " WHERE rowid = " + place + " AND " + digestSQL(columns) + " = ?2"
 }
 
 // found are the parameters of where.
-func (w *rowWriter) found(params []types.Value, row *loggedRow, own bool) []types.Value {
-	place := row.before
+func (w *rowWriter) found(params []types.Value, row *ChangedRow, own bool) []types.Value {
+	place := row.Before
 	if own {
 		place = w.top - place
 	}
@@ -294,7 +305,7 @@ func (w *rowWriter) add(sql string, verb, rows int, params []types.Value) {
 	})
 }
 
-func (w *rowWriter) delete(rows []loggedRow, own bool) {
+func (w *rowWriter) delete(rows []ChangedRow, own bool) {
 	if len(rows) == 0 {
 		return
 	}
@@ -306,7 +317,7 @@ func (w *rowWriter) delete(rows []loggedRow, own bool) {
 }
 
 // update gives rows the columns that the statement has set in any of them.
-func (w *rowWriter) update(rows []loggedRow, own bool) error {
+func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -321,7 +332,7 @@ func (w *rowWriter) update(rows []loggedRow, own bool) error {
 	params := make([]types.Value, 0, (2+len(set))*len(rows))
 	row := make([]types.Value, len(w.Columns))
 	for i := range rows {
-		if err := w.read(&rows[i], row); err != nil {
+		if err := w.Read(&rows[i], row); err != nil {
 			return err
 		}
 		params = w.found(params, &rows[i], own)
@@ -334,7 +345,7 @@ func (w *rowWriter) update(rows []loggedRow, own bool) error {
 }
 
 // insert stores rows. What is new in a table that numbers its rows has no number yet.
-func (w *rowWriter) insert(rows []loggedRow) error {
+func (w *rowWriter) insert(rows []ChangedRow) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -345,23 +356,24 @@ func (w *rowWriter) insert(rows []loggedRow) error {
 	params := make([]types.Value, len(w.Columns)*len(rows))
 	for i := range rows {
 		row := params[i*len(w.Columns) : (i+1)*len(w.Columns)]
-		if err := w.read(&rows[i], row); err != nil {
+		if err := w.Read(&rows[i], row); err != nil {
 			return err
 		}
-		if !rows[i].found && w.numbered() {
+		if !rows[i].Found && numbersRows(w.Layout) {
 			row[w.RowID] = types.Value{}
 		}
 	}
 	w.add("INSERT INTO "+w.name+" AS changed("+strings.Join(w.Columns, ", ")+") VALUES ("+strings.Join(values, ", ")+")", raftlog.VerbFirst, len(rows), params)
+	w.operations[len(w.operations)-1].Moves = rows[0].Found
 	return nil
 }
 
-// read decodes what stays of a row.
-func (w *rowWriter) read(row *loggedRow, dst []types.Value) error {
-	rest := w.values[row.start:row.end]
+// Read decodes what stays of a row: a value for each column.
+func (t *TableChanges) Read(row *ChangedRow, dst []types.Value) error {
+	rest := t.log.values[row.start:row.end]
 	for i := range dst {
-		if i == w.RowID {
-			dst[i] = types.IntValue(row.after)
+		if i == t.RowID {
+			dst[i] = types.IntValue(row.After)
 			continue
 		}
 		var err error

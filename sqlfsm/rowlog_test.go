@@ -82,13 +82,12 @@ func TestRowChangesDoTheSame(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			w.WatchRows(func(RowChange) {})
 			var statements, mixed raftlog.Entry
 			for step := range 1 + r.IntN(4) {
 				op := raftlog.Operation{Kind: raftlog.OpExec, Statement: step, SQL: randomWrite(r), Counts: true}
 				w.Record()
 				_, failure := w.Run(&op)
-				changes, ok, err := w.Recorded(step)
+				changes, ok, err := recorded(w, step)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -168,7 +167,7 @@ func TestRowChangesConflict(t *testing.T) {
 				t.Fatalf("%s: %v", sql, err)
 			}
 		}
-		changes, ok, err := w.Recorded(0)
+		changes, ok, err := recorded(w, 0)
 		if !ok || err != nil {
 			t.Fatalf("%s is not recorded: %v", c.write, err)
 		}
@@ -203,7 +202,7 @@ func TestRowChangesFitTheWorkspace(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, ok, err := w.Recorded(step); ok != want || err != nil {
+		if _, ok, err := recorded(w, step); ok != want || err != nil {
 			t.Errorf("step %d travels: %v, %v", step, ok, err)
 		}
 	}
@@ -237,7 +236,7 @@ func TestRowChangesAreStaged(t *testing.T) {
 		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: c.write}); err != nil {
 			t.Fatal(err)
 		}
-		changes, _, err := w.Recorded(0)
+		changes, _, err := recorded(w, 0)
 		w.Close()
 		if err != nil {
 			t.Fatal(err)
@@ -258,4 +257,14 @@ func TestRowChangesAreStaged(t *testing.T) {
 			t.Errorf("%s, others %s:\n got %s\nwant %s", c.write, c.others, got, c.state)
 		}
 	}
+}
+
+// recorded returns the row changes since Record; ok is false where they cannot take the place of their statement.
+func recorded(w *Workspace, statement int) (operations []raftlog.Operation, ok bool, err error) {
+	changes, full := w.Changes()
+	if full != nil || changes.Foreign {
+		return nil, false, nil
+	}
+	operations, err = w.RowOperations(changes, statement)
+	return operations, true, err
 }

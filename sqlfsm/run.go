@@ -26,7 +26,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	a.sequences.begin()
 	a.notifications.begin()
 	a.remember(e)
-	conn.LimitWork(share(e))
+	conn.LimitWork(share(e, a.format))
 	defer conn.LimitWork(0)
 	writesSequences := a.writesSequences(e)
 	if writesSequences {
@@ -131,7 +131,12 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 		x.next(op)
 		matches, err := a.operation(e, op)
 		if err != nil {
-			return a.failure(e, op, err)
+			draws, last := a.sequences.draws()
+			result, err := a.failure(e, op, err)
+			if a.format >= raftlog.Version6 { // currval knows what a statement drew that failed
+				result.Draws, result.LastDrawn = draws, last
+			}
+			return result, err
 		}
 		if !matches {
 			return conflict(op), nil
@@ -174,15 +179,11 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 	switch op.Kind {
 	case raftlog.OpStageAppend:
 		return true, a.stageAppend(e.Request.Session, op)
+	case raftlog.OpReturnValues:
+		return true, a.sequences.giveBack(op.Params)
 	case raftlog.OpStageDiscard:
 		return true, x.stageDiscard(stageKey{e.Request.Session, op.Stage})
 	case raftlog.OpExec:
-		if op.Read && op.Expect != nil && a.snapshot != 0 {
-			same, err := a.readsTheSame(op)
-			if same || err != nil {
-				return same, err
-			}
-		}
 		err := x.run(e.Request.Session, op, &x.statements[op.Statement], op.Expect != nil)
 		if err != nil || op.Expect == nil {
 			return err == nil, err
@@ -190,21 +191,6 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 		return bytes.Equal(op.Expect, x.digest), nil
 	}
 	return true, x.run(e.Request.Session, op, &x.statements[op.Statement], false)
-}
-
-// readsTheSame tells whether nothing that a validated read depends on has changed
-// since its transaction's snapshot, neither by others nor by the transaction itself.
-func (a *applier) readsTheSame(op *raftlog.Operation) (bool, error) {
-	stmt, err := a.executor.prepare(op.SQL)
-	if err != nil {
-		return false, err
-	}
-	defer stmt.Release()
-	same := a.changes.unchanged(stmt, a.snapshot)
-	if same {
-		a.skipped++
-	}
-	return same, nil
 }
 
 // statementCount is the number of client statements of an entry.
@@ -236,6 +222,9 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 		}
 	}
 	result := failed(op.Statement, client)
+	if a.format >= raftlog.Version6 && (errors.Is(err, sqlite.ErrStepLimit) || errors.Is(err, sqlite.ErrWorkLimit)) {
+		result.Status = raftlog.TooCostly
+	}
 	if !conn.InTransaction() {
 		a.broken[a.where] = result
 		a.undone = true

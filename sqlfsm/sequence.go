@@ -33,6 +33,7 @@ type sequences struct {
 	// transaction's own.
 	ahead  map[uint32][]int64
 	source func(oid uint32) (value int64, ok bool, err error)
+	taken  []raftlog.Draw // from source since mark
 
 	before     []raftlog.Draw // what the session drew before the transaction
 	beforeLast uint32         // of lastval, 0 for none
@@ -69,6 +70,29 @@ func (q *sequences) forget() {
 	q.trail = q.trail[:0]
 }
 
+// storeSequence writes the state of a sequence.
+const storeSequence = "UPDATE polyreme_sequence SET last_value = ?2, is_called = ?3 WHERE oid = ?1"
+
+// state is the parameters of storeSequence.
+func (s *sequence) state() []types.Value {
+	return []types.Value{types.IntValue(int64(s.oid)), types.IntValue(s.value), types.BoolValue(s.called)}
+}
+
+// giveBack is OpReturnValues.
+func (q *sequences) giveBack(params []types.Value) error {
+	if len(params) != 3 {
+		return pgerr.New(pgerr.ProtocolViolation, "no values to give back")
+	}
+	s, err := q.get(uint32(params[0].Int64()))
+	if pgerr.Code(err) == pgerr.UndefinedTable {
+		return nil // it was dropped
+	}
+	if err == nil && s.called && s.value == params[1].Int64() {
+		q.move(s, params[2].Int64(), true)
+	}
+	return err
+}
+
 // flush writes the state of the sequences that moved.
 func (q *sequences) flush() error {
 	if len(q.dirty) == 0 {
@@ -77,8 +101,7 @@ func (q *sequences) flush() error {
 	slices.Sort(q.dirty)
 	for _, oid := range q.dirty {
 		s := q.known[oid]
-		if err := runWith(q.conn, "UPDATE polyreme_sequence SET last_value = ?2, is_called = ?3 WHERE oid = ?1",
-			types.IntValue(int64(oid)), types.IntValue(s.value), types.BoolValue(s.called)); err != nil {
+		if err := runWith(q.conn, storeSequence, s.state()...); err != nil {
 			return err
 		}
 		s.dirty = false
@@ -122,9 +145,11 @@ func (q *sequences) foreseen(oid uint32) (value int64, ok bool, err error) {
 		return list[0], true, nil
 	}
 	if q.source != nil {
-		return q.source(oid)
+		if value, ok, err = q.source(oid); ok {
+			q.taken = append(q.taken, raftlog.Draw{Sequence: oid, Value: value})
+		}
 	}
-	return 0, false, nil
+	return value, ok, err
 }
 
 // after returns the value that follows the last one given out.
@@ -232,7 +257,7 @@ func (q *sequences) remember(e *raftlog.Entry) {
 }
 
 // mark is the place to which rewind goes back.
-func (q *sequences) mark() { q.trail = q.trail[:0] }
+func (q *sequences) mark() { q.trail, q.taken = q.trail[:0], q.taken[:0] }
 
 // rewind takes all sequences back to where they were at mark, so that what was
 // run since draws the same values again. restore puts them to where they are
@@ -245,7 +270,17 @@ func (q *sequences) rewind() (restore func()) {
 	for _, t := range slices.Backward(q.trail) {
 		t.sequence.value, t.sequence.called = t.value, t.called
 	}
+	source := q.source
+	if source != nil { // it is not asked again
+		q.source, q.ahead = nil, map[uint32][]int64{}
+		for _, d := range q.taken {
+			q.ahead[d.Sequence] = append(q.ahead[d.Sequence], d.Value)
+		}
+	}
 	return func() {
+		if source != nil {
+			q.source, q.ahead = source, nil
+		}
 		// A sequence that moves only now goes back to where it was at first.
 		for _, t := range slices.Backward(q.trail) {
 			t.sequence.value, t.sequence.called = t.value, t.called

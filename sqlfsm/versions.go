@@ -12,22 +12,23 @@ import (
 // the table by their own operations.
 type versions map[int64]raftlog.SchemaVersion
 
-// update reads those that are new. A version is never less than the schema's was
+// update reads those that are new, and returns their relations. A version is never less than the schema's was
 // before.
-func (v versions) update(conn *sqlite.Conn) error {
+func (v versions) update(conn *sqlite.Conn) (altered []uint32, err error) {
 	s, err := conn.Prepare("SELECT relation, version FROM polyreme_relation_version WHERE version > ?1")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer s.Release()
 	if err := s.Bind(1, types.IntValue(int64(v.schema()))); err != nil {
-		return err
+		return nil, err
 	}
 	for {
 		row, err := s.Step()
 		if err != nil || !row {
-			return err
+			return altered, err
 		}
+		altered = append(altered, uint32(s.ColumnInt64(0)))
 		v[s.ColumnInt64(0)] = raftlog.SchemaVersion(s.ColumnInt64(1))
 	}
 }

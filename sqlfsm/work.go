@@ -8,8 +8,9 @@ import (
 // The share of work that the functions of an entry have, in units of about a nanosecond
 // (sqlite.Conn.LimitWork). Nobody can cancel what is applied, and all wait for it. So an
 // entry that comes straight from its client may do what simple writes do; what costs more
-// is refused, runs in a workspace, where it can be canceled, and comes again as one that
-// is rehearsed. Both are the same on every node: they are part of the log's meaning.
+// is refused, runs in a workspace, where it can be canceled, and comes again as the rows that it
+// changed. Only checks and keys of indexes are computed for these, and from version 6 on without a
+// bound. The shares are the same on every node: they are part of the log's meaning.
 const (
 	directWork    = 1 << 24
 	rehearsedWork = 1 << 28
@@ -33,8 +34,11 @@ func errTooMuchWork() *pgerr.Error {
 		WithHint("Compute the values with SELECT first, or write fewer rows at once.")
 }
 
-// share returns the work that the functions of an entry may do.
-func share(e *raftlog.Entry) int64 {
+// share returns the work that the functions of an entry may do, 0 for any.
+func share(e *raftlog.Entry, format raftlog.Version) int64 {
+	if e.Rehearsed && format >= raftlog.Version6 {
+		return 0
+	}
 	if e.ChangesSchema || e.Rehearsed {
 		return rehearsedWork
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"strconv"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
@@ -38,10 +40,10 @@ type Workspace struct {
 	view     *view
 	moment   raftlog.Moment
 	results  [1]raftlog.StatementResult
-	work     int64 // that the functions of its operations may still do
-	once     bool  // what runs does not run again in apply
-	worked   int64 // about how many nanoseconds its operations took
-	recorded int   // bytes of the row changes that it has told of (Recorded)
+	notified notified
+	lowest   []map[string]int64 // rowWatch.lowest at each savepoint
+	worked   int64              // about how many nanoseconds its operations took
+	recorded int                // bytes of the row changes that it has told of (Changes)
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -116,7 +118,7 @@ func (s *Store) openView(memoryLimit int64) (*view, error) {
 	v := &view{connection: *own, pin: pin, overlay: overlay, memoryLimit: memoryLimit}
 	v.takeTurns(s.turns)
 	v.executor.attach(conn, v.env)
-	v.executor.settings = s.config.Settings
+	v.executor.settings, v.executor.numbers = s.config.Settings, true
 	v.sequences = newSequences(conn)
 	return v, nil
 }
@@ -135,7 +137,7 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	err := errors.Join(v.executor.checkAgain(), v.overlay.End())
 	v.overlay.Pin(v.pin)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
-	v.env.Transactions, v.executor.watch, v.executor.log, v.executor.stages = nil, nil, nil, nil
+	v.env.Transactions, v.executor.log, v.executor.stages = nil, nil, nil
 	keep := p.finished(l) && err == nil
 	v.conn.ClearInterrupt()
 	p.mu.Lock()
@@ -160,7 +162,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.work, w.worked = rehearsedWork, 0
+	w.worked, w.recorded, w.lowest = 0, 0, nil
 	return nil
 }
 
@@ -182,15 +184,15 @@ func (w *Workspace) Rebase() error {
 func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) {
 	w.results[0] = raftlog.StatementResult{}
 	w.view.sequences.mark()
-	w.Env.Notifier = unheard{}
+	w.Env.Notifier = &w.notified
 	defer func() { w.Env.Notifier = nil }() // a query by other means notifies nobody
+	statementTime := w.Env.StatementTime
 	w.view.executor.next(op)
+	if w.Env.Clock != nil { // it runs only here
+		w.Env.StatementTime = statementTime
+	}
 	w.Conn.SetVMStepLimit(w.store.config.stepsMax) // as in apply
 	defer w.Conn.SetVMStepLimit(0)
-	if !w.once {
-		w.Conn.LimitWork(max(w.work, 1))
-		defer w.Conn.LimitWork(0)
-	}
 	if op.Sequences {
 		if err := w.view.sequences.flush(); err != nil {
 			return raftlog.StatementResult{}, w.Err(err)
@@ -202,9 +204,6 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 	w.worked += op.Took.Work
 	if err != nil {
 		return raftlog.StatementResult{}, w.clientError(op, err)
-	}
-	if !w.once {
-		w.work = w.Conn.WorkLeft() // what failed is not run again
 	}
 	if op.Sequences {
 		w.view.sequences.forget()
@@ -220,10 +219,6 @@ func (w *Workspace) Costly() bool {
 	return w.worked+w.view.overlay.ChangedBytes()*workPerByteWritten > costlyWork
 }
 
-// RunOnce lets the functions of later operations do more than apply would allow, or ends
-// that: their results are to travel instead of the operations.
-func (w *Workspace) RunOnce(once bool) { w.once = once }
-
 // run executes an operation that a transaction may have.
 func (v *view) run(op *raftlog.Operation, result *raftlog.StatementResult) error {
 	v.executor.digest = v.executor.digest[:0] // a staged operation has none
@@ -236,7 +231,7 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) error {
 		return cause
 	}
 	switch {
-	case errors.Is(err, sqlite.ErrStepLimit), errors.Is(err, sqlite.ErrWorkLimit):
+	case errors.Is(err, sqlite.ErrStepLimit):
 		return clientError(err)
 	case sqlite.Classify(err) != sqlite.Deterministic || w.Lost() || RowDiffers(err):
 		return err
@@ -281,20 +276,34 @@ func (w *Workspace) Digest(columns int, rows func(yield func([]types.Value) bool
 // memory limit, an interrupt. Nothing but Rebase or Close is left then.
 func (w *Workspace) Lost() bool { return !w.Conn.InTransaction() }
 
-// Savepoint, RollbackTo and Release work as SQL's of the same names.
-func (w *Workspace) Savepoint(name string) error {
-	return errors.Join(w.view.sequences.flush(), w.Conn.Savepoint(name))
+// Savepoint sets the savepoint with a number: they are counted from 0.
+func (w *Workspace) Savepoint(n int) error {
+	w.lowest = append(w.lowest[:n], maps.Clone(w.view.executor.lowest))
+	return errors.Join(w.view.sequences.flush(), w.Conn.Savepoint(savepointName(n)))
 }
 
-// RollbackTo undoes what was done since the savepoint, but for OpDefer.
-func (w *Workspace) RollbackTo(name string) error {
+// RollbackTo undoes what was done since a savepoint, but for OpDefer.
+func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
-	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(name))
+	w.view.executor.lowest = maps.Clone(w.lowest[n])
+	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }
 
-// Release ends the savepoint and keeps what was done.
-func (w *Workspace) Release(name string) error { return w.Conn.Release(name) }
+// Release ends a savepoint and those after it, and keeps what was done.
+func (w *Workspace) Release(n int) error { return w.Conn.Release(savepointName(n)) }
+
+func savepointName(n int) string { return "s" + strconv.Itoa(n) }
+
+// SequenceState returns an operation that gives a sequence the state that it has here, and writes that
+// to the workspace's own tables.
+func (w *Workspace) SequenceState(oid uint32) (raftlog.Operation, error) {
+	s, err := w.view.sequences.get(oid)
+	if err != nil {
+		return raftlog.Operation{}, w.Err(err)
+	}
+	return raftlog.Operation{Kind: raftlog.OpExec, SQL: storeSequence, Params: s.state(), Sequences: true}, w.view.sequences.flush()
+}
 
 // Err returns err, or what the client is to be told instead when the workspace
 // was ended from outside.

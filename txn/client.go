@@ -46,29 +46,11 @@ type Log interface {
 	WaitApplied(ctx context.Context, index raftlog.Index) error
 }
 
-// Locks is where transactions claim rows and tables; *locks.Client is one.
-type Locks interface {
-	NewOwner(pid uint32) uint64
-	Acquire(ctx context.Context, owner uint64, c locks.Claim) locks.Grant
-	Undo(ctx context.Context, owner uint64, items []locks.Item)
-	Lapse(owner uint64, items []locks.Item)
-	Release(owner uint64, index raftlog.Index)
-	Name(owner uint64) string
-	Done(owner uint64)
-	Note(owner uint64, it locks.Item)
-	Forget(owner uint64) bool
-	Active(relation uint32) bool
-	Barred(relation uint32) bool
-	Taken(relation uint32) bool
-	Read(relation uint32) bool
-	List(ctx context.Context) ([]locks.Held, error)
-}
-
 // Node is what a node has for the transactions of its clients.
 type Node struct {
 	Log    Log
 	Store  *sqlfsm.Store
-	Locks  Locks
+	Locks  *locks.Client
 	Now    func() time.Time
 	Leads  func() bool // tells whether this node leads the cluster
 	Logger *slog.Logger
@@ -114,10 +96,20 @@ type Client struct {
 	// settings are those in force, base those outside of SET LOCAL.
 	settings, base *settings.State
 
-	// index is that of the client's newest write: its own reads are never older, at any
-	// consistency level.
-	index raftlog.Index
-	asked asked
+	// index is that of the client's newest write, or of what it has waited for: its own reads are never
+	// older, at any consistency level. decided is that of the entry that it has proposed last.
+	index, decided raftlog.Index
+	// acknowledged has all that was committed before its statement, if that has asked.
+	acknowledged raftlog.Index
+	asked        asked
+	// began is when its statement did, in microseconds since 2000-01-01.
+	began int64
+
+	locks *locks.Holder
+	// admitted has what the earlier holders of its table locks did. lockedAt is the same for each table
+	// that it keeps writers from.
+	admitted raftlog.Index
+	lockedAt map[uint32]raftlog.Index
 
 	tx        *Transaction // in progress, or nil
 	advisory  advisorylock.Session
@@ -134,7 +126,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 	crand.Read(seed[:])
 	c := &Client{
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
-		drawn: sessionValues{values: map[uint32]int64{}},
+		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]raftlog.Index{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c
@@ -143,14 +135,33 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 // Close releases everything. An open transaction is rolled back.
 func (c *Client) Close() {
 	if c.tx != nil {
-		c.tx.locks = nil // all locks of the session end below
+		c.tx.advisoryLocks, c.tx.keepsLocks = nil, false // all advisory locks of the session end below
 		c.tx.release(false)
 	}
+	c.unlock(0)
 	c.listener.Stop()
 	c.watcher.Forget()
 	c.leaveTemporary()
 	c.node.OIDs.Give(c.oids)
 	c.advisory.Close()
+}
+
+// Busy tells that a statement of the client begins at a time.
+func (c *Client) Busy(now int64) { c.began = now }
+
+// Idle tells that the client has all its answers. Outside of a transaction, the locks and the local settings
+// of its queries end.
+func (c *Client) Idle() {
+	if c.tx == nil {
+		c.unlock(0)
+		c.Use(c.base, c.base)
+	}
+}
+
+// unlock gives up all locks of tables and rows. committed is where the log has their transaction, 0 if it does not.
+func (c *Client) unlock(committed raftlog.Index) {
+	c.locks.Release(committed)
+	clear(c.lockedAt)
 }
 
 // Tx returns the transaction in progress, or nil.

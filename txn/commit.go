@@ -1,14 +1,15 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
-	"polyreme/pgsql/settings"
+	"polyreme/locks"
+	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -16,10 +17,6 @@ import (
 func (c *Client) CommitImplicit(ctx context.Context) error {
 	ctx, done := c.Limit(ctx)
 	defer done()
-	if err := c.tx.settleRivals(ctx); err != nil {
-		c.Rollback()
-		return Failure(ctx, err)
-	}
 	return Failure(ctx, c.Commit(ctx))
 }
 
@@ -28,21 +25,27 @@ func (c *Client) CommitImplicit(ctx context.Context) error {
 func (c *Client) Commit(ctx context.Context) error {
 	t := c.tx
 	var listening notify.Next
-	err := Constraints{t}.fire(ctx, nil)
+	err := t.fireDeferred(ctx, nil)
 	if err == nil {
 		listening, err = c.prepareListening(ctx, t.listens)
 	}
 	if err == nil {
-		if err = (ending{t}).decide(ctx); err != nil {
+		commit := t.commitScript
+		if len(t.held) > 0 {
+			commit = t.commitHeld
+		}
+		if err = commit(ctx); err != nil {
 			c.listener.Undo(listening)
 		}
 	}
 	if err != nil {
-		t.dropWaiting()
+		err = answer(t.held, nil, err)
 		c.Rollback()
 		return err
 	}
-	t.committed = c.index
+	if t.changesSchema() {
+		c.awaitSchema(ctx)
+	}
 	c.keepCreated(t.script.Created())
 	c.listener.Commit(listening)
 	t.release(true)
@@ -50,142 +53,144 @@ func (c *Client) Commit(ctx context.Context) error {
 	return nil
 }
 
-// ending is a transaction at its COMMIT.
-type ending struct{ *Transaction }
-
-// decide has the log decide the transaction, if it writes, and answers the writes that wait.
-func (t ending) decide(ctx context.Context) error {
+// commitScript commits a transaction whose client has been shown the results of all statements.
+func (t *Transaction) commitScript(ctx context.Context) error {
 	if !t.script.Writes() && t.xact == 0 {
-		// DROP … IF EXISTS of nothing writes nothing, and waits to be answered.
-		t.answerWaiting(&raftlog.Result{})
 		return nil
 	}
-	if err := t.checkLeft(); err != nil {
+	if err := t.beforeEntry(ctx); err != nil {
 		return err
 	}
-	if err := t.claimLate(ctx); err != nil {
-		return err
-	}
-	t.claims.wake()
-	t.claims.land(ctx, t.script.Written())
-	if err := t.assignAsked(ctx); err != nil {
-		return err
-	}
-	shown := t.place.workspace != nil
-	for attempt := 0; ; attempt++ {
-		e, err := t.entry(ctx)
-		if err != nil {
-			return err
+	var result raftlog.Result
+	for attempt := 0; attempt < replansMax; attempt++ {
+		err := t.checkReads(ctx, result.Status == raftlog.Outdated)
+		if err == nil {
+			result, err = t.send(ctx)
 		}
-		result, err := t.propose(ctx, e)
 		switch {
-		case err != nil:
+		case err != nil, result.Status == raftlog.Applied:
 			return err
-		case result.Status == raftlog.Applied, result.Status == raftlog.ResultLost:
-			t.answerWaiting(&result)
-			if t.changesSchema() {
-				t.awaitSchema(ctx)
-			}
-			return nil
+		case result.Status == raftlog.Held:
+			attempt, err = 0, t.awaitPrepared(ctx, &result)
 		case result.Status == raftlog.SchemaChanged:
-			err = t.replanAtEnd(ctx, attempt)
-		case result.Status == raftlog.Failed && !shown && (tooMuchWork(result.Err) || tooManySteps(result.Err)):
-			shown = true
-			err = t.Settle(ctx)
+			err = t.followSchema(ctx)
+		case result.Status == raftlog.TooCostly && t.unseen > 0:
+			err = t.enter(ctx)
+		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
+		case result.Status == raftlog.Conflict:
+			return t.explainConflict(ctx, &result)
 		default:
-			return t.refused(ctx, &result)
+			return t.refusal(&result)
 		}
 		if err != nil {
 			return err
 		}
 	}
+	if result.Status == raftlog.SchemaChanged {
+		return errSchemaConflict()
+	}
+	return script.Conflict(nil)
 }
 
-// checkLeft checks the foreign keys that were left for the end, if rows travel: at the log one that
-// is not satisfied is taken for others' doing then.
-func (t ending) checkLeft() error {
-	if t.place.workspace == nil || !t.place.workspace.Conn.DeferredForeignKeys() {
+// beforeEntry checks what was left for the end, and takes the locks that the entry needs on its way.
+func (t *Transaction) beforeEntry(ctx context.Context) error {
+	if !t.script.Writes() {
 		return nil
 	}
-	at := slices.IndexFunc(t.script.Steps, func(st *script.Step) bool { return st.Rows })
-	if at < 0 {
-		return nil
+	if err := t.checkDeferred(ctx); err != nil {
+		return err
 	}
-	err := t.place.workspace.CheckConstraints(nil)
-	return t.translate(t.script.Steps[at].Plan, err)
+	if slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Form == script.Rows && len(st.Operations) > 0 }) {
+		if err := t.awaitRowChanges(ctx); err != nil {
+			return err
+		}
+	}
+	t.wake()
+	t.land(ctx)
+	for _, st := range t.script.Steps {
+		if len(st.Unlisted) > 0 {
+			t.ask(ctx, st.Unlisted)
+		}
+	}
+	return nil
 }
 
-// refused is why the log did not take the transaction.
-func (t ending) refused(ctx context.Context, result *raftlog.Result) error {
+// checkDeferred checks the foreign keys that were left for the end. Others may have satisfied them since.
+func (t *Transaction) checkDeferred(ctx context.Context) error {
+	if !t.stands() || t.space.CheckConstraints(nil) == nil {
+		return nil
+	}
+	if !t.oneSnapshot() {
+		if err := t.moveToNewest(ctx); err != nil {
+			return err
+		}
+	}
+	return t.checkForeignKeys(ctx, nil)
+}
+
+// checkForeignKeys checks those that are open, but for those that wait on.
+func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constraint uint32) bool) error {
+	err := t.space.CheckConstraints(waits)
+	if pgerr.Code(err) != pgerr.ForeignKeyViolation {
+		return err
+	}
+	cat, failure := t.Catalog(ctx)
+	if failure != nil {
+		return failure
+	}
+	return plan.TranslateError(cat, nil, pgerr.From(err), plans.RawValues, t.ValueEnv(cat))
+}
+
+func (t *Transaction) moveToNewest(ctx context.Context) error {
+	if err := t.catchUp(ctx); err != nil {
+		return err
+	}
+	return t.move(ctx)
+}
+
+// followSchema makes the script fit the newest schema. Those who have to take turns: each that commits DDL
+// makes it necessary again for the others.
+func (t *Transaction) followSchema(ctx context.Context) error {
+	if t.changesSchema() {
+		t.ask(ctx, []locks.Item{locks.OnTurn(0)})
+	}
+	return t.moveToNewest(ctx)
+}
+
+// explainConflict finds out why the log has refused the rows of the transaction: a key that somebody took
+// without a lock is a violation like any other.
+func (t *Transaction) explainConflict(ctx context.Context, result *raftlog.Result) error {
+	if err := t.moveToNewest(ctx); err != nil && pgerr.Code(err)[:1] != "5" {
+		return err
+	} else if err == nil {
+		if err := t.checkForeignKeys(ctx, nil); err != nil {
+			return err
+		}
+	}
+	return t.refusal(result)
+}
+
+// refusal is the error for an entry that the log has not taken.
+func (t *Transaction) refusal(result *raftlog.Result) error {
 	st := t.script.Numbered(result.Statement)
 	switch result.Status {
 	case raftlog.Conflict:
-		if e := result.Err; e != nil && e.Message != sqlfsm.ConcurrentUpdate {
-			return e // of its id
-		}
-		return script.Conflict(st)
-	case raftlog.Failed:
-		if tooManySteps(result.Err) { // others have given it more to read
+		return script.ConflictError{Client: result.Err}
+	case raftlog.Outdated: // a fault has taken the lock of a table
+		return script.Conflict(nil)
+	case raftlog.TooCostly:
+		if t.node.Store.Version() >= raftlog.Version6 { // others have given it more to do than it had in the workspace
 			return script.Conflict(st)
 		}
-		for i := range t.waiting {
-			if t.waiting[i].step == st {
-				return t.answerFailed(ctx, i, result.Err)
-			}
+		return result.Err
+	case raftlog.Failed:
+		if st == nil && len(t.script.Steps) > 0 {
+			st = t.script.Steps[len(t.script.Steps)-1]
 		}
-		if st != nil { // shown to the client already
+		if st != nil {
 			return t.translate(st.Plan, result.Err)
 		}
 		return result.Err
 	}
 	return result.Unexpected()
-}
-
-// replanAtEnd plans the transaction again whose COMMIT found another schema, for the
-// attempt-th time.
-func (t ending) replanAtEnd(ctx context.Context, attempt int) error {
-	if !t.place.used() {
-		if attempt >= replansMax {
-			return errSchemaConflict()
-		}
-		return t.replanWaiting(ctx)
-	}
-	if attempt >= shownReplansMax {
-		return errSchemaConflict()
-	}
-	if err := t.Settle(ctx); err != nil {
-		return err
-	}
-	return t.replanShown(ctx)
-}
-
-// entry makes the log entry of the transaction. One that only read has none but
-// for its id.
-func (t ending) entry(ctx context.Context) (*raftlog.Entry, error) {
-	e := &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: t.script.Ending}
-	if !t.script.Writes() {
-		return e, nil
-	}
-	cat, err := t.Catalog(ctx)
-	if err = cmp.Or(err, t.script.CheckWork()); err != nil {
-		return nil, err
-	}
-	after, err := t.onCommit(cat, t.script.Created(), t.changesSchema(), func(table uint32) bool { return t.script.Wrote[table] }, t.script.Number)
-	if err != nil {
-		return nil, err
-	}
-	t.bring(e, t.script.Steps[0].Settings, t.script.Effects())
-	e.Values, e.Owner = t.values.All(), t.claims.loggedOwner()
-	if t.place.workspace != nil {
-		e.Rehearsed, e.Costly = true, t.place.workspace.Costly()
-		if t.script.Reads() {
-			e.Snapshot = t.place.workspace.Index
-		}
-	}
-	e.Dependencies, e.ChangesSchema = t.script.Dependencies(), t.changesSchema()
-	e.Costly = e.Costly || t.place.unseen > 0 // a large COPY
-	e.Operations = t.script.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) })
-	script.AllowSteps(e)
-	e.Operations = append(append(e.Operations, after...), t.script.Ending...)
-	return e, nil
 }

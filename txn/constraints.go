@@ -2,15 +2,12 @@ package txn
 
 import (
 	"context"
-	"errors"
 	"maps"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/txn/plans"
+	"polyreme/txn/script"
 )
 
 // At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an
@@ -32,11 +29,8 @@ type deferredTrigger struct {
 	fire       func(context.Context) error
 }
 
-// Constraints is a transaction as its deferrable constraints see it.
-type Constraints struct{ *Transaction }
-
 // Deferred tells whether a constraint waits for the end of the transaction.
-func (t Constraints) Deferred(k *catalog.Constraint) bool {
+func (t *Transaction) Deferred(k *catalog.Constraint) bool {
 	if deferred, named := t.constraints.named[k.OID]; named {
 		return deferred
 	}
@@ -44,12 +38,12 @@ func (t Constraints) Deferred(k *catalog.Constraint) bool {
 }
 
 // Defer has a trigger fired when its constraint is not deferred any more.
-func (t Constraints) Defer(k *catalog.Constraint, fire func(context.Context) error) {
+func (t *Transaction) Defer(k *catalog.Constraint, fire func(context.Context) error) {
 	t.constraints.pending = append(t.constraints.pending, deferredTrigger{k, fire})
 }
 
-// Set is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
-func (t Constraints) Set(ctx context.Context, p *Portal, some []uint32, deferred bool) error {
+// SetConstraints is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
+func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint32, deferred bool) error {
 	c := &t.constraints
 	named := map[uint32]bool{}
 	switch {
@@ -64,25 +58,31 @@ func (t Constraints) Set(ctx context.Context, p *Portal, some []uint32, deferred
 		named[oid] = deferred
 	}
 	if c.named = named; !deferred {
-		if err := t.check(ctx); err != nil {
+		if err := t.checkImmediate(ctx); err != nil {
 			return err
 		}
-		return t.fire(ctx, t.Deferred)
+		return t.fireDeferred(ctx, t.Deferred)
+	}
+	if !t.stands() {
+		if err := t.freshen(ctx); err != nil {
+			return err
+		}
 	}
 	if err := t.enter(ctx); err != nil {
 		return err
 	}
-	op := raftlog.Operation{Kind: raftlog.OpDefer, Statement: t.script.Number, Read: true}
-	if _, err := t.place.workspace.Run(&op); err != nil {
-		return t.workspaceFailed(ctx, err)
+	st := t.step(p, script.Check)
+	st.Operations = []raftlog.Operation{{Kind: raftlog.OpDefer, Statement: st.Number, Read: true}}
+	if _, err := t.run(ctx, st, st.Operations); err != nil {
+		return err
 	}
-	t.note(p).Operations = []raftlog.Operation{op}
+	t.script.Push(st)
 	return nil
 }
 
-// check looks at the foreign keys that SET CONSTRAINTS has made immediate.
-func (t Constraints) check(ctx context.Context) error {
-	c, w := &t.constraints, t.place.workspace
+// checkImmediate looks at the foreign keys that SET CONSTRAINTS has made immediate.
+func (t *Transaction) checkImmediate(ctx context.Context) error {
+	c, w := &t.constraints, t.space
 	if c.named == nil || c.amid > 0 || w == nil || !w.Conn.DeferredForeignKeys() {
 		return nil
 	}
@@ -97,19 +97,14 @@ func (t Constraints) check(ctx context.Context) error {
 	if !immediate {
 		return nil
 	}
-	err = w.CheckConstraints(func(oid uint32) bool {
+	return t.checkForeignKeys(ctx, func(oid uint32) bool {
 		_, k := cat.ConstraintByOID(oid)
 		return k != nil && t.Deferred(k)
 	})
-	var violated *pgerr.Error
-	if errors.As(err, &violated) {
-		return plan.TranslateError(cat, nil, violated, plans.RawValues, t.ValueEnv(cat))
-	}
-	return err
 }
 
-// fire runs the triggers that wait, and those that they defer, but for those that wait on.
-func (t Constraints) fire(ctx context.Context, waits func(*catalog.Constraint) bool) error {
+// fireDeferred runs the triggers that wait, and those that they defer, but for those that wait on.
+func (t *Transaction) fireDeferred(ctx context.Context, waits func(*catalog.Constraint) bool) error {
 	var left []deferredTrigger
 	for len(t.constraints.pending) > 0 {
 		due := t.constraints.pending

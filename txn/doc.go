@@ -1,15 +1,47 @@
 // Package txn runs the transactions of a client. It knows no wire: the session (package
 // session) hands it statements that are planned, and it returns rows, results and errors.
 //
-// # What there is
+// # How a write runs
 //
-//	Client       what outlives its transactions: settings, its place in the log, what it has
-//	             drawn from sequences, advisory locks, temporary relations
-//	Transaction  one in progress; nil between two
-//	script       what a transaction did, as steps. COMMIT sends it, ROLLBACK TO cuts it, and it
-//	             runs again where the transaction moves to another state
-//	place        where it does its work: a workspace over one state of the database
-//	claims       the locks that it has at the leader
+// A statement runs once, on the client's node, under the locks that PostgreSQL would take. The log has
+// the rows that it changed (row-based logging). Every statement is admitted first: it takes the locks
+// of its tables, and is planned again if it had to wait for DDL (Client.Admit). Then a write goes one of
+// three ways (Client.writeWay):
+//
+// In the workspace (run.go). The transaction has a private, writable view of one state of the database.
+// The statement runs there, and what it does to rows is recorded. Then it asks the leader for the locks of
+// these rows, of their new keys, and of the rows that they refer to, in one message. Mostly the answer is
+// that nobody has touched them since that state, and the statement is done. Otherwise, after any wait, the
+// transaction moves: it puts its own row changes on the newest state (replay.go), and the statement looks
+// again at the rows that it had found. That is PostgreSQL's READ COMMITTED (manual, 13.2.1). A
+// transaction that keeps one snapshot does not move, and fails if the rows have changed.
+//
+// Row by row (rowwise.go). SQLite cannot stop within a write for a function that has statements of its
+// own. So the session takes a write with triggers apart, locks its rows first, and writes them one after
+// the other, each in the way above.
+//
+// Straight to the log (straight.go). A simple statement outside of a block, one that names its rows by
+// key and asks nothing of its session, is held until its transaction ends and then runs on every node
+// (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
+// while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
+// workspace. DDL is always logged as statements, under its table locks.
+//
+// COMMIT makes one entry of the script of the transaction, and one function reads the result
+// (commit.go). While locks hold, the entry applies. Where a fault has taken them, its conditions refuse it:
+// each changed row must be as it was found, each table must have the definition that it had, and a table
+// that was locked against writers must be unchanged.
+//
+// SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
+//
+// # How a query runs
+//
+// The first row that fits counts (Client.queryWay):
+//
+//	FOR UPDATE and its kin                          readLocked     in the workspace, then as a write
+//	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
+//	of tables that the transaction has changed      readWorkspace  in the workspace
+//	above READ COMMITTED                            readSnapshot   on the transaction's one state
+//	all others                                      readNewest     on a state as new as the consistency level asks
 //
 // # The life of a transaction
 //
@@ -25,45 +57,7 @@
 //	Failed                           (none)     (none)     Explicit
 //	Committed                        (none)     (none)
 //
-// A statement between two transactions is one of its own. It is an entry of the log, or a
-// snapshot, and needs no Transaction, but where it goes by a workspace: as a Trial, which ends
-// with the statement, or as an Implicit one.
-//
-// # The ways of a statement
-//
-// Queries (Client.queryWay); the first row that fits counts:
-//
-//	FOR UPDATE and its kin                                    readLocked     workspace; the log compares the rows
-//	SERIALIZABLE, in a transaction that may write             readValidated  workspace; the log compares the result
-//	of tables that the transaction has changed                readWorkspace  workspace
-//	above READ COMMITTED                                      readSnapshot   the transaction's one state
-//	all others                                                readNewest     a state as new as the consistency level asks
-//
-// Writes (Client.writeWay):
-//
-//	with triggers, or functions for its rows                  (rowwise.go)   as parts, each in the workspace
-//	alone                                                     writeAlone     an entry; first a Trial, where its text does
-//	                                                                         not bound its work or others have locks
-//	in an implicit transaction without a workspace            writeLater     with the end of the transaction, or before
-//	                                                                         the first statement that needs it
-//	all others                                                writeNow       workspace, and again at the log
-//
-// A write that ran in the workspace is in the log in one of two forms (rowchanges.go); the first
-// row that fits counts:
-//
-//	its functions work more than the log may                  the rows that it changed
-//	SERIALIZABLE, but for an INSERT of what it says           the statement
-//	it notifies, or moves sequences that the transaction has  the statement
-//	made or set
-//	it asks for currval, or thousands of steps came before    the rows that it changed
-//	UPDATE or DELETE at REPEATABLE READ (isolated.go)         the rows that it changed
-//	it changes rows by key, or inserts what it says           the statement
-//	it changes temporary tables, at READ COMMITTED            the statement
-//	UPDATE or DELETE of more than locks.ItemsMax rows         the statement
-//	all others                                                the rows that it changed
-//
-// Before a statement a SERIALIZABLE transaction sees to it that the tables which it reads stay
-// as they are (holdReads), and before an entry all others let those go first (heldreads.go).
+// A query between two transactions needs no Transaction: its locks end with Client.Idle.
 //
 // # Invariants
 //
@@ -73,6 +67,6 @@
 //     date is made again.
 //  3. What runs in a workspace is given its environment with it (environment.go).
 //  4. A workspace has all steps of the script and all savepoints, or is not used before they
-//     are there (place.unseen, place.lost).
+//     are there (Transaction.enter).
 //  5. Everything a transaction holds is released at its end, at the latest by Client.Close.
 package txn

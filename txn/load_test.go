@@ -11,7 +11,7 @@ import (
 )
 
 // TestLargeCopyMeetsAnotherSchema: the rows of a COPY that is larger than an entry are a part
-// of their transaction also where its table is altered before COMMIT.
+// of their transaction also where its table gets a new version before COMMIT.
 func TestLargeCopyMeetsAnotherSchema(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// One node: pgconn holds a mutex while it copies, and fake time then stands still for others.
@@ -34,7 +34,7 @@ func TestLargeCopyMeetsAnotherSchema(t *testing.T) {
 		if tag, err := loads.CopyFrom(t.Context(), strings.NewReader(rows), "COPY t FROM STDIN"); err != nil || tag.RowsAffected() != 10 {
 			t.Fatal(tag, err)
 		}
-		exec(alters, "ALTER TABLE t ADD COLUMN b int")
+		exec(alters, "CREATE VIEW v AS TABLE t")
 		if got := exec(loads, "COMMIT"); got != "COMMIT" {
 			t.Error(got)
 		}

@@ -1,17 +1,18 @@
 package txn
 
 import (
+	"cmp"
 	"context"
-	"errors"
+	"encoding/binary"
 	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/txn/resultset"
+	"polyreme/txn/plans"
+	"polyreme/txn/script"
 )
 
 var strengths = [...]string{
@@ -20,11 +21,19 @@ var strengths = [...]string{
 
 // lockedQuery is a query with FOR UPDATE or its kin.
 type lockedQuery struct {
-	*Transaction
-	*Portal
+	tx     *Transaction
+	portal *Portal
+	// first has the place of each row in the first result, by lockedRow.identity, once the query runs again.
+	first map[string]int
 }
 
-// readLocked runs such a query: it claims the rows, waits for those that others have, and
+// lockedRow is a row of the result and its locks.
+type lockedRow struct {
+	values []types.Value
+	items  []locks.Item
+}
+
+// readLocked runs such a query: it locks the rows, waits for those that others have, and
 // sees them as they are then.
 func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	if t.ReadOnly && !p.Plan.Temporary {
@@ -33,256 +42,231 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
-	q := lockedQuery{t, p}
-	for range queueRounds {
-		rows, again, err := q.claimRows(ctx)
+	q, before := lockedQuery{tx: t, portal: p}, len(t.locks.Items())
+	for {
+		lock := q.lockAll
+		if q.waits(ast.LockWaitSkip) {
+			lock = q.lockFree
+		}
+		rows, g, err := lock(ctx)
 		if err != nil {
 			return err
 		}
-		if !again {
-			return q.keep(ctx, rows)
+		stale, err := t.outdated(ctx, g, p.Plan)
+		if err != nil {
+			return err
+		}
+		if !stale || t.oneSnapshot() {
+			if q.waits(ast.LockWaitSkip) && q.first != nil {
+				q.dropOthers(before, rows)
+			}
+			return q.keep(ctx, rows, stale)
+		}
+		if q.first == nil {
+			q.first = make(map[string]int, len(rows))
+			for i := range rows {
+				q.first[q.identity(&rows[i])] = i
+			}
+		}
+		if err := t.move(ctx); err != nil {
+			return err
 		}
 		if err := t.freshPlan(ctx, p); err != nil {
 			return err
 		}
 	}
-	return errChangedTooOften
 }
 
-// lockedRow is a row of the result and what it claims.
-type lockedRow struct {
-	values []types.Value
-	items  []locks.Item
+func (q *lockedQuery) waits(how ast.LockWait) bool {
+	return slices.ContainsFunc(q.portal.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == how })
 }
 
-// claimRows runs the query and claims the rows; again tells that it has to run
-// once more.
-func (q *lockedQuery) claimRows(ctx context.Context) (rows []lockedRow, again bool, err error) {
-	if slices.ContainsFunc(q.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == ast.LockWaitSkip }) {
-		return q.claimFree(ctx)
+// identity says which rows of its tables a row of the result comes from.
+func (q *lockedQuery) identity(row *lockedRow) string {
+	var b []byte
+	for _, l := range q.portal.Plan.Locks {
+		b = binary.AppendVarint(b, q.tx.Place(l.Relation, row.values[l.Column].Int64()))
 	}
-	wait := locks.Block
-	if slices.ContainsFunc(q.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == ast.LockWaitError }) {
-		wait = locks.Fail
-	}
-	all, err := q.lockableRows(ctx, q.Plan.SQL)
-	if err != nil {
-		return nil, false, err
-	}
-	items := q.tables(locks.RowShare)
-	for _, row := range all {
-		items = append(items, row.items...)
-	}
-	if len(items) > locks.ItemsMax {
-		items = q.tables(locks.Exclusive) // too many rows: the whole table
-	}
-	g, err := q.claims.take(ctx, locks.Claim{Items: items, Wait: wait})
-	if err != nil {
-		return nil, false, err
-	}
-	again, err = q.catchLocks(ctx, g)
-	return all, again, err
+	return string(b)
 }
 
-// freeChunk is how many rows are offered at once where some may be locked.
-const freeChunk = 32
-
-// claimFree is claimRows for SKIP LOCKED: rows that others have do not count, and
-// no more rows are read and claimed than LIMIT and OFFSET ask for.
-func (q *lockedQuery) claimFree(ctx context.Context) (rows []lockedRow, again bool, err error) {
-	limit, offset, sql := int64(-1), int64(0), q.Plan.SQL
-	if q.Plan.UnlimitedSQL != "" {
-		sql = q.Plan.UnlimitedSQL
-		if limit, offset, err = q.limitOf(ctx); err != nil {
-			return nil, false, err
-		}
-	}
-	running, err := q.look(ctx, q.Portal, sql)
-	if err != nil {
-		return nil, false, err
-	}
-	defer running.Close()
-	running.Watch(ctx)
-	defer running.Unwatch()
-	var newest locks.Grant
-	for limit < 0 || int64(len(rows)) < offset+limit {
-		offered, err := q.next(running, freeChunk)
-		if err != nil {
-			return nil, false, q.workspaceFailed(ctx, err)
-		}
-		if len(offered) == 0 {
-			break
-		}
-		want := 0
-		if limit >= 0 {
-			want = int(offset+limit) - len(rows)
-		}
-		free, g, err := q.claimSome(ctx, offered, want)
-		if err != nil {
-			return nil, false, err
-		}
-		newest.AsNewAs, newest.Unlocked = max(newest.AsNewAs, g.AsNewAs), max(newest.Unlocked, g.Unlocked)
-		rows = append(rows, free...)
-	}
-	running.Close()
-	again, err = q.catchLocks(ctx, newest)
-	return rows[min(offset, int64(len(rows))):], again, err
-}
-
-// next reads up to so many rows.
-func (q *lockedQuery) next(from *resultset.Query, most int) (rows []lockedRow, err error) {
-	for range most {
-		more, err := from.Next()
-		if err != nil || !more {
-			return rows, err
-		}
-		values := make([]types.Value, len(q.Plan.Result)+len(q.Plan.Locks))
-		for i := range values {
-			values[i] = from.Column(i).Clone()
-		}
-		rows = append(rows, q.row(values))
-	}
-	return rows, nil
-}
-
-// claimSome claims rows that are free, as many as wanted (0: all), and returns them.
-func (q *lockedQuery) claimSome(ctx context.Context, rows []lockedRow, want int) ([]lockedRow, locks.Grant, error) {
-	c := locks.Claim{Wait: locks.Skip, Want: want, Width: len(rows[0].items)}
-	for _, row := range rows {
-		if len(row.items) != c.Width {
-			c.Want = 0 // the empty side of an outer join has nothing to claim
-		}
-		c.Items = append(c.Items, row.items...)
-	}
-	g, err := q.claims.take(ctx, c)
-	if err != nil || len(g.Held) != len(c.Items) {
-		return nil, g, err
-	}
-	var free []lockedRow
-	at := 0
-	for _, row := range rows {
-		held := g.Held[at : at+len(row.items)]
-		at += len(row.items)
-		if !slices.Contains(held, false) && (want == 0 || len(free) < want) {
-			free = append(free, row)
-		}
-	}
-	return free, g, nil
-}
-
-// lockableRows runs the query in the workspace.
-func (q *lockedQuery) lockableRows(ctx context.Context, sql string) ([]lockedRow, error) {
-	result, err := q.peek(ctx, sql)
-	if err != nil {
-		return nil, err
-	}
-	var rows []lockedRow
-	from := NewValueRows(result.Rows)
-	for {
-		more, err := from.Next()
-		if err != nil || !more {
-			return rows, err
-		}
-		rows = append(rows, q.row(slices.Clone(from.Row())))
-	}
-}
-
-// row finds what a row claims.
+// row finds the locks of a row. The empty side of an outer join has none, nor has what only this transaction sees.
 func (q *lockedQuery) row(values []types.Value) lockedRow {
-	row := lockedRow{values: values}
-	for _, l := range q.Plan.Locks {
-		if v := values[l.Column]; v.Kind == types.Int { // NULL: the empty side of an outer join
-			row.items = append(row.items, locks.Item{
-				Key: locks.Key{Relation: l.Relation, Row: v.Int64()}, Mode: locks.Mode(l.Strength),
-			})
+	row, p := lockedRow{values: make([]types.Value, len(values))}, q.portal.Plan
+	for i := range values {
+		row.values[i] = values[i].Clone()
+	}
+	for _, l := range p.Locks {
+		v := values[l.Column]
+		if v.Kind == types.Int && plans.Lockable(p.Catalog.RelationByOID(l.Relation)) && !q.tx.private(l.Relation) && !q.tx.space.Numbers(l.Relation, v.Int64()) {
+			row.items = append(row.items, locks.OnRow(l.Relation, v.Int64(), locks.Mode(l.Strength)))
 		}
 	}
 	return row
 }
 
-// peek runs a query of p in the workspace without adding it to the block.
-func (q *lockedQuery) peek(ctx context.Context, sql string) (raftlog.StatementResult, error) {
-	running := []raftlog.Operation{q.Plan.Validated(q.script.Number, sql, q.Params)}
-	return q.run(ctx, q.environment(q.Plan), running)
-}
-
-func (q *lockedQuery) limitOf(ctx context.Context) (limit, offset int64, err error) {
-	result, err := q.peek(ctx, q.Plan.LimitSQL)
-	if err != nil {
-		return 0, 0, err
+// lockAll runs the query and locks its rows. When it runs again it has only the rows that it had at first, in that
+// order, as in PostgreSQL; but LIMIT goes on to others.
+func (q *lockedQuery) lockAll(ctx context.Context) (rows []lockedRow, g locks.Grant, err error) {
+	again := q.first != nil && !q.portal.Plan.Limited
+	r := locks.Request{}
+	if q.waits(ast.LockWaitError) {
+		r.Wait = locks.Fail
 	}
-	row := NewValueRows(result.Rows)
-	if more, err := row.Next(); err != nil || !more || len(row.Row()) != 2 {
-		return 0, 0, errors.Join(err, pgerr.New(pgerr.InternalError, "LIMIT has no value"))
-	}
-	limit, offset = -1, 0
-	if v := row.Column(0); v.Kind == types.Int {
-		limit = v.Int64()
-	}
-	if v := row.Column(1); v.Kind == types.Int {
-		offset = max(v.Int64(), 0)
-	}
-	return limit, offset, nil
-}
-
-// tables claims the tables of the query's rows as a whole.
-func (q *lockedQuery) tables(m locks.Mode) []locks.Item {
-	items := make([]locks.Item, 0, len(q.Plan.Locks))
-	for _, l := range q.Plan.Locks {
-		items = append(items, locks.Item{Key: locks.Key{Relation: l.Relation, Whole: true}, Mode: m})
-	}
-	return items
-}
-
-// keep answers the query, and has the log check at COMMIT that the rows
-// are still what the client was shown: those rows, and at SERIALIZABLE the whole query, so that
-// no other has come.
-func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow) error {
-	statement := q.script.Number
-	var checks []raftlog.Operation
-	if q.comparesReads() && q.Plan.UnlimitedSQL == "" {
-		checks = append(checks, q.Plan.Validated(statement, q.Plan.SQL, q.Params))
-	} else {
-		for _, l := range q.Plan.Locks {
-			if ids := q.rowIDs(rows, l); len(ids) > 0 {
-				check := q.Plan.Validated(statement, l.Check, ids)
-				check.Sets = len(ids)
-				checks = append(checks, check)
+	err = q.tx.each(ctx, q.portal, q.portal.Plan.SQL, func(values []types.Value) bool {
+		row := q.row(values)
+		if again {
+			if _, had := q.first[q.identity(&row)]; !had {
+				return true
 			}
 		}
+		rows, r.Items = append(rows, row), append(r.Items, row.items...)
+		return true
+	})
+	if err != nil {
+		return nil, g, err
 	}
-	for i := range checks {
-		if _, err := q.run(ctx, q.environment(q.Plan), checks[i:i+1]); err != nil {
-			return err
+	if again {
+		slices.SortStableFunc(rows, func(a, b lockedRow) int { return cmp.Compare(q.first[q.identity(&a)], q.first[q.identity(&b)]) })
+	}
+	g, err = q.tx.lockRows(ctx, r)
+	return rows, g, err
+}
+
+// freeChunk is how many rows are offered at once where some may be locked.
+const freeChunk = 32
+
+// lockFree is lockAll for SKIP LOCKED: rows that others have do not count, and
+// no more rows are read and locked than LIMIT and OFFSET ask for.
+func (q *lockedQuery) lockFree(ctx context.Context) (rows []lockedRow, g locks.Grant, err error) {
+	limit, offset, err := q.limit(ctx)
+	if err != nil || limit == 0 {
+		return nil, g, err
+	}
+	var offered []lockedRow
+	var failure error
+	offer := func() (more bool) {
+		var free []lockedRow
+		var got locks.Grant
+		free, got, failure = q.lockSome(ctx, offered, int(max(offset+limit-int64(len(rows)), 0)), limit < 0)
+		g.Join(got)
+		rows, offered = append(rows, free...), nil
+		return failure == nil && (limit < 0 || int64(len(rows)) < offset+limit)
+	}
+	err = q.tx.each(ctx, q.portal, cmp.Or(q.portal.Plan.UnlimitedSQL, q.portal.Plan.SQL), func(values []types.Value) bool {
+		offered = append(offered, q.row(values))
+		return len(offered) < freeChunk || offer()
+	})
+	if err == nil && len(offered) > 0 {
+		offer()
+	}
+	return rows[min(offset, int64(len(rows))):], g, cmp.Or(err, failure)
+}
+
+// lockSome locks as many free rows as wanted, or all, and returns them.
+func (q *lockedQuery) lockSome(ctx context.Context, rows []lockedRow, want int, all bool) (free []lockedRow, g locks.Grant, err error) {
+	r := locks.Request{Wait: locks.Skip, Want: min(want, len(rows)), Width: len(rows[0].items)}
+	for _, row := range rows {
+		if all || len(row.items) != r.Width {
+			r.Want = 0
 		}
-		checks[i].Returns = false // the log needs the digest only
+		r.Items = append(r.Items, row.items...)
 	}
-	q.note(q.Portal).Operations = checks
-	if err := q.meetOthers(ctx); err != nil {
+	if g, err = q.tx.lockRows(ctx, r); err != nil {
+		return nil, g, err
+	}
+	held := g.Held
+	for _, row := range rows {
+		if !slices.Contains(held[:len(row.items)], false) && (all || len(free) < want) {
+			free = append(free, row)
+		}
+		held = held[len(row.items):]
+	}
+	return free, g, nil
+}
+
+// limit returns LIMIT, -1 for none, and OFFSET, where they are to count only rows that are free.
+func (q *lockedQuery) limit(ctx context.Context) (limit, offset int64, err error) {
+	if limit = -1; q.portal.Plan.LimitSQL != "" {
+		err = q.tx.each(ctx, q.portal, q.portal.Plan.LimitSQL, func(row []types.Value) bool {
+			if row[0].Kind == types.Int {
+				limit = row[0].Int64()
+			}
+			offset = max(row[1].Int64(), 0)
+			return false
+		})
+	}
+	return limit, offset, err
+}
+
+// dropOthers gives up the locks after the first n that are not those of some rows.
+func (q *lockedQuery) dropOthers(n int, rows []lockedRow) {
+	kept := map[locks.Item]bool{}
+	for _, row := range rows {
+		for _, it := range row.items {
+			kept[it] = true
+		}
+	}
+	q.tx.locks.Drop(n, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !kept[it] })
+}
+
+// keep answers the query. Should a fault take the locks, the log finds that the rows are not what the
+// client was shown. At SERIALIZABLE no other row may have come, either.
+func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow, stale bool) error {
+	t, p := q.tx, q.portal
+	st := t.step(p, script.Check)
+	for _, l := range p.Plan.Locks {
+		if ids := rowIDs(rows, l); len(ids) > 0 {
+			check := p.Plan.Validated(st.Number, l.Check, ids)
+			check.Sets = len(ids)
+			st.Operations, st.Tables = append(st.Operations, check), append(st.Tables, l.Relation)
+		}
+	}
+	t.equipLog(st)
+	if _, err := t.run(ctx, st, st.Operations); err != nil {
 		return err
 	}
-	shown := raftlog.Rows{Columns: len(q.Plan.Result)}
+	for i := range st.Operations {
+		st.Operations[i].Returns = false // the log needs the digest only
+	}
+	t.push(st)
+	if stale {
+		if err := t.meetOthers(ctx); err != nil {
+			return err
+		}
+	}
+	if t.comparesReads() && p.Plan.UnlimitedSQL == "" && (len(rows) == 0 || p.Plan.KeySQL == "") {
+		if err := q.keepWhole(ctx); err != nil {
+			return err
+		}
+	}
+	shown := raftlog.Rows{Columns: len(p.Plan.Result)}
 	for _, row := range rows {
 		shown.Append(row.values[:shown.Columns])
 	}
-	q.Rows = NewValueRows(shown)
+	p.Rows = NewValueRows(shown)
 	return nil
 }
 
-// rowIDs are the distinct rowids that are locked, sorted. What the transaction has inserted itself
-// is nobody else's, and may have another rowid at the log.
-func (q *lockedQuery) rowIDs(rows []lockedRow, lock plan.RowLock) []types.Value {
-	var ids []int64
+// keepWhole has COMMIT check the query as any other of a SERIALIZABLE transaction.
+func (q *lockedQuery) keepWhole(ctx context.Context) (err error) {
+	st := q.tx.step(q.portal, script.Check)
+	if runsOnce(st.Plan) {
+		q.tx.noteRead(st, nil)
+	} else {
+		_, err = q.tx.validate(ctx, st, q.portal)
+	}
+	q.tx.push(st)
+	return err
+}
+
+// rowIDs are the distinct rowids that are locked for an entry of FROM, sorted.
+func rowIDs(rows []lockedRow, lock plan.RowLock) (ids []types.Value) {
 	for _, row := range rows {
-		if v := row.values[lock.Column]; v.Kind == types.Int && !q.place.workspace.Numbers(lock.Relation, v.Int64()) {
-			ids = append(ids, v.Int64())
+		if v := row.values[lock.Column]; slices.Contains(row.items, locks.OnRow(lock.Relation, v.Int64(), locks.Mode(lock.Strength))) && !v.IsNull() {
+			ids = append(ids, v)
 		}
 	}
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	out := make([]types.Value, len(ids))
-	for i, id := range ids {
-		out[i] = types.IntValue(id)
-	}
-	return out
+	slices.SortFunc(ids, func(a, b types.Value) int { return cmp.Compare(a.Int64(), b.Int64()) })
+	return slices.CompactFunc(ids, types.Value.Identical)
 }

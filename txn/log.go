@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -40,33 +39,12 @@ func (c *Client) entrySettings(state *settings.State, asked bool) []raftlog.Sett
 	return out
 }
 
-// bring has an entry with the effects, whose first statement ran under state, carry what it
-// needs of the session: settings, what this drew from sequences, where it is asked, and who
-// sends the notifications, where it sends any.
-func (c *Client) bring(e *raftlog.Entry, state *settings.State, effects effect.Set) {
-	e.Settings = c.entrySettings(state, effects.Has(effect.AsksSettings))
-	if effects.Has(effect.AsksDrawn) {
-		e.Drawn, e.LastDrawn = c.drawn.list(), c.drawn.last
-	}
-	if effects.Has(effect.Notifies) {
-		e.Sender = c.pid
-	}
-}
-
 // propose carries an entry through the log.
 func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
 	c.advisory.Guard(e)
 	result, index, err := c.node.Log.ProposeWithin(ctx, e, c.settings.CommitTimeout)
-	for err == nil && result.Status == raftlog.Held {
-		if err = awaitPrepared(ctx, c, int64(result.Session), index); err == nil {
-			result, index, err = c.node.Log.ProposeWithin(ctx, e, c.settings.CommitTimeout)
-		}
-	}
 	if err != nil {
 		return result, hintXact(e, err)
-	}
-	if nameTaken(&result) {
-		return raftlog.Result{Status: raftlog.SchemaChanged}, nil
 	}
 	if result.Err != nil && result.Err.Severity == "FATAL" {
 		return result, c.advisory.Lose()
@@ -80,17 +58,13 @@ func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result,
 			result.Err = cause
 		}
 	}
-	if index > c.index {
-		c.index = index
-	}
-	for _, d := range result.Draws {
-		c.drawn.values[d.Sequence] = d.Value
-		if c.tx == nil || !c.tx.values.Has(d.Sequence) {
+	c.index, c.decided = max(c.index, index), index
+	if !e.Rehearsed { // else the session knows what it has drawn
+		for _, d := range result.Draws {
+			c.drawn.values[d.Sequence] = d.Value
 			c.node.Values.Forget(d.Sequence)
 		}
-	}
-	if result.LastDrawn != 0 {
-		c.drawn.last = result.LastDrawn
+		c.drawn.last = cmp.Or(result.LastDrawn, c.drawn.last)
 	}
 	return result, nil
 }
@@ -117,13 +91,16 @@ func (c *Client) newestCatalog(ctx context.Context) (*catalog.Catalog, error) {
 }
 
 // prepareListening joins the channels of a transaction that is about to commit.
-// What was notified before is not for the session: this node knows it first.
+// What was notified before is not for the channels that it joins, and still is for those that it
+// leaves: this node knows it first.
 func (c *Client) prepareListening(ctx context.Context, changes []notify.Change) (notify.Next, error) {
 	next := c.listener.After(changes)
-	if next.Joins() {
+	if len(changes) > 0 {
 		if err := c.reach(ctx, raftlog.Interest{}); err != nil {
 			return notify.Next{}, err
 		}
+	}
+	if next.Joins() {
 		c.listener.Join(next)
 	}
 	return next, nil
@@ -161,6 +138,8 @@ func (c *Client) reach(ctx context.Context, in raftlog.Interest) error {
 	var err error
 	switch {
 	case c.asked == askedOnce:
+	case c.asked == askOnce && in != raftlog.Interest{}:
+		return c.reach(ctx, raftlog.Interest{})
 	case c.settings.ReadConsistency == settings.Linearizable && !c.settings.QuorumReads:
 		needed, err = log.ReadIndexByLease(ctx, in)
 	case c.settings.ReadConsistency == settings.Linearizable:
@@ -171,9 +150,13 @@ func (c *Client) reach(ctx context.Context, in raftlog.Interest) error {
 	if err != nil {
 		return err
 	}
+	if c.settings.ReadConsistency != settings.Linearizable && c.asked != askedOnce {
+		needed = max(needed, c.node.Store.AppliedIndex())
+	}
 	if c.asked == askOnce {
 		c.asked = askedOnce
 	}
+	c.acknowledged = max(c.acknowledged, needed)
 	if needed = max(needed, c.index); c.node.Store.AppliedIndex() < needed {
 		return log.WaitApplied(ctx, needed)
 	}
@@ -219,7 +202,7 @@ func Failure(ctx context.Context, err error) error {
 
 // Apply has the log apply operations that belong to no transaction.
 func (c *Client) Apply(ctx context.Context, operations ...raftlog.Operation) error {
-	result, err := c.propose(ctx, &raftlog.Entry{Moment: c.moment(), Operations: operations})
+	result, err := c.proposeAfterPrepared(ctx, &raftlog.Entry{Moment: c.moment(), Operations: operations})
 	if err == nil && result.Status != raftlog.Applied && result.Status != raftlog.ResultLost {
 		err = result.Unexpected()
 	}

@@ -17,7 +17,7 @@ type Modes struct {
 // been promised cannot change after the first of them. DEFERRABLE asks for no
 // more than every read-only transaction has here: it is never refused.
 func (t *Transaction) SetModes(m ast.TransactionModes) error {
-	started := t.queried || t.place.workspace != nil || t.reader != nil || len(t.script.Steps) > 0
+	started := t.queried || t.inWorkspace() || t.reader != nil || len(t.script.Steps) > 0
 	nested := len(t.savepoints) > 0
 	switch {
 	case m.Isolation == ast.IsolationDefault || m.Isolation == t.Isolation:

@@ -14,6 +14,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/oid"
 	"polyreme/txn/plans"
+	"polyreme/txn/script"
 )
 
 // A statement is planned for the catalog of the state that it will see. Where it turns out to
@@ -58,17 +59,17 @@ func (c *Client) Key(text string, params []uint32, literals *settings.State) pla
 // Plan plans a statement of text against a catalog. literals are the settings that its
 // constants were read under.
 func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params []uint32, cat *catalog.Catalog, literals *settings.State) (*plans.Plan, error) {
-	return planWith(ctx, c, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
+	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
 }
 
 // planWith is Plan under the catalog, the literals and the facts of some circumstances.
-func planWith(ctx context.Context, c *Client, raw ast.RawStmt, text string, params []uint32, under plans.Circumstances) (*plans.Plan, error) {
+func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, params []uint32, under plans.Circumstances) (*plans.Plan, error) {
 	cat, literals := under.Catalog, under.Literals
 	declared := make([]types.OID, len(params))
 	for i, oid := range params {
 		declared[i] = types.OID(oid)
 	}
-	options, drawn := optionsOf(ctx, c, cat, literals), c.oids
+	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
 	options.ParamTypes, options.Facts = declared, under.Facts
 	st, err := plan.Plan(raw, text, options)
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
@@ -90,13 +91,10 @@ func planWith(ctx context.Context, c *Client, raw ast.RawStmt, text string, para
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
 	p.Meaning, p.Settings, p.Literals, p.Facts = c.Meaning(literals), c.settings, literals, under.Facts
-	if st.Free != nil {
-		p.Rows = p.OfFree()
-	}
 	return p, nil
 }
 
-func optionsOf(ctx context.Context, c *Client, cat *catalog.Catalog, literals *settings.State) plan.Options {
+func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *settings.State) plan.Options {
 	options := plan.Options{
 		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), Env: c.ValueEnv(cat),
 		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
@@ -132,7 +130,7 @@ func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Ca
 	now := c.settings
 	c.settings = was.Settings
 	defer func() { c.settings = now }()
-	next, err := planWith(ctx, c, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts})
+	next, err := c.planWith(ctx, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts})
 	if err != nil {
 		return nil, err
 	}
@@ -159,7 +157,10 @@ func (c *Client) planSame(ctx context.Context, was *plans.Plan, cat *catalog.Cat
 // exist.
 func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*catalog.Catalog) error) error {
 	err := look(cat)
-	if err == nil || !plans.MayBeStale(err) || c.tx != nil && c.tx.schema() != nil {
+	if err == nil || !plans.MayBeStale(err) {
+		return err
+	}
+	if t := c.tx; t != nil && t.schema() != nil && (t.oneSnapshot() || !t.stands()) {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -168,52 +169,54 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 		}
 		return failure
 	}
-	newer, failure := c.node.Catalogs.Newest(ctx)
+	if t := c.tx; t != nil && t.schema() != nil && t.space.Schema != c.node.Store.SchemaVersion() {
+		if failure := t.move(ctx); failure != nil {
+			return failure
+		}
+	}
+	newer, failure := c.Catalog(ctx)
 	if failure != nil {
 		return failure
 	}
-	if newer.Version == cat.Version {
+	if newer == cat || c.Shares() && newer.Version == cat.Version {
 		return err
 	}
 	return look(newer)
 }
 
-// freshPlan makes sure that p is planned for the newest catalog here, and that the
-// workspace is not older than the tables it is planned for. A transaction that sees one state
-// goes on with the schema of that.
+// freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,
+// and that the workspace is not older than the tables it is planned for. A transaction that sees one
+// state goes on with the schema of that.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
-	own := t.place.workspace != nil && !t.changesSchema()
-	stays := t.oneSnapshot() && t.phase != Trial
-	if own && stays {
-		return t.snapshotPlan(ctx, p)
-	}
-	cat, err := t.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	if err := t.Refresh(ctx, p, cat); err != nil {
-		return err
-	}
-	if !own || !p.Plan.NewerThan(t.place.workspace.Schema) {
-		return nil
-	}
-	if t.place.stuck() {
-		return errSchemaConflict()
-	}
-	return t.rebase(ctx)
-}
-
-// snapshotPlan makes sure that p is planned for the schema of the one state that the
-// block sees.
-func (t *Transaction) snapshotPlan(ctx context.Context, p *Portal) error {
-	if t.place.schema == nil || t.place.schema.Version != uint64(t.place.workspace.Schema) {
-		cat, err := t.catalog()
+	if t.oneSnapshot() && !t.changesSchema() {
+		cat, err := t.stateCatalog()
 		if err != nil {
 			return err
 		}
-		t.place.schema = cat
+		return t.refreshBack(ctx, p, cat)
 	}
-	return t.refreshBack(ctx, p, t.place.schema)
+	for {
+		cat, err := t.Catalog(ctx)
+		if err != nil {
+			return err
+		}
+		was, admitted := p.Plan, t.admitted
+		if err := t.Refresh(ctx, p, cat); err != nil {
+			return err
+		}
+		if p.Plan.Statement != was.Statement {
+			if err := t.Admit(ctx, p); err != nil {
+				return err
+			}
+		}
+		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema)
+		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {
+			return nil
+		}
+		if err := t.move(ctx); err != nil || p.Plan.Kind == plan.Schema && p.Plan.Version == uint64(t.space.Schema) {
+			return err
+		}
+	}
 }
 
 // refreshBack is Refresh for the one state that a transaction sees.
@@ -227,12 +230,15 @@ func (c *Client) refreshBack(ctx context.Context, p *Portal, cat *catalog.Catalo
 
 // errSchemaConflict is for a transaction whose tables others have changed.
 func errSchemaConflict() error {
-	return pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent schema change").
-		WithHint("The transaction might succeed if retried.")
+	return script.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent schema change").
+		WithHint("The transaction might succeed if retried.")}
 }
 
 // translate gives the error that PostgreSQL would report for a failed
 // operation of a plan.
 func (c *Client) translate(p *plans.Plan, err error) error {
+	if e, ok := errors.AsType[*pgerr.Error](err); !ok || e.Code == pgerr.SerializationFailure {
+		return err
+	}
 	return p.Translate(err, c.ValueEnv(p.Catalog))
 }

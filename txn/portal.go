@@ -3,7 +3,9 @@ package txn
 import (
 	"cmp"
 	"context"
+	"slices"
 
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -22,11 +24,23 @@ type Portal struct {
 	// Text, unless it is "", is what runs for the plan's query where the log does not repeat that.
 	Text string
 
-	// Copied are the rows of a COPY FROM that goes row by row.
-	Copied [][]types.Value
-
 	called bool // Params has the results of the plan's Calls
-	whole  bool // it has begun as a write that does not go row by row
+	copied int  // how many rows of COPY FROM Params has
+}
+
+// Copied yields the rows of a COPY FROM.
+func (p *Portal) Copied(yield func([]types.Value) bool) {
+	for i := 0; i < p.copied && yield(p.Params[i*len(p.Params)/p.copied:(i+1)*len(p.Params)/p.copied]); i++ {
+	}
+}
+
+// operations are those of a write, as the statement with a number.
+func (p *Portal) operations(number int) []raftlog.Operation {
+	operations := plans.AppendOperations(nil, p.Plan.Statement, p.Params, number)
+	if p.Plan.Kind == plan.Copy {
+		operations[0].Sets = p.copied
+	}
+	return operations
 }
 
 // Close ends the rows.
@@ -42,16 +56,13 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	if p.Fixed && !p.Plan.SameResult(next) {
 		return ErrPlanChanged()
 	}
-	if p.called && !p.Plan.SameCalls(next) {
+	if p.called && !p.Plan.SameCalls(next) || p.copied > 0 && !slices.Equal(p.Plan.Copy.Columns, next.Copy.Columns) {
 		return errSchemaConflict()
 	}
 	if next.Statement != p.Plan.Statement {
 		p.Text = ""
 	}
 	p.Plan = next
-	if p.whole && next.Rowwise != nil {
-		return errRowwise
-	}
 	return nil
 }
 
@@ -82,7 +93,7 @@ const ownText = ""
 // open prepares sql on conn and binds the parameters of p.
 func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql string) (*resultset.Query, error) {
 	if sql = cmp.Or(sql, p.Text); sql == ownText {
-		best, err := advised(ctx, c, p)
+		best, err := c.advised(ctx, p)
 		if err != nil {
 			return nil, err
 		}

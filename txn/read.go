@@ -3,44 +3,48 @@ package txn
 import (
 	"context"
 
+	"polyreme/locks"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 )
 
 // Read starts a query: p.Rows are its rows.
 func (c *Client) Read(ctx context.Context, p *Portal) error {
+	if err := c.Admit(ctx, p); err != nil {
+		return err
+	}
 	if err := c.callFirst(ctx, p); err != nil {
 		return err
 	}
-	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact) || len(p.Plan.Locks) > 0) {
-		c.Begin(Implicit) // so that the id has an outcome, and the locks an owner
+	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact|effect.TakesUntilDone) || len(p.Plan.Locks) > 0) {
+		c.Begin(Implicit) // so that the id has an outcome, and the locks an end
 	}
-	if p.Plan.Effects.Has(effect.TakesAdvisory | effect.Calls) {
-		return c.readOnce(ctx, p)
-	}
-	if err := c.Settle(ctx); err != nil {
+	if err := c.FlushBefore(ctx, p); err != nil {
 		return err
 	}
 	way := c.queryWay(p.Plan)
 	if way == readLocked || way == readValidated {
-		if err := advise(ctx, c, p); err != nil {
+		if err := c.advise(ctx, p); err != nil {
 			return err
 		}
 		if err := c.tx.holdReads(ctx, p.Plan); err != nil {
 			return err
 		}
-		defer c.tx.claims.rest()
+		defer c.tx.rest()
 	} else if c.tx != nil && (way != readWorkspace || p.Plan.ReadsShared()) {
-		c.tx.claims.reads.shown = true
+		c.tx.reads.shown = true
 	}
-	switch way {
-	case readLocked:
+	switch {
+	case way == readLocked:
 		return c.tx.readLocked(ctx, p)
-	case readValidated:
+	case way == readValidated:
 		return c.tx.readValidated(ctx, p)
-	case readWorkspace:
+	case way == readWorkspace:
 		return c.tx.readWorkspace(ctx, p)
+	case runsOnce(p.Plan):
+		return c.readOnce(ctx, p, way)
 	}
 	if in := p.Plan.Interest(p.Params); way == readNewest && c.asked == askAlways && in.Tables != 0 {
 		if err := c.reach(ctx, in); err != nil {
@@ -132,60 +136,84 @@ func errSchemaUnstable() error {
 		WithHint("Try again.")
 }
 
-// readValidated runs a query in the workspace and adds it to what the log
-// validates.
-func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
-	rows, err := t.validate(ctx, p, 0)
+// readWorkspace starts a query that sees what the transaction did.
+func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
+	own, err := t.readsLockedRow(ctx, p)
+	if err == nil && !own {
+		err = t.stateFor(ctx, p)
+	}
+	if err != nil {
+		return err
+	}
+	rows, err := t.query(ctx, p, ownText)
 	if err == nil {
-		p.Rows = NewValueRows(rows)
+		p.Rows = rows
 	}
 	return err
 }
 
-// validate makes a query a step, and returns its rows. sets is that of its operation.
-func (t *Transaction) validate(ctx context.Context, p *Portal, sets int) (rows raftlog.Rows, err error) {
-	if err := t.enter(ctx); err != nil {
-		return rows, err
+// readsLockedRow tells whether a query finds one row by its key that the transaction has locked against
+// changes: there is nothing newer to see.
+func (t *Transaction) readsLockedRow(ctx context.Context, p *Portal) (locked bool, err error) {
+	if !p.Plan.Simple || t.oneSnapshot() || !t.stands() {
+		return false, nil
 	}
-	if err := t.freshPlan(ctx, p); err != nil {
-		return rows, err
+	if err := t.freshPlan(ctx, p); err != nil || !p.Plan.Simple {
+		return false, err
 	}
-	running := []raftlog.Operation{p.Plan.Validated(t.script.Number, p.Plan.SQL, p.Params)}
-	running[0].Sets = sets
-	result, err := t.run(ctx, t.environment(p.Plan), running)
-	if err != nil {
-		return rows, err
-	}
-	running[0].Returns = false // the log needs the digest only
-	t.note(p).Operations = running
-	return result.Rows, nil
+	err = t.each(ctx, p, p.Plan.KeySQL, func(row []types.Value) bool {
+		locked = t.locks.Covers(locks.OnRow(p.Plan.ReadsRelations[0], row[0].Int64(), locks.ForShare))
+		return false
+	})
+	return locked, err
 }
 
-// readWorkspace starts a query that sees what the transaction did.
-func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
-	own, err := t.readsOwnRow(ctx, p)
+// readOnce starts a query that calls functions which must not run twice, as one on the newest state may
+// when the schema changes around its first step. One that reads no table needs no snapshot, and pins none
+// while it waits for an advisory lock.
+func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
+	if !p.Plan.UsesSchema() {
+		reader, err := c.node.Store.Lease(ctx)
+		if err != nil {
+			return err
+		}
+		return c.openOnce(ctx, p, reader)
+	}
+	if err := c.freshen(ctx); err != nil {
+		return err
+	}
+	if way == readSnapshot {
+		err := c.tx.readSnapshot(ctx, p)
+		if err == nil {
+			c.advisory.Leased = c.tx.reader
+		}
+		return err
+	}
+	reader, err := c.node.Store.Reader(ctx)
 	if err != nil {
 		return err
 	}
-	if !own {
-		if err := t.stateFor(ctx, p); err != nil {
-			return err
-		}
-		if validate, err := t.showOwn(ctx, p); err != nil {
-			return err
-		} else if validate {
-			return t.readValidated(ctx, p)
-		}
+	cat, err := c.node.Catalogs.At(reader.Conn, reader.Schema)
+	if err == nil {
+		err = c.Refresh(ctx, p, cat)
 	}
-	return t.startHere(ctx, p)
-}
-
-// startHere starts a query in the workspace as it is.
-func (t *Transaction) startHere(ctx context.Context, p *Portal) error {
-	rows, err := t.query(ctx, p, ownText)
 	if err != nil {
+		reader.Release()
 		return err
 	}
+	return c.openOnce(ctx, p, reader)
+}
+
+// openOnce makes the rows of p, which release reader.
+func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
+	c.equipReader(reader.Env, p.Plan.Catalog)
+	rows, err := c.open(ctx, p, reader.Conn, ownText)
+	if err != nil {
+		reader.Release()
+		return err
+	}
+	rows.Reader = reader
+	c.advisory.Leased = reader
 	p.Rows = rows
 	return nil
 }

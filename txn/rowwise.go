@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/script"
@@ -18,150 +17,49 @@ import (
 // Writes that go row by row
 //
 // The host runs such a write (plan.Rowwise) as several statements of the transaction, with those of
-// its triggers between them. The rows are locked before a trigger sees them, and travel as row
-// changes.
+// its triggers between them. The rows are locked before a trigger sees them.
 
-// errRowwise ends a write that turns out to go row by row: others have made a trigger.
-var errRowwise = errSchemaConflict()
-
-// writeRowwise runs such a write. One that is a transaction of its own runs again where others
-// have changed its rows under it.
-func (c *Client) writeRowwise(ctx context.Context, p *Portal, last bool) (result raftlog.StatementResult, err error) {
-	if c.tx != nil || !last {
-		return c.runRowwise(ctx, p)
-	}
-	for range claimRounds {
-		if result, err = c.runRowwise(ctx, p); err != nil {
-			c.Rollback()
-		} else {
-			err = c.Commit(ctx)
-		}
-		if pgerr.Code(err) != pgerr.SerializationFailure || pgerr.From(err).Hint == "" { // without: a function's own
-			break
-		}
-	}
-	return result, err
-}
-
-func (c *Client) runRowwise(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if c.tx == nil {
-		c.Begin(Implicit)
-	}
-	t := c.tx
-	if !t.script.TakesRows {
-		return result, pgerr.Unsupported("this statement is not supported while nodes of an older release are in the cluster").WithHint("Upgrade all nodes.")
-	}
-	if err := c.Settle(ctx); err != nil {
-		return result, err
-	}
-	defer Calls{c}.AskOnce()()
-	if err := t.holdReads(ctx, p.Plan); err != nil {
-		return result, err
-	}
-	defer t.claims.rest()
-	was := p.Plan
-	if err := t.stateFor(ctx, p); err != nil {
-		return result, err
-	}
-	if was.Kind == plan.Copy && (p.Plan.Rowwise == nil || !slices.Equal(was.Columns, p.Plan.Columns)) {
-		p.Plan = was // its rows are read already
-		return result, errSchemaConflict()
-	}
-	if p.Plan.Rowwise == nil { // its triggers have been dropped
-		return t.write(ctx, p)
-	}
+func (t *Transaction) runRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
 	t.script.MayWrite(p.Plan.MayWrite) // its queries read the workspace
 	t.constraints.amid++
 	defer func() { t.constraints.amid-- }()
-	return c.host.RunRowwise(ctx, p)
-}
-
-// Rowwise is a transaction as such a write sees it.
-type Rowwise struct{ *Transaction }
-
-// Found are rows of one table, by their rowids.
-type Found struct {
-	Write *plans.Plan // the part that is to change them
-	Rows  []int64
-}
-
-// Claim locks the rows that a change is about. find returns them, given those by table that are to be
-// skipped; it is called again where others had them.
-func (t Rowwise) Claim(ctx context.Context, skips bool, find func(locked map[uint32][]int64) ([]Found, error)) error {
-	locked, wait, rounds := map[uint32][]int64{}, locks.Block, claimRounds
-	if skips {
-		wait, rounds = locks.Skip, queueRounds
-	}
-	for range rounds {
-		found, err := find(locked)
-		if err != nil || len(found) == 0 {
-			return err
-		}
-		newest, again := locks.Grant{}, false
-		for _, of := range found {
-			w, table := writing{Transaction: t.Transaction, Portal: &Portal{Plan: of.Write}}, of.Write.Target
-			g, taken, err := w.claimRows(ctx, slices.Compact(slices.Sorted(slices.Values(of.Rows))), wait)
-			if err == nil && len(taken) > 0 {
-				again = true
-				locked[table], err = w.lockedRows(ctx, table, append(locked[table], taken...))
-			}
-			if err != nil {
-				return err
-			}
-			newest.AsNewAs, newest.Unlocked = max(newest.AsNewAs, g.AsNewAs), max(newest.Unlocked, g.Unlocked)
-		}
-		if moved, err := t.catchLocks(ctx, newest); err != nil || !moved && !again {
-			return err
-		}
-	}
-	return errChangedTooOften
+	return t.host.RunRowwise(ctx, p)
 }
 
 // Place is PlaceOf for a row that any query of the transaction has just found.
-func (t Rowwise) Place(table uint32, rowid int64) int64 {
-	if t.place.workspace == nil {
+func (t *Transaction) Place(table uint32, rowid int64) int64 {
+	if t.space == nil {
 		return rowid
 	}
-	return t.place.workspace.PlaceOf(catalog.TablePhysical(table), rowid)
+	return t.space.PlaceOf(catalog.TablePhysical(table), rowid)
 }
 
 // RowAt is the inverse of Place.
-func (t Rowwise) RowAt(table uint32, place int64) int64 {
-	if t.place.workspace == nil {
+func (t *Transaction) RowAt(table uint32, place int64) int64 {
+	if t.space == nil {
 		return place
 	}
-	return t.place.workspace.RowAt(catalog.TablePhysical(table), place)
-}
-
-// PlaceOf is the place of a row that a query has just found. It stays where the transaction moves.
-func (t Rowwise) PlaceOf(of *plan.RowChange, rowid int64) int64 {
-	return t.place.workspace.PlaceOf(of.Relation.Physical, rowid)
+	return t.space.RowAt(catalog.TablePhysical(table), place)
 }
 
 // Change writes rows, by a part of the plan that is for that. A single one that is refused leaves
 // the transaction as it was.
-func (t Rowwise) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {
-	for some := range slices.Chunk(rows, locks.ItemsMax) {
+func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {
+	for some := range slices.Chunk(rows, locks.RowsMax+1) {
 		if err := cmp.Or(t.checkRoom(), t.enter(ctx)); err != nil {
 			return err
 		}
 		if err := t.freshPlan(ctx, p); err != nil {
 			return err
 		}
-		before := len(t.script.Steps)
-		w := writing{Transaction: t.Transaction, Portal: p, rows: true, step: t.note(p)}
-		t.script.Unnumber(w.step)
-		w.direct = func() (operations []raftlog.Operation) {
+		w := t.writing(p)
+		w.asked, w.operations = true, func() (operations []raftlog.Operation) {
 			for i := range some {
-				rowid := t.place.workspace.RowAt(of.Relation.Physical, some[i].Place)
-				operations = append(operations, some[i].Operation(of, rowid, w.step.Number))
+				operations = append(operations, some[i].Operation(of, t.RowAt(of.Relation.OID, some[i].Place), w.step.Number))
 			}
 			return operations
 		}
-		if _, err := w.writeClaimed(ctx); err != nil {
-			if !w.step.Rows {
-				t.script.Cut(before)
-			}
+		if _, err := w.run(ctx); err != nil {
 			return t.translate(p.Plan, err)
 		}
 	}
@@ -169,29 +67,50 @@ func (t Rowwise) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows
 }
 
 // Assert runs the query of a constraint for so many sets of parameters, and returns a row that violates
-// it, or nil. COMMIT fails if it finds one at its place in the log.
-func (t Rowwise) Assert(ctx context.Context, p *Portal, sets int) ([]types.Value, error) {
-	if err := t.checkRoom(); err != nil {
+// it, or nil. It runs again wherever the transaction moves, and in the log; violation makes the error for
+// a row that it finds then.
+func (t *Transaction) Assert(ctx context.Context, p *Portal, sets int, violation func([]types.Value) error) ([]types.Value, error) {
+	if err := cmp.Or(t.checkRoom(), t.stateFor(ctx, p)); err != nil {
 		return nil, err
 	}
-	rows, err := t.validate(ctx, p, sets)
-	if found := NewValueRows(rows); err == nil {
-		if more, _ := found.Next(); more {
-			return found.Row(), nil
-		}
+	st := t.step(p, script.Check)
+	query := []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.SQL, p.Params)}
+	query[0].Sets = sets
+	t.equipLog(st)
+	result, err := t.run(ctx, st, query)
+	if found := firstRow(result.Rows); err != nil || found != nil {
+		return found, err
 	}
-	return nil, err
+	query[0].Returns = false // the log needs the digest only
+	st.Operations, st.Tables, st.Violation = query, p.Plan.ReadsRelations, violation
+	t.script.Push(st)
+	if !t.oneSnapshot() {
+		return nil, nil
+	}
+	if stale, err := t.behind(ctx, p.Plan); err != nil || !stale { // a constraint holds in the newest state
+		return nil, err
+	}
+	return nil, t.meetOthers(ctx)
+}
+
+// firstRow returns the first of some rows, nil if there is none.
+func firstRow(rows raftlog.Rows) []types.Value {
+	found := NewValueRows(rows)
+	if more, err := found.Next(); err != nil || !more {
+		return nil
+	}
+	return found.Row()
 }
 
 // Dangles tells whether any foreign key misses a row.
-func (t Rowwise) Dangles() bool { return t.place.workspace.Conn.DeferredForeignKeys() }
+func (t *Transaction) Dangles() bool { return t.space.Conn.DeferredForeignKeys() }
 
 // Changes returns how far the transaction is, for ChangedSince.
-func (t Rowwise) Changes() int { return len(t.script.Steps) }
+func (t *Transaction) Changes() int { return len(t.script.Steps) }
 
 // ChangedSince tells whether another statement than that of p has changed its table since.
-func (t Rowwise) ChangedSince(changes int, p *plans.Plan) bool {
+func (t *Transaction) ChangedSince(changes int, p *plans.Plan) bool {
 	return slices.ContainsFunc(t.script.Steps[changes:], func(st *script.Step) bool {
-		return st.Plan.Statement != p.Statement && st.Plan.Changed(p.Target)
+		return st.Plan.Statement != p.Statement && st.Form != script.Check && slices.Contains(st.Tables, p.Target)
 	})
 }

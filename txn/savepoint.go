@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
-	"polyreme/service/sequence"
 	"polyreme/txn/script"
 )
 
@@ -21,13 +19,13 @@ type savepoint struct {
 
 // mark is how far a transaction was.
 type mark struct {
-	steps    int // of its script
-	claims   int // of rows and tables
-	locks    int // requests for advisory locks
-	listens  int // LISTEN and UNLISTEN
-	values   sequence.Mark
-	settings *settings.State // in force
-	base     *settings.State // outside of SET LOCAL
+	steps     int // of its script
+	locks     int // of rows and tables
+	advisory  int // requests for advisory locks
+	listens   int // LISTEN and UNLISTEN
+	sequences ownSequences
+	settings  *settings.State // in force
+	base      *settings.State // outside of SET LOCAL
 
 	constraints constraints
 	readOnly    bool
@@ -36,13 +34,10 @@ type mark struct {
 // mark returns how far the transaction is.
 func (t *Transaction) mark() mark {
 	return mark{
-		steps: len(t.script.Steps), claims: t.claims.held.Len(), locks: len(t.locks), listens: len(t.listens),
-		values: t.values.Mark(), settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
+		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens),
+		sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
 	}
 }
-
-// savepointName is the workspace's name of savepoint number i.
-func savepointName(i int) string { return "s" + strconv.Itoa(i) }
 
 // Savepoints is how many savepoints there are.
 func (t *Transaction) Savepoints() int { return len(t.savepoints) }
@@ -52,8 +47,8 @@ func (t *Transaction) Savepoint(name string) error {
 	if name == restartSavepoint {
 		return t.setRestart()
 	}
-	if t.place.workspace != nil {
-		if err := t.place.workspace.Savepoint(savepointName(len(t.savepoints))); err != nil {
+	if t.space != nil {
+		if err := t.space.Savepoint(len(t.savepoints)); err != nil {
 			return err
 		}
 	}
@@ -80,8 +75,8 @@ func (t *Transaction) Release(ctx context.Context, name string) error {
 	if at == 0 && t.restarts() {
 		return t.releaseRestart(ctx)
 	}
-	if t.place.workspace != nil {
-		if err := t.place.workspace.Release(savepointName(at)); err != nil {
+	if t.space != nil {
+		if err := t.space.Release(at); err != nil {
 			return err
 		}
 	}
@@ -97,18 +92,15 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 		return err
 	}
 	if at == 0 && t.restarts() {
-		t.claims.kept = true
+		t.keepsLocks = true
 		t.release(false)
 		t.again()
 		return nil
 	}
-	if t.place.broken {
-		return errBroken()
-	}
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
-	if w := t.place.workspace; w != nil {
-		err := w.RollbackTo(savepointName(at))
+	if w := t.space; w != nil {
+		err := w.RollbackTo(at)
 		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {
 			err = w.CheckAtOnce()
 		}
@@ -116,25 +108,19 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	if t.place.unseen > to.steps {
-		t.place.unseen = 0
+	if t.unseen > to.steps {
+		t.unseen = 0
 	}
-	t.releaseTransaction(to.locks)
-	t.claims.undo(ctx, to.claims)
+	t.releaseAdvisory(to.advisory)
+	t.locks.Cut(to.locks)
 	t.savepoints, t.listens = t.savepoints[:at+1], t.listens[:to.listens]
-	t.values.Cut(to.values)
+	t.sequences = to.sequences
 	if t.phase == Failed {
 		t.phase = Explicit
 	}
 	t.constraints, t.ReadOnly = to.constraints, to.readOnly
 	t.Use(to.settings, to.base)
-	rebuilt := t.place.lost
-	if rebuilt {
-		if err := t.enter(ctx); err != nil {
-			return err
-		}
-	}
-	return undoing{t}.keepReads(ctx, undone, rebuilt)
+	return t.keepReads(ctx, undone)
 }
 
 // CockroachDB's protocol for clients that retry, and its libraries', is a savepoint
@@ -161,7 +147,7 @@ func (t *Transaction) restarts() bool {
 
 // setRestart is SAVEPOINT cockroach_restart.
 func (t *Transaction) setRestart() error {
-	untouched := !t.queried && t.place.workspace == nil && len(t.script.Steps) == 0 && (t.claims.owner == 0 || t.restarts()) && t.xact == 0 && len(t.locks) == 0
+	untouched := !t.queried && !t.inWorkspace() && len(t.script.Steps) == 0 && (len(t.locks.Items()) == 0 || t.restarts()) && t.xact == 0 && len(t.advisoryLocks) == 0
 	if !untouched || len(t.savepoints) > 0 && !t.restarts() {
 		return pgerr.Unsupported("SAVEPOINT %s is not supported after the first statement of a transaction", restartSavepoint).
 			WithHint("Use another name for a savepoint that is not to commit when it is released.")
@@ -175,18 +161,14 @@ func (t *Transaction) setRestart() error {
 // releaseRestart commits. The client has a transaction still, since it will say COMMIT, but
 // that takes nothing else any more. After a conflict it can begin anew.
 func (t *Transaction) releaseRestart(ctx context.Context) error {
-	if err := t.claimLate(ctx); err != nil {
-		return err
-	}
-	t.claims.kept = true
+	t.keepsLocks = true
 	err := t.Commit(ctx)
 	var e *pgerr.Error
 	if errors.As(err, &e) && (e.Code == pgerr.SerializationFailure || e.Code == pgerr.DeadlockDetected) {
 		t.again()
 		return err
 	}
-	t.claims.kept = false
-	t.claims.release(t.committed)
+	t.unlock(t.committed)
 	next := t.follow()
 	if err == nil {
 		next.phase = Committed
@@ -202,13 +184,9 @@ func (t *Transaction) follow() *Transaction {
 }
 
 // again begins a transaction that is where this one was when it set the savepoint. It has
-// its locks, and from now on claims what it writes: who lost once to those who were faster
-// takes its turn with them.
+// its locks: who lost once to those who were faster has its turn now.
 func (t *Transaction) again() {
 	next, to := t.follow(), t.savepoints[0].mark
-	next.claims = t.claims
-	next.claims.kept, next.claims.eager = false, true
-	next.claims.reads = heldReads{asked: t.claims.reads.asked}
 	next.began, next.ReadOnly, next.listens = t.began, to.readOnly, t.listens[:to.listens]
 	next.savepoints = t.savepoints[:1]
 	t.Use(to.settings, to.base)

@@ -3,17 +3,19 @@ package txn
 import (
 	"maps"
 	"slices"
+	"strconv"
 
+	"polyreme/pgsql/builtin"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
-// nextval in a block draws through the log, so that no other transaction is given
-// the same value whenever the block commits: what the client was shown, of INSERT …
-// RETURNING id for one, is then still true. The values travel with the entry, which
-// gives them again. As in PostgreSQL they are lost when the block does not commit.
+// nextval in a workspace draws through the log, so that no other transaction is given the same value
+// whenever this one commits. As in PostgreSQL the values are lost when it does not. So does setval: it is
+// there for all at once, and ROLLBACK does not undo it.
 //
-// So does setval: it is there for all at once, and ROLLBACK does not undo it. Its value
-// travels among the others, and tells the entry that the sequence has been set.
+// A sequence that the transaction has made or altered is its own. It moves in the workspace, and the
+// entry has the state that it is left in.
 
 // sessionValues are the last values that nextval gave in the session.
 type sessionValues struct {
@@ -36,39 +38,147 @@ func (c *Client) ForgetDrawn() {
 	c.drawn.last = 0
 }
 
-// drawValue gives the next value of a sequence in the block; ok is false where the
+// ownSequences are those that a transaction has made or altered. A copy stays as it is.
+type ownSequences struct {
+	owned map[uint32]bool
+	moved []uint32 // by the statement that runs
+}
+
+func (s *ownSequences) own(sequences []uint32) {
+	if len(sequences) == 0 {
+		return
+	}
+	owned := map[uint32]bool{}
+	maps.Copy(owned, s.owned)
+	for _, oid := range sequences {
+		owned[oid] = true
+	}
+	s.owned = owned
+}
+
+// note takes down that a sequence has moved, and tells whether it is the transaction's own.
+func (s *ownSequences) note(oid uint32) bool {
+	if s.owned[oid] && !slices.Contains(s.moved, oid) {
+		s.moved = append(slices.Clip(s.moved), oid)
+	}
+	return s.owned[oid]
+}
+
+// movedSequences returns the operations that put the transaction's own sequences where the last statement
+// has left them.
+func (t *Transaction) movedSequences() (operations []raftlog.Operation, err error) {
+	moved := t.sequences.moved
+	t.sequences.moved = nil
+	for _, oid := range moved {
+		if cat := t.schema(); !t.sequences.owned[oid] || cat != nil && cat.Sequence(oid) == nil {
+			continue // an earlier statement has moved it, and it is gone
+		}
+		op, err := t.space.SequenceState(oid)
+		if err != nil {
+			return nil, err
+		}
+		operations = append(operations, op)
+	}
+	return operations, nil
+}
+
+// drawValue gives the statement that runs the next value of a sequence; ok is false where the
 // workspace's own state of the sequence counts.
 func (t *Transaction) drawValue(oid uint32) (value int64, ok bool, err error) {
-	if t.phase == Trial {
-		return 0, false, nil
+	if t.current == nil {
+		return 0, false, errDrawsHere()
 	}
-	d := &t.values
-	if value, ok = d.Next(oid); ok || d.Owned(oid) {
+	d := &t.current.Drawn
+	if value, ok = d.Next(oid); ok || t.sequences.note(oid) {
 		return value, ok, nil
 	}
-	if value, err = t.node.Values.Next(t.Running(), oid, t.settings.CommitTimeout); err != nil {
+	if value, err = t.node.Values.Next(t.Running(), oid, len(d.Values[oid]), t.settings.CommitTimeout); err != nil {
 		return 0, false, err
 	}
 	d.Add(oid, value)
-	t.drawn.values[oid], t.drawn.last = value, oid // whatever becomes of the block
+	t.drawn.values[oid], t.drawn.last = value, oid // whatever becomes of the transaction
 	return value, true, nil
 }
 
-// setValue is setval in the block.
-func (t *Transaction) setValue(oid uint32, value int64, called bool) error {
-	d := &t.values
-	if t.phase == Trial || d.Owned(oid) && d.Given(oid) {
-		return nil // the workspace's own state of the sequence counts
+func errDrawsHere() error {
+	return pgerr.Unsupported("nextval() and setval() in this place are not supported")
+}
+
+// workspaceSequences answers in the workspace of a transaction.
+type workspaceSequences struct {
+	own builtin.Sequences
+	tx  *Transaction
+}
+
+func (q workspaceSequences) NextValue(oid uint32) (int64, error) {
+	value, err := q.own.NextValue(oid)
+	if t := q.tx; err == nil && t.sequences.owned[oid] && !t.replaying {
+		t.drawn.values[oid], t.drawn.last = value, oid
 	}
-	if _, done := d.Next(oid); done {
-		return nil
+	return value, err
+}
+
+func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error {
+	t := q.tx
+	if t.current == nil {
+		return errDrawsHere()
 	}
-	if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
-		return err
+	d := &t.current.Drawn
+	if _, done := d.Next(oid); !done && !t.sequences.note(oid) {
+		if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
+			return err
+		}
+		d.Add(oid, value)
+		d.Set = true
 	}
-	d.Add(oid, value)
-	if called {
+	err := q.own.SetValue(oid, value, called)
+	if err == nil && called && !t.replaying {
 		t.drawn.values[oid] = value
 	}
-	return nil
+	return err
+}
+
+func (q workspaceSequences) CurrentValue(oid uint32) (int64, error) {
+	if value, err := (querySequences{q.tx.Client}).CurrentValue(oid); err == nil {
+		return value, nil
+	}
+	return q.own.CurrentValue(oid) // which knows the name of a new sequence for its error
+}
+
+func (q workspaceSequences) LastValue() (int64, error) {
+	return querySequences{q.tx.Client}.LastValue()
+}
+
+// querySequences serves currval and lastval in queries. nextval and setval
+// change the database: statements with them are writes.
+type querySequences struct{ *Client }
+
+var _ builtin.Sequences = querySequences{}
+
+func (q querySequences) NextValue(uint32) (int64, error) {
+	return 0, errDrawsHere()
+}
+
+func (q querySequences) SetValue(uint32, int64, bool) error {
+	return errDrawsHere()
+}
+
+func (q querySequences) CurrentValue(oid uint32) (int64, error) {
+	if v, ok := q.drawn.values[oid]; ok {
+		return v, nil
+	}
+	name := strconv.FormatUint(uint64(oid), 10)
+	if cat := q.node.Catalogs.Last(); cat != nil {
+		if r := cat.RelationByOID(oid); r != nil {
+			name = r.Name
+		}
+	}
+	return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "currval of sequence %q is not yet defined in this session", name)
+}
+
+func (q querySequences) LastValue() (int64, error) {
+	if q.drawn.last == 0 {
+		return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
+	}
+	return q.drawn.values[q.drawn.last], nil
 }

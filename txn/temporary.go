@@ -104,7 +104,7 @@ func (c *Client) DropTemporary(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		done, err := sweep.Drop(ctx, cat, c.temporary.schema(), c.node.Now(), c.propose)
+		done, err := sweep.Drop(ctx, cat, c.temporary.schema(), c.node.Now(), c.proposeAfterPrepared)
 		if done || err != nil {
 			return err
 		}
@@ -124,16 +124,19 @@ func (c *Client) leaveTemporary() {
 	}
 }
 
-// onCommit makes the operations that end a transaction which leaves the schema as in
-// cat: what ON COMMIT asks for. created are the tables with ON COMMIT that it made,
-// wrote tells which it may have changed.
-func (c *Client) onCommit(cat *catalog.Catalog, created []plan.OnCommit, changesSchema bool, wrote func(uint32) bool, statement int) ([]raftlog.Operation, error) {
-	if len(created) == 0 && len(c.temporary.emptied) == 0 {
+// onCommit makes the operations that end the transaction: what ON COMMIT asks for.
+func (t *Transaction) onCommit(ctx context.Context, statement int) ([]raftlog.Operation, error) {
+	created := t.script.Created()
+	if len(created) == 0 && len(t.temporary.emptied) == 0 {
 		return nil, nil
 	}
-	empty, dirty := slices.Clone(c.temporary.emptied), map[uint32]bool{}
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return nil, err
+	}
+	empty, dirty := slices.Clone(t.temporary.emptied), map[uint32]bool{}
 	for _, oid := range empty {
-		if wrote(oid) {
+		if t.script.Wrote[oid] {
 			dirty[oid] = true
 		}
 	}
@@ -146,10 +149,10 @@ func (c *Client) onCommit(cat *catalog.Catalog, created []plan.OnCommit, changes
 			dirty[c.Relation] = true
 		}
 	}
-	if len(drop)+len(dirty) == 0 && !changesSchema {
+	if len(drop)+len(dirty) == 0 && !t.changesSchema() {
 		return nil, nil
 	}
-	st, err := plan.EndTransaction(cat, c.temporary.schema(), drop, empty, func(oid uint32) bool { return dirty[oid] })
+	st, err := plan.EndTransaction(cat, t.temporary.schema(), drop, empty, func(oid uint32) bool { return dirty[oid] })
 	if st == nil || err != nil {
 		return nil, err
 	}
@@ -158,18 +161,6 @@ func (c *Client) onCommit(cat *catalog.Catalog, created []plan.OnCommit, changes
 		operations[i].StepsMax = 0 // their tables bound them
 	}
 	return operations, nil
-}
-
-// onCommitAlone is onCommit for a statement that is a transaction of its own.
-func (c *Client) onCommitAlone(p *plans.Plan) ([]raftlog.Operation, error) {
-	if p.OnCommit == nil && len(c.temporary.emptied) == 0 {
-		return nil, nil
-	}
-	cat := p.Catalog
-	if p.NewCatalog != nil {
-		cat = p.NewCatalog
-	}
-	return c.onCommit(cat, p.Created(), p.Kind == plan.Schema, func(oid uint32) bool { return slices.Contains(p.MayWrite, oid) }, 1)
 }
 
 // keepCreated notes the tables with ON COMMIT that a transaction has created, and

@@ -10,7 +10,6 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/notify"
-	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
 	"polyreme/txn/script"
 )
@@ -21,12 +20,11 @@ type Phase uint8
 // The phases.
 const (
 	Implicit  Phase = iota // has the statements before one Sync
-	Several                // has those of a query string with several
+	Several                // has those of a query string with several statements
 	Explicit               // from BEGIN on
 	Failed                 // Explicit, after an error
 	Doomed                 // Implicit or Several, after an error
 	Committed              // by RELEASE of cockroach_restart; waits for COMMIT
-	Trial                  // runs one write ahead of its entry, and has none itself
 )
 
 // Transaction is one in progress.
@@ -40,29 +38,42 @@ type Transaction struct {
 	phase   Phase
 	queried bool // a statement has seen data: the modes stay
 	moment  raftlog.Moment
-	began   *settings.State // the settings to return to on rollback
+	initial *settings.State // the settings to return to on rollback
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
 	script      script.Script
 	savepoints  []savepoint
-	waiting     []waiting // the last steps of the script, which have not run yet
-	values      sequence.Drawn
+	held        []heldWrite  // the last steps of the script, which have not run yet
+	current     *script.Step // that runs now, or nil
+	replaying   bool         // it has run before
+	sequences   ownSequences
 	constraints constraints
 
-	place  place
-	reader *sqlfsm.Reader // the one snapshot of a transaction that has one and does not write
-	claims claims
+	space *space        // nil before the first statement that needs it, and after its loss
+	left  []*space      // earlier ones, which queries may still read
+	state raftlog.Index // that the script has run on last; 0 before the first workspace
+	// unseen is how many steps the workspace has to run before it is used again: the last
+	// of them is a large COPY, whose rows came through the log. It is 0 where there is none.
+	unseen int
+	reader *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
+	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
+	// it has looked for such changes (meetOthers).
+	unmet bool
+	met   time.Duration
+	reads heldReads
 
-	listens   []notify.Change        // LISTEN and UNLISTEN, for its end
-	locks     []raftlog.AdvisoryLock // that it asked for, in order
-	committed raftlog.Index          // where the log has it, 0 until then
+	keepsLocks bool // its locks outlive it, for the next attempt at the same
+	yields     bool // locks.Request.Yields
+
+	listens       []notify.Change        // LISTEN and UNLISTEN, for its end
+	advisoryLocks []raftlog.AdvisoryLock // that it asked for, in order
+	committed     raftlog.Index          // where the log has it, 0 until then
 }
 
 // Begin starts a transaction.
 func (c *Client) Begin(phase Phase) *Transaction {
-	t := &Transaction{Client: c, phase: phase, moment: c.moment(), began: c.base, Modes: c.defaultModes()}
-	t.claims.Client, t.script.TakesRows = c, c.node.Store.Version() >= raftlog.Version3
+	t := &Transaction{Client: c, phase: phase, moment: c.moment(), initial: c.base, Modes: c.defaultModes()}
 	t.end = c.transactionEnd()
 	t.hadTemporary = c.temporary.number != 0
 	c.tx = t
@@ -71,23 +82,26 @@ func (c *Client) Begin(phase Phase) *Transaction {
 
 // release gives up what the transaction holds. It changes no settings.
 func (t *Transaction) release(committed bool) {
-	t.releaseTransaction(0)
+	t.wake()
+	if !t.keepsLocks {
+		t.unlock(t.committed)
+	}
+	t.releaseAdvisory(0)
 	t.Client.tx = nil
 	t.node.Xacts.Release(t.xact)
 	t.host.Ended(committed)
-	t.place.close()
+	t.closeAll()
 	if t.reader != nil {
 		t.reader.Release()
 	}
-	t.claims.reads.Learn(len(t.script.Wrote) > 0)
-	t.claims.release(t.committed)
+	t.reads.Learn(len(t.script.Wrote) > 0)
 }
 
 // Rollback ends the transaction in progress, if there is one, without its effects.
 func (c *Client) Rollback() {
 	if t := c.tx; t != nil {
 		t.release(false)
-		c.Use(t.began, t.began)
+		c.Use(t.initial, t.initial)
 	}
 }
 
@@ -108,18 +122,22 @@ func (c *Client) Fail() {
 	if t == nil || t.phase == Committed { // what is committed cannot fail any more
 		return
 	}
-	if t.place.broken {
-		t.loseWorkspace()
-	}
 	if t.Explicit() {
 		t.phase = Failed
 	} else {
 		t.phase = Doomed
 	}
-	t.releaseTransaction(t.lastSavepointLocks())
-	if len(t.savepoints) == 0 { // it cannot be committed any more
+	t.wake()
+	switch n := len(t.savepoints); {
+	case n == 0: // it cannot be committed any more
+		t.releaseAdvisory(0)
 		t.node.Xacts.Release(t.xact)
-		t.claims.release(t.committed)
+		t.unlock(0)
+	case n == 1 && t.restarts():
+		t.releaseAdvisory(0)
+	default:
+		t.releaseAdvisory(t.savepoints[n-1].mark.advisory)
+		t.locks.Cut(t.savepoints[n-1].mark.locks)
 	}
 }
 
@@ -155,18 +173,33 @@ func (t *Transaction) oneSnapshot() bool {
 	return t.Isolation == ast.RepeatableRead || t.Isolation == ast.Serializable
 }
 
-// note makes the statement of p the newest of the transaction, without operations.
-func (t *Transaction) note(p *Portal) *script.Step {
-	for _, oid := range p.Plan.Sequences() {
-		t.values.Own(oid)
+// isolated tells whether the transaction has snapshot isolation, as PostgreSQL's REPEATABLE READ.
+func (t *Transaction) isolated() bool { return t.Isolation == ast.RepeatableRead }
+
+// step makes the step of a statement that runs in the workspace only.
+func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
+	st := &script.Step{Form: form, Plan: p.Plan, Settings: t.settings, Catalog: p.Plan.Catalog}
+	if t.comparesReads() && form == script.Rows && !p.Plan.Direct {
+		st.Number, st.Params = t.script.SpareNumber(), p.Params
+	} else {
+		st.Number = t.script.PrivateNumber()
 	}
-	return t.script.Add(p.Plan, p.Params, t.settings)
+	return st
 }
 
-// add makes the statement of p the newest of the transaction.
-func (t *Transaction) add(p *Portal) *script.Step {
-	st := t.note(p)
-	st.AsPlanned()
+// statementStep makes the step of a statement that the log runs.
+func (t *Transaction) statementStep(p *Portal) *script.Step {
+	t.sequences.own(p.Plan.Sequences())
+	st := &script.Step{Form: script.Statement, Number: t.script.Number(), Plan: p.Plan, Params: p.Params, Settings: t.settings, Catalog: p.Plan.Catalog}
+	if st.Operations = p.operations(st.Number); p.Plan.Target != 0 {
+		st.Tables = []uint32{p.Plan.Target}
+	}
+	for _, it := range p.Plan.TableLocks {
+		if p.Plan.Clears && it.BarsWriters() {
+			st.Tables = append(st.Tables, it.Key.Relation)
+		}
+	}
+	t.script.MayWrite(p.Plan.MayWrite)
 	return st
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
-func Prepare(ctx context.Context, c *Client, op raftlog.Operation) error {
+func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	err := c.tx.script.Prepare(op, len(c.tx.listens) > 0)
 	if err == nil {
 		_, err = c.assignXact(ctx)
@@ -21,8 +21,22 @@ func Prepare(ctx context.Context, c *Client, op raftlog.Operation) error {
 	return c.Commit(ctx)
 }
 
-// awaitPrepared waits for the end of a prepared transaction that was in the way at an index.
-func awaitPrepared(ctx context.Context, c *Client, xact int64, index raftlog.Index) error {
+// proposeAfterPrepared proposes an entry again until no prepared transaction is in its way.
+func (c *Client) proposeAfterPrepared(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
+	for {
+		result, err := c.propose(ctx, e)
+		if err != nil || result.Status != raftlog.Held {
+			return result, err
+		}
+		if err := c.awaitPrepared(ctx, &result); err != nil {
+			return result, err
+		}
+	}
+}
+
+// awaitPrepared waits for the end of the prepared transaction that has held up the client's last entry.
+func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error {
+	xact, index := int64(held.Session), c.decided
 	ctx, done := c.limitLock(ctx)
 	defer done()
 	defer c.host.Waits("transactionid")()

@@ -12,20 +12,20 @@ import (
 
 // advised returns the best plan of a portal for its tables and parameters as they are. The log has texts, and so nodes need
 // not agree on that.
-func advised(ctx context.Context, c *Client, p *Portal) (*plans.Plan, error) {
+func (c *Client) advised(ctx context.Context, p *Portal) (*plans.Plan, error) {
 	if p.Plan.Questions == nil || p.Plan.Facts != nil || p.Plan.ForCall > 0 {
 		return p.Plan, nil
 	}
-	facts, err := FactsOf(ctx, c, p)
+	facts, err := c.FactsOf(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	return p.Plan.Variant(facts, func() (*plan.Statement, error) { return PlanFor(ctx, c, p.Plan, facts) })
+	return p.Plan.Variant(facts, func() (*plan.Statement, error) { return c.PlanFor(ctx, p.Plan, facts) })
 }
 
 // advise gives the portal that plan. One that becomes a step keeps it to the end of its transaction.
-func advise(ctx context.Context, c *Client, p *Portal) error {
-	next, err := advised(ctx, c, p)
+func (c *Client) advise(ctx context.Context, p *Portal) error {
+	next, err := c.advised(ctx, p)
 	if err == nil {
 		p.Plan = next
 	}
@@ -33,7 +33,7 @@ func advise(ctx context.Context, c *Client, p *Portal) error {
 }
 
 // FactsOf returns what is known of the tables and parameters of a statement.
-func FactsOf(ctx context.Context, c *Client, p *Portal) (*distribution.Facts, error) {
+func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, error) {
 	tables, err := c.node.Statistics.Tables(ctx, p.Plan.Catalog, p.Plan.ReadsRelations)
 	off := func(name string) bool { return c.settings.Is(name, "off") }
 	return &distribution.Facts{
@@ -43,24 +43,24 @@ func FactsOf(ctx context.Context, c *Client, p *Portal) (*distribution.Facts, er
 }
 
 // PlanFor plans a statement again, for some facts. What it makes has the same OIDs.
-func PlanFor(ctx context.Context, c *Client, was *plans.Plan, facts *distribution.Facts) (*plan.Statement, error) {
+func (c *Client) PlanFor(ctx context.Context, was *plans.Plan, facts *distribution.Facts) (*plan.Statement, error) {
 	defer func(now *settings.State) { c.settings = now }(c.settings)
 	c.settings = was.Settings
-	options := optionsOf(ctx, c, was.Catalog, was.Literals)
+	options := c.optionsOf(ctx, was.Catalog, was.Literals)
 	oids := was.OIDs
 	options.ParamTypes, options.Facts, options.OIDs = was.Params, facts, &oids
 	return plan.Plan(was.Raw, was.Text, options)
 }
 
 // Inspect gives look a connection with the schema that the client sees. It is not for reading rows.
-func Inspect(ctx context.Context, c *Client, look func(*sqlite.Conn) error) error {
+func (c *Client) Inspect(ctx context.Context, look func(*sqlite.Conn) error) error {
 	if c.Shares() {
 		return c.node.Store.Read(ctx, look)
 	}
 	if err := c.tx.enter(ctx); err != nil {
 		return err
 	}
-	c.watcher.Begin(ctx, c.tx.place.workspace.Conn)
+	c.watcher.Begin(ctx, c.tx.space.Conn)
 	defer c.watcher.End()
-	return look(c.tx.place.workspace.Conn)
+	return look(c.tx.space.Conn)
 }

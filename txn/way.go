@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"slices"
+
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/txn/plans"
@@ -18,29 +20,24 @@ const (
 	readLocked               // the same, with locks of the rows
 
 	// Writes.
-	writeAlone // as an entry of its own
-	writeLater // with the end of the transaction, or before a statement that needs it
-	writeNow   // in the workspace
+	writeStraight  // held, and to the log with the end of the transaction
+	writeWorkspace // in the workspace
+	writeRowwise   // there, row by row
 )
 
 var wayNames = [...]string{
 	readNewest: "the newest state", readSnapshot: "the transaction's state", readWorkspace: "the transaction's workspace",
 	readValidated: "the transaction's workspace; COMMIT compares the rows",
-	readLocked:    "the transaction's workspace, with locks; COMMIT compares the rows",
-	writeAlone:    "the log", writeLater: "the log, at the end of the transaction", writeNow: "the transaction's workspace, then the log",
+	readLocked:    "the transaction's workspace, with locks",
+	writeStraight: "the log", writeWorkspace: "a workspace, then the log", writeRowwise: "a workspace, row by row, then the log",
 }
 
 // Way says which way a statement would take now.
 func (c *Client) Way(p *plans.Plan) string {
-	switch {
-	case p.Rowwise != nil:
-		return "a workspace, row by row, then the log"
-	case p.Kind == plan.Read || p.Kind == plan.Copy:
+	if p.Rowwise == nil && (p.Kind == plan.Read || p.Kind == plan.Copy) {
 		return wayNames[c.queryWay(p)]
-	case c.tx == nil && !p.Bounded && p.Kind == plan.Write:
-		return "a workspace, then the log"
 	}
-	return wayNames[c.writeWay(true, false)]
+	return wayNames[c.writeWay(p, true)]
 }
 
 // queryWay chooses the way of a query.
@@ -53,7 +50,7 @@ func (c *Client) queryWay(p *plans.Plan) way {
 		return readLocked
 	case t.validates(p):
 		return readValidated
-	case t.place.used() && !t.readsFresh(p):
+	case t.inWorkspace() && !t.readsFresh(p):
 		return readWorkspace
 	case t.oneSnapshot():
 		return readSnapshot
@@ -61,44 +58,37 @@ func (c *Client) queryWay(p *plans.Plan) way {
 	return readNewest
 }
 
-// writeWay chooses the way of a write. last tells that nothing of its transaction follows,
-// waits that the client can do without the answer until then.
-func (c *Client) writeWay(last, waits bool) way {
+// writeWay chooses the way of a write. waits tells that the client can do without the answer until the
+// transaction ends.
+func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 	switch t := c.tx; {
-	case t == nil && last:
-		return writeAlone
-	case waits && (t == nil || !t.Explicit() && t.place.workspace == nil && t.reader == nil):
-		return writeLater
+	case p.Rowwise != nil:
+		return writeRowwise
+	case waits && goesStraight(p) && (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil):
+		return writeStraight
 	}
-	return writeNow
+	return writeWorkspace
 }
 
-// validates tells whether the rows that a query returns must still be the same
-// when the transaction commits: at SERIALIZABLE, if it may write,
-// and for FOR UPDATE and FOR SHARE at every level. (Kung and Robinson 1981, the
-// read phase: what was read is part of what is validated.) So must currval and
-// lastval of sequences whose values are the transaction's own: in the log's order another
-// may have drawn the value that the client was shown. What pg_locks shows is not the
-// transaction's to rely on, and nobody else can change what a query without tables shows.
+// goesStraight tells whether the log may run a write that has run nowhere before.
+func goesStraight(p *plans.Plan) bool {
+	return p.Simple || p.Rowwise == nil && !p.Fills && (p.Kind == plan.Schema || p.Clears)
+}
+
+// validates tells whether the rows that a query returns must still be the same when the transaction
+// commits: at SERIALIZABLE, if it may write. What pg_locks shows is not the transaction's to rely on,
+// and nobody else can change what a query without tables shows.
 func (t *Transaction) validates(p *plans.Plan) bool {
-	if t.ReadOnly && !t.hadTemporary || p.Kind != plan.Read || p.ListsLocks() {
-		return false
-	}
-	return t.comparesReads() && p.ReadsShared() || t.Explicit() && p.Effects.Has(effect.Locks) ||
-		t.place.workspace != nil && t.values.OwnsAny() && p.Effects.Has(effect.AsksDrawn)
+	compares := t.comparesReads() || t.Explicit() && p.Effects.Has(effect.Locks)
+	return compares && (!t.ReadOnly || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
 }
 
 // readsFresh tells whether a query may run outside of the workspace: what the transaction has
 // changed itself is not among what it reads. At READ COMMITTED it sees what is committed when it
 // begins.
 func (t *Transaction) readsFresh(p *plans.Plan) bool {
-	if t.comparesReads() || t.changesSchema() || t.place.unseen > 0 || p.Effects.Has(effect.Draws) || len(p.ReadsRelations) == 0 {
+	if t.comparesReads() || t.changesSchema() || t.unseen > 0 || p.Effects.Has(effect.Draws) || len(p.ReadsRelations) == 0 {
 		return false
 	}
-	for _, relation := range p.ReadsRelations {
-		if t.script.Wrote[relation] {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(p.ReadsRelations, func(relation uint32) bool { return t.script.Wrote[relation] || t.sequences.owned[relation] })
 }

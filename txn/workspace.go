@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
@@ -15,108 +15,34 @@ import (
 	"polyreme/txn/script"
 )
 
-// place is where a transaction does its work: a workspace over one state of the database.
-type place struct {
-	workspace *sqlfsm.Workspace  // nil before the first statement that needs it
+// space is a workspace, and what its transaction knows of it.
+type space struct {
+	*sqlfsm.Workspace
 	sequences builtin.Sequences  // the workspace's own
-	under     environment        // that its functions answer by
+	under     environment        // that its functions answer by; zero for the session's
+	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
 	open      []*resultset.Query // that read it
-	schema    *catalog.Catalog   // of the one state that the transaction sees, nil before it is needed
-
-	// unseen is how many steps the workspace has to run before it is used again: the last
-	// of them is a large COPY, whose rows came through the log.
-	unseen int
-	// lost tells that the workspace is gone, and with it the state that its reads saw. broken is the
-	// same while a query still reads it.
-	lost, broken bool
-	// newest tells that COMMIT may have it stand on another state than the transaction's one.
-	newest bool
-	reruns bool // steps run again
-
-	// What is known of the state (statementstate.go).
-	fresh    bool          // it has all that was acknowledged before the statement
-	byKey    bool          // the statement that opens the workspace is a write by key
-	taken    time.Time     // when the transaction moved there
-	worked   time.Duration // by the transaction's own statements
-	replayed time.Duration // by running them again
-	surplus  int64         // script.Surplus of the writes whose rows could have traveled
+	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
+	// tells that SQLite has undone all that was in it.
+	left, lost bool
 }
 
-// closeRows ends the queries that read the workspace.
-func (p *place) closeRows() {
-	for len(p.open) > 0 {
-		p.open[0].Close()
-	}
+// stepped tells whether SQLite steps a query of the workspace: we are in a function that it calls. There may
+// be no workspace.
+func (s *space) stepped() bool {
+	return s != nil && slices.ContainsFunc(s.open, (*resultset.Query).Steps)
 }
 
-// close gives up the workspace.
-func (p *place) close() {
-	p.closeRows()
-	if p.workspace != nil {
-		p.workspace.Close()
+// close ends the workspace and its queries.
+func (s *space) close() {
+	for len(s.open) > 0 {
+		s.open[0].Close()
 	}
-	p.workspace, p.under = nil, environment{}
+	s.Close()
 }
 
-// stands tells whether there is a workspace that has seen all that the transaction did.
-func (p *place) stands() bool { return p.workspace != nil && p.unseen == 0 }
-
-// used tells whether the transaction has done something in a workspace, or will have to.
-func (p *place) used() bool { return p.workspace != nil || p.unseen > 0 }
-
-// enter sees to it that there is a workspace in which all has run that the transaction
-// did.
-func (t *Transaction) enter(ctx context.Context) error {
-	if t.place.broken {
-		return errBroken()
-	}
-	if t.place.stands() {
-		return nil
-	}
-	if t.place.unseen > 0 {
-		if err := t.node.Log.WaitApplied(ctx, t.index); err != nil {
-			return err
-		}
-	}
-	if t.place.workspace != nil { // its state does not have the rows
-		if !t.isolated() {
-			return t.rebase(ctx)
-		}
-		t.place.close()
-	}
-	if err := t.openWorkspace(ctx); err != nil {
-		return err
-	}
-	return t.rerun(ctx)
-}
-
-func (t *Transaction) openWorkspace(ctx context.Context) error {
-	if err := t.firstState(ctx); err != nil {
-		return err
-	}
-	if t.isolated() {
-		if err := t.takeSnapshot(ctx); err != nil {
-			return err
-		}
-	}
-	at := t.reader
-	if t.place.newest {
-		at = nil
-	}
-	w, err := t.workspace(ctx, at)
-	if err != nil {
-		return err
-	}
-	t.place.workspace, t.place.sequences, t.place.lost = w, w.Env.Sequences, false
-	t.place.taken = time.Now()
-	if t.phase != Trial { // which does so itself, where it takes locks
-		t.watchRows()
-	}
-	return nil
-}
-
-// workspace opens a workspace in the state of a reader, or in the newest.
-func (t *Transaction) workspace(ctx context.Context, at *sqlfsm.Reader) (*sqlfsm.Workspace, error) {
+// openSpace opens a workspace in the state of a reader, or in the newest.
+func (t *Transaction) openSpace(ctx context.Context, at *sqlfsm.Reader) (*space, error) {
 	w, err := t.node.Store.Workspace(ctx, sqlfsm.WorkspaceConfig{
 		Moment: t.moment, Settings: t.entrySettings(t.settings, false), MemoryLimit: t.settings.WorkspaceBytes, At: at,
 	})
@@ -124,22 +50,47 @@ func (t *Transaction) workspace(ctx context.Context, at *sqlfsm.Reader) (*sqlfsm
 		return nil, err
 	}
 	w.DrawFrom(t.drawValue)
-	return w, nil
+	return &space{Workspace: w, sequences: w.Env.Sequences}, nil
 }
 
-// run runs operations of one statement, whose digests become what the log must find again.
+// closeSpace gives up the workspace, if there is one. Queries that still read it go on.
+func (t *Transaction) closeSpace() {
+	s := t.space
+	if t.space = nil; s == nil {
+		return
+	}
+	if s.left = true; len(s.open) == 0 {
+		s.close()
+	} else {
+		t.left = append(slices.DeleteFunc(t.left, func(other *space) bool { return len(other.open) == 0 }), s)
+	}
+}
+
+// closeAll ends all workspaces of the transaction, and their queries.
+func (t *Transaction) closeAll() {
+	t.closeSpace()
+	for _, s := range t.left {
+		s.close()
+	}
+	t.left = nil
+}
+
+// stands tells whether there is a workspace that has seen all that the transaction did.
+func (t *Transaction) stands() bool { return t.space != nil && t.unseen == 0 }
+
+// inWorkspace tells whether the transaction has done something in a workspace, or will have to.
+func (t *Transaction) inWorkspace() bool { return t.space != nil || t.unseen > 0 || t.state != 0 }
+
+// run runs operations of a step, whose digests become what they must give when they run again.
 // SQLite ends the whole transaction when a write is interrupted or runs out of memory: the
 // workspace is dropped then, and made again by ROLLBACK TO.
-func (t *Transaction) run(ctx context.Context, under environment, operations []raftlog.Operation) (raftlog.StatementResult, error) {
-	w, began := t.place.workspace, time.Now()
-	t.equip(under)
-	t.watcher.Begin(ctx, w.Conn)
+func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
+	defer t.running(st)()
+	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	defer func() { t.place.worked += time.Since(began) }()
-	var result raftlog.StatementResult
 	for i := range operations {
 		op := &operations[i]
-		got, err := w.Run(op)
+		got, err := t.space.Run(op)
 		if err != nil {
 			return result, t.workspaceFailed(ctx, err)
 		}
@@ -153,36 +104,65 @@ func (t *Transaction) run(ctx context.Context, under environment, operations []r
 			result.Rows = got.Rows
 		}
 	}
-	return result, Constraints{t}.check(ctx)
+	return result, nil
 }
 
-// runStep runs a step for the first time.
-func (t *Transaction) runStep(ctx context.Context, st *script.Step) (raftlog.StatementResult, error) {
-	return t.run(ctx, environmentOf(st, t.temporary.number), st.Operations)
+// running makes a step the one that draws from sequences, until done is called.
+func (t *Transaction) running(st *script.Step) (done func()) {
+	outer := t.current
+	t.current = st
+	st.Drawn.Again()
+	return func() { t.current = outer }
 }
 
-// query starts the query of p in the workspace. The client has its rows from there.
+// query starts a query in the workspace, with the parameters of p.
 func (t *Transaction) query(ctx context.Context, p *Portal, sql string) (*resultset.Query, error) {
-	t.equipQuery(p.Plan.Catalog)
-	return t.openHere(ctx, p, sql)
-}
-
-// look starts a query in the workspace that a write asks, with the parameters of p.
-func (t *Transaction) look(ctx context.Context, p *Portal, sql string) (*resultset.Query, error) {
-	t.equip(t.environment(p.Plan))
-	return t.openHere(ctx, p, sql)
-}
-
-func (t *Transaction) openHere(ctx context.Context, p *Portal, sql string) (*resultset.Query, error) {
-	rows, err := t.Client.open(ctx, p, t.place.workspace.Conn, sql)
+	s := t.space
+	t.equipSession(p.Plan.Catalog)
+	rows, err := t.open(ctx, p, s.Conn, sql)
 	if err != nil {
 		return nil, err
 	}
 	rows.Closed = func() {
-		t.place.open = slices.DeleteFunc(t.place.open, func(other *resultset.Query) bool { return other == rows })
+		if s.open = slices.DeleteFunc(s.open, func(other *resultset.Query) bool { return other == rows }); s.left && len(s.open) == 0 {
+			s.Close()
+		}
 	}
-	t.place.open = append(t.place.open, rows)
+	s.open = append(s.open, rows)
 	return rows, nil
+}
+
+// each runs such a query, and gives take one row after the other until it has enough.
+func (t *Transaction) each(ctx context.Context, p *Portal, sql string, take func(row []types.Value) (more bool)) error {
+	rows, err := t.query(ctx, p, sql)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	rows.Watch(ctx)
+	defer rows.Unwatch()
+	for {
+		if more, err := rows.Next(); err != nil {
+			return t.workspaceFailed(ctx, err)
+		} else if !more || !take(rows.Values()) {
+			return nil
+		}
+	}
+}
+
+// collect runs such a query for a step, and returns all its rows.
+func (t *Transaction) collect(ctx context.Context, st *script.Step, p *Portal, sql string) (rows raftlog.Rows, err error) {
+	defer t.running(st)()
+	rows.Columns = len(p.Plan.Result)
+	err = t.each(ctx, p, sql, func(row []types.Value) bool {
+		rows.Columns = len(row)
+		rows.Append(row)
+		return int64(len(rows.Data)) <= t.settings.WorkspaceBytes
+	})
+	if err == nil && int64(len(rows.Data)) > t.settings.WorkspaceBytes {
+		err = sqlfsm.ErrTooManyRows
+	}
+	return rows, err
 }
 
 // workspaceFailed gives the reason of a failure in the workspace, which is
@@ -193,7 +173,7 @@ func (t *Transaction) workspaceFailed(ctx context.Context, err error) error {
 			err = cause
 		}
 	}
-	if t.place.workspace != nil && t.place.workspace.Lost() {
+	if t.space != nil && t.space.Lost() {
 		t.loseWorkspace()
 	}
 	return err
@@ -202,19 +182,23 @@ func (t *Transaction) workspaceFailed(ctx context.Context, err error) error {
 // loseWorkspace gives up a workspace that does not have what the transaction did any more.
 // ROLLBACK TO makes it again.
 func (t *Transaction) loseWorkspace() {
-	switch {
-	case t.place.workspace == nil:
-	case t.place.stepped():
-		t.place.broken = true
-	default:
-		t.watcher.End()
-		t.place.close()
-		t.place.lost, t.place.broken = true, false
+	s := t.space
+	if s == nil {
+		return
+	}
+	s.lost = true
+	t.watcher.End()
+	if t.closeSpace(); !s.stepped() {
+		s.close()
 	}
 }
 
-// catalog returns the catalog of the state that the workspace began with, in which nothing
+// stateCatalog returns the catalog of the state that the workspace began with, in which nothing
 // has changed the schema yet.
-func (t *Transaction) catalog() (*catalog.Catalog, error) {
-	return t.node.Catalogs.At(t.place.workspace.Conn, t.place.workspace.Schema)
+func (t *Transaction) stateCatalog() (cat *catalog.Catalog, err error) {
+	s := t.space
+	if s.catalog == nil || s.catalog.Version != uint64(s.Schema) {
+		s.catalog, err = t.node.Catalogs.At(s.Conn, s.Schema)
+	}
+	return s.catalog, err
 }

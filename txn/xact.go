@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/txn/plans"
 )
 
 // assignXact gives the transaction in progress an id, if it has none.
@@ -24,28 +23,6 @@ func (c *Client) assignXact(ctx context.Context) (int64, error) {
 		t.xact = id
 	}
 	return t.xact, nil
-}
-
-// assignAsked gives the transaction an id that its writes ask for when they are
-// applied.
-func (t *Transaction) assignAsked(ctx context.Context) error {
-	if t.xact != 0 || !t.script.Writes() {
-		return nil
-	}
-	if !t.script.Effects().Has(effect.AsksXact) {
-		return nil
-	}
-	_, err := t.assignXact(ctx)
-	return err
-}
-
-// drawAsked returns the id of a transaction that is one write, 0 when that does
-// not ask for it. The caller releases it when the outcome is known.
-func (c *Client) drawAsked(ctx context.Context, p *plans.Plan) (int64, error) {
-	if !p.Effects.Has(effect.AsksXact) {
-		return 0, nil
-	}
-	return c.node.Xacts.Draw(ctx, c.settings.CommitTimeout)
 }
 
 // hintXact tells the client of an unknown outcome how it can learn it.
@@ -68,7 +45,7 @@ func (x queryXact) AssignedID() (int64, error) {
 	switch t := x.tx; {
 	case t == nil:
 		return 0, nil
-	case t.script.Writes():
+	case t.script.Writes() || t.current != nil && t.current.Plan.Effects.Has(effect.Changes):
 		return x.CurrentID()
 	default:
 		return t.xact, nil
@@ -86,5 +63,5 @@ type writeXact struct{ queryXact }
 func (x writeXact) AssignedID() (int64, error) { return x.CurrentID() }
 
 func (x writeXact) Status(int64) (string, error) {
-	return "", pgerr.Unsupported("pg_xact_status() in a statement that writes, or whose rows COMMIT validates, is not supported")
+	return "", pgerr.Unsupported("pg_xact_status() in a change of the schema is not supported")
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"polyreme/cluster"
+	"polyreme/raftlog"
 )
 
 // status tells how the nodes are.
@@ -37,6 +38,11 @@ func (n *Node) ID() string { return n.Name }
 
 // Leader returns that of the first.
 func (n *Node) Leader() (id, address string) { return n.cluster.Nodes[0].Name, "" }
+
+// Leadership is that of the first, in one term.
+func (n *Node) Leadership() (id string, term raftlog.Term, lasts context.Context) {
+	return n.cluster.Nodes[0].Name, 1, context.Background()
+}
 
 // IsLeader tells whether it is the first.
 func (n *Node) IsLeader() bool { return n == n.cluster.Nodes[0] }

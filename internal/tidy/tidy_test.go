@@ -35,8 +35,9 @@ var order = strings.Fields(`
 	pgsql/plan/optimize pgsql/plan/explain pgsql/plan
 	sqlfsm/replay pgsql/plpgsql
 
+	service/sequence
 	txn/plans txn/resultset txn/script txn/rowlocks txn/staging
-	service/advisorylock service/notify service/oid service/sequence service/xactid
+	service/advisorylock service/notify service/oid service/xactid
 	service/statistics service/querystats service/backfill service/sweep
 	txn
 

@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm/sqlite"
@@ -65,6 +66,7 @@ func registerMoment(r *registry) {
 		return types.TextBytes(nil), nil
 	})
 	r.scalar("gen_random_uuid", randomUUID)
+	r.does(effect.AsksSession, "clock_timestamp", "setseed")
 }
 
 func (e *Env) clockTime() int64 {

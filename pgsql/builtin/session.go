@@ -67,6 +67,8 @@ func registerSession(r *registry) {
 	registerSequences(r)
 	registerTransactions(r)
 	registerEncodings(r)
+	r.does(effect.AsksSession, "pg_backend_pid", "set_config_by_name", "timeofday", "pg_xact_status", "pg_postmaster_start_time",
+		"pg_conf_load_time", "inet_client_addr", "inet_client_port", "inet_server_addr", "inet_server_port", "current_query")
 }
 
 // existing leaves the schemas out that do not exist.

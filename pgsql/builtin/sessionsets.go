@@ -46,6 +46,7 @@ func registerSessionSets(r *registry) {
 	for key, args := range listed { // in any order: each for itself
 		columns := outColumns(key)
 		r.set(key, args, columns, listing(key, columns, func(string) types.Value { return types.Value{} }))
+		r.does(effect.AsksSession, key)
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
 	registerCounters(r)

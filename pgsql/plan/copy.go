@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/auth/acl"
@@ -170,6 +171,7 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 		row = append(row, &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1})
 	}
+	given := slices.Clone(in.Columns)
 	in.Rows = [][]tree.Expr{row}
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
@@ -178,6 +180,7 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 		a.rowwise(st, nil, step).Kind = Copy
 		return
 	}
+	st.inserts(a.names.Catalog, func(c *catalog.Column) bool { return slices.Contains(given, c) })
 	op := emit.Insert(&a.names.Common, in)
 	p.SQL = op.SQL
 	st.Ops = []emit.Op{{SQL: p.SQL, Verb: op.Verb, Counts: true}}

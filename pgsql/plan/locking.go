@@ -15,7 +15,7 @@ type RowLock struct {
 	Column   int // of the result, beyond Columns: the row's SQLite rowid, or NULL
 	Strength ast.LockStrength
 	Wait     ast.LockWait
-	Check    string // SQL of a row's content by its rowid, ?1
+	Check    string // SQL of what the lock keeps of a row, by its rowid, ?1
 }
 
 // lockTargets has the rows that the query claims among its results: the rowid of
@@ -57,7 +57,7 @@ func (a planner) lockItem(st *Statement, q *tree.Query, item tree.FromItem) {
 		return
 	}
 	add := func(table *catalog.Relation, rowid tree.Expr) {
-		lock.Relation, lock.Name, lock.Check = table.OID, table.Name, "SELECT * FROM "+table.Physical+" WHERE rowid = ?1"
+		lock.Relation, lock.Name, lock.Check = table.OID, table.Name, "SELECT "+either(lock.Strength == ast.ForKeyShare, "1", "*")+" FROM "+table.Physical+" WHERE rowid = ?1"
 		st.Locks, q.Targets = append(st.Locks, lock), append(q.Targets, tree.Target{X: rowid, Hidden: true})
 	}
 	if r.Family == nil {
@@ -81,6 +81,7 @@ func names(list []*ast.RangeVar, alias string) bool {
 // lockTexts writes what a query with SKIP LOCKED needs: it counts its rows for
 // LIMIT and OFFSET after those that are locked were left out.
 func (a planner) lockTexts(st *Statement, q *tree.Query) {
+	st.Limited = q.Limit != nil || q.Offset != nil
 	skips := false
 	for _, l := range st.Locks {
 		skips = skips || l.Wait == ast.LockWaitSkip

@@ -95,23 +95,27 @@ type Writing struct {
 	Target uint32 // the relation
 	// OtherTargets are further relations that a WITH clause changes.
 	OtherTargets []uint32
-	InSteps      bool        // tree.Steps: it finds its rows, and changes them then
-	Keys         []UniqueKey // that it gives rows, and others may at the same time
-	Parents      []Parent    // of the foreign keys that it gives rows
-	Searches     bool        // an UPDATE or DELETE by more than a key: others may make rows match, or not
-	Free         *emit.Free  // of one that takes rows with SKIP LOCKED
-	Rowwise      *Rowwise    // in the place of Ops, where it goes row by row
-	Direct       bool        // it is the part of such a write that is given rows to change
-	target       *catalog.Relation
-	asserted     []uint32   // Direct: the constraints whose queries have to follow it
-	insertion    []keyValue // what an INSERT of one row gives each column
+	InSteps      bool     // tree.Steps: it finds its rows, and changes them then
+	Keys         []uint32 // unique indexes of the target in which it may give a key that another statement gives, too
+	Rekeys       bool     // it may take a key of columns away from a row that stays
+	Parents      []uint32 // tables that it may make rows of the target refer to
+	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
+	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
+	Among     []emit.Op
+	Free      *emit.Free // of one that takes rows with SKIP LOCKED
+	Rowwise   *Rowwise   // in the place of Ops, where it goes row by row
+	Direct    bool       // it is the part of such a write that is given rows to change
+	target    *catalog.Relation
+	asserted  []uint32   // Direct: the constraints whose queries have to follow it
+	insertion []keyValue // what an INSERT of one row gives each column
 }
 
-// Locking is about the rows that a query claims.
+// Locking is about the rows that a query locks.
 type Locking struct {
 	KeySQL       string    // where it reads one row of a table by its key: that row's SQLite rowid
 	RowID        RowID     // the same without a query, where it reads nothing else and the key is the rowid
 	Locks        []RowLock // FOR UPDATE and its kin
+	Limited      bool      // it has LIMIT or OFFSET
 	LimitSQL     string    // with SKIP LOCKED: LIMIT and OFFSET as a row, -1 for none
 	UnlimitedSQL string    // and the query without them
 }

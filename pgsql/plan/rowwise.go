@@ -77,8 +77,7 @@ type RowChange struct {
 	Keys       []Reference  // foreign keys, at either end
 	Exclusions []Exclusion
 
-	// The parts that write. WriteMany claims no keys: the log finds out who was first.
-	Write, WriteMany int
+	Write int // the part that writes
 
 	Family
 }

@@ -240,33 +240,32 @@ func (c *changing) finishFind() {
 	c.Find.Into = c.into
 }
 
-// writes makes the parts that write rows, and plans the foreign keys.
+// writes makes the part that writes rows, and plans the foreign keys.
 func (c *changing) writes(gives func(*catalog.Column) bool) {
 	rel := c.Relation
 	changes := gives
 	if c.Event == catalog.OnInsert || slices.ContainsFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.Before) }) {
 		changes = func(*catalog.Column) bool { return true }
 	}
-	many := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes}
-	many.Writing, many.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
+	write := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes}
+	write.Writing, write.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
 	for _, i := range excluding(rel, c.Event, changes) {
-		many.asserted = append(many.asserted, i.Constraint)
+		write.asserted = append(write.asserted, i.Constraint)
 	}
 	for _, ref := range append(c.referring(rel, c.Event, changes), ownKeys(rel, c.Event, changes)...) {
 		if c.asserted(ref) {
-			many.asserted = append(many.asserted, ref.Constraint.OID)
+			write.asserted = append(write.asserted, ref.Constraint.OID)
 		}
 	}
-	few := many
 	switch c.Event {
 	case catalog.OnInsert:
-		given := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return !gives(k) && (k.Default != "" || k.Identity != 0) })
-		few.Effects, few.Keys, few.Parents = effect.Inserts, insertedKeys(rel, given), referenced(c.names.Catalog, rel, changes)
+		write.Effects = effect.Inserts
+		write.inserts(c.names.Catalog, gives)
 	case catalog.OnUpdate:
-		few.Effects, few.Keys, few.Parents = effect.Updates, assignedKeys(rel, changes), referenced(c.names.Catalog, rel, changes)
+		write.Effects = effect.Updates
+		write.updates(c.names.Catalog, changes)
 	}
-	many.Effects = few.Effects
-	c.Write, c.WriteMany = c.add(&few), c.add(&many)
+	c.Write = c.add(&write)
 	c.references(changes)
 	c.exclusions(changes)
 }

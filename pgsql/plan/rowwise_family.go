@@ -189,14 +189,11 @@ func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gi
 		m.above = c.names.Catalog.ReferringTo(c.Relation)
 	}
 	m.writes(gives)
-	for _, n := range [...]int{m.Write, m.WriteMany} { // other partitions may come and go
-		part := c.st.Rowwise.Parts[n]
-		if part.asserted != nil { // but not where a foreign key goes over all
-			continue
-		}
+	// Other partitions may come and go, but not where a foreign key goes over all.
+	if part := c.st.Rowwise.Parts[m.Write]; part.asserted == nil {
 		part.relyOn(table)
 		for _, parent := range part.Parents {
-			part.relyOn(c.names.Catalog.RelationByOID(parent.Relation))
+			part.relyOn(c.names.Catalog.RelationByOID(parent))
 		}
 	}
 	return m

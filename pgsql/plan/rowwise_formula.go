@@ -70,7 +70,7 @@ func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formu
 	}
 	if part.Effects.Has(effect.Draws | effect.Notifies) { // as for any query
 		part.Kind, part.Ops, part.SQL = Write, []emit.Op{{SQL: part.SQL, Returns: true}}, ""
-		part.Searches, part.Bounded, part.Temporary = true, len(b.reads) == 0, !p.names.Found.KeptSequence && !part.Effects.Has(effect.Notifies)
+		part.Bounded, part.Temporary = len(b.reads) == 0, !p.names.Found.KeptSequence && !part.Effects.Has(effect.Notifies)
 	}
 	return &Formula{Part: p.add(part), Params: b.params, Columns: len(part.Columns)}
 }

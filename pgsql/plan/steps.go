@@ -3,7 +3,6 @@ package plan
 import (
 	"slices"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -64,27 +63,11 @@ func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 
 // keysOf adds the keys that a step gives rows of the target.
 func (a planner) keysOf(st *Statement, s *tree.Step) {
-	var gives func(c *catalog.Column) bool
-	var keys []UniqueKey
 	switch {
 	case s.Insert != nil:
-		gives = func(c *catalog.Column) bool { return slices.Contains(s.Insert.Given, c) }
-		keys = insertedKeys(st.target, s.Insert.Given)
+		st.insertsAs(a.names.Catalog, s.Insert)
 	case !s.Change.Deletes:
-		gives = s.Change.Sets
-		keys = assignedKeys(st.target, gives)
-	default:
-		return
-	}
-	for _, k := range keys {
-		if !slices.ContainsFunc(st.Keys, func(other UniqueKey) bool { return other.Index == k.Index }) {
-			st.Keys = append(st.Keys, k)
-		}
-	}
-	for _, p := range referenced(a.names.Catalog, st.target, gives) {
-		if !slices.ContainsFunc(st.Parents, func(other Parent) bool { return other.SQL == p.SQL }) {
-			st.Parents = append(st.Parents, p)
-		}
+		st.updates(a.names.Catalog, s.Change.Sets)
 	}
 }
 

@@ -33,17 +33,12 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	}
 	a.demandRowsOf(st, &step)
 	a.callFirstInserted(st, i)
-	st.Keys = insertedKeys(rel, i.Given)
-	st.Parents = referenced(a.names.Catalog, rel, func(c *catalog.Column) bool { return slices.Contains(i.Given, c) })
+	st.insertsAs(a.names.Catalog, i)
 	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
 	if a.adviseInsert(i); i.Source != nil {
 		a.names.Common.Top = i.Source.Query
 	}
-	op := emit.Insert(&a.names.Common, i)
-	if st.Bounded && (i.Conflict == nil || !i.Conflict.Update) && !a.names.Found.Effects.Has(effect.AsksDrawn) {
-		op.Whole = ""
-	}
-	st.Ops = append(st.Ops, op)
+	st.Ops = append(st.Ops, emit.Insert(&a.names.Common, i))
 	if len(i.Rows) == 1 {
 		st.insertion = keyValues(i)
 	}
@@ -55,7 +50,7 @@ func (a planner) update(s *ast.UpdateStmt) *Statement {
 	c := a.analyzer.Modifier().Update(s)
 	st := a.change(c, "UPDATE")
 	if !a.hasSteps() {
-		st.Keys, st.Parents = assignedKeys(c.Target.Relation, c.Sets), referenced(a.names.Catalog, c.Target.Relation, c.Sets)
+		st.updates(a.names.Catalog, c.Sets)
 	}
 	return st
 }
@@ -81,11 +76,13 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 		a.analyzer.Steps.DemandRows()
 	}
 	a.demandRowsOf(st, &step)
-	st.Searches = c.Where == nil || !emit.KeyAlone(c.Target, c.Where)
 	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
 	a.names.Common.Top = a.adviseChange(c)
 	if st.Ops = emit.Change(&a.names.Common, c); len(st.Ops) == 1 {
 		st.Free = emit.FreeRows(&a.names.Common, c)
+	}
+	if !st.Bounded && !a.names.Found.Effects.Has(effect.Locks) { // a sub-query that locks goes on to other rows
+		st.Among = emit.Among(&a.names.Common, c)
 	}
 	return st
 }

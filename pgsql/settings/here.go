@@ -177,6 +177,7 @@ var here = map[string][]change{
 	"lc_monetary":                         {checked(checkLocale)},
 	"lc_numeric":                          {checked(checkLocale)},
 	"lc_time":                             {checked(checkLocale)},
+	"deadlock_timeout":                    {limit(func(s *State) *time.Duration { return &s.DeadlockTimeout })},
 	"lock_timeout":                        {limit(func(s *State) *time.Duration { return &s.LockTimeout })},
 	"log_file_mode":                       {octal},
 	"log_timezone":                        {starts("UTC")},

@@ -64,6 +64,7 @@ type Timeouts struct {
 	IdleTimeout       time.Duration
 	IdleInTransaction time.Duration
 	LockTimeout       time.Duration
+	DeadlockTimeout   time.Duration
 	LogSlowerThan     time.Duration // less than 0 is never
 	ExplainSlowerThan time.Duration // likewise
 }

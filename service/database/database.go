@@ -75,10 +75,24 @@ func start(c *Config, f *databases.File) *Database {
 	})
 	d.Advisory.Start()
 	d.running.Go(func() { d.locks.Run(d.Open) })
+	d.running.Go(func() { each(d.Open, d.returnValues) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
 	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
 	return d
+}
+
+// idleValues is for how long nobody must have drawn from a sequence before the node gives back what it has drawn ahead.
+const idleValues = 200 * time.Millisecond
+
+// returnValues gives back the values of sequences that nobody on this node wants. Those that fail to get there are lost.
+func (d *Database) returnValues() {
+	if d.Store.Version() < raftlog.Version6 {
+		return
+	}
+	if back := d.Values.Spare(func(_ uint32, idle time.Duration) bool { return idle > idleValues }); len(back) > 0 {
+		_, _ = d.propose(d.Open, &raftlog.Entry{Operations: back})
+	}
 }
 
 func (d *Database) analyzer() statistics.Analyzer {
@@ -108,7 +122,7 @@ func (d *Database) Analyze(ctx context.Context, tables []*catalog.Relation) erro
 // close releases, until ctx ends, the locks that sessions have left.
 func (d *Database) close(ctx context.Context) {
 	d.Advisory.Close(ctx)
-	d.locks.Leave(ctx)
+	d.locks.Leave()
 	d.stop()
 	d.running.Wait()
 }

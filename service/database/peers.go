@@ -20,6 +20,7 @@ type Cluster interface {
 	txn.Log
 	ID() string
 	Leader() (id, addr string)
+	Leadership() (id string, term raftlog.Term, lasts context.Context)
 	IsLeader() bool
 	Members() []string
 	Call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error)
@@ -55,15 +56,18 @@ func (w within) ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.
 	return w.Cluster.ProposeWithin(ctx, w.addressed(e), limit)
 }
 
-func (w within) Unlocked(relation uint32, inserted bool) raftlog.Index {
-	return w.file.Unlocked(relation, inserted)
-}
-
 func (w within) Written(relation uint32) raftlog.Index { return w.file.Written(relation) }
 
-// Settle proposes nothing: what was proposed before is before it in the log.
-func (w within) Settle(ctx context.Context) {
-	w.Propose(ctx, &raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpNoop}}})
+func (w within) AppliedIndex() raftlog.Index { return w.file.AppliedIndex() }
+
+func (w within) Version() raftlog.Version { return w.file.Version() }
+
+func (w within) CatchUp(ctx context.Context) error {
+	index, err := w.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return w.WaitApplied(ctx, index)
 }
 
 func (w within) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {

@@ -2,8 +2,9 @@
 //
 // How many it draws at once follows from the demand: single values, without gaps, at first
 // and for a client that asks now and then, and for a busy sequence what is used within
-// drawSpan. What is left after spareAgeMax is lost, as with CACHE in PostgreSQL, so that the
-// values of different nodes do not drift far apart.
+// drawSpan. What is left is given back (Spare), so that a client which is alone sees no gaps. Where others
+// have drawn meanwhile it is lost, as with CACHE in PostgreSQL. No value is kept for longer than
+// spareAgeMax, so that the values of different nodes do not drift far apart.
 package sequence
 
 import (
@@ -44,6 +45,8 @@ type Source struct {
 type drawnSequence struct {
 	spare   []int64
 	last    int64         // of them
+	given   int64         // the value that was given out last
+	used    time.Time     // when it was
 	moves   uint64        // from before they were drawn
 	at      time.Time     // when they were
 	batch   int           // how many were
@@ -56,6 +59,7 @@ type drawnSequence struct {
 const (
 	drawSpan     = 100 * time.Millisecond
 	drawSingles  = 8
+	drawGrowth   = 4 // times as many as a statement has had
 	drawBatchMax = 1024
 	spareAgeMax  = time.Second
 
@@ -69,8 +73,9 @@ func New(config Config) *Source {
 	return &Source{config: config, sequences: map[uint32]*drawnSequence{}}
 }
 
-// Next returns a value that nobody else is given. The limit is that of Config.Draw.
-func (d *Source) Next(ctx context.Context, oid uint32, limit time.Duration) (int64, error) {
+// Next returns a value that nobody else is given. The statement that asks has had so many before, which
+// tells that it may want more. The limit is that of Config.Draw.
+func (d *Source) Next(ctx context.Context, oid uint32, had int, limit time.Duration) (int64, error) {
 	for {
 		d.mu.Lock()
 		q := d.sequences[oid]
@@ -86,13 +91,13 @@ func (d *Source) Next(ctx context.Context, oid uint32, limit time.Duration) (int
 		}
 		if len(q.spare) > 0 {
 			value := q.spare[0]
-			q.spare = q.spare[1:]
+			q.spare, q.given, q.used = q.spare[1:], value, d.config.Now()
 			d.mu.Unlock()
 			return value, nil
 		}
 		drawing := q.drawing
 		if drawing == nil {
-			return d.draw(ctx, oid, limit, q)
+			return d.draw(ctx, oid, had, limit, q)
 		}
 		q.waiting++
 		d.mu.Unlock()
@@ -118,9 +123,12 @@ func (d *Source) prune() {
 
 // draw draws a batch, keeps the first value and leaves the others to all. It
 // releases mu.
-func (d *Source) draw(ctx context.Context, oid uint32, limit time.Duration, q *drawnSequence) (int64, error) {
+func (d *Source) draw(ctx context.Context, oid uint32, had int, limit time.Duration, q *drawnSequence) (int64, error) {
 	now := d.config.Now()
 	n := q.demand(now.Sub(q.at))
+	if had >= drawSingles {
+		n = max(n, had*drawGrowth)
+	}
 	if n > 1 {
 		n = min(n, d.room(oid, q.last))
 	}
@@ -139,6 +147,7 @@ func (d *Source) draw(ctx context.Context, oid uint32, limit time.Duration, q *d
 		return 0, err
 	}
 	q.spare, q.last, q.moves, q.at, q.batch = values[1:], values[n-1], moves, now, n
+	q.given, q.used = values[0], now
 	if q.stale {
 		q.reset()
 	}
@@ -198,6 +207,20 @@ func (d *Source) Forget(oid uint32) {
 		q.reset()
 		q.stale = true
 	}
+}
+
+// Spare takes away the values that are left of the sequences for which wanted says so, given how long
+// nobody has taken one, and returns the operations that give them back.
+func (d *Source) Spare(wanted func(oid uint32, idle time.Duration) bool) (back []raftlog.Operation) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for oid, q := range d.sequences {
+		if len(q.spare) > 0 && q.moves == d.config.Moves() && wanted(oid, d.config.Now().Sub(q.used)) {
+			params := []types.Value{types.IntValue(int64(oid)), types.IntValue(q.last), types.IntValue(q.given)}
+			back, q.spare, q.last = append(back, raftlog.Operation{Kind: raftlog.OpReturnValues, Params: params}), nil, q.given
+		}
+	}
+	return back
 }
 
 // Log orders entries.

@@ -47,7 +47,7 @@ func (d *drawing) ask(t *testing.T, n int, pause time.Duration) (values []int64)
 	t.Helper()
 	for range n {
 		d.clock = d.clock.Add(pause)
-		v, err := d.Next(context.Background(), 1, time.Second)
+		v, err := d.Next(context.Background(), 1, 0, time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +107,7 @@ func TestDrawerAtTheEnd(t *testing.T) {
 	if got := d.ask(t, 25, time.Millisecond); got[24] != 25 {
 		t.Errorf("got %v", got)
 	}
-	if _, err := d.Next(context.Background(), 1, time.Second); err == nil {
+	if _, err := d.Next(context.Background(), 1, 0, time.Second); err == nil {
 		t.Error("a value beyond the last")
 	}
 	if left := d.room(1, 25); left != 1 {
@@ -134,7 +134,7 @@ func TestDrawerShares(t *testing.T) {
 	var done sync.WaitGroup
 	for i := range asking {
 		done.Go(func() {
-			v, err := d.Next(context.Background(), 1, time.Second)
+			v, err := d.Next(context.Background(), 1, 0, time.Second)
 			if err != nil {
 				t.Error(err)
 			}
@@ -151,7 +151,7 @@ func TestDrawerShares(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(context.Canceled)
 	d.sequences[1] = &drawnSequence{drawing: make(chan struct{})}
-	if _, err := d.Next(ctx, 1, time.Second); !errors.Is(err, context.Canceled) {
+	if _, err := d.Next(ctx, 1, 0, time.Second); !errors.Is(err, context.Canceled) {
 		t.Errorf("a canceled wait ends with %v", err)
 	}
 }
@@ -162,7 +162,7 @@ func TestDrawerForgets(t *testing.T) {
 	d := newDrawing()
 	for oid := range uint32(10 * sequencesMax) {
 		d.clock = d.clock.Add(2 * spareAgeMax)
-		if _, err := d.Next(context.Background(), oid, time.Second); err != nil {
+		if _, err := d.Next(context.Background(), oid, 0, time.Second); err != nil {
 			t.Fatal(err)
 		}
 	}

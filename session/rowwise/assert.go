@@ -56,7 +56,7 @@ func (r *run) exclude() error {
 // inDoubt tells whether the query of a deferred constraint has to wait. That of a key which is unique
 // now does not, so that its table may change before COMMIT. A range may be hidden by a neighbour that goes.
 func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
-	if x.Constraint.Kind == catalog.Exclusion || !txn.Constraints(r.tx).Deferred(x.Constraint) {
+	if x.Constraint.Kind == catalog.Exclusion || !r.tx.Deferred(x.Constraint) {
 		return true, nil
 	}
 	pairs, err := r.query(x.Pair, in)
@@ -66,7 +66,7 @@ func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
 // assert runs queries now or, where they may wait, when their constraints are not deferred any more.
 func (r *run) assert(list assertions) error {
 	for _, a := range list {
-		if tx := txn.Constraints(r.tx); a.mayWait && tx.Deferred(a.constraint) {
+		if tx := r.tx; a.mayWait && tx.Deferred(a.constraint) {
 			tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertOf(ctx, a, a.events) })
 		} else if err := r.assertOf(r.ctx, a, a.events); err != nil {
 			return err
@@ -81,7 +81,7 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	for _, e := range events {
 		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
 	}
-	found, err := r.tx.Assert(ctx, p, len(events))
+	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error { return a.violation(events[0], found) })
 	if found == nil {
 		return err
 	} else if len(events) == 1 {

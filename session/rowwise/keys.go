@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
-	"polyreme/txn"
 )
 
 // key returns the row whose key a foreign key has to follow or to check, nil where the event
@@ -61,7 +60,7 @@ func (r *run) check() error {
 			case k.Asserted:
 				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
 				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, violation: violation}, e)
-			case dangles && (k.Restricts || !txn.Constraints(r.tx).Deferred(k.Constraint)):
+			case dangles && (k.Restricts || !r.tx.Deferred(k.Constraint)):
 				if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) > 0 {
 					return cmp.Or(err, r.dangling(k, e))
 				}

@@ -16,7 +16,6 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/txn"
 	"polyreme/txn/plans"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -99,7 +98,7 @@ func (r *run) frames(c *plan.RowChange, rows [][]types.Value) (frames []frame, e
 
 // findCopied gives the rows of COPY their defaults.
 func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
-	for _, row := range r.copied {
+	for row := range r.copied {
 		copy(r.params, row)
 		one, err := r.query(c.Find, nil)
 		if err != nil {
@@ -112,13 +111,17 @@ func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
 
 func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err error) {
 	before := r.bytes
-	err = r.tx.Claim(r.ctx, c.Skips, func(locked map[uint32][]int64) ([]txn.Found, error) {
+	var first map[place]bool // the rows that it had before it waited
+	err = r.tx.LockFound(r.ctx, c.Skips, func(locked map[uint32][]int64) ([]txn.Found, error) {
 		if r.bytes = before; c.Skips {
 			r.params[r.Params-1] = skipped(c, locked)
 		}
 		rows, err := r.query(c.Find, cause)
 		if err == nil {
 			frames, err = r.frames(c, rows)
+		}
+		if cause == nil && !r.plan.Effects.Has(effect.Locks) { // a sub-query that locks goes on to other rows
+			frames, first = r.among(frames, first)
 		}
 		return r.byTable(c, frames), err
 	})
@@ -130,9 +133,26 @@ func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err er
 	return frames, err
 }
 
+// among leaves out the rows that a statement did not find when it first looked, as PostgreSQL does after a wait.
+// first has those, and is nil the first time.
+func (r *run) among(frames []frame, first map[place]bool) ([]frame, map[place]bool) {
+	placeOf := func(f frame) place {
+		table := uint32(f[plan.SlotTable].Int64())
+		return place{table, r.tx.Place(table, f[plan.SlotPlace].Int64())}
+	}
+	if first != nil {
+		return slices.DeleteFunc(frames, func(f frame) bool { return !first[placeOf(f)] }), first
+	}
+	first = make(map[place]bool, len(frames))
+	for _, f := range frames {
+		first[placeOf(f)] = true
+	}
+	return frames, first
+}
+
 // settle puts the place of a row where its frame has the rowid.
 func (r *run) settle(c *plan.RowChange, f frame) {
-	f[plan.SlotPlace] = types.IntValue(r.tx.PlaceOf(table(c, f), f[plan.SlotPlace].Int64()))
+	f[plan.SlotPlace] = types.IntValue(r.tx.Place(table(c, f).Relation.OID, f[plan.SlotPlace].Int64()))
 }
 
 // byTable sorts rows by their tables, in an order that is the same for all who lock.
@@ -268,7 +288,7 @@ func (c *changing) store(e event) error {
 	case c.hidden || c.together:
 		c.postponed = append(c.postponed, e)
 	default:
-		return c.write(e.RowChange, []plans.Row{e.row()}, c.rows)
+		return c.write(e.RowChange, []plans.Row{e.row()})
 	}
 	return nil
 }
@@ -336,14 +356,13 @@ func (c *changing) inserted(e event) error {
 	rows, err := c.query(e.Conflict.Find, e.frame)
 	for _, row := range rows {
 		in := table(e.RowChange, e.frame)
-		c.changed[place{in.Relation.OID, c.tx.PlaceOf(in, row[0].Int64())}] = true
+		c.changed[place{in.Relation.OID, c.tx.Place(in.Relation.OID, row[0].Int64())}] = true
 	}
 	return err
 }
 
 // flush writes the rows that have waited, those of one table together.
 func (r *run) flush() error {
-	all := len(r.postponed)
 	slices.SortStableFunc(r.postponed, func(a, b event) int { return cmp.Compare(a.Relation.OID, b.Relation.OID) })
 	for len(r.postponed) > 0 {
 		of := r.postponed[0].RowChange
@@ -351,7 +370,7 @@ func (r *run) flush() error {
 		for ; len(r.postponed) > 0 && r.postponed[0].RowChange == of; r.postponed = r.postponed[1:] {
 			rows = append(rows, r.postponed[0].row())
 		}
-		err := r.write(of, rows, all)
+		err := r.write(of, rows)
 		if of.Conflict != nil && pgerr.Code(err) == pgerr.UniqueViolation {
 			err = r.lateConflict(of, rows, err)
 		}
@@ -377,13 +396,9 @@ func (r *run) lateConflict(of *plan.RowChange, rows []plans.Row, refusal error) 
 	return script.Conflict(nil)
 }
 
-// write writes some rows of a change that has so many in all.
-func (r *run) write(of *plan.RowChange, rows []plans.Row, all int) error {
-	part := of.Write
-	if all > rowlocks.KeysMax {
-		part = of.WriteMany
-	}
-	p := &txn.Portal{Plan: r.plan.OfPart(part)}
+// write writes some rows of a change.
+func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
+	p := &txn.Portal{Plan: r.plan.OfPart(of.Write)}
 	err := r.tx.Change(r.ctx, p, of, rows)
 	if sqlfsm.RowDiffers(err) && r.tx.ChangedSince(r.began, p.Plan) {
 		return pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %sd was already modified by an operation triggered by the current command",

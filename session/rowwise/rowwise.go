@@ -13,6 +13,7 @@ package rowwise
 
 import (
 	"context"
+	"iter"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan"
@@ -31,13 +32,13 @@ type Caller func(ctx context.Context, function uint32, t *plpgsql.Trigger) (row 
 type run struct {
 	*plan.Rowwise
 	ctx    context.Context
-	tx     txn.Rowwise
+	tx     *txn.Transaction
 	call   Caller
 	plan   *plans.Plan
 	params []types.Value
-	copied [][]types.Value // the rows of COPY
-	began  int             // txn.Rowwise.Changes
-	bytes  int64           // that rows take
+	copied iter.Seq[[]types.Value] // the rows of COPY
+	began  int                     // txn.Transaction.Changes
+	bytes  int64                   // that rows take
 
 	changed   map[place]bool // no row changes twice
 	postponed []event        // rows that are not written yet
@@ -49,11 +50,13 @@ type run struct {
 // Run runs the write of p in a transaction.
 func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
 	r := &run{
-		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: txn.Rowwise{Transaction: tx}, call: call, plan: p.Plan, copied: p.Copied,
+		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, copied: p.Copied,
 		changed: map[place]bool{}, subjects: map[subject]*statement{},
 	}
 	r.params, r.began = make([]types.Value, r.Params), r.tx.Changes()
-	copy(r.params, p.Params)
+	if p.Plan.Kind != plan.Copy {
+		copy(r.params, p.Params)
+	}
 	r.result.Rows.Columns = len(p.Plan.Result)
 	for _, phase := range [...]func() error{r.before, r.stages, r.act, r.exclude, r.check, r.after} {
 		if err := phase(); err != nil {

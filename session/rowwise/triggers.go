@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
-	"polyreme/txn"
 )
 
 // subject is what triggers for the statement fire once for.
@@ -123,7 +122,7 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 			_, err := call(ctx, t.Function, data)
 			return err
 		}
-		if k, tx := e.Relation.ConstraintByOID(t.Constraint), txn.Constraints(r.tx); k != nil && tx.Deferred(k) {
+		if k, tx := e.Relation.ConstraintByOID(t.Constraint), r.tx; k != nil && tx.Deferred(k) {
 			tx.Defer(k, fire)
 		} else if err := fire(r.ctx); err != nil {
 			return err

@@ -31,15 +31,15 @@ func ForeignKeyNames(definition []byte) []string {
 	return names
 }
 
-// IndexTerms returns the table of an index and what it is over, without an order, by its
-// definition, which package ddl writes:
+// IndexTerms returns the table of an index, what it is over, without an order, and the condition of a
+// partial one, by its definition, which package ddl writes:
 //
 //	CREATE UNIQUE INDEX i2 ON t1 (lower(c1), c2 DESC) WHERE …
-func IndexTerms(sql string) (table string, terms []string) {
+func IndexTerms(sql string) (table string, terms []string, where string) {
 	_, definition, _ := strings.Cut(sql, " ON ")
 	table, list, ok := strings.Cut(definition, "(")
 	if !ok {
-		return "", nil
+		return "", nil, ""
 	}
 	depth, begin, quoted := 1, 0, byte(0)
 	for i := 0; i < len(list) && depth > 0; i++ {
@@ -62,5 +62,6 @@ func IndexTerms(sql string) (table string, terms []string) {
 			}
 		}
 	}
-	return strings.Trim(strings.TrimSpace(table), `"`), terms
+	where = strings.TrimPrefix(strings.TrimSpace(list[begin:]), "WHERE ")
+	return strings.Trim(strings.TrimSpace(table), `"`), terms, where
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -28,9 +29,14 @@ type Plan struct {
 	Used     []raftlog.Dependency // relations, at the versions that it was made for
 	Touches  []uint32             // tables whose content decides about it
 	sees     raftlog.Marks        // whose changes a query has to wait for; 0 is all
-	Writes   []uint32             // tables that it changes, by foreign keys' actions, too
-	MayWrite []uint32             // those, and all others that a statement which writes names
+	MayWrite []uint32             // tables that a statement which writes names, and those that foreign keys' actions reach
 	OIDs     catalog.OIDs         // that the objects which it makes have
+
+	// Simple tells that every node can run the statement in no time: it may go straight to the log.
+	Simple bool
+	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
+	TableLocks, StraightLocks []locks.Item
+	indexes                   *indexTexts
 
 	Kin
 
@@ -61,11 +67,6 @@ type Fingerprint struct {
 
 // Kin is about the plans that are made of another one.
 type Kin struct {
-	// Rows changes the rows that a statement with SKIP LOCKED has found to be free, nil for
-	// all others. OfRows tells that this is such a plan.
-	Rows   *Plan
-	OfRows bool
-
 	// ForCall is 0, but for the plan of the query that makes the arguments of a call: its number
 	// among Calls, from 1.
 	ForCall int
@@ -78,7 +79,7 @@ type Kin struct {
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
-	p := &Plan{Statement: st, Raw: raw, Text: text, Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
+	p := &Plan{Statement: st, Raw: raw, Text: text, indexes: new(indexTexts), Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
 	p.Version, p.Catalog = cat.Version, cat
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
@@ -93,11 +94,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)
 	}
-	if st.Kind == plan.Write {
-		if p.Writes = p.MayWrite; st.Target != 0 {
-			p.Writes = reached(cat, append([]uint32{st.Target}, st.OtherTargets...))
-		}
-	}
+	p.Simple, p.TableLocks, p.StraightLocks = simple(st, cat), tableLocks(st, raw.Stmt, cat), straightLocks(st, cat)
 	if st.Rowwise != nil {
 		for _, part := range st.Rowwise.Parts {
 			planned := New(part, raw, text, cat)
@@ -134,19 +131,11 @@ func (p *Plan) Like(was *Plan) *Plan {
 	return nil
 }
 
-// OfFree makes the plan that changes the rows which p found to be free.
-func (p *Plan) OfFree() *Plan {
-	st := *p.Statement
-	st.Ops, st.Free = []plan.Op{p.Free.Op}, nil
-	next := *p
-	next.Statement, next.OfRows = &st, true
-	return &next
-}
-
 // OfCall makes the plan of the query for call number i.
 func (p *Plan) OfCall(i int) *Plan {
 	next := *p
 	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
+	next.Simple = false
 	return &next
 }
 
@@ -224,9 +213,6 @@ func (p *Plan) Sequences() (sequences []uint32) {
 	return append(sequences, p.Restarts...)
 }
 
-// Changed tells whether the statement changes rows of a table.
-func (p *Plan) Changed(table uint32) bool { return slices.Contains(p.Writes, table) }
-
 // NewerThan tells whether the plan is for tables as they have become after a version
 // of the schema.
 func (p *Plan) NewerThan(version raftlog.SchemaVersion) bool {
@@ -255,11 +241,6 @@ func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
 	}
 	next := *p
 	next.Version, next.Catalog = cat.Version, cat
-	if next.Rows != nil {
-		found := *next.Rows
-		found.Version, found.Catalog = cat.Version, cat
-		next.Rows = &found
-	}
 	return &next
 }
 

@@ -48,9 +48,7 @@ func (p *Plan) Variant(facts *distribution.Facts, again func() (*plan.Statement,
 	}
 	next := *kept
 	next.Circumstances = p.Circumstances
-	if next.Facts, next.OIDs = facts, p.OIDs; next.Free != nil {
-		next.Rows = next.OfFree()
-	}
+	next.Facts, next.OIDs = facts, p.OIDs
 	return &next, nil
 }
 

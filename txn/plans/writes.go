@@ -3,6 +3,7 @@ package plans
 import (
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -15,47 +16,64 @@ import (
 
 // What a plan says about the way of its statement.
 
-// SkipsLocked tells whether a write takes only rows that nobody has locked.
-func (p *Plan) SkipsLocked() bool { return p.Free != nil }
-
-// ChangesRowsOnly tells whether a write does nothing but change rows, and draw from sequences for
-// them.
-func (p *Plan) ChangesRowsOnly() bool {
-	return p.Kind == plan.Write && !p.Clears && !p.Effects.Has(beyondRows)
+// simple tells whether a statement does what its text says to rows that it names by their keys, and
+// needs nothing of its session but what an entry brings. Every node can run it, in no time.
+func simple(st *plan.Statement, cat *catalog.Catalog) bool {
+	const needsSession = effect.Calls | effect.TakesAdvisory | effect.AsksSession | effect.AsksLocks | effect.AsksXact | effect.Locks
+	if st.Effects.Has(needsSession) || st.Rowwise != nil {
+		return false
+	}
+	switch st.Kind {
+	case plan.Read:
+		return st.Bounded && st.KeySQL != "" && st.Effects == effect.Reads
+	case plan.Copy:
+		return st.Copy.From
+	}
+	// Who takes a key away that others may refer to has to wait for them, and so to know its row.
+	takesKey := (st.Effects.Has(effect.Deletes) || st.Rekeys) && len(cat.ReferencingForeignKeys(st.Target)) > 0
+	return st.Kind == plan.Write && st.Bounded && !st.InSteps && !takesKey
 }
 
-// FillsOnly is ChangesRowsOnly for the query by which a change of the schema fills a table.
-func (p *Plan) FillsOnly() bool { return p.Fills && !p.Effects.Has(beyondRows) }
+// straightLocks are the locks that a write needs where nobody knows its rows before the log.
+func straightLocks(st *plan.Statement, cat *catalog.Catalog) (items []locks.Item) {
+	if !Lockable(cat.RelationByOID(st.Target)) {
+		return nil
+	}
+	if st.Effects.Has(effect.Updates | effect.Deletes) {
+		items = append(items, locks.OnAllRows(st.Target, locks.StraightWrite))
+	} else if len(st.Keys) > 0 { // a row with the same key may be about to go
+		items = append(items, locks.OnAllRows(st.Target, locks.StraightRefer))
+	}
+	for _, index := range st.Keys {
+		items = append(items, locks.OnAllRows(index, locks.StraightWrite))
+	}
+	for _, parent := range st.Parents {
+		items = append(items, locks.OnTable(parent, locks.RowShare), locks.OnAllRows(parent, locks.StraightRefer))
+	}
+	return items
+}
 
-const beyondRows = effect.Notifies | effect.SequenceRows | effect.TakesAdvisory
+// Upserts tells whether the statement is INSERT … ON CONFLICT, or may be one in WITH, or MERGE.
+func (p *Plan) Upserts() bool {
+	insert, ok := p.Raw.Stmt.(*ast.InsertStmt)
+	return ok && insert.OnConflict != nil || p.InSteps
+}
 
 // InsertsValues tells whether a write inserts what it says, whatever there is in tables.
 func (p *Plan) InsertsValues() bool {
-	insert, ok := p.Raw.Stmt.(*ast.InsertStmt)
-	return ok && p.Bounded && insert.OnConflict == nil && !p.Effects.Has(effect.Reads)
+	return p.Effects&(effect.Changes|effect.Reads) == effect.Inserts && !p.Upserts()
 }
 
-// Doubtful tells whether a write should have found its rows, and may have run on a
-// state that is too old for them.
-func (p *Plan) Doubtful(result *raftlog.StatementResult, err error) bool {
-	return err != nil || result.Changed == 0 && p.Target != 0
+// ByKey tells whether the statement is a write that reads no other rows than those which it changes.
+func (p *Plan) ByKey() bool {
+	return p.InsertsValues() || p.Target != 0 && p.Bounded && !p.Upserts() && len(p.ReadsRelations) == 1
 }
 
-// GivesKeys tells whether a write gives rows keys that others have to respect.
-func (p *Plan) GivesKeys() bool { return len(p.Keys)+len(p.Parents) > 0 && !p.Temporary }
-
-// Keyed returns the table to whose rows a write gives unique keys, 0 for none.
-func (p *Plan) Keyed() uint32 {
-	if len(p.Keys) == 0 || p.Temporary {
-		return 0
-	}
-	return p.Target
-}
-
-// InKey tells whether a column, by its physical name, is in a key that the write gives.
-func (p *Plan) InKey(column string) bool {
-	return slices.ContainsFunc(p.Keys, func(k plan.UniqueKey) bool { return slices.Contains(k.Columns, column) }) ||
-		slices.ContainsFunc(p.Parents, func(r plan.Parent) bool { return slices.Contains(r.Columns, column) })
+// AsStatement tells whether the log runs a write itself also where it has run in a workspace, since
+// it changes more than single rows of users' tables.
+func (p *Plan) AsStatement() bool {
+	target := p.Catalog.RelationByOID(p.Target)
+	return p.Kind == plan.Schema || p.Clears || target != nil && target.System
 }
 
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.
@@ -64,10 +82,16 @@ func (p *Plan) ListsLocks() bool { return !p.UsesSchema() && p.Effects.Has(effec
 // touched are the tables whose content decides about a statement, foreign keys included.
 func touched(st *plan.Statement, cat *catalog.Catalog) []uint32 {
 	relations := st.ReadsRelations
-	if st.Kind != plan.Write && st.Rowwise == nil {
+	if st.Kind == plan.Schema {
+		return slices.Concat(relations, st.Changes)
+	}
+	if st.Target == 0 {
 		return relations
 	}
-	for _, oid := range st.ReadsRelations {
+	for _, oid := range reached(cat, st.ReadsRelations) {
+		if !slices.Contains(relations, oid) {
+			relations = append(slices.Clip(relations), oid)
+		}
 		r := cat.RelationByOID(oid)
 		if r == nil {
 			continue
@@ -112,7 +136,7 @@ func acts(action byte) bool { return action != 'a' && action != 'r' && action !=
 
 // ReadsShared tells whether a query may show anything that other transactions write.
 func (p *Plan) ReadsShared() bool {
-	return p.UsesSchema() || p.Effects&^(effect.AsksSettings|effect.AsksXact) != 0
+	return p.UsesSchema() || p.Effects&^(effect.AsksSettings|effect.AsksXact|effect.AsksSession) != 0
 }
 
 // seen returns the tables of a query that asks for nothing but their rows, else none.

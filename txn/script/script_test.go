@@ -18,8 +18,9 @@ func planned(kind plan.Kind, used ...raftlog.Dependency) *plans.Plan {
 }
 
 func wrote(t *Script, p *plans.Plan, under *settings.State) *Step {
-	st := t.Add(p, nil, under)
+	st := &Step{Form: Statement, Number: t.Number(), Plan: p, Settings: under}
 	st.Operations = []raftlog.Operation{{Statement: st.Number, SQL: "write"}}
+	t.Push(st)
 	return st
 }
 
@@ -31,15 +32,15 @@ func TestScriptIsCut(t *testing.T) {
 	altered := catalog.Empty()
 	wrote(&s, planned(plan.Write, raftlog.Dependency{Relation: 1, Version: 5}), state)
 	ddl := planned(plan.Schema, raftlog.Dependency{Relation: 0, Version: 7})
-	ddl.Version, ddl.Changes, ddl.NewCatalog = 7, []uint32{2}, altered
+	ddl.Version, ddl.Catalog, ddl.Changes, ddl.NewCatalog = 7, catalog.Empty(), []uint32{2}, altered
 	wrote(&s, ddl, state)
 	wrote(&s, planned(plan.Write, raftlog.Dependency{Relation: 2, Version: 8}), state)
 
-	want := []raftlog.Dependency{{Relation: 0, Version: 7}, {Relation: 1, Version: 5}}
+	want := []raftlog.Dependency{{Relation: 1, Version: 5}, {Relation: 0, Version: 7}}
 	if got := s.Dependencies(); !slices.Equal(got, want) {
 		t.Errorf("depends on %v, want %v: what it has altered is its own", got, want)
 	}
-	if own := s.Schema(); !own.Changed || own.base != 7 || own.Catalog != altered {
+	if own := s.Schema(); !own.Changed || own.Base != 7 || own.Catalog != altered {
 		t.Errorf("schema %+v", own)
 	}
 	if gone := s.Cut(1); len(gone) != 2 || s.Schema().Changed {
@@ -75,7 +76,7 @@ func TestScriptChangesSettings(t *testing.T) {
 	asks.Effects = effect.AsksSettings
 	wrote(&s, asks, name)
 	var under []*settings.State
-	all := s.Operations(func(state *settings.State) []raftlog.Setting {
+	all, _ := s.Operations(func(state *settings.State) []raftlog.Setting {
 		under = append(under, state)
 		return nil
 	})

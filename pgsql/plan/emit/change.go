@@ -12,7 +12,7 @@ import (
 func Insert(c *tree.Common, i *tree.Insert) Op {
 	e := newEmitter(c)
 	e.insert(i)
-	return e.changing(i.Target.Relation, i.Returning)
+	return e.changing(i.Returning)
 }
 
 func (e *emitter) insert(i *tree.Insert) {
@@ -152,9 +152,9 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 	e.with(c.From)
 	e.change(c, c.Where)
 	e.writeReturning(c.Target, returning)
-	op := e.changing(c.Target.Relation, returning)
+	op := e.changing(returning)
 	if c.Deletes && c.Where == nil && len(c.From.From) == 0 && !op.Returns {
-		op.Whole, op.EachRow = "", op.SQL+" WHERE 1"
+		op.SQL += " WHERE 1" // else SQLite empties the table without telling of its rows
 	}
 	return append(ops, op)
 }
@@ -327,28 +327,8 @@ func (e *emitter) writeReturning(r *tree.Entry, targets []tree.Target) {
 }
 
 // changing is the operation that changes rows of a table, with RETURNING.
-func (e *emitter) changing(rel *catalog.Relation, returning []tree.Target) Op {
-	op := Op{SQL: e.text(), Verb: e.verb, Counts: true, Returns: len(returning) > 0}
-	op.Whole = returningWhole(op.SQL, rel, op.Returns)
-	return op
-}
-
-// returningWhole is the text of a write that returns its rows with all their columns,
-// after those that the text returns already.
-func returningWhole(sql string, rel *catalog.Relation, returns bool) string {
-	b := make([]byte, 0, len(sql)+16+8*len(rel.Columns))
-	b = append(b, sql...)
-	separator := " RETURNING "
-	if returns {
-		separator = ", "
-	}
-	for _, c := range rel.Columns {
-		if !c.Dropped {
-			b = append(append(b, separator...), c.Physical...)
-			separator = ", "
-		}
-	}
-	return string(b)
+func (e *emitter) changing(returning []tree.Target) Op {
+	return Op{SQL: e.text(), Verb: e.verb, Counts: true, Returns: len(returning) > 0}
 }
 
 // ReturnsOthers tells whether RETURNING reads columns of other tables than the

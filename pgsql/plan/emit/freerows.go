@@ -41,8 +41,39 @@ func FreeRows(common *tree.Common, c *tree.Change) *Free {
 	e.with(c.From)
 	e.change(c, picked)
 	e.writeReturning(r, c.Returning)
-	f.Op = e.changing(r.Relation, c.Returning)
+	f.Op = e.changing(c.Returning)
 	return f
+}
+
+// Among writes an UPDATE or DELETE that changes no other rows than those in one more parameter, a JSON array of
+// SQLite rowids. Its condition is checked again, as PostgreSQL does after a wait. There sub-queries see the
+// statement's first snapshot, so a term that asks one about nothing but a row's key stays true.
+func Among(common *tree.Common, c *tree.Change) []Op {
+	among, array := *c, common.Params+1
+	among.Where = &rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
+		e.rowID(c.Target)
+		e.amongRows(array)
+	}}
+	for _, term := range tree.Conjuncts(c.Where) {
+		if !tree.HasQuery(term) || !readsOnlyKey(c, term) {
+			among.Where = tree.Both(among.Where, term)
+		}
+	}
+	return Change(common, &among)
+}
+
+// readsOnlyKey tells whether an expression has no other columns of a change's tables than the target's primary key and ctid.
+func readsOnlyKey(c *tree.Change, x tree.Expr) bool {
+	return !tree.Contains(x, func(y tree.Expr) bool {
+		v, ok := y.(*tree.Var)
+		if !ok || v.Entry.Owner != c.Target.Owner {
+			return false
+		}
+		column := &v.Entry.Columns[v.Col]
+		return v.Entry != c.Target || !column.Hidden && !slices.ContainsFunc(c.Target.Relation.Constraints, func(k *catalog.Constraint) bool {
+			return k.Kind == catalog.PrimaryKey && slices.Contains(k.Columns, column.Num)
+		})
+	})
 }
 
 // Unlocked writes a query whose sub-queries with SKIP LOCKED leave out the rows of a table that a
@@ -95,37 +126,4 @@ func skipped(q *tree.Query, target *tree.Entry) *tree.Entry {
 		}
 	}
 	return nil
-}
-
-// KeyAlone tells whether the condition is nothing but values for the columns of a unique
-// key: whether it holds for a row then does not depend on the rest of the row.
-func KeyAlone(r *tree.Entry, where tree.Expr) bool {
-	fixed := map[int16]bool{}
-	tree.CollectFixed(r, where, fixed)
-	terms := countTerms(where)
-	if terms != len(fixed) {
-		return false
-	}
-	if pk := r.Relation.RowIDPrimaryKey(); pk != nil && fixed[pk.Num] && terms == 1 {
-		return true
-	}
-	for _, ix := range r.Relation.Indexes {
-		if ix.Immediate() && ix.Where == "" && len(ix.Columns) == terms &&
-			!slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool { return !fixed[c.Num] }) {
-			return true
-		}
-	}
-	return false
-}
-
-func countTerms(where tree.Expr) int {
-	b, ok := where.(*tree.Bool)
-	if !ok || b.Kind != tree.And {
-		return 1
-	}
-	n := 0
-	for _, arg := range b.Args {
-		n += countTerms(arg)
-	}
-	return n
 }

@@ -21,14 +21,9 @@ const VerbFirst = len("INSERT")
 
 // Op is one SQLite statement of a write, or another step.
 type Op struct {
-	Step Step
-	SQL  string
-	Verb int // place in SQL behind the word INSERT or UPDATE, if it is one of them
-	// Whole is SQL that also returns the changed rows with all their columns, last.
-	// It is "" where the client's text determines them, or all rows go.
-	Whole string
-	// EachRow is a DELETE of all rows that goes from one to the next, "" where SQL does so.
-	EachRow string
+	Step    Step
+	SQL     string
+	Verb    int           // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	Counts  bool          // its changed rows count into the tag
 	Queries bool          // of a change of the schema: the size of its table does not bound its work
 	Returns bool          // its rows are those of RETURNING

@@ -44,7 +44,7 @@ func (e *emitter) rowList(q *tree.Query, columns int, end string) {
 func step(op Op, counts bool) Op {
 	op.Counts = counts
 	if !counts {
-		op.Returns, op.Whole = false, ""
+		op.Returns = false
 	}
 	return op
 }

@@ -1,0 +1,65 @@
+package locks
+
+// gate is the fast path for one kind of weak locks of one relation: its OID, and one of the bits
+// below. The package's doc has the kinds. The numbers are those of the peer protocol.
+type gate uint64
+
+const (
+	rowsGate    gate = 0
+	writesGate  gate = 1 << 32
+	parentsGate gate = 1 << 33
+	landingGate gate = 1 << 34
+	readsGate   gate = 1 << 35
+)
+
+// gate returns the gate that a lock passes on the fast path. weak is false where it has none.
+func (it Item) gate() (g gate, weak bool) {
+	g = gate(it.Key.Relation)
+	switch it.Mode {
+	case AccessShare:
+		return g | readsGate, true
+	case RowShare, RowExclusive:
+		return g | writesGate, true
+	case ForKeyShare, StraightRefer:
+		return g | parentsGate, true
+	case FreshKey, StraightWrite:
+		return g | rowsGate, true
+	case Landing:
+		return g | landingGate, true
+	}
+	return 0, false
+}
+
+// closes yields the gates of the weak locks that a lock excludes.
+func (it Item) closes(yield func(gate) bool) {
+	g := gate(it.Key.Relation)
+	switch it.Mode {
+	case ForShare, ForNoKeyUpdate:
+		yield(g | rowsGate)
+	case ForUpdate:
+		_ = yield(g|rowsGate) && yield(g|parentsGate)
+	case Share, ShareRowExclusive, Exclusive:
+		yield(g | writesGate)
+	case AccessExclusive:
+		_ = yield(g|writesGate) && yield(g|readsGate)
+	case SIRead:
+		yield(g | landingGate)
+	}
+}
+
+// gates yields the gates that must be closed before the request is granted. Some may come twice.
+func (r *Request) gates(yield func(gate) bool) {
+	for i, it := range r.Items {
+		if i > 0 && r.Items[i-1].Mode == it.Mode && r.Items[i-1].Key.Relation == it.Key.Relation {
+			continue
+		}
+		if r.Yields && it.Key.Scope == OneRow {
+			continue
+		}
+		for g := range it.closes {
+			if !yield(g) {
+				return
+			}
+		}
+	}
+}

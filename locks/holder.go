@@ -1,0 +1,282 @@
+package locks
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"polyreme/raftlog"
+)
+
+// Holder has the locks of one session, transaction after transaction. Its methods are for the
+// session's goroutine, which alone changes its fields; it does so under the mutex of the Client,
+// under which others read them.
+type Holder struct {
+	client *Client
+	pid    uint32
+
+	id       uint64            // as an Owner; 0 between transactions
+	list     []Item            // what it holds, in the order of the grants
+	set      map[Item]struct{} // the same; nil while the list is short
+	requests uint64            // how many it has sent
+
+	// known tells that the leader has heard of it, and must be told of its end. Others set it, too.
+	known bool
+	// named is Client.recalls plus one at the time when an entry got its Name, else 0.
+	named uint64
+}
+
+const (
+	// searchedMax is up to how many locks a Holder searches its list.
+	searchedMax = 16
+	// itemsMax bounds the locks of one message.
+	itemsMax = 4096
+	// tellLimit bounds how long a session waits to tell the leader of locks that it has given up.
+	tellLimit = time.Second
+)
+
+// NewHolder returns the Holder of the session with a PID.
+func (c *Client) NewHolder(pid uint32) *Holder { return &Holder{client: c, pid: pid} }
+
+// Items returns what it holds, in the order of the grants. The caller must not change it.
+func (h *Holder) Items() []Item { return h.list }
+
+// Has tells whether it holds the very lock.
+func (h *Holder) Has(it Item) bool {
+	if h.set == nil {
+		return slices.Contains(h.list, it)
+	}
+	_, has := h.set[it]
+	return has
+}
+
+// Covers tells whether it holds the lock or, of a row, a stronger one.
+func (h *Holder) Covers(it Item) bool {
+	if it.Key.Scope != OneRow {
+		return h.Has(it)
+	}
+	for m := min(it.Mode, ForUpdate); m <= ForUpdate; m++ {
+		if h.Has(Item{it.Key, m}) || h.Has(OnAllRows(it.Key.Relation, m)) {
+			return true
+		}
+	}
+	return it.Mode == FreshKey && h.Has(it)
+}
+
+// BarsWriters tells whether it keeps all others from writing to a table.
+func (h *Holder) BarsWriters(table uint32) bool {
+	for m := range conflicts[RowExclusive].all {
+		if h.Has(OnTable(table, m)) {
+			return true
+		}
+	}
+	return false
+}
+
+// Try takes locks if that needs no message: all are held already, or weak with open gates. Otherwise
+// it takes none.
+func (h *Holder) Try(items []Item) (g Grant, ok bool) {
+	c := h.client
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, it := range items {
+		if !(c.informed && c.passes(it)) && !h.Covers(it) {
+			return g, false
+		}
+	}
+	for _, it := range items {
+		h.add(it)
+	}
+	return Grant{unknown: c.gates.opened}, true
+}
+
+// Acquire takes locks, and waits for them as the request says. One that fails keeps nothing of the
+// message that failed.
+func (h *Holder) Acquire(ctx context.Context, r Request) Grant {
+	h.client.Introduce(ctx)
+	if r.Wait == Skip {
+		return h.ask(ctx, r)
+	}
+	g, left := h.takeWeak(h.escalate(ctx, r))
+	for r.Items = range slices.Chunk(left, itemsMax) {
+		if g.Join(h.ask(ctx, r)); g.Outcome != Granted {
+			break
+		}
+	}
+	return g
+}
+
+// escalate locks all rows of each relation of which a request has more than RowsMax, if nobody holds
+// one of them: to wait for those might close a circle that the single locks do not.
+func (h *Holder) escalate(ctx context.Context, r Request) (g Grant, items []Item) {
+	if len(r.Items) <= RowsMax {
+		return g, r.Items
+	}
+	counts := map[Item]int{}
+	for _, it := range r.Items {
+		all := OnAllRows(it.Key.Relation, it.Mode)
+		if counts[all]++; counts[all] == RowsMax+1 && it.Mode <= ForUpdate {
+			if got := h.ask(ctx, Request{Items: []Item{all}, Wait: Fail, Patience: r.Patience}); got.Outcome == Granted {
+				g.Join(got)
+			}
+		}
+	}
+	return g, r.Items
+}
+
+// takeWeak takes what passes an open gate, and returns what has to be asked of the leader.
+func (h *Holder) takeWeak(g Grant, items []Item) (_ Grant, left []Item) {
+	c := h.client
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, it := range items {
+		if c.passes(it) {
+			h.add(it)
+		} else if !h.Covers(it) {
+			left = append(left, it)
+		}
+	}
+	g.unknown = max(g.unknown, c.gates.opened)
+	return g, left
+}
+
+// ask sends one request to the leader, and again to each next one.
+func (h *Holder) ask(ctx context.Context, r Request) Grant {
+	c := h.client
+	for {
+		c.mu.Lock()
+		h.begin()
+		h.requests++
+		h.known, r.number = true, h.requests
+		recalls := c.recalls
+		c.mu.Unlock()
+
+		g := c.acquire(ctx, h.owner(), &r)
+		if g.Outcome != Granted {
+			g.Missed = r.Items[min(g.at, len(r.Items)-1)]
+			h.undo(r.number, slices.DeleteFunc(slices.Clone(r.Items), h.Has))
+			return g
+		}
+		if h.keep(&r, &g, recalls) {
+			return g
+		}
+	}
+}
+
+// keep notes what was granted, unless a new leader has asked for all locks meanwhile: that one
+// does not know of these.
+func (h *Holder) keep(r *Request, g *Grant, recalls uint64) bool {
+	c := h.client
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.recalls != recalls {
+		return false
+	}
+	for i, it := range r.Items {
+		if (r.Wait != Skip || g.Held[i]) && it.Mode != SIRead { // which ends by itself
+			h.add(it)
+		}
+	}
+	return true
+}
+
+// begin makes the Holder an Owner, if it is none. The mutex is held.
+func (h *Holder) begin() {
+	if c := h.client; h.id == 0 {
+		c.lastOwner++
+		h.id = c.lastOwner<<32 | uint64(h.pid)
+		c.holders[h.id] = h
+	}
+}
+
+func (h *Holder) owner() Owner { return Owner{h.client.run, h.id} }
+
+// add notes a lock. The mutex is held.
+func (h *Holder) add(it Item) {
+	if h.Covers(it) {
+		return
+	}
+	h.begin()
+	if h.list = append(h.list, it); h.set != nil {
+		h.set[it] = struct{}{}
+	} else if len(h.list) > searchedMax {
+		h.set = make(map[Item]struct{}, 2*len(h.list))
+		for _, held := range h.list {
+			h.set[held] = struct{}{}
+		}
+	}
+}
+
+// Cut gives up all locks but the first n.
+func (h *Holder) Cut(n int) { h.Drop(n, func(Item) bool { return true }) }
+
+// Drop gives up some of the locks after the first n.
+func (h *Holder) Drop(n int, which func(Item) bool) {
+	if n >= len(h.list) {
+		return
+	}
+	var gone []Item
+	h.client.mu.Lock()
+	kept := slices.DeleteFunc(h.list[n:], func(it Item) bool {
+		if !which(it) {
+			return false
+		}
+		gone = append(gone, it)
+		delete(h.set, it)
+		return true
+	})
+	h.list = h.list[:n+len(kept)]
+	known := h.known
+	h.client.mu.Unlock()
+	if known && len(gone) > 0 {
+		h.undo(0, gone)
+	}
+}
+
+// undo tells the leader of locks that are given up, and of the request with a number, if any.
+func (h *Holder) undo(request uint64, items []Item) {
+	for first := true; first || len(items) > 0; first = false {
+		n := min(len(items), itemsMax)
+		h.client.tell(&message{op: opUndo, owner: h.owner(), request: Request{Items: items[:n], number: request}})
+		items = items[n:]
+	}
+}
+
+// Lapser returns a function that gives up SIRead locks. Any goroutine may call it, at any time.
+func (h *Holder) Lapser(tables []uint32) func() {
+	m := &message{op: opUndo, owner: h.owner(), request: Request{Items: OnTables(tables, SIRead)}}
+	return func() { h.client.tell(m) }
+}
+
+// Name is what an entry calls the transaction, so that its locks end at the leader as soon as that
+// has applied it (Client.Committed). It is "" where the leader knows of none.
+func (h *Holder) Name() string {
+	c := h.client
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !h.known {
+		return ""
+	}
+	h.named = c.recalls + 1
+	return c.run + "/" + strconv.FormatUint(h.id, 36)
+}
+
+// Release gives up all locks. committed is where the log has the transaction, 0 if it does not.
+func (h *Holder) Release(committed raftlog.Index) {
+	if h.id == 0 {
+		return
+	}
+	c, owner := h.client, h.owner()
+	c.mu.Lock()
+	tell := h.known && (committed == 0 || h.named != c.recalls+1)
+	delete(c.holders, h.id)
+	if h.set != nil {
+		h.list = nil
+	}
+	h.id, h.list, h.set, h.known, h.named = 0, h.list[:0], nil, false, 0
+	c.mu.Unlock()
+	if tell {
+		c.tell(&message{op: opRelease, owner: owner, index: committed})
+	}
+}

@@ -1,0 +1,370 @@
+package locks
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"polyreme/raftlog"
+)
+
+const (
+	// silentLimit is how long the leader waits for a node to hand in its locks. A node that has not
+	// answered is silent, and is not waited for again until it does.
+	silentLimit = 2 * time.Second
+	// The locks of a node are free when it has not been heard of for lostLimit and is silent, and
+	// after aliveLimit in any case.
+	lostLimit  = 3 * time.Second
+	aliveLimit = 10 * time.Second
+	// lingerTime is how long a gate stays closed after it was needed last.
+	lingerTime = 2 * time.Second
+	// callAttempts is how often a call that fails at once is made: its connection may have been old.
+	callAttempts = 3
+)
+
+// leader is the part of a node that grants locks, for one term.
+type leader struct {
+	client *Client
+	term   raftlog.Term
+	table  *Table
+	// turn holds a token while the nodes are told of the gates: one round at a time.
+	turn chan struct{}
+	// lasts ends when the node leads no more.
+	lasts context.Context
+	stop  context.CancelFunc
+
+	mu     sync.Mutex // guards all below
+	ready  bool       // the nodes have handed in what they held before this term
+	closed map[gate]*closure
+	opened raftlog.Index        // gateList.opened
+	rounds uint64               // how often the gates were told
+	silent map[string]bool      // by the id of the node
+	heard  map[string]time.Time // by the run of the node
+}
+
+// closure is a gate that is closed, or about to be.
+type closure struct {
+	done   bool          // all nodes know, and have handed in their locks
+	since  raftlog.Index // what passed the gate before and has ended is in the state at this entry
+	needed time.Time     // when a request needed it last
+}
+
+// gateList is what the leader tells the nodes.
+type gateList struct {
+	term   raftlog.Term
+	run    string // the leader's
+	number uint64 // of the round; a later list replaces an earlier one
+	closed []gate
+	fresh  int  // the locks that have passed the first so many are to be handed in
+	recall bool // all locks are
+	// opened is the entry that a state must contain for a lock on the fast path: the locks that
+	// excluded it before its gate opened have ended by then.
+	opened raftlog.Index
+}
+
+func newLeader(c *Client, term raftlog.Term) *leader {
+	l := &leader{
+		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
+		closed: map[gate]*closure{}, silent: map[string]bool{}, heard: map[string]time.Time{},
+	}
+	l.lasts, l.stop = context.WithCancel(context.Background())
+	return l
+}
+
+// resign ends all waits. There may be no leader.
+func (l *leader) resign() {
+	if l != nil {
+		l.stop()
+		l.table.ReleaseAll(func(Owner) bool { return true }, 0)
+	}
+}
+
+// serve answers a message.
+func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
+	l.take(m)
+	switch m.op {
+	case opAcquire:
+		if err := l.closeGates(ctx, &m.request); err != nil {
+			return nil, err
+		}
+		g := l.table.Acquire(ctx, m.owner, &m.request)
+		if !l.complete(&m.request, &g) { // a gate has opened before the table knew that it is needed
+			g.Outcome = Abandoned
+		}
+		return g.encode(), l.lasts.Err()
+	case opHello:
+		return nil, l.inTurn(ctx, func() { l.welcome(nodeOf(m.owner.Node)) })
+	case opList:
+		err := l.closeGates(ctx, &Request{})
+		return encodeList(l.table.List()), err
+	case opWaits:
+		return encodeWaits(l.table.Waits()), nil
+	}
+	return nil, nil
+}
+
+// take does what a message says that needs no answer.
+func (l *leader) take(m *message) {
+	l.hear(m.owner.Node)
+	for _, e := range m.over {
+		l.table.Release(Owner{m.owner.Node, e.id}, e.index)
+	}
+	switch m.op {
+	case opRelease:
+		l.table.Release(m.owner, m.index)
+	case opUndo:
+		l.table.Undo(m.owner, m.request.number, m.request.Items)
+	case opAbandon:
+		l.table.Abandon(m.owner)
+	case opAlive:
+		slices.Sort(m.live)
+		l.releaseAll(func(o Owner) bool {
+			_, lives := slices.BinarySearch(m.live, o.ID)
+			return o.Node == m.owner.Node && o.ID < m.owner.ID && !lives
+		})
+	}
+}
+
+func (l *leader) hear(run string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.heard[run] = time.Now()
+}
+
+func (l *leader) releaseAll(gone func(Owner) bool) {
+	l.table.ReleaseAll(gone, l.client.peers.AppliedIndex())
+}
+
+// acquireNow answers a request that needs neither a wait nor a round.
+func (l *leader) acquireNow(o Owner, r *Request) (g Grant, done bool) {
+	if !l.complete(r, &g) {
+		return g, false
+	}
+	g, done = l.table.AcquireNow(o, r)
+	return g, done && l.complete(r, &g)
+}
+
+// complete tells whether the leader is ready and the gates of a request are closed, and keeps them so
+// for a while. It adds to the grant what the table does not know.
+func (l *leader) complete(r *Request, g *Grant) bool {
+	now := time.Now()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for of := range r.gates {
+		c := l.closed[of]
+		if c == nil || !c.done {
+			return false
+		}
+		c.needed, g.unknown = now, max(g.unknown, c.since)
+		if of&landingGate != 0 { // not every writer waits for SIRead
+			g.committed = max(g.committed, l.client.peers.Written(uint32(of)))
+		}
+	}
+	g.unknown = max(g.unknown, l.opened)
+	return l.ready
+}
+
+// closeGates closes the gates of a request on all nodes.
+func (l *leader) closeGates(ctx context.Context, r *Request) error {
+	if l.complete(r, &Grant{}) {
+		return nil
+	}
+	return l.inTurn(ctx, func() { l.close(slices.Collect(r.gates)) })
+}
+
+// inTurn runs f when no other round is under way and the leader is ready.
+func (l *leader) inTurn(ctx context.Context, f func()) error {
+	select {
+	case l.turn <- struct{}{}:
+		defer func() { <-l.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if err := l.recall(); err != nil {
+		return err
+	}
+	f()
+	return l.lasts.Err()
+}
+
+// recall makes the leader ready: the nodes hand in all their locks.
+func (l *leader) recall() error {
+	l.mu.Lock()
+	ready := l.ready
+	l.mu.Unlock()
+	if ready {
+		return nil
+	}
+	peers := l.client.peers
+	l.round(peers.Members(), nil, true)
+	ctx, done := context.WithTimeout(l.lasts, aliveLimit)
+	defer done()
+	if err := peers.CatchUp(ctx); err != nil {
+		return err
+	}
+	l.mu.Lock()
+	l.opened, l.ready = peers.AppliedIndex(), true
+	l.mu.Unlock()
+	if !l.close(slices.Collect(maps.Keys(l.table.neededGates()))) {
+		l.round(l.answering(), nil, false)
+	}
+	return nil
+}
+
+// close closes those of some gates that are open, and tells whether there were any.
+func (l *leader) close(gates []gate) bool {
+	var fresh []gate
+	l.mu.Lock()
+	for _, g := range gates {
+		if l.closed[g] == nil {
+			l.closed[g], fresh = &closure{}, append(fresh, g)
+		}
+	}
+	l.mu.Unlock()
+	if len(fresh) == 0 {
+		return false
+	}
+	l.round(l.answering(), fresh, false)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, g := range fresh {
+		*l.closed[g] = closure{done: true, since: l.client.peers.AppliedIndex(), needed: time.Now()}
+	}
+	return true
+}
+
+// welcome takes in a node that has started, or was silent.
+func (l *leader) welcome(id string) {
+	l.round([]string{id}, nil, true)
+	if !l.close(slices.Collect(maps.Keys(l.table.neededGates()))) {
+		l.round([]string{id}, nil, false)
+	}
+}
+
+// answering returns the members that are not silent.
+func (l *leader) answering() []string {
+	members := l.client.peers.Members()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(members, func(id string) bool { return l.silent[id] })
+}
+
+// round tells nodes which gates are closed, and adopts the locks that have passed the fresh ones, or
+// with recall all that they hold.
+func (l *leader) round(nodes []string, fresh []gate, recall bool) {
+	l.mu.Lock()
+	l.rounds++
+	list := gateList{term: l.term, run: l.client.run, number: l.rounds, closed: slices.Clone(fresh), fresh: len(fresh), recall: recall, opened: l.opened}
+	for g := range l.closed {
+		if !slices.Contains(fresh, g) {
+			list.closed = append(list.closed, g)
+		}
+	}
+	l.mu.Unlock()
+	ctx, done := context.WithTimeout(l.lasts, silentLimit)
+	defer done()
+	var calls sync.WaitGroup
+	for _, id := range nodes {
+		calls.Go(func() {
+			err := l.tellGates(ctx, id, &list)
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.silent[id] = err != nil
+		})
+	}
+	calls.Wait()
+}
+
+func (l *leader) tellGates(ctx context.Context, id string, list *gateList) (err error) {
+	var reply []byte
+	for range callAttempts {
+		if reply, err = l.client.call(ctx, id, &message{op: opGates, gates: *list}); err == nil {
+			break
+		}
+		pause(ctx, retryPause)
+	}
+	if err != nil {
+		return err
+	}
+	run, held, err := decodeReport(reply)
+	if err == nil && run != "" {
+		l.hear(run)
+		l.releaseAll(func(o Owner) bool { return o.Node != run && nodeOf(o.Node) == id })
+		l.table.Adopt(held)
+	}
+	return err
+}
+
+// tend frees the locks of nodes that are gone, opens the gates that nobody needs, and looks for the
+// nodes that were silent.
+func (l *leader) tend(ctx context.Context) {
+	for _, run := range l.table.Nodes() {
+		if l.gone(run) {
+			l.releaseAll(func(o Owner) bool { return o.Node == run })
+		}
+	}
+	l.mu.Lock()
+	ready, busy := l.ready, len(l.closed) > 0
+	maps.DeleteFunc(l.heard, func(_ string, at time.Time) bool { return time.Since(at) > 2*aliveLimit })
+	l.mu.Unlock()
+	if !ready {
+		return // nobody has wanted a lock in this term
+	}
+	back := l.returned(ctx)
+	if !busy && len(back) == 0 {
+		return
+	}
+	_ = l.inTurn(ctx, func() { // it fails where there is nothing left to tend
+		for _, id := range back {
+			l.welcome(id)
+		}
+		l.openGates()
+		l.round(l.answering(), nil, false)
+	})
+}
+
+// gone tells whether a run of a node has lost its locks.
+func (l *leader) gone(run string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if _, known := l.heard[run]; !known {
+		l.heard[run] = time.Now()
+	}
+	quiet := time.Since(l.heard[run])
+	return run != l.client.run && (quiet > aliveLimit || quiet > lostLimit && l.silent[nodeOf(run)])
+}
+
+// returned are the silent members that answer again.
+func (l *leader) returned(ctx context.Context) []string {
+	answering := l.answering()
+	silent := slices.DeleteFunc(l.client.peers.Members(), func(id string) bool { return slices.Contains(answering, id) })
+	ctx, done := context.WithTimeout(ctx, tick/2)
+	defer done()
+	var calls sync.WaitGroup
+	for i, id := range silent {
+		calls.Go(func() {
+			if _, err := l.client.call(ctx, id, &message{op: opWeak}); err != nil {
+				silent[i] = ""
+			}
+		})
+	}
+	calls.Wait()
+	return slices.DeleteFunc(silent, func(id string) bool { return id == "" })
+}
+
+// openGates opens the gates that have not been needed for lingerTime.
+func (l *leader) openGates() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	needed := l.table.neededGates()
+	for g, c := range l.closed {
+		if _, held := needed[g]; held {
+			c.needed = time.Now()
+		} else if time.Since(c.needed) > lingerTime {
+			delete(l.closed, g)
+			l.opened = l.client.peers.AppliedIndex()
+		}
+	}
+}

@@ -1,0 +1,165 @@
+package locks
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"polyreme/raftlog"
+)
+
+// Owner is a transaction as the leader knows it: the run of its node, and a number there whose
+// lower half is the PID of its session.
+type Owner struct {
+	Node string
+	ID   uint64
+}
+
+// PID is that of the owner's session.
+func (o Owner) PID() uint32 { return uint32(o.ID) }
+
+// Scope is how much of a relation a lock covers.
+type Scope uint8
+
+// The scopes.
+const (
+	OneRow     Scope = iota // a row by its SQLite rowid or, of an index, a key by its hash
+	WholeTable              // the table, as LOCK TABLE means it
+	AllRows                 // every row, in the place of very many locks of single ones
+	Turn                    // nothing: transactions take turns by it
+)
+
+// Key is what is locked.
+type Key struct {
+	Relation uint32
+	Scope    Scope
+	Row      int64
+}
+
+// Item is one lock.
+type Item struct {
+	Key  Key
+	Mode Mode
+}
+
+// OnRow is the lock of a row of a table, or of a key of an index.
+func OnRow(relation uint32, row int64, m Mode) Item { return Item{Key{relation, OneRow, row}, m} }
+
+// OnTable is the lock of a table.
+func OnTable(relation uint32, m Mode) Item { return Item{Key{relation, WholeTable, 0}, m} }
+
+// OnAllRows is the lock of all rows of a table, or of all keys of an index.
+func OnAllRows(relation uint32, m Mode) Item { return Item{Key{relation, AllRows, 0}, m} }
+
+// OnTurn is a lock that one transaction at a time holds under the number of a relation.
+func OnTurn(relation uint32) Item { return Item{Key{relation, Turn, 0}, ShareUpdateExclusive} }
+
+// OnTables are the locks of tables, by OID: those who take locks in one order wait in no circle.
+func OnTables(relations []uint32, m Mode) []Item {
+	items := make([]Item, len(relations))
+	for i, relation := range relations {
+		items[i] = OnTable(relation, m)
+	}
+	slices.SortFunc(items, func(a, b Item) int { return cmp.Compare(a.Key.Relation, b.Key.Relation) })
+	return items
+}
+
+// BarsWriters tells whether it is the lock of a table that keeps all others from writing to it.
+func (it Item) BarsWriters() bool {
+	return it.Key.Scope == WholeTable && it.Mode.Excludes(RowExclusive)
+}
+
+// Wait says what a request does about a lock that another owner holds.
+type Wait uint8
+
+// The ways to wait.
+const (
+	Block Wait = iota // wait for it
+	Fail              // NOWAIT: give up the request
+	Skip              // SKIP LOCKED: leave the item out
+)
+
+// Request is what an owner asks for. The items are locked one after the other.
+type Request struct {
+	Items []Item
+	Wait  Wait
+	// Want, with Skip, is how many rows are enough: after so many, each of Width
+	// items, the others are not tried. 0 is all.
+	Want, Width int
+	// Yields tells that the locks close no gate, so that a statement which goes straight to the log
+	// may overtake their owner. It is for such statements themselves while a gate is closed, which
+	// would otherwise keep it closed for each other for ever.
+	Yields bool
+	// Patience is for how long the leader may be out of reach, 0 for ever. It is not sent.
+	Patience time.Duration
+
+	number uint64 // among the requests of its owner; 0 from a node of format 5
+}
+
+// enough tells whether the items tried so far hold as many rows as wanted.
+func (r *Request) enough(held []bool) bool {
+	if r.Want <= 0 || r.Width <= 0 || len(held)%r.Width != 0 {
+		return false
+	}
+	rows := 0
+	for row := range slices.Chunk(held, r.Width) {
+		if !slices.Contains(row, false) {
+			rows++
+		}
+	}
+	return rows >= r.Want
+}
+
+// Outcome is how a request ended.
+type Outcome uint8
+
+// The outcomes of a request.
+const (
+	Granted     Outcome = iota
+	Busy                // Fail met a lock of another owner
+	Deadlock            // the wait would never end
+	Abandoned           // the context ended first
+	Unreachable         // no leader could be asked
+)
+
+// Grant answers a request.
+type Grant struct {
+	Outcome Outcome
+	Missed  Item   // with Busy and Deadlock: the lock that could not be had
+	Held    []bool // with Skip: which items were granted
+	Waited  bool   // another owner had one of the locks meanwhile
+
+	at        int           // the number of Missed among the items
+	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
+	unknown   raftlog.Index // the leader does not know who had the locks up to this entry
+}
+
+// AsNewAs is the entry that a state must contain to show all that earlier holders committed.
+func (g *Grant) AsNewAs() raftlog.Index { return max(g.committed, g.unknown) }
+
+// Join adds the grant of another part of the same request.
+func (g *Grant) Join(other Grant) {
+	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
+	g.committed, g.unknown = max(g.committed, other.committed), max(g.unknown, other.unknown)
+}
+
+// Held is a lock that an owner holds or waits for.
+type Held struct {
+	Owner   Owner
+	Item    Item
+	Granted bool
+}
+
+// Blocked says that the session with one PID waits for the session with another.
+type Blocked struct{ PID, By uint32 }
+
+const (
+	// RowsMax is up to how many rows of a relation one request locks singly. Of more it locks all
+	// rows, unless others hold some.
+	RowsMax = 1 << 15
+
+	// ReadsHeld is for how long a transaction keeps others from changing what it has read,
+	// ReadsHeldAsleep while its client leaves it alone.
+	ReadsHeld       = time.Second
+	ReadsHeldAsleep = 200 * time.Millisecond
+)

@@ -1,0 +1,89 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgwire"
+	"polyreme/pgwire/pgerr"
+	"polyreme/txn/plans"
+)
+
+// lock is LOCK TABLE.
+func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) error {
+	if !s.inBlock() {
+		return pgerr.New(pgerr.NoActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
+	}
+	m, wait := locks.AccessShare+locks.Mode(t.Mode)-1, locks.Block
+	if t.NoWait {
+		wait = locks.Fail
+	}
+	if m > locks.RowExclusive {
+		if err := s.client.CheckWritable("LOCK TABLE"); err != nil {
+			return err
+		}
+	}
+	for _, name := range t.Rels {
+		_, err := s.lockNamed(ctx, name, wait, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
+			if rel.Index != nil || rel.Sequence != nil || rel.Kind == catalog.KindMatview {
+				return nil, pgerr.New(pgerr.WrongObjectType, "cannot lock relation \"%s\"", rel.Name).
+					WithDetail("This operation is not supported for %s.", map[byte]string{
+						catalog.KindSequence: "sequences", catalog.KindMatview: "materialized views", catalog.KindIndex: "indexes",
+					}[rel.Kind])
+			}
+			return appendLocks(nil, cat, rel, !name.Only, m), s.mayLock(ctx, rel, m)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	r.CommandComplete("LOCK TABLE")
+	return nil
+}
+
+// lockNamed takes the locks that a statement needs of the relation with a name, and returns the relation.
+// After a wait the name may be that of another one, which is locked then.
+func (s *Session) lockNamed(ctx context.Context, name *ast.RangeVar, wait locks.Wait, needs func(*catalog.Catalog, *catalog.Relation) ([]locks.Item, error)) (*catalog.Relation, error) {
+	var held []locks.Item
+	for {
+		cat, err := s.client.Catalog(ctx)
+		if err != nil {
+			return nil, err
+		}
+		var rel *catalog.Relation
+		var items []locks.Item
+		if err := s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) (err error) {
+			if rel, err = s.resolve(cat, name); err == nil {
+				items, err = needs(cat, rel)
+			}
+			return err
+		}); err != nil || slices.Equal(items, held) {
+			return rel, err
+		}
+		if err := s.client.LockTables(ctx, items, wait); err != nil {
+			return nil, err
+		}
+		held = items
+	}
+}
+
+// appendLocks appends the locks of a relation, of its descendants if asked for, and of all that a view reads.
+func appendLocks(items []locks.Item, cat *catalog.Catalog, rel *catalog.Relation, descendants bool, m locks.Mode) []locks.Item {
+	if slices.Contains(items, locks.OnTable(rel.OID, m)) {
+		return items
+	}
+	for _, member := range cat.Family(rel) {
+		if (descendants || member == rel) && plans.Lockable(member) {
+			items = append(items, locks.OnTable(member.OID, m))
+		}
+	}
+	for i := 0; rel.Kind == catalog.KindView && plans.Lockable(rel) && i < len(rel.View.Depends); i++ {
+		if read := cat.RelationByOID(rel.View.Depends[i].Relation); read != nil && read != rel && read.Sequence == nil {
+			items = appendLocks(items, cat, read, true, m)
+		}
+	}
+	return items
+}

@@ -1,0 +1,89 @@
+package sqlfsm
+
+import (
+	"slices"
+
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// The table polyreme_written says which entry changed rows of each table last, for the conditions of
+// entries (raftlog.Entry.Unchanged). The first entry of version 6 makes it. The row of relation 0 has the
+// last entry that did not say what it changes, and at first the one that made the table.
+const writtenDefinition = `CREATE TABLE polyreme_written(relation INTEGER PRIMARY KEY, idx INTEGER NOT NULL) STRICT`
+
+// written is the applier's part.
+type written struct {
+	exists  bool     // the file has the table
+	pending []uint32 // tables that the running raft entry has changed, and the file does not know it yet
+}
+
+func (w *written) load(conn *sqlite.Conn) error {
+	names, err := tableNames(conn, "polyreme_written")
+	*w = written{exists: len(names) > 0}
+	return err
+}
+
+// begin comes before an entry of a version that has operations.
+func (w *written) begin(conn *sqlite.Conn, version raftlog.Version) error {
+	switch {
+	case version < raftlog.Version6 && w.exists:
+		w.note(0)
+	case version >= raftlog.Version6 && !w.exists:
+		w.exists = true
+		w.note(0)
+		return conn.Exec(writtenDefinition)
+	}
+	return nil
+}
+
+// note takes down that the running entry has changed tables.
+func (w *written) note(tables ...uint32) {
+	for _, table := range tables {
+		if w.exists && !slices.Contains(w.pending, table) {
+			w.pending = append(w.pending, table)
+		}
+	}
+}
+
+// flush writes what was noted of the raft entry at an index.
+func (w *written) flush(conn *sqlite.Conn, index raftlog.Index) error {
+	for _, table := range w.pending {
+		if err := runWith(conn, "REPLACE INTO polyreme_written VALUES (?1, ?2)", types.IntValue(int64(table)), types.IntValue(int64(index))); err != nil {
+			return err
+		}
+	}
+	w.pending = w.pending[:0]
+	return nil
+}
+
+// broken returns the number of the first condition that does not hold, or -1.
+func (w *written) broken(conn *sqlite.Conn, conditions []raftlog.Condition) (int, error) {
+	if len(conditions) == 0 {
+		return -1, nil
+	}
+	later, err := conn.Prepare("SELECT 1 FROM polyreme_written WHERE relation = ?1 AND idx > ?2")
+	if err != nil {
+		return 0, err
+	}
+	defer later.Release()
+	for i, c := range conditions {
+		if err := later.BindAll([]types.Value{types.IntValue(int64(c.Relation)), types.IntValue(int64(c.Index))}); err != nil {
+			return 0, err
+		}
+		if found, err := later.Step(); err != nil || found || slices.Contains(w.pending, c.Relation) {
+			return i, err
+		}
+		later.Reset()
+	}
+	return -1, nil
+}
+
+// forgetDropped deletes the rows of tables that are gone.
+func (w *written) forgetDropped(conn *sqlite.Conn) error {
+	if catalogs, err := tableNames(conn, "pg_class"); !w.exists || len(catalogs) == 0 {
+		return err
+	}
+	return conn.Exec("DELETE FROM polyreme_written WHERE relation > 0 AND relation NOT IN (SELECT oid FROM pg_class)")
+}

@@ -1,0 +1,164 @@
+package txn
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
+	"polyreme/raftlog"
+	"polyreme/txn/script"
+)
+
+// send has the log decide the transaction as it is now.
+func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err error) {
+	if !t.script.Writes() && t.xact == 0 { // DROP … IF EXISTS of nothing
+		return raftlog.Result{Status: raftlog.Applied}, nil
+	}
+	e, err := t.entry(ctx)
+	if err != nil {
+		return result, err
+	}
+	if result, err = t.proposeStaged(ctx, e); err != nil {
+		return result, err
+	}
+	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
+		t.committed = t.decided
+	} else if result.Status == raftlog.Conflict || result.Status == raftlog.Failed && t.yields {
+		t.node.Xacts.Release(t.xact) // the log has its outcome
+		t.xact = 0
+	}
+	return result, nil
+}
+
+// entry makes the log entry of the transaction. One that only read has none but for its id.
+func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
+	s := &t.script
+	if !s.Writes() {
+		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
+	}
+	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema(), Rehearsed: t.stands()}
+	if t.stands() {
+		e.Unchanged = t.lockConditions()
+	}
+	if !t.readsInLog() {
+		e.Unchanged = append(e.Unchanged, t.readConditions()...)
+	} else if s, err = withReadsInLog(s); err != nil {
+		return nil, err
+	}
+	effects := s.Effects()
+	if effects.Has(effect.AsksXact) {
+		if _, err := t.assignXact(ctx); err != nil {
+			return nil, err
+		}
+	}
+	e.Xact, e.Dependencies, e.Values, e.Costly = t.xact, s.Dependencies(), s.Values(), t.costly()
+	e.Settings = t.entrySettings(s.Steps[0].Settings, slices.ContainsFunc(s.Steps, (*script.Step).AsksSettings))
+	if effects.Has(effect.AsksDrawn) {
+		e.Drawn, e.LastDrawn = t.drawn.list(), t.drawn.last
+	}
+	if effects.Has(effect.Notifies) {
+		e.Sender = t.pid
+	}
+	if !t.keepsLocks {
+		e.Owner = t.locks.Name()
+	}
+	operations, last := s.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) })
+	e.Operations = operations
+	script.AllowSteps(e)
+	after, err := t.onCommit(ctx, last)
+	if back := t.spareValues(last); len(back)+len(after)+len(s.Ending) > 0 {
+		e.Operations = slices.Concat(back, operations, after, s.Ending)
+	}
+	return e, err
+}
+
+// lockConditions say that nobody has written to the tables which the transaction has locked against all
+// writers. What it has copied from a table that it then drops depends on that.
+func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
+	for _, it := range t.locks.Items() {
+		if it.BarsWriters() && t.script.Ending == nil {
+			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation]})
+		}
+	}
+	return conditions
+}
+
+// costly tells whether applying the entry may take long.
+func (t *Transaction) costly() bool {
+	if t.stands() {
+		return t.space.Costly()
+	}
+	return t.unseen > 0 || slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })
+}
+
+// spareValues are the operations that give back what this node has drawn ahead, where its client would
+// see a gap otherwise: of a sequence from which one statement has drawn many values, or the log is about to.
+func (t *Transaction) spareValues(statement int) []raftlog.Operation {
+	var sequences []uint32
+	for _, st := range t.script.Steps {
+		for oid, values := range st.Drawn.Values {
+			if len(values) > 1 {
+				sequences = append(sequences, oid)
+			}
+		}
+	}
+	straight := slices.ContainsFunc(t.held, func(w heldWrite) bool { return w.portal.Plan.Effects.Has(effect.Draws) })
+	if sequences == nil && !straight || t.readsInLog() {
+		return nil
+	}
+	back := t.node.Values.Spare(func(oid uint32, _ time.Duration) bool {
+		_, drew := t.drawn.values[oid]
+		return slices.Contains(sequences, oid) || straight && (drew || t.fillsFrom(oid))
+	})
+	for i := range back {
+		back[i].Statement = statement
+	}
+	return back
+}
+
+// fillsFrom tells whether a held write is to a table that owns a sequence.
+func (t *Transaction) fillsFrom(sequence uint32) bool {
+	return slices.ContainsFunc(t.held, func(w heldWrite) bool {
+		p := w.portal.Plan
+		return p.Kind != plan.Schema && p.Target != 0 &&
+			slices.ContainsFunc(p.Catalog.RelationByOID(p.Target).Columns, func(c *catalog.Column) bool { return c.OwnedSequence == sequence })
+	})
+}
+
+const (
+	// entryBytes is how much data go into one entry. What is larger goes ahead in pieces that are kept aside
+	// and take effect together.
+	entryBytes = 8 << 20
+	// aheadBytesMin is what an operation of row changes has at least to go ahead of a large entry.
+	aheadBytesMin = 64 << 10
+)
+
+// proposeStaged proposes an entry. Row changes that are too many for it go ahead, as the rows of a large COPY do.
+func (t *Transaction) proposeStaged(ctx context.Context, e *raftlog.Entry) (result raftlog.Result, err error) {
+	size := 0
+	for i := range e.Operations {
+		size += e.Operations[i].SizeMax()
+	}
+	for i := 0; i < len(e.Operations) && size > entryBytes; i++ {
+		op := &e.Operations[i]
+		bytes := op.SizeMax()
+		if op.Kind != raftlog.OpChangeRow || bytes < aheadBytesMin {
+			continue
+		}
+		stage := t.stage()
+		defer stage.Close()
+		if err := stage.SendAll(ctx, op, bytes); err != nil {
+			return result, err
+		}
+		defer func() {
+			if err == nil && result.Status == raftlog.Applied {
+				stage.Used()
+			}
+		}()
+	}
+	return t.propose(ctx, e)
+}

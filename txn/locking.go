@@ -1,0 +1,168 @@
+package txn
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"polyreme/locks"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
+	"polyreme/pgwire/pgerr"
+)
+
+// Admit takes the locks of the tables of a statement. Where that has changed what its names mean, the
+// portal gets another plan, and the locks of that.
+func (c *Client) Admit(ctx context.Context, p *Portal) error {
+	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
+		was := p.Plan
+		if err := c.lockTables(ctx, was.TableLocks, locks.Block, was.Kind == plan.Read && len(was.Locks) == 0); err != nil {
+			return err
+		}
+		cat, err := c.Catalog(ctx)
+		if err != nil {
+			return err
+		}
+		if err := c.Refresh(ctx, p, cat); err != nil || p.Plan == was || slices.Equal(p.Plan.TableLocks, was.TableLocks) {
+			return err
+		}
+	}
+	return nil
+}
+
+// LockTables is LOCK TABLE. What follows in the transaction sees what it has waited for.
+func (c *Client) LockTables(ctx context.Context, items []locks.Item, wait locks.Wait) error {
+	return c.lockTables(ctx, items, wait, false)
+}
+
+// lockTables takes locks, and waits until this node has what their last holders did. A query that may
+// see an old state does not depend on the leader for that.
+func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.Wait, query bool) error {
+	r := locks.Request{Items: items, Wait: wait, Patience: c.settings.CommitTimeout}
+	if t := c.tx; t != nil && len(t.script.Made) > 0 {
+		r.Items = slices.DeleteFunc(slices.Clone(items), func(it locks.Item) bool { return t.script.Made[it.Key.Relation] })
+	}
+	var barred []uint32 // to writers, from now on
+	for _, it := range r.Items {
+		if it.BarsWriters() && !c.locks.BarsWriters(it.Key.Relation) {
+			barred = append(barred, it.Key.Relation)
+		}
+	}
+	lenient := query && c.settings.ReadConsistency != settings.Linearizable
+	if lenient {
+		r.Patience = time.Nanosecond
+	}
+	g, err := c.request(ctx, r)
+	switch {
+	case lenient && (g.Outcome == locks.Unreachable || err == nil && !g.Waited):
+		return nil
+	case err != nil:
+		return err
+	}
+	c.admitted = max(c.admitted, g.AsNewAs())
+	for _, table := range barred {
+		c.lockedAt[table] = g.AsNewAs()
+	}
+	return c.reachIndex(ctx, g.AsNewAs())
+}
+
+// lockRows takes the locks of rows and keys. Later statements see what their last holders did.
+func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
+	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
+	g, err := t.request(ctx, r)
+	t.index = max(t.index, g.AsNewAs())
+	return g, err
+}
+
+// request asks for locks. Only a wait for others counts for lock_timeout, not the way to the leader.
+func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
+	if len(r.Items) == 0 {
+		return g, nil
+	}
+	if r.Wait != locks.Skip {
+		if g, ok := c.locks.Try(r.Items); ok {
+			return g, nil
+		}
+	}
+	if r.Wait == locks.Block && c.settings.LockTimeout > 0 {
+		r.Wait = locks.Fail
+		if g = c.locks.Acquire(ctx, r); g.Outcome != locks.Busy {
+			return g, c.lockError(ctx, g)
+		}
+		r.Wait = locks.Block
+		var stop func()
+		ctx, stop = c.limitLock(ctx)
+		defer stop()
+	}
+	done := c.host.Waits(lockEvent(r.Items))
+	g = c.locks.Acquire(ctx, r)
+	if done(); g.Waited {
+		c.AskAgain()
+	}
+	return g, c.lockError(ctx, g)
+}
+
+// ask asks for locks that only spare somebody a conflict. Where it would wait for long, or for ever, the
+// client goes on without.
+func (c *Client) ask(ctx context.Context, items []locks.Item) locks.Grant {
+	if g, ok := c.locks.Try(items); ok {
+		return g
+	}
+	limited, stop := context.WithTimeout(ctx, locks.ReadsHeld)
+	defer stop()
+	defer c.host.Waits(lockEvent(items))()
+	return c.locks.Acquire(limited, locks.Request{Items: items, Patience: time.Nanosecond})
+}
+
+// limitLock returns the context of a wait for locks: it ends after lock_timeout.
+func (c *Client) limitLock(ctx context.Context) (limited context.Context, done func()) {
+	if c.settings.LockTimeout == 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeoutCause(ctx, c.settings.LockTimeout,
+		pgerr.New(pgerr.LockNotAvailable, "canceling statement due to lock timeout"))
+}
+
+// lockError is the error of a request that was not granted.
+func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
+	switch g.Outcome {
+	case locks.Busy:
+		what, key := "row in relation", g.Missed.Key
+		if key.Scope == locks.WholeTable {
+			what = "relation"
+		}
+		name := strconv.FormatUint(uint64(key.Relation), 10)
+		if cat, err := c.Catalog(ctx); err == nil && cat.RelationByOID(key.Relation) != nil {
+			name = cat.RelationByOID(key.Relation).Name
+		}
+		return pgerr.New(pgerr.LockNotAvailable, "could not obtain lock on %s \"%s\"", what, name)
+	case locks.Deadlock:
+		return errDeadlock()
+	case locks.Abandoned:
+		return context.Cause(ctx)
+	case locks.Unreachable:
+		return pgerr.New(pgerr.CannotConnectNow, "the cluster has no leader that can be reached").WithDetail("Nothing was changed.")
+	}
+	return nil
+}
+
+func errDeadlock() error {
+	return pgerr.New(pgerr.DeadlockDetected, "deadlock detected").
+		WithDetail("This transaction and others wait for each other's locks.").
+		WithHint("The transaction might succeed if retried.")
+}
+
+// lockEvent is what PostgreSQL calls a wait for items: for a row it waits for the
+// transaction that has changed it.
+func lockEvent(items []locks.Item) string {
+	if slices.ContainsFunc(items, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow }) {
+		return "transactionid"
+	}
+	return "relation"
+}
+
+// private tells whether nobody else can change a table, or lock its rows.
+func (t *Transaction) private(table uint32) bool {
+	return t.script.Made[table] || t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) || t.locks.Has(locks.OnTable(table, locks.Exclusive))
+}

@@ -1,0 +1,251 @@
+package txn
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/txn/script"
+)
+
+// Putting a script on another state
+//
+// A workspace that is new, or has taken a newer state, gets the operations of the script as the log will
+// run them. No statement whose rows were recorded runs again, and since the transaction has the locks of
+// these rows they fit. DDL is planned again where others have changed the schema; what it makes keeps
+// its OIDs. At SERIALIZABLE what was read is compared, too.
+
+// replayer makes one pass over the script.
+type replayer struct {
+	tx *Transaction
+	// since is the state that what was read is known to be right for. It is compared where a table has
+	// changed since then; with 0 nothing is.
+	since   raftlog.Index
+	schema  *catalog.Catalog // as the steps so far have left it
+	replans bool             // the transaction's DDL was planned for another one
+}
+
+// replayOrLose has the workspace, which has nothing of the script yet, run it. It is lost if that fails.
+func (t *Transaction) replayOrLose(ctx context.Context) error {
+	was := t.script.Steps
+	if err := t.replay(ctx, t.state); err != nil {
+		t.script.Steps = was
+		t.loseWorkspace()
+		return err
+	}
+	t.state, t.unseen = t.space.Index, 0
+	return nil
+}
+
+// replay runs the script in the workspace, with the savepoints at their places. The script has steps for
+// the schema of the workspace afterwards.
+func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err error) {
+	r, steps := replayer{tx: t, since: since}, t.script.Steps
+	if len(steps) > 0 {
+		if r.schema, err = t.stateCatalog(); err != nil {
+			return err
+		}
+		r.replans = t.changesSchema() && t.script.Schema().Base != r.schema.Version
+	}
+	t.replaying = true
+	defer func() { t.replaying = false }()
+	t.script.Steps = make([]*script.Step, 0, len(steps)+1)
+	set := 0 // savepoints
+	for i := 0; ; i++ {
+		for ; set < len(t.savepoints) && t.savepoints[set].mark.steps <= i; set++ {
+			if err := t.space.Savepoint(set); err != nil {
+				return err
+			}
+		}
+		if i == len(steps) {
+			return nil
+		}
+		st, err := r.fit(ctx, steps[i])
+		if err != nil {
+			return err
+		}
+		t.script.Push(st)
+		if err := r.run(ctx, st); err != nil {
+			return err
+		}
+		if st.Schema.Catalog != nil {
+			r.schema = st.Schema.Catalog
+		}
+	}
+}
+
+// fit returns the step for the schema that there is now.
+func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, error) {
+	switch {
+	case st.Catalog == r.schema, !r.replans && r.tx.changesSchema():
+		return st, nil
+	case st.Form != script.Statement:
+		if st = st.Carried(r.schema); st == nil {
+			return nil, errSchemaConflict()
+		}
+		return st, nil
+	case !r.replans && st.Catalog.Version == r.schema.Version:
+		return st, nil
+	}
+	next, err := r.tx.planSame(ctx, st.Plan, r.schema)
+	switch {
+	case err != nil && st.Plan.Kind == plan.Schema: // others have taken the name, or what it was for
+		return nil, err
+	case err != nil, next.Kind != st.Plan.Kind, next.Rowwise != nil, next.Fills != st.Plan.Fills:
+		return nil, errSchemaConflict()
+	}
+	return st.Replanned(next), nil
+}
+
+// run does in the workspace what a step has done.
+func (r *replayer) run(ctx context.Context, st *script.Step) error {
+	t := r.tx
+	if r.since != 0 && len(st.Reads) > 0 && t.node.Store.Changed(st.Reads, r.since) {
+		if err := t.recheck(ctx, st); err != nil {
+			return err
+		}
+		return r.operations(ctx, st, st.Sequences)
+	}
+	if r.since == 0 && st.Form == script.Check && t.comparesReads() && st.Plan.Kind == plan.Read && st.Plan.Locks == nil && st.Violation == nil {
+		return nil
+	}
+	done, err := t.findStaged(ctx, st)
+	if err != nil {
+		return err
+	}
+	defer done()
+	open := t.space.Conn.DeferredForeignKeys()
+	if err := r.operations(ctx, st, st.Operations); err != nil {
+		return err
+	}
+	if st.Form == script.Rows && !st.Open && !open { // others may have given a row children, or taken its parent
+		if err := t.space.CheckConstraints(nil); err != nil {
+			return t.inTheWay(st, err)
+		}
+	}
+	return r.operations(ctx, st, st.Sequences)
+}
+
+// tryStep does in the workspace what a step has done on another state, all of it or nothing.
+func (t *Transaction) tryStep(ctx context.Context, st *script.Step) error {
+	savepoint := len(t.savepoints)
+	if err := t.space.Savepoint(savepoint); err != nil {
+		return err
+	}
+	failure := (&replayer{tx: t}).run(ctx, st)
+	if t.space == nil {
+		return failure
+	}
+	if failure != nil {
+		if err := t.space.RollbackTo(savepoint); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(t.space.Release(savepoint), failure)
+}
+
+// operations runs operations of a step as the log does, and compares what they give.
+func (r *replayer) operations(ctx context.Context, st *script.Step, operations []raftlog.Operation) error {
+	if len(operations) == 0 {
+		return nil
+	}
+	t := r.tx
+	t.equipLog(st)
+	defer t.running(st)()
+	t.watcher.Begin(ctx, t.space.Conn)
+	defer t.watcher.End()
+	for i := range operations {
+		op := operations[i]
+		op.Returns = op.Returns || st.Violation != nil
+		got, err := t.space.Run(&op)
+		switch {
+		case err != nil:
+			return t.inTheWay(st, t.workspaceFailed(ctx, err))
+		case op.Expect == nil || bytes.Equal(op.Expect, got.Digest):
+			operations[i].Took = op.Took
+		case st.Violation != nil:
+			return st.Violation(firstRow(got.Rows))
+		default:
+			return script.Conflict(st)
+		}
+	}
+	return nil
+}
+
+// inTheWay is the error of a step that fails on another state than it ran on. Where its statement would
+// do something else there, and not nothing, the transaction is to be repeated, as in PostgreSQL: the row
+// that it refers to has gone, an action had to reach further, ON CONFLICT has a row.
+func (t *Transaction) inTheWay(st *script.Step, err error) error {
+	e, ok := errors.AsType[*pgerr.Error](err)
+	switch {
+	case sqlfsm.RowDiffers(err):
+		return script.ConflictError{Client: e}
+	case !ok || e.Schema != sqlfsm.RawSchema:
+	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts():
+		return script.Conflict(st)
+	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (e.Table == catalog.TablePhysical(st.Plan.Target) || len(st.Plan.MayWrite) > 1):
+		return script.Conflict(st)
+	}
+	return t.translate(st.Plan, err)
+}
+
+// A transaction that keeps one state meets the others while that costs less than meetingFree and
+// meetingShare times as long as it has run. After that COMMIT finds what it would have.
+const (
+	meetingFree  = 20 * time.Millisecond
+	meetingShare = 4
+)
+
+// meetOthers tries the script of a transaction that keeps one state on the newest, so that its client
+// learns at the statement what COMMIT would find: that others have changed its rows since the snapshot, or
+// taken its keys (Berenson and others, A Critique of ANSI SQL Isolation Levels, 1995).
+func (t *Transaction) meetOthers(ctx context.Context) error {
+	began := t.node.Now()
+	t.unmet = false
+	if lasted := time.Duration(raftlog.Microseconds(began)-t.moment.Time) * time.Microsecond; t.met > meetingFree+meetingShare*(lasted-t.met) {
+		return nil
+	}
+	defer func() { t.met += t.node.Now().Sub(began) }()
+	err := t.tryNewestState(ctx, 0)
+	if pgerr.Code(err) == pgerr.UniqueViolation && t.comparesReads() { // it may have read that the key is free
+		err = t.tryNewestState(ctx, t.state)
+	}
+	return err
+}
+
+// tryNewestState is replay in a workspace of its own. The transaction stays as it is.
+func (t *Transaction) tryNewestState(ctx context.Context, since raftlog.Index) (err error) {
+	here, steps := t.space, t.script.Steps
+	defer func() { t.space, t.script.Steps = here, steps }()
+	if t.space, err = t.openSpace(ctx, nil); err != nil {
+		return err
+	}
+	defer t.closeSpace()
+	return t.replay(ctx, since)
+}
+
+// findStaged has the workspace find what a large COPY has staged since the transaction's one state.
+func (t *Transaction) findStaged(ctx context.Context, st *script.Step) (done func(), err error) {
+	if t.reader == nil || len(st.Operations) == 0 || st.Operations[0].Kind != raftlog.OpStageExec {
+		return func() {}, nil
+	}
+	newest, err := t.node.Store.Reader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := t.space
+	s.StagesOf(newest)
+	return func() {
+		if !s.lost {
+			s.StagesOf(nil)
+		}
+		newest.Release()
+	}, nil
+}

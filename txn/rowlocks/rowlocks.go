@@ -1,0 +1,162 @@
+// Package rowlocks finds out which locks of rows and keys a transaction needs for what a statement has
+// done in its workspace, and which tables a SERIALIZABLE one has read.
+package rowlocks
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+)
+
+// Finder finds the locks of one statement.
+type Finder struct {
+	Workspace *sqlfsm.Workspace
+	Holder    *locks.Holder
+	Plan      *plans.Plan
+	Catalog   *catalog.Catalog // that has the tables which the statement changes
+	// Private tells whether nobody else can change a table, or lock its rows.
+	Private func(table uint32) bool
+
+	// Items are the locks in the order in which PostgreSQL would take them: tables; for each row its own
+	// lock, then those of its new keys; last the rows that foreign keys refer to.
+	Items []locks.Item
+	// Unlisted stand for the keys of a statement that inserts too many to lock them one by one.
+	Unlisted []locks.Item
+
+	parents []locks.Item
+}
+
+// Changed adds the locks of the rows that a statement has changed.
+func (f *Finder) Changed(changes sqlfsm.Changes) error {
+	for _, t := range changes.Tables {
+		if r := f.Catalog.RelationByOID(t.Relation); plans.Lockable(r) {
+			if err := f.table(r, t); err != nil {
+				return err
+			}
+		}
+	}
+	if len(f.parents) > 1 {
+		slices.SortStableFunc(f.parents, func(a, b locks.Item) int {
+			return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(a.Key.Row, b.Key.Row))
+		})
+	}
+	f.Items = append(f.Items, slices.Compact(f.parents)...)
+	return nil
+}
+
+// changing is a table with what is known of its keys.
+type changing struct {
+	*sqlfsm.TableChanges
+	relation *catalog.Relation
+	keys     []key
+	foreign  []key
+	referred sqlfsm.ColumnSet // the columns that a foreign key could refer to
+	takesKey bool             // some row has lost such a key
+	row      []types.Value
+}
+
+func (f *Finder) table(r *catalog.Relation, t *sqlfsm.TableChanges) (err error) {
+	c := changing{TableChanges: t, relation: r, row: make([]types.Value, len(t.Columns))}
+	private := f.Private(r.OID)
+	if !private {
+		f.Items = append(f.Items, locks.OnTable(r.OID, locks.RowExclusive))
+		if err := f.describeKeys(&c); err != nil {
+			return err
+		}
+	}
+	f.describeForeignKeys(&c)
+	for i := range t.Rows {
+		row := &t.Rows[i]
+		if !private && row.Found {
+			f.found(&c, row)
+		}
+		if row.Stays {
+			if err := f.stays(&c, row); err != nil {
+				return err
+			}
+		}
+	}
+	if c.takesKey { // it has looked for rows that refer to it
+		for _, ref := range f.Catalog.ReferencingForeignKeys(r.OID) {
+			f.lockTable(ref.Relation, locks.RowShare)
+		}
+	}
+	return nil
+}
+
+func (f *Finder) lockTable(r *catalog.Relation, m locks.Mode) {
+	if it := locks.OnTable(r.OID, m); plans.Lockable(r) && !f.Private(r.OID) {
+		f.Items = append(f.Items, it)
+	}
+}
+
+// found adds the lock of a row that was there before the statement, unless only this transaction sees it.
+func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
+	mode := locks.ForNoKeyUpdate
+	if !row.Stays || row.Differs&c.referred != 0 {
+		mode, c.takesKey = locks.ForUpdate, true
+	}
+	if !row.Own && !f.inserted(c.relation, row.Before) {
+		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
+	}
+}
+
+// inserted tells whether the transaction has given a row the rowid that is its primary key.
+func (f *Finder) inserted(r *catalog.Relation, rowid int64) bool {
+	return slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
+		return isRowID(r, ix) && (f.Holder.Has(locks.OnRow(ix.OID, rowid, locks.FreshKey)) || f.Holder.Has(locks.OnRow(ix.OID, rowid, locks.ForUpdate)))
+	})
+}
+
+// stays adds the locks of the keys that a row has got, and of the rows that it has come to refer to.
+func (f *Finder) stays(c *changing, row *sqlfsm.ChangedRow) error {
+	gives := func(k key) bool { return row.Differs&k.columns != 0 }
+	if !slices.ContainsFunc(c.keys, gives) && !slices.ContainsFunc(c.foreign, gives) {
+		return nil
+	}
+	if err := c.Read(row, c.row); err != nil {
+		return err
+	}
+	for _, k := range c.keys {
+		if gives(k) {
+			if err := f.newKey(&k, row, c.row); err != nil {
+				return err
+			}
+		}
+	}
+	for _, k := range c.foreign {
+		if gives(k) {
+			if err := f.parent(&k, c.row); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// rows runs a query, and gives each row to take, for which it is valid only.
+func (f *Finder) rows(sql string, params []types.Value, take func([]types.Value)) error {
+	stmt, err := f.Workspace.Conn.Prepare(sql)
+	if err != nil {
+		return err
+	}
+	defer stmt.Release()
+	if err := stmt.BindAll(params); err != nil {
+		return err
+	}
+	for {
+		if more, err := stmt.Step(); err != nil || !more {
+			return err
+		}
+		row := make([]types.Value, stmt.ColumnCount())
+		for i := range row {
+			row[i] = stmt.Column(i)
+		}
+		take(row)
+	}
+}

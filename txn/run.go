@@ -1,0 +1,313 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/sequence"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/script"
+)
+
+// writing is a write that runs in the workspace.
+type writing struct {
+	tx     *Transaction
+	portal *Portal
+	step   *script.Step
+	// operations makes what runs, for the plan and the state of the moment.
+	operations func() []raftlog.Operation
+	before     int  // how many locks the transaction had before the statement
+	asked      bool // the state has all that was committed before the statement
+}
+
+// errRowwise ends a write that turns out to go row by row: others have made a trigger.
+var errRowwise = errors.New("the write has to go row by row")
+
+// runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
+func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	switch {
+	case p.Plan.AsStatement():
+		result, err = t.runStatement(ctx, p)
+	case p.Plan.Effects.Has(effect.Calls):
+		result, err = t.runCalling(ctx, p)
+	case p.Plan.Free != nil:
+		result, err = t.writeFree(ctx, p)
+	default:
+		result, err = t.writing(p).run(ctx)
+	}
+	return result, t.translate(p.Plan, err)
+}
+
+// writing begins a write whose rows are logged.
+func (t *Transaction) writing(p *Portal) *writing {
+	w := &writing{tx: t, portal: p, step: t.step(p, script.Rows), before: len(t.locks.Items()), asked: t.oneSnapshot() || !p.Plan.ByKey()}
+	w.operations = func() []raftlog.Operation { return p.operations(w.step.Number) }
+	return w
+}
+
+// run runs the write until it has the locks of what it did, on a state that these allow.
+func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
+	t := w.tx
+	for round := 0; ; round++ {
+		ran := w.operations()
+		result, changes, failure := t.record(ctx, w.step, ran)
+		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
+			return result, failure
+		}
+		stale, err := w.doubt(ctx, failure != nil || result.Changed == 0)
+		if err == nil && !stale {
+			if stale, err = w.lock(ctx, changes, failure, round); stale && failure == nil && round == 0 {
+				w.restrict(changes)
+			}
+		}
+		switch {
+		case err != nil:
+			return result, err
+		case failure != nil && (!stale || t.oneSnapshot()):
+			return result, failure
+		case !stale || t.oneSnapshot():
+			return result, w.finish(ctx, changes, ran, &result, stale)
+		}
+		// A write by key is as well run again, unless it would compute something else.
+		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(changes.Tables) > 0 && !t.Dangles()
+		if done, err := w.moveOn(ctx, changes, keeps); done || err != nil {
+			return result, err
+		}
+	}
+}
+
+// record runs operations under the session's environment, and returns what they did to rows.
+func (t *Transaction) record(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
+	t.equipSession(st.Catalog)
+	t.space.Record()
+	if result, err = t.run(ctx, st, operations); t.space == nil {
+		return result, changes, err
+	}
+	changes, full := t.space.Changes()
+	return result, changes, cmp.Or(full, err)
+}
+
+// dependsOnData tells whether a statement that failed so might not on another state.
+func dependsOnData(failure error) bool {
+	code := pgerr.Code(failure)
+	return len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
+}
+
+// doubt tells whether a write by key has run on a state that is too old. It has not asked how new that
+// must be, for the locks of its rows tell it; but one that has failed or found no row has none.
+func (w *writing) doubt(ctx context.Context, empty bool) (stale bool, err error) {
+	if w.asked || !empty {
+		return false, nil
+	}
+	w.asked = true
+	return w.tx.behind(ctx, w.portal.Plan)
+}
+
+// reorderings is in how many rounds an upsert gives up its locks to take them in order again.
+const reorderings = 4
+
+// lock takes the locks of what the write has changed, and of the rows for which it has failed. stale tells
+// that their last holders have changed something that the state does not have.
+func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure error, round int) (stale bool, err error) {
+	t, p := w.tx, w.portal.Plan
+	f := rowlocks.Finder{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Catalog: p.Catalog, Private: t.private}
+	if err := f.Changed(changes); err != nil {
+		return false, t.workspaceFailed(ctx, err)
+	}
+	own := len(f.Items)
+	if raw, ok := errors.AsType[*pgerr.Error](failure); ok && raw.Schema == sqlfsm.RawSchema {
+		if err := f.Obstacles(raw); err != nil {
+			return false, t.workspaceFailed(ctx, err)
+		}
+	}
+	// A key that was new may be a row now. Its lock must not come after those of later rows, or two upserts
+	// with their rows in the same order would wait for each other.
+	if round > 0 && round <= reorderings && p.Upserts() && slices.ContainsFunc(f.Items, func(it locks.Item) bool { return !t.locks.Covers(it) }) {
+		t.locks.Drop(w.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow })
+	}
+	g, err := t.lockRows(ctx, locks.Request{Items: f.Items})
+	if obstacles := f.Items[own:]; len(obstacles) > 0 { // it has only waited for them
+		t.locks.Drop(w.before, func(it locks.Item) bool { return slices.Contains(obstacles, it) })
+	}
+	if err != nil {
+		return false, err
+	}
+	w.step.Unlisted = f.Unlisted
+	return t.outdated(ctx, g, p)
+}
+
+// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found.
+func (w *writing) restrict(changes sqlfsm.Changes) {
+	p := w.portal
+	if p.Plan.Among == nil {
+		return
+	}
+	var rows []int64
+	for _, table := range changes.Tables {
+		for i := 0; i < len(table.Rows) && table.Relation == p.Plan.Target; i++ {
+			rows = append(rows, w.tx.space.PlaceOf(p.Plan.Catalog.RelationByOID(table.Relation).Physical, table.Rows[i].Before))
+		}
+	}
+	w.among(rows, func() []plan.Op { return p.Plan.Among })
+}
+
+// among has the write run as operations that take the rows at some places as their last parameter.
+func (w *writing) among(places []int64, ops func() []plan.Op) {
+	p := w.portal
+	w.operations = func() []raftlog.Operation {
+		if ops() == nil { // the table has become another
+			return p.operations(w.step.Number)
+		}
+		rows := make([]int64, len(places))
+		for i, place := range places {
+			rows[i] = w.tx.space.RowAt(p.Plan.Catalog.RelationByOID(p.Plan.Target).Physical, place)
+		}
+		return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: ops(), Effects: p.Plan.Effects}, append(slices.Clip(p.Params), plans.RowArray(rows)), w.step.Number)
+	}
+}
+
+// moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
+// changes there that the write has made: if they fit it is done, and has run once.
+func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool) (done bool, err error) {
+	t, made := w.tx, *w.step
+	if keeps {
+		if err := t.takeRows(&made, changes); err != nil {
+			return false, err
+		}
+	}
+	if err := t.move(ctx); err != nil {
+		return false, err
+	}
+	if err := t.freshPlan(ctx, w.portal); err != nil {
+		return false, err
+	}
+	p := w.portal.Plan
+	if p.Rowwise != nil {
+		return false, errRowwise
+	}
+	if st := made.Carried(p.Catalog); keeps && st != nil {
+		inserts := !p.Effects.Has(effect.Updates|effect.Deletes) && !p.Upserts()
+		switch err := t.tryStep(ctx, st); {
+		case err == nil:
+			t.push(st)
+			return true, t.checkImmediate(ctx)
+		case inserts || t.space == nil: // others have taken its key, or its parent
+			return false, err
+		}
+	}
+	if w.step.Plan, w.step.Catalog = p, p.Catalog; w.step.Drawn.Set {
+		w.step.Drawn = sequence.Drawn{} // nextval must not be given what setval took
+	}
+	return false, nil
+}
+
+// finish makes the write a step of the transaction. stale tells that the state, which is the
+// transaction's one, lacks what others have done under its locks.
+func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raftlog.Operation, result *raftlog.StatementResult, stale bool) error {
+	t, st := w.tx, w.step
+	if err := t.takeRows(st, changes); err != nil {
+		return err
+	}
+	if p := st.Plan; t.comparesReads() && !p.Direct && !p.InsertsValues() && !(p.ByKey() && result.Changed > 0) {
+		t.noteRead(st, ran)
+	}
+	t.push(st)
+	if stale = stale || t.unmet; stale {
+		if err := t.meetOthers(ctx); err != nil {
+			return err
+		}
+	}
+	return t.checkImmediate(ctx)
+}
+
+// takeRows gives a step what it has just done.
+func (t *Transaction) takeRows(st *script.Step, changes sqlfsm.Changes) (err error) {
+	if changes.Foreign {
+		return pgerr.Unsupported("a statement that changes a system table and other tables is not supported")
+	}
+	if st.Operations, err = t.space.RowOperations(changes, st.Number); err != nil {
+		return err
+	}
+	for _, table := range changes.Tables {
+		st.Tables = append(st.Tables, table.Relation)
+	}
+	st.Notified, st.Open = append(st.Notified, changes.Notified...), t.space.Conn.DeferredForeignKeys()
+	st.Sequences, err = t.movedSequences()
+	return err
+}
+
+// push adds a step to the script, unless nothing is left of it.
+func (t *Transaction) push(st *script.Step) {
+	if len(st.Operations)+len(st.Notified)+len(st.Sequences)+len(st.Reads) > 0 {
+		t.script.Push(st)
+	}
+}
+
+// runStatement runs what the log runs again: DDL, TRUNCATE, and the writes to tables of the system.
+// Of a new table's query it has only the rows.
+func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	st := t.statementStep(p)
+	var fill []raftlog.Operation
+	if last := len(st.Operations) - 1; p.Plan.Fills {
+		st.Operations, fill = st.Operations[:last:last], st.Operations[last:]
+	}
+	t.equipLog(st)
+	if result, err = t.run(ctx, st, st.Operations); err != nil {
+		return result, err
+	}
+	if t.script.Push(st); fill == nil {
+		return result, t.checkImmediate(ctx)
+	}
+	rows := t.step(p, script.Rows)
+	rows.Catalog, fill[0].Statement = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog), rows.Number
+	result, changes, err := t.record(ctx, rows, fill)
+	if err == nil {
+		err = t.takeRows(rows, changes)
+	}
+	if err != nil {
+		return result, err
+	}
+	if t.comparesReads() {
+		t.noteRead(rows, fill)
+	}
+	t.push(rows)
+	return result, nil
+}
+
+// runCalling runs a query that draws from sequences or notifies, and calls functions which have
+// statements of their own. SQLite cannot stop for those within an operation, but within a query it can.
+func (t *Transaction) runCalling(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if p.Plan.Target != 0 || len(p.Plan.Ops) != 1 {
+		return result, pgerr.Unsupported("calls of functions for the rows of this statement are not supported").
+			WithHint("Call them in a query first, or write them in SQL with one SELECT.")
+	}
+	st := t.step(p, script.Rows)
+	if result.Rows, err = t.collect(ctx, st, p, p.Plan.Ops[0].SQL); err != nil {
+		return result, err
+	}
+	if st.Sequences, err = t.movedSequences(); err != nil {
+		return result, err
+	}
+	if t.comparesReads() {
+		t.noteRead(st, nil)
+	}
+	t.push(st)
+	return result, nil
+}
+
+// checkRoom refuses more steps where the script has all the memory that it may.
+func (t *Transaction) checkRoom() error {
+	if t.script.Bytes() > t.settings.WorkspaceBytes {
+		return sqlfsm.ErrTooManyRows
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package script
+
+import (
+	"maps"
+	"slices"
+
+	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+)
+
+// Dependencies are the relations that the operations are made for, as they were before the script, but
+// for those that it had made or changed itself by then.
+func (t *Script) Dependencies() []raftlog.Dependency {
+	if len(t.Steps) == 1 && t.Steps[0].Form == Statement {
+		return t.Steps[0].Plan.Used
+	}
+	var list []raftlog.Dependency
+	seen := map[uint32]bool{}
+	add := func(relation uint32, version raftlog.SchemaVersion) {
+		if !seen[relation] {
+			list, seen[relation] = append(list, raftlog.Dependency{Relation: relation, Version: version}), true
+		}
+	}
+	var before OwnSchema
+	for _, st := range t.Steps {
+		if st.Form != Statement {
+			for _, table := range st.Tables {
+				add(table, raftlog.SchemaVersion(st.Catalog.VersionOf(table)))
+			}
+			continue
+		}
+		for _, d := range st.Plan.Used {
+			if d.Relation == 0 && before.Changed {
+				d.Version = raftlog.SchemaVersion(before.Base)
+			}
+			add(d.Relation, d.Version)
+		}
+		for _, oid := range st.Plan.Changes {
+			seen[oid] = true
+		}
+		before = st.Schema
+	}
+	return list
+}
+
+// Values are what the statements that the log runs have drawn in the workspace, nil for none.
+func (t *Script) Values() (all map[uint32][]int64) {
+	for _, st := range t.Steps {
+		for oid, values := range st.Drawn.Values {
+			if st.Form != Statement {
+				break
+			}
+			if all == nil {
+				all = map[uint32][]int64{}
+			}
+			all[oid] = append(all[oid], values...)
+		}
+	}
+	return all
+}
+
+// Operations are those of the entry. carried gives the settings that a statement needs, where they are
+// others than those before it. last is the number of all that have none of their own.
+func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting) (operations []raftlog.Operation, last int) {
+	if len(t.Steps) == 1 && t.Steps[0].Form == Statement {
+		return slices.Clone(t.Steps[0].Operations), t.numbered
+	}
+	w := writer{shared: t.numbered, under: t.Steps[0].Settings, last: map[string]int{}, sequences: map[int64]raftlog.Operation{}}
+	for _, st := range t.Steps {
+		if w.under != st.Settings && (st.AsksSettings() || !slices.Equal(w.under.Replayed, st.Settings.Replayed)) {
+			w.under = st.Settings
+			w.add(sqlfsm.ChangeSettings(w.shared, carried(w.under)))
+		}
+		w.step(st)
+	}
+	if w.flushSequences(); len(w.notified) > 0 {
+		op := sqlfsm.Notify(w.notified)
+		op.Statement = w.shared
+		w.add(op)
+	}
+	return w.operations, w.shared
+}
+
+// writer makes few operations of many steps.
+type writer struct {
+	operations []raftlog.Operation
+	shared     int             // the number of the statements that have none of their own
+	under      *settings.State // in force after the operations so far
+	// last has, for each table, the last of the operations if it changes rows and only such came after it.
+	last      map[string]int
+	sequences map[int64]raftlog.Operation // the last state of each, which is not written yet
+	notified  []types.Value
+}
+
+func (w *writer) step(st *Step) {
+	if st.Form == Statement {
+		w.flushSequences()
+	}
+	for _, op := range st.Operations {
+		if st.Form != Statement {
+			op.Statement = w.shared
+		}
+		w.add(op)
+	}
+	for _, op := range st.Sequences {
+		w.sequences[op.Params[0].Int64()] = op
+	}
+	w.notified = append(w.notified, st.Notified...)
+}
+
+// add appends an operation, or joins it to the last change of its table that has the same text: only
+// the order within a table matters.
+func (w *writer) add(op raftlog.Operation) {
+	switch at, ok := w.last[op.Table]; {
+	case op.Kind != raftlog.OpChangeRow:
+		clear(w.last)
+	case ok && w.operations[at].SQL == op.SQL:
+		w.operations[at].Params = append(w.operations[at].Params, op.Params...)
+		w.operations[at].Sets += op.Sets
+		return
+	default:
+		w.last[op.Table], op.Params = len(w.operations), slices.Clip(op.Params)
+	}
+	w.operations = append(w.operations, op)
+}
+
+func (w *writer) flushSequences() {
+	for _, oid := range slices.Sorted(maps.Keys(w.sequences)) {
+		op := w.sequences[oid]
+		op.Statement = w.shared
+		w.add(op)
+	}
+	clear(w.sequences)
+}
+
+// The steps of SQLite's machine that the operations of an entry have between them, beyond those that they
+// took in a workspace. Nobody can cancel what is applied, and all writes wait for it.
+const (
+	straightSteps  = 1 << 21
+	rehearsedSteps = 1 << 24
+)
+
+// AllowSteps raises the limits of the operations of an entry, which so far are for their texts.
+func AllowSteps(e *raftlog.Entry) {
+	share := int64(straightSteps)
+	if e.Rehearsed {
+		share = rehearsedSteps
+	}
+	for i := range e.Operations {
+		if op := &e.Operations[i]; op.StepsMax > 0 {
+			op.StepsMax += 2*op.Took.Steps + share/int64(len(e.Operations))
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package script
+
+import (
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/sequence"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+)
+
+// Form is what the log has of a step.
+type Form uint8
+
+// The forms.
+const (
+	// Rows is row-based logging: the operations are the changes of rows that the statement has made.
+	Rows Form = iota
+	// Statement is statement-based logging: every node runs the operations of the plan.
+	Statement
+	// Check changes nothing. Its operations are queries that must give what they gave in the workspace.
+	Check
+)
+
+// Step is a statement of a transaction.
+type Step struct {
+	Form     Form
+	Number   int // Script.Number or Script.PrivateNumber
+	Plan     *plans.Plan
+	Params   []types.Value
+	Settings *settings.State
+	// Catalog has the definitions that the operations are made for.
+	Catalog *catalog.Catalog
+
+	Operations []raftlog.Operation
+	Tables     []uint32            // that the operations change or, of a Check, read
+	Notified   []types.Value       // channels and payloads in turn, that it has sent in the workspace
+	Sequences  []raftlog.Operation // give the transaction's own sequences the state that it has left them in
+	Drawn      sequence.Drawn      // what it has got from all other sequences
+	Open       bool                // it has left foreign keys for later to satisfy
+
+	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
+	Unlisted []locks.Item
+	// Violation, of the Check of a constraint, makes the error for a row that it finds.
+	Violation func(found []types.Value) error
+
+	// Reads are the tables whose content has decided what the client of a SERIALIZABLE transaction was
+	// shown. Where one has changed, Recheck runs on the client's node, and must give the same results
+	// and change the same rows. It is nil for a statement that cannot run twice.
+	Reads   []uint32
+	Recheck []raftlog.Operation
+
+	Schema OwnSchema // after it
+	bytes  int64     // about the memory of the script up to it
+}
+
+// ChangesSchema tells whether the step is DDL.
+func (st *Step) ChangesSchema() bool { return st.Form == Statement && st.Plan.Kind == plan.Schema }
+
+// AsksSettings tells whether the log has to know all settings for the step.
+func (st *Step) AsksSettings() bool {
+	return st.Form != Rows && st.Plan.Effects.Has(effect.AsksSettings)
+}
+
+// Numbered tells whether the step has a number that the log takes.
+func (st *Step) Numbered() bool { return st.Number < unnumberedFirst }
+
+// size is about how much memory the step takes besides its rows, which the workspace counts.
+func (st *Step) size() int64 {
+	const fixed = 512
+	size := int64(fixed)
+	for i := range st.Params {
+		size += int64(len(st.Params[i].Bytes))
+	}
+	return size + types.Footprint(st.Notified)
+}
+
+// Replanned returns a step in the form Statement as another plan of its statement has it.
+func (st *Step) Replanned(next *plans.Plan) *Step {
+	now := *st
+	now.Plan, now.Catalog = next, next.Catalog
+	now.Operations = plans.AppendOperations(nil, next.Statement, st.Params, st.Number)
+	switch {
+	case next.Fills: // its rows are the next step
+		now.Operations = now.Operations[:len(now.Operations)-1]
+	case next.Kind == plan.Copy:
+		now.Operations = slices.Clone(st.Operations)
+		now.Operations[0].SQL = next.Copy.SQL
+	case next.Kind == plan.Write && len(now.Operations) == len(st.Operations):
+		for i := range now.Operations {
+			now.Operations[i].Expect = st.Operations[i].Expect
+		}
+	}
+	return &now
+}
+
+// Carried returns a step in another form than Statement for another catalog, nil where one of its
+// tables is not what it was.
+func (st *Step) Carried(cat *catalog.Catalog) *Step {
+	if slices.ContainsFunc(st.Tables, func(oid uint32) bool {
+		return !plans.SameRows(st.Catalog.RelationByOID(oid), cat.RelationByOID(oid))
+	}) {
+		return nil
+	}
+	now := *st
+	now.Catalog = cat
+	return &now
+}
+
+// SameChanges tells whether other row changes are those of the step.
+func (st *Step) SameChanges(other []raftlog.Operation) bool {
+	return slices.EqualFunc(st.Operations, other, func(a, b raftlog.Operation) bool {
+		return a.SQL == b.SQL && slices.EqualFunc(a.Params, b.Params, types.Value.Identical)
+	})
+}
+
+// ConflictError ends a transaction that would succeed if it ran again. It is 40001 for the client, but
+// not every 40001 is one: a function may raise that code.
+type ConflictError struct{ Client *pgerr.Error }
+
+func (e ConflictError) Error() string { return e.Client.Error() }
+func (e ConflictError) Unwrap() error { return e.Client }
+
+// Conflict is the error of a transaction one of whose statements, if st is known, would
+// have another result now than its client was shown.
+func Conflict(st *Step) error {
+	e := pgerr.New(pgerr.SerializationFailure, sqlfsm.ConcurrentUpdate).WithHint("The transaction might succeed if retried.")
+	if st != nil && st.Plan.Source() != "" {
+		e = e.WithDetail("The result of a statement has changed since: %s", st.Plan.Source())
+	}
+	return ConflictError{e}
+}

@@ -1,0 +1,114 @@
+package txn
+
+import (
+	"context"
+
+	"polyreme/locks"
+	"polyreme/pgsql/effect"
+	"polyreme/raftlog"
+	"polyreme/txn/plans"
+)
+
+// The state that a statement sees
+//
+// At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on
+// one state, and moves to the newest before a statement if a table that this one touches has changed in
+// what was acknowledged before: the leader tells how far that goes. A write by key waits only for
+// changes of the schema and of privileges, since the locks of its rows tell the rest (writing.doubt).
+// At the other levels the state stays.
+
+// stateFor has the workspace stand on a state that the statement of p may see, and p planned for it.
+func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
+	byKey, stale := p.Plan.ByKey() && !t.oneSnapshot(), false
+	switch {
+	case byKey:
+		err = t.reach(ctx, raftlog.OnlySchema)
+		stale = t.stands() && t.lacks(t.admitted, p.Plan)
+	case !t.stands():
+		err = t.freshen(ctx)
+	case t.oneSnapshot():
+	default:
+		stale, err = t.behind(ctx, p.Plan)
+	}
+	switch {
+	case err != nil:
+	case stale:
+		err = t.move(ctx)
+	default:
+		err = t.enter(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return t.freshPlan(ctx, p)
+}
+
+// behind tells whether the workspace lacks a change of a table that a statement touches, which was
+// acknowledged before the statement.
+func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
+	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows) {
+		return false, nil
+	}
+	err := t.reach(ctx, raftlog.Interest{})
+	return err == nil && t.lacks(max(t.acknowledged, t.index, t.admitted), p), err
+}
+
+// outdated tells whether the workspace lacks what the last holders of some locks did to a table that a
+// statement touches.
+func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan) (bool, error) {
+	if g.AsNewAs() <= t.space.Index {
+		return false, nil
+	}
+	err := t.reachIndex(ctx, g.AsNewAs())
+	return err == nil && t.lacks(g.AsNewAs(), p), err
+}
+
+// lacks tells whether a statement might see something else in the state at an index, which this node has,
+// than in that of the workspace.
+func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
+	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows) || t.node.Store.Changed(p.Touches, t.space.Index))
+}
+
+// enter sees to it that there is a workspace which has all that the transaction did.
+func (t *Transaction) enter(ctx context.Context) error {
+	if t.stands() {
+		return nil
+	}
+	if err := t.reachIndex(ctx, t.index); err != nil {
+		return err
+	}
+	if !t.isolated() && (t.reader == nil || t.state != 0) {
+		return t.move(ctx)
+	}
+	t.closeSpace()
+	err := t.takeSnapshot(ctx)
+	if err == nil {
+		t.space, err = t.openSpace(ctx, t.reader)
+	}
+	if err != nil {
+		return err
+	}
+	return t.replayOrLose(ctx)
+}
+
+// move puts what the transaction did on the newest state. Queries that read the workspace keep that one.
+func (t *Transaction) move(ctx context.Context) (err error) {
+	if t.space == nil || len(t.space.open) > 0 {
+		t.closeSpace()
+		t.space, err = t.openSpace(ctx, nil)
+	} else if err = t.space.Rebase(); err != nil {
+		err = t.workspaceFailed(ctx, err)
+	}
+	if err != nil {
+		return err
+	}
+	return t.replayOrLose(ctx)
+}
+
+// takeSnapshot has the transaction see one state.
+func (t *Transaction) takeSnapshot(ctx context.Context) (err error) {
+	if t.reader == nil {
+		t.reader, err = t.node.Store.Reader(ctx)
+	}
+	return err
+}
