@@ -81,6 +81,7 @@ func TestNoSnapshotAfterFailedSync(t *testing.T) {
 		defer c.close()
 		d := c.nodes[0]
 		c.write(0, "durable")
+		time.Sleep(time.Second) // the entries of the node itself become durable, too
 		d.log.crashed.Store(true)
 		if f := d.raft().ApplyLog(raft.Log{Data: []byte("never durable")}, 0); f.Error() != nil {
 			t.Fatal(f.Error())
