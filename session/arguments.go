@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
+	"polyreme/sqlfsm"
 	"polyreme/txn"
 )
 
@@ -17,30 +18,40 @@ func (h *host) CallFirst(ctx context.Context, p *txn.Portal) error {
 // callUpTo makes the first n calls of a statement.
 func (s *Session) callUpTo(ctx context.Context, p *txn.Portal, n int) error {
 	for i := range n {
-		args, err := s.callArguments(ctx, p, i)
+		value, err := s.callResult(ctx, p, i)
 		if err != nil {
 			return err
-		}
-		value := types.Value{}
-		switch call := &p.Plan.Calls[i]; {
-		case call.Function == 0:
-			value = args[0]
-		case call.Set:
-			rows, err := s.callSet(ctx, call.Function, call.Defined, args)
-			if err != nil {
-				return err
-			}
-			value = builtin.RowList(rows)
-		default:
-			got, err := s.callFunction(ctx, call.Function, args)
-			if err != nil {
-				return err
-			}
-			value = got.Value
 		}
 		p.Params = append(slices.Clip(p.Params), value)
 	}
 	return nil
+}
+
+// callResult makes call number i.
+func (s *Session) callResult(ctx context.Context, p *txn.Portal, i int) (types.Value, error) {
+	call := &p.Plan.Calls[i]
+	if call.Role != 0 {
+		defer (&functionHost{Session: s, ctx: ctx}).actAs(call.Role)()
+	}
+	if call.Columns > 0 {
+		rows, err := s.callRows(ctx, p, i, call.Columns)
+		return builtin.RowList(rows), err
+	}
+	args, err := s.callArguments(ctx, p, i)
+	switch {
+	case err != nil:
+		return types.Value{}, err
+	case call.Function == 0:
+		return args[0], nil
+	case call.Set:
+		rows, err := s.callSet(ctx, call.Function, call.Defined, args)
+		return builtin.RowList(rows), err
+	}
+	got, err := s.callFunction(ctx, call.Function, args)
+	if err != nil {
+		return types.Value{}, err
+	}
+	return got.Value, nil
 }
 
 // callArguments computes those of call number i.
@@ -58,18 +69,33 @@ func (s *Session) callArguments(ctx context.Context, p *txn.Portal, i int) ([]ty
 	if call.Function == 0 {
 		args = make([]types.Value, 1)
 	}
+	rows, err := s.callRows(ctx, p, i, len(args))
+	if len(rows) == 0 {
+		return args, err
+	}
+	return rows[0], err
+}
+
+// callRows runs the query of call number i, whose rows have so many columns.
+func (s *Session) callRows(ctx context.Context, p *txn.Portal, i, columns int) (rows [][]types.Value, err error) {
 	q := &txn.Portal{Plan: p.Plan.OfCall(i), Params: p.Params}
-	if err := s.client.Read(ctx, q); err != nil {
+	if err := s.client.Query(ctx, q); err != nil {
 		return nil, err
 	}
 	defer q.Close()
 	txn.Watch(ctx, q.Rows)
 	defer txn.Unwatch(q.Rows)
-	if more, err := q.Rows.Next(); err != nil || !more {
-		return args, err
+	for room := s.client.Settings().WorkspaceBytes; ; {
+		if more, err := q.Rows.Next(); err != nil || !more {
+			return rows, err
+		}
+		row := make([]types.Value, columns)
+		for i := range row {
+			row[i] = q.Rows.Column(i).Clone()
+		}
+		if room -= types.Footprint(row); room < 0 && len(rows) > 0 {
+			return nil, sqlfsm.ErrTooManyRows
+		}
+		rows = append(rows, row)
 	}
-	for i := range args {
-		args[i] = q.Rows.Column(i).Clone()
-	}
-	return args, nil
 }

@@ -24,6 +24,11 @@ const vacateLimit = 5 * time.Second
 
 // beforeChange sees to what the plan of a change of the schema cannot know: other sessions and other databases.
 func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
+	if p.Computes {
+		if err := s.manager.needs(ctx, raftlog.Version6); err != nil {
+			return err
+		}
+	}
 	if p.Kind == plan.Schema {
 		s.audit(p)
 	}

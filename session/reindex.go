@@ -3,17 +3,21 @@ package session
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strconv"
 	"strings"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 )
 
 // reindex is REINDEX. SQLite's indexes do not grow with age, and a damaged page has the node
-// fetch a new copy of the database: what is left to do is to say whether there is such a thing.
+// fetch a new copy of the database: what is left to do is to say whether there is such a thing, and to
+// compute the keys again that come from functions of users.
 func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r *pgwire.Reply) error {
 	kind, concurrently := strings.ToUpper(t.Kind), false
 	for _, o := range t.Options {
@@ -33,6 +37,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	if err != nil {
 		return err
 	}
+	covers := func(*catalog.Relation) bool { return kind == "DATABASE" }
 	switch {
 	case t.Rel != nil:
 		_, err = s.lockNamed(ctx, t.Rel, locks.Block, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
@@ -41,6 +46,10 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			}
 			if rel.Index != nil {
 				rel = cat.RelationByOID(rel.Index.Table)
+			}
+			family := cat.Family(rel)
+			covers = func(r *catalog.Relation) bool {
+				return slices.ContainsFunc(family, func(m *catalog.Relation) bool { return m.OID == r.OID })
 			}
 			switch {
 			case !concurrently:
@@ -58,6 +67,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			if schema == nil {
 				return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Name)
 			}
+			covers = func(r *catalog.Relation) bool { return r.Schema == schema.OID }
 			return s.mayMaintain(cat.Object(catalog.PgNamespaceOID, schema.OID))
 		})
 	case kind == "SYSTEM" && concurrently:
@@ -66,9 +76,31 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 		err = pgerr.New(pgerr.FeatureNotSupported, "can only reindex the currently open database")
 	}
 	if err == nil {
+		err = s.recompute(ctx, covers)
+	}
+	if err == nil {
 		r.CommandComplete("REINDEX")
 	}
 	return err
+}
+
+// recompute gives new values to the hidden columns of the tables that REINDEX covers.
+func (s *Session) recompute(ctx context.Context, covers func(*catalog.Relation) bool) error {
+	cat, err := s.client.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range cat.Relations() {
+		if r.HiddenColumns() == nil || !covers(r) || s.mayMaintain(r.Object()) != nil || r.IsTemporary() && !slices.Contains(s.client.SearchPath(), r.SchemaName) {
+			continue
+		}
+		needTransaction(s.client)
+		st := &plpgsql.Statement{Text: "REINDEX " + strconv.Itoa(int(r.OID)), Raw: ast.RawStmt{Stmt: &ast.RecomputeStmt{Table: r.OID}}}
+		if _, err := (&functionHost{Session: s, ctx: ctx}).Run(ctx, st, nil, plpgsql.NoRows); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // concurrently returns the command that makes or drops an index CONCURRENTLY, "" for all others.

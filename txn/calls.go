@@ -3,6 +3,7 @@ package txn
 import (
 	"context"
 
+	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -19,6 +20,17 @@ func (c *Client) callFirst(ctx context.Context, p *Portal) (err error) {
 	if !p.called && len(p.Plan.Calls) > 0 {
 		p.called, err = true, c.host.CallFirst(ctx, p)
 	}
+	return err
+}
+
+// Query starts a query that is a part of a statement: p.Rows are its rows. One that draws from sequences or
+// notifies is a write.
+func (c *Client) Query(ctx context.Context, p *Portal) error {
+	if p.Plan.Kind == plan.Read {
+		return c.Read(ctx, p)
+	}
+	result, _, err := c.Write(ctx, p, false, nil)
+	p.Rows = NewValueRows(result.Rows)
 	return err
 }
 

@@ -255,6 +255,9 @@ func (t *Transaction) push(st *script.Step) {
 // runStatement runs what the log runs again: DDL, TRUNCATE, and the writes to tables of the system.
 // Of a new table's query it has only the rows.
 func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	if t.oneSnapshot() && p.Plan.Scans != nil && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
+		return result, script.Conflict(nil)
+	}
 	st := t.statementStep(p)
 	var fill []raftlog.Operation
 	if last := len(st.Operations) - 1; p.Plan.Fills {

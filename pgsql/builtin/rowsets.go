@@ -87,3 +87,14 @@ func rowsOf(v types.Value) *rowSet {
 	}
 	return &rowSet{row: make([]types.Value, v.Bytes[0]), rest: v.Bytes[1:]}
 }
+
+// RowValues returns the values of the rows in what RowList has made, and how many rows these are.
+func RowValues(v types.Value) (values []types.Value, rows int) {
+	for set := rowsOf(v); ; rows++ {
+		row, _ := set.Next()
+		if row == nil {
+			return values, rows
+		}
+		values = append(values, row...)
+	}
+}

@@ -397,7 +397,9 @@ func (l *loader) readIndexes() error {
 		i := &Index{
 			OID: relation.OID, Table: r.OID, Name: relation.Name, Physical: IndexPhysical(relation.OID),
 			Unique: v[3].Bool(), NullsNotDistinct: v[4].Bool(), Primary: v[5].Bool(), Deferrable: !v[6].Bool(),
-			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(), Inverted: v[15].Int64() == invertedPages,
+			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
+			Inverted: v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
+			Computed: v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)

@@ -161,8 +161,14 @@ func (w *rowWriter) class(r *Relation) {
 	} else if r.Key != nil {
 		kind, filenode, am = kindPartitioned, 0, 0
 	}
-	if r.Index != nil && r.Index.Inverted {
+	switch i := r.Index; {
+	case i == nil:
+	case i.Inverted && i.Computed:
+		pages = computedInvertedPages
+	case i.Inverted:
 		pages = invertedPages
+	case i.Computed:
+		pages = computedPages
 	}
 	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),

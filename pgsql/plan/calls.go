@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -23,6 +24,8 @@ type Call struct {
 	Args     []Argument
 	Query    *Statement // has the arguments in its first row, where Args do not say them
 	Outs     []int      // of a procedure: which of its arguments the columns of the result are
+	Columns  int        // unless 0, the result is a list of all rows of Query, which have so many
+	Role     uint32     // that it runs as, 0 for the client's
 }
 
 // Argument is a parameter of the statement, counted from 1, or a value.
@@ -136,12 +139,15 @@ func (c *caller) done(st *Statement, left bool) {
 func (st *Statement) finishCalls() {
 	for i := range st.Calls {
 		if q := st.Calls[i].Query; q != nil {
-			q.Basis, q.Params = st.Basis, st.Params
+			q.Basis, q.Params, q.Tag = st.Basis, st.Params, st.Tag
 		}
 	}
 }
 
 func isDeclared(x tree.Expr) bool {
+	if cast, ok := x.(*tree.Checked); ok {
+		return slices.ContainsFunc(cast.Tests, func(t tree.Test) bool { return tree.Contains(t.Condition, isDeclared) })
+	}
 	f, ok := x.(*tree.Call)
 	return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls))
 }
@@ -214,11 +220,36 @@ func (c *caller) source(r *tree.Entry) {
 	if !tree.QueryContains(r.Query, isDeclared) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
 		return
 	}
-	c.calls = append(c.calls, Call{Query: &Statement{Kind: Read, Effects: effect.Calls, SQL: emit.RowList(&c.names.Common, r.Query, len(r.Columns))}})
+	effects := effect.Calls
+	tree.WalkQuery(r.Query, noteEffects(&effects))
+	c.calls = append(c.calls, Call{Query: callQuery(emit.RowList(&c.names.Common, r.Query, len(r.Columns)), effects)})
 	c.names.Common.Params++
 	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.names.Common.Params
 	for i := range r.Columns {
 		r.Columns[i].Physical = ""
+	}
+}
+
+// callQuery is the plan of a Call's query. One that draws from sequences or notifies is a write.
+func callQuery(sql string, effects effect.Set) *Statement {
+	if effects.Has(effect.Draws | effect.Notifies) {
+		return &Statement{Kind: Write, Effects: effects, Ops: []emit.Op{{SQL: sql, Returns: true}}}
+	}
+	return &Statement{Kind: Read, Effects: effects, SQL: sql}
+}
+
+// callsOfChange plans what the client's node computes before a change of the schema.
+func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
+	if c.Fill != nil && tree.QueryContains(c.Fill.Source.Query, isDeclared) {
+		a.names.Does(effect.Calls)
+		a.callFirstInserted(st, c.Fill)
+		for i := range st.Calls {
+			st.Calls[i].Role = c.Role
+		}
+	}
+	for _, s := range c.Scans {
+		st.Calls = append(st.Calls, Call{Query: callQuery(s.SQL, s.Effects), Columns: s.Columns, Role: s.Role})
+		st.Scans = append(st.Scans, s.Table)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/plan/ddl"
@@ -49,6 +50,7 @@ func allKinds() []kind {
 		changes("CREATE DOMAIN", (*ddl.Planner).CreateDomain),
 		changes("ALTER DOMAIN", (*ddl.Planner).AlterDomain),
 		planned(planner.truncate),
+		planned(planner.recompute),
 		changesAs(alterTableTag, (*ddl.Planner).AlterTable),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
 
@@ -194,21 +196,21 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 // schemaChange is the plan of a change of the schema.
 func (a planner) schemaChange(c *ddl.Change) *Statement {
 	a.admin().AuthorizeChange(c)
-	if c.Fill != nil {
+	st := &Statement{Kind: Schema, Temporary: c.Temporary}
+	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit, Computes: c.Computes}
+	if a.callsOfChange(st, c); c.Fill != nil {
 		a.adviseInsert(c.Fill)
 		op := emit.Insert(&a.names.Common, c.Fill)
 		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: c.Counts, Queries: true})
 	}
-	st := &Statement{Kind: Schema, Ops: c.Ops, Temporary: c.Temporary}
-	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit}
-	if c.Catalog == nil {
+	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true
 	}
 	if slices.ContainsFunc(c.Ops, func(op emit.Op) bool {
 		return strings.Contains(op.SQL, "polyreme_call(") || strings.Contains(op.SQL, "polyreme_rows(")
 	}) {
-		a.fail(-1, pgerr.Unsupported("calling a function for the rows of a table while its definition changes is not supported").
-			WithHint("Write the rows by a statement of their own: INSERT or UPDATE."))
+		a.fail(-1, pgerr.Unsupported("calling a function for the rows of a query with more than %d columns is not supported here", builtin.RowSetColumnsMax).
+			WithHint("Make the table first, and fill it with INSERT."))
 	}
 	for i := range st.Ops { // a new value may come from a function in SQL
 		op := &st.Ops[i]
@@ -230,6 +232,13 @@ func (a planner) createSchema(s *ast.CreateSchemaStmt) *Statement {
 		st = a.schemaChange(ddl.New(a.analyzer).CreateSchema(s))
 	}
 	st.Tag = "CREATE SCHEMA"
+	return st
+}
+
+// recompute plans a part of REINDEX, whose privileges the session has checked.
+func (a planner) recompute(s *ast.RecomputeStmt) *Statement {
+	st := a.schemaChange(ddl.New(a.analyzer).Recompute(s.Table))
+	st.Tag = "REINDEX"
 	return st
 }
 

@@ -48,8 +48,8 @@ type Formula struct {
 // NoPart is the part of a formula that computes nothing.
 const NoPart = -1
 
-// The first slots of a frame. Those of the old row follow, then those of the new one, then what is
-// needed of other tables.
+// The first slots of a frame. Those of the old row follow, then those of the new one, then its hidden
+// columns, then what is needed of other tables.
 const (
 	SlotPlace = iota // of the row in its table
 	SlotFound        // 1 where there is an old row, else 0
@@ -79,6 +79,7 @@ type RowChange struct {
 
 	Write int // the part that writes
 
+	Computed
 	Family
 }
 
@@ -136,7 +137,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 	var reach func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool)
 	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
 		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 || event == catalog.OnInsert && rel.Key != nil ||
-			slices.ContainsFunc(ownKeys(rel, event, sets), a.asserted) {
+			slices.ContainsFunc(ownKeys(rel, event, sets), a.asserted) || a.testsOnClient(rel, event, sets) || a.fillsHidden(rel, event, sets) {
 			a.analyzer.Steps.DemandRows()
 		}
 		for _, ref := range a.referring(rel, event, sets) {
@@ -314,7 +315,8 @@ func (st *Statement) finishParts() {
 func (st *Statement) SamePart(other *Statement) bool {
 	if st.Direct {
 		return other.Direct && st.Target == other.Target && st.Effects == other.Effects && slices.Equal(st.asserted, other.asserted) &&
-			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers)
+			reflect.DeepEqual(st.target.Columns, other.target.Columns) && reflect.DeepEqual(st.target.Triggers, other.target.Triggers) &&
+			slices.Equal(st.target.HiddenColumns(), other.target.HiddenColumns())
 	}
 	return st.SQL == other.SQL && reflect.DeepEqual(st.Ops, other.Ops)
 }

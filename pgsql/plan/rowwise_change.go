@@ -30,7 +30,8 @@ type changing struct {
 
 func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *changing {
 	c := &RowChange{Relation: rel, Event: event, Columns: rel.LiveColumns()}
-	c.Slots = c.New(len(c.Columns))
+	c.Hidden = rel.HiddenColumns()
+	c.Slots = c.HiddenSlot(len(c.Hidden))
 	return &changing{rowPlanner: p, RowChange: c}
 }
 
@@ -266,6 +267,7 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 		write.updates(c.names.Catalog, changes)
 	}
 	c.Write = c.add(&write)
+	c.computed(changes)
 	c.references(changes)
 	c.exclusions(changes)
 }
@@ -363,7 +365,7 @@ func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
 		}
 		by := ddl.NewExclusion(c.analyzer, c.Relation, index)
 		row := by.RowOf(c.target)
-		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newColumn)))
+		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newRow())))
 	}
 	if len(some.Args) == 0 {
 		return nil

@@ -14,6 +14,7 @@ import (
 type Exclusion struct {
 	Constraint *catalog.Constraint
 	Pair       *Formula // has a row, of both keys, where one with the key of the new row conflicts with another
+	path       []string // by which its error names functions
 }
 
 // excluding returns the indexes of such constraints that an event may violate.
@@ -32,10 +33,12 @@ func excluding(rel *catalog.Relation, event catalog.TriggerType, sets func(*cata
 // exclusions plans them.
 func (c *changing) exclusions(changes func(*catalog.Column) bool) {
 	for _, i := range excluding(c.Relation, c.Event, changes) {
-		pair := ddl.NewExclusion(c.analyzer, c.Relation, i).Pair(c.newColumn)
-		c.Exclusions = append(c.Exclusions, Exclusion{c.Relation.ConstraintByOID(i.Constraint), c.formula(pair, nil)})
+		pair := ddl.NewExclusion(c.analyzer, c.Relation, i).Pair(c.newRow())
+		c.Exclusions = append(c.Exclusions, Exclusion{c.Relation.ConstraintByOID(i.Constraint), c.formula(pair, nil), c.names.Options.SearchPath})
 	}
 }
+
+func (c *changing) newRow() *ddl.NewRow { return &ddl.NewRow{Column: c.newColumn, Hidden: c.newHidden} }
 
 // newColumn is column number i of the new row.
 func (c *changing) newColumn(i int) tree.Expr { return inSlot(c.New(i), c.Columns[i]) }
@@ -43,7 +46,7 @@ func (c *changing) newColumn(i int) tree.Expr { return inSlot(c.New(i), c.Column
 // Violation is the error for a row of Pair.
 func (x *Exclusion) Violation(cat *catalog.Catalog, pair []types.Value, env *types.Env) error {
 	index, name := cat.Index(x.Constraint.Index), x.Constraint.Name
-	t := &translation{cat: cat, env: env, rel: cat.RelationByOID(index.Table)}
+	t := &translation{cat: cat, env: env, path: x.path, rel: cat.RelationByOID(index.Table)}
 	key := func(values []types.Value) string {
 		t.values = values
 		text, _ := t.indexKeyText(index)

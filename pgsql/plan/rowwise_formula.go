@@ -61,6 +61,7 @@ func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formu
 	defer func() { p.names.Common.Binding = nil }()
 	part := &Statement{Kind: Read, Effects: p.names.Found.Effects & (effect.SequenceRows | effect.AsksSettings | effect.AsksLocks)}
 	tree.WalkQuery(q, noteEffects(&part.Effects))
+	part.Volatile = tree.QueryContains(q, callsVolatile)
 	p.resultColumns(part, q)
 	p.lockTargets(part, q)
 	part.SQL = write()
@@ -99,11 +100,22 @@ func (b *binding) picks(q *tree.Query) (params []int, ok bool) {
 // noteEffects adds those of the functions that a walk comes to.
 func noteEffects(to *effect.Set) func(tree.Expr) bool {
 	return func(x tree.Expr) bool {
-		if f, ok := x.(*tree.Call); ok && f.Body == nil {
-			*to |= f.Fn.Effects
-		}
-		return true
+		*to |= tree.EffectsOf(x)
+		return false
 	}
+}
+
+// callsVolatile tells whether x calls a function that has statements of its own, which see the rows that the
+// statement has changed so far.
+func callsVolatile(x tree.Expr) (calls bool) {
+	note := func(f *tree.Call) { calls = calls || f.Volatile() && f.Fn.Effects.Has(effect.Calls) }
+	switch x := x.(type) {
+	case *tree.Call:
+		note(x)
+	case *tree.Checked:
+		tree.WalkCalls(x, note)
+	}
+	return calls
 }
 
 // add returns the number of a new part.

@@ -296,7 +296,7 @@ func (t *translation) unique() *pgerr.Error {
 	e := t.base(pgerr.UniqueViolation, format, name)
 	e.Constraint = name
 	text, ok := "", false
-	if index != nil && t.raw.Column == "" {
+	if index != nil && (t.raw.Column == "" || index.Computed) {
 		text, ok = t.indexKeyText(index)
 	} else {
 		text, ok = t.keyText(columns, t.columnNames(columns))
@@ -336,8 +336,7 @@ func (t *translation) indexOver(ix *catalog.Index, columns []string) bool {
 		return false
 	}
 	for i, c := range ix.Columns {
-		col := t.rel.ColumnByNum(c.Num)
-		if col == nil || col.Physical != columns[i] {
+		if col := t.rel.ColumnByNum(c.Num); (col == nil || col.Physical != columns[i]) && ix.HiddenKey(i) != columns[i] {
 			return false
 		}
 	}

@@ -46,6 +46,9 @@ func (e event) row() (row plans.Row) {
 	if e.Event != catalog.OnDelete {
 		row.New = e.frame[e.New(0):e.New(len(e.Columns))]
 	}
+	if e.FillHidden != nil {
+		row.Hidden = e.frame[e.HiddenSlot(0):e.HiddenSlot(len(e.Hidden))]
+	}
 	return row
 }
 
@@ -213,14 +216,14 @@ func (r *run) change(s *plan.Stage, frames []frame) ([][]types.Value, error) {
 // looks tells whether something runs for each row that has to see the rows before it.
 func (r *run) looks(c *plan.RowChange) bool {
 	calls := func(f *plan.Formula) bool {
-		return f != nil && f.Part != plan.NoPart && r.Parts[f.Part].Effects.Has(effect.Calls)
+		return f != nil && f.Part != plan.NoPart && r.Parts[f.Part].Volatile
 	}
 	for _, m := range c.Members {
 		if r.looks(m.RowChange) || m.Leave != nil && (r.looks(m.Leave) || r.looks(m.Arrive)) {
 			return true
 		}
 	}
-	return c.Conflict != nil || calls(c.Returning) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
+	return c.Conflict != nil || calls(c.Returning) || calls(c.Violated) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
 		slices.ContainsFunc(c.Triggers, func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) })
 }
 
@@ -265,6 +268,12 @@ func (c *changing) finish(e event) error {
 		return err
 	} else if strays {
 		return c.move(e)
+	}
+	if err := c.test(e); err != nil {
+		return err
+	}
+	if err := c.compute(e.FillHidden, e.frame); err != nil {
+		return err
 	}
 	if e.Conflict != nil {
 		return c.upsert(e, e)
@@ -389,7 +398,7 @@ func (r *run) lateConflict(of *plan.RowChange, rows []plans.Row, refusal error) 
 			WithDetail("%s", pgerr.From(refusal).Detail).WithHint("Read the table in a statement of its own.")
 	}
 	f := make(frame, of.Slots)
-	copy(f[of.New(0):], rows[0].New)
+	copy(f[of.New(0):], slices.Concat(rows[0].New, rows[0].Hidden))
 	if rivals, err := r.query(of.Conflict.Find, f); err != nil || len(rivals) == 0 {
 		return refusal
 	}
@@ -406,6 +415,18 @@ func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
 			WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
 	}
 	return err
+}
+
+// test refuses a row that violates a constraint which SQLite does not know.
+func (c *changing) test(e event) error {
+	if e.Violated == nil {
+		return nil
+	}
+	rows, err := c.query(e.Violated, e.frame)
+	if err != nil || rows[0][0].IsNull() {
+		return err
+	}
+	return e.Violation(c.plan.Catalog, rows[0][0].Int64(), e.row().New, c.tx.ValueEnv(c.plan.Catalog))
 }
 
 // checkRow refuses a row that a view or a policy does not allow.

@@ -135,14 +135,7 @@ func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error)
 		return [][]types.Value{params}, nil
 	}
 	p := &txn.Portal{Plan: r.plan.OfPart(f.Part), Params: params}
-	if p.Plan.Kind == plan.Read {
-		err = r.tx.Read(r.ctx, p)
-	} else {
-		var result raftlog.StatementResult
-		result, _, err = r.tx.Write(r.ctx, p, false, nil)
-		p.Rows = txn.NewValueRows(result.Rows)
-	}
-	if err != nil {
+	if err := r.tx.Query(r.ctx, p); err != nil {
 		return nil, err
 	}
 	defer p.Close()

@@ -3,6 +3,7 @@ package plans
 import (
 	"strconv"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
@@ -14,6 +15,7 @@ import (
 var steps = [...]raftlog.OpKind{
 	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
 	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
+	emit.StoreRows: raftlog.OpChangeRow,
 }
 
 // AppendOperations appends the operations of a write, as the log has them. given are the
@@ -22,12 +24,20 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 	sequences, defers := st.Kind == plan.Schema || st.Effects.Has(effect.SequenceRows), st.Effects.Has(effect.Defers)
 	for i := range st.Ops {
 		op := &st.Ops[i]
-		params := op.Params
-		if params == nil && op.Step == emit.RunSQL {
+		params, sets := op.Params, op.Sets
+		switch {
+		case op.Step == emit.StoreRows:
+			if params, sets = builtin.RowValues(given[len(st.Params)+op.Call-1]); sets == 0 {
+				continue
+			}
+		case params != nil || op.Step != emit.RunSQL:
+		case st.Scans != nil || st.Fills && i < len(st.Ops)-1: // the results of calls are not for the log
+			params = given[:len(st.Params)]
+		default:
 			params = given
 		}
 		dst = append(dst, raftlog.Operation{
-			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: op.Sets,
+			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: sets, Table: op.Table,
 			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers,
 		})
 		if st.Kind == plan.Write || op.Queries {

@@ -15,6 +15,7 @@ import (
 type Row struct {
 	Place    int64 // sqlfsm.Workspace.PlaceOf
 	Old, New []types.Value
+	Hidden   []types.Value // of the new row; nil where they stay
 }
 
 // Operation makes the change to the row with a rowid, and fails where that is not the old row. It
@@ -38,6 +39,9 @@ func (r *Row) Operation(of *plan.RowChange, rowid int64, statement int) raftlog.
 	}
 	if len(all) == 0 {
 		columns, values = []string{catalog.RowIDColumn}, []string{"NULL"}
+	}
+	for i, v := range r.Hidden {
+		columns, values, op.Params = append(columns, of.Hidden[i].Physical), append(values, "?"), append(op.Params, v)
 	}
 	switch {
 	case r.Old == nil:

@@ -55,6 +55,9 @@ func Lockable(r *catalog.Relation) bool {
 // ofSchemaChange adds the locks of DDL: of the relations that it names, then of those that change with them.
 func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	d := ddlOf(stmt)
+	if _, index := stmt.(*ast.IndexStmt); index && st.Scans != nil { // its keys are computed once, also with CONCURRENTLY
+		d.mode, d.names[0].mode = locks.Share, locks.Share
+	}
 	all := slices.Concat(st.ReadsRelations, st.Changes)
 	for _, name := range d.names {
 		for _, oid := range all {
@@ -120,6 +123,8 @@ func ddlOf(stmt ast.Stmt) ddl {
 		return alterTable(s)
 	case *ast.IndexStmt:
 		return on(s.Rel, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.Share))
+	case *ast.RecomputeStmt:
+		return ddl{mode: locks.Share, others: locks.Share}
 	case *ast.DropStmt:
 		return on(nil, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.AccessExclusive))
 	case *ast.RefreshMatViewStmt:
@@ -203,7 +208,10 @@ func SameRows(was, is *catalog.Relation) bool {
 		return was == is
 	}
 	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && slices.Equal(was.Parents, is.Parents) &&
-		alike(was.Columns, is.Columns) && alike(was.Triggers, is.Triggers)
+		alike(was.Columns, is.Columns) && alike(was.Triggers, is.Triggers) && slices.Equal(was.HiddenColumns(), is.HiddenColumns()) &&
+		!slices.ContainsFunc(is.Constraints, func(k *catalog.Constraint) bool { // the log does not test those that call functions
+			return k.Kind == catalog.Check && was.ConstraintByOID(k.OID) == nil && catalog.UsedFunctions(k.Expr) != nil
+		})
 }
 
 // alike compares the parts of two definitions.

@@ -223,6 +223,9 @@ type ReindexStmt struct {
 	Options []DefElem // verbose, concurrently, tablespace
 }
 
+// RecomputeStmt has no syntax. REINDEX runs it for each table with an index that calls a user's function.
+type RecomputeStmt struct{ Table uint32 }
+
 // ClusterStmt is CLUSTER.
 type ClusterStmt struct {
 	Rel     *RangeVar // nil: all
@@ -263,6 +266,7 @@ func (*ListenStmt) stmt()         {}
 func (*UnlistenStmt) stmt()       {}
 func (*NotifyStmt) stmt()         {}
 func (*ReindexStmt) stmt()        {}
+func (*RecomputeStmt) stmt()      {}
 func (*ClusterStmt) stmt()        {}
 func (*CheckPointStmt) stmt()     {}
 func (*ConstraintsSetStmt) stmt() {}

@@ -17,3 +17,9 @@ func (a *Analyzer) StoredQuery(text string) *tree.Query {
 	}
 	return a.Query(&Scope{}, sel)
 }
+
+// RefreshQuery analyzes the query of a materialized view as a part of the client's statement.
+func (a *Analyzer) RefreshQuery(text string) (q *tree.Query) {
+	a.stored(func() { q = a.StoredQuery(text) })
+	return q
+}

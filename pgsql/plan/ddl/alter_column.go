@@ -71,15 +71,17 @@ func (t *alteration) defaultSQL(c *catalog.Column) string {
 	if c.Identity != 0 {
 		text = catalog.NextvalDefault(c.OwnedSequence)
 	}
+	s := t.analyzer.RelationScope(t.r)
 	if text == "" {
+		t.values[c.Num] = rowValue{s.Items[0].Entry, &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)}}
 		return "NULL"
 	}
-	s := t.analyzer.RelationScope(t.r)
 	x := t.analyzer.CatalogExpr(s, text)
 	y, ok := t.analyzer.CoerceTo(x, c.Type, c.Typmod, typeconv.Assignment, -1)
 	if !ok {
 		t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(c.Type))
 	}
+	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
 	return t.bareSQL(s.Items[0].Entry, y)
 }
 
@@ -319,7 +321,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
 	value := t.bareSQL(s.Items[0].Entry, y)
-	t.source[c.Num] = value
+	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
 	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
 		t.checkNoKey(c)

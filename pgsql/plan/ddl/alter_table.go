@@ -41,7 +41,10 @@ func (d *Planner) alter(oid uint32) *alteration {
 	at := slices.IndexFunc(d.altered, func(t *alteration) bool { return t.r.OID == oid })
 	if at < 0 {
 		at = len(d.altered)
-		d.altered = append(d.altered, &alteration{Planner: d, old: d.names.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid), source: map[int16]string{}})
+		d.altered = append(d.altered, &alteration{
+			Planner: d, old: d.names.Catalog.RelationByOID(oid), r: d.Edit.Relation(oid),
+			source: map[int16]string{}, values: map[int16]rowValue{}, hidden: map[string]string{},
+		})
 	}
 	return d.altered[at]
 }
@@ -59,6 +62,11 @@ type alteration struct {
 	again  bool              // a rebuild is needed
 	quiet  bool              // what CASCADE drops is told by another
 	only   bool              // the statement names it with ONLY
+
+	values    map[int16]rowValue // the expressions of source
+	hidden    map[string]string  // rebuild: the same as source for the hidden columns that get new values
+	enforced  []uint32           // checks that the client's node has to test
+	reindexes bool               // all hidden columns get new values
 }
 
 // pass orders the actions as PostgreSQL does: what is dropped goes first,
@@ -278,12 +286,19 @@ func (t *alteration) enforce(k *catalog.Constraint) {
 	case !k.Validated:
 	case k.Kind == catalog.ForeignKey:
 		t.raiseDangling(k)
+	case t.onClient(t.r, k.Expr):
+		t.enforced = append(t.enforced, k.OID)
 	default:
-		e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
-		e.Constraint = k.Name
-		t.raise(k.Columns, e, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalExpr(t.r, k.Expr))
+		t.raise(k.Columns, t.checkError(k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalExpr(t.r, k.Expr))
 	}
 	t.define()
+}
+
+// checkError is the error for a row that is there and violates a check.
+func (t *alteration) checkError(k *catalog.Constraint) *pgerr.Error {
+	e := t.violation(pgerr.CheckViolation, "check constraint \"%s\" of relation \"%s\" is violated by some row", k.Name, t.r.Name)
+	e.Constraint = k.Name
+	return e
 }
 
 // confine implements Table.
@@ -347,7 +362,7 @@ func (t *alteration) build(i *catalog.Index) {
 	if i.Primary && t.r.RowID != t.old.RowID && i.Physical == "" {
 		t.again = true
 		t.raiseDuplicates(i)
-	} else if i.Physical != "" && t.old.IndexByOID(i.OID) == nil {
+	} else if i.Physical != "" && t.old.IndexByOID(i.OID) == nil && !i.Computed { // that has the table rebuilt
 		t.native = slices.Concat(t.native, t.checkKeySizes(t.r, i), t.indexOps(t.r, i))
 	}
 }

@@ -23,6 +23,9 @@ type Change struct {
 	Temporary bool         // nothing but temporary relations changes
 	Fill      *tree.Insert // puts the rows of a query into a table, after Ops; or nil
 	Counts    bool         // the client is told how many
+	Scans     []Scan       // give the rows of the operations that store some
+	Role      uint32       // that the functions of Fill run as, 0 for the client's
+	Computes  bool         // it has expressions that only a client's node computes (computed.go)
 	Relies    func(func(relation uint32, version uint64))
 }
 
@@ -31,7 +34,7 @@ func (d *Planner) Finish() *Change {
 	for _, t := range d.altered {
 		t.finish()
 	}
-	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn}
+	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Computes: d.computes}
 	// The catalog's rows first: the default of a new column may draw from a
 	// sequence that is made here.
 	for _, op := range d.Edit.Operations() {

@@ -76,6 +76,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 		d.checkImmutable(x, "functions in index predicate must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 		index.Where = d.deparse(x)
 	}
+	index.Computed = d.indexOnClient(r, index)
 	return index
 }
 

@@ -110,7 +110,9 @@ func (d *Planner) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.
 	x := d.analyzer.CoerceBool(d.analyzer.ExprIn(d.analyzer.DomainScope(of, "c1"), def.Expr, analyze.InCheck), "CHECK")
 	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.deparse(x), Validated: !def.NotValid}
 	t.Checks = append(slices.Clone(t.Checks), k)
-	d.physicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
+	if !d.onClient(of.Value("c1"), k.Expr) {
+		d.physicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
+	}
 	return k
 }
 
@@ -131,7 +133,7 @@ func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
 			return d.Nothing()
 		}
 		if t.NotNull = !t.NotNull; t.NotNull {
-			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", func(c *catalog.Column) string { return c.Physical + " IS NULL" })
+			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", "(VALUE IS NOT NULL)")
 		}
 	case ast.DomainAddConstraint:
 		if s.Constraint.Kind != ast.ConstraintCheck {
@@ -177,8 +179,9 @@ func (d *Planner) hasDomain(c *catalog.Column, t *catalog.Type) bool {
 	return c.Domain != 0 && slices.ContainsFunc(d.names.Catalog.Domain(c.Domain), func(of *catalog.Type) bool { return of.OID == t.OID })
 }
 
-// checkUsers fails where a row that is there has a column for which the condition holds.
-func (d *Planner) checkUsers(t *catalog.Type, code, message string, condition func(*catalog.Column) string) {
+// checkUsers fails where a row that is there has a column for which a condition on VALUE is false.
+func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string) {
+	of := d.Edit.Domain(t.OID)
 	for _, r := range d.domainUsers(t) {
 		for _, c := range r.Columns {
 			if !d.hasDomain(c, t) {
@@ -186,17 +189,18 @@ func (d *Planner) checkUsers(t *catalog.Type, code, message string, condition fu
 			}
 			e := pgerr.New(code, message, c.Name, r.Name)
 			e.Schema, e.Table, e.Column = r.SchemaName, r.Name, c.Name
-			d.AddSQL(RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE "+condition(c)))
+			if value := of.Value(c.Physical); d.onClient(value, condition) {
+				d.testRows(r, rowTest{d.storedValue(value, condition), e})
+			} else {
+				d.AddSQL(RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalExpr(value, condition)))
+			}
 		}
 	}
 }
 
 // validateDomain checks the values that are there.
 func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint) {
-	of := d.Edit.Domain(t.OID)
-	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", func(c *catalog.Column) string {
-		return "NOT " + d.physicalExpr(of.Value(c.Physical), k.Expr)
-	})
+	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", k.Expr)
 }
 
 // renameDomainCheck is ALTER DOMAIN … RENAME CONSTRAINT.
@@ -226,6 +230,9 @@ func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
 	if c.Domain = domain; domain != 0 {
 		value, tests := t.analyzer.DomainTests(t.names.Catalog.Domain(domain), c.Physical)
 		for _, test := range tests {
+			if needsSession(t.names.Catalog, test.Condition) {
+				continue // the scan has it
+			}
 			sql, _ := emit.Bare(&t.names.Common, value, test.Condition)
 			check := RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
 			t.later = append(t.later, check) // of the values that it will have

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // targetFunction resolves a function that DROP names.
@@ -40,16 +39,21 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 		case r.System || d.gone[r.OID] || d.going[r.OID]:
 		case r.View != nil && uses(r.View.SQL), uses(r.Key.Expressions()):
 			list = append(list, dependent{r.OID, func() { d.depend(r, d.describe(r)+" depends on "+name) }})
-		case r.Kind == catalog.KindTable:
+		case r.Stored():
 			list = append(list, d.callsInTable(r, name, uses)...)
 		}
 	}
 	for _, t := range d.names.Catalog.Types() {
-		if !d.types[t.OID] && (uses(t.Default) || slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return uses(k.Expr) })) {
-			if d.cascade {
-				d.fail(-1, pgerr.Unsupported("dropping a function together with the constraints of domain %s is not supported", d.typeText(t.OID)))
+		switch {
+		case d.types[t.OID]:
+		case uses(t.Default):
+			list = append(list, dependent{uint32(t.OID), func() { d.dropDependentType(t, name) }})
+		default:
+			for _, k := range t.Checks {
+				if uses(k.Expr) {
+					list = append(list, dependent{k.OID, func() { d.dropDomainCheck(t, k, name) }})
+				}
 			}
-			d.blockers = append(d.blockers, "type "+d.typeText(t.OID)+" depends on "+name)
 		}
 	}
 	for _, other := range d.names.Catalog.Functions() {
@@ -59,6 +63,23 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 	}
 	d.inOrder(list)
 	d.triggerUsers(name, func(t *catalog.Trigger) bool { return uses(t.When) })
+}
+
+// dropDomainCheck drops a constraint of a domain because of something else.
+func (d *dropper) dropDomainCheck(of *catalog.Type, k *catalog.Constraint, on string) {
+	if d.types[of.OID] || !slices.Contains(d.Edit.Domain(of.OID).Checks(), k) {
+		return
+	}
+	if d.note("constraint "+catalog.QuoteIdent(k.Name), on); !d.cascade {
+		return
+	}
+	t := d.Edit.Type(of.OID)
+	t.Checks = slices.DeleteFunc(slices.Clone(t.Checks), func(other *catalog.Constraint) bool { return other == k })
+	for _, r := range d.domainUsers(t) {
+		if !d.gone[r.OID] && !d.going[r.OID] {
+			d.add(d.defineOp(d.Edit.Relation(r.OID), r.Physical))
+		}
+	}
 }
 
 // goes tells whether a column is dropped with its type.

@@ -41,6 +41,9 @@ type ExclusionRow struct {
 
 // RowOf is the row of an entry of the table.
 func (c Exclusion) RowOf(r *tree.Entry) ExclusionRow {
+	if c.index.Computed && c.table.Key == nil { // partitions have hidden columns of their own
+		return c.hiddenRow(r)
+	}
 	s := &analyze.Scope{Items: []analyze.Item{analyze.ItemOf(r)}}
 	row := ExclusionRow{entry: r, keys: c.analyzer.Modifier().IndexKeys(s, r, c.index)}
 	if c.index.Where != "" {
@@ -49,8 +52,36 @@ func (c Exclusion) RowOf(r *tree.Entry) ExclusionRow {
 	return row
 }
 
+// hiddenRow is RowOf for a computed index.
+func (c Exclusion) hiddenRow(r *tree.Entry) ExclusionRow {
+	row := ExclusionRow{entry: r}
+	for n, key := range c.index.Columns {
+		if key.Num == 0 {
+			row.keys = append(row.keys, tree.HiddenVar(r, c.index.HiddenKey(n), key.Type))
+		} else {
+			row.keys = append(row.keys, tree.VarOf(r, key.Num))
+		}
+	}
+	if c.index.Where != "" {
+		row.indexed = tree.HiddenVar(r, c.index.HiddenPredicate(), types.BoolOID)
+	}
+	return row
+}
+
+// NewRow gives the columns of a row that is not stored yet.
+type NewRow struct {
+	Column func(i int) tree.Expr
+	Hidden func(physical string) tree.Expr
+}
+
 // Given is a row whose columns come from elsewhere.
-func (r ExclusionRow) Given(column func(i int) tree.Expr) ExclusionRow {
+func (r ExclusionRow) Given(from *NewRow) ExclusionRow {
+	column := func(i int) tree.Expr {
+		if c := &r.entry.Columns[i]; c.Hidden {
+			return from.Hidden(c.Physical)
+		}
+		return from.Column(i)
+	}
 	given := ExclusionRow{indexed: tree.Given(r.indexed, r.entry, column)}
 	for _, key := range r.keys {
 		given.keys = append(given.keys, tree.Given(key, r.entry, column))
@@ -58,14 +89,13 @@ func (r ExclusionRow) Given(column func(i int) tree.Expr) ExclusionRow {
 	return given
 }
 
-// Pair is the query for the keys of two rows that conflict. With column the first has the key of
-// the row whose columns that gives.
-func (c Exclusion) Pair(column func(i int) tree.Expr) *tree.Query {
+// Pair is the query for the keys of two rows that conflict. With a new row the first has its key.
+func (c Exclusion) Pair(of *NewRow) *tree.Query {
 	q, rows := c.query(2)
 	first, second := rows[0], rows[1]
 	known := first
-	if column != nil {
-		known = first.Given(column)
+	if of != nil {
+		known = first.Given(of)
 		q.Where = tree.Compare(tree.Presence(first.entry, -1), "=", c.anyLike(known))
 	}
 	q.Where = tree.Both(q.Where, c.Conflict(second, known))

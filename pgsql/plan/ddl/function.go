@@ -67,20 +67,31 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 // redefineUsers gives the tables whose constraints and indexes have the body of a function in them
 // the new one.
 func (d *Planner) redefineUsers(f *catalog.Function) {
-	uses := func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) }
+	callers := d.mayTakeIn(f)
+	uses := func(text string) bool {
+		return slices.ContainsFunc(catalog.UsedFunctions(text), func(oid uint32) bool { return callers[oid] })
+	}
+	checks := func(k *catalog.Constraint) bool { return uses(k.Expr) }
+	ofDomain := func(c *catalog.Column) bool {
+		return c.Domain != 0 && slices.ContainsFunc(d.names.Catalog.Domain(c.Domain).Checks(), checks)
+	}
 	var later []func()
 	for _, r := range d.names.Catalog.Relations() {
 		if r.System || !r.Stored() {
 			continue
 		}
-		if slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool { return uses(k.Expr) }) {
+		if slices.ContainsFunc(r.Constraints, checks) || slices.ContainsFunc(r.Columns, ofDomain) {
 			changed := d.Edit.Relation(r.OID)
 			later = append(later, func() { d.add(d.defineOp(changed, r.Physical)) })
 		}
 		for _, i := range r.Indexes {
-			if i.Physical != "" && (uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) })) {
+			if i.Physical != "" && !i.Computed && (uses(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return uses(key.Expr) })) {
 				changed := d.Edit.Relation(r.OID)
 				later = append(later, func() {
+					if d.indexOnClient(changed, i) {
+						d.fail(-1, pgerr.Unsupported("this change of function %s is not supported while index \"%s\" has its body in it", f.Name, i.Name).
+							WithHint("Drop the index first, and create it again afterwards."))
+					}
 					d.ops = slices.Concat(d.ops, dropIndexOps(i), d.indexOps(changed, i))
 				})
 			}
@@ -94,6 +105,20 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 			redefine()
 		}
 	})
+}
+
+// mayTakeIn returns f and the functions in SQL that may have its body in theirs, since they have its name.
+func (d *Planner) mayTakeIn(f *catalog.Function) map[uint32]bool {
+	found := map[uint32]bool{uint32(f.OID): true}
+	all := d.names.Catalog.Functions()
+	for names := []string{f.Name}; len(names) > 0; names = names[1:] {
+		for _, other := range all {
+			if other.Language == "sql" && !found[uint32(other.OID)] && strings.Contains(strings.ToLower(other.Body), strings.ToLower(names[0])) {
+				found[uint32(other.OID)], names = true, append(names, other.Name)
+			}
+		}
+	}
+	return found
 }
 
 // signatureText is the name of a function with the types of its arguments.
@@ -195,10 +220,14 @@ func systemFunction(o *ast.ObjectWithArgs, args []types.OID) *builtin.Function {
 
 // AlterFunction plans ALTER FUNCTION with attributes.
 func (d *Planner) AlterFunction(s *ast.AlterFunctionStmt) *Change {
-	f := d.Edit.Function(uint32(d.findFunction(s.Object, &s.Function, false).OID))
+	old := d.findFunction(s.Object, &s.Function, false)
+	f := d.Edit.Function(uint32(old.OID))
 	given := d.readAttributes(f, s.Options)
 	if given["rows"] && !f.ReturnsSet {
 		d.failf(-1, pgerr.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
+	}
+	if f.Language == "sql" && (f.Definer != old.Definer || !slices.Equal(f.Config, old.Config)) { // these decide who runs it
+		d.redefineUsers(old)
 	}
 	return d.Finish()
 }

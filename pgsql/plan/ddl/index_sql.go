@@ -18,7 +18,7 @@ func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) 
 		if n > 0 {
 			b = append(b, ", "...)
 		}
-		b = append(b, d.indexKeySQL(r, i, key)...)
+		b = append(b, d.indexKeySQL(r, i, at)...)
 		if key.Desc {
 			b = append(b, " DESC"...)
 		}
@@ -32,13 +32,16 @@ func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) 
 
 // indexKeySQL is one key. SQLite takes NULLs to differ from each other: where
 // they must not, a value of another storage class stands for NULL.
-func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, key catalog.IndexColumn) string {
+func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) string {
+	key := i.Columns[at]
 	sql, collation := "", types.Collation(key.Type)
 	if key.Num != 0 {
 		sql = r.ColumnByNum(key.Num).Physical
 		if !i.NullsNotDistinct {
 			return sql
 		}
+	} else if i.Computed {
+		sql = i.HiddenKey(at)
 	} else {
 		sql = d.physicalExpr(r, key.Expr)
 		if sql[0] == '\'' {

@@ -35,15 +35,25 @@ func (d *Planner) Invert(r *catalog.Relation, i *catalog.Index) *Inversion {
 		}
 		return d.physicalExpr(r, text)
 	}
+	hidden := func(name string) string {
+		v.columns = append(v.columns, name)
+		return name
+	}
 	for n, key := range i.Columns {
 		if key.Num != 0 {
 			key.Expr = catalog.QuoteIdent(r.ColumnByNum(key.Num).Name)
 		}
-		if oid := key.InvertedAs(); oid != 0 {
+		switch oid := key.InvertedAs(); {
+		case oid == 0:
+		case i.Computed && key.Num == 0:
+			v.values += fmt.Sprintf(", %d, %d, %s", n, oid, hidden(i.HiddenKey(n)))
+		default:
 			v.values += fmt.Sprintf(", %d, %d, %s", n, oid, physical(key.Expr))
 		}
 	}
-	if i.Where != "" {
+	if i.Where != "" && i.Computed {
+		v.where = hidden(i.HiddenPredicate())
+	} else if i.Where != "" {
 		v.where = physical(i.Where)
 	}
 	return v
@@ -111,6 +121,14 @@ func Unfilled(i *catalog.Index) string { return "SELECT 1 FROM " + i.Physical + 
 
 // dropIndexOps drops what SQLite has of an index.
 func dropIndexOps(i *catalog.Index) []emit.Op {
+	ops := dropEntriesOps(i)
+	for _, h := range i.HiddenColumns() {
+		ops = append(ops, emit.Op{SQL: "ALTER TABLE " + catalog.TablePhysical(i.Table) + " DROP COLUMN " + h.Physical})
+	}
+	return ops
+}
+
+func dropEntriesOps(i *catalog.Index) []emit.Op {
 	switch {
 	case i.Physical == "":
 		return nil

@@ -33,7 +33,8 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
 	c.Ops = append(c.Ops, d.clearOps(r)...)
 	if !s.WithNoData {
 		d.names.Does(effect.Inserts)
-		d.names.AsRole(r.Owner, func() { c.Fill = d.fill(r, d.analyzer.StoredQuery(r.View.SQL)) })
+		c.Role = r.Owner
+		d.names.AsRole(r.Owner, func() { c.Fill = d.fill(r, d.analyzer.RefreshQuery(r.View.SQL)) })
 	}
 	return c
 }

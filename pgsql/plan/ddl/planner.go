@@ -18,6 +18,8 @@ type Planner struct {
 	ops      []emit.Op
 	onCommit *OnCommit
 	altered  []*alteration // tables whose rows have yet to follow the catalog
+	scans    []Scan        // that the client's node makes before the change
+	computes bool          // Change.Computes
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View

@@ -15,6 +15,11 @@ import (
 // RaiseIf is a statement that fails with the error where the query finds a row.
 // detail is SQL over the query's columns, "" for that of the error.
 func RaiseIf(e *pgerr.Error, detail, query string) string {
+	return "SELECT " + raiseSQL(e, detail) + " FROM (" + query + " LIMIT 1)"
+}
+
+// raiseSQL is an expression that fails with the error.
+func raiseSQL(e *pgerr.Error, detail string) string {
 	if detail == "" {
 		detail = sqliteText(e.Detail)
 	}
@@ -22,7 +27,7 @@ func RaiseIf(e *pgerr.Error, detail, query string) string {
 	for _, field := range [...]string{e.Schema, e.Table, e.Column, e.Constraint} {
 		args = append(args, sqliteText(field))
 	}
-	return "SELECT pg_raise(" + strings.Join(args, ", ") + ") FROM (" + query + " LIMIT 1)"
+	return "pg_raise(" + strings.Join(args, ", ") + ")"
 }
 
 func sqliteText(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,7 +16,10 @@ func (t *alteration) finish() {
 		t.AddSQL(check)
 	}
 	t.r.SettleRowID()
-	if t.again {
+	if scratch := t.scan(); scratch != "" {
+		defer t.dropTables([]string{scratch})
+	}
+	if t.again || len(t.r.Columns) > len(t.old.Columns) && t.old.HiddenColumns() != nil { // hidden columns are the last
 		t.rebuild()
 		return
 	}
@@ -70,6 +74,9 @@ func (t *alteration) copySQL(name string) string {
 			continue
 		}
 		into, from = append(into, c.Physical), append(from, value)
+	}
+	for _, h := range t.r.HiddenColumns() {
+		into, from = append(into, h.Physical), append(from, cmp.Or(t.hidden[h.Physical], h.Physical))
 	}
 	return "INSERT INTO " + name + " (" + strings.Join(into, ", ") + ") SELECT " + strings.Join(from, ", ") +
 		" FROM " + t.old.Physical + " ORDER BY " + t.old.RowID

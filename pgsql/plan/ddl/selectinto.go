@@ -1,6 +1,8 @@
 package ddl
 
 import (
+	"slices"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -73,12 +75,34 @@ func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *tree.Insert {
 	s := &analyze.Scope{}
 	target := d.analyzer.NewEntry(s, tree.RelationEntry)
 	target.Relation = rel
-	p := &tree.Insert{With: &tree.Query{Level: &s.Level}, Target: target, Source: d.analyzer.QueryEntry(s, q)}
-	for i := range p.Source.Columns {
-		p.Columns = append(p.Columns, rel.Columns[i])
+	p := &tree.Insert{With: &tree.Query{Level: &s.Level}, Target: target, Columns: slices.Clone(rel.Columns)}
+	for _, h := range rel.HiddenColumns() {
+		p.Columns = append(p.Columns, &catalog.Column{Physical: h.Physical, Type: h.Type})
+	}
+	p.Source = d.analyzer.QueryEntry(s, d.withHidden(rel, q))
+	for i := range p.Columns {
 		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
 	}
 	return p
+}
+
+// withHidden returns the query for the rows of a table with their hidden columns.
+func (d *Planner) withHidden(rel *catalog.Relation, q *tree.Query) *tree.Query {
+	if rel.HiddenColumns() == nil {
+		return q
+	}
+	s := &analyze.Scope{}
+	rows := d.analyzer.QueryEntry(s, q)
+	s.Query = &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: rows}}}
+	column := func(i int) tree.Expr { return tree.NewVar(rows, i, -1) }
+	for i := range rel.Columns {
+		s.Query.Targets = append(s.Query.Targets, tree.Target{X: column(i)})
+	}
+	for _, h := range rel.HiddenColumns() {
+		v := d.storedValue(rel, h.Expr)
+		s.Query.Targets = append(s.Query.Targets, tree.Target{X: tree.Given(v.x, v.over, column)})
+	}
+	return s.Query
 }
 
 // typeNameOf writes a type as the grammar would give it.

@@ -35,7 +35,9 @@ func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	}
 	where := ""
 	if i.Where != "" {
-		where = d.physicalExpr(r, i.Where)
+		if where = i.HiddenPredicate(); !i.Computed {
+			where = d.physicalExpr(r, i.Where)
+		}
 		if i.Immediate() {
 			op.Params = append(op.Params, types.TextValue(where))
 		}

@@ -42,12 +42,17 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 	if first && r.RowID == catalog.RowIDColumn {
 		b = b[:len(b)-2]
 	}
+	for _, h := range r.HiddenColumns() {
+		b = append(b, ", "+h.Physical+" "+types.StrictDecl(h.Type)...)
+	}
 	// PostgreSQL tries checks by name, and foreign keys as they were made.
 	place := func(k *catalog.Constraint) string { return map[byte]string{catalog.Check: k.Name}[k.Kind] }
 	for _, k := range slices.SortedStableFunc(slices.Values(r.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(place(a), place(b)) }) {
 		switch k.Kind {
 		case catalog.Check:
-			b = append(b, ", "+d.checkSQL(r, k)...)
+			if !d.onClient(r, k.Expr) {
+				b = append(b, ", "+d.checkSQL(r, k)...)
+			}
 		case catalog.ForeignKey:
 			if d.Edit.Peek(k.RefRelation).Key == nil { // else a query follows each write
 				b = append(b, ", "+d.foreignKeySQL(r, k, name)...)
@@ -123,7 +128,7 @@ func (d *Planner) physicalExpr(r *catalog.Relation, text string) string {
 	d.refuseCalls(x)
 	sql := d.bareSQL(s.Items[0].Entry, x)
 	if strings.Contains(sql, "(SELECT ") {
-		d.fail(-1, pgerr.Unsupported("the expression %s is not supported in a constraint or index", text))
+		d.fail(-1, pgerr.Unsupported("the expression %s is not supported in this place", text))
 	}
 	return sql
 }
@@ -175,16 +180,20 @@ func (d *Planner) domainSQL(c *catalog.Column) []byte {
 	var b []byte
 	of := d.Edit.Domain(c.Domain)
 	for _, k := range of.Checks() {
+		if d.onClient(of.Value(c.Physical), k.Expr) {
+			continue
+		}
 		b = append(b, ", CONSTRAINT "+catalog.DomainPhysical(c, k)+" CHECK ("+d.physicalExpr(of.Value(c.Physical), k.Expr)+")"...)
 	}
 	return b
 }
 
-// refuseCalls raises 0A000 where an expression calls a function that the session would have to run.
+// refuseCalls raises 0A000 where an expression calls a function that the session would have to run. Checks
+// and indexes that do so never come here.
 func (d *Planner) refuseCalls(x tree.Expr) {
 	tree.Walk(x, func(y tree.Expr) bool {
 		if f, ok := y.(*tree.Call); ok && f.Fn.Called() && f.Body == nil {
-			d.fail(-1, pgerr.Unsupported("function %s is not supported in a constraint or an index", f.Fn.Name).
+			d.fail(-1, pgerr.Unsupported("function %s is not supported in a partition key", f.Fn.Name).
 				WithHint("A function in SQL whose body is one SELECT without tables can be used there."))
 		}
 		return true

@@ -253,6 +253,7 @@ func (w *writer) rowID(r *tree.Entry) {
 func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
 	e.s(" FROM ")
 	restore := e.anchored(nil)
+	e.noteOuterJoins(q)
 	e.leaf(r)
 	for _, item := range q.From {
 		e.s(", ")

@@ -28,6 +28,7 @@ type emitter struct {
 
 	where     tree.Expr     // WHERE of the query whose FROM is written
 	scanned   []*tree.Entry // the tables of that query, so far
+	outer     []*tree.Entry // those of all queries so far that outer joins fill with NULLs
 	searching bool          // the value of a search is written, which is repeated
 	collated  bool          // the next SELECT's columns carry their collations
 
@@ -58,6 +59,15 @@ func Bare(c *tree.Common, r *tree.Entry, x tree.Expr) (sql string, constants int
 	e.bare = r
 	e.expr(x)
 	return e.text(), e.constants
+}
+
+// Qualified writes x with the columns of r as those of a row that has another name.
+func Qualified(c *tree.Common, r *tree.Entry, row string, x tree.Expr) string {
+	e := newEmitter(c)
+	e.bare, e.prefix = r, row
+	e.anchor = &rawExpr{write: func(e *emitter) { e.s(row, ".rowid") }}
+	e.expr(x)
+	return e.text()
 }
 
 // rawExpr is what the emitter itself writes in the place of an expression.
@@ -322,7 +332,7 @@ func (e *emitter) argType(args []tree.Expr, i int, variadic bool) {
 
 // conjunction writes a condition of WHERE or ON: there NULL is as good as false.
 func (e *emitter) conjunction(x tree.Expr) {
-	e.writeConjuncts(x)
+	e.writeConjuncts(e.withHidden(x))
 	e.withSearches(x)
 }
 

@@ -14,6 +14,7 @@ const (
 	DefineTable          // the table Params[0] gets the definition SQL, and keeps its rows
 	DropTables           // the tables Params go
 	MakeUniqueIndex      // by SQL, CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
+	StoreRows            // SQL, an INSERT into Table, runs for each row that the statement's call number Call gives
 )
 
 // VerbFirst is Op.Verb of a text that begins with INSERT or UPDATE.
@@ -29,4 +30,6 @@ type Op struct {
 	Returns bool          // its rows are those of RETURNING
 	Params  []types.Value // of catalog rows: the op has its own parameters, not the client's
 	Sets    int           // SQL runs once for each len(Params)/Sets of Params; 0 means 1
+	Table   string        // of StoreRows
+	Call    int           // of StoreRows, counted from 1
 }

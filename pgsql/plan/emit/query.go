@@ -172,6 +172,7 @@ func (e *emitter) fromClause(q *tree.Query) {
 	}
 	defer func(around tree.Expr) { e.where = around }(e.where)
 	e.where = q.Where
+	e.noteOuterJoins(q)
 	e.s(" FROM ")
 	for i, item := range q.From {
 		leaf, ok := item.(*tree.FromEntry)

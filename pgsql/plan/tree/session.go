@@ -1,0 +1,43 @@
+package tree
+
+import (
+	"slices"
+
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/types"
+)
+
+// WalkCalls calls visit with each function call in x, also with those in the constraints of domains.
+func WalkCalls(x Expr, visit func(*Call)) {
+	Walk(x, func(y Expr) bool {
+		switch y := y.(type) {
+		case *Call:
+			visit(y)
+		case *Checked:
+			for _, t := range y.Tests {
+				WalkCalls(t.Condition, visit)
+			}
+		}
+		return true
+	})
+}
+
+// EffectsOf returns the effects of the functions that x calls.
+func EffectsOf(x Expr) (all effect.Set) {
+	WalkCalls(x, func(f *Call) {
+		if f.Body == nil {
+			all |= f.Fn.Effects
+		}
+	})
+	return all
+}
+
+// HiddenVar is a column of an entry's table that the catalog does not list (catalog.HiddenColumn).
+func HiddenVar(r *Entry, physical string, oid types.OID) Expr {
+	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Physical == physical })
+	if at < 0 {
+		at = len(r.Columns)
+		r.Columns = append(r.Columns, Column{OID: oid, Typmod: -1, Physical: physical, Hidden: true})
+	}
+	return &Var{Base: Typed(oid, -1, -1), Entry: r, Col: at}
+}
