@@ -21,6 +21,7 @@
 //	ROW SHARE, ROW EXCLUSIVE         SHARE and all stronger modes
 //	FOR KEY SHARE, StraightRefer     FOR UPDATE of any row of the table
 //	FreshKey, StraightWrite          any other lock of a row or key of the relation
+//	Changed                          AwaitChange of any row of the table
 //	Landing                          SIRead
 //
 // # Faults

@@ -10,6 +10,7 @@ const (
 	parentsGate gate = 1 << 33
 	landingGate gate = 1 << 34
 	readsGate   gate = 1 << 35
+	changesGate gate = 1 << 36
 )
 
 // gate returns the gate that a lock passes on the fast path. weak is false where it has none.
@@ -26,6 +27,8 @@ func (it Item) gate() (g gate, weak bool) {
 		return g | rowsGate, true
 	case Landing:
 		return g | landingGate, true
+	case Changed:
+		return g | changesGate, true
 	}
 	return 0, false
 }
@@ -44,6 +47,8 @@ func (it Item) closes(yield func(gate) bool) {
 		_ = yield(g|writesGate) && yield(g|readsGate)
 	case SIRead:
 		yield(g | landingGate)
+	case AwaitChange:
+		yield(g | changesGate)
 	}
 }
 
@@ -53,11 +58,8 @@ func (r *Request) gates(yield func(gate) bool) {
 		if i > 0 && r.Items[i-1].Mode == it.Mode && r.Items[i-1].Key.Relation == it.Key.Relation {
 			continue
 		}
-		if r.Yields && it.Key.Scope == OneRow {
-			continue
-		}
 		for g := range it.closes {
-			if !yield(g) {
+			if yields := r.Yields && g == gate(it.Key.Relation)|rowsGate; !yields && !yield(g) {
 				return
 			}
 		}

@@ -53,7 +53,7 @@ func (h *Holder) Has(it Item) bool {
 
 // Covers tells whether it holds the lock or, of a row, a stronger one.
 func (h *Holder) Covers(it Item) bool {
-	if it.Key.Scope != OneRow {
+	if it.Key.Scope != OneRow || it.Mode >= Changed {
 		return h.Has(it)
 	}
 	for m := min(it.Mode, ForUpdate); m <= ForUpdate; m++ {
@@ -194,7 +194,7 @@ func (h *Holder) owner() Owner { return Owner{h.client.run, h.id} }
 
 // add notes a lock. The mutex is held.
 func (h *Holder) add(it Item) {
-	if h.Covers(it) {
+	if h.Covers(it) || it.Mode == AwaitChange {
 		return
 	}
 	h.begin()

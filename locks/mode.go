@@ -30,6 +30,10 @@ const (
 	StraightWrite
 	// StraightRefer is the same for the table that such a statement's foreign key refers to.
 	StraightRefer
+	// Changed says of a row that its holder has updated or deleted it, and not only locked it. It is weak.
+	Changed
+	// AwaitChange waits for such a holder, as an INSERT does that finds its key in the row. Nobody keeps it.
+	AwaitChange
 
 	// The leader takes an intention lock on all rows of a relation before it locks one of them, so
 	// that locks of one row and of all rows meet (Gray and others, Granularity of Locks and Degrees
@@ -59,8 +63,11 @@ func (m Mode) Excludes(other Mode) bool { return conflicts[m]&other.bit() != 0 }
 
 // intention is the mode that a lock of a row has on all rows of its relation.
 func (m Mode) intention() Mode {
-	if m == FreshKey {
+	switch m {
+	case FreshKey:
 		return intendUpdate
+	case Changed, AwaitChange:
+		return intendKeyShare
 	}
 	return intendKeyShare + m
 }
@@ -87,7 +94,7 @@ func (s modeSet) all(yield func(Mode) bool) {
 	}
 }
 
-var rowModes = setOf(ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate, FreshKey)
+var rowModes = setOf(ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate, FreshKey, Changed, AwaitChange)
 
 // conflicts tells with which modes of others a mode cannot be held.
 var conflicts = func() (c [modes]modeSet) {
@@ -108,6 +115,7 @@ var conflicts = func() (c [modes]modeSet) {
 	}
 	exclude(StraightRefer, ForUpdate, intendUpdate)
 	exclude(FreshKey, ForUpdate, FreshKey)
+	exclude(Changed, AwaitChange)
 
 	// Table 13.2.
 	exclude(AccessExclusive, AccessShare, RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive)

@@ -137,7 +137,9 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 			if g.Held != nil {
 				g.Held[g.at] = true
 			}
-			t.history.tell(it, g)
+			if t.history.tell(it, g); it.Mode == AwaitChange {
+				t.letGo(t.locks[it.Key], o, it.Mode.bit())
+			}
 		case r.Wait == Block || passing:
 			return next, false
 		case r.Wait == Fail:

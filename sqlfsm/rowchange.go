@@ -63,12 +63,19 @@ func userTable(name string) (uint32, bool) {
 // Changes is what the operations of one statement have done in a workspace.
 type Changes struct {
 	Tables   []*TableChanges // in the order of their first changes
-	Notified []types.Value   // channels and payloads in turn
+	Rivals   []Rival
+	Notified []types.Value // channels and payloads in turn
 	// Foreign tells that they have changed more than single rows of users' tables, so that only they
 	// themselves can do it again.
 	Foreign bool
 
 	log *rowLog
+}
+
+// Rival is a row that ON CONFLICT has met and left as it is.
+type Rival struct {
+	Row   int64
+	After int // how many rows of its table the statement had changed by then
 }
 
 // ErrTooManyRows refuses a statement whose transaction has changed as much as its workspace may.
@@ -79,17 +86,18 @@ var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "transaction changes more rows
 // transaction changes may take as much memory as its workspace.
 func (w *Workspace) Record() {
 	w.view.executor.log, w.notified = &rowLog{room: int(w.view.memoryLimit) - w.recorded}, nil
+	w.Env.Rival = w.view.executor.log.meet
 }
 
 // Changes ends Record. Where an operation has failed they are those up to its failure.
 func (w *Workspace) Changes() (Changes, error) {
 	log := w.view.executor.log
-	w.view.executor.log = nil
+	w.view.executor.log, w.Env.Rival = nil, nil
 	if log.overflows {
 		return Changes{}, ErrTooManyRows
 	}
 	w.recorded += log.size()
-	return Changes{Tables: log.tables, Notified: w.notified, Foreign: log.foreign, log: log}, nil
+	return Changes{Tables: log.tables, Rivals: log.rivals, Notified: w.notified, Foreign: log.foreign, log: log}, nil
 }
 
 // RowOperations returns the last changes as operations of a client statement. They do the same on

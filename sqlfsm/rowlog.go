@@ -32,6 +32,7 @@ import (
 // rowLog keeps what a statement does to rows.
 type rowLog struct {
 	tables    []*TableChanges
+	rivals    []Rival
 	values    []byte        // encoded
 	room      int           // bytes that they may take
 	overflows bool          // they would take more
@@ -97,6 +98,15 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 		l.change(t, c, own)
 	}
 	l.overflows = l.size() > l.room
+}
+
+// meet takes down a Rival. An INSERT changes its own table first.
+func (l *rowLog) meet(row int64) {
+	rival := Rival{Row: row}
+	if len(l.tables) > 0 {
+		rival.After = len(l.tables[0].Rows)
+	}
+	l.rivals = append(l.rivals, rival)
 }
 
 // table returns the rows of the table that changes, nil for one of the system.

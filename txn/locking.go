@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
@@ -24,7 +25,8 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 		if err != nil {
 			return err
 		}
-		if err := c.Refresh(ctx, p, cat); err != nil || p.Plan == was || slices.Equal(p.Plan.TableLocks, was.TableLocks) {
+		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
+		if err != nil || p.Plan == was || slices.Equal(p.Plan.TableLocks, was.TableLocks) {
 			return err
 		}
 	}

@@ -43,6 +43,14 @@ func (p *Portal) operations(number int) []raftlog.Operation {
 	return operations
 }
 
+// inWorkspace is operations for a write that runs there.
+func (p *Portal) inWorkspace(number int) []raftlog.Operation {
+	if p.Plan.NotingRivals == nil {
+		return p.operations(number)
+	}
+	return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.NotingRivals, Effects: p.Plan.Effects}, p.Params, number)
+}
+
 // Close ends the rows.
 func (p *Portal) Close() {
 	if p.Rows != nil {

@@ -172,7 +172,7 @@ func (t *Transaction) readsLockedRow(ctx context.Context, p *Portal) (locked boo
 // when the schema changes around its first step. One that reads no table needs no snapshot, and pins none
 // while it waits for an advisory lock.
 func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
-	if !p.Plan.UsesSchema() {
+	if !p.Plan.UsesSchema() && (way != readSnapshot || c.tx.comparesReads()) { // any query takes the snapshot of REPEATABLE READ
 		reader, err := c.node.Store.Lease(ctx)
 		if err != nil {
 			return err

@@ -9,9 +9,11 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -218,6 +220,31 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 		err = t.tryNewestState(ctx, t.state)
 	}
 	return err
+}
+
+// meetRows is meetOthers, which also fails if others have changed some rows of the target of a write that
+// the transaction has only found.
+func (t *Transaction) meetRows(ctx context.Context, p *plans.Plan, rows []int64) error {
+	var ids []types.Value
+	for _, row := range rows {
+		if !t.space.Numbers(p.Target, row) {
+			ids = append(ids, types.IntValue(row))
+		}
+	}
+	if len(ids) == 0 {
+		return t.meetOthers(ctx)
+	}
+	st := t.step(&Portal{Plan: p}, script.Check)
+	check := p.Validated(st.Number, "SELECT * FROM "+catalog.TablePhysical(p.Target)+" WHERE rowid = ?1", ids)
+	check.Sets = len(ids)
+	st.Operations, st.Tables = []raftlog.Operation{check}, []uint32{p.Target}
+	t.equipLog(st)
+	if _, err := t.run(ctx, st, st.Operations); err != nil {
+		return err
+	}
+	defer t.script.Cut(len(t.script.Steps))
+	t.script.Push(st)
+	return t.meetOthers(ctx)
 }
 
 // tryNewestState is replay in a workspace of its own. The transaction stays as it is.

@@ -27,6 +27,9 @@ type writing struct {
 	operations func() []raftlog.Operation
 	before     int  // how many locks the transaction had before the statement
 	asked      bool // the state has all that was committed before the statement
+	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
+	awaited map[locks.Item]bool
+	changed []locks.Item // rowlocks.Finder.Changed of its last run
 }
 
 // errRowwise ends a write that turns out to go row by row: others have made a trigger.
@@ -50,7 +53,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.S
 // writing begins a write whose rows are logged.
 func (t *Transaction) writing(p *Portal) *writing {
 	w := &writing{tx: t, portal: p, step: t.step(p, script.Rows), before: len(t.locks.Items()), asked: t.oneSnapshot() || !p.Plan.ByKey()}
-	w.operations = func() []raftlog.Operation { return p.operations(w.step.Number) }
+	w.operations = func() []raftlog.Operation { return p.inWorkspace(w.step.Number) }
 	return w
 }
 
@@ -65,7 +68,7 @@ func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
 		}
 		stale, err := w.doubt(ctx, failure != nil || result.Changed == 0)
 		if err == nil && !stale {
-			if stale, err = w.lock(ctx, changes, failure, round); stale && failure == nil && round == 0 {
+			if stale, err = w.lock(ctx, changes, failure); stale && failure == nil && round == 0 {
 				w.restrict(changes)
 			}
 		}
@@ -78,7 +81,7 @@ func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
 			return result, w.finish(ctx, changes, ran, &result, stale)
 		}
 		// A write by key is as well run again, unless it would compute something else.
-		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(changes.Tables) > 0 && !t.Dangles()
+		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(changes.Tables) > 0 && len(changes.Rivals) == 0 && !t.Dangles()
 		if done, err := w.moveOn(ctx, changes, keeps); done || err != nil {
 			return result, err
 		}
@@ -112,15 +115,12 @@ func (w *writing) doubt(ctx context.Context, empty bool) (stale bool, err error)
 	return w.tx.behind(ctx, w.portal.Plan)
 }
 
-// reorderings is in how many rounds an upsert gives up its locks to take them in order again.
-const reorderings = 4
-
 // lock takes the locks of what the write has changed, and of the rows for which it has failed. stale tells
 // that their last holders have changed something that the state does not have.
-func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure error, round int) (stale bool, err error) {
+func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure error) (stale bool, err error) {
 	t, p := w.tx, w.portal.Plan
 	f := rowlocks.Finder{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Catalog: p.Catalog, Private: t.private}
-	if err := f.Changed(changes); err != nil {
+	if err := f.Find(changes); err != nil {
 		return false, t.workspaceFailed(ctx, err)
 	}
 	own := len(f.Items)
@@ -129,20 +129,56 @@ func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure erro
 			return false, t.workspaceFailed(ctx, err)
 		}
 	}
-	// A key that was new may be a row now. Its lock must not come after those of later rows, or two upserts
-	// with their rows in the same order would wait for each other.
-	if round > 0 && round <= reorderings && p.Upserts() && slices.ContainsFunc(f.Items, func(it locks.Item) bool { return !t.locks.Covers(it) }) {
-		t.locks.Drop(w.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow })
+	obstacles := slices.Clone(f.Items[own:])
+	items := slices.DeleteFunc(f.Items, w.hasAwaited)
+	if p.Upserts() {
+		w.keepOrder(items)
 	}
-	g, err := t.lockRows(ctx, locks.Request{Items: f.Items})
-	if obstacles := f.Items[own:]; len(obstacles) > 0 { // it has only waited for them
+	g, err := t.lockRows(ctx, locks.Request{Items: items})
+	if len(obstacles) > 0 { // it has only waited for them
 		t.locks.Drop(w.before, func(it locks.Item) bool { return slices.Contains(obstacles, it) })
 	}
 	if err != nil {
 		return false, err
 	}
-	w.step.Unlisted = f.Unlisted
+	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
 	return t.outdated(ctx, g, p)
+}
+
+// hasAwaited tells whether a lock is a wait that the write has had already. Otherwise it has it from now on.
+func (w *writing) hasAwaited(it locks.Item) bool {
+	if it.Mode != locks.AwaitChange {
+		return false
+	}
+	if w.awaited == nil {
+		w.awaited = map[locks.Item]bool{}
+	}
+	had := w.awaited[it]
+	w.awaited[it] = true
+	return had
+}
+
+// keepOrder has an upsert that runs again give up the locks which come after the first one that it lacks. A key
+// that was new may be a row now, and two upserts with their rows in the same order must not wait for each other.
+func (w *writing) keepOrder(items []locks.Item) {
+	held := w.tx.locks
+	lacks := slices.IndexFunc(items, func(it locks.Item) bool { return !held.Covers(it) })
+	if lacks < 0 || len(held.Items()) == w.before {
+		return
+	}
+	kept := make(map[locks.Key]bool, lacks)
+	for _, it := range items[:lacks] {
+		kept[it.Key] = true
+	}
+	held.Drop(w.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !kept[it.Key] })
+}
+
+// done ends a write that is a step of the transaction. Those who find their keys in its rows wait from now on.
+func (w *writing) done(ctx context.Context) error {
+	if _, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed}); err != nil {
+		return err
+	}
+	return w.tx.checkImmediate(ctx)
 }
 
 // restrict has an UPDATE or DELETE that runs again look only at the rows that it has found.
@@ -199,7 +235,7 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 		switch err := t.tryStep(ctx, st); {
 		case err == nil:
 			t.push(st)
-			return true, t.checkImmediate(ctx)
+			return true, w.done(ctx)
 		case inserts || t.space == nil: // others have taken its key, or its parent
 			return false, err
 		}
@@ -214,6 +250,10 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 // transaction's one, lacks what others have done under its locks.
 func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raftlog.Operation, result *raftlog.StatementResult, stale bool) error {
 	t, st := w.tx, w.step
+	rivals := make([]int64, len(changes.Rivals))
+	for i, rival := range changes.Rivals {
+		rivals[i] = rival.Row
+	}
 	if err := t.takeRows(st, changes); err != nil {
 		return err
 	}
@@ -222,11 +262,11 @@ func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raft
 	}
 	t.push(st)
 	if stale = stale || t.unmet; stale {
-		if err := t.meetOthers(ctx); err != nil {
+		if err := t.meetRows(ctx, st.Plan, rivals); err != nil {
 			return err
 		}
 	}
-	return t.checkImmediate(ctx)
+	return w.done(ctx)
 }
 
 // takeRows gives a step what it has just done.

@@ -16,6 +16,9 @@ const (
 	RowUpdated = "pg_row_updated"
 )
 
+// Rival is the function that tells Env.Rival of a row.
+const Rival = "pg_rival"
+
 // NoRowID is the function whose value takes the place of a NULL in SQLite's rowid, which
 // would be numbered.
 const NoRowID = "pg_no_rowid"
@@ -35,6 +38,7 @@ const NullRowNumber = math.MinInt64
 //	                              updated the row (ON CONFLICT DO UPDATE)
 //	pg_row_updated(row)           whether the statement has updated the row, and not
 //	                              inserted it
+//	pg_rival(row)                 false; notes that ON CONFLICT has met the row
 //	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
 //	pg_row_version(row)           xmin: a number for the content of a row
 //	row_value(fields, value, ...) a row (types.AppendRecord); fields describes them
@@ -73,6 +77,12 @@ func registerPlanner(r *registry) {
 	})
 	r.supportVolatile(RowUpdated, false, func(e *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(e.Changed[a[0].Int64()]), nil
+	})
+	r.supportVolatile(Rival, false, func(e *Env, a []types.Value) (types.Value, error) {
+		if e.Rival != nil {
+			e.Rival(a[0].Int64())
+		}
+		return types.BoolValue(false), nil
 	})
 	r.support("pg_row_version", true, func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.IntValue(firstXact + int64(crc32.ChecksumIEEE(a[0].Bytes))%(math.MaxUint32-firstXact)), nil

@@ -101,13 +101,17 @@ type Writing struct {
 	Parents      []uint32 // tables that it may make rows of the target refer to
 	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
 	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
-	Among     []emit.Op
-	Free      *emit.Free // of one that takes rows with SKIP LOCKED
-	Rowwise   *Rowwise   // in the place of Ops, where it goes row by row
-	Direct    bool       // it is the part of such a write that is given rows to change
-	target    *catalog.Relation
-	asserted  []uint32   // Direct: the constraints whose queries have to follow it
-	insertion []keyValue // what an INSERT of one row gives each column
+	Among []emit.Op
+	// NotingRivals is an INSERT … ON CONFLICT for the workspace, which has to know the rows that it leaves as they
+	// are; else nil. LocksRivals tells that it locks them, as DO UPDATE does.
+	NotingRivals []emit.Op
+	LocksRivals  bool
+	Free         *emit.Free // of one that takes rows with SKIP LOCKED
+	Rowwise      *Rowwise   // in the place of Ops, where it goes row by row
+	Direct       bool       // it is the part of such a write that is given rows to change
+	target       *catalog.Relation
+	asserted     []uint32   // Direct: the constraints whose queries have to follow it
+	insertion    []keyValue // what an INSERT of one row gives each column
 }
 
 // Locking is about the rows that a query locks.

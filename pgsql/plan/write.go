@@ -39,6 +39,7 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 		a.names.Common.Top = i.Source.Query
 	}
 	st.Ops = append(st.Ops, emit.Insert(&a.names.Common, i))
+	st.NotingRivals, st.LocksRivals = emit.NotingRivals(&a.names.Common, i), i.Conflict != nil && i.Conflict.Update
 	if len(i.Rows) == 1 {
 		st.insertion = keyValues(i)
 	}

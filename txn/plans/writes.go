@@ -39,10 +39,8 @@ func straightLocks(st *plan.Statement, cat *catalog.Catalog) (items []locks.Item
 	if !Lockable(cat.RelationByOID(st.Target)) {
 		return nil
 	}
-	if st.Effects.Has(effect.Updates | effect.Deletes) {
+	if st.Effects.Has(effect.Updates|effect.Deletes) || len(st.Keys) > 0 { // an INSERT waits for the writer of a row with its key
 		items = append(items, locks.OnAllRows(st.Target, locks.StraightWrite))
-	} else if len(st.Keys) > 0 { // a row with the same key may be about to go
-		items = append(items, locks.OnAllRows(st.Target, locks.StraightRefer))
 	}
 	for _, index := range st.Keys {
 		items = append(items, locks.OnAllRows(index, locks.StraightWrite))

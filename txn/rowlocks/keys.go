@@ -228,8 +228,8 @@ func (f *Finder) Obstacles(e *pgerr.Error) error {
 	if !plans.Lockable(r) || f.Private(r.OID) || len(terms) != len(values) {
 		return nil
 	}
-	mode := locks.ForKeyShare
-	if e.Code == pgerr.ForeignKeyViolation || where != "" || e.Table == "" { // any UPDATE may take it out of the way
+	mode := locks.AwaitChange
+	if e.Code == pgerr.ForeignKeyViolation { // any UPDATE may take it out of the way
 		mode = locks.ForShare
 	}
 	return f.rows(byValues(r, terms)+and(where)+" LIMIT ?", append(values, types.IntValue(obstaclesMax)), func(row []types.Value) {

@@ -4,6 +4,7 @@ package rowlocks
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"polyreme/locks"
@@ -27,12 +28,16 @@ type Finder struct {
 	Items []locks.Item
 	// Unlisted stand for the keys of a statement that inserts too many to lock them one by one.
 	Unlisted []locks.Item
+	// Changed mark the rows with unique keys that it has updated or deleted. They are taken when it is done.
+	Changed []locks.Item
 
 	parents []locks.Item
+	rivals  []sqlfsm.Rival // that have no lock among the items yet
 }
 
-// Changed adds the locks of the rows that a statement has changed.
-func (f *Finder) Changed(changes sqlfsm.Changes) error {
+// Find adds the locks of the rows that a statement has changed, and of those that ON CONFLICT has met.
+func (f *Finder) Find(changes sqlfsm.Changes) error {
+	f.rivals = changes.Rivals
 	for _, t := range changes.Tables {
 		if r := f.Catalog.RelationByOID(t.Relation); plans.Lockable(r) {
 			if err := f.table(r, t); err != nil {
@@ -40,6 +45,7 @@ func (f *Finder) Changed(changes sqlfsm.Changes) error {
 			}
 		}
 	}
+	f.rivalsAfter(math.MaxInt)
 	if len(f.parents) > 1 {
 		slices.SortStableFunc(f.parents, func(a, b locks.Item) int {
 			return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(a.Key.Row, b.Key.Row))
@@ -72,6 +78,7 @@ func (f *Finder) table(r *catalog.Relation, t *sqlfsm.TableChanges) (err error) 
 	f.describeForeignKeys(&c)
 	for i := range t.Rows {
 		row := &t.Rows[i]
+		f.rivalsAfter(i)
 		if !private && row.Found {
 			f.found(&c, row)
 		}
@@ -103,6 +110,23 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
+		if len(c.keys) > 0 {
+			f.Changed = append(f.Changed, locks.OnRow(c.Relation, row.Before, locks.Changed))
+		}
+	}
+}
+
+// rivalsAfter adds the locks of the rows that ON CONFLICT had met when it had changed so many others. DO NOTHING
+// only waits for a transaction that has changed one.
+func (f *Finder) rivalsAfter(changed int) {
+	for ; len(f.rivals) > 0 && f.rivals[0].After <= changed; f.rivals = f.rivals[1:] {
+		r, row, mode := f.Catalog.RelationByOID(f.Plan.Target), f.rivals[0].Row, locks.AwaitChange
+		if f.Plan.LocksRivals {
+			mode = locks.ForNoKeyUpdate
+		}
+		if plans.Lockable(r) && !f.Private(r.OID) && !f.Workspace.Numbers(r.OID, row) {
+			f.Items = append(f.Items, locks.OnRow(r.OID, row, mode))
+		}
 	}
 }
 

@@ -15,6 +15,28 @@ func Insert(c *tree.Common, i *tree.Insert) Op {
 	return e.changing(i.Returning)
 }
 
+// NotingRivals writes an INSERT that tells of the rows which ON CONFLICT leaves as they are (builtin.Rival), so
+// that they can be locked. It returns nil where there can be none.
+func NotingRivals(c *tree.Common, i *tree.Insert) []Op {
+	if i.Conflict == nil || i.Conflict.Update && i.Conflict.Where == nil {
+		return nil
+	}
+	noting, conflict := *i, *i.Conflict
+	noting.Conflict = &conflict
+	conflict.Where = &rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
+		e.s("CASE WHEN ")
+		if i.Conflict.Update {
+			e.expr(i.Conflict.Where)
+		} else {
+			e.s("0")
+		}
+		e.s(" THEN 1 ELSE " + builtin.Rival + "(")
+		e.alias(i.Target)
+		e.s(".rowid) END")
+	}}
+	return []Op{Insert(c, &noting)}
+}
+
 func (e *emitter) insert(i *tree.Insert) {
 	e.with(i.With)
 	e.verb = len(e.buf) + VerbFirst
@@ -92,8 +114,12 @@ func (e *emitter) conflict(i *tree.Insert) {
 	c := i.Conflict
 	e.s(" ON CONFLICT ")
 	e.conflictTarget(c)
-	if !c.Update {
+	if !c.Update && c.Where == nil {
 		e.s(" DO NOTHING")
+		return
+	} else if !c.Update { // NotingRivals: the condition is never true
+		e.s(" DO UPDATE SET rowid = 0 WHERE ")
+		e.expr(c.Where)
 		return
 	}
 	e.s(" DO UPDATE SET ")
