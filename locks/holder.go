@@ -125,13 +125,15 @@ func (h *Holder) escalate(ctx context.Context, r Request) (g Grant, items []Item
 	return g, r.Items
 }
 
-// takeWeak takes what passes an open gate, and returns what has to be asked of the leader.
+// takeWeak takes what passes an open gate, and returns what has to be asked of the leader. What comes
+// after such a lock is asked for, too: to hold it while waiting for an earlier one might close a circle. Nobody
+// wants a fresh key.
 func (h *Holder) takeWeak(g Grant, items []Item) (_ Grant, left []Item) {
 	c := h.client
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, it := range items {
-		if c.passes(it) {
+		if c.passes(it) && (left == nil || it.Mode == FreshKey) {
 			h.add(it)
 		} else if !h.Covers(it) {
 			left = append(left, it)
