@@ -53,7 +53,9 @@ func (t *Transaction) LockFound(ctx context.Context, skips bool, find func(locke
 				return err
 			}
 		case all:
-			t.unmet = stale
+			if t.unmet = stale; stale { // before a trigger sees them
+				return t.checkUnchanged(ctx, t.locksOf(found))
+			}
 			return nil
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 )
@@ -18,7 +17,7 @@ import (
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
-		if err := c.lockTables(ctx, was.TableLocks, locks.Block, was.Kind == plan.Read && len(was.Locks) == 0); err != nil {
+		if err := c.lockBehindSnapshot(ctx, was.Statement, was.TableLocks); err != nil {
 			return err
 		}
 		cat, err := c.Catalog(ctx)
@@ -72,7 +71,7 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 // lockRows takes the locks of rows and keys. Later statements see what their last holders did.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
-	g, err := t.request(ctx, r)
+	g, err := t.requestUnchanged(ctx, r)
 	t.index = max(t.index, g.AsNewAs())
 	return g, err
 }

@@ -5,15 +5,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -192,10 +191,15 @@ func (t *Transaction) inTheWay(st *script.Step, err error) error {
 	case !ok || e.Schema != sqlfsm.RawSchema:
 	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts():
 		return script.Conflict(st)
-	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (e.Table == catalog.TablePhysical(st.Plan.Target) || len(st.Plan.MayWrite) > 1):
+	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (e.Table == catalog.TablePhysical(st.Plan.Target) || reaches(st.Plan.MayWrite, e.Table)):
 		return script.Conflict(st)
 	}
 	return t.translate(st.Plan, err)
+}
+
+// reaches tells whether a table, given by its physical name, is among some.
+func reaches(tables []uint32, physical string) bool {
+	return slices.ContainsFunc(tables, func(oid uint32) bool { return catalog.TablePhysical(oid) == physical })
 }
 
 // A transaction that keeps one state meets the others while that costs less than meetingFree and
@@ -220,31 +224,6 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 		err = t.tryNewestState(ctx, t.state)
 	}
 	return err
-}
-
-// meetRows is meetOthers, which also fails if others have changed some rows of the target of a write that
-// the transaction has only found.
-func (t *Transaction) meetRows(ctx context.Context, p *plans.Plan, rows []int64) error {
-	var ids []types.Value
-	for _, row := range rows {
-		if !t.space.Numbers(p.Target, row) {
-			ids = append(ids, types.IntValue(row))
-		}
-	}
-	if len(ids) == 0 {
-		return t.meetOthers(ctx)
-	}
-	st := t.step(&Portal{Plan: p}, script.Check)
-	check := p.Validated(st.Number, "SELECT * FROM "+catalog.TablePhysical(p.Target)+" WHERE rowid = ?1", ids)
-	check.Sets = len(ids)
-	st.Operations, st.Tables = []raftlog.Operation{check}, []uint32{p.Target}
-	t.equipLog(st)
-	if _, err := t.run(ctx, st, st.Operations); err != nil {
-		return err
-	}
-	defer t.script.Cut(len(t.script.Steps))
-	t.script.Push(st)
-	return t.meetOthers(ctx)
 }
 
 // tryNewestState is replay in a workspace of its own. The transaction stays as it is.

@@ -250,9 +250,12 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 // transaction's one, lacks what others have done under its locks.
 func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raftlog.Operation, result *raftlog.StatementResult, stale bool) error {
 	t, st := w.tx, w.step
-	rivals := make([]int64, len(changes.Rivals))
-	for i, rival := range changes.Rivals {
-		rivals[i] = rival.Row
+	for i := 0; stale && i < len(changes.Rivals); i++ {
+		if row := changes.Rivals[i].Row; !t.space.Numbers(st.Plan.Target, row) {
+			if err := t.checkUnchanged(ctx, []locks.Item{locks.OnRow(st.Plan.Target, row, locks.ForShare)}); err != nil {
+				return err
+			}
+		}
 	}
 	if err := t.takeRows(st, changes); err != nil {
 		return err
@@ -262,7 +265,7 @@ func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raft
 	}
 	t.push(st)
 	if stale = stale || t.unmet; stale {
-		if err := t.meetRows(ctx, st.Plan, rivals); err != nil {
+		if err := t.meetOthers(ctx); err != nil {
 			return err
 		}
 	}

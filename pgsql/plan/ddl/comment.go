@@ -16,6 +16,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	if s.Comment != nil {
 		text = *s.Comment
 	}
+	var locked []uint32 // the relation that the comment is on, or on whose column
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		r := d.alterTarget(RangeVarOf(s.Names), s.Object, false)
@@ -23,6 +24,9 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
 		d.Edit.SetComment(catalog.PgClassOID, r.OID, 0, text)
+		if r.Kind != catalog.KindSequence { // which would count as altered, and give up the values drawn ahead
+			locked = append(locked, r.OID)
+		}
 	case ast.ObjectColumn:
 		n := len(s.Names)
 		if n < 2 {
@@ -30,6 +34,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		}
 		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
 		d.Edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
+		locked = append(locked, r.OID)
 	case ast.ObjectTableConstraint:
 		n := len(s.Names)
 		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
@@ -70,5 +75,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	default:
 		d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
 	}
-	return d.Finish()
+	c := d.Finish()
+	c.Changed = append(c.Changed, locked...)
+	return c
 }
