@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Fetches PostgreSQL 15's regression suite (its .sql files, their data and the
-# schedule) from the source package of this machine's own apt sources into a cache
-# directory, where the parser's tests and integration/regress look for it. Needs
+# schedule) and its isolation suite (the specs and their expected output) from the
+# source package of this machine's own apt sources into a cache directory, where the
+# parser's tests, integration/regress and integration/isolation/specs look for it. Needs
 # apt-get and the network; changes nothing on the system. Does nothing when the
 # files are there.
 set -euo pipefail
 
 target=${POLYREME_PG_REGRESS_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/polyreme/pg-regress}
-[ ! -e "$target/parallel_schedule" ] || exit 0
+[ ! -e "$target/parallel_schedule" ] || [ ! -e "$target/isolation" ] || exit 0
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -30,9 +31,10 @@ if [ ! -e postgresql-15_*.orig.tar.bz2 ]; then
 fi
 
 tar -xjf postgresql-15_*.orig.tar.bz2 --wildcards '*/src/test/regress/sql/*.sql' \
-	'*/src/test/regress/data/*' '*/src/test/regress/parallel_schedule'
+	'*/src/test/regress/data/*' '*/src/test/regress/parallel_schedule' \
+	'*/src/test/isolation/specs/*' '*/src/test/isolation/expected/*'
 suite=$(echo postgresql-15*/src/test/regress)
 mkdir -p "$target"
-cp -r "$suite"/sql/*.sql "$suite/data" "$target/"
+cp -r "$suite"/sql/*.sql "$suite/data" "$suite/../isolation" "$target/"
 cp "$suite/parallel_schedule" "$target/" # last: it says that all is there
 echo "PostgreSQL's regression suite is in $target"
