@@ -129,7 +129,7 @@ func decodeMessage(b []byte) (message, error) {
 	}
 	r := &m.request
 	wait, want, width, flags, over := d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
-	if wait > uint64(Skip) || max(want, width) > 2*itemsMax || over > overMax {
+	if wait > uint64(Outlast) || max(want, width) > 2*itemsMax || over > overMax {
 		return m, errBadMessage
 	}
 	r.Wait, r.Want, r.Width, r.Yields = Wait(wait), int(want), int(width), flags == 1
@@ -181,7 +181,7 @@ func appendItem(b []byte, it Item) []byte {
 func (d *reader) item() Item {
 	it := Item{Key: Key{Relation: uint32(d.uvarint()), Row: d.varint()}, Mode: Mode(d.byte())}
 	it.Key.Scope = Scope(d.byte())
-	if it.Mode >= intendKeyShare || it.Key.Scope > Turn || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
+	if it.Mode >= intendKeyShare || it.Key.Scope > Leaving || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
 		d.bad = true
 	}
 	return it
@@ -244,7 +244,7 @@ func flag(on bool) byte {
 }
 
 func (g *Grant) encode() []byte {
-	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1)
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2)
 	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
 	for _, h := range g.Held {
 		b = append(b, flag(h))
@@ -257,7 +257,7 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 	d := reader{b: b}
 	g := Grant{Outcome: Outcome(d.byte())}
 	flags, at := d.byte(), d.uvarint()
-	g.Waited, g.at = flags&1 != 0, int(at)
+	g.Waited, g.Moved, g.at = flags&1 != 0, flags&4 != 0, int(at)
 	g.committed, g.unknown = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
 	if flags&2 != 0 {
 		for _, h := range d.take(len(r.Items)) {

@@ -22,12 +22,15 @@ const hintsLast = 6 * time.Second
 func (c *Client) mixed() bool { return c.peers.Version() < raftlog.Version6 }
 
 // unknownToFormat5 tells whether a node of format 5 would refuse a message with the lock.
-func unknownToFormat5(it Item) bool { return it.Mode > Landing }
+func unknownToFormat5(it Item) bool { return it.Mode > Landing || it.Key.Scope > Turn }
 
 // callFormat5 is Client.call for a node that may have format 5.
 func (c *Client) callFormat5(ctx context.Context, id string, m *message) ([]byte, error) {
 	old := *m
 	old.request.Items = slices.DeleteFunc(slices.Clone(m.request.Items), unknownToFormat5)
+	if m.request.Wait == Outlast {
+		old.request.Wait, old.request.Items = Block, nil
+	}
 	if m.op == opUndo && m.request.number != 0 {
 		if _, err := c.peers.CallLocks(ctx, id, (&message{op: opAbandon, owner: m.owner}).encode()); err != nil {
 			return nil, err

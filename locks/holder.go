@@ -95,7 +95,7 @@ func (h *Holder) Try(items []Item) (g Grant, ok bool) {
 // message that failed.
 func (h *Holder) Acquire(ctx context.Context, r Request) Grant {
 	h.client.Introduce(ctx)
-	if r.Wait == Skip {
+	if r.Wait == Skip || r.Wait == Outlast {
 		return h.ask(ctx, r)
 	}
 	g, left := h.takeWeak(h.escalate(ctx, r))
@@ -176,7 +176,7 @@ func (h *Holder) keep(r *Request, g *Grant, recalls uint64) bool {
 		return false
 	}
 	for i, it := range r.Items {
-		if (r.Wait != Skip || g.Held[i]) && it.Mode != SIRead { // which ends by itself
+		if (r.Wait < Skip || r.Wait == Skip && g.Held[i]) && it.Mode != SIRead { // which ends by itself
 			h.add(it)
 		}
 	}

@@ -2,6 +2,7 @@ package locks
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -27,6 +28,8 @@ const (
 	WholeTable              // the table, as LOCK TABLE means it
 	AllRows                 // every row, in the place of very many locks of single ones
 	Turn                    // nothing: transactions take turns by it
+	Leaving                 // nothing: it says that the row with this rowid goes to another partition
+	lifetime                // an owner, which holds it until it ends
 )
 
 // Key is what is locked.
@@ -54,6 +57,15 @@ func OnAllRows(relation uint32, m Mode) Item { return Item{Key{relation, AllRows
 // OnTurn is a lock that one transaction at a time holds under the number of a relation.
 func OnTurn(relation uint32) Item { return Item{Key{relation, Turn, 0}, ShareUpdateExclusive} }
 
+// OnLeaving tells those who wait for a row that its holder moves it to another partition (Grant.Moved).
+func OnLeaving(relation uint32, row int64) Item {
+	return Item{Key{relation, Leaving, row}, ShareUpdateExclusive}
+}
+
+// AgainstStraight keeps the writes to a table from going straight to the log, where they would pass locks that
+// are weak themselves. It shares a row that is not there.
+func AgainstStraight(relation uint32) Item { return OnRow(relation, math.MinInt64, ForShare) }
+
 // OnTables are the locks of tables, by OID: those who take locks in one order wait in no circle.
 func OnTables(relations []uint32, m Mode) []Item {
 	items := make([]Item, len(relations))
@@ -74,9 +86,10 @@ type Wait uint8
 
 // The ways to wait.
 const (
-	Block Wait = iota // wait for it
-	Fail              // NOWAIT: give up the request
-	Skip              // SKIP LOCKED: leave the item out
+	Block   Wait = iota // wait for it
+	Fail                // NOWAIT: give up the request
+	Skip                // SKIP LOCKED: leave the item out
+	Outlast             // CONCURRENTLY: wait for the end of those who hold it now, and take nothing
 )
 
 // Request is what an owner asks for. The items are locked one after the other.
@@ -86,7 +99,7 @@ type Request struct {
 	// Want, with Skip, is how many rows are enough: after so many, each of Width
 	// items, the others are not tried. 0 is all.
 	Want, Width int
-	// Yields tells that the locks close no gate, so that a statement which goes straight to the log
+	// Yields tells that the locks leave the gate of rows open, so that a statement which goes straight to the log
 	// may overtake their owner. It is for such statements themselves while a gate is closed, which
 	// would otherwise keep it closed for each other for ever.
 	Yields bool
@@ -128,6 +141,7 @@ type Grant struct {
 	Missed  Item   // with Busy and Deadlock: the lock that could not be had
 	Held    []bool // with Skip: which items were granted
 	Waited  bool   // another owner had one of the locks meanwhile
+	Moved   bool   // and has moved that row to another partition
 
 	at        int           // the number of Missed among the items
 	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
@@ -140,6 +154,7 @@ func (g *Grant) AsNewAs() raftlog.Index { return max(g.committed, g.unknown) }
 // Join adds the grant of another part of the same request.
 func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
+	g.Moved = g.Moved || other.Moved
 	g.committed, g.unknown = max(g.committed, other.committed), max(g.unknown, other.unknown)
 }
 

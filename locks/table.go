@@ -18,11 +18,13 @@ type Table struct {
 	// ended has the owners that were released last: a request of one of them that comes
 	// after its release locks nothing.
 	ended recent[Owner, struct{}]
+	begun int64 // how many owners there have been
 }
 
 // owner is what the table knows of an Owner.
 type owner struct {
 	Owner
+	serial  int64 // the Row of the lock of its lifetime
 	holds   map[Key]*lock
 	gates   map[gate]struct{} // that its requests have needed closed
 	waiter  *waiter           // nil while it waits for nothing
@@ -47,6 +49,7 @@ type waiter struct {
 	owner *owner
 	lock  *lock
 	mode  Mode
+	moved bool          // the row has gone to another partition
 	over  chan struct{} // closed by the table when the waiter leaves the queue
 }
 
@@ -63,8 +66,9 @@ func (t *Table) Acquire(ctx context.Context, name Owner, r *Request) Grant {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	o, g := t.begin(name, r)
+	wanted := t.wanted(o, r)
 	for g.Outcome == Granted {
-		next, free := t.advance(o, r, &g)
+		next, free := t.advance(o, wanted, &g)
 		if free || g.Outcome != Granted {
 			break
 		}
@@ -83,8 +87,31 @@ func (t *Table) Acquire(ctx context.Context, name Owner, r *Request) Grant {
 		if t.dequeue(w); o.request != r || !w.lock.heldBy(o, w.mode) {
 			g.Outcome = Abandoned
 		}
+		g.Moved = g.Moved || w.moved
+	}
+	if wanted != r {
+		g.at = 0
 	}
 	return g
+}
+
+// wanted returns the request that is served for another. To outlast some owners it asks for the locks of their
+// lifetimes, as PostgreSQL's WaitForLockers does. Such a lock is made only when somebody waits for it.
+func (t *Table) wanted(o *owner, r *Request) *Request {
+	if r.Wait != Outlast {
+		return r
+	}
+	ends := &Request{}
+	for _, it := range r.Items {
+		for i, l := 0, t.locks[it.Key]; l != nil && i < len(l.holders); i++ {
+			if h := l.holders[i]; h.owner != o && h.modes&conflicts[it.Mode] != 0 {
+				key := Key{Scope: lifetime, Row: h.owner.serial}
+				t.hold(t.lock(key), h.owner, Exclusive)
+				ends.Items = append(ends.Items, Item{key, Share})
+			}
+		}
+	}
+	return ends
 }
 
 // AcquireNow is Acquire where that need not wait. Else done is false, and what could be
@@ -93,7 +120,7 @@ func (t *Table) AcquireNow(name Owner, r *Request) (g Grant, done bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	o, g := t.begin(name, r)
-	if g.Outcome == Granted {
+	if g.Outcome == Granted && r.Wait != Outlast {
 		_, done = t.advance(o, r, &g)
 	}
 	return g, done || g.Outcome != Granted
@@ -120,7 +147,8 @@ func (t *Table) begin(name Owner, r *Request) (*owner, Grant) {
 func (t *Table) owner(name Owner) *owner {
 	o := t.owners[name]
 	if _, over := t.ended.values[name]; o == nil && !over {
-		o = &owner{Owner: name, holds: map[Key]*lock{}, gates: map[gate]struct{}{}}
+		t.begun++
+		o = &owner{Owner: name, serial: t.begun, holds: map[Key]*lock{}, gates: map[gate]struct{}{}}
 		t.owners[name] = o
 	}
 	return o
@@ -375,10 +403,24 @@ func (t *Table) ReleaseAll(gone func(Owner) bool, index raftlog.Index) {
 func (t *Table) release(o *owner, index raftlog.Index) {
 	t.abandon(o)
 	t.lapse(o)
+	for key := range o.holds {
+		if key.Scope == Leaving && index != 0 {
+			t.tellMoved(Key{key.Relation, OneRow, key.Row})
+		}
+	}
 	for key, l := range o.holds {
 		t.history.note(key, t.letGo(l, o, ^modeSet(0)), index)
 	}
 	delete(t.owners, o.Owner)
+}
+
+// tellMoved tells those who wait for a row that it is in another partition.
+func (t *Table) tellMoved(row Key) {
+	if l := t.locks[row]; l != nil {
+		for _, w := range l.queue {
+			w.moved = true
+		}
+	}
 }
 
 // Nodes returns the nodes of all owners.
@@ -436,4 +478,4 @@ func (t *Table) List() (list []Held) {
 }
 
 // shown tells whether pg_locks has a row for the lock.
-func (it Item) shown() bool { return it.Mode.String() != "" && it.Key.Scope != Turn }
+func (it Item) shown() bool { return it.Mode.String() != "" && it.Key.Scope < Turn }

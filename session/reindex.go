@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/txn/plans"
 )
 
 // reindex is REINDEX. SQLite's indexes do not grow with age, and a damaged page has the node
@@ -40,6 +41,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	covers := func(*catalog.Relation) bool { return kind == "DATABASE" }
 	switch {
 	case t.Rel != nil:
+		var held []locks.Item
 		_, err = s.lockNamed(ctx, t.Rel, locks.Block, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
 			if err := cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object())); err != nil {
 				return nil, err
@@ -51,18 +53,20 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			covers = func(r *catalog.Relation) bool {
 				return slices.ContainsFunc(family, func(m *catalog.Relation) bool { return m.OID == r.OID })
 			}
-			switch {
-			case !concurrently:
-				return appendLocks(nil, cat, rel, true, locks.Share), nil
-			case rel.System:
+			if concurrently && rel.System {
 				return nil, errSystemConcurrently()
 			}
-			return appendLocks(nil, cat, rel, true, locks.ShareUpdateExclusive), nil
+			held = appendLocks(nil, cat, rel, true, reindexMode(concurrently))
+			return held, nil
 		})
+		if err == nil && concurrently {
+			err = s.outlastUsers(ctx, held)
+		}
 	case s.client.InBlock():
 		err = pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX %s cannot run inside a transaction block", kind)
 	case kind == "SCHEMA":
-		err = s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error {
+		err = s.client.LookUp(ctx, cat, func(newer *catalog.Catalog) error {
+			cat = newer
 			schema := cat.SchemaNamed(s.client.SearchPath(), t.Name)
 			if schema == nil {
 				return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Name)
@@ -70,10 +74,15 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			covers = func(r *catalog.Relation) bool { return r.Schema == schema.OID }
 			return s.mayMaintain(cat.Object(catalog.PgNamespaceOID, schema.OID))
 		})
+		if err == nil {
+			err = s.reindexAll(ctx, cat, concurrently, covers)
+		}
 	case kind == "SYSTEM" && concurrently:
 		err = errSystemConcurrently()
 	case t.Name != "" && t.Name != cat.Current().Name:
 		err = pgerr.New(pgerr.FeatureNotSupported, "can only reindex the currently open database")
+	case kind == "DATABASE":
+		err = s.reindexAll(ctx, cat, concurrently, func(r *catalog.Relation) bool { return s.mayMaintain(r.Object()) == nil })
 	}
 	if err == nil {
 		err = s.recompute(ctx, covers)
@@ -97,6 +106,46 @@ func (s *Session) recompute(ctx context.Context, covers func(*catalog.Relation) 
 		needTransaction(s.client)
 		st := &plpgsql.Statement{Text: "REINDEX " + strconv.Itoa(int(r.OID)), Raw: ast.RawStmt{Stmt: &ast.RecomputeStmt{Table: r.OID}}}
 		if _, err := (&functionHost{Session: s, ctx: ctx}).Run(ctx, st, nil, plpgsql.NoRows); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func reindexMode(concurrently bool) locks.Mode {
+	if concurrently {
+		return locks.ShareUpdateExclusive
+	}
+	return locks.Share
+}
+
+// reindexAll takes its turn at each of some tables.
+func (s *Session) reindexAll(ctx context.Context, cat *catalog.Catalog, concurrently bool, which func(*catalog.Relation) bool) error {
+	for _, r := range cat.Relations() {
+		if !plans.Lockable(r) || !r.Stored() || !which(r) {
+			continue
+		}
+		items := []locks.Item{locks.OnTable(r.OID, reindexMode(concurrently))}
+		err := s.client.LockTables(ctx, items, locks.Block)
+		if err == nil && concurrently {
+			err = s.outlastUsers(ctx, items)
+		}
+		if s.client.Unlock(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// outlastUsers waits for the transactions that use some locked tables. Like PostgreSQL it waits for the writers,
+// then for all.
+func (s *Session) outlastUsers(ctx context.Context, tables []locks.Item) error {
+	for _, m := range [...]locks.Mode{locks.Share, locks.Share, locks.AccessExclusive, locks.AccessExclusive} {
+		items := make([]locks.Item, len(tables))
+		for i, it := range tables {
+			items[i] = locks.OnTable(it.Key.Relation, m)
+		}
+		if err := s.client.Outlast(ctx, items); err != nil {
 			return err
 		}
 	}

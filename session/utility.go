@@ -2,11 +2,7 @@ package session
 
 import (
 	"context"
-	"errors"
-	"slices"
-	"strings"
 
-	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -15,9 +11,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/service/statistics"
 	"polyreme/txn"
-	"polyreme/txn/plans"
 )
 
 // sessionStatement plans the statements whose result columns only the session
@@ -118,87 +112,6 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		tag = "this statement"
 	}
 	return true, pgerr.Unsupported("%s is not supported", tag)
-}
-
-func checkVacuumColumns(r *catalog.Relation, columns []string, analyze bool) error {
-	if len(columns) > 0 && !analyze {
-		return pgerr.New(pgerr.FeatureNotSupported, "ANALYZE option must be specified when a column list is provided")
-	}
-	for i, name := range columns {
-		if r.Column(name) == nil {
-			return pgerr.New(pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", name, r.Name)
-		}
-		if slices.Contains(columns[:i], name) {
-			return pgerr.New(pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" appears more than once", name, r.Name)
-		}
-	}
-	return nil
-}
-
-// vacuum runs ANALYZE through the log: planner statistics are part of the
-// state that all nodes share. Space is reused without VACUUM.
-func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply) error {
-	tag, analyze := "ANALYZE", true
-	if t.Vacuum {
-		tag, analyze = "VACUUM", false
-		if s.client.InBlock() {
-			return pgerr.New(pgerr.ActiveSQLTransaction, "VACUUM cannot run inside a transaction block")
-		}
-		for _, o := range t.Options {
-			if o.Name == "analyze" {
-				analyze = true
-			}
-		}
-	}
-	mode, wait := locks.ShareUpdateExclusive, locks.Block
-	for _, o := range t.Options {
-		switch o.Name {
-		case "full":
-			mode = locks.AccessExclusive
-		case "skip_locked":
-			wait = locks.Fail
-		}
-	}
-	cat, err := s.client.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	var tables []*catalog.Relation
-	for _, v := range t.Rels {
-		relation, err := s.lockNamed(ctx, v.Rel, wait, func(newest *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
-			if cat = newest; !plans.Lockable(rel) || s.mayMaintain(rel.Object()) != nil {
-				return nil, nil
-			}
-			return []locks.Item{locks.OnTable(rel.OID, mode)}, nil
-		})
-		if wait == locks.Fail && pgerr.Code(err) == pgerr.LockNotAvailable {
-			s.notice(warning(pgerr.LockNotAvailable, "skipping %s of \"%s\" --- lock not available", strings.ToLower(tag), v.Rel.Name), r)
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if err := checkVacuumColumns(relation, v.Columns, analyze); err != nil {
-			return err
-		}
-		if s.mayMaintain(relation.Object()) != nil {
-			s.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", relation.Name, strings.ToLower(tag)), r)
-		} else {
-			tables = append(tables, cat.Family(relation)...)
-		}
-	}
-	if len(t.Rels) == 0 {
-		tables = slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return s.mayMaintain(r.Object()) != nil })
-	}
-	if analyze {
-		if err := s.db.Analyze(ctx, tables); errors.Is(err, statistics.ErrTooEarly) {
-			s.notice(warning(pgerr.Warning, "%v", err), r)
-		} else if err != nil {
-			return txn.Failure(ctx, err)
-		}
-	}
-	r.CommandComplete(tag)
-	return nil
 }
 
 func (s *Session) discard(ctx context.Context, t *ast.DiscardStmt, r *pgwire.Reply) error {

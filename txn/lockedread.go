@@ -39,6 +39,9 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	if t.ReadOnly && !p.Plan.Temporary {
 		return t.CheckWritable("SELECT " + strengths[p.Plan.Locks[0].Strength])
 	}
+	if err := t.shareKeys(ctx, p.Plan); err != nil {
+		return err
+	}
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
@@ -75,6 +78,19 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 			return err
 		}
 	}
+}
+
+// shareKeys has the writers of tables that a query reads FOR KEY SHARE ask for the locks of their rows. Those of
+// foreign keys need not: who may take a key away that others refer to never goes straight to the log.
+func (t *Transaction) shareKeys(ctx context.Context, p *plans.Plan) error {
+	var items []locks.Item
+	for _, l := range p.Locks {
+		if l.Strength == ast.ForKeyShare && plans.Lockable(p.Catalog.RelationByOID(l.Relation)) && !t.private(l.Relation) {
+			items = append(items, locks.AgainstStraight(l.Relation))
+		}
+	}
+	_, err := t.lockRows(ctx, locks.Request{Items: items})
+	return err
 }
 
 func (q *lockedQuery) waits(how ast.LockWait) bool {
@@ -129,7 +145,9 @@ func (q *lockedQuery) lockAll(ctx context.Context) (rows []lockedRow, g locks.Gr
 	if again {
 		slices.SortStableFunc(rows, func(a, b lockedRow) int { return cmp.Compare(q.first[q.identity(&a)], q.first[q.identity(&b)]) })
 	}
-	g, err = q.tx.lockRows(ctx, r)
+	if g, err = q.tx.lockRows(ctx, r); g.Moved {
+		err = errMoved()
+	}
 	return rows, g, err
 }
 

@@ -20,8 +20,10 @@ import (
 
 // Found are rows of one table, by their rowids.
 type Found struct {
-	Write *plans.Plan // that is to change them
-	Rows  []int64
+	Write  *plans.Plan // that is to change them
+	Rows   []int64
+	Rekeys bool // it may change their keys, and must know its locks before it has the new values
+	Rival  bool // they are in the way of ON CONFLICT, which looks again wherever they go
 }
 
 // LockFound locks the rows that a change is about. find returns them, given those by table that are to be
@@ -40,6 +42,9 @@ func (t *Transaction) LockFound(ctx context.Context, skips bool, find func(locke
 		g, all, err := t.lockOrSkip(ctx, items, skips, locked)
 		if err != nil {
 			return err
+		}
+		if g.Moved && !found[0].Rival {
+			return errMoved()
 		}
 		stale := false
 		for i := 0; i < len(found) && !stale && err == nil; i++ {
@@ -65,7 +70,7 @@ func (t *Transaction) LockFound(ctx context.Context, skips bool, find func(locke
 func (t *Transaction) locksOf(found []Found) (items []locks.Item) {
 	for _, of := range found {
 		table, mode := of.Write.Target, locks.ForNoKeyUpdate
-		if of.Write.Effects.Has(effect.Deletes) {
+		if of.Write.Effects.Has(effect.Deletes) || of.Rekeys {
 			mode = locks.ForUpdate
 		}
 		if !plans.Lockable(of.Write.Catalog.RelationByOID(table)) || t.private(table) {
@@ -78,6 +83,41 @@ func (t *Transaction) locksOf(found []Found) (items []locks.Item) {
 		}
 	}
 	return items
+}
+
+// AwaitRival waits for a transaction that may take a row away which is in the way of ON CONFLICT DO NOTHING.
+// It tells whether this one has moved to a newer state, where the row may be gone.
+func (t *Transaction) AwaitRival(ctx context.Context, p *plans.Plan, table uint32, row int64) (moved bool, err error) {
+	if t.oneSnapshot() || !plans.Lockable(p.Catalog.RelationByOID(table)) || t.private(table) || t.space == nil || t.space.Numbers(table, row) {
+		return false, nil
+	}
+	before := len(t.locks.Items())
+	g, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnRow(table, row, locks.ForKeyShare)}})
+	if t.locks.Cut(before); err != nil || !g.Waited {
+		return false, err
+	}
+	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
+		return false, err
+	}
+	return true, t.move(ctx)
+}
+
+// Leaves notes that the row at a place goes to another partition, for those who wait for it.
+func (t *Transaction) Leaves(ctx context.Context, table uint32, place int64) error {
+	row := t.RowAt(table, place)
+	if !t.locks.Covers(locks.OnRow(table, row, locks.ForNoKeyUpdate)) { // only this transaction sees it
+		return nil
+	}
+	_, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnLeaving(table, row)}})
+	return err
+}
+
+// State is the index of the state that the transaction stands on, 0 for none.
+func (t *Transaction) State() raftlog.Index {
+	if t.space == nil {
+		return 0
+	}
+	return t.space.Index
 }
 
 // skipChunk is how many rows one request with SKIP LOCKED has at most.
@@ -129,7 +169,7 @@ func (t *Transaction) writeFree(ctx context.Context, p *Portal) (raftlog.Stateme
 			rows = append(rows, row[0].Int64())
 			return true
 		})
-		return []Found{{p.Plan, rows}}, err
+		return []Found{{Write: p.Plan, Rows: rows}}, err
 	})
 	if err != nil {
 		return raftlog.StatementResult{}, err

@@ -32,9 +32,27 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	return nil
 }
 
+// Outlast waits for the end of the transactions whose locks exclude some others now. It takes none, so
+// nobody waits for this client. That is what CONCURRENTLY does.
+func (c *Client) Outlast(ctx context.Context, items []locks.Item) error {
+	g, err := c.request(ctx, locks.Request{Items: items, Wait: locks.Outlast, Patience: c.settings.CommitTimeout})
+	if err != nil {
+		return err
+	}
+	return c.reachIndex(ctx, g.AsNewAs())
+}
+
 // LockTables is LOCK TABLE. What follows in the transaction sees what it has waited for.
 func (c *Client) LockTables(ctx context.Context, items []locks.Item, wait locks.Wait) error {
 	return c.lockTables(ctx, items, wait, false)
+}
+
+// Unlock gives up the locks of a command that goes over many tables, each as if in a transaction of its own.
+// Within a transaction they stay.
+func (c *Client) Unlock() {
+	if c.tx == nil {
+		c.unlock(0)
+	}
 }
 
 // lockTables takes locks, and waits until this node has what their last holders did. A query that may
@@ -81,7 +99,7 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 	if len(r.Items) == 0 {
 		return g, nil
 	}
-	if r.Wait != locks.Skip {
+	if r.Wait == locks.Block || r.Wait == locks.Fail {
 		if g, ok := c.locks.Try(r.Items); ok {
 			return g, nil
 		}
@@ -92,6 +110,11 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 			return g, c.lockError(ctx, g)
 		}
 		r.Wait = locks.Block
+		var stop func()
+		ctx, stop = c.limitLock(ctx)
+		defer stop()
+	}
+	if r.Wait == locks.Outlast {
 		var stop func()
 		ctx, stop = c.limitLock(ctx)
 		defer stop()
@@ -146,6 +169,12 @@ func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
 		return pgerr.New(pgerr.CannotConnectNow, "the cluster has no leader that can be reached").WithDetail("Nothing was changed.")
 	}
 	return nil
+}
+
+// errMoved is for a statement that has waited for a row which is in another partition now. Like PostgreSQL
+// it cannot follow the row, and must not take it for deleted.
+func errMoved() error {
+	return pgerr.New(pgerr.SerializationFailure, "tuple to be locked was already moved to another partition due to concurrent update")
 }
 
 func errDeadlock() error {

@@ -1,11 +1,14 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
+	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -71,6 +74,12 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
 	options.ParamTypes, options.Facts = declared, under.Facts
+	var named []uint32
+	options.Named = func(r *catalog.Relation) {
+		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
+			named = append(named, r.OID)
+		}
+	}
 	st, err := plan.Plan(raw, text, options)
 	for wanted := uint32(oid.Min); err != nil; wanted *= 2 {
 		switch {
@@ -80,6 +89,8 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		case errors.Is(err, catalog.ErrNeedsOIDs):
 			c.node.OIDs.Give(c.oids)
 			c.oids, err = c.node.OIDs.Take(ctx, wanted, c.settings.CommitTimeout)
+		case plans.UnknownName(pgerr.Code(err)): // DDL that is under way may make it right: LookUp tries again then
+			err = cmp.Or(c.lockTables(ctx, locks.OnTables(named, locks.AccessShare), locks.Block, true), err)
 		}
 		if err != nil {
 			return nil, err
@@ -160,7 +171,7 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	if err == nil || !plans.MayBeStale(err) {
 		return err
 	}
-	if t := c.tx; t != nil && t.schema() != nil && (t.oneSnapshot() || !t.stands()) {
+	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -169,8 +180,8 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 		}
 		return failure
 	}
-	if t := c.tx; t != nil && t.schema() != nil && t.space.Schema != c.node.Store.SchemaVersion() {
-		if failure := t.move(ctx); failure != nil {
+	if t := c.tx; t != nil && t.schema() != nil {
+		if failure := t.followOthers(ctx); failure != nil {
 			return failure
 		}
 	}
@@ -182,6 +193,18 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 		return err
 	}
 	return look(newer)
+}
+
+// followOthers gives a transaction that has changed the schema what others have done to it since.
+func (t *Transaction) followOthers(ctx context.Context) error {
+	newest := t.node.Store.SchemaVersion()
+	if t.script.Schema().Base == uint64(newest) {
+		return nil
+	}
+	if err := t.Flush(ctx); err != nil || t.stands() && t.space.Schema == newest {
+		return err
+	}
+	return t.move(ctx)
 }
 
 // freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,

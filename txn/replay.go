@@ -189,7 +189,7 @@ func (t *Transaction) inTheWay(st *script.Step, err error) error {
 	case sqlfsm.RowDiffers(err):
 		return script.ConflictError{Client: e}
 	case !ok || e.Schema != sqlfsm.RawSchema:
-	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts():
+	case e.Code == pgerr.UniqueViolation && st.Plan.Upserts() && !st.Plan.Merges():
 		return script.Conflict(st)
 	case e.Code == pgerr.ForeignKeyViolation && t.oneSnapshot() && (e.Table == catalog.TablePhysical(st.Plan.Target) || reaches(st.Plan.MayWrite, e.Table)):
 		return script.Conflict(st)

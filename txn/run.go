@@ -141,6 +141,9 @@ func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure erro
 	if err != nil {
 		return false, err
 	}
+	if g.Moved && failure == nil && !p.Upserts() {
+		return false, errMoved()
+	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
 	return t.outdated(ctx, g, p)
 }
@@ -236,7 +239,7 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 		case err == nil:
 			t.push(st)
 			return true, w.done(ctx)
-		case inserts || t.space == nil: // others have taken its key, or its parent
+		case inserts || t.space == nil || p.Merges() && pgerr.Code(err) == pgerr.UniqueViolation: // others have taken its key, or its parent
 			return false, err
 		}
 	}

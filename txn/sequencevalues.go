@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -92,12 +93,23 @@ func (t *Transaction) drawValue(oid uint32) (value int64, ok bool, err error) {
 	if value, ok = d.Next(oid); ok || t.sequences.note(oid) {
 		return value, ok, nil
 	}
+	if err := t.lockSequence(oid); err != nil {
+		return 0, false, err
+	}
 	if value, err = t.node.Values.Next(t.Running(), oid, len(d.Values[oid]), t.settings.CommitTimeout); err != nil {
 		return 0, false, err
 	}
 	d.Add(oid, value)
 	t.drawn.values[oid], t.drawn.last = value, oid // whatever becomes of the transaction
 	return value, true, nil
+}
+
+// lockSequence waits for a transaction that alters a sequence. Admit has done so where a constant names it.
+func (t *Transaction) lockSequence(oid uint32) error {
+	if it := locks.OnTable(oid, locks.RowExclusive); !t.locks.Has(it) {
+		return t.LockTables(t.Running(), []locks.Item{it}, locks.Block)
+	}
+	return nil
 }
 
 func errDrawsHere() error {
@@ -125,6 +137,9 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 	}
 	d := &t.current.Drawn
 	if _, done := d.Next(oid); !done && !t.sequences.note(oid) {
+		if err := t.lockSequence(oid); err != nil {
+			return err
+		}
 		if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
 			return err
 		}

@@ -98,6 +98,7 @@ type Writing struct {
 	InSteps      bool     // tree.Steps: it finds its rows, and changes them then
 	Keys         []uint32 // unique indexes of the target in which it may give a key that another statement gives, too
 	Rekeys       bool     // it may take a key of columns away from a row that stays
+	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
 	Parents      []uint32 // tables that it may make rows of the target refer to
 	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
 	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
@@ -222,7 +223,7 @@ func (a planner) finish(st *Statement) {
 	}
 	st.Params = a.analyzer.ParamTypes()
 	st.Volatile = st.Volatile || a.names.Found.Volatile
-	st.Effects = a.names.Found.Effects
+	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
 	st.Notices = append(st.Notices, a.names.Found.Notices...)
 	a.finishTemporary(st)
 	if a.names.Found.WholeSchema {

@@ -124,6 +124,9 @@ func (c *changing) move(e event) error {
 	if goesOn, err := c.beforeRow(e); err != nil || !goesOn {
 		return err
 	}
+	if err := c.tx.Leaves(c.ctx, e.Relation.OID, e.row().Place); err != nil {
+		return err
+	}
 	if err := c.store(e); err != nil {
 		return err
 	}

@@ -126,7 +126,7 @@ func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err er
 		if cause == nil && !r.plan.Effects.Has(effect.Locks) { // a sub-query that locks goes on to other rows
 			frames, first = r.among(frames, first)
 		}
-		return r.byTable(c, frames), err
+		return r.byTable(c, frames, cause), err
 	})
 	for i := 0; err == nil && i < len(frames); i++ {
 		if frames[i], err = r.complete(c, frames[i]); err == nil {
@@ -159,16 +159,37 @@ func (r *run) settle(c *plan.RowChange, f frame) {
 }
 
 // byTable sorts rows by their tables, in an order that is the same for all who lock.
-func (r *run) byTable(c *plan.RowChange, frames []frame) (found []txn.Found) {
+func (r *run) byTable(c *plan.RowChange, frames []frame, cause frame) (found []txn.Found) {
+	rival := cause != nil && r.rival
 	for _, f := range frames {
 		of := table(c, f)
 		at, there := slices.BinarySearchFunc(found, of.Relation.OID, func(x txn.Found, oid uint32) int { return cmp.Compare(x.Write.Target, oid) })
 		if !there {
-			found = slices.Insert(found, at, txn.Found{Write: r.plan.OfPart(of.Write)})
+			found = slices.Insert(found, at, txn.Found{Write: r.plan.OfPart(of.Write), Rekeys: locksKey(c, rival), Rival: rival})
 		}
 		found[at].Rows = append(found[at].Rows, f[plan.SlotPlace].Int64())
 	}
 	return found
+}
+
+// locksKey tells whether an UPDATE locks its rows as one that changes a key. Where the lock comes before the
+// new values, for ON CONFLICT and for BEFORE triggers, PostgreSQL goes by the columns that are assigned.
+func locksKey(c *plan.RowChange, rival bool) bool {
+	if !rival && !slices.ContainsFunc(c.Triggers, beforeEachRow) {
+		return false
+	}
+	for i, column := range c.Columns {
+		if slices.Contains(c.Sets, c.New(i)) && slices.ContainsFunc(c.Relation.Indexes, func(ix *catalog.Index) bool {
+			return ix.Unique && ix.Where == "" && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return k.Num == column.Num })
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+func beforeEachRow(t plan.RowTrigger) bool {
+	return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow)
 }
 
 // skipped is the parameter of emit.Unlocked.
@@ -224,7 +245,7 @@ func (r *run) looks(c *plan.RowChange) bool {
 		}
 	}
 	return c.Conflict != nil || calls(c.Returning) || calls(c.Violated) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
-		slices.ContainsFunc(c.Triggers, func(t plan.RowTrigger) bool { return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow) })
+		slices.ContainsFunc(c.Triggers, beforeEachRow)
 }
 
 // turn changes one row.
@@ -328,7 +349,7 @@ func (c *changing) done(e event) error {
 // upsert is INSERT … ON CONFLICT of one row: as it is stored, and as the table sees it that has the clause.
 func (c *changing) upsert(stored, e event) error {
 	k := e.Conflict
-	rivals, err := c.find(k, e.frame)
+	rivals, err := c.rivals(k, e.frame)
 	if err == nil && len(rivals) == 0 {
 		refusal := c.store(stored)
 		if refusal == nil {
@@ -340,7 +361,7 @@ func (c *changing) upsert(stored, e event) error {
 		if pgerr.Code(refusal) != pgerr.UniqueViolation || c.tx.Isolation >= ast.RepeatableRead {
 			return refusal
 		}
-		if rivals, err = c.find(k, e.frame); err == nil && len(rivals) == 0 { // it has not waited for one, then
+		if rivals, err = c.rivals(k, e.frame); err == nil && len(rivals) == 0 { // it has not waited for one, then
 			return refusal
 		}
 	}
@@ -355,6 +376,22 @@ func (c *changing) upsert(stored, e event) error {
 		return err
 	}
 	return c.turn(rival)
+}
+
+// rivals returns the row that is in the way of a new one, if any, once nobody else may take it away.
+func (c *changing) rivals(k *plan.RowChange, of frame) ([]frame, error) {
+	c.rival = true
+	defer func() { c.rival = false }()
+	for {
+		rivals, err := c.find(k, of)
+		if err != nil || len(rivals) == 0 || k.Event != 0 {
+			return rivals, err
+		}
+		in := table(k, rivals[0]).Relation.OID
+		if moved, err := c.tx.AwaitRival(c.ctx, c.plan, in, rivals[0][plan.SlotPlace].Int64()); err != nil || !moved {
+			return rivals, err
+		}
+	}
 }
 
 // inserted notes a row that later ones of ON CONFLICT DO UPDATE must not find.

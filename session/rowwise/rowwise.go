@@ -39,6 +39,7 @@ type run struct {
 	copied iter.Seq[[]types.Value] // the rows of COPY
 	began  int                     // txn.Transaction.Changes
 	bytes  int64                   // that rows take
+	rival  bool                    // what is looked for is in the way of ON CONFLICT
 
 	changed   map[place]bool // no row changes twice
 	postponed []event        // rows that are not written yet
@@ -69,22 +70,15 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 // stages makes the changes that the statement itself says. None of its queries may see them: those
 // whose rows nobody reads are made last, and of the others the writes wait where that is needed.
 func (r *run) stages() error {
-	found := make([][]frame, len(r.Stages))
-	for i := range r.Stages {
-		s := &r.Stages[i]
-		var rows [][]types.Value
-		var err error
-		if s.Query != nil {
-			rows, err = r.query(s.Query, nil)
-		} else if found[i], err = r.find(s.Change, nil); err == nil && s.Keep > 0 {
-			rows, err = r.change(s, found[i])
-		}
-		if err != nil {
-			return err
-		}
-		if s.Keep > 0 {
-			r.params[s.Keep-1] = builtin.RowList(rows)
-		}
+	state, bytes := r.tx.State(), r.bytes
+	found, err := r.findAll()
+	// A row that MERGE has waited for may belong to another of its clauses now.
+	for err == nil && r.Merges && r.tx.State() != state && len(r.events) == 0 {
+		state, r.bytes = r.tx.State(), bytes
+		found, err = r.findAll()
+	}
+	if err != nil {
+		return err
 	}
 	if r.Result != nil {
 		if err := r.show(r.query(r.Result, nil)); err != nil {
@@ -105,6 +99,28 @@ func (r *run) stages() error {
 	}
 	r.endAll()
 	return nil
+}
+
+// findAll returns the rows of each stage, and makes the changes whose rows later stages read.
+func (r *run) findAll() ([][]frame, error) {
+	found := make([][]frame, len(r.Stages))
+	for i := range r.Stages {
+		s := &r.Stages[i]
+		var rows [][]types.Value
+		var err error
+		if s.Query != nil {
+			rows, err = r.query(s.Query, nil)
+		} else if found[i], err = r.find(s.Change, nil); err == nil && s.Keep > 0 {
+			rows, err = r.change(s, found[i])
+		}
+		if err != nil {
+			return nil, err
+		}
+		if s.Keep > 0 {
+			r.params[s.Keep-1] = builtin.RowList(rows)
+		}
+	}
+	return found, nil
 }
 
 // show adds rows to the client's result.

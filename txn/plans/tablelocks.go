@@ -21,6 +21,9 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) []locks
 	for _, oid := range append([]uint32{st.Target}, st.OtherTargets...) {
 		l.add(oid, locks.RowExclusive)
 	}
+	for _, oid := range st.DrawsFrom {
+		l.add(oid, locks.RowExclusive)
+	}
 	for _, row := range st.Locks {
 		l.add(row.Relation, locks.RowShare)
 	}
@@ -75,6 +78,9 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 		return
 	}
 	for _, oid := range st.Changes {
+		l.ofNewParents(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
+	}
+	for _, oid := range st.Changes {
 		if was := l.cat.RelationByOID(oid); was != nil && was.Policy != nil {
 			l.add(was.Policy.Table, d.mode)
 		} else if was != nil {
@@ -86,6 +92,48 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 			l.items = append(l.items, nameLock(is))
 		}
 	}
+}
+
+// ofNewParents keeps writers from the partitions of the tables that a relation comes to refer to.
+func (l *lockList) ofNewParents(was, is *catalog.Relation) {
+	for i := 0; is != nil && i < len(is.Constraints); i++ {
+		k := is.Constraints[i]
+		parent := l.cat.RelationByOID(k.RefRelation)
+		if parent == nil || parent.Key == nil || was != nil && slices.ContainsFunc(was.Constraints, func(old *catalog.Constraint) bool { return old.OID == k.OID }) {
+			continue
+		}
+		for _, member := range l.cat.Family(parent) {
+			l.items = append(l.items, locks.OnTable(member.OID, locks.ShareRowExclusive))
+		}
+	}
+}
+
+// Outlasts returns, for a statement with CONCURRENTLY, the locks that it would take without: it waits for
+// the transactions that are in their way when it begins, and holds up no others meanwhile.
+func (p *Plan) Outlasts() (items []locks.Item) {
+	mode := locks.AccessExclusive
+	switch s := p.Raw.Stmt.(type) {
+	case *ast.IndexStmt:
+		if mode = locks.Share; !s.Concurrently {
+			return nil
+		}
+	case *ast.DropStmt:
+		if !s.Concurrently {
+			return nil
+		}
+	case *ast.AlterTableStmt:
+		if len(s.Cmds) == 0 || !s.Cmds[0].Concurrently {
+			return nil
+		}
+	default:
+		return nil
+	}
+	for _, it := range p.TableLocks {
+		if it.Key.Scope == locks.WholeTable && it.Mode >= locks.ShareUpdateExclusive {
+			items = append(items, locks.OnTable(it.Key.Relation, mode))
+		}
+	}
+	return items
 }
 
 // relationNames is the OID of pg_class_relname_nsp_index.
@@ -204,14 +252,19 @@ func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) lock
 // SameRows tells whether rows that were written for one definition of a table are right for another. Either
 // may be nil.
 func SameRows(was, is *catalog.Relation) bool {
-	if was == is || was == nil || is == nil {
-		return was == is
-	}
-	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && slices.Equal(was.Parents, is.Parents) &&
-		alike(was.Columns, is.Columns) && alike(was.Triggers, is.Triggers) && slices.Equal(was.HiddenColumns(), is.HiddenColumns()) &&
+	return was == is || SameColumns(was, is) && slices.Equal(was.Parents, is.Parents) && alike(was.Triggers, is.Triggers) &&
+		slices.Equal(was.HiddenColumns(), is.HiddenColumns()) &&
 		!slices.ContainsFunc(is.Constraints, func(k *catalog.Constraint) bool { // the log does not test those that call functions
 			return k.Kind == catalog.Check && was.ConstraintByOID(k.OID) == nil && catalog.UsedFunctions(k.Expr) != nil
 		})
+}
+
+// SameColumns is SameRows for rows that were only read.
+func SameColumns(was, is *catalog.Relation) bool {
+	if was == is || was == nil || is == nil {
+		return was == is
+	}
+	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && alike(was.Columns, is.Columns)
 }
 
 // alike compares the parts of two definitions.

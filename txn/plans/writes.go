@@ -57,6 +57,12 @@ func (p *Plan) Upserts() bool {
 	return ok && insert.OnConflict != nil || p.InSteps
 }
 
+// Merges tells whether the statement is MERGE.
+func (p *Plan) Merges() bool {
+	_, ok := p.Raw.Stmt.(*ast.MergeStmt)
+	return ok
+}
+
 // InsertsValues tells whether a write inserts what it says, whatever there is in tables.
 func (p *Plan) InsertsValues() bool {
 	return p.Effects&(effect.Changes|effect.Reads) == effect.Inserts && !p.Upserts()

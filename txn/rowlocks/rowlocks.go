@@ -108,6 +108,9 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	if !row.Stays || row.Differs&c.referred != 0 {
 		mode, c.takesKey = locks.ForUpdate, true
 	}
+	if p := f.Plan; p.Rekeys && p.Target == c.Relation && p.Upserts() && !p.InSteps { // whatever value ON CONFLICT assigns
+		mode = locks.ForUpdate
+	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
 		if len(c.keys) > 0 {

@@ -105,7 +105,8 @@ func (st *Step) Replanned(next *plans.Plan) *Step {
 // tables is not what it was.
 func (st *Step) Carried(cat *catalog.Catalog) *Step {
 	if slices.ContainsFunc(st.Tables, func(oid uint32) bool {
-		return !plans.SameRows(st.Catalog.RelationByOID(oid), cat.RelationByOID(oid))
+		was, is := st.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
+		return !plans.SameColumns(was, is) || st.Form != Check && !plans.SameRows(was, is)
 	}) {
 		return nil
 	}

@@ -56,7 +56,7 @@ func TestSpecs(t *testing.T) {
 			got := run(t, spec, address, database)
 			cluster.Nodes[0].MustQuery("DROP DATABASE " + database + " WITH (FORCE)")
 			kind := 0
-			if strings.Contains(spec, "SERIALIZABLE") {
+			if strings.Contains(strings.ToUpper(spec), "SERIALIZABLE") {
 				kind = 1
 			}
 			ran[kind]++

@@ -186,7 +186,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 		a.names.IsTemporarySequence(args[0])
 	case "nextval", "setval":
 		if !a.names.IsTemporarySequence(args[0]) {
-			a.names.MarkKeptSequence()
+			a.names.MarkKeptSequence(args[0])
 		}
 	}
 	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Variadic: variadic, Name: name}

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -26,8 +27,9 @@ type Findings struct {
 // behavior is what a statement does when it runs.
 type behavior struct {
 	Effects      effect.Set
-	Volatile     bool // it has a volatile operator or function
-	KeptSequence bool // it draws from a sequence that is not temporary
+	Volatile     bool     // it has a volatile operator or function
+	KeptSequence bool     // it draws from a sequence that is not temporary
+	DrawsFrom    []uint32 // those of them that it names by a constant
 }
 
 // Does records effects of the statement.
@@ -40,7 +42,12 @@ func (l *Names) DoesNot(effects effect.Set) { l.Found.Effects &^= effects }
 func (l *Names) MarkVolatile() { l.Found.Volatile = true }
 
 // MarkKeptSequence records that the statement draws from a sequence that is not temporary.
-func (l *Names) MarkKeptSequence() { l.Found.KeptSequence = true }
+func (l *Names) MarkKeptSequence(sequence tree.Expr) {
+	l.Found.KeptSequence = true
+	if k, ok := sequence.(*tree.Const); ok && !k.Val.IsNull() {
+		l.Found.DrawsFrom = append(slices.Clip(l.Found.DrawsFrom), uint32(k.Val.Int64()))
+	}
+}
 
 // Tentatively precedes the analysis of an expression that may not run with the statement. Calling
 // undo takes back what has been recorded since about effects, volatility and sequences.

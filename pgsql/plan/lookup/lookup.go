@@ -145,6 +145,9 @@ type Options struct {
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
 	Spelled map[any][]string
 
+	// Named, if not nil, is told each relation that the statement names, also where planning fails later.
+	Named func(*catalog.Relation)
+
 	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
 	// error ends that, and is what Plan returns.
 	Interrupted func() error

@@ -198,5 +198,9 @@ func (l *Names) FindRelation(rv *ast.RangeVar) *catalog.Relation {
 	if rv.Catalog != "" && rv.Catalog != l.Catalog.Current().Name {
 		l.Failf(rv.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: \"%s.%s.%s\"", rv.Catalog, rv.Schema, rv.Name)
 	}
-	return l.lookUp(rv)
+	r := l.lookUp(rv)
+	if r != nil && l.Options.Named != nil {
+		l.Options.Named(r)
+	}
+	return r
 }

@@ -1,0 +1,147 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgwire"
+	"polyreme/pgwire/pgerr"
+	"polyreme/service/statistics"
+	"polyreme/txn"
+	"polyreme/txn/plans"
+)
+
+// vacuuming is a VACUUM or ANALYZE under way.
+type vacuuming struct {
+	*Session
+	reply   *pgwire.Reply
+	tag     string
+	analyze bool
+	mode    locks.Mode
+	wait    locks.Wait
+}
+
+// vacuum runs ANALYZE through the log: planner statistics are part of the state that all nodes
+// share. Space is reused without VACUUM, which only takes its turn at each table.
+func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply) error {
+	v := vacuuming{Session: s, reply: r, tag: "ANALYZE", analyze: !t.Vacuum, mode: locks.ShareUpdateExclusive}
+	if t.Vacuum {
+		if v.tag = "VACUUM"; s.client.InBlock() {
+			return pgerr.New(pgerr.ActiveSQLTransaction, "VACUUM cannot run inside a transaction block")
+		}
+	}
+	for _, o := range t.Options {
+		switch o.Name {
+		case "analyze":
+			v.analyze = true
+		case "full":
+			v.mode = locks.AccessExclusive
+		case "skip_locked":
+			v.wait = locks.Fail
+		}
+	}
+	tables, named, err := v.tables(ctx, t.Rels)
+	if err != nil {
+		return err
+	}
+	var visited []*catalog.Relation
+	for _, table := range tables {
+		if now, err := v.visit(ctx, table, slices.Contains(named, table)); err != nil {
+			return err
+		} else if now != nil {
+			visited = append(visited, now)
+		}
+	}
+	if v.analyze {
+		if err := s.db.Analyze(ctx, visited); errors.Is(err, statistics.ErrTooEarly) {
+			s.notice(warning(pgerr.Warning, "%v", err), r)
+		} else if err != nil {
+			return txn.Failure(ctx, err)
+		}
+	}
+	r.CommandComplete(v.tag)
+	return nil
+}
+
+// tables returns those that the statement is about, and the ones among them that it names.
+func (v *vacuuming) tables(ctx context.Context, list []ast.VacuumRel) (tables, named []*catalog.Relation, err error) {
+	cat, err := v.client.Catalog(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(list) == 0 {
+		return slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return v.mayMaintain(r.Object()) != nil }), nil, nil
+	}
+	for _, item := range list {
+		var family []*catalog.Relation
+		if err := v.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error {
+			rel, err := v.resolve(cat, item.Rel)
+			if err != nil {
+				return err
+			}
+			family = cat.Family(rel)
+			return checkVacuumColumns(rel, item.Columns, v.analyze)
+		}); err != nil {
+			return nil, nil, err
+		}
+		if v.mayMaintain(family[0].Object()) != nil {
+			v.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", family[0].Name, strings.ToLower(v.tag)), v.reply)
+		} else {
+			tables, named = append(tables, family...), append(named, family[0])
+		}
+	}
+	return tables, named, nil
+}
+
+// visit takes the lock of a table and returns it as it is then, nil where it is skipped. Only of one that
+// the statement names the client is told so.
+func (v *vacuuming) visit(ctx context.Context, table *catalog.Relation, named bool) (*catalog.Relation, error) {
+	if !plans.Lockable(table) || table.Kind != catalog.KindTable && table.Kind != catalog.KindMatview {
+		return table, nil
+	}
+	defer v.client.Unlock()
+	skip := func(code, reason string) (*catalog.Relation, error) {
+		if named {
+			v.notice(warning(code, "skipping %s of \"%s\" --- %s", strings.ToLower(v.tag), table.Name, reason), v.reply)
+		}
+		return nil, nil
+	}
+	err := v.client.LockTables(ctx, []locks.Item{locks.OnTable(table.OID, v.mode)}, v.wait)
+	if v.wait == locks.Fail && pgerr.Code(err) == pgerr.LockNotAvailable {
+		return skip(pgerr.LockNotAvailable, "lock not available")
+	} else if err != nil {
+		return nil, err
+	}
+	cat, err := v.client.Catalog(ctx)
+	if err != nil {
+		return nil, err
+	}
+	now := cat.RelationByOID(table.OID)
+	if now == nil {
+		return skip(pgerr.UndefinedTable, "relation no longer exists")
+	}
+	if v.analyze { // it reads the descendants
+		err = v.client.LockTables(ctx, appendLocks(nil, cat, now, true, locks.AccessShare), locks.Block)
+	}
+	return now, err
+}
+
+func checkVacuumColumns(r *catalog.Relation, columns []string, analyze bool) error {
+	if len(columns) > 0 && !analyze {
+		return pgerr.New(pgerr.FeatureNotSupported, "ANALYZE option must be specified when a column list is provided")
+	}
+	for i, name := range columns {
+		if r.Column(name) == nil {
+			return pgerr.New(pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", name, r.Name)
+		}
+		if slices.Contains(columns[:i], name) {
+			return pgerr.New(pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" appears more than once", name, r.Name)
+		}
+	}
+	return nil
+}
