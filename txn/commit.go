@@ -55,8 +55,11 @@ func (c *Client) Commit(ctx context.Context) error {
 
 // commitScript commits a transaction whose client has been shown the results of all statements.
 func (t *Transaction) commitScript(ctx context.Context) error {
-	if !t.script.Writes() && t.xact == 0 {
-		return nil
+	if !t.script.Writes() {
+		if t.xact == 0 {
+			return nil
+		}
+		t.script.Cut(0) // the entry only gives its id an outcome: what it read was one state
 	}
 	if err := t.beforeEntry(ctx); err != nil {
 		return err
