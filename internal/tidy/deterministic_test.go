@@ -30,7 +30,7 @@ var exempt = map[string]string{
 }
 
 var banned = map[string][]string{
-	"time": {"Now", "Since", "Until", "After", "Sleep", "Tick", "NewTimer", "NewTicker", "AfterFunc", "Local"},
+	"time": {"Now", "Since", "Until", "After", "Sleep", "Tick", "NewTimer", "NewTicker", "AfterFunc", "Local", "LoadLocation"},
 	"os":   {"Getenv", "LookupEnv", "Environ", "Hostname", "Getpid"},
 }
 
@@ -124,14 +124,7 @@ func TestMapOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range files {
-			said := map[int]bool{} // by line
-			for _, group := range f.ast.Comments {
-				for _, c := range group.List {
-					if strings.HasPrefix(c.Text, anyOrder) {
-						said[set.Position(c.Pos()).Line] = true
-					}
-				}
-			}
+			said := f.linesWith(anyOrder)
 			ast.Inspect(f.ast, func(n ast.Node) bool {
 				if r, ok := n.(*ast.RangeStmt); ok && rangesOverMap(info, r.X) && !said[set.Position(r.Pos()).Line] {
 					t.Errorf("%s:%d: ranges over a map: sort it, or say behind the line why that need not be (%swhy)", f.path, set.Position(r.Pos()).Line, anyOrder)
@@ -140,6 +133,19 @@ func TestMapOrder(t *testing.T) {
 			})
 		}
 	}
+}
+
+// linesWith returns the lines that have a comment with a prefix.
+func (f *file) linesWith(prefix string) map[int]bool {
+	lines := map[int]bool{}
+	for _, group := range f.ast.Comments {
+		for _, c := range group.List {
+			if strings.HasPrefix(c.Text, prefix) {
+				lines[f.set.Position(c.Pos()).Line] = true
+			}
+		}
+	}
+	return lines
 }
 
 func rangesOverMap(info *types.Info, x ast.Expr) bool {

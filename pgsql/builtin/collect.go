@@ -244,15 +244,16 @@ func (s *percentile) at(fraction types.Value) (types.Value, error) {
 	if !s.continuous {
 		return s.values[max(int(math.Ceil(p*n))-1, 0)], nil
 	}
-	first, second := int(math.Floor(p*(n-1))), int(math.Ceil(p*(n-1)))
+	place := float64(p * (n - 1))
+	first, second := int(math.Floor(place)), int(math.Ceil(place))
 	if s.spans {
-		return s.span(first, second, p*(n-1)-float64(first))
+		return s.span(first, second, place-float64(first))
 	}
 	low, high := s.values[first].Float8(), s.values[second].Float8()
 	if first == second {
 		return types.Float8Value(low), nil
 	}
-	return types.Float8Value(low + (p*(n-1)-float64(first))*(high-low)), nil
+	return types.Float8Value(low + float64((place-float64(first))*(high-low))), nil
 }
 
 // span interpolates between two intervals.

@@ -1,12 +1,14 @@
 package builtin
 
-import "math"
+import (
+	"math"
+
+	"polyreme/pgsql/types/elementary"
+)
 
 // exp, log and pow are computed with twice the precision of float64 and rounded
 // once: nearly always the correctly rounded result, which is what glibc gives
-// PostgreSQL, and the same on every processor. (math.Exp and math.Log are
-// assembly on some, and a compiler may fuse a multiplication and an addition;
-// math.FMA is exact everywhere.)
+// PostgreSQL, and the same on every processor (see package elementary).
 
 // double is the sum of two floats, the second at most half a unit in the last
 // place of the first.
@@ -24,7 +26,7 @@ func sumOf(a, b float64) double {
 }
 
 func productOf(a, b float64) double {
-	p := a * b
+	p := float64(a * b)
 	return double{p, math.FMA(a, b, -p)}
 }
 
@@ -41,7 +43,7 @@ func (x double) mul(y double) double {
 	return sumOf(p.high, p.low+cross)
 }
 
-func (x double) scale(f float64) double { return double{x.high * f, x.low * f} } // f is a power of two
+func (x double) scale(f float64) double { return double{float64(x.high * f), float64(x.low * f)} } // f is a power of two
 
 func (x double) neg() double { return double{-x.high, -x.low} }
 
@@ -87,7 +89,7 @@ func logOf(x float64) double {
 		e--
 	}
 	// One step of Newton's method doubles the digits: y + (m·e^-y - 1).
-	y := math.Log(m)
+	y := elementary.Log(m)
 	r, k := double{-y, 0}.expm1Parts()
 	power := double{1, 0}.add(r).scale(math.Ldexp(1, k))
 	correction := power.mul(double{m, 0}).add(double{-1, 0})
@@ -103,21 +105,21 @@ const (
 
 func preciseExp(x float64) float64 {
 	if math.IsNaN(x) || x > expMax || x < expMin {
-		return math.Exp(x)
+		return elementary.Exp(x)
 	}
 	return expOf(double{x, 0})
 }
 
 func preciseLog(x float64) float64 {
 	if !(x > 0) || math.IsInf(x, 1) {
-		return math.Log(x)
+		return elementary.Log(x)
 	}
 	return logOf(x).float()
 }
 
 func preciseLog10(x float64) float64 {
 	if !(x > 0) || math.IsInf(x, 1) {
-		return math.Log10(x)
+		return elementary.Log10(x)
 	}
 	return logOf(x).mul(doubleLog10E).float()
 }
@@ -125,13 +127,14 @@ func preciseLog10(x float64) float64 {
 // precisePow is x^y; the cases with zeros, infinities and NaN are math.Pow's.
 func precisePow(x, y float64) float64 {
 	if x == 0 || y == 0 || x == 1 || math.IsNaN(x) || math.IsNaN(y) || math.IsInf(x, 0) || math.IsInf(y, 0) {
-		return math.Pow(x, y)
+		return math.Pow(x, y) // exact: these need no computation
 	}
-	z := logOf(math.Abs(x)).mul(double{y, 0})
-	if z.high > expMax || z.high < expMin {
-		return math.Pow(x, y)
+	var result float64
+	if z := logOf(math.Abs(x)).mul(double{y, 0}); z.high > expMax || z.high < expMin {
+		result = elementary.Exp(z.high)
+	} else {
+		result = expOf(z)
 	}
-	result := expOf(z)
 	if x < 0 && math.Mod(y, 2) != 0 {
 		return -result
 	}
@@ -140,8 +143,12 @@ func precisePow(x, y float64) float64 {
 
 // preciseSinh and preciseCosh add and subtract e^x and e^-x before they round.
 func preciseSinh(x float64) float64 {
-	if math.Abs(x) < 1e-9 || math.Abs(x) > 700 || math.IsNaN(x) {
-		return math.Sinh(x)
+	if math.Abs(x) < 1e-9 || math.IsNaN(x) {
+		const scale = 630767.3640497717 // it rounds x as earlier releases did, whose results may be keys of indexes
+		return x * scale / scale
+	}
+	if math.Abs(x) > 700 {
+		return math.Copysign(preciseCosh(x), x)
 	}
 	up, down := bothExp(x)
 	return up.add(down.neg()).scale(0.5).float()
@@ -149,7 +156,7 @@ func preciseSinh(x float64) float64 {
 
 func preciseCosh(x float64) float64 {
 	if math.Abs(x) > 700 || math.IsNaN(x) {
-		return math.Cosh(x)
+		return elementary.Exp(math.Abs(x)) / 2
 	}
 	up, down := bothExp(x)
 	return up.add(down).scale(0.5).float()

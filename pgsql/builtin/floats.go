@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"polyreme/pgsql/types"
+	"polyreme/pgsql/types/elementary"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -154,7 +155,7 @@ func registerPowers(r *registry) {
 		}
 		return math.Sqrt(x), nil
 	}))
-	r.scalar("dcbrt", checked(math.Cbrt))
+	r.scalar("dcbrt", checked(elementary.Cbrt))
 	r.scalar("dexp", float1(func(x float64) (float64, error) {
 		z := preciseExp(x)
 		switch {
@@ -209,20 +210,20 @@ func float8Power(_ *Env, a []types.Value) (types.Value, error) {
 func registerTrigonometry(r *registry) {
 	finite := func(x float64) bool { return !math.IsInf(x, 0) }
 	unit := func(x float64) bool { return x >= -1 && x <= 1 }
-	r.scalar("dsin", bounded(finite, math.Sin))
-	r.scalar("dcos", bounded(finite, math.Cos))
-	r.scalar("dtan", bounded(finite, math.Tan))
-	r.scalar("dcot", bounded(finite, func(x float64) float64 { return 1 / math.Tan(x) }))
-	r.scalar("dasin", bounded(unit, math.Asin))
-	r.scalar("dacos", bounded(unit, math.Acos))
-	r.scalar("datan", bounded(func(float64) bool { return true }, math.Atan))
-	r.scalar("datan2", float8Op(func(y, x float64) (float64, error) { return math.Atan2(y, x), nil }))
+	r.scalar("dsin", bounded(finite, elementary.Sin))
+	r.scalar("dcos", bounded(finite, elementary.Cos))
+	r.scalar("dtan", bounded(finite, elementary.Tan))
+	r.scalar("dcot", bounded(finite, func(x float64) float64 { return 1 / elementary.Tan(x) }))
+	r.scalar("dasin", bounded(unit, elementary.Asin))
+	r.scalar("dacos", bounded(unit, elementary.Acos))
+	r.scalar("datan", bounded(func(float64) bool { return true }, elementary.Atan))
+	r.scalar("datan2", float8Op(func(y, x float64) (float64, error) { return elementary.Atan2(y, x), nil }))
 	r.scalar("dsinh", float1(func(x float64) (float64, error) { return preciseSinh(x), nil }))
 	r.scalar("dcosh", float1(func(x float64) (float64, error) { return preciseCosh(x), nil }))
-	r.scalar("dtanh", float1(func(x float64) (float64, error) { return math.Tanh(x), nil }))
-	r.scalar("dasinh", float1(func(x float64) (float64, error) { return math.Asinh(x), nil }))
-	r.scalar("dacosh", bounded(func(x float64) bool { return x >= 1 }, math.Acosh))
-	r.scalar("datanh", bounded(unit, math.Atanh))
+	r.scalar("dtanh", float1(func(x float64) (float64, error) { return elementary.Tanh(x), nil }))
+	r.scalar("dasinh", float1(func(x float64) (float64, error) { return elementary.Asinh(x), nil }))
+	r.scalar("dacosh", bounded(func(x float64) bool { return x >= 1 }, elementary.Acosh))
+	r.scalar("datanh", bounded(unit, elementary.Atanh))
 	r.scalar("degrees", checked(func(x float64) float64 { return x / radiansPerDegree }))
 	r.scalar("radians", checked(func(x float64) float64 { return x * radiansPerDegree }))
 	r.scalar("dpi", func(*Env, []types.Value) (types.Value, error) { return types.FloatValue(math.Pi), nil })
@@ -252,12 +253,12 @@ func cosdQuadrant1(x float64) float64 {
 
 func sind30(x float64) float64 {
 	thirty := 30.0
-	return math.Sin(inRadians(x)) / math.Sin(inRadians(thirty)) / 2
+	return elementary.Sin(inRadians(x)) / elementary.Sin(inRadians(thirty)) / 2
 }
 
 func cosd60(x float64) float64 {
 	sixty := 60.0
-	return 1 - (1-math.Cos(inRadians(x)))/(1-math.Cos(inRadians(sixty)))/2
+	return 1 - float64((1-elementary.Cos(inRadians(x)))/(1-elementary.Cos(inRadians(sixty)))/2)
 }
 
 // quadrant1 moves an angle into the first quadrant and returns the signs that
@@ -306,16 +307,16 @@ func cotd(x float64) float64 {
 
 func asindQuadrant1(x float64) float64 {
 	if x <= 0.5 {
-		return math.Asin(x) / math.Asin(0.5) * 30
+		return elementary.Asin(x) / elementary.Asin(0.5) * 30
 	}
-	return 90 - math.Acos(x)/math.Acos(0.5)*60
+	return 90 - float64(elementary.Acos(x)/elementary.Acos(0.5)*60)
 }
 
 func acosdQuadrant1(x float64) float64 {
 	if x <= 0.5 {
-		return 90 - math.Asin(x)/math.Asin(0.5)*30
+		return 90 - float64(elementary.Asin(x)/elementary.Asin(0.5)*30)
 	}
-	return math.Acos(x) / math.Acos(0.5) * 60
+	return elementary.Acos(x) / elementary.Acos(0.5) * 60
 }
 
 func registerDegrees(r *registry) {
@@ -338,10 +339,10 @@ func registerDegrees(r *registry) {
 		return 90 + asindQuadrant1(-x)
 	}))
 	r.scalar("datand", bounded(func(float64) bool { return true }, func(x float64) float64 {
-		return math.Atan(x) / math.Atan(1) * 45
+		return elementary.Atan(x) / elementary.Atan(1) * 45
 	}))
 	r.scalar("datan2d", float8Op(func(y, x float64) (float64, error) {
-		return math.Atan2(y, x) / math.Atan(1) * 45, nil
+		return elementary.Atan2(y, x) / elementary.Atan(1) * 45, nil
 	}))
 }
 

@@ -56,7 +56,7 @@ func (s *floatDeviation) Step(_ *Env, a []types.Value) error {
 	s.n++
 	sx := s.sx + x
 	if before > 0 {
-		t := x*s.n - sx
+		t := float64(x*s.n) - sx
 		s.sxx += t * t / (s.n * before)
 		if (math.IsInf(sx, 0) || math.IsInf(s.sxx, 0)) && !math.IsInf(s.sx, 0) && !math.IsInf(x, 0) {
 			return floatOverflow()
@@ -142,11 +142,11 @@ func (s *regression) Step(_ *Env, a []types.Value) error {
 	s.sx += x
 	s.sy += y
 	if before > 0 {
-		tx, ty := x*s.n-s.sx, y*s.n-s.sy
+		tx, ty := float64(x*s.n)-s.sx, float64(y*s.n)-s.sy
 		scale := 1 / (s.n * before)
-		s.sxx += tx * tx * scale
-		s.syy += ty * ty * scale
-		s.sxy += tx * ty * scale
+		s.sxx += float64(tx * tx * scale)
+		s.syy += float64(ty * ty * scale)
+		s.sxy += float64(tx * ty * scale)
 		if finite && (math.IsInf(s.sx, 0) || math.IsInf(s.sxx, 0) || math.IsInf(s.sy, 0) || math.IsInf(s.syy, 0) || math.IsInf(s.sxy, 0)) {
 			return floatOverflow()
 		}

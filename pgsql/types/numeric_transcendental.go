@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"sync"
 
+	"polyreme/pgsql/types/elementary"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -231,8 +232,8 @@ func lnWeight(n Numeric) int {
 		return x.decimalExponent()
 	}
 	weight, value := n.leadingGroups(2)
-	estimate := math.Log(float64(value)) + float64(float64((weight-1)*numericBaseDigits)*ln10)
-	return int(math.Log10(math.Abs(estimate)))
+	estimate := elementary.Log(float64(value)) + float64(float64((weight-1)*numericBaseDigits)*ln10)
+	return int(elementary.Log10(math.Abs(estimate)))
 }
 
 func (n Numeric) checkLogArgument() error {
@@ -404,7 +405,7 @@ func (n Numeric) powerInt(e int64, meter *Meter) (Numeric, error) {
 	logarithm := 0.0
 	if n.Sign() != 0 {
 		weight, value := n.leadingGroups(4)
-		logarithm = float64(float64(e) * (math.Log10(float64(value)) + float64((weight-3)*numericBaseDigits)))
+		logarithm = float64(float64(e) * (elementary.Log10(float64(value)) + float64((weight-3)*numericBaseDigits)))
 	}
 	if logarithm > (math.MaxInt16+1)*numericBaseDigits {
 		return Numeric{}, numericOverflow()
@@ -420,7 +421,7 @@ func (n Numeric) powerInt(e int64, meter *Meter) (Numeric, error) {
 		return Numeric{scale: int32(scale)}, nil
 	}
 	// A mantissa cut to the digits that matter, and a decimal exponent.
-	significant := 1 + scale + int(logarithm) + int(math.Log10(math.Abs(float64(e)))) + 30
+	significant := 1 + scale + int(logarithm) + int(elementary.Log10(math.Abs(float64(e)))) + 30
 	p := decimalFloat{n.coefficient(), -int(n.scale)}
 	result := decimalFloat{big.NewInt(1), 0}
 	for k := absSmall(e); ; {

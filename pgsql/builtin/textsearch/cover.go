@@ -140,7 +140,7 @@ func (r *Ranker) RankCovers(stored []byte, q *types.TSQuery, method int) (float3
 		}
 		rank += float64(last-first+1) / inverse / float64(1+noise)
 		before := middle
-		if middle = float64(begin+end) / 2; covers > 0 && middle > before {
+		if middle = float64(float64(begin+end) / 2); covers > 0 && middle > before {
 			gaps += 1 / (middle - before)
 		}
 		from = first + 1

@@ -3,6 +3,7 @@ package geometry
 import (
 	"math"
 
+	"polyreme/pgsql/types/elementary"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -58,7 +59,8 @@ func (c Circle) Polygon(n int64) Polygon {
 	}
 	corners := make([]Point, n)
 	for i := range corners {
-		sin, cos := math.Sincos(mul(2*math.Pi/float64(n), float64(i)))
+		angle := mul(2*math.Pi/float64(n), float64(i))
+		sin, cos := elementary.Sin(angle), elementary.Cos(angle)
 		corners[i] = Point{sub(c.Center.X, mul(c.Radius, cos)), add(c.Center.Y, mul(c.Radius, sin))}
 	}
 	return Polygon{Path{Points: corners, Closed: true}}
