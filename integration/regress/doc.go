@@ -8,7 +8,7 @@
 //
 // psql itself runs a file on PostgreSQL, through a proxy that records what psql sends
 // and what it gets: variables, \d, \gexec, COPY data and reconnections are what they are
-// for users. The recording is then replayed on a new node. Recordings are kept in the
+// for users. The recording is then replayed on a node of its own. Recordings are kept in the
 // user's cache directory, by the hash of the file and the server's version. A file is
 // recorded twice, on two databases: what differs between these (times, OIDs, random
 // numbers) is not compared.

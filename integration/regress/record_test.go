@@ -72,9 +72,12 @@ func (o *oracle) recording(name string) ([]Exchange, error) {
 	}
 	dir := filepath.Join(o.suite.dir, "recordings")
 	path := filepath.Join(dir, name+"-"+hex.EncodeToString(hash.Sum(nil)[:8])+".gob.gz")
+	if list, err := load(path); err == nil {
+		return list, nil
+	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if list, err := load(path); err == nil {
+	if list, err := load(path); err == nil { // another test has recorded it meanwhile
 		return list, nil
 	}
 	list, err := o.record(name)
@@ -167,7 +170,7 @@ func (o *oracle) create(name, template string) error {
 	defer conn.Close(ctx)
 	for _, sql := range []string{
 		"DROP DATABASE IF EXISTS " + name + " WITH (FORCE)",
-		"CREATE DATABASE " + name + " TEMPLATE " + template,
+		"CREATE DATABASE " + name + " TEMPLATE " + template + " STRATEGY file_copy",
 	} {
 		if err := conn.Exec(ctx, sql).Close(); err != nil {
 			return fmt.Errorf("%s: %w", sql, err)

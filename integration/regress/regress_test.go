@@ -20,12 +20,12 @@ var (
 	reportFile = flag.String("report", "", "where the report is written")
 )
 
-// TestRegress replays the suite. The cluster is one node, new for each file.
+// TestRegress replays the suite. Each file has a node of its own, which begins as a copy of the one that has run the setup.
 func TestRegress(t *testing.T) {
 	dsn := golden.NeedsOracle(t)
 	s, err := openSuite()
 	if err != nil {
-		t.Skipf("no regression suite; scripts/pg-regress-sources.sh fetches it: %v", err)
+		t.Fatalf("no regression suite; scripts/pg-regress-sources.sh fetches it: %v", err)
 	}
 	oracle, err := newOracle(dsn, s)
 	if err != nil {
@@ -40,15 +40,23 @@ func TestRegress(t *testing.T) {
 		names = strings.Split(*files, ",")
 	}
 	var mu sync.Mutex // guards r
-	r := report{}
+	node := harness.Start(t, 1).Nodes[0]
+	setup := &replayed{file: setupFile, player: &player{oids: map[string]string{}}, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
+	setup.replay(t, node, oracle, []string{setupFile})
+	node.Stop()
+	r := report{setupFile: &setup.tally}
 	t.Run("files", func(t *testing.T) {
 		for _, name := range names {
+			if name == setupFile {
+				continue
+			}
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				result := replay(t, oracle, name, reasons)
+				result := setup.goOnWith(name)
+				result.replay(t, startCopy(t, node), oracle, append(s.prerequisites(name)[1:], name))
 				mu.Lock()
 				defer mu.Unlock()
-				r[name] = result
+				r[name] = &result.tally
 			})
 		}
 	})
@@ -63,27 +71,46 @@ func TestRegress(t *testing.T) {
 	checkScores(t, r)
 }
 
-// replay replays a file on a new node.
-func replay(t *testing.T, o *oracle, name string, reasons []reason) *tally {
-	node := harness.Start(t, 1).Nodes[0]
-	p := &player{addr: node.SQL, oids: map[string]string{}}
-	defer p.close()
-	result := &replayed{file: name, player: p, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
-	for _, file := range append(o.suite.prerequisites(name), name) {
+// startCopy starts a node on a copy of the data of one that has stopped.
+func startCopy(t *testing.T, of *harness.Node) *harness.Node {
+	node := harness.NewNode(t, of.Name)
+	if out, err := harness.Run(t, nil, "cp", "-a", "--sparse=always", of.Dir, node.Dir); err != nil {
+		t.Fatalf("cp: %v\n%s", err, out)
+	}
+	node.Start()
+	node.WaitReady()
+	return node
+}
+
+// goOnWith returns the state in which another file begins after r's.
+func (r *replayed) goOnWith(file string) *replayed {
+	next := &replayed{
+		file: file, player: &player{oids: maps.Clone(r.player.oids)}, reasons: r.reasons, spoiled: maps.Clone(r.spoiled), tied: map[string][]string{},
+	}
+	for name, group := range r.tied {
+		next.tied[name] = slices.Clone(group)
+	}
+	return next
+}
+
+// replay replays files on a node, and keeps the tally of the last.
+func (r *replayed) replay(t *testing.T, node *harness.Node, o *oracle, files []string) {
+	r.player.addr = node.SQL
+	defer r.player.close()
+	for _, file := range files {
 		recording, err := o.recording(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		result.tally = tally{} // the prerequisites have their own
+		r.tally = tally{} // the prerequisites have their own
 		for _, e := range recording {
-			result.play(e)
+			r.play(e)
 			if !node.Running() {
 				t.Errorf("the node has ended after %s", clip(e.SQL, 300))
-				return &result.tally
+				return
 			}
 		}
 	}
-	return &result.tally
 }
 
 // A replayed file knows what earlier differences have left behind.
