@@ -8,16 +8,11 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"polyreme/internal/racing"
 )
 
 // TestMoves: members that come back at other addresses, also at those of others,
 // find each other, keep what was written, and the configuration follows.
 func TestMoves(t *testing.T) {
-	if racing.Detected {
-		t.Skip("raft's own race")
-	}
 	const away = "" // the node does not come back
 	for _, trial := range []struct {
 		name  string
@@ -69,9 +64,6 @@ func TestMoves(t *testing.T) {
 
 // TestMovesOneByOne: each node in turn moves while the others go on.
 func TestMovesOneByOne(t *testing.T) {
-	if racing.Detected {
-		t.Skip("raft's own race")
-	}
 	synctest.Test(t, func(t *testing.T) {
 		c := newTrial(t, 3)
 		defer c.close()

@@ -28,7 +28,7 @@ func TestAdvertised(t *testing.T) {
 	}
 	addrs, err := net.InterfaceAddrs()
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	for _, a := range addrs {
 		if n, ok := a.(*net.IPNet); !ok || !n.IP.IsGlobalUnicast() {

@@ -15,6 +15,7 @@ need psql postgresql-client-15
 need pgbench postgresql-contrib
 need initdb postgresql-15
 need gcc gcc # for the race detector
+need qemu-aarch64 qemu-user # to compare results with those of other processors
 need java default-jdk-headless
 need javac default-jdk-headless
 need node nodejs
@@ -51,6 +52,8 @@ fi
 # The modules of Go's mappers: the tests build programs with them.
 (cd "$(dirname "$0")/../integration/drivers/testdata/orm" && go mod download)
 
-# PostgreSQL's regression suite; the tests that need it are skipped without.
-scripts=$(dirname "$0")
-"$scripts/pg-regress-sources.sh" || echo "setup: no regression suite of PostgreSQL: this machine's apt sources do not give it" >&2
+if ! "$(dirname "$0")/pg-regress-sources.sh"; then
+  echo "setup: the tests need PostgreSQL's regression suite, and this machine's apt sources do not give the source package postgresql-15." >&2
+  echo "Add a source that does, or set POLYREME_PG_REGRESS_DIR to a directory with sql/*.sql, data and parallel_schedule of its src/test/regress, side by side." >&2
+  exit 1
+fi

@@ -6,6 +6,6 @@ set -euo pipefail
 dir=$(mktemp -d)
 trap 'stop_postgres "$dir/data"; rm -rf "$dir"' EXIT
 chmod 755 "$dir"
-port=$((20000 + $$ % 12000)) # several runs do not meet
+port=$((10000 + $$ % 10000)) # several runs do not meet, and nodes of tests have ports above these
 start_postgres "$dir/data" "$port" $'shared_preload_libraries = pg_stat_statements\npg_stat_statements.track = none'
 POLYREME_ORACLE="postgres://postgres@127.0.0.1:$port/postgres" "$@"

@@ -14,7 +14,7 @@ import (
 // process, on simulated time.
 func TestSchedules(t *testing.T) {
 	if golden.Oracle() != "" {
-		t.Skip("integration/isolation asks PostgreSQL")
+		t.Fatal("integration/isolation asks PostgreSQL")
 	}
 	golden.Files(t, "../integration/isolation/testdata/*.txt", func(t *testing.T, name, text string) {
 		t.Parallel()

@@ -18,7 +18,7 @@ var byOwner = []string{"advisory", "settings_in_blocks", "xml", "plpgsql_functio
 // must get the same results from the log.
 func TestTranscripts(t *testing.T) {
 	if golden.Oracle() != "" {
-		t.Skip("integration/transcript asks PostgreSQL")
+		t.Fatal("integration/transcript asks PostgreSQL")
 	}
 	golden.Files(t, "../integration/transcript/testdata/*.sql", func(t *testing.T, name, script string) {
 		t.Parallel()

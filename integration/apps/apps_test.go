@@ -1,8 +1,9 @@
+//go:build apps
+
 package apps
 
 import (
 	"context"
-	"flag"
 	"net/url"
 	"os"
 	"os/exec"
@@ -16,14 +17,9 @@ import (
 	"polyreme/internal/golden"
 )
 
-var wanted = flag.Bool("apps", false, "install and run the programs")
-
 const runTimeMax = 20 * time.Minute // with its installation
 
 func TestApps(t *testing.T) {
-	if !*wanted {
-		t.Skip("installs programs for some minutes: make apps")
-	}
 	here, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)

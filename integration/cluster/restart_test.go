@@ -233,7 +233,7 @@ func TestLeaderCannotWrite(t *testing.T) {
 	}
 	time.Sleep(200 * time.Millisecond) // some writes under this leader
 	if out, err := harness.Run(t, nil, "prlimit", "--pid", strconv.Itoa(leader.PID()), "--fsize=4096"); err != nil {
-		t.Skipf("prlimit: %v %s", err, out)
+		t.Fatalf("prlimit: %v %s", err, out)
 	}
 	if code := leader.WaitExit(); code != 1 {
 		t.Errorf("the leader ended with code %d", code)

@@ -43,6 +43,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -60,19 +61,41 @@ func Rewriting() bool { return *rewrite }
 // Oracle returns the DSN of the PostgreSQL to ask instead of Polyreme, "" for none.
 func Oracle() string { return os.Getenv("POLYREME_ORACLE") }
 
-// NeedsOracle skips a test that compares with a PostgreSQL where none is named.
+// NeedsOracle returns the DSN of a PostgreSQL for a test that cannot do without one. Where none is
+// named, it starts one that ends with the test.
 func NeedsOracle(t testing.TB) string {
 	t.Helper()
-	if Oracle() == "" {
-		t.Skip("POLYREME_ORACLE names no PostgreSQL: run it under scripts/with-postgres.sh")
+	if Oracle() != "" {
+		return Oracle()
 	}
-	return Oracle()
+	module, err := exec.Command("go", "env", "GOMOD").Output()
+	if err != nil {
+		t.Fatalf("go env: %v", err)
+	}
+	// The server stays until the input of cat ends, which it also does if this process is killed.
+	cmd := exec.Command(filepath.Join(filepath.Dir(string(module)), "scripts", "with-postgres.sh"), "sh", "-c", "echo $POLYREME_ORACLE; cat")
+	cmd.Stderr = os.Stderr
+	in, inErr := cmd.StdinPipe()
+	out, outErr := cmd.StdoutPipe()
+	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := errors.Join(in.Close(), cmd.Wait()); err != nil {
+			t.Errorf("PostgreSQL: %v", err)
+		}
+	})
+	var dsn string
+	if _, err := fmt.Fscanln(out, &dsn); err != nil {
+		t.Fatalf("PostgreSQL does not start (make setup installs it): %v", err)
+	}
+	return dsn
 }
 
-// Connect connects to a new database of the oracle, which is dropped with the test.
+// Connect connects to a new database of the server that NeedsOracle gives, which is dropped with the test.
 func Connect(t testing.TB) *pgconn.PgConn {
 	t.Helper()
-	config, err := pgconn.ParseConfig(Oracle())
+	config, err := pgconn.ParseConfig(NeedsOracle(t))
 	if err != nil {
 		t.Fatal(err)
 	}

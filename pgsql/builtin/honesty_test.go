@@ -88,7 +88,7 @@ func threadTime(t *testing.T) time.Duration {
 	runtime.LockOSThread()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(thread, &u); err != nil {
-		t.Skip("the time of a thread is not known here")
+		t.Fatal(err)
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

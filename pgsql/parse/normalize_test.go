@@ -80,9 +80,6 @@ func TestNormalizeValues(t *testing.T) {
 // put back, is the statement's own tree.
 func TestNormalizeRegress(t *testing.T) {
 	corpus := regressCorpus(t)
-	if corpus == nil {
-		t.Skipf("no PostgreSQL regression files in %q; scripts/pg-regress-sources.sh fetches them", regressDir())
-	}
 	n := 0
 	for _, list := range corpus {
 		for _, s := range list {

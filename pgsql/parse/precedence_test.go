@@ -14,7 +14,6 @@ import (
 // that the server understands what we print, with all parentheses, as the same
 // expression.
 func TestOraclePrecedence(t *testing.T) {
-	golden.NeedsOracle(t)
 	ctx, conn := t.Context(), golden.Connect(t)
 	run := func(sql string) (string, error) {
 		results, err := conn.Exec(ctx, sql).ReadAll()

@@ -14,10 +14,6 @@ import (
 // both is equal. The tables are made first.
 func TestOraclePrint(t *testing.T) {
 	corpus := regressCorpus(t)
-	golden.NeedsOracle(t)
-	if corpus == nil {
-		t.Skip("no regression files")
-	}
 	ctx, conn := t.Context(), golden.Connect(t)
 	run := func(sql string) (string, error) {
 		results, err := conn.Exec(ctx, sql).ReadAll()

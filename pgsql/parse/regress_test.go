@@ -54,8 +54,7 @@ func regressDir() string {
 	return filepath.Join(cache, "polyreme", "pg-regress")
 }
 
-// regressCorpus returns all statements by file; nil where the files are not
-// there.
+// regressCorpus returns all statements by file.
 func regressCorpus(t testing.TB) map[string][]psqlStatement {
 	corpus, err := readCorpus()
 	if err != nil {
@@ -68,7 +67,7 @@ func regressCorpus(t testing.TB) map[string][]psqlStatement {
 var readCorpus = sync.OnceValues(func() (map[string][]psqlStatement, error) {
 	files, _ := filepath.Glob(filepath.Join(regressDir(), "*.sql"))
 	if len(files) == 0 {
-		return nil, nil
+		return nil, fmt.Errorf("no PostgreSQL regression files in %q; make setup fetches them", regressDir())
 	}
 	corpus := map[string][]psqlStatement{}
 	for _, f := range files {
@@ -90,9 +89,6 @@ func fingerprint(sql string) string {
 // regression files with the server's.
 func TestRegress(t *testing.T) {
 	corpus := regressCorpus(t)
-	if corpus == nil {
-		t.Skipf("no PostgreSQL regression files in %q; scripts/pg-regress-sources.sh fetches them", regressDir())
-	}
 	if golden.Rewriting() {
 		askOracle(t, corpus)
 	}
@@ -221,9 +217,8 @@ func oracleVerdicts(t *testing.T) func(sql string) verdict {
 }
 
 // TestOracle compares the verdicts on the seeds and on mutations of them with
-// the server's, where one is given.
+// the server's.
 func TestOracle(t *testing.T) {
-	golden.NeedsOracle(t)
 	ask := oracleVerdicts(t)
 	rng := rand.New(rand.NewPCG(1, *oracleSeed))
 	all, other := seeds(t), 0

@@ -85,9 +85,6 @@ func checkRoundTrip(t *testing.T, sql string) (printed int) {
 // statements.
 func TestRoundTripRegress(t *testing.T) {
 	corpus := regressCorpus(t)
-	if corpus == nil {
-		t.Skipf("no PostgreSQL regression files in %q; scripts/pg-regress-sources.sh fetches them", regressDir())
-	}
 	printed := 0
 	for _, list := range corpus {
 		for _, s := range list {

@@ -35,7 +35,6 @@ var ofExtension = map[string]string{
 // TestExtensions compares what PostgreSQL's extensions own with the files and, with -rewrite,
 // writes them.
 func TestExtensions(t *testing.T) {
-	golden.NeedsOracle(t)
 	conn := golden.Connect(t)
 	called := map[*names]map[string]string{
 		references["type"]: objectNames(copyOut(t, conn, "SELECT oid, typname FROM pg_type WHERE oid < 16384")),
@@ -71,7 +70,6 @@ func TestExtensions(t *testing.T) {
 
 // TestUnaccent compares the rules of the dictionary unaccent and, with -rewrite, writes them.
 func TestUnaccent(t *testing.T) {
-	golden.NeedsOracle(t)
 	conn := golden.Connect(t)
 	if err := conn.Exec(t.Context(), "CREATE EXTENSION unaccent").Close(); err != nil {
 		t.Fatal(err)

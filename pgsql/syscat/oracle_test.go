@@ -78,7 +78,6 @@ const (
 
 // TestRows compares PostgreSQL's rows with the files and, with -rewrite, writes them.
 func TestRows(t *testing.T) {
-	golden.NeedsOracle(t)
 	conn := golden.Connect(t)
 	if err := conn.Exec(t.Context(), flatSQL).Close(); err != nil {
 		t.Fatal(err)
