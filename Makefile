@@ -64,6 +64,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -skip '^TestSimulation'
 	$(SIM) -run 'TestSimulation$$' -sim.seeds=$(or $(SEEDS),30)
 	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=$(or $(SEEDS),30)
+	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=2 -sim.forget=1
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 

@@ -43,6 +43,7 @@ func (d *Decoder) Entry(b []byte, e *Entry) error {
 	}
 	*e = Entry{Settings: e.Settings[:0], Dependencies: e.Dependencies[:0], Operations: e.Operations, Drawn: e.Drawn[:0], Writes: e.Writes[:0]}
 	e.ChangesSchema, e.Rehearsed, e.Shares = flags&entryChangesSchema != 0, flags&entryRehearsed != 0, flags&entryShares != 0
+	e.Vouched = flags&entryVouched != 0
 	if flags&entryHasRequest != 0 {
 		e.Request.Session = r.uvarint()
 		lane := r.uvarint()
@@ -136,7 +137,7 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	*o = Operation{Kind: OpKind(r.byte())}
 	flags := r.uvarint()
 	if !o.Kind.valid() || flags >= opFlagsEnd {
-		r.fail("kind or flags of an operation")
+		r.fail(fmt.Sprintf("an operation of kind %d with flags %#x, which this build does not know", o.Kind, flags))
 		return
 	}
 	o.Counts, o.Returns, o.Read = flags&opCounts != 0, flags&opReturns != 0, flags&opRead != 0

@@ -30,7 +30,7 @@
 //
 //	version       byte     2; from 3 on operations may change rows as found
 //	flags         uvarint  1 changes the schema, 2 has a request id, 4 rehearsed,
-//	                       1024 shares; the others as below. Those from 8192 on are for
+//	                       1024 shares, 8192 vouched for; the others as below. Those from 16384 on are for
 //	                       later versions
 //	request       3 × uvarint session, lane, sequence (flag 2)
 //	database      string (flag 8)

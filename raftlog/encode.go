@@ -25,6 +25,7 @@ const (
 	entryShares
 	entryHasWrites
 	entryHasConditions
+	entryVouched
 	entryFlagsEnd
 )
 
@@ -73,7 +74,7 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 		bitIf(len(e.Drawn) > 0, entryHasDrawn) | bitIf(len(e.Values) > 0, entryHasValues) |
 		bitIf(e.Sender != 0, entryHasSender) | bitIf(e.Xact != 0, entryHasXact)
 	if version >= Version6 {
-		flags |= bitIf(len(e.Writes) > 0, entryHasWrites) | bitIf(len(e.Unchanged) > 0, entryHasConditions)
+		flags |= bitIf(len(e.Writes) > 0, entryHasWrites) | bitIf(len(e.Unchanged) > 0, entryHasConditions) | bitIf(e.Vouched, entryVouched)
 	}
 	dst = binary.AppendUvarint(append(dst, byte(version)), flags)
 	if flags&entryHasRequest != 0 {

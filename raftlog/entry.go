@@ -183,6 +183,9 @@ type Entry struct {
 	Writes    []uint32
 	Unchanged []Condition
 
+	// Vouched tells that the node which proposed the entry understands its texts and settings: one that
+	// does not has to stop. It is written from Version6 on.
+	Vouched bool
 	// Rehearsed tells that the transaction has run in a workspace: what it costs is known
 	// to be bearable, and the share of work of an entry that nobody has run does not bound it.
 	Rehearsed bool

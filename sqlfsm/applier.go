@@ -372,6 +372,9 @@ func (a *applier) executeEntry(e *raftlog.Entry) (raftlog.Result, error) {
 	if result, ok := a.broken[a.where]; ok {
 		return result, nil
 	}
+	if err := a.understand(e); err != nil {
+		return raftlog.Result{}, err
+	}
 	if refused, err := a.advisory.guarded(e); refused != nil || err != nil {
 		return *refused, err
 	}

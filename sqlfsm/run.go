@@ -213,6 +213,9 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 	default:
 		return raftlog.Result{}, err
 	}
+	if err := a.understandSchema(err); err != nil {
+		return raftlog.Result{}, err
+	}
 	conn := a.writer.conn
 	client := clientError(err)
 	if conn.InTransaction() {

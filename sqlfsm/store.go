@@ -75,6 +75,10 @@ type Config struct {
 	LogBytesMax     int64         // size at which the oldest readers are ended
 	SnapshotAgeMax  time.Duration // age at which a reader is ended
 
+	// ForgetEvery, if not 0, makes the state machine drop all that it has in memory after so many groups of entries, and
+	// after each change of the schema. Tests compare such a node with others: no outcome may depend on what a node remembers.
+	ForgetEvery int
+
 	Knows raftlog.Version // the newest version that this node knows; 0 is raftlog.Newest
 	// InForce, for a database other than the first, returns the version that is in force in the cluster.
 	InForce func() raftlog.Version
@@ -146,6 +150,7 @@ type Store struct {
 	advisory   advisoryView
 	recent     recentChanges
 	digests    digests
+	vocabulary vocabulary
 
 	fileState
 	moves     atomic.Uint64 // of sequences
@@ -174,7 +179,7 @@ var ErrClosed = errors.New("database is closed")
 func Open(config Config) (*Store, error) {
 	config.setDefaults()
 	s := &Store{config: config, log: config.Logger, path: filepath.Join(config.Dir, FileName), turns: newTurns()}
-	s.fsm.store = s
+	s.fsm.store, s.vocabulary.store = s, s
 	s.advisory.waiting = make(map[advisoryID]chan struct{})
 	s.readers.init(s)
 	if err := s.load(); err != nil {
@@ -283,7 +288,7 @@ func (s *Store) Close() error {
 	s.progress.Close()
 	err := s.checkpoint.close()
 	s.readers.close()
-	err = errors.Join(err, s.fsm.close())
+	err = errors.Join(err, s.fsm.close(), s.vocabulary.close())
 	s.sums.Load().Retire()
 	return err
 }

@@ -49,10 +49,16 @@ func (w within) addressed(e *raftlog.Entry) *raftlog.Entry {
 }
 
 func (w within) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
+	if err := w.file.Vouch(e); err != nil {
+		return raftlog.Result{}, 0, err
+	}
 	return w.Cluster.Propose(ctx, w.addressed(e))
 }
 
 func (w within) ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error) {
+	if err := w.file.Vouch(e); err != nil {
+		return raftlog.Result{}, 0, err
+	}
 	return w.Cluster.ProposeWithin(ctx, w.addressed(e), limit)
 }
 
