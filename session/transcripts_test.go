@@ -3,16 +3,12 @@ package session_test
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"testing/synctest"
 
 	"polyreme/internal/golden"
 	"polyreme/internal/sqltest"
 )
-
-// byOwner are run by a role without attributes, in a database of its own.
-var byOwner = []string{"advisory", "settings_in_blocks", "xml", "plpgsql_functions"}
 
 // TestTranscripts runs the scripts of integration/transcript on a node in this process; a second one
 // must get the same results from the log.
@@ -22,21 +18,25 @@ func TestTranscripts(t *testing.T) {
 	}
 	golden.Files(t, "../integration/transcript/testdata/*.sql", func(t *testing.T, name, script string) {
 		t.Parallel()
-		want, err := os.ReadFile(name + ".out")
+		printed, err := os.ReadFile(name + ".out")
 		if err != nil {
 			t.Fatal(err)
 		}
+		file, want := filepath.Base(name)+".sql", sqltest.Undescribed(string(printed), script)
 		synctest.Test(t, func(t *testing.T) {
-			file := filepath.Base(name) + ".sql"
-			n := sqltest.Start(t, 2).Nodes[0]
-			config := n.Config()
-			if slices.Contains(byOwner, filepath.Base(name)) {
-				n.Query("CREATE USER app")
-				n.Query("CREATE DATABASE app OWNER app")
-				config.User, config.Database = "app", "app"
+			golden.Compare(t, file, want, sqltest.Transcript(t, sqltest.Start(t, 2).Nodes[0].Config(), file, script))
+		})
+		if sqltest.NeedsSuperuser(t, name) {
+			return
+		}
+		synctest.Test(t, func(t *testing.T) {
+			n := sqltest.Start(t, 1).Nodes[0]
+			for _, sql := range sqltest.CreateOwner {
+				n.Query(sql)
 			}
-			got := sqltest.Transcript(t, config, file, script)
-			golden.Compare(t, file, sqltest.Undescribed(string(want), script), got)
+			config := n.Config()
+			config.User, config.Database = sqltest.Owner, sqltest.Owner
+			golden.Compare(t, file+" as "+sqltest.Owner, want, sqltest.AsPostgres(sqltest.Transcript(t, config, file, script)))
 		})
 	})
 }

@@ -27,15 +27,17 @@ func TestApps(t *testing.T) {
 	scripts, _ := filepath.Glob(filepath.Join(here, "*.sh"))
 	for _, script := range scripts {
 		name := strings.TrimSuffix(filepath.Base(script), ".sh")
-		t.Run(name, func(t *testing.T) {
-			if dsn := golden.Oracle(); dsn != "" {
-				run(t, name, script, dsn)
-				return
-			}
-			nodes := harness.Start(t, 3).Nodes
-			run(t, name, script, nodes[1].DSN())
-			harness.CompareFiles(t, nodes)
-		})
+		for _, role := range harness.Roles {
+			t.Run(name+"/"+role, func(t *testing.T) {
+				if dsn := golden.Oracle(); dsn != "" {
+					run(t, name, script, harness.As(t, dsn, role))
+					return
+				}
+				nodes := harness.StartAs(t, 3, role).Nodes
+				run(t, name, script, nodes[1].DSN())
+				harness.CompareFiles(t, nodes)
+			})
+		}
 	}
 }
 
@@ -49,7 +51,8 @@ func run(t *testing.T, name, script, dsn string) {
 	defer done()
 	cmd := exec.CommandContext(ctx, "bash", script)
 	cmd.Env = append(os.Environ(), "BASH_ENV="+filepath.Join(filepath.Dir(script), "library.bash"), "APP="+name, "WORK="+t.TempDir(),
-		"DATABASE_URL="+address.String(), "PGHOST="+address.Hostname(), "PGPORT="+address.Port(), "PGUSER=postgres", "PGDATABASE=postgres")
+		"DATABASE_URL="+address.String(), "PGHOST="+address.Hostname(), "PGPORT="+address.Port(),
+		"PGUSER="+address.User.Username(), "PGDATABASE="+address.Path[1:])
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -30,8 +30,21 @@ func runScript(t *testing.T, env []string, name string, args ...string) {
 
 // TestDrivers runs every driver against a cluster of three nodes, each through
 // another node.
-func TestDrivers(t *testing.T) {
-	c := harness.Start(t, 3)
+func TestDrivers(t *testing.T) { forRoles(t, testDrivers) }
+
+// forRoles runs a test as each role, which the programs find in the variables of libpq.
+func forRoles(t *testing.T, test func(t *testing.T, role string)) {
+	for _, role := range harness.Roles {
+		t.Run(role, func(t *testing.T) {
+			t.Setenv("PGUSER", role)
+			t.Setenv("PGDATABASE", role)
+			test(t, role)
+		})
+	}
+}
+
+func testDrivers(t *testing.T, role string) {
+	c := harness.StartAs(t, 3, role)
 	addr := func(i int) (host, port string) {
 		host, port, err := net.SplitHostPort(c.Nodes[i%3].SQL)
 		if err != nil {

@@ -14,22 +14,22 @@ import (
 
 // servers are the addresses that the tests of transaction helpers connect to: a
 // cluster's three nodes, or three times that of $POLYREME_ORACLE.
-func servers(t *testing.T) (addrs []string, oracle bool) {
+func servers(t *testing.T, role string) (addrs []string, oracle bool) {
 	t.Helper()
 	if dsn := golden.Oracle(); dsn != "" {
-		u, err := url.Parse(dsn)
+		u, err := url.Parse(harness.As(t, dsn, role))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return []string{u.Host, u.Host, u.Host}, true
 	}
-	for _, n := range harness.Start(t, 3).Nodes {
+	for _, n := range harness.StartAs(t, 3, role).Nodes {
 		addrs = append(addrs, n.SQL)
 	}
 	return addrs, false
 }
 
-func dsn(addr string) string { return "postgres://postgres@" + addr + "/postgres?sslmode=disable" }
+func dsn(addr string) string { return "postgres://" + addr + "?sslmode=disable" }
 
 // TestTransactionHelpers runs what drivers and mappers offer for transactions,
 // each in its own words: what commits is seen on another node; what is rolled back
@@ -39,9 +39,13 @@ func dsn(addr string) string { return "postgres://postgres@" + addr + "/postgres
 // class that the driver has for it. The same programs run against PostgreSQL, but
 // for cockroach-go's retry loop.
 func TestTransactionHelpers(t *testing.T) {
-	addrs, oracle := servers(t)
-	t.Run("pgx", func(t *testing.T) { testPgxHelpers(t, addrs) })
 	programs := buildGo(t)
+	forRoles(t, func(t *testing.T, role string) { testTransactionHelpers(t, role, programs) })
+}
+
+func testTransactionHelpers(t *testing.T, role, programs string) {
+	addrs, oracle := servers(t, role)
+	t.Run("pgx", func(t *testing.T) { testPgxHelpers(t, addrs) })
 	for _, name := range []string{"databasesql", "gorm", "bun"} {
 		t.Run(name, func(t *testing.T) { runScript(t, nil, filepath.Join(programs, name), addrs...) })
 	}

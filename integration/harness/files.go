@@ -2,13 +2,18 @@ package harness
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
+	"strconv"
 	"testing"
 	"time"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
 )
 
 // compareTries is how often the nodes are stopped until all have come equally far.
@@ -45,16 +50,29 @@ func CompareFiles(t testing.TB, nodes []*Node) {
 	t.Fatal("the nodes do not come to the same index")
 }
 
-// content is the digest of each table at an index of the log.
+// content is the digest of each table of each database at an index of the log.
 type content struct {
-	index  raftlog.Index
+	index  raftlog.Index // the sum of those of the databases
 	tables map[string][raftlog.DigestBytes]byte
 }
 
-// readContent reads the database of a node that has ended.
+// readContent reads the databases of a node that has ended.
 func readContent(t testing.TB, n *Node) content {
 	t.Helper()
-	store, err := sqlfsm.Open(sqlfsm.Config{Dir: n.Dir, Register: builtin.Register})
+	c := content{tables: map[string][raftlog.DigestBytes]byte{}}
+	c.add(t, n.Dir, 0)
+	others, _ := os.ReadDir(databases.OthersDir(n.Dir))
+	for _, other := range others {
+		if oid, err := strconv.ParseUint(other.Name(), 10, 32); err == nil {
+			c.add(t, filepath.Join(databases.OthersDir(n.Dir), other.Name()), uint32(oid))
+		}
+	}
+	return c
+}
+
+func (c *content) add(t testing.TB, dir string, database uint32) {
+	t.Helper()
+	store, err := sqlfsm.Open(sqlfsm.Config{Dir: dir, Database: database, Register: builtin.Register})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,5 +83,8 @@ func readContent(t testing.TB, n *Node) content {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return content{store.AppliedIndex(), tables}
+	c.index += store.AppliedIndex()
+	for name, digest := range tables {
+		c.tables[fmt.Sprint(database, " ", name)] = digest
+	}
 }

@@ -2,6 +2,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -64,6 +65,8 @@ type Node struct {
 	Args  []string // further flags
 	// Program is the binary that Start runs, "" for that of Binary.
 	Program string
+	// Role is the one of Roles that DSN connects as; "" is the superuser.
+	Role string
 
 	secure bool
 	t      testing.TB
@@ -265,7 +268,8 @@ func (n *Node) DSN() string {
 	if n.secure {
 		return n.DSNAs("postgres:"+Password, "postgres")
 	}
-	return "postgres://postgres@" + n.SQL + "/postgres?sslmode=disable"
+	role := cmp.Or(n.Role, "postgres")
+	return "postgres://" + role + "@" + n.SQL + "/" + role + "?sslmode=disable"
 }
 
 // Connect opens a connection, which is closed at the end of the test.

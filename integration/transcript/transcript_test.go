@@ -20,6 +20,7 @@ func TestTranscripts(t *testing.T) {
 	if target == "" {
 		target = harness.Start(t, 1).Nodes[0].DSN()
 	}
+	owner := harness.As(t, target, sqltest.Owner)
 	for _, script := range scripts {
 		name := strings.TrimSuffix(script, ".sql")
 		text, err := os.ReadFile(script)
@@ -29,7 +30,12 @@ func TestTranscripts(t *testing.T) {
 		if golden.Oracle() == "" && !sqltest.Describes(string(text)) {
 			continue // package session's tests run it, without psql
 		}
-		t.Run(filepath.Base(name), func(t *testing.T) { golden.Transcript(t, name, run(t, target, script)) })
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			golden.Transcript(t, name, run(t, target, script))
+			if !golden.Rewriting() && !sqltest.NeedsSuperuser(t, script) {
+				t.Run(sqltest.Owner, func(t *testing.T) { golden.Transcript(t, name, sqltest.AsPostgres(run(t, owner, script))) })
+			}
+		})
 	}
 }
 

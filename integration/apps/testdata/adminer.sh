@@ -10,8 +10,8 @@ site=127.0.0.1:$(free_port)
 php -S "$site" 2>log &
 get() { curl -fsSL -b cookies -c cookies "${@:2}" "$site/$1"; }
 soon get ''
-get '' -o /dev/null -d "auth[driver]=pgsql&auth[server]=$PGHOST:$PGPORT&auth[username]=postgres&auth[password]=&auth[db]=postgres"
-here="?pgsql=$PGHOST:$PGPORT&username=postgres&db=postgres&ns=public"
+get '' -o /dev/null -d "auth[driver]=pgsql&auth[server]=$PGHOST:$PGPORT&auth[username]=$PGUSER&auth[password]=&auth[db]=$PGDATABASE"
+here="?pgsql=$PGHOST:$PGPORT&username=$PGUSER&db=$PGDATABASE&ns=public"
 token=$(get "$here&sql=" | grep -oP "name=.token. value=.\K[0-9:]+" | tail -1)
 says 'Query executed OK' get "$here&sql=" -d "token=$token" --data-urlencode "query=CREATE TABLE boat (id serial PRIMARY KEY, name text); INSERT INTO boat VALUES (1, 'Argo')"
 says boat_id_seq get "$here"

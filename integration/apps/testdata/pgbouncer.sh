@@ -3,7 +3,7 @@ from_debian pgbouncer
 port=$(free_port)
 cat >"$WORK/ini" <<END
 [databases]
-postgres = host=$PGHOST port=$PGPORT user=postgres
+$PGDATABASE = host=$PGHOST port=$PGPORT user=$PGUSER
 [pgbouncer]
 listen_addr = 127.0.0.1
 listen_port = $port

@@ -2,7 +2,7 @@
 from_debian sqitch libdbd-pg-perl
 cd "$WORK"
 export SQITCH_FULLNAME=Jason SQITCH_EMAIL=jason@example.org
-sqitch init fleet --engine pg --target "db:pg://postgres@$PGHOST:$PGPORT/postgres"
+sqitch init fleet --engine pg --target "db:pg://$PGUSER@$PGHOST:$PGPORT/$PGDATABASE"
 sqitch add boat -n 'Boats.'
 echo 'CREATE TABLE boat (id int)' >deploy/boat.sql
 echo 'SELECT id FROM boat' >verify/boat.sql

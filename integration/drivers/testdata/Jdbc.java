@@ -167,7 +167,7 @@ public class Jdbc {
     }
 
     public static void main(String[] args) throws Exception {
-        String url = "jdbc:postgresql://" + args[0] + ":" + args[1] + "/postgres?user=postgres&sslmode=disable";
+        String url = "jdbc:postgresql://" + args[0] + ":" + args[1] + "/" + System.getenv("PGDATABASE") + "?sslmode=disable&user=" + System.getenv("PGUSER");
         db = DriverManager.getConnection(url);
         types(args[2]);
         batches();

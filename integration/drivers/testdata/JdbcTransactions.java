@@ -15,7 +15,7 @@ public class JdbcTransactions {
     }
 
     static Connection connect(String addr, String options) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://" + addr + "/postgres?user=postgres&sslmode=disable" + options);
+        return DriverManager.getConnection("jdbc:postgresql://" + addr + "/" + System.getenv("PGDATABASE") + "?sslmode=disable&user=" + System.getenv("PGUSER") + options);
     }
 
     static int run(String sql) throws SQLException {

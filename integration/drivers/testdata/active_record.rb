@@ -5,7 +5,7 @@ require "logger"
 
 HERE, THERE, THIRD = ARGV.map do |addr|
   host, port = addr.split(":")
-  { adapter: "postgresql", host: host, port: port.to_i, username: "postgres", database: "postgres", pool: 8 }
+  { adapter: "postgresql", host: host, port: port.to_i, username: ENV["PGUSER"], database: ENV["PGDATABASE"], pool: 8 }
 end
 
 # Each class of connections has its node.

@@ -4,7 +4,7 @@ const knex = require('knex');
 
 const [here, there, third] = process.argv.slice(2).map((addr) => {
   const [host, port] = addr.split(':');
-  return knex({ client: 'pg', connection: { host, port: Number(port), user: 'postgres', database: 'postgres' }, pool: { min: 0, max: 8 } });
+  return knex({ client: 'pg', connection: { host, port: Number(port), user: process.env.PGUSER, database: process.env.PGDATABASE }, pool: { min: 0, max: 8 } });
 });
 
 async function sees(want, when) {

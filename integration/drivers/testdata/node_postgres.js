@@ -3,7 +3,7 @@ const assert = require('node:assert');
 const { Client, Pool } = require('pg');
 
 const [host, port, columns] = process.argv.slice(2);
-const config = { host, port: Number(port), user: 'postgres', database: 'postgres' };
+const config = { host, port: Number(port), user: process.env.PGUSER, database: process.env.PGDATABASE };
 
 async function fails(client, sql, params) {
   try {

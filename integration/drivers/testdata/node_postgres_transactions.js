@@ -4,7 +4,7 @@ const { Pool } = require('pg');
 
 const [here, there, third] = process.argv.slice(2).map((addr) => {
   const [host, port] = addr.split(':');
-  return new Pool({ host, port: Number(port), user: 'postgres', database: 'postgres', max: 4 });
+  return new Pool({ host, port: Number(port), user: process.env.PGUSER, database: process.env.PGDATABASE, max: 4 });
 });
 const givenUp = new Error('given up');
 

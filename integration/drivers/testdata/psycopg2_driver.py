@@ -13,7 +13,7 @@ host, port, columns = sys.argv[1:4]
 
 
 def connect():
-    return psycopg2.connect(host=host, port=port, user="postgres", dbname="postgres")
+    return psycopg2.connect(host=host, port=port)
 
 
 psycopg2.extras.register_uuid()

@@ -12,7 +12,7 @@ host, port, columns = sys.argv[1:4]
 
 
 def connect(**more):
-    return psycopg.connect(host=host, port=port, user="postgres", dbname="postgres", **more)
+    return psycopg.connect(host=host, port=port, **more)
 
 
 db = connect()

@@ -9,7 +9,7 @@ from psycopg.pq import TransactionStatus
 
 def connect(addr, **more):
     host, port = addr.split(":")
-    return psycopg.connect(host=host, port=port, user="postgres", dbname="postgres", **more)
+    return psycopg.connect(host=host, port=port, **more)
 
 
 here, there, third = sys.argv[1:4]

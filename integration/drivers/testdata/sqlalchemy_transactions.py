@@ -9,7 +9,7 @@ from sqlalchemy.dialects.postgresql import ARRAY, JSONB, UUID, insert as upsert
 
 
 def engine(addr, **more):
-    return sa.create_engine("postgresql+psycopg2://postgres@%s/postgres" % addr, future=True, **more)
+    return sa.create_engine("postgresql+psycopg2://%s" % addr, future=True, **more)
 
 
 here, there, third = (engine(a) for a in sys.argv[1:4])

@@ -23,7 +23,7 @@ var failures int
 func Addrs() []string { return os.Args[1:4] }
 
 // DSN is the connection string of a node.
-func DSN(addr string) string { return "postgres://postgres@" + addr + "/postgres?sslmode=disable" }
+func DSN(addr string) string { return "postgres://" + addr + "?sslmode=disable" }
 
 // Context is the time that a program has.
 func Context() (context.Context, context.CancelFunc) {
