@@ -92,7 +92,7 @@ func TestWorkloads(t *testing.T) {
 // All workloads run at once, each with a client on every node.
 func TestWorkloadsWhileLeadersDie(t *testing.T) {
 	if golden.Oracle() != "" {
-		t.Skip("PostgreSQL has no leader")
+		t.Fatal("PostgreSQL has no leader: leave this test out with -skip")
 	}
 	c, servers := setUp(t)
 	var runs []*run
