@@ -5,24 +5,25 @@ import (
 	"context"
 	"encoding/binary"
 
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
 	"polyreme/pgwire"
 	"polyreme/pgwire/copyfmt"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 // copyOut sends the rows of a query or table.
 func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error {
-	query := &portal{Portal: txn.Portal{Plan: p.Plan, Params: p.Params}}
-	if err := s.client.Read(ctx, &query.Portal); err != nil {
+	query, c, err := s.copySource(ctx, p.Plan, p.Params)
+	if err != nil {
 		return err
 	}
 	defer query.Close()
 	txn.Watch(ctx, query.Rows)
 	defer txn.Unwatch(query.Rows)
-	c := query.Plan.Copy
 	o := &copyOutput{columns: c.Columns, to: cmp.Or(c.Encoding, r.Encoding), options: copyOptions(c), env: s.client.ValueEnv(query.Plan.Catalog)}
 	for _, column := range c.Columns {
 		if c.Format == plan.CopyBinary {
@@ -57,6 +58,23 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 	r.CopyDone()
 	r.CommandCompleteCount("COPY", n)
 	return nil
+}
+
+// copySource starts what gives the rows of COPY TO, and returns it with the plan of COPY that fits it.
+func (s *Session) copySource(ctx context.Context, p *plans.Plan, params []types.Value) (*txn.Portal, *plan.CopyPlan, error) {
+	if !p.Copy.Writes {
+		query := &txn.Portal{Plan: p, Params: params}
+		err := s.client.Read(ctx, query)
+		return query, query.Plan.Copy, err
+	}
+	raw := p.Raw
+	raw.Stmt = raw.Stmt.(*ast.CopyStmt).Query
+	inner, err := s.planRaw(ctx, raw, p.Text, nil, p.Catalog)
+	if err != nil {
+		return nil, nil, err
+	}
+	write := &txn.Portal{Plan: inner, Fixed: true}
+	return write, p.Copy, s.client.Query(ctx, write)
 }
 
 // copyOutput formats rows.

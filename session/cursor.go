@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -88,7 +89,7 @@ func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorSt
 	if err != nil {
 		return err
 	}
-	if planned.Kind != plan.Read {
+	if !isQuery(planned) {
 		return pgerr.Unsupported("DECLARE CURSOR for a query that changes data is not supported")
 	}
 	query := &portal{Portal: txn.Portal{Plan: planned, Params: p.Params}}
@@ -99,6 +100,11 @@ func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorSt
 	return nil
 }
 
+// isQuery tells whether a statement changes no rows. It may draw from sequences or notify.
+func isQuery(p *plans.Plan) bool {
+	return p.Kind == plan.Read || p.Kind == plan.Write && p.Result != nil && !p.Effects.Has(effect.Changes)
+}
+
 // openCursor runs a query, whose rows become those of a cursor.
 func (s *Session) openCursor(ctx context.Context, name string, query *portal, sql string, options ast.CursorOptions) error {
 	if tx := s.client.Tx(); tx != nil {
@@ -106,7 +112,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	}
 	var tables tracked
 	query.Plan, tables = s.track(ctx, query.Plan)
-	if err := s.client.Read(ctx, &query.Portal); err != nil {
+	if err := s.client.Query(ctx, &query.Portal); err != nil {
 		return err
 	}
 	c := &cursor{

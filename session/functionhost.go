@@ -326,7 +326,7 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 	if err != nil {
 		return "", err
 	}
-	if p.Plan.Kind != plan.Read {
+	if !isQuery(p.Plan) {
 		return "", pgerr.New(pgerr.InvalidCursorDefinition, "cannot open %s query as cursor", p.Plan.Command())
 	}
 	return name, h.openCursor(ctx, name, p, st.Text, options)

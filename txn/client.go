@@ -91,6 +91,7 @@ type Client struct {
 	host     Host
 	pid      uint32
 	random   *rand.ChaCha8
+	seeded   builtin.Seeded
 	listener *notify.Listener
 
 	// settings are those in force, base those outside of SET LOCAL.

@@ -29,7 +29,7 @@ func (t *Transaction) equipLog(st *script.Step) {
 	env := s.Env
 	env.SetTypes(under.settings.Env)
 	env.Types.TransactionTime = t.moment.Time
-	env.Clock = nil
+	env.Clock, env.Seeded = nil, nil
 	env.Session = replay.Session(under.settings.WithTemporary(t.temporary.schema()))
 	env.Sequences = workspaceSequences{s.sequences, t}
 	env.Transactions = writeXact{queryXact{t.Client}}
@@ -61,7 +61,7 @@ func (n stepNotifier) Notify(channel, payload string) error {
 func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Types = *c.ValueEnv(cat)
 	env.Begin(env.Types.TransactionTime, c.seed())
-	env.Clock = c.Clock
+	env.Clock, env.Seeded = c.Clock, &c.seeded
 	env.StatementTime = max(c.began, env.Types.TransactionTime)
 	env.Session = c.host.Functions()
 	env.Catalog = c.catalogFunctions(cat)

@@ -64,6 +64,7 @@ func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 	switch t := c.tx; {
 	case p.Rowwise != nil:
 		return writeRowwise
+	case p.Volatile && c.seeded.Begun(): // only the session knows what random() gives next
 	case waits && goesStraight(p) && (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil):
 		return writeStraight
 	}

@@ -25,6 +25,8 @@ type Env struct {
 	// Clock answers clock_timestamp(). Nil means the transaction time, as in
 	// writes, where the real clock must not be seen.
 	Clock func() int64
+	// Seeded is what setseed() begins in a session. Without one it holds until the next Begin.
+	Seeded *Seeded
 
 	// Sequences, Catalog, Session, Notifier and Transactions may be nil: functions
 	// that need them answer 0A000 then.

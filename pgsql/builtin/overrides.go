@@ -55,6 +55,9 @@ func registerMoment(r *registry) {
 	r.scalar("statement_timestamp", func(e *Env, _ []types.Value) (types.Value, error) { return types.IntValue(e.StatementTime), nil })
 	r.scalar("clock_timestamp", func(e *Env, _ []types.Value) (types.Value, error) { return types.IntValue(e.clockTime()), nil })
 	r.scalar("drandom", func(e *Env, _ []types.Value) (types.Value, error) {
+		if e.Seeded.Begun() {
+			return types.FloatValue(e.Seeded.next()), nil
+		}
 		return types.FloatValue(float64(e.randomSource().Uint64()>>11) / (1 << 53)), nil
 	})
 	r.scalar("setseed", func(e *Env, a []types.Value) (types.Value, error) {
@@ -62,7 +65,11 @@ func registerMoment(r *registry) {
 		if !(x >= -1 && x <= 1) {
 			return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "setseed parameter %s is out of allowed range [-1,1]", types.AppendFloat(nil, x, 64, 1))
 		}
-		e.setRandomSeed(uint64(int64(x * (1 << 62))))
+		if e.Seeded != nil {
+			e.Seeded.set(x)
+		} else {
+			e.setRandomSeed(uint64(int64(x * (1 << 62))))
+		}
 		return types.TextBytes(nil), nil
 	})
 	r.scalar("gen_random_uuid", randomUUID)

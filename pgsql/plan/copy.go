@@ -30,6 +30,7 @@ const (
 type CopyPlan struct {
 	Encoding   *charset.Encoding // nil is client_encoding
 	From       bool
+	Writes     bool // its query changes something: the session runs that as a statement, and there is no SQL
 	Columns    []Column
 	SQL        string
 	Relation   *catalog.Relation // nil for COPY (query) TO
@@ -67,9 +68,20 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 }
 
 func (a planner) copyQuery(p *CopyPlan, s *ast.CopyStmt) {
+	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, a.names.Options)
+	a.names.Check(-1, err)
 	sel, ok := s.Query.(*ast.SelectStmt)
-	if !ok {
-		a.fail(-1, pgerr.Unsupported("COPY of a statement that changes data is not supported"))
+	switch {
+	case ok && sel.Into != nil:
+		a.failf(-1, pgerr.FeatureNotSupported, "COPY (SELECT INTO) is not supported")
+	case inner.Columns == nil:
+		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must have a RETURNING clause")
+	case inner.Kind == Write && len(inner.Params) > 0:
+		a.failf(-1, pgerr.UndefinedParameter, "there is no parameter $1")
+	case inner.Kind == Write:
+		p.Writes, p.Columns = true, inner.Columns
+		a.names.UseWholeSchema()
+		return
 	}
 	q := a.analyzer.Query(&analyze.Scope{}, sel)
 	for _, t := range q.Visible() {

@@ -43,6 +43,10 @@ type Formula struct {
 	Params  []int // for each of its own: $n of the statement, or ^slot of the frame
 	Columns int
 	Into    []int // the slots that its columns go to, if they do
+	// Earlier tells that it has to see the tables as they were before the statement. Of one that is volatile
+	// First has the pieces that have to, which fill slots for it.
+	Earlier bool
+	First   []*Formula
 }
 
 // NoPart is the part of a formula that computes nothing.
@@ -161,7 +165,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 
 // demandRowsOf is demandRows for a step.
 func (a planner) demandRowsOf(st *Statement, s *tree.Step) {
-	if s.Change != nil {
+	if a.demandRowsToSee(s); s.Change != nil {
 		a.demandRows(st, s.Table(), eventOf(s.Change), s.Change.Sets)
 		return
 	}
@@ -256,6 +260,9 @@ func (p rowPlanner) stage(s *tree.Step) Stage {
 // locks them: only the outermost query does.
 func lockingWithin(keeps *tree.Query) *tree.Query {
 	last := len(keeps.CTEs) - 1
+	if last < 0 || len(keeps.Locking) > 0 {
+		return keeps
+	}
 	q := *keeps.CTEs[last].Query
 	if len(q.Locking) == 0 || len(q.Visible()) != len(keeps.Targets) {
 		return keeps

@@ -58,30 +58,38 @@ func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 	if i.Source != nil {
 		c.find.From = []tree.FromItem{&tree.FromEntry{Entry: i.Source}}
-		return i.Values
+		return c.valuesAtTurn(i)
 	}
 	values := slices.Clone(i.Rows[0])
 	if len(i.Rows) == 1 {
 		return values
 	}
 	// What all rows have alike, a default for one, is computed when it is their turn.
-	var differ []int
+	var differ, late []int
 	rows := make([][]tree.Expr, len(i.Rows))
 	for n, x := range values {
 		if i.Columns[n].Generated == 0 && slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return !tree.Equal(row[n], x) }) {
-			differ = append(differ, n)
+			sees := func(row []tree.Expr) bool { return c.seesRowsBefore(row[n], c.Relation) }
+			if slices.ContainsFunc(i.Rows, sees) && !slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return tree.HasQuery(row[n]) }) {
+				late = append(late, n)
+			} else {
+				differ = append(differ, n)
+			}
 		}
 	}
 	for r, row := range i.Rows {
 		for _, n := range differ {
 			rows[r] = append(rows[r], row[n])
 		}
-		rows[r] = append(rows[r], tree.NewInt(1, types.Int4OID)) // there may be no others
+		rows[r] = append(rows[r], tree.NewInt(int64(r), types.Int4OID))
 	}
 	item, columns := c.names.Common.ValuesEntry(c.find, rows)
 	c.find.From = []tree.FromItem{item}
 	for k, n := range differ {
 		values[n] = columns[k]
+	}
+	for _, n := range late {
+		values[n] = ofRow(i.Rows, n, columns[len(differ)])
 	}
 	return values
 }
@@ -120,15 +128,17 @@ func (c *changing) found(x tree.Expr, slot int) {
 // assign plans the new values. Find may run twice, and so what has effects waits for the row's
 // turn; sub-queries must not see the rows before it.
 func (c *changing) assign(set []tree.Assignment) {
+	shared := map[tree.Expr]tree.Expr{}
 	for _, s := range set {
 		if s.Column.Generated != 0 {
 			continue
 		}
+		s.X = c.sharing(s, shared, c.found)
 		slot := c.New(c.at(s.Column.Num))
 		c.Sets = append(c.Sets, slot)
 		var effects effect.Set
 		tree.Walk(s.X, noteEffects(&effects))
-		if !effects.Has(effect.Calls|effect.Draws|effect.AsksDrawn|effect.Notifies) || tree.HasQuery(s.X) {
+		if s.Shared == nil && !effects.Has(effect.Calls|effect.Draws|effect.AsksDrawn|effect.Notifies) || tree.HasQuery(s.X) {
 			c.found(s.X, slot)
 			continue
 		}
@@ -136,6 +146,25 @@ func (c *changing) assign(set []tree.Assignment) {
 		value.Into = []int{slot}
 		c.Values = append(c.Values, value)
 	}
+}
+
+// sharing returns the value of an assignment with a slot in the place of what it shares with others. The first
+// of them has fill plan that slot, and notes it in slots.
+func (c *changing) sharing(s tree.Assignment, slots map[tree.Expr]tree.Expr, fill func(x tree.Expr, slot int)) tree.Expr {
+	if s.Shared == nil {
+		return s.X
+	}
+	if slots[s.Shared] == nil {
+		slots[s.Shared] = inSlot(c.Slots, &catalog.Column{Type: s.Shared.Type(), Typmod: -1})
+		c.Slots++
+		fill(s.Shared, c.Slots-1)
+	}
+	return tree.Rewrite(s.X, func(x tree.Expr) tree.Expr {
+		if x == s.Shared {
+			return slots[x]
+		}
+		return nil
+	})
 }
 
 // compute makes a formula of expressions over the frame.
@@ -214,7 +243,7 @@ func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Tar
 		for _, t := range returning {
 			list = append(list, t.X)
 		}
-		c.Returning = c.compute(after, list...)
+		c.Returning = c.computeEarlier(after, list...)
 	}
 	c.finishFind()
 	if spreads(c.target, c.Event) {
@@ -336,16 +365,21 @@ func (c *changing) conflict(i *tree.Insert) *RowChange {
 	}
 	u.Event, u.upserts = catalog.OnUpdate, true
 	if k.Where != nil {
-		u.Where = u.compute(u.seeing(u.Old), k.Where)
+		u.Where = u.computeEarlier(u.seeing(u.Old), k.Where)
 	}
 	var list []tree.Expr
+	shared := map[tree.Expr]tree.Expr{}
+	compute := func(into []int, list ...tree.Expr) {
+		f := u.computeEarlier(u.seeing(u.Old), list...)
+		f.Into, u.Values = into, append(u.Values, f)
+	}
 	for _, s := range k.Set {
 		if s.Column.Generated == 0 {
-			list, u.Sets = append(list, s.X), append(u.Sets, u.New(u.at(s.Column.Num)))
+			x := u.sharing(s, shared, func(x tree.Expr, slot int) { compute([]int{slot}, x) })
+			list, u.Sets = append(list, x), append(u.Sets, u.New(u.at(s.Column.Num)))
 		}
 	}
-	u.Values = []*Formula{u.compute(u.seeing(u.Old), list...)}
-	u.Values[0].Into = u.Sets
+	compute(u.Sets, list...)
 	u.finish((&tree.Change{Set: k.Set}).Sets, i.Returning, k.Checks)
 	return u.RowChange
 }

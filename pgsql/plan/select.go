@@ -30,6 +30,9 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		tree.PushDown(q)
 	}
 	a.callFirst(st, q)
+	if split := a.effectsAfterLocks(st, q); split != nil {
+		return split
+	}
 	a.lockTargets(st, q)
 	st.Bounded = tree.BoundedQuery(q)
 	a.advise(q, nil)

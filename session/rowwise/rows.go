@@ -214,6 +214,7 @@ type changing struct {
 	hidden   bool // its writes wait for the statement's queries
 	together bool // nothing looks at the table between them
 	returned [][]types.Value
+	early    [][]types.Value // RETURNING of the row that is being written, or nil
 }
 
 // change makes the changes of a stage, and returns the rows of RETURNING.
@@ -301,6 +302,7 @@ func (c *changing) finish(e event) error {
 	} else if e.named != nil && e.named.Conflict != nil {
 		return c.upsert(e, e.up())
 	}
+	c.returnEarly(e)
 	if err := c.store(e); err != nil {
 		return err
 	}
@@ -323,6 +325,15 @@ func (c *changing) store(e event) error {
 	return nil
 }
 
+// returnEarly computes RETURNING of a row before it is written, where that spares a look into the past. If
+// that fails, the error comes again after those of the write.
+func (c *changing) returnEarly(e event) {
+	c.early = nil
+	if e = e.up(); e.Returning != nil && e.Returning.Earlier && !c.together && !c.hidden && !c.outdates(e.Returning) {
+		c.early, _ = c.query(e.Returning, e.frame)
+	}
+}
+
 // done notes that a row has changed.
 func (c *changing) done(e event) error {
 	if e.named != nil {
@@ -338,9 +349,12 @@ func (c *changing) done(e event) error {
 	if e.Returning == nil {
 		return nil
 	}
-	rows, err := c.query(e.Returning, e.frame)
-	if err != nil {
-		return err
+	rows := c.early
+	if c.early = nil; rows == nil {
+		var err error
+		if rows, err = c.query(e.Returning, e.frame); err != nil {
+			return err
+		}
 	}
 	c.returned = append(c.returned, rows[0])
 	return c.keep(rows[0])
@@ -351,6 +365,7 @@ func (c *changing) upsert(stored, e event) error {
 	k := e.Conflict
 	rivals, err := c.rivals(k, e.frame)
 	if err == nil && len(rivals) == 0 {
+		c.returnEarly(stored)
 		refusal := c.store(stored)
 		if refusal == nil {
 			if err := c.inserted(e); err != nil {

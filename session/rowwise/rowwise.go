@@ -16,6 +16,7 @@ import (
 	"iter"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
@@ -38,6 +39,7 @@ type run struct {
 	params []types.Value
 	copied iter.Seq[[]types.Value] // the rows of COPY
 	began  int                     // txn.Transaction.Changes
+	past   *txn.Past               // what sub-queries see
 	bytes  int64                   // that rows take
 	rival  bool                    // what is looked for is in the way of ON CONFLICT
 
@@ -55,6 +57,8 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 		changed: map[place]bool{}, subjects: map[subject]*statement{},
 	}
 	r.params, r.began = make([]types.Value, r.Params), r.tx.Changes()
+	r.past = tx.Past()
+	defer r.past.Close()
 	if p.Plan.Kind != plan.Copy {
 		copy(r.params, p.Params)
 	}
@@ -146,6 +150,34 @@ func (r *run) arguments(f *plan.Formula, in frame) []types.Value {
 
 // query runs a formula on a frame.
 func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+	for _, piece := range f.First {
+		if err := r.compute(piece, in); err != nil {
+			return nil, err
+		}
+	}
+	if !r.outdates(f) {
+		return r.queryNow(f, in)
+	}
+	err = r.past.Run(r.ctx, func() (err error) {
+		rows, err = r.queryNow(f, in)
+		return err
+	})
+	return rows, err
+}
+
+// outdates tells whether the statement has changed something that a formula must see as it was.
+func (r *run) outdates(f *plan.Formula) bool {
+	if !f.Earlier || f.Part == plan.NoPart {
+		return false
+	}
+	if part := r.Parts[f.Part]; !part.Effects.Has(effect.Calls) {
+		return len(part.ReadsRelations) > 0 && r.past.Differs(part.ReadsRelations)
+	}
+	return r.past.Differs(nil)
+}
+
+// queryNow is query on the tables as they are.
+func (r *run) queryNow(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
 	params := r.arguments(f, in)
 	if f.Part == plan.NoPart {
 		return [][]types.Value{params}, nil

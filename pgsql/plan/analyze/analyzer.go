@@ -32,6 +32,7 @@ type Analyzer struct {
 	FieldCalls bool     // a function is called as a field of its row
 
 	Steps    tree.Steps          // of a statement that changes rows in several places
+	targets  []*catalog.Relation // the tables that it names as those to change
 	inserted []*tree.Entry       // of INSERT … ON CONFLICT among them: the tables' rows (Without)
 	updated  []*catalog.Relation // tables that such have changed otherwise
 }

@@ -76,7 +76,8 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 	q := a.bodyQuery(&body{of: f, args: x.Args}, sel)
 	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
 		x.Body = a.bodyResult(f, q, x.OID)
-		if tree.Separable(x) {
+		sees := f.Volatility == 'v' && tree.ReadsTable(x.Body, a.targets) // the rows that the statement has changed so far
+		if tree.Separable(x) && !sees {
 			x.Strict = f.Strict && !tree.NullWith(x.Body, len(x.Args))
 			return
 		}

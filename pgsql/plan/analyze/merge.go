@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -64,8 +66,25 @@ func (g *merging) join(q *tree.Query) {
 	g.scope.Items = g.items[1]
 	g.scope.parent = &Scope{from: true, Items: []Item{target}} // where it is not visible it is there
 	g.on = tree.Both(g.CoerceBool(g.ExprIn(g.scope, g.stmt.On, inJoinOn), "JOIN/ON"), q.Pulled)
+	for _, r := range tree.Leaves(g.source) {
+		if len(g.stmt.Whens) > 1 && r.Kind == tree.SubqueryEntry && !r.Lateral && tree.QueryContains(r.Query, isVolatileCall) {
+			g.keepSource(r)
+		}
+	}
 	if len(g.stmt.Whens) > 1 && (tree.IsVolatile(g.on) || tree.QueryContains(&tree.Query{From: []tree.FromItem{g.source}}, isVolatileCall)) {
-		g.fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported"))
+		g.fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported").
+			WithHint("Call them in a sub-query of USING."))
+	}
+}
+
+// keepSource has a sub-query of USING run once, before all clauses, which read its rows.
+func (g *merging) keepSource(r *tree.Entry) {
+	inner := g.names.Common.NewEntry(g.with.Level, tree.SubqueryEntry)
+	inner.Query, inner.Columns = r.Query, slices.Clone(r.Columns)
+	k := g.keep(tree.Within(g.with, &tree.FromEntry{Entry: inner}))
+	r.Query = k.Rows()
+	for i, c := range r.Columns {
+		r.Query.Targets = append(r.Query.Targets, tree.Target{X: k.push(tree.NewVar(inner, i, -1)), Name: c.Name, Hidden: c.Hidden})
 	}
 }
 

@@ -83,7 +83,11 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 	x := m.Assign(m.catalogExprIn(s, c.Default, InGenerated), c, -1)
 	return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 		if v, ok := y.(*tree.Var); ok && v.Entry == r {
-			return values(r.Columns[v.Col].Num)
+			value := values(r.Columns[v.Col].Num)
+			if tree.IsVolatile(value) { // it would be computed a second time
+				m.Steps.DemandRows()
+			}
+			return value
 		}
 		return nil
 	})
@@ -136,6 +140,7 @@ func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation,
 	if m.names.Descend(r, only); r.Family != nil {
 		m.Steps.DemandRows()
 	}
+	m.targets = append(append(m.targets, rel), r.Family...)
 	r.Target, r.Access = true, m.names.Access(rel)
 	m.applyAlias(r, rv.Alias)
 	return r

@@ -90,7 +90,11 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 			continue
 		}
 		m.checkUpdatable(c)
-		out = append(out, tree.Assignment{Column: c, X: m.Assign(x, c, x.Position())})
+		set := tree.Assignment{Column: c, X: m.Assign(x, c, x.Position())}
+		if source, ok := t.Value.(*ast.MultiAssign); ok {
+			set.Shared = multi[source.Source].shared
+		}
+		out = append(out, set)
 	}
 	s.clause = saved
 	return m.regenerate(r, rel, out)
@@ -159,8 +163,9 @@ func (m Modifier) checkUpdatable(c *catalog.Column) {
 
 // multiSource is the source of SET (a, b) = source.
 type multiSource struct {
-	row   []tree.Expr
-	query *tree.Query
+	row    []tree.Expr
+	query  *tree.Query
+	shared tree.Expr // the row of a volatile query, of which row has the fields
 }
 
 // assignedValue analyzes the source of one target of SET.
@@ -193,7 +198,9 @@ func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
 			m.failf(x.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 		}
 		src.query = m.subquery(s, x.Query, nil)
-		n = len(src.query.Visible())
+		if n = len(src.query.Visible()); n > 1 && tree.VolatileQuery(src.query) {
+			m.shareRow(src, source.Pos())
+		}
 	default:
 		m.failf(source.Source.Pos(), pgerr.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 	}
@@ -201,6 +208,18 @@ func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
 		m.failf(source.Source.Pos(), pgerr.SyntaxError, "number of columns does not match number of values")
 	}
 	return src
+}
+
+// shareRow has all columns come from one run of the source's query.
+func (m Modifier) shareRow(src *multiSource, pos int) {
+	m.Steps.DemandRows()
+	q, row := tree.Pick(src.query, 0), &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos)}
+	src.shared = &tree.SubLink{Base: row.Base, Kind: ast.ExprSubLink, Query: q}
+	for i, t := range src.query.Visible() {
+		row.Args = append(row.Args, tree.NewVar(tree.Leaves(q.From...)[0], i, pos))
+		src.row = append(src.row, &tree.FieldSelect{Base: tree.Typed(t.X.Type(), t.X.Mod(), pos), X: src.shared, Field: i})
+	}
+	q.Targets[0].X, src.query = row, nil
 }
 
 // regenerate adds the stored generated columns, computed from the new values.

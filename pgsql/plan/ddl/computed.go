@@ -48,7 +48,7 @@ func needsSession(cat *catalog.Catalog, x tree.Expr) (needs bool) {
 }
 
 // OnClient tells whether an expression of the catalog over the rows of r is none that SQLite can have in a
-// constraint or an index.
+// constraint or an index. That includes one that asks for settings, which the log does not have with rows.
 func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
 	if text == "" {
 		return false
@@ -56,7 +56,7 @@ func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
 	defer a.Names().Tentatively()()
 	a.Names().WithoutUse(func() {
 		x := a.CatalogExpr(a.RelationScope(r), text)
-		on = needsSession(a.Names().Catalog, x) || tree.Contains(x, func(y tree.Expr) bool {
+		on = needsSession(a.Names().Catalog, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
 			cast, ok := y.(*tree.Checked) // it is written as a sub-query
 			return ok && len(cast.Tests) > 0
 		})

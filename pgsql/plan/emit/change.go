@@ -345,6 +345,7 @@ func (e *emitter) writeReturning(r *tree.Entry, targets []tree.Target) {
 		return
 	}
 	e.bare, e.prefix = r, r.Relation.Physical
+	defer e.anchored(anchorIn(r))()
 	e.s(" RETURNING ")
 	for i, t := range targets {
 		e.comma(i)
@@ -375,6 +376,7 @@ func ReturnsOthers(c *tree.Change) bool {
 func returningFirst(common *tree.Common, c *tree.Change) Op {
 	e := newEmitter(common)
 	e.with(c.From)
+	e.anchor = anchorIn(c.Target)
 	e.s("SELECT ")
 	for i, t := range c.Returning {
 		e.comma(i)

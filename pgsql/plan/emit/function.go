@@ -11,6 +11,7 @@ import (
 // function writes a function in FROM. One set-returning function is a
 // table-valued function; others are put together in a sub-query, by row number.
 func (e *emitter) function(r *tree.Entry) {
+	defer e.anchored(anchorOfCalls(r.Function.Calls))()
 	if f, ok := tree.SoleSetCall(r); ok {
 		e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
 		e.s(" AS ")

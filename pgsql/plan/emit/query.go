@@ -26,7 +26,7 @@ func Query(c *tree.Common, q *tree.Query) string {
 
 // query writes a query.
 func (e *emitter) query(q *tree.Query, m mode) {
-	defer e.anchored(nil)()
+	defer e.anchored(e.anchorWithout(q))()
 	around, scanned := e.hoisted, e.scanned
 	defer func() { e.hoisted, e.scanned = around, scanned }()
 	e.scanned = nil
@@ -39,6 +39,9 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	}
 	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash {
 		q = e.hoist(q, windows)
+	}
+	if (len(q.On) > 0 || q.WithTies) && volatileKeys(q) {
+		q = e.keysFirst(q)
 	}
 	switch {
 	case q.Hashing >= tree.HashGroups:
@@ -106,7 +109,9 @@ func (e *emitter) with(q *tree.Query) {
 
 // selectBody writes SELECT … up to HAVING. extra, if set, writes more columns.
 func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
-	defer e.anchored(anchorOf(q))()
+	if len(q.From) > 0 || q.Sets != nil {
+		defer e.anchored(anchorOf(q))()
+	}
 	e.s("SELECT ")
 	if q.Distinct {
 		e.s("DISTINCT ")
@@ -258,7 +263,9 @@ func (e *emitter) fromItem(item tree.FromItem, parens bool) {
 		switch {
 		case f.On != nil:
 			e.s(" ON ")
+			restore := e.anchored(anchorOfJoin(f))
 			e.conjunction(f.On)
+			restore()
 		case f.Kind != ast.JoinInner && f.Kind != ast.JoinCross:
 			e.s(" ON 1")
 		}

@@ -3,7 +3,9 @@ package emit
 import (
 	"slices"
 
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // A volatile operand is computed once for each row. That needs care where an expression is written
@@ -30,6 +32,94 @@ func anchorIn(r *tree.Entry) tree.Expr {
 		return nil
 	}
 	return tree.NewVar(r, 0, -1)
+}
+
+// anchorWithout returns the anchor of a query that reads no rows of its own, else nil. Where such a query
+// depends on the one around it, it is computed for each row of that.
+func (e *emitter) anchorWithout(q *tree.Query) tree.Expr {
+	switch {
+	case len(q.From) > 0 || q.Sets != nil || q.Op != ast.SetOpNone || !tree.VolatileQuery(q):
+		return nil
+	case e.anchor != nil && tree.QueryContains(q, isGiven):
+		return e.anchor
+	}
+	var all []tree.Expr
+	tree.WalkQuery(q, func(x tree.Expr) bool {
+		all = append(all, x)
+		return false
+	})
+	return anchorOfCalls(all)
+}
+
+func isGiven(x tree.Expr) bool {
+	switch x.(type) {
+	case *tree.Var, *tree.Argument:
+		return true
+	}
+	return false
+}
+
+// anchorOfJoin returns an anchor that depends on both sides of a join.
+func anchorOfJoin(j *tree.Join) tree.Expr {
+	left, right := anchorIn(tree.Leaves(j.Left)[0]), anchorIn(tree.Leaves(j.Right)[0])
+	if left == nil || right == nil {
+		return nil
+	}
+	return &tree.Template{SQL: "coalesce($1, $2)", Args: []tree.Expr{left, right}}
+}
+
+// anchorOfCalls returns an anchor that depends on all that some expressions read outside of their sub-queries.
+func anchorOfCalls(calls []tree.Expr) tree.Expr {
+	one := tree.NewInt(1, types.Int4OID)
+	read := []tree.Expr{one, one}
+	for _, x := range calls {
+		tree.Rewrite(x, func(y tree.Expr) tree.Expr {
+			if isGiven(y) {
+				read = append(read, y)
+			}
+			return nil
+		})
+	}
+	return &tree.Template{SQL: "coalesce($*)", Args: read}
+}
+
+// volatileKeys tells whether DISTINCT ON or ORDER BY has a volatile key.
+func volatileKeys(q *tree.Query) bool {
+	return slices.ContainsFunc(q.On, tree.IsVolatile) || slices.ContainsFunc(q.Order, func(k tree.SortKey) bool { return tree.IsVolatile(k.X) })
+}
+
+// keysFirst returns q as a query over one that computes its columns and keys, each once for a row.
+func (e *emitter) keysFirst(q *tree.Query) *tree.Query {
+	rows, outer := *q, &tree.Query{Level: &tree.Level{}, Tail: q.Tail}
+	rows.CTEs, rows.Targets, rows.On, rows.Tail = nil, nil, nil, tree.Tail{}
+	r := e.common.NewEntry(outer.Level, tree.SubqueryEntry)
+	r.Query, outer.From = &rows, []tree.FromItem{&tree.FromEntry{Entry: r}}
+	add := func(x tree.Expr) tree.Expr {
+		rows.Targets, r.Columns = append(rows.Targets, tree.Target{X: x}), append(r.Columns, tree.Column{OID: x.Type(), Typmod: x.Mod()})
+		return tree.NewVar(r, len(r.Columns)-1, -1)
+	}
+	column := func(x tree.Expr) tree.Expr {
+		if at := slices.IndexFunc(rows.Targets, func(t tree.Target) bool { return tree.Equal(t.X, x) }); at >= 0 {
+			return tree.NewVar(r, at, -1)
+		}
+		return add(x)
+	}
+	for _, t := range q.Targets {
+		t.X = add(t.X)
+		outer.Targets = append(outer.Targets, t)
+	}
+	for _, x := range q.On {
+		outer.On = append(outer.On, column(x))
+	}
+	outer.Order = slices.Clone(q.Order)
+	for i, k := range q.Order {
+		if k.Target >= 0 {
+			outer.Order[i].X = outer.Targets[k.Target].X
+		} else {
+			outer.Order[i].X = column(k.X)
+		}
+	}
+	return outer
 }
 
 // anchored sets the anchor for the expressions that are written until restore is called.

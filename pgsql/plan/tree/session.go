@@ -3,6 +3,7 @@ package tree
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/types"
 )
@@ -30,6 +31,31 @@ func EffectsOf(x Expr) (all effect.Set) {
 		}
 	})
 	return all
+}
+
+// ReadsTable tells whether a sub-query in x reads one of some tables.
+func ReadsTable(x Expr, tables []*catalog.Relation) (reads bool) {
+	among := func(r *catalog.Relation) bool {
+		return r != nil && slices.ContainsFunc(tables, func(table *catalog.Relation) bool { return table.OID == r.OID })
+	}
+	seen := map[*CTE]bool{}
+	var look func(q *Query)
+	look = func(q *Query) {
+		for _, r := range Leaves(q.From...) {
+			reads = reads || r.Kind == RelationEntry && (among(r.Relation) || slices.ContainsFunc(r.Family, among))
+			if r.CTE != nil && !seen[r.CTE] {
+				seen[r.CTE] = true
+				EachQuery(r.CTE.Query, look)
+			}
+		}
+	}
+	Walk(x, func(y Expr) bool {
+		if sub, ok := y.(*SubLink); ok {
+			EachQuery(sub.Query, look)
+		}
+		return !reads
+	})
+	return reads
 }
 
 // HiddenVar is a column of an entry's table that the catalog does not list (catalog.HiddenColumn).

@@ -400,6 +400,8 @@ type Tail struct {
 type Assignment struct {
 	Column *catalog.Column
 	X      Expr
+	// Shared, unless nil, is a volatile sub-query in X that other assignments have too. It runs once for all.
+	Shared Expr
 }
 
 // Insert is INSERT.
