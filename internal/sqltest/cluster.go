@@ -18,6 +18,7 @@ import (
 	"polyreme/internal/memnet"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire"
+	"polyreme/raftlog"
 	"polyreme/service/database"
 	"polyreme/session"
 	"polyreme/session/login"
@@ -57,6 +58,12 @@ type Node struct {
 // Start starts n nodes with empty databases, which end with the test. The first leads.
 func Start(t testing.TB, n int) *Cluster {
 	t.Helper()
+	return StartAt(t, n, raftlog.Newest)
+}
+
+// StartAt is Start for a cluster that has not been upgraded beyond a version of the log.
+func StartAt(t testing.TB, n int, version raftlog.Version) *Cluster {
+	t.Helper()
 	c := &Cluster{t: t, net: memnet.New(), log: newLog()}
 	for i := range n {
 		node := &Node{cluster: c, Name: fmt.Sprintf("n%d", i+1), entries: make(chan logged, behindMax), proposer: proposer{sessions: map[uint32]uint64{}}}
@@ -65,7 +72,7 @@ func Start(t testing.TB, n int) *Cluster {
 		}
 		c.Nodes = append(c.Nodes, node)
 	}
-	if err := c.log.begin(c.Nodes); err != nil {
+	if err := c.log.begin(c.Nodes, version); err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range c.Nodes {

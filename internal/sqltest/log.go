@@ -42,8 +42,8 @@ type proposer struct {
 	sequence uint64
 }
 
-// begin puts the newest version in force.
-func (l *log) begin(nodes []*Node) error {
+// begin puts a version in force.
+func (l *log) begin(nodes []*Node, version raftlog.Version) error {
 	l.nodes = nodes
 	nodes[0].Store.SetGate(func(of raftlog.Footprint, _ raftlog.Term) error {
 		l.heard.Note(of)
@@ -51,7 +51,7 @@ func (l *log) begin(nodes []*Node) error {
 	})
 	l.index = uint64(nodes[0].Store.AppliedIndex())
 	if _, err := l.append(&raftlog.Entry{Operations: []raftlog.Operation{{
-		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(raftlog.Newest))},
+		Kind: raftlog.OpRaiseVersion, Params: []types.Value{types.IntValue(int64(version))},
 	}}}); err != nil {
 		return err
 	}

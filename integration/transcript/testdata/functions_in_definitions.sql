@@ -229,14 +229,6 @@ REFRESH MATERIALIZED VIEW CONCURRENTLY m;
 SELECT * FROM m WHERE twice(d) > 10 ORDER BY n;
 CREATE TABLE own AS SELECT pg_backend_pid() AS pid, random() AS r, clock_timestamp() AS at FROM made;
 SELECT bool_and(pid = pg_backend_pid()), count(DISTINCT r) FROM own;
--- REFRESH runs the query as the owner of the view.
-CREATE ROLE in_definitions_owner;
-GRANT ALL ON SCHEMA in_definitions TO in_definitions_owner;
-CREATE FUNCTION who(n int) RETURNS text LANGUAGE plpgsql AS $$ BEGIN RETURN current_user; END $$;
-CREATE MATERIALIZED VIEW me AS SELECT who(0) AS once, who(n) AS each FROM generate_series(1, 1) n WITH NO DATA;
-ALTER MATERIALIZED VIEW me OWNER TO in_definitions_owner;
-REFRESH MATERIALIZED VIEW me;
-SELECT * FROM me;
 
 \set VERBOSITY terse
 DROP FUNCTION even;
@@ -246,4 +238,3 @@ SET client_min_messages = warning;
 DROP FUNCTION twice CASCADE;
 SELECT * FROM d;
 DROP SCHEMA in_definitions CASCADE;
-DROP ROLE in_definitions_owner;

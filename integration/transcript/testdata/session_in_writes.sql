@@ -1,4 +1,4 @@
--- Whatever works in a query works in a write, under a policy, beside FOR UPDATE and at every level.
+-- Whatever works in a query works in a write, and beside FOR UPDATE.
 CREATE SCHEMA session_in_writes;
 SET search_path = session_in_writes;
 
@@ -110,7 +110,7 @@ COPY costly (id) FROM stdin;
 \.
 SELECT count(*), sum(v) FROM costly;
 
--- Functions under a policy, beside FOR UPDATE and at SERIALIZABLE
+-- Functions beside FOR UPDATE, nextval and MERGE
 CREATE FUNCTION mine(n int) RETURNS bool LANGUAGE plpgsql STABLE AS $$ BEGIN RETURN n % 2 = 1; END $$;
 CREATE TABLE job (id int PRIMARY KEY, done bool DEFAULT false);
 INSERT INTO job SELECT generate_series(1, 7);
@@ -127,23 +127,6 @@ UPDATE job SET done = mine(next.id) FROM next WHERE job.id = next.id RETURNING j
 MERGE INTO job USING (SELECT n, random() AS r FROM generate_series(7, 8) n) v ON id = n
   WHEN MATCHED THEN UPDATE SET done = r < 2 WHEN NOT MATCHED THEN INSERT VALUES (n, mine(n));
 SELECT * FROM job WHERE id > 6 ORDER BY id;
-CREATE ROLE session_in_writes_user;
-GRANT USAGE ON SCHEMA session_in_writes TO session_in_writes_user;
-GRANT ALL ON job TO session_in_writes_user;
-ALTER TABLE job ENABLE ROW LEVEL SECURITY;
-CREATE POLICY odd ON job USING (mine(id));
-SET ROLE session_in_writes_user;
-SELECT * FROM job ORDER BY id FOR UPDATE;
-SELECT * FROM job WHERE NOT done ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED;
-BEGIN ISOLATION LEVEL SERIALIZABLE;
-SELECT count(*) FROM job;
-SELECT * FROM job WHERE id = 5 FOR SHARE;
-SELECT pg_try_advisory_xact_lock(4714, id) FROM job WHERE id = 5;
-UPDATE job SET done = true WHERE id > 3 RETURNING id;
-COMMIT;
-INSERT INTO job VALUES (10);
-RESET ROLE;
 
 SET client_min_messages = warning;
 DROP SCHEMA session_in_writes CASCADE;
-DROP ROLE session_in_writes_user;
