@@ -2,7 +2,9 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/plan"
@@ -37,29 +39,37 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plan.Statement, item
 	return err
 }
 
-// requestUnchanged is request for rows at REPEATABLE READ. It does not wait for a row that others have changed
-// since the snapshot: the transaction would fail afterwards in any case.
-func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (locks.Grant, error) {
-	if t.isolated() && r.Wait == locks.Block && len(r.Items) > 0 {
-		if g, free := t.locks.Try(r.Items); free {
-			return g, nil
+// requestUnchanged is request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
+// and afterwards, and waits no further if that has changed since the snapshot: the transaction fails in any case.
+func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g locks.Grant, err error) {
+	if !t.isolated() || r.Wait != locks.Block || len(r.Items) == 0 {
+		return t.request(ctx, r)
+	}
+	check := func(it locks.Item) error {
+		if it.Mode < locks.ForShare || it.Mode > locks.ForUpdate {
+			return nil
 		}
-		at := r
-		at.Wait = locks.Fail
-		g := t.locks.Acquire(ctx, at)
-		if g.Outcome != locks.Busy {
-			return g, t.lockError(ctx, g)
+		return cmp.Or(t.catchUp(ctx), t.checkUnchanged(ctx, []locks.Item{it}))
+	}
+	for left := r.Items; len(left) > 0 && err == nil; {
+		r.Items, r.Wait = left, locks.Fail
+		got := t.locks.Acquire(ctx, r)
+		if got.Outcome != locks.Busy {
+			g.Join(got)
+			return g, t.lockError(ctx, got)
 		}
-		if it := g.Missed; it.Mode >= locks.ForShare && it.Mode <= locks.ForUpdate {
-			if err := t.catchUp(ctx); err != nil {
-				return g, err
-			}
-			if err := t.checkUnchanged(ctx, []locks.Item{it}); err != nil {
-				return g, err
-			}
+		busy := got.Missed
+		if err := check(busy); err != nil {
+			return g, err
+		}
+		next := slices.Index(left, busy) + 1
+		r.Items, r.Wait, left = left[:next], locks.Block, left[next:]
+		got, err = t.request(ctx, r)
+		if g.Join(got); err == nil && len(left) > 0 {
+			err = check(busy)
 		}
 	}
-	return t.request(ctx, r)
+	return g, err
 }
 
 // checkUnchanged fails if one of the rows that some locks are for is not in the newest state what it is in the
