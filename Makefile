@@ -67,9 +67,11 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=2 -sim.forget=1
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
+	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v /regress)
+	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
 apps: setup build ## real programs, installed and put to work (APP=river)
@@ -82,7 +84,7 @@ hostile: build ## rolling restarts, then random valid statements that hurt, on t
 pg-compare: setup ## the SQL transcripts and the drivers against PostgreSQL itself
 	scripts/with-postgres.sh go test -count=1 ./integration/transcript
 	scripts/with-postgres.sh go test -count=1 -run TestTransactionHelpers ./integration/drivers
-	scripts/with-postgres.sh go test -count=1 ./integration/isolation
+	scripts/with-postgres.sh go test -count=1 ./integration/isolation ./integration/workloads
 	scripts/with-postgres.sh go test -count=1 -skip '^Test(Transcripts|Schedules)$$' ./session
 	scripts/with-postgres.sh go test -count=1 ./pgsql/types ./pgsql/builtin ./pgsql/plan
 

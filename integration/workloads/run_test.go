@@ -108,8 +108,8 @@ func TestWorkloadsWhileLeadersDie(t *testing.T) {
 		s.life.Add(1)
 		leader.Kill()
 		killed := time.Now()
-		await(runs, 3, false) // more than were under way
-		t.Logf("all workloads went on within %v of the death of %s", time.Since(killed).Round(time.Millisecond), leader.Name)
+		await(slices.DeleteFunc(slices.Clone(runs), func(r *run) bool { return r.advisory }), 3, false) // more than were under way
+		t.Logf("the workloads went on within %v of the death of %s", time.Since(killed).Round(time.Millisecond), leader.Name)
 		leader.Start()
 		leader.WaitReady()
 		s.life.Add(1)

@@ -15,6 +15,8 @@ type workload struct {
 	beside string
 	// allowed has the SQLSTATEs that PostgreSQL gives, too.
 	allowed string
+	// advisory tells that it takes advisory locks. Those of a dead node last until it is back, or for ten seconds.
+	advisory bool
 
 	kept  string // a query for the $n of all turns that were committed
 	count string // a query for how many they are
@@ -189,7 +191,7 @@ var workloads = []workload{
 		kept: `SELECT id FROM t`, count: `SELECT sum(n) FROM total`,
 	},
 	{
-		name:   "advisory_lock",
+		name: "advisory_lock", advisory: true,
 		schema: `CREATE TABLE t (n int); INSERT INTO t VALUES (0)`,
 		turn: `BEGIN
 			SELECT pg_advisory_xact_lock(7)

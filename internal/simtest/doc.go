@@ -14,6 +14,10 @@
 //	                              for names, a job queue, transactions whose outcome
 //	                              is asked for, DDL, and reads that must not go back
 //	                              behind others, all on one cluster
+//	TestSimulationOfMigrations    tables are rebuilt under their writers: without an
+//	                              error, and without a lost row where locks are lost
+//	TestWaysAndHazards            each way of a write meets locks, DDL, a costly
+//	                              function and the loss of the leader
 //	TestUpgrade                   two releases in one cluster, upgraded node by node
 //	TestSlowNodes                 such reads while nodes apply slowly, and nodes that
 //	                              are wrong on purpose

@@ -1,10 +1,12 @@
-// Package random looks for anomalies that nobody has thought of: it runs schedules of
-// statements drawn from what applications do on a cluster, each session on a node of
-// its own, and asks PostgreSQL whether it could have answered the same. For that it
-// runs the transactions that were committed there, in one order of their statements
-// after another, until one gives each client what it was shown and leaves the same
-// rows. A transaction that ended before another began stays before it. What Polyreme
-// refused with 40001 is left out.
+// Package random looks for differences from PostgreSQL that nobody has thought of. It draws schedules of two
+// and three sessions at READ COMMITTED and REPEATABLE READ, and runs each on PostgreSQL and on three nodes in
+// the test's process, every session on a node of its own. The same statements must wait, all must give the same
+// answers, and the same rows must be left. Only the order of rows is not compared.
 //
-//	scripts/with-postgres.sh go test ./integration/isolation/random -seeds 500 -from 1000
+// A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
+// sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o
+// the other key, $w the session, and $v a value that no other line gets. A line that begins with # is a
+// comment. What is left out because Polyreme is known to differ is said there, and in differences_test.go.
+//
+//	scripts/with-postgres.sh go test ./integration/isolation/random -run /queue -seeds 500 -from 1000
 package random

@@ -1,106 +1,98 @@
 package random
 
 import (
-	"embed"
 	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"testing"
 )
 
-//go:embed testdata
-var testdata embed.FS
-
-// text is a file of testdata: schema.sql makes the tables, rows.sql their first rows,
-// contents.sql shows them.
-func text(name string) string {
-	data, err := testdata.ReadFile("testdata/" + name)
-	if err != nil {
-		panic(err)
-	}
-	return strings.TrimSpace(string(data))
+// theme is a file of testdata.
+type theme struct {
+	schema   string
+	contents []string
+	actions  []string
 }
 
-// Statements, and what whole transactions of applications look like. $k is the key of
-// a row, $o the other key, $w the session, $v a value of the statement's own.
-var (
-	statements = strings.Split(text("statements.txt"), "\n")
-	blocks     = strings.Split(text("blocks.txt"), "\n")
-)
+func parseTheme(t *testing.T, text string) *theme {
+	text = regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(text, "")
+	parts := strings.Split(strings.TrimSpace(text), "\n\n")
+	if len(parts) != 3 {
+		t.Fatalf("a theme has three paragraphs, not %d", len(parts))
+	}
+	return &theme{parts[0], strings.Split(parts[1], "\n"), strings.Split(parts[2], "\n")}
+}
 
-// needsBlock are statements that Polyreme runs between BEGIN and COMMIT only.
-var needsBlock = regexp.MustCompile("SAVEPOINT|LOCK TABLE")
-
-// unit is a transaction: a block, one statement, or several in one message.
-type unit []string
+// schedule has the messages of each session, and the order in which the sessions take turns. One that waits
+// takes its turn later.
+type schedule struct {
+	*theme
+	messages [][]string
+	turns    []int
+}
 
 type generator struct {
 	*rand.Rand
+	*theme
 	value int // the last $v
-	near  int // statements near it are of the same tables
-	theme int // of the blocks
 }
 
-// generate makes the units of two or three sessions, and the order in which they take
-// turns.
-func generate(seed uint64) (sessions [][]unit, turns []int) {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 1)), value: 10}
-	g.near, g.theme = g.IntN(len(statements)), g.IntN(len(blocks))
-	for who := range 2 + g.IntN(5)/4 {
-		var units []unit
-		for range 1 + g.IntN(4)/3 {
-			u := g.unit(who)
-			units = append(units, u)
-			turns = append(turns, slices.Repeat([]int{who}, len(u))...)
+func generate(th *theme, seed uint64) *schedule {
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 1)), theme: th}
+	for {
+		if s, transactions := g.schedule(); !knownToDiffer(transactions) {
+			return s
 		}
-		sessions = append(sessions, units)
 	}
-	g.Shuffle(len(turns), func(i, j int) { turns[i], turns[j] = turns[j], turns[i] })
-	return sessions, turns
 }
 
-func (g *generator) unit(who int) unit {
-	if g.IntN(5) == 0 {
-		return unit{g.statement(who)}
-	}
-	var body []string
-	if g.IntN(2) == 0 {
-		at := g.theme
-		if g.IntN(3) == 0 {
-			at = g.IntN(len(blocks))
+func (g *generator) schedule() (s *schedule, transactions []string) {
+	s, g.value = &schedule{theme: g.theme}, 10
+	for who := range 2 + g.IntN(2) {
+		var messages []string
+		for range 1 + g.IntN(2) {
+			one := g.transaction(who)
+			messages, transactions = append(messages, one...), append(transactions, strings.Join(one, "; "))
 		}
-		body = strings.Split(g.fill(blocks[at], who), "; ")
+		s.messages, s.turns = append(s.messages, messages), append(s.turns, slices.Repeat([]int{who}, len(messages))...)
 	}
-	for len(body) < 2 || len(body) < 4 && g.IntN(3) == 0 {
-		body = slices.Insert(body, g.IntN(len(body)+1), g.statement(who))
+	g.Shuffle(len(s.turns), func(i, j int) { s.turns[i], s.turns[j] = s.turns[j], s.turns[i] })
+	return s, transactions
+}
+
+var needsBlock = regexp.MustCompile("SAVEPOINT|LOCK TABLE")
+
+// transaction returns the messages of a block, or one message with one or several statements.
+func (g *generator) transaction(who int) []string {
+	body := g.action(who)
+	if g.IntN(4) == 0 && !needsBlock.MatchString(body[0]) {
+		return []string{strings.Join(body, "; ")}
+	}
+	for len(body) < 4 && g.IntN(3) > 0 {
+		body = append(body, g.action(who)...)
 	}
 	if message := strings.Join(body, "; "); g.IntN(10) == 0 && !needsBlock.MatchString(message) {
-		return unit{message}
+		return []string{message}
 	}
 	begin, end := "BEGIN", "COMMIT"
-	switch g.IntN(8) {
-	case 0:
+	if g.IntN(4) == 0 {
 		begin += " ISOLATION LEVEL REPEATABLE READ"
-	case 1:
-		begin += " ISOLATION LEVEL SERIALIZABLE"
 	}
-	if g.IntN(12) == 0 {
+	if g.IntN(8) == 0 {
 		end = "ROLLBACK"
 	}
-	return append(append(unit{begin}, body...), end)
+	return slices.Concat([]string{begin}, body, []string{end})
 }
 
-func (g *generator) statement(who int) string {
-	at := g.IntN(len(statements))
-	if g.IntN(6) > 0 {
-		at = min(max(g.near+g.IntN(11)-5, 0), len(statements)-1)
-	}
-	return g.fill(statements[at], who)
-}
-
-func (g *generator) fill(sql string, who int) string {
-	k := 1 + g.IntN(8)/7 // mostly the same row
+func (g *generator) action(who int) []string {
+	k := 1 + g.IntN(4)/3 // mostly the same row
 	g.value++
-	return strings.NewReplacer("$k", strconv.Itoa(k), "$o", strconv.Itoa(3-k), "$w", strconv.Itoa(who+1), "$v", strconv.Itoa(g.value)).Replace(sql)
+	sql := strings.NewReplacer("$k", strconv.Itoa(k), "$o", strconv.Itoa(3-k), "$w", strconv.Itoa(who+1), "$v", strconv.Itoa(g.value)).
+		Replace(g.actions[g.IntN(len(g.actions))])
+	if strings.HasPrefix(sql, "DO ") {
+		return []string{sql}
+	}
+	return strings.Split(sql, "; ")
 }

@@ -1,114 +1,130 @@
 package random
 
 import (
-	"context"
-	"errors"
 	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"polyreme/integration/harness"
 	"polyreme/internal/golden"
+	"polyreme/internal/sqltest"
 )
 
 var (
-	seeds = flag.Int("seeds", 150, "how many schedules to run")
+	seeds = flag.Uint64("seeds", 30, "how many schedules of each theme to run")
 	from  = flag.Uint64("from", 1, "the first seed")
-	nodes = flag.String("nodes", "", "DSNs of a cluster that runs already, separated by spaces")
 )
 
 const (
-	// waitsAfter is when a statement without an answer is taken to wait.
-	waitsAfter = 60 * time.Millisecond
-	endsAfter  = 20 * time.Second
+	sessionsMax = 3
+	// waitsAfter is when, on simulated time, a statement without an answer waits.
+	waitsAfter = 300 * time.Millisecond
+	// gatesOpenAfter is when the fast path of locks is open again after a schedule.
+	gatesOpenAfter = 4 * time.Second
+	// deadlockTimeout is that of all sessions. Each wait has had its check before the next statement is sent, so the
+	// victim of a deadlock is the one that closes the circle.
+	deadlockTimeout = 2 * time.Millisecond
+	endsAfter       = 20 * time.Second
 )
 
 func TestRandomSchedules(t *testing.T) {
-	dsn := golden.NeedsOracle(t)
-	dsns := strings.Fields(*nodes)
-	if len(dsns) == 0 {
-		for _, n := range harness.Start(t, 3).Nodes {
-			dsns = append(dsns, n.DSN())
-		}
-	}
-	o := &oracle{t: t, watcher: connect(t, dsn)}
-	var conns []*pgconn.PgConn
-	for _, node := range dsns {
-		o.conns = append(o.conns, connect(t, dsn))
-		conns = append(conns, connect(t, node))
-		must(t, conns[len(conns)-1], "SET statement_timeout = '5s'") // what hangs answers 57014
-	}
-	for _, c := range o.conns {
-		must(t, c, "SET deadlock_timeout = 20")
-	}
-	must(t, o.conns[0], text("schema.sql"))
-	must(t, conns[0], text("schema.sql"))
-	refused := map[string]int{}
-	for seed := *from; seed < *from+uint64(*seeds); seed++ {
-		h := observe(t, conns, seed)
-		for _, code := range h.refused {
-			refused[code]++
-		}
-		if h.odd != "" {
-			t.Errorf("seed %d: %s\n%v", seed, h.odd, h)
-		}
-		if !o.explains(h) {
-			t.Errorf("seed %d: PostgreSQL never answers so:\n%v\nbut %s", seed, h, o.first)
-		}
-	}
-	t.Logf("%d orders tried; refused %v", o.paths, refused)
-}
-
-func connect(t *testing.T, dsn string) *pgconn.PgConn {
-	t.Helper()
-	c, err := pgconn.Connect(t.Context(), dsn)
+	config, err := pgconn.ParseConfig(golden.NeedsOracle(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { c.Close(context.Background()) })
-	return c
+	config.RuntimeParams["enable_seqscan"], config.RuntimeParams["enable_bitmapscan"] = "off", "off" // so rows are locked in the order of their keys
+	var conns []*pgconn.PgConn
+	for range sessionsMax + 1 {
+		conns = append(conns, connect(t, config))
+	}
+	onPostgres := func(t *testing.T, s *schedule) string {
+		return (&player{t: t, watcher: conns[0], conns: conns[1:], settle: settlePostgres}).play(s)
+	}
+	files, _ := filepath.Glob("testdata/*.txt")
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			th, waits := parseTheme(t, string(text)), 0
+			for i, got := range onCluster(t, th) {
+				seed := *from + uint64(i)
+				s := generate(th, seed)
+				want := onPostgres(t, s)
+				if got != want { // on a busy machine a check for deadlocks may come late
+					want = onPostgres(t, s)
+				}
+				if got != want {
+					t.Errorf("seed %d:\n%s", seed, difference(got, want))
+				}
+				waits += strings.Count(want, "(waits)")
+			}
+			t.Logf("%d statements have waited", waits)
+		})
+	}
 }
 
-func must(t *testing.T, c *pgconn.PgConn, sql string) string {
-	t.Helper()
-	got := execute(c, sql)
-	if strings.Contains(got, "ERROR") || c.IsClosed() {
-		t.Fatalf("%s: %s", sql, got)
-	}
+// onCluster returns what happens for each seed.
+func onCluster(t *testing.T, th *theme) (got []string) {
+	synctest.Test(t, func(t *testing.T) {
+		var conns []*pgconn.PgConn
+		nodes := sqltest.Start(t, sessionsMax).Nodes
+		for _, n := range append(nodes, nodes[0]) {
+			conns = append(conns, connect(t, n.Config()))
+		}
+		for seed := *from; seed < *from+*seeds; seed++ {
+			first := int(seed % sessionsMax) // which session is on the leader changes
+			p := &player{t: t, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
+			p.settle = func(*player) { time.Sleep(waitsAfter) }
+			got = append(got, p.play(generate(th, seed)))
+			time.Sleep(gatesOpenAfter)
+		}
+	})
 	return got
 }
 
-// execute runs statements and writes their answers in one line.
-func execute(c *pgconn.PgConn, sql string) string {
-	results, err := c.Exec(context.Background(), sql).ReadAll()
-	var e *pgconn.PgError
-	switch {
-	case errors.As(err, &e):
-		return "ERROR " + e.Code
-	case err != nil:
-		return "ERROR " + err.Error()
-	}
-	var out []string
-	for _, r := range results {
-		answer := r.CommandTag.String()
-		for _, row := range r.Rows {
-			var values []string
-			for _, v := range row {
-				values = append(values, string(v))
-			}
-			answer += " (" + strings.Join(values, ", ") + ")"
+// settlePostgres takes a session to wait when it was blocked twice, a check for deadlocks apart, and is in no circle.
+func settlePostgres(p *player) {
+	var before []string
+	for began := time.Now(); time.Since(began) < endsAfter; {
+		waiting := p.waiting()
+		if len(waiting) == 0 {
+			return
 		}
-		out = append(out, answer)
+		var now []string
+		for _, who := range waiting {
+			now = append(now, must(p.t, p.watcher, fmt.Sprintf(
+				"SELECT %d WHERE pg_blocking_pids(%[1]d) <> '{}' AND NOT EXISTS (SELECT FROM unnest(pg_blocking_pids(%[1]d)) b WHERE %[1]d = ANY (pg_blocking_pids(b)))",
+				p.conns[who].PID())))
+		}
+		switch {
+		case slices.Contains(now, "SELECT 0"):
+			before = nil
+			time.Sleep(deadlockTimeout / 4)
+		case slices.Equal(now, before):
+			return
+		default:
+			before = now
+			time.Sleep(3 * deadlockTimeout)
+		}
 	}
-	return strings.Join(out, "; ")
+	p.t.Fatalf("PostgreSQL does not answer:\n%s", &p.out)
 }
 
-// send runs statements in the background.
-func send(c *pgconn.PgConn, sql string) chan string {
-	answer := make(chan string, 1)
-	go func() { answer <- execute(c, sql) }()
-	return answer
+// difference shows what happened up to the first line that differs.
+func difference(got, want string) string {
+	ours, theirs := strings.Split(got, "\n"), strings.Split(want, "\n")
+	at := 0
+	for ours[at] == theirs[at] {
+		at++
+	}
+	return fmt.Sprintf("%s\nPolyreme:   %s\nPostgreSQL: %s", strings.Join(ours[:at], "\n"), ours[at], theirs[at])
 }

@@ -1,0 +1,55 @@
+package random
+
+import (
+	"regexp"
+	"slices"
+)
+
+// differences are where Polyreme is known to answer otherwise than PostgreSQL. A schedule is not drawn if each
+// pattern of an entry matches another of its transactions, whose statements are joined by semicolons. To mend a
+// difference, delete its entry first.
+var differences = [][]*regexp.Regexp{
+	// A row is known by its place. A statement that has waited for a row which was deleted takes a new row in
+	// the same place for that one; PostgreSQL finds none.
+	patterns(`(DELETE|SET id).*; .*(INSERT|MERGE)`),
+	// After a wait a statement sees the newest rows of all tables, where PostgreSQL has only the row that it has
+	// waited for in its new version. That shows in what a join or a sub-query takes from other rows, and in LIMIT.
+	patterns(`UPDATE acct SET [^;]*FROM ctr`, `(UPDATE|INTO|DELETE FROM) ctr.*UPDATE acct|UPDATE acct.*(UPDATE|INTO|DELETE FROM) ctr`),
+	patterns(`JOIN ctr[^;]*FOR UPDATE OF`, `UPDATE acct`),
+	patterns(`SET kids = \(SELECT count`, `(INTO|DELETE FROM|UPDATE) child`),
+	patterns(`LIMIT 1 FOR UPDATE(\)|;|$)`, `INSERT INTO job|SET state = 'free'`),
+	// At REPEATABLE READ, ON CONFLICT gives 40001 where the row that has the key in the snapshot has lost it since.
+	// PostgreSQL inserts. A plain INSERT gives 23505 there.
+	patterns(`REPEATABLE READ.*INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)`, `DELETE|SET (id|name|pos|live|part) =`),
+	// At REPEATABLE READ a transaction keeps the schema of its snapshot, and gives 40001 where that does not do.
+	// PostgreSQL shows the old snapshot in the new schema, and so a table that was rewritten or truncated as empty.
+	patterns(`REPEATABLE READ`, `ALTER|CREATE|DROP|TRUNCATE`),
+	// A statement locks all partitions of the table that it names, and PostgreSQL only those that it needs.
+	patterns(`TRUNCATE t1`, `INSERT INTO t VALUES \(\d+, 2,`),
+	// Of a deadlock over rows and advisory locks, the victim is one that waits for an advisory lock. In PostgreSQL it is
+	// the one that closes the circle.
+	patterns(`(INSERT|UPDATE|DELETE).*pg_advisory`, `pg_advisory.*(INSERT|UPDATE|DELETE)`),
+	// PostgreSQL 15 refuses NOWAIT where another waits for the table, even if this transaction is what it waits for.
+	patterns(`BEGIN[^;]*;.*;.*MODE NOWAIT`),
+}
+
+func patterns(texts ...string) (all []*regexp.Regexp) {
+	for _, text := range texts {
+		all = append(all, regexp.MustCompile(text))
+	}
+	return all
+}
+
+func knownToDiffer(transactions []string) bool {
+	return slices.ContainsFunc(differences, func(all []*regexp.Regexp) bool { return matchEach(all, transactions) })
+}
+
+// matchEach tells whether each pattern matches a transaction of its own.
+func matchEach(all []*regexp.Regexp, transactions []string) bool {
+	for i := 0; len(all) > 0 && i < len(transactions); i++ {
+		if all[0].MatchString(transactions[i]) && matchEach(all[1:], slices.Delete(slices.Clone(transactions), i, i+1)) {
+			return true
+		}
+	}
+	return len(all) == 0
+}

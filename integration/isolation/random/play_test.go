@@ -1,0 +1,136 @@
+package random
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// player runs a schedule on one kind of server.
+type player struct {
+	t       *testing.T
+	conns   []*pgconn.PgConn // of the sessions
+	watcher *pgconn.PgConn
+	// settle returns when each statement that is under way has its answer, or waits for a lock.
+	settle func(p *player)
+
+	pending []chan string // of each session; nil where no answer is due
+	out     strings.Builder
+}
+
+// play returns what happens, in the form of the schedules in integration/isolation.
+//
+// When one commit wakes two sessions, chance decides in PostgreSQL which is first. So a statement that comes to wait
+// while another one does is canceled, unless the two are in a deadlock.
+func (p *player) play(s *schedule) string {
+	must(p.t, p.watcher, "CREATE SCHEMA random; "+s.schema)
+	defer must(p.t, p.watcher, "DROP SCHEMA random CASCADE")
+	p.pending = make([]chan string, len(s.messages))
+	next, turns := make([]int, len(s.messages)), slices.Clone(s.turns)
+	for len(turns) > 0 {
+		at := slices.IndexFunc(turns, func(who int) bool { return p.pending[who] == nil })
+		if at < 0 {
+			break
+		}
+		who := turns[at]
+		turns = slices.Delete(turns, at, at+1)
+		p.send(who, s.messages[who][next[who]])
+		next[who]++
+		if p.collect(); p.pending[who] != nil {
+			fmt.Fprintf(&p.out, "    %c> (waits)\n", 'a'+who)
+			if len(p.waiting()) > 1 {
+				p.cancel(who)
+			}
+		}
+	}
+	for _, who := range p.waiting() {
+		fmt.Fprintf(&p.out, "    %c> (waits for ever)\n", 'a'+who)
+		p.cancel(who)
+	}
+	for _, sql := range s.contents {
+		fmt.Fprintf(&p.out, "%s: %s\n", sql, execute(p.watcher, sql))
+	}
+	return p.out.String()
+}
+
+func (p *player) send(who int, sql string) {
+	fmt.Fprintf(&p.out, "%c: %s\n", 'a'+who, sql)
+	answer := make(chan string, 1)
+	p.pending[who] = answer
+	go func() { answer <- execute(p.conns[who], sql) }()
+}
+
+// collect notes the answers that come without another statement.
+func (p *player) collect() {
+	p.settle(p)
+	for who, answer := range p.pending {
+		if len(answer) > 0 {
+			fmt.Fprintf(&p.out, "    %c> %s\n", 'a'+who, <-answer)
+			p.pending[who] = nil
+		}
+	}
+}
+
+// waiting returns the sessions whose answer has not come.
+func (p *player) waiting() (sessions []int) {
+	for who, answer := range p.pending {
+		if answer != nil && len(answer) == 0 {
+			sessions = append(sessions, who)
+		}
+	}
+	return sessions
+}
+
+func (p *player) cancel(who int) {
+	if answer := p.pending[who]; answer != nil {
+		must(p.t, p.watcher, fmt.Sprintf("SELECT pg_cancel_backend(%d)", p.conns[who].PID()))
+		answer <- <-answer
+		p.collect()
+	}
+}
+
+func connect(t *testing.T, config *pgconn.Config) *pgconn.PgConn {
+	t.Helper()
+	config.RuntimeParams["deadlock_timeout"], config.RuntimeParams["search_path"] = deadlockTimeout.String(), "random"
+	c, err := pgconn.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close(context.Background()) })
+	return c
+}
+
+func must(t *testing.T, c *pgconn.PgConn, sql string) string {
+	t.Helper()
+	got := execute(c, sql)
+	if strings.HasPrefix(got, "ERROR") {
+		t.Fatalf("%s: %s", sql, got)
+	}
+	return got
+}
+
+// execute runs statements and writes their answers in one line, with the rows of each sorted.
+func execute(c *pgconn.PgConn, sql string) string {
+	results, err := c.Exec(context.Background(), sql).ReadAll()
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return "ERROR " + e.Code
+	} else if err != nil {
+		return "ERROR " + err.Error()
+	}
+	var answers []string
+	for _, r := range results {
+		var rows []string
+		for _, row := range r.Rows {
+			rows = append(rows, " ("+string(bytes.Join(row, []byte(", ")))+")")
+		}
+		slices.Sort(rows)
+		answers = append(answers, r.CommandTag.String()+strings.Join(rows, ""))
+	}
+	return strings.Join(answers, "; ")
+}
