@@ -110,7 +110,7 @@ type Client struct {
 	// admitted has what the earlier holders of its table locks did. lockedAt is the same for each table
 	// that it keeps writers from.
 	admitted raftlog.Index
-	lockedAt map[uint32]raftlog.Index
+	lockedAt map[uint32]lockedTable
 
 	tx        *Transaction // in progress, or nil
 	advisory  advisorylock.Session
@@ -127,7 +127,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 	crand.Read(seed[:])
 	c := &Client{
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
-		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]raftlog.Index{}, drawn: sessionValues{values: map[uint32]int64{}},
+		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c

@@ -41,7 +41,10 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
 	}
 	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema(), Rehearsed: t.stands()}
-	if t.stands() {
+	if t.inWorkspace() {
+		if err := t.checkLockedNames(ctx); err != nil {
+			return nil, err
+		}
 		e.Unchanged = t.lockConditions()
 	}
 	if !t.readsInLog() {
@@ -81,10 +84,30 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 	for _, it := range t.locks.Items() {
 		if it.BarsWriters() && t.script.Ending == nil {
-			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation]})
+			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
 	return conditions
+}
+
+// checkLockedNames fails if one of these tables was dropped or renamed, which only a fault lets others do. Its name
+// may be another table's then, which the transaction would destroy with a copy of the old one in hand. What this
+// node has not seen yet, the dependencies of the entry find.
+func (t *Transaction) checkLockedNames(ctx context.Context) error {
+	if len(t.lockedAt) == 0 {
+		return nil
+	}
+	cat, err := t.node.Catalogs.Newest(ctx)
+	if err != nil {
+		return err
+	}
+	for table, locked := range t.lockedAt {
+		was, is := locked.relation, cat.RelationByOID(table)
+		if was != nil && t.locks.BarsWriters(table) && (is == nil || is.Name != was.Name || is.Schema != was.Schema) {
+			return script.Conflict(nil)
+		}
+	}
+	return nil
 }
 
 // costly tells whether applying the entry may take long.

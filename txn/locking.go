@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // Admit takes the locks of the tables of a statement. Where that has changed what its names mean, the
@@ -80,10 +81,20 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 		return err
 	}
 	c.admitted = max(c.admitted, g.AsNewAs())
-	for _, table := range barred {
-		c.lockedAt[table] = g.AsNewAs()
+	if err := c.reachIndex(ctx, g.AsNewAs()); err != nil || barred == nil {
+		return err
 	}
-	return c.reachIndex(ctx, g.AsNewAs())
+	cat, err := c.node.Catalogs.Newest(ctx)
+	for i := 0; err == nil && i < len(barred); i++ {
+		c.lockedAt[barred[i]] = lockedTable{g.AsNewAs(), cat.RelationByOID(barred[i])}
+	}
+	return err
+}
+
+// lockedTable is a table as it was when its writers were locked out.
+type lockedTable struct {
+	index    raftlog.Index     // the state that has all that they did
+	relation *catalog.Relation // nil if it was dropped by then
 }
 
 // lockRows takes the locks of rows and keys. Later statements see what their last holders did.

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"polyreme/internal/sqltest"
 )
 
 // TestSimulationOfMigrations runs migrations under traffic three times on each cluster: without faults, when no
@@ -71,4 +73,28 @@ func TestMigrationChecker(t *testing.T) {
 	} {
 		expect(t, c.name, checkMigrated(rows, c.ids, counted, c.total), c.want)
 	}
+}
+
+// A migration that has lost its locks must not destroy a table that has taken the name of the one which it has copied.
+func TestLostLockOfReplacedTable(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) { makeTemplate(t, dir) })
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, dir, nodes)
+		defer c.close()
+		c.repair()
+		for _, away := range []string{"DROP TABLE t", "ALTER TABLE t RENAME TO old"} {
+			loser, winner := c.session(c.members[0]), c.session(c.members[1])
+			loser.must("DROP TABLE IF EXISTS t, copy; CREATE TABLE t (n int); CREATE TABLE copy (n int)")
+			loser.must("BEGIN; LOCK TABLE t; INSERT INTO copy TABLE t")
+			c.isolate(c.members[0])
+			winner.must(away + "; CREATE TABLE t (n int)")
+			winner.must("INSERT INTO t VALUES (1)")
+			c.repair()
+			sqltest.Expect(t, loser.PgConn, "TRUNCATE t; COMMIT", "ERROR 40001")
+			sqltest.Expect(t, winner.PgConn, "TABLE t", "1")
+			loser.Close(t.Context())
+			winner.Close(t.Context())
+		}
+	})
 }
