@@ -7,6 +7,7 @@ CREATE DOMAIN pair AS int CHECK (even(VALUE));
 CREATE TABLE t (n int CHECK (even(n)), s text DEFAULT fold('X'), f text GENERATED ALWAYS AS (fold(s)) STORED);
 CREATE UNIQUE INDEX ON t (fold(s) DESC, n) WHERE even(n);
 ALTER TABLE t ADD p pair;
+INSERT INTO t (n, s, p) VALUES (2, 'Two', 4), (4, NULL, NULL);
 \d t
 \d t_fold_n_idx
 \dD pair

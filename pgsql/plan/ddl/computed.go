@@ -233,7 +233,8 @@ func (t *alteration) neededColumns(tests []rowTest, hidden []catalog.HiddenColum
 	for _, h := range hidden {
 		note(t.storedValue(t.r, h.Expr))
 	}
-	for num, v := range t.values {
+	for _, num := range slices.Sorted(maps.Keys(t.values)) {
+		v := t.values[num]
 		if needed[num] = needed[num] || needsSession(t.names.Catalog, v.x); needed[num] && t.addsGenerated(t.r.ColumnByNum(num)) {
 			note(v)
 		}
