@@ -13,7 +13,7 @@ REF      ?= main
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build demo check quick lint test race processors sim integration apps hostile fuzz bench bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile fuzz bench bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -73,6 +73,10 @@ integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v /regress)
 	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
+
+isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait)
+	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) go test -count=1 -timeout 60m -v ./integration/isolation/specs \
+	  -run 'TestSpecs/$(SPEC)' -all -keep $(CURDIR)/$(BIN)/isolation | grep -v '^=== '
 
 apps: setup build ## real programs, installed and put to work (APP=river)
 	go test -count=1 -timeout 0 -v -tags apps ./integration/apps -run 'TestApps/$(APP)'

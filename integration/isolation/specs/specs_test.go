@@ -28,6 +28,9 @@ var (
 const (
 	tester = "/usr/lib/postgresql/15/lib/pgxs/src/test/isolation/isolationtester"
 
+	// specLimit ends a spec in whose permutations steps wait that should not.
+	specLimit = 90 * time.Second
+
 	// manyPermutations is the size of expected output from which a spec counts as slow.
 	manyPermutations = 40 << 10
 )
@@ -127,7 +130,7 @@ func expectedOutputs(t *testing.T, dir, name string) []string {
 
 // run returns what isolationtester prints for a spec. If it gives up, its output says so.
 func run(t *testing.T, spec string, address *net.TCPAddr, database string) string {
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), specLimit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, tester, fmt.Sprintf("host=%s port=%d user=postgres dbname=%s sslmode=disable", address.IP, address.Port, database))
 	cmd.Env = append(os.Environ(), "PGISOLATIONTIMEOUT=20", "PG_TEST_TIMEOUT_DEFAULT=10", "PGTZ=America/Los_Angeles", "PGDATESTYLE=Postgres, MDY")
