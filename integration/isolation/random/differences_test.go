@@ -26,6 +26,14 @@ var differences = [][]*regexp.Regexp{
 	patterns(`REPEATABLE READ`, `ALTER|CREATE|DROP|TRUNCATE`),
 	// A statement locks all partitions of the table that it names, and PostgreSQL only those that it needs.
 	patterns(`TRUNCATE t1`, `INSERT INTO t VALUES \(\d+, 2,`),
+	// A write to a partition does not lock the parent, which PostgreSQL does the first time in a session.
+	patterns(`DETACH`, `UPDATE t1`),
+	// DDL that is the first statement at REPEATABLE READ takes the snapshot after its wait, and not before.
+	patterns(`REPEATABLE READ; (ALTER|CREATE|DROP|TRUNCATE|COMMENT)`),
+	// PostgreSQL takes an UPDATE after FOR UPDATE for a change of the key, and gives 40001 to whom that concerns.
+	patterns(`FOR UPDATE.*UPDATE (ctr|parent)`, `REPEATABLE READ.*(KEY SHARE|INSERT INTO (child|pet))`),
+	// An INSERT waits for the rows that finished statements have changed, not for those of one that still waits.
+	patterns(`VALUES \('a', \d+\), `, `INSERT INTO uniq VALUES \('a', \d+\)($|;| ON CONFLICT DO NOTHING)`),
 	// Of a deadlock over rows and advisory locks, the victim is one that waits for an advisory lock. In PostgreSQL it is
 	// the one that closes the circle.
 	patterns(`(INSERT|UPDATE|DELETE).*pg_advisory`, `pg_advisory.*(INSERT|UPDATE|DELETE)`),
