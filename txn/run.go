@@ -145,6 +145,9 @@ func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure erro
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
+	if t.oneSnapshot() && t.private(p.Target) && t.lacks(t.admitted, p) { // the lock of the table stands for those of its rows
+		return true, nil
+	}
 	return t.outdated(ctx, g, p)
 }
 
