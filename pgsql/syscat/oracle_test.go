@@ -29,14 +29,14 @@ var conditions = map[string]string{
 	"pg_range":         "true ORDER BY rngtypid",
 	"pg_auth_members":  "true ORDER BY roleid, member",
 	"pg_ts_config_map": "true ORDER BY mapcfg, maptokentype, mapseqno",
-	"pg_database":      "datname = 'postgres'",
 	"pg_description":   "classoid <> 'pg_collation'::regclass OR objoid < 1000 ORDER BY classoid, objoid, objsubid",
 	"pg_shdescription": "true ORDER BY classoid, objoid",
 }
 
-// columnsSQL makes the select list of a catalog's rows.
+// columnsSQL makes the select list of a catalog's rows. The files name the roles of an ACL by their OIDs.
 const columnsSQL = `SELECT string_agg(CASE
-	WHEN attname = 'nspacl' THEN 'CASE oid WHEN 2200 THEN nspacl END'
+	WHEN attname = 'nspacl' THEN 'CASE oid WHEN 2200 THEN replace(nspacl::text, ''pg_database_owner'', ''6171'') END'
+	WHEN attname = 'datacl' THEN 'replace(datacl::text, ''postgres'', ''10'')'
 	WHEN format_type(atttypid, NULL) IN ('aclitem[]', 'anyarray') THEN 'NULL'
 	WHEN attname = 'attoptions' THEN 'NULL'
 	WHEN attname = 'conbin' THEN 'pg_get_expr(conbin, conrelid)'
@@ -108,6 +108,7 @@ func TestRows(t *testing.T) {
 		for oid, name := range called { // in any order: each has its name
 			oids[name] = oid
 		}
+		defer func(own func() map[string]string) { refers.load = own }(refers.load)
 		refers.load = func() map[string]string { return oids }
 	}
 	for _, name := range append([]string{"views", "domain_checks"}, Names...) {
