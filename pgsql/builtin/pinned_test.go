@@ -95,7 +95,7 @@ func pinnedFunctions(t *testing.T) (lines []string) {
 			p.function(f)
 		}
 	}
-	for _, list := range []string{"SELECT name FROM pragma_function_list", "SELECT name FROM pragma_collation_list"} {
+	for _, list := range []string{"SELECT name FROM pragma_function_list ORDER BY name", "SELECT name FROM pragma_collation_list ORDER BY name"} {
 		stmt, err := conn.Prepare(list)
 		if err != nil {
 			t.Fatal(err)
