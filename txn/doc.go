@@ -24,12 +24,14 @@
 // key and asks nothing of its session, is held until its transaction ends and then runs on every node
 // (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
 // while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
-// workspace. DDL is always logged as statements, under its table locks.
+// workspace. DDL, TRUNCATE, writes to system tables and a
+// COPY that was staged are always logged as statements, under their table locks.
 //
 // COMMIT makes one entry of the script of the transaction, and one function reads the result
 // (commit.go). While locks hold, the entry applies. Where a fault has taken them, its conditions refuse it:
 // each changed row must be as it was found, each table must have the definition that it had, and a table
-// that was locked against writers must be unchanged.
+// that was locked against writers must be unchanged. The entry also has the queries of the constraints that
+// no lock protects (Transaction.Assert), which may fail at COMMIT without any fault.
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
@@ -38,7 +40,8 @@
 // The first row that fits counts (Client.queryWay):
 //
 //	FOR UPDATE and its kin                          readLocked     in the workspace, then as a write
-//	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
+//	SERIALIZABLE, in a transaction that may write,  readValidated  in the workspace; COMMIT checks it
+//	  or FOR UPDATE where it takes no locks
 //	of tables that the transaction has changed      readWorkspace  in the workspace
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
