@@ -28,11 +28,21 @@ func (s *Session) callUpTo(ctx context.Context, p *txn.Portal, n int) error {
 }
 
 // callResult makes call number i.
-func (s *Session) callResult(ctx context.Context, p *txn.Portal, i int) (types.Value, error) {
-	call := &p.Plan.Calls[i]
-	if call.Role != 0 {
-		defer (&functionHost{Session: s, ctx: ctx}).actAs(call.Role)()
+func (s *Session) callResult(ctx context.Context, p *txn.Portal, i int) (result types.Value, err error) {
+	owner := p.Plan.Calls[i].Role
+	if owner == 0 {
+		return s.makeCall(ctx, p, i)
 	}
+	err = s.restricted(ctx, owner, func() (err error) {
+		result, err = s.makeCall(ctx, p, i)
+		return err
+	})
+	return result, err
+}
+
+// makeCall is callResult as the current role.
+func (s *Session) makeCall(ctx context.Context, p *txn.Portal, i int) (types.Value, error) {
+	call := &p.Plan.Calls[i]
 	if call.Columns > 0 {
 		rows, err := s.callRows(ctx, p, i, call.Columns)
 		return builtin.RowList(rows), err

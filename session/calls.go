@@ -23,18 +23,19 @@ import (
 
 // calls are the functions of schemas as a session runs them.
 type calls struct {
-	probing  probing
-	compiled map[functionKey]*compiled
-	system   map[string]*plpgsql.Statement // of built-in functions, by their texts
-	plain    [2]*settings.State            // the last that these had, before and after their search path
-	objects  largeobject.Descriptors
-	reply    *pgwire.Reply      // to the statement that runs
-	depth    int                // of the functions that run
-	triggers int                // among them
-	definers int                // among them, with SECURITY DEFINER
-	acting   [2]*settings.State // outside and inside the last of these
-	within   int                // subtransactions that they have open
-	atomic   bool               // the innermost cannot end the transaction
+	probing     probing
+	compiled    map[functionKey]*compiled
+	system      map[string]*plpgsql.Statement // of built-in functions, by their texts
+	plain       [2]*settings.State            // the last that these had, before and after their search path
+	objects     largeobject.Descriptors
+	reply       *pgwire.Reply      // to the statement that runs
+	depth       int                // of the functions that run
+	triggers    int                // among them
+	definers    int                // among them, with SECURITY DEFINER
+	acting      [2]*settings.State // outside and inside the last of these
+	restriction *restriction       // the operation that they run in, or nil
+	within      int                // subtransactions that they have open
+	atomic      bool               // the innermost cannot end the transaction
 }
 
 // functionKey says what a function is compiled for.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -127,13 +128,16 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 
 func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (*plpgsql.Result, error) {
 	defer p.Close()
+	if err := h.checkRestricted(p.Plan); err != nil {
+		return nil, err
+	}
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
 		changed, _, err := h.client.Write(ctx, &p.Portal, false, nil)
-		if err != nil {
+		if err := cmp.Or(err, h.checkDeferred()); err != nil {
 			return nil, err
 		}
 		result.Count = changed.Changed

@@ -42,6 +42,14 @@ func (t *Transaction) Defer(k *catalog.Constraint, fire func(context.Context) er
 	t.constraints.pending = append(t.constraints.pending, deferredTrigger{k, fire})
 }
 
+// DeferredTriggers is how many triggers wait for the end of the client's transaction.
+func (c *Client) DeferredTriggers() int {
+	if c.tx == nil {
+		return 0
+	}
+	return len(c.tx.constraints.pending)
+}
+
 // SetConstraints is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
 func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint32, deferred bool) error {
 	c := &t.constraints

@@ -30,6 +30,25 @@ COMMIT;
 INSERT INTO job VALUES (10);
 RESET ROLE;
 
+-- What the functions of a materialized view do stays within its refresh.
+CREATE FUNCTION does(what text) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN EXECUTE what; RETURN true; END $$;
+CREATE TABLE deed (what text);
+CREATE TABLE later (n int);
+CREATE FUNCTION at_commit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON later INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION at_commit();
+CREATE MATERIALIZED VIEW deeds AS SELECT does(what) FROM deed;
+INSERT INTO deed VALUES ('SET search_path = nowhere');
+REFRESH MATERIALIZED VIEW deeds;
+SELECT * FROM deeds;
+UPDATE deed SET what = 'CREATE TEMP TABLE planted (n int)';
+REFRESH MATERIALIZED VIEW deeds;
+UPDATE deed SET what = 'PREPARE planted AS SELECT 1';
+REFRESH MATERIALIZED VIEW deeds;
+UPDATE deed SET what = 'DECLARE planted CURSOR WITH HOLD FOR SELECT 1';
+REFRESH MATERIALIZED VIEW deeds;
+UPDATE deed SET what = 'INSERT INTO later VALUES (1)';
+REFRESH MATERIALIZED VIEW deeds;
+
 SET client_min_messages = warning;
 DROP SCHEMA functions_and_roles CASCADE;
 DROP ROLE functions_and_roles_user;
