@@ -211,7 +211,7 @@ func TestAdvisoryExtended(t *testing.T) {
 	p := l.StartPipeline(ctx)
 	p.SendQueryParams("SELECT pg_advisory_xact_lock(5)", nil, nil, nil, nil)
 	p.SendQueryParams("INSERT INTO t VALUES (1)", nil, nil, nil, nil)
-	p.SendQueryParams("SELECT count(*) FROM pg_locks", nil, nil, nil, nil)
+	p.SendQueryParams("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'", nil, nil, nil, nil)
 	p.SendPipelineSync()
 	p.Flush()
 	var last *pgconn.Result
@@ -230,7 +230,7 @@ func TestAdvisoryExtended(t *testing.T) {
 	if err := p.Close(); err != nil {
 		t.Fatal(err)
 	}
-	l.want("0|1", "SELECT (SELECT count(*) FROM pg_locks), (SELECT count(*) FROM t)")
+	l.want("0|1", "SELECT (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'), (SELECT count(*) FROM t)")
 
 	// A failure in a transaction releases its locks at once.
 	n := newLocker(t, node)

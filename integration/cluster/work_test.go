@@ -29,9 +29,11 @@ func TestCostlyExpressions(t *testing.T) {
 		{"SET statement_timeout = '1s'", ""},
 		{"UPDATE t SET v = " + endless + "::text WHERE id = 1", "ERROR 57014"},
 		{"INSERT INTO t VALUES (1, 'b', 1) ON CONFLICT (id) DO UPDATE SET v = " + endless + "::text", "ERROR 57014"},
+		{"INSERT INTO checked VALUES (repeat('a', 20000000))", "ERROR 57014"},
+		{"INSERT INTO indexed VALUES (repeat('a', 20000000))", "ERROR 57014"},
 		{"RESET statement_timeout", ""},
-		{"INSERT INTO checked VALUES (repeat('a', 100000))", "ERROR 54000"},
-		{"INSERT INTO indexed VALUES (repeat('a', 100000))", "ERROR 54000"},
+		{"INSERT INTO checked VALUES (repeat('a', 10000))", ""},
+		{"INSERT INTO indexed VALUES (repeat('a', 10000))", ""},
 		{"INSERT INTO checked VALUES ('a') RETURNING v", "a"},
 		{"INSERT INTO indexed SELECT " + costly + "::text RETURNING v", "false"},
 		{"INSERT INTO t SELECT 6, repeat('b', 10000000 + length(string_agg(x::text, ''))), 1 FROM generate_series(1, 300000) x RETURNING length(v) > 10000000", "t"},
@@ -91,7 +93,7 @@ func TestEndlessQueriesInWrites(t *testing.T) {
 	}
 }
 
-// A write that reads more than every node may repeat goes into the log as its rows, or not at all.
+// A write may read for as long as it likes: the log has only its rows.
 func TestLongQueriesInWrites(t *testing.T) {
 	cluster := harness.Start(t, 3)
 	a, b := cluster.Nodes[1].Connect(), cluster.Nodes[2].Connect()
@@ -105,9 +107,9 @@ func TestLongQueriesInWrites(t *testing.T) {
 		{"UPDATE n SET v = " + long, ""},
 		{"BEGIN; CREATE TABLE x AS " + long + "; UPDATE x SET count = count + 1; UPDATE n SET v = v + " + long + "; COMMIT", ""},
 		{"INSERT INTO own " + long + " RETURNING v", "8817900"},
-		{"BEGIN ISOLATION LEVEL SERIALIZABLE; " + long + "; INSERT INTO x VALUES (0); COMMIT", "ERROR 54000"},
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE; " + long + "; INSERT INTO x VALUES (0); COMMIT", ""},
 	} {
 		sqltest.Expect(t, a, c.sql, c.want)
 	}
-	sqltest.Expect(t, b, "SELECT concat_ws('|', (TABLE m), (TABLE x), min(v), max(v)) FROM n", "8817900|8817901|17635800|17635800")
+	sqltest.Expect(t, b, "SELECT concat_ws('|', (TABLE m), (SELECT min(count) || ',' || max(count) FROM x), min(v), max(v)) FROM n", "8817900|0,8817901|17635800|17635800")
 }
