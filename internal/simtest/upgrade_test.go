@@ -15,7 +15,7 @@ import (
 	"polyreme/sqlfsm"
 )
 
-// upgradeSteps are statements whose entries are written otherwise in version 2: they bring
+// upgradeSteps are statements whose entries have much besides rows: they bring
 // values of sequences, settings, a transaction's id and a sender, and change the schema.
 const upgradeSteps = `BEGIN; INSERT INTO t(by) VALUES ('%[1]s') RETURNING id; SET LOCAL timezone = 'Asia/Tokyo';
 INSERT INTO t(by, at) VALUES (current_setting('timezone'), now()::text); SELECT count(*) FROM t; COMMIT;
@@ -24,9 +24,9 @@ CREATE TABLE %[1]s(id int PRIMARY KEY, up int REFERENCES %[1]s DEFERRABLE INITIA
 INSERT INTO %[1]s VALUES (1, 2), (2, 1); DROP TABLE %[1]s`
 
 // TestUpgrade restarts the nodes of a cluster one by one with a newer release while clients
-// write. The newer version is in force when the last one has it, and not before, and then the
-// system catalogs are the newer release's; a node of the older release can neither go on with its
-// data then nor join.
+// write. The newer version is in force when the last one has it, and not before; a node of the older
+// release can neither go on with its data then nor join. It begins with format 5, the first from
+// which a cluster upgrades node by node.
 func TestUpgrade(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
@@ -34,7 +34,7 @@ func TestUpgrade(t *testing.T) {
 		defer c.close()
 		members := c.members
 		for _, m := range members {
-			m.knows = raftlog.Version1
+			m.knows = raftlog.Version5
 			c.start(m)
 		}
 		time.Sleep(30 * time.Second) // all become voters
@@ -66,25 +66,9 @@ func TestUpgrade(t *testing.T) {
 				}
 			}
 		}
-		// own tells whether the system catalogs have rows of our own.
-		own := func(want int64) {
-			t.Helper()
-			for _, m := range members {
-				r, err := m.run.Store().First().Reader(t.Context())
-				if err != nil {
-					t.Fatal(err)
-				}
-				got, err := r.Conn.QueryInt64("SELECT count(*) FROM pg_class WHERE relname = 'polyreme_nodes'")
-				r.Release()
-				if got != want || err != nil {
-					t.Errorf("%s has %d rows of polyreme_nodes in pg_class, want %d: %v", m.name, got, want, err)
-				}
-			}
-		}
 		for _, m := range members {
 			time.Sleep(3 * time.Second)
-			inForce(raftlog.Version1)
-			own(0)
+			inForce(raftlog.Version5)
 			c.crash(m)
 			m.knows = 0
 			before := written.Load()
@@ -101,7 +85,6 @@ func TestUpgrade(t *testing.T) {
 		if written.Load() == before {
 			t.Error("nothing is written in the newer version")
 		}
-		own(1)
 		stop()
 		clients.Wait()
 		time.Sleep(5 * time.Second)
@@ -109,7 +92,7 @@ func TestUpgrade(t *testing.T) {
 		if equal, err := c.equal(t.Context()); err != nil || !equal {
 			t.Errorf("the replicas are equal: %v, %v", equal, err)
 		}
-		late := &member{name: "late", dir: filepath.Join(dir, "late"), knows: raftlog.Version1}
+		late := &member{name: "late", dir: filepath.Join(dir, "late"), knows: raftlog.Version5}
 		c.start(late)
 		select {
 		case err := <-late.run.Failed():
@@ -119,7 +102,7 @@ func TestUpgrade(t *testing.T) {
 		}
 		late.run.Abort()
 		c.close()
-		if _, err := sqlfsm.Open(sqlfsm.Config{Dir: members[0].dir, Knows: raftlog.Version1}); !errors.Is(err, sqlfsm.ErrNewerFormat) {
+		if _, err := sqlfsm.Open(sqlfsm.Config{Dir: members[0].dir, Knows: raftlog.Version5}); !errors.Is(err, sqlfsm.ErrNewerFormat) {
 			t.Errorf("the older release opens %s: %v", filepath.Base(members[0].dir), err)
 		}
 	})
