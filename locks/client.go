@@ -353,15 +353,17 @@ func passedOneOf(gates []gate) func(Item) bool {
 	}
 }
 
-// handInMax bounds the locks that a node hands in at once; one message takes no more.
-const handInMax = 1 << 19
+// handInBytesMax bounds the locks that a node hands in at once; one message takes no more.
+const handInBytesMax = itemBytes << 19
 
 // handIn returns the report of some locks, of none if wanted is nil. The mutex is held.
 func (c *Client) handIn(wanted func(Item) bool) []byte {
 	var list []Held
+	size := 0
 	for _, h := range c.holders {
-		for i := 0; wanted != nil && i < len(h.list) && len(list) < handInMax; i++ {
+		for i := 0; wanted != nil && i < len(h.list) && size < handInBytesMax; i++ {
 			if wanted(h.list[i]) {
+				size += h.list[i].Size()
 				list, h.known = append(list, Held{h.owner(), h.list[i], true}), true
 			}
 		}

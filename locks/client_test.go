@@ -315,3 +315,29 @@ func TestNoLeader(t *testing.T) {
 		}
 	})
 }
+
+// TestClaims: a claim is told of those that others have made in its group, also by the next leader, and is as new
+// as the commits of those that have ended.
+func TestClaims(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		first, second := b.NewHolder(1), c.NewHolder(2)
+		expect(t, "first", request(t, first, Block, OnClaim(1, Claim{7, "mine"}), OnClaim(1, Claim{8, "other"})), Granted)
+		w.elect("c")
+		g := expect(t, "second", request(t, second, Block, OnClaim(1, Claim{7, "yours"})), Granted)
+		if len(g.Rivals) != 1 || *g.Rivals[0].Claim != (Claim{7, "mine"}) {
+			t.Fatalf("rivals %v, want the one of the same group", g.Rivals)
+		}
+		waiting := request(t, second, Block, g.Rivals[0].Await())
+		if len(waiting) > 0 {
+			t.Fatal("a claim that is held was not waited for")
+		}
+		first.Release(5)
+		if g := expect(t, "the wait", waiting, Granted); g.AsNewAs() != 5 {
+			t.Errorf("after the wait as new as %d, want 5", g.AsNewAs())
+		}
+		if g := expect(t, "third", request(t, second, Block, OnClaim(1, Claim{8, ""})), Granted); g.AsNewAs() != 5 || g.Rivals != nil {
+			t.Errorf("a later claim is as new as %d with rivals %v, want 5 and none", g.AsNewAs(), g.Rivals)
+		}
+	})
+}

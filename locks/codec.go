@@ -24,7 +24,8 @@ import (
 //	of opAlive   uvarint owners
 //	of opHints   uvarint gates
 //	of opGates   term, number, opened, fresh, recall, then the gates; each as the row of an item
-//	of others    items: uvarint relation, varint row, byte mode, byte scope
+//	of others    items: uvarint relation, varint row, byte mode, byte scope; in the mode Claims
+//	             also a byte that tells whether varint group, uvarint length and the values follow
 //
 // The answer to opAcquire:
 //
@@ -34,6 +35,7 @@ import (
 //	committed  uvarint
 //	unknown    uvarint
 //	held       a byte for each item
+//	rivals     items, up to the end
 //
 // To opList and opWeak, for each lock: uvarint owner, item, byte granted. To opGates and opHints: the
 // node's run as uvarint length and bytes, then such a list. To opWaits: pairs of uvarint PIDs. A node of
@@ -121,7 +123,7 @@ func (d *reader) gates(run string) gateList {
 
 func decodeMessage(b []byte) (message, error) {
 	d := reader{b: b}
-	m := message{op: d.byte(), owner: Owner{d.text(), d.uvarint()}}
+	m := message{op: d.byte(), owner: Owner{d.text(nodeBytesMax), d.uvarint()}}
 	if index := d.uvarint(); m.op == opRelease {
 		m.index = raftlog.Index(index)
 	} else {
@@ -164,9 +166,9 @@ func appendText(b []byte, text string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
 }
 
-func (d *reader) text() string {
+func (d *reader) text(bytesMax uint64) string {
 	n := d.uvarint()
-	if d.bad = d.bad || n > nodeBytesMax; d.bad {
+	if d.bad = d.bad || n > bytesMax; d.bad {
 		return ""
 	}
 	return string(d.take(int(n)))
@@ -175,14 +177,23 @@ func (d *reader) text() string {
 func appendItem(b []byte, it Item) []byte {
 	b = binary.AppendUvarint(b, uint64(it.Key.Relation))
 	b = binary.AppendVarint(b, it.Key.Row)
-	return append(b, byte(it.Mode), byte(it.Key.Scope))
+	if b = append(b, byte(it.Mode), byte(it.Key.Scope)); it.Mode != Claims {
+		return b
+	}
+	if b = append(b, flag(it.Claim != nil)); it.Claim == nil {
+		return b
+	}
+	return appendText(binary.AppendVarint(b, it.Claim.Group), it.Claim.Values)
 }
 
 func (d *reader) item() Item {
 	it := Item{Key: Key{Relation: uint32(d.uvarint()), Row: d.varint()}, Mode: Mode(d.byte())}
 	it.Key.Scope = Scope(d.byte())
-	if it.Mode >= intendKeyShare || it.Key.Scope > Leaving || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
+	if it.Mode >= intendKeyShare || it.Key.Scope >= lifetime || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
 		d.bad = true
+	}
+	if it.Mode == Claims && d.byte() != 0 {
+		it.Claim = &Claim{Group: d.varint(), Values: d.text(ClaimBytesMax)}
 	}
 	return it
 }
@@ -215,7 +226,7 @@ func encodeReport(run string, list []Held) []byte { return appendList(appendText
 func decodeReport(b []byte) (run string, list []Held, err error) {
 	d := reader{b: b}
 	if d.more() {
-		run = d.text()
+		run = d.text(nodeBytesMax)
 		list = d.list(run)
 	}
 	return run, list, d.err()
@@ -249,6 +260,9 @@ func (g *Grant) encode() []byte {
 	for _, h := range g.Held {
 		b = append(b, flag(h))
 	}
+	for _, it := range g.Rivals {
+		b = appendItem(b, it)
+	}
 	return b
 }
 
@@ -264,8 +278,12 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 			g.Held = append(g.Held, h != 0)
 		}
 	}
+	for d.more() {
+		it := d.item()
+		g.Rivals, d.bad = append(g.Rivals, it), d.bad || it.Claim == nil
+	}
 	incomplete := g.Outcome == Granted && r.Wait == Skip && len(g.Held) != len(r.Items)
-	d.bad = d.bad || len(d.b) > 0 || g.Outcome > Abandoned || at > uint64(len(r.Items)) || incomplete
+	d.bad = d.bad || g.Outcome > Abandoned || at > uint64(len(r.Items)) || incomplete
 	return g, d.err()
 }
 

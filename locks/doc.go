@@ -24,6 +24,8 @@
 //	Changed                          AwaitChange of any row of the table
 //	Landing                          SIRead
 //
+// Rows that exclude each other otherwise than by a unique key have claims in the place of locks (claim.go).
+//
 // # Faults
 //
 // A new leader grants nothing until the nodes have told it what their transactions hold, as the

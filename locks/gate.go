@@ -48,7 +48,7 @@ func (it Item) closes(yield func(gate) bool) {
 	case SIRead:
 		yield(g | landingGate)
 	case AwaitChange:
-		yield(g | changesGate)
+		_ = it.Key.Scope == OneRow && yield(g|changesGate)
 	}
 }
 

@@ -19,7 +19,7 @@ func (h *history) note(key Key, held modeSet, index raftlog.Index) {
 		return
 	}
 	for m := range held.all {
-		it := Item{key, m}
+		it := Item{Key: key, Mode: m}
 		h.forgotten = max(h.forgotten, h.commits.put(it, max(index, h.commits.values[it])))
 	}
 }
@@ -29,9 +29,12 @@ func (h *history) tell(it Item, g *Grant) {
 	if it.Key.Scope == OneRow {
 		h.tell(OnAllRows(it.Key.Relation, it.Mode.intention()), g)
 	}
+	if it.Claim != nil {
+		g.committed = max(g.committed, h.commits.values[Item{Key: it.group(), Mode: Claims}])
+	}
 	for m := range conflicts[it.Mode].all {
 		if it.Key.Scope != OneRow || rowModes&m.bit() != 0 {
-			g.committed = max(g.committed, h.commits.values[Item{it.Key, m}])
+			g.committed = max(g.committed, h.commits.values[Item{Key: it.Key, Mode: m}])
 		}
 	}
 	g.unknown = max(g.unknown, h.forgotten)

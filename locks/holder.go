@@ -57,7 +57,7 @@ func (h *Holder) Covers(it Item) bool {
 		return h.Has(it)
 	}
 	for m := min(it.Mode, ForUpdate); m <= ForUpdate; m++ {
-		if h.Has(Item{it.Key, m}) || h.Has(OnAllRows(it.Key.Relation, m)) {
+		if h.Has(Item{Key: it.Key, Mode: m}) || h.Has(OnAllRows(it.Key.Relation, m)) {
 			return true
 		}
 	}
@@ -224,7 +224,7 @@ func (h *Holder) Drop(n int, which func(Item) bool) {
 		if !which(it) {
 			return false
 		}
-		gone = append(gone, it)
+		gone = append(gone, Item{Key: it.Key, Mode: it.Mode})
 		delete(h.set, it)
 		return true
 	})

@@ -34,6 +34,8 @@ const (
 	Changed
 	// AwaitChange waits for such a holder, as an INSERT does that finds its key in the row. Nobody keeps it.
 	AwaitChange
+	// Claims is the mode of a Claim. It excludes only AwaitChange.
+	Claims
 
 	// The leader takes an intention lock on all rows of a relation before it locks one of them, so
 	// that locks of one row and of all rows meet (Gray and others, Granularity of Locks and Degrees
@@ -115,7 +117,7 @@ var conflicts = func() (c [modes]modeSet) {
 	}
 	exclude(StraightRefer, ForUpdate, intendUpdate)
 	exclude(FreshKey, ForUpdate, FreshKey)
-	exclude(Changed, AwaitChange)
+	exclude(AwaitChange, Changed, Claims)
 
 	// Table 13.2.
 	exclude(AccessExclusive, AccessShare, RowShare, RowExclusive, ShareUpdateExclusive, Share, ShareRowExclusive, Exclusive, AccessExclusive)

@@ -29,6 +29,7 @@ const (
 	AllRows                 // every row, in the place of very many locks of single ones
 	Turn                    // nothing: transactions take turns by it
 	Leaving                 // nothing: it says that the row with this rowid goes to another partition
+	Claimed                 // the key that a new row has in an index, under a number that only this lock has
 	lifetime                // an owner, which holds it until it ends
 )
 
@@ -43,23 +44,29 @@ type Key struct {
 type Item struct {
 	Key  Key
 	Mode Mode
+	// Claim is what a lock in the mode Claims stands for. Other locks have none.
+	Claim *Claim
 }
 
 // OnRow is the lock of a row of a table, or of a key of an index.
-func OnRow(relation uint32, row int64, m Mode) Item { return Item{Key{relation, OneRow, row}, m} }
+func OnRow(relation uint32, row int64, m Mode) Item {
+	return Item{Key: Key{relation, OneRow, row}, Mode: m}
+}
 
 // OnTable is the lock of a table.
-func OnTable(relation uint32, m Mode) Item { return Item{Key{relation, WholeTable, 0}, m} }
+func OnTable(relation uint32, m Mode) Item { return Item{Key: Key{relation, WholeTable, 0}, Mode: m} }
 
 // OnAllRows is the lock of all rows of a table, or of all keys of an index.
-func OnAllRows(relation uint32, m Mode) Item { return Item{Key{relation, AllRows, 0}, m} }
+func OnAllRows(relation uint32, m Mode) Item { return Item{Key: Key{relation, AllRows, 0}, Mode: m} }
 
 // OnTurn is a lock that one transaction at a time holds under the number of a relation.
-func OnTurn(relation uint32) Item { return Item{Key{relation, Turn, 0}, ShareUpdateExclusive} }
+func OnTurn(relation uint32) Item {
+	return Item{Key: Key{relation, Turn, 0}, Mode: ShareUpdateExclusive}
+}
 
 // OnLeaving tells those who wait for a row that its holder moves it to another partition (Grant.Moved).
 func OnLeaving(relation uint32, row int64) Item {
-	return Item{Key{relation, Leaving, row}, ShareUpdateExclusive}
+	return Item{Key: Key{relation, Leaving, row}, Mode: ShareUpdateExclusive}
 }
 
 // AgainstStraight keeps the writes to a table from going straight to the log, where they would pass locks that
@@ -142,6 +149,7 @@ type Grant struct {
 	Held    []bool // with Skip: which items were granted
 	Waited  bool   // another owner had one of the locks meanwhile
 	Moved   bool   // and has moved that row to another partition
+	Rivals  []Item // the claims that others had before in the groups of the request's own
 
 	at        int           // the number of Missed among the items
 	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
@@ -154,7 +162,7 @@ func (g *Grant) AsNewAs() raftlog.Index { return max(g.committed, g.unknown) }
 // Join adds the grant of another part of the same request.
 func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
-	g.Moved = g.Moved || other.Moved
+	g.Moved, g.Rivals = g.Moved || other.Moved, append(g.Rivals, other.Rivals...)
 	g.committed, g.unknown = max(g.committed, other.committed), max(g.unknown, other.unknown)
 }
 

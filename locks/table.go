@@ -26,11 +26,12 @@ type owner struct {
 	Owner
 	serial  int64 // the Row of the lock of its lifetime
 	holds   map[Key]*lock
-	gates   map[gate]struct{} // that its requests have needed closed
-	waiter  *waiter           // nil while it waits for nothing
-	request *Request          // the one that is being served; an earlier one is given up
-	gaveUp  uint64            // the number of the last request that it has given up
-	lapse   *time.Timer       // ends its SIRead locks; nil while it has none
+	claims  map[Key]map[Key]*Claim // by their groups, and then by their own keys
+	gates   map[gate]struct{}      // that its requests have needed closed
+	waiter  *waiter                // nil while it waits for nothing
+	request *Request               // the one that is being served; an earlier one is given up
+	gaveUp  uint64                 // the number of the last request that it has given up
+	lapse   *time.Timer            // ends its SIRead locks; nil while it has none
 }
 
 // lock is a key that somebody holds or waits for.
@@ -38,6 +39,7 @@ type lock struct {
 	key     Key
 	holders []holding
 	queue   []*waiter // first come, first served
+	claim   *Claim    // of its holder in the mode Claims, or nil
 }
 
 type holding struct {
@@ -92,6 +94,7 @@ func (t *Table) Acquire(ctx context.Context, name Owner, r *Request) Grant {
 	if wanted != r {
 		g.at = 0
 	}
+	g.Rivals = t.rivals(o, r)
 	return g
 }
 
@@ -107,7 +110,7 @@ func (t *Table) wanted(o *owner, r *Request) *Request {
 			if h := l.holders[i]; h.owner != o && h.modes&conflicts[it.Mode] != 0 {
 				key := Key{Scope: lifetime, Row: h.owner.serial}
 				t.hold(t.lock(key), h.owner, Exclusive)
-				ends.Items = append(ends.Items, Item{key, Share})
+				ends.Items = append(ends.Items, Item{Key: key, Mode: Share})
 			}
 		}
 	}
@@ -122,6 +125,7 @@ func (t *Table) AcquireNow(name Owner, r *Request) (g Grant, done bool) {
 	o, g := t.begin(name, r)
 	if g.Outcome == Granted && r.Wait != Outlast {
 		_, done = t.advance(o, r, &g)
+		g.Rivals = t.rivals(o, r)
 	}
 	return g, done || g.Outcome != Granted
 }
@@ -165,6 +169,7 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 			if g.Held != nil {
 				g.Held[g.at] = true
 			}
+			t.noteClaim(o, it)
 			if t.history.tell(it, g); it.Mode == AwaitChange {
 				t.letGo(t.locks[it.Key], o, it.Mode.bit())
 			}
@@ -316,6 +321,9 @@ func (t *Table) letGo(l *lock, o *owner, gone modeSet) modeSet {
 	if gone &= l.holders[at].modes; gone == 0 {
 		return 0
 	}
+	if gone&Claims.bit() != 0 {
+		o.forgetClaim(l)
+	}
 	if l.holders[at].modes &^= gone; l.holders[at].modes == 0 {
 		l.holders = slices.Delete(l.holders, at, at+1)
 		delete(o.holds, l.key)
@@ -337,6 +345,7 @@ func (t *Table) Adopt(list []Held) {
 			t.hold(t.lock(Key{Relation: h.Item.Key.Relation, Scope: AllRows}), o, h.Item.Mode.intention())
 		}
 		t.hold(t.lock(h.Item.Key), o, h.Item.Mode)
+		t.noteClaim(o, h.Item)
 		for g := range h.Item.closes {
 			o.gates[g] = struct{}{}
 		}
@@ -408,6 +417,9 @@ func (t *Table) release(o *owner, index raftlog.Index) {
 			t.tellMoved(Key{key.Relation, OneRow, key.Row})
 		}
 	}
+	for group := range o.claims {
+		t.history.note(group, Claims.bit(), index)
+	}
 	for key, l := range o.holds {
 		t.history.note(key, t.letGo(l, o, ^modeSet(0)), index)
 	}
@@ -462,15 +474,17 @@ func (t *Table) List() (list []Held) {
 	}
 	for _, o := range t.owners {
 		if w := o.waiter; w != nil && w.mode >= intendKeyShare {
-			add(o, Item{w.lock.key, w.mode - intendKeyShare}, false)
+			add(o, Item{Key: w.lock.key, Mode: w.mode - intendKeyShare}, false)
+		} else if w != nil && w.mode == AwaitChange {
+			add(o, OnRow(w.lock.key.Relation, w.lock.key.Row, ForShare), false)
 		} else if w != nil {
-			add(o, Item{w.lock.key, w.mode}, false)
+			add(o, Item{Key: w.lock.key, Mode: w.mode}, false)
 		}
 	}
 	for key, l := range t.locks {
 		for _, h := range l.holders {
 			for m := range h.modes.all {
-				add(h.owner, Item{key, m}, true)
+				add(h.owner, Item{Key: key, Mode: m}, true)
 			}
 		}
 	}

@@ -27,8 +27,8 @@ func TestConflicts(t *testing.T) {
 				key.Scope = WholeTable
 			}
 			table := NewTable()
-			table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{key, a}}, Wait: Fail})
-			got := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{key, b}}, Wait: Fail}).Outcome
+			table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: key, Mode: a}}, Wait: Fail})
+			got := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{Key: key, Mode: b}}, Wait: Fail}).Outcome
 			want := Granted
 			if conflicts[a]&b.bit() != 0 {
 				want = Busy
@@ -36,7 +36,7 @@ func TestConflicts(t *testing.T) {
 			if got != want || (conflicts[a]&b.bit() != 0) != (conflicts[b]&a.bit() != 0) {
 				t.Errorf("%v then %v: %v, want %v", a, b, got, want)
 			}
-			if again := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{key, b}}, Wait: Fail}); got == Busy && again.Outcome != Granted {
+			if again := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: key, Mode: b}}, Wait: Fail}); got == Busy && again.Outcome != Granted {
 				t.Errorf("the owner of %v does not get %v", a, b)
 			}
 		}
@@ -46,11 +46,11 @@ func TestConflicts(t *testing.T) {
 func TestFirstComeFirstServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := NewTable()
-		table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(1), ForUpdate}}, Wait: Block})
+		table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}, Wait: Block})
 		got := make(chan uint64, 8)
 		for i := uint64(2); i <= 5; i++ {
 			go func() {
-				g := table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{row(1), ForUpdate}}, Wait: Block})
+				g := table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}, Wait: Block})
 				if g.Outcome != Granted || !g.Waited || g.AsNewAs() < 40 {
 					t.Errorf("%d: %+v", i, g)
 				}
@@ -60,7 +60,7 @@ func TestFirstComeFirstServed(t *testing.T) {
 			synctest.Wait()
 		}
 		// A reader does not overtake those who wait.
-		if g := table.Acquire(t.Context(), nth(9), &Request{Items: []Item{{row(1), ForShare}}, Wait: Fail}); g.Outcome != Busy {
+		if g := table.Acquire(t.Context(), nth(9), &Request{Items: []Item{{Key: row(1), Mode: ForShare}}, Wait: Fail}); g.Outcome != Busy {
 			t.Errorf("a share lock overtakes: %+v", g)
 		}
 		table.Release(nth(1), 49)
@@ -81,16 +81,16 @@ func TestDeadlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := NewTable()
 		for i := range uint64(3) {
-			table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{row(int64(i)), ForUpdate}}, Wait: Block})
+			table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{Key: row(int64(i)), Mode: ForUpdate}}, Wait: Block})
 		}
 		done := make(chan Grant, 3)
 		for i := range uint64(2) {
 			go func() {
-				done <- table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{row(int64(i) + 1), ForUpdate}}, Wait: Block})
+				done <- table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{Key: row(int64(i) + 1), Mode: ForUpdate}}, Wait: Block})
 			}()
 			synctest.Wait()
 		}
-		if g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{row(0), ForUpdate}}, Wait: Block}); g.Outcome != Deadlock {
+		if g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{Key: row(0), Mode: ForUpdate}}, Wait: Block}); g.Outcome != Deadlock {
 			t.Errorf("%+v", g)
 		}
 		table.Release(nth(2), 0)
@@ -109,14 +109,14 @@ func TestUpgradesDeadlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := NewTable()
 		for i := range uint64(2) {
-			table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{row(0), ForShare}}, Wait: Block})
+			table.Acquire(t.Context(), nth(i), &Request{Items: []Item{{Key: row(0), Mode: ForShare}}, Wait: Block})
 		}
 		done := make(chan Grant, 1)
 		go func() {
-			done <- table.Acquire(t.Context(), nth(0), &Request{Items: []Item{{row(0), ForUpdate}}, Wait: Block})
+			done <- table.Acquire(t.Context(), nth(0), &Request{Items: []Item{{Key: row(0), Mode: ForUpdate}}, Wait: Block})
 		}()
 		synctest.Wait()
-		if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(0), ForUpdate}}, Wait: Block}); g.Outcome != Deadlock {
+		if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(0), Mode: ForUpdate}}, Wait: Block}); g.Outcome != Deadlock {
 			t.Errorf("%+v", g)
 		}
 		table.Release(nth(1), 0)
@@ -129,13 +129,13 @@ func TestUpgradesDeadlock(t *testing.T) {
 func TestSkipAndAbandon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := NewTable()
-		table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(2), ForUpdate}}, Wait: Block})
-		g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{row(1), ForUpdate}, {row(2), ForUpdate}, {row(3), ForUpdate}}, Wait: Skip})
+		table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(2), Mode: ForUpdate}}, Wait: Block})
+		g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}, {Key: row(2), Mode: ForUpdate}, {Key: row(3), Mode: ForUpdate}}, Wait: Skip})
 		if g.Outcome != Granted || !g.Held[0] || g.Held[1] || !g.Held[2] {
 			t.Errorf("%+v", g)
 		}
 		g = table.Acquire(t.Context(), nth(2), &Request{Wait: Skip, Want: 1, Width: 1, Items: []Item{
-			{row(2), ForUpdate}, {row(5), ForUpdate}, {row(6), ForUpdate},
+			{Key: row(2), Mode: ForUpdate}, {Key: row(5), Mode: ForUpdate}, {Key: row(6), Mode: ForUpdate},
 		}})
 		if g.Held[0] || !g.Held[1] || g.Held[2] {
 			t.Errorf("one row wanted: %+v", g)
@@ -143,7 +143,7 @@ func TestSkipAndAbandon(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan Grant, 1)
 		go func() {
-			done <- table.Acquire(ctx, nth(3), &Request{Items: []Item{{row(2), ForUpdate}}, Wait: Block})
+			done <- table.Acquire(ctx, nth(3), &Request{Items: []Item{{Key: row(2), Mode: ForUpdate}}, Wait: Block})
 		}()
 		synctest.Wait()
 		cancel()
@@ -151,7 +151,7 @@ func TestSkipAndAbandon(t *testing.T) {
 			t.Errorf("%+v", g)
 		}
 		table.Release(nth(1), 7)
-		if g := table.Acquire(t.Context(), nth(4), &Request{Items: []Item{{row(2), ForUpdate}}, Wait: Fail}); g.Outcome != Granted || g.AsNewAs() != 7 {
+		if g := table.Acquire(t.Context(), nth(4), &Request{Items: []Item{{Key: row(2), Mode: ForUpdate}}, Wait: Fail}); g.Outcome != Granted || g.AsNewAs() != 7 {
 			t.Errorf("%+v", g)
 		}
 		table.ReleaseAll(func(Owner) bool { return true }, 0)
@@ -165,10 +165,10 @@ func TestSkipAndAbandon(t *testing.T) {
 func TestLateRequest(t *testing.T) {
 	table := NewTable()
 	table.Release(nth(1), 0)
-	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(1), ForUpdate}}}); g.Outcome != Abandoned {
+	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}}); g.Outcome != Abandoned {
 		t.Errorf("%+v", g)
 	}
-	if g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{row(1), ForUpdate}}, Wait: Fail}); g.Outcome != Granted {
+	if g := table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}, Wait: Fail}); g.Outcome != Granted {
 		t.Errorf("the lock of an owner that is gone: %+v", g)
 	}
 }
@@ -178,7 +178,7 @@ func TestLateRequest(t *testing.T) {
 func TestReleaseEndsWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		table := NewTable()
-		claim := &Request{Items: []Item{{row(1), ForUpdate}}}
+		claim := &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}}
 		table.Acquire(t.Context(), nth(1), claim)
 		go table.Acquire(t.Context(), nth(2), claim)
 		synctest.Wait()
@@ -198,24 +198,24 @@ func TestUndo(t *testing.T) {
 		claim := func(o Owner, wait Wait, items ...Item) Outcome {
 			return table.Acquire(t.Context(), o, &Request{Items: items, Wait: wait}).Outcome
 		}
-		claim(nth(1), Fail, Item{row(1), ForShare}, Item{row(1), ForUpdate}, Item{row(2), ForUpdate})
+		claim(nth(1), Fail, Item{Key: row(1), Mode: ForShare}, Item{Key: row(1), Mode: ForUpdate}, Item{Key: row(2), Mode: ForUpdate})
 		got := make(chan Outcome, 1)
-		go func() { got <- claim(nth(2), Block, Item{row(2), ForUpdate}) }()
+		go func() { got <- claim(nth(2), Block, Item{Key: row(2), Mode: ForUpdate}) }()
 		synctest.Wait()
-		table.Undo(nth(1), 0, []Item{{row(1), ForUpdate}, {row(2), ForUpdate}, {row(3), ForUpdate}})
+		table.Undo(nth(1), 0, []Item{{Key: row(1), Mode: ForUpdate}, {Key: row(2), Mode: ForUpdate}, {Key: row(3), Mode: ForUpdate}})
 		synctest.Wait()
 		if len(got) == 0 {
 			t.Error("who waits for what is given up waits on")
 		}
-		if o := claim(nth(3), Fail, Item{row(1), ForShare}); o != Granted {
+		if o := claim(nth(3), Fail, Item{Key: row(1), Mode: ForShare}); o != Granted {
 			t.Errorf("a lock that was given up: %v", o)
 		}
-		if o := claim(nth(3), Fail, Item{row(1), ForUpdate}); o != Busy {
+		if o := claim(nth(3), Fail, Item{Key: row(1), Mode: ForUpdate}); o != Busy {
 			t.Errorf("a lock from before: %v", o)
 		}
-		table.Undo(nth(1), 0, []Item{{row(1), ForShare}})
-		table.Undo(nth(3), 0, []Item{{row(1), ForShare}})
-		table.Undo(nth(2), 0, []Item{{row(2), ForUpdate}})
+		table.Undo(nth(1), 0, []Item{{Key: row(1), Mode: ForShare}})
+		table.Undo(nth(3), 0, []Item{{Key: row(1), Mode: ForShare}})
+		table.Undo(nth(2), 0, []Item{{Key: row(2), Mode: ForUpdate}})
 		if list := table.List(); len(list) != 0 {
 			t.Errorf("left are %+v", list)
 		}
@@ -230,8 +230,8 @@ func TestNewerThan(t *testing.T) {
 		table.Acquire(t.Context(), nth(n), &Request{Items: items})
 		table.Release(nth(n), index)
 	}
-	commit(1, 10, Item{whole, RowExclusive}, Item{row(1), ForNoKeyUpdate})
-	commit(2, 20, Item{whole, RowExclusive}, Item{row(2), ForNoKeyUpdate})
+	commit(1, 10, Item{Key: whole, Mode: RowExclusive}, Item{Key: row(1), Mode: ForNoKeyUpdate})
+	commit(2, 20, Item{Key: whole, Mode: RowExclusive}, Item{Key: row(2), Mode: ForNoKeyUpdate})
 	needs := func(n uint64, want raftlog.Index, items ...Item) {
 		t.Helper()
 		g, done := table.AcquireNow(nth(n), &Request{Items: items})
@@ -240,29 +240,29 @@ func TestNewerThan(t *testing.T) {
 		}
 		table.Release(nth(n), 0)
 	}
-	needs(3, 0, Item{whole, RowExclusive}, Item{row(3), ForUpdate})
-	needs(4, 10, Item{whole, RowExclusive}, Item{row(1), ForUpdate})
-	needs(5, 20, Item{whole, Share})
-	commit(6, 30, Item{whole, Exclusive})
-	needs(7, 30, Item{whole, RowExclusive}, Item{row(1), ForUpdate})
+	needs(3, 0, Item{Key: whole, Mode: RowExclusive}, Item{Key: row(3), Mode: ForUpdate})
+	needs(4, 10, Item{Key: whole, Mode: RowExclusive}, Item{Key: row(1), Mode: ForUpdate})
+	needs(5, 20, Item{Key: whole, Mode: Share})
+	commit(6, 30, Item{Key: whole, Mode: Exclusive})
+	needs(7, 30, Item{Key: whole, Mode: RowExclusive}, Item{Key: row(1), Mode: ForUpdate})
 	// A holder that committed earlier than the one before it does not make the row look older.
-	commit(8, 50, Item{row(9), ForUpdate})
-	commit(9, 40, Item{row(9), ForUpdate})
-	needs(10, 50, Item{row(9), ForUpdate})
+	commit(8, 50, Item{Key: row(9), Mode: ForUpdate})
+	commit(9, 40, Item{Key: row(9), Mode: ForUpdate})
+	needs(10, 50, Item{Key: row(9), Mode: ForUpdate})
 	// Who refers to a row need not see what changes no key, but who deletes it must see them.
-	commit(11, 60, Item{row(4), ForKeyShare})
-	commit(12, 70, Item{row(5), ForNoKeyUpdate})
-	needs(13, 0, Item{row(5), ForKeyShare})
-	needs(14, 60, Item{row(4), ForUpdate})
+	commit(11, 60, Item{Key: row(4), Mode: ForKeyShare})
+	commit(12, 70, Item{Key: row(5), Mode: ForNoKeyUpdate})
+	needs(13, 0, Item{Key: row(5), Mode: ForKeyShare})
+	needs(14, 60, Item{Key: row(4), Mode: ForUpdate})
 	commit(15, 80, OnAllRows(16384, StraightWrite))
-	needs(16, 80, Item{row(6), ForShare})
+	needs(16, 80, Item{Key: row(6), Mode: ForShare})
 }
 
 // TestNow: what has to be waited for is not granted now, and is later.
 func TestNow(t *testing.T) {
 	table := NewTable()
-	table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(2), ForUpdate}}})
-	both := []Item{{row(1), ForUpdate}, {row(2), ForUpdate}}
+	table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(2), Mode: ForUpdate}}})
+	both := []Item{{Key: row(1), Mode: ForUpdate}, {Key: row(2), Mode: ForUpdate}}
 	for wait, want := range map[Wait]Outcome{Fail: Busy, Skip: Granted} {
 		if g, done := table.AcquireNow(nth(2), &Request{Items: both, Wait: wait}); !done || g.Outcome != want {
 			t.Errorf("wait %d: done %v, %+v", wait, done, g)
@@ -280,7 +280,7 @@ func TestNow(t *testing.T) {
 // TestReads: who changes a table waits for those who have read it, but neither for long nor
 // where these wait for him.
 func TestReads(t *testing.T) {
-	reads, lands := Item{Key{Relation: 16384, Scope: WholeTable}, SIRead}, Item{Key{Relation: 16384, Scope: WholeTable}, Landing}
+	reads, lands := Item{Key: Key{Relation: 16384, Scope: WholeTable}, Mode: SIRead}, Item{Key: Key{Relation: 16384, Scope: WholeTable}, Mode: Landing}
 	for _, test := range []struct {
 		name  string
 		then  func(*Table) // after the reader holds the table, and the writer waits for it
@@ -289,14 +289,14 @@ func TestReads(t *testing.T) {
 		{"a reader ends", func(table *Table) { table.Release(nth(1), 0) }, 0},
 		{"a reader sleeps", func(*Table) {}, ReadsHeld},
 		{"a reader wants what the writer has", func(table *Table) {
-			go table.Acquire(context.Background(), nth(1), &Request{Items: []Item{{row(1), ForUpdate}}})
+			go table.Acquire(context.Background(), nth(1), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}})
 		}, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				table, began := NewTable(), time.Now()
 				table.Acquire(t.Context(), nth(1), &Request{Items: []Item{reads}})
-				table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{row(1), ForUpdate}}})
+				table.Acquire(t.Context(), nth(2), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}})
 				landed := make(chan Grant)
 				go func() { landed <- table.Acquire(t.Context(), nth(2), &Request{Items: []Item{lands}}) }()
 				synctest.Wait()
@@ -370,10 +370,10 @@ func TestAllRows(t *testing.T) {
 func TestRequestThatWasGivenUp(t *testing.T) {
 	table := NewTable()
 	table.Undo(nth(1), 3, nil)
-	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(1), ForUpdate}}, number: 3}); g.Outcome != Abandoned {
+	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}, number: 3}); g.Outcome != Abandoned {
 		t.Errorf("it is served: %+v", g)
 	}
-	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{row(1), ForUpdate}}, number: 4}); g.Outcome != Granted {
+	if g := table.Acquire(t.Context(), nth(1), &Request{Items: []Item{{Key: row(1), Mode: ForUpdate}}, number: 4}); g.Outcome != Granted {
 		t.Errorf("the next one: %+v", g)
 	}
 }

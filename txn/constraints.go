@@ -4,9 +4,12 @@ import (
 	"context"
 	"maps"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/raftlog"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -40,6 +43,17 @@ func (t *Transaction) Deferred(k *catalog.Constraint) bool {
 // Defer has a trigger fired when its constraint is not deferred any more.
 func (t *Transaction) Defer(k *catalog.Constraint, fire func(context.Context) error) {
 	t.constraints.pending = append(t.constraints.pending, deferredTrigger{k, fire})
+}
+
+// Claimant returns what makes the claims of a write that goes row by row, for the workspace of the moment.
+func (t *Transaction) Claimant(p *plans.Plan) rowlocks.Claimant {
+	return rowlocks.Claimant{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private, Lock: t.lockRows}
+}
+
+// Await waits as some locks say that nobody keeps. The workspace may have been lost since they were found.
+func (t *Transaction) Await(ctx context.Context, waits []locks.Item) error {
+	_, err := t.lockRows(ctx, locks.Request{Items: waits})
+	return err
 }
 
 // DeferredTriggers is how many triggers wait for the end of the client's transaction.

@@ -91,9 +91,8 @@ func (t *Transaction) AwaitRival(ctx context.Context, p *plans.Plan, table uint3
 	if t.oneSnapshot() || !plans.Lockable(p.Catalog.RelationByOID(table)) || t.private(table) || t.space == nil || t.space.Numbers(table, row) {
 		return false, nil
 	}
-	before := len(t.locks.Items())
-	g, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnRow(table, row, locks.ForKeyShare)}})
-	if t.locks.Cut(before); err != nil || !g.Waited {
+	g, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnRow(table, row, locks.AwaitChange)}})
+	if err != nil || !g.Waited {
 		return false, err
 	}
 	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {

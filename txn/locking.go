@@ -197,7 +197,7 @@ func errDeadlock() error {
 // lockEvent is what PostgreSQL calls a wait for items: for a row it waits for the
 // transaction that has changed it.
 func lockEvent(items []locks.Item) string {
-	if slices.ContainsFunc(items, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow }) {
+	if slices.ContainsFunc(items, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow || it.Mode == locks.AwaitChange }) {
 		return "transactionid"
 	}
 	return "relation"

@@ -25,6 +25,7 @@ type changing struct {
 	searches bool                    // find is a query that the client wrote
 	upserts  bool                    // it is that of ON CONFLICT DO UPDATE
 	ignores  *tree.Conflict          // DO NOTHING, which is for each partition to plan
+	arbiters []*catalog.Index        // of ON CONFLICT
 	above    []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
 }
 
@@ -397,6 +398,7 @@ func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
 			e.Schema, e.Table, e.Constraint = c.Relation.SchemaName, c.Relation.Name, index.Name
 			c.fail(-1, e)
 		}
+		c.arbiters = append(c.arbiters, index)
 		by := ddl.NewExclusion(c.analyzer, c.Relation, index)
 		row := by.RowOf(c.target)
 		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newRow())))

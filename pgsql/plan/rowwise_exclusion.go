@@ -14,7 +14,12 @@ import (
 type Exclusion struct {
 	Constraint *catalog.Constraint
 	Pair       *Formula // has a row, of both keys, where one with the key of the new row conflicts with another
-	path       []string // by which its error names functions
+	Key        *Formula // has the key of the new row, if the index has that row
+	// Conflicts has a row where two keys conflict that are equal in the columns with =. Its frame is these keys, one
+	// after the other. It is nil where all columns have =.
+	Conflicts *Formula
+	Arbiter   bool     // ON CONFLICT DO NOTHING skips the rows that would violate it
+	path      []string // by which its error names functions
 }
 
 // excluding returns the indexes of such constraints that an event may violate.
@@ -33,8 +38,15 @@ func excluding(rel *catalog.Relation, event catalog.TriggerType, sets func(*cata
 // exclusions plans them.
 func (c *changing) exclusions(changes func(*catalog.Column) bool) {
 	for _, i := range excluding(c.Relation, c.Event, changes) {
-		pair := ddl.NewExclusion(c.analyzer, c.Relation, i).Pair(c.newRow())
-		c.Exclusions = append(c.Exclusions, Exclusion{c.Relation.ConstraintByOID(i.Constraint), c.formula(pair, nil), c.names.Options.SearchPath})
+		by := ddl.NewExclusion(c.analyzer, c.Relation, i)
+		x := Exclusion{
+			Constraint: c.Relation.ConstraintByOID(i.Constraint), Pair: c.formula(by.Pair(c.newRow()), nil), Key: c.formula(by.Key(c.newRow()), nil),
+			Arbiter: slices.Contains(c.arbiters, i), path: c.names.Options.SearchPath,
+		}
+		if q := by.Conflicts(func(n int, of types.OID) tree.Expr { return inSlot(n, &catalog.Column{Type: of, Typmod: -1}) }); q != nil {
+			x.Conflicts = c.formula(q, nil)
+		}
+		c.Exclusions = append(c.Exclusions, x)
 	}
 }
 
@@ -42,6 +54,11 @@ func (c *changing) newRow() *ddl.NewRow { return &ddl.NewRow{Column: c.newColumn
 
 // newColumn is column number i of the new row.
 func (c *changing) newColumn(i int) tree.Expr { return inSlot(c.New(i), c.Columns[i]) }
+
+// Rows returns the rowids in a row of Pair.
+func (x *Exclusion) Rows(pair []types.Value) [2]int64 {
+	return [2]int64{pair[len(pair)-2].Int64(), pair[len(pair)-1].Int64()}
+}
 
 // Violation is the error for a row of Pair.
 func (x *Exclusion) Violation(cat *catalog.Catalog, pair []types.Value, env *types.Env) error {
@@ -52,7 +69,8 @@ func (x *Exclusion) Violation(cat *catalog.Catalog, pair []types.Value, env *typ
 		text, _ := t.indexKeyText(index)
 		return text
 	}
-	own, other := key(pair[:len(pair)/2]), key(pair[len(pair)/2:])
+	n := len(index.Columns)
+	own, other := key(pair[:n]), key(pair[n:2*n])
 	e := t.base(pgerr.ExclusionViolation, "conflicting key value violates exclusion constraint \"%s\"", name).
 		WithDetail("Key %s conflicts with existing key %s.", own, other)
 	if index.Unique {

@@ -4,14 +4,18 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/txn"
+	"polyreme/txn/script"
 )
 
 // Constraints that SQLite does not keep are queries which must find nothing. They go into the log
-// behind the rows, where they see what others have committed meanwhile.
+// behind the rows, where they see what others have committed meanwhile. Before the query of an EXCLUDE
+// constraint or a deferrable key runs, the transaction waits for others whose rows conflict with its own.
 
 // assertion is such a query for some rows.
 type assertion struct {
@@ -20,6 +24,8 @@ type assertion struct {
 	mayWait    bool // if the constraint is deferred
 	violation  func(of event, found []types.Value) error
 	events     []event
+	exclusion  *plan.Exclusion // nil for a foreign key
+	waits      []locks.Item    // for other transactions, before the query runs
 }
 
 // assertions are those of a statement, in the order in which their first rows came.
@@ -37,6 +43,10 @@ func (list *assertions) add(a assertion, e event) {
 // exclude checks the EXCLUDE constraints and the deferrable keys of the new rows. Of two that
 // conflict the later one is told.
 func (r *run) exclude() error {
+	waits, err := r.claim()
+	if err != nil {
+		return err
+	}
 	var list assertions
 	for _, e := range slices.Backward(r.events) {
 		for i := 0; e.frame != nil && i < len(e.Exclusions); i++ {
@@ -45,12 +55,85 @@ func (r *run) exclude() error {
 			if err != nil {
 				return err
 			}
-			list.add(assertion{constraint: x.Constraint, query: x.Pair, mayWait: mayWait, violation: func(_ event, pair []types.Value) error {
-				return x.Violation(r.plan.Catalog, pair, r.tx.ValueEnv(r.plan.Catalog))
-			}}, e)
+			violation := func(_ event, pair []types.Value) error { return r.violation(x, pair) }
+			list.add(assertion{
+				constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, violation: violation, exclusion: x, waits: waits[x],
+			}, e)
 		}
 	}
 	return r.assert(list)
+}
+
+// violation is the error for two rows that conflict. Above READ COMMITTED, ON CONFLICT may not skip a row for one
+// that it cannot see.
+func (r *run) violation(x *plan.Exclusion, pair []types.Value) error {
+	if x.Arbiter && r.tx.Isolation >= ast.RepeatableRead {
+		return script.Conflict(nil)
+	}
+	return x.Violation(r.plan.Catalog, pair, r.tx.ValueEnv(r.plan.Catalog))
+}
+
+// claim claims the new keys of the statement. It returns what the constraints that are deferred have to wait for.
+func (r *run) claim() (waits map[*plan.Exclusion][]locks.Item, err error) {
+	var order []*plan.Exclusion
+	keys := map[*plan.Exclusion][][]types.Value{}
+	for _, e := range r.events {
+		for i := 0; e.frame != nil && i < len(e.Exclusions); i++ {
+			x := &e.Exclusions[i]
+			if x.Arbiter || e.keeps(x.Key) {
+				continue
+			}
+			key, err := r.query(x.Key, e.frame)
+			if err != nil {
+				return nil, err
+			}
+			if !slices.Contains(order, x) {
+				order = append(order, x)
+			}
+			keys[x] = append(keys[x], key...)
+		}
+	}
+	waits = map[*plan.Exclusion][]locks.Item{}
+	for _, x := range order {
+		if waits[x], err = r.tx.Claimant(r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred(x.Constraint)); err != nil {
+			return nil, err
+		}
+	}
+	return waits, nil
+}
+
+// keeps tells whether the event is an UPDATE that leaves all columns of a formula as they were.
+func (e event) keeps(f *plan.Formula) bool {
+	row := e.row()
+	return row.Old != nil && !slices.ContainsFunc(f.Params, func(n int) bool {
+		i := ^n - e.New(0)
+		return i < 0 || i >= len(row.New) || !row.Old[i].Identical(row.New[i])
+	})
+}
+
+// claimArbiters claims the keys of a row of ON CONFLICT DO NOTHING before it is written. It returns the rows that
+// have come to be in its way meanwhile, which find looks for. If there are any it keeps no claim.
+func (r *run) claimArbiters(e event, find func() ([]frame, error)) (rivals []frame, err error) {
+	if !slices.ContainsFunc(e.Exclusions, func(x plan.Exclusion) bool { return x.Arbiter }) {
+		return nil, nil
+	}
+	held := r.tx.Claimant(r.plan).Holder
+	before := len(held.Items())
+	for i := range e.Exclusions {
+		if x := &e.Exclusions[i]; x.Arbiter {
+			key, err := r.query(x.Key, e.frame)
+			if err == nil {
+				_, err = r.tx.Claimant(r.plan).Claim(r.ctx, x, key, false)
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	if rivals, err = find(); len(rivals) > 0 {
+		held.Drop(before, func(it locks.Item) bool { return it.Claim != nil })
+	}
+	return rivals, err
 }
 
 // inDoubt tells whether the query of a deferred constraint has to wait. That of a key which is unique
@@ -67,12 +150,33 @@ func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
 func (r *run) assert(list assertions) error {
 	for _, a := range list {
 		if tx := r.tx; a.mayWait && tx.Deferred(a.constraint) {
-			tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertOf(ctx, a, a.events) })
-		} else if err := r.assertOf(r.ctx, a, a.events); err != nil {
+			tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertAll(ctx, a) })
+		} else if err := r.assertAll(r.ctx, a); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// assertAll runs a query for all its events, after its waits.
+func (r *run) assertAll(ctx context.Context, a *assertion) error {
+	if a.waits != nil {
+		if err := r.tx.Await(ctx, a.waits); err != nil {
+			return err
+		}
+	}
+	return r.assertOf(ctx, a, a.events)
+}
+
+// awaitObstacles waits for those who are changing the rows that a query has found, once for each row. It tells
+// whether the query is to run again.
+func (r *run) awaitObstacles(ctx context.Context, a *assertion, found []types.Value) (again bool, err error) {
+	if a.exclusion == nil {
+		return false, nil
+	}
+	waits := slices.DeleteFunc(r.tx.Claimant(r.plan).Obstacles(a.exclusion, found), func(it locks.Item) bool { return slices.Contains(a.waits, it) })
+	a.waits = append(slices.Clip(a.waits), waits...)
+	return len(waits) > 0, r.tx.Await(ctx, waits)
 }
 
 // assertOf runs a query for some events at once, and where it finds something looks for the first.
@@ -85,6 +189,11 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	if found == nil {
 		return err
 	} else if len(events) == 1 {
+		if again, err := r.awaitObstacles(ctx, a, found); err != nil {
+			return err
+		} else if again {
+			return r.assertOf(ctx, a, events)
+		}
 		return a.violation(events[0], found)
 	}
 	if err := r.assertOf(ctx, a, events[:len(events)/2]); err != nil {

@@ -365,6 +365,9 @@ func (c *changing) upsert(stored, e event) error {
 	k := e.Conflict
 	rivals, err := c.rivals(k, e.frame)
 	if err == nil && len(rivals) == 0 {
+		rivals, err = c.claimArbiters(stored, func() ([]frame, error) { return c.rivals(k, e.frame) })
+	}
+	if err == nil && len(rivals) == 0 {
 		c.returnEarly(stored)
 		refusal := c.store(stored)
 		if refusal == nil {

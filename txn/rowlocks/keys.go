@@ -53,7 +53,7 @@ func (c *changing) over(nums []int16) (k key) {
 func (f *Finder) describeKeys(c *changing) error {
 	bulk := len(c.Rows) > locks.RowsMax && !f.Plan.Upserts()
 	for _, ix := range c.relation.Indexes {
-		if !ix.Unique {
+		if c.claims = c.claims || ix.Asserted(); !ix.Unique {
 			continue
 		}
 		k := key{columns: ^sqlfsm.ColumnSet(0)}
@@ -71,6 +71,9 @@ func (f *Finder) describeKeys(c *changing) error {
 			}
 			k.columns = c.named(strings.Join(terms, " ") + " " + where)
 			k.sql = "SELECT " + strings.Join(terms, ", ") + " FROM " + c.relation.Physical + " WHERE rowid = ?1" + and(where)
+		}
+		if ix.Asserted() {
+			continue
 		}
 		k.index, k.rowID = ix, isRowID(c.relation, ix)
 		k.fresh = c.Relation == f.Plan.Target && !slices.Contains(f.Plan.Keys, ix.OID)
@@ -163,7 +166,7 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 	case k.rowID:
 		f.Items = append(f.Items, locks.OnRow(k.index.OID, row.After, mode))
 	case k.sql != "":
-		return f.rows(k.sql, []types.Value{types.IntValue(row.After)}, add)
+		return eachRow(f.Workspace, k.sql, []types.Value{types.IntValue(row.After)}, add)
 	default:
 		add(k.values(values))
 	}
@@ -196,7 +199,7 @@ func (f *Finder) parent(k *key, row []types.Value) error {
 	}
 	values := k.values(row)
 	if values != nil && k.sql != "" {
-		return f.rows(k.sql, values, add)
+		return eachRow(f.Workspace, k.sql, values, add)
 	}
 	if values != nil {
 		add(values)
@@ -232,7 +235,7 @@ func (f *Finder) Obstacles(e *pgerr.Error) error {
 	if e.Code == pgerr.ForeignKeyViolation { // any UPDATE may take it out of the way
 		mode = locks.ForShare
 	}
-	return f.rows(byValues(r, terms)+and(where)+" LIMIT ?", append(values, types.IntValue(obstaclesMax)), func(row []types.Value) {
+	return eachRow(f.Workspace, byValues(r, terms)+and(where)+" LIMIT ?", append(values, types.IntValue(obstaclesMax)), func(row []types.Value) {
 		if rowid := row[0].Int64(); !f.Workspace.Numbers(r.OID, rowid) {
 			f.Items = append(f.Items, locks.OnRow(r.OID, rowid, mode))
 		}

@@ -62,6 +62,7 @@ type changing struct {
 	keys     []key
 	foreign  []key
 	referred sqlfsm.ColumnSet // the columns that a foreign key could refer to
+	claims   bool             // it has keys that are claimed and not locked (Claimant)
 	takesKey bool             // some row has lost such a key
 	row      []types.Value
 }
@@ -113,7 +114,7 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
-		if len(c.keys) > 0 {
+		if len(c.keys) > 0 || c.claims {
 			f.Changed = append(f.Changed, locks.OnRow(c.Relation, row.Before, locks.Changed))
 		}
 	}
@@ -166,9 +167,9 @@ func (f *Finder) stays(c *changing, row *sqlfsm.ChangedRow) error {
 	return nil
 }
 
-// rows runs a query, and gives each row to take, for which it is valid only.
-func (f *Finder) rows(sql string, params []types.Value, take func([]types.Value)) error {
-	stmt, err := f.Workspace.Conn.Prepare(sql)
+// eachRow runs a query, and gives each row to take, for which it is valid only.
+func eachRow(w *sqlfsm.Workspace, sql string, params []types.Value, take func([]types.Value)) error {
+	stmt, err := w.Conn.Prepare(sql)
 	if err != nil {
 		return err
 	}

@@ -89,7 +89,8 @@ func (r ExclusionRow) Given(from *NewRow) ExclusionRow {
 	return given
 }
 
-// Pair is the query for the keys of two rows that conflict. With a new row the first has its key.
+// Pair is the query for the keys of two rows that conflict. With a new row the first has its key, and
+// the rowids of both follow the keys.
 func (c Exclusion) Pair(of *NewRow) *tree.Query {
 	q, rows := c.query(2)
 	first, second := rows[0], rows[1]
@@ -103,6 +104,42 @@ func (c Exclusion) Pair(of *NewRow) *tree.Query {
 	q.Where = tree.Both(q.Where, tree.Compare(tree.Presence(first.entry, -1), "<>", tree.Presence(second.entry, -1)))
 	for _, key := range slices.Concat(first.keys, second.keys) {
 		q.Targets = append(q.Targets, tree.Target{X: key})
+	}
+	if of != nil {
+		q.Targets = append(q.Targets, tree.Target{X: tree.Presence(first.entry, -1)}, tree.Target{X: tree.Presence(second.entry, -1)})
+	}
+	return q
+}
+
+// Key is the query for the key of a new row. It has no row where the index leaves that one out.
+func (c Exclusion) Key(of *NewRow) *tree.Query {
+	_, rows := c.query(1)
+	given := rows[0].Given(of)
+	return selecting(given.keys, given.indexed)
+}
+
+// Conflicts is the query that has a row where two keys conflict whose columns with = are equal. It is nil where
+// there are no other columns. value gives the columns of both keys, which are numbered through.
+func (c Exclusion) Conflicts(value func(n int, of types.OID) tree.Expr) *tree.Query {
+	_, rows := c.query(1)
+	var all tree.Expr
+	for i, key := range rows[0].keys {
+		if c.index.OperatorName(i) != "=" {
+			all = tree.Both(all, c.compare(i, value(i, key.Type()), value(len(rows[0].keys)+i, key.Type())))
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return selecting([]tree.Expr{tree.NewInt(1, types.Int4OID)}, all)
+}
+
+// selecting is a query without FROM.
+func selecting(list []tree.Expr, where tree.Expr) *tree.Query {
+	q := &tree.Query{}
+	q.Level, q.Where = &tree.Level{Query: q}, where
+	for _, x := range list {
+		q.Targets = append(q.Targets, tree.Target{X: x})
 	}
 	return q
 }
