@@ -29,6 +29,8 @@ type Peers interface {
 	AppliedIndex() raftlog.Index
 	// Written returns an index that is not before the last entry which wrote to a relation.
 	Written(relation uint32) raftlog.Index
+	// Prepared returns the prepared transactions of the newest state.
+	Prepared() []Prepared
 	// Version is that of the log which is in force.
 	Version() raftlog.Version
 }
@@ -327,8 +329,9 @@ func (c *Client) followGates(list *gateList) ([]byte, error) {
 		return nil, errNoLeader
 	}
 	if list.term > c.gates.term || list.run != c.gates.run || list.number > c.gates.number {
-		c.gates, c.informed, c.hinted = *list, true, time.Time{}
+		c.gates, c.hinted = *list, time.Time{}
 		if !list.recall { // which gates are needed is not known before a recall has ended
+			c.informed = true
 			clear(c.closed)
 		}
 		for _, g := range list.closed {

@@ -33,6 +33,8 @@
 // answers within silentLimit. A node that does not answer loses them. Its transactions go on, and the
 // conditions in their entries (package sqlfsm) refuse what is no longer true then.
 //
+// A prepared transaction has its locks in the replicated state, so no fault takes them (prepared.go).
+//
 // Messages may get lost or overtake each other. So an owner that was released never gets another
 // lock, and a node says every second which of its owners live: the locks of the others are free.
 package locks

@@ -189,7 +189,7 @@ func (l *leader) inTurn(ctx context.Context, f func()) error {
 	return l.lasts.Err()
 }
 
-// recall makes the leader ready: the nodes hand in all their locks.
+// recall makes the leader ready: the nodes hand in all their locks, and the state has those of prepared transactions.
 func (l *leader) recall() error {
 	l.mu.Lock()
 	ready := l.ready
@@ -203,6 +203,9 @@ func (l *leader) recall() error {
 	defer done()
 	if err := peers.CatchUp(ctx); err != nil {
 		return err
+	}
+	for _, p := range peers.Prepared() {
+		l.table.Adopt(p.held())
 	}
 	l.mu.Lock()
 	l.opened, l.ready = peers.AppliedIndex(), true
@@ -301,7 +304,7 @@ func (l *leader) tellGates(ctx context.Context, id string, list *gateList) (err 
 // nodes that were silent.
 func (l *leader) tend(ctx context.Context) {
 	for _, run := range l.table.Nodes() {
-		if l.gone(run) {
+		if run != noNode && l.gone(run) {
 			l.releaseAll(func(o Owner) bool { return o.Node == run })
 		}
 	}

@@ -109,8 +109,10 @@ const (
 	OpDropTables                     // the tables Params go
 	OpUniqueIndex                    // SQL is a CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
 	OpChangeRow                      // SQL inserts, updates or deletes one row for each set of Params: see the package's doc
-	OpPrepare                        // the last: the transaction is kept as Params[0], for the role Params[1] (INTEGER)
-	OpEstimate                       // statistics: Params are the table, the index or "", and the numbers of each row of sqlite_stat1
+	// OpPrepare is the last: the transaction is kept as Params[0], for the role Params[1] (INTEGER). From Version6
+	// on its locks follow: a BLOB that package locks reads, and the parameters of an Advisory with those of that kind.
+	OpPrepare
+	OpEstimate // statistics: Params are the table, the index or "", and the numbers of each row of sqlite_stat1
 	// OpReturnValues, from Version6 on, gives values back that were drawn and not used: the sequence Params[0]
 	// goes on after Params[2] if the last value that it gave is Params[1]. All three are INTEGER.
 	OpReturnValues

@@ -27,7 +27,7 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 		row := builtin.Row{
 			"locktype": types.TextValue("advisory"), "database": types.IntValue(int64(s.datid)),
 			"classid": types.IntValue(int64(class)), "objid": types.IntValue(int64(object)), "objsubid": types.IntValue(sub),
-			"virtualtransaction": types.TextValue(fmt.Sprintf("%d/0", l.Holder.Session)), "pid": types.IntValue(l.PID),
+			"virtualtransaction": types.TextValue(fmt.Sprintf("%d/0", l.Holder.Session)), "pid": holderPID(l.PID),
 			"mode": types.TextValue(l.Lock.Mode()), "granted": types.BoolValue(l.Granted), "fastpath": types.BoolValue(false),
 		}
 		if !l.Granted {
@@ -55,11 +55,19 @@ func (s *functions) listRowLocks() []builtin.Row {
 			"locktype": types.TextValue(kind), "database": types.IntValue(int64(s.datid)),
 			"relation":           types.IntValue(int64(h.Item.Key.Relation)),
 			"virtualtransaction": types.TextValue(strconv.FormatUint(h.Owner.ID>>32, 10) + "/0"),
-			"pid":                types.IntValue(int64(h.Owner.PID())), "mode": types.TextValue(h.Item.Mode.String()),
+			"pid":                holderPID(int64(h.Owner.PID())), "mode": types.TextValue(h.Item.Mode.String()),
 			"granted": types.BoolValue(h.Granted), "fastpath": types.BoolValue(false),
 		})
 	}
 	return rows
+}
+
+// holderPID is the column pid of pg_locks: NULL for a prepared transaction, whose PID is 0.
+func holderPID(pid int64) types.Value {
+	if pid == 0 {
+		return types.Value{}
+	}
+	return types.IntValue(pid)
 }
 
 // blockers are the PIDs of the sessions that one waits for, on any node.

@@ -176,7 +176,7 @@ func (s *Store) AdvisoryNodes() []string {
 	defer v.mu.Unlock()
 	var nodes []string
 	for id := range v.rows { // in any order: sorted below
-		if !slices.Contains(nodes, id.holder.Node) {
+		if id.holder.Node != "" && !slices.Contains(nodes, id.holder.Node) { // a prepared transaction has no node
 			nodes = append(nodes, id.holder.Node)
 		}
 	}

@@ -52,6 +52,7 @@
 //	polyreme_xact_range        the transaction ids that nodes have drawn
 //	polyreme_xact              outcomes by transaction id, for some hours
 //	polyreme_prepared          prepared transactions; made with the first
+//	polyreme_prepared_locks    their locks of tables, rows and keys
 //	polyreme_skipped           entries that an operator took out of the log
 //
 // # Errors of constraints

@@ -87,6 +87,10 @@ func Notify(pairs []types.Value) raftlog.Operation {
 type Released struct {
 	Owner string
 	Index raftlog.Index
+	// Heir is set where the transaction was prepared instead, and has the locks from now on. Owner may be "" then.
+	Heir *Prepared
+	// Finished is the id of a prepared transaction that has ended, in the place of Owner. Index is 0 if it was rolled back.
+	Finished int64
 }
 
 // remember takes what the entry says of the session that it comes from.

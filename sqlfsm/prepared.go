@@ -12,18 +12,22 @@ import (
 
 // Prepared transactions (PREPARE TRANSACTION)
 //
-// An entry that ends with OpPrepare runs and is undone, and what it did to rows is kept. That it can
-// commit later rests on no lock: after each entry that may touch its tables it is tried again, and an
-// entry after which it would fail is not applied (raftlog.Held). Two that are prepared are tried in
-// both orders; row changes that fit in pairs fit all together.
+// An entry that ends with OpPrepare runs and is undone, and what it did to rows is kept. So are its locks, for
+// which others wait at their statements. That it can commit later does not rest on them: after each entry that may
+// touch its tables it is tried again, and an entry after which it would fail is not applied (raftlog.Held). Two
+// that are prepared are tried in both orders; row changes that fit in pairs fit all together.
 const preparedTable = `CREATE TABLE IF NOT EXISTS polyreme_prepared(
 	xact INTEGER PRIMARY KEY, gid TEXT NOT NULL, owner INTEGER NOT NULL, prepared INTEGER NOT NULL, changes BLOB NOT NULL, reads BLOB) STRICT`
 
+// preparedLocksTable has no row for a transaction that was prepared before Version6.
+const preparedLocksTable = `CREATE TABLE IF NOT EXISTS polyreme_prepared_locks(xact INTEGER PRIMARY KEY, locks BLOB NOT NULL) STRICT`
+
 // Limits of prepared transactions, which others pay for.
 const (
-	PreparedMax      = 100
-	preparedBytesMax = 1 << 20
-	preparedStepsMax = 1 << 25
+	PreparedMax          = 100
+	preparedLockBytesMax = 4 << 20 // about 300,000 locks
+	preparedBytesMax     = 1 << 20
+	preparedStepsMax     = 1 << 25
 )
 
 // Prepared is a prepared transaction.
@@ -31,7 +35,8 @@ type Prepared struct {
 	Xact  int64
 	GID   string
 	Owner uint32
-	Time  int64 // µs since 2000-01-01
+	Time  int64  // µs since 2000-01-01
+	Locks []byte // of tables, rows and keys, as package locks reads them; nil for none
 
 	changes raftlog.Entry
 	reads   *raftlog.Entry // the transaction itself, if it has queries whose results must stay
@@ -60,6 +65,22 @@ func (t *twoPhase) load() error {
 			return err
 		}
 		t.all = append(t.all, p)
+	}
+	if err != nil {
+		return err
+	}
+	return t.loadLocks()
+}
+
+func (t *twoPhase) loadLocks() error {
+	if names, err := tableNames(t.writer.conn, "polyreme_prepared_locks"); len(names) == 0 {
+		return err
+	}
+	rows, err := allRows(t.writer.conn, "polyreme_prepared_locks")
+	for _, row := range rows {
+		if at := slices.IndexFunc(t.all, func(p *Prepared) bool { return p.Xact == row[0].Int64() }); at >= 0 {
+			t.all[at].Locks = row[1].Bytes
+		}
 	}
 	return err
 }
@@ -150,8 +171,9 @@ func (t *twoPhase) find(gid types.Value) int {
 
 // prepare keeps a transaction under an identifier, for a role.
 func (t *twoPhase) prepare(e *raftlog.Entry, params []types.Value) (raftlog.Result, error) {
+	held, understood := t.parseLocks(params[min(len(params), 2):])
 	switch {
-	case len(params) != 2 || params[0].Kind != types.Text || params[1].Kind != types.Int || e.Xact == 0 || e.ChangesSchema || e.Sender != 0:
+	case len(params) < 2 || !understood || params[0].Kind != types.Text || params[1].Kind != types.Int || e.Xact == 0 || e.ChangesSchema || e.Sender != 0:
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "this transaction cannot be prepared")), nil
 	case t.find(params[0]) >= 0:
 		return failed(0, pgerr.New(pgerr.DuplicateObject, "transaction identifier \"%s\" is already in use", params[0].Bytes)), nil
@@ -183,11 +205,77 @@ func (t *twoPhase) prepare(e *raftlog.Entry, params []types.Value) (raftlog.Resu
 			return heldBy(other), err
 		}
 	}
-	if t.all = append(slices.Clip(t.all), p); owner != "" {
-		t.released = append(t.released, Released{owner, t.where.index})
+	if err := t.keepLocks(p, held); err != nil {
+		return result, err
 	}
+	t.all, t.released = append(slices.Clip(t.all), p), append(t.released, Released{Owner: owner, Heir: p})
 	slices.SortFunc(t.all, func(a, b *Prepared) int { return int(a.Xact - b.Xact) })
 	return result, errors.Join(t.writer.conn.Exec(preparedTable), runWith(t.writer.conn, "INSERT INTO polyreme_prepared VALUES (?1, ?2, ?3, ?4, ?5, ?6)", row...))
+}
+
+// preparedLocks are the locks that come with OpPrepare.
+type preparedLocks struct {
+	encoded  []byte
+	advisory []raftlog.AdvisoryLock
+}
+
+// WithLocks adds the locks of a transaction to its OpPrepare. An advisory lock may come several times.
+func WithLocks(op raftlog.Operation, encoded []byte, advisory []raftlog.AdvisoryLock) (raftlog.Operation, error) {
+	if len(encoded) > preparedLockBytesMax {
+		return op, pgerr.New(pgerr.ProgramLimitExceeded, "transaction holds too many locks to be prepared").
+			WithHint("Lock the table in the place of so many of its rows.")
+	}
+	a, seen := raftlog.Advisory{Action: raftlog.AdvisoryGuard}, map[raftlog.AdvisoryLock]bool{}
+	for _, l := range advisory {
+		if !seen[l] {
+			a.Locks, seen[l] = append(a.Locks, l), true
+		}
+	}
+	op.Params = slices.Concat(op.Params, []types.Value{types.BlobValue(encoded)}, a.Operation().Params)
+	return op, nil
+}
+
+// parseLocks reads the parameters of OpPrepare after the first two. An entry need not have any.
+func (t *twoPhase) parseLocks(params []types.Value) (held preparedLocks, ok bool) {
+	if len(params) == 0 || t.format < raftlog.Version6 {
+		return held, len(params) == 0
+	}
+	a, ok := raftlog.ParseAdvisory(params[1:])
+	return preparedLocks{params[0].Bytes, a.Locks}, ok && params[0].Kind == types.Blob && len(params[0].Bytes) <= preparedLockBytesMax
+}
+
+// keepLocks gives a prepared transaction its locks. The advisory ones it has beside its session, until that gives
+// them back.
+func (t *twoPhase) keepLocks(p *Prepared, held preparedLocks) error {
+	for _, l := range held.advisory {
+		if err := t.advisory.insert(&AdvisoryRow{Holder: p.holder(), Lock: l, Granted: true, Asked: p.Time, place: 1}); err != nil {
+			return err
+		}
+	}
+	if len(held.encoded) == 0 {
+		return nil
+	}
+	p.Locks = slices.Clone(held.encoded)
+	return errors.Join(t.writer.conn.Exec(preparedLocksTable),
+		runWith(t.writer.conn, "INSERT INTO polyreme_prepared_locks VALUES (?1, ?2)", types.IntValue(p.Xact), types.BlobValue(p.Locks)))
+}
+
+// releaseLocks undoes keepLocks.
+func (t *twoPhase) releaseLocks(p *Prepared, committed bool) error {
+	released := Released{Finished: p.Xact}
+	if committed {
+		released.Index = t.where.index
+	}
+	t.released = append(t.released, released)
+	if _, err := t.advisory.end(p.holder()); err != nil || p.Locks == nil {
+		return err
+	}
+	return runWith(t.writer.conn, "DELETE FROM polyreme_prepared_locks WHERE xact = ?1", types.IntValue(p.Xact))
+}
+
+// holder is the transaction as the holder of advisory locks. It belongs to no node.
+func (p *Prepared) holder() raftlog.AdvisoryHolder {
+	return raftlog.AdvisoryHolder{Run: p.Xact, Session: p.Xact}
 }
 
 // rehearse tries an entry, and returns the columns changes and reads.
@@ -236,6 +324,9 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 			table, _ := userTable(p.changes.Operations[i].Table)
 			t.written.note(table)
 		}
+	}
+	if err := t.releaseLocks(p, params[1].Bool()); err != nil {
+		return result, err
 	}
 	t.all = slices.Delete(slices.Clone(t.all), at, at+1)
 	return result, errors.Join(runWith(t.writer.conn, "DELETE FROM polyreme_prepared WHERE xact = ?1", types.IntValue(p.Xact)), t.recordXact(p.Xact, params[1].Bool()))

@@ -47,7 +47,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	if result.Status != raftlog.Applied {
 		a.notifications.drop()
 	} else if a.owner != "" {
-		a.released = append(a.released, Released{a.owner, a.where.index})
+		a.released = append(a.released, Released{Owner: a.owner, Index: a.where.index})
 	}
 	if err := a.executor.checkAgain(); err != nil {
 		return result, err

@@ -157,6 +157,7 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 	}
 	return rewrite(path, func(conn *sqlite.Conn) error {
 		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(`DELETE FROM polyreme_session;
-			DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory; DROP TABLE IF EXISTS polyreme_prepared`))
+			DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory; DROP TABLE IF EXISTS polyreme_prepared;
+			DROP TABLE IF EXISTS polyreme_prepared_locks`))
 	})
 }

@@ -10,7 +10,13 @@ import (
 
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
-	err := c.tx.script.Prepare(op, len(c.tx.listens) > 0)
+	err := c.tx.fireDeferred(ctx, nil) // they take locks, too
+	if err == nil && c.node.Store.Version() >= raftlog.Version6 {
+		op, err = sqlfsm.WithLocks(op, c.locks.Encode(), c.tx.advisoryLocks)
+	}
+	if err == nil {
+		err = c.tx.script.Prepare(op, len(c.tx.listens) > 0)
+	}
 	if err == nil {
 		_, err = c.assignXact(ctx)
 	}

@@ -127,10 +127,17 @@ func (d *Database) close(ctx context.Context) {
 	d.running.Wait()
 }
 
-// released ends the locks of transactions that were applied here.
+// released ends the locks of transactions that were applied here, or passes them on.
 func (d *Database) released(owners []sqlfsm.Released) {
 	for _, o := range owners {
-		d.locks.Committed(o.Owner, o.Index)
+		switch {
+		case o.Heir != nil:
+			d.locks.Prepare(locks.Prepared{Xact: o.Heir.Xact, Locks: o.Heir.Locks}, o.Owner)
+		case o.Finished != 0:
+			d.locks.Finish(o.Finished, o.Index)
+		default:
+			d.locks.Committed(o.Owner, o.Index)
+		}
 	}
 }
 

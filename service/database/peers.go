@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/locks"
 	"polyreme/raftlog"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm/databases"
@@ -67,6 +68,13 @@ func (w within) Written(relation uint32) raftlog.Index { return w.file.Written(r
 func (w within) AppliedIndex() raftlog.Index { return w.file.AppliedIndex() }
 
 func (w within) Version() raftlog.Version { return w.file.Version() }
+
+func (w within) Prepared() (all []locks.Prepared) {
+	for _, p := range w.file.Prepared() {
+		all = append(all, locks.Prepared{Xact: p.Xact, Locks: p.Locks})
+	}
+	return all
+}
 
 func (w within) CatchUp(ctx context.Context) error {
 	index, err := w.ReadIndex(ctx)
