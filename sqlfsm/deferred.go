@@ -2,8 +2,6 @@ package sqlfsm
 
 import (
 	"errors"
-	"strconv"
-	"strings"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -17,7 +15,7 @@ func (x *executor) other(op *raftlog.Operation) error {
 	switch op.Kind {
 	case raftlog.OpDefer:
 		// SQLite does that for all foreign keys, also for those that are not declared
-		// deferrable.
+		// deferrable. A workspace checks those itself (immediate.go).
 		x.deferring = true
 		return x.conn.Exec("PRAGMA defer_foreign_keys=ON")
 	case raftlog.OpUncheck:
@@ -88,7 +86,7 @@ func stillViolated(conn *sqlite.Conn, waits func(oid uint32) bool) (*pgerr.Error
 	}
 	all := true
 	for i := range keys {
-		if oid, _ := strconv.ParseUint(strings.TrimPrefix(keys[i].name, "f"), 10, 32); waits != nil && waits(uint32(oid)) {
+		if waits != nil && waits(keys[i].oid()) {
 			all = false
 			continue
 		}

@@ -33,8 +33,15 @@ type foreignKey struct {
 	childKey    []string
 	parent      string
 	parentKey   []string
-	childPlaces []int // of childKey in child
-	places      []int // of parentKey in parent
+	childPlaces []int             // of childKey in child
+	places      []int             // of parentKey in parent
+	restricts   []sqlite.ChangeOp // the changes of the parent for which it says RESTRICT
+}
+
+// oid is that of the constraint, 0 if it has none.
+func (k *foreignKey) oid() uint32 {
+	oid, _ := strconv.ParseUint(strings.TrimPrefix(k.name, "f"), 10, 32)
+	return uint32(oid)
 }
 
 // explainForeignKey finds the constraint that failed and its key.
@@ -233,7 +240,7 @@ func complete(client *pgerr.Error, key *foreignKey, side string, value []types.V
 // foreignKeys reads all foreign keys of the file, those of a table together, in
 // the order of their tables' names.
 func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
-	stmt, err := conn.Prepare(`SELECT m.name, m.sql, f.id, f."table", f."from", f."to"` +
+	stmt, err := conn.Prepare(`SELECT m.name, m.sql, f.id, f."table", f."from", f."to", f.on_update, f.on_delete` +
 		` FROM sqlite_schema m, pragma_foreign_key_list(m.name) f WHERE m.type = 'table' ORDER BY m.name, f.id, f.seq`)
 	if err != nil {
 		return nil, err
@@ -257,6 +264,11 @@ func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
 		if n := stmt.ColumnInt64(2); n != id {
 			id = n
 			keys = append(keys, foreignKey{child: child, parent: string(stmt.ColumnBytes(3))})
+			for i, op := range [...]sqlite.ChangeOp{sqlite.Update, sqlite.Delete} {
+				if k := &keys[len(keys)-1]; string(stmt.ColumnBytes(6+i)) == "RESTRICT" {
+					k.restricts = append(k.restricts, op)
+				}
+			}
 			// SQLite numbers a table's foreign keys from the last declared.
 			if at := len(names) - 1 - int(id); at >= 0 {
 				keys[len(keys)-1].name = names[at]

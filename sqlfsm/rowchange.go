@@ -11,9 +11,10 @@ import (
 
 // rowWatch is what is kept of the rows that operations change.
 type rowWatch struct {
-	watched   uint64     // how many rows have changed under the hook
-	footprint *footprint // where the log is applied, else nil
-	log       *rowLog    // of the statement, where it is kept
+	watched   uint64         // how many rows have changed under the hook
+	footprint *footprint     // where the log is applied, else nil
+	log       *rowLog        // of the statement, where it is kept
+	immediate *immediateKeys // where foreign keys are checked after the operation, else nil
 	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is
 	// kept where numbers is set, which it is in a workspace but while rows only move.
 	lowest  map[string]int64
@@ -39,6 +40,9 @@ func (x *executor) rowChange(c *sqlite.Change) {
 	x.watched++
 	if x.log != nil {
 		x.log.note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
+	}
+	if x.immediate != nil && !x.log.overflows {
+		x.immediate.note(c)
 	}
 	if x.updatesOnce && c.Op != sqlite.Delete && c.Depth() == 0 {
 		if x.env.Changed == nil {

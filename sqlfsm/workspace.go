@@ -34,16 +34,20 @@ type Workspace struct {
 	Env    *builtin.Env
 	Index  raftlog.Index         // the last entry in the state
 	Schema raftlog.SchemaVersion // the schema's version in it
+	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
+	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
+	Deferred func(constraint uint32) bool
 
-	store    *Store
-	lease    lease
-	view     *view
-	moment   raftlog.Moment
-	results  [1]raftlog.StatementResult
-	notified notified
-	lowest   []map[string]int64 // rowWatch.lowest at each savepoint
-	worked   int64              // about how many nanoseconds its operations took
-	recorded int                // bytes of the row changes that it has told of (Changes)
+	immediate immediateKeys
+	store     *Store
+	lease     lease
+	view      *view
+	moment    raftlog.Moment
+	results   [1]raftlog.StatementResult
+	notified  notified
+	lowest    []map[string]int64 // rowWatch.lowest at each savepoint
+	worked    int64              // about how many nanoseconds its operations took
+	recorded  int                // bytes of the row changes that it has told of (Changes)
 }
 
 // view is the connection of a workspace, used by one after the other.
@@ -162,7 +166,7 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.recorded, w.lowest = 0, 0, nil
+	w.worked, w.recorded, w.lowest, w.immediate.keys = 0, 0, nil, nil
 	return nil
 }
 
@@ -198,12 +202,22 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 			return raftlog.StatementResult{}, w.Err(err)
 		}
 	}
+	watches, err := w.watchKeys(op)
+	if err != nil {
+		return raftlog.StatementResult{}, w.Err(err)
+	}
 	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
-	err := w.view.run(op, &w.results[0])
+	err = w.view.run(op, &w.results[0])
 	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
 	w.worked += op.Took.Work
 	if err != nil {
-		return raftlog.StatementResult{}, w.clientError(op, err)
+		err = w.clientError(op, err)
+	}
+	if watches {
+		err = w.checkKeys(err)
+	}
+	if err != nil {
+		return raftlog.StatementResult{}, err
 	}
 	if op.Sequences {
 		w.view.sequences.forget()
@@ -286,6 +300,7 @@ func (w *Workspace) Savepoint(n int) error {
 func (w *Workspace) RollbackTo(n int) error {
 	w.view.sequences.forget()
 	w.view.executor.restart()
+	w.immediate.keys = nil
 	w.view.executor.lowest = maps.Clone(w.lowest[n])
 	return errors.Join(w.view.executor.enforce(), w.Conn.RollbackTo(savepointName(n)))
 }

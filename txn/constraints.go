@@ -13,9 +13,8 @@ import (
 	"polyreme/txn/script"
 )
 
-// At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an
-// operation of the transaction, which keeps the statements that follow from failing there,
-// and IMMEDIATE is the workspace's alone: what is open is checked now, and again after each
+// At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an operation of the
+// transaction, which keeps SQLite from checking any, and the workspace checks those that are not deferred after each
 // statement. Constraint triggers wait here, and run as the last statements before COMMIT.
 
 // constraints says when those of a transaction are checked. A copy stays as it is.
@@ -23,7 +22,6 @@ type constraints struct {
 	all     ast.Tristate    // deferred by SET CONSTRAINTS ALL
 	named   map[uint32]bool // deferred by name since, or not
 	pending []deferredTrigger
-	amid    int // writes that run row by row: their foreign keys are open until they end
 }
 
 // deferredTrigger is the call of a constraint trigger for one row.
@@ -102,27 +100,27 @@ func (t *Transaction) SetConstraints(ctx context.Context, p *Portal, some []uint
 	return nil
 }
 
-// checkImmediate looks at the foreign keys that SET CONSTRAINTS has made immediate.
+// checkImmediate looks at the open foreign keys that are not deferred any more.
 func (t *Transaction) checkImmediate(ctx context.Context) error {
-	c, w := &t.constraints, t.space
-	if c.named == nil || c.amid > 0 || w == nil || !w.Conn.DeferredForeignKeys() {
+	if t.space == nil {
 		return nil
 	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
 		return err
 	}
-	immediate := c.all == ast.Off
-	for _, deferred := range c.named {
-		immediate = immediate || !deferred
-	}
-	if !immediate {
+	return t.checkForeignKeys(ctx, t.deferredKeys(cat))
+}
+
+// deferredKeys is Deferred by the OIDs of a catalog. It is nil before SET CONSTRAINTS.
+func (t *Transaction) deferredKeys(cat *catalog.Catalog) func(constraint uint32) bool {
+	if t.constraints.named == nil {
 		return nil
 	}
-	return t.checkForeignKeys(ctx, func(oid uint32) bool {
+	return func(oid uint32) bool {
 		_, k := cat.ConstraintByOID(oid)
 		return k != nil && t.Deferred(k)
-	})
+	}
 }
 
 // fireDeferred runs the triggers that wait, and those that they defer, but for those that wait on.

@@ -21,8 +21,6 @@ import (
 
 func (t *Transaction) runRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
 	t.script.MayWrite(p.Plan.MayWrite) // its queries read the workspace
-	t.constraints.amid++
-	defer func() { t.constraints.amid-- }()
 	return t.host.RunRowwise(ctx, p)
 }
 

@@ -91,6 +91,7 @@ func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
 // record runs operations under the session's environment, and returns what they did to rows.
 func (t *Transaction) record(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
 	t.equipSession(st.Catalog)
+	t.space.Deferred = t.deferredKeys(st.Catalog)
 	t.space.Record()
 	if result, err = t.run(ctx, st, operations); t.space == nil {
 		return result, changes, err
@@ -181,10 +182,8 @@ func (w *writing) keepOrder(items []locks.Item) {
 
 // done ends a write that is a step of the transaction. Those who find their keys in its rows wait from now on.
 func (w *writing) done(ctx context.Context) error {
-	if _, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed}); err != nil {
-		return err
-	}
-	return w.tx.checkImmediate(ctx)
+	_, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed})
+	return err
 }
 
 // restrict has an UPDATE or DELETE that runs again look only at the rows that it has found.
@@ -317,7 +316,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		return result, err
 	}
 	if t.script.Push(st); fill == nil {
-		return result, t.checkImmediate(ctx)
+		return result, nil
 	}
 	rows := t.step(p, script.Rows)
 	rows.Catalog, fill[0].Statement = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog), rows.Number

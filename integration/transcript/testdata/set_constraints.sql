@@ -104,5 +104,16 @@ SET CONSTRAINTS tr_set_constraints.maybe_fk, late_fk DEFERRED;
 INSERT INTO maybe VALUES (8, 100);
 INSERT INTO parent VALUES (100);
 COMMIT;
+-- One that is not deferred says at its statement which end is at fault.
+CREATE TABLE firm (parent int REFERENCES parent);
+INSERT INTO parent VALUES (101);
+INSERT INTO firm VALUES (101);
+BEGIN;
+SET CONSTRAINTS ALL DEFERRED;
+SAVEPOINT s;
+DELETE FROM parent WHERE id = 101;
+ROLLBACK TO s;
+INSERT INTO firm VALUES (102);
+ROLLBACK;
 \set VERBOSITY terse
 DROP SCHEMA tr_set_constraints CASCADE;
