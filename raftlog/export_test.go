@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"testing"
+	"time"
 )
 
 // MetaForTest is what the metadata of a log says.
@@ -34,3 +35,6 @@ func FirstMetaFormat(t *testing.T, text, voted []byte) []byte {
 	}
 	return text
 }
+
+// Watch runs a second watchdog until the log is closed. It looks at the log at each of the ticks.
+func (s *Store) Watch(ticks <-chan time.Time) { s.watch(ticks) }

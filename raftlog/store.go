@@ -146,7 +146,12 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 		writing: make(chan struct{}, 1), files: files, sizes: sizes,
 		stop: make(chan struct{}), watched: make(chan struct{}),
 	}
-	go s.watch()
+	go func() {
+		defer close(s.watched)
+		looks := time.NewTicker(cfg.StallLimit / looksMax)
+		defer looks.Stop()
+		s.watch(looks.C)
+	}()
 	return s, nil
 }
 
@@ -410,22 +415,21 @@ func (s *Store) fail(what string, err error) error {
 	return err
 }
 
+// looksMax is how often the watchdog looks at the log within StoreConfig.StallLimit.
+const looksMax = 4
+
 // watch ends the node when an append hangs: raft's main loop is inside it, so
 // this node can neither lead nor step down, and would be kept as the leader by
 // its heartbeats.
 //
 // It counts how often it finds the same write under way, and reads no clock: the clock may be
 // set, and the whole process may be paused, while the disk is sound.
-func (s *Store) watch() {
-	const looksMax = 4
-	defer close(s.watched)
-	tick := time.NewTicker(s.cfg.StallLimit / looksMax)
-	defer tick.Stop()
+func (s *Store) watch(ticks <-chan time.Time) {
 	for last, looks := uint64(0), 0; ; looks++ {
 		select {
 		case <-s.stop:
 			return
-		case <-tick.C:
+		case <-ticks:
 		}
 		if now := s.busy.Load(); now != last || now%2 == 0 {
 			last, looks = now, 0

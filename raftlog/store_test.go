@@ -330,6 +330,34 @@ func TestHangingDiskIsFatal(t *testing.T) {
 	})
 }
 
+// TestWatchdogIgnoresTimeOfDay: a clock that is set forward during a sync does not stop the node, and one that
+// is set back does not hide a disk that hangs.
+func TestWatchdogIgnoresTimeOfDay(t *testing.T) {
+	for _, c := range []struct {
+		jump  time.Duration
+		looks int
+		fatal bool
+	}{{time.Hour, 2, false}, {-time.Hour, 6, true}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := open(t, t.TempDir())
+			fill(t, s, 1, 3, 10)
+			release, ticks := make(chan struct{}), make(chan time.Time)
+			defer close(release)
+			s.files.Add(faultfs.Rule{Op: faultfs.Sync, Nth: 1, After: func() { <-release }})
+			go func() { _ = errors.Join(s.StoreLog(entryAt(4, 10)), s.Sync()) }()
+			go s.Watch(ticks)
+			for look := range c.looks {
+				synctest.Wait()
+				ticks <- time.Now().Add(c.jump + time.Duration(look)*raftlog.StallLimitDefault/4)
+			}
+			synctest.Wait()
+			if err := s.Err(); (err != nil) != c.fatal {
+				t.Errorf("with the clock set by %v, the log's error after %d looks is %v", c.jump, c.looks, err)
+			}
+		})
+	}
+}
+
 func TestLockDir(t *testing.T) {
 	dir := t.TempDir()
 	l, err := raftlog.LockDir(dir)
