@@ -16,6 +16,7 @@ func Register(conn *sqlite.Conn, env *Env) error {
 	t := Builtins()
 	env.conn, env.meter = conn, conn.Meter()
 	env.Types.Meter = env.meter
+	conn.ExpectFunctions(len(t.scalars) + len(t.aggregates))
 	if err := registerCollations(conn); err != nil {
 		return err
 	}
@@ -62,8 +63,11 @@ type caller struct {
 	run     Scalar
 	strict  bool
 	numeric bool
-	args    [4]types.Value
+	args    []types.Value // made at the first call: a connection calls few of its functions
 }
+
+// argsKeptMax is the most arguments whose place a caller keeps for its next call.
+const argsKeptMax = 4
 
 func registerScalar(conn *sqlite.Conn, env *Env, s *scalarEntry) error {
 	flags := sqlite.Innocuous
@@ -92,12 +96,13 @@ func callInteger2(ctx *sqlite.Context, args *sqlite.Args, op func(x, y int64) (i
 
 func (c *caller) call(ctx *sqlite.Context, args *sqlite.Args) {
 	n := args.Len()
-	var values []types.Value
-	if n <= len(c.args) {
-		values = c.args[:n]
-	} else {
-		values = make([]types.Value, n)
+	values := c.args
+	if n > len(values) {
+		if values = make([]types.Value, n); n <= argsKeptMax {
+			c.args = values
+		}
 	}
+	values = values[:n]
 	size, null := args.Values(values)
 	if null && c.strict {
 		return

@@ -1,7 +1,9 @@
 package sqlite
 
 import (
+	"cmp"
 	"math/bits"
+	"slices"
 	"unsafe"
 
 	lib "modernc.org/sqlite/lib"
@@ -20,33 +22,38 @@ func (c *schema) widen() {
 	}
 }
 
+// ExpectFunctions makes room for so many functions, before they are created. SQLite would look
+// for each new one, and later for each that a statement calls, among dozens.
+func (c *Conn) ExpectFunctions(n int) {
+	c.rehash(&at[lib.Tsqlite3](c.db).FaFunc, 1<<bits.Len(uint(n)))
+	c.keep = slices.Grow(c.keep, n)
+}
+
 // rehash gives h so many places. Its elements are one list, in which those of a place
 // follow each other.
-func (c *schema) rehash(h *lib.THash, size uint32) {
+func (c *Conn) rehash(h *lib.THash, size uint32) {
 	memory := lib.Xsqlite3_malloc64(c.tls, uint64(size)*uint64(unsafe.Sizeof(lib.T_ht{})))
 	if memory == 0 {
 		return
 	}
 	places := unsafe.Slice(at[lib.T_ht](memory), size)
 	clear(places)
-	sorted := make([][]uintptr, size)
+	place := func(p uintptr) uint32 { return at[lib.THashElem](p).Fh % size }
+	elements := make([]uintptr, 0, h.Fcount)
 	for p := h.Ffirst; p != 0; p = at[lib.THashElem](p).Fnext {
-		place := at[lib.THashElem](p).Fh % size
-		sorted[place] = append(sorted[place], p)
+		elements = append(elements, p)
 	}
+	slices.SortStableFunc(elements, func(p, q uintptr) int { return cmp.Compare(place(p), place(q)) })
 	lib.Xsqlite3_free(c.tls, h.Fht)
 	h.Fht, h.Fhtsize, h.Ffirst = memory, size, 0
 	last := &h.Ffirst
 	var previous uintptr
-	for i, elements := range sorted {
-		for n, p := range elements {
-			if n == 0 {
-				places[i].Fchain = p
-			}
-			places[i].Fcount++
-			e := at[lib.THashElem](p)
-			*last, e.Fprev, e.Fnext = p, previous, 0
-			last, previous = &e.Fnext, p
+	for _, p := range elements {
+		own, e := &places[place(p)], at[lib.THashElem](p)
+		if own.Fcount++; own.Fcount == 1 {
+			own.Fchain = p
 		}
+		*last, e.Fprev, e.Fnext = p, previous, 0
+		last, previous = &e.Fnext, p
 	}
 }
