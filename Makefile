@@ -58,13 +58,12 @@ processors: ## the results of functions on amd64 without FMA, on amd64 v3 and on
 	GOAMD64=v3 $(AMD64) $(PINNED)
 	GOARCH=arm64 go test $(if $(filter arm64,$(shell go env GOHOSTARCH)),,-exec qemu-aarch64) $(PINNED)
 
-# SEEDS is for long runs: 500 of each take about an hour on two cores.
+# SEEDS is for long runs: 500 of each take a little over an hour on two cores.
 sim: SIM = TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) go test -count=1 -timeout 180m ./internal/simtest
 sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -skip '^TestSimulation'
 	$(SIM) -run 'TestSimulation$$' -sim.seeds=$(or $(SEEDS),30)
 	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=$(or $(SEEDS),30)
-	$(SIM) -run 'TestSimulationOfTransactions$$' -sim.seeds=2 -sim.forget=1
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)

@@ -33,8 +33,8 @@ type Config struct {
 	// Knows is the newest version of the log that the node knows; 0 is that of its release.
 	// Simulations make a node of an older release by it.
 	Knows raftlog.Version
-	// ForgetEvery is sqlfsm.Config.ForgetEvery: simulations have one such node.
-	ForgetEvery int
+	// Forgetful is sqlfsm.Config.Forgetful: simulations have one such node.
+	Forgetful bool
 	// StateMachine, if set, puts something around the state machine: simulations slow
 	// it down.
 	StateMachine func(cluster.FSM) cluster.FSM

@@ -268,7 +268,7 @@ func (n *Node) openData() error {
 	}
 	n.store, err = databases.OpenWithin(func() sqlfsm.Config {
 		return sqlfsm.Config{
-			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, ForgetEvery: n.config.ForgetEvery,
+			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
 			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
 		}
 	}, n.spareFiles)

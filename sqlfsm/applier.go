@@ -78,6 +78,19 @@ func openApplier(s *Store) (*applier, error) {
 		return nil, err
 	}
 	writer.conn.SetBusyTimeout(lockWait)
+	a := newApplier(s, writer)
+	if err := prepareFile(writer.conn, s.config.Knows); err != nil {
+		return nil, errors.Join(err, writer.conn.Close())
+	}
+	if err := a.reload(); err != nil {
+		return nil, errors.Join(err, writer.conn.Close())
+	}
+	writer.conn.SetVMStepLimit(s.config.stepsMax)
+	return a, nil
+}
+
+// newApplier returns an applier that knows nothing of the file until it has loaded it.
+func newApplier(s *Store, writer *connection) *applier {
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
 	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
@@ -90,18 +103,17 @@ func openApplier(s *Store) (*applier, error) {
 		s.recent.note(stmt, a.where.index)
 	}
 	writer.env.Transactions = entryXact(0)
-	if err := prepareFile(writer.conn, s.config.Knows); err != nil {
-		return nil, errors.Join(err, writer.conn.Close())
-	}
-	if err := a.reload(); err != nil {
-		return nil, errors.Join(err, writer.conn.Close())
-	}
-	writer.conn.SetVMStepLimit(s.config.stepsMax)
-	return a, nil
+	return a
 }
 
-// reload reads all state from the file.
-func (a *applier) reload() (err error) {
+// reload reads all state from the file, whose schema may be another than the statements were prepared for.
+func (a *applier) reload() error {
+	a.writer.conn.DropStatements()
+	return a.load()
+}
+
+// load reads all state from the file.
+func (a *applier) load() (err error) {
 	conn := a.writer.conn
 	if a.applied, err = loadApplied(conn); err != nil {
 		return err
@@ -116,12 +128,18 @@ func (a *applier) reload() (err error) {
 		return err
 	}
 	a.versions = versions{}
-	return a.schemaChanged(false)
+	return a.readSchema(false)
 }
 
 // schemaChanged reads what is new in the schema. follows tells that it is what was
 // there before, and what one entry has changed since.
 func (a *applier) schemaChanged(follows bool) error {
+	a.writer.conn.DropStatements()
+	return a.readSchema(follows)
+}
+
+// readSchema is schemaChanged where no prepared statement is of an earlier schema.
+func (a *applier) readSchema(follows bool) error {
 	conn := a.writer.conn
 	altered, err := a.versions.update(conn)
 	if err != nil {
@@ -130,7 +148,6 @@ func (a *applier) schemaChanged(follows bool) error {
 	a.sequences.forget()
 	a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index), follows)
 	a.executor.footprint.unlisted = raftlog.AllTables
-	conn.DropStatements()
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }
 

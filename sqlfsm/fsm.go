@@ -16,7 +16,7 @@ type FSM struct {
 	applier *applier // nil after a failed Restore or Close
 	batch   [1]*raft.Log
 	gate    func(of raftlog.Footprint, term raftlog.Term) error // may be nil
-	forgot  forgetting
+	kept    kept                                                // by a forgetful state machine
 }
 
 // SetGate sets what is asked when a group of entries has been executed, before its
@@ -72,9 +72,11 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 		return nil
 	}
 	s.checkpoint.lock()
-	if err := f.forget(); err != nil {
-		s.checkpoint.unlock()
-		return s.fatal(err)
+	if s.config.Forgetful {
+		if err := f.forget(); err != nil {
+			s.checkpoint.unlock()
+			return s.fatal(err)
+		}
 	}
 	s.readers.stir()
 	err := f.applier.group(logs, results)

@@ -55,7 +55,7 @@ type twoPhase struct {
 
 func (t *twoPhase) load() error {
 	t.all = nil
-	if names, err := tableNames(t.writer.conn, "polyreme_prepared"); len(names) == 0 {
+	if exists, err := t.writer.conn.HasTable("polyreme_prepared"); !exists {
 		return err
 	}
 	rows, err := allRows(t.writer.conn, "polyreme_prepared")

@@ -37,7 +37,7 @@ type Origin struct{ Database, Template uint32 }
 
 // generation returns that of a file, -1 if it has no such tables yet.
 func generation(conn *sqlite.Conn) (int64, error) {
-	if names, err := tableNames(conn, sharedTables[0]); len(names) == 0 {
+	if exists, err := conn.HasTable(sharedTables[0]); !exists {
 		return -1, err
 	}
 	return conn.QueryInt64("SELECT generation FROM polyreme_shared")

@@ -75,9 +75,9 @@ type Config struct {
 	LogBytesMax     int64         // size at which the oldest readers are ended
 	SnapshotAgeMax  time.Duration // age at which a reader is ended
 
-	// ForgetEvery, if not 0, makes the state machine drop all that it has in memory after so many groups of entries, and
-	// after each change of the schema. Tests compare such a node with others: no outcome may depend on what a node remembers.
-	ForgetEvery int
+	// Forgetful makes the state machine drop all that it has in memory before each group of entries. Tests compare
+	// such a node with others: no outcome may depend on what a node remembers.
+	Forgetful bool
 
 	Knows raftlog.Version // the newest version that this node knows; 0 is raftlog.Newest
 	// InForce, for a database other than the first, returns the version that is in force in the cluster.

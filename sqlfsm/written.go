@@ -20,8 +20,8 @@ type written struct {
 }
 
 func (w *written) load(conn *sqlite.Conn) error {
-	names, err := tableNames(conn, "polyreme_written")
-	*w = written{exists: len(names) > 0}
+	exists, err := conn.HasTable("polyreme_written")
+	*w = written{exists: exists}
 	return err
 }
 
@@ -82,7 +82,7 @@ func (w *written) broken(conn *sqlite.Conn, conditions []raftlog.Condition) (int
 
 // forgetDropped deletes the rows of tables that are gone.
 func (w *written) forgetDropped(conn *sqlite.Conn) error {
-	if catalogs, err := tableNames(conn, "pg_class"); !w.exists || len(catalogs) == 0 {
+	if catalogs, err := conn.HasTable("pg_class"); !w.exists || !catalogs {
 		return err
 	}
 	return conn.Exec("DELETE FROM polyreme_written WHERE relation > 0 AND relation NOT IN (SELECT oid FROM pg_class)")

@@ -3,7 +3,6 @@ package simtest
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"io/fs"
@@ -35,9 +34,6 @@ const (
 	// holderSilence is short enough for nodes that are cut off to lose their locks.
 	holderSilence = 2 * time.Second
 )
-
-// To forget takes 5 ms, many times as long as to apply a group.
-var forgetEvery = flag.Int("sim.forget", 32, "after how many groups of entries the last node forgets all that it has in memory")
 
 // member is one node: its host, its directory and its present run.
 type member struct {
@@ -102,7 +98,7 @@ func (c *cluster) start(m *member) {
 		SQLAddr: addr(sqlPort), PeerAddr: addr(peerPort), HTTPAddr: addr(httpPort),
 		Timing:  agreement.Timing{HolderSilence: holderSilence, SnapshotBytes: c.logBytes, TrailingBytes: c.logBytes},
 		Network: hostNetwork{c.net.Host(m.name)}, LogSegmentBytes: segmentBytes,
-		Knows: m.knows,
+		Knows: m.knows, Forgetful: m == c.members[len(c.members)-1],
 		StateMachine: func(f agreement.FSM) agreement.FSM {
 			if m.wrong {
 				f = wrongMachine{f}
@@ -112,9 +108,6 @@ func (c *cluster) start(m *member) {
 			}
 			return slowMachine{f, m}
 		},
-	}
-	if m == c.members[len(c.members)-1] {
-		config.ForgetEvery = *forgetEvery
 	}
 	if m != c.members[0] {
 		config.Join = []string{net.JoinHostPort(c.members[0].name, strconv.Itoa(peerPort))}

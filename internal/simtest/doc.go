@@ -3,8 +3,8 @@
 // simulated, the network is memnet, and a seed decides which links are cut and
 // which nodes crash, and when. Clients record what they did and saw, and checkers,
 // each tested with histories that are wrong, judge it afterwards. At the end all
-// replicas must be equal and no lock be left. The last node keeps forgetting all that
-// its state machine has in memory, which must not change an outcome.
+// replicas must be equal and no lock be left. Before each group of entries the last node
+// forgets all that its state machine has in memory, which must not change an outcome.
 //
 //	TestSimulation                registers are linearizable; a counter under an
 //	                              advisory lock loses nothing
@@ -29,6 +29,5 @@
 //
 //	go test ./internal/simtest -run TestSimulation -sim.seeds=200
 //	go test ./internal/simtest -run TestSimulation -sim.seed=17     one seed again
-//	go test ./internal/simtest -run TestSimulation -sim.forget=1    it forgets before every group
 //	SIM_LOG=1 go test …                                             with the nodes' log
 package simtest

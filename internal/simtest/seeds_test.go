@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"flag"
+	"runtime/debug"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -12,6 +13,13 @@ var (
 	seeds     = flag.Int("sim.seeds", 10, "number of seeds to run")
 	oneSeed   = flag.Int64("sim.seed", -1, "run this seed only")
 )
+
+// TestMain lets the heap grow further between two collections than a node does: a simulation has little
+// data, and makes much garbage.
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400)
+	m.Run()
+}
 
 // forSeeds runs a simulation for each seed that the flags ask for, several at a
 // time, each on its own copy of a cluster: run finds the data of its members in

@@ -88,16 +88,13 @@ func (n *Node) openStore(dir string) error {
 		return err
 	}
 	var err error
-	statements := -len(n.cluster.Nodes) // only the first keeps any: no result may depend on that
-	forgetEvery := 0
-	if len(n.cluster.Nodes) == 1 { // nor on anything else that a node remembers
-		forgetEvery = 16
-	}
+	statements := -len(n.cluster.Nodes)    // only the first keeps any: no result may depend on that
+	forgetful := len(n.cluster.Nodes) == 1 // nor on anything else that a node remembers
 	n.Store, err = databases.Open(func() sqlfsm.Config {
 		return sqlfsm.Config{
 			Dir: dir, OnFatal: func(err error) { n.cluster.t.Errorf("node %s stopped: %v", n.Name, err) },
 			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
-			WriterStatements: statements, ForgetEvery: forgetEvery,
+			WriterStatements: statements, Forgetful: forgetful,
 		}
 	})
 	if err != nil {

@@ -99,7 +99,7 @@ func (n *Node) follow() {
 
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Propose implements session.Log.
+// Propose implements txn.Log.
 func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
 	l := &n.cluster.log
 	select {
@@ -123,28 +123,28 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 	return result, raftlog.Index(l.index), err
 }
 
-// ProposeWithin implements session.Log: nobody is ever out of reach.
+// ProposeWithin implements txn.Log: nobody is ever out of reach.
 func (n *Node) ProposeWithin(ctx context.Context, e *raftlog.Entry, _ time.Duration) (raftlog.Result, raftlog.Index, error) {
 	return n.Propose(ctx, e)
 }
 
-// ReadIndex implements session.Log: what the leader has applied was acknowledged, or may be.
+// ReadIndex implements txn.Log: what the leader has applied was acknowledged, or may be.
 func (n *Node) ReadIndex(context.Context) (raftlog.Index, error) {
 	return n.cluster.Nodes[0].Store.AppliedIndex(), nil
 }
 
-// ReadIndexByLease implements session.Log.
+// ReadIndexByLease implements txn.Log.
 func (n *Node) ReadIndexByLease(_ context.Context, in raftlog.Interest) (raftlog.Index, error) {
 	needed, _ := n.cluster.log.heard.Needed(in)
 	return min(needed, n.cluster.Nodes[0].Store.AppliedIndex()), nil
 }
 
-// ReadIndexWithin implements session.Log: no node is ever older than a moment.
+// ReadIndexWithin implements txn.Log: no node is ever older than a moment.
 func (n *Node) ReadIndexWithin(context.Context, time.Duration) (raftlog.Index, error) {
 	return n.Store.AppliedIndex(), nil
 }
 
-// WaitApplied implements session.Log.
+// WaitApplied implements txn.Log.
 func (n *Node) WaitApplied(ctx context.Context, index raftlog.Index) error {
 	return n.Store.WaitApplied(ctx, index)
 }

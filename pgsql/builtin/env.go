@@ -74,6 +74,12 @@ func NewEnv() *Env {
 	return e
 }
 
+// Reset makes the Env of a connection like a new one: it has the default settings, and has kept nothing.
+func (e *Env) Reset() {
+	*e = Env{conn: e.conn, meter: e.meter}
+	e.SetTypes(*types.DefaultEnv())
+}
+
 // SetTypes replaces the settings for input and output, and keeps the lookup of
 // names through the Env. An owner that assigns Types itself brings its own.
 func (e *Env) SetTypes(t types.Env) {

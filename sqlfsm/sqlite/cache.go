@@ -1,5 +1,7 @@
 package sqlite
 
+import "slices"
+
 // statementCache keeps the idle prepared statements of a connection, by their
 // SQL text, and drops the least recently used beyond its limit. A statement in
 // use is not in it, so a second Prepare of the same text makes a second one.
@@ -58,6 +60,23 @@ func (k *statementCache) clear() {
 
 // DropStatements empties the cache of statements: the schema has changed.
 func (c *Conn) DropStatements() { c.cache.clear() }
+
+// IdleStatements returns the texts of the statements in the cache.
+func (c *Conn) IdleStatements() (texts []string) {
+	for s := c.cache.oldest; s != nil; s = s.newer {
+		texts = append(texts, s.sql)
+	}
+	return texts
+}
+
+// DropStatementsExcept drops all statements from the cache that do not have one of the texts.
+func (c *Conn) DropStatementsExcept(texts []string) {
+	for _, sql := range c.IdleStatements() {
+		if !slices.Contains(texts, sql) {
+			c.cache.take(sql).finalize()
+		}
+	}
+}
 
 // drop takes s, which is idle, out of the cache.
 func (k *statementCache) drop(s *Stmt) {

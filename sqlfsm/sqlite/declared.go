@@ -4,15 +4,46 @@ import (
 	"bytes"
 	"regexp"
 	"strings"
+
+	"modernc.org/libc"
+	lib "modernc.org/sqlite/lib"
 )
 
-// What tables declare and SQLite tells only by the texts in sqlite_schema.
+// What tables declare and SQLite tells only by the texts in sqlite_schema, or by what it has parsed of them.
 
-// DeclaresDeferred tells whether a table may have a foreign key that is checked at the end
+// parseCurrent makes the parsed schema that of the state which the connection sees.
+func (c *Conn) parseCurrent() error {
+	_, err := c.QueryInt64("SELECT 1 FROM sqlite_schema LIMIT 1")
+	return err
+}
+
+// HasTable tells whether the database has a table.
+func (c *Conn) HasTable(table string) (bool, error) {
+	if err := c.parseCurrent(); err != nil {
+		return false, err
+	}
+	name, err := cString(table)
+	if err != nil {
+		return false, err
+	}
+	defer libc.Xfree(c.tls, name)
+	return findTable(c.tls, c.db, name, 0) != 0, nil
+}
+
+// DeclaresDeferred tells whether a table has a foreign key that is checked at the end
 // of transactions.
 func (c *Conn) DeclaresDeferred() (bool, error) {
-	n, err := c.QueryInt64("SELECT count(*) FROM sqlite_schema WHERE type = 'table' AND sql LIKE '%INITIALLY DEFERRED%'")
-	return n > 0, err
+	if err := c.parseCurrent(); err != nil {
+		return false, err
+	}
+	for parent := c.schema.parsed().FfkeyHash.Ffirst; parent != 0; parent = at[lib.THashElem](parent).Fnext {
+		for key := at[lib.THashElem](parent).Fdata; key != 0; key = at[lib.TFKey](key).FpNextTo {
+			if at[lib.TFKey](key).FisDeferred != 0 {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
 }
 
 // foreignKeyDeclaration matches a named foreign key in the text of a table, and texts in
