@@ -77,7 +77,7 @@ func askedColumn(r *Relation, name string) (int16, error) {
 
 func wantedRights(kind acl.Kind, privileges string) (wanted acl.Rights, err error) {
 	for word := range strings.SplitSeq(privileges, ",") {
-		name, option := strings.CutSuffix(strings.ToUpper(strings.TrimSpace(word)), " WITH GRANT OPTION")
+		name, option := strings.CutSuffix(privilegeWord(word), " WITH GRANT OPTION")
 		one := acl.Named(name) & kind.All()
 		if one == 0 && name != "RULE" {
 			return 0, errPrivilegeType(word)
@@ -90,13 +90,20 @@ func wantedRights(kind acl.Kind, privileges string) (wanted acl.Rights, err erro
 	return wanted, nil
 }
 
+// privilegeWord returns an item of a list of privileges in upper case, as far as the longest of them reaches.
+func privilegeWord(word string) string {
+	const lengthMax = 64
+	word = strings.TrimSpace(word)
+	return strings.ToUpper(word[:min(len(word), lengthMax)])
+}
+
 func errPrivilegeType(word string) error {
 	return pgerr.New(pgerr.InvalidParameterValue, "unrecognized privilege type: \"%s\"", strings.TrimSpace(word))
 }
 
 func (s *Shared) hasRole(role, other uint32, privileges string) (has bool, err error) {
 	for word := range strings.SplitSeq(privileges, ",") {
-		switch strings.ToUpper(strings.TrimSpace(word)) {
+		switch privilegeWord(word) {
 		case "USAGE":
 			has = has || s.ActsAs(role, other)
 		case "MEMBER":

@@ -46,7 +46,11 @@ func HstoreValue(pairs []HstorePair) Value {
 		return cmp.Or(cmp.Compare(len(a.Key), len(b.Key)), strings.Compare(a.Key, b.Key))
 	})
 	pairs = slices.CompactFunc(pairs, func(a, b HstorePair) bool { return a.Key == b.Key })
-	var text []byte
+	size := 0
+	for _, p := range pairs {
+		size += len(p.Key) + len(p.Value) + len(`""=>NULL, ""=>NULL`)
+	}
+	text := make([]byte, 0, size)
 	for i, p := range pairs {
 		if i > 0 {
 			text = append(text, ", "...)
