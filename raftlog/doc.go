@@ -56,7 +56,8 @@
 //	kind       byte
 //	flags      uvarint  1 counts, 2 returns, 4 read, 8 expect, 16 stage, 32 sets,
 //	                    64 begins with INSERT or UPDATE, 128 verb, 256 sequences,
-//	                    512 defers, 1024 table, 2048 steps; others are for later versions
+//	                    512 defers, 1024 table, 2048 steps, 4096 moves (from version 6 on);
+//	                    others are for later versions
 //	statement  uvarint
 //	steps      uvarint (flag 2048, from version 4 on)
 //	stage      uvarint (flag 16)

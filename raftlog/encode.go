@@ -42,6 +42,7 @@ const (
 	opDefers
 	opTable
 	opSteps
+	opMoves
 
 	opFlagsEnd
 )
@@ -149,7 +150,7 @@ func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	flags := bitIf(o.Counts, opCounts) | bitIf(o.Returns, opReturns) | bitIf(o.Read, opRead) | bitIf(o.Expect != nil, opExpect) |
 		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) |
 		bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
-		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version >= Version4, opSteps)
+		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version >= Version4, opSteps) | bitIf(o.Moves && version >= Version6, opMoves)
 	dst = binary.AppendUvarint(append(dst, byte(o.Kind)), flags)
 	dst = binary.AppendUvarint(dst, uint64(o.Statement))
 	if flags&opSteps != 0 {

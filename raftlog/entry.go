@@ -159,7 +159,7 @@ type Operation struct {
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
-	Moves     bool          // OpChangeRow inserts rows that it has deleted before; that is not in the log
+	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
 }
 
 // Cost is what an operation has taken.

@@ -190,7 +190,7 @@ var errUndone = errors.New("transaction was rolled back by the step limit")
 func (a *applier) attempt(logs []*raft.Log, results []any) error {
 	conn := a.writer.conn
 	a.notifications.take() // of an attempt that SQLite undid
-	a.released = nil
+	a.released, a.executor.footprint.moves = nil, nil
 	before := a.applied.index
 	a.advisory.changes.reset()
 	if err := conn.BeginImmediate(); err != nil {
@@ -210,6 +210,7 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 			return &refusal{why}
 		}
 	}
+	a.store.recent.noteMoves(&a.executor.footprint.moveLog)
 	if err := conn.Commit(); err != nil {
 		return fmt.Errorf("commit: %w", err)
 	}

@@ -8,7 +8,8 @@ import (
 // footprint gathers what a group changes, so that reads of anything else need not wait for it.
 type footprint struct {
 	listed, unlisted, rows raftlog.Marks
-	hook                   func(*sqlite.Change) // row, as a value made once
+	moveLog
+	hook func(*sqlite.Change) // row, as a value made once
 }
 
 func newFootprint() *footprint {
@@ -20,11 +21,13 @@ func newFootprint() *footprint {
 // listedSetsMax is beyond how many rows of an operation nearly all marks would be set.
 const listedSetsMax = 64
 
-// watch begins with an operation that writes, and tells whether its rows are listed: those of INSERT and UPDATE. A DELETE of all
-// rows must not meet a hook: where SQLite prepares it anew, which is on some nodes only, it would take other steps.
+// watch begins with an operation that writes, and tells whether its rows are listed: those of a small INSERT or UPDATE, and
+// those that leave their places. A DELETE of all rows must not meet a hook: where SQLite prepares it anew, which is on some
+// nodes only, it would take other steps.
 func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
-	lists := !conn.HasChangeHook() && op.Sets <= listedSetsMax && op.Verb != 0
-	if lists {
+	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
+	lists := !conn.HasChangeHook() && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
+	if f.inHalves = op.Moves; lists {
 		conn.SetChangeHook(f.hook)
 	}
 	return lists
@@ -32,6 +35,7 @@ func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
 
 func (f *footprint) row(c *sqlite.Change) {
 	if oid, ok := userTable(string(c.Table)); ok {
+		f.note(oid, c)
 		f.listed |= raftlog.TableMark(oid)
 		f.rows |= raftlog.RowMark(oid, c.OldRowID) | raftlog.RowMark(oid, c.NewRowID)
 	}
@@ -53,7 +57,7 @@ func (f *footprint) end(conn *sqlite.Conn, stmt *sqlite.Stmt, listed bool) {
 // takeFootprint returns that of the group. Who listens has what was notified before any query.
 func (a *applier) takeFootprint(after raftlog.Index) raftlog.Footprint {
 	f := *a.executor.footprint
-	if *a.executor.footprint = (footprint{hook: f.hook}); len(a.notifications.sent) > 0 {
+	if *a.executor.footprint = (footprint{hook: f.hook, moveLog: f.moveLog}); len(a.notifications.sent) > 0 {
 		f.unlisted = raftlog.AllTables
 	}
 	return raftlog.Footprint{After: after, Last: a.applied.index, Tables: f.listed | f.unlisted, Listed: f.listed &^ f.unlisted, Rows: f.rows}

@@ -18,6 +18,9 @@ type recentChanges struct {
 	last     map[uint32]raftlog.Index // by OID
 	system   raftlog.Index            // of any table of the system
 	analyzed raftlog.Index
+
+	moves      []move // all after movesSince, in their order
+	movesSince raftlog.Index
 }
 
 // recentMax bounds the relations that are known: temporary ones come and go.
@@ -35,7 +38,7 @@ func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index, follow
 		r.analyzed = index
 	}
 	if !follows || len(r.last) > recentMax {
-		r.since, r.last = index, map[uint32]raftlog.Index{}
+		r.since, r.last, r.moves = index, map[uint32]raftlog.Index{}, nil
 		return
 	}
 	for _, relation := range altered {

@@ -238,17 +238,17 @@ func (w *rowWriter) write(conn *sqlite.Conn) error {
 			ownGone = append(ownGone, row)
 		case row.Stays && !moves:
 			changed = append(changed, row)
+		case row.Stays:
+			moved = append(moved, row)
 		default:
 			gone = append(gone, row)
-			if row.Stays {
-				moved = append(moved, row)
-			}
 		}
 	}
 	if err := w.update(changed, false); err != nil {
 		return err
 	}
 	w.delete(gone, false)
+	w.delete(moved, false)
 	if len(ownChanged)+len(ownGone) > 0 {
 		last, err := w.last(conn, added)
 		if err != nil {
@@ -324,6 +324,7 @@ func (w *rowWriter) delete(rows []ChangedRow, own bool) {
 		params = w.found(params, &rows[i], own)
 	}
 	w.add("DELETE FROM "+w.name+" AS changed"+w.where(own), 0, len(rows), params)
+	w.operations[len(w.operations)-1].Moves = rows[0].Stays
 }
 
 // update gives rows the columns that the statement has set in any of them.

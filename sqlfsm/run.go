@@ -40,10 +40,12 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 			return raftlog.Result{}, err
 		}
 	}
+	moves := len(a.executor.footprint.moves)
 	result, err := a.operations(e, writesSequences)
 	if err != nil {
 		return result, err
 	}
+	a.executor.footprint.settle(moves, a.movesAt(e, result))
 	if result.Status != raftlog.Applied {
 		a.notifications.drop()
 	} else if a.owner != "" {

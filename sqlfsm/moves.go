@@ -1,0 +1,110 @@
+package sqlfsm
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// What has become of a row
+//
+// A statement that has waited for a row goes on with its newest version. PostgreSQL finds that by a pointer in
+// the old one. Here a row is known by its rowid, which changes with an integer primary key, and which a new
+// row may get after a deletion. So a node remembers for a while which rows have left their places and where they
+// have arrived. Only statements before the log ask for that.
+
+// move is a row that leaves a place, or arrives at one.
+type move struct {
+	index    raftlog.Index
+	row      int64
+	ticket   uint64 // the same for both ends of a move; 0 for a deletion
+	relation uint32
+	arrives  bool
+}
+
+// movesMax is how many a node remembers at least.
+const movesMax = 1 << 13
+
+// moveLog has the moves of the group that is being applied.
+type moveLog struct {
+	moves        []move
+	left, landed uint64 // the last tickets that were given to either end
+	inHalves     bool   // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
+}
+
+// note takes down the change of a row of a user's table.
+func (l *moveLog) note(relation uint32, c *sqlite.Change) {
+	moves := l.inHalves || c.Op == sqlite.Update && c.OldRowID != c.NewRowID
+	switch {
+	case !moves && c.Op == sqlite.Delete:
+		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID})
+	case moves && c.Op != sqlite.Insert:
+		l.left++
+		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, ticket: l.left})
+	}
+	if moves && c.Op != sqlite.Delete {
+		l.landed++
+		l.moves = append(l.moves, move{relation: relation, row: c.NewRowID, ticket: l.landed, arrives: true})
+	}
+}
+
+// settle follows an entry that began when there were so many moves. Its own are kept with an index, or dropped with 0.
+func (l *moveLog) settle(before int, index raftlog.Index) {
+	if l.landed = l.left; index == 0 {
+		l.moves = l.moves[:before]
+	}
+	for i := before; i < len(l.moves); i++ {
+		l.moves[i].index = index
+	}
+}
+
+// noteMoves takes over the moves of a group that is about to be committed.
+func (r *recentChanges) noteMoves(l *moveLog) {
+	if len(l.moves) == 0 {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.moves, l.moves = append(r.moves, l.moves...), nil; len(r.moves) > 2*movesMax {
+		cut := len(r.moves) - movesMax
+		r.movesSince, r.moves = r.moves[cut-1].index, slices.Clone(r.moves[cut:])
+	}
+}
+
+// Follow tells where rows of a table that were there in one state are in a later one. A row that has been deleted
+// is not in the result. Where the node does not remember that far, every row counts as in its place.
+func (s *Store) Follow(relation uint32, rows []int64, from, to raftlog.Index) (now map[int64]int64) {
+	origins := make(map[int64]int64, len(rows)) // by the place of the moment
+	for _, row := range rows {
+		origins[row] = row
+	}
+	r, underWay := &s.recent, map[uint64]int64{}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	at, _ := slices.BinarySearchFunc(r.moves, from+1, func(m move, index raftlog.Index) int { return cmp.Compare(m.index, index) })
+	for ; from >= max(r.since, r.movesSince) && at < len(r.moves) && r.moves[at].index <= to; at++ {
+		m := &r.moves[at]
+		if origin, ours := underWay[m.ticket]; ours && m.arrives {
+			origins[m.row] = origin
+		} else if origin, ours := origins[m.row]; ours && !m.arrives && m.relation == relation {
+			delete(origins, m.row)
+			underWay[m.ticket] = origin
+		}
+	}
+	now = make(map[int64]int64, len(origins))
+	for row, origin := range origins {
+		now[origin] = row
+	}
+	return now
+}
+
+// movesAt is the index for the moves of an entry that has run, 0 where they do not count: it has failed, or was only
+// tried. Nor do those of a prepared transaction and of earlier versions, which cannot tell a move from a deletion.
+func (a *applier) movesAt(e *raftlog.Entry, result raftlog.Result) raftlog.Index {
+	if result.Status != raftlog.Applied || e != &a.entry || a.executor.log != nil || a.format < raftlog.Version6 {
+		return 0
+	}
+	return a.where.index
+}
