@@ -17,8 +17,9 @@
 // transaction that keeps one snapshot does not move, and fails if the rows have changed.
 //
 // Row by row (rowwise.go). SQLite cannot stop within a write for a function that has statements of its
-// own. So the session takes a write with triggers apart, locks its rows first, and writes them one after
-// the other, each in the way above.
+// own, nor for a lock. So the session takes a write with triggers or with FOR UPDATE apart: a query finds and locks
+// its rows (lockedread.go), and they are written one after the other, each in the way above. A write with a join
+// or a sub-query goes on in this way after a wait, since it must not see the newest rows of other tables.
 //
 // Straight to the log (straight.go). A simple statement outside of a block, one that names its rows by
 // key and asks nothing of its session, is held until its transaction ends and then runs on every node
@@ -39,9 +40,8 @@
 //
 // The first row that fits counts (Client.queryWay):
 //
-//	FOR UPDATE and its kin                          readLocked     in the workspace, then as a write
-//	SERIALIZABLE, in a transaction that may write,  readValidated  in the workspace; COMMIT checks it
-//	  or FOR UPDATE where it takes no locks
+//	FOR UPDATE and its kin, also in a sub-query     readLocked     in the workspace, then it locks its rows
+//	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
 //	of tables that the transaction has changed      readWorkspace  in the workspace
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks

@@ -29,7 +29,7 @@ func (t *Transaction) equipLog(st *script.Step) {
 	env := s.Env
 	env.SetTypes(under.settings.Env)
 	env.Types.TransactionTime = t.moment.Time
-	env.Clock, env.Seeded = nil, nil
+	env.Clock, env.Seeded, env.Claims = nil, nil, nil
 	env.Session = replay.Session(under.settings.WithTemporary(t.temporary.schema()))
 	env.Sequences = workspaceSequences{s.sequences, t}
 	env.Transactions = writeXact{queryXact{t.Client}}
@@ -43,6 +43,9 @@ func (t *Transaction) equipSession(cat *catalog.Catalog) {
 	s.under, t.advisory.Leased = environment{}, s.Workspace
 	t.equipReader(s.Env, cat)
 	s.Env.Sequences, s.Env.Notifier = workspaceSequences{s.sequences, t}, stepNotifier{t}
+	if s.Env.Claims = nil; t.locking != nil {
+		s.Env.Claims = t.locking
+	}
 }
 
 // stepNotifier gives what a query sends to the step that runs.

@@ -1,9 +1,7 @@
 package txn
 
 import (
-	"cmp"
 	"context"
-	"encoding/binary"
 	"slices"
 
 	"polyreme/locks"
@@ -11,235 +9,240 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
+
+// Queries that lock rows
+//
+// These are the queries with FOR UPDATE or its kin, and those that find the rows of a write which goes row by
+// row. Such a query runs, and then locks what it has come to. If others have changed one of these rows since its
+// state, it runs again on that state with their newest versions (plan.Locking.Again), as in PostgreSQL.
 
 var strengths = [...]string{
 	ast.ForKeyShare: "FOR KEY SHARE", ast.ForShare: "FOR SHARE", ast.ForNoKeyUpdate: "FOR NO KEY UPDATE", ast.ForUpdate: "FOR UPDATE",
 }
 
-// lockedQuery is a query with FOR UPDATE or its kin.
+// lockedQuery is such a query.
 type lockedQuery struct {
 	tx     *Transaction
 	portal *Portal
-	// first has the place of each row in the first result, by lockedRow.identity, once the query runs again.
-	first map[string]int
+	step   *script.Step // for what it draws from sequences and notifies
+	rowlocks.Query
+	before int // how many locks the transaction had
 }
 
-// lockedRow is a row of the result and its locks.
-type lockedRow struct {
-	values []types.Value
-	items  []locks.Item
-}
-
-// readLocked runs such a query: it locks the rows, waits for those that others have, and
-// sees them as they are then.
+// readLocked runs such a query.
 func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
-	if t.ReadOnly && !p.Plan.Temporary {
-		return t.CheckWritable("SELECT " + strengths[p.Plan.Locks[0].Strength])
+	rows, err := t.lockedRows(ctx, t.step(p, script.Rows), p)
+	if err == nil {
+		p.Rows = NewValueRows(rows)
 	}
-	if err := t.shareKeys(ctx, p.Plan); err != nil {
-		return err
-	}
-	if err := t.stateFor(ctx, p); err != nil {
-		return err
-	}
-	q, before := lockedQuery{tx: t, portal: p}, len(t.locks.Items())
-	for {
-		lock := q.lockAll
-		if q.waits(ast.LockWaitSkip) {
-			lock = q.lockFree
-		}
-		rows, g, err := lock(ctx)
-		if err != nil {
-			return err
-		}
-		stale, err := t.outdated(ctx, g, p.Plan)
-		if err != nil {
-			return err
-		}
-		if !stale || t.oneSnapshot() {
-			if q.waits(ast.LockWaitSkip) && q.first != nil {
-				q.dropOthers(before, rows)
-			}
-			return q.keep(ctx, rows, stale)
-		}
-		if q.first == nil {
-			q.first = make(map[string]int, len(rows))
-			for i := range rows {
-				q.first[q.identity(&rows[i])] = i
-			}
-		}
-		if err := t.move(ctx); err != nil {
-			return err
-		}
-		if err := t.freshPlan(ctx, p); err != nil {
-			return err
-		}
-	}
+	return err
 }
 
-// shareKeys has the writers of tables that a query reads FOR KEY SHARE ask for the locks of their rows. Those of
-// foreign keys need not: who may take a key away that others refer to never goes straight to the log.
-func (t *Transaction) shareKeys(ctx context.Context, p *plans.Plan) error {
+// lockedRows returns the rows of such a query once it has their locks.
+func (t *Transaction) lockedRows(ctx context.Context, st *script.Step, p *Portal) (shown raftlog.Rows, err error) {
+	q := lockedQuery{tx: t, portal: p, step: st}
+	if err := q.begin(ctx); err != nil {
+		return shown, err
+	}
+	stale, err := q.find(ctx)
+	if err == nil {
+		err = q.keep(ctx, stale)
+	}
+	shown.Columns = len(p.Plan.Result)
+	for _, row := range q.Result {
+		shown.Columns = len(row) - len(p.Plan.Locks)
+		shown.Append(row[:shown.Columns])
+	}
+	return shown, err
+}
+
+// begin has the workspace stand where the query may read. The writers of tables that it reads FOR KEY SHARE have to
+// ask for the locks of their rows from now on. Those of foreign keys need not: who may take a key away that others refer
+// to never goes straight to the log.
+func (q *lockedQuery) begin(ctx context.Context) error {
+	t, p := q.tx, q.portal.Plan
 	var items []locks.Item
-	for _, l := range p.Locks {
-		if l.Strength == ast.ForKeyShare && plans.Lockable(p.Catalog.RelationByOID(l.Relation)) && !t.private(l.Relation) {
+	for l := range p.AllLocks {
+		if t.ReadOnly && !p.Temporary && p.ForPart == 0 {
+			return t.CheckWritable("SELECT " + strengths[l.Strength])
+		}
+		if l.Strength == ast.ForKeyShare && t.shares(p, l.Relation) {
 			items = append(items, locks.AgainstStraight(l.Relation))
 		}
 	}
 	_, err := t.lockRows(ctx, locks.Request{Items: items})
+	if q.before = len(t.locks.Items()); err != nil || t.resumes {
+		t.resumes = false
+		return err
+	}
+	return t.stateFor(ctx, q.portal)
+}
+
+// find runs the query until it has the locks of its rows, and has seen these as they are. stale tells that it cannot:
+// the transaction keeps one state, which lacks what their last holders did.
+func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
+	t := q.tx
+	for {
+		read, index := t.space, t.space.Index
+		g, all, err := q.runAndLock(ctx)
+		if err != nil {
+			return false, err
+		}
+		p, needed := q.portal.Plan, t.index
+		if t.oneSnapshot() {
+			needed = g.AsNewAs()
+		}
+		if err := t.reachIndex(ctx, needed); err != nil {
+			return false, err
+		}
+		stale := index < needed && t.node.Store.Changed(p.Touches, index)
+		switch {
+		case !stale || t.oneSnapshot():
+			if all {
+				return stale, nil
+			}
+			continue
+		case all && p.Again != "" && t.space == read && !q.portal.Plan.Waits(ast.LockWaitSkip): // a function may have moved it
+			if done, err := q.recheck(ctx); done || err != nil {
+				return false, err
+			}
+		default:
+			if err := t.move(ctx); err != nil {
+				return false, err
+			}
+		}
+		if err := t.freshPlan(ctx, q.portal); err != nil {
+			return false, err
+		}
+	}
+}
+
+// each runs a text of the query, and gives take one row after the other until it has enough.
+func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []types.Value) (more bool)) error {
+	t, bytes := q.tx, int64(0)
+	defer t.running(q.step)()
+	defer func(outer *rowlocks.Query) { t.locking = outer }(t.locking)
+	t.locking, q.Noted, q.Result, q.step.Notified = &q.Query, nil, nil, nil
+	err := t.each(ctx, q.portal, sql, func(values []types.Value) bool {
+		row := make([]types.Value, len(values))
+		for i := range values {
+			row[i] = values[i].Clone()
+		}
+		if q.portal.Plan.ForPart > 0 {
+			bytes += types.Footprint(row)
+		}
+		return bytes <= t.settings.WorkspaceBytes && take(row)
+	})
+	if err == nil && bytes > t.settings.WorkspaceBytes {
+		err = sqlfsm.ErrTooManyRows
+	}
 	return err
 }
 
-func (q *lockedQuery) waits(how ast.LockWait) bool {
-	return slices.ContainsFunc(q.portal.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == how })
+// take adds a row to the result.
+func (q *lockedQuery) take(row []types.Value) bool {
+	q.Take(q.portal.Plan, row)
+	return true
 }
 
-// identity says which rows of its tables a row of the result comes from.
-func (q *lockedQuery) identity(row *lockedRow) string {
-	var b []byte
-	for _, l := range q.portal.Plan.Locks {
-		b = binary.AppendVarint(b, q.tx.Place(l.Relation, row.values[l.Column].Int64()))
-	}
-	return string(b)
-}
-
-// row finds the locks of a row. The empty side of an outer join has none, nor has what only this transaction sees.
-func (q *lockedQuery) row(values []types.Value) lockedRow {
-	row, p := lockedRow{values: make([]types.Value, len(values))}, q.portal.Plan
-	for i := range values {
-		row.values[i] = values[i].Clone()
-	}
-	for _, l := range p.Locks {
-		v := values[l.Column]
-		if v.Kind == types.Int && plans.Lockable(p.Catalog.RelationByOID(l.Relation)) && !q.tx.private(l.Relation) && !q.tx.space.Numbers(l.Relation, v.Int64()) {
-			row.items = append(row.items, locks.OnRow(l.Relation, v.Int64(), locks.Mode(l.Strength)))
+// items returns the locks of some rows, but for those that only this transaction sees.
+func (q *lockedQuery) items(rows []rowlocks.Row) (items []locks.Item) {
+	for _, c := range rows {
+		if q.tx.sharesRow(q.portal.Plan, c.Key.Relation, c.Key.Row) {
+			items = append(items, c.Item)
 		}
 	}
-	return row
+	return items
 }
 
-// lockAll runs the query and locks its rows. When it runs again it has only the rows that it had at first, in that
-// order, as in PostgreSQL; but LIMIT goes on to others.
-func (q *lockedQuery) lockAll(ctx context.Context) (rows []lockedRow, g locks.Grant, err error) {
-	again := q.first != nil && !q.portal.Plan.Limited
-	r := locks.Request{}
-	if q.waits(ast.LockWaitError) {
-		r.Wait = locks.Fail
+// runAndLock runs the query and locks its rows. all tells that no sub-query has come to one that it has to skip.
+func (q *lockedQuery) runAndLock(ctx context.Context) (g locks.Grant, all bool, err error) {
+	if slices.ContainsFunc(q.portal.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == ast.LockWaitSkip }) {
+		g, err = q.runSkipping(ctx)
+	} else {
+		err = q.each(ctx, q.portal.Plan.Query(), q.take)
 	}
-	err = q.tx.each(ctx, q.portal, q.portal.Plan.SQL, func(values []types.Value) bool {
-		row := q.row(values)
-		if again {
-			if _, had := q.first[q.identity(&row)]; !had {
-				return true
-			}
-		}
-		rows, r.Items = append(rows, row), append(r.Items, row.items...)
-		return true
-	})
 	if err != nil {
-		return nil, g, err
+		return g, false, err
 	}
-	if again {
-		slices.SortStableFunc(rows, func(a, b lockedRow) int { return cmp.Compare(q.first[q.identity(&a)], q.first[q.identity(&b)]) })
+	if q.portal.Plan.Waits(ast.LockWaitSkip) { // what it has locked and does not want any more is for others
+		q.tx.locks.Drop(q.before, q.Unwanted(q.portal.Plan))
+		got, all, err := q.trySkipped(ctx)
+		if g.Join(got); err != nil || !all {
+			return g, false, err
+		}
 	}
-	if g, err = q.tx.lockRows(ctx, r); g.Moved {
-		err = errMoved()
-	}
-	return rows, g, err
+	got, err := q.lock(ctx, q.Noted)
+	g.Join(got)
+	return g, true, err
 }
 
-// freeChunk is how many rows are offered at once where some may be locked.
-const freeChunk = 32
-
-// lockFree is lockAll for SKIP LOCKED: rows that others have do not count, and
-// no more rows are read and locked than LIMIT and OFFSET ask for.
-func (q *lockedQuery) lockFree(ctx context.Context) (rows []lockedRow, g locks.Grant, err error) {
-	limit, offset, err := q.limit(ctx)
-	if err != nil || limit == 0 {
-		return nil, g, err
-	}
-	var offered []lockedRow
-	var failure error
-	offer := func() (more bool) {
-		var free []lockedRow
+// lock takes the locks of some rows in their order, and waits for them or fails as they say.
+func (q *lockedQuery) lock(ctx context.Context, rows []rowlocks.Row) (g locks.Grant, err error) {
+	for len(rows) > 0 && err == nil {
+		fails := rows[0].Wait == ast.LockWaitError
+		n := slices.IndexFunc(rows, func(c rowlocks.Row) bool { return (c.Wait == ast.LockWaitError) != fails })
+		if n < 0 {
+			n = len(rows)
+		}
+		r := locks.Request{Items: q.items(rows[:n])}
+		if rows = rows[n:]; fails {
+			r.Wait = locks.Fail
+		}
 		var got locks.Grant
-		free, got, failure = q.lockSome(ctx, offered, int(max(offset+limit-int64(len(rows)), 0)), limit < 0)
-		g.Join(got)
-		rows, offered = append(rows, free...), nil
-		return failure == nil && (limit < 0 || int64(len(rows)) < offset+limit)
-	}
-	err = q.tx.each(ctx, q.portal, cmp.Or(q.portal.Plan.UnlimitedSQL, q.portal.Plan.SQL), func(values []types.Value) bool {
-		offered = append(offered, q.row(values))
-		return len(offered) < freeChunk || offer()
-	})
-	if err == nil && len(offered) > 0 {
-		offer()
-	}
-	return rows[min(offset, int64(len(rows))):], g, cmp.Or(err, failure)
-}
-
-// lockSome locks as many free rows as wanted, or all, and returns them.
-func (q *lockedQuery) lockSome(ctx context.Context, rows []lockedRow, want int, all bool) (free []lockedRow, g locks.Grant, err error) {
-	r := locks.Request{Wait: locks.Skip, Want: min(want, len(rows)), Width: len(rows[0].items)}
-	for _, row := range rows {
-		if all || len(row.items) != r.Width {
-			r.Want = 0
-		}
-		r.Items = append(r.Items, row.items...)
-	}
-	if g, err = q.tx.lockRows(ctx, r); err != nil {
-		return nil, g, err
-	}
-	held := g.Held
-	for _, row := range rows {
-		if !slices.Contains(held[:len(row.items)], false) && (all || len(free) < want) {
-			free = append(free, row)
-		}
-		held = held[len(row.items):]
-	}
-	return free, g, nil
-}
-
-// limit returns LIMIT, -1 for none, and OFFSET, where they are to count only rows that are free.
-func (q *lockedQuery) limit(ctx context.Context) (limit, offset int64, err error) {
-	if limit = -1; q.portal.Plan.LimitSQL != "" {
-		err = q.tx.each(ctx, q.portal, q.portal.Plan.LimitSQL, func(row []types.Value) bool {
-			if row[0].Kind == types.Int {
-				limit = row[0].Int64()
-			}
-			offset = max(row[1].Int64(), 0)
-			return false
-		})
-	}
-	return limit, offset, err
-}
-
-// dropOthers gives up the locks after the first n that are not those of some rows.
-func (q *lockedQuery) dropOthers(n int, rows []lockedRow) {
-	kept := map[locks.Item]bool{}
-	for _, row := range rows {
-		for _, it := range row.items {
-			kept[it] = true
+		got, err = q.tx.lockRows(ctx, r)
+		if g.Join(got); g.Moved && !q.portal.Plan.Rival {
+			err = errMoved()
 		}
 	}
-	q.tx.locks.Drop(n, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !kept[it] })
+	return g, err
 }
 
-// keep answers the query. Should a fault take the locks, the log finds that the rows are not what the
-// client was shown. At SERIALIZABLE no other row may have come, either.
-func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow, stale bool) error {
+// recheck moves the transaction to the newest state, and has the query look again at its rows if others have changed
+// any. Without done it has to start anew there.
+func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
+	t, p, first := q.tx, q.portal.Plan, q.Result
+	trail, past := rowlocks.NewTrail(t.node.Store, t.space.Workspace, q.Noted), t.leave()
+	defer past.Close()
+	for stale := true; stale; { // a row may have got another rowid, whose lock is another
+		if err := t.move(ctx); err != nil {
+			return false, err
+		}
+		g, err := q.lock(ctx, trail.Follow(t.space.Workspace))
+		if err == nil {
+			stale, err = t.outdated(ctx, g, p)
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	differ, err := trail.Fetch(&q.Query, p, past.space.Workspace, t.space.Workspace)
+	if err != nil || !differ {
+		return true, err
+	}
+	if err := past.Run(ctx, func() error { return q.each(ctx, p.Again, q.take) }); err != nil {
+		return false, err
+	}
+	if p.GoesOn && len(q.Noted) < len(trail.Found) {
+		return false, nil
+	}
+	q.KeepOrder(p, first)
+	return true, nil
+}
+
+// keep makes the query a step. Should a fault take the locks, the log finds that the rows are not what the
+// client was shown; a write sees to that itself for those that it changes. At SERIALIZABLE no other row may have come,
+// either.
+func (q *lockedQuery) keep(ctx context.Context, stale bool) error {
 	t, p := q.tx, q.portal
 	st := t.step(p, script.Check)
-	for _, l := range p.Plan.Locks {
-		if ids := rowIDs(rows, l); len(ids) > 0 {
-			check := p.Plan.Validated(st.Number, l.Check, ids)
-			check.Sets = len(ids)
-			st.Operations, st.Tables = append(st.Operations, check), append(st.Tables, l.Relation)
-		}
-	}
+	kept := slices.DeleteFunc(slices.Clone(q.Noted), func(c rowlocks.Row) bool { return c.Changes })
+	st.Operations, st.Tables = rowlocks.Checks(p.Plan, st.Number, q.items(kept))
 	t.equipLog(st)
 	if _, err := t.run(ctx, st, st.Operations); err != nil {
 		return err
@@ -247,44 +250,31 @@ func (q *lockedQuery) keep(ctx context.Context, rows []lockedRow, stale bool) er
 	for i := range st.Operations {
 		st.Operations[i].Returns = false // the log needs the digest only
 	}
-	t.push(st)
-	if stale {
-		if err := t.meetOthers(ctx); err != nil {
-			return err
-		}
+	var err error
+	if t.push(st); stale && len(kept) > 0 {
+		err = t.meetOthers(ctx)
 	}
-	if t.comparesReads() && p.Plan.UnlimitedSQL == "" && (len(rows) == 0 || p.Plan.KeySQL == "") {
-		if err := q.keepWhole(ctx); err != nil {
-			return err
-		}
+	if stale && err == nil && len(kept) < len(q.Noted) { // before a trigger sees them
+		t.unmet, err = true, t.checkUnchanged(ctx, q.items(q.Noted))
 	}
-	shown := raftlog.Rows{Columns: len(p.Plan.Result)}
-	for _, row := range rows {
-		shown.Append(row.values[:shown.Columns])
+	if err != nil || !t.comparesReads() || p.Plan.Inner != nil && q.portal.Plan.Waits(ast.LockWaitSkip) || p.Plan.UnlimitedSQL != "" || len(q.Result) > 0 && p.Plan.KeySQL != "" {
+		return err
 	}
-	p.Rows = NewValueRows(shown)
-	return nil
-}
-
-// keepWhole has COMMIT check the query as any other of a SERIALIZABLE transaction.
-func (q *lockedQuery) keepWhole(ctx context.Context) (err error) {
-	st := q.tx.step(q.portal, script.Check)
-	if runsOnce(st.Plan) {
-		q.tx.noteRead(st, nil)
+	unknown := p.Plan.Inner != nil && t.node.Store.Version() < raftlog.Version6 // an older node could not run its text
+	if st = t.step(p, script.Check); runsOnce(p.Plan) || p.Plan.Kind == plan.Write || unknown {
+		st.Reads = p.Plan.ReadsRelations // which must be unchanged
 	} else {
-		_, err = q.tx.validate(ctx, st, q.portal)
+		_, err = t.validate(ctx, st, p)
 	}
-	q.tx.push(st)
+	t.push(st)
 	return err
 }
 
-// rowIDs are the distinct rowids that are locked for an entry of FROM, sorted.
-func rowIDs(rows []lockedRow, lock plan.RowLock) (ids []types.Value) {
-	for _, row := range rows {
-		if v := row.values[lock.Column]; slices.Contains(row.items, locks.OnRow(lock.Relation, v.Int64(), locks.Mode(lock.Strength))) && !v.IsNull() {
-			ids = append(ids, v)
-		}
-	}
-	slices.SortFunc(ids, func(a, b types.Value) int { return cmp.Compare(a.Int64(), b.Int64()) })
-	return slices.CompactFunc(ids, types.Value.Identical)
+// shares tells whether others may lock the rows of a table, and sharesRow whether they see one of them.
+func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
+	return plans.Lockable(p.Catalog.RelationByOID(table)) && !t.private(table)
+}
+
+func (t *Transaction) sharesRow(p *plans.Plan, table uint32, row int64) bool {
+	return t.shares(p, table) && t.space != nil && !t.space.Numbers(table, row)
 }

@@ -27,6 +27,13 @@ func (t *Transaction) Past() *Past {
 	return &Past{tx: t, steps: len(t.script.Steps), looked: len(t.script.Steps)}
 }
 
+// leave makes the workspace the past. The transaction has none until it moves.
+func (t *Transaction) leave() *Past {
+	p := t.Past()
+	p.space, p.state, t.space = t.space, t.state, nil
+	return p
+}
+
 // Differs tells whether the transaction has changed one of some tables since, or with nil any.
 func (p *Past) Differs(tables []uint32) bool {
 	for steps := p.tx.script.Steps; p.looked < len(steps); p.looked++ {

@@ -73,7 +73,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		declared[i] = types.OID(oid)
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
-	options.ParamTypes, options.Facts = declared, under.Facts
+	options.ParamTypes, options.Facts, options.Rowwise = declared, under.Facts, under.ByRows
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
 		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
@@ -101,7 +101,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p := plans.New(st, raw, text, cat)
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
-	p.Meaning, p.Settings, p.Literals, p.Facts = c.Meaning(literals), c.settings, literals, under.Facts
+	p.Meaning, p.Settings, p.Literals, p.Facts, p.ByRows = c.Meaning(literals), c.settings, literals, under.Facts, under.ByRows
 	return p, nil
 }
 
@@ -141,7 +141,7 @@ func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Ca
 	now := c.settings
 	c.settings = was.Settings
 	defer func() { c.settings = now }()
-	next, err := c.planWith(ctx, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts})
+	next, err := c.planWith(ctx, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts, ByRows: was.ByRows})
 	if err != nil {
 		return nil, err
 	}

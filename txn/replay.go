@@ -114,7 +114,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		}
 		return r.operations(ctx, st, st.Sequences)
 	}
-	if r.since == 0 && st.Form == script.Check && t.comparesReads() && st.Plan.Kind == plan.Read && st.Plan.Locks == nil && st.Violation == nil {
+	if r.since == 0 && st.Form == script.Check && t.comparesReads() && st.Plan.Kind == plan.Read && !st.Plan.LocksRows() && st.Violation == nil {
 		return nil
 	}
 	done, err := t.findStaged(ctx, st)

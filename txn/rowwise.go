@@ -112,3 +112,37 @@ func (t *Transaction) ChangedSince(changes int, p *plans.Plan) bool {
 		return st.Plan.Statement != p.Statement && st.Form != script.Check && slices.Contains(st.Tables, p.Target)
 	})
 }
+
+// AwaitRival waits for a transaction that has changed a row which is in the way of ON CONFLICT DO NOTHING.
+// It tells whether this one has moved to a newer state, where the row may be gone.
+func (t *Transaction) AwaitRival(ctx context.Context, p *plans.Plan, table uint32, row int64) (moved bool, err error) {
+	if t.oneSnapshot() || !t.sharesRow(p, table, row) {
+		return false, nil
+	}
+	g, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnRow(table, row, locks.AwaitChange)}})
+	if err != nil || !g.Waited {
+		return false, err
+	}
+	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
+		return false, err
+	}
+	return true, t.move(ctx)
+}
+
+// Leaves notes that the row at a place goes to another partition, for those who wait for it.
+func (t *Transaction) Leaves(ctx context.Context, table uint32, place int64) error {
+	row := t.RowAt(table, place)
+	if !t.locks.Covers(locks.OnRow(table, row, locks.ForNoKeyUpdate)) { // only this transaction sees it
+		return nil
+	}
+	_, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnLeaving(table, row)}})
+	return err
+}
+
+// State is the index of the state that the transaction stands on, 0 for none.
+func (t *Transaction) State() raftlog.Index {
+	if t.space == nil {
+		return 0
+	}
+	return t.space.Index
+}

@@ -30,9 +30,12 @@ type writing struct {
 	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
 	awaited map[locks.Item]bool
 	changed []locks.Item // rowlocks.Finder.Changed of its last run
+	waited  bool         // for a lock
+	// trail follows the rows that an UPDATE or DELETE has found at first, once it looks at no others.
+	trail *rowlocks.Trail
 }
 
-// errRowwise ends a write that turns out to go row by row: others have made a trigger.
+// errRowwise ends a write that turns out to go row by row: others have made a trigger, or it resumes.
 var errRowwise = errors.New("the write has to go row by row")
 
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
@@ -40,10 +43,8 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.S
 	switch {
 	case p.Plan.AsStatement():
 		result, err = t.runStatement(ctx, p)
-	case p.Plan.Effects.Has(effect.Calls):
+	case p.Plan.Effects.Has(effect.Calls) || p.Plan.LocksRows():
 		result, err = t.runCalling(ctx, p)
-	case p.Plan.Free != nil:
-		result, err = t.writeFree(ctx, p)
 	default:
 		result, err = t.writing(p).run(ctx)
 	}
@@ -61,7 +62,12 @@ func (t *Transaction) writing(p *Portal) *writing {
 func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
 	t := w.tx
 	for round := 0; ; round++ {
-		ran := w.operations()
+		ran, resumes := w.operations(), round == 0 && w.step.Plan.LooksAround && !t.oneSnapshot()
+		if resumes {
+			if err := t.space.Savepoint(len(t.savepoints)); err != nil {
+				return raftlog.StatementResult{}, err
+			}
+		}
 		result, changes, failure := t.record(ctx, w.step, ran)
 		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
 			return result, failure
@@ -71,6 +77,9 @@ func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
 			if stale, err = w.lock(ctx, changes, failure); stale && failure == nil && round == 0 {
 				w.restrict(changes)
 			}
+		}
+		if resumes && err == nil {
+			err = w.resume(ctx, stale && w.waited && w.trail != nil && len(w.trail.Found) <= resumedMax)
 		}
 		switch {
 		case err != nil:
@@ -142,7 +151,7 @@ func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure erro
 	if err != nil {
 		return false, err
 	}
-	if g.Moved && failure == nil && !p.Upserts() {
+	if w.waited = g.Waited; g.Moved && failure == nil && !p.Upserts() {
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
@@ -186,34 +195,43 @@ func (w *writing) done(ctx context.Context) error {
 	return err
 }
 
-// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found.
+// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found. One by key finds no others.
 func (w *writing) restrict(changes sqlfsm.Changes) {
-	p := w.portal
-	if p.Plan.Among == nil {
+	t, p := w.tx, w.portal
+	if t.oneSnapshot() || p.Plan.Among == nil {
 		return
 	}
-	var rows []int64
-	for _, table := range changes.Tables {
-		for i := 0; i < len(table.Rows) && table.Relation == p.Plan.Target; i++ {
-			rows = append(rows, w.tx.space.PlaceOf(p.Plan.Catalog.RelationByOID(table.Relation).Physical, table.Rows[i].Before))
-		}
-	}
-	w.among(rows, func() []plan.Op { return p.Plan.Among })
-}
-
-// among has the write run as operations that take the rows at some places as their last parameter.
-func (w *writing) among(places []int64, ops func() []plan.Op) {
-	p := w.portal
+	w.trail = rowlocks.NewTrail(t.node.Store, t.space.Workspace, rowlocks.Changed(changes, p.Plan.Target))
 	w.operations = func() []raftlog.Operation {
-		if ops() == nil { // the table has become another
+		if p.Plan.Among == nil { // the table has become another
 			return p.operations(w.step.Number)
 		}
-		rows := make([]int64, len(places))
-		for i, place := range places {
-			rows[i] = w.tx.space.RowAt(p.Plan.Catalog.RelationByOID(p.Plan.Target).Physical, place)
+		var rows []int64
+		for _, c := range w.trail.Follow(t.space.Workspace) {
+			rows = append(rows, c.Key.Row)
 		}
-		return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: ops(), Effects: p.Plan.Effects}, append(slices.Clip(p.Params), plans.RowArray(rows)), w.step.Number)
+		params := append(slices.Clip(p.Params), plans.RowArray(rows))
+		return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.Among, Effects: p.Plan.Effects}, params, w.step.Number)
 	}
+}
+
+// resumedMax is up to how many rows a write resumes, which holds them all in memory. A larger one looks
+// at the newest rows of all tables.
+const resumedMax = 10_000
+
+// resume ends the savepoint before a write with a join or a sub-query. If it is wanted, the write is taken back,
+// and is to go on row by row from the state that it began on (errRowwise).
+func (w *writing) resume(ctx context.Context, wanted bool) error {
+	t, savepoint := w.tx, len(w.tx.savepoints)
+	if wanted {
+		byRows := *w.portal.Plan
+		byRows.ByRows = true
+		if next, err := t.planAgain(ctx, &byRows, byRows.Catalog); err == nil && w.portal.Renew(next) == nil {
+			t.resumes = true
+			return cmp.Or(t.space.RollbackTo(savepoint), t.space.Release(savepoint), errRowwise)
+		}
+	}
+	return t.space.Release(savepoint)
 }
 
 // moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
@@ -334,7 +352,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	return result, nil
 }
 
-// runCalling runs a query that draws from sequences or notifies, and calls functions which have
+// runCalling runs a query that draws from sequences or notifies, and locks rows or calls functions which have
 // statements of their own. SQLite cannot stop for those within an operation, but within a query it can.
 func (t *Transaction) runCalling(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	if p.Plan.Target != 0 || len(p.Plan.Ops) != 1 {
@@ -342,7 +360,12 @@ func (t *Transaction) runCalling(ctx context.Context, p *Portal) (result raftlog
 			WithHint("Call them in a query first, or write them in SQL with one SELECT.")
 	}
 	st := t.step(p, script.Rows)
-	if result.Rows, err = t.collect(ctx, st, p, p.Plan.Ops[0].SQL); err != nil {
+	if p.Plan.LocksRows() {
+		result.Rows, err = t.lockedRows(ctx, st, p)
+	} else {
+		result.Rows, err = t.collect(ctx, st, p, p.Plan.Query())
+	}
+	if err != nil {
 		return result, err
 	}
 	if st.Sequences, err = t.movedSequences(); err != nil {

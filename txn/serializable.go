@@ -73,7 +73,7 @@ func (t *Transaction) validate(ctx context.Context, st *script.Step, p *Portal) 
 	query := []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.Query(), p.Params)}
 	t.equipSession(p.Plan.Catalog)
 	result, err := t.run(ctx, st, query)
-	if query[0].Returns = false; !t.comparesReads() || p.Plan.Simple && query[0].Took.Work <= simpleWork {
+	if query[0].Returns = false; p.Plan.Simple && query[0].Took.Work <= simpleWork {
 		st.Operations, st.Tables = append(st.Operations, query...), p.Plan.ReadsRelations
 	} else {
 		t.noteRead(st, query)

@@ -19,7 +19,7 @@ import (
 // lockBehindSnapshot takes the table locks of a statement. The first of a transaction at REPEATABLE READ takes
 // its snapshot before it waits, as in PostgreSQL; but it takes another if it has waited for a change of the schema.
 func (c *Client) lockBehindSnapshot(ctx context.Context, p *plan.Statement, items []locks.Item) error {
-	t, query := c.tx, p.Kind == plan.Read && len(p.Locks) == 0
+	t, query := c.tx, p.Kind == plan.Read && !p.LocksRows()
 	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() || p.Kind == plan.Schema || p.Clears {
 		return c.lockTables(ctx, items, locks.Block, query)
 	}

@@ -11,6 +11,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -44,9 +45,11 @@ type Transaction struct {
 
 	script      script.Script
 	savepoints  []savepoint
-	held        []heldWrite  // the last steps of the script, which have not run yet
-	current     *script.Step // that runs now, or nil
-	replaying   bool         // it has run before
+	held        []heldWrite     // the last steps of the script, which have not run yet
+	current     *script.Step    // that runs now, or nil
+	replaying   bool            // it has run before
+	locking     *rowlocks.Query // of the query that locks rows now, or nil
+	resumes     bool            // the next such query goes on with the state that its statement began on
 	sequences   ownSequences
 	constraints constraints
 

@@ -13,7 +13,7 @@ import (
 // advised returns the best plan of a portal for its tables and parameters as they are. The log has texts, and so nodes need
 // not agree on that.
 func (c *Client) advised(ctx context.Context, p *Portal) (*plans.Plan, error) {
-	if p.Plan.Questions == nil || p.Plan.Facts != nil || p.Plan.ForCall > 0 {
+	if p.Plan.Questions == nil || p.Plan.Facts != nil || p.Plan.ByRows || p.Plan.ForCall > 0 {
 		return p.Plan, nil
 	}
 	facts, err := c.FactsOf(ctx, p)

@@ -46,7 +46,7 @@ func (c *Client) queryWay(p *plans.Plan) way {
 	switch {
 	case t == nil:
 		return readNewest
-	case len(p.Locks) > 0:
+	case p.LocksRows():
 		return readLocked
 	case t.validates(p):
 		return readValidated
@@ -80,8 +80,7 @@ func goesStraight(p *plans.Plan) bool {
 // commits: at SERIALIZABLE, if it may write. What pg_locks shows is not the transaction's to rely on,
 // and nobody else can change what a query without tables shows.
 func (t *Transaction) validates(p *plans.Plan) bool {
-	compares := t.comparesReads() || t.Explicit() && p.Effects.Has(effect.Locks)
-	return compares && (!t.ReadOnly || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
+	return t.comparesReads() && (!t.ReadOnly || t.hadTemporary) && p.Kind == plan.Read && !p.ListsLocks() && p.UsesSchema()
 }
 
 // readsFresh tells whether a query may run outside of the workspace: what the transaction has

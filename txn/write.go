@@ -112,7 +112,11 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if p.Plan.Rowwise != nil {
 		return t.runRowwise(ctx, p)
 	}
+	was := p.Plan
 	if result, err = t.runWrite(ctx, p); errors.Is(err, errRowwise) {
+		if p.Plan.ByRows { // for this time only
+			defer func() { p.Plan, t.resumes = was, false }()
+		}
 		return t.runRowwise(ctx, p)
 	}
 	return result, err

@@ -41,6 +41,8 @@ type Env struct {
 	Changed map[int64]bool
 	// Rival is told of each row (by rowid) that ON CONFLICT meets and leaves as it is. It may be nil.
 	Rival func(row int64)
+	// Claims is set while a query runs whose rows are locked.
+	Claims Claims
 
 	kept map[int64][]byte // rows that operations of one statement leave to those after them
 	// Noting tells that a write runs again to find the row that it failed for: NoRowID

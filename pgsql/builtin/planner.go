@@ -92,6 +92,7 @@ func registerPlanner(r *registry) {
 	r.support("row_field", true, rowField)
 	registerHashTables(r)
 	registerProbes(r)
+	registerClaims(r)
 }
 
 // firstXact is PostgreSQL's FirstNormalTransactionId: smaller numbers mean something else.

@@ -10,7 +10,6 @@ import (
 type (
 	Options  = lookup.Options
 	Op       = emit.Op
-	Free     = emit.Free
 	OnCommit = ddl.OnCommit
 )
 

@@ -217,12 +217,14 @@ func (c *caller) source(r *tree.Entry) {
 	}
 	c.level = r.Query.Level
 	c.query(r.Query)
-	if !tree.QueryContains(r.Query, isDeclared) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
+	if !tree.QueryContains(r.Query, isDeclared) && !c.names.Found.Effects.Has(effect.Locks) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
 		return
 	}
 	effects := effect.Calls
 	tree.WalkQuery(r.Query, noteEffects(&effects))
-	c.calls = append(c.calls, Call{Query: callQuery(emit.RowList(&c.names.Common, r.Query, len(r.Columns)), effects)})
+	var locking Statement
+	query := callQuery(c.noteInner(&locking, func() string { return emit.RowList(&c.names.Common, r.Query, len(r.Columns)) }), effects)
+	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query})
 	c.names.Common.Params++
 	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.names.Common.Params
 	for i := range r.Columns {
@@ -240,7 +242,7 @@ func callQuery(sql string, effects effect.Set) *Statement {
 
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
-	if c.Fill != nil && tree.QueryContains(c.Fill.Source.Query, isDeclared) {
+	if c.Fill != nil && (tree.QueryContains(c.Fill.Source.Query, isDeclared) || a.names.Found.Effects.Has(effect.Locks)) {
 		a.names.Does(effect.Calls)
 		a.callFirstInserted(st, c.Fill)
 		for i := range st.Calls {
@@ -324,7 +326,7 @@ func (c *caller) add(f *tree.Call, set bool) int {
 		if anyDeclared(args) { // under CASE
 			call.Query.Effects = effect.Calls
 		}
-		call.Query.SQL = emit.Query(&c.names.Common, q)
+		call.Query.SQL = c.noteInner(call.Query, func() string { return emit.Query(&c.names.Common, q) })
 	}
 	c.calls = append(c.calls, call)
 	c.names.Common.Params++

@@ -56,7 +56,7 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 	st := &Statement{Kind: Copy, Tag: "COPY", TagCount: true, Copy: p}
 	switch {
 	case s.Rel == nil:
-		a.copyQuery(p, s)
+		a.copyQuery(st, p, s)
 	case s.From:
 		a.copyFrom(st, p, s)
 	default:
@@ -67,7 +67,7 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 	return st
 }
 
-func (a planner) copyQuery(p *CopyPlan, s *ast.CopyStmt) {
+func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, a.names.Options)
 	a.names.Check(-1, err)
 	sel, ok := s.Query.(*ast.SelectStmt)
@@ -89,7 +89,8 @@ func (a planner) copyQuery(p *CopyPlan, s *ast.CopyStmt) {
 	}
 	a.noCopyParams()
 	a.advise(q, nil)
-	p.SQL = emit.Query(&a.names.Common, q)
+	p.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
+	a.lockTexts(st, q)
 }
 
 func (a planner) noCopyParams() {

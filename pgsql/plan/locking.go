@@ -3,127 +3,114 @@ package plan
 import (
 	"slices"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
-// RowLock is a relation whose rows a query claims with FOR UPDATE or its kin.
+// Locking is about the rows that a query locks.
+type Locking struct {
+	KeySQL string // where it reads one row of a table by its key: that row's SQLite rowid
+	RowID  RowID  // the same without a query, where it reads nothing else and the key is the rowid
+
+	// Locks are those of the rows of its result. Inner are those of its sub-queries, which tell of their rows
+	// while they run (builtin.Claims). A write has those of all its parts there.
+	Locks []RowLock
+	Inner []tree.RowLock
+	// Again is the query for after a wait. It reads the locked rows alone, in their newest versions, and all other
+	// tables as before. It is "" where the query is to start anew, which it also has to where it GoesOn and has
+	// lost a row: others may take the place of that.
+	Again  string
+	GoesOn bool
+	// ByPlace tells that it names its rows by ctid. PostgreSQL gives a changed row another one, so that it counts no more.
+	ByPlace bool
+	Rival   bool // its row is in the way of ON CONFLICT, which looks again wherever that goes
+
+	LimitSQL     string // with SKIP LOCKED: LIMIT and OFFSET as a row, -1 for none
+	UnlimitedSQL string // and the query without them
+}
+
+// RowLock is a table whose rows a query gives and locks.
 type RowLock struct {
-	Relation uint32
-	Name     string
-	Column   int // of the result, beyond Columns: the row's SQLite rowid, or NULL
-	Strength ast.LockStrength
-	Wait     ast.LockWait
-	Check    string // SQL of what the lock keeps of a row, by its rowid, ?1
+	tree.RowLock
+	Column  int  // of the result, beyond Columns: the row's SQLite rowid, or NULL
+	Changes bool // the query finds the rows that a write is about to change
 }
 
-// lockTargets has the rows that the query claims among its results: the rowid of each table in FROM, and in
-// the views and sub-queries there.
-func (a planner) lockTargets(st *Statement, q *tree.Query) {
-	for i, c := range claims(q, nil) {
-		c.Column = len(st.Columns) + i
-		st.Locks, q.Targets = append(st.Locks, c.RowLock), append(q.Targets, tree.Target{X: c.rowid, Hidden: true})
-	}
+// LocksRows tells whether the statement has FOR UPDATE or its kin anywhere, or finds the rows of a write.
+func (l *Locking) LocksRows() bool { return len(l.Locks)+len(l.Inner) > 0 }
+
+// Waits tells whether any of its locks does so about a row that another transaction has.
+func (l *Locking) Waits(how ast.LockWait) bool {
+	return slices.ContainsFunc(l.Locks, func(lock RowLock) bool { return lock.Wait == how }) ||
+		slices.ContainsFunc(l.Inner, func(lock tree.RowLock) bool { return lock.Wait == how })
 }
 
-// claim is a RowLock and the expression for its rowids.
-type claim struct {
-	RowLock
-	rowid tree.Expr
-}
-
-// claims returns those of a query. outer are the locking clauses of the queries around it that apply to all its tables.
-func claims(q *tree.Query, outer []ast.LockingClause) (all []claim) {
-	if !tree.PlainTargets(q) || q.Grouping || q.HasAgg { // its rows are not those of tables
-		return nil
-	}
-	var visit func(item tree.FromItem)
-	visit = func(item tree.FromItem) {
-		switch item := item.(type) {
-		case *tree.Join:
-			visit(item.Left)
-			visit(item.Right)
-		case *tree.FromEntry:
-			clauses := slices.Clone(outer)
-			for _, clause := range q.Locking {
-				if clause.Rels == nil || names(clause.Rels, item.Entry.Alias) {
-					clauses = append(clauses, clause)
-				}
-			}
-			all = append(append(all, tableClaims(item.Entry, clauses)...), subqueryClaims(item.Entry, clauses)...)
+// AllLocks yields Locks and Inner.
+func (l *Locking) AllLocks(yield func(tree.RowLock) bool) {
+	for _, lock := range l.Locks {
+		if !yield(lock.RowLock) {
+			return
 		}
 	}
-	for _, item := range q.From {
-		visit(item)
-	}
-	return all
+	slices.Values(l.Inner)(yield)
 }
 
-// tableClaims returns the claims of an entry that is a table: one for each table that may store its rows.
-func tableClaims(r *tree.Entry, clauses []ast.LockingClause) (all []claim) {
-	if len(clauses) == 0 || r.Kind != tree.RelationEntry || r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System {
-		return nil
+// lockTargets has the rows that a query locks among its results. changed are those that a write finds by it.
+func (a planner) lockTargets(st *Statement, q *tree.Query, changed []tree.Claim) {
+	all := changed
+	if q.Claimed = !q.WithTies; q.Claimed && changed == nil {
+		all = tree.Claims(q)
 	}
-	var lock RowLock
-	for _, clause := range clauses {
-		lock.Strength = max(lock.Strength, clause.Strength)
-		lock.Wait = max(lock.Wait, clause.Wait) // NOWAIT before SKIP LOCKED before waiting, as in PostgreSQL
-	}
-	add := func(table *catalog.Relation, rowid tree.Expr) {
-		lock.Relation, lock.Name, lock.Check = table.OID, table.Name, "SELECT "+either(lock.Strength == ast.ForKeyShare, "1", "*")+" FROM "+table.Physical+" WHERE rowid = ?1"
-		all = append(all, claim{lock, rowid})
-	}
-	if r.Family == nil {
-		add(r.Relation, tree.Presence(r, -1))
-	}
-	for _, table := range r.Family {
-		args := []tree.Expr{tree.TableOID(r, -1), tree.NewInt(int64(table.OID), types.OidOID), tree.Presence(r, -1)}
-		add(table, &tree.Template{Base: tree.Typed(types.Int8OID, -1, -1), SQL: "iif($1 = $2, $3, NULL)", Args: args})
-	}
-	return all
-}
-
-// subqueryClaims returns the claims of an entry that is a view or a sub-query, which gets a hidden column for each.
-// A locking clause below a LIMIT makes none: rows that it skips or loses would have to be replaced there.
-func subqueryClaims(r *tree.Entry, clauses []ast.LockingClause) []claim {
-	if r.Kind != tree.SubqueryEntry || r.Lateral || len(clauses) == 0 && (r.Query.Limit != nil || r.Query.Offset != nil) {
-		return nil
-	}
-	all := claims(r.Query, clauses)
 	for i, c := range all {
-		r.Query.Targets = append(r.Query.Targets, tree.Target{X: c.rowid, Hidden: true})
-		r.Columns = append(r.Columns, tree.Column{OID: types.Int8OID, Typmod: -1, Hidden: true})
-		all[i].rowid = &tree.Var{Base: tree.Typed(types.Int8OID, -1, -1), Entry: r, Col: len(r.Columns) - 1}
+		st.Locks = append(st.Locks, RowLock{c.RowLock, len(st.Columns) + i, changed != nil})
+		st.GoesOn, q.Targets = st.GoesOn || c.Limited, append(q.Targets, tree.Target{X: c.RowID, Hidden: true})
 	}
-	return all
 }
 
-func names(list []*ast.RangeVar, alias string) bool {
-	for _, rv := range list {
-		if rv.Name == alias {
-			return true
+// byPlace tells whether a condition holds for no other rows of a table than those with some ctids.
+func byPlace(where tree.Expr, table *tree.Entry) bool {
+	isPlace := func(x tree.Expr) bool {
+		v, ok := x.(*tree.Var)
+		return ok && v.Entry == table && v.OID == types.TidOID && table.Columns[v.Col].Hidden
+	}
+	return slices.ContainsFunc(tree.Conjuncts(where), func(x tree.Expr) bool {
+		switch x := x.(type) {
+		case *tree.Op:
+			return x.Op.Name != "<>" && slices.ContainsFunc(x.Args, isPlace)
+		case *tree.ArrayOp:
+			return !x.All && isPlace(x.Left)
+		case *tree.SubLink:
+			return x.Kind == ast.AnySubLink && !x.Not && slices.ContainsFunc(x.Tests, isPlace)
 		}
-	}
-	return false
+		return false
+	})
 }
 
-// lockTexts writes what a query with SKIP LOCKED needs: it counts its rows for
-// LIMIT and OFFSET after those that are locked were left out.
+// noteInner returns the text that write makes, and gives a statement the locks of the sub-queries in it.
+func (a planner) noteInner(st *Statement, write func() string) string {
+	common := &a.names.Common
+	before := len(common.InnerLocks)
+	sql := write()
+	st.Inner = slices.Clone(common.InnerLocks[before:])
+	st.GoesOn = st.GoesOn || st.Inner != nil
+	return sql
+}
+
+// lockTexts writes the other texts of a query that locks. One with SKIP LOCKED never waits, and counts its rows
+// for LIMIT and OFFSET after those that are locked were left out.
 func (a planner) lockTexts(st *Statement, q *tree.Query) {
-	st.Limited = q.Limit != nil || q.Offset != nil
-	skips := false
-	for _, l := range st.Locks {
-		skips = skips || l.Wait == ast.LockWaitSkip
+	skips := func(l RowLock) bool { return l.Wait == ast.LockWaitSkip }
+	switch {
+	case !st.LocksRows():
+	case !slices.ContainsFunc(st.Locks, skips):
+		st.Again = emit.Again(&a.names.Common, q)
+	case (q.Limit != nil || q.Offset != nil) && len(q.On) == 0:
+		st.LimitSQL = emit.Limit(&a.names.Common, q)
+		limit, offset := q.Limit, q.Offset
+		q.Limit, q.Offset = nil, nil
+		st.UnlimitedSQL = emit.Query(&a.names.Common, q)
+		q.Limit, q.Offset = limit, offset
 	}
-	if !skips || q.Limit == nil && q.Offset == nil || len(q.On) > 0 || q.WithTies {
-		return
-	}
-	st.LimitSQL = emit.Limit(&a.names.Common, q)
-	limit, offset := q.Limit, q.Offset
-	q.Limit, q.Offset = nil, nil
-	st.UnlimitedSQL = emit.Query(&a.names.Common, q)
-	q.Limit, q.Offset = limit, offset
 }

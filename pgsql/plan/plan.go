@@ -103,26 +103,18 @@ type Writing struct {
 	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
 	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
 	Among []emit.Op
+	// LooksAround tells that it has a join or a sub-query, which must not see the newest rows after a wait, or that it
+	// names rows by ctid.
+	LooksAround bool
 	// NotingRivals is an INSERT … ON CONFLICT for the workspace, which has to know the rows that it leaves as they
 	// are; else nil. LocksRivals tells that it locks them, as DO UPDATE does.
 	NotingRivals []emit.Op
 	LocksRivals  bool
-	Free         *emit.Free // of one that takes rows with SKIP LOCKED
-	Rowwise      *Rowwise   // in the place of Ops, where it goes row by row
-	Direct       bool       // it is the part of such a write that is given rows to change
+	Rowwise      *Rowwise // in the place of Ops, where it goes row by row
+	Direct       bool     // it is the part of such a write that is given rows to change
 	target       *catalog.Relation
 	asserted     []uint32   // Direct: the constraints whose queries have to follow it
 	insertion    []keyValue // what an INSERT of one row gives each column
-}
-
-// Locking is about the rows that a query locks.
-type Locking struct {
-	KeySQL       string    // where it reads one row of a table by its key: that row's SQLite rowid
-	RowID        RowID     // the same without a query, where it reads nothing else and the key is the rowid
-	Locks        []RowLock // FOR UPDATE and its kin
-	Limited      bool      // it has LIMIT or OFFSET
-	LimitSQL     string    // with SKIP LOCKED: LIMIT and OFFSET as a row, -1 for none
-	UnlimitedSQL string    // and the query without them
 }
 
 // RowID is a parameter, from 1, or a constant. The zero value is none.
@@ -150,6 +142,9 @@ func (st *Statement) Command() string { return strings.TrimSuffix(st.Tag, " 0") 
 
 // Plan analyzes one statement of the source text sql and emits its SQL.
 func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
+	if opt.Rowwise {
+		return planAs(stmt, sql, opt, analyze.Statement|analyze.Rowwise)
+	}
 	st, err := planAs(stmt, sql, opt, analyze.Statement)
 	if errors.Is(err, tree.ErrRowwise) {
 		return planAs(stmt, sql, opt, analyze.Statement|analyze.Rowwise)
@@ -218,13 +213,16 @@ func (a planner) finish(st *Statement) {
 	if a.hasSteps() && !a.analyzer.Steps.Written {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}
-	if st.Target != 0 && (a.names.Found.Effects.Has(effect.Calls) || st.InSteps && a.names.Found.Effects.Has(effect.Locks)) {
+	if st.Target != 0 && a.names.Found.Effects.Has(effect.Calls|effect.Locks) {
 		a.analyzer.Steps.DemandRows()
 	}
 	st.Params = a.analyzer.ParamTypes()
 	st.Volatile = st.Volatile || a.names.Found.Volatile
 	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
 	st.Notices = append(st.Notices, a.names.Found.Notices...)
+	if st.Rowwise != nil {
+		st.Inner = st.Rowwise.locks()
+	}
 	a.finishTemporary(st)
 	if a.names.Found.WholeSchema {
 		st.rely(0, a.names.Catalog.Version)

@@ -23,9 +23,22 @@ type Rowwise struct {
 	Stages []Stage
 	Result *Formula // the query after WITH, or TRUNCATE itself; nil where the last stage gives the result
 	Merges bool     // it is MERGE
-	// Params is how many parameters the parts have in common: the client's, those of Calls, the rows
-	// that stages keep, and last the rows that SKIP LOCKED leaves out.
+	// Params is how many parameters the parts have in common: the client's, those of Calls, and the rows
+	// that stages keep.
 	Params int
+}
+
+// locks are those of the locking clauses of all parts.
+func (r *Rowwise) locks() (all []tree.RowLock) {
+	for _, part := range r.Parts {
+		for _, l := range part.Locks {
+			if !l.Changes {
+				all = append(all, l.RowLock)
+			}
+		}
+		all = append(all, part.Inner...)
+	}
+	return all
 }
 
 // Stage is a statement of WITH, a clause of MERGE, or the write itself.
@@ -69,7 +82,6 @@ type RowChange struct {
 	Slots    int // of a frame
 
 	Find       *Formula   // a frame for each row; of ON CONFLICT and of an action, given the frame of their cause
-	Skips      bool       // Find leaves out rows that others have locked
 	Where      *Formula   // of ON CONFLICT DO UPDATE
 	Values     []*Formula // new values that are computed when it is the row's turn
 	Sets       []int      // slots that the statement assigns
@@ -103,6 +115,11 @@ type RowTrigger struct {
 	*catalog.Trigger
 	Condition *Formula // nil for always
 	Assigns   *Formula // in the place of a function of PostgreSQL's
+}
+
+// BeforeEachRow tells whether it may change a row, or keep it from changing.
+func (t RowTrigger) BeforeEachRow() bool {
+	return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow)
 }
 
 // RowCheck is the condition of a view that new rows must meet.
@@ -214,7 +231,6 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 			s.Keep.Param = a.names.Common.Params
 		}
 	}
-	a.names.Common.Params++
 	r := &Rowwise{Params: a.names.Common.Params}
 	st.Kind, st.Rowwise, a.analyzer.Steps.Written = Write, r, true
 	for i := range steps {

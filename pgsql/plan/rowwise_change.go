@@ -7,8 +7,8 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -191,6 +191,8 @@ func (c *changing) seeing(row func(int) int) slots {
 			return -1
 		case r != c.target:
 			return c.extra(r, col)
+		case column.OID == types.TidOID && column.Hidden && c.Event != catalog.OnInsert:
+			return c.extra(r, col)
 		case column.OID == types.TidOID && column.Hidden:
 			c.fail(-1, pgerr.Unsupported("ctid is not supported in this place of a statement that goes row by row").WithHint("Use the table's key."))
 		case column.Physical == tree.TableOIDColumn:
@@ -261,14 +263,29 @@ func (c *changing) finishFind() {
 	if c.searches {
 		c.adviseStep(c.find)
 	}
-	c.Find = c.written(c.find, nil, func() (sql string) {
-		if c.Event == catalog.OnInsert {
-			return emit.Query(&c.names.Common, c.find)
-		}
-		sql, c.Skips = emit.Unlocked(&c.names.Common, c.find, c.target, c.st.Rowwise.Params)
-		return sql
+	var changed []tree.Claim
+	if c.Event.Has(catalog.OnUpdate|catalog.OnDelete) && c.Relation.Stored() {
+		changed = tree.TableClaims(c.target, ast.LockingClause{Strength: either(c.locksKey(), ast.ForUpdate, ast.ForNoKeyUpdate)})
+	}
+	c.Find = c.finding(c.find, nil, changed)
+	if c.Find.Into = c.into; changed == nil {
+		return
+	}
+	part := c.st.Rowwise.Parts[c.Find.Part]
+	if part.ByPlace = part.Inner == nil && byPlace(c.find.Where, c.target); !c.searches { // MERGE, ON CONFLICT and foreign keys look at the newest rows
+		part.Again, part.Rival = "", c.upserts
+	}
+}
+
+// locksKey tells whether the rows are locked as for a change of a key. Where the lock of an UPDATE comes before
+// the new values, for ON CONFLICT and for BEFORE triggers, PostgreSQL goes by the columns that are assigned.
+func (c *changing) locksKey() bool {
+	early := c.upserts || slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow)
+	return c.Event == catalog.OnDelete || early && slices.ContainsFunc(c.Relation.Indexes, func(ix *catalog.Index) bool {
+		return ix.Unique && ix.Where == "" && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+			return k.Num != 0 && slices.Contains(c.Sets, c.New(c.at(k.Num)))
+		})
 	})
-	c.Find.Into = c.into
 }
 
 // writes makes the part that writes rows, and plans the foreign keys.

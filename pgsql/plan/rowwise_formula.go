@@ -48,11 +48,11 @@ func (b *binding) Reads(relation uint32) {
 
 // formula makes a part of a query, some of whose columns are in the frame.
 func (p rowPlanner) formula(q *tree.Query, in slots) *Formula {
-	return p.written(q, in, func() string { return emit.Query(&p.names.Common, q) })
+	return p.finding(q, in, nil)
 }
 
-// written is formula with a way to write the query.
-func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formula {
+// finding is formula for a query that locks the rows which a write is about to change.
+func (p rowPlanner) finding(q *tree.Query, in slots, changed []tree.Claim) *Formula {
 	b := &binding{slots: in, numbers: map[int]int{}}
 	if params, ok := b.picks(q); ok {
 		return &Formula{Part: NoPart, Params: params, Columns: len(params)}
@@ -63,8 +63,8 @@ func (p rowPlanner) written(q *tree.Query, in slots, write func() string) *Formu
 	tree.WalkQuery(q, noteEffects(&part.Effects))
 	part.Volatile = tree.QueryContains(q, callsVolatile)
 	p.resultColumns(part, q)
-	p.lockTargets(part, q)
-	part.SQL = write()
+	p.lockTargets(part, q, changed)
+	part.SQL = p.noteInner(part, func() string { return emit.Query(&p.names.Common, q) })
 	p.lockTexts(part, q)
 	if part.ReadsRelations = b.reads; len(b.params) > emit.ParamsDirect {
 		p.fail(-1, pgerr.Unsupported("more than %d parameters are not supported in this statement", emit.ParamsDirect).WithHint("Write fewer rows at once."))

@@ -33,11 +33,11 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if split := a.effectsAfterLocks(st, q); split != nil {
 		return split
 	}
-	a.lockTargets(st, q)
+	a.lockTargets(st, q, nil)
 	st.Bounded = tree.BoundedQuery(q)
 	a.advise(q, nil)
 	a.names.Common.Top, a.names.Common.Probed = q, a.names.Options.Facts != nil && a.names.Options.Facts.Probed
-	st.SQL = emit.Query(&a.names.Common, q)
+	st.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
 	a.names.Common.Probed = false
 	if st.KeySQL = a.keyText(q); st.KeySQL != "" && tree.SubLinks(q) == nil {
 		st.RowID = rowIDOf(q)

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -38,7 +39,14 @@ func (a planner) first(st *Statement) {
 
 // last appends the operations that change the rows that were kept.
 func (a planner) last(st *Statement) {
+	var changed []*catalog.Relation
 	for _, s := range a.analyzer.Steps.Ordered(a.names.Catalog) {
+		if s.Change != nil && st.Tag != "MERGE" {
+			if slices.Contains(changed, s.Table()) { // a row that both want changes only once
+				a.analyzer.Steps.DemandRows()
+			}
+			changed = append(changed, s.Table())
+		}
 		st.Ops = append(st.Ops, a.step(st, &s))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 )
 
 // finishTemporary tells whether the statement changes temporary relations only.
@@ -23,8 +24,8 @@ func (a planner) finishTemporary(st *Statement) {
 			!slices.ContainsFunc(st.OtherTargets, func(oid uint32) bool { return !a.names.Catalog.RelationByOID(oid).IsTemporary() })
 	case st.Kind == Write:
 		st.Temporary = a.names.Found.Effects.Has(effect.Draws)
-	case len(st.Locks) > 0:
-		st.Temporary = !slices.ContainsFunc(st.Locks, func(l RowLock) bool { return !a.names.Catalog.RelationByOID(l.Relation).IsTemporary() })
+	case st.LocksRows():
+		st.Temporary = !slices.ContainsFunc(slices.Collect(st.AllLocks), func(l tree.RowLock) bool { return !a.names.Catalog.RelationByOID(l.Relation).IsTemporary() })
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -79,11 +78,9 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.demandRowsOf(st, &step)
 	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
 	a.names.Common.Top = a.adviseChange(c)
-	if st.Ops = emit.Change(&a.names.Common, c); len(st.Ops) == 1 {
-		st.Free = emit.FreeRows(&a.names.Common, c)
-	}
-	if !st.Bounded && !a.names.Found.Effects.Has(effect.Locks) { // a sub-query that locks goes on to other rows
+	if st.Ops = emit.Change(&a.names.Common, c); !st.Bounded {
 		st.Among = emit.Among(&a.names.Common, c)
+		st.LooksAround = len(c.From.From) > 0 || tree.HasQuery(c.Where) || c.AssignsByQuery() || asksQuery(c.Returning) || byPlace(c.Where, c.Target)
 	}
 	return st
 }

@@ -3,12 +3,10 @@ package rowwise
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -112,98 +110,19 @@ func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
 	return rows, nil
 }
 
+// findLocked is find for rows that are there: its query locks them.
 func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err error) {
-	before := r.bytes
-	var first map[place]bool // the rows that it had before it waited
-	err = r.tx.LockFound(r.ctx, c.Skips, func(locked map[uint32][]int64) ([]txn.Found, error) {
-		if r.bytes = before; c.Skips {
-			r.params[r.Params-1] = skipped(c, locked)
-		}
-		rows, err := r.query(c.Find, cause)
-		if err == nil {
-			frames, err = r.frames(c, rows)
-		}
-		if cause == nil && !r.plan.Effects.Has(effect.Locks) { // a sub-query that locks goes on to other rows
-			frames, first = r.among(frames, first)
-		}
-		return r.byTable(c, frames, cause), err
-	})
+	rows, err := r.query(c.Find, cause)
+	if err == nil {
+		frames, err = r.frames(c, rows)
+	}
 	for i := 0; err == nil && i < len(frames); i++ {
 		if frames[i], err = r.complete(c, frames[i]); err == nil {
-			r.settle(c, frames[i])
+			f := frames[i]
+			f[plan.SlotPlace] = types.IntValue(r.tx.Place(table(c, f).Relation.OID, f[plan.SlotPlace].Int64()))
 		}
 	}
 	return frames, err
-}
-
-// among leaves out the rows that a statement did not find when it first looked, as PostgreSQL does after a wait.
-// first has those, and is nil the first time.
-func (r *run) among(frames []frame, first map[place]bool) ([]frame, map[place]bool) {
-	placeOf := func(f frame) place {
-		table := uint32(f[plan.SlotTable].Int64())
-		return place{table, r.tx.Place(table, f[plan.SlotPlace].Int64())}
-	}
-	if first != nil {
-		return slices.DeleteFunc(frames, func(f frame) bool { return !first[placeOf(f)] }), first
-	}
-	first = make(map[place]bool, len(frames))
-	for _, f := range frames {
-		first[placeOf(f)] = true
-	}
-	return frames, first
-}
-
-// settle puts the place of a row where its frame has the rowid.
-func (r *run) settle(c *plan.RowChange, f frame) {
-	f[plan.SlotPlace] = types.IntValue(r.tx.Place(table(c, f).Relation.OID, f[plan.SlotPlace].Int64()))
-}
-
-// byTable sorts rows by their tables, in an order that is the same for all who lock.
-func (r *run) byTable(c *plan.RowChange, frames []frame, cause frame) (found []txn.Found) {
-	rival := cause != nil && r.rival
-	for _, f := range frames {
-		of := table(c, f)
-		at, there := slices.BinarySearchFunc(found, of.Relation.OID, func(x txn.Found, oid uint32) int { return cmp.Compare(x.Write.Target, oid) })
-		if !there {
-			found = slices.Insert(found, at, txn.Found{Write: r.plan.OfPart(of.Write), Rekeys: locksKey(c, rival), Rival: rival})
-		}
-		found[at].Rows = append(found[at].Rows, f[plan.SlotPlace].Int64())
-	}
-	return found
-}
-
-// locksKey tells whether an UPDATE locks its rows as one that changes a key. Where the lock comes before the
-// new values, for ON CONFLICT and for BEFORE triggers, PostgreSQL goes by the columns that are assigned.
-func locksKey(c *plan.RowChange, rival bool) bool {
-	if !rival && !slices.ContainsFunc(c.Triggers, beforeEachRow) {
-		return false
-	}
-	for i, column := range c.Columns {
-		if slices.Contains(c.Sets, c.New(i)) && slices.ContainsFunc(c.Relation.Indexes, func(ix *catalog.Index) bool {
-			return ix.Unique && ix.Where == "" && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return k.Num == column.Num })
-		}) {
-			return true
-		}
-	}
-	return false
-}
-
-func beforeEachRow(t plan.RowTrigger) bool {
-	return t.Type.Has(catalog.Before) && t.Type.Has(catalog.ForEachRow)
-}
-
-// skipped is the parameter of emit.Unlocked.
-func skipped(c *plan.RowChange, locked map[uint32][]int64) types.Value {
-	if c.Members == nil {
-		return plans.RowArray(locked[c.Relation.OID])
-	}
-	var list []string
-	for table, rows := range locked {
-		for _, row := range rows {
-			list = append(list, fmt.Sprintf(`"%d:%d"`, table, row))
-		}
-	}
-	return types.TextValue("[" + strings.Join(list, ",") + "]")
 }
 
 // changing is a stage whose rows take their turns.
@@ -246,7 +165,7 @@ func (r *run) looks(c *plan.RowChange) bool {
 		}
 	}
 	return c.Conflict != nil || calls(c.Returning) || calls(c.Violated) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
-		slices.ContainsFunc(c.Triggers, beforeEachRow)
+		slices.ContainsFunc(c.Triggers, plan.RowTrigger.BeforeEachRow)
 }
 
 // turn changes one row.
@@ -398,8 +317,6 @@ func (c *changing) upsert(stored, e event) error {
 
 // rivals returns the row that is in the way of a new one, if any, once nobody else may take it away.
 func (c *changing) rivals(k *plan.RowChange, of frame) ([]frame, error) {
-	c.rival = true
-	defer func() { c.rival = false }()
 	for {
 		rivals, err := c.find(k, of)
 		if err != nil || len(rivals) == 0 || k.Event != 0 {

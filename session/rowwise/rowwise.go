@@ -41,7 +41,6 @@ type run struct {
 	began  int                     // txn.Transaction.Changes
 	past   *txn.Past               // what sub-queries see
 	bytes  int64                   // that rows take
-	rival  bool                    // what is looked for is in the way of ON CONFLICT
 
 	changed   map[place]bool // no row changes twice
 	postponed []event        // rows that are not written yet

@@ -57,6 +57,8 @@ type Circumstances struct {
 	Literals *settings.State // that the texts of its constants were read under
 	// Facts, unless nil, are what it was advised for. Such a plan is right for their parameters alone, and is not shared.
 	Facts *distribution.Facts
+	// ByRows tells that it goes row by row only because it had to wait (plan.Options.Rowwise).
+	ByRows bool
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -164,8 +166,11 @@ func (p *Plan) SameCalls(other *Plan) bool {
 
 // Query is the SQLite text of a statement that reads.
 func (p *Plan) Query() string {
-	if p.Kind == plan.Copy {
+	switch p.Kind {
+	case plan.Copy:
 		return p.Copy.SQL
+	case plan.Write: // a query that draws from sequences or notifies
+		return p.Ops[0].SQL
 	}
 	return p.SQL
 }

@@ -24,7 +24,7 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) []locks
 	for _, oid := range st.DrawsFrom {
 		l.add(oid, locks.RowExclusive)
 	}
-	for _, row := range st.Locks {
+	for row := range st.AllLocks {
 		l.add(row.Relation, locks.RowShare)
 	}
 	for _, oid := range st.ReadsRelations {

@@ -9,15 +9,9 @@ import (
 // pattern of an entry matches another of its transactions, whose statements are joined by semicolons. To mend a
 // difference, delete its entry first.
 var differences = [][]*regexp.Regexp{
-	// A row is known by its place. A statement that has waited for a row which was deleted takes a new row in
-	// the same place for that one; PostgreSQL finds none.
+	// A write that names its row by a key, and has waited for one that was deleted, takes a new row with the same key
+	// for that one; PostgreSQL finds none.
 	patterns(`(DELETE|SET id).*; .*(INSERT|MERGE)`),
-	// After a wait a statement sees the newest rows of all tables, where PostgreSQL has only the row that it has
-	// waited for in its new version. That shows in what a join or a sub-query takes from other rows, and in LIMIT.
-	patterns(`UPDATE acct SET [^;]*FROM ctr`, `(UPDATE|INTO|DELETE FROM) ctr.*UPDATE acct|UPDATE acct.*(UPDATE|INTO|DELETE FROM) ctr`),
-	patterns(`JOIN ctr[^;]*FOR UPDATE OF`, `UPDATE acct`),
-	patterns(`SET kids = \(SELECT count`, `(INTO|DELETE FROM|UPDATE) child`),
-	patterns(`LIMIT 1 FOR UPDATE(\)|;|$)`, `INSERT INTO job|SET state = 'free'`),
 	// At REPEATABLE READ, ON CONFLICT gives 40001 where the row that has the key in the snapshot has lost it since.
 	// PostgreSQL inserts. A plain INSERT gives 23505 there.
 	patterns(`REPEATABLE READ.*INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)`, `DELETE|SET (id|name|pos|live|part) =`),

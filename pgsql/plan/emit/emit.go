@@ -31,13 +31,7 @@ type emitter struct {
 	outer     []*tree.Entry // those of all queries so far that outer joins fill with NULLs
 	searching bool          // the value of a search is written, which is repeated
 	collated  bool          // the next SELECT's columns carry their collations
-
-	// lockable is the target of a write whose rows are found first (freerows.go), rowsParam
-	// the parameter that has rows of it: those that are locked, or with picks those that
-	// were taken. skips tells that a query skips locked ones.
-	lockable     *tree.Entry
-	rowsParam    int
-	picks, skips bool
+	again     bool          // the text is that of Again
 }
 
 func newEmitter(c *tree.Common) *emitter {

@@ -79,7 +79,7 @@ func (e *emitter) parameter(n int) {
 	if e.common.Binding != nil {
 		n = e.common.Binding.Parameter(n)
 	}
-	if e.common.Binding != nil || max(e.common.Params, e.rowsParam) <= ParamsDirect {
+	if e.common.Binding != nil || e.common.Params <= ParamsDirect {
 		e.s("?")
 		e.int(n)
 		return

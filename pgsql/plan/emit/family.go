@@ -58,6 +58,11 @@ func (e *emitter) union(r *tree.Entry, parts []part) {
 				e.s(", ", p.table.Column(c.Name).Physical, " AS ", c.Physical)
 			}
 		}
+		if e.again && r.Claimed {
+			e.s(" FROM ")
+			e.newest(p.table)
+			continue
+		}
 		words := " WHERE "
 		if e.s(" FROM ", p.table.Physical); p.only != nil {
 			e.s(words)

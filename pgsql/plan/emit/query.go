@@ -33,7 +33,9 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	if around != nil && around.rows.Query == q {
 		e.hoisted = around.outer
 	}
-	e.with(q)
+	if e.with(q); len(q.Locking) > 0 && !q.Claimed {
+		q = e.claiming(q)
+	}
 	if tree.SetsLast(q) {
 		q = e.splitSets(q)
 	}
@@ -93,7 +95,8 @@ func (e *emitter) with(q *tree.Query) {
 		e.s(" AS ")
 		switch {
 		case c.Recursive:
-		case c.Materialize == ast.MaterializeAlways || c.Refs > 1 && c.Materialize == ast.MaterializeDefault || tree.VolatileQuery(c.Query):
+		case c.Materialize == ast.MaterializeAlways || c.Refs > 1 && c.Materialize == ast.MaterializeDefault || tree.VolatileQuery(c.Query) ||
+			len(c.Query.Locking) > 0:
 			e.s("MATERIALIZED ")
 		case c.Materialize == ast.MaterializeNever:
 			e.s("NOT MATERIALIZED ")
@@ -164,7 +167,6 @@ func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
 		e.s(" WHERE ")
 		e.conjunction(q.Where)
 	}
-	e.lockedRows(q)
 	if e.groupBy(q); probed && len(q.Group) > 0 {
 		e.probedHaving(q)
 	}
@@ -314,6 +316,12 @@ func (e *emitter) leaf(r *tree.Entry) {
 		if r.Without != nil {
 			e.without(r)
 			break
+		}
+		if e.again && r.Claimed {
+			e.newest(r.Relation)
+			e.s(" AS ")
+			e.alias(r)
+			return
 		}
 		e.name(r.Relation.Physical)
 		e.scanned = append(e.scanned, r)

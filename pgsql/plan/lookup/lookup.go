@@ -131,6 +131,7 @@ type Options struct {
 	ParamTypes        []types.OID // declared types of $1…; 0 is to be inferred
 	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
 	Literals          *types.Env  // what the text of a constant means; nil is Env
+	Rowwise           bool        // a write goes row by row, also where it need not
 	User              string
 	Role, SessionRole uint32              // 0 is the system, for which nothing is checked
 	Defines           bool                // the statement keeps its queries and does not run them

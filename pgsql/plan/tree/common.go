@@ -10,7 +10,9 @@ type Common struct {
 	Entries   []*Entry // by their numbers, from 1
 	Top       *Query   // what the statement reads, or nil
 	Params    int      // $1 to $n
-	Binding   Binding  // of the part of the statement that is being written, nil where it has no parts
+	// InnerLocks are those of the sub-queries that have been written so far.
+	InnerLocks []RowLock
+	Binding    Binding // of the part of the statement that is being written, nil where it has no parts
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
 	Stored func(r *Entry, table *catalog.Relation, text string) Expr

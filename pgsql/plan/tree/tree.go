@@ -365,6 +365,7 @@ type Query struct {
 
 	HasAgg, HasWindow bool
 	SingleRow         bool // known to give at most one row
+	Claimed           bool // the rows that it locks are among its columns (Claims)
 
 	Groups
 	SetOperation
@@ -503,6 +504,7 @@ type Entry struct {
 	Function *TableFunction
 	Columns  []Column
 	Target   bool // of INSERT, UPDATE, DELETE
+	Claimed  bool // some query locks its rows
 	Lateral  bool
 	Kept     int    // KeptEntry: the number of the rows
 	Param    int    // KeptEntry: the number of the parameter, 0 for none
