@@ -31,6 +31,9 @@ type Peers interface {
 	Written(relation uint32) raftlog.Index
 	// Prepared returns the prepared transactions of the newest state.
 	Prepared() []Prepared
+	// AdvisoryWaits returns enough of the waits for advisory locks in that state to show every circle. The caller
+	// may change the list.
+	AdvisoryWaits() []AdvisoryWait
 	// Version is that of the log which is in force.
 	Version() raftlog.Version
 }
@@ -416,7 +419,7 @@ func (c *Client) List(ctx context.Context) ([]Held, error) {
 
 // Queued is List without the locks on the fast path.
 func (c *Client) Queued(ctx context.Context) ([]Held, error) {
-	reply, err := c.inquire(ctx, opList)
+	reply, err := c.inquire(ctx, opList, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -425,15 +428,26 @@ func (c *Client) Queued(ctx context.Context) ([]Held, error) {
 
 // Waits returns who waits for whom.
 func (c *Client) Waits(ctx context.Context) ([]Blocked, error) {
-	reply, err := c.inquire(ctx, opWaits)
+	reply, err := c.inquire(ctx, opWaits, 0)
 	if err != nil {
 		return nil, err
 	}
 	return decodeWaits(reply)
 }
 
-func (c *Client) inquire(ctx context.Context, op byte) ([]byte, error) {
+// Examine is Table.Examine at the leader.
+func (c *Client) Examine(ctx context.Context, pid uint32) (Verdict, error) {
+	reply, err := c.inquire(ctx, opExamine, pid)
+	if err != nil {
+		return Verdict{}, err
+	}
+	d := reader{b: reply}
+	v := Verdict{Deadlock: d.uvarint() != 0, Overtake: uint32(d.uvarint())}
+	return v, d.err()
+}
+
+func (c *Client) inquire(ctx context.Context, op byte, pid uint32) ([]byte, error) {
 	ctx, done := context.WithTimeout(ctx, askLimit)
 	defer done()
-	return c.callLeader(ctx, &message{op: op, owner: Owner{Node: c.run}})
+	return c.callLeader(ctx, &message{op: op, owner: Owner{c.run, uint64(pid)}})
 }

@@ -72,6 +72,7 @@ func (member) Members() []string             { return []string{"a", "b", "c"} }
 func (member) CatchUp(context.Context) error { return nil }
 func (member) Written(uint32) raftlog.Index  { return 0 }
 func (member) Prepared() []Prepared          { return nil }
+func (member) AdvisoryWaits() []AdvisoryWait { return nil }
 func (member) Version() raftlog.Version      { return raftlog.Newest }
 
 func (m member) Leadership() (id string, term raftlog.Term, lasts context.Context) {

@@ -38,8 +38,8 @@ import (
 //	rivals     items, up to the end
 //
 // To opList and opWeak, for each lock: uvarint owner, item, byte granted. To opGates and opHints: the
-// node's run as uvarint length and bytes, then such a list. To opWaits: pairs of uvarint PIDs. A node of
-// format 5 answers nothing to what it does not know.
+// node's run as uvarint length and bytes, then such a list. To opWaits: pairs of uvarint PIDs. To opExamine:
+// the two fields of a Verdict, as uvarints. A node of format 5 answers nothing to what it does not know.
 type message struct {
 	op      byte
 	owner   Owner
@@ -68,6 +68,7 @@ const (
 	opHello              // the node has started
 	opWeak               // which weak locks of tables does the node have?
 	opWaits              // who waits for whom?
+	opExamine            // is the owner, which waits for an advisory lock, in a circle?
 
 	nodeBytesMax = 256
 	liveMax      = 1 << 16 // owners in opAlive

@@ -69,6 +69,7 @@ func newLeader(c *Client, term raftlog.Term) *leader {
 		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
 		closed: map[gate]*closure{}, silent: map[string]bool{}, heard: map[string]time.Time{},
 	}
+	l.table.advisoryWaits = c.peers.AdvisoryWaits
 	l.lasts, l.stop = context.WithCancel(context.Background())
 	return l
 }
@@ -99,6 +100,9 @@ func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
 	case opList:
 		err := l.closeGates(ctx, &Request{})
 		return encodeList(l.table.List()), err
+	case opExamine:
+		v := l.table.Examine(m.owner.PID())
+		return appendNumbers(nil, uint64(flag(v.Deadlock)), uint64(v.Overtake)), nil
 	case opWaits:
 		return encodeWaits(l.table.Waits()), nil
 	}

@@ -19,6 +19,8 @@ type Table struct {
 	// after its release locks nothing.
 	ended recent[Owner, struct{}]
 	begun int64 // how many owners there have been
+	// advisoryWaits is Peers.AdvisoryWaits. It is set before the table is used.
+	advisoryWaits func() []AdvisoryWait
 }
 
 // owner is what the table knows of an Owner.
@@ -59,7 +61,10 @@ const endedMax = 1 << 14
 
 // NewTable returns an empty table.
 func NewTable() *Table {
-	return &Table{locks: map[Key]*lock{}, owners: map[Owner]*owner{}, ended: recent[Owner, struct{}]{limit: endedMax}, history: newHistory()}
+	return &Table{
+		locks: map[Key]*lock{}, owners: map[Owner]*owner{}, ended: recent[Owner, struct{}]{limit: endedMax}, history: newHistory(),
+		advisoryWaits: func() []AdvisoryWait { return nil },
+	}
 }
 
 // Acquire locks the items one after the other, and keeps what it has when it ends early: locks

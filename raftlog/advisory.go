@@ -12,11 +12,12 @@ type AdvisoryAction uint8
 // The actions. A lock that a holder asks for twice is one lock: how often its
 // client asked is the holder's business.
 const (
-	AdvisoryTry     AdvisoryAction = iota + 1 // take Locks[0] if it is free
-	AdvisoryWait                              // take Locks[0], or queue for it
-	AdvisoryRelease                           // give back Locks, or leave their queues
-	AdvisoryEnd                               // release all that Holder has; its zero fields mean all of the node
-	AdvisoryGuard                             // as the last operation of a transaction: refuse it if Holder has no lock
+	AdvisoryTry      AdvisoryAction = iota + 1 // take Locks[0] if it is free
+	AdvisoryWait                               // take Locks[0], or queue for it
+	AdvisoryRelease                            // give back Locks, or leave their queues
+	AdvisoryEnd                                // release all that Holder has; its zero fields mean all of the node
+	AdvisoryGuard                              // as the last operation of a transaction: refuse it if Holder has no lock
+	AdvisoryOvertake                           // from Version6 on: go to the head of the queue of Locks[0], if Holder still waits there
 
 	advisoryActionEnd
 )
@@ -118,7 +119,7 @@ func ParseAdvisory(params []types.Value) (a Advisory, ok bool) {
 			Temporary: flags == advisoryTemporary,
 		})
 	}
-	asks := a.Action == AdvisoryTry || a.Action == AdvisoryWait
+	asks := a.Action == AdvisoryTry || a.Action == AdvisoryWait || a.Action == AdvisoryOvertake
 	return a, !asks || len(a.Locks) == 1
 }
 

@@ -8,6 +8,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
+	"polyreme/service/advisorylock"
 )
 
 // listLocks makes the rows of pg_locks: the advisory locks of all nodes.
@@ -72,7 +73,8 @@ func holderPID(pid int64) types.Value {
 
 // blockers are the PIDs of the sessions that one waits for, on any node.
 func (s *functions) blockers(pid types.Value) (pids []types.Value) {
-	for _, w := range s.client.Waits(s.client.Running()) {
+	waits, _ := s.db.Locks.Waits(s.client.Running()) // without a leader only those for advisory locks are known
+	for _, w := range append(waits, advisorylock.Waits(s.db.Store)...) {
 		if by := types.IntValue(int64(w.By)); int64(w.PID) == pid.Int64() && !slices.ContainsFunc(pids, by.Identical) {
 			pids = append(pids, by)
 		}

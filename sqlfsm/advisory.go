@@ -21,7 +21,9 @@ import (
 // transactions by a guard, its requests by Advisory.Holds.
 //
 // A waiter that would close a circle of waiting is refused at once, with 40P01:
-// PostgreSQL finds the same one after deadlock_timeout.
+// PostgreSQL finds the same one after deadlock_timeout. From Version6 on that is
+// only for a circle of holders. One that goes through the order of a queue is
+// opened later, by letting a waiter go first (AdvisoryOvertake).
 const advisoryTables = `
 CREATE TABLE IF NOT EXISTS polyreme_advisory(
   id INTEGER PRIMARY KEY,
@@ -67,8 +69,9 @@ const (
 // advisory applies operations on advisory locks. It belongs to the applier.
 type advisory struct {
 	conn     *sqlite.Conn
-	count    int64  // rows of the table
-	database uint32 // for messages
+	count    int64           // rows of the table
+	database uint32          // for messages
+	format   raftlog.Version // of the entry that is applied
 	changes  advisoryChanges
 }
 
@@ -123,7 +126,7 @@ func (d *advisory) held(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) ([]Adv
 // apply carries out the operation of an entry.
 func (d *advisory) apply(e *raftlog.Entry) (raftlog.Result, error) {
 	a, ok := raftlog.ParseAdvisory(e.Operations[0].Params)
-	if !ok {
+	if !ok || a.Action == raftlog.AdvisoryOvertake && d.format < raftlog.Version6 {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "operation on advisory locks not understood")), nil
 	}
 	var answer int64
@@ -136,6 +139,8 @@ func (d *advisory) apply(e *raftlog.Entry) (raftlog.Result, error) {
 		}
 	case raftlog.AdvisoryRelease:
 		answer, err = d.release(&a)
+	case raftlog.AdvisoryOvertake:
+		err = d.overtake(a.Holder, a.Locks[0])
 	case raftlog.AdvisoryEnd:
 		answer, err = d.end(a.Holder)
 	case raftlog.AdvisoryGuard:
@@ -259,6 +264,25 @@ func (d *advisory) release(a *raftlog.Advisory) (int64, error) {
 		}
 	}
 	return n, nil
+}
+
+// overtake puts a waiter before all others of its queue.
+func (d *advisory) overtake(h raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) error {
+	rows, err := d.held(h, l)
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		if row.Granted {
+			continue
+		}
+		row.place = -1
+		d.changes.rows = append(d.changes.rows, advisoryChange{row: row})
+		if err := runWith(d.conn, "UPDATE polyreme_advisory SET place = ?2 WHERE id = ?1", types.IntValue(row.ID), types.IntValue(row.place)); err != nil {
+			return err
+		}
+	}
+	return d.wake(l)
 }
 
 // end releases everything of a holder, of a run of a node or of a node.

@@ -16,6 +16,7 @@ import (
 type advisoryView struct {
 	mu      sync.Mutex // guards what follows
 	rows    map[advisoryID]AdvisoryRow
+	queued  int                          // how many of them are not granted
 	waiting map[advisoryID]chan struct{} // closed when the row changes
 	ended   func(raftlog.AdvisoryHolder)
 }
@@ -35,10 +36,13 @@ func (v *advisoryView) publish(c *advisoryChanges) {
 	for i := range c.rows {
 		row := &c.rows[i].row
 		id := advisoryID{row.Holder, row.Lock}
+		if was, there := v.rows[id]; there && !was.Granted {
+			v.queued--
+		}
 		if c.rows[i].gone {
 			delete(v.rows, id)
 		} else {
-			v.rows[id] = *row
+			v.put(*row)
 		}
 		v.wake(id)
 	}
@@ -50,6 +54,12 @@ func (v *advisoryView) publish(c *advisoryChanges) {
 		}
 	}
 	c.reset()
+}
+
+func (v *advisoryView) put(row AdvisoryRow) {
+	if v.rows[advisoryID{row.Holder, row.Lock}] = row; !row.Granted {
+		v.queued++
+	}
 }
 
 func (v *advisoryView) wake(id advisoryID) {
@@ -65,9 +75,9 @@ func (v *advisoryView) wake(id advisoryID) {
 func (v *advisoryView) replace(rows []AdvisoryRow) {
 	v.mu.Lock()
 	old := v.rows
-	v.rows = make(map[advisoryID]AdvisoryRow, len(rows))
+	v.rows, v.queued = make(map[advisoryID]AdvisoryRow, len(rows)), 0
 	for _, row := range rows {
-		v.rows[advisoryID{row.Holder, row.Lock}] = row
+		v.put(row)
 	}
 	var lost []raftlog.AdvisoryHolder
 	for id := range old { // in any order: who waits is woken
@@ -150,6 +160,33 @@ func (s *Store) AdvisoryLocks() []AdvisoryRow {
 	v.mu.Unlock()
 	slices.SortFunc(rows, func(a, b AdvisoryRow) int { return cmp.Compare(a.ID, b.ID) })
 	return rows
+}
+
+// AdvisoryQueues returns the rows of each key that somebody waits for: those who have it, and then its queue in order.
+func (s *Store) AdvisoryQueues() (queues [][]AdvisoryRow) {
+	v := &s.advisory
+	v.mu.Lock()
+	queued := v.queued
+	v.mu.Unlock()
+	if queued == 0 {
+		return nil
+	}
+	rows := s.AdvisoryLocks()
+	waiters := slices.DeleteFunc(slices.Clone(rows), func(row AdvisoryRow) bool { return row.Granted })
+	slices.SortStableFunc(waiters, func(a, b AdvisoryRow) int { return cmp.Compare(a.place, b.place) })
+	keyOf := func(row AdvisoryRow) advisoryKey { return advisoryKey{row.Lock.Key, keySpace(row.Lock).Int64()} }
+	number := map[advisoryKey]int{}
+	for _, w := range waiters {
+		if _, known := number[keyOf(w)]; !known {
+			number[keyOf(w)], queues = len(queues), append(queues, nil)
+		}
+	}
+	for _, row := range append(slices.DeleteFunc(rows, func(row AdvisoryRow) bool { return !row.Granted }), waiters...) {
+		if n, wanted := number[keyOf(row)]; wanted {
+			queues[n] = append(queues[n], row)
+		}
+	}
+	return queues
 }
 
 // AdvisoryHolders returns the holders of a node, in no order.

@@ -279,6 +279,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			return nil, err
 		}
 		a.where, a.format = place{index, i}, raftlog.Version(encoded[0])
+		a.advisory.format = a.format
 		result, err := a.decide(&a.entry)
 		if err != nil {
 			return nil, fmt.Errorf("proposal %d: %w", i, err)

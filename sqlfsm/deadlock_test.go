@@ -13,7 +13,15 @@ import (
 // TestDeadlocksAreThose compares the refusal of waiters with a plain search for
 // circles, over random histories of a few clients and keys.
 func TestDeadlocksAreThose(t *testing.T) {
+	for _, format := range []raftlog.Version{raftlog.Version5, raftlog.Version6} {
+		testDeadlocks(t, format)
+	}
+}
+
+func testDeadlocks(t *testing.T, format raftlog.Version) {
 	m := newMachine(t)
+	m.format = format
+	queues := format < raftlog.Version6
 	r := rand.New(rand.NewPCG(1, 2))
 	refused, queued := 0, 0
 	for range 3000 {
@@ -40,14 +48,14 @@ func TestDeadlocksAreThose(t *testing.T) {
 					row.place = 0
 				}
 			}
-			if !inCircle(append(before, row), c) {
+			if !inCircle(append(before, row), c, queues) {
 				t.Fatalf("refused without a circle: %v asks for %v among %v", c, lock, before)
 			}
 		case result.Status != raftlog.Applied:
 			t.Fatalf("%v %v", result.Status, result.Err)
 		case result.Statements[0].Changed == raftlog.AdvisoryQueued:
 			queued++
-			if inCircle(m.AdvisoryLocks(), c) {
+			if inCircle(m.AdvisoryLocks(), c, queues) {
 				t.Fatalf("waits for ever: %v asks for %v among %v", c, lock, before)
 			}
 		}
@@ -66,8 +74,8 @@ func waitsFor(rows []AdvisoryRow, c raftlog.AdvisoryHolder) *AdvisoryRow {
 	return nil
 }
 
-// inCircle tells whether c waits, directly or not, for itself.
-func inCircle(rows []AdvisoryRow, c raftlog.AdvisoryHolder) bool {
+// inCircle tells whether c waits, directly or not, for itself. Without queues only waits for holders count.
+func inCircle(rows []AdvisoryRow, c raftlog.AdvisoryHolder, queues bool) bool {
 	slices.SortFunc(rows, func(a, b AdvisoryRow) int {
 		if a.Granted != b.Granted {
 			return map[bool]int{true: -1, false: 1}[a.Granted]
@@ -82,7 +90,7 @@ func inCircle(rows []AdvisoryRow, c raftlog.AdvisoryHolder) bool {
 				continue
 			}
 			for j, o := range rows {
-				if o.Lock.Key != w.Lock.Key || j >= i || !blocks(&o, &w) {
+				if o.Lock.Key != w.Lock.Key || j >= i || !o.Granted && !queues || !blocks(&o, &w) {
 					continue
 				}
 				if o.Holder == c {

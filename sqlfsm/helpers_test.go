@@ -21,6 +21,7 @@ type machine struct {
 	index  uint64
 	clock  int64
 	fatals []error
+	format raftlog.Version // of the entries; 0 leaves that to encode
 }
 
 func (m *machine) config() Config {
@@ -66,7 +67,9 @@ func (m *machine) log(entries ...*raftlog.Entry) *raft.Log {
 	m.clock += 1000
 	encoded := make([][]byte, len(entries))
 	for i, e := range entries {
-		encoded[i] = encode(e)
+		if encoded[i] = encode(e); m.format != 0 {
+			encoded[i] = raftlog.EncodeEntryAs(m.format, e)
+		}
 	}
 	return &raft.Log{Index: m.index, Term: 1, Type: raft.LogCommand, Data: raftlog.AppendBatch(nil, m.clock, encoded...)}
 }

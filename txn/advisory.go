@@ -39,7 +39,7 @@ func (c advisoryClient) Log(ctx context.Context, op raftlog.Operation) (raftlog.
 func (c advisoryClient) Wait(ctx context.Context, stop <-chan struct{}, holder raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) error {
 	ctx, done := c.limitLock(ctx)
 	defer done()
-	ctx, unwatch := c.watchDeadlock(ctx)
+	ctx, unwatch := c.node.Advisory.WatchDeadlock(ctx, c.pid, c.settings.DeadlockTimeout, errDeadlock())
 	defer unwatch()
 	defer c.host.Waits("advisory")()
 	c.node.Log.WaitApplied(ctx, c.index) // has the grant applied without a pause; a failure is met again

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -27,6 +28,7 @@ type Config struct {
 	Node   string // its id, for ever
 	Log    Log
 	Store  *sqlfsm.Store
+	Locks  *locks.Client // whose leader finds deadlocks
 	Now    func() time.Time
 	Logger *slog.Logger
 }
@@ -174,16 +176,20 @@ func (k *Holders) endOrphans(ctx context.Context) {
 
 // end has the locks of a holder released.
 func (k *Holders) end(ctx context.Context, h raftlog.AdvisoryHolder) {
+	if err := k.propose(ctx, raftlog.Advisory{Action: raftlog.AdvisoryEnd, Holder: h}); err != nil {
+		k.config.Logger.Debug("advisory locks not released yet", "session", h.Session, "err", err)
+	}
+}
+
+// propose has an operation applied that no client asks for.
+func (k *Holders) propose(ctx context.Context, a raftlog.Advisory) error {
 	ctx, done := context.WithTimeout(ctx, orphanLimit)
 	defer done()
-	a := raftlog.Advisory{Action: raftlog.AdvisoryEnd, Holder: h}
 	result, _, err := k.config.Log.Propose(ctx, &raftlog.Entry{
 		Moment: raftlog.Moment{Time: raftlog.Microseconds(k.config.Now())}, Operations: []raftlog.Operation{a.Operation()},
 	})
 	if err == nil && result.Err != nil {
-		err = result.Err
+		return result.Err
 	}
-	if err != nil {
-		k.config.Logger.Debug("advisory locks not released yet", "session", h.Session, "err", err)
-	}
+	return err
 }

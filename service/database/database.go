@@ -56,7 +56,7 @@ func start(c *Config, f *databases.File) *Database {
 		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger,
 		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
-		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Logger: c.Logger}),
+		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
 	d.Values = sequence.New(sequence.Config{
 		Draw: func(ctx context.Context, of uint32, count int, limit time.Duration) ([]int64, error) {

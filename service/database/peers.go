@@ -11,6 +11,7 @@ import (
 	"polyreme/cluster"
 	"polyreme/locks"
 	"polyreme/raftlog"
+	"polyreme/service/advisorylock"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm/databases"
 	"polyreme/txn"
@@ -75,6 +76,8 @@ func (w within) Prepared() (all []locks.Prepared) {
 	}
 	return all
 }
+
+func (w within) AdvisoryWaits() []locks.AdvisoryWait { return advisorylock.Edges(w.file.Store) }
 
 func (w within) CatchUp(ctx context.Context) error {
 	index, err := w.ReadIndex(ctx)

@@ -26,11 +26,6 @@ var differences = [][]*regexp.Regexp{
 	patterns(`REPEATABLE READ; (ALTER|CREATE|DROP|TRUNCATE|COMMENT)`),
 	// PostgreSQL takes an UPDATE after FOR UPDATE for a change of the key, and gives 40001 to whom that concerns.
 	patterns(`FOR UPDATE.*UPDATE (ctr|parent)`, `REPEATABLE READ.*(KEY SHARE|INSERT INTO (child|pet))`),
-	// An INSERT waits for the rows that finished statements have changed, not for those of one that still waits.
-	patterns(`VALUES \('a', \d+\), `, `INSERT INTO uniq VALUES \('a', \d+\)($|;| ON CONFLICT DO NOTHING)`),
-	// Of a deadlock over rows and advisory locks, the victim is one that waits for an advisory lock. In PostgreSQL it is
-	// the one that closes the circle.
-	patterns(`(INSERT|UPDATE|DELETE).*pg_advisory`, `pg_advisory.*(INSERT|UPDATE|DELETE)`),
 	// PostgreSQL 15 refuses NOWAIT where another waits for the table, even if this transaction is what it waits for.
 	patterns(`BEGIN[^;]*;.*;.*MODE NOWAIT`),
 }
