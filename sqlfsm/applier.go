@@ -190,7 +190,7 @@ var errUndone = errors.New("transaction was rolled back by the step limit")
 func (a *applier) attempt(logs []*raft.Log, results []any) error {
 	conn := a.writer.conn
 	a.notifications.take() // of an attempt that SQLite undid
-	a.released, a.executor.footprint.moves = nil, nil
+	a.released, a.executor.footprint.moves = nil, a.executor.footprint.moves[:0]
 	before := a.applied.index
 	a.advisory.changes.reset()
 	if err := conn.BeginImmediate(); err != nil {

@@ -13,7 +13,7 @@ import (
 // A statement that has waited for a row goes on with its newest version. PostgreSQL finds that by a pointer in
 // the old one. Here a row is known by its rowid, which changes with an integer primary key, and which a new
 // row may get after a deletion. So a node remembers for a while which rows have left their places and where they
-// have arrived. Only statements before the log ask for that.
+// have arrived, and which were updated where they are: REPEATABLE READ counts a row as changed even if it has its old values. Only statements before the log ask for that.
 
 // move is a row that leaves a place, or arrives at one.
 type move struct {
@@ -22,10 +22,11 @@ type move struct {
 	ticket   uint64 // the same for both ends of a move; 0 for a deletion
 	relation uint32
 	arrives  bool
+	stays    bool // it does neither: it was updated
 }
 
 // movesMax is how many a node remembers at least.
-const movesMax = 1 << 13
+const movesMax = 1 << 15
 
 // moveLog has the moves of the group that is being applied.
 type moveLog struct {
@@ -40,6 +41,8 @@ func (l *moveLog) note(relation uint32, c *sqlite.Change) {
 	switch {
 	case !moves && c.Op == sqlite.Delete:
 		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID})
+	case !moves && c.Op == sqlite.Update:
+		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, stays: true})
 	case moves && c.Op != sqlite.Insert:
 		l.left++
 		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, ticket: l.left})
@@ -67,10 +70,27 @@ func (r *recentChanges) noteMoves(l *moveLog) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.moves, l.moves = append(r.moves, l.moves...), nil; len(r.moves) > 2*movesMax {
+	if r.moves = append(r.moves, l.moves...); len(r.moves) > 2*movesMax {
 		cut := len(r.moves) - movesMax
 		r.movesSince, r.moves = r.moves[cut-1].index, slices.Clone(r.moves[cut:])
 	}
+	if l.moves = l.moves[:0]; cap(l.moves) > movesMax {
+		l.moves = nil
+	}
+}
+
+// movesAfter returns those that are remembered of the entries after an index. The mutex is held.
+func (r *recentChanges) movesAfter(index raftlog.Index) []move {
+	at, _ := slices.BinarySearchFunc(r.moves, index+1, func(m move, index raftlog.Index) int { return cmp.Compare(m.index, index) })
+	return r.moves[at:]
+}
+
+// Updated tells whether the node remembers that one of the rows for which among answers true was updated after a state.
+func (s *Store) Updated(index raftlog.Index, among func(relation uint32, row int64) bool) bool {
+	r := &s.recent
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.ContainsFunc(r.movesAfter(index), func(m move) bool { return (m.stays || m.ticket != 0 && !m.arrives) && among(m.relation, m.row) })
 }
 
 // Follow tells where rows of a table that were there in one state are in a later one. A row that has been deleted
@@ -83,12 +103,13 @@ func (s *Store) Follow(relation uint32, rows []int64, from, to raftlog.Index) (n
 	r, underWay := &s.recent, map[uint64]int64{}
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	at, _ := slices.BinarySearchFunc(r.moves, from+1, func(m move, index raftlog.Index) int { return cmp.Compare(m.index, index) })
-	for ; from >= max(r.since, r.movesSince) && at < len(r.moves) && r.moves[at].index <= to; at++ {
-		m := &r.moves[at]
+	for _, m := range r.movesAfter(from) {
+		if from < max(r.since, r.movesSince) || m.index > to {
+			break
+		}
 		if origin, ours := underWay[m.ticket]; ours && m.arrives {
 			origins[m.row] = origin
-		} else if origin, ours := origins[m.row]; ours && !m.arrives && m.relation == relation {
+		} else if origin, ours := origins[m.row]; ours && !m.arrives && !m.stays && m.relation == relation {
 			delete(origins, m.row)
 			underWay[m.ticket] = origin
 		}

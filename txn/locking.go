@@ -11,6 +11,8 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/script"
 )
 
 // Admit takes the locks of the tables of a statement. Where that has changed what its names mean, the
@@ -97,11 +99,18 @@ type lockedTable struct {
 	relation *catalog.Relation // nil if it was dropped by then
 }
 
-// lockRows takes the locks of rows and keys. Later statements see what their last holders did.
+// lockRows takes the locks of rows and keys. Later statements see what their last holders did. At REPEATABLE READ
+// it fails where they have updated a row since the snapshot, also to what it was.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
 	g, err := t.requestUnchanged(ctx, r)
 	t.index = max(t.index, g.AsNewAs())
+	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
+		return g, err
+	}
+	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, r.Items) {
+		err = script.Conflict(nil)
+	}
 	return g, err
 }
 

@@ -126,3 +126,14 @@ func rowOf(w *sqlfsm.Workspace, sql string, rowid int64) (row []types.Value, err
 	})
 	return row, w.Err(err)
 }
+
+// Updated tells whether others are known to have updated a row after a state that some locks keep from changing.
+func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item) bool {
+	kept := make(map[locks.Key]bool, len(items))
+	for _, it := range items {
+		if it.Mode >= locks.ForShare && it.Mode <= locks.ForUpdate {
+			kept[it.Key] = true
+		}
+	}
+	return len(kept) > 0 && store.Updated(index, func(table uint32, row int64) bool { return kept[keyOf(table, row)] })
+}
