@@ -116,6 +116,9 @@ const (
 	// OpReturnValues, from Version6 on, gives values back that were drawn and not used: the sequence Params[0]
 	// goes on after Params[2] if the last value that it gave is Params[1]. All three are INTEGER.
 	OpReturnValues
+	// OpStagePart, from Version6 on, is OpStageAppend for rows that no entry can hold. Params[2] (BLOB) is the next part
+	// of their encoded values. The last part has the numbers of columns and of rows in Params[0] and [1], the others 0.
+	OpStagePart
 
 	opStepEnd
 )
@@ -128,7 +131,7 @@ var kindNames = map[OpKind]string{
 	OpDefer: "defer foreign keys", OpUncheck: "leave foreign keys unchecked", OpCheck: "check foreign keys", OpSet: "change settings",
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
 	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
-	OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
+	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 }
 
 // String says what the kind does.

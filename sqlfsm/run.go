@@ -181,6 +181,8 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 	switch op.Kind {
 	case raftlog.OpStageAppend:
 		return true, a.stageAppend(e.Request.Session, op)
+	case raftlog.OpStagePart:
+		return true, a.stagePart(e.Request.Session, op)
 	case raftlog.OpReturnValues:
 		return true, a.sequences.giveBack(op.Params)
 	case raftlog.OpStageDiscard:

@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"bytes"
 	"slices"
 
 	"polyreme/pgsql/types"
@@ -11,8 +12,8 @@ import (
 // A transaction larger than one entry sends its rows ahead: OpStageAppend
 // entries keep them, encoded, in polyreme_stage under a number of its session,
 // and the last entry's OpStageExec runs its statement once for each row, or changes a row of its
-// table as OpChangeRow does. A workspace does the same. What is left behind ends with OpStageDiscard,
-// with its session, or by age when sessions are expired.
+// table as OpChangeRow does. A workspace does the same. A row that is larger than an entry comes
+// in parts (OpStagePart). What is left behind ends with OpStageDiscard, with its session, or by age when sessions are expired.
 
 // stageAppend keeps the rows of an operation.
 func (a *applier) stageAppend(session uint64, op *raftlog.Operation) error {
@@ -21,11 +22,25 @@ func (a *applier) stageAppend(session uint64, op *raftlog.Operation) error {
 	if columns*sets != len(op.Params) || columns == 0 {
 		return pgerr.New(pgerr.ProtocolViolation, "staged rows have %d values for %d rows", len(op.Params), sets)
 	}
-	data := raftlog.AppendValues(nil, op.Params)
+	data := raftlog.AppendValues(make([]byte, 0, op.SizeMax()), op.Params)
+	return a.stage(stageKey{session, op.Stage}, int64(columns), int64(sets), data)
+}
+
+// stagePart keeps a part of rows that are too large for one entry.
+func (a *applier) stagePart(session uint64, op *raftlog.Operation) error {
+	p := op.Params
+	if len(p) != 3 || p[0].Int64() < 0 || p[1].Int64() < 0 || p[2].Kind != types.Blob {
+		return pgerr.New(pgerr.ProtocolViolation, "a part of staged rows is malformed")
+	}
+	return a.stage(stageKey{session, op.Stage}, p[0].Int64(), p[1].Int64(), p[2].Bytes)
+}
+
+// stage adds a chunk of encoded rows to a stage. One of 0 rows is the beginning of the next chunk.
+func (a *applier) stage(key stageKey, columns, rows int64, data []byte) error {
 	return runWith(a.writer.conn,
 		"INSERT INTO polyreme_stage(session, stage, written, columns, count, data) VALUES(?1, ?2, ?3, ?4, ?5, ?6)",
-		types.IntValue(int64(session)), types.IntValue(int64(op.Stage)), types.IntValue(a.applied.clock),
-		types.IntValue(int64(columns)), types.IntValue(int64(sets)), types.BlobValue(data))
+		types.IntValue(int64(key.session)), types.IntValue(int64(key.stage)), types.IntValue(a.applied.clock),
+		types.IntValue(columns), types.IntValue(rows), types.BlobValue(data))
 }
 
 // stageKey names the rows of a stage. A workspace does not know the session: numbers
@@ -58,6 +73,7 @@ func (x *executor) stageExec(session uint64, op *raftlog.Operation, result *raft
 		return err
 	}
 	found := false
+	var parts bytes.Buffer // of a chunk that came in several
 	for {
 		row, err := chunks.Step()
 		if err != nil {
@@ -67,9 +83,18 @@ func (x *executor) stageExec(session uint64, op *raftlog.Operation, result *raft
 			break
 		}
 		found = true
-		if err := x.stagedChunk(op, result, int(chunks.ColumnInt64(0)), int(chunks.ColumnInt64(1)), chunks.ColumnBytes(2)); err != nil {
+		columns, count, data := int(chunks.ColumnInt64(0)), int(chunks.ColumnInt64(1)), chunks.ColumnBytes(2)
+		if count == 0 || parts.Len() > 0 {
+			parts.Write(data)
+			data = parts.Bytes()
+		}
+		if count == 0 {
+			continue
+		}
+		if err := x.stagedChunk(op, result, columns, count, data); err != nil {
 			return err
 		}
+		parts.Reset()
 	}
 	if !found {
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "the rows staged for this transaction have expired")
@@ -86,6 +111,7 @@ func (x *executor) stagedChunk(op *raftlog.Operation, result *raftlog.StatementR
 	}
 	rows.Params = slices.Grow(x.staged[:0], columns*count)[:columns*count]
 	x.staged = rows.Params[:0]
+	defer clear(rows.Params) // they would keep the chunk
 	if _, err := raftlog.DecodeValues(data, rows.Params); err != nil {
 		return err
 	}

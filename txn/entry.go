@@ -166,6 +166,9 @@ func (t *Transaction) proposeStaged(ctx context.Context, e *raftlog.Entry) (resu
 	for i := range e.Operations {
 		size += e.Operations[i].SizeMax()
 	}
+	if size > raftlog.EntryBytesMax && len(t.held) > 0 { // statements cannot be split, but the rows that they change can
+		return raftlog.Result{Status: raftlog.TooCostly}, nil
+	}
 	for i := 0; i < len(e.Operations) && size > entryBytes; i++ {
 		op := &e.Operations[i]
 		bytes := op.SizeMax()

@@ -50,7 +50,7 @@ func (l *Load) Add(ctx context.Context, values []types.Value, rows, bytes int) e
 
 // stage begins to send rows ahead of an entry.
 func (c *Client) stage() *staging.Stage {
-	return staging.New(c.node.Log, c.random.Uint64(), c.moment, c.settings.CommitTimeout)
+	return staging.New(c.node.Log, c.node.Store.Version(), c.random.Uint64(), c.moment, c.settings.CommitTimeout)
 }
 
 // Abandon drops what was kept aside and not used.

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -15,6 +16,9 @@ import (
 )
 
 // What a plan says about the way of its statement.
+
+// simpleBytesMax is the longest text of a simple write. Every node would take many times its size to compile it.
+const simpleBytesMax = 4 << 20
 
 // simple tells whether a statement does what its text says to rows that it names by their keys, and
 // needs nothing of its session but what an entry brings. Every node can run it, in no time.
@@ -28,6 +32,9 @@ func simple(st *plan.Statement, cat *catalog.Catalog) bool {
 		return st.Bounded && st.KeySQL != "" && st.Effects == effect.Reads
 	case plan.Copy:
 		return st.Copy.From
+	}
+	if slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return len(op.SQL) > simpleBytesMax }) {
+		return false
 	}
 	// Who takes a key away that others may refer to has to wait for them, and so to know its row.
 	takesKey := (st.Effects.Has(effect.Deletes) || st.Rekeys) && len(cat.ReferencingForeignKeys(st.Target)) > 0

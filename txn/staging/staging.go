@@ -16,8 +16,12 @@ type Log interface {
 	ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error)
 }
 
-// pieceBytes is about how much SendAll sends at once.
-const pieceBytes = 2 << 20
+const (
+	// pieceBytes is about how much SendAll sends at once.
+	pieceBytes = 2 << 20
+	// wholeBytesMax is the size above which rows are cut into parts, wherever they end.
+	wholeBytesMax = raftlog.EntryBytesMax / 2
+)
 
 // Stage has the rows of one operation.
 type Stage struct {
@@ -25,6 +29,7 @@ type Stage struct {
 	Index  raftlog.Index // of the last piece, once Wait has its outcome
 
 	log    Log
+	format raftlog.Version // in force
 	moment func() raftlog.Moment
 	limit  time.Duration
 	sent   chan error // nil while no piece is under way
@@ -34,16 +39,35 @@ type Stage struct {
 
 // New returns a Stage with a random number. limit is for how long a majority of the nodes may be out
 // of reach.
-func New(log Log, random uint64, moment func() raftlog.Moment, limit time.Duration) *Stage {
-	return &Stage{Number: random>>1 | 1, log: log, moment: moment, limit: limit}
+func New(log Log, format raftlog.Version, random uint64, moment func() raftlog.Moment, limit time.Duration) *Stage {
+	return &Stage{Number: random>>1 | 1, log: log, format: format, moment: moment, limit: limit}
 }
 
 // Send proposes the values of so many rows, while the next ones are being read.
 func (s *Stage) Send(ctx context.Context, values []types.Value, rows int) error {
+	op := raftlog.Operation{Kind: raftlog.OpStageAppend, Stage: s.Number, Params: values, Sets: rows}
+	size := op.SizeMax()
+	if size <= wholeBytesMax || s.format < raftlog.Version6 {
+		return s.propose(ctx, op)
+	}
+	for data := raftlog.AppendValues(make([]byte, 0, size), values); len(data) > 0; {
+		n := min(len(data), pieceBytes)
+		params := []types.Value{types.IntValue(0), types.IntValue(0), types.BlobValue(data[:n])}
+		if data = data[n:]; len(data) == 0 {
+			params[0], params[1] = types.IntValue(int64(len(values)/rows)), types.IntValue(int64(rows))
+		}
+		if err := s.propose(ctx, raftlog.Operation{Kind: raftlog.OpStagePart, Stage: s.Number, Params: params}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// propose sends a piece, when the one before it has arrived.
+func (s *Stage) propose(ctx context.Context, op raftlog.Operation) error {
 	if err := s.Wait(); err != nil {
 		return err
 	}
-	op := raftlog.Operation{Kind: raftlog.OpStageAppend, Stage: s.Number, Params: values, Sets: rows}
 	moment, sent := s.moment(), make(chan error, 1)
 	s.sent = sent
 	go func() { // Wait waits for it
