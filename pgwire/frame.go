@@ -21,6 +21,9 @@ const (
 	bodyKeepBytes = 1 << 20
 )
 
+// Lasts tells whether parts of a message that take so many bytes stay valid when the next message is read.
+func Lasts(bytes int) bool { return bytes > bodyKeepBytes }
+
 // errTooLarge is returned for a message whose body exceeds the limit. Its
 // bytes have been discarded: the stream goes on behind it.
 type errTooLarge struct {

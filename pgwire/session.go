@@ -22,7 +22,7 @@ type Session interface {
 	FunctionCall(ctx context.Context, m *pgproto3.FunctionCall, r *Reply) error
 
 	Parse(ctx context.Context, name, sql string, paramTypes []uint32, r *Reply) error
-	// Bind makes a portal. The message's slices are valid during the call only.
+	// Bind makes a portal. The message's slices are valid during the call only, but for parameters of which Lasts says otherwise.
 	Bind(ctx context.Context, m *pgproto3.Bind, r *Reply) error
 	DescribeStatement(ctx context.Context, name string, r *Reply) error
 	DescribePortal(ctx context.Context, name string, r *Reply) error

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -128,16 +129,21 @@ func (s *Session) bindParams(p *portal, m *pgproto3.Bind) error {
 	for _, v := range m.Parameters {
 		size += len(v)
 	}
-	memory := make([]byte, 0, size)
+	var memory []byte
+	if !pgwire.Lasts(size) {
+		memory = make([]byte, 0, size)
+	}
 	p.Params = make([]types.Value, len(want))
 	env := s.client.ValueEnv(p.Plan.Catalog)
 	for i, data := range m.Parameters {
 		if data == nil {
 			continue
 		}
-		at := len(memory)
-		memory = append(memory, data...)
-		own := memory[at:len(memory):len(memory)]
+		own := slices.Clip(data)
+		if at := len(memory); memory != nil {
+			memory = append(memory, data...)
+			own = slices.Clip(memory[at:])
+		}
 		var err error
 		f := pgwire.FormatOf(m.ParameterFormatCodes, i)
 		if from := s.client.Settings().Encoding; from.Converts() {

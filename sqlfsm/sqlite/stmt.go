@@ -24,7 +24,8 @@ type Stmt struct {
 	accesses []Access
 	held     []any // by its functions, in this execution
 
-	arena arena
+	arena    arena
+	literals []literal // the values of its last parameters (literals.go)
 
 	older, newer *Stmt // idle list of the cache
 }
@@ -34,6 +35,10 @@ type Stmt struct {
 // the cache that does not fit the schema any more fails at its first Step.
 func (c *Conn) Prepare(sql string) (*Stmt, error) {
 	if s := c.cache.take(sql); s != nil {
+		return s, nil
+	}
+	if s := c.compileLong(sql, lib.SQLITE_PREPARE_PERSISTENT); s != nil {
+		s.sql = sql
 		return s, nil
 	}
 	s, rest, err := c.compile(sql, lib.SQLITE_PREPARE_PERSISTENT)
@@ -122,7 +127,7 @@ func (s *Stmt) Changes() int64 {
 
 // ParameterCount returns the number of the highest parameter.
 func (s *Stmt) ParameterCount() int {
-	return int(lib.Xsqlite3_bind_parameter_count(s.conn.tls, s.p))
+	return int(lib.Xsqlite3_bind_parameter_count(s.conn.tls, s.p)) - len(s.literals)
 }
 
 // Step runs the statement to its next row. row is false at its end, where the
@@ -177,6 +182,11 @@ func (s *Stmt) start() error {
 	}
 	if c.interrupted.Load() {
 		return &Error{Code: lib.SQLITE_INTERRUPT, Extended: lib.SQLITE_INTERRUPT, Message: "interrupted", Offset: -1, cause: ErrInterrupted}
+	}
+	if s.literals != nil {
+		if err := s.bindLiterals(); err != nil {
+			return err
+		}
 	}
 	s.busy = true
 	if c.current == nil {
@@ -251,6 +261,7 @@ func (s *Stmt) finalize() {
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
 	s.p = 0
 	s.arena.free(s.conn.tls)
+	s.freeLiterals()
 }
 
 // ColumnCount returns the number of result columns. Where the statement comes from the

@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"unsafe"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -170,13 +172,24 @@ func (a *Analyzer) constant(c *ast.Const) tree.Expr {
 		a.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.NumericOID, v.Clone()
 	case ast.ConstString:
-		x.Val = types.TextValue(c.Text)
+		x.Val = literalText(c.Text)
 	case ast.ConstBitString:
 		v, err := types.ParseText(types.BitOID, -1, []byte(c.Text), a.names.Env)
 		a.names.Check(c.Pos(), err)
 		x.OID, x.Val = types.BitOID, v.Clone()
 	}
 	return x
+}
+
+// longLiteralBytes is the length from which a string constant is not copied out of its statement.
+const longLiteralBytes = 4 << 10
+
+// literalText is the value of a string constant. Nobody changes the bytes of a constant, so a long one can share them.
+func literalText(text string) types.Value {
+	if len(text) < longLiteralBytes {
+		return types.TextValue(text)
+	}
+	return types.TextBytes(unsafe.Slice(unsafe.StringData(text), len(text)))
 }
 
 // param is $n, of the statement or of the function whose body this is.

@@ -156,7 +156,7 @@ func (a *Analyzer) array(s *Scope, e *ast.ArrayExpr) tree.Expr {
 		a.fail(e.Pos(), pgerr.New(pgerr.IndeterminateDatatype, "cannot determine type of empty array").
 			WithHint("Explicitly cast to the desired type, for example ARRAY[]::integer[]."))
 	}
-	x := &tree.Array{Base: tree.Typed(0, -1, e.Pos())}
+	x := &tree.Array{Base: tree.Typed(0, -1, e.Pos()), Elems: make([]tree.Expr, 0, len(e.Elems))}
 	for _, item := range e.Elems {
 		x.Elems = append(x.Elems, a.expr(s, item))
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -20,13 +21,18 @@ type frame struct {
 	outer *frame
 }
 
-// bodyBytesMax is how long a statement may have become where another body begins. A constraint
+// bodyBytesMax is how long the text of a call may have become where another body begins within it. A constraint
 // repeats arguments, and so those of calls in them many times.
 const bodyBytesMax = 1 << 20
 
 // inlineCall writes the body of a function in the place of its call.
 func (e *emitter) inlineCall(x *tree.Call) {
-	if len(e.buf) > bodyBytesMax {
+	if e.calls == 0 {
+		e.callStart = len(e.buf)
+	}
+	e.calls++
+	defer func() { e.calls-- }()
+	if len(e.buf)-e.callStart > bodyBytesMax || len(e.buf) > types.ValueBytesMax {
 		panic(pgerr.New(pgerr.StatementTooComplex, "statement is too complex"))
 	}
 	f := &frame{args: x.Args, outer: e.body}

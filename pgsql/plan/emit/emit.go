@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+	"unsafe"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -22,6 +23,9 @@ type emitter struct {
 	constants int // among operands (another)
 	joins     int // || between texts
 	verb      int // Op.Verb
+
+	calls     int // of functions whose bodies are being written, one within the other
+	callStart int // where the outermost of them begins in the text
 
 	body    *frame   // of the function whose body is written, nil outside
 	hoisted *hoisted // nil where no query around is written as two
@@ -80,7 +84,24 @@ func (x *rawExpr) Same(tree.Expr) bool { return false }
 // sub-queries: a constraint or an index.
 func (w *writer) single() bool { return w.bare != nil && w.prefix == "" }
 
-func (w *writer) text() string { return string(w.buf) }
+// longTextBytes is the length from which a text is not copied out of the buffer.
+const longTextBytes = 1 << 20
+
+// text returns what was written, and ends the writing.
+func (w *writer) text() string {
+	buf := w.buf
+	if w.buf = nil; len(buf) < longTextBytes {
+		return string(buf)
+	}
+	return unsafe.String(&buf[0], len(buf))
+}
+
+// grow makes room for a literal, and for some text after it: a long one should not be moved for a parenthesis.
+func (w *writer) grow(n int) {
+	if len(w.buf)+n > cap(w.buf) {
+		w.buf = slices.Grow(w.buf, max(n+n/64, len(w.buf)))
+	}
+}
 
 func (w *writer) s(parts ...string) {
 	for _, p := range parts {
@@ -154,7 +175,7 @@ func (w *writer) value(v types.Value) {
 		w.value(types.Value{Kind: types.Blob, Bytes: v.Bytes})
 		w.s(" AS TEXT)")
 	case types.Blob:
-		w.buf = slices.Grow(w.buf, 2*len(v.Bytes)+3)
+		w.grow(2*len(v.Bytes) + 3)
 		w.s("x'")
 		const digits = "0123456789abcdef"
 		for _, b := range v.Bytes {
@@ -165,7 +186,7 @@ func (w *writer) value(v types.Value) {
 }
 
 func (w *writer) quote(b []byte) {
-	w.buf = slices.Grow(w.buf, len(b)+bytes.Count(b, []byte("'"))+2)
+	w.grow(len(b) + bytes.Count(b, []byte("'")) + 2)
 	w.buf = append(w.buf, '\'')
 	for _, c := range b {
 		if c == '\'' {

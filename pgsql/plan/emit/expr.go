@@ -432,6 +432,10 @@ func (e *emitter) array(x *tree.Array) {
 		e.value(empty.Value())
 		return
 	}
+	if !x.Nested && isLongList(x.Elems) {
+		e.value(arrayOf(x.Elems))
+		return
+	}
 	parts := make([]string, len(x.Elems))
 	for i, item := range x.Elems {
 		at := len(e.buf)

@@ -94,7 +94,7 @@ func (e *emitter) inList(x *tree.ArrayOp) {
 			e.s(" NOT")
 		}
 		e.s(" IN (")
-		e.list(x.List)
+		e.inValues(x.List)
 		e.s("))")
 		return
 	}
