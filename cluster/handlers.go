@@ -24,6 +24,7 @@ const (
 	methodPromise
 	methodLease
 	methodAnnounce
+	methodVacancy
 )
 
 func (n *Node) registerCalls() {
@@ -34,6 +35,7 @@ func (n *Node) registerCalls() {
 	n.calls.handleNow(methodPromise, n.reads.doorman.serve)
 	n.calls.handle(methodLease, n.reads.grantor.serve)
 	n.calls.handleNow(methodAnnounce, n.reads.tenant.hear)
+	n.calls.handleNow(methodVacancy, vacancy{n}.serve)
 	n.calls.handle(methodInfo, n.serveInfo)
 	n.calls.handle(methodJoin, n.serveJoin)
 	n.calls.handle(methodLeave, n.serveLeave)

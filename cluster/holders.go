@@ -20,9 +20,11 @@ const holderLooks = 10
 type holders struct {
 	node  *Node
 	heard map[string]time.Time // when each answered last
+	ended map[string]bool      // which were not running at the last look
 }
 
-// watch releases the advisory locks of nodes that are dead or cut off. A node that only
+// watch releases the advisory locks of nodes that are dead or cut off: after one look more where the
+// process is known to have ended, and else after Timing.HolderSilence. A node that only
 // seemed dead learns of it from the log, and ends the sessions that had the locks.
 func (h *holders) watch(ctx context.Context) {
 	n := h.node
@@ -37,7 +39,7 @@ func (h *holders) watch(ctx context.Context) {
 		looked = time.Now()
 		h.hear(ctx)
 		for id, last := range h.heard {
-			if silent := time.Since(last); silent >= n.cfg.Timing.HolderSilence && ctx.Err() == nil {
+			if silent := time.Since(last); (silent >= n.cfg.Timing.HolderSilence || h.ended[id] && silent >= pause) && ctx.Err() == nil {
 				h.end(id, silent)
 			}
 		}
@@ -62,7 +64,8 @@ func (h *holders) hear(ctx context.Context) {
 			delete(h.heard, id)
 		}
 	}
-	var mu sync.Mutex // guards heard
+	h.ended = map[string]bool{}
+	var mu sync.Mutex // guards heard and ended
 	var asked sync.WaitGroup
 	for _, s := range n.Servers() {
 		id := string(s.ID)
@@ -70,10 +73,11 @@ func (h *holders) hear(ctx context.Context) {
 			continue
 		}
 		asked.Go(func() {
-			if n.answers(ctx, s) {
-				mu.Lock()
+			answers, err := n.answers(ctx, s)
+			mu.Lock()
+			defer mu.Unlock()
+			if h.ended[id] = notRunning(err); answers {
 				h.heard[id] = time.Now()
-				mu.Unlock()
 			}
 		})
 	}
@@ -81,10 +85,10 @@ func (h *holders) hear(ctx context.Context) {
 }
 
 // answers tells whether a member says anything, be it that it has no time.
-func (n *Node) answers(ctx context.Context, s raft.Server) bool {
+func (n *Node) answers(ctx context.Context, s raft.Server) (bool, error) {
 	i, err := n.infoOf(ctx, s)
 	var refused *pgerr.Error
-	return err == nil && i.ID == string(s.ID) || errors.As(err, &refused)
+	return err == nil && i.ID == string(s.ID) || errors.As(err, &refused), err
 }
 
 // end releases the advisory locks of a node.

@@ -24,9 +24,12 @@ func (c *trial) hold(i int) {
 
 func TestLocksOfSilentNodesAreReleased(t *testing.T) {
 	silence := Timing{}.withDefaults().HolderSilence
-	for name, silenced := range map[string]func(c *trial){
-		"crash":   func(c *trial) { c.crash(2) },
-		"cut off": func(c *trial) { c.isolate(2) },
+	for name, fault := range map[string]struct {
+		begin       func(c *trial)
+		least, most time.Duration
+	}{
+		"crash":   {func(c *trial) { c.crash(2) }, 0, 2 * silence / holderLooks},
+		"cut off": {func(c *trial) { c.isolate(2) }, silence / 2, 3 * silence / 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -40,12 +43,12 @@ func TestLocksOfSilentNodesAreReleased(t *testing.T) {
 				if got := c.nodes[0].machine.ended(); got != nil {
 					t.Fatalf("locks released: %v", got)
 				}
-				silenced(c)
-				<-time.After(silence / 2)
+				fault.begin(c)
+				<-time.After(fault.least)
 				if got := c.nodes[0].machine.ended(); got != nil {
 					t.Errorf("locks released too early: %v", got)
 				}
-				<-time.After(silence)
+				<-time.After(fault.most - fault.least)
 				if got := c.nodes[0].machine.ended(); !slices.Equal(got, []string{"id-n2"}) {
 					t.Errorf("locks released: %v", got)
 				}
@@ -68,11 +71,7 @@ func TestLocksOfDeadLeaderAreReleased(t *testing.T) {
 		c.crash(dead)
 		next := c.leader(dead)
 		silence := c.nodes[next].cfg.Timing.HolderSilence
-		<-time.After(silence / 2)
-		if got := c.nodes[next].machine.ended(); got != nil {
-			t.Errorf("locks released too early: %v", got)
-		}
-		<-time.After(silence)
+		<-time.After(3 * silence / holderLooks)
 		if got := c.nodes[next].machine.ended(); !slices.Equal(got, []string{"id-" + c.nodes[dead].name}) {
 			t.Errorf("locks released: %v", got)
 		}

@@ -68,8 +68,8 @@ func (i *instance) start() error {
 	return nil
 }
 
-// electSelf makes the only voter of a cluster stand for election at once: there
-// is no leader whose heartbeat it could wait for.
+// electSelf makes this node stand for election at once: there is no leader whose
+// heartbeat it could wait for. It is the only voter, or the leader is gone.
 func (i *instance) electSelf(ctx context.Context) {
 	n := i.node
 	request := raft.RPC{

@@ -86,7 +86,7 @@ func (l *leadership) lead(ctx context.Context) {
 	}
 	var watch sync.WaitGroup
 	watch.Go(func() { n.upgrade(ctx) })
-	watch.Go(func() { (&holders{n, map[string]time.Time{}}).watch(ctx) })
+	watch.Go(func() { (&holders{node: n, heard: map[string]time.Time{}}).watch(ctx) })
 	watch.Go(func() { comparison{n}.run(ctx) })
 	defer watch.Wait()
 	chases := make(map[raft.ServerID]chase)

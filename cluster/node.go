@@ -102,6 +102,7 @@ func Open(cfg Config) (*Node, error) {
 	n.group.start(n.snapshots.run)
 	n.group.start(n.proposals.sessions.keepAliveLoop)
 	n.group.start(n.search.run)
+	n.group.start(vacancy{n}.watch)
 	n.group.start(n.warnings.run)
 	n.proposals.packer.run()
 	n.proposals.forwarder.run()

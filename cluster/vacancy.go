@@ -1,0 +1,114 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// Elections after the leader's process has ended
+//
+// raft notices a silent leader after one to three heartbeat timeouts, on each follower by itself. Nobody is elected
+// before a majority has noticed, and if the last of them has the shorter log, another election timeout passes. That
+// caution is for a leader that may only be slow. But where its machine refuses connections, or it answers as a
+// follower, it is gone. Then the followers ask each other, and if a majority misses it, the one with the longest log
+// stands for election at once. Read leases do not depend on when that is: the voters keep their promises (doorman.go).
+
+// vacancyLooks is how often within Timing.Heartbeat a follower looks whether it misses its leader.
+const vacancyLooks = 10
+
+// vacancy finds out that the leader is gone, and who is to stand.
+type vacancy struct{ node *Node }
+
+// standing is what a voter answers who asks about a vacancy: these fields, little endian.
+type standing struct {
+	Term, Last uint64
+	Misses     bool // it has not heard of a leader for half of Timing.Heartbeat
+	Stands     bool // it would take the leadership
+}
+
+func (v vacancy) own() standing {
+	n, r := v.node, v.node.raft()
+	return standing{
+		Term: r.CurrentTerm(), Last: r.LastIndex(), Stands: !n.leadership.resigned.Load() && n.state() == "",
+		Misses: r.State() != raft.Leader && time.Since(r.LastContact()) >= n.cfg.Timing.Heartbeat/2,
+	}
+}
+
+func (v vacancy) serve([]byte) ([]byte, error) {
+	return binary.Append(nil, binary.LittleEndian, v.own())
+}
+
+// watch has this node stand for election when the leader that it knew last is gone, once for each term.
+func (v vacancy) watch(ctx context.Context) {
+	n := v.node
+	var leader raft.ServerID
+	var term uint64
+	for sleep(ctx, n.cfg.Timing.Heartbeat/vacancyLooks) {
+		own := v.own()
+		if _, id := n.raft().LeaderWithID(); id != "" && !own.Misses {
+			leader, term = id, own.Term
+		}
+		if own.Misses && own.Stands && own.Term == term && v.isGone(ctx, leader) && v.isNext(ctx, leader, own) {
+			n.log.Info("the leader is gone: this node stands for election", "leader", string(leader))
+			n.instance.electSelf(ctx)
+			term = 0
+		}
+	}
+}
+
+// isGone tells whether another node is known not to lead any more. One that says nothing may still do so.
+func (v vacancy) isGone(ctx context.Context, leader raft.ServerID) bool {
+	if leader == "" || string(leader) == v.node.cfg.ID {
+		return false
+	}
+	i, err := v.node.infoOf(ctx, raft.Server{ID: leader})
+	return notRunning(err) || err == nil && i.Role == "follower"
+}
+
+// isNext tells whether a majority of the voters misses the leader, and no voter is a better successor.
+func (v vacancy) isNext(ctx context.Context, leader raft.ServerID, own standing) bool {
+	n := v.node
+	ctx, cancel := context.WithTimeout(ctx, successorLimit)
+	defer cancel()
+	others, votes := n.otherVoters()
+	var missing, better atomic.Int64
+	var asked sync.WaitGroup
+	for _, s := range others {
+		asked.Go(func() {
+			var other standing
+			reply, err := n.calls.call(ctx, string(s.ID), methodVacancy, nil)
+			if err == nil {
+				_, err = binary.Decode(reply, binary.LittleEndian, &other)
+			}
+			if err != nil || other.Term != own.Term {
+				return
+			}
+			if other.Misses {
+				missing.Add(1)
+			}
+			if s.ID != leader && other.Stands && cmp.Or(cmp.Compare(other.Last, own.Last), cmp.Compare(string(s.ID), n.cfg.ID)) > 0 {
+				better.Add(1)
+			}
+		})
+	}
+	asked.Wait()
+	return votes && better.Load() == 0 && int(missing.Load())+1 > (len(others)+1)/2
+}
+
+// notRunning tells whether a call has failed because nothing listens at any address of the node. Its process has
+// ended then, and with it the connections of its clients.
+func notRunning(err error) bool {
+	if each, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // peers.dial joins the errors of all addresses
+		return !slices.ContainsFunc(each.Unwrap(), func(err error) bool { return !notRunning(err) })
+	}
+	return errors.Is(err, syscall.ECONNREFUSED)
+}
