@@ -3,10 +3,15 @@
 // the test's process, every session on a node of its own. The same statements must wait, all must give the same
 // answers, and the same rows must be left. Only the order of rows is not compared.
 //
+// At SERIALIZABLE Polyreme may refuse and wait where PostgreSQL does not. So there the schedules run on the nodes
+// alone, and PostgreSQL looks for an order of the transactions that have committed, one after the other, in which
+// they give the same answers and leave the same rows.
+//
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o
 // the other key, $w the session, and $v a value that no other line gets. A line that begins with # is a
-// comment. What is left out because Polyreme is known to differ is said there, and in differences_test.go.
+// comment. What is left out because Polyreme is known to differ is said there, and in differences_test.go. The
+// tests start a PostgreSQL of their own unless one is named.
 //
-//	scripts/with-postgres.sh go test ./integration/isolation/random -run /queue -seeds 500 -from 1000
+//	go test ./integration/isolation/random -run /queue -seeds 500 -from 1000
 package random

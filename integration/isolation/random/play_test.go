@@ -20,9 +20,14 @@ type player struct {
 	// settle returns when each statement that is under way has its answer, or waits for a lock.
 	settle func(p *player)
 
-	pending []chan string // of each session; nil where no answer is due
-	out     strings.Builder
+	pending   []chan string // of each session; nil where no answer is due
+	out       strings.Builder
+	exchanges [][]exchange // of each session
+	rows      []string     // the answers to theme.contents at the end
 }
+
+// exchange is a message of a session, and its answer.
+type exchange struct{ sql, answer string }
 
 // play returns what happens, in the form of the schedules in integration/isolation.
 //
@@ -31,7 +36,7 @@ type player struct {
 func (p *player) play(s *schedule) string {
 	must(p.t, p.watcher, "CREATE SCHEMA random; "+s.schema)
 	defer must(p.t, p.watcher, "DROP SCHEMA random CASCADE")
-	p.pending = make([]chan string, len(s.messages))
+	p.pending, p.exchanges = make([]chan string, len(s.messages)), make([][]exchange, len(s.messages))
 	next, turns := make([]int, len(s.messages)), slices.Clone(s.turns)
 	for len(turns) > 0 {
 		at := slices.IndexFunc(turns, func(who int) bool { return p.pending[who] == nil })
@@ -54,7 +59,9 @@ func (p *player) play(s *schedule) string {
 		p.cancel(who)
 	}
 	for _, sql := range s.contents {
-		fmt.Fprintf(&p.out, "%s: %s\n", sql, execute(p.watcher, sql))
+		rows := execute(p.watcher, sql)
+		p.rows = append(p.rows, rows)
+		fmt.Fprintf(&p.out, "%s: %s\n", sql, rows)
 	}
 	return p.out.String()
 }
@@ -62,7 +69,7 @@ func (p *player) play(s *schedule) string {
 func (p *player) send(who int, sql string) {
 	fmt.Fprintf(&p.out, "%c: %s\n", 'a'+who, sql)
 	answer := make(chan string, 1)
-	p.pending[who] = answer
+	p.pending[who], p.exchanges[who] = answer, append(p.exchanges[who], exchange{sql: sql})
 	go func() { answer <- execute(p.conns[who], sql) }()
 }
 
@@ -71,7 +78,9 @@ func (p *player) collect() {
 	p.settle(p)
 	for who, answer := range p.pending {
 		if len(answer) > 0 {
-			fmt.Fprintf(&p.out, "    %c> %s\n", 'a'+who, <-answer)
+			last := &p.exchanges[who][len(p.exchanges[who])-1]
+			last.answer = <-answer
+			fmt.Fprintf(&p.out, "    %c> %s\n", 'a'+who, last.answer)
 			p.pending[who] = nil
 		}
 	}

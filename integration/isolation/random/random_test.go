@@ -47,6 +47,26 @@ func TestRandomSchedules(t *testing.T) {
 	onPostgres := func(t *testing.T, s *schedule) string {
 		return (&player{t: t, watcher: conns[0], conns: conns[1:], settle: settlePostgres}).play(s)
 	}
+	eachTheme(t, func(t *testing.T, th *theme) {
+		waits := 0
+		for i, p := range onCluster(t, th, generate, "READ COMMITTED") {
+			seed := *from + uint64(i)
+			s := generate(th, seed)
+			got, want := p.out.String(), onPostgres(t, s)
+			if got != want { // on a busy machine a check for deadlocks may come late
+				want = onPostgres(t, s)
+			}
+			if got != want {
+				t.Errorf("seed %d:\n%s", seed, difference(got, want))
+			}
+			waits += strings.Count(want, "(waits)")
+		}
+		t.Logf("%d statements have waited", waits)
+	})
+}
+
+// eachTheme runs a subtest for each file of testdata.
+func eachTheme(t *testing.T, test func(*testing.T, *theme)) {
 	files, _ := filepath.Glob("testdata/*.txt")
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
@@ -54,41 +74,32 @@ func TestRandomSchedules(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			th, waits := parseTheme(t, string(text)), 0
-			for i, got := range onCluster(t, th) {
-				seed := *from + uint64(i)
-				s := generate(th, seed)
-				want := onPostgres(t, s)
-				if got != want { // on a busy machine a check for deadlocks may come late
-					want = onPostgres(t, s)
-				}
-				if got != want {
-					t.Errorf("seed %d:\n%s", seed, difference(got, want))
-				}
-				waits += strings.Count(want, "(waits)")
-			}
-			t.Logf("%d statements have waited", waits)
+			test(t, parseTheme(t, string(text)))
 		})
 	}
 }
 
-// onCluster returns what happens for each seed.
-func onCluster(t *testing.T, th *theme) (got []string) {
+// onCluster plays a schedule for each seed, with a default level of isolation, and returns the players.
+func onCluster(t *testing.T, th *theme, draw func(*theme, uint64) *schedule, level string) (played []*player) {
 	synctest.Test(t, func(t *testing.T) {
 		var conns []*pgconn.PgConn
 		nodes := sqltest.Start(t, sessionsMax).Nodes
 		for _, n := range append(nodes, nodes[0]) {
 			conns = append(conns, connect(t, n.Config()))
 		}
+		for _, conn := range conns[:sessionsMax] {
+			must(t, conn, "SET default_transaction_isolation = '"+level+"'")
+		}
 		for seed := *from; seed < *from+*seeds; seed++ {
 			first := int(seed % sessionsMax) // which session is on the leader changes
 			p := &player{t: t, watcher: conns[sessionsMax], conns: slices.Concat(conns[first:sessionsMax], conns[:first])}
 			p.settle = func(*player) { time.Sleep(waitsAfter) }
-			got = append(got, p.play(generate(th, seed)))
+			p.play(draw(th, seed))
+			played = append(played, p)
 			time.Sleep(gatesOpenAfter)
 		}
 	})
-	return got
+	return played
 }
 
 // settlePostgres takes a session to wait when it was blocked twice, a check for deadlocks apart, and is in no circle.
