@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -172,4 +173,19 @@ func TestManyListeners(t *testing.T) {
 			t.Errorf("listener %d heard another order:\n%s\n%s", i, got, first)
 		}
 	}
+}
+
+// TestHeardBeforeUnlisten: what was sent before UNLISTEN arrives, although the listener's node learns of it only then.
+func TestHeardBeforeUnlisten(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sqltest.Start(t, 3)
+		listener, sender := sqltest.Drive(t, c.Nodes[1].Config()), sqltest.Drive(t, c.Nodes[0].Config())
+		for _, unlisten := range []string{"UNLISTEN *", "UNLISTEN x; RESET ALL"} {
+			listener.Run("LISTEN x")
+			sender.Run("NOTIFY x, 'before'")
+			listener.Run(unlisten)
+			sender.Run("NOTIFY x, 'after'")
+			listener.Hears(sender, "before")
+		}
+	})
 }

@@ -99,6 +99,9 @@ func (c *Client) prepareListening(ctx context.Context, changes []notify.Change) 
 		if err := c.reach(ctx, raftlog.Interest{}); err != nil {
 			return notify.Next{}, err
 		}
+		if c.tx == nil || !c.tx.Explicit() { // as in PostgreSQL, a block that leaves a channel drops what came during it
+			c.listener.Settle()
+		}
 	}
 	if next.Joins() {
 		c.listener.Join(next)

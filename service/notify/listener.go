@@ -20,8 +20,9 @@ import (
 //	l.Commit(next)     or l.Undo(next)
 type Listener struct {
 	hub      *Hub
-	joined   bool     // a channel, at some time: without it there is nothing to ask the hub
-	channels []string // in the order of LISTEN
+	joined   bool                  // a channel, at some time: without it there is nothing to ask the hub
+	channels []string              // in the order of LISTEN
+	due      []sqlfsm.Notification // that Settle has taken from the queue
 
 	wake  func() // called when the queue is no longer empty
 	queue []sqlfsm.Notification
@@ -94,6 +95,13 @@ func (l *Listener) Join(next Next) {
 	}
 }
 
+// Settle has the session hear what has come so far, whatever it listens to by the next Take. That one tells of an error.
+func (l *Listener) Settle() {
+	if due, err := l.Take(); err == nil {
+		l.due = due
+	}
+}
+
 // Commit puts a change into force.
 func (l *Listener) Commit(next Next) {
 	l.channels = next.channels
@@ -132,5 +140,7 @@ func (l *Listener) Take() ([]sqlfsm.Notification, error) {
 		return nil, nil
 	}
 	queue, err := l.hub.take(l)
-	return slices.DeleteFunc(queue, func(n sqlfsm.Notification) bool { return !slices.Contains(l.channels, n.Channel) }), err
+	queue = slices.DeleteFunc(queue, func(n sqlfsm.Notification) bool { return !slices.Contains(l.channels, n.Channel) })
+	queue, l.due = slices.Insert(queue, 0, l.due...), nil
+	return queue, err
 }
