@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -49,7 +50,11 @@ func (t *Transaction) lockedRows(ctx context.Context, st *script.Step, p *Portal
 	if err := q.begin(ctx); err != nil {
 		return shown, err
 	}
+	state := t.space.Index
 	stale, err := q.find(ctx)
+	if err == nil && t.space.Index != state && !p.Plan.Effects.Has(effect.Calls) { // a function may have deleted rows itself
+		err = rowlocks.DropGone(t.space.Workspace, p.Plan.Catalog, t.locks, q.before)
+	}
 	if err == nil {
 		err = q.keep(ctx, stale)
 	}

@@ -250,6 +250,9 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 		return false, err
 	}
 	p := w.portal.Plan
+	if err := rowlocks.DropGone(t.space.Workspace, p.Catalog, t.locks, w.before); err != nil {
+		return false, err
+	}
 	if p.Rowwise != nil {
 		return false, errRowwise
 	}

@@ -192,3 +192,24 @@ func eachRow(w *sqlfsm.Workspace, sql string, params []types.Value, take func([]
 		take(row)
 	}
 }
+
+// DropGone gives up the locks, after the first n, of rows that the workspace does not have. It is for a statement that
+// has moved to a newer state: others have deleted these rows, and must not wait for it when they insert them again.
+func DropGone(w *sqlfsm.Workspace, cat *catalog.Catalog, held *locks.Holder, n int) error {
+	gone := map[locks.Key]bool{}
+	for _, it := range held.Items()[n:] {
+		r := cat.RelationByOID(it.Key.Relation)
+		if it.Key.Scope != locks.OneRow || it.Mode > locks.ForUpdate || r == nil || r.Index != nil || !r.Stored() || it == locks.AgainstStraight(r.OID) {
+			continue
+		}
+		gone[it.Key] = true
+		there := func([]types.Value) { delete(gone, it.Key) }
+		if err := eachRow(w, "SELECT 1 FROM "+r.Physical+" WHERE rowid = ?1", []types.Value{types.IntValue(it.Key.Row)}, there); err != nil {
+			return err
+		}
+	}
+	if len(gone) > 0 {
+		held.Drop(n, func(it locks.Item) bool { return gone[it.Key] })
+	}
+	return nil
+}
