@@ -46,7 +46,7 @@ func (f *functions) Fact(name string) types.Value {
 	case "server_start_time", "conf_load_time":
 		return types.IntValue(raftlog.Microseconds(f.manager.started))
 	case "notification_queue_usage":
-		return types.FloatValue(f.db.Listeners.Usage())
+		return types.FloatValue(f.manager.QueueUsage(f.client.Running(), f.db))
 	case "client_addr":
 		return addressValue(host)
 	case "client_port":

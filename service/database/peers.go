@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -34,8 +35,9 @@ type Cluster interface {
 // Methods of the peer port that are about the first database. Each next one is the same about another, whose
 // OID comes before the payload (uint32, big endian).
 const (
-	lockMethod = cluster.MethodUserMin + 1
-	xactMethod = 210 // whether a transaction is in progress
+	lockMethod  = cluster.MethodUserMin + 1
+	xactMethod  = 210 // whether a transaction is in progress
+	usageMethod = 212 // how full the queues of notifications are; the answer is a float64, big endian
 )
 
 // within is the cluster as one database sees it: its txn.Log and its locks.Peers.
@@ -92,10 +94,16 @@ func (w within) CallLocks(ctx context.Context, id string, payload []byte) ([]byt
 }
 
 func (w within) call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
+	method, payload = w.address(method, payload)
+	return w.Call(ctx, id, method, payload)
+}
+
+// address makes a call about the first database one about this one.
+func (w within) address(method uint8, payload []byte) (uint8, []byte) {
 	if w.file.Database == 0 {
-		return w.Call(ctx, id, method, payload)
+		return method, payload
 	}
-	return w.Call(ctx, id, method+1, append(binary.BigEndian.AppendUint32(nil, w.file.Database), payload...))
+	return method + 1, append(binary.BigEndian.AppendUint32(nil, w.file.Database), payload...)
 }
 
 // askXact asks another node whether a transaction that it began is in progress.
@@ -110,7 +118,7 @@ func (w within) askXact(ctx context.Context, id string, xact int64) (xactid.Stat
 type handler func(*Database, context.Context, []byte) ([]byte, error)
 
 func (r *Registry) listen() {
-	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact} {
+	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
 	}
@@ -147,6 +155,27 @@ func (d *Database) answerXact(_ context.Context, payload []byte) ([]byte, error)
 		return nil, raftlog.ErrCorrupt
 	}
 	return []byte{byte(d.Xacts.State(int64(binary.BigEndian.Uint64(payload))))}, nil
+}
+
+// answerUsage counts the notifications that were committed before the question.
+func (d *Database) answerUsage(ctx context.Context, _ []byte) ([]byte, error) {
+	if _, err := d.Current(ctx); err != nil {
+		return nil, err
+	}
+	return binary.BigEndian.AppendUint64(nil, math.Float64bits(d.Listeners.Usage())), nil
+}
+
+// QueueUsage is how full the fullest queue of notifications in a database is, from 0 to 1, on the nodes that answer.
+func (r *Registry) QueueUsage(ctx context.Context, d *Database) float64 {
+	method, payload := within{r.Cluster, d.file}.address(usageMethod, nil)
+	usage := 0.0
+	r.AskOthers(ctx, method, payload, func(reply []byte) bool {
+		if len(reply) == 8 {
+			usage = max(usage, math.Float64frombits(binary.BigEndian.Uint64(reply)))
+		}
+		return false
+	})
+	return max(usage, d.Listeners.Usage())
 }
 
 // askLimit bounds the wait for a node that may be down.
