@@ -24,7 +24,10 @@ const vacateLimit = 5 * time.Second
 
 // beforeChange sees to what the plan of a change of the schema cannot know: other sessions and other databases.
 func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
-	if p.Computes {
+	if detachesConcurrently(p.Raw.Stmt) && (s.client.Tx() != nil || s.calls.depth > 0) {
+		return pgerr.New(pgerr.ActiveSQLTransaction, "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block")
+	}
+	if p.Computes || marksClustered(p.Raw.Stmt) {
 		if err := s.manager.needs(ctx, raftlog.Version6); err != nil {
 			return err
 		}

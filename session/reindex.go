@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plpgsql"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
@@ -38,54 +36,46 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	if err != nil {
 		return err
 	}
-	covers := func(*catalog.Relation) bool { return kind == "DATABASE" }
+	var tables []*catalog.Relation
+	only := uint32(0) // the index that is named
 	switch {
 	case t.Rel != nil:
-		var held []locks.Item
 		_, err = s.lockNamed(ctx, t.Rel, locks.Block, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
 			if err := cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object())); err != nil {
 				return nil, err
 			}
 			if rel.Index != nil {
-				rel = cat.RelationByOID(rel.Index.Table)
+				only, rel = rel.OID, cat.RelationByOID(rel.Index.Table)
 			}
-			family := cat.Family(rel)
-			covers = func(r *catalog.Relation) bool {
-				return slices.ContainsFunc(family, func(m *catalog.Relation) bool { return m.OID == r.OID })
-			}
-			if concurrently && rel.System {
+			if tables = cat.Family(rel); concurrently && rel.System {
 				return nil, errSystemConcurrently()
 			}
-			held = appendLocks(nil, cat, rel, true, reindexMode(concurrently))
-			return held, nil
+			return appendLocks(nil, cat, rel, true, reindexMode(concurrently)), nil
 		})
-		if err == nil && concurrently {
-			err = s.outlastUsers(ctx, held)
+		if err == nil && len(tables) == 1 {
+			needTransaction(s.client)
 		}
 	case s.client.InBlock():
 		err = pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX %s cannot run inside a transaction block", kind)
 	case kind == "SCHEMA":
-		err = s.client.LookUp(ctx, cat, func(newer *catalog.Catalog) error {
-			cat = newer
+		err = s.client.LookUp(ctx, cat, func(cat *catalog.Catalog) error {
 			schema := cat.SchemaNamed(s.client.SearchPath(), t.Name)
 			if schema == nil {
 				return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", t.Name)
 			}
-			covers = func(r *catalog.Relation) bool { return r.Schema == schema.OID }
+			tables = storedTables(cat, func(r *catalog.Relation) bool { return r.Schema == schema.OID })
 			return s.mayMaintain(cat.Object(catalog.PgNamespaceOID, schema.OID))
 		})
-		if err == nil {
-			err = s.reindexAll(ctx, cat, concurrently, covers)
-		}
 	case kind == "SYSTEM" && concurrently:
 		err = errSystemConcurrently()
 	case t.Name != "" && t.Name != cat.Current().Name:
 		err = pgerr.New(pgerr.FeatureNotSupported, "can only reindex the currently open database")
 	case kind == "DATABASE":
-		err = s.reindexAll(ctx, cat, concurrently, func(r *catalog.Relation) bool { return s.mayMaintain(r.Object()) == nil })
+		tables = storedTables(cat, func(r *catalog.Relation) bool { return s.mayMaintain(r.Object()) == nil })
 	}
 	if err == nil {
-		err = s.recompute(ctx, covers)
+		needs := func(r *catalog.Relation) []locks.Item { return reindexLocks(r, only, concurrently) }
+		err = s.takeTurns(ctx, tables, needs, func(r *catalog.Relation) error { return s.reindexTable(ctx, p, r, concurrently) })
 	}
 	if err == nil {
 		r.CommandComplete("REINDEX")
@@ -93,23 +83,22 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	return err
 }
 
-// recompute gives new values to the hidden columns of the tables that REINDEX covers.
-func (s *Session) recompute(ctx context.Context, covers func(*catalog.Relation) bool) error {
-	cat, err := s.client.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	for _, r := range cat.Relations() {
-		if r.HiddenColumns() == nil || !covers(r) || s.mayMaintain(r.Object()) != nil || r.IsTemporary() && !slices.Contains(s.client.SearchPath(), r.SchemaName) {
-			continue
-		}
-		needTransaction(s.client)
-		st := &plpgsql.Statement{Text: "REINDEX " + strconv.Itoa(int(r.OID)), Raw: ast.RawStmt{Stmt: &ast.RecomputeStmt{Table: r.OID}}}
-		if _, err := (&functionHost{Session: s, ctx: ctx}).Run(ctx, st, nil, plpgsql.NoRows); err != nil {
+// storedTables returns some of the tables and materialized views of users.
+func storedTables(cat *catalog.Catalog, which func(*catalog.Relation) bool) []*catalog.Relation {
+	return slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return r.System || !r.Stored() || !which(r) })
+}
+
+// reindexTable gives new values to the hidden columns of a table that is locked.
+func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relation, concurrently bool) error {
+	if concurrently && plans.Lockable(r) {
+		if err := s.outlastUsers(ctx, r.OID); err != nil {
 			return err
 		}
 	}
-	return nil
+	if r.HiddenColumns() == nil || s.mayMaintain(r.Object()) != nil {
+		return nil
+	}
+	return s.runPart(ctx, p, &ast.RecomputeStmt{Table: r.OID})
 }
 
 func reindexMode(concurrently bool) locks.Mode {
@@ -119,33 +108,28 @@ func reindexMode(concurrently bool) locks.Mode {
 	return locks.Share
 }
 
-// reindexAll takes its turn at each of some tables.
-func (s *Session) reindexAll(ctx context.Context, cat *catalog.Catalog, concurrently bool, which func(*catalog.Relation) bool) error {
-	for _, r := range cat.Relations() {
-		if !plans.Lockable(r) || !r.Stored() || !which(r) {
-			continue
-		}
-		items := []locks.Item{locks.OnTable(r.OID, reindexMode(concurrently))}
-		err := s.client.LockTables(ctx, items, locks.Block)
-		if err == nil && concurrently {
-			err = s.outlastUsers(ctx, items)
-		}
-		if s.client.Unlock(); err != nil {
-			return err
+// reindexLocks are the locks of a table and of its indexes or, unless only is 0, of that index.
+func reindexLocks(r *catalog.Relation, only uint32, concurrently bool) []locks.Item {
+	if !plans.Lockable(r) {
+		return nil
+	}
+	items, mode := []locks.Item{locks.OnTable(r.OID, reindexMode(concurrently))}, locks.AccessExclusive
+	if concurrently {
+		mode = locks.ShareUpdateExclusive
+	}
+	for _, i := range r.Indexes {
+		if only == 0 || i.OID == only || i.Parent == only {
+			items = append(items, locks.OnTable(i.OID, mode))
 		}
 	}
-	return nil
+	return items
 }
 
-// outlastUsers waits for the transactions that use some locked tables. Like PostgreSQL it waits for the writers,
+// outlastUsers waits for the transactions that use a locked table. Like PostgreSQL it waits for the writers,
 // then for all.
-func (s *Session) outlastUsers(ctx context.Context, tables []locks.Item) error {
+func (s *Session) outlastUsers(ctx context.Context, table uint32) error {
 	for _, m := range [...]locks.Mode{locks.Share, locks.Share, locks.AccessExclusive, locks.AccessExclusive} {
-		items := make([]locks.Item, len(tables))
-		for i, it := range tables {
-			items[i] = locks.OnTable(it.Key.Relation, m)
-		}
-		if err := s.client.Outlast(ctx, items); err != nil {
+		if err := s.client.Outlast(ctx, []locks.Item{locks.OnTable(table, m)}); err != nil {
 			return err
 		}
 	}

@@ -52,6 +52,12 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	if err := s.beforeChange(ctx, p.Plan); err != nil {
 		return true, err
 	}
+	if detachesConcurrently(p.Plan.Raw.Stmt) {
+		if err = s.detachConcurrently(ctx, p); err == nil {
+			s.complete(p, 0, r)
+		}
+		return true, err
+	}
 	last = last || standsAlone(p.Plan.Raw.Stmt)
 	var hold func() txn.Answer
 	if p.Plan.Result != nil && r.Encoding.Converts() {

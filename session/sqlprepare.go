@@ -41,6 +41,9 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 	if err != nil {
 		return err
 	}
+	if err := s.client.Reserve(ctx, planned); err != nil {
+		return err
+	}
 	s.statements[t.Name] = &prepared{sql: p.Plan.Text, params: declared, plan: planned, fromSQL: true, made: s.client.Clock()}
 	r.CommandComplete("PREPARE")
 	return nil

@@ -92,6 +92,8 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		return true, nil
 	case *ast.ReindexStmt:
 		return true, s.reindex(ctx, p, t, r)
+	case *ast.ClusterStmt:
+		return true, s.cluster(ctx, p, t, r)
 	case *ast.DoStmt:
 		return true, s.do(ctx, p, t, r)
 	case *ast.CallStmt:

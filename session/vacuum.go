@@ -57,6 +57,12 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 			visited = append(visited, now)
 		}
 	}
+	if t.Vacuum && len(t.Rels) == 0 { // PostgreSQL notes in the row of the database how far it has got
+		err := s.client.LockTables(ctx, []locks.Item{plans.RewriteLock(catalog.Rewrite{Class: catalog.PgDatabaseOID, OID: s.datid, InPlace: true})}, locks.Block)
+		if s.client.Unlock(); err != nil {
+			return err
+		}
+	}
 	if v.analyze {
 		if err := s.db.Analyze(ctx, visited); errors.Is(err, statistics.ErrTooEarly) {
 			s.notice(warning(pgerr.Warning, "%v", err), r)

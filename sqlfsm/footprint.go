@@ -27,7 +27,7 @@ const listedSetsMax = 64
 func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
 	lists := !conn.HasChangeHook() && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
-	if f.inHalves = op.Moves; lists {
+	if f.inHalves, f.fills = op.Moves, op.Sequences && op.Kind == raftlog.OpExec; lists {
 		conn.SetChangeHook(f.hook)
 	}
 	return lists

@@ -33,6 +33,7 @@ type moveLog struct {
 	moves        []move
 	left, landed uint64 // the last tickets that were given to either end
 	inHalves     bool   // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
+	fills        bool   // it belongs to DDL: a row that gets its value in a new column does not count as updated
 }
 
 // note takes down the change of a row of a user's table.
@@ -41,7 +42,7 @@ func (l *moveLog) note(relation uint32, c *sqlite.Change) {
 	switch {
 	case !moves && c.Op == sqlite.Delete:
 		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID})
-	case !moves && c.Op == sqlite.Update:
+	case !moves && c.Op == sqlite.Update && !l.fills:
 		l.moves = append(l.moves, move{relation: relation, row: c.OldRowID, stays: true})
 	case moves && c.Op != sqlite.Insert:
 		l.left++

@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/rowlocks"
 )
 
 // CallAdvisory runs the function with PostgreSQL's prosrc name. known is false where it is
@@ -39,7 +40,7 @@ func (c advisoryClient) Log(ctx context.Context, op raftlog.Operation) (raftlog.
 func (c advisoryClient) Wait(ctx context.Context, stop <-chan struct{}, holder raftlog.AdvisoryHolder, l raftlog.AdvisoryLock) error {
 	ctx, done := c.limitLock(ctx)
 	defer done()
-	ctx, unwatch := c.node.Advisory.WatchDeadlock(ctx, c.pid, c.settings.DeadlockTimeout, errDeadlock())
+	ctx, unwatch := c.node.Advisory.WatchDeadlock(ctx, c.pid, c.settings.DeadlockTimeout, rowlocks.ErrDeadlock())
 	defer unwatch()
 	defer c.host.Waits("advisory")()
 	c.node.Log.WaitApplied(ctx, c.index) // has the grant applied without a pause; a failure is met again

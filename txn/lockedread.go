@@ -277,7 +277,8 @@ func (q *lockedQuery) keep(ctx context.Context, stale bool) error {
 
 // shares tells whether others may lock the rows of a table, and sharesRow whether they see one of them.
 func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
-	return plans.Lockable(p.Catalog.RelationByOID(table)) && !t.private(table)
+	r := p.Catalog.RelationByOID(table)
+	return (plans.Lockable(r) || r.HasRewrites()) && !t.private(table)
 }
 
 func (t *Transaction) sharesRow(p *plans.Plan, table uint32, row int64) bool {

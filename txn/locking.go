@@ -3,7 +3,6 @@ package txn
 import (
 	"context"
 	"slices"
-	"strconv"
 	"time"
 
 	"polyreme/locks"
@@ -16,23 +15,52 @@ import (
 )
 
 // Admit takes the locks of the tables of a statement. Where that has changed what its names mean, the
-// portal gets another plan, and the locks of that.
+// portal gets another plan, and the locks of that. The children and partitions that it needs come last. While
+// it waits for one of them it keeps those that it has found, as in PostgreSQL.
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
-		if err := c.lockBehindSnapshot(ctx, was.Statement, was.TableLocks); err != nil {
+		err := c.lockAndRefresh(ctx, p, was.TableLocks)
+		if err == nil && p.Plan != was && !slices.Equal(p.Plan.TableLocks, was.TableLocks) {
+			continue
+		}
+		below := p.Plan.DescendantLocks(p.Params)
+		if err != nil || below == nil {
 			return err
 		}
-		cat, err := c.Catalog(ctx)
-		if err != nil {
-			return err
+		if _, free := c.locks.Try(below); !free && p.Plan.Families == nil {
+			if was, err = p.Plan, c.reach(ctx, raftlog.OnlySchema); err == nil {
+				err = c.lockAndRefresh(ctx, p, nil)
+			}
+			if err != nil {
+				return err
+			} else if p.Plan.Statement != was.Statement {
+				continue
+			}
+			p.Plan = p.Plan.UnderWay()
 		}
-		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
-		if err != nil || p.Plan == was || slices.Equal(p.Plan.TableLocks, was.TableLocks) {
+		was = p.Plan
+		if err := c.lockAndRefresh(ctx, p, below); err != nil || p.Plan.Statement == was.Statement {
 			return err
 		}
 	}
 	return nil
+}
+
+// lockAndRefresh takes locks, and has the portal planned for the catalog that there is then.
+func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.Item) error {
+	first := c.tx != nil && c.tx.reader == nil
+	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
+		return err
+	}
+	cat, err := c.Catalog(ctx)
+	if err == nil {
+		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
+	}
+	if err == nil && first && c.tx.reader != nil {
+		return c.tx.dropUnfitSnapshot(p.Plan)
+	}
+	return err
 }
 
 // Outlast waits for the end of the transactions whose locks exclude some others now. It takes none, so
@@ -139,7 +167,7 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 		ctx, stop = c.limitLock(ctx)
 		defer stop()
 	}
-	done := c.host.Waits(lockEvent(r.Items))
+	done := c.host.Waits(rowlocks.WaitEvent(r.Items))
 	g = c.locks.Acquire(ctx, r)
 	if done(); g.Waited {
 		c.AskAgain()
@@ -155,7 +183,7 @@ func (c *Client) ask(ctx context.Context, items []locks.Item) locks.Grant {
 	}
 	limited, stop := context.WithTimeout(ctx, locks.ReadsHeld)
 	defer stop()
-	defer c.host.Waits(lockEvent(items))()
+	defer c.host.Waits(rowlocks.WaitEvent(items))()
 	return c.locks.Acquire(limited, locks.Request{Items: items, Patience: time.Nanosecond})
 }
 
@@ -170,46 +198,13 @@ func (c *Client) limitLock(ctx context.Context) (limited context.Context, done f
 
 // lockError is the error of a request that was not granted.
 func (c *Client) lockError(ctx context.Context, g locks.Grant) error {
-	switch g.Outcome {
-	case locks.Busy:
-		what, key := "row in relation", g.Missed.Key
-		if key.Scope == locks.WholeTable {
-			what = "relation"
-		}
-		name := strconv.FormatUint(uint64(key.Relation), 10)
-		if cat, err := c.Catalog(ctx); err == nil && cat.RelationByOID(key.Relation) != nil {
-			name = cat.RelationByOID(key.Relation).Name
-		}
-		return pgerr.New(pgerr.LockNotAvailable, "could not obtain lock on %s \"%s\"", what, name)
-	case locks.Deadlock:
-		return errDeadlock()
-	case locks.Abandoned:
-		return context.Cause(ctx)
-	case locks.Unreachable:
-		return pgerr.New(pgerr.CannotConnectNow, "the cluster has no leader that can be reached").WithDetail("Nothing was changed.")
-	}
-	return nil
+	return rowlocks.Refusal(ctx, g, c.Catalog)
 }
 
 // errMoved is for a statement that has waited for a row which is in another partition now. Like PostgreSQL
 // it cannot follow the row, and must not take it for deleted.
 func errMoved() error {
 	return pgerr.New(pgerr.SerializationFailure, "tuple to be locked was already moved to another partition due to concurrent update")
-}
-
-func errDeadlock() error {
-	return pgerr.New(pgerr.DeadlockDetected, "deadlock detected").
-		WithDetail("This transaction and others wait for each other's locks.").
-		WithHint("The transaction might succeed if retried.")
-}
-
-// lockEvent is what PostgreSQL calls a wait for items: for a row it waits for the
-// transaction that has changed it.
-func lockEvent(items []locks.Item) string {
-	if slices.ContainsFunc(items, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow || it.Mode == locks.AwaitChange }) {
-		return "transactionid"
-	}
-	return "relation"
 }
 
 // private tells whether nobody else can change a table, or lock its rows.

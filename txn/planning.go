@@ -73,7 +73,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		declared[i] = types.OID(oid)
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
-	options.ParamTypes, options.Facts, options.Rowwise = declared, under.Facts, under.ByRows
+	options.ParamTypes, options.Facts, options.Rowwise, options.Families = declared, under.Facts, under.ByRows, under.Families
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
 		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
@@ -101,7 +101,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p := plans.New(st, raw, text, cat)
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
-	p.Meaning, p.Settings, p.Literals, p.Facts, p.ByRows = c.Meaning(literals), c.settings, literals, under.Facts, under.ByRows
+	p.Meaning, p.Settings, p.Literals, p.Facts, p.ByRows, p.Families = c.Meaning(literals), c.settings, literals, under.Facts, under.ByRows, under.Families
 	return p, nil
 }
 
@@ -141,7 +141,7 @@ func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Ca
 	now := c.settings
 	c.settings = was.Settings
 	defer func() { c.settings = now }()
-	next, err := c.planWith(ctx, was.Raw, was.Text, was.Parameters(), plans.Circumstances{Catalog: cat, Literals: was.Literals, Facts: was.Facts, ByRows: was.ByRows})
+	next, err := c.planWith(ctx, was.Raw, was.Text, was.Parameters(), was.Replanning(cat))
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +209,7 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 
 // freshPlan makes sure that p is planned for the newest catalog here, that it has the locks of that plan,
 // and that the workspace is not older than the tables it is planned for. A transaction that sees one
-// state goes on with the schema of that.
+// state sees that through the newest schema.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 	if t.oneSnapshot() && !t.changesSchema() {
 		cat, err := t.stateCatalog()
@@ -240,15 +240,6 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 			return err
 		}
 	}
-}
-
-// refreshBack is Refresh for the one state that a transaction sees.
-func (c *Client) refreshBack(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
-	err := c.Refresh(ctx, p, cat)
-	if plans.UnknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
-		return errSchemaConflict()
-	}
-	return err
 }
 
 // errSchemaConflict is for a transaction whose tables others have changed.

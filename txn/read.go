@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 )
 
 // Read starts a query: p.Rows are its rows.
@@ -72,7 +73,9 @@ func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 		if err != nil {
 			return err
 		}
-		if err := t.refreshBack(ctx, p, cat); err != nil {
+		if tables, _ := (plans.Snapshot{Catalog: cat}).Lacks(p.Plan); tables != nil && t.adopts() {
+			return t.readWorkspace(ctx, p)
+		} else if err := t.refreshBack(ctx, p, cat); err != nil {
 			return err
 		}
 	}

@@ -85,7 +85,7 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 // fit returns the step for the schema that there is now.
 func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, error) {
 	switch {
-	case st.Catalog == r.schema, !r.replans && r.tx.changesSchema():
+	case st.Catalog == r.schema, !r.replans && (r.tx.changesSchema() || r.tx.onSnapshot()):
 		return st, nil
 	case st.Form != script.Statement:
 		if st = st.Carried(r.schema); st == nil {
@@ -108,6 +108,9 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 // run does in the workspace what a step has done.
 func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	t := r.tx
+	if st.Adopts != nil && t.onSnapshot() {
+		return r.operations(ctx, st, st.Adoption)
+	}
 	if r.since != 0 && len(st.Reads) > 0 && t.node.Store.Changed(st.Reads, r.since) {
 		if err := t.recheck(ctx, st); err != nil {
 			return err

@@ -1,26 +1,27 @@
 package txn
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
-// Waits at REPEATABLE READ
+// Waits and changes of the schema at REPEATABLE READ
 
 // lockBehindSnapshot takes the table locks of a statement. The first of a transaction at REPEATABLE READ takes
-// its snapshot before it waits, as in PostgreSQL; but it takes another if it has waited for a change of the schema.
-func (c *Client) lockBehindSnapshot(ctx context.Context, p *plan.Statement, items []locks.Item) error {
+// its snapshot before it waits, as in PostgreSQL. DDL that has to see all committed rows takes it afterwards.
+func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []locks.Item) error {
 	t, query := c.tx, p.Kind == plan.Read && !p.LocksRows()
-	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() || p.Kind == plan.Schema || p.Clears {
+	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() || p.ChecksRows() {
 		return c.lockTables(ctx, items, locks.Block, query)
 	}
 	if _, free := c.locks.Try(items); !free {
@@ -31,13 +32,73 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plan.Statement, item
 			return err
 		}
 	}
-	err := c.lockTables(ctx, items, locks.Block, query)
-	if t.reader != nil && t.reader.Schema != c.node.Store.SchemaVersion() {
+	return c.lockTables(ctx, items, locks.Block, query)
+}
+
+// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of a wait for DDL
+// cannot run on it.
+func (t *Transaction) dropUnfitSnapshot(p *plans.Plan) error {
+	cat, err := t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
+	if err != nil || cat.Version == p.Version {
+		return err
+	}
+	if tables, runs := (plans.Snapshot{Catalog: cat}).Lacks(p); !runs || tables != nil && !t.adopts() {
 		t.reader.Release()
 		t.reader = nil
 	}
+	return nil
+}
+
+// Reserve is the part of PREPARE in a transaction: it locks the tables that the statement names, and takes the snapshot.
+func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
+	err := c.lockBehindSnapshot(ctx, p, p.TableLocks)
+	if t := c.tx; err == nil && t != nil && t.isolated() && !t.inWorkspace() {
+		t.Queried()
+		return cmp.Or(c.freshen(ctx), t.takeSnapshot(ctx))
+	}
 	return err
 }
+
+// refreshBack has the plan of p fit the one state that the transaction sees, whose catalog is cat (plans.Snapshot).
+func (t *Transaction) refreshBack(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
+	s := plans.Snapshot{Catalog: cat, Adopted: t.script.Schema().Adopted}
+	switch tables, runs := s.Lacks(p.Plan); {
+	case runs && tables == nil:
+		return nil
+	case runs && t.adopts():
+		return t.adopt(ctx, p, s, tables)
+	case !s.Allows(p.Plan):
+		return errSchemaConflict()
+	}
+	err := t.Refresh(ctx, p, cat)
+	if plans.UnknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
+		return errSchemaConflict()
+	}
+	return err
+}
+
+// adopts tells whether the transaction may adopt tables. An older release does not note what a new column is filled with.
+func (t *Transaction) adopts() bool {
+	return t.isolated() && t.node.Store.Version() >= raftlog.Version6
+}
+
+// adopt gives tables in the workspace the definitions that p is planned for. A new transaction needs none of that,
+// so it is the remedy where the old rows violate a new constraint, or are too many.
+func (t *Transaction) adopt(ctx context.Context, p *Portal, s plans.Snapshot, tables []uint32) error {
+	adoption, err := plan.Adopt(tables, s.Held, t.optionsOf(ctx, p.Plan.Catalog, t.settings))
+	if err == nil {
+		st := t.step(p, script.Check)
+		st.Adopts, st.Adoption = tables, plans.AppendOperations(nil, adoption, nil, st.Number)
+		if err = t.tryStep(ctx, st); err == nil {
+			t.script.Push(st)
+			return nil
+		}
+	}
+	return cmp.Or(context.Cause(ctx), errSchemaConflict())
+}
+
+// onSnapshot tells whether the workspace stands on the state of the transaction's snapshot.
+func (t *Transaction) onSnapshot() bool { return t.reader != nil && t.space.Index == t.reader.Index }
 
 // requestUnchanged is request for rows. At REPEATABLE READ it looks at each row that others hold before it waits
 // and afterwards, and waits no further if that has changed since the snapshot: the transaction fails in any case.
@@ -87,37 +148,10 @@ func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) er
 		return err
 	}
 	defer newest.Release()
-	for _, it := range items {
-		r := cat.RelationByOID(it.Key.Relation)
-		if it.Key.Scope != locks.OneRow || r == nil || r.Index != nil || r.System || !t.node.Store.Changed([]uint32{r.OID}, t.reader.Index) {
-			continue
-		}
-		var rows [2][]byte
-		for i, state := range [...]*sqlfsm.Reader{t.reader, newest} {
-			if rows[i], err = storedRow(state, r.Physical, it.Key.Row); err != nil {
-				return err
-			}
-		}
-		if !bytes.HasPrefix(rows[1], rows[0]) { // columns may have been added
-			return script.Conflict(nil)
-		}
+	touched := func(table uint32) bool { return t.node.Store.Changed([]uint32{table}, t.reader.Index) }
+	same, err := rowlocks.Unchanged(cat, t.reader, newest, items, touched)
+	if err == nil && !same {
+		return script.Conflict(nil)
 	}
-	return nil
-}
-
-// storedRow returns the values of a row in one state, nil if it is not there.
-func storedRow(state *sqlfsm.Reader, table string, rowid int64) (row []byte, err error) {
-	stmt, err := state.Conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindAll([]types.Value{types.IntValue(rowid)}); err != nil {
-		return nil, err
-	}
-	found, err := stmt.Step()
-	for i := 0; found && i < stmt.ColumnCount(); i++ {
-		row = raftlog.AppendValue(row, stmt.Column(i))
-	}
-	return row, err
+	return err
 }

@@ -166,8 +166,14 @@ type Column struct {
 	Physical      string // "" when dropped
 	Collation     uint32
 	OwnedSequence uint32 // the serial or identity sequence, 0 none
+	// Missing is attmissingval, the text of an array with the value that ADD COLUMN gave to the rows that were there.
+	// It is "" where they got NULL, and MissingUnknown where they got something else than a constant.
+	Missing string
 	Heritage
 }
+
+// MissingUnknown is a value of Column.Missing.
+const MissingUnknown = "{}"
 
 // Constraint is a row of pg_constraint.
 type Constraint struct {
@@ -232,6 +238,7 @@ type Index struct {
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
 	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
 	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
+	Clustered        bool        // CLUSTER has named it last; that does not order any rows
 	Options          []string
 }
 

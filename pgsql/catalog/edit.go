@@ -22,6 +22,7 @@ type Edit struct {
 
 	changes
 	restarts []SequenceRestart
+	rewrites []Rewrite // that Operations has found
 
 	done *Catalog
 }

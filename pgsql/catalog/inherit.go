@@ -15,6 +15,9 @@ type Lineage struct {
 	HasSubclass bool          // it has or had children
 	Key         *PartitionKey // of a partitioned table, which has no rows of its own
 	Bound       *Bound        // of a partition
+	// Detaching is pg_inherits.inhdetachpending: DETACH PARTITION CONCURRENTLY has begun. The partition still has
+	// the columns and indexes of its table, but queries, writes and foreign keys no longer find it there.
+	Detaching bool
 }
 
 // Heritage says where a column or a constraint comes from.
@@ -24,8 +27,24 @@ type Heritage struct {
 }
 
 // Children returns the tables that inherit directly from one: partitions in the order of their
-// bounds, others in that of their OIDs.
-func (c *Catalog) Children(oid uint32) []*Relation {
+// bounds, others in that of their OIDs. A partition that is being detached is left out.
+func (c *Catalog) Children(oid uint32) []*Relation { return Attached(c.AllChildren(oid)) }
+
+// Attached removes the partitions that are being detached from a list of children, or from a family without its
+// first table, together with their descendants.
+func Attached(tables []*Relation) []*Relation {
+	var gone []uint32
+	return slices.DeleteFunc(tables, func(r *Relation) bool {
+		leaves := r.Detaching || r.Bound != nil && slices.Contains(gone, r.Parents[0])
+		if leaves {
+			gone = append(gone, r.OID)
+		}
+		return leaves
+	})
+}
+
+// AllChildren is Children with a partition that is being detached.
+func (c *Catalog) AllChildren(oid uint32) []*Relation {
 	var children []*Relation
 	for _, child := range c.children.get(oid) {
 		children = append(children, c.relations.get(child))
@@ -33,7 +52,7 @@ func (c *Catalog) Children(oid uint32) []*Relation {
 	return sortChildren(children)
 }
 
-// Children is Catalog.Children as they now are. They are not marked as changed.
+// Children is Catalog.AllChildren as they now are. They are not marked as changed.
 func (e *Edit) Children(oid uint32) (children []*Relation) {
 	if !e.Peek(oid).HasSubclass {
 		return nil
@@ -56,16 +75,17 @@ func sortChildren(children []*Relation) []*Relation {
 }
 
 // Family returns a table and all its descendants, in the order in which PostgreSQL reads them.
-func (c *Catalog) Family(r *Relation) []*Relation { return family(r, c.Children) }
+func (c *Catalog) Family(r *Relation) []*Relation { return FamilyBy(r, c.Children) }
 
-// Family is Catalog.Family as it now is.
-func (e *Edit) Family(r *Relation) []*Relation { return family(r, e.Children) }
+// Family is Catalog.Family as it now is, but with the partitions that are being detached.
+func (e *Edit) Family(r *Relation) []*Relation { return FamilyBy(r, e.Children) }
 
-func family(r *Relation, children func(uint32) []*Relation) []*Relation {
+// FamilyBy is Family by a function that gives the children of a table.
+func FamilyBy(r *Relation, children func(uint32) []*Relation) []*Relation {
 	all := []*Relation{r}
 	if r.Key != nil {
 		for _, child := range children(r.OID) {
-			all = append(all, family(child, children)...)
+			all = append(all, FamilyBy(child, children)...)
 		}
 		return all
 	}
@@ -83,7 +103,7 @@ func family(r *Relation, children func(uint32) []*Relation) []*Relation {
 // those of the tables that it is a partition of.
 func (c *Catalog) ReferringTo(r *Relation) []ForeignKeyRef {
 	refs := c.ReferencingForeignKeys(r.OID)
-	if r.Bound != nil {
+	if r.Bound != nil && !r.Detaching {
 		refs = append(refs, c.ReferringTo(c.relations.get(r.Parents[0]))...)
 	}
 	return refs
@@ -108,17 +128,20 @@ func (f *Functions) PartitionLinks(oid uint32) (parent uint32, partitions []uint
 	if r == nil {
 		return 0, nil, false, false
 	}
-	if r.isPartition() {
+	if r.isPartition() && !r.Detaching {
 		parent = r.Parents[0]
 	}
-	if partitions = c.children.get(oid); r.Index != nil {
-		for _, table := range c.children.get(r.Index.Table) {
+	attached := func(table uint32) []uint32 {
+		return slices.DeleteFunc(slices.Clone(c.children.get(table)), func(child uint32) bool { return c.relations.get(child).Detaching })
+	}
+	if partitions = attached(oid); r.Index != nil {
+		for _, table := range attached(r.Index.Table) {
 			if i := c.relations.get(table).IndexBelow(oid); i != nil {
 				partitions = append(partitions, i.OID)
 			}
 		}
 	}
-	return parent, partitions, r.Key == nil, r.Key != nil || parent != 0
+	return parent, partitions, r.Key == nil, r.Key != nil || r.isPartition()
 }
 
 // IndexBelow returns the index of a partition that is attached to one of its parent, or nil.
@@ -149,7 +172,7 @@ func (w *rowWriter) lineage(r *Relation) {
 		kind = 'P'
 	}
 	for i, parent := range r.Parents {
-		w.add(pgInherits, number(r.OID), number(parent), number(i+1), flag(false))
+		w.add(pgInherits, number(r.OID), number(parent), number(i+1), flag(r.Detaching))
 		w.depend(PgClassOID, r.OID, 0, PgClassOID, parent, 0, kind)
 	}
 	if r.Key == nil || r.Index != nil {
@@ -166,10 +189,10 @@ func (w *rowWriter) lineage(r *Relation) {
 }
 
 func (l *loader) readParents() error {
-	err := l.changed("inhrelid, inhparent, inhseqno", "pg_inherits ON inhrelid = relation", func(v []types.Value) error {
+	err := l.changed("inhrelid, inhparent, inhseqno, inhdetachpending", "pg_inherits ON inhrelid = relation", func(v []types.Value) error {
 		r, n := l.relations[oidOf(v[0])], int(v[2].Int64())
 		r.Parents = append(r.Parents, make([]uint32, max(0, n-len(r.Parents)))...)
-		r.Parents[n-1] = oidOf(v[1])
+		r.Parents[n-1], r.Detaching = oidOf(v[1]), v[3].Bool()
 		return nil
 	})
 	if err != nil {

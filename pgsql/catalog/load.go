@@ -260,7 +260,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 
 func (l *loader) readColumns() error {
 	columns := `attrelid, attname, atttypid, attnum, atttypmod, attnotnull, attidentity, attgenerated,
-		attisdropped, attcollation, attinhcount, attislocal`
+		attisdropped, attcollation, attinhcount, attislocal, attmissingval`
 	err := l.changed(columns, "pg_attribute ON attrelid = relation AND attnum > 0", func(v []types.Value) error {
 		return l.column(l.relations[oidOf(v[0])], v)
 	})
@@ -277,7 +277,7 @@ func (l *loader) column(r *Relation, v []types.Value) error {
 	column := &Column{
 		Name: stringOf(v[1]), Type: types.OID(oidOf(v[2])), Num: shortOf(v[3]), Typmod: int32(v[4].Int64()),
 		NotNull: v[5].Bool(), Identity: charOf(v[6]), Generated: charOf(v[7]), Dropped: v[8].Bool(),
-		Collation: oidOf(v[9]), Heritage: Heritage{shortOf(v[10]), !v[11].Bool()},
+		Collation: oidOf(v[9]), Heritage: Heritage{shortOf(v[10]), !v[11].Bool()}, Missing: stringOf(v[12]),
 	}
 	if r == nil || int(column.Num) > len(r.Columns) {
 		return fmt.Errorf("relation %d: no column %d", oidOf(v[0]), column.Num)
@@ -388,7 +388,7 @@ func (l *loader) ownSequences() {
 
 func (l *loader) readIndexes() error {
 	columns := `indexrelid, indrelid, indnkeyatts, indisunique, indnullsnotdistinct, indisprimary, indimmediate,
-		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages`
+		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages, indisclustered`
 	return l.changed(columns, "pg_index ON indrelid = relation CROSS JOIN pg_class ON oid = indexrelid", func(v []types.Value) error {
 		relation, r := l.indexes[oidOf(v[0])], l.relations[oidOf(v[1])]
 		if relation == nil || r == nil {
@@ -398,8 +398,9 @@ func (l *loader) readIndexes() error {
 			OID: relation.OID, Table: r.OID, Name: relation.Name, Physical: IndexPhysical(relation.OID),
 			Unique: v[3].Bool(), NullsNotDistinct: v[4].Bool(), Primary: v[5].Bool(), Deferrable: !v[6].Bool(),
 			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
-			Inverted: v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
-			Computed: v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
+			Inverted:  v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
+			Computed:  v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
+			Clustered: v[16].Bool(),
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)

@@ -57,11 +57,13 @@ func (e *Edit) Operations() []Op {
 	for i, r := range before {
 		if !kept[i] {
 			w.add(r.table.deleteSQL(), r.key())
+			e.noteRewrite(&r, nil)
 		}
 	}
 	for i, r := range updates {
 		if changed := r.changed(&old[i]); len(changed) > 0 {
 			w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
+			e.noteRewrite(&r, changed)
 		}
 	}
 	seen := make(map[string]bool, len(inserts))
@@ -75,6 +77,16 @@ func (e *Edit) Operations() []Op {
 	e.dropStatistics(&w)
 	e.addVersions(&w, next)
 	e.addGrants(&w)
+	return w.ops
+}
+
+// SequenceOperations returns the statements that give a state which lacks a sequence what nextval asks about it.
+func SequenceOperations(r *Relation) []Op {
+	var rows rowWriter
+	var w opWriter
+	rows.sequence(r)
+	w.add(pgSequence.insertSQL(), rows.rows[0].values)
+	w.add(setSequenceSQL, []types.Value{number(r.OID), number(r.Sequence.Start), flag(false)})
 	return w.ops
 }
 

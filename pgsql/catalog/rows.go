@@ -195,11 +195,12 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 	if column.Domain != 0 {
 		oid, typmod = column.Domain, -1
 	}
+	missing := column.Missing != "" && column.Missing != MissingUnknown
 	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(-1), number(length),
 		number(column.Num), number(dimensions), number(-1), number(typmod), flag(byVal), char(align),
-		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(false),
+		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(missing),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
-		number(column.Collation), null, null, null, null)
+		number(column.Collation), null, null, null, expr(column.Missing))
 	if types.IsDeclared(oid) && r.Kind != KindIndex {
 		w.depend(PgClassOID, r.OID, column.Num, PgTypeOID, uint32(oid), 0, 'n')
 	}
@@ -333,7 +334,7 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 	}
 	keys = append(keys, i.Include...)
 	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.Unique),
-		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(false), flag(!i.Invalid),
+		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
 		flag(false), flag(true), flag(true), flag(false), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)

@@ -69,6 +69,7 @@ func allKinds() []kind {
 		sessions[*ast.ListenStmt]("LISTEN"),
 		sessions[*ast.UnlistenStmt]("UNLISTEN"),
 		sessions[*ast.ReindexStmt]("REINDEX"),
+		sessions[*ast.ClusterStmt]("CLUSTER"),
 		sessions[*ast.CheckPointStmt]("CHECKPOINT"),
 		sessions[*ast.LoadStmt]("LOAD"),
 		sessions[*ast.ConstraintsSetStmt]("SET CONSTRAINTS"),
@@ -113,8 +114,6 @@ func either[T any](first bool, a, b T) T {
 func refusedKinds() []kind {
 	return []kind{
 		refused[*ast.AlterTableMoveAllStmt]("ALTER TABLE ALL IN TABLESPACE"),
-
-		refused[*ast.ClusterStmt]("CLUSTER"),
 	}
 }
 
@@ -197,7 +196,7 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 func (a planner) schemaChange(c *ddl.Change) *Statement {
 	a.admin().AuthorizeChange(c)
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
-	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Restarts: c.Restarts, OnCommit: c.OnCommit, Computes: c.Computes}
+	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Restarts: c.Restarts, OnCommit: c.OnCommit, Computes: c.Computes}
 	if a.callsOfChange(st, c); c.Fill != nil {
 		a.adviseInsert(c.Fill)
 		op := emit.Insert(&a.names.Common, c.Fill)

@@ -83,9 +83,13 @@ type Statement struct {
 type Basis struct {
 	Depends        []Dependency
 	ReadsRelations []uint32
-	names          []lookup.UsedName
-	path           []string // that names were looked up in
-	role           uint32
+	// Descendants are those among them that it only uses as children or partitions of others. Prunings tell
+	// which of these it needs for some parameters.
+	Descendants map[uint32]bool
+	Prunings    []func(params []types.Value) []*catalog.Relation
+	names       []lookup.UsedName
+	path        []string // that names were looked up in
+	role        uint32
 	// Questions are those of a statement that may have better texts for Options.Facts, else nil.
 	Questions *optimize.Questions
 }
@@ -127,6 +131,7 @@ type RowID struct {
 type SchemaChange struct {
 	NewCatalog *catalog.Catalog
 	Changes    []uint32          // relations and schemas that a change of the schema changes
+	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
 	Fills      bool              // its last operation puts the rows of a query into a table
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
 	Computes   bool              // it has expressions that only a client's node computes, which all nodes must know
@@ -168,6 +173,17 @@ func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, mode analyze.Mode)
 		st.Node = stmt.Stmt
 		return st
 	})
+}
+
+// Adopt plans what gives some tables in an old snapshot the definitions that they have in the catalog of opt. held
+// returns the one that a table has there, nil for none.
+func Adopt(tables []uint32, held func(uint32) *catalog.Relation, opt lookup.Options) (_ *Statement, err error) {
+	defer lookup.Recover(&err)
+	d, st := ddl.New(newPlanner("", opt, analyze.Statement).analyzer), &Statement{Kind: Schema}
+	for _, oid := range tables {
+		st.Ops = append(st.Ops, d.Adopt(held(oid), opt.Catalog.RelationByOID(oid))...)
+	}
+	return st, nil
 }
 
 // finished completes a plan; what is raised on the way is the error. There may be none.
@@ -230,6 +246,10 @@ func (a planner) finish(st *Statement) {
 	for _, r := range a.names.Found.Relations {
 		st.ReadsRelations = append(st.ReadsRelations, r.OID)
 		st.relyOn(r)
+	}
+	st.Descendants = a.names.Found.Descendants
+	for _, p := range a.names.Common.Prunings {
+		st.Prunings = append(st.Prunings, p.Needs)
 	}
 	for _, t := range a.names.Found.Types {
 		st.rely(t.Object(), t.Version)

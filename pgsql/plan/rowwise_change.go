@@ -52,6 +52,9 @@ func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 		c.Conflict = c.conflict(i)
 	}
 	c.finish(func(column *catalog.Column) bool { return slices.Contains(i.Given, column) }, i.Returning, i.Checks)
+	if c.Route != nil {
+		c.pruneInsert(i)
+	}
 	return c.RowChange
 }
 

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -37,7 +38,9 @@ type Route struct {
 	Table *catalog.Relation
 	Key   *Formula // nil for a table that stores rows
 	Below []*Route // the default partition last
-	types []types.OID
+	// Within is what the rows of a default partition meet, where that may have lost keys since the statement began.
+	Within *Formula
+	types  []types.OID
 }
 
 // Choose returns the partition for what Key gives.
@@ -60,9 +63,56 @@ func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.En
 		WithDetail("Partition key of the failing row contains (%s) = (%s).", t.printer().PartitionColumns(r.Table, true, false), strings.Join(texts, ", "))
 }
 
-// Outside is the error for a row that does not meet Within.
-func (c *RowChange) Outside(row []types.Value, env *types.Env) error {
-	return (&translation{rel: c.Relation}).outside(failingRow(c.Columns, row, env))
+// reach appends the tables that a new row may go to. value gives its columns by name, nil for one that is not known.
+func (r *Route) reach(tables []*catalog.Relation, value func(column string) *tree.Const) []*catalog.Relation {
+	if r.Key == nil {
+		return append(tables, r.Table)
+	}
+	var key []catalog.Datum
+	for _, column := range r.Table.Key.Columns {
+		if c := r.Table.ColumnByNum(column.Num); c != nil && value(c.Name) != nil {
+			key = append(key, catalog.Datum{Value: value(c.Name).Val})
+		}
+	}
+	for _, below := range r.Below {
+		if b := below.Table.Bound; len(key) < len(r.types) {
+			tables = below.reach(tables, value)
+		} else if b.Default || b.Holds(key) {
+			return below.reach(tables, value)
+		}
+	}
+	return tables
+}
+
+// pruneInsert notes which partitions an INSERT needs. ON CONFLICT finds its rows in the same ones.
+func (c *changing) pruneInsert(i *tree.Insert) {
+	route, columns, rows := c.Route, i.Columns, i.Rows
+	all := &c.names.Common.Prunings
+	*all = slices.DeleteFunc(*all, func(p tree.Pruning) bool { return p.Entry == i.Target })
+	*all = append(*all, tree.Pruning{Needs: func(params []types.Value) (tables []*catalog.Relation) {
+		if len(rows) == 0 {
+			return route.reach(nil, func(string) *tree.Const { return nil })
+		}
+		for _, row := range rows {
+			before, known := len(tables), true
+			tables = route.reach(tables, func(name string) (k *tree.Const) {
+				if at := slices.IndexFunc(columns, func(column *catalog.Column) bool { return column.Name == name }); at >= 0 {
+					k, _ = tree.Bound(row[at], params).(*tree.Const)
+				}
+				known = known && k != nil
+				return k
+			})
+			if !known && len(tables) > before+1 { // it spares the other rows the way over all partitions
+				return route.reach(nil, func(string) *tree.Const { return nil })
+			}
+		}
+		return tables
+	}})
+}
+
+// Outside is the error for a row that does not meet Within of a table.
+func (c *RowChange) Outside(table *catalog.Relation, row []types.Value, env *types.Env) error {
+	return (&translation{rel: table}).outside(failingRow(c.Columns, row, env))
 }
 
 // spreads tells whether a write to an entry is one to its descendants.
@@ -78,6 +128,7 @@ func (c *changing) spread(gives func(*catalog.Column) bool) {
 	all := tree.Entry{Relation: c.Relation} // new rows are routed, also where ONLY is read
 	c.names.Descend(&all, false)
 	family := all.Family
+	defer maps.Copy(c.names.Found.Descendants, maps.Clone(c.names.Found.Descendants)) // to plan their parts is not to name them
 	moves := c.Event == catalog.OnUpdate && c.mayMove(family, gives)
 	c.Triggers = slices.DeleteFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.ForEachRow) })
 	c.Members, c.Generated = map[uint32]*Member{}, nil
@@ -91,6 +142,9 @@ func (c *changing) spread(gives func(*catalog.Column) bool) {
 			c.Members[table.OID] = c.member(table, gives, moves && !c.upserts)
 			c.st.OtherTargets = append(c.st.OtherTargets, table.OID)
 		}
+	}
+	if moves && !c.upserts {
+		c.names.Common.Prunings = append(c.names.Common.Prunings, tree.Pruning{Needs: func([]types.Value) []*catalog.Relation { return family }})
 	}
 	if moves || c.Event == catalog.OnInsert {
 		c.Route = c.route(c.Relation)
@@ -122,6 +176,11 @@ func (c *changing) overNew(text string) tree.Expr {
 
 func (c *changing) route(table *catalog.Relation) *Route {
 	r := &Route{Table: table}
+	if c.names.Options.Families != nil && table != c.Relation && table.Bound.Default {
+		if text := c.names.Catalog.Edit().PartitionConstraint(table); text != "" {
+			r.Within = c.compute(nil, c.overNew(text))
+		}
+	}
 	if table.Key == nil {
 		return r
 	}
@@ -131,7 +190,7 @@ func (c *changing) route(table *catalog.Relation) *Route {
 		r.types = append(r.types, key[i].Type())
 	}
 	r.Key = c.compute(nil, key...)
-	for _, partition := range c.names.Catalog.Children(table.OID) {
+	for _, partition := range c.names.Children(table.OID) {
 		r.Below = append(r.Below, c.route(partition))
 	}
 	return r

@@ -110,7 +110,7 @@ func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row fun
 		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, ^row(c.at(num)))
 	}
 	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
-	parents := c.names.Catalog.Family(c.names.Catalog.RelationByOID(k.RefRelation))
+	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
 	part := &Statement{
 		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values) + " THEN " + emit.HasKey(own, k.Columns, values) + " END",
 	}
@@ -154,15 +154,16 @@ func (c *changing) action(act action, places []int) *RowChange {
 	return child.RowChange
 }
 
-// Violation is the error for the key of a row that dangles.
-func (r *Reference) Violation(cat *catalog.Catalog, row []types.Value, env *types.Env) error {
+// Violation is the error for the key of a row that dangles, and is or was one of a table.
+func (r *Reference) Violation(cat *catalog.Catalog, table uint32, row []types.Value, env *types.Env) error {
 	t := &translation{cat: cat, env: env, raw: &pgerr.Error{Constraint: r.Constraint.Physical()}}
 	var columns []string
 	for i, num := range r.Constraint.Columns {
 		columns, t.values = append(columns, catalog.ColumnPhysical(num)), append(t.values, row[r.Places[i]])
 	}
 	if t.raw.Column = strings.Join(columns, ","); r.Referenced {
-		t.raw.DataType = "referenced"
+		t.rel = r.Relation
+		return t.stillReferenced(r.Relation, cat.RelationByOID(table), r.Constraint)
 	}
 	return t.foreignKey()
 }

@@ -461,11 +461,12 @@ func (t *translation) stillReferenced(rel, referenced *catalog.Relation, k *cata
 	for k.Parent != 0 { // as it was declared
 		rel, k = t.cat.ConstraintByOID(k.Parent)
 	}
+	name := ddl.ForeignKeyName(t.cat, catalog.ForeignKeyRef{Relation: rel, Constraint: k}, referenced.OID)
 	e := t.base(pgerr.ForeignKeyViolation, "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
-		referenced.Name, k.Name, rel.Name)
-	e.Schema, e.Table, e.Constraint = rel.SchemaName, rel.Name, k.Name
+		referenced.Name, name, rel.Name)
+	e.Schema, e.Table, e.Constraint = rel.SchemaName, rel.Name, name
 	columns := strings.Split(t.raw.Column, ",")
-	if text, ok := t.keyText(columns, columnNames(referenced, k.RefColumns)); ok {
+	if text, ok := t.keyText(columns, columnNames(t.cat.RelationByOID(k.RefRelation), k.RefColumns)); ok {
 		e.Detail = "Key " + text + " is still referenced from table \"" + rel.Name + "\"."
 	}
 	return e

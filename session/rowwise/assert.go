@@ -26,6 +26,8 @@ type assertion struct {
 	events     []event
 	exclusion  *plan.Exclusion // nil for a foreign key
 	waits      []locks.Item    // for other transactions, before the query runs
+	// needsParent tells that it looks for the row that a foreign key refers to.
+	needsParent bool
 }
 
 // assertions are those of a statement, in the order in which their first rows came.
@@ -185,7 +187,12 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	for _, e := range events {
 		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
 	}
-	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error { return a.violation(events[0], found) })
+	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
+		if a.needsParent && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
+			return script.Conflict(nil)
+		}
+		return a.violation(events[0], found)
+	})
 	if found == nil {
 		return err
 	} else if len(events) == 1 {

@@ -80,7 +80,7 @@ func (r *run) descend(e event) (event, error) {
 func (r *run) route(e event) error {
 	env := r.tx.ValueEnv(r.plan.Catalog)
 	if within, err := r.holds(e.Within, e.frame); !within {
-		return cmp.Or(err, e.Outside(e.row().New, env))
+		return cmp.Or(err, e.Outside(e.Relation, e.row().New, env))
 	}
 	to := e.Route
 	for to.Key != nil {
@@ -90,6 +90,9 @@ func (r *run) route(e event) error {
 		}
 		if to, err = to.Choose(r.plan.Catalog, key[0], env); err != nil {
 			return err
+		}
+		if within, err := r.holds(to.Within, e.frame); !within {
+			return cmp.Or(err, e.Outside(to.Table, e.row().New, env))
 		}
 	}
 	e.frame[plan.SlotTable] = types.IntValue(int64(to.Table.OID))

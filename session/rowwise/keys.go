@@ -59,7 +59,7 @@ func (r *run) check() error {
 			case e.key(k) == nil:
 			case k.Asserted:
 				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
-				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, violation: violation}, e)
+				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, needsParent: !k.Referenced, violation: violation}, e)
 			case dangles && (k.Restricts || !r.tx.Deferred(k.Constraint)):
 				if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) > 0 {
 					return cmp.Or(err, r.dangling(k, e))
@@ -71,5 +71,9 @@ func (r *run) check() error {
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {
-	return k.Violation(r.plan.Catalog, e.key(k), r.tx.ValueEnv(r.plan.Catalog))
+	table := uint32(e.frame[plan.SlotTable].Int64())
+	if e.Route != nil { // the row may have moved, and then the error names the table of the statement
+		table = e.Relation.OID
+	}
+	return k.Violation(r.plan.Catalog, table, e.key(k), r.tx.ValueEnv(r.plan.Catalog))
 }

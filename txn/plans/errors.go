@@ -35,7 +35,8 @@ func RawValues(detail string) ([]types.Value, error) {
 
 // MayBeStale tells whether a newer catalog may not give an error.
 func MayBeStale(err error) bool {
-	return UnknownName(pgerr.Code(err)) || types.IsUnknownLabel(err) || slices.Contains(ofAuthority, pgerr.Code(err))
+	return pgerr.Code(err) == pgerr.ObjectNotInPrerequisiteState ||
+		UnknownName(pgerr.Code(err)) || types.IsUnknownLabel(err) || slices.Contains(ofAuthority, pgerr.Code(err))
 }
 
 // ofAuthority are the errors that a newer state of privileges and databases may not give.

@@ -36,6 +36,7 @@ type Plan struct {
 	Simple bool
 	// TableLocks are taken before the statement runs, StraightLocks in the place of those of its rows.
 	TableLocks, StraightLocks []locks.Item
+	descendants               []descendantLocks
 	indexes                   *indexTexts
 
 	Kin
@@ -59,6 +60,9 @@ type Circumstances struct {
 	Facts *distribution.Facts
 	// ByRows tells that it goes row by row only because it had to wait (plan.Options.Rowwise).
 	ByRows bool
+	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
+	// one run of its statement.
+	Families *catalog.Catalog
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -96,7 +100,8 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	if st.Kind != plan.Read {
 		p.MayWrite = reached(cat, st.ReadsRelations)
 	}
-	p.Simple, p.TableLocks, p.StraightLocks = simple(st, cat), tableLocks(st, raw.Stmt, cat), straightLocks(st, cat)
+	p.Simple, p.StraightLocks = simple(st, cat), straightLocks(st, cat)
+	p.TableLocks, p.descendants = tableLocks(st, raw.Stmt, cat)
 	if st.Rowwise != nil {
 		for _, part := range st.Rowwise.Parts {
 			planned := New(part, raw, text, cat)
@@ -129,6 +134,10 @@ func (p *Plan) Like(was *Plan) *Plan {
 		return p.OfCall(call)
 	case part >= 0 && part < len(p.parts) && was.SamePart(p.parts[part].Statement):
 		return p.OfPart(part)
+	case part >= 0: // a partition may have got more parts, or fewer
+		if at := slices.IndexFunc(p.parts, func(other *Plan) bool { return was.SamePart(other.Statement) }); at >= 0 {
+			return p.OfPart(at)
+		}
 	}
 	return nil
 }
@@ -257,4 +266,21 @@ func (p *Plan) Without(n int) *Plan {
 	st := *p.Statement
 	st.Columns = st.Columns[:len(st.Columns)-n]
 	return New(&st, p.Raw, p.Text, p.Catalog)
+}
+
+// Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
+// children and partitions that it has found, as in PostgreSQL.
+func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
+	under := Circumstances{Catalog: cat, Literals: p.Literals, Facts: p.Facts, ByRows: p.ByRows, Families: p.Families}
+	if p.ForPart > 0 && p.Families == nil {
+		under.Families = p.Catalog
+	}
+	return under
+}
+
+// UnderWay returns the plan for a statement that has found its children and partitions.
+func (p *Plan) UnderWay() *Plan {
+	next := *p
+	next.Families = p.Catalog
+	return &next
 }

@@ -198,3 +198,14 @@ func (p *Plan) CheckReplica(under *settings.State) error {
 	}
 	return nil
 }
+
+// ChecksRows tells whether a change of the schema tests the rows that are there, or computes new ones from them.
+func (p *Plan) ChecksRows() bool {
+	switch s := p.Raw.Stmt.(type) {
+	case *ast.IndexStmt:
+		return s.Unique || p.Scans != nil
+	case *ast.AlterTableStmt, *ast.AlterDomainStmt, *ast.RefreshMatViewStmt, *ast.RecomputeStmt:
+		return true
+	}
+	return false
+}

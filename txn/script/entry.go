@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -27,7 +28,9 @@ func (t *Script) Dependencies() []raftlog.Dependency {
 	for _, st := range t.Steps {
 		if st.Form != Statement {
 			for _, table := range st.Tables {
-				add(table, raftlog.SchemaVersion(st.Catalog.VersionOf(table)))
+				if table >= catalog.FirstUserOID { // the log keeps no versions of the system's
+					add(table, raftlog.SchemaVersion(st.Catalog.VersionOf(table)))
+				}
 			}
 			continue
 		}

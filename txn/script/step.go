@@ -46,6 +46,11 @@ type Step struct {
 	Drawn      sequence.Drawn      // what it has got from all other sequences
 	Open       bool                // it has left foreign keys for later to satisfy
 
+	// Adopts, of a Check without operations, are the tables that Adoption gives the definitions of Catalog in the
+	// transaction's snapshot (plans.Snapshot). The log and all newer states have no need of that.
+	Adopts   []uint32
+	Adoption []raftlog.Operation
+
 	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
 	Unlisted []locks.Item
 	// Violation, of the Check of a constraint, makes the error for a row that it finds.

@@ -15,15 +15,19 @@ var differences = [][]*regexp.Regexp{
 	// At REPEATABLE READ, ON CONFLICT gives 40001 where the row that has the key in the snapshot has lost it since.
 	// PostgreSQL inserts. A plain INSERT gives 23505 there.
 	patterns(`REPEATABLE READ.*INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)`, `DELETE|SET (id|name|pos|live|part) =`),
-	// At REPEATABLE READ a transaction keeps the schema of its snapshot, and gives 40001 where that does not do.
-	// PostgreSQL shows the old snapshot in the new schema, and so a table that was rewritten or truncated as empty.
-	patterns(`REPEATABLE READ`, `ALTER|CREATE|DROP|TRUNCATE`),
-	// A statement locks all partitions of the table that it names, and PostgreSQL only those that it needs.
-	patterns(`TRUNCATE t1`, `INSERT INTO t VALUES \(\d+, 2,`),
+	// At REPEATABLE READ a table that was rewritten or truncated since the snapshot keeps its rows, and PostgreSQL shows
+	// it as empty. A write gives 40001 where a column has gone, and so does DDL on a table that others have altered.
+	patterns(`REPEATABLE READ`, `TRUNCATE|ALTER n TYPE|DROP n|RENAME TO`),
+	patterns(`REPEATABLE READ.*(ALTER|CREATE|DROP|TRUNCATE|COMMENT)`, `ALTER|CREATE|DROP`),
+	// Who has waited for a name that is taken then is told that it exists (42P07). PostgreSQL reports a duplicate key in
+	// its catalog (23505).
+	patterns(`CREATE VIEW v`, `CREATE VIEW v`),
+	patterns(`CREATE TABLE copy`, `CREATE TABLE copy`),
 	// A write to a partition does not lock the parent, which PostgreSQL does the first time in a session.
 	patterns(`DETACH`, `UPDATE t1`),
-	// DDL that is the first statement at REPEATABLE READ takes the snapshot after its wait, and not before.
-	patterns(`REPEATABLE READ; (ALTER|CREATE|DROP|TRUNCATE|COMMENT)`),
+	// ALTER TABLE and CREATE UNIQUE INDEX as the first statement at REPEATABLE READ take the snapshot after their
+	// wait, and not before, so that they test all committed rows.
+	patterns(`REPEATABLE READ; (ALTER|CREATE UNIQUE)`),
 	// PostgreSQL takes an UPDATE after FOR UPDATE for a change of the key, and gives 40001 to whom that concerns.
 	patterns(`FOR UPDATE.*UPDATE (ctr|parent)`, `REPEATABLE READ.*(KEY SHARE|INSERT INTO (child|pet))`),
 	// PostgreSQL 15 refuses NOWAIT where another waits for the table, even if this transaction is what it waits for.

@@ -28,6 +28,9 @@ var (
 const (
 	tester = "/usr/lib/postgresql/15/lib/pgxs/src/test/isolation/isolationtester"
 
+	// database has the name that PostgreSQL's own runs give it, which one spec relies on.
+	database = "isolation_regression"
+
 	// specLimit ends a spec in whose permutations steps wait that should not.
 	specLimit = 90 * time.Second
 
@@ -45,7 +48,7 @@ func TestSpecs(t *testing.T) {
 	cluster := harness.Start(t, 3)
 	address := roundRobin(t, cluster.Nodes)
 	var ran, passed [2]int // without SERIALIZABLE, and with it
-	for i, file := range files {
+	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".spec")
 		expected := expectedOutputs(t, dir, name)
 		reason, listed := reasons[name]
@@ -54,9 +57,8 @@ func TestSpecs(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			spec := read(t, file)
-			database := fmt.Sprint("isolation_", i)
 			cluster.Nodes[0].MustQuery("CREATE DATABASE " + database)
-			got := run(t, spec, address, database)
+			got := run(t, spec, address)
 			cluster.Nodes[0].MustQuery("DROP DATABASE " + database + " WITH (FORCE)")
 			kind := 0
 			if strings.Contains(strings.ToUpper(spec), "SERIALIZABLE") {
@@ -129,7 +131,7 @@ func expectedOutputs(t *testing.T, dir, name string) []string {
 }
 
 // run returns what isolationtester prints for a spec. If it gives up, its output says so.
-func run(t *testing.T, spec string, address *net.TCPAddr, database string) string {
+func run(t *testing.T, spec string, address *net.TCPAddr) string {
 	ctx, cancel := context.WithTimeout(t.Context(), specLimit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, tester, fmt.Sprintf("host=%s port=%d user=postgres dbname=%s sslmode=disable", address.IP, address.Port, database))

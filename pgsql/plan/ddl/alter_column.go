@@ -54,6 +54,7 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	t.define()
 	t.source[column.Num] = value
 	if value != "NULL" {
+		column.Missing = t.missingText(column, t.values[column.Num].x)
 		t.native = append(t.native, emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst})
 	}
 	t.addedDomain(column, domain)
@@ -323,6 +324,9 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	value := t.bareSQL(s.Items[0].Entry, y)
 	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
+	if c.Missing != "" && (!keeps || oid != c.Type) {
+		c.Missing = catalog.MissingUnknown
+	}
 	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
 		t.checkNoKey(c)
 	}

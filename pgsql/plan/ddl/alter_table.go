@@ -23,6 +23,9 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 		d.alterOther(found, s)
 		return d.Finish()
 	}
+	if found.Detaching {
+		d.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot alter partition \"%s\" with an incomplete detach", found.Name).WithHint(finalizeHint))
+	}
 	t := d.alter(found.OID)
 	t.only = s.Rel.Only
 	cmds := slices.Clone(s.Cmds)
@@ -157,7 +160,9 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.names.Notice(pgerr.SuccessfulCompletion, "column storage and statistics settings have no effect")
 	case ast.ATSetTablespace:
 		t.checkTablespace(c.Name)
-	case ast.ATDropOids, ast.ATDropCluster:
+	case ast.ATClusterOn, ast.ATDropCluster:
+		t.markClustered(t.r, c)
+	case ast.ATDropOids:
 	case ast.ATReplicaIdentity:
 		if c.Word != "default" {
 			t.fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
@@ -223,6 +228,8 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			}
 		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
 			d.attachIndex(found, c.Rel)
+		case found.Stored() && (c.Kind == ast.ATClusterOn || c.Kind == ast.ATDropCluster):
+			d.markClustered(d.Edit.Relation(found.OID), c)
 		case found.Index == nil && c.Kind == ast.ATChangeOwner:
 			d.changeOwner(d.Edit.Relation(found.OID), c)
 		default:
@@ -387,8 +394,9 @@ func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	columns, values := keyOf(t.r, k.Columns)
 	e := t.violation(pgerr.ForeignKeyViolation, "insert or update on table \"%s\" violates foreign key constraint \"%s\"", t.r.Name, k.Name)
 	e.Constraint = k.Name
+	parents := append([]*catalog.Relation{ref}, catalog.Attached(t.Edit.Family(ref)[1:])...)
 	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
-		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(t.Edit.Family(ref), k.RefColumns, values))
+		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(parents, k.RefColumns, values))
 	if mixed := mixesNulls(t.r, k); mixed != "" {
 		t.raise(k.Columns, e.WithDetail(MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
 	}

@@ -17,7 +17,8 @@ import (
 type Change struct {
 	Catalog   *catalog.Catalog // after it; nil where the schema stays as it is
 	Ops       []emit.Op
-	Changed   []uint32     // relations and schemas
+	Changed   []uint32 // relations and schemas
+	Rewrites  []catalog.Rewrite
 	Restarts  []uint32     // sequences that go back to their start
 	OnCommit  *OnCommit    // of a temporary table that is created
 	Temporary bool         // nothing but temporary relations changes
@@ -41,7 +42,7 @@ func (d *Planner) Finish() *Change {
 		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
 	}
 	c.Ops = append(c.Ops, d.ops...)
-	c.Changed = d.Edit.Changed()
+	c.Changed, c.Rewrites = d.Edit.Changed(), d.Edit.Rewrites()
 	d.checkRowTypes(c.Catalog, c.Changed)
 	return c
 }
@@ -150,7 +151,7 @@ func findColumnRef(e ast.Expr) *ast.ColumnRef {
 // copyIndex gives a table an index of another, with the constraint that it backs.
 func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalog.Index {
 	n := *i
-	n.Columns, n.Include, n.Parent, n.Invalid = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false
+	n.Columns, n.Include, n.Parent, n.Invalid, n.Clustered = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false, false
 	var names []string
 	for j, key := range n.Columns {
 		n.Columns[j].Num, names = r.Renumber(from, []int16{key.Num})[0], append(names, key.Name)

@@ -264,7 +264,7 @@ func (d *dropper) dropRelations() {
 // goWith notes that the partitions of a table go, of which nothing is said.
 func (d *dropper) goWith(r *catalog.Relation) {
 	if r.Key != nil {
-		for _, partition := range d.names.Catalog.Family(r) {
+		for _, partition := range d.names.Catalog.Edit().Family(r) {
 			d.going[partition.OID] = true
 		}
 	}
@@ -357,7 +357,7 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 		d.depend(v, d.describe(v)+" depends on "+name)
 	}
 	d.goWith(r)
-	for _, child := range d.names.Catalog.Children(r.OID) {
+	for _, child := range d.names.Catalog.AllChildren(r.OID) {
 		if r.Key == nil {
 			d.depend(child, d.describe(child)+" depends on "+name)
 		} else if !d.gone[child.OID] {

@@ -20,6 +20,8 @@ func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bo
 		d.attachPartition(r, c)
 	case ast.ATDetachPartition:
 		d.detachPartition(r, c)
+	case ast.ATDetachFinalize:
+		d.finalizeDetach(r, c)
 	case ast.ATAddColumn, ast.ATAddConstraint:
 		d.addToFamily(r, c, only)
 	case ast.ATDropColumn:

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -101,53 +100,4 @@ func (d *Planner) attachPartition(parent *catalog.Relation, c *ast.AlterTableCmd
 	d.matchParent(r, parent)
 	d.confinePartition(r.OID, "partition constraint of relation \"%s\" is violated by some row")
 	d.furnishPartition(r, parent)
-}
-
-// detachPartition is DETACH PARTITION.
-func (d *Planner) detachPartition(parent *catalog.Relation, c *ast.AlterTableCmd) {
-	d.checkPartitioned(parent)
-	r := d.familyTable(c.Rel, "DETACH PARTITION")
-	if c.Concurrently && parent.Key.Default != 0 {
-		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot detach partitions concurrently when a default partition exists")
-	}
-	if !slices.Contains(r.Parents, parent.OID) {
-		d.failf(-1, pgerr.UndefinedTable, "relation \"%s\" is not a partition of relation \"%s\"", r.Name, parent.Name)
-	}
-	for _, ref := range d.names.Catalog.ReferringTo(parent) {
-		d.checkUnreferred(r, ref)
-	}
-	bound, held := r.Bound, d.Edit.PartitionConstraint(r)
-	disown(r, parent)
-	r.Bound = nil
-	for _, i := range r.Indexes {
-		i.Parent = 0
-	}
-	for _, k := range r.Constraints {
-		k.Parent, k.Heritage = 0, catalog.Heritage{}
-		d.Edit.Relation(k.RefRelation) // its plans have the actions
-	}
-	for _, t := range slices.Clone(r.Triggers) {
-		if t.Parent != 0 {
-			d.Edit.DropTrigger(r, t)
-		}
-	}
-	d.vacateDefault(parent, bound)
-	d.confinePartition(r.OID, "")
-	if c.Concurrently && bound.Modulus == 0 && !slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool { return k.Expr == held }) {
-		k := &catalog.Constraint{Kind: catalog.Check, Expr: held, Validated: true, Columns: usedColumns(r, d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), held))}
-		k.Name = d.checkName(r, k.Columns)
-		d.alter(r.OID).enforce(d.Edit.NewConstraint(r, k))
-		d.passCheck(r, k, false)
-	}
-}
-
-// checkUnreferred refuses to take a partition from its table while a foreign key refers to its rows.
-func (d *Planner) checkUnreferred(r *catalog.Relation, ref catalog.ForeignKeyRef) {
-	k := ref.Constraint
-	d.names.Use(ref.Relation)
-	columns, values := keyOf(ref.Relation, k.Columns)
-	e := pgerr.New(pgerr.ForeignKeyViolation, "removing partition \"%s\" violates foreign key constraint \"%s\"", r.Name, k.Name)
-	e.Schema, e.Table, e.Constraint = ref.Relation.SchemaName, ref.Relation.Name, k.Name
-	d.AddSQL(RaiseIf(e, keyDetail(columns, "is still referenced from table \""+ref.Relation.Name+"\"."),
-		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+emit.HasKey(d.Edit.Family(r), r.Renumber(d.Edit.Peek(k.RefRelation), k.RefColumns), values)))
 }

@@ -27,7 +27,9 @@ type part struct {
 
 // family writes an entry with descendants.
 func (e *emitter) family(r *tree.Entry) {
-	parts := pruned(r, e.where)
+	asked := restrictions(r, e.where)
+	e.common.Prunings = append(e.common.Prunings, tree.Pruning{Entry: r, Needs: needs(r.Family, asked)})
+	parts := pruned(r.Family, asked)
 	if parts == nil {
 		parts = []part{{table: r.Relation}} // which is empty
 	}
@@ -106,18 +108,35 @@ func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
 	return list
 }
 
-// pruned returns the tables of an entry that may have rows for a condition.
-func pruned(r *tree.Entry, where tree.Expr) (parts []part) {
-	asked, above := restrictions(r, where), map[uint32]part{}
-	for _, table := range r.Family {
+// needs is tree.Pruning.Needs for a query.
+func needs(family []*catalog.Relation, asked []restriction) func([]types.Value) []*catalog.Relation {
+	return func(params []types.Value) (tables []*catalog.Relation) {
+		bound := slices.Clone(asked)
+		for i := range bound {
+			bound[i].values = nil
+			for _, x := range asked[i].values {
+				bound[i].values = append(bound[i].values, tree.Bound(x, params))
+			}
+		}
+		for _, p := range pruned(family, bound) {
+			tables = append(tables, p.table)
+		}
+		return tables
+	}
+}
+
+// pruned returns the tables of a family that may have rows for some restrictions.
+func pruned(family []*catalog.Relation, asked []restriction) (parts []part) {
+	above := map[uint32]part{}
+	for _, table := range family {
 		p, wanted := part{table: table}, true
-		if table.Bound != nil && table != r.Relation {
+		if table.Bound != nil && table != family[0] {
 			parent := above[table.Parents[0]]
 			p.only, wanted = parent.only, parent.table != nil
 			for i := 0; wanted && i < len(asked); i++ {
 				if c := parent.table.ColumnByNum(parent.table.Key.Columns[0].Num); c != nil && c.Name == asked[i].column {
 					var only tree.Expr
-					only, wanted = asked[i].meets(table, r.Family)
+					only, wanted = asked[i].meets(table, family)
 					p.only = tree.Both(p.only, only)
 				}
 			}

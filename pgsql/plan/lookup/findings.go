@@ -15,6 +15,7 @@ type Findings struct {
 	behavior
 
 	Relations   []*catalog.Relation  // all that is read or written
+	Descendants map[uint32]bool      // those among them that it only uses as children or partitions of others
 	Types       []*catalog.Type      // declared types whose names or values were looked up
 	Functions   []*catalog.Function  // declared functions that are called
 	Extensions  []*catalog.Extension // whose operators are used
@@ -58,6 +59,7 @@ func (l *Names) Tentatively() (undo func()) {
 
 // Use records that the statement depends on r.
 func (l *Names) Use(r *catalog.Relation) {
+	delete(l.Found.Descendants, r.OID)
 	for _, u := range l.Found.Relations {
 		if u == r {
 			return

@@ -1,13 +1,11 @@
 package lookup
 
 import (
-	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/optimize/distribution"
-	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -148,6 +146,8 @@ type Options struct {
 
 	// Named, if not nil, is told each relation that the statement names, also where planning fails later.
 	Named func(*catalog.Relation)
+	// Families, unless nil, is the catalog that says which children and partitions a table has.
+	Families *catalog.Catalog
 
 	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
 	// error ends that, and is what Plan returns.
@@ -185,20 +185,6 @@ func New(sql string, opt Options, planning bool) *Names {
 	}
 	l.Options.SearchPath, l.Options.NamedPath = l.Usable(opt.SearchPath), l.Usable(l.Options.NamedPath)
 	return l
-}
-
-// Descend has an entry stand for the descendants of its table, too, unless it is named with ONLY.
-func (l *Names) Descend(r *tree.Entry, only bool) {
-	if r.Only = only; only || !r.Relation.HasSubclass && r.Relation.Key == nil {
-		return
-	}
-	family := slices.DeleteFunc(l.Catalog.Family(r.Relation), func(t *catalog.Relation) bool { return t != r.Relation && l.IsOthers(t) })
-	if len(family) > 1 || r.Relation.Key != nil {
-		r.Family = family
-	}
-	for _, table := range r.Family {
-		l.Use(table)
-	}
 }
 
 // Text is one that is analyzed, and what decides about the names in it.

@@ -49,7 +49,7 @@ func claims(q *Query, outer []ast.LockingClause) (all []Claim) {
 
 // TableClaims returns the claims of an entry that is a table: one for each table that may store its rows.
 func TableClaims(r *Entry, clauses ...ast.LockingClause) (all []Claim) {
-	if len(clauses) == 0 || r.Kind != RelationEntry || r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System {
+	if len(clauses) == 0 || r.Kind != RelationEntry || r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System && !r.Relation.HasRewrites() {
 		return nil
 	}
 	var c Claim

@@ -1,6 +1,9 @@
 package tree
 
-import "polyreme/pgsql/catalog"
+import (
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+)
 
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
@@ -12,10 +15,26 @@ type Common struct {
 	Params    int      // $1 to $n
 	// InnerLocks are those of the sub-queries that have been written so far.
 	InnerLocks []RowLock
-	Binding    Binding // of the part of the statement that is being written, nil where it has no parts
+	Binding    Binding   // of the part of the statement that is being written, nil where it has no parts
+	Prunings   []Pruning // of the entries with descendants that are read or written
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
 	Stored func(r *Entry, table *catalog.Relation, text string) Expr
+}
+
+// Pruning tells which tables of an entry with descendants a statement needs.
+type Pruning struct {
+	Entry *Entry
+	// Needs returns those that store rows, for the parameters as far as they are known. Any goroutine may call it.
+	Needs func(params []types.Value) []*catalog.Relation
+}
+
+// Bound returns a parameter whose value is known as a constant, and all other expressions as they are.
+func Bound(x Expr, params []types.Value) Expr {
+	if p, ok := x.(*Param); ok && p.Num >= 1 && p.Num <= len(params) {
+		return &Const{Base: p.Base, Val: params[p.Num-1]}
+	}
+	return x
 }
 
 // Binding is what a query has from outside that runs by itself, as a part of its statement.

@@ -1,0 +1,111 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgwire"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+)
+
+// cluster is CLUSTER. SQLite keeps rows in the order of their keys, so none moves. The statement takes its
+// turn at each table, as in PostgreSQL, and marks the index.
+func (s *Session) cluster(ctx context.Context, p *portal, t *ast.ClusterStmt, r *pgwire.Reply) error {
+	for _, o := range t.Options {
+		if o.Name != "verbose" {
+			return pgerr.New(pgerr.SyntaxError, "unrecognized CLUSTER option \"%s\"", o.Name).At(ast.Character(p.Plan.Text, o.Pos()))
+		}
+	}
+	var table *catalog.Relation
+	var index *catalog.Index
+	var err error
+	if t.Rel != nil {
+		table, err = s.lockNamed(ctx, t.Rel, locks.Block, func(cat *catalog.Catalog, rel *catalog.Relation) (_ []locks.Item, err error) {
+			index, err = s.clusterIndex(cat, rel, t.Index)
+			return appendLocks(nil, cat, rel, false, locks.AccessExclusive), err
+		})
+	}
+	switch {
+	case err != nil:
+	case table != nil && table.Key == nil:
+		needTransaction(s.client)
+		err = s.markClustered(ctx, p, table, index)
+	case s.inBlock():
+		err = pgerr.New(pgerr.ActiveSQLTransaction, "CLUSTER cannot run inside a transaction block")
+	default:
+		s.client.Unlock()
+		err = s.clusterAll(ctx, p, index)
+	}
+	if err == nil {
+		r.CommandComplete("CLUSTER")
+	}
+	return err
+}
+
+// clusterIndex returns the index that CLUSTER of a table goes by: the one with a name or, for "", the marked one.
+func (s *Session) clusterIndex(cat *catalog.Catalog, r *catalog.Relation, name string) (*catalog.Index, error) {
+	switch {
+	case !r.Stored():
+		return nil, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a table or materialized view", r.Name)
+	case !s.owns(r):
+		return nil, pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", r.Object().Word, r.Name)
+	case s.isOthersTemporary(r):
+		return nil, pgerr.New(pgerr.FeatureNotSupported, "cannot cluster temporary tables of other sessions")
+	case name != "":
+		return ddl.ClusterIndex(cat, r, name)
+	}
+	if at := slices.IndexFunc(r.Indexes, func(i *catalog.Index) bool { return i.Clustered }); at >= 0 {
+		return r.Indexes[at], nil
+	}
+	return nil, pgerr.New(pgerr.UndefinedObject, "there is no previously clustered index for table \"%s\"", r.Name)
+}
+
+// clusterAll goes over the tables of the client's role that have an index below a partitioned one or, without
+// that, a marked index.
+func (s *Session) clusterAll(ctx context.Context, p *portal, above *catalog.Index) error {
+	cat, err := s.client.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	wanted := func(i *catalog.Index) bool {
+		if above == nil {
+			return i.Clustered
+		}
+		for i != nil && i.OID != above.OID {
+			i = cat.Index(i.Parent)
+		}
+		return i != nil
+	}
+	tables := slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool {
+		return r.Key != nil || !slices.ContainsFunc(r.Indexes, wanted) || !s.owns(r)
+	})
+	return s.takeTurns(ctx, tables, func(r *catalog.Relation) []locks.Item {
+		return appendLocks(nil, cat, r, false, locks.AccessExclusive)
+	}, func(r *catalog.Relation) error {
+		if at := slices.IndexFunc(r.Indexes, wanted); at >= 0 {
+			return s.markClustered(ctx, p, r, r.Indexes[at])
+		}
+		return nil
+	})
+}
+
+func (s *Session) markClustered(ctx context.Context, p *portal, r *catalog.Relation, i *catalog.Index) error {
+	if i.Clustered {
+		return nil
+	}
+	if err := s.manager.needs(ctx, raftlog.Version6); err != nil {
+		return err
+	}
+	return s.runPart(ctx, p, alterTable(r, ast.AlterTableCmd{Kind: ast.ATClusterOn, Name: i.Name}))
+}
+
+// marksClustered tells whether a statement has CLUSTER ON, of which an older release would know nothing.
+func marksClustered(stmt ast.Stmt) bool {
+	alter, ok := stmt.(*ast.AlterTableStmt)
+	return ok && slices.ContainsFunc(alter.Cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATClusterOn })
+}

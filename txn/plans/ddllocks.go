@@ -1,0 +1,297 @@
+package plans
+
+import (
+	"cmp"
+	"hash/fnv"
+	"reflect"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
+)
+
+// ofSchemaChange adds the locks of DDL: of the relations that it names, then of those that change with them.
+func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
+	d := ddlOf(stmt)
+	if _, index := stmt.(*ast.IndexStmt); index && st.Scans != nil { // its keys are computed once, also with CONCURRENTLY
+		d.mode, d.names[0].mode = locks.Share, locks.Share
+	}
+	all := slices.Concat(st.ReadsRelations, st.Changes)
+	for _, name := range d.names {
+		switch r := l.find(name.rel, all); {
+		case r == nil:
+		case r.Index == nil:
+			l.add(r.OID, name.mode)
+			l.ofReferring(r, name.referring)
+		default: // who alters an index leaves its table to others
+			l.addIndex(r.Index, name.mode)
+			d.mode, d.others = noLock, noLock
+		}
+	}
+	if drop, ok := stmt.(*ast.DropStmt); ok && drop.Object == ast.ObjectIndex {
+		l.ofDroppedIndexes(st, d.mode)
+	}
+	if st.Clears && !st.Fills {
+		for _, oid := range all {
+			l.add(oid, locks.AccessExclusive)
+		}
+	}
+	if st.Clears {
+		return
+	}
+	for _, oid := range st.Changes {
+		l.ofNewParents(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
+	}
+	for _, oid := range st.Changes {
+		if was := l.cat.RelationByOID(oid); was != nil && was.Policy != nil {
+			l.add(was.Policy.Table, d.mode)
+		} else if was != nil {
+			l.add(oid, d.modeFor(was, l.cat, st.NewCatalog))
+		}
+	}
+	for _, i := range l.droppedIndexes(st) {
+		l.addIndex(i, max(d.mode, locks.ShareUpdateExclusive))
+	}
+	for i := 0; i < len(st.Rewrites) && !st.Temporary; i++ {
+		l.items = append(l.items, RewriteLock(st.Rewrites[i]))
+	}
+	for _, oid := range st.Changes {
+		if was, is := l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid); is != nil && !is.IsTemporary() && (was == nil || was.Name != is.Name) {
+			l.items = append(l.items, nameLock(is))
+		}
+	}
+}
+
+// find returns the relation with a name among some tables and their indexes, or nil.
+func (l *lockList) find(name *ast.RangeVar, among []uint32) *catalog.Relation {
+	for _, oid := range among {
+		r := l.cat.RelationByOID(oid)
+		if r == nil || name == nil || name.Schema != "" && name.Schema != r.SchemaName {
+			continue
+		}
+		if found := l.cat.Relation(r.Schema, name.Name); found == r || found != nil && found.Index != nil && found.Index.Table == oid {
+			return found
+		}
+	}
+	return nil
+}
+
+// ofReferring adds the locks of the tables whose foreign keys refer to one.
+func (l *lockList) ofReferring(r *catalog.Relation, m locks.Mode) {
+	for _, ref := range l.cat.ReferringTo(r) {
+		if m != noLock && Lockable(ref.Relation) {
+			l.items = append(l.items, locks.OnTable(ref.Relation.OID, m))
+		}
+	}
+}
+
+// droppedIndexes returns the indexes that a statement drops, by themselves or with their tables.
+func (l *lockList) droppedIndexes(st *plan.Statement) (dropped []*catalog.Index) {
+	for _, oid := range st.Changes {
+		for _, i := range cmp.Or(l.cat.RelationByOID(oid), &catalog.Relation{}).Indexes {
+			if st.NewCatalog.Index(i.OID) == nil {
+				dropped = append(dropped, i)
+			}
+		}
+	}
+	return dropped
+}
+
+// ofDroppedIndexes adds the locks of DROP INDEX in the order in which queries take theirs, so that they do not
+// deadlock: the table, the index, and all partitions before any of their indexes.
+func (l *lockList) ofDroppedIndexes(st *plan.Statement, m locks.Mode) {
+	for _, i := range l.droppedIndexes(st) {
+		if i.Parent != 0 {
+			continue
+		}
+		l.add(i.Table, m)
+		l.addIndex(i, m)
+		for _, partition := range l.cat.Family(l.cat.RelationByOID(i.Table)) {
+			if l.cat.RelationByOID(i.Table).Key != nil {
+				l.add(partition.OID, m)
+			}
+		}
+	}
+}
+
+func (l *lockList) addIndex(i *catalog.Index, m locks.Mode) {
+	if Lockable(l.cat.RelationByOID(i.Table)) {
+		l.addOnce(i.OID, m)
+	}
+}
+
+// RewriteLock is the lock of the row that an object has in a system catalog.
+func RewriteLock(r catalog.Rewrite) locks.Item {
+	mode := locks.ForNoKeyUpdate
+	if r.Deletes {
+		mode = locks.ForUpdate
+	} else if r.InPlace {
+		mode = locks.ForShare
+	}
+	return locks.OnRow(r.Class, int64(r.OID), mode)
+}
+
+// ofNewParents keeps writers from the partitions of the tables that a relation comes to refer to.
+func (l *lockList) ofNewParents(was, is *catalog.Relation) {
+	for i := 0; is != nil && i < len(is.Constraints); i++ {
+		k := is.Constraints[i]
+		parent := l.cat.RelationByOID(k.RefRelation)
+		if parent == nil || parent.Key == nil || was != nil && slices.ContainsFunc(was.Constraints, func(old *catalog.Constraint) bool { return old.OID == k.OID }) {
+			continue
+		}
+		for _, member := range l.cat.Family(parent) {
+			l.items = append(l.items, locks.OnTable(member.OID, locks.ShareRowExclusive))
+		}
+	}
+}
+
+// Outlasts returns, for a statement with CONCURRENTLY, the locks that it would take without: it waits for
+// the transactions that are in their way when it begins, and holds up no others meanwhile.
+func (p *Plan) Outlasts() (items []locks.Item) {
+	mode := locks.AccessExclusive
+	switch s := p.Raw.Stmt.(type) {
+	case *ast.IndexStmt:
+		if mode = locks.Share; !s.Concurrently {
+			return nil
+		}
+	case *ast.DropStmt:
+		if !s.Concurrently {
+			return nil
+		}
+	default:
+		return nil
+	}
+	for _, it := range p.TableLocks {
+		if it.Key.Scope == locks.WholeTable && it.Mode >= locks.ShareUpdateExclusive {
+			items = append(items, locks.OnTable(it.Key.Relation, mode))
+		}
+	}
+	return items
+}
+
+// relationNames is the OID of pg_class_relname_nsp_index.
+const relationNames = 2663
+
+// nameLock is the lock of the key that a relation has in pg_class: who wants the same name waits.
+func nameLock(r *catalog.Relation) locks.Item {
+	h := fnv.New64a()
+	h.Write([]byte(r.SchemaName + "\x00" + r.Name))
+	return locks.OnRow(relationNames, int64(h.Sum64()), locks.ForUpdate)
+}
+
+// ddl is how a kind of statement locks.
+type ddl struct {
+	names  []lockedName
+	mode   locks.Mode // of a relation whose definition changes
+	others locks.Mode // of one that only gets a new version
+}
+
+type lockedName struct {
+	rel       *ast.RangeVar
+	mode      locks.Mode
+	referring locks.Mode // of the tables whose foreign keys refer to it
+}
+
+func ddlOf(stmt ast.Stmt) ddl {
+	on := func(rel *ast.RangeVar, m locks.Mode) ddl {
+		return ddl{[]lockedName{{rel: rel, mode: m}}, m, locks.AccessShare}
+	}
+	unless := func(weaker bool, weak, strong locks.Mode) locks.Mode {
+		if weaker {
+			return weak
+		}
+		return strong
+	}
+	switch s := stmt.(type) {
+	case *ast.AlterTableStmt:
+		return alterTable(s)
+	case *ast.IndexStmt:
+		return on(s.Rel, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.Share))
+	case *ast.RecomputeStmt:
+		return ddl{mode: locks.Share, others: locks.Share}
+	case *ast.DropStmt:
+		return on(nil, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.AccessExclusive))
+	case *ast.RefreshMatViewStmt:
+		return on(s.Rel, unless(s.Concurrently, locks.Exclusive, locks.AccessExclusive))
+	case *ast.RenameStmt:
+		return on(s.Rel, unless(s.Object == ast.ObjectIndex, locks.ShareUpdateExclusive, locks.AccessExclusive))
+	case *ast.CreateTrigStmt:
+		return on(s.Rel, locks.ShareRowExclusive)
+	case *ast.AlterSeqStmt:
+		return on(s.Rel, locks.ShareRowExclusive)
+	case *ast.PolicyStmt:
+		return on(s.Rel, locks.AccessExclusive)
+	case *ast.CreateStmt:
+		d := on(s.PartitionOf, locks.AccessExclusive)
+		for _, parent := range s.Inherits {
+			d.names = append(d.names, lockedName{rel: parent, mode: locks.ShareUpdateExclusive})
+		}
+		return d
+	case *ast.CommentStmt:
+		return ddl{mode: locks.ShareUpdateExclusive, others: locks.ShareUpdateExclusive}
+	case *ast.GrantStmt:
+		return on(nil, locks.AccessShare)
+	case *ast.AlterDomainStmt: // it reads the columns that have the domain
+		return ddl{mode: locks.Share, others: locks.Share}
+	}
+	return on(nil, locks.AccessExclusive)
+}
+
+// alterTable follows AlterTableGetLockLevel in PostgreSQL's tablecmds.c.
+func alterTable(s *ast.AlterTableStmt) ddl {
+	d := ddl{mode: locks.ShareUpdateExclusive, others: locks.AccessShare}
+	var others []lockedName
+	for _, c := range s.Cmds {
+		m := locks.AccessExclusive
+		switch c.Kind {
+		case ast.ATSetStatistics, ast.ATSetColumnOptions, ast.ATResetColumnOptions, ast.ATValidateConstraint, ast.ATClusterOn,
+			ast.ATDropCluster, ast.ATSetOptions, ast.ATResetOptions:
+			m = locks.ShareUpdateExclusive
+		case ast.ATEnableTrigger, ast.ATEnableAlwaysTrigger, ast.ATEnableReplicaTrigger, ast.ATDisableTrigger, ast.ATEnableTriggerAll,
+			ast.ATDisableTriggerAll, ast.ATEnableTriggerUser, ast.ATDisableTriggerUser:
+			m = locks.ShareRowExclusive
+		case ast.ATAddConstraint:
+			if c.Constraint.Kind == ast.ConstraintForeign {
+				m = locks.ShareRowExclusive
+			}
+		case ast.ATAttachPartition:
+			m = locks.ShareUpdateExclusive
+			others = append(others, lockedName{rel: c.Rel, mode: locks.AccessExclusive}, lockedName{s.Rel, m, locks.ShareRowExclusive})
+		case ast.ATDetachPartition, ast.ATDetachFinalize:
+			partition, referring := locks.AccessExclusive, locks.AccessExclusive
+			if c.Concurrently {
+				partition, referring = locks.ShareUpdateExclusive, locks.Share
+			}
+			if c.Concurrently || c.Kind == ast.ATDetachFinalize {
+				m = locks.ShareUpdateExclusive
+			}
+			others = append(others, lockedName{rel: c.Rel, mode: partition}, lockedName{s.Rel, m, referring})
+		case ast.ATAddInherit:
+			others = append(others, lockedName{rel: c.Rel, mode: locks.ShareUpdateExclusive})
+		}
+		d.mode = max(d.mode, m)
+	}
+	d.names = append([]lockedName{{rel: s.Rel, mode: d.mode}}, others...)
+	return d
+}
+
+// modeFor is the lock of a relation that the statement gives a new version.
+func (d ddl) modeFor(was *catalog.Relation, before, after *catalog.Catalog) locks.Mode {
+	is := after.RelationByOID(was.OID)
+	referring := len(after.ReferencingForeignKeys(was.OID)) - len(before.ReferencingForeignKeys(was.OID))
+	switch {
+	case is == nil, referring < 0:
+		return locks.AccessExclusive
+	case (was.Bound != nil || is.Bound != nil) && before.Edit().PartitionConstraint(was) != after.Edit().PartitionConstraint(is):
+		return locks.AccessExclusive // it may take other rows now
+	case !SameRows(was, is) || !alike(was.Constraints, is.Constraints) || !alike(was.Indexes, is.Indexes) ||
+		!reflect.DeepEqual(was.View, is.View) || was.Owner != is.Owner ||
+		was.Key != nil && len(before.AllChildren(was.OID)) != len(after.AllChildren(was.OID)):
+		return d.mode
+	case referring > 0:
+		return locks.ShareRowExclusive
+	}
+	return d.others
+}
