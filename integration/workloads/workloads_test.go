@@ -15,7 +15,7 @@ type workload struct {
 	beside string
 	// allowed has the SQLSTATEs that PostgreSQL gives, too.
 	allowed string
-	// advisory tells that it takes advisory locks. Those of a dead node last until it is back, or for ten seconds.
+	// advisory tells that it takes advisory locks. Those of a dead node last about two seconds longer than its others.
 	advisory bool
 
 	kept  string // a query for the $n of all turns that were committed
@@ -282,6 +282,20 @@ var workloads = []workload{
 			UPDATE t SET n = $n WHERE id = '$n'
 			COMMIT`,
 		kept: `SELECT n FROM t`,
+	},
+	{
+		name: "bookings",
+		schema: `CREATE TABLE booking (room int4range, during int4range, EXCLUDE USING gist (room WITH =, during WITH &&));
+			CREATE TABLE asked (id int)`,
+		turn: `BEGIN
+			INSERT INTO booking VALUES (int4range(0, $k), int4range($h, $h + 2)) ON CONFLICT DO NOTHING
+			INSERT INTO asked VALUES ($n)
+			COMMIT`,
+		others: []string{`BEGIN
+			DELETE FROM booking WHERE room = int4range(0, $k) AND during @> $h
+			COMMIT`},
+		kept:  `TABLE asked`,
+		holds: `SELECT count(*) = 0 FROM booking a JOIN booking b ON a.room = b.room AND a.during && b.during AND a.ctid <> b.ctid`,
 	},
 	{
 		name:   "savepoints",
