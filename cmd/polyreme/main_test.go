@@ -80,7 +80,8 @@ func TestWrongFlags(t *testing.T) {
 			t.Errorf("polyreme %s: got %v, want %q", args, err, want)
 		}
 		if _, err := os.Stat(dir); err == nil {
-			t.Fatalf("polyreme %s has made a data directory", args)
+			t.Errorf("polyreme %s has made a data directory", args)
+			os.RemoveAll(dir)
 		}
 	}
 }
