@@ -272,7 +272,11 @@ func TestWriterIsNotTurnedAway(t *testing.T) {
 			}
 		}
 	})
-	for range 20_000 {
+	writes := 20_000
+	if testing.Short() { // as under the race detector, which does not see the header in SQLite's memory
+		writes = 2_000
+	}
+	for range writes {
 		m.must(increment())
 	}
 	close(stop)
