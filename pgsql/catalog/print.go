@@ -30,7 +30,7 @@ func (p *Printer) ExprText(text string, pretty bool) string {
 	if p.Expr != nil && slices.ContainsFunc(PolicyMarks[:], func(mark string) bool { return strings.HasPrefix(text, mark+NoExpressions) }) {
 		return p.Expr(text, pretty)
 	}
-	text = p.showOperators(p.showNames(text))
+	text = p.showOperators(p.showNames(ReplaceWholeRows(text, func(columns string) string { return "ROW(" + columns + ")" })))
 	if exprs := splitExprs(text); len(exprs) > 1 {
 		for i, e := range exprs {
 			exprs[i] = p.ExprText(e, pretty)
@@ -81,7 +81,8 @@ func (p *Printer) Constraint(r *Relation, k *Constraint, pretty bool) string {
 			b.WriteString(" INCLUDE (" + columnNames(r, i.Include) + ")")
 		}
 	case Check:
-		b.WriteString("CHECK (" + p.ExprText(k.Expr, pretty) + ")")
+		text := ReplaceWholeRows(k.Expr, func(string) string { return QuoteIdent(r.Name) + ".*" })
+		b.WriteString("CHECK (" + p.ExprText(text, pretty) + ")")
 		if k.NoInherit {
 			b.WriteString(" NO INHERIT")
 		}

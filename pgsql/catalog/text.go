@@ -65,3 +65,28 @@ func UsedRelations(expr string) []uint32 {
 	})
 	return oids
 }
+
+// WholeRow begins a reference to the whole row of a table in an expression of the catalog. The names of its
+// columns follow. A row that was written out begins with the same word in capitals.
+const WholeRow = "row("
+
+// ReplaceWholeRows returns the expression with something else for each such reference. with is given the names.
+func ReplaceWholeRows(expr string, with func(columns string) string) string {
+	if !strings.Contains(expr, WholeRow) {
+		return expr
+	}
+	var b strings.Builder
+	copied, start := 0, -1
+	for i := 0; i < len(expr); i++ {
+		switch c := expr[i]; {
+		case c == '\'' || c == '"':
+			i = QuotedEnd(expr, i) - 1
+		case strings.HasPrefix(expr[i:], WholeRow) && (i == 0 || strings.IndexByte(" ([", expr[i-1]) >= 0):
+			start = i
+		case c == ')' && start >= 0:
+			b.WriteString(expr[copied:start] + with(expr[start+len(WholeRow):i]))
+			copied, start = i+1, -1
+		}
+	}
+	return b.String() + expr[copied:]
+}

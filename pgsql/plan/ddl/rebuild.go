@@ -12,6 +12,7 @@ import (
 
 // finish emits what the actions noted.
 func (t *alteration) finish() {
+	defer t.widenWholeRows()
 	for _, check := range t.checks {
 		t.AddSQL(check)
 	}
@@ -28,6 +29,21 @@ func (t *alteration) finish() {
 	}
 	for _, op := range t.native {
 		t.add(op)
+	}
+}
+
+// widenWholeRows gives the new columns to the checks of the whole row. That comes last, because the statement itself
+// still sees the old type of the table's rows. A family shares its checks, which keep their columns.
+func (t *alteration) widenWholeRows() {
+	if len(t.r.Columns) == len(t.old.Columns) || t.r.Parents != nil || t.r.HasSubclass {
+		return
+	}
+	var names []string
+	for _, c := range t.r.LiveColumns() {
+		names = append(names, catalog.QuoteIdent(c.Name))
+	}
+	for _, k := range t.r.Constraints {
+		k.Expr = catalog.ReplaceWholeRows(k.Expr, func(string) string { return catalog.WholeRow + strings.Join(names, ", ") + ")" })
 	}
 }
 

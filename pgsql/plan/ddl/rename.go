@@ -194,6 +194,9 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 		if text == "" || !strings.Contains(text, c.Name) {
 			return text
 		}
+		if r.Parents == nil && !r.HasSubclass { // so that a whole row stays one
+			text = catalog.ReplaceWholeRows(text, func(string) string { return catalog.QuoteIdent(r.Name) + ".*" })
+		}
 		s := d.analyzer.RelationScope(r)
 		x := d.analyzer.CatalogExpr(s, text)
 		for i := range s.Items[0].Entry.Columns {

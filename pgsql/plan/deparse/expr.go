@@ -643,7 +643,11 @@ func (p *deparser) row(x *tree.Row) {
 	case x.OfTrigger():
 		p.s(x.Entry.Alias, ".*")
 	default:
-		p.s("ROW(")
+		if x.Whole && x.Entry != nil && p.query == nil && p.qualifies == nil {
+			p.s(catalog.WholeRow)
+		} else {
+			p.s("ROW(")
+		}
 		for i, field := range x.Args {
 			if i > 0 {
 				p.s(", ")
