@@ -260,7 +260,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 
 func (l *loader) readColumns() error {
 	columns := `attrelid, attname, atttypid, attnum, atttypmod, attnotnull, attidentity, attgenerated,
-		attisdropped, attcollation, attinhcount, attislocal, attmissingval`
+		attisdropped, attcollation, attinhcount, attislocal, attmissingval, attcacheoff`
 	err := l.changed(columns, "pg_attribute ON attrelid = relation AND attnum > 0", func(v []types.Value) error {
 		return l.column(l.relations[oidOf(v[0])], v)
 	})
@@ -278,6 +278,9 @@ func (l *loader) column(r *Relation, v []types.Value) error {
 		Name: stringOf(v[1]), Type: types.OID(oidOf(v[2])), Num: shortOf(v[3]), Typmod: int32(v[4].Int64()),
 		NotNull: v[5].Bool(), Identity: charOf(v[6]), Generated: charOf(v[7]), Dropped: v[8].Bool(),
 		Collation: oidOf(v[9]), Heritage: Heritage{shortOf(v[10]), !v[11].Bool()}, Missing: stringOf(v[12]),
+	}
+	if v[13].Int64() == unknownMissingOffset {
+		column.Missing = MissingUnknown
 	}
 	if r == nil || int(column.Num) > len(r.Columns) {
 		return fmt.Errorf("relation %d: no column %d", oidOf(v[0]), column.Num)

@@ -182,6 +182,9 @@ func (w *rowWriter) class(r *Relation) {
 	}
 }
 
+// unknownMissingOffset is attcacheoff of a column with MissingUnknown, for which PostgreSQL has no place.
+const unknownMissingOffset = -2
+
 func (w *rowWriter) attribute(r *Relation, column *Column) {
 	length, byVal, align, storage := physicalType(column.Type)
 	var dimensions int
@@ -195,12 +198,15 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 	if column.Domain != 0 {
 		oid, typmod = column.Domain, -1
 	}
-	missing := column.Missing != "" && column.Missing != MissingUnknown
+	missing, offset := column.Missing, -1
+	if missing == MissingUnknown {
+		missing, offset = "", unknownMissingOffset
+	}
 	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(-1), number(length),
-		number(column.Num), number(dimensions), number(-1), number(typmod), flag(byVal), char(align),
-		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(missing),
+		number(column.Num), number(dimensions), number(offset), number(typmod), flag(byVal), char(align),
+		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
-		number(column.Collation), null, null, null, expr(column.Missing))
+		number(column.Collation), null, null, null, expr(missing))
 	if types.IsDeclared(oid) && r.Kind != KindIndex {
 		w.depend(PgClassOID, r.OID, column.Num, PgTypeOID, uint32(oid), 0, 'n')
 	}
