@@ -130,8 +130,8 @@ type Timing struct {
 // DefaultLease is that of Timing.Lease.
 const DefaultLease = 200 * time.Millisecond
 
-// Defaults of Timing: facts measured in docs/decisions, failover takes about two
-// heartbeats.
+// Defaults of Timing: facts measured in docs/decisions, failover from a silent leader takes about two
+// heartbeats. One whose process has ended is replaced sooner (vacancy.go).
 func (t Timing) withDefaults() Timing {
 	set := func(d *time.Duration, v time.Duration) {
 		if *d == 0 {

@@ -32,7 +32,7 @@
 // (commit.go). While locks hold, the entry applies. Where a fault has taken them, its conditions refuse it:
 // each changed row must be as it was found, each table must have the definition that it had, and a table
 // that was locked against writers must be unchanged. The entry also has the queries of the constraints that
-// no lock protects (Transaction.Assert), which may fail at COMMIT without any fault.
+// SQLite lacks (Transaction.Assert); the rows that they are about are protected by claims (rowlocks.Claimant).
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
