@@ -116,7 +116,7 @@ func (s *Store) Follow(relation uint32, rows []int64, from, to raftlog.Index) (n
 		}
 	}
 	now = make(map[int64]int64, len(origins))
-	for row, origin := range origins {
+	for row, origin := range origins { // in any order: they go into a map
 		now[origin] = row
 	}
 	return now
