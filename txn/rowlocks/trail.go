@@ -92,10 +92,13 @@ func (t *Trail) Fetch(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) 
 		if err != nil {
 			return false, err
 		}
-		if !differ || p.ByPlace {
+		if !differ || p.ByPlace || c.Mode == locks.ForKeyShare {
 			was, err := rowOf(began, texts[table], c.Key.Row)
 			if err != nil {
 				return false, err
+			}
+			if c.Mode == locks.ForKeyShare && sameKeys(p.Catalog.RelationByOID(table), was, row) { // that lock does not mind the rest
+				row = was
 			}
 			same := slices.EqualFunc(was, row, types.Value.Identical)
 			if differ = differ || !same; !same && p.ByPlace {
@@ -107,6 +110,21 @@ func (t *Trail) Fetch(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) 
 		}
 	}
 	return differ, nil
+}
+
+// sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.
+func sameKeys(r *catalog.Relation, was, is []types.Value) bool {
+	if was == nil || is == nil {
+		return false
+	}
+	for i, c := range r.LiveColumns() {
+		if !was[i].Identical(is[i]) && slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
+			return ix.Unique && plain(ix) && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return k.Num == c.Num })
+		}) {
+			return false
+		}
+	}
+	return true
 }
 
 // rowText is the query for the columns of a row. A constant follows them, since a table may have none.
