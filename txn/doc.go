@@ -67,7 +67,7 @@
 //  1. What a client was told about a committed write is what the log decided.
 //  2. A statement is planned for the catalog that the data it touches has: reads check the
 //     schema version of their snapshot, writes carry it as dependencies. A plan that is out of
-//     date is made again.
+//     date is made again. An old snapshot is seen through the newest schema (plans.Snapshot).
 //  3. What runs in a workspace is given its environment with it (environment.go).
 //  4. A workspace has all steps of the script and all savepoints, or is not used before they
 //     are there (Transaction.enter).
