@@ -108,6 +108,7 @@ fuzz:
 bench: build ## throughput and latency beside PostgreSQL, in one run
 	scripts/bench.sh
 	scripts/bench-transactions.sh
+	DELAY=1ms SCALES=4 CLIENTS="1 8" scripts/bench-transactions.sh
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh

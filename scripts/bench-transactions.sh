@@ -4,29 +4,44 @@
 # per second and their ratio. All nodes share this machine: so it also prints how much CPU
 # time a transaction takes on the busiest node of either cluster, which is what bounds it
 # where each node has a machine. fsync is on everywhere. SCALES, CLIENTS, SECONDS_EACH and
-# ROUNDS choose what is run.
+# ROUNDS choose what is run. With DELAY=1ms each direction between two nodes takes so long, also
+# between PostgreSQL's, and all clients are first at the leader and then at a follower.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/postgres.sh
 dir=$(mktemp -d)
 chmod 755 "$dir"
-demo=
+nodes= delay=
 cleanup() {
-  [ -z "$demo" ] || { kill -INT "$demo"; wait "$demo" || true; }
+  for pid in $nodes $delay; do kill "$pid"; wait "$pid" || true; done
   for d in alone primary s1 s2; do stop_postgres "$dir/$d"; done
   rm -rf "$dir"
 }
 trap cleanup EXIT
 export PGHOST=127.0.0.1 PGUSER=postgres PGDATABASE=postgres
 
-bin/polyreme demo --data "$dir/polyreme" --sql-port 16432 --peer-port 17432 --http-port 18432 >"$dir/demo.log" &
-demo=$!
+# Others reach a node, and the primary, at its port plus shift.
+shift=0
+if [ -n "${DELAY:-}" ]; then
+  shift=100
+  go build -o "$dir/delay" ./integration/delay
+  # shellcheck disable=SC2046
+  "$dir/delay" -by "$DELAY" $(for port in 17432 17433 17434 16502; do echo "127.0.0.1:$((port + shift))=127.0.0.1:$port"; done) &
+  delay=$!
+fi
+for n in 0 1 2; do # the first founds the cluster, and leads it
+  # shellcheck disable=SC2046
+  bin/polyreme start --data "$dir/n$n" --name "n$n" --sql-addr "127.0.0.1:$((16432 + n))" --http-addr "127.0.0.1:$((18432 + n))" \
+    --peer-addr "127.0.0.1:$((17432 + n))" --advertise-peer-addr "127.0.0.1:$((17432 + n + shift))" \
+    $([ "$n" = 0 ] || echo --join "127.0.0.1:$((17432 + shift))") >"$dir/n$n.log" 2>&1 &
+  nodes+=" $!"
+  for _ in $(seq 300); do ! psql -X -q -p $((16432 + n)) -c "SELECT count(*) FROM pg_class" >/dev/null 2>&1 || break; sleep 0.1; done
+done
 start_postgres "$dir/alone" 16501
 start_postgres "$dir/primary" 16502
-start_standby "$dir/s1" 16503 16502 s1
-start_standby "$dir/s2" 16504 16502 s2
+start_standby "$dir/s1" 16503 $((16502 + shift)) s1
+start_standby "$dir/s2" 16504 $((16502 + shift)) s2
 psql -X -q -p 16502 -c "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (s1,s2)'" -c "SELECT pg_reload_conf()" >/dev/null
-until grep -q Ctrl-C "$dir/demo.log"; do sleep 0.1; done
 
 cat >"$dir/ten.sql" <<'SQL'
 BEGIN;
@@ -88,16 +103,25 @@ run() {
 }
 
 compare() { # NAME CLIENTS FLAGS
-  local name=$1 clients=$2 flags=$3
-  for _ in $(seq "${ROUNDS:-2}"); do
-    echo "$(busiest "$clients" "$flags" "16432 16433 16434" $nodes) $(busiest "$clients" "$flags" 16502 "$primary") $(run "$clients" "$flags" 16501)"
-  done | awk -v name="$name" -v clients="$clients" '{p += $1; pc += $2; r += $3; rc += $4; a += $5}
-    END {printf "%-24s %7d %9.0f %9.0f %9.0f %8.2f× %8.2f× %8.0f %8.0f\n", name, clients, p / NR, r / NR, a / NR, p / r, p / a, pc / NR, rc / NR}'
+  if [ -z "${DELAY:-}" ]; then
+    compare_at "16432 16433 16434" "$@"
+  else
+    compare_at 16432 "$1, leader" "$2" "$3"
+    compare_at 16433 "$1, follower" "$2" "$3"
+  fi
 }
 
-echo "## pgbench, $(bin/polyreme version), $(nproc) cores, fsync on everywhere"
-printf '%-24s %7s %9s %9s %9s %9s %9s %8s %8s\n' transaction clients polyreme pg+2 pg "/pg+2" "/pg" "CPU µs" "of pg+2"
-nodes=$(pgrep -P "$demo") primary=$(head -1 "$dir/primary/postmaster.pid")
+compare_at() { # PORTS NAME CLIENTS FLAGS
+  local ports=$1 name=$2 clients=$3 flags=$4
+  for _ in $(seq "${ROUNDS:-2}"); do
+    echo "$(busiest "$clients" "$flags" "$ports" $nodes) $(busiest "$clients" "$flags" 16502 "$primary") $(run "$clients" "$flags" 16501)"
+  done | awk -v name="$name" -v clients="$clients" '{p += $1; pc += $2; r += $3; rc += $4; a += $5}
+    END {printf "%-32s %7d %9.0f %9.0f %9.0f %8.2f× %8.2f× %8.0f %8.0f\n", name, clients, p / NR, r / NR, a / NR, p / r, p / a, pc / NR, rc / NR}'
+}
+
+echo "## pgbench, $(bin/polyreme version), $(nproc) cores, fsync on everywhere${DELAY:+, $DELAY between the nodes}"
+printf '%-32s %7s %9s %9s %9s %9s %9s %8s %8s\n' transaction clients polyreme pg+2 pg "/pg+2" "/pg" "CPU µs" "of pg+2"
+primary=$(head -1 "$dir/primary/postmaster.pid")
 for scale in ${SCALES:-1 50}; do
   for port in 16432 16502 16501; do pgbench -i -q -s "$scale" -p "$port" >/dev/null 2>&1; done
   for clients in ${CLIENTS:-1 8 32}; do
@@ -110,9 +134,23 @@ for port in 16432 16502 16501; do
     -c "CREATE TABLE bench_job(id int PRIMARY KEY, done bool NOT NULL)" -c "CREATE INDEX ON bench_job(id) WHERE NOT done" \
     -c "INSERT INTO bench_job SELECT i, false FROM generate_series(1, 200000) i"
 done
-compare "ten inserts in a block" 8 "-f $dir/ten.sql -M prepared"
+for clients in ${CLIENTS:-1 8 32}; do compare "ten inserts in a block" "$clients" "-f $dir/ten.sql -M prepared"; done
+[ -z "${DELAY:-}" ] || exit 0
 compare "job queue" 16 "-f $dir/queue.sql -M prepared --max-tries=20"
 # Many clients, which PostgreSQL would need a pooler for.
-for clients in 32 128 256; do
-  printf '%-24s %7d %9.0f\n' "default, many clients" "$clients" "$(run "$clients" "-M prepared --max-tries=20" 16432 16433 16434)"
+for clients in 128 256; do
+  printf '%-32s %7d %9.0f\n' "default, many clients" "$clients" "$(run "$clients" "-M prepared --max-tries=20" 16432 16433 16434)"
+done
+
+# loop ROWS PORT PID: the ms of CPU that a node takes for so many inserts in a loop of PL/pgSQL
+loop() {
+  local before
+  before=$(cpu "$3")
+  psql -X -q -p "$2" -c "DO \$\$ BEGIN FOR i IN 1..$1 LOOP INSERT INTO bench_ten(n) VALUES (i); END LOOP; END \$\$"
+  sleep 0.1 # PostgreSQL's backend has to end
+  echo $((($(cpu "$3") - before) * 10))
+}
+read -r _ follower _ <<<"$nodes"
+for rows in 10000 100000; do
+  echo "PL/pgSQL loop of $rows inserts, ms of CPU: $(loop $rows 16433 "$follower") at a follower, $(loop $rows 16502 "$primary") at the primary"
 done
