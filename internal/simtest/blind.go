@@ -8,8 +8,8 @@ import (
 
 const blindRows = 2
 
-// blind has rows that clients count up without a look at them. Such an increment
-// has no conflict with another, whatever the order.
+// blind has rows that clients count up without a look at them. Such an increment waits for others, and is
+// refused only if its node was cut off until it lost the lock.
 type blind struct {
 	tally
 	mu         sync.Mutex // guards what follows
@@ -99,8 +99,9 @@ func (b *blind) add(w *worker, kind string, keys ...int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	i.outcome, i.ended = o, time.Now()
-	if code := errorCode(err); code == "40001" || code == "40P01" {
-		b.early = append(b.early, fmt.Sprintf("a blind increment (%s) is refused: %v", kind, err))
+	if code := errorCode(err); code == "40001" && !w.member.wasSilenced(i.began) || code == "40P01" {
+		b.early = append(b.early, fmt.Sprintf("a blind increment (%s) at %s from %s on is refused after %v: %v",
+			kind, w.member.name, i.began.Format(time.TimeOnly), i.ended.Sub(i.began), err))
 	}
 }
 

@@ -43,6 +43,8 @@ type member struct {
 
 	knows raftlog.Version // of an older release, 0 for this one
 
+	silencedUntil atomic.Int64 // the end of the last cut that may have taken the locks of its clients, in ns
+
 	slow  atomic.Int64 // how long it is at what it applies at once, in ns
 	hasty bool         // wrong on purpose: it shows what is not published
 	wrong bool         // on purpose as well: it applies other values

@@ -62,7 +62,10 @@ func (c *cluster) disaster(random *rand.Rand) {
 	}
 	victim := c.members[random.IntN(nodes)]
 	other := c.members[(random.IntN(nodes-1)+1+index(c.members, victim))%nodes]
-	pause := func(most time.Duration) { time.Sleep(time.Duration(random.Int64N(int64(most))) + time.Millisecond) }
+	upTo := func(most time.Duration) time.Duration {
+		return time.Duration(random.Int64N(int64(most))) + time.Millisecond
+	}
+	pause := func(most time.Duration) { time.Sleep(upTo(most)) }
 	switch random.IntN(7) {
 	case 0, 1:
 		c.crash(victim)
@@ -70,12 +73,10 @@ func (c *cluster) disaster(random *rand.Rand) {
 		c.start(victim)
 	case 2:
 		c.net.Isolate(victim.name, names...)
-		pause(6 * time.Second)
-		c.net.Heal()
+		c.cutOff(upTo(6*time.Second), victim)
 	case 3:
 		c.net.CutOneWay(victim.name, other.name)
-		pause(6 * time.Second)
-		c.net.Heal()
+		c.cutOff(upTo(6*time.Second), victim, other)
 	case 4:
 		c.net.SetDelay(victim.name, other.name, time.Duration(random.IntN(300))*time.Millisecond)
 		pause(4 * time.Second)
@@ -96,6 +97,25 @@ func (c *cluster) disaster(random *rand.Rand) {
 		victim.slow.Store(0)
 	}
 	pause(3 * time.Second)
+}
+
+// silence is how long a leader waits for a node before that may lose the locks of its clients.
+const silence = 2 * time.Second
+
+// cutOff heals the network after a while. If that takes long enough, the members count as silenced until then.
+func (c *cluster) cutOff(while time.Duration, members ...*member) {
+	healed := time.Now().Add(while)
+	c.t.Logf("%s is cut off from %s on for %v", members[0].name, time.Now().Format(time.TimeOnly), while)
+	for i := 0; i < len(members) && while >= silence; i++ {
+		members[i].silencedUntil.Store(healed.UnixNano())
+	}
+	time.Sleep(while)
+	c.net.Heal()
+}
+
+// wasSilenced tells whether a transaction that has just ended at the member has lasted long, and met such a cut.
+func (m *member) wasSilenced(began time.Time) bool {
+	return m.silencedUntil.Load() > began.UnixNano() && time.Since(began) >= silence
 }
 
 func index(members []*member, m *member) int {
