@@ -71,7 +71,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
 
 integration: build ## real processes, psql, pgbench and drivers
-	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v /regress)
+	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v -e /regress -e /random)
 	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
