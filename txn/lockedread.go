@@ -218,6 +218,9 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 		if err := t.move(ctx); err != nil {
 			return false, err
 		}
+		if err := t.freshPlan(ctx, q.portal); err != nil || q.portal.Plan.Statement != p.Statement { // a fault has let DDL pass
+			return false, err
+		}
 		g, err := q.lock(ctx, trail.Follow(t.space.Workspace))
 		if err == nil {
 			stale, err = t.outdated(ctx, g, p)

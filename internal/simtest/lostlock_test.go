@@ -3,6 +3,7 @@ package simtest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -81,4 +82,38 @@ func (s *session) must(sql string) {
 	if _, err := s.Exec(ctx, sql).ReadAll(); err != nil {
 		s.t.Fatalf("%s: %v", sql, err)
 	}
+}
+
+// TestWaitOutlivesItsTable: a query waits for a row while its node is cut off, and so loses the lock of the table.
+// Others replace the table meanwhile. The query then reads the new one.
+func TestWaitOutlivesItsTable(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) { makeTemplate(t, dir) })
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, dir, nodes)
+		defer c.close()
+		for _, m := range c.members {
+			c.start(m)
+		}
+		c.number("SELECT n FROM counted")
+		waiter, holder := c.session(c.members[0]), c.session(c.members[1])
+		holder.must("BEGIN; UPDATE counted SET n = 5")
+		late := make(chan string, 1)
+		go func() {
+			results, err := waiter.Exec(context.Background(), "SELECT n FROM counted FOR UPDATE").ReadAll()
+			if err != nil {
+				late <- err.Error()
+				return
+			}
+			late <- fmt.Sprintf("%s", results[0].Rows)
+		}()
+		time.Sleep(time.Second)
+		c.isolate(c.members[0])
+		time.Sleep(lockLossTime)
+		holder.must("CREATE TABLE fresh AS TABLE counted; DROP TABLE counted; ALTER TABLE fresh RENAME TO counted; COMMIT")
+		c.net.Heal()
+		if got := <-late; got != "[[5]]" {
+			t.Errorf("the query gives %s, want 5", got)
+		}
+	})
 }
