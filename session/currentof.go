@@ -23,22 +23,11 @@ func (s *Session) track(ctx context.Context, p *plans.Plan) (*plans.Plan, tracke
 	if !ok || q.Op != ast.SetOpNone || q.Distinct || len(q.DistinctOn)+len(q.GroupBy) > 0 {
 		return p, nil
 	}
-	wider, raw, tables := *q, p.Raw, tracked{}
-	for from := slices.Clone(q.From); len(from) > 0; from = from[1:] {
-		switch item := from[0].(type) {
-		case *ast.JoinExpr:
-			from = append(from, item.Left, item.Right)
-		case *ast.RangeVar:
-			if r, _ := s.resolve(p.Catalog, item); r != nil && r.Kind == catalog.KindTable && !r.System {
-				name := item.Name
-				if item.Alias != nil {
-					name = item.Alias.Name
-				}
-				for _, column := range []string{"tableoid", "ctid"} {
-					wider.Targets = append(slices.Clip(wider.Targets), ast.ResTarget{At: ast.NoPos, Value: &ast.ColumnRef{At: ast.NoPos, Names: []string{name, column}}})
-				}
-				tables = append(tables, r.OID)
-			}
+	wider, raw := *q, p.Raw
+	tables, names := s.trackable(p)
+	for _, name := range names {
+		for _, column := range []string{"tableoid", "ctid"} {
+			wider.Targets = append(slices.Clip(wider.Targets), ast.ResTarget{At: ast.NoPos, Value: &ast.ColumnRef{At: ast.NoPos, Names: []string{name, column}}})
 		}
 	}
 	// SERIALIZABLE compares what a query gives, and new rows may get another ctid at COMMIT.
@@ -51,6 +40,25 @@ func (s *Session) track(ctx context.Context, p *plans.Plan) (*plans.Plan, tracke
 		return p, nil
 	}
 	return next, tables
+}
+
+// trackable returns the tables in FROM of a query as its plan knows them, and their names there.
+func (s *Session) trackable(p *plans.Plan) (tables tracked, names []string) {
+	for from := slices.Clone(p.Raw.Stmt.(*ast.SelectStmt).From); len(from) > 0; from = from[1:] {
+		switch item := from[0].(type) {
+		case *ast.JoinExpr:
+			from = append(from, item.Left, item.Right)
+		case *ast.RangeVar:
+			if r, _ := s.resolve(p.Catalog, item); r != nil && r.Kind == catalog.KindTable && !r.System {
+				name := item.Name
+				if item.Alias != nil {
+					name = item.Alias.Name
+				}
+				tables, names = append(tables, r.OID), append(names, name)
+			}
+		}
+	}
+	return tables, names
 }
 
 // locate notes where a row that has just been read is, in a way that holds when the transaction moves.

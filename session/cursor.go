@@ -115,6 +115,14 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	if err := s.client.Query(ctx, &query.Portal); err != nil {
 		return err
 	}
+	if tables != nil { // a name may have come to mean another table while the query waited
+		now, _ := s.trackable(query.Plan)
+		if len(now) != len(tables) {
+			query.Close()
+			return txn.ErrPlanChanged()
+		}
+		tables = now
+	}
 	c := &cursor{
 		tables: tables, tx: s.client.Tx(),
 		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
