@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"slices"
+	"unsafe"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -211,13 +212,19 @@ func registerHstoreLists(r *registry, read func(f func(pairs []types.HstorePair,
 	}
 }
 
+// pairOf makes a pair that shares the bytes of two arguments, and so must not outlive the call.
+func pairOf(key, value types.Value) types.HstorePair {
+	text := func(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+	return types.HstorePair{Key: text(key.Bytes), Value: text(value.Bytes), Null: value.IsNull()}
+}
+
 func registerHstoreMakers(r *registry) {
 	for _, name := range []string{"hstore", "tconvert"} {
 		r.scalar(name+"(text,text)", func(_ *Env, a []types.Value) (types.Value, error) {
 			if a[0].IsNull() {
 				return types.Value{}, nil
 			}
-			return types.HstoreValue([]types.HstorePair{{Key: string(a[0].Bytes), Value: string(a[1].Bytes), Null: a[1].IsNull()}}), nil
+			return types.HstoreValue([]types.HstorePair{pairOf(a[0], a[1])}), nil
 		})
 	}
 	r.scalar("hstore(_text,_text)", func(e *Env, a []types.Value) (types.Value, error) {
@@ -245,7 +252,7 @@ func registerHstoreMakers(r *registry) {
 			if key.IsNull() {
 				return types.Value{}, types.ErrHstoreKey()
 			}
-			pairs[i] = types.HstorePair{Key: string(key.Bytes), Value: string(values.Elems[i].Bytes), Null: values.Elems[i].IsNull()}
+			pairs[i] = pairOf(key, values.Elems[i])
 		}
 		return types.HstoreValue(pairs), e.meter.Charge(hstoreWork * (len(a[0].Bytes) + len(a[1].Bytes)))
 	})

@@ -12,6 +12,7 @@ import (
 	"encoding/binary"
 	"hash"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -208,7 +209,8 @@ func EncryptPGP(data []byte, password string, o PGPOptions, mode byte, seconds u
 	if o.convertLines && mode != 'b' {
 		data = bytes.ReplaceAll(data, []byte("\n"), []byte("\r\n"))
 	}
-	body := appendPacket(nil, tagLiteral, append(binary.BigEndian.AppendUint32([]byte{mode, 0}, seconds), data...))
+	literal := binary.BigEndian.AppendUint32([]byte{mode, 0}, seconds)
+	body := slices.Concat(appendPacketHead(nil, tagLiteral, len(literal)+len(data)), literal, data)
 	if o.compress != 0 {
 		if body, err = compressed(body, o.compress, o.level); err != nil {
 			return nil, err
@@ -218,19 +220,31 @@ func EncryptPGP(data []byte, password string, o PGPOptions, mode byte, seconds u
 	if err != nil {
 		return nil, err
 	}
-	if err := charge(cipherWork * len(body)); err != nil {
-		return nil, err
-	}
-	out := appendPacket(nil, tagSessionKey, head)
+	out, owed := appendPacket(nil, tagSessionKey, head), len(body)
+	tag, sealed, vector := byte(tagProtected), []byte{1}, make([]byte, block)
 	if o.unprotected {
-		first := feedback(c, make([]byte, block), prefix, true)
-		return appendPacket(out, tagEncrypted, append(first, feedback(c, first[2:], body, true)...)), nil
+		tag, sealed = tagEncrypted, feedback(c, vector, prefix, true)
+		vector = sealed[2:]
+	} else {
+		body = append(append(slices.Grow(prefix, len(body)+2+sha1.Size), body...), 0xc0|tagChecksum, sha1.Size)
+		sum := sha1.Sum(body)
+		body = append(body, sum[:]...)
 	}
-	body = append(append(prefix, body...), 0xc0|tagChecksum, sha1.Size)
-	sum := sha1.Sum(body)
-	body = append(body, sum[:]...)
-	return appendPacket(out, tagProtected, append([]byte{1}, feedback(c, make([]byte, block), body, true)...)), nil
+	sealed = slices.Grow(sealed, len(body))
+	for piece := range slices.Chunk(body, cipherPiece) {
+		due := min(len(piece), owed)
+		if err := charge(cipherWork * due); err != nil {
+			return nil, err
+		}
+		sealed, owed = append(sealed, feedback(c, vector, piece, true)...), owed-due
+		vector = sealed[max(0, len(sealed)-block):]
+	}
+	return appendPacket(out, tag, sealed), nil
 }
+
+// cipherPiece is how many bytes are encrypted between two charges, at which a statement can end. It is a multiple
+// of every block's size.
+const cipherPiece = 1 << 20
 
 // cipherWork is the work of encrypting a byte.
 const cipherWork = 30
@@ -257,8 +271,13 @@ func compressed(body []byte, algorithm, level int) ([]byte, error) {
 
 // appendPacket appends a packet with a length of the new format (4.2.2).
 func appendPacket(dst []byte, tag byte, body []byte) []byte {
+	return append(appendPacketHead(dst, tag, len(body)), body...)
+}
+
+// appendPacketHead appends what comes before a body of n bytes.
+func appendPacketHead(dst []byte, tag byte, n int) []byte {
 	dst = append(dst, 0xc0|tag)
-	switch n := len(body); {
+	switch {
 	case n < 192:
 		dst = append(dst, byte(n))
 	case n < 8384:
@@ -266,7 +285,7 @@ func appendPacket(dst []byte, tag byte, body []byte) []byte {
 	default:
 		dst = binary.BigEndian.AppendUint32(append(dst, 255), uint32(n))
 	}
-	return append(dst, body...)
+	return dst
 }
 
 // feedback is the cipher feedback mode: each block is combined with the encrypted one before it.
