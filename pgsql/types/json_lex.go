@@ -47,10 +47,9 @@ func (l *jsonLexer) fail(detail string, args ...any) error {
 // context adds the part of the line before the error.
 func (l *jsonLexer) context(e *pgerr.Error) error {
 	const width, margin = 50, 3
-	from := l.lineStart
-	for l.end-from >= width {
-		_, size := utf8.DecodeRune(l.text[from:])
-		from += size
+	from := max(l.lineStart, l.end-width+1)
+	for from > l.lineStart && from < l.end && !utf8.RuneStart(l.text[from]) {
+		from++
 	}
 	if from-l.lineStart <= margin {
 		from = l.lineStart
