@@ -119,6 +119,12 @@ const (
 	// OpStagePart, from Version6 on, is OpStageAppend for rows that no entry can hold. Params[2] (BLOB) is the next part
 	// of their encoded values. The last part has the numbers of columns and of rows in Params[0] and [1], the others 0.
 	OpStagePart
+	// OpDropColumns, from Version6 on, is OpDefineTable for a table that loses the columns Params[1:]. Its rows stay
+	// as they are. Without SQL the rest of its definition does, too.
+	OpDropColumns
+	// OpFillColumn, from Version6 on, gives all rows of the table Params[0] one value in the column Params[1], which the
+	// operation before it has added. SQL is a query for the value, with the parameters Params[2:].
+	OpFillColumn
 
 	opStepEnd
 )
@@ -132,6 +138,7 @@ var kindNames = map[OpKind]string{
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
 	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
 	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
+	OpDropColumns: "drop columns", OpFillColumn: "fill a new column",
 }
 
 // String says what the kind does.

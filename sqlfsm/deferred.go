@@ -30,12 +30,36 @@ func (x *executor) other(op *raftlog.Operation) error {
 		if len(op.Params) == 1 {
 			return x.conn.Define(string(op.Params[0].Bytes), op.SQL)
 		}
+	case raftlog.OpDropColumns:
+		if names := textsOf(op.Params); len(names) > 1 {
+			return x.conn.Define(names[0], op.SQL, names[1:]...)
+		}
+	case raftlog.OpFillColumn:
+		if len(op.Params) >= 2 {
+			return x.fillColumn(op)
+		}
 	case raftlog.OpDropTables:
 		return x.conn.DropTables(textsOf(op.Params))
 	case raftlog.OpEstimate:
 		return x.conn.Estimate(textsOf(op.Params))
 	}
 	return pgerr.New(pgerr.ProtocolViolation, "operation not understood: %d", op.Kind)
+}
+
+// fillColumn is OpFillColumn.
+func (x *executor) fillColumn(op *raftlog.Operation) error {
+	query, err := x.prepare(op.SQL)
+	if err != nil {
+		return err
+	}
+	var row []types.Value
+	if err = query.BindAll(op.Params[2:]); err == nil {
+		row, err = firstRow(query, 1)
+	}
+	if query.Release(); row == nil {
+		return err
+	}
+	return x.conn.Fill(string(op.Params[0].Bytes), string(op.Params[1].Bytes), row[0])
 }
 
 // checkAgain switches foreign keys on, and to being checked at once, after an entry

@@ -92,7 +92,7 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 		l.foreign = true
 	case c.Op == sqlite.Insert:
 		start := len(l.values)
-		l.values = appendRow(l.values, &t.Layout, c.New)
+		l.values = appendRow(l.values, &t.Layout, func(i int) types.Value { return c.New(t.Places[i]) })
 		t.add(ChangedRow{Before: c.NewRowID, After: c.NewRowID, Stays: true, Differs: ^ColumnSet(0), start: start, end: len(l.values)})
 	default:
 		l.change(t, c, own)
@@ -131,7 +131,7 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 	l.old = l.old[:0]
 	for i := range t.Columns {
 		if i != t.RowID {
-			l.old = append(l.old, c.Old(i))
+			l.old = append(l.old, c.Old(t.Places[i]))
 		}
 	}
 	at, start := t.find(c.OldRowID), len(l.values)
@@ -145,7 +145,7 @@ func (l *rowLog) change(t *TableChanges, c *sqlite.Change, own bool) {
 	}
 	old := l.old
 	l.values = appendRow(l.values, &t.Layout, func(i int) types.Value {
-		v := c.New(i)
+		v := c.New(t.Places[i])
 		if !v.Identical(old[0]) {
 			t.sets[i], row.Differs = true, row.Differs|ColumnAt(i)
 		}

@@ -15,6 +15,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/service/oid"
 	"polyreme/txn/plans"
 	"polyreme/txn/script"
@@ -109,7 +110,7 @@ func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *
 	options := plan.Options{
 		Catalog: cat, SearchPath: c.SearchPath(), NamedPath: c.NamedPath(), Env: c.ValueEnv(cat),
 		Literals: &literals.Env, User: c.User(), OIDs: &c.oids, SkipBodies: c.settings.SkipBodies,
-		Interrupted: func() error { return context.Cause(ctx) },
+		Interrupted: func() error { return context.Cause(ctx) }, Format6: c.node.Store.Version() >= raftlog.Version6,
 	}
 	who := c.settings.Identity()
 	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text

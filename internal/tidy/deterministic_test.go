@@ -183,7 +183,7 @@ func exportFiles(t *testing.T) map[string]string {
 var readers = map[string]string{
 	"raftlog/version1.go":       "entries that say by texts what they do",
 	"sqlfsm/sqlite/declared.go": "definitions that only SQLite keeps", "sqlfsm/sqlite/define.go": "the name in a CREATE TABLE",
-	"sqlfsm/sqlite/understand.go": "the names that a build must know",
+	"sqlfsm/sqlite/understand.go": "the names that a build must know", "sqlfsm/sqlite/columns.go": "the columns in a CREATE TABLE",
 }
 
 // searches are the functions that find something in a text or take it apart.

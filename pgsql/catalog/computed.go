@@ -47,7 +47,7 @@ func (i *Index) HiddenColumns() (columns []HiddenColumn) {
 	return columns
 }
 
-// HiddenColumns returns those of all indexes, in the order in which they follow the table's own columns.
+// HiddenColumns returns those of all indexes, by name.
 func (r *Relation) HiddenColumns() (columns []HiddenColumn) {
 	for _, i := range r.Indexes {
 		columns = append(columns, i.HiddenColumns()...)

@@ -24,7 +24,7 @@ func init() {
 		receive: withMods(func(typmod int32, data []byte) (Value, error) { return bitsRecv(data, typmod, fitVarbit) }),
 		send:    bitsSend, spelling: "bit varying", modifier: lengthModifier("varbit", BitsMax, 0, fitVarbit),
 	})
-	ByOID(VarbitOID).modifier.widens = func(from, to int32) bool { return to >= from }
+	ByOID(VarbitOID).modifier.widens = func(from, to int32) bool { return from >= 0 && to >= from }
 }
 
 // bitsIn reads b and binary digits, x and hexadecimal ones, or binary digits alone.

@@ -346,6 +346,11 @@ var intervalModifier = modifier{
 	apply: func(typmod int32, v Value, _ bool) (Value, error) {
 		return IntervalOf(v).ApplyTypmod(typmod).Value(), nil
 	},
+	widens: func(from, to int32) bool {
+		_, precision := splitIntervalTypmod(from)
+		fields, newPrecision := splitIntervalTypmod(to)
+		return fields == intervalFullRange && (newPrecision >= 6 || from >= 0 && newPrecision >= precision)
+	},
 }
 
 // ApplyTypmod cuts i to the fields of the typmod and rounds its seconds.

@@ -20,7 +20,7 @@ type modifier struct {
 	// apply is the length coercion: a cast of the type to itself.
 	apply func(typmod int32, v Value, explicit bool) (Value, error)
 	// widens tells whether every value under one typmod is the same under another.
-	// nil: never.
+	// nil: never. from may be -1.
 	widens func(from, to int32) bool
 }
 
@@ -48,7 +48,7 @@ func Widens(oid OID, from, to int32) bool {
 		return true
 	}
 	t := ByOID(oid)
-	return from >= 0 && t != nil && t.modifier != nil && t.modifier.widens != nil && t.modifier.widens(from, to)
+	return t != nil && t.modifier != nil && t.modifier.widens != nil && t.modifier.widens(from, to)
 }
 
 // ApplyTypmod forces v, of type oid, into typmod: length, precision and scale,
@@ -117,5 +117,6 @@ func precisionModifier(rest string, round func(typmod int32, v Value) Value) *mo
 			return append(dst, rest...)
 		},
 		apply: func(typmod int32, v Value, _ bool) (Value, error) { return round(typmod, v), nil },
+		widens: func(from, to int32) bool { return to == precisionMax || from >= 0 && to >= from },
 	}
 }

@@ -42,7 +42,7 @@ var numericModifier = modifier{
 	widens: func(from, to int32) bool {
 		precision, scale, _ := NumericTypmod(from)
 		newPrecision, newScale, _ := NumericTypmod(to)
-		return newScale == scale && newPrecision >= precision
+		return from >= 0 && newScale == scale && newPrecision >= precision
 	},
 }
 

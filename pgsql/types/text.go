@@ -16,7 +16,7 @@ func init() {
 	implement(VarcharOID, behaviour{
 		input: withMods(varcharIn), spelling: "character varying", modifier: textModifier("varchar", varcharIn),
 	})
-	ByOID(VarcharOID).modifier.widens = func(from, to int32) bool { return to >= from }
+	ByOID(VarcharOID).modifier.widens = func(from, to int32) bool { return from >= 0 && to >= from }
 	implement(BpcharOID, behaviour{
 		input: withMods(bpcharIn), outputFor: bpcharEncoder, spelling: "character", unmodified: "bpchar", hashed: bytesOut, modifier: textModifier("char", bpcharIn),
 	})

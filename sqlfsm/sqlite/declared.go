@@ -72,6 +72,15 @@ func IndexTerms(sql string) (table string, terms []string, where string) {
 	if !ok {
 		return "", nil, ""
 	}
+	terms, rest := splitList(list)
+	for i := range terms {
+		terms[i] = strings.TrimSuffix(terms[i], " DESC")
+	}
+	return strings.Trim(strings.TrimSpace(table), `"`), terms, strings.TrimPrefix(strings.TrimSpace(rest), "WHERE ")
+}
+
+// splitList takes apart what follows an opening parenthesis: the items up to the closing one, and what comes after that.
+func splitList(list string) (items []string, rest string) {
 	depth, begin, quoted := 1, 0, byte(0)
 	for i := 0; i < len(list) && depth > 0; i++ {
 		switch c := list[i]; {
@@ -88,11 +97,10 @@ func IndexTerms(sql string) (table string, terms []string, where string) {
 				depth--
 			}
 			if c == ',' || depth == 0 {
-				terms = append(terms, strings.TrimSuffix(strings.TrimSpace(list[begin:i]), " DESC"))
+				items = append(items, strings.TrimSpace(list[begin:i]))
 				begin = i + 1
 			}
 		}
 	}
-	where = strings.TrimPrefix(strings.TrimSpace(list[begin:]), "WHERE ")
-	return strings.Trim(strings.TrimSpace(table), `"`), terms, where
+	return items, list[begin:]
 }

@@ -20,15 +20,16 @@ import (
 // connections do that learn of a change of the writer (schema.go).
 //
 // The cells of a row follow the order of the columns in the text. That is why the columns
-// that are there must stay, with their types; new ones at the end are NULL in the rows.
+// that are there keep their places and their types; new ones at the end are NULL in the rows
+// (but see columns.go).
 
 const defineSavepoint = "define"
 
 // Define replaces the definition of a table by another CREATE TABLE, which may rename a
-// table that has no indexes. Columns may be added at the end. That the rows keep to what
-// the constraints say is for the caller to see to. After an error nothing has changed.
-func (c *Conn) Define(table, definition string) error {
-	return c.schema.redefine(func() error { return c.schema.define(table, definition) })
+// table that has no indexes; by "" it stays. Columns may be added, and those that are named are dropped.
+// That the rows keep to what the constraints say is for the caller to see to. After an error nothing has changed.
+func (c *Conn) Define(table, definition string, dropped ...string) error {
+	return c.schema.redefine(func() error { return c.schema.define(table, definition, dropped) })
 }
 
 // redefine makes a change of sqlite_schema, all of it or nothing.
@@ -50,36 +51,52 @@ func (c *schema) redefine(change func() error) error {
 	return err
 }
 
-func (c *schema) define(table, definition string) error {
-	name, _, ok := strings.Cut(strings.TrimPrefix(definition, "CREATE TABLE "), " ")
-	if !ok {
+func (c *schema) define(table, text string, dropped []string) error {
+	name, _, ok := strings.Cut(strings.TrimPrefix(text, "CREATE TABLE "), " ")
+	if !ok && text != "" {
 		return definitionError("not the definition of a table")
+	}
+	stored, err := c.storedDefinition(table)
+	if err != nil {
+		return err
+	}
+	if text == "" {
+		name, text = table, stored
+	}
+	d := parseDefinition(text)
+	if columns := d.over(parseDefinition(stored), dropped); !slices.Equal(columns, d.columns) {
+		d.columns = columns
+		text = d.String()
 	}
 	before, err := c.layout(table)
 	if err != nil {
 		return err
 	}
-	if len(before) == 0 {
-		return definitionError("no such table: " + table)
-	}
-	c.alters(table)
-	c.alters(name)
-	cookie, err := c.write("UPDATE sqlite_schema SET name = ?2, tbl_name = ?2, sql = ?3 WHERE type = 'table' AND name = ?1",
-		table, name, definition)
-	if err != nil {
-		return err
-	}
-	if err := c.parseAgain(map[string]bool{table: true, name: true}, cookie); err != nil {
+	if err := c.replace(table, name, text); err != nil {
 		return err
 	}
 	after, err := c.layout(name)
 	if err != nil {
 		return err
 	}
-	if len(after) < len(before) || !slices.Equal(before, after[:len(before)]) {
+	same := func(was, is storedColumn) bool {
+		return was == is || slices.Contains(dropped, was.name) && (was.form == is.form || IsDropped(is.name) && !was.key)
+	}
+	if len(after) < len(before) || !slices.EqualFunc(before, after[:len(before)], same) {
 		return definitionError("another definition has other columns: " + table)
 	}
 	return nil
+}
+
+// replace gives a table a name and a text.
+func (c *schema) replace(table, name, text string) error {
+	c.alters(table)
+	c.alters(name)
+	cookie, err := c.write("UPDATE sqlite_schema SET name = ?2, tbl_name = ?2, sql = ?3 WHERE type = 'table' AND name = ?1", table, name, text)
+	if err != nil {
+		return err
+	}
+	return c.parseAgain(map[string]bool{table: true, name: true}, cookie)
 }
 
 // definitionError is the error of a definition that does not fit: the same on all nodes.
@@ -87,9 +104,15 @@ func definitionError(message string) error {
 	return &Error{Code: lib.SQLITE_ERROR, Extended: lib.SQLITE_ERROR, Message: message, Offset: -1}
 }
 
-// layout describes how the rows of a table are stored; it is empty if there is none.
-func (c *schema) layout(table string) (columns []string, err error) {
-	s, err := c.Prepare("SELECT name || ' ' || type || ' ' || pk || ' ' || hidden FROM pragma_table_xinfo(?1) ORDER BY cid")
+// storedColumn is a column as far as it decides how rows are stored.
+type storedColumn struct {
+	name, form string
+	key        bool
+}
+
+// layout describes how the rows of a table are stored.
+func (c *schema) layout(table string) (columns []storedColumn, err error) {
+	s, err := c.Prepare("SELECT name, type || ' ' || pk || ' ' || hidden, pk FROM pragma_table_xinfo(?1) ORDER BY cid")
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +125,7 @@ func (c *schema) layout(table string) (columns []string, err error) {
 		if err != nil || !row {
 			return columns, err
 		}
-		columns = append(columns, string(s.ColumnBytes(0)))
+		columns = append(columns, storedColumn{string(s.ColumnBytes(0)), string(s.ColumnBytes(1)), s.ColumnInt64(2) != 0})
 	}
 }
 

@@ -78,7 +78,7 @@ func (c *schema) roots(tables map[string]bool) (pages []int32, found int, err er
 func nameList(tables map[string]bool) string {
 	names := slices.Sorted(maps.Keys(tables))
 	for i, name := range names {
-		names[i] = "'" + strings.ReplaceAll(name, "'", "''") + "'"
+		names[i] = quoteText(name)
 	}
 	return strings.Join(names, ",")
 }

@@ -163,7 +163,11 @@ func (h *Change) Old(i int) types.Value {
 		return types.Value{}
 	}
 	c := h.conn
-	return h.value(lib.Xsqlite3_preupdate_old(c.tls, c.db, int32(i), c.scratch+48))
+	v := h.value(lib.Xsqlite3_preupdate_old(c.tls, c.db, int32(i), c.scratch+48))
+	if v.Kind == types.Int && columnAt(h.table(), i).Faffinity == lib.SQLITE_AFF_REAL {
+		return types.FloatValue(float64(v.Int64())) // SQLite forgets that for the value of a row that lacks the column
+	}
+	return v
 }
 
 // New returns column i after an Insert or Update; NULL for a Delete.

@@ -8,26 +8,38 @@ import (
 	lib "modernc.org/sqlite/lib"
 )
 
-// Layout is how a table is made, as far as one has to know it to change its rows.
+// Layout is how a table is made, as far as one has to know it to change its rows. It leaves out dropped columns.
 type Layout struct {
 	Columns []string
 	RowID   int    // the column that is the rowid, -1 if there is none
 	Unique  []bool // which columns decide about unique keys, but for the rowid
+	Places  []int  // of the columns in a Change
 }
 
 // Layout describes the table whose row changes. It may be kept.
 func (h *Change) Layout() Layout {
-	table := at[lib.TTable](at[lib.TPreUpdate](at[lib.Tsqlite3](h.conn.db).FpPreUpdate).FpTab)
-	l := Layout{Columns: make([]string, table.FnCol), RowID: int(table.FiPKey), Unique: make([]bool, table.FnCol)}
-	for i := range l.Columns {
-		l.Columns[i] = libc.GoString(at[lib.TColumn](table.FaCol + uintptr(i)*unsafe.Sizeof(lib.TColumn{})).FzCnName)
+	table := h.table()
+	var l Layout
+	for i := range int(table.FnCol) {
+		if name := libc.GoString(columnAt(table, i).FzCnName); !IsDropped(name) {
+			l.Columns, l.Places = append(l.Columns, name), append(l.Places, i)
+		}
 	}
+	l.RowID, l.Unique = slices.Index(l.Places, int(table.FiPKey)), make([]bool, len(l.Columns))
 	for p := table.FpIndex; p != 0; p = at[lib.TIndex](p).FpNext {
 		if index := at[lib.TIndex](p); index.FonError != lib.OE_None {
 			l.unique(index)
 		}
 	}
 	return l
+}
+
+func (h *Change) table() *lib.TTable {
+	return at[lib.TTable](at[lib.TPreUpdate](at[lib.Tsqlite3](h.conn.db).FpPreUpdate).FpTab)
+}
+
+func columnAt(table *lib.TTable, i int) *lib.TColumn {
+	return at[lib.TColumn](table.FaCol + uintptr(i)*unsafe.Sizeof(lib.TColumn{}))
 }
 
 // unique notes the columns of a unique index. One of expressions, or of some rows only, may
@@ -41,6 +53,6 @@ func (l *Layout) unique(index *lib.TIndex) {
 		return
 	}
 	for _, n := range columns {
-		l.Unique[n] = true
+		l.Unique[slices.Index(l.Places, int(n))] = true
 	}
 }

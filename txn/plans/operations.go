@@ -15,7 +15,7 @@ import (
 var steps = [...]raftlog.OpKind{
 	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
 	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
-	emit.StoreRows: raftlog.OpChangeRow,
+	emit.StoreRows: raftlog.OpChangeRow, emit.DropColumns: raftlog.OpDropColumns, emit.FillColumn: raftlog.OpFillColumn,
 }
 
 // AppendOperations appends the operations of a write, as the log has them. given are the

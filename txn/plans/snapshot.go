@@ -89,19 +89,19 @@ func (s Snapshot) losesParents(p *Plan) bool {
 }
 
 // stores tells whether rows that are stored for one definition of a table are rows of a later one, once they have
-// its new columns. A query does not mind a column that has been dropped.
+// its new columns.
 func stores(was, is *catalog.Relation, writes bool) bool {
 	if len(is.Columns) < len(was.Columns) {
 		return false
 	}
 	added := is.Columns[len(was.Columns):]
 	for i, old := range was.Columns {
-		if c := is.Columns[i]; c.Dropped && !old.Dropped && (writes || len(added) > 0) || !c.Dropped && c.Type != old.Type {
+		if c := is.Columns[i]; !c.Dropped && c.Type != old.Type {
 			return false
 		}
 	}
 	for _, c := range added {
-		if c.Missing == catalog.MissingUnknown || was.HiddenColumns() != nil {
+		if c.Missing == catalog.MissingUnknown {
 			return false
 		}
 	}

@@ -1,12 +1,9 @@
 package rowlocks
 
 import (
-	"bytes"
-
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 )
 
@@ -18,21 +15,34 @@ func Unchanged(cat *catalog.Catalog, snapshot, newest *sqlfsm.Reader, items []lo
 		if it.Key.Scope != locks.OneRow || r == nil || r.Index != nil || r.System || !touched(r.OID) {
 			continue
 		}
-		var rows [2][]byte
+		var rows [2]map[string]types.Value
 		for i, state := range [...]*sqlfsm.Reader{snapshot, newest} {
 			if rows[i], err = storedRow(state, r.Physical, it.Key.Row); err != nil {
 				return false, err
 			}
 		}
-		if !bytes.HasPrefix(rows[1], rows[0]) { // columns may have been added
+		if !staysSame(r, rows[0], rows[1]) {
 			return false, nil
 		}
 	}
 	return true, nil
 }
 
-// storedRow returns the values of a row in one state, nil if it is not there.
-func storedRow(state *sqlfsm.Reader, table string, rowid int64) (row []byte, err error) {
+// staysSame compares a row of r with what it is later, when columns may have been added and dropped.
+func staysSame(r *catalog.Relation, was, is map[string]types.Value) bool {
+	if was == nil || is == nil {
+		return was == nil
+	}
+	for _, c := range r.LiveColumns() {
+		if now, stays := is[c.Physical]; stays && !now.Identical(was[c.Physical]) {
+			return false
+		}
+	}
+	return true
+}
+
+// storedRow returns the values of a row in one state by column, nil if it is not there.
+func storedRow(state *sqlfsm.Reader, table string, rowid int64) (map[string]types.Value, error) {
 	stmt, err := state.Conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
 	if err != nil {
 		return nil, err
@@ -41,9 +51,12 @@ func storedRow(state *sqlfsm.Reader, table string, rowid int64) (row []byte, err
 	if err := stmt.BindAll([]types.Value{types.IntValue(rowid)}); err != nil {
 		return nil, err
 	}
-	found, err := stmt.Step()
-	for i := 0; found && i < stmt.ColumnCount(); i++ {
-		row = raftlog.AppendValue(row, stmt.Column(i))
+	if found, err := stmt.Step(); !found {
+		return nil, err
 	}
-	return row, err
+	row := map[string]types.Value{}
+	for i := range stmt.ColumnCount() {
+		row[stmt.ColumnName(i)] = stmt.Column(i).Clone()
+	}
+	return row, nil
 }

@@ -175,7 +175,8 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 		if c.Dropped || c.Generated != 0 || hasColumn(p.Columns, c) {
 			continue
 		}
-		if m.storedDefault(c) == "" && c.Identity == 0 && c.Physical != p.Target.Relation.RowID {
+		// SQLite would give a column with a missing value that one in the place of NULL.
+		if m.storedDefault(c) == "" && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
 			continue
 		}
 		p.Columns = append(p.Columns, c)

@@ -1,8 +1,6 @@
 package ddl
 
 import (
-	"strings"
-
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -10,7 +8,7 @@ import (
 )
 
 // Adopt returns the operations that give a table or a sequence of an old snapshot the definition that it has now. was is nil
-// where the snapshot does not have the table, which is empty then. Else no column may have gone or changed its
+// where the snapshot does not have the table, which is empty then. Else no column may have changed its
 // type, and the new ones must know their missing values.
 func (d *Planner) Adopt(was, is *catalog.Relation) []emit.Op {
 	if d.ops = nil; is.Sequence != nil { // its values come through the log
@@ -24,16 +22,22 @@ func (d *Planner) Adopt(was, is *catalog.Relation) []emit.Op {
 		d.createIndexes(is)
 		return d.ops
 	}
-	d.add(d.defineOp(is, is.Physical))
-	var set []string
-	var values []types.Value
-	for _, c := range is.Columns[len(was.Columns):] {
-		if c.Missing != "" {
-			set, values = append(set, c.Physical+" = ?"), append(values, d.missingValue(c))
+	var dropped []string
+	for _, c := range was.LiveColumns() {
+		if is.ColumnByNum(c.Num).Dropped {
+			dropped = append(dropped, c.Physical)
 		}
 	}
-	if set != nil {
-		d.add(emit.Op{SQL: "UPDATE " + is.Physical + " SET " + strings.Join(set, ", "), Verb: emit.VerbFirst, Params: values, Sets: 1})
+	for _, i := range was.Indexes {
+		if dropped != nil && i.Physical != "" && is.IndexByOID(i.OID) == nil { // one that is newer than the snapshot is not there
+			d.AddSQL("DROP INDEX IF EXISTS " + i.Physical)
+		}
+	}
+	d.add(withoutColumns(d.defineOp(is, is.Physical), textValues(dropped...)))
+	for _, c := range is.Columns[len(was.Columns):] {
+		if c.Missing != "" {
+			d.add(fillOp(is, c, "?", d.missingValue(c)))
+		}
 	}
 	return d.ops
 }

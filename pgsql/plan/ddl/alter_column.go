@@ -53,12 +53,21 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	column.NotNull, column.Domain = false, 0
 	t.define()
 	t.source[column.Num] = value
+	x := t.values[column.Num].x
+	once := value != "NULL" && t.keepsRows() && column.Generated == 0 && !tree.IsVolatile(x) // all rows get the same
 	if value != "NULL" {
-		column.Missing = t.missingText(column, t.values[column.Num].x)
-		t.native = append(t.native, emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst})
+		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst}
+		if once {
+			fill = fillOp(t.r, column, value)
+		}
+		column.Missing, t.native = t.missingText(column, x), append(t.native, fill)
 	}
 	t.addedDomain(column, domain)
-	if notNull {
+	switch {
+	case !notNull:
+	case once:
+		t.requireValues(column, "(SELECT "+column.Physical+" FROM "+t.r.Physical+" LIMIT 1)")
+	default:
 		t.setNotNull(column)
 		if value == "NULL" {
 			t.checks = append(t.checks, RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
@@ -94,12 +103,15 @@ func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
 
 // setNotNull is SET NOT NULL.
 func (t *alteration) setNotNull(c *catalog.Column) {
-	if c.NotNull {
-		return
+	if !c.NotNull {
+		t.requireValues(c, t.r.Physical)
 	}
+}
+
+// requireValues makes a column NOT NULL, after a look at some rows.
+func (t *alteration) requireValues(c *catalog.Column, rows string) {
 	c.NotNull = true
-	t.raise([]int16{c.Num}, t.nullsError(c), "",
-		"SELECT 1 FROM "+t.r.Physical+" WHERE "+c.Physical+" IS NULL")
+	t.raise([]int16{c.Num}, t.nullsError(c), "", "SELECT 1 FROM "+rows+" WHERE "+c.Physical+" IS NULL")
 	t.define()
 }
 
@@ -226,6 +238,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 	}
 	name := "column " + catalog.QuoteIdent(c.Name) + " of " + t.describe(t.old)
 	t.dropColumnUsers(c, cmd.Behavior, name)
+	again := t.again
 	for _, k := range slices.Clone(t.r.Constraints) {
 		if slices.Contains(k.Columns, c.Num) || k.OwnsIndex() && t.indexUses(t.r.IndexByOID(k.Index), c.Num) {
 			t.removeConstraint(k, cmd.Behavior, name)
@@ -240,12 +253,30 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 		t.Edit.DropRelation(c.OwnedSequence)
 	}
 	t.addedDomain(c, 0) // SQLite keeps a column that a constraint names
-	t.native = append(t.native, emit.Op{SQL: "ALTER TABLE " + t.r.Physical + " DROP COLUMN " + c.Physical})
 	t.Edit.DropColumn(t.r, c.Num)
+	if t.keepsRows() && c.Physical == t.old.RowID && len(t.r.StoredTables()) == 1 { // the triggers of inverted indexes name the rowid
+		t.again = again
+		t.dropRowID(c)
+		return
+	}
+	t.native = append(t.native, t.dropColumnOp(t.r.Physical, c.Physical))
+}
+
+// dropRowID drops the integer primary key: its values number the rows from now on. The definitions before
+// this one had lost the key but still had the column, which no stored table can.
+func (t *alteration) dropRowID(c *catalog.Column) {
+	dropped := textValues(c.Physical)
+	t.native = slices.DeleteFunc(t.native, func(op emit.Op) bool {
+		if op.Step == emit.DropColumns {
+			dropped = append(dropped, op.Params[1:]...)
+		}
+		return op.Step == emit.DropColumns || op.Step == emit.DefineTable
+	})
+	t.native = append(t.native, withoutColumns(t.defineOp(t.r, t.r.Physical), dropped))
 }
 
 func (t *alteration) dropIndex(i *catalog.Index) {
-	t.native = append(t.native, dropIndexOps(i)...)
+	t.native = append(t.native, t.dropIndexOps(i)...)
 	t.Edit.DropIndex(t.r, i.OID)
 }
 
@@ -323,7 +354,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	}
 	value := t.bareSQL(s.Items[0].Entry, y)
 	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
-	keeps := value == c.Physical || cmd.Expr == nil && oid == c.Type && types.Widens(oid, c.Typmod, typmod)
+	keeps := value == c.Physical || t.keepsValues(y, c.Num)
 	if c.Missing != "" && (!keeps || oid != c.Type) {
 		c.Missing = catalog.MissingUnknown
 	}
@@ -331,7 +362,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.checkNoKey(c)
 	}
 	switch {
-	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && (t.inTexts(c.Num) || len(t.r.StoredTables()) > 1):
+	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
 		t.again = true // what is declared over the column means something else now
 	case keeps:
 	case c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
@@ -357,7 +388,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.again = t.again || t.r.RowID != t.old.RowID
 }
 
-// inTexts tells whether a check, an index expression or a predicate uses the column.
+// inTexts tells whether a check, an index expression, a predicate or the triggers of an inverted index use the column.
 func (t *alteration) inTexts(num int16) bool {
 	for _, k := range t.r.Constraints {
 		if k.Kind == catalog.Check && slices.Contains(k.Columns, num) {
@@ -366,7 +397,7 @@ func (t *alteration) inTexts(num int16) bool {
 	}
 	return slices.ContainsFunc(t.r.Indexes, func(i *catalog.Index) bool {
 		return t.textUses(i.Where, num) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool {
-			return t.textUses(key.Expr, num)
+			return t.textUses(key.Expr, num) || i.Inverted && key.Num == num
 		})
 	})
 }

@@ -387,6 +387,9 @@ func (t *alteration) raiseDuplicates(i *catalog.Index) {
 
 // raiseDangling checks the rows against a new foreign key.
 func (t *alteration) raiseDangling(k *catalog.Constraint) {
+	if !slices.ContainsFunc(k.Columns, func(num int16) bool { return t.source[num] != "NULL" }) {
+		return // its columns are new, and NULL in all rows
+	}
 	ref, asked := t.Edit.Peek(k.RefRelation), k.Columns
 	if ref.OID == t.r.OID {
 		asked = slices.Concat(k.Columns, k.RefColumns)
@@ -430,7 +433,7 @@ func (t *alteration) removeConstraint(k *catalog.Constraint, behavior ast.DropBe
 	t.dropReferences(k, behavior, name)
 	index := t.r.IndexByOID(k.Index)
 	t.checkDetached(index)
-	t.native = append(t.native, dropIndexOps(index)...)
+	t.native = append(t.native, t.dropIndexOps(index)...)
 	t.Edit.DropConstraint(t.r, k.OID)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID

@@ -494,7 +494,7 @@ func (d *dropper) dropIndex(table *catalog.Relation, index *catalog.Index, name 
 			d.dropForeignKey(ref)
 		}
 	}
-	d.ops = append(d.ops, dropIndexOps(index)...)
+	d.ops = append(d.ops, d.dropIndexOps(index)...)
 	d.Edit.DropIndex(table, index.OID)
 	for _, partition := range d.Edit.Children(table.OID) {
 		switch below := partition.IndexBelow(index.OID); {

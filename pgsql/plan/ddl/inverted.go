@@ -120,10 +120,10 @@ func (v *Inversion) Fill(rows int64) []emit.Op {
 func Unfilled(i *catalog.Index) string { return "SELECT 1 FROM " + i.Physical + " WHERE k = x'00'" }
 
 // dropIndexOps drops what SQLite has of an index.
-func dropIndexOps(i *catalog.Index) []emit.Op {
+func (d *Planner) dropIndexOps(i *catalog.Index) []emit.Op {
 	ops := dropEntriesOps(i)
 	for _, h := range i.HiddenColumns() {
-		ops = append(ops, emit.Op{SQL: "ALTER TABLE " + catalog.TablePhysical(i.Table) + " DROP COLUMN " + h.Physical})
+		ops = append(ops, d.dropColumnOp(catalog.TablePhysical(i.Table), h.Physical))
 	}
 	return ops
 }

@@ -20,7 +20,7 @@ func (t *alteration) finish() {
 	if scratch := t.scan(); scratch != "" {
 		defer t.dropTables([]string{scratch})
 	}
-	if t.again || len(t.r.Columns) > len(t.old.Columns) && t.old.HiddenColumns() != nil { // hidden columns are the last
+	if t.again || !t.keepsRows() && len(t.r.Columns) > len(t.old.Columns) && t.old.HiddenColumns() != nil { // hidden columns were the last
 		t.rebuild()
 		return
 	}

@@ -17,11 +17,38 @@ func (d *Planner) defineOp(r *catalog.Relation, name string) emit.Op {
 
 // dropTables drops stored tables.
 func (d *Planner) dropTables(names []string) {
-	op := emit.Op{Step: emit.DropTables}
-	for _, name := range names {
-		op.Params = append(op.Params, types.TextValue(name))
+	d.add(emit.Op{Step: emit.DropTables, Params: textValues(names...)})
+}
+
+func textValues(texts ...string) (values []types.Value) {
+	for _, text := range texts {
+		values = append(values, types.TextValue(text))
 	}
-	d.add(op)
+	return values
+}
+
+// keepsRows tells whether a change may use the steps that take no time because they leave a table's rows as they are.
+func (d *Planner) keepsRows() bool { return d.names.Options.Format6 }
+
+// dropColumnOp takes a column away that no constraint or index names.
+func (d *Planner) dropColumnOp(table, column string) emit.Op {
+	if d.keepsRows() {
+		return emit.Op{Step: emit.DropColumns, Params: textValues(table, column)}
+	}
+	return emit.Op{SQL: "ALTER TABLE " + table + " DROP COLUMN " + column}
+}
+
+// withoutColumns makes a defineOp one that drops columns, if there are any.
+func withoutColumns(define emit.Op, columns []types.Value) emit.Op {
+	if len(columns) > 0 {
+		define.Step, define.Params = emit.DropColumns, append(define.Params, columns...)
+	}
+	return define
+}
+
+// fillOp gives all rows the one value of an expression in a column that has just been defined.
+func fillOp(r *catalog.Relation, c *catalog.Column, value string, params ...types.Value) emit.Op {
+	return emit.Op{Step: emit.FillColumn, SQL: "SELECT " + value, Params: append(textValues(r.Physical, c.Physical), params...)}
 }
 
 // indexOps creates the physical index, and checks its constraint.

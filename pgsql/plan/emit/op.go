@@ -15,6 +15,8 @@ const (
 	DropTables           // the tables Params go
 	MakeUniqueIndex      // by SQL, CREATE UNIQUE INDEX; Params[0] is its condition, if it has one
 	StoreRows            // SQL, an INSERT into Table, runs for each row that the statement's call number Call gives
+	DropColumns          // DefineTable for a table that loses the columns Params[1:]; SQL may be "", for no other change
+	FillColumn           // the rows of the table Params[0] get in the new column Params[1] what SQL gives for Params[2:]
 )
 
 // VerbFirst is Op.Verb of a text that begins with INSERT or UPDATE.

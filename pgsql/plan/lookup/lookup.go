@@ -139,6 +139,7 @@ type Options struct {
 	OIDs              *catalog.OIDs       // new objects draw from them; nil: all from the catalog's NextOID on
 	Variables         ast.Variables       // of the function around the statement, or nil
 	SkipBodies        bool                // check_function_bodies is off
+	Format6           bool                // version 6 of the log is in force, with the steps that leave a table's rows alone
 	Facts             *distribution.Facts // that a query is optimized for; nil leaves it to SQLite
 
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.

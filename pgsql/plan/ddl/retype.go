@@ -1,0 +1,41 @@
+package ddl
+
+import (
+	"time"
+
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+)
+
+// keepsValues tells whether the new values of a column are stored as its old ones are, whatever the rows have:
+// x is the column under casts that change no value and refuse none.
+func (t *alteration) keepsValues(x tree.Expr, num int16) bool {
+	switch x := x.(type) {
+	case *tree.Var:
+		return x.Entry.Columns[x.Col].Num == num
+	case *tree.Cast:
+		return t.keepsValues(x.X, num) && (!x.Run || t.changesNothing(x))
+	}
+	return false
+}
+
+// changesNothing tells that of a cast which is not a mere change of the label.
+func (t *alteration) changesNothing(x *tree.Cast) bool {
+	from, to := x.X.Type(), x.Type()
+	if from == to {
+		return types.Widens(to, x.X.Mod(), x.Mod())
+	}
+	isTimestamp := func(oid types.OID) bool { return oid == types.TimestampOID || oid == types.TimestamptzOID }
+	return isTimestamp(from) && isTimestamp(to) && isUTC(t.names.Env.TimeZone)
+}
+
+// isUTC tells whether a time zone has never had an offset.
+func isUTC(zone *time.Location) bool {
+	if zone == nil {
+		return true
+	}
+	moment := time.Unix(0, 0).In(zone)
+	_, offset := moment.Zone()
+	start, end := moment.ZoneBounds()
+	return offset == 0 && start.IsZero() && end.IsZero()
+}
