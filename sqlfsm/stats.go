@@ -11,6 +11,7 @@ type Stats struct {
 	Checkpoints uint64
 	Truncations uint64
 	Scrubbed    uint64 // pages compared with their checksums in the background
+	Work        uint64 // of readers and workspaces: one for 1,000 steps of SQLite, or for about a millisecond in functions
 }
 
 // Stats returns the store's numbers.
@@ -24,6 +25,6 @@ func (s *Store) Stats() Stats {
 		Leases: leases, Idle: idle,
 		Groups: s.groups.Load(), Proposals: s.proposals.Load(),
 		Checkpoints: s.checkpoint.passives.Load(), Truncations: s.checkpoint.truncations.Load(),
-		Scrubbed: s.checkpoint.scrubbed.Load(),
+		Scrubbed: s.checkpoint.scrubbed.Load(), Work: s.turns.paced.Load(),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"polyreme/sqlfsm/sqlite"
@@ -23,6 +24,7 @@ import (
 // that nobody waits for ever.
 type turns struct {
 	places int
+	paced  atomic.Uint64 // Stats.Work
 
 	mu      sync.Mutex // guards all below
 	holders []holder
@@ -61,6 +63,7 @@ func (q *turns) newTurn() *turn { return &turn{turns: q, granted: make(chan stru
 
 // Pace implements sqlite.Pacer.
 func (t *turn) Pace(first bool, interrupted <-chan struct{}) {
+	t.turns.paced.Add(1)
 	now := time.Now()
 	if first {
 		t.until, t.had = now.Add(turnFree), 0
