@@ -34,6 +34,7 @@ func registerHashTables(r *registry) {
 		}
 		return types.BlobValue(e.scratch), nil
 	})
+	r.support(EqualKey, true, equalKey)
 	r.supportSet("hashed_rows", 2, numbered("m", HashColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if g, ok := e.conn.Held(a[0].Int64()).(*hashGroups); ok {
 			return &groupScan{env: e, rest: g.states, row: make([]types.Value, len(g.columns))}, nil
@@ -44,6 +45,22 @@ func registerHashTables(r *registry) {
 		}
 		return scan, nil
 	})
+}
+
+// EqualKey is a function of a value, its type, and the type of the values that it is compared with. It gives equal
+// values one storage form. It is there from format 6 on.
+const EqualKey = "pg_equal_key"
+
+func equalKey(e *Env, a []types.Value) (types.Value, error) {
+	v, own, other := a[0], types.OID(a[1].Int64()), types.OID(a[2].Int64())
+	if own == types.DateOID && other != own {
+		v = types.IntValue(dateMicroseconds(v.Int64()))
+	}
+	if other == types.TimestamptzOID && other != own {
+		v = types.IntValue(localToUTC(e, v.Int64()))
+	}
+	e.scratch = types.AppendEqualKey(append(e.scratch[:0], 1), own, v)
+	return types.BlobValue(e.scratch), nil
 }
 
 func appendKey(key []byte, values []types.Value) []byte {
