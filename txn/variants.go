@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/settings"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 )
@@ -37,7 +38,7 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 	tables, err := c.node.Statistics.Tables(ctx, p.Plan.Catalog, p.Plan.ReadsRelations)
 	off := func(name string) bool { return c.settings.Is(name, "off") }
 	return &distribution.Facts{
-		Tables: tables, Params: p.Params, Env: c.ValueEnv(p.Plan.Catalog),
+		Tables: tables, Params: p.Params, Env: c.ValueEnv(p.Plan.Catalog), Format5: c.node.Store.Version() < raftlog.Version6,
 		NoScans: off("enable_seqscan"), NoHashGroups: off("enable_hashagg"), NoHashJoins: off("enable_hashjoin"),
 	}, err
 }

@@ -10,13 +10,32 @@ import (
 // advise notes what the best plan of a query depends on, and lets Options.Facts decide about it, if there are any.
 // The query is to be written next. target is optimize.Query's.
 func (a planner) advise(q *tree.Query, target *tree.Entry) {
-	if tree.BoundedQuery(q) || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || !optimize.Takes(&a.names.Common, q) {
+	if tree.BoundedQuery(q) || tree.BoundedFrom(q) && !tree.HasQuery(q.Where) || !a.asks(q) {
 		return
 	}
-	a.asked.Add(q)
-	if f := a.names.Options.Facts; f != nil && a.asked.Matter(f) {
-		optimize.Query(&a.names.Common, q, target, f)
+	optimize.Query(&a.names.Common, q, target, a.names.Options.Facts)
+}
+
+// asks notes what the best plan of a query depends on, and tells whether there are facts that matter.
+func (a planner) asks(q *tree.Query) bool {
+	if !optimize.Takes(&a.names.Common) {
+		return false
 	}
+	a.asked.Add(&a.names.Common, q)
+	return a.names.Options.Facts != nil && a.asked.Matter(a.names.Options.Facts)
+}
+
+// adviseClause is advise for the query of a clause of MERGE, which is to be written before undo is called. more are
+// expressions that it gets as targets meanwhile.
+func (a planner) adviseClause(q *tree.Query, more ...tree.Expr) (undo func()) {
+	defer func(own []tree.Target) { q.Targets = own }(q.Targets)
+	for _, x := range more {
+		q.Targets = append(slices.Clip(q.Targets), tree.Target{X: x})
+	}
+	if !a.asks(q) {
+		return func() {}
+	}
+	return optimize.Clause(&a.names.Common, q, a.names.Options.Facts)
 }
 
 // adviseInsert is advise for the queries of INSERT.
@@ -46,12 +65,27 @@ func (a planner) adviseChange(c *tree.Change) *tree.Query {
 		q.Targets = append(q.Targets, c.Returning...)
 	}
 	a.advise(q, c.Target)
-	c.From.CTEs, c.Where = q.CTEs, q.Where
+	c.From.CTEs, c.From.From, c.Where = q.CTEs, q.From[1:], q.Where
 	return q
 }
 
 // adviseStep is advise for the query of a step, unless it reads a query of WITH that those of other steps read too.
+// Its first entry stays the first: it may be the table that is changed.
 func (a planner) adviseStep(q *tree.Query) {
+	if len(q.From) > 0 && ownsCTEs(q) {
+		a.advise(q, tree.Leaves(q.From...)[0])
+	}
+}
+
+// adviseResult is adviseStep for the query whose rows the client gets.
+func (a planner) adviseResult(q *tree.Query) {
+	if ownsCTEs(q) {
+		a.advise(q, nil)
+	}
+}
+
+// ownsCTEs tells whether no other step reads the queries of WITH that q does. If so it leaves q no others.
+func ownsCTEs(q *tree.Query) bool {
 	body, readers := *q, map[*tree.CTE]map[*tree.Entry]bool{}
 	note := func(q *tree.Query) {
 		for _, r := range tree.Leaves(q.From...) {
@@ -69,10 +103,11 @@ func (a planner) adviseStep(q *tree.Query) {
 		}
 	}
 	own := slices.DeleteFunc(slices.Clone(q.CTEs), func(c *tree.CTE) bool { return readers[c] == nil })
-	if len(q.From) > 0 && !q.Recurse && !slices.ContainsFunc(own, func(c *tree.CTE) bool { return len(readers[c]) != c.Refs && !readsKept(c.Query) }) {
-		q.CTEs = own
-		a.advise(q, tree.Leaves(q.From...)[0])
+	if q.Recurse || slices.ContainsFunc(own, func(c *tree.CTE) bool { return len(readers[c]) != c.Refs && !readsKept(c.Query) }) {
+		return false
 	}
+	q.CTEs = own
+	return true
 }
 
 func readsKept(q *tree.Query) bool {

@@ -223,6 +223,8 @@ func (c *caller) source(r *tree.Entry) {
 	effects := effect.Calls
 	tree.WalkQuery(r.Query, noteEffects(&effects))
 	var locking Statement
+	c.guard(r.Query)
+	defer func() { c.names.Common.Leakproof = false }()
 	query := callQuery(c.noteInner(&locking, func() string { return emit.RowList(&c.names.Common, r.Query, len(r.Columns)) }), effects)
 	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query})
 	c.names.Common.Params++

@@ -120,10 +120,13 @@ func (p *ExplainPlan) Tree(rows []explain.Row, text string) *explain.Node {
 	return top
 }
 
-// Details are what VERBOSE adds: what the statement does, which way it takes, and SQLite's texts.
+// Details are what VERBOSE adds: what the statement does, which way it takes, the optimizer's rules that changed it, and SQLite's texts.
 func (p *ExplainPlan) Details(way string) explain.Fields {
 	return explain.Fields{
-		{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")}, {Name: "Way", Value: way}, {Name: "SQLite", Value: strings.Join(p.Statement.Texts(), "; ")},
+		{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")},
+		{Name: "Way", Value: way},
+		{Name: "Rules", Value: cmp.Or(p.about.Common, &tree.Common{}).Rules},
+		{Name: "SQLite", Value: strings.Join(p.Statement.Texts(), "; ")},
 	}
 }
 

@@ -23,6 +23,7 @@ type changing struct {
 	into   []int       // the slots of these
 
 	searches bool                    // find is a query that the client wrote
+	merges   bool                    // it is that of a clause of MERGE
 	upserts  bool                    // it is that of ON CONFLICT DO UPDATE
 	ignores  *tree.Conflict          // DO NOTHING, which is for each partition to plan
 	arbiters []*catalog.Index        // of ON CONFLICT
@@ -40,6 +41,7 @@ func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *cha
 func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
 	c := p.begin(i.Target.Relation, catalog.OnInsert)
 	c.target, c.find, c.searches = i.Target, cmp.Or(from, tree.Within(i.With)), i.Source != nil
+	c.merges = from != nil
 	var set []tree.Assignment
 	for n, x := range c.inserted(i) {
 		set = append(set, tree.Assignment{Column: i.Columns[n], X: x})
@@ -101,7 +103,7 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 // change plans UPDATE or DELETE. from has the rows of a clause of MERGE, else it is nil.
 func (p rowPlanner) change(of *tree.Change, from *tree.Query) *RowChange {
 	c := p.begin(of.Target.Relation, eventOf(of))
-	if from == nil {
+	if c.merges = from != nil; !c.merges {
 		from, c.searches = of.Rows(), true
 	}
 	c.findOld(of.Target, from)
@@ -270,7 +272,16 @@ func (c *changing) finishFind() {
 	if c.Event.Has(catalog.OnUpdate|catalog.OnDelete) && c.Relation.Stored() {
 		changed = tree.TableClaims(c.target, ast.LockingClause{Strength: either(c.locksKey(), ast.ForUpdate, ast.ForNoKeyUpdate)})
 	}
+	undo := func() {}
+	if c.merges {
+		var rowIDs []tree.Expr
+		for _, claim := range changed {
+			rowIDs = append(rowIDs, claim.RowID)
+		}
+		undo = c.adviseClause(c.find, rowIDs...)
+	}
 	c.Find = c.finding(c.find, nil, changed)
+	undo()
 	if c.Find.Into = c.into; changed == nil {
 		return
 	}

@@ -26,9 +26,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if a.hasSteps() {
 		return a.selectSteps(st, q)
 	}
-	if a.names.Common.Leakproof = a.names.AsksAuthority() && tree.Leakproof(q); !a.names.Common.Leakproof {
-		tree.PushDown(q)
-	}
+	a.guard(q)
 	a.callFirst(st, q)
 	if split := a.effectsAfterLocks(st, q); split != nil {
 		return split
@@ -51,6 +49,13 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		st.SQL = ""
 	}
 	return st
+}
+
+// guard decides whether the conditions of a query, which is all that the next text has, must be kept from hidden rows.
+func (a planner) guard(q *tree.Query) {
+	if a.names.Common.Leakproof = a.names.AsksAuthority() && tree.Leakproof(q); !a.names.Common.Leakproof {
+		tree.PushDown(q)
+	}
 }
 
 // keyText is the query for the rowid of the row that a query finds by its key, "" for

@@ -63,7 +63,9 @@ func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 		} else if !slices.Contains(st.OtherTargets, rel.OID) {
 			st.OtherTargets = append(st.OtherTargets, rel.OID)
 		}
-	} else if s.Query != nil && st.Tag != "MERGE" { // whose clauses have one source
+	} else if s.Query != nil && st.Tag == "MERGE" {
+		defer a.adviseClause(s.Query)()
+	} else if s.Query != nil {
 		a.adviseStep(s.Query)
 	}
 	return emit.StepOf(&a.names.Common, s)
@@ -86,6 +88,7 @@ func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
 	}
 	st.Kind = Write
 	a.first(st)
+	a.adviseResult(q)
 	st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.names.Common, q), Returns: true})
 	a.last(st)
 	return st

@@ -1,8 +1,11 @@
 package emit
 
 import (
+	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -31,7 +34,73 @@ func HashKey(values []tree.Expr) tree.Expr {
 	return &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: "hash_key($*)", Args: canonical(values)}
 }
 
-// Hashable tells whether values of a type can be keys.
+// JoinKeys returns expressions that have one storage form wherever the operands of an equality are equal, or nil. With format5
+// they call no function that is newer than that.
+func JoinKeys(op *builtin.Operator, a, b tree.Expr, format5 bool) (keyA, keyB tree.Expr) {
+	native := tree.NativeOp(op, "=")
+	if native && Hashable(a.Type()) && Hashable(b.Type()) {
+		return a, b
+	}
+	row := tree.WithoutImplicit(a).Type() // rows of other types are an error, which only a comparison finds
+	ofParts := op.Left == types.AnyarrayOID || op.Left == types.RecordOID && row != types.RecordOID && row == tree.WithoutImplicit(b).Type()
+	if format5 || op.Name != "=" || !native && !ofParts && !tree.ComparesTimes(op) {
+		return nil, nil
+	}
+	key := func(x, other tree.Expr) tree.Expr {
+		args := []tree.Expr{x, tree.NewInt(int64(x.Type()), types.OidOID), tree.NewInt(int64(other.Type()), types.OidOID)}
+		return &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: builtin.EqualKey + "($*)", Args: args}
+	}
+	return key(a, b), key(b, a)
+}
+
+// IsKey tells whether x may be the expression of an index of an entry. One that calls a user's function is not analyzed: the
+// client may lack the privilege for it.
+func IsKey(c *tree.Common, r *tree.Entry, text string, x tree.Expr) bool {
+	if len(catalog.UsedFunctions(text)) > 0 {
+		return searcher{where: x}.callsAll(text)
+	}
+	return tree.Equal(relabelled(x), relabelled(c.Stored(r, r.Relation, text)))
+}
+
+// MayImply tells whether SQLite may take a partial index of an entry for some conditions. Any comparison implies IS NOT NULL.
+func MayImply(c *tree.Common, r *tree.Entry, conditions []tree.Expr, predicate string) bool {
+	if predicate == "" || len(catalog.UsedFunctions(predicate)) > 0 {
+		return true
+	}
+	return !slices.ContainsFunc(tree.Conjuncts(c.Stored(r, r.Relation, predicate)), func(needed tree.Expr) bool {
+		test, ok := needed.(*tree.NullTest)
+		return !(ok && test.Not) && !slices.ContainsFunc(conditions, func(x tree.Expr) bool { return tree.Equal(relabelled(x), relabelled(needed)) })
+	})
+}
+
+// inside writes tree.Inside after a table, or after the condition that where tells of.
+func (e *emitter) inside(in tree.Inside, where bool) {
+	if in.Where != nil {
+		e.s(map[bool]string{false: " WHERE ", true: " AND "}[where])
+		e.writeConjuncts(in.Where)
+	}
+	if in.Order != nil {
+		e.s(" ORDER BY ")
+		e.keys(in.Order)
+	}
+	e.limits(&tree.Query{Tail: tree.Tail{Limit: in.Limit}})
+}
+
+// withoutAffinity returns the operands of a comparison of a float column with a cast. SQLite takes no index of such a column for a
+// value that has the affinity REAL. https://sqlite.org/datatype3.html#affinity_of_expressions
+func withoutAffinity(op *builtin.Operator, args []tree.Expr) []tree.Expr {
+	for i := 0; i < 2 && len(args) == 2; i++ {
+		v, column := args[i].(*tree.Var)
+		cast, ok := args[1-i].(*tree.Cast)
+		if column && ok && cast.Run && (v.OID == types.Float4OID || v.OID == types.Float8OID) && tree.IsComparison(op) && !tree.Reads(cast, v.Entry) {
+			args = slices.Clone(args)
+			args[1-i] = &tree.Template{Base: cast.Base, SQL: "(+$1)", Args: []tree.Expr{cast}}
+		}
+	}
+	return args
+}
+
+// Hashable tells whether equal values of a type have one storage form, but for the scale of a numeric.
 func Hashable(oid types.OID) bool {
 	return oid == types.NumericOID || types.Collation(oid) == "" && types.ElemOf(oid) == 0 && oid != types.Float4OID && oid != types.Float8OID
 }

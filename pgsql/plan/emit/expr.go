@@ -28,7 +28,7 @@ func (e *emitter) expr(x tree.Expr) {
 		if x.Op.SQL == builtin.Concatenation && e.longJoin(x) {
 			return
 		}
-		e.template(x.Op.SQL, e.operands(matched(x.Op, x.Args)), x.OID)
+		e.template(x.Op.SQL, e.operands(withoutAffinity(x.Op, matched(x.Op, x.Args))), x.OID)
 	case *tree.Call:
 		e.call(x)
 	case *tree.Cast:

@@ -27,9 +27,12 @@ type part struct {
 
 // family writes an entry with descendants.
 func (e *emitter) family(r *tree.Entry) {
-	asked := restrictions(r, e.where)
+	asked := restrictions(r, e.where, tree.ContainsVar)
 	e.common.Prunings = append(e.common.Prunings, tree.Pruning{Entry: r, Needs: needs(r.Family, asked)})
-	parts := pruned(r.Family, asked)
+	ownRow := func(x tree.Expr) bool { return tree.Reads(x, r) }
+	parts := pruned(r.Family, slices.Concat(asked, slices.DeleteFunc(restrictions(r, r.Inside.Where, ownRow), func(s restriction) bool {
+		return !tree.HasVars(s.values) // asked has these
+	})))
 	if parts == nil {
 		parts = []part{{table: r.Relation}} // which is empty
 	}
@@ -54,29 +57,43 @@ func (e *emitter) union(r *tree.Entry, parts []part) {
 		if e.common.Check(); i > 0 {
 			e.s(" UNION ALL ")
 		}
-		e.s("SELECT rowid AS rowid, ", strconv.FormatUint(uint64(p.table.OID), 10), " AS ", tree.TableOIDColumn)
-		for _, c := range r.Relation.Columns {
-			if !c.Dropped {
-				e.s(", ", p.table.Column(c.Name).Physical, " AS ", c.Physical)
-			}
-		}
-		if e.again && r.Claimed {
-			e.s(" FROM ")
-			e.newest(p.table)
+		if r.Inside.Where == nil && r.Inside.Order == nil {
+			e.part(r, p)
 			continue
 		}
-		words := " WHERE "
-		if e.s(" FROM ", p.table.Physical); p.only != nil {
-			e.s(words)
-			e.expr(p.only)
-			words = " AND "
+		e.s("SELECT * FROM (SELECT * FROM (")
+		e.part(r, p)
+		e.s(") AS ")
+		e.alias(r)
+		e.inside(r.Inside, false)
+		e.s(")")
+	}
+}
+
+// part writes the query for one table of an entry.
+func (e *emitter) part(r *tree.Entry, p part) {
+	e.s("SELECT rowid AS rowid, ", strconv.FormatUint(uint64(p.table.OID), 10), " AS ", tree.TableOIDColumn)
+	for _, c := range r.Relation.Columns {
+		if !c.Dropped {
+			e.s(", ", p.table.Column(c.Name).Physical, " AS ", c.Physical)
 		}
-		if hasInverted(p.table) && (r.Owner.Query == nil || !tree.OuterJoinedEntry(r.Owner.Query, r)) {
-			searcher{e, r, p.table, e.where}.write(words, "rowid")
-		}
-		if e.common.Binding != nil {
-			e.common.Binding.Reads(p.table.OID)
-		}
+	}
+	if e.again && r.Claimed {
+		e.s(" FROM ")
+		e.newest(p.table)
+		return
+	}
+	words := " WHERE "
+	if e.s(" FROM ", p.table.Physical); p.only != nil {
+		e.s(words)
+		e.expr(p.only)
+		words = " AND "
+	}
+	if hasInverted(p.table) && (r.Owner.Query == nil || !tree.OuterJoinedEntry(r.Owner.Query, r)) {
+		searcher{e, r, p.table, e.where}.write(words, "rowid")
+	}
+	if e.common.Binding != nil {
+		e.common.Binding.Reads(p.table.OID)
 	}
 }
 
@@ -87,9 +104,10 @@ type restriction struct {
 	values []tree.Expr
 }
 
-// restrictions finds those of an entry. None holds for NULL, so outer joins do not matter.
-func restrictions(r *tree.Entry, where tree.Expr) (list []restriction) {
-	varies := func(x tree.Expr) bool { return tree.ContainsVar(x) || tree.IsVolatile(x) }
+// restrictions finds those of an entry, with values that are not unknown before its rows are read. None holds for NULL, so
+// outer joins do not matter.
+func restrictions(r *tree.Entry, where tree.Expr, unknown func(tree.Expr) bool) (list []restriction) {
+	varies := func(x tree.Expr) bool { return unknown(x) || tree.IsVolatile(x) }
 	add := func(column tree.Expr, op *builtin.Operator, name string, values []tree.Expr) {
 		v, ok := tree.WithoutRelabel(column).(*tree.Var)
 		if ok && v.Entry == r && !r.Columns[v.Col].Hidden && tree.Mirrored[name] != "" && tree.NativeOp(op, op.Name) &&

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // Of an OR over several tables SQLite can ask nothing before it has joined them all. What follows from it is written beside it:
@@ -61,8 +60,7 @@ func implied(or *tree.Bool) (all []tree.Expr) {
 // follows from it in the column's own: an index serves that.
 func (e *emitter) timeBounds(x tree.Expr) {
 	o, ok := x.(*tree.Op)
-	times := []types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID}
-	if !ok || o.Op.Left == o.Op.Right || !slices.Contains(times, o.Op.Left) || !slices.Contains(times, o.Op.Right) || tree.Mirrored[o.Op.Name] == "" || e.bare != nil {
+	if !ok || !tree.ComparesTimes(o.Op) || tree.Mirrored[o.Op.Name] == "" || e.bare != nil {
 		return
 	}
 	for i, op := range []string{o.Op.Name, tree.Mirrored[o.Op.Name]} {

@@ -286,7 +286,7 @@ func reorders(item tree.FromItem) bool {
 
 // leaf writes a range table entry with its alias.
 func (e *emitter) leaf(r *tree.Entry) {
-	if r.Filter != nil || r.View.Says("security_barrier") {
+	if r.Hides() {
 		e.secured(r)
 		return
 	}
@@ -624,6 +624,9 @@ func (e *emitter) secured(r *tree.Entry) {
 	e.s("* FROM ")
 	if e.leaf(&all); r.Filter != nil {
 		e.expand(" WHERE $1", []tree.Expr{r.Filter}, 0, false, false)
+	}
+	if r.Family == nil {
+		e.inside(r.Inside, true)
 	}
 	if !e.common.Leakproof {
 		e.s(" LIMIT -1 OFFSET 0")

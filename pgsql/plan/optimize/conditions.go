@@ -5,42 +5,31 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
-// reword gives the conditions of WHERE the words in which SQLite finds an index for them, or computes less.
-func reword(q *tree.Query) {
-	conjuncts, changed := tree.Conjuncts(q.Where), false
+// reword gives each condition of WHERE the words that a function has for it.
+func reword(q *tree.Query, words func(tree.Expr) tree.Expr) (changed bool) {
+	conjuncts := tree.Conjuncts(q.Where)
 	for i, x := range conjuncts {
-		if link, ok := x.(*tree.SubLink); ok && repeatable(link) {
-			conjuncts[i] = withoutScans(link)
-		} else if y := affirmed(x, false); y != x && slices.ContainsFunc(tree.Conjuncts(y), searchable) {
-			conjuncts[i] = y
-		}
+		conjuncts[i] = words(x)
 		changed = changed || conjuncts[i] != x
 	}
 	if changed {
 		q.Where = allOf(conjuncts)
 	}
+	return changed
 }
 
-// repeatable tells whether a test over a sub-query may be written more than once. One within another would multiply.
-func repeatable(link *tree.SubLink) bool {
-	return link.Ops != nil && tree.SubLinks(link.Query) == nil && !slices.ContainsFunc(link.Tests, tree.HasQuery) && tree.Outside(link.Query) == nil &&
-		!slices.ContainsFunc(link.Compared, func(x tree.Expr) bool { _, plain := x.(*tree.SubVar); return !plain || isRow(x) })
-}
-
-// withoutScans returns a condition for such a test with which SQLite does not go over all rows of the sub-query each time.
-func withoutScans(link *tree.SubLink) tree.Expr {
-	switch op := link.Ops[0]; {
-	case len(link.Ops) == 1 && !link.Not && isBound(op) && types.Collation(link.Compared[0].Type()) == types.Collation(link.Tests[0].Type()):
-		return withExtreme(link)
-	case len(link.Ops) > 1 && link.Not && link.Kind == ast.AnySubLink && !slices.ContainsFunc(link.Ops, func(op *builtin.Operator) bool { return !tree.NativeOp(op, "=") }):
-		return nullsApart(link)
-	}
-	return link
+// moveNotInward takes NOT out of the conditions for which SQLite then finds an index.
+func (optimizer) moveNotInward(q *tree.Query) bool {
+	return reword(q, func(x tree.Expr) tree.Expr {
+		if y := affirmed(x, false); y != x && slices.ContainsFunc(tree.Conjuncts(y), searchable) {
+			return y
+		}
+		return x
+	})
 }
 
 // searchable tells whether an index begins with a column of a condition. The words of a partial index must stay what they are.
@@ -95,44 +84,4 @@ func negator(of *builtin.Operator) *builtin.Operator {
 // isBound tells whether an operator is SQLite's own <, <=, > or >=.
 func isBound(op *builtin.Operator) bool {
 	return op.Name != "=" && op.Name != "<>" && tree.IsComparison(op)
-}
-
-// withExtreme has an inequality with ANY or ALL look at the one row that decides.
-//
-//	x > ANY (SELECT v …)    x > (SELECT v … ORDER BY v NULLS LAST LIMIT 1)
-//	x > ALL (SELECT v …)    x > (SELECT v … ORDER BY v DESC NULLS FIRST LIMIT 1) OR NOT EXISTS (SELECT v …)
-func withExtreme(link *tree.SubLink) tree.Expr {
-	op, all, first := link.Ops[0], link.Kind == ast.AllSubLink, tree.Pick(link.Query, 0)
-	value := first.Targets[0].X
-	first.Order, first.Limit, first.SingleRow = []tree.SortKey{{X: value, Desc: all == (op.Name[0] == '>'), NullsFirst: all}}, tree.NewInt(1, types.Int8OID), true
-	extreme := &tree.SubLink{Base: tree.Typed(value.Type(), value.Mod(), -1), Kind: ast.ExprSubLink, Query: first}
-	test := &tree.Op{Base: link.Base, Op: op, Args: []tree.Expr{link.Tests[0], extreme}}
-	if !all {
-		return test
-	}
-	none := affirmed(&tree.SubLink{Base: link.Base, Kind: ast.ExistsSubLink, Query: link.Query}, true)
-	return &tree.Bool{Base: link.Base, Kind: tree.Or, Args: []tree.Expr{test, none}}
-}
-
-// nullsApart has NOT IN of several columns compare with each row only where a NULL may leave the answer open.
-//
-//	((a, b) IN (SELECT v, w …)) IS NOT TRUE AND (a, b) NOT IN (SELECT v, w … WHERE v IS NULL OR w IS NULL) AND
-//	(a IS NOT NULL AND b IS NOT NULL OR (a, b) NOT IN (SELECT v, w …))
-func nullsApart(link *tree.SubLink) tree.Expr {
-	in, open := *link, *link
-	in.Not, open.Query = false, tree.Pick(link.Query, 0)
-	rows, someNull := tree.Leaves(open.Query.From...)[0], &tree.Bool{Base: link.Base, Kind: tree.Or}
-	open.Query.Targets, open.Query.Where = nil, someNull
-	var noneNull tree.Expr
-	for col, x := range link.Tests {
-		open.Query.Targets = append(open.Query.Targets, tree.Target{X: tree.NewVar(rows, col, -1)})
-		someNull.Args = append(someNull.Args, &tree.NullTest{Base: link.Base, X: tree.NewVar(rows, col, -1)})
-		noneNull = tree.Both(noneNull, &tree.NullTest{Base: link.Base, X: x, Not: true})
-	}
-	return allOf([]tree.Expr{notTrue(&in), &open, &tree.Bool{Base: link.Base, Kind: tree.Or, Args: []tree.Expr{noneNull, link}}})
-}
-
-// notTrue is x IS NOT TRUE, written so that SQLite does not find out whether x is false or NULL.
-func notTrue(x tree.Expr) tree.Expr {
-	return &tree.Template{Base: tree.TypedBool(-1), SQL: "iif($1, 0, 1)", Args: []tree.Expr{x}}
 }

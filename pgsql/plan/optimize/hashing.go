@@ -2,194 +2,210 @@ package optimize
 
 import (
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
-// hashGroups has a query group by a hash table, if it can and that pays.
-func (o optimizer) hashGroups(q *tree.Query) bool {
-	if len(q.Group) == 0 || o.facts.NoHashGroups || slices.ContainsFunc(tree.Conjuncts(q.Having), ungrouped) ||
-		slices.ContainsFunc(q.Group, func(x tree.Expr) bool { return !emit.Hashable(x.Type()) }) {
-		return false
-	}
-	cells, bytes, can := len(q.Group), 0, true
-	for _, x := range q.AfterGrouping() {
-		tree.Walk(x, func(y tree.Expr) bool {
-			switch y := y.(type) {
-
-			case *tree.Aggregate:
-				name, _ := y.Fn.Hashed()
-				cells, can = cells+1, can && name != "" && !y.Distinct && len(y.Order) == 0
-				return false
-			case *tree.Var:
-				cells, bytes = cells+1, bytes+2*o.width(y)
-			}
-			return true
-		})
-	}
-	rows := o.Joined(scanned(q.From...))
-	if can = can && rows >= worthRows && cells <= builtin.HashColumnsMax && o.combinationsAtMost(q.Group, rows)*float64(cells*cellBytes+bytes) < memoryMax; can {
-		q.Hashing = tree.GroupByHash
-	}
-	return can
-}
-
-// combinationsAtMost takes an expression to have as many values as its columns together.
-func (o optimizer) combinationsAtMost(keys []tree.Expr, rows float64) float64 {
-	most := 1.0
-	for _, x := range keys {
-		tree.Walk(x, func(y tree.Expr) bool {
-			if v, ok := y.(*tree.Var); ok && o.described(v) != nil {
-				most *= o.values(v)
-			} else if ok {
-				most *= o.size(v.Entry)
-			}
-			return true
-		})
-	}
-	return min(most, rows)
-}
-
-// quadratic is a join by equalities for which SQLite reads all rows of its inner side for each of the outer: it makes
-// no transient index of an expression, nor for a RIGHT or FULL JOIN.
+// quadratic is a join by equalities for which SQLite reads all rows of its inner side for each of the outer.
 type quadratic struct {
-	inner        *tree.Entry
-	outer        []*tree.Entry
-	on           *tree.Expr
+	joining
 	keys, probes []tree.Expr // of the inner and of the outer side
-	filters      []tree.Expr // without which inner rows are of no use
-	nested       bool        // the inner side is in a sub-query
-	walks        bool        // which may end at the first match that an index leads to
+	nested       bool        // the inner side is in a sub-query, and the outer in the queries around it
 }
 
-// quadraticJoins finds those of a query.
-func quadraticJoins(q *tree.Query) (all []quadratic) {
-	add := func(kind ast.JoinType, right tree.FromItem, on *tree.Expr, left ...tree.FromItem) {
-		leaf, ok := right.(*tree.FromEntry)
-		if !ok || !gatherable(leaf.Entry) || len(q.Locking) > 0 { // locked rows are skipped where their table is read
-			return
-		}
-		j, asked := quadratic{inner: leaf.Entry, outer: tree.Leaves(left...), on: on}, tree.Conjuncts(*on)
-		if kind == ast.JoinInner && on != &q.Where && !slices.ContainsFunc(joins(q.From...), isOuter) {
-			asked = append(asked, tree.Conjuncts(q.Where)...)
-		}
-		if j.takes(kind, asked) && !slices.ContainsFunc(conjunctsOf(q), func(x tree.Expr) bool { return !slices.Contains(asked, x) && j.indexed(x) }) {
-			all = append(all, j)
+// hashJoins gives the quadratic joins of a query hash tables.
+func (o optimizer) hashJoins(q *tree.Query) (changed bool) {
+	for j := range joinings(q) {
+		if h := o.quadraticJoin(j); h != nil && (o.pays(h) || tree.Outside(q) != nil) { // one table serves all its runs
+			o.hash(h)
+			o.estimateAnew()
+			changed = true
 		}
 	}
-	for _, j := range joins(q.From...) {
-		add(j.Kind, j.Right, &j.On, j.Left)
-	}
-	for i := 1; i < len(q.From); i++ {
-		add(ast.JoinInner, q.From[i], &q.Where, q.From[:i]...)
-	}
-	return all
+	return changed
 }
 
-// repeatedScans finds the sub-queries in a query that are such joins.
-func repeatedScans(top *tree.Query) (all []quadratic) {
-	nested, exists := map[*tree.Query]bool{}, map[*tree.Query]bool{}
-	for _, link := range tree.SubLinks(top) {
-		exists[link.Query] = link.Kind == ast.ExistsSubLink
-		nested[link.Query] = !exists[link.Query] || emit.Membership(link) == nil // else its values are gathered anyway
-	}
-	tree.EachQuery(top, func(q *tree.Query) {
-		for _, r := range tree.Leaves(q.From...) {
-			nested[r.Query] = nested[r.Query] || r.Lateral
-		}
-		if nested[q] {
-			if j := repeatedScan(q); j != nil {
-				j.walks = endsEarly(q, j, exists[q])
-				all = append(all, *j)
-			}
-		}
-	})
-	return all
-}
-
-// repeatedScan returns what a sub-query is to the queries around it, if it reads all of a table for each of their rows.
-func repeatedScan(q *tree.Query) *quadratic {
-	leaves := tree.Leaves(q.From...)
-	if len(leaves) != 1 || !leaves[0].Plain() || !gatherable(leaves[0]) || len(q.Locking) > 0 || len(conjunctsOf(q)) > conditionsMax ||
-		tree.Contains(q.Where, func(x tree.Expr) bool { _, argument := x.(*tree.Argument); return argument }) {
+// quadraticJoin returns nil for a join that is not one, or that cannot have a hash table.
+func (o optimizer) quadraticJoin(j joining) *quadratic {
+	h := &quadratic{joining: j}
+	if !o.findKeys(h) {
 		return nil
 	}
-	j := &quadratic{inner: leaves[0], on: &q.Where, nested: true}
+	if o.indexedFromAround(h) || !o.movable(j, builtin.HashColumnsMax-1) {
+		return nil
+	}
+	return h
+}
+
+// indexedFromAround tells whether an index finds inner rows by a condition that a hash table would not have: one of
+// another join, or of a query that SQLite merges this one with.
+func (o optimizer) indexedFromAround(h *quadratic) bool {
+	around, own := conjunctsOf(h.q), slices.Concat(h.conditions, h.filters())
+	for _, r := range scanned(*h.item) {
+		for _, c := range o.conditions[r] {
+			around = append(around, c.parts...)
+		}
+	}
+	tree.Parts(&tree.Query{From: []tree.FromItem{*h.item}}, func(q *tree.Query) { own = append(own, conjunctsOf(q)...) })
+	return slices.ContainsFunc(around, func(x tree.Expr) bool {
+		op, compares := x.(*tree.Op)
+		return !slices.Contains(own, x) && !(compares && isBound(op.Op)) && o.indexed(h, x)
+	})
+}
+
+// hashRepeatedScan gives a sub-query a hash table in the place of the table that it reads for each row of the queries around it.
+func (o optimizer) hashRepeatedScan(q *tree.Query) bool {
+	h := o.repeatedScan(q)
+	if h == nil || !o.pays(h) {
+		return false
+	}
+	if keys := o.combinationsAtMost(h.keys, rowsMax); o.endsEarly(h) && keys*keys < o.size(h.inner[0]) { // a walk passes fewer rows than a key has
+		return false
+	}
+	o.hash(h)
+	return true
+}
+
+// repeatedScan returns what a sub-query is to the queries around it, if it reads all of an entry for each of their rows.
+func (o optimizer) repeatedScan(q *tree.Query) *quadratic {
+	leaves := tree.Leaves(q.From...)
+	if len(leaves) != 1 || q == o.top || hasArgument(q.Where) {
+		return nil
+	}
+	h := &quadratic{joining: joining{q, &q.From[0], ast.JoinInner, leaves, nil, &q.Where, tree.Conjuncts(q.Where)}, nested: true}
 	tree.Walk(q.Where, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry != j.inner && !slices.Contains(j.outer, v.Entry) {
-			j.outer = append(j.outer, v.Entry)
+		if v, ok := x.(*tree.Var); ok && v.Entry != leaves[0] && !slices.Contains(h.outer, v.Entry) {
+			h.outer = append(h.outer, v.Entry)
 		}
 		_, other := x.(*tree.SubLink)
 		return !other
 	})
-	if !j.takes(ast.JoinInner, tree.Conjuncts(q.Where)) {
+	if !o.findKeys(h) || !o.movable(h.joining, builtin.HashColumnsMax-1) {
 		return nil
 	}
-	return j
+	if link := o.existsOver(q); link != nil && emit.Membership(link) != nil { // its values are gathered anyway
+		return nil
+	}
+	return h
+}
+
+// existsOver returns the EXISTS whose query this is, or nil.
+func (o optimizer) existsOver(q *tree.Query) *tree.SubLink {
+	for _, link := range tree.SubLinks(o.top) {
+		if link.Query == q && link.Kind == ast.ExistsSubLink {
+			return link
+		}
+	}
+	return nil
 }
 
 // endsEarly tells whether a sub-query may walk along an index, and end at its first match.
-func endsEarly(q *tree.Query, j *quadratic, exists bool) bool {
-	if exists {
-		return slices.ContainsFunc(tree.Conjuncts(q.Where), j.indexed)
+func (o optimizer) endsEarly(h *quadratic) bool {
+	q := h.q
+	if o.existsOver(q) != nil {
+		return slices.ContainsFunc(h.conditions, func(x tree.Expr) bool { return o.indexed(h, x) })
 	}
 	return len(extremesOf(q)) == 1 || q.Limit != nil && !q.Grouping && (len(q.Order) == 0 || len(leading(varOf(q.Order[0].X))) > 0)
 }
 
-// gatherable tells whether the rows of an entry can be read by themselves, and lose nothing by it: emit.FilledTo looks into a sub-query.
-func gatherable(r *tree.Entry) bool {
-	if r.Hashed() || slices.ContainsFunc(r.Columns, func(c tree.Column) bool {
-		return c.Typmod < 0 && (c.OID == types.BpcharOID || c.OID == types.BpcharArrayOID)
-	}) {
-		return false
+// findKeys sorts out the conditions, and tells whether the join is quadratic.
+func (o optimizer) findKeys(h *quadratic) bool {
+	bounds := 0
+	for _, x := range h.conditions {
+		op, _ := x.(*tree.Op)
+		if (h.keepsAll() || !readsOnly(x, h.inner...)) && o.indexed(h, x) {
+			if bounds++; op == nil || !isBound(op.Op) || bounds > 1 { // one bound leaves half of the index
+				return false
+			}
+		}
+		for i := 0; op != nil && op.Op.Name == "=" && i < 2; i++ {
+			key, probe := op.Args[i], op.Args[1-i]
+			switch {
+			case !readsOnly(key, h.inner...) || !readsOnly(probe, h.outer...):
+			case equality(x) != nil && !h.keepsAll() && !h.nested && (transient(key) || h.kind == ast.JoinInner && o.goesLast(h, probe)):
+				return false
+			case h.nested && mayFail(key) && slices.ContainsFunc(h.conditions, func(y tree.Expr) bool { return y != x && !readsOnly(y, h.inner...) }):
+			case h.keepsAll() && guarded(key, h.conditions):
+			default:
+				if key, probe = emit.JoinKeys(op.Op, key, probe, o.facts.Format5); key != nil {
+					h.keys, h.probes = append(h.keys, key), append(h.probes, probe)
+				}
+			}
+		}
 	}
-	if r.Function != nil {
-		return !tree.HasVars(r.Function.Calls)
-	}
-	return !r.Lateral && (r.Source() != nil || r.Plain() && !r.Relation.System && !special(r))
+	return h.keys != nil
 }
 
-// indexed tells whether a condition may lead to inner rows through an index.
-func (j *quadratic) indexed(x tree.Expr) bool {
-	_, test := x.(*tree.NullTest)
-	for i := 0; !test && !isUnequal(x) && x.Operand(i) != nil; i++ {
-		if tree.Reads(*x.Operand(i), j.inner) && len(leading(varOf(*x.Operand(i)))) > 0 {
+// goesLast tells whether SQLite can turn an inner join around, and search the outer side by x.
+func (o optimizer) goesLast(h *quadratic, x tree.Expr) bool {
+	fixed := func(r *tree.Entry) bool { return tree.Reads(x, r) && tree.OuterJoinedEntry(h.q, r) }
+	return !o.common.Placed[h.inner[0]] && !slices.ContainsFunc(h.outer, fixed) && (transient(x) || o.searched(h.q, x) != nil)
+}
+
+// transient tells whether SQLite makes an index of x for a join. It does for a column, unless that is of a function, or
+// is in an index already, even one that the query cannot use.
+func transient(x tree.Expr) bool {
+	v := varOf(x)
+	if v == nil {
+		return false
+	}
+	r := v.Entry
+	if q := r.Source(); q != nil {
+		return !r.Lateral && q.Hashing == tree.NoHashing && !readsFunction(q)
+	}
+	return r.Kind == tree.RelationEntry && (!r.Plain() || !slices.ContainsFunc(r.Relation.Indexes, func(i *catalog.Index) bool {
+		return !i.Inverted && i.HasColumn(columnOf(v).num)
+	}))
+}
+
+// readsFunction tells whether a query may be merged with the one around it, and brings no table but a function into it.
+func readsFunction(q *tree.Query) bool {
+	return tree.Simple(q) && slices.ContainsFunc(scanned(q.From...), func(r *tree.Entry) bool { return r.Kind != tree.RelationEntry })
+}
+
+// indexed tells whether a condition may lead to inner rows through an index. For a RIGHT or FULL JOIN SQLite looks into no sub-query.
+func (o optimizer) indexed(h *quadratic, x tree.Expr) bool {
+	if _, test := x.(*tree.NullTest); test || isUnequal(x) || h.keepsAll() && (len(h.inner) > 1 || !h.inner[0].Plain()) {
+		return false
+	}
+	for i := 0; x.Operand(i) != nil; i++ {
+		if r := o.searched(h.q, *x.Operand(i)); r != nil && slices.Contains(scanned(*h.item), r) {
 			return true
 		}
 	}
 	return false
 }
 
-// takes sorts out the conditions, and tells whether the join is such a one.
-func (j *quadratic) takes(kind ast.JoinType, conditions []tree.Expr) bool {
-	keepsAll, bounds := kind == ast.JoinRight || kind == ast.JoinFull, 0
-	for _, x := range conditions {
-		if readsOnly(x, j.inner) && !keepsAll {
-			j.filters = append(j.filters, x)
-		} else if j.indexed(x) {
-			op, ok := x.(*tree.Op)
-			if bounds++; !ok || !isBound(op.Op) || bounds > 1 { // one bound leaves half of the index
-				return false
-			}
-		}
-		for i, o := 0, equality(x); o != nil && i < 2; i++ {
-			key, probe := o.Args[i], o.Args[1-i]
-			switch {
-			case !readsOnly(key, j.inner) || !readsOnly(probe, j.outer...):
-			case !keepsAll && !j.nested && (varOf(key) != nil || kind == ast.JoinInner && varOf(probe) != nil):
-				return false
-			case j.nested && mayFail(key) && slices.ContainsFunc(conditions, func(y tree.Expr) bool { return y != x && !readsOnly(y, j.inner) }):
-			case emit.Hashable(key.Type()) && emit.Hashable(probe.Type()) && key.Type() != types.BpcharOID && !(keepsAll && guarded(key, conditions)):
-				j.keys, j.probes = append(j.keys, key), append(j.probes, probe)
+// searched returns the table that has an index by which a query can find rows for a value of x, or nil.
+func (o optimizer) searched(q *tree.Query, x tree.Expr) *tree.Entry {
+	if x == nil {
+		return nil
+	}
+	v, reads := varOf(x), readsOf(x, scanned(q.From...))
+	if len(reads) != 1 || reads[0].Kind != tree.RelationEntry || reads[0].Family != nil || o.barrier(reads[0]) {
+		return nil
+	}
+	r, fixed := reads[0], map[int16]bool{}
+	if v != nil && isRowID(r, columnOf(v).num) {
+		return r
+	}
+	conditions := conjunctsOf(q)
+	tree.CollectFixed(r, allOf(conditions), fixed)
+	for _, i := range r.Relation.Indexes {
+		for n := 0; !i.Inverted && i.Physical != "" && n < len(i.Columns) && (n == 0 || fixed[i.Columns[n-1].Num]); n++ {
+			key := i.Columns[n]
+			if (v != nil && key.Num == columnOf(v).num || v == nil && key.Num == 0 && emit.IsKey(o.common, r, key.Expr, x)) &&
+				emit.MayImply(o.common, r, conditions, i.Where) {
+				return r
 			}
 		}
 	}
-	return j.keys != nil
+	return nil
 }
 
 // guarded tells whether other conditions may be what keeps a key from failing.
@@ -197,57 +213,35 @@ func guarded(key tree.Expr, conditions []tree.Expr) bool {
 	return len(conditions) > 1 && varOf(key) == nil
 }
 
-// mayFail tells whether a key has what is often guarded: a cast, but to text, or a division.
+// mayFail tells whether a key has what is often guarded: a cast, but to text, a division, or a function of a user.
 func mayFail(key tree.Expr) bool {
 	return tree.Contains(key, func(x tree.Expr) bool {
 		if op, ok := x.(*tree.Op); ok {
 			return op.Op.Name == "/"
 		}
 		cast, ok := x.(*tree.Cast)
-		return ok && cast.Run && cast.OID != types.TextOID
+		return ok && cast.Run && cast.OID != types.TextOID || calls(x)
 	})
 }
 
-// readsOnly tells whether x reads some of the entries, and nothing else.
-func readsOnly(x tree.Expr, entries ...*tree.Entry) bool {
-	return tree.ContainsVar(x) && !tree.HasQuery(x) && !tree.Contains(x, func(y tree.Expr) bool {
-		v, ok := y.(*tree.Var)
-		return ok && !slices.Contains(entries, v.Entry)
-	})
-}
-
-// hashWhatPays gives joins hash tables.
-func (o optimizer) hashWhatPays(all []quadratic) {
+// pays tells whether the outer side has enough rows for a hash table.
+func (o optimizer) pays(h *quadratic) bool {
 	const loopsMin = 4 // building one costs as much as that many scans
-	for _, j := range all {
-		cells, loops := len(o.used[j.inner])+1, o.Joined(j.outer)
-		if len(j.outer) == 1 { // a table too many costs little, one too few has no bound
-			loops = max(loops, o.surelyLeft(j.outer[0]))
-		}
-		if keys := o.combinationsAtMost(j.keys, rowsMax); j.walks && keys*keys < o.size(j.inner) { // a walk passes fewer rows than a key has
-			continue
-		}
-		if loops >= loopsMin && cells < builtin.HashColumnsMax && o.Matches(nil, j.inner)*float64(cells*cellBytes+o.Width(j.inner)) < memoryMax {
-			o.hashJoin(j)
-		}
+	loops := o.Joined(h.outer)
+	if len(h.outer) == 1 { // a table too many costs little, one too few has no bound
+		loops = max(loops, o.surelyLeft(h.outer[0]))
 	}
+	return loops >= loopsMin
 }
 
-// hashJoin moves what the inner entry reads into a query of its own, and has the entry read the table which that makes.
-func (o optimizer) hashJoin(j quadratic) {
-	r := j.inner
-	q, copied := o.over(r, allOf(j.filters))
-	q.Hashing = tree.HashRows
-	for _, key := range j.keys {
-		q.Group = append(q.Group, copied(key))
+// hash has the inner side make a hash table, and the join read that.
+func (o optimizer) hash(h *quadratic) {
+	var keys []tree.Expr
+	for _, key := range h.keys {
+		keys = append(keys, tree.Unshared(key))
 	}
-	*r = tree.Entry{Kind: tree.SubqueryEntry, ID: r.ID, Alias: r.Alias, Owner: r.Owner, Query: q, Columns: slices.Clone(r.Columns)}
-	for col, c := range r.Columns {
-		if r.Columns[col].Physical = "rowid"; slices.Contains(o.used[r], col) {
-			q.Targets = append(q.Targets, tree.Target{X: copied(&tree.Var{Base: tree.Typed(c.OID, c.Typmod, -1), Entry: r, Col: col})})
-			r.Columns[col].Physical = "m" + strconv.Itoa(len(q.Targets))
-		}
-	}
+	r := o.moveAway(h.joining, h.filters())
+	r.Query.Hashing, r.Query.Group = tree.HashRows, keys
 	r.Columns = append(r.Columns, tree.Column{OID: types.ByteaOID, Physical: "a2", Hidden: true})
-	*j.on = tree.Both(*j.on, tree.Compare(tree.NewVar(r, len(r.Columns)-1, -1), "=", emit.HashKey(j.probes)))
+	set(o, h.on, tree.Both(*h.on, tree.Compare(tree.NewVar(r, len(r.Columns)-1, -1), "=", emit.HashKey(h.probes))))
 }

@@ -180,17 +180,18 @@ func optionsOf(where tree.Expr) (options []tree.Expr, conjuncts tree.Expr) {
 }
 
 // decideOptions folds the condition of a query.
-func decideOptions(q *tree.Query, f *distribution.Facts) {
-	if q.Where == nil {
-		return
+func (o optimizer) decideOptions(q *tree.Query) bool {
+	if options, _ := optionsOf(q.Where); options == nil {
+		return false
 	}
 	rest, is := fold(q.Where, func(x tree.Expr) truth {
 		if !isOption(x) {
 			return undecided
 		}
-		return truthOf(x, f)
+		return truthOf(x, o.facts)
 	})
 	if q.Where = rest; is == holds {
 		q.Where = nil
 	}
+	return true
 }

@@ -3,6 +3,7 @@ package optimize
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/effect"
@@ -17,12 +18,12 @@ const (
 	fewRows = 16
 )
 
-// Takes tells whether a query can be planned here: it is not too large, and the order of its work makes no difference.
-// A volatile function may be in a select list, which is computed once for each row in any case.
-func Takes(c *tree.Common, q *tree.Query) bool {
-	if len(c.Entries) > entriesMax {
-		return false
-	}
+// Takes tells whether a statement is small enough to be planned here.
+func Takes(c *tree.Common) bool { return len(c.Entries) <= entriesMax }
+
+// orderMatters tells whether the order of a query's work can make a difference. A volatile function of PostgreSQL's may be in a
+// select list, which is computed once for each row in any case.
+func orderMatters(q *tree.Query) bool {
 	elsewhere := 0 // volatile calls outside of select lists
 	count := func(step int) func(tree.Expr) bool {
 		return func(x tree.Expr) bool {
@@ -40,10 +41,16 @@ func Takes(c *tree.Common, q *tree.Query) bool {
 			}
 		}
 	})
-	return elsewhere == 0 && !tree.QueryContains(q, func(x tree.Expr) bool {
+	return elsewhere > 0 || tree.QueryContains(q, func(x tree.Expr) bool {
 		f, ok := x.(*tree.Call)
-		return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls|effect.TakesAdvisory))
+		return ok && (f.Volatile() && calls(f) || f.Fn.Effects.Has(effect.TakesAdvisory))
 	})
+}
+
+// calls tells whether x is the call of a function that has statements of its own.
+func calls(x tree.Expr) bool {
+	f, ok := x.(*tree.Call)
+	return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls))
 }
 
 // Questions are what the best plan of a statement depends on. The zero value has none.
@@ -51,7 +58,7 @@ type Questions struct {
 	restrictions []restriction // with parameters, or with the time
 	counts       []tree.Expr   // LIMIT and OFFSET
 	options      []tree.Expr
-	quadratic    bool
+	costly       bool // SQLite may take long although no table is known to be large
 	some         bool
 }
 
@@ -59,7 +66,8 @@ type Questions struct {
 func (asked *Questions) Any() bool { return asked.some }
 
 // Add adds those of another query of the statement.
-func (asked *Questions) Add(q *tree.Query) {
+func (asked *Questions) Add(c *tree.Common, q *tree.Query) {
+	o := optimizer{Estimator: &Estimator{facts: &distribution.Facts{}}, common: c, top: q}
 	asked.some = true
 	tree.EachQuery(q, func(q *tree.Query) {
 		options, rest := optionsOf(q.Where)
@@ -72,19 +80,32 @@ func (asked *Questions) Add(q *tree.Query) {
 		if q.Limit != nil {
 			asked.counts = append(asked.counts, q.Limit, q.Offset)
 		}
-		asked.quadratic = asked.quadratic || len(conjunctsOf(q)) <= conditionsMax && quadraticJoins(q) != nil
+		asked.costly = asked.costly || len(conjunctsOf(q)) <= conditionsMax && o.costly(q)
 	})
-	asked.quadratic = asked.quadratic || repeatedScans(q) != nil
+	asked.costly = asked.costly || slices.ContainsFunc(tree.SubLinks(q), func(link *tree.SubLink) bool { return reducible(link) || o.foreignIn(link) })
 }
 
-// Matter tells whether SQLite needs advice: a table is large, or a join quadratic.
-func (asked *Questions) Matter(f *distribution.Facts) bool {
-	for _, t := range f.Tables { // in any order: one is enough
-		if t != nil && t.Rows >= worthRows {
+// costly tells whether a query has a quadratic join, or may call a policy's function for rows that it does not need.
+func (o optimizer) costly(q *tree.Query) bool {
+	for j := range joinings(q) {
+		if o.quadraticJoin(j) != nil {
 			return true
 		}
 	}
-	return asked.quadratic
+	return o.repeatedScan(q) != nil || slices.ContainsFunc(tree.Leaves(q.From...), func(r *tree.Entry) bool {
+		return o.barrier(r) && tree.Contains(r.Filter, func(x tree.Expr) bool { return calls(x) || tree.HasQuery(x) })
+	})
+}
+
+// Matter tells whether SQLite needs advice: the tables are large together, as many partitions are, or a query is costly.
+func (asked *Questions) Matter(f *distribution.Facts) bool {
+	rows := 0.0
+	for _, t := range f.Tables { // in any order: a sum of whole numbers
+		if t != nil {
+			rows += math.Round(t.Rows)
+		}
+	}
+	return rows >= worthRows || asked.costly
 }
 
 // Answer is the same for facts that can share a plan: each restriction finds as many rows, within a factor of 4, and the same options are given.
@@ -95,7 +116,7 @@ func (asked *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 		return ""
 	}
 	answer := make([]byte, 0, 64)
-	for _, off := range []bool{f.NoScans, f.NoHashGroups, f.NoHashJoins} {
+	for _, off := range []bool{f.NoScans, f.NoHashGroups, f.NoHashJoins, f.Format5} {
 		answer = strconv.AppendBool(answer, off)
 	}
 	for _, oid := range tables {

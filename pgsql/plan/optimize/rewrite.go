@@ -8,23 +8,19 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// rewrite changes a query that runs once so that SQLite reads few rows where few decide.
-func (o optimizer) rewrite(q *tree.Query) {
-	limitRowNumbers(q)
-	for _, change := range []func(*tree.Query) bool{o.chooseSemiJoins, o.splitExtremes, o.boundGroups} {
-		if change(q) {
-			o.estimateAnew()
-		}
-	}
+func newQuery() *tree.Query {
+	q := &tree.Query{Level: &tree.Level{}}
+	q.Level.Query = q
+	return q
 }
 
 // over returns a query without targets over a copy of an entry. copied turns an expression without sub-queries into one over that.
 func (o optimizer) over(r *tree.Entry, where tree.Expr) (q *tree.Query, copied func(tree.Expr) tree.Expr) {
-	q = &tree.Query{Level: &tree.Level{}}
+	q = newQuery()
 	twin := o.common.NewEntry(q.Level, r.Kind)
 	id := twin.ID
 	*twin = *r
-	twin.ID, twin.Owner, q.Level.Query = id, q.Level, q
+	twin.ID, twin.Owner = id, q.Level
 	copied = func(x tree.Expr) tree.Expr {
 		return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 			if v, ok := y.(*tree.Var); ok && v.Entry == r {
@@ -40,7 +36,7 @@ func (o optimizer) over(r *tree.Entry, where tree.Expr) (q *tree.Query, copied f
 // largeTable returns the one table of a query that can be asked again, if it is worth it.
 func (o optimizer) largeTable(q *tree.Query) *tree.Entry {
 	leaves := tree.Leaves(q.From...)
-	if len(leaves) != 1 || !o.analyzed(leaves[0]) || o.Joined(leaves) < worthRows ||
+	if len(leaves) != 1 || !o.analyzed(leaves[0]) && !plainFamily(leaves[0]) || o.Joined(leaves) < worthRows ||
 		q.Having != nil || q.HasWindow || tree.HasQuery(q.Where) || tree.Outside(q) != nil {
 		return nil
 	}
@@ -58,7 +54,7 @@ func extremesOf(q *tree.Query) (all []*tree.Aggregate) {
 			if ok {
 				all = append(all, call)
 			}
-			return ok && (!isExtreme(call) || call.Filter != nil || len(call.Order) > 0 || call.OID == types.BpcharOID || len(leading(varOf(call.Args[0]))) == 0)
+			return ok && (!isExtreme(call) || call.Filter != nil || len(call.Order) > 0 || call.OID == types.BpcharOID || !inOrder(varOf(call.Args[0])))
 		}) {
 			return nil
 		}
@@ -109,18 +105,23 @@ func (o optimizer) boundGroups(q *tree.Query) bool {
 	}
 	sub, copied := o.over(r, q.Where)
 	first := tree.SortKey{X: copied(key), Desc: q.Order[0].Desc, NullsFirst: q.Order[0].NullsFirst}
-	sub.Targets, sub.Distinct, sub.Order, sub.Limit = []tree.Target{{X: first.X}}, true, []tree.SortKey{first}, q.Limit
-	if q.Offset != nil {
-		sub.Limit = &tree.Template{Base: tree.Typed(types.Int8OID, -1, -1), SQL: "($1 + max($2, 0))", Args: []tree.Expr{q.Limit, q.Offset}}
-	}
+	sub.Targets, sub.Distinct, sub.Order, sub.Limit = []tree.Target{{X: first.X}}, true, []tree.SortKey{first}, lastRow(q)
 	in := &tree.SubLink{Base: tree.TypedBool(-1), Kind: ast.AnySubLink, OpName: "=", Query: sub, Tests: []tree.Expr{key}, Compared: []tree.Expr{&tree.SubVar{Base: key.Base}}}
 	q.Where = tree.Both(q.Where, &tree.Bool{Base: in.Base, Kind: tree.Or, Args: []tree.Expr{in, &tree.NullTest{Base: in.Base, X: key}}})
 	return true
 }
 
+// lastRow is the number of the last row that a query with LIMIT needs.
+func lastRow(q *tree.Query) tree.Expr {
+	if q.Offset == nil {
+		return q.Limit
+	}
+	return &tree.Template{Base: tree.Typed(types.Int8OID, -1, -1), SQL: "($1 + max($2, 0))", Args: []tree.Expr{q.Limit, q.Offset}}
+}
+
 // limitRowNumbers ends a sub-query at the last row whose row_number() the query around it takes. With a single window SQLite gives
 // the rows in its order.
-func limitRowNumbers(q *tree.Query) {
+func (optimizer) limitRowNumbers(q *tree.Query) (changed bool) {
 	for _, x := range tree.Conjuncts(q.Where) {
 		v, within := restrictionOf(x)
 		last := within.high.value
@@ -132,8 +133,10 @@ func limitRowNumbers(q *tree.Query) {
 		}
 		if sub := v.Entry.Source(); sub != nil && !v.Entry.Lateral && (v.Entry.CTE == nil || v.Entry.CTE.Refs == 1) && numbersAll(sub, sub.Output(v.Col)) {
 			sub.Limit = &tree.Template{Base: tree.Typed(types.Int8OID, -1, -1), SQL: "max($1, 0)", Args: []tree.Expr{last}}
+			changed = true
 		}
 	}
+	return changed
 }
 
 // numbersAll tells whether a target is the number of each row that its query gives.

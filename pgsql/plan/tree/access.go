@@ -111,7 +111,33 @@ func leakyRows(q *Query) bool {
 func Leakproof(q *Query) bool {
 	rest := *q
 	rest.Targets = slices.DeleteFunc(slices.Clone(q.Targets), func(t Target) bool { return !HasQuery(t.X) })
-	return !QueryContains(&rest, leaks)
+	own, found := ownPolicies(q), false
+	WalkQuery(&rest, func(x Expr) bool {
+		if found || slices.Contains(own, x) {
+			return false
+		}
+		found = leaks(x)
+		return true
+	})
+	return !found
+}
+
+// ownPolicies returns the filters of a query in which one table alone hides rows: its policies may see them all.
+func ownPolicies(q *Query) (filters []Expr) {
+	var table *catalog.Relation
+	alone := true
+	EachQuery(q, func(q *Query) {
+		for _, r := range Leaves(q.From...) {
+			if r.Hides() {
+				alone = alone && r.Filter != nil && (table == nil || table == r.Relation)
+				table, filters = r.Relation, append(filters, r.Filter)
+			}
+		}
+	})
+	if !alone {
+		return nil
+	}
+	return filters
 }
 
 // Behind is guard AND x, where the parts of x that could tell of a row see only those that pass the guard.
@@ -145,7 +171,7 @@ func PushDown(q *Query) {
 			column = c.X
 		}
 		if v, ok := column.(*Var); ok && v.Entry.Filter != nil && v.Entry.Owner == q.Level && !readsRow(op.Args[1]) && !HasQuery(op) && !Contains(op, leaks) {
-			v.Entry.Filter = Both(v.Entry.Filter, op)
+			v.Entry.Filter = Both(v.Entry.Filter, Unshared(op))
 		}
 	}
 }

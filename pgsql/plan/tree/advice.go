@@ -7,6 +7,15 @@ type Advice struct {
 	Sequential map[*Entry]bool  // tables that are read in their own order
 	Placed     map[*Entry]bool  // entries that are joined after those on their left
 	Probed     bool             // the query reports its steps (builtin.Prober)
+	Rules      []string         // the names of those that have changed the statement
+}
+
+// Inside is what a query wants of a table with descendants or policies, said again where its rows are read. Of each descendant
+// the first rows in Order are taken, up to Limit.
+type Inside struct {
+	Where Expr
+	Order []SortKey
+	Limit Expr
 }
 
 // Hashing is what a query has to do with a hash table. Its keys are Group.
@@ -25,6 +34,9 @@ func (r *Entry) Hashed() bool { return r.Query != nil && r.Query.Hashing >= Hash
 
 // Merged tells whether the entry is a sub-query that SQLite is likely to make a part of the query around it.
 func (r *Entry) Merged() bool { return r.Query != nil && !r.Lateral && !r.Hashed() && Simple(r.Query) }
+
+// Hides tells whether an entry has policies, or is a view with security_barrier.
+func (r *Entry) Hides() bool { return r.Filter != nil || r.View.Says("security_barrier") }
 
 // Source is the query that gives the rows of an entry, nil for a table or a function.
 func (r *Entry) Source() *Query {

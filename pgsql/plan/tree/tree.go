@@ -498,6 +498,7 @@ type Entry struct {
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
 	Only     bool                // it was written with ONLY
 	Visibility
+	Inside   Inside
 	View     *catalog.Relation // whose query stands here
 	Query    *Query
 	CTE      *CTE

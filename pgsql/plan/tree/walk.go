@@ -71,6 +71,7 @@ func WalkFrom(item FromItem, visit func(Expr) bool) {
 		WalkQuery(f.Entry.Query, visit)
 		walkAll(f.Entry.Sample, visit)
 		Walk(f.Entry.Filter, visit)
+		Walk(f.Entry.Inside.Where, visit)
 		if f.Entry.Function != nil {
 			walkAll(f.Entry.Function.Calls, visit)
 		}
@@ -114,6 +115,17 @@ func Rewrite(x Expr, f func(Expr) Expr) Expr {
 		return rewriteCase(x, f)
 	}
 	return rewriteOperands(x.Copied(), f)
+}
+
+// Unshared returns a copy of x, which has no sub-query, with columns of its own: pgsql/plan/optimize changes these in place.
+func Unshared(x Expr) Expr {
+	return Rewrite(x, func(y Expr) Expr {
+		if v, ok := y.(*Var); ok {
+			own := *v
+			return &own
+		}
+		return nil
+	})
 }
 
 func rewriteOperands(x Expr, f func(Expr) Expr) Expr {

@@ -15,6 +15,8 @@ type Facts struct {
 	Params []types.Value
 	Env    *types.Env
 	Probed bool // the query reports its steps, for EXPLAIN ANALYZE
+	// Format5 tells that the log is not of format 6 yet: a node may have to run the text that has only the functions of its release.
+	Format5 bool
 
 	NoScans, NoHashGroups, NoHashJoins bool // enable_seqscan, enable_hashagg and enable_hashjoin are off
 }
@@ -24,6 +26,14 @@ type Table struct {
 	Rows    float64
 	Columns map[int16]*Column
 	Read    uint64 // the index in the log at which this was so
+}
+
+// Width is how many bytes a row has.
+func (t *Table) Width() (bytes int) {
+	for _, c := range t.Columns { // in any order: a sum
+		bytes += c.Width
+	}
+	return bytes
 }
 
 // Column describes one. Shares are of all rows, from 0 to 1.

@@ -1,0 +1,200 @@
+package session_test
+
+import (
+	"iter"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/golden"
+	"polyreme/internal/sqltest"
+	"polyreme/pgsql/plan/optimize"
+	"polyreme/raftlog"
+)
+
+// ruleTables makes the tables of testdata/rules/tables.sql in a schema, with some number of rows.
+func ruleTables(t *testing.T, conn *pgconn.PgConn, schema string, rows int) {
+	tables, err := os.ReadFile("testdata/rules/tables.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, sql := range []string{
+		"CREATE SCHEMA " + schema + "; GRANT USAGE ON SCHEMA " + schema + " TO PUBLIC; SET search_path = " + schema + ", public",
+		strings.ReplaceAll(string(tables), ":rows", strconv.Itoa(rows)), "ANALYZE",
+	} {
+		if _, err := conn.Exec(t.Context(), sql).ReadAll(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// answerOf runs statements that are then undone, and returns the rows of the last in one line.
+func answerOf(t *testing.T, conn *pgconn.PgConn, sql string) string {
+	defer sqltest.Run(conn, "ROLLBACK")
+	results, err := conn.Exec(t.Context(), "BEGIN; "+sql).ReadAll()
+	if err != nil {
+		return err.Error()
+	}
+	last := results[len(results)-1]
+	rows := []string{last.CommandTag.String()}
+	for _, row := range last.Rows {
+		var fields []string
+		for _, field := range row {
+			fields = append(fields, string(field))
+		}
+		rows = append(rows, strings.Join(fields, "|"))
+	}
+	return strings.Join(rows, " ")
+}
+
+// TestRules has a file of cases for each rule of the optimizer, with PostgreSQL's answers. The rule has to apply to the first
+// statement of a case, apart from SET. The words before a case:
+//
+//	few       the work does not grow with the tables
+//	linear    four times the rows are at most five times the work
+//	applies   no more is asked
+//	leaves    the rule does not apply; one of the first two may follow
+func TestRules(t *testing.T) {
+	const smallRows = 1000
+	var node *sqltest.Node
+	var conn *pgconn.PgConn
+	if golden.Oracle() != "" {
+		conn = golden.Connect(t)
+	} else {
+		node = sqltest.Start(t, 1).Nodes[0]
+		conn = node.Connect()
+	}
+	sqltest.Expect(t, conn, "CREATE EXTENSION citext", "")
+	ruleTables(t, conn, "small", smallRows)
+	ruleTables(t, conn, "large", 4*smallRows)
+	run := func(t *testing.T, schema, sql string) (answer string, work uint64) {
+		before := node.Store.First().Stats().Work
+		answer = answerOf(t, conn, "SET LOCAL search_path = "+schema+", public; "+sql)
+		return answer, node.Store.First().Stats().Work - before
+	}
+	files, _ := filepath.Glob("testdata/rules/*.txt")
+	if len(files) != len(optimize.Rules()) {
+		t.Errorf("there are %d files for %d rules", len(files), len(optimize.Rules()))
+	}
+	for _, rule := range optimize.Rules() {
+		golden.Cases(t, "testdata/rules/"+rule+".txt", func(t *testing.T, cases iter.Seq[*golden.Case]) {
+			for c := range cases {
+				word, sql, _ := strings.Cut(c.Question, ": ")
+				if node == nil {
+					c.Answer(answerOf(t, conn, "SET LOCAL search_path = small, public; "+sql))
+					continue
+				}
+				word, leaves := strings.CutPrefix(word, "leaves")
+				answer, small := run(t, "small", sql)
+				c.Answer(answer)
+				if plan, _ := run(t, "small", explained(sql)); slices.Contains(rulesIn(plan), rule) == leaves {
+					t.Errorf("%s\n%s", c.Question, plan)
+				}
+				if most, bounded := map[string]uint64{"few": small, "linear": 5 * small}[strings.TrimSpace(word)]; bounded && small > smallRows {
+					t.Errorf("%s: %d thousand steps for %d rows", c.Question, small, smallRows)
+				} else if bounded {
+					if _, large := run(t, "large", sql); large > most+1 {
+						t.Errorf("%s: %d thousand steps, and %d for four times the rows", c.Question, small, large)
+					}
+				}
+			}
+		})
+	}
+}
+
+// explained returns EXPLAIN of the first statement that is no SET, after those.
+func explained(sql string) string {
+	first, rest, _ := strings.Cut(sql, "; ")
+	if strings.HasPrefix(first, "SET ") {
+		return first + "; " + explained(rest)
+	}
+	return "EXPLAIN VERBOSE " + first
+}
+
+func rulesIn(plan string) []string {
+	_, rules, _ := strings.Cut(plan, "Rules: ")
+	rules, _, _ = strings.Cut(rules, " SQLite: ")
+	return strings.Split(rules, ", ")
+}
+
+// TestRulesAtFormat5: the log may run the text of a query then, on a node that lacks the newer functions.
+func TestRulesAtFormat5(t *testing.T) {
+	for version, want := range map[raftlog.Version]bool{raftlog.Version5: false, raftlog.Version6: true} {
+		n := sqltest.StartAt(t, 1, version).Nodes[0]
+		n.Query("CREATE TABLE t AS SELECT i, i::float8 f FROM generate_series(1, 20) i")
+		if plan := n.Query("EXPLAIN VERBOSE SELECT FROM t a FULL JOIN t b USING (f)"); strings.Contains(plan, "pg_equal_key") != want {
+			t.Errorf("at format %d: %s", version, plan)
+		}
+		wantPlan(t, n, "SELECT FROM t a FULL JOIN t b USING (i)", "Hash")
+	}
+}
+
+// TestJoinsKeepRows compares random joins of all sorts of entries with what SQLite makes of them alone.
+func TestJoinsKeepRows(t *testing.T) {
+	const joinCases = 80
+	pick := picker(rand.New(rand.NewPCG(7, 3)))
+	conn := sqltest.Start(t, 1).Nodes[0].Connect()
+	sqltest.Expect(t, conn, "CREATE EXTENSION citext", "")
+	ruleTables(t, conn, "small", 1000)
+	sqltest.Expect(t, conn, "CREATE TABLE few AS SELECT id * 41 id, k FROM a WHERE id < 9; ANALYZE few; GRANT SELECT ON few, parent, indexed TO PUBLIC; SET ROLE pg_monitor", "")
+	entry := func(alias string) string {
+		return pick("parted;parted;parent;secret;fenced;indexed;few;(SELECT * FROM parted WHERE u > 4);(SELECT id, k FROM secret UNION ALL TABLE three);w") + " " + alias
+	}
+	on := func(a, b string) string {
+		return strings.NewReplacer("$a", a, "$b", b).Replace(pick("$b.id = $a.k;$a.id = $b.id;$b.k = $a.k;$a.k + 0 = $b.k + 0;$a.id::float8 = $b.k::float8") +
+			pick(";;; AND $b.id > 100; AND $a.id < 200; AND $b.k <> $a.id; AND $b.id IN (4, 41, 600)"))
+	}
+	join := func() string { return pick(" JOIN ; JOIN ; LEFT JOIN ; LEFT JOIN ; RIGHT JOIN ; FULL JOIN ") }
+	applied := map[string]int{}
+	for range joinCases {
+		few := pick("few;three") + " x"
+		from := pick(strings.Join([]string{
+			few + join() + entry("y") + " ON " + on("x", "y") + join() + "few z ON " + on("y", "z"),
+			entry("y") + join() + few + " ON " + on("x", "y") + " JOIN few z ON z.id < 99",
+			few + " JOIN " + entry("y") + " ON " + on("x", "y") + join() + entry("z") + " ON " + on("y", "z"),
+			few + join() + "(" + entry("y") + join() + "few z ON " + on("z", "y") + ") ON " + on("x", pick("y;z")),
+			few + ", few z, LATERAL (SELECT * FROM " + entry("y") + " WHERE " + on("x", "y") + " AND z.id < 99) y",
+		}, ";"))
+		rest := " FROM " + from + " WHERE " + pick("true;true;y.id < 400;y.id IS NULL;z.k = 2;x.k IS NOT NULL;y.k + 0 > 3")
+		sql := "WITH w AS (TABLE parent) SELECT " + pick("count(*), count(y), count(z), sum(x.id), sum(y.k), sum(z.id)"+rest+";x.id, y, z.id"+rest+" ORDER BY y.id, 1, 3, y.k LIMIT 9")
+		if got, want := answerOf(t, conn, sql), answerOf(t, conn, unadvised+sql); got != want || strings.HasPrefix(got, "ERROR") {
+			t.Errorf("%s\n got %s\nwant %s", sql, got, want)
+		}
+		for _, rule := range rulesIn(answerOf(t, conn, explained(sql))) {
+			applied[rule]++
+		}
+	}
+	for _, rule := range []string{"look_up_rows", "move_conditions_inside", "hash_joins"} {
+		if applied[rule] < joinCases/20 {
+			t.Errorf("%s applies to %d cases only", rule, applied[rule])
+		}
+	}
+}
+
+// TestPolicyUnderLimit counts the calls of a policy's function.
+func TestPolicyUnderLimit(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	n.Query(`CREATE TABLE t (id int PRIMARY KEY, s text); INSERT INTO t SELECT i, i FROM generate_series(1, 200) i; GRANT SELECT ON t TO PUBLIC;
+		CREATE FUNCTION odd(i int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE 'called'; RETURN i % 2 = 1; END $$;
+		ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON t USING (odd(id))`)
+	config, calls := n.Config(), 0
+	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) { calls++ }
+	conn, err := pgconn.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	for _, where := range []string{"true", "s LIKE '%'"} {
+		calls = 0
+		sqltest.Expect(t, conn, "SET ROLE pg_monitor; SELECT id FROM t WHERE "+where+" ORDER BY id DESC LIMIT 5", "199 197 195 193 191")
+		if calls != 10 {
+			t.Errorf("WHERE %s: %d calls, want 10", where, calls)
+		}
+	}
+}
