@@ -7,6 +7,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -20,6 +21,13 @@ import (
 func (c *Client) Admit(ctx context.Context, p *Portal) error {
 	for p.Plan.ForPart == 0 && p.Plan.ForCall == 0 && len(p.Plan.TableLocks) > 0 {
 		was := p.Plan
+		_, free := c.locks.Try(was.TableLocks)
+		if t := c.tx; !free && !was.AsStatement() || t != nil && t.reader != nil && was.Kind != plan.Read {
+			if err := c.planForNewest(ctx, p); err != nil {
+				return err
+			}
+			was = p.Plan
+		}
 		err := c.lockAndRefresh(ctx, p, was.TableLocks)
 		if err == nil && p.Plan != was && !slices.Equal(p.Plan.TableLocks, was.TableLocks) {
 			continue
@@ -29,10 +37,8 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 			return err
 		}
 		if _, free := c.locks.Try(below); !free && p.Plan.Families == nil {
-			if was, err = p.Plan, c.reach(ctx, raftlog.OnlySchema); err == nil {
-				err = c.lockAndRefresh(ctx, p, nil)
-			}
-			if err != nil {
+			was = p.Plan
+			if err := c.planForNewest(ctx, p); err != nil {
 				return err
 			} else if p.Plan.Statement != was.Statement {
 				continue
@@ -45,6 +51,19 @@ func (c *Client) Admit(ctx context.Context, p *Portal) error {
 		}
 	}
 	return nil
+}
+
+// planForNewest has the portal planned for all DDL that was acknowledged before its statement. Locks tell only of DDL
+// that excludes them. So a node that is behind would wait for a partition that is no longer one, and a write
+// that keeps its snapshot would never ask.
+func (c *Client) planForNewest(ctx context.Context, p *Portal) error {
+	if c.settings.ReadConsistency != settings.Linearizable && p.Plan.Kind == plan.Read {
+		return nil
+	}
+	if err := c.reach(ctx, raftlog.OnlySchema); err != nil {
+		return err
+	}
+	return c.lockAndRefresh(ctx, p, nil)
 }
 
 // lockAndRefresh takes locks, and has the portal planned for the catalog that there is then.

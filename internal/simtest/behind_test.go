@@ -56,3 +56,48 @@ func TestNodeBehind(t *testing.T) {
 		}
 	})
 }
+
+// TestNodeBehindADetach: a node that has not yet heard that a partition is being detached does not wait for that
+// partition, whose lock DETACH holds while it waits for this very transaction.
+func TestNodeBehindADetach(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, dir, nodes)
+		defer c.close()
+		for _, m := range c.members {
+			c.start(m)
+		}
+		time.Sleep(30 * time.Second) // all become voters
+		ctx, done := context.WithTimeout(context.Background(), readyLimit)
+		defer done()
+		behind := c.members[2]
+		conn, err := c.connect(ctx, behind)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(ctx)
+		for _, level := range []string{"READ COMMITTED", "REPEATABLE READ"} {
+			if err := c.exec(c.members[0], `DROP TABLE IF EXISTS child, whole, part;
+				CREATE TABLE whole (a int PRIMARY KEY) PARTITION BY LIST (a); CREATE TABLE part PARTITION OF whole FOR VALUES IN (1);
+				CREATE TABLE child (a int REFERENCES whole); INSERT INTO whole VALUES (1)`); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(5 * time.Second)
+			if _, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL "+level+"; TABLE child").ReadAll(); err != nil {
+				t.Fatal(err)
+			}
+			behind.slow.Store(int64(slowMax))
+			detached := make(chan error)
+			go func() { detached <- c.exec(c.members[0], "ALTER TABLE whole DETACH PARTITION part CONCURRENTLY") }()
+			time.Sleep(slowMax / 2)
+			if _, err := conn.Exec(ctx, "INSERT INTO child VALUES (1)").ReadAll(); errorCode(err) != "23503" {
+				t.Errorf("%s: the INSERT ends with %v, want 23503", level, err)
+			}
+			behind.slow.Store(0)
+			conn.Exec(ctx, "ROLLBACK").ReadAll()
+			if err := <-detached; err != nil {
+				t.Errorf("%s: %v", level, err)
+			}
+		}
+	})
+}
