@@ -30,10 +30,11 @@ import (
 // The answer to opAcquire:
 //
 //	outcome    byte
-//	flags      byte     1 waited, 2 held follows
+//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows
 //	missed     uvarint
 //	committed  uvarint
 //	unknown    uvarint
+//	began      uvarint
 //	held       a byte for each item
 //	rivals     items, up to the end
 //
@@ -256,8 +257,11 @@ func flag(on bool) byte {
 }
 
 func (g *Grant) encode() []byte {
-	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2)
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3)
 	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
+	if g.Began != 0 {
+		b = appendNumbers(b, uint64(g.Began))
+	}
 	for _, h := range g.Held {
 		b = append(b, flag(h))
 	}
@@ -274,6 +278,9 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 	flags, at := d.byte(), d.uvarint()
 	g.Waited, g.Moved, g.at = flags&1 != 0, flags&4 != 0, int(at)
 	g.committed, g.unknown = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
+	if flags&8 != 0 {
+		g.Began = raftlog.Index(d.uvarint())
+	}
 	if flags&2 != 0 {
 		for _, h := range d.take(len(r.Items)) {
 			g.Held = append(g.Held, h != 0)

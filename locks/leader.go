@@ -90,7 +90,11 @@ func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
 		if err := l.closeGates(ctx, &m.request); err != nil {
 			return nil, err
 		}
+		began := l.lastWrite(&m.request)
 		g := l.table.Acquire(ctx, m.owner, &m.request)
+		if g.Waited {
+			g.Began = began
+		}
 		if !l.complete(&m.request, &g) { // a gate has opened before the table knew that it is needed
 			g.Outcome = Abandoned
 		}
@@ -107,6 +111,15 @@ func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
 		return encodeWaits(l.table.Waits()), nil
 	}
 	return nil, nil
+}
+
+// lastWrite is Grant.Began for a request that comes now. A node of format 5 would not understand it.
+func (l *leader) lastWrite(r *Request) raftlog.Index {
+	first := slices.IndexFunc(r.Items, func(it Item) bool { return it.Key.Scope == OneRow })
+	if first < 0 || l.client.mixed() {
+		return 0
+	}
+	return l.client.peers.Written(r.Items[first].Key.Relation)
 }
 
 // take does what a message says that needs no answer.

@@ -150,6 +150,9 @@ type Grant struct {
 	Waited  bool   // another owner had one of the locks meanwhile
 	Moved   bool   // and has moved that row to another partition
 	Rivals  []Item // the claims that others had before in the groups of the request's own
+	// Began, with Waited, is an entry that was not before the last write to the table of the request's first row when
+	// it came. What later entries did to that table was committed during the wait. It is 0 where that is not known.
+	Began raftlog.Index
 
 	at        int           // the number of Missed among the items
 	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
@@ -163,7 +166,7 @@ func (g *Grant) AsNewAs() raftlog.Index { return max(g.committed, g.unknown) }
 func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
 	g.Moved, g.Rivals = g.Moved || other.Moved, append(g.Rivals, other.Rivals...)
-	g.committed, g.unknown = max(g.committed, other.committed), max(g.unknown, other.unknown)
+	g.committed, g.unknown, g.Began = max(g.committed, other.committed), max(g.unknown, other.unknown), max(g.Began, other.Began)
 }
 
 // Held is a lock that an owner holds or waits for.
