@@ -68,12 +68,27 @@ func userTable(name string) (uint32, bool) {
 type Changes struct {
 	Tables   []*TableChanges // in the order of their first changes
 	Rivals   []Rival
+	Refused  RowID         // the row that an UPDATE has failed at, for its new key is taken; else zero
 	Notified []types.Value // channels and payloads in turn
 	// Foreign tells that they have changed more than single rows of users' tables, so that only they
 	// themselves can do it again.
 	Foreign bool
 
 	log *rowLog
+}
+
+// Len is how many rows have changed.
+func (c *Changes) Len() (n int) {
+	for _, t := range c.Tables {
+		n += len(t.Rows)
+	}
+	return n
+}
+
+// RowID names a row of a user's table.
+type RowID struct {
+	Relation uint32
+	Row      int64
 }
 
 // Rival is a row that ON CONFLICT has met and left as it is.
@@ -101,7 +116,7 @@ func (w *Workspace) Changes() (Changes, error) {
 		return Changes{}, ErrTooManyRows
 	}
 	w.recorded += log.size()
-	return Changes{Tables: log.tables, Rivals: log.rivals, Notified: w.notified, Foreign: log.foreign, log: log}, nil
+	return Changes{Tables: log.tables, Rivals: log.rivals, Refused: log.refused, Notified: w.notified, Foreign: log.foreign, log: log}, nil
 }
 
 // RowOperations returns the last changes as operations of a client statement. They do the same on

@@ -33,6 +33,7 @@ import (
 type rowLog struct {
 	tables    []*TableChanges
 	rivals    []Rival
+	refused   RowID
 	values    []byte        // encoded
 	room      int           // bytes that they may take
 	overflows bool          // they would take more
@@ -107,6 +108,13 @@ func (l *rowLog) meet(row int64) {
 		rival.After = len(l.tables[0].Rows)
 	}
 	l.rivals = append(l.rivals, rival)
+}
+
+// refuse takes down Changes.Refused. There may be no log.
+func (l *rowLog) refuse(c *sqlite.Change) {
+	if relation, ok := userTable(string(c.Table)); ok && l != nil {
+		l.refused = RowID{relation, c.OldRowID}
+	}
 }
 
 // table returns the rows of the table that changes, nil for one of the system.

@@ -274,7 +274,7 @@ func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*
 			}
 		}
 		return nil
-	})
+	}, nil)
 }
 
 func failed(statement int, err *pgerr.Error) raftlog.Result {

@@ -135,8 +135,9 @@ func never() bool { return false }
 
 // explain is clientError with the values of a violated key. What again does is
 // undone. op is the operation that failed. A local fault on the
-// way is the error: a node must not answer less than the others.
-func explain(conn *sqlite.Conn, err error, op *raftlog.Operation, again rerun) (*pgerr.Error, error) {
+// way is the error: a node must not answer less than the others. refused, unless it is nil, is told of
+// the row that an UPDATE was to give a key which is taken.
+func explain(conn *sqlite.Conn, err error, op *raftlog.Operation, again rerun, refused func(*sqlite.Change)) (*pgerr.Error, error) {
 	client := new(pgerr.Error)
 	*client = *clientError(err)
 	violated, ok := violationOf(err)
@@ -147,30 +148,31 @@ func explain(conn *sqlite.Conn, err error, op *raftlog.Operation, again rerun) (
 		return client, nil
 	}
 	return client, withNulls(conn, violated, op, func(watch *nullRow) error {
-		return explainUndone(conn, client, violated, op, watch, again)
+		return undone(conn, func() error {
+			switch violated.Kind {
+			case sqlite.UniqueConstraint, sqlite.PrimaryKeyConstraint:
+				if op.Kind == raftlog.OpUniqueIndex {
+					return explainIndex(conn, client, op)
+				}
+				return explainUnique(conn, client, violated, again, refused)
+			case sqlite.CheckConstraint:
+				return explainCheck(conn, client, again)
+			case sqlite.ForeignKeyConstraint:
+				return explainForeignKey(conn, client, again)
+			case sqlite.NotNullConstraint, sqlite.DatatypeConstraint:
+				return watch.explain(conn, client, again)
+			}
+			return nil
+		})
 	})
 }
 
-// explainUndone explains within a savepoint that is undone.
-func explainUndone(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Constraint, op *raftlog.Operation, watch *nullRow, again rerun) error {
+// undone explains within a savepoint that is undone.
+func undone(conn *sqlite.Conn, explain func() error) error {
 	if err := conn.Savepoint(explainSavepoint); err != nil {
 		return err
 	}
-	var fault error
-	switch violated.Kind {
-	case sqlite.UniqueConstraint, sqlite.PrimaryKeyConstraint:
-		if op.Kind == raftlog.OpUniqueIndex {
-			fault = explainIndex(conn, client, op)
-		} else {
-			fault = explainUnique(conn, client, violated, again)
-		}
-	case sqlite.CheckConstraint:
-		fault = explainCheck(conn, client, again)
-	case sqlite.ForeignKeyConstraint:
-		fault = explainForeignKey(conn, client, again)
-	case sqlite.NotNullConstraint, sqlite.DatatypeConstraint:
-		fault = watch.explain(conn, client, again)
-	}
+	fault := explain()
 	if sqlite.Classify(fault) == sqlite.Deterministic {
 		fault = nil // the run itself fails, and may use up its steps
 	}
@@ -186,7 +188,7 @@ func explainUndone(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Const
 // explainUnique finds the key that exists already: with OR REPLACE the failing
 // row is the first to be stored after a row of the table was deleted to make
 // room for it.
-func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Constraint, again rerun) error {
+func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Constraint, again rerun, refused func(*sqlite.Change)) error {
 	table := violated.Table
 	var index indexed
 	var err error
@@ -208,6 +210,9 @@ func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Const
 			row = t.old
 		} else {
 			row, stored = t.new, true
+		}
+		if c.Op == sqlite.Update && refused != nil {
+			refused(c)
 		}
 	})
 	err = again(replacing, func() bool { return stored })

@@ -262,7 +262,7 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) error {
 		w.view.executor.rerun(asItIs, nil)
 		restore()
 		return err
-	})
+	}, watch.log.refuse)
 	if fault != nil {
 		return fault
 	}
