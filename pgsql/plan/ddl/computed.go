@@ -114,10 +114,16 @@ type rowTest struct {
 type scanner struct {
 	*Planner
 	Scan
+	constants []string // calls of immutable functions without columns
 }
 
 func (s *scanner) sql(v rowValue) string {
 	s.Effects |= tree.EffectsOf(v.x)
+	tree.WalkCalls(v.x, func(f *tree.Call) {
+		if f.Fn.Called() && f.Fn.Volatility == 'i' && !slices.ContainsFunc(f.Args, func(x tree.Expr) bool { _, ok := x.(*tree.Const); return !ok }) {
+			s.constants = append(s.constants, emit.Qualified(&s.names.Common, v.over, "s", f))
+		}
+	})
 	return emit.Qualified(&s.names.Common, v.over, "s", v.x)
 }
 
@@ -130,7 +136,11 @@ func (s *scanner) finish(r *catalog.Relation, with, rows string, values []string
 	}
 	s.SQL = with + "SELECT " + strings.Join(append([]string{"s.rowid"}, values...), ", ") + " FROM " + rows + " AS s WHERE " + where
 	s.Table, s.Columns, s.Effects = r.OID, 1+len(values), s.Effects|effect.Reads|effect.Calls
-	s.names.Use(r)
+	if s.names.Use(r); s.constants != nil { // PostgreSQL computes them beforehand, and so also for a table without rows
+		first := s.Scan
+		first.SQL, first.Columns = "SELECT "+strings.Join(s.constants, ", "), len(s.constants)
+		s.scans = append(s.scans, first)
+	}
 	s.scans, s.computes = append(s.scans, s.Scan), true
 }
 
