@@ -45,7 +45,7 @@ func (t *Transaction) Defer(k *catalog.Constraint, fire func(context.Context) er
 
 // Claimant returns what makes the claims of a write that goes row by row, for the workspace of the moment.
 func (t *Transaction) Claimant(p *plans.Plan) rowlocks.Claimant {
-	return rowlocks.Claimant{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private, Lock: t.lockRows}
+	return rowlocks.Claimant{Scope: t.scope(p), Lock: t.lockRows}
 }
 
 // Await waits as some locks say that nobody keeps. The workspace may have been lost since they were found.

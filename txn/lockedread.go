@@ -1,7 +1,9 @@
 package txn
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"polyreme/locks"
@@ -33,6 +35,8 @@ type lockedQuery struct {
 	step   *script.Step // for what it draws from sequences and notifies
 	rowlocks.Query
 	before int // how many locks the transaction had
+	// limit, or -1, and offset are those that the query leaves to it (plan.Locking.LimitSQL).
+	limit, offset int64
 }
 
 // readLocked runs such a query.
@@ -50,16 +54,22 @@ func (t *Transaction) lockedRows(ctx context.Context, st *script.Step, p *Portal
 	if err := q.begin(ctx); err != nil {
 		return shown, err
 	}
-	state := t.space.Index
+	state, steps := t.space.Index, len(t.script.Steps)
 	stale, err := q.find(ctx)
 	if err == nil && t.space.Index != state && !p.Plan.Effects.Has(effect.Calls) { // a function may have deleted rows itself
-		err = rowlocks.DropGone(t.space.Workspace, p.Plan.Catalog, t.locks, q.before)
+		err = t.scope(p.Plan).DropOutdated(q.before)
 	}
 	if err == nil {
 		err = q.keep(ctx, stale)
 	}
+	if p.Plan.Rival && conflicts(err) {
+		if again, failure := t.clearWay(ctx, p.Plan, q.items(q.Noted), steps); again && failure == nil {
+			t.locks.Cut(q.before)
+			return t.lockedRows(ctx, st, p)
+		}
+	}
 	shown.Columns = len(p.Plan.Result)
-	for _, row := range q.Result {
+	for _, row := range q.Result[min(q.offset, int64(len(q.Result))):] {
 		shown.Columns = len(row) - len(p.Plan.Locks)
 		shown.Append(row[:shown.Columns])
 	}
@@ -112,7 +122,7 @@ func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
 				return stale, nil
 			}
 			continue
-		case all && p.Again != "" && t.space == read && !q.portal.Plan.Waits(ast.LockWaitSkip): // a function may have moved it
+		case all && p.Again != "" && t.space == read: // a function may have moved it
 			if done, err := q.recheck(ctx); done || err != nil {
 				return false, err
 			}
@@ -149,10 +159,31 @@ func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []type
 	return err
 }
 
-// take adds a row to the result.
+// take adds a row to the result, and tells whether more are wanted.
 func (q *lockedQuery) take(row []types.Value) bool {
 	q.Take(q.portal.Plan, row)
-	return true
+	return q.wanted() != 0
+}
+
+// wanted is how many more rows LIMIT and OFFSET ask for, -1 for all.
+func (q *lockedQuery) wanted() int64 {
+	if q.limit < 0 {
+		return -1
+	}
+	return max(q.limit-(int64(len(q.Result))-q.offset), 0)
+}
+
+// findLimit computes them.
+func (q *lockedQuery) findLimit(ctx context.Context) error {
+	if q.limit = -1; q.portal.Plan.LimitSQL == "" {
+		return nil
+	}
+	return q.each(ctx, q.portal.Plan.LimitSQL, func(row []types.Value) bool {
+		if q.offset = max(row[1].Int64(), 0); row[0].Kind == types.Int {
+			q.limit = min(row[0].Int64(), math.MaxInt64-q.offset)
+		}
+		return false
+	})
 }
 
 // items returns the locks of some rows, but for those that only this transaction sees.
@@ -167,10 +198,13 @@ func (q *lockedQuery) items(rows []rowlocks.Row) (items []locks.Item) {
 
 // runAndLock runs the query and locks its rows. all tells that no sub-query has come to one that it has to skip.
 func (q *lockedQuery) runAndLock(ctx context.Context) (g locks.Grant, all bool, err error) {
-	if slices.ContainsFunc(q.portal.Plan.Locks, func(l plan.RowLock) bool { return l.Wait == ast.LockWaitSkip }) {
-		g, err = q.runSkipping(ctx)
+	if err := q.findLimit(ctx); err != nil || q.limit == 0 {
+		return g, true, err
+	}
+	if p := q.portal.Plan; slices.ContainsFunc(p.Locks, func(l plan.RowLock) bool { return l.Wait == ast.LockWaitSkip }) {
+		g, err = q.runSkipping(ctx, cmp.Or(p.UnlimitedSQL, p.Query()))
 	} else {
-		err = q.each(ctx, q.portal.Plan.Query(), q.take)
+		err = q.each(ctx, cmp.Or(p.UnlimitedSQL, p.Query()), q.take)
 	}
 	if err != nil {
 		return g, false, err
@@ -212,7 +246,7 @@ func (q *lockedQuery) lock(ctx context.Context, rows []rowlocks.Row) (g locks.Gr
 // any. Without done it has to start anew there.
 func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 	t, p, first := q.tx, q.portal.Plan, q.Result
-	trail, past := rowlocks.NewTrail(t.node.Store, t.space.Workspace, q.Noted), t.leave()
+	trail, past := rowlocks.NewTrail(t.node.Store, t.space.Workspace, q.Noted, 0), t.leave()
 	defer past.Close()
 	for stale := true; stale; { // a row may have got another rowid, whose lock is another
 		if err := t.move(ctx); err != nil {
@@ -221,7 +255,9 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 		if err := t.freshPlan(ctx, q.portal); err != nil || q.portal.Plan.Statement != p.Statement { // a fault has let DDL pass
 			return false, err
 		}
-		g, err := q.lock(ctx, trail.Follow(t.space.Workspace))
+		rows := trail.Follow(t.space.Workspace)
+		trail.DropLeft(t.locks, q.before)
+		g, err := q.lock(ctx, rows)
 		if err == nil {
 			stale, err = t.outdated(ctx, g, p)
 		}
@@ -236,7 +272,7 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 	if err := past.Run(ctx, func() error { return q.each(ctx, p.Again, q.take) }); err != nil {
 		return false, err
 	}
-	if p.GoesOn && len(q.Noted) < len(trail.Found) {
+	if p.GoesOn && len(q.Noted) < trail.Len() {
 		return false, nil
 	}
 	q.KeepOrder(p, first)
@@ -244,8 +280,7 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 }
 
 // keep makes the query a step. Should a fault take the locks, the log finds that the rows are not what the
-// client was shown; a write sees to that itself for those that it changes. At SERIALIZABLE no other row may have come,
-// either.
+// client was shown; a write sees to that itself for those that it changes.
 func (q *lockedQuery) keep(ctx context.Context, stale bool) error {
 	t, p := q.tx, q.portal
 	st := t.step(p, script.Check)
@@ -265,14 +300,25 @@ func (q *lockedQuery) keep(ctx context.Context, stale bool) error {
 	if stale && err == nil && len(kept) < len(q.Noted) { // before a trigger sees them
 		t.unmet, err = true, t.checkUnchanged(ctx, q.items(q.Noted))
 	}
-	if err != nil || !t.comparesReads() || p.Plan.Inner != nil && q.portal.Plan.Waits(ast.LockWaitSkip) || p.Plan.UnlimitedSQL != "" || len(q.Result) > 0 && p.Plan.KeySQL != "" {
+	if err != nil || !t.comparesReads() {
 		return err
 	}
-	unknown := p.Plan.Inner != nil && t.node.Store.Version() < raftlog.Version6 // an older node could not run its text
-	if st = t.step(p, script.Check); runsOnce(p.Plan) || p.Plan.Kind == plan.Write || unknown {
-		st.Reads = p.Plan.ReadsRelations // which must be unchanged
+	return q.keepRead(ctx)
+}
+
+// keepRead has a SERIALIZABLE transaction see to it that no other row has come at its COMMIT. It does not mind that of
+// a query that skips rows, and no other can come for one that has found its row by a key.
+func (q *lockedQuery) keepRead(ctx context.Context) (err error) {
+	t, p := q.tx, q.portal.Plan
+	if skips := p.Waits(ast.LockWaitSkip); skips && (p.Inner != nil || p.LimitSQL != "") || len(q.Result) > 0 && p.KeySQL != "" {
+		return nil
+	}
+	st := t.step(q.portal, script.Check)
+	unknown := p.Inner != nil && t.node.Store.Version() < raftlog.Version6 // an older node could not run its text
+	if runsOnce(p) || p.Kind == plan.Write || unknown {
+		st.Reads = p.ReadsRelations // which must be unchanged
 	} else {
-		_, err = t.validate(ctx, st, p)
+		_, err = t.validate(ctx, st, q.portal)
 	}
 	t.push(st)
 	return err

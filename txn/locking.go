@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -229,4 +230,9 @@ func errMoved() error {
 // private tells whether nobody else can change a table, or lock its rows.
 func (t *Transaction) private(table uint32) bool {
 	return t.script.Made[table] || t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) || t.locks.Has(locks.OnTable(table, locks.Exclusive))
+}
+
+// scope is that of a statement in the workspace of the moment.
+func (t *Transaction) scope(p *plans.Plan) rowlocks.Scope {
+	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private}
 }

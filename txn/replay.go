@@ -13,6 +13,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -108,8 +109,8 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 // run does in the workspace what a step has done.
 func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	t := r.tx
-	if st.Adopts != nil && t.onSnapshot() {
-		return r.operations(ctx, st, st.Adoption)
+	if st.OnSnapshot != nil && t.onSnapshot() {
+		return r.operations(ctx, st, st.OnSnapshot)
 	}
 	if r.since != 0 && len(st.Reads) > 0 && t.node.Store.Changed(st.Reads, r.since) {
 		if err := t.recheck(ctx, st); err != nil {
@@ -171,7 +172,7 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations [
 		got, err := t.space.Run(&op)
 		switch {
 		case err != nil:
-			return t.inTheWay(st, t.workspaceFailed(ctx, err))
+			return r.failure(st, t.workspaceFailed(ctx, err))
 		case op.Expect == nil || bytes.Equal(op.Expect, got.Digest):
 			operations[i].Took = op.Took
 		case st.Violation != nil:
@@ -181,6 +182,19 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations [
 		}
 	}
 	return nil
+}
+
+// failure is inTheWay, with the locks that wait for a row which has the key.
+func (r *replayer) failure(st *script.Step, raw error) error {
+	t := r.tx
+	err := t.inTheWay(st, raw)
+	if t.space != nil && pgerr.Code(raw) == pgerr.UniqueViolation {
+		there := rowlocks.Scope{Workspace: t.space.Workspace, Plan: st.Plan, Private: t.private}
+		if waits, _ := there.InTheWay(rowlocks.Violation(raw)); waits != nil { // without them it fails at once
+			return obstructed{err, waits}
+		}
+	}
+	return err
 }
 
 // inTheWay is the error of a step that fails on another state than it ran on. Where its statement would
@@ -222,7 +236,7 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 		return nil
 	}
 	defer func() { t.met += t.node.Now().Sub(began) }()
-	err := t.tryNewestState(ctx, 0)
+	err := t.tryUnobstructed(ctx)
 	if pgerr.Code(err) == pgerr.UniqueViolation && t.comparesReads() { // it may have read that the key is free
 		err = t.tryNewestState(ctx, t.state)
 	}

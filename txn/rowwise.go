@@ -57,7 +57,7 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 			}
 			return operations
 		}
-		if _, err := w.run(ctx); err != nil {
+		if _, err := w.write(ctx); err != nil {
 			return t.translate(p.Plan, err)
 		}
 	}
@@ -111,24 +111,6 @@ func (t *Transaction) ChangedSince(changes int, p *plans.Plan) bool {
 	return slices.ContainsFunc(t.script.Steps[changes:], func(st *script.Step) bool {
 		return st.Plan.Statement != p.Statement && st.Form != script.Check && slices.Contains(st.Tables, p.Target)
 	})
-}
-
-// AwaitRival waits for a transaction that has changed a row which is in the way of ON CONFLICT DO NOTHING.
-// It tells whether this one has moved to a newer state, where the row may be gone.
-func (t *Transaction) AwaitRival(ctx context.Context, p *plans.Plan, table uint32, row int64) (moved bool, err error) {
-	if !t.sharesRow(p, table, row) {
-		return false, nil
-	}
-	g, err := t.lockRows(ctx, locks.Request{Items: []locks.Item{locks.OnRow(table, row, locks.AwaitChange)}})
-	if err == nil && t.oneSnapshot() { // it cannot move, and must not give way to a row that is gone
-		return false, cmp.Or(t.reach(ctx, raftlog.Interest{}), t.checkUnchanged(ctx, []locks.Item{locks.OnRow(table, row, locks.ForShare)}))
-	} else if err != nil || !g.Waited {
-		return false, err
-	}
-	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
-		return false, err
-	}
-	return true, t.move(ctx)
 }
 
 // Leaves notes that the row at a place goes to another partition, for those who wait for it.

@@ -29,8 +29,12 @@ type writing struct {
 	asked      bool // the state has all that was committed before the statement
 	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
 	awaited map[locks.Item]bool
-	changed []locks.Item // rowlocks.Finder.Changed of its last run
-	waited  bool         // for a lock
+	// Of its last run:
+	changes   sqlfsm.Changes
+	changed   []locks.Item // rowlocks.Finder.Changed
+	obstacles []locks.Item // the rows because of which it has failed
+	grant     locks.Grant
+	stale     bool // the state lacks what the last holders of its locks did
 	// trail follows the rows that an UPDATE or DELETE has found at first, once it looks at no others.
 	trail *rowlocks.Trail
 }
@@ -46,7 +50,7 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.S
 	case p.Plan.Effects.Has(effect.Calls) || p.Plan.LocksRows():
 		result, err = t.runCalling(ctx, p)
 	default:
-		result, err = t.writing(p).run(ctx)
+		result, err = t.writing(p).write(ctx)
 	}
 	return result, t.translate(p.Plan, err)
 }
@@ -58,40 +62,48 @@ func (t *Transaction) writing(p *Portal) *writing {
 	return w
 }
 
+// write runs the write.
+func (w *writing) write(ctx context.Context) (raftlog.StatementResult, error) {
+	if w.tx.oneSnapshot() {
+		return w.runOnSnapshot(ctx)
+	}
+	return w.run(ctx)
+}
+
 // run runs the write until it has the locks of what it did, on a state that these allow.
-func (w *writing) run(ctx context.Context) (raftlog.StatementResult, error) {
+func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	for round := 0; ; round++ {
-		ran, resumes := w.operations(), round == 0 && w.step.Plan.LooksAround && !t.oneSnapshot()
+		ran, resumes := w.operations(), round == 0 && w.step.Plan.Resumes() && !t.oneSnapshot()
 		if resumes {
 			if err := t.space.Savepoint(len(t.savepoints)); err != nil {
-				return raftlog.StatementResult{}, err
+				return result, err
 			}
 		}
-		result, changes, failure := t.record(ctx, w.step, ran)
+		var failure error
+		result, w.changes, failure = t.record(ctx, w.step, ran)
 		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
 			return result, failure
 		}
-		stale, err := w.doubt(ctx, failure != nil || result.Changed == 0)
-		if err == nil && !stale {
-			if stale, err = w.lock(ctx, changes, failure); stale && failure == nil && round == 0 {
-				w.restrict(changes)
+		if w.stale, err = w.doubt(ctx, failure != nil || result.Changed == 0); err == nil && !w.stale {
+			if w.stale, err = w.lock(ctx, failure); w.stale && failure == nil && !t.oneSnapshot() {
+				w.restrict(round)
 			}
 		}
 		if resumes && err == nil {
-			err = w.resume(ctx, stale && w.waited && w.trail != nil && len(w.trail.Found) <= resumedMax)
+			err = w.resume(ctx, w.stale && w.grant.Waited && failure == nil && w.changes.Len() <= resumedMax)
 		}
 		switch {
 		case err != nil:
 			return result, err
-		case failure != nil && (!stale || t.oneSnapshot()):
+		case failure != nil && (!w.stale || t.oneSnapshot()):
 			return result, failure
-		case !stale || t.oneSnapshot():
-			return result, w.finish(ctx, changes, ran, &result, stale)
+		case !w.stale || t.oneSnapshot():
+			return result, w.finish(ctx, ran, &result)
 		}
 		// A write by key is as well run again, unless it would compute something else.
-		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(changes.Tables) > 0 && len(changes.Rivals) == 0 && !t.Dangles()
-		if done, err := w.moveOn(ctx, changes, keeps); done || err != nil {
+		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !t.Dangles()
+		if done, err := w.moveOn(ctx, keeps); done || err != nil {
 			return result, err
 		}
 	}
@@ -127,31 +139,28 @@ func (w *writing) doubt(ctx context.Context, empty bool) (stale bool, err error)
 
 // lock takes the locks of what the write has changed, and of the rows for which it has failed. stale tells
 // that their last holders have changed something that the state does not have.
-func (w *writing) lock(ctx context.Context, changes sqlfsm.Changes, failure error) (stale bool, err error) {
+func (w *writing) lock(ctx context.Context, failure error) (stale bool, err error) {
 	t, p := w.tx, w.portal.Plan
-	f := rowlocks.Finder{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Catalog: p.Catalog, Private: t.private}
-	if err := f.Find(changes); err != nil {
+	f := rowlocks.Finder{Scope: t.scope(p)}
+	violation := rowlocks.Violation(failure)
+	if err = f.Find(w.changes, violation); err == nil {
+		w.obstacles, err = f.InTheWay(violation)
+	}
+	if err != nil {
 		return false, t.workspaceFailed(ctx, err)
 	}
-	own := len(f.Items)
-	if raw, ok := errors.AsType[*pgerr.Error](failure); ok && raw.Schema == sqlfsm.RawSchema {
-		if err := f.Obstacles(raw); err != nil {
-			return false, t.workspaceFailed(ctx, err)
-		}
-	}
-	obstacles := slices.Clone(f.Items[own:])
-	items := slices.DeleteFunc(f.Items, w.hasAwaited)
+	items := slices.DeleteFunc(append(f.Items, w.obstacles...), w.hasAwaited)
 	if p.Upserts() {
 		w.keepOrder(items)
 	}
 	g, err := t.lockRows(ctx, locks.Request{Items: items})
-	if len(obstacles) > 0 { // it has only waited for them
-		t.locks.Drop(w.before, func(it locks.Item) bool { return slices.Contains(obstacles, it) })
+	if len(w.obstacles) > 0 { // it has only waited for them
+		t.locks.Drop(w.before, func(it locks.Item) bool { return slices.Contains(w.obstacles, it) })
 	}
 	if err != nil {
 		return false, err
 	}
-	if w.waited = g.Waited; g.Moved && failure == nil && !p.Upserts() {
+	if w.grant = g; g.Moved && failure == nil && !p.Upserts() {
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
@@ -195,23 +204,32 @@ func (w *writing) done(ctx context.Context) error {
 	return err
 }
 
-// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found. One by key finds no others.
-func (w *writing) restrict(changes sqlfsm.Changes) {
-	t, p := w.tx, w.portal
-	if t.oneSnapshot() || p.Plan.Among == nil {
+// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found. One by key has not asked
+// whether its state was new enough. So it does that only after a wait, and heeds only what happened meanwhile.
+func (w *writing) restrict(round int) {
+	t, p, since := w.tx, w.portal, raftlog.Index(0)
+	if p.Plan.ByKey() {
+		if since = w.grant.Began; since == 0 || since > t.space.Index && !p.Plan.ByRowID {
+			return
+		}
+	} else if round > 0 {
 		return
 	}
-	w.trail = rowlocks.NewTrail(t.node.Store, t.space.Workspace, rowlocks.Changed(changes, p.Plan.Target))
+	if w.trail != nil || p.Plan.Among == nil && !p.Plan.ByRowID {
+		return
+	}
+	w.trail = rowlocks.NewTrail(t.node.Store, t.space.Workspace, rowlocks.Changed(w.changes, p.Plan.Target), since)
 	w.operations = func() []raftlog.Operation {
-		if p.Plan.Among == nil { // the table has become another
+		rows := w.trail.Follow(t.space.Workspace)
+		w.trail.DropLeft(t.locks, w.before)
+		switch {
+		case p.Plan.Among != nil:
+			params := append(slices.Clip(p.Params), rowlocks.Array(rows))
+			return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.Among, Effects: p.Plan.Effects}, params, w.step.Number)
+		case w.trail.Stays():
 			return p.operations(w.step.Number)
 		}
-		var rows []int64
-		for _, c := range w.trail.Follow(t.space.Workspace) {
-			rows = append(rows, c.Key.Row)
-		}
-		params := append(slices.Clip(p.Params), plans.RowArray(rows))
-		return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.Among, Effects: p.Plan.Effects}, params, w.step.Number)
+		return nil
 	}
 }
 
@@ -219,14 +237,14 @@ func (w *writing) restrict(changes sqlfsm.Changes) {
 // at the newest rows of all tables.
 const resumedMax = 10_000
 
-// resume ends the savepoint before a write with a join or a sub-query. If it is wanted, the write is taken back,
+// resume ends the savepoint before a write with a join, a sub-query or changes in WITH. If it is wanted, the write is taken back,
 // and is to go on row by row from the state that it began on (errRowwise).
 func (w *writing) resume(ctx context.Context, wanted bool) error {
 	t, savepoint := w.tx, len(w.tx.savepoints)
 	if wanted {
 		byRows := *w.portal.Plan
 		byRows.ByRows = true
-		if next, err := t.planAgain(ctx, &byRows, byRows.Catalog); err == nil && w.portal.Renew(next) == nil {
+		if next, err := t.planAgain(ctx, &byRows, byRows.Catalog); err == nil && next.Rowwise.ReadsOnce() && w.portal.Renew(next) == nil {
 			t.resumes = true
 			return cmp.Or(t.space.RollbackTo(savepoint), t.space.Release(savepoint), errRowwise)
 		}
@@ -236,10 +254,10 @@ func (w *writing) resume(ctx context.Context, wanted bool) error {
 
 // moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
 // changes there that the write has made: if they fit it is done, and has run once.
-func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool) (done bool, err error) {
+func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error) {
 	t, made := w.tx, *w.step
 	if keeps {
-		if err := t.takeRows(&made, changes); err != nil {
+		if err := t.takeRows(&made, w.changes); err != nil {
 			return false, err
 		}
 	}
@@ -250,7 +268,7 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 		return false, err
 	}
 	p := w.portal.Plan
-	if err := rowlocks.DropGone(t.space.Workspace, p.Catalog, t.locks, w.before); err != nil {
+	if err := t.scope(p).DropOutdated(w.before); err != nil {
 		return false, err
 	}
 	if p.Rowwise != nil {
@@ -272,25 +290,16 @@ func (w *writing) moveOn(ctx context.Context, changes sqlfsm.Changes, keeps bool
 	return false, nil
 }
 
-// finish makes the write a step of the transaction. stale tells that the state, which is the
-// transaction's one, lacks what others have done under its locks.
-func (w *writing) finish(ctx context.Context, changes sqlfsm.Changes, ran []raftlog.Operation, result *raftlog.StatementResult, stale bool) error {
+// finish makes the write a step of the transaction. Its state is stale only if that is the transaction's one.
+func (w *writing) finish(ctx context.Context, ran []raftlog.Operation, result *raftlog.StatementResult) error {
 	t, st := w.tx, w.step
-	for i := 0; stale && i < len(changes.Rivals); i++ {
-		if row := changes.Rivals[i].Row; !t.space.Numbers(st.Plan.Target, row) {
-			if err := t.checkUnchanged(ctx, []locks.Item{locks.OnRow(st.Plan.Target, row, locks.ForShare)}); err != nil {
-				return err
-			}
-		}
-	}
-	if err := t.takeRows(st, changes); err != nil {
+	if err := t.takeRows(st, w.changes); err != nil {
 		return err
 	}
 	if p := st.Plan; t.comparesReads() && !p.Direct && !p.InsertsValues() && !(p.ByKey() && result.Changed > 0) {
 		t.noteRead(st, ran)
 	}
-	t.push(st)
-	if stale = stale || t.unmet; stale {
+	if t.push(st); w.stale || t.unmet {
 		if err := t.meetOthers(ctx); err != nil {
 			return err
 		}

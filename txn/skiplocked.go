@@ -25,46 +25,40 @@ const (
 
 // runSkipping runs a query whose own rows do not count if others have them. No more rows are read and locked
 // than LIMIT and OFFSET ask for.
-func (q *lockedQuery) runSkipping(ctx context.Context) (g locks.Grant, err error) {
-	limit, offset, err := q.limit(ctx)
-	if err != nil || limit == 0 {
-		return g, err
-	}
+func (q *lockedQuery) runSkipping(ctx context.Context, sql string) (g locks.Grant, err error) {
 	var offered [][]types.Value
 	var failure error
 	offer := func() (more bool) {
 		var got locks.Grant
-		got, failure = q.takeFree(ctx, offered, int(max(offset+limit-int64(len(q.Result)), 0)), limit < 0)
+		got, failure = q.takeFree(ctx, offered)
 		g.Join(got)
 		offered = nil
-		return failure == nil && (limit < 0 || int64(len(q.Result)) < offset+limit)
+		return failure == nil && q.wanted() != 0
 	}
-	err = q.each(ctx, cmp.Or(q.portal.Plan.UnlimitedSQL, q.portal.Plan.Query()), func(row []types.Value) bool {
+	err = q.each(ctx, sql, func(row []types.Value) bool {
 		offered = append(offered, row)
 		return len(offered) < freeChunk || offer()
 	})
 	if err == nil && len(offered) > 0 {
 		offer()
 	}
-	q.Result = q.Result[min(offset, int64(len(q.Result))):]
 	return g, cmp.Or(err, failure)
 }
 
-// takeFree locks and takes as many free rows as wanted, or all.
-func (q *lockedQuery) takeFree(ctx context.Context, rows [][]types.Value, want int, all bool) (locks.Grant, error) {
-	r, widths := locks.Request{Wait: locks.Skip, Want: min(want, len(rows))}, make([]int, len(rows))
+// takeFree locks and takes as many free rows as are wanted.
+func (q *lockedQuery) takeFree(ctx context.Context, rows [][]types.Value) (locks.Grant, error) {
+	r, widths := locks.Request{Wait: locks.Skip, Want: int(min(q.wanted(), int64(len(rows))))}, make([]int, len(rows))
 	for i, row := range rows {
 		items := q.items(skipped(rowlocks.RowsOf(q.portal.Plan, row)))
-		if widths[i], r.Items = len(items), append(r.Items, items...); all || widths[i] != widths[0] {
+		if widths[i], r.Items = len(items), append(r.Items, items...); r.Want < 0 || widths[i] != widths[0] {
 			r.Want = 0
 		}
 	}
 	r.Width = widths[0]
 	g, err := q.tx.lockRows(ctx, r)
 	for i, held := 0, g.Held; err == nil && i < len(rows); i, held = i+1, held[widths[i]:] {
-		if !slices.Contains(held[:widths[i]], false) && (all || want > 0) {
+		if !slices.Contains(held[:widths[i]], false) && q.wanted() != 0 {
 			q.take(rows[i])
-			want--
 		}
 	}
 	return g, err
@@ -73,20 +67,6 @@ func (q *lockedQuery) takeFree(ctx context.Context, rows [][]types.Value, want i
 // skipped returns the rows with SKIP LOCKED.
 func skipped(rows []rowlocks.Row) []rowlocks.Row {
 	return slices.DeleteFunc(slices.Clone(rows), func(c rowlocks.Row) bool { return c.Wait != ast.LockWaitSkip })
-}
-
-// limit returns LIMIT, -1 for none, and OFFSET, where they are to count only rows that are free.
-func (q *lockedQuery) limit(ctx context.Context) (limit, offset int64, err error) {
-	if limit = -1; q.portal.Plan.LimitSQL != "" {
-		err = q.each(ctx, q.portal.Plan.LimitSQL, func(row []types.Value) bool {
-			if row[0].Kind == types.Int {
-				limit = row[0].Int64()
-			}
-			offset = max(row[1].Int64(), 0)
-			return false
-		})
-	}
-	return limit, offset, err
 }
 
 // trySkipped takes the locks that sub-queries with SKIP LOCKED want, and tells whether it got all. Those that

@@ -88,7 +88,7 @@ func (t *Transaction) adopt(ctx context.Context, p *Portal, s plans.Snapshot, ta
 	adoption, err := plan.Adopt(tables, s.Held, t.optionsOf(ctx, p.Plan.Catalog, t.settings))
 	if err == nil {
 		st := t.step(p, script.Check)
-		st.Adopts, st.Adoption = tables, plans.AppendOperations(nil, adoption, nil, st.Number)
+		st.Adopts, st.OnSnapshot = tables, plans.AppendOperations(nil, adoption, nil, st.Number)
 		if err = t.tryStep(ctx, st); err == nil {
 			t.script.Push(st)
 			return nil
@@ -136,22 +136,34 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 // checkUnchanged fails if one of the rows that some locks are for is not in the newest state what it is in the
 // snapshot of a transaction at REPEATABLE READ.
 func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) error {
-	if !t.isolated() || t.reader == nil {
+	if !t.isolated() {
 		return nil
 	}
-	cat, err := t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
-	if err != nil {
-		return err
-	}
-	newest, err := t.node.Store.Reader(ctx)
-	if err != nil {
-		return err
-	}
-	defer newest.Release()
-	touched := func(table uint32) bool { return t.node.Store.Changed([]uint32{table}, t.reader.Index) }
-	same, err := rowlocks.Unchanged(cat, t.reader, newest, items, touched)
-	if err == nil && !same {
+	changed, err := t.changedRows(ctx, items)
+	if err == nil && len(changed) > 0 {
 		return script.Conflict(nil)
 	}
 	return err
 }
+
+// changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
+func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
+	var state rowlocks.State
+	own := t.script.Removed
+	switch {
+	case t.isolated() && t.reader != nil:
+		state.Conn, state.Index = t.reader.Conn, t.reader.Index
+		state.Catalog, err = t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
+	case t.comparesReads() && t.stands(): // only the workspace has that state, with the rows that it has locked and changed
+		state.Conn, state.Index = t.space.Conn, t.space.Index
+		state.Catalog, err = t.Catalog(ctx)
+		own = func(it locks.Item) bool { return t.locks.Covers(locks.Item{Key: it.Key, Mode: locks.ForShare}) }
+	default:
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return state.Differing(ctx, t.node.Store, slices.DeleteFunc(slices.Clone(items), own))
+}
+

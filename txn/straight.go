@@ -2,7 +2,6 @@ package txn
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"polyreme/locks"
@@ -180,7 +179,7 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 		if err == nil {
 			err = t.commitScript(ctx)
 		}
-		if _, conflict := errors.AsType[script.ConflictError](err); !conflict || !t.yields {
+		if !conflicts(err) || !t.yields {
 			return answer(writes, results, err)
 		}
 		t.closeSpace()

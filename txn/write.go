@@ -65,7 +65,7 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 		} else if err = c.Commit(ctx); later {
 			result = answer.StatementResult
 		}
-		if _, conflict := errors.AsType[script.ConflictError](err); !conflict || attempt == retriesMax {
+		if !conflicts(err) || attempt == retriesMax {
 			c.unlock(t.committed)
 			return result, err
 		}

@@ -27,7 +27,7 @@ type Locking struct {
 	ByPlace bool
 	Rival   bool // its row is in the way of ON CONFLICT, which looks again wherever that goes
 
-	LimitSQL     string // with SKIP LOCKED: LIMIT and OFFSET as a row, -1 for none
+	LimitSQL     string // with SKIP LOCKED or OFFSET: LIMIT and OFFSET as a row, -1 for none
 	UnlimitedSQL string // and the query without them
 }
 
@@ -98,19 +98,17 @@ func (a planner) noteInner(st *Statement, write func() string) string {
 	return sql
 }
 
-// lockTexts writes the other texts of a query that locks. One with SKIP LOCKED never waits, and counts its rows
-// for LIMIT and OFFSET after those that are locked were left out.
+// lockTexts writes the other texts of a query that locks. The transaction applies LIMIT and OFFSET itself where rows
+// that others have do not count for them, and where the rows that are passed over are to be locked, too.
 func (a planner) lockTexts(st *Statement, q *tree.Query) {
-	skips := func(l RowLock) bool { return l.Wait == ast.LockWaitSkip }
-	switch {
-	case !st.LocksRows():
-	case !slices.ContainsFunc(st.Locks, skips):
-		st.Again = emit.Again(&a.names.Common, q)
-	case (q.Limit != nil || q.Offset != nil) && len(q.On) == 0:
+	skips := slices.ContainsFunc(st.Locks, func(l RowLock) bool { return l.Wait == ast.LockWaitSkip })
+	if len(st.Locks) > 0 && len(q.On) == 0 && (q.Offset != nil || q.Limit != nil && skips) {
 		st.LimitSQL = emit.Limit(&a.names.Common, q)
-		limit, offset := q.Limit, q.Offset
+		defer func(limit, offset tree.Expr) { q.Limit, q.Offset = limit, offset }(q.Limit, q.Offset)
 		q.Limit, q.Offset = nil, nil
 		st.UnlimitedSQL = emit.Query(&a.names.Common, q)
-		q.Limit, q.Offset = limit, offset
+	}
+	if st.LocksRows() && !st.Waits(ast.LockWaitSkip) {
+		st.Again = emit.Again(&a.names.Common, q)
 	}
 }

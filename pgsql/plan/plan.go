@@ -107,6 +107,8 @@ type Writing struct {
 	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
 	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
 	Among []emit.Op
+	// ByRowID tells that it names its one row by a key that is the SQLite rowid, and so has no need of Among.
+	ByRowID bool
 	// LooksAround tells that it has a join or a sub-query, which must not see the newest rows after a wait, or that it
 	// names rows by ctid.
 	LooksAround bool
@@ -126,6 +128,9 @@ type RowID struct {
 	Param int
 	Value types.Value
 }
+
+// Known tells whether there is one.
+func (r RowID) Known() bool { return r.Param > 0 || !r.Value.IsNull() }
 
 // SchemaChange is about statements that change the schema.
 type SchemaChange struct {

@@ -41,6 +41,21 @@ func (r *Rowwise) locks() (all []tree.RowLock) {
 	return all
 }
 
+// ReadsOnce tells whether the first stage is an UPDATE or DELETE, and neither a later one nor the result reads tables
+// to find its rows. What the statement sees is then decided by one query.
+func (r *Rowwise) ReadsOnce() bool {
+	if first := r.Stages[0].Change; first == nil || first.Event == catalog.OnInsert {
+		return false
+	}
+	later := []*Formula{r.Result}
+	for _, s := range r.Stages[1:] {
+		if later = append(later, s.Query); s.Change != nil {
+			later = append(later, s.Change.Find)
+		}
+	}
+	return !slices.ContainsFunc(later, func(f *Formula) bool { return f != nil && f.Part != NoPart && len(r.Parts[f.Part].ReadsRelations) > 0 })
+}
+
 // Stage is a statement of WITH, a clause of MERGE, or the write itself.
 type Stage struct {
 	Query  *Formula   // whose rows are kept; or

@@ -38,7 +38,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	st.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
 	a.names.Common.Probed = false
 	if st.KeySQL = a.keyText(q); st.KeySQL != "" && tree.SubLinks(q) == nil {
-		st.RowID = rowIDOf(q)
+		st.RowID = rowIDOf(tree.Leaves(q.From...)[0], q.Where)
 	}
 	a.lockTexts(st, q)
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
@@ -71,11 +71,10 @@ func (a planner) keyText(q *tree.Query) string {
 	return emit.Rows(&a.names.Common, r, q.Where)
 }
 
-// rowIDOf finds the one that a query over one table asks for.
-func rowIDOf(q *tree.Query) RowID {
-	r := tree.Leaves(q.From...)[0]
+// rowIDOf finds the one that a condition on a table asks for.
+func rowIDOf(r *tree.Entry, where tree.Expr) RowID {
 	key := r.Relation.RowIDPrimaryKey()
-	for _, x := range tree.Conjuncts(q.Where) {
+	for _, x := range tree.Conjuncts(where) {
 		o, ok := x.(*tree.Op)
 		if !ok || key == nil || !tree.NativeOp(o.Op, "=") || !tree.Equal(o.Args[0], tree.VarOf(r, key.Num)) {
 			continue

@@ -78,8 +78,11 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 	a.demandRowsOf(st, &step)
 	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
 	a.names.Common.Top = a.adviseChange(c)
-	if st.Ops = emit.Change(&a.names.Common, c); !st.Bounded {
+	st.Ops, st.ByRowID = emit.Change(&a.names.Common, c), st.Bounded && rowIDOf(c.Target, c.Where).Known()
+	if !st.ByRowID {
 		st.Among = emit.Among(&a.names.Common, c)
+	}
+	if !st.Bounded {
 		st.LooksAround = len(c.From.From) > 0 || tree.HasQuery(c.Where) || c.AssignsByQuery() || asksQuery(c.Returning) || byPlace(c.Where, c.Target)
 	}
 	return st

@@ -24,10 +24,9 @@ type assertion struct {
 	mayWait    bool // if the constraint is deferred
 	violation  func(of event, found []types.Value) error
 	events     []event
-	exclusion  *plan.Exclusion // nil for a foreign key
-	waits      []locks.Item    // for other transactions, before the query runs
-	// needsParent tells that it looks for the row that a foreign key refers to.
-	needsParent bool
+	exclusion  *plan.Exclusion // or
+	key        *plan.Reference
+	waits      []locks.Item // for other transactions, before the query runs
 }
 
 // assertions are those of a statement, in the order in which their first rows came.
@@ -170,15 +169,16 @@ func (r *run) assertAll(ctx context.Context, a *assertion) error {
 	return r.assertOf(ctx, a, a.events)
 }
 
-// awaitObstacles waits for those who are changing the rows that a query has found, once for each row. It tells
-// whether the query is to run again.
-func (r *run) awaitObstacles(ctx context.Context, a *assertion, found []types.Value) (again bool, err error) {
+// awaitObstacles waits for those who are changing the rows because of which a query has found something for an event. It
+// tells whether the query is to run again.
+func (r *run) awaitObstacles(ctx context.Context, a *assertion, e event, found []types.Value) (again bool, err error) {
 	if a.exclusion == nil {
-		return false, nil
+		return r.awaitChildren(ctx, a.key, e)
 	}
 	waits := slices.DeleteFunc(r.tx.Claimant(r.plan).Obstacles(a.exclusion, found), func(it locks.Item) bool { return slices.Contains(a.waits, it) })
-	a.waits = append(slices.Clip(a.waits), waits...)
-	return len(waits) > 0, r.tx.Await(ctx, waits)
+	a.waits = append(slices.Clip(a.waits), waits...) // once for each row
+	_, err = r.tx.AwaitRows(ctx, r.plan, waits)
+	return len(waits) > 0, err
 }
 
 // assertOf runs a query for some events at once, and where it finds something looks for the first.
@@ -188,7 +188,7 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
 	}
 	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
-		if a.needsParent && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
+		if a.key != nil && !a.key.Referenced && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
 			return script.Conflict(nil)
 		}
 		return a.violation(events[0], found)
@@ -196,7 +196,7 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	if found == nil {
 		return err
 	} else if len(events) == 1 {
-		if again, err := r.awaitObstacles(ctx, a, found); err != nil {
+		if again, err := r.awaitObstacles(ctx, a, events[0], found); err != nil {
 			return err
 		} else if again {
 			return r.assertOf(ctx, a, events)

@@ -2,6 +2,7 @@ package rowwise
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"polyreme/pgsql/plan"
@@ -59,15 +60,44 @@ func (r *run) check() error {
 			case e.key(k) == nil:
 			case k.Asserted:
 				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
-				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, needsParent: !k.Referenced, violation: violation}, e)
+				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
 			case dangles && (k.Restricts || !r.tx.Deferred(k.Constraint)):
-				if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) > 0 {
-					return cmp.Or(err, r.dangling(k, e))
+				if err := r.checkKey(k, e); err != nil {
+					return err
 				}
 			}
 		}
 	}
 	return r.assert(asserted)
+}
+
+// checkKey fails if the key of an event is referred to, and is not there.
+func (r *run) checkKey(k *plan.Reference, e event) error {
+	for {
+		if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) == 0 {
+			return err
+		}
+		if again, err := r.awaitChildren(r.ctx, k, e); err != nil || !again {
+			return cmp.Or(err, r.dangling(k, e))
+		}
+	}
+}
+
+// awaitChildren waits for those who are changing rows that refer to the key which an event takes away. It tells
+// whether these may be gone.
+func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event) (again bool, err error) {
+	if !k.Referenced {
+		return false, nil
+	}
+	var key []types.Value
+	for _, i := range k.Places {
+		key = append(key, e.key(k)[i])
+	}
+	waits, err := r.tx.Claimant(r.plan).Children(k.ForeignKeyRef, key)
+	if err != nil {
+		return false, err
+	}
+	return r.tx.AwaitRows(ctx, r.plan, waits)
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {

@@ -322,8 +322,8 @@ func (c *changing) rivals(k *plan.RowChange, of frame) ([]frame, error) {
 		if err != nil || len(rivals) == 0 || k.Event != 0 {
 			return rivals, err
 		}
-		in := table(k, rivals[0]).Relation.OID
-		if moved, err := c.tx.AwaitRival(c.ctx, c.plan, in, rivals[0][plan.SlotPlace].Int64()); err != nil || !moved {
+		waits := c.tx.Claimant(c.plan).Awaiting(table(k, rivals[0]).Relation.OID, rivals[0][plan.SlotPlace].Int64())
+		if again, err := c.tx.AwaitRows(c.ctx, c.plan, waits); err != nil || !again {
 			return rivals, err
 		}
 	}

@@ -64,6 +64,10 @@ func (p *Plan) Upserts() bool {
 	return ok && insert.OnConflict != nil || p.InSteps
 }
 
+// Resumes tells whether a write has to go on row by row after a wait, so that it sees no other new rows than those that
+// it has waited for.
+func (p *Plan) Resumes() bool { return p.LooksAround || p.InSteps && !p.Merges() }
+
 // Merges tells whether the statement is MERGE.
 func (p *Plan) Merges() bool {
 	_, ok := p.Raw.Stmt.(*ast.MergeStmt)
@@ -73,6 +77,12 @@ func (p *Plan) Merges() bool {
 // InsertsValues tells whether a write inserts what it says, whatever there is in tables.
 func (p *Plan) InsertsValues() bool {
 	return p.Effects&(effect.Changes|effect.Reads) == effect.Inserts && !p.Upserts()
+}
+
+// Searches tells whether the statement is any other than an INSERT of values, which meets rows by their keys at most.
+func (p *Plan) Searches() bool {
+	_, inserts := p.Raw.Stmt.(*ast.InsertStmt)
+	return p.Effects.Has(effect.Reads) || !inserts && p.Kind != plan.Copy
 }
 
 // ByKey tells whether the statement is a write that reads no other rows than those which it changes.

@@ -10,18 +10,13 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 )
 
 // Claimant makes the claims (locks.Claim) of a statement's new rows for EXCLUDE constraints and deferrable keys,
 // and waits for the transactions whose rows conflict with them. Whether a constraint is violated afterwards is
 // for its query to find.
 type Claimant struct {
-	Workspace *sqlfsm.Workspace
-	Holder    *locks.Holder
-	Plan      *plans.Plan
-	Private   func(table uint32) bool // as Finder.Private
+	Scope
 	// Lock asks for locks. The queries that follow see what their last holders did.
 	Lock func(context.Context, locks.Request) (locks.Grant, error)
 }
@@ -35,7 +30,7 @@ const comparisonsMax = 1 << 22
 // deferred it does not wait, and returns the locks that do.
 func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.Value, deferred bool) (waits []locks.Item, err error) {
 	index := c.Plan.Catalog.Index(x.Constraint.Index)
-	if !c.shares(index.Table) || len(keys) > locks.RowsMax {
+	if !c.shares(c.Plan.Catalog.RelationByOID(index.Table)) || len(keys) > locks.RowsMax {
 		return nil, nil
 	}
 	comparisons := 0
@@ -77,18 +72,8 @@ func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.V
 // Obstacles returns the locks that wait for whoever is changing the two rows that the query of a constraint has
 // found: one of them may be about to go.
 func (c Claimant) Obstacles(x *plan.Exclusion, pair []types.Value) (waits []locks.Item) {
-	table := c.Plan.Catalog.Index(x.Constraint.Index).Table
-	for _, row := range x.Rows(pair) {
-		if c.shares(table) && !c.Workspace.Numbers(table, row) {
-			waits = append(waits, locks.OnRow(table, row, locks.AwaitChange))
-		}
-	}
-	return waits
-}
-
-// shares tells whether other transactions can write to a table.
-func (c Claimant) shares(table uint32) bool {
-	return plans.Lockable(c.Plan.Catalog.RelationByOID(table)) && !c.Private(table)
+	rows := x.Rows(pair)
+	return c.Awaiting(c.Plan.Catalog.Index(x.Constraint.Index).Table, rows[:]...)
 }
 
 // claim is a key that is to be claimed.
@@ -156,7 +141,7 @@ func (c Claimant) conflicting(x *plan.Exclusion, key []types.Value, rivals []riv
 			for _, n := range x.Conflicts.Params {
 				params = append(params, both[^n])
 			}
-			if err := eachRow(c.Workspace, c.Plan.Rowwise.Parts[x.Conflicts.Part].SQL, params, func([]types.Value) { conflicts = true }); err != nil {
+			if err := eachRow(c.Workspace.Conn, c.Plan.Rowwise.Parts[x.Conflicts.Part].SQL, params, func([]types.Value) { conflicts = true }); err != nil {
 				return nil, err
 			}
 		}

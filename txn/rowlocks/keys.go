@@ -10,10 +10,8 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 )
 
 // key is a unique key or a foreign key of a table whose rows change.
@@ -110,14 +108,14 @@ func (f *Finder) describeForeignKeys(c *changing) {
 		if con.Kind != catalog.ForeignKey {
 			continue
 		}
-		named := f.Catalog.RelationByOID(con.RefRelation)
+		named := f.Plan.Catalog.RelationByOID(con.RefRelation)
 		parents := []*catalog.Relation{named}
 		if named.Key != nil {
-			parents = f.Catalog.Family(named)
+			parents = f.Plan.Catalog.Family(named)
 		}
 		for _, parent := range parents {
 			k := c.over(con.Columns)
-			if !parent.Stored() || !plans.Lockable(parent) || f.Private(parent.OID) ||
+			if !parent.Stored() || !f.shares(parent) ||
 				!slices.ContainsFunc(c.Rows, func(row sqlfsm.ChangedRow) bool { return row.Stays && row.Differs&k.columns != 0 }) {
 				continue
 			}
@@ -166,7 +164,7 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 	case k.rowID:
 		f.Items = append(f.Items, locks.OnRow(k.index.OID, row.After, mode))
 	case k.sql != "":
-		return eachRow(f.Workspace, k.sql, []types.Value{types.IntValue(row.After)}, add)
+		return eachRow(f.Workspace.Conn, k.sql, []types.Value{types.IntValue(row.After)}, add)
 	default:
 		add(k.values(values))
 	}
@@ -193,13 +191,13 @@ func hash(ix *catalog.Index, values []types.Value) int64 {
 // parent adds the lock of the row that a foreign key refers to.
 func (f *Finder) parent(k *key, row []types.Value) error {
 	add := func(found []types.Value) {
-		if rowid := found[0].Int64(); !f.Workspace.Numbers(k.parent.OID, rowid) && !f.inserted(k.parent, rowid) {
+		if rowid := found[0].Int64(); f.sharesRow(k.parent, rowid) {
 			f.parents = append(f.parents, locks.OnRow(k.parent.OID, rowid, locks.ForKeyShare))
 		}
 	}
 	values := k.values(row)
 	if values != nil && k.sql != "" {
-		return eachRow(f.Workspace, k.sql, values, add)
+		return eachRow(f.Workspace.Conn, k.sql, values, add)
 	}
 	if values != nil {
 		add(values)
@@ -207,64 +205,8 @@ func (f *Finder) parent(k *key, row []types.Value) error {
 	return nil
 }
 
-// obstaclesMax bounds the rows that a statement waits for at a time. Of children one that stays is enough.
-const obstaclesMax = 16
-
-// Obstacles adds the locks of the rows because of which a statement has failed, given its raw error
-// (sqlfsm.RawSchema): the row that has its key, or those that refer to the key which it takes away.
-// Another transaction may be about to delete them.
-func (f *Finder) Obstacles(e *pgerr.Error) error {
-	values, err := plans.RawValues(e.Detail)
-	if err != nil || len(values) == 0 {
-		return err
-	}
-	r, terms, where := f.Catalog.RelationByOID(oidOf(e.Table)), strings.Split(e.Column, ","), ""
-	switch {
-	case e.Code == pgerr.ForeignKeyViolation && e.DataType == sqlfsm.RawReferenced:
-	case e.Code == pgerr.UniqueViolation:
-		if r, terms, where, err = f.violated(e, r, terms); err != nil {
-			return err
-		}
-	default:
-		return nil
-	}
-	if !plans.Lockable(r) || f.Private(r.OID) || len(terms) != len(values) {
-		return nil
-	}
-	mode := locks.AwaitChange
-	if e.Code == pgerr.ForeignKeyViolation { // any UPDATE may take it out of the way
-		mode = locks.ForShare
-	}
-	return eachRow(f.Workspace, byValues(r, terms)+and(where)+" LIMIT ?", append(values, types.IntValue(obstaclesMax)), func(row []types.Value) {
-		if rowid := row[0].Int64(); !f.Workspace.Numbers(r.OID, rowid) {
-			f.Items = append(f.Items, locks.OnRow(r.OID, rowid, mode))
-		}
-	})
-}
-
-// violated returns the table, the terms and the condition of the index of a unique violation. SQLite names
-// either the index, or the table and the columns.
-func (f *Finder) violated(e *pgerr.Error, r *catalog.Relation, columns []string) (_ *catalog.Relation, terms []string, where string, err error) {
-	if r == nil {
-		index := f.Catalog.RelationByOID(oidOf(e.Constraint))
-		if index == nil || index.Index == nil {
-			return nil, nil, "", nil
-		}
-		terms, where, err = f.Plan.IndexOf(f.Workspace, index.Index)
-		return f.Catalog.RelationByOID(index.Index.Table), terms, where, err
-	}
-	for _, ix := range r.Indexes {
-		if ix.Unique && ix.Where != "" {
-			if terms, where, err = f.Plan.IndexOf(f.Workspace, ix); err != nil || slices.Equal(terms, columns) {
-				return r, terms, where, err
-			}
-		}
-	}
-	return r, columns, "", nil
-}
-
-// oidOf returns the OID in the physical name of a table or an index, 0 for none.
+// oidOf returns the OID in the physical name of a table, an index or a foreign key, 0 for none.
 func oidOf(physical string) uint32 {
-	oid, _ := strconv.ParseUint(strings.TrimLeft(physical, "ti"), 10, 32)
+	oid, _ := strconv.ParseUint(strings.TrimLeft(physical, "tif"), 10, 32)
 	return uint32(oid)
 }

@@ -10,18 +10,39 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 )
 
-// Finder finds the locks of one statement.
-type Finder struct {
+// Scope is what a statement's locks depend on besides its rows.
+type Scope struct {
 	Workspace *sqlfsm.Workspace
-	Holder    *locks.Holder
+	Holder    *locks.Holder // nil in a workspace where others' rows may have the transaction's new keys
 	Plan      *plans.Plan
-	Catalog   *catalog.Catalog // that has the tables which the statement changes
 	// Private tells whether nobody else can change a table, or lock its rows.
 	Private func(table uint32) bool
+}
+
+// shares tells whether other transactions can write to a table, which may be nil.
+func (s Scope) shares(r *catalog.Relation) bool { return plans.Lockable(r) && !s.Private(r.OID) }
+
+// sharesRow tells whether they also see one of its rows.
+func (s Scope) sharesRow(r *catalog.Relation, rowid int64) bool {
+	return s.shares(r) && !s.Workspace.Numbers(r.OID, rowid) && !s.inserted(r, rowid)
+}
+
+// inserted tells whether the transaction has given a row the rowid that is its primary key.
+func (s Scope) inserted(r *catalog.Relation, rowid int64) bool {
+	return s.Holder != nil && slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
+		return isRowID(r, ix) && (s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.FreshKey)) || s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.ForUpdate)))
+	})
+}
+
+// Finder finds the locks of one statement.
+type Finder struct {
+	Scope
 
 	// Items are the locks in the order in which PostgreSQL would take them: tables; for each row its own
 	// lock, then those of its new keys; last the rows that foreign keys refer to.
@@ -35,17 +56,19 @@ type Finder struct {
 	rivals  []sqlfsm.Rival // that have no lock among the items yet
 }
 
-// Find adds the locks of the rows that a statement has changed, and of those that ON CONFLICT has met.
-func (f *Finder) Find(changes sqlfsm.Changes) error {
+// Find adds the locks of the rows that a statement has changed, and of those that ON CONFLICT has met. violation is the
+// raw error (sqlfsm.RawSchema) with which it has failed, or nil.
+func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
 	f.rivals = changes.Rivals
 	for _, t := range changes.Tables {
-		if r := f.Catalog.RelationByOID(t.Relation); plans.Lockable(r) {
+		if r := f.Plan.Catalog.RelationByOID(t.Relation); plans.Lockable(r) && !f.spared(r, violation) {
 			if err := f.table(r, t); err != nil {
 				return err
 			}
 		}
 	}
 	f.rivalsAfter(math.MaxInt)
+	f.refused(changes.Refused)
 	if len(f.parents) > 1 {
 		slices.SortStableFunc(f.parents, func(a, b locks.Item) int {
 			return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(a.Key.Row, b.Key.Row))
@@ -53,6 +76,17 @@ func (f *Finder) Find(changes sqlfsm.Changes) error {
 	}
 	f.Items = append(f.Items, slices.Compact(f.parents)...)
 	return nil
+}
+
+// spared tells whether PostgreSQL would not have come to the rows that the actions of foreign keys have changed in a
+// table: it takes the keys in the order of their making, and an earlier one has failed.
+func (f *Finder) spared(r *catalog.Relation, violation *pgerr.Error) bool {
+	if violation == nil || violation.DataType != sqlfsm.RawReferenced || r.OID == f.Plan.Target || f.Plan.InSteps {
+		return false
+	}
+	return !slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.ForeignKey && k.OID < oidOf(violation.Constraint)
+	})
 }
 
 // changing is a table with what is known of its keys.
@@ -90,7 +124,7 @@ func (f *Finder) table(r *catalog.Relation, t *sqlfsm.TableChanges) (err error) 
 		}
 	}
 	if c.takesKey { // it has looked for rows that refer to it
-		for _, ref := range f.Catalog.ReferencingForeignKeys(r.OID) {
+		for _, ref := range f.Plan.Catalog.ReferencingForeignKeys(r.OID) {
 			f.lockTable(ref.Relation, locks.RowShare)
 		}
 	}
@@ -98,8 +132,8 @@ func (f *Finder) table(r *catalog.Relation, t *sqlfsm.TableChanges) (err error) 
 }
 
 func (f *Finder) lockTable(r *catalog.Relation, m locks.Mode) {
-	if it := locks.OnTable(r.OID, m); plans.Lockable(r) && !f.Private(r.OID) {
-		f.Items = append(f.Items, it)
+	if f.shares(r) {
+		f.Items = append(f.Items, locks.OnTable(r.OID, m))
 	}
 }
 
@@ -128,21 +162,25 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 // only waits for a transaction that has changed one.
 func (f *Finder) rivalsAfter(changed int) {
 	for ; len(f.rivals) > 0 && f.rivals[0].After <= changed; f.rivals = f.rivals[1:] {
-		r, row, mode := f.Catalog.RelationByOID(f.Plan.Target), f.rivals[0].Row, locks.AwaitChange
+		r, row, mode := f.Plan.Catalog.RelationByOID(f.Plan.Target), f.rivals[0].Row, locks.AwaitChange
 		if f.Plan.LocksRivals {
 			mode = locks.ForNoKeyUpdate
 		}
-		if plans.Lockable(r) && !f.Private(r.OID) && !f.Workspace.Numbers(r.OID, row) {
+		if f.shares(r) && !f.Workspace.Numbers(r.OID, row) {
 			f.Items = append(f.Items, locks.OnRow(r.OID, row, mode))
 		}
 	}
 }
 
-// inserted tells whether the transaction has given a row the rowid that is its primary key.
-func (f *Finder) inserted(r *catalog.Relation, rowid int64) bool {
-	return slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
-		return isRowID(r, ix) && (f.Holder.Has(locks.OnRow(ix.OID, rowid, locks.FreshKey)) || f.Holder.Has(locks.OnRow(ix.OID, rowid, locks.ForUpdate)))
-	})
+// refused adds the lock of the row that an UPDATE has failed at. PostgreSQL looks at a new key only when it has the row.
+func (f *Finder) refused(row sqlfsm.RowID) {
+	r, mode := f.Plan.Catalog.RelationByOID(row.Relation), locks.ForNoKeyUpdate
+	if f.Plan.Rekeys {
+		mode = locks.ForUpdate
+	}
+	if f.sharesRow(r, row.Row) {
+		f.Items = append(f.Items, locks.OnRow(r.OID, row.Row, mode))
+	}
 }
 
 // stays adds the locks of the keys that a row has got, and of the rows that it has come to refer to.
@@ -172,8 +210,8 @@ func (f *Finder) stays(c *changing, row *sqlfsm.ChangedRow) error {
 }
 
 // eachRow runs a query, and gives each row to take, for which it is valid only.
-func eachRow(w *sqlfsm.Workspace, sql string, params []types.Value, take func([]types.Value)) error {
-	stmt, err := w.Conn.Prepare(sql)
+func eachRow(conn *sqlite.Conn, sql string, params []types.Value, take func([]types.Value)) error {
+	stmt, err := conn.Prepare(sql)
 	if err != nil {
 		return err
 	}
@@ -193,23 +231,33 @@ func eachRow(w *sqlfsm.Workspace, sql string, params []types.Value, take func([]
 	}
 }
 
-// DropGone gives up the locks, after the first n, of rows that the workspace does not have. It is for a statement that
-// has moved to a newer state: others have deleted these rows, and must not wait for it when they insert them again.
-func DropGone(w *sqlfsm.Workspace, cat *catalog.Catalog, held *locks.Holder, n int) error {
-	gone := map[locks.Key]bool{}
-	for _, it := range held.Items()[n:] {
-		r := cat.RelationByOID(it.Key.Relation)
-		if it.Key.Scope != locks.OneRow || it.Mode > locks.ForUpdate || r == nil || r.Index != nil || !r.Stored() || it == locks.AgainstStraight(r.OID) {
+// DropOutdated is for a statement that was taken back and has moved to a newer state. Of the locks after the first n it
+// gives up those of rows that the workspace does not have: others have deleted them, and must not wait when they insert
+// them again. The same goes for new rowids that others have taken, whose rows would count as inserted.
+func (s Scope) DropOutdated(n int) error {
+	outdated := map[locks.Key]bool{}
+	for _, it := range s.Holder.Items()[n:] {
+		r := s.Plan.Catalog.RelationByOID(it.Key.Relation)
+		if it.Key.Scope != locks.OneRow || it.Mode > locks.ForUpdate && it.Mode != locks.FreshKey || r == nil || it == locks.AgainstStraight(r.OID) {
 			continue
 		}
-		gone[it.Key] = true
-		there := func([]types.Value) { delete(gone, it.Key) }
-		if err := eachRow(w, "SELECT 1 FROM "+r.Physical+" WHERE rowid = ?1", []types.Value{types.IntValue(it.Key.Row)}, there); err != nil {
+		key := r.Index
+		if key != nil {
+			r = s.Plan.Catalog.RelationByOID(key.Table)
+		}
+		if !r.Stored() || key != nil && !isRowID(r, key) {
+			continue
+		}
+		row, err := rowOf(s.Workspace.Conn, "SELECT 1 FROM "+r.Physical+" WHERE rowid = ?1", it.Key.Row)
+		if err != nil {
 			return err
 		}
+		if there := row != nil; there == (key != nil) {
+			outdated[it.Key] = true
+		}
 	}
-	if len(gone) > 0 {
-		held.Drop(n, func(it locks.Item) bool { return gone[it.Key] })
+	if len(outdated) > 0 {
+		s.Holder.Drop(n, func(it locks.Item) bool { return outdated[it.Key] })
 	}
 	return nil
 }

@@ -9,28 +9,36 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 )
 
 // Trail follows rows from the state in which a statement found them to newer ones.
 type Trail struct {
-	store  *sqlfsm.Store
-	index  raftlog.Index
-	Found  []Row
-	places []int64 // of each in the state at index (sqlfsm.Workspace.PlaceOf)
-	own    []bool  // only the transaction sees it, under a number that changes with the state
-	gone   []bool
+	store *sqlfsm.Store
+	index raftlog.Index // of the state that it has come to
+	rows  []followed
 }
 
-// NewTrail begins with rows of a workspace.
-func NewTrail(store *sqlfsm.Store, w *sqlfsm.Workspace, found []Row) *Trail {
-	t := &Trail{store: store, index: w.Index, Found: found, gone: make([]bool, len(found))}
-	for _, c := range found {
-		t.places = append(t.places, w.PlaceOf(catalog.TablePhysical(c.Key.Relation), c.Key.Row))
-		t.own = append(t.own, w.Numbers(c.Key.Relation, c.Key.Row))
+// followed is a row of a Trail.
+type followed struct {
+	Row         // as it was found
+	place int64 // now (sqlfsm.Workspace.PlaceOf)
+	own   bool  // only the transaction sees it, under a number that changes with the state
+	gone  bool
+}
+
+// NewTrail begins with rows of a workspace. What has become of them up to the entry since does not count.
+func NewTrail(store *sqlfsm.Store, w *sqlfsm.Workspace, found []Row, since raftlog.Index) *Trail {
+	t := &Trail{store: store, index: max(w.Index, since), rows: make([]followed, len(found))}
+	for i, c := range found {
+		t.rows[i] = followed{Row: c, place: w.PlaceOf(catalog.TablePhysical(c.Key.Relation), c.Key.Row), own: w.Numbers(c.Key.Relation, c.Key.Row)}
 	}
 	return t
 }
+
+// Len is how many rows it began with.
+func (t *Trail) Len() int { return len(t.rows) }
 
 // Changed returns the rows of a table that a statement has found and changed.
 func Changed(changes sqlfsm.Changes, table uint32) (found []Row) {
@@ -44,34 +52,67 @@ func Changed(changes sqlfsm.Changes, table uint32) (found []Row) {
 
 // Follow goes on to the state of a workspace, and returns the rows that are still there.
 func (t *Trail) Follow(w *sqlfsm.Workspace) (now []Row) {
-	rows := map[uint32][]int64{}
-	for i, c := range t.Found {
-		if !t.own[i] && !t.gone[i] {
-			rows[c.Key.Relation] = append(rows[c.Key.Relation], t.places[i])
+	places := map[uint32][]int64{}
+	for _, c := range t.rows {
+		if !c.own && !c.gone {
+			places[c.Key.Relation] = append(places[c.Key.Relation], c.place)
 		}
 	}
-	followed := make(map[uint32]map[int64]int64, len(rows))
-	for table := range rows {
-		followed[table] = t.store.Follow(table, rows[table], t.index, w.Index)
+	moved := make(map[uint32]map[int64]int64, len(places))
+	for table := range places {
+		moved[table] = t.store.Follow(table, places[table], t.index, w.Index)
 	}
-	t.index = w.Index
-	for i, c := range t.Found {
-		if !t.own[i] && !t.gone[i] {
-			row, there := followed[c.Key.Relation][t.places[i]]
-			t.places[i], t.gone[i] = row, !there
+	t.index = max(t.index, w.Index)
+	for i := range t.rows {
+		c := &t.rows[i]
+		if !c.own && !c.gone {
+			place, there := moved[c.Key.Relation][c.place]
+			c.place, c.gone = place, !there
 		}
-		if c.Key.Row = t.rowIn(w, i); !t.gone[i] {
-			now = append(now, c)
+		if row := c.Row; !c.gone {
+			row.Key.Row = c.rowIn(w)
+			now = append(now, row)
 		}
 	}
 	return now
 }
 
-func (t *Trail) rowIn(w *sqlfsm.Workspace, i int) int64 {
-	if t.own[i] {
-		return w.RowAt(catalog.TablePhysical(t.Found[i].Key.Relation), t.places[i])
+func (c *followed) rowIn(w *sqlfsm.Workspace) int64 {
+	if c.own {
+		return w.RowAt(catalog.TablePhysical(c.Key.Relation), c.place)
 	}
-	return t.places[i]
+	return c.place
+}
+
+// Stays tells whether all its rows are where they were found.
+func (t *Trail) Stays() bool { return !slices.ContainsFunc(t.rows, followed.left) }
+
+func (c followed) left() bool { return !c.own && (c.gone || c.place != c.Key.Row) }
+
+// Array is the parameter that has the SQLite rowids of rows.
+func Array(rows []Row) types.Value {
+	ids := make([]int64, len(rows))
+	for i, c := range rows {
+		ids[i] = c.Key.Row
+	}
+	return plans.RowArray(ids)
+}
+
+// DropLeft gives up the locks, after the first n, of the places that its rows have left. Other rows may be there now.
+func (t *Trail) DropLeft(held *locks.Holder, n int) {
+	if t.Stays() {
+		return
+	}
+	left := map[locks.Key]bool{}
+	for _, c := range t.rows {
+		left[c.Key] = c.left()
+	}
+	for _, c := range t.rows {
+		if !c.gone {
+			delete(left, keyOf(c.Key.Relation, c.place))
+		}
+	}
+	held.Drop(n, func(it locks.Item) bool { return left[it.Key] })
 }
 
 // Fetch gives a query its rows as they are in the workspace that the trail has come to, and tells whether any
@@ -79,23 +120,23 @@ func (t *Trail) rowIn(w *sqlfsm.Workspace, i int) int64 {
 func (t *Trail) Fetch(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) (differ bool, err error) {
 	into.locked, into.newest, into.origins = map[uint32][]int64{}, map[locks.Key][]types.Value{}, map[locks.Key]locks.Key{}
 	texts := map[uint32]string{}
-	for i, c := range t.Found {
+	for _, c := range t.rows {
 		table := c.Key.Relation
-		key := keyOf(table, t.rowIn(now, i))
-		if differ = differ || t.gone[i] || key != c.Key; t.gone[i] || into.newest[key] != nil {
+		key := keyOf(table, c.rowIn(now))
+		if differ = differ || c.gone || key != c.Key; c.gone || into.newest[key] != nil {
 			continue
 		}
 		if texts[table] == "" {
 			texts[table] = rowText(p.Catalog.RelationByOID(table))
 		}
-		row, err := rowOf(now, texts[table], key.Row)
+		row, err := rowOf(now.Conn, texts[table], key.Row)
 		if err != nil {
-			return false, err
+			return false, now.Err(err)
 		}
 		if !differ || p.ByPlace || c.Mode == locks.ForKeyShare {
-			was, err := rowOf(began, texts[table], c.Key.Row)
+			was, err := rowOf(began.Conn, texts[table], c.Key.Row)
 			if err != nil {
-				return false, err
+				return false, began.Err(err)
 			}
 			if c.Mode == locks.ForKeyShare && sameKeys(p.Catalog.RelationByOID(table), was, row) { // that lock does not mind the rest
 				row = was
@@ -136,22 +177,12 @@ func rowText(r *catalog.Relation) string {
 	return "SELECT " + strings.Join(append(columns, "1"), ", ") + " FROM " + r.Physical + " WHERE rowid = ?1"
 }
 
-func rowOf(w *sqlfsm.Workspace, sql string, rowid int64) (row []types.Value, err error) {
-	err = eachRow(w, sql, []types.Value{types.IntValue(rowid)}, func(values []types.Value) {
+// rowOf returns the values that a query by rowid gives, nil for no row.
+func rowOf(conn *sqlite.Conn, sql string, rowid int64) (row []types.Value, err error) {
+	err = eachRow(conn, sql, []types.Value{types.IntValue(rowid)}, func(values []types.Value) {
 		for _, v := range values {
 			row = append(row, v.Clone())
 		}
 	})
-	return row, w.Err(err)
-}
-
-// Updated tells whether others are known to have updated a row after a state that some locks keep from changing.
-func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item) bool {
-	kept := make(map[locks.Key]bool, len(items))
-	for _, it := range items {
-		if it.Mode >= locks.ForShare && it.Mode <= locks.ForUpdate {
-			kept[it.Key] = true
-		}
-	}
-	return len(kept) > 0 && store.Updated(index, func(table uint32, row int64) bool { return kept[keyOf(table, row)] })
+	return row, err
 }

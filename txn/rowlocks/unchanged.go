@@ -1,31 +1,48 @@
 package rowlocks
 
 import (
+	"context"
+
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
 )
 
-// Unchanged tells whether the rows that some locks are for are in the newest state what they are in a snapshot,
-// whose catalog is cat. touched tells whether anything in a table has changed between the two.
-func Unchanged(cat *catalog.Catalog, snapshot, newest *sqlfsm.Reader, items []locks.Item, touched func(table uint32) bool) (same bool, err error) {
+// What others have done to rows since the one state of a transaction
+
+// State is the one state of a transaction.
+type State struct {
+	Conn    *sqlite.Conn
+	Index   raftlog.Index
+	Catalog *catalog.Catalog
+}
+
+// Differing returns those of some locks whose rows a state has, and the newest has otherwise or not at all.
+func (s State) Differing(ctx context.Context, store *sqlfsm.Store, items []locks.Item) (differ []locks.Item, err error) {
+	newest, err := store.Reader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer newest.Release()
 	for _, it := range items {
-		r := cat.RelationByOID(it.Key.Relation)
-		if it.Key.Scope != locks.OneRow || r == nil || r.Index != nil || r.System || !touched(r.OID) {
+		r := s.Catalog.RelationByOID(it.Key.Relation)
+		if it.Key.Scope != locks.OneRow || r == nil || r.Index != nil || r.System || !store.Changed([]uint32{r.OID}, s.Index) {
 			continue
 		}
 		var rows [2]map[string]types.Value
-		for i, state := range [...]*sqlfsm.Reader{snapshot, newest} {
-			if rows[i], err = storedRow(state, r.Physical, it.Key.Row); err != nil {
-				return false, err
+		for i, conn := range [...]*sqlite.Conn{s.Conn, newest.Conn} {
+			if rows[i], err = storedRow(conn, r.Physical, it.Key.Row); err != nil {
+				return nil, err
 			}
 		}
 		if !staysSame(r, rows[0], rows[1]) {
-			return false, nil
+			differ = append(differ, it)
 		}
 	}
-	return true, nil
+	return differ, nil
 }
 
 // staysSame compares a row of r with what it is later, when columns may have been added and dropped.
@@ -42,8 +59,8 @@ func staysSame(r *catalog.Relation, was, is map[string]types.Value) bool {
 }
 
 // storedRow returns the values of a row in one state by column, nil if it is not there.
-func storedRow(state *sqlfsm.Reader, table string, rowid int64) (map[string]types.Value, error) {
-	stmt, err := state.Conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
+func storedRow(conn *sqlite.Conn, table string, rowid int64) (map[string]types.Value, error) {
+	stmt, err := conn.Prepare("SELECT * FROM " + table + " WHERE rowid = ?1")
 	if err != nil {
 		return nil, err
 	}
@@ -59,4 +76,26 @@ func storedRow(state *sqlfsm.Reader, table string, rowid int64) (map[string]type
 		row[stmt.ColumnName(i)] = stmt.Column(i).Clone()
 	}
 	return row, nil
+}
+
+// Updated tells whether others are known to have updated a row after a state that some locks keep from changing.
+func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item) bool {
+	kept := make(map[locks.Key]bool, len(items))
+	for _, it := range items {
+		if it.Mode >= locks.ForShare && it.Mode <= locks.ForUpdate {
+			kept[it.Key] = true
+		}
+	}
+	return len(kept) > 0 && store.Updated(index, func(table uint32, row int64) bool { return kept[keyOf(table, row)] })
+}
+
+// Removal returns the operations that take the rows of some locks out of a workspace, whatever refers to them.
+func Removal(rows []locks.Item) []raftlog.Operation {
+	operations := []raftlog.Operation{{Kind: raftlog.OpUncheck}}
+	for _, it := range rows {
+		operations = append(operations, raftlog.Operation{
+			Kind: raftlog.OpExec, SQL: "DELETE FROM " + catalog.TablePhysical(it.Key.Relation) + " AS removed WHERE rowid = ?1", Params: []types.Value{types.IntValue(it.Key.Row)},
+		})
+	}
+	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck})
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
@@ -66,6 +67,10 @@ func (t *Script) SpareNumber() int {
 // Push appends a step.
 func (t *Script) Push(st *Step) {
 	st.Schema, st.bytes = t.Schema(), t.Bytes()+st.size()
+	st.removed = append(slices.Clip(t.removed()), st.Removes...)
+	for _, row := range st.Removes {
+		t.Wrote = with(t.Wrote, row.Key.Relation) // queries of it read the workspace
+	}
 	if st.ChangesSchema() {
 		t.changeSchema(st)
 	}
@@ -131,6 +136,23 @@ func (t *Script) Bytes() int64 {
 		return t.Steps[n-1].bytes
 	}
 	return 0
+}
+
+func (t *Script) removed() []locks.Item {
+	if n := len(t.Steps); n > 0 {
+		return t.Steps[n-1].removed
+	}
+	return nil
+}
+
+// Removed tells whether a row has been taken out of the snapshot (Step.Removes).
+func (t *Script) Removed(row locks.Item) bool {
+	return slices.ContainsFunc(t.removed(), func(it locks.Item) bool { return it.Key == row.Key })
+}
+
+// LacksRowsOf tells whether that has happened in one of some tables.
+func (t *Script) LacksRowsOf(tables []uint32) bool {
+	return slices.ContainsFunc(t.removed(), func(it locks.Item) bool { return slices.Contains(tables, it.Key.Relation) })
 }
 
 // Schema returns the schema after the last step.

@@ -46,10 +46,12 @@ type Step struct {
 	Drawn      sequence.Drawn      // what it has got from all other sequences
 	Open       bool                // it has left foreign keys for later to satisfy
 
-	// Adopts, of a Check without operations, are the tables that Adoption gives the definitions of Catalog in the
-	// transaction's snapshot (plans.Snapshot). The log and all newer states have no need of that.
-	Adopts   []uint32
-	Adoption []raftlog.Operation
+	// OnSnapshot, of a Check without operations, does in the transaction's snapshot what others have done since. The log
+	// and all newer states have no need of that. Either it gives the tables Adopts the definitions of Catalog
+	// (plans.Snapshot), or it takes out the rows Removes, which are not what they were.
+	OnSnapshot []raftlog.Operation
+	Adopts     []uint32
+	Removes    []locks.Item
 
 	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
 	Unlisted []locks.Item
@@ -62,8 +64,9 @@ type Step struct {
 	Reads   []uint32
 	Recheck []raftlog.Operation
 
-	Schema OwnSchema // after it
-	bytes  int64     // about the memory of the script up to it
+	Schema  OwnSchema    // after it
+	bytes   int64        // about the memory of the script up to it
+	removed []locks.Item // Removes of the script up to it
 }
 
 // ChangesSchema tells whether the step is DDL.

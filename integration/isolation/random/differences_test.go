@@ -9,12 +9,9 @@ import (
 // pattern of an entry matches another of its transactions, whose statements are joined by semicolons. To mend a
 // difference, delete its entry first.
 var differences = [][]*regexp.Regexp{
-	// A write that names its row by a key, and has waited for one that was deleted, takes a new row with the same key
-	// for that one; PostgreSQL finds none.
-	patterns(`(DELETE|SET id).*; .*(INSERT|MERGE)`),
-	// At REPEATABLE READ, ON CONFLICT gives 40001 where the row that has the key in the snapshot has lost it since.
-	// PostgreSQL inserts. A plain INSERT gives 23505 there.
-	patterns(`REPEATABLE READ.*INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)`, `DELETE|SET (id|name|pos|live|part) =`),
+	// At REPEATABLE READ, who has taken a key that others have freed since the snapshot gets 40001 when it searches
+	// that table afterwards. PostgreSQL shows both rows with the key.
+	patterns(`REPEATABLE READ.*(INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)|DELETE FROM parent|SET (id|name) =).*; .*(SELECT|TABLE|UPDATE|DELETE)`, `DELETE|SET (id|name|pos|live|part) =`),
 	// At REPEATABLE READ a table that was rewritten or truncated since the snapshot keeps its rows, and PostgreSQL shows
 	// it as empty. A write gives 40001 where a column has gone, and so does DDL on a table that others have altered.
 	patterns(`REPEATABLE READ`, `TRUNCATE|ALTER n TYPE|DROP n|RENAME TO`),

@@ -1,0 +1,118 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"polyreme/locks"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/script"
+)
+
+// Rows that are in a statement's way
+//
+// A row that has a new key already, or refers to one that is to go, counts as it is now, whatever the snapshot has. If
+// others have changed it since, a transaction at SERIALIZABLE moves. One at REPEATABLE READ takes the row out of its
+// workspace, and the newest state decides (meetOthers). PostgreSQL would go on showing the old row, even beside a new
+// one with its key. SQLite cannot, so a later statement that searches that table fails with 40001.
+
+// clearingsMax is how often one statement runs again for that.
+const clearingsMax = 100
+
+// runOnSnapshot is run for a transaction that keeps one state.
+func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementResult, err error) {
+	t := w.tx
+	for range clearingsMax {
+		steps := len(t.script.Steps)
+		result, err = w.run(ctx)
+		code := pgerr.Code(err)
+		refused := code == pgerr.UniqueViolation || code == pgerr.ForeignKeyViolation || conflicts(err)
+		if skipped := err == nil && w.stale && len(w.changes.Rivals) > 0; !refused && !skipped || t.space == nil {
+			return result, err
+		}
+		met := append(w.obstacles, t.scope(w.portal.Plan).Met(w.changes)...)
+		if cleared, failure := t.clearWay(ctx, w.portal.Plan, met, steps); failure != nil || !cleared {
+			if v := rowlocks.Violation(err); v != nil && v.DataType == sqlfsm.RawReferencing && t.script.LacksRowsOf(w.portal.Plan.Touches) {
+				err = script.Conflict(nil)
+			}
+			return result, cmp.Or(failure, err)
+		}
+		t.locks.Cut(w.before)
+		w.step.Tables, w.step.Notified = nil, nil
+	}
+	return result, script.Conflict(nil)
+}
+
+// clearWay gives a transaction that keeps one state a workspace without those of some rows that others have changed,
+// and with no more than so many steps. It does nothing where there is no such row.
+func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.Item, steps int) (cleared bool, err error) {
+	if len(rows) == 0 || t.comparesReads() && t.reads.shown {
+		return false, nil
+	}
+	if err := t.reach(ctx, raftlog.Interest{}); err != nil {
+		return false, err
+	}
+	if rows, err = t.changedRows(ctx, rows); err != nil || len(rows) == 0 {
+		return false, err
+	}
+	if t.script.Cut(steps); t.isolated() {
+		st := t.step(&Portal{Plan: p}, script.Check)
+		st.Removes, st.OnSnapshot = rows, rowlocks.Removal(rows)
+		t.script.Push(st)
+		t.unmet, t.met = true, 0
+	}
+	t.closeSpace()
+	return true, t.enter(ctx)
+}
+
+// AwaitRows waits, by some locks that it does not keep, for those who are changing rows that are in the way of a
+// write. again tells that the transaction sees another state now, where they may be gone.
+func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []locks.Item) (again bool, err error) {
+	defer t.locks.Cut(len(t.locks.Items()))
+	g, err := t.lockRows(ctx, locks.Request{Items: waits})
+	if t.oneSnapshot() && (err == nil || conflicts(err)) {
+		return t.clearWay(ctx, p, waits, len(t.script.Steps))
+	} else if err != nil || !g.Waited {
+		return false, err
+	}
+	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
+		return false, err
+	}
+	return true, t.move(ctx)
+}
+
+// obstructed is the error of a step that does not fit another state for a row that has its key there.
+type obstructed struct {
+	error
+	waits []locks.Item
+}
+
+func (o obstructed) Unwrap() error { return o.error }
+
+// tryUnobstructed is tryNewestState. While others are changing the row that is in the way there, it waits and tries again.
+func (t *Transaction) tryUnobstructed(ctx context.Context) error {
+	for round := 0; ; round++ {
+		err := t.tryNewestState(ctx, 0)
+		o, ok := errors.AsType[obstructed](err)
+		if !ok || round == clearingsMax {
+			return err
+		}
+		if g, failure := t.lockRows(ctx, locks.Request{Items: o.waits}); failure != nil || !g.Waited {
+			return cmp.Or(failure, o.error)
+		}
+		if err := t.reachIndex(ctx, t.index); err != nil {
+			return err
+		}
+	}
+}
+
+// conflicts tells whether the transaction would succeed if it ran again.
+func conflicts(err error) bool {
+	_, conflict := errors.AsType[script.ConflictError](err)
+	return conflict
+}
