@@ -71,12 +71,13 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 }
 
 // AwaitRows waits, by some locks that it does not keep, for those who are changing rows that are in the way of a
-// write. again tells that the transaction sees another state now, where they may be gone.
-func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []locks.Item) (again bool, err error) {
+// write. again tells that the transaction sees another state now, where they may be gone. What it has read
+// since so many Changes, to find them, does not count then.
+func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []locks.Item, since int) (again bool, err error) {
 	defer t.locks.Cut(len(t.locks.Items()))
 	g, err := t.lockRows(ctx, locks.Request{Items: waits})
 	if t.oneSnapshot() && (err == nil || conflicts(err)) {
-		return t.clearWay(ctx, p, waits, len(t.script.Steps))
+		return t.clearWay(ctx, p, waits, since)
 	} else if err != nil || !g.Waited {
 		return false, err
 	}

@@ -166,4 +166,3 @@ func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []
 	}
 	return state.Differing(ctx, t.node.Store, slices.DeleteFunc(slices.Clone(items), own))
 }
-

@@ -173,11 +173,11 @@ func (r *run) assertAll(ctx context.Context, a *assertion) error {
 // tells whether the query is to run again.
 func (r *run) awaitObstacles(ctx context.Context, a *assertion, e event, found []types.Value) (again bool, err error) {
 	if a.exclusion == nil {
-		return r.awaitChildren(ctx, a.key, e)
+		return r.awaitChildren(ctx, a.key, e, r.tx.Changes())
 	}
 	waits := slices.DeleteFunc(r.tx.Claimant(r.plan).Obstacles(a.exclusion, found), func(it locks.Item) bool { return slices.Contains(a.waits, it) })
 	a.waits = append(slices.Clip(a.waits), waits...) // once for each row
-	_, err = r.tx.AwaitRows(ctx, r.plan, waits)
+	_, err = r.tx.AwaitRows(ctx, r.plan, waits, r.tx.Changes())
 	return len(waits) > 0, err
 }
 

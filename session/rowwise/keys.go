@@ -74,18 +74,19 @@ func (r *run) check() error {
 // checkKey fails if the key of an event is referred to, and is not there.
 func (r *run) checkKey(k *plan.Reference, e event) error {
 	for {
+		since := r.tx.Changes()
 		if missed, err := r.query(k.Dangles, e.frame); err != nil || len(missed) == 0 {
 			return err
 		}
-		if again, err := r.awaitChildren(r.ctx, k, e); err != nil || !again {
+		if again, err := r.awaitChildren(r.ctx, k, e, since); err != nil || !again {
 			return cmp.Or(err, r.dangling(k, e))
 		}
 	}
 }
 
 // awaitChildren waits for those who are changing rows that refer to the key which an event takes away. It tells
-// whether these may be gone.
-func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event) (again bool, err error) {
+// whether these may be gone. since is as for txn.Transaction.AwaitRows.
+func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event, since int) (again bool, err error) {
 	if !k.Referenced {
 		return false, nil
 	}
@@ -97,7 +98,7 @@ func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event) (ag
 	if err != nil {
 		return false, err
 	}
-	return r.tx.AwaitRows(ctx, r.plan, waits)
+	return r.tx.AwaitRows(ctx, r.plan, waits, since)
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {

@@ -318,12 +318,13 @@ func (c *changing) upsert(stored, e event) error {
 // rivals returns the row that is in the way of a new one, if any, once nobody else may take it away.
 func (c *changing) rivals(k *plan.RowChange, of frame) ([]frame, error) {
 	for {
+		since := c.tx.Changes()
 		rivals, err := c.find(k, of)
 		if err != nil || len(rivals) == 0 || k.Event != 0 {
 			return rivals, err
 		}
 		waits := c.tx.Claimant(c.plan).Awaiting(table(k, rivals[0]).Relation.OID, rivals[0][plan.SlotPlace].Int64())
-		if again, err := c.tx.AwaitRows(c.ctx, c.plan, waits); err != nil || !again {
+		if again, err := c.tx.AwaitRows(c.ctx, c.plan, waits, since); err != nil || !again {
 			return rivals, err
 		}
 	}

@@ -52,7 +52,8 @@ func TestSpecs(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".spec")
 		expected := expectedOutputs(t, dir, name)
 		reason, listed := reasons[name]
-		if !*all && (listed || len(expected[0]) > manyPermutations) {
+		_, mostly := reasons[name+"?"]
+		if !*all && (listed || mostly || len(expected[0]) > manyPermutations) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -73,7 +74,7 @@ func TestSpecs(t *testing.T) {
 				return
 			}
 			save(t, name, got)
-			if !listed {
+			if !listed && !mostly {
 				t.Errorf("the output differs (-want +got):\n%s", cmp.Diff(sortRows(expected[0]), sortRows(got)))
 			}
 		})
