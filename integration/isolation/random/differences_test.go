@@ -11,7 +11,7 @@ import (
 var differences = [][]*regexp.Regexp{
 	// At REPEATABLE READ, who has taken a key that others have freed since the snapshot gets 40001 when it searches
 	// that table afterwards. PostgreSQL shows both rows with the key.
-	patterns(`REPEATABLE READ.*(INSERT INTO (ctr|uniq|tag|line|t VALUES \([123],)|DELETE FROM parent|SET (id|name) =).*; .*(SELECT|TABLE|UPDATE|DELETE)`, `DELETE|SET (id|name|pos|live|part) =`),
+	patterns(`REPEATABLE READ.*(INSERT INTO (ctr|uniq|tag|line|stock|t VALUES \([123],)|DELETE FROM (parent|stock)|MERGE|SET (id|name) =).*; .*(SELECT|TABLE|UPDATE|DELETE)`, `DELETE|SET (id|name|pos|live|part) =`),
 	// At REPEATABLE READ a table that was rewritten or truncated since the snapshot keeps its rows, and PostgreSQL shows
 	// it as empty. A write gives 40001 where a column has gone, and so does DDL on a table that others have altered.
 	patterns(`REPEATABLE READ`, `TRUNCATE|ALTER n TYPE|DROP n|RENAME TO`),

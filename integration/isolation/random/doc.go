@@ -7,6 +7,8 @@
 // alone, and PostgreSQL looks for an order of the transactions that have committed, one after the other, in which
 // they give the same answers and leave the same rows.
 //
+// Crowds of six sessions send such statements without taking turns. Nothing is compared then, but none may get 40001.
+//
 // A file of testdata is a theme. Its three paragraphs make the tables, show their rows at the end, and list what
 // sessions may do: one statement in a line, or several that belong together. In these $k is the key of a row, $o
 // the other key, $w the session, and $v a value that no other line gets. A line that begins with # is a
