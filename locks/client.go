@@ -24,6 +24,8 @@ type Peers interface {
 	Members() []string
 	// CallLocks sends a message to the Serve of another node's Client.
 	CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error)
+	// ProposeWithin carries an entry through the log, unless a majority is out of reach for so long.
+	ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error)
 	// CatchUp waits until this node has applied all that is committed.
 	CatchUp(ctx context.Context) error
 	AppliedIndex() raftlog.Index
@@ -59,11 +61,12 @@ type Client struct {
 	lastOwner uint64
 	gates     gateList // as the leader has told them last
 	closed    map[gate]struct{}
-	informed  bool      // a leader has told this run of the node about the gates
-	hinted    time.Time // when a leader of format 5 did so last; zero if the last one was none
-	recalls   uint64    // how often a leader has asked for all locks
-	untold    bool      // the leader may have missed a release
-	leader    *leader   // of the term in which this node leads, or led last; else nil
+	standing  raftlog.Index // the newest gateList.standing
+	informed  bool          // a leader has told this run of the node about the gates
+	hinted    time.Time     // when a leader of format 5 did so last; zero if the last one was none
+	recalls   uint64        // how often a leader has asked for all locks
+	untold    bool          // the leader may have missed a release
+	leader    *leader       // of the term in which this node leads, or led last; else nil
 }
 
 // NewClient returns a Client; Run does its work in the background.
@@ -90,15 +93,8 @@ func (c *Client) Introduce(ctx context.Context) {
 	c.mu.Lock()
 	informed := c.informed
 	c.mu.Unlock()
-	if informed {
-		return
-	}
-	ctx, done := context.WithTimeout(ctx, 2*silentLimit)
-	defer done()
-	if _, err := c.callLeader(ctx, &message{op: opHello, owner: Owner{Node: c.run}}); err == nil {
-		c.mu.Lock()
-		c.informed = true
-		c.mu.Unlock()
+	if !informed {
+		c.Rejoin(ctx)
 	}
 }
 
@@ -331,7 +327,7 @@ func (c *Client) followGates(list *gateList) ([]byte, error) {
 	if list.term < c.gates.term {
 		return nil, errNoLeader
 	}
-	if list.term > c.gates.term || list.run != c.gates.run || list.number > c.gates.number {
+	if c.followStanding(list); list.term > c.gates.term || list.run != c.gates.run || list.number > c.gates.number {
 		c.gates, c.hinted = *list, time.Time{}
 		if !list.recall { // which gates are needed is not known before a recall has ended
 			c.informed = true

@@ -75,6 +75,10 @@ func (member) Prepared() []Prepared          { return nil }
 func (member) AdvisoryWaits() []AdvisoryWait { return nil }
 func (member) Version() raftlog.Version      { return raftlog.Newest }
 
+func (m member) ProposeWithin(context.Context, *raftlog.Entry, time.Duration) (raftlog.Result, raftlog.Index, error) {
+	return raftlog.Result{Status: raftlog.Applied}, m.AppliedIndex(), nil
+}
+
 func (m member) Leadership() (id string, term raftlog.Term, lasts context.Context) {
 	m.with(func() { id, term, lasts = m.leader, m.term, m.lasts })
 	return id, term, lasts

@@ -23,7 +23,7 @@ import (
 //
 //	of opAlive   uvarint owners
 //	of opHints   uvarint gates
-//	of opGates   term, number, opened, fresh, recall, then the gates; each as the row of an item
+//	of opGates   term, number, opened, fresh, recall, standing, how many are lost and these, then the gates; each as the row of an item
 //	of others    items: uvarint relation, varint row, byte mode, byte scope; in the mode Claims
 //	             also a byte that tells whether varint group, uvarint length and the values follow
 //
@@ -105,7 +105,11 @@ func (m *message) encode() []byte {
 // appendGates writes the numbers of a list as the rows of items, for a node of format 5 reads those in a
 // message that it does not know.
 func appendGates(b []byte, g *gateList) []byte {
-	for _, n := range append([]gate{gate(g.term), gate(g.number), gate(g.opened), gate(g.fresh), gate(flag(g.recall))}, g.closed...) {
+	head := []uint64{uint64(g.term), g.number, uint64(g.opened), uint64(g.fresh), uint64(flag(g.recall)), uint64(g.standing), uint64(len(g.lost))}
+	for _, n := range append(head, g.lost...) {
+		b = appendItem(b, Item{Key: Key{Row: int64(n)}})
+	}
+	for _, n := range g.closed {
 		b = appendItem(b, Item{Key: Key{Row: int64(n)}})
 	}
 	return b
@@ -115,7 +119,12 @@ func (d *reader) gates(run string) gateList {
 	next := func() uint64 { return uint64(d.item().Key.Row) }
 	g := gateList{run: run, term: raftlog.Term(next()), number: next(), opened: raftlog.Index(next())}
 	fresh := next()
-	for g.recall = next() != 0; d.more(); {
+	g.recall, g.standing = next() != 0, raftlog.Index(next())
+	lost := next()
+	for d.bad = d.bad || lost > lostMax; !d.bad && uint64(len(g.lost)) < lost; {
+		g.lost = append(g.lost, next())
+	}
+	for d.more() {
 		g.closed = append(g.closed, gate(next()))
 	}
 	d.bad = d.bad || fresh > uint64(len(g.closed))

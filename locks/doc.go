@@ -30,8 +30,9 @@
 //
 // A new leader grants nothing until the nodes have told it what their transactions hold, as the
 // clients of an NFS server do after its restart. So a change of leader costs no node its locks that
-// answers within silentLimit. A node that does not answer loses them. Its transactions go on, and the
-// conditions in their entries (package sqlfsm) refuse what is no longer true then.
+// answers within silentLimit. A node that does not answer loses them, and the log refuses its entries until it
+// is back. Of its transactions those fail whose locks others hold by then (standing.go). The rest go on, and
+// the conditions in their entries (package sqlfsm) refuse what is no longer true.
 //
 // A prepared transaction has its locks in the replicated state, so no fault takes them (prepared.go).
 //

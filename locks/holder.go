@@ -23,6 +23,8 @@ type Holder struct {
 
 	// known tells that the leader has heard of it, and must be told of its end. Others set it, too.
 	known bool
+	// lost tells that its node was silent, and others have got one of its locks. Others set it.
+	lost bool
 	// named is Client.recalls plus one at the time when an entry got its Name, else 0.
 	named uint64
 }
@@ -276,7 +278,7 @@ func (h *Holder) Release(committed raftlog.Index) {
 	if h.set != nil {
 		h.list = nil
 	}
-	h.id, h.list, h.set, h.known, h.named = 0, h.list[:0], nil, false, 0
+	h.id, h.list, h.set, h.known, h.lost, h.named = 0, h.list[:0], nil, false, false, 0
 	c.mu.Unlock()
 	if tell {
 		c.tell(&message{op: opRelease, owner: owner, index: committed})

@@ -41,6 +41,7 @@ type leader struct {
 	opened raftlog.Index        // gateList.opened
 	rounds uint64               // how often the gates were told
 	silent map[string]bool      // by the id of the node
+	lost   map[string][]uint64  // gateList.lost, by the id of the node that is to be told
 	heard  map[string]time.Time // by the run of the node
 }
 
@@ -62,12 +63,16 @@ type gateList struct {
 	// opened is the entry that a state must contain for a lock on the fast path: the locks that
 	// excluded it before its gate opened have ended by then.
 	opened raftlog.Index
+	// standing is an entry after the last mark of the node, and lost has the numbers of its owners that have lost locks
+	// to others (standing.go). A recall has neither.
+	standing raftlog.Index
+	lost     []uint64
 }
 
 func newLeader(c *Client, term raftlog.Term) *leader {
 	l := &leader{
 		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
-		closed: map[gate]*closure{}, silent: map[string]bool{}, heard: map[string]time.Time{},
+		closed: map[gate]*closure{}, silent: map[string]bool{}, lost: map[string][]uint64{}, heard: map[string]time.Time{},
 	}
 	l.table.advisoryWaits = c.peers.AdvisoryWaits
 	l.lasts, l.stop = context.WithCancel(context.Background())
@@ -258,7 +263,7 @@ func (l *leader) close(gates []gate) bool {
 // welcome takes in a node that has started, or was silent.
 func (l *leader) welcome(id string) {
 	l.round([]string{id}, nil, true)
-	if !l.close(slices.Collect(maps.Keys(l.table.neededGates()))) {
+	if slices.Contains(l.answering(), id) && !l.close(slices.Collect(maps.Keys(l.table.neededGates()))) {
 		l.round([]string{id}, nil, false)
 	}
 }
@@ -286,21 +291,29 @@ func (l *leader) round(nodes []string, fresh []gate, recall bool) {
 	ctx, done := context.WithTimeout(l.lasts, silentLimit)
 	defer done()
 	var calls sync.WaitGroup
-	for _, id := range nodes {
+	failed := make([]string, len(nodes))
+	for i, id := range nodes {
 		calls.Go(func() {
-			err := l.tellGates(ctx, id, &list)
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			l.silent[id] = err != nil
+			if err := l.tellGates(ctx, id, list); err != nil {
+				failed[i] = id
+			}
 		})
 	}
 	calls.Wait()
+	l.giveUp(slices.DeleteFunc(failed, func(id string) bool { return id == "" })...)
 }
 
-func (l *leader) tellGates(ctx context.Context, id string, list *gateList) (err error) {
+// tellGates tells one node. It is silent no more if it answers.
+func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err error) {
+	l.mu.Lock()
+	silent := l.silent[id]
+	if !list.recall {
+		list.standing, list.lost = l.client.peers.AppliedIndex(), l.lost[id]
+	}
+	l.mu.Unlock()
 	var reply []byte
 	for range callAttempts {
-		if reply, err = l.client.call(ctx, id, &message{op: opGates, gates: *list}); err == nil {
+		if reply, err = l.client.call(ctx, id, &message{op: opGates, gates: list}); err == nil {
 			break
 		}
 		pause(ctx, retryPause)
@@ -309,12 +322,23 @@ func (l *leader) tellGates(ctx context.Context, id string, list *gateList) (err 
 		return err
 	}
 	run, held, err := decodeReport(reply)
-	if err == nil && run != "" {
+	if err != nil {
+		return err
+	}
+	var lost []uint64
+	if run != "" {
 		l.hear(run)
 		l.releaseAll(func(o Owner) bool { return o.Node != run && nodeOf(o.Node) == id })
+	}
+	if silent {
+		lost = l.table.Readopt(held)
+	} else {
 		l.table.Adopt(held)
 	}
-	return err
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.silent[id], l.lost[id] = false, lost
+	return nil
 }
 
 // tend frees the locks of nodes that are gone, opens the gates that nobody needs, and looks for the
@@ -322,7 +346,10 @@ func (l *leader) tellGates(ctx context.Context, id string, list *gateList) (err 
 func (l *leader) tend(ctx context.Context) {
 	for _, run := range l.table.Nodes() {
 		if run != noNode && l.gone(run) {
-			l.releaseAll(func(o Owner) bool { return o.Node == run })
+			_ = l.inTurn(ctx, func() { // it fails where there is nothing left to tend
+				l.giveUp(nodeOf(run))
+				l.releaseAll(func(o Owner) bool { return o.Node == run })
+			})
 		}
 	}
 	l.mu.Lock()
@@ -336,7 +363,7 @@ func (l *leader) tend(ctx context.Context) {
 	if !busy && len(back) == 0 {
 		return
 	}
-	_ = l.inTurn(ctx, func() { // it fails where there is nothing left to tend
+	_ = l.inTurn(ctx, func() {
 		for _, id := range back {
 			l.welcome(id)
 		}

@@ -2,6 +2,7 @@ package sqlfsm
 
 import (
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -10,18 +11,27 @@ import (
 
 // The table polyreme_written says which entry changed rows of each table last, for the conditions of
 // entries (raftlog.Entry.Unchanged). The first entry of version 6 makes it. The row of relation 0 has the
-// last entry that did not say what it changes, and at first the one that made the table.
+// last entry that did not say what it changes, and at first the one that made the table. Other rows
+// stand for nodes (raftlog.NodeMark).
 const writtenDefinition = `CREATE TABLE polyreme_written(relation INTEGER PRIMARY KEY, idx INTEGER NOT NULL) STRICT`
+
+var nodeMarksEnd = strconv.Itoa(raftlog.NodeMarksEnd)
 
 // written is the applier's part.
 type written struct {
 	exists  bool     // the file has the table
 	pending []uint32 // tables that the running raft entry has changed, and the file does not know it yet
+	// marked is not before the last entry in the row of any node. It spares nearly all entries a look there.
+	marked raftlog.Index
 }
 
 func (w *written) load(conn *sqlite.Conn) error {
 	exists, err := conn.HasTable("polyreme_written")
-	*w = written{exists: exists}
+	if *w = (written{exists: exists}); !exists {
+		return err
+	}
+	marked, err := conn.QueryInt64("SELECT ifnull(max(idx), 0) FROM polyreme_written WHERE relation > 0 AND relation < " + nodeMarksEnd)
+	w.marked = raftlog.Index(marked)
 	return err
 }
 
@@ -50,6 +60,9 @@ func (w *written) note(tables ...uint32) {
 // flush writes what was noted of the raft entry at an index.
 func (w *written) flush(conn *sqlite.Conn, index raftlog.Index) error {
 	for _, table := range w.pending {
+		if raftlog.IsNodeMark(table) {
+			w.marked = index
+		}
 		if err := runWith(conn, "REPLACE INTO polyreme_written VALUES (?1, ?2)", types.IntValue(int64(table)), types.IntValue(int64(index))); err != nil {
 			return err
 		}
@@ -60,24 +73,29 @@ func (w *written) flush(conn *sqlite.Conn, index raftlog.Index) error {
 
 // broken returns the number of the first condition that does not hold, or -1.
 func (w *written) broken(conn *sqlite.Conn, conditions []raftlog.Condition) (int, error) {
-	if len(conditions) == 0 {
-		return -1, nil
-	}
-	later, err := conn.Prepare("SELECT 1 FROM polyreme_written WHERE relation = ?1 AND idx > ?2")
-	if err != nil {
-		return 0, err
-	}
-	defer later.Release()
 	for i, c := range conditions {
-		if err := later.BindAll([]types.Value{types.IntValue(int64(c.Relation)), types.IntValue(int64(c.Index))}); err != nil {
-			return 0, err
+		if slices.Contains(w.pending, c.Relation) {
+			return i, nil
+		} else if raftlog.IsNodeMark(c.Relation) && c.Index >= w.marked {
+			continue
 		}
-		if found, err := later.Step(); err != nil || found || slices.Contains(w.pending, c.Relation) {
+		if later, err := writtenAfter(conn, c); err != nil || later {
 			return i, err
 		}
-		later.Reset()
 	}
 	return -1, nil
+}
+
+func writtenAfter(conn *sqlite.Conn, c raftlog.Condition) (bool, error) {
+	later, err := conn.Prepare("SELECT 1 FROM polyreme_written WHERE relation = ?1 AND idx > ?2")
+	if err != nil {
+		return false, err
+	}
+	defer later.Release()
+	if err := later.BindAll([]types.Value{types.IntValue(int64(c.Relation)), types.IntValue(int64(c.Index))}); err != nil {
+		return false, err
+	}
+	return later.Step()
 }
 
 // forgetDropped deletes the rows of tables that are gone.
@@ -85,5 +103,5 @@ func (w *written) forgetDropped(conn *sqlite.Conn) error {
 	if catalogs, err := conn.HasTable("pg_class"); !w.exists || !catalogs {
 		return err
 	}
-	return conn.Exec("DELETE FROM polyreme_written WHERE relation > 0 AND relation NOT IN (SELECT oid FROM pg_class)")
+	return conn.Exec("DELETE FROM polyreme_written WHERE relation >= " + nodeMarksEnd + " AND relation NOT IN (SELECT oid FROM pg_class)")
 }

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/script"
 )
@@ -18,11 +19,7 @@ func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err erro
 	if !t.script.Writes() && t.xact == 0 { // DROP … IF EXISTS of nothing
 		return raftlog.Result{Status: raftlog.Applied}, nil
 	}
-	e, err := t.entry(ctx)
-	if err != nil {
-		return result, err
-	}
-	if result, err = t.proposeStaged(ctx, e); err != nil {
+	if result, err = t.proposeUnderLocks(ctx); err != nil {
 		return result, err
 	}
 	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
@@ -32,6 +29,34 @@ func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err erro
 		t.xact = 0
 	}
 	return result, nil
+}
+
+// errLocksLost ends a transaction whose node was cut off from the leader, while others got its locks.
+var errLocksLost = script.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to lost locks").
+	WithDetail("This node was out of the leader's reach for some seconds.").WithHint("The transaction might succeed if retried.")}
+
+// proposeUnderLocks proposes the entry on the condition that the leader has not gone on without this node. Where it has,
+// the node hands in its locks, and the entry goes again unless others have got those of the transaction.
+func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Result, err error) {
+	for range replansMax {
+		standing, kept := t.locks.Standing()
+		if !kept {
+			break
+		}
+		e, err := t.entry(ctx)
+		if err != nil {
+			return result, err
+		}
+		last := len(e.Unchanged)
+		if len(t.locks.Items()) > 0 && t.script.Writes() {
+			e.Unchanged = append(e.Unchanged, standing)
+		}
+		if result, err = t.proposeStaged(ctx, e); err != nil || result.Status != raftlog.Outdated || result.Statement != last {
+			return result, err
+		}
+		t.node.Locks.Rejoin(ctx)
+	}
+	return result, errLocksLost
 }
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"polyreme/locks"
@@ -109,6 +110,9 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		}
 		result, err := t.send(ctx)
 		switch {
+		case errors.Is(err, errLocksLost): // nothing has run under them, so it takes them again
+			t.unlock(0)
+			before, result.Status = 0, raftlog.SchemaChanged
 		case err != nil:
 			return err
 		case result.Status == raftlog.Applied:

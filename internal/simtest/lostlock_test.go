@@ -117,3 +117,53 @@ func TestWaitOutlivesItsTable(t *testing.T) {
 		}
 	})
 }
+
+// TestCutOffNodeOvertakesNobody: what a node has written while it was cut off does not reach a row that a client of
+// another node has locked meanwhile. A lone statement waits for that client, and a block that had the lock fails.
+func TestCutOffNodeOvertakesNobody(t *testing.T) {
+	const increment = "UPDATE counted SET n = n + 1 WHERE id = 1"
+	template := t.TempDir()
+	synctest.Test(t, func(t *testing.T) { makeTemplate(t, template) })
+	for i := range nodes { // one of them leads
+		for _, before := range []string{"", "BEGIN; " + increment} {
+			dir := t.TempDir()
+			if err := copyDir(template, dir); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t, dir, nodes)
+				defer c.close()
+				for _, m := range c.members {
+					c.start(m)
+				}
+				c.number("SELECT n FROM counted")
+				cut, holder := c.session(c.members[i]), c.session(c.members[(i+1)%nodes])
+				holder.must("DROP TABLE counted; CREATE TABLE counted (id int PRIMARY KEY, n int); INSERT INTO counted VALUES (1, 0)")
+				time.Sleep(lockLossTime) // the gates open
+				cut.must("SET polyreme.commit_timeout = '1min'; SET polyreme.read_consistency = local")
+				cut.must(increment)
+				sql, want, sum := increment, "", 3
+				if before != "" {
+					cut.must(before)
+					sql, want, sum = "COMMIT", "40001", 2
+				}
+				c.isolate(c.members[i])
+				late := make(chan error, 1)
+				go func() {
+					_, err := cut.Exec(context.Background(), sql).ReadAll()
+					late <- err
+				}()
+				holder.must("BEGIN; " + increment)
+				c.net.Heal()
+				time.Sleep(lockLossTime)
+				holder.must("COMMIT")
+				if err := <-late; (err != nil) != (want != "") || err != nil && errorCode(err) != want {
+					t.Errorf("%s at n%d: %v, want %q", sql, i, err, want)
+				}
+				if got := c.number("SELECT n FROM counted"); got != sum {
+					t.Errorf("%s at n%d: the row has %d, want %d", sql, i, got, sum)
+				}
+			})
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package locks
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/raftlog"
+)
+
+// Nodes that have lost their locks
+//
+// The leader grants to others what a silent node may hold, or may take through a gate that it believes open. When that
+// node is back its entries must not overtake those others, who would get 40001 for a fault that is not theirs. So before
+// the leader goes on without a node it marks it in the log (raftlog.NodeMark), and each entry has the condition that its
+// node was not marked after it last heard from the leader. The node hears from it again only when it has handed in all
+// its locks, and is then told which transactions have lost theirs.
+
+// lostMax bounds the owners that a node is told of. The conditions on their rows refuse any others.
+const lostMax = 1 << 12
+
+// Standing returns the condition for an entry that relies on the locks of the Holder. kept is false if others have
+// got one of them.
+func (h *Holder) Standing() (condition raftlog.Condition, kept bool) {
+	c := h.client
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return raftlog.Condition{Relation: raftlog.NodeMark(c.peers.ID()), Index: c.standing}, !h.lost
+}
+
+// Rejoin is for a node whose entry the log has refused for that condition. It hands in all locks of the node.
+func (c *Client) Rejoin(ctx context.Context) {
+	ctx, done := context.WithTimeout(ctx, 2*silentLimit)
+	defer done()
+	if _, err := c.callLeader(ctx, &message{op: opHello, owner: Owner{Node: c.run}}); err != nil {
+		pause(ctx, retryPause)
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.informed = true
+}
+
+// followStanding takes from a list what it says about this node. The mutex is held.
+func (c *Client) followStanding(list *gateList) {
+	for _, id := range list.lost {
+		if h := c.holders[id]; h != nil {
+			h.lost = true
+		}
+	}
+	c.standing = max(c.standing, list.standing)
+}
+
+// giveUp makes nodes silent, and marks those that were not. It is the leader's turn.
+func (l *leader) giveUp(ids ...string) {
+	var marks []uint32
+	l.mu.Lock()
+	for _, id := range ids {
+		if !l.silent[id] {
+			l.silent[id], marks = true, append(marks, raftlog.NodeMark(id))
+		}
+	}
+	l.mu.Unlock()
+	if marks != nil && !l.client.mixed() {
+		// Where that fails the leader is about to be another.
+		_, _, _ = l.client.peers.ProposeWithin(l.lasts, raftlog.Marking(marks), silentLimit)
+	}
+}
+
+// Readopt is Adopt for a node that was silent. It leaves out the owners of whose locks others have got one, and returns them.
+func (t *Table) Readopt(list []Held) (lost []uint64) {
+	contested := map[Owner]bool{}
+	t.mu.Lock()
+	for _, h := range list {
+		if !contested[h.Owner] && t.contests(t.owners[h.Owner], h.Item) {
+			contested[h.Owner], lost = true, append(lost, h.Owner.ID)
+		}
+	}
+	t.mu.Unlock()
+	t.Adopt(slices.DeleteFunc(list, func(h Held) bool { return contested[h.Owner] }))
+	return lost[:min(len(lost), lostMax)]
+}
+
+// contests tells whether others than an owner, which may be nil, hold what excludes a lock that it relies on.
+func (t *Table) contests(o *owner, it Item) bool {
+	if it.Key.Scope == OneRow && t.contests(o, OnAllRows(it.Key.Relation, it.Mode.intention())) {
+		return true
+	}
+	l := t.locks[it.Key]
+	return l != nil && it.Mode != Landing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0
+}
