@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +28,7 @@ const (
 // TestCrowds has more sessions than a schedule send their statements without taking turns, so that they also meet while
 // a node is behind, and several wake at once. At READ COMMITTED none may be told to retry, nor wait for ever.
 func TestCrowds(t *testing.T) {
+	more, _ := filepath.Glob("testdata/crowds/*.txt")
 	eachTheme(t, func(t *testing.T, th *theme) {
 		synctest.Test(t, func(t *testing.T) {
 			nodes := sqltest.Start(t, sessionsMax).Nodes
@@ -46,7 +48,7 @@ func TestCrowds(t *testing.T) {
 				time.Sleep(gatesOpenAfter)
 			}
 		})
-	})
+	}, more...)
 }
 
 // crowd returns the messages of each session.

@@ -65,9 +65,10 @@ func TestRandomSchedules(t *testing.T) {
 	})
 }
 
-// eachTheme runs a subtest for each file of testdata.
-func eachTheme(t *testing.T, test func(*testing.T, *theme)) {
+// eachTheme runs a subtest for each file of testdata, and for some more.
+func eachTheme(t *testing.T, test func(*testing.T, *theme), more ...string) {
 	files, _ := filepath.Glob("testdata/*.txt")
+	files = append(files, more...)
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 			text, err := os.ReadFile(file)
