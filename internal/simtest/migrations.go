@@ -18,11 +18,14 @@ type migrations struct {
 	mu       sync.Mutex // guards what follows
 	rows     []outcome  // of the insert of each id
 	counted  [unknown + 1]int
-	refusals []error
+	refusals []error // of transactions whose own node was not cut off
 }
 
 // lockLossTime is longer than a leader waits for a node that has locks.
 const lockLossTime = 12 * time.Second
+
+// returnTime is longer than such a node takes to be in touch again.
+const returnTime = 5 * time.Second
 
 // migrationBlocks leave the tables as they have found them. Each reads what it is about to destroy.
 var migrationBlocks = [][]string{
@@ -86,8 +89,9 @@ func (m *migrations) countUp(w *worker) {
 // run runs statements as one transaction. Half of the time a single one has no block.
 func (m *migrations) run(w *worker, kind string, statements ...string) outcome {
 	if len(statements) == 1 && w.random.IntN(2) == 0 {
+		began := time.Now()
 		_, err := w.query("%s", statements[0])
-		return m.note(kind, outcomeOf(err), err)
+		return m.note(w, kind, began, outcomeOf(err), err)
 	}
 	return m.block(w, kind, func() error {
 		for _, sql := range statements {
@@ -101,16 +105,17 @@ func (m *migrations) run(w *worker, kind string, statements ...string) outcome {
 }
 
 func (m *migrations) block(w *worker, kind string, body func() error) outcome {
+	began := time.Now()
 	o, err := w.block("BEGIN", body)
-	return m.note(kind, o, err)
+	return m.note(w, kind, began, o, err)
 }
 
-func (m *migrations) note(kind string, o outcome, err error) outcome {
+func (m *migrations) note(w *worker, kind string, began time.Time, o outcome, err error) outcome {
 	m.count(kind, o)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err != nil {
-		m.refusals = append(m.refusals, fmt.Errorf("%s: %w", kind, err))
+	if err != nil && w.member.silencedUntil.Load() < began.UnixNano() {
+		m.refusals = append(m.refusals, fmt.Errorf("%s at %s from %s on: %w", kind, w.member.name, began.Format(time.TimeOnly), err))
 	}
 	return o
 }
@@ -122,10 +127,12 @@ func (m *migrations) linger(w *worker, times int) {
 		return
 	}
 	defer m.cutting.Unlock()
+	w.member.silencedUntil.Store(time.Now().Add(lockLossTime + returnTime).UnixNano())
+	w.cluster.t.Logf("%s is cut off from %s on", w.member.name, time.Now().Format(time.TimeOnly))
 	w.cluster.isolate(w.member)
 	time.Sleep(lockLossTime)
 	w.cluster.net.Heal()
-	w.pause(5 * time.Second) // it goes on before its node is in touch again, or after
+	w.pause(returnTime) // it goes on before its node is in touch again, or after
 	m.count("loss of locks", failed)
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // TestSimulationOfMigrations runs migrations under traffic three times on each cluster: without faults, when no
-// client may get any error; with blocks that lose their locks; and with disasters.
+// client may get any error; with blocks that lose their locks, when no client of another node may; and with disasters.
 func TestSimulationOfMigrations(t *testing.T) {
 	forSeeds(t, func(t *testing.T, seed int64, dir string) {
 		synctest.Test(t, func(t *testing.T) {
@@ -27,12 +27,12 @@ func TestSimulationOfMigrations(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 9))
 			c.slowDown(random)
 			c.work(m, random, 20*time.Second)
-			for _, err := range m.refusals {
-				t.Errorf("without a fault: %v", err)
-			}
 			m.loses = true
 			for m.counts["loss of locks"][failed] < 3 && !t.Failed() {
 				c.work(m, random, 30*time.Second)
+			}
+			for _, err := range m.refusals {
+				t.Error(err)
 			}
 			m.loses = false
 			c.runLoads(seed, random, []load{m})
