@@ -19,15 +19,21 @@ func (c *Conn) parseCurrent() error {
 
 // HasTable tells whether the database has a table.
 func (c *Conn) HasTable(table string) (bool, error) {
+	found, err := c.find(findTable, table)
+	return found != 0, err
+}
+
+// find looks a table or an index up in the parsed schema; 0 is none.
+func (c *Conn) find(lookUp func(tls *libc.TLS, db, name, database uintptr) uintptr, name string) (uintptr, error) {
 	if err := c.parseCurrent(); err != nil {
-		return false, err
+		return 0, err
 	}
-	name, err := cString(table)
+	text, err := cString(name)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	defer libc.Xfree(c.tls, name)
-	return findTable(c.tls, c.db, name, 0) != 0, nil
+	defer libc.Xfree(c.tls, text)
+	return lookUp(c.tls, c.db, text, 0), nil
 }
 
 // DeclaresDeferred tells whether a table has a foreign key that is checked at the end

@@ -18,10 +18,16 @@ import (
 // DropTables drops tables with their indexes. No foreign key acts. After an error nothing
 // has changed.
 func (c *Conn) DropTables(tables []string) error {
-	return c.schema.redefine(func() error { return c.schema.dropTables(tables) })
+	free := func(f *pages, root uint32) { f.check(dropTree(c.tls, c.tree(), int32(root), c.scratch)) }
+	return c.schema.redefine(func() error { return c.schema.dropTables(tables, free) })
 }
 
-func (c *schema) dropTables(tables []string) error {
+// UnlinkTables is DropTables in a time that does not depend on their size: their pages are left to FreeUnlinked.
+func (c *Conn) UnlinkTables(tables []string) error {
+	return c.schema.redefine(func() error { return c.schema.dropTables(tables, (*pages).unlink) })
+}
+
+func (c *schema) dropTables(tables []string, drop func(f *pages, root uint32)) error {
 	if at[lib.Tsqlite3](c.db).FnVdbeRead > 0 {
 		return &Error{Code: lib.SQLITE_LOCKED, Extended: lib.SQLITE_LOCKED, Message: "database table is locked", Offset: -1}
 	}
@@ -41,10 +47,10 @@ func (c *schema) dropTables(tables []string) error {
 	if err != nil {
 		return err
 	}
-	tree := at[lib.TDb](at[lib.Tsqlite3](c.db).FaDb).FpBt
+	f := c.editPages(0)
 	for _, root := range roots {
-		if rc := dropTree(c.tls, tree, root, c.scratch); rc != lib.SQLITE_OK {
-			return failCode(rc, "drop table")
+		if drop(f, root); f.err != nil {
+			return f.err
 		}
 	}
 	if err := c.parseAgain(names, cookie); err != nil {
@@ -58,7 +64,7 @@ func (c *schema) dropTables(tables []string) error {
 
 // roots returns the root pages of the tables and their indexes, and how many of the tables
 // there are.
-func (c *schema) roots(tables map[string]bool) (pages []int32, found int, err error) {
+func (c *schema) roots(tables map[string]bool) (roots []uint32, found int, err error) {
 	s, err := c.Prepare("SELECT rootpage, type = 'table' FROM sqlite_schema WHERE rootpage > 0 AND tbl_name IN (" + nameList(tables) + ")")
 	if err != nil {
 		return nil, 0, err
@@ -67,9 +73,9 @@ func (c *schema) roots(tables map[string]bool) (pages []int32, found int, err er
 	for {
 		row, err := s.Step()
 		if err != nil || !row {
-			return pages, found, err
+			return roots, found, err
 		}
-		pages = append(pages, int32(s.ColumnInt64(0)))
+		roots = append(roots, uint32(s.ColumnInt64(0)))
 		found += int(s.ColumnInt64(1))
 	}
 }
