@@ -94,6 +94,7 @@ const (
 	OpDigest         // digest rows, to compare nodes: TEXT table, INTEGER rowid that they come after, most rows, most bytes
 	OpRaiseVersion   // the version Params[0] (INTEGER) is in force from now on, unless a later one is
 	OpFinishPrepared // the prepared transaction Params[0] (TEXT) commits if Params[1] (INTEGER), and goes
+	OpCompact        // from Version6 on: each node packs the tables Params (TEXT) and shortens its file, in its own time
 
 	opControlEnd
 )
@@ -125,6 +126,8 @@ const (
 	// OpFillColumn, from Version6 on, gives all rows of the table Params[0] one value in the column Params[1], which the
 	// operation before it has added. SQL is a query for the value, with the parameters Params[2:].
 	OpFillColumn
+	OpClearTables // from Version6 on: the tables Params lose all rows; one that refers to another comes before it
+	OpDropIndex   // from Version6 on: the index Params[0] goes, if it is there
 
 	opStepEnd
 )
@@ -138,7 +141,8 @@ var kindNames = map[OpKind]string{
 	OpDefineTable: "define a table", OpDropTables: "drop tables", OpUniqueIndex: "create a unique index",
 	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
 	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
-	OpDropColumns: "drop columns", OpFillColumn: "fill a new column",
+	OpDropColumns: "drop columns", OpFillColumn: "fill a new column", OpClearTables: "empty tables", OpDropIndex: "drop an index",
+	OpCompact: "give space back",
 }
 
 // String says what the kind does.
@@ -169,6 +173,7 @@ type Operation struct {
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
+	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
 }
 
@@ -222,6 +227,10 @@ type Entry struct {
 
 	// Costly is not written: it tells who proposes the entry that applying it takes long.
 	Costly bool
+	// Nor are these, which tell how much of a disk it needs: that it adds data although no operation has a Verb,
+	// and the bytes of the pages that its transaction has changed in a workspace, if it has run in one.
+	Grows   bool
+	Dirties int64
 }
 
 // Control returns the kind of a control entry, or 0.

@@ -27,7 +27,8 @@ type vacuuming struct {
 }
 
 // vacuum runs ANALYZE through the log: planner statistics are part of the state that all nodes
-// share. Space is reused without VACUUM, which only takes its turn at each table.
+// share. Space is reused without VACUUM, which only takes its turn at each table. So does VACUUM FULL, and then it
+// has the tables packed without their locks.
 func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply) error {
 	v := vacuuming{Session: s, reply: r, tag: "ANALYZE", analyze: !t.Vacuum, mode: locks.ShareUpdateExclusive}
 	if t.Vacuum {
@@ -40,7 +41,9 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		case "analyze":
 			v.analyze = true
 		case "full":
-			v.mode = locks.AccessExclusive
+			if !switchedOff(o.Arg) {
+				v.mode = locks.AccessExclusive
+			}
 		case "skip_locked":
 			v.wait = locks.Fail
 		}
@@ -63,6 +66,11 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 			return err
 		}
 	}
+	if v.mode == locks.AccessExclusive {
+		if err := v.compact(ctx, visited); err != nil {
+			return txn.Failure(ctx, err)
+		}
+	}
 	if v.analyze {
 		if err := s.db.Analyze(ctx, visited); errors.Is(err, statistics.ErrTooEarly) {
 			s.notice(warning(pgerr.Warning, "%v", err), r)
@@ -72,6 +80,28 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 	}
 	r.CommandComplete(v.tag)
 	return nil
+}
+
+// switchedOff tells whether the argument of an option is false.
+func switchedOff(arg ast.DefArg) bool {
+	word, _ := arg.(ast.DefString)
+	return arg == ast.DefBool(false) || arg == ast.DefInt(0) || strings.EqualFold(string(word), "false") || strings.EqualFold(string(word), "off")
+}
+
+// compact gives the space back that tables do not need, and what else is free in the file.
+func (v *vacuuming) compact(ctx context.Context, tables []*catalog.Relation) error {
+	if !v.db.Store.MovesPages() {
+		v.notice(warning(pgerr.Warning, "VACUUM FULL gives no space back until all nodes are upgraded"), v.reply)
+		return nil
+	}
+	if len(tables) == 0 {
+		return nil
+	}
+	stalled, err := v.db.Compact(ctx, tables)
+	if stalled {
+		v.notice(warning(pgerr.Warning, "the space goes back to the file system when older transactions and queries have ended"), v.reply)
+	}
+	return err
 }
 
 // tables returns those that the statement is about, and the ones among them that it names.

@@ -14,7 +14,7 @@ import (
 )
 
 // applier is the writer connection and the state machine's state in memory. It
-// belongs to the goroutine on which raft applies.
+// belongs to who holds the checkpointer's token: the goroutine on which raft applies, and between its groups the reclaimer.
 type applier struct {
 	store     *Store
 	writer    *connection
@@ -211,9 +211,11 @@ func (a *applier) attempt(logs []*raft.Log, results []any) error {
 		}
 	}
 	a.store.recent.noteMoves(&a.executor.footprint.moveLog)
+	space := conn.Space()
 	if err := conn.Commit(); err != nil {
 		return fmt.Errorf("commit: %w", err)
 	}
+	a.store.reclaimer.note(space)
 	return nil
 }
 
@@ -279,7 +281,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			return nil, err
 		}
 		a.where, a.format = place{index, i}, raftlog.Version(encoded[0])
-		a.advisory.format = a.format
+		a.advisory.format, a.executor.unlinks = a.format, a.applied.version >= raftlog.Version6
 		result, err := a.decide(&a.entry)
 		if err != nil {
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
@@ -375,6 +377,9 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 		return a.checkSkipped(e)
 	case raftlog.OpDigest:
 		return a.digest(e)
+	case raftlog.OpCompact:
+		a.store.reclaimer.ask(textsOf(e.Operations[0].Params))
+		return raftlog.Result{Status: raftlog.Applied}, nil
 	case raftlog.OpRaiseVersion:
 		return a.raiseVersion(e)
 	case raftlog.OpFinishPrepared:

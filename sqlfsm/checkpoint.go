@@ -16,7 +16,7 @@ import (
 // checkpointer moves the write-ahead log into the database file in the
 // background, and ends readers that keep it from being reused. On its timer it also
 // closes connections that nobody needed lately, and empties page caches where nothing is
-// written.
+// written. Between checkpoints it lets the reclaimer take its steps.
 //
 // A passive checkpoint runs beside the writer and all readers; when it has
 // copied everything and no reader needs the log, the next write starts the log
@@ -35,6 +35,7 @@ type checkpointer struct {
 
 	truncateAt int64 // size at which a truncation is tried again
 	heldAt     int64 // size at which the writer waited; the applying goroutine's
+	trimmedAt  int64 // size at the last look for space to give back
 	scrubbing  scrubbing
 	resting    resting
 
@@ -97,14 +98,9 @@ func (c *checkpointer) unlock() { <-c.token }
 // grown notes the size of the log after a commit. The applying goroutine calls
 // it, without the token.
 func (c *checkpointer) grown(bytes int64) {
-	c.size.Store(bytes)
-	done := c.done.Load()
-	if bytes < done {
-		c.done.CompareAndSwap(done, 0) // the log started over
-		done = 0
-	}
+	c.resize(bytes)
 	due := c.store.config.CheckpointBytes
-	if bytes-done < due {
+	if c.backlog() < due {
 		return
 	}
 	select {
@@ -112,6 +108,29 @@ func (c *checkpointer) grown(bytes int64) {
 	default:
 	}
 	c.hold(bytes, due)
+}
+
+// resize notes the size of the log.
+func (c *checkpointer) resize(bytes int64) {
+	c.size.Store(bytes)
+	if done := c.done.Load(); bytes < done {
+		c.done.CompareAndSwap(done, 0) // the log started over
+	}
+}
+
+// backlog is how much of the log is not in the database file.
+func (c *checkpointer) backlog() int64 { return c.size.Load() - c.done.Load() }
+
+// caughtUp tells whether the backlog is small, after a checkpoint if need be.
+func (c *checkpointer) caughtUp() bool {
+	most := stepBacklogFactor * c.store.config.CheckpointBytes
+	return c.backlog() < most || c.copyPages() && c.backlog() < most
+}
+
+// pinned tells whether a reader is so old that to wait for it is pointless.
+func (c *checkpointer) pinned() bool {
+	oldest := c.store.readers.oldest()
+	return !oldest.IsZero() && time.Since(oldest) > overlapAgeMax
 }
 
 // hold lets the writer wait for a checkpoint when it runs away from the
@@ -145,8 +164,23 @@ func (c *checkpointer) hold(bytes, due int64) {
 func (c *checkpointer) loop() {
 	ticker := time.NewTicker(agePeriod)
 	defer ticker.Stop()
+	reclaimer := &c.store.reclaimer
+	var pause <-chan time.Time // of the reclaimer
 	for {
+		var turn chan<- struct{}
+		if pause == nil {
+			if due, again := reclaimer.next(); due {
+				turn = c.token
+			} else if again > 0 {
+				pause = time.After(again)
+			}
+		}
 		select {
+		case turn <- struct{}{}:
+			pause = time.After(reclaimer.step())
+		case <-pause:
+			pause = nil
+		case <-reclaimer.wake:
 		case <-c.quit:
 			return
 		case r := <-c.requests:
@@ -158,6 +192,8 @@ func (c *checkpointer) loop() {
 			c.store.readers.trim()
 			c.scrub()
 			c.rest()
+			c.trim(false)
+			reclaimer.look()
 		}
 	}
 }
@@ -227,6 +263,44 @@ func (c *checkpointer) shorten() error {
 	return c.truncate()
 }
 
+// trim shortens the two files where they are longer than they need be: the database after it has shrunk, and the log
+// after a long reader or a large write. Unless it is to do so now, it leaves a busy log the length that it may soon need again.
+func (c *checkpointer) trim(now bool) {
+	config, size := &c.store.config, c.size.Load()
+	idle := size-c.trimmedAt < config.CheckpointBytes/8 && size >= c.trimmedAt
+	c.trimmedAt = size
+	keep := config.TruncateBytes
+	if idle || config.DiskIsShort() {
+		keep = hurryFactor * config.CheckpointBytes
+	}
+	if !now && fileSize(c.store.path+"-wal") < keep && c.excess() <= 0 || !c.copyPages() {
+		return
+	}
+	if err := c.truncate(); err != nil {
+		_ = c.store.fatal(err)
+	}
+}
+
+// excess is by how much the database file is longer than its pages.
+func (c *checkpointer) excess() int64 {
+	return fileSize(c.store.path) - int64(c.store.reclaimer.committed().Pages)*sqlite.PageSize
+}
+
+// spare is about how much the database file could be shorter.
+func (c *checkpointer) spare() int64 {
+	space := c.store.reclaimer.committed()
+	return max(c.excess(), 0) + (int64(space.Free)-2*int64(sqlite.Slack(space.Pages-space.Free)))*sqlite.PageSize
+}
+
+// fileSize is 0 where it is not known.
+func fileSize(path string) int64 {
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 // passive copies what can be copied now and tells whether that was all.
 func (c *checkpointer) passive() (bool, error) {
 	log, copied, err := c.conn.Checkpoint(sqlite.CheckpointPassive)
@@ -250,7 +324,7 @@ const frameHeaderBytes = 24
 // truncate empties the log if the readers let it.
 func (c *checkpointer) truncate() error {
 	readers := &c.store.readers
-	if oldest := readers.oldest(); !oldest.IsZero() && time.Since(oldest) > overlapAgeMax {
+	if c.pinned() {
 		return nil
 	}
 	drained := readers.pause()

@@ -39,7 +39,14 @@ func (x *executor) other(op *raftlog.Operation) error {
 			return x.fillColumn(op)
 		}
 	case raftlog.OpDropTables:
+		if x.unlinks {
+			return x.conn.UnlinkTables(textsOf(op.Params))
+		}
 		return x.conn.DropTables(textsOf(op.Params))
+	case raftlog.OpDropIndex:
+		if len(op.Params) == 1 {
+			return x.conn.DropIndex(string(op.Params[0].Bytes))
+		}
 	case raftlog.OpEstimate:
 		return x.conn.Estimate(textsOf(op.Params))
 	}
@@ -60,6 +67,26 @@ func (x *executor) fillColumn(op *raftlog.Operation) error {
 		return err
 	}
 	return x.conn.Fill(string(op.Params[0].Bytes), string(op.Params[1].Bytes), row[0])
+}
+
+// clearTables is OpClearTables. The DELETE finds no rows, and tells all who watch which tables have changed. Only while
+// foreign keys are violated it does the work itself, so that SQLite's count of these stays right.
+func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementResult) error {
+	tables := textsOf(op.Params)
+	if !x.conn.DeferredForeignKeys() {
+		if err := x.conn.Clear(tables); err != nil {
+			return err
+		}
+	}
+	if x.log != nil {
+		x.log.foreign = true
+	}
+	for _, table := range tables {
+		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table)}, result, false); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkAgain switches foreign keys on, and to being checked at once, after an entry

@@ -2,8 +2,8 @@
 // only by the entries of the raft log, in their order, in the same way on every
 // node.
 //
-// A Store owns the file's connections: one writer, used only by the goroutine
-// on which raft applies (FSM); a pool of readers, each lease with a pinned
+// A Store owns the file's connections: one writer, used by the goroutine
+// on which raft applies (FSM) and, between its groups, to give space back (reclaim.go); a pool of readers, each lease with a pinned
 // snapshot (Reader) and optionally a private writable view over it (Workspace);
 // one connection that checkpoints. An FSM turns committed raft entries into
 // SQLite transactions and Results.

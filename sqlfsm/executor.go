@@ -25,6 +25,7 @@ type executor struct {
 	preparing  bool               // an operation's own text is being prepared
 	unchecked  bool               // foreign keys are switched off
 	deferring  bool               // foreign keys are checked at the end
+	unlinks    bool               // the pages of dropped tables are freed later, which no older release would do
 	staged     []types.Value      // reused by stageExec
 	stages     *sqlite.Conn       // has what is staged, if conn does not
 	ran        func(*sqlite.Stmt) // told of each statement that may have written; may be nil
@@ -194,7 +195,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		}
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
-	case raftlog.OpStageExec:
+	case raftlog.OpStageExec, raftlog.OpClearTables:
 	default:
 		return x.other(op)
 	}
@@ -202,9 +203,12 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		return err
 	}
 	var err error
-	if op.Kind == raftlog.OpStageExec {
+	switch op.Kind {
+	case raftlog.OpStageExec:
 		err = x.stageExec(session, op, result)
-	} else {
+	case raftlog.OpClearTables:
+		err = x.clearTables(op, result)
+	default:
 		err = x.exec(op, result, digest)
 	}
 	if err == nil {

@@ -72,14 +72,7 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 		return nil
 	}
 	s.checkpoint.lock()
-	if s.config.Forgetful {
-		if err := f.forget(); err != nil {
-			s.checkpoint.unlock()
-			return s.fatal(err)
-		}
-	}
-	s.readers.stir()
-	err := f.applier.group(logs, results)
+	err := f.commit(logs, results)
 	frames := f.applier.writer.conn.WALBytes()
 	s.checkpoint.unlock()
 	if refused := (*refusal)(nil); errors.As(err, &refused) {
@@ -87,6 +80,22 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 	}
 	if err != nil {
 		return s.fatal(err)
+	}
+	s.checkpoint.grown(frames)
+	return nil
+}
+
+// commit is the part of apply that holds the write token.
+func (f *FSM) commit(logs []*raft.Log, results []any) error {
+	s := f.store
+	if s.config.Forgetful {
+		if err := f.forget(); err != nil {
+			return err
+		}
+	}
+	s.readers.stir()
+	if err := f.applier.group(logs, results); err != nil {
+		return err
 	}
 	// Before publish: who waits until an entry is applied has its notifications.
 	if sent := f.applier.notifications.take(); len(sent) > 0 {
@@ -103,7 +112,6 @@ func (f *FSM) apply(logs []*raft.Log, results []any) error {
 			s.proposals.Add(uint64(len(decided)))
 		}
 	}
-	s.checkpoint.grown(frames)
 	return nil
 }
 

@@ -1,5 +1,7 @@
 package sqlfsm
 
+import "polyreme/sqlfsm/sqlite"
+
 // Stats are numbers about a store that operators watch.
 type Stats struct {
 	LogBytes    int64  // in the write-ahead log after the last commit
@@ -12,6 +14,8 @@ type Stats struct {
 	Truncations uint64
 	Scrubbed    uint64 // pages compared with their checksums in the background
 	Work        uint64 // of readers and workspaces: one for 1,000 steps of SQLite, or for about a millisecond in functions
+	FreeBytes   int64  // of the pages that wait in the file to be used again, or given back
+	Steps       uint64 // that have freed, packed or moved pages
 }
 
 // Stats returns the store's numbers.
@@ -26,5 +30,6 @@ func (s *Store) Stats() Stats {
 		Groups: s.groups.Load(), Proposals: s.proposals.Load(),
 		Checkpoints: s.checkpoint.passives.Load(), Truncations: s.checkpoint.truncations.Load(),
 		Scrubbed: s.checkpoint.scrubbed.Load(), Work: s.turns.paced.Load(),
+		FreeBytes: int64(s.reclaimer.committed().Free) * sqlite.PageSize, Steps: s.reclaimSteps.Load(),
 	}
 }

@@ -65,6 +65,9 @@ type Config struct {
 	// entries between notified is not known here.
 	OnReplaced func()
 
+	// DiskIsShort tells whether to give back all space that the file can spare, and at once.
+	DiskIsShort func() bool
+
 	Readers          int // most readers leased at the same time: one more query waits
 	WriterCacheKiB   int
 	WriterStatements int // that stay prepared; negative for none
@@ -124,6 +127,9 @@ func (c *Config) setDefaults() {
 	if c.OnReplaced == nil {
 		c.OnReplaced = func() {}
 	}
+	if c.DiskIsShort == nil {
+		c.DiskIsShort = func() bool { return false }
+	}
 	if c.Register == nil {
 		c.Register = func(*sqlite.Conn, *builtin.Env) error { return nil }
 	}
@@ -146,6 +152,7 @@ type Store struct {
 	readers    pool
 	turns      *turns
 	checkpoint checkpointer
+	reclaimer  reclaimer
 	progress   Progress
 	advisory   advisoryView
 	recent     recentChanges
@@ -156,6 +163,8 @@ type Store struct {
 	moves     atomic.Uint64 // of sequences
 	groups    atomic.Uint64
 	proposals atomic.Uint64
+
+	reclaimSteps atomic.Uint64
 
 	fault  atomic.Pointer[stopped]
 	closed atomic.Bool
@@ -181,6 +190,7 @@ func Open(config Config) (*Store, error) {
 	s := &Store{config: config, log: config.Logger, path: filepath.Join(config.Dir, FileName), turns: newTurns()}
 	s.fsm.store, s.vocabulary.store = s, s
 	s.advisory.waiting = make(map[advisoryID]chan struct{})
+	s.reclaimer.store, s.reclaimer.wake = s, make(chan struct{}, 1)
 	s.readers.init(s)
 	if err := s.load(); err != nil {
 		if fault := s.Fault(); fault != nil { // a damaged page
@@ -207,6 +217,9 @@ func (s *Store) load() error {
 		return err
 	}
 	rows, err := a.advisory.query("ORDER BY id")
+	if err == nil {
+		err = s.reclaimer.load(a.writer.conn)
+	}
 	if err != nil {
 		return errors.Join(err, a.writer.conn.Close())
 	}
@@ -219,10 +232,7 @@ func (s *Store) load() error {
 
 // publish tells readers and waiters how far the file is.
 func (s *Store) publish(a *applier) {
-	s.readers.settle()
-	if state, ok := a.writer.conn.State(); ok {
-		s.newest.Store(&version{state, a.applied.index, a.versions.schema()})
-	}
+	s.showState(a)
 	s.schema.Store(uint64(a.versions.schema()))
 	if was := s.prepared.Load(); was == nil || !slices.Equal(*was, a.prepared.all) {
 		s.prepared.Store(new(a.prepared.all))
@@ -234,6 +244,14 @@ func (s *Store) publish(a *applier) {
 	s.moves.Add(a.sequences.moves)
 	a.sequences.moves = 0
 	s.progress.Advance(a.applied.index)
+}
+
+// showState tells readers that the writer has committed.
+func (s *Store) showState(a *applier) {
+	s.readers.settle()
+	if state, ok := a.writer.conn.State(); ok {
+		s.newest.Store(&version{state, a.applied.index, a.versions.schema()})
+	}
 }
 
 // version is what polyreme_applied has in a state of the file.

@@ -122,7 +122,7 @@ func (s *Store) openView(memoryLimit int64) (*view, error) {
 	v := &view{connection: *own, pin: pin, overlay: overlay, memoryLimit: memoryLimit}
 	v.takeTurns(s.turns)
 	v.executor.attach(conn, v.env)
-	v.executor.settings, v.executor.numbers = s.config.Settings, true
+	v.executor.settings, v.executor.numbers, v.executor.unlinks = s.config.Settings, true, true
 	v.sequences = newSequences(conn)
 	return v, nil
 }
@@ -232,6 +232,9 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 func (w *Workspace) Costly() bool {
 	return w.worked+w.view.overlay.ChangedBytes()*workPerByteWritten > costlyWork
 }
+
+// Dirties returns the bytes of the pages that it has changed.
+func (w *Workspace) Dirties() int64 { return w.view.overlay.ChangedBytes() }
 
 // run executes an operation that a transaction may have.
 func (v *view) run(op *raftlog.Operation, result *raftlog.StatementResult) error {

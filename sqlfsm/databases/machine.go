@@ -239,9 +239,9 @@ func (m *Machine) Databases() (all []uint32) {
 	return all
 }
 
-// Rest closes a database other than the first, unless it is in use, has locks, or entries are being applied.
+// Rest closes a database other than the first, unless it is in use, has locks, gives space back, or entries are being applied.
 func (m *Machine) Rest(f *File) {
-	if f == m.first || !f.unneeded() || f.Compact() != nil || !m.applying.TryLock() {
+	if f == m.first || !f.unneeded() || f.Reclaiming() || f.Compact() != nil || !m.applying.TryLock() {
 		return
 	}
 	defer m.applying.Unlock()

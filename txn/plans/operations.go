@@ -16,6 +16,7 @@ var steps = [...]raftlog.OpKind{
 	emit.RunSQL: raftlog.OpExec, emit.CheckNoKeys: raftlog.OpUncheck, emit.CheckKeys: raftlog.OpCheck,
 	emit.DefineTable: raftlog.OpDefineTable, emit.DropTables: raftlog.OpDropTables, emit.MakeUniqueIndex: raftlog.OpUniqueIndex,
 	emit.StoreRows: raftlog.OpChangeRow, emit.DropColumns: raftlog.OpDropColumns, emit.FillColumn: raftlog.OpFillColumn,
+	emit.ClearTables: raftlog.OpClearTables, emit.DropIndex: raftlog.OpDropIndex,
 }
 
 // AppendOperations appends the operations of a write, as the log has them. given are the
@@ -38,7 +39,7 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 		dst = append(dst, raftlog.Operation{
 			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: sets, Table: op.Table,
-			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers,
+			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers, Builds: op.Builds,
 		})
 		if st.Kind == plan.Write || op.Queries {
 			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)

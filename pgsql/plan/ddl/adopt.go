@@ -30,7 +30,7 @@ func (d *Planner) Adopt(was, is *catalog.Relation) []emit.Op {
 	}
 	for _, i := range was.Indexes {
 		if dropped != nil && i.Physical != "" && is.IndexByOID(i.OID) == nil { // one that is newer than the snapshot is not there
-			d.AddSQL("DROP INDEX IF EXISTS " + i.Physical)
+			d.add(emit.Op{Step: emit.DropIndex, Params: textValues(i.Physical)})
 		}
 	}
 	d.add(withoutColumns(d.defineOp(is, is.Physical), textValues(dropped...)))

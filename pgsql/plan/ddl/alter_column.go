@@ -56,7 +56,7 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	x := t.values[column.Num].x
 	once := value != "NULL" && t.keepsRows() && column.Generated == 0 && !tree.IsVolatile(x) // all rows get the same
 	if value != "NULL" {
-		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst}
+		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst, Builds: t.r.Physical}
 		if once {
 			fill = fillOp(t.r, column, value)
 		}

@@ -121,17 +121,19 @@ func Unfilled(i *catalog.Index) string { return "SELECT 1 FROM " + i.Physical + 
 
 // dropIndexOps drops what SQLite has of an index.
 func (d *Planner) dropIndexOps(i *catalog.Index) []emit.Op {
-	ops := dropEntriesOps(i)
+	ops := d.dropEntriesOps(i)
 	for _, h := range i.HiddenColumns() {
 		ops = append(ops, d.dropColumnOp(catalog.TablePhysical(i.Table), h.Physical))
 	}
 	return ops
 }
 
-func dropEntriesOps(i *catalog.Index) []emit.Op {
+func (d *Planner) dropEntriesOps(i *catalog.Index) []emit.Op {
 	switch {
 	case i.Physical == "":
 		return nil
+	case !i.Inverted && d.keepsRows():
+		return []emit.Op{{Step: emit.DropIndex, Params: textValues(i.Physical)}}
 	case !i.Inverted:
 		return []emit.Op{{SQL: "DROP INDEX " + i.Physical}}
 	}
@@ -139,8 +141,8 @@ func dropEntriesOps(i *catalog.Index) []emit.Op {
 	return []emit.Op{{SQL: drop + "i"}, {SQL: drop + "u"}, {SQL: drop + "d"}, {Step: emit.DropTables, Params: []types.Value{types.TextValue(i.Physical)}}}
 }
 
-// clearOps empties a table. With a trigger SQLite would go from one row to the next.
-func (d *Planner) clearOps(r *catalog.Relation) []emit.Op {
+// deleteAllOps empties a table in a log of version 5. With a trigger SQLite would go from one row to the next.
+func (d *Planner) deleteAllOps(r *catalog.Relation) []emit.Op {
 	ops := []emit.Op{{SQL: "DELETE FROM " + r.Physical}}
 	for _, i := range r.Indexes {
 		if i.Inverted {

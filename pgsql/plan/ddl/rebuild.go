@@ -25,7 +25,7 @@ func (t *alteration) finish() {
 		return
 	}
 	if len(t.update) > 0 {
-		t.add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst})
+		t.add(emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + strings.Join(t.update, ", "), Verb: emit.VerbFirst, Builds: t.r.Physical})
 	}
 	for _, op := range t.native {
 		t.add(op)
@@ -60,7 +60,7 @@ func (t *alteration) rebuild() {
 	valid := *t.r // the rows may violate the others
 	valid.Constraints = slices.DeleteFunc(slices.Clone(t.r.Constraints), func(k *catalog.Constraint) bool { return !k.Validated })
 	t.AddSQL(t.tableSQL(&valid, name))
-	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst})
+	t.add(emit.Op{SQL: t.copySQL(name), Verb: emit.VerbFirst, Builds: t.r.Physical})
 	if itself {
 		t.add(emit.Op{Step: emit.CheckKeys})
 	}

@@ -56,7 +56,7 @@ func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	if i.Inverted {
 		return d.Invert(r, i).create()
 	}
-	op := emit.Op{}
+	op := emit.Op{Builds: r.Physical}
 	if i.Immediate() {
 		op.Step, op.Params = emit.MakeUniqueIndex, []types.Value{}
 	}

@@ -10,8 +10,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Truncate plans TRUNCATE: a DELETE of all rows of each table, referencing
-// tables first. It returns the tables, too.
+// Truncate plans TRUNCATE: all rows of each table go. It returns the tables, too.
 func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 	c := &Change{}
 	d.names.Does(effect.Deletes)
@@ -50,9 +49,10 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 			rels = addRelation(rels, ref.Relation)
 		}
 	}
-	for _, rel := range d.childrenFirst(rels) {
+	ordered := d.childrenFirst(rels)
+	c.Ops = d.clearOps(ordered...)
+	for _, rel := range ordered {
 		d.names.Use(rel)
-		c.Ops = append(c.Ops, d.clearOps(rel)...)
 		if s.RestartIdentity {
 			for _, seq := range d.names.Catalog.OwnedSequences(rel.OID) {
 				c.Ops = append(c.Ops, restartSequence(seq))
@@ -62,6 +62,22 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 		}
 	}
 	return c, rels
+}
+
+// clearOps empties tables, of which each comes before those that it refers to.
+func (d *Planner) clearOps(tables ...*catalog.Relation) (ops []emit.Op) {
+	var names []string
+	for _, r := range tables {
+		if d.keepsRows() {
+			names = append(names, r.StoredTables()...)
+		} else {
+			ops = append(ops, d.deleteAllOps(r)...)
+		}
+	}
+	if names != nil {
+		ops = append(ops, emit.Op{Step: emit.ClearTables, Params: textValues(names...)})
+	}
+	return ops
 }
 
 // restartSequence sets a sequence back to its start.

@@ -17,6 +17,8 @@ const (
 	StoreRows            // SQL, an INSERT into Table, runs for each row that the statement's call number Call gives
 	DropColumns          // DefineTable for a table that loses the columns Params[1:]; SQL may be "", for no other change
 	FillColumn           // the rows of the table Params[0] get in the new column Params[1] what SQL gives for Params[2:]
+	ClearTables          // the tables Params lose all rows; one that refers to another comes before it
+	DropIndex            // the index Params[0] goes, if it is there
 )
 
 // VerbFirst is Op.Verb of a text that begins with INSERT or UPDATE.
@@ -33,5 +35,6 @@ type Op struct {
 	Params  []types.Value // of catalog rows: the op has its own parameters, not the client's
 	Sets    int           // SQL runs once for each len(Params)/Sets of Params; 0 means 1
 	Table   string        // of StoreRows
+	Builds  string        // the table of whose rows it makes an index or, with a Verb, a copy
 	Call    int           // of StoreRows, counted from 1
 }

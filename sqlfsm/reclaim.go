@@ -1,0 +1,251 @@
+package sqlfsm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Giving space back
+//
+// Which pages hold the rows is each node's own affair: no result and no digest depends on it. So the work on pages
+// needs neither the log nor a leader. Each node does it in short transactions of its writer, between two groups of
+// entries, and pauses after each for as long as it has taken. The first of these that has something to do takes a step:
+//
+//  1. Trees that DROP and TRUNCATE have unlinked are freed (sqlite/unlink.go).
+//  2. The tables that VACUUM FULL has named are packed (sqlite/pack.go).
+//  3. The file is shortened (sqlite/shrink.go): after VACUUM FULL, and when an eighth of it has stayed free for a while.
+//
+// The file says what is left of 1 and 3, so they go on after a restart. docs/decisions/0052.
+
+const (
+	stepPages    = 1024 // that a step reads; it writes a quarter as many at most
+	stepPauseMin = time.Millisecond
+	// stepBacklogFactor times CheckpointBytes may wait for a checkpoint before steps that write much stop.
+	stepBacklogFactor = 2
+	stalledPause      = 100 * time.Millisecond
+
+	freePagesMin     = 1024 // that are worth shortening the file unasked
+	shrinkRounds     = 3    // the walks of one attempt: each may miss pages that others move
+	shrinkBackoffMax = 720  // looks between two attempts that others defeat
+)
+
+// reclaimer takes the steps. It runs on the checkpointer's goroutine, so that it never outruns that.
+type reclaimer struct {
+	store *Store
+	wake  chan struct{}
+
+	mu      sync.Mutex   // guards what follows, up to the empty line
+	space   sqlite.Space // of the last commit
+	tables  map[string]bool
+	asked   bool            // to pack tables, and to shorten the file
+	working bool            // the fields below have work left
+	resting bool            // an attempt to shorten the file has failed lately
+	waiters []chan struct{} // closed when nothing is left that can be done
+
+	packer   *sqlite.Packer
+	shrinker *sqlite.Shrinker
+	rounds   int    // of shrinking that may follow
+	free     uint32 // pages at the last look
+	backoff  int    // looks to let pass after an attempt has failed
+	wait     int    // of these, still to pass
+}
+
+// load begins with a file that has been opened. The goroutine takes no step meanwhile.
+func (r *reclaimer) load(conn *sqlite.Conn) error {
+	if err := conn.BeginRead(); err != nil {
+		return err
+	}
+	r.note(conn.Space())
+	return conn.Rollback()
+}
+
+// note takes the space of a commit.
+func (r *reclaimer) note(space sqlite.Space) {
+	r.mu.Lock()
+	r.space = space
+	r.mu.Unlock()
+	if space.Unlinked {
+		r.nudge()
+	}
+}
+
+// committed returns the space of the last commit.
+func (r *reclaimer) committed() sqlite.Space {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.space
+}
+
+// ask is OpCompact.
+func (r *reclaimer) ask(tables []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.asked = true; r.tables == nil {
+		r.tables = map[string]bool{}
+	}
+	for _, table := range tables {
+		r.tables[table] = true
+	}
+	r.nudge()
+}
+
+func (r *reclaimer) nudge() {
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Reclaiming tells whether the store is giving space back, or is about to.
+func (s *Store) Reclaiming() bool {
+	r := &s.reclaimer
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.working || r.asked || r.space.Unlinked || r.space.Parked || !r.resting && r.worthShrinking(r.space)
+}
+
+// AwaitReclaimed returns when the store has given back what the entries so far have asked for, or an old
+// snapshot keeps it from going on. It tells whether that is why.
+func (s *Store) AwaitReclaimed(ctx context.Context) (stalled bool, err error) {
+	r, done := &s.reclaimer, make(chan struct{})
+	r.mu.Lock()
+	r.waiters = append(r.waiters, done)
+	r.mu.Unlock()
+	r.nudge()
+	select {
+	case <-done:
+		return s.checkpoint.pinned() && s.checkpoint.spare() >= freePagesMin*sqlite.PageSize, s.Fault()
+	case <-ctx.Done():
+		return false, context.Cause(ctx)
+	case <-s.checkpoint.quit:
+		return false, ErrClosed
+	}
+}
+
+// next takes on new work. It tells whether a step is due, or else after what time to ask again; 0 for when there is news.
+func (r *reclaimer) next() (due bool, again time.Duration) {
+	c := &r.store.checkpoint
+	r.mu.Lock()
+	if r.asked && r.packer == nil && r.shrinker == nil {
+		r.packer, r.rounds = &sqlite.Packer{Tables: r.tables}, shrinkRounds
+		r.asked, r.tables = false, nil
+	}
+	moves := r.packer != nil || r.shrinker != nil || r.rounds > 0 || r.space.Parked
+	unlinked, waiters := r.space.Unlinked, r.waiters
+	r.working, r.resting = moves, r.wait > 0
+	r.mu.Unlock()
+	switch {
+	case c.conn == nil: // the file is being replaced
+		r.packer, r.shrinker = nil, nil
+	case r.store.Fault() != nil:
+	case unlinked || moves && c.caughtUp():
+		return true, 0
+	case moves && !c.pinned():
+		return false, stalledPause
+	case moves:
+		again = stalledPause
+	case len(waiters) > 0:
+		c.trim(true)
+	}
+	r.mu.Lock()
+	r.waiters = r.waiters[len(waiters):]
+	r.mu.Unlock()
+	for _, done := range waiters {
+		close(done)
+	}
+	return false, again
+}
+
+// step takes one, with the write token, which it gives back. It returns how long to pause.
+func (r *reclaimer) step() time.Duration {
+	s, began := r.store, time.Now()
+	conn := s.fsm.applier.writer.conn
+	s.readers.stir()
+	space, err := r.commitStep(conn)
+	if err == nil {
+		s.showState(s.fsm.applier)
+		r.note(space)
+		s.checkpoint.resize(conn.WALBytes())
+	}
+	s.checkpoint.unlock()
+	if err != nil {
+		_ = s.fatal(fmt.Errorf("give space back: %w", err))
+		return 0
+	}
+	pause := max(time.Since(began), stepPauseMin)
+	s.reclaimSteps.Add(1)
+	if s.checkpoint.backlog() >= s.config.CheckpointBytes {
+		s.checkpoint.background()
+	}
+	return pause
+}
+
+func (r *reclaimer) commitStep(conn *sqlite.Conn) (space sqlite.Space, err error) {
+	if err := conn.BeginImmediate(); err != nil {
+		return space, err
+	}
+	if err := r.work(conn); err != nil {
+		return space, errors.Join(err, conn.Rollback())
+	}
+	space = conn.Space()
+	return space, conn.Commit()
+}
+
+// work does what comes first.
+func (r *reclaimer) work(conn *sqlite.Conn) error {
+	before := conn.Space()
+	switch {
+	case before.Unlinked:
+		return conn.FreeUnlinked(stepPages)
+	case r.packer != nil:
+		done, err := r.packer.Step(conn, stepPages)
+		if done {
+			r.packer = nil
+		}
+		return err
+	case r.shrinker == nil:
+		r.shrinker, r.rounds = new(sqlite.Shrinker), max(r.rounds-1, 0)
+	}
+	done, err := r.shrinker.Step(conn, stepPages)
+	if !done || err != nil {
+		return err
+	}
+	after := conn.Space()
+	if r.shrinker = nil; after.Pages+freePagesMin <= before.Pages {
+		r.store.log.Info("database file shortened", "file", r.store.path, "bytes", int64(after.Pages)*sqlite.PageSize, "before", int64(before.Pages)*sqlite.PageSize)
+	}
+	switch {
+	case after.Free <= 2*sqlite.Slack(after.Pages-after.Free):
+		r.rounds, r.backoff = 0, 0
+	case r.rounds == 0:
+		r.backoff = min(2*r.backoff+1, shrinkBackoffMax)
+		r.wait = r.backoff
+	}
+	return nil
+}
+
+// look decides, once in an agePeriod, whether to shorten the file unasked. Free pages that writes are using up are left to them.
+func (r *reclaimer) look() {
+	space := r.committed()
+	stays := r.free > 0 && space.Free >= r.free-r.free/16
+	if r.free = 0; r.wait > 0 {
+		r.wait--
+	} else if r.shrinker == nil && r.worthShrinking(space) {
+		if r.free = space.Free; stays || r.store.config.DiskIsShort() {
+			r.rounds = shrinkRounds
+		}
+	}
+}
+
+// worthShrinking tells whether enough of a file is free. An older release would never find parked pages.
+func (r *reclaimer) worthShrinking(space sqlite.Space) bool {
+	if space.Free < freePagesMin || !r.store.MovesPages() {
+		return false
+	}
+	return space.Free >= space.Pages/8 || space.Free > 2*sqlite.Slack(space.Pages-space.Free) && r.store.config.DiskIsShort()
+}
