@@ -105,6 +105,8 @@ type Hooks struct {
 	OnFatal func(error)
 	// Warnings returns what the owner adds to Node.Warnings. The same trouble has the same text each time.
 	Warnings func() []string
+	// DiskIsShort tells whether to keep the log as short as it can be.
+	DiskIsShort func() bool
 
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string

@@ -17,6 +17,8 @@ const (
 	snapshotRetry   = 30 * time.Second
 	installsPerLoop = 3 // of the same snapshot within installLoopTime
 	installLoopTime = time.Minute
+
+	shortTrailingBytes = 4 << 20 // in the place of Timing.TrailingBytes while the disk is nearly full
 )
 
 // snapshots are those that this node takes and receives.
@@ -31,16 +33,16 @@ type snapshots struct {
 // own triggers count entries, and ours hold from a hundred bytes to megabytes.
 func (s *snapshots) run(ctx context.Context) {
 	n := s.node
-	bytesMax := max(n.cfg.Timing.SnapshotBytes, 2*n.cfg.Timing.TrailingBytes)
 	// The log stays large while the state machine is behind. Then another snapshot helps only
 	// when that has got on.
 	var taken raftlog.Index
 	for sleep(ctx, snapshotPoll) {
 		applied := n.cfg.Machine.AppliedIndex()
+		bytesMax, trailing := s.limits()
 		if applied == taken || n.cfg.Log.Bytes() < bytesMax {
 			continue
 		}
-		s.setTrailing()
+		s.setTrailing(trailing)
 		if err := n.Snapshot(); err == nil {
 			taken = applied
 		} else if ctx.Err() == nil {
@@ -61,10 +63,20 @@ func (n *Node) Snapshot() error {
 	return err
 }
 
-// setTrailing keeps about Timing.TrailingBytes of log behind the snapshot.
-func (s *snapshots) setTrailing() {
+// limits returns at how many bytes the log is cut, and to how many.
+func (s *snapshots) limits() (most, trailing uint64) {
+	c := &s.node.cfg
+	if c.DiskIsShort != nil && c.DiskIsShort() {
+		trailing = min(c.Timing.TrailingBytes, shortTrailingBytes)
+		return 2 * trailing, trailing
+	}
+	return max(c.Timing.SnapshotBytes, 2*c.Timing.TrailingBytes), c.Timing.TrailingBytes
+}
+
+// setTrailing keeps about so many bytes of log behind the snapshot.
+func (s *snapshots) setTrailing(bytes uint64) {
 	n := s.node
-	keep := max(n.cfg.Log.LastEntries(n.cfg.Timing.TrailingBytes), trailingLogsMin)
+	keep := max(n.cfg.Log.LastEntries(bytes), trailingLogsMin)
 	c := n.raft().ReloadableConfig()
 	if c.TrailingLogs == keep {
 		return

@@ -10,6 +10,7 @@ import (
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
 	"polyreme/raftlog"
+	"polyreme/service/diskspace"
 )
 
 // Config configures a node.
@@ -23,6 +24,10 @@ type Config struct {
 	AdvertiseSQL  string   // the SQL address as clients dial it; default SQLAddr
 	Join          []string // peer addresses of the cluster to join; none: bootstrap
 	NonVoter      bool
+	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
+	DiskReserve int64
+	// Disk, if set, measures the disk in the place of the system: simulations fill it.
+	Disk func() diskspace.Disk
 	Security
 	Logger *slog.Logger
 	Timing cluster.Timing

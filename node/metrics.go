@@ -41,6 +41,14 @@ func newMetrics(n *Node) *metrics {
 	gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
 	gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
 	gauge("log_bytes", "Bytes of the entries that the raft log has on disk.", func() float64 { return float64(n.raftLog.Bytes()) })
+	gauge("disk_free_bytes", "Bytes that are free on the disk of the data directory.", func() float64 { return float64(n.disk().Free) })
+	gauge("disk_reserve_bytes", "Free bytes below which writes that add data fail with 53100.", func() float64 { return float64(n.disk().Reserve) })
+	gauge("unused_bytes", "Bytes of free pages within the files of the open databases.", func() (bytes float64) {
+		for _, f := range n.store.Files() {
+			bytes += float64(f.Stats().FreeBytes)
+		}
+		return bytes
+	})
 	gauge("connections", "Open client connections.", func() float64 { return float64(n.sql.Connections()) })
 	gauge("leader", "1 when this node leads the cluster.", func() float64 {
 		if n.cluster.IsLeader() {
@@ -48,7 +56,7 @@ func newMetrics(n *Node) *metrics {
 		}
 		return 0
 	})
-	gauge("warnings", "Troubles that will make an election, a restart or new connections fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
+	gauge("warnings", "Troubles that will make an election, a restart, new connections or writes fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
 	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
 	if n.keeper != nil {
 		m.watchCertificates(n.keeper)

@@ -269,7 +269,7 @@ func (n *Node) openData() error {
 	n.store, err = databases.OpenWithin(func() sqlfsm.Config {
 		return sqlfsm.Config{
 			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
-			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load,
+			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load, DiskIsShort: n.diskIsShort,
 		}
 	}, n.spareFiles)
 	if err != nil {
@@ -294,12 +294,17 @@ func (n *Node) openData() error {
 	return n.raftLog.CheckReaches(n.store.First().AppliedIndex(), snapshotIndex)
 }
 
+// name is what operators call the node.
+func (n *Node) name() string {
+	if n.config.Name != "" {
+		return n.config.Name
+	}
+	host, _ := os.Hostname()
+	return host
+}
+
 // openCluster starts raft.
 func (n *Node) openCluster() error {
-	name := n.config.Name
-	if name == "" {
-		name, _ = os.Hostname()
-	}
 	machine := cluster.FSM(n.store)
 	if n.config.StateMachine != nil {
 		machine = n.config.StateMachine(machine)
@@ -310,13 +315,13 @@ func (n *Node) openCluster() error {
 		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial),
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
 		About: cluster.About{
-			Name: name, Version: Version, Revision: Revision(), Note: n.identity.note(),
+			Name: n.name(), Version: Version, Revision: Revision(), Note: n.identity.note(),
 			SQLAddr: advertised(n.config.AdvertiseSQL, n.ports.sql), HTTPAddr: n.ports.http.Addr().String(),
 		},
 		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrader: database.Upgrader{Machine: n.store}, OnFatal: n.fatal, Warnings: n.warnings, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
+		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrader: database.Upgrader{Machine: n.store}, OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
 	})
 	return err
 }
@@ -332,7 +337,8 @@ func (n *Node) genesis() *raftlog.Entry {
 // openServers makes what serves clients.
 func (n *Node) openServers() error {
 	n.sessions = session.NewManager(session.Config{
-		Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log}), Gate: n.gate, Release: Version,
+		Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk}),
+		Gate: n.gate, Release: Version,
 		Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 	})
 	config := pgwire.Config{

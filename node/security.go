@@ -120,14 +120,6 @@ func (n *Node) secure() (err error) {
 	return nil
 }
 
-// warnings returns what is wrong with the certificates, or will be soon.
-func (n *Node) warnings() []string {
-	if n.keeper == nil {
-		return nil
-	}
-	return n.keeper.Warnings()
-}
-
 func (n *Node) clientTLS() *tls.Config {
 	config, first := n.keeper.ForClients(), n.sessions.First
 	if cat, err := first.Catalogs.Newest(first.Open); err == nil && cat.Setting("ssl_min_protocol_version") == "TLSv1.3" {

@@ -46,7 +46,11 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 	}
 	switch t := p.Raw.Stmt.(type) {
 	case *ast.CreatedbStmt:
-		template := cmp.Or(p.NewCatalog.Files[len(p.NewCatalog.Files)-1].Template, catalog.DatabaseOID)
+		file := p.NewCatalog.Files[len(p.NewCatalog.Files)-1].Template
+		if err := s.manager.CheckRoomForCopy(ctx, file); err != nil {
+			return err
+		}
+		template := cmp.Or(file, catalog.DatabaseOID)
 		if template == catalog.Template0OID || template == catalog.Template1OID {
 			return s.manager.MakeTemplates(ctx)
 		} // the copy is of one moment, whoever is there

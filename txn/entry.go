@@ -66,6 +66,9 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
 	}
 	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema(), Rehearsed: t.stands()}
+	if t.stands() {
+		e.Dirties = t.space.Dirties()
+	}
 	if t.inWorkspace() {
 		if err := t.checkLockedNames(ctx); err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -53,6 +54,10 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a node that has data looks there for the others when addresses have changed")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
+	flags.Func("disk-reserve", "free space that is kept from writes which add data, as 500MB or 2GB (default: a tenth of the disk, between 64MB and 1GB)", func(text string) (err error) {
+		config.DiskReserve, err = parseSize(text)
+		return err
+	})
 	securityFlags(flags, &config.Security)
 	level := logLevel(flags)
 	if err := parse(flags, args); err != nil {
@@ -109,6 +114,17 @@ func logLevel(flags *flag.FlagSet) *slog.LevelVar {
 	level := new(slog.LevelVar)
 	flags.TextVar(level, "log-level", level, "least severe log messages to print: DEBUG, INFO, WARN or ERROR")
 	return level
+}
+
+// parseSize reads a number of bytes that is given in MB, GB or TB.
+func parseSize(text string) (int64, error) {
+	for i, unit := range [...]string{"MB", "GB", "TB"} {
+		number, ok := strings.CutSuffix(text, unit)
+		if n, err := strconv.ParseUint(number, 10, 20); ok && err == nil && n > 0 {
+			return int64(n) << (20 + 10*i), nil
+		}
+	}
+	return 0, errors.New("give a whole number above 0 with MB, GB or TB, as 500MB")
 }
 
 // splitList splits a comma-separated list, without empty members.

@@ -21,6 +21,8 @@ import (
 	"polyreme/internal/memnet"
 	"polyreme/node"
 	"polyreme/raftlog"
+	"polyreme/service/diskspace"
+	"polyreme/sqlfsm"
 )
 
 const (
@@ -30,6 +32,7 @@ const (
 
 	clientHost   = "client"
 	segmentBytes = 1 << 20
+	diskReserve  = 16 << 20
 	readyLimit   = 5 * time.Minute
 	// holderSilence is short enough for nodes that are cut off to lose their locks.
 	holderSilence = 2 * time.Second
@@ -44,6 +47,8 @@ type member struct {
 	knows raftlog.Version // of an older release, 0 for this one
 
 	silencedUntil atomic.Int64 // the end of the last cut that may have taken the locks of its clients, in ns
+
+	diskBytes atomic.Int64 // that its disk has for the first database and the reserve; 0 for no limit
 
 	slow  atomic.Int64 // how long it is at what it applies at once, in ns
 	hasty bool         // wrong on purpose: it shows what is not published
@@ -100,7 +105,7 @@ func (c *cluster) start(m *member) {
 		SQLAddr: addr(sqlPort), PeerAddr: addr(peerPort), HTTPAddr: addr(httpPort),
 		Timing:  agreement.Timing{HolderSilence: holderSilence, SnapshotBytes: c.logBytes, TrailingBytes: c.logBytes},
 		Network: hostNetwork{c.net.Host(m.name)}, LogSegmentBytes: segmentBytes,
-		Knows: m.knows, Forgetful: m == c.members[len(c.members)-1],
+		Disk: m.disk, Knows: m.knows, Forgetful: m == c.members[len(c.members)-1],
 		StateMachine: func(f agreement.FSM) agreement.FSM {
 			if m.wrong {
 				f = wrongMachine{f}
@@ -119,6 +124,20 @@ func (c *cluster) start(m *member) {
 		c.t.Fatalf("start %s: %v", m.name, err)
 	}
 	m.run = run
+}
+
+// disk measures the simulated disk of a member.
+func (m *member) disk() diskspace.Disk {
+	d := diskspace.Disk{Total: m.diskBytes.Load(), Reserve: diskReserve}
+	if d.Free = d.Total; d.Total == 0 {
+		return d
+	}
+	for _, name := range []string{sqlfsm.FileName, sqlfsm.FileName + "-wal"} {
+		if file, err := os.Stat(filepath.Join(m.dir, name)); err == nil {
+			d.Free -= file.Size()
+		}
+	}
+	return d
 }
 
 // crash ends a member without a word: its connections break first.

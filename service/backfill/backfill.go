@@ -89,7 +89,7 @@ func (f *Filler) step(ctx context.Context, cat *catalog.Catalog, index *catalog.
 	ctx, done := context.WithTimeout(ctx, entryWait)
 	defer done()
 	return f.Propose(ctx, &raftlog.Entry{
-		Rehearsed: true, Costly: true, Operations: plans.AppendOperations(nil, st, nil, 0),
+		Rehearsed: true, Costly: true, Grows: true, Operations: plans.AppendOperations(nil, st, nil, 0),
 		Dependencies: []raftlog.Dependency{{Relation: index.Index.Table, Version: raftlog.SchemaVersion(index.Version)}},
 	})
 }

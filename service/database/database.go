@@ -15,6 +15,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/service/backfill"
+	"polyreme/service/diskspace"
 	"polyreme/service/notify"
 	"polyreme/service/oid"
 	"polyreme/service/sequence"
@@ -49,8 +50,8 @@ func (d *Database) Release() {
 	d.file.Release()
 }
 
-func start(c *Config, f *databases.File) *Database {
-	log := within{c.Cluster, f}
+func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
+	log := within{c.Cluster, f, disks}
 	d := &Database{file: f, Listeners: notify.NewHub(), locks: locks.NewClient(log)}
 	d.Node = &txn.Node{
 		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger,

@@ -13,6 +13,7 @@ import (
 	"polyreme/locks"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
+	"polyreme/service/diskspace"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm/databases"
 	"polyreme/txn"
@@ -40,10 +41,14 @@ const (
 	usageMethod = 212 // how full the queues of notifications are; the answer is a float64, big endian
 )
 
+// diskMethod asks for diskspace.Guard.Answer.
+const diskMethod = 214
+
 // within is the cluster as one database sees it: its txn.Log and its locks.Peers.
 type within struct {
 	Cluster
-	file *databases.File
+	file  *databases.File
+	disks *diskspace.Guard
 }
 
 func (w within) addressed(e *raftlog.Entry) *raftlog.Entry {
@@ -53,17 +58,38 @@ func (w within) addressed(e *raftlog.Entry) *raftlog.Entry {
 }
 
 func (w within) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
-	if err := w.file.Vouch(e); err != nil {
+	bytes, err := w.admit(ctx, e)
+	if err != nil {
 		return raftlog.Result{}, 0, err
 	}
+	defer w.disks.Done(bytes)
 	return w.Cluster.Propose(ctx, w.addressed(e))
 }
 
 func (w within) ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error) {
-	if err := w.file.Vouch(e); err != nil {
+	bytes, err := w.admit(ctx, e)
+	if err != nil {
 		return raftlog.Result{}, 0, err
 	}
+	defer w.disks.Done(bytes)
 	return w.Cluster.ProposeWithin(ctx, w.addressed(e), limit)
+}
+
+// admit refuses an entry that some node could not apply: for what it says, or for the bytes that it takes of a disk.
+func (w within) admit(ctx context.Context, e *raftlog.Entry) (bytes int64, err error) {
+	if err := w.file.Vouch(e); err != nil {
+		return 0, err
+	}
+	if slices.ContainsFunc(e.Operations, func(op raftlog.Operation) bool { return op.Kind == raftlog.OpStageExec }) {
+		if err := w.CatchUp(ctx); err != nil {
+			return 0, txn.Failure(ctx, err)
+		}
+	}
+	bytes, adds, err := w.file.DiskNeed(ctx, e)
+	if err != nil {
+		return 0, txn.Failure(ctx, err)
+	}
+	return bytes, w.disks.Admit(ctx, bytes, adds)
 }
 
 func (w within) Written(relation uint32) raftlog.Index { return w.file.Written(relation) }
@@ -117,7 +143,22 @@ func (w within) askXact(ctx context.Context, id string, xact int64) (xactid.Stat
 
 type handler func(*Database, context.Context, []byte) ([]byte, error)
 
+// guardDisks returns what keeps the writes of this node from filling any node's disk.
+func guardDisks(c Config) *diskspace.Guard {
+	if c.Disk == nil {
+		c.Disk = func() diskspace.Disk { return diskspace.Disk{} }
+	}
+	return diskspace.New(diskspace.Config{
+		Name: cmp.Or(c.Name, c.Cluster.ID()), Measure: c.Disk,
+		Others: func() []string {
+			return slices.DeleteFunc(slices.Clone(c.Cluster.Members()), func(id string) bool { return id == c.Cluster.ID() })
+		},
+		Ask: func(ctx context.Context, id string) ([]byte, error) { return c.Cluster.Call(ctx, id, diskMethod, nil) },
+	})
+}
+
 func (r *Registry) listen() {
+	r.Cluster.Handle(diskMethod, func(context.Context, []byte) ([]byte, error) { return r.disks.Answer(), nil })
 	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
@@ -167,7 +208,7 @@ func (d *Database) answerUsage(ctx context.Context, _ []byte) ([]byte, error) {
 
 // QueueUsage is how full the fullest queue of notifications in a database is, from 0 to 1, on the nodes that answer.
 func (r *Registry) QueueUsage(ctx context.Context, d *Database) float64 {
-	method, payload := within{r.Cluster, d.file}.address(usageMethod, nil)
+	method, payload := within{file: d.file}.address(usageMethod, nil)
 	usage := 0.0
 	r.AskOthers(ctx, method, payload, func(reply []byte) bool {
 		if len(reply) == 8 {

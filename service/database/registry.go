@@ -10,6 +10,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
+	"polyreme/service/diskspace"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
@@ -20,12 +21,15 @@ type Config struct {
 	Cluster Cluster
 	Machine *databases.Machine
 	Logger  *slog.Logger
+	Name    string                // of the node, for messages
+	Disk    func() diskspace.Disk // measures its disk; nil where that has no limit
 }
 
 // Registry has those of a node. Its methods may be called from any goroutine.
 type Registry struct {
 	Config
 	First      *Database // is always open
+	disks      *diskspace.Guard
 	stop       context.CancelFunc
 	tending    sync.WaitGroup
 	unreadable atomic.Pointer[string] // the last failure of Catalog that was logged
@@ -42,12 +46,13 @@ const (
 
 // Open starts a Registry, and has it answer other nodes.
 func Open(c Config) *Registry {
-	r := &Registry{Config: c, open: map[*databases.File]*Database{}}
+	r := &Registry{Config: c, disks: guardDisks(c), open: map[*databases.File]*Database{}}
 	r.First, _ = r.Use(0)
 	r.listen()
 	var ctx context.Context
 	ctx, r.stop = context.WithCancel(context.Background())
 	r.tending.Go(func() { each(ctx, func() { r.tend(ctx) }) })
+	r.tending.Go(func() { each(ctx, func() { r.disks.Look(ctx) }) })
 	return r
 }
 
@@ -65,7 +70,7 @@ func (r *Registry) Use(file uint32) (*Database, error) {
 	}
 	d := r.open[f]
 	if d == nil {
-		d = start(&r.Config, f)
+		d = start(&r.Config, f, r.disks)
 		r.open[f] = d
 	}
 	d.users.Add(1)
@@ -121,6 +126,16 @@ func (r *Registry) Close(ctx context.Context) {
 	for _, d := range open {
 		d.close(ctx)
 	}
+}
+
+// CheckRoomForCopy refuses a copy of the database with a file that would fill some node's disk.
+func (r *Registry) CheckRoomForCopy(ctx context.Context, file uint32) error {
+	bytes := r.Machine.Size(file)
+	if err := r.disks.Admit(ctx, bytes, true); err != nil {
+		return err
+	}
+	r.disks.Done(bytes)
+	return nil
 }
 
 // MakeTemplates gives template0 and template1 their files, as far as nobody has: a cluster that keeps to

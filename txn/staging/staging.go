@@ -35,6 +35,7 @@ type Stage struct {
 	sent   chan error // nil while no piece is under way
 	index  raftlog.Index
 	used   bool
+	frees  bool // the rows are those of a DELETE
 }
 
 // New returns a Stage with a random number. limit is for how long a majority of the nodes may be out
@@ -71,7 +72,7 @@ func (s *Stage) propose(ctx context.Context, op raftlog.Operation) error {
 	moment, sent := s.moment(), make(chan error, 1)
 	s.sent = sent
 	go func() { // Wait waits for it
-		result, index, err := s.log.ProposeWithin(ctx, &raftlog.Entry{Moment: moment, Operations: []raftlog.Operation{op}}, s.limit)
+		result, index, err := s.log.ProposeWithin(ctx, &raftlog.Entry{Moment: moment, Grows: !s.frees, Operations: []raftlog.Operation{op}}, s.limit)
 		s.index = index
 		if err == nil && result.Status != raftlog.Applied && result.Status != raftlog.ResultLost {
 			err = result.Unexpected()
@@ -83,6 +84,7 @@ func (s *Stage) propose(ctx context.Context, op raftlog.Operation) error {
 
 // SendAll has the rows of an operation go ahead of it, which take so many bytes.
 func (s *Stage) SendAll(ctx context.Context, op *raftlog.Operation, bytes int) error {
+	s.frees = op.Kind == raftlog.OpChangeRow && op.Verb == 0
 	sets := max(op.Sets, 1)
 	width, rows := len(op.Params)/sets, max(sets*pieceBytes/bytes, 1)
 	for part := range slices.Chunk(op.Params, rows*width) {

@@ -1,0 +1,28 @@
+package node
+
+import "polyreme/service/diskspace"
+
+// disk measures the disk of the data directory. Where that fails nothing is refused, and the next write tells why.
+func (n *Node) disk() diskspace.Disk {
+	if n.config.Disk != nil {
+		return n.config.Disk()
+	}
+	d, err := diskspace.Measure(n.config.DataDir, n.config.DiskReserve)
+	if err != nil {
+		n.log.Debug("disk not measured", "err", err)
+	}
+	return d
+}
+
+func (n *Node) diskIsShort() bool { return n.disk().Short() }
+
+// warnings are those that the node adds to the cluster's own.
+func (n *Node) warnings() (all []string) {
+	if n.keeper != nil {
+		all = n.keeper.Warnings()
+	}
+	if warning := n.disk().Warning(); warning != "" {
+		all = append(all, warning)
+	}
+	return all
+}
