@@ -338,7 +338,7 @@ func (n *Node) genesis() *raftlog.Entry {
 func (n *Node) openServers() error {
 	n.sessions = session.NewManager(session.Config{
 		Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk}),
-		Gate: n.gate, Release: Version,
+		Gate:      n.gate, Release: Version,
 		Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 	})
 	config := pgwire.Config{

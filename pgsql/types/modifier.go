@@ -116,7 +116,7 @@ func precisionModifier(rest string, round func(typmod int32, v Value) Value) *mo
 			}
 			return append(dst, rest...)
 		},
-		apply: func(typmod int32, v Value, _ bool) (Value, error) { return round(typmod, v), nil },
+		apply:  func(typmod int32, v Value, _ bool) (Value, error) { return round(typmod, v), nil },
 		widens: func(from, to int32) bool { return to == precisionMax || from >= 0 && to >= from },
 	}
 }
