@@ -130,10 +130,15 @@ func (c *Client) Refresh(ctx context.Context, p *Portal, cat *catalog.Catalog) e
 		}
 	}
 	next, err := c.planAgain(ctx, p.Plan, cat)
-	if err != nil {
-		return err
+	if err == nil {
+		err = p.Renew(next)
 	}
-	return p.Renew(next)
+	if conflicts(err) && !p.Plan.AsStatement() { // it has come too far for another plan
+		if kept := p.Plan.Keep(cat); kept != nil {
+			return p.Renew(kept)
+		}
+	}
+	return err
 }
 
 // planAgain plans a statement against cat, with the parameter types that its values already

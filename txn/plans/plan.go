@@ -247,6 +247,12 @@ func (p *Plan) Carry(cat *catalog.Catalog) *Plan {
 	if p.Private || !p.Holds(cat) {
 		return nil
 	}
+	return p.Keep(cat)
+}
+
+// Keep is Carry for a statement that is under way, and so goes on with the functions that it has begun with. Only its
+// tables must be what they were.
+func (p *Plan) Keep(cat *catalog.Catalog) *Plan {
 	for _, oid := range p.Touches { // foreign keys and what is at their other ends
 		was, is := p.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
 		if was == nil || is == nil || was.Version != is.Version {
