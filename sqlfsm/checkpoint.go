@@ -186,7 +186,7 @@ func (c *checkpointer) loop() {
 		case r := <-c.requests:
 			r.done <- r.run()
 		case <-c.wake:
-			c.background()
+			c.background(c.store.config.TruncateBytes)
 		case <-ticker.C:
 			c.limitReaders()
 			c.store.readers.trim()
@@ -221,15 +221,18 @@ func (c *checkpointer) close() error {
 	return err
 }
 
-// background does what the log's size asks for.
-func (c *checkpointer) background() {
+// background does what the log's size asks for, and empties a log that has reached a limit.
+func (c *checkpointer) background(limit int64) {
 	if done, size := c.done.Load(), c.size.Load(); size-done < hurryFactor*c.store.config.CheckpointBytes {
 		durable.Trickle(c.store.path+"-wal", done, size)
 	}
 	if !c.copyPages() {
 		return
 	}
-	if err := c.shorten(); err != nil {
+	if c.store.config.DiskIsShort() {
+		limit = min(limit, c.store.config.CheckpointBytes)
+	}
+	if err := c.shorten(limit); err != nil {
 		_ = c.store.fatal(err)
 		return
 	}
@@ -251,8 +254,8 @@ func (c *checkpointer) copyPages() bool {
 // shorten truncates a log that is too large. A truncation that readers
 // prevented is tried again only when the log has grown by as much again: each
 // try holds up new readers.
-func (c *checkpointer) shorten() error {
-	size, limit := c.size.Load(), c.store.config.TruncateBytes
+func (c *checkpointer) shorten(limit int64) error {
+	size := c.size.Load()
 	if size < limit {
 		c.truncateAt = 0
 	}
@@ -284,12 +287,6 @@ func (c *checkpointer) trim(now bool) {
 // excess is by how much the database file is longer than its pages.
 func (c *checkpointer) excess() int64 {
 	return fileSize(c.store.path) - int64(c.store.reclaimer.committed().Pages)*sqlite.PageSize
-}
-
-// spare is about how much the database file could be shorter.
-func (c *checkpointer) spare() int64 {
-	space := c.store.reclaimer.committed()
-	return max(c.excess(), 0) + (int64(space.Free)-2*int64(sqlite.Slack(space.Pages-space.Free)))*sqlite.PageSize
 }
 
 // fileSize is 0 where it is not known.

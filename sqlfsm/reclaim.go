@@ -27,6 +27,7 @@ const (
 	stepPauseMin = time.Millisecond
 	// stepBacklogFactor times CheckpointBytes may wait for a checkpoint before steps that write much stop.
 	stepBacklogFactor = 2
+	stepLogFactor     = 4 // times CheckpointBytes: steps have the log emptied at that size, for it is space that they are after
 	stalledPause      = 100 * time.Millisecond
 
 	freePagesMin     = 1024 // that are worth shortening the file unasked
@@ -50,6 +51,7 @@ type reclaimer struct {
 	packer   *sqlite.Packer
 	shrinker *sqlite.Shrinker
 	rounds   int    // of shrinking that may follow
+	aim      uint32 // the free pages that the shrinker may leave if it is to count as a success
 	free     uint32 // pages at the last look
 	backoff  int    // looks to let pass after an attempt has failed
 	wait     int    // of these, still to pass
@@ -119,7 +121,10 @@ func (s *Store) AwaitReclaimed(ctx context.Context) (stalled bool, err error) {
 	r.nudge()
 	select {
 	case <-done:
-		return s.checkpoint.pinned() && s.checkpoint.spare() >= freePagesMin*sqlite.PageSize, s.Fault()
+		r.mu.Lock()
+		working := r.working
+		r.mu.Unlock()
+		return s.checkpoint.pinned() && (working || s.checkpoint.excess() >= freePagesMin*sqlite.PageSize), s.Fault()
 	case <-ctx.Done():
 		return false, context.Cause(ctx)
 	case <-s.checkpoint.quit:
@@ -164,7 +169,7 @@ func (r *reclaimer) next() (due bool, again time.Duration) {
 // step takes one, with the write token, which it gives back. It returns how long to pause.
 func (r *reclaimer) step() time.Duration {
 	s, began := r.store, time.Now()
-	conn := s.fsm.applier.writer.conn
+	conn, before := s.fsm.applier.writer.conn, r.committed()
 	s.readers.stir()
 	space, err := r.commitStep(conn)
 	if err == nil {
@@ -179,8 +184,11 @@ func (r *reclaimer) step() time.Duration {
 	}
 	pause := max(time.Since(began), stepPauseMin)
 	s.reclaimSteps.Add(1)
-	if s.checkpoint.backlog() >= s.config.CheckpointBytes {
-		s.checkpoint.background()
+	switch {
+	case space.Pages < before.Pages:
+		s.checkpoint.trim(true)
+	case s.checkpoint.backlog() >= s.config.CheckpointBytes:
+		s.checkpoint.background(min(stepLogFactor*s.config.CheckpointBytes, s.config.TruncateBytes))
 	}
 	return pause
 }
@@ -209,7 +217,7 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 		}
 		return err
 	case r.shrinker == nil:
-		r.shrinker, r.rounds = new(sqlite.Shrinker), max(r.rounds-1, 0)
+		r.shrinker, r.rounds, r.aim = new(sqlite.Shrinker), max(r.rounds-1, 0), before.Free/2+2*sqlite.SlackMin
 	}
 	done, err := r.shrinker.Step(conn, stepPages)
 	if !done || err != nil {
@@ -220,7 +228,7 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 		r.store.log.Info("database file shortened", "file", r.store.path, "bytes", int64(after.Pages)*sqlite.PageSize, "before", int64(before.Pages)*sqlite.PageSize)
 	}
 	switch {
-	case after.Free <= 2*sqlite.Slack(after.Pages-after.Free):
+	case after.Free <= r.aim:
 		r.rounds, r.backoff = 0, 0
 	case r.rounds == 0:
 		r.backoff = min(2*r.backoff+1, shrinkBackoffMax)
@@ -244,8 +252,5 @@ func (r *reclaimer) look() {
 
 // worthShrinking tells whether enough of a file is free. An older release would never find parked pages.
 func (r *reclaimer) worthShrinking(space sqlite.Space) bool {
-	if space.Free < freePagesMin || !r.store.MovesPages() {
-		return false
-	}
-	return space.Free >= space.Pages/8 || space.Free > 2*sqlite.Slack(space.Pages-space.Free) && r.store.config.DiskIsShort()
+	return space.Free >= freePagesMin && r.store.MovesPages() && (space.Free >= space.Pages/8 || r.store.config.DiskIsShort())
 }

@@ -122,7 +122,7 @@ func TestShrinkAndPack(t *testing.T) {
 		inStep(t, c, func() error { _, err := given.Step(c, 100); return err })
 	}
 	shrunk := finish(t, c, new(Shrinker).Step, func() {})
-	if shrunk.Parked || shrunk.Pages > used+Slack(used) {
+	if shrunk.Parked || shrunk.Pages > used+slack(used, before.Free) {
 		t.Errorf("shrunk from %+v to %+v", before, shrunk)
 	}
 	finish(t, c, (&Packer{Tables: map[string]bool{"b": true, "b_w": true}}).Step, func() {})

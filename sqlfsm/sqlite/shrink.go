@@ -47,8 +47,11 @@ func (s *Shrinker) Step(c *Conn, budget int) (done bool, err error) {
 	return done, f.err
 }
 
-// Slack is how many free pages a Shrinker leaves among so many used ones, for those who write meanwhile.
-func Slack(used uint32) uint32 { return used/32 + 64 }
+// slack is how many of its free pages a Shrinker leaves to a file, for those who write meanwhile.
+func slack(used, free uint32) uint32 { return min(used/32, free/8) + SlackMin }
+
+// SlackMin is how many it leaves in any case.
+const SlackMin = 64
 
 // A list of free pages is a chain of trunks. Each has the number of the next, a count, and so many other pages.
 const (
@@ -73,7 +76,7 @@ func (f *pages) sortFree(park bool) (limit uint32) {
 		}
 	}
 	if used := end - uint32(len(free)); park {
-		limit = min(end, used+Slack(used))
+		limit = min(end, used+slack(used, uint32(len(free))))
 	} else {
 		limit = end
 	}
