@@ -46,10 +46,12 @@ func TestChangesThatLeaveRowsAlone(t *testing.T) {
 	c := sqltest.Start(t, 2)
 	a, store := c.Nodes[0].Connect(), c.Nodes[0].Store.First()
 	sqltest.Expect(t, a, largeTables, "")
+	sqltest.Expect(t, a, "CREATE FUNCTION three() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 3; END'", "")
 	sqltest.Expect(t, a, "SET polyreme.workspace_mem = '1MB'; SET timezone = 'UTC'", "")
 	for i, step := range []struct{ change, query, want string }{
 		{"ALTER TABLE big ADD n int NOT NULL DEFAULT 7", "SELECT sum(n) FROM big", "21000"},
 		{"ALTER TABLE big ADD made timestamptz NOT NULL DEFAULT now(), ADD other int REFERENCES parent", "SELECT count(DISTINCT made) FROM big", "1"},
+		{"ALTER TABLE big ADD who text NOT NULL DEFAULT current_user, ADD own int DEFAULT three()", "SELECT min(who) || sum(own) FROM big", "postgres9000"},
 		{"ALTER TABLE big ALTER code TYPE varchar(500) USING code::varchar(500)", "SELECT count(*) FROM big WHERE code > ''", "3000"},
 		{"ALTER TABLE big ALTER code TYPE text, ALTER at TYPE timestamptz(6)", "SELECT max(at) FROM big", "2020-01-01 00:00:00+00"},
 		{"ALTER TABLE big DROP note", "SELECT count(*) FROM big WHERE tags @> '{a}'", "3000"},
@@ -144,4 +146,40 @@ func TestVacuumFullGivesSpaceBack(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Tables whose root pages move keep their keys and indexes: for plans that are cached, and for transactions that are
+// open or prepared meanwhile.
+func TestTablesMoveUnderTransactions(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 2)
+	a, b, old := c.Nodes[0].Connect(), c.Nodes[1].Connect(), c.Nodes[1].Connect()
+	sqltest.Expect(t, a, "CREATE TABLE filler AS SELECT repeat('x', 4000) FROM generate_series(1, 1800); CREATE TABLE small (n int)", "")
+	sqltest.Expect(t, a, largeTables, "")
+	sqltest.Expect(t, a, "ANALYZE; DROP TABLE filler", "")
+	highest := func() int64 {
+		r, err := c.Nodes[1].Store.First().Reader(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Release()
+		page, _ := r.Conn.QueryInt64("SELECT max(rootpage) FROM sqlite_schema")
+		return page
+	}
+	sqltest.Expect(t, a, "BEGIN; UPDATE big SET tags = '{prepared}' WHERE id = 1; PREPARE TRANSACTION 'p'", "")
+	sqltest.Expect(t, b, "BEGIN; UPDATE big SET tags = '{open}' WHERE id = 2", "")
+	sqltest.Expect(t, old, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM big WHERE tags @> '{a}'", "3000")
+	before := highest()
+	sqltest.Expect(t, a, "VACUUM FULL small", "")
+	if checkFiles(t, c); highest() >= before {
+		t.Errorf("a root is still at page %d", highest())
+	}
+	sqltest.Expect(t, a, "COMMIT PREPARED 'p'", "")
+	sqltest.Expect(t, b, "INSERT INTO big VALUES (0, 1, 'new'); COMMIT", "")
+	sqltest.Expect(t, old, "UPDATE big SET tags = '{old}' WHERE id = 3; SELECT count(*) FROM big WHERE tags @> '{a}'", "2999")
+	sqltest.Expect(t, old, "COMMIT; SELECT id FROM big WHERE tags && '{prepared,open,old}' ORDER BY id", "1 2 3")
+	sqltest.Expect(t, b, "INSERT INTO big VALUES (-1, 2, 'other')", "ERROR 23503")
+	sqltest.Expect(t, b, "INSERT INTO big VALUES (-1, 1, 'new')", "ERROR 23505")
+	sqltest.Expect(t, b, "DELETE FROM parent", "ERROR 23503")
+	checkFiles(t, c)
 }

@@ -58,7 +58,7 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	if value != "NULL" {
 		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst, Builds: t.r.Physical}
 		if once {
-			fill = fillOp(t.r, column, value)
+			fill, t.filled = fillOp(t.r, column, value), append(t.filled, column.Num)
 		}
 		column.Missing, t.native = t.missingText(column, x), append(t.native, fill)
 	}

@@ -68,6 +68,7 @@ type alteration struct {
 
 	values    map[int16]rowValue // the expressions of source
 	hidden    map[string]string  // rebuild: the same as source for the hidden columns that get new values
+	filled    []int16            // new columns in which all rows get one value
 	enforced  []uint32           // checks that the client's node has to test
 	reindexes bool               // all hidden columns get new values
 }

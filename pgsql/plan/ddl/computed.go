@@ -22,7 +22,8 @@ import (
 //
 // Where a change of the schema needs such an expression for the rows that are there, a query goes over the
 // table before it, under its locks. The query raises the errors of constraints, and gives the new values.
-// These reach every node as the rows of a scratch table, from which the table is rebuilt.
+// These reach every node as the rows of a scratch table, from which the table is rebuilt. Where they are only the
+// defaults of new columns, and the same in all rows, one row is enough and the table stays.
 
 // Scan is such a query.
 type Scan struct {
@@ -161,13 +162,16 @@ func (t *alteration) scan() (scratch string) {
 	}
 	s := &scanner{Planner: t.Planner}
 	scratch = "v" + strings.TrimPrefix(t.r.Physical, "t")
+	needed := t.neededColumns(tests, hidden)
+	oneRow := len(tests)+len(hidden) == 0 && !slices.ContainsFunc(t.r.Columns, func(c *catalog.Column) bool { return needed[c.Num] && !slices.Contains(t.filled, c.Num) })
 	var names, values []string
 	carry := func(physical, sql string) string {
-		names, values = append(names, physical), append(values, sql)
+		if names, values = append(names, physical), append(values, sql); oneRow {
+			return t.fillFrom(scratch, physical)
+		}
 		return "(SELECT " + physical + " FROM " + scratch + " WHERE k = " + t.old.Physical + ".rowid)"
 	}
-	needed := t.neededColumns(tests, hidden)
-	with, rows := t.newRows(s, needed)
+	with, rows := t.newRows(s, needed, oneRow)
 	for _, num := range slices.Sorted(maps.Keys(t.values)) {
 		if c := t.r.ColumnByNum(num); needed[num] && (travels || tree.IsVolatile(t.values[num].x)) {
 			t.source[num] = carry(c.Physical, "s."+c.Physical)
@@ -182,10 +186,21 @@ func (t *alteration) scan() (scratch string) {
 	if s.finish(t.old, with, rows, values, tests); len(names) == 0 {
 		return ""
 	}
-	t.again = true
+	t.again = t.again || !oneRow
 	t.AddSQL("CREATE TABLE " + scratch + " (k INTEGER PRIMARY KEY, " + strings.Join(names, " ANY, ") + " ANY) STRICT")
 	t.add(emit.Op{Step: emit.StoreRows, SQL: "INSERT INTO " + scratch + " VALUES (?" + strings.Repeat(", ?", len(names)) + ")", Table: scratch, Call: len(t.scans)})
 	return scratch
+}
+
+// fillFrom has a new column filled with what the one row of a scratch table has in it, and returns that value.
+func (t *alteration) fillFrom(scratch, physical string) (value string) {
+	value = "(SELECT " + physical + " FROM " + scratch + ")"
+	for i, op := range t.native {
+		if op.Step == emit.FillColumn && string(op.Params[1].Bytes) == physical {
+			t.native[i].SQL = "SELECT " + value
+		}
+	}
+	return value
 }
 
 // changes tells whether one of some columns gets new values.
@@ -258,7 +273,7 @@ func (t *alteration) addsGenerated(c *catalog.Column) bool {
 
 // newRows returns a WITH clause and the name in it of the rows as they will be, with the columns that are
 // needed. New generated columns are made of the new values of the others.
-func (t *alteration) newRows(s *scanner, needed map[int16]bool) (with, rows string) {
+func (t *alteration) newRows(s *scanner, needed map[int16]bool, oneRow bool) (with, rows string) {
 	if len(t.values) == 0 {
 		return "", t.old.Physical
 	}
@@ -281,6 +296,10 @@ func (t *alteration) newRows(s *scanner, needed map[int16]bool) (with, rows stri
 			plain += ", (SELECT " + s.sql(v) + ") AS " + c.Physical
 		}
 	}
-	return "WITH plain AS MATERIALIZED (SELECT " + plain + " FROM " + t.old.Physical + " AS s ORDER BY s.rowid), " +
+	order := " ORDER BY s.rowid"
+	if oneRow {
+		order += " LIMIT 1"
+	}
+	return "WITH plain AS MATERIALIZED (SELECT " + plain + " FROM " + t.old.Physical + " AS s" + order + "), " +
 		"whole AS MATERIALIZED (SELECT " + all + " FROM plain AS s) ", "whole"
 }
