@@ -33,11 +33,24 @@ func checkFiles(t *testing.T, c *sqltest.Cluster) {
 			t.Errorf("%s: %.200s, %v", n.Name, says, err)
 		}
 		r.Release()
-		first, _ := c.Nodes[0].Store.First().Digest(t.Context())
-		if own, err := n.Store.First().Digest(t.Context()); err != nil || !maps.Equal(first, own) {
-			t.Errorf("%s differs, %v", n.Name, err)
+		if !sameTables(t, c.Nodes[0], n) {
+			t.Errorf("%s differs", n.Name)
 		}
 	}
+}
+
+// sameTables compares the tables of users. Statistics and sessions also change in the background.
+func sameTables(t *testing.T, a, b *sqltest.Node) bool {
+	t.Helper()
+	digests := func(n *sqltest.Node) map[string][raftlog.DigestBytes]byte {
+		all, err := n.Store.First().Digest(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		maps.DeleteFunc(all, func(table string, _ [raftlog.DigestBytes]byte) bool { return table[0] != 't' })
+		return all
+	}
+	return maps.Equal(digests(a), digests(b))
 }
 
 // What takes no time in PostgreSQL writes a few pages, in a block and at the log.
