@@ -264,6 +264,7 @@ func (p *pool) giveBack(own *connection, l *lease) {
 		err = own.conn.Rollback()
 	}
 	own.cache.shrink()
+	own.conn.SpillTo(nil)
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
 	own.env.Transactions = nil
 	keep := p.finished(l) && err == nil

@@ -140,6 +140,7 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	v.turn.end()
 	err := errors.Join(v.executor.checkAgain(), v.overlay.End())
 	v.overlay.Pin(v.pin)
+	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
 	v.env.Transactions, v.env.Rival, v.env.Claims, v.executor.log, v.executor.stages = nil, nil, nil, nil, nil
 	keep := p.finished(l) && err == nil

@@ -21,6 +21,7 @@ import (
 	"polyreme/service/statistics"
 	"polyreme/service/xactid"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 )
@@ -119,6 +120,7 @@ type Client struct {
 	oids      catalog.OIDs // for the objects that it makes
 	functions catalogFunctions
 	watcher   sqlite.Watcher
+	spill     spill.Space
 }
 
 // NewClient returns a client that begins with some settings.

@@ -70,6 +70,7 @@ func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Catalog = c.catalogFunctions(cat)
 	env.Sequences = querySequences{c}
 	env.Transactions = queryXact{c}
+	env.SpillTo(c.Space())
 }
 
 // catalogFunctions keeps what functions are told of the catalog used last.

@@ -22,7 +22,7 @@ var order = strings.Fields(`
 	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
 	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/types
 
-	raftlog/durable raftlog sqlfsm/sqlite snapshot cluster/trust
+	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 
 	pgsql/parse/ast pgsql/parse pgsql/settings
 	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin

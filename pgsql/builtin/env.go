@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/types"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -81,6 +82,9 @@ func (e *Env) Reset() {
 	*e = Env{conn: e.conn, meter: e.meter}
 	e.SetTypes(*types.DefaultEnv())
 }
+
+// SpillTo is sqlite.Conn.SpillTo for the connection of the Env.
+func (e *Env) SpillTo(space *spill.Space) { e.conn.SpillTo(space) }
 
 // SetTypes replaces the settings for input and output, and keeps the lookup of
 // names through the Env. An owner that assigns Types itself brings its own.

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"polyreme/pgsql/types"
@@ -167,6 +168,7 @@ var here = map[string][]change{
 	"default_toast_compression":           {only("pglz")},
 	"default_transaction_read_only":       {reported},
 	"extra_float_digits":                  {replayed, kept(func(s *State, value string) { s.Env.ExtraFloatDigits = int(integer(value)) })},
+	"hash_mem_multiplier":                 {kept(func(s *State, value string) { s.HashFactor, _ = strconv.ParseFloat(value, 64) })},
 	"idle_in_transaction_session_timeout": {limit(func(s *State) *time.Duration { return &s.IdleInTransaction })},
 	"idle_session_timeout":                {limit(func(s *State) *time.Duration { return &s.IdleTimeout })},
 	"in_hot_standby":                      {reported},
@@ -195,6 +197,7 @@ var here = map[string][]change{
 	"session_replication_role":            {kept(func(s *State, value string) { s.Replica = value == "replica" })},
 	"standard_conforming_strings":         {reported, kept(func(s *State, value string) { s.ConformingStrings = value == "on" })},
 	"statement_timeout":                   {limit(func(s *State) *time.Duration { return &s.StatementTimeout })},
+	"temp_file_limit":                     {kept(func(s *State, value string) { s.TempFileBytes = integer(value) << 10 })},
 	"temp_tablespaces":                    {checked(checkTemporaryTablespaces)},
 	"TimeZone": {reported, replayed, starts("UTC"), checked(checkTimeZone), kept(func(s *State, value string) {
 		s.Env.TimeZone = zoneOrUTC(value)
@@ -202,6 +205,7 @@ var here = map[string][]change{
 	"timezone_abbreviations":  {starts("Default")},
 	"transform_null_equals":   {only("off")},
 	"unix_socket_permissions": {octal},
+	"work_mem":                {kept(func(s *State, value string) { s.WorkBytes = integer(value) << 10 })},
 	"xmlbinary":               {only("base64")},
 	"xmloption":               {only("content")},
 }

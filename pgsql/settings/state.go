@@ -36,8 +36,9 @@ type State struct {
 	ReadConsistency Consistency
 	QuorumReads     bool // polyreme.read_proof says so
 	Timeouts
-	Encoding          *charset.Encoding // client_encoding; nil is UTF8
-	WorkspaceBytes    int64
+	Encoding       *charset.Encoding // client_encoding; nil is UTF8
+	WorkspaceBytes int64
+	Memory
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
 	Replica           bool // session_replication_role says so
@@ -285,4 +286,11 @@ func derive(set map[string]string) *State {
 	get := func(name string) string { v, _ := s.Get(name); return v }
 	s.InputKey = get("TimeZone") + "\x00" + get("DateStyle") + "\x00" + get("IntervalStyle")
 	return s
+}
+
+// Memory says when a statement needs temporary files, and how large they may be.
+type Memory struct {
+	WorkBytes     int64   // work_mem
+	HashFactor    float64 // hash_mem_multiplier
+	TempFileBytes int64   // temp_file_limit; negative for none
 }

@@ -64,6 +64,7 @@ type Conn struct {
 	walPages  int  // frames in the WAL after the last commit here
 	overlay   *Overlay
 	walBuffer *walBuffer
+	temporary temporary
 
 	bounds
 	interruption

@@ -99,8 +99,11 @@ func (x *Context) ResultError(err error) {
 	lib.Xsqlite3_result_error(x.tls, x.p, p, int32(min(len(msg), lendBytesMax)))
 }
 
+// Held is what a function keeps for a statement. Close may be called more than once.
+type Held interface{ Close() }
+
 // Hold lets a function keep something until its statement is reset. Held returns it by the number.
-func (c *Conn) Hold(v any) int64 {
+func (c *Conn) Hold(v Held) int64 {
 	if c.current == nil { // an aggregate ends because its statement is reset
 		return -1
 	}
@@ -109,7 +112,7 @@ func (c *Conn) Hold(v any) int64 {
 }
 
 // Held returns what a function of the running statement has given to Hold.
-func (c *Conn) Held(number int64) any { return c.current.held[number] }
+func (c *Conn) Held(number int64) Held { return c.current.held[number] }
 
 // transient tells SQLite to copy what it is given.
 const transient = ^uintptr(0)

@@ -112,6 +112,7 @@ func (c *Conn) tick() int32 {
 		return 0
 	}
 	c.current.ticks++
+	c.growTransients()
 	if c.paceStep(); c.interrupted.Load() {
 		c.fault = ErrInterrupted
 		return 1

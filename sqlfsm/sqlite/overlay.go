@@ -358,6 +358,7 @@ func (o *Overlay) reserve(stale bool) error {
 	if p := at[lib.TVdbe](c.control.reserve.p); p.F__ccgo200&expiredMask == expiredAdvised {
 		p.F__ccgo200 &^= expiredMask
 	}
+	mainPager(c).FsubjInMemory = 1 // savepoints, also where sorts spill (SpillTo)
 	wal.FexclusiveMode = 0
 	wal.FwriteLock = 0
 	wal.FreadOnly |= walReadOnly

@@ -22,7 +22,7 @@ type Stmt struct {
 	raise int   // place after the instruction that raiseCookie stands in for; 0: none
 
 	accesses []Access
-	held     []any // by its functions, in this execution
+	held     []Held // by its functions, in this execution
 
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
@@ -228,13 +228,21 @@ func (s *Stmt) Reset() {
 		return
 	}
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
-	s.busy, s.held = false, nil
+	s.busy = false
+	s.dropHeld()
 	if !s.bound {
 		return
 	}
 	lib.Xsqlite3_clear_bindings(s.conn.tls, s.p)
 	s.bound = false
 	s.arena.reset(s.conn.tls)
+}
+
+func (s *Stmt) dropHeld() {
+	for _, h := range s.held {
+		h.Close()
+	}
+	s.held = nil
 }
 
 // Release resets the statement and gives it back to the cache. It must not be
@@ -259,6 +267,7 @@ func (s *Stmt) Close() {
 
 func (s *Stmt) finalize() {
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
+	s.dropHeld()
 	s.p = 0
 	s.arena.free(s.conn.tls)
 	s.freeLiterals()

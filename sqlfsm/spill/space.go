@@ -1,0 +1,133 @@
+// Package spill has the temporary files of a client's statements: what its sorts, hash tables and cursors hold beyond work_mem.
+//
+// A file has no name, so that nothing is left of it after a crash. What goes wrong with one is an error of the statement,
+// never a fault of the node. Nothing spills where the log is applied, and no result depends on whether something does.
+//
+// A Space and all that is made of it belong to one goroutine at a time.
+package spill
+
+import (
+	"errors"
+	"io"
+	"os"
+	"syscall"
+
+	"polyreme/pgwire/pgerr"
+)
+
+const (
+	// reserveBytesMax is how much of the disk is left to the log and the databases, or a tenth of a small one.
+	reserveBytesMax = 1 << 30
+	// lookBytes is by how much files grow between two looks at the disk.
+	lookBytes = 4 << 20
+)
+
+// Space is where the files of one client are, and how much memory it may use before it needs them.
+type Space struct {
+	Dir        string
+	SortBytes  int64 // work_mem
+	HashBytes  int64 // work_mem times hash_mem_multiplier
+	LimitBytes int64 // temp_file_limit; negative for none
+
+	used     int64 // by its files
+	unlooked int64 // what they have grown by since the last look at the disk
+}
+
+// Used returns how many bytes its files have.
+func (s *Space) Used() int64 { return s.used }
+
+// allows returns the error for a file that may not grow by some bytes.
+func (s *Space) allows(bytes int64) error {
+	if s.LimitBytes >= 0 && s.used+bytes > s.LimitBytes {
+		return pgerr.New(pgerr.ConfigurationLimitExceeded, "temporary file size exceeds temp_file_limit (%dkB)", s.LimitBytes>>10)
+	}
+	if s.unlooked += bytes; s.unlooked >= lookBytes {
+		var disk syscall.Statfs_t
+		if err := syscall.Statfs(s.Dir, &disk); err != nil {
+			return failure("write to", err)
+		}
+		if block := int64(disk.Bsize); int64(disk.Bavail)*block-bytes < min(reserveBytesMax, int64(disk.Blocks)*block/10) {
+			return failure("write to", syscall.ENOSPC)
+		}
+		s.unlooked = 0
+	}
+	return nil
+}
+
+// failure is the client's error. It does not tell where the file is.
+func failure(verb string, err error) error {
+	if path, ok := errors.AsType[*os.PathError](err); ok {
+		err = path.Err
+	}
+	code, hint := pgerr.IOError, "Look at the disk of the node's data directory."
+	switch {
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		code, hint = pgerr.DiskFull, "Free space on the disk of the node's data directory, or raise work_mem."
+	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
+		code, hint = pgerr.InsufficientResources, "Raise the node's limit of open files, or work_mem."
+	}
+	return pgerr.New(code, "could not %s temporary file: %v", verb, err).WithHint("%s", hint)
+}
+
+// File is a temporary file.
+type File struct {
+	space *Space
+	file  *os.File
+	size  int64
+}
+
+// Create makes an empty one.
+func (s *Space) Create() (*File, error) {
+	file, err := os.CreateTemp(s.Dir, "spill-")
+	if err != nil {
+		return nil, failure("create", err)
+	}
+	if err := os.Remove(file.Name()); err != nil {
+		return nil, failure("create", errors.Join(err, file.Close()))
+	}
+	return &File{space: s, file: file}, nil
+}
+
+// Size is where the last byte that was written ends.
+func (f *File) Size() int64 { return f.size }
+
+// WriteAt writes all of p.
+func (f *File) WriteAt(p []byte, at int64) error {
+	more := max(at+int64(len(p))-f.size, 0)
+	if err := f.space.allows(more); err != nil {
+		return err
+	}
+	if _, err := f.file.WriteAt(p, at); err != nil {
+		return failure("write to", err)
+	}
+	f.size, f.space.used = f.size+more, f.space.used+more
+	return nil
+}
+
+// ReadAt fills p, or as much of it as the file has.
+func (f *File) ReadAt(p []byte, at int64) (int, error) {
+	n, err := f.file.ReadAt(p, at)
+	if err != nil && err != io.EOF {
+		return n, failure("read from", err)
+	}
+	return n, nil
+}
+
+// Truncate drops what lies beyond a size.
+func (f *File) Truncate(size int64) error {
+	if size >= f.size {
+		return nil
+	}
+	if err := f.file.Truncate(size); err != nil {
+		return failure("truncate", err)
+	}
+	f.space.used, f.size = f.space.used-(f.size-size), size
+	return nil
+}
+
+// Close gives the space back. It is idempotent.
+func (f *File) Close() {
+	_ = f.file.Close() // nobody wants what it holds
+	f.space.used -= f.size
+	f.size = 0
+}

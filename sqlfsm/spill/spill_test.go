@@ -1,0 +1,126 @@
+package spill
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"polyreme/pgwire/pgerr"
+)
+
+// newSpace returns one that must be empty when the test ends.
+func newSpace(t *testing.T, memory int64) *Space {
+	s := &Space{Dir: t.TempDir(), HashBytes: memory, LimitBytes: -1}
+	t.Cleanup(func() {
+		if files, _ := os.ReadDir(s.Dir); s.Used() != 0 || len(files) > 0 {
+			t.Errorf("%d bytes and the files %v are left", s.Used(), files)
+		}
+	})
+	return s
+}
+
+func free(int) error { return nil }
+
+// records are short, but for a few that are longer than any buffer. Some are empty.
+func records(n int) (all [][]byte) {
+	random := rand.New(rand.NewPCG(1, uint64(n)))
+	for i := range n {
+		record := make([]byte, random.IntN(20)+100_000*(i%1000/999))
+		for at := range min(len(record), 20) {
+			record[at] = byte(random.IntN(3))
+		}
+		all = append(all, record)
+	}
+	return all
+}
+
+func TestSorter(t *testing.T) {
+	for _, c := range []struct{ records, memory int }{{0, 100}, {1, 1}, {5000, 1 << 30}, {5000, 20_000}, {9000, 50}} { // the last has three levels of runs
+		s, want := newSpace(t, 0).NewSorter(int64(c.memory)), records(c.records)
+		for _, record := range want {
+			if err := s.Add(record); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var got [][]byte
+		err := s.Drain(free, func(record []byte) error {
+			got = append(got, slices.Clone(record))
+			return nil
+		})
+		if slices.SortFunc(want, bytes.Compare); err != nil || !slices.EqualFunc(got, want, bytes.Equal) {
+			t.Errorf("%+v: %d records, of which some are wrong: %v", c, len(got), err)
+		}
+	}
+}
+
+// TestTable: rows come in the order in which they were added, wherever they are.
+func TestTable(t *testing.T) {
+	values := records(4000)
+	keyOf := func(i int) string { return []string{"", "frequent", fmt.Sprint(i % 900)}[min(i%7, 2)] }
+	for _, memory := range []int64{1 << 30, 50_000, 1} {
+		table := NewTable(newSpace(t, memory))
+		want := map[string][]int64{"none": nil, "": nil}
+		for i, value := range values {
+			if key := keyOf(i); key != "" {
+				want[key] = append(want[key], int64(i+1))
+			}
+			if err := table.Add([]byte(keyOf(i)), value); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := table.Seal(free); err != nil {
+			t.Fatal(err)
+		}
+		read := func(s Scan) (numbers []int64) {
+			for {
+				value, more, err := s.Next()
+				if err != nil || more && !bytes.Equal(value, values[s.Number-1]) {
+					t.Fatalf("row %d is wrong: %v", s.Number, err)
+				} else if !more {
+					return numbers
+				}
+				numbers = append(numbers, s.Number)
+			}
+		}
+		for key, numbers := range want {
+			if got := read(table.Find([]byte(key))); !slices.Equal(got, numbers) {
+				t.Errorf("with %d bytes, key %q has the rows %v, want %v", memory, key, got, numbers)
+			}
+		}
+		if got := read(table.All()); len(got) != len(values) || !slices.IsSorted(got) || (table.space.Used() > 0) != (memory < 1<<30) {
+			t.Errorf("with %d bytes there are %d rows, and %d bytes on disk", memory, len(got), table.space.Used())
+		}
+		table.Close()
+	}
+}
+
+func TestFailures(t *testing.T) {
+	s := newSpace(t, 0)
+	s.LimitBytes = 100 << 10
+	spool := s.NewSpool(0)
+	var err error
+	for err == nil {
+		err = spool.Append(make([]byte, 1000))
+	}
+	if pgerr.Code(err) != pgerr.ConfigurationLimitExceeded || s.Used() > s.LimitBytes || s.Used() < s.LimitBytes-2*bufferBytes {
+		t.Errorf("after %d bytes: %v", s.Used(), err)
+	}
+	spool.Close()
+
+	s.LimitBytes = -1
+	file, err := s.Create()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	if err := file.WriteAt([]byte{1}, 1<<60); pgerr.Code(err) != pgerr.DiskFull {
+		t.Errorf("a file that is larger than the disk: %v", err)
+	}
+	if _, err := (&Space{Dir: filepath.Join(s.Dir, "none")}).Create(); pgerr.Code(err) != pgerr.IOError {
+		t.Errorf("without a directory: %v", err)
+	}
+}
