@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
 // WHERE CURRENT OF: a cursor over plain rows of tables has two more columns than its client sees for
@@ -63,6 +64,9 @@ func (s *Session) trackable(p *plans.Plan) (tables tracked, names []string) {
 
 // locate notes where a row that has just been read is, in a way that holds when the transaction moves.
 func (c *cursor) locate(row []types.Value) {
+	if q, runs := c.rest.(*resultset.Query); runs && !q.InWorkspace() { // it has no rows that the transaction has numbered
+		return
+	}
 	for pair := range slices.Chunk(row[len(c.plan.Result):], 2) {
 		if !pair[1].IsNull() {
 			pair[1] = types.IntValue(c.tx.Place(uint32(pair[0].Int64()), pair[1].Int64()))
@@ -87,14 +91,14 @@ func (f *functions) currentOf(args []types.Value) (none types.Value, err error) 
 	if n < 0 || slices.ContainsFunc(c.tables[n+1:], has) {
 		table := f.client.ValueEnv(c.plan.Catalog).RegOut(types.RegclassOID, args[1].Int64())
 		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table)
-	} else if c.at < 1 || c.at > c.count() {
+	} else if c.at < 1 || c.at > c.rows.count {
 		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
 	}
 	row, err := c.row(c.at)
 	if err != nil {
 		return none, err
 	}
-	if pair := row[len(row):cap(row)][2*n:]; pair[0].Identical(args[2]) && !pair[1].IsNull() {
+	if pair := row[len(c.plan.Result)+2*n:]; pair[0].Identical(args[2]) && !pair[1].IsNull() {
 		return types.IntValue(c.tx.RowAt(uint32(args[2].Int64()), pair[1].Int64())), nil
 	}
 	return none, nil

@@ -1,7 +1,9 @@
 package session
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 
@@ -11,30 +13,42 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/txn"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
-// cursor is the result of DECLARE, kept in memory so that it scrolls and
-// outlives its transaction WITH HOLD. Of a large result that is a part, which moves forward.
+// cursor is a query that computes its rows as they are fetched. It keeps them, so that it scrolls.
 type cursor struct {
-	plan     *plans.Plan
-	sql      string
-	made     int64 // when, in microseconds since 2000-01-01
-	rows     [][]types.Value
-	passed   int      // how many rows were before these, and are forgotten
-	rest     txn.Rows // the rows after these, or nil
-	bytesMax int64    // for rows
-	at       int      // 0 before the first row, the number of all plus 1 after the last
-	tables   tracked  // their columns are within the capacity of each row
-	tx       *txn.Transaction
-	hold     bool
-	scroll   bool
-	binary   bool
-	open     bool // the transaction that declared it is in progress
-	level    int  // how many savepoints that had then
+	plan   *plans.Plan
+	sql    string
+	made   int64     // when, in microseconds since 2000-01-01
+	rows   *rowStore // that were computed, with the columns of tables after their own
+	keep   int64     // how many bytes of these it keeps before the row that is wanted
+	at     int64     // 0 before the first row, the number of all plus 1 after the last
+	tables tracked
+	tx     *txn.Transaction
+	hold   bool
+	scroll bool
+	binary bool
+	open   bool // the transaction that declared it is in progress
+	level  int  // how many savepoints that had then
+
+	rest    txn.Rows // the rows that are not computed yet, or nil
+	failure error    // what came in the place of the next row
+	// fragile tells that rest would see what later statements do: it reads the workspace, or calls functions that have statements.
+	fragile bool
+	running bool // rest computes a row: we are in a function that it calls
+	closed  bool
 }
+
+// A query that runs keeps a connection and its state of the database. So a cursor computes some rows ahead where nobody
+// can tell, with which a small one ends at once, and only a few of a session may run.
+const (
+	aheadRows  = 1000
+	aheadWork  = 1_000_000 // sqlite.Conn.Worked
+	runningMax = 4
+)
 
 // cursors are those of a session, by name.
 type cursors map[string]*cursor
@@ -52,7 +66,7 @@ func (all cursors) drop(savepoints int) {
 // close ends a cursor, if there is one of that name.
 func (all cursors) close(name string) {
 	if c := all[name]; c != nil {
-		c.end()
+		c.close()
 		delete(all, name)
 	}
 }
@@ -70,7 +84,53 @@ func (all cursors) keep(savepoints int) {
 	}
 }
 
-// declare runs DECLARE: the query runs at once.
+// settle has the fragile cursors compute the rest of their rows, since a statement begins.
+func (all cursors) settle(ctx context.Context) error {
+	if len(all) == 0 {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if c := all[name]; c != nil && c.fragile && !c.running {
+			if err := c.computeAhead(ctx, func() bool { return true }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// settleBefore is settle, but not for the statements that only use or end cursors.
+func (all cursors) settleBefore(ctx context.Context, stmt ast.Stmt) error {
+	switch t := stmt.(type) {
+	case *ast.FetchStmt, *ast.ClosePortalStmt:
+		return nil
+	case *ast.TransactionStmt:
+		if t.Kind == ast.TransCommit || t.Kind == ast.TransRollback || t.Kind == ast.TransRollbackTo { // SAVEPOINT has settled those that stay
+			return nil
+		}
+	}
+	return all.settle(ctx)
+}
+
+// dropFragile ends those that are not settled, before a savepoint is rolled back to. They were declared after it.
+func (all cursors) dropFragile() {
+	for name, c := range all { // in any order: each for itself
+		if c.fragile && c.rest != nil && !c.running {
+			all.close(name)
+		}
+	}
+}
+
+func (all cursors) computing() (n int) {
+	for _, c := range all { // in any order: a count
+		if c.rest != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// declare runs DECLARE.
 func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorStmt, r *pgwire.Reply) error {
 	hold := t.Options&ast.CursorHold != 0
 	if !hold && !s.inBlock() {
@@ -105,8 +165,11 @@ func isQuery(p *plans.Plan) bool {
 	return p.Kind == plan.Read || p.Kind == plan.Write && p.Result != nil && !p.Effects.Has(effect.Changes)
 }
 
-// openCursor runs a query, whose rows become those of a cursor.
+// openCursor starts a query, whose rows become those of a cursor.
 func (s *Session) openCursor(ctx context.Context, name string, query *portal, sql string, options ast.CursorOptions) error {
+	if err := s.cursors.settle(ctx); err != nil {
+		return err
+	}
 	if tx := s.client.Tx(); tx != nil {
 		tx.Queried()
 	}
@@ -126,15 +189,11 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	c := &cursor{
 		tables: tables, tx: s.client.Tx(),
 		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
-		binary: options&ast.CursorBinary != 0, rest: query.Rows, bytesMax: s.client.Settings().WorkspaceBytes,
+		binary: options&ast.CursorBinary != 0, rest: query.Rows, rows: newRowStore(s.client.Space(), len(query.Plan.Result)), keep: s.keptBytes(options),
 	}
-	if err := c.load(ctx); err != nil {
-		c.end()
+	if err := s.beginCursor(ctx, c); err != nil {
+		c.close()
 		return err
-	}
-	if c.rest != nil && !txn.OutliveChanges(c.rest, c.hold) {
-		c.end()
-		return c.tooLarge().WithHint("Raise polyreme.workspace_mem, or fetch the rows through a portal of the extended protocol.")
 	}
 	if tx := s.client.Tx(); tx != nil {
 		c.open, c.level = true, tx.Savepoints()
@@ -143,67 +202,77 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	return nil
 }
 
-// load takes rows into memory, up to the limit.
-func (c *cursor) load(ctx context.Context) error {
-	const valueBytes = 40 // of a types.Value
-	txn.Watch(ctx, c.rest)
-	defer txn.Unwatch(c.rest)
-	for size := int64(0); size <= c.bytesMax; {
-		more, err := c.rest.Next()
-		if err != nil {
-			return err
-		}
-		if !more {
-			c.end()
-			return nil
-		}
-		row := make([]types.Value, len(c.plan.Result)+2*len(c.tables))
-		for i := range row {
-			row[i] = c.rest.Column(i).Clone()
-			size += valueBytes + int64(len(row[i].Bytes))
-		}
-		c.locate(row)
-		c.rows = append(c.rows, row[:len(c.plan.Result)])
-	}
-	return nil
-}
-
-// reach loads the rows that FETCH wants, and forgets those before where they take too much.
-func (c *cursor) reach(ctx context.Context, t *ast.FetchStmt) error {
-	first, last := int64(c.at)+1, int64(math.MaxInt64)
+// keptBytes is cursor.keep.
+func (s *Session) keptBytes(options ast.CursorOptions) int64 {
+	settings := s.client.Settings()
 	switch {
-	case t.Direction == ast.FetchBackward, t.Direction == ast.FetchForward && t.Count <= 0:
-		return nil
-	case t.Direction == ast.FetchAbsolute && t.Count >= 0:
-		first, last = t.Count, t.Count
-	case t.Direction == ast.FetchRelative:
-		first = int64(c.at) + t.Count
-		last = first
-	case t.Direction == ast.FetchForward && t.Count < math.MaxInt64-first:
-		last = int64(c.at) + t.Count
+	case options&ast.CursorScroll != 0:
+		return math.MaxInt64
+	case options&ast.CursorNoScroll != 0:
+		return settings.WorkBytes / 2
+	case settings.TempFileBytes >= 0:
+		return min(settings.WorkspaceBytes, max(settings.TempFileBytes, settings.WorkBytes)/2)
 	}
-	for c.rest != nil && last > int64(c.count()) {
-		gone := min(max(first-1-int64(c.passed), 0), int64(len(c.rows)))
-		if gone == 0 && len(c.rows) > 0 {
-			return c.tooLarge().WithHint("Fetch fewer rows at a time, or raise polyreme.workspace_mem.")
-		}
-		c.rows = slices.Clone(c.rows[gone:])
-		c.passed += int(gone)
-		if err := c.load(ctx); err != nil {
-			return err
-		}
+	return settings.WorkspaceBytes
+}
+
+// beginCursor computes the rows that cannot wait for FETCH, or need not.
+func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
+	q, runs := c.rest.(*resultset.Query)
+	if !runs || c.hold || s.cursors.computing() >= runningMax || s.db.Store.Crowded() {
+		return c.compute(ctx, 0, func() bool { return true })
+	}
+	c.fragile = q.InWorkspace() || c.calls()
+	if c.calls() || c.plan.Volatile {
+		return nil
+	}
+	until := q.Worked() + aheadWork
+	return c.computeAhead(ctx, func() bool { return c.rows.count < aheadRows && q.Worked() < until })
+}
+
+func (c *cursor) calls() bool { return c.plan.Effects.Has(effect.Calls | effect.TakesAdvisory) }
+
+// computeAhead is compute for rows that nobody has asked for. An error waits for who does, unless it has left a function half done.
+func (c *cursor) computeAhead(ctx context.Context, more func() bool) error {
+	if err := c.compute(ctx, 0, more); err != nil && (ctx.Err() != nil || c.calls()) {
+		return err
 	}
 	return nil
 }
 
-func (c *cursor) tooLarge() *pgerr.Error {
-	return pgerr.New(pgerr.OutOfMemory, "the result of the cursor takes more than %d kB", c.bytesMax>>10)
+// compute adds rows while more says so. It may forget those before a number.
+func (c *cursor) compute(ctx context.Context, wanted int64, more func() bool) error {
+	rest := c.rest
+	if rest == nil {
+		return nil
+	}
+	txn.Watch(ctx, rest)
+	c.running = true
+	row, left, err := make([]types.Value, len(c.plan.Result)+2*len(c.tables)), true, error(nil)
+	for left && err == nil && !c.closed && more() {
+		if left, err = rest.Next(); !left || err != nil {
+			break
+		}
+		for i := range row {
+			row[i] = rest.Column(i)
+		}
+		if c.locate(row); c.rows.count < wanted && c.rows.spool.Size() > c.keep {
+			c.rows.forget()
+		}
+		err = c.rows.add(row)
+	}
+	txn.Unwatch(rest)
+	if c.running, c.failure = false, err; !left || err != nil {
+		c.end()
+	}
+	if c.closed {
+		c.close()
+		return cmp.Or[error](err, pgerr.New(pgerr.InvalidCursorState, "the cursor was closed by a function that its query calls"))
+	}
+	return err
 }
 
-// count is how many rows are known.
-func (c *cursor) count() int { return c.passed + len(c.rows) }
-
-// end lets go of the rows that are not in memory.
+// end lets go of the query.
 func (c *cursor) end() {
 	if c.rest != nil {
 		c.rest.Close()
@@ -211,118 +280,12 @@ func (c *cursor) end() {
 	}
 }
 
-// fetch runs FETCH and MOVE.
-// https://www.postgresql.org/docs/15/sql-fetch.html
-func (s *Session) fetch(ctx context.Context, p *portal, t *ast.FetchStmt, r *pgwire.Reply) (done bool, err error) {
-	c := s.cursors[t.Cursor]
-	if c == nil {
-		return true, pgerr.New(pgerr.InvalidCursorName, "cursor %q does not exist", t.Cursor)
+// close lets go of all. While the query runs, compute does so afterwards.
+func (c *cursor) close() {
+	if c.closed = true; !c.running {
+		c.end()
+		c.rows.close()
 	}
-	picked, err := c.move(ctx, t)
-	if err != nil {
-		return true, err
-	}
-	if t.Move {
-		r.CommandCompleteCount("MOVE", int64(len(picked)))
-		return true, nil
-	}
-	all := raftlog.Rows{Columns: len(c.plan.Result)}
-	for _, row := range picked {
-		all.Append(row)
-	}
-	if p.Plan.Result == nil || !p.Plan.SameResult(c.plan) {
-		own := *p.Plan
-		own.Result, own.Encode = c.plan.Result, c.plan.Encode
-		p.Plan = &own
-	}
-	if c.binary && p.plain { // else Bind has said the formats
-		p.formats = []int16{pgwire.FormatBinary}
-	}
-	p.Rows = txn.NewValueRows(all)
-	return false, nil
-}
-
-// move changes the position of the cursor and returns the rows passed over.
-func (c *cursor) move(ctx context.Context, t *ast.FetchStmt) ([][]types.Value, error) {
-	if err := c.reach(ctx, t); err != nil {
-		return nil, err
-	}
-	n := c.count()
-	again := 0 < c.at && c.at <= n && !t.Move // the row that the cursor is on: PostgreSQL goes back for it
-	backward := t.Direction == ast.FetchBackward || t.Direction == ast.FetchForward && t.Count < 0 ||
-		t.Direction == ast.FetchAbsolute && (t.Count < 0 || int(t.Count) < c.at || int(t.Count) == c.at && again) ||
-		t.Direction == ast.FetchRelative && t.Count < 0 ||
-		(t.Direction == ast.FetchForward || t.Direction == ast.FetchRelative) && t.Count == 0 && again
-	if backward && !c.scroll {
-		return nil, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cursor can only scan forward").
-			WithHint("Declare it with SCROLL option to enable backward scan.")
-	}
-	count := t.Count
-	switch t.Direction {
-	case ast.FetchAbsolute:
-		to := count
-		if to < 0 {
-			to += int64(n) + 1
-		}
-		return c.jump(to)
-	case ast.FetchRelative:
-		return c.jump(int64(c.at) + count)
-	case ast.FetchBackward:
-		if count == ast.FetchAll {
-			count = math.MaxInt32
-		}
-		count = -count
-	}
-	if count == 0 { // the current row again
-		return c.jump(int64(c.at))
-	}
-	var picked [][]types.Value
-	if count > 0 {
-		last := n
-		if count < int64(n-min(c.at, n)) {
-			last = c.at + int(count)
-		}
-		if c.at < last {
-			picked = c.rows[c.at-c.passed : last-c.passed]
-		}
-		c.at = last
-		if int64(len(picked)) < count {
-			c.at = n + 1
-		}
-		return picked, nil
-	}
-	for i := count; i < 0 && c.at > 0; i++ {
-		c.at--
-		if c.at > 0 {
-			row, err := c.row(c.at)
-			if err != nil {
-				return nil, err
-			}
-			picked = append(picked, row)
-		}
-	}
-	return picked, nil
-}
-
-// row returns a row that is known, by its number.
-func (c *cursor) row(number int) ([]types.Value, error) {
-	if number <= c.passed {
-		return nil, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cursor can only scan forward").
-			WithDetail("Its rows take more than %d kB, so that those before are not kept.", c.bytesMax>>10).
-			WithHint("Raise polyreme.workspace_mem.")
-	}
-	return c.rows[number-1-c.passed], nil
-}
-
-// jump goes to one row and returns it, if it exists.
-func (c *cursor) jump(to int64) ([][]types.Value, error) {
-	n := int64(c.count())
-	c.at = int(max(0, min(to, n+1)))
-	if to < 1 || to > n {
-		return nil, nil
-	}
-	row, err := c.row(c.at)
-	return [][]types.Value{row}, err
 }
 
 func (s *Session) closeCursor(t *ast.ClosePortalStmt, r *pgwire.Reply) error {
@@ -338,28 +301,3 @@ func (s *Session) closeCursor(t *ast.ClosePortalStmt, r *pgwire.Reply) error {
 	r.CommandComplete("CLOSE CURSOR")
 	return nil
 }
-
-// portal gives the cursor to the extended protocol, whose messages may name
-// cursors as well as portals. Its rows go on where the cursor stands.
-func (c *cursor) portal(client *txn.Client) *portal {
-	return &portal{Portal: txn.Portal{Plan: c.plan, Rows: &cursorRows{cursor: c, client: client}}, started: true}
-}
-
-// cursorRows are the rows of a cursor from its position on.
-type cursorRows struct {
-	cursor *cursor
-	client *txn.Client
-	row    []types.Value
-}
-
-func (q *cursorRows) Next() (bool, error) {
-	rows, err := q.cursor.move(q.client.Running(), &ast.FetchStmt{Count: 1})
-	if err != nil || len(rows) == 0 {
-		return false, err
-	}
-	q.row = rows[0]
-	return true, nil
-}
-
-func (q *cursorRows) Column(i int) types.Value { return q.row[i] }
-func (q *cursorRows) Close()                   {}

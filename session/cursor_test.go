@@ -1,44 +1,81 @@
 package session_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 
 	"polyreme/internal/sqltest"
 )
 
-// TestLargeCursor: a cursor goes forward over more rows than may be in memory.
+// TestLargeCursor: a cursor goes over more rows than may be in memory. Without SCROLL it forgets those far behind.
 func TestLargeCursor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sqltest.Start(t, 1).Nodes[0].Connect()
 		for _, s := range []struct{ sql, want string }{
-			{"CREATE TABLE long AS SELECT n, n % 7 AS m FROM generate_series(1, 200000) n", ""},
-			{"SET polyreme.workspace_mem = '1MB'", ""},
+			{"CREATE TABLE long AS SELECT n, n % 7 AS m FROM generate_series(1, 100000) n", ""},
+			{"SET polyreme.workspace_mem = '1MB'; SET work_mem = '64kB'", ""},
 			{"BEGIN", ""},
 			{"DECLARE c CURSOR WITH HOLD FOR SELECT n FROM long ORDER BY n", ""},
 			{"DECLARE d CURSOR FOR SELECT n FROM long ORDER BY n", ""},
-			{"FETCH ABSOLUTE 3 FROM c", "3"},
-			{"FETCH PRIOR FROM c", "2"},
+			{"DECLARE s SCROLL CURSOR FOR SELECT n FROM long ORDER BY n", ""},
+			{"FETCH ABSOLUTE 3 FROM d", "3"},
+			{"FETCH PRIOR FROM d", "2"},
 			{"DELETE FROM long WHERE n = 50000", ""},
-			{"COMMIT", ""},
+			{"FETCH ABSOLUTE 50000 FROM d", "50000"},
+			{"FETCH ABSOLUTE 50000 FROM s", "50000"},
+			{"FETCH BACKWARD 2 FROM s", "49999 49998"},
+			{"FETCH FIRST FROM s", "1"},
+			{"FETCH LAST FROM s", "100000"},
+			{"SAVEPOINT p; FETCH ABSOLUTE 10 FROM d", "ERROR 55000"},
+			{"ROLLBACK TO p; COMMIT", ""},
 			{"FETCH ABSOLUTE 50000 FROM c", "50000"},
-			{"FETCH ABSOLUTE 10 FROM c", "ERROR 55000"},
-			{"FETCH ABSOLUTE 50000 FROM c", "50000"},
-			{"FETCH ALL FROM c", "ERROR 53200"},
-			{"FETCH ABSOLUTE 199999 FROM c", "199999"},
-			{"FETCH 2 FROM c", "200000"},
+			{"FETCH ABSOLUTE 10 FROM c", "10"},
+			{"FETCH ALL FROM c; FETCH PRIOR FROM c", "100000"},
 			{"FETCH c", ""},
-			{"FETCH FIRST FROM c", "ERROR 55000"},
 			{"CLOSE c", ""},
 			{"FETCH d", "ERROR 34000"},
 			{"BEGIN ISOLATION LEVEL REPEATABLE READ", ""},
 			{"DECLARE e CURSOR FOR SELECT n FROM long ORDER BY n", ""},
-			{"DELETE FROM long WHERE n = 150000", ""},
-			{"FETCH ABSOLUTE 149999 FROM e", "150000"},
+			{"DELETE FROM long WHERE n = 70000", ""},
+			{"FETCH ABSOLUTE 69999 FROM e", "70000"},
+			{"DECLARE f CURSOR FOR SELECT n FROM long ORDER BY n", ""}, // in the workspace
+			{"DELETE FROM long WHERE n = 70001", ""},
+			{"FETCH ABSOLUTE 69999 FROM f", "70001"},
 			{"ROLLBACK", ""},
 			{"FETCH e", "ERROR 34000"},
+			{"SET temp_file_limit = '200kB'; BEGIN; DECLARE g CURSOR FOR TABLE long; MOVE 99998 IN g; FETCH g", "100000"},
+			{"DECLARE h SCROLL CURSOR FOR TABLE long; MOVE ALL IN h", "ERROR 53400"},
 		} {
 			sqltest.Expect(t, c, s.sql, s.want)
 		}
 	})
+}
+
+// TestCursorsComputeFewRows: the work does not depend on the rows that are not fetched, whatever state the query reads.
+func TestCursorsComputeFewRows(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	n.Query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 50000)")
+	c, store := n.Connect(), n.Store.First()
+	for _, begin := range []string{"BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN; DELETE FROM t WHERE id = 9"} {
+		sqltest.Expect(t, c, begin, "")
+		before := store.Stats().Work
+		sqltest.Expect(t, c, "DECLARE c CURSOR FOR SELECT id + 1 FROM t ORDER BY id; FETCH 2 FROM c", "2 3")
+		sqltest.Expect(t, c, "MOVE 1500 IN c; FETCH c", map[bool]string{false: "1504", true: "1505"}[strings.Contains(begin, "DELETE")])
+		if sqltest.Expect(t, c, "ROLLBACK", ""); store.Stats().Work-before > 15 {
+			t.Errorf("after %s: %d thousand steps", begin, store.Stats().Work-before)
+		}
+	}
+	before := store.Stats().Leases
+	sqltest.Expect(t, c, "BEGIN; DECLARE small CURSOR FOR SELECT id FROM t WHERE id < 99", "")
+	if kept := store.Stats().Leases - before; kept > 0 {
+		t.Errorf("a small cursor keeps %d readers", kept)
+	}
+	for i := range 7 {
+		sqltest.Expect(t, c, fmt.Sprintf("DECLARE c%d CURSOR FOR SELECT id FROM t WHERE id < 3000; FETCH c%[1]d", i), "1")
+	}
+	if kept := store.Stats().Leases - before; kept > 4 {
+		t.Errorf("seven cursors keep %d readers", kept)
+	}
 }

@@ -133,6 +133,9 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 	}
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
+		if err := h.cursors.settle(ctx); err != nil {
+			return nil, err
+		}
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
@@ -261,6 +264,9 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	if err := h.client.Flush(ctx); err != nil {
 		return err
 	}
+	if err := h.cursors.settle(ctx); err != nil {
+		return err
+	}
 	needTransaction(h.client)
 	tx, name := h.client.Tx(), fmt.Sprintf("\x00%d", h.calls.within)
 	if err := tx.Savepoint(name); err != nil {
@@ -277,6 +283,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	if context.Cause(ctx) != nil { // the whole statement ends
 		return err
 	}
+	h.cursors.dropFragile()
 	if failure := tx.RollbackTo(ctx, name); failure != nil {
 		return failure
 	}
@@ -342,8 +349,19 @@ func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
 	if c == nil {
 		return nil, pgerr.New(pgerr.InvalidCursorName, "cursor \"%s\" does not exist", how.Cursor)
 	}
-	rows, err := c.move(h.ctx, how)
-	return &plpgsql.Result{Fields: fieldsOf(c.plan), Rows: rows, Count: int64(len(rows))}, err
+	passed, err := c.move(h.ctx, *how)
+	result := &plpgsql.Result{Fields: fieldsOf(c.plan), Count: passed.count}
+	if err != nil || how.Move {
+		return result, txn.Failure(h.ctx, err)
+	}
+	return result, c.each(passed, func(row []types.Value) error {
+		own := make([]types.Value, len(row))
+		for i := range row {
+			own[i] = row[i].Clone()
+		}
+		result.Rows = append(result.Rows, own)
+		return nil
+	})
 }
 
 // CloseCursor implements plpgsql.Host.

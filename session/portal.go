@@ -201,7 +201,7 @@ func (s *Session) portal(name string) (*portal, error) {
 		return p, nil
 	}
 	if c, ok := s.cursors[name]; ok {
-		return c.portal(s.client), nil
+		return c.portal(), nil
 	}
 	return nil, pgerr.New(pgerr.InvalidCursorName, "portal %q does not exist", name)
 }
@@ -214,7 +214,12 @@ func (s *Session) Execute(ctx context.Context, name string, rowsMax uint32, last
 			s.begins(p.statement.sql)
 		}
 		limited, done := s.client.Limit(ctx)
-		err = txn.Failure(limited, s.execute(limited, p, int64(rowsMax), last, r))
+		if rows, ok := p.Rows.(*cursorRows); ok {
+			rows.ctx, err = limited, s.client.Refusal(p.Plan.Raw.Stmt)
+		}
+		if err == nil {
+			err = txn.Failure(limited, s.execute(limited, p, int64(rowsMax), last, r))
+		}
 		done()
 	}
 	if err != nil {

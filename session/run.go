@@ -20,6 +20,9 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 	if err := s.client.Refusal(p.Plan.Raw.Stmt); err != nil {
 		return true, err
 	}
+	if err := s.cursors.settleBefore(ctx, p.Plan.Raw.Stmt); err != nil {
+		return true, err
+	}
 	if tx := s.client.Tx(); tx != nil && p.Plan.Kind != plan.Utility {
 		if command := concurrently(p.Plan.Raw.Stmt); command != "" && s.client.InBlock() {
 			return true, pgerr.New(pgerr.ActiveSQLTransaction, "%s CONCURRENTLY cannot run inside a transaction block", command)

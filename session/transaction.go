@@ -116,6 +116,7 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 		r.CommandComplete("RELEASE")
 	default:
 		s.dropPortals()
+		s.cursors.dropFragile()
 		if err := tx.RollbackTo(ctx, t.Name); err != nil {
 			return err
 		}

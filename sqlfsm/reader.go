@@ -65,6 +65,9 @@ func (s *Store) Lease(ctx context.Context) (*Reader, error) {
 	return r.unless(r.Conn.Rollback())
 }
 
+// Crowded tells whether more than half of the readers are leased: who can do without one should not keep it.
+func (s *Store) Crowded() bool { return 2*len(s.readers.slots) > cap(s.readers.slots) }
+
 // unless gives the reader back if there is an error.
 func (r *Reader) unless(err error) (*Reader, error) {
 	if err = r.Err(err); err != nil {

@@ -87,9 +87,8 @@ type Rows = resultset.Rows
 
 // What who takes rows says to them.
 var (
-	Watch          = resultset.Watch
-	Unwatch        = resultset.Unwatch
-	OutliveChanges = resultset.OutliveChanges
+	Watch   = resultset.Watch
+	Unwatch = resultset.Unwatch
 )
 
 // NewValueRows returns the rows of a result.

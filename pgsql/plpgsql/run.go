@@ -29,7 +29,7 @@ type Host interface {
 
 	// Open makes a cursor of a query. Without a name it gets one.
 	Open(ctx context.Context, name string, s *Statement, params []types.Value, options ast.CursorOptions) (named string, err error)
-	// Fetch moves a cursor and returns the rows that it passes.
+	// Fetch moves a cursor and returns the rows that it passes; of MOVE only their count.
 	Fetch(how *ast.FetchStmt) (*Result, error)
 	CloseCursor(name string) error
 }

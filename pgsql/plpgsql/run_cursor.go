@@ -111,7 +111,7 @@ func (c *call) fetch(ctx context.Context, s *fetch) error {
 	if err != nil {
 		return err
 	}
-	c.counted(int64(len(got.Rows)))
+	c.counted(got.Count)
 	if how.Move {
 		return nil
 	}

@@ -22,13 +22,6 @@ type Rows interface {
 	Close()
 }
 
-// OutliveChanges tells whether rows go on as they are, whatever the transaction does: they do not come
-// from its workspace. hold asks whether they do so after its end, too: they have a state of their own.
-func OutliveChanges(rows Rows, hold bool) bool {
-	q, ok := rows.(*Query)
-	return ok && q.Closed == nil && (!hold || q.Reader != nil)
-}
-
 // Watch makes the end of ctx interrupt the rows until Unwatch, if a statement gives them.
 func Watch(ctx context.Context, rows Rows) {
 	if q, ok := rows.(*Query); ok {
@@ -78,6 +71,12 @@ func (q *Query) First() error {
 	}
 	return nil
 }
+
+// InWorkspace tells whether it reads a workspace, and so would see what its transaction does meanwhile.
+func (q *Query) InWorkspace() bool { return q.Closed != nil }
+
+// Worked is sqlite.Conn.Worked of its connection.
+func (q *Query) Worked() int64 { return q.conn.Worked() }
 
 // Steps tells whether SQLite runs it: we are in a function that it calls.
 func (q *Query) Steps() bool { return q.stepping }
