@@ -52,7 +52,7 @@ func watchNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Opera
 	if n.rowID, err = rowIDColumn(conn, n.table); err != nil {
 		return nil, err
 	}
-	defer conn.SpillTo(conn.Space())
+	defer conn.SpillTo(conn.SpillSpace())
 	conn.SpillTo(nil) // SQLite opens its temporary database, which outlives the client, in memory
 	if err := conn.Exec(n.script()); err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func (h *hashGroups) Step(e *Env, a []types.Value) (err error) {
 		if err := h.size.add(e, a[1:]); err != nil {
 			return err
 		}
-		if space := e.conn.Space(); space != nil && int64(h.size) > space.HashBytes {
+		if space := e.conn.SpillSpace(); space != nil && int64(h.size) > space.HashBytes {
 			h.further = space.NewSorter(space.SortBytes)
 			e.conn.Hold(h) // so that it is closed if the statement fails
 		}
@@ -138,7 +138,7 @@ func (h *hashGroups) scan(e *Env) (Rows, error) {
 
 // finishFurther computes the groups that are not in memory, one after the other.
 func (h *hashGroups) finishFurther(e *Env) error {
-	space := e.conn.Space()
+	space := e.conn.SpillSpace()
 	results := space.NewSorter(space.SortBytes)
 	defer results.Close()
 	var key, result []byte // of the group; the result begins with the number of its first row

@@ -74,7 +74,7 @@ func (n *hashBytes) add(e *Env, values []types.Value) error {
 	for i := range values {
 		*n += hashBytes(hashCellBytes + len(values[i].Bytes))
 	}
-	if *n > hashBytesMax && e.conn.Space() == nil {
+	if *n > hashBytesMax && e.conn.SpillSpace() == nil {
 		return pgerr.New(pgerr.OutOfMemory, "a hash table exceeds %d MB", hashBytesMax>>20).
 			WithHint("ANALYZE the tables of the query, or SET enable_hashagg and enable_hashjoin to off.")
 	}
@@ -101,7 +101,7 @@ type hashRows struct {
 
 func (h *hashRows) Step(e *Env, a []types.Value) error {
 	if h.table == nil {
-		h.table, h.columns = spill.NewTable(e.conn.Space()), len(a)-1
+		h.table, h.columns = spill.NewTable(e.conn.SpillSpace()), len(a)-1
 		e.conn.Hold(h) // so that it is closed if the statement fails
 	}
 	h.record = appendKey(h.record[:0], a[1:])

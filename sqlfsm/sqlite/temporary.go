@@ -59,8 +59,8 @@ func (c *Conn) SpillTo(space *spill.Space) {
 	at[lib.TSchema](at[lib.TDb](db.FaDb).FpSchema).Fcache_size = -c.temporary.kiB() // from which the sorter takes its size, and nobody else
 }
 
-// Space returns what SpillTo was given.
-func (c *Conn) Space() *spill.Space { return c.temporary.space }
+// SpillSpace returns what SpillTo was given.
+func (c *Conn) SpillSpace() *spill.Space { return c.temporary.space }
 
 func (t *temporary) kiB() int32 { return int32(max(t.space.SortBytes>>10, 1)) }
 
