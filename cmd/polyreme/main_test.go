@@ -85,3 +85,11 @@ func TestWrongFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestParseSize(t *testing.T) {
+	for text, want := range map[string]int64{"500MB": 500 << 20, "2GB": 2 << 30, "1TB": 1 << 40, "": 0, "500": 0, "0MB": 0, "-1GB": 0, "1.5GB": 0, "99999999TB": 0} {
+		if got, err := parseSize(text); got != want || (err == nil) != (want > 0) {
+			t.Errorf("parseSize(%q) = %d, %v, want %d", text, got, err, want)
+		}
+	}
+}

@@ -75,7 +75,7 @@ func (g *Guard) Look(ctx context.Context) { g.ask(ctx, time.Now()) }
 func (g *Guard) Admit(ctx context.Context, bytes int64, adds bool) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	tightest, room := g.tightest(adds)
+	_, room := g.tightest(adds)
 	small := bytes < smallBytes
 	plenty := g.spent+g.pending+bytes <= room/shares && (small || time.Since(g.measured) < staleAge)
 	if !plenty && (adds || !small) {
@@ -84,7 +84,7 @@ func (g *Guard) Admit(ctx context.Context, bytes int64, adds bool) error {
 			g.ask(ctx, began)
 			g.mu.Lock()
 		}
-		if tightest, room = g.tightest(adds); g.spent+g.pending+bytes > room {
+		if tightest, room := g.tightest(adds); g.spent+g.pending+bytes > room {
 			return errFull(tightest, bytes, adds)
 		}
 	}
