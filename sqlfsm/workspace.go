@@ -345,3 +345,18 @@ func (w *Workspace) Close() error {
 	}
 	return readers.giveBackView(v, &w.lease)
 }
+
+// TablesOf returns the OIDs of the users' tables that a statement reads or writes.
+func (w *Workspace) TablesOf(sql string) (tables []uint32, err error) {
+	stmt, err := w.Conn.Prepare(sql)
+	if err != nil {
+		return nil, w.Err(err)
+	}
+	defer stmt.Release()
+	for _, a := range stmt.Accesses() {
+		if oid, ok := userTable(a.Table); ok {
+			tables = append(tables, oid)
+		}
+	}
+	return tables, nil
+}

@@ -26,7 +26,8 @@
 // (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
 // while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
 // workspace. DDL, TRUNCATE, writes to system tables and a
-// COPY that was staged are always logged as statements, under their table locks.
+// COPY that was staged are always logged as statements, under their table locks. What DDL would do for each row
+// of a large table is done before that, on the client's node (ahead.go).
 //
 // COMMIT makes one entry of the script of the transaction, and one function reads the result
 // (commit.go). While locks hold, the entry applies. Where a fault has taken them, its conditions refuse it:

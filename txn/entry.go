@@ -69,7 +69,7 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 	if t.stands() {
 		e.Dirties = t.space.Dirties()
 	}
-	if t.inWorkspace() {
+	if t.inWorkspace() || s.WorkedAhead() {
 		if err := t.checkLockedNames(ctx); err != nil {
 			return nil, err
 		}
@@ -108,14 +108,14 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 }
 
 // lockConditions say that nobody has written to the tables which the transaction has locked against all
-// writers. What it has copied from a table that it then drops depends on that.
+// writers. What it has copied from a table that it then drops depends on that, and so does what it has done ahead.
 func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 	for _, it := range t.locks.Items() {
 		if it.BarsWriters() && t.script.Ending == nil {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
 	}
-	return conditions
+	return append(conditions, t.script.AheadConditions()...)
 }
 
 // checkLockedNames fails if one of these tables was dropped or renamed, which only a fault lets others do. Its name

@@ -12,6 +12,7 @@ import (
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
+	"polyreme/txn/script"
 )
 
 // Portal is a statement bound to its parameters, and its rows once it runs.
@@ -24,8 +25,9 @@ type Portal struct {
 	// Text, unless it is "", is what runs for the plan's query where the log does not repeat that.
 	Text string
 
-	called bool // Params has the results of the plan's Calls
-	copied int  // how many rows of COPY FROM Params has
+	ahead  *script.Ahead // what was done for its DDL beforehand, or nil
+	called bool          // Params has the results of the plan's Calls
+	copied int           // how many rows of COPY FROM Params has
 }
 
 // Copied yields the rows of a COPY FROM.

@@ -110,7 +110,7 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		}
 		result, err := t.send(ctx)
 		switch {
-		case errors.Is(err, errLocksLost): // nothing has run under them, so it takes them again
+		case errors.Is(err, errLocksLost) && !t.script.WorkedAhead(): // nothing has run under them, so it takes them again
 			t.unlock(0)
 			before, result.Status = 0, raftlog.SchemaChanged
 		case err != nil:
@@ -133,6 +133,8 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 		switch result.Status {
 		case raftlog.TooCostly:
 			return t.commitFlushed(ctx)
+		case raftlog.Outdated:
+			err = t.refusal(&result)
 		case raftlog.Held:
 			err = t.awaitPrepared(ctx, &result)
 		case raftlog.SchemaChanged:

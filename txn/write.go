@@ -77,6 +77,9 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 
 // write sends a write on its way.
 func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) (result raftlog.StatementResult, later bool, err error) {
+	if err := t.workAhead(ctx, p); err != nil {
+		return result, false, err
+	}
 	if t.writeWay(p.Plan, hold != nil) == writeStraight {
 		t.hold(p, hold())
 		return result, true, nil

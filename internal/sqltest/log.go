@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -20,6 +21,7 @@ type log struct {
 	nodes []*Node
 	index uint64
 	heard raftlog.Footprints
+	watch atomic.Pointer[func(*raftlog.Entry)]
 }
 
 func newLog() log { return log{turn: make(chan struct{}, 1)} }
@@ -99,9 +101,15 @@ func (n *Node) follow() {
 
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
+// Watch has see called with each entry before it is proposed. Other clients may work meanwhile.
+func (c *Cluster) Watch(see func(*raftlog.Entry)) { c.log.watch.Store(&see) }
+
 // Propose implements txn.Log.
 func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, raftlog.Index, error) {
 	l := &n.cluster.log
+	if see := l.watch.Load(); see != nil {
+		(*see)(e)
+	}
 	select {
 	case l.turn <- struct{}{}:
 		defer func() { <-l.turn }()

@@ -195,6 +195,16 @@ func (p *Plan) GoesOverRows() bool {
 	return false
 }
 
+// Rewritten returns the tables to all of whose rows a change of the schema gives new values.
+func (p *Plan) Rewritten() (tables []uint32) {
+	for _, oid := range p.Changes {
+		if slices.ContainsFunc(p.Ops, func(op emit.Op) bool { return op.Verb != 0 && op.Builds == catalog.TablePhysical(oid) }) {
+			tables = append(tables, oid)
+		}
+	}
+	return tables
+}
+
 // CheckReplica refuses a write for which session_replication_role would switch foreign keys off.
 func (p *Plan) CheckReplica(under *settings.State) error {
 	if !under.Replica || p.Target == 0 {

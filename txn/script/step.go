@@ -53,6 +53,9 @@ type Step struct {
 	Adopts     []uint32
 	Removes    []locks.Item
 
+	// Ahead, of DDL, is what its operations have no need to do any more; or nil.
+	Ahead *Ahead
+
 	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
 	Unlisted []locks.Item
 	// Violation, of the Check of a constraint, makes the error for a row that it finds.
@@ -94,7 +97,7 @@ func (st *Step) size() int64 {
 func (st *Step) Replanned(next *plans.Plan) *Step {
 	now := *st
 	now.Plan, now.Catalog = next, next.Catalog
-	now.Operations = plans.AppendOperations(nil, next.Statement, st.Params, st.Number)
+	now.Operations = st.Ahead.Rest(plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
 	switch {
 	case next.Fills: // its rows are the next step
 		now.Operations = now.Operations[:len(now.Operations)-1]

@@ -70,7 +70,7 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	default:
 		t.setNotNull(column)
 		if value == "NULL" {
-			t.checks = append(t.checks, RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical))
+			t.checks = append(t.checks, emit.Op{SQL: RaiseIf(t.nullsError(column), "", "SELECT 1 FROM "+t.old.Physical)})
 		}
 	}
 }

@@ -57,7 +57,7 @@ type alteration struct {
 	*Planner
 	old    *catalog.Relation // as it was
 	r      *catalog.Relation // as it will be
-	checks []string          // raise PostgreSQL's errors about rows that are there
+	checks []emit.Op         // raise PostgreSQL's errors about rows that are there
 	later  []string          // checks that can only be asked of the table as it will be
 	native []emit.Op         // the statements that change the stored table in place
 	update []string          // assignments to columns whose type changed in place
@@ -70,6 +70,7 @@ type alteration struct {
 	hidden    map[string]string  // rebuild: the same as source for the hidden columns that get new values
 	filled    []int16            // new columns in which all rows get one value
 	enforced  []uint32           // checks that the client's node has to test
+	validates bool               // the constraint at hand has been in force for new rows
 	reindexes bool               // all hidden columns get new values
 }
 
@@ -283,8 +284,9 @@ func (t *alteration) validate(name string) {
 		t.failf(-1, pgerr.WrongObjectType, "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint", name, t.r.Name)
 	}
 	if !k.Validated {
-		k.Validated = true
+		k.Validated, t.validates = true, true
 		t.enforce(k)
+		t.validates = false
 	}
 }
 
@@ -336,12 +338,12 @@ func (t *alteration) violation(code, format string, args ...any) *pgerr.Error {
 // raise adds a check of the rows that are there: of the table as it is, where it can be
 // asked of that, or else once the columns are as they will be. detail is that of RaiseIf.
 func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string) {
-	check := RaiseIf(e, detail, query)
+	check := emit.Op{SQL: RaiseIf(e, detail, query), Checks: t.r.Physical, Lasts: t.validates}
 	for _, num := range columns {
 		old := t.old.ColumnByNum(num)
 		if old == nil || old.Dropped || old.Type != t.r.ColumnByNum(num).Type {
-			t.later = append(t.later, check)
-			t.native = append(t.native, emit.Op{SQL: check})
+			t.later = append(t.later, check.SQL)
+			t.native = append(t.native, check)
 			return
 		}
 	}

@@ -111,7 +111,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 		query += " AND " + d.physicalExpr(r, index.Where)
 	}
 	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
-	return []emit.Op{{SQL: RaiseIf(e, "", query)}}
+	return []emit.Op{{SQL: RaiseIf(e, "", query), Checks: r.Physical, Lasts: true}} // later rows are not asked
 }
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.

@@ -133,14 +133,14 @@ func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
 			return d.Nothing()
 		}
 		if t.NotNull = !t.NotNull; t.NotNull {
-			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", "(VALUE IS NOT NULL)")
+			d.checkUsers(t, pgerr.NotNullViolation, "column \"%s\" of table \"%s\" contains null values", "(VALUE IS NOT NULL)", false)
 		}
 	case ast.DomainAddConstraint:
 		if s.Constraint.Kind != ast.ConstraintCheck {
 			d.refuseConstraint(s.Constraint)
 		}
 		if k := d.addDomainCheck(t, s.Constraint); k.Validated {
-			d.validateDomain(t, k)
+			d.validateDomain(t, k, false)
 		}
 	case ast.DomainDropConstraint:
 		if at < 0 {
@@ -158,7 +158,7 @@ func (d *Planner) AlterDomain(s *ast.AlterDomainStmt) *Change {
 		k := *t.Checks[at]
 		t.Checks = slices.Clone(t.Checks)
 		k.Validated, t.Checks[at] = true, &k
-		d.validateDomain(t, &k)
+		d.validateDomain(t, &k, true)
 		return d.Finish()
 	}
 	for _, r := range d.domainUsers(t) {
@@ -179,8 +179,9 @@ func (d *Planner) hasDomain(c *catalog.Column, t *catalog.Type) bool {
 	return c.Domain != 0 && slices.ContainsFunc(d.names.Catalog.Domain(c.Domain), func(of *catalog.Type) bool { return of.OID == t.OID })
 }
 
-// checkUsers fails where a row that is there has a column for which a condition on VALUE is false.
-func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string) {
+// checkUsers fails where a row that is there has a column for which a condition on VALUE is false. inForce
+// tells that new rows have had to meet it already.
+func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string, inForce bool) {
 	of := d.Edit.Domain(t.OID)
 	for _, r := range d.domainUsers(t) {
 		for _, c := range r.Columns {
@@ -192,15 +193,16 @@ func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string) {
 			if value := of.Value(c.Physical); d.onClient(value, condition) {
 				d.testRows(r, rowTest{d.storedValue(value, condition), e})
 			} else {
-				d.AddSQL(RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalExpr(value, condition)))
+				check := RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalExpr(value, condition))
+				d.add(emit.Op{SQL: check, Checks: r.Physical, Lasts: inForce})
 			}
 		}
 	}
 }
 
 // validateDomain checks the values that are there.
-func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint) {
-	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", k.Expr)
+func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint, inForce bool) {
+	d.checkUsers(t, pgerr.CheckViolation, "column \"%s\" of table \"%s\" contains values that violate the new constraint", k.Expr, inForce)
 }
 
 // renameDomainCheck is ALTER DOMAIN … RENAME CONSTRAINT.
@@ -236,7 +238,7 @@ func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
 			sql, _ := emit.Bare(&t.names.Common, value, test.Condition)
 			check := RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
 			t.later = append(t.later, check) // of the values that it will have
-			t.native = append(t.native, emit.Op{SQL: check})
+			t.native = append(t.native, emit.Op{SQL: check, Checks: t.r.Physical})
 		}
 	}
 	t.define()

@@ -105,8 +105,9 @@ func (d *Planner) checkUnreferred(r *catalog.Relation, ref catalog.ForeignKeyRef
 	columns, values := keyOf(ref.Relation, k.Columns)
 	e := pgerr.New(pgerr.ForeignKeyViolation, "removing partition \"%s\" violates foreign key constraint \"%s\"", r.Name, name)
 	e.Schema, e.Table, e.Constraint = ref.Relation.SchemaName, ref.Relation.Name, name
-	d.AddSQL(RaiseIf(e, keyDetail(columns, "is still referenced from table \""+ref.Relation.Name+"\"."),
-		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+emit.HasKey(d.Edit.Family(r), r.Renumber(d.Edit.Peek(k.RefRelation), k.RefColumns), values)))
+	check := RaiseIf(e, keyDetail(columns, "is still referenced from table \""+ref.Relation.Name+"\"."),
+		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+emit.HasKey(d.Edit.Family(r), r.Renumber(d.Edit.Peek(k.RefRelation), k.RefColumns), values))
+	d.add(emit.Op{SQL: check, Checks: ref.Relation.Physical})
 }
 
 // ForeignKeyName is what errors call a foreign key where it refers to the rows of one table. PostgreSQL has a

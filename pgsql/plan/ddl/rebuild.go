@@ -14,7 +14,7 @@ import (
 func (t *alteration) finish() {
 	defer t.widenWholeRows()
 	for _, check := range t.checks {
-		t.AddSQL(check)
+		t.add(check)
 	}
 	t.r.SettleRowID()
 	if scratch := t.scan(); scratch != "" {

@@ -36,5 +36,7 @@ type Op struct {
 	Sets    int           // SQL runs once for each len(Params)/Sets of Params; 0 means 1
 	Table   string        // of StoreRows
 	Builds  string        // the table of whose rows it makes an index or, with a Verb, a copy
+	Checks  string        // the table over whose rows it goes to raise an error, and for nothing else
+	Lasts   bool          // what it Checks stays true whatever others write afterwards
 	Call    int           // of StoreRows, counted from 1
 }

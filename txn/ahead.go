@@ -1,0 +1,155 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/script"
+)
+
+// DDL on large tables
+//
+// Every node runs DDL from the log, where nobody can cancel it and all writes wait. So what goes over the rows of a large
+// table is done ahead, once the statement has its locks. It is tried in a workspace of its own, which has the newest state
+// and all that the transaction did: the state that the log will run it on. The checks that pass there are left out of the
+// statement (script.Ahead), which then goes its usual way. Its entry says that the tables which they have read are unchanged.
+//
+// Where that cannot be done the statement stays as it was planned.
+
+// largeBytes is the size from which on tables count as large. A transaction with little memory has a lower one.
+func (t *Transaction) largeBytes() int64 { return min(1<<20, t.settings.WorkspaceBytes/256) }
+
+// trial is a statement that is tried ahead.
+type trial struct {
+	tx     *Transaction
+	portal *Portal
+	large  map[string]emit.Op // the operations that go over large tables, by their texts
+	done   script.Ahead
+}
+
+// errNotAhead ends a trial which has failed for another reason than the rows of its tables. The usual way tells the client.
+var errNotAhead = errors.New("the statement cannot be tried ahead")
+
+// workAhead does for the statement of p what it would otherwise do to large tables in the log.
+func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
+	if p.ahead = nil; !t.mayWorkAhead(p.Plan.Statement) {
+		return nil
+	}
+	if err := t.reachIndex(ctx, max(t.index, t.admitted)); err != nil {
+		return err
+	}
+	r := &trial{tx: t, portal: p}
+	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil || len(r.large) == 0 {
+		return err
+	}
+	switch err := r.run(ctx); {
+	case errors.Is(err, errNotAhead):
+		return context.Cause(ctx)
+	case err != nil:
+		return t.translate(p.Plan, err)
+	}
+	p.ahead = &r.done
+	return nil
+}
+
+// mayWorkAhead tells whether a trial of a statement shows what the log will find, and fits a workspace.
+func (t *Transaction) mayWorkAhead(st *plan.Statement) bool {
+	if st.Kind != plan.Schema || !slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Checks != "" }) {
+		return false
+	}
+	return t.node.Store.Version() >= raftlog.Version6 && t.unseen == 0 && writesNoRows(st) &&
+		!slices.ContainsFunc(t.held, func(w heldWrite) bool { return !writesNoRows(w.portal.Plan.Statement) })
+}
+
+// writesNoRows tells whether a statement is DDL that leaves the rows of tables as they are.
+func writesNoRows(st *plan.Statement) bool {
+	return st.Kind == plan.Schema && !st.Fills && !st.Effects.Has(effect.Draws) &&
+		!slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Builds != "" })
+}
+
+// overLargeTables returns the operations that are to be done ahead. Many tables, like partitions, are large together.
+func (t *Transaction) overLargeTables(ctx context.Context, ops []emit.Op) (large map[string]emit.Op, err error) {
+	const partsMax = 16 // a smaller part of what is large is not worth it
+	var total int64
+	large = map[string]emit.Op{}
+	err = t.node.Store.Read(ctx, func(conn *sqlite.Conn) error {
+		for _, op := range ops {
+			table := op.Checks
+			if there, err := conn.HasTable(table); err != nil {
+				return err
+			} else if !there {
+				continue
+			}
+			size, err := conn.TableSize(table)
+			if err != nil {
+				return err
+			}
+			if size.Rows > 0 && size.Bytes >= t.largeBytes()/partsMax {
+				large[op.SQL], total = op, total+size.Bytes
+			}
+		}
+		return nil
+	})
+	if total < t.largeBytes() {
+		return nil, err
+	}
+	return large, err
+}
+
+// run tries the statement. The transaction stays as it is.
+func (r *trial) run(ctx context.Context) (err error) {
+	t := r.tx
+	here, steps := t.space, t.script.Steps
+	defer func() { t.space, t.script.Steps = here, steps }()
+	if t.space, err = t.openSpace(ctx, nil); err != nil {
+		return err
+	}
+	defer t.closeSpace()
+	if t.replay(ctx, 0) != nil {
+		return errNotAhead
+	}
+	st := t.step(r.portal, script.Check)
+	t.equipLog(st)
+	t.space.Conn.SpillTo(t.Space())
+	operations := r.portal.operations(st.Number)
+	for i := range operations {
+		op, large := r.large[operations[i].SQL]
+		switch _, err := t.run(ctx, st, operations[i:i+1]); {
+		case err != nil && large:
+			return err
+		case err != nil:
+			return errNotAhead
+		case large && r.reliesOn(op):
+			r.done.Passed = append(r.done.Passed, op.SQL)
+		}
+	}
+	return nil
+}
+
+// reliesOn adds the conditions for a query to give in the log what it has given here. It tells whether the transaction's
+// locks see to these.
+func (r *trial) reliesOn(op emit.Op) bool {
+	t := r.tx
+	tables, err := t.space.TablesOf(op.SQL)
+	if err != nil {
+		return false
+	}
+	for _, table := range tables {
+		switch rel := r.portal.Plan.Catalog.RelationByOID(table); {
+		case t.script.Made[table] || rel != nil && rel.IsTemporary():
+		case t.locks.BarsWriters(table):
+			if c := (raftlog.Condition{Relation: table, Index: t.space.Index}); !slices.Contains(r.done.Conditions, c) {
+				r.done.Conditions = append(r.done.Conditions, c)
+			}
+		case !op.Lasts:
+			return false
+		}
+	}
+	return true
+}
