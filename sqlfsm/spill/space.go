@@ -18,6 +18,8 @@ import (
 const (
 	// reserveBytesMax is how much of the disk is left to the log and the databases, or a tenth of a small one.
 	reserveBytesMax = 1 << 30
+	// filesMax is how many a client may have: the node needs the others that the process may open.
+	filesMax = 256
 	// lookBytes is by how much files grow between two looks at the disk.
 	lookBytes = 4 << 20
 )
@@ -29,6 +31,7 @@ type Space struct {
 	HashBytes  int64 // work_mem times hash_mem_multiplier
 	LimitBytes int64 // temp_file_limit; negative for none
 
+	files    int
 	used     int64 // by its files
 	unlooked int64 // what they have grown by since the last look at the disk
 }
@@ -78,6 +81,9 @@ type File struct {
 
 // Create makes an empty one.
 func (s *Space) Create() (*File, error) {
+	if s.files >= filesMax {
+		return nil, pgerr.New(pgerr.InsufficientResources, "the session has %d temporary files", filesMax).WithHint("Close cursors, or raise work_mem.")
+	}
 	file, err := os.CreateTemp(s.Dir, "spill-")
 	if err != nil {
 		return nil, failure("create", err)
@@ -85,6 +91,7 @@ func (s *Space) Create() (*File, error) {
 	if err := os.Remove(file.Name()); err != nil {
 		return nil, failure("create", errors.Join(err, file.Close()))
 	}
+	s.files++
 	return &File{space: s, file: file}, nil
 }
 
@@ -127,7 +134,9 @@ func (f *File) Truncate(size int64) error {
 
 // Close gives the space back. It is idempotent.
 func (f *File) Close() {
-	_ = f.file.Close() // nobody wants what it holds
+	if err := f.file.Close(); !errors.Is(err, os.ErrClosed) { // no other error matters: nobody wants what it holds
+		f.space.files--
+	}
 	f.space.used -= f.size
 	f.size = 0
 }

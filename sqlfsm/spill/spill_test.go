@@ -16,7 +16,7 @@ import (
 func newSpace(t *testing.T, memory int64) *Space {
 	s := &Space{Dir: t.TempDir(), HashBytes: memory, LimitBytes: -1}
 	t.Cleanup(func() {
-		if files, _ := os.ReadDir(s.Dir); s.Used() != 0 || len(files) > 0 {
+		if files, _ := os.ReadDir(s.Dir); s.Used() != 0 || s.files != 0 || len(files) > 0 {
 			t.Errorf("%d bytes and the files %v are left", s.Used(), files)
 		}
 	})
@@ -119,6 +119,14 @@ func TestFailures(t *testing.T) {
 	defer file.Close()
 	if err := file.WriteAt([]byte{1}, 1<<60); pgerr.Code(err) != pgerr.DiskFull {
 		t.Errorf("a file that is larger than the disk: %v", err)
+	}
+	for i := 1; i <= filesMax; i++ {
+		more, err := s.Create()
+		if (i < filesMax) != (err == nil) {
+			t.Fatalf("file %d: %v", i+1, err)
+		} else if err == nil {
+			defer more.Close()
+		}
 	}
 	if _, err := (&Space{Dir: filepath.Join(s.Dir, "none")}).Create(); pgerr.Code(err) != pgerr.IOError {
 		t.Errorf("without a directory: %v", err)
