@@ -132,6 +132,15 @@ func TestRulesAtFormat5(t *testing.T) {
 			t.Errorf("at format %d: %s", version, plan)
 		}
 		wantPlan(t, n, "SELECT FROM t a FULL JOIN t b USING (i)", "Hash")
+		wide := "SELECT i"
+		for column := range 150 {
+			wide += ", i + " + strconv.Itoa(column) + " c" + strconv.Itoa(column)
+		}
+		n.Query("CREATE TABLE wide AS " + wide + " FROM t")
+		const join = "SELECT sum(c149), count(wide) FROM t FULL JOIN wide USING (i)"
+		if plan := n.Query("EXPLAIN " + join); strings.Contains(plan, "Hash") != want || n.Query(join) != "3190|20" {
+			t.Errorf("at format %d: %s, by %s", version, n.Query(join), plan)
+		}
 	}
 }
 
@@ -144,7 +153,7 @@ func TestJoinsKeepRows(t *testing.T) {
 	ruleTables(t, conn, "small", 1000)
 	sqltest.Expect(t, conn, "CREATE TABLE few AS SELECT id * 41 id, k FROM a WHERE id < 9; ANALYZE few; GRANT SELECT ON few, parent, indexed TO PUBLIC; SET ROLE pg_monitor", "")
 	entry := func(alias string) string {
-		return pick("parted;parted;parent;secret;fenced;indexed;few;(SELECT * FROM parted WHERE u > 4);(SELECT id, k FROM secret UNION ALL TABLE three);w") + " " + alias
+		return pick("parted;parted;parent;secret;fenced;indexed;few;(SELECT * FROM parted WHERE u > 4);(SELECT b.id, a.k FROM b LEFT JOIN a ON a.id = b.k);(SELECT id, k FROM secret UNION ALL TABLE three);w") + " " + alias
 	}
 	on := func(a, b string) string {
 		return strings.NewReplacer("$a", a, "$b", b).Replace(pick("$b.id = $a.k;$a.id = $b.id;$b.k = $a.k;$a.k + 0 = $b.k + 0;$a.id::float8 = $b.k::float8") +
@@ -160,6 +169,7 @@ func TestJoinsKeepRows(t *testing.T) {
 			few + " JOIN " + entry("y") + " ON " + on("x", "y") + join() + entry("z") + " ON " + on("y", "z"),
 			few + join() + "(" + entry("y") + join() + "few z ON " + on("z", "y") + ") ON " + on("x", pick("y;z")),
 			few + ", few z, LATERAL (SELECT * FROM " + entry("y") + " WHERE " + on("x", "y") + " AND z.id < 99) y",
+			few + ", few z, LATERAL (SELECT y.* FROM " + entry("y") + join() + "few v ON " + on("v", "y") + " WHERE " + on("x", "y") + ") y",
 		}, ";"))
 		rest := " FROM " + from + " WHERE " + pick("true;true;y.id < 400;y.id IS NULL;z.k = 2;x.k IS NOT NULL;y.k + 0 > 3")
 		sql := "WITH w AS (TABLE parent) SELECT " + pick("count(*), count(y), count(z), sum(x.id), sum(y.k), sum(z.id)"+rest+";x.id, y, z.id"+rest+" ORDER BY y.id, 1, 3, y.k LIMIT 9")

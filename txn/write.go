@@ -3,8 +3,10 @@ package txn
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -36,6 +38,11 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	}
 	if err := p.Plan.CheckReplica(c.settings); err != nil {
 		return result, false, err
+	}
+	if slices.ContainsFunc(p.Plan.Calls, plan.Call.GivesRows) { // else the plan may depend on what the calls give
+		if err := c.advise(ctx, p); err != nil {
+			return result, false, err
+		}
 	}
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err

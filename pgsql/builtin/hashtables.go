@@ -19,7 +19,7 @@ import (
 // also where a table does not fit the memory of the connection's spill.Space and goes to disk.
 
 const (
-	// HashColumnsMax is how many columns hashed_rows has: m1, m2, ….
+	// HashColumnsMax is how many columns hashed_rows has in format 5: m1, m2, …. From format 6 on it has RowSetColumnsMax.
 	HashColumnsMax = 64
 	hashBytesMax   = 1 << 30
 	hashCellBytes  = 80 // what a key, a value or a state takes besides its bytes, about
@@ -36,7 +36,7 @@ func registerHashTables(r *registry) {
 		return types.BlobValue(e.scratch), nil
 	})
 	r.support(EqualKey, true, equalKey)
-	r.supportSet("hashed_rows", 2, numbered("m", HashColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet("hashed_rows", 2, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if g, ok := e.conn.Held(a[0].Int64()).(*hashGroups); ok {
 			return g.scan(e)
 		}

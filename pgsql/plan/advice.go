@@ -25,9 +25,9 @@ func (a planner) asks(q *tree.Query) bool {
 	return a.names.Options.Facts != nil && a.asked.Matter(a.names.Options.Facts)
 }
 
-// adviseClause is advise for the query of a clause of MERGE, which is to be written before undo is called. more are
-// expressions that it gets as targets meanwhile.
-func (a planner) adviseClause(q *tree.Query, more ...tree.Expr) (undo func()) {
+// adviseShared is advise for a query that has parts in common with others, as the clauses of MERGE have. It is to be written
+// before undo is called. more are expressions that it gets as targets meanwhile.
+func (a planner) adviseShared(q *tree.Query, more ...tree.Expr) (undo func()) {
 	defer func(own []tree.Target) { q.Targets = own }(q.Targets)
 	for _, x := range more {
 		q.Targets = append(slices.Clip(q.Targets), tree.Target{X: x})
@@ -35,7 +35,7 @@ func (a planner) adviseClause(q *tree.Query, more ...tree.Expr) (undo func()) {
 	if !a.asks(q) {
 		return func() {}
 	}
-	return optimize.Clause(&a.names.Common, q, a.names.Options.Facts)
+	return optimize.Shared(&a.names.Common, q, a.names.Options.Facts)
 }
 
 // adviseInsert is advise for the queries of INSERT.
@@ -77,11 +77,13 @@ func (a planner) adviseStep(q *tree.Query) {
 	}
 }
 
-// adviseResult is adviseStep for the query whose rows the client gets.
-func (a planner) adviseResult(q *tree.Query) {
-	if ownsCTEs(q) {
-		a.advise(q, nil)
+// adviseResult is advise for the query whose rows the client gets after the first steps. It is to be written before undo is called.
+func (a planner) adviseResult(q *tree.Query) (undo func()) {
+	if !ownsCTEs(q) {
+		return a.adviseShared(q)
 	}
+	a.advise(q, nil)
+	return func() {}
 }
 
 // ownsCTEs tells whether no other step reads the queries of WITH that q does. If so it leaves q no others.

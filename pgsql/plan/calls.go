@@ -225,6 +225,7 @@ func (c *caller) source(r *tree.Entry) {
 	var locking Statement
 	c.guard(r.Query)
 	defer func() { c.names.Common.Leakproof = false }()
+	c.advise(r.Query, nil)
 	query := callQuery(c.noteInner(&locking, func() string { return emit.RowList(&c.names.Common, r.Query, len(r.Columns)) }), effects)
 	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query})
 	c.names.Common.Params++
@@ -349,3 +350,6 @@ func argument(x tree.Expr) (a Argument, ok bool) {
 	}
 	return a, false
 }
+
+// GivesRows tells whether it is no function, but the query of an INSERT.
+func (c Call) GivesRows() bool { return c.Function == 0 && c.Query != nil && c.Columns == 0 }

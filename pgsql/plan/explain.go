@@ -139,6 +139,11 @@ func (st *Statement) Texts() []string {
 	for _, op := range st.Ops {
 		texts = append(texts, op.SQL)
 	}
+	for _, call := range st.Calls {
+		if call.GivesRows() {
+			texts = append(texts, call.Query.Texts()...)
+		}
+	}
 	if st.Rowwise != nil {
 		for _, part := range st.Rowwise.Parts {
 			texts = append(texts, part.Texts()...)

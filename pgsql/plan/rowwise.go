@@ -257,7 +257,7 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 		r.Stages = append(r.Stages, stage)
 	}
 	if result != nil {
-		p.adviseResult(result)
+		defer p.adviseResult(result)()
 		r.Result = p.formula(result, nil)
 		p.hide(r.Result)
 	}

@@ -278,7 +278,7 @@ func (c *changing) finishFind() {
 		for _, claim := range changed {
 			rowIDs = append(rowIDs, claim.RowID)
 		}
-		undo = c.adviseClause(c.find, rowIDs...)
+		undo = c.adviseShared(c.find, rowIDs...)
 	}
 	c.Find = c.finding(c.find, nil, changed)
 	undo()

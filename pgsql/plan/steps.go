@@ -64,7 +64,7 @@ func (a planner) step(st *Statement, s *tree.Step) emit.Op {
 			st.OtherTargets = append(st.OtherTargets, rel.OID)
 		}
 	} else if s.Query != nil && st.Tag == "MERGE" {
-		defer a.adviseClause(s.Query)()
+		defer a.adviseShared(s.Query)()
 	} else if s.Query != nil {
 		a.adviseStep(s.Query)
 	}
@@ -88,8 +88,9 @@ func (a planner) selectSteps(st *Statement, q *tree.Query) *Statement {
 	}
 	st.Kind = Write
 	a.first(st)
-	a.adviseResult(q)
+	undo := a.adviseResult(q)
 	st.Ops = append(st.Ops, emit.Op{SQL: emit.Query(&a.names.Common, q), Returns: true})
+	undo()
 	a.last(st)
 	return st
 }

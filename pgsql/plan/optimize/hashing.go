@@ -21,7 +21,7 @@ type quadratic struct {
 // hashJoins gives the quadratic joins of a query hash tables.
 func (o optimizer) hashJoins(q *tree.Query) (changed bool) {
 	for j := range joinings(q) {
-		if h := o.quadraticJoin(j); h != nil && (o.pays(h) || tree.Outside(q) != nil) { // one table serves all its runs
+		if h := o.quadraticJoin(j); h != nil && o.pays(h) {
 			o.hash(h)
 			o.estimateAnew()
 			changed = true
@@ -36,10 +36,18 @@ func (o optimizer) quadraticJoin(j joining) *quadratic {
 	if !o.findKeys(h) {
 		return nil
 	}
-	if o.indexedFromAround(h) || !o.movable(j, builtin.HashColumnsMax-1) {
+	if o.indexedFromAround(h) || !o.movable(j, o.hashColumns()) {
 		return nil
 	}
 	return h
+}
+
+// hashColumns is how many columns of its inner side a join may read from a hash table.
+func (o optimizer) hashColumns() int {
+	if o.facts.Format5 {
+		return builtin.HashColumnsMax - 1
+	}
+	return builtin.RowSetColumnsMax
 }
 
 // indexedFromAround tells whether an index finds inner rows by a condition that a hash table would not have: one of
@@ -58,7 +66,7 @@ func (o optimizer) indexedFromAround(h *quadratic) bool {
 	})
 }
 
-// hashRepeatedScan gives a sub-query a hash table in the place of the table that it reads for each row of the queries around it.
+// hashRepeatedScan gives a sub-query a hash table in the place of what it reads for each row of the queries around it.
 func (o optimizer) hashRepeatedScan(q *tree.Query) bool {
 	h := o.repeatedScan(q)
 	if h == nil || !o.pays(h) {
@@ -67,28 +75,34 @@ func (o optimizer) hashRepeatedScan(q *tree.Query) bool {
 	if keys := o.combinationsAtMost(h.keys, rowsMax); o.endsEarly(h) && keys*keys < o.size(h.inner[0]) { // a walk passes fewer rows than a key has
 		return false
 	}
+	set(o, &q.From, []tree.FromItem{*h.item})
+	h.item = &q.From[0]
 	o.hash(h)
 	return true
 }
 
-// repeatedScan returns what a sub-query is to the queries around it, if it reads all of an entry for each of their rows.
+// repeatedScan returns what a sub-query is to the queries around it, if it reads all of its FROM for each of their rows.
 func (o optimizer) repeatedScan(q *tree.Query) *quadratic {
 	leaves := tree.Leaves(q.From...)
-	if len(leaves) != 1 || q == o.top || hasArgument(q.Where) {
+	if len(leaves) == 0 || q == o.top || hasArgument(q.Where) {
 		return nil
 	}
-	h := &quadratic{joining: joining{q, &q.From[0], ast.JoinInner, leaves, nil, &q.Where, tree.Conjuncts(q.Where)}, nested: true}
+	all := q.From[0]
+	for _, item := range q.From[1:] {
+		all = &tree.Join{Kind: ast.JoinCross, Left: all, Right: item}
+	}
+	h := &quadratic{joining: joining{q, &all, ast.JoinInner, leaves, nil, &q.Where, tree.Conjuncts(q.Where)}, nested: true}
 	tree.Walk(q.Where, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry != leaves[0] && !slices.Contains(h.outer, v.Entry) {
+		if v, ok := x.(*tree.Var); ok && !slices.Contains(leaves, v.Entry) && !slices.Contains(h.outer, v.Entry) {
 			h.outer = append(h.outer, v.Entry)
 		}
 		_, other := x.(*tree.SubLink)
 		return !other
 	})
-	if !o.findKeys(h) || !o.movable(h.joining, builtin.HashColumnsMax-1) {
+	if !o.findKeys(h) || !o.movable(h.joining, o.hashColumns()) {
 		return nil
 	}
-	if link := o.existsOver(q); link != nil && emit.Membership(link) != nil { // its values are gathered anyway
+	if link := o.existsOver(q); link != nil && len(leaves) == 1 && emit.Membership(link) != nil { // its values are gathered anyway
 		return nil
 	}
 	return h
@@ -117,6 +131,7 @@ func (o optimizer) endsEarly(h *quadratic) bool {
 func (o optimizer) findKeys(h *quadratic) bool {
 	bounds := 0
 	for _, x := range h.conditions {
+		o.findGuardedKeys(h, x)
 		op, _ := x.(*tree.Op)
 		if (h.keepsAll() || !readsOnly(x, h.inner...)) && o.indexed(h, x) {
 			if bounds++; op == nil || !isBound(op.Op) || bounds > 1 { // one bound leaves half of the index
@@ -127,10 +142,9 @@ func (o optimizer) findKeys(h *quadratic) bool {
 			key, probe := op.Args[i], op.Args[1-i]
 			switch {
 			case !readsOnly(key, h.inner...) || !readsOnly(probe, h.outer...):
-			case equality(x) != nil && !h.keepsAll() && !h.nested && (transient(key) || h.kind == ast.JoinInner && o.goesLast(h, probe)):
+			case equality(x) != nil && o.leftToSQLite(h, key, probe):
 				return false
 			case h.nested && mayFail(key) && slices.ContainsFunc(h.conditions, func(y tree.Expr) bool { return y != x && !readsOnly(y, h.inner...) }):
-			case h.keepsAll() && guarded(key, h.conditions):
 			default:
 				if key, probe = emit.JoinKeys(op.Op, key, probe, o.facts.Format5); key != nil {
 					h.keys, h.probes = append(h.keys, key), append(h.probes, probe)
@@ -139,6 +153,33 @@ func (o optimizer) findKeys(h *quadratic) bool {
 		}
 	}
 	return h.keys != nil
+}
+
+// findGuardedKeys takes them from a condition that only rows may see which pass a policy of the outer side. So may its probes.
+func (o optimizer) findGuardedKeys(h *quadratic, x tree.Expr) {
+	guard, hidden := tree.Guarded(x)
+	if guard == nil || h.nested || !readsOnly(guard, h.outer...) {
+		return
+	}
+	for _, y := range tree.Conjuncts(hidden) {
+		op, _ := y.(*tree.Op)
+		for i := 0; op != nil && op.Op.Name == "=" && i < 2; i++ {
+			if !readsOnly(op.Args[i], h.inner...) || !readsOnly(op.Args[1-i], h.outer...) {
+				continue
+			}
+			if key, probe := emit.JoinKeys(op.Op, op.Args[i], op.Args[1-i], o.facts.Format5); key != nil {
+				h.keys, h.probes = append(h.keys, key), append(h.probes, tree.Guard(guard, probe))
+			}
+		}
+	}
+}
+
+// leftToSQLite tells whether it has a way of its own for an equality, which is as good as a hash table.
+func (o optimizer) leftToSQLite(h *quadratic, key, probe tree.Expr) bool {
+	if h.nested { // one of its tables is indexed for less than all are joined
+		return len(h.inner) > 1 && transient(key)
+	}
+	return !h.keepsAll() && (transient(key) || h.kind == ast.JoinInner && o.goesLast(h, probe))
 }
 
 // goesLast tells whether SQLite can turn an inner join around, and search the outer side by x.
@@ -183,7 +224,7 @@ func (o optimizer) indexed(h *quadratic, x tree.Expr) bool {
 
 // searched returns the table that has an index by which a query can find rows for a value of x, or nil.
 func (o optimizer) searched(q *tree.Query, x tree.Expr) *tree.Entry {
-	if x == nil {
+	if !tree.ContainsVar(x) {
 		return nil
 	}
 	v, reads := varOf(x), readsOf(x, scanned(q.From...))
@@ -208,11 +249,6 @@ func (o optimizer) searched(q *tree.Query, x tree.Expr) *tree.Entry {
 	return nil
 }
 
-// guarded tells whether other conditions may be what keeps a key from failing.
-func guarded(key tree.Expr, conditions []tree.Expr) bool {
-	return len(conditions) > 1 && varOf(key) == nil
-}
-
 // mayFail tells whether a key has what is often guarded: a cast, but to text, a division, or a function of a user.
 func mayFail(key tree.Expr) bool {
 	return tree.Contains(key, func(x tree.Expr) bool {
@@ -224,14 +260,31 @@ func mayFail(key tree.Expr) bool {
 	})
 }
 
-// pays tells whether the outer side has enough rows for a hash table.
+// pays tells whether the outer side has enough rows for a hash table, and the inner not too many.
 func (o optimizer) pays(h *quadratic) bool {
 	const loopsMin = 4 // building one costs as much as that many scans
+	if o.multiplies(h) {
+		return false
+	}
 	loops := o.Joined(h.outer)
 	if len(h.outer) == 1 { // a table too many costs little, one too few has no bound
 		loops = max(loops, o.surelyLeft(h.outer[0]))
 	}
-	return loops >= loopsMin
+	return loops >= loopsMin || !h.nested && tree.Outside(h.q) != nil // one table serves all runs of a sub-query
+}
+
+// multiplies tells whether the inner side is a join that has far more rows than its tables, as long as it knows no outer row.
+// For an outer join SQLite computes it so anyway.
+func (o optimizer) multiplies(h *quadratic) bool {
+	tables := scanned(*h.item)
+	if h.kind != ast.JoinInner || len(tables) == 1 {
+		return false
+	}
+	rows := 0.0
+	for _, r := range tables {
+		rows += o.size(r)
+	}
+	return NewEstimator(&tree.Query{From: []tree.FromItem{*h.item}, Where: allOf(h.filters())}, o.facts).Joined(tables) > caution*rows
 }
 
 // hash has the inner side make a hash table, and the join read that.

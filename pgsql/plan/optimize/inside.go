@@ -79,10 +79,14 @@ func storedIn(v *tree.Var) (all []*tree.Var) {
 	}
 	for _, branch := range branches(r) {
 		column := columnIn(branch, v)
-		if column == nil || len(tree.Leaves(branch.From...)) > 1 || storedIn(column) == nil {
+		if column == nil || len(tree.Leaves(branch.From...)) > 1 {
 			return nil
 		}
-		all = append(all, storedIn(column)...)
+		stored := storedIn(column)
+		if stored == nil {
+			return nil
+		}
+		all = append(all, stored...)
 	}
 	return all
 }
@@ -135,6 +139,24 @@ func (o optimizer) searchBy(v *tree.Var) *search {
 	return &s
 }
 
+// searchJoin is searchBy for a join of tables. It returns nil unless a unique key leads from the table of the column to each other one.
+func (o optimizer) searchJoin(tables []*tree.Entry, v *tree.Var) *search {
+	if v == nil || !slices.Contains(tables, v.Entry) || slices.ContainsFunc(tables, func(r *tree.Entry) bool { return !r.Plain() }) {
+		return nil
+	}
+	s, reached := o.searchBy(v), []*tree.Entry{v.Entry}
+	for s != nil && len(reached) < len(tables) {
+		next := slices.IndexFunc(tables, func(r *tree.Entry) bool {
+			return !slices.Contains(reached, r) && tree.UniqueMatch(r, allOf(o.Conditions(reached, r)))
+		})
+		if next < 0 {
+			return nil
+		}
+		reached, s.cost = append(reached, tables[next]), s.cost+s.rows*(descentCost+nearCost)
+	}
+	return s
+}
+
 // left is how many rows of an entry its own conditions leave. A table with descendants has no statistics of its own.
 func (o optimizer) left(r *tree.Entry) float64 {
 	rows := o.Matches(nil, r)
@@ -148,12 +170,15 @@ func (o optimizer) left(r *tree.Entry) float64 {
 	return rows
 }
 
-// lookUpRows makes a LATERAL sub-query of a closed entry that is joined to few rows, with the conditions of the join.
+// lookUpRows makes a LATERAL sub-query of a closed entry that is joined to few rows, with the conditions of the join. A join
+// on the right of a LEFT JOIN is as closed.
 func (o optimizer) lookUpRows(q *tree.Query) (changed bool) {
-	if o.changes(q) || !slices.ContainsFunc(tree.Leaves(q.From...), o.closed) {
+	if o.changes(q) {
 		return false
 	}
-	o.fewRowsFirst(q)
+	if slices.ContainsFunc(tree.Leaves(q.From...), o.closed) {
+		o.fewRowsFirst(q)
+	}
 	for j := range joinings(q) {
 		if keys := o.lookupKeys(j); keys != nil {
 			o.moveAway(j, append(keys, j.filters()...)).Lateral, changed = true, true
@@ -166,7 +191,7 @@ func (o optimizer) lookUpRows(q *tree.Query) (changed bool) {
 // fewRowsFirst changes the order of inner joins where a closed entry can then be looked up.
 func (o optimizer) fewRowsFirst(q *tree.Query) {
 	leaves := tree.Leaves(q.From...)
-	if slices.ContainsFunc(leaves, func(r *tree.Entry) bool { return r.Lateral || r.Function != nil && tree.HasVars(r.Function.Calls) }) {
+	if slices.ContainsFunc(leaves, dependent) {
 		return
 	}
 	if len(leaves) > joinedMax || slices.ContainsFunc(joins(q.From...), isOuter) {
@@ -192,6 +217,11 @@ func (o optimizer) fewRowsFirst(q *tree.Query) {
 	}
 }
 
+// dependent tells whether an entry may read those before it.
+func dependent(r *tree.Entry) bool {
+	return r.Lateral || r.Hashed() || r.Function != nil && tree.HasVars(r.Function.Calls)
+}
+
 // needed is how many of some rows a query reads whose join begins with an entry.
 func (o optimizer) needed(q *tree.Query, first *tree.Entry, rows float64) float64 {
 	if key := firstKey(q); endsAtLimit(q) && len(q.Order) == 0 || key != nil && key.Entry == first && inOrder(key) {
@@ -202,17 +232,22 @@ func (o optimizer) needed(q *tree.Query, first *tree.Entry, rows float64) float6
 
 // lookupKeys returns the equalities by which the inner side is to be looked up, nil where it is better read as a whole.
 func (o optimizer) lookupKeys(j joining) (keys []tree.Expr) {
-	r := j.inner[0]
-	if len(j.inner) > 1 || j.keepsAll() || !o.closed(r) {
+	r, tables := j.inner[0], scanned(*j.item)
+	searchBy, rows := o.searchBy, o.left(r)
+	switch {
+	case len(j.inner) == 1 && !j.keepsAll() && o.closed(r):
+	case j.kind == ast.JoinLeft && len(tables) > 1 && !slices.ContainsFunc(j.inner, o.closed):
+		searchBy, rows = func(v *tree.Var) *search { return o.searchJoin(tables, varOf(v)) }, o.Joined(tables)
+	default:
 		return nil
 	}
 	var best *search
 	for _, x := range j.conditions {
 		v := restricted(x, func(y tree.Expr) bool { return !readsOnly(y, j.outer...) })
-		if v == nil || v.Entry != r || equality(x) == nil {
+		if v == nil || !slices.Contains(j.inner, v.Entry) || equality(x) == nil {
 			continue
 		}
-		if s := o.searchBy(v); s != nil && s.bounded && (best == nil || s.cost < best.cost) {
+		if s := searchBy(v); s != nil && s.bounded && (best == nil || s.cost < best.cost) {
 			best = s
 		}
 		keys = append(keys, x)
@@ -224,7 +259,7 @@ func (o optimizer) lookupKeys(j joining) (keys []tree.Expr) {
 	if tree.Contains(r.Filter, calls) {
 		each = callCost
 	}
-	if best == nil || loops*(lookupCost+best.cost+each*best.rows) >= o.left(r)*(1+SortCost+each) || !o.movable(j, builtin.RowSetColumnsMax) {
+	if best == nil || loops*(lookupCost+best.cost+each*best.rows) >= rows*(1+SortCost+each) || !o.movable(j, builtin.RowSetColumnsMax) {
 		return nil
 	}
 	return keys
@@ -294,41 +329,59 @@ func (o optimizer) moveInside(r *tree.Entry, x tree.Expr) {
 	}
 }
 
-// moveOrderInside has the first entry of a query with ORDER BY … LIMIT give its rows in the order of an index, if it is a table behind
-// its policies. Of each descendant of a table it takes the first rows alone, also for min and max.
+// moveOrderInside serves ORDER BY … LIMIT by an index of a closed table.
 func (o optimizer) moveOrderInside(q *tree.Query) bool {
-	leaves := tree.Leaves(q.From...)
-	if len(leaves) == 0 || leaves[0].Kind != tree.RelationEntry || leaves[0] == o.target || q.Sets != nil || tree.OuterJoinedEntry(q, leaves[0]) {
-		return false
-	}
-	r, wanted := leaves[0], o.wanted(q)
-	inside := tree.Inside{Where: r.Inside.Where}
-	if ends := extremesOf(q); len(ends) == 1 && r.Family != nil {
-		inside.Order, inside.Limit, wanted = []tree.SortKey{{X: ends[0].Args[0], Desc: ends[0].Fn.Name == "max"}}, tree.NewInt(1, types.Int8OID), 1
-	} else if firstKey(q) != nil {
-		inside.Order, inside.Limit = slices.Clone(q.Order), lastRow(q)
-	}
-	columns := slices.IndexFunc(inside.Order, func(k tree.SortKey) bool {
-		v, ok := k.X.(*tree.Var)
-		return !ok || v.Entry != r
-	})
-	if columns == 0 || inside.Order == nil || !inOrder(inside.Order[0].X.(*tree.Var)) {
-		return false
-	}
-	switch {
-	case r.Family == nil && o.barrier(r):
-		if inside.Limit = nil; columns > 0 {
-			inside.Order = inside.Order[:columns]
+	return q.Sets == nil && (o.orderBehindBarrier(q) || o.firstOfEachDescendant(q))
+}
+
+// keysOf returns the first keys of an order that are columns of an entry.
+func keysOf(r *tree.Entry, order []tree.SortKey) (keys []tree.SortKey) {
+	for _, k := range order {
+		v := varOf(k.X)
+		if v == nil || v.Entry != r || v.OID != k.X.Type() {
+			break
 		}
-	case !plainFamily(r) || columns > 0 || len(leaves) > 1 || r.Claimed || o.locksLater(joining{q: q}) || tree.ContainsVar(inside.Limit) || tree.IsVolatile(inside.Limit) ||
-		caution*wanted*float64(len(r.Family)) > o.size(r) || q.Where != nil && (!readsOnly(q.Where, r) || tree.Contains(q.Where, calls)):
+		k.X = tree.Unshared(v)
+		keys = append(keys, k)
+	}
+	return keys
+}
+
+// orderBehindBarrier has a table behind its policies give its rows in order. SQLite takes them as they come if it is the first of its join.
+func (o optimizer) orderBehindBarrier(q *tree.Query) bool {
+	key, leaves := firstKey(q), tree.Leaves(q.From...)
+	if len(leading(key)) == 0 || key.Entry.Family != nil || !o.barrier(key.Entry) || o.changes(q) || keysOf(key.Entry, q.Order) == nil {
+		return false
+	}
+	r := key.Entry
+	switch at := slices.Index(leaves, r); {
+	case len(leaves) > 0 && scanned(q.From...)[0] == r:
+	case at < 0 || slices.ContainsFunc(joins(q.From...), isOuter) || slices.ContainsFunc(leaves, dependent):
 		return false
 	default:
-		inside.Where = tree.Both(inside.Where, tree.Unshared(q.Where))
+		o.list(q, slices.Concat(leaves[at:at+1], leaves[:at], leaves[at+1:]))
 	}
-	for i := range inside.Order {
-		inside.Order[i].X = tree.Unshared(inside.Order[i].X)
+	set(o, &r.Inside.Order, keysOf(r, q.Order))
+	return true
+}
+
+// firstOfEachDescendant has a query over a table with descendants take the first rows of each alone, also for min and max.
+func (o optimizer) firstOfEachDescendant(q *tree.Query) bool {
+	leaves := tree.Leaves(q.From...)
+	if len(leaves) != 1 || !plainFamily(leaves[0]) || leaves[0] == o.target || leaves[0].Claimed {
+		return false
 	}
-	set(o, &r.Inside, inside)
+	r, order, limit, wanted := leaves[0], q.Order, lastRow(q), o.wanted(q)
+	if ends := extremesOf(q); len(ends) == 1 {
+		order, limit, wanted = []tree.SortKey{{X: ends[0].Args[0], Desc: ends[0].Fn.Name == "max"}}, tree.NewInt(1, types.Int8OID), 1
+	} else if firstKey(q) == nil {
+		return false
+	}
+	keys := keysOf(r, order)
+	if len(keys) < len(order) || !inOrder(varOf(keys[0].X)) || caution*wanted*float64(len(r.Family)) > o.size(r) || o.locksLater(joining{q: q}) ||
+		tree.ContainsVar(limit) || tree.IsVolatile(limit) || q.Where != nil && (!readsOnly(q.Where, r) || tree.Contains(q.Where, calls)) {
+		return false
+	}
+	set(o, &r.Inside, tree.Inside{Where: tree.Both(r.Inside.Where, tree.Unshared(q.Where)), Order: keys, Limit: limit})
 	return true
 }

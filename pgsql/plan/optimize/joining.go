@@ -40,8 +40,11 @@ func joiningOf(q *tree.Query, join *tree.Join) joining {
 	if !isOuter(join) {
 		j.kind = ast.JoinInner
 	}
-	if !slices.ContainsFunc(joins(q.From...), isOuter) {
+	switch {
+	case !slices.ContainsFunc(joins(q.From...), isOuter):
 		j.conditions = conjunctsOf(q)
+	case !isOuter(join) && !slices.ContainsFunc(tree.Leaves(join), func(r *tree.Entry) bool { return tree.OuterJoinedEntry(q, r) }):
+		j.conditions = append(j.conditions, tree.Conjuncts(q.Where)...)
 	}
 	return j
 }
@@ -148,7 +151,11 @@ func independent(r *tree.Entry, within map[*tree.CTE]bool) bool {
 	case r.Lateral || tree.HasVars(r.Sample) || readsOther(r.Inside.Where, r) || hasArgument(r.Inside.Where):
 		return false
 	case r.Function != nil:
-		return !tree.HasVars(r.Function.Calls)
+		calls := newQuery()
+		for _, x := range r.Function.Calls {
+			calls.Targets = append(calls.Targets, tree.Target{X: x})
+		}
+		return standsAlone(calls)
 	case r.Source() == nil || within[r.CTE]:
 		return true
 	}
@@ -196,6 +203,9 @@ func (o optimizer) moveAway(j joining, where []tree.Expr) *tree.Entry {
 		aliases = append(aliases, r.Alias)
 	}
 	q.From, to.Query, to.Alias = []tree.FromItem{item}, q, strings.Join(aliases, "_")
-	o.common.Placed[to], o.common.Placed[j.inner[0]] = o.common.Placed[j.inner[0]], false
+	o.common.Placed[to] = o.common.Placed[j.inner[0]]
+	for _, r := range j.inner {
+		delete(o.common.Placed, r)
+	}
 	return to
 }

@@ -32,9 +32,9 @@ func Query(c *tree.Common, q *tree.Query, target *tree.Entry, f *distribution.Fa
 	optimizer{NewEstimator(q, f), c, q, target, new([]func())}.run(orderMatters(q))
 }
 
-// Clause is Query for a clause of MERGE, which shares its entries and its condition with the others. undo is to be called
+// Shared is Query for one that has entries or expressions in common with others, as a clause of MERGE has. undo is to be called
 // when it has been written.
-func Clause(c *tree.Common, q *tree.Query, f *distribution.Facts) (undo func()) {
+func Shared(c *tree.Common, q *tree.Query, f *distribution.Facts) (undo func()) {
 	o := optimizer{NewEstimator(q, f), c, q, nil, new([]func())}
 	o.run(true)
 	return func() {

@@ -66,6 +66,9 @@ func ordersAlike(link *tree.SubLink) bool {
 //
 //	x > ALL (SELECT * FROM (VALUES ((SELECT v … ORDER BY v LIMIT 1)), (…), (…)) WHERE EXISTS (SELECT v …))
 func (o optimizer) reduceAnyAll(q *tree.Query) (changed bool) {
+	if q != o.top {
+		return false
+	}
 	for _, link := range tree.SubLinks(q) {
 		if !reducible(link) {
 			continue
@@ -92,7 +95,14 @@ func reducible(link *tree.SubLink) bool {
 		return false
 	}
 	name, all := link.Ops[0].Name, link.Kind == ast.AllSubLink
-	return (name != "=" || all) && (name != "<>" || !all) && ordersAlike(link) && repeatable(link)
+	if name == "=" && !all || name == "<>" && all || !ordersAlike(link) || tree.Outside(link.Query) != nil {
+		return false
+	}
+	locks := false
+	tree.EachQuery(link.Query, func(q *tree.Query) { locks = locks || len(q.Locking) > 0 })
+	return !locks && !slices.ContainsFunc(tree.SubLinks(link.Query), func(inner *tree.SubLink) bool { // one within another would multiply
+		return inner.Ops != nil && (inner.Kind == ast.AllSubLink || !nativeIn(inner))
+	})
 }
 
 // comparedRows returns a query over that of a test, and the values that the test compares as expressions in it.

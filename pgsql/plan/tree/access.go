@@ -156,7 +156,22 @@ func Behind(guard, x Expr) Expr {
 	if hidden == nil {
 		return all
 	}
-	return Both(all, &Template{Base: TypedBool(-1), SQL: "(CASE WHEN $1 THEN $2 END)", Args: []Expr{guard, hidden}})
+	return Both(all, Guard(guard, hidden))
+}
+
+const guardSQL = "(CASE WHEN $1 THEN $2 END)"
+
+// Guard is x for the rows that pass a guard. For others it is NULL, and x is not computed.
+func Guard(guard, x Expr) Expr {
+	return &Template{Base: Typed(x.Type(), -1, -1), SQL: guardSQL, Args: []Expr{guard, x}}
+}
+
+// Guarded returns what Guard was given, or nil.
+func Guarded(x Expr) (guard, hidden Expr) {
+	if t, ok := x.(*Template); ok && t.SQL == guardSQL {
+		return t.Args[0], t.Args[1]
+	}
+	return nil, nil
 }
 
 // PushDown repeats the comparisons of WHERE with constants in the filters of their tables, where indexes serve them.
