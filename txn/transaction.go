@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/settings"
@@ -197,7 +198,11 @@ func (t *Transaction) statementStep(p *Portal) *script.Step {
 	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.operations(st.Number)); p.Plan.Target != 0 {
 		st.Tables = []uint32{p.Plan.Target}
 	}
-	st.Tables = append(st.Tables, p.Plan.Rewritten()...)
+	for _, table := range p.Plan.Rewritten() {
+		if t.locks.Has(locks.OnTable(table, locks.AccessExclusive)) { // under a weaker lock only hidden columns get new values
+			st.Tables = append(st.Tables, table)
+		}
+	}
 	for _, it := range p.Plan.TableLocks {
 		if p.Plan.Clears && it.BarsWriters() {
 			st.Tables = append(st.Tables, it.Key.Relation)
