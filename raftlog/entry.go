@@ -128,6 +128,11 @@ const (
 	OpFillColumn
 	OpClearTables // from Version6 on: the tables Params lose all rows; one that refers to another comes before it
 	OpDropIndex   // from Version6 on: the index Params[0] goes, if it is there
+	// The kinds of an index that is built in pieces, from Version6 on. Stage is the number of the build, SQL the CREATE INDEX.
+	OpFillIndex    // each set of Params is a key and its rowid
+	OpCatchUpIndex // up to Params[0] (INTEGER) rows that have changed meanwhile get their present keys
+	OpAdoptIndex   // the keys become the index; if Params[0] (INTEGER), after catching up with all rows
+	OpDropBuild    // what there is of the build goes
 
 	opStepEnd
 )
@@ -142,7 +147,8 @@ var kindNames = map[OpKind]string{
 	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
 	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 	OpDropColumns: "drop columns", OpFillColumn: "fill a new column", OpClearTables: "empty tables", OpDropIndex: "drop an index",
-	OpCompact: "give space back",
+	OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
+	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop the keys of an index",
 }
 
 // String says what the kind does.
@@ -168,7 +174,7 @@ type Operation struct {
 	Verb      int           // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	Sequences bool          // SQL reads or writes the tables of sequences by itself
 	Defers    bool          // SQL declares a foreign key that is checked at the end of transactions
-	Stage     uint64        // for the stage kinds
+	Stage     uint64        // for the stage kinds, and those of an index build
 	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
 	Expect    []byte        // nil, or the digest of the result that the client was shown
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them

@@ -13,17 +13,18 @@ var _ builtin.Lister = (*functions)(nil)
 
 // lists are the functions that give rows of what a session knows, by their prosrc.
 var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
-	"polyreme_nodes":          (*functions).listNodes,
-	"pg_hba_file_rules":       (*functions).listRules,
-	"pg_ident_file_mappings":  (*functions).listMappings,
-	"pg_cursor":               (*functions).listCursors,
-	"pg_listening_channels":   (*functions).listChannels,
-	"pg_lock_status":          (*functions).listLocks,
-	"pg_prepared_statement":   (*functions).listPrepared,
-	"pg_prepared_xact":        (*functions).listTransactions,
-	"pg_stat_get_activity":    (*functions).listActivity,
-	"pg_stat_statements_1_10": (*functions).listStatements,
-	"show_all_settings":       (*functions).listSettings,
+	"polyreme_nodes":            (*functions).listNodes,
+	"pg_hba_file_rules":         (*functions).listRules,
+	"pg_ident_file_mappings":    (*functions).listMappings,
+	"pg_cursor":                 (*functions).listCursors,
+	"pg_listening_channels":     (*functions).listChannels,
+	"pg_lock_status":            (*functions).listLocks,
+	"pg_prepared_statement":     (*functions).listPrepared,
+	"pg_prepared_xact":          (*functions).listTransactions,
+	"pg_stat_get_activity":      (*functions).listActivity,
+	"pg_stat_get_progress_info": (*functions).listProgress,
+	"pg_stat_statements_1_10":   (*functions).listStatements,
+	"show_all_settings":         (*functions).listSettings,
 }
 
 // List runs one of lists.

@@ -32,6 +32,9 @@ func (x *executor) other(op *raftlog.Operation) error {
 		}
 	case raftlog.OpDropColumns:
 		if names := textsOf(op.Params); len(names) > 1 {
+			if err := x.spoilBuilds(names[0], true); err != nil {
+				return err
+			}
 			return x.conn.Define(names[0], op.SQL, names[1:]...)
 		}
 	case raftlog.OpFillColumn:
@@ -82,6 +85,9 @@ func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementR
 		x.log.foreign = true
 	}
 	for _, table := range tables {
+		if err := x.spoilBuilds(table, false); err != nil {
+			return err
+		}
 		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table)}, result, false); err != nil {
 			return err
 		}

@@ -195,7 +195,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		}
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
-	case raftlog.OpStageExec, raftlog.OpClearTables:
+	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild:
 	default:
 		return x.other(op)
 	}
@@ -208,6 +208,8 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		err = x.stageExec(session, op, result)
 	case raftlog.OpClearTables:
 		err = x.clearTables(op, result)
+	case raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild:
+		err = x.build(op, result)
 	default:
 		err = x.exec(op, result, digest)
 	}

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/script"
 )
@@ -18,7 +20,8 @@ import (
 // Every node runs DDL from the log, where nobody can cancel it and all writes wait. So what goes over the rows of a large
 // table is done ahead, once the statement has its locks. It is tried in a workspace of its own, which has the newest state
 // and all that the transaction did: the state that the log will run it on. The checks that pass there are left out of the
-// statement (script.Ahead), which then goes its usual way. Its entry says that the tables which they have read are unchanged.
+// statement, and the keys of its indexes go ahead of it (build.go). What is left (script.Ahead) goes its usual way. Its entry
+// says that the tables which the trial has read are unchanged.
 //
 // Where that cannot be done the statement stays as it was planned.
 
@@ -31,6 +34,12 @@ type trial struct {
 	portal *Portal
 	large  map[string]emit.Op // the operations that go over large tables, by their texts
 	done   script.Ahead
+
+	builds   map[string]*build // those of large that make indexes
+	sorted   []*build          // in the order in which keys has their pieces
+	keys     *spill.Spool
+	pieces   int           // that were sent
+	followed raftlog.Index // that all nodes must have applied at the next wait for them
 }
 
 // errNotAhead ends a trial which has failed for another reason than the rows of its tables. The usual way tells the client.
@@ -44,33 +53,38 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 	if err := t.reachIndex(ctx, max(t.index, t.admitted)); err != nil {
 		return err
 	}
-	r := &trial{tx: t, portal: p}
+	r := &trial{tx: t, portal: p, builds: map[string]*build{}}
 	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil || len(r.large) == 0 {
 		return err
 	}
-	switch err := r.run(ctx); {
-	case errors.Is(err, errNotAhead):
-		return context.Cause(ctx)
-	case err != nil:
+	if err := r.work(ctx); err != nil {
+		if r.dropTracked(ctx); errors.Is(err, errNotAhead) {
+			return context.Cause(ctx)
+		}
 		return t.translate(p.Plan, err)
 	}
-	p.ahead = &r.done
-	return nil
+	if p.ahead = &r.done; len(r.builds) == 0 || !t.stands() {
+		return nil
+	}
+	if err := t.reachIndex(ctx, t.index); err != nil {
+		return err
+	}
+	return t.move(ctx) // to a state that has the keys
 }
 
 // mayWorkAhead tells whether a trial of a statement shows what the log will find, and fits a workspace.
 func (t *Transaction) mayWorkAhead(st *plan.Statement) bool {
-	if st.Kind != plan.Schema || !slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Checks != "" }) {
+	if st.Kind != plan.Schema || !slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Checks != "" || op.Pieces != nil }) {
 		return false
 	}
 	return t.node.Store.Version() >= raftlog.Version6 && t.unseen == 0 && writesNoRows(st) &&
 		!slices.ContainsFunc(t.held, func(w heldWrite) bool { return !writesNoRows(w.portal.Plan.Statement) })
 }
 
-// writesNoRows tells whether a statement is DDL that leaves the rows of tables as they are.
+// writesNoRows tells whether a statement is DDL that writes nothing for each row of a table, but for indexes that can be built ahead.
 func writesNoRows(st *plan.Statement) bool {
 	return st.Kind == plan.Schema && !st.Fills && !st.Effects.Has(effect.Draws) &&
-		!slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Builds != "" })
+		!slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Builds != "" && op.Pieces == nil })
 }
 
 // overLargeTables returns the operations that are to be done ahead. Many tables, like partitions, are large together.
@@ -80,7 +94,7 @@ func (t *Transaction) overLargeTables(ctx context.Context, ops []emit.Op) (large
 	large = map[string]emit.Op{}
 	err = t.node.Store.Read(ctx, func(conn *sqlite.Conn) error {
 		for _, op := range ops {
-			table := op.Checks
+			table := cmp.Or(op.Checks, op.Builds)
 			if there, err := conn.HasTable(table); err != nil {
 				return err
 			} else if !there {
@@ -102,6 +116,25 @@ func (t *Transaction) overLargeTables(ctx context.Context, ops []emit.Op) (large
 	return large, err
 }
 
+// work does all that is to be done ahead.
+func (r *trial) work(ctx context.Context) error {
+	t := r.tx
+	defer t.building.Store(nil)
+	for _, op := range r.portal.Plan.Ops {
+		if r.large[op.SQL].Pieces != nil {
+			if err := r.beginBuild(ctx, op); err != nil {
+				return err
+			}
+		}
+	}
+	r.keys = t.Space().NewSpool(t.largeBytes())
+	defer r.keys.Close()
+	if err := r.run(ctx); err != nil {
+		return err
+	}
+	return r.sendKeys(ctx)
+}
+
 // run tries the statement. The transaction stays as it is.
 func (r *trial) run(ctx context.Context) (err error) {
 	t := r.tx
@@ -116,9 +149,17 @@ func (r *trial) run(ctx context.Context) (err error) {
 	}
 	st := t.step(r.portal, script.Check)
 	t.equipLog(st)
-	t.space.Conn.SpillTo(t.Space())
+	files := t.Space()
+	files.SortBytes = t.settings.MaintenanceBytes
+	t.space.Conn.SpillTo(files)
 	operations := r.portal.operations(st.Number)
 	for i := range operations {
+		if b := r.builds[operations[i].SQL]; b != nil {
+			if err := r.sort(ctx, b); err != nil {
+				return err
+			}
+			continue
+		}
 		op, large := r.large[operations[i].SQL]
 		switch _, err := t.run(ctx, st, operations[i:i+1]); {
 		case err != nil && large:
@@ -144,12 +185,17 @@ func (r *trial) reliesOn(op emit.Op) bool {
 		switch rel := r.portal.Plan.Catalog.RelationByOID(table); {
 		case t.script.Made[table] || rel != nil && rel.IsTemporary():
 		case t.locks.BarsWriters(table):
-			if c := (raftlog.Condition{Relation: table, Index: t.space.Index}); !slices.Contains(r.done.Conditions, c) {
-				r.done.Conditions = append(r.done.Conditions, c)
-			}
+			r.keepsUnchanged(table)
 		case !op.Lasts:
 			return false
 		}
 	}
 	return true
+}
+
+// keepsUnchanged adds the condition that a table stays as the trial's workspace has found it.
+func (r *trial) keepsUnchanged(table uint32) {
+	if c := (raftlog.Condition{Relation: table, Index: r.tx.space.Index}); !slices.Contains(r.done.Conditions, c) {
+		r.done.Conditions = append(r.done.Conditions, c)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"log/slog"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"polyreme/locks"
@@ -55,6 +56,8 @@ type Node struct {
 	Now    func() time.Time
 	Leads  func() bool // tells whether this node leads the cluster
 	Logger *slog.Logger
+	// AwaitFollowers waits a short while for the other nodes to have applied the log up to an index.
+	AwaitFollowers func(context.Context, raftlog.Index)
 
 	Catalogs   *plans.Catalogs
 	Plans      *plans.Cache
@@ -121,6 +124,7 @@ type Client struct {
 	functions catalogFunctions
 	watcher   sqlite.Watcher
 	spill     spill.Space
+	building  atomic.Pointer[BuildProgress]
 }
 
 // NewClient returns a client that begins with some settings.

@@ -69,7 +69,7 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 	if t.stands() {
 		e.Dirties = t.space.Dirties()
 	}
-	if t.inWorkspace() || s.WorkedAhead() {
+	if e.Unchanged = s.AheadConditions(); t.inWorkspace() {
 		if err := t.checkLockedNames(ctx); err != nil {
 			return nil, err
 		}

@@ -195,7 +195,7 @@ func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
 func (t *Transaction) statementStep(p *Portal) *script.Step {
 	t.sequences.own(p.Plan.Sequences())
 	st := &script.Step{Form: script.Statement, Number: t.script.Number(), Plan: p.Plan, Params: p.Params, Settings: t.settings, Catalog: p.Plan.Catalog}
-	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.operations(st.Number)); p.Plan.Target != 0 {
+	if st.Ahead, st.Operations = p.ahead, p.ahead.Rest(p.Plan.Statement, p.operations(st.Number)); p.Plan.Target != 0 {
 		st.Tables = []uint32{p.Plan.Target}
 	}
 	for _, table := range p.Plan.Rewritten() {

@@ -23,16 +23,17 @@ type Row map[string]types.Value
 
 // listed are the functions that a Lister serves, by their prosrc, and what they are called with.
 var listed = map[string]string{
-	"polyreme_nodes":         "",
-	"pg_hba_file_rules":      "",
-	"pg_ident_file_mappings": "",
-	"pg_cursor":              "",
-	"pg_listening_channels":  "",
-	"pg_lock_status":         "",
-	"pg_prepared_statement":  "",
-	"pg_prepared_xact":       "",
-	"pg_stat_get_activity":   "$1",
-	"show_all_settings":      "",
+	"polyreme_nodes":            "",
+	"pg_hba_file_rules":         "",
+	"pg_ident_file_mappings":    "",
+	"pg_cursor":                 "",
+	"pg_listening_channels":     "",
+	"pg_lock_status":            "",
+	"pg_prepared_statement":     "",
+	"pg_prepared_xact":          "",
+	"pg_stat_get_activity":      "$1",
+	"pg_stat_get_progress_info": "$1",
+	"show_all_settings":         "",
 }
 
 // Listed returns the functions that a Lister serves, by their prosrc.
@@ -50,6 +51,8 @@ func registerSessionSets(r *registry) {
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
 	registerCounters(r)
+	r.native("(CASE $1 WHEN 403 THEN CASE $2 WHEN 1 THEN 'initializing' WHEN 2 THEN 'scanning table' WHEN 3 THEN 'sorting live tuples' "+
+		"WHEN 4 THEN 'sorting dead tuples' WHEN 5 THEN 'loading tuples in tree' END END)", "pg_indexam_progress_phasename") // of a B-tree
 	expand := sqliteName("_pg_expandarray(anyarray)")
 	r.native("(SELECT e.n FROM pg_index AS i, "+expand+"(i.indkey) AS e WHERE i.indexrelid = $1 AND e.x = $2)",
 		"_pg_index_position(oid,int2)")

@@ -183,6 +183,7 @@ var here = map[string][]change{
 	"lock_timeout":                        {limit(func(s *State) *time.Duration { return &s.LockTimeout })},
 	"log_file_mode":                       {octal},
 	"log_timezone":                        {starts("UTC")},
+	"maintenance_work_mem":                {kept(func(s *State, value string) { s.MaintenanceBytes = integer(value) << 10 })},
 	"max_connections":                     {starts("1000")},
 	"max_prepared_transactions":           {starts("100")},
 	"max_stack_depth":                     {starts("2048")},

@@ -290,7 +290,8 @@ func derive(set map[string]string) *State {
 
 // Memory says when a statement needs temporary files, and how large they may be.
 type Memory struct {
-	WorkBytes     int64   // work_mem
-	HashFactor    float64 // hash_mem_multiplier
-	TempFileBytes int64   // temp_file_limit; negative for none
+	WorkBytes        int64   // work_mem
+	MaintenanceBytes int64   // maintenance_work_mem
+	HashFactor       float64 // hash_mem_multiplier
+	TempFileBytes    int64   // temp_file_limit; negative for none
 }

@@ -59,6 +59,7 @@ func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
+	d.AwaitFollowers = (&followers{cluster: c.Cluster, absent: map[string]time.Time{}}).await
 	d.Values = sequence.New(sequence.Config{
 		Draw: func(ctx context.Context, of uint32, count int, limit time.Duration) ([]int64, error) {
 			return sequence.Draw(ctx, log, time.Now(), of, count, limit)
@@ -78,6 +79,7 @@ func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	d.running.Go(func() { each(d.Open, d.returnValues) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
+	d.repeat((&sweep.Builds{Propose: d.propose, Store: f.Store, Locks: d.locks, Logger: c.Logger}).Sweep)
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
 	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
 	return d

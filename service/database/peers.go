@@ -159,6 +159,7 @@ func guardDisks(c Config) *diskspace.Guard {
 
 func (r *Registry) listen() {
 	r.Cluster.Handle(diskMethod, func(context.Context, []byte) ([]byte, error) { return r.disks.Answer(), nil })
+	r.Cluster.Handle(appliedMethod, r.answerApplied)
 	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })

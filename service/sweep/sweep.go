@@ -1,7 +1,7 @@
 // Package sweep drops temporary relations: those of a session that ends, and those that
-// sessions have left behind.
+// sessions have left behind. It also drops what is left of index builds.
 //
-// They are relations like all others, in a schema pg_temp_<number> that belongs to the session
+// Temporary relations are relations like all others, in a schema pg_temp_<number> that belongs to the session
 // which has the advisory lock of that number.
 package sweep
 

@@ -85,6 +85,12 @@ func IndexTerms(sql string) (table string, terms []string, where string) {
 	return strings.Trim(strings.TrimSpace(table), `"`), terms, strings.TrimPrefix(strings.TrimSpace(rest), "WHERE ")
 }
 
+// IndexHead returns the name of the index that a CREATE INDEX makes, and whether that is unique.
+func IndexHead(sql string) (name string, unique bool) {
+	head, _, _ := strings.Cut(sql, " ON ")
+	return head[strings.LastIndexByte(head, ' ')+1:], strings.HasPrefix(head, "CREATE UNIQUE ")
+}
+
 // splitList takes apart what follows an opening parenthesis: the items up to the closing one, and what comes after that.
 func splitList(list string) (items []string, rest string) {
 	depth, begin, quoted := 1, 0, byte(0)

@@ -57,6 +57,9 @@ const (
 	schemaObjectsMax = 4096
 )
 
+// Newest returns the cookie of the last commit that has changed the schema.
+func (l *SchemaLog) Newest() uint32 { return l.newest.Load() }
+
 // add notes a change that is about to be committed.
 func (l *SchemaLog) add(change schemaChange) {
 	l.mu.Lock()

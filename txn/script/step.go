@@ -97,7 +97,7 @@ func (st *Step) size() int64 {
 func (st *Step) Replanned(next *plans.Plan) *Step {
 	now := *st
 	now.Plan, now.Catalog = next, next.Catalog
-	now.Operations = st.Ahead.Rest(plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
+	now.Operations = st.Ahead.Rest(next.Statement, plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
 	switch {
 	case next.Fills: // its rows are the next step
 		now.Operations = now.Operations[:len(now.Operations)-1]

@@ -73,6 +73,9 @@ func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	if i.Asserted() {
 		return []emit.Op{op, {SQL: d.raiseConflict(r, i), Queries: !indexServes(i)}}
 	}
+	unnamed := *i
+	unnamed.Physical = ""
+	op.Pieces = &emit.Pieces{Index: i.OID, Shape: d.indexSQL(r, &unnamed, where)}
 	return []emit.Op{op}
 }
 

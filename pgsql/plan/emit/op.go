@@ -36,7 +36,14 @@ type Op struct {
 	Sets    int           // SQL runs once for each len(Params)/Sets of Params; 0 means 1
 	Table   string        // of StoreRows
 	Builds  string        // the table of whose rows it makes an index or, with a Verb, a copy
+	Pieces  *Pieces       // of the index that it Builds, if that may be done ahead
 	Checks  string        // the table over whose rows it goes to raise an error, and for nothing else
 	Lasts   bool          // what it Checks stays true whatever others write afterwards
 	Call    int           // of StoreRows, counted from 1
+}
+
+// Pieces describes an index whose keys may come in pieces, ahead of its statement.
+type Pieces struct {
+	Index uint32 // its OID
+	Shape string // its definition without a name, which another plan of the statement has, too
 }

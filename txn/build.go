@@ -1,0 +1,231 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/service/sweep"
+	"polyreme/sqlfsm"
+	"polyreme/txn/script"
+)
+
+// The client's part of an index that is built in short entries (sqlfsm/build.go)
+//
+// The trial of the statement sorts the keys into a temporary file, and then lets its state go. The pieces go to the log one
+// at a time. The transaction holds a lock for the build, and what is left when that has ended the leader sweeps.
+
+const (
+	piecesInLarge = 8       // a piece has that part of the bytes of a large table
+	piecesAhead   = 16      // between two waits for the followers, who may be behind by twice as many
+	keyBytesMax   = 4 << 20 // that fit an entry. Only a hash index can have more
+	// keyOverhead is what storing a key counts for in a piece, besides its bytes.
+	keyOverhead = 32
+	// changeBytes is what catching up with one row counts for in a piece: it reads and writes at random.
+	changeBytes = 256
+	changesMin  = 16 // that a piece catches up with
+	// dropLimit bounds how long a statement that has failed tries to drop its builds.
+	dropLimit = 2 * time.Second
+)
+
+// build is an index of a trial.
+type build struct {
+	script.Built
+	definition string // its CREATE INDEX
+	index      uint32
+	table      *catalog.Relation
+	order      []string // of its keys
+	pieces     []int    // the rows of each, in trial.keys
+	rows       int64
+	bytes      int64 // of all pieces
+}
+
+// BuildPhase is what a build is doing.
+type BuildPhase uint8
+
+// The phases.
+const (
+	Sorting    BuildPhase = iota // the rows are read, and their keys sorted
+	Loading                      // the keys go to the log
+	CatchingUp                   // with the rows that others have changed meanwhile
+)
+
+// BuildProgress is how far the build of an index is.
+type BuildProgress struct {
+	Table, Index uint32
+	Concurrently bool
+	Phase        BuildPhase
+	Rows, Done   int64 // known from Loading on
+}
+
+// Building returns how far the index is that the client builds, nil for none. Any goroutine may call it.
+func (c *Client) Building() *BuildProgress { return c.building.Load() }
+
+func (r *trial) report(b *build, phase BuildPhase, done int64) {
+	r.tx.building.Store(&BuildProgress{Table: b.table.OID, Index: b.index, Concurrently: b.Tracked, Phase: phase, Rows: b.rows, Done: done})
+}
+
+// beginBuild makes an operation one of the trial's builds. One whose table others may write to is tracked from now on.
+func (r *trial) beginBuild(ctx context.Context, op emit.Op) error {
+	t, p := r.tx, r.portal.Plan
+	b := &build{Built: script.Built{Build: sqlfsm.Build(t.random.Uint64()>>1 | 1), Shape: op.Pieces.Shape}, definition: op.SQL, index: op.Pieces.Index}
+	for _, oid := range p.Changes {
+		if catalog.TablePhysical(oid) == op.Builds {
+			b.table = p.Catalog.RelationByOID(oid)
+		}
+	}
+	if b.table == nil || b.table.IsTemporary() || t.oneSnapshot() && (t.reader != nil || t.inWorkspace()) { // an old state lacks the keys
+		return errNotAhead
+	}
+	if b.Tracked = !t.locks.BarsWriters(b.table.OID); b.Tracked {
+		if s, ok := p.Raw.Stmt.(*ast.IndexStmt); !ok || !s.Concurrently || len(t.script.Steps) > 0 {
+			return errNotAhead
+		}
+	}
+	if _, err := t.request(ctx, locks.Request{Items: []locks.Item{sweep.BuildLock(b.Build)}, Patience: t.settings.CommitTimeout}); err != nil {
+		return err
+	}
+	if r.builds[op.SQL] = b; !b.Tracked {
+		return nil
+	}
+	// The triggers name columns, which must still be there.
+	e := &raftlog.Entry{ChangesSchema: true, Operations: b.Build.Track(op.SQL)}
+	e.Dependencies = []raftlog.Dependency{{Relation: b.table.OID, Version: raftlog.SchemaVersion(p.Catalog.VersionOf(b.table.OID))}}
+	if _, err := r.propose(ctx, e); err != nil {
+		return err
+	}
+	return t.reachIndex(ctx, t.index)
+}
+
+// sort keeps the keys that the index has in the trial's workspace, as pieces.
+func (r *trial) sort(ctx context.Context, b *build) (err error) {
+	t := r.tx
+	r.report(b, Sorting, 0)
+	t.watcher.Begin(ctx, t.space.Conn)
+	defer t.watcher.End()
+	var piece []byte
+	rows, tracked := 0, b.Build
+	flush := func() error {
+		err := r.keys.Append(piece)
+		b.bytes += int64(len(piece))
+		b.pieces, b.rows, piece, rows = append(b.pieces, rows), b.rows+int64(rows), piece[:0], 0
+		return err
+	}
+	if !b.Tracked {
+		tracked = 0
+		r.keepsUnchanged(b.table.OID)
+	}
+	b.order, err = t.space.SortKeys(b.definition, tracked, func(key []types.Value) error {
+		switch piece, rows = raftlog.AppendValues(piece, key), rows+1; {
+		case len(piece) > keyBytesMax:
+			return errNotAhead
+		case int64(len(piece)+rows*keyOverhead) >= t.largeBytes()/piecesInLarge:
+			return flush()
+		}
+		return nil
+	})
+	if err != nil {
+		return t.workspaceFailed(ctx, err)
+	} else if rows > 0 {
+		err = flush()
+	}
+	r.sorted = append(r.sorted, b)
+	return err
+}
+
+// sendKeys has the log build the indexes that were sorted.
+func (r *trial) sendKeys(ctx context.Context) error {
+	pieces := r.keys.NewReader(0, int(r.tx.largeBytes()))
+	for _, b := range r.sorted {
+		// An index that some disk has no room for is refused now, and not when it has taken the room of other writes.
+		begin := &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: b.bytes, Operations: []raftlog.Operation{b.Build.Begin(b.order)}}
+		if _, err := r.propose(ctx, begin); err != nil {
+			return err
+		}
+		var done int64
+		for _, rows := range b.pieces {
+			r.report(b, Loading, done)
+			piece, _, err := pieces.Next()
+			keys := make([]types.Value, rows*(len(b.order)+1))
+			if err == nil {
+				_, err = raftlog.DecodeValues(piece, keys)
+			}
+			if err == nil {
+				_, err = r.proposePiece(ctx, b.Build.Fill(keys, rows))
+			}
+			if done += int64(rows); err != nil {
+				return err
+			}
+		}
+		if err := r.catchUp(ctx, b); err != nil {
+			return err
+		}
+		r.done.Built = append(r.done.Built, b.Built)
+	}
+	return nil
+}
+
+// catchUp follows the writers of a tracked build until they leave less than a piece. Where they stay ahead for as many rows
+// as the table had, twice over, it leaves the rest to the statement's entry.
+func (r *trial) catchUp(ctx context.Context, b *build) error {
+	rows := max(r.tx.largeBytes()/piecesInLarge/changeBytes, changesMin)
+	for left := 2*b.rows + rows*rows; b.Tracked && left > 0; left -= rows {
+		r.report(b, CatchingUp, b.rows)
+		result, err := r.proposePiece(ctx, b.Build.CatchUp(b.definition, rows))
+		if err != nil || len(result.Statements) > 0 && result.Statements[0].Changed < rows {
+			return err
+		}
+	}
+	return nil
+}
+
+// proposePiece has the log apply a piece of a build, no faster than all nodes can follow.
+func (r *trial) proposePiece(ctx context.Context, op raftlog.Operation) (raftlog.Result, error) {
+	t := r.tx
+	if r.pieces++; r.pieces%piecesAhead == 0 {
+		if t.node.AwaitFollowers(ctx, r.followed); t.node.Store.AppliedIndex() < r.followed {
+			if err := t.node.Log.WaitApplied(ctx, r.followed); err != nil {
+				return raftlog.Result{}, err
+			}
+		}
+		r.followed = t.index
+	}
+	return r.propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{op}})
+}
+
+// propose has the log apply an entry of a build.
+func (r *trial) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
+	t := r.tx
+	if ctx.Err() != nil {
+		return raftlog.Result{}, context.Cause(ctx)
+	}
+	e.Moment, e.Settings, e.Rehearsed = t.moment, t.entrySettings(t.settings, false), true
+	switch result, err := t.proposeAfterPrepared(ctx, e); {
+	case err != nil, result.Status == raftlog.Applied:
+		return result, err
+	case result.Status == raftlog.Failed:
+		return result, result.Err
+	case result.Status == raftlog.SchemaChanged, result.Status == raftlog.ResultLost:
+		return result, script.Conflict(nil)
+	default:
+		return result, cmp.Or(context.Cause(ctx), result.Unexpected())
+	}
+}
+
+// dropTracked drops the tracked builds of a trial that has failed. The leader would, too, but until then an expression
+// that has failed for a row would keep that row from being mended.
+func (r *trial) dropTracked(ctx context.Context) {
+	ctx, done := context.WithTimeout(context.WithoutCancel(ctx), dropLimit)
+	defer done()
+	for _, b := range r.builds {
+		if b.Tracked {
+			_, _ = r.propose(ctx, &raftlog.Entry{ChangesSchema: true, Operations: []raftlog.Operation{b.Build.Drop()}})
+		}
+	}
+}
