@@ -363,7 +363,7 @@ func (c *Client) handIn(wanted func(Item) bool) []byte {
 	var list []Held
 	size := 0
 	for _, h := range c.holders {
-		for i := 0; wanted != nil && i < len(h.list) && size < handInBytesMax; i++ {
+		for i := 0; wanted != nil && !h.lost && i < len(h.list) && size < handInBytesMax; i++ {
 			if wanted(h.list[i]) {
 				size += h.list[i].Size()
 				list, h.known = append(list, Held{h.owner(), h.list[i], true}), true

@@ -216,6 +216,24 @@ func TestSilentNode(t *testing.T) {
 	})
 }
 
+// TestLostLocksStayLost: a transaction whose lock another has got brings it to no later leader, and asks for no more.
+func TestLostLocksStayLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, a, b, c := newWorld(t)
+		loser, heir := c.NewHolder(1), b.NewHolder(2)
+		expect(t, "the first", request(t, loser, Block, OnTable(1, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"] = true })
+		expect(t, "the heir", request(t, heir, Block, OnTable(1, Share)), Granted)
+		w.with(func() { w.gone["c"] = false })
+		time.Sleep(3 * tick)
+		w.elect("b")
+		expect(t, "beside the heir", request(t, a.NewHolder(3), Fail, OnTable(1, Share)), Granted)
+		expect(t, "the loser", request(t, loser, Block, OnTable(2, Share)), Lost)
+		loser.Release(0)
+		expect(t, "its next transaction", request(t, loser, Block, OnTable(2, Share)), Granted)
+	})
+}
+
 // TestRestart: the locks of a node's earlier run are free as soon as it is back, and it knows the gates.
 func TestRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

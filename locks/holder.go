@@ -150,6 +150,10 @@ func (h *Holder) ask(ctx context.Context, r Request) Grant {
 	c := h.client
 	for {
 		c.mu.Lock()
+		if h.lost {
+			c.mu.Unlock()
+			return Grant{Outcome: Lost}
+		}
 		h.begin()
 		h.requests++
 		h.known, r.number = true, h.requests

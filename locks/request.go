@@ -140,6 +140,7 @@ const (
 	Deadlock            // the wait would never end
 	Abandoned           // the context ended first
 	Unreachable         // no leader could be asked
+	Lost                // the owner has lost locks to others, and must give up (standing.go)
 )
 
 // Grant answers a request.

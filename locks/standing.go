@@ -13,7 +13,8 @@ import (
 // node is back its entries must not overtake those others, who would get 40001 for a fault that is not theirs. So before
 // the leader goes on without a node it marks it in the log (raftlog.NodeMark), and each entry has the condition that its
 // node was not marked after it last heard from the leader. The node hears from it again only when it has handed in all
-// its locks, and is then told which transactions have lost theirs.
+// its locks, and is then told which transactions have lost theirs. These hand in nothing later and get no more locks: a
+// transaction that cannot commit must not cost another one a deadlock.
 
 // lostMax bounds the owners that a node is told of. The conditions on their rows refuse any others.
 const lostMax = 1 << 12

@@ -9,8 +9,8 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -31,9 +31,8 @@ func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err erro
 	return result, nil
 }
 
-// errLocksLost ends a transaction whose node was cut off from the leader, while others got its locks.
-var errLocksLost = script.ConflictError{Client: pgerr.New(pgerr.SerializationFailure, "could not serialize access due to lost locks").
-	WithDetail("This node was out of the leader's reach for some seconds.").WithHint("The transaction might succeed if retried.")}
+// errLocksLost refuses the entry of a transaction that has lost locks.
+var errLocksLost = script.ConflictError{Client: rowlocks.ErrLost()}
 
 // proposeUnderLocks proposes the entry on the condition that the leader has not gone on without this node. Where it has,
 // the node hands in its locks, and the entry goes again unless others have got those of the transaction.

@@ -26,6 +26,8 @@ func Refusal(ctx context.Context, g locks.Grant, names func(context.Context) (*c
 		return pgerr.New(pgerr.LockNotAvailable, "could not obtain lock on %s \"%s\"", what, name)
 	case locks.Deadlock:
 		return ErrDeadlock()
+	case locks.Lost:
+		return ErrLost()
 	case locks.Abandoned:
 		return context.Cause(ctx)
 	case locks.Unreachable:
@@ -38,6 +40,13 @@ func Refusal(ctx context.Context, g locks.Grant, names func(context.Context) (*c
 func ErrDeadlock() error {
 	return pgerr.New(pgerr.DeadlockDetected, "deadlock detected").
 		WithDetail("This transaction and others wait for each other's locks.").
+		WithHint("The transaction might succeed if retried.")
+}
+
+// ErrLost ends a transaction whose node was cut off from the leader, while others got its locks.
+func ErrLost() *pgerr.Error {
+	return pgerr.New(pgerr.SerializationFailure, "could not serialize access due to lost locks").
+		WithDetail("This node was out of the leader's reach for some seconds.").
 		WithHint("The transaction might succeed if retried.")
 }
 
