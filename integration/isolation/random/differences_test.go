@@ -9,6 +9,9 @@ import (
 // pattern of an entry matches another of its transactions, whose statements are joined by semicolons. To mend a
 // difference, delete its entry first.
 var differences = [][]*regexp.Regexp{
+	// A MERGE that has waited for a row which is deleted then matches a new row with the same key. PostgreSQL matches
+	// none, and its INSERT gives 23505.
+	patterns(`(DELETE|SET id).*; .*(INSERT|MERGE)`, `MERGE`),
 	// At REPEATABLE READ, who has taken a key that others have freed since the snapshot gets 40001 when it searches
 	// that table afterwards. PostgreSQL shows both rows with the key.
 	patterns(`REPEATABLE READ.*(INSERT INTO (ctr|uniq|tag|line|stock|t VALUES \([123],)|DELETE FROM (parent|stock)|MERGE|SET (id|name) =).*; .*(SELECT|TABLE|UPDATE|DELETE)`, `DELETE|SET (id|name|pos|live|part) =`),
