@@ -128,6 +128,7 @@ type Relation struct {
 	Owner       uint32
 	RowType     uint32 // composite type of its rows, 0 for sequences and indexes
 	ArrayType   uint32 // array over RowType
+	ArrayName   string // its name, unless that is the usual one: Name after an underscore
 	Columns     []*Column
 	Constraints []*Constraint // in the order of creation
 	Indexes     []*Index      // in the order of creation

@@ -181,8 +181,12 @@ func indexRelation(r *Relation, i *Index) *Relation {
 	}
 	for _, num := range i.Include {
 		if column := r.ColumnByNum(num); column != nil {
+			name := column.Name
+			for n := 1; relation.Column(name) != nil; n++ { // as ChooseIndexColumnNames does
+				name = column.Name + strconv.Itoa(n)
+			}
 			relation.Columns = append(relation.Columns, &Column{
-				Num: int16(len(relation.Columns) + 1), Name: column.Name, Type: column.Type, Typmod: column.Typmod,
+				Num: int16(len(relation.Columns) + 1), Name: name, Type: column.Type, Typmod: column.Typmod,
 			})
 		}
 	}
@@ -196,7 +200,7 @@ func rowTypes(r *Relation) (row, array *Type) {
 		Array: types.OID(r.ArrayType), Relation: r.OID, Owner: r.Owner, Typmod: -1, Version: r.Version,
 	}
 	array = &Type{
-		OID: types.OID(r.ArrayType), Schema: r.Schema, Name: "_" + r.Name, Kind: 'b',
+		OID: types.OID(r.ArrayType), Schema: r.Schema, Name: r.arrayName(), Kind: 'b',
 		Elem: types.OID(r.RowType), Owner: r.Owner, Typmod: -1, Version: r.Version,
 	}
 	return row, array

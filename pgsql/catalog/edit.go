@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -196,34 +195,6 @@ func (e *Edit) NameTaken(schema uint32, name string) bool {
 	return !changed // a changed one was looked at above
 }
 
-// TypeNameTaken tells whether the schema has a user-defined type of that name.
-func (e *Edit) TypeNameTaken(schema uint32, name string) bool {
-	for _, r := range e.relations { // in any order: one is enough
-		if r != nil && r.RowType != 0 && r.Schema == schema && (r.Name == name || "_"+r.Name == name) {
-			return true
-		}
-	}
-	for _, t := range e.types { // in any order: one is enough
-		if t != nil && t.Schema == schema && (t.Name == name || t.ArrayName == name) {
-			return true
-		}
-	}
-	t := e.base.Type(schema, name)
-	if t == nil {
-		return false
-	}
-	if types.IsDeclared(t.OID) && e.base.Composite(t.OID) == nil {
-		_, changed := e.types[cmp.Or(t.Elem, t.OID)]
-		return !changed
-	}
-	home := t.Relation
-	if row := e.base.TypeByOID(t.Elem); home == 0 && row != nil {
-		home = row.Relation
-	}
-	_, changed := e.relations[home]
-	return !changed
-}
-
 // NewTable creates a table without columns in the schema.
 func (e *Edit) NewTable(schema *Schema, name string, owner uint32) *Relation {
 	r := e.newRelation(schema, name, owner, KindTable)
@@ -285,6 +256,7 @@ func (e *Edit) newRelation(schema *Schema, name string, owner uint32, kind byte)
 func (e *Edit) newRowType(r *Relation) {
 	e.NewOID() // the objects after it are numbered as in PostgreSQL
 	e.NewOID()
+	r.setArrayName(e.ArrayName(r.Schema, r.Name))
 	r.RowType = uint32(types.CompositeOID(r.OID))
 	r.ArrayType = r.RowType + 1
 }

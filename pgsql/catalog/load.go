@@ -35,6 +35,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
 		{"pg_class", l.readClasses},
+		{"arrays of rows", l.readArrayNames},
 		{"pg_attribute", l.readColumns},
 		{"pg_attrdef", l.readDefaults},
 		{"pg_sequence", l.readSequences},

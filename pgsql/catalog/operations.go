@@ -60,10 +60,12 @@ func (e *Edit) Operations() []Op {
 			e.noteRewrite(&r, nil)
 		}
 	}
-	for i, r := range updates {
-		if changed := r.changed(&old[i]); len(changed) > 0 {
-			w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
-			e.noteRewrite(&r, changed)
+	for _, late := range [...]bool{false, true} {
+		for i, r := range updates {
+			if changed := r.changed(&old[i]); len(changed) > 0 && e.takesName(&r) == late {
+				w.add(r.table.updateSQL(changed), append(r.pick(changed), r.key()...))
+				e.noteRewrite(&r, changed)
+			}
 		}
 	}
 	seen := make(map[string]bool, len(inserts))

@@ -75,10 +75,10 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			c.NotNull = true
 		}
 		d.checkIndexable(c.Type, "btree")
-		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num})
+		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num, Name: c.Name})
 	}
 	index.Include = d.keyColumns(r, def, def.Including, word)
-	return d.addIndexed(r, def, index, append(slices.Clone(names), def.Including...))
+	return d.addIndexed(r, def, index, indexNames(index, r))
 }
 
 // addExclusion adds an EXCLUDE constraint, and its index, to the catalog.

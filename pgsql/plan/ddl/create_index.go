@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -231,7 +232,11 @@ func indexNames(index *catalog.Index, r *catalog.Relation) []string {
 		names = append(names, key.Name)
 	}
 	for _, num := range index.Include {
-		names = append(names, r.ColumnByNum(num).Name)
+		name := r.ColumnByNum(num).Name
+		for n := 1; slices.Contains(names, name); n++ {
+			name = r.ColumnByNum(num).Name + strconv.Itoa(n)
+		}
+		names = append(names, name)
 	}
 	return names
 }

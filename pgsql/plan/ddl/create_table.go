@@ -90,11 +90,16 @@ type pending struct {
 	column string
 }
 
-func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
-	if d.Edit.TypeNameTaken(schema.OID, name) {
+// freeRowTypeName makes sure that the rows of a new relation can have its name as that of their type.
+func (d *Planner) freeRowTypeName(schema *catalog.Schema, name string) {
+	if !d.Edit.FreeTypeName(schema.OID, name) {
 		d.fail(-1, pgerr.New(pgerr.DuplicateObject, "type \"%s\" already exists", name).
 			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't conflict with any existing type."))
 	}
+}
+
+func (d *Planner) newTable(schema *catalog.Schema, name string) *newTable {
+	d.freeRowTypeName(schema, name)
 	return &newTable{Planner: d, r: d.Edit.NewTable(schema, name, d.names.Role().OID), schema: schema}
 }
 

@@ -40,6 +40,7 @@ func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 	if old := d.names.Catalog.Relation(schema.OID, s.Rel.Name); old != nil {
 		d.replaceView(s, old, view, columns)
 	} else {
+		d.freeRowTypeName(schema, s.Rel.Name)
 		r := d.Edit.NewView(schema, s.Rel.Name, d.names.Role().OID, view)
 		r.Options = d.viewOptions(s)
 		for _, c := range columns {

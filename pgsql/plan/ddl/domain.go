@@ -34,7 +34,7 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 			d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(oid))
 		}
 	}
-	t := d.Edit.NewDomain(schema, name, d.arrayName(schema.OID, name), d.names.Role().OID, oid, typmod)
+	t := d.Edit.NewDomain(schema, name, d.Edit.ArrayName(schema.OID, name), d.names.Role().OID, oid, typmod)
 	if over != 0 {
 		of := d.names.Catalog.Declared(over)
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText

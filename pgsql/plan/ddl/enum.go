@@ -3,7 +3,6 @@ package ddl
 import (
 	"math"
 	"slices"
-	"strconv"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -21,7 +20,7 @@ func (d *Planner) CreateEnum(s *ast.CreateEnumStmt) *Change {
 			d.failf(-1, pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
 		}
 	}
-	d.Edit.NewEnum(schema, name, d.arrayName(schema.OID, name), d.names.Role().OID, s.Labels)
+	d.Edit.NewEnum(schema, name, d.Edit.ArrayName(schema.OID, name), d.names.Role().OID, s.Labels)
 	return d.Finish()
 }
 
@@ -38,23 +37,10 @@ func (d *Planner) newTypeName(names []string) (schema *catalog.Schema, name stri
 	if lookup.IsTemporaryName(schema.Name) {
 		d.fail(-1, pgerr.Unsupported("types in a schema of temporary relations are not supported"))
 	}
-	if d.Edit.TypeNameTaken(schema.OID, rv.Name) {
+	if !d.Edit.FreeTypeName(schema.OID, rv.Name) {
 		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", rv.Name)
 	}
 	return schema, rv.Name
-}
-
-// arrayName chooses a name for the array over a type, as makeArrayTypeName does.
-func (d *Planner) arrayName(schema uint32, name string) string {
-	for n := 0; ; n++ {
-		label := ""
-		if n > 0 {
-			label = strconv.Itoa(n)
-		}
-		if array := objectName("", name, label); array != name && !d.Edit.TypeNameTaken(schema, array) {
-			return array
-		}
-	}
 }
 
 // AlterEnum plans ALTER TYPE … ADD VALUE and RENAME VALUE.

@@ -42,7 +42,7 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	}
 	named := func(names []string) *catalog.Type {
 		schema, name := d.newTypeName(names)
-		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.arrayName(schema.OID, name), Owner: d.names.Role().OID}
+		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.Edit.ArrayName(schema.OID, name), Owner: d.names.Role().OID}
 	}
 	r, m := named(s.Name), named(multi)
 	if r.Name == m.Name && r.Schema == m.Schema {

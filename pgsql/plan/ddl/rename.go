@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
@@ -75,8 +76,11 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 		}
 		return d.Finish()
 	}
+	if r.RowType != 0 && !d.Edit.FreeTypeName(r.Schema, s.NewName) {
+		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", s.NewName)
+	}
 	d.retarget(r, r.SchemaName, s.NewName)
-	d.Edit.Relation(r.OID).Name = s.NewName
+	d.Edit.MoveRelation(r.OID, d.Edit.Schema(r.SchemaName), s.NewName)
 	return d.Finish()
 }
 
@@ -123,9 +127,11 @@ func (d *Planner) moveAll(relations []*catalog.Relation, schema *catalog.Schema)
 		if d.Edit.NameTaken(schema.OID, m.Name) {
 			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
 		}
+		if m.RowType != 0 && !d.Edit.FreeTypeName(schema.OID, m.Name) {
+			d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
+		}
 		d.retarget(m, schema.Name, m.Name)
-		moved := d.Edit.Relation(m.OID)
-		moved.Schema, moved.SchemaName = schema.OID, schema.Name
+		d.Edit.MoveRelation(m.OID, schema, m.Name)
 	}
 	return d.Finish()
 }
@@ -174,6 +180,9 @@ func (d *Planner) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
 	c := r.Column(s.Sub)
 	if r.Column(s.NewName) != nil {
 		d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", s.NewName, r.Name)
+	}
+	if r.Kind != catalog.KindView && r.Kind != catalog.KindComposite && analyze.IsSystemColumn(s.NewName) {
+		d.failf(-1, pgerr.DuplicateColumn, "column name \"%s\" conflicts with a system column name", s.NewName)
 	}
 	d.renameInTexts(r, c, s.NewName)
 	if len(r.Triggers) > 0 {

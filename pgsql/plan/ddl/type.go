@@ -61,12 +61,12 @@ func (d *Planner) typeText(oid types.OID) string {
 // renameType is ALTER TYPE … RENAME TO.
 func (d *Planner) renameType(s *ast.RenameStmt) *Change {
 	t := d.declaredType(s.Names)
-	if d.Edit.TypeNameTaken(t.Schema, s.NewName) {
+	if !d.Edit.FreeTypeName(t.Schema, s.NewName) {
 		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists", s.NewName)
 	}
 	changed := d.Edit.Type(t.OID)
 	changed.Name, changed.ArrayName = s.NewName, ""
-	changed.ArrayName = d.arrayName(t.Schema, s.NewName)
+	changed.ArrayName = d.Edit.ArrayName(t.Schema, s.NewName)
 	return d.Finish()
 }
 
@@ -81,12 +81,12 @@ func (d *Planner) setTypeSchema(s *ast.AlterObjectSchemaStmt) *Change {
 		d.fail(-1, pgerr.Unsupported("types of ranges cannot be moved to another schema"))
 	case lookup.IsTemporaryName(schema.Name):
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	case d.Edit.TypeNameTaken(schema.OID, t.Name):
+	case !d.Edit.FreeTypeName(schema.OID, t.Name):
 		d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", t.Name, schema.Name)
 	}
 	changed := d.Edit.Type(t.OID)
 	changed.Schema, changed.ArrayName = schema.OID, ""
-	changed.ArrayName = d.arrayName(schema.OID, t.Name)
+	changed.ArrayName = d.Edit.ArrayName(schema.OID, t.Name)
 	return d.Finish()
 }
 
