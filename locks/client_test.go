@@ -234,6 +234,25 @@ func TestLostLocksStayLost(t *testing.T) {
 	})
 }
 
+// TestLocksThatOthersHaveHad: a lock is lost, too, if whoever got it has committed before the node is back. One that
+// nobody has wanted is kept.
+func TestLocksThatOthersHaveHad(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		loser, keeper, heir := c.NewHolder(1), c.NewHolder(2), b.NewHolder(3)
+		expect(t, "the first", request(t, loser, Block, OnTable(1, AccessExclusive)), Granted)
+		expect(t, "the second", request(t, keeper, Block, OnTable(2, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"], w.applied = true, 5 })
+		expect(t, "the heir", request(t, heir, Block, OnTable(1, AccessExclusive)), Granted)
+		heir.Release(6)
+		time.Sleep(2 * tick)
+		w.with(func() { w.gone["c"], w.applied = false, 6 })
+		time.Sleep(3 * tick)
+		expect(t, "the loser", request(t, loser, Block, OnTable(3, Share)), Lost)
+		expect(t, "the keeper", request(t, keeper, Block, OnTable(3, Share)), Granted)
+	})
+}
+
 // TestRestart: the locks of a node's earlier run are free as soon as it is back, and it knows the gates.
 func TestRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -38,11 +38,12 @@ type leader struct {
 	mu     sync.Mutex // guards all below
 	ready  bool       // the nodes have handed in what they held before this term
 	closed map[gate]*closure
-	opened raftlog.Index        // gateList.opened
-	rounds uint64               // how often the gates were told
-	silent map[string]bool      // by the id of the node
-	lost   map[string][]uint64  // gateList.lost, by the id of the node that is to be told
-	heard  map[string]time.Time // by the run of the node
+	opened raftlog.Index            // gateList.opened
+	rounds uint64                   // how often the gates were told
+	silent map[string]bool          // by the id of the node
+	since  map[string]raftlog.Index // after which entry others may have had the locks of a silent node
+	lost   map[string][]uint64      // gateList.lost, by the id of the node that is to be told
+	heard  map[string]time.Time     // by the run of the node
 }
 
 // closure is a gate that is closed, or about to be.
@@ -73,6 +74,7 @@ func newLeader(c *Client, term raftlog.Term) *leader {
 	l := &leader{
 		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
 		closed: map[gate]*closure{}, silent: map[string]bool{}, lost: map[string][]uint64{}, heard: map[string]time.Time{},
+		since: map[string]raftlog.Index{},
 	}
 	l.table.advisoryWaits = c.peers.AdvisoryWaits
 	l.lasts, l.stop = context.WithCancel(context.Background())
@@ -306,7 +308,7 @@ func (l *leader) round(nodes []string, fresh []gate, recall bool) {
 // tellGates tells one node. It is silent no more if it answers.
 func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err error) {
 	l.mu.Lock()
-	silent := l.silent[id]
+	silent, since := l.silent[id], l.since[id]
 	if !list.recall {
 		list.standing, list.lost = l.client.peers.AppliedIndex(), l.lost[id]
 	}
@@ -331,7 +333,7 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 		l.releaseAll(func(o Owner) bool { return o.Node != run && nodeOf(o.Node) == id })
 	}
 	if silent {
-		lost = l.table.Readopt(held)
+		lost = l.table.Readopt(held, since)
 	} else {
 		l.table.Adopt(held)
 	}
@@ -346,10 +348,7 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 func (l *leader) tend(ctx context.Context) {
 	for _, run := range l.table.Nodes() {
 		if run != noNode && l.gone(run) {
-			_ = l.inTurn(ctx, func() { // it fails where there is nothing left to tend
-				l.giveUp(nodeOf(run))
-				l.releaseAll(func(o Owner) bool { return o.Node == run })
-			})
+			_ = l.inTurn(ctx, func() { l.dispossess(run) }) // it fails where there is nothing left to tend
 		}
 	}
 	l.mu.Lock()

@@ -58,6 +58,7 @@ func (l *leader) giveUp(ids ...string) {
 	for _, id := range ids {
 		if !l.silent[id] {
 			l.silent[id], marks = true, append(marks, raftlog.NodeMark(id))
+			l.since[id] = l.client.peers.AppliedIndex()
 		}
 	}
 	l.mu.Unlock()
@@ -67,12 +68,23 @@ func (l *leader) giveUp(ids ...string) {
 	}
 }
 
-// Readopt is Adopt for a node that was silent. It leaves out the owners of whose locks others have got one, and returns them.
-func (t *Table) Readopt(list []Held) (lost []uint64) {
+// dispossess frees the locks of a run of a node that is gone. It is the leader's turn.
+func (l *leader) dispossess(run string) {
+	l.giveUp(nodeOf(run))
+	index := l.client.peers.AppliedIndex()
+	l.table.ReleaseAll(func(o Owner) bool { return o.Node == run }, index)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.since[nodeOf(run)] = index
+}
+
+// Readopt is Adopt for a node that was silent since an entry. It leaves out the owners of whose locks others have got one,
+// and returns them.
+func (t *Table) Readopt(list []Held, since raftlog.Index) (lost []uint64) {
 	contested := map[Owner]bool{}
 	t.mu.Lock()
 	for _, h := range list {
-		if !contested[h.Owner] && t.contests(t.owners[h.Owner], h.Item) {
+		if !contested[h.Owner] && (t.contests(t.owners[h.Owner], h.Item) || t.overtaken(t.owners[h.Owner], h.Item, since)) {
 			contested[h.Owner], lost = true, append(lost, h.Owner.ID)
 		}
 	}
@@ -88,4 +100,15 @@ func (t *Table) contests(o *owner, it Item) bool {
 	}
 	l := t.locks[it.Key]
 	return l != nil && it.Mode != Landing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0
+}
+
+// overtaken tells whether others have committed, after an entry, under what excludes an owner's strong lock of a table. The
+// name may be another table's now, which the owner would lock piecemeal.
+func (t *Table) overtaken(o *owner, it Item, since raftlog.Index) bool {
+	if _, weak := it.gate(); weak || it.Key.Scope != WholeTable || o != nil && o.holds[it.Key] != nil {
+		return false
+	}
+	var g Grant
+	t.history.tell(it, &g)
+	return g.committed > since
 }
