@@ -14,10 +14,7 @@ func TestNodeBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, dir, nodes)
 		defer c.close()
-		for _, m := range c.members {
-			c.start(m)
-		}
-		time.Sleep(30 * time.Second) // all become voters
+		c.startVoters()
 		ctx, done := context.WithTimeout(context.Background(), readyLimit)
 		defer done()
 		behind := c.members[2]
@@ -64,10 +61,7 @@ func TestNodeBehindADetach(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, dir, nodes)
 		defer c.close()
-		for _, m := range c.members {
-			c.start(m)
-		}
-		time.Sleep(30 * time.Second) // all become voters
+		c.startVoters()
 		ctx, done := context.WithTimeout(context.Background(), readyLimit)
 		defer done()
 		behind := c.members[2]

@@ -15,10 +15,7 @@ func TestNotifyIsPrompt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, dir, nodes)
 		defer c.close()
-		for _, m := range c.members {
-			c.start(m)
-		}
-		time.Sleep(30 * time.Second) // all become voters
+		c.startVoters()
 		ctx, done := context.WithTimeout(context.Background(), readyLimit)
 		defer done()
 		sender, err := c.connect(ctx, c.members[0])

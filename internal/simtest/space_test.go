@@ -11,10 +11,7 @@ import (
 // spaceCluster starts three nodes, with a table of about 8 MB and after it one of 2 MB.
 func spaceCluster(t *testing.T, dir string) *cluster {
 	c := newCluster(t, dir, nodes)
-	for _, m := range c.members {
-		c.start(m)
-	}
-	time.Sleep(30 * time.Second) // all become voters
+	c.startVoters()
 	c.want(c.members[0], "CREATE TABLE first (id int PRIMARY KEY, pad text); CREATE TABLE register (LIKE first INCLUDING ALL)", "")
 	c.want(c.members[0], "INSERT INTO first SELECT n, repeat('x', 4000) FROM generate_series(1, 2000) n", "")
 	c.want(c.members[0], "INSERT INTO register SELECT n, repeat('y', 1000) FROM generate_series(1, 2000) n", "")

@@ -131,3 +131,11 @@ func (c *cluster) leader() *member {
 	c.t.Fatal("no member leads")
 	return nil
 }
+
+// startVoters starts all members, and waits until they have become voters.
+func (c *cluster) startVoters() {
+	for _, m := range c.members {
+		c.start(m)
+	}
+	time.Sleep(30 * time.Second)
+}
