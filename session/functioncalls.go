@@ -30,6 +30,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_stat_statements_reset_oid_oid_int8":
 		f.resetStatements(args)
 		return types.TextValue(""), nil
+	case "pg_export_snapshot":
+		return f.exportSnapshot()
 	case "pg_blocking_pids":
 		return f.blockingPIDs(args[0]), nil
 	case "pg_isolation_test_session_is_blocked":

@@ -37,7 +37,12 @@ func ruleTables(t *testing.T, conn *pgconn.PgConn, schema string, rows int) {
 // answerOf runs statements that are then undone, and returns the rows of the last in one line.
 func answerOf(t *testing.T, conn *pgconn.PgConn, sql string) string {
 	defer sqltest.Run(conn, "ROLLBACK")
-	results, err := conn.Exec(t.Context(), "BEGIN; "+sql).ReadAll()
+	return resultOf(t, conn, "BEGIN; "+sql)
+}
+
+// resultOf returns the error of statements, or the tag and the rows of the last.
+func resultOf(t *testing.T, conn *pgconn.PgConn, sql string) string {
+	results, err := conn.Exec(t.Context(), sql).ReadAll()
 	if err != nil {
 		return err.Error()
 	}

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"context"
 	"strings"
 
 	"polyreme/pgsql/parse/ast"
@@ -13,12 +14,12 @@ import (
 
 // set runs SET and RESET.
 // https://www.postgresql.org/docs/15/sql-set.html
-func (s *Session) set(t *ast.VariableSetStmt, r *pgwire.Reply) error {
+func (s *Session) set(ctx context.Context, t *ast.VariableSetStmt, r *pgwire.Reply) error {
 	switch t.Kind {
 	case ast.VarSetMulti:
 		return s.setModes(t, r)
 	case ast.VarSetSnapshot:
-		return pgerr.Unsupported("SET TRANSACTION SNAPSHOT is not supported")
+		return s.setSnapshot(ctx, t, r)
 	case ast.VarSetCurrent:
 		return pgerr.Unsupported("SET … FROM CURRENT is not supported")
 	case ast.VarResetAll:

@@ -29,6 +29,9 @@ func (s *Session) prepareTransaction(ctx context.Context, gid string, r *pgwire.
 			err = pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has created a cursor WITH HOLD")
 		}
 	}
+	if s.client.Tx().HasExported() {
+		err = pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has exported snapshots")
+	}
 	if len(gid) > gidBytesMax {
 		err = pgerr.New(pgerr.InvalidParameterValue, "transaction identifier \"%s\" is too long", gid)
 	}

@@ -57,7 +57,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		if err := s.client.Flush(ctx); err != nil { // they run under the settings of before
 			return true, err
 		}
-		return true, s.set(t, r)
+		return true, s.set(ctx, t, r)
 	case *ast.VariableShowStmt:
 		return false, s.show(p, t.Name)
 	case *ast.PrepareStmt:

@@ -66,6 +66,7 @@ type Node struct {
 	OIDs       *oid.Reserve
 	Values     *sequence.Source
 	Advisory   *advisorylock.Holders
+	Exports    Exports
 }
 
 // Host is the session of a client, as its transactions see it.

@@ -17,8 +17,7 @@ type Modes struct {
 // been promised cannot change after the first of them. DEFERRABLE asks for no
 // more than every read-only transaction has here: it is never refused.
 func (t *Transaction) SetModes(m ast.TransactionModes) error {
-	started := t.queried || t.inWorkspace() || t.reader != nil || len(t.script.Steps) > 0
-	nested := len(t.savepoints) > 0
+	started, nested := t.started(), len(t.savepoints) > 0
 	switch {
 	case m.Isolation == ast.IsolationDefault || m.Isolation == t.Isolation:
 	case started:
@@ -49,6 +48,11 @@ func (t *Transaction) SetModes(m ast.TransactionModes) error {
 		t.Deferrable = m.Deferrable == ast.On
 	}
 	return nil
+}
+
+// started tells whether a statement of the transaction has seen data.
+func (t *Transaction) started() bool {
+	return t.queried || t.inWorkspace() || t.reader != nil || len(t.script.Steps) > 0
 }
 
 func errMode(message string) error { return pgerr.New(pgerr.ActiveSQLTransaction, "%s", message) }

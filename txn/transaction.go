@@ -67,6 +67,8 @@ type Transaction struct {
 	met   time.Duration
 	reads heldReads
 
+	exports []*export // the snapshots that others may import
+
 	keepsLocks bool // its locks outlive it, for the next attempt at the same
 	yields     bool // locks.Request.Yields
 
@@ -95,6 +97,7 @@ func (t *Transaction) release(committed bool) {
 	t.node.Xacts.Release(t.xact)
 	t.host.Ended(committed)
 	t.closeAll()
+	t.endExports()
 	if t.reader != nil {
 		t.reader.Release()
 	}
@@ -137,6 +140,7 @@ func (c *Client) Fail() {
 		t.releaseAdvisory(0)
 		t.node.Xacts.Release(t.xact)
 		t.unlock(0)
+		t.failExports()
 	case n == 1 && t.restarts():
 		t.releaseAdvisory(0)
 	default:

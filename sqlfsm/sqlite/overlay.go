@@ -254,44 +254,7 @@ func (o *Overlay) beginRead() error {
 		return nil
 	}
 	o.cookie = 0
-	if err := c.Rollback(); err != nil {
-		return err
-	}
-	if want.FreadLock == 0 {
-		return o.joinFile(want)
-	}
-	name, err := cString("main")
-	if err != nil {
-		return err
-	}
-	defer libc.Xfree(c.tls, name)
-	if rc := lib.Xsqlite3_snapshot_get(c.tls, o.pin.db, name, c.scratch+24); rc != lib.SQLITE_OK {
-		return failCode(rc, "get snapshot")
-	}
-	snapshot := *at[uintptr](c.scratch + 24)
-	defer lib.Xsqlite3_snapshot_free(c.tls, snapshot)
-	if err := c.Begin(); err != nil {
-		return err
-	}
-	if rc := lib.Xsqlite3_snapshot_open(c.tls, c.db, name, snapshot); rc != lib.SQLITE_OK {
-		_ = c.Rollback()
-		return failCode(rc, "open snapshot")
-	}
-	return c.readSchema() // now: reserve hides the wal-index, without which no page may be read
-}
-
-// joinFile takes the snapshot of a pin that reads the database file alone: all of the WAL was in it.
-// The WAL may have begun anew since, of which SQLite's snapshots know nothing, but the pin's lock
-// keeps the file as it is. So the connection is shown the wal-index as the pin has found it.
-func (o *Overlay) joinFile(pin *lib.TWal) error {
-	wal := o.wal()
-	regions := wal.FapWiData
-	mem := at[overlayMemory](o.memory)
-	mem.index = indexHead{headers: [2]lib.TWalIndexHdr{pin.Fhdr, pin.Fhdr}, checkpoint: lib.TWalCkptInfo{FnBackfill: pin.Fhdr.FmxFrame}}
-	o.showIndex()
-	err := o.conn.BeginRead()
-	wal.FapWiData = regions
-	return err
+	return c.join(want)
 }
 
 // showIndex has the WAL take overlayMemory.index for the wal-index.
