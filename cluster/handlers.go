@@ -25,6 +25,7 @@ const (
 	methodLease
 	methodAnnounce
 	methodVacancy
+	methodLogEnd
 )
 
 func (n *Node) registerCalls() {
@@ -37,6 +38,7 @@ func (n *Node) registerCalls() {
 	n.calls.handleNow(methodAnnounce, n.reads.tenant.hear)
 	n.calls.handleNow(methodVacancy, vacancy{n}.serve)
 	n.calls.handle(methodInfo, n.serveInfo)
+	n.calls.handle(methodLogEnd, n.serveLogEnd)
 	n.calls.handle(methodJoin, n.serveJoin)
 	n.calls.handle(methodLeave, n.serveLeave)
 	n.calls.handle(methodTransfer, n.serveTransfer)

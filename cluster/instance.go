@@ -25,14 +25,18 @@ func (i *instance) bootstrap() error {
 	if !n.cfg.Bootstrap {
 		return nil
 	}
-	err := raft.BootstrapCluster(n.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.trans,
-		raft.Configuration{Servers: []raft.Server{{
-			ID: raft.ServerID(n.cfg.ID), Address: serverAddress(n.cfg.ID, n.cfg.Advertise),
-		}}})
+	err := raft.BootstrapCluster(n.raftConfig(), n.cfg.Log, n.cfg.Log, n.cfg.Snapshots, n.trans, aloneAt(n.cfg.ID, n.cfg.Advertise))
 	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 		return fmt.Errorf("bootstrap cluster: %w", err)
 	}
 	return nil
+}
+
+// Alone returns the members of a new cluster whose one node has yet to start: it writes its address down when it leads.
+func Alone(id string) raft.Configuration { return aloneAt(id, "") }
+
+func aloneAt(id, addr string) raft.Configuration {
+	return raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(id), Address: serverAddress(id, addr)}}}
 }
 
 // start has raft begin with what is on disk.

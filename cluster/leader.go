@@ -84,6 +84,7 @@ func (l *leadership) lead(ctx context.Context) {
 			return
 		}
 	}
+	n.updateAddresses(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() { n.upgrade(ctx) })
 	watch.Go(func() { (&holders{node: n, heard: map[string]time.Time{}}).watch(ctx) })

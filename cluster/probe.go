@@ -6,17 +6,17 @@ import (
 	"net"
 )
 
-// Probe tells why the address is not one to join a cluster at, nil when a node
-// answers there. It is for who is no node yet.
-func Probe(ctx context.Context, dial func(context.Context, string) (net.Conn, error), addr string) error {
-	c, _, err := newPeers("probe", "", "", dial).dialAt(ctx, addr, "", kindCalls)
+// Probe returns the id of the cluster of the node that answers at an address, or tells why that is not one to join
+// a cluster at. It is for who is no node yet.
+func Probe(ctx context.Context, dial func(context.Context, string) (net.Conn, error), addr string) (cluster string, err error) {
+	c, g, err := newPeers("probe", "", "", dial).dialAt(ctx, addr, "", kindCalls)
 	if err == nil {
-		return c.Close()
+		return g.cluster, c.Close()
 	}
 	if errors.Is(err, errHangsUp) {
-		return &strangerError{addr + ": not the peer port of a node, or one of another version: it hangs up"}
+		return "", &strangerError{addr + ": not the peer port of a node, or one of another version: it hangs up"}
 	}
-	return err
+	return "", err
 }
 
 // Misdirected tells that an address is wrong, as against one where nobody answers

@@ -165,7 +165,8 @@ func (n *Node) mayJoin(ctx context.Context, to []string) error {
 			return errors.New("this node is not empty: its data would be lost. Start a new node with an empty directory and --join instead")
 		}
 	}
-	return n.probe(to)
+	_, err = n.probe(to)
+	return err
 }
 
 func (n *Node) postLeave(w http.ResponseWriter, r *http.Request) {

@@ -26,13 +26,15 @@ const (
 type identity struct {
 	Format int    `json:"format"`
 	ID     string `json:"id"`
-	// Cluster is the random id of the cluster that the node belongs to, "" until it
-	// has joined one.
+	// Cluster is the random id of the cluster that the node belongs to, or is to join. It is ""
+	// in a cluster that began with format 1.
 	Cluster string `json:"cluster,omitempty"`
 	// Joining holds the addresses of the cluster that the node was started to
 	// join, until it is a member.
 	Joining []string `json:"joining,omitempty"`
-	Repair  *repair  `json:"repair,omitempty"` // nil: it never was damaged
+	// Founding is set while the databases of another cluster are made those of this node's own (found.go).
+	Founding bool    `json:"founding,omitempty"`
+	Repair   *repair `json:"repair,omitempty"` // nil: it never was damaged
 	// Checksum is the CRC-32C of the identity without it, as JSON; "" from an earlier
 	// release.
 	Checksum string `json:"checksum,omitempty"`

@@ -177,13 +177,7 @@ func (n *Node) openDir() error {
 	}
 	fresh := n.identity == nil
 	if fresh {
-		if err := cmp.Or(checkEmpty(dir), n.config.checkFounder()); err != nil {
-			return err
-		}
-		if err := n.secure(); err != nil {
-			return err
-		}
-		if err := n.probe(n.config.Join); err != nil {
+		if n.identity, err = n.firstIdentity(); err != nil {
 			return err
 		}
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -197,10 +191,27 @@ func (n *Node) openDir() error {
 		return err
 	}
 	if fresh {
-		n.identity = newIdentity(n.config.Join)
 		return n.identity.save(dir)
 	}
+	if err := n.identity.finishFounding(dir); err != nil {
+		return err
+	}
 	return errors.Join(n.secure(), n.identity.setAside(dir))
+}
+
+// firstIdentity returns that of a new node. One that joins knows its cluster before it gets any data, and so takes
+// them to no other.
+func (n *Node) firstIdentity() (id *identity, err error) {
+	if err := cmp.Or(checkEmpty(n.config.DataDir), n.config.checkFounder()); err != nil {
+		return nil, err
+	}
+	if err := n.secure(); err != nil {
+		return nil, err
+	}
+	if id = newIdentity(n.config.Join); len(id.Joining) > 0 {
+		id.Cluster, err = n.probe(id.Joining)
+	}
+	return id, err
 }
 
 // checkEmpty refuses to put a new node into a directory of something else.
@@ -220,22 +231,19 @@ func checkEmpty(dir string) error {
 	return nil
 }
 
-// probe makes sure that somebody answers at one of the addresses to join.
-func (n *Node) probe(join []string) error {
-	if len(join) == 0 {
-		return nil
-	}
+// probe makes sure that somebody answers at one of the addresses to join, and returns the id of its cluster.
+func (n *Node) probe(join []string) (string, error) {
 	var failures []string
 	for _, addr := range join {
 		ctx, done := context.WithTimeout(context.Background(), joinProbe)
-		err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr)
+		id, err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr)
 		done()
 		if err == nil {
-			return nil
+			return id, nil
 		}
 		failures = append(failures, err.Error())
 	}
-	return fmt.Errorf("no node to join (%s): give the peer address of a running node of the cluster, which is its --peer-addr", strings.Join(failures, "; "))
+	return "", fmt.Errorf("no node to join (%s): give the peer address of a running node of the cluster, which is its --peer-addr", strings.Join(failures, "; "))
 }
 
 // dialOther connects to another program than this one.

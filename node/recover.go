@@ -29,21 +29,28 @@ type stoppedNode struct {
 	applied raftlog.Index
 }
 
-func openStopped(dir string) (*stoppedNode, error) {
+// lockStopped takes the data directory of a node that does not run.
+func lockStopped(dir string) (*identity, *raftlog.DirLock, error) {
 	id, err := loadIdentity(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if id == nil {
+		return nil, nil, fmt.Errorf("%s is not the data directory of a node", dir)
+	}
+	lock, err := raftlog.LockDir(dir)
+	if errors.Is(err, raftlog.ErrLocked) {
+		err = errors.New("the node runs: stop it first")
+	}
+	return id, lock, err
+}
+
+func openStopped(dir string) (*stoppedNode, error) {
+	_, lock, err := lockStopped(dir)
 	if err != nil {
 		return nil, err
 	}
-	if id == nil {
-		return nil, fmt.Errorf("%s is not the data directory of a node", dir)
-	}
-	n := new(stoppedNode)
-	if n.lock, err = raftlog.LockDir(dir); err != nil {
-		if errors.Is(err, raftlog.ErrLocked) {
-			err = errors.New("the node runs: stop it first")
-		}
-		return nil, err
-	}
+	n := &stoppedNode{lock: lock}
 	meta, err := sqlfsm.Inspect(filepath.Join(dir, sqlfsm.FileName))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, errors.Join(err, n.close())

@@ -60,3 +60,12 @@ func Empty(dir string) error {
 	}
 	return syncDirectory(dir)
 }
+
+// Begin makes a log without entries in dir, where there is none, to follow a snapshot of a term.
+func Begin(dir string, term Term) error {
+	s, err := OpenStore(StoreConfig{Dir: dir})
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.SetUint64([]byte(termKey), uint64(term)), s.Close())
+}

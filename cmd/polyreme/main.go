@@ -25,7 +25,7 @@ func commands() []command {
 		{"start", "run a node", runStart},
 		{"demo", "run a cluster on this machine to try things out", runDemo},
 		{"cluster", "show and change the members of a cluster", runCluster},
-		{"recover", "take an entry out of the log that ends every node", runRecover},
+		{"recover", "go on after the loss of the majority, or past an entry that ends every node", runRecover},
 		{"version", "print the version", runVersion},
 	}
 }

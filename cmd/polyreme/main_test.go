@@ -26,7 +26,7 @@ func TestFirstWords(t *testing.T) {
 		{"help cluster token", "Print a token", ""},
 		{"cluster help leave", "Remove a node", ""},
 		{"demo --help", "Run a cluster", ""},
-		{"recover --help", "Take an entry out", ""},
+		{"recover --help", "Bring a cluster back", ""},
 		{"stop", "", "see polyreme --help"},
 		{"--data x", "", "see polyreme --help"},
 		{"help stop", "", "see polyreme --help"},

@@ -9,37 +9,50 @@ import (
 	"polyreme/raftlog"
 )
 
-const recoverText = `Take an entry out of the log that ends every node which applies it.
+const recoverText = `Bring a cluster back that cannot go on. Run it on the data directory of a
+stopped node.
 
-Run it on the data directory of a stopped node. Without --skip-entry it shows
-the entries that the node has yet to apply; the one that ends it is among the
-first. With --skip-entry it shows that entry and the command that skips it. All
-nodes have to skip it before any is started. With --show-entry it only shows
+When most nodes are lost for good, --new-cluster shows what this node and the
+others have, what may be lost, and the command that makes a new cluster of this
+node alone.
+
+When one entry of the log ends every node, the command without further flags
+shows the entries that the node has yet to apply; the one that ends it is among
+the first. With --skip-entry it shows that entry and the command that skips it.
+All nodes have to skip it before any is started. With --show-entry it only shows
 one, applied or not, with its parameters.
 
 Example:
+  polyreme recover --data n1 --new-cluster
   polyreme recover --data n1
   polyreme recover --data n1 --show-entry 1234
   polyreme recover --data n1 --skip-entry 1234`
 
-func runRecover(_ context.Context, args []string, out io.Writer) error {
+func runRecover(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("recover", recoverText, out)
-	dir := flags.String("data", "", "data directory of the stopped node (required)")
+	var config node.Config
+	flags.StringVar(&config.DataDir, "data", "", "data directory of the stopped node (required)")
+	anew := flags.Bool("new-cluster", false, "make a new cluster of this node alone")
 	index := flags.Uint64("skip-entry", 0, "index of the log entry to take out")
-	digest := flags.String("confirm", "", "digest of that entry, to take it out indeed")
+	digest := flags.String("confirm", "", "digest that --new-cluster or --skip-entry has shown, to do it indeed")
 	show := flags.Uint64("show-entry", 0, "index of a log entry to show")
+	peerFlags(flags, &config.Peers)
 	if err := parse(flags, args); err != nil {
 		return err
 	}
-	switch {
-	case *dir == "":
+	switch dir := config.DataDir; {
+	case dir == "":
 		return errors.New("no data directory: give one with --data DIR")
+	case *anew && (*show != 0 || *index != 0):
+		return errors.New("--new-cluster goes with neither --skip-entry nor --show-entry: do one after the other")
+	case *anew:
+		return node.NewCluster(ctx, config, *digest, out)
 	case *show != 0:
-		return node.ShowEntry(*dir, raftlog.Index(*show), out)
+		return node.ShowEntry(dir, raftlog.Index(*show), out)
 	case *index != 0:
-		return node.SkipEntry(*dir, raftlog.Index(*index), *digest, out)
+		return node.SkipEntry(dir, raftlog.Index(*index), *digest, out)
 	case *digest != "":
-		return errors.New("--confirm needs --skip-entry")
+		return errors.New("--confirm needs --skip-entry or --new-cluster")
 	}
-	return node.ListPending(*dir, out)
+	return node.ListPending(config.DataDir, out)
 }

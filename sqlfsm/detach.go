@@ -1,0 +1,39 @@
+package sqlfsm
+
+import (
+	"errors"
+
+	"github.com/hashicorp/raft"
+
+	"polyreme/pgsql/types"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// xactLeapMin is how many transaction ids Detach leaves out at least.
+const xactLeapMin = 1 << 32
+
+// Detach takes a database file that nobody has open out of its cluster, and makes it the state of a new one at
+// meta. It leaves the file whole and durable, and may be repeated.
+//
+// The sessions of the old nodes end, with their staged rows and advisory locks. Temporary relations and index
+// builds have no owner then, and the leader sweeps them. Prepared transactions stay, with their locks.
+//
+// The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
+// microseconds: no cluster draws them as fast as that number grows.
+func Detach(path string, meta raft.SnapshotMeta, now int64) error {
+	return rewrite(path, func(conn *sqlite.Conn) error {
+		if err := conn.BeginImmediate(); err != nil {
+			return err
+		}
+		err := errors.Join(
+			conn.Exec(`DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage;
+				DELETE FROM polyreme_advisory WHERE node <> ''`),
+			runWith(conn, `INSERT INTO polyreme_xact_range(first, node, drawn)
+				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
+			setPlace(conn, meta))
+		if err != nil {
+			return errors.Join(err, conn.Rollback())
+		}
+		return conn.Commit()
+	})
+}
