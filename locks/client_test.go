@@ -234,6 +234,22 @@ func TestLostLocksStayLost(t *testing.T) {
 	})
 }
 
+// TestLoserClosesNoCircle: a transaction that has lost a lock, and asks for others the moment its node is back, gets none
+// for which the heir would have to wait.
+func TestLoserClosesNoCircle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		loser, heir := c.NewHolder(1), b.NewHolder(2)
+		expect(t, "the first", request(t, loser, Block, OnTable(1, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"] = true })
+		expect(t, "the heir", request(t, heir, Block, OnTable(1, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"] = false })
+		asked := request(t, loser, Block, OnTable(2, Exclusive), OnTable(1, Exclusive))
+		expect(t, "the heir's next", request(t, heir, Block, OnTable(2, Exclusive)), Granted)
+		expect(t, "the loser", asked, Lost)
+	})
+}
+
 // TestLocksThatOthersHaveHad: a lock is lost, too, if whoever got it has committed before the node is back. One that
 // nobody has wanted is kept.
 func TestLocksThatOthersHaveHad(t *testing.T) {

@@ -38,12 +38,10 @@ type leader struct {
 	mu     sync.Mutex // guards all below
 	ready  bool       // the nodes have handed in what they held before this term
 	closed map[gate]*closure
-	opened raftlog.Index            // gateList.opened
-	rounds uint64                   // how often the gates were told
-	silent map[string]bool          // by the id of the node
-	since  map[string]raftlog.Index // after which entry others may have had the locks of a silent node
-	lost   map[string][]uint64      // gateList.lost, by the id of the node that is to be told
-	heard  map[string]time.Time     // by the run of the node
+	opened raftlog.Index        // gateList.opened
+	rounds uint64               // how often the gates were told
+	nodes  map[string]standing  // by the id of the node
+	heard  map[string]time.Time // by the run of the node
 }
 
 // closure is a gate that is closed, or about to be.
@@ -73,8 +71,7 @@ type gateList struct {
 func newLeader(c *Client, term raftlog.Term) *leader {
 	l := &leader{
 		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
-		closed: map[gate]*closure{}, silent: map[string]bool{}, lost: map[string][]uint64{}, heard: map[string]time.Time{},
-		since: map[string]raftlog.Index{},
+		closed: map[gate]*closure{}, nodes: map[string]standing{}, heard: map[string]time.Time{},
 	}
 	l.table.advisoryWaits = c.peers.AdvisoryWaits
 	l.lasts, l.stop = context.WithCancel(context.Background())
@@ -96,6 +93,9 @@ func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
 	case opAcquire:
 		if err := l.closeGates(ctx, &m.request); err != nil {
 			return nil, err
+		}
+		if l.doubts(m.owner) {
+			return (&Grant{Outcome: Abandoned}).encode(), l.lasts.Err()
 		}
 		began := l.lastWrite(&m.request)
 		g := l.table.Acquire(ctx, m.owner, &m.request)
@@ -275,7 +275,7 @@ func (l *leader) answering() []string {
 	members := l.client.peers.Members()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.DeleteFunc(members, func(id string) bool { return l.silent[id] })
+	return slices.DeleteFunc(members, func(id string) bool { return l.nodes[id].silent })
 }
 
 // round tells nodes which gates are closed, and adopts the locks that have passed the fresh ones, or
@@ -308,9 +308,9 @@ func (l *leader) round(nodes []string, fresh []gate, recall bool) {
 // tellGates tells one node. It is silent no more if it answers.
 func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err error) {
 	l.mu.Lock()
-	silent, since := l.silent[id], l.since[id]
+	was := l.nodes[id]
 	if !list.recall {
-		list.standing, list.lost = l.client.peers.AppliedIndex(), l.lost[id]
+		list.standing, list.lost = l.client.peers.AppliedIndex(), was.lost
 	}
 	l.mu.Unlock()
 	var reply []byte
@@ -332,14 +332,14 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 		l.hear(run)
 		l.releaseAll(func(o Owner) bool { return o.Node != run && nodeOf(o.Node) == id })
 	}
-	if silent {
-		lost = l.table.Readopt(held, since)
+	if was.silent {
+		lost = l.table.Readopt(held, was.since)
 	} else {
 		l.table.Adopt(held)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.silent[id], l.lost[id] = false, lost
+	l.nodes[id] = standing{lost: lost}
 	return nil
 }
 
@@ -379,7 +379,7 @@ func (l *leader) gone(run string) bool {
 		l.heard[run] = time.Now()
 	}
 	quiet := time.Since(l.heard[run])
-	return run != l.client.run && (quiet > aliveLimit || quiet > lostLimit && l.silent[nodeOf(run)])
+	return run != l.client.run && (quiet > aliveLimit || quiet > lostLimit && l.nodes[nodeOf(run)].silent)
 }
 
 // returned are the silent members that answer again.

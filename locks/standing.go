@@ -14,10 +14,34 @@ import (
 // the leader goes on without a node it marks it in the log (raftlog.NodeMark), and each entry has the condition that its
 // node was not marked after it last heard from the leader. The node hears from it again only when it has handed in all
 // its locks, and is then told which transactions have lost theirs. These hand in nothing later and get no more locks: a
-// transaction that cannot commit must not cost another one a deadlock.
+// transaction that cannot commit must not cost another one a deadlock. Until it is known which they are, no request of the
+// node is served.
 
 // lostMax bounds the owners that a node is told of. The conditions on their rows refuse any others.
 const lostMax = 1 << 12
+
+// standing is what the leader knows of the locks of a node.
+type standing struct {
+	silent bool
+	since  raftlog.Index // after which entry others may have had them, if it is silent
+	lost   []uint64      // gateList.lost, until the node is told
+}
+
+// doubts tells whether an owner may have lost locks and not know it yet. It has to ask again.
+func (l *leader) doubts(o Owner) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s := l.nodes[nodeOf(o.Node)]
+	return !l.client.mixed() && (s.silent || slices.Contains(s.lost, o.ID))
+}
+
+// hasLost tells whether others have got a lock of an owner of this node.
+func (c *Client) hasLost(o Owner) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	h := c.holders[o.ID]
+	return h != nil && h.lost
+}
 
 // Standing returns the condition for an entry that relies on the locks of the Holder. kept is false if others have
 // got one of them.
@@ -56,9 +80,8 @@ func (l *leader) giveUp(ids ...string) {
 	var marks []uint32
 	l.mu.Lock()
 	for _, id := range ids {
-		if !l.silent[id] {
-			l.silent[id], marks = true, append(marks, raftlog.NodeMark(id))
-			l.since[id] = l.client.peers.AppliedIndex()
+		if !l.nodes[id].silent {
+			l.nodes[id], marks = standing{silent: true, since: l.client.peers.AppliedIndex()}, append(marks, raftlog.NodeMark(id))
 		}
 	}
 	l.mu.Unlock()
@@ -75,17 +98,20 @@ func (l *leader) dispossess(run string) {
 	l.table.ReleaseAll(func(o Owner) bool { return o.Node == run }, index)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.since[nodeOf(run)] = index
+	l.nodes[nodeOf(run)] = standing{silent: true, since: index}
 }
 
 // Readopt is Adopt for a node that was silent since an entry. It leaves out the owners of whose locks others have got one,
-// and returns them.
+// ends their waits, and returns them.
 func (t *Table) Readopt(list []Held, since raftlog.Index) (lost []uint64) {
 	contested := map[Owner]bool{}
 	t.mu.Lock()
 	for _, h := range list {
 		if !contested[h.Owner] && (t.contests(t.owners[h.Owner], h.Item) || t.overtaken(t.owners[h.Owner], h.Item, since)) {
 			contested[h.Owner], lost = true, append(lost, h.Owner.ID)
+			if o := t.owners[h.Owner]; o != nil {
+				t.abandon(o)
+			}
 		}
 	}
 	t.mu.Unlock()
