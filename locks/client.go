@@ -166,14 +166,14 @@ func (c *Client) acquire(ctx context.Context, o Owner, r *Request) Grant {
 			return Grant{Outcome: Abandoned}
 		case err == nil && g.Outcome < Abandoned:
 			return g
-		case c.hasLost(o):
-			return Grant{Outcome: Lost}
 		case lost.IsZero() || time.Since(began) > silentLimit: // it has waited at one
 			lost = time.Now()
 		case r.Patience > 0 && time.Since(lost) > r.Patience:
 			return Grant{Outcome: Unreachable}
 		}
-		pause(ctx, retryPause)
+		if pause(ctx, retryPause); c.hasLost(o) {
+			return Grant{Outcome: Lost}
+		}
 	}
 }
 
