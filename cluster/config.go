@@ -61,7 +61,8 @@ type Config struct {
 
 	Listener  net.Listener // the peer port; Close closes it
 	Dial      func(ctx context.Context, addr string) (net.Conn, error)
-	Advertise string // the peer port's address, as other nodes dial it
+	Resolve   Resolver // for the addresses to join and the seeds; nil takes them as they are
+	Advertise string   // the peer port's address, as other nodes dial it
 
 	FSM       FSM
 	Machine   Machine

@@ -26,6 +26,7 @@ const (
 	methodAnnounce
 	methodVacancy
 	methodLogEnd
+	methodPledge // only a node that has no cluster yet has it: formation.go
 )
 
 func (n *Node) registerCalls() {

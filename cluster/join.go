@@ -85,6 +85,7 @@ func (n *Node) askToJoin(ctx context.Context, addrs []string, request joinReques
 		return err
 	}
 	var errs error
+	addrs = n.cfg.Resolve.Expand(ctx, addrs...)
 	for _, addr := range addrs {
 		if addr == n.cfg.Advertise && len(addrs) > 1 {
 			continue

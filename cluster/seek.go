@@ -57,7 +57,7 @@ func (s *search) run(ctx context.Context) {
 // of this cluster.
 func (s *search) checkSeeds(ctx context.Context) {
 	n := s.node
-	for _, addr := range n.cfg.Seeds {
+	for _, addr := range n.cfg.Resolve.Expand(ctx, n.cfg.Seeds...) {
 		if _, err := s.ask(ctx, addr); Misdirected(err) {
 			n.log.Warn("address of --join is wrong: correct it, it is needed when other addresses have changed", "err", err)
 		}
@@ -68,7 +68,7 @@ func (s *search) checkSeeds(ctx context.Context) {
 func (s *search) askAround(ctx context.Context) {
 	n := s.node
 	entering := s.entering.Load() // then it is no news that this node is not a member
-	addrs := slices.Clone(n.cfg.Seeds)
+	addrs := n.cfg.Resolve.Expand(ctx, n.cfg.Seeds...)
 	for _, m := range n.Servers() {
 		addrs = append(addrs, n.peers.of(string(m.ID))...) // our own old one may be another's
 	}

@@ -23,7 +23,9 @@ type Config struct {
 	AdvertisePeer string   // the peer address as other nodes dial it; default PeerAddr
 	AdvertiseSQL  string   // the SQL address as clients dial it; default SQLAddr
 	Join          []string // peer addresses of the cluster to join; none: bootstrap
-	NonVoter      bool
+	// BootstrapExpect, if not 0, is how many new nodes at the addresses of Join form a cluster where there is none.
+	BootstrapExpect int
+	NonVoter        bool
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
@@ -49,6 +51,8 @@ type Config struct {
 type Network interface {
 	Listen(addr string) (net.Listener, error)
 	Dial(ctx context.Context, addr string) (net.Conn, error)
+	// Resolve returns the address records of a name.
+	Resolve(ctx context.Context, host string) ([]string, error)
 }
 
 // tcp is the network of the machine.
@@ -59,6 +63,15 @@ func (tcp) Listen(addr string) (net.Listener, error) { return net.Listen("tcp", 
 func (tcp) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	var d net.Dialer
 	return d.DialContext(ctx, "tcp", addr)
+}
+
+func (tcp) Resolve(ctx context.Context, host string) ([]string, error) {
+	return net.DefaultResolver.LookupHost(ctx, host)
+}
+
+// expand returns all addresses that some stand for.
+func (c *Config) expand(addrs []string) []string {
+	return cluster.Resolver(c.Network.Resolve).Expand(context.Background(), addrs...)
 }
 
 // Default addresses.
@@ -91,6 +104,9 @@ func (c *Config) check() error {
 	}
 	if err := c.checkAddresses(); err != nil {
 		return err
+	}
+	if c.BootstrapExpect < 0 || c.BootstrapExpect > 0 && len(c.Join) == 0 {
+		return errors.New("--bootstrap-expect takes the number of nodes, and needs the peer addresses of all of them with --join")
 	}
 	if p := c.Peers; p != (trust.Files{}) && (p.Cert == "" || p.Key == "" || p.CA == "") {
 		return errors.New("give --peer-cert, --peer-key and --peer-ca together")

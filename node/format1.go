@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"polyreme/cluster"
@@ -47,7 +45,9 @@ func leaveFormat1(ctx context.Context, config Config) error {
 	}
 	config.Logger.Warn(cluster.MessageAllAtOnce, "other", older,
 		"hint", "this node waits until the others are stopped, and the older release can still open its data")
-	defer serveNotReady(config, cluster.MessageAllAtOnce)()
+	if listener, err := config.Network.Listen(config.HTTPAddr); err == nil { // else Open will say so
+		defer serveNotReady(listener, cluster.MessageAllAtOnce)()
+	}
 	for ctx.Err() == nil && cluster.RunningFormat1(ctx, config.Network.Dial, state.Configuration) != "" {
 		select {
 		case <-time.After(format1Poll):
@@ -74,25 +74,4 @@ func rehearseUpgrade(path string) (err error) {
 		return err
 	}
 	return errors.Join(replay.RehearseUpgrade(conn), conn.Rollback())
-}
-
-// serveNotReady answers on the HTTP port that the process is sound, and why it is not ready, until
-// stop is called. If the port cannot be had, Open will say so.
-func serveNotReady(config Config, why string) (stop func()) {
-	listener, err := config.Network.Listen(config.HTTPAddr)
-	if err != nil {
-		return func() {}
-	}
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
-	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
-	})
-	server := &http.Server{Handler: mux, ConnState: new(crowd).note, ReadHeaderTimeout: 10 * time.Second}
-	var serving sync.WaitGroup
-	serving.Go(func() { server.Serve(listener) })
-	return func() {
-		server.Close()
-		serving.Wait()
-	}
 }

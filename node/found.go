@@ -91,10 +91,8 @@ func openOffline(dir string) (*Node, error) {
 		return nil, err
 	}
 	n.log = n.config.Logger
-	for _, step := range []func() error{n.planFiles, n.openData} {
-		if err := step(); err != nil {
-			return nil, errors.Join(err, n.close())
-		}
+	if err := n.run(n.planFiles, n.openData); err != nil {
+		return nil, errors.Join(err, n.close())
 	}
 	return n, nil
 }

@@ -147,7 +147,7 @@ func findLeader(config Config, members []string) error {
 	if err != nil {
 		return err
 	}
-	return cluster.FindLeader(ctx, over(k, config.Network.Dial), members)
+	return cluster.FindLeader(ctx, over(k, config.Network.Dial), config.expand(members))
 }
 
 // healAlone mends what a directory can without others, and says how; "" where it

@@ -5,6 +5,8 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/pprof"
@@ -217,6 +219,22 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(code)
 	w.Write(append(body, '\n'))
+}
+
+// serveNotReady answers on the HTTP port that the process is sound, and why it is not ready, until stop is called.
+func serveNotReady(listener net.Listener, why string) (stop func()) {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
+	})
+	server := &http.Server{Handler: mux, ConnState: new(crowd).note, ReadHeaderTimeout: 10 * time.Second, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug)}
+	var serving sync.WaitGroup
+	serving.Go(func() { server.Serve(listener) })
+	return func() {
+		server.Close()
+		serving.Wait()
+	}
 }
 
 // crowd keeps the connections of the HTTP port few: one more than crowdMax ends the oldest.

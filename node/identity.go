@@ -32,6 +32,8 @@ type identity struct {
 	// Joining holds the addresses of the cluster that the node was started to
 	// join, until it is a member.
 	Joining []string `json:"joining,omitempty"`
+	// Forming is set until a node of --bootstrap-expect knows its cluster (form.go).
+	Forming *forming `json:"forming,omitempty"`
 	// Founding is set while the databases of another cluster are made those of this node's own (found.go).
 	Founding bool    `json:"founding,omitempty"`
 	Repair   *repair `json:"repair,omitempty"` // nil: it never was damaged

@@ -87,6 +87,11 @@ func Run(ctx context.Context, config Config) error {
 	if err := leaveFormat1(ctx, config); err != nil || ctx.Err() != nil {
 		return err
 	}
+	if err := Form(ctx, config); ctx.Err() != nil {
+		return nil
+	} else if err != nil {
+		return err
+	}
 	for {
 		n, err := Open(config)
 		if errors.Is(err, raftlog.ErrDamaged) {
@@ -132,7 +137,17 @@ func Open(config Config) (*Node, error) {
 }
 
 func (n *Node) open() error {
-	steps := []func() error{n.planFiles, n.listen, n.openDir, n.openData, n.openCluster, n.openServers, n.serve}
+	if err := n.run(n.planFiles, n.listen, n.openDir); err != nil {
+		return err
+	}
+	if n.identity.Forming != nil {
+		return errForming
+	}
+	return n.run(n.openData, n.openCluster, n.openServers, n.serve)
+}
+
+// run takes steps until one fails.
+func (*Node) run(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
@@ -208,7 +223,12 @@ func (n *Node) firstIdentity() (id *identity, err error) {
 	if err := n.secure(); err != nil {
 		return nil, err
 	}
-	if id = newIdentity(n.config.Join); len(id.Joining) > 0 {
+	switch id = newIdentity(n.config.Join); {
+	case n.config.BootstrapExpect > 0 && n.config.NonVoter:
+		id.Forming = &forming{}
+	case n.config.BootstrapExpect > 0:
+		id.Forming = &forming{Backs: id.ID}
+	case len(id.Joining) > 0:
 		id.Cluster, err = n.probe(id.Joining)
 	}
 	return id, err
@@ -234,7 +254,7 @@ func checkEmpty(dir string) error {
 // probe makes sure that somebody answers at one of the addresses to join, and returns the id of its cluster.
 func (n *Node) probe(join []string) (string, error) {
 	var failures []string
-	for _, addr := range join {
+	for _, addr := range n.config.expand(join) {
 		ctx, done := context.WithTimeout(context.Background(), joinProbe)
 		id, err := cluster.Probe(ctx, over(n.keeper, n.dialOther), addr)
 		done()
@@ -320,7 +340,7 @@ func (n *Node) openCluster() error {
 	var err error
 	n.cluster, err = cluster.Open(cluster.Config{
 		ID: n.identity.ID, Cluster: n.identity.Cluster, Seeds: n.config.Join, Knows: n.config.Knows, Logger: n.log,
-		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial),
+		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial), Resolve: n.config.Network.Resolve,
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
 		About: cluster.About{
 			Name: n.name(), Version: Version, Revision: Revision(), Note: n.identity.note(),

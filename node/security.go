@@ -72,9 +72,13 @@ func (c *Config) keeper(hosts ...string) (*trust.Keeper, error) {
 
 func (c *Config) getAuthority() (trust.Authority, error) {
 	switch {
-	case c.Peers.CA != "":
-	case len(readMembers(c.DataDir)) > 0 && !c.Secure:
+	case c.Peers.CA == "" && len(readMembers(c.DataDir)) > 0 && !c.Secure:
 		return nil, errors.New("this node's cluster has no TLS: give --insecure, or see docs/security.md for how it gets it")
+	case trust.IsFoundingToken(c.Token):
+		return trust.ParseFoundingToken(c.Token)
+	case c.Peers.CA != "":
+	case c.BootstrapExpect > 0 && c.Token == "":
+		return nil, errors.New("nodes that form a cluster need one token: run polyreme cluster token --new-cluster, and give it to all with --token")
 	case len(c.Join) > 0 && c.Token == "":
 		return nil, errors.New("a node needs a token to join: run polyreme cluster token --data DIR on a member, and give it with --token")
 	case len(c.Join) > 0:
@@ -82,7 +86,7 @@ func (c *Config) getAuthority() (trust.Authority, error) {
 		if failures != nil {
 			return nil, failures
 		}
-		for _, addr := range c.Join {
+		for _, addr := range c.expand(c.Join) {
 			a, err := trust.Enrol(context.Background(), c.Network.Dial, addr, token)
 			if failures = errors.Join(failures, err); err == nil {
 				return a, nil
@@ -121,7 +125,11 @@ func (n *Node) secure() (err error) {
 }
 
 func (n *Node) clientTLS() *tls.Config {
-	config, first := n.keeper.ForClients(), n.sessions.First
+	config := n.keeper.ForClients()
+	if n.sessions == nil { // it has no settings
+		return config
+	}
+	first := n.sessions.First
 	if cat, err := first.Catalogs.Newest(first.Open); err == nil && cat.Setting("ssl_min_protocol_version") == "TLSv1.3" {
 		config.MinVersion = tls.VersionTLS13
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -76,4 +77,29 @@ func (a Authority) Check(text string, purposes ...Purpose) (Token, error) {
 		err = errors.New("the token is for something else")
 	}
 	return t, err
+}
+
+// foundingPrefix begins the token of a cluster that is yet to be formed. No node could check or answer a Token then, so
+// this one is the authority itself, with its key, in base64.
+const foundingPrefix = "cluster."
+
+// FoundingToken returns the token with which new nodes have this authority.
+func (a Authority) FoundingToken() string {
+	_, secret := a.Encode()
+	return foundingPrefix + base64.RawURLEncoding.EncodeToString(secret)
+}
+
+// IsFoundingToken tells whether a text is meant to be one.
+func IsFoundingToken(text string) bool { return strings.HasPrefix(text, foundingPrefix) }
+
+// ParseFoundingToken is the inverse of FoundingToken.
+func ParseFoundingToken(text string) (a Authority, err error) {
+	secret, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(text, foundingPrefix))
+	if err == nil {
+		a, err = Decode(secret)
+	}
+	if err != nil {
+		return nil, errors.New("the token is not whole: give all that polyreme cluster token --new-cluster has printed")
+	}
+	return a, nil
 }

@@ -25,6 +25,7 @@ Usage:
 
 With TLS, where the commands above need --data DIR as well:
   polyreme cluster token --data DIR        [--ttl DURATION] [--uses N] [--monitor]
+  polyreme cluster token --new-cluster
   polyreme cluster certificate --data DIR  [--user ROLE] [--ttl DURATION]
   polyreme cluster rotate-ca --data DIR    [--finish] [--http-addr ADDR]
 

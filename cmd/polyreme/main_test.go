@@ -61,17 +61,21 @@ func TestWrongFlags(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	const start = "start --data DIR --sql-addr 127.0.0.1:0 --peer-addr 127.0.0.1:0 --http-addr 127.0.0.1:0 "
 	for args, want := range map[string]string{
-		start + "--non-voter":                                   "cannot begin a cluster",
-		start + "--token T":                                     "is for joining",
-		start + "--join http://127.0.0.1":                       "--join is given a URL",
-		start + "--join 127.0.0.1:1/":                           "is not HOST:PORT",
-		start + "--sql-addr postgres://127.0.0.1":               "--sql-addr is given a URL",
-		start + "--advertise-peer-addr tcp://127.0.0.1:1":       "--advertise-peer-addr is given a URL",
-		start + "--advertise-peer-addr 127.0.0.1":               "is not HOST:PORT",
-		start + "--advertise-sql-addr postgres://127.0.0.1:1":   "--advertise-sql-addr is given a URL",
-		start + "--secure --tls-host https://127.0.0.1":         "--tls-host is given a URL",
-		"cluster status --http-addr http://127.0.0.1:1":         "--http-addr is given a URL",
-		"cluster join --http-addr 127.0.0.1:1 --to tcp://[::1]": "--to is given a URL",
+		start + "--non-voter":                                                  "cannot begin a cluster",
+		start + "--bootstrap-expect 3":                                         "with --join",
+		start + "--bootstrap-expect 3 --join 127.0.0.1:1 --secure":             "token --new-cluster",
+		start + "--bootstrap-expect 3 --join 127.0.0.1:1 --token cluster.AAAA": "not whole",
+		"cluster token --new-cluster --uses 2":                                 "no other flag",
+		start + "--token T":                                                    "is for joining",
+		start + "--join http://127.0.0.1":                                      "--join is given a URL",
+		start + "--join 127.0.0.1:1/":                                          "is not HOST:PORT",
+		start + "--sql-addr postgres://127.0.0.1":                              "--sql-addr is given a URL",
+		start + "--advertise-peer-addr tcp://127.0.0.1:1":                      "--advertise-peer-addr is given a URL",
+		start + "--advertise-peer-addr 127.0.0.1":                              "is not HOST:PORT",
+		start + "--advertise-sql-addr postgres://127.0.0.1:1":                  "--advertise-sql-addr is given a URL",
+		start + "--secure --tls-host https://127.0.0.1":                        "--tls-host is given a URL",
+		"cluster status --http-addr http://127.0.0.1:1":                        "--http-addr is given a URL",
+		"cluster join --http-addr 127.0.0.1:1 --to tcp://[::1]":                "--to is given a URL",
 	} {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second) // ends a node that has started
 		err := run(ctx, strings.Fields(strings.Replace(args, "DIR", dir, 1)), io.Discard)

@@ -47,12 +47,23 @@ func authorityOf(dir string) (trust.Authority, error) {
 }
 
 func clusterToken(_ context.Context, args []string, out io.Writer) error {
-	flags := newFlags("cluster token", "Print a token with which a node can join. Who has it can have all data.\n\nExample:\n  polyreme cluster token --data n1 --uses 2", out)
-	dir := flags.String("data", "", "data directory of a member (required)")
+	flags := newFlags("cluster token", "Print a token with which a node can join. Who has it can have all data.\n\nExample:\n  polyreme cluster token --data n1 --uses 2\n  polyreme cluster token --new-cluster", out)
+	dir := flags.String("data", "", "data directory of a member")
+	anew := flags.Bool("new-cluster", false, "for all nodes of a cluster that --bootstrap-expect is to form; it is valid until the CA is rotated")
 	life := flags.Duration("ttl", time.Hour, "how long it is valid")
 	uses := flags.Uint("uses", 1, "how many nodes can join with it")
 	monitor := flags.Bool("monitor", false, "a bearer token for /status, /readyz and /metrics instead")
 	if err := parse(flags, args); err != nil {
+		return err
+	}
+	if *anew && flags.NFlag() > 1 {
+		return errors.New("--new-cluster goes with no other flag")
+	}
+	if *anew {
+		a, err := trust.NewAuthority()
+		if err == nil {
+			_, err = fmt.Fprintln(out, a.FoundingToken())
+		}
 		return err
 	}
 	if *uses < 1 || *uses > math.MaxUint16 {

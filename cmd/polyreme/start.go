@@ -23,7 +23,8 @@ import (
 const startText = `Run a node.
 
 On an empty directory, without --join, it begins a new cluster of one node.
-With --join it becomes a member of the cluster that the address belongs to. On
+With --join it becomes a member of the cluster that the address belongs to.
+With --bootstrap-expect as well, nodes that are all started alike form one. On
 a directory that was used before it goes on from there, also at another address.
 SIGTERM or Ctrl-C hands the leadership over, lets running statements finish and
 ends the node.
@@ -51,7 +52,8 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	flags.StringVar(&config.AdvertisePeer, "advertise-peer-addr", "", "peer address as other nodes reach it, best a name where addresses change (default: --peer-addr, with an address of the machine for 0.0.0.0)")
 	flags.StringVar(&config.AdvertiseSQL, "advertise-sql-addr", "", "SQL address as clients reach it (default: --sql-addr)")
 	flags.StringVar(&config.Name, "name", "", "name of the node (default: the host's name)")
-	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a node that has data looks there for the others when addresses have changed")
+	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a name stands for all its addresses; a node that has data looks there for the others when addresses have changed")
+	flags.IntVar(&config.BootstrapExpect, "bootstrap-expect", 0, "form a cluster when so many new nodes are at the addresses of --join, unless there is one; the same on all nodes")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
 	flags.Func("disk-reserve", "free space that is kept from writes which add data, as 500MB or 2GB (default: a tenth of the disk, between 64MB and 1GB)", func(text string) (err error) {

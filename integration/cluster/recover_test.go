@@ -63,11 +63,7 @@ func TestLastOfTwo(t *testing.T) {
 	if got := last.MustQuery("INSERT INTO t VALUES (0); SELECT count(*), (SELECT count(*) FROM polyreme_nodes) FROM t"); got != "1001|1" {
 		t.Errorf("rows and nodes: %s", got)
 	}
-	for deadline := time.Now().Add(30 * time.Second); !strings.Contains(lost.Log(), "a node of another cluster"); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the old member is not told that it is refused")
-		}
-	}
+	waitForLog(t, lost, "a node of another cluster")
 	lost.Kill()
 	if err := os.RemoveAll(lost.Dir); err != nil {
 		t.Fatal(err)

@@ -99,6 +99,16 @@ func StartProgram(t testing.TB, program string, n int) *Cluster {
 	return c
 }
 
+// Prepare returns n nodes that do not run yet.
+func Prepare(t testing.TB, n int) *Cluster {
+	t.Helper()
+	c := &Cluster{t: t}
+	for i := range n {
+		c.Nodes = append(c.Nodes, NewNode(t, fmt.Sprintf("n%d", i+1)))
+	}
+	return c
+}
+
 // Add starts one more node, which joins the first.
 func (c *Cluster) Add() *Node {
 	c.t.Helper()

@@ -37,6 +37,9 @@ func StartSecureProgram(t testing.TB, program string, count int) *Cluster {
 	return c
 }
 
+// Secure has the node start with TLS and passwords, and a token.
+func (n *Node) Secure(token string) { n.secure, n.Args = true, append(n.Args, "--token", token) }
+
 // Command runs polyreme cluster with the node's data directory, and returns what it prints.
 func (n *Node) Command(name string, args ...string) string {
 	n.t.Helper()

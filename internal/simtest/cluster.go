@@ -84,6 +84,10 @@ func (h hostNetwork) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return h.host.Dial(ctx, addr)
 }
 
+func (h hostNetwork) Resolve(_ context.Context, host string) ([]string, error) {
+	return []string{host}, nil
+}
+
 // newCluster prepares n members whose data is in dir, one folder each.
 func newCluster(t *testing.T, dir string, n int) *cluster {
 	c := &cluster{t: t, net: memnet.New(), log: slog.New(slog.DiscardHandler)}
