@@ -14,6 +14,7 @@ need() { have "$1" || missing+=("$2"); }
 need psql postgresql-client-15
 need pgbench postgresql-contrib
 need initdb postgresql-15
+need sqlite3 sqlite3
 need gcc gcc # for the race detector
 need qemu-aarch64 qemu-user # to compare results with those of other processors
 need java default-jdk-headless
@@ -48,6 +49,9 @@ if ! at pg "$node_postgres" || ! at knex "$knex"; then
   mkdir -p "$cache/node"
   npm install --silent --no-audit --no-fund --prefix "$cache/node" "pg@$node_postgres" "knex@$knex"
 fi
+
+# The newest clients, for the tests of dumps.
+"$(dirname "$0")/postgres-bin.sh" 18 >/dev/null
 
 # The modules of Go's mappers: the tests build programs with them.
 (cd "$(dirname "$0")/../integration/drivers/testdata/orm" && go mod download)

@@ -36,6 +36,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.blockingPIDs(args[0]), nil
 	case "pg_isolation_test_session_is_blocked":
 		return f.isBlocked(args[0], args[1])
+	case "pg_restore_relation_stats", "pg_restore_attribute_stats":
+		return f.declineStatistics(), nil
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
@@ -48,6 +50,16 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return result, err
 	}
 	return types.Value{}, pgerr.Unsupported("function %s is not supported", function)
+}
+
+// declineStatistics answers as PostgreSQL 18 does where it cannot restore the statistics of a dump. A dump has a call
+// for each column, so the session is warned once.
+func (f *functions) declineStatistics() types.Value {
+	if !f.declinedStatistics {
+		f.warnings = append(f.warnings, warning(pgerr.Warning, "statistics are not restored: they are gathered automatically, or by ANALYZE"))
+	}
+	f.declinedStatistics = true
+	return types.BoolValue(false)
 }
 
 // sleep waits, or until the running statement is canceled.

@@ -36,6 +36,8 @@ type Session struct {
 	dropped  bool            // an answer that was held has been given up
 	warnings []*pgerr.Error  // of functions, for the client before the next row
 	columns  []pgwire.Column // reused
+
+	declinedStatistics bool // it has been warned of that
 }
 
 // TxStatus implements pgwire.Session.

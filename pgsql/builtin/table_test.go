@@ -25,7 +25,7 @@ func TestOwnFunctions(t *testing.T) {
 	for f := range AllFunctions {
 		if f.OID >= 9000 && f.OID < 10000 {
 			own++
-			if !f.Implemented() || !strings.HasPrefix(f.Name, "polyreme_") {
+			if !f.Implemented() || !strings.HasPrefix(f.Name, "polyreme_") && !strings.HasPrefix(f.Name, "pg_restore_") { // those are of PostgreSQL 18
 				t.Errorf("%s is not implemented, or its name does not say whose it is", f.Signature())
 			}
 		}
@@ -108,7 +108,7 @@ func TestRowCounts(t *testing.T) {
 		if f.Extension != "" {
 			continue
 		}
-		if !strings.HasPrefix(f.Name, "polyreme_") {
+		if f.OID < 9000 || f.OID >= 10000 {
 			functions++
 		}
 		if f.Kind == 'a' && f.Aggregate != 0 {

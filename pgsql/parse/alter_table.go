@@ -188,7 +188,11 @@ func (p *parser) alterTableCmd() ast.AlterTableCmd {
 func (p *parser) alterAdd() ast.AlterTableCmd {
 	p.advance()
 	if p.atTableConstraint() {
-		return ast.AlterTableCmd{Kind: ast.ATAddConstraint, Constraint: p.tableConstraint()}
+		k := p.tableConstraint()
+		if k.Kind == ast.ConstraintNotNull {
+			return ast.AlterTableCmd{Kind: ast.ATSetNotNull, Name: k.Columns[0]}
+		}
+		return ast.AlterTableCmd{Kind: ast.ATAddConstraint, Constraint: k}
 	}
 	p.accept(kwColumn)
 	c := ast.AlterTableCmd{Kind: ast.ATAddColumn, IfNotExists: p.ifNotExists()}

@@ -258,6 +258,8 @@ func (p *parser) atTableConstraint() bool {
 	switch p.tok.kind {
 	case kwConstraint, kwCheck, kwUnique, kwPrimary, kwForeign:
 		return true
+	case kwNot:
+		return p.peek(1) == kwNull
 	case kwExclude:
 		return p.peek(1) == kwUsing || p.peek(1) == '('
 	}
@@ -285,6 +287,9 @@ func (p *parser) tableConstraint() *ast.Constraint {
 		p.advance()
 		c.Kind, what = ast.ConstraintExclusion, "EXCLUDE"
 		p.exclusion(c)
+	case kwNot: // the dumps of PostgreSQL 18 have it, for inherited columns
+		p.expectAll(kwNot, kwNull)
+		c.Kind, c.Columns, what = ast.ConstraintNotNull, []string{p.colID()}, "NOT NULL"
 	case kwForeign:
 		p.advance()
 		p.expect(kwKey)

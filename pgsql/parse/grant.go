@@ -45,9 +45,8 @@ func (p *parser) grantStmt() ast.Stmt {
 	if !all && p.at(kwTo) {
 		p.advance()
 		s := &ast.GrantRoleStmt{Grant: true, Roles: list, Grantees: p.roleList()}
-		if p.accept(kwWith) {
-			p.expectAll(kwAdmin, kwOption)
-			s.AdminOpt = true
+		for more := p.accept(kwWith); more; more = p.accept(',') {
+			p.membershipOption(s)
 		}
 		s.Grantor = p.grantedBy()
 		return s
@@ -62,6 +61,28 @@ func (p *parser) grantStmt() ast.Stmt {
 	}
 	s.Grantor = p.grantedBy()
 	return s
+}
+
+// membershipOption parses an option of GRANT for roles, as the dumps of PostgreSQL 16 and later write them.
+func (p *parser) membershipOption(s *ast.GrantRoleStmt) {
+	value := func() ast.Tristate {
+		if p.accept(kwFalse) {
+			return ast.Off
+		}
+		if !p.accept(kwTrue) {
+			p.expect(kwOption)
+		}
+		return ast.On
+	}
+	switch {
+	case p.accept(kwInherit):
+		s.Inherit = value()
+	case p.accept(kwSet):
+		s.Set = value()
+	default:
+		p.expectAll(kwAdmin, kwOption)
+		s.AdminOpt = true
+	}
 }
 
 // revokeStmt parses REVOKE.

@@ -309,6 +309,8 @@ type GrantRoleStmt struct {
 	Roles    []AccessPriv
 	Grantees []RoleSpec
 	AdminOpt bool
+	Inherit  Tristate // this and Set are of PostgreSQL 16
+	Set      Tristate
 	Grantor  *RoleSpec
 	Behavior DropBehavior
 }

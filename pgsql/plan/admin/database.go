@@ -65,8 +65,8 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 
 // fixed are the options of which there is one value here, in its spellings.
 var fixed = map[string][]string{
-	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "locale": locales, "lc_collate": locales, "lc_ctype": locales, "locale_provider": {"LIBC"},
-	"tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
+	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "locale": locales, "lc_collate": locales, "lc_ctype": locales, "builtin_locale": locales,
+	"locale_provider": {"LIBC", "BUILTIN"}, "tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
 }
 
 var locales = []string{"C", "POSIX", "C.UTF-8", "C.UTF8"}

@@ -82,6 +82,8 @@ func (p Planner) right(name string, valid acl.Rights, word string) acl.Rights {
 	switch {
 	case name == "":
 		return acl.All
+	case name == "maintain" && valid&acl.Table.All() == acl.Table.All(): // the dumps of PostgreSQL 17 and later have it
+		p.names.Warning(pgerr.Warning, "privilege MAINTAIN has no effect: only its owner maintains a table")
 	case one == 0 && name != "rule":
 		p.failf(-1, pgerr.SyntaxError, "unrecognized privilege type \"%s\"", name)
 	case one&^valid != 0:

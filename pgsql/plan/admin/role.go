@@ -208,6 +208,7 @@ func (p Planner) GrantRole(s *ast.GrantRoleStmt) *ddl.Change {
 		}
 		for _, member := range s.Grantees {
 			if group := p.names.RoleOf(ast.RoleSpec{Name: granted.Name}); s.Grant {
+				p.checkMembershipOptions(s, p.names.RoleOf(member))
 				p.addMember(group, p.names.RoleOf(member), grantor, s.AdminOpt)
 			} else {
 				p.dropMember(group, p.names.RoleOf(member), s.AdminOpt)
@@ -215,6 +216,17 @@ func (p Planner) GrantRole(s *ast.GrantRoleStmt) *ddl.Change {
 		}
 	}
 	return p.ddl.Finish()
+}
+
+// checkMembershipOptions takes the options of PostgreSQL 16 where they say what holds without them.
+func (p Planner) checkMembershipOptions(s *ast.GrantRoleStmt, member *catalog.Role) {
+	switch {
+	case s.Set == ast.Off:
+		p.fail(-1, pgerr.Unsupported("a membership with SET FALSE is not supported").WithHint("Leave the option out if the member may use SET ROLE."))
+	case s.Inherit != ast.Unset && (s.Inherit == ast.On) != member.Inherit:
+		p.fail(-1, pgerr.Unsupported("a membership whose INHERIT is not that of role \"%s\" is not supported", member.Name).
+			WithHint("ALTER ROLE sets INHERIT or NOINHERIT for all memberships of a role."))
+	}
 }
 
 func (p Planner) administer(group *catalog.Role) {

@@ -201,7 +201,7 @@ func (d *Planner) setCollation(c *catalog.Column, names []string) {
 func (t *newTable) addSerial(c *catalog.Column) {
 	name := t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	sequence := t.newSequence(t.schema, name, c.Type, nil)
-	sequence.Persistence = t.r.Persistence
+	sequence.Persistence, sequence.Owner = t.r.Persistence, t.r.Owner
 	sequence.Sequence.OwnedBy, sequence.Sequence.OwnedColumn = t.r.OID, c.Num
 	c.OwnedSequence, c.NotNull = sequence.OID, true
 	t.Edit.SetDefault(c, catalog.NextvalDefault(sequence.OID))
@@ -291,7 +291,7 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 		name = t.relationName(t.schema.OID, t.r.Name, c.Name, "seq")
 	}
 	sequence := t.newSequence(t.schema, name, c.Type, k.Options)
-	sequence.Persistence = t.r.Persistence
+	sequence.Persistence, sequence.Owner = t.r.Persistence, t.r.Owner
 	s := sequence.Sequence
 	s.OwnedBy, s.OwnedColumn, s.Identity = t.r.OID, c.Num, true
 	c.OwnedSequence, c.NotNull, c.Identity = sequence.OID, true, 'd'
@@ -346,8 +346,11 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 // others find them.
 func (t *newTable) addConstraints() {
 	for _, p := range t.later {
-		if p.def.Kind == ast.ConstraintGenerated {
+		switch p.def.Kind {
+		case ast.ConstraintGenerated:
 			t.generate(t.r.Column(p.column), p.def)
+		case ast.ConstraintNotNull:
+			t.setNotNull(p.def.Columns[0])
 		}
 	}
 	order := []ast.ConstraintKind{ast.ConstraintCheck, ast.ConstraintPrimary, ast.ConstraintUnique, ast.ConstraintExclusion, ast.ConstraintForeign}
@@ -359,6 +362,15 @@ func (t *newTable) addConstraints() {
 		}
 	}
 	t.later = nil
+}
+
+// setNotNull is NOT NULL as a constraint of the table.
+func (t *newTable) setNotNull(column string) {
+	c := t.r.Column(column)
+	if c == nil {
+		t.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", column, t.r.Name)
+	}
+	c.NotNull = true
 }
 
 // generate sets the expression of a generated column.

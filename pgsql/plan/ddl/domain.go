@@ -75,6 +75,8 @@ func (d *Planner) refuseConstraint(k *ast.Constraint) {
 		word = "exclusion"
 	case ast.ConstraintForeign:
 		word = "foreign key"
+	case ast.ConstraintNotNull:
+		word = "column"
 	default:
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying GENERATED not supported for domains")
 	}
