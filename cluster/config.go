@@ -80,7 +80,9 @@ type Config struct {
 	Replaces string
 	// NonVoter keeps the node from being promoted after it joined.
 	NonVoter bool
-	Timing   Timing
+	// ReplaceAfter, if not 0, makes such a node a spare: it takes the place of a voter that has been dead for so long.
+	ReplaceAfter time.Duration
+	Timing       Timing
 	Hooks
 }
 

@@ -51,6 +51,16 @@ func (c *contacts) note(id raft.ServerID, err error) {
 	c.silent.Store(int32(len(c.since)))
 }
 
+// silentFor returns for how long all requests to a member have failed, in this leadership.
+func (c *contacts) silentFor(id raft.ServerID) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s, silent := c.since[id]; silent {
+		return time.Since(s.began)
+	}
+	return 0
+}
+
 // reset begins anew, with a new leadership.
 func (c *contacts) reset() {
 	c.mu.Lock()

@@ -12,7 +12,8 @@
 //  4. A node is its id: no message reaches another than the one that it is for, and
 //     members that have moved find each other again (peers.go, seek.go).
 //  5. A node whose state machine has other data than most others is told (compare.go).
-//  6. The voters change only if a majority of the new ones works (majority.go).
+//  6. The voters change only if a majority of the new ones works (majority.go). So is a dead
+//     one replaced (spare.go).
 //
 // One listener, the peer port, carries raft and our own calls (frame.go). Four
 // defects of hashicorp/raft v1.7.3 are stepped around: the heartbeat fast path

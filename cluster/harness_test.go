@@ -38,6 +38,7 @@ type trialNode struct {
 	machine *machine
 	log     *memLog
 	learner bool
+	spare   time.Duration  // Config.ReplaceAfter
 	disk    *raftlog.Store // instead of log, if the trial is on disk
 	snaps   *raft.InmemSnapshotStore
 	opened  atomic.Int64 // counts the snapshots that were opened
@@ -108,7 +109,7 @@ func (c *trial) tryStart(i int) error {
 		ID: "id-" + d.name, About: About{Name: d.name, Version: "test"}, Logger: c.log.With("node", d.name),
 		Listener: l, Dial: host.Dial, Advertise: c.addr(i), Seeds: d.seeds,
 		FSM: d.machine, Machine: d.machine, Log: log, Snapshots: countedSnapshots{d.snaps, &d.opened},
-		Bootstrap: i == 0, NonVoter: d.learner, Timing: c.timing,
+		Bootstrap: i == 0, NonVoter: d.learner || d.spare != 0, ReplaceAfter: d.spare, Timing: c.timing,
 		Hooks: Hooks{Holders: d.machine.holders, Genesis: d.machine.genesis, OnFatal: func(err error) { c.t.Errorf("%s: %v", d.name, err) }},
 	})
 	if err != nil {

@@ -36,7 +36,7 @@ func (i *instance) bootstrap() error {
 func Alone(id string) raft.Configuration { return aloneAt(id, "") }
 
 func aloneAt(id, addr string) raft.Configuration {
-	return raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(id), Address: serverAddress(id, addr)}}}
+	return raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(id), Address: member{id: id, addr: addr}.encode()}}}
 }
 
 // start has raft begin with what is on disk.

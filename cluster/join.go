@@ -183,7 +183,7 @@ func (n *Node) addMember(q joinRequest) error {
 		}
 	}
 	n.snapshots.ensure()
-	if err := n.raft().AddNonvoter(raft.ServerID(q.ID), serverAddress(q.ID, q.Addr), 0, configTimeout).Error(); err != nil {
+	if err := n.raft().AddNonvoter(raft.ServerID(q.ID), member{id: q.ID, addr: q.Addr}.encode(), 0, configTimeout).Error(); err != nil {
 		return configError(err)
 	}
 	n.log.Info("node added", "node", q.ID, "name", q.Info.Name, "addr", q.Addr)
@@ -198,17 +198,19 @@ type chase struct {
 	began  time.Time
 }
 
-// promoteCaughtUp gives a vote to the non-voters that want one and keep up. It is the
+// promoteCaughtUp gives a vote to the non-voters that keep up and want one, or replace a dead voter. It is the
 // leader's, again and again while there is a non-voter: it tells whether it found one.
 func (n *Node) promoteCaughtUp(ctx context.Context, chases map[raft.ServerID]chase) (found bool) {
 	for _, s := range n.Servers() {
 		if s.Suffrage == raft.Voter {
 			continue
 		}
-		found = true
+		if found = true; n.leadership.contacts.silentFor(s.ID) > 0 {
+			continue // the others would wait for its answer
+		}
 		next := chase{target: n.cfg.Machine.AppliedIndex(), began: time.Now()}
 		i, err := n.infoOf(ctx, s)
-		if err != nil || i.NonVoter || i.Resigned {
+		if err != nil || i.NonVoter && i.ReplaceAfter == 0 || i.Resigned {
 			continue
 		}
 		now, begun := chases[s.ID]
@@ -216,6 +218,9 @@ func (n *Node) promoteCaughtUp(ctx context.Context, chases map[raft.ServerID]cha
 			chases[s.ID] = next
 		}
 		if !begun || i.Applied < now.target || time.Since(now.began) > keepUpTime {
+			continue
+		}
+		if i.NonVoter && !n.vacate(ctx, s, i.ReplaceAfter) {
 			continue
 		}
 		if err := n.promote(ctx, s); err != nil {

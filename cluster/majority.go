@@ -60,7 +60,9 @@ func (n *Node) promote(ctx context.Context, s raft.Server) error {
 		if err := n.checkMajority(ctx, append(n.votersBut(""), s)); err != nil {
 			return err
 		}
-		return n.unleased(func(r *raft.Raft) raft.Future { return r.AddVoter(s.ID, s.Address, 0, configTimeout) })
+		m := memberOf(s)
+		m.succeeds = ""
+		return n.unleased(func(r *raft.Raft) raft.Future { return r.AddVoter(s.ID, m.encode(), 0, configTimeout) })
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -23,12 +22,8 @@ type memberRequest struct {
 }
 
 func (n *Node) suffrage(id string) (raft.ServerSuffrage, bool) {
-	for _, s := range n.Servers() {
-		if s.ID == raft.ServerID(id) {
-			return s.Suffrage, true
-		}
-	}
-	return 0, false
+	s, ok := n.server(id)
+	return s.Suffrage, ok
 }
 
 // removed tells whether this node knows that it does not belong to the cluster any more.
@@ -45,26 +40,13 @@ func (n *Node) passOn(ctx context.Context, method uint8, payload []byte) ([]byte
 	return n.calls.call(ctx, v.id, method, payload)
 }
 
-// The configuration holds a member's address and its id, "host:port#id": raft wants
-// addresses to differ, and members that swap theirs cannot do so in one step.
-func serverAddress(id, addr string) raft.ServerAddress { return raft.ServerAddress(addr + "#" + id) }
-
-func addressOf(s raft.Server) string {
-	addr, _, _ := strings.Cut(string(s.Address), "#")
-	return addr
-}
-
 // configuredAddress returns the address of a member in the configuration, or "".
 func (n *Node) configuredAddress(id string) string {
 	if n.raft() == nil {
 		return "" // it is being started
 	}
-	for _, s := range n.Servers() {
-		if s.ID == raft.ServerID(id) {
-			return addressOf(s)
-		}
-	}
-	return ""
+	s, _ := n.server(id)
+	return addressOf(s)
 }
 
 func configError(err error) error {

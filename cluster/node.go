@@ -58,6 +58,7 @@ type Stats struct {
 	Reads          atomic.Uint64 // reads that used one
 	LeasedReads    atomic.Uint64 // and those that needed none
 	LeaderChanges  atomic.Uint64
+	Replacements   atomic.Uint64 // dead voters that this node, as the leader, has removed for a spare
 	Installs       atomic.Uint64 // snapshots received
 	Comparisons    atomic.Uint64 // parts of the data that this node, as the leader, had all nodes compare
 }

@@ -181,14 +181,7 @@ func (n *Node) updateAddresses(ctx context.Context) {
 		if addr == "" || addr == addressOf(s) {
 			continue
 		}
-		err := n.changeMembers(ctx, func() error {
-			if _, member := n.suffrage(string(s.ID)); !member {
-				return errNotMember
-			}
-			// Of a member, whatever its suffrage, AddNonvoter changes the address only.
-			return n.raft().AddNonvoter(s.ID, serverAddress(string(s.ID), addr), 0, configTimeout).Error()
-		})
-		if err != nil {
+		if err := n.amend(ctx, string(s.ID), func(m *member) { m.addr = addr }); err != nil {
 			n.log.Debug("address not updated", "node", string(s.ID), "err", err)
 			return
 		}

@@ -38,6 +38,9 @@ type Info struct {
 	Resigned bool            `json:"resigned"`       // about to stop: does not take the leadership
 	Note     string          `json:"note,omitempty"` // what its operator should know
 
+	// ReplaceAfter, of a spare, is how long a voter must have been dead for this node to take its place.
+	ReplaceAfter time.Duration `json:"replace_after_ns,omitempty"`
+
 	Warnings []string `json:"warnings,omitempty"` // what will fail unless its operator acts
 }
 
@@ -87,7 +90,7 @@ func (n *Node) Info() Info {
 		ID: n.cfg.ID, Name: n.cfg.Name, PeerAddr: n.cfg.Advertise,
 		SQLAddr: n.cfg.SQLAddr, HTTPAddr: n.cfg.HTTPAddr, Version: n.cfg.Version, Knows: n.cfg.Knows,
 		Revision: n.cfg.Revision, Format: n.cfg.Machine.Version(),
-		Role: "follower", NonVoter: n.cfg.NonVoter,
+		Role: "follower", NonVoter: n.cfg.NonVoter, ReplaceAfter: n.cfg.ReplaceAfter,
 		Term: r.CurrentTerm(), Commit: raftlog.Index(r.CommitIndex()),
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
@@ -128,8 +131,8 @@ func (n *Node) infoOf(ctx context.Context, s raft.Server) (Info, error) {
 // Status asks every member how it is.
 func (n *Node) Status(ctx context.Context) Status {
 	servers := n.Servers()
-	if _, member := n.suffrage(n.cfg.ID); !member && (len(servers) == 0 || n.search.dismissed.Load()) {
-		self := raft.Server{ID: raft.ServerID(n.cfg.ID), Address: serverAddress(n.cfg.ID, n.cfg.Advertise), Suffrage: raft.Nonvoter}
+	if _, there := n.server(n.cfg.ID); !there && (len(servers) == 0 || n.search.dismissed.Load()) {
+		self := raft.Server{ID: raft.ServerID(n.cfg.ID), Address: member{id: n.cfg.ID, addr: n.cfg.Advertise}.encode(), Suffrage: raft.Nonvoter}
 		servers = append(slices.Clone(servers), self)
 	}
 	st := Status{Node: n.cfg.ID, Nodes: make([]NodeStatus, len(servers))}

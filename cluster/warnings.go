@@ -59,7 +59,7 @@ func (w *warnings) run(ctx context.Context) {
 			}
 		}
 		w.unreachable.Store(int64(len(all)))
-		if _, votes := n.otherVoters(); votes && n.cfg.NonVoter {
+		if _, votes := n.otherVoters(); votes && n.cfg.NonVoter && n.cfg.ReplaceAfter == 0 {
 			all = append(all, "the node was started with --non-voter, but it has a vote and may lead: let it leave, and join again with an empty directory")
 		}
 		if n.cfg.Warnings != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"time"
 
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
@@ -26,6 +27,8 @@ type Config struct {
 	// BootstrapExpect, if not 0, is how many new nodes at the addresses of Join form a cluster where there is none.
 	BootstrapExpect int
 	NonVoter        bool
+	// ReplaceAfter, if not 0, makes the node a spare: a non-voter that takes the place of a voter which has been dead for so long.
+	ReplaceAfter time.Duration
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
@@ -105,6 +108,10 @@ func (c *Config) check() error {
 	if err := c.checkAddresses(); err != nil {
 		return err
 	}
+	if c.ReplaceAfter != 0 && c.ReplaceAfter < time.Second {
+		return errors.New("--replace-after takes a second at least: give a time that is longer than a restart, as 10m")
+	}
+	c.NonVoter = c.NonVoter || c.ReplaceAfter != 0
 	if c.BootstrapExpect < 0 || c.BootstrapExpect > 0 && len(c.Join) == 0 {
 		return errors.New("--bootstrap-expect takes the number of nodes, and needs the peer addresses of all of them with --join")
 	}
@@ -129,7 +136,7 @@ func (c *Config) checkFounder() error {
 	switch {
 	case len(c.Join) > 0:
 	case c.NonVoter:
-		return errors.New("a node with --non-voter cannot begin a cluster: " + remedy)
+		return errors.New("a node with --non-voter or --replace-after cannot begin a cluster: " + remedy)
 	case c.Token != "":
 		return errors.New("a token (--token or POLYREME_TOKEN) is for joining a cluster: " + remedy + ", or leave the token out to begin a new one")
 	}

@@ -74,6 +74,7 @@ func newMetrics(n *Node) *metrics {
 	counter("leased_reads_total", "Linearizable reads that asked nobody.", func() uint64 { return stats().LeasedReads.Load() })
 	counter("read_rounds_total", "Leadership proofs for linearizable reads.", func() uint64 { return stats().ReadRounds.Load() })
 	counter("leader_changes_total", "Changes of leader that this node has seen.", func() uint64 { return stats().LeaderChanges.Load() })
+	counter("voters_replaced_total", "Dead voters that this node, as the leader, has removed for a spare.", func() uint64 { return stats().Replacements.Load() })
 	counter("comparisons_total", "Parts of the data that this node, as the leader, had all nodes compare.", func() uint64 { return stats().Comparisons.Load() })
 	counter("snapshots_received_total", "Snapshots installed on this node.", func() uint64 { return stats().Installs.Load() })
 	return m

@@ -347,7 +347,7 @@ func (n *Node) openCluster() error {
 			SQLAddr: advertised(n.config.AdvertiseSQL, n.ports.sql), HTTPAddr: n.ports.http.Addr().String(),
 		},
 		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
-		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter,
+		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
 		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrader: database.Upgrader{Machine: n.store}, OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
 	})

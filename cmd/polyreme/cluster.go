@@ -88,6 +88,8 @@ func printStatus(out io.Writer, s cluster.Status) error {
 		voter := "no"
 		if n.Voter {
 			voter = "yes"
+		} else if n.ReplaceAfter != 0 {
+			voter = "spare"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%s\t%s\n",
 			n.ID, n.Name, n.SQLAddr, n.PeerAddr, n.HTTPAddr, n.Role, voter, n.Term, n.Applied, n.Lag, n.Version, n.State)

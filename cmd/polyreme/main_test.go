@@ -66,6 +66,8 @@ func TestWrongFlags(t *testing.T) {
 		start + "--bootstrap-expect 3 --join 127.0.0.1:1 --secure":             "token --new-cluster",
 		start + "--bootstrap-expect 3 --join 127.0.0.1:1 --token cluster.AAAA": "not whole",
 		"cluster token --new-cluster --uses 2":                                 "no other flag",
+		start + "--replace-after 1m":                                           "cannot begin a cluster",
+		start + "--replace-after -1m --join 127.0.0.1:1":                       "a second at least",
 		start + "--token T":                                                    "is for joining",
 		start + "--join http://127.0.0.1":                                      "--join is given a URL",
 		start + "--join 127.0.0.1:1/":                                          "is not HOST:PORT",

@@ -1,0 +1,66 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/raft"
+)
+
+// member is what the configuration says of a node beside its vote. raft keeps it as the node's address:
+//
+//	host:port#id[#for=ID]
+//
+// The id is there because raft wants addresses to differ, and members that swap theirs cannot do so in one step.
+// Older releases read the first part only.
+type member struct {
+	id, addr string
+	succeeds string // of a spare: the id of the dead voter whose place it is to take (spare.go)
+}
+
+func memberOf(s raft.Server) member {
+	parts := strings.Split(string(s.Address), "#")
+	m := member{id: string(s.ID), addr: parts[0]}
+	for _, part := range parts[1:] {
+		if id, ok := strings.CutPrefix(part, "for="); ok {
+			m.succeeds = id
+		}
+	}
+	return m
+}
+
+func (m member) encode() raft.ServerAddress {
+	text := m.addr + "#" + m.id
+	if m.succeeds != "" {
+		text += "#for=" + m.succeeds
+	}
+	return raft.ServerAddress(text)
+}
+
+func addressOf(s raft.Server) string { return memberOf(s).addr }
+
+// server returns the member with an id.
+func (n *Node) server(id string) (raft.Server, bool) {
+	servers := n.Servers()
+	if at := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.ID) == id }); at >= 0 {
+		return servers[at], true
+	}
+	return raft.Server{}, false
+}
+
+// amend changes what the configuration says of a member. It is the leader's.
+func (n *Node) amend(ctx context.Context, id string, change func(*member)) error {
+	return n.changeMembers(ctx, func() error {
+		s, ok := n.server(id)
+		if !ok {
+			return errNotMember // raft would add it again
+		}
+		m := memberOf(s)
+		if change(&m); m == memberOf(s) {
+			return nil
+		}
+		// Of a member, whatever its suffrage, AddNonvoter changes the address only.
+		return n.raft().AddNonvoter(s.ID, m.encode(), 0, configTimeout).Error()
+	})
+}
