@@ -26,6 +26,8 @@ func commands() []command {
 		{"demo", "run a cluster on this machine to try things out", runDemo},
 		{"cluster", "show and change the members of a cluster", runCluster},
 		{"recover", "go on after the loss of the majority, or past an entry that ends every node", runRecover},
+		{"import", "copy a SQLite file into a database", runImport},
+		{"export", "write a database into a SQLite file", runExport},
 		{"version", "print the version", runVersion},
 	}
 }
@@ -93,7 +95,17 @@ func newFlags(name, text string, out io.Writer) *flag.FlagSet {
 
 // parse parses the flags, of which nothing may be left over.
 func parse(flags *flag.FlagSet, args []string) error {
+	err := parseFlags(flags, args)
+	if err == nil && flags.NArg() > 0 {
+		return fmt.Errorf("unexpected argument %q: see polyreme %s --help", flags.Arg(0), flags.Name())
+	}
+	return err
+}
+
+// parseFlags parses up to the first argument that is no flag.
+func parseFlags(flags *flag.FlagSet, args []string) error {
 	help := flags.Usage
+	defer func() { flags.Usage = help }()
 	flags.Usage = func() {} // a wrong flag is answered by one line
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
@@ -101,9 +113,6 @@ func parse(flags *flag.FlagSet, args []string) error {
 			return err
 		}
 		return fmt.Errorf("%w: see polyreme %s --help", err, flags.Name())
-	}
-	if flags.NArg() > 0 {
-		return fmt.Errorf("unexpected argument %q: see polyreme %s --help", flags.Arg(0), flags.Name())
 	}
 	return nil
 }

@@ -35,6 +35,7 @@ type Config struct {
 	StatementCacheSize int       // idle prepared statements kept; default 256, negative none
 	ValueBytesMax      int       // longest string, blob or row; default and at most types.ValueBytesMax
 	Sums               *PageSums // compared with what is read from the file; nil: nothing is
+	Foreign            bool      // the file is another program's, and Path its URI (foreign.go)
 
 	// Schema, if not nil, is shared by the connections of a file, so that they need not
 	// parse the whole schema when the writer has changed some of it.
@@ -78,7 +79,9 @@ func Open(cfg Config) (*Conn, error) {
 	if err := initialize(); err != nil {
 		return nil, err
 	}
-	if cfg.VFS == "" {
+	if cfg.Foreign {
+		cfg.VFS = foreignVFS
+	} else if cfg.VFS == "" {
 		cfg.VFS = DefaultVFS
 	}
 	if cfg.StatementCacheSize == 0 {
@@ -110,12 +113,17 @@ func (c *Conn) open() error {
 		return err
 	}
 	defer libc.Xfree(c.tls, vfs)
-	const flags = lib.SQLITE_OPEN_READWRITE | lib.SQLITE_OPEN_CREATE |
-		lib.SQLITE_OPEN_NOMUTEX | lib.SQLITE_OPEN_EXRESCODE
+	flags := int32(lib.SQLITE_OPEN_READWRITE | lib.SQLITE_OPEN_CREATE | lib.SQLITE_OPEN_NOMUTEX | lib.SQLITE_OPEN_EXRESCODE)
+	if c.config.Foreign {
+		flags = foreignFlags
+	}
 	rc := lib.Xsqlite3_open_v2(c.tls, path, c.scratch, flags, vfs)
 	c.db = *at[uintptr](c.scratch)
 	if rc != lib.SQLITE_OK {
 		return c.fail(rc)
+	}
+	if c.config.Foreign {
+		return c.configureForeign()
 	}
 	if c.config.Sums != nil {
 		c.sumPages(c.config.Sums)

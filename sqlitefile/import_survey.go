@@ -1,0 +1,126 @@
+package sqlitefile
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// survey is what the values of a column have shown.
+type survey struct {
+	values  int64 // that are not NULL
+	largest int64 // of its integers, and 0
+	// reading is the first that all values fit. wanted is the declared one that most of them fit, and misfits the others.
+	reading, wanted *reading
+	misfits         int64
+}
+
+func (t *table) selectSQL(columns []*column) string {
+	return "SELECT " + join(columns, func(c *column) string { return ident(c.source) }) + " FROM " + ident(t.source)
+}
+
+// survey reads all rows of a table and chooses the types of its columns.
+func (im *importer) survey(ctx context.Context, t *table) error {
+	contests := make([]contest, len(t.columns))
+	for i, c := range t.columns {
+		contests[i] = newContest(declaredReadings(c.declared))
+	}
+	var scratch []byte
+	err := im.file.each(ctx, t.selectSQL(t.columns), func(row []types.Value) error {
+		t.rows++
+		for i, v := range row {
+			if c := t.columns[i]; !v.IsNull() {
+				c.values++
+				scratch = contests[i].try(v, scratch)
+				if v.Kind == types.Int {
+					c.largest = max(c.largest, v.Int64())
+				}
+			}
+		}
+		return nil
+	})
+	for i, c := range t.columns {
+		contests[i].decide(&c.survey)
+	}
+	return err
+}
+
+// contest counts the values of a column that do not fit each reading.
+type contest struct {
+	readings []*reading // the declared ones, then byValues
+	declared int
+	misses   []int64
+}
+
+func newContest(declared []*reading) contest {
+	return contest{slices.Concat(declared, byValues), len(declared), make([]int64, len(declared)+len(byValues))}
+}
+
+// try counts a value. It returns scratch, which may have grown.
+func (c contest) try(v types.Value, scratch []byte) []byte {
+	for i, r := range c.readings {
+		if fits := false; r != asBytea && (i < c.declared || c.misses[i] == 0) {
+			if scratch, fits = r.appendText(scratch[:0], v); !fits {
+				c.misses[i]++
+			}
+		}
+	}
+	return scratch
+}
+
+func (c contest) decide(s *survey) {
+	s.reading = c.readings[slices.Index(c.misses, 0)]
+	switch {
+	case c.declared > 0:
+		s.misfits = slices.Min(c.misses[:c.declared])
+		s.wanted = c.readings[slices.Index(c.misses, s.misfits)]
+	case s.values == 0:
+		s.reading = asText
+	}
+}
+
+// followParents gives a column that has neither a type nor a value the type of the key that it refers to.
+func (im *importer) followParents(t *table) {
+	for _, k := range t.foreignKeys {
+		from, _, to := im.referred(t, k)
+		for i, c := range from {
+			if c.wanted == nil && c.values == 0 {
+				c.reading = to[i].reading
+			}
+		}
+	}
+}
+
+// reportTypes tells what survey has found.
+func (im *importer) reportTypes(ctx context.Context, t *table) error {
+	im.Report(Finding{Kind: Table, Table: t.source, Rows: t.rows})
+	for _, c := range t.columns {
+		f := Finding{Kind: Column, Table: t.source, Column: c.source, From: c.declared, To: c.reading.typ, Rows: c.misfits, Note: c.reading.note}
+		if c == t.rowid {
+			f.Note = "identity"
+		} else if c.misfits > 0 {
+			f.Note = fmt.Sprintf("%s would not hold %d of %s", c.wanted.typ, c.misfits, count(c.values, "value"))
+		}
+		if im.Report(f); c.misfits > 0 {
+			if err := im.reportMisfits(ctx, t, c); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (im *importer) reportMisfits(ctx context.Context, t *table, c *column) error {
+	key := t.primary
+	if key == nil {
+		key = []*column{{source: "_rowid_"}}
+	}
+	return im.file.each(ctx, t.selectSQL(append([]*column{c}, key...)), func(row []types.Value) error {
+		if _, fits := c.wanted.appendText(nil, row[0]); !fits && !row[0].IsNull() {
+			im.Report(Finding{Kind: Misfit, Table: t.source, Column: c.source, To: c.wanted.typ, Row: join(row[1:], shown), Value: shown(row[0])})
+		}
+		return nil
+	})
+}
