@@ -25,9 +25,14 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, r *raf
 	return err
 }
 
-// InstallSnapshot sends a snapshot to a follower.
+// InstallSnapshot sends a snapshot to a follower; to a witness without the databases.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, r *raft.InstallSnapshotRequest, answer *raft.InstallSnapshotResponse, data io.Reader) error {
-	err := t.NetworkTransport.InstallSnapshot(id, target, r, answer, data)
+	if t.node.isWitness(id) {
+		r.Size = 0
+	} else if t.node.cfg.Witness {
+		return errNoDatabase
+	}
+	err := t.NetworkTransport.InstallSnapshot(id, target, r, answer, io.LimitReader(data, r.Size))
 	if err != nil {
 		if snapshot, ok := data.(io.Closer); ok {
 			snapshot.Close() // it pins the databases, and raft would close it only after the wait

@@ -108,6 +108,8 @@ func (n *Node) state() string {
 	switch {
 	case n.search.dismissed.Load():
 		return "removed"
+	case n.cfg.Witness && n.elected():
+		return "leading until a node with data has its log"
 	case size > 0:
 		return fmt.Sprintf("copying the database: %d %%", percent*n.snapshots.arrival.received.Load()/size)
 	case applied+lagEntries < commit:

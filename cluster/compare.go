@@ -36,7 +36,7 @@ func (c comparison) run(ctx context.Context) {
 		return
 	}
 	for sleep(ctx, comparePeriod) {
-		if len(n.Servers()) < 2 || n.cfg.Machine.Version() < raftlog.Version2 {
+		if len(n.Members()) < 2 || n.cfg.Machine.Version() < raftlog.Version2 {
 			continue // older releases do not know the operation
 		}
 		database, op, err := n.cfg.Replica.NextDigest(ctx)
@@ -53,7 +53,7 @@ func (c comparison) run(ctx context.Context) {
 	}
 }
 
-// judge asks all members what they have at an index, and tells those that differ from a
+// judge asks all members with data what they have at an index, and tells those that differ from a
 // majority, this node included. Without a majority nobody knows who is right.
 func (c comparison) judge(ctx context.Context, index raftlog.Index) {
 	n := c.node
@@ -61,7 +61,7 @@ func (c comparison) judge(ctx context.Context, index raftlog.Index) {
 	var mu sync.Mutex // guards found
 	found := map[string][]string{}
 	var asked sync.WaitGroup
-	members := n.Servers()
+	members := withData(n.Servers())
 	for _, s := range members {
 		asked.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, 2*infoTimeout)

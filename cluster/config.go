@@ -82,7 +82,9 @@ type Config struct {
 	NonVoter bool
 	// ReplaceAfter, if not 0, makes such a node a spare: it takes the place of a voter that has been dead for so long.
 	ReplaceAfter time.Duration
-	Timing       Timing
+	// Witness makes it a node without a database: it needs neither FSM nor Machine, and proposes nothing.
+	Witness bool
+	Timing  Timing
 	Hooks
 }
 
@@ -169,7 +171,7 @@ func (c *Config) check() error {
 		return errors.New("open cluster: no peer port")
 	case c.Timing.Lease < 0 || c.Timing.Lease > promiseTime:
 		return fmt.Errorf("open cluster: a read lease lasts between 0 and %v", promiseTime)
-	case c.FSM == nil || c.Machine == nil || c.Log == nil || c.Snapshots == nil:
+	case !c.Witness && (c.FSM == nil || c.Machine == nil) || c.Log == nil || c.Snapshots == nil:
 		return errors.New("open cluster: no state machine, log or snapshots")
 	}
 	return nil

@@ -14,6 +14,7 @@
 //  5. A node whose state machine has other data than most others is told (compare.go).
 //  6. The voters change only if a majority of the new ones works (majority.go). So is a dead
 //     one replaced (spare.go).
+//  7. A witness has no database, and serves no client even while raft has it lead (witness.go).
 //
 // One listener, the peer port, carries raft and our own calls (frame.go). Four
 // defects of hashicorp/raft v1.7.3 are stepped around: the heartbeat fast path

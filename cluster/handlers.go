@@ -26,7 +26,8 @@ const (
 	methodAnnounce
 	methodVacancy
 	methodLogEnd
-	methodPledge // only a node that has no cluster yet has it: formation.go
+	methodPledge      // only a node that has no cluster yet has it: formation.go
+	methodJoinWitness // methodJoin, in a way that older releases refuse
 )
 
 func (n *Node) registerCalls() {
@@ -40,7 +41,9 @@ func (n *Node) registerCalls() {
 	n.calls.handleNow(methodVacancy, vacancy{n}.serve)
 	n.calls.handle(methodInfo, n.serveInfo)
 	n.calls.handle(methodLogEnd, n.serveLogEnd)
-	n.calls.handle(methodJoin, n.serveJoin)
+	for _, method := range []uint8{methodJoin, methodJoinWitness} {
+		n.calls.handle(method, n.serveJoin)
+	}
 	n.calls.handle(methodLeave, n.serveLeave)
 	n.calls.handle(methodTransfer, n.serveTransfer)
 	n.calls.handle(methodWhereabouts, n.search.serve)

@@ -38,6 +38,7 @@ type trialNode struct {
 	machine *machine
 	log     *memLog
 	learner bool
+	witness bool
 	spare   time.Duration  // Config.ReplaceAfter
 	disk    *raftlog.Store // instead of log, if the trial is on disk
 	snaps   *raft.InmemSnapshotStore
@@ -109,7 +110,7 @@ func (c *trial) tryStart(i int) error {
 		ID: "id-" + d.name, About: About{Name: d.name, Version: "test"}, Logger: c.log.With("node", d.name),
 		Listener: l, Dial: host.Dial, Advertise: c.addr(i), Seeds: d.seeds,
 		FSM: d.machine, Machine: d.machine, Log: log, Snapshots: countedSnapshots{d.snaps, &d.opened},
-		Bootstrap: i == 0, NonVoter: d.learner || d.spare != 0, ReplaceAfter: d.spare, Timing: c.timing,
+		Bootstrap: i == 0, NonVoter: d.learner || d.spare != 0, ReplaceAfter: d.spare, Witness: d.witness, Timing: c.timing,
 		Hooks: Hooks{Holders: d.machine.holders, Genesis: d.machine.genesis, OnFatal: func(err error) { c.t.Errorf("%s: %v", d.name, err) }},
 	})
 	if err != nil {
@@ -228,7 +229,7 @@ func (c *trial) settle() []string {
 	}
 	want := c.nodes[l].machine.values()
 	for i, d := range c.nodes {
-		if d.Node == nil {
+		if d.Node == nil || d.witness {
 			continue
 		}
 		if err := d.machine.WaitApplied(ctx, index); err != nil {

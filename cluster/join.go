@@ -31,6 +31,14 @@ type joinRequest struct {
 	Replaces string `json:"replaces,omitempty"` // the id of a member that will not come back
 }
 
+// method returns the call that carries the request.
+func (q joinRequest) method() uint8 {
+	if q.Info.Witness {
+		return methodJoinWitness
+	}
+	return methodJoin
+}
+
 type joinReply struct {
 	Cluster string `json:"cluster"` // its id
 }
@@ -91,7 +99,7 @@ func (n *Node) askToJoin(ctx context.Context, addrs []string, request joinReques
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, configTimeout)
-		reply, err := n.calls.callAt(ctx, addr, methodJoin, payload)
+		reply, err := n.calls.callAt(ctx, addr, request.method(), payload)
 		cancel()
 		if err == nil {
 			var r joinReply
@@ -149,10 +157,13 @@ func (n *Node) serveJoin(ctx context.Context, payload []byte) ([]byte, error) {
 		return nil, pgerr.New(pgerr.ProtocolViolation, "join request not understood: %v", err)
 	}
 	if !n.IsLeader() {
-		return n.passOn(ctx, methodJoin, payload)
+		return n.passOn(ctx, q.method(), payload)
 	}
 	if err := n.checkKnows(q.Info); err != nil {
 		return nil, err
+	}
+	if inForce := n.cfg.Machine.Version(); q.Info.Witness && inForce < raftlog.Version6 { // some member would take it for a node with data
+		return nil, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "a witness needs format %d, and the cluster has format %d: upgrade all its nodes first", raftlog.Version6, inForce)
 	}
 	n.directory.put(q.Info)
 	if err := n.removeReplaced(ctx, q); err != nil {
@@ -183,7 +194,7 @@ func (n *Node) addMember(q joinRequest) error {
 		}
 	}
 	n.snapshots.ensure()
-	if err := n.raft().AddNonvoter(raft.ServerID(q.ID), member{id: q.ID, addr: q.Addr}.encode(), 0, configTimeout).Error(); err != nil {
+	if err := n.raft().AddNonvoter(raft.ServerID(q.ID), member{id: q.ID, addr: q.Addr, witness: q.Info.Witness}.encode(), 0, configTimeout).Error(); err != nil {
 		return configError(err)
 	}
 	n.log.Info("node added", "node", q.ID, "name", q.Info.Name, "addr", q.Addr)

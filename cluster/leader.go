@@ -79,6 +79,10 @@ func (l *leadership) start(ctx context.Context) (stop func()) {
 // lead is the leader's work until its leadership or the node ends.
 func (l *leadership) lead(ctx context.Context) {
 	n := l.node
+	if n.cfg.Witness {
+		witness{n}.feed(ctx)
+		return
+	}
 	for !l.take(ctx) {
 		if !sleep(ctx, leadRetry) {
 			return

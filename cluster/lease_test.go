@@ -147,7 +147,7 @@ func TestLeaseRules(t *testing.T) {
 	for name, run := range leaseRules {
 		for _, broken := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
-				c, w := newLeaseTrial(t), witness{leased: true}
+				c, w := newLeaseTrial(t), onlooker{leased: true}
 				run(c, broken)
 				w.saw(1)
 				go w.read(c.nodes[0])
@@ -163,7 +163,7 @@ func TestLeaseRules(t *testing.T) {
 
 func TestReadsPassOtherTables(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, w := newLeaseTrial(t), witness{leased: true}
+		c, w := newLeaseTrial(t), onlooker{leased: true}
 		c.write(0, "x")
 		time.Sleep(time.Second)
 		c.lease()
@@ -179,7 +179,7 @@ func TestReadsPassOtherTables(t *testing.T) {
 // TestFarHolder: a node that reads asks hardly anybody; when it is far, few writes wait for it.
 func TestFarHolder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, w := newLeaseTrial(t), witness{leased: true}
+		c, w := newLeaseTrial(t), onlooker{leased: true}
 		for range 2000 {
 			w.read(c.nodes[3])
 			time.Sleep(time.Millisecond)
@@ -210,7 +210,7 @@ func TestLeasesInTrouble(t *testing.T) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				c, w, r := newLeaseTrial(t), witness{leased: true}, rand.New(rand.NewPCG(uint64(seed), 3))
+				c, w, r := newLeaseTrial(t), onlooker{leased: true}, rand.New(rand.NewPCG(uint64(seed), 3))
 				stop := w.work(c)
 				for range 3 {
 					for _, d := range c.nodes {

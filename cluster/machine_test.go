@@ -95,7 +95,7 @@ func (m *machine) values() []string {
 
 func (m *machine) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
 
-// All values but otherEntry are in the table that a witness reads.
+// All values but otherEntry are in the table that a onlooker reads.
 const (
 	otherEntry = "of another table"
 	witnessed  = raftlog.Marks(1)
@@ -304,8 +304,17 @@ func newMemLog() *memLog {
 func (l *memLog) IsMonotonic() bool { return false }
 
 // A log in memory takes nothing on disk, and is cut only when a test says so.
-func (l *memLog) Bytes() uint64             { return 0 }
-func (l *memLog) LastEntries(uint64) uint64 { return 0 }
+
+// memEntryBytes is what each entry counts for.
+const memEntryBytes = 100
+
+func (l *memLog) Bytes() uint64 {
+	first, _ := l.FirstIndex()
+	last, _ := l.LastIndex()
+	return (last - first) * memEntryBytes
+}
+
+func (l *memLog) LastEntries(bytes uint64) uint64 { return bytes / memEntryBytes }
 
 // setStall makes appends and syncs wait.
 func (l *memLog) setStall() (end func()) { return l.hold(&l.stall) }

@@ -75,6 +75,9 @@ func (n *Node) checkDispensable(ctx context.Context, id string) error {
 	if len(rest) == 0 {
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "the last voter cannot leave the cluster")
 	}
+	if len(withData(rest)) == 0 {
+		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "the last voter with data cannot leave the cluster")
+	}
 	if err := n.checkMajority(ctx, rest); err != nil {
 		return cmp.Or(ctx.Err(), error(pgerr.New(pgerr.ObjectNotInPrerequisiteState, "without node %s the cluster would have no majority: %v", n.called(id), err).
 			WithHint("First start or remove the nodes that are down, and wait for those that are behind.")))

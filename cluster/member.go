@@ -10,18 +10,19 @@ import (
 
 // member is what the configuration says of a node beside its vote. raft keeps it as the node's address:
 //
-//	host:port#id[#for=ID]
+//	host:port#id[#witness][#for=ID]
 //
 // The id is there because raft wants addresses to differ, and members that swap theirs cannot do so in one step.
 // Older releases read the first part only.
 type member struct {
 	id, addr string
+	witness  bool   // it has no database (witness.go)
 	succeeds string // of a spare: the id of the dead voter whose place it is to take (spare.go)
 }
 
 func memberOf(s raft.Server) member {
 	parts := strings.Split(string(s.Address), "#")
-	m := member{id: string(s.ID), addr: parts[0]}
+	m := member{id: string(s.ID), addr: parts[0], witness: slices.Contains(parts[1:], "witness")}
 	for _, part := range parts[1:] {
 		if id, ok := strings.CutPrefix(part, "for="); ok {
 			m.succeeds = id
@@ -32,6 +33,9 @@ func memberOf(s raft.Server) member {
 
 func (m member) encode() raft.ServerAddress {
 	text := m.addr + "#" + m.id
+	if m.witness {
+		text += "#witness"
+	}
 	if m.succeeds != "" {
 		text += "#for=" + m.succeeds
 	}

@@ -186,7 +186,7 @@ func (n *Node) serveTransfer(ctx context.Context, payload []byte) ([]byte, error
 
 // transfer is the leader's: it hands over to the voter with the id, or to any.
 func (n *Node) transfer(ctx context.Context, id string) error {
-	others, _ := n.otherVoters()
+	others := withData(n.votersBut(n.cfg.ID))
 	if id == n.cfg.ID || id == "" && len(others) == 0 {
 		return nil
 	}
@@ -200,6 +200,9 @@ func (n *Node) transfer(ctx context.Context, id string) error {
 		return nil
 	}
 	i := slices.IndexFunc(others, func(s raft.Server) bool { return string(s.ID) == id })
+	if n.isWitness(raft.ServerID(id)) {
+		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "node %q is a witness, and could serve nobody", id)
+	}
 	if i < 0 {
 		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "node %q has no vote and cannot lead", id)
 	}

@@ -73,6 +73,13 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Witness {
+		counter, err := newNoDatabase(cfg.Snapshots)
+		if err != nil {
+			return nil, err
+		}
+		cfg.FSM, cfg.Machine = counter, counter
+	}
 	n := &Node{cfg: cfg, log: cfg.Logger, group: newGroup(), appliers: newGroup(), origin: time.Now().Add(-time.Hour)}
 	n.view.init(n.group.ctx)
 	n.reads.init(n)
@@ -160,12 +167,18 @@ func (n *Node) ID() string { return n.cfg.ID }
 // ClusterID returns the id of the cluster that the node belongs to.
 func (n *Node) ClusterID() string { return n.peers.clusterID() }
 
+// AppliedIndex returns how far the state machine is; a witness counts what is committed.
+func (n *Node) AppliedIndex() raftlog.Index { return n.cfg.Machine.AppliedIndex() }
+
 // Stats returns the node's counters.
 func (n *Node) Stats() *Stats { return &n.stats }
 
 // IsLeader tells whether this node leads. It may have been deposed without
 // knowing it yet: only a proof (ReadIndex) or a commit tells for sure.
-func (n *Node) IsLeader() bool { return n.raft().State() == raft.Leader }
+func (n *Node) IsLeader() bool { return n.elected() && !n.cfg.Witness }
+
+// elected is IsLeader as raft sees it, for which a witness may lead as well.
+func (n *Node) elected() bool { return n.raft().State() == raft.Leader }
 
 // Leader returns the id and peer address of the leader, "" when none is known.
 func (n *Node) Leader() (id, addr string) {
@@ -207,9 +220,9 @@ func (n *Node) Servers() []raft.Server {
 	return f.Configuration().Servers
 }
 
-// Members returns their ids.
+// Members returns the ids of those that have the databases, and so may have clients.
 func (n *Node) Members() (ids []string) {
-	for _, s := range n.Servers() {
+	for _, s := range withData(n.Servers()) {
 		ids = append(ids, string(s.ID))
 	}
 	return ids

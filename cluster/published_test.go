@@ -14,9 +14,9 @@ import (
 	"polyreme/raftlog"
 )
 
-// witness compares a read with what was acknowledged, and with what other reads saw,
+// onlooker compares a read with what was acknowledged, and with what other reads saw,
 // before it began.
-type witness struct {
+type onlooker struct {
 	least atomic.Int64 // values that must be there
 	reads atomic.Int64
 	back  atomic.Int64 // reads that saw fewer
@@ -25,13 +25,13 @@ type witness struct {
 }
 
 // saw notes that there are n values.
-func (w *witness) saw(n int64) {
+func (w *onlooker) saw(n int64) {
 	for old := w.least.Load(); old < n && !w.least.CompareAndSwap(old, n); old = w.least.Load() {
 	}
 }
 
 // read reads through a node.
-func (w *witness) read(d *trialNode) {
+func (w *onlooker) read(d *trialNode) {
 	n := d.running()
 	if n == nil {
 		return
@@ -61,7 +61,7 @@ func (w *witness) read(d *trialNode) {
 }
 
 // work writes and reads through all nodes until the function that it returns is called.
-func (w *witness) work(c *trial) (stop func()) {
+func (w *onlooker) work(c *trial) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	var written atomic.Int64
@@ -148,7 +148,7 @@ func TestReadsAreLinearizable(t *testing.T) {
 			for _, d := range c.nodes {
 				d.machine.hasty.Store(hasty)
 			}
-			var w witness
+			var w onlooker
 			stop := w.work(c)
 			r := rand.New(rand.NewPCG(uint64(seed), 2))
 			for range troubles {
@@ -212,7 +212,7 @@ func TestHeldEntry(t *testing.T) {
 					t.Fatal("the followers do not hold the entry")
 				}
 				seen := happens(c, l, (l+1)%3)
-				var w witness
+				var w onlooker
 				time.Sleep(20 * time.Second)
 				w.read(f)
 				if w.reads.Load() != 1 || w.least.Load() > 1 != seen {
@@ -246,7 +246,7 @@ func TestReadsDoNotGoBack(t *testing.T) {
 				defer c.close()
 				c.write(0, "first") // and with it the session
 				time.Sleep(time.Second)
-				var w witness
+				var w onlooker
 				for i, d := range c.nodes {
 					d.machine.slow.Store(int64(500 * time.Millisecond))
 					var write sync.WaitGroup

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"polyreme/raftlog"
 )
 
 const (
@@ -34,7 +36,7 @@ type succession struct{ node *Node }
 // may be about to stop, too.
 func (n *Node) Resign(ctx context.Context) error {
 	n.leadership.resigned.Store(true)
-	if others, _ := n.otherVoters(); len(others) == 0 || !n.IsLeader() {
+	if len(withData(n.votersBut(n.cfg.ID))) == 0 || !n.IsLeader() {
 		return nil
 	}
 	return succession{n}.handOver(ctx)
@@ -66,7 +68,7 @@ func (n *Node) Abdicate(ctx context.Context) {
 	if !n.IsLeader() && next.decided(ctx) {
 		return
 	}
-	for _, s := range next.candidates(ctx, func(i Info) uint64 { return uint64(i.Last) }) {
+	for _, s := range next.candidates(ctx, lastOf, 0) {
 		request := raft.TimeoutNowRequest{RPCHeader: n.header()}
 		var response raft.TimeoutNowResponse
 		if err := n.trans.TimeoutNow(s.ID, s.Address, &request, &response); err != nil {
@@ -99,7 +101,7 @@ func (s succession) decided(ctx context.Context) bool {
 // until that has failed.
 func (s succession) handOver(ctx context.Context) error {
 	n, err := s.node, errNoSuccessor
-	for _, next := range s.candidates(ctx, func(i Info) uint64 { return uint64(i.Applied) }) {
+	for _, next := range s.candidates(ctx, appliedOf, 0) {
 		for {
 			err = s.handTo(next)
 			// raft answers before it has forgotten an attempt that failed.
@@ -123,19 +125,22 @@ func (s succession) handTo(next raft.Server) error {
 	return n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(next.ID, next.Address) })
 }
 
-// candidates returns the other voters that answer and are not about to stop, those with
+func lastOf(i Info) raftlog.Index    { return i.Last }
+func appliedOf(i Info) raftlog.Index { return i.Applied }
+
+// candidates returns the other voters with data that answer, are not about to stop and have at least so much, those with
 // the most first.
-func (s succession) candidates(ctx context.Context, most func(Info) uint64) []raft.Server {
+func (s succession) candidates(ctx context.Context, most func(Info) raftlog.Index, least raftlog.Index) []raft.Server {
 	n := s.node
 	ctx, cancel := context.WithTimeout(ctx, successorLimit)
 	defer cancel()
-	others, _ := n.otherVoters()
+	others := withData(n.votersBut(n.cfg.ID))
 	var mu sync.Mutex // guards has
-	has := map[raft.ServerID]uint64{}
+	has := map[raft.ServerID]raftlog.Index{}
 	var asked sync.WaitGroup
 	for _, s := range others {
 		asked.Go(func() {
-			if i, err := n.infoOf(ctx, s); err == nil && i.ID == string(s.ID) && !i.Resigned {
+			if i, err := n.infoOf(ctx, s); err == nil && i.ID == string(s.ID) && !i.Resigned && most(i) >= least {
 				mu.Lock()
 				has[s.ID] = most(i)
 				mu.Unlock()

@@ -25,7 +25,7 @@ func (n *Node) vacate(ctx context.Context, spare raft.Server, after time.Duratio
 	if n.isDue(spare) {
 		return true
 	}
-	dead, silent := n.longestDead(after)
+	dead, silent := n.longestDead(after, memberOf(spare).witness)
 	if err := n.markSuccessor(ctx, string(spare.ID), dead); err != nil || dead == "" {
 		return false
 	}
@@ -48,10 +48,11 @@ func (n *Node) isDue(spare raft.Server) bool {
 }
 
 // longestDead returns the voter that has been silent for longest, if that is long enough; else "". A spare that has died
-// before it got the vote that was due counts as one.
-func (n *Node) longestDead(atLeast time.Duration) (id string, longest time.Duration) {
+// before it got the vote that was due counts as one. A witness replaces witnesses only, and a node with data its like.
+func (n *Node) longestDead(atLeast time.Duration, witness bool) (id string, longest time.Duration) {
 	for _, s := range n.Servers() {
-		if silent := n.leadership.contacts.silentFor(s.ID); silent >= max(atLeast, longest) && (s.Suffrage == raft.Voter || n.isDue(s)) {
+		replaceable := memberOf(s).witness == witness && (s.Suffrage == raft.Voter || n.isDue(s))
+		if silent := n.leadership.contacts.silentFor(s.ID); replaceable && silent >= max(atLeast, longest) {
 			id, longest = string(s.ID), silent
 		}
 	}

@@ -26,9 +26,10 @@ type Info struct {
 	Version  string          `json:"version"`
 	Revision string          `json:"commit"` // that the program was built from, "" if that is not known
 	Knows    raftlog.Version `json:"knows"`  // the newest version of the log
-	Format   raftlog.Version `json:"format"` // the version that is in force; 0 from release 0.1.0, which does not say
-	Role     string          `json:"role"`   // leader, follower, candidate
+	Format   raftlog.Version `json:"format"` // the version that is in force; 0 from release 0.1.0 and from a witness, which do not say
+	Role     string          `json:"role"`   // leader, follower, candidate, witness
 	NonVoter bool            `json:"non_voter"`
+	Witness  bool            `json:"witness,omitempty"`
 	Term     uint64          `json:"term"`
 	Commit   raftlog.Index   `json:"commit_index"`
 	Applied  raftlog.Index   `json:"applied_index"`
@@ -90,16 +91,18 @@ func (n *Node) Info() Info {
 		ID: n.cfg.ID, Name: n.cfg.Name, PeerAddr: n.cfg.Advertise,
 		SQLAddr: n.cfg.SQLAddr, HTTPAddr: n.cfg.HTTPAddr, Version: n.cfg.Version, Knows: n.cfg.Knows,
 		Revision: n.cfg.Revision, Format: n.cfg.Machine.Version(),
-		Role: "follower", NonVoter: n.cfg.NonVoter, ReplaceAfter: n.cfg.ReplaceAfter,
+		Role: "follower", NonVoter: n.cfg.NonVoter, ReplaceAfter: n.cfg.ReplaceAfter, Witness: n.cfg.Witness,
 		Term: r.CurrentTerm(), Commit: raftlog.Index(r.CommitIndex()),
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
 	}
 	i.Warnings = n.Warnings()
-	switch r.State() {
-	case raft.Leader:
+	switch state := r.State(); {
+	case i.Witness:
+		i.Role = "witness"
+	case state == raft.Leader:
 		i.Role = "leader"
-	case raft.Candidate:
+	case state == raft.Candidate:
 		i.Role = "candidate"
 	}
 	return i
@@ -175,6 +178,6 @@ func (n *Node) nodeStatus(ctx context.Context, s raft.Server) NodeStatus {
 		st.Role = "unreachable"
 		st.Error = err.Error()
 	}
-	st.ID, st.PeerAddr = string(s.ID), addressOf(s)
+	st.ID, st.PeerAddr, st.Witness = string(s.ID), addressOf(s), st.Witness || memberOf(s).witness
 	return st
 }

@@ -27,7 +27,7 @@ func (e LogEnd) After(other LogEnd) bool {
 
 // Survivor is a member as Survey found it.
 type Survivor struct {
-	Info    // only ID and PeerAddr of one that does not answer
+	Info    // only ID, PeerAddr and Witness of one that does not answer
 	Voter   bool
 	Answers bool
 	End     LogEnd // zero where it does not say
@@ -53,7 +53,7 @@ func Survey(ctx context.Context, own Stopped, dial func(context.Context, string)
 	var others []Survivor
 	for _, s := range members.Servers {
 		if string(s.ID) != own.ID {
-			others = append(others, Survivor{Info: Info{ID: string(s.ID), PeerAddr: addressOf(s)}, Voter: s.Suffrage == raft.Voter})
+			others = append(others, Survivor{Info: Info{ID: string(s.ID), PeerAddr: addressOf(s), Witness: memberOf(s).witness}, Voter: s.Suffrage == raft.Voter})
 		}
 	}
 	g := newGroup()

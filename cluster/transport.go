@@ -45,7 +45,7 @@ func newTransport(n *Node, network *raft.NetworkTransport) *transport {
 
 // busy tells whether a follower gives a sign of life, if this node leads.
 func (n *Node) busy(id string) bool {
-	if !n.IsLeader() {
+	if !n.elected() {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(n.group.ctx, infoTimeout)
@@ -105,6 +105,9 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, r *
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, r *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
 	if t.node.search.dismissed.Load() {
 		return errRefused
+	}
+	if t.node.cfg.Witness {
+		r = witness{t.node}.understate(id, r)
 	}
 	return t.NetworkTransport.RequestPreVote(id, target, r, answer)
 }

@@ -95,13 +95,24 @@ func (v vacancy) isNext(ctx context.Context, leader raft.ServerID, own standing)
 			if other.Misses {
 				missing.Add(1)
 			}
-			if s.ID != leader && other.Stands && cmp.Or(cmp.Compare(other.Last, own.Last), cmp.Compare(string(s.ID), n.cfg.ID)) > 0 {
+			if s.ID != leader && other.Stands && cmp.Or(cmp.Compare(other.Last, own.Last), v.precedence(s)) > 0 {
 				better.Add(1)
 			}
 		})
 	}
 	asked.Wait()
 	return votes && better.Load() == 0 && int(missing.Load())+1 > (len(others)+1)/2
+}
+
+// precedence compares another voter with this one where their logs are equally long. A witness could only hand over.
+func (v vacancy) precedence(other raft.Server) int {
+	switch own := &v.node.cfg; {
+	case memberOf(other).witness == own.Witness:
+		return cmp.Compare(string(other.ID), own.ID)
+	case own.Witness:
+		return 1
+	}
+	return -1
 }
 
 // notRunning tells whether a call has failed because nothing listens at any address of the node. Its process has

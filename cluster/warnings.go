@@ -62,6 +62,9 @@ func (w *warnings) run(ctx context.Context) {
 		if _, votes := n.otherVoters(); votes && n.cfg.NonVoter && n.cfg.ReplaceAfter == 0 {
 			all = append(all, "the node was started with --non-voter, but it has a vote and may lead: let it leave, and join again with an empty directory")
 		}
+		if n.cfg.Witness {
+			all = append(all, witness{n}.look(ctx)...)
+		}
 		if n.cfg.Warnings != nil {
 			all = append(all, n.cfg.Warnings()...)
 		}

@@ -29,6 +29,8 @@ type Config struct {
 	NonVoter        bool
 	// ReplaceAfter, if not 0, makes the node a spare: a non-voter that takes the place of a voter which has been dead for so long.
 	ReplaceAfter time.Duration
+	// Witness makes it a node that votes and keeps the log, and has no database.
+	Witness bool
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
@@ -111,6 +113,9 @@ func (c *Config) check() error {
 	if c.ReplaceAfter != 0 && c.ReplaceAfter < time.Second {
 		return errors.New("--replace-after takes a second at least: give a time that is longer than a restart, as 10m")
 	}
+	if c.Witness && c.NonVoter && c.ReplaceAfter == 0 {
+		return errors.New("a witness is there for its vote: leave --non-voter out")
+	}
 	c.NonVoter = c.NonVoter || c.ReplaceAfter != 0
 	if c.BootstrapExpect < 0 || c.BootstrapExpect > 0 && len(c.Join) == 0 {
 		return errors.New("--bootstrap-expect takes the number of nodes, and needs the peer addresses of all of them with --join")
@@ -135,6 +140,8 @@ func (c *Config) checkFounder() error {
 	const remedy = "give the peer address of a member with --join"
 	switch {
 	case len(c.Join) > 0:
+	case c.Witness:
+		return errors.New("a witness cannot begin a cluster: " + remedy)
 	case c.NonVoter:
 		return errors.New("a node with --non-voter or --replace-after cannot begin a cluster: " + remedy)
 	case c.Token != "":

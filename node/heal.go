@@ -125,7 +125,7 @@ func heal(config Config, damage error) error {
 		note.Former, note.Aside = id.ID, true
 		former := id
 		id = newIdentity(members)
-		id.Cluster = former.Cluster
+		id.Cluster, id.Witness = former.Cluster, former.Witness
 		how = "from the other nodes"
 	}
 	id.Repair = &note

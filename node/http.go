@@ -58,7 +58,11 @@ func (n *Node) handler() http.Handler {
 
 func (n *Node) healthz(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", contentTypePlain)
-	if err := n.store.Fault(); err != nil {
+	err := n.raftLog.Err()
+	if !n.config.Witness {
+		err = n.store.Fault()
+	}
+	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
@@ -89,7 +93,7 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	if err == nil && sync {
 		n.cluster.AwaitUpgrade(ctx)
 	}
-	if err == nil {
+	if err == nil && !n.config.Witness {
 		_, err = n.sessions.Catalog(ctx)
 	}
 	if err != nil {
@@ -146,6 +150,9 @@ func (n *Node) mayJoin(ctx context.Context, to []string) error {
 		if err := CheckAddress("--to", addr); err != nil {
 			return err
 		}
+	}
+	if n.config.Witness {
+		return fmt.Errorf("%w: start a new one with --join instead", errWitness)
 	}
 	if n.keeper != nil {
 		return errors.New("this node has a CA of its own: start a new one with --join and --token instead")

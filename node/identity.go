@@ -32,6 +32,7 @@ type identity struct {
 	// Joining holds the addresses of the cluster that the node was started to
 	// join, until it is a member.
 	Joining []string `json:"joining,omitempty"`
+	Witness bool     `json:"witness,omitempty"` // it has no database
 	// Forming is set until a node of --bootstrap-expect knows its cluster (form.go).
 	Forming *forming `json:"forming,omitempty"`
 	// Founding is set while the databases of another cluster are made those of this node's own (found.go).

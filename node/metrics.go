@@ -37,18 +37,10 @@ func newMetrics(n *Node) *metrics {
 		m.registry.MustRegister(prometheus.NewCounterFunc(
 			prometheus.CounterOpts{Name: "polyreme_" + name, Help: help}, func() float64 { return float64(f()) }))
 	}
-	gauge("applied_index", "The last log index that the database has applied.", func() float64 { return float64(n.store.AppliedIndex()) })
-	gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
-	gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
+	gauge("applied_index", "The last log index that the database has applied.", func() float64 { return float64(n.cluster.AppliedIndex()) })
 	gauge("log_bytes", "Bytes of the entries that the raft log has on disk.", func() float64 { return float64(n.raftLog.Bytes()) })
 	gauge("disk_free_bytes", "Bytes that are free on the disk of the data directory.", func() float64 { return float64(n.disk().Free) })
 	gauge("disk_reserve_bytes", "Free bytes below which writes that add data fail with 53100.", func() float64 { return float64(n.disk().Reserve) })
-	gauge("unused_bytes", "Bytes of free pages within the files of the open databases.", func() (bytes float64) {
-		for _, f := range n.store.Files() {
-			bytes += float64(f.Stats().FreeBytes)
-		}
-		return bytes
-	})
 	gauge("connections", "Open client connections.", func() float64 { return float64(n.sql.Connections()) })
 	gauge("leader", "1 when this node leads the cluster.", func() float64 {
 		if n.cluster.IsLeader() {
@@ -58,10 +50,26 @@ func newMetrics(n *Node) *metrics {
 	})
 	gauge("warnings", "Troubles that will make an election, a restart, new connections or writes fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
 	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
+	gauge("witness", "1 when this node is a witness, and has no database.", func() float64 {
+		if n.config.Witness {
+			return 1
+		}
+		return 0
+	})
+	if !n.config.Witness {
+		gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
+		gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
+		gauge("unused_bytes", "Bytes of free pages within the files of the open databases.", func() (bytes float64) {
+			for _, f := range n.store.Files() {
+				bytes += float64(f.Stats().FreeBytes)
+			}
+			return bytes
+		})
+		counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.First().Stats().Scrubbed })
+	}
 	if n.keeper != nil {
 		m.watchCertificates(n.keeper)
 	}
-	counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.First().Stats().Scrubbed })
 	counter("heals_total", "How often damaged data of this node were replaced.", n.identity.heals)
 	stats := func() *cluster.Stats { return n.cluster.Stats() }
 	counter("proposals_total", "Log entries proposed by this node's clients.", func() uint64 { return stats().Proposals.Load() })

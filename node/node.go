@@ -54,11 +54,11 @@ type Node struct {
 	ports ports
 
 	snapshots *snapshot.Store
-	store     *databases.Machine
+	store     *databases.Machine // nil on a witness
 	raftLog   *raftlog.Store
 	cluster   *cluster.Node
-	sessions  *session.Manager
-	keeper    *trust.Keeper // nil without TLS
+	sessions  *session.Manager // nil on a witness
+	keeper    *trust.Keeper    // nil without TLS
 	gate      *login.Gate
 	serves    atomic.Bool
 	sql       *pgwire.Server
@@ -208,6 +208,9 @@ func (n *Node) openDir() error {
 	if fresh {
 		return n.identity.save(dir)
 	}
+	if err := n.checkKind(); err != nil {
+		return err
+	}
 	if err := n.identity.finishFounding(dir); err != nil {
 		return err
 	}
@@ -223,8 +226,9 @@ func (n *Node) firstIdentity() (id *identity, err error) {
 	if err := n.secure(); err != nil {
 		return nil, err
 	}
-	switch id = newIdentity(n.config.Join); {
-	case n.config.BootstrapExpect > 0 && n.config.NonVoter:
+	id = newIdentity(n.config.Join)
+	switch id.Witness = n.config.Witness; {
+	case n.config.BootstrapExpect > 0 && (n.config.NonVoter || id.Witness):
 		id.Forming = &forming{}
 	case n.config.BootstrapExpect > 0:
 		id.Forming = &forming{Backs: id.ID}
@@ -285,6 +289,9 @@ func (n *Node) dialOther(ctx context.Context, addr string) (net.Conn, error) {
 
 // openData opens what is on disk.
 func (n *Node) openData() error {
+	if n.config.Witness {
+		return n.openWitnessData()
+	}
 	dir := n.config.DataDir
 	var err error
 	n.snapshots, err = snapshot.Open(snapshot.Config{
@@ -303,10 +310,16 @@ func (n *Node) openData() error {
 	if err != nil {
 		return err
 	}
-	if err := checkLogPresent(dir, n.store.AppliedIndex()); err != nil {
+	n.snapshots.Serve(n.store.OpenImage)
+	return n.openLog(n.store.AppliedIndex(), n.store.First().AppliedIndex())
+}
+
+// openLog opens the log, and checks that it fits databases of which all have its entries up to one index, and the first up to another.
+func (n *Node) openLog(all, first raftlog.Index) (err error) {
+	dir := n.config.DataDir
+	if err := checkLogPresent(dir, all); err != nil {
 		return err
 	}
-	n.snapshots.Serve(n.store.OpenImage)
 	n.metrics = newMetrics(n)
 	n.raftLog, err = raftlog.OpenStore(raftlog.StoreConfig{
 		Dir: filepath.Join(dir, logDir), Logger: n.log, OnFatal: n.fatal, OnAppend: n.metrics.appended,
@@ -319,7 +332,7 @@ func (n *Node) openData() error {
 	if err := n.raftLog.DropBelow(snapshotIndex); err != nil {
 		return err
 	}
-	return n.raftLog.CheckReaches(n.store.First().AppliedIndex(), snapshotIndex)
+	return n.raftLog.CheckReaches(first, snapshotIndex)
 }
 
 // name is what operators call the node.
@@ -332,25 +345,25 @@ func (n *Node) name() string {
 }
 
 // openCluster starts raft.
-func (n *Node) openCluster() error {
-	machine := cluster.FSM(n.store)
-	if n.config.StateMachine != nil {
-		machine = n.config.StateMachine(machine)
-	}
-	var err error
-	n.cluster, err = cluster.Open(cluster.Config{
+func (n *Node) openCluster() (err error) {
+	c := cluster.Config{
 		ID: n.identity.ID, Cluster: n.identity.Cluster, Seeds: n.config.Join, Knows: n.config.Knows, Logger: n.log,
 		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial), Resolve: n.config.Network.Resolve,
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
-		About: cluster.About{
-			Name: n.name(), Version: Version, Revision: Revision(), Note: n.identity.note(),
-			SQLAddr: advertised(n.config.AdvertiseSQL, n.ports.sql), HTTPAddr: n.ports.http.Addr().String(),
-		},
-		FSM: machine, Machine: n.store, Log: n.raftLog, Snapshots: n.snapshots, Replica: n.store,
-		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter,
+		About:     cluster.About{Name: n.name(), Version: Version, Revision: Revision(), Note: n.identity.note(), HTTPAddr: n.ports.http.Addr().String()},
+		Log:       n.raftLog, Snapshots: n.snapshots,
+		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter, Witness: n.config.Witness,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{Genesis: n.genesis, Upgrader: database.Upgrader{Machine: n.store}, OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort, Holders: n.store.AdvisoryNodes, Databases: n.store.Databases},
-	})
+		Hooks: cluster.Hooks{OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort},
+	}
+	if !c.Witness {
+		c.FSM, c.Machine, c.Replica, c.SQLAddr = n.store, n.store, n.store, advertised(n.config.AdvertiseSQL, n.ports.sql)
+		c.Genesis, c.Upgrader, c.Holders, c.Databases = n.genesis, database.Upgrader{Machine: n.store}, n.store.AdvisoryNodes, n.store.Databases
+		if n.config.StateMachine != nil {
+			c.FSM = n.config.StateMachine(c.FSM)
+		}
+	}
+	n.cluster, err = cluster.Open(c)
 	return err
 }
 
@@ -364,14 +377,14 @@ func (n *Node) genesis() *raftlog.Entry {
 
 // openServers makes what serves clients.
 func (n *Node) openServers() error {
-	n.sessions = session.NewManager(session.Config{
-		Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk}),
-		Gate:      n.gate, Release: Version,
-		Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
-	})
-	config := pgwire.Config{
-		Sessions: n.sessions, Admit: n.sessions.Admit, Logger: n.log, CancelElsewhere: n.cancelElsewhere,
-		ConnectionsMax: n.clients, StrangersMax: strangersMax,
+	config := pgwire.Config{Admit: refuseClient, Logger: n.log, ConnectionsMax: n.clients, StrangersMax: strangersMax}
+	if !n.config.Witness {
+		n.sessions = session.NewManager(session.Config{
+			Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk}),
+			Gate:      n.gate, Release: Version,
+			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
+		})
+		config.Sessions, config.Admit, config.CancelElsewhere = n.sessions, n.sessions.Admit, n.cancelElsewhere
 	}
 	if n.keeper != nil {
 		config.TLS = n.clientTLS
@@ -404,13 +417,11 @@ func (n *Node) serve() error {
 	}()
 	ctx, stop := context.WithCancel(context.Background())
 	n.stopWork = stop
-	if n.keeper != nil && len(n.identity.Joining) == 0 {
-		n.running.Go(func() { n.setPassword(ctx) })
+	if !n.config.Witness {
+		n.tendData(ctx)
 	}
 	n.running.Go(func() { n.watchRemoval(ctx) })
 	n.running.Go(func() { n.keepMembers(ctx) })
-	n.running.Go(func() { n.tellSkipped(ctx) })
-	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 	if len(n.identity.Joining) > 0 {
 		n.running.Add(1)
 		go func() {
@@ -422,6 +433,15 @@ func (n *Node) serve() error {
 		"peer", n.ports.peer.Addr().String(), "http", n.ports.http.Addr().String(), "data", n.config.DataDir,
 		"release", Version, "commit", Revision())
 	return nil
+}
+
+// tendData starts the work of a node that has the databases.
+func (n *Node) tendData(ctx context.Context) {
+	if n.keeper != nil && len(n.identity.Joining) == 0 {
+		n.running.Go(func() { n.setPassword(ctx) })
+	}
+	n.running.Go(func() { n.tellSkipped(ctx) })
+	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 }
 
 // watchRemoval ends all clients when the node is not a member any more: what it has
@@ -509,7 +529,9 @@ func (n *Node) drain(limit time.Duration) {
 	ctx, done := context.WithTimeout(context.Background(), limit)
 	defer done()
 	var waiting sync.WaitGroup
-	waiting.Go(func() { n.sessions.EndWaiting(ctx) })
+	if n.sessions != nil {
+		waiting.Go(func() { n.sessions.EndWaiting(ctx) })
+	}
 	n.sql.Shutdown(ctx)
 	done()
 	waiting.Wait()

@@ -46,7 +46,7 @@ func lockStopped(dir string) (*identity, *raftlog.DirLock, error) {
 }
 
 func openStopped(dir string) (*stoppedNode, error) {
-	_, lock, err := lockStopped(dir)
+	id, lock, err := lockStopped(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -58,6 +58,9 @@ func openStopped(dir string) (*stoppedNode, error) {
 
 	if n.log, err = raftlog.OpenStore(raftlog.StoreConfig{Dir: filepath.Join(dir, logDir)}); err != nil {
 		return nil, errors.Join(err, n.close())
+	}
+	if first, err := n.log.FirstIndex(); err == nil && id.Witness { // it may still send any of its entries
+		meta.Index = max(first, 1) - 1
 	}
 	if n.applied, err = databases.Applied(dir, raftlog.Index(meta.Index), n.log); err != nil {
 		return nil, errors.Join(err, n.close())

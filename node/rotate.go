@@ -19,9 +19,13 @@ func (n *Node) postRotate(w http.ResponseWriter, r *http.Request) {
 	steps, err := n.rotation(r.URL.Query().Has("finish"))
 	ctx, done := context.WithTimeout(r.Context(), adminLimit)
 	defer done()
+	ids := []string{n.identity.ID}
+	for _, s := range n.cluster.Servers() {
+		ids = append(ids, string(s.ID))
+	}
 	for _, a := range steps {
 		_, secret := a.Encode()
-		for _, id := range append([]string{n.identity.ID}, n.cluster.Members()...) {
+		for _, id := range ids {
 			if _, err := n.cluster.Call(ctx, id, authorityMethod, secret); err != nil {
 				fail(w, http.StatusConflict, fmt.Errorf("node %s: %w: start or remove it, and run the command again", id, err))
 				return

@@ -141,6 +141,9 @@ func (n *Node) spend(ctx context.Context, t trust.Token) error {
 	if !n.serves.Load() {
 		return errors.New("this node is starting: try again")
 	}
+	if n.config.Witness {
+		return fmt.Errorf("%w: give the address of another node with --join", errWitness)
+	}
 	result, _, err := n.cluster.Propose(ctx, &raftlog.Entry{ChangesSchema: true, Operations: []raftlog.Operation{
 		{Kind: raftlog.OpExec, SQL: "CREATE TABLE IF NOT EXISTS polyreme_token (id INTEGER PRIMARY KEY, uses INTEGER) STRICT"},
 		{
@@ -213,6 +216,9 @@ func (n *Node) mayRequest(r *http.Request) error {
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
 		_, err := n.keeper.Authority().Check(token, trust.Administer, enough)
 		return err
+	}
+	if n.config.Witness {
+		return errors.New("a token is needed: a witness knows no roles")
 	}
 	user, given, ok := r.BasicAuth()
 	if !ok {

@@ -26,6 +26,9 @@ func NewCluster(ctx context.Context, config Config, digest string, out io.Writer
 		return err
 	}
 	defer lock.Close()
+	if id.Witness {
+		return fmt.Errorf("%w: run this command on another one", errWitness)
+	}
 	if id.Founding { // it was confirmed, and cut short
 		return tellFounded(out, dir, id.finishFounding(dir))
 	}
@@ -88,6 +91,8 @@ func (s survey) print(out io.Writer, dir string) error {
 	row(s.id, dir, s.end)
 	for _, o := range s.others {
 		switch {
+		case o.Witness:
+			fmt.Fprintf(w, "%s\t%s\t\t\t\ta witness, which has no database\n", o.ID, o.PeerAddr)
 		case !o.Answers:
 			fmt.Fprintf(w, "%s\t%s\t\t\t\tdoes not answer\n", o.ID, o.PeerAddr)
 		case o.End.Index == 0:
@@ -119,7 +124,7 @@ func (s survey) advice() (paragraphs []string) {
 	best := cluster.Survivor{End: s.end}
 	voters, running, leads := 0, 0, false
 	for _, o := range s.others {
-		if o.End.After(best.End) {
+		if o.End.After(best.End) && !o.Witness {
 			best = o
 		}
 		if o.Voter {

@@ -15,6 +15,8 @@
 // A staged snapshot is a database that came over the network, complete and
 // verified, but not yet the database of this node.
 //
+// A witness has no database. Its snapshots are live ones of nothing, also those that it receives.
+//
 // # Installing
 //
 // The metadata file is the written plan. Its steps, each durable before the

@@ -45,6 +45,9 @@ func (k *sink) Live(applied uint64) { k.live, k.applied = true, applied }
 
 // Write takes the next bytes of a received snapshot.
 func (k *sink) Write(p []byte) (int, error) {
+	if k.store.bare() {
+		return 0, errors.New("receive snapshot: a witness takes no database")
+	}
 	if k.file == nil {
 		f, err := os.OpenFile(k.store.path(incomingName), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -18,7 +19,7 @@ type Config struct {
 	// Dir is the data directory. It holds the metadata and what is being
 	// received, and must be on the file system of Database.
 	Dir string
-	// Database is the path of the database file.
+	// Database is the path of the database file, or "" on a witness: its snapshots are metadata alone.
 	Database string
 	// Inspect reads the applied index, term and configuration within a
 	// database file that nobody has open.
@@ -60,6 +61,9 @@ func Open(config Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.bare() {
+		return s, nil
+	}
 	if err := s.recover(); err != nil {
 		return nil, err
 	}
@@ -85,6 +89,9 @@ const (
 	incomingName = "snapshot.incoming"
 	stagedName   = "snapshot.staged"
 )
+
+// bare tells that there is no database.
+func (s *Store) bare() bool { return s.config.Database == "" }
 
 func (s *Store) path(name string) string { return filepath.Join(s.config.Dir, name) }
 
@@ -127,6 +134,7 @@ func (s *Store) Create(version raft.SnapshotVersion, index, term uint64, configu
 	return &sink{
 		store:      s,
 		generation: s.generation,
+		live:       s.bare(),
 		meta: raft.SnapshotMeta{
 			Version: version, ID: snapshotID(term, index), Index: index, Term: term,
 			Configuration: configuration, ConfigurationIndex: configurationIndex,
@@ -149,6 +157,9 @@ func (s *Store) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	}
 	recorded := *s.recorded
 	s.mu.Unlock()
+	if s.bare() {
+		return &recorded.Meta, io.NopCloser(strings.NewReader("")), nil
+	}
 	if recorded.Kind == kindStaged {
 		meta := recorded.Meta
 		return &meta, &installation{store: s}, nil

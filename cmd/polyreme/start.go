@@ -56,6 +56,7 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	flags.IntVar(&config.BootstrapExpect, "bootstrap-expect", 0, "form a cluster when so many new nodes are at the addresses of --join, unless there is one; the same on all nodes")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
+	flags.BoolVar(&config.Witness, "witness", false, "with --join: vote and keep the log, but have no database and serve no clients")
 	flags.DurationVar(&config.ReplaceAfter, "replace-after", 0, "with --join: be a spare, a non-voter that takes the place of a voter which has been dead for so long, as 10m")
 	flags.Func("disk-reserve", "free space that is kept from writes which add data, as 500MB or 2GB (default: a tenth of the disk, between 64MB and 1GB)", func(text string) (err error) {
 		config.DiskReserve, err = parseSize(text)
