@@ -69,6 +69,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
+	$(SIM) -run 'TestSimulationOfMembers$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfIndexBuilds$$' -sim.seeds=$(or $(SEEDS),1)
 
 integration: build ## real processes, psql, pgbench and drivers

@@ -43,6 +43,7 @@ type member struct {
 	name string
 	dir  string
 	run  *node.Node // nil while it is down
+	purpose
 
 	knows raftlog.Version // of an older release, 0 for this one
 
@@ -55,6 +56,12 @@ type member struct {
 	wrong bool         // on purpose as well: it applies other values
 }
 
+// purpose says what a data directory is for, if not for a voter with data.
+type purpose struct {
+	witness      bool
+	replaceAfter time.Duration // of a spare
+}
+
 // cluster is the nodes of a simulation. It lives inside a bubble.
 type cluster struct {
 	t        *testing.T
@@ -63,6 +70,8 @@ type cluster struct {
 	log      *slog.Logger
 	logBytes uint64        // after which a snapshot is taken and the log cut; 0 is the default
 	latency  time.Duration // of a message between two nodes, but for disasters
+	// adjust, if set, changes the configuration of each run of a member.
+	adjust func(*node.Config)
 }
 
 // hostNetwork is a host of memnet as a node wants it.
@@ -103,13 +112,21 @@ func newCluster(t *testing.T, dir string, n int) *cluster {
 
 func (c *cluster) start(m *member) {
 	c.t.Helper()
+	run, err := node.Open(c.config(m))
+	if err != nil {
+		c.t.Fatalf("start %s: %v", m.name, err)
+	}
+	m.run = run
+}
+
+func (c *cluster) config(m *member) node.Config {
 	addr := func(port int) string { return net.JoinHostPort(m.name, strconv.Itoa(port)) }
 	config := node.Config{
 		DataDir: m.dir, Name: m.name, Security: node.Security{Insecure: true}, Logger: c.log.With("node", m.name),
 		SQLAddr: addr(sqlPort), PeerAddr: addr(peerPort), HTTPAddr: addr(httpPort),
 		Timing:  agreement.Timing{HolderSilence: holderSilence, SnapshotBytes: c.logBytes, TrailingBytes: c.logBytes},
 		Network: hostNetwork{c.net.Host(m.name)}, LogSegmentBytes: segmentBytes,
-		Disk: m.disk, Knows: m.knows, Forgetful: m == c.members[len(c.members)-1],
+		Witness: m.witness, ReplaceAfter: m.replaceAfter, Disk: m.disk, Knows: m.knows, Forgetful: m == c.members[len(c.members)-1],
 		StateMachine: func(f agreement.FSM) agreement.FSM {
 			if m.wrong {
 				f = wrongMachine{f}
@@ -123,11 +140,10 @@ func (c *cluster) start(m *member) {
 	if m != c.members[0] {
 		config.Join = []string{net.JoinHostPort(c.members[0].name, strconv.Itoa(peerPort))}
 	}
-	run, err := node.Open(config)
-	if err != nil {
-		c.t.Fatalf("start %s: %v", m.name, err)
+	if c.adjust != nil {
+		c.adjust(&config)
 	}
-	m.run = run
+	return config
 }
 
 // disk measures the simulated disk of a member.

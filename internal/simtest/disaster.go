@@ -88,6 +88,7 @@ func (c *cluster) disaster(random *rand.Rand) {
 		pause(3 * time.Second)
 		if random.IntN(2) == 0 && !racing.Detected { // each comes back at the other's address
 			victim.dir, other.dir = other.dir, victim.dir
+			victim.purpose, other.purpose = other.purpose, victim.purpose
 		}
 		c.start(other)
 		c.start(victim)

@@ -16,6 +16,8 @@
 //	                              behind others, all on one cluster
 //	TestSimulationOfMigrations    tables are rebuilt under their writers: without an
 //	                              error, and without a lost row where locks are lost
+//	TestSimulationOfMembers       two nodes with data, a witness and two spares form a cluster;
+//	                              voters burn and are replaced amid the other faults
 //	TestWaysAndHazards            each way of a write meets locks, DDL, a costly
 //	                              function and the loss of the leader
 //	TestUpgrade                   two releases in one cluster, upgraded node by node

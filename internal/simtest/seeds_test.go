@@ -31,6 +31,16 @@ func forSeeds(t *testing.T, run func(t *testing.T, seed int64, dir string)) {
 	if t.Failed() {
 		return
 	}
+	eachSeed(t, func(t *testing.T, seed int64, dir string) {
+		if err := copyDir(template, dir); err != nil {
+			t.Fatal(err)
+		}
+		run(t, seed, dir)
+	})
+}
+
+// eachSeed is forSeeds for a simulation that begins with an empty directory.
+func eachSeed(t *testing.T, run func(t *testing.T, seed int64, dir string)) {
 	first, last := *firstSeed, *firstSeed+int64(*seeds)
 	if *oneSeed >= 0 {
 		first, last = *oneSeed, *oneSeed+1
@@ -38,11 +48,7 @@ func forSeeds(t *testing.T, run func(t *testing.T, seed int64, dir string)) {
 	for seed := first; seed < last; seed++ {
 		t.Run(strconv.FormatInt(seed, 10), func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			if err := copyDir(template, dir); err != nil {
-				t.Fatal(err)
-			}
-			run(t, seed, dir)
+			run(t, seed, t.TempDir())
 		})
 	}
 }
