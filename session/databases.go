@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/admin"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -27,7 +28,7 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 	if detachesConcurrently(p.Raw.Stmt) && (s.client.Tx() != nil || s.calls.depth > 0) {
 		return pgerr.New(pgerr.ActiveSQLTransaction, "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block")
 	}
-	if p.Computes || marksClustered(p.Raw.Stmt) {
+	if p.Computes || marksClustered(p.Raw.Stmt) || setsArchive(p.Raw.Stmt) {
 		if err := s.manager.needs(ctx, raftlog.Version6); err != nil {
 			return err
 		}
@@ -70,6 +71,12 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 		}
 	}
 	return nil
+}
+
+// setsArchive tells whether a statement sets a parameter of the archive, which an older release does not have.
+func setsArchive(stmt ast.Stmt) bool {
+	alter, ok := stmt.(*ast.AlterSystemStmt)
+	return ok && strings.HasPrefix(strings.ToLower(alter.Set.Name), settings.Archive)
 }
 
 // standsAlone tells whether a statement has to be a transaction of its own.

@@ -24,7 +24,7 @@ var order = strings.Fields(`
 
 	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 
-	pgsql/parse/ast pgsql/parse pgsql/settings
+	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
 	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin
 	pgsql/catalog
 
@@ -54,6 +54,9 @@ var doors = map[string][]string{
 	"github.com/hashicorp/raft-wal":    {"raftlog"},
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
 	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session"},
+	"github.com/minio/":                {"archive/store"},
+	"filippo.io/age":                   {"archive"},
+	"github.com/klauspost/":            {"archive"},
 	"github.com/prometheus/":           {"node"},
 	"database/sql":                     {},
 	"github.com/blevesearch/":          {"pgsql/builtin/textsearch"},

@@ -75,7 +75,10 @@ const (
 	Audit = "polyreme.audit"
 )
 
-var ofCluster = []string{HBA, Ident, Audit, "log_connections", "log_disconnections", "ssl_min_protocol_version"}
+var ofCluster = []string{
+	HBA, Ident, Audit, "log_connections", "log_disconnections", "ssl_min_protocol_version",
+	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval,
+}
 
 // ForCluster is ForRole for ALTER SYSTEM.
 func ForCluster(name, value string) (string, error) {

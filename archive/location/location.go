@@ -1,0 +1,67 @@
+// Package location reads where an archive is: a directory, or a place in an S3 bucket.
+//
+//	/mnt/backup/shop
+//	s3://BUCKET/PATH?region=eu-west-1
+//	s3://BUCKET/PATH?endpoint=https://s3.example.org:9000
+//
+// A location is a setting, and so it is in the log. That is why it has no place for a credential or a key.
+package location
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Location is a directory or, if Dir is "", a place in a bucket.
+type Location struct {
+	Dir string
+
+	Bucket   string
+	Prefix   string // of all keys: "", or a path that ends with a slash
+	Region   string
+	Endpoint *url.URL // scheme and host
+}
+
+// Parse reads a location. Its errors do not repeat the text, which may have a secret.
+func Parse(text string) (Location, error) {
+	if text == "" {
+		return Location{}, errors.New("no archive is named: give a directory or s3://BUCKET/PATH")
+	}
+	if !strings.Contains(text, "://") {
+		return Location{Dir: text}, nil
+	}
+	u, err := url.Parse(text)
+	switch {
+	case strings.Contains(text, "@"):
+		return Location{}, errors.New("credentials do not belong into the location of an archive: give them in the environment")
+	case err != nil || u.Scheme != "s3" || u.Host == "" || u.Port() != "" || u.Fragment != "":
+		return Location{}, errors.New("an archive is a directory or s3://BUCKET/PATH, with ?endpoint=URL for another server than Amazon's")
+	}
+	query, err := url.ParseQuery(u.RawQuery)
+	if err != nil || slices.ContainsFunc(slices.Collect(maps.Keys(query)), func(key string) bool { return key != "endpoint" && key != "region" }) {
+		return Location{}, errors.New("the only options of an s3:// location are endpoint and region")
+	}
+	l := Location{Bucket: u.Host, Region: cmp.Or(query.Get("region"), "us-east-1")}
+	if prefix := strings.Trim(path.Clean("/"+u.Path), "/"); prefix != "" {
+		l.Prefix = prefix + "/"
+	}
+	l.Endpoint, err = url.Parse(cmp.Or(strings.TrimSuffix(query.Get("endpoint"), "/"), "https://s3."+l.Region+".amazonaws.com"))
+	if err != nil || l.Endpoint.Host == "" || l.Endpoint.String() != "http://"+l.Endpoint.Host && l.Endpoint.String() != "https://"+l.Endpoint.Host {
+		return Location{}, errors.New("the endpoint of an s3:// location is https://HOST[:PORT] or http://HOST[:PORT]")
+	}
+	return l, nil
+}
+
+// CheckForNodes refuses a location that the nodes of a cluster cannot use.
+func CheckForNodes(text string) error {
+	l, err := Parse(text)
+	if err == nil && l.Dir != "" && !path.IsAbs(l.Dir) {
+		return errors.New("the directory of an archive is on the nodes' machines: give its absolute path")
+	}
+	return err
+}
