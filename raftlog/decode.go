@@ -121,6 +121,9 @@ func (d *Decoder) brought(r *reader, flags uint64, e *Entry) {
 			e.Unchanged = append(e.Unchanged, Condition{r.oid(), Index(r.uvarint())})
 		}
 	}
+	if flags&entryHasNote != 0 {
+		e.Note = r.bytes()
+	}
 }
 
 // DecodeEntry decodes b into a new Entry; see Decoder.Entry for what it aliases.

@@ -30,7 +30,7 @@
 //
 //	version       byte     2; from 3 on operations may change rows as found
 //	flags         uvarint  1 changes the schema, 2 has a request id, 4 rehearsed,
-//	                       1024 shares, 8192 vouched for; the others as below. Those from 16384 on are for
+//	                       1024 shares, 8192 vouched for; the others as below. Those from 32768 on are for
 //	                       later versions
 //	request       3 × uvarint session, lane, sequence (flag 2)
 //	database      string (flag 8)
@@ -45,6 +45,7 @@
 //	writes        uvarint count, then uvarint relation (flag 2048, from version 6 on)
 //	unchanged     uvarint count, then uvarint relation, uvarint index (flag 4096, from
 //	              version 6 on)
+//	note          string: see Note (flag 16384, from version 6 on)
 //	time          varint
 //	seed          16 bytes
 //	settings      uvarint count, then name and value strings

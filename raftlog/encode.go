@@ -26,6 +26,7 @@ const (
 	entryHasWrites
 	entryHasConditions
 	entryVouched
+	entryHasNote
 	entryFlagsEnd
 )
 
@@ -75,7 +76,8 @@ func appendEntry(dst []byte, version Version, e *Entry) []byte {
 		bitIf(len(e.Drawn) > 0, entryHasDrawn) | bitIf(len(e.Values) > 0, entryHasValues) |
 		bitIf(e.Sender != 0, entryHasSender) | bitIf(e.Xact != 0, entryHasXact)
 	if version >= Version6 {
-		flags |= bitIf(len(e.Writes) > 0, entryHasWrites) | bitIf(len(e.Unchanged) > 0, entryHasConditions) | bitIf(e.Vouched, entryVouched)
+		flags |= bitIf(len(e.Writes) > 0, entryHasWrites) | bitIf(len(e.Unchanged) > 0, entryHasConditions) | bitIf(e.Vouched, entryVouched) |
+			bitIf(len(e.Note) > 0, entryHasNote)
 	}
 	dst = binary.AppendUvarint(append(dst, byte(version)), flags)
 	if flags&entryHasRequest != 0 {
@@ -142,6 +144,9 @@ func appendBrought(dst []byte, flags uint64, e *Entry) []byte {
 		for _, c := range e.Unchanged {
 			dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(c.Relation)), uint64(c.Index))
 		}
+	}
+	if flags&entryHasNote != 0 {
+		dst = appendBytes(dst, e.Note)
 	}
 	return dst
 }
@@ -216,7 +221,7 @@ const (
 
 // entrySizeMax returns a close upper bound of the length of e's encoding.
 func entrySizeMax(e *Entry) int {
-	n := entryHeaderBytes + (len(e.Dependencies)+len(e.Unchanged)+len(e.Writes))*15 + len(e.Owner) + binary.MaxVarintLen32 + 16*len(e.Drawn)
+	n := entryHeaderBytes + (len(e.Dependencies)+len(e.Unchanged)+len(e.Writes))*15 + len(e.Owner) + len(e.Note) + binary.MaxVarintLen32 + 16*len(e.Drawn)
 	for i := range e.Settings {
 		n += 10 + len(e.Settings[i].Name) + len(e.Settings[i].Value)
 	}

@@ -49,6 +49,9 @@ type Moment struct {
 // Microseconds gives t as Moment.Time counts it.
 func Microseconds(t time.Time) int64 { return t.UnixMicro() - epochMicros }
 
+// Time is the inverse.
+func Time(microseconds int64) time.Time { return time.UnixMicro(microseconds + epochMicros).UTC() }
+
 // Setting is a session setting that results depend on.
 type Setting struct{ Name, Value string }
 
@@ -95,6 +98,7 @@ const (
 	OpRaiseVersion   // the version Params[0] (INTEGER) is in force from now on, unless a later one is
 	OpFinishPrepared // the prepared transaction Params[0] (TEXT) commits if Params[1] (INTEGER), and goes
 	OpCompact        // from Version6 on: each node packs the tables Params (TEXT) and shortens its file, in its own time
+	OpLoad           // from Version6 on: the file of the database Params[0] has the bytes Params[2] (BLOB) at the offset Params[1]
 
 	opControlEnd
 )
@@ -147,7 +151,7 @@ var kindNames = map[OpKind]string{
 	OpChangeRow: "change rows as found", OpEstimate: "record statistics", OpReturnValues: "give back values of a sequence",
 	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 	OpDropColumns: "drop columns", OpFillColumn: "fill a new column", OpClearTables: "empty tables", OpDropIndex: "drop an index",
-	OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
+	OpLoad: "load a part of a database", OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
 	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop the keys of an index",
 }
 
@@ -180,6 +184,7 @@ type Operation struct {
 	StepsMax  int64         // of SQLite's machine that SQL may take for each set; 0 where its table bounds them
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
+	Inserts   bool          // OpChangeRow inserts; it is not in the log
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
 }
 
@@ -230,6 +235,9 @@ type Entry struct {
 	// Values are what nextval gave while the transaction ran, in order, by sequence: it
 	// gives the same again. They were drawn through the log before.
 	Values map[uint32][]int64
+
+	// Note is an encoded Note, or nil. It is written from Version6 on.
+	Note []byte
 
 	// Costly is not written: it tells who proposes the entry that applying it takes long.
 	Costly bool

@@ -72,7 +72,7 @@ const lockWait = 10 * time.Second
 // the state.
 func openApplier(s *Store) (*applier, error) {
 	writer, err := s.connect(sqlite.Config{
-		CacheKiB: s.config.WriterCacheKiB, StatementCacheSize: s.config.WriterStatements,
+		CacheKiB: s.config.WriterCacheKiB, StatementCacheSize: s.config.WriterStatements, OnPageWritten: s.config.OnPageWritten,
 	})
 	if err != nil {
 		return nil, err
@@ -380,6 +380,8 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 	case raftlog.OpCompact:
 		a.store.reclaimer.ask(textsOf(e.Operations[0].Params))
 		return raftlog.Result{Status: raftlog.Applied}, nil
+	case raftlog.OpLoad:
+		return a.loadBytes(e)
 	case raftlog.OpRaiseVersion:
 		return a.raiseVersion(e)
 	case raftlog.OpFinishPrepared:

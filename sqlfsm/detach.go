@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -16,7 +17,8 @@ const xactLeapMin = 1 << 32
 // meta. It leaves the file whole and durable, and may be repeated.
 //
 // The sessions of the old nodes end, with their staged rows and advisory locks. Temporary relations and index
-// builds have no owner then, and the leader sweeps them. Prepared transactions stay, with their locks.
+// builds have no owner then, and the leader sweeps them. Prepared transactions stay, with their locks. The
+// continuous archive is switched off: it is the old cluster's.
 //
 // The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
 // microseconds: no cluster draws them as fast as that number grows.
@@ -30,10 +32,17 @@ func Detach(path string, meta raft.SnapshotMeta, now int64) error {
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
 			runWith(conn, `INSERT INTO polyreme_xact_range(first, node, drawn)
 				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
-			setPlace(conn, meta))
+			setPlace(conn, meta), endArchive(conn))
 		if err != nil {
 			return errors.Join(err, conn.Rollback())
 		}
 		return conn.Commit()
 	})
+}
+
+func endArchive(conn *sqlite.Conn) error {
+	if has, err := conn.HasTable("polyreme_setting"); !has {
+		return err
+	}
+	return runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1", types.TextValue(settings.Archive+"=*"))
 }

@@ -383,7 +383,8 @@ func (w *rowWriter) insert(rows []ChangedRow) error {
 		}
 	}
 	w.add("INSERT INTO "+w.name+" AS changed("+strings.Join(w.Columns, ", ")+") VALUES ("+strings.Join(values, ", ")+")", raftlog.VerbFirst, len(rows), params)
-	w.operations[len(w.operations)-1].Moves = rows[0].Found
+	op := &w.operations[len(w.operations)-1]
+	op.Inserts, op.Moves = true, rows[0].Found
 	return nil
 }
 

@@ -32,7 +32,7 @@ type Shared struct {
 	rows       [][][]types.Value // of sharedTables
 }
 
-// Origin says which file a database began as a copy of; its own for an empty one.
+// Origin says which file a database began as a copy of; its own for an empty one, or Loading or Loaded.
 type Origin struct{ Database, Template uint32 }
 
 // generation returns that of a file, -1 if it has no such tables yet.
@@ -156,8 +156,9 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 		return err
 	}
 	return rewrite(path, func(conn *sqlite.Conn) error {
-		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(`DELETE FROM polyreme_session;
-			DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory; DROP TABLE IF EXISTS polyreme_prepared;
-			DROP TABLE IF EXISTS polyreme_prepared_locks`))
+		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL))
 	})
 }
+
+const forgetClientsSQL = `DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory;
+	DROP TABLE IF EXISTS polyreme_prepared; DROP TABLE IF EXISTS polyreme_prepared_locks`

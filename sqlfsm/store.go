@@ -65,6 +65,12 @@ type Config struct {
 	// entries between notified is not known here.
 	OnReplaced func()
 
+	// OnLoad makes the bytes of an OpLoad durable, if their database is being loaded, and tells whether it is.
+	OnLoad func(database uint32, offset int64, data []byte) (bool, error)
+
+	// OnPageWritten, if not nil, is told each page that the writer writes (PinPages). It must not wait.
+	OnPageWritten func(page uint32)
+
 	// DiskIsShort tells whether to give back all space that the file can spare, and at once.
 	DiskIsShort func() bool
 

@@ -40,13 +40,12 @@ func (m *Machine) ApplyBatch(logs []*raft.Log) []any {
 			continue
 		}
 		g := m.divide(logs[at:])
-		if err := m.apply(&g); err != nil {
+		if err := m.apply(&g, results[at:]); err != nil {
 			for ; at < len(logs); at++ {
 				results[at] = err
 			}
 			break
 		}
-		g.merge(results[at:])
 		at += len(g.logs)
 	}
 	return results
@@ -78,6 +77,7 @@ func (m *Machine) divide(logs []*raft.Log) (g group) {
 		if barrier && i > 0 {
 			break
 		}
+		m.clock = max(m.clock, m.batch.Clock)
 		for _, e := range m.batch.Entries {
 			g.add(logs[i], raftlog.AddressOf(e))
 		}
@@ -125,7 +125,7 @@ func (g *group) merge(results []any) {
 	}
 }
 
-func (m *Machine) apply(g *group) (err error) {
+func (m *Machine) apply(g *group, results []any) (err error) {
 	last := g.logs[len(g.logs)-1]
 	switch m.several = g.barrier || len(g.parts) > 1; {
 	case m.Fault() != nil:
@@ -137,12 +137,23 @@ func (m *Machine) apply(g *group) (err error) {
 	default:
 		err = m.applyParts(g.parts)
 	}
-	if err == nil {
-		m.term = raftlog.Term(last.Term)
-		m.pass(raftlog.Index(last.Index))
+	if err != nil {
+		return err
 	}
-	return err
+	g.merge(results)
+	if observe := m.observer.Load(); observe != nil {
+		for i, log := range g.logs {
+			decided, _ := results[i].([]raftlog.Result)
+			(*observe)(raftlog.Index(log.Index), decided)
+		}
+	}
+	m.term = raftlog.Term(last.Term)
+	m.pass(raftlog.Index(last.Index))
+	return nil
 }
+
+// Observe has a function told the results of each raft entry, before it counts as applied. It must not wait, nor keep them.
+func (m *Machine) Observe(observe func(raftlog.Index, []raftlog.Result)) { m.observer.Store(&observe) }
 
 // applyParts applies those of open databases in parallel. The others follow one at a time: there
 // may be no room to open them all.

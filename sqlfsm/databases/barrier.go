@@ -55,6 +55,9 @@ func (m *Machine) settle(shared *sqlfsm.Shared, index raftlog.Index, term raftlo
 	}
 	next := manifest{Applied: index, Generation: shared.Generation, Files: map[uint32]raftlog.Index{}, Open: m.Databases()}
 	for _, o := range shared.Files {
+		if o.Template == sqlfsm.Loading {
+			continue
+		}
 		reached, there := m.manifest.Files[o.Database]
 		if next.Files[o.Database] = reached; !there {
 			if err := m.create(o); err != nil {
@@ -80,6 +83,9 @@ func (m *Machine) settle(shared *sqlfsm.Shared, index raftlog.Index, term raftlo
 
 // create makes the file of a new database, in the place of what an earlier attempt has left.
 func (m *Machine) create(o sqlfsm.Origin) error {
+	if o.Template == sqlfsm.Loaded {
+		return m.adoptIncoming(o.Database)
+	}
 	dir := dirOf(m.dir, o.Database)
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return err
@@ -102,7 +108,7 @@ func (m *Machine) create(o sqlfsm.Origin) error {
 	return errors.Join(template.CopyTo(dir, o.Database), durable.SyncDir(m.dir))
 }
 
-// removeDropped removes the directories that the manifest does not have.
+// removeDropped removes the directories that the manifest does not have, and the files of loads that were given up.
 func (m *Machine) removeDropped() error {
 	entries, err := os.ReadDir(m.dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -110,7 +116,7 @@ func (m *Machine) removeDropped() error {
 	}
 	for _, e := range entries {
 		database, other := strconv.ParseUint(e.Name(), 10, 32)
-		if _, there := m.manifest.Files[uint32(database)]; other == nil && !there {
+		if _, there := m.manifest.Files[uint32(database)]; other == nil && !there || m.isAbandoned(e.Name()) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(m.dir, e.Name())))
 		}
 	}

@@ -37,7 +37,7 @@ func (m *Machine) Digest(ctx context.Context) (map[string][raftlog.DigestBytes]b
 	if err != nil {
 		return nil, err
 	}
-	for _, database := range m.others() {
+	for _, database := range m.Others() {
 		f, err := m.Use(database)
 		if err != nil {
 			return nil, err

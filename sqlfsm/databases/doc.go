@@ -4,6 +4,7 @@
 //	db.sqlite                        the first database, always open; it has raft's configuration as well
 //	db.sqlite-others/manifest        which others there are, and how far all are durable
 //	db.sqlite-others/OID/db.sqlite   opened when it is needed, and closed when it is idle or room is short
+//	db.sqlite-others/incoming-OID    the bytes so far of a database that is being loaded
 //	db.sqlite-others/spill-*         copies for a snapshot that is being sent
 //
 // Files reach the disk each at its own pace, and after a crash each takes from the log what it lacks.

@@ -60,6 +60,12 @@ func (m *Machine) OpenImage() (meta raft.SnapshotMeta, size int64, _ io.ReadClos
 	t.Applied = i.applied
 	text := t.encode()
 	files := []snapshot.File{{Name: manifestName, Size: int64(len(text))}}
+	if i.left, err = m.incomingPieces(); err != nil {
+		return meta, 0, nil, errors.Join(err, i.Close())
+	}
+	for _, p := range i.left {
+		size, files = size+p.size, append(files, snapshot.File{Name: filepath.Base(m.incomingPath(p.database)), Size: p.size})
+	}
 	for _, database := range append(slices.Sorted(maps.Keys(t.Files)), 0) {
 		p := &piece{database: database}
 		if i.left = append(i.left, p); !i.await(p) {
@@ -81,7 +87,7 @@ func (m *Machine) OpenImage() (meta raft.SnapshotMeta, size int64, _ io.ReadClos
 // prepareImage sees to it that few databases must be pinned at once, and that there is room for them.
 func (m *Machine) prepareImage() {
 	open := m.Databases()
-	for _, database := range m.others() {
+	for _, database := range m.Others() {
 		if _, whole := m.sizeAtRest(database); whole || slices.Contains(open, database) {
 			continue
 		}
@@ -95,8 +101,8 @@ func (m *Machine) prepareImage() {
 	m.makeRoom(filesToPin+len(m.open)*filesPerDatabase, (*File).unneeded)
 }
 
-// others returns the numbers of all databases but the first, open or not.
-func (m *Machine) others() []uint32 {
+// Others returns the numbers of all databases but the first, open or not.
+func (m *Machine) Others() []uint32 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.Sorted(maps.Keys(m.manifest.Files))

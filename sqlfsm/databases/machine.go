@@ -29,9 +29,12 @@ type Machine struct {
 	progress sqlfsm.Progress
 	fault    atomic.Pointer[error]
 	digested atomic.Uint32 // counts the parts that were compared
+	copiers  atomic.Pointer[[]*Copier]
+	observer atomic.Pointer[func(raftlog.Index, []raftlog.Result)]
 
 	applying turn         // held while files change by the log; guards what follows
 	term     raftlog.Term // of the last entry
+	clock    int64        // the latest of the entries since it was opened
 	gate     func(raftlog.Footprint, raftlog.Term) error
 	several  bool // the group that is applied is for more than one database
 	batch    raftlog.Batch
@@ -106,8 +109,11 @@ func (m *Machine) openFile(database uint32, dir string) (f *File, err error) {
 	c.OnNotify = func(sent []sqlfsm.Notification) { f.Observer.Load().OnNotify(sent) }
 	c.OnReleased = func(owners []sqlfsm.Released) { f.Observer.Load().OnReleased(owners) }
 	c.OnReplaced = func() { f.Observer.Load().OnReplaced() }
+	c.OnPageWritten = func(page uint32) { m.pageWritten(database, page) }
 	if database != 0 {
 		c.InForce = m.Version
+	} else {
+		c.OnLoad = m.writeIncoming
 	}
 	if f.Store, err = sqlfsm.Open(c); err != nil {
 		return nil, err

@@ -65,6 +65,7 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 	m.syncing.Lock()
 	defer m.syncing.Unlock()
 	m.term = 0
+	m.endCopiers()
 	if err := errors.Join(m.closeOthers(), m.first.FSM().Restore(source)); err != nil {
 		return m.stop(err)
 	}

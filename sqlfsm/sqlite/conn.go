@@ -37,6 +37,9 @@ type Config struct {
 	Sums               *PageSums // compared with what is read from the file; nil: nothing is
 	Foreign            bool      // the file is another program's, and Path its URI (foreign.go)
 
+	// OnPageWritten, if not nil, is told each page that the connection writes, before its transaction commits.
+	OnPageWritten func(page uint32)
+
 	// Schema, if not nil, is shared by the connections of a file, so that they need not
 	// parse the whole schema when the writer has changed some of it.
 	Schema *SchemaLog

@@ -125,6 +125,9 @@ func callable[F any](p uintptr) F { return *(*F)(unsafe.Pointer(&p)) }
 
 // add is xWrite of the WAL file.
 func (b *walBuffer) add(tls *libc.TLS, file, p uintptr, n int32, off int64) int32 {
+	if told := b.conn.config.OnPageWritten; told != nil && n == walFrameHeaderBytes {
+		told(binary.BigEndian.Uint32(view(p, walFrameHeaderBytes)))
+	}
 	joins := b.used > 0 && off == b.start+int64(b.used)
 	if !joins || b.used+int(n) > walBufferBytes {
 		if rc := b.flush(tls, file); rc != lib.SQLITE_OK {

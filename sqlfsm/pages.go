@@ -1,0 +1,62 @@
+package sqlfsm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// PinPages is Reader for who copies pages. It calls pinned with the number of pages that the state has, while the writer
+// stands still: Config.OnPageWritten has been told of all that the state has, and of nothing later.
+func (s *Store) PinPages(ctx context.Context, pinned func(pages uint32)) (*Reader, error) {
+	r, err := s.Lease(ctx)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case s.checkpoint.token <- struct{}{}:
+		defer s.checkpoint.unlock()
+	case <-ctx.Done():
+		return r.unless(context.Cause(ctx))
+	}
+	if err = r.Renew(); err == nil {
+		pinned(r.Conn.Space().Pages)
+	}
+	return r.unless(err)
+}
+
+// ReadPages returns the bytes of some pages, one after the other.
+func (r *Reader) ReadPages(numbers []uint32) ([]byte, error) {
+	stmt, err := r.Conn.Prepare("SELECT data FROM sqlite_dbpage WHERE pgno = ?1")
+	if err != nil {
+		return nil, r.Err(err)
+	}
+	defer stmt.Release()
+	data := make([]byte, 0, len(numbers)*sqlite.PageSize)
+	for _, number := range numbers {
+		if err := stmt.BindInt64(1, int64(number)); err != nil {
+			return nil, err
+		}
+		if row, err := stmt.Step(); err != nil || !row {
+			return nil, r.Err(errors.Join(fmt.Errorf("page %d cannot be read", number), err))
+		}
+		data = append(data, stmt.ColumnBytes(0)...)
+		stmt.Reset()
+	}
+	return data, nil
+}
+
+// Place returns the term of the last entry that the file has, and the log's clock there.
+func (r *Reader) Place() (raftlog.Term, int64, error) {
+	at, err := loadApplied(r.Conn)
+	return at.term, at.clock, r.Err(err)
+}
+
+// LogIsTooLarge tells whether the write-ahead log has grown so far that who can do without its reader should release it.
+func (s *Store) LogIsTooLarge() bool {
+	size := s.checkpoint.size.Load()
+	return size > s.config.LogBytesMax || size > hurryFactor*s.config.CheckpointBytes && s.config.DiskIsShort()
+}
