@@ -28,12 +28,12 @@ var order = strings.Fields(`
 	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin
 	pgsql/catalog
 
-	sqlfsm sqlfsm/databases locks
+	sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/optimize/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
 	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
 	pgsql/plan/optimize pgsql/plan/explain pgsql/plan
-	sqlfsm/replay pgsql/plpgsql
+	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence
 	txn/plans txn/resultset txn/script txn/rowlocks txn/staging

@@ -1,0 +1,95 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"polyreme/sqlfsm/databases"
+)
+
+const proofName = "proof"
+
+// Proof is what a verification has found. Its object is JSON.
+type Proof struct {
+	Time    time.Time `json:"time"`              // when it ended
+	Reached Position  `json:"reached,omitzero"`  // how far it has restored
+	Failure string    `json:"failure,omitempty"` // "" for none
+}
+
+// WriteProof replaces the last one.
+func (a *Archive) WriteProof(ctx context.Context, p Proof) error { return a.putJSON(ctx, proofName, p) }
+
+// LastProof returns it, or the zero value where none can be read.
+func (a *Archive) LastProof(ctx context.Context) (p Proof, err error) {
+	if err := a.getJSON(ctx, proofName, &p); !errors.Is(err, ErrDamaged) {
+		return p, err
+	}
+	return Proof{}, nil
+}
+
+// CheckObjects reads each object that a restore to any moment may need, and makes sure that none is missing. It tells
+// progress how many bytes it has read, of how many.
+func (a *Archive) CheckObjects(ctx context.Context, progress func(done, total int64)) error {
+	states, err := a.States(ctx)
+	if err != nil || len(states) == 0 {
+		return err
+	}
+	var packs []Pack
+	seen := map[string]bool{}
+	err = inOrder(ctx, states, a.ReadState, func(_ Listed, s *State) error {
+		for _, p := range s.Packs {
+			if !seen[p.Name] {
+				packs, seen[p.Name] = append(packs, p), true
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var segments []Listed
+	for l, err := range a.listFrom(ctx, logFolder, states[0].Index+1) {
+		if segments = append(segments, l); err != nil {
+			return err
+		}
+	}
+	if err := a.checkRuns(ctx, states[0], runsOf(segments)); err != nil {
+		return err
+	}
+	var done int64
+	total := storedBytes(packs)
+	for _, l := range segments {
+		total += l.object.Bytes
+	}
+	err = a.ReadPacks(ctx, packs, func(databases.Pages) error {
+		done, packs = done+packs[0].Bytes, packs[1:]
+		progress(done, total)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return inOrder(ctx, segments, a.readSegment, func(l Listed, _ *Segment) error {
+		done += l.object.Bytes
+		progress(done, total)
+		return nil
+	})
+}
+
+// checkRuns makes sure that each gap in the log after a state was there when the log was written.
+func (a *Archive) checkRuns(ctx context.Context, state Listed, runs []run) error {
+	reached := state.Index
+	for _, r := range runs {
+		s, err := a.readSegment(ctx, r.first)
+		if err != nil {
+			return err
+		}
+		if s.Previous > reached {
+			return damaged(fmt.Sprintf("the log from entry %d to %d", reached+1, s.Previous), "is missing")
+		}
+		reached = r.end.Index
+	}
+	return nil
+}

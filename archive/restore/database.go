@@ -1,0 +1,147 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"polyreme/archive"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/admin"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/replay"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// Database is one that was restored by itself, to be loaded into a cluster.
+type Database struct {
+	archive.Position
+	Path    string // of its file, which belongs to no log (sqlfsm.Uproot)
+	Format  raftlog.Version
+	Cluster string // that it was in
+
+	// What the databases of that cluster shared about it.
+	Row      catalog.Database
+	Settings []catalog.Settings
+	Comment  string
+	Roles    []catalog.Role // that own something in it, or have privileges
+}
+
+// Database restores the one that has a name at a target. It takes only that one and the first, unless the log after the state
+// changes what databases share.
+func (j *Job) Database(ctx context.Context, target archive.Target, name string) (*Database, error) {
+	plan, err := j.Archive.Plan(ctx, target)
+	if err != nil {
+		return nil, err
+	}
+	state, err := j.Archive.ReadState(ctx, plan.State)
+	if err != nil {
+		return nil, err
+	}
+	chosen, err := j.layDownNamed(ctx, state, name)
+	if err != nil {
+		return nil, err
+	}
+	d, err := j.extract(ctx, plan, chosen, name)
+	if errors.Is(err, errNeedsAll) {
+		if err := errors.Join(j.clear(), j.layDown(ctx, state, all)); err != nil {
+			return nil, err
+		}
+		d, err = j.extract(ctx, plan, all, name)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return d, sqlfsm.Uproot(d.Path)
+}
+
+// layDownNamed lays down the first database, which has the names, and then the one of a name if the state has it.
+func (j *Job) layDownNamed(ctx context.Context, state *archive.State, name string) (chosen choice, err error) {
+	chosen = choice{0}
+	if err := errors.Join(j.clear(), j.layDown(ctx, state, chosen)); err != nil {
+		return nil, err
+	}
+	err = j.withMachine(func(m *databases.Machine) error {
+		return withCatalog(ctx, m.First(), func(_ *sqlite.Conn, cat *catalog.Catalog) error {
+			if row := cat.Database(name); row != nil && row.File() != 0 {
+				chosen = append(chosen, row.File())
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return chosen, j.layDown(ctx, state, chosen[1:])
+}
+
+func withCatalog(ctx context.Context, f *databases.File, look func(*sqlite.Conn, *catalog.Catalog) error) error {
+	return f.Read(ctx, func(conn *sqlite.Conn) error {
+		cat, err := replay.LoadCatalog(conn, nil)
+		if err != nil {
+			return err
+		}
+		return look(conn, cat)
+	})
+}
+
+// extract applies the log, and then checks and describes the database of a name.
+func (j *Job) extract(ctx context.Context, plan archive.Plan, chosen choice, name string) (*Database, error) {
+	d := &Database{Cluster: j.Archive.Cluster()}
+	return d, j.withMachine(func(m *databases.Machine) (err error) {
+		if d.Position, err = j.replay(ctx, m, plan, chosen); err != nil {
+			return err
+		}
+		err = withCatalog(ctx, m.First(), func(_ *sqlite.Conn, cat *catalog.Catalog) error {
+			row := cat.Database(name)
+			if row == nil || !cat.HasFile(row.OID) {
+				return fmt.Errorf("there was no database %q at %s", name, archive.FormatTime(d.Time))
+			}
+			d.Row, d.Path, d.Format = *row, databases.PathOf(j.Dir, row.File()), m.Version()
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		f, err := m.Use(d.Row.File())
+		if err != nil {
+			return err
+		}
+		defer f.Release()
+		j.tell("check", 0, 0)
+		if err := checkIntegrity(ctx, f.Store); err != nil { // a damaged file would stop every node
+			return err
+		}
+		return withCatalog(ctx, f, d.describe)
+	})
+}
+
+// describe fills in what databases share about this one.
+func (d *Database) describe(conn *sqlite.Conn, cat *catalog.Catalog) error {
+	d.Settings = slices.DeleteFunc(slices.Clone(cat.Settings), func(s catalog.Settings) bool { return s.Database != d.Row.OID })
+	for _, c := range cat.Comments {
+		if c.Class == catalog.PgDatabaseOID && c.OID == d.Row.OID {
+			d.Comment = c.Text
+		}
+	}
+	inside := func(line string) bool {
+		return !strings.HasPrefix(line, "owner of database ") && !strings.HasPrefix(line, "privileges for database ")
+	}
+	for _, role := range cat.Roles {
+		if role.OID < catalog.FirstUserOID {
+			continue
+		}
+		objects, err := conn.QueryInt64(fmt.Sprintf("SELECT EXISTS (SELECT 1 FROM %s WHERE lomowner = %d)", catalog.TablePhysical(catalog.PgLargeObjectMetadataOID), role.OID))
+		if err != nil {
+			return err
+		}
+		if objects > 0 || role.OID == d.Row.Owner || d.Row.ACL.Names(role.OID) || slices.ContainsFunc(admin.Dependents(cat, nil, role.OID), inside) {
+			d.Roles = append(d.Roles, role)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,179 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"polyreme/archive"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/replay"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// ErrDiffers is within the error about restored data that are not those of the cluster, although all objects could be read.
+var ErrDiffers = errors.New("the restored data are wrong")
+
+// Report is what Verify has done.
+type Report struct {
+	State     archive.Position `json:"state"` // the newest
+	Databases int              `json:"databases"`
+	Tables    int              `json:"tables"`
+	// From is the earlier state that has given the same rows, by the log between them. It is zero where there is no such pair.
+	From    archive.Position `json:"compared_from,omitzero"`
+	Reached archive.Position `json:"reached"` // by the log after the newest state
+}
+
+// digests are those of the rows of each table, by database and physical name.
+type digests map[uint32]map[string][raftlog.DigestBytes]byte
+
+// Verify proves that the newest moment can be restored. It restores the newest state, has SQLite check each database, and
+// applies the log after it. If it compares, it first comes to the same index from the state before, and all rows must be the
+// same. The directory has one copy of the databases at a time, and is removed in the end.
+func (j *Job) Verify(ctx context.Context, compares bool) (r Report, err error) {
+	defer func() { err = errors.Join(err, os.RemoveAll(j.Dir)) }()
+	plan, err := j.Archive.Plan(ctx, archive.Target{})
+	if err != nil {
+		return r, err
+	}
+	var expected digests
+	if compares {
+		if r.From, expected, err = j.approach(ctx, plan.State); err != nil {
+			return r, err
+		}
+	}
+	r.State = plan.State.Position
+	err = j.restored(ctx, plan.State, func(m *databases.Machine) error {
+		found, err := j.examine(ctx, m, true)
+		if err != nil {
+			return err
+		}
+		for _, tables := range found {
+			r.Databases, r.Tables = r.Databases+1, r.Tables+len(tables)
+		}
+		if where := found.differs(expected); expected != nil && where != "" {
+			return fmt.Errorf("%w: %s is not the same in the state of %s as by the log from that of %s",
+				ErrDiffers, where, archive.FormatTime(r.State.Time), archive.FormatTime(r.From.Time))
+		}
+		r.Reached, err = j.replay(ctx, m, plan, all)
+		return err
+	})
+	return r, err
+}
+
+// approach comes to the index of a state from the one before it, and returns that one and the digests. They are nil where the log has a gap.
+func (j *Job) approach(ctx context.Context, to archive.Listed) (from archive.Position, found digests, err error) {
+	states, err := j.Archive.States(ctx)
+	at := slices.IndexFunc(states, func(s archive.Listed) bool { return s.Position == to.Position }) - 1
+	if err != nil || at < 0 {
+		return from, nil, err
+	}
+	plan, err := j.Archive.PlanFrom(ctx, states[at], archive.Target{Before: archive.Transaction{Index: to.Index, Place: 1}})
+	if err != nil || plan.Reaches.Index < to.Index {
+		return from, nil, err
+	}
+	plan.Target.Before.Index++ // that index too
+	err = j.restored(ctx, plan.State, func(m *databases.Machine) (err error) {
+		if _, err = j.replay(ctx, m, plan, all); err == nil {
+			found, err = j.examine(ctx, m, false)
+		}
+		return err
+	})
+	return plan.State.Position, found, err
+}
+
+// restored gives work the databases of a state, in the place of all that the directory had.
+func (j *Job) restored(ctx context.Context, l archive.Listed, work func(*databases.Machine) error) error {
+	state, err := j.Archive.ReadState(ctx, l)
+	if err != nil {
+		return err
+	}
+	if err := j.clear(); err != nil {
+		return err
+	}
+	if err := j.layDown(ctx, state, all); err != nil {
+		return err
+	}
+	return j.withMachine(work)
+}
+
+// examine digests each database, after SQLite has checked it if that is asked for.
+func (j *Job) examine(ctx context.Context, m *databases.Machine, checks bool) (digests, error) {
+	numbers := append(m.Others(), 0)
+	var done, total int64
+	for _, database := range numbers {
+		total += m.Size(database)
+	}
+	found := digests{}
+	for _, database := range numbers {
+		j.tell("rows", done, total)
+		done += m.Size(database)
+		f, err := m.Use(database)
+		if err != nil {
+			return nil, err
+		}
+		if checks {
+			err = checkIntegrity(ctx, f.Store)
+		}
+		if err == nil {
+			found[database], err = f.Digest(ctx)
+		}
+		if f.Release(); err != nil {
+			return nil, fmt.Errorf("%s: %w", called(database), err)
+		}
+		m.Rest(f)
+	}
+	j.tell("rows", total, total)
+	return found, nil
+}
+
+// checkIntegrity has SQLite go over all pages, and compare each index with its table.
+func checkIntegrity(ctx context.Context, s *sqlfsm.Store) error {
+	if _, err := s.AwaitReclaimed(ctx); err != nil { // SQLite knows nothing of the pages that wait to be freed
+		return err
+	}
+	r, err := s.Reader(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.Release()
+	var w sqlite.Watcher
+	defer w.Forget()
+	w.Begin(ctx, r.Conn)
+	defer w.End()
+	// Indexes call functions. Rows may violate a CHECK that is NOT VALID.
+	if err := errors.Join(replay.Settings(r.Env, nil), new(replay.Schema).Load(r.Conn, r.Env, false), r.Conn.Exec("PRAGMA ignore_check_constraints = ON")); err != nil {
+		return err
+	}
+	says, err := r.Conn.QueryText("PRAGMA integrity_check(1)")
+	if err == nil && says != "ok" {
+		return fmt.Errorf("%w: SQLite says %q", ErrDiffers, says)
+	}
+	return err
+}
+
+func called(database uint32) string {
+	if database == 0 {
+		return "the first database"
+	}
+	return fmt.Sprintf("the database with OID %d", database)
+}
+
+// differs names the first table that is not the same in both, "" for none.
+func (d digests) differs(other digests) string {
+	for _, pair := range [][2]digests{{d, other}, {other, d}} {
+		for _, database := range slices.Sorted(maps.Keys(pair[0])) {
+			for _, table := range slices.Sorted(maps.Keys(pair[0][database])) {
+				if pair[0][database][table] != pair[1][database][table] {
+					return fmt.Sprintf("table %s of %s", table, called(database))
+				}
+			}
+		}
+	}
+	return ""
+}

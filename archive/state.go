@@ -1,0 +1,91 @@
+package archive
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/databases"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// State is all databases of a cluster at one position. Its object is JSON.
+type State struct {
+	Position
+	Release    string          `json:"release"`    // that has written it
+	Format     raftlog.Version `json:"format"`     // of the databases
+	Generation int64           `json:"generation"` // of what they share
+	// Files has the number of pages of each database; the first is 0.
+	Files map[uint32]uint32 `json:"files"`
+
+	Chain      string    `json:"chain"`
+	ChainBegan time.Time `json:"chain_began"`
+	// Packs are to be written to the files in this order. Those of other databases, and pages beyond the end, are left out.
+	Packs []Pack `json:"packs"`
+	Full  int    `json:"full"`  // how many of them the first state of the chain has
+	Added int64  `json:"added"` // the bytes of those that came with this state
+}
+
+// addedPacksMin is how many packs may come after a full state, however few that has.
+const addedPacksMin = 4096
+
+// Bytes returns the size of its databases.
+func (s *State) Bytes() (bytes int64) {
+	for _, pages := range s.Files {
+		bytes += int64(pages) * sqlite.PageSize
+	}
+	return bytes
+}
+
+// Cut describes its files.
+func (s *State) Cut() databases.Cut {
+	return databases.Cut{Index: s.Index, Term: s.Term, Time: s.Time, Version: s.Format, Generation: s.Generation, Files: s.Files}
+}
+
+// Outgrown tells whether the next state should be a full one. So a restore reads at most about twice a full state, and what
+// was deleted leaves the archive in the end.
+func (s *State) Outgrown(age time.Duration) bool {
+	full, added := s.Packs[:s.Full], s.Packs[s.Full:]
+	return storedBytes(added) > storedBytes(full) || len(added) > max(len(full), addedPacksMin) || time.Since(s.ChainBegan) > age
+}
+
+func storedBytes(packs []Pack) (bytes int64) {
+	for _, p := range packs {
+		bytes += p.Bytes
+	}
+	return bytes
+}
+
+// States lists them, the oldest first.
+func (a *Archive) States(ctx context.Context) ([]Listed, error) { return a.list(ctx, stateFolder) }
+
+// ReadState reads one that was listed.
+func (a *Archive) ReadState(ctx context.Context, l Listed) (*State, error) {
+	s := new(State)
+	if err := a.getJSON(ctx, l.object.Name, s); err != nil {
+		return nil, err
+	}
+	if s.Index != l.Index || s.Files[0] == 0 || s.Full < 0 || s.Full > len(s.Packs) {
+		return nil, damaged(l.object.Name, "is malformed")
+	}
+	return s, nil
+}
+
+// CheckPacks makes sure by a listing that the store has all packs of a state.
+func (a *Archive) CheckPacks(ctx context.Context, s *State) error {
+	stored := map[string]int64{}
+	for o, err := range a.objects(ctx, pagesFolder, pagesFolder+s.Chain) {
+		if err != nil {
+			return err
+		}
+		if chainOf(o.Name) != s.Chain {
+			break
+		}
+		stored[o.Name] = o.Bytes
+	}
+	if at := slices.IndexFunc(s.Packs, func(p Pack) bool { return stored[pagesFolder+p.Name] != p.Bytes }); at >= 0 {
+		return damaged(pagesFolder+s.Packs[at].Name, "is missing, or has another size than it had")
+	}
+	return nil
+}
