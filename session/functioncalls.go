@@ -25,6 +25,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.databaseSize(args[0])
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
 		return types.BoolValue(true), nil
+	case "pg_create_restore_point":
+		return f.createRestorePoint(args[0])
 	case "pg_stat_statements_info":
 		return f.statementsInfo(), nil
 	case "pg_stat_statements_reset_oid_oid_int8":

@@ -104,3 +104,6 @@ func (s *Session) redacted(p *plans.Plan) string {
 	}
 	return cmp.Or(strings.ToValidUTF8(string(b[:min(len(b), queryBytesMax)]), ""), p.Command())
 }
+
+// Redacted implements txn.Host.
+func (h *host) Redacted(p *plans.Plan) string { return (*Session)(h).redacted(p) }

@@ -85,6 +85,8 @@ type Host interface {
 	CallFirst(ctx context.Context, p *Portal) error
 	// RunRowwise runs a write that goes row by row in the transaction.
 	RunRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
+	// Redacted returns the beginning of a statement without its strings, which may be passwords.
+	Redacted(p *plans.Plan) string
 	// Terminate ends the connection of the client. Any goroutine may call it.
 	Terminate(why *pgerr.Error)
 }

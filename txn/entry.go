@@ -87,6 +87,7 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 	}
 	e.Xact, e.Dependencies, e.Values, e.Costly = t.xact, s.Dependencies(), s.Values(), t.costly()
 	e.Settings = t.entrySettings(s.Steps[0].Settings, slices.ContainsFunc(s.Steps, (*script.Step).AsksSettings))
+	e.Note = t.note(ctx)
 	if effects.Has(effect.AsksDrawn) {
 		e.Drawn, e.LastDrawn = t.drawn.list(), t.drawn.last
 	}

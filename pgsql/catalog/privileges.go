@@ -160,7 +160,7 @@ func (c *Catalog) Owned(oid uint32) (o *Object) {
 
 // Of the system's relations and functions all are for everybody, but for these.
 var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(authid|shadow|statistic(_ext_data)?|largeobject|user_mapping|` +
-	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf))$`)
+	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf|create_restore_point))$`)
 
 // ACL returns the privileges on an object.
 func (c *Catalog) ACL(o *Object) acl.List {

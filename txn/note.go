@@ -1,0 +1,77 @@
+package txn
+
+import (
+	"context"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
+	"polyreme/raftlog"
+	"polyreme/txn/script"
+)
+
+// deedsMax bounds a note. Beyond it one more deed says that there are others.
+const deedsMax = 100
+
+// note says what the transaction has done, for polyreme backup log. It is nil while the cluster has no archive.
+func (t *Transaction) note(ctx context.Context) []byte {
+	cat, err := t.node.Catalogs.Newest(ctx)
+	if err != nil || cat.Setting(settings.Archive) == "" || cat.Current() == nil {
+		return nil
+	}
+	n := raftlog.Note{Database: cat.Current().Name}
+	n.Role, _ = t.script.Steps[0].Settings.Get("session_authorization")
+	for _, st := range t.script.Steps {
+		switch {
+		case st.Form == script.Check || st.Plan.Temporary:
+		case len(n.Deeds) >= deedsMax:
+			deed(&n, "…", "")
+		case st.Form == script.Rows:
+			noteRows(&n, st)
+		case st.Plan.Kind == plan.Schema || st.Plan.Target == 0:
+			deed(&n, t.host.Redacted(st.Plan), "")
+		default:
+			d := deed(&n, st.Plan.Command(), tableName(st.Catalog.RelationByOID(st.Plan.Target)))
+			d.Statements = append(d.Statements, st.Number)
+		}
+	}
+	if len(n.Deeds) == 0 {
+		return nil
+	}
+	return n.Encode()
+}
+
+// noteRows counts the row changes of a step. A row whose key changes is deleted and inserted.
+func noteRows(n *raftlog.Note, st *script.Step) {
+	for i := range st.Operations {
+		op := &st.Operations[i]
+		at := slices.IndexFunc(st.Tables, func(oid uint32) bool { return catalog.TablePhysical(oid) == op.Table })
+		command := "UPDATE"
+		switch {
+		case at < 0 || op.Verb == 0 && op.Moves:
+			continue
+		case op.Verb == 0:
+			command = "DELETE"
+		case op.Inserts && !op.Moves:
+			command = "INSERT"
+		}
+		deed(n, command, tableName(st.Catalog.RelationByOID(st.Tables[at]))).Rows += int64(op.Sets)
+	}
+}
+
+// deed returns that of a command and a table, which it adds to the note if it is new.
+func deed(n *raftlog.Note, command, table string) *raftlog.Deed {
+	at := slices.IndexFunc(n.Deeds, func(d raftlog.Deed) bool { return d.Command == command && d.Table == table })
+	if at < 0 {
+		at, n.Deeds = len(n.Deeds), append(n.Deeds, raftlog.Deed{Command: command, Table: table})
+	}
+	return &n.Deeds[at]
+}
+
+func tableName(r *catalog.Relation) string {
+	if r == nil {
+		return "?"
+	}
+	return r.SchemaName + "." + r.Name
+}
