@@ -153,6 +153,12 @@ func (s *Shared) NewOID() uint32 {
 	return s.nextOID - 1
 }
 
+// AddRoleWithOID adds a role under an OID that it had before, and that no role has now.
+func (s *Shared) AddRoleWithOID(r Role) {
+	s.Roles, s.nextOID = append(s.Roles, r), max(s.nextOID, r.OID+1)
+	slices.SortFunc(s.Roles, func(a, b Role) int { return cmp.Compare(a.OID, b.OID) })
+}
+
 // Shared returns what databases share, for change. Lists within its rows are to be replaced.
 func (e *Edit) Shared() *Shared {
 	if e.shared == nil {

@@ -80,6 +80,9 @@ func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
 	d.running.Go(func() { each(d.Open, d.returnValues) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&sweep.Builds{Propose: d.propose, Store: f.Store, Locks: d.locks, Logger: c.Logger}).Sweep)
+	if f.Database == 0 {
+		d.repeat(d.dropAbandoned)
+	}
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
 	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
 	return d

@@ -18,11 +18,12 @@ import (
 
 // Config is what databases are made of.
 type Config struct {
-	Cluster Cluster
-	Machine *databases.Machine
-	Logger  *slog.Logger
-	Name    string                // of the node, for messages
-	Disk    func() diskspace.Disk // measures its disk; nil where that has no limit
+	Cluster   Cluster
+	Machine   *databases.Machine
+	Logger    *slog.Logger
+	ClusterID func() string
+	Name      string                // of the node, for messages
+	Disk      func() diskspace.Disk // measures its disk; nil where that has no limit
 }
 
 // Registry has those of a node. Its methods may be called from any goroutine.

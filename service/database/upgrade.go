@@ -54,7 +54,7 @@ func (u Upgrader) Upgrade(ctx context.Context, apply func(*raftlog.Entry) error)
 		if first == nil {
 			return false, err
 		}
-		others = slices.DeleteFunc(slices.Clone(others), func(f catalog.File) bool { return done[f.Database] })
+		others = slices.DeleteFunc(slices.Clone(others), func(f catalog.File) bool { return done[f.Database] || isLoading(f) })
 		if len(others) == 0 {
 			return true, inDatabase(0, apply(first))
 		}

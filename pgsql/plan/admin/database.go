@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -35,6 +36,20 @@ func (p Planner) checkDatabaseName(name string) {
 	if p.names.Catalog.Database(name) != nil {
 		p.failf(-1, "42P04", "database \"%s\" already exists", name)
 	}
+}
+
+// CheckNewDatabase tells why one that comes by other means than CREATE DATABASE cannot have a name.
+func CheckNewDatabase(s *catalog.Shared, name string) error {
+	const nameBytesMax = 63
+	switch {
+	case name == "" || len(name) > nameBytesMax || !utf8.ValidString(name) || strings.ContainsRune(name, 0):
+		return pgerr.New(pgerr.InvalidName, "the name of a database is text of 1 to %d bytes", nameBytesMax)
+	case s.Database(name) != nil:
+		return pgerr.New("42P04", "database \"%s\" already exists", name)
+	case len(s.Databases) >= databasesMax:
+		return pgerr.New(pgerr.ProgramLimitExceeded, "a cluster can have at most %d databases", databasesMax)
+	}
+	return nil
 }
 
 // CreateDatabase plans CREATE DATABASE. The state machine copies the template's file.
