@@ -112,6 +112,8 @@ type Hooks struct {
 	Warnings func() []string
 	// DiskIsShort tells whether to keep the log as short as it can be.
 	DiskIsShort func() bool
+	// Needed returns the first entry of the log that should stay while there is room, 0 for none.
+	Needed func() raftlog.Index
 
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string

@@ -39,7 +39,7 @@ func (s *snapshots) run(ctx context.Context) {
 	for sleep(ctx, snapshotPoll) {
 		applied := n.cfg.Machine.AppliedIndex()
 		bytesMax, trailing := s.limits()
-		if applied == taken || n.cfg.Log.Bytes() < bytesMax {
+		if applied == taken || n.cfg.Log.Bytes() < bytesMax || s.postpones(bytesMax, trailing) {
 			continue
 		}
 		s.setTrailing(trailing)
@@ -71,6 +71,17 @@ func (s *snapshots) limits() (most, trailing uint64) {
 		return 2 * trailing, trailing
 	}
 	return max(c.Timing.SnapshotBytes, 2*c.Timing.TrailingBytes), c.Timing.TrailingBytes
+}
+
+// postpones tells whether the log is left to grow, up to a bound, because a cut would take entries that are needed.
+func (s *snapshots) postpones(bytesMax, trailing uint64) bool {
+	const growthMax = 4
+	c := &s.node.cfg
+	if c.Needed == nil || c.Log.Bytes() >= growthMax*bytesMax || c.DiskIsShort != nil && c.DiskIsShort() {
+		return false
+	}
+	needed := c.Needed()
+	return needed != 0 && uint64(needed)+c.Log.LastEntries(trailing/2) <= s.node.raft().LastIndex() // the log grows until it is cut
 }
 
 // setTrailing keeps about so many bytes of log behind the snapshot.

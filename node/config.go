@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"polyreme/archive/store"
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
 	"polyreme/raftlog"
@@ -50,6 +51,8 @@ type Config struct {
 	// StateMachine, if set, puts something around the state machine: simulations slow
 	// it down.
 	StateMachine func(cluster.FSM) cluster.FSM
+	// WrapStore, if set, puts something around the store of an archive: simulations make it fail.
+	WrapStore func(store.Store) store.Store
 }
 
 // Network is how a node listens and dials.

@@ -24,5 +24,8 @@ func (n *Node) warnings() (all []string) {
 	if warning := n.disk().Warning(); warning != "" {
 		all = append(all, warning)
 	}
+	if n.serves.Load() && n.archiver != nil {
+		all = append(all, n.archiver.Warnings()...)
+	}
 	return all
 }

@@ -17,7 +17,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"polyreme/cluster"
 	"polyreme/pgwire/pgerr"
+	"polyreme/service/archiver"
 )
 
 const (
@@ -39,6 +41,9 @@ const (
 //	POST /cluster/join                 {"to": [PEER_ADDR]}: an empty node joins a cluster
 //	POST /cluster/leave                {"node": ID|NAME}
 //	POST /cluster/transfer-leader      {"node": ID|NAME}
+//	POST /backup/pages                 all databases (backup.go)
+//	POST /backup/archived              answers when the archive has all that was acknowledged
+//	POST /backup/restore-database      a DatabaseRequest (archive.go)
 func (n *Node) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", n.healthz)
@@ -49,6 +54,13 @@ func (n *Node) handler() http.Handler {
 	mux.HandleFunc("POST /cluster/rotate-ca", n.postRotate)
 	mux.HandleFunc("POST /cluster/leave", n.postLeave)
 	mux.HandleFunc("POST /cluster/transfer-leader", n.postTransfer)
+	if n.config.Witness {
+		mux.HandleFunc("POST /backup/", func(w http.ResponseWriter, _ *http.Request) { fail(w, http.StatusConflict, errWitness) })
+	} else {
+		mux.HandleFunc("POST /backup/pages", n.long(n.sendPages))
+		mux.HandleFunc("POST /backup/archived", n.postArchived)
+		mux.HandleFunc("POST /backup/restore-database", n.long(n.restoreDatabase))
+	}
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
@@ -104,8 +116,18 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 	w.Write([]byte("ready\n"))
 }
 
+// Status is the answer to GET /status.
+type Status struct {
+	cluster.Status
+	Archive archiver.Status `json:"archive,omitzero"`
+}
+
 func (n *Node) status(w http.ResponseWriter, r *http.Request) {
-	writeJSON(w, http.StatusOK, n.cluster.Status(r.Context()))
+	s := Status{Status: n.cluster.Status(r.Context())}
+	if n.archiver != nil {
+		s.Archive = n.archiver.Status()
+	}
+	writeJSON(w, http.StatusOK, s)
 }
 
 // memberRequest is the body of the requests about members.

@@ -23,6 +23,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/raftlog/durable"
+	"polyreme/service/archiver"
 	"polyreme/service/database"
 	"polyreme/session"
 	"polyreme/session/login"
@@ -64,6 +65,9 @@ type Node struct {
 	sql       *pgwire.Server
 	http      *http.Server
 	metrics   *metrics
+	archiver  *archiver.Archiver // nil on a witness
+
+	longRequests chan struct{} // one for each backup or restore that is being served
 
 	running  sync.WaitGroup // servers, the locks' client and the join
 	stopWork context.CancelFunc
@@ -359,6 +363,7 @@ func (n *Node) openCluster() (err error) {
 	if !c.Witness {
 		c.FSM, c.Machine, c.Replica, c.SQLAddr = n.store, n.store, n.store, advertised(n.config.AdvertiseSQL, n.ports.sql)
 		c.Genesis, c.Upgrader, c.Holders, c.Databases = n.genesis, database.Upgrader{Machine: n.store}, n.store.AdvisoryNodes, n.store.Databases
+		c.Needed = n.archiveNeeds
 		if n.config.StateMachine != nil {
 			c.FSM = n.config.StateMachine(c.FSM)
 		}
@@ -380,11 +385,14 @@ func (n *Node) openServers() error {
 	config := pgwire.Config{Admit: refuseClient, Logger: n.log, ConnectionsMax: n.clients, StrangersMax: strangersMax}
 	if !n.config.Witness {
 		n.sessions = session.NewManager(session.Config{
-			Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk}),
+			Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID}),
 			Gate:      n.gate, Release: Version,
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
 		config.Sessions, config.Admit, config.CancelElsewhere = n.sessions, n.sessions.Admit, n.cancelElsewhere
+		if err := n.openArchiver(); err != nil {
+			return err
+		}
 	}
 	if n.keeper != nil {
 		config.TLS = n.clientTLS
@@ -441,6 +449,7 @@ func (n *Node) tendData(ctx context.Context) {
 		n.running.Go(func() { n.setPassword(ctx) })
 	}
 	n.running.Go(func() { n.tellSkipped(ctx) })
+	n.running.Go(func() { n.archiver.Run(ctx) })
 	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 }
 
@@ -586,6 +595,9 @@ func (n *Node) close() error {
 		n.ports.peer.Close()
 	}
 	n.running.Wait()
+	for range cap(n.longRequests) {
+		n.longRequests <- struct{}{}
+	}
 	if n.store != nil {
 		errs = append(errs, n.store.Close())
 	}

@@ -54,9 +54,10 @@ func tellFounded(out io.Writer, dir string, err error) error {
 
 // survey is what is left of a cluster, as one of its nodes finds it.
 type survey struct {
-	id     string
-	end    cluster.LogEnd
-	others []cluster.Survivor
+	id      string
+	end     cluster.LogEnd
+	others  []cluster.Survivor
+	archive archived
 }
 
 func takeSurvey(ctx context.Context, config Config, id *identity) (s survey, err error) {
@@ -73,6 +74,9 @@ func takeSurvey(ctx context.Context, config Config, id *identity) (s survey, err
 	own := cluster.Stopped{ID: id.ID, Cluster: id.Cluster, Log: n.raftLog, Snapshots: n.snapshots}
 	if s.end, s.others, err = cluster.Survey(ctx, own, over(keeper, config.Network.Dial)); err == nil && s.end.Index == 0 {
 		err = errors.New("this node has not got any data from its cluster: take another one")
+	}
+	if n.store != nil {
+		s.archive = n.lookAtArchive(ctx, id.Cluster)
 	}
 	return s, err
 }
@@ -100,6 +104,12 @@ func (s survey) print(out io.Writer, dir string) error {
 		default:
 			row(o.ID, o.PeerAddr, o.End)
 		}
+	}
+	switch a := s.archive; {
+	case a.err != nil:
+		fmt.Fprintf(w, "archive\t%s\t\t\t\tcannot be read: %v\n", a.location, a.err)
+	case a.location != "":
+		row("archive", a.location, a.end)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -140,6 +150,8 @@ func (s survey) advice() (paragraphs []string) {
 		paragraphs = append(paragraphs, "The cluster has a leader, and needs no recovery: start this node as usual.")
 	case voters > 0 && running >= (voters+1)/2:
 		paragraphs = append(paragraphs, "With this node the voters that answer may be a majority: start it as usual, and nothing is lost.")
+	case s.archive.end.After(best.End):
+		paragraphs = append(paragraphs, fmt.Sprintf("The archive has more than this node: polyreme restore --from '%s' --data NEW_DIR loses less.", s.archive.location))
 	case best.ID != "":
 		paragraphs = append(paragraphs, fmt.Sprintf("Node %s at %s has more than this one: stop it, and run this command there.", cmp.Or(best.Name, best.ID), best.PeerAddr))
 	}

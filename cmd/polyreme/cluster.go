@@ -33,27 +33,35 @@ Each of them explains itself with --help.`
 
 const adminLimit = 90 * time.Second
 
-func clusterActions() map[string]func(context.Context, []string, io.Writer) error {
-	return map[string]func(context.Context, []string, io.Writer) error{
+// actions are those of a command, by their names.
+type actions map[string]func(context.Context, []string, io.Writer) error
+
+func clusterActions() actions {
+	return actions{
 		"status": clusterStatus, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
 		"token": clusterToken, "certificate": clusterCertificate, "rotate-ca": clusterRotate,
 	}
 }
 
 func runCluster(ctx context.Context, args []string, out io.Writer) error {
+	return runAction(ctx, "cluster", clusterText, clusterActions(), args, out)
+}
+
+// runAction runs the action of a command that the first argument names.
+func runAction(ctx context.Context, command, text string, all actions, args []string, out io.Writer) error {
 	if len(args) > 1 && isHelp(args[0]) && !isHelp(args[1]) {
 		args = []string{args[1], "--help"}
 	}
 	if len(args) == 0 || isHelp(args[0]) {
-		fmt.Fprintln(out, clusterText)
+		fmt.Fprintln(out, text)
 		if len(args) == 0 {
 			return errors.New("no action given")
 		}
 		return nil
 	}
-	action := clusterActions()[args[0]]
+	action := all[args[0]]
 	if action == nil {
-		return fmt.Errorf("unknown action %q: see polyreme cluster --help", args[0])
+		return fmt.Errorf("unknown action %q: see polyreme %s --help", args[0], command)
 	}
 	return action(ctx, args[1:], out)
 }
@@ -207,6 +215,16 @@ func clusterTransfer(ctx context.Context, args []string, out io.Writer) error {
 func request(ctx context.Context, method string, addr endpoint, path string, body any) ([]byte, error) {
 	ctx, done := context.WithTimeout(ctx, adminLimit)
 	defer done()
+	answer, err := openRequest(ctx, method, addr, path, body)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Close()
+	return io.ReadAll(io.LimitReader(answer, 1<<20))
+}
+
+// openRequest is request for an answer of any length and duration.
+func openRequest(ctx context.Context, method string, addr endpoint, path string, body any) (io.ReadCloser, error) {
 	if err := node.RefuseURL("--http-addr", addr.addr); err != nil {
 		return nil, err
 	}
@@ -226,13 +244,13 @@ func request(ctx context.Context, method string, addr endpoint, path string, bod
 	if err != nil {
 		return nil, fmt.Errorf("no node answers at %s: give the HTTP address of a running node with --http-addr (%w)", addr, err)
 	}
+	if response.StatusCode < 300 {
+		return response.Body, nil
+	}
 	defer response.Body.Close()
 	answer, err := io.ReadAll(io.LimitReader(response.Body, 1<<20))
 	if err != nil {
 		return nil, err
-	}
-	if response.StatusCode < 300 {
-		return answer, nil
 	}
 	if bytes.Contains(answer, []byte("HTTPS")) {
 		return nil, fmt.Errorf("the node at %s uses TLS: give its data directory with --data DIR", addr)
@@ -241,8 +259,16 @@ func request(ctx context.Context, method string, addr endpoint, path string, bod
 	if json.Unmarshal(answer, &failure) != nil || failure.Error == "" {
 		return nil, fmt.Errorf("node at %s answers %s", addr, response.Status)
 	}
+	if response.StatusCode == http.StatusUnauthorized {
+		return nil, unauthorized(failure.Error)
+	}
 	if failure.Hint != "" {
 		return nil, fmt.Errorf("%s (%s)", failure.Error, failure.Hint)
 	}
 	return nil, errors.New(failure.Error)
 }
+
+// unauthorized is why a node has not let a request in.
+type unauthorized string
+
+func (u unauthorized) Error() string { return string(u) }

@@ -25,6 +25,8 @@ func commands() []command {
 		{"start", "run a node", runStart},
 		{"demo", "run a cluster on this machine to try things out", runDemo},
 		{"cluster", "show and change the members of a cluster", runCluster},
+		{"backup", "make, list and verify backups, and look into the archived log", runBackup},
+		{"restore", "make a new cluster, or a database in a running one, from an archive", runRestore},
 		{"recover", "go on after the loss of the majority, or past an entry that ends every node", runRecover},
 		{"import", "copy a SQLite file into a database", runImport},
 		{"export", "write a database into a SQLite file", runExport},

@@ -114,7 +114,10 @@ func clusterRotate(ctx context.Context, args []string, out io.Writer) error {
 }
 
 // endpoint is the HTTP port of a node, and how to be let in.
-type endpoint struct{ addr, dir, ca string }
+type endpoint struct {
+	addr, dir, ca string
+	plainPassword bool // the node has no TLS, and has asked for the password all the same
+}
 
 func endpointFlags(flags *flag.FlagSet, of string) *endpoint {
 	e := new(endpoint)
@@ -129,6 +132,9 @@ func (e endpoint) String() string { return e.addr }
 // client prepares a request.
 func (e endpoint) client(r *http.Request) (_ *http.Client, err error) {
 	if e.dir+e.ca == "" {
+		if password := os.Getenv("PGPASSWORD"); password != "" && e.plainPassword {
+			r.SetBasicAuth(cmp.Or(os.Getenv("PGUSER"), "postgres"), password)
+		}
 		return http.DefaultClient, nil
 	}
 	config := new(tls.Config)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"polyreme/archive/store"
 	agreement "polyreme/cluster"
 	"polyreme/internal/memnet"
 	"polyreme/node"
@@ -71,7 +72,8 @@ type cluster struct {
 	logBytes uint64        // after which a snapshot is taken and the log cut; 0 is the default
 	latency  time.Duration // of a message between two nodes, but for disasters
 	// adjust, if set, changes the configuration of each run of a member.
-	adjust func(*node.Config)
+	adjust    func(*node.Config)
+	wrapStore func(*member, store.Store) store.Store // of the archive; nil leaves it as it is
 }
 
 // hostNetwork is a host of memnet as a node wants it.
@@ -136,6 +138,9 @@ func (c *cluster) config(m *member) node.Config {
 			}
 			return slowMachine{f, m}
 		},
+	}
+	if c.wrapStore != nil {
+		config.WrapStore = func(s store.Store) store.Store { return c.wrapStore(m, s) }
 	}
 	if m != c.members[0] {
 		config.Join = []string{net.JoinHostPort(c.members[0].name, strconv.Itoa(peerPort))}

@@ -41,7 +41,7 @@ var order = strings.Fields(`
 	service/statistics service/querystats service/backfill service/sweep service/diskspace
 	txn
 
-	cluster service/database
+	cluster service/database service/archiver
 
 	pgwire/copyfmt pgwire
 	session/login session/rowwise session/largeobject session/tablefunc session

@@ -38,6 +38,14 @@ func (d Disk) known() bool { return d.Total > 0 }
 // Short tells whether the node should do without all space that it can spare.
 func (d Disk) Short() bool { return d.known() && d.Free < 2*d.Reserve }
 
+// CheckSpare refuses to put bytes into a directory on the disk that a node can do without, if it would be short then.
+func (d Disk) CheckSpare(dir string, bytes int64) error {
+	if !d.known() || d.Free-bytes >= 2*d.Reserve {
+		return nil
+	}
+	return fmt.Errorf("the disk of %s is full: it has %s free, and %s are needed", dir, sizeText(d.Free), sizeText(bytes+2*d.Reserve))
+}
+
 // Warning says what an operator should know, "" for nothing. The same trouble has the same text.
 func (d Disk) Warning() string {
 	const remedy = ": free some space, enlarge it, or drop data"

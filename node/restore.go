@@ -1,0 +1,102 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"polyreme/archive"
+	"polyreme/archive/restore"
+	"polyreme/raftlog"
+	"polyreme/raftlog/durable"
+	"polyreme/service/diskspace"
+)
+
+// restoringFile is in a data directory from before a restore writes anything else until it has an identity. No node starts
+// on files without one, and the next restore knows that they are nobody's.
+const restoringFile = "unfinished-restore"
+
+// Restored is what a restore has made.
+type Restored struct {
+	archive.Position          // of the last entry that it has
+	Notices          []string `json:"notices,omitempty"`
+}
+
+// Restore makes a new cluster of one node, in an empty data directory, of what an archive has up to a target.
+func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir string, progress func(restore.Progress)) (r Restored, err error) {
+	if _, err := leftByRestore(dir); err != nil {
+		return r, err
+	}
+	plan, err := a.Plan(ctx, target)
+	if err != nil {
+		return r, err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return r, fmt.Errorf("create data directory: %w", err)
+	}
+	lock, err := raftlog.LockDir(dir)
+	if err != nil {
+		return r, fmt.Errorf("data directory %s: %w", dir, err)
+	}
+	defer lock.Close()
+	marker := filepath.Join(dir, restoringFile)
+	if err := clearRestore(dir); err != nil {
+		return r, err
+	}
+	if err := durable.WriteFile(marker, []byte("polyreme restore has not come to its end here: run it again.\n")); err != nil {
+		return r, err
+	}
+	job := restore.Job{Archive: a, Dir: dir, CheckRoom: CheckRoom, Progress: progress}
+	if r.Position, err = job.Cluster(ctx, plan); err != nil {
+		return r, errors.Join(err, clearRestore(dir))
+	}
+	if err := foundCluster(dir); err != nil {
+		return r, err
+	}
+	return r, os.Remove(marker)
+}
+
+// leftByRestore returns what a restore has left in a directory that has no node, the marker last. It refuses all other files.
+func leftByRestore(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read data directory: %w", err)
+	}
+	marked := false
+	for _, e := range entries {
+		switch name := e.Name(); {
+		case name == restoringFile:
+			marked = true
+		case name != "lock" && name != "lost+found" && name[:min(len(name), len(restoringFile))] != restoringFile:
+			names = append(names, name)
+		}
+	}
+	if len(names) > 0 && !marked || slices.Contains(names, identityFile) {
+		return nil, fmt.Errorf("%s is not empty, and a restore overwrites nothing: choose an empty directory with --data", dir)
+	}
+	return append(names, restoringFile), nil
+}
+
+// clearRestore removes that.
+func clearRestore(dir string) error {
+	names, err := leftByRestore(dir)
+	for _, name := range names {
+		if err == nil {
+			err = errors.Join(os.RemoveAll(filepath.Join(dir, name)), durable.SyncDir(dir))
+		}
+	}
+	return err
+}
+
+// CheckRoom refuses to write more bytes to a directory than its disk has free.
+func CheckRoom(dir string, bytes int64) error {
+	d, err := diskspace.Measure(dir, 0)
+	if d.Reserve = 0; err != nil {
+		return err
+	}
+	return d.CheckSpare(dir, bytes)
+}

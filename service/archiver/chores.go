@@ -1,0 +1,185 @@
+package archiver
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"polyreme/archive"
+	"polyreme/archive/restore"
+	"polyreme/sqlfsm/databases"
+)
+
+const (
+	chorePeriod    = 250 * time.Millisecond
+	stateLogBytes  = 256 << 20 // after so much log a state is due, whatever the time
+	expirePauseMax = time.Hour
+	verifyRetryMax = time.Hour
+)
+
+// chores is the work that takes long. It belongs to one goroutine. All of it follows from writes, so an idle cluster makes no request.
+type chores struct {
+	*worker
+	archive *archive.Archive
+	log     *shipper
+
+	last *archive.State // nil where a full one is due
+	// The writer has got all pages but those that the copier has to give. Both are nil until the first state.
+	writer *archive.Writer
+	copier *databases.Copier
+
+	proof   archive.Proof
+	expired time.Time // when Expire has run last
+}
+
+func newChores(ctx context.Context, w *worker, a *archive.Archive, log *shipper, head archive.Head) (c *chores, err error) {
+	c = &chores{worker: w, archive: a, log: log}
+	if c.proof, err = a.LastProof(ctx); err != nil {
+		return nil, err
+	}
+	w.report.update(func(s *Status) { s.Proof = c.proof })
+	if head.State != nil {
+		if c.last, err = a.ReadState(ctx, *head.State); err == nil {
+			err = a.CheckPacks(ctx, c.last)
+		}
+	}
+	return c, c.healAfter(err)
+}
+
+// healAfter has a full state follow an error about damage, which it takes. It returns others.
+func (c *chores) healAfter(err error) error {
+	if !errors.Is(err, archive.ErrDamaged) && !errors.Is(err, restore.ErrDiffers) {
+		return err
+	}
+	c.node.config.Logger.Error("the archive is damaged: some moments up to now cannot be restored. A full state follows", "err", err)
+	c.node.failures.Add(1)
+	c.last = nil
+	c.closeChain()
+	return nil
+}
+
+func (c *chores) closeChain() {
+	if c.writer != nil {
+		c.writer.Close()
+		c.copier.Close()
+		c.writer, c.copier = nil, nil
+	}
+}
+
+// run returns when ctx ends, or the archive has to be opened anew.
+func (c *chores) run(ctx context.Context) {
+	defer c.closeChain()
+	for ok := true; ok; ok = sleep(ctx, chorePeriod) {
+		p, err := c.log.look(ctx)
+		switch policy := c.node.policy(ctx); {
+		case err != nil || policy.location != c.location:
+		case c.stateIsDue(p, policy):
+			err := c.takeState(ctx, policy)
+			if errors.Is(err, archive.ErrDamaged) || errors.Is(err, databases.ErrReplaced) {
+				c.node.config.Logger.Warn("a state is given up", "err", err)
+				return // the store may have lost all, the label too; or this node has other pages
+			}
+			if c.report.tell(ctx, stateJob, err); err != nil {
+				sleep(ctx, retryPause)
+			} else if time.Since(c.expired) > min(policy.retention/4, expirePauseMax) {
+				c.expire(ctx, policy)
+			}
+		case c.proofIsDue(policy):
+			c.verify(ctx)
+		}
+	}
+}
+
+func (c *chores) stateIsDue(p progress, policy policy) bool {
+	if c.last == nil || !p.anchored() {
+		return true
+	}
+	return p.due > p.state.Index &&
+		(time.Since(p.state.Time) >= policy.stateEvery || p.since >= stateLogBytes || c.last.Format != c.node.config.Machine.Version())
+}
+
+// takeState writes one. A store that fails is tried again and again, for a Copier holds nothing while it waits.
+func (c *chores) takeState(ctx context.Context, policy policy) error {
+	config, began := &c.node.config, time.Now()
+	if c.last != nil && c.last.Outgrown(policy.retention) {
+		c.closeChain()
+		c.last = nil
+	}
+	if c.writer == nil {
+		if err := c.openChain(ctx); err != nil {
+			return err
+		}
+	}
+	cut, err := Copy(ctx, config.Cluster, c.copier, c.writer.Add)
+	if err != nil {
+		return err
+	}
+	if err := c.log.ship(ctx, cut.Index); err != nil { // so that the log leads from the last state to this one
+		return err
+	}
+	state, err := c.writer.Finish(cut, config.Release)
+	if err != nil {
+		return err
+	}
+	c.last = state
+	config.Logger.Info("state archived", "index", state.Index, "full", state.Full == len(state.Packs), "bytes", state.Added, "took", time.Since(began).Round(time.Millisecond))
+	return c.log.noteState(ctx, state.Position)
+}
+
+// openChain goes on with the chain of the last state, or begins one.
+func (c *chores) openChain(ctx context.Context) (err error) {
+	if c.last != nil {
+		if c.writer, err = c.archive.ContinueChain(ctx, c.last); c.healAfter(err) != nil {
+			return err
+		}
+	}
+	if c.writer == nil {
+		c.writer = c.archive.NewChain(ctx)
+	}
+	c.copier = c.node.config.Machine.NewCopier()
+	c.writer.Retry = func(err error) bool {
+		c.report.tell(ctx, stateJob, err)
+		return err != nil && !errors.Is(err, archive.ErrDamaged) && sleep(ctx, retryPause)
+	}
+	return nil
+}
+
+func (c *chores) expire(ctx context.Context, policy policy) {
+	removed, err := c.archive.Expire(ctx, policy.retention)
+	if c.report.tell(ctx, expiryJob, err); err == nil {
+		c.expired = time.Now()
+		c.node.config.Logger.Debug("archive expired", "objects", removed)
+	}
+}
+
+func (c *chores) proofIsDue(policy policy) bool {
+	since := time.Since(c.proof.Time)
+	switch {
+	case policy.verifyEvery == 0:
+		return false
+	case c.proof.Failure != "":
+		return since >= min(policy.verifyEvery, verifyRetryMax)
+	}
+	return since >= policy.verifyEvery && c.report.status().Newest.Index > c.proof.Reached.Index
+}
+
+// verify restores the archive aside, and notes what has come of that.
+func (c *chores) verify(ctx context.Context) {
+	job, log, began := c.node.config.Job, c.node.config.Logger, time.Now()
+	job.Archive = c.archive
+	newest := c.report.status().Newest
+	report, err := job.Verify(ctx, c.proof.Failure == "") // else the state before is known to be damaged
+	if ctx.Err() != nil {
+		return
+	}
+	if c.proof = (archive.Proof{Time: time.Now().UTC(), Reached: report.Reached.Later(newest)}); err == nil {
+		log.Info("archive verified", "index", c.proof.Reached.Index, "databases", report.Databases, "took", time.Since(began).Round(time.Millisecond))
+	} else if c.proof = (archive.Proof{Time: c.proof.Time, Failure: err.Error()}); c.healAfter(err) != nil {
+		c.node.failures.Add(1)
+		log.Error("the archive could not be verified", "err", err)
+	}
+	c.report.update(func(s *Status) { s.Proof = c.proof })
+	if err := c.archive.WriteProof(ctx, c.proof); err != nil {
+		log.Warn("the outcome of the verification is not in the archive", "err", err)
+	}
+}
