@@ -48,35 +48,39 @@ func runEach(conn *pgconn.PgConn, statements string) (got string) {
 	return got
 }
 
+// expectation is statements, and what runEach gives for them.
+type expectation struct{ sql, want string }
+
+var checkCases = []expectation{
+	{"ALTER TABLE t ALTER note SET NOT NULL", "ERROR 23502"},
+	{"ALTER TABLE t ALTER parent SET NOT NULL", ""},
+	{"ALTER TABLE t ADD CHECK (n < 1000)", "ERROR 23514"},
+	{"ALTER TABLE t ADD CHECK (n <= 1000), ADD CHECK (n > 0)", ""},
+	{"ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES parent", "ERROR 23503"},
+	{"ALTER TABLE t ADD FOREIGN KEY (parent) REFERENCES parent", ""},
+	{"ALTER TABLE t ADD CONSTRAINT k CHECK (id <> 7) NOT VALID; ALTER TABLE t VALIDATE CONSTRAINT k", "ERROR 23514"},
+	{"DELETE FROM t WHERE id = 7; ALTER TABLE t VALIDATE CONSTRAINT k", ""},
+	{"ALTER TABLE t ADD CONSTRAINT f FOREIGN KEY (parent) REFERENCES parent NOT VALID; ALTER TABLE t VALIDATE CONSTRAINT f", ""},
+	{"ALTER DOMAIN amount ADD CHECK (VALUE < 500)", "ERROR 23514"},
+	{"ALTER DOMAIN amount ADD CONSTRAINT d CHECK (VALUE < 5000) NOT VALID; ALTER DOMAIN amount VALIDATE CONSTRAINT d", ""},
+	{"ALTER DOMAIN amount SET NOT NULL", ""},
+	{"CREATE TABLE whole (LIKE t) PARTITION BY RANGE (id); ALTER TABLE whole ATTACH PARTITION t FOR VALUES FROM (0) TO (1000)", "ERROR 23514"},
+	{"ALTER TABLE whole ATTACH PARTITION t FOR VALUES FROM (0) TO (2000); ALTER TABLE whole DETACH PARTITION t", ""},
+	{"ALTER TABLE t ADD late int DEFAULT 5 CHECK (late < 5)", "ERROR 23514"},
+	{"BEGIN; ALTER TABLE t ADD late int DEFAULT 5; ALTER TABLE t ADD CHECK (late = 5); COMMIT", ""},
+	{"BEGIN; INSERT INTO t VALUES (-1, 1, 1); ALTER TABLE t ADD CHECK (id > 0)", "ERROR 23514"},
+	{"BEGIN; UPDATE t SET note = '' WHERE id = 900; ALTER TABLE t ALTER note SET NOT NULL; COMMIT", ""},
+	{"INSERT INTO t VALUES (-1, 1, 1)", "ERROR 23502"},
+}
+
 func TestChecksOfLargeTablesStayOutOfTheLog(t *testing.T) {
-	cases := []struct{ sql, want string }{
-		{"ALTER TABLE t ALTER note SET NOT NULL", "ERROR 23502"},
-		{"ALTER TABLE t ALTER parent SET NOT NULL", ""},
-		{"ALTER TABLE t ADD CHECK (n < 1000)", "ERROR 23514"},
-		{"ALTER TABLE t ADD CHECK (n <= 1000), ADD CHECK (n > 0)", ""},
-		{"ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES parent", "ERROR 23503"},
-		{"ALTER TABLE t ADD FOREIGN KEY (parent) REFERENCES parent", ""},
-		{"ALTER TABLE t ADD CONSTRAINT k CHECK (id <> 7) NOT VALID; ALTER TABLE t VALIDATE CONSTRAINT k", "ERROR 23514"},
-		{"DELETE FROM t WHERE id = 7; ALTER TABLE t VALIDATE CONSTRAINT k", ""},
-		{"ALTER TABLE t ADD CONSTRAINT f FOREIGN KEY (parent) REFERENCES parent NOT VALID; ALTER TABLE t VALIDATE CONSTRAINT f", ""},
-		{"ALTER DOMAIN amount ADD CHECK (VALUE < 500)", "ERROR 23514"},
-		{"ALTER DOMAIN amount ADD CONSTRAINT d CHECK (VALUE < 5000) NOT VALID; ALTER DOMAIN amount VALIDATE CONSTRAINT d", ""},
-		{"ALTER DOMAIN amount SET NOT NULL", ""},
-		{"CREATE TABLE whole (LIKE t) PARTITION BY RANGE (id); ALTER TABLE whole ATTACH PARTITION t FOR VALUES FROM (0) TO (1000)", "ERROR 23514"},
-		{"ALTER TABLE whole ATTACH PARTITION t FOR VALUES FROM (0) TO (2000); ALTER TABLE whole DETACH PARTITION t", ""},
-		{"ALTER TABLE t ADD late int DEFAULT 5 CHECK (late < 5)", "ERROR 23514"},
-		{"BEGIN; ALTER TABLE t ADD late int DEFAULT 5; ALTER TABLE t ADD CHECK (late = 5); COMMIT", ""},
-		{"BEGIN; INSERT INTO t VALUES (-1, 1, 1); ALTER TABLE t ADD CHECK (id > 0)", "ERROR 23514"},
-		{"BEGIN; UPDATE t SET note = '' WHERE id = 900; ALTER TABLE t ALTER note SET NOT NULL; COMMIT", ""},
-		{"INSERT INTO t VALUES (-1, 1, 1)", "ERROR 23502"},
-	}
 	for _, version := range []raftlog.Version{raftlog.Version5, raftlog.Newest} {
 		c := sqltest.StartAt(t, 2, version)
 		conn := c.Nodes[1].Connect()
 		sqltest.Expect(t, conn, checkedTables, "")
 		sqltest.Expect(t, conn, littleMemory, "")
 		logged := countEntries(c, "pg_raise")
-		for _, k := range cases {
+		for _, k := range checkCases {
 			if got := runEach(conn, k.sql); got != k.want {
 				t.Errorf("format %d: %s: %q, want %q", version, k.sql, got, k.want)
 			}

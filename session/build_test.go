@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"polyreme/internal/golden"
 	"polyreme/internal/sqltest"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -70,28 +71,31 @@ var indexShapes = []string{
 	"INDEX %s ON t ((amount * 2) DESC, ('a'::text))", "INDEX %s ON t USING hash (word)", "INDEX %s ON t (id) WHERE false",
 }
 
+// buildCases follow the indexes of indexShapes.
+var buildCases = []expectation{
+	{"INSERT INTO t (id, word) VALUES (0, md5('1'))", "ERROR 23505"},
+	{"UPDATE t SET word = word || 'x', ratio = ratio + 1, amount = 3 WHERE id % 3 = 0; DELETE FROM t WHERE id % 11 = 0", ""},
+	{"ALTER TABLE t ADD UNIQUE (raw), ADD UNIQUE (id, n)", ""},
+	{"CREATE TABLE k AS SELECT id::text, n FROM t; ALTER TABLE k ADD PRIMARY KEY (id); INSERT INTO k VALUES ('1')", "ERROR 23505"},
+	{"BEGIN; CREATE UNIQUE INDEX ON k (id, n); INSERT INTO k VALUES ('a', 1); CREATE INDEX ON k (n); DELETE FROM k WHERE n = 2; COMMIT", ""},
+	{"BEGIN; ALTER TABLE k ADD late int DEFAULT 3; UPDATE k SET late = 4 WHERE n = 1; CREATE INDEX ON k (late); COMMIT", ""},
+	{"BEGIN ISOLATION LEVEL SERIALIZABLE; CREATE INDEX ON k (late, n); SELECT count(*) FROM k WHERE late = 5; COMMIT", ""},
+	{"BEGIN; SAVEPOINT s; CREATE INDEX gone ON k (n); ROLLBACK TO s; COMMIT; SELECT count(*) FROM pg_class WHERE relname = 'gone'", "0"},
+	{"BEGIN; CREATE UNIQUE INDEX ON k (lower(id)); INSERT INTO k VALUES ('A')", "ERROR 23505"},
+	{"CREATE INDEX ON t ((1 / (id - 200)))", "ERROR 22012"},
+	{"CREATE INDEX CONCURRENTLY ON t ((1 / (id - 200)))", "ERROR 22012"},
+	{"DELETE FROM t WHERE id = 200", ""},
+	{"CREATE TABLE p (a int, b text) PARTITION BY HASH (a); CREATE TABLE p0 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 0);" +
+		"CREATE TABLE p1 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO p SELECT id, word FROM t; CREATE INDEX ON p (b)", ""},
+}
+
 func TestIndexesAreBuiltInPieces(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		adopted, whole := builtIndexes(c)
 		for _, shape := range indexShapes {
 			sqltest.Expect(t, conn, "CREATE "+fmt.Sprintf(shape, ""), "")
 		}
-		for _, k := range []struct{ sql, want string }{
-			{"INSERT INTO t (id, word) VALUES (0, md5('1'))", "ERROR 23505"},
-			{"UPDATE t SET word = word || 'x', ratio = ratio + 1, amount = 3 WHERE id % 3 = 0; DELETE FROM t WHERE id % 11 = 0", ""},
-			{"ALTER TABLE t ADD UNIQUE (raw), ADD UNIQUE (id, n)", ""},
-			{"CREATE TABLE k AS SELECT id::text, n FROM t; ALTER TABLE k ADD PRIMARY KEY (id); INSERT INTO k VALUES ('1')", "ERROR 23505"},
-			{"BEGIN; CREATE UNIQUE INDEX ON k (id, n); INSERT INTO k VALUES ('a', 1); CREATE INDEX ON k (n); DELETE FROM k WHERE n = 2; COMMIT", ""},
-			{"BEGIN; ALTER TABLE k ADD late int DEFAULT 3; UPDATE k SET late = 4 WHERE n = 1; CREATE INDEX ON k (late); COMMIT", ""},
-			{"BEGIN ISOLATION LEVEL SERIALIZABLE; CREATE INDEX ON k (late, n); SELECT count(*) FROM k WHERE late = 5; COMMIT", ""},
-			{"BEGIN; SAVEPOINT s; CREATE INDEX gone ON k (n); ROLLBACK TO s; COMMIT; SELECT count(*) FROM pg_class WHERE relname = 'gone'", "0"},
-			{"BEGIN; CREATE UNIQUE INDEX ON k (lower(id)); INSERT INTO k VALUES ('A')", "ERROR 23505"},
-			{"CREATE INDEX ON t ((1 / (id - 200)))", "ERROR 22012"},
-			{"CREATE INDEX CONCURRENTLY ON t ((1 / (id - 200)))", "ERROR 22012"},
-			{"DELETE FROM t WHERE id = 200", ""},
-			{"CREATE TABLE p (a int, b text) PARTITION BY HASH (a); CREATE TABLE p0 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 0);" +
-				"CREATE TABLE p1 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO p SELECT id, word FROM t; CREATE INDEX ON p (b)", ""},
-		} {
+		for _, k := range buildCases {
 			if got := runEach(conn, k.sql); got != k.want {
 				t.Errorf("%s: %q, want %q", k.sql, got, k.want)
 			}
@@ -104,27 +108,60 @@ func TestIndexesAreBuiltInPieces(t *testing.T) {
 	})
 }
 
+var duplicateBuilds = []string{
+	"CREATE UNIQUE INDEX ON t (n)", "CREATE UNIQUE INDEX CONCURRENTLY ON t (ratio, n)", "CREATE UNIQUE INDEX ON t (span)",
+	"CREATE UNIQUE INDEX ON t (word) NULLS NOT DISTINCT", "CREATE UNIQUE INDEX ON t ((id / 2)) WHERE id > 100", "ALTER TABLE t ADD UNIQUE (amount)",
+}
+
+// failureOf returns the fields of the error of a statement, its detail last.
+func failureOf(t *testing.T, conn *pgconn.PgConn, sql string) string {
+	_, err := conn.Exec(t.Context(), sql).ReadAll()
+	e, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok {
+		t.Fatalf("%s: %v", sql, err)
+	}
+	return strings.Join([]string{e.Code, e.Message, e.SchemaName, e.TableName, e.ConstraintName}, "|") + "\n" + e.Detail
+}
+
 // The error of a duplicate is the same as for a small table.
 func TestDuplicatesInLargeTables(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
-		failure := func(conn *pgconn.PgConn, sql string) string {
-			_, err := conn.Exec(t.Context(), sql).ReadAll()
-			e, ok := errors.AsType[*pgconn.PgError](err)
-			if !ok {
-				t.Fatalf("%s: %v", sql, err)
-			}
-			return strings.Join([]string{e.Code, e.Message, e.Detail, e.SchemaName, e.TableName, e.ConstraintName}, "|")
-		}
 		small := c.Nodes[0].Connect()
-		for _, sql := range []string{
-			"CREATE UNIQUE INDEX ON t (n)", "CREATE UNIQUE INDEX CONCURRENTLY ON t (ratio, n)", "CREATE UNIQUE INDEX ON t (span)",
-			"CREATE UNIQUE INDEX ON t (word) NULLS NOT DISTINCT", "CREATE UNIQUE INDEX ON t ((id / 2)) WHERE id > 100", "ALTER TABLE t ADD UNIQUE (amount)",
-		} {
-			if got, want := failure(conn, sql), failure(small, sql); got != want {
+		for _, sql := range duplicateBuilds {
+			if got, want := failureOf(t, conn, sql), failureOf(t, small, sql); got != want {
 				t.Errorf("%s:\n%s, want\n%s", sql, got, want)
 			}
 		}
 	})
+}
+
+// TestLargeTablesInPostgreSQL has PostgreSQL confirm what the tests of builds and checks expect, as far as they need
+// no look into the log. Which of several duplicates an error names is not promised.
+func TestLargeTablesInPostgreSQL(t *testing.T) {
+	t.Setenv("POLYREME_ORACLE", golden.NeedsOracle(t))
+	confirm := func(conn *pgconn.PgConn, cases []expectation) {
+		for _, k := range cases {
+			if got := runEach(conn, k.sql); got != k.want {
+				t.Errorf("%s: %q, want %q", k.sql, got, k.want)
+			}
+		}
+	}
+	theirs, ours := golden.Connect(t), sqltest.Start(t, 1).Nodes[0].Connect()
+	must(t, theirs, indexedTable)
+	must(t, ours, indexedTable+";"+littleMemory)
+	for _, sql := range duplicateBuilds {
+		got, _, _ := strings.Cut(failureOf(t, ours, sql), "\n")
+		if want, _, _ := strings.Cut(failureOf(t, theirs, sql), "\n"); got != want {
+			t.Errorf("%s:\n%s, want\n%s", sql, got, want)
+		}
+		must(t, theirs, "DROP INDEX IF EXISTS t_ratio_n_idx") // CONCURRENTLY leaves it behind
+	}
+	for _, shape := range indexShapes {
+		must(t, theirs, "CREATE "+fmt.Sprintf(shape, ""))
+	}
+	confirm(theirs, buildCases)
+	must(t, theirs, "DROP TABLE t;"+checkedTables)
+	confirm(theirs, checkCases)
 }
 
 // Another client writes to the table before each entry of the build.
