@@ -32,6 +32,7 @@ type backend struct {
 	Texts               map[string]string // columns of pg_stat_get_activity()
 	Numbers             map[string]int64
 	Building            *txn.BuildProgress `json:",omitempty"`
+	Copying             *copyProgress      `json:",omitempty"`
 }
 
 func (m *Manager) backendsHere() (all []backend) {
@@ -63,7 +64,7 @@ func (s *Session) backend() backend {
 	defer a.mu.Unlock()
 	application, _ := a.settings.Get("application_name")
 	b := backend{
-		PID: s.start.PID, Role: s.start.Role, Database: s.datid, Remote: s.start.RemoteAddr, Building: s.client.Building(),
+		PID: s.start.PID, Role: s.start.Role, Database: s.datid, Remote: s.start.RemoteAddr, Building: s.client.Building(), Copying: s.copying.Load(),
 		Texts:   map[string]string{"application_name": application, "state": a.state, "query": a.query, "backend_type": "client backend"},
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -44,4 +45,37 @@ func TestLargeCopy(t *testing.T) {
 			t.Errorf("got %s, want %s", step.got, step.want)
 		}
 	}
+}
+
+// TestCopyProgress looks from another node at a COPY that waits for its client.
+func TestCopyProgress(t *testing.T) {
+	all := servers(t)
+	w, other := sqltest.Connect(t, all[0]), sqltest.Connect(t, all[len(all)-1])
+	const view = "SELECT relid::regclass, command, type, %s FROM pg_stat_progress_copy"
+	await := func(columns, want string) {
+		t.Helper()
+		for deadline := time.Now().Add(time.Minute); ; {
+			if got := other.Query(fmt.Sprintf(view, columns)); got == want+" Ready(I)" {
+				return
+			} else if time.Now().After(deadline) {
+				t.Fatalf("got %s, want %s", got, want)
+			}
+		}
+	}
+	w.Query("CREATE TABLE copied (v text)")
+	defer w.Query("DROP TABLE copied")
+	w.Send(&pgproto3.Query{String: "COPY copied FROM STDIN"})
+	w.Until("CopyIn")
+	await("bytes_processed, bytes_total, tuples_processed, tuples_excluded", "Row(copied,COPY FROM,PIPE,0,0,0,0) SELECT 1")
+	w.Send(&pgproto3.CopyData{Data: []byte("one\ntwo\n")})
+	await("bytes_processed, tuples_processed", "Row(copied,COPY FROM,PIPE,8,2) SELECT 1")
+	w.Send(&pgproto3.CopyDone{})
+	w.Until("Ready")
+	await("1", "SELECT 0")
+
+	other.Query("SELECT pg_advisory_lock(1)")
+	w.Send(&pgproto3.Query{String: "COPY (SELECT CASE WHEN n = 700 THEN pg_advisory_xact_lock(n / 700) END FROM generate_series(1, 700) n) TO STDOUT"})
+	await("tuples_processed BETWEEN 400 AND 699, bytes_processed = 3 * tuples_processed", "Row(-,COPY TO,PIPE,t,t) SELECT 1")
+	other.Query("SELECT pg_advisory_unlock(1)")
+	w.Until("Ready")
 }

@@ -31,6 +31,7 @@ func (s *Session) copy(ctx context.Context, p *portal, last bool, r *pgwire.Repl
 	if err := s.client.Admit(ctx, &p.Portal); err != nil {
 		return err
 	}
+	defer s.copying.Store(nil)
 	if !p.Plan.Copy.From {
 		return s.copyOut(ctx, p, r)
 	}
@@ -84,6 +85,8 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 		load: s.client.Load(&p.Portal), plan: c, from: cmp.Or(c.Encoding, r.Encoding), binary: c.Format == plan.CopyBinary,
 		decoder: copyfmt.NewDecoder(copyOptions(c), names), env: s.client.ValueEnv(p.Plan.Catalog),
 	}
+	var received int64
+	s.reportCopy(c, 0, 0)
 	in := r.CopyIn(wireFormat(c), len(c.Columns))
 	defer l.load.Abandon()
 	for last := false; !last; {
@@ -97,6 +100,8 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 		if err := l.take(ctx); err != nil {
 			return err
 		}
+		received += int64(len(piece))
+		s.reportCopy(c, received, l.rows)
 		if err := context.Cause(ctx); err != nil {
 			return err
 		}

@@ -34,8 +34,11 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 	}
 	r.CopyOut(wireFormat(c), len(c.Columns))
 	o.begin(c, r)
-	var n int64
+	var n, sent int64
 	for {
+		if n%copyReportRows == 0 {
+			s.reportCopy(c, sent, n)
+		}
 		more, err := query.Rows.Next()
 		if err != nil {
 			return err
@@ -47,7 +50,7 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 			return err
 		}
 		r.CopyData(o.buf)
-		n++
+		n, sent = n+1, sent+int64(len(o.buf))
 		if err := r.Err(); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"sync/atomic"
 	"time"
 
 	"polyreme/pgsql/builtin"
@@ -33,9 +34,10 @@ type Session struct {
 
 	calls    calls
 	activity activity
-	dropped  bool            // an answer that was held has been given up
-	warnings []*pgerr.Error  // of functions, for the client before the next row
-	columns  []pgwire.Column // reused
+	copying  atomic.Pointer[copyProgress] // nil outside of COPY
+	dropped  bool                         // an answer that was held has been given up
+	warnings []*pgerr.Error               // of functions, for the client before the next row
+	columns  []pgwire.Column              // reused
 
 	declinedStatistics bool // it has been warned of that
 }
