@@ -128,6 +128,17 @@ func rulesIn(plan string) []string {
 	return strings.Split(rules, ", ")
 }
 
+// TestRulesSeeConstants: alone in its message a statement has parameters for its constants, unless a rule compares these.
+func TestRulesSeeConstants(t *testing.T) {
+	n := sqltest.Start(t, 1).Nodes[0]
+	n.Query("CREATE TABLE t AS SELECT generate_series(1, 1000) i")
+	before := n.Store.First().Stats().Work
+	got := n.Query("SELECT count(*) FROM t a JOIN t b ON a.i + 1 = b.i + 2 AND a.i > 990 OR a.i + 1 = b.i + 2 AND b.i < 3")
+	if work := n.Store.First().Stats().Work - before; got != "12" || work > 1000 {
+		t.Errorf("%s, after %d thousand steps", got, work)
+	}
+}
+
 // TestRulesAtFormat5: the log may run the text of a query then, on a node that lacks the newer functions.
 func TestRulesAtFormat5(t *testing.T) {
 	for version, want := range map[raftlog.Version]bool{raftlog.Version5: false, raftlog.Version6: true} {

@@ -24,7 +24,6 @@ type Analyzer struct {
 	path    []string            // that they run with
 	inlined int                 // bodies of functions that are in the statement
 
-	ctes      int
 	recursive []*ast.CommonTableExpr // of WITH RECURSIVE, without the form of a recursive query
 
 	// The definition of a view has to know these.

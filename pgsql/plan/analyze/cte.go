@@ -21,8 +21,7 @@ func (c *selection) with(w *ast.WithClause) {
 			}
 		}
 
-		c.ctes++
-		x := &tree.CTE{Name: def.Name, ID: c.ctes, Materialize: def.Materialize}
+		x := &tree.CTE{Name: def.Name, ID: c.names.Common.NewCTEID(), Materialize: def.Materialize}
 		sel, ok := def.Query.(*ast.SelectStmt)
 		switch {
 		case !ok:

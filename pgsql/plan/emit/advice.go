@@ -34,6 +34,11 @@ func HashKey(values []tree.Expr) tree.Expr {
 	return &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: "hash_key($*)", Args: canonical(values)}
 }
 
+// NullSafe is a key by which NULL finds NULL. It may find other values, too.
+func NullSafe(key tree.Expr) tree.Expr {
+	return &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: "coalesce($1, '')", Args: canonical([]tree.Expr{key})}
+}
+
 // JoinKeys returns expressions that have one storage form wherever the operands of an equality are equal, or nil. With format5
 // they call no function that is newer than that.
 func JoinKeys(op *builtin.Operator, a, b tree.Expr, format5 bool) (keyA, keyB tree.Expr) {

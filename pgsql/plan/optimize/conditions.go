@@ -10,16 +10,83 @@ import (
 )
 
 // reword gives each condition of WHERE the words that a function has for it.
-func reword(q *tree.Query, words func(tree.Expr) tree.Expr) (changed bool) {
-	conjuncts := tree.Conjuncts(q.Where)
+func reword(q *tree.Query, words func(tree.Expr) tree.Expr) bool { return rewordAt(&q.Where, words) }
+
+// rewordAt is reword for the conditions at any place.
+func rewordAt(place *tree.Expr, words func(tree.Expr) tree.Expr) (changed bool) {
+	conjuncts := tree.Conjuncts(*place)
 	for i, x := range conjuncts {
 		conjuncts[i] = words(x)
 		changed = changed || conjuncts[i] != x
 	}
 	if changed {
-		q.Where = allOf(conjuncts)
+		*place = allOf(conjuncts)
 	}
 	return changed
+}
+
+// factorOr takes the equalities of a join out of an OR whose arms all have them.
+//
+//	a.x = b.x AND p OR a.x = b.x AND q    a.x = b.x AND (p OR q)
+func (optimizer) factorOr(q *tree.Query) (changed bool) {
+	places := []*tree.Expr{&q.Where}
+	for _, j := range joins(q.From...) {
+		places = append(places, &j.On)
+	}
+	for _, place := range places {
+		changed = rewordAt(place, factored) || changed
+	}
+	return changed
+}
+
+func factored(x tree.Expr) tree.Expr {
+	common := commonKeys(x)
+	if common == nil {
+		return x
+	}
+	rest := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
+	for _, arm := range x.(*tree.Bool).Args {
+		left := slices.DeleteFunc(slices.Clone(tree.Conjuncts(arm)), func(y tree.Expr) bool { return among(y, common) })
+		if len(left) == 0 {
+			return allOf(common)
+		}
+		rest.Args = append(rest.Args, allOf(left))
+	}
+	return allOf(append(common, rest))
+}
+
+// commonKeys returns the equalities between several entries that all arms of an OR have.
+func commonKeys(x tree.Expr) (common []tree.Expr) {
+	or, ok := x.(*tree.Bool)
+	if !ok || or.Kind != tree.Or {
+		return nil
+	}
+	for _, y := range tree.Conjuncts(or.Args[0]) {
+		lacks := func(arm tree.Expr) bool { return !among(y, tree.Conjuncts(arm)) }
+		if joinsEntries(y) && !slices.ContainsFunc(or.Args, lacks) {
+			common = append(common, y)
+		}
+	}
+	return common
+}
+
+// joinsEntries tells whether x is an equality between several, which may be computed once for all arms.
+func joinsEntries(x tree.Expr) bool {
+	equal, _ := equalSides(x)
+	return equal != nil && !tree.HasQuery(x) && !tree.IsVolatile(x) && len(freeEntries(x)) > 1
+}
+
+// mayHaveCommonKeys tells whether all arms of an OR have such an equality with a parameter. Its value decides whether they are the same.
+func mayHaveCommonKeys(x tree.Expr) bool {
+	withParam := func(y tree.Expr) bool {
+		return joinsEntries(y) && tree.Contains(y, func(z tree.Expr) bool { _, param := z.(*tree.Param); return param })
+	}
+	or, ok := x.(*tree.Bool)
+	return ok && or.Kind == tree.Or && !slices.ContainsFunc(or.Args, func(arm tree.Expr) bool { return !slices.ContainsFunc(tree.Conjuncts(arm), withParam) })
+}
+
+func among(x tree.Expr, all []tree.Expr) bool {
+	return slices.ContainsFunc(all, func(y tree.Expr) bool { return tree.Equal(x, y) })
 }
 
 // moveNotInward takes NOT out of the conditions for which SQLite then finds an index.

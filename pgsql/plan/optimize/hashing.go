@@ -14,8 +14,9 @@ import (
 // quadratic is a join by equalities for which SQLite reads all rows of its inner side for each of the outer.
 type quadratic struct {
 	joining
-	keys, probes []tree.Expr // of the inner and of the outer side
-	nested       bool        // the inner side is in a sub-query, and the outer in the queries around it
+	keys, probes []tree.Expr  // of the inner and of the outer side
+	lifted       []*tree.Expr // where the conditions have keys with sub-queries
+	nested       bool         // the inner side is in a sub-query, and the outer in the queries around it
 }
 
 // hashJoins gives the quadratic joins of a query hash tables.
@@ -36,7 +37,7 @@ func (o optimizer) quadraticJoin(j joining) *quadratic {
 	if !o.findKeys(h) {
 		return nil
 	}
-	if o.indexedFromAround(h) || !o.movable(j, o.hashColumns()) {
+	if o.indexedFromAround(h) || !o.movable(j, o.hashColumns()-len(h.lifted)) {
 		return nil
 	}
 	return h
@@ -92,14 +93,8 @@ func (o optimizer) repeatedScan(q *tree.Query) *quadratic {
 		all = &tree.Join{Kind: ast.JoinCross, Left: all, Right: item}
 	}
 	h := &quadratic{joining: joining{q, &all, ast.JoinInner, leaves, nil, &q.Where, tree.Conjuncts(q.Where)}, nested: true}
-	tree.Walk(q.Where, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && !slices.Contains(leaves, v.Entry) && !slices.Contains(h.outer, v.Entry) {
-			h.outer = append(h.outer, v.Entry)
-		}
-		_, other := x.(*tree.SubLink)
-		return !other
-	})
-	if !o.findKeys(h) || !o.movable(h.joining, o.hashColumns()) {
+	h.outer = slices.DeleteFunc(freeEntries(q.Where), func(r *tree.Entry) bool { return slices.Contains(leaves, r) })
+	if !o.findKeys(h) || !o.movable(h.joining, o.hashColumns()-len(h.lifted)) {
 		return nil
 	}
 	if link := o.existsOver(q); link != nil && len(leaves) == 1 && emit.Membership(link) != nil { // its values are gathered anyway
@@ -138,21 +133,37 @@ func (o optimizer) findKeys(h *quadratic) bool {
 				return false
 			}
 		}
-		for i := 0; op != nil && op.Op.Name == "=" && i < 2; i++ {
-			key, probe := op.Args[i], op.Args[1-i]
+		equal, nullSafe := equalSides(x)
+		for i := 0; equal != nil && i < 2; i++ {
+			key, probe := *x.Operand(i), *x.Operand(1 - i)
 			switch {
-			case !readsOnly(key, h.inner...) || !readsOnly(probe, h.outer...):
-			case equality(x) != nil && o.leftToSQLite(h, key, probe):
+			case !isKey(key, h.inner...) || !isKey(probe, h.outer...):
+			case tree.NativeOp(equal, "=") && o.leftToSQLite(h, key, probe):
 				return false
 			case h.nested && mayFail(key) && slices.ContainsFunc(h.conditions, func(y tree.Expr) bool { return y != x && !readsOnly(y, h.inner...) }):
 			default:
-				if key, probe = emit.JoinKeys(op.Op, key, probe, o.facts.Format5); key != nil {
-					h.keys, h.probes = append(h.keys, key), append(h.probes, probe)
+				if key, probe = emit.JoinKeys(equal, key, probe, o.facts.Format5); key == nil {
+					continue
+				} else if nullSafe {
+					key, probe = emit.NullSafe(key), emit.NullSafe(probe)
+				}
+				if h.keys, h.probes = append(h.keys, key), append(h.probes, probe); tree.HasQuery(key) {
+					h.lifted = append(h.lifted, x.Operand(i))
 				}
 			}
 		}
 	}
 	return h.keys != nil
+}
+
+// equalSides returns the operator of a condition that wants its two operands equal, or nil. nullSafe tells that two NULLs are.
+func equalSides(x tree.Expr) (equal *builtin.Operator, nullSafe bool) {
+	if op, ok := x.(*tree.Op); ok && op.Op.Name == "=" {
+		return op.Op, false
+	} else if distinct, ok := x.(*tree.Distinct); ok && distinct.Not {
+		return distinct.Op, true
+	}
+	return nil, false
 }
 
 // findGuardedKeys takes them from a condition that only rows may see which pass a policy of the outer side. So may its probes.
@@ -249,9 +260,9 @@ func (o optimizer) searched(q *tree.Query, x tree.Expr) *tree.Entry {
 	return nil
 }
 
-// mayFail tells whether a key has what is often guarded: a cast, but to text, a division, or a function of a user.
+// mayFail tells whether a key has what is often guarded: a cast, but to text, a division, a sub-query, or a function of a user.
 func mayFail(key tree.Expr) bool {
-	return tree.Contains(key, func(x tree.Expr) bool {
+	return tree.HasQuery(key) || tree.Contains(key, func(x tree.Expr) bool {
 		if op, ok := x.(*tree.Op); ok {
 			return op.Op.Name == "/"
 		}
@@ -293,7 +304,10 @@ func (o optimizer) hash(h *quadratic) {
 	for _, key := range h.keys {
 		keys = append(keys, tree.Unshared(key))
 	}
-	r := o.moveAway(h.joining, h.filters())
+	filters := h.filters()
+	put := o.liftKeys(h.lifted)
+	r := o.moveAway(h.joining, filters)
+	put(r)
 	r.Query.Hashing, r.Query.Group = tree.HashRows, keys
 	r.Columns = append(r.Columns, tree.Column{OID: types.ByteaOID, Physical: "a2", Hidden: true})
 	set(o, h.on, tree.Both(*h.on, tree.Compare(tree.NewVar(r, len(r.Columns)-1, -1), "=", emit.HashKey(h.probes))))

@@ -98,11 +98,14 @@ func reducible(link *tree.SubLink) bool {
 	if name == "=" && !all || name == "<>" && all || !ordersAlike(link) || tree.Outside(link.Query) != nil {
 		return false
 	}
-	locks := false
-	tree.EachQuery(link.Query, func(q *tree.Query) { locks = locks || len(q.Locking) > 0 })
-	return !locks && !slices.ContainsFunc(tree.SubLinks(link.Query), func(inner *tree.SubLink) bool { // one within another would multiply
+	return !locksRows(link.Query) && !slices.ContainsFunc(tree.SubLinks(link.Query), func(inner *tree.SubLink) bool { // one within another would multiply
 		return inner.Ops != nil && (inner.Kind == ast.AllSubLink || !nativeIn(inner))
 	})
+}
+
+func locksRows(q *tree.Query) (locks bool) {
+	tree.EachQuery(q, func(q *tree.Query) { locks = locks || len(q.Locking) > 0 })
+	return locks
 }
 
 // comparedRows returns a query over that of a test, and the values that the test compares as expressions in it.
@@ -113,6 +116,11 @@ func (o optimizer) comparedRows(link *tree.SubLink) (q *tree.Query, compared []t
 		r.Columns = append(r.Columns, tree.Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()})
 	}
 	r.Query, q.From, q.Targets = link.Query, []tree.FromItem{&tree.FromEntry{Entry: r}}, []tree.Target{{X: tree.NewVar(r, 0, -1)}}
+	return q, comparedIn(link, r)
+}
+
+// comparedIn returns the values that a test compares, over an entry that has the rows of its sub-query.
+func comparedIn(link *tree.SubLink, r *tree.Entry) (compared []tree.Expr) {
 	for _, x := range link.Compared {
 		compared = append(compared, tree.Rewrite(x, func(y tree.Expr) tree.Expr {
 			if column, ok := y.(*tree.SubVar); ok {
@@ -121,7 +129,15 @@ func (o optimizer) comparedRows(link *tree.SubLink) (q *tree.Query, compared []t
 			return nil
 		}))
 	}
-	return q, compared
+	return compared
+}
+
+// equalities are those of a test with such values.
+func equalities(link *tree.SubLink, compared []tree.Expr) (all tree.Expr) {
+	for i, op := range link.Ops {
+		all = tree.Both(all, &tree.Op{Base: link.Base, Op: op, Args: []tree.Expr{tree.Unshared(link.Tests[i]), compared[i]}})
+	}
+	return all
 }
 
 // inAsExists writes IN with an equality that is not SQLite's own as EXISTS, which hashRepeatedScan gives a hash table.
@@ -132,16 +148,19 @@ func (o optimizer) inAsExists(q *tree.Query) bool {
 			return x
 		}
 		rows, compared := o.comparedRows(link)
-		for i, op := range link.Ops {
-			rows.Where = tree.Both(rows.Where, &tree.Op{Base: link.Base, Op: op, Args: []tree.Expr{link.Tests[i], compared[i]}})
-		}
+		rows.Where = equalities(link, compared)
 		return &tree.SubLink{Base: link.Base, Kind: ast.ExistsSubLink, Query: rows}
 	})
 }
 
 // foreignIn tells whether a test is such a one.
 func (o optimizer) foreignIn(link *tree.SubLink) bool {
-	if link.Kind != ast.AnySubLink || link.Not || nativeIn(link) || o.facts.NoHashJoins || tree.Outside(link.Query) != nil {
+	return !link.Not && !nativeIn(link) && o.hashableIn(link)
+}
+
+// hashableIn tells whether a test is IN or NOT IN, and one hash table of its sub-query can serve it.
+func (o optimizer) hashableIn(link *tree.SubLink) bool {
+	if link.Kind != ast.AnySubLink || o.facts.NoHashJoins || tree.Outside(link.Query) != nil {
 		return false
 	}
 	for i, op := range link.Ops {

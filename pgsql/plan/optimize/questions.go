@@ -59,11 +59,15 @@ type Questions struct {
 	counts       []tree.Expr   // LIMIT and OFFSET
 	options      []tree.Expr
 	costly       bool // SQLite may take long although no table is known to be large
+	constants    bool // a rule may apply with constants in the places of its parameters, and not with these
 	some         bool
 }
 
 // Any tells whether a query was added.
 func (asked *Questions) Any() bool { return asked.some }
+
+// NeedsConstants tells whether the statement had better not be planned with parameters for its constants.
+func (asked *Questions) NeedsConstants() bool { return asked != nil && asked.constants }
 
 // Add adds those of another query of the statement.
 func (asked *Questions) Add(c *tree.Common, q *tree.Query) {
@@ -77,6 +81,7 @@ func (asked *Questions) Add(c *tree.Common, q *tree.Query) {
 				asked.restrictions = append(asked.restrictions, c.restriction)
 			}
 		}
+		asked.constants = asked.constants || slices.ContainsFunc(conjunctsOf(q), mayHaveCommonKeys)
 		if q.Limit != nil {
 			asked.counts = append(asked.counts, q.Limit, q.Offset)
 		}
@@ -92,7 +97,7 @@ func (o optimizer) costly(q *tree.Query) bool {
 			return true
 		}
 	}
-	return o.repeatedScan(q) != nil || slices.ContainsFunc(tree.Leaves(q.From...), func(r *tree.Entry) bool {
+	return o.repeatedScan(q) != nil || o.openIns(q) != nil || slices.ContainsFunc(conjunctsOf(q), func(x tree.Expr) bool { return commonKeys(x) != nil }) || slices.ContainsFunc(tree.Leaves(q.From...), func(r *tree.Entry) bool {
 		return o.barrier(r) && tree.Contains(r.Filter, func(x tree.Expr) bool { return calls(x) || tree.HasQuery(x) })
 	})
 }

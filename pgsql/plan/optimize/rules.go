@@ -21,6 +21,8 @@ var rules = []rule{
 	{"drop_dependent_keys", anySize, reshapes, optimizer.dropDependentKeys},
 	{"move_not_inward", anywhere, reshapes, optimizer.moveNotInward},
 	{"compare_with_extreme", anywhere, reshapes, optimizer.compareWithExtreme},
+	{"factor_or", anywhere, reshapes, optimizer.factorOr},
+	{"split_in", anywhere, reshapes, optimizer.splitIn},
 	{"set_nulls_apart", anywhere, reshapes, optimizer.setNullsApart},
 	{"reduce_any_all", anywhere, reshapes, optimizer.reduceAnyAll},
 	{"in_as_exists", anywhere, reshapes, optimizer.inAsExists},

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 )
 
@@ -20,6 +21,8 @@ type Common struct {
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
 	Stored func(r *Entry, table *catalog.Relation, text string) Expr
+
+	ctes int // how many queries of WITH have a number
 }
 
 // Pruning tells which tables of an entry with descendants a statement needs.
@@ -51,6 +54,21 @@ type Binding interface {
 func (c *Common) NewEntry(owner *Level, kind EntryKind) *Entry {
 	c.Entries = append(c.Entries, &Entry{Kind: kind, ID: len(c.Entries) + 1, Owner: owner})
 	return c.Entries[len(c.Entries)-1]
+}
+
+// NewCTEID returns the number of a new query of WITH.
+func (c *Common) NewCTEID() int {
+	c.ctes++
+	return c.ctes
+}
+
+// NewCTE returns a query of WITH that is computed once.
+func (c *Common) NewCTE(q *Query) *CTE {
+	cte := &CTE{ID: c.NewCTEID(), Name: "in", Query: q, Materialize: ast.MaterializeAlways}
+	for _, t := range q.Visible() {
+		cte.Columns = append(cte.Columns, Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()})
+	}
+	return cte
 }
 
 // Interrupts end work over a statement that nobody wants any more.
