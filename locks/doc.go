@@ -23,6 +23,7 @@
 //	FreshKey, StraightWrite          any other lock of a row or key of the relation
 //	Changed                          AwaitChange of any row of the table
 //	Landing                          SIRead
+//	Committing                       Replacing
 //
 // Rows that exclude each other otherwise than by a unique key have claims in the place of locks (claim.go).
 //

@@ -11,6 +11,7 @@ const (
 	landingGate gate = 1 << 34
 	readsGate   gate = 1 << 35
 	changesGate gate = 1 << 36
+	commitsGate gate = 1 << 37
 )
 
 // gate returns the gate that a lock passes on the fast path. weak is false where it has none.
@@ -29,6 +30,8 @@ func (it Item) gate() (g gate, weak bool) {
 		return g | landingGate, true
 	case Changed:
 		return g | changesGate, true
+	case Committing:
+		return g | commitsGate, true
 	}
 	return 0, false
 }
@@ -47,6 +50,8 @@ func (it Item) closes(yield func(gate) bool) {
 		_ = yield(g|writesGate) && yield(g|readsGate)
 	case SIRead:
 		yield(g | landingGate)
+	case Replacing:
+		yield(g | commitsGate)
 	case AwaitChange:
 		_ = it.Key.Scope == OneRow && yield(g|changesGate)
 	}

@@ -36,6 +36,10 @@ const (
 	AwaitChange
 	// Claims is the mode of a Claim. It excludes only AwaitChange.
 	Claims
+	// Committing locks a table that a transaction has changed, from the beginning of its COMMIT. It is weak.
+	Committing
+	// Replacing locks a table whose new content goes to the log in pieces. It excludes Committing, and its own kind.
+	Replacing
 
 	// The leader takes an intention lock on all rows of a relation before it locks one of them, so
 	// that locks of one row and of all rows meet (Gray and others, Granularity of Locks and Degrees
@@ -127,5 +131,6 @@ var conflicts = func() (c [modes]modeSet) {
 	exclude(ShareUpdateExclusive, ShareUpdateExclusive)
 
 	exclude(SIRead, Landing)
+	exclude(Replacing, Committing, Replacing)
 	return c
 }()

@@ -125,7 +125,7 @@ func (t *Table) contests(o *owner, it Item) bool {
 		return true
 	}
 	l := t.locks[it.Key]
-	return l != nil && it.Mode != Landing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0
+	return l != nil && it.Mode != Landing && it.Mode != Committing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0
 }
 
 // overtaken tells whether others have committed, after an entry, under what excludes an owner's strong lock of a table. The
