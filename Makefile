@@ -13,7 +13,7 @@ REF      ?= main
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile fuzz bench bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile fuzz bench bench-large bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -45,7 +45,7 @@ test:
 # is a race does not depend on it. Loads take a minute more: with SEEDS only.
 # The tests of nodes that move meet a race within the raft library.
 # The tests in ALONE compute for long on one goroutine, so the detector has nothing to find in them. make test runs them.
-race: ALONE = RowChangesDoTheSame|RowChangesFitTheWorkspace|MemoryDecidesNothing|WorkOfFunctionsIsBounded|CostlyWorkspaces|XactTablesAreBounded
+race: ALONE = RowChangesDoTheSame|MemoryDecidesNothing|WorkOfFunctionsIsBounded|CostlyWorkspaces|XactTablesAreBounded
 race:
 	CGO_ENABLED=1 go test -race -short -skip '^Test($(ALONE))$$' ./sqlfsm
 	CGO_ENABLED=1 go test -race -short -cpu 1 -skip '^TestMoves(OneByOne)?$$' $(RACEPKGS)
@@ -70,7 +70,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
 	$(SIM) -run 'TestSimulationOfMembers$$' -sim.seeds=$(or $(SEEDS),4)
-	$(SIM) -run 'TestSimulationOfIndexBuilds$$' -sim.seeds=$(or $(SEEDS),1)
+	$(SIM) -run 'TestSimulationOf(IndexBuilds|LargeTransactions)$$' -sim.seeds=$(or $(SEEDS),1)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v -e /regress -e /random)
@@ -111,6 +111,9 @@ bench: build ## throughput and latency beside PostgreSQL, in one run
 	scripts/bench.sh
 	scripts/bench-transactions.sh
 	DELAY=1ms SCALES=4 CLIENTS="1 8" scripts/bench-transactions.sh
+
+bench-large: build ## statements over whole tables beside PostgreSQL, with probes (ROWS=500000 ONLY=COPY)
+	scripts/bench-large.sh
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh

@@ -137,6 +137,10 @@ const (
 	OpCatchUpIndex // up to Params[0] (INTEGER) rows that have changed meanwhile get their present keys
 	OpAdoptIndex   // the keys become the index; if Params[0] (INTEGER), after catching up with all rows
 	OpDropBuild    // what there is of the build goes
+	// The kinds of tables that are replaced in pieces, from Version6 on. Stage is the number of the build.
+	OpFillTree     // the tree with the number Params[0] (INTEGER) gets the next records, Params[1] (BLOB)
+	OpVacateTables // OpClearTables, and foreign keys are not checked for the rest of the entry
+	OpAdoptTrees   // the trees take the places of others; for each Params has its name, its definition, and whether it is a table
 
 	opStepEnd
 )
@@ -152,7 +156,8 @@ var kindNames = map[OpKind]string{
 	OpStagePart: "keep a part of rows", OpPrepare: "prepare the transaction", OpFinishPrepared: "finish a prepared transaction",
 	OpDropColumns: "drop columns", OpFillColumn: "fill a new column", OpClearTables: "empty tables", OpDropIndex: "drop an index",
 	OpLoad: "load a part of a database", OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
-	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop the keys of an index",
+	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop what was built",
+	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
 }
 
 // String says what the kind does.
@@ -190,9 +195,10 @@ type Operation struct {
 
 // Cost is what an operation has taken.
 type Cost struct {
-	Steps int64 // of SQLite's machine
-	Work  int64 // about nanoseconds, by these and by what functions have charged
-	Rows  int64 // that changed
+	Steps int64    // of SQLite's machine
+	Work  int64    // about nanoseconds, by these and by what functions have charged
+	Rows  int64    // that changed
+	Read  []uint32 // the users' tables that it has gone over, if it is a query of DDL
 }
 
 // Entry is one transaction or control command, as the log carries it.

@@ -88,7 +88,7 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 	var received int64
 	s.reportCopy(c, 0, 0)
 	in := r.CopyIn(wireFormat(c), len(c.Columns))
-	defer l.load.Abandon()
+	defer l.load.Close()
 	for last := false; !last; {
 		piece, err := in.Next()
 		if last = errors.Is(err, io.EOF); last || err == nil {
@@ -97,7 +97,7 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 		if err != nil {
 			return err
 		}
-		if err := l.take(ctx); err != nil {
+		if err := l.take(); err != nil {
 			return err
 		}
 		received += int64(len(piece))
@@ -150,7 +150,7 @@ func (l *copyLoader) feed(piece []byte, last bool) error {
 }
 
 // take parses the rows that have arrived.
-func (l *copyLoader) take(ctx context.Context) error {
+func (l *copyLoader) take() error {
 	for {
 		fields, err := l.decoder.Next()
 		if err != nil {
@@ -159,8 +159,8 @@ func (l *copyLoader) take(ctx context.Context) error {
 		if fields == nil {
 			return nil
 		}
-		if len(l.memory) >= copyBatchBytes {
-			if err := l.flush(ctx); err != nil {
+		if len(l.memory)+8*len(l.params) >= copyBatchBytes {
+			if err := l.flush(); err != nil {
 				return err
 			}
 		}
@@ -233,22 +233,20 @@ func clip(data []byte) string {
 }
 
 // flush hands over the rows so far.
-func (l *copyLoader) flush(ctx context.Context) error {
+func (l *copyLoader) flush() error {
 	if l.sets == 0 {
 		return nil
 	}
-	if err := l.load.Add(ctx, l.params, l.sets, len(l.memory)+3*len(l.params)); err != nil {
+	if err := l.load.Add(l.params, l.sets); err != nil {
 		return err
 	}
-	l.params = make([]types.Value, 0, cap(l.params))
-	l.memory = make([]byte, 0, cap(l.memory))
-	l.sets = 0
+	l.params, l.memory, l.sets = l.params[:0], l.memory[:0], 0
 	return nil
 }
 
 // finish lets the rows take effect.
 func (l *copyLoader) finish(ctx context.Context) error {
-	if err := l.flush(ctx); err != nil {
+	if err := l.flush(); err != nil {
 		return err
 	}
 	skipped, err := l.load.Finish(ctx)

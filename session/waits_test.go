@@ -47,7 +47,7 @@ func TestReadsWaitForTheirTables(t *testing.T) {
 			}
 			sqltest.Expect(t, reader, "SELECT "+c[1], c[2])
 		}
-		if _, err := writer.CopyFrom(t.Context(), strings.NewReader(strings.Repeat("2\n", 300_000)), "COPY b FROM STDIN"); err != nil {
+		if _, err := writer.CopyFrom(t.Context(), strings.NewReader(strings.Repeat("2\n", 20_000)), "COPY b FROM STDIN"); err != nil {
 			t.Fatal(err)
 		}
 		sqltest.Expect(t, writer, "INSERT INTO a VALUES (9) RETURNING k", "9")
@@ -56,6 +56,6 @@ func TestReadsWaitForTheirTables(t *testing.T) {
 		if sqltest.Expect(t, reader, "SELECT count(*) FROM idle", "0"); time.Since(began) > 0 {
 			t.Error("a read has waited for another table or row")
 		}
-		sqltest.Expect(t, reader, "SELECT count(*) FROM b", "300001")
+		sqltest.Expect(t, reader, "SELECT count(*) FROM b", "20001")
 	})
 }

@@ -2,6 +2,7 @@ package sqlfsm
 
 import (
 	"fmt"
+	"math"
 	"syscall"
 	"testing"
 
@@ -175,7 +176,7 @@ func BenchmarkRowChanges(b *testing.B) {
 		}
 		defer w.Close()
 		if record {
-			w.Record()
+			w.Record(math.MaxInt, nil)
 		}
 		if _, err := w.Run(&op); err != nil {
 			b.Fatal(err)

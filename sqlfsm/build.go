@@ -46,7 +46,7 @@ var trackers = [...]struct{ name, when, row string }{
 }
 
 // errBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
-var errBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted index build").
+var errBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted build of an index or a table").
 	WithHint("The transaction might succeed if retried.")
 
 // newIndex is an index that is being built.
@@ -230,7 +230,7 @@ func queryRow(conn *sqlite.Conn, sql string, columns int, params ...types.Value)
 func (x *executor) build(op *raftlog.Operation, result *raftlog.StatementResult) (err error) {
 	b := Build(op.Stage)
 	if op.Kind == raftlog.OpDropBuild {
-		return x.dropBuild(b, b.keys(), b.changed())
+		return cmp.Or(x.dropTrees(b), x.dropBuild(b, b.keys(), b.changed()))
 	}
 	if there, err := x.conn.AllowNullKeys(b.keys()); err != nil {
 		return err

@@ -22,8 +22,8 @@ func (x *executor) other(op *raftlog.Operation) error {
 		x.unchecked = true
 		return x.conn.SetForeignKeys(false)
 	case raftlog.OpCheck:
-		x.unchecked = false
-		return x.conn.SetForeignKeys(true)
+		x.unchecked = x.vacated
+		return x.conn.SetForeignKeys(!x.vacated)
 	case raftlog.OpSet:
 		return x.changeSettings(op.Params)
 	case raftlog.OpDefineTable:
@@ -113,7 +113,7 @@ func (x *executor) enforce() error {
 	if !x.unchecked {
 		return nil
 	}
-	x.unchecked = false
+	x.unchecked, x.vacated = false, false
 	return x.conn.SetForeignKeys(true)
 }
 

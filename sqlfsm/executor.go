@@ -20,14 +20,15 @@ type executor struct {
 	digest     []byte                    // of the last operation, if it was asked for
 	digester   *raftlog.Digester
 	row        []types.Value
+	queried    []uint32           // raftlog.Cost.Read of the last operation, in a workspace
 	how        manner             // other than asItIs while a failure is looked into
 	enough     func() bool        // not nil then: tells that it may end
 	preparing  bool               // an operation's own text is being prepared
 	unchecked  bool               // foreign keys are switched off
+	vacated    bool               // and stay so
 	deferring  bool               // foreign keys are checked at the end
 	unlinks    bool               // the pages of dropped tables are freed later, which no older release would do
 	staged     []types.Value      // reused by stageExec
-	stages     *sqlite.Conn       // has what is staged, if conn does not
 	ran        func(*sqlite.Stmt) // told of each statement that may have written; may be nil
 	rowWatch
 
@@ -129,6 +130,9 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	if x.ran != nil && !stmt.ReadOnly() {
 		defer x.ran(stmt)
 	}
+	if x.numbers && op.Sequences && op.Kind == raftlog.OpExec && stmt.ReadOnly() {
+		x.queried = tablesOf(stmt)
+	}
 	sets := max(op.Sets, 1)
 	x.updatesOnce = slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool {
 		return a.Function == builtin.UpdateOnce || a.Function == builtin.RowUpdated
@@ -195,7 +199,8 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		}
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
-	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild:
+	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild,
+		raftlog.OpFillTree, raftlog.OpVacateTables, raftlog.OpAdoptTrees:
 	default:
 		return x.other(op)
 	}
@@ -210,6 +215,10 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		err = x.clearTables(op, result)
 	case raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild:
 		err = x.build(op, result)
+	case raftlog.OpVacateTables:
+		err = x.vacate(op, result)
+	case raftlog.OpFillTree, raftlog.OpAdoptTrees:
+		err = x.replace(op)
 	default:
 		err = x.exec(op, result, digest)
 	}

@@ -66,6 +66,12 @@ func sizeOf(conn *sqlite.Conn, table string) (sqlite.TableSize, error) {
 	return conn.TableSize(table)
 }
 
+// SizeOf estimates a table of the workspace. One that is not there is empty.
+func (w *Workspace) SizeOf(table string) (sqlite.TableSize, error) {
+	size, err := sizeOf(w.Conn, table)
+	return size, w.Err(err)
+}
+
 // builtPages is for a copy of a table, or an index on it.
 func builtPages(conn *sqlite.Conn, op *raftlog.Operation) (int64, error) {
 	size, err := sizeOf(conn, op.Builds)

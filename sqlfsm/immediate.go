@@ -16,8 +16,11 @@ import (
 // immediateKeys is what a workspace needs for that.
 type immediateKeys struct {
 	keys []foreignKey // all of the schema; nil before they are needed, and when the schema may have changed
-	rows []touched    // that the operation which runs has changed
+	rows []touched    // that the operation which runs has changed, up to one more than immediateRowsMax
 }
+
+// immediateRowsMax is beyond how many changed rows the whole tables are checked.
+const immediateRowsMax = 1 << 16
 
 // watchKeys prepares the check of an operation, and tells whether it needs one. Row changes do not: a write that goes
 // row by row checks its keys itself.
@@ -42,7 +45,7 @@ func (w *Workspace) watchKeys(op *raftlog.Operation) (watches bool, err error) {
 }
 
 func (k *immediateKeys) note(c *sqlite.Change) {
-	if concerns(k.keys, c.Table) {
+	if len(k.rows) <= immediateRowsMax && concerns(k.keys, c.Table) {
 		k.rows = append(k.rows, note(c))
 	}
 }
@@ -60,6 +63,9 @@ func (w *Workspace) checkKeys(failure error) error {
 				return w.Err(err)
 			}
 		}
+	}
+	if len(rows) > immediateRowsMax {
+		return w.CheckConstraints(w.Deferred)
 	}
 	return nil
 }

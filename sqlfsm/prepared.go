@@ -286,7 +286,7 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
 		return result, nil, err
 	}
-	ok := !log.overflows && !log.foreign
+	ok := log.hasRoom() && !log.foreign
 	rows, err := log.operations(t.writer.conn, 0)
 	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
 	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, &changes)), {}}

@@ -311,29 +311,6 @@ func TestDigestOfSchemaChange(t *testing.T) {
 	}
 }
 
-func TestWorkspaceMemoryLimit(t *testing.T) {
-	m := newMachine(t)
-	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 BLOB) STRICT")
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{MemoryLimit: 2 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	op := &raftlog.Operation{
-		Kind: raftlog.OpExec,
-		SQL:  "INSERT INTO t1(c2) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM n WHERE i < 10000) SELECT zeroblob(4000) FROM n",
-	}
-	if _, err = w.Run(op); pgerr.Code(err) != pgerr.OutOfMemory || !w.Lost() {
-		t.Errorf("lost %v: %v", w.Lost(), err)
-	}
-	if err := w.Rebase(); err != nil {
-		t.Fatal(err)
-	}
-	if got := rowsOf(t, w.Conn, "SELECT count(*) FROM t1"); got != "0" {
-		t.Errorf("after the failure: %s rows", got)
-	}
-}
-
 // TestIndexOfAState compares the index and schema version that readers and workspaces
 // know with those in the state that they see.
 func TestIndexOfAState(t *testing.T) {

@@ -41,19 +41,19 @@ func (x *executor) rowChange(c *sqlite.Change) {
 	if x.log != nil {
 		x.log.note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
 	}
-	if x.immediate != nil && !x.log.overflows {
+	if x.immediate != nil {
 		x.immediate.note(c)
 	}
 	if x.updatesOnce && c.Op != sqlite.Delete && c.Depth() == 0 {
-		if x.env.Changed == nil {
-			x.env.Changed = map[int64]bool{}
-		}
-		x.env.Changed[c.NewRowID] = c.Op == sqlite.Update
+		x.env.Changed.Add(c.NewRowID, c.Op == sqlite.Update)
 	}
 	if x.numbers && c.Op == sqlite.Insert {
 		x.noteInsert(c)
 	}
 }
+
+// TableOID is userTable for others.
+func TableOID(name string) (uint32, bool) { return userTable(name) }
 
 // userTable returns the OID in the physical name of a user's table: t16384.
 func userTable(name string) (uint32, bool) {
@@ -97,26 +97,31 @@ type Rival struct {
 	After int // how many rows of its table the statement had changed by then
 }
 
-// ErrTooManyRows refuses a statement whose transaction has changed as much as its workspace may.
-var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "transaction changes more rows than fit the workspace memory").
-	WithHint("Split the transaction into smaller ones or raise the workspace memory limit.")
+// ErrTooManyRows refuses a statement that would have to keep too much in memory.
+var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "the statement keeps more rows than fit into polyreme.workspace_mem").
+	WithHint("Split it into smaller ones, or raise polyreme.workspace_mem.")
 
-// Record has what the next operations do kept, until Changes is called. All that a
-// transaction changes may take as much memory as its workspace.
-func (w *Workspace) Record() {
-	w.view.executor.log, w.notified = &rowLog{room: int(w.view.memoryLimit) - w.recorded}, nil
-	w.Env.Rival = w.view.executor.log.meet
+// Record has what the next operations do kept, until Changes is called. Whenever that takes more than so many bytes it
+// is given to part, in the middle of an operation, as if a statement had ended there. part may run queries. Its error ends
+// the operation.
+func (w *Workspace) Record(bytes int, part func(Changes) error) {
+	log := &rowLog{room: bytes}
+	log.full = func() {
+		if w.failure = part(Changes{Tables: log.tables, Rivals: log.rivals, log: log}); w.failure != nil {
+			w.Conn.FailLater(w.failure)
+			return
+		}
+		log.tables, log.rivals, log.values, log.overflows = nil, nil, log.values[:0], false
+	}
+	w.view.executor.log, w.notified, w.failure = log, nil, nil
+	w.Env.Rival = log.meet
 }
 
-// Changes ends Record. Where an operation has failed they are those up to its failure.
+// Changes ends Record, and returns those since the last part. Where an operation has failed they are those up to its failure.
 func (w *Workspace) Changes() (Changes, error) {
 	log := w.view.executor.log
 	w.view.executor.log, w.Env.Rival = nil, nil
-	if log.overflows {
-		return Changes{}, ErrTooManyRows
-	}
-	w.recorded += log.size()
-	return Changes{Tables: log.tables, Rivals: log.rivals, Refused: log.refused, Notified: w.notified, Foreign: log.foreign, log: log}, nil
+	return Changes{Tables: log.tables, Rivals: log.rivals, Refused: log.refused, Notified: w.notified, Foreign: log.foreign, log: log}, w.failure
 }
 
 // RowOperations returns the last changes as operations of a client statement. They do the same on

@@ -3,6 +3,7 @@ package sqlfsm
 import (
 	"context"
 	"fmt"
+	"math"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -28,7 +29,7 @@ func TestRowChanges(t *testing.T) {
 		"INSERT INTO t7 VALUES (4, 40)", "UPDATE t7 SET a = a, b = 20 WHERE a < 3", "SELECT * FROM t7", "UPDATE t7 SET a = 9 WHERE a = 4",
 		"DELETE FROM t7 WHERE a = 3", "DELETE FROM t9",
 	} {
-		w.Record()
+		w.Record(math.MaxInt, nil)
 		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Counts: true}); err != nil {
 			t.Fatalf("%s: %v", sql, err)
 		}

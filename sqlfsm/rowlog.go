@@ -37,6 +37,7 @@ type rowLog struct {
 	values    []byte        // encoded
 	room      int           // bytes that they may take
 	overflows bool          // they would take more
+	full      func()        // if not nil, is called then, between two rows, and may empty the log
 	foreign   bool          // something else has changed, too: a system table, or a table as a whole
 	old       []types.Value // of the row that changes now
 }
@@ -46,7 +47,7 @@ const rowBytes = 24
 
 // size is about what the rows take in an entry.
 func (l *rowLog) size() int {
-	n := len(l.values)
+	n := len(l.values) + rowBytes*len(l.rivals)
 	for _, t := range l.tables {
 		n += rowBytes * len(t.Rows)
 	}
@@ -85,7 +86,7 @@ func ColumnAt(i int) ColumnSet { return 1 << min(i, 63) }
 
 // note takes down a change. own is ChangedRow.Own.
 func (l *rowLog) note(c *sqlite.Change, own bool) {
-	if l.overflows {
+	if !l.hasRoom() {
 		return
 	}
 	switch t := l.table(c); {
@@ -98,11 +99,23 @@ func (l *rowLog) note(c *sqlite.Change, own bool) {
 	default:
 		l.change(t, c, own)
 	}
-	l.overflows = l.size() > l.room
+}
+
+// hasRoom comes before each row.
+func (l *rowLog) hasRoom() bool {
+	if !l.overflows && l.size() > l.room {
+		if l.overflows = true; l.full != nil {
+			l.full()
+		}
+	}
+	return !l.overflows
 }
 
 // meet takes down a Rival. An INSERT changes its own table first.
 func (l *rowLog) meet(row int64) {
+	if !l.hasRoom() {
+		return
+	}
 	rival := Rival{Row: row}
 	if len(l.tables) > 0 {
 		rival.After = len(l.tables[0].Rows)

@@ -2,6 +2,7 @@ package sqlfsm
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -85,7 +86,7 @@ func TestRowChangesDoTheSame(t *testing.T) {
 			var statements, mixed raftlog.Entry
 			for step := range 1 + r.IntN(4) {
 				op := raftlog.Operation{Kind: raftlog.OpExec, Statement: step, SQL: randomWrite(r), Counts: true}
-				w.Record()
+				w.Record(math.MaxInt, nil)
 				_, failure := w.Run(&op)
 				changes, ok, err := recorded(w, step)
 				if err != nil {
@@ -161,7 +162,7 @@ func TestRowChangesConflict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Record()
+		w.Record(math.MaxInt, nil)
 		for _, sql := range split(c.write) {
 			if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Counts: true}); err != nil {
 				t.Fatalf("%s: %v", sql, err)
@@ -180,31 +181,6 @@ func TestRowChangesConflict(t *testing.T) {
 			t.Errorf("%s, others %s:\n got %s\nwant %s", c.write, c.others, got, c.state)
 		}
 		w.Close()
-	}
-}
-
-// TestRowChangesFitTheWorkspace: what a transaction's steps have changed travels as long as it takes
-// no more memory than their workspace may.
-func TestRowChangesFitTheWorkspace(t *testing.T) {
-	const limit = 16 << 20
-	m := newMachine(t)
-	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 TEXT) STRICT")
-	w, err := m.Workspace(t.Context(), WorkspaceConfig{MemoryLimit: limit})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	for step, want := range []bool{true, true, false} {
-		w.Record()
-		long := fmt.Sprintf("replace(hex(zeroblob(%d)), '00', 'x')", limit*2/5)
-		for _, sql := range []string{fmt.Sprintf("INSERT INTO t1 SELECT %d, %s", step, long), "UPDATE t1 SET c2 = ''"} {
-			if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if _, ok, err := recorded(w, step); ok != want || err != nil {
-			t.Errorf("step %d travels: %v, %v", step, ok, err)
-		}
 	}
 }
 
@@ -232,7 +208,7 @@ func TestRowChangesAreStaged(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Record()
+		w.Record(math.MaxInt, nil)
 		if _, err := w.Run(&raftlog.Operation{Kind: raftlog.OpExec, SQL: c.write}); err != nil {
 			t.Fatal(err)
 		}

@@ -60,11 +60,7 @@ func (k stageKey) where() (sql string, params []types.Value) {
 func (x *executor) stageExec(session uint64, op *raftlog.Operation, result *raftlog.StatementResult) error {
 	key := stageKey{session, op.Stage}
 	where, params := key.where()
-	from := x.conn
-	if x.stages != nil {
-		from = x.stages
-	}
-	chunks, err := from.Prepare("SELECT columns, count, data FROM polyreme_stage" + where + " ORDER BY id")
+	chunks, err := x.conn.Prepare("SELECT columns, count, data FROM polyreme_stage" + where + " ORDER BY id")
 	if err != nil {
 		return err
 	}
@@ -119,15 +115,6 @@ func (x *executor) stagedChunk(op *raftlog.Operation, result *raftlog.StatementR
 		return x.changeRows(&rows, result)
 	}
 	return x.exec(&rows, result, false)
-}
-
-// StagesOf has the workspace find the rows that are staged in the state of r, which is newer than
-// its own; nil ends that.
-func (w *Workspace) StagesOf(r *Reader) {
-	w.view.executor.stages = nil
-	if r != nil {
-		w.view.executor.stages = r.Conn
-	}
 }
 
 // stageDiscard drops staged rows.

@@ -108,7 +108,7 @@ func TestWorkspaceRunsStagedRows(t *testing.T) {
 }
 
 // TestWorkspaceOfAReader: a workspace has the state of a reader, also when it is opened again after
-// others have written, and finds what has been staged since.
+// others have written.
 func TestWorkspaceOfAReader(t *testing.T) {
 	m := newMachine(t)
 	m.script("CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 TEXT) STRICT", "INSERT INTO t1 VALUES (1000, 'old')")
@@ -117,8 +117,7 @@ func TestWorkspaceOfAReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Release()
-	s := m.session()
-	for n := range uint64(3) {
+	for n := range 3 {
 		w, err := m.Workspace(t.Context(), WorkspaceConfig{At: r})
 		if err != nil {
 			t.Fatal(err)
@@ -127,18 +126,7 @@ func TestWorkspaceOfAReader(t *testing.T) {
 			t.Errorf("the workspace begins at %d, the reader is at %d", w.Index, r.Index)
 		}
 		m.must(entry(fmt.Sprintf("UPDATE t1 SET c2 = 'new %d'", n)))
-		m.must(numbered(staged(n+1, 0, 10), s, 1, n+1))
-		newest, err := m.Reader(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.StagesOf(newest)
-		if _, err := w.Run(&stageExec(n + 1).Operations[0]); err != nil {
-			t.Error(err)
-		}
-		w.StagesOf(nil)
-		newest.Release()
-		if got := rowsOf(t, w.Conn, "SELECT count(*), max(c1), c2 FROM t1"); got != "11,1000,old" {
+		if got := rowsOf(t, w.Conn, "SELECT count(*), max(c1), c2 FROM t1"); got != "1,1000,old" {
 			t.Errorf("the workspace has %s", got)
 		}
 		if err := w.Rebase(); err != nil {

@@ -10,20 +10,20 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
 
 // WorkspaceConfig is the circumstances of a transaction.
 type WorkspaceConfig struct {
-	Moment      raftlog.Moment
-	Settings    []raftlog.Setting
-	MemoryLimit int64 // bytes of changed pages; 0 is WorkspaceMemoryDefault
+	Moment   raftlog.Moment
+	Settings []raftlog.Setting
+	// Space takes the changed pages beyond PagesBytes. Without it they all stay in memory.
+	Space      *spill.Space
+	PagesBytes int64
 	// At has the state that the workspace is of. nil is for the newest. It must live longer.
 	At *Reader
 }
-
-// WorkspaceMemoryDefault is the default limit of changed pages.
-const WorkspaceMemoryDefault = 64 << 20
 
 // Workspace is a private, writable view of one committed state: what a
 // transaction does before it is proposed. Nothing of it reaches the file.
@@ -46,26 +46,22 @@ type Workspace struct {
 	results   [1]raftlog.StatementResult
 	notified  notified
 	lowest    []map[string]int64 // rowWatch.lowest at each savepoint
+	failure   error              // of what was given a part of the changes (Record)
 	worked    int64              // about how many nanoseconds its operations took
-	recorded  int                // bytes of the row changes that it has told of (Changes)
 }
 
 // view is the connection of a workspace, used by one after the other.
 type view struct {
 	connection
-	pin         *sqlite.Conn // tells the overlay which file; reads nothing, so that the state is the newest
-	overlay     *sqlite.Overlay
-	memoryLimit int64
-	executor    executor
-	sequences   *sequences
+	pin       *sqlite.Conn // tells the overlay which file; reads nothing, so that the state is the newest
+	overlay   *sqlite.Overlay
+	executor  executor
+	sequences *sequences
 }
 
 // Workspace opens a view of the state as it is now.
 func (s *Store) Workspace(ctx context.Context, config WorkspaceConfig) (*Workspace, error) {
 	w := &Workspace{store: s, moment: config.Moment}
-	if config.MemoryLimit == 0 {
-		config.MemoryLimit = WorkspaceMemoryDefault
-	}
 	if _, err := s.readers.admit(ctx, &w.lease, false); err != nil {
 		return nil, err
 	}
@@ -77,10 +73,10 @@ func (s *Store) Workspace(ctx context.Context, config WorkspaceConfig) (*Workspa
 
 func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	s := w.store
-	w.view = s.readers.takeView(config.MemoryLimit)
+	w.view = s.readers.takeView()
 	begun := w.view == nil
 	if begun {
-		if w.view, err = s.openView(config.MemoryLimit); err != nil {
+		if w.view, err = s.openView(); err != nil {
 			return err
 		}
 	}
@@ -92,6 +88,7 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 			return err
 		}
 	}
+	w.view.overlay.OverflowTo(config.Space, config.PagesBytes)
 	w.Conn, w.Env = w.view.conn, w.view.env
 	s.readers.started(&w.lease, w.Conn.Interrupt)
 	w.Env.Sequences = w.view.sequences
@@ -105,12 +102,12 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 }
 
 // openView opens a connection for workspaces and begins its first.
-func (s *Store) openView(memoryLimit int64) (*view, error) {
+func (s *Store) openView() (*view, error) {
 	pin, err := s.open(sqlite.Config{ReadOnly: true, CacheKiB: 64})
 	if err != nil {
 		return nil, err
 	}
-	overlay := sqlite.NewOverlay(pin, memoryLimit)
+	overlay := sqlite.NewOverlay(pin)
 	conn, err := overlay.Open(sqlite.Config{CacheKiB: s.config.ReaderCacheKiB, Schema: s.parsed.Load()})
 	if err != nil {
 		return nil, errors.Join(err, pin.Close())
@@ -119,7 +116,7 @@ func (s *Store) openView(memoryLimit int64) (*view, error) {
 	if err != nil {
 		return nil, errors.Join(err, pin.Close())
 	}
-	v := &view{connection: *own, pin: pin, overlay: overlay, memoryLimit: memoryLimit}
+	v := &view{connection: *own, pin: pin, overlay: overlay}
 	v.takeTurns(s.turns)
 	v.executor.attach(conn, v.env)
 	v.executor.settings, v.executor.numbers, v.executor.unlinks = s.config.Settings, true, true
@@ -127,22 +124,27 @@ func (s *Store) openView(memoryLimit int64) (*view, error) {
 	return v, nil
 }
 
-// takeView returns an idle view with the memory limit, or nil.
-func (p *pool) takeView(memoryLimit int64) *view {
+// takeView returns an idle view, or nil.
+func (p *pool) takeView() *view {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	v, _ := p.views.take(func(v *view) bool { return v.memoryLimit == memoryLimit })
+	v, _ := p.views.take(func(*view) bool { return true })
 	return v
 }
 
 // giveBackView ends a workspace's lease and keeps its view for the next.
 func (p *pool) giveBackView(v *view, l *lease) error {
-	v.turn.end()
+	if v.turn.end(); v.overlay.Grown() {
+		p.finished(l)
+		p.store.closeView(v)
+		return nil
+	}
+	v.overlay.OverflowTo(nil, 0)
 	err := errors.Join(v.executor.checkAgain(), v.overlay.End())
 	v.overlay.Pin(v.pin)
 	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
-	v.env.Transactions, v.env.Rival, v.env.Claims, v.executor.log, v.executor.stages = nil, nil, nil, nil, nil
+	v.env.Transactions, v.env.Rival, v.env.Claims, v.executor.log = nil, nil, nil, nil
 	keep := p.finished(l) && err == nil
 	v.conn.ClearInterrupt()
 	p.mu.Lock()
@@ -167,9 +169,12 @@ func (w *Workspace) locate() (err error) {
 		return err
 	}
 	w.view.executor.begin(w.moment)
-	w.worked, w.recorded, w.lowest, w.immediate.keys = 0, 0, nil, nil
+	w.worked, w.lowest, w.immediate.keys = 0, nil, nil
 	return nil
 }
+
+// Grown tells whether the workspace has changed too much to be rebased.
+func (w *Workspace) Grown() bool { return w.view.overlay.Grown() }
 
 // Rebase drops all changes and takes the state as it is now.
 func (w *Workspace) Rebase() error {
@@ -221,7 +226,11 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 		return raftlog.StatementResult{}, err
 	}
 	if op.Sequences {
+		if err := w.view.sequences.flush(); err != nil { // DDL may have drawn for each row
+			return raftlog.StatementResult{}, w.Err(err)
+		}
 		w.view.sequences.forget()
+		op.Took.Read = w.view.executor.queried
 	}
 	result := w.results[0]
 	result.Digest = append([]byte(nil), w.view.executor.digest...)
@@ -240,6 +249,7 @@ func (w *Workspace) Dirties() int64 { return w.view.overlay.ChangedBytes() }
 // run executes an operation that a transaction may have.
 func (v *view) run(op *raftlog.Operation, result *raftlog.StatementResult) error {
 	v.executor.digest = v.executor.digest[:0] // a staged operation has none
+	v.executor.queried = nil
 	return v.executor.run(0, op, result, true)
 }
 
@@ -290,8 +300,8 @@ func (w *Workspace) Digest(columns int, rows func(yield func([]types.Value) bool
 	return w.view.executor.digester.Sum(nil, columns, 0)
 }
 
-// Lost tells whether SQLite has rolled the transaction back by itself: the
-// memory limit, an interrupt. Nothing but Rebase or Close is left then.
+// Lost tells whether SQLite has rolled the transaction back by itself: a
+// full disk, an interrupt. Nothing but Rebase or Close is left then.
 func (w *Workspace) Lost() bool { return !w.Conn.InTransaction() }
 
 // Savepoint sets the savepoint with a number: they are counted from 0.
@@ -353,10 +363,14 @@ func (w *Workspace) TablesOf(sql string) (tables []uint32, err error) {
 		return nil, w.Err(err)
 	}
 	defer stmt.Release()
+	return tablesOf(stmt), nil
+}
+
+func tablesOf(stmt *sqlite.Stmt) (tables []uint32) {
 	for _, a := range stmt.Accesses() {
 		if oid, ok := userTable(a.Table); ok {
 			tables = append(tables, oid)
 		}
 	}
-	return tables, nil
+	return tables
 }

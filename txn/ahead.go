@@ -23,23 +23,22 @@ import (
 // statement, and the keys of its indexes go ahead of it (build.go). What is left (script.Ahead) goes its usual way. Its entry
 // says that the tables which the trial has read are unchanged.
 //
-// Where that cannot be done the statement stays as it was planned.
+// Where that cannot be done the statement stays as it was planned. If it writes for each row it runs in the workspace, and
+// COMMIT replaces the table (replace.go).
 
 // largeBytes is the size from which on tables count as large. A transaction with little memory has a lower one.
 func (t *Transaction) largeBytes() int64 { return min(1<<20, t.settings.WorkspaceBytes/256) }
 
 // trial is a statement that is tried ahead.
 type trial struct {
-	tx     *Transaction
+	pieces
 	portal *Portal
 	large  map[string]emit.Op // the operations that go over large tables, by their texts
 	done   script.Ahead
 
-	builds   map[string]*build // those of large that make indexes
-	sorted   []*build          // in the order in which keys has their pieces
-	keys     *spill.Spool
-	pieces   int           // that were sent
-	followed raftlog.Index // that all nodes must have applied at the next wait for them
+	builds map[string]*build // those of large that make indexes
+	sorted []*build          // in the order in which keys has their pieces
+	keys   *spill.Spool
 }
 
 // errNotAhead ends a trial which has failed for another reason than the rows of its tables. The usual way tells the client.
@@ -47,15 +46,19 @@ var errNotAhead = errors.New("the statement cannot be tried ahead")
 
 // workAhead does for the statement of p what it would otherwise do to large tables in the log.
 func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
-	if p.ahead = nil; !t.mayWorkAhead(p.Plan.Statement) {
+	if p.ahead, p.long = nil, false; p.Plan.Kind != plan.Schema || t.node.Store.Version() < raftlog.Version6 ||
+		!slices.ContainsFunc(p.Plan.Ops, func(op emit.Op) bool { return op.Checks != "" || op.Builds != "" }) {
 		return nil
 	}
 	if err := t.reachIndex(ctx, max(t.index, t.admitted)); err != nil {
 		return err
 	}
-	r := &trial{tx: t, portal: p, builds: map[string]*build{}}
+	r := &trial{pieces: pieces{tx: t}, portal: p, builds: map[string]*build{}}
 	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil || len(r.large) == 0 {
 		return err
+	}
+	if p.long = slices.ContainsFunc(p.Plan.Ops, func(op emit.Op) bool { return r.large[op.SQL].Builds != "" }); !t.mayWorkAhead(p.Plan.Statement) {
+		return nil
 	}
 	if err := r.work(ctx); err != nil {
 		if r.dropTracked(ctx); errors.Is(err, errNotAhead) {
@@ -63,7 +66,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 		}
 		return t.translate(p.Plan, err)
 	}
-	if p.ahead = &r.done; len(r.builds) == 0 || !t.stands() {
+	if p.ahead, p.long = &r.done, false; len(r.builds) == 0 || !t.stands() {
 		return nil
 	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
@@ -72,12 +75,9 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 	return t.move(ctx) // to a state that has the keys
 }
 
-// mayWorkAhead tells whether a trial of a statement shows what the log will find, and fits a workspace.
+// mayWorkAhead tells whether a trial of a statement shows what the log will find, and costs no more than the statement.
 func (t *Transaction) mayWorkAhead(st *plan.Statement) bool {
-	if st.Kind != plan.Schema || !slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Checks != "" || op.Pieces != nil }) {
-		return false
-	}
-	return t.node.Store.Version() >= raftlog.Version6 && t.unseen == 0 && writesNoRows(st) &&
+	return (t.space == nil || t.space.Dirties() <= t.stepsBytes()) && writesNoRows(st) &&
 		!slices.ContainsFunc(t.held, func(w heldWrite) bool { return !writesNoRows(w.portal.Plan.Statement) })
 }
 
@@ -149,9 +149,7 @@ func (r *trial) run(ctx context.Context) (err error) {
 	}
 	st := t.step(r.portal, script.Check)
 	t.equipLog(st)
-	files := t.Space()
-	files.SortBytes = t.settings.MaintenanceBytes
-	t.space.Conn.SpillTo(files)
+	t.space.Conn.SpillTo(t.maintenanceSpace())
 	operations := r.portal.operations(st.Number)
 	for i := range operations {
 		if b := r.builds[operations[i].SQL]; b != nil {

@@ -1,32 +1,24 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"time"
 
-	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/service/sweep"
-	"polyreme/sqlfsm"
 	"polyreme/txn/script"
 )
 
 // The client's part of an index that is built in short entries (sqlfsm/build.go)
 //
-// The trial of the statement sorts the keys into a temporary file, and then lets its state go. The pieces go to the log one
-// at a time. The transaction holds a lock for the build, and what is left when that has ended the leader sweeps.
+// The trial of the statement sorts the keys into a temporary file, and then lets its state go.
 
 const (
 	piecesInLarge = 8       // a piece has that part of the bytes of a large table
-	piecesAhead   = 16      // between two waits for the followers, who may be behind by twice as many
 	keyBytesMax   = 4 << 20 // that fit an entry. Only a hash index can have more
-	// keyOverhead is what storing a key counts for in a piece, besides its bytes.
-	keyOverhead = 32
 	// changeBytes is what catching up with one row counts for in a piece: it reads and writes at random.
 	changeBytes = 256
 	changesMin  = 16 // that a piece catches up with
@@ -72,9 +64,9 @@ func (r *trial) report(b *build, phase BuildPhase, done int64) {
 }
 
 // beginBuild makes an operation one of the trial's builds. One whose table others may write to is tracked from now on.
-func (r *trial) beginBuild(ctx context.Context, op emit.Op) error {
+func (r *trial) beginBuild(ctx context.Context, op emit.Op) (err error) {
 	t, p := r.tx, r.portal.Plan
-	b := &build{Built: script.Built{Build: sqlfsm.Build(t.random.Uint64()>>1 | 1), Shape: op.Pieces.Shape}, definition: op.SQL, index: op.Pieces.Index}
+	b := &build{Built: script.Built{Shape: op.Pieces.Shape}, definition: op.SQL, index: op.Pieces.Index}
 	for _, oid := range p.Changes {
 		if catalog.TablePhysical(oid) == op.Builds {
 			b.table = p.Catalog.RelationByOID(oid)
@@ -88,7 +80,7 @@ func (r *trial) beginBuild(ctx context.Context, op emit.Op) error {
 			return errNotAhead
 		}
 	}
-	if _, err := t.request(ctx, locks.Request{Items: []locks.Item{sweep.BuildLock(b.Build)}, Patience: t.settings.CommitTimeout}); err != nil {
+	if b.Build, err = t.newBuild(ctx); err != nil {
 		return err
 	}
 	if r.builds[op.SQL] = b; !b.Tracked {
@@ -183,39 +175,6 @@ func (r *trial) catchUp(ctx context.Context, b *build) error {
 		}
 	}
 	return nil
-}
-
-// proposePiece has the log apply a piece of a build, no faster than all nodes can follow.
-func (r *trial) proposePiece(ctx context.Context, op raftlog.Operation) (raftlog.Result, error) {
-	t := r.tx
-	if r.pieces++; r.pieces%piecesAhead == 0 {
-		if t.node.AwaitFollowers(ctx, r.followed); t.node.Store.AppliedIndex() < r.followed {
-			if err := t.node.Log.WaitApplied(ctx, r.followed); err != nil {
-				return raftlog.Result{}, err
-			}
-		}
-		r.followed = t.index
-	}
-	return r.propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{op}})
-}
-
-// propose has the log apply an entry of a build.
-func (r *trial) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
-	t := r.tx
-	if ctx.Err() != nil {
-		return raftlog.Result{}, context.Cause(ctx)
-	}
-	e.Moment, e.Settings, e.Rehearsed = t.moment, t.entrySettings(t.settings, false), true
-	switch result, err := t.proposeAfterPrepared(ctx, e); {
-	case err != nil, result.Status == raftlog.Applied:
-		return result, err
-	case result.Status == raftlog.Failed:
-		return result, result.Err
-	case result.Status == raftlog.SchemaChanged, result.Status == raftlog.ResultLost:
-		return result, script.Conflict(nil)
-	default:
-		return result, cmp.Or(context.Cause(ctx), result.Unexpected())
-	}
 }
 
 // dropTracked drops the tracked builds of a trial that has failed. The leader would, too, but until then an expression

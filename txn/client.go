@@ -119,15 +119,15 @@ type Client struct {
 	admitted raftlog.Index
 	lockedAt map[uint32]lockedTable
 
-	tx        *Transaction // in progress, or nil
-	advisory  advisorylock.Session
-	temporary temporary
-	drawn     sessionValues
-	oids      catalog.OIDs // for the objects that it makes
-	functions catalogFunctions
-	watcher   sqlite.Watcher
-	spill     spill.Space
-	building  atomic.Pointer[BuildProgress]
+	tx             *Transaction // in progress, or nil
+	advisory       advisorylock.Session
+	temporary      temporary
+	drawn          sessionValues
+	oids           catalog.OIDs // for the objects that it makes
+	functions      catalogFunctions
+	watcher        sqlite.Watcher
+	spill, changes spill.Space // Space and ownSpace
+	building       atomic.Pointer[BuildProgress]
 }
 
 // NewClient returns a client that begins with some settings.

@@ -77,8 +77,6 @@ func (t *Transaction) commitScript(ctx context.Context) error {
 			attempt, err = 0, t.awaitPrepared(ctx, &result)
 		case result.Status == raftlog.SchemaChanged:
 			err = t.followSchema(ctx)
-		case result.Status == raftlog.TooCostly && t.unseen > 0:
-			err = t.enter(ctx)
 		case result.Status == raftlog.Outdated && result.Statement >= len(t.lockConditions()):
 		case result.Status == raftlog.Conflict:
 			return t.explainConflict(ctx, &result)
@@ -103,17 +101,32 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 	if err := t.checkDeferred(ctx); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Form == script.Rows && len(st.Operations) > 0 }) {
+	if slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Form == script.Rows && st.Operates() }) {
 		if err := t.awaitRowChanges(ctx); err != nil {
 			return err
 		}
 	}
 	t.wake()
-	t.land(ctx)
 	for _, st := range t.script.Steps {
 		if len(st.Unlisted) > 0 {
 			t.ask(ctx, st.Unlisted)
 		}
+	}
+	if err := t.replaceTables(ctx); err != nil {
+		return err
+	}
+	return t.land(ctx)
+}
+
+// land waits for those who are replacing a table that the transaction changes, and lets those go first who hold what
+// they have read of one.
+func (t *Transaction) land(ctx context.Context) error {
+	tables := t.script.Written()
+	if _, err := t.request(ctx, locks.Request{Items: locks.OnTables(tables, locks.Committing), Patience: t.settings.CommitTimeout}); err != nil {
+		return err
+	}
+	if len(tables) > 0 && t.reads.held == 0 {
+		t.ask(ctx, locks.OnTables(tables, locks.Landing))
 	}
 	return nil
 }

@@ -25,8 +25,8 @@
 // key and asks nothing of its session, is held until its transaction ends and then runs on every node
 // (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
 // while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
-// workspace. DDL, TRUNCATE, writes to system tables and a
-// COPY that was staged are always logged as statements, under their table locks. What DDL would do for each row
+// workspace. DDL, TRUNCATE and writes to system tables
+// are always logged as statements, under their table locks. What DDL would do for each row
 // of a large table is done before that, on the client's node (ahead.go).
 //
 // COMMIT makes one entry of the script of the transaction, and one function reads the result
@@ -34,6 +34,9 @@
 // each changed row must be as it was found, each table must have the definition that it had, and a table
 // that was locked against writers must be unchanged. The entry also has the queries of the constraints that
 // SQLite lacks (Transaction.Assert); the rows that they are about are protected by claims (rowlocks.Claimant).
+//
+// A large transaction runs in the same ways, with its pages and its row changes in temporary files (spill.go). Its COMMIT
+// sends the tables that it has changed much ahead of the entry, whole (replace.go).
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //

@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
+	"polyreme/txn/staging"
 )
 
 // send has the log decide the transaction as it is now.
@@ -42,15 +43,18 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 		if !kept {
 			break
 		}
-		e, err := t.entry(ctx)
+		staged := staging.New(t.node.Log, t.node.Store.Version(), t.random, t.Client.moment, t.settings.CommitTimeout)
+		e, err := t.entry(ctx, staged)
 		if err != nil {
+			staged.Close(false)
 			return result, err
 		}
 		last := len(e.Unchanged)
 		if len(t.locks.Items()) > 0 && t.script.Writes() {
 			e.Unchanged = append(e.Unchanged, standing)
 		}
-		if result, err = t.proposeStaged(ctx, e); err != nil || result.Status != raftlog.Outdated || result.Statement != last {
+		result, err = t.proposeStaged(ctx, e, staged)
+		if staged.Close(err == nil && result.Status == raftlog.Applied); err != nil || result.Status != raftlog.Outdated || result.Statement != last {
 			return result, err
 		}
 		t.node.Locks.Rejoin(ctx)
@@ -59,12 +63,12 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 }
 
 // entry makes the log entry of the transaction. One that only read has none but for its id.
-func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
+func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raftlog.Entry, err error) {
 	s := &t.script
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
 	}
-	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema(), Rehearsed: t.stands()}
+	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.stands()}
 	if t.stands() {
 		e.Dirties = t.space.Dirties()
 	}
@@ -97,7 +101,12 @@ func (t *Transaction) entry(ctx context.Context) (_ *raftlog.Entry, err error) {
 	if !t.keepsLocks {
 		e.Owner = t.locks.Name()
 	}
-	operations, last := s.Operations(func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) })
+	operations, last, err := s.Operations(
+		func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) },
+		func(op *raftlog.Operation) error { return staged.Keep(ctx, op) })
+	if err != nil {
+		return nil, err
+	}
 	e.Operations = operations
 	script.AllowSteps(e)
 	after, err := t.onCommit(ctx, last)
@@ -143,7 +152,7 @@ func (t *Transaction) costly() bool {
 	if t.stands() {
 		return t.space.Costly()
 	}
-	return t.unseen > 0 || slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })
+	return slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })
 }
 
 // spareValues are the operations that give back what this node has drawn ahead, where its client would
@@ -180,39 +189,14 @@ func (t *Transaction) fillsFrom(sequence uint32) bool {
 	})
 }
 
-const (
-	// entryBytes is how much data go into one entry. What is larger goes ahead in pieces that are kept aside
-	// and take effect together.
-	entryBytes = 8 << 20
-	// aheadBytesMin is what an operation of row changes has at least to go ahead of a large entry.
-	aheadBytesMin = 64 << 10
-)
-
-// proposeStaged proposes an entry. Row changes that are too many for it go ahead, as the rows of a large COPY do.
-func (t *Transaction) proposeStaged(ctx context.Context, e *raftlog.Entry) (result raftlog.Result, err error) {
-	size := 0
-	for i := range e.Operations {
-		size += e.Operations[i].SizeMax()
-	}
-	if size > raftlog.EntryBytesMax && len(t.held) > 0 { // statements cannot be split, but the rows that they change can
+// proposeStaged proposes an entry. Row changes that are too many for it go ahead.
+func (t *Transaction) proposeStaged(ctx context.Context, e *raftlog.Entry, staged *staging.Stages) (raftlog.Result, error) {
+	if len(t.held) == 0 {
+		if err := staged.Shorten(ctx, e); err != nil {
+			return raftlog.Result{}, err
+		}
+	} else if staging.Size(e) > raftlog.EntryBytesMax { // statements cannot be split, but the rows that they change can
 		return raftlog.Result{Status: raftlog.TooCostly}, nil
-	}
-	for i := 0; i < len(e.Operations) && size > entryBytes; i++ {
-		op := &e.Operations[i]
-		bytes := op.SizeMax()
-		if op.Kind != raftlog.OpChangeRow || bytes < aheadBytesMin {
-			continue
-		}
-		stage := t.stage()
-		defer stage.Close()
-		if err := stage.SendAll(ctx, op, bytes); err != nil {
-			return result, err
-		}
-		defer func() {
-			if err == nil && result.Status == raftlog.Applied {
-				stage.Used()
-			}
-		}()
 	}
 	return t.propose(ctx, e)
 }

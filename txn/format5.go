@@ -37,7 +37,7 @@ func withReadsInLog(s *script.Script) (*script.Script, error) {
 		}
 		st := *was
 		if st.Operations = slices.Concat(was.Recheck, was.Operations); was.Form == script.Rows {
-			st.Form, st.Operations, st.Notified, st.Sequences = script.Statement, was.Recheck, nil, nil
+			st.Form, st.Spilled, st.Operations, st.Notified, st.Sequences = script.Statement, script.Spilled{}, was.Recheck, nil, nil
 		}
 		all.Steps[i] = &st
 	}

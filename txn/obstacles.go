@@ -28,7 +28,7 @@ const clearingsMax = 100
 func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	for range clearingsMax {
-		steps := len(t.script.Steps)
+		steps := t.script.Len()
 		result, err = w.run(ctx)
 		code := pgerr.Code(err)
 		refused := code == pgerr.UniqueViolation || code == pgerr.ForeignKeyViolation || conflicts(err)
@@ -43,7 +43,7 @@ func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementRe
 			return result, cmp.Or(failure, err)
 		}
 		t.locks.Cut(w.before)
-		w.step.Tables, w.step.Notified = nil, nil
+		w.step.Notified = nil
 	}
 	return result, script.Conflict(nil)
 }
@@ -60,7 +60,10 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 	if rows, err = t.changedRows(ctx, rows); err != nil || len(rows) == 0 {
 		return false, err
 	}
-	if t.script.Cut(steps); t.isolated() {
+	if !t.script.CutTo(steps) {
+		return false, script.Conflict(nil)
+	}
+	if t.isolated() {
 		st := t.step(&Portal{Plan: p}, script.Check)
 		st.Removes, st.OnSnapshot = rows, rowlocks.Removal(rows)
 		t.script.Push(st)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/raftlog"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -17,6 +18,7 @@ type Past struct {
 	steps int // of the script
 	space *space
 	state raftlog.Index
+	runs  bool // the transaction has only the steps of the past now
 
 	changed []uint32 // the tables that have been changed since
 	looked  int      // up to which step
@@ -24,7 +26,9 @@ type Past struct {
 
 // Past begins to keep the transaction as it is now. The caller must call Close.
 func (t *Transaction) Past() *Past {
-	return &Past{tx: t, steps: len(t.script.Steps), looked: len(t.script.Steps)}
+	p := &Past{tx: t, steps: len(t.script.Steps), looked: len(t.script.Steps)}
+	t.pasts = append(t.pasts, p)
+	return p
 }
 
 // leave makes the workspace the past. The transaction has none until it moves.
@@ -46,10 +50,19 @@ func (p *Past) Differs(tables []uint32) bool {
 	return slices.ContainsFunc(p.changed, func(table uint32) bool { return tables == nil || slices.Contains(tables, table) })
 }
 
+// ChangedByOthers tells whether another statement than that of a plan has changed its table since.
+func (p *Past) ChangedByOthers(of *plans.Plan) bool {
+	return slices.ContainsFunc(p.tx.script.Steps[p.steps:], func(st *script.Step) bool {
+		return (st.Several || st.Plan.Statement != of.Statement) && st.Form != script.Check && slices.Contains(st.Tables, of.Target)
+	})
+}
+
 // Run runs f, whose statements see the past. The steps that they add, such as the reads of a SERIALIZABLE
 // transaction, take their place there.
 func (p *Past) Run(ctx context.Context, f func() error) (err error) {
 	t := p.tx
+	defer func(was bool) { p.runs = was }(p.runs)
+	p.runs = true
 	now, state, all := t.space, t.state, t.script.Steps
 	t.space, t.state, t.script.Steps = p.space, p.state, all[:p.steps:p.steps]
 	if t.space == nil {
@@ -78,6 +91,7 @@ func (p *Past) Run(ctx context.Context, f func() error) (err error) {
 
 // Close gives up the workspace.
 func (p *Past) Close() {
+	p.tx.pasts = slices.DeleteFunc(p.tx.pasts, func(other *Past) bool { return other == p })
 	if t := p.tx; p.space != nil {
 		now := t.space
 		t.space = p.space

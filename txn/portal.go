@@ -27,22 +27,36 @@ type Portal struct {
 
 	ahead  *script.Ahead // what was done for its DDL beforehand, or nil
 	called bool          // Params has the results of the plan's Calls
-	copied int           // how many rows of COPY FROM Params has
-}
-
-// Copied yields the rows of a COPY FROM.
-func (p *Portal) Copied(yield func([]types.Value) bool) {
-	for i := 0; i < p.copied && yield(p.Params[i*len(p.Params)/p.copied:(i+1)*len(p.Params)/p.copied]); i++ {
-	}
+	long   bool          // what is left of that DDL would take the log long
+	copied copied        // the rows of COPY FROM, unless Params has them
+	sets   int           // how many it has then
 }
 
 // operations are those of a write, as the statement with a number.
 func (p *Portal) operations(number int) []raftlog.Operation {
 	operations := plans.AppendOperations(nil, p.Plan.Statement, p.Params, number)
 	if p.Plan.Kind == plan.Copy {
-		operations[0].Sets = p.copied
+		operations[0].Sets = p.sets
 	}
 	return operations
+}
+
+// expand gives the first of the operations of a COPY FROM once for each batch of its rows, and all others as they are.
+func (p *Portal) expand(operations []raftlog.Operation) source {
+	if p.copied.rows == 0 {
+		return allOf(operations)
+	}
+	return func(do func(*raftlog.Operation) error) error {
+		err := p.Copied(func(values []types.Value, rows int) error {
+			op := operations[0]
+			op.Params, op.Sets = values, rows
+			return do(&op)
+		})
+		if err != nil {
+			return err
+		}
+		return allOf(operations[1:])(do)
+	}
 }
 
 // inWorkspace is operations for a write that runs there.
@@ -66,7 +80,7 @@ func (p *Portal) Renew(next *plans.Plan) error {
 	if p.Fixed && !p.Plan.SameResult(next) {
 		return ErrPlanChanged()
 	}
-	if p.called && !p.Plan.SameCalls(next) || p.copied > 0 && !slices.Equal(p.Plan.Copy.Columns, next.Copy.Columns) {
+	if p.called && !p.Plan.SameCalls(next) || p.sets+p.copied.rows > 0 && !slices.Equal(p.Plan.Copy.Columns, next.Copy.Columns) {
 		return errSchemaConflict()
 	}
 	if next.Statement != p.Plan.Statement {

@@ -42,7 +42,7 @@ func (t *Transaction) replayOrLose(ctx context.Context) error {
 		t.loseWorkspace()
 		return err
 	}
-	t.state, t.unseen = t.space.Index, 0
+	t.state = t.space.Index
 	return nil
 }
 
@@ -59,6 +59,12 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 	t.replaying = true
 	defer func() { t.replaying = false }()
 	t.script.Steps = make([]*script.Step, 0, len(steps)+1)
+	replaced := t.script.Replaced
+	if replaced != nil {
+		if err := r.operations(ctx, steps[0], allOf(replaced.Opening)); err != nil {
+			return err
+		}
+	}
 	set := 0 // savepoints
 	for i := 0; ; i++ {
 		for ; set < len(t.savepoints) && t.savepoints[set].mark.steps <= i; set++ {
@@ -66,7 +72,9 @@ func (t *Transaction) replay(ctx context.Context, since raftlog.Index) (err erro
 				return err
 			}
 		}
-		if i == len(steps) {
+		if i == len(steps) && replaced != nil {
+			return r.operations(ctx, t.script.Steps[i-1], allOf(replaced.Closing))
+		} else if i == len(steps) {
 			return nil
 		}
 		st, err := r.fit(ctx, steps[i])
@@ -110,24 +118,22 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	t := r.tx
 	if st.OnSnapshot != nil && t.onSnapshot() {
-		return r.operations(ctx, st, st.OnSnapshot)
+		return r.operations(ctx, st, allOf(st.OnSnapshot))
 	}
 	if r.since != 0 && len(st.Reads) > 0 && t.node.Store.Changed(st.Reads, r.since) {
 		if err := t.recheck(ctx, st); err != nil {
 			return err
 		}
-		return r.operations(ctx, st, st.Sequences)
+		return r.operations(ctx, st, allOf(st.Sequences))
 	}
 	if r.since == 0 && st.Form == script.Check && t.comparesReads() && st.Plan.Kind == plan.Read && !st.Plan.LocksRows() && st.Violation == nil {
 		return nil
 	}
-	done, err := t.findStaged(ctx, st)
-	if err != nil {
+	open := t.space.Conn.DeferredForeignKeys()
+	if err := r.operations(ctx, st, st.Spilled.Each); err != nil {
 		return err
 	}
-	defer done()
-	open := t.space.Conn.DeferredForeignKeys()
-	if err := r.operations(ctx, st, st.Operations); err != nil {
+	if err := r.operations(ctx, st, allOf(st.Operations)); err != nil {
 		return err
 	}
 	if st.Form == script.Rows && !st.Open && !open { // others may have given a row children, or taken its parent
@@ -135,7 +141,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 			return t.inTheWay(st, err)
 		}
 	}
-	return r.operations(ctx, st, st.Sequences)
+	return r.operations(ctx, st, allOf(st.Sequences))
 }
 
 // tryStep does in the workspace what a step has done on another state, all of it or nothing.
@@ -157,31 +163,27 @@ func (t *Transaction) tryStep(ctx context.Context, st *script.Step) error {
 }
 
 // operations runs operations of a step as the log does, and compares what they give.
-func (r *replayer) operations(ctx context.Context, st *script.Step, operations []raftlog.Operation) error {
-	if len(operations) == 0 {
-		return nil
-	}
+func (r *replayer) operations(ctx context.Context, st *script.Step, operations source) error {
 	t := r.tx
-	t.equipLog(st)
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	for i := range operations {
-		op := operations[i]
+	return operations(func(given *raftlog.Operation) error {
+		t.equipLog(st)
+		op := *given
 		op.Returns = op.Returns || st.Violation != nil
 		got, err := t.space.Run(&op)
 		switch {
 		case err != nil:
 			return r.failure(st, t.workspaceFailed(ctx, err))
 		case op.Expect == nil || bytes.Equal(op.Expect, got.Digest):
-			operations[i].Took = op.Took
+			given.Took = op.Took
+			return nil
 		case st.Violation != nil:
 			return st.Violation(firstRow(got.Rows))
-		default:
-			return script.Conflict(st)
 		}
-	}
-	return nil
+		return script.Conflict(st)
+	})
 }
 
 // failure is inTheWay, with the locks that wait for a row which has the key.
@@ -252,23 +254,4 @@ func (t *Transaction) tryNewestState(ctx context.Context, since raftlog.Index) (
 	}
 	defer t.closeSpace()
 	return t.replay(ctx, since)
-}
-
-// findStaged has the workspace find what a large COPY has staged since the transaction's one state.
-func (t *Transaction) findStaged(ctx context.Context, st *script.Step) (done func(), err error) {
-	if t.reader == nil || len(st.Operations) == 0 || st.Operations[0].Kind != raftlog.OpStageExec {
-		return func() {}, nil
-	}
-	newest, err := t.node.Store.Reader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	s := t.space
-	s.StagesOf(newest)
-	return func() {
-		if !s.lost {
-			s.StagesOf(nil)
-		}
-		newest.Release()
-	}, nil
 }

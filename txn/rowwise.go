@@ -44,7 +44,7 @@ func (t *Transaction) RowAt(table uint32, place int64) int64 {
 // the transaction as it was.
 func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {
 	for some := range slices.Chunk(rows, locks.RowsMax+1) {
-		if err := cmp.Or(t.checkRoom(), t.enter(ctx)); err != nil {
+		if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
 			return err
 		}
 		if err := t.freshPlan(ctx, p); err != nil {
@@ -68,7 +68,7 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 // it, or nil. It runs again wherever the transaction moves, and in the log; violation makes the error for
 // a row that it finds then.
 func (t *Transaction) Assert(ctx context.Context, p *Portal, sets int, violation func([]types.Value) error) ([]types.Value, error) {
-	if err := cmp.Or(t.checkRoom(), t.stateFor(ctx, p)); err != nil {
+	if err := cmp.Or(t.makeRoom(), t.stateFor(ctx, p)); err != nil {
 		return nil, err
 	}
 	st := t.step(p, script.Check)
@@ -103,15 +103,8 @@ func firstRow(rows raftlog.Rows) []types.Value {
 // Dangles tells whether any foreign key misses a row.
 func (t *Transaction) Dangles() bool { return t.space.Conn.DeferredForeignKeys() }
 
-// Changes returns how far the transaction is, for ChangedSince.
-func (t *Transaction) Changes() int { return len(t.script.Steps) }
-
-// ChangedSince tells whether another statement than that of p has changed its table since.
-func (t *Transaction) ChangedSince(changes int, p *plans.Plan) bool {
-	return slices.ContainsFunc(t.script.Steps[changes:], func(st *script.Step) bool {
-		return st.Plan.Statement != p.Statement && st.Form != script.Check && slices.Contains(st.Tables, p.Target)
-	})
-}
+// Changes returns how far the transaction is, for AwaitRows.
+func (t *Transaction) Changes() int { return t.script.Len() }
 
 // Leaves notes that the row at a place goes to another partition, for those who wait for it.
 func (t *Transaction) Leaves(ctx context.Context, table uint32, place int64) error {

@@ -30,7 +30,9 @@ type writing struct {
 	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
 	awaited map[locks.Item]bool
 	// Of its last run:
-	changes   sqlfsm.Changes
+	changes   sqlfsm.Changes  // all, or those after the last part that was spilled
+	finder    rowlocks.Finder // with the locks of these parts
+	inParts   bool
 	changed   []locks.Item // rowlocks.Finder.Changed
 	obstacles []locks.Item // the rows because of which it has failed
 	grant     locks.Grant
@@ -81,17 +83,17 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 			}
 		}
 		var failure error
-		result, w.changes, failure = t.record(ctx, w.step, ran)
+		result, failure = w.record(ctx, ran)
 		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
 			return result, failure
 		}
 		if w.stale, err = w.doubt(ctx, failure != nil || result.Changed == 0); err == nil && !w.stale {
-			if w.stale, err = w.lock(ctx, failure); w.stale && failure == nil && !t.oneSnapshot() {
+			if w.stale, err = w.lock(ctx, failure); w.stale && failure == nil && !t.oneSnapshot() && !w.inParts {
 				w.restrict(round)
 			}
 		}
 		if resumes && err == nil {
-			err = w.resume(ctx, w.stale && w.grant.Waited && failure == nil && w.changes.Len() <= resumedMax)
+			err = w.resume(ctx, w.stale && w.grant.Waited && failure == nil && !w.inParts && w.changes.Len() <= resumedMax)
 		}
 		switch {
 		case err != nil:
@@ -102,23 +104,58 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 			return result, w.finish(ctx, ran, &result)
 		}
 		// A write by key is as well run again, unless it would compute something else.
-		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !t.Dangles()
+		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !(w.inParts && w.step.Plan.Upserts()) && !t.Dangles()
 		if done, err := w.moveOn(ctx, keeps); done || err != nil {
 			return result, err
 		}
 	}
 }
 
-// record runs operations under the session's environment, and returns what they did to rows.
-func (t *Transaction) record(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
+// record runs operations of the write, and keeps what they did to rows.
+func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
+	t := w.tx
+	w.finder, w.inParts = rowlocks.Finder{Scope: t.scope(w.portal.Plan)}, false
+	w.step.Spilled, w.step.Tables = script.Spilled{}, nil
+	result, w.changes, err = t.record(ctx, w.step, w.portal.expand(operations), func(part sqlfsm.Changes) error {
+		w.inParts = true
+		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
+	})
+	return result, err
+}
+
+// record runs operations under the session's environment, and returns what they did to rows. Where that is too much for
+// the memory, it is the rest of what part was given.
+func (t *Transaction) record(ctx context.Context, st *script.Step, operations source, part func(sqlfsm.Changes) error) (result raftlog.StatementResult, changes sqlfsm.Changes, err error) {
 	t.equipSession(st.Catalog)
 	t.space.Deferred = t.deferredKeys(st.Catalog)
-	t.space.Record()
-	if result, err = t.run(ctx, st, operations); t.space == nil {
+	t.space.Record(int(t.rowsBytes()), part)
+	if result, err = t.runEach(ctx, st, operations); t.space == nil {
 		return result, changes, err
 	}
-	changes, full := t.space.Changes()
-	return result, changes, cmp.Or(full, err)
+	changes, failure := t.space.Changes()
+	if failure != nil { // it may have come too late to end the operation
+		t.loseWorkspace()
+	}
+	return result, changes, cmp.Or(failure, err)
+}
+
+// spillRows gives a step a part of what it does.
+func (t *Transaction) spillRows(st *script.Step, part sqlfsm.Changes) error {
+	operations, err := t.rowOperations(st, part)
+	if err != nil {
+		return err
+	}
+	return t.script.SpillRows(t.ownSpace(), st, operations)
+}
+
+// rowOperations returns those of some changes, and adds their tables to a step.
+func (t *Transaction) rowOperations(st *script.Step, changes sqlfsm.Changes) ([]raftlog.Operation, error) {
+	for _, table := range changes.Tables {
+		if !slices.Contains(st.Tables, table.Relation) {
+			st.Tables = append(slices.Clip(st.Tables), table.Relation)
+		}
+	}
+	return t.space.RowOperations(changes, st.Number)
 }
 
 // dependsOnData tells whether a statement that failed so might not on another state.
@@ -141,7 +178,7 @@ func (w *writing) doubt(ctx context.Context, empty bool) (stale bool, err error)
 // that their last holders have changed something that the state does not have.
 func (w *writing) lock(ctx context.Context, failure error) (stale bool, err error) {
 	t, p := w.tx, w.portal.Plan
-	f := rowlocks.Finder{Scope: t.scope(p)}
+	f := &w.finder
 	violation := rowlocks.Violation(failure)
 	if err = f.Find(w.changes, violation); err == nil {
 		w.obstacles, err = f.InTheWay(violation)
@@ -312,11 +349,8 @@ func (t *Transaction) takeRows(st *script.Step, changes sqlfsm.Changes) (err err
 	if changes.Foreign {
 		return pgerr.Unsupported("a statement that changes a system table and other tables is not supported")
 	}
-	if st.Operations, err = t.space.RowOperations(changes, st.Number); err != nil {
+	if st.Operations, err = t.rowOperations(st, changes); err != nil {
 		return err
-	}
-	for _, table := range changes.Tables {
-		st.Tables = append(st.Tables, table.Relation)
 	}
 	st.Notified, st.Open = append(st.Notified, changes.Notified...), t.space.Conn.DeferredForeignKeys()
 	st.Sequences, err = t.movedSequences()
@@ -325,7 +359,7 @@ func (t *Transaction) takeRows(st *script.Step, changes sqlfsm.Changes) (err err
 
 // push adds a step to the script, unless nothing is left of it.
 func (t *Transaction) push(st *script.Step) {
-	if len(st.Operations)+len(st.Notified)+len(st.Sequences)+len(st.Reads) > 0 {
+	if st.Operates() || len(st.Notified)+len(st.Sequences)+len(st.Reads) > 0 {
 		t.script.Push(st)
 	}
 }
@@ -342,6 +376,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		st.Operations, fill = st.Operations[:last:last], st.Operations[last:]
 	}
 	t.equipLog(st)
+	t.space.Conn.SpillTo(t.maintenanceSpace())
 	if result, err = t.run(ctx, st, st.Operations); err != nil {
 		return result, err
 	}
@@ -350,7 +385,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	rows := t.step(p, script.Rows)
 	rows.Catalog, fill[0].Statement = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog), rows.Number
-	result, changes, err := t.record(ctx, rows, fill)
+	result, changes, err := t.record(ctx, rows, allOf(fill), func(part sqlfsm.Changes) error { return t.spillRows(rows, part) })
 	if err == nil {
 		err = t.takeRows(rows, changes)
 	}
@@ -388,12 +423,4 @@ func (t *Transaction) runCalling(ctx context.Context, p *Portal) (result raftlog
 	}
 	t.push(st)
 	return result, nil
-}
-
-// checkRoom refuses more steps where the script has all the memory that it may.
-func (t *Transaction) checkRoom() error {
-	if t.script.Bytes() > t.settings.WorkspaceBytes {
-		return sqlfsm.ErrTooManyRows
-	}
-	return nil
 }

@@ -108,9 +108,6 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	if t.unseen > to.steps {
-		t.unseen = 0
-	}
 	t.releaseAdvisory(to.advisory)
 	t.locks.Cut(to.locks)
 	t.savepoints, t.listens = t.savepoints[:at+1], t.listens[:to.listens]

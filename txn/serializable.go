@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
@@ -93,7 +94,7 @@ func (t *Transaction) noteRead(st *script.Step, ran []raftlog.Operation) {
 
 // recheck runs the statement of a step again. It must show its client the same, and change the same rows.
 func (t *Transaction) recheck(ctx context.Context, st *script.Step) error {
-	if st.Recheck == nil {
+	if st.Recheck == nil || !st.Spilled.Empty() {
 		return script.Conflict(st)
 	}
 	defer func(now *settings.State) { t.settings = now }(t.settings)
@@ -102,7 +103,7 @@ func (t *Transaction) recheck(ctx context.Context, st *script.Step) error {
 	for i := range again {
 		again[i].Returns = again[i].Returns || again[i].Read
 	}
-	_, changes, err := t.record(ctx, st, again)
+	_, changes, err := t.record(ctx, st, allOf(again), func(sqlfsm.Changes) error { return script.Conflict(st) })
 	if err != nil {
 		if dependsOnData(err) {
 			return script.Conflict(st)
@@ -239,12 +240,5 @@ func (t *Transaction) wake() {
 	if t.reads.asleep != nil {
 		t.reads.asleep.Stop()
 		t.reads.asleep = nil
-	}
-}
-
-// land lets those go first who hold what they have read of the tables that the transaction changes.
-func (t *Transaction) land(ctx context.Context) {
-	if tables := t.script.Written(); len(tables) > 0 && t.reads.held == 0 {
-		t.ask(ctx, locks.OnTables(tables, locks.Landing))
 	}
 }

@@ -96,7 +96,7 @@ func (t *Transaction) enter(ctx context.Context) error {
 
 // move puts what the transaction did on the newest state. Queries that read the workspace keep that one.
 func (t *Transaction) move(ctx context.Context) (err error) {
-	if t.space == nil || len(t.space.open) > 0 {
+	if t.space == nil || len(t.space.open) > 0 || t.space.Grown() {
 		t.closeSpace()
 		t.space, err = t.openSpace(ctx, nil)
 	} else if err = t.space.Rebase(); err != nil {

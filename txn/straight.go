@@ -104,7 +104,10 @@ func answer(writes []heldWrite, results []raftlog.StatementResult, failure error
 func (t *Transaction) commitHeld(ctx context.Context) error {
 	for range replansMax {
 		before := len(t.locks.Items())
-		if !t.lockStraight(ctx) {
+		if err := t.land(ctx); err != nil {
+			return err
+		}
+		if !t.lockStraight() {
 			t.locks.Cut(before)
 			return t.commitFlushed(ctx)
 		}
@@ -152,8 +155,7 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 }
 
 // lockStraight takes the locks that the held writes need to go straight to the log, if that needs no wait.
-func (t *Transaction) lockStraight(ctx context.Context) bool {
-	t.land(ctx)
+func (t *Transaction) lockStraight() bool {
 	for _, w := range t.held {
 		items := w.portal.Plan.StraightLocks
 		if t.changesSchema() {
@@ -189,6 +191,7 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 			return answer(writes, results, err)
 		}
 		t.closeSpace()
+		t.script.Close()
 		t.script = script.Script{}
 		t.locks.Cut(before)
 	}

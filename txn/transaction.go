@@ -57,10 +57,10 @@ type Transaction struct {
 	space *space        // nil before the first statement that needs it, and after its loss
 	left  []*space      // earlier ones, which queries may still read
 	state raftlog.Index // that the script has run on last; 0 before the first workspace
-	// unseen is how many steps the workspace has to run before it is used again: the last
-	// of them is a large COPY, whose rows came through the log. It is 0 where there is none.
-	unseen int
-	reader *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
+	// standing says that the node has kept its locks since before the first workspace.
+	standing raftlog.Condition
+	pasts    []*Past        // that are not closed
+	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
 	// it has looked for such changes (meetOthers).
 	unmet bool
@@ -97,6 +97,7 @@ func (t *Transaction) release(committed bool) {
 	t.node.Xacts.Release(t.xact)
 	t.host.Ended(committed)
 	t.closeAll()
+	t.script.Close()
 	t.endExports()
 	if t.reader != nil {
 		t.reader.Release()

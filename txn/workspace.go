@@ -44,12 +44,16 @@ func (s *space) close() {
 // openSpace opens a workspace in the state of a reader, or in the newest.
 func (t *Transaction) openSpace(ctx context.Context, at *sqlfsm.Reader) (*space, error) {
 	w, err := t.node.Store.Workspace(ctx, sqlfsm.WorkspaceConfig{
-		Moment: t.moment, Settings: t.entrySettings(t.settings, false), MemoryLimit: t.settings.WorkspaceBytes, At: at,
+		Moment: t.moment, Settings: t.entrySettings(t.settings, false), Space: t.ownSpace(), PagesBytes: t.pagesBytes(), At: at,
 	})
 	if err != nil {
 		return nil, err
 	}
+	if t.standing.Relation == 0 {
+		t.standing, _ = t.locks.Standing()
+	}
 	w.DrawFrom(t.drawValue)
+	w.Conn.SpillTo(t.Space())
 	return &space{Workspace: w, sequences: w.Env.Sequences}, nil
 }
 
@@ -75,24 +79,40 @@ func (t *Transaction) closeAll() {
 	t.left = nil
 }
 
-// stands tells whether there is a workspace that has seen all that the transaction did.
-func (t *Transaction) stands() bool { return t.space != nil && t.unseen == 0 }
+// stands tells whether there is a workspace. It has all that the transaction did.
+func (t *Transaction) stands() bool { return t.space != nil }
 
-// inWorkspace tells whether the transaction has done something in a workspace, or will have to.
-func (t *Transaction) inWorkspace() bool { return t.space != nil || t.unseen > 0 || t.state != 0 }
+// inWorkspace tells whether the transaction has done something in a workspace.
+func (t *Transaction) inWorkspace() bool { return t.space != nil || t.state != 0 }
 
 // run runs operations of a step, whose digests become what they must give when they run again.
-// SQLite ends the whole transaction when a write is interrupted or runs out of memory: the
+// SQLite ends the whole transaction when a write is interrupted or a temporary file fails: the
 // workspace is dropped then, and made again by ROLLBACK TO.
-func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
+func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raftlog.Operation) (raftlog.StatementResult, error) {
+	return t.runEach(ctx, st, allOf(operations))
+}
+
+// source gives do one operation after the other.
+type source func(do func(*raftlog.Operation) error) error
+
+func allOf(operations []raftlog.Operation) source {
+	return func(do func(*raftlog.Operation) error) (err error) {
+		for i := 0; err == nil && i < len(operations); i++ {
+			err = do(&operations[i])
+		}
+		return err
+	}
+}
+
+// runEach is run for operations that need not be in memory together.
+func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations source) (result raftlog.StatementResult, err error) {
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	for i := range operations {
-		op := &operations[i]
+	err = operations(func(op *raftlog.Operation) error {
 		got, err := t.space.Run(op)
 		if err != nil {
-			return result, t.workspaceFailed(ctx, err)
+			return t.workspaceFailed(ctx, err)
 		}
 		if op.Counts || op.Returns { // the client is shown nothing of the others
 			op.Expect = got.Digest
@@ -103,8 +123,9 @@ func (t *Transaction) run(ctx context.Context, st *script.Step, operations []raf
 		if op.Returns {
 			result.Rows = got.Rows
 		}
-	}
-	return result, nil
+		return nil
+	})
+	return result, err
 }
 
 // running makes a step the one that draws from sequences, until done is called.

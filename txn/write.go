@@ -87,7 +87,7 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	if err := t.workAhead(ctx, p); err != nil {
 		return result, false, err
 	}
-	if t.writeWay(p.Plan, hold != nil) == writeStraight {
+	if t.writeWay(p.Plan, hold != nil && !p.long && p.copied.rows == 0) == writeStraight {
 		t.hold(p, hold())
 		return result, true, nil
 	}
@@ -100,7 +100,7 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 
 // writeNow runs a write in the workspace, as a whole or row by row.
 func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if err := t.checkRoom(); err != nil {
+	if err := t.makeRoom(); err != nil {
 		return result, err
 	}
 	if s, ok := p.Plan.Raw.Stmt.(*ast.NotifyStmt); ok { // it depends on no data

@@ -48,7 +48,7 @@ COMMIT;`,
 				"INSERT INTO other SELECT count(*) FROM big; COMMIT; SELECT n FROM other;",
 			"BEGIN\n0\nCOPY 250000\nINSERT 0 1\nCOMMIT\n750000\n",
 		},
-		{"duplicates", "BEGIN;\n" + manyRows(1) + "SELECT 1 FROM big LIMIT 1; COMMIT;", "BEGIN\nCOPY 250000\nERROR:  23505\nROLLBACK\n"},
+		{"duplicates", "BEGIN;\n" + manyRows(1) + "COMMIT;", "BEGIN\nERROR:  23505\nROLLBACK\n"},
 		{"undone", "BEGIN; SAVEPOINT a;\n" + manyRows(2_000_001) + "ROLLBACK TO a; SELECT count(*) FROM big; COMMIT;", "BEGIN\nSAVEPOINT\nCOPY 250000\nROLLBACK\n750000\nCOMMIT\n"},
 		{
 			"before a savepoint", "BEGIN;\n" + manyRows(2_000_001) +
@@ -56,8 +56,8 @@ COMMIT;`,
 			"BEGIN\nCOPY 250000\nSAVEPOINT\nDELETE 1000000\nROLLBACK\n1000000\nROLLBACK\n",
 		},
 		{
-			"no memory", "SET polyreme.workspace_mem = '1MB'; BEGIN;\n" + manyRows(2_000_001) + "SELECT count(*) FROM big; ROLLBACK;",
-			"SET\nBEGIN\nCOPY 250000\nERROR:  53200\nROLLBACK\n",
+			"little memory", "SET polyreme.workspace_mem = '1MB'; BEGIN;\n" + manyRows(2_000_001) + "SELECT count(*) FROM big; ROLLBACK;",
+			"SET\nBEGIN\nCOPY 250000\n1000000\nROLLBACK\n",
 		},
 		{"nothing left", "SELECT count(*) FROM big;", "750000\n"},
 	} {

@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/internal/sqltest"
 	"polyreme/raftlog"
@@ -51,6 +54,56 @@ func TestSimulationOfIndexBuilds(t *testing.T) {
 
 // interruptBuild runs a statement that builds an index, with a fault when that has so many keys.
 func (c *cluster) interruptBuild(random *rand.Rand, sql string, fault, keys int) {
+	writes := rand.New(rand.NewPCG(random.Uint64(), 0))
+	c.interrupt(random, sql, fault, keys, "SELECT count(*) FROM pg_class WHERE relname = 'built'", func(writer *pgconn.PgConn) {
+		sqltest.Run(writer, fmt.Sprintf("UPDATE register SET word = md5(word), n = %d WHERE id = %d", writes.IntN(7), 1+writes.IntN(indexedRows)))
+	})
+	c.want(c.leader(), "DROP INDEX IF EXISTS built; ALTER TABLE register ALTER word DROP NOT NULL", "")
+}
+
+// TestSimulationOfLargeTransactions does the same to transactions whose tables are replaced. Others insert meanwhile.
+func TestSimulationOfLargeTransactions(t *testing.T) {
+	const table = `DROP TABLE IF EXISTS register, twin; CREATE TABLE register (id int PRIMARY KEY, word text UNIQUE, n int);
+		INSERT INTO register SELECT n, md5(n::text), 0 FROM generate_series(1, 300) n`
+	// done is 1 if all of a statement has happened and 0 if nothing has. records are those that it sends.
+	statements := []struct {
+		sql, done string
+		records   int
+	}{
+		{"UPDATE register SET n = 1, word = word || 'x' WHERE id > 0", "SELECT sum(n) / 300 + sum(n) % 300 * 2 FROM register", 600},
+		{"INSERT INTO register SELECT n, n, 1 FROM generate_series(301, 600) n", "SELECT sum(n) / 300 + sum(n) % 300 * 2 FROM register", 1200},
+		{"ALTER TABLE register ALTER n TYPE text USING 1 - n", "SELECT min(n) FROM register WHERE id > 0", 600},
+		{
+			"BEGIN; CREATE TABLE twin AS SELECT * FROM register WHERE id > 0; ALTER TABLE twin ADD PRIMARY KEY (word); UPDATE register SET n = 1 WHERE id = 1; COMMIT",
+			"SELECT (count(*) + (SELECT n FROM register WHERE id = 1) * 3) / 4 + count(*) * (SELECT 1 - n FROM register WHERE id = 1) * 2 FROM pg_class WHERE relname = 'twin'", 600,
+		},
+	}
+	forSeeds(t, func(t *testing.T, seed int64, dir string) {
+		synctest.Test(t, func(t *testing.T) {
+			c, random := newCluster(t, dir, nodes), rand.New(rand.NewPCG(uint64(seed), 12))
+			defer c.close()
+			c.repair()
+			c.slowDown(random)
+			for round := range 12 {
+				c.want(c.leader(), table, "")
+				s, tried, inserted := statements[(round+round/4+int(seed))%len(statements)], 0, []string{"1"}
+				c.interrupt(random, s.sql, round%4, []int{0, s.records / 2, s.records - 150}[round/4], s.done, func(writer *pgconn.PgConn) {
+					if tried++; sqltest.Run(writer, fmt.Sprintf("INSERT INTO register (id) VALUES (%d)", -tried)) == "" {
+						inserted = append(inserted, strconv.Itoa(-tried))
+					}
+				})
+				if there := c.number("SELECT count(*) FROM register WHERE id IN (" + strings.Join(inserted, ", ") + ")"); there != len(inserted) {
+					t.Errorf("beside %s: %d of %d acknowledged rows are there", s.sql, there, len(inserted))
+				}
+			}
+			c.checkNoLocks()
+		})
+	})
+}
+
+// interrupt runs a statement that sends keys or rows ahead, with a fault when a node has so many of them. done is a query
+// that gives 1 if the statement has happened, else 0. Another client calls write again and again.
+func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done string, write func(*pgconn.PgConn)) {
 	leader, home := c.leader(), c.members[random.IntN(nodes)]
 	client, writer := c.session(home), c.session(c.members[(index(c.members, home)+1)%nodes])
 	client.must(littleMemory)
@@ -61,10 +114,9 @@ func (c *cluster) interruptBuild(random *rand.Rand, sql string, fault, keys int)
 		defer close(ended)
 		answer = sqltest.Run(client.PgConn, sql)
 	})
-	writes := rand.New(rand.NewPCG(random.Uint64(), 0))
 	running.Go(func() {
 		for !isClosed(ended) && !writer.IsClosed() {
-			sqltest.Run(writer.PgConn, fmt.Sprintf("UPDATE register SET word = md5(word), n = %d WHERE id = %d", writes.IntN(7), 1+writes.IntN(indexedRows)))
+			write(writer.PgConn)
 			time.Sleep(20 * time.Millisecond)
 		}
 	})
@@ -92,11 +144,12 @@ func (c *cluster) interruptBuild(random *rand.Rand, sql string, fault, keys int)
 	writer.Close(context.Background())
 	time.Sleep(3 * time.Second)
 
-	there := c.number("SELECT count(*) FROM pg_class WHERE relname = 'built'") == 1
-	c.t.Logf("fault %d at %d keys of %s: %q, index %v", fault, keys, sql, answer, there)
+	outcome := c.number(done)
+	there := outcome == 1
+	c.t.Logf("fault %d at %d keys of %s: %q, done %v", fault, keys, sql, answer, there)
 	unknown, mustSucceed := answer == "ERROR conn closed" || answer == "ERROR 08007", fault == 2 && home != leader
-	if right := answer == "" && there || answer == "ERROR 40001" && !there || unknown; !right || mustSucceed && answer != "" {
-		c.t.Errorf("fault %d at %d keys: %s has answered %q, and the index is there: %v", fault, keys, sql, answer, there)
+	if right := answer == "" && there || answer == "ERROR 40001" && !there || unknown; !right || outcome > 1 || mustSucceed && answer != "" {
+		c.t.Errorf("fault %d at %d keys: %s has answered %q, and is done: %d", fault, keys, sql, answer, outcome)
 	}
 	c.compare()
 	for _, m := range c.members {
@@ -105,7 +158,6 @@ func (c *cluster) interruptBuild(random *rand.Rand, sql string, fault, keys int)
 			c.t.Errorf("fault %d at %d keys of %s: %s has %s things left of the build, and says %.200s", fault, keys, sql, m.name, left, says)
 		}
 	}
-	c.want(home, "DROP INDEX IF EXISTS built; ALTER TABLE register ALTER word DROP NOT NULL", "")
 }
 
 func isClosed(c <-chan struct{}) bool {
@@ -117,16 +169,18 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// builtKeys returns how many keys a node has of the index that is being built, -1 before the build.
-func (m *member) builtKeys() int {
-	switch table := m.ask("SELECT min(name) FROM sqlite_schema WHERE type = 'table' AND name LIKE 'polyreme_build%'"); {
-	case table == "":
+// builtKeys returns how many keys or rows a node has of what is being built, -1 before the build.
+func (m *member) builtKeys() (keys int) {
+	tables := m.ask("SELECT group_concat(name) FROM sqlite_schema WHERE type = 'table' AND name LIKE 'polyreme_build%'")
+	if tables == "" {
 		return -1
-	case strings.HasSuffix(table, "_changed"):
-		return 0
-	default:
-		return number(m.ask("SELECT count(*) FROM " + table))
 	}
+	for table := range strings.SplitSeq(tables, ",") {
+		if !strings.HasSuffix(table, "_changed") {
+			keys += number(m.ask("SELECT count(*) FROM " + table))
+		}
+	}
+	return keys
 }
 
 // A node of format 5 would stop at the entries of a build.
@@ -148,7 +202,7 @@ func TestIndexBuildBesideFormat5(t *testing.T) {
 		client := c.session(c.members[1])
 		defer client.Close(context.Background())
 		client.must(indexedTable + ";" + littleMemory)
-		for _, sql := range buildStatements {
+		for _, sql := range append(buildStatements, "BEGIN; UPDATE register SET word = word || 'x'; CREATE INDEX built ON register (n); COMMIT") {
 			before := c.members[1].run.Store().AppliedIndex()
 			client.must(sql)
 			if entries := c.members[1].run.Store().AppliedIndex() - before; entries > 10 {

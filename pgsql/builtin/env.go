@@ -37,9 +37,8 @@ type Env struct {
 	Notifier     Notifier
 	Transactions Transactions
 
-	// Changed has the rows (by rowid) that the running statement has inserted, or updated
-	// (true), where it calls UpdateOnce or RowUpdated.
-	Changed map[int64]bool
+	// Changed has the rows that the running statement has inserted or updated, where it calls UpdateOnce or RowUpdated.
+	Changed ChangedRows
 	// Rival is told of each row (by rowid) that ON CONFLICT meets and leaves as it is. It may be nil.
 	Rival func(row int64)
 	// Claims is set while a query runs whose rows are locked.

@@ -69,14 +69,15 @@ func registerPlanner(r *registry) {
 		return types.TextValue(""), nil // no rowid: SQLite refuses the row
 	})
 	r.supportVolatile(UpdateOnce, false, func(e *Env, a []types.Value) (types.Value, error) {
-		if _, changed := e.Changed[a[0].Int64()]; changed {
+		if changed, _ := e.Changed.has(a[0].Int64()); changed {
 			return types.Value{}, pgerr.New(pgerr.CardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time").
 				WithHint("Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
 		}
 		return types.BoolValue(true), nil
 	})
 	r.supportVolatile(RowUpdated, false, func(e *Env, a []types.Value) (types.Value, error) {
-		return types.BoolValue(e.Changed[a[0].Int64()]), nil
+		_, updated := e.Changed.has(a[0].Int64())
+		return types.BoolValue(updated), nil
 	})
 	r.supportVolatile(Rival, false, func(e *Env, a []types.Value) (types.Value, error) {
 		if e.Rival != nil {
@@ -168,4 +169,24 @@ func sampled(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(float64(lot) < percent/100*(1<<32)), nil
 	}
 	return types.Value{}, pgerr.New(pgerr.InvalidTablesampleArgument, "sample percentage must be between 0 and 100")
+}
+
+// ChangedRows has two bits for each rowid, in groups of 64. It may be nil.
+type ChangedRows map[int64]struct{ changed, updated uint64 }
+
+// Add notes a row that was inserted or updated.
+func (c *ChangedRows) Add(rowid int64, updated bool) {
+	if *c == nil {
+		*c = ChangedRows{}
+	}
+	group, bit := (*c)[rowid>>6], uint64(1)<<(rowid&63)
+	if group.changed, group.updated = group.changed|bit, group.updated&^bit; updated {
+		group.updated |= bit
+	}
+	(*c)[rowid>>6] = group
+}
+
+func (c ChangedRows) has(rowid int64) (changed, updated bool) {
+	group, bit := c[rowid>>6], uint64(1)<<(rowid&63)
+	return group.changed&bit != 0, group.updated&bit != 0
 }

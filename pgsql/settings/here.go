@@ -60,7 +60,7 @@ func own() []*Parameter {
 		{
 			Name: "polyreme.workspace_mem", Default: "262144", Kind: Integer, Category: category, Unit: "kB", Min: 1024, Max: maxInt,
 			keep:    func(s *State, _ *Parameter, value string) { s.WorkspaceBytes = integer(value) << 10 },
-			Context: User, Description: "Sets how much memory the uncommitted pages of one transaction may take.",
+			Context: User, Description: "Sets how much memory one transaction may take before it uses temporary files.",
 		},
 		{
 			Name: "auto_explain.log_min_duration", Default: "-1", Kind: Integer, Category: category, Unit: "ms", Min: -1, Max: maxInt,

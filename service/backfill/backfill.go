@@ -28,12 +28,13 @@ type Filler struct {
 	Store   *sqlfsm.Store
 	Logger  *slog.Logger
 
-	done uint64 // the version of the schema for which nothing is left to do
+	done uint32 // the schema cookie for which nothing is left to do; it moves, too, where a table is replaced
 }
 
 // Fill fills the indexes of cat, until something is in the way. It is to be called again and again.
 func (f *Filler) Fill(ctx context.Context, cat *catalog.Catalog) {
-	if f.done == cat.Version {
+	cookie := f.Store.SchemaCookie()
+	if f.done == cookie || cat.Version != uint64(f.Store.SchemaVersion()) {
 		return
 	}
 	for _, r := range cat.Relations() {
@@ -45,7 +46,7 @@ func (f *Filler) Fill(ctx context.Context, cat *catalog.Catalog) {
 			return
 		}
 	}
-	f.done = cat.Version
+	f.done = cookie
 }
 
 func (f *Filler) fill(ctx context.Context, cat *catalog.Catalog, index *catalog.Relation) error {

@@ -99,15 +99,22 @@ func (r *run) frames(c *plan.RowChange, rows [][]types.Value) (frames []frame, e
 
 // findCopied gives the rows of COPY their defaults.
 func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
-	for row := range r.copied {
-		copy(r.params, row)
-		one, err := r.query(c.Find, nil)
-		if err != nil {
-			return nil, err
+	err = r.portal.Copied(func(values []types.Value, count int) error {
+		for i, width := 0, len(values)/count; i < count; i++ {
+			copy(r.params, values[i*width:(i+1)*width])
+			one, err := r.query(c.Find, nil)
+			if err != nil {
+				return err
+			}
+			rows = append(rows, one...)
 		}
-		rows = append(rows, one...)
-	}
-	return rows, nil
+		if r.bytes += types.Footprint(values); r.bytes > r.tx.Settings().WorkspaceBytes {
+			return sqlfsm.ErrTooManyRows
+		}
+		return nil
+	})
+	r.bytes = 0 // their frames count
+	return rows, err
 }
 
 // findLocked is find for rows that are there: its query locks them.
@@ -382,7 +389,7 @@ func (r *run) lateConflict(of *plan.RowChange, rows []plans.Row, refusal error) 
 func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
 	p := &txn.Portal{Plan: r.plan.OfPart(of.Write)}
 	err := r.tx.Change(r.ctx, p, of, rows)
-	if sqlfsm.RowDiffers(err) && r.tx.ChangedSince(r.began, p.Plan) {
+	if sqlfsm.RowDiffers(err) && r.past.ChangedByOthers(p.Plan) {
 		return pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %sd was already modified by an operation triggered by the current command",
 			strings.ToLower(of.Event.Operation())).
 			WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")

@@ -13,7 +13,6 @@ package rowwise
 
 import (
 	"context"
-	"iter"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
@@ -37,10 +36,9 @@ type run struct {
 	call   Caller
 	plan   *plans.Plan
 	params []types.Value
-	copied iter.Seq[[]types.Value] // the rows of COPY
-	began  int                     // txn.Transaction.Changes
-	past   *txn.Past               // what sub-queries see
-	bytes  int64                   // that rows take
+	portal *txn.Portal // with the rows of COPY
+	past   *txn.Past   // what sub-queries see
+	bytes  int64       // that rows take
 
 	changed   map[place]bool // no row changes twice
 	postponed []event        // rows that are not written yet
@@ -52,10 +50,10 @@ type run struct {
 // Run runs the write of p in a transaction.
 func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
 	r := &run{
-		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, copied: p.Copied,
+		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
 		changed: map[place]bool{}, subjects: map[subject]*statement{},
 	}
-	r.params, r.began = make([]types.Value, r.Params), r.tx.Changes()
+	r.params = make([]types.Value, r.Params)
 	r.past = tx.Past()
 	defer r.past.Close()
 	if p.Plan.Kind != plan.Copy {

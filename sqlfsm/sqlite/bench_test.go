@@ -199,7 +199,7 @@ func BenchmarkTransaction(b *testing.B) {
 
 func BenchmarkWorkspace(b *testing.B) {
 	w := benchFile(b)
-	o, c := openWorkspace(b, w.Path(), 64<<20)
+	o, c := openWorkspace(b, w.Path())
 	x := newTransaction(b, c)
 	b.ResetTimer()
 	for i := range b.N {
@@ -212,7 +212,7 @@ func BenchmarkWorkspace(b *testing.B) {
 // which makes the workspace drop its page cache.
 func BenchmarkWorkspaceAfterWrites(b *testing.B) {
 	w := benchFile(b)
-	o, c := openWorkspace(b, w.Path(), 64<<20)
+	o, c := openWorkspace(b, w.Path())
 	x := newTransaction(b, c)
 	up, err := w.Prepare("UPDATE t SET f=f+1 WHERE id=?1")
 	must(b, err)

@@ -19,7 +19,7 @@ func (c *Conn) CreateCollation(name string, compare func(a, b []byte) int) error
 	f := func(_ *libc.TLS, _ uintptr, n1 int32, p1 uintptr, n2 int32, p2 uintptr) (r int32) {
 		defer func() {
 			if e := recover(); e != nil {
-				c.failLater(panicError(e))
+				c.FailLater(panicError(e))
 				r = 0
 			}
 		}()

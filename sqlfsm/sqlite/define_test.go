@@ -148,7 +148,7 @@ func TestOthersAreNotParsed(t *testing.T) {
 		"CREATE TABLE t2 (c1 INTEGER PRIMARY KEY, c2 INT) STRICT; CREATE INDEX i2 ON t2(c2); CREATE TABLE t3 (c1 INT) STRICT"), writer.Commit()); err != nil {
 		t.Fatal(err)
 	}
-	overlay := NewOverlay(pin, 1<<20)
+	overlay := NewOverlay(pin)
 	workspace, err := overlay.Open(Config{Schema: log})
 	if err != nil {
 		t.Fatal(err)

@@ -71,9 +71,6 @@ const (
 	Interrupted
 	// Schema: the schema changed underneath; prepare again.
 	Schema
-	// WorkspaceFull: a workspace has reached its memory limit. Its transaction
-	// is rolled back.
-	WorkspaceFull
 )
 
 // String names the class.
@@ -95,8 +92,6 @@ func Classify(err error) Class {
 		return Deterministic
 	case errors.Is(err, errNoMemory):
 		return LocalFault
-	case errors.Is(err, ErrWorkspaceFull):
-		return WorkspaceFull
 	case errors.Is(err, ErrInterrupted):
 		return Interrupted
 	}

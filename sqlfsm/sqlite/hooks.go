@@ -195,7 +195,7 @@ func (h *Change) value(rc int32) types.Value {
 
 // SetChangeHook calls hook before each row that a statement of the connection
 // inserts, updates or deletes, in tables with a rowid (SQLite's
-// preupdate hook); nil removes it. The hook must not use the connection. While
+// preupdate hook); nil removes it. The hook may run queries, and nothing else. While
 // a hook is set, "DELETE FROM t" without WHERE goes row by row.
 func (c *Conn) SetChangeHook(hook func(*Change)) {
 	c.hooks.change = hook
@@ -215,7 +215,7 @@ func (c *Conn) HasChangeHook() bool { return c.hooks.change != nil }
 func (c *Conn) preupdate(_ *libc.TLS, _, _ uintptr, op int32, _, table uintptr, oldRow, newRow int64) {
 	defer func() {
 		if e := recover(); e != nil {
-			c.failLater(panicError(e))
+			c.FailLater(panicError(e))
 		}
 	}()
 	if at[lib.TPreUpdate](at[lib.Tsqlite3](c.db).FpPreUpdate).FpPk != 0 { // the table of an inverted index
@@ -225,9 +225,9 @@ func (c *Conn) preupdate(_ *libc.TLS, _, _ uintptr, op int32, _, table uintptr, 
 	c.hooks.change(&c.hooks.row)
 }
 
-// failLater ends the running statement from a callback that has no result: it
+// FailLater ends the running statement from a callback that has no result: it
 // fails with err at SQLite's next check for interrupts.
-func (c *Conn) failLater(err error) {
+func (c *Conn) FailLater(err error) {
 	c.fault = err
 	lib.Xsqlite3_interrupt(c.tls, c.db)
 }

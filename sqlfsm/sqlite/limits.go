@@ -96,10 +96,6 @@ func (c *Conn) tick() int32 {
 		c.fault = ErrInterrupted
 		return 1
 	}
-	if c.overlay != nil && c.overlay.full() {
-		c.fault = c.overlay.fullError()
-		return 1
-	}
 	if at[lib.Tsqlite3](c.db).FpParse != 0 {
 		return 0 // a statement is compiled: only nodes that do not have it in their cache do that
 	}

@@ -7,8 +7,6 @@ import (
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
-
-	"polyreme/pgwire/pgerr"
 )
 
 // A workspace: a private, writable view of a read snapshot
@@ -33,8 +31,8 @@ import (
 //     believes that it reads. This matters for ROLLBACK, too: with writeLock
 //     set, sqlite3WalUndo would clean up the hash tables of the shared
 //     wal-index behind the real writer's back.
-//  2. Spilling: PRAGMA cache_spill=OFF. What bounds the memory is the progress
-//     handler, which compares the changed pages with the limit.
+//  2. Spilling: PRAGMA cache_spill=OFF. Changed pages that are too many go to
+//     a temporary file instead (overflow.go).
 //  3. COMMIT: a commit hook refuses it, and SQLite rolls back.
 //
 // Outside a workspace transaction Wal.readOnly is set, so that a stray write
@@ -50,31 +48,18 @@ import (
 // The fields touched are those of the pinned version of modernc.org/sqlite;
 // the compiler checks their names, overlay_test.go their meaning.
 
-var (
-	// ErrWorkspaceFull is within the error of a statement that drove a
-	// workspace over its memory limit. The workspace's transaction is rolled
-	// back. It is also a *pgerr.Error (53200) for the client.
-	ErrWorkspaceFull = errors.New("workspace memory is exhausted")
-
-	errWorkspaceCommit = errors.New("a workspace cannot commit")
-)
-
-// workspaceFullError gives the client 53200 and matches ErrWorkspaceFull.
-type workspaceFullError struct{ client *pgerr.Error }
-
-func (e workspaceFullError) Error() string   { return e.client.Message }
-func (e workspaceFullError) Unwrap() []error { return []error{ErrWorkspaceFull, e.client} }
+var errWorkspaceCommit = errors.New("a workspace cannot commit")
 
 // Overlay makes a connection a workspace. It belongs to the goroutine of its
 // connection.
 type Overlay struct {
-	pin      *Conn
-	memLimit int64
-	conn     *Conn
+	pin  *Conn
+	conn *Conn
 
 	cookie uint32 // of the snapshot's schema; 0 not known
 
 	memory uintptr // an overlayMemory
+	overflow
 }
 
 // overlayMemory is what SQLite reads, in C memory, while the connection is open.
@@ -90,14 +75,9 @@ type indexHead struct {
 	checkpoint lib.TWalCkptInfo
 }
 
-// NewOverlay returns a workspace on the file of pin, which may use about
-// memLimit bytes for changed pages: the limit is checked every 250 steps of
-// SQLite's machine, so a single large value may exceed it for a moment, and
-// what a sort or a savepoint keeps besides is not counted. While pin is in a read transaction the
+// NewOverlay returns a workspace on the file of pin. While pin is in a read transaction the
 // workspace sees its snapshot, otherwise the newest commit.
-func NewOverlay(pin *Conn, memLimit int64) *Overlay {
-	return &Overlay{pin: pin, memLimit: memLimit}
-}
+func NewOverlay(pin *Conn) *Overlay { return &Overlay{pin: pin} }
 
 // Pin makes another connection to the file the pin, from the next Begin on.
 func (o *Overlay) Pin(pin *Conn) { o.pin = pin }
@@ -144,6 +124,7 @@ func (o *Overlay) attach() error {
 	}
 	wal.FreadOnly |= walReadOnly
 	o.guard(wal)
+	o.watchCache()
 	c.overlay = o
 	c.watch()
 	return o.Begin()
@@ -211,6 +192,9 @@ func (o *Overlay) guard(wal *lib.TWal) {
 // transaction (savepoints work as usual) until End or Reset.
 func (o *Overlay) Begin() error {
 	c := o.conn
+	if o.grown {
+		return errors.New("begin workspace: it has grown")
+	}
 	if err := o.beginRead(); err != nil {
 		return fmt.Errorf("begin workspace: %w", err)
 	}
@@ -329,18 +313,18 @@ func (o *Overlay) reserve(stale bool) error {
 	return err
 }
 
-// free gives back the C memory of a closed connection.
-func (o *Overlay) free() { libc.Xfree(o.conn.tls, o.memory) }
+// free gives back what a closed connection has had.
+func (o *Overlay) free() {
+	if libc.Xfree(o.conn.tls, o.memory); o.file != nil {
+		o.file.Close()
+	}
+}
 
-// full tells whether the changed pages exceed the limit.
-func (o *Overlay) full() bool { return o.ChangedBytes() > o.memLimit }
-
-// ChangedBytes returns the size of the pages that the page caches of the main
-// and the temporary database cannot give away: those changed, and the few in
-// use at the moment.
+// ChangedBytes returns about the size of the changed pages: those that are in the temporary file, and those that the
+// page caches of the main and the temporary database cannot give away.
 func (o *Overlay) ChangedBytes() int64 {
 	db := at[lib.Tsqlite3](o.conn.db)
-	var pages int64
+	pages := int64(o.stored)
 	for i := range min(int(db.FnDb), 2) {
 		tree := at[lib.TDb](db.FaDb + uintptr(i)*unsafe.Sizeof(lib.TDb{})).FpBt
 		if tree == 0 {
@@ -351,10 +335,4 @@ func (o *Overlay) ChangedBytes() int64 {
 		pages += int64(cache.FnPage) - int64(cache.FnRecyclable)
 	}
 	return pages * PageSize
-}
-
-// fullError is the error of a workspace over its limit.
-func (o *Overlay) fullError() error {
-	e := pgerr.New(pgerr.OutOfMemory, "transaction changes more than the workspace memory of %d kB", o.memLimit>>10)
-	return workspaceFullError{e.WithHint("Split the transaction into smaller ones or raise the workspace memory limit.")}
 }

@@ -10,7 +10,6 @@ import (
 	lib "modernc.org/sqlite/lib"
 
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 const accountsSQL = `
@@ -20,10 +19,10 @@ WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c WHERE i<5000)
 INSERT INTO acc SELECT i, 0, hex(i) || 'filler-filler-filler-filler' FROM c;`
 
 // openWorkspace returns a workspace on the file at path.
-func openWorkspace(t testing.TB, path string, memLimit int64) (*Overlay, *Conn) {
+func openWorkspace(t testing.TB, path string) (*Overlay, *Conn) {
 	t.Helper()
 	pin := openFile(t, path)
-	o := NewOverlay(pin, memLimit)
+	o := NewOverlay(pin)
 	c, err := o.Open(Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -40,8 +39,8 @@ func TestOverlaysAndWriterAtOnce(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
-	o1, c1 := openWorkspace(t, path, 64<<20)
-	o2, c2 := openWorkspace(t, path, 64<<20)
+	o1, c1 := openWorkspace(t, path)
+	o2, c2 := openWorkspace(t, path)
 
 	mustExec(t, c1, "UPDATE acc SET bal=bal+5 WHERE id=7")
 	mustExec(t, c2, "UPDATE acc SET bal=bal+9 WHERE id=7")
@@ -79,7 +78,7 @@ func TestOverlayNeverCommits(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
-	o, c := openWorkspace(t, path, 64<<20)
+	o, c := openWorkspace(t, path)
 	before := fileState(t, path)
 	mustExec(t, c, "UPDATE acc SET bal=1")
 	if err := c.Commit(); !errors.Is(err, errWorkspaceCommit) {
@@ -117,7 +116,7 @@ func TestOverlayDDL(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
-	o, c := openWorkspace(t, path, 64<<20)
+	o, c := openWorkspace(t, path)
 	mustExec(t, c, `CREATE TABLE t2(a INTEGER PRIMARY KEY, b TEXT) STRICT;
 		CREATE INDEX t2b ON t2(b);
 		INSERT INTO t2 SELECT id, filler FROM acc LIMIT 1000;
@@ -151,7 +150,7 @@ func TestOverlaySnapshotOfPin(t *testing.T) {
 	for range 3 {
 		mustExec(t, w, "UPDATE t SET x=x+1")
 	}
-	o := NewOverlay(pin, 1<<20)
+	o := NewOverlay(pin)
 	c, err := o.Open(Config{})
 	must(t, err)
 	defer c.Close()
@@ -174,7 +173,7 @@ func TestOverlayJoinsAPin(t *testing.T) {
 		w := openFile(t, path)
 		mustExec(t, w, "CREATE TABLE t(x, y); INSERT INTO t VALUES(0, 'x')")
 		newest := openFile(t, path)
-		o := NewOverlay(newest, 1<<20)
+		o := NewOverlay(newest)
 		c, err := o.Open(Config{})
 		must(t, err)
 		must(t, o.End())
@@ -221,7 +220,7 @@ func TestOverlayJoinsAPinDuringCheckpoints(t *testing.T) {
 	w, checkpointer, pin := openFile(t, path), openFile(t, path), openFile(t, path)
 	mustExec(t, w, accountsSQL)
 	newest := openFile(t, path)
-	o := NewOverlay(newest, 1<<20)
+	o := NewOverlay(newest)
 	c, err := o.Open(Config{})
 	must(t, err)
 	defer c.Close()
@@ -263,7 +262,7 @@ func TestOverlayJoinsAnEarlierSchema(t *testing.T) {
 	for i := range 200 {
 		mustExec(t, w, fmt.Sprintf("CREATE TABLE early%d(a_column_with_a_long_name)", i))
 	}
-	o, c := openWorkspace(t, path, 64<<20)
+	o, c := openWorkspace(t, path)
 	pin := openFile(t, path)
 	must(t, pin.BeginRead())
 	mustExec(t, w, "CREATE TABLE later(x)")
@@ -271,39 +270,6 @@ func TestOverlayJoinsAnEarlierSchema(t *testing.T) {
 	must(t, o.Reset())
 	mustExec(t, c, "INSERT INTO early199 VALUES(1)")
 	wantRows(t, c, "0", "SELECT count(*) FROM sqlite_schema WHERE name = 'later'")
-}
-
-func TestOverlayMemoryLimit(t *testing.T) {
-	path := tempPath(t)
-	w := openFile(t, path)
-	mustExec(t, w, accountsSQL)
-	before := fileState(t, path)
-	o, c := openWorkspace(t, path, 4<<20)
-	err := c.Exec(`WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c WHERE i<1000000)
-		INSERT INTO acc SELECT 100000+i, i, 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa' FROM c`)
-	if Classify(err) != WorkspaceFull || pgerr.Code(err) != pgerr.OutOfMemory {
-		t.Errorf("got %v (%v)", err, Classify(err))
-	}
-	if got := fileState(t, path); got != before {
-		t.Errorf("files changed")
-	}
-	must(t, o.Reset())
-	mustExec(t, c, "UPDATE acc SET bal=1 WHERE id<100")
-	wantRows(t, c, "99", "SELECT sum(bal) FROM acc")
-	wantRows(t, w, "0", "SELECT sum(bal) FROM acc")
-}
-
-// TestOverlayReadsDoNotCount scans much more than the limit of a workspace.
-func TestOverlayReadsDoNotCount(t *testing.T) {
-	path := tempPath(t)
-	w := openConfig(t, Config{Path: path, CacheKiB: 32 << 10})
-	mustExec(t, w, accountsSQL+`INSERT INTO acc SELECT 10000+a.id*20+b.id, 0, a.filler FROM acc a, acc b WHERE a.id<2000 AND b.id<20`)
-	_, c := openWorkspace(t, path, 200<<10)
-	mustExec(t, c, "UPDATE acc SET bal=1 WHERE id<1000")
-	wantRows(t, c, "42981|999", "SELECT count(filler), sum(bal) FROM acc NOT INDEXED")
-	if got := c.MemoryUsed(); got < 1<<20 {
-		t.Errorf("the scan used only %d bytes", got)
-	}
 }
 
 // TestOverlayUnderLoad runs workspaces against a writer that commits and
@@ -334,7 +300,7 @@ func TestOverlayUnderLoad(t *testing.T) {
 		}
 	})
 	for g := range 3 {
-		o, c := openWorkspace(t, path, 64<<20)
+		o, c := openWorkspace(t, path)
 		workspaces.Go(func() { workspaceLoop(t, o, c, g) })
 	}
 	workspaces.Wait()
@@ -408,7 +374,7 @@ func TestOverlayOpensWhileTheWriterWrites(t *testing.T) {
 	mustExec(t, w, "CREATE TABLE t(x); INSERT INTO t VALUES(1)")
 	must(t, w.BeginImmediate())
 	mustExec(t, w, "UPDATE t SET x=2")
-	_, c := openWorkspace(t, path, 1<<20)
+	_, c := openWorkspace(t, path)
 	mustExec(t, c, "UPDATE t SET x=x+10")
 	wantRows(t, c, "11", "SELECT x FROM t")
 	must(t, w.Commit())
@@ -422,7 +388,7 @@ func TestOverlayTransactionEndsByItself(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
-	o, c := openWorkspace(t, path, 64<<20)
+	o, c := openWorkspace(t, path)
 	for _, end := range []func() error{
 		func() error { return c.Exec("INSERT OR ROLLBACK INTO acc VALUES(1,1,'')") },
 		func() error {
@@ -453,7 +419,7 @@ func TestWorkspaceBeginsWithoutCompiling(t *testing.T) {
 	path := tempPath(t)
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
-	o, c := openWorkspace(t, path, 64<<20)
+	o, c := openWorkspace(t, path)
 	for i := range 5 {
 		must(t, o.Reset())
 		mustExec(t, c, "UPDATE acc SET bal=9 WHERE id=1")

@@ -76,7 +76,7 @@ func TestSchemaFollows(t *testing.T) {
 		}
 	}
 	commit(`CREATE TABLE t1(c1 INTEGER PRIMARY KEY, c2 TEXT, CONSTRAINT k1 CHECK (c2 <> '')) STRICT`)
-	overlay := NewOverlay(open(Config{ReadOnly: true}), 1<<20)
+	overlay := NewOverlay(open(Config{ReadOnly: true}))
 	workspace, err := overlay.Open(Config{Schema: log})
 	if err != nil {
 		t.Fatal(err)

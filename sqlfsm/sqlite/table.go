@@ -251,7 +251,7 @@ func (m *module) close(tls *libc.TLS, p uintptr) int32 {
 // ignorePanic keeps a panic of RowIterator.Close away from SQLite.
 func (m *module) ignorePanic() {
 	if r := recover(); r != nil {
-		m.conn.failLater(panicError(r))
+		m.conn.FailLater(panicError(r))
 	}
 }
 

@@ -33,7 +33,8 @@ type temporaryVFS struct {
 
 type cFile struct {
 	base  lib.Tsqlite3_file
-	place int64
+	place int32
+	fault int32 // the result code of its failures
 }
 
 // Values of PRAGMA temp_store.
@@ -72,13 +73,18 @@ func (c *Conn) ownVFS() {
 	own.vfs, own.methods = *at[lib.Tsqlite3_vfs](usual), c.temporaryMethods()
 	openNamed := callable[func(*libc.TLS, uintptr, uintptr, uintptr, int32, uintptr) int32](own.vfs.FxOpen)
 	own.vfs.FxOpen = kept(c, func(tls *libc.TLS, _, name, file uintptr, flags int32, outFlags uintptr) int32 {
-		if name != 0 || t.space == nil {
+		space, fault := t.space, int32(lib.SQLITE_ERROR)
+		if flags&lib.SQLITE_OPEN_SUBJOURNAL != 0 && c.overlay != nil { // a write that fails for it cannot be taken back alone
+			space, fault = c.overlay.space, lib.SQLITE_INTERRUPT
+		}
+		if name != 0 || space == nil {
 			return openNamed(tls, usual, name, file, flags, outFlags)
 		}
 		if outFlags != 0 {
 			*at[int32](outFlags) = flags
 		}
-		return c.openTemporary(at[cFile](file))
+		at[cFile](file).fault = fault
+		return c.openTemporary(space, file)
 	})
 	db.FpVfs = t.vfs
 }
@@ -89,18 +95,18 @@ func kept[F any](c *Conn, f F) uintptr {
 	return funcPointer(f)
 }
 
-func (c *Conn) openTemporary(file *cFile) int32 {
-	t := &c.temporary
+func (c *Conn) openTemporary(space *spill.Space, address uintptr) int32 {
+	t, file := &c.temporary, at[cFile](address)
 	file.base.FpMethods = 0
-	f, err := t.space.Create()
+	f, err := space.Create()
 	if err != nil {
-		return c.temporaryResult(err)
+		return c.temporaryResult(address, err)
 	}
 	place := slices.Index(t.files, nil)
 	if place < 0 {
 		place, t.files = len(t.files), append(t.files, nil)
 	}
-	t.files[place], file.place, file.base.FpMethods = f, int64(place), t.vfs+unsafe.Offsetof(temporaryVFS{}.methods)
+	t.files[place], file.place, file.base.FpMethods = f, int32(place), t.vfs+unsafe.Offsetof(temporaryVFS{}.methods)
 	c.growTransients()
 	return lib.SQLITE_OK
 }
@@ -120,12 +126,12 @@ func (c *Conn) growTransients() {
 	}
 }
 
-func (c *Conn) temporaryResult(err error) int32 {
+func (c *Conn) temporaryResult(file uintptr, err error) int32 {
 	if err == nil {
 		return lib.SQLITE_OK
 	}
 	c.fault = err
-	return lib.SQLITE_ERROR
+	return at[cFile](file).fault
 }
 
 // temporaryMethods are those of a file that nobody else has, and that need not survive.
@@ -147,12 +153,14 @@ func (c *Conn) temporaryMethods() lib.Tsqlite3_io_methods {
 				clear(view(p, int(n))[read:])
 				return lib.SQLITE_IOERR_SHORT_READ
 			}
-			return c.temporaryResult(err)
+			return c.temporaryResult(file, err)
 		}),
 		FxWrite: kept(c, func(_ *libc.TLS, file, p uintptr, n int32, offset int64) int32 {
-			return c.temporaryResult(of(file).WriteAt(view(p, int(n)), offset))
+			return c.temporaryResult(file, of(file).WriteAt(view(p, int(n)), offset))
 		}),
-		FxTruncate: kept(c, func(_ *libc.TLS, file uintptr, size int64) int32 { return c.temporaryResult(of(file).Truncate(size)) }),
+		FxTruncate: kept(c, func(_ *libc.TLS, file uintptr, size int64) int32 {
+			return c.temporaryResult(file, of(file).Truncate(size))
+		}),
 		FxFileSize: kept(c, func(_ *libc.TLS, file, size uintptr) int32 {
 			*at[int64](size) = of(file).Size()
 			return lib.SQLITE_OK

@@ -19,7 +19,7 @@ func TestCacheOutlivesCommits(t *testing.T) {
 	w := openFile(t, path)
 	mustExec(t, w, accountsSQL)
 	reader := openConfig(t, Config{Path: path, ReadOnly: true})
-	o, workspace := openWorkspace(t, path, 64<<20)
+	o, workspace := openWorkspace(t, path)
 	const sql = "SELECT sum(bal), sum(length(filler)) FROM acc"
 	look := func(want string) (read [2]int64) {
 		must(t, o.Reset())
@@ -77,7 +77,7 @@ func checkWarmCaches(t *testing.T, random *rand.Rand) {
 	var overlays []*Overlay
 	for range 3 {
 		readers = append(readers, openConfig(t, Config{Path: path, ReadOnly: true}))
-		o, _ := openWorkspace(t, path, 64<<20)
+		o, _ := openWorkspace(t, path)
 		must(t, o.End())
 		overlays = append(overlays, o)
 	}

@@ -60,9 +60,6 @@ func (c *Conn) moreWork() (int64, error) {
 	if c.interrupted.Load() {
 		return 0, &Error{Code: lib.SQLITE_INTERRUPT, Extended: lib.SQLITE_INTERRUPT, Message: "interrupted", Offset: -1, cause: ErrInterrupted}
 	}
-	if c.overlay != nil && c.overlay.full() {
-		return 0, c.overlay.fullError()
-	}
 	if !c.workLimited {
 		c.worked += workPortion
 		return workPortion, nil

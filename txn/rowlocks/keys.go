@@ -49,7 +49,7 @@ func (c *changing) over(nums []int16) (k key) {
 
 // describeKeys finds the unique keys that are to be locked.
 func (f *Finder) describeKeys(c *changing) error {
-	bulk := len(c.Rows) > locks.RowsMax && !f.Plan.Upserts()
+	bulk := f.many(c.TableChanges) && !f.Plan.Upserts()
 	for _, ix := range c.relation.Indexes {
 		if c.claims = c.claims || ix.Asserted(); !ix.Unique {
 			continue
@@ -78,7 +78,9 @@ func (f *Finder) describeKeys(c *changing) error {
 		if !bulk {
 			c.keys = append(c.keys, k)
 		} else if slices.ContainsFunc(c.Rows, func(row sqlfsm.ChangedRow) bool { return row.Differs&k.columns != 0 && (row.Found || !k.fresh) }) {
-			f.Unlisted = append(f.Unlisted, locks.OnAllRows(ix.OID, locks.StraightWrite))
+			if all := locks.OnAllRows(ix.OID, locks.StraightWrite); !slices.Contains(f.Unlisted, all) {
+				f.Unlisted = append(f.Unlisted, all)
+			}
 		}
 	}
 	return nil

@@ -54,12 +54,13 @@ type Finder struct {
 
 	parents []locks.Item
 	rivals  []sqlfsm.Rival // that have no lock among the items yet
+	tally   *tally         // nil unless the locks may be too many
 }
 
 // Find adds the locks of the rows that a statement has changed, and of those that ON CONFLICT has met. violation is the
 // raw error (sqlfsm.RawSchema) with which it has failed, or nil.
 func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
-	f.rivals = changes.Rivals
+	f.Items, f.parents, f.rivals = nil, f.parents[:0], changes.Rivals
 	for _, t := range changes.Tables {
 		if r := f.Plan.Catalog.RelationByOID(t.Relation); plans.Lockable(r) && !f.spared(r, violation) {
 			if err := f.table(r, t); err != nil {
@@ -75,6 +76,7 @@ func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
 		})
 	}
 	f.Items = append(f.Items, slices.Compact(f.parents)...)
+	f.condense()
 	return nil
 }
 

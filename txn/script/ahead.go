@@ -54,5 +54,8 @@ func (t *Script) AheadConditions() (conditions []raftlog.Condition) {
 			conditions = append(conditions, st.Ahead.Conditions...)
 		}
 	}
+	if t.Replaced != nil {
+		conditions = append(conditions, t.Replaced.Conditions...)
+	}
 	return conditions
 }

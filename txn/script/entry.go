@@ -64,48 +64,70 @@ func (t *Script) Values() (all map[uint32][]int64) {
 	return all
 }
 
-// Operations are those of the entry. carried gives the settings that a statement needs, where they are
-// others than those before it. last is the number of all that have none of their own.
-func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting) (operations []raftlog.Operation, last int) {
-	if len(t.Steps) == 1 && t.Steps[0].Form == Statement {
-		return slices.Clone(t.Steps[0].Operations), t.numbered
+// Operations are those of the entry. carried gives the settings that a statement needs, where they are others than those
+// before it. keep makes one that was spilled fit the entry, and outlast the call. last is the number of all that have none of their own.
+func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep func(*raftlog.Operation) error) (operations []raftlog.Operation, last int, err error) {
+	if len(t.Steps) == 1 && t.Steps[0].Form == Statement && t.Replaced == nil {
+		return slices.Clone(t.Steps[0].Operations), t.numbered, nil
 	}
-	w := writer{shared: t.numbered, under: t.Steps[0].Settings, last: map[string]int{}, sequences: map[int64]raftlog.Operation{}}
+	w, under := newWriter(t.numbered), t.Steps[0].Settings
+	if t.Replaced != nil {
+		w.share(t.Replaced.Opening...)
+	}
 	for _, st := range t.Steps {
-		if w.under != st.Settings && (st.AsksSettings() || !slices.Equal(w.under.Replayed, st.Settings.Replayed)) {
-			w.under = st.Settings
-			w.add(sqlfsm.ChangeSettings(w.shared, carried(w.under)))
+		if under != st.Settings && (st.AsksSettings() || !slices.Equal(under.Replayed, st.Settings.Replayed)) {
+			under = st.Settings
+			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
+		}
+		err := st.Spilled.Each(func(op *raftlog.Operation) error {
+			err := keep(op)
+			w.share(*op)
+			return err
+		})
+		if err != nil {
+			return nil, 0, err
 		}
 		w.step(st)
 	}
-	if w.flushSequences(); len(w.notified) > 0 {
-		op := sqlfsm.Notify(w.notified)
-		op.Statement = w.shared
-		w.add(op)
+	if w.flushSequences(); t.Replaced != nil {
+		w.share(t.Replaced.Closing...)
 	}
-	return w.operations, w.shared
+	if len(w.notified) > 0 {
+		w.share(sqlfsm.Notify(w.notified))
+	}
+	return w.operations, w.shared, nil
 }
 
 // writer makes few operations of many steps.
 type writer struct {
 	operations []raftlog.Operation
-	shared     int             // the number of the statements that have none of their own
-	under      *settings.State // in force after the operations so far
+	shared     int // the number of the statements that have none of their own
 	// last has, for each table, the last of the operations if it changes rows and only such came after it.
 	last      map[string]int
 	sequences map[int64]raftlog.Operation // the last state of each, which is not written yet
 	notified  []types.Value
 }
 
+func newWriter(shared int) *writer {
+	return &writer{shared: shared, last: map[string]int{}, sequences: map[int64]raftlog.Operation{}}
+}
+
+// share adds operations that have no number of their own.
+func (w *writer) share(operations ...raftlog.Operation) {
+	for _, op := range operations {
+		op.Statement = w.shared
+		w.add(op)
+	}
+}
+
 func (w *writer) step(st *Step) {
 	if st.Form == Statement {
 		w.flushSequences()
-	}
-	for _, op := range st.Operations {
-		if st.Form != Statement {
-			op.Statement = w.shared
+		for _, op := range st.Operations {
+			w.add(op)
 		}
-		w.add(op)
+	} else {
+		w.share(st.Operations...)
 	}
 	for _, op := range st.Sequences {
 		w.sequences[op.Params[0].Int64()] = op
@@ -131,9 +153,7 @@ func (w *writer) add(op raftlog.Operation) {
 
 func (w *writer) flushSequences() {
 	for _, oid := range slices.Sorted(maps.Keys(w.sequences)) {
-		op := w.sequences[oid]
-		op.Statement = w.shared
-		w.add(op)
+		w.share(w.sequences[oid])
 	}
 	clear(w.sequences)
 }

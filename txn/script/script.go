@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/spill"
 )
 
 // Script is what a transaction has done, in order. COMMIT sends it, it is put on another state where
@@ -26,8 +27,14 @@ type Script struct {
 
 	// Ending follows all other operations of the entry.
 	Ending []raftlog.Operation
+	// Replaced is nil unless COMMIT has sent tables ahead.
+	Replaced *Replaced
 
 	numbered, unnumbered int // how many numbers of either kind were given out
+
+	spool           *spill.Spool // of Spilled; nil before it is needed
+	left            int64        // Bytes after the last Spill
+	joined, settled int          // how many steps that has made fewer in all, and the Len at the time
 }
 
 // OwnSchema is the schema as the transaction has changed it.
@@ -127,6 +134,7 @@ func with(set map[uint32]bool, oid uint32) map[uint32]bool {
 func (t *Script) Cut(n int) (gone []*Step) {
 	gone = slices.Clone(t.Steps[n:])
 	t.Steps = t.Steps[:n]
+	t.left, t.settled = min(t.left, t.Bytes()), min(t.settled, t.Len())
 	return gone
 }
 
@@ -174,8 +182,8 @@ func (t *Script) Numbered(n int) *Step {
 // Writes tells whether the script changes anything. A transaction that only read saw one
 // state, and has nothing to validate.
 func (t *Script) Writes() bool {
-	return slices.ContainsFunc(t.Steps, func(st *Step) bool {
-		return st.Form != Check && len(st.Operations) > 0 || len(st.Notified)+len(st.Sequences) > 0
+	return t.Replaced != nil || slices.ContainsFunc(t.Steps, func(st *Step) bool {
+		return st.Form != Check && st.Operates() || len(st.Notified)+len(st.Sequences) > 0
 	})
 }
 

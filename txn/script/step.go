@@ -39,6 +39,8 @@ type Step struct {
 	// Catalog has the definitions that the operations are made for.
 	Catalog *catalog.Catalog
 
+	Spilled    Spilled // the first of its row changes, before those of Operations
+	Several    bool    // it was made of the steps of several statements
 	Operations []raftlog.Operation
 	Tables     []uint32            // that the operations change or, of a Check, read
 	Notified   []types.Value       // channels and payloads in turn, that it has sent in the workspace
@@ -75,6 +77,9 @@ type Step struct {
 // ChangesSchema tells whether the step is DDL.
 func (st *Step) ChangesSchema() bool { return st.Form == Statement && st.Plan.Kind == plan.Schema }
 
+// Operates tells whether the step has operations.
+func (st *Step) Operates() bool { return len(st.Operations) > 0 || !st.Spilled.Empty() }
+
 // AsksSettings tells whether the log has to know all settings for the step.
 func (st *Step) AsksSettings() bool {
 	return st.Form != Rows && st.Plan.Effects.Has(effect.AsksSettings)
@@ -83,12 +88,15 @@ func (st *Step) AsksSettings() bool {
 // Numbered tells whether the step has a number that the log takes.
 func (st *Step) Numbered() bool { return st.Number < unnumberedFirst }
 
-// size is about how much memory the step takes besides its rows, which the workspace counts.
+// size is about how much memory the step takes.
 func (st *Step) size() int64 {
 	const fixed = 512
 	size := int64(fixed)
 	for i := range st.Params {
 		size += int64(len(st.Params[i].Bytes))
+	}
+	for i := 0; st.Form == Rows && i < len(st.Operations); i++ {
+		size += fixed + types.Footprint(st.Operations[i].Params)
 	}
 	return size + types.Footprint(st.Notified)
 }
@@ -101,9 +109,6 @@ func (st *Step) Replanned(next *plans.Plan) *Step {
 	switch {
 	case next.Fills: // its rows are the next step
 		now.Operations = now.Operations[:len(now.Operations)-1]
-	case next.Kind == plan.Copy:
-		now.Operations = slices.Clone(st.Operations)
-		now.Operations[0].SQL = next.Copy.SQL
 	case next.Kind == plan.Write && len(now.Operations) == len(st.Operations):
 		for i := range now.Operations {
 			now.Operations[i].Expect = st.Operations[i].Expect
@@ -128,7 +133,7 @@ func (st *Step) Carried(cat *catalog.Catalog) *Step {
 
 // SameChanges tells whether other row changes are those of the step.
 func (st *Step) SameChanges(other []raftlog.Operation) bool {
-	return slices.EqualFunc(st.Operations, other, func(a, b raftlog.Operation) bool {
+	return st.Spilled.Empty() && slices.EqualFunc(st.Operations, other, func(a, b raftlog.Operation) bool {
 		return a.SQL == b.SQL && slices.EqualFunc(a.Params, b.Params, types.Value.Identical)
 	})
 }

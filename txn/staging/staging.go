@@ -1,13 +1,15 @@
-// Package staging sends rows that are too many for one entry of the log ahead of it, in pieces. They
+// Package staging sends row changes that are too many for one entry of the log ahead of it, in pieces. They
 // are kept aside there, and take effect together, with the entry that uses them.
 package staging
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"time"
 
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
@@ -17,104 +19,115 @@ type Log interface {
 }
 
 const (
-	// pieceBytes is about how much SendAll sends at once.
+	// entryBytes is how much data go into one entry.
+	entryBytes = 8 << 20
+	// aheadBytesMin is what an operation has at least to go ahead.
+	aheadBytesMin = 64 << 10
+	// pieceBytes is about how much is sent at once.
 	pieceBytes = 2 << 20
 	// wholeBytesMax is the size above which rows are cut into parts, wherever they end.
 	wholeBytesMax = raftlog.EntryBytesMax / 2
 )
 
-// Stage has the rows of one operation.
-type Stage struct {
-	Number uint64        // that the operation names
-	Index  raftlog.Index // of the last piece, once Wait has its outcome
-
+// Stages are those of one entry. Each has the rows of one operation.
+type Stages struct {
 	log    Log
 	format raftlog.Version // in force
+	random rand.Source
 	moment func() raftlog.Moment
 	limit  time.Duration
-	sent   chan error // nil while no piece is under way
-	index  raftlog.Index
-	used   bool
-	frees  bool // the rows are those of a DELETE
+
+	numbers []uint64
+	kept    int // bytes that Keep has left in the entry
 }
 
-// New returns a Stage with a random number. limit is for how long a majority of the nodes may be out
-// of reach.
-func New(log Log, format raftlog.Version, random uint64, moment func() raftlog.Moment, limit time.Duration) *Stage {
-	return &Stage{Number: random>>1 | 1, log: log, format: format, moment: moment, limit: limit}
+// New returns none yet. limit is for how long a majority of the nodes may be out of reach.
+func New(log Log, format raftlog.Version, random rand.Source, moment func() raftlog.Moment, limit time.Duration) *Stages {
+	return &Stages{log: log, format: format, random: random, moment: moment, limit: limit}
 }
 
-// Send proposes the values of so many rows, while the next ones are being read.
-func (s *Stage) Send(ctx context.Context, values []types.Value, rows int) error {
-	op := raftlog.Operation{Kind: raftlog.OpStageAppend, Stage: s.Number, Params: values, Sets: rows}
-	size := op.SizeMax()
-	if size <= wholeBytesMax || s.format < raftlog.Version6 {
-		return s.propose(ctx, op)
+// Size is about that of the operations of an entry.
+func Size(e *raftlog.Entry) (bytes int) {
+	for i := range e.Operations {
+		bytes += e.Operations[i].SizeMax()
 	}
-	for data := raftlog.AppendValues(make([]byte, 0, size), values); len(data) > 0; {
-		n := min(len(data), pieceBytes)
-		params := []types.Value{types.IntValue(0), types.IntValue(0), types.BlobValue(data[:n])}
-		if data = data[n:]; len(data) == 0 {
-			params[0], params[1] = types.IntValue(int64(len(values)/rows)), types.IntValue(int64(rows))
-		}
-		if err := s.propose(ctx, raftlog.Operation{Kind: raftlog.OpStagePart, Stage: s.Number, Params: params}); err != nil {
-			return err
+	return bytes
+}
+
+// Shorten has row changes of an entry go ahead until it is not too large.
+func (s *Stages) Shorten(ctx context.Context, e *raftlog.Entry) error {
+	for i, size := 0, Size(e); i < len(e.Operations) && size > entryBytes; i++ {
+		if op := &e.Operations[i]; op.Kind == raftlog.OpChangeRow && op.SizeMax() >= aheadBytesMin {
+			if err := s.send(ctx, op); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// propose sends a piece, when the one before it has arrived.
-func (s *Stage) propose(ctx context.Context, op raftlog.Operation) error {
-	if err := s.Wait(); err != nil {
-		return err
+// Keep is for row changes that are valid only for the call. They go ahead or, if they are few, are copied.
+func (s *Stages) Keep(ctx context.Context, op *raftlog.Operation) error {
+	bytes := op.SizeMax()
+	if bytes >= aheadBytesMin || s.kept > entryBytes && bytes > 4*len(op.SQL) {
+		return s.send(ctx, op)
 	}
-	moment, sent := s.moment(), make(chan error, 1)
-	s.sent = sent
-	go func() { // Wait waits for it
-		result, index, err := s.log.ProposeWithin(ctx, &raftlog.Entry{Moment: moment, Grows: !s.frees, Operations: []raftlog.Operation{op}}, s.limit)
-		s.index = index
-		if err == nil && result.Status != raftlog.Applied && result.Status != raftlog.ResultLost {
-			err = result.Unexpected()
-		}
-		sent <- err
-	}()
+	if s.kept += bytes; s.kept > raftlog.EntryBytesMax {
+		return pgerr.New(pgerr.ProgramLimitExceeded, "the transaction has too many statements").WithHint("Split it into smaller ones.")
+	}
+	op.Params = slices.Clone(op.Params)
+	for i := range op.Params {
+		op.Params[i] = op.Params[i].Clone()
+	}
 	return nil
 }
 
-// SendAll has the rows of an operation go ahead of it, which take so many bytes.
-func (s *Stage) SendAll(ctx context.Context, op *raftlog.Operation, bytes int) error {
-	s.frees = op.Kind == raftlog.OpChangeRow && op.Verb == 0
-	sets := max(op.Sets, 1)
-	width, rows := len(op.Params)/sets, max(sets*pieceBytes/bytes, 1)
+// send has the rows of an operation go ahead of it.
+func (s *Stages) send(ctx context.Context, op *raftlog.Operation) error {
+	number, sets := s.random.Uint64()>>1|1, max(op.Sets, 1)
+	s.numbers = append(s.numbers, number)
+	width, rows := len(op.Params)/sets, max(sets*pieceBytes/op.SizeMax(), 1)
 	for part := range slices.Chunk(op.Params, rows*width) {
-		if err := s.Send(ctx, part, len(part)/width); err != nil {
-			return err
+		for piece := range s.pieces(raftlog.Operation{Kind: raftlog.OpStageAppend, Stage: number, Params: part, Sets: len(part) / width}) {
+			e := &raftlog.Entry{Moment: s.moment(), Grows: op.Verb != 0, Operations: []raftlog.Operation{piece}}
+			if result, _, err := s.log.ProposeWithin(ctx, e, s.limit); err != nil {
+				return err
+			} else if result.Status != raftlog.Applied && result.Status != raftlog.ResultLost {
+				return result.Unexpected()
+			}
 		}
 	}
-	op.Kind, op.Stage, op.Params, op.Sets = raftlog.OpStageExec, s.Number, nil, 0
-	return s.Wait()
+	op.Kind, op.Stage, op.Params, op.Sets = raftlog.OpStageExec, number, nil, 0
+	return nil
 }
 
-// Wait waits for the piece that is under way.
-func (s *Stage) Wait() error {
-	if s.sent == nil {
-		return nil
+// pieces yields an operation that keeps rows or, if no entry can hold it, its parts.
+func (s *Stages) pieces(op raftlog.Operation) func(yield func(raftlog.Operation) bool) {
+	return func(yield func(raftlog.Operation) bool) {
+		size := op.SizeMax()
+		if size <= wholeBytesMax || s.format < raftlog.Version6 {
+			yield(op)
+			return
+		}
+		for data := raftlog.AppendValues(make([]byte, 0, size), op.Params); len(data) > 0; {
+			n := min(len(data), pieceBytes)
+			params := []types.Value{types.IntValue(0), types.IntValue(0), types.BlobValue(data[:n])}
+			if data = data[n:]; len(data) == 0 {
+				params[0], params[1] = types.IntValue(int64(len(op.Params)/op.Sets)), types.IntValue(int64(op.Sets))
+			}
+			if !yield(raftlog.Operation{Kind: raftlog.OpStagePart, Stage: op.Stage, Params: params}) {
+				return
+			}
+		}
 	}
-	err := <-s.sent
-	s.sent, s.Index = nil, s.index
-	return err
 }
 
-// Used tells that the rows have taken effect, or will with their transaction.
-func (s *Stage) Used() { s.used = true }
-
-// Close drops the rows unless they are used. Where that fails, they expire.
-func (s *Stage) Close() {
-	_ = s.Wait()
-	if s.used {
-		return
+// Close drops the rows unless their entry has used them. Where that fails, they expire.
+func (s *Stages) Close(used bool) {
+	for i := 0; !used && i < len(s.numbers); i++ {
+		e := &raftlog.Entry{Moment: s.moment(), Operations: []raftlog.Operation{{Kind: raftlog.OpStageDiscard, Stage: s.numbers[i]}}}
+		if _, _, err := s.log.ProposeWithin(context.Background(), e, s.limit); err != nil {
+			return
+		}
 	}
-	op := raftlog.Operation{Kind: raftlog.OpStageDiscard, Stage: s.Number}
-	_, _, _ = s.log.ProposeWithin(context.Background(), &raftlog.Entry{Moment: s.moment(), Operations: []raftlog.Operation{op}}, s.limit)
 }

@@ -1,0 +1,110 @@
+-- Transactions that are large for their memory: they spill, and COMMIT replaces their tables.
+SET polyreme.workspace_mem = '1MB';
+CREATE TABLE lp (id int PRIMARY KEY, name text UNIQUE);
+CREATE TABLE lt (id serial PRIMARY KEY, p int REFERENCES lp ON DELETE CASCADE, v text, n numeric, tags text[]);
+CREATE INDEX ON lt (v DESC);
+CREATE INDEX ON lt USING gin (tags);
+CREATE TABLE lheap (a int, b text);
+CREATE VIEW lsums AS SELECT count(*), sum(id) AS ids, sum(p) AS ps, sum(n) AS ns, md5(string_agg(v, '' ORDER BY id)) FROM lt;
+INSERT INTO lp SELECT i, 'p' || i FROM generate_series(1, 600) i;
+INSERT INTO lt (p, v, n, tags) SELECT i % 600 + 1, md5(i::text), i / 7.0, ARRAY['t' || i % 9] FROM generate_series(1, 1500) i;
+TABLE lsums;
+UPDATE lt SET v = v || 'x', n = n + 1, tags = tags || 'u'::text;
+UPDATE lt SET id = -id;
+DELETE FROM lp WHERE id % 2 = 0;
+TABLE lsums;
+SELECT count(*) FROM lt WHERE tags @> '{t3,u}';
+SELECT id FROM lt WHERE v = md5('2') || 'x';
+-- A failure in the last row leaves nothing.
+INSERT INTO lt (id, p) SELECT i, CASE WHEN i < 2000 THEN 1 ELSE 2 END FROM generate_series(1, 2000) i;
+INSERT INTO lp SELECT i, 'p' || i % 2999 FROM generate_series(1001, 3000) i;
+INSERT INTO lp SELECT i, 'q' || i FROM generate_series(1, 2000) i ON CONFLICT (id) DO UPDATE SET name = lp.name || '!';
+INSERT INTO lp SELECT i, 'r' || i FROM generate_series(1, 2100) i ON CONFLICT DO NOTHING;
+SELECT count(*), max(name), count(*) FILTER (WHERE name LIKE '%!') FROM lp;
+-- Savepoints, and rows that have no key.
+BEGIN;
+INSERT INTO lheap SELECT i, repeat('b', i % 40) FROM generate_series(1, 2000) i;
+SAVEPOINT a;
+UPDATE lheap SET a = a * 2;
+DELETE FROM lheap WHERE a % 3 = 0;
+SAVEPOINT b;
+INSERT INTO lheap SELECT a, b FROM lheap;
+UPDATE lheap SET a = 1 / (a - 4000);
+ROLLBACK TO b;
+SELECT count(*), sum(a) FROM lheap;
+ROLLBACK TO a;
+DELETE FROM lheap WHERE a % 5 = 0;
+COMMIT;
+SELECT count(*), sum(a), sum(length(b)) FROM lheap;
+-- Many small statements.
+DO $$ BEGIN
+  FOR i IN 1..900 LOOP
+    INSERT INTO lheap VALUES (-i, 'loop');
+    BEGIN
+      INSERT INTO lp VALUES (2100 + i / 2, NULL);
+    EXCEPTION WHEN unique_violation THEN
+      UPDATE lp SET name = 'again' || i WHERE id = 2100 + i / 2;
+    END;
+  END LOOP;
+END $$;
+SELECT count(*), sum(a), (SELECT count(name) FROM lp) FROM lheap;
+-- Migrations.
+BEGIN;
+ALTER TABLE lheap ADD c int DEFAULT 7, ADD d bigserial;
+INSERT INTO lheap (a) VALUES (1) RETURNING d;
+UPDATE lheap SET c = a WHERE a % 4 = 0;
+ALTER TABLE lheap ALTER c SET NOT NULL, DROP b, ADD PRIMARY KEY (d), ADD CHECK (c > -1000);
+CREATE INDEX ON lheap (c);
+CREATE TABLE lchild (d bigint);
+INSERT INTO lchild VALUES (5);
+ALTER TABLE lchild ADD FOREIGN KEY (d) REFERENCES lheap;
+INSERT INTO lchild VALUES (6);
+COMMIT;
+INSERT INTO lheap (a) VALUES (0) RETURNING *;
+INSERT INTO lchild VALUES (0);
+SELECT count(*), sum(c), sum(d) FROM lheap;
+BEGIN;
+ALTER TABLE lheap ADD e text DEFAULT 'old';
+INSERT INTO lheap (a, e) SELECT i, 'new' FROM generate_series(1, 2000) i;
+COMMIT;
+SELECT e, count(*) FROM lheap GROUP BY e ORDER BY e;
+ALTER TABLE lheap ALTER a TYPE text USING 'a' || a;
+SELECT max(a) FROM lheap;
+BEGIN;
+CREATE TABLE lcopy (LIKE lp INCLUDING ALL);
+INSERT INTO lcopy SELECT * FROM lp;
+CREATE TEMPORARY TABLE lstage ON COMMIT DROP AS SELECT * FROM lcopy;
+CREATE TABLE lgone AS SELECT * FROM lstage;
+TRUNCATE lcopy;
+INSERT INTO lcopy SELECT * FROM lgone WHERE id > 10;
+DROP TABLE lgone;
+COMMIT;
+SELECT count(*), min(id) FROM lcopy;
+CREATE MATERIALIZED VIEW lview AS SELECT id, upper(name) AS name FROM lcopy;
+CREATE UNIQUE INDEX ON lview (id);
+DELETE FROM lcopy WHERE id > 2000;
+REFRESH MATERIALIZED VIEW lview;
+SELECT count(*), max(name) FROM lview;
+-- The other levels, and deferred keys.
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+UPDATE lcopy SET name = name || 'r';
+COMMIT;
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SELECT name FROM lcopy WHERE id = 11;
+UPDATE lcopy SET name = name || 's';
+SELECT count(*) FROM lcopy WHERE name LIKE '%rs';
+COMMIT;
+CREATE TABLE llate (p int REFERENCES lp DEFERRABLE INITIALLY DEFERRED);
+BEGIN;
+INSERT INTO llate SELECT generate_series(1, 3000);
+COMMIT;
+BEGIN;
+INSERT INTO llate SELECT generate_series(1, 3000);
+INSERT INTO lp SELECT generate_series(2551, 3000);
+COMMIT;
+SELECT count(*) FROM llate;
+-- A small part of a table goes as rows.
+DELETE FROM lheap WHERE d BETWEEN 100 AND 200;
+SELECT count(*) FROM lheap;
+DROP VIEW lsums;
+DROP TABLE llate, lchild, lheap, lcopy, lt, lp CASCADE;

@@ -1,0 +1,119 @@
+package session_test
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
+	"polyreme/raftlog"
+)
+
+// duringPieces runs f once, before the next piece of a replaced table is applied. It returns how many tables' entries have come.
+func duringPieces(c *sqltest.Cluster, f func()) (replaced *atomic.Int64) {
+	var done atomic.Bool
+	replaced = new(atomic.Int64)
+	c.Watch(func(e *raftlog.Entry) {
+		if hasKind(e, raftlog.OpAdoptTrees) {
+			replaced.Add(1)
+		} else if hasKind(e, raftlog.OpFillTree) && !done.Swap(true) {
+			f()
+		}
+	})
+	return replaced
+}
+
+// No entry of a large transaction has its rows, or goes over them.
+func TestLargeTransactionsHaveShortEntries(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		var replaced, long atomic.Int64
+		c.Watch(func(e *raftlog.Entry) {
+			for _, op := range e.Operations {
+				if op.Kind == raftlog.OpAdoptTrees {
+					replaced.Add(1)
+				} else if op.Builds != "" || op.Kind == raftlog.OpStageExec || op.Kind == raftlog.OpChangeRow && op.Sets > 10 {
+					long.Add(1)
+				}
+			}
+		})
+		for _, sql := range []string{
+			"UPDATE t SET word = word || 'x'", "INSERT INTO t SELECT id + 1000, n, word FROM t", "DELETE FROM t WHERE id % 2 = 0",
+			"CREATE TABLE k AS SELECT * FROM t", "ALTER TABLE k ADD PRIMARY KEY (id)", "ALTER TABLE k ALTER n TYPE text",
+			"ALTER TABLE k ADD r float8 DEFAULT random()",
+			"BEGIN; CREATE TABLE m (LIKE t); INSERT INTO m TABLE t; CREATE INDEX ON m USING gin ((ARRAY[n])); ALTER TABLE m ADD FOREIGN KEY (id) REFERENCES t; COMMIT",
+		} {
+			if got := runEach(conn, sql); got != "" || replaced.Swap(0) != 1 || long.Swap(0) > 0 {
+				t.Errorf("%s: %q, or its entry was long", sql, got)
+			}
+		}
+		rows := strings.Repeat("1\tone\n", 3000)
+		if _, err := conn.CopyFrom(t.Context(), strings.NewReader(rows), "COPY m (id, word) FROM STDIN"); err != nil || replaced.Load() != 1 || long.Load() > 0 {
+			t.Errorf("COPY: %v, or its entry was long", err)
+		}
+		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT count(*) FROM m", "3300")
+	})
+}
+
+// While a table is on its way others read it as it was, and write. Only their COMMIT waits, and nothing is lost.
+func TestOthersBesideAReplacedTable(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		open, lone, reader := c.Nodes[0].Connect(), c.Nodes[1].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, open, "CREATE TABLE other (n int)", "")
+		sqltest.Expect(t, open, "BEGIN; UPDATE t SET n = -1 WHERE id = 1; INSERT INTO t (id) VALUES (-1)", "")
+		sqltest.Expect(t, conn, "BEGIN; UPDATE t SET n = 100 WHERE id > 2", "")
+		sqltest.Expect(t, reader, "DELETE FROM t WHERE id = 2", "") // its workspace lacks that
+		var waiting []<-chan string
+		replaced := duringPieces(c, func() {
+			sqltest.Expect(t, reader, "INSERT INTO other SELECT count(*) FROM t WHERE n = 100 RETURNING n", "0")
+			waiting = append(waiting, sqltest.Later(t, open, "COMMIT"), sqltest.Later(t, lone, "INSERT INTO t (id) VALUES (-2)"))
+		})
+		sqltest.Expect(t, conn, "COMMIT", "")
+		for _, answer := range waiting {
+			if got := <-answer; got != "" {
+				t.Errorf("a writer got %q", got)
+			}
+		}
+		sqltest.Expect(t, reader, "SELECT (count(*), count(*) FILTER (WHERE n = 100), min(n), min(id)) FROM t", "(301,298,-1,-2)")
+		if replaced.Load() != 1 {
+			t.Errorf("the table was replaced %d times", replaced.Load())
+		}
+	})
+}
+
+// Others' DDL has the entry made again, and not the table sent again.
+func TestSchemaChangesBesideAReplacedTable(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other := c.Nodes[0].Connect()
+		replaced := duringPieces(c, func() { sqltest.Expect(t, other, "CREATE TABLE other (n int)", "") })
+		if got := runEach(conn, "BEGIN; CREATE TABLE k AS TABLE t; ALTER TABLE k ADD PRIMARY KEY (raw); CREATE TABLE s AS SELECT raw FROM k LIMIT 1; "+
+			"ALTER TABLE s ADD FOREIGN KEY (raw) REFERENCES k; COMMIT; SELECT count(*) FROM k NATURAL JOIN s"); got != "1" || replaced.Load() == 0 {
+			t.Errorf("got %q after %d replacements", got, replaced.Load())
+		}
+	})
+}
+
+func TestCanceledReplacementIsSwept(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other, pid := c.Nodes[0].Connect(), sqltest.Run(conn, "SELECT pg_backend_pid()")
+		duringPieces(c, func() {
+			sqltest.Expect(t, other, "SELECT pg_cancel_backend("+pid+")", "t")
+			synctest.Wait()
+		})
+		sqltest.Expect(t, conn, "UPDATE t SET n = 100", "ERROR 57014")
+		sqltest.Expect(t, other, "UPDATE t SET n = n WHERE id = 1; SELECT count(*) FROM t WHERE n = 100", "0")
+	})
+}
+
+// More pages than a workspace holds in memory, while others commit what it has to see.
+func TestSpilledWorkspaceMoves(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, "BEGIN; CREATE TABLE wide AS SELECT id, repeat(word, 700) AS v FROM t; SAVEPOINT s; UPDATE wide SET v = upper(v)", "")
+		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM t WHERE id > 100", "")
+		sqltest.Expect(t, conn, "SELECT count(*) FROM wide JOIN t USING (id) WHERE v = upper(repeat(word, 700))", "98")
+		sqltest.Expect(t, conn, "ROLLBACK TO s; SET LOCAL polyreme.workspace_mem = '256MB'; COMMIT", "")
+		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT count(*) FROM wide WHERE v = repeat(md5(id::text), 700)", "294")
+	})
+}

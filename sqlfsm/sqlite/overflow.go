@@ -1,0 +1,147 @@
+package sqlite
+
+import (
+	"io"
+	_ "unsafe" // for go:linkname
+
+	"modernc.org/libc"
+	lib "modernc.org/sqlite/lib"
+
+	"polyreme/sqlfsm/spill"
+)
+
+// Changed pages that do not fit into memory
+//
+// When its cache is full of changed pages SQLite asks the pager to write one away (xStress), which would put it into the WAL.
+// A workspace answers in its place. The first time it lets the cache grow to its limit, and has the journal of savepoints go
+// to a temporary file. From then on it writes the page to another one, and the pager gets it from there (xGet).
+//
+// That file always has the last content of a page that is not in the cache. ROLLBACK TO needs nothing more: it puts what the
+// journal has into the cache, as changed pages. After the end of the transaction the cache would show pages that are in
+// no state, so a workspace that has grown is closed and not used again.
+
+// overflow is the part of an Overlay for that.
+type overflow struct {
+	space  *spill.Space // nil: all pages stay in memory
+	limit  int64
+	grown  bool
+	file   *spill.File
+	slots  []uint32 // the place of each page in the file, counted from 1
+	stored uint32
+}
+
+// OverflowTo has the changed pages beyond about so many bytes go to a space. With nil they all stay in memory.
+func (o *Overlay) OverflowTo(space *spill.Space, limit int64) { o.space, o.limit = space, limit }
+
+// Grown tells whether the workspace has changed more than its usual cache holds. It can only be closed then.
+func (o *Overlay) Grown() bool { return o.grown }
+
+// watchCache puts stress in the place of the pager's.
+func (o *Overlay) watchCache() {
+	at[lib.TPCache](mainPager(o.conn).FpPCache).FxStress = kept(o.conn, o.stress)
+}
+
+// stress is told of a changed page that nobody uses. If that stays in memory the cache takes one page more.
+func (o *Overlay) stress(tls *libc.TLS, _, page uintptr) int32 {
+	switch p := at[lib.TPgHdr](page); {
+	case o.space == nil:
+	case !o.grown:
+		o.grow()
+	case p.FpDirtyPrev == 0 && p.FpDirtyNext == 0: // without any changed page SQLite reads long values straight from its file
+	default:
+		if err := o.store(p); err != nil {
+			o.conn.FailLater(err)
+		} else {
+			makeClean(tls, page)
+		}
+	}
+	return lib.SQLITE_OK
+}
+
+func (o *Overlay) grow() {
+	c, pager := o.conn, mainPager(o.conn)
+	o.grown = true
+	setCacheSize(c.tls, c.tree(), -int32(o.limit>>10))
+	if c.temporary.vfs == 0 {
+		c.ownVFS()
+	}
+	pager.FsubjInMemory, pager.FpVfs = 0, c.temporary.vfs
+	if journalInMemory(c.tls, pager.Fsjfd) != 0 {
+		journal := at[lib.TMemJournal](pager.Fsjfd)
+		journal.FnSpill, journal.FpVfs = 1, c.temporary.vfs
+	}
+	usual := callable[getter](pager.FxGet)
+	pager.FxGet = kept(c, getter(func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
+		if int(page) >= len(o.slots) || o.slots[page] == 0 || flags&lib.PAGER_GET_NOCONTENT != 0 {
+			return usual(tls, pager, page, into, flags)
+		}
+		return o.fetch(tls, pager, page, into)
+	}))
+}
+
+// getter is xGet of a pager.
+type getter = func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32
+
+func (o *Overlay) store(p *lib.TPgHdr) (err error) {
+	if o.file == nil {
+		if o.file, err = o.space.Create(); err != nil {
+			return err
+		}
+	}
+	if more := int(p.Fpgno) + 1 - len(o.slots); more > 0 {
+		o.slots = append(o.slots, make([]uint32, more)...)
+	}
+	slot := o.slots[p.Fpgno]
+	if slot == 0 {
+		slot = o.stored + 1
+	}
+	if err := o.file.WriteAt(view(p.FpData, PageSize), int64(slot-1)*PageSize); err != nil {
+		return err
+	}
+	o.slots[p.Fpgno], o.stored = slot, max(o.stored, slot)
+	return nil
+}
+
+// fetch is getPageNormal of pager.c for a page that the file has.
+func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr) int32 {
+	const create = 3
+	cache, result := at[lib.TPager](pager).FpPCache, at[uintptr](into)
+	if *result = cacheFetch(tls, cache, page, create); *result == 0 {
+		if rc := cacheFetchStress(tls, cache, page, into); rc != lib.SQLITE_OK {
+			return rc
+		}
+	}
+	*result = cacheFetchFinish(tls, cache, page, *result)
+	p := at[lib.TPgHdr](*result)
+	if p.FpPager != 0 { // it was in the cache
+		return lib.SQLITE_OK
+	}
+	p.FpPager = pager
+	n, err := o.file.ReadAt(view(p.FpData, PageSize), int64(o.slots[page]-1)*PageSize)
+	if err == nil && n == PageSize {
+		return lib.SQLITE_OK
+	} else if err == nil {
+		err = io.ErrUnexpectedEOF
+	}
+	cacheDrop(tls, *result)
+	*result, o.conn.fault = 0, err
+	return lib.SQLITE_INTERRUPT // which ends the transaction of a write, and is no fault of the node
+}
+
+//go:linkname cacheFetch modernc.org/sqlite/lib._sqlite3PcacheFetch
+func cacheFetch(tls *libc.TLS, cache uintptr, page uint32, create int32) uintptr
+
+//go:linkname cacheFetchStress modernc.org/sqlite/lib._sqlite3PcacheFetchStress
+func cacheFetchStress(tls *libc.TLS, cache uintptr, page uint32, into uintptr) int32
+
+//go:linkname cacheFetchFinish modernc.org/sqlite/lib._sqlite3PcacheFetchFinish
+func cacheFetchFinish(tls *libc.TLS, cache uintptr, page uint32, fetched uintptr) uintptr
+
+//go:linkname cacheDrop modernc.org/sqlite/lib._sqlite3PcacheDrop
+func cacheDrop(tls *libc.TLS, page uintptr)
+
+//go:linkname makeClean modernc.org/sqlite/lib._sqlite3PcacheMakeClean
+func makeClean(tls *libc.TLS, page uintptr)
+
+//go:linkname journalInMemory modernc.org/sqlite/lib._sqlite3JournalIsInMemory
+func journalInMemory(tls *libc.TLS, journal uintptr) int32

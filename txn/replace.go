@@ -1,0 +1,226 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/spill"
+	"polyreme/txn/script"
+)
+
+// The COMMIT of a large transaction
+//
+// Its entry would keep every node busy for long. So a table of which it has changed much goes ahead of the entry, whole and
+// with its indexes, as the workspace has it (sqlfsm/replace.go). Nobody sees that, and the entry only puts it in the place
+// of the old one. Meanwhile the entries of others that change the table wait (locks.Replacing). Their statements do not: rows
+// keep their rowids, so what these have done fits afterwards.
+//
+// The entry checks no foreign key. The workspace has, and the transaction has the locks that keep them true. So it has the
+// condition that its node has not been without locks at any time.
+
+const (
+	// longInLarge times the bytes of a large table is the work from which on an entry takes too long.
+	longInLarge = 4
+	// A table is replaced if that is no more than copyFactor times the work of its changes, or these are too many operations for an entry.
+	copyFactor    = 8
+	operationsMax = 10_000
+	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
+	entryWork = 64
+	// listBytesMax is the most that a piece can have. Only a very long row brings it there.
+	listBytesMax = raftlog.EntryBytesMax - 1<<20
+)
+
+func (t *Transaction) longBytes() int64 { return longInLarge * t.largeBytes() }
+
+// errLongRow keeps a table from being replaced.
+var errLongRow = errors.New("a row does not fit into an entry")
+
+// replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
+func (t *Transaction) replaceTables(ctx context.Context) error {
+	if t.node.Store.Version() < raftlog.Version6 || t.script.Ending != nil || t.space != nil && t.space.Dirties() < t.largeBytes()/2 {
+		return nil
+	}
+	tables, err := t.worthReplacing(ctx)
+	if err == nil && tables != nil {
+		tables, err = t.lockReplaced(ctx, tables)
+	}
+	if err != nil || len(tables) == 0 {
+		return err
+	}
+	if err := t.checkReads(ctx, false); err != nil {
+		return err
+	}
+	if t.node.Store.Changed(t.existing(tables), t.space.Index) {
+		if err := t.move(ctx); err != nil {
+			return err
+		}
+	}
+	r := &replacement{pieces: pieces{tx: t}, records: t.ownSpace().NewSpool(0)}
+	defer r.records.Close()
+	if err := r.read(ctx, tables); errors.Is(err, errLongRow) {
+		return nil
+	} else if err != nil {
+		return t.workspaceFailed(ctx, err)
+	}
+	replaced, err := r.inScript(tables)
+	if err != nil {
+		return err
+	}
+	t.closeSpace() // its state would keep the pieces in the WAL
+	if err := r.send(ctx); err != nil {
+		return err
+	}
+	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
+	if err := t.reachIndex(ctx, t.index); err != nil {
+		return err
+	}
+	return t.move(ctx)
+}
+
+// existing are those of some tables that others know.
+func (t *Transaction) existing(tables []uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return t.script.Made[table] })
+}
+
+// worthReplacing returns tables in order, nil for none. There is a workspace if it returns any.
+func (t *Transaction) worthReplacing(ctx context.Context) (tables []uint32, err error) {
+	weights := t.script.Weights()
+	if len(weights) == 0 {
+		return nil, nil
+	}
+	if err := t.enter(ctx); err != nil {
+		return nil, err
+	}
+	const partsMax = 64 // a smaller part of what is long is not worth it
+	var total int64
+	for _, name := range slices.Sorted(maps.Keys(weights)) {
+		table, ok := sqlfsm.TableOID(name)
+		size, err := t.space.SizeOf(name)
+		if err != nil {
+			return nil, err
+		}
+		w := weights[name]
+		work := w.Bytes + w.Rows*entryWork*int64(1+size.Indexes)
+		if w.Builds {
+			work += size.Bytes
+		}
+		if ok && work >= t.longBytes()/partsMax && (size.Bytes <= copyFactor*work || w.Operations > operationsMax) {
+			tables, total = append(tables, table), total+work
+		}
+	}
+	if total < t.longBytes() {
+		return nil, nil
+	}
+	slices.Sort(tables)
+	return tables, nil
+}
+
+// lockReplaced keeps others from changing some tables, and waits until this node has all that they did. It returns the
+// tables without those that cannot be kept so: others are building an index, or a prepared transaction may commit.
+func (t *Transaction) lockReplaced(ctx context.Context, tables []uint32) ([]uint32, error) {
+	shared := t.existing(tables)
+	var items []locks.Item
+	for _, table := range t.existing(t.script.Written()) { // all at once, and in the order in which everybody takes them
+		if slices.Contains(shared, table) {
+			items = append(items, locks.OnTable(table, locks.Replacing))
+		}
+		items = append(items, locks.OnTable(table, locks.Committing))
+	}
+	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
+		return nil, err
+	}
+	tables = slices.DeleteFunc(tables, func(table uint32) bool {
+		return slices.Contains(shared, table) && !t.locks.BarsWriters(table) &&
+			(t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted || len(t.node.Store.Prepared()) > 0)
+	})
+	return tables, t.catchUp(ctx)
+}
+
+// replacement is the content of some tables on its way to the log.
+type replacement struct {
+	sqlfsm.Replacement
+	pieces
+	records *spill.Spool // the pieces of all trees
+	counts  []int        // of these, for each
+}
+
+// read takes the content out of the workspace. A table that the transaction has dropped has none.
+func (r *replacement) read(ctx context.Context, tables []uint32) (err error) {
+	t := r.tx
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	for _, table := range tables {
+		if rel := cat.RelationByOID(table); rel != nil {
+			r.Tables = append(r.Tables, rel.StoredTables()...)
+		}
+	}
+	if r.Trees, err = t.space.Conn.Trees(r.Tables); err != nil || r.Trees == nil {
+		return err
+	}
+	r.counts = make([]int, len(r.Trees))
+	full := func(bytes, records int) bool { return int64(bytes+records*keyOverhead) >= t.largeBytes() }
+	for n, tree := range r.Trees {
+		err := t.space.Conn.ReadRecords(tree, full, func(list []byte) error {
+			if r.counts[n]++; len(list) > listBytesMax {
+				return errLongRow
+			}
+			return cmp.Or(context.Cause(ctx), r.records.Append(list))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	r.Build, err = t.newBuild(ctx)
+	return err
+}
+
+// inScript returns what takes the place of the tables' rows there.
+func (r *replacement) inScript(tables []uint32) (*script.Replaced, error) {
+	t := r.tx
+	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
+	var old []string
+	for _, table := range t.existing(tables) {
+		old = append(old, catalog.TablePhysical(table))
+		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: table, Index: t.space.Index})
+	}
+	t.sequences.moved = slices.Sorted(maps.Keys(t.sequences.owned)) // DDL may have drawn for each row
+	closing, err := t.movedSequences()
+	if r.Trees != nil {
+		closing = append(closing, r.Adopt())
+	}
+	replaced.Opening, replaced.Closing = []raftlog.Operation{sqlfsm.Vacate(old)}, closing
+	return replaced, err
+}
+
+// send has the log store the content.
+func (r *replacement) send(ctx context.Context) error {
+	if r.Trees == nil {
+		return nil
+	}
+	// What some disk has no room for is refused now, and not when it has taken the room of other writes.
+	if _, err := r.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: r.records.Size() / 2, Operations: r.Begin()}); err != nil {
+		return err
+	}
+	lists := r.records.NewReader(0, int(r.tx.largeBytes()))
+	for n, count := range r.counts {
+		for range count {
+			list, _, err := lists.Next()
+			if err == nil {
+				_, err = r.proposePiece(ctx, r.Fill(n, list))
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

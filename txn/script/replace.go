@@ -1,0 +1,60 @@
+package script
+
+import (
+	"maps"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/raftlog"
+)
+
+// Replaced is what a script has in the place of all that it did to the rows of some tables, whose content has gone ahead
+// of its entry (sqlfsm.Replacement).
+type Replaced struct {
+	Tables           []uint32
+	Opening, Closing []raftlog.Operation // before and after all steps
+	Conditions       []raftlog.Condition // for that content to be right
+}
+
+// Replace takes out of the steps what changes or reads the rows of the tables, which are empty while the steps run.
+// It also takes out the checks of DDL all of whose tables are fixed: nobody else can have changed them. The script
+// cannot be cut afterwards.
+func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
+	names := map[string]bool{}
+	for _, table := range r.Tables {
+		names[catalog.TablePhysical(table)] = true
+	}
+	replaced := func(table uint32) bool { return slices.Contains(r.Tables, table) }
+	t.Replaced = r
+	for i, was := range t.Steps {
+		st := *was
+		t.Steps[i], st.Recheck = &st, nil
+		switch st.Form {
+		case Rows:
+			st.Spilled.weights = maps.Clone(st.Spilled.weights)
+			maps.DeleteFunc(st.Spilled.weights, func(table string, _ Weight) bool { return names[table] })
+			st.Operations = slices.DeleteFunc(slices.Clone(st.Operations), func(op raftlog.Operation) bool { return names[op.Table] })
+		case Check:
+			if slices.ContainsFunc(st.Tables, replaced) {
+				st.Operations = nil
+			}
+		case Statement:
+			ahead := Ahead{}
+			if st.Ahead != nil {
+				ahead = *st.Ahead
+			}
+			st.Ahead, st.Operations = &ahead, nil
+			for _, op := range was.Operations {
+				read := op.Took.Read
+				if names[op.Table] || slices.ContainsFunc(read, replaced) || read != nil && !slices.ContainsFunc(read, func(table uint32) bool { return !fixed(table) }) {
+					ahead.Passed = append(slices.Clip(ahead.Passed), op.SQL)
+					continue
+				}
+				if names[op.Builds] {
+					op.Builds = ""
+				}
+				st.Operations = append(st.Operations, op)
+			}
+		}
+	}
+}

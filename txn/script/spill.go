@@ -1,0 +1,225 @@
+package script
+
+import (
+	"encoding/binary"
+	"maps"
+	"slices"
+
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+	"polyreme/service/sequence"
+	"polyreme/sqlfsm/spill"
+)
+
+// Row changes that do not fit into memory
+//
+// They go to one temporary file of the script: those of a large statement while it runs, and those of many small ones when
+// the script has grown too large. Such steps are joined then, so that their number is bounded, too.
+
+// Spilled are operations of row changes in that file. A copy stays as it is.
+type Spilled struct {
+	spool   *spill.Spool
+	spans   []span
+	weights Weights // operations on other tables are passed over
+}
+
+type span struct{ from, to int64 }
+
+// readAhead is how much of the file is read at once.
+const readAhead = 64 << 10
+
+// Empty tells whether there are none.
+func (s Spilled) Empty() bool { return len(s.weights) == 0 }
+
+// add returns s with more operations.
+func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spilled, error) {
+	more := Spilled{spool: spool, spans: []span{{from: spool.Size()}}, weights: Weights{}}
+	var record []byte
+	for i := range operations {
+		op := &operations[i]
+		head := []types.Value{
+			types.TextValue(op.Table), types.TextValue(op.SQL), types.IntValue(int64(op.Verb)), types.IntValue(int64(op.Sets)), types.BoolValue(op.Moves), types.BoolValue(op.Inserts),
+		}
+		record = raftlog.AppendValues(binary.AppendUvarint(raftlog.AppendValues(record[:0], head), uint64(len(op.Params))), op.Params)
+		if err := spool.Append(record); err != nil {
+			return s, err
+		}
+		more.weights.add(op)
+	}
+	more.spans[0].to = spool.Size()
+	return s.then(more), nil
+}
+
+// then returns s with the operations of another behind its own.
+func (s Spilled) then(next Spilled) Spilled {
+	if s.Empty() {
+		return next
+	} else if next.Empty() {
+		return s
+	}
+	s.spans, s.weights = slices.Clone(s.spans), maps.Clone(s.weights)
+	for _, more := range next.spans {
+		if last := &s.spans[len(s.spans)-1]; last.to == more.from {
+			last.to = more.to
+		} else {
+			s.spans = append(s.spans, more)
+		}
+	}
+	s.weights.join(next.weights)
+	return s
+}
+
+// Each gives take one operation after the other, which is valid for the call.
+func (s Spilled) Each(take func(*raftlog.Operation) error) error {
+	if s.Empty() {
+		return nil
+	}
+	var params []types.Value
+	reader := s.spool.NewReader(0, readAhead)
+	for _, span := range s.spans {
+		for reader.MoveTo(span.from); reader.Place() < span.to; {
+			var head [6]types.Value
+			record, _, err := reader.Next()
+			if err == nil {
+				record, err = raftlog.DecodeValues(record, head[:])
+			}
+			if err != nil {
+				return err
+			}
+			op := raftlog.Operation{
+				Kind: raftlog.OpChangeRow, Table: string(head[0].Bytes), SQL: string(head[1].Bytes), Verb: int(head[2].Int64()), Sets: int(head[3].Int64()),
+				Moves: head[4].Bool(), Inserts: head[5].Bool(),
+			}
+			if _, wanted := s.weights[op.Table]; !wanted {
+				continue
+			}
+			count, n := binary.Uvarint(record)
+			params = slices.Grow(params[:0], int(count))[:count]
+			if _, err = raftlog.DecodeValues(record[n:], params); err == nil {
+				op.Params = params
+				err = take(&op)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// SpillRows has a step that is not in the script yet keep some row changes in the file, after those that it has there.
+func (t *Script) SpillRows(space *spill.Space, st *Step, operations []raftlog.Operation) (err error) {
+	if t.spool == nil {
+		t.spool = space.NewSpool(0)
+	}
+	st.Spilled, err = st.Spilled.add(t.spool, operations)
+	return err
+}
+
+// Grown is how much memory the steps take beyond what the last Spill has left.
+func (t *Script) Grown() int64 { return t.Bytes() - t.left }
+
+// Spill moves all row changes to the file. marks are numbers of steps at which the script may be cut later. It moves these
+// to the same places among the steps that it leaves.
+func (t *Script) Spill(space *spill.Space, marks []*int) error {
+	moved := map[int]int{}
+	for _, mark := range marks {
+		moved[*mark] = 0
+	}
+	var steps []*Step
+	for from, to := 0, 1; from < len(t.Steps); from, to = to, to+1 {
+		st := t.Steps[from]
+		if st.Form == Rows {
+			for ; to < len(t.Steps) && st.joins(t.Steps[to]); to++ {
+				if _, marked := moved[to]; marked {
+					break
+				}
+			}
+			var err error
+			if st, err = t.join(space, t.Steps[from:to]); err != nil {
+				return err
+			}
+		}
+		if steps = append(steps, st); len(marks) > 0 {
+			if _, marked := moved[to]; marked {
+				moved[to] = len(steps)
+			}
+		}
+	}
+	for _, mark := range marks {
+		*mark = moved[*mark]
+	}
+	t.joined, t.Steps = t.joined+len(t.Steps)-len(steps), nil
+	for _, st := range steps {
+		t.Push(st)
+	}
+	t.left, t.settled = t.Bytes(), t.Len()
+	return nil
+}
+
+// joins tells whether a later step can become one with st.
+func (st *Step) joins(later *Step) bool {
+	return later.Form == Rows && st.Reads == nil && later.Reads == nil && st.Catalog == later.Catalog && st.Plan.Temporary == later.Plan.Temporary &&
+		slices.Equal(st.Settings.Replayed, later.Settings.Replayed)
+}
+
+// join returns a step that does what some have done, with all their row changes in the file.
+func (t *Script) join(space *spill.Space, steps []*Step) (*Step, error) {
+	all, w := *steps[len(steps)-1], newWriter(0)
+	all.Spilled, all.Operations, all.Tables, all.Notified, all.Sequences, all.Unlisted = Spilled{}, nil, nil, nil, nil, nil
+	all.Drawn = sequence.Drawn{}
+	flush := func() error {
+		defer func() { w.operations = nil; clear(w.last) }()
+		return t.SpillRows(space, &all, w.operations)
+	}
+	for _, st := range steps {
+		if !st.Spilled.Empty() {
+			if err := flush(); err != nil {
+				return nil, err
+			}
+			all.Spilled = all.Spilled.then(st.Spilled)
+		}
+		for _, op := range st.Operations {
+			w.add(op)
+		}
+		for _, op := range st.Sequences {
+			w.sequences[op.Params[0].Int64()] = op
+		}
+		all.Tables, all.Unlisted, all.Notified = union(all.Tables, st.Tables), union(all.Unlisted, st.Unlisted), append(all.Notified, st.Notified...)
+		for oid, values := range st.Drawn.Values { // in any order: they go into a map. COMMIT asks only whether a step has drawn several
+			for i := len(all.Drawn.Values[oid]); len(values) > 1 && i < 2; i++ {
+				all.Drawn.Add(oid, values[i])
+			}
+		}
+		all.Several = all.Several || st.Several || st.Plan.Statement != all.Plan.Statement
+	}
+	if err := flush(); err != nil {
+		return nil, err
+	}
+	w.flushSequences()
+	all.Sequences = w.operations
+	return &all, nil
+}
+
+func union[T comparable](list, more []T) []T {
+	for _, one := range more {
+		if !slices.Contains(list, one) {
+			list = append(list, one)
+		}
+	}
+	return list
+}
+
+// Len is how many steps were pushed and not cut, whether or not they have been joined since.
+func (t *Script) Len() int { return t.joined + len(t.Steps) }
+
+// CutTo is Cut for an earlier Len. It does nothing, and returns false, where the step after that has been joined to others.
+func (t *Script) CutTo(n int) bool {
+	if n >= t.settled {
+		t.Cut(n - t.joined)
+	}
+	return n >= t.settled
+}
+
+// Close drops the file.
+func (t *Script) Close() { t.spool.Close() }
