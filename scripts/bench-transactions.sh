@@ -8,19 +8,18 @@
 # between PostgreSQL's, and all clients are first at the leader and then at a follower.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-. scripts/postgres.sh
 dir=$(mktemp -d)
 chmod 755 "$dir"
-nodes= delay=
+. scripts/clusters.sh
+delay=
 cleanup() {
-  for pid in $nodes $delay; do kill "$pid"; wait "$pid" || true; done
-  for d in alone primary s1 s2; do stop_postgres "$dir/$d"; done
+  stop_clusters
+  stop_postgres "$dir/alone"
+  [ -z "$delay" ] || kill "$delay"
   rm -rf "$dir"
 }
 trap cleanup EXIT
-export PGHOST=127.0.0.1 PGUSER=postgres PGDATABASE=postgres
 
-# Others reach a node, and the primary, at its port plus shift.
 shift=0
 if [ -n "${DELAY:-}" ]; then
   shift=100
@@ -29,19 +28,8 @@ if [ -n "${DELAY:-}" ]; then
   "$dir/delay" -by "$DELAY" $(for port in 17432 17433 17434 16502; do echo "127.0.0.1:$((port + shift))=127.0.0.1:$port"; done) &
   delay=$!
 fi
-for n in 0 1 2; do # the first founds the cluster, and leads it
-  # shellcheck disable=SC2046
-  bin/polyreme start --data "$dir/n$n" --name "n$n" --sql-addr "127.0.0.1:$((16432 + n))" --http-addr "127.0.0.1:$((18432 + n))" \
-    --peer-addr "127.0.0.1:$((17432 + n))" --advertise-peer-addr "127.0.0.1:$((17432 + n + shift))" \
-    $([ "$n" = 0 ] || echo --join "127.0.0.1:$((17432 + shift))") >"$dir/n$n.log" 2>&1 &
-  nodes+=" $!"
-  for _ in $(seq 300); do ! psql -X -q -p $((16432 + n)) -c "SELECT count(*) FROM pg_class" >/dev/null 2>&1 || break; sleep 0.1; done
-done
+start_clusters "$shift"
 start_postgres "$dir/alone" 16501
-start_postgres "$dir/primary" 16502
-start_standby "$dir/s1" 16503 $((16502 + shift)) s1
-start_standby "$dir/s2" 16504 $((16502 + shift)) s2
-psql -X -q -p 16502 -c "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (s1,s2)'" -c "SELECT pg_reload_conf()" >/dev/null
 
 cat >"$dir/ten.sql" <<'SQL'
 BEGIN;
