@@ -98,8 +98,8 @@ func (f *forwarder) send(batch []*proposal) {
 		c.ask(cc, v, payload)
 		return
 	}
-	if !n.group.start(func(ctx context.Context) {
-		cc, err := n.calls.connection(ctx, v.id)
+	if !n.group.start(func(context.Context) {
+		cc, err := n.calls.connection(v.ctx, v.id) // not for longer than that one leads
 		if err != nil {
 			c.fail(err)
 			return
