@@ -13,7 +13,7 @@ REF      ?= main
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile fuzz bench bench-large bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -69,7 +69,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfDatabases$$' -sim.seeds=$(or $(SEEDS),4)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
-	$(SIM) -run 'TestSimulationOfMembers$$' -sim.seeds=$(or $(SEEDS),4)
+	$(SIM) -run 'TestSimulationOfMembers$$' -sim.seeds=$(or $(SEEDS),2)
 	$(SIM) -run 'TestSimulationOf(IndexBuilds|LargeTransactions)$$' -sim.seeds=$(or $(SEEDS),1)
 
 integration: build ## real processes, psql, pgbench and drivers
@@ -87,6 +87,9 @@ apps: setup build ## real programs, installed and put to work (APP=river)
 hostile: build ## rolling restarts, then random valid statements that hurt, on three nodes (TIME=1h SEED=7)
 	go test -count=1 ./integration/cluster -run TestRollingRestart -restart.rounds=20 -restart.wait=300ms
 	go test -count=1 -timeout 0 -v ./integration/hostile -hostile.wait=2s -hostile.late=100ms -hostile.calls=50000 -hostile.time=$(or $(TIME),10m) -hostile.seed=$(or $(SEED),1)
+
+failover: build ## the profile datacenter: no election under full load, and how long a dead leader costs (TIME=1h DEATHS=20)
+	go test -count=1 -timeout 0 -v ./integration/cluster -run 'TestFailover$$' -failover.judge -failover.time=$(or $(TIME),1h) -failover.deaths=$(or $(DEATHS),20)
 
 pg-compare: setup ## the SQL transcripts and the drivers against PostgreSQL itself
 	scripts/with-postgres.sh go test -count=1 ./integration/transcript

@@ -125,6 +125,7 @@ type Hooks struct {
 type Timing struct {
 	Heartbeat     time.Duration // a follower without its leader, or a leader without a majority, for so long looks for a new one
 	Election      time.Duration
+	Silence       time.Duration // a leader that says nothing to a majority for so long is replaced at once; 0 leaves that to raft
 	Commit        time.Duration // followers learn of a commit when the log was silent for so long
 	Lease         time.Duration // of a follower's read lease, and so the longest that a write waits for one
 	ProposalLimit time.Duration // after so long without an outcome a write is given up
@@ -138,6 +139,9 @@ type Timing struct {
 
 // DefaultLease is that of Timing.Lease.
 const DefaultLease = 200 * time.Millisecond
+
+// DatacenterSilence is Timing.Silence for nodes that are a millisecond or so apart.
+const DatacenterSilence = 400 * time.Millisecond
 
 // Defaults of Timing: facts measured in docs/decisions, failover from a silent leader takes about two
 // heartbeats. One whose process has ended is replaced sooner (vacancy.go).

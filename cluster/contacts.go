@@ -18,6 +18,8 @@ const silenceTold = 5 * time.Second
 type contacts struct {
 	log    *slog.Logger
 	silent atomic.Int32 // members in since
+	// dead is the leader that this node has taken for dead, until it answers again or another one is followed (vacancy.go).
+	dead atomic.Pointer[raft.ServerID]
 
 	mu    sync.Mutex // guards since
 	since map[raft.ServerID]silence
@@ -30,6 +32,9 @@ type silence struct {
 
 // note is told of the outcome of each request to a member.
 func (c *contacts) note(id raft.ServerID, err error) {
+	if err == nil && c.presumedDead(id) {
+		c.dead.Store(nil)
+	}
 	if err == nil && c.silent.Load() == 0 {
 		return
 	}
@@ -49,6 +54,11 @@ func (c *contacts) note(id raft.ServerID, err error) {
 		c.log.Warn("node does not answer: start it, or remove it from the cluster", "node", string(id), "err", err)
 	}
 	c.silent.Store(int32(len(c.since)))
+}
+
+func (c *contacts) presumedDead(id raft.ServerID) bool {
+	dead := c.dead.Load()
+	return dead != nil && *dead == id
 }
 
 // silentFor returns for how long all requests to a member have failed, in this leadership.

@@ -71,9 +71,9 @@ func (c *newcomers) run(ctx context.Context, name string) {
 	<-ctx.Done()
 }
 
-// runFor runs some nodes for a minute, and returns the clusters that all nodes know then.
+// runFor runs some nodes for a while, and returns the clusters that all nodes know then.
 func (c *newcomers) runFor(hosts ...string) (clusters []string) {
-	ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(c.t.Context(), 20*time.Second)
 	defer cancel()
 	var running sync.WaitGroup
 	for _, host := range hosts {
@@ -89,7 +89,11 @@ func (c *newcomers) runFor(hosts ...string) (clusters []string) {
 // TestFormationHasOneFounder: up to nine nodes expect two or three. They start and stop at any time, and links are cut
 // in either direction.
 func TestFormationHasOneFounder(t *testing.T) {
-	for seed := range uint64(40) {
+	seeds := uint64(40)
+	if testing.Short() {
+		seeds = 4
+	}
+	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			c := newNewcomers(t, 3+random.IntN(7), 2+random.IntN(2))

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/hashicorp/raft"
+
 	"polyreme/pgwire/pgerr"
 )
 
@@ -74,7 +76,15 @@ func (n *Node) Call(ctx context.Context, id string, method uint8, payload []byte
 		return h(ctx, payload)
 	}
 	if _, member := n.suffrage(id); member {
-		return n.calls.call(ctx, id, method, payload)
+		return n.callOther(ctx, id, method, payload)
 	}
 	return nil, pgerr.New(pgerr.UndefinedObject, "node %q is not a member of the cluster", id)
+}
+
+// callOther calls another node, unless this one was elected over its silence and has not heard of it since.
+func (n *Node) callOther(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
+	if n.leadership.contacts.presumedDead(raft.ServerID(id)) && n.elected() {
+		return nil, errPresumedDead
+	}
+	return n.calls.call(ctx, id, method, payload)
 }

@@ -119,7 +119,7 @@ func (n *Node) infoOf(ctx context.Context, s raft.Server) (Info, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
 	defer cancel()
-	reply, err := n.calls.call(ctx, string(s.ID), methodInfo, nil)
+	reply, err := n.callOther(ctx, string(s.ID), methodInfo, nil)
 	if err != nil {
 		return Info{}, err
 	}

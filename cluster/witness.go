@@ -63,7 +63,7 @@ func (w witness) understate(to raft.ServerID, r *raft.RequestPreVoteRequest) *ra
 func (w witness) feed(ctx context.Context) {
 	n, next := w.node, succession{w.node}
 	n.log.Info("this witness leads until a node with data has its log")
-	for pause := retryMin; sleep(ctx, pause); pause = min(2*pause, n.cfg.Timing.Heartbeat/vacancyLooks) {
+	for pause := retryMin; sleep(ctx, pause); pause = min(2*pause, retryMax) {
 		for _, s := range next.candidates(ctx, lastOf, raftlog.Index(n.raft().LastIndex())) {
 			if err := next.handTo(s); err == nil || !n.elected() {
 				break

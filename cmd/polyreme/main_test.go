@@ -75,6 +75,7 @@ func TestWrongFlags(t *testing.T) {
 		start + "--replace-after -1m --join 127.0.0.1:1":                       "a second at least",
 		start + "--witness":                                                    "cannot begin a cluster",
 		start + "--witness --non-voter --join 127.0.0.1:1":                     "leave --non-voter out",
+		start + "--profile fast":                                               "anywhere or datacenter",
 		start + "--token T":                                                    "is for joining",
 		start + "--join http://127.0.0.1":                                      "--join is given a URL",
 		start + "--join 127.0.0.1:1/":                                          "is not HOST:PORT",

@@ -55,6 +55,13 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a name stands for all its addresses; a node that has data looks there for the others when addresses have changed")
 	flags.IntVar(&config.BootstrapExpect, "bootstrap-expect", 0, "form a cluster when so many new nodes are at the addresses of --join, unless there is one; the same on all nodes")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
+	flags.Func("profile", "how far the nodes are apart: anywhere (default), or datacenter, which replaces a silent leader within half a second; the same on all nodes", func(name string) error {
+		silence, known := map[string]time.Duration{"anywhere": 0, "datacenter": cluster.DatacenterSilence}[name]
+		if config.Timing.Silence = silence; !known {
+			return errors.New("give anywhere or datacenter")
+		}
+		return nil
+	})
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
 	flags.BoolVar(&config.Witness, "witness", false, "with --join: vote and keep the log, but have no database and serve no clients")
 	flags.DurationVar(&config.ReplaceAfter, "replace-after", 0, "with --join: be a spare, a non-voter that takes the place of a voter which has been dead for so long, as 10m")

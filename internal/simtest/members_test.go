@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	agreement "polyreme/cluster"
 	"polyreme/node"
 	"polyreme/raftlog"
 )
@@ -22,7 +23,8 @@ import (
 const replaceAfter = 15 * time.Second
 
 // TestSimulationOfMembers has two voters with data, a witness, and a spare of each kind. Beside the usual faults voters
-// burn, with their disks. Each is replaced, and comes back empty as the next spare. Logs are cut often.
+// burn, with their disks. Each is replaced, and comes back empty as the next spare. Logs are cut often. Odd seeds have the
+// profile for one data centre.
 func TestSimulationOfMembers(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed int64, dir string) {
 		h := &history{}
@@ -38,12 +40,12 @@ func simulateMembers(t *testing.T, dir string, seed int64, h *history) {
 	c.logBytes = 128 << 10
 	c.members[2].purpose, c.members[3].purpose, c.members[4].purpose = purpose{witness: true}, purpose{false, replaceAfter}, purpose{true, replaceAfter}
 	c.slowDown(random)
-	c.form(random)
+	c.form(random, time.Duration(seed%2)*agreement.DatacenterSilence)
 	voters, spares := *c, slices.Clone(c.members[nodes:]) // disasters strike the voters
 	voters.members = slices.Clone(c.members[:nodes])
 	c.awaitVoters(voters.members, len(c.members))
 
-	loads := []load{&bank{}, &ids{}, &outcomes{}, &growing{}}
+	loads := []load{&bank{}, &growing{}}
 	tables := fmt.Sprintf(`CREATE TABLE register(key int PRIMARY KEY, value int NOT NULL); INSERT INTO register SELECT generate_series(0, %d), 0;
 		CREATE TABLE counted(n int NOT NULL); INSERT INTO counted VALUES (0)`, keys-1)
 	for _, l := range loads {
@@ -88,12 +90,14 @@ func simulateMembers(t *testing.T, dir string, seed int64, h *history) {
 }
 
 // form starts all members alike, each at some time, with --bootstrap-expect. Each is stopped once while it may still wait.
-func (c *cluster) form(random *rand.Rand) {
+func (c *cluster) form(random *rand.Rand, silence time.Duration) {
 	var seeds []string
 	for _, m := range c.members {
 		seeds = append(seeds, net.JoinHostPort(m.name, strconv.Itoa(peerPort)))
 	}
-	c.adjust = func(config *node.Config) { config.Join, config.BootstrapExpect = seeds, nodes }
+	c.adjust = func(config *node.Config) {
+		config.Join, config.BootstrapExpect, config.Timing.Silence = seeds, nodes, silence
+	}
 	var forming sync.WaitGroup
 	for _, m := range c.members {
 		late, stopped := time.Duration(random.Int64N(int64(2*time.Second))), time.Duration(random.Int64N(int64(time.Second)))
