@@ -44,16 +44,12 @@ func (i *instance) start() error {
 	n := i.node
 	ctx, end := context.WithCancel(n.group.ctx)
 	i.endApply = end
-	log := raft.LogStore(tailLog{n.cfg.Log, n.cfg.Snapshots})
-	if n.cfg.Witness {
-		log = witnessLog{tailLog{n.cfg.Log, n.cfg.Snapshots}, witness{n}}
-	}
 	var r *raft.Raft
 	var err error
 	begun := make(chan struct{})
 	go func() { // which ends where the log is damaged: see tailLog
 		defer close(begun)
-		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, end, n), log, &n.reads.doorman, n.snapshots.installs, n.trans)
+		r, err = raft.NewRaft(n.raftConfig(), newGatedFSM(ctx, end, n), tailLog{n.cfg.Log, n.cfg.Snapshots}, &n.reads.doorman, n.snapshots.installs, n.trans)
 	}()
 	<-begun
 	if r == nil && err == nil {

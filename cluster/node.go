@@ -81,6 +81,9 @@ func Open(cfg Config) (*Node, error) {
 		cfg.FSM, cfg.Machine = counter, counter
 	}
 	n := &Node{cfg: cfg, log: cfg.Logger, group: newGroup(), appliers: newGroup(), origin: time.Now().Add(-time.Hour)}
+	if cfg.Witness {
+		n.cfg.Needed = witness{n}.needed
+	}
 	n.view.init(n.group.ctx)
 	n.reads.init(n)
 	n.search.node, n.search.removal = n, make(chan struct{})

@@ -17,6 +17,7 @@ const (
 	snapshotRetry   = 30 * time.Second
 	installsPerLoop = 3 // of the same snapshot within installLoopTime
 	installLoopTime = time.Minute
+	growthMax       = 4 // so many times its usual size a log may have while its entries are needed
 
 	shortTrailingBytes = 4 << 20 // in the place of Timing.TrailingBytes while the disk is nearly full
 )
@@ -75,7 +76,6 @@ func (s *snapshots) limits() (most, trailing uint64) {
 
 // postpones tells whether the log is left to grow, up to a bound, because a cut would take entries that are needed.
 func (s *snapshots) postpones(bytesMax, trailing uint64) bool {
-	const growthMax = 4
 	c := &s.node.cfg
 	if c.Needed == nil || c.Log.Bytes() >= growthMax*bytesMax || c.DiskIsShort != nil && c.DiskIsShort() {
 		return false

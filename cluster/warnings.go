@@ -63,7 +63,7 @@ func (w *warnings) run(ctx context.Context) {
 			all = append(all, "the node was started with --non-voter, but it has a vote and may lead: let it leave, and join again with an empty directory")
 		}
 		if n.cfg.Witness {
-			all = append(all, witness{n}.look(ctx)...)
+			all = append(all, witness{n}.warnings()...)
 		}
 		if n.cfg.Warnings != nil {
 			all = append(all, n.cfg.Warnings()...)

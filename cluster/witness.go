@@ -26,11 +26,8 @@ import (
 //	(2) As the leader it takes no entry and serves no read: for clients the cluster has no leader. raft brings the others
 //	    up to date, and the first data node that has the whole log is handed the leadership (feed).
 //	(3) It can send no database, so it keeps its log back to the data voter that is furthest behind, up to a bound
-//	    (keptFrom). Beyond that it warns.
+//	    (needed). Beyond that it warns.
 //	(4) Of a snapshot it takes and receives only the place in the log and the members (transport.InstallSnapshot).
-
-// witnessLogFactor bounds rule 3: so many times the size at which a log is cut.
-const witnessLogFactor = 4
 
 var errNoDatabase = errors.New("this witness has no database to send, and its log does not go back far enough: start the node that led before")
 
@@ -81,51 +78,40 @@ func (w witness) first() raftlog.Index {
 	return raftlog.Index(n.raft().LastIndex() + 1)
 }
 
-// keptFrom returns the first entry that must stay in the log. A voter that has not said how far it is may need all.
-func (w witness) keptFrom() uint64 {
-	n, first, from := w.node, w.first(), w.node.raft().LastIndex()
-	if most, _ := n.snapshots.limits(); n.cfg.Log.Bytes() >= witnessLogFactor*most {
-		return from
-	}
-	for _, s := range withData(n.votersBut("")) {
-		if i, known := n.directory.get(string(s.ID)); !known || i.Last+1 >= first {
-			from = min(from, uint64(i.Applied))
+// needed is Hooks.Needed: the first entry that a data voter lacks which can still be fed. One that has never said how far
+// it is may lack all.
+func (w witness) needed() raftlog.Index {
+	first, needed := w.first(), raftlog.Index(w.node.raft().LastIndex())
+	for _, i := range w.dataVoters() {
+		if i.Last == 0 || i.Last+1 >= first {
+			needed = min(needed, max(i.Applied, first))
 		}
 	}
-	return from
+	return needed
 }
 
-// look asks the data voters how far they are, and returns a warning for each that this witness could not feed.
-func (w witness) look(ctx context.Context) (warnings []string) {
-	n, first := w.node, w.first()
+// warnings has one for each data voter that this witness may be unable to feed.
+func (w witness) warnings() (all []string) {
+	first := w.first()
+	for _, i := range w.dataVoters() {
+		if i.Last+1 < first {
+			all = append(all, fmt.Sprintf("node %s may lack entries that this witness does not have either: until it has caught up, it cannot take over", w.node.called(i.ID)))
+		}
+	}
+	return all
+}
+
+// dataVoters returns what each says of itself now, or else has said last, if anything.
+func (w witness) dataVoters() []Info {
+	n := w.node
 	voters := withData(n.votersBut(""))
+	infos := make([]Info, len(voters))
 	var asked sync.WaitGroup
-	for _, s := range voters {
-		asked.Go(func() { n.infoOf(ctx, s) }) // the directory keeps the answer, or the last one
+	for i, s := range voters {
+		asked.Go(func() { infos[i] = n.nodeStatus(n.group.ctx, s).Info })
 	}
 	asked.Wait()
-	for _, s := range voters {
-		if i, _ := n.directory.get(string(s.ID)); i.Last+1 < first { // also one that has never answered
-			warnings = append(warnings, fmt.Sprintf("node %s may lack entries that this witness does not have either: until it has caught up, it cannot take over", n.called(string(s.ID))))
-		}
-	}
-	return warnings
-}
-
-// witnessLog is the log of a witness, as raft sees it.
-type witnessLog struct {
-	tailLog
-	witness witness
-}
-
-// DeleteRange keeps what rule 3 says when the log is cut behind a snapshot. Only that leaves its end alone.
-func (l witnessLog) DeleteRange(low, high uint64) error {
-	if last, err := l.LastIndex(); err == nil && high < last {
-		if high = min(high, max(l.witness.keptFrom(), 1)-1); high < low {
-			return nil
-		}
-	}
-	return l.tailLog.DeleteRange(low, high)
+	return infos
 }
 
 // noDatabase is the state machine of a witness, and its snapshot. It only counts.

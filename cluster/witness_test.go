@@ -44,6 +44,9 @@ func TestWitnessFeeds(t *testing.T) {
 			if got := len(c.nodes[nodeB].machine.values()); c.leader(nodeA) != nodeB || got != writes+1 {
 				t.Errorf("%s: node %d leads, and has %d values of %d", name, c.leader(nodeA), got, writes+1)
 			}
+			if c.net.Heal(); c.nodes[nodeA].Node == nil {
+				c.start(nodeA)
+			}
 			time.Sleep(3 * warningsPeriod)
 			if bytes := c.nodes[nodeW].log.Bytes(); bytes >= 8<<10 || len(c.nodes[nodeW].machine.values()) > 0 {
 				t.Errorf("%s: the witness keeps %d bytes of log, and %q", name, bytes, c.nodes[nodeW].machine.values())
@@ -82,11 +85,11 @@ func TestWitnessLogIsBounded(t *testing.T) {
 		for i := 0; !warns(); i++ {
 			c.write(nodeA, fmt.Sprint(i))
 			time.Sleep(100 * time.Millisecond)
-			if bytes := c.nodes[nodeW].log.Bytes(); bytes > (witnessLogFactor+1)*2<<10 || i > 1000 {
+			if bytes := c.nodes[nodeW].log.Bytes(); bytes > (growthMax+1)*2<<10 || i > 1000 {
 				t.Fatalf("the witness has %d bytes of log after %d writes, and does not warn", bytes, i)
 			}
 		}
-		if first := (witness{c.nodes[nodeW].Node}).first(); first < witnessLogFactor*2<<10/memEntryBytes-(1<<10)/memEntryBytes {
+		if first := (witness{c.nodes[nodeW].Node}).first(); first < growthMax*2<<10/memEntryBytes-(1<<10)/memEntryBytes {
 			t.Errorf("the witness gives up when its log begins at %d", first)
 		}
 		c.crash(nodeA)

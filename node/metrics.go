@@ -51,12 +51,7 @@ func newMetrics(n *Node) *metrics {
 	})
 	gauge("warnings", "Troubles that will make an election, a restart, new connections or writes fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
 	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
-	gauge("witness", "1 when this node is a witness, and has no database.", func() float64 {
-		if n.config.Witness {
-			return 1
-		}
-		return 0
-	})
+	gauge("witness", "1 when this node is a witness, and has no database.", func() float64 { return number(n.config.Witness) })
 	if !n.config.Witness {
 		gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
 		gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
