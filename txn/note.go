@@ -42,21 +42,19 @@ func (t *Transaction) note(ctx context.Context) []byte {
 	return n.Encode()
 }
 
-// noteRows counts the row changes of a step. A row whose key changes is deleted and inserted.
+// noteRows counts the row changes of a step.
 func noteRows(n *raftlog.Note, st *script.Step) {
-	for i := range st.Operations {
-		op := &st.Operations[i]
-		at := slices.IndexFunc(st.Tables, func(oid uint32) bool { return catalog.TablePhysical(oid) == op.Table })
-		command := "UPDATE"
-		switch {
-		case at < 0 || op.Verb == 0 && op.Moves:
-			continue
-		case op.Verb == 0:
-			command = "DELETE"
-		case op.Inserts && !op.Moves:
-			command = "INSERT"
+	weights := st.Weights()
+	for _, table := range st.Tables {
+		count := func(command string, rows int64) {
+			if rows > 0 {
+				deed(n, command, tableName(st.Catalog.RelationByOID(table))).Rows += rows
+			}
 		}
-		deed(n, command, tableName(st.Catalog.RelationByOID(st.Tables[at]))).Rows += int64(op.Sets)
+		w := weights[catalog.TablePhysical(table)]
+		count("UPDATE", w.Updated)
+		count("DELETE", w.Deleted)
+		count("INSERT", w.Inserted)
 	}
 }
 

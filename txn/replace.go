@@ -107,7 +107,7 @@ func (t *Transaction) worthReplacing(ctx context.Context) (tables []uint32, err 
 			return nil, err
 		}
 		w := weights[name]
-		work := w.Bytes + w.Rows*entryWork*int64(1+size.Indexes)
+		work := w.Bytes + w.Rows()*entryWork*int64(1+size.Indexes)
 		if w.Builds {
 			work += size.Bytes
 		}

@@ -28,7 +28,7 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 	t.Replaced = r
 	for i, was := range t.Steps {
 		st := *was
-		t.Steps[i], st.Recheck = &st, nil
+		t.Steps[i], st.Recheck, st.weights = &st, nil, was.Weights()
 		switch st.Form {
 		case Rows:
 			st.Spilled.weights = maps.Clone(st.Spilled.weights)

@@ -72,6 +72,7 @@ type Step struct {
 	Schema  OwnSchema    // after it
 	bytes   int64        // about the memory of the script up to it
 	removed []locks.Item // Removes of the script up to it
+	weights Weights      // before Script.Replace; nil until then
 }
 
 // ChangesSchema tells whether the step is DDL.
