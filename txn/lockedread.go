@@ -3,6 +3,7 @@ package txn
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 
@@ -42,8 +43,41 @@ type lockedQuery struct {
 // readLocked runs such a query.
 func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	rows, err := t.lockedRows(ctx, t.step(p, script.Rows), p)
-	if err == nil {
+	if errors.Is(err, sqlfsm.ErrTooManyRows) && findsOnly(p.Plan) {
+		return t.readAllLocked(ctx, p)
+	} else if err == nil {
 		p.Rows = NewValueRows(rows)
+	}
+	return err
+}
+
+// findsOnly tells whether a query locks no other rows than those which its statement is about to change.
+func findsOnly(p *plans.Plan) bool {
+	return p.Kind == plan.Read && p.Inner == nil && p.LimitSQL == "" && !slices.ContainsFunc(p.Locks, func(l plan.RowLock) bool { return !l.Changes })
+}
+
+// readAllLocked starts such a query, which has more rows than fit into memory, once it has the locks of all rows of its tables.
+func (t *Transaction) readAllLocked(ctx context.Context, p *Portal) error {
+	var items []locks.Item
+	for _, l := range p.Plan.Locks {
+		if t.shares(p.Plan, l.Relation) {
+			items = append(items, locks.OnAllRows(l.Relation, locks.Mode(l.Strength)))
+		}
+	}
+	if _, err := t.lockRows(ctx, locks.Request{Items: items}); err != nil {
+		return err
+	}
+	if t.AskAgain(); t.comparesReads() {
+		st := t.step(p, script.Check)
+		t.noteRead(st, nil)
+		t.push(st)
+	}
+	if err := cmp.Or(t.reachIndex(ctx, t.index), t.stateFor(ctx, p)); err != nil {
+		return err
+	}
+	rows, err := t.query(ctx, p, p.Plan.Query())
+	if t.unmet = t.oneSnapshot(); err == nil {
+		p.Rows = rows
 	}
 	return err
 }
@@ -139,7 +173,10 @@ func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
 
 // each runs a text of the query, and gives take one row after the other until it has enough.
 func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []types.Value) (more bool)) error {
-	t, bytes := q.tx, int64(0)
+	t, bytes, room := q.tx, int64(0), q.tx.settings.WorkspaceBytes
+	if findsOnly(q.portal.Plan) {
+		room = t.stepsBytes()
+	}
 	defer t.running(q.step)()
 	defer func(outer *rowlocks.Query) { t.locking = outer }(t.locking)
 	t.locking, q.Noted, q.Result, q.step.Notified = &q.Query, nil, nil, nil
@@ -151,9 +188,9 @@ func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []type
 		if q.portal.Plan.ForPart > 0 {
 			bytes += types.Footprint(row)
 		}
-		return bytes <= t.settings.WorkspaceBytes && take(row)
+		return bytes <= room && take(row)
 	})
-	if err == nil && bytes > t.settings.WorkspaceBytes {
+	if err == nil && bytes > room {
 		err = sqlfsm.ErrTooManyRows
 	}
 	return err

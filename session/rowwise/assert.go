@@ -44,25 +44,36 @@ func (list *assertions) add(a assertion, e event) {
 // exclude checks the EXCLUDE constraints and the deferrable keys of the new rows. Of two that
 // conflict the later one is told.
 func (r *run) exclude() error {
-	waits, err := r.claim()
+	var events []event
+	err := r.events.each(func(_ int, e event) error {
+		if e.frame == nil || len(e.Exclusions) == 0 {
+			return nil
+		}
+		events = append(events, e)
+		return r.keep(e.frame)
+	})
+	if err != nil || events == nil {
+		return err
+	}
+	waits, err := r.claim(events)
 	if err != nil {
 		return err
 	}
-	var list assertions
-	for _, e := range slices.Backward(r.events) {
-		for i := 0; e.frame != nil && i < len(e.Exclusions); i++ {
+	var asserted assertions
+	for _, e := range slices.Backward(events) {
+		for i := range e.Exclusions {
 			x := &e.Exclusions[i]
 			mayWait, err := r.inDoubt(x, e.frame)
 			if err != nil {
 				return err
 			}
 			violation := func(_ event, pair []types.Value) error { return r.violation(x, pair) }
-			list.add(assertion{
+			asserted.add(assertion{
 				constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, violation: violation, exclusion: x, waits: waits[x],
 			}, e)
 		}
 	}
-	return r.assert(list)
+	return r.assert(asserted)
 }
 
 // violation is the error for two rows that conflict. Above READ COMMITTED, ON CONFLICT may not skip a row for one
@@ -74,12 +85,12 @@ func (r *run) violation(x *plan.Exclusion, pair []types.Value) error {
 	return x.Violation(r.plan.Catalog, pair, r.tx.ValueEnv(r.plan.Catalog))
 }
 
-// claim claims the new keys of the statement. It returns what the constraints that are deferred have to wait for.
-func (r *run) claim() (waits map[*plan.Exclusion][]locks.Item, err error) {
+// claim claims the new keys of some rows. It returns what the constraints that are deferred have to wait for.
+func (r *run) claim(events []event) (waits map[*plan.Exclusion][]locks.Item, err error) {
 	var order []*plan.Exclusion
 	keys := map[*plan.Exclusion][][]types.Value{}
-	for _, e := range r.events {
-		for i := 0; e.frame != nil && i < len(e.Exclusions); i++ {
+	for _, e := range events {
+		for i := range e.Exclusions {
 			x := &e.Exclusions[i]
 			if x.Arbiter || e.keeps(x.Key) {
 				continue

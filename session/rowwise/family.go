@@ -34,7 +34,7 @@ func (r *run) complete(c *plan.RowChange, f frame) (frame, error) {
 	if len(rows) == 0 {
 		return nil, script.Conflict(nil)
 	}
-	return append(f, rows[0]...), r.keep(rows[0])
+	return append(f, rows[0]...), nil
 }
 
 // down is an event as a change of the descendant that its frame names.
@@ -73,7 +73,7 @@ func (r *run) descend(e event) (event, error) {
 			return e, err
 		}
 	}
-	return e.down(table(e.RowChange, e.frame)), r.keep(e.frame)
+	return e.down(table(e.RowChange, e.frame)), nil
 }
 
 // route has the frame name the partition of its new row.
@@ -133,6 +133,8 @@ func (c *changing) move(e event) error {
 	if err := c.store(e); err != nil {
 		return err
 	}
-	c.events = append(c.events, e)
+	if err := c.note(e); err != nil {
+		return err
+	}
 	return c.finish(named.down(member(named.RowChange, named.frame).Arrive))
 }

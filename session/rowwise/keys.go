@@ -26,8 +26,7 @@ func (e event) key(k *plan.Reference) []types.Value {
 
 // act runs the actions of foreign keys, for the rows that these change as well.
 func (r *run) act() error {
-	for i := 0; i < len(r.events); i++ {
-		e := r.events[i]
+	return r.events.each(func(_ int, e event) error {
 		for n := range e.Keys {
 			k := &e.Keys[n]
 			if k.Action == nil || e.key(k) == nil {
@@ -36,37 +35,42 @@ func (r *run) act() error {
 			if err := r.begin(k.Action); err != nil {
 				return err
 			}
-			frames, err := r.find(k.Action, e.frame)
+			found, err := r.find(k.Action, e.frame)
 			if err != nil {
 				return err
 			}
-			r.changed = map[place]bool{} // it is a statement of its own
-			if _, err := r.change(&plan.Stage{Change: k.Action}, frames); err != nil {
+			r.changed = places{} // it is a statement of its own
+			if _, err := r.change(&plan.Stage{Change: k.Action}, found); err != nil {
 				return err
 			}
-			r.end(k.Action)
+			if err := r.end(k.Action); err != nil {
+				return err
+			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // check finds the foreign key that misses a row, if one does that is not deferred.
 func (r *run) check() error {
 	var asserted assertions
-	dangles := len(r.events) > 0 && r.tx.Dangles()
-	for _, e := range r.events {
-		for n := range e.Keys {
+	dangles := r.wrote && r.tx.Dangles()
+	err := r.events.each(func(_ int, e event) (err error) {
+		for n := 0; err == nil && n < len(e.Keys); n++ {
 			switch k := &e.Keys[n]; {
 			case e.key(k) == nil:
 			case k.Asserted:
 				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
 				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
+				err = r.keep(e.frame)
 			case dangles && (k.Restricts || !r.tx.Deferred(k.Constraint)):
-				if err := r.checkKey(k, e); err != nil {
-					return err
-				}
+				err = r.checkKey(k, e)
 			}
 		}
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	return r.assert(asserted)
 }

@@ -60,76 +60,59 @@ func (e event) place() place { return place{uint32(e.frame[plan.SlotTable].Int64
 
 // find returns the rows of a change, locked where they are there. cause is the frame that it follows
 // from, if any.
-func (r *run) find(c *plan.RowChange, cause frame) (frames []frame, err error) {
-	var rows [][]types.Value
+func (r *run) find(c *plan.RowChange, cause frame) (found *list, err error) {
+	found = new(list)
+	take := func(row []types.Value) error { return r.add(found, event{RowChange: c, frame: newFrame(c, row)}) }
 	switch {
 	case c.Event == catalog.OnTruncate:
 	case c.Event == catalog.OnInsert && r.plan.Kind == plan.Copy:
-		rows, err = r.findCopied(c)
+		err = r.findCopied(c, take)
 	case c.Event.Has(catalog.OnUpdate|catalog.OnDelete) && c.Relation.Stored():
-		return r.findLocked(c, cause)
+		if err = r.each(c.Find, cause, take); err == nil {
+			return r.settle(found)
+		}
 	default:
-		rows, err = r.query(c.Find, cause)
+		err = r.each(c.Find, cause, take)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return r.frames(c, rows)
+	return found, err
 }
 
-// frames makes those of the rows of Find.
-func (r *run) frames(c *plan.RowChange, rows [][]types.Value) (frames []frame, err error) {
-	for i, row := range rows {
-		f := make(frame, c.Slots)
-		f[plan.SlotTable] = types.IntValue(int64(c.Relation.OID))
-		f.take(c.Find, row)
-		f[plan.SlotFound], rows[i] = types.BoolValue(c.Event != catalog.OnInsert), nil
-		if err := r.keep(f); err != nil {
-			return nil, err
+// newFrame makes that of a row of Find.
+func newFrame(c *plan.RowChange, row []types.Value) frame {
+	f := make(frame, c.Slots)
+	f[plan.SlotTable] = types.IntValue(int64(c.Relation.OID))
+	f.take(c.Find, row)
+	f[plan.SlotFound] = types.BoolValue(c.Event != catalog.OnInsert)
+	for n, column := range c.Columns {
+		if c.Event == catalog.OnUpdate && column.Generated == 0 && !slices.Contains(c.Sets, c.New(n)) {
+			f[c.New(n)] = f[c.Old(n)]
 		}
-		for n, column := range c.Columns {
-			if c.Event == catalog.OnUpdate && column.Generated == 0 && !slices.Contains(c.Sets, c.New(n)) {
-				f[c.New(n)] = f[c.Old(n)]
-			}
-		}
-		frames = append(frames, f)
 	}
-	return frames, nil
+	return f
 }
 
 // findCopied gives the rows of COPY their defaults.
-func (r *run) findCopied(c *plan.RowChange) (rows [][]types.Value, err error) {
-	err = r.portal.Copied(func(values []types.Value, count int) error {
-		for i, width := 0, len(values)/count; i < count; i++ {
+func (r *run) findCopied(c *plan.RowChange, take func(row []types.Value) error) error {
+	return r.portal.Copied(func(values []types.Value, rows int) (err error) {
+		for i, width := 0, len(values)/rows; err == nil && i < rows; i++ {
 			copy(r.params, values[i*width:(i+1)*width])
-			one, err := r.query(c.Find, nil)
-			if err != nil {
-				return err
-			}
-			rows = append(rows, one...)
+			err = r.each(c.Find, nil, take)
 		}
-		if r.bytes += types.Footprint(values); r.bytes > r.tx.Settings().WorkspaceBytes {
-			return sqlfsm.ErrTooManyRows
-		}
-		return nil
+		return cmp.Or(err, context.Cause(r.ctx))
 	})
-	r.bytes = 0 // their frames count
-	return rows, err
 }
 
-// findLocked is find for rows that are there: its query locks them.
-func (r *run) findLocked(c *plan.RowChange, cause frame) (frames []frame, err error) {
-	rows, err := r.query(c.Find, cause)
-	if err == nil {
-		frames, err = r.frames(c, rows)
-	}
-	for i := 0; err == nil && i < len(frames); i++ {
-		if frames[i], err = r.complete(c, frames[i]); err == nil {
-			f := frames[i]
-			f[plan.SlotPlace] = types.IntValue(r.tx.Place(table(c, f).Relation.OID, f[plan.SlotPlace].Int64()))
+// settle completes the frames of rows that are there, whose query has locked them and has ended.
+func (r *run) settle(found *list) (*list, error) {
+	settled := new(list)
+	defer found.rest.Close()
+	return settled, found.each(func(_ int, e event) (err error) {
+		if e.frame, err = r.complete(e.RowChange, e.frame); err != nil {
+			return err
 		}
-	}
-	return frames, err
+		e.frame[plan.SlotPlace] = types.IntValue(r.tx.Place(table(e.RowChange, e.frame).Relation.OID, e.frame[plan.SlotPlace].Int64()))
+		return r.add(settled, e)
+	})
 }
 
 // changing is a stage whose rows take their turns.
@@ -137,24 +120,20 @@ type changing struct {
 	*run
 	*plan.Stage
 	rows     int
-	hidden   bool // its writes wait for the statement's queries
-	together bool // nothing looks at the table between them
+	hidden   bool  // its writes wait for the statement's queries
+	together bool  // nothing looks at the table between them
+	waiting  int64 // bytes of the rows that wait only to be written together
 	returned [][]types.Value
 	early    [][]types.Value // RETURNING of the row that is being written, or nil
 }
 
 // change makes the changes of a stage, and returns the rows of RETURNING.
-func (r *run) change(s *plan.Stage, frames []frame) ([][]types.Value, error) {
-	c := changing{run: r, Stage: s, rows: len(frames), hidden: s.Hidden && s.Keep > 0, together: len(frames) > 1 && !r.looks(s.Change)}
+func (r *run) change(s *plan.Stage, found *list) ([][]types.Value, error) {
+	c := changing{run: r, Stage: s, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
 	earlier := r.postponed
 	r.postponed = nil
-	for _, f := range frames {
-		if err := cmp.Or(context.Cause(r.ctx), c.turn(event{RowChange: s.Change, frame: f})); err != nil {
-			return nil, err
-		}
-	}
-	var err error
-	if !c.hidden {
+	err := found.each(func(_ int, e event) error { return cmp.Or(context.Cause(r.ctx), c.turn(e)) })
+	if found.rest.Close(); err == nil && !c.hidden {
 		err = r.flush()
 	}
 	r.postponed = append(earlier, r.postponed...)
@@ -178,14 +157,13 @@ func (r *run) looks(c *plan.RowChange) bool {
 // turn changes one row.
 func (c *changing) turn(e event) error {
 	if e.Event != catalog.OnInsert && e.Relation.Stored() {
-		if c.changed[e.place()] && c.Merges {
+		if c.changed.has(e.place()) && c.Merges {
 			return errTwice("MERGE", "not more than one source row matches any one target row")
-		} else if c.changed[e.place()] {
+		} else if c.changed.has(e.place()) {
 			return nil
 		}
-		c.changed[e.place()] = true
+		c.changed.add(e.place())
 	}
-	c.bytes -= types.Footprint(e.frame) // it counts again when it is complete
 	if err := c.checkRow(e, plan.WhenFound); err != nil {
 		return err
 	}
@@ -204,9 +182,9 @@ func (c *changing) turn(e event) error {
 // finish is the rest of a row's turn, in the table that stores it.
 func (c *changing) finish(e event) error {
 	if goesOn, err := c.beforeRow(e); err != nil || !goesOn {
-		return cmp.Or(err, c.keep(e.frame))
+		return err
 	}
-	if err := cmp.Or(c.compute(e.Generated, e.frame), c.keep(e.frame)); err != nil {
+	if err := c.compute(e.Generated, e.frame); err != nil {
 		return err
 	}
 	if err := c.checkRow(e.up(), plan.WhenComputed); err != nil {
@@ -239,12 +217,22 @@ func errTwice(command, ensure string) error {
 	return pgerr.New(pgerr.CardinalityViolation, "%s command cannot affect row a second time", command).WithHint("Ensure that %s.", ensure)
 }
 
+// togetherShare is the part of polyreme.workspace_mem that rows take before they are written together.
+const togetherShare = 32
+
 // store writes a row, or has it written with others.
 func (c *changing) store(e event) error {
 	switch {
 	case !e.Relation.Stored(): // its triggers have done it
-	case c.hidden || c.together:
+	case c.hidden:
 		c.postponed = append(c.postponed, e)
+		return c.keep(e.frame)
+	case c.together:
+		c.postponed = append(c.postponed, e)
+		if c.waiting += types.Footprint(e.frame); c.waiting > c.tx.Settings().WorkspaceBytes/togetherShare {
+			c.waiting = 0
+			return c.flush()
+		}
 	default:
 		return c.write(e.RowChange, []plans.Row{e.row()})
 	}
@@ -263,12 +251,17 @@ func (c *changing) returnEarly(e event) {
 // done notes that a row has changed.
 func (c *changing) done(e event) error {
 	if e.named != nil {
-		c.events, e = append(c.events, e), e.up()
+		if err := c.note(e); err != nil {
+			return err
+		}
+		e = e.up()
 	}
 	if err := c.checkRow(e, plan.WhenStored); err != nil {
 		return err
 	}
-	c.events = append(c.events, e)
+	if err := c.note(e); err != nil {
+		return err
+	}
 	if c.Counts {
 		c.result.Changed++
 	}
@@ -284,6 +277,16 @@ func (c *changing) done(e event) error {
 	}
 	c.returned = append(c.returned, rows[0])
 	return c.keep(rows[0])
+}
+
+// note keeps the event of a changed row, if a constraint or an AFTER trigger will ask for it.
+func (r *run) note(e event) error {
+	r.wrote = true
+	after := func(t plan.RowTrigger) bool { return !t.Type.Has(catalog.Before | catalog.InsteadOf) }
+	if len(e.Keys)+len(e.Exclusions) == 0 && !slices.ContainsFunc(e.Triggers, after) {
+		return nil
+	}
+	return r.add(&r.events, e)
 }
 
 // upsert is INSERT … ON CONFLICT of one row: as it is stored, and as the table sees it that has the clause.
@@ -313,7 +316,7 @@ func (c *changing) upsert(stored, e event) error {
 		return err
 	}
 	rival := event{RowChange: k, frame: rivals[0]}
-	if c.changed[rival.place()] {
+	if c.changed.has(rival.place()) {
 		return errTwice("ON CONFLICT DO UPDATE", "no rows proposed for insertion within the same command have duplicate constrained values")
 	}
 	if wanted, err := c.holds(k.Where, rival.frame); err != nil || !wanted {
@@ -326,9 +329,13 @@ func (c *changing) upsert(stored, e event) error {
 func (c *changing) rivals(k *plan.RowChange, of frame) ([]frame, error) {
 	for {
 		since := c.tx.Changes()
-		rivals, err := c.find(k, of)
-		if err != nil || len(rivals) == 0 || k.Event != 0 {
-			return rivals, err
+		found, err := c.find(k, of)
+		if err != nil || found.length == 0 {
+			return nil, err
+		}
+		rivals := []frame{found.first[0].frame}
+		if k.Event != 0 {
+			return rivals, nil
 		}
 		waits := c.tx.Claimant(c.plan).Awaiting(table(k, rivals[0]).Relation.OID, rivals[0][plan.SlotPlace].Int64())
 		if again, err := c.tx.AwaitRows(c.ctx, c.plan, waits, since); err != nil || !again {
@@ -345,7 +352,7 @@ func (c *changing) inserted(e event) error {
 	rows, err := c.query(e.Conflict.Find, e.frame)
 	for _, row := range rows {
 		in := table(e.RowChange, e.frame)
-		c.changed[place{in.Relation.OID, c.tx.Place(in.Relation.OID, row[0].Int64())}] = true
+		c.changed.add(place{in.Relation.OID, c.tx.Place(in.Relation.OID, row[0].Int64())})
 	}
 	return err
 }

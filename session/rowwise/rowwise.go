@@ -21,6 +21,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/spill"
 	"polyreme/txn"
 	"polyreme/txn/plans"
 )
@@ -36,13 +37,15 @@ type run struct {
 	call   Caller
 	plan   *plans.Plan
 	params []types.Value
-	portal *txn.Portal // with the rows of COPY
-	past   *txn.Past   // what sub-queries see
-	bytes  int64       // that rows take
+	portal *txn.Portal    // with the rows of COPY
+	past   *txn.Past      // what sub-queries see
+	bytes  int64          // that rows take which have to stay in memory
+	files  []*spill.Spool // of its lists
 
-	changed   map[place]bool // no row changes twice
-	postponed []event        // rows that are not written yet
-	events    []event        // that are done, in order
+	changed   places  // no row changes twice
+	postponed []event // rows that are not written yet
+	events    list    // that are done, in order, as far as something follows from them
+	wrote     bool    // any row has changed
 	subjects  map[subject]*statement
 	result    raftlog.StatementResult
 }
@@ -51,11 +54,11 @@ type run struct {
 func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
 	r := &run{
 		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
-		changed: map[place]bool{}, subjects: map[subject]*statement{},
+		changed: places{}, subjects: map[subject]*statement{},
 	}
 	r.params = make([]types.Value, r.Params)
 	r.past = tx.Past()
-	defer r.past.Close()
+	defer r.close()
 	if p.Plan.Kind != plan.Copy {
 		copy(r.params, p.Params)
 	}
@@ -68,13 +71,20 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 	return r.result, nil
 }
 
+func (r *run) close() {
+	r.past.Close()
+	for _, file := range r.files {
+		file.Close()
+	}
+}
+
 // stages makes the changes that the statement itself says. None of its queries may see them: those
 // whose rows nobody reads are made last, and of the others the writes wait where that is needed.
 func (r *run) stages() error {
 	state, bytes := r.tx.State(), r.bytes
 	found, err := r.findAll()
 	// A row that MERGE has waited for may belong to another of its clauses now.
-	for err == nil && r.Merges && r.tx.State() != state && len(r.events) == 0 {
+	for err == nil && r.Merges && r.tx.State() != state && !r.wrote {
 		state, r.bytes = r.tx.State(), bytes
 		found, err = r.findAll()
 	}
@@ -98,13 +108,12 @@ func (r *run) stages() error {
 			}
 		}
 	}
-	r.endAll()
-	return nil
+	return r.endAll()
 }
 
 // findAll returns the rows of each stage, and makes the changes whose rows later stages read.
-func (r *run) findAll() ([][]frame, error) {
-	found := make([][]frame, len(r.Stages))
+func (r *run) findAll() ([]*list, error) {
+	found := make([]*list, len(r.Stages))
 	for i := range r.Stages {
 		s := &r.Stages[i]
 		var rows [][]types.Value
@@ -145,21 +154,27 @@ func (r *run) arguments(f *plan.Formula, in frame) []types.Value {
 	return params
 }
 
-// query runs a formula on a frame.
+// query returns the rows of a formula on a frame.
 func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+	defer func(before int64) { r.bytes = before }(r.bytes) // who keeps them counts them
+	err = r.each(f, in, func(row []types.Value) error {
+		rows = append(rows, row)
+		return r.keep(row)
+	})
+	return rows, err
+}
+
+// each runs a formula on a frame, and gives take its rows.
+func (r *run) each(f *plan.Formula, in frame, take func(row []types.Value) error) error {
 	for _, piece := range f.First {
 		if err := r.compute(piece, in); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if !r.outdates(f) {
-		return r.queryNow(f, in)
+		return r.eachNow(f, in, take)
 	}
-	err = r.past.Run(r.ctx, func() (err error) {
-		rows, err = r.queryNow(f, in)
-		return err
-	})
-	return rows, err
+	return r.past.Run(r.ctx, func() error { return r.eachNow(f, in, take) })
 }
 
 // outdates tells whether the statement has changed something that a formula must see as it was.
@@ -173,32 +188,30 @@ func (r *run) outdates(f *plan.Formula) bool {
 	return r.past.Differs(nil)
 }
 
-// queryNow is query on the tables as they are.
-func (r *run) queryNow(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
+// eachNow is each on the tables as they are.
+func (r *run) eachNow(f *plan.Formula, in frame, take func(row []types.Value) error) error {
 	params := r.arguments(f, in)
 	if f.Part == plan.NoPart {
-		return [][]types.Value{params}, nil
+		return take(params)
 	}
 	p := &txn.Portal{Plan: r.plan.OfPart(f.Part), Params: params}
 	if err := r.tx.Query(r.ctx, p); err != nil {
-		return nil, err
+		return err
 	}
 	defer p.Close()
 	txn.Watch(r.ctx, p.Rows)
 	defer txn.Unwatch(p.Rows)
-	defer func(before int64) { r.bytes = before }(r.bytes) // who keeps them counts them
 	for {
 		if more, err := p.Rows.Next(); err != nil || !more {
-			return rows, err
+			return err
 		}
 		row := make([]types.Value, f.Columns)
 		for i := range row {
 			row[i] = p.Rows.Column(i).Clone()
 		}
-		if err := r.keep(row); err != nil {
-			return nil, err
+		if err := take(row); err != nil {
+			return err
 		}
-		rows = append(rows, row)
 	}
 }
 

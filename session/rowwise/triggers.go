@@ -72,32 +72,33 @@ func (r *run) begin(c *plan.RowChange) error {
 }
 
 // endAll ends what before has begun.
-func (r *run) endAll() {
+func (r *run) endAll() error {
 	changes := r.own()
 	if len(changes) > 0 && changes[0].Event != catalog.OnTruncate {
 		slices.Reverse(changes)
 	}
 	for _, c := range changes {
-		r.end(c)
+		if err := r.end(c); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 // end has the AFTER STATEMENT triggers of a change fire after the events so far.
-func (r *run) end(c *plan.RowChange) {
-	r.subjects[subjectOf(c)].end = len(r.events)
-	r.events = append(r.events, event{RowChange: c})
+func (r *run) end(c *plan.RowChange) error {
+	r.subjects[subjectOf(c)].end = r.events.length
+	return r.add(&r.events, event{RowChange: c})
 }
 
 // after fires the AFTER triggers.
 func (r *run) after() error {
-	for i, e := range r.events {
-		if e.frame != nil || r.subjects[subjectOf(e.RowChange)].end == i {
-			if err := r.fireAll(e, 0); err != nil {
-				return err
-			}
+	return r.events.each(func(i int, e event) error {
+		if e.frame == nil && r.subjects[subjectOf(e.RowChange)].end != i {
+			return nil
 		}
-	}
-	return nil
+		return r.fireAll(e, 0)
+	})
 }
 
 // fires tells whether a trigger is for an event at a time.
@@ -117,14 +118,22 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 		} else if !fires {
 			continue
 		}
+		if err := r.gather(t, e); err != nil {
+			return err
+		}
 		call, data := r.call, r.data(t, e)
 		fire := func(ctx context.Context) error {
 			_, err := call(ctx, t.Function, data)
 			return err
 		}
+		var err error
 		if k, tx := e.Relation.ConstraintByOID(t.Constraint), r.tx; k != nil && tx.Deferred(k) {
 			tx.Defer(k, fire)
-		} else if err := fire(r.ctx); err != nil {
+			err = r.keep(e.frame)
+		} else {
+			err = fire(r.ctx)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -173,15 +182,23 @@ func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
 	if t.OldTable == "" && t.NewTable == "" {
 		return data
 	}
-	if of.old == nil {
-		of.old, of.new = &plpgsql.Result{Fields: of.fields}, &plpgsql.Result{Fields: of.fields}
-		for _, other := range r.events {
-			if other.frame != nil && other.named == nil && subjectOf(other.RowChange) == subjectOf(e.RowChange) {
-				of.old.Rows, of.new.Rows = append(of.old.Rows, other.row().Old), append(of.new.Rows, other.row().New)
-			}
-		}
-	}
 	data.Transitions = map[string]*plpgsql.Result{t.OldTable: of.old, t.NewTable: of.new}
 	delete(data.Transitions, "")
 	return data
+}
+
+// gather makes the transition tables of an event's statement, if a trigger is the first to name one.
+func (r *run) gather(t *plan.RowTrigger, e event) error {
+	of := r.statement(e.RowChange)
+	if t.OldTable == "" && t.NewTable == "" || of.old != nil {
+		return nil
+	}
+	of.old, of.new = &plpgsql.Result{Fields: of.fields}, &plpgsql.Result{Fields: of.fields}
+	return r.events.each(func(_ int, other event) error {
+		if other.frame == nil || other.named != nil || subjectOf(other.RowChange) != subjectOf(e.RowChange) {
+			return nil
+		}
+		of.old.Rows, of.new.Rows = append(of.old.Rows, other.row().Old), append(of.new.Rows, other.row().New)
+		return r.keep(other.frame)
+	})
 }

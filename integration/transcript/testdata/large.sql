@@ -108,3 +108,25 @@ DELETE FROM lheap WHERE d BETWEEN 100 AND 200;
 SELECT count(*) FROM lheap;
 DROP VIEW lsums;
 DROP TABLE llate, lchild, lheap, lcopy, lt, lp CASCADE;
+-- Writes that go row by row.
+SET work_mem = '64kB';
+CREATE TABLE lparts (id int PRIMARY KEY, n serial, v text) PARTITION BY RANGE (id);
+CREATE TABLE llow PARTITION OF lparts FOR VALUES FROM (MINVALUE) TO (2000);
+CREATE TABLE lhigh PARTITION OF lparts DEFAULT;
+INSERT INTO lparts (id, v) SELECT i, repeat('v', 300) FROM generate_series(1, 4000) i;
+UPDATE lparts SET id = id + 5000 WHERE id % 2 = 0;
+DELETE FROM lparts WHERE id % 3 = 0;
+SELECT tableoid::regclass, count(*), sum(id), sum(n) FROM lparts GROUP BY 1 ORDER BY 2;
+CREATE TABLE lfired (id int PRIMARY KEY, v text);
+CREATE TABLE lnotes (id int REFERENCES lfired ON DELETE CASCADE, what text);
+CREATE FUNCTION lbefore() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.v := NEW.v || '.'; RETURN NEW; END $$;
+CREATE FUNCTION lafter() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO lnotes VALUES (NEW.id, TG_OP); RETURN NULL; END $$;
+CREATE TRIGGER b BEFORE INSERT OR UPDATE ON lfired FOR EACH ROW EXECUTE FUNCTION lbefore();
+CREATE TRIGGER a AFTER INSERT OR UPDATE ON lfired FOR EACH ROW WHEN (NEW.id % 5 = 0) EXECUTE FUNCTION lafter();
+INSERT INTO lfired SELECT id, v FROM lparts;
+MERGE INTO lfired f USING generate_series(1, 3000) i ON f.id = i
+  WHEN MATCHED AND i % 7 = 0 THEN DELETE WHEN MATCHED THEN UPDATE SET v = left(v, (SELECT count(*) FROM lfired)::int / 100) WHEN NOT MATCHED THEN INSERT VALUES (i, 'm');
+SELECT count(*), sum(length(v)) FROM lfired;
+SELECT what, count(*), sum(id) FROM lnotes GROUP BY what ORDER BY what;
+DROP TABLE lparts, lnotes, lfired;
+DROP FUNCTION lbefore, lafter;
