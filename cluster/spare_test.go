@@ -70,9 +70,9 @@ func TestSpareReplacesDeadVoter(t *testing.T) {
 	}
 }
 
-// TestNoReplacementAtRisk: nobody is removed for a plain non-voter or for a spare that is of no use, nor while
+// TestSpareTakesNoRisk: nobody is removed for a plain non-voter or for a spare that is of no use, nor while
 // the other voters are no working majority.
-func TestNoReplacementAtRisk(t *testing.T) {
+func TestSpareTakesNoRisk(t *testing.T) {
 	behind := func(c *trial, i int) func() {
 		c.nodes[i].machine.slow.Store(int64(10 * time.Second))
 		return func() { c.nodes[i].machine.slow.Store(0) }
@@ -108,8 +108,8 @@ func TestNoReplacementAtRisk(t *testing.T) {
 	}
 }
 
-// TestReplacementIsFinished: by the next leader, and by the next spare if the first has died before it got its vote.
-func TestReplacementIsFinished(t *testing.T) {
+// TestSpareIsPromotedInTheEnd: by the next leader, or the next spare is if the first has died before it got its vote.
+func TestSpareIsPromotedInTheEnd(t *testing.T) {
 	for _, spareDies := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newTrial(t, 3)
