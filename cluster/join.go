@@ -108,6 +108,9 @@ func (n *Node) askToJoin(ctx context.Context, addrs []string, request joinReques
 				return nil
 			}
 		}
+		if request.Info.Witness && errors.Is(err, errMethod) {
+			err = errWitnessTooEarly
+		}
 		errs = errors.Join(errs, fmt.Errorf("%s: %w", addr, err))
 	}
 	return errs
@@ -162,8 +165,8 @@ func (n *Node) serveJoin(ctx context.Context, payload []byte) ([]byte, error) {
 	if err := n.checkKnows(q.Info); err != nil {
 		return nil, err
 	}
-	if inForce := n.cfg.Machine.Version(); q.Info.Witness && inForce < raftlog.Version6 { // some member would take it for a node with data
-		return nil, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "a witness needs format %d, and the cluster has format %d: upgrade all its nodes first", raftlog.Version6, inForce)
+	if q.Info.Witness && n.cfg.Machine.Version() < raftlog.Version6 { // some member would take it for a node with data
+		return nil, errWitnessTooEarly
 	}
 	n.directory.put(q.Info)
 	if err := n.removeReplaced(ctx, q); err != nil {

@@ -59,10 +59,11 @@ func (w *warnings) run(ctx context.Context) {
 			}
 		}
 		w.unreachable.Store(int64(len(all)))
-		if _, votes := n.otherVoters(); votes && n.cfg.NonVoter && n.cfg.ReplaceAfter == 0 {
+		_, votes := n.otherVoters()
+		if votes && n.cfg.NonVoter && n.cfg.ReplaceAfter == 0 {
 			all = append(all, "the node was started with --non-voter, but it has a vote and may lead: let it leave, and join again with an empty directory")
 		}
-		if n.cfg.Witness {
+		if votes && n.cfg.Witness {
 			all = append(all, witness{n}.warnings()...)
 		}
 		if n.cfg.Warnings != nil {

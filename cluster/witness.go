@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
@@ -29,7 +30,10 @@ import (
 //	    (needed). Beyond that it warns.
 //	(4) Of a snapshot it takes and receives only the place in the log and the members (transport.InstallSnapshot).
 
-var errNoDatabase = errors.New("this witness has no database to send, and its log does not go back far enough: start the node that led before")
+var (
+	errNoDatabase      = errors.New("this witness has no database to send, and its log does not go back far enough: start the node that led before")
+	errWitnessTooEarly = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "a witness can join only when format 6 is in force: upgrade all nodes first")
+)
 
 // witness is the work of a node that is one.
 type witness struct{ node *Node }
@@ -58,7 +62,8 @@ func (w witness) understate(to raft.ServerID, r *raft.RequestPreVoteRequest) *ra
 
 // feed is what a witness does while it leads.
 func (w witness) feed(ctx context.Context) {
-	n, next := w.node, succession{w.node}
+	n := w.node
+	next := succession{n}
 	n.log.Info("this witness leads until a node with data has its log")
 	for pause := retryMin; sleep(ctx, pause); pause = min(2*pause, retryMax) {
 		for _, s := range next.candidates(ctx, lastOf, raftlog.Index(n.raft().LastIndex())) {
