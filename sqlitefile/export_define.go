@@ -54,7 +54,7 @@ func (ex *exporter) columnSQL(r *relation, a *attribute) string {
 // sqliteClocks are the defaults that ask for the time, as PostgreSQL writes them. SQLite's time is UTC.
 var sqliteClocks = map[string]string{
 	"now()": "CURRENT_TIMESTAMP", "CURRENT_TIMESTAMP": "CURRENT_TIMESTAMP", "LOCALTIMESTAMP": "CURRENT_TIMESTAMP",
-	"timezone('UTC'::text, now())": "CURRENT_TIMESTAMP", "CURRENT_DATE": "CURRENT_DATE",
+	"timezone('UTC'::text, now())": "CURRENT_TIMESTAMP", "(now() AT TIME ZONE 'UTC'::text)": "CURRENT_TIMESTAMP", "CURRENT_DATE": "CURRENT_DATE",
 }
 
 func (r *relation) defaultSQL(a *attribute) (string, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -139,8 +140,10 @@ func shown(v types.Value) string {
 type lineError struct{ error }
 
 func (e lineError) Error() string {
-	return printable(strings.Join(strings.Fields(e.error.Error()), " "))
+	lines := slices.Compact(strings.Split(e.error.Error(), "\n")) // a connection fails with TLS and without
+	return printable(strings.Join(strings.Fields(strings.Join(lines, " ")), " "))
 }
+
 func (e lineError) Unwrap() error { return e.error }
 
 func oneLine(err error) error {

@@ -21,17 +21,37 @@ func (t *table) selectSQL(columns []*column) string {
 	return "SELECT " + join(columns, func(c *column) string { return ident(c.source) }) + " FROM " + ident(t.source)
 }
 
-// survey reads all rows of a table and chooses the types of its columns.
+// survey reads all rows of a table and chooses the types of its columns. Mostly all values fit the first reading that a column
+// declares, so the others are tried only where they do not.
 func (im *importer) survey(ctx context.Context, t *table) error {
-	contests := make([]contest, len(t.columns))
-	for i, c := range t.columns {
-		contests[i] = newContest(declaredReadings(c.declared))
+	first := func(c *column) contest {
+		if declared := declaredReadings(c.declared); declared != nil {
+			return newContest(declared[:1], []*reading{asBytea})
+		}
+		return newContest(nil, byValues)
+	}
+	if err := im.hold(ctx, t, t.columns, first); err != nil {
+		return err
+	}
+	unfit := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.misfits == 0 })
+	if len(unfit) == 0 {
+		return nil
+	}
+	return im.hold(ctx, t, unfit, func(c *column) contest { return newContest(declaredReadings(c.declared), byValues) })
+}
+
+// hold has a contest for each of some columns, in one pass over their table.
+func (im *importer) hold(ctx context.Context, t *table, columns []*column, of func(*column) contest) error {
+	contests := make([]contest, len(columns))
+	for i, c := range columns {
+		contests[i], c.survey = of(c), survey{}
 	}
 	var scratch []byte
-	err := im.file.each(ctx, t.selectSQL(t.columns), func(row []types.Value) error {
+	t.rows = 0
+	err := im.file.each(ctx, t.selectSQL(columns), func(row []types.Value) error {
 		t.rows++
 		for i, v := range row {
-			if c := t.columns[i]; !v.IsNull() {
+			if c := columns[i]; !v.IsNull() {
 				c.values++
 				scratch = contests[i].try(v, scratch)
 				if v.Kind == types.Int {
@@ -41,7 +61,7 @@ func (im *importer) survey(ctx context.Context, t *table) error {
 		}
 		return nil
 	})
-	for i, c := range t.columns {
+	for i, c := range columns {
 		contests[i].decide(&c.survey)
 	}
 	return err
@@ -49,13 +69,13 @@ func (im *importer) survey(ctx context.Context, t *table) error {
 
 // contest counts the values of a column that do not fit each reading.
 type contest struct {
-	readings []*reading // the declared ones, then byValues
+	readings []*reading // the declared ones, then others, of which the last is asBytea
 	declared int
 	misses   []int64
 }
 
-func newContest(declared []*reading) contest {
-	return contest{slices.Concat(declared, byValues), len(declared), make([]int64, len(declared)+len(byValues))}
+func newContest(declared, others []*reading) contest {
+	return contest{slices.Concat(declared, others), len(declared), make([]int64, len(declared)+len(others))}
 }
 
 // try counts a value. It returns scratch, which may have grown.
