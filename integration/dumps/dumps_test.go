@@ -134,6 +134,24 @@ func TestDumps(t *testing.T) {
 	})
 }
 
+// TestDumpOrder has objects whose names come before those of what they need.
+func TestDumpOrder(t *testing.T) {
+	s, file := reach(t, newNode(t), "15"), filepath.Join(t.TempDir(), "dump")
+	s.run(t, "psql", "-X", "-c", `CREATE TABLE t (n int); CREATE SEQUENCE numbers;
+		CREATE VIEW last_number AS SELECT currval('numbers');
+		CREATE FUNCTION most() RETURNS int LANGUAGE sql RETURN (SELECT max(n) FROM t);
+		CREATE FUNCTION add_one(n int DEFAULT most()) RETURNS int LANGUAGE sql BEGIN ATOMIC INSERT INTO t VALUES (most() + 1) RETURNING 1; END`,
+		"-c", "ALTER FUNCTION add_one COST 5")
+	s.run(t, "pg_dump", "-Fc", "-f", file)
+	s.run(t, "createdb", "copy")
+	s.run(t, "pg_restore", "--exit-on-error", "-d", "copy", file)
+	s.run(t, "pg_restore", "--exit-on-error", "--clean", "-d", "copy", file)
+	const left = "SELECT count(*) FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid >= 16384"
+	if got := s.run(t, "psql", "-XqAt", "-c", "DROP FUNCTION add_one, most", "-c", left); got != "0\n" {
+		t.Errorf("the functions have left dependencies: %s", got)
+	}
+}
+
 // TestParallelDumpUnderWrites has money move between tables, through another node, while each job dumps some of them.
 func TestParallelDumpUnderWrites(t *testing.T) {
 	const tables = 6

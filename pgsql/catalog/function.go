@@ -28,6 +28,7 @@ type Function struct {
 	Language   string   // "sql", "plpgsql"
 	Body       string   // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
 	Atomic     bool     // the body is such a text
+	Names      []Named  // what such a body names, so that a dump has that first
 	Config     []string // SET clauses, "name=value"
 	Definer    bool     // SECURITY DEFINER
 	Leakproof  bool
@@ -36,6 +37,9 @@ type Function struct {
 	Version    uint64 // of the schema that made or changed it
 	Extension  uint32 // that brought it, 0 for none
 }
+
+// Named is a relation or a function.
+type Named struct{ Class, OID uint32 }
 
 // Object is what has the version of the function: itself, or its extension.
 func (f *Function) Object() uint32 { return cmp.Or(f.Extension, uint32(f.OID)) }
@@ -198,6 +202,11 @@ func (w *rowWriter) function(f *Function) {
 		w.depend(PgProcOID, uint32(f.OID), 0, PgTypeOID, uint32(oid), 0, 'n')
 	}
 	w.functions(PgProcOID, uint32(f.OID), f.Defaults...)
+	for _, named := range f.Names {
+		if named.OID != uint32(f.OID) && !slices.Contains(UsedFunctions(joinExprs(f.Defaults)), named.OID) {
+			w.depend(PgProcOID, uint32(f.OID), 0, named.Class, named.OID, 0, 'n')
+		}
+	}
 }
 
 // usedTypes are the types of users in the signature.
@@ -225,7 +234,7 @@ func (l *loader) readFunctions() error {
 	columns := `oid, proname, pronamespace, proowner, prolang, procost, prorows, provariadic, prokind, prosecdef, proleakproof,
 		proisstrict, proretset, provolatile, proparallel, prorettype, proargtypes, proallargtypes, proargmodes, proargnames,
 		proargdefaults, prosrc, prosqlbody, proconfig`
-	return l.changed(columns, "pg_proc ON oid = relation AND oid >= 16384", func(v []types.Value) error {
+	err := l.changed(columns, "pg_proc ON oid = relation AND oid >= 16384", func(v []types.Value) error {
 		schema := l.schema(oidOf(v[2]))
 		if schema == nil {
 			return fmt.Errorf("function %d: no schema %d", oidOf(v[0]), oidOf(v[2]))
@@ -246,6 +255,15 @@ func (l *loader) readFunctions() error {
 		f.Version = l.versions[uint32(f.OID)]
 		l.functions[uint32(f.OID)] = f
 		delete(l.relations, uint32(f.OID))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return l.changed("objid, refclassid, refobjid", "pg_depend ON classid = 1255 AND objid = relation AND refclassid IN (1255, 1259)", func(v []types.Value) error {
+		if f := l.functions[oidOf(v[0])]; f != nil && f.Atomic {
+			f.Names = append(f.Names, Named{oidOf(v[1]), oidOf(v[2])})
+		}
 		return nil
 	})
 }

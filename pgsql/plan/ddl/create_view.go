@@ -334,7 +334,7 @@ func viewDependencies(q *tree.Query, direct map[uint32]bool) []catalog.ViewDepen
 
 // settleLiterals replaces literals by texts that mean the same to every reader, and later: dates and
 // times whatever TimeZone and DateStyle, values of enums and relations by their numbers. It adds the
-// tables among these to direct.
+// tables and sequences among these to direct.
 func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, direct map[uint32]bool) (splices []deparse.Splice) {
 	written := deparse.QueryLiterals(sel)
 	for _, l := range read {
@@ -348,7 +348,7 @@ func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, di
 			cast = "::" + catalog.TypeMark(oid)
 		case oid == types.RegclassOID:
 			oid, cast = types.OidOID, "::regclass"
-			if r := d.names.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && r.Stored() {
+			if r := d.names.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && (r.Stored() || r.Sequence != nil) {
 				direct[r.OID] = true
 			}
 		case !slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestamptzOID, types.IntervalOID}, oid):

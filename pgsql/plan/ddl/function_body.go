@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -13,14 +14,14 @@ import (
 
 // atomicText is what the catalog keeps of BEGIN ATOMIC … END and of RETURN: the statements, with
 // names that mean the same whatever the search path. The query of RETURN has no semicolon.
-func (d *Planner) atomicText(s *ast.CreateFunctionStmt) string {
+func (d *Planner) atomicText(s *ast.CreateFunctionStmt) (string, []catalog.Named) {
 	body := d.freshBody(s)
 	if body == nil {
 		d.fail(-1, pgerr.New(pgerr.InternalError, "body of the function is not in the source"))
 	}
 	if s.Return != nil {
 		d.qualifyBody(body.Return)
-		return "SELECT " + ast.String(body.Return)
+		return "SELECT " + ast.String(body.Return), d.namedIn(body.Return)
 	}
 	var b strings.Builder
 	for i, stmt := range body.Body {
@@ -34,7 +35,30 @@ func (d *Planner) atomicText(s *ast.CreateFunctionStmt) string {
 		}
 		b.WriteString(" " + strings.TrimSpace(text) + ";")
 	}
-	return b.String()
+	return b.String(), d.namedIn(body.Body)
+}
+
+// namedIn returns the relations and functions of users that a qualified syntax tree names. Of a function these are all with its name.
+func (d *Planner) namedIn(n any) (all []catalog.Named) {
+	cat := d.names.Catalog
+	note := func(class, oid uint32) {
+		if named := (catalog.Named{Class: class, OID: oid}); oid >= catalog.FirstUserOID && !slices.Contains(all, named) {
+			all = append(all, named)
+		}
+	}
+	deparse.VisitNodes(n, func(n any) bool {
+		if rv, ok := n.(*ast.RangeVar); ok && rv.Schema != "" {
+			if r := cat.Resolve([]string{rv.Schema}, rv.Name); r != nil {
+				note(catalog.PgClassOID, r.OID)
+			}
+		} else if call, ok := n.(*ast.FuncCall); ok && len(call.Name) == 2 && cat.Schema(call.Name[0]) != nil {
+			for _, f := range cat.FunctionsNamed(cat.Schema(call.Name[0]).OID, call.Name[1]) {
+				note(catalog.PgProcOID, uint32(f.OID))
+			}
+		}
+		return true
+	})
+	return all
 }
 
 // freshBody parses the statement again: that which is planned may be planned once more.

@@ -354,7 +354,8 @@ func (d *Planner) functionBody(f *catalog.Function, s *ast.CreateFunctionStmt, g
 	case unquoted && f.Language != "sql":
 		d.failf(-1, pgerr.InvalidFunctionDefinition, "inline SQL function body only valid for language SQL")
 	case unquoted:
-		f.Atomic, f.Body = true, d.atomicText(s)
+		f.Atomic = true
+		f.Body, f.Names = d.atomicText(s)
 		return
 	}
 	for i := range s.Options {
