@@ -23,6 +23,7 @@ type Analyzer struct {
 	within  []*catalog.Function // whose bodies are being analyzed
 	path    []string            // that they run with
 	inlined int                 // bodies of functions that are in the statement
+	settles bool                // see Settling
 
 	recursive []*ast.CommonTableExpr // of WITH RECURSIVE, without the form of a recursive query
 

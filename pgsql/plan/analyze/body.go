@@ -73,7 +73,10 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 		return
 	}
 	undo := a.names.Tentatively()
-	q := a.bodyQuery(&body{of: f, args: x.Args}, sel)
+	q := a.tryBodyQuery(&body{of: f, args: x.Args}, sel)
+	if q == nil {
+		return
+	}
 	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
 		x.Body = a.bodyResult(f, q, x.OID)
 		sees := f.Volatility == 'v' && tree.ReadsTable(x.Body, a.targets) // the rows that the statement has changed so far
@@ -260,8 +263,8 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 		return nil
 	}
 	undo := a.names.Tentatively()
-	q := a.bodyQuery(&body{of: f, args: x.Args, rows: true}, sel)
-	if tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
+	q := a.tryBodyQuery(&body{of: f, args: x.Args, rows: true}, sel)
+	if q != nil && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
 		if q = a.asDeclared(q, columns); q != nil {
 			return q
 		}

@@ -56,7 +56,8 @@ func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
 	}
 	defer a.Names().Tentatively()()
 	a.Names().WithoutUse(func() {
-		x := a.CatalogExpr(a.RelationScope(r), text)
+		var x tree.Expr
+		a.Settling(func() { x = a.CatalogExpr(a.RelationScope(r), text) })
 		on = needsSession(a.Names().Catalog, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
 			cast, ok := y.(*tree.Checked) // it is written as a sub-query
 			return ok && len(cast.Tests) > 0

@@ -27,6 +27,7 @@ type Planner struct {
 
 // New begins a change of the schema.
 func New(a *analyze.Analyzer) *Planner {
+	a.Names().Options.ChangesSchema = true
 	d := &Planner{analyzer: a, names: a.Names(), Edit: a.Names().Catalog.Edit()}
 	if oids := d.names.Options.OIDs; oids != nil {
 		d.Edit.Take(oids)

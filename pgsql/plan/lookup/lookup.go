@@ -138,6 +138,7 @@ type Options struct {
 	Random            func() string       // for the salt of a password
 	OIDs              *catalog.OIDs       // new objects draw from them; nil: all from the catalog's NextOID on
 	Variables         ast.Variables       // of the function around the statement, or nil
+	ChangesSchema     bool                // the statement does
 	SkipBodies        bool                // check_function_bodies is off
 	Format6           bool                // version 6 of the log is in force, with the steps that leave a table's rows alone
 	Facts             *distribution.Facts // that a query is optimized for; nil leaves it to SQLite
