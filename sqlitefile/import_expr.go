@@ -110,8 +110,15 @@ func (x *translator) expect(word string) {
 
 // levels has SQLite's infix operators, from those that bind least.
 var levels = [][]string{
-	{"OR"}, {"AND"}, notLevel: {}, {"=", "==", "<>", "!=", "IS", "IN", "LIKE", "BETWEEN", "ISNULL", "NOTNULL", "NOT"},
-	{"<", "<=", ">", ">="}, {"&", "|"}, {"+", "-"}, {"*", "/", "%"}, {"||"},
+	{"OR"},
+	{"AND"},
+	notLevel: {},
+	{"=", "==", "<>", "!=", "IS", "IN", "LIKE", "BETWEEN", "ISNULL", "NOTNULL", "NOT"},
+	{"<", "<=", ">", ">="},
+	{"&", "|"},
+	{"+", "-"},
+	{"*", "/", "%"},
+	{"||"},
 }
 
 const notLevel = 2 // of the prefix NOT
