@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/md5"
 	"encoding/base64"
@@ -12,6 +13,7 @@ import (
 	"iter"
 	"net/http"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -25,6 +27,7 @@ const (
 	attemptsMax   = 5
 	answerLimit   = 15 * time.Second // for an answer to begin
 	transferLimit = 5 * time.Minute  // for an object, with all attempts
+	listLimit     = time.Hour        // for a listing, which has a page for each thousand objects
 )
 
 // bucket is a place in an S3 bucket. It keeps to what all such servers have: path-style addresses, signatures of version 4,
@@ -65,21 +68,25 @@ func (b *bucket) Put(ctx context.Context, name string, data []byte) error {
 func (b *bucket) Get(ctx context.Context, name string) ([]byte, error) {
 	ctx, done := context.WithTimeout(ctx, transferLimit)
 	defer done()
-	for attempt := 1; ; attempt++ { // the client does not try again where an answer breaks off
-		body, info, _, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
-		if err != nil {
-			return nil, explain(err)
-		}
-		data, err := readBody(body, info.Size)
-		if body.Close(); err == nil || errors.Is(err, errTooLarge) || attempt == attemptsMax {
-			return data, err
+	for attempt := 1; ; attempt++ {
+		if data, err := b.get(ctx, name); !brokeOff(err) || attempt == attemptsMax {
+			return data, explain(err)
 		}
 	}
 }
 
-// readBody reads an answer whose size is known, or negative.
-func readBody(body io.Reader, size int64) ([]byte, error) {
-	data := bytes.NewBuffer(make([]byte, 0, min(max(size, 0), ObjectBytesMax)+bytes.MinRead))
+// brokeOff tells that an answer has ended in the middle. That is the one failure after which the client does not try again.
+func brokeOff(err error) bool {
+	return errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+}
+
+func (b *bucket) get(ctx context.Context, name string) ([]byte, error) {
+	body, info, _, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	data := bytes.NewBuffer(make([]byte, 0, min(max(info.Size, 0), ObjectBytesMax)+bytes.MinRead))
 	n, err := data.ReadFrom(io.LimitReader(body, ObjectBytesMax+1))
 	if n > ObjectBytesMax {
 		return nil, errTooLarge
@@ -89,24 +96,28 @@ func readBody(body io.Reader, size int64) ([]byte, error) {
 
 func (b *bucket) List(ctx context.Context, folder, after string) iter.Seq2[Object, error] {
 	return func(yield func(Object, error) bool) {
-		ctx, done := context.WithTimeout(ctx, 12*transferLimit) // it has a page for each thousand
+		ctx, done := context.WithTimeout(ctx, listLimit)
 		defer done()
 		options := minio.ListObjectsOptions{Prefix: b.prefix + folder}
 		if after != "" {
 			options.StartAfter = b.prefix + after
 		}
-		for o := range b.client.ListObjectsIter(ctx, b.name, options) {
-			if o.Err != nil {
-				yield(Object{}, explain(o.Err))
-				return
-			}
-			// Consoles make an object for a folder.
-			if o.Key != options.Prefix && !yield(Object{strings.TrimPrefix(o.Key, b.prefix), o.Size, o.LastModified}, nil) {
-				return
+		var err error
+		for attempt := 1; attempt == 1 || brokeOff(err) && attempt <= attemptsMax; attempt++ {
+			err = nil
+			for o := range b.client.ListObjectsIter(ctx, b.name, options) {
+				if err = o.Err; err != nil {
+					break
+				}
+				// Consoles make an object for a folder.
+				if o.Key != options.Prefix && !yield(Object{strings.TrimPrefix(o.Key, b.prefix), o.Size, o.LastModified}, nil) {
+					return
+				}
+				options.StartAfter = o.Key
 			}
 		}
-		if ctx.Err() != nil { // the client ends a listing without a word then
-			yield(Object{}, ctx.Err())
+		if err := cmp.Or(err, ctx.Err()); err != nil { // at the end of ctx the client ends a listing without a word
+			yield(Object{}, explain(err))
 		}
 	}
 }
