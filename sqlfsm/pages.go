@@ -56,7 +56,8 @@ func (r *Reader) Place() (raftlog.Term, int64, error) {
 }
 
 // LogIsTooLarge tells whether the write-ahead log has grown so far that who can do without its reader should release it.
+// That is before the readers of clients are ended.
 func (s *Store) LogIsTooLarge() bool {
 	size := s.checkpoint.size.Load()
-	return size > s.config.LogBytesMax || size > hurryFactor*s.config.CheckpointBytes && s.config.DiskIsShort()
+	return size > s.config.LogBytesMax/2 || size > hurryFactor*s.config.CheckpointBytes && s.config.DiskIsShort()
 }

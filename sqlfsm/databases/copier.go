@@ -222,8 +222,42 @@ type pinned struct {
 	numbers []uint32 // of the pages that are left to give
 }
 
-// lastPass gives the pages that are due at one index. It gives up where the write-ahead log of a database grows too large.
+// lastPass gives the pages that are due at one index. As a rule they are so few that it reads them all, and lets the
+// databases go, before any is taken.
 func (c *Copier) lastPass(ctx context.Context, take func(context.Context, Pages) error) (Cut, error) {
+	var ready []Pages
+	give := func(ctx context.Context, keep int) error {
+		for ; pagesIn(ready) > keep; ready = ready[1:] {
+			if err := take(ctx, ready[0]); err != nil {
+				return err
+			}
+			ready[0] = Pages{}
+		}
+		return nil
+	}
+	cut, err := c.readPinned(ctx, func(ctx context.Context, p Pages) error {
+		ready = append(ready, p)
+		return give(ctx, 2*restPagesMax)
+	})
+	if err == nil {
+		err = give(ctx, 0)
+	}
+	for _, p := range ready {
+		c.markDue(p.Database, p.Numbers...)
+	}
+	return cut, err
+}
+
+func pagesIn(all []Pages) (count int) {
+	for _, p := range all {
+		count += len(p.Numbers)
+	}
+	return count
+}
+
+// readPinned gives the pages that are due at one index, while it keeps their states. It gives up where the write-ahead log of a
+// database grows too large meanwhile. Those that it has not given stay due.
+func (c *Copier) readPinned(ctx context.Context, take func(context.Context, Pages) error) (Cut, error) {
 	cut, pins, err := c.pinAll(ctx)
 	defer func() {
 		for _, p := range pins {
@@ -241,18 +275,17 @@ func (c *Copier) lastPass(ctx context.Context, take func(context.Context, Pages)
 	defer giveUp(nil)
 	watching.Go(func() { giveUp(watchLogs(ctx, pins)) })
 	for _, p := range pins {
-		for len(p.numbers) > 0 {
-			some := p.numbers[:min(len(p.numbers), PagesMax)]
+		for some := range slices.Chunk(p.numbers, PagesMax) {
 			data, err := p.reader.ReadPages(some)
 			if err != nil && p.file.Gone() {
 				return cut, errAgain
 			} else if err != nil {
 				return cut, err
 			}
+			p.numbers = p.numbers[len(some):]
 			if err := take(ctx, Pages{p.file.Database, some, data}); err != nil {
 				return cut, err
 			}
-			p.numbers = p.numbers[len(some):]
 		}
 	}
 	return cut, nil
