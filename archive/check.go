@@ -16,6 +16,7 @@ type Proof struct {
 	Time    time.Time `json:"time"`              // when it ended
 	Reached Position  `json:"reached,omitzero"`  // how far it has restored
 	Failure string    `json:"failure,omitempty"` // "" for none
+	Damaged bool      `json:"damaged,omitempty"` // the failure is the archive's, and not that of the store or of a disk
 }
 
 // WriteProof replaces the last one.

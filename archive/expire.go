@@ -14,19 +14,19 @@ const graceMax = 24 * time.Hour
 
 // Expire keeps what is needed to restore each moment of some time back, and the newest state in any case. It removes
 // states at once, and what only they have needed when it is called the next time: a restore that has begun may go on.
-func (a *Archive) Expire(ctx context.Context, retention time.Duration) (removed int, err error) {
+func (a *Archive) Expire(ctx context.Context, retention time.Duration) error {
 	states, err := a.States(ctx)
 	if err != nil || len(states) == 0 {
-		return 0, err
+		return err
 	}
 	names, err := a.unneeded(ctx, states, min(retention, graceMax))
 	if err != nil {
-		return 0, err
+		return err
 	}
 	for ; len(states) > 1 && time.Since(states[1].Time) > retention; states = states[1:] {
 		names = append(names, states[0].object.Name)
 	}
-	return len(names), inOrder(ctx, names, func(ctx context.Context, name string) (struct{}, error) {
+	return inOrder(ctx, names, func(ctx context.Context, name string) (struct{}, error) {
 		if err := a.store.Delete(ctx, name); err != nil {
 			return struct{}{}, fmt.Errorf("remove %s: %w", name, err)
 		}

@@ -28,7 +28,7 @@ import (
 const (
 	// scratchDir, in the data directory, has the databases that are restored aside. Nothing in it outlives a start.
 	scratchDir = "scratch"
-	// archivedLimit bounds the wait for the archive before a database is restored from it.
+	// archivedLimit bounds a wait for the archive where the work can go on without it.
 	archivedLimit = 10 * time.Second
 )
 
@@ -88,13 +88,11 @@ type DatabaseRequest struct {
 }
 
 // restoreDatabase restores one aside, and loads it into the running cluster.
-func (n *Node) restoreDatabase(r *http.Request, s stream) (message, error) {
-	ctx := r.Context()
+func (n *Node) restoreDatabase(ctx context.Context, body []byte, s stream) (message, error) {
 	var asked DatabaseRequest
-	if err := json.NewDecoder(io.LimitReader(r.Body, adminBytesMax)).Decode(&asked); err != nil {
+	if err := json.Unmarshal(body, &asked); err != nil {
 		return message{}, fmt.Errorf("request body is not the expected JSON: %w", err)
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(r.Body, adminBytesMax)) // at its end the server begins to notice a client that leaves
 	if err := n.sessions.CheckLoad(ctx, asked.As); err != nil {
 		return message{}, err
 	}
@@ -161,9 +159,9 @@ type archived struct {
 
 // lookAtArchive asks the archive that the first database names.
 func (n *Node) lookAtArchive(ctx context.Context, clusterID string) (found archived) {
-	ctx, done := context.WithTimeout(ctx, adminLimit)
+	ctx, done := context.WithTimeout(ctx, archivedLimit)
 	defer done()
-	if cat, err := plans.NewCatalogs(n.store.First().Store).Newest(ctx); err == nil && cat.Shared != nil {
+	if cat, err := plans.NewCatalogs(n.store.First().Store).Newest(ctx); err == nil {
 		found.location = cat.Setting(settings.Archive)
 	}
 	if found.location == "" {

@@ -85,10 +85,15 @@ func errBrokenOff(err error) error {
 const messageBytesMax = 1 << 20
 
 // long serves a request that has all data of the cluster in hand, for as long as it takes. The node waits for it when it closes.
-func (n *Node) long(work func(*http.Request, stream) (message, error)) http.HandlerFunc {
+func (n *Node) long(work func(ctx context.Context, body []byte, s stream) (message, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := n.mayHaveData(r); err != nil {
 			fail(w, http.StatusUnauthorized, err)
+			return
+		}
+		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, adminBytesMax)) // from its end on the server notices a client that leaves
+		if err != nil {
+			fail(w, http.StatusBadRequest, err)
 			return
 		}
 		select {
@@ -99,7 +104,7 @@ func (n *Node) long(work func(*http.Request, stream) (message, error)) http.Hand
 			return
 		}
 		n.log.Info("request for the cluster's data", "path", r.URL.Path, "remote", r.RemoteAddr)
-		last, err := work(r, stream{w})
+		last, err := work(r.Context(), body, stream{w})
 		if err != nil {
 			n.log.Warn("request for the cluster's data failed", "path", r.URL.Path, "err", err)
 			last = message{Error: err.Error()}
@@ -133,17 +138,17 @@ func (n *Node) mayHaveData(r *http.Request) error {
 }
 
 // sendPages sends all databases, with all that was acknowledged before.
-func (n *Node) sendPages(r *http.Request, s stream) (message, error) {
+func (n *Node) sendPages(ctx context.Context, _ []byte, s stream) (message, error) {
 	first := message{Cluster: n.cluster.ClusterID(), Release: Version}
 	for _, database := range append(n.store.Others(), 0) {
 		first.Bytes += n.store.Size(database)
 	}
-	if err := s.send(r.Context(), first, nil); err != nil {
+	if err := s.send(ctx, first, nil); err != nil {
 		return message{}, err
 	}
 	copier := n.store.NewCopier()
 	defer copier.Close()
-	cut, err := archiver.Copy(r.Context(), n.cluster, copier, func(ctx context.Context, p databases.Pages) error {
+	cut, err := archiver.Copy(ctx, n.cluster, copier, func(ctx context.Context, p databases.Pages) error {
 		return s.send(ctx, message{Pages: true}, func() error { return archive.WritePages(s, p) })
 	})
 	return message{Cut: &cut}, err

@@ -251,6 +251,9 @@ func checkEmpty(dir string) error {
 	if err != nil {
 		return fmt.Errorf("read data directory: %w", err)
 	}
+	if _, err := os.Stat(filepath.Join(dir, restoringFile)); err == nil {
+		return fmt.Errorf("a restore has not come to its end in %s: run it again", dir)
+	}
 	for _, e := range entries {
 		if e.Name() != "lock" && e.Name() != trust.Dir && e.Name() != "lost+found" {
 			return fmt.Errorf("data directory %s holds other files (%s) but no node: choose an empty directory with --data", dir, e.Name())

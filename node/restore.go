@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"polyreme/archive"
 	"polyreme/archive/restore"
@@ -71,7 +72,7 @@ func leftByRestore(dir string) (names []string, err error) {
 		switch name := e.Name(); {
 		case name == restoringFile:
 			marked = true
-		case name != "lock" && name != "lost+found" && name[:min(len(name), len(restoringFile))] != restoringFile:
+		case name != "lock" && name != "lost+found" && !strings.HasPrefix(name, restoringFile+"."):
 			names = append(names, name)
 		}
 	}

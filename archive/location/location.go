@@ -51,7 +51,7 @@ func Parse(text string) (Location, error) {
 		l.Prefix = prefix + "/"
 	}
 	l.Endpoint, err = url.Parse(cmp.Or(strings.TrimSuffix(query.Get("endpoint"), "/"), "https://s3."+l.Region+".amazonaws.com"))
-	if err != nil || l.Endpoint.Host == "" || l.Endpoint.String() != "http://"+l.Endpoint.Host && l.Endpoint.String() != "https://"+l.Endpoint.Host {
+	if err != nil || l.Endpoint.Host == "" || !slices.Contains([]string{"http://" + l.Endpoint.Host, "https://" + l.Endpoint.Host}, l.Endpoint.String()) {
 		return Location{}, errors.New("the endpoint of an s3:// location is https://HOST[:PORT] or http://HOST[:PORT]")
 	}
 	return l, nil

@@ -8,8 +8,10 @@ import (
 	"strings"
 
 	"polyreme/archive"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/admin"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
@@ -113,7 +115,7 @@ func (j *Job) extract(ctx context.Context, plan archive.Plan, chosen choice, nam
 		}
 		defer f.Release()
 		j.tell("check", 0, 0)
-		if err := checkIntegrity(ctx, f.Store); err != nil { // a damaged file would stop every node
+		if err := checkIntegrity(ctx, m, f); err != nil { // a damaged file would stop every node
 			return err
 		}
 		return withCatalog(ctx, f, d.describe)
@@ -131,17 +133,28 @@ func (d *Database) describe(conn *sqlite.Conn, cat *catalog.Catalog) error {
 	inside := func(line string) bool {
 		return !strings.HasPrefix(line, "owner of database ") && !strings.HasPrefix(line, "privileges for database ")
 	}
+	lists, err := largeObjectRights(conn)
+	lists = append(lists, d.Row.ACL, acl.Database.Default(d.Row.Owner))
 	for _, role := range cat.Roles {
-		if role.OID < catalog.FirstUserOID {
-			continue
-		}
-		objects, err := conn.QueryInt64(fmt.Sprintf("SELECT EXISTS (SELECT 1 FROM %s WHERE lomowner = %d)", catalog.TablePhysical(catalog.PgLargeObjectMetadataOID), role.OID))
-		if err != nil {
-			return err
-		}
-		if objects > 0 || role.OID == d.Row.Owner || d.Row.ACL.Names(role.OID) || slices.ContainsFunc(admin.Dependents(cat, nil, role.OID), inside) {
+		named := slices.ContainsFunc(lists, func(l acl.List) bool { return l.Names(role.OID) })
+		if role.OID >= catalog.FirstUserOID && (named || slices.ContainsFunc(admin.Dependents(cat, nil, role.OID), inside)) {
 			d.Roles = append(d.Roles, role)
 		}
 	}
-	return nil
+	return err
+}
+
+// largeObjectRights returns lists that name all owners and grantees of large objects, which are rows and not in the catalog.
+func largeObjectRights(conn *sqlite.Conn) (lists []acl.List, err error) {
+	stmt, err := conn.Prepare("SELECT DISTINCT lomowner, lomacl FROM " + catalog.TablePhysical(catalog.PgLargeObjectMetadataOID))
+	if err != nil {
+		return nil, err
+	}
+	defer stmt.Release()
+	for {
+		if row, err := stmt.Step(); err != nil || !row {
+			return lists, err
+		}
+		lists = append(lists, acl.LargeObject.Default(uint32(stmt.ColumnInt64(0))), types.ACLOf(stmt.Column(1)))
+	}
 }

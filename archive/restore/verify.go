@@ -10,7 +10,6 @@ import (
 
 	"polyreme/archive"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
 	"polyreme/sqlfsm/sqlite"
@@ -23,7 +22,6 @@ var ErrDiffers = errors.New("the restored data are wrong")
 type Report struct {
 	State     archive.Position `json:"state"` // the newest
 	Databases int              `json:"databases"`
-	Tables    int              `json:"tables"`
 	// From is the earlier state that has given the same rows, by the log between them. It is zero where there is no such pair.
 	From    archive.Position `json:"compared_from,omitzero"`
 	Reached archive.Position `json:"reached"` // by the log after the newest state
@@ -32,8 +30,8 @@ type Report struct {
 // digests are those of the rows of each table, by database and physical name.
 type digests map[uint32]map[string][raftlog.DigestBytes]byte
 
-// Verify proves that the newest moment can be restored. It restores the newest state, has SQLite check each database, and
-// applies the log after it. If it compares, it first comes to the same index from the state before, and all rows must be the
+// Verify proves that the newest moment can be restored. It restores the newest state, applies the log after it, and has
+// SQLite check each database. If it compares, it first comes to the same index from the state before, and all rows must be the
 // same. The directory has one copy of the databases at a time, and is removed in the end.
 func (j *Job) Verify(ctx context.Context, compares bool) (r Report, err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(j.Dir)) }()
@@ -49,19 +47,21 @@ func (j *Job) Verify(ctx context.Context, compares bool) (r Report, err error) {
 	}
 	r.State = plan.State.Position
 	err = j.restored(ctx, plan.State, func(m *databases.Machine) error {
-		found, err := j.examine(ctx, m, true)
-		if err != nil {
+		if expected != nil {
+			found, err := j.digest(ctx, m)
+			if where := found.differs(expected); err == nil && where != "" {
+				err = fmt.Errorf("%w: %s is not the same in the state of %s as by the log from that of %s",
+					ErrDiffers, where, archive.FormatTime(r.State.Time), archive.FormatTime(r.From.Time))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if r.Reached, err = j.replay(ctx, m, plan, all); err != nil {
 			return err
 		}
-		for _, tables := range found {
-			r.Databases, r.Tables = r.Databases+1, r.Tables+len(tables)
-		}
-		if where := found.differs(expected); expected != nil && where != "" {
-			return fmt.Errorf("%w: %s is not the same in the state of %s as by the log from that of %s",
-				ErrDiffers, where, archive.FormatTime(r.State.Time), archive.FormatTime(r.From.Time))
-		}
-		r.Reached, err = j.replay(ctx, m, plan, all)
-		return err
+		r.Databases = len(m.Others()) + 1
+		return j.eachDatabase(m, "check", func(f *databases.File) error { return checkIntegrity(ctx, m, f) })
 	})
 	return r, err
 }
@@ -80,7 +80,7 @@ func (j *Job) approach(ctx context.Context, to archive.Listed) (from archive.Pos
 	plan.Target.Before.Index++ // that index too
 	err = j.restored(ctx, plan.State, func(m *databases.Machine) (err error) {
 		if _, err = j.replay(ctx, m, plan, all); err == nil {
-			found, err = j.examine(ctx, m, false)
+			found, err = j.digest(ctx, m)
 		}
 		return err
 	})
@@ -102,42 +102,64 @@ func (j *Job) restored(ctx context.Context, l archive.Listed, work func(*databas
 	return j.withMachine(work)
 }
 
-// examine digests each database, after SQLite has checked it if that is asked for.
-func (j *Job) examine(ctx context.Context, m *databases.Machine, checks bool) (digests, error) {
+// eachDatabase is a phase that goes over all, and has one open at a time.
+func (j *Job) eachDatabase(m *databases.Machine, phase string, work func(*databases.File) error) error {
 	numbers := append(m.Others(), 0)
 	var done, total int64
 	for _, database := range numbers {
 		total += m.Size(database)
 	}
-	found := digests{}
 	for _, database := range numbers {
-		j.tell("rows", done, total)
+		j.tell(phase, min(done, total), total)
 		done += m.Size(database)
 		f, err := m.Use(database)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if checks {
-			err = checkIntegrity(ctx, f.Store)
-		}
-		if err == nil {
-			found[database], err = f.Digest(ctx)
-		}
+		err = work(f)
 		if f.Release(); err != nil {
-			return nil, fmt.Errorf("%s: %w", called(database), err)
+			return fmt.Errorf("%s: %w", called(database), err)
 		}
 		m.Rest(f)
 	}
-	j.tell("rows", total, total)
-	return found, nil
+	return nil
 }
 
-// checkIntegrity has SQLite go over all pages, and compare each index with its table.
-func checkIntegrity(ctx context.Context, s *sqlfsm.Store) error {
-	if _, err := s.AwaitReclaimed(ctx); err != nil { // SQLite knows nothing of the pages that wait to be freed
+func (j *Job) digest(ctx context.Context, m *databases.Machine) (digests, error) {
+	found := digests{}
+	return found, j.eachDatabase(m, "rows", func(f *databases.File) (err error) {
+		found[f.Database], err = f.Digest(ctx)
+		return err
+	})
+}
+
+// dropBuilds does what a leader does with the indexes and tables that were being built for a transaction. No log can follow.
+func dropBuilds(ctx context.Context, m *databases.Machine, f *databases.File) error {
+	builds, err := f.Builds(ctx)
+	if err != nil || len(builds) == 0 {
 		return err
 	}
-	r, err := s.Reader(ctx)
+	e := raftlog.Entry{Database: f.Database, ChangesSchema: true}
+	for _, b := range builds {
+		e.Operations = append(e.Operations, b.Drop())
+	}
+	results, err := m.ApplyCommands([]raftlog.Command{{Index: m.AppliedIndex() + 1, Term: 1, Data: raftlog.AppendBatch(nil, 0, raftlog.EncodeEntryAs(f.Version(), &e))}})
+	if err == nil && results[0][0].Status != raftlog.Applied {
+		err = results[0][0].Unexpected()
+	}
+	return err
+}
+
+// checkIntegrity has SQLite go over all pages, and compare each index with its table. That would find fault with what is
+// being built, and with pages that wait to be freed, so these go first.
+func checkIntegrity(ctx context.Context, m *databases.Machine, f *databases.File) error {
+	if err := dropBuilds(ctx, m, f); err != nil {
+		return err
+	}
+	if _, err := f.AwaitReclaimed(ctx); err != nil {
+		return err
+	}
+	r, err := f.Reader(ctx)
 	if err != nil {
 		return err
 	}

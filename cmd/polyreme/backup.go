@@ -167,7 +167,7 @@ func backupList(ctx context.Context, args []string, out io.Writer) error {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 4, 2, ' ', 0)
 	fmt.Fprintf(w, "cluster:\t%s%s\n", o.Cluster, map[bool]string{true: ", encrypted"}[o.Encrypted])
-	fmt.Fprintf(w, "stored:\t%s in %d states, %s of log\nverified:\t%s\n", sizeText(o.PageBytes), len(o.States), sizeText(o.LogBytes), proofText(o.Proof))
+	fmt.Fprintf(w, "states:\t%d in %s\nlog:\t%s\nverified:\t%s\n", len(o.States), sizeText(o.PageBytes), sizeText(o.LogBytes), proofText(o.Proof))
 	if len(o.Windows) == 0 {
 		fmt.Fprintln(w, "restorable:\tnothing yet")
 	}
@@ -183,8 +183,8 @@ func backupList(ctx context.Context, args []string, out io.Writer) error {
 
 func backupVerify(ctx context.Context, args []string, out io.Writer) error {
 	flags := newFlags("backup verify", `Prove that an archive can be restored. It reads every object, restores the newest state aside,
-checks each database, compares all rows with those that the state before and the log give, and
-applies the rest of the log. It changes nothing in the archive.
+compares all rows with those that the state before and the log give, applies the rest of the
+log, and checks each database. It changes nothing in the archive.
 `+archiveText+"\n\nExample:\n  polyreme backup verify --from /mnt/backup/shop", out)
 	open, r := fromFlag(flags), reporterFlags(flags, out)
 	scratch := flags.String("scratch", os.TempDir(), "directory with room for one copy of the databases")

@@ -23,6 +23,7 @@ import (
 	"polyreme/archive"
 	"polyreme/archive/restore"
 	"polyreme/archive/store"
+	"polyreme/internal/sqltest"
 	"polyreme/node"
 	"polyreme/service/archiver"
 )
@@ -35,6 +36,7 @@ type archived struct {
 	requests atomic.Int64
 	delay    atomic.Int64 // of each request, in ns
 	down     atomic.Bool
+	full     atomic.Bool
 	cutOff   sync.Map // the members that cannot reach it
 	written  sync.Map // the simulated time of each object
 }
@@ -61,6 +63,9 @@ func (s faultyStore) reach(ctx context.Context) error {
 func (s faultyStore) Put(ctx context.Context, name string, data []byte) error {
 	if err := s.reach(ctx); err != nil {
 		return err
+	}
+	if s.of.full.Load() {
+		return errors.New("the store is full")
 	}
 	s.of.written.Store(name, time.Now())
 	return s.Store.Put(ctx, name, data)
@@ -198,6 +203,9 @@ func (a *archived) restored(target archive.Target, database, sql string) string 
 	}
 	defer other.close()
 	other.repair()
+	if builds := must(other.members[0].run.Store().First().Builds(a.t.Context())); len(builds) > 0 {
+		a.t.Error("the restored cluster keeps a build")
+	}
 	return other.in(other.members[0], database, sql)
 }
 
@@ -361,6 +369,20 @@ func TestArchiveExpires(t *testing.T) {
 		if len(segments) > 45 || len(old) > 0 {
 			a.t.Errorf("%d segments are left, and of the first chain %v", len(segments), old)
 		}
+
+		// A store that is full gets room back, and no state is pinned for it.
+		a.full.Store(true)
+		for n := 1001; n < 1800; n += 10 {
+			a.run("postgres", fill(n, n+9))
+			time.Sleep(2 * time.Second)
+		}
+		if states, leases := must(a.open().States(a.t.Context())), a.some().run.Store().First().Stats().Leases; len(states) != 1 || leases > 0 {
+			a.t.Errorf("%d states are left, and %d readers wait", len(states), leases)
+		}
+		a.full.Store(false)
+		time.Sleep(5 * time.Second)
+		a.await()
+		a.verify()
 	})
 }
 
@@ -428,6 +450,40 @@ func TestStatesUnderWrites(t *testing.T) {
 	})
 }
 
+// TestStateWithinALargeTransaction: what was being built then is sound, and goes.
+func TestStateWithinALargeTransaction(t *testing.T) {
+	for _, sql := range []string{"CREATE INDEX CONCURRENTLY ON register (n DESC, upper(word))", "UPDATE register SET n = 9, word = word || 'x'"} {
+		withArchive(t, 1, 0, "_state_interval=1", func(a *archived) {
+			m := a.members[0]
+			a.run("postgres", indexedTable, "CREATE INDEX ON register (n, word)")
+			m.slow.Store(int64(500 * time.Millisecond))
+			var client sync.WaitGroup
+			defer client.Wait()
+			conn := must(a.connect(a.t.Context(), m))
+			defer conn.Close(a.t.Context())
+			client.Go(func() { sqltest.Run(conn, littleMemory); sqltest.Run(conn, sql) })
+			building := func() bool { return len(must(m.run.Store().First().Builds(a.t.Context()))) == 1 }
+			for began := time.Now(); !building() && time.Since(began) < time.Minute; {
+				time.Sleep(100 * time.Millisecond)
+			}
+			time.Sleep(3 * time.Second)
+			a.down.Store(true)
+			moment := a.newestState().Time
+			if !building() {
+				a.t.Fatalf("%s: nothing is being built", sql)
+			}
+			m.slow.Store(0)
+			client.Wait()
+			a.verify()
+			const unchanged = "SELECT (count(*), (SELECT count(*) FROM pg_indexes WHERE tablename = 'register')) FROM register WHERE n IS DISTINCT FROM 9"
+			a.check(sql, a.restored(archive.Target{}, "postgres", unchanged), "(200,2)")
+			a.down.Store(false)
+			must(a.restoreDatabase(m, node.DatabaseRequest{Database: "postgres", As: "back", Target: archive.Target{Time: moment}}, func(restore.Progress) {}))
+			a.check(sql, a.in(m, "back", unchanged), "(200,2)")
+		})
+	}
+}
+
 func (a *archived) restoreDatabase(m *member, asked node.DatabaseRequest, progress func(restore.Progress)) (node.Restored, error) {
 	answer := a.ask(m, http.MethodPost, "/backup/restore-database", asked)
 	defer answer.Close()
@@ -437,9 +493,11 @@ func (a *archived) restoreDatabase(m *member, asked node.DatabaseRequest, progre
 // TestDatabaseComesBack: all of it or none, whichever node dies, and also on one that gets a snapshot in the middle.
 func TestDatabaseComesBack(t *testing.T) {
 	withArchive(t, nodes, 256<<10, "", func(a *archived) {
-		a.run("postgres", "CREATE ROLE ann LOGIN PASSWORD 'a' SUPERUSER", "CREATE ROLE bob", "CREATE ROLE eve", "CREATE DATABASE shop OWNER ann",
+		a.run("postgres", "CREATE ROLE ann LOGIN PASSWORD 'a' SUPERUSER", "CREATE ROLE bob", "CREATE ROLE eve", "CREATE ROLE lou", "CREATE DATABASE shop OWNER ann",
 			"ALTER DATABASE shop SET work_mem = '7MB'", "COMMENT ON DATABASE shop IS 'sells'")
 		a.run("shop", "CREATE TABLE t(n int PRIMARY KEY, pad text); GRANT SELECT ON t TO bob; CREATE SEQUENCE s")
+		a.check("a large object", a.in(a.some(), "shop", "SELECT lo_create(77)"), "77")
+		a.run("shop", "GRANT SELECT ON LARGE OBJECT 77 TO lou")
 		for n := 1; n < 3000; n += 500 {
 			a.run("shop", fill(n, n+499))
 			time.Sleep(2 * time.Second)
@@ -448,7 +506,7 @@ func TestDatabaseComesBack(t *testing.T) {
 		time.Sleep(time.Second)
 		asked := node.DatabaseRequest{Database: "shop", As: "back", Target: archive.Target{Time: time.Now()}}
 		time.Sleep(time.Second)
-		a.run("postgres", "DROP DATABASE shop", "DROP ROLE ann", "DROP ROLE bob", "DROP ROLE eve", "CREATE ROLE bob")
+		a.run("postgres", "DROP DATABASE shop", "DROP ROLE ann", "DROP ROLE bob", "DROP ROLE eve, lou", "CREATE ROLE bob")
 		for _, m := range a.members {
 			m.slow.Store(int64(300 * time.Millisecond))
 		}
@@ -478,7 +536,7 @@ func TestDatabaseComesBack(t *testing.T) {
 				a.start(absent)
 			}
 		})
-		if err != nil || len(restored.Notices) != 2 {
+		if err != nil || len(restored.Notices) != 3 {
 			a.t.Fatal(restored, err)
 		}
 		for _, m := range a.members {
@@ -495,7 +553,7 @@ func TestDatabaseComesBack(t *testing.T) {
 		a.check("sequence", a.in(loader, "back", "SELECT nextval('s') > 1"), "t")
 		a.check("owner", a.in(loader, "back", `SELECT (rolname, rolcanlogin, rolsuper, rolpassword, shobj_description(d.oid, 'pg_database'))
 			FROM pg_database d JOIN pg_authid r ON r.oid = datdba WHERE datname = 'back'`), "(ann,f,f,,sells)")
-		a.check("roles", a.in(loader, "back", "SELECT string_agg(rolname, ' ' ORDER BY oid) FROM pg_roles WHERE oid >= 16384"), "ann restored_16385 bob")
+		a.check("roles", a.in(loader, "back", "SELECT string_agg(rolname, ' ' ORDER BY oid) FROM pg_roles WHERE oid >= 16384"), "ann restored_16385 lou bob")
 		time.Sleep(calm)
 		if equal, err := a.equal(a.t.Context()); err != nil || !equal {
 			a.t.Errorf("the replicas are equal: %v, %v", equal, err)
@@ -554,5 +612,19 @@ func TestArchiveRefusesAnOlderCopy(t *testing.T) {
 			a.run("postgres", "INSERT INTO t SELECT 10 + count(*) FROM t")
 		}
 		a.check("rows", a.restored(archive.Target{}, "postgres", "SELECT sum(n) FROM t"), "3")
+	})
+}
+
+// TestArchiveBesideAWitness: the node with data writes, although it leads.
+func TestArchiveBesideAWitness(t *testing.T) {
+	withArchive(t, 1, 0, "", func(a *archived) {
+		witness := &member{name: "w", dir: filepath.Join(a.dir, "w")}
+		a.members, a.adjust = append(a.members, witness), func(c *node.Config) { c.Witness = c.Name == "w" }
+		a.repair()
+		a.run("postgres", "INSERT INTO t VALUES (1)")
+		if a.await(); a.writer() != a.members[0] || a.in(a.members[0], "postgres", "SELECT count(*) FROM polyreme_nodes") != "2" {
+			a.t.Errorf("%s writes", a.writer().name)
+		}
+		a.check("the witness", a.text(witness, http.MethodGet, "/metrics"), "\npolyreme_witness 1\n")
 	})
 }

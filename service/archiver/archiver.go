@@ -1,10 +1,11 @@
 // Package archiver keeps the continuous archive of a cluster. docs/decisions/0056.
 //
 // Each node has an Archiver. While polyreme.archive is set, it asks the leader a few times a second who is to write (seat.go),
-// and learns how the archive is doing. The one that is named runs a worker (worker.go), which has two jobs:
+// and learns how the archive is doing. The one that is named runs a worker (worker.go), which has three jobs:
 //
 //	the log   once a second, if a client has written: the entries that this node has applied (shipper.go)
-//	chores    one after the other: a state when one is due, expiry, and the verification (chores.go)
+//	chores    one after the other: a state when one is due, and the verification (chores.go)
+//	expiry    after a state (expiry.go)
 //
 // Nothing of this is in the way of a write, and none of it is in the log. The archive itself says where to go on, and two
 // workers at once do no harm.
@@ -140,10 +141,10 @@ func (a *Archiver) stopWorker() {
 	}
 }
 
-// policy reads the settings. Where the node has no catalog yet, or no more, there is no archive.
+// policy reads the settings. A node that cannot has no part in the archive.
 func (a *Archiver) policy(ctx context.Context) policy {
 	cat, err := a.config.Catalog(ctx)
-	if err != nil || cat.Shared == nil {
+	if err != nil {
 		return policy{}
 	}
 	return policy{
@@ -185,9 +186,12 @@ func (a *Archiver) answerClaim(_ context.Context, question []byte) ([]byte, erro
 func (a *Archiver) Status() Status {
 	ctx, done := context.WithTimeout(context.Background(), claimLimit)
 	defer done()
-	s := *a.heard.Load()
-	if location := a.policy(ctx).location; s.Location != location {
-		return Status{Location: location}
+	s, policy := *a.heard.Load(), a.policy(ctx)
+	if s.Location != policy.location {
+		return Status{Location: policy.location}
+	}
+	if policy.verifyEvery == 0 && s.Proof.Failure != "" { // no later one would take its place
+		s.Proof = archive.Proof{}
 	}
 	return s
 }

@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	chorePeriod    = 250 * time.Millisecond
-	stateLogBytes  = 256 << 20 // after so much log a state is due, whatever the time
-	expirePauseMax = time.Hour
-	verifyRetryMax = time.Hour
+	chorePeriod   = 250 * time.Millisecond
+	stateLogBytes = 256 << 20 // after so much log a state is due, whatever the time
+	// The pauses before a verification that has failed is tried again: after damage, which is to be seen, and after other troubles.
+	damagePause, troublePause = time.Hour, 5 * time.Minute
 )
 
 // chores is the work that takes long. It belongs to one goroutine. All of it follows from writes, so an idle cluster makes no request.
@@ -28,8 +28,7 @@ type chores struct {
 	writer *archive.Writer
 	copier *databases.Copier
 
-	proof   archive.Proof
-	expired time.Time // when Expire has run last
+	proof archive.Proof
 }
 
 func newChores(ctx context.Context, w *worker, a *archive.Archive, log *shipper, head archive.Head) (c *chores, err error) {
@@ -52,7 +51,6 @@ func (c *chores) healAfter(err error) error {
 		return err
 	}
 	c.node.config.Logger.Error("the archive is damaged: some moments up to now cannot be restored. A full state follows", "err", err)
-	c.node.failures.Add(1)
 	c.last = nil
 	c.closeChain()
 	return nil
@@ -81,8 +79,6 @@ func (c *chores) run(ctx context.Context) {
 			}
 			if c.report.tell(ctx, stateJob, err); err != nil {
 				sleep(ctx, retryPause)
-			} else if time.Since(c.expired) > min(policy.retention/4, expirePauseMax) {
-				c.expire(ctx, policy)
 			}
 		case c.proofIsDue(policy):
 			c.verify(ctx)
@@ -144,21 +140,15 @@ func (c *chores) openChain(ctx context.Context) (err error) {
 	return nil
 }
 
-func (c *chores) expire(ctx context.Context, policy policy) {
-	removed, err := c.archive.Expire(ctx, policy.retention)
-	if c.report.tell(ctx, expiryJob, err); err == nil {
-		c.expired = time.Now()
-		c.node.config.Logger.Debug("archive expired", "objects", removed)
-	}
-}
-
 func (c *chores) proofIsDue(policy policy) bool {
 	since := time.Since(c.proof.Time)
 	switch {
 	case policy.verifyEvery == 0:
 		return false
+	case c.proof.Damaged:
+		return since >= min(policy.verifyEvery, damagePause)
 	case c.proof.Failure != "":
-		return since >= min(policy.verifyEvery, verifyRetryMax)
+		return since >= min(policy.verifyEvery, troublePause)
 	}
 	return since >= policy.verifyEvery && c.report.status().Newest.Index > c.proof.Reached.Index
 }
@@ -168,15 +158,18 @@ func (c *chores) verify(ctx context.Context) {
 	job, log, began := c.node.config.Job, c.node.config.Logger, time.Now()
 	job.Archive = c.archive
 	newest := c.report.status().Newest
-	report, err := job.Verify(ctx, c.proof.Failure == "") // else the state before is known to be damaged
+	_, err := job.Verify(ctx, !c.proof.Damaged) // the state before is known to be
 	if ctx.Err() != nil {
 		return
 	}
-	if c.proof = (archive.Proof{Time: time.Now().UTC(), Reached: report.Reached.Later(newest)}); err == nil {
-		log.Info("archive verified", "index", c.proof.Reached.Index, "databases", report.Databases, "took", time.Since(began).Round(time.Millisecond))
-	} else if c.proof = (archive.Proof{Time: c.proof.Time, Failure: err.Error()}); c.healAfter(err) != nil {
+	c.proof = archive.Proof{Time: time.Now().UTC()}
+	if err == nil {
+		c.proof.Reached = newest
+		log.Info("archive verified", "index", newest.Index, "took", time.Since(began).Round(time.Millisecond))
+	} else {
+		c.proof.Failure, c.proof.Damaged = err.Error(), c.healAfter(err) == nil
 		c.node.failures.Add(1)
-		log.Error("the archive could not be verified", "err", err)
+		log.Error("the verification of the archive has failed", "err", err)
 	}
 	c.report.update(func(s *Status) { s.Proof = c.proof })
 	if err := c.archive.WriteProof(ctx, c.proof); err != nil {

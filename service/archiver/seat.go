@@ -18,6 +18,7 @@ const (
 	followerDelay = 1500 * time.Millisecond
 	leaderDelay   = 2000 * time.Millisecond
 	failedDelay   = 2500 * time.Millisecond
+	headStart     = time.Second // shortens them where nobody is known to hold the seat: who does says so at once
 
 	lagPeriod    = time.Second
 	failingMax   = 10 * time.Second // after which another node tries: it may be this one that lacks a credential or a mount
@@ -62,7 +63,7 @@ func (s *seat) decide(c claim, leader chair, now time.Time) grant {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.term != leader.term {
-		s.term, s.grant, s.fit, s.failed = leader.term, grant{Status: leader.status}, now, map[string]time.Time{}
+		s.term, s.grant, s.fit, s.failed = leader.term, grant{Status: leader.status}, now.Add(-headStart), map[string]time.Time{}
 	}
 	if now.Sub(s.marked) >= lagPeriod {
 		s.marks, s.marked = [2]raftlog.Index{s.marks[1], leader.applied}, now

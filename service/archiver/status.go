@@ -34,6 +34,7 @@ type Status struct {
 
 	Error        string    `json:"error,omitempty"` // one of the failures since FailingSince
 	FailingSince time.Time `json:"failing_since,omitzero"`
+	ExpiryError  string    `json:"expiry_error,omitempty"` // of the last expiry
 }
 
 // Lag returns for how long a write has been waiting for the archive, or may have been.
@@ -57,6 +58,9 @@ func (a *Archiver) Warnings() (all []string) {
 	}
 	if s.Proof.Failure != "" {
 		all = append(all, "the verification of the archive has failed: "+s.Proof.Failure)
+	}
+	if s.ExpiryError != "" {
+		all = append(all, "the archive grows, for nothing expires: "+s.ExpiryError)
 	}
 	if s.Node != "" && s.Key != a.key {
 		all = append(all, "this node has another key for the archive than the one that writes it, and could not take over: see POLYREME_ARCHIVE_KEY")
@@ -84,7 +88,6 @@ type job int
 const (
 	logJob job = iota // with the opening of the archive
 	stateJob
-	expiryJob
 	jobs
 )
 

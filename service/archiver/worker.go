@@ -74,6 +74,7 @@ func (w *worker) work(ctx context.Context) error {
 		defer end()
 		chores.run(ctx)
 	})
+	running.Go(func() { w.expire(ctx, a) })
 	for tick := time.NewTicker(shipPeriod); ctx.Err() == nil; {
 		w.report.tell(ctx, logJob, log.ship(ctx, 0))
 		select {

@@ -101,7 +101,7 @@ func (d *Database) lockLoads(ctx context.Context) (unlock func(), ok bool) {
 
 // dropAbandoned is the leader's chore for the first database.
 func (d *Database) dropAbandoned(ctx context.Context, cat *catalog.Catalog) {
-	if cat.Shared == nil || !slices.ContainsFunc(cat.Files, isLoading) {
+	if !slices.ContainsFunc(cat.Files, isLoading) {
 		return
 	}
 	ctx, done := context.WithTimeout(ctx, abandonLimit)

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"polyreme/archive/restore"
+)
+
+func TestParseTime(t *testing.T) {
+	want := time.Date(2026, 3, 1, 13, 5, 0, 0, time.UTC)
+	for _, text := range []string{
+		"2026-03-01 13:05:00.000000+00", "2026-03-01 14:05+01", "2026-03-01T18:35:00+05:30", "2026-03-01T13:05:00Z",
+		"2026-03-01 08:05:00 -0500", "2026-03-01 13:05:00 UTC", "1h30m ago",
+	} {
+		if got, err := parseTime(text, want.Add(90*time.Minute)); err != nil || !got.Equal(want) {
+			t.Errorf("parseTime(%q) = %v, %v", text, got, err)
+		}
+	}
+	for _, text := range []string{"", "2026-03-01", "2026-03-01 13:05:00", "yesterday", "long ago"} {
+		if got, err := parseTime(text, want); err == nil {
+			t.Errorf("parseTime(%q) = %v", text, got)
+		}
+	}
+}
+
+// TestProgress: a terminal has one line, which is gone before the result.
+func TestProgress(t *testing.T) {
+	var screen strings.Builder
+	r := reporter{out: &screen, terminal: &screen, began: time.Now()}
+	r.progress(restore.Progress{Phase: "check"})
+	r.result(nil, "done\n")
+	if want := clearLine + "check …" + clearLine + "done\n"; screen.String() != want {
+		t.Errorf("the terminal has %q", screen.String())
+	}
+	got := progressText(restore.Progress{Phase: "pages", Done: 512 << 20, Total: 2 << 30}, 4*time.Second)
+	if want := "pages: 512.0 MB of 2.0 GB (25 %), 128.0 MB/s, 12s left"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
