@@ -53,6 +53,9 @@ fi
 # The newest clients, for the tests of dumps.
 "$(dirname "$0")/postgres-bin.sh" 18 >/dev/null
 
+# An S3 server, for the tests of backups.
+"$(dirname "$0")/seaweedfs-bin.sh" >/dev/null
+
 # The modules of Go's mappers: the tests build programs with them.
 (cd "$(dirname "$0")/../integration/drivers/testdata/orm" && go mod download)
 

@@ -63,6 +63,7 @@ type Node struct {
 	Files int
 	Join  string
 	Args  []string // further flags
+	Env   []string // further variables
 	// Program is the binary that Start runs, "" for that of Binary.
 	Program string
 	// Role is the one of Roles that DSN connects as; "" is the superuser.
@@ -161,7 +162,7 @@ func (n *Node) Start() {
 			log.Close()
 		})
 	}
-	n.cmd.Stdout, n.cmd.Stderr, n.cmd.Env = n.log, n.log, append(os.Environ(), "POLYREME_PASSWORD="+Password)
+	n.cmd.Stdout, n.cmd.Stderr, n.cmd.Env = n.log, n.log, append(append(os.Environ(), "POLYREME_PASSWORD="+Password), n.Env...)
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := n.cmd.Start(); err != nil {
 		n.t.Fatal(err)
