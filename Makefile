@@ -13,7 +13,7 @@ REF      ?= main
 LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -104,7 +104,7 @@ regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text RE
 	  ./integration/regress -files "$(FILE)" -report $(CURDIR)/$(BIN)/regress-report.txt $(if $(REWRITE),-rewrite) | grep -v -e '^=== ' -e '^ *--- PASS'
 
 fuzz:
-	for target in raftlog:FuzzEntry raftlog:FuzzBatch raftlog:FuzzResult cluster:FuzzFrame cluster:FuzzAppend locks:FuzzLocks snapshot:FuzzDecoder \
+	for target in raftlog:FuzzEntry raftlog:FuzzBatch raftlog:FuzzResult cluster:FuzzFrame cluster:FuzzAppend locks:FuzzLocks snapshot:FuzzDecoder archive:FuzzContents \
 	  pgsql/parse:FuzzParse pgsql/parse:FuzzNormalize pgsql/plpgsql:FuzzCompile pgsql/plan:FuzzPlan pgsql/builtin/textsearch:FuzzText pgsql/types:FuzzParseText pgsql/types:FuzzParseBinary \
 	  pgsql/types:FuzzStored pgsql/builtin:FuzzRegexp pgsql/builtin:FuzzText pgwire/copyfmt:FuzzDecode sqlfsm/sqlite:FuzzExec pgwire:FuzzConnection \
 	  sqlitefile:FuzzDefinition; do \
@@ -121,6 +121,9 @@ bench-large: build ## statements over whole tables beside PostgreSQL, with probe
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh
+
+bench-backup: build ## backup and restore beside pgBackRest, and what the continuous archive costs
+	scripts/bench-backup.sh
 
 bench-functions: build ## built-in functions beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-functions.sh
