@@ -36,7 +36,7 @@ func TestLastOfTwo(t *testing.T) {
 		return string(text)
 	}
 	// Each run is killed a little later after the decision, and goes on from where the last one was.
-	before, kills := identity(), 0
+	before, kills, copied := identity(), 0, harness.NewNode(t, "copied")
 	for limit := time.Duration(0); identity() == before || strings.Contains(identity(), "founding"); limit += limit/4 + time.Millisecond {
 		var out strings.Builder
 		cmd := exec.Command(harness.Binary(t), append(args, "--confirm", digest[1])...)
@@ -52,9 +52,19 @@ func TestLastOfTwo(t *testing.T) {
 		if cmd.Wait(); out.Len() > 0 || identity() == before {
 			t.Fatalf("after %d kills: %s", kills, &out)
 		}
-		kills++
+		if kills++; kills == 1 {
+			if err := os.CopyFS(copied.Dir, os.DirFS(last.Dir)); err != nil {
+				t.Fatal(err)
+			}
+		}
 	}
 	t.Logf("%d kills", kills)
+	copied.Secure("") // a start finishes it as well
+	copied.Start()
+	copied.WaitReady()
+	if got := copied.MustQuery("INSERT INTO t VALUES (0); SELECT count(*) FROM t"); got != "1001" {
+		t.Errorf("the node that was started after the first kill has %s rows", got)
+	}
 
 	lost.Join = last.Peer
 	lost.Start()
