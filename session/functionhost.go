@@ -179,6 +179,8 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		}
 		if rowsMax == plpgsql.NoRows {
 			continue
+		} else if rowsMax == plpgsql.ManyRows && size > min(h.client.Settings().WorkBytes, h.Room()/2) {
+			return h.collectRest(p, result)
 		}
 		row := make([]types.Value, len(p.Plan.Result))
 		for i := range row {
@@ -191,6 +193,44 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		result.Rows = append(result.Rows, row)
 	}
 	return nil
+}
+
+// collectRest takes the row that the portal is at, and all after it, into a temporary file.
+func (h *functionHost) collectRest(p *portal, result *plpgsql.Result) (err error) {
+	rest, row := &storedRows{store: newRowStore(h.client.Space(), len(p.Plan.Result))}, make([]types.Value, len(p.Plan.Result))
+	for more := true; more && err == nil; {
+		for i := range row {
+			row[i] = p.Rows.Column(i)
+		}
+		if err = rest.store.add(row); err == nil {
+			more, err = p.Rows.Next()
+			h.warn(h.calls.reply)
+		}
+	}
+	if err != nil {
+		rest.Close()
+		return err
+	}
+	result.Rest = restOfRows{rest}
+	return nil
+}
+
+// restOfRows implements plpgsql.Rest.
+type restOfRows struct{ *storedRows }
+
+func (r restOfRows) Next() ([]types.Value, error) {
+	if more, err := r.storedRows.Next(); !more {
+		return nil, err
+	}
+	return cloneRow(r.store.row), nil
+}
+
+func cloneRow(row []types.Value) []types.Value {
+	own := make([]types.Value, len(row))
+	for i := range row {
+		own[i] = row[i].Clone()
+	}
+	return own
 }
 
 // planned is the plan of a statement that a function keeps.
@@ -355,11 +395,7 @@ func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
 		return result, txn.Failure(h.ctx, err)
 	}
 	return result, c.each(passed, func(row []types.Value) error {
-		own := make([]types.Value, len(row))
-		for i := range row {
-			own[i] = row[i].Clone()
-		}
-		result.Rows = append(result.Rows, own)
+		result.Rows = append(result.Rows, cloneRow(row))
 		return nil
 	})
 }

@@ -38,6 +38,12 @@ func (c *Client) ownSpace() *spill.Space {
 	return &c.changes
 }
 
+// NewSpool returns one in Space that lasts until the transaction ends.
+func (t *Transaction) NewSpool() *spill.Spool {
+	t.spools = append(t.spools, t.Space().NewSpool(0))
+	return t.spools[len(t.spools)-1]
+}
+
 // The shares of polyreme.workspace_mem: for changed pages, for the steps of the script, and for the encoded rows of the
 // statement that runs, which take some times as much while they become operations.
 func (c *Client) pagesBytes() int64 { return c.settings.WorkspaceBytes / 2 }

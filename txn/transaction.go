@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/spill"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -53,6 +54,7 @@ type Transaction struct {
 	resumes     bool            // the next such query goes on with the state that its statement began on
 	sequences   ownSequences
 	constraints constraints
+	spools      []*spill.Spool // of NewSpool
 
 	space *space        // nil before the first statement that needs it, and after its loss
 	left  []*space      // earlier ones, which queries may still read
@@ -98,6 +100,9 @@ func (t *Transaction) release(committed bool) {
 	t.host.Ended(committed)
 	t.closeAll()
 	t.script.Close()
+	for _, spool := range t.spools {
+		spool.Close()
+	}
 	t.endExports()
 	if t.reader != nil {
 		t.reader.Release()

@@ -13,9 +13,11 @@ const RowSetColumnsMax = 200
 func registerRowSets(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "row_list", make: func() Aggregate { return &rowList{} }})
 
-	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(_ *Env, a []types.Value) (Rows, error) {
+	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if len(a) == 0 {
 			return &rowSet{}, nil
+		} else if !a[0].IsNull() && a[0].Bytes[0] == spooledMark {
+			return spooledRows(e.conn.SpillSpace(), a[0].Bytes[1:])
 		}
 		return rowsOf(a[0]), nil
 	})
@@ -53,13 +55,21 @@ func RowList(rows [][]types.Value) types.Value {
 	if len(rows) == 0 {
 		return types.Value{}
 	}
-	b := []byte{byte(len(rows[0]))}
+	var list []byte
 	for _, row := range rows {
-		for _, v := range row {
-			b = types.AppendTagged(b, v)
-		}
+		list = appendRow(list, row)
 	}
-	return types.BlobValue(b)
+	return types.BlobValue(list)
+}
+
+func appendRow(list []byte, row []types.Value) []byte {
+	if len(list) == 0 {
+		list = append(list, byte(len(row)))
+	}
+	for _, v := range row {
+		list = types.AppendTagged(list, v)
+	}
+	return list
 }
 
 type rowSet struct {

@@ -37,6 +37,9 @@ type Host interface {
 // NoRows is for who wants none of a statement's rows.
 const NoRows = -1
 
+// ManyRows is for who wants all, also by Result.Rest.
+const ManyRows = -2
+
 // Statement is an SQL statement for the host.
 type Statement struct {
 	Text   string
@@ -51,9 +54,17 @@ type Statement struct {
 type Result struct {
 	Fields  []Field // nil where the statement returns no rows
 	Rows    [][]types.Value
+	Rest    Rest  // what follows them, or nil
 	Count   int64 // of the rows that it returned or changed
 	Changes bool  // it is one that changes rows
 	Outs    []int // CALL: which of the procedure's arguments the fields are
+}
+
+// Rest has rows in a temporary file.
+type Rest interface {
+	// Next returns one that the caller may keep, or nil after the last.
+	Next() ([]types.Value, error)
+	Close()
 }
 
 // Returned is what a function gave.

@@ -99,7 +99,16 @@ func (c *call) rows(ctx context.Context, s *forQuery, got *Result) (jump, error)
 		return jump{}, err
 	}
 	defer c.setFound(true)
-	for _, row := range got.Rows {
+	for i := 0; ; i++ {
+		var row []types.Value
+		var err error
+		if i < len(got.Rows) {
+			row = got.Rows[i]
+		} else if got.Rest == nil {
+			return jump{}, nil
+		} else if row, err = got.Rest.Next(); row == nil {
+			return jump{}, err
+		}
 		if err := c.store(ctx, s.to, got.Fields, row); err != nil {
 			return jump{}, err
 		}
@@ -107,16 +116,17 @@ func (c *call) rows(ctx context.Context, s *forQuery, got *Result) (jump, error)
 			return out, err
 		}
 	}
-	return jump{}, nil
 }
 
 func (c *call) forQuery(ctx context.Context, s *forQuery) (jump, error) {
 	if s.cursor >= 0 {
 		return c.forCursor(ctx, s)
 	}
-	got, _, err := c.source(ctx, &s.query)
+	got, _, err := c.source(ctx, &s.query, ManyRows)
 	if err != nil {
 		return jump{}, err
+	} else if got.Rest != nil {
+		defer got.Rest.Close()
 	}
 	return c.rows(ctx, s, got)
 }

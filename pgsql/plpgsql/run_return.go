@@ -238,7 +238,7 @@ func (c *call) returnNext(ctx context.Context, s *returnNext) error {
 }
 
 func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
-	got, e, err := c.source(ctx, &s.query)
+	got, e, err := c.source(ctx, &s.query, 0)
 	if err != nil {
 		return err
 	}

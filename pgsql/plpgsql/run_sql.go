@@ -75,7 +75,7 @@ func (c *call) parameters(st *Statement) []types.Value {
 	for i, from := range st.sources {
 		switch {
 		case from.variable < 0:
-			params[i] = c.tables.tables[from.field].rows
+			params[i] = c.tables.tables[from.field].Rows
 		case from.field < 0:
 			params[i] = c.values[from.variable].scalar
 		default:
@@ -493,7 +493,7 @@ func (c *call) dynamic(ctx context.Context, s *rowSource) (*expression, *Stateme
 		return nil, nil, nil, pgerr.Unsupported("EXECUTE of several statements with parameters is not supported")
 	}
 	if tables := c.tables.in(e.text, func(i int) int {
-		params, st.Params = append(params, c.tables.tables[i].rows), append(st.Params, types.ByteaOID)
+		params, st.Params = append(params, c.tables.tables[i].Rows), append(st.Params, types.ByteaOID)
 		return len(params)
 	}); len(tables) > 0 {
 		for i := range raws {
@@ -511,13 +511,15 @@ func (c *call) runDynamic(ctx context.Context, s *rowSource, rowsMax int) (*Resu
 		return nil, nil, err
 	}
 	got := &Result{}
-	for _, raw := range e.raws {
+	for i, raw := range e.raws {
 		if _, ok := raw.Stmt.(*ast.TransactionStmt); ok {
 			return nil, nil, pgerr.New(pgerr.FeatureNotSupported, "EXECUTE of transaction commands is not implemented")
 		}
-		st := *all
-		st.Raw = raw
-		if got, err = c.host.Run(ctx, &st, params, rowsMax); err != nil {
+		st, wanted := *all, rowsMax
+		if st.Raw = raw; wanted == ManyRows && i < len(e.raws)-1 {
+			wanted = NoRows
+		}
+		if got, err = c.host.Run(ctx, &st, params, wanted); err != nil {
 			return nil, nil, c.explain(err, e)
 		}
 	}
@@ -525,11 +527,11 @@ func (c *call) runDynamic(ctx context.Context, s *rowSource, rowsMax int) (*Resu
 }
 
 // source runs a query, and says which it was.
-func (c *call) source(ctx context.Context, s *rowSource) (*Result, *expression, error) {
+func (c *call) source(ctx context.Context, s *rowSource, rowsMax int) (*Result, *expression, error) {
 	if s.dynamic != nil {
-		return c.runDynamic(ctx, s, 0)
+		return c.runDynamic(ctx, s, rowsMax)
 	}
-	got, err := c.run(ctx, s.query, 0)
+	got, err := c.run(ctx, s.query, rowsMax)
 	return got, s.query, err
 }
 

@@ -13,9 +13,9 @@ type Trigger struct {
 	Relation                     uint32
 	Schema, Table                string
 	Args                         []string
-	Fields                       []Field            // of the relation
-	Old, New                     []types.Value      // nil: not there (NULL)
-	Transitions                  map[string]*Result // names of REFERENCING → rows
+	Fields                       []Field       // of the relation
+	Old, New                     []types.Value // nil: not there (NULL)
+	Transitions                  []Transition
 }
 
 // CallTrigger runs a trigger function. The row is that of RETURN, nil for NULL.
@@ -28,7 +28,7 @@ func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row [
 	for i, v := range t.variables() {
 		c.values[f.trigger+2+i].scalar = v
 	}
-	if c.tables, err = newTransitions(t.Transitions); err != nil {
+	if c.tables, err = newTransitions(t.Transitions, t.Fields); err != nil {
 		return nil, err
 	}
 	j, err := c.block(ctx, f.body)

@@ -2,8 +2,6 @@ package plpgsql
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -19,25 +17,25 @@ import (
 // transitions are those of a call.
 type transitions struct {
 	names  string // of all, with their columns
-	tables []transition
-}
-
-type transition struct {
-	name   string
+	tables []Transition
 	fields []Field
-	rows   types.Value
 }
 
-// newTransitions makes them of the rows that a trigger has.
-func newTransitions(all map[string]*Result) (t transitions, err error) {
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		r := all[name]
-		if len(r.Fields) > builtin.RowSetColumnsMax {
-			return t, pgerr.Unsupported("transition tables with more than %d columns are not supported", builtin.RowSetColumnsMax)
-		}
-		t.names += fmt.Sprintf("%q %v", name, r.Fields)
-		t.tables = append(t.tables, transition{name, r.Fields, builtin.RowList(r.Rows)})
+// Transition is such a table.
+type Transition struct {
+	Name string
+	Rows types.Value // as builtin.RowList makes them
+}
+
+// newTransitions makes them of the tables that a trigger has, all with the same fields.
+func newTransitions(all []Transition, fields []Field) (t transitions, err error) {
+	if all != nil && len(fields) > builtin.RowSetColumnsMax {
+		return t, pgerr.Unsupported("transition tables with more than %d columns are not supported", builtin.RowSetColumnsMax)
 	}
+	for _, table := range all {
+		t.names += fmt.Sprintf("%q %v", table.Name, fields)
+	}
+	t.tables, t.fields = all, fields
 	return t, nil
 }
 
@@ -55,14 +53,14 @@ func (t *transitions) in(text string, parameter func(i int) int) tables {
 	text = strings.ToLower(text)
 	found := tables{}
 	for i, table := range t.tables {
-		if !strings.Contains(text, strings.ToLower(table.name)) {
+		if !strings.Contains(text, strings.ToLower(table.Name)) {
 			continue
 		}
-		v := &ast.Variable{Name: table.name, Param: parameter(i)}
-		for _, f := range table.fields {
+		v := &ast.Variable{Name: table.Name, Param: parameter(i)}
+		for _, f := range t.fields {
 			v.Fields = append(v.Fields, ast.Variable{Name: f.Name, Type: uint32(f.Type.OID)})
 		}
-		found[table.name] = v
+		found[table.Name] = v
 	}
 	return found
 }

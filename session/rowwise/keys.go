@@ -40,7 +40,7 @@ func (r *run) act() error {
 				return err
 			}
 			r.changed = places{} // it is a statement of its own
-			if _, err := r.change(&plan.Stage{Change: k.Action}, found); err != nil {
+			if err := r.change(&plan.Stage{Change: k.Action}, found, nil); err != nil {
 				return err
 			}
 			if err := r.end(k.Action); err != nil {

@@ -92,7 +92,7 @@ func newFrame(c *plan.RowChange, row []types.Value) frame {
 }
 
 // findCopied gives the rows of COPY their defaults.
-func (r *run) findCopied(c *plan.RowChange, take func(row []types.Value) error) error {
+func (r *run) findCopied(c *plan.RowChange, take taker) error {
 	return r.portal.Copied(func(values []types.Value, rows int) (err error) {
 		for i, width := 0, len(values)/rows; err == nil && i < rows; i++ {
 			copy(r.params, values[i*width:(i+1)*width])
@@ -120,16 +120,16 @@ type changing struct {
 	*run
 	*plan.Stage
 	rows     int
-	hidden   bool  // its writes wait for the statement's queries
-	together bool  // nothing looks at the table between them
-	waiting  int64 // bytes of the rows that wait only to be written together
-	returned [][]types.Value
+	hidden   bool            // its writes wait for the statement's queries
+	together bool            // nothing looks at the table between them
+	waiting  int64           // bytes of the rows that wait only to be written together
+	returns  taker           // the rows of RETURNING
 	early    [][]types.Value // RETURNING of the row that is being written, or nil
 }
 
-// change makes the changes of a stage, and returns the rows of RETURNING.
-func (r *run) change(s *plan.Stage, found *list) ([][]types.Value, error) {
-	c := changing{run: r, Stage: s, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
+// change makes the changes of a stage.
+func (r *run) change(s *plan.Stage, found *list, returns taker) error {
+	c := changing{run: r, Stage: s, returns: returns, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
 	earlier := r.postponed
 	r.postponed = nil
 	err := found.each(func(_ int, e event) error { return cmp.Or(context.Cause(r.ctx), c.turn(e)) })
@@ -137,7 +137,7 @@ func (r *run) change(s *plan.Stage, found *list) ([][]types.Value, error) {
 		err = r.flush()
 	}
 	r.postponed = append(earlier, r.postponed...)
-	return c.returned, err
+	return err
 }
 
 // looks tells whether something runs for each row that has to see the rows before it.
@@ -275,8 +275,7 @@ func (c *changing) done(e event) error {
 			return err
 		}
 	}
-	c.returned = append(c.returned, rows[0])
-	return c.keep(rows[0])
+	return c.returns(rows[0])
 }
 
 // note keeps the event of a changed row, if a constraint or an AFTER trigger will ask for it.

@@ -21,7 +21,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/spill"
+	"polyreme/sqlfsm"
 	"polyreme/txn"
 	"polyreme/txn/plans"
 )
@@ -37,10 +37,10 @@ type run struct {
 	call   Caller
 	plan   *plans.Plan
 	params []types.Value
-	portal *txn.Portal    // with the rows of COPY
-	past   *txn.Past      // what sub-queries see
-	bytes  int64          // that rows take which have to stay in memory
-	files  []*spill.Spool // of its lists
+	portal *txn.Portal            // with the rows of COPY
+	past   *txn.Past              // what sub-queries see
+	bytes  int64                  // that rows take which have to stay in memory
+	files  []interface{ Close() } // of its lists
 
 	changed   places  // no row changes twice
 	postponed []event // rows that are not written yet
@@ -48,13 +48,16 @@ type run struct {
 	wrote     bool    // any row has changed
 	subjects  map[subject]*statement
 	result    raftlog.StatementResult
+
+	deferred      map[*plan.RowTrigger]*list // events that wait in files of the transaction
+	deferredBytes int64                      // of those that wait in memory
 }
 
 // Run runs the write of p in a transaction.
 func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
 	r := &run{
 		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
-		changed: places{}, subjects: map[subject]*statement{},
+		changed: places{}, subjects: map[subject]*statement{}, deferred: map[*plan.RowTrigger]*list{},
 	}
 	r.params = make([]types.Value, r.Params)
 	r.past = tx.Past()
@@ -92,7 +95,7 @@ func (r *run) stages() error {
 		return err
 	}
 	if r.Result != nil {
-		if err := r.show(r.query(r.Result, nil)); err != nil {
+		if err := r.each(r.Result, nil, r.show); err != nil {
 			return err
 		}
 	}
@@ -102,7 +105,7 @@ func (r *run) stages() error {
 	for _, counts := range [...]bool{true, false} {
 		for i := range r.Stages {
 			if s := &r.Stages[i]; s.Keep == 0 && s.Counts == counts {
-				if err := r.show(r.change(s, found[i])); err != nil {
+				if err := r.change(s, found[i], r.show); err != nil {
 					return err
 				}
 			}
@@ -116,29 +119,46 @@ func (r *run) findAll() ([]*list, error) {
 	found := make([]*list, len(r.Stages))
 	for i := range r.Stages {
 		s := &r.Stages[i]
-		var rows [][]types.Value
-		var err error
-		if s.Query != nil {
-			rows, err = r.query(s.Query, nil)
-		} else if found[i], err = r.find(s.Change, nil); err == nil && s.Keep > 0 {
-			rows, err = r.change(s, found[i])
+		rows := func(take taker) (err error) {
+			if s.Query != nil {
+				return r.each(s.Query, nil, take)
+			} else if found[i], err = r.find(s.Change, nil); err != nil || s.Keep == 0 {
+				return err
+			}
+			return r.change(s, found[i], take)
 		}
+		kept, err := r.rowList(rows)
 		if err != nil {
 			return nil, err
-		}
-		if s.Keep > 0 {
-			r.params[s.Keep-1] = builtin.RowList(rows)
+		} else if s.Keep > 0 {
+			r.params[s.Keep-1] = kept
 		}
 	}
 	return found, nil
 }
 
-// show adds rows to the client's result.
-func (r *run) show(rows [][]types.Value, err error) error {
-	for _, row := range rows {
-		r.result.Rows.Append(row)
+// taker is given rows.
+type taker = func(row []types.Value) error
+
+// listShare is the part of polyreme.workspace_mem from which on the rows of WITH and of transition tables go to a file.
+const listShare = 8
+
+// rowList returns the value by which the queries of the statement read some rows.
+func (r *run) rowList(rows func(taker) error) (types.Value, error) {
+	list := builtin.NewRowSpool(r.tx.Space(), r.tx.Settings().WorkspaceBytes/listShare)
+	r.files = append(r.files, list)
+	if err := rows(list.Add); err != nil {
+		return types.Value{}, err
 	}
-	return err
+	return list.Value()
+}
+
+// show adds a row to the client's result.
+func (r *run) show(row []types.Value) error {
+	if r.result.Rows.Append(row); int64(len(r.result.Rows.Data)) > r.tx.Settings().WorkspaceBytes {
+		return sqlfsm.ErrTooManyRows
+	}
+	return nil
 }
 
 // arguments are the parameters of a formula on a frame.
@@ -165,7 +185,7 @@ func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error)
 }
 
 // each runs a formula on a frame, and gives take its rows.
-func (r *run) each(f *plan.Formula, in frame, take func(row []types.Value) error) error {
+func (r *run) each(f *plan.Formula, in frame, take taker) error {
 	for _, piece := range f.First {
 		if err := r.compute(piece, in); err != nil {
 			return err
@@ -189,7 +209,7 @@ func (r *run) outdates(f *plan.Formula) bool {
 }
 
 // eachNow is each on the tables as they are.
-func (r *run) eachNow(f *plan.Formula, in frame, take func(row []types.Value) error) error {
+func (r *run) eachNow(f *plan.Formula, in frame, take taker) error {
 	params := r.arguments(f, in)
 	if f.Part == plan.NoPart {
 		return take(params)

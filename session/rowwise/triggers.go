@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
+	"polyreme/txn/plans"
 )
 
 // subject is what triggers for the statement fire once for.
@@ -20,8 +21,9 @@ type subject struct {
 type statement struct {
 	fields   []plpgsql.Field
 	begun    bool
-	end      int             // the event at which its AFTER STATEMENT triggers fire
-	old, new *plpgsql.Result // its transition tables, once they are needed
+	end      int // the event at which its AFTER STATEMENT triggers fire
+	gathered bool
+	old, new types.Value // its transition tables, then
 }
 
 func subjectOf(c *plan.RowChange) subject { return subject{c.Relation.OID, c.Event} }
@@ -121,23 +123,44 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 		if err := r.gather(t, e); err != nil {
 			return err
 		}
-		call, data := r.call, r.data(t, e)
-		fire := func(ctx context.Context) error {
-			_, err := call(ctx, t.Function, data)
-			return err
-		}
 		var err error
-		if k, tx := e.Relation.ConstraintByOID(t.Constraint), r.tx; k != nil && tx.Deferred(k) {
-			tx.Defer(k, fire)
-			err = r.keep(e.frame)
+		if k := e.Relation.ConstraintByOID(t.Constraint); k != nil && r.tx.Deferred(k) {
+			err = r.postpone(k, t, e)
 		} else {
-			err = fire(r.ctx)
+			_, err = r.call(r.ctx, t.Function, r.data(t, e))
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// postpone has a trigger fire when its constraint is not deferred any more. Beyond work_mem the events of each trigger
+// wait in a file of its own, and so fire before or after all those of another.
+func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
+	call := r.call
+	if r.deferredBytes < r.tx.Settings().WorkBytes {
+		r.deferredBytes += types.Footprint(e.frame)
+		data := r.data(t, e)
+		r.tx.Defer(k, func(ctx context.Context) error {
+			_, err := call(ctx, t.Function, data)
+			return err
+		})
+		return nil
+	}
+	if r.deferred[t] == nil {
+		waiting := &list{rest: r.tx.NewSpool()}
+		r.deferred[t] = waiting
+		r.tx.Defer(k, func(ctx context.Context) error {
+			delete(r.deferred, t)
+			return waiting.each(func(_ int, e event) error {
+				_, err := call(ctx, t.Function, r.data(t, e))
+				return err
+			})
+		})
+	}
+	return r.add(r.deferred[t], e)
 }
 
 // beforeRow fires the BEFORE ROW or INSTEAD OF triggers. Each may change the new row, or say that
@@ -179,26 +202,34 @@ func (r *run) data(t *plan.RowTrigger, e event) *plpgsql.Trigger {
 		Name: t.Name, When: t.Type.Timing(), Level: t.Type.Level(), Operation: e.Event.Operation(), Args: t.Args,
 		Relation: e.Relation.OID, Schema: e.Relation.SchemaName, Table: e.Relation.Name, Fields: of.fields, Old: row.Old, New: row.New,
 	}
-	if t.OldTable == "" && t.NewTable == "" {
-		return data
+	if t.OldTable != "" {
+		data.Transitions = append(data.Transitions, plpgsql.Transition{Name: t.OldTable, Rows: of.old})
 	}
-	data.Transitions = map[string]*plpgsql.Result{t.OldTable: of.old, t.NewTable: of.new}
-	delete(data.Transitions, "")
+	if t.NewTable != "" {
+		data.Transitions = append(data.Transitions, plpgsql.Transition{Name: t.NewTable, Rows: of.new})
+	}
 	return data
 }
 
 // gather makes the transition tables of an event's statement, if a trigger is the first to name one.
-func (r *run) gather(t *plan.RowTrigger, e event) error {
+func (r *run) gather(t *plan.RowTrigger, e event) (err error) {
 	of := r.statement(e.RowChange)
-	if t.OldTable == "" && t.NewTable == "" || of.old != nil {
+	if t.OldTable == "" && t.NewTable == "" || of.gathered {
 		return nil
 	}
-	of.old, of.new = &plpgsql.Result{Fields: of.fields}, &plpgsql.Result{Fields: of.fields}
-	return r.events.each(func(_ int, other event) error {
-		if other.frame == nil || other.named != nil || subjectOf(other.RowChange) != subjectOf(e.RowChange) {
-			return nil
-		}
-		of.old.Rows, of.new.Rows = append(of.old.Rows, other.row().Old), append(of.new.Rows, other.row().New)
-		return r.keep(other.frame)
-	})
+	table := func(side func(plans.Row) []types.Value) (types.Value, error) {
+		return r.rowList(func(take taker) error {
+			return r.events.each(func(_ int, other event) error {
+				if row := side(other.row()); row != nil && other.named == nil && subjectOf(other.RowChange) == subjectOf(e.RowChange) {
+					return take(row)
+				}
+				return nil
+			})
+		})
+	}
+	if of.old, err = table(func(row plans.Row) []types.Value { return row.Old }); err == nil {
+		of.new, err = table(func(row plans.Row) []types.Value { return row.New })
+	}
+	of.gathered = true
+	return err
 }

@@ -34,6 +34,9 @@ type Space struct {
 	files    int
 	used     int64 // by its files
 	unlooked int64 // what they have grown by since the last look at the disk
+
+	numbered map[uint64]*Spool
+	numbers  uint64 // that were given
 }
 
 // Used returns how many bytes its files have.

@@ -15,11 +15,32 @@ type Spool struct {
 	memory int64  // up to how many bytes it needs no file
 	file   *File  // nil until then
 	tail   []byte // what follows the file
+	number uint64 // 0 until it is asked for
 }
 
 // NewSpool returns an empty one, which makes a file when it has more than some bytes.
 func (s *Space) NewSpool(memory int64) *Spool {
 	return &Spool{space: s, memory: max(memory, bufferBytes)}
+}
+
+// Number returns that by which its space finds the spool until it is closed.
+func (s *Spool) Number() uint64 {
+	if space := s.space; s.number == 0 {
+		if space.numbered == nil {
+			space.numbered = map[uint64]*Spool{}
+		}
+		space.numbers++
+		s.number, space.numbered[space.numbers] = space.numbers, s
+	}
+	return s.number
+}
+
+// Spool returns the one with a Number, or nil. It takes nil.
+func (s *Space) Spool(number uint64) *Spool {
+	if s == nil {
+		return nil
+	}
+	return s.numbered[number]
 }
 
 // Size is the place of the next record.
@@ -72,6 +93,7 @@ func (s *Spool) Close() {
 	if s == nil {
 		return
 	}
+	delete(s.space.numbered, s.number)
 	if s.tail = nil; s.file != nil {
 		s.file.Close()
 	}

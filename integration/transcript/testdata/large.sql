@@ -130,3 +130,38 @@ SELECT count(*), sum(length(v)) FROM lfired;
 SELECT what, count(*), sum(id) FROM lnotes GROUP BY what ORDER BY what;
 DROP TABLE lparts, lnotes, lfired;
 DROP FUNCTION lbefore, lafter;
+-- Rows that WITH, transition tables, deferred triggers and loops keep.
+CREATE TABLE lfrom AS SELECT i AS id, repeat('v', 500) || i AS v FROM generate_series(1, 4000) i;
+CREATE TABLE lto (LIKE lfrom);
+CREATE TABLE lseen (what text, n bigint);
+CREATE FUNCTION laudit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+  INSERT INTO lseen SELECT 'changed', count(*) FROM was JOIN now USING (id) WHERE now.v = was.v || '.';
+  EXECUTE 'INSERT INTO lseen SELECT ''bytes'', sum(length(v)) FROM now';
+  RETURN NULL; END $$;
+CREATE TRIGGER audit AFTER UPDATE ON lto REFERENCING OLD TABLE was NEW TABLE now EXECUTE FUNCTION laudit();
+CREATE FUNCTION llate() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+  IF NEW.id % 1000 = 0 THEN INSERT INTO lseen VALUES ('late', NEW.id + length(NEW.v)); END IF;
+  IF NEW.id = 9000 THEN RAISE 'not this one'; END IF;
+  RETURN NULL; END $$;
+CREATE CONSTRAINT TRIGGER late AFTER INSERT ON lto INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION llate();
+BEGIN;
+WITH moved AS (DELETE FROM lfrom RETURNING *), put AS (INSERT INTO lto TABLE moved RETURNING *) SELECT count(*), sum(id) FROM moved JOIN put USING (id, v);
+SELECT count(*) FROM lseen;
+SAVEPOINT s;
+SET CONSTRAINTS late IMMEDIATE;
+SELECT count(*) FROM lseen;
+ROLLBACK TO s;
+UPDATE lto SET v = v || '.';
+COMMIT;
+INSERT INTO lto SELECT id + 5000, v FROM lto;
+DO $$ DECLARE r record; total bigint := 0; BEGIN
+  FOR r IN SELECT * FROM lto ORDER BY id LOOP
+    total := total * 3 % 1000003 + r.id + length(r.v);
+    IF r.id = 2000 THEN DELETE FROM lto; COMMIT; END IF;
+    EXIT WHEN r.id = 3999;
+  END LOOP;
+  INSERT INTO lseen VALUES ('loop', total);
+END $$;
+SELECT * FROM lseen ORDER BY what, n;
+DROP TABLE lfrom, lto, lseen;
+DROP FUNCTION laudit, llate;
