@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -25,7 +27,11 @@ import (
 	"polyreme/archive/store"
 	"polyreme/internal/sqltest"
 	"polyreme/node"
+	"polyreme/pgsql/builtin"
+	"polyreme/raftlog"
 	"polyreme/service/archiver"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/databases"
 )
 
 // archived is a cluster with a continuous archive in a directory, whose store can be slow or refuse.
@@ -106,18 +112,28 @@ func (s faultyStore) List(ctx context.Context, folder, after string) iter.Seq2[s
 func withArchive(t *testing.T, members int, logBytes uint64, settings string, test func(*archived)) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		a := &archived{cluster: newCluster(t, dir, members), dir: dir, location: filepath.Join(dir, "archive")}
-		a.logBytes, a.wrapStore = logBytes, func(m *member, s store.Store) store.Store { return faultyStore{s, a, m} }
-		a.delay.Store(int64(50 * time.Millisecond))
+		a := newArchived(t, dir, members)
 		defer a.close()
-		a.startVoters()
-		a.run("postgres", "CREATE TABLE t(n int PRIMARY KEY, pad text)")
-		for _, setting := range append(strings.Fields("_verify_interval=0 "+settings), "='"+a.location+"'") {
-			a.run("postgres", "ALTER SYSTEM SET polyreme.archive"+setting)
-		}
-		a.await()
+		a.logBytes = logBytes
+		a.begin(settings)
 		test(a)
 	})
+}
+
+func newArchived(t *testing.T, dir string, members int) *archived {
+	a := &archived{cluster: newCluster(t, dir, members), dir: dir, location: filepath.Join(dir, "archive")}
+	a.wrapStore = func(m *member, s store.Store) store.Store { return faultyStore{s, a, m} }
+	a.delay.Store(int64(50 * time.Millisecond))
+	return a
+}
+
+func (a *archived) begin(settings string) {
+	a.startVoters()
+	a.run("postgres", "CREATE TABLE t(n int PRIMARY KEY, pad text)")
+	for _, setting := range append(strings.Fields("_verify_interval=0 "+settings), "='"+a.location+"'") {
+		a.run("postgres", "ALTER SYSTEM SET polyreme.archive"+setting)
+	}
+	a.await()
 }
 
 func (a *archived) some() *member {
@@ -627,4 +643,57 @@ func TestArchiveBesideAWitness(t *testing.T) {
 		}
 		a.check("the witness", a.text(witness, http.MethodGet, "/metrics"), "\npolyreme_witness 1\n")
 	})
+}
+
+// TestSimulationOfArchives has loads and migrations run under disasters, also of the store. Each state, with the log after it, must
+// give the rows that the cluster has in the end.
+func TestSimulationOfArchives(t *testing.T) {
+	forSeeds(t, func(t *testing.T, seed int64, dir string) {
+		synctest.Test(t, func(t *testing.T) {
+			a, random := newArchived(t, dir, nodes), rand.New(rand.NewPCG(uint64(seed), 13))
+			defer a.close()
+			a.begin("_state_interval=4")
+			loads := []load{&bank{}, &ids{}, &outcomes{}, &schemas{}, &migrations{}}
+			for _, l := range loads {
+				if err := a.exec(a.some(), l.tables()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a.slowDown(random)
+			ctx, stop := context.WithCancel(t.Context())
+			var weather sync.WaitGroup
+			weather.Go(func() {
+				for random := rand.New(rand.NewPCG(uint64(seed), 14)); ctx.Err() == nil; time.Sleep(5 * time.Second) {
+					a.down.Store(random.IntN(3) == 0)
+				}
+				a.down.Store(false)
+			})
+			a.runLoads(seed, random, loads)
+			stop()
+			weather.Wait()
+			a.compare()
+			time.Sleep(calm)
+			a.await()
+			want, from := usersRows(a.some().run.Store()), a.open()
+			states := must(from.States(t.Context()))
+			for _, state := range states {
+				job := restore.Job{Archive: from, Dir: must(os.MkdirTemp(dir, "restored")), CheckRoom: node.CheckRoom}
+				must(job.Cluster(t.Context(), must(from.PlanFrom(t.Context(), state, archive.Target{}))))
+				m := must(databases.Open(func() sqlfsm.Config { return sqlfsm.Config{Dir: job.Dir, Register: builtin.Register} }))
+				if got := usersRows(m); m.Close() != nil || !maps.Equal(got, want) {
+					t.Errorf("the state at entry %d leads to other rows", state.Index)
+				}
+			}
+			if t.Logf("%d states", len(states)); len(states) < 2 {
+				t.Error("too little has happened")
+			}
+		})
+	})
+}
+
+// usersRows are the digests of all tables but those of the nodes themselves, which go on changing.
+func usersRows(m *databases.Machine) map[string][raftlog.DigestBytes]byte {
+	all := must(m.Digest(context.Background()))
+	maps.DeleteFunc(all, func(table string, _ [raftlog.DigestBytes]byte) bool { return strings.HasPrefix(table, "polyreme_") })
+	return all
 }
