@@ -110,14 +110,14 @@ start m3 --join "$peer"
 ours -c 'CREATE TABLE t(id bigserial PRIMARY KEY, n int, note text)' -c 'ALTER SYSTEM SET polyreme.archive_verify_interval = 0'
 echo "INSERT INTO t(n, note) VALUES (:client_id, 'a row of an ordinary length, as applications write them')" >insert.sql
 printf '\n| archive | inserts a second | CPU of the three nodes for each, µs |\n|---|---|---|\n'
-for round in $(seq "${ROUNDS:-3}"); do
+for round in $(seq "${ROUNDS:-5}"); do
   for state in off on; do
     if [ $state = on ]; then
       ours -c "ALTER SYSTEM SET polyreme.archive = '$dir/archive$round'"
       "$polyreme" backup status "${node[@]}" --wait >/dev/null
     fi
     before=$(ticks)
-    "$PG_BIN/pgbench" -n -M prepared -c 16 -T "${SECONDS_EACH:-4}" -f insert.sql postgres >pgbench.log
+    "$PG_BIN/pgbench" -n -M prepared -c 16 -T "${SECONDS_EACH:-3}" -f insert.sql postgres >pgbench.log
     awk -v state=$state -v ticks=$(($(ticks) - before)) '/actually processed/ { n = $NF } /^tps/ { printf "| %s | %d | %d |\n", state, $3, 10000 * ticks / n }' pgbench.log
     ours -c 'ALTER SYSTEM RESET polyreme.archive'
   done
