@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -11,6 +12,9 @@ import (
 
 // graceMax is for how long the packs of a chain without a state are left alone: somebody may be writing its first.
 const graceMax = 24 * time.Hour
+
+// ErrNotRemoved is within the error of Expire for a store that can be listed, and does not remove an object.
+var ErrNotRemoved = errors.New("cannot be removed")
 
 // Expire keeps what is needed to restore each moment of some time back, and the newest state in any case. It removes
 // states at once, and what only they have needed when it is called the next time: a restore that has begun may go on.
@@ -28,7 +32,7 @@ func (a *Archive) Expire(ctx context.Context, retention time.Duration) error {
 	}
 	return inOrder(ctx, names, func(ctx context.Context, name string) (struct{}, error) {
 		if err := a.store.Delete(ctx, name); err != nil {
-			return struct{}{}, fmt.Errorf("remove %s: %w", name, err)
+			return struct{}{}, fmt.Errorf("%s %w: %w", name, ErrNotRemoved, err)
 		}
 		return struct{}{}, nil
 	}, func(string, struct{}) error { return nil })

@@ -21,7 +21,7 @@ const (
 	pointFolder = "point/"
 )
 
-// Position is a place in the log of a cluster. No entry up to it is of a later time, by the clocks of the leaders.
+// Position is a place in the log of a cluster. No entry up to it is of a later time, as far as the leaders' clocks agree.
 type Position struct {
 	Index raftlog.Index `json:"index"`
 	Term  raftlog.Term  `json:"term"`

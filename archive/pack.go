@@ -52,7 +52,7 @@ func parsePack(content []byte, width int) (p databases.Pages, ok bool) {
 		return p, false
 	}
 	count := int(binary.BigEndian.Uint32(content[4:]))
-	if count > databases.PagesMax || len(content) != 8+count*(4+width) {
+	if len(content) != 8+count*(4+width) {
 		return p, false
 	}
 	p = databases.Pages{Database: binary.BigEndian.Uint32(content), Numbers: make([]uint32, count), Data: content[8+4*count:]}

@@ -36,6 +36,14 @@ func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir
 	if err != nil {
 		return r, err
 	}
+	state, err := a.ReadState(ctx, plan.State)
+	if err != nil {
+		return r, err
+	}
+	if state.Release != Version && len(plan.Segments) > 0 {
+		r.Notices = []string{fmt.Sprintf("the log is of release %s. Its transactions have ended as they did then, which does not prove equal rows: "+
+			"polyreme backup verify compares some, and --at '%s' needs no log", state.Release, archive.FormatTime(state.Time))}
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return r, fmt.Errorf("create data directory: %w", err)
 	}
@@ -52,7 +60,7 @@ func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir
 		return r, err
 	}
 	job := restore.Job{Archive: a, Dir: dir, CheckRoom: CheckRoom, Progress: progress}
-	if r.Position, err = job.Cluster(ctx, plan); err != nil {
+	if r.Position, err = job.Cluster(ctx, state, plan); err != nil {
 		return r, errors.Join(err, clearRestore(dir))
 	}
 	if err := foundCluster(dir); err != nil {

@@ -49,10 +49,10 @@ func (r *Reader) ReadPages(numbers []uint32) ([]byte, error) {
 	return data, nil
 }
 
-// Place returns the term of the last entry that the file has, and the log's clock there.
-func (r *Reader) Place() (raftlog.Term, int64, error) {
+// Term returns that of the last entry that the file has.
+func (r *Reader) Term() (raftlog.Term, error) {
 	at, err := loadApplied(r.Conn)
-	return at.term, at.clock, r.Err(err)
+	return at.term, r.Err(err)
 }
 
 // LogIsTooLarge tells whether the write-ahead log has grown so far that who can do without its reader should release it.

@@ -46,16 +46,11 @@ func (j *Job) tell(phase string, done, total int64) {
 	}
 }
 
-// Cluster restores all databases, and returns the position that they have.
-func (j *Job) Cluster(ctx context.Context, plan archive.Plan) (archive.Position, error) {
-	state, err := j.Archive.ReadState(ctx, plan.State)
-	if err != nil {
-		return archive.Position{}, err
-	}
+// Cluster restores all databases by a plan, whose state has been read, and returns the position that they have.
+func (j *Job) Cluster(ctx context.Context, state *archive.State, plan archive.Plan) (reached archive.Position, err error) {
 	if err := j.layDown(ctx, state, all); err != nil || len(plan.Segments) == 0 {
 		return state.Position, err
 	}
-	var reached archive.Position
 	err = j.withMachine(func(m *databases.Machine) (err error) {
 		reached, err = j.replay(ctx, m, plan, all)
 		return err

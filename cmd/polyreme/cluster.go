@@ -81,11 +81,15 @@ func clusterStatus(ctx context.Context, args []string, out io.Writer) error {
 		_, err := out.Write(body)
 		return err
 	}
-	var s cluster.Status
+	var s node.Status
 	if err := json.Unmarshal(body, &s); err != nil {
 		return fmt.Errorf("answer of %s not understood: %w", *addr, err)
 	}
-	return printStatus(out, s)
+	err = printStatus(out, s.Status)
+	if a := s.Archive; a.Location != "" {
+		fmt.Fprintf(out, "archive: %s; verified: %s\n", positionText("restorable up to ", a.Newest), proofText(a.Proof))
+	}
+	return err
 }
 
 func printStatus(out io.Writer, s cluster.Status) error {

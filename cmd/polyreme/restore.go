@@ -72,8 +72,8 @@ func restoreCluster(ctx context.Context, from string, target archive.Target, dir
 	if err != nil {
 		return r.fail(err)
 	}
-	return r.result(restored, "restored %s\n\n%s is a new cluster of one node, without a continuous archive. Start it, and let others join:\n\n  polyreme start --data %[2]s\n",
-		positionText("up to ", restored.Position), dir)
+	return r.result(restored, "%srestored %s\n\n%s is a new cluster of one node, without a continuous archive. Start it, and let others join:\n\n  polyreme start --data %[3]s\n",
+		noticesText(restored), positionText("up to ", restored.Position), dir)
 }
 
 func restoreDatabase(ctx context.Context, addr endpoint, asked node.DatabaseRequest, r *reporter) error {
@@ -86,9 +86,12 @@ func restoreDatabase(ctx context.Context, addr endpoint, asked node.DatabaseRequ
 	if err != nil {
 		return r.fail(err)
 	}
-	notices := ""
-	for _, notice := range restored.Notices {
-		notices += "notice: " + notice + "\n"
+	return r.result(restored, "%sdatabase %q is %q %s\n", noticesText(restored), asked.As, asked.Database, positionText("as of ", restored.Position))
+}
+
+func noticesText(r node.Restored) (text string) {
+	for _, notice := range r.Notices {
+		text += "notice: " + notice + "\n"
 	}
-	return r.result(restored, "%sdatabase %q is %q %s\n", notices, asked.As, asked.Database, positionText("as of ", restored.Position))
+	return text
 }

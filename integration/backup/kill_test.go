@@ -76,7 +76,7 @@ func testKilledCommands(t *testing.T, g *gateway) {
 	n.Kill()
 	back := harness.NewNode(t, "back")
 	restore := []string{"restore", "--from", g.location, "--data", back.Dir}
-	for _, phase := range []string{"GET state/", "GET pages/", "GET log/"} {
+	for _, phase := range []string{"GET pages/", "GET log/"} {
 		g.killCommand(t, phase, restore...)
 		p.refuses("a restore has not come to its end", "start", "--data", back.Dir, "--sql-addr", back.SQL, "--peer-addr", back.Peer, "--http-addr", back.HTTP)
 	}

@@ -202,7 +202,8 @@ func testRefusals(t *testing.T, g *gateway) {
 	g.suffer(full)
 	n.MustQuery("INSERT INTO t VALUES (1)")
 	eventually(t, "a warning", func() bool {
-		return strings.Contains(p.run("cluster", "status", "--http-addr", n.HTTP), "warning: the archive fails: write log/")
+		out := p.run("cluster", "status", "--http-addr", n.HTTP)
+		return strings.Contains(out, "warning: the archive fails: write log/") && strings.Contains(out, "\narchive: restorable up to 20")
 	})
 	n.MustQuery("INSERT INTO t VALUES (2)")
 	metrics, _, _ := n.Get("/metrics")

@@ -43,6 +43,7 @@ type archived struct {
 	delay    atomic.Int64 // of each request, in ns
 	down     atomic.Bool
 	full     atomic.Bool
+	locked   atomic.Bool // it removes nothing
 	cutOff   sync.Map // the members that cannot reach it
 	written  sync.Map // the simulated time of each object
 }
@@ -87,6 +88,9 @@ func (s faultyStore) Get(ctx context.Context, name string) ([]byte, error) {
 func (s faultyStore) Delete(ctx context.Context, name string) error {
 	if err := s.reach(ctx); err != nil {
 		return err
+	}
+	if s.of.locked.Load() {
+		return errors.New("the store keeps all")
 	}
 	return s.Store.Delete(ctx, name)
 }
@@ -338,7 +342,9 @@ func TestArchiveWithAFailingStore(t *testing.T) {
 			a.down.Store(false)
 			time.Sleep(15 * time.Second)
 			a.await()
-			a.check("metrics", a.text(a.some(), http.MethodGet, "/metrics"), "\npolyreme_warnings 0\n")
+			if status := a.text(a.some(), http.MethodGet, "/status"); strings.Contains(status, `"warnings"`) {
+				a.t.Errorf("after the outage: %s", status[strings.Index(status, `"warnings"`):])
+			}
 		}
 		if outage(1, 12); windows() != 1 {
 			a.t.Error("a short outage has left a gap")
@@ -396,8 +402,15 @@ func TestArchiveExpires(t *testing.T) {
 			a.t.Errorf("%d states are left, and %d readers wait", len(states), leases)
 		}
 		a.full.Store(false)
-		time.Sleep(5 * time.Second)
-		a.await()
+		for _, warning := range []string{"cannot be removed", ""} {
+			a.locked.Store(warning != "")
+			for range 10 {
+				a.run("postgres", "UPDATE t SET pad = now()::text WHERE n = 1")
+				time.Sleep(10 * time.Second)
+			}
+			a.await()
+			a.check("expiry", a.status().ExpiryError, warning)
+		}
 		a.verify()
 	})
 }
@@ -678,7 +691,7 @@ func TestSimulationOfArchives(t *testing.T) {
 			states := must(from.States(t.Context()))
 			for _, state := range states {
 				job := restore.Job{Archive: from, Dir: must(os.MkdirTemp(dir, "restored")), CheckRoom: node.CheckRoom}
-				must(job.Cluster(t.Context(), must(from.PlanFrom(t.Context(), state, archive.Target{}))))
+				must(job.Cluster(t.Context(), must(from.ReadState(t.Context(), state)), must(from.PlanFrom(t.Context(), state, archive.Target{}))))
 				m := must(databases.Open(func() sqlfsm.Config { return sqlfsm.Config{Dir: job.Dir, Register: builtin.Register} }))
 				if got := usersRows(m); m.Close() != nil || !maps.Equal(got, want) {
 					t.Errorf("the state at entry %d leads to other rows", state.Index)
@@ -696,4 +709,28 @@ func usersRows(m *databases.Machine) map[string][raftlog.DigestBytes]byte {
 	all := must(m.Digest(context.Background()))
 	maps.DeleteFunc(all, func(table string, _ [raftlog.DigestBytes]byte) bool { return strings.HasPrefix(table, "polyreme_") })
 	return all
+}
+
+// TestBackupBeforeAnUpgrade: while a node of format 5 is a member there is no continuous archive, but a backup can be made.
+func TestBackupBeforeAnUpgrade(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		a := newArchived(t, dir, 2)
+		defer a.close()
+		a.members[0].knows = raftlog.Version5
+		a.startVoters()
+		a.run("postgres", "CREATE DATABASE other")
+		a.run("other", "CREATE TABLE t AS SELECT 7 AS n")
+		newer := a.members[1]
+		a.check("the setting", a.in(newer, "postgres", "ALTER SYSTEM SET polyreme.archive = '"+a.location+"'"), "ERROR 0A000")
+		pages := a.ask(newer, http.MethodPost, "/backup/pages", nil)
+		defer pages.Close()
+		if state := must(node.StoreBackup(t.Context(), pages, a.location, func(restore.Progress) {})); state.Format != raftlog.Version5 {
+			t.Errorf("the state has format %d", state.Format)
+		}
+		a.verify()
+		a.check("rows", a.restored(archive.Target{}, "other", "SELECT (n, pg_create_restore_point('p') > '0/0') FROM t"), "(7,t)")
+		_, err := a.restoreDatabase(newer, node.DatabaseRequest{From: a.location, Database: "other", As: "back"}, nil)
+		a.check("a load", fmt.Sprint(err), "upgrade them")
+	})
 }

@@ -91,7 +91,7 @@ func (c *chores) stateIsDue(p progress, policy policy) bool {
 		return true
 	}
 	return p.due > p.state.Index &&
-		(time.Since(p.state.Time) >= policy.stateEvery || p.since >= stateLogBytes || c.last.Format != c.node.config.Machine.Version())
+		(time.Since(p.state.Time).Abs() >= policy.stateEvery || p.since >= stateLogBytes || c.last.Format != c.node.config.Machine.Version())
 }
 
 // takeState writes one. A store that fails is tried again and again, for a Copier holds nothing while it waits.

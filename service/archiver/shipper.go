@@ -159,6 +159,9 @@ func (s *shipper) add(c raftlog.Command) error {
 			}
 		}
 	}
+	if s.next.Commands == nil { // a clock that was wrong for a while is to spoil no later segment
+		s.next.End.Time = at.Time
+	}
 	s.next.Commands = append(s.next.Commands, archive.Command{Command: c, Outcomes: s.node.outcomes.of(c.Index)})
 	s.next.End, s.bytes = s.next.End.Later(at), s.bytes+len(c.Data)
 	return nil

@@ -58,7 +58,7 @@ func (w *worker) work(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := w.checkHistory(ctx, head.LogEnd.Later(head.Newest)); err != nil {
+	if err := w.checkHistory(ctx, head); err != nil {
 		return err
 	}
 	log := newShipper(w, a, head)
@@ -104,16 +104,17 @@ func (w *worker) open(ctx context.Context) (*archive.Archive, error) {
 
 // checkHistory refuses an archive that has entries which this cluster has not. Its nodes have been put back to an older copy
 // of their directories then, and two histories under one id would spoil each other.
-func (w *worker) checkHistory(ctx context.Context, end archive.Position) error {
+func (w *worker) checkHistory(ctx context.Context, head archive.Head) error {
 	c := &w.node.config
 	committed, err := catchUp(ctx, c.Cluster)
 	if err != nil {
 		return err
 	}
+	end := head.LogEnd.Later(head.Newest)
 	own, err := c.Log.Command(end.Index)
 	var batch raftlog.Batch
-	differs := err == nil && (own.Term != end.Term || batch.Decode(own.Data) == nil && raftlog.Time(batch.Clock).After(end.Time))
-	if end.Index > committed || differs {
+	later := end.Index == head.LogEnd.Index && batch.Decode(own.Data) == nil && raftlog.Time(batch.Clock).After(head.LogEnd.Time)
+	if end.Index > committed || err == nil && (own.Term != end.Term || later) {
 		return fmt.Errorf("the archive at %s has an entry %d that this cluster does not have, as if its data were an older copy: choose a new location", w.location, end.Index)
 	}
 	return nil

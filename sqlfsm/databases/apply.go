@@ -77,7 +77,7 @@ func (m *Machine) divide(logs []*raft.Log) (g group) {
 		if barrier && i > 0 {
 			break
 		}
-		m.clock = max(m.clock, m.batch.Clock)
+		m.clock = m.batch.Clock
 		for _, e := range m.batch.Entries {
 			g.add(logs[i], raftlog.AddressOf(e))
 		}

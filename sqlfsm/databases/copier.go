@@ -49,7 +49,7 @@ type Pages struct {
 type Cut struct {
 	Index      raftlog.Index
 	Term       raftlog.Term
-	Time       time.Time // no entry up to there is later
+	Time       time.Time // of the last entry, or earlier if that was applied before the node was started
 	Version    raftlog.Version
 	Generation int64             // of what they share
 	Files      map[uint32]uint32 // the number of pages of each
@@ -341,9 +341,9 @@ func (c *Copier) pinAll(ctx context.Context) (cut Cut, pins []*pinned, err error
 // describe makes the Cut, while no entry is applied. first is of the first database.
 func (c *Copier) describe(first *sqlfsm.Reader) (Cut, error) {
 	m := c.machine
-	term, clock, err := first.Place()
+	term, err := first.Term()
 	cut := Cut{
-		Index: m.AppliedIndex(), Term: term, Time: raftlog.Time(max(clock, m.clock)),
+		Index: m.AppliedIndex(), Term: term, Time: raftlog.Time(m.clock),
 		Version: m.Version(), Generation: m.shared.Generation, Files: map[uint32]uint32{},
 	}
 	all := append(m.Others(), 0)

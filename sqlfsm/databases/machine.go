@@ -34,7 +34,7 @@ type Machine struct {
 
 	applying turn         // held while files change by the log; guards what follows
 	term     raftlog.Term // of the last entry
-	clock    int64        // the latest of the entries since it was opened
+	clock    int64        // of the last batch; not the latest ever, which one wrong clock would spoil for good
 	gate     func(raftlog.Footprint, raftlog.Term) error
 	several  bool // the group that is applied is for more than one database
 	batch    raftlog.Batch
