@@ -734,3 +734,46 @@ func TestBackupBeforeAnUpgrade(t *testing.T) {
 		a.check("a load", fmt.Sprint(err), "upgrade them")
 	})
 }
+
+// TestArchiveLeavesASlowNode: it has only what its writer has applied, so one that falls behind loses its seat.
+func TestArchiveLeavesASlowNode(t *testing.T) {
+	withArchive(t, nodes, 0, "", func(a *archived) {
+		slow, leader := a.writer(), a.leader()
+		slow.slow.Store(int64(20 * time.Second))
+		for n := range 12 {
+			a.check("insert", a.in(leader, "postgres", fmt.Sprintf("INSERT INTO t VALUES (%d)", n)), "")
+			time.Sleep(500 * time.Millisecond)
+		}
+		if newest := must(a.open().Head(a.t.Context())).Newest; time.Since(newest.Time) > 2*time.Second {
+			a.t.Errorf("the archive is %v behind", time.Since(newest.Time))
+		}
+		slow.slow.Store(0)
+		time.Sleep(30 * time.Second)
+	})
+}
+
+// TestArchiveWithAnotherLog: whole objects that do not give the cluster's data, as a release with other results would find them.
+func TestArchiveWithAnotherLog(t *testing.T) {
+	withArchive(t, 1, 0, "_state_interval=5", func(a *archived) {
+		ctx, from := a.t.Context(), a.open()
+		a.run("postgres", "INSERT INTO t VALUES (1)")
+		a.await()
+		plan := must(from.Plan(ctx, archive.Target{}))
+		time.Sleep(10 * time.Second)
+		job := restore.Job{Archive: from, Dir: filepath.Join(a.dir, "verify"), CheckRoom: node.CheckRoom}
+		for _, test := range []struct {
+			want   string
+			change func(*archive.Segment)
+		}{
+			{`ends as "applied" here, and ended as "conflict"`, func(s *archive.Segment) {
+				s.Commands[len(s.Commands)-1].Outcomes = archive.EncodeOutcomes([]raftlog.Result{{Status: raftlog.Conflict}})
+			}},
+			{"is not the same in the state of", func(s *archive.Segment) { s.Commands = nil }},
+		} {
+			err := from.ReadLog(ctx, plan.Segments, func(s *archive.Segment) error { test.change(s); return from.WriteSegment(ctx, s) })
+			if _, found := job.Verify(ctx, true); err != nil || !errors.Is(found, restore.ErrDiffers) || !strings.Contains(found.Error(), test.want) {
+				a.t.Errorf("%v, %v; want %s", err, found, test.want)
+			}
+		}
+	})
+}
