@@ -44,8 +44,8 @@ type archived struct {
 	down     atomic.Bool
 	full     atomic.Bool
 	locked   atomic.Bool // it removes nothing
-	cutOff   sync.Map // the members that cannot reach it
-	written  sync.Map // the simulated time of each object
+	cutOff   sync.Map    // the members that cannot reach it
+	written  sync.Map    // the simulated time of each object
 }
 
 type faultyStore struct {
