@@ -45,6 +45,9 @@ func StartS3(t testing.TB) string {
 		addr = freeAddr(t)
 		_, number, _ := net.SplitHostPort(addr)
 		args = append(args, "-"+port+"="+number)
+		if part, isRPC := strings.CutSuffix(port, ".port.grpc"); isRPC { // it makes a socket there too, whatever it is told
+			t.Cleanup(func() { os.Remove("/tmp/seaweedfs-" + part + "-grpc-" + number + ".sock") })
+		}
 	}
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
