@@ -32,20 +32,22 @@ func flip(t *testing.T, n *harness.Node, pattern, text string) bool {
 	return false
 }
 
-// fillTable makes a table whose rows are in the database files only: the write-ahead
-// logs, which would bring them back, have started over since.
+// fillTable makes a table whose row 100 is in the database files only: the write-ahead
+// logs, which would bring it back, have been written over since.
 func fillTable(t *testing.T, c *harness.Cluster) {
 	t.Helper()
 	c.Leader().MustQuery(`CREATE TABLE t(id int PRIMARY KEY, v text);
-		INSERT INTO t SELECT i, 'value' || i || repeat('-', 400) FROM generate_series(1, 10000) i`)
+		INSERT INTO t SELECT i, 'value' || i || repeat('-', 400) FROM generate_series(1, 10000) i;
+		CREATE TABLE filler AS SELECT '' AS v`)
 	for _, n := range c.Nodes {
-		waitFor(t, "pages to be checked", func() bool {
-			metrics, _, err := n.Get("/metrics")
-			return err == nil && !strings.Contains(metrics, "polyreme_pages_checked_total 0\n")
+		waitFor(t, "the write-ahead log to be written over", func() bool {
+			n.MustQuery("UPDATE filler SET v = repeat(md5(random()::text), 15000)")
+			log, err := os.ReadFile(filepath.Join(n.Dir, "db.sqlite-wal"))
+			return err == nil && !bytes.Contains(log, []byte("value100-"))
 		})
 	}
 	c.Leader().MustQuery("INSERT INTO t VALUES (0, 'last')")
-	for _, n := range c.Nodes { // a log starts over when its node applies that, which a follower may do later
+	for _, n := range c.Nodes {
 		n.MustQuery("SELECT v FROM t WHERE id = 0")
 	}
 }
