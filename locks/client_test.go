@@ -58,7 +58,7 @@ func (w *world) elect(id string) {
 			w.depose()
 		}
 		w.leader, w.term = id, w.term+1
-		w.lasts, w.depose = context.WithCancel(context.Background())
+		w.lasts, w.depose = context.WithCancel(w.t.Context())
 	})
 }
 
