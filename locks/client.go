@@ -164,7 +164,7 @@ func (c *Client) acquire(ctx context.Context, o Owner, r *Request) Grant {
 		switch {
 		case ctx.Err() != nil:
 			return Grant{Outcome: Abandoned}
-		case err == nil && g.Outcome < Abandoned:
+		case err == nil && g.Outcome != Abandoned:
 			return g
 		case lost.IsZero() || time.Since(began) > silentLimit: // it has waited at one
 			lost = time.Now()

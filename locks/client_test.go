@@ -13,7 +13,8 @@ import (
 
 // world is a cluster of clients.
 type world struct {
-	t *testing.T
+	t       *testing.T
+	running sync.WaitGroup // the Run of each client
 
 	mu      sync.Mutex // guards all below
 	leader  string
@@ -31,6 +32,7 @@ type world struct {
 // newWorld has the nodes a, which leads, b and c. It needs a bubble.
 func newWorld(t *testing.T) (w *world, a, b, c *Client) {
 	w = &world{t: t, clients: map[string]*Client{}, gone: map[string]bool{}, deaf: map[string]bool{}}
+	t.Cleanup(w.running.Wait) // a round may be under way
 	w.elect("a")
 	a, b, c = w.start("a"), w.start("b"), w.start("c")
 	for _, client := range []*Client{a, b, c} {
@@ -42,7 +44,7 @@ func newWorld(t *testing.T) (w *world, a, b, c *Client) {
 func (w *world) start(id string) *Client {
 	c := NewClient(member{w, id})
 	w.with(func() { w.clients[id] = c })
-	go c.Run(w.t.Context())
+	w.running.Go(func() { c.Run(w.t.Context()) })
 	return c
 }
 
@@ -122,11 +124,16 @@ func request(t *testing.T, h *Holder, wait Wait, items ...Item) <-chan Grant {
 
 func expect(t *testing.T, what string, granted <-chan Grant, want Outcome) Grant {
 	t.Helper()
-	g := <-granted
-	if g.Outcome != want {
-		t.Errorf("%s: outcome %d, want %d", what, g.Outcome, want)
+	select {
+	case g := <-granted:
+		if g.Outcome != want {
+			t.Errorf("%s: outcome %d, want %d", what, g.Outcome, want)
+		}
+		return g
+	case <-time.After(time.Minute): // the tickers would keep the bubble going for ever
+		t.Fatalf("%s: no answer", what)
+		return Grant{}
 	}
-	return g
 }
 
 // TestFastPath: each weak lock costs no message, is waited for by what excludes it, waits for that
@@ -247,6 +254,22 @@ func TestLoserClosesNoCircle(t *testing.T) {
 		asked := request(t, loser, Block, OnTable(2, Exclusive), OnTable(1, Exclusive))
 		expect(t, "the heir's next", request(t, heir, Block, OnTable(2, Exclusive)), Granted)
 		expect(t, "the loser", asked, Lost)
+	})
+}
+
+// TestLateRequestOfLoser: neither does a request get one that was on its way while the node came back.
+func TestLateRequestOfLoser(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _, b, c := newWorld(t)
+		loser, heir := c.NewHolder(1), b.NewHolder(2)
+		expect(t, "the first", request(t, loser, Block, OnTable(1, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"] = true })
+		expect(t, "the heir", request(t, heir, Block, OnTable(1, AccessExclusive)), Granted)
+		w.with(func() { w.gone["c"] = false })
+		time.Sleep(3 * tick)
+		if g := c.acquire(t.Context(), loser.owner(), &Request{Items: []Item{OnTable(2, Exclusive)}}); g.Outcome != Lost {
+			t.Errorf("the late request: outcome %d", g.Outcome)
+		}
 	})
 }
 

@@ -300,7 +300,7 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 		g.Rivals, d.bad = append(g.Rivals, it), d.bad || it.Claim == nil
 	}
 	incomplete := g.Outcome == Granted && r.Wait == Skip && len(g.Held) != len(r.Items)
-	d.bad = d.bad || g.Outcome > Abandoned || at > uint64(len(r.Items)) || incomplete
+	d.bad = d.bad || g.Outcome > Abandoned && g.Outcome != Lost || at > uint64(len(r.Items)) || incomplete
 	return g, d.err()
 }
 

@@ -38,10 +38,11 @@ type leader struct {
 	mu     sync.Mutex // guards all below
 	ready  bool       // the nodes have handed in what they held before this term
 	closed map[gate]*closure
-	opened raftlog.Index        // gateList.opened
-	rounds uint64               // how often the gates were told
-	nodes  map[string]standing  // by the id of the node
-	heard  map[string]time.Time // by the run of the node
+	opened raftlog.Index           // gateList.opened
+	rounds uint64                  // how often the gates were told
+	nodes  map[string]standing     // by the id of the node
+	heard  map[string]time.Time    // by the run of the node
+	losers recent[Owner, struct{}] // that have lost locks to others
 }
 
 // closure is a gate that is closed, or about to be.
@@ -72,6 +73,7 @@ func newLeader(c *Client, term raftlog.Term) *leader {
 	l := &leader{
 		client: c, term: term, table: NewTable(), turn: make(chan struct{}, 1),
 		closed: map[gate]*closure{}, nodes: map[string]standing{}, heard: map[string]time.Time{},
+		losers: recent[Owner, struct{}]{limit: endedMax},
 	}
 	l.table.advisoryWaits = c.peers.AdvisoryWaits
 	l.lasts, l.stop = context.WithCancel(context.Background())
@@ -94,8 +96,8 @@ func (l *leader) serve(ctx context.Context, m *message) ([]byte, error) {
 		if err := l.closeGates(ctx, &m.request); err != nil {
 			return nil, err
 		}
-		if l.doubts(m.owner) {
-			return (&Grant{Outcome: Abandoned}).encode(), l.lasts.Err()
+		if outcome := l.admits(m.owner); outcome != Granted {
+			return (&Grant{Outcome: outcome}).encode(), l.lasts.Err()
 		}
 		began := l.lastWrite(&m.request)
 		g := l.table.Acquire(ctx, m.owner, &m.request)
@@ -163,7 +165,7 @@ func (l *leader) releaseAll(gone func(Owner) bool) {
 
 // acquireNow answers a request that needs neither a wait nor a round.
 func (l *leader) acquireNow(o Owner, r *Request) (g Grant, done bool) {
-	if !l.complete(r, &g) {
+	if !l.complete(r, &g) || l.admits(o) != Granted {
 		return g, false
 	}
 	g, done = l.table.AcquireNow(o, r)
@@ -340,6 +342,9 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.nodes[id] = standing{lost: lost}
+	for _, loser := range lost {
+		l.losers.put(Owner{run, loser}, struct{}{})
+	}
 	return nil
 }
 

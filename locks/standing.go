@@ -27,12 +27,19 @@ type standing struct {
 	lost   []uint64      // gateList.lost, until the node is told
 }
 
-// doubts tells whether an owner may have lost locks and not know it yet. It has to ask again.
-func (l *leader) doubts(o Owner) bool {
+// admits returns Granted if the requests of an owner are served, Lost if it has lost locks, and Abandoned while that is not
+// known. A request that has set out before its node was told may come long after that.
+func (l *leader) admits(o Owner) Outcome {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := l.nodes[nodeOf(o.Node)]
-	return !l.client.mixed() && (s.silent || slices.Contains(s.lost, o.ID))
+	_, lost := l.losers.values[o]
+	switch {
+	case !lost && !l.nodes[nodeOf(o.Node)].silent, l.client.mixed():
+		return Granted
+	case lost:
+		return Lost
+	}
+	return Abandoned
 }
 
 // hasLost tells whether others have got a lock of an owner of this node.
