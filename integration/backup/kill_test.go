@@ -16,22 +16,28 @@ import (
 	"polyreme/integration/harness"
 )
 
-// killAt has the gateway call kill at the first request of a phase: a method and a folder. The store has done what was asked
-// then. The channel is closed afterwards.
+// killAt has the gateway call kill at the first request of a phase, a method and a folder, that the store has carried out. A busy
+// store fails some, and the client asks again. The channel is closed afterwards.
 func (g *gateway) killAt(phase string, kill func()) <-chan struct{} {
 	method, folder, _ := strings.Cut(phase, " ")
 	killed := make(chan struct{})
-	var once sync.Once
+	var turn sync.Mutex
+	dead := false
 	g.suffer(func(w http.ResponseWriter, r *http.Request, server http.Handler) {
 		if r.Method != method || !strings.Contains(r.URL.Path, "/"+folder) {
 			server.ServeHTTP(w, r)
 			return
 		}
-		once.Do(func() {
-			server.ServeHTTP(httptest.NewRecorder(), r)
-			kill()
-			close(killed)
-		})
+		turn.Lock()
+		defer turn.Unlock()
+		if !dead {
+			answer := httptest.NewRecorder()
+			server.ServeHTTP(answer, r)
+			if dead = answer.Code < http.StatusInternalServerError; dead {
+				kill()
+				close(killed)
+			}
+		}
 		hangingUp(w, r, server)
 	})
 	return killed
