@@ -28,7 +28,7 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 	if detachesConcurrently(p.Raw.Stmt) && (s.client.Tx() != nil || s.calls.depth > 0) {
 		return pgerr.New(pgerr.ActiveSQLTransaction, "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block")
 	}
-	if p.Computes || marksClustered(p.Raw.Stmt) || setsArchive(p.Raw.Stmt) {
+	if p.Format6 || marksClustered(p.Raw.Stmt) || setsArchive(p.Raw.Stmt) {
 		if err := s.manager.needs(ctx, raftlog.Version6); err != nil {
 			return err
 		}

@@ -139,7 +139,7 @@ type SchemaChange struct {
 	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
 	Fills      bool              // its last operation puts the rows of a query into a table
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
-	Computes   bool              // it has expressions that only a client's node computes, which all nodes must know
+	Format6    bool              // nodes of an older format would not understand it
 	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
 	Restarts   []uint32          // sequences that go back to their start
 	OnCommit   *ddl.OnCommit     // of a temporary table that is created

@@ -37,6 +37,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	name := e.Name[len(e.Name)-1]
 	x := a.buildCallForm(c, name, args, e.Variadic, e.Pos())
+	if call, ok := x.(*tree.Call); ok {
+		call.Form = e.Form
+	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.setCall(s, e, x)

@@ -115,7 +115,12 @@ func (b *Analyzer) coerceTypmod(x tree.Expr, typmod int32, ctx typeconv.Context,
 			v, err = types.Cast(oid, oid, typmod, v, ctx == typeconv.Explicit, b.names.CastEnv(oid, oid))
 		}
 		if err == nil {
-			return &tree.Const{Base: tree.Typed(oid, typmod, c.Pos), Val: v.Clone()}
+			fitted := &tree.Const{Base: tree.Typed(oid, typmod, c.Pos), Val: v.Clone()}
+			if c.Folded != nil {
+				fitted.Folded = new(*c.Folded)
+				fitted.Folded.Typmod, fitted.Folded.Length = typmod, true
+			}
+			return fitted
 		}
 		// The error is one of execution.
 	}
@@ -177,7 +182,11 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 	if err != nil {
 		return nil // an error of execution
 	}
-	return &tree.Const{Base: as, Val: v.Clone()}
+	folded := &tree.Const{Base: as, Val: v.Clone()}
+	if typeconv.Category(c.OID) == 'N' {
+		folded.Folded = &tree.Cast{Base: as, X: c, Length: as.Typmod >= 0, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
+	}
+	return folded
 }
 
 // recastArray converts ARRAY[…]::t[] element by element, as PostgreSQL does, so

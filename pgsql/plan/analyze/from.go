@@ -162,7 +162,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
 
-		if rel.View != nil && rel.View.Empty {
+		if rel.View != nil && rel.View.Empty && !c.names.Options.Defines && !c.prints {
 			c.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
 		}

@@ -159,6 +159,11 @@ func (c *selection) groupKey(e ast.Expr) int {
 		return true
 	})
 	c.comparable(x)
+	if !slices.Contains(c.q.Group, x) && !c.prints && !c.q.Targets[i].Junk && slices.ContainsFunc(c.q.Group, func(g tree.Expr) bool { return tree.Equal(g, x) }) {
+		// Another output column has the same value. A grouping set may have one of them without the other.
+		x = &tree.Cast{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), X: x, Implicit: true}
+		c.q.Targets[i].X = x
+	}
 	for i, g := range c.q.Group {
 		if tree.Equal(g, x) {
 			return i

@@ -301,11 +301,7 @@ func (t *alteration) textUses(text string, num int16) bool {
 func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavior, name string) {
 	d := newDropper(t.Planner, behavior)
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
-	for _, view := range t.names.Catalog.ViewsOver(t.r.OID) {
-		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: t.r.OID, Column: c.Num}) {
-			d.depend(view, t.describe(view)+" depends on "+name)
-		}
-	}
+	d.viewsOfColumn(t.r, c, name)
 	for _, using := range t.triggersOf(t.r).using(c.Num) {
 		d.dropDependentTrigger(t.old, using, name)
 	}

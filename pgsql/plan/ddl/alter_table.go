@@ -341,7 +341,7 @@ func (t *alteration) raise(columns []int16, e *pgerr.Error, detail, query string
 	check := emit.Op{SQL: RaiseIf(e, detail, query), Checks: t.r.Physical, Lasts: t.validates}
 	for _, num := range columns {
 		old := t.old.ColumnByNum(num)
-		if old == nil || old.Dropped || old.Type != t.r.ColumnByNum(num).Type {
+		if old == nil || old.Dropped || t.values[num].x != nil {
 			t.later = append(t.later, check.SQL)
 			t.native = append(t.native, check)
 			return

@@ -26,7 +26,7 @@ type Change struct {
 	Counts    bool         // the client is told how many
 	Scans     []Scan       // give the rows of the operations that store some
 	Role      uint32       // that the functions of Fill run as, 0 for the client's
-	Computes  bool         // it has expressions that only a client's node computes (computed.go)
+	Format6   bool         // nodes of an older format would not understand it
 	Relies    func(func(relation uint32, version uint64))
 }
 
@@ -35,7 +35,8 @@ func (d *Planner) Finish() *Change {
 	for _, t := range d.altered {
 		t.finish()
 	}
-	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Computes: d.computes}
+	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Format6: d.format6}
+	d.checkNames(c.Catalog, d.Edit.Changed())
 	// The catalog's rows first: the default of a new column may draw from a
 	// sequence that is made here.
 	for _, op := range d.Edit.Operations() {
@@ -168,7 +169,7 @@ func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalo
 	case i.Constraint != 0:
 		label = "key"
 	}
-	n.Name = d.relationName(r.Schema, r.Name, name2, label)
+	n.Name = d.keyIndexName(r, name2, label)
 	if d.Edit.NewIndex(r, &n); i.Constraint != 0 {
 		k := *from.ConstraintByOID(i.Constraint)
 		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}

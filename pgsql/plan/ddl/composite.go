@@ -41,6 +41,11 @@ func (d *Planner) alterComposite(r *catalog.Relation, c *ast.AlterTableCmd) {
 	case c.Kind == ast.ATDropColumn && c.MissingOk && r.Column(c.Name) == nil:
 		d.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", c.Name, r.Name)
 	case c.Kind == ast.ATDropColumn:
+		drop, name := newDropper(d, c.Behavior), "column "+catalog.QuoteIdent(c.Name)+" of composite "+d.describe(r)
+		drop.roots = []root{{name: name}}
+		drop.viewsOfColumn(r, d.column(r, c.Name), name)
+		drop.report()
+		drop.dropRelations()
 		d.Edit.DropColumn(r, d.column(r, c.Name).Num)
 	case r.Column(c.Column.Name) != nil:
 		d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", c.Column.Name, r.Name)

@@ -76,7 +76,7 @@ func Uses(a *analyze.Analyzer, r *catalog.Relation, text string) (nums []int16) 
 // onClient is OnClient for an expression that the change puts into force.
 func (d *Planner) onClient(r *catalog.Relation, text string) bool {
 	on := OnClient(d.analyzer, r, text)
-	d.computes = d.computes || on
+	d.format6 = d.format6 || on
 	return on
 }
 
@@ -143,7 +143,7 @@ func (s *scanner) finish(r *catalog.Relation, with, rows string, values []string
 		first.SQL, first.Columns = "SELECT "+strings.Join(s.constants, ", "), len(s.constants)
 		s.scans = append(s.scans, first)
 	}
-	s.scans, s.computes = append(s.scans, s.Scan), true
+	s.scans, s.format6 = append(s.scans, s.Scan), true
 }
 
 // testRows has the client's node test the rows of a table that stay as they are.

@@ -130,11 +130,11 @@ func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, names []stri
 	}
 	switch def.Kind {
 	case ast.ConstraintPrimary:
-		return d.relationName(r.Schema, r.Name, "", "pkey")
+		return d.keyIndexName(r, "", "pkey")
 	case ast.ConstraintExclusion:
-		return d.relationName(r.Schema, r.Name, keyNames(names), "excl")
+		return d.keyIndexName(r, keyNames(names), "excl")
 	}
-	return d.relationName(r.Schema, r.Name, keyNames(names), "key")
+	return d.keyIndexName(r, keyNames(names), "key")
 }
 
 func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []string, word string) []int16 {

@@ -1,6 +1,10 @@
 package ddl
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -336,7 +340,7 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 			x = &tree.Const{Base: tree.Typed(k.OID, -1, k.Pos), Val: k.Val}
 		}
 	}
-	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" {
+	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" && c.Domain == 0 && c.Typmod < 0 && x.Type() == c.Type {
 		return "" // the same as none
 	}
 	return d.deparse(x)
@@ -353,6 +357,7 @@ func (t *newTable) addConstraints() {
 			t.setNotNull(p.def.Columns[0])
 		}
 	}
+	t.mergeKeys()
 	order := []ast.ConstraintKind{ast.ConstraintCheck, ast.ConstraintPrimary, ast.ConstraintUnique, ast.ConstraintExclusion, ast.ConstraintForeign}
 	for _, kind := range order {
 		for _, p := range t.later {
@@ -451,4 +456,29 @@ func (t *newTable) create() {
 	t.r.SettleRowID()
 	t.AddSQL(t.tableSQL(t.r, t.r.Physical))
 	t.createIndexes(t.r)
+}
+
+// mergeKeys leaves one of several keys that say the same: the primary key, or the first. It gets the first name
+// that any of them has. (transformIndexConstraints)
+func (t *newTable) mergeKeys() {
+	same := func(a, b pending) bool {
+		columns := func(p pending) string { return cmp.Or(p.column, strings.Join(p.def.Columns, "\x00")) }
+		return columns(a) == columns(b) && slices.Equal(a.def.Including, b.def.Including) && a.def.NullsNotDistinct == b.def.NullsNotDistinct &&
+			a.def.Deferrable == b.def.Deferrable && a.def.InitiallyDeferred == b.def.InitiallyDeferred
+	}
+	var kept []pending
+	for _, kind := range [...]ast.ConstraintKind{ast.ConstraintPrimary, ast.ConstraintUnique} {
+		for _, p := range t.later {
+			switch at := slices.IndexFunc(kept, func(other pending) bool { return same(p, other) }); {
+			case p.def.Kind != kind:
+			case at < 0 || kind == ast.ConstraintPrimary:
+				kept = append(kept, pending{new(*p.def), p.column})
+			default:
+				kept[at].def.Name = cmp.Or(kept[at].def.Name, p.def.Name)
+			}
+		}
+	}
+	t.later = append(slices.DeleteFunc(t.later, func(p pending) bool {
+		return p.def.Kind == ast.ConstraintPrimary || p.def.Kind == ast.ConstraintUnique
+	}), kept...)
 }

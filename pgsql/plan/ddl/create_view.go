@@ -178,7 +178,7 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 	}
 	natural := d.spellColumns(sel, &splices)
 	splices = append(splices, d.settleLiterals(sel, written.Literals, direct)...)
-	return d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural), viewDependencies(q, direct)
+	return d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural), viewDependencies(d.names.Catalog, q, direct)
 }
 
 // canonicalQuery prints a query anew: without comments, in one form of blanks
@@ -301,8 +301,9 @@ func (d *Planner) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (
 	return natural
 }
 
-// viewDependencies returns the columns of the direct relations that q uses.
-func viewDependencies(q *tree.Query, direct map[uint32]bool) []catalog.ViewDependency {
+// viewDependencies returns the columns of the direct relations that q uses, and those that it reads of
+// the rows which functions give.
+func viewDependencies(cat *catalog.Catalog, q *tree.Query, direct map[uint32]bool) []catalog.ViewDependency {
 	seen := map[catalog.ViewDependency]bool{}
 	used := map[uint32]bool{}
 	tree.WalkQuery(q, func(x tree.Expr) bool {
@@ -310,6 +311,8 @@ func viewDependencies(q *tree.Query, direct map[uint32]bool) []catalog.ViewDepen
 			if c := &v.Entry.Columns[v.Col]; direct[c.Relation] {
 				seen[catalog.ViewDependency{Relation: c.Relation, Column: c.Num}] = true
 				used[c.Relation] = true
+			} else if r := rowsOfFunction(cat, v.Entry); r != nil && v.Col < len(r.LiveColumns()) {
+				seen[catalog.ViewDependency{Relation: r.OID, Column: r.LiveColumns()[v.Col].Num}] = true
 			}
 		}
 		return true
@@ -358,4 +361,16 @@ func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, di
 		splices = append(splices, deparse.Splice{At: c.Pos, End: deparse.LiteralEnd(d.names.SQL, c.Pos), Text: text})
 	}
 	return splices
+}
+
+// rowsOfFunction returns the table or composite type whose rows a function in FROM gives, or nil.
+func rowsOfFunction(cat *catalog.Catalog, r *tree.Entry) *catalog.Relation {
+	if r.Function == nil || len(r.Function.Calls) != 1 {
+		return nil
+	}
+	call, ok := r.Function.Calls[0].(*tree.Call)
+	if !ok || !call.Fn.Called() {
+		return nil
+	}
+	return cat.Composite(cat.Function(uint32(call.Fn.OID)).ResultType)
 }

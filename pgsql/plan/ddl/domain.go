@@ -211,10 +211,10 @@ func (d *Planner) validateDomain(t *catalog.Type, k *catalog.Constraint, inForce
 func (d *Planner) renameDomainCheck(s *ast.RenameStmt) *Change {
 	t := d.Edit.Type(d.declaredType(s.Names).OID)
 	t.Checks = slices.Clone(t.Checks)
+	if slices.ContainsFunc(t.Checks, func(k *catalog.Constraint) bool { return k.Name == s.NewName }) {
+		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain %s already exists", s.NewName, d.typeText(t.OID))
+	}
 	for i, k := range t.Checks {
-		if k.Name == s.NewName {
-			d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for domain %s already exists", s.NewName, d.typeText(t.OID))
-		}
 		if k.Name == s.Sub {
 			renamed := *k
 			renamed.Name = s.NewName

@@ -506,3 +506,12 @@ func (d *dropper) dropIndex(table *catalog.Relation, index *catalog.Index, name 
 		}
 	}
 }
+
+// viewsOfColumn notes the views that read a column.
+func (d *dropper) viewsOfColumn(r *catalog.Relation, c *catalog.Column, name string) {
+	for _, view := range d.names.Catalog.ViewsOver(r.OID) {
+		if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: r.OID, Column: c.Num}) {
+			d.depend(view, d.describe(view)+" depends on "+name)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -111,7 +112,7 @@ func (d *Planner) matchParent(child, parent *catalog.Relation) {
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be marked NOT NULL", c.Name)
 		case c.Generated != 0 && own.Generated == 0:
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table must be a generated column", c.Name)
-		case c.Generated != 0 && own.Default != c.Default:
+		case c.Generated != 0 && !d.sameExpr(child, own.Default, c.Default):
 			d.failf(-1, pgerr.DatatypeMismatch, "column \"%s\" in child table has a conflicting generation expression", c.Name)
 		}
 		gainParent(&own.Heritage, child)
@@ -121,7 +122,7 @@ func (d *Planner) matchParent(child, parent *catalog.Relation) {
 		switch {
 		case own == nil || own.Kind != catalog.Check:
 			d.failf(-1, pgerr.DatatypeMismatch, "child table is missing constraint \"%s\"", k.Name)
-		case own.Expr != k.Expr:
+		case !d.sameExpr(child, own.Expr, k.Expr):
 			d.failf(-1, pgerr.DatatypeMismatch, "child table \"%s\" has different definition for check constraint \"%s\"", child.Name, k.Name)
 		}
 		d.checkMergeable(own, k, "child table \""+child.Name+"\"")
@@ -191,4 +192,15 @@ func (d *Planner) childDropped(r *catalog.Relation) {
 			d.vacateDefault(parent, r.Bound)
 		}
 	}
+}
+
+// sameExpr tells whether two expressions of the catalog over the columns of r are the same. Older releases have
+// written some in other words.
+func (d *Planner) sameExpr(r *catalog.Relation, a, b string) bool {
+	if a == b || a == "" || b == "" {
+		return a == b
+	}
+	defer d.names.Tentatively()()
+	s := d.analyzer.RelationScope(r)
+	return tree.Equal(d.analyzer.CatalogExpr(s, a), d.analyzer.CatalogExpr(s, b))
 }

@@ -31,7 +31,7 @@ func (d *Planner) declareCheck(r *catalog.Relation, k *catalog.Constraint) *cata
 
 // mergeCheck refuses two checks of one name that cannot be one.
 func (d *Planner) mergeCheck(r *catalog.Relation, own, k *catalog.Constraint, may bool) {
-	if !may || own.Expr != k.Expr {
+	if !may || !d.sameExpr(r, own.Expr, k.Expr) {
 		d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", k.Name, r.Name)
 	}
 	d.checkMergeable(own, k, "relation \""+r.Name+"\"")

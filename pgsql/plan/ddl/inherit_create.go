@@ -179,7 +179,7 @@ func (d *Planner) takeCheck(r, parent *catalog.Relation, k *catalog.Constraint) 
 	switch own := r.Constraint(k.Name); {
 	case own == nil:
 		d.copyConstraint(r, parent, k).Validated = true
-	case own.Expr != k.Expr:
+	case !d.sameExpr(r, own.Expr, k.Expr):
 		d.failf(-1, pgerr.DuplicateObject, "check constraint name \"%s\" appears multiple times but with different expressions", k.Name)
 	default:
 		if own.Inherited++; own.Inherited == 1 { // by LIKE

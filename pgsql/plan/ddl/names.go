@@ -1,11 +1,13 @@
 package ddl
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgwire/pgerr"
 )
 
 // identifierMax is NAMEDATALEN - 1.
@@ -114,4 +116,49 @@ func (d *Planner) checkName(r *catalog.Relation, columns []int16) string {
 		return d.constraintName(r, r.ColumnByNum(columns[0]).Name, "check")
 	}
 	return d.constraintName(r, "", "check")
+}
+
+// checkNames refuses a change that gives a name twice. The unique keys of the system catalogs would refuse it, too,
+// but there that means that another transaction has been faster, and the statement would be tried again and again.
+func (d *Planner) checkNames(next *catalog.Catalog, changed []uint32) {
+	type place struct {
+		schema uint32
+		name   string
+	}
+	taken := map[place]bool{}
+	for _, oid := range changed {
+		r := next.RelationByOID(oid)
+		if r == nil || r.Schema == 0 {
+			continue
+		}
+		claim := func(name string) {
+			holder := d.names.Catalog.Relation(r.Schema, name)
+			if holder != nil && holder.Index != nil {
+				holder = d.names.Catalog.RelationByOID(holder.Index.Table)
+			}
+			if taken[place{r.Schema, name}] || holder != nil && !slices.Contains(changed, holder.OID) {
+				d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", name)
+			}
+			taken[place{r.Schema, name}] = true
+		}
+		claim(r.Name)
+		for _, i := range r.Indexes {
+			claim(i.Name)
+		}
+		for _, k := range r.Constraints {
+			if r.Constraint(k.Name) != k {
+				d.failf(-1, pgerr.DuplicateObject, "constraint \"%s\" for relation \"%s\" already exists", k.Name, r.Name)
+			}
+		}
+	}
+}
+
+// keyIndexName chooses a name for the index of a constraint, which gets it as well.
+func (d *Planner) keyIndexName(r *catalog.Relation, name2, label string) string {
+	for n, l := 1, label; ; n, l = n+1, label+strconv.Itoa(n) {
+		name := objectName(r.Name, name2, l)
+		if !d.Edit.NameTaken(r.Schema, name) && r.Constraint(name) == nil {
+			return name
+		}
+	}
 }

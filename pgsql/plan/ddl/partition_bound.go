@@ -144,9 +144,6 @@ func (b bounding) datum(e ast.Expr, i int) catalog.Datum {
 	if !d.Value.IsNull() {
 		d.Text = b.deparse(&tree.Const{Base: tree.Typed(oid, -1, -1), Val: d.Value})
 	}
-	if strings.HasPrefix(d.Text, "(") { // a whole number, which is no cast here
-		d.Text = strings.NewReplacer("(", "'", ")", "'").Replace(d.Text)
-	}
 	return d
 }
 

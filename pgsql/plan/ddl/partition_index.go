@@ -48,7 +48,7 @@ func (d *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
 // takeIndex gives a partition one of its table, or attaches one that it has.
 func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *catalog.Index {
 	for _, own := range r.Indexes {
-		if own.Parent == 0 && (!own.Invalid || d.names.Catalog.Index(i.OID) == nil) && sameIndex(r, own, parent, i) && (i.Constraint == 0 || own.Constraint != 0) {
+		if own.Parent == 0 && (!own.Invalid || d.names.Catalog.Index(i.OID) == nil) && d.sameIndex(r, own, parent, i) && (i.Constraint == 0 || own.Constraint != 0) {
 			linkIndex(r, own, i)
 			return own
 		}
@@ -63,11 +63,11 @@ func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *cata
 	return own
 }
 
-func sameIndex(r *catalog.Relation, own *catalog.Index, parent *catalog.Relation, i *catalog.Index) bool {
+func (d *Planner) sameIndex(r *catalog.Relation, own *catalog.Index, parent *catalog.Relation, i *catalog.Index) bool {
 	return own.Unique == i.Unique && own.NullsNotDistinct == i.NullsNotDistinct && own.Deferrable == i.Deferrable && own.Method == i.Method &&
-		own.Where == i.Where && own.Excludes == nil && slices.Equal(own.Include, r.Renumber(parent, i.Include)) &&
+		d.sameExpr(r, own.Where, i.Where) && own.Excludes == nil && slices.Equal(own.Include, r.Renumber(parent, i.Include)) &&
 		slices.EqualFunc(own.Columns, i.Columns, func(a, b catalog.IndexColumn) bool {
-			return a.Num == r.Renumber(parent, []int16{b.Num})[0] && a.Expr == b.Expr && a.OpClass == b.OpClass && a.Collation == b.Collation
+			return a.Num == r.Renumber(parent, []int16{b.Num})[0] && d.sameExpr(r, a.Expr, b.Expr) && a.OpClass == b.OpClass && a.Collation == b.Collation
 		})
 }
 
@@ -100,7 +100,7 @@ func (d *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
 		refuse(pgerr.ObjectNotInPrerequisiteState, "Index \"%s\" is already attached to another index.", own.Name)
 	case !slices.Contains(r.Parents, parent.OID):
 		refuse(pgerr.ObjectNotInPrerequisiteState, "Index \"%s\" is not an index on any partition of table \"%s\".", own.Name, parent.Name)
-	case !sameIndex(r, own, parent, i):
+	case !d.sameIndex(r, own, parent, i):
 		refuse(pgerr.InvalidObjectDefinition, "The index definitions do not match.")
 	case i.Constraint != 0 && own.Constraint == 0:
 		refuse(pgerr.InvalidObjectDefinition, "The index \"%s\" belongs to a constraint in table \"%s\" but no constraint exists for index \"%s\".", i.Name, parent.Name, own.Name)

@@ -19,7 +19,7 @@ type Planner struct {
 	onCommit *OnCommit
 	altered  []*alteration // tables whose rows have yet to follow the catalog
 	scans    []Scan        // that the client's node makes before the change
-	computes bool          // Change.Computes
+	format6  bool          // Change.Format6
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View

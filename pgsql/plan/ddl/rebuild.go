@@ -89,6 +89,9 @@ func (t *alteration) copySQL(name string) string {
 		if value == "NULL" && types.StrictDecl(c.Type) != "" && !c.NotNull {
 			continue
 		}
+		if changed && c.Physical == t.r.RowID { // SQLite would number the row
+			value = "ifnull(" + value + ", " + raiseSQL(t.nullsError(c), "") + ")"
+		}
 		into, from = append(into, c.Physical), append(from, value)
 	}
 	for _, h := range t.r.HiddenColumns() {

@@ -124,8 +124,14 @@ func (d *Planner) moveAll(relations []*catalog.Relation, schema *catalog.Schema)
 		if schema.OID == m.Schema {
 			continue
 		}
-		if d.Edit.NameTaken(schema.OID, m.Name) {
-			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
+		names := []string{m.Name}
+		for _, i := range m.Indexes {
+			names = append(names, i.Name)
+		}
+		for _, name := range names {
+			if d.Edit.NameTaken(schema.OID, name) {
+				d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists in schema \"%s\"", name, schema.Name)
+			}
 		}
 		if m.RowType != 0 && !d.Edit.FreeTypeName(schema.OID, m.Name) {
 			d.failf(-1, pgerr.DuplicateObject, "type \"%s\" already exists in schema \"%s\"", m.Name, schema.Name)
@@ -187,13 +193,6 @@ func (d *Planner) renameInTable(r *catalog.Relation, s *ast.RenameStmt) {
 	d.renameInTexts(r, c, s.NewName)
 	if len(r.Triggers) > 0 {
 		d.triggersOf(r).renameInConditions(c.Num, s.NewName)
-	}
-	for _, i := range r.Indexes {
-		for n := range i.Columns {
-			if key := &i.Columns[n]; key.Num == c.Num && key.Name == c.Name {
-				key.Name = s.NewName
-			}
-		}
 	}
 }
 

@@ -78,7 +78,8 @@ func renamedQuery(c *catalog.Catalog, view *catalog.Relation, n *deparse.Renamed
 // emittedQuery plans the text of a stored query.
 func emittedQuery(c *catalog.Catalog, text string) (sql string, err error) {
 	defer lookup.Recover(&err)
-	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText)
+	// The bodies of functions may name what only a session's search path finds.
+	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ChangesSchema: true, SkipBodies: true}, analyze.CatalogText)
 	return emit.Query(&a.Names().Common, a.StoredQuery(text)), nil
 }
 
@@ -107,5 +108,5 @@ func columnsRead(c *catalog.Catalog, view *catalog.Relation) (columns []catalog.
 	for _, dep := range view.View.Depends {
 		direct[dep.Relation] = true
 	}
-	return viewDependencies(a.StoredQuery(view.View.SQL), direct), nil
+	return viewDependencies(c, a.StoredQuery(view.View.SQL), direct), nil
 }

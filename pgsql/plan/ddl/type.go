@@ -239,11 +239,7 @@ func (d *dropper) columnsOfType(r *catalog.Relation, oid types.OID, name string)
 		}
 		text := "column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(r)
 		d.useOfType(text, name, typeUser{table: r.OID, column: c.Num})
-		for _, view := range d.names.Catalog.ViewsOver(r.OID) {
-			if slices.Contains(view.View.Depends, catalog.ViewDependency{Relation: r.OID, Column: c.Num}) {
-				d.depend(view, d.describe(view)+" depends on "+text)
-			}
-		}
+		d.viewsOfColumn(r, c, text)
 	}
 }
 

@@ -136,7 +136,11 @@ func (p *deparser) expr(x tree.Expr, show bool) {
 	case *tree.Var:
 		p.variable(x)
 	case *tree.Const:
-		p.constant(x)
+		if x.Folded != nil && p.qualifies == nil { // plans have the value
+			p.cast(x.Folded, show)
+		} else {
+			p.constant(x)
+		}
 	case *tree.Cast:
 		p.cast(x, show)
 	case *tree.Op:
@@ -289,17 +293,9 @@ func (p *deparser) constant(x *tree.Const) {
 			return
 		}
 	case types.NumericOID:
-		if isPlainNumber(text) {
-			switch {
-			case x.Typmod >= 0:
-				p.s(text, "::", p.typeText(x.OID, x.Typmod))
-			case !strings.Contains(text, "."):
-				p.open()
-				p.s(text)
-				p.close()
-				p.s("::numeric") // an integer that was coerced
-			default:
-				p.s(text)
+		if isPlainNumber(text) && strings.Contains(text, ".") {
+			if p.s(text); x.Typmod >= 0 {
+				p.s("::", p.typeText(x.OID, x.Typmod))
 			}
 			return
 		}
@@ -375,26 +371,13 @@ func (p *deparser) cast(x *tree.Cast, show bool) {
 
 // castOperand writes what a cast is of.
 func (p *deparser) castOperand(x *tree.Cast, show bool) {
-	if p.pretty {
-		p.operand(x.X, x, show)
+	if k, ok := x.X.(*tree.Const); ok && (k.OID == x.OID || k.OID == types.UnknownOID) {
+		p.expr(k, show)
 		return
 	}
-	switch inner := x.X.(type) {
-	case *tree.Const:
-		if inner.OID == x.OID || inner.OID == types.UnknownOID {
-			p.expr(inner, show)
-			return
-		}
-		p.s("(")
-		p.expr(inner, show)
-		p.s(")")
-	case *tree.Op, *tree.Bool, *tree.NullTest, *tree.BoolTest, *tree.Distinct, *tree.ArrayOp:
-		p.expr(inner, show) // has parentheses
-	default:
-		p.s("(")
-		p.expr(inner, show)
-		p.s(")")
-	}
+	p.open()
+	p.operand(x.X, x, show)
+	p.close()
 }
 
 // operatorName is an operator as it stands between its operands. The catalog keeps those of
@@ -442,6 +425,13 @@ func (p *deparser) function(x *tree.Call) {
 func (p *deparser) written(x *tree.Call) bool {
 	if word := p.sourceKeyword(x); word != "" {
 		p.s(word)
+		return true
+	}
+	if last := len(x.Args) - 1; x.Form == ast.SubstringForm && x.Args[last].Type() == types.TextOID && last == 1 {
+		return false // the one with a pattern has no form of its own
+	}
+	if words := formWords(x.Form, x.Fn.Name, len(x.Args), x.Form == ast.SubstringForm && x.Args[1].Type() == types.TextOID); words != "" {
+		fillForm(words, p.s, func(i int) { p.expr(tree.WithoutImplicit(x.Args[i]), false) })
 		return true
 	}
 	if x.Fn.Name == "extract" && len(x.Args) == 2 {

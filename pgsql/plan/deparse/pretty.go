@@ -122,6 +122,12 @@ func (p *prettyPrinter) expr(e ast.Expr) {
 	case *ast.TypeCast:
 		p.operand(e.X, e)
 		p.s("::", e.Type.String())
+	case *ast.Const:
+		if e.Kind == ast.ConstString { // never the E form
+			p.s("'", strings.ReplaceAll(e.Text, "'", "''"), "'")
+		} else {
+			p.s(ast.String(e))
+		}
 	default:
 		p.compound(e)
 	}
@@ -134,6 +140,10 @@ func (p *prettyPrinter) compound(e ast.Expr) {
 			p.s("EXTRACT(", field, " FROM ")
 			p.expr(e.Args[1])
 			p.s(")")
+			return
+		}
+		if words := formWords(e.Form, e.Name[len(e.Name)-1], len(e.Args), e.Form == ast.SubstringForm && hasPattern(e)); words != "" {
+			fillForm(words, p.s, func(i int) { p.expr(e.Args[i]) })
 			return
 		}
 		if e.Form != ast.CallForm || e.Star || e.Distinct || e.Variadic || e.OrderBy != nil || e.Filter != nil || e.Over != nil {
@@ -272,4 +282,10 @@ func arithmetic(o ast.Operator) int {
 		return 2
 	}
 	return 0
+}
+
+// hasPattern tells whether SUBSTRING in a text of the catalog has a pattern and an escape character.
+func hasPattern(e *ast.FuncCall) bool {
+	cast, ok := e.Args[len(e.Args)-1].(*ast.TypeCast)
+	return ok && cast.Type.String() == "text"
 }

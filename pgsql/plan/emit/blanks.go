@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -79,6 +80,10 @@ func FilledTo(x tree.Expr) int32 {
 	case *tree.Aggregate:
 		if len(x.Args) == 1 {
 			return FilledTo(x.Args[0])
+		}
+	case *tree.SubLink:
+		if q := x.Query; x.Kind == ast.ExprSubLink && q.Op == 0 && q.Values == nil {
+			return FilledTo(q.Visible()[0].X)
 		}
 	case *tree.WindowCall:
 		if len(x.Args) > 0 {

@@ -47,6 +47,8 @@ type Var struct {
 type Const struct {
 	Base
 	Val types.Value
+	// Folded is the cast of a number that has given the value, as definitions show it; or nil.
+	Folded *Cast
 }
 
 // Param is $n.
@@ -62,9 +64,10 @@ type Call struct {
 	Args     []Expr
 	Variadic bool // the last arguments were gathered into an array by the caller
 	Name     string
-	Defaults int  // how many of the last arguments the call did not give
-	Body     Expr // of a function in SQL: what it computes, over Arguments; nil where it is called
-	Strict   bool // the body is for arguments that are not NULL
+	Form     ast.FuncForm // in which it was written
+	Defaults int          // how many of the last arguments the call did not give
+	Body     Expr         // of a function in SQL: what it computes, over Arguments; nil where it is called
+	Strict   bool         // the body is for arguments that are not NULL
 }
 
 // Argument stands for an argument of the call in whose body it is.
