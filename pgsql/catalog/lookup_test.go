@@ -32,7 +32,7 @@ func TestParseName(t *testing.T) {
 		{"a.", nil},
 		{`"a`, nil},
 		{"a b", nil},
-		{"1a", nil},
+		{"1a.B-c", []string{"1a", "b-c"}},
 	} {
 		got, ok := ParseName(c.text)
 		if ok != (c.want != nil) || ok && !slices.Equal(got, c.want) {

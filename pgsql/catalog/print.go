@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -239,7 +240,7 @@ func looksLikeCall(text string) bool {
 	if open <= 0 || !strings.HasSuffix(text, ")") {
 		return false
 	}
-	if _, ok := ParseName(text[:open]); !ok {
+	if !functionName.MatchString(text[:open]) {
 		return false
 	}
 	depth, quoted := 0, byte(0)
@@ -291,3 +292,6 @@ func (p *Printer) TypeName(oid types.OID, typmod int32) string {
 	}
 	return QualifiedName(schema.Name, t.Name)
 }
+
+// functionName is a name as SQL has it, perhaps with its schema.
+var functionName = regexp.MustCompile(`^(("([^"]|"")+"|[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*)(\.|\s*$))+$`)

@@ -28,7 +28,7 @@ func ParseName(text string) (parts []string, ok bool) {
 	rest := strings.TrimSpace(text)
 	for {
 		var part string
-		if part, rest, ok = cutIdent(rest); !ok {
+		if part, rest, ok = cutIdent(rest, "."); !ok {
 			return nil, false
 		}
 		parts = append(parts, part)
@@ -47,7 +47,7 @@ func ParseName(text string) (parts []string, ok bool) {
 func SplitNames(list string) []string {
 	names := []string{}
 	for rest := strings.TrimLeft(list, " "); rest != ""; {
-		name, after, ok := cutIdent(rest)
+		name, after, ok := cutIdent(rest, ",")
 		if !ok {
 			if after, ok = strings.CutPrefix(rest, `""`); !ok {
 				return names
@@ -62,8 +62,8 @@ func SplitNames(list string) []string {
 	return names
 }
 
-// cutIdent cuts one identifier from the front of text.
-func cutIdent(text string) (ident, rest string, ok bool) {
+// cutIdent cuts one identifier from the front of text. Without quotes it goes up to a blank or the separator.
+func cutIdent(text, separator string) (ident, rest string, ok bool) {
 	if strings.HasPrefix(text, `"`) {
 		for i := 1; i < len(text); i++ {
 			if text[i] != '"' {
@@ -77,15 +77,7 @@ func cutIdent(text string) (ident, rest string, ok bool) {
 		}
 		return "", "", false
 	}
-	i := 0
-	for i < len(text) {
-		c := text[i]
-		letter := c == '_' || c >= 0x80 || c|0x20 >= 'a' && c|0x20 <= 'z'
-		if !letter && (i == 0 || c != '$' && (c < '0' || c > '9')) {
-			break
-		}
-		i++
-	}
+	i := strings.IndexAny(text+separator, separator+" \t\n\r\f")
 	return asciiLower(text[:i]), text[i:], i > 0
 }
 
