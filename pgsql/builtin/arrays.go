@@ -60,6 +60,7 @@ func registerArrays(r *registry) {
 	registerArrayChanges(r)
 	registerArraySearch(r)
 	registerSubscripts(r)
+	registerAssignments(r)
 	registerQuantifiers(r)
 	registerArraySets(r)
 	registerArrayText(r)

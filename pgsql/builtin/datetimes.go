@@ -415,8 +415,10 @@ func registerOverlaps(r *registry) {
 		}},
 		{"overlaps_timetz", "timetz", types.TimetzOID, nil},
 	} {
-		register := func(key string, first, second end) {
-			r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
+		// A period whose start is NULL begins at its other end.
+		const first, second = "coalesce($1,$2),iif($1 IS NULL,NULL,$2),", "coalesce($3,$4),iif($3 IS NULL,NULL,$4)"
+		register := func(key, args string, first, second end) {
+			r.typed(key, args, func(e *Env, a []types.Value) (types.Value, error) {
 				e1, err := endOf(e, a[0], a[1], first)
 				if err != nil {
 					return types.Value{}, err
@@ -429,15 +431,15 @@ func registerOverlaps(r *registry) {
 			})
 		}
 		if t.key != "" {
-			register(t.key, same, same)
+			register(t.key, first+second, same, same)
 		}
 		if t.plus == nil {
 			continue
 		}
 		prefix := "overlaps(" + t.name + ","
-		register(prefix+"interval,"+t.name+",interval)", t.plus, t.plus)
-		register(prefix+t.name+","+t.name+",interval)", same, t.plus)
-		register(prefix+"interval,"+t.name+","+t.name+")", t.plus, same)
+		register(prefix+"interval,"+t.name+",interval)", "$1,$2,$3,$4", t.plus, t.plus)
+		register(prefix+t.name+","+t.name+",interval)", first+"$3,$4", same, t.plus)
+		register(prefix+"interval,"+t.name+","+t.name+")", "$1,$2,"+second, t.plus, same)
 	}
 }
 

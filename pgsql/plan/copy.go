@@ -163,9 +163,6 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 
 // copyFrom plans the INSERT that stores one row.
 func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
-	if s.Where != nil {
-		a.fail(-1, pgerr.Unsupported("COPY FROM with WHERE is not supported"))
-	}
 	rel := a.names.TargetRelation(s.Rel, "copy to")
 	a.names.Does(effect.Inserts)
 	p.Relation = rel
@@ -186,6 +183,10 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	}
 	given := slices.Clone(in.Columns)
 	in.Rows = [][]tree.Expr{row}
+	if s.Where != nil {
+		a.analyzer.Modifier().CopyWhere(in, s.Where)
+		a.noCopyParams()
+	}
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
 	if a.demandRowsOf(st, &step); a.analyzer.Steps.Rowwise {

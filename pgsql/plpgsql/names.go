@@ -153,7 +153,7 @@ func (v *visible) see(m mention, r record) seen {
 
 func (v *visible) parameter(name string, t Type, from source) *ast.Variable {
 	v.sources, v.types = append(v.sources, from), append(v.types, t.OID)
-	return &ast.Variable{Param: len(v.sources), Name: name, Type: uint32(t.OID), Conflict: v.scope.conflict}
+	return &ast.Variable{Param: len(v.sources), Name: name, Type: uint32(t.OID), Typmod: t.Typmod, Conflict: v.scope.conflict}
 }
 
 // Variable implements ast.Variables.

@@ -74,7 +74,7 @@ type given struct {
 // Variable implements ast.Variables.
 func (g given) Variable(names []string) (*ast.Variable, error) {
 	if n, err := strconv.Atoi(strings.TrimPrefix(names[0], "$")); err == nil && names[0][0] == '$' && n >= 1 && n <= g.params {
-		return &ast.Variable{Param: n}, nil
+		return &ast.Variable{Param: n, Typmod: -1}, nil
 	}
 	return nil, nil
 }

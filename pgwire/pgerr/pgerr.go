@@ -35,6 +35,9 @@ type Error struct {
 	Constraint string
 	Routine    string // of PostgreSQL's source, for the few errors that clients know by it
 
+	// Cause is for the node's log, of an internal error: SQLite's message, or the stack of a panic.
+	Cause string
+
 	// Callers are the program counters at which New was called, on this node.
 	Callers [3]uintptr
 }

@@ -251,8 +251,10 @@ func (e *Error) told() error {
 				return pgerr.New(pgerr.StatementTooComplex, "statement is too complex").WithHint("Split the statement into smaller ones.")
 			}
 		}
-		return pgerr.New(pgerr.InternalError, "the statement cannot be run in this form").
+		fault := pgerr.New(pgerr.InternalError, "the statement cannot be run in this form").
 			WithHint("This is a fault of the server. The statement may work when it is written in another way.")
+		fault.Cause = e.Message
+		return fault
 	}
 	return nil
 }

@@ -72,6 +72,7 @@ type Variable struct {
 	Param  int // $n; 0 for a row
 	Name   string
 	Type   uint32 // OID of a row's type, if it has a name
+	Typmod int32  // of that type
 	Fields []Variable
 	Null   bool // the row is NULL, not one of NULLs
 	// Conflict says what the name means where there is also such a column.

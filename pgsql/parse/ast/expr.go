@@ -271,6 +271,9 @@ type IndirectionExpr struct {
 	At
 	X     Expr
 	Steps []Indirection
+
+	// Assigned, unless nil, makes this X with that value in the place of the part. Only PL/pgSQL has such.
+	Assigned Expr
 }
 
 // TypeCast is x::t, CAST(x AS t) or the typed literal t 'x'.

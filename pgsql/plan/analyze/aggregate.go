@@ -1,7 +1,7 @@
 package analyze
 
 import (
-	"math"
+	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
@@ -176,69 +176,87 @@ func (a *Analyzer) comparable(x tree.Expr) {
 // placeAggregate finds the query that the aggregate belongs to and checks that
 // it may stand where it does.
 func (a *Analyzer) placeAggregate(s *Scope, x *tree.Aggregate) {
-	owner := aggregateOwner(s, x)
+	aggregated := append(slices.Clip(x.Args), x.Filter)
+	for _, k := range x.Order {
+		aggregated = append(aggregated, k.X)
+	}
+	owner := ownerOf(s, aggregated)
 	x.Owner = &owner.Level
-	a.noNested(x, x.Owner)
-	if owner != s {
-		a.fail(x.Pos, pgerr.Unsupported("an aggregate of an outer query is not supported in a sub-query"))
+	a.noNested(append(aggregated, x.Direct...), x.Owner)
+	a.placeIn(s, owner, "aggregate functions", x.Pos)
+	if at := ownerOf(s, x.Direct); len(x.Direct) > 0 && at.within(owner) && tree.HasVars(x.Direct) {
+		a.failf(x.Direct[0].Position(), pgerr.GroupingError, "outer-level aggregate cannot contain a lower-level variable in its direct arguments")
 	}
-	if msg := aggregateForbidden(owner.clause); msg != "" {
-		a.failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in %s", msg)
+}
+
+// placeIn makes an aggregate or a GROUPING (…) that stands in s one of the query of owner.
+func (a *Analyzer) placeIn(s, owner *Scope, what string, pos int) {
+	place := aggregateForbidden(owner.clause)
+	switch {
+	case place == "" && owner.from:
+		place = "FROM clause of their own query level"
+	case place == "" && owner.Query == nil:
+		place = "this context"
 	}
-	if owner.Query == nil {
-		a.failf(x.Pos, pgerr.GroupingError, "aggregate functions are not allowed in this context")
+	if place != "" {
+		a.failf(pos, pgerr.GroupingError, "%s are not allowed in %s", what, place)
 	}
 	owner.Query.HasAgg = true
+	owner.lends = owner.lends || owner != s
 }
 
-// aggregateOwner is the innermost scope whose columns the arguments read; the
-// current one where they read none.
-func aggregateOwner(s *Scope, x *tree.Aggregate) *Scope {
-	var owner *Scope
-	depth := -1
-	visit := func(e tree.Expr) bool {
-		v, ok := e.(*tree.Var)
-		if !ok {
-			return true
-		}
-		d := 0
-		for at := s; at != nil; at = at.parent {
-			if &at.Level == v.Entry.Owner {
-				if depth < 0 || d < depth {
-					owner, depth = at, d
-				}
-				return true
-			}
-			d++
-		}
-		return true
-	}
-	for _, arg := range x.Args {
-		tree.Walk(arg, visit)
-	}
-	if x.Filter != nil {
-		tree.Walk(x.Filter, visit)
-	}
-	if owner == nil {
-		return s
-	}
-	return owner
+// within tells whether s is that of a sub-query of another scope.
+func (s *Scope) within(outer *Scope) bool {
+	return s.parent != nil && (s.parent == outer || s.parent.within(outer))
 }
 
-func (a *Analyzer) noNested(x *tree.Aggregate, owner *tree.Level) {
-	for _, arg := range x.Args {
-		tree.Walk(arg, func(e tree.Expr) bool {
-			switch e := e.(type) {
-			case *tree.Aggregate:
-				if e.Owner == owner {
-					a.failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot be nested")
-				}
-			case *tree.WindowCall:
-				a.failf(e.Pos, pgerr.GroupingError, "aggregate function calls cannot contain window function calls")
-			}
-			return true
-		})
+// ownerOf is the innermost scope whose columns or aggregates some expressions read; s where they read none.
+func ownerOf(s *Scope, xs []tree.Expr) *Scope {
+	for at := s; at != nil; at = at.parent {
+		if slices.ContainsFunc(xs, func(x tree.Expr) bool { return tree.ReadsOwner(x, &at.Level) || aggregateOf(x, &at.Level) != nil }) {
+			return at
+		}
 	}
+	return s
+}
+
+// aggregateOf returns an aggregate or a GROUPING (…) in x that belongs to a level, or nil.
+func aggregateOf(x tree.Expr, owner *tree.Level) (found tree.Expr) {
+	tree.Contains(x, func(y tree.Expr) bool {
+		call, isCall := y.(*tree.Aggregate)
+		if asked, ok := y.(*tree.GroupingCall); isCall && call.Owner == owner || ok && asked.Owner == owner {
+			found = y
+		}
+		return found != nil
+	})
+	return found
+}
+
+// noNested checks the arguments of an aggregate of a level.
+func (a *Analyzer) noNested(args []tree.Expr, owner *tree.Level) {
+	for _, arg := range args {
+		if inner := aggregateOf(arg, owner); inner != nil {
+			a.failf(inner.Position(), pgerr.GroupingError, "aggregate function calls cannot be nested")
+		}
+	}
+	if w := windowWithin(args); w != nil {
+		a.failf(w.Position(), pgerr.GroupingError, "aggregate function calls cannot contain window function calls")
+	}
+}
+
+// windowWithin returns the call of a window function in some expressions, but not in their sub-queries; or nil.
+func windowWithin(xs []tree.Expr) tree.Expr {
+	for _, x := range xs {
+		if _, ok := x.(*tree.WindowCall); ok {
+			return x
+		}
+		for i := 0; x != nil && x.Operand(i) != nil; i++ {
+			if w := windowWithin([]tree.Expr{*x.Operand(i)}); w != nil {
+				return w
+			}
+		}
+	}
+	return nil
 }
 
 // aggregateForbidden names the clause where aggregates may not stand, or "".
@@ -262,6 +280,12 @@ func aggregateForbidden(c Clause) string {
 		return "UPDATE"
 	case inReturning:
 		return "RETURNING"
+	case inRangeOffset:
+		return "window RANGE"
+	case inRowsOffset:
+		return "window ROWS"
+	case inGroupsOffset:
+		return "window GROUPS"
 	case inFilter:
 		return "FILTER"
 	case InDefault:
@@ -282,6 +306,8 @@ func aggregateForbidden(c Clause) string {
 		return "partition bound"
 	case InUsing:
 		return "transform expressions"
+	case inCopyWhere:
+		return "COPY FROM WHERE conditions"
 	case inMergeWhen:
 		return "MERGE WHEN conditions"
 	}
@@ -293,7 +319,7 @@ func windowForbidden(c Clause) string {
 	switch c {
 	case inHaving:
 		return "HAVING"
-	case inWindow:
+	case inWindow, inRangeOffset, inRowsOffset, inGroupsOffset:
 		return "window definitions"
 	}
 	return aggregateForbidden(c)
@@ -321,19 +347,17 @@ func (a *Analyzer) windowCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidate, 
 		a.failf(e.Pos(), pgerr.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
 	}
 	args, result := a.coerceArgs(c, args, e.Pos())
-	for _, arg := range args {
-		tree.Walk(arg, func(x tree.Expr) bool {
-			if w, ok := x.(*tree.WindowCall); ok {
-				a.failf(w.Pos, pgerr.WindowingError, "window function calls cannot be nested")
-			}
-			return true
-		})
+	if w := windowWithin(args); w != nil {
+		a.failf(w.Position(), pgerr.WindowingError, "window function calls cannot be nested")
 	}
 	x := &tree.WindowCall{Base: tree.Typed(result, -1, e.Pos()), Fn: fn, Args: args, Star: e.Star}
 	if e.Filter != nil {
 		x.Filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
 	x.Win = a.windowOf(s, e.Over)
+	if name, _ := fn.Framed(); x.Win.Computed && x.ReadsFrame() && name == "" {
+		a.fail(e.Pos(), pgerr.Unsupported("function %s is not supported over this frame", fn.Name).WithHint("Give the frame offsets that are constant numbers."))
+	}
 	a.noSets(s, x, "window function")
 	s.Query.HasWindow = true
 	return x
@@ -389,70 +413,4 @@ func (a *Analyzer) windowDef(s *Scope, def *ast.WindowDef) *tree.Window {
 		a.frame(s, w, def.Frame)
 	}
 	return w
-}
-
-// frame checks and analyzes the bounds of a frame.
-func (a *Analyzer) frame(s *Scope, w *tree.Window, f *ast.WindowFrame) {
-	switch {
-	case f.Start.Kind == ast.UnboundedFollowing:
-		a.failf(f.Pos(), pgerr.WindowingError, "frame start cannot be UNBOUNDED FOLLOWING")
-	case f.End.Kind == ast.UnboundedPreceding:
-		a.failf(f.Pos(), pgerr.WindowingError, "frame end cannot be UNBOUNDED PRECEDING")
-	case f.Start.Kind == ast.CurrentRow && f.End.Kind == ast.OffsetPreceding:
-		a.failf(f.Pos(), pgerr.WindowingError, "frame starting from current row cannot have preceding rows")
-	case f.Start.Kind == ast.OffsetFollowing && (f.End.Kind == ast.OffsetPreceding || f.End.Kind == ast.CurrentRow):
-		a.failf(f.Pos(), pgerr.WindowingError, "frame starting from following row cannot have preceding rows")
-	case f.Mode == ast.FrameGroups && len(w.Order) == 0:
-		a.failf(f.Pos(), pgerr.WindowingError, "GROUPS mode requires an ORDER BY clause")
-	}
-	offset := f.Start.Offset != nil || f.End.Offset != nil
-	if f.Mode == ast.FrameRange && offset {
-		if len(w.Order) != 1 {
-			a.failf(f.Pos(), pgerr.WindowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
-		}
-		switch w.Order[0].X.Type() {
-		case types.Int2OID, types.Int4OID, types.Int8OID, types.Float4OID, types.Float8OID:
-		default:
-			a.fail(f.Pos(), pgerr.Unsupported("RANGE with offset PRECEDING/FOLLOWING over %s is not supported",
-				a.names.TypeText(w.Order[0].X.Type())))
-		}
-	}
-	oid := types.Int8OID
-	if f.Mode == ast.FrameRange && offset {
-		oid = w.Order[0].X.Type()
-	}
-	w.Start = a.frameOffset(s, f, oid, f.Start.Offset)
-	w.End = a.frameOffset(s, f, oid, f.End.Offset)
-}
-
-func (a *Analyzer) frameOffset(s *Scope, f *ast.WindowFrame, oid types.OID, e ast.Expr) tree.Expr {
-	if e == nil {
-		return nil
-	}
-	x := a.expr(s, e)
-	x = a.coerceSpecific(x, oid, [...]string{"RANGE", "ROWS", "GROUPS"}[f.Mode])
-	c, ok := x.(*tree.Const)
-	if !ok {
-		a.fail(x.Position(), pgerr.Unsupported("a frame offset that is not a constant is not supported"))
-	}
-	which := "starting"
-	if e == f.End.Offset {
-		which = "ending"
-	}
-	if c.Val.IsNull() {
-		a.failf(-1, pgerr.NullValueNotAllowed, "frame %s offset must not be null", which)
-	}
-	size := float64(c.Val.Int64())
-	if oid == types.Float4OID || oid == types.Float8OID {
-		size = c.Val.Float8()
-	}
-	switch {
-	case f.Mode != ast.FrameRange && size < 0:
-		a.failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "frame %s offset must not be negative", which)
-	case !(size >= 0):
-		a.failf(-1, pgerr.InvalidPrecedingOrFollowingSize, "invalid preceding or following size in window function")
-	case math.IsInf(size, 1):
-		a.fail(x.Position(), pgerr.Unsupported("an infinite frame offset is not supported"))
-	}
-	return x
 }

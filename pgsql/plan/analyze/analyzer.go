@@ -14,6 +14,7 @@ type Analyzer struct {
 	names    *lookup.Names
 	Collator Collator
 	prints   bool // the tree is to be printed, not to run
+	sent     bool // the text is a statement of a client
 
 	Params     []*Param
 	Literals   []Literal // that have got a type, where Options.Spelled is set
@@ -53,7 +54,7 @@ const (
 // New returns an analyzer of the text sql.
 func New(sql string, opt lookup.Options, mode Mode) *Analyzer {
 	names := lookup.New(sql, opt, mode&Statement != 0)
-	a := &Analyzer{names: names, Collator: Collator{names: names}, prints: mode&Printing != 0, path: names.Options.SearchPath}
+	a := &Analyzer{names: names, Collator: Collator{names: names}, prints: mode&Printing != 0, sent: mode&Statement != 0, path: names.Options.SearchPath}
 	a.Steps.Rowwise = mode&Rowwise != 0
 	a.declareParams(opt.ParamTypes)
 	return a
@@ -71,4 +72,11 @@ func (a *Analyzer) fail(pos int, err *pgerr.Error) { a.names.Fail(pos, err) }
 // failf raises a new error.
 func (a *Analyzer) failf(pos int, code, format string, args ...any) {
 	a.fail(pos, pgerr.New(code, format, args...))
+}
+
+// needsFormat6 refuses what is written with a function that nodes of format 5 lack, while one may have to run the text.
+func (a *Analyzer) needsFormat6(pos int, what string) {
+	if a.sent && !a.names.Options.Format6 {
+		a.fail(pos, pgerr.Unsupported("%s is not supported while a node of an older release is a member", what).WithHint("Upgrade all nodes."))
+	}
 }

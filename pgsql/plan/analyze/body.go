@@ -54,6 +54,14 @@ func (a *Analyzer) declaredCall(x *tree.Call) tree.Expr {
 	return x
 }
 
+// declaredFunction returns the function of a call, if a schema declares it. The call may be nil.
+func (a *Analyzer) declaredFunction(x *tree.Call) *catalog.Function {
+	if x == nil || !x.Fn.Called() {
+		return nil
+	}
+	return a.names.Catalog.Function(uint32(x.Fn.OID))
+}
+
 // called notes what a call of a function does.
 func (a *Analyzer) called(fn *builtin.Function) {
 	if fn.Volatility == 'v' {
@@ -151,7 +159,7 @@ func (b *body) variable(names []string) *ast.Variable {
 	if i < 0 || names[0] == "" {
 		return nil
 	}
-	v := &ast.Variable{Param: i + 1, Name: names[0], Conflict: ast.ConflictColumn}
+	v := &ast.Variable{Param: i + 1, Name: names[0], Typmod: -1, Conflict: ast.ConflictColumn}
 	if len(names) == 1 {
 		return v
 	}
@@ -215,20 +223,7 @@ func (a *Analyzer) bodyResult(f *catalog.Function, q *tree.Query, result types.O
 }
 
 // recordCall gives the call of a function that returns record the columns that the query defines.
-func (a *Analyzer) recordCall(x tree.Expr, columns []ast.ColumnDef) tree.Expr {
-	call, ok := x.(*tree.Call)
-	if !ok || !call.Fn.Called() || call.OID != types.RecordOID || strings.ContainsAny(call.Fn.ArgModes, "obt") {
-		if len(columns) > 0 {
-			if !ok || !call.Fn.Called() {
-				a.fail(x.Position(), pgerr.Unsupported("a column definition list is not supported"))
-			}
-			a.failf(x.Position(), pgerr.SyntaxError, "a column definition list is only allowed for functions returning \"record\"")
-		}
-		return x
-	}
-	if len(columns) == 0 {
-		a.failf(x.Position(), pgerr.SyntaxError, "a column definition list is required for functions returning \"record\"")
-	}
+func (a *Analyzer) recordCall(call *tree.Call, columns []ast.ColumnDef) tree.Expr {
 	fn := *call.Fn
 	fn.AllArgs, fn.ArgNames = slices.Clone(fn.Args), make([]string, len(fn.Args))
 	copy(fn.ArgNames, call.Fn.ArgNames)

@@ -185,6 +185,8 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 		if Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
 			return a.Collator.collationFor(args[0], pos)
 		}
+	case "set_config":
+		a.names.Common.Configures = true
 	case "currval":
 		a.names.IsTemporarySequence(args[0])
 	case "nextval", "setval":

@@ -12,7 +12,7 @@ func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, eq
 		k := &keys[i]
 		oid := a.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
 		k.X = a.coerceCommon(k.X, oid, "WITHIN GROUP")
-		pair := []tree.Expr{k.X, a.coerceCommon(row[i], oid, "WITHIN GROUP")}
+		pair := []tree.Expr{k.X, direct(a.coerceCommon(row[i], oid, "WITHIN GROUP"))}
 		first, last := "$1", "$2"
 		if k.NullsFirst {
 			first, last = last, first
@@ -38,4 +38,11 @@ func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, eq
 		equal = tree.Both(same, equal)
 	}
 	return before, equal
+}
+
+// directSQL marks a direct argument within the FILTER that a hypothetical-set aggregate becomes: it is a value of the group, not of a row.
+const directSQL = "( $1 )"
+
+func direct(x tree.Expr) tree.Expr {
+	return &tree.Template{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), SQL: directSQL, Args: []tree.Expr{x}}
 }

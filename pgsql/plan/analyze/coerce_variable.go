@@ -9,7 +9,9 @@ import (
 // variableValue is what a procedural language has for a name: a parameter, or a row of such.
 func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 	if v.Param > 0 {
-		return a.paramRef(v.Param, pos)
+		x := a.paramRef(v.Param, pos)
+		x.Typmod = v.Typmod
+		return x
 	}
 	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true}
 	for i := range v.Fields {

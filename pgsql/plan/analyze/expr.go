@@ -66,7 +66,7 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 	case *ast.ScalarArrayExpr:
 		return a.scalarArray(s, e)
 	case *ast.SubLink:
-		return a.subLink(s, e)
+		return s.shared(e, a.subLink(s, e))
 	case *ast.CaseExpr:
 		return a.caseExpr(s, e)
 	case *ast.CoalesceExpr:
@@ -98,12 +98,20 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 		row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, e.Pos())}
 		for _, x := range a.exprList(s, e.Args) {
 			row.Untyped = append(row.Untyped, x.Type() == types.UnknownOID)
-			row.Args = append(row.Args, a.ResolveUnknown(x))
+			if p, ok := x.(*tree.Param); ok && p.OID == types.UnknownOID {
+				a.Params[p.Num-1].inRow = true // what the row is compared with or converted to may tell
+			} else {
+				x = a.ResolveUnknown(x)
+			}
+			row.Args = append(row.Args, x)
 		}
 		return row
 	case *ast.ArrayExpr:
 		return a.array(s, e)
 	case *ast.IndirectionExpr:
+		if e.Assigned != nil {
+			return a.assignedPart(s, e)
+		}
 		return a.indirection(s, e)
 	case *ast.SetToDefault:
 		a.failf(e.Pos(), pgerr.SyntaxError, "DEFAULT is not allowed in this context")
@@ -316,12 +324,7 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 	if e.Arg != nil {
 		c.Arg = a.ResolveUnknown(a.expr(s, e.Arg))
 	}
-	results := make([]tree.Expr, 0, len(e.Whens)+1)
-	if e.Else != nil {
-		results = append(results, a.expr(s, e.Else))
-	} else {
-		results = append(results, &tree.Const{Base: tree.Typed(types.UnknownOID, -1, -1)})
-	}
+	results := []tree.Expr{&tree.Const{Base: tree.Typed(types.UnknownOID, -1, -1)}}
 	for _, w := range e.Whens {
 		cond := a.expr(s, w.When)
 		if c.Arg != nil {
@@ -332,6 +335,9 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 		then := a.expr(s, w.Then)
 		c.Whens = append(c.Whens, tree.When{When: cond, Then: then})
 		results = append(results, then)
+	}
+	if e.Else != nil {
+		results[0] = a.expr(s, e.Else)
 	}
 	// PostgreSQL puts ELSE first when it chooses the type.
 	c.OID = a.commonType(results, "CASE")

@@ -1,8 +1,6 @@
 package analyze
 
 import (
-	"slices"
-
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -25,10 +23,6 @@ func (a *Analyzer) checkExpressible(q *tree.Query) {
 				a.fail(k.X.Position(), pgerr.Unsupported("ORDER BY an expression over VALUES is not supported"))
 			}
 		}
-	case q.Distinct && q.WithTies:
-		a.fail(-1, pgerr.Unsupported("WITH TIES with DISTINCT is not supported"))
-	case q.Distinct && (tree.ContainsVar(q.Limit) || tree.ContainsVar(q.Offset)):
-		a.fail(-1, pgerr.Unsupported("LIMIT and OFFSET that depend on an outer query are not supported with DISTINCT"))
 	}
 	if tree.SetsLast(q) {
 		a.checkLateSets(q)
@@ -78,17 +72,8 @@ func (a *Analyzer) checkFromItem(item tree.FromItem) {
 		switch r := f.Entry; {
 		case r.Kind == tree.SubqueryEntry && r.Lateral && len(r.Columns) > builtin.RowSetColumnsMax && !tree.Inlined(r):
 			a.fail(-1, pgerr.Unsupported("a LATERAL sub-query of more than %d columns is not supported", builtin.RowSetColumnsMax))
-		case r.Kind == tree.FunctionEntry:
-			a.checkFromFunctions(r)
+		case r.Kind == tree.FunctionEntry && len(r.Function.Calls) > 1 && len(r.Columns) >= builtin.RowSetColumnsMax && tree.Correlated(r):
+			a.fail(-1, pgerr.Unsupported("functions side by side with %d columns or more are not supported", builtin.RowSetColumnsMax))
 		}
-	}
-}
-
-func (a *Analyzer) checkFromFunctions(r *tree.Entry) {
-	if _, ok := tree.SoleSetCall(r); ok || tree.SeveralCorrelated(r) {
-		return
-	}
-	if i := slices.IndexFunc(r.Function.Calls, func(c tree.Expr) bool { return tree.ReadsOwner(c, r.Owner) }); i >= 0 {
-		a.fail(r.Function.Calls[i].Position(), pgerr.Unsupported("this use of functions in FROM or in the select list is not supported"))
 	}
 }

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
@@ -20,7 +21,6 @@ func (a *Analyzer) lateralFunction(s *Scope, r *tree.Entry) {
 		return
 	}
 	if len(r.Function.Calls) != 1 || r.Function.Ordinality || tree.SetReturning(r.Function.Calls[0]) || !tree.ReadsOwner(r.Function.Calls[0], &s.Level) {
-		a.numberParts(r)
 		return
 	}
 	r.Kind, r.Lateral = tree.SubqueryEntry, true
@@ -86,9 +86,6 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		it.hasRel = t.Alias != nil
 		return &tree.FromEntry{Entry: r}, []Item{it}
 	case *ast.RangeFunction:
-		if q := c.jsonRecordQuery(t); q != nil {
-			return c.tableExpr(q)
-		}
 		r := c.rangeFunction(t)
 		if slices.ContainsFunc(r.Columns, isSpread) {
 			return &tree.FromEntry{Entry: r}, []Item{c.spread(r, t.Alias)}
@@ -312,22 +309,19 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 	r.Function = &tree.TableFunction{Ordinality: t.Ordinality}
 	name := ""
 	for _, f := range t.Funcs {
-		calls := c.tableCalls(c.s, f.Call)
 		columns := f.Columns
 		if len(t.Funcs) == 1 && len(columns) == 0 {
 			columns = t.Columns
+		} else if len(t.Columns) > 0 && len(t.Funcs) == 1 {
+			c.failf(t.Columns[0].Pos(), pgerr.SyntaxError, "multiple column definition lists are not allowed for the same function")
+		} else if len(t.Columns) > 0 {
+			c.fail(t.Columns[0].Pos(), pgerr.New(pgerr.SyntaxError, "ROWS FROM() with multiple functions cannot have a column definition list").
+				WithHint("Put a separate column definition list for each function inside ROWS FROM()."))
 		}
-		if len(calls) > 0 {
-			calls[0] = c.recordCall(calls[0], columns)
+		for _, call := range c.tableCalls(c.s, f.Call, columns) {
+			c.addCall(r, call, columnName(f.Call), columns)
 		}
-		for _, call := range calls {
-			r.Function.Calls = append(r.Function.Calls, call)
-			if name == "" {
-				name = columnName(f.Call)
-			}
-			r.Columns = append(r.Columns, tree.CallColumns(call, columnName(f.Call))...)
-			r.Columns[len(r.Columns)-1].Spread = types.IsComposite(call.Type())
-		}
+		name = cmp.Or(name, columnName(f.Call))
 	}
 	c.s.lateral, c.s.clause = saved, clause
 	r.Alias = name
@@ -338,7 +332,6 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 	if t.Ordinality {
 		r.Columns = append(r.Columns, tree.Column{Name: "ordinality", OID: types.Int8OID, Typmod: -1})
 		tree.NameSetColumns(r)
-		c.numberParts(r)
 	}
 	if t.Alias != nil && !slices.ContainsFunc(r.Columns, isSpread) {
 		if len(r.Columns) == 1+b2i(t.Ordinality) && !named {
@@ -349,6 +342,19 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 	return r
 }
 
+// addCall adds a function to an entry, with the columns that it has or that a list defines.
+func (a *Analyzer) addCall(r *tree.Entry, x tree.Expr, name string, columns []ast.ColumnDef) {
+	var defined *tree.Definition
+	if call, _ := x.(*tree.Call); a.checkDefinitions(x, columns) && a.declaredFunction(call) != nil {
+		x = a.recordCall(call, columns)
+	} else if len(columns) > 0 {
+		defined = a.definition(x, columns)
+	}
+	r.Function.Calls, r.Columns = append(r.Function.Calls, x), append(r.Columns, tree.CallColumns(x, name)...)
+	last := &r.Columns[len(r.Columns)-1]
+	last.Spread, last.Defined = types.IsComposite(x.Type()) || defined != nil, defined
+}
+
 func isSpread(c tree.Column) bool { return c.Spread }
 
 // spread is the name of a function in FROM that gives values of a composite type.
@@ -357,8 +363,14 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	for i, c := range r.Columns {
 		x := tree.NewVar(r, i, -1)
 		fields := []tree.Target{{X: x, Name: c.Name}}
+		if c.Defined != nil {
+			x = a.definedFields(x, c.Defined)
+		}
 		if row, _ := a.fields(x); c.Spread {
 			fields = fieldsOf(row)
+		}
+		if len(r.Columns) == 1 {
+			it.whole = x
 		}
 		for _, f := range fields {
 			it.cols, named.Columns = append(it.cols, itemColumn{x: f.X}), append(named.Columns, tree.Column{Name: f.Name})
@@ -368,9 +380,7 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	for i := range it.cols {
 		it.cols[i].name = named.Columns[i].Name
 	}
-	if it.name = named.Alias; len(r.Columns) == 1 {
-		it.whole = tree.NewVar(r, 0, -1)
-	}
+	it.name = named.Alias
 	return it
 }
 
@@ -382,25 +392,29 @@ func b2i(b bool) int {
 }
 
 // tableCalls analyzes the call; unnest of several arrays is one call for each.
-func (a *Analyzer) tableCalls(s *Scope, e ast.Expr) []tree.Expr {
+func (a *Analyzer) tableCalls(s *Scope, e ast.Expr, columns []ast.ColumnDef) []tree.Expr {
 	call, ok := e.(*ast.FuncCall)
 	if !ok {
 		return []tree.Expr{a.expr(s, e)}
 	}
 	if call.Name[len(call.Name)-1] == "unnest" && len(call.Args) > 1 {
+		if len(columns) > 0 {
+			a.fail(columns[0].Pos(), pgerr.New(pgerr.SyntaxError, "UNNEST() with multiple arguments cannot have a column definition list").
+				WithHint("Use separate UNNEST() calls inside ROWS FROM(), and attach a column definition list to each one."))
+		}
 		var out []tree.Expr
 		for _, arg := range call.Args {
 			one := *call
 			one.Args = []ast.Expr{arg}
-			out = append(out, a.tableCall(s, &one))
+			out = append(out, a.tableCall(s, &one, nil))
 		}
 		return out
 	}
-	return []tree.Expr{a.tableCall(s, call)}
+	return []tree.Expr{a.tableCall(s, call, columns)}
 }
 
 // tableCall analyzes one call in FROM without the rewriting of the select list.
-func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall) tree.Expr {
+func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall, columns []ast.ColumnDef) tree.Expr {
 	args, names := a.callArgs(s, e)
 	c, args, cast := a.resolveCall(e, args, names)
 	if cast != nil {
@@ -408,6 +422,11 @@ func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	if c.Fn.Kind == 'a' {
 		a.failf(e.Pos(), pgerr.GroupingError, "aggregate functions are not allowed in functions in FROM")
+	}
+	if !c.Fn.Called() {
+		if x := a.jsonRecordCall(c.Fn.Name, args, columns, e.Pos()); x != nil {
+			return x
+		}
 	}
 	return a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos())
 }
@@ -426,7 +445,7 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 			return f
 		}
 	}
-	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy {
+	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy && s.clause != inDistinctOn && s.clause != inInsertTarget {
 		name := aggregateForbidden(s.clause)
 		if name == "" {
 			name = "this context"
@@ -452,20 +471,7 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	q.SetStart = append(q.SetStart, first)
 	q.Sets.Columns = append(q.Sets.Columns, cols...)
 	tree.NameSetColumns(q.Sets)
-	a.numberParts(q.Sets)
 	return srfRef(q.Sets, rowType, first, len(cols), e.Pos())
-}
-
-// numberParts prepares an entry whose calls are made once for the number of their rows, and again for the rows.
-func (a *Analyzer) numberParts(r *tree.Entry) {
-	if !tree.SeveralCorrelated(r) {
-		return
-	}
-	if at := slices.IndexFunc(r.Function.Calls, tree.IsVolatile); at >= 0 {
-		a.fail(r.Function.Calls[at].Position(), pgerr.Unsupported("a volatile function beside other set-returning functions over columns is not supported").
-			WithHint("Call each in FROM by itself, and join them by WITH ORDINALITY."))
-	}
-	tree.NumberParts(r)
 }
 
 func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {

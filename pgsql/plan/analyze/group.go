@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -9,12 +11,11 @@ import (
 
 // groupBy analyzes GROUP BY.
 func (c *selection) groupBy(sel *ast.SelectStmt) {
+	c.s.hasSets = slices.ContainsFunc(sel.GroupBy, func(e ast.Expr) bool { _, ok := e.(*ast.GroupingSet); return ok })
 	for _, e := range sel.GroupBy {
 		c.q.GroupItems = append(c.q.GroupItems, c.groupItem(e))
 	}
-	if !c.prints && (len(sel.GroupBy) > 0 || c.s.asksSet) {
-		c.spreadGroupingSets(c.q, c.s.asksSet)
-	}
+	c.q.HasAgg = c.q.HasAgg || len(c.q.Group) == 0 && len(sel.GroupBy) > 0 // the empty set
 }
 
 // groupItem analyzes an item of GROUP BY.
@@ -42,9 +43,6 @@ func (c *selection) groupItem(e ast.Expr) tree.GroupItem {
 
 // grouping analyzes GROUPING (…).
 func (a *Analyzer) grouping(s *Scope, e *ast.GroupingFunc) tree.Expr {
-	if msg := aggregateForbidden(s.clause); msg != "" || s.Query == nil {
-		a.failf(e.Pos(), pgerr.GroupingError, "grouping operations are not allowed in %s", msg)
-	}
 	if len(e.Args) > 31 {
 		a.failf(e.Pos(), pgerr.TooManyArguments, "GROUPING must have fewer than 32 arguments")
 	}
@@ -52,6 +50,8 @@ func (a *Analyzer) grouping(s *Scope, e *ast.GroupingFunc) tree.Expr {
 	for _, arg := range e.Args {
 		x.Args = append(x.Args, a.expr(s, arg))
 	}
-	s.asksSet = true
+	owner := ownerOf(s, x.Args)
+	a.placeIn(s, owner, "grouping operations", e.Pos())
+	x.Owner, owner.asksSet = &owner.Level, true
 	return x
 }

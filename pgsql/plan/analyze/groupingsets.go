@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"fmt"
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
@@ -88,6 +89,7 @@ type spreading struct {
 	*Analyzer
 	q       *tree.Query
 	sets    []groupingSet
+	named   []int                // for each of group, the target that it was named by
 	group   []tree.Expr          // what the query would group by with one set
 	rows    [][]tree.Expr        // of the table with the sets
 	calls   []*tree.GroupingCall // in the query, each with a column there
@@ -95,19 +97,32 @@ type spreading struct {
 	columns []tree.Expr // the columns of the table
 }
 
-// spreadGroupingSets has a query group by each of the sets that its GroupItems ask for. asks tells whether
-// there is a GROUPING (…) in it.
-func (a *Analyzer) spreadGroupingSets(q *tree.Query, asks bool) {
-	g := &spreading{Analyzer: a, q: q, group: q.Group, sets: []groupingSet{{}}}
+// inAllSets tells whether each grouping set has the expression of that number.
+func inAllSets(items []tree.GroupItem, key int) bool {
+	return slices.ContainsFunc(items, func(item tree.GroupItem) bool {
+		return !slices.ContainsFunc(setsOf(item), func(set groupingSet) bool { return !slices.Contains(set, key) })
+	})
+}
+
+// spreadGroupingSets has a query group by each of the sets that its GroupItems ask for; with distinct by equal ones only once.
+func (c *selection) spreadGroupingSets(distinct bool) {
+	q := c.q
+	g := &spreading{Analyzer: c.Analyzer, q: q, group: slices.Clone(q.Group), named: c.s.grouped, sets: []groupingSet{{}}}
 	for _, item := range q.GroupItems {
 		g.sets = g.combined(g.sets, setsOf(item))
 	}
+	if distinct {
+		g.sets = distinctSets(g.sets)
+	}
 	if len(g.sets) == 1 {
-		q.HasAgg = q.HasAgg || len(q.GroupItems) > 0 && len(g.sets[0]) == 0
-		if asks {
-			g.eachShown(func(x tree.Expr) tree.Expr { return tree.Rewrite(x, g.withoutSets) })
+		if c.s.asksSet {
+			g.substitute(g.withoutSets)
 		}
 		return
+	}
+	var there tree.Expr
+	if len(q.From) > 0 && slices.ContainsFunc(g.sets, func(set groupingSet) bool { return len(set) == 0 }) {
+		there = g.presence()
 	}
 	g.rows = make([][]tree.Expr, len(g.sets))
 	g.column(types.Int4OID, func(n int, _ groupingSet) int64 { return int64(n) })
@@ -115,16 +130,52 @@ func (a *Analyzer) spreadGroupingSets(q *tree.Query, asks bool) {
 		g.column(types.BoolOID, func(_ int, set groupingSet) int64 { return groupingBit(slices.Contains(set, i)) })
 	}
 	empty := g.column(types.BoolOID, func(_ int, set groupingSet) int64 { return groupingBit(len(set) == 0) })
-	g.eachShown(func(x tree.Expr) tree.Expr { tree.Walk(x, g.findCall); return x })
+	g.walk(g.findCall)
 	from := q.From
 	var own tree.FromItem
-	own, g.columns = a.names.Common.ValuesEntry(q, g.rows)
+	own, g.columns = c.names.Common.ValuesEntry(q, g.rows)
 	q.From = slices.Concat([]tree.FromItem{own}, from)
-	q.Group = g.keys()
-	if slices.ContainsFunc(g.sets, func(set groupingSet) bool { return len(set) == 0 }) {
-		g.keepEmpty(own, from, g.columns[empty])
+	q.Group, q.SingleRow = g.keys(), false
+	g.substitute(g.withSets)
+	g.showKeys()
+	if there != nil {
+		g.keepEmpty(own, from[0], there, g.columns[empty])
 	}
-	g.eachShown(func(x tree.Expr) tree.Expr { return tree.Rewrite(x, g.withSets) })
+}
+
+func distinctSets(sets []groupingSet) (distinct []groupingSet) {
+	seen := map[string]bool{}
+	for _, set := range sets {
+		if key := fmt.Sprint(slices.Compact(slices.Sorted(slices.Values(set)))); !seen[key] {
+			seen[key], distinct = true, append(distinct, set)
+		}
+	}
+	return distinct
+}
+
+// presence returns a column that is NULL in no row of FROM. Unless that is one table, it becomes one sub-query for this.
+func (g *spreading) presence() tree.Expr {
+	if only, ok := g.q.From[0].(*tree.FromEntry); ok && len(g.q.From) == 1 && only.Entry.Plain() {
+		return tree.Presence(only.Entry, -1)
+	}
+	l := g.lower(g.q)
+	s := tree.Substitute(l.variable)
+	s.AfterGrouping(g.q)
+	s.SetCalls(g.q)
+	for i, x := range g.group {
+		g.group[i] = s.In(x)
+	}
+	return tree.Presence(l.rows, -1)
+}
+
+// showKeys has each target that GROUP BY names show its own key: two of them may be the same expression.
+func (g *spreading) showKeys() {
+	for i, target := range g.named {
+		g.q.Targets[target].X = g.q.Group[i]
+	}
+	for i, k := range g.q.Order {
+		g.q.Order[i].X = g.q.Targets[k.Target].X
+	}
 }
 
 func groupingBit(set bool) int64 {
@@ -159,23 +210,22 @@ func (g *spreading) keys() []tree.Expr {
 	return keys
 }
 
-// eachShown changes what the query shows, sorts by and looks at after grouping.
-func (g *spreading) eachShown(change func(tree.Expr) tree.Expr) {
-	for i := range g.q.Targets {
-		g.q.Targets[i].X = change(g.q.Targets[i].X)
+// substitute changes what the query computes after grouping.
+func (g *spreading) substitute(replace func(tree.Expr) tree.Expr) {
+	s := tree.Substitute(replace)
+	if s.AfterGrouping(g.q); !tree.GroupsBySet(g.q) {
+		s.SetCalls(g.q)
 	}
-	for i := range g.q.Order {
-		g.q.Order[i].X = change(g.q.Order[i].X)
+}
+
+// walk is tree.Walk for the same expressions.
+func (g *spreading) walk(visit func(tree.Expr) bool) {
+	for _, x := range g.q.AfterGrouping() {
+		tree.Walk(x, visit)
 	}
-	if g.q.Having != nil {
-		g.q.Having = change(g.q.Having)
-	}
-	for _, w := range g.q.Windows {
-		for i := range w.Partition {
-			w.Partition[i] = change(w.Partition[i])
-		}
-		for i := range w.Order {
-			w.Order[i].X = change(w.Order[i].X)
+	if g.q.Sets != nil {
+		for _, call := range g.q.Sets.Function.Calls {
+			tree.Walk(call, visit)
 		}
 	}
 }
@@ -184,7 +234,7 @@ func (g *spreading) eachShown(change func(tree.Expr) tree.Expr) {
 // last of them the lowest.
 func (g *spreading) findCall(x tree.Expr) bool {
 	call, ok := x.(*tree.GroupingCall)
-	if !ok || g.called(call) >= 0 {
+	if !ok || call.Owner != g.q.Level || g.called(call) >= 0 {
 		return true
 	}
 	args := g.argumentsOf(call)
@@ -216,27 +266,26 @@ func (g *spreading) argumentsOf(call *tree.GroupingCall) []int {
 
 // withoutSets is GROUPING (…) where there is one set.
 func (g *spreading) withoutSets(x tree.Expr) tree.Expr {
-	switch x := x.(type) {
-	case *tree.GroupingCall:
-		g.argumentsOf(x)
+	if call, ok := x.(*tree.GroupingCall); ok && call.Owner == g.q.Level {
+		g.argumentsOf(call)
 		return tree.NewInt(0, types.Int4OID)
-	case *tree.WindowCall:
-		return rewriteWindow(x, g.withoutSets)
 	}
 	return nil
 }
 
 // withSets is what an expression means after grouping: what is not in the set is NULL.
 func (g *spreading) withSets(x tree.Expr) tree.Expr {
-	switch x := x.(type) {
+	switch call := x.(type) {
 	case *tree.GroupingCall:
-		return g.columns[g.at[g.called(x)]]
-	case *tree.WindowCall:
-		return rewriteWindow(x, g.withSets)
-	case *tree.SubLink:
-		if tree.ReadsOwner(x, g.q.Level) {
-			g.fail(x.Position(), pgerr.Unsupported("sub-queries that read columns of a query with grouping sets are not supported"))
+		if call.Owner == g.q.Level {
+			return tree.Unshared(g.columns[g.at[g.called(call)]])
 		}
+	case *tree.Aggregate:
+		if call.Owner == g.q.Level {
+			return g.withDirectSets(call)
+		}
+	case *tree.Const: // it is a key only where GROUP BY names it
+		return x
 	}
 	for i, k := range g.group {
 		if tree.Equal(x, k) {
@@ -246,52 +295,40 @@ func (g *spreading) withSets(x tree.Expr) tree.Expr {
 	return nil
 }
 
-// rewriteWindow is tree.Rewrite for the arguments of a window function, which are computed after
-// grouping.
-func rewriteWindow(x *tree.WindowCall, f func(tree.Expr) tree.Expr) tree.Expr {
-	y := x.Copied()
-	for i := 0; ; i++ {
-		operand := y.Operand(i)
-		if operand == nil {
-			return y
-		}
-		*operand = tree.Rewrite(*operand, f)
+// withDirectSets is withSets for the direct arguments of an aggregate. Its others read the rows as they are.
+func (g *spreading) withDirectSets(x *tree.Aggregate) tree.Expr {
+	call := x.Copied().(*tree.Aggregate)
+	for i, arg := range call.Direct {
+		call.Direct[i] = tree.Rewrite(arg, g.withSets)
 	}
+	call.Filter = tree.Rewrite(call.Filter, func(y tree.Expr) tree.Expr {
+		if t, ok := y.(*tree.Template); ok && t.SQL == directSQL {
+			return tree.Rewrite(t.Args[0], g.withSets)
+		}
+		return nil
+	})
+	return call
 }
 
 // keepEmpty keeps the group of the set (), which is there without any row: the table of the sets
 // is outer joined, and aggregates pass over the row without a match.
-func (g *spreading) keepEmpty(own tree.FromItem, from []tree.FromItem, isEmpty tree.Expr) {
-	if len(from) == 0 {
-		return // there is one row
-	}
-	var there tree.Expr
-	for _, r := range tree.Leaves(from...) {
-		if there == nil && !tree.OuterJoinedEntry(g.q, r) {
-			there = tree.Presence(r, -1)
-		}
-	}
-	if there == nil {
-		g.fail(-1, pgerr.Unsupported("the grouping set () over this FROM clause is not supported"))
-	}
-	right := from[0]
-	for _, next := range from[1:] {
-		right = &tree.Join{Kind: ast.JoinInner, Left: right, Right: next}
-	}
+func (g *spreading) keepEmpty(own, from tree.FromItem, there, isEmpty tree.Expr) {
 	on := g.q.Where
 	if on == nil {
 		on = &tree.Const{Base: tree.TypedBool(-1), Val: types.BoolValue(true)}
 	}
-	g.q.From = []tree.FromItem{&tree.Join{Kind: ast.JoinLeft, Left: own, Right: right, On: on}}
+	g.q.From = []tree.FromItem{&tree.Join{Kind: ast.JoinLeft, Left: own, Right: from, On: on}}
 	matched := &tree.NullTest{Base: tree.TypedBool(-1), X: there, Not: true}
 	g.q.Where = &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or, Args: []tree.Expr{matched, isEmpty}}
-	g.eachShown(func(x tree.Expr) tree.Expr {
-		tree.Walk(x, func(y tree.Expr) bool {
-			if call, ok := y.(*tree.Aggregate); ok && call.Owner == g.q.Level && !tree.Contains(call, func(z tree.Expr) bool { return z == matched }) {
-				call.Filter = tree.Both(matched, call.Filter)
+	done := map[*tree.Aggregate]bool{}
+	g.walk(func(x tree.Expr) bool {
+		if call, ok := x.(*tree.Aggregate); ok && call.Owner == g.q.Level && !done[call] {
+			if done[call] = true; call.Filter == nil {
+				call.Filter = matched
+			} else {
+				call.Filter = tree.Guard(matched, call.Filter)
 			}
-			return true
-		})
-		return x
+		}
+		return true
 	})
 }

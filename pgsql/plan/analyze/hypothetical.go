@@ -43,7 +43,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 		}
 		a.noSets(s, x, "aggregate function")
 		a.placeAggregate(s, x)
-		a.noNested(&tree.Aggregate{Args: args}, x.Owner)
+		a.noNested(args, x.Owner)
 		return x
 	}
 	result := func(oid types.OID, sql string, args ...tree.Expr) tree.Expr {

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
@@ -22,7 +23,7 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 		p.Columns = nil
 		p.Rows = [][]tree.Expr{{}}
 	case s.Query.Values != nil && plainValues(s.Query):
-		m.insertValues(sc, p, s)
+		m.insertValues(sc, p, s, true)
 	default:
 		m.insertSelect(sc, p, s)
 	}
@@ -30,16 +31,13 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	t.need(acl.Insert, p.Given)
 	m.CompleteColumns(p)
 	sc.Items = []Item{t.item}
-	if c := s.OnConflict; c != nil && t.view != nil && (c.Infer != nil || c.DoUpdate) {
-		m.fail(c.Pos(), pgerr.Unsupported("ON CONFLICT with a target is not supported for views"))
-	}
-	p.Conflict = m.onConflict(sc, p, s.OnConflict)
+	p.Conflict = m.onConflict(sc, t, s.OnConflict)
 	sc.Items = []Item{t.item}
 	sc.upserts = p.Conflict != nil && p.Conflict.Update
 	p.Returning = m.returning(sc, s.Returning)
 	g := m.Policies(t.Entry)
 	if sc.upserts {
-		p.Conflict.Checks = m.checked(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()))
+		p.Conflict.Checks = m.checked(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()), t.checks)
 	}
 	p.Checks = m.checked(g.newRows(PolicyInsert, t.reads()), p.Checks)
 	return p
@@ -62,12 +60,13 @@ func (m Modifier) insertColumns(s *ast.InsertStmt, t *written) []*catalog.Column
 	var out []*catalog.Column
 	for i := range s.Columns {
 		named := &s.Columns[i]
-		if len(named.Indirection) > 0 {
-			m.fail(named.Pos(), pgerr.Unsupported("assignment to a part of a column is not supported"))
-		}
 		c := m.column(t, named, "insert into")
-		for _, other := range out {
-			if other == c {
+		for k, other := range out {
+			switch {
+			case other != c || len(named.Indirection) > 0 && len(s.Columns[k].Indirection) > 0:
+			case s.Columns[k].Name != named.Name: // a view shows it twice
+				m.failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
+			default:
 				m.failf(named.Pos(), pgerr.DuplicateColumn, "column \"%s\" specified more than once", c.Name)
 			}
 		}
@@ -76,40 +75,81 @@ func (m Modifier) insertColumns(s *ast.InsertStmt, t *written) []*catalog.Column
 	return out
 }
 
-// insertValues analyzes INSERT … VALUES.
-func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt) {
+// insertValues analyzes INSERT … VALUES. With sets, its only row may have set-returning functions.
+func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt, sets bool) {
 	rows := s.Query.Values
 	outer.Items = nil
 	sc := &Scope{parent: outer, clause: inInsertTarget}
+	if sets && len(rows) == 1 {
+		sc.Query = &tree.Query{Level: &sc.Level}
+	}
+	var columns []*catalog.Column
 	p.Rows = make([][]tree.Expr, len(rows))
 	for i, row := range rows {
+		xs := m.exprsOrDefault(sc, row)
 		if len(row) != len(rows[0]) {
 			m.failf(row[0].Pos(), pgerr.SyntaxError, "VALUES lists must all be the same length")
 		}
-		xs := m.exprsOrDefault(sc, row)
-		m.checkWidth(p, s, len(xs), row, xs)
-		for k, x := range xs {
-			if _, ok := x.(*tree.Default); ok {
-				xs[k] = nil
-				continue
-			}
-			m.checkGenerated(p.Columns[k], s.Override)
-			if s.Override == ast.OverrideUser && p.Columns[k].Identity != 0 {
-				xs[k] = nil
-				continue
-			}
-			xs[k] = m.Assign(x, p.Columns[k], x.Position())
+		m.checkWidth(p, s, xs)
+		columns, p.Rows[i] = m.insertedRow(sc, p.Columns, s, xs)
+	}
+	if p.Columns = columns; sc.Query != nil && sc.Query.Sets != nil {
+		m.selectValues(outer, p, sc.Query)
+	}
+}
+
+// selectValues makes the only row of VALUES the select list of a query.
+func (m Modifier) selectValues(outer *Scope, p *tree.Insert, q *tree.Query) {
+	p.Source = m.NewEntry(outer, tree.SubqueryEntry)
+	p.Source.Query, p.Values, p.Rows = q, p.Rows[0], nil
+	for i, x := range p.Values {
+		if x == nil {
+			p.Values[i] = m.DefaultOf(p.Columns[i])
+		} else {
+			p.Values[i] = lowering{p.Source}.column(x)
 		}
-		p.Rows[i] = xs
 	}
-	if len(rows) > 0 {
-		p.Columns = p.Columns[:len(p.Rows[0])]
+}
+
+// insertedRow converts the values of a row to the columns that are named, of which several may be parts of one. It returns
+// each column once, and its value; nil stands for the default.
+func (m Modifier) insertedRow(sc *Scope, named []*catalog.Column, s *ast.InsertStmt, xs []tree.Expr) (columns []*catalog.Column, row []tree.Expr) {
+	if !slices.ContainsFunc(s.Columns, func(t ast.ResTarget) bool { return len(t.Indirection) > 0 }) {
+		for i, x := range xs {
+			xs[i] = m.insertedValue(named[i], s.Override, x)
+		}
+		return slices.Clip(named[:len(xs)]), xs
 	}
+	for i, c := range named {
+		at := slices.Index(columns, c)
+		if at < 0 {
+			at, columns, row = len(row), append(columns, c), append(row, &tree.Const{Base: tree.Typed(c.Type, c.Typmod, -1)})
+		}
+		if x := xs[i]; len(s.Columns[i].Indirection) > 0 {
+			m.checkGenerated(c, s.Override)
+			row[at] = m.withPart(sc, row[at], &s.Columns[i], x)
+		} else {
+			row[at] = m.insertedValue(c, s.Override, x)
+		}
+	}
+	return columns, row
+}
+
+// insertedValue is what a column stores of a value, nil for its default.
+func (m Modifier) insertedValue(c *catalog.Column, override ast.Override, x tree.Expr) tree.Expr {
+	if _, ok := x.(*tree.Default); ok {
+		return nil
+	}
+	if m.checkGenerated(c, override); override == ast.OverrideUser && c.Identity != 0 {
+		return nil
+	}
+	return m.Assign(x, c, x.Position())
 }
 
 // checkWidth raises 42601 where there are more values than columns or the other
 // way around.
-func (m Modifier) checkWidth(p *tree.Insert, s *ast.InsertStmt, n int, row []ast.Expr, xs []tree.Expr) {
+func (m Modifier) checkWidth(p *tree.Insert, s *ast.InsertStmt, xs []tree.Expr) {
+	n := len(xs)
 	if n > len(p.Columns) {
 		m.failf(xs[len(p.Columns)].Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
 	}
@@ -137,27 +177,27 @@ func (m Modifier) insertSelect(outer *Scope, p *tree.Insert, s *ast.InsertStmt) 
 	outer.Items = nil
 	sub := &Scope{parent: outer, keepUnknown: true}
 	q := m.Query(sub, s.Query)
-	cols := q.Visible()
-	if len(cols) > len(p.Columns) {
-		m.failf(cols[len(p.Columns)].X.Position(), pgerr.SyntaxError, "INSERT has more expressions than target columns")
+	var xs []tree.Expr
+	for _, t := range q.Visible() {
+		xs = append(xs, t.X)
 	}
-	if len(s.Columns) > 0 && len(cols) < len(p.Columns) {
-		m.failf(s.Columns[len(cols)].Pos(), pgerr.SyntaxError, "INSERT has more target columns than expressions")
-	}
-	p.Columns = append([]*catalog.Column{}, p.Columns[:len(cols)]...)
-	for i, t := range cols {
-		if t.X.Type() == types.UnknownOID {
-			t.X = m.Assign(t.X, p.Columns[i], t.X.Position())
-		}
+	m.checkWidth(p, s, xs)
+	for i, t := range q.Visible() {
+		if t.X.Type() != types.UnknownOID {
+			xs[i] = nil
+		} else if len(s.Columns) == 0 || len(s.Columns[i].Indirection) == 0 {
+			t.X, xs[i] = m.Assign(t.X, p.Columns[i], t.X.Position()), nil
+		} // else the part that it goes into gives it a type
 	}
 	p.Source = m.QueryEntry(outer, q)
-	for i, c := range p.Columns {
-		m.checkGenerated(c, s.Override)
-		if s.Override == ast.OverrideUser && c.Identity != 0 {
-			p.Values = append(p.Values, m.DefaultOf(c))
-			continue
+	for i, t := range q.Visible() {
+		xs[i] = cmp.Or(xs[i], tree.NewVar(p.Source, i, t.X.Position()))
+	}
+	p.Columns, p.Values = m.insertedRow(&Scope{parent: outer, clause: inInsertTarget}, p.Columns, s, xs)
+	for i, x := range p.Values {
+		if x == nil {
+			p.Values[i] = m.DefaultOf(p.Columns[i])
 		}
-		p.Values = append(p.Values, m.Assign(tree.NewVar(p.Source, i, cols[i].X.Position()), c, cols[i].X.Position()))
 	}
 }
 
@@ -244,14 +284,14 @@ func (m Modifier) computeGenerated(p *tree.Insert) {
 }
 
 // onConflict analyzes ON CONFLICT.
-func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.Conflict {
+func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conflict {
 	if c == nil {
 		return nil
 	}
 	out := &tree.Conflict{Update: c.DoUpdate}
 	if c.Infer != nil {
-		m.conflictTarget(p.Target.Relation, out, c.Infer)
-		out.Index.Access = p.Target.Access
+		m.conflictTarget(t, out, c.Infer)
+		out.Index.Access = t.Access
 		tree.Named(&tree.Row{Args: out.Keys})
 	} else if c.DoUpdate {
 		m.fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
@@ -261,10 +301,10 @@ func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.
 		return out
 	}
 	m.names.Does(effect.Updates)
-	excluded := m.RelationEntry(s, p.Target.Relation)
-	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, p.Target.Access
-	s.Items = []Item{ItemOf(p.Target), {name: "excluded", Entry: excluded, hasRel: true, hasCols: true}}
-	out.Set = m.assignments(s, tableWritten(p.Target), c.Set)
+	excluded := m.RelationEntry(s, t.Relation)
+	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, t.Access
+	s.Items = []Item{t.item, m.itemOver(t, excluded, "excluded")}
+	out.Set = m.assignments(s, t, c.Set)
 	if c.Where != nil {
 		out.Where = m.CoerceBool(m.ExprIn(s, c.Where, inWhere), "WHERE")
 	}
@@ -272,10 +312,11 @@ func (m Modifier) onConflict(s *Scope, p *tree.Insert, c *ast.OnConflict) *tree.
 }
 
 // conflictTarget finds the unique index that ON CONFLICT infers.
-func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *ast.InferClause) {
-	s := &Scope{}
+func (m Modifier) conflictTarget(t *written, c *tree.Conflict, in *ast.InferClause) {
+	s, rel := &Scope{}, t.Relation
 	c.Index = m.RelationEntry(s, rel)
-	s.Items = []Item{ItemOf(c.Index)}
+	s.Items = []Item{m.itemOver(t, c.Index, t.item.name)}
+	s.Items[0].schema = t.item.schema
 	if in.Constraint != "" {
 		k := rel.Constraint(in.Constraint)
 		if k == nil {
@@ -287,24 +328,26 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 		if !k.OwnsIndex() || rel.IndexByOID(k.Index).Invalid {
 			m.failf(-1, pgerr.WrongObjectType, "constraint in ON CONFLICT clause has no associated index")
 		}
+		s.Items = []Item{ItemOf(c.Index)}
 		c.Arbiter, c.Keys = k.Index, m.IndexKeys(s, c.Index, rel.IndexByOID(k.Index))
 		return
 	}
 	var wanted []tree.Expr
 	for i := range in.Elems {
-		wanted = append(wanted, m.inferElem(s, c.Index, &in.Elems[i]))
+		wanted = append(wanted, m.inferElem(s, &in.Elems[i]))
 	}
 	var where tree.Expr
 	if in.Where != nil {
 		where = m.CoerceBool(m.ExprIn(s, in.Where, InIndexPredicate), "WHERE")
 	}
+	s.Items = []Item{ItemOf(c.Index)}
 	for _, ix := range rel.Indexes {
 		if !ix.Unique || ix.Invalid {
 			continue
 		}
 		var only tree.Expr
 		if ix.Where != "" {
-			if only = m.catalogExprIn(s, ix.Where, InIndexPredicate); !sameKey(only, where) {
+			if only = m.catalogExprIn(s, ix.Where, InIndexPredicate); !implies(where, only) {
 				continue
 			}
 		}
@@ -316,15 +359,27 @@ func (m Modifier) conflictTarget(rel *catalog.Relation, c *tree.Conflict, in *as
 	m.failf(-1, pgerr.InvalidColumnReference, "there is no unique or exclusion constraint matching the ON CONFLICT specification")
 }
 
-func (m Modifier) inferElem(s *Scope, r *tree.Entry, el *ast.IndexElem) tree.Expr {
+func (m Modifier) inferElem(s *Scope, el *ast.IndexElem) tree.Expr {
 	if el.Name == "" {
 		return m.ExprIn(s, el.Expr, InIndex)
 	}
-	c := r.Relation.Column(el.Name)
-	if c == nil {
-		m.failf(el.Pos(), pgerr.UndefinedColumn, "column \"%s\" does not exist", el.Name)
+	return m.ExprIn(s, &ast.ColumnRef{At: el.At, Names: []string{el.Name}}, InIndex)
+}
+
+// implies tells whether the predicate of an index follows from the form of a condition.
+func implies(condition, predicate tree.Expr) bool {
+	if parts := tree.Conjuncts(predicate); len(parts) > 1 {
+		return !slices.ContainsFunc(parts, func(part tree.Expr) bool { return !implies(condition, part) })
 	}
-	return tree.VarOf(r, c.Num)
+	return slices.ContainsFunc(tree.Conjuncts(condition), func(x tree.Expr) bool {
+		if test, ok := predicate.(*tree.NullTest); ok && test.Not {
+			if o, ok := x.(*tree.Op); ok && tree.IsComparison(o.Op) && keysAmong([]tree.Expr{test.X}, []tree.Expr{tree.WithoutImplicit(o.Args[0]), tree.WithoutImplicit(o.Args[1])}) {
+				return true
+			}
+		}
+		or, ok := predicate.(*tree.Bool)
+		return sameKey(x, predicate) || ok && or.Kind == tree.Or && slices.ContainsFunc(or.Args, func(y tree.Expr) bool { return implies(x, y) })
+	})
 }
 
 // IndexKeys returns the keys of an index over an entry of its table.
@@ -347,4 +402,34 @@ func keysAmong(xs, ys []tree.Expr) bool {
 	return !slices.ContainsFunc(xs, func(x tree.Expr) bool {
 		return !slices.ContainsFunc(ys, func(y tree.Expr) bool { return sameKey(x, y) })
 	})
+}
+
+// CopyWhere has the INSERT of a COPY take its row only if that meets a condition, which sees the defaults too.
+func (m Modifier) CopyWhere(p *tree.Insert, where ast.Expr) {
+	m.Steps.DemandRows()
+	s, rel := &Scope{}, p.Target.Relation
+	s.Query = &tree.Query{Level: &s.Level}
+	row := &tree.Query{Level: &tree.Level{}}
+	var columns []*catalog.Column
+	for _, c := range rel.LiveColumns() {
+		x := m.DefaultOf(c)
+		if at := slices.Index(p.Columns, c); at >= 0 {
+			x = p.Rows[0][at]
+		}
+		row.Targets, columns = append(row.Targets, tree.Target{X: x, Name: c.Name}), append(columns, c)
+	}
+	r := m.QueryEntry(s, row)
+	r.Alias = rel.Name
+	s.Items, s.Query.From = []Item{ItemOf(r)}, []tree.FromItem{&tree.FromEntry{Entry: r}}
+	s.Query.Where = m.CoerceBool(m.ExprIn(s, where, inCopyWhere), "WHERE")
+	p.Columns, p.Rows = nil, [][]tree.Expr{nil}
+	for i, c := range columns {
+		if x := tree.NewVar(r, i, -1); c.Generated == 0 {
+			p.Columns, p.Rows[0] = append(p.Columns, c), append(p.Rows[0], x)
+		} else if tree.Contains(s.Query.Where, x.Same) {
+			m.fail(-1, pgerr.New(pgerr.InvalidColumnReference, "generated columns are not supported in COPY FROM WHERE conditions").
+				WithDetail("Column \"%s\" is a generated column.", c.Name))
+		}
+	}
+	m.selectValues(&Scope{}, p, s.Query)
 }

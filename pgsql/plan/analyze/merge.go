@@ -149,7 +149,7 @@ func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
 	if w.Values != nil {
 		s.Query = &ast.SelectStmt{Values: [][]ast.Expr{w.Values}}
 		p.Columns = g.insertColumns(s, tableWritten(g.target))
-		g.insertValues(&Scope{parent: g.scope}, p, s)
+		g.insertValues(&Scope{parent: g.scope}, p, s, false)
 	}
 	p.Given, p.Checks = p.Columns, g.checked(g.Policies(g.target).newRows(PolicyInsert, false))
 	tableWritten(g.target).need(acl.Insert, p.Given)

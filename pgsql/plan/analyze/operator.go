@@ -29,7 +29,11 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 				return a.distinctRows(l, r, name.Is("="), pos)
 			}
 			if l.Written() && r.Written() {
-				return a.compareRows(name, l.Args, r.Args, pos)
+				return a.compareRows(name, asWritten(l), asWritten(r), pos)
+			}
+			at := slices.IndexFunc(l.Args, func(x tree.Expr) bool { return types.Unordered(x.Type()) })
+			if at >= 0 && !l.Whole && (name.Name[0] == '<' || name.Name[0] == '>') && !name.Is("<>") {
+				a.failf(-1, pgerr.UndefinedFunction, "could not identify a comparison function for type %s", a.names.TypeText(l.Args[at].Type()))
 			}
 		}
 	}

@@ -18,8 +18,9 @@ func (a *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
 	if not {
 		x.Kind = tree.And
 	}
-	for i := range l.Args {
-		x.Args = append(x.Args, a.makeDistinct(l.Args[i], r.Args[i], not, pos))
+	left, right := asWritten(l), asWritten(r)
+	for i := range left {
+		x.Args = append(x.Args, a.makeDistinct(left[i], right[i], not, pos))
 	}
 	return x
 }
@@ -103,11 +104,10 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 func (a *Analyzer) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
 	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
 	for _, item := range list {
-		r, ok := item.(*tree.Row)
-		if !ok {
-			a.fail(e.Pos(), pgerr.Unsupported("comparison of a row with a value that is not written as a row is not supported"))
+		if item.Type() == types.UnknownOID && types.IsComposite(row.OID) {
+			item = a.coerceOperand(item, row.OID, e.Pos())
 		}
-		x.Args = append(x.Args, a.compareRows(ast.Operator{Name: "="}, row.Args, r.Args, e.Pos()))
+		x.Args = append(x.Args, a.makeOp(ast.Operator{Name: "="}, row, item, e.Pos()))
 	}
 	var result tree.Expr = x
 	if len(x.Args) == 1 {

@@ -8,8 +8,9 @@ import (
 
 // Param is what is known of $n.
 type Param struct {
-	oid  types.OID
-	uses []*tree.Param
+	oid   types.OID
+	uses  []*tree.Param
+	inRow bool // it is a field of ROW(…), and so text unless a use says otherwise
 }
 
 // declareParams gives the first parameters their types; that of 0 is to be inferred.
@@ -24,7 +25,7 @@ func (a *Analyzer) declareParams(declared []types.OID) {
 }
 
 // paramRef is $n: its type is declared, or unknown until its first use fixes it.
-func (a *Analyzer) paramRef(n, pos int) tree.Expr {
+func (a *Analyzer) paramRef(n, pos int) *tree.Param {
 	if n < 1 || n > paramsMax {
 		a.failf(pos, pgerr.UndefinedParameter, "there is no parameter $%d", n)
 	}
@@ -66,6 +67,9 @@ func (a *Analyzer) ParamTypes() []types.OID {
 	}
 	oids := make([]types.OID, len(a.Params))
 	for i, p := range a.Params {
+		if p.oid == 0 && p.inRow {
+			a.ResolveUnknown(p.uses[0])
+		}
 		if p.oid == 0 {
 			if len(p.uses) == 0 {
 				// PostgreSQL: a parameter that is not used has type unknown only

@@ -34,6 +34,9 @@ const (
 	inUpdateSet
 	inReturning
 	inWindow
+	inRangeOffset
+	inRowsOffset
+	inGroupsOffset
 	inAggregate
 	inFilter
 	inMergeWhen
@@ -46,6 +49,7 @@ const (
 	InTriggerWhen
 	InPartitionKey
 	InPartitionBound
+	inCopyWhere
 )
 
 // Scope is one level of a query: what its names mean.
@@ -61,10 +65,14 @@ type Scope struct {
 	lateral bool // a LATERAL item is being analyzed
 	merge   mergeRule
 
-	upserts     bool              // RETURNING of INSERT … ON CONFLICT DO UPDATE
-	asksSet     bool              // there is a GROUPING (…)
-	keepUnknown bool              // literals of unknown type stay so in the output
-	onLeft      func(*tree.Query) // called after the left side of a set operation: recursive queries
+	upserts     bool                 // RETURNING of INSERT … ON CONFLICT DO UPDATE
+	asksSet     bool                 // there is a GROUPING (…)
+	links       map[string]tree.Expr // its sub-queries by their texts; nil unless it has GROUP BY or DISTINCT
+	hasSets     bool                 // GROUP BY has grouping sets
+	grouped     []int                // for each expression of GROUP BY, the target that it was named by
+	lends       bool                 // an aggregate of this query, or a GROUPING (…), stands in a sub-query
+	keepUnknown bool                 // literals of unknown type stay so in the output
+	onLeft      func(*tree.Query)    // called after the left side of a set operation: recursive queries
 }
 
 // Item is a name in a scope. Exactly one of rte and cols is set: cols is for
@@ -441,6 +449,11 @@ func (a *Analyzer) wholeRowRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 		schema = ref.Names[n-2]
 	}
 	it := a.findItem(s, schema, ref.Names[n-1], ref.Pos())
+	if it == nil && a.names.Options.Variables != nil {
+		if x := a.variable(s, &ast.ColumnRef{At: ref.At, Names: ref.Names}); x != nil && types.IsRow(x.Type()) {
+			return x
+		}
+	}
 	if it == nil {
 		a.missingFrom(s, ref.Names[n-1], ref.Pos())
 	}

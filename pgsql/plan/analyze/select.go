@@ -39,8 +39,14 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 		c.plainSelect(sel)
 	}
 	a.Collator.check(q)
-	a.checkExpressible(q)
 	c.locking(sel)
+	if !a.prints && (s.hasSets || s.asksSet) {
+		c.spreadGroupingSets(sel.GroupDistinct)
+	}
+	if !a.prints && s.lends {
+		a.lowerGroups(q)
+	}
+	a.checkExpressible(q)
 	return q
 }
 
@@ -48,6 +54,9 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 func (c *selection) plainSelect(sel *ast.SelectStmt) {
 	c.from(sel.From)
 	c.s.clause = inSelect
+	if len(sel.GroupBy) > 0 || sel.Distinct {
+		c.s.links = map[string]tree.Expr{}
+	}
 	c.windowClause(sel)
 	c.q.Targets = c.targetList(c.s, sel.Targets)
 	if sel.Where != nil {
@@ -151,7 +160,7 @@ func (a *Analyzer) expandStar(s *Scope, ref *ast.ColumnRef) []tree.Target {
 	name := ref.Names[len(ref.Names)-1]
 	it := a.findItem(s, schema, name, ref.Pos())
 	if it == nil && a.names.Options.Variables != nil {
-		if row, ok := a.variable(s, ref).(*tree.Row); ok {
+		if row, ok := a.variableRow(s, ref); ok {
 			return fieldsOf(row)
 		}
 	}
@@ -228,7 +237,11 @@ func (c *selection) limits(sel *ast.SelectStmt) {
 }
 
 func (a *Analyzer) limitExpr(s *Scope, e ast.Expr, c Clause, name string) tree.Expr {
-	x := a.coerceSpecific(a.ExprIn(s, e, c), types.Int8OID, name)
+	return a.withoutVariables(s, a.coerceSpecific(a.ExprIn(s, e, c), types.Int8OID, name), name)
+}
+
+// withoutVariables returns the argument of a clause that may not read the rows of its query.
+func (a *Analyzer) withoutVariables(s *Scope, x tree.Expr, name string) tree.Expr {
 	tree.Walk(x, func(v tree.Expr) bool {
 		if v, ok := v.(*tree.Var); ok && v.Entry.Owner == &s.Level {
 			a.failf(v.Pos, pgerr.InvalidColumnReference, "argument of %s must not contain variables", name)

@@ -33,9 +33,6 @@ func (c *selection) setOperation(sel *ast.SelectStmt) {
 			WithHint("Add the expression/function to every SELECT, or move the UNION into a FROM clause."))
 	}
 	c.limits(sel)
-	if c.q.WithTies {
-		c.fail(-1, pgerr.Unsupported("WITH TIES over a set operation is not supported"))
-	}
 	c.s.Items = nil
 }
 

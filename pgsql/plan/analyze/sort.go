@@ -144,32 +144,24 @@ func (c *selection) distinctOn(sel *ast.SelectStmt) {
 
 // groupKey returns the number of an expression among those that the query groups by.
 func (c *selection) groupKey(e ast.Expr) int {
-	i := c.sortTarget(e, "GROUP BY", inGroupBy, false)
-	x := c.ResolveUnknown(c.q.Targets[i].X)
-	c.q.Targets[i].X = x
-	tree.Walk(x, func(y tree.Expr) bool {
-		switch y := y.(type) {
-		case *tree.Aggregate:
-			if y.Owner == &c.s.Level {
-				c.failf(y.Pos, pgerr.GroupingError, "aggregate functions are not allowed in GROUP BY")
-			}
-		case *tree.WindowCall:
-			c.failf(y.Pos, pgerr.WindowingError, "window functions are not allowed in GROUP BY")
-		}
-		return true
-	})
-	c.comparable(x)
-	if !slices.Contains(c.q.Group, x) && !c.prints && !c.q.Targets[i].Junk && slices.ContainsFunc(c.q.Group, func(g tree.Expr) bool { return tree.Equal(g, x) }) {
-		// Another output column has the same value. A grouping set may have one of them without the other.
-		x = &tree.Cast{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), X: x, Implicit: true}
-		c.q.Targets[i].X = x
+	target := c.sortTarget(e, "GROUP BY", inGroupBy, false)
+	x := c.ResolveUnknown(c.q.Targets[target].X)
+	c.q.Targets[target].X = x
+	if call := aggregateOf(x, &c.s.Level); call != nil && tree.IsAggregate(call) {
+		c.failf(call.Position(), pgerr.GroupingError, "aggregate functions are not allowed in GROUP BY")
+	} else if call != nil {
+		c.failf(call.Position(), pgerr.GroupingError, "grouping operations are not allowed in GROUP BY")
 	}
+	if w := windowWithin([]tree.Expr{x}); w != nil {
+		c.failf(w.Position(), pgerr.WindowingError, "window functions are not allowed in GROUP BY")
+	}
+	c.comparable(x)
 	for i, g := range c.q.Group {
-		if tree.Equal(g, x) {
+		if tree.Equal(g, x) && (!c.s.hasSets || c.s.grouped[i] == target) {
 			return i
 		}
 	}
-	c.q.Group = append(c.q.Group, x)
+	c.q.Group, c.s.grouped = append(c.q.Group, x), append(c.s.grouped, target)
 	return len(c.q.Group) - 1
 }
 
@@ -202,6 +194,8 @@ type groupCheck struct {
 	a *Analyzer
 	s *Scope
 	q *tree.Query
+
+	subqueries int // around the expression that is checked
 }
 
 func (g *groupCheck) check(x tree.Expr) {
@@ -213,7 +207,20 @@ func (g *groupCheck) check(x tree.Expr) {
 		}
 		switch e := e.(type) {
 		case *tree.Aggregate:
+			for _, direct := range e.Direct {
+				g.check(direct)
+			}
 			return e.Owner != &g.s.Level
+		case *tree.GroupingCall:
+			return e.Owner != &g.s.Level
+		case *tree.SubLink:
+			g.subqueries++
+			tree.WalkQuery(e.Query, func(y tree.Expr) bool { g.check(y); return false })
+			g.subqueries--
+			for _, test := range e.Tests {
+				g.check(test)
+			}
+			return false
 		case *tree.Var:
 			if e.Entry == g.q.Sets && !tree.GroupsBySet(g.q) {
 				return true // computed after the groups are made
@@ -234,6 +241,9 @@ func (g *groupCheck) fail(v *tree.Var) {
 	if v.Entry.Alias == "" {
 		name = v.Entry.Columns[v.Col].Name
 	}
+	if g.subqueries > 0 {
+		g.a.failf(v.Pos, pgerr.GroupingError, "subquery uses ungrouped column \"%s\" from outer query", name)
+	}
 	g.a.failf(v.Pos, pgerr.GroupingError, "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function", name)
 }
 
@@ -249,8 +259,8 @@ func (g *groupCheck) dependent(v *tree.Var) bool {
 	}
 	for _, num := range pk.Columns {
 		found := false
-		for _, k := range g.q.Group {
-			if c, ok := k.(*tree.Var); ok && c.Entry == v.Entry && c.Entry.Columns[c.Col].Num == num {
+		for i, k := range g.q.Group {
+			if c, ok := k.(*tree.Var); ok && c.Entry == v.Entry && c.Entry.Columns[c.Col].Num == num && inAllSets(g.q.GroupItems, i) {
 				found = true
 			}
 		}

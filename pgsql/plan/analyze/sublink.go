@@ -17,6 +17,19 @@ func (a *Analyzer) subquery(s *Scope, sel *ast.SelectStmt, ctes []*tree.CTE) *tr
 	return a.Query(sub, sel)
 }
 
+// shared returns the sub-query that was written in the same way before, where GROUP BY or DISTINCT has to know that, else x.
+func (s *Scope) shared(e *ast.SubLink, x tree.Expr) tree.Expr {
+	after := s.clause == inSelect || s.clause == inHaving || s.clause == inOrderBy || s.clause == inGroupBy || s.clause == inDistinctOn
+	if s.links == nil || !after || tree.IsVolatile(x) {
+		return x
+	}
+	text := ast.String(e)
+	if s.links[text] == nil {
+		s.links[text] = x
+	}
+	return s.links[text]
+}
+
 func (a *Analyzer) subLink(s *Scope, e *ast.SubLink) tree.Expr {
 	if s.clause >= InDefault { // what a table declares
 		a.failf(e.Pos(), pgerr.FeatureNotSupported, "cannot use subquery in %s", strings.TrimSuffix(aggregateForbidden(s.clause), "s"))
@@ -60,8 +73,8 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 		left = a.exprList(s, row.Args)
 	} else {
 		left = []tree.Expr{a.expr(s, e.Test)}
-		if row, ok := left[0].(*tree.Row); ok && row.Written() {
-			left = row.Args
+		if row, ok := left[0].(*tree.Row); ok && !row.Whole && row.Column == nil {
+			left = asWritten(row)
 		}
 	}
 	q := a.subquery(s, e.Query, nil)
@@ -209,15 +222,20 @@ func (a *Analyzer) indirection(s *Scope, e *ast.IndirectionExpr) tree.Expr {
 		case ast.StarStep:
 			a.failf(e.Pos(), pgerr.SyntaxError, "row expansion via \"*\" is not supported here")
 		default:
-			n := i
-			for n < len(e.Steps) && (e.Steps[n].Kind == ast.IndexStep || e.Steps[n].Kind == ast.SliceStep) {
-				n++
-			}
+			n := i + subscriptSteps(e.Steps[i:])
 			x = a.subscript(s, x, e.Steps[i:n], e.Pos())
 			i = n
 		}
 	}
 	return x
+}
+
+// subscriptSteps counts the subscripts that a path begins with.
+func subscriptSteps(path []ast.Indirection) (n int) {
+	for n < len(path) && (path[n].Kind == ast.IndexStep || path[n].Kind == ast.SliceStep) {
+		n++
+	}
+	return n
 }
 
 // field selects a named field of a row.
@@ -256,6 +274,9 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 	if t := types.ByOID(container); t != nil && t.Category == 'G' && t.Elem != 0 && len(steps) == 1 && steps[0].Kind == ast.IndexStep {
 		args := []tree.Expr{x, a.subscriptIndex(s, steps[0].Upper), tree.NewInt(int64(types.ByOID(t.Elem).Len), types.Int4OID)}
 		return &tree.Template{Base: tree.Typed(t.Elem, -1, pos), SQL: "shape_part($*)", Args: args}
+	}
+	if t := types.ByOID(container); t != nil && t.Elem != 0 && t.Len > 0 && steps[0].Kind == ast.SliceStep {
+		a.failf(-1, pgerr.FeatureNotSupported, "slices of fixed-length arrays not implemented")
 	}
 	if elem == 0 || typeconv.Category(container) != 'A' {
 		a.failf(pos, pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", a.names.TypeText(container))

@@ -1,12 +1,13 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -67,21 +68,23 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 	var out []tree.Assignment
 	saved := s.clause
 	s.clause = inUpdateSet
-	multi := map[ast.Expr]*multiSource{}
+	multi, whole := map[ast.Expr]*multiSource{}, map[*catalog.Column]bool{}
 	for i := range list {
 		t := &list[i]
 		c := m.column(written, t, "update")
 		written.need(acl.Update, []*catalog.Column{c})
-		if len(t.Indirection) > 0 {
-			out = m.assignPart(s, r, t, c, m.assignedValue(s, t, multi), out)
-			continue
-		}
-		for _, other := range out {
-			if other.Column == c {
-				m.failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
-			}
+		earlier := slices.IndexFunc(out, func(other tree.Assignment) bool { return other.Column == c })
+		if earlier >= 0 && (whole[c] || len(t.Indirection) == 0) {
+			m.failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
 		}
 		x := m.assignedValue(s, t, multi)
+		if whole[c] = len(t.Indirection) == 0; !whole[c] {
+			if m.checkUpdatable(c); earlier < 0 {
+				earlier, out = len(out), append(out, tree.Assignment{Column: c, X: tree.Named(tree.VarOf(r, c.Num))})
+			}
+			out[earlier].X = m.withPart(s, out[earlier].X, t, x)
+			continue
+		}
 		if _, ok := x.(*tree.Default); ok {
 			if c.Generated != 0 {
 				continue
@@ -98,56 +101,6 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 	}
 	s.clause = saved
 	return m.regenerate(r, rel, out)
-}
-
-// assignPart analyzes SET column[i] = value: the column's array with that element
-// changed. Several of them for one column follow each other.
-func (m Modifier) assignPart(s *Scope, r *tree.Entry, t *ast.ResTarget, c *catalog.Column, x tree.Expr, out []tree.Assignment) []tree.Assignment {
-	m.checkUpdatable(c)
-	old, at := tree.Named(tree.VarOf(r, c.Num)), -1
-	for i := range out {
-		if out[i].Column == c {
-			old, at = out[i].X, i
-		}
-	}
-	y := m.elementSet(s, old, t, c, x)
-	if at >= 0 {
-		out[at].X = y
-		return out
-	}
-	return append(out, tree.Assignment{Column: c, X: y})
-}
-
-// elementSet is old with the element that t names changed to x.
-func (m Modifier) elementSet(s *Scope, old tree.Expr, t *ast.ResTarget, c *catalog.Column, x tree.Expr) tree.Expr {
-	if t.Indirection[0].Kind == ast.FieldStep {
-		return m.withField(old, c.Name, t.Indirection, x, t.Pos())
-	}
-	elem := types.ElemOf(c.Type)
-	if c.Type == types.JSONBOID {
-		m.fail(t.Pos(), pgerr.Unsupported("assignment to a part of a jsonb column is not supported: use jsonb_set"))
-	}
-	if typeconv.Category(c.Type) == 'G' {
-		m.fail(t.Pos(), pgerr.Unsupported("assignment to a part of a geometric value is not supported").WithHint("Assign the whole, as in point(1, p[1])."))
-	}
-	if elem == 0 || typeconv.Category(c.Type) != 'A' {
-		m.failf(t.Pos(), pgerr.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", m.names.TypeText(c.Type))
-	}
-	var indexes []tree.Expr
-	for _, step := range t.Indirection {
-		if step.Kind != ast.IndexStep {
-			m.fail(t.Pos(), pgerr.Unsupported("assignment to a slice or field of a column is not supported"))
-		}
-		indexes = append(indexes, m.subscriptIndex(s, step.Upper))
-	}
-	y, ok := m.CoerceTo(x, elem, c.Typmod, typeconv.Assignment, x.Position())
-	if !ok {
-		m.fail(x.Position(), pgerr.New(pgerr.DatatypeMismatch, "subscripted assignment to \"%s\" requires type %s but expression is of type %s",
-			c.Name, m.names.TypeText(elem), m.names.TypeText(x.Type())).
-			WithHint("You will need to rewrite or cast the expression."))
-	}
-	args := append([]tree.Expr{old, y}, indexes...)
-	return &tree.Template{Base: tree.Typed(c.Type, c.Typmod, t.Pos()), SQL: "array_set($*)", Args: args}
 }
 
 func (m Modifier) checkUpdatable(c *catalog.Column) {

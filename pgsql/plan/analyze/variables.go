@@ -37,6 +37,15 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	return a.variableValue(v, ref.Pos())
 }
 
+// variableRow is the variable in name.*, where its fields are wanted.
+func (a *Analyzer) variableRow(s *Scope, ref *ast.ColumnRef) (*tree.Row, bool) {
+	x := a.variable(s, ref)
+	if x == nil {
+		return nil, false
+	}
+	return a.fields(x)
+}
+
 // numbered is $n in a function: one of its arguments, where these are variables.
 func (a *Analyzer) numbered(p *ast.ParamRef) tree.Expr {
 	if x := a.variable(nil, &ast.ColumnRef{At: p.At, Names: []string{"$" + strconv.Itoa(p.Number)}}); x != nil {

@@ -87,20 +87,12 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 		var of []itemColumn
 		var also tree.Expr
 		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', checks)
-		inner = func(x tree.Expr) tree.Expr {
-			if x == nil {
-				return nil
+		inner = tree.Substitute(func(y tree.Expr) tree.Expr {
+			if v, ok := y.(*tree.Var); ok && v.Entry == below {
+				return of[v.Col].x
 			}
-			return tree.Rewrite(x, func(y tree.Expr) tree.Expr {
-				if v, ok := y.(*tree.Var); ok && v.Entry == below {
-					return of[v.Col].x
-				}
-				if link, ok := y.(*tree.SubLink); ok && tree.Reads(link, below) {
-					m.fail(-1, pgerr.Unsupported("cannot %s view \"%s\": a sub-query of it reads another view", verb, view.Name))
-				}
-				return nil
-			})
-		}
+			return nil
+		}).In
 		shown = tree.Behind(also, inner(shown))
 	}
 	if q.Where != nil && (checked || view.View.Check != 0) {
@@ -110,6 +102,37 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 		columns = append(columns, itemColumn{r.Columns[i].Name, inner(t.X)})
 	}
 	return table, columns, shown
+}
+
+// itemOver is what a statement changes, under a name, with the rows of another entry of its table.
+func (m Modifier) itemOver(t *written, r *tree.Entry, name string) Item {
+	it := Item{name: name, Entry: r, hasCols: true, hasRel: true}
+	if t.view == nil || t.Relation.Kind == catalog.KindView {
+		return it
+	}
+	columns, table := m.viewColumns(t.view)
+	other := tree.Substitute(func(x tree.Expr) tree.Expr {
+		if v, ok := x.(*tree.Var); ok && v.Entry == table {
+			if c := table.Columns[v.Col]; c.Hidden {
+				return tree.HiddenVar(r, c.Physical, c.OID)
+			}
+			return tree.NewVar(r, v.Col, v.Pos)
+		}
+		return nil
+	})
+	it.Entry, it.access = nil, t.item.access
+	for _, c := range columns {
+		it.cols = append(it.cols, itemColumn{c.name, other.In(c.x)})
+	}
+	return it
+}
+
+// viewColumns analyzes a view that can be written to. It returns its columns, over a new entry of its table.
+func (a *Analyzer) viewColumns(view *catalog.Relation) (columns []itemColumn, table *tree.Entry) {
+	s := &Scope{}
+	c := &selection{a, s, &tree.Query{Level: &s.Level}}
+	table, columns, _ = Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))
+	return columns, table
 }
 
 // column finds a column that INSERT or UPDATE names.
@@ -167,9 +190,7 @@ func (m Modifier) columns(t *written, given int) []*catalog.Column {
 
 // WritableColumns tells which columns of a view can be written to, nil where the view cannot.
 func (a *Analyzer) WritableColumns(view *catalog.Relation) []bool {
-	s := &Scope{}
-	c := &selection{a, s, &tree.Query{Level: &s.Level}}
-	_, columns, _ := Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))
+	columns, _ := a.viewColumns(view)
 	writable := make([]bool, len(columns))
 	for i := range columns {
 		c, _ := tableColumn(columns[i].x)

@@ -1,6 +1,7 @@
 package emit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -133,15 +134,18 @@ func (e *emitter) window(x *tree.WindowCall) {
 	if e.hoisted.write(e, x) {
 		return
 	}
-	n := len(x.Args)
-	if (x.Fn.Name == "ntile" || x.Fn.Name == "nth_value") && tree.IsNull(x.Args[n-1]) {
+	args, framed := filtered(shown(x.Fn.Name, x.Args), x.Filter), x.Win.Computed && x.ReadsFrame()
+	switch {
+	case framed:
+		e.framing(x, args)
+	case (x.Fn.Name == "ntile" || x.Fn.Name == "nth_value") && tree.IsNull(args[len(args)-1]):
 		e.s("first_value(NULL)")
-	} else if x.Fn.Kind == 'w' {
-		e.expand(x.Fn.OverSQL, x.Args, x.OID, false, false)
-	} else {
-		e.aggregateTemplate(x.Fn.OverSQL, x.Fn, x.Args, x.OID, x.Star, false, nil)
+	case x.Fn.Kind == 'w':
+		e.expand(x.Fn.OverSQL, args, x.OID, false, false)
+	default:
+		e.aggregateTemplate(x.Fn.OverSQL, x.Fn, args, x.OID, x.Star, false, nil)
+		e.filter(x.Filter)
 	}
-	e.filter(x.Filter)
 	e.s(" OVER (")
 	if len(x.Win.Partition) > 0 {
 		e.s("PARTITION BY ")
@@ -154,7 +158,52 @@ func (e *emitter) window(x *tree.WindowCall) {
 		e.s(" ORDER BY ")
 		e.keys(x.Win.Order)
 	}
-	e.frame(x.Win)
+	if framed {
+		e.s(" ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING")
+	} else if !x.Win.Computed {
+		e.frame(x.Win)
+	}
+	e.s(")")
+}
+
+// filtered keeps the arguments of a window function from the rows that FILTER leaves out: SQLite computes them for all.
+func filtered(args []tree.Expr, filter tree.Expr) []tree.Expr {
+	if filter == nil || tree.IsVolatile(filter) {
+		return args
+	}
+	args = slices.Clone(args)
+	for i, x := range args {
+		if _, blanks := x.(filled); !blanks && !tree.Harmless(x) {
+			args[i] = tree.Guard(filter, x)
+		}
+	}
+	return args
+}
+
+// framing writes the call of a window function whose frame builtin.Framing finds.
+func (e *emitter) framing(x *tree.WindowCall, args []tree.Expr) {
+	w := x.Win
+	name, template := x.Fn.Framed()
+	f := builtin.Frame{Function: name, Mode: w.Frame.Mode, Start: w.Frame.Start.Kind, End: w.Frame.End.Kind, Exclude: w.Frame.Exclude}
+	var key tree.Expr = &tree.Const{}
+	if f.Mode == ast.FrameRange {
+		key, f.Desc, f.NullsFirst = w.Order[0].X, w.Order[0].Desc, w.Order[0].NullsFirst
+	} else if f.Mode == ast.FrameGroups || f.Exclude != ast.ExcludeNoOthers {
+		keys := &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1)}
+		for _, k := range w.Order {
+			keys.Args = append(keys.Args, k.X)
+		}
+		key = keys
+	}
+	f.Key = key.Type()
+	or := func(x, other tree.Expr) tree.Expr { return cmp.Or(x, other) }
+	e.s(builtin.Framing, "(")
+	e.list([]tree.Expr{
+		&tree.Const{Val: types.TextValue(f.Description())}, or(w.Start, &tree.Const{}), or(w.End, &tree.Const{}), key, or(x.Filter, tree.NewInt(1, types.BoolOID)),
+	})
+	if template != "" {
+		e.expand(", "+template, args, x.OID, false, false)
+	}
 	e.s(")")
 }
 

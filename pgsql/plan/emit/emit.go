@@ -239,11 +239,6 @@ func (e *emitter) column(r *tree.Entry, col int) {
 	case r.Lateral && tree.Inlined(r):
 		e.lateralColumn(r, col)
 		return
-	case r.Columns[col].Part > 0:
-		e.alias(r)
-		e.s("p")
-		e.int(r.Columns[col].Part)
-		e.s(".")
 	default:
 		e.alias(r)
 		e.s(".")

@@ -147,8 +147,13 @@ func (e *emitter) call(x *tree.Call) {
 		e.inlineCall(x)
 		return
 	}
+	args := shown(x.Fn.Name, x.Args)
+	if e.common.Configures && x.Fn.Name == "current_setting" && e.anchor != nil { // SQLite computes a call with constants only once
+		args = slices.Clone(args)
+		args[0] = &tree.Template{SQL: "iif($2 IS NULL, $1, $1)", Args: []tree.Expr{args[0], e.anchor}}
+	}
 	e.s("(")
-	e.expand(x.Fn.SQL, shown(x.Fn.Name, x.Args), x.OID, x.Variadic, false)
+	e.expand(x.Fn.SQL, args, x.OID, x.Variadic, false)
 	e.s(")")
 }
 
@@ -536,40 +541,7 @@ func (e *emitter) subscript(x *tree.Subscript) {
 		e.s(")")
 		return
 	}
-	e.s("array_slice(")
-	e.expr(x.X)
-	e.s(", ")
-	e.int(sliceMask(x))
-	for i := range x.Upper {
-		e.s(", ")
-		e.optional(x.Lower[i])
-		e.s(", ")
-		e.optional(x.Upper[i])
-	}
-	e.s(")")
-}
-
-// sliceMask tells which bounds of a slice are left out: bit 2i the lower and bit
-// 2i+1 the upper one of dimension i.
-func sliceMask(x *tree.Subscript) int {
-	mask := 0
-	for i := range x.Upper {
-		if x.Lower[i] == nil {
-			mask |= 1 << (2 * i)
-		}
-		if x.Upper[i] == nil {
-			mask |= 2 << (2 * i)
-		}
-	}
-	return mask
-}
-
-func (e *emitter) optional(x tree.Expr) {
-	if x == nil {
-		e.s("0")
-		return
-	}
-	e.expr(x)
+	e.expand("array_slice($*)", append([]tree.Expr{x.X}, x.SliceBounds()...), x.OID, false, false)
 }
 
 // likePrefix adds to LIKE with a constant pattern the range that its prefix

@@ -18,6 +18,10 @@ func (e *emitter) function(r *tree.Entry) {
 		e.alias(r)
 		return
 	}
+	if tree.Correlated(r) {
+		e.sideBySide(r)
+		return
+	}
 	e.functions(r)
 }
 
@@ -59,16 +63,7 @@ func (e *emitter) functions(r *tree.Entry) {
 		if i > 0 {
 			e.s(" FULL JOIN ")
 		}
-		if f, ok := tree.SetCall(c); ok {
-			e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
-		} else {
-			e.s("(SELECT ")
-			if tree.IsVolatile(c) {
-				e.s("DISTINCT ") // else SQLite calls it once for each use of the column, or never
-			}
-			e.expr(c)
-			e.s(" AS value, 1 AS rowid)")
-		}
+		e.callRows(c)
 		e.s(" AS f")
 		e.int(i)
 		for k := range i {
@@ -92,6 +87,20 @@ func (e *emitter) functions(r *tree.Entry) {
 	}
 	e.s(") AS ")
 	e.alias(r)
+}
+
+// callRows writes a call as a table with a rowid.
+func (e *emitter) callRows(c tree.Expr) {
+	if f, ok := tree.SetCall(c); ok {
+		e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
+		return
+	}
+	e.s("(SELECT ")
+	if tree.IsVolatile(c) {
+		e.s("DISTINCT ") // else SQLite calls it once for each use of the column, or never
+	}
+	e.expr(c)
+	e.s(" AS value, 1 AS rowid)")
 }
 
 func callColumnNames(c tree.Expr) []string {

@@ -1,8 +1,10 @@
 package emit
 
 import (
+	"slices"
+	"strconv"
+
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 func (e *emitter) lateralLeaf(r *tree.Entry) {
@@ -38,35 +40,56 @@ func (e *emitter) lateralColumn(r *tree.Entry, col int) {
 	e.expr(r.Query.Output(col).X)
 }
 
-// sideBySide writes several correlated functions in step.
+// sideBySide writes functions that read columns of the query. The rows of all get their numbers, and those
+// with the same number become one.
 func (e *emitter) sideBySide(r *tree.Entry) {
-	series := implemented("generate_series", types.Int4OID, types.Int4OID)
-	most := &rawExpr{Base: tree.Typed(types.Int4OID, -1, -1), write: func(e *emitter) {
-		e.s("max(")
-		for i, c := range r.Function.Calls {
-			e.comma(i)
-			f, _ := tree.SetCall(c)
-			e.s("(SELECT count(*) FROM ")
-			e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
-			e.s(")")
-		}
-		e.s(")")
-	}}
-	e.expand(series.SQL, []tree.Expr{tree.NewInt(1, types.Int4OID), most}, types.Int4OID, false, false)
-	e.s(" AS ")
-	e.alias(r)
+	var of []int // for each column, the number of its call
+	var names []string
 	for i, c := range r.Function.Calls {
-		f, _ := tree.SetCall(c)
-		e.s(" LEFT JOIN ")
-		e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
-		for _, part := range []string{" AS r", " ON r"} {
-			e.s(part)
-			e.int(r.ID)
-			e.s("p")
-			e.int(i + 1)
+		for _, name := range callColumnNames(c) {
+			of, names = append(of, i), append(names, name)
 		}
-		e.s(".rowid = ")
-		e.alias(r)
-		e.s(".", series.Columns[0])
 	}
+	e.s("row_set((SELECT row_list(")
+	for k := range names {
+		e.s("m", strconv.Itoa(k+1), ", ")
+	}
+	e.s("n) FROM (SELECT n")
+	for k := range names {
+		e.s(", max(m", strconv.Itoa(k+1), ") AS m", strconv.Itoa(k+1))
+	}
+	e.s(" FROM (")
+	for i, c := range r.Function.Calls {
+		if i > 0 {
+			e.s(" UNION ALL ")
+		}
+		// A function that reads nothing of the query is called once for all its rows.
+		once, own := tree.IsVolatile(c) && !tree.ContainsVar(c), slices.Index(of, i)
+		e.s("SELECT f.rowid AS n")
+		for k, name := range names {
+			if e.s(", "); of[k] == i && once {
+				e.s("f.m", strconv.Itoa(k-own+1))
+			} else if of[k] == i {
+				e.s("f.")
+				e.name(name)
+			} else {
+				e.s("NULL")
+			}
+			e.s(" AS m", strconv.Itoa(k+1))
+		}
+		if e.s(" FROM "); once {
+			e.s("row_set((SELECT row_list(")
+			for k, name := range callColumnNames(c) {
+				e.comma(k)
+				e.name(name)
+			}
+			e.s(") FROM ")
+		}
+		if e.callRows(c); once {
+			e.s("))")
+		}
+		e.s(" AS f")
+	}
+	e.s(") GROUP BY n ORDER BY n))) AS ")
+	e.alias(r)
 }

@@ -42,7 +42,9 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash {
 		q = e.hoist(q, windows)
 	}
-	if (len(q.On) > 0 || q.WithTies) && volatileKeys(q) {
+	// These number their rows by a window function, which cannot have all keys, nor stand beside all clauses.
+	numbered := len(q.On) > 0 || q.WithTies || tree.ContainsVar(q.Limit) || tree.ContainsVar(q.Offset)
+	if numbered && (volatileKeys(q) || q.HasWindow || q.Distinct || q.Op != ast.SetOpNone || q.Values != nil) {
 		q = e.keysFirst(q)
 	}
 	switch {
@@ -188,21 +190,13 @@ func (e *emitter) fromClause(q *tree.Query) {
 		} else {
 			e.comma(i)
 		}
-		if ok && tree.SeveralCorrelated(leaf.Entry) {
-			e.sideBySide(leaf.Entry)
-			continue
-		}
 		e.fromItem(item, i > 0 && reorders(item))
 	}
 	if q.Sets != nil {
 		if len(q.From) > 0 {
 			e.s(" JOIN ")
 		}
-		if tree.SeveralCorrelated(q.Sets) {
-			e.sideBySide(q.Sets)
-		} else {
-			e.leaf(q.Sets)
-		}
+		e.leaf(q.Sets)
 	}
 }
 

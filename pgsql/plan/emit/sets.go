@@ -35,9 +35,6 @@ func (e *emitter) splitSets(q *tree.Query) *tree.Query {
 		s.sets.Function.Calls = append(s.sets.Function.Calls, &f)
 	}
 	tree.NameSetColumns(s.sets)
-	if tree.SeveralCorrelated(s.sets) {
-		tree.NumberParts(s.sets)
-	}
 	for _, t := range q.Targets {
 		t.X = s.above(t.X)
 		above.Targets = append(above.Targets, t)

@@ -3,6 +3,7 @@ package lookup
 import (
 	"errors"
 	"fmt"
+	"runtime/debug"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -28,12 +29,19 @@ func Recover(err *error) {
 		*err = r
 	case error:
 		if !errors.Is(r, catalog.ErrNeedsOIDs) {
-			r = pgerr.New(pgerr.InternalError, "plan: %v", r)
+			r = internal(r.Error())
 		}
 		*err = r
 	default:
-		*err = pgerr.New(pgerr.InternalError, "plan: %s", fmt.Sprint(r))
+		*err = internal(fmt.Sprint(r))
 	}
+}
+
+// internal is the error for a fault of the planner, which has panicked.
+func internal(what string) error {
+	e := pgerr.New(pgerr.InternalError, "plan: %s", what)
+	e.Cause = string(debug.Stack())
+	return e
 }
 
 // Fail raises err with the position of the byte offset pos.

@@ -10,10 +10,11 @@ import (
 type Common struct {
 	Interrupts
 	Advice
-	Leakproof bool     // the statement is: its conditions need not be kept from hidden rows
-	Entries   []*Entry // by their numbers, from 1
-	Top       *Query   // what the statement reads, or nil
-	Params    int      // $1 to $n
+	Leakproof  bool     // the statement is: its conditions need not be kept from hidden rows
+	Configures bool     // it calls set_config, so a setting is no constant to it
+	Entries    []*Entry // by their numbers, from 1
+	Top        *Query   // what the statement reads, or nil
+	Params     int      // $1 to $n
 	// InnerLocks are those of the sub-queries that have been written so far.
 	InnerLocks []RowLock
 	Binding    Binding   // of the part of the statement that is being written, nil where it has no parts

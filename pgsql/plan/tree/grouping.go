@@ -27,7 +27,8 @@ type GroupItem struct {
 // GroupingCall is GROUPING (…). In a query that runs something else is in its place.
 type GroupingCall struct {
 	Base
-	Args []Expr
+	Args  []Expr
+	Owner *Level
 }
 
 // Operand implements Expr.

@@ -353,7 +353,7 @@ func (x *Aggregate) Same(other Expr) bool {
 }
 
 func (x *WindowCall) Operand(i int) *Expr {
-	return nth{i: i}.list(x.Args).one(&x.Filter).list(x.Win.Partition).keys(x.Win.Order).at
+	return nth{i: i}.list(x.Args).one(&x.Filter).list(x.Win.Partition).keys(x.Win.Order).one(&x.Win.Start).one(&x.Win.End).at
 }
 
 func (x *WindowCall) Copied() Expr {

@@ -114,8 +114,7 @@ func ReadsOwner(x Expr, l *Level) bool {
 //     they are used, and in FROM stands (SELECT 1);
 //   - any other: a scalar sub-query, which may be correlated, makes one value of its
 //     rows (row_list), and a table-valued function gives them back (row_set);
-//   - several set-returning functions side by side over columns of the query:
-//     a series of row numbers, to which each function is left-joined.
+//   - several functions side by side over columns of the query: in the same way.
 
 // Inlined tells whether the columns of a LATERAL sub-query become expressions.
 func Inlined(r *Entry) bool {
@@ -129,38 +128,9 @@ func Inlined(r *Entry) bool {
 	return !VolatileQuery(q)
 }
 
-// SeveralCorrelated tells whether an entry is several set-returning functions of which one
-// reads columns of the query, or of one around it.
-func SeveralCorrelated(r *Entry) bool {
-	if r.Kind != FunctionEntry || len(r.Function.Calls) < 2 {
-		return false
-	}
-	reads := false
-	for _, c := range r.Function.Calls {
-		if !SetReturning(c) {
-			return false
-		}
-		reads = reads || ReadsOwner(c, r.Owner) || ContainsVar(c) && !HasQuery(c)
-	}
-	return reads
-}
-
-// NumberParts gives the columns of correlated functions the alias of their own
-// function.
-func NumberParts(r *Entry) {
-	col := 0
-	for i, c := range r.Function.Calls {
-		f, _ := SetCall(c)
-		for _, name := range f.Fn.Columns {
-			if col < len(r.Columns) {
-				r.Columns[col].Physical, r.Columns[col].Part = name, i+1
-				col++
-			}
-		}
-	}
-	for ; col < len(r.Columns); col++ {
-		r.Columns[col].Physical = "value" // the row number
-	}
+// Correlated tells whether an entry of functions reads columns of the query, or of one around it.
+func Correlated(r *Entry) bool {
+	return slices.ContainsFunc(r.Function.Calls, func(c Expr) bool { return ReadsOwner(c, r.Owner) || ContainsVar(c) && !HasQuery(c) })
 }
 
 // VolatileQuery tells whether a query calls a volatile function: it must then

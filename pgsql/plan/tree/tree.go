@@ -1,6 +1,8 @@
 package tree
 
 import (
+	"strings"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -246,7 +248,7 @@ type Row struct {
 
 // Written tells whether the row is ROW(…): such rows are compared field by field with
 // the operators of the fields, other rows by those of type record.
-func (r *Row) Written() bool { return !r.Whole && r.Column == nil }
+func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == types.RecordOID }
 
 // FieldSelect is a field of a value of a composite type.
 type FieldSelect struct {
@@ -277,6 +279,22 @@ type Subscript struct {
 	Upper []Expr
 }
 
+// SliceBounds returns the bounds of a slice as SQLite's functions take them: a mask, and both of each dimension. Bit 2i
+// of the mask tells that the lower one of dimension i is left out, and bit 2i+1 the upper one.
+func (x *Subscript) SliceBounds() []Expr {
+	bounds, mask := []Expr{nil}, int64(0)
+	for i := range x.Upper {
+		for side, bound := range []Expr{x.Lower[i], x.Upper[i]} {
+			if bound == nil {
+				bound, mask = NewInt(0, types.Int4OID), mask|1<<(2*i+side)
+			}
+			bounds = append(bounds, bound)
+		}
+	}
+	bounds[0] = NewInt(mask, types.Int4OID)
+	return bounds
+}
+
 // Aggregate is an aggregate call.
 type Aggregate struct {
 	Base
@@ -300,6 +318,11 @@ type WindowCall struct {
 	Win    *Window
 }
 
+// ReadsFrame tells whether the frame matters to the function.
+func (x *WindowCall) ReadsFrame() bool {
+	return x.Fn.Kind != 'w' || strings.HasSuffix(x.Fn.Name, "_value")
+}
+
 // Window is a window definition after names are resolved.
 type Window struct {
 	Name      string
@@ -308,6 +331,7 @@ type Window struct {
 	Frame     *ast.WindowFrame
 	Start     Expr
 	End       Expr
+	Computed  bool // SQLite cannot find the frame: builtin.Framing does
 }
 
 // Collate is x COLLATE name.
@@ -523,13 +547,19 @@ type Column struct {
 	Physical string
 	Relation uint32 // relation and column it comes from, for RowDescription
 	Num      int16
-	Part     int      // of several correlated functions: the number of its own
 	Fields   []int    // of a row: the hidden columns with its fields
 	Names    []string // of those
 	Hidden   bool
-	Spread   bool      // of a function in FROM: the query sees its fields as columns
-	Presence bool      // never NULL in a row of the entry
-	Domain   types.OID // that the column has, 0 for none: OID is the type that it is over
+	Spread   bool        // of a function in FROM: the query sees its fields as columns
+	Defined  *Definition // of such a column of type record: what these are
+	Presence bool        // never NULL in a row of the entry
+	Domain   types.OID   // that the column has, 0 for none: OID is the type that it is over
+}
+
+// Definition is a column definition list.
+type Definition struct {
+	Columns []Column
+	Checked *Row // has these as its fields, where the function may give others; else nil
 }
 
 // TableFunction is a function in FROM.

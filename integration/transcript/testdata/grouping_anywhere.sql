@@ -1,0 +1,38 @@
+CREATE SCHEMA tr_grouping_anywhere;
+SET search_path TO tr_grouping_anywhere;
+CREATE TABLE t (id int PRIMARY KEY, a int, b text, c char(5));
+INSERT INTO t SELECT k, k % 3, 'b' || k % 2, 'c' FROM generate_series(1, 6) k;
+SELECT a, b, sum(v), count(*) FROM (VALUES (1, 'x', 1), (1, 'y', 2), (NULL, NULL, NULL)) s(a, b, v) GROUP BY ROLLUP (a, b) ORDER BY 1, 2, grouping(a, b);
+SELECT x, count(*) FROM unnest(ARRAY[1, 1, 2]) x GROUP BY ROLLUP (x) ORDER BY 1;
+SELECT x, count(*) FROM unnest('{}'::int[]) x GROUP BY CUBE (x);
+SELECT a, count(*) FROM (SELECT a FROM t UNION SELECT 7) s GROUP BY ROLLUP (a) ORDER BY 1;
+SELECT a, count(*), count(u.id) FROM t FULL JOIN (SELECT id, id AS a FROM t) u USING (a) GROUP BY ROLLUP (a) ORDER BY 1;
+SELECT a, (SELECT count(*) FROM t u WHERE u.a = t.a), (SELECT grouping(a)) FROM t GROUP BY ROLLUP (a) ORDER BY 1;
+SELECT DISTINCT ON (a) a, b FROM t GROUP BY CUBE (a, b) ORDER BY a, b;
+SELECT a, b FROM t WHERE id = 1 GROUP BY DISTINCT ROLLUP (a, b), ROLLUP (a) ORDER BY 1, 2;
+SELECT a AS a1, a AS a2 FROM t WHERE a = 1 GROUP BY a1, ROLLUP (a2) ORDER BY 2;
+SELECT id, a FROM t GROUP BY ROLLUP (id);
+SELECT (SELECT count(*) FROM t GROUP BY GROUPING SETS ((), ()));
+CREATE TABLE big AS SELECT k AS id, k % 7 AS a FROM generate_series(1, 3000) k;
+ANALYZE big, t;
+SELECT t.b, count(*), count(z.id) FROM t LEFT JOIN (big x LEFT JOIN big z ON z.id = x.id * 2) ON x.a = t.a GROUP BY ROLLUP (t.b) ORDER BY 1;
+-- Aggregates of an outer query.
+SELECT (SELECT max(t.a)) FROM t;
+SELECT b, (SELECT count(*) FROM t u WHERE u.id < max(t.id)), rank() OVER (ORDER BY sum(id)) FROM t GROUP BY b ORDER BY 1;
+SELECT a FROM t GROUP BY a HAVING EXISTS (SELECT FROM t u WHERE u.id = sum(t.id)) ORDER BY 1;
+SELECT b, (SELECT sum(u.id + min(t.id)) FROM t u), (SELECT array_agg(x) FROM unnest(array_agg(t.id ORDER BY t.id)) x WHERE x > 2) FROM t GROUP BY ROLLUP (b) ORDER BY 1;
+SELECT id, (SELECT max(t.a)) FROM t;
+SELECT b, (SELECT t.a) FROM t GROUP BY b;
+SELECT FROM t WHERE (SELECT max(t.a)) > 0;
+SELECT FROM t, LATERAL (SELECT max(t.a)) s;
+SELECT sum((SELECT max(t.a))) FROM t;
+SELECT sum((SELECT row_number() OVER () FROM t u WHERE u.id = t.id)) FROM t;
+SELECT to_json((SELECT max(c) FROM t));
+-- A sub-query that is written twice is the same; ties beside other clauses.
+SELECT (SELECT max(u.id) FROM t u WHERE u.a = t.a), count(*) FROM t GROUP BY (SELECT max(u.id) FROM t u WHERE u.a = t.a) ORDER BY 1;
+SELECT a, count(*) OVER (ORDER BY a) FROM t ORDER BY 2 FETCH FIRST 1 ROW WITH TIES;
+SELECT * FROM (SELECT DISTINCT a, b FROM t ORDER BY a FETCH FIRST 1 ROW WITH TIES) s ORDER BY b;
+SELECT a FROM t UNION ALL SELECT 0 ORDER BY 1 FETCH FIRST 1 ROW WITH TIES;
+VALUES (2), (1), (1) ORDER BY 1 FETCH FIRST 1 ROW WITH TIES;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_grouping_anywhere CASCADE;
