@@ -40,6 +40,7 @@ func (c *conn) extended(kind byte, body []byte) error {
 		return c.fatal(e)
 	}
 	c.reply.Error(e)
+	c.reply.flush() // a client that is sending the rows of COPY has no Sync in sight
 	c.skipToSync = true
 	return c.ended()
 }

@@ -185,6 +185,8 @@ func (e *echo) Deliver(r *Reply) error {
 	}
 }
 
+func (e *echo) Internal(*pgerr.Error) {}
+
 // IdleLimit is a minute after a statement "idle", not within a batch.
 func (e *echo) IdleLimit(ready bool) (time.Duration, *pgerr.Error) {
 	if e.idle && ready {

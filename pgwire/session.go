@@ -46,6 +46,8 @@ type Session interface {
 	// TxStatus is the indicator of ReadyForQuery: 'I' idle, 'T' in a block,
 	// 'E' in a failed block.
 	TxStatus() byte
+	// Internal logs an error with the SQLSTATE XX000 that the client is told.
+	Internal(e *pgerr.Error)
 	// IdleLimit is how long the session may wait for the client's next message
 	// in its present state, and the error that ends it then; 0 is for ever. ready
 	// tells that the client was told ReadyForQuery: it is not amid a batch.

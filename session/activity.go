@@ -39,6 +39,7 @@ const queryBytesMax = 1023
 
 // begins notes that the session runs a statement.
 func (s *Session) begins(sql string) {
+	s.text = sql
 	if len(sql) > queryBytesMax {
 		cut := queryBytesMax
 		for cut > 0 && !utf8.RuneStart(sql[cut]) {
@@ -190,4 +191,11 @@ func addressValue(host string) types.Value {
 		return types.Value{}
 	}
 	return v
+}
+
+// forgetText lets go of a long statement that has ended.
+func (s *Session) forgetText() {
+	if len(s.text) > longText {
+		s.text = strings.Clone(s.text[:longText])
+	}
 }

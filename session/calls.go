@@ -319,9 +319,18 @@ func (h *functionHost) check(p *portal) error {
 			actual[i] = typeconv.Over(oid, types.Int4OID)
 		}
 	}
-	_, err := plpgsql.Compile(plpgsql.SignatureOf(p.Plan.NewCatalog, f, name, actual), f.Body, h)
+	compiled, err := plpgsql.Compile(plpgsql.SignatureOf(p.Plan.NewCatalog, f, name, actual), f.Body, h)
 	if err != nil {
 		return inText(err, p.Plan.Text, f.Body)
+	}
+	for _, found := range compiled.Shadowing {
+		switch e := pgerr.From(inText(found, p.Plan.Text, f.Body)); {
+		case h.PLpgSQL().Errors&settings.ShadowedVariables != 0:
+			return e
+		case h.PLpgSQL().Warnings&settings.ShadowedVariables != 0:
+			e.Severity = "WARNING"
+			h.Notice(e)
+		}
 	}
 	return nil
 }

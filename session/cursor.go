@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/txn"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
@@ -20,19 +21,20 @@ import (
 
 // cursor is a query that computes its rows as they are fetched. It keeps them, so that it scrolls.
 type cursor struct {
-	plan   *plans.Plan
-	sql    string
-	made   int64     // when, in microseconds since 2000-01-01
-	rows   *rowStore // that were computed, with the columns of tables after their own
-	keep   int64     // how many bytes of these it keeps before the row that is wanted
-	at     int64     // 0 before the first row, the number of all plus 1 after the last
-	tables tracked
-	tx     *txn.Transaction
-	hold   bool
-	scroll bool
-	binary bool
-	open   bool // the transaction that declared it is in progress
-	level  int  // how many savepoints that had then
+	plan    *plans.Plan
+	sql     string
+	made    int64     // when, in microseconds since 2000-01-01
+	rows    *rowStore // that were computed, with the columns of tables after their own
+	keep    int64     // how many bytes of these it keeps before the row that is wanted
+	at      int64     // 0 before the first row, the number of all plus 1 after the last
+	tables  tracked
+	tx      *txn.Transaction
+	hold    bool
+	scroll  bool
+	binary  bool
+	formats []int16 // that Bind has asked for, if it was a portal
+	open    bool    // the transaction that declared it is in progress
+	level   int     // how many savepoints that had then
 
 	rest    txn.Rows // the rows that are not computed yet, or nil
 	failure error    // what came in the place of the next row
@@ -173,18 +175,9 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	if tx := s.client.Tx(); tx != nil {
 		tx.Queried()
 	}
-	var tables tracked
-	query.Plan, tables = s.track(ctx, query.Plan)
-	if err := s.client.Query(ctx, &query.Portal); err != nil {
+	tables, err := s.startCursor(ctx, query)
+	if err != nil {
 		return err
-	}
-	if tables != nil { // a name may have come to mean another table while the query waited
-		now, _ := s.trackable(query.Plan)
-		if len(now) != len(tables) {
-			query.Close()
-			return txn.ErrPlanChanged()
-		}
-		tables = now
 	}
 	c := &cursor{
 		tables: tables, tx: s.client.Tx(),
@@ -200,6 +193,54 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	}
 	s.cursors[name] = c
 	return nil
+}
+
+// startCursor gives the portal of a cursor its rows, unless it has them. It returns the tables whose rows CURRENT OF may name.
+func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracked, err error) {
+	switch {
+	case query.Rows != nil:
+		return nil, nil
+	case !isQuery(query.Plan): // a write with RETURNING, EXPLAIN or SHOW
+		_, err := s.run(ctx, query, math.MaxInt64, false, s.calls.reply)
+		return nil, err
+	}
+	query.Plan, tables = s.track(ctx, query.Plan)
+	if err := s.client.Query(ctx, &query.Portal); err != nil || tables == nil {
+		return nil, err
+	}
+	now, _ := s.trackable(query.Plan) // a name may have come to mean another table while the query waited
+	if len(now) != len(tables) {
+		query.Close()
+		return nil, txn.ErrPlanChanged()
+	}
+	return now, nil
+}
+
+// cursor returns the one of a name. A portal of Bind becomes one when a statement names it.
+func (s *Session) cursor(ctx context.Context, name string) (*cursor, error) {
+	p := s.portals[name]
+	switch {
+	case s.cursors[name] != nil:
+		return s.cursors[name], nil
+	case p == nil:
+		return nil, pgerr.New(pgerr.InvalidCursorName, "cursor %q does not exist", name)
+	case p.Plan == nil || p.Plan.Result == nil || p.failed || p.running:
+		return nil, errCannotRun(name)
+	case p.finished:
+		p.Rows = txn.NewValueRows(raftlog.Rows{})
+	}
+	needTransaction(s.client) // with which the cursor ends
+	p.running = true
+	err := s.openCursor(ctx, name, p, p.Plan.Text, ast.CursorNoScroll)
+	if delete(s.portals, name); err != nil {
+		return nil, err
+	}
+	s.cursors[name].formats = p.formats
+	return s.cursors[name], nil
+}
+
+func errCannotRun(portal string) error {
+	return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", portal)
 }
 
 // keptBytes is cursor.keep.
@@ -294,10 +335,12 @@ func (s *Session) closeCursor(t *ast.ClosePortalStmt, r *pgwire.Reply) error {
 		r.CommandComplete("CLOSE CURSOR ALL")
 		return nil
 	}
-	if s.cursors[t.Name] == nil {
+	if p := s.portals[t.Name]; p != nil && p.running {
+		return pgerr.New(pgerr.InvalidCursorState, "cannot drop active portal %q", t.Name)
+	} else if p == nil && s.cursors[t.Name] == nil {
 		return pgerr.New(pgerr.InvalidCursorName, "cursor %q does not exist", t.Name)
 	}
-	s.cursors.close(t.Name)
+	s.ClosePortal(t.Name)
 	r.CommandComplete("CLOSE CURSOR")
 	return nil
 }

@@ -15,9 +15,9 @@ import (
 // fetch runs FETCH and MOVE.
 // https://www.postgresql.org/docs/15/sql-fetch.html
 func (s *Session) fetch(ctx context.Context, p *portal, t *ast.FetchStmt, r *pgwire.Reply) (done bool, err error) {
-	c := s.cursors[t.Cursor]
-	if c == nil {
-		return true, pgerr.New(pgerr.InvalidCursorName, "cursor %q does not exist", t.Cursor)
+	c, err := s.cursor(ctx, t.Cursor)
+	if err != nil {
+		return true, err
 	}
 	passed, err := c.move(ctx, *t)
 	if s.warn(r); err != nil {
@@ -76,7 +76,7 @@ func errOnlyForward() *pgerr.Error {
 // move changes the position of the cursor.
 func (c *cursor) move(ctx context.Context, t ast.FetchStmt) (span, error) {
 	if c.running {
-		return span{}, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", t.Cursor)
+		return span{}, errCannotRun(t.Cursor)
 	}
 	if t.Direction == ast.FetchBackward {
 		t.Direction, t.Count = ast.FetchForward, -max(t.Count, -ast.FetchAll)
@@ -144,7 +144,7 @@ func (c *cursor) jump(to int64) span {
 // portal gives the cursor to the extended protocol, whose messages may name
 // cursors as well as portals. Its rows go on where the cursor stands.
 func (c *cursor) portal() *portal {
-	return &portal{Portal: txn.Portal{Plan: c.plan, Rows: &cursorRows{cursor: c}}, started: true}
+	return &portal{Portal: txn.Portal{Plan: c.plan, Rows: &cursorRows{cursor: c}}, formats: c.formats, started: true}
 }
 
 // cursorRows are the rows of a cursor from its position on.

@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
@@ -37,6 +38,9 @@ func (h *functionHost) Options() parse.Options {
 		Interrupted:      func() error { return context.Cause(h.ctx) },
 	}
 }
+
+// PLpgSQL implements plpgsql.Types.
+func (h *functionHost) PLpgSQL() *settings.PLpgSQL { return &h.client.Settings().PLpgSQL }
 
 // Type implements plpgsql.Types.
 func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, err error) {
@@ -323,6 +327,9 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	if context.Cause(ctx) != nil { // the whole statement ends
 		return err
 	}
+	if pgerr.Code(err) == pgerr.InternalError { // a handler may keep it from the client, and so from the log
+		h.Internal(pgerr.From(err))
+	}
 	h.cursors.dropFragile()
 	if failure := tx.RollbackTo(ctx, name); failure != nil {
 		return failure
@@ -377,7 +384,14 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 	if err != nil {
 		return "", err
 	}
-	if !isQuery(p.Plan) {
+	if t, ok := p.Plan.Raw.Stmt.(*ast.ExecuteStmt); ok {
+		prepared, err := h.executed(ctx, p, t)
+		if err != nil {
+			return "", err
+		}
+		p = cmp.Or(prepared, p)
+	}
+	if p.Plan.Result == nil {
 		return "", pgerr.New(pgerr.InvalidCursorDefinition, "cannot open %s query as cursor", p.Plan.Command())
 	}
 	return name, h.openCursor(ctx, name, p, st.Text, options)
@@ -385,9 +399,9 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 
 // Fetch implements plpgsql.Host.
 func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
-	c := h.cursors[how.Cursor]
-	if c == nil {
-		return nil, pgerr.New(pgerr.InvalidCursorName, "cursor \"%s\" does not exist", how.Cursor)
+	c, err := h.cursor(h.ctx, how.Cursor)
+	if err != nil {
+		return nil, err
 	}
 	passed, err := c.move(h.ctx, *how)
 	result := &plpgsql.Result{Fields: fieldsOf(c.plan), Count: passed.count}

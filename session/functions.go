@@ -47,6 +47,8 @@ func (f *functions) Fact(name string) types.Value {
 		return types.IntValue(raftlog.Microseconds(f.manager.started))
 	case "notification_queue_usage":
 		return types.FloatValue(f.manager.QueueUsage(f.client.Running(), f.db))
+	case "query":
+		return types.TextValue(f.text)
 	case "client_addr":
 		return addressValue(host)
 	case "client_port":

@@ -90,7 +90,10 @@ func (s *Session) tokensOf(p *plans.Plan) (string, []parse.Token) {
 
 // redacted is the beginning of a statement without its strings, which may be passwords, and without comments.
 func (s *Session) redacted(p *plans.Plan) string {
-	text, tokens := s.tokensOf(p)
+	return cmp.Or(redact(s.tokensOf(p)), p.Command())
+}
+
+func redact(text string, tokens []parse.Token) string {
 	var b []byte
 	for i, t := range tokens {
 		if i > 0 && tokens[i-1].End < t.Start {
@@ -102,8 +105,15 @@ func (s *Session) redacted(p *plans.Plan) string {
 			b = append(b, text[t.Start:t.End]...)
 		}
 	}
-	return cmp.Or(strings.ToValidUTF8(string(b[:min(len(b), queryBytesMax)]), ""), p.Command())
+	return strings.ToValidUTF8(string(b[:min(len(b), queryBytesMax)]), "")
 }
 
 // Redacted implements txn.Host.
 func (h *host) Redacted(p *plans.Plan) string { return (*Session)(h).redacted(p) }
+
+// Internal implements pgwire.Session.
+func (s *Session) Internal(e *pgerr.Error) {
+	text := s.text[:min(len(s.text), longText)]
+	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
+	s.logger().Error("internal error", "error", e.Message, "statement", redact(text, tokens), "cause", e.Cause)
+}

@@ -13,6 +13,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
+	"polyreme/txn/resultset"
 )
 
 // portal is a txn.Portal as the protocol sees it.
@@ -23,7 +24,10 @@ type portal struct {
 	plain     bool      // it is of a simple query: the columns are sent with the rows
 
 	started  bool
+	level    int // how many savepoints there were at Bind
 	finished bool
+	failed   bool
+	running  bool      // Execute is at work on it
 	tracked  time.Time // since when pg_stat_statements waits for its end, or zero
 }
 
@@ -53,6 +57,7 @@ func (p *portal) keepPlan() {
 
 // Bind implements pgwire.Session.
 func (s *Session) Bind(ctx context.Context, m *pgproto3.Bind, r *pgwire.Reply) error {
+	s.timeBatch()
 	if err := s.bind(ctx, m); err != nil {
 		return s.failBatch(ctx, err)
 	}
@@ -109,7 +114,28 @@ func (s *Session) setPortal(name string, p *portal) {
 	if old := s.portals[name]; old != nil {
 		old.Close()
 	}
+	if tx := s.client.Tx(); tx != nil {
+		p.level = tx.Savepoints()
+	}
 	s.portals[name] = p
+}
+
+// dropFragilePortals ends those whose query is still reading the workspace, which a rollback is about to change.
+func (s *Session) dropFragilePortals() {
+	for name, p := range s.portals { // in any order: each for itself
+		if q, ok := p.Rows.(*resultset.Query); ok && !p.finished && !p.failed && q.InWorkspace() {
+			s.ClosePortal(name)
+		}
+	}
+}
+
+// dropPortalsAfter ends those that were bound after the first savepoints of the block.
+func (s *Session) dropPortalsAfter(savepoints int) {
+	for name, p := range s.portals { // in any order: each for itself
+		if p.level > savepoints {
+			s.ClosePortal(name)
+		}
+	}
 }
 
 // bindParams decodes the parameter values into storage form.
@@ -213,12 +239,22 @@ func (s *Session) Execute(ctx context.Context, name string, rowsMax uint32, last
 		if p.statement != nil {
 			s.begins(p.statement.sql)
 		}
-		limited, done := s.client.Limit(ctx)
+		limited, done := s.client.LimitSince(ctx, s.timeBatch())
 		if rows, ok := p.Rows.(*cursorRows); ok {
-			rows.ctx, err = limited, s.client.Refusal(p.Plan.Raw.Stmt)
+			rows.ctx = limited
 		}
-		if err == nil {
+		if p.started && p.Plan != nil {
+			err = s.client.Refusal(p.Plan.Raw.Stmt)
+		}
+		if err == nil && (p.failed || p.finished && p.Plan.Result == nil) {
+			err = errCannotRun(name)
+		} else if err == nil {
+			p.running = true
 			err = txn.Failure(limited, s.execute(limited, p, int64(rowsMax), last, r))
+			p.running, p.failed = false, err != nil
+		}
+		if p.finished || err != nil {
+			s.batchBegan = time.Time{}
 		}
 		done()
 	}
@@ -235,9 +271,6 @@ func (s *Session) execute(ctx context.Context, p *portal, rowsMax int64, last bo
 		return nil
 	}
 	if p.finished {
-		if p.Plan.Result == nil {
-			return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "portal cannot be run anymore")
-		}
 		s.complete(p, 0, r)
 		return nil
 	}

@@ -35,6 +35,7 @@ func (s *Session) Parse(ctx context.Context, name, sql string, params []uint32, 
 		return s.failBatch(ctx, err)
 	}
 	s.begins(sql)
+	s.timeBatch()
 	planning, done := s.limitPlanning(ctx, sql)
 	defer done()
 	if err := s.parse(planning, name, sql, params); err != nil {

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"slices"
+	"time"
 
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -186,6 +187,8 @@ func (s *Session) complete(p *portal, n int64, r *pgwire.Reply) {
 func (s *Session) Sync(ctx context.Context, r *pgwire.Reply) error {
 	defer s.report(r)
 	defer s.client.Idle()
+	defer s.forgetText()
+	s.batchBegan = time.Time{}
 	switch tx := s.client.Tx(); {
 	case tx == nil:
 		s.dropPortals()

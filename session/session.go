@@ -32,6 +32,9 @@ type Session struct {
 	portals    map[string]*portal
 	cursors    cursors
 
+	text       string    // what the client has sent last; a long one only while it runs
+	batchBegan time.Time // timeBatch; zero between statements
+
 	calls    calls
 	activity activity
 	copying  atomic.Pointer[copyProgress] // nil outside of COPY

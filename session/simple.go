@@ -2,6 +2,9 @@ package session
 
 import (
 	"context"
+	"slices"
+	"strings"
+	"time"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -17,8 +20,10 @@ import (
 func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error {
 	defer s.report(r)
 	defer s.client.Idle()
+	defer s.forgetText()
 	sql, err := decodeText(s.client.Settings().Encoding, sql)
 	s.begins(sql)
+	s.batchBegan = time.Time{}
 	delete(s.statements, "") // a simple query ends the unnamed statement and portal
 	s.ClosePortal("")
 	if err == nil {
@@ -122,8 +127,15 @@ func (s *Session) runSimple(ctx context.Context, planned *plans.Plan, params []t
 	if err == nil && !done {
 		s.describe(p, r)
 		err = s.sendRows(ctx, p, 0, r)
+	} else if err != nil && p.Plan != nil && isQuery(p.Plan) && !precedesRows(pgerr.Code(txn.Failure(ctx, err))) {
+		s.describe(p, r) // it has failed at its first row
 	}
 	return txn.Failure(ctx, err)
+}
+
+// precedesRows tells whether an error is of those that keep a query from starting: of its names, privileges, locks or transaction.
+func precedesRows(code string) bool {
+	return slices.ContainsFunc([]string{"0A", "25", "3F", "40", "42", "55", "57"}, func(class string) bool { return strings.HasPrefix(code, class) })
 }
 
 func isTransactionControl(stmt ast.Stmt) bool {

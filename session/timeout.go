@@ -42,3 +42,12 @@ func (s *Session) idleLimit(ready bool) (time.Duration, *pgerr.Error) {
 	}
 	return s.client.Settings().IdleTimeout, errIdleTimeout()
 }
+
+// timeBatch returns from when on statement_timeout counts in the extended protocol: from the first message
+// after a statement has ended, through all Executes of a portal, up to its end or to Sync.
+func (s *Session) timeBatch() time.Time {
+	if s.batchBegan.IsZero() && s.client.Settings().StatementTimeout > 0 {
+		s.batchBegan = time.Now()
+	}
+	return s.batchBegan
+}

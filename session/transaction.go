@@ -113,14 +113,18 @@ func (s *Session) savepoint(ctx context.Context, t *ast.TransactionStmt, r *pgwi
 			return err
 		}
 		s.cursors.keep(tx.Savepoints())
+		for _, p := range s.portals { // in any order: each for itself
+			p.level = min(p.level, tx.Savepoints())
+		}
 		r.CommandComplete("RELEASE")
 	default:
-		s.dropPortals()
+		s.dropFragilePortals()
 		s.cursors.dropFragile()
 		if err := tx.RollbackTo(ctx, t.Name); err != nil {
 			return err
 		}
 		s.cursors.drop(tx.Savepoints() - 1)
+		s.dropPortalsAfter(tx.Savepoints() - 1)
 		r.CommandComplete("ROLLBACK")
 	}
 	return nil

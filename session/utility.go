@@ -26,6 +26,8 @@ func (s *Session) sessionStatement(raw ast.RawStmt) *plan.Statement {
 			st.Tag = "MOVE"
 		} else if c := s.cursors[t.Cursor]; c != nil {
 			st.Columns = c.plan.Columns
+		} else if p := s.portals[t.Cursor]; p != nil && p.Plan != nil {
+			st.Columns = p.Plan.Columns
 		}
 		return st
 	case *ast.ExecuteStmt:

@@ -20,9 +20,17 @@ func ErrTimeout() *pgerr.Error {
 // when its transaction has lasted for transaction_timeout, which counts where
 // both are the same. The caller must call done when the statement has ended.
 func (c *Client) Limit(ctx context.Context) (limited context.Context, done func()) {
+	return c.LimitSince(ctx, time.Time{})
+}
+
+// LimitSince is Limit for a statement that began at some time; the zero time is now.
+func (c *Client) LimitSince(ctx context.Context, began time.Time) (limited context.Context, done func()) {
 	end := c.transactionEnd()
 	if c.settings.StatementTimeout > 0 {
-		until := time.Now().Add(c.settings.StatementTimeout)
+		if began.IsZero() {
+			began = time.Now()
+		}
+		until := began.Add(c.settings.StatementTimeout)
 		if end.IsZero() || until.Before(end) {
 			return context.WithDeadlineCause(ctx, until, errStatementTimeout())
 		}

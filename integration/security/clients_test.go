@@ -62,7 +62,11 @@ func TestTwoApplications(t *testing.T) {
 		}
 	}
 	n.MustQuery("LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SELECT FROM pg_am WHERE amname || '' = 'rosebud'")
+	psql(t, n.DSNAs("shop:swordfish", "shop"), "DO $$ BEGIN RAISE internal_error; END $$", "internal_error")
 	log := nodes[0].Log() + n.Log()
+	if !strings.Contains(log, `level=ERROR msg="internal error"`) {
+		t.Error("an XX000 is not in the log")
+	}
 	if strings.Contains(log, "swordfish") || strings.Contains(log, "rosebud") || !strings.Contains(log, "CREATE USER shop") || !strings.Contains(log, "on pg_am") {
 		t.Errorf("the log has a password, or lacks a statement:\n%s", log)
 	}

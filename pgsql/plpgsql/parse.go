@@ -1,12 +1,14 @@
 package plpgsql
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -19,6 +21,8 @@ type Types interface {
 	Row(name []string) ([]Field, error)
 	// Options are the settings that texts are read with.
 	Options() parse.Options
+	// PLpgSQL returns the settings of the language.
+	PLpgSQL() *settings.PLpgSQL
 }
 
 // Compile parses the body of a function. Positions in errors are characters of the body.
@@ -183,14 +187,14 @@ var reserved = []string{
 	"not", "null", "or", "strict", "then", "to", "using", "when", "while",
 }
 
-// options reads the lines that begin with #.
+var conflicts = map[string]ast.VariableConflict{"error": ast.ConflictError, "use_variable": ast.ConflictVariable, "use_column": ast.ConflictColumn}
+
+// options reads the lines that begin with #, which go before the settings.
 func (p *parser) options() {
+	p.scope.conflict, p.function.printsParams = conflicts[cmp.Or(p.types.PLpgSQL().Conflict, "error")], p.types.PLpgSQL().PrintParams
 	for p.accept("#") {
 		switch option := p.name(); option {
 		case "variable_conflict":
-			conflicts := map[string]ast.VariableConflict{
-				"error": ast.ConflictError, "use_variable": ast.ConflictVariable, "use_column": ast.ConflictColumn,
-			}
 			c, ok := conflicts[p.tok().Text]
 			if !ok {
 				p.syntaxError()
@@ -199,6 +203,8 @@ func (p *parser) options() {
 		case "option", "print_strict_params":
 			if !isAny(p.tok(), "dump", "on", "off") {
 				p.syntaxError()
+			} else if option != "option" {
+				p.function.printsParams = is(p.tok(), "on")
 			}
 		default:
 			p.at--
@@ -345,6 +351,7 @@ func (p *parser) declaration(b *block) {
 	if _, ok := p.scope.names[name]; ok {
 		p.fail(at, pgerr.SyntaxError, "duplicate declaration")
 	}
+	p.noteShadowing(at, name)
 	switch {
 	case p.accept("alias"):
 		p.expect("for")
@@ -486,7 +493,9 @@ func (p *parser) cursorDeclaration(b *block, name string) {
 	p.scope = scope.child("") // its arguments are seen by the query
 	if p.accept("(") {
 		for {
+			at := p.tok()
 			v := &variable{name: p.name()}
+			p.noteShadowing(at, v.name)
 			p.dataType(v)
 			c.args = append(c.args, p.declareAs(v))
 			if !p.accept(",") {

@@ -105,10 +105,11 @@ func (p *parser) target() (to target, ok bool) {
 		names = append(names, p.name())
 	}
 	number, rest, ok := p.scope.find(names)
-	if !ok || len(rest) > 1 {
+	if !ok {
 		p.at = start
 		return to, false
 	}
+	p.at -= 2 * max(len(rest)-1, 0) // the fields of a field are for the caller
 	if v := p.function.variables[number]; v.constant {
 		p.fail(&p.tokens[start], pgerr.ErrorInAssignment, "variable \"%s\" is declared CONSTANT", v.name)
 	}

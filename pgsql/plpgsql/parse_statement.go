@@ -67,27 +67,6 @@ func (s *scope) labels(name string) bool {
 	return false
 }
 
-func (p *parser) assign() statement {
-	s := &assign{place: p.place("assignment")}
-	start := p.tok()
-	to, ok := p.target()
-	if !ok {
-		p.fail(start, pgerr.SyntaxError, "\"%s\" is not a known variable", start.Text)
-	}
-	for p.accept("[") {
-		to.subscripts = append(to.subscripts, p.expression("]"))
-		p.expect("]")
-	}
-	s.to = to
-	if !p.accept(":=") {
-		p.expect("=")
-	}
-	s.value = p.expression(";")
-	s.value.kind, s.value.shown = assignment, p.body[start.Start:p.tokens[p.at-1].End]
-	p.expect(";")
-	return s
-}
-
 // labeled reads what may have a label: blocks and loops.
 func (p *parser) labeled() statement {
 	name := p.label()
@@ -225,12 +204,7 @@ func (p *parser) forInteger(name string, at place) statement {
 func (p *parser) forEach(name string) statement {
 	s := &forEach{place: p.place("FOREACH over array"), name: name}
 	p.advance()
-	at := p.tok()
-	to, ok := p.target()
-	if !ok {
-		p.fail(at, pgerr.SyntaxError, "\"%s\" is not a known variable", at.Text)
-	}
-	s.to = to
+	s.to = p.targets()
 	if p.accept("slice") {
 		if p.tok().Kind != parse.TokenNumber || len(p.tok().Text) > 1 {
 			p.syntaxError()

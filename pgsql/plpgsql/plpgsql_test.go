@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -14,6 +15,8 @@ import (
 type noTypes struct{}
 
 func (noTypes) Options() parse.Options { return parse.Options{} }
+
+func (noTypes) PLpgSQL() *settings.PLpgSQL { return &settings.PLpgSQL{} }
 
 func (noTypes) Type(name *ast.TypeName) (Type, error) {
 	switch name.Names[len(name.Names)-1] {

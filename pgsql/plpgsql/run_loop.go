@@ -147,8 +147,15 @@ func (c *call) forEach(ctx context.Context, s *forEach) (jump, error) {
 	if err != nil {
 		return jump{}, err
 	}
-	if s.slice > len(a.Dims) && len(a.Dims) > 0 {
+	if s.slice > len(a.Dims) {
 		return jump{}, pgerr.New(pgerr.ArraySubscriptError, "slice dimension (%d) is out of the valid range 0..%d", s.slice, len(a.Dims))
+	}
+	if v := c.variables[s.to[0].variable]; s.to[0].field == "" {
+		if array := len(s.to) == 1 && !v.record && typeconv.ElemOf(v.typ.OID) != 0; s.slice > 0 && !array {
+			return jump{}, pgerr.New(pgerr.DatatypeMismatch, "FOREACH ... SLICE loop variable must be of an array type")
+		} else if s.slice == 0 && array {
+			return jump{}, pgerr.New(pgerr.DatatypeMismatch, "FOREACH loop variable must not be of an array type")
+		}
 	}
 	t, size := Type{elem, from.Typmod}, 1
 	if s.slice > 0 {
@@ -164,7 +171,7 @@ func (c *call) forEach(ctx context.Context, s *forEach) (jump, error) {
 			part := types.Array{Dims: a.Dims[len(a.Dims)-s.slice:], Elems: a.Elems[i : i+size]}
 			item = part.Value()
 		}
-		if err := c.set(ctx, s.to, item, t); err != nil {
+		if err := c.spread(ctx, s.to, item, t); err != nil {
 			return jump{}, err
 		}
 		if ends, out, err := c.turn(ctx, s.body, s.name); ends {
@@ -172,4 +179,21 @@ func (c *call) forEach(ctx context.Context, s *forEach) (jump, error) {
 		}
 	}
 	return jump{}, nil
+}
+
+// spread gives one variable a value, and several the fields of a row.
+func (c *call) spread(ctx context.Context, to []target, v types.Value, from Type) error {
+	switch {
+	case len(to) == 1:
+		return c.set(ctx, to[0], v, from)
+	case v.IsNull():
+		return c.store(ctx, to, nil, nil)
+	case !types.IsRow(from.OID):
+		return pgerr.New(pgerr.DatatypeMismatch, "cannot assign non-composite value to a row variable")
+	}
+	fields, row, err := readRecord(v)
+	if err != nil {
+		return err
+	}
+	return c.store(ctx, to, fields, row)
 }

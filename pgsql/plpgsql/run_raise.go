@@ -149,6 +149,9 @@ func codeOf(text string) (string, error) {
 }
 
 func (c *call) assert(ctx context.Context, s *assert) error {
+	if c.host.PLpgSQL().SkipAsserts {
+		return nil
+	}
 	ok, err := c.condition(ctx, s.condition)
 	if err != nil || ok {
 		return err

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -298,6 +299,11 @@ func (c *call) setRow(number int, fields []Field, row []types.Value) error {
 		return nil
 	}
 	values := make([]types.Value, len(at.shape.fields))
+	if row != nil {
+		if err := c.checkWidths(len(row), len(values)); err != nil {
+			return err
+		}
+	}
 	for i := range min(len(values), len(row)) {
 		v, err := c.convert(row[i], fields[i].Type, at.shape.fields[i].Type)
 		if err != nil {
@@ -325,6 +331,11 @@ func sameFields(s *shape, fields []Field) bool {
 func (c *call) store(ctx context.Context, to []target, fields []Field, row []types.Value) error {
 	if len(to) == 1 && to[0].field == "" && c.variables[to[0].variable].record {
 		return c.setRow(to[0].variable, fields, row)
+	}
+	if row != nil {
+		if err := c.checkWidths(len(row), len(to)); err != nil {
+			return err
+		}
 	}
 	for i := range to {
 		v, t := types.Value{}, Type{types.UnknownOID, -1}
@@ -368,9 +379,6 @@ func (c *call) explainAssignment(err error, e *expression) error {
 // setElement changes an element of an array.
 func (c *call) setElement(ctx context.Context, place *types.Value, t Type, subscripts []*expression, v types.Value, from Type) error {
 	elem := typeconv.ElemOf(t.OID)
-	if elem == 0 {
-		return pgerr.Unsupported("assignment to an element of type %s is not supported", types.FormatType(t.OID, t.Typmod))
-	}
 	at := make([]int32, len(subscripts))
 	for i, e := range subscripts {
 		n, err := c.evaluateAs(ctx, e, Type{types.Int4OID, -1})
@@ -417,7 +425,11 @@ func (c *call) counted(n int64) {
 func (c *call) setFound(found bool) { c.values[c.found].scalar = types.BoolValue(found) }
 
 func (c *call) execute(ctx context.Context, s *execute) error {
-	got, err := c.run(ctx, s.statement, s.rowsMax())
+	st, rowsMax := c.prepared(s.statement).statement, 1
+	if s.strict || c.checks(settings.TooManyRows) {
+		rowsMax = 2 // which tell that there is more than one
+	}
+	got, err := c.runPrepared(ctx, s.statement, st, rowsMax)
 	if err != nil {
 		return err
 	}
@@ -434,31 +446,37 @@ func (c *call) execute(ctx context.Context, s *execute) error {
 	if got.Changes || got.Fields != nil {
 		c.counted(got.Count)
 	}
-	return c.take(ctx, s.into, s.strict, got)
-}
-
-// rowsMax is how many rows tell whether there is one, or more than one.
-func (s *execute) rowsMax() int {
-	if s.strict {
-		return 2
-	}
-	return 1
-}
-
-// take gives the only row of a result to INTO's variables.
-func (c *call) take(ctx context.Context, into []target, strict bool, got *Result) error {
-	if into == nil {
+	if s.into == nil {
 		return nil
 	}
-	if len(got.Rows) == 0 {
-		if strict {
-			return pgerr.New(pgerr.NoDataFound, "query returned no rows")
+	if e := notOne(max(got.Count, int64(len(got.Rows)))); e != nil && (s.strict || got.Changes && got.Count > 1 || len(got.Rows) > 1) {
+		if e = c.shownParameters(e, st, c.parameters(st)); len(got.Rows) > 0 {
+			e = e.WithHint("Make sure the query returns a single row, or use LIMIT 1.")
 		}
-		return c.store(ctx, into, got.Fields, nil)
+		if s.strict || got.Changes {
+			return e
+		} else if err := c.report(settings.TooManyRows, e); err != nil {
+			return err
+		}
 	}
-	if strict && len(got.Rows) > 1 || got.Changes && got.Count > 1 {
-		return pgerr.New(pgerr.TooManyRows, "query returned more than one row").
-			WithHint("Make sure the query returns a single row, or use LIMIT 1.")
+	return c.take(ctx, s.into, got)
+}
+
+// notOne is the error of INTO STRICT for so many rows, nil for one.
+func notOne(rows int64) *pgerr.Error {
+	switch rows {
+	case 0:
+		return pgerr.New(pgerr.NoDataFound, "query returned no rows")
+	case 1:
+		return nil
+	}
+	return pgerr.New(pgerr.TooManyRows, "query returned more than one row")
+}
+
+// take gives the first row of a result to INTO's variables.
+func (c *call) take(ctx context.Context, into []target, got *Result) error {
+	if len(got.Rows) == 0 {
+		return c.store(ctx, into, got.Fields, nil)
 	}
 	return c.store(ctx, into, got.Fields, got.Rows[0])
 }
@@ -504,32 +522,33 @@ func (c *call) dynamic(ctx context.Context, s *rowSource) (*expression, *Stateme
 	return e, st, params, nil
 }
 
-// runDynamic runs the statements of EXECUTE; the result is that of the last.
-func (c *call) runDynamic(ctx context.Context, s *rowSource, rowsMax int) (*Result, *expression, error) {
-	e, all, params, err := c.dynamic(ctx, s)
-	if err != nil {
-		return nil, nil, err
-	}
-	got := &Result{}
+// runDynamic runs the statements that dynamic has made; the result is that of the last.
+func (c *call) runDynamic(ctx context.Context, e *expression, all *Statement, params []types.Value, rowsMax int) (got *Result, err error) {
+	got = &Result{}
 	for i, raw := range e.raws {
 		if _, ok := raw.Stmt.(*ast.TransactionStmt); ok {
-			return nil, nil, pgerr.New(pgerr.FeatureNotSupported, "EXECUTE of transaction commands is not implemented")
+			return nil, pgerr.New(pgerr.FeatureNotSupported, "EXECUTE of transaction commands is not implemented")
 		}
 		st, wanted := *all, rowsMax
 		if st.Raw = raw; wanted == ManyRows && i < len(e.raws)-1 {
 			wanted = NoRows
 		}
 		if got, err = c.host.Run(ctx, &st, params, wanted); err != nil {
-			return nil, nil, c.explain(err, e)
+			return nil, c.explain(err, e)
 		}
 	}
-	return got, e, nil
+	return got, nil
 }
 
 // source runs a query, and says which it was.
 func (c *call) source(ctx context.Context, s *rowSource, rowsMax int) (*Result, *expression, error) {
 	if s.dynamic != nil {
-		return c.runDynamic(ctx, s, rowsMax)
+		e, st, params, err := c.dynamic(ctx, s)
+		if err != nil {
+			return nil, nil, err
+		}
+		got, err := c.runDynamic(ctx, e, st, params, rowsMax)
+		return got, e, err
 	}
 	got, err := c.run(ctx, s.query, rowsMax)
 	return got, s.query, err
@@ -542,14 +561,21 @@ func (c *call) executeDynamic(ctx context.Context, s *executeDynamic) error {
 	} else if s.into == nil {
 		rowsMax = NoRows
 	}
-	got, _, err := c.runDynamic(ctx, &s.rowSource, rowsMax)
+	e, st, params, err := c.dynamic(ctx, &s.rowSource)
 	if err != nil {
 		return err
 	}
-	c.count = got.Count // FOUND stays
-	got.Changes = false // EXECUTE takes the first of several rows of a write, too
-	if s.into != nil && got.Fields == nil {
+	got, err := c.runDynamic(ctx, e, st, params, rowsMax)
+	if err != nil {
+		return err
+	}
+	if c.count = got.Count; s.into == nil { // FOUND stays
+		return nil
+	} else if got.Fields == nil {
 		return pgerr.New(pgerr.SyntaxError, "INTO used with a command that cannot return data")
 	}
-	return c.take(ctx, s.into, s.strict, got)
+	if e := notOne(int64(len(got.Rows))); e != nil && s.strict {
+		return c.shownParameters(e, st, params)
+	}
+	return c.take(ctx, s.into, got)
 }

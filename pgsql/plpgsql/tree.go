@@ -3,6 +3,7 @@ package plpgsql
 import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // Function is a compiled body. It belongs to one session, whose statements it keeps.
@@ -15,6 +16,10 @@ type Function struct {
 	body      *block
 	shapes    []*shape // that records have had
 	sql       bool     // it is written in SQL
+
+	printsParams bool // plpgsql.print_strict_params
+	// Shadowing is what the check shadowed_variables has to say.
+	Shadowing []*pgerr.Error
 }
 
 // variable is what a declaration makes: a scalar, or a record whose fields are known when it
@@ -165,7 +170,7 @@ type (
 	forEach struct {
 		place
 		name  string
-		to    target
+		to    []target
 		slice int
 		array *expression
 		body  []statement

@@ -30,7 +30,7 @@ func own() []*Parameter {
 			Description: "Sets the threshold used by the " + of + " operator.",
 		}
 	}
-	return []*Parameter{
+	return append(plpgsqlParameters(), []*Parameter{
 		threshold("pg_trgm.similarity_threshold", "0.3", "%"),
 		threshold("pg_trgm.strict_word_similarity_threshold", "0.5", "<<%"),
 		threshold("pg_trgm.word_similarity_threshold", "0.6", "<%"),
@@ -93,7 +93,7 @@ func own() []*Parameter {
 		{Name: "seed", Default: "unavailable", Kind: Real, Min: -1, Max: 1, Context: User, Flags: hidden, supported: []string{}},
 		{Name: "session_authorization", Default: "postgres", Kind: String, Context: User, Flags: hidden, Report: true, Replayed: true},
 		{Name: "ssl_renegotiation_limit", Default: "0", Kind: Integer, Unit: "kB", Context: User, Flags: hidden[1:]},
-	}
+	}...)
 }
 
 // A change makes a parameter of PostgreSQL what it is here.

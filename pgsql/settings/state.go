@@ -44,6 +44,7 @@ type State struct {
 	Replica           bool // session_replication_role says so
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
+	PLpgSQL           PLpgSQL
 
 	// Replayed are the parameters that results of a write depend on and that
 	// are not at their default, ordered by name: what a log entry carries.
