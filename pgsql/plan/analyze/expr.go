@@ -286,6 +286,9 @@ func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
 	args := []tree.Expr{left, right}
 	a.Operands(op, args, e.Pos())
 	a.FinishOp(op, args, e.Pos())
+	if types.IsComposite(left.Type()) { // the operator is that of all rows
+		args[0] = left
+	}
 	return &tree.NullIf{Base: tree.Typed(args[0].Type(), args[0].Mod(), e.Pos()), Op: op, Left: args[0], Right: args[1]}
 }
 

@@ -12,7 +12,9 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	left := a.expr(s, e.X)
 	list := make([]tree.Expr, len(e.List))
 	for i, item := range e.List {
-		list[i] = a.expr(s, item)
+		if list[i] = a.expr(s, item); list[i].Type() == types.UnknownOID && types.IsComposite(left.Type()) && len(list) > 1 {
+			list[i] = a.coerceOperand(list[i], left.Type(), e.Pos())
+		}
 	}
 	if row, ok := left.(*tree.Row); ok {
 		return a.rowIn(row, list, e)

@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -48,28 +50,39 @@ func (a *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos i
 	case name.Name == "<>":
 		return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: parts}
 	case name.Name == "<" || name.Name == "<=" || name.Name == ">" || name.Name == ">=":
-		return a.rowOrder(name.Name, parts, pos)
+		if slices.ContainsFunc(parts, func(x tree.Expr) bool { o, ok := x.(*tree.Op); return !ok || !tree.IsComparison(o.Op) }) {
+			return a.fieldOrder(name.Name, left, right, pos)
+		}
+		return rowOrder(name.Name, parts, pos)
 	}
 	a.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", name.Name).
 		WithHint("Row comparison operators must be associated with btree operator families."))
 	return nil
 }
 
-// rowOrder builds the node of an ordering comparison from the comparisons of
-// the fields.
-func (a *Analyzer) rowOrder(op string, parts []tree.Expr, pos int) tree.Expr {
+// rowOrder builds the node of an ordering comparison from the comparisons of the fields, which are SQLite's own.
+func rowOrder(op string, parts []tree.Expr, pos int) tree.Expr {
 	x := &tree.RowCompare{Base: tree.TypedBool(pos), Op: op}
 	for _, p := range parts {
-		o, ok := p.(*tree.Op)
-		if !ok {
-			return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.And, Args: parts}
-		}
+		o := p.(*tree.Op)
 		x.Ops = append(x.Ops, o.Op)
 		x.Left = append(x.Left, o.Args[0])
 		x.Right = append(x.Right, o.Args[1])
 	}
-	a.checkRowOrder(x.Ops, pos)
 	return x
+}
+
+// fieldOrder spells such a comparison out, for other operators: the first fields that are not equal decide.
+func (a *Analyzer) fieldOrder(op string, left, right []tree.Expr, pos int) tree.Expr {
+	if len(left) == 1 {
+		return a.makeOp(ast.Operator{Name: op}, left[0], right[0], pos)
+	}
+	before := a.makeOp(ast.Operator{Name: op[:1]}, left[0], right[0], pos)
+	if tree.IsVolatile(before) {
+		a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported over volatile functions").WithHint("Call them in a sub-query."))
+	}
+	equal := a.makeOp(ast.Operator{Name: "="}, left[0], right[0], pos)
+	return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: []tree.Expr{before, tree.Both(equal, a.fieldOrder(op, left[1:], right[1:], pos))}}
 }
 
 // checkRowOrder refuses an ordering of rows by operators that are not SQLite's own.
@@ -104,9 +117,6 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 func (a *Analyzer) rowIn(row *tree.Row, list []tree.Expr, e *ast.InExpr) tree.Expr {
 	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
 	for _, item := range list {
-		if item.Type() == types.UnknownOID && types.IsComposite(row.OID) {
-			item = a.coerceOperand(item, row.OID, e.Pos())
-		}
 		x.Args = append(x.Args, a.makeOp(ast.Operator{Name: "="}, row, item, e.Pos()))
 	}
 	var result tree.Expr = x

@@ -105,7 +105,9 @@ func (e *emitter) keysFirst(q *tree.Query) *tree.Query {
 		return add(x)
 	}
 	for _, t := range q.Targets {
-		t.X = add(t.X)
+		if !t.Junk || !q.Distinct { // else it is a key of GROUP BY
+			t.X = add(t.X)
+		}
 		outer.Targets = append(outer.Targets, t)
 	}
 	for _, x := range q.On {
