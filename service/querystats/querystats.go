@@ -40,7 +40,7 @@ func Normalize(text string, tokens []parse.Token) (normal string, id int64) {
 			b = append(b, text[tokens[i-1].End:t.Start]...)
 		}
 		shown := text[t.Start:t.End]
-		if t.Kind == parse.TokenString || t.Kind == parse.TokenNumber {
+		if t.Kind == parse.TokenString || t.Kind == parse.TokenNumber && !isPosition(tokens[:i]) {
 			params++
 			shown, t.Kind = "$"+strconv.Itoa(params), parse.TokenParam
 		}
@@ -50,6 +50,17 @@ func Normalize(text string, tokens []parse.Token) (normal string, id int64) {
 		sum.Write(append([]byte(t.Text), 0))
 	}
 	return strings.ToValidUTF8(string(b[:min(len(b), TextBytesMax)]), ""), int64(sum.Sum64())
+}
+
+// isPosition tells whether a number after some tokens names a column, as in GROUP BY 1, 2.
+func isPosition(before []parse.Token) bool {
+	const looksMax = 32
+	for i := len(before) - 1; i >= max(len(before)-looksMax, 0); i-- {
+		if t := before[i]; t.Kind != parse.TokenNumber && t.Text != "," && t.Text != "asc" && t.Text != "desc" {
+			return t.Text == "by"
+		}
+	}
+	return false
 }
 
 // Key tells statements apart.
