@@ -100,6 +100,8 @@ type About struct {
 
 // Hooks are what a node calls. Each may be nil.
 type Hooks struct {
+	// Applied, if set, is told how long each group of entries took to be applied and published.
+	Applied func(took time.Duration)
 	// Genesis returns the entry that a new cluster's log begins with, or nil when
 	// the machine has it already. The leader asks at the start of its term. The
 	// entry must be harmless when applied twice (a schema dependency does that).

@@ -47,10 +47,15 @@ func (f gatedFSM) ApplyBatch(logs []*raft.Log) []any {
 		f.end() // raft takes the entries to be applied, whatever it is answered
 	}
 	now := &f.node.instance
-	now.applying.Store(int64(f.node.uptime()))
+	began := f.node.uptime()
+	now.applying.Store(int64(began))
 	defer func() {
-		now.applied.Store(int64(f.node.uptime()))
+		ended := f.node.uptime()
+		now.applied.Store(int64(ended))
 		now.applying.Store(0)
+		if f.node.cfg.Applied != nil {
+			f.node.cfg.Applied(ended - began)
+		}
 	}()
 	results := make([]any, 0, len(logs))
 	for len(logs) > 0 {

@@ -42,6 +42,8 @@ type Info struct {
 	// ReplaceAfter, of a spare, is how long a voter must have been dead for this node to take its place.
 	ReplaceAfter time.Duration `json:"replace_after_ns,omitempty"`
 
+	Clock time.Time `json:"clock,omitzero"` // its time of day
+
 	Warnings []string `json:"warnings,omitempty"` // what will fail unless its operator acts
 }
 
@@ -51,6 +53,8 @@ type NodeStatus struct {
 	Voter bool   `json:"voter"`
 	Lag   uint64 `json:"lag"`   // log entries that it has yet to apply
 	Error string `json:"error"` // why it did not answer; its Info is then the last one known
+	// Skew is by how much its clock is at least ahead of that of the node that was asked; negative if it is behind.
+	Skew time.Duration `json:"clock_skew_ns,omitempty"`
 }
 
 // Status is the cluster as one node sees it.
@@ -96,7 +100,7 @@ func (n *Node) Info() Info {
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
 	}
-	i.Warnings = n.Warnings()
+	i.Warnings, i.Clock = n.Warnings(), time.Now()
 	switch state := r.State(); {
 	case i.Witness:
 		i.Role = "witness"
@@ -171,8 +175,12 @@ func (n *Node) Status(ctx context.Context) Status {
 }
 
 func (n *Node) nodeStatus(ctx context.Context, s raft.Server) NodeStatus {
+	asked := time.Now()
 	i, err := n.infoOf(ctx, s)
 	st := NodeStatus{Info: i, Voter: s.Suffrage == raft.Voter}
+	if !i.Clock.IsZero() {
+		st.Skew = max(time.Until(i.Clock), 0) + min(i.Clock.Sub(asked), 0)
+	}
 	if err != nil {
 		st.Info, _ = n.directory.get(string(s.ID))
 		st.Role = "unreachable"
@@ -180,4 +188,10 @@ func (n *Node) nodeStatus(ctx context.Context, s raft.Server) NodeStatus {
 	}
 	st.ID, st.PeerAddr, st.Witness = string(s.ID), addressOf(s), st.Witness || memberOf(s).witness
 	return st
+}
+
+// Lag returns how many entries this node knows to be committed, and has yet to apply.
+func (n *Node) Lag() uint64 {
+	commit := n.raft().CommitIndex()
+	return commit - min(uint64(n.AppliedIndex()), commit)
 }

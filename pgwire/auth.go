@@ -29,6 +29,9 @@ type Candidate struct {
 	proof       []byte            // its last word in SCRAM
 }
 
+// Local is the RemoteAddr of a client of the Unix socket.
+const Local = "[local]"
+
 // answerBytesMax bounds what it may send at once.
 const answerBytesMax = 4096
 
@@ -119,6 +122,11 @@ func (s *Server) admit(c *Candidate, first *startup) (err error) {
 		return strings.ToValidUTF8(value[:min(len(value), nameBytesMax)], "")
 	}
 	c.User, c.Parameters, c.RemoteAddr = name("user"), first.parameters, fmt.Sprint(c.conn.RemoteAddr())
+	if relayed, ok := c.conn.(*Relayed); ok {
+		c.RemoteAddr, c.TLS = relayed.Remote, relayed.TLS
+	} else if c.conn.LocalAddr().Network() == "unix" {
+		c.RemoteAddr = Local
+	}
 	c.Database = cmp.Or(name("database"), c.User)
 	if first.negotiate {
 		_, err = c.conn.Write(appendNegotiation(nil, first))

@@ -223,6 +223,7 @@ func (c *conn) readFailed(err error) error {
 	case c.idle.err != nil && errors.Is(err, os.ErrDeadlineExceeded):
 		return c.fatal(c.idle.err)
 	}
+	c.session.Count(ErrClientGone)
 	return err
 }
 
@@ -335,7 +336,7 @@ func (c *conn) ended() error {
 	if c.reply.err != nil {
 		return c.reply.err
 	}
-	if context.Cause(c.ctx) == errClientGone {
+	if context.Cause(c.ctx) == ErrClientGone {
 		return errFatal
 	}
 	return nil

@@ -247,8 +247,8 @@ func (r *Reply) Notification(pid uint32, channel, payload string) {
 // Error sends an ErrorResponse. Sessions return errors instead; this is for
 // the answers of a batch that is settled late.
 func (r *Reply) Error(e *pgerr.Error) {
-	if e.Code == pgerr.InternalError && r.conn != nil && r.conn.session != nil {
-		r.conn.session.Internal(e)
+	if r.conn != nil && r.conn.session != nil {
+		r.conn.session.Count(e)
 	}
 	t := r.target()
 	*t = appendError(*t, 'E', e, r.Encoding)

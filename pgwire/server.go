@@ -122,6 +122,16 @@ func (s *Server) Serve(l net.Listener) error {
 	}
 }
 
+// Relayed is the connection of a client that talks to this process by other means, which passes its statements on.
+type Relayed struct {
+	*net.UnixConn
+	Remote string               // its address
+	TLS    *tls.ConnectionState // of its own connection, nil without
+}
+
+// ServeRelayed serves one until it ends. It does not wait for that.
+func (s *Server) ServeRelayed(c *Relayed) { s.begin(c) }
+
 // begin starts the goroutine of one connection, unless there are too many.
 func (s *Server) begin(c net.Conn) {
 	s.mu.Lock()
@@ -299,7 +309,7 @@ func (s *Server) watchClients() {
 		s.mu.Unlock()
 		for _, c := range busy {
 			if c.longRunning() && peerClosed(socket(c.net)) {
-				c.cancelStatement(errClientGone)
+				c.cancelStatement(ErrClientGone)
 			}
 		}
 	}

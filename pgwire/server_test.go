@@ -163,6 +163,8 @@ func (e *echo) Sync(_ context.Context, r *Reply) error {
 }
 
 func (e *echo) Fail() { e.failed = true }
+
+func (*echo) Count(*pgerr.Error) {}
 func (e *echo) TxStatus() byte {
 	if e.block {
 		return 'T'
@@ -184,8 +186,6 @@ func (e *echo) Deliver(r *Reply) error {
 		}
 	}
 }
-
-func (e *echo) Internal(*pgerr.Error) {}
 
 // IdleLimit is a minute after a statement "idle", not within a batch.
 func (e *echo) IdleLimit(ready bool) (time.Duration, *pgerr.Error) {

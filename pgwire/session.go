@@ -46,12 +46,12 @@ type Session interface {
 	// TxStatus is the indicator of ReadyForQuery: 'I' idle, 'T' in a block,
 	// 'E' in a failed block.
 	TxStatus() byte
-	// Internal logs an error with the SQLSTATE XX000 that the client is told.
-	Internal(e *pgerr.Error)
 	// IdleLimit is how long the session may wait for the client's next message
 	// in its present state, and the error that ends it then; 0 is for ever. ready
 	// tells that the client was told ReadyForQuery: it is not amid a batch.
 	IdleLimit(ready bool) (time.Duration, *pgerr.Error)
+	// Count is told of each error that the client is sent, and of ErrClientGone if that leaves without a word.
+	Count(e *pgerr.Error)
 	// Close releases everything. An open transaction is rolled back.
 	Close()
 }
@@ -87,5 +87,5 @@ type Sessions interface {
 var (
 	ErrCanceledByUser = pgerr.New(pgerr.QueryCanceled, "canceling statement due to user request")
 	errAdminShutdown  = &pgerr.Error{Severity: "FATAL", Code: pgerr.AdminShutdown, Message: "terminating connection due to administrator command"}
-	errClientGone     = pgerr.New(pgerr.ConnectionFailure, "connection to client lost")
+	ErrClientGone     = pgerr.New(pgerr.ConnectionFailure, "connection to client lost")
 )

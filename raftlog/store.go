@@ -439,3 +439,12 @@ func (s *Store) watch(ticks <-chan time.Time) {
 		}
 	}
 }
+
+// AppendedAt returns when the leader has appended an entry, or the zero time if the log does not have it.
+func (s *Store) AppendedAt(index Index) time.Time {
+	var log raft.Log
+	if first, last, err := s.bounds(); err != nil || index < first || index > last || s.GetLog(uint64(index), &log) != nil {
+		return time.Time{}
+	}
+	return log.AppendedAt
+}

@@ -24,7 +24,8 @@ type activity struct {
 	queryStart  int64           // 0: none yet
 	stateChange int64
 
-	lock atomic.Pointer[lockWait] // that it waits for, nil if for none
+	lock   atomic.Pointer[lockWait] // that it waits for, nil if for none
+	sleeps atomic.Bool
 }
 
 // lockWait is a wait for another client.
@@ -52,6 +53,7 @@ func (s *Session) begins(sql string) {
 	a := &s.activity
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	s.countTime(now)
 	a.state, a.query, a.queryStart, a.stateChange = "active", sql, now, now
 	if a.xactStart = now; s.client.Tx() != nil {
 		a.xactStart = s.client.Tx().Began()
@@ -74,9 +76,13 @@ func (s *Session) rests() {
 	if a.state == state {
 		return
 	}
-	a.state, a.stateChange, a.xactStart = state, s.client.Clock(), 0
+	now := s.client.Clock()
+	s.countTime(now)
+	a.state, a.stateChange, a.xactStart = state, now, 0
 	if s.client.Tx() != nil {
 		a.xactStart = s.client.Tx().Began()
+	} else {
+		s.handInCounts()
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn"
@@ -33,6 +34,7 @@ type backend struct {
 	Numbers             map[string]int64
 	Building            *txn.BuildProgress `json:",omitempty"`
 	Copying             *copyProgress      `json:",omitempty"`
+	Tending             *tending           `json:",omitempty"`
 }
 
 func (m *Manager) backendsHere() (all []backend) {
@@ -65,16 +67,29 @@ func (s *Session) backend() backend {
 	application, _ := a.settings.Get("application_name")
 	b := backend{
 		PID: s.start.PID, Role: s.start.Role, Database: s.datid, Remote: s.start.RemoteAddr, Building: s.client.Building(), Copying: s.copying.Load(),
+		Tending: s.tending.Load(),
 		Texts:   map[string]string{"application_name": application, "state": a.state, "query": a.query, "backend_type": "client backend"},
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}
-	if w := a.lock.Load(); w != nil {
+	switch w := a.lock.Load(); {
+	case w != nil:
 		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Lock", w.event
-	} else if a.state != "active" {
+	case a.state != "active":
 		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Client", "ClientRead"
+	case s.client.Proposing():
+		b.Texts["wait_event_type"], b.Texts["wait_event"] = "IPC", "SyncRep"
+	case a.sleeps.Load():
+		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Timeout", "PgSleep"
 	}
 	if t := s.start.TLS; t != nil {
 		b.Texts["sslversion"], b.Texts["sslcipher"] = strings.Replace(tls.VersionName(t.Version), " ", "v", 1), tls.CipherSuiteName(t.CipherSuite)
+		if b.Numbers["sslbits"] = 256; strings.Contains(b.Texts["sslcipher"], "_128_") {
+			b.Numbers["sslbits"] = 128
+		}
+		if len(t.PeerCertificates) > 0 {
+			c := t.PeerCertificates[0]
+			b.Texts["ssl_client_dn"], b.Texts["ssl_issuer_dn"] = "/"+c.Subject.String(), "/"+c.Issuer.String()
+		}
 	}
 	return b
 }
@@ -102,6 +117,8 @@ func (b *backend) show(row builtin.Row) {
 	if host, port, err := net.SplitHostPort(b.Remote); err == nil {
 		n, _ := strconv.Atoi(port)
 		row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(n))
+	} else if b.Remote == pgwire.Local {
+		row["client_port"] = types.IntValue(-1)
 	}
 	for column, text := range b.Texts {
 		row[column] = types.TextValue(text)

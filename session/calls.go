@@ -200,6 +200,9 @@ func errNoFunction(oid uint32) error {
 
 // configured runs a function under the settings of its SET clauses.
 func (h *functionHost) configured(f *compiled, run func() error) error {
+	if h.tracksFunction(f.declared) {
+		defer h.countCall(uint32(f.declared.OID))()
+	}
 	if f.declared.Definer {
 		defer h.actAs(f.declared.Owner)()
 	}

@@ -148,3 +148,22 @@ func (f *functions) databaseSize(which types.Value) (none types.Value, err error
 	}
 	return types.IntValue(f.manager.Machine.Size(d.File())), nil
 }
+
+// tablespaceSize is pg_tablespace_size. All databases are in pg_default.
+func (f *functions) tablespaceSize(which types.Value) (none types.Value, err error) {
+	const defaultOID, globalOID = 1663, 1664
+	switch name := string(which.Bytes); {
+	case name == "pg_global" || which.Int64() == globalOID:
+		return types.IntValue(0), nil
+	case which.Kind == types.Int && which.Int64() != defaultOID:
+		return none, nil
+	case which.Kind != types.Int && name != "pg_default":
+		return none, pgerr.New(pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
+	}
+	cat, _ := (*Session)(f).authority()
+	var bytes int64
+	for _, file := range cat.Files {
+		bytes += f.manager.Machine.Size(file.Database)
+	}
+	return types.IntValue(bytes + f.manager.Machine.Size(0)), nil
+}

@@ -23,6 +23,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.currentOf(args)
 	case "pg_database_size_oid", "pg_database_size_name":
 		return f.databaseSize(args[0])
+	case "pg_tablespace_size_oid", "pg_tablespace_size_name":
+		return f.tablespaceSize(args[0])
+	case "pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn":
+		return lsnValue(f.db.Store.AppliedIndex()), nil
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
 		return types.BoolValue(true), nil
 	case "pg_create_restore_point":
@@ -44,6 +48,9 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
 		return types.TextValue(f.manager.config.Release), nil
+	}
+	if strings.HasPrefix(function, "pg_stat_") {
+		return f.callStatistics(function, args)
 	}
 	if strings.HasPrefix(function, "be_lo") {
 		return f.callLargeObject(function, args)
@@ -76,6 +83,8 @@ func (f *functions) sleep(seconds float64) error {
 	}
 	ctx := f.client.Running()
 	defer f.client.AskAgain()
+	f.activity.sleeps.Store(true)
+	defer f.activity.sleeps.Store(false)
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {

@@ -328,7 +328,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 		return err
 	}
 	if pgerr.Code(err) == pgerr.InternalError { // a handler may keep it from the client, and so from the log
-		h.Internal(pgerr.From(err))
+		h.logInternal(pgerr.From(err))
 	}
 	h.cursors.dropFragile()
 	if failure := tx.RollbackTo(ctx, name); failure != nil {

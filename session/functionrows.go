@@ -23,6 +23,9 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_prepared_xact":          (*functions).listTransactions,
 	"pg_stat_get_activity":      (*functions).listActivity,
 	"pg_stat_get_progress_info": (*functions).listProgress,
+	"pg_stat_get_wal_senders":   (*functions).listSenders,
+	"pg_ls_waldir":              (*functions).listLogFiles,
+	"polyreme_replication":      (*functions).listReplication,
 	"pg_stat_statements_1_10":   (*functions).listStatements,
 	"show_all_settings":         (*functions).listSettings,
 }

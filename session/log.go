@@ -27,18 +27,15 @@ func (s *Session) audit(p *plans.Plan) {
 	}
 }
 
-// statementBegan is log_statement for a statement of the client. It returns the time, where ended needs that.
+// statementBegan is log_statement for a statement of the client. It returns the time.
 func (s *Session) statementBegan(of *portal) (now time.Time) {
 	state, p := s.client.Settings(), of.Plan
 	level := state.LogStatement
 	if level == "all" || level != "none" && p.Kind == plan.Schema || level == "mod" && p.Effects.Has(effect.Changes) {
 		s.logger().Info("statement", "statement", s.redacted(p))
 	}
-	if s.tracks(p) {
-		of.tracked = time.Now()
-	}
-	if state.LogSlowerThan >= 0 || state.ExplainSlowerThan >= 0 {
-		now = time.Now()
+	if now, s.counting.open = time.Now(), true; s.tracks(p) {
+		of.tracked = now
 	}
 	return now
 }
@@ -48,10 +45,8 @@ func (s *Session) statementEnded(ctx context.Context, p *portal, began time.Time
 	if *failure == nil && (p.Plan.Kind == plan.Utility || p.Plan.Kind == plan.Copy) { // others are counted with their tags
 		s.countQuery(p, 0)
 	}
-	if began.IsZero() {
-		return
-	}
 	state, took := s.client.Settings(), time.Since(began)
+	s.countStatement(p.Plan, took)
 	if state.LogSlowerThan >= 0 && took >= state.LogSlowerThan {
 		s.logger().Info("duration", "took", took, "statement", s.redacted(p.Plan))
 	}
@@ -111,8 +106,8 @@ func redact(text string, tokens []parse.Token) string {
 // Redacted implements txn.Host.
 func (h *host) Redacted(p *plans.Plan) string { return (*Session)(h).redacted(p) }
 
-// Internal implements pgwire.Session.
-func (s *Session) Internal(e *pgerr.Error) {
+// logInternal logs an error with the SQLSTATE XX000.
+func (s *Session) logInternal(e *pgerr.Error) {
 	text := s.text[:min(len(s.text), longText)]
 	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
 	s.logger().Error("internal error", "error", e.Message, "statement", redact(text, tokens), "cause", e.Cause)

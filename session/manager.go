@@ -18,6 +18,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/cumulative"
 	"polyreme/service/database"
 	"polyreme/service/querystats"
 	"polyreme/session/login"
@@ -31,6 +32,8 @@ type Config struct {
 	// Nodes asks all nodes of the cluster how they are.
 	Nodes   func(ctx context.Context) []cluster.NodeStatus
 	Release string // of this node
+	// Log tells of this node's log, and of the archive. It is nil where there is none on disk.
+	Log LogFacts
 }
 
 // Manager makes the sessions of one node and holds what they share.
@@ -130,6 +133,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	}
 	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener)
 	s.unwatch = context.AfterFunc(db.Open, func() { (*host)(s).Terminate(errDatabaseGone) })
+	s.client.Usage().Counts[cumulative.Sessions]++
 	s.rests()
 	m.mu.Lock()
 	m.sessions[s] = struct{}{}

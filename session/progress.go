@@ -22,7 +22,7 @@ type progress struct {
 	params [progressParams + 1]int64
 }
 
-// listProgress makes the rows of pg_stat_get_progress_info(). Only index builds and COPY tell how far they are.
+// listProgress makes the rows of pg_stat_get_progress_info().
 func (f *functions) listProgress(args []types.Value) (rows []builtin.Row) {
 	cat, me := (*Session)(f).authority()
 	for _, b := range f.manager.backends(f.client.Running()) {
@@ -32,6 +32,8 @@ func (f *functions) listProgress(args []types.Value) (rows []builtin.Row) {
 			p = buildProgress(b.Building)
 		case command == "COPY" && b.Copying != nil:
 			p = b.Copying.progress()
+		case b.Tending != nil && command == b.Tending.Command:
+			p = b.Tending.progress()
 		default:
 			continue
 		}
@@ -85,4 +87,29 @@ func (s *Session) reportCopy(c *plan.CopyPlan, bytes, rows int64) {
 		p.Table = c.Relation.OID
 	}
 	s.copying.Store(p)
+}
+
+// tending is the long part of an ANALYZE or a VACUUM FULL.
+type tending struct {
+	Command string // ANALYZE or CLUSTER, as PostgreSQL has them
+	Table   uint32 // 0 for several
+}
+
+// progress is for the views pg_stat_progress_analyze and pg_stat_progress_cluster.
+func (t *tending) progress() progress {
+	const sampling, vacuumFull, writing = 1, 2, 4
+	if t.Command == "ANALYZE" {
+		return progress{t.Table, [...]int64{1: sampling, progressParams: 0}}
+	}
+	return progress{t.Table, [...]int64{1: vacuumFull, 2: writing, progressParams: 0}}
+}
+
+// tends lets other sessions see that this one works on some tables, until done is called.
+func (s *Session) tends(command string, tables []*catalog.Relation) (done func()) {
+	t := &tending{Command: command}
+	if len(tables) == 1 {
+		t.Table = tables[0].OID
+	}
+	s.tending.Store(t)
+	return func() { s.tending.Store(nil) }
 }

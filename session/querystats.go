@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
-	"polyreme/raftlog"
 	"polyreme/service/querystats"
 	"polyreme/txn/plans"
 )
@@ -94,11 +93,8 @@ func (f *functions) listStatements(args []types.Value) (rows []builtin.Row) {
 
 func (f *functions) statementsInfo() types.Value {
 	all := f.manager.counts(f.client.Running())
-	field := func(name string, oid types.OID, n int64) []byte {
-		return types.AppendRecord(nil, types.AppendRecordField(nil, types.RecordField{Name: name, Type: oid, Typmod: -1}), types.IntValue(n))
-	}
-	return types.TextBytes(append(field("dealloc", types.Int8OID, all.Evicted),
-		field("stats_reset", types.TimestamptzOID, raftlog.Microseconds(cmp.Or(all.Reset, f.manager.started)))...))
+	return types.TextBytes(record{}.with("dealloc", types.Int8OID, types.IntValue(all.Evicted)).
+		with("stats_reset", types.TimestamptzOID, timeValue(cmp.Or(all.Reset, f.manager.started))))
 }
 
 func (f *functions) resetStatements(args []types.Value) {

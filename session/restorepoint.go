@@ -1,8 +1,6 @@
 package session
 
 import (
-	"fmt"
-
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -24,5 +22,5 @@ func (f *functions) createRestorePoint(name types.Value) (none types.Value, err 
 	} else if result.Status != raftlog.Applied {
 		return none, result.Unexpected()
 	}
-	return types.ParseText(types.PgLSNOID, -1, fmt.Appendf(nil, "%X/%X", index>>32, uint32(index)), nil)
+	return lsnValue(index), nil
 }

@@ -38,9 +38,11 @@ type Session struct {
 	calls    calls
 	activity activity
 	copying  atomic.Pointer[copyProgress] // nil outside of COPY
-	dropped  bool                         // an answer that was held has been given up
-	warnings []*pgerr.Error               // of functions, for the client before the next row
-	columns  []pgwire.Column              // reused
+	tending  atomic.Pointer[tending]      // nil outside of ANALYZE and VACUUM FULL
+	counting counting
+	dropped  bool            // an answer that was held has been given up
+	warnings []*pgerr.Error  // of functions, for the client before the next row
+	columns  []pgwire.Column // reused
 
 	declinedStatistics bool // it has been warned of that
 }
@@ -64,6 +66,7 @@ func (s *Session) Close() {
 	s.dropPortals()
 	s.cursors.closeAll()
 	s.client.Close()
+	s.countEnd()
 	s.manager.forget(s)
 	s.unwatch()
 	s.db.Release()
@@ -92,6 +95,7 @@ func (h *host) Warn(e *pgerr.Error) {
 // those WITH HOLD of one that has committed.
 func (h *host) Ended(committed bool) {
 	s := (*Session)(h)
+	s.countTransaction(committed)
 	s.calls.objects = nil
 	s.dropPortals()
 	for name, c := range s.cursors {

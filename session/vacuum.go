@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/service/cumulative"
 	"polyreme/service/statistics"
 	"polyreme/txn"
 	"polyreme/txn/plans"
@@ -71,12 +72,17 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 			return txn.Failure(ctx, err)
 		}
 	}
+	if t.Vacuum {
+		s.countMaintenance(ctx, visited, cumulative.Vacuum)
+	}
 	if v.analyze {
+		defer s.tends("ANALYZE", visited)()
 		if err := s.db.Analyze(ctx, visited); errors.Is(err, statistics.ErrTooEarly) {
 			s.notice(warning(pgerr.Warning, "%v", err), r)
 		} else if err != nil {
 			return txn.Failure(ctx, err)
 		}
+		s.countMaintenance(ctx, visited, cumulative.Analyze)
 	}
 	r.CommandComplete(v.tag)
 	return nil
@@ -97,6 +103,7 @@ func (v *vacuuming) compact(ctx context.Context, tables []*catalog.Relation) err
 	if len(tables) == 0 {
 		return nil
 	}
+	defer v.tends("CLUSTER", tables)()
 	stalled, err := v.db.Compact(ctx, tables)
 	if stalled {
 		v.notice(warning(pgerr.Warning, "the space goes back to the file system when older transactions and queries have ended"), v.reply)

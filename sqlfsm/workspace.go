@@ -237,6 +237,9 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 	return result, nil
 }
 
+// Tally has the usage of the operations that run from now on reported, or none if tell is nil.
+func (w *Workspace) Tally(tell func(*sqlite.Usage)) { w.view.executor.tally = tell }
+
 // Costly tells whether applying what the workspace did takes long, so that others should
 // not wait for several such entries.
 func (w *Workspace) Costly() bool {

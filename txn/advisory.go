@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"time"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -43,6 +44,7 @@ func (c advisoryClient) Wait(ctx context.Context, stop <-chan struct{}, holder r
 	ctx, unwatch := c.node.Advisory.WatchDeadlock(ctx, c.pid, c.settings.DeadlockTimeout, rowlocks.ErrDeadlock())
 	defer unwatch()
 	defer c.host.Waits("advisory")()
+	defer func(began time.Time) { c.node.LockWaits.Observe(time.Since(began)) }(time.Now())
 	c.node.Log.WaitApplied(ctx, c.index) // has the grant applied without a pause; a failure is met again
 	err := c.node.Store.WaitAdvisory(ctx, stop, c.index, holder, l)
 	c.index = max(c.index, c.node.Store.AppliedIndex())

@@ -16,6 +16,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
+	"polyreme/service/cumulative"
 	"polyreme/service/notify"
 	"polyreme/service/oid"
 	"polyreme/service/sequence"
@@ -67,6 +68,8 @@ type Node struct {
 	Values     *sequence.Source
 	Advisory   *advisorylock.Holders
 	Exports    Exports
+	Sizes      cumulative.Sizes
+	LockWaits  *cumulative.Histogram
 }
 
 // Host is the session of a client, as its transactions see it.
@@ -128,6 +131,9 @@ type Client struct {
 	watcher        sqlite.Watcher
 	spill, changes spill.Space // Space and ownSpace
 	building       atomic.Pointer[BuildProgress]
+	proposing      atomic.Bool
+	usage          cumulative.Pending
+	use            func(*sqlite.Usage) // counts there
 }
 
 // NewClient returns a client that begins with some settings.
@@ -138,6 +144,7 @@ func NewClient(node *Node, host Host, pid uint32, state *settings.State, listene
 		node: node, host: host, pid: pid, random: rand.NewChaCha8(seed), listener: listener, settings: state, base: state,
 		locks: node.Locks.NewHolder(pid), lockedAt: map[uint32]lockedTable{}, drawn: sessionValues{values: map[uint32]int64{}},
 	}
+	c.use = c.usage.Use
 	c.advisory = advisorylock.Session{Client: advisoryClient{c}, Holders: node.Advisory, PID: int64(pid)}
 	return c
 }
@@ -193,6 +200,9 @@ func (c *Client) Use(state, base *settings.State) {
 
 // Index is that of the client's newest write.
 func (c *Client) Index() raftlog.Index { return c.index }
+
+// Proposing tells whether the client waits for the log to take an entry. Any goroutine may call it.
+func (c *Client) Proposing() bool { return c.proposing.Load() }
 
 // Running is the context of the statement that runs.
 func (c *Client) Running() context.Context { return c.watcher.Running() }

@@ -93,6 +93,7 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Path:    c.SearchPath,
 		Expr:    plan.PrintExpr,
 		Query:   plan.PrintQuery, Writable: plan.WritableColumns,
+		Size: c.relationSize,
 	}
 	return &f.facts
 }

@@ -187,8 +187,11 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 		ctx, stop = c.limitLock(ctx)
 		defer stop()
 	}
-	done := c.host.Waits(rowlocks.WaitEvent(r.Items))
+	done, began := c.host.Waits(rowlocks.WaitEvent(r.Items)), time.Now()
 	g = c.locks.Acquire(ctx, r)
+	if g.Waited || ctx.Err() != nil {
+		c.node.LockWaits.Observe(time.Since(began))
+	}
 	if done(); g.Waited {
 		c.AskAgain()
 	}

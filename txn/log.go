@@ -42,8 +42,9 @@ func (c *Client) entrySettings(state *settings.State, asked bool) []raftlog.Sett
 // propose carries an entry through the log.
 func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
 	c.advisory.Guard(e)
+	c.proposing.Store(true)
 	result, index, err := c.node.Log.ProposeWithin(ctx, e, c.settings.CommitTimeout)
-	if err != nil {
+	if c.proposing.Store(false); err != nil {
 		return result, hintXact(e, err)
 	}
 	if result.Err != nil && result.Err.Severity == "FATAL" {

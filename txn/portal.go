@@ -132,5 +132,6 @@ func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, sql str
 		stmt.Release()
 		return nil, err
 	}
+	stmt.Tally(c.use)
 	return resultset.NewQuery(ctx, conn, stmt, &c.watcher), nil
 }

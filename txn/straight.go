@@ -123,6 +123,7 @@ func (t *Transaction) commitHeld(ctx context.Context) error {
 			for i, w := range t.held {
 				if w.step.Number < len(result.Statements) {
 					results[i] = result.Statements[w.step.Number]
+					t.countStraight(ctx, w.portal.Plan, &results[i])
 				}
 			}
 			writes := t.held

@@ -99,6 +99,7 @@ func (t *Transaction) release(committed bool) {
 	t.node.Xacts.Release(t.xact)
 	t.host.Ended(committed)
 	t.closeAll()
+	t.countRows()
 	t.script.Close()
 	for _, spool := range t.spools {
 		spool.Close()

@@ -38,7 +38,7 @@ var order = strings.Fields(`
 	service/sequence
 	txn/plans txn/resultset txn/script txn/rowlocks txn/staging
 	service/advisorylock service/notify service/oid service/xactid
-	service/statistics service/querystats service/backfill service/sweep service/diskspace
+	service/cumulative service/statistics service/querystats service/backfill service/sweep service/diskspace
 	txn
 
 	cluster service/database service/archiver

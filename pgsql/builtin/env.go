@@ -205,7 +205,7 @@ type Catalog interface {
 	HasPrivilege(what string, role, object uint32, column string, privileges string) (has, ok bool, err error)
 	// RelationSize is the size in bytes: part is "main", "table", "indexes"
 	// or "total".
-	RelationSize(part string, oid uint32) (size int64, ok bool)
+	RelationSize(part string, oid uint32) (size int64, ok bool, err error)
 	// WritableColumns tells of each column whether it can be written to; nil where the relation
 	// cannot.
 	WritableColumns(oid uint32) []bool

@@ -126,8 +126,8 @@ func (f *facts) HasPrivilege(what string, role, object uint32, column, privilege
 	return role == 10 && object == 20000 && privileges == "SELECT", true, nil
 }
 
-func (f *facts) RelationSize(part string, _ uint32) (int64, bool) {
-	return map[string]int64{"main": 8192, "total": 16384}[part], true
+func (f *facts) RelationSize(part string, _ uint32) (int64, bool, error) {
+	return map[string]int64{"main": 8192, "total": 16384}[part], true, nil
 }
 
 // TestFacts checks the functions that ask the session and the catalog.

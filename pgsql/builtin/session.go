@@ -135,8 +135,7 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
 	r.native("0", "pg_is_in_recovery", "pg_jit_available")
-	r.native("(0 AND $1)",
-		"pg_relation_is_publishable", "pg_stat_get_numscans", "pg_stat_get_live_tuples", "pg_stat_get_dead_tuples")
+	r.native("(0 AND $1)", "pg_relation_is_publishable")
 	// The argument stays in the text: a parameter in it must be bound.
 	r.native("(CASE WHEN $1 IS NULL THEN @1 ELSE @1 END)", "pg_typeof")
 	r.typed("pg_collation_for", "@1,$1", func(_ *Env, a []types.Value) (types.Value, error) {

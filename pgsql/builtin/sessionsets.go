@@ -33,6 +33,9 @@ var listed = map[string]string{
 	"pg_prepared_xact":          "",
 	"pg_stat_get_activity":      "$1",
 	"pg_stat_get_progress_info": "$1",
+	"pg_stat_get_wal_senders":   "",
+	"pg_ls_waldir":              "",
+	"polyreme_replication":      "",
 	"show_all_settings":         "",
 }
 
@@ -50,7 +53,7 @@ func registerSessionSets(r *registry) {
 		r.does(effect.AsksSession, key)
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
-	registerCounters(r)
+	registerCumulative(r)
 	r.native("(CASE $1 WHEN 403 THEN CASE $2 WHEN 1 THEN 'initializing' WHEN 2 THEN 'scanning table' WHEN 3 THEN 'sorting live tuples' "+
 		"WHEN 4 THEN 'sorting dead tuples' WHEN 5 THEN 'loading tuples in tree' END END)", "pg_indexam_progress_phasename") // of a B-tree
 	expand := sqliteName("_pg_expandarray(anyarray)")
@@ -112,32 +115,4 @@ func outColumns(source string) []string {
 		return []string{"value"}
 	}
 	return names
-}
-
-// registerCounters makes the statistics of tables what they are in PostgreSQL
-// with track_counts off: counters are zero, and nothing has happened yet.
-func registerCounters(r *registry) {
-	rows := functionRows()
-	for i := range rows {
-		f := &rows[i]
-		if !strings.HasPrefix(f.Name, "pg_stat_get_") || f.ReturnsSet || len(f.AllArgs) > 0 || r.byKey[f.Source] != nil {
-			continue
-		}
-		value := "0"
-		switch f.Result {
-		case types.Int8OID:
-		case types.Float8OID:
-			value = "0.0"
-		case types.TimestamptzOID:
-			value = "NULL"
-		default:
-			continue
-		}
-		switch {
-		case len(f.Args) == 0:
-			r.native(value, f.Source)
-		case len(f.Args) == 1 && f.Args[0] == types.OidOID:
-			r.native("(CASE WHEN $1 IS NOT NULL THEN "+value+" END)", f.Source)
-		}
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -244,9 +245,9 @@ func registerSizes(r *registry) {
 			if e.Catalog == nil {
 				return types.Value{}, nil
 			}
-			n, ok := e.Catalog.RelationSize(part, uint32(a[0].Int64()))
-			if !ok {
-				return types.Value{}, nil
+			n, ok, err := e.Catalog.RelationSize(part, uint32(a[0].Int64()))
+			if !ok || err != nil {
+				return types.Value{}, err
 			}
 			return types.IntValue(n), nil
 		}
@@ -265,6 +266,7 @@ func registerSizes(r *registry) {
 	r.scalar("pg_table_size", size("table"))
 	r.scalar("pg_indexes_size", size("indexes"))
 	r.scalar("pg_total_relation_size", size("total"))
+	r.does(effect.AsksSession, "pg_relation_size(regclass)", "pg_relation_size", "pg_table_size", "pg_indexes_size", "pg_total_relation_size")
 
 	r.scalar("pg_size_pretty", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.TextValue(sizePretty(a[0].Int64())), nil

@@ -24,7 +24,7 @@ type Functions struct {
 	Writable func(c *Catalog, view *Relation) []bool
 	// Size returns the bytes that a relation ("main", "indexes", "total", ...)
 	// takes; nil answers 0.
-	Size func(part string, oid uint32) int64
+	Size func(part string, r *Relation) (int64, error)
 }
 
 // WritableColumns tells of each column of a relation whether it can be written to; it returns nil
@@ -376,14 +376,12 @@ func (f *Functions) SerialSequence(relation uint32, column string) (name string,
 }
 
 // RelationSize is the size in bytes.
-func (f *Functions) RelationSize(part string, oid uint32) (size int64, ok bool) {
-	if f.Current().RelationByOID(oid) == nil {
-		return 0, false
+func (f *Functions) RelationSize(part string, oid uint32) (size int64, ok bool, err error) {
+	r := f.Current().RelationByOID(oid)
+	if r != nil && f.Size != nil {
+		size, err = f.Size(part, r)
 	}
-	if f.Size == nil {
-		return 0, true
-	}
-	return f.Size(part, oid), true
+	return size, r != nil, err
 }
 
 // Serve has input and output find names, labels and fields here.

@@ -173,6 +173,8 @@ func (c *Catalog) ACL(o *Object) acl.List {
 	list, all := o.Kind.Default(o.Owner), acl.Item{Grantor: o.Owner}
 	switch {
 	case o.OID >= FirstUserOID:
+	case o.Kind == acl.Function && (o.Name == "pg_ls_waldir" || o.Name == "pg_ls_tmpdir"):
+		return list[1:].With(acl.Item{Grantee: MonitorRole, Grantor: o.Owner, Rights: acl.Execute})
 	case o.Kind == acl.Function && reserved.MatchString(o.Name):
 		return list[1:]
 	case o.Kind == acl.Table && !reserved.MatchString(o.Name):

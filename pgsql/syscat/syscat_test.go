@@ -21,7 +21,7 @@ func TestData(t *testing.T) {
 			if table.Columns[0] != "oid" {
 				continue
 			}
-			if _, err := strconv.ParseUint(row[0], 10, 32); err != nil || seen[row[0]] {
+			if _, err := strconv.ParseUint(row[0], 10, 32); err != nil || seen[row[0]] && name != "views" { // a later query replaces an earlier one
 				t.Errorf("%s: OID %q is no number, or another row has it", name, row[0])
 			}
 			seen[row[0]] = true

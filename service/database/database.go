@@ -15,7 +15,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/service/backfill"
-	"polyreme/service/diskspace"
+	"polyreme/service/cumulative"
 	"polyreme/service/notify"
 	"polyreme/service/oid"
 	"polyreme/service/sequence"
@@ -50,11 +50,11 @@ func (d *Database) Release() {
 	d.file.Release()
 }
 
-func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
-	log := within{c.Cluster, f, disks}
+func start(c *Registry, f *databases.File) *Database {
+	log := within{c.Cluster, f, c.disks}
 	d := &Database{file: f, Listeners: notify.NewHub(), locks: locks.NewClient(log)}
 	d.Node = &txn.Node{
-		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger,
+		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: c.Cluster.IsLeader, Logger: c.Logger, LockWaits: &c.Traffic.LockWaits,
 		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
 		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
@@ -77,14 +77,18 @@ func start(c *Config, f *databases.File, disks *diskspace.Guard) *Database {
 	})
 	d.Advisory.Start()
 	d.running.Go(func() { d.locks.Run(d.Open) })
-	d.running.Go(func() { each(d.Open, d.returnValues) })
+	forget := d.forgetter(c.Counts)
+	d.running.Go(func() { each(d.Open, func() { d.returnValues(); forget() }) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&sweep.Builds{Propose: d.propose, Store: f.Store, Locks: d.locks, Logger: c.Logger}).Sweep)
 	if f.Database == 0 {
 		d.repeat(d.dropAbandoned)
 	}
 	d.repeat((&backfill.Filler{Propose: d.propose, Store: f.Store, Logger: c.Logger}).Fill)
-	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics}).Look)
+	analyzed := func(cat *catalog.Catalog, tables []uint32) {
+		c.Counts.Maintained(d.Open, cat.Current().OID, tables, cumulative.AutoAnalyze)
+	}
+	d.repeat((&statistics.Watcher{Analyzer: d.analyzer(), Known: d.Statistics, Analyzed: analyzed}).Look)
 	return d
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/raftlog"
+	"polyreme/service/cumulative"
 	"polyreme/service/diskspace"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
@@ -30,6 +31,8 @@ type Config struct {
 type Registry struct {
 	Config
 	First      *Database // is always open
+	Counts     *cumulative.Node
+	Traffic    cumulative.Traffic
 	disks      *diskspace.Guard
 	stop       context.CancelFunc
 	tending    sync.WaitGroup
@@ -48,6 +51,7 @@ const (
 // Open starts a Registry, and has it answer other nodes.
 func Open(c Config) *Registry {
 	r := &Registry{Config: c, disks: guardDisks(c), open: map[*databases.File]*Database{}}
+	r.countUse()
 	r.First, _ = r.Use(0)
 	r.listen()
 	var ctx context.Context
@@ -71,7 +75,7 @@ func (r *Registry) Use(file uint32) (*Database, error) {
 	}
 	d := r.open[f]
 	if d == nil {
-		d = start(&r.Config, f, r.disks)
+		d = start(r, f)
 		r.open[f] = d
 	}
 	d.users.Add(1)
@@ -126,6 +130,9 @@ func (r *Registry) Close(ctx context.Context) {
 	r.mu.Unlock()
 	for _, d := range open {
 		d.close(ctx)
+	}
+	if open != nil {
+		r.saveCounts()
 	}
 }
 

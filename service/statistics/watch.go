@@ -21,7 +21,10 @@ const (
 // Watcher analyzes tables as they change, in a database that has a large one. It belongs to one goroutine.
 type Watcher struct {
 	Analyzer
-	Known  *Known
+	Known *Known
+	// Analyzed, unless it is nil, is told of the tables whose statistics were recorded.
+	Analyzed func(cat *catalog.Catalog, tables []uint32)
+
 	tables map[uint32]*watched
 	next   time.Time
 }
@@ -57,9 +60,13 @@ func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
 		}
 	}
 	if large && w.record(ctx, cat, changed) == nil {
+		var analyzed []uint32
 		for _, c := range changed {
 			t := tables[c.table.OID]
-			t.recorded, t.due = c, false
+			t.recorded, t.due, analyzed = c, false, append(analyzed, c.table.OID)
+		}
+		if analyzed != nil && w.Analyzed != nil {
+			w.Analyzed(cat, analyzed)
 		}
 	}
 	w.tables, w.next = tables, time.Now().Add(max(restMin, roundFactor*time.Since(began)))

@@ -62,6 +62,9 @@ func (g *Gate) Admit(ctx context.Context, s *catalog.Shared, c *pgwire.Candidate
 }
 
 func addressOf(remote string) netip.Addr {
+	if remote == pgwire.Local {
+		return netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	}
 	a, _ := netip.ParseAddrPort(remote)
 	return a.Addr().Unmap().WithZone("")
 }
@@ -71,7 +74,8 @@ func refusal(format string, args ...any) error {
 }
 
 func (g *Gate) challenge(ctx context.Context, s *catalog.Shared, c *pgwire.Candidate, role *catalog.Role, from netip.Addr) error {
-	client := hba.Client{User: c.User, Database: c.Database, Addr: from, TLS: c.TLS != nil, MemberOf: func(name string) bool {
+	private := c.TLS != nil || c.RemoteAddr == pgwire.Local // nobody can listen to a socket
+	client := hba.Client{User: c.User, Database: c.Database, Addr: from, TLS: private, MemberOf: func(name string) bool {
 		return s.Role(name) != nil && slices.Contains(s.Memberships(role.OID), s.Role(name).OID)
 	}}
 	rules, encryption := g.Rules(s), map[bool]string{true: "SSL encryption", false: "no encryption"}
@@ -126,7 +130,7 @@ func checkCertificate(s *catalog.Shared, rule *hba.Rule, c *pgwire.Candidate) er
 	if rule.Method != hba.Cert && rule.Option("clientcert") == "" {
 		return nil
 	}
-	if len(c.TLS.VerifiedChains) == 0 {
+	if c.TLS == nil || len(c.TLS.VerifiedChains) == 0 {
 		return refusal("connection requires a valid client certificate")
 	}
 	subject := c.TLS.PeerCertificates[0].Subject

@@ -31,6 +31,9 @@ type Space struct {
 	HashBytes  int64 // work_mem times hash_mem_multiplier
 	LimitBytes int64 // temp_file_limit; negative for none
 
+	// Made and Written count its files and their bytes, until somebody resets them.
+	Made, Written int64
+
 	files    int
 	used     int64 // by its files
 	unlooked int64 // what they have grown by since the last look at the disk
@@ -95,6 +98,7 @@ func (s *Space) Create() (*File, error) {
 		return nil, failure("create", errors.Join(err, file.Close()))
 	}
 	s.files++
+	s.Made++
 	return &File{space: s, file: file}, nil
 }
 
@@ -111,6 +115,7 @@ func (f *File) WriteAt(p []byte, at int64) error {
 		return failure("write to", err)
 	}
 	f.size, f.space.used = f.size+more, f.space.used+more
+	f.space.Written += more
 	return nil
 }
 

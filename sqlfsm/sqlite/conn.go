@@ -69,6 +69,7 @@ type Conn struct {
 	overlay   *Overlay
 	walBuffer *walBuffer
 	temporary temporary
+	roots     map[uint32]treeNames // as treeAt has found them
 
 	bounds
 	interruption

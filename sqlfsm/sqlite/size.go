@@ -25,6 +25,20 @@ func (c *Conn) TableSize(table string) (size TableSize, err error) {
 	return size, f.err
 }
 
+// TreeSize estimates the bytes of a table without its indexes, or of one of these, by so many leaves. Of a table it
+// also estimates the rows. It is exact for a tree that has fewer leaves, and 0 for one that is not there.
+func (c *Conn) TreeSize(table, tree string, samples int) (bytes, rows int64, err error) {
+	if err := c.parseCurrent(); err != nil {
+		return 0, 0, err
+	}
+	root, f := c.rootOf(treeNames{tree, table}), &pages{Conn: c}
+	if root == 0 {
+		return 0, 0, nil
+	}
+	pages, rows := f.estimate(root, samples, 0)
+	return pages * PageSize, rows, f.err
+}
+
 // samplesMax is how many leaves stand for all of a tree.
 const samplesMax = 64
 

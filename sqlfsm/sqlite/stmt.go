@@ -24,6 +24,7 @@ type Stmt struct {
 	accesses []Access
 	held     []Held // by its functions, in this execution
 
+	tally    tally
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
 
@@ -227,6 +228,7 @@ func (s *Stmt) Reset() {
 	if s.conn.db == 0 || s.p == 0 {
 		return
 	}
+	s.report()
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()

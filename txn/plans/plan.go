@@ -13,9 +13,10 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
 )
 
-// Plan is a statement with its plan, ready to run. It is immutable, but for Last and Fingerprint, and shared by
+// Plan is a statement with its plan, ready to run. It is immutable, but for Last, Fingerprint and Usage, and shared by
 // sessions.
 type Plan struct {
 	*plan.Statement
@@ -44,8 +45,9 @@ type Plan struct {
 	// Last tells, and everybody may say, that the last SERIALIZABLE transaction which ran the
 	// query wrote nothing after it.
 	Last *atomic.Bool
-	// Fingerprint is set by who needs it first.
+	// Fingerprint is set by who needs it first. So is Usage: how a simple write finds its row.
 	Fingerprint *atomic.Pointer[Fingerprint]
+	Usage       *atomic.Pointer[sqlite.Usage]
 }
 
 // Circumstances are those that a plan was made under.
@@ -86,7 +88,7 @@ type Kin struct {
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
 	p := &Plan{Statement: st, Raw: raw, Text: text, indexes: new(indexTexts), Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
-	p.Version, p.Catalog = cat.Version, cat
+	p.Version, p.Catalog, p.Usage = cat.Version, cat, new(atomic.Pointer[sqlite.Usage])
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}

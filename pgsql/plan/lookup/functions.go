@@ -255,6 +255,9 @@ func (l *Names) chosen(c *typeconv.Candidate, call *ast.FuncCall) *typeconv.Cand
 		}
 		l.UseFunction(f)
 		c.Fn = l.withRow(f)
+	} else if f := *c.Fn; f.BySession && f.Result == types.RecordOID && !f.ReturnsSet {
+		f.ReturnsSet, c.Fn = true, &f
+		f.SpreadRow()
 	}
 	return c
 }

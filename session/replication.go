@@ -1,0 +1,159 @@
+package session
+
+import (
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+	"time"
+
+	"polyreme/cluster"
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+)
+
+// The log and the other nodes, in the views that PostgreSQL has for its WAL and its standbys. An LSN is an index of the log.
+
+// LogFacts is what a node knows of its log.
+type LogFacts interface {
+	// Appended returns how many entries and bytes it has appended since its start, in how many writes, and how long these took.
+	Appended() (entries, bytes, writes int64, took time.Duration)
+	// Age returns how long ago the leader has appended an entry, 0 if that is not known.
+	Age(raftlog.Index) time.Duration
+	Files() []fs.FileInfo
+	Archived() Archived
+}
+
+// Archived is the state of the continuous archive.
+type Archived struct {
+	Index        raftlog.Index // the newest entry that can be restored, or 0
+	Time         time.Time
+	Failures     int64
+	FailingSince time.Time
+}
+
+func lsnValue(index raftlog.Index) types.Value {
+	v, _ := types.ParseText(types.PgLSNOID, -1, fmt.Appendf(nil, "%X/%X", index>>32, uint32(index)), nil) // each number is one
+	return v
+}
+
+func timeValue(t time.Time) types.Value {
+	if t.IsZero() {
+		return types.Value{}
+	}
+	return types.IntValue(raftlog.Microseconds(t))
+}
+
+// listReplication makes the rows of pg_stat_replication: the other nodes that answer.
+func (f *functions) listReplication([]types.Value) (rows []builtin.Row) {
+	if f.manager.config.Nodes == nil || f.manager.config.Log == nil {
+		return nil
+	}
+	cat, me := (*Session)(f).authority()
+	for _, n := range f.manager.config.Nodes(f.client.Running()) {
+		if n.ID == f.manager.Cluster.ID() || n.Error != "" {
+			continue
+		}
+		row := builtin.Row{
+			"pid": types.IntValue(-1 - int64(crc32.ChecksumIEEE([]byte(n.ID))>>2)), "application_name": types.TextValue(n.Name), // no session has it
+			"usesysid": types.IntValue(int64(catalog.BootstrapUserOID)), "usename": types.TextValue(cat.Attributes(catalog.BootstrapUserOID).Name),
+		}
+		if rows = append(rows, row); cat.ActsAs(me, catalog.ReadAllStatsRole) {
+			f.showReplica(row, &n)
+		}
+	}
+	return rows
+}
+
+func (f *functions) showReplica(row builtin.Row, n *cluster.NodeStatus) {
+	if host, port, err := net.SplitHostPort(n.PeerAddr); err == nil {
+		number, _ := strconv.Atoi(port)
+		if row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(number)); row["client_addr"].IsNull() {
+			row["client_hostname"] = types.TextValue(host)
+		}
+	}
+	lag := func(reached raftlog.Index) types.Value {
+		age := f.manager.config.Log.Age(reached + 1)
+		v, _ := types.ParseText(types.IntervalOID, -1, fmt.Appendf(nil, "%d microseconds", age.Microseconds()), &f.client.Settings().Env)
+		return v
+	}
+	state, sync, priority := "streaming", "async", int64(0)
+	if n.State != "" {
+		state = "catchup"
+	}
+	if n.Voter {
+		sync, priority = "quorum", 1
+	}
+	maps.Copy(row, builtin.Row{
+		"state": types.TextValue(state), "sync_state": types.TextValue(sync), "sync_priority": types.IntValue(priority), "reply_time": types.IntValue(f.client.Clock()),
+		"sent_lsn": lsnValue(n.Last), "write_lsn": lsnValue(n.Last), "flush_lsn": lsnValue(n.Last), "replay_lsn": lsnValue(n.Applied),
+		"write_lag": lag(n.Last), "flush_lag": lag(n.Last), "replay_lag": lag(n.Applied),
+	})
+}
+
+// listSenders makes the rows of pg_stat_get_wal_senders().
+func (f *functions) listSenders([]types.Value) []builtin.Row {
+	rows := f.listReplication(nil)
+	for _, row := range rows {
+		maps.DeleteFunc(row, func(column string, _ types.Value) bool {
+			return slices.Contains([]string{"usesysid", "usename", "application_name", "client_addr", "client_hostname", "client_port"}, column)
+		})
+	}
+	return rows
+}
+
+// listLogFiles makes the rows of pg_ls_waldir().
+func (f *functions) listLogFiles([]types.Value) (rows []builtin.Row) {
+	if f.manager.config.Log == nil {
+		return nil
+	}
+	for _, file := range f.manager.config.Log.Files() {
+		rows = append(rows, builtin.Row{"name": types.TextValue(file.Name()), "size": types.IntValue(file.Size()), "modification": timeValue(file.ModTime())})
+	}
+	return rows
+}
+
+// record builds the value of a function that returns one.
+type record []byte
+
+func (r record) with(name string, oid types.OID, v types.Value) record {
+	return types.AppendRecord(r, types.AppendRecordField(nil, types.RecordField{Name: name, Type: oid, Typmod: -1}), v)
+}
+
+// archiverRecord is pg_stat_get_archiver().
+func (f *functions) archiverRecord() types.Value {
+	var a Archived
+	if f.manager.config.Log != nil {
+		a = f.manager.config.Log.Archived()
+	}
+	var last types.Value
+	if a.Index != 0 {
+		last = types.TextValue(fmt.Sprintf("%024X", a.Index))
+	}
+	return types.TextBytes(record{}.with("archived_count", types.Int8OID, types.IntValue(int64(a.Index))).
+		with("last_archived_wal", types.TextOID, last).with("last_archived_time", types.TimestamptzOID, timeValue(a.Time)).
+		with("failed_count", types.Int8OID, types.IntValue(a.Failures)).
+		with("last_failed_wal", types.TextOID, types.Value{}).with("last_failed_time", types.TimestamptzOID, timeValue(a.FailingSince)).
+		with("stats_reset", types.TimestamptzOID, timeValue(f.manager.started)))
+}
+
+// logRecord is pg_stat_get_wal().
+func (f *functions) logRecord() types.Value {
+	var entries, bytes, writes int64
+	var took time.Duration
+	if f.manager.config.Log != nil {
+		entries, bytes, writes, took = f.manager.config.Log.Appended()
+	}
+	size, _ := types.ParseText(types.NumericOID, -1, strconv.AppendInt(nil, bytes, 10), nil) // each integer is one
+	zero := types.IntValue(0)
+	return types.TextBytes(record{}.with("wal_records", types.Int8OID, types.IntValue(entries)).with("wal_fpi", types.Int8OID, zero).
+		with("wal_bytes", types.NumericOID, size).with("wal_buffers_full", types.Int8OID, zero).
+		with("wal_write", types.Int8OID, types.IntValue(writes)).with("wal_sync", types.Int8OID, types.IntValue(writes)).
+		with("wal_write_time", types.Float8OID, types.FloatValue(0)).with("wal_sync_time", types.Float8OID, types.FloatValue(1000*took.Seconds())).
+		with("stats_reset", types.TimestamptzOID, timeValue(f.manager.started)))
+}

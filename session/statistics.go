@@ -1,0 +1,184 @@
+package session
+
+import (
+	"strings"
+
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/service/cumulative"
+)
+
+// The functions behind pg_stat_database, pg_stat_all_tables and their kin
+
+// seenCounts are the sums of all nodes. A transaction asks for them once.
+type seenCounts struct {
+	cumulative.Databases
+	at       int64
+	backends map[uint32]int64 // of each database; nil until somebody wants them
+}
+
+func (f *functions) seenCounts() *seenCounts {
+	if f.counting.seen == nil {
+		f.counting.seen = &seenCounts{Databases: f.manager.Counts.Sums(f.client.Running(), f.datid), at: f.client.Clock()}
+	}
+	return f.counting.seen
+}
+
+// The counters that functions give as they are, by their names after "pg_stat_get_" and "pg_stat_get_db_".
+var (
+	objectCounters = map[string]cumulative.Counter{
+		"numscans": cumulative.Scans, "tuples_returned": cumulative.Returned, "blocks_hit": cumulative.BlocksHit,
+		"tuples_inserted": cumulative.Inserted, "tuples_updated": cumulative.Updated, "tuples_deleted": cumulative.Deleted,
+		"vacuum_count": cumulative.Vacuums, "analyze_count": cumulative.Analyzes, "autoanalyze_count": cumulative.AutoAnalyzes,
+		"last_vacuum_time": cumulative.LastVacuum, "last_analyze_time": cumulative.LastAnalyze, "last_autoanalyze_time": cumulative.LastAutoAnalyze,
+		"function_calls": cumulative.Calls, "function_total_time": cumulative.TotalTime, "function_self_time": cumulative.SelfTime,
+	}
+	databaseCounters = map[string]cumulative.Counter{
+		"xact_commit": cumulative.Commits, "xact_rollback": cumulative.Rollbacks, "blocks_hit": cumulative.BlocksHit,
+		"tuples_returned": cumulative.Returned, "tuples_fetched": cumulative.Fetched,
+		"tuples_inserted": cumulative.Inserted, "tuples_updated": cumulative.Updated, "tuples_deleted": cumulative.Deleted,
+		"temp_files": cumulative.TempFiles, "temp_bytes": cumulative.TempBytes, "deadlocks": cumulative.Deadlocks,
+		"sessions": cumulative.Sessions, "sessions_abandoned": cumulative.SessionsAbandoned, "sessions_fatal": cumulative.SessionsFatal,
+		"sessions_killed": cumulative.SessionsKilled, "session_time": cumulative.SessionTime, "active_time": cumulative.ActiveTime,
+		"idle_in_transaction_time": cumulative.IdleInTransactionTime,
+	}
+)
+
+// callStatistics runs a function whose name begins with "pg_stat_".
+func (f *functions) callStatistics(function string, args []types.Value) (types.Value, error) {
+	name, gets := strings.CutPrefix(function, "pg_stat_get_")
+	if !gets {
+		return types.TextValue(""), f.resetStatistics(function, args)
+	} else if len(args) == 0 {
+		return f.ofNode(name), nil
+	}
+	oid := uint32(args[0].Int64())
+	if name, ok := strings.CutPrefix(name, "db_"); ok {
+		return f.ofDatabase(name, oid), nil
+	}
+	if name, ok := strings.CutPrefix(name, "xact_"); ok {
+		return f.ofObject(name, oid, f.ownCounts)
+	}
+	return f.ofObject(name, oid, func(oid uint32) cumulative.Counts { return *f.seenCounts().Of(f.datid).Of(oid) })
+}
+
+// ownCounts are those of the transaction in progress.
+func (f *functions) ownCounts(oid uint32) cumulative.Counts {
+	c, changes := *f.client.Usage().Of(oid), f.client.Changes(oid)
+	c[cumulative.Inserted], c[cumulative.Updated], c[cumulative.Deleted] = changes.Inserted, changes.Updated, changes.Deleted
+	return c
+}
+
+func (f *functions) ofDatabase(name string, oid uint32) types.Value {
+	seen := f.seenCounts()
+	d := seen.Of(oid)
+	switch name {
+	case "numbackends":
+		if seen.backends == nil {
+			seen.backends = map[uint32]int64{}
+			for _, b := range f.manager.backends(f.client.Running()) {
+				seen.backends[b.Database]++
+			}
+		}
+		return types.IntValue(seen.backends[oid])
+	case "blocks_fetched":
+		return types.IntValue(d.Counts[cumulative.BlocksHit] + d.Counts[cumulative.BlocksRead])
+	case "stat_reset_time":
+		return momentValue(d.Reset)
+	case "checksum_last_failure":
+		return types.Value{}
+	}
+	return counterValue(name, databaseCounters, &d.Counts)
+}
+
+func (f *functions) ofObject(name string, oid uint32, countsOf func(uint32) cumulative.Counts) (none types.Value, err error) {
+	cat, _ := (*Session)(f).authority()
+	c, index := countsOf(oid), cat.Index(oid)
+	if index != nil && index.Physical == "" && index.Primary {
+		table := countsOf(index.Table)
+		c[cumulative.Scans], c[cumulative.Returned] = table[cumulative.KeyScans], table[cumulative.KeyReturned]
+	}
+	var n int64
+	switch name {
+	case "tuples_fetched":
+		if index != nil {
+			n = c[cumulative.Returned]
+		}
+	case "blocks_fetched":
+		n = c[cumulative.BlocksHit] + c[cumulative.BlocksRead]
+	case "mod_since_analyze":
+		n = max(c.Changed()-c[cumulative.ChangedAtAnalyze], 0)
+	case "ins_since_vacuum":
+		n = max(c[cumulative.Inserted]-c[cumulative.InsertedAtVacuum], 0)
+	case "live_tuples":
+		if r := cat.RelationByOID(oid); r != nil {
+			n, err = f.client.Rows(r)
+		}
+	default:
+		if strings.HasPrefix(name, "function_") && c[cumulative.Calls] == 0 {
+			return none, nil
+		}
+		return counterValue(name, objectCounters, &c), nil
+	}
+	return types.IntValue(n), err
+}
+
+// counterValue is the result of the function with a name. What is not counted has no meaning here, and is zero.
+func counterValue(name string, counters map[string]cumulative.Counter, c *cumulative.Counts) types.Value {
+	var n int64
+	if counter, counted := counters[name]; counted {
+		n = c[counter]
+	}
+	switch {
+	case strings.HasPrefix(name, "last_"):
+		return momentValue(n)
+	case strings.HasSuffix(name, "_time"):
+		return types.FloatValue(float64(n) / 1000)
+	}
+	return types.IntValue(n)
+}
+
+// momentValue is NULL for never.
+func momentValue(microseconds int64) types.Value {
+	if microseconds == 0 {
+		return types.Value{}
+	}
+	return types.IntValue(microseconds)
+}
+
+// ofNode answers the functions without arguments.
+func (f *functions) ofNode(name string) types.Value {
+	switch name {
+	case "archiver":
+		return f.archiverRecord()
+	case "wal":
+		return f.logRecord()
+	case "wal_receiver":
+		return types.Value{}
+	case "snapshot_timestamp":
+		if f.counting.seen == nil {
+			return types.Value{}
+		}
+		return types.IntValue(f.counting.seen.at)
+	case "bgwriter_stat_reset_time":
+		return types.IntValue(raftlog.Microseconds(f.manager.started))
+	case "bgwriter_requested_checkpoints":
+		return types.IntValue(int64(f.manager.First.Store.Stats().Checkpoints))
+	}
+	return counterValue(name, nil, nil)
+}
+
+func (f *functions) resetStatistics(function string, args []types.Value) error {
+	f.counting.seen = nil
+	switch {
+	case function == "pg_stat_clear_snapshot", function == "pg_stat_force_next_flush": // each transaction flushes
+	case function == "pg_stat_reset_shared":
+		return pgerr.Unsupported("the statistics of a node cannot be reset").WithHint("They count from its start.")
+	case len(args) == 0:
+		f.manager.Counts.Reset(f.client.Running(), f.datid, 0)
+	case args[0].Int64() != 0:
+		f.manager.Counts.Reset(f.client.Running(), f.datid, uint32(args[0].Int64()))
+	}
+	return nil
+}
