@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"polyreme/archive"
@@ -18,6 +19,7 @@ import (
 	"polyreme/archive/restore"
 	"polyreme/archive/store"
 	"polyreme/cluster"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/service/archiver"
@@ -40,6 +42,24 @@ func (n *Node) openArchiver() error {
 		Name: n.name(), Release: Version, Options: n.archiveOptions(), Job: n.scratchJob("verify"), Logger: n.log,
 	})
 	return os.RemoveAll(filepath.Join(n.config.DataDir, scratchDir))
+}
+
+// setArchive gives the cluster that of the flag, unless it has one.
+func (n *Node) setArchive(ctx context.Context) {
+	set := func(s *catalog.Shared) (lacks bool) {
+		if lacks = s.Setting(settings.Archive) == ""; lacks {
+			s.System = slices.DeleteFunc(slices.Clone(s.System), func(item string) bool { return item == settings.Archive+"=" })
+			s.System = append(s.System, settings.Archive+"="+n.config.Archive)
+		}
+		return lacks
+	}
+	for n.store.Version() < raftlog.Version6 || n.sessions.First.Change(ctx, set) != nil {
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // archiveNeeds is cluster.Hooks.Needed, which is asked before there is an archiver.

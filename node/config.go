@@ -11,6 +11,7 @@ import (
 	"polyreme/archive/store"
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
+	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/service/diskspace"
 )
@@ -22,6 +23,7 @@ type Config struct {
 	SQLAddr       string
 	PeerAddr      string
 	HTTPAddr      string
+	SocketDir     string   // for a Unix socket beside SQLAddr; "" for none
 	AdvertisePeer string   // the peer address as other nodes dial it; default PeerAddr
 	AdvertiseSQL  string   // the SQL address as clients dial it; default SQLAddr
 	Join          []string // peer addresses of the cluster to join; none: bootstrap
@@ -32,6 +34,8 @@ type Config struct {
 	ReplaceAfter time.Duration
 	// Witness makes it a node that votes and keeps the log, and has no database.
 	Witness bool
+	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
+	Archive string
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
@@ -112,6 +116,9 @@ func (c *Config) check() error {
 	}
 	if err := c.checkAddresses(); err != nil {
 		return err
+	}
+	if _, err := settings.ForCluster(settings.Archive, c.Archive); err != nil {
+		return fmt.Errorf("--archive: %w", err)
 	}
 	if c.ReplaceAfter != 0 && c.ReplaceAfter < time.Second {
 		return errors.New("--replace-after takes a second at least: give a time that is longer than a restart, as 10m")

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"polyreme/cluster"
+	"polyreme/cluster/trust"
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/archiver"
 )
@@ -31,11 +33,13 @@ const (
 	contentTypePlain = "text/plain; charset=utf-8"
 )
 
-// handler serves the administration port.
+// handler serves the administration port, but for the console.
 //
 //	GET  /healthz                      the process runs
+//	GET  /ca.crt                       the certificates by which clients know the cluster
 //	GET  /readyz[?sync]                a leader is known (and the node has caught up)
 //	GET  /status                       the cluster, as JSON
+//	GET  /doctor                       findings about the node and its cluster, as JSON
 //	GET  /metrics                      Prometheus
 //	GET  /debug/pprof/                 profiles
 //	POST /cluster/join                 {"to": [PEER_ADDR]}: an empty node joins a cluster
@@ -47,8 +51,14 @@ const (
 func (n *Node) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", n.healthz)
+	if n.keeper != nil {
+		mux.HandleFunc("GET /ca.crt", func(w http.ResponseWriter, r *http.Request) {
+			http.ServeFile(w, r, filepath.Join(n.config.DataDir, trust.PublicFile))
+		})
+	}
 	mux.HandleFunc("GET /readyz", n.readyz)
 	mux.HandleFunc("GET /status", n.status)
+	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, r *http.Request) { writeJSON(w, http.StatusOK, n.examine(r.Context())) })
 	mux.Handle("GET /metrics", promhttp.HandlerFor(n.metrics.registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("POST /cluster/join", n.postJoin)
 	mux.HandleFunc("POST /cluster/rotate-ca", n.postRotate)
@@ -123,11 +133,15 @@ type Status struct {
 }
 
 func (n *Node) status(w http.ResponseWriter, r *http.Request) {
-	s := Status{Status: n.cluster.Status(r.Context())}
+	writeJSON(w, http.StatusOK, n.statusNow(r.Context()))
+}
+
+func (n *Node) statusNow(ctx context.Context) Status {
+	s := Status{Status: n.cluster.Status(ctx)}
 	if n.archiver != nil {
 		s.Archive = n.archiver.Status()
 	}
-	writeJSON(w, http.StatusOK, s)
+	return s
 }
 
 // memberRequest is the body of the requests about members.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,7 +16,9 @@ import (
 type metrics struct {
 	registry *prometheus.Registry
 	appends  prometheus.Histogram
-	bytes    prometheus.Counter
+	applies  prometheus.Histogram
+	// Of the appends to the raft log.
+	entries, bytes, writes, took atomic.Int64
 }
 
 func newMetrics(n *Node) *metrics {
@@ -25,11 +28,12 @@ func newMetrics(n *Node) *metrics {
 			Name: "polyreme_log_append_seconds", Help: "Time of an append to the raft log, with its fsync.",
 			Buckets: prometheus.ExponentialBuckets(50e-6, 2, 16),
 		}),
-		bytes: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "polyreme_log_appended_bytes_total", Help: "Bytes appended to the raft log.",
+		applies: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "polyreme_apply_seconds", Help: "Time of applying a group of log entries, until readers may see it.",
+			Buckets: prometheus.ExponentialBuckets(50e-6, 2, 18),
 		}),
 	}
-	m.registry.MustRegister(m.appends, m.bytes, collectors.NewGoCollector(),
+	m.registry.MustRegister(m.appends, m.applies, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	gauge := func(name, help string, f func() float64) {
 		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "polyreme_" + name, Help: help}, f))
@@ -39,6 +43,17 @@ func newMetrics(n *Node) *metrics {
 			prometheus.CounterOpts{Name: "polyreme_" + name, Help: help}, func() float64 { return float64(f()) }))
 	}
 	gauge("applied_index", "The last log index that the database has applied.", func() float64 { return float64(n.cluster.AppliedIndex()) })
+	gauge("apply_lag_entries", "Log entries that this node knows to be committed, and has yet to apply.", func() float64 { return float64(n.cluster.Lag()) })
+	gauge("apply_lag_seconds", "The age of the oldest of them.", func() float64 {
+		return number(n.cluster.Lag() > 0) * logFacts{n}.Age(n.cluster.AppliedIndex()+1).Seconds()
+	})
+	gauge("has_leader", "1 when this node knows a leader.", func() float64 {
+		id, _ := n.cluster.Leader()
+		return number(id != "")
+	})
+	counter("log_appended_bytes_total", "Bytes appended to the raft log.", func() uint64 { return uint64(m.bytes.Load()) })
+	gauge("disk_total_bytes", "The size of the disk of the data directory.", func() float64 { return float64(n.disk().Total) })
+	gauge("connections_max", "How many clients may connect.", func() float64 { return float64(n.clients) })
 	gauge("log_bytes", "Bytes of the entries that the raft log has on disk.", func() float64 { return float64(n.raftLog.Bytes()) })
 	gauge("disk_free_bytes", "Bytes that are free on the disk of the data directory.", func() float64 { return float64(n.disk().Free) })
 	gauge("disk_reserve_bytes", "Free bytes below which writes that add data fail with 53100.", func() float64 { return float64(n.disk().Reserve) })
@@ -53,6 +68,13 @@ func newMetrics(n *Node) *metrics {
 	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
 	gauge("witness", "1 when this node is a witness, and has no database.", func() float64 { return number(n.config.Witness) })
 	if !n.config.Witness {
+		m.registry.MustRegister(clientMetrics{n})
+		gauge("wal_bytes", "Bytes in the write-ahead logs of the open databases.", func() (bytes float64) {
+			for _, f := range n.store.Files() {
+				bytes += float64(f.Stats().LogBytes)
+			}
+			return bytes
+		})
 		gauge("schema_version", "The version of the database's schema.", func() float64 { return float64(n.store.First().SchemaVersion()) })
 		gauge("databases_open", "Databases whose files are open.", func() float64 { return float64(len(n.store.Files())) })
 		gauge("unused_bytes", "Bytes of free pages within the files of the open databases.", func() (bytes float64) {
@@ -125,7 +147,12 @@ func (m *metrics) watchCertificates(k *trust.Keeper) {
 }
 
 // appended is told of every append to the raft log.
-func (m *metrics) appended(_, bytes int, took time.Duration) {
+func (m *metrics) appended(entries, bytes int, took time.Duration) {
 	m.appends.Observe(took.Seconds())
-	m.bytes.Add(float64(bytes))
+	m.entries.Add(int64(entries))
+	m.bytes.Add(int64(bytes))
+	m.writes.Add(1)
+	m.took.Add(int64(took))
 }
+
+func (m *metrics) applied(took time.Duration) { m.applies.Observe(took.Seconds()) }

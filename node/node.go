@@ -18,6 +18,7 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
+	"polyreme/console"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -40,6 +41,7 @@ const (
 	handOverLimit   = 5 * time.Second  // for the leadership to move at a stop
 	brokenLimit     = time.Second      // for statements to finish on a node that cannot go on
 	cancelMethod    = 200              // of the peer port: a CancelRequest for another node
+	reportMethod    = 206              // of the peer port: what the console shows of a node
 	authorityMethod = 220              // of the peer port: the roots of the cluster, at a rotation
 )
 
@@ -64,7 +66,9 @@ type Node struct {
 	serves    atomic.Bool
 	sql       *pgwire.Server
 	http      *http.Server
+	console   *console.Console
 	metrics   *metrics
+	history   history
 	archiver  *archiver.Archiver // nil on a witness
 
 	longRequests chan struct{} // one for each backup or restore that is being served
@@ -75,7 +79,10 @@ type Node struct {
 }
 
 // ports are what a node listens on.
-type ports struct{ sql, peer, http net.Listener }
+type ports struct {
+	sql, peer, http net.Listener
+	socket          net.Listener // nil for none
+}
 
 // end is why and how a node ends.
 type end struct {
@@ -141,7 +148,7 @@ func Open(config Config) (*Node, error) {
 }
 
 func (n *Node) open() error {
-	if err := n.run(n.planFiles, n.listen, n.openDir); err != nil {
+	if err := n.run(n.planFiles, n.listen, n.listenLocally, n.openDir); err != nil {
 		return err
 	}
 	if n.identity.Forming != nil {
@@ -361,7 +368,7 @@ func (n *Node) openCluster() (err error) {
 		Log:       n.raftLog, Snapshots: n.snapshots,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter, Witness: n.config.Witness,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing,
-		Hooks: cluster.Hooks{OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort},
+		Hooks: cluster.Hooks{OnFatal: n.fatal, Warnings: n.warnings, DiskIsShort: n.diskIsShort, Applied: n.metrics.applied},
 	}
 	if !c.Witness {
 		c.FSM, c.Machine, c.Replica, c.SQLAddr = n.store, n.store, n.store, advertised(n.config.AdvertiseSQL, n.ports.sql)
@@ -389,7 +396,7 @@ func (n *Node) openServers() error {
 	if !n.config.Witness {
 		n.sessions = session.NewManager(session.Config{
 			Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID}),
-			Gate:      n.gate, Release: Version,
+			Gate:      n.gate, Release: Version, Log: logFacts{n},
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
 		config.Sessions, config.Admit, config.CancelElsewhere = n.sessions, n.sessions.Admit, n.cancelElsewhere
@@ -403,8 +410,10 @@ func (n *Node) openServers() error {
 	}
 	n.sql = pgwire.NewServer(config)
 	n.cluster.Handle(cancelMethod, n.cancelHere)
+	n.cluster.Handle(reportMethod, n.serveReport)
+	n.console = console.New(consoleNode{n})
 	n.http = &http.Server{
-		Handler: http.NewCrossOriginProtection().Handler(n.guarded(n.handler())), ConnState: new(crowd).note,
+		Handler: n.forOwnSite(n.withConsole(n.guarded(n.handler()))), ConnState: new(crowd).note,
 		ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 8 << 10, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
 	}
 	n.serves.Store(true)
@@ -413,19 +422,21 @@ func (n *Node) openServers() error {
 
 // serve starts the SQL and HTTP servers, and the join if there is one to do.
 func (n *Node) serve() error {
-	n.running.Add(2)
-	go func() {
-		defer n.running.Done()
-		if err := n.sql.Serve(n.ports.sql); !errors.Is(err, net.ErrClosed) {
-			n.fatal(fmt.Errorf("serve SQL: %w", err))
+	for _, l := range []net.Listener{n.ports.sql, n.ports.socket} {
+		if l == nil {
+			continue
 		}
-	}()
-	go func() {
-		defer n.running.Done()
+		n.running.Go(func() {
+			if err := n.sql.Serve(l); !errors.Is(err, net.ErrClosed) {
+				n.fatal(fmt.Errorf("serve SQL: %w", err))
+			}
+		})
+	}
+	n.running.Go(func() {
 		if err := n.http.Serve(n.ports.http); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
 			n.fatal(fmt.Errorf("serve HTTP: %w", err))
 		}
-	}()
+	})
 	ctx, stop := context.WithCancel(context.Background())
 	n.stopWork = stop
 	if !n.config.Witness {
@@ -453,6 +464,10 @@ func (n *Node) tendData(ctx context.Context) {
 	}
 	n.running.Go(func() { n.tellSkipped(ctx) })
 	n.running.Go(func() { n.archiver.Run(ctx) })
+	if n.config.Archive != "" {
+		n.running.Go(func() { n.setArchive(ctx) })
+	}
+	n.running.Go(func() { n.history.keep(ctx, &n.sessions.Traffic) })
 	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 }
 
@@ -586,8 +601,9 @@ func (n *Node) close() error {
 	var errs []error
 	if n.http != nil {
 		errs = append(errs, n.http.Close())
+		n.console.Close()
 	}
-	for _, l := range []net.Listener{n.ports.sql, n.ports.http} {
+	for _, l := range []net.Listener{n.ports.sql, n.ports.http, n.ports.socket} {
 		if l != nil {
 			l.Close() // closed already by its server, as a rule
 		}

@@ -105,12 +105,17 @@ func over(k *trust.Keeper, dial trust.Dialer) trust.Dialer {
 	return k.Dial(dial)
 }
 
-// secure puts TLS on the peer and HTTP ports, where the node is to have it.
-func (n *Node) secure() (err error) {
+// hosts are the names and addresses that the node knows itself by.
+func (n *Node) hosts() []string {
 	name, _ := os.Hostname()
 	hosts := []string{"localhost", "127.0.0.1", name, hostOf(n.config.SQLAddr), hostOf(advertised(n.config.AdvertiseSQL, n.ports.sql)), hostOf(advertised("", n.ports.http))}
+	return slices.DeleteFunc(hosts, func(h string) bool { return h == "" })
+}
+
+// secure puts TLS on the peer and HTTP ports, where the node is to have it.
+func (n *Node) secure() (err error) {
 	n.gate = &login.Gate{Default: login.TrustAll, TrustLocal: n.config.TrustLocal, Secret: func() string { return n.cluster.ClusterID() }, Logger: n.log}
-	if n.keeper, err = n.config.keeper(slices.DeleteFunc(hosts, func(h string) bool { return h == "" })...); err != nil {
+	if n.keeper, err = n.config.keeper(n.hosts()...); err != nil {
 		return err
 	}
 	if n.config.Insecure {
@@ -188,8 +193,8 @@ func (n *Node) setPassword(ctx context.Context) {
 	if n.config.Password == "" {
 		fmt.Fprintf(n.config.Out, "\nThe password of %s, which is shown only now: %s\n", user, secret)
 	}
-	fmt.Fprintf(n.config.Out, "\nConnect:    psql 'postgres://%s@%s/postgres?sslmode=verify-full&sslrootcert=%s'\nAdd a node: polyreme cluster token --data %s\n\n",
-		user, advertised(n.config.AdvertiseSQL, n.ports.sql), filepath.Join(n.config.DataDir, trust.PublicFile), n.config.DataDir)
+	fmt.Fprintf(n.config.Out, "\nConnect:    psql 'postgres://%s@%s/postgres?sslmode=verify-full&sslrootcert=%s'\nConsole:    https://%s/\nAdd a node: polyreme cluster token --data %s\n\n",
+		user, advertised(n.config.AdvertiseSQL, n.ports.sql), filepath.Join(n.config.DataDir, trust.PublicFile), advertised("", n.ports.http), n.config.DataDir)
 }
 
 // guarded lets those through to the HTTP port who have a token or a password.
@@ -206,11 +211,11 @@ func (n *Node) guarded(next http.Handler) http.Handler {
 
 func (n *Node) mayRequest(r *http.Request) error {
 	figures := r.URL.Path == "/metrics" || r.URL.Path == "/readyz"
-	if n.keeper == nil || r.URL.Path == "/healthz" || figures && n.config.OpenMetrics {
+	if n.keeper == nil || r.URL.Path == "/healthz" || r.URL.Path == "/ca.crt" || figures && n.config.OpenMetrics {
 		return nil
 	}
 	enough := trust.Administer
-	if figures || r.URL.Path == "/status" {
+	if figures || r.URL.Path == "/status" || r.URL.Path == "/doctor" {
 		enough = trust.Monitor
 	}
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {

@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
 # Installs what the tests need: psql and pgbench, the PostgreSQL server that is
 # the reference, and the drivers with their languages. Does nothing for what is
-# there.
+# there. Arguments are further Debian packages.
 set -euo pipefail
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/polyreme
 node_postgres=8.23.1
 knex=3.3.0
+playwright=1.64.1
 
 missing=()
 have() { command -v "$1" >/dev/null 2>&1 || [ -x "/usr/lib/postgresql/15/bin/$1" ]; }
 need() { have "$1" || missing+=("$2"); }
+for package in "$@"; do dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package"); done
 need psql postgresql-client-15
 need pgbench postgresql-contrib
 need initdb postgresql-15
@@ -22,6 +24,11 @@ need javac default-jdk-headless
 need node nodejs
 need npm npm
 need ruby ruby
+need chromium chromium # for the console
+need promtool prometheus
+need prometheus-postgres-exporter prometheus-postgres-exporter
+need pg_activity pg-activity
+need check_postgres check-postgres
 [ -e /usr/share/java/postgresql.jar ] || missing+=(libpostgresql-jdbc-java)
 # Debian's modules belong to Debian's Python and Ruby, whichever come first in $PATH.
 /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing+=(python3-psycopg2)
@@ -41,13 +48,19 @@ if [ ${#missing[@]} -gt 0 ]; then
   mkdir -p /etc/postgresql-common
   grep -qs '^create_main_cluster' /etc/postgresql-common/createcluster.conf ||
     echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf
+  # Neither may the packages of Prometheus start theirs.
+  if [ ! -e /usr/sbin/policy-rc.d ]; then
+    printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+    chmod +x /usr/sbin/policy-rc.d
+    trap 'rm /usr/sbin/policy-rc.d' EXIT
+  fi
   apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 fi
 
 at() { grep -qs "\"version\": \"$2\"" "$cache/node/node_modules/$1/package.json"; }
-if ! at pg "$node_postgres" || ! at knex "$knex"; then
+if ! at pg "$node_postgres" || ! at knex "$knex" || ! at playwright-core "$playwright"; then
   mkdir -p "$cache/node"
-  npm install --silent --no-audit --no-fund --prefix "$cache/node" "pg@$node_postgres" "knex@$knex"
+  npm install --silent --no-audit --no-fund --prefix "$cache/node" "pg@$node_postgres" "knex@$knex" "playwright-core@$playwright"
 fi
 
 # The newest clients, for the tests of dumps.

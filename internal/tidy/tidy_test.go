@@ -45,7 +45,7 @@ var order = strings.Fields(`
 
 	pgwire/copyfmt pgwire
 	session/login session/rowwise session/largeobject session/tablefunc session
-	node sqlitefile cmd/polyreme
+	console node sqlitefile cmd/polyreme
 `)
 
 // doors are the modules that only one room may import.
@@ -53,7 +53,7 @@ var doors = map[string][]string{
 	"modernc.org/":                     {"sqlfsm/sqlite"},
 	"github.com/hashicorp/raft-wal":    {"raftlog"},
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
-	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session"},
+	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console"},
 	"github.com/minio/":                {"archive/store"},
 	"filippo.io/age":                   {"archive"},
 	"github.com/klauspost/":            {"archive"},

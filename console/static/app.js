@@ -1,0 +1,51 @@
+// The frame: the pages, and who is logged in to which database.
+import { html, render, useEffect, useState } from './view.js';
+import { ask, login, select, setLogin, usePolled, watchLogin } from './api.js';
+import { Backups } from './backups.js';
+import { Cluster } from './cluster.js';
+import { Databases } from './databases.js';
+import { Login } from './login.js';
+import { Query } from './query.js';
+import { Sessions } from './sessions.js';
+import { Statements } from './statements.js';
+
+const pages = { Cluster, Databases, Sessions, Statements, Backups, Query };
+const withoutSQL = ['Cluster', 'Backups'];
+const pageOf = (hash) => Object.keys(pages).find((name) => '#' + name.toLowerCase() === hash) ?? 'Cluster';
+
+function App() {
+  const [page, setPage] = useState(pageOf(location.hash));
+  const [who, setWho] = useState(login());
+  useEffect(() => {
+    watchLogin(setWho);
+    addEventListener('hashchange', () => setPage(pageOf(location.hash)));
+  }, []);
+  useEffect(() => { document.title = page + ' · Polyreme'; }, [page]);
+  const Page = who || withoutSQL.includes(page) ? pages[page] : Login;
+  return html`
+    <header>
+      <span class="brand"><img src="console/static/icon.svg" alt="" width="24" height="24" />Polyreme</span>
+      <nav aria-label="Pages">
+        ${Object.keys(pages).map((name) => html`<a href="#${name.toLowerCase()}" aria-current=${name === page ? 'page' : null}>${name}</a>`)}
+      </nav>
+      ${who && html`<${Account} who=${who} />`}
+    </header>
+    <main><${Page} key=${page + who?.database} database=${who?.database} /></main>`;
+}
+
+function Account({ who }) {
+  const { data } = usePolled((signal) => select(`
+    SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 1`, signal), 60, []);
+  const names = [...new Set([...(data?.[0] ?? []).map((d) => d.datname), who.database])];
+  const logOut = () => ask('logout').catch(() => {}).then(() => { sessionStorage.clear(); setLogin(null); });
+  return html`
+    <div class="bar">
+      <select aria-label="Database" value=${who.database} onChange=${(e) => setLogin({ ...who, database: e.target.value })}>
+        ${names.map((name) => html`<option value=${name}>${name}</option>`)}
+      </select>
+      <span class="faint">${who.user}</span>
+      <button onClick=${logOut}>Log out</button>
+    </div>`;
+}
+
+render(html`<${App} />`, document.getElementById('app'));

@@ -1,0 +1,39 @@
+// What the continuous archive can restore.
+import { html } from './view.js';
+import { ask, login, usePolled } from './api.js';
+import { Login } from './login.js';
+import { Card, Loaded, Note, Table, Tile, bytes, duration, moment } from './parts.js';
+
+const windows = [
+  { title: 'From', of: (w) => w.from.time, show: moment }, { title: 'To', of: (w) => w.to.time, show: moment },
+  { title: 'Length', of: (w) => new Date(w.to.time) - new Date(w.from.time), show: duration, kind: 'number' },
+];
+const points = [{ title: 'Name', of: (p) => p.name }, { title: 'Time', of: (p) => p.time, show: moment }];
+
+export function Backups() {
+  const state = usePolled((signal) => ask('archive', {}, signal), 300, [login()?.token]); // each time it lists the store
+  if (state.error?.status === 401) return html`<${Login} />`;
+  return html`
+    <div class="bar"><h1>Backups</h1><button onClick=${state.reload}>Refresh</button></div>
+    <${Loaded} state=${state}>${(archive) => (archive ? html`<${Archive} archive=${archive} />` : html`
+      <${Note} level="warning" text="This cluster has no continuous archive, so no past moment can be restored."
+        more=${["To begin one: ALTER SYSTEM SET polyreme.archive = 's3://BUCKET/PATH'"]} />`)}
+    <//>`;
+}
+
+function Archive({ archive: a }) {
+  const ago = (time) => (time ? duration(Math.max(Date.now() - new Date(time), 0)) + ' ago' : 'never');
+  return html`
+    <div class="tiles">
+      <${Tile} label="Oldest moment">${ago(a.windows?.[0]?.from.time)}<//>
+      <${Tile} label="Newest write">${ago(a.windows?.at(-1)?.to.time)}<//>
+      <${Tile} label="Verified" level=${a.proof?.failure && 'failure'}>${a.proof?.failure ? 'failed' : ago(a.proof?.time)}<//>
+      <${Tile} label=${a.encrypted ? 'In the store, encrypted' : 'In the store'}>${bytes(a.page_bytes + a.log_bytes)}<//>
+    </div>
+    ${a.proof?.failure && html`<${Note} level="failure" text=${a.proof.failure} />`}
+    <${Card} title="Any moment of these can be restored">
+      <${Table} columns=${windows} rows=${a.windows ?? []} empty="The archive has no state yet." />
+      <p class="faint">To bring a database back beside the others: <code>polyreme restore --database NAME --as NEW --at TIME</code></p>
+    <//>
+    <${Card} title="Restore points"><${Table} columns=${points} rows=${a.points ?? []} empty="pg_create_restore_point() has named none." /><//>`;
+}

@@ -1,0 +1,40 @@
+// A graph over time, with a line for each node.
+import { html, useEffect, useRef } from './view.js';
+import { Card, count } from './parts.js';
+
+const colors = ['#2f7de1', '#e07b1a', '#1fa37a', '#b558d6', '#d6455d', '#8a8f2a', '#28a3c2'];
+const ink = '#7f8a99'; // which can be read on light and on dark
+const height = 150;
+
+/** lines are [{name, points}]. field is that of the points which is drawn. */
+export function Chart({ title, lines, field, seconds }) {
+  const box = useRef();
+  const plot = useRef();
+  const times = [...new Set(lines.flatMap((line) => line.points.map((p) => p.at)))].sort((a, b) => a - b);
+  const data = [times, ...lines.map((line) => {
+    const values = new Map(line.points.map((p) => [p.at, p[field]]));
+    return times.map((at) => values.get(at) ?? null);
+  })];
+  useEffect(() => {
+    if (times.length === 0) return undefined;
+    const axis = { stroke: ink, grid: { stroke: ink + '30', width: 1 }, ticks: { show: false } };
+    const clock = (at, length) => new Date(1000 * at).toTimeString().slice(0, length);
+    plot.current = new uPlot({
+      width: box.current.clientWidth, height, cursor: { drag: { x: false } },
+      scales: { x: { range: () => [Date.now() / 1000 - seconds, Date.now() / 1000] }, y: { range: (_, least, most) => [0, 1.1 * most || 1] } },
+      axes: [{ ...axis, size: 24, space: 70, values: (_, ticks) => ticks.map((at) => clock(at, 5)) }, { ...axis, size: 56, values: (_, ticks) => ticks.map(count) }],
+      series: [{ label: 'time', value: (_, at) => (at ? clock(at, 8) : '–') }, ...lines.map((line, i) => ({
+        label: line.name, stroke: colors[i % colors.length], width: 1.5, points: { show: times.length < 3 }, value: (_, v) => (v == null ? '–' : count(v)),
+      }))],
+    }, data, box.current);
+    const sizes = new ResizeObserver(() => box.current && plot.current.setSize({ width: box.current.clientWidth, height }));
+    sizes.observe(box.current);
+    return () => { sizes.disconnect(); plot.current.destroy(); plot.current = null; };
+  }, [JSON.stringify(lines.map((line) => line.name)), seconds, times.length === 0]);
+  useEffect(() => { plot.current?.setData(data); }, [lines]);
+  return html`
+    <${Card} title=${title}>
+      ${times.length === 0 && html`<p class="empty">The first figures come ten seconds after a node's start.</p>`}
+      <div ref=${box} />
+    <//>`;
+}

@@ -1,0 +1,70 @@
+package node
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"polyreme/service/cumulative"
+)
+
+// clientMetrics collects what the clients of a node have done, and the sizes of their databases.
+type clientMetrics struct{ *Node }
+
+var (
+	statementsMetric = prometheus.NewDesc("polyreme_statement_seconds",
+		"Time of the statements of this node's clients. The kind is read, write or other.", []string{"kind"}, nil)
+	lockWaitsMetric    = prometheus.NewDesc("polyreme_lock_wait_seconds", "Time that they have waited for locks of others.", nil, nil)
+	transactionsMetric = prometheus.NewDesc("polyreme_transactions_total",
+		"Transactions of this node's clients. The outcome is commit or rollback.", []string{"outcome"}, nil)
+	errorsMetric = prometheus.NewDesc("polyreme_errors_total",
+		"Errors that this node's clients were sent, by SQLSTATE and its first two characters.", []string{"class", "code"}, nil)
+	databaseMetric = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
+)
+
+// alertedCodes are shown before they happen: Prometheus sees no increase in the first value of a series.
+var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "XX000"}
+
+func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, errorsMetric, databaseMetric} {
+		to <- d
+	}
+}
+
+func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
+	t := &n.sessions.Traffic
+	to <- histogramMetric(statementsMetric, &t.Reads, "read")
+	to <- histogramMetric(statementsMetric, &t.Writes, "write")
+	to <- histogramMetric(statementsMetric, &t.Others, "other")
+	to <- histogramMetric(lockWaitsMetric, &t.LockWaits)
+	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Commits.Load()), "commit")
+	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Rollbacks.Load()), "rollback")
+	counts := t.Errors()
+	for _, code := range alertedCodes {
+		counts[code] += 0
+	}
+	for code, count := range counts {
+		if m, err := prometheus.NewConstMetric(errorsMetric, prometheus.CounterValue, float64(count), code[:min(len(code), 2)], code); err == nil {
+			to <- m
+		}
+	}
+	first := n.sessions.First
+	cat, err := first.Catalogs.Newest(first.Open)
+	if err != nil { // /readyz tells why
+		return
+	}
+	for _, d := range cat.Databases {
+		if m, err := prometheus.NewConstMetric(databaseMetric, prometheus.GaugeValue, float64(n.store.Size(d.File())), d.Name); err == nil {
+			to <- m
+		}
+	}
+}
+
+func histogramMetric(of *prometheus.Desc, h *cumulative.Histogram, labels ...string) prometheus.Metric {
+	buckets, sum := h.Read()
+	upTo, count := map[float64]uint64{}, uint64(0)
+	for i, n := range buckets {
+		if count += n; i < len(buckets)-1 {
+			upTo[cumulative.Bound(i).Seconds()] = count
+		}
+	}
+	return prometheus.MustNewConstHistogram(of, count, sum.Seconds(), upTo, labels...)
+}
