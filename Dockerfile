@@ -4,11 +4,12 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-# docs/decisions/0012 says what the setting is for.
-RUN CGO_ENABLED=0 go build -trimpath -ldflags '-s -w -X runtime.godebugDefault=schedtrace=2000000000' -o /polyreme ./cmd/polyreme && mkdir /data
+RUN CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o /polyreme ./cmd/polyreme && mkdir /data
 
 FROM scratch
 COPY --from=build /polyreme /polyreme
+# By which a node knows an S3 server.
+COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=65532:65532 /data /data
 USER 65532:65532
 VOLUME /data

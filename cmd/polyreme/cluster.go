@@ -53,6 +53,9 @@ func runAction(ctx context.Context, command, text string, all actions, args []st
 		args = []string{args[1], "--help"}
 	}
 	if len(args) == 0 || isHelp(args[0]) {
+		if h, asks := out.(*help); asks {
+			h.takeActions(text, all)
+		}
 		fmt.Fprintln(out, text)
 		if len(args) == 0 {
 			return errors.New("no action given")

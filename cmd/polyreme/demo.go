@@ -168,7 +168,7 @@ func (d *demo) start(i int) (<-chan struct{}, error) {
 	}
 	defer log.Close()
 	cmd := exec.Command(d.program, args...)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, withoutFlags(os.Environ())
 	// Ctrl-C in a terminal goes to the whole group; the nodes are stopped by us.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
@@ -226,10 +226,10 @@ func (d *demo) lastLog(name string) string {
 func (d *demo) announce() {
 	fmt.Fprintf(d.out, "A Polyreme cluster of %d nodes is running; its data is in %s.\n\n", len(d.nodes), d.dir)
 	for i, cmd := range d.nodes {
-		fmt.Fprintf(d.out, "  n%d  psql postgres://postgres@%s/postgres   http://%s/status   pid %d\n",
+		fmt.Fprintf(d.out, "  n%d  psql postgres://postgres@%s/postgres   http://%s/   pid %d\n",
 			i+1, d.addr(d.sql, i), d.addr(d.http, i), cmd.Process.Pid)
 	}
-	fmt.Fprintf(d.out, "\nWrite on any node, read on any other. Ctrl-C stops the cluster.\n")
+	fmt.Fprintf(d.out, "\nWrite on any node, read on any other. The console is at http://%s/. Ctrl-C stops the cluster.\n", d.addr(d.http, 0))
 }
 
 // stop ends all nodes: politely, and after a while for good.

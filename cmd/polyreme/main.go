@@ -30,11 +30,16 @@ func commands() []command {
 		{"recover", "go on after the loss of the majority, or past an entry that ends every node", runRecover},
 		{"import", "copy a SQLite file into a database", runImport},
 		{"export", "write a database into a SQLite file", runExport},
+		{"doctor", "examine a node and its cluster, and say what to do", runDoctor},
+		{"describe", "print the manual page, a reference, or completions for a shell", runDescribe},
 		{"version", "print the version", runVersion},
 	}
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "start" {
+		keepMonitorAwake()
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, os.Args[1:], os.Stdout)
 	stop()
@@ -84,6 +89,9 @@ func usage(out io.Writer) {
 // newFlags returns a flag set that explains itself with the usage text.
 func newFlags(name, text string, out io.Writer) *flag.FlagSet {
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)
+	if h, asks := out.(*help); asks {
+		h.text, h.flags = text, flags
+	}
 	flags.SetOutput(io.Discard)
 	flags.Usage = func() {
 		flags.SetOutput(out)

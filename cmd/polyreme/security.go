@@ -22,7 +22,7 @@ import (
 func securityFlags(flags *flag.FlagSet, s *node.Security) {
 	flags.BoolVar(&s.Insecure, "insecure", false, "no encryption and no passwords, although other machines can reach the node: for laboratories")
 	flags.BoolVar(&s.Secure, "secure", false, "TLS and passwords on loopback addresses too")
-	flags.StringVar(&s.Token, "token", "", "token to join with, from polyreme cluster token (default: $POLYREME_TOKEN)")
+	flags.StringVar(&s.Token, "token", "", "token to join with, from polyreme cluster token")
 	flags.Func("tls-host", "further names by which clients know the node, separated by commas", func(v string) error { s.Hosts = splitList(v); return nil })
 	flags.StringVar(&s.Clients.Cert, "tls-cert", "", "certificate to show to clients (default: one of the cluster's CA)")
 	flags.StringVar(&s.Clients.Key, "tls-key", "", "its key")
@@ -116,6 +116,7 @@ func clusterRotate(ctx context.Context, args []string, out io.Writer) error {
 // endpoint is the HTTP port of a node, and how to be let in.
 type endpoint struct {
 	addr, dir, ca string
+	plain         bool // the node of dir has no TLS
 	plainPassword bool // the node has no TLS, and has asked for the password all the same
 }
 
@@ -124,6 +125,7 @@ func endpointFlags(flags *flag.FlagSet, of string) *endpoint {
 	flags.StringVar(&e.addr, "http-addr", node.DefaultHTTPAddr, "HTTP address of "+of)
 	flags.StringVar(&e.dir, "data", "", "with TLS: data directory of a node, whose keys let you in")
 	flags.StringVar(&e.ca, "ca", "", "with TLS: file of the node's CA; without --data, $PGUSER and $PGPASSWORD let you in")
+	flags.Func("config", "configuration file of a node on this machine, in the place of --http-addr and --data", e.configure)
 	return e
 }
 
@@ -131,7 +133,7 @@ func (e endpoint) String() string { return e.addr }
 
 // client prepares a request.
 func (e endpoint) client(r *http.Request) (_ *http.Client, err error) {
-	if e.dir+e.ca == "" {
+	if e.dir+e.ca == "" || e.plain {
 		if password := os.Getenv("PGPASSWORD"); password != "" && e.plainPassword {
 			r.SetBasicAuth(cmp.Or(os.Getenv("PGUSER"), "postgres"), password)
 		}

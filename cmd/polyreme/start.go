@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -14,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"polyreme/cluster"
@@ -29,6 +29,9 @@ a directory that was used before it goes on from there, also at another address.
 SIGTERM or Ctrl-C hands the leadership over, lets running statements finish and
 ends the node.
 
+Each flag can also stand in the environment, as POLYREME_SQL_ADDR for --sql-addr,
+and in the file of --config. The command line counts first, the file last.
+
 Usage:
   polyreme start --data DIR [flags]
 
@@ -42,17 +45,28 @@ Example, three nodes on one machine:
 // with clients for the processors, and a large one should not grow by a multiple.
 const heapHeadroom = 24 << 20
 
-func runStart(ctx context.Context, args []string, out io.Writer) error {
-	flags := newFlags("start", startText, out)
-	var config node.Config
+// starting is what the flags of start say.
+type starting struct {
+	config node.Config
+	level  slog.LevelVar
+	json   bool
+}
+
+func (s *starting) flags(out io.Writer) *flag.FlagSet {
+	flags, config := newFlags("start", startText, out), &s.config
+	flags.String("config", "", "file with a line name = value for any of these flags")
 	flags.StringVar(&config.DataDir, "data", "", "data directory (required)")
 	flags.StringVar(&config.SQLAddr, "sql-addr", node.DefaultSQLAddr, "address for PostgreSQL clients")
 	flags.StringVar(&config.PeerAddr, "peer-addr", node.DefaultPeerAddr, "address for the other nodes")
 	flags.StringVar(&config.HTTPAddr, "http-addr", node.DefaultHTTPAddr, "address for health checks, metrics and the cluster commands")
+	flags.StringVar(&config.SocketDir, "socket-dir", "", "directory for a Unix socket for local clients, which name it as their host (default: no socket)")
 	flags.StringVar(&config.AdvertisePeer, "advertise-peer-addr", "", "peer address as other nodes reach it, best a name where addresses change (default: --peer-addr, with an address of the machine for 0.0.0.0)")
 	flags.StringVar(&config.AdvertiseSQL, "advertise-sql-addr", "", "SQL address as clients reach it (default: --sql-addr)")
 	flags.StringVar(&config.Name, "name", "", "name of the node (default: the host's name)")
-	join := flags.String("join", "", "peer addresses of a cluster to join, separated by commas; a name stands for all its addresses; a node that has data looks there for the others when addresses have changed")
+	flags.Func("join", "peer addresses of a cluster to join, separated by commas; a name stands for all its addresses; a node that has data looks there for the others when addresses have changed", func(list string) error {
+		config.Join = splitList(list)
+		return nil
+	})
 	flags.IntVar(&config.BootstrapExpect, "bootstrap-expect", 0, "form a cluster when so many new nodes are at the addresses of --join, unless there is one; the same on all nodes")
 	flags.DurationVar(&config.Timing.Lease, "read-lease", cluster.DefaultLease, "how long a follower may read without asking, and so the longest that a write waits for one that has died; the same on all nodes")
 	flags.Func("profile", "how far the nodes are apart: anywhere (default), or datacenter, which replaces a silent leader within half a second; the same on all nodes", func(name string) error {
@@ -69,22 +83,51 @@ func runStart(ctx context.Context, args []string, out io.Writer) error {
 		config.DiskReserve, err = parseSize(text)
 		return err
 	})
+	flags.StringVar(&config.Archive, "archive", "", "directory or s3://BUCKET/PATH for the continuous archive: it becomes the setting polyreme.archive, unless the cluster has one")
 	securityFlags(flags, &config.Security)
-	level := logLevel(flags)
+	flags.TextVar(&s.level, "log-level", &s.level, "least severe log messages to print: DEBUG, INFO, WARN or ERROR")
+	flags.Func("log-format", "of the log on stderr: text (default) or json", func(name string) error {
+		if s.json = name == "json"; !s.json && name != "text" {
+			return errors.New("give text or json")
+		}
+		return nil
+	})
+	return flags
+}
+
+func runStart(ctx context.Context, args []string, out io.Writer) error {
+	var s starting
+	flags := s.flags(out)
 	if err := parse(flags, args); err != nil {
 		return err
 	}
+	if err := configure(flags); err != nil {
+		return err
+	}
+	config := s.config
 	if config.DataDir == "" {
 		return errors.New("no data directory: give one with --data DIR")
 	}
-	config.Join = splitList(*join)
-	config.Token, config.Password, config.Out = cmp.Or(config.Token, os.Getenv("POLYREME_TOKEN")), os.Getenv("POLYREME_PASSWORD"), out
+	config.Password, config.Out = os.Getenv("POLYREME_PASSWORD"), out
 	// Go counts it as in use. It is never written, so the system gives no memory for it.
 	headroom := make([]byte, heapHeadroom)
 	defer runtime.KeepAlive(headroom)
 	defer giveBack()()
-	config.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
+	options := &slog.HandlerOptions{Level: &s.level}
+	if config.Logger = slog.New(slog.NewTextHandler(os.Stderr, options)); s.json {
+		config.Logger = slog.New(slog.NewJSONHandler(os.Stderr, options))
+	}
 	return node.Run(ctx, config)
+}
+
+// keepMonitorAwake starts the program anew with a setting of Go's runtime, which nothing but the environment or the linker
+// can give (docs/decisions/0012). Where that fails it goes on without, only slower.
+func keepMonitorAwake() {
+	settings := os.Getenv("GODEBUG")
+	program, err := os.Executable()
+	if err == nil && !strings.Contains(settings, "schedtrace=") && os.Setenv("GODEBUG", strings.TrimPrefix(settings+",schedtrace=2000000000", ",")) == nil {
+		_ = syscall.Exec(program, os.Args, os.Environ())
+	}
 }
 
 // What the process allocates at most in a restPeriod while it is idle.
@@ -119,12 +162,6 @@ func giveBack() (stop func()) {
 		}
 	})
 	return func() { close(quit); done.Wait() }
-}
-
-func logLevel(flags *flag.FlagSet) *slog.LevelVar {
-	level := new(slog.LevelVar)
-	flags.TextVar(level, "log-level", level, "least severe log messages to print: DEBUG, INFO, WARN or ERROR")
-	return level
 }
 
 // parseSize reads a number of bytes that is given in MB, GB or TB.
