@@ -8,15 +8,22 @@ TOOL     := go tool -modfile=tools/go.mod
 RACEPKGS := ./raftlog/... ./cluster/... ./locks ./pgwire/... ./snapshot/... ./internal/memnet
 FUZZTIME ?= 20s
 REF      ?= main
+PREFIX   ?= /usr/local
+TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 
-# docs/decisions/0012 says what the setting is for.
-LDFLAGS  := -s -w -X runtime.godebugDefault=schedtrace=2000000000
+LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build install dist deployments demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
+
+install: build ## the binary, its manual page and completions (PREFIX=/usr/local DESTDIR=)
+	scripts/install.sh $(BIN)/polyreme $(DESTDIR)$(PREFIX)
+
+dist: build ## archives and packages of a release, in bin/dist (TARGETS=linux/amd64)
+	LDFLAGS='$(LDFLAGS)' scripts/dist.sh $(BIN)/polyreme $(BIN)/dist $(TARGETS)
 
 demo: build ## three nodes to try things out
 	$(BIN)/polyreme demo
@@ -31,9 +38,9 @@ quick: ## the inner loop
 	go test -short $$(go list ./... | grep -v /integration)
 
 lint:
-	go vet -tags apps ./...
+	go vet -tags apps,deployments ./...
 	go vet -C integration/drivers/testdata/orm ./...
-	$(TOOL) staticcheck -tags apps ./...
+	$(TOOL) staticcheck -tags apps,deployments ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
 	go test -count=1 ./internal/tidy
 
@@ -83,6 +90,11 @@ isolation: setup build ## PostgreSQL's isolation suite, with the sessions on thr
 
 apps: setup build ## real programs, installed and put to work (APP=river)
 	go test -count=1 -timeout 0 -v -tags apps ./integration/apps -run 'TestApps/$(APP)'
+
+deployments: build ## as root: installs the Debian package, builds by go install, and runs the Helm chart without containers
+	scripts/setup.sh rpm iproute2 systemd curl openssl
+	$(MAKE) dist TARGETS=linux/$$(go env GOARCH)
+	go test -count=1 -timeout 30m -v -tags deployments ./integration/deployments
 
 hostile: build ## rolling restarts, then random valid statements that hurt, on three nodes (TIME=1h SEED=7)
 	go test -count=1 ./integration/cluster -run TestRollingRestart -restart.rounds=20 -restart.wait=300ms

@@ -1,0 +1,119 @@
+{{- $domain := printf "$(POD_NAMESPACE).svc.%s" .Values.clusterDomain }}
+{{- $nodes := printf "%s-nodes.%s" .Release.Name $domain }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{- include "polyreme.selector" . | nindent 4 }}
+spec:
+  serviceName: {{ .Release.Name }}-nodes
+  replicas: {{ .Values.replicas }}
+  podManagementPolicy: Parallel # none is ready without the others
+  minReadySeconds: 5
+  selector:
+    matchLabels:
+      {{- include "polyreme.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "polyreme.selector" . | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      enableServiceLinks: false # their variables could be taken for flags
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{ toJson . }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      {{- if .Values.spread.strictly }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  {{- include "polyreme.selector" . | nindent 18 }}
+      {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              {{- include "polyreme.selector" . | nindent 14 }}
+      containers:
+        - name: polyreme
+          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          args:
+            - start
+            - --data=/data/node
+            - --name=$(POD_NAME)
+            - --sql-addr=0.0.0.0:5432
+            - --peer-addr=0.0.0.0:7432
+            - --http-addr=0.0.0.0:8432
+            - --advertise-peer-addr=$(POD_NAME).{{ $nodes }}:7432
+            - --advertise-sql-addr=$(POD_NAME).{{ $nodes }}:5432
+            - --tls-host={{ .Release.Name }},{{ .Release.Name }}.$(POD_NAMESPACE).svc,{{ .Release.Name }}.{{ $domain }}
+            - --bootstrap-expect={{ .Values.replicas }}
+            - --join={{ $nodes }}:7432
+            - --open-metrics # the kubelet has no password for /readyz
+            - --log-format=json
+            {{- with .Values.archive }}
+            - {{ printf "--archive=%s" . | quote }}
+            {{- end }}
+            {{- range $name, $value := .Values.flags }}
+            - {{ printf "--%s=%v" $name $value | quote }}
+            {{- end }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+          envFrom:
+            - secretRef: {name: {{ .Values.secretName | default .Release.Name | quote }}}
+          ports:
+            - {name: sql, containerPort: 5432}
+            - {name: peer, containerPort: 7432}
+            - {name: http, containerPort: 8432}
+          startupProbe: # a start reads the whole log
+            httpGet: {scheme: HTTPS, port: http, path: /healthz}
+            periodSeconds: 2
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: {scheme: HTTPS, port: http, path: /healthz}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {scheme: HTTPS, port: http, path: /readyz}
+            periodSeconds: 3
+            timeoutSeconds: 3
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}
