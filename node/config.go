@@ -11,6 +11,7 @@ import (
 	"polyreme/archive/store"
 	"polyreme/cluster"
 	"polyreme/cluster/trust"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/service/diskspace"
@@ -34,6 +35,8 @@ type Config struct {
 	ReplaceAfter time.Duration
 	// Witness makes it a node that votes and keeps the log, and has no database.
 	Witness bool
+	// Locale is that of the databases of a cluster which the node begins, as libc or ICU names it; "" is C.
+	Locale string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
 	Archive string
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
@@ -116,6 +119,11 @@ func (c *Config) check() error {
 	}
 	if err := c.checkAddresses(); err != nil {
 		return err
+	}
+	if c.Locale != "" {
+		if _, err := catalog.LocaleNamed(c.Locale).Locale(true); err != nil {
+			return fmt.Errorf("--locale %s: %w: give a name such as en_US.UTF-8 or de-AT", c.Locale, err)
+		}
 	}
 	if _, err := settings.ForCluster(settings.Archive, c.Archive); err != nil {
 		return fmt.Errorf("--archive: %w", err)

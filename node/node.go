@@ -20,6 +20,7 @@ import (
 	"polyreme/cluster/trust"
 	"polyreme/console"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -386,6 +387,9 @@ func (n *Node) openCluster() (err error) {
 func (n *Node) genesis() *raftlog.Entry {
 	if n.store.First().SchemaVersion() != 0 {
 		return nil
+	}
+	if n.config.Locale != "" {
+		return replay.GenesisIn(time.Now(), catalog.LocaleNamed(n.config.Locale))
 	}
 	return replay.Genesis(time.Now())
 }

@@ -54,10 +54,10 @@ func (s *Session) makeCall(ctx context.Context, p *txn.Portal, i int) (types.Val
 	case call.Function == 0:
 		return args[0], nil
 	case call.Set:
-		rows, err := s.callSet(ctx, call.Function, call.Defined, args)
+		rows, err := s.callSet(ctx, call.Callee(), call.Defined, args)
 		return builtin.RowList(rows), err
 	}
-	got, err := s.callFunction(ctx, call.Function, args)
+	got, err := s.callFunction(ctx, call.Callee(), args)
 	if err != nil {
 		return types.Value{}, err
 	}

@@ -34,7 +34,7 @@ func (s *Session) call(ctx context.Context, p *portal, r *pgwire.Reply) (done bo
 		return true, err
 	}
 	defer leave()
-	f, args, err := h.compiled(p.Plan.Calls[last].Function, args)
+	f, args, err := h.compiled(p.Plan.Calls[last].Callee(), args)
 	if err != nil {
 		return true, err
 	}

@@ -40,9 +40,10 @@ type calls struct {
 
 // functionKey says what a function is compiled for.
 type functionKey struct {
-	oid      uint32
-	relation uint32 // whose trigger it is, or 0
-	actual   string // types of a polymorphic one
+	collation uint32
+	oid       uint32
+	relation  uint32 // whose trigger it is, or 0
+	actual    string // types of a polymorphic one
 }
 
 // compiled is a function for arguments of some types.
@@ -88,9 +89,9 @@ func (s *Session) inBlock() bool {
 var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
-func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value, err error) {
+func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v types.Value, err error) {
 	err = f.client.Amid(func(ctx context.Context) error {
-		got, err := (*Session)(f).callFunction(ctx, oid, cloned(args))
+		got, err := (*Session)(f).callFunction(ctx, callee, cloned(args))
 		if err == nil {
 			v = got.Value
 		}
@@ -100,20 +101,20 @@ func (f *functions) CallFunction(oid uint32, args []types.Value) (v types.Value,
 }
 
 // CallSet implements builtin.FunctionCaller.
-func (f *functions) CallSet(oid uint32, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
+func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
 	err = f.client.Amid(func(ctx context.Context) error {
-		rows, err = (*Session)(f).callSet(ctx, oid, defined, cloned(args))
+		rows, err = (*Session)(f).callSet(ctx, callee, defined, cloned(args))
 		return err
 	})
 	return rows, err
 }
 
 // callSet is callFunction for one that gives rows.
-func (s *Session) callSet(ctx context.Context, oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) {
-	if f := builtin.FunctionByOID(types.OID(oid)); f != nil {
+func (s *Session) callSet(ctx context.Context, callee builtin.Callee, defined []byte, args []types.Value) ([][]types.Value, error) {
+	if f := builtin.FunctionByOID(types.OID(callee.OID)); f != nil {
 		return s.tableFunction(ctx, f, defined, args)
 	}
-	got, err := s.callFunction(ctx, oid, args)
+	got, err := s.callFunction(ctx, callee, args)
 	if err != nil {
 		return nil, err
 	}
@@ -122,13 +123,13 @@ func (s *Session) callSet(ctx context.Context, oid uint32, defined []byte, args 
 
 // callFunction runs a function that a schema declares. Of a polymorphic one each argument comes
 // after its type.
-func (s *Session) callFunction(ctx context.Context, oid uint32, args []types.Value) (*plpgsql.Returned, error) {
+func (s *Session) callFunction(ctx context.Context, callee builtin.Callee, args []types.Value) (*plpgsql.Returned, error) {
 	h, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}
 	defer leave()
-	f, args, err := h.compiled(oid, args)
+	f, args, err := h.compiled(callee, args)
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +182,7 @@ func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	if declared == nil {
 		return nil, errNoFunction(function)
 	}
-	f, err := host.compile(cat, declared, t.Relation, nil)
+	f, err := host.compile(cat, declared, functionKey{relation: t.Relation}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -252,15 +253,15 @@ func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 	}, nil
 }
 
-// compiled returns the function oid for arguments as they came, and their values.
-func (h *functionHost) compiled(oid uint32, args []types.Value) (*compiled, []types.Value, error) {
+// compiled returns a function for arguments as they came, and their values.
+func (h *functionHost) compiled(callee builtin.Callee, args []types.Value) (*compiled, []types.Value, error) {
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	declared := cat.Function(oid)
+	declared := cat.Function(callee.OID)
 	if declared == nil {
-		return nil, nil, errNoFunction(oid)
+		return nil, nil, errNoFunction(callee.OID)
 	}
 	var actual []types.OID
 	if slices.ContainsFunc(declared.Args, typeconv.IsPolymorphic) {
@@ -277,14 +278,14 @@ func (h *functionHost) compiled(oid uint32, args []types.Value) (*compiled, []ty
 			}
 		}
 	}
-	f, err := h.compile(cat, declared, 0, actual)
+	f, err := h.compile(cat, declared, functionKey{collation: callee.Collation}, actual)
 	return f, args, err
 }
 
 // compile returns a function for the trigger of a relation, if it is for one, and for some
 // types of its arguments, if it is polymorphic.
-func (h *functionHost) compile(cat *catalog.Catalog, declared *catalog.Function, relation uint32, actual []types.OID) (*compiled, error) {
-	key := functionKey{oid: uint32(declared.OID), relation: relation}
+func (h *functionHost) compile(cat *catalog.Catalog, declared *catalog.Function, key functionKey, actual []types.OID) (*compiled, error) {
+	key.oid = uint32(declared.OID)
 	for _, oid := range actual {
 		key.actual += strconv.Itoa(int(oid)) + " "
 	}
@@ -292,6 +293,7 @@ func (h *functionHost) compile(cat *catalog.Catalog, declared *catalog.Function,
 		return f, nil
 	}
 	signature := plpgsql.SignatureOf(cat, declared, h.client.ValueEnv(cat).RegOut(types.RegprocedureOID, int64(declared.OID)), actual)
+	signature.Collation = key.collation
 	compile := plpgsql.Compile
 	if declared.Language == "sql" {
 		compile = plpgsql.CompileSQL

@@ -20,7 +20,7 @@ import (
 var order = strings.Fields(`
 	pgwire/pgerr pgsql/syscat pgsql/effect pgsql/parse/quote
 	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
-	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/types
+	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/collate pgsql/types
 
 	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 

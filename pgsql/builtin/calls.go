@@ -25,9 +25,15 @@ type Caller interface {
 // FunctionCaller runs functions that schemas declare. Of a polymorphic one each argument comes
 // after its type, which is an OID.
 type FunctionCaller interface {
-	CallFunction(oid uint32, args []types.Value) (types.Value, error)                // one value
-	CallSet(oid uint32, defined []byte, args []types.Value) ([][]types.Value, error) // rows of a function in FROM
+	CallFunction(callee Callee, args []types.Value) (types.Value, error)                // one value
+	CallSet(callee Callee, defined []byte, args []types.Value) ([][]types.Value, error) // rows of a function in FROM
 }
+
+// Callee is a function that a schema declares, and Function.Collation of a call.
+type Callee struct{ OID, Collation uint32 }
+
+// calleeOf reads the number that a call begins with.
+func calleeOf(v types.Value) Callee { return Callee{uint32(v.Int64()), uint32(v.Int64() >> 32)} }
 
 const (
 	declaredArgsMax    = 100  // FUNC_MAX_ARGS
@@ -41,14 +47,14 @@ func registerDeclared(r *registry) {
 		if !ok {
 			return types.Value{}, errDeclared()
 		}
-		return caller.CallFunction(uint32(a[0].Int64()), a[1:])
+		return caller.CallFunction(calleeOf(a[0]), a[1:])
 	})
 	r.supportSet("polyreme_rows", 2+2*declaredArgsMax, numbered("c", declaredColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		caller, ok := e.Session.(FunctionCaller)
 		if !ok {
 			return nil, errDeclared()
 		}
-		rows, err := caller.CallSet(uint32(a[0].Int64()), a[1].Bytes, a[2:])
+		rows, err := caller.CallSet(calleeOf(a[0]), a[1].Bytes, a[2:])
 		return &tableRows{rows: rows}, err
 	})
 }
@@ -69,7 +75,7 @@ func numbered(letter string, n int) []string {
 
 // Declare completes a function that a schema declares: how it is called.
 func (f *Function) Declare() {
-	oid := strconv.FormatUint(uint64(f.OID), 10)
+	oid := strconv.FormatUint(uint64(f.Collation)<<32|uint64(f.OID), 10)
 	args := ""
 	if len(f.Args) > 0 {
 		args = ",$*"

@@ -67,6 +67,8 @@ type templates struct {
 	numberFormats map[string]*types.NumberFormat
 	paths         map[string]*types.Path
 	queries       map[string]*types.TSQuery
+	orders        map[string]types.Order
+	changers      map[caseChange]func(dst, text []byte) []byte
 }
 
 // NewEnv returns an Env with PostgreSQL's default settings.

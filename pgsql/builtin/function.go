@@ -42,6 +42,9 @@ type Function struct {
 	// stored row of NULLs.
 	Defined []byte
 
+	// Collation is that of the arguments of a call of a function that a schema declares, 0 for the default.
+	Collation uint32
+
 	// BySession tells that the call goes to the session (Caller): it works only
 	// where a client's session runs the statement itself.
 	BySession bool
@@ -101,6 +104,8 @@ type Operator struct {
 
 	// SQL is the template of its function, "" where it is not implemented.
 	SQL string
+
+	Collating // of one that Under has made
 }
 
 // Implemented tells whether the operator can be emitted.

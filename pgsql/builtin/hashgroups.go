@@ -220,8 +220,15 @@ type chosen struct {
 	seen  bool
 }
 
-func (c *chosen) Step(_ *Env, a []types.Value) error {
-	if !c.seen || c.sign != 0 && c.sign*types.Compare(types.OID(a[1].Int64()), a[0], c.value) > 0 {
+// Step takes a value, its type, and maybe its order.
+func (c *chosen) Step(e *Env, a []types.Value) (err error) {
+	var order types.Order
+	if len(a) > 2 && c.sign != 0 {
+		if order, err = e.order(a[2].Bytes); err != nil {
+			return err
+		}
+	}
+	if !c.seen || c.sign != 0 && c.sign*order.Compare(types.OID(a[1].Int64()), a[0], c.value) > 0 {
 		c.value, c.seen = a[0].Clone(), true
 	}
 	return nil

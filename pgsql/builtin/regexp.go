@@ -28,6 +28,7 @@ type regexpFlags struct {
 	expanded    bool
 	literal     bool
 	basic       bool
+	unicode     bool // allScripts
 }
 
 // regexpCacheMax bounds the compiled expressions kept on a connection.
@@ -137,7 +138,31 @@ func (e *Env) compiled(pattern []byte, flags regexpFlags) (*expression, error) {
 	return re, nil
 }
 
+// allScripts, which no text has, stands before a pattern that has a locale. Else its classes have only characters of ASCII.
+const allScripts = "\xff"
+
+// unicodeClasses are those of such a pattern, as they are written within brackets.
+var unicodeClasses = map[string]string{
+	"alpha": `\pL`, "upper": `\p{Lu}`, "lower": `\p{Ll}`, "alnum": `\pL\p{Nd}`, "word": `\pL\p{Nd}_`, "punct": `\pP[:punct:]`,
+	"space": `[:space:]\x{85}\pZ`, "graph": `\pL\pM\pN\pP\pS`, "print": `\pL\pM\pN\pP\pS\p{Zs}`,
+}
+
+// unicodeEscapes spell out those for which RE2 knows only ASCII.
+var unicodeEscapes = map[byte]string{
+	'w': `[[:word:]]`, 'W': `[^[:word:]]`, 's': `[[:space:]]`, 'S': `[^[:space:]]`, 'm': `(?<!\w)(?=\w)`, 'M': `(?<=\w)(?!\w)`,
+	'y': `(?:\m|\M)`, 'Y': `(?:(?<=\w)(?=\w)|(?<!\w)(?!\w))`,
+}
+
+// class is a named one within brackets.
+func (t *translator) class(name string) string {
+	if t.flags.unicode && unicodeClasses[name] != "" {
+		return unicodeClasses[name]
+	}
+	return "[:" + name + ":]"
+}
+
 func compileRegexp(pattern string, flags regexpFlags) (*expression, error) {
+	pattern, flags.unicode = strings.CutPrefix(pattern, allScripts)
 	t := translator{in: pattern, flags: flags}
 	if err := t.prefix(); err != nil {
 		return nil, err
@@ -436,6 +461,10 @@ func (t *translator) escape() error {
 		return invalidRegexp("invalid escape \\ sequence")
 	}
 	c := t.in[1]
+	if t.flags.unicode && unicodeEscapes[c] != "" {
+		t.in = unicodeEscapes[c] + t.in[2:]
+		return nil
+	}
 	switch c {
 	case 'd', 'D', 'w', 'W', 'S':
 		t.emit(t.in[:2], 2, c == 'w' || c == 'd')
@@ -537,7 +566,7 @@ func (t *translator) bracket() error {
 	switch {
 	case strings.HasPrefix(t.in, "[[:<:]]"):
 		t.in = `\m` + t.in[7:]
-		return t.wordStart()
+		return t.escape()
 	case strings.HasPrefix(t.in, "[[:>:]]"):
 		t.in = `\M` + t.in[7:]
 		return t.escape()
@@ -581,12 +610,12 @@ func (t *translator) bracketItem(i int) (part string, n int, err error) {
 		}
 		switch name {
 		case "alpha", "upper", "lower", "digit", "xdigit", "alnum", "space", "blank", "punct", "print", "graph", "cntrl", "ascii", "word":
-			return "[:" + name + ":]", len(name) + 4, nil
+			return t.class(name), len(name) + 4, nil
 		}
 		return "", 0, invalidRegexp("invalid character class")
 	}
 	if rest[0] == '\\' && len(rest) > 1 && strings.IndexByte("dws", rest[1]) >= 0 {
-		return map[byte]string{'d': `\d`, 'w': `\w`, 's': "[:space:]"}[rest[1]], 2, nil
+		return map[byte]string{'d': `\d`, 'w': t.class("word"), 's': t.class("space")}[rest[1]], 2, nil
 	}
 	low, n, err := t.bracketCharacter(i)
 	if err != nil {

@@ -53,7 +53,7 @@ func registerCollations(conn *sqlite.Conn) error {
 			return fmt.Errorf("register collation %s: %w", c.name, err)
 		}
 	}
-	return nil
+	return conn.FindCollations(types.CollationNamed)
 }
 
 // caller is one registered scalar function: the place for its arguments and the

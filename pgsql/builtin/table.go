@@ -103,7 +103,7 @@ func implementations() *registry {
 		registerNumerics,
 		registerAggregates,
 		registerText,
-		registerLike,
+		registerLike, registerLocales,
 		registerStatistics,
 		registerCollectors,
 		registerStrings,

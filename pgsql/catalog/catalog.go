@@ -69,6 +69,7 @@ type Catalog struct {
 	functions *versioned[uint32, *Function]
 
 	extensions map[uint32]*Extension
+	named      map[uint32]*Entry
 	comments   *versioned[uint32, []comment] // by the OID of what they are on
 	grants     *versioned[uint32, []grant]   // the same
 	*Shared
@@ -312,6 +313,7 @@ type Type struct {
 	// Of a domain:
 	Base        types.OID // that it is over, which may be a domain
 	Typmod      int32
+	Collation   uint32
 	NotNull     bool
 	Default     string // PostgreSQL expression text, "" for none
 	DefaultText string // what clients were shown of it when it was set

@@ -36,6 +36,9 @@ func (c *Catalog) VersionOf(oid uint32) uint64 {
 	if f := c.Function(oid); f != nil {
 		return f.Version
 	}
+	if o := c.named[oid]; o != nil {
+		return o.Version
+	}
 	if x := c.extensions[oid]; x != nil {
 		return x.Version
 	}
@@ -174,12 +177,12 @@ func (l *loader) readTypes() error {
 		return nil
 	}
 	err := l.changed(`t.oid, t.typname, t.typnamespace, t.typowner, a.oid, a.typname, t.typtype, t.typbasetype, t.typtypmod,
-		t.typnotnull, t.typdefaultbin, t.typdefault`,
+		t.typnotnull, t.typdefaultbin, t.typdefault, t.typcollation`,
 		"pg_type AS t ON t.oid = relation CROSS JOIN pg_type AS a ON a.oid = t.typarray AND t.typtype IN ('e', 'd', 'r', 'm')", func(v []types.Value) error {
 			t := &Type{
 				OID: types.OID(oidOf(v[0])), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Kind: charOf(v[6]),
 				Array: types.OID(oidOf(v[4])), ArrayName: stringOf(v[5]), Base: types.OID(oidOf(v[7])), Typmod: int32(v[8].Int64()),
-				NotNull: v[9].Bool(), Default: stringOf(v[10]), DefaultText: stringOf(v[11]),
+				NotNull: v[9].Bool(), Default: stringOf(v[10]), DefaultText: stringOf(v[11]), Collation: oidOf(v[12]),
 			}
 			t.Version = l.versions[uint32(t.OID)]
 			l.types[t.OID] = t

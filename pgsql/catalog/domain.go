@@ -61,7 +61,7 @@ func (d Domain) Checks() []*Constraint {
 func (d Domain) Value(physical string) *Relation {
 	oid, typmod := d.Base()
 	return &Relation{Name: "value", Kind: KindTable, Columns: []*Column{
-		{Num: 1, Name: "value", Type: oid, Typmod: typmod, Physical: physical, Collation: TypeCollation(oid)},
+		{Num: 1, Name: "value", Type: oid, Typmod: typmod, Physical: physical, Collation: d[0].Collation},
 	}}
 }
 
@@ -118,7 +118,7 @@ func (e *Edit) NewDomain(schema *Schema, name, array string, owner uint32, base 
 	}
 	t := &Type{
 		OID: oid, Schema: schema.OID, Name: name, Kind: 'd', Array: oid + 1, ArrayName: array, Base: base, Typmod: typmod,
-		Owner: owner,
+		Owner: owner, Collation: TypeCollation(base),
 	}
 	e.types[oid] = t
 	return t
@@ -141,7 +141,8 @@ func (w *rowWriter) domain(t *Type, over Domain) {
 		char('d'), char(b.Category), flag(false), flag(true), char(b.Delim), zero,
 		zero, zero, number(t.Array), procedure("domain_in"), procedure(b.Output),
 		procedure("domain_recv"), procedure(b.Send), zero, zero, procedure(analyzes[b.Category]), char(b.Align), char(b.Storage),
-		flag(t.NotNull), number(t.Base), number(t.Typmod), zero, number(TypeCollation(base)), expr(t.Default), expr(t.DefaultText), null)
+		flag(t.NotNull), number(t.Base), number(t.Typmod), zero, number(t.Collation), expr(t.Default), expr(t.DefaultText), null)
+	w.dependsOnCollation(PgTypeOID, uint32(t.OID), 0, t.Collation)
 	if types.IsDeclared(t.Base) {
 		w.depend(PgTypeOID, uint32(t.OID), 0, PgTypeOID, uint32(t.Base), 0, 'n')
 	}

@@ -430,6 +430,11 @@ func (e *Edit) Catalog() *Catalog {
 			x.Version = e.Version()
 		}
 	}
+	for _, o := range e.named { // in any order: all get the same
+		if o != nil {
+			o.Version = e.Version()
+		}
+	}
 	nextOID := e.base.NextOID
 	if !e.reserved {
 		nextOID = e.oids.Next

@@ -222,6 +222,9 @@ func (w *rowWriter) functions(class, oid uint32, texts ...string) {
 		for _, used := range UsedFunctions(text) {
 			w.depend(class, oid, 0, PgProcOID, used, 0, 'n')
 		}
+		for _, used := range UsedCollations(text) {
+			w.dependsOnCollation(class, oid, 0, used)
+		}
 	}
 }
 

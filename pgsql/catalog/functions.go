@@ -20,6 +20,8 @@ type Functions struct {
 	// Expr and Query are the Printer's.
 	Expr  func(c *Catalog, path []string, text string, pretty bool) string
 	Query func(c *Catalog, path []string, view *Relation, pretty bool) string
+	// Collation is the Printer's.
+	Collation func(c *Catalog, r *Relation, text string) uint32
 	// Writable tells which columns of a view can be written to, nil where the view cannot.
 	Writable func(c *Catalog, view *Relation) []bool
 	// Size returns the bytes that a relation ("main", "indexes", "total", ...)
@@ -59,6 +61,9 @@ func (f *Functions) printer(path []string) *Printer {
 	p := &Printer{Catalog: c, Path: path}
 	if f.Expr != nil {
 		p.Expr = func(text string, pretty bool) string { return f.Expr(c, path, text, pretty) }
+	}
+	if f.Collation != nil {
+		p.Collation = func(r *Relation, text string) uint32 { return f.Collation(c, r, text) }
 	}
 	if f.Query != nil {
 		p.Query = func(view *Relation, pretty bool) string { return f.Query(c, path, view, pretty) }
@@ -101,8 +106,9 @@ func (f *Functions) Resolve(kind types.OID, name string, path []string) (oid uin
 		if err := c.checkQualifier(name, path); err != nil {
 			return 0, false, err
 		}
-		oid = CollationOID(parts[len(parts)-1])
-		return oid, oid != 0, nil
+		if o := c.ResolveNamed(classOf(uint32(kind)).oid, path, parts); o != nil {
+			return o.OID, true, nil
+		}
 	case types.RegprocOID:
 		return c.procedureByName(name, parts, path)
 	}
@@ -211,8 +217,8 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 			return QuoteIdent(r.Name), true
 		}
 	case types.RegcollationOID:
-		if n := CollationName(oid); n != "" {
-			return QuoteIdent(n), true
+		if o := c.Named(classOf(uint32(kind)).oid, oid); o != nil {
+			return c.NameOf(o, path), true
 		}
 	case types.RegprocOID, types.RegprocedureOID:
 		return f.printer(path).procedureName(oid, kind)
@@ -265,6 +271,9 @@ func (f *Functions) Visible(class string, oid uint32, path []string) (visible, o
 		if one, ok := loadProcedures().byOID[oid]; ok {
 			return one.schema == PgCatalogOID, true
 		}
+	}
+	if o := c.named[oid]; o != nil && classOf(o.Class).table.name == class {
+		return c.ResolveNamed(o.Class, path, []string{o.Name}) == o, true
 	}
 	if m, ok := loadMembers()[memberKey{class, oid}]; ok {
 		return f.printer(path).sees(m.extension), true

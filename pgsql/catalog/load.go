@@ -32,6 +32,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"versions", l.readVersions},
 		{"pg_namespace", l.readSchemas},
 		{"pg_extension", l.readExtensions},
+		{"collations and their kin", l.readNamed},
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
 		{"pg_class", l.readClasses},
@@ -159,6 +160,8 @@ func (l *loader) readVersions() error {
 			l.schemas[uint32(object)] = nil
 		case l.base.extensions[uint32(object)] != nil:
 			l.extensions[uint32(object)] = nil
+		case l.base.named[uint32(object)] != nil:
+			l.named[uint32(object)] = nil
 		case types.IsDeclared(types.OID(object)):
 			l.types[types.OID(object)] = nil
 		case l.base.Function(uint32(object)) != nil:
@@ -360,7 +363,7 @@ func (l *loader) readDepends() error {
 			case r.OID == on:
 			case oidOf(v[3]) == PgConstraintOID:
 				r.View.Keys = append(r.View.Keys, on)
-			case oidOf(v[3]) == PgProcOID:
+			case oidOf(v[3]) == PgProcOID, classOf(oidOf(v[3])) != nil:
 			default:
 				r.View.Depends = append(r.View.Depends, ViewDependency{on, shortOf(v[2])})
 			}

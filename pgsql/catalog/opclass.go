@@ -85,16 +85,3 @@ func binaryCoercible(oid types.OID) types.OID {
 	}
 	return 0
 }
-
-// CollationName returns the name of the collation oid, or "".
-func CollationName(oid uint32) string { return loadSystem().collations[oid] }
-
-// CollationOID returns the OID of the collation of that name, 0 where there is none.
-func CollationOID(name string) uint32 {
-	for oid, n := range loadSystem().collations { // in any order: one has it
-		if n == name {
-			return oid
-		}
-	}
-	return 0
-}

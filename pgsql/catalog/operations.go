@@ -100,7 +100,7 @@ func (e *Edit) dropStatistics(w *opWriter) {
 			continue
 		}
 		for _, c := range was.LiveColumns() {
-			if now := is.ColumnByNum(c.Num); now == nil || now.Dropped || now.Type != c.Type {
+			if now := is.ColumnByNum(c.Num); now == nil || now.Dropped || now.Type != c.Type || now.Collation != c.Collation {
 				w.add(dropStatisticSQL, []types.Value{number(oid), number(c.Num)})
 			}
 		}
@@ -157,6 +157,10 @@ func (e *Edit) rows() (before, after []row) {
 	for _, oid := range sortedKeys(e.extensions) {
 		was.extension(e.base.extensions[oid])
 		is.extension(e.extensions[oid])
+	}
+	for _, oid := range sortedKeys(e.named) {
+		was.named(e.base.named[oid])
+		is.named(e.named[oid])
 	}
 	for _, oid := range sortedKeys(e.comments) {
 		was.comments(oid, e.base.comments.get(oid))

@@ -59,10 +59,11 @@ func (r *Relation) KeyTexts() (texts []string) {
 
 // Bound says which keys a partition has. pg_class.relpartbound keeps it as JSON.
 type Bound struct {
-	Types              []types.OID // of the key
-	Default            bool        `json:",omitempty"`
-	Modulus, Remainder int         `json:",omitempty"`
-	In, From, To       []Datum     `json:",omitempty"`
+	Types              []types.OID   // of the key
+	Orders             []types.Order `json:",omitempty"` // of the key; nil where it has no texts that a collation orders
+	Default            bool          `json:",omitempty"`
+	Modulus, Remainder int           `json:",omitempty"`
+	In, From, To       []Datum       `json:",omitempty"`
 }
 
 // Datum is a value of a Bound.
@@ -112,20 +113,20 @@ func (b *Bound) Holds(key []Datum) bool {
 	case b.Modulus > 0:
 		var hash uint64
 		for i, d := range key {
-			hash = types.PartitionHash(hash, b.Types[i], d.Value)
+			hash = types.PartitionHash(hash, b.Types[i], b.OrderOf(i).Canonical(b.Types[i], d.Value))
 		}
 		return hash%uint64(b.Modulus) == uint64(b.Remainder)
 	case b.From != nil:
 		return b.Order(key, b.To) < 0 && b.Order(b.From, key) <= 0 && !slices.ContainsFunc(key, Datum.isNull)
 	}
-	return slices.ContainsFunc(b.In, func(d Datum) bool { return d.compare(b.Types[0], key[0]) == 0 })
+	return slices.ContainsFunc(b.In, func(d Datum) bool { return b.compareAt(0, d, key[0]) == 0 })
 }
 
 // Order compares two keys or ends of ranges. Where they differ its absolute value is the number of
 // the column that decides, from 1.
 func (b *Bound) Order(x, y []Datum) int {
 	for i := range x {
-		if order := x[i].compare(b.Types[i], y[i]); order != 0 {
+		if order := b.compareAt(i, x[i], y[i]); order != 0 {
 			return cmp.Compare(order, 0) * (i + 1)
 		}
 	}
@@ -134,15 +135,23 @@ func (b *Bound) Order(x, y []Datum) int {
 
 func (d Datum) isNull() bool { return d.Infinite == 0 && d.Value.IsNull() }
 
-// compare has NULL after all other values.
-func (d Datum) compare(oid types.OID, other Datum) int {
+// OrderOf returns the order of the texts in column i of the key.
+func (b *Bound) OrderOf(i int) types.Order {
+	if b.Orders == nil {
+		return types.Order{}
+	}
+	return b.Orders[i]
+}
+
+// compareAt compares values of column i of the key. It has NULL after all others.
+func (b *Bound) compareAt(i int, d, other Datum) int {
 	switch {
 	case d.Infinite != 0 || other.Infinite != 0:
 		return d.Infinite - other.Infinite
 	case d.isNull() || other.isNull():
 		return types.CompareNative(other.Value, d.Value)
 	}
-	return types.Compare(oid, d.Value, other.Value)
+	return b.OrderOf(i).Compare(b.Types[i], d.Value, other.Value)
 }
 
 // compare orders the partitions of a table.
@@ -158,7 +167,7 @@ func (b *Bound) compare(other *Bound) int {
 	return cmp.Or(b.Modulus-other.Modulus, b.Remainder-other.Remainder, b.Order(b.From, other.From))
 }
 
-func (b *Bound) byValue(x, y Datum) int { return x.compare(b.Types[0], y) }
+func (b *Bound) byValue(x, y Datum) int { return b.compareAt(0, x, y) }
 
 // bound is pg_get_expr of relpartbound.
 func (p *Printer) bound(b *Bound) string {
@@ -190,12 +199,12 @@ func (p *Printer) PartitionColumns(r *Relation, pretty, options bool) string {
 	for _, key := range r.Key.Columns {
 		text := p.IndexColumn(r, &Index{Columns: []IndexColumn{{Num: key.Num, Expr: key.Expr}}}, 0, pretty)
 		class := OpClassByOID(key.OpClass)
-		own, usual := DefaultCollationOID, class.Default
+		usual := class.Default
 		if c := r.ColumnByNum(key.Num); c != nil {
-			own, usual = c.Collation, class.OID == DefaultOpClass(AccessMethodName(class.Method), c.Type)
+			usual = class.OID == DefaultOpClass(AccessMethodName(class.Method), c.Type)
 		}
-		if options && key.Collation != 0 && key.Collation != own {
-			text += " COLLATE " + QuoteIdent(CollationName(key.Collation))
+		if options && key.Collation != 0 && key.Collation != p.collationIn(r, key.Num, key.Expr) {
+			text += p.collateClause(key.Collation)
 		}
 		if options && !usual {
 			text += " " + p.memberName(class.Extension, class.Name)

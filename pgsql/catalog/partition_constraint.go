@@ -37,7 +37,7 @@ type boundText struct {
 
 // boundTerms are the conditions that a bound amounts to.
 func (e *Edit) boundTerms(parent *Relation, b *Bound) []string {
-	t := boundText{b, parent.KeyTexts()}
+	t := boundText{b, e.base.collatedKeys(parent)}
 	switch {
 	case b.Modulus > 0:
 		return []string{fmt.Sprintf("satisfies_hash_partition('%d'::oid, %d, %d, %s)", parent.OID, b.Modulus, b.Remainder, strings.Join(t.keys, ", "))}
@@ -127,4 +127,20 @@ func (t boundText) beyond(first int, end []Datum, op string, open int) string {
 		equal = append(equal, t.term(i, "=", end[i].Text))
 	}
 	return connect(" OR ", ways)
+}
+
+// collatedKeys are the KeyTexts of a table, with COLLATE where they might compare otherwise without it.
+func (c *Catalog) collatedKeys(r *Relation) []string {
+	texts := r.KeyTexts()
+	for i, key := range r.Key.Columns {
+		differs := func(other uint32) bool { return other != 0 && c.Locale(other) != c.Locale(key.Collation) }
+		may := differs(DefaultCollationOID) || slices.ContainsFunc(r.Columns, func(column *Column) bool { return differs(column.Collation) })
+		if key.Num != 0 {
+			may = differs(r.ColumnByNum(key.Num).Collation)
+		}
+		if may && key.Collation != 0 {
+			texts[i] = "(" + texts[i] + collateWord + CollationMark(key.Collation) + ")"
+		}
+	}
+	return texts
 }

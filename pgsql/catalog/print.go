@@ -20,6 +20,8 @@ type Printer struct {
 	// leaves the text as it is. (The language's printer is above this package.)
 	Expr  func(text string, pretty bool) string
 	Query func(view *Relation, pretty bool) string
+	// Collation returns that of a canonical expression over a table. Nil takes it for the default.
+	Collation func(r *Relation, text string) uint32
 }
 
 // ExprText returns an expression of the catalog (a default, a check, ...) as
@@ -55,7 +57,7 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 
 // showNames puts the names of types, functions and relations in the place of their numbers.
 func (p *Printer) showNames(text string) string {
-	return ReplaceRelations(p.showFunctions(p.showTypes(text)), func(oid uint32) string {
+	return ReplaceRelations(p.showFunctions(p.showTypes(p.showCollations(text))), func(oid uint32) string {
 		if r := p.Catalog.RelationByOID(oid); r != nil {
 			return p.Catalog.RelationName(r, p.Path)
 		}
@@ -211,14 +213,8 @@ func (p *Printer) IndexColumn(r *Relation, i *Index, n int, pretty bool) string 
 
 func (p *Printer) indexColumnOptions(b *strings.Builder, r *Relation, i *Index, n int) {
 	key := i.Columns[n]
-	own := TypeCollation(key.Type)
-	if column := r.ColumnByNum(key.Num); column != nil {
-		own = column.Collation
-	}
-	if key.Collation != 0 && key.Collation != own {
-		if name := CollationName(key.Collation); name != "" {
-			b.WriteString(" COLLATE " + QuoteIdent(name))
-		}
+	if key.Collation != 0 && key.Collation != p.collationIn(r, key.Num, key.Expr) {
+		b.WriteString(p.collateClause(key.Collation))
 	}
 	if c := OpClassByOID(key.OpClass); c != nil && c.OID != DefaultOpClass(i.Method, key.Type) {
 		b.WriteString(" " + p.memberName(c.Extension, c.Name))

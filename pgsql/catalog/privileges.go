@@ -135,6 +135,10 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 				o.Kind, o.Word, o.Name = acl.Language, "language", name
 			}
 		}
+	default:
+		if n := c.Named(class, oid); n != nil {
+			o.Word, o.Name, o.Owner, o.Schema = ClassWord(class), n.Name, n.Owner, n.Schema
+		}
 	}
 	if o.Name == "" {
 		return nil
@@ -149,6 +153,9 @@ func LanguageOID(name string) uint32 { return languages()[name] }
 func (c *Catalog) Owned(oid uint32) (o *Object) {
 	if oid < FirstUserOID {
 		return c.Object(PgNamespaceOID, oid)
+	}
+	if n := c.named[oid]; n != nil {
+		return c.Object(n.Class, oid)
 	}
 	for _, class := range []uint32{PgClassOID, PgNamespaceOID, PgProcOID, PgTypeOID, PgExtensionOID} {
 		if o == nil {
@@ -255,6 +262,9 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 		if _, temporary := TemporaryNumber(s.Name); !temporary {
 			note(c.Owned(s.OID))
 		}
+	}
+	for _, o := range c.AllNamed() {
+		note(c.Owned(o.OID))
 	}
 	for _, x := range c.Extensions() {
 		note(c.Owned(x.OID))

@@ -207,6 +207,11 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
 		number(column.Collation), null, null, null, expr(missing))
+	if r.Kind == KindIndex {
+		w.dependsOnCollation(PgClassOID, r.OID, 0, column.Collation)
+	} else {
+		w.dependsOnCollation(PgClassOID, r.OID, column.Num, column.Collation)
+	}
 	if types.IsDeclared(oid) && r.Kind != KindIndex {
 		w.depend(PgClassOID, r.OID, column.Num, PgTypeOID, uint32(oid), 0, 'n')
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/collate"
 	"polyreme/pgsql/types"
 )
 
@@ -57,8 +58,10 @@ type Member struct {
 
 // Database is a row of pg_database.
 type Database struct {
-	OID, Owner                  uint32
-	Name, Collate, CType        string
+	OID, Owner uint32
+	Name       string
+	LocaleNames
+	Locale                      collate.Locale // what these mean
 	Template, AllowsConnections bool
 	ConnectionLimit             int64 // -1 for none
 	ACL                         acl.List

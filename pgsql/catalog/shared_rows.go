@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strings"
 
-	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
 
@@ -25,7 +24,7 @@ var (
 		rolbypassrls rolconnlimit rolpassword rolvaliduntil`)
 	pgAuthMembers = newTable("pg_auth_members", `roleid* member* grantor admin_option`)
 	pgDatabase    = newTable("pg_database", `oid* datdba datname datcollate datctype datistemplate datallowconn datconnlimit datacl
-		encoding datlocprovider datfrozenxid datminmxid dattablespace`)
+		encoding datlocprovider datfrozenxid datminmxid dattablespace daticulocale`)
 	pgDBRoleSetting = newTable("pg_db_role_setting", `setdatabase* setrole* setconfig`)
 	pgSHDescription = newTable("pg_shdescription", `objoid* classoid* description`)
 
@@ -50,7 +49,7 @@ func (w *rowWriter) shared(s *Shared) {
 	}
 	for _, d := range s.Databases {
 		w.add(pgDatabase, number(d.OID), number(d.Owner), text(d.Name), text(d.Collate), text(d.CType), flag(d.Template), flag(d.AllowsConnections),
-			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char('c'), zero, zero, number(defaultTablespace))
+			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char(d.Provider), zero, zero, number(defaultTablespace), d.icuValue())
 	}
 	for _, c := range s.Settings {
 		w.add(pgDBRoleSetting, number(c.Database), number(c.Role), textArray(c.Config))
@@ -77,8 +76,10 @@ func (s *Shared) read(t *table, v []types.Value) {
 	case pgAuthMembers:
 		s.Members = append(s.Members, Member{oidOf(v[0]), oidOf(v[1]), oidOf(v[2]), v[3].Bool()})
 	case pgDatabase:
+		names := LocaleNames{charOf(v[10]), stringOf(v[3]), stringOf(v[4]), stringOf(v[14])}
+		locale, _ := names.Locale(true) // it was tried before the row was written
 		s.Databases = append(s.Databases, Database{
-			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), stringOf(v[3]), stringOf(v[4]), v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]),
+			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), names, locale, v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]),
 		})
 	case pgDBRoleSetting:
 		s.Settings = append(s.Settings, Settings{oidOf(v[0]), oidOf(v[1]), textsOf(v[2])})
@@ -107,11 +108,7 @@ func (l *loader) readShared() (err error) {
 func (c *Catalog) firstShared() *Shared {
 	s := &Shared{nextOID: FirstUserOID}
 	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgSHDescription} {
-		for fields := range syscat.Select(t.name, strings.Join(t.columns, " ")) {
-			values := make([]types.Value, len(fields))
-			for i := range values {
-				values[i] = fieldValue(c.Relation(PgCatalogOID, t.name).Column(t.columns[i]), fields[i])
-			}
+		for values := range c.systemRows(t) {
 			s.read(t, values)
 		}
 	}

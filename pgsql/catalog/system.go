@@ -17,7 +17,7 @@ type system struct {
 	methodName map[uint32]string
 	opClasses  []OpClass
 	classByOID map[uint32]*OpClass
-	collations map[uint32]string
+	named      systemNamed
 	domains    map[types.OID]domain
 	// domainChecks are the definitions of the domains' constraints, plain and pretty.
 	domainChecks map[uint32][2]string
@@ -46,7 +46,6 @@ var loadSystem = sync.OnceValue(func() *system {
 		methods:    map[string]uint32{},
 		methodName: map[uint32]string{},
 		classByOID: map[uint32]*OpClass{},
-		collations: map[uint32]string{},
 		domains:    map[types.OID]domain{},
 
 		domainChecks: map[uint32][2]string{},
@@ -61,7 +60,6 @@ var loadSystem = sync.OnceValue(func() *system {
 		byOID[fieldOID(f[0])].View = &View{SQL: f[1]}
 	}
 	s.readMethods()
-	s.readNames()
 	for _, r := range byOID { // in any order: each for itself
 		if r.Kind == KindTable {
 			completeSystemTable(r)
@@ -194,12 +192,6 @@ func (s *system) readMethods() {
 	}
 	for i := range s.opClasses {
 		s.classByOID[s.opClasses[i].OID] = &s.opClasses[i]
-	}
-}
-
-func (s *system) readNames() {
-	for f := range syscat.Select("pg_collation", "oid collname") {
-		s.collations[fieldOID(f[0])] = f[1]
 	}
 }
 

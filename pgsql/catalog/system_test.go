@@ -30,7 +30,7 @@ func TestSystemIsComplete(t *testing.T) {
 			t.Errorf("schema %s (%d)", s.Name, s.OID)
 		}
 	}
-	if CollationOID("C") != 950 || AccessMethodOID("btree") != BtreeAccessMethodOID || Empty().Role("postgres") == nil {
+	if Empty().CollationName(CCollationOID) != "C" || AccessMethodOID("btree") != BtreeAccessMethodOID || Empty().Role("postgres") == nil {
 		t.Error("collations, access methods or roles are missing")
 	}
 }

@@ -45,6 +45,8 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterFunction(ast.ObjectProcedure)
 	case kwRoutine:
 		return p.alterFunction(ast.ObjectRoutine)
+	case kwCollation:
+		return p.alterCollation()
 	case kwSystem:
 		return p.alterSystem()
 	case kwExtension:
@@ -53,7 +55,7 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterTrigger()
 	case kwPolicy:
 		return p.policy(false)
-	case kwAggregate, kwCollation, kwConversion, kwLanguage, kwOperator, kwPublication,
+	case kwAggregate, kwConversion, kwLanguage, kwOperator, kwPublication,
 		kwRule, kwServer, kwStatistics, kwSubscription, kwTablespace:
 		return p.unsupported("ALTER " + word)
 	}

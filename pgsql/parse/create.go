@@ -109,6 +109,8 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createSchema()
 	case kwType:
 		return p.createType()
+	case kwCollation:
+		return p.createCollation()
 	case kwDomain:
 		return p.createDomain()
 	case kwExtension:
@@ -126,7 +128,7 @@ func (p *parser) createObject() ast.Stmt {
 		return s
 	case kwPolicy:
 		return p.policy(true)
-	case kwCast, kwConversion, kwCollation, kwOperator, kwPublication, kwServer, kwStatistics,
+	case kwCast, kwConversion, kwOperator, kwPublication, kwServer, kwStatistics,
 		kwSubscription, kwTablespace, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:

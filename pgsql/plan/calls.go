@@ -18,14 +18,15 @@ import (
 // before the statement. The statement has its result as a parameter, after those of the client
 // and of the calls before.
 type Call struct {
-	Function uint32 // 0: the result is the value of Query
-	Set      bool   // the function gives rows
-	Defined  []byte // their columns, see builtin.Function
-	Args     []Argument
-	Query    *Statement // has the arguments in its first row, where Args do not say them
-	Outs     []int      // of a procedure: which of its arguments the columns of the result are
-	Columns  int        // unless 0, the result is a list of all rows of Query, which have so many
-	Role     uint32     // that it runs as, 0 for the client's
+	Function  uint32 // 0: the result is the value of Query
+	Set       bool   // the function gives rows
+	Collation uint32 // of its arguments, see builtin.Function
+	Defined   []byte // their columns, see builtin.Function
+	Args      []Argument
+	Query     *Statement // has the arguments in its first row, where Args do not say them
+	Outs      []int      // of a procedure: which of its arguments the columns of the result are
+	Columns   int        // unless 0, the result is a list of all rows of Query, which have so many
+	Role      uint32     // that it runs as, 0 for the client's
 }
 
 // Argument is a parameter of the statement, counted from 1, or a value.
@@ -304,7 +305,7 @@ func (c *caller) free(f *tree.Call) bool {
 // add has a function called before the statement, and returns the number of the parameter with
 // its result.
 func (c *caller) add(f *tree.Call, set bool) int {
-	call := Call{Function: uint32(f.Fn.OID), Set: set, Defined: f.Fn.Defined}
+	call := Call{Function: uint32(f.Fn.OID), Set: set, Defined: f.Fn.Defined, Collation: f.Fn.Collation}
 	for i := range f.Args {
 		f.Args[i] = c.expr(f.Args[i], true)
 	}
@@ -353,3 +354,6 @@ func argument(x tree.Expr) (a Argument, ok bool) {
 
 // GivesRows tells whether it is no function, but the query of an INSERT.
 func (c Call) GivesRows() bool { return c.Function == 0 && c.Query != nil && c.Columns == 0 }
+
+// Callee is the function as it is called.
+func (c Call) Callee() builtin.Callee { return builtin.Callee{OID: c.Function, Collation: c.Collation} }

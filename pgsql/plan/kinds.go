@@ -47,6 +47,8 @@ func allKinds() []kind {
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),
 		changes("CREATE TRIGGER", (*ddl.Planner).CreateTrigger),
+		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
+		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),
 		changes("CREATE DOMAIN", (*ddl.Planner).CreateDomain),
 		changes("ALTER DOMAIN", (*ddl.Planner).AlterDomain),
 		planned(planner.truncate),

@@ -81,3 +81,11 @@ func WritableColumns(c *catalog.Catalog, view *catalog.Relation) (writable []boo
 	defer lookup.Recover(&err) // it is not writable
 	return analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText).WritableColumns(view)
 }
+
+// ExprCollation returns that of an expression of the catalog over a table. It is the Collation of catalog.Functions.
+func ExprCollation(c *catalog.Catalog, r *catalog.Relation, text string) uint32 {
+	var err error
+	defer lookup.Recover(&err) // it has none, and so that of its key is shown
+	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
+	return a.Collations().Of(a.CatalogExpr(a.RelationScope(r), text)).AsColumn().OID
+}

@@ -186,7 +186,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 			}
 			seen[act] = true
 			st.relyOn(ref.Relation) // it may get triggers
-			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate {
+			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate || a.changesEqualKeys(act) {
 				a.analyzer.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
 			}
 			reach(ref.Relation, act.causes(), act.sets)

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -106,7 +107,7 @@ func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row fun
 	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref), Dangles: &Formula{}}
 	var values []string
 	for i, num := range columns {
-		values = append(values, "?"+strconv.Itoa(i+1))
+		values = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i))
 		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, ^row(c.at(num)))
 	}
 	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
@@ -137,7 +138,7 @@ func (c *changing) action(act action, places []int) *RowChange {
 	var set []tree.Assignment
 	for i, num := range act.Constraint.Columns {
 		column, key := act.Relation.ColumnByNum(num), c.Columns[places[i]]
-		q.Where = tree.Both(q.Where, tree.Compare(tree.VarOf(rows, num), "=", inSlot(c.Old(places[i]), key)))
+		q.Where = tree.Both(q.Where, c.refersTo(act.ForeignKeyRef, i, tree.VarOf(rows, num), inSlot(c.Old(places[i]), key)))
 		switch {
 		case !act.sets(column):
 		case act.kind() == 'd':
@@ -175,4 +176,37 @@ func (k *RowCheck) Violation(of *RowChange, row []types.Value, env *types.Env) e
 	}
 	return pgerr.New(pgerr.WithCheckOptionViolation, "new row violates check option for view \"%s\"", k.View).
 		WithDetail("%s", failingRow(of.Columns, row, env))
+}
+
+// keyOrders returns those of column i of a foreign key, and of the column that it refers to. The second decides what is equal.
+func (a planner) keyOrders(ref catalog.ForeignKeyRef, i int) (own, referred types.Order) {
+	cat, k := a.names.Catalog, ref.Constraint
+	from, to := ref.Relation.ColumnByNum(k.Columns[i]), cat.RelationByOID(k.RefRelation).ColumnByNum(k.RefColumns[i])
+	return cat.Order(from.Type, from.Collation), cat.Order(to.Type, to.Collation)
+}
+
+// keyCollation is the COLLATE for a comparison with column i of a foreign key, "" where that of either table does.
+func (a planner) keyCollation(ref catalog.ForeignKeyRef, i int) string {
+	if own, referred := a.keyOrders(ref, i); !own.Deterministic() || !referred.Deterministic() {
+		return " COLLATE " + cmp.Or(referred.Text.Name(), "BINARY")
+	}
+	return ""
+}
+
+// refersTo is the condition that column i of a foreign key has the value of a key.
+func (a planner) refersTo(ref catalog.ForeignKeyRef, i int, column, value tree.Expr) tree.Expr {
+	if collate := a.keyCollation(ref, i); collate != "" {
+		return &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 = $2" + collate + ")", Args: []tree.Expr{column, value}}
+	}
+	return tree.Compare(column, "=", value)
+}
+
+// changesEqualKeys tells whether an action is due also when a key becomes another that is equal to it. SQLite takes none then.
+func (a planner) changesEqualKeys(act action) bool {
+	for i := range act.Constraint.Columns {
+		if _, referred := a.keyOrders(act.ForeignKeyRef, i); act.event == catalog.OnUpdate && !referred.Deterministic() {
+			return true
+		}
+	}
+	return false
 }

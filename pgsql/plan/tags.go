@@ -80,6 +80,8 @@ func objectWord(o ast.ObjectType) string {
 		return "TRIGGER"
 	case ast.ObjectExtension:
 		return "EXTENSION"
+	case ast.ObjectCollation:
+		return "COLLATION"
 	case ast.ObjectRole:
 		return "ROLE"
 	case ast.ObjectDatabase:

@@ -245,7 +245,7 @@ func (a planner) effectsAfterLocks(st *Statement, q *tree.Query) *Statement {
 	kept := a.analyzer.Steps.NewKept(&a.names.Common, result.Level)
 	for _, t := range q.Targets {
 		if !t.Junk {
-			kept.Columns = append(kept.Columns, tree.Column{OID: t.X.Type(), Typmod: t.X.Mod()})
+			kept.Columns = append(kept.Columns, tree.Column{OID: t.X.Type(), Typmod: t.X.Mod(), Collation: a.analyzer.Collations().OfColumn(t.X)})
 		}
 	}
 	taken := takeTargets(&rows, kept, later)

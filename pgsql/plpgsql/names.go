@@ -129,7 +129,9 @@ func look(e *expression, records []record, t *transitions) *visible {
 func (v *visible) see(m mention, r record) seen {
 	declared, s := v.scope.function.variables[m.variable], r.shape
 	if !declared.record {
-		return seen{variable: v.parameter(declared.name, declared.typ, source{m.variable, -1})}
+		scalar := v.parameter(declared.name, declared.typ, source{m.variable, -1})
+		scalar.Collate, scalar.Collation = declared.collate, v.scope.function.Collation
+		return seen{variable: scalar}
 	}
 	if s == nil && m.field == "" {
 		return seen{variable: &ast.Variable{Name: declared.name, Conflict: v.scope.conflict, Null: true}}

@@ -375,8 +375,8 @@ func (p *parser) declaration(b *block) {
 func (p *parser) variable(b *block, name string) {
 	v := &variable{name: name, constant: p.accept("constant")}
 	p.dataType(v)
-	if p.accept("collate") {
-		p.name()
+	for word := "collate"; p.accept(word); word = "." {
+		v.collate = append(v.collate, p.name())
 	}
 	at := p.tok()
 	if p.accept("not") {

@@ -17,6 +17,7 @@ type Signature struct {
 	ReturnsSet bool
 	Procedure  bool
 	Trigger    bool
+	Collation  uint32  // of the arguments of the call, which all variables get; 0 for the default
 	Row        []Field // of the result where it is a row; nil otherwise, or where it is not known (record)
 }
 

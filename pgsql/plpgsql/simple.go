@@ -100,7 +100,7 @@ func simpleConst(e *ast.Const) simple {
 
 func (v *visible) simpleVariable(e *ast.ColumnRef) simple {
 	found, err := v.Variable(e.Names)
-	if e.Star || err != nil || found == nil || found.Param == 0 {
+	if e.Star || err != nil || found == nil || found.Param == 0 || types.OID(found.Type) == types.TextOID && (found.Collate != nil || found.Collation != 0) {
 		return simple{}
 	}
 	from := v.sources[found.Param-1]
@@ -167,7 +167,7 @@ func simpleOperator(op ast.Operator, x, y simple) simple {
 	}
 	switch {
 	case isText(x, y) || isText(y, x):
-		if f := comparison(op.Name); f != nil {
+		if f := comparison(op.Name); op.Name == "=" || op.Name == "<>" { // their order is the database's
 			return strict(types.BoolOID, x, y, func(a, b types.Value) (types.Value, error) {
 				return types.BoolValue(f(bytes.Compare(a.Bytes, b.Bytes))), nil
 			})

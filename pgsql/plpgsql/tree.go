@@ -29,6 +29,7 @@ type variable struct {
 	typ      Type
 	record   bool
 	row      []string // of %ROWTYPE: the relation's name
+	collate  []string // the name after COLLATE, or nil
 	constant bool
 	notNull  bool
 	initial  *expression // or nil: NULL

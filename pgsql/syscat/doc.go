@@ -17,7 +17,7 @@
 //
 // What differs from a server's own rows: privileges (other than public's), statistics and
 // pg_attribute.attoptions are left out, pg_node_tree is expression text, reg* types are OIDs;
-// TOAST tables, libc and ICU collations and rules are not there. information_schema's views
+// TOAST tables and rules are not there; the collations of libc and ICU are those of locales.txt. information_schema's views
 // name base types instead of domains, spell out _pg_truetypid and _pg_truetypmod, and call
 // _pg_expandarray in FROM. polyreme.txt has another query for pg_stat_replication. views.txt and domain_checks.txt are not catalogs: they have the
 // queries of the views, and the definitions of the domains' constraints, plain and pretty.

@@ -33,7 +33,7 @@ func TestData(t *testing.T) {
 	for name, rows := range own() {
 		for row := range strings.Lines(rows) {
 			oid, _, _ := strings.Cut(row, "\t")
-			if n, err := strconv.Atoi(oid); err == nil && (n < 9000 || n > 9999) {
+			if n, err := strconv.Atoi(oid); err == nil && (n < 9000 || n > 9999) && (name != "pg_collation" || n/1000 != 14) {
 				t.Errorf("%s: OID %d is not one of ours", name, n)
 			}
 		}

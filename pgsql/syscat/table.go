@@ -61,7 +61,9 @@ func file(name string) string {
 
 // own returns Polyreme's rows by their catalog.
 var own = sync.OnceValue(func() map[string]string {
-	return sections(file("polyreme"))
+	rows := sections(file("polyreme"))
+	rows["pg_collation"] = sections(file("locales"))["pg_collation"]
+	return rows
 })
 
 // sections takes a text apart that has rows of several catalogs, after a line "@NAME" for each.

@@ -41,14 +41,14 @@ func each(conn *sqlite.Conn, sql string, param types.Value, take func(column fun
 }
 
 // describe samples a table of so many rows.
-func describe(conn *sqlite.Conn, table *catalog.Relation, rows float64) (map[int16]*distribution.Column, error) {
+func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation, rows float64) (map[int16]*distribution.Column, error) {
 	columns := table.LiveColumns()
 	if columns = columns[:min(len(columns), targetsMax/2)]; len(columns) == 0 || rows == 0 {
 		return nil, nil
 	}
 	target, samples, list := min(targetMax, targetsMax/len(columns)), make([]distribution.Sample, len(columns)), []string{}
 	for i, c := range columns {
-		samples[i].Type = c.Type
+		samples[i].Type, samples[i].Order = c.Type, cat.Order(c.Type, c.Collation)
 		list = append(list, fmt.Sprintf("iif(octet_length(%s) > %d, NULL, %[1]s), octet_length(%[1]s)", c.Physical, distribution.ValueBytesMax))
 	}
 	sql := "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE pg_sample(rowid, ?1, 0.0)"
@@ -108,7 +108,8 @@ func stored(c *distribution.Column, rows float64, env *types.Env) []types.Value 
 }
 
 // load reads what is stored of a table, but for columns whose texts are no values any more: an enum's were renamed.
-func load(conn *sqlite.Conn, table *catalog.Relation, env *types.Env) (*distribution.Table, error) {
+func load(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (*distribution.Table, error) {
+	env := valueEnv(cat)
 	t := &distribution.Table{Columns: map[int16]*distribution.Column{}}
 	return t, each(conn, selectColumns, types.IntValue(int64(table.OID)), func(column func(int) types.Value) {
 		of := table.ColumnByNum(int16(column(1).Int64()))
@@ -116,7 +117,7 @@ func load(conn *sqlite.Conn, table *catalog.Relation, env *types.Env) (*distribu
 			return
 		}
 		c := &distribution.Column{
-			Type: of.Type, Nulls: column(2).Float8(), Width: int(column(3).Int64()), Distinct: max(column(4).Float8(), -t.Rows*column(4).Float8()),
+			Type: of.Type, Order: cat.Order(of.Type, of.Collation), Nulls: column(2).Float8(), Width: int(column(3).Int64()), Distinct: max(column(4).Float8(), -t.Rows*column(4).Float8()),
 			Common: elementsOf(column(5)), Bounds: elementsOf(column(7)),
 		}
 		for _, v := range elementsOf(column(6)) {

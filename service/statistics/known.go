@@ -61,7 +61,7 @@ func (k *Known) read(ctx context.Context, cat *catalog.Catalog, r *catalog.Relat
 		return &distribution.Table{}, context.Cause(ctx)
 	}
 	defer reader.Release()
-	t, err := load(reader.Conn, r, valueEnv(cat))
+	t, err := load(reader.Conn, cat, r)
 	if err != nil {
 		return nil, reader.Err(err)
 	}

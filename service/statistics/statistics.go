@@ -58,7 +58,7 @@ func (a Analyzer) Analyze(ctx context.Context, cat *catalog.Catalog, tables []*c
 		if !has(r) {
 			continue
 		}
-		c, err := a.count(ctx, cat.Version, r)
+		c, err := a.count(ctx, cat, r)
 		if err != nil {
 			return err
 		}
@@ -71,18 +71,18 @@ func has(r *catalog.Relation) bool {
 	return r != nil && r.Stored() && r.Physical != "" && !r.System
 }
 
-func (a Analyzer) count(ctx context.Context, schema uint64, table *catalog.Relation) (c counted, err error) {
+func (a Analyzer) count(ctx context.Context, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
 	err = a.Store.Read(ctx, func(conn *sqlite.Conn) (err error) {
-		c, err = countOn(conn, table)
+		c, err = countOn(conn, cat, table)
 		return err
 	})
-	if err != nil && uint64(a.Store.SchemaVersion()) != schema {
+	if err != nil && uint64(a.Store.SchemaVersion()) != cat.Version {
 		err = ErrAltered
 	}
 	return c, err
 }
 
-func countOn(conn *sqlite.Conn, table *catalog.Relation) (c counted, err error) {
+func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (c counted, err error) {
 	c.table = table
 	if there, err := conn.QueryInt64("SELECT count(*) FROM pragma_table_info('" + table.Physical + "')"); there == 0 {
 		return c, err
@@ -99,7 +99,7 @@ func countOn(conn *sqlite.Conn, table *catalog.Relation) (c counted, err error) 
 		}
 	}
 	if err == nil {
-		c.columns, err = describe(conn, table, float64(c.rows))
+		c.columns, err = describe(conn, cat, table, float64(c.rows))
 	}
 	return c, err
 }

@@ -86,7 +86,7 @@ func (w *Watcher) refresh(ctx context.Context, cat *catalog.Catalog, t *watched,
 	if began.Before(t.next) || t.now.of(r) && w.Store.Written(r.OID) <= t.at {
 		return
 	}
-	if c, err := w.count(ctx, cat.Version, r); err == nil {
+	if c, err := w.count(ctx, cat, r); err == nil {
 		t.now, t.at, t.due = c, at, !t.recorded.of(r) || c.differs(t.recorded)
 	}
 	t.next = began.Add(restFactor * time.Since(began))

@@ -19,6 +19,7 @@ func Settings(s *catalog.Shared, start pgwire.Startup) (*settings.State, error) 
 			state = state.Override(name, value)
 		}
 	}
+	state = state.Override("lc_collate", s.Current().Collate).Override("lc_ctype", s.Current().CType)
 	becomes := "none"
 	for _, set := range slices.Concat(s.Config(0, 0), s.Config(database, 0), s.Config(0, role.OID), s.Config(database, role.OID)) {
 		if name, value, _ := strings.Cut(set, "="); name == "role" {

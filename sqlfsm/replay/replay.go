@@ -73,6 +73,16 @@ func Genesis(now time.Time) *raftlog.Entry {
 	return e
 }
 
+// GenesisIn is Genesis for a cluster whose first databases have a locale.
+func GenesisIn(now time.Time, locale catalog.LocaleNames) *raftlog.Entry {
+	e, edit := Genesis(now), catalog.Empty().Edit()
+	for i := range edit.Shared().Databases {
+		edit.Shared().Databases[i].LocaleNames = locale
+	}
+	addOperations(e, edit.Operations())
+	return e
+}
+
 func addOperations(e *raftlog.Entry, ops []catalog.Op) {
 	for _, op := range ops {
 		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: op.SQL, Params: op.Params, Sets: op.Sets})
@@ -136,7 +146,7 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 		Current: current,
 		Path:    func() []string { return env.Session.SearchPath() },
 		Expr:    plan.PrintExpr,
-		Query:   plan.PrintQuery, Writable: plan.WritableColumns,
+		Query:   plan.PrintQuery, Writable: plan.WritableColumns, Collation: plan.ExprCollation,
 	}
 }
 

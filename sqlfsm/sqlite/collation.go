@@ -32,3 +32,21 @@ func (c *Conn) CreateCollation(name string, compare func(a, b []byte) int) error
 	}
 	return nil
 }
+
+// FindCollations has find asked for each collating sequence that a statement needs and the connection lacks. It
+// returns what CreateCollation takes, or nil where there is none of the name.
+func (c *Conn) FindCollations(find func(name string) func(a, b []byte) int) error {
+	needed := func(_ *libc.TLS, _, _ uintptr, _ int32, z uintptr) {
+		name := string(view(z, cLength(z)))
+		if compare := find(name); compare != nil {
+			if err := c.CreateCollation(name, compare); err != nil {
+				c.FailLater(err)
+			}
+		}
+	}
+	c.keep = append(c.keep, needed)
+	if rc := lib.Xsqlite3_collation_needed(c.tls, c.db, 0, funcPointer(needed)); rc != lib.SQLITE_OK {
+		return c.fail(rc)
+	}
+	return nil
+}

@@ -159,7 +159,7 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 	}
 	add := func(values []types.Value) {
 		if values != nil && !slices.ContainsFunc(values, types.Value.IsNull) {
-			f.Items = append(f.Items, locks.OnRow(k.index.OID, hash(k.index, values), mode))
+			f.Items = append(f.Items, locks.OnRow(k.index.OID, hash(f.Plan.Catalog, k.index, values), mode))
 		}
 	}
 	switch {
@@ -174,10 +174,14 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 }
 
 // hash is the same for keys that are equal, on every node.
-func hash(ix *catalog.Index, values []types.Value) int64 {
+func hash(cat *catalog.Catalog, ix *catalog.Index, values []types.Value) int64 {
 	var encoded []byte
 	for i, v := range values {
-		switch collation := types.Collation(ix.Columns[min(i, len(ix.Columns)-1)].Type); {
+		key := ix.Columns[min(i, len(ix.Columns)-1)]
+		if key.Collation >= catalog.FirstUserOID && v.Kind == types.Text { // only those can be nondeterministic
+			v = cat.KeyOrder(key).Canonical(key.Type, v)
+		}
+		switch collation := types.Collation(key.Type); {
 		case collation == types.CitextCollation:
 			v = types.TextBytes(bytes.ToLower(v.Bytes))
 		case collation == types.NumericCollation && bytes.IndexByte(v.Bytes, '.') >= 0:

@@ -75,6 +75,9 @@ type Variable struct {
 	Typmod int32  // of that type
 	Fields []Variable
 	Null   bool // the row is NULL, not one of NULLs
+	// Collate is the name of the collation that it is declared with. Without one it has Collation, an OID; 0 is the default.
+	Collate   []string
+	Collation uint32
 	// Conflict says what the name means where there is also such a column.
 	Conflict VariableConflict
 }

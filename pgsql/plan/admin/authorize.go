@@ -33,6 +33,9 @@ func (p Planner) findObject(n namedObject) *catalog.Object {
 		return p.names.Catalog.Object(catalog.PgProcOID, p.ddl.FunctionOID(n.kind, n.function, true))
 	case len(n.names) == 0:
 		return nil
+	case ddl.NamedClass(n.kind) != 0:
+		class := ddl.NamedClass(n.kind)
+		return p.names.Catalog.Object(class, cmp.Or(p.names.Catalog.ResolveNamed(class, p.names.Options.SearchPath, n.names), &catalog.Entry{}).OID)
 	}
 	switch n.kind {
 	case ast.ObjectSchema:

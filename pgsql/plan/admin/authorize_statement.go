@@ -15,7 +15,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 	}
 	switch s := stmt.(type) {
 	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
-		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt: // by Change
+		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt, *ast.CreateCollationStmt: // by Change
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:
@@ -46,6 +46,8 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 		return namedObject{rel: s.Rel}, true
 	case *ast.AlterExtensionStmt:
 		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
+	case *ast.RefreshCollationStmt:
+		return namedObject{kind: ast.ObjectCollation, names: s.Name}, true
 	case *ast.AlterEnumStmt:
 		return namedObject{kind: ast.ObjectType_, names: s.Name}, true
 	case *ast.AlterDomainStmt:

@@ -68,10 +68,11 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 	case len(shared.Databases) >= databasesMax:
 		p.failf(-1, pgerr.ProgramLimitExceeded, "a cluster can have at most %d databases", databasesMax)
 	}
-	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, Collate: template.Collate, CType: template.CType, AllowsConnections: true, ConnectionLimit: -1}
+	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, AllowsConnections: true, ConnectionLimit: -1}
 	for _, o := range s.Options {
 		p.createOption(&d, o)
 	}
+	p.setLocale(&d, template, p.options(s.Options))
 	p.become(d.Owner)
 	p.checkDatabaseName(s.Name)
 	shared.Databases, shared.Files = append(shared.Databases, d), append(shared.Files, catalog.File{Database: d.OID, Template: template.File()})
@@ -80,15 +81,12 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 
 // fixed are the options of which there is one value here, in its spellings.
 var fixed = map[string][]string{
-	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "locale": locales, "lc_collate": locales, "lc_ctype": locales, "builtin_locale": locales,
-	"locale_provider": {"LIBC", "BUILTIN"}, "tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
+	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
 }
-
-var locales = []string{"C", "POSIX", "C.UTF-8", "C.UTF8"}
 
 func (p Planner) createOption(d *catalog.Database, o ast.DefElem) {
 	switch value := fmt.Sprint(o.Arg); {
-	case o.Arg == nil, o.Name == "template", slices.Contains(fixed[o.Name], strings.ToUpper(value)):
+	case o.Arg == nil, o.Name == "template", slices.Contains(localeOptions, o.Name), slices.Contains(fixed[o.Name], strings.ToUpper(value)):
 	case o.Name == "owner":
 		d.Owner = p.names.RoleOf(ast.RoleSpec{Name: value}).OID
 	default:
@@ -105,8 +103,8 @@ func (p Planner) alterOption(d *catalog.Database, o ast.DefElem) {
 		}
 	case o.Name == "connection_limit":
 		d.ConnectionLimit = p.connectionLimit(o.Arg)
-	case fixed[o.Name] != nil, o.Name == "icu_locale", o.Name == "oid", o.Name == "collation_version":
-		p.fail(o.Pos(), pgerr.Unsupported("%s \"%v\" is not supported", o.Name, o.Arg).WithHint("Leave it out: all databases have the encoding UTF8 and the locale C."))
+	case fixed[o.Name] != nil, o.Name == "icu_rules", o.Name == "oid":
+		p.fail(o.Pos(), pgerr.Unsupported("%s \"%v\" is not supported", o.Name, o.Arg).WithHint("Leave it out: all databases have the encoding UTF8, and one tablespace."))
 	default:
 		p.failf(o.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", o.Name)
 	}
@@ -116,6 +114,9 @@ func (p Planner) alterOption(d *catalog.Database, o ast.DefElem) {
 func (p Planner) AlterDatabase(s *ast.AlterDatabaseStmt) *ddl.Change {
 	d := p.database(s.Name)
 	p.options(s.Options)
+	if s.Refresh { // the order of a locale never changes
+		p.names.Notice(pgerr.SuccessfulCompletion, "version has not changed")
+	}
 	for _, o := range s.Options {
 		p.alterOption(d, o)
 	}

@@ -74,6 +74,8 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 				p.ddl.Edit.Relation(h.OID).Owner = to
 			case h.Class == catalog.PgProcOID:
 				p.ddl.Edit.Function(h.OID).Owner = to
+			case catalog.ClassWord(h.Class) != "":
+				p.ddl.Edit.Named(h.OID).Owner = to
 			case h.Class == catalog.PgExtensionOID:
 				p.ddl.Edit.Extension(h.OID).Owner = to
 			default:

@@ -125,8 +125,8 @@ func (a *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 		case "<":
 		case ">":
 			k.Desc = true
-		case "~<~", "~>~": // by bytes, as text is sorted anyway
-			k.Desc = sb.Using.Name == "~>~"
+		case "~<~", "~>~":
+			k.Desc, k.ByBytes = sb.Using.Name == "~>~", true
 			if t := x.Type(); t != types.TextOID && t != types.VarcharOID && t != types.BpcharOID {
 				a.failf(sb.Pos(), pgerr.UndefinedFunction, "operator does not exist: %s %s %[1]s", a.names.TypeText(t), sb.Using.Name)
 			}

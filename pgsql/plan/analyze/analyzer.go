@@ -11,10 +11,9 @@ import (
 // Analyzer makes typed trees of the syntax trees of expressions, queries and statements that
 // change rows.
 type Analyzer struct {
-	names    *lookup.Names
-	Collator Collator
-	prints   bool // the tree is to be printed, not to run
-	sent     bool // the text is a statement of a client
+	names  *lookup.Names
+	prints bool // the tree is to be printed, not to run
+	sent   bool // the text is a statement of a client
 
 	Params     []*Param
 	Literals   []Literal // that have got a type, where Options.Spelled is set
@@ -54,7 +53,7 @@ const (
 // New returns an analyzer of the text sql.
 func New(sql string, opt lookup.Options, mode Mode) *Analyzer {
 	names := lookup.New(sql, opt, mode&Statement != 0)
-	a := &Analyzer{names: names, Collator: Collator{names: names}, prints: mode&Printing != 0, sent: mode&Statement != 0, path: names.Options.SearchPath}
+	a := &Analyzer{names: names, prints: mode&Printing != 0, sent: mode&Statement != 0, path: names.Options.SearchPath}
 	a.Steps.Rowwise = mode&Rowwise != 0
 	a.declareParams(opt.ParamTypes)
 	return a

@@ -21,11 +21,13 @@ import (
 
 // body is the function whose body is being analyzed.
 type body struct {
-	of     *catalog.Function
-	names  []string    // of the arguments
-	args   []tree.Expr // of the call
-	rows   bool        // the arguments themselves stand in the body, which is an item of FROM
-	around *body
+	of    *catalog.Function
+	names []string    // of the arguments
+	args  []tree.Expr // of the call
+	// collation is that of the arguments, 0 for the default.
+	collation uint32
+	rows      bool // the arguments themselves stand in the body, which is an item of FROM
+	around    *body
 }
 
 const (
@@ -81,7 +83,7 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 		return
 	}
 	undo := a.names.Tentatively()
-	q := a.tryBodyQuery(&body{of: f, args: x.Args}, sel)
+	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation}, sel)
 	if q == nil {
 		return
 	}
@@ -195,16 +197,20 @@ func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 		}
 		return fields
 	}
-	switch x := x.(type) {
+	collation := a.body.collation
+	if field > 0 {
+		collation = a.inputCollation([]tree.Expr{x})
+	}
+	switch c := x.(type) {
 	case *tree.Const:
-		return &tree.Const{Base: tree.Typed(x.OID, -1, -1), Val: x.Val}
+		x = &tree.Const{Base: tree.Typed(c.OID, -1, -1), Val: c.Val}
 	case *tree.Param:
-		return x
+	default:
+		if !a.body.rows {
+			x = &tree.Argument{Base: tree.Typed(x.Type(), -1, -1), Num: n, Field: field}
+		}
 	}
-	if a.body.rows {
-		return x
-	}
-	return &tree.Argument{Base: tree.Typed(x.Type(), -1, -1), Num: n, Field: field}
+	return a.withCollation(x, collation)
 }
 
 // bodyResult makes the first column of the first row the result.
@@ -258,7 +264,7 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 		return nil
 	}
 	undo := a.names.Tentatively()
-	q := a.tryBodyQuery(&body{of: f, args: x.Args, rows: true}, sel)
+	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation, rows: true}, sel)
 	if q != nil && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
 		if q = a.asDeclared(q, columns); q != nil {
 			return q

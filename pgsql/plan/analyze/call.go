@@ -31,9 +31,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	switch {
 	case e.Over != nil:
-		return a.windowCall(s, e, c, args)
+		return a.collatedAggregate(c.Fn, a.windowCall(s, e, c, args))
 	case c.Fn.Kind == 'a':
-		return a.aggregateCall(s, e, c, args, ordered)
+		return a.collatedAggregate(c.Fn, a.aggregateCall(s, e, c, args, ordered))
 	}
 	name := e.Name[len(e.Name)-1]
 	x := a.buildCallForm(c, name, args, e.Variadic, e.Pos())
@@ -171,7 +171,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	}
 	args, result := a.coerceArgs(c, args, pos)
 	if fn.Called() {
-		return a.declaredCall(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: lookup.Actual(fn, args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
+		return a.declaredCall(&tree.Call{Base: tree.Typed(result, -1, pos), Fn: a.calledWith(lookup.Actual(fn, args), args), Args: args, Name: name, Defaults: max(0, len(args)-given)})
 	}
 	if a.called(fn); pos >= 0 { // else nobody has written it, as for an identity
 		a.names.PermitCall(fn, args)
@@ -182,8 +182,8 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 			return &tree.Const{Base: tree.Typed(result, -1, pos), Val: types.IntValue(int64(domain))}
 		}
 	case "pg_collation_for":
-		if Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
-			return a.Collator.collationFor(args[0], pos)
+		if tree.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
+			return a.collationFor(args[0], pos)
 		}
 	case "set_config":
 		a.names.Common.Configures = true
@@ -194,7 +194,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 			a.names.MarkKeptSequence(args[0])
 		}
 	}
-	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: fn, Args: args, Variadic: variadic, Name: name}
+	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: a.collatedCall(fn, args), Args: args, Variadic: variadic, Name: name}
 }
 
 func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {

@@ -2,7 +2,6 @@ package analyze
 
 import (
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // sortsBefore returns the conditions that the keys sort before the row, and that they are equal
@@ -22,7 +21,7 @@ func (a *Analyzer) sortsBefore(keys []tree.SortKey, row []tree.Expr) (before, eq
 			compare = " > "
 		}
 		collation := ""
-		if c := types.Collation(oid); c != "" {
+		if c := a.Collations().SQLite(pair...); c != "" {
 			collation = " COLLATE " + c
 		}
 		is := func(sql string) tree.Expr {

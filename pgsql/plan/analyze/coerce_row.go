@@ -14,6 +14,7 @@ func (a *Analyzer) fields(x tree.Expr) (row *tree.Row, ok bool) {
 	if row, ok = x.(*tree.Row); ok || !types.IsComposite(x.Type()) {
 		return row, ok
 	}
+	a.noteCollations(a.names.Catalog.Composite(x.Type()))
 	row = &tree.Row{Base: tree.Typed(x.Type(), -1, x.Position()), Column: x}
 	for i, f := range a.names.FieldsOf(x.Type()) {
 		row.Args = append(row.Args, &tree.FieldSelect{Base: tree.Typed(f.Type, f.Typmod, x.Position()), X: x, Field: i, Name: f.Name})

@@ -11,7 +11,10 @@ func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 	if v.Param > 0 {
 		x := a.paramRef(v.Param, pos)
 		x.Typmod = v.Typmod
-		return x
+		if v.Collate != nil {
+			return a.withCollation(x, a.names.Collation(v.Collate, -1).OID)
+		}
+		return a.withCollation(x, v.Collation)
 	}
 	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true}
 	for i := range v.Fields {

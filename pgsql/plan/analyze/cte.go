@@ -3,7 +3,6 @@ package analyze
 import (
 	"slices"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -82,6 +81,9 @@ func (c *selection) finishCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 func (c *selection) cteColumns(x *tree.CTE, def *ast.CommonTableExpr, q *tree.Query) {
 	for _, t := range q.Visible() {
 		col := tree.Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()}
+		if x.Query == nil { // its recursive term is yet to be analyzed
+			col.Collation = c.Collations().OfColumn(t.X)
+		}
 		if v, ok := t.X.(*tree.Var); ok {
 			col.Relation, col.Num = v.Entry.Columns[v.Col].Relation, v.Entry.Columns[v.Col].Num
 		}
@@ -150,14 +152,14 @@ func (c *selection) checkRecursiveTypes(x *tree.CTE, def *ast.CommonTableExpr) {
 }
 
 func (c *selection) checkRecursiveCollation(x *tree.CTE, def *ast.CommonTableExpr, col int) {
-	if !c.Collator.named || !Collatable(x.Columns[col].OID) {
+	if !c.Collations().Named || !tree.Collatable(x.Columns[col].OID) {
 		return
 	}
-	first, overall := c.Collator.output(x.Query.Left, col), c.Collator.output(x.Query, col)
-	if first.oid != overall.oid {
+	first, overall := c.Collations().Output(x.Query.Left, col), c.Collations().Output(x.Query, col)
+	if first.OID != overall.OID {
 		c.fail(x.Query.Left.Visible()[col].X.Position(), pgerr.New(pgerr.CollationMismatch,
 			"recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but collation \"%s\" overall",
-			def.Name, col+1, catalog.CollationName(first.oid), catalog.CollationName(overall.oid)).
+			def.Name, col+1, c.names.Catalog.CollationName(first.OID), c.names.Catalog.CollationName(overall.OID)).
 			WithHint("Use the COLLATE clause to set the collation of the non-recursive term."))
 	}
 }

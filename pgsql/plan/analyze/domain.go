@@ -13,7 +13,7 @@ func (a *Analyzer) checkedDomain(x tree.Expr, domain types.OID, pos int) tree.Ex
 	for _, t := range of {
 		a.names.UseType(t.OID)
 	}
-	value, tests := a.DomainTests(of, "m1")
+	value, tests := a.DomainTests(of, "m1") // which notes its collation
 	return &tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), pos), X: x, Domain: domain, Value: value, Tests: tests}
 }
 

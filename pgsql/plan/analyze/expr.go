@@ -3,7 +3,6 @@ package analyze
 import (
 	"unsafe"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
@@ -289,7 +288,7 @@ func (a *Analyzer) nullIf(s *Scope, e *ast.NullIfExpr) tree.Expr {
 	if types.IsComposite(left.Type()) { // the operator is that of all rows
 		args[0] = left
 	}
-	return &tree.NullIf{Base: tree.Typed(args[0].Type(), args[0].Mod(), e.Pos()), Op: op, Left: args[0], Right: args[1]}
+	return &tree.NullIf{Base: tree.Typed(args[0].Type(), args[0].Mod(), e.Pos()), Op: a.collatedOperator(op, args...), Left: args[0], Right: args[1]}
 }
 
 // list is COALESCE, GREATEST and LEAST.
@@ -309,8 +308,9 @@ func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.
 	x := &tree.Choice{Base: tree.Typed(oid, tree.CommonTypmod(args, oid), pos), Kind: kind, Args: args}
 	if kind == tree.Coalesce {
 		a.noSetsIn(s, x, "COALESCE")
+		return x
 	}
-	return x
+	return a.byKeys(x, x.Args)
 }
 
 // noSetsIn raises an error where a set-returning function is in an expression that
@@ -391,18 +391,4 @@ func (a *Analyzer) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos in
 		return &tree.Cast{Base: tree.Typed(oid, -1, pos), X: y, Explicit: true} // without the length
 	}
 	return y
-}
-
-// collate is x COLLATE name.
-func (a *Analyzer) collate(s *Scope, e *ast.CollateExpr) tree.Expr {
-	x := a.expr(s, e.X)
-	a.names.CheckCollation(e.Collation, e.Pos())
-	if x.Type() == types.UnknownOID {
-		x = a.ResolveUnknown(x)
-	}
-	if !Collatable(x.Type()) {
-		a.failf(e.Pos(), pgerr.DatatypeMismatch, "collations are not supported by type %s", a.names.TypeText(x.Type()))
-	}
-	a.Collator.named = true
-	return &tree.Collate{Base: tree.Typed(x.Type(), x.Mod(), e.Pos()), X: x, Collation: catalog.CollationOID(e.Collation[len(e.Collation)-1])}
 }

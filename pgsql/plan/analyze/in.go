@@ -37,7 +37,7 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 			for i := 1; i < len(list); i++ {
 				list[i] = a.coerceOperand(list[i], args[1].Type(), e.Pos())
 			}
-			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: op, Left: args[0], List: list, All: e.Not}
+			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: a.collatedOperator(op, append(args[:1:1], list...)...), Left: args[0], List: list, All: e.Not}
 			if oid != args[1].Type() {
 				x.Elem = oid
 			}

@@ -85,7 +85,7 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 	if fn := builtin.FunctionByOID(op.Func); fn != nil && fn.Volatility == 'v' {
 		a.names.MarkVolatile()
 	}
-	return &tree.Op{Base: tree.Typed(result, -1, pos), Op: op, Args: args}
+	return &tree.Op{Base: tree.Typed(result, -1, pos), Op: a.collatedOperator(op, args...), Args: args}
 }
 
 func (a *Analyzer) operatorText(op *builtin.Operator) string {
@@ -108,5 +108,5 @@ func (a *Analyzer) makeDistinct(left, right tree.Expr, not bool, pos int) tree.E
 	args := []tree.Expr{left, right}
 	a.Operands(op, args, pos)
 	a.FinishOp(op, args, pos)
-	return &tree.Distinct{Base: tree.TypedBool(pos), Op: op, Left: args[0], Right: args[1], Not: not}
+	return &tree.Distinct{Base: tree.TypedBool(pos), Op: a.collatedOperator(op, args...), Left: args[0], Right: args[1], Not: not}
 }

@@ -101,6 +101,9 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 	link.Compared = make([]tree.Expr, len(left))
 	for i := range left {
 		col := &tree.SubVar{Base: tree.Typed(cols[i].X.Type(), cols[i].X.Mod(), pos), Col: i}
+		if tree.Collatable(col.OID) && a.Collations().Matter() {
+			col.Collation = a.Collations().Output(link.Query, i).AsColumn().OID
+		}
 		x := a.makeOp(name, left[i], col, pos)
 		o, ok := x.(*tree.Op)
 		if !ok || x.Type() != types.BoolOID {

@@ -158,9 +158,9 @@ func (a *Analyzer) RelationEntry(s *Scope, rel *catalog.Relation) *tree.Entry {
 			r.Columns = append(r.Columns, tree.Column{
 				Name: c.Name, OID: c.Type, Typmod: c.Typmod, Physical: c.Physical, Relation: rel.OID, Num: c.Num, Domain: c.Domain,
 			})
-			a.Collator.named = a.Collator.named || !rel.System && c.Collation != catalog.TypeCollation(c.Type)
 		}
 	}
+	a.noteCollations(rel)
 	a.names.Use(rel)
 	for _, rows := range a.inserted {
 		if rows.Relation == rel {

@@ -38,7 +38,7 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 	default:
 		c.plainSelect(sel)
 	}
-	a.Collator.check(q)
+	a.checkCollations(q)
 	c.locking(sel)
 	if !a.prints && (s.hasSets || s.asksSet) {
 		c.spreadGroupingSets(sel.GroupDistinct)

@@ -33,7 +33,7 @@ func (k *Keeping) push(x tree.Expr) tree.Expr {
 			k.fail(-1, pgerr.Unsupported("more than %d columns are not supported in this statement", builtin.RowSetColumnsMax))
 		}
 		k.query.Targets = append(k.query.Targets, tree.Target{X: x})
-		k.rows.Columns = append(k.rows.Columns, tree.Column{OID: x.Type(), Typmod: x.Mod()})
+		k.rows.Columns = append(k.rows.Columns, tree.Column{OID: x.Type(), Typmod: x.Mod(), Collation: k.Collations().OfColumn(x)})
 	}
 	return &tree.Var{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), Entry: k.rows, Col: at}
 }

@@ -126,7 +126,7 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 	if want := args[1].Type(); want != elem {
 		array = a.coerceType(array, a.names.ArrayType(want, e.Pos()), -1, typeconv.Implicit, e.Pos())
 	}
-	x.Op = op
+	x.Op = a.collatedOperator(op, x.Left, array)
 	x.Array = array
 	if list, ok := constElements(array); ok {
 		x.List, x.Array = list, nil

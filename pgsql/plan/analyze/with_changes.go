@@ -100,7 +100,7 @@ func (m Modifier) insertFirst(p *tree.Insert) (*Keeping, []tree.Target) {
 	var out []tree.Target
 	for i, t := range returning {
 		args = append(args, t.X)
-		rows.Columns = append(rows.Columns, tree.Column{OID: t.X.Type(), Typmod: t.X.Mod()})
+		rows.Columns = append(rows.Columns, tree.Column{OID: t.X.Type(), Typmod: t.X.Mod(), Collation: m.Collations().OfColumn(t.X)})
 		t.X = tree.NewVar(rows, i+1, -1)
 		out = append(out, t)
 	}

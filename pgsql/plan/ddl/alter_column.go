@@ -372,8 +372,10 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 			t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(oid))
 		}
 	}
-	c.Type, c.Typmod, c.Collation = oid, typmod, catalog.TypeCollation(oid)
-	t.setCollation(c, cmd.Collation)
+	was := *c
+	c.Type, c.Typmod = oid, typmod
+	t.setCollation(c, domain, cmd.Collation)
+	t.recollate(c, was)
 	t.retypeIndexes(c)
 	if c.OwnedSequence != 0 && c.Identity != 0 {
 		t.retypeSequence(c)
@@ -426,8 +428,9 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) {
 					named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
 				}
-				key.Type, key.Typmod, key.Collation, key.OpClass = c.Type, c.Typmod, c.Collation, catalog.DefaultOpClass(i.Method, c.Type)
+				key.Type, key.Typmod, key.OpClass = c.Type, c.Typmod, catalog.DefaultOpClass(i.Method, c.Type)
 				t.indexOpClass(i, key, named)
+				t.checkKeyCollation(i, *key)
 				if i.Excludes != nil {
 					i.Excludes[n] = t.names.Operator(ast.Operator{Name: i.OperatorName(n)}, c.Type, c.Type, -1).OID
 				}

@@ -73,7 +73,11 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		}
 		d.Edit.SetComment(catalog.PgExtensionOID, d.installedExtension(s.Names[0]).OID, 0, text)
 	default:
-		d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
+		class := NamedClass(s.Object)
+		if class == 0 {
+			d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
+		}
+		d.Edit.SetComment(class, d.ownNamed(class, s.Names).OID, 0, text)
 	}
 	c := d.Finish()
 	c.Changed = append(c.Changed, locked...)

@@ -18,18 +18,18 @@ func (d *Planner) CreateComposite(s *ast.CompositeTypeStmt) *Change {
 		if r.Column(def.Name) != nil {
 			d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" specified more than once", def.Name)
 		}
-		d.compositeAttribute(r, d.Edit.NewColumn(r, def.Name, 0, -1), def.Type)
+		d.compositeAttribute(r, d.Edit.NewColumn(r, def.Name, 0, -1), def.Type, def.Collation)
 	}
 	return d.Finish()
 }
 
 // compositeAttribute gives an attribute its type.
-func (d *Planner) compositeAttribute(r *catalog.Relation, c *catalog.Column, t *ast.TypeName) {
+func (d *Planner) compositeAttribute(r *catalog.Relation, c *catalog.Column, t *ast.TypeName, collation []string) {
 	if len(r.Columns) > columnsMax {
 		d.failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 	}
 	c.Type, c.Typmod = d.names.TypeName(t)
-	c.Collation = catalog.TypeCollation(c.Type)
+	d.setCollation(c, 0, collation)
 	d.checkStorable(c.Name, c.Type)
 }
 
@@ -37,7 +37,7 @@ func (d *Planner) compositeAttribute(r *catalog.Relation, c *catalog.Column, t *
 func (d *Planner) alterComposite(r *catalog.Relation, c *ast.AlterTableCmd) {
 	switch {
 	case c.Kind == ast.ATAlterColumnType:
-		d.compositeAttribute(r, d.column(r, c.Name), c.Type)
+		d.compositeAttribute(r, d.column(r, c.Name), c.Type, c.Collation)
 	case c.Kind == ast.ATDropColumn && c.MissingOk && r.Column(c.Name) == nil:
 		d.names.Notice(pgerr.SuccessfulCompletion, "column \"%s\" of relation \"%s\" does not exist, skipping", c.Name, r.Name)
 	case c.Kind == ast.ATDropColumn:
@@ -50,7 +50,7 @@ func (d *Planner) alterComposite(r *catalog.Relation, c *ast.AlterTableCmd) {
 	case r.Column(c.Column.Name) != nil:
 		d.failf(-1, pgerr.DuplicateColumn, "column \"%s\" of relation \"%s\" already exists", c.Column.Name, r.Name)
 	default:
-		d.compositeAttribute(r, d.Edit.NewColumn(r, c.Column.Name, 0, -1), c.Column.Type)
+		d.compositeAttribute(r, d.Edit.NewColumn(r, c.Column.Name, 0, -1), c.Column.Type, c.Column.Collation)
 	}
 }
 

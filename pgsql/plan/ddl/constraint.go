@@ -75,6 +75,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			c.NotNull = true
 		}
 		d.checkIndexable(c.Type, "btree")
+		d.checkKeyCollation(index, catalog.IndexColumn{Type: c.Type, Collation: c.Collation})
 		index.Columns = append(index.Columns, catalog.IndexColumn{Num: num, Name: c.Name})
 	}
 	index.Include = d.keyColumns(r, def, def.Including, word)
@@ -173,9 +174,13 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 			WithDetail("Cannot create a primary key or unique constraint using such an index."))
 	}
 
-	for _, key := range index.Columns {
+	for n, key := range index.Columns {
 		if key.Num == 0 {
 			d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
+				WithDetail("Cannot create a primary key or unique constraint using such an index."))
+		}
+		if c := r.ColumnByNum(key.Num); d.names.Catalog.KeyOrder(key).String() != d.order(c).String() {
+			d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" column number %d does not have default sorting behavior", def.IndexName, n+1).
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
 		if primary {
@@ -268,9 +273,13 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	k.RefColumns = d.foreignColumns(ref, def.RefColumns)
 	for _, i := range ref.Indexes {
 		if i.Immediate() && i.Where == "" && !i.Invalid && !i.NullsNotDistinct && sameColumns(i, k.RefColumns) {
-			k.Index = i.OID
-			return
+			if k.Index = i.OID; d.inColumnOrders(ref, i) {
+				return
+			}
 		}
+	}
+	if k.Index != 0 {
+		d.fail(-1, pgerr.Unsupported("a foreign key to an index that has another collation than its columns is not supported").WithHint("Give the columns a UNIQUE constraint."))
 	}
 	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
 		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)

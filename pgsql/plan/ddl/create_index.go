@@ -152,18 +152,18 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 	if e.Expr == nil {
 		c := d.indexColumn(r, e.Name)
 		key.Num, key.Type, key.Typmod, key.Collation = c.Num, c.Type, c.Typmod, c.Collation
+		if len(e.Collation) > 0 {
+			key.Collation = d.names.CollationFor(c.Type, e.Collation, -1)
+		}
 	} else {
 		x := d.analyzer.ResolveUnknown(d.analyzer.ExprIn(d.analyzer.RelationScope(r), e.Expr, analyze.InIndex))
-		explicit := uint32(0)
+		key.Collation = d.keyCollation(x, e.Collation, "index expression")
 		for c, ok := x.(*tree.Collate); ok; c, ok = x.(*tree.Collate) {
-			if explicit == 0 {
-				explicit = c.Collation
-			}
 			x = c.X
 		}
 		if v, ok := x.(*tree.Var); ok {
 			c := r.ColumnByNum(v.Entry.Columns[v.Col].Num)
-			key.Num, key.Type, key.Typmod, key.Collation, key.Name = c.Num, c.Type, c.Typmod, c.Collation, c.Name
+			key.Num, key.Type, key.Typmod, key.Name = c.Num, c.Type, c.Typmod, c.Name
 		} else {
 			d.checkImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 			key.Expr, key.Type, key.Typmod = d.deparse(x), x.Type(), x.Mod()
@@ -176,19 +176,9 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 				key.Name = "expr"
 			}
 		}
-		if explicit != 0 {
-			key.Collation = explicit
-		}
-	}
-	if len(e.Collation) > 0 {
-		if !analyze.Collatable(key.Type) {
-			d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(key.Type))
-		}
-		if key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1]); key.Collation == 0 {
-			d.failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", e.Collation[len(e.Collation)-1])
-		}
 	}
 	d.indexOpClass(index, &key, e)
+	d.checkKeyCollation(index, key)
 	return key
 }
 

@@ -156,7 +156,7 @@ func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.
 	}
 	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
-	t.setCollation(c, def.Collation)
+	t.setCollation(c, domain, def.Collation)
 	t.checkCompression(c, def.Compression)
 	if c = t.declareColumn(t.r); serial != 0 {
 		t.addSerial(c)
@@ -183,22 +183,6 @@ func (d *Planner) checkStorable(column string, oid types.OID) {
 	if bt := types.ByOID(oid); bt == nil || bt.Kind == 'p' || bt.Kind == 'c' && !types.IsComposite(oid) {
 		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.names.TypeText(oid))
 	}
-}
-
-// setCollation sets an explicit COLLATE. All collations here order by bytes.
-func (d *Planner) setCollation(c *catalog.Column, names []string) {
-	if len(names) == 0 {
-		return
-	}
-	name := names[len(names)-1]
-	oid := catalog.CollationOID(name)
-	if oid == 0 {
-		d.failf(-1, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
-	}
-	if c.Collation == 0 {
-		d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(c.Type))
-	}
-	c.Collation = oid
 }
 
 // addSerial makes the sequence of a serial column.

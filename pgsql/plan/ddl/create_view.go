@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,14 +64,15 @@ func (d *Planner) viewOf(sel *ast.SelectStmt) *catalog.View {
 
 func (d *Planner) addViewColumn(r *catalog.Relation, c viewColumn) {
 	column := d.Edit.NewColumn(r, c.name, c.oid, c.typmod)
-	column.Physical, column.Domain = "", c.domain
+	column.Physical, column.Domain, column.Collation = "", c.domain, cmp.Or(c.collation, column.Collation)
 }
 
 type viewColumn struct {
-	name   string
-	oid    types.OID
-	typmod int32
-	domain types.OID
+	name      string
+	oid       types.OID
+	typmod    int32
+	domain    types.OID
+	collation uint32
 }
 
 // viewColumns returns the columns of the view.
@@ -91,7 +93,7 @@ func (d *Planner) viewColumns(s *ast.ViewStmt, q *tree.Query) []viewColumn {
 		if bt := types.ByOID(oid); bt != nil && bt.Kind == 'p' {
 			d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", name, d.names.TypeText(oid))
 		}
-		columns = append(columns, viewColumn{name, oid, typmod, tree.DomainOf(t.X)})
+		columns = append(columns, viewColumn{name, oid, typmod, tree.DomainOf(t.X), d.analyzer.ColumnCollation(t.X, "view", name)})
 	}
 	if len(s.Columns) > len(columns) {
 		d.failf(-1, pgerr.SyntaxError, "CREATE VIEW specifies more column names than columns")
@@ -138,6 +140,10 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 		if c.Type != n.oid || c.Typmod != n.typmod {
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
 				c.Name, d.names.FullTypeText(c.Type, c.Typmod), d.names.FullTypeText(n.oid, n.typmod))
+		}
+		if cat := d.names.Catalog; n.collation != 0 && cat.Locale(c.Collation) != cat.Locale(n.collation) {
+			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change collation of view column \"%s\" from \"%s\" to \"%s\"",
+				c.Name, cat.CollationName(c.Collation), cat.CollationName(n.collation))
 		}
 	}
 	for _, n := range columns[len(r.Columns):] {
@@ -187,6 +193,9 @@ func (d *Planner) canonicalQuery(text string, natural [][]string) string {
 	stmts, err := parse.Parse(text)
 	d.names.Check(-1, err)
 	deparse.VisitNodes(stmts[0].Stmt, func(n any) bool {
+		if c, ok := n.(*ast.CollateExpr); ok {
+			c.Collation = []string{strings.Trim(catalog.CollationMark(d.names.Collation(c.Collation, -1).OID), `"`)}
+		}
 		if j, ok := n.(*ast.JoinExpr); ok && j.Natural {
 			j.Natural, j.Using, natural = false, natural[0], natural[1:]
 			if j.Using == nil && j.Type == ast.JoinInner {

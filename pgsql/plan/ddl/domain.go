@@ -28,14 +28,10 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 	if types.IsComposite(oid) {
 		d.fail(-1, pgerr.Unsupported("domains over composite types are not supported").WithHint("Give the columns of the type a CHECK."))
 	}
-	if len(s.Collation) > 0 {
-		d.names.CheckCollation(s.Collation, -1)
-		if catalog.TypeCollation(oid) == 0 {
-			d.failf(-1, pgerr.DatatypeMismatch, "collations are not supported by type %s", d.names.TypeText(oid))
-		}
-	}
+	value := &catalog.Column{Type: oid}
+	d.setCollation(value, over, s.Collation)
 	t := d.Edit.NewDomain(schema, name, d.Edit.ArrayName(schema.OID, name), d.names.Role().OID, oid, typmod)
-	if over != 0 {
+	if t.Collation = value.Collation; over != 0 {
 		of := d.names.Catalog.Declared(over)
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText
 	}

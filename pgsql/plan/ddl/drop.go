@@ -19,7 +19,9 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	case ast.ObjectTrigger:
 		return d.dropTrigger(s)
 	default:
-		return d.dropOther(s)
+		if NamedClass(s.Object) == 0 {
+			return d.dropOther(s)
+		}
 	}
 	drop := newDropper(d, s.Behavior)
 	for _, names := range s.Names {
@@ -89,6 +91,7 @@ type root struct {
 	declared  *catalog.Type
 	function  *catalog.Function
 	extension *catalog.Extension
+	named     *catalog.Entry
 }
 
 func objectKind(o ast.ObjectType) byte {
@@ -115,6 +118,10 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		return
 	case ast.ObjectExtension:
 		d.targetExtension(s, names[0])
+		return
+	}
+	if NamedClass(s.Object) != 0 {
+		d.targetNamed(s, names)
 		return
 	}
 	kind := objectKind(s.Object)
@@ -209,6 +216,8 @@ func (d *dropper) run() {
 			d.dropType(r.declared, r.name)
 		case r.function != nil:
 			d.dropFunction(r.function, r.name)
+		case r.named != nil:
+			d.dropNamed(r.named)
 		case r.extension != nil:
 			d.dropExtension(r.extension)
 		default:
@@ -329,6 +338,7 @@ func (d *dropper) schemaContents(r root) {
 			contents = append(contents, dependent{uint32(f.OID), func() { d.dropDependentFunction(f, r.name) }})
 		}
 	}
+	contents = append(contents, d.namedOfSchema(r.schema.OID, r.name)...)
 	d.inOrder(append(contents, d.extensionsOfSchema(r.schema.OID, r.name)...))
 }
 

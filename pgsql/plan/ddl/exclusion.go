@@ -149,7 +149,7 @@ func (c Exclusion) anyLike(other ExclusionRow) tree.Expr {
 	q, rows := c.query(1)
 	q.Where, q.Targets = rows[0].indexed, []tree.Target{{X: tree.Presence(rows[0].entry, -1)}}
 	for i, key := range rows[0].keys {
-		q.Where = tree.Both(q.Where, c.same(key, other.keys[i]))
+		q.Where = tree.Both(q.Where, c.same(i, key, other.keys[i]))
 	}
 	return &tree.SubLink{Base: tree.Typed(types.Int8OID, -1, -1), Kind: ast.ExprSubLink, Query: q}
 }
@@ -178,18 +178,23 @@ func (c Exclusion) Conflict(row, other ExclusionRow) tree.Expr {
 // compare applies the operator of key number i.
 func (c Exclusion) compare(i int, x, y tree.Expr) tree.Expr {
 	if c.index.OperatorName(i) == "=" {
-		return c.same(x, y)
+		return c.same(i, x, y)
 	}
 	op, args := builtin.OperatorByOID(c.index.Excludes[i]), []tree.Expr{x, y}
 	c.analyzer.Operands(op, args, -1)
 	return c.analyzer.FinishOp(op, args, -1)
 }
 
-func (c Exclusion) same(x, y tree.Expr) tree.Expr {
+// same compares two values of key number i as the index does.
+func (c Exclusion) same(i int, x, y tree.Expr) tree.Expr {
+	op, order := "=", c.names.Catalog.KeyOrder(c.index.Columns[i])
 	if c.index.NullsNotDistinct {
-		return tree.Compare(x, "IS", y)
+		op = "IS"
 	}
-	return tree.Compare(x, "=", y)
+	if !order.Collated() && types.IsText(x.Type()) && c.analyzer.Collations().SQLite(x) != "" {
+		return &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 COLLATE BINARY " + op + " $2)", Args: []tree.Expr{x, y}}
+	}
+	return tree.CompareIn(order, x, op, y)
 }
 
 // indexServes tells whether the index finds the rows that conflict with one: all its operators are =, but
@@ -214,7 +219,7 @@ func (c Exclusion) neighbours(row, of ExclusionRow) tree.Expr {
 		key := rows[0].keys[last]
 		q.Where = tree.Both(rows[0].indexed, tree.Compare(key, side, own))
 		for _, i := range equal {
-			q.Where = tree.Both(q.Where, c.same(rows[0].keys[i], of.keys[i]))
+			q.Where = tree.Both(q.Where, c.same(i, rows[0].keys[i], of.keys[i]))
 		}
 		q.Targets, q.Order = []tree.Target{{X: key}}, []tree.SortKey{{X: key, Desc: side == "<", NullsFirst: side == ">"}}
 		typed := tree.Typed(own.Type(), -1, -1)

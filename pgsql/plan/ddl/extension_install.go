@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
@@ -144,7 +145,7 @@ func viewOperators(cat *catalog.Catalog) map[uint32][]*builtin.Operator {
 		}
 		note := func(op *builtin.Operator) {
 			if op != nil && op.Extension != "" {
-				used[view.OID] = append(used[view.OID], op)
+				used[view.OID] = append(used[view.OID], cmp.Or(builtin.OperatorByOID(op.OID), op))
 			}
 		}
 		a := analyze.New(view.View.SQL, lookup.Options{Catalog: cat, SearchPath: analyze.CatalogPath}, analyze.Printing)

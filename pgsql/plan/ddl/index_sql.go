@@ -1,6 +1,8 @@
 package ddl
 
 import (
+	"cmp"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 )
@@ -34,10 +36,11 @@ func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) 
 // they must not, a value of another storage class stands for NULL.
 func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) string {
 	key := i.Columns[at]
-	sql, collation := "", types.Collation(key.Type)
-	if key.Num != 0 {
-		sql = r.ColumnByNum(key.Num).Physical
-		if !i.NullsNotDistinct {
+	sql, collation := "", d.names.Catalog.KeyOrder(key).Collation(key.Type)
+	if c := r.ColumnByNum(key.Num); key.Num != 0 {
+		if sql = c.Physical; collation != d.order(c).Collation(c.Type) {
+			collation = cmp.Or(collation, "BINARY")
+		} else if !i.NullsNotDistinct {
 			return sql
 		}
 	} else if i.Computed {

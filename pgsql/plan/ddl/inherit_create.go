@@ -68,7 +68,7 @@ func (d *Planner) checkAlike(what string, first, second *catalog.Column) {
 	}
 	if first.Collation != second.Collation {
 		d.fail(-1, pgerr.New(pgerr.CollationMismatch, "%s \"%s\" has a collation conflict", what, first.Name).
-			WithDetail("\"%s\" versus \"%s\"", catalog.CollationName(first.Collation), catalog.CollationName(second.Collation)))
+			WithDetail("\"%s\" versus \"%s\"", d.names.Catalog.CollationName(first.Collation), d.names.Catalog.CollationName(second.Collation)))
 	}
 }
 

@@ -63,6 +63,9 @@ func (p *Planner) DropAll(objects []*catalog.Object, behavior ast.DropBehavior) 
 		case catalog.PgExtensionOID:
 			r.extension = d.names.Catalog.ExtensionByOID(o.OID)
 		default:
+			if r.named = d.names.Catalog.Named(o.Class, o.OID); r.named != nil {
+				break
+			}
 			if r.declared = d.names.Catalog.TypeByOID(types.OID(o.OID)); r.declared.Extension != 0 {
 				continue
 			}

@@ -27,9 +27,11 @@ type bounding struct {
 // partitionBound reads FOR VALUES, and refuses keys that another partition has.
 func (d *Planner) partitionBound(r, parent *catalog.Relation, s *ast.PartitionBound) *catalog.Bound {
 	b := bounding{d, &catalog.Bound{Default: s.Default}, s, r.Name, parent, d.partitionKeyOf(parent), d.Edit.Children(parent.OID)}
-	for _, x := range b.key {
-		b.Bound.Types = append(b.Bound.Types, x.Type())
+	var orders []types.Order
+	for i, x := range b.key {
+		b.Bound.Types, orders = append(b.Bound.Types, x.Type()), append(orders, d.names.Catalog.Order(x.Type(), parent.Key.Columns[i].Collation))
 	}
+	b.Orders = types.RowOrder(orders).Fields
 	switch by := parent.Key.Strategy; {
 	case s.Default && by == catalog.ByHash:
 		d.failf(-1, pgerr.InvalidTableDefinition, "a hash-partitioned table may not have a default partition")

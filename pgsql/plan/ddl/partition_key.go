@@ -30,17 +30,16 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 	for i := range s.Elems {
 		e := &s.Elems[i]
 		x := d.partitionKeyExpr(r, e, i+1)
-		key := catalog.KeyColumn{OpClass: d.partitionOpClass(k.Strategy, x.Type(), e), Collation: catalog.TypeCollation(x.Type())}
+		key := catalog.KeyColumn{Collation: d.keyCollation(x, e.Collation, "partition expression")}
+		x, key.OpClass = tree.WithoutCollate(x), d.partitionOpClass(k.Strategy, x.Type(), e)
+		if catalog.ByPattern(key.OpClass) && d.names.Catalog.Order(x.Type(), key.Collation).Collated() {
+			d.fail(-1, pgerr.Unsupported("a partition key with an operator class for patterns is not supported under this collation").WithHint("Give it COLLATE \"C\"."))
+		}
 		if v, ok := x.(*tree.Var); ok {
 			key.Num = v.Entry.Columns[v.Col].Num
-			key.Collation = r.ColumnByNum(key.Num).Collation
 		} else {
 			key.Expr = d.deparse(x)
 			d.physicalExpr(r, key.Expr) // the partitions have it in a constraint
-		}
-		if e.Collation != nil {
-			d.names.CheckCollation(e.Collation, -1)
-			key.Collation = catalog.CollationOID(e.Collation[len(e.Collation)-1])
 		}
 		k.Columns = append(k.Columns, key)
 	}
@@ -59,7 +58,7 @@ func (d *Planner) partitionKeyExpr(r *catalog.Relation, e *ast.IndexElem, n int)
 	default:
 		written = &ast.ColumnRef{At: e.At, Names: []string{e.Name}}
 	}
-	x := tree.WithoutCollate(d.analyzer.ExprIn(d.analyzer.RelationScope(r), written, analyze.InPartitionKey))
+	x := d.analyzer.ExprIn(d.analyzer.RelationScope(r), written, analyze.InPartitionKey)
 	if t := types.ByOID(x.Type()); t == nil || t.Kind == 'p' {
 		d.failf(-1, pgerr.InvalidTableDefinition, "partition key column %d has pseudo-type %s", n, d.names.TypeText(x.Type()))
 	}

@@ -16,6 +16,9 @@ import (
 // Rename plans ALTER … RENAME. Only the catalog changes: physical names come
 // from OIDs.
 func (d *Planner) Rename(s *ast.RenameStmt) *Change {
+	if class := NamedClass(s.Object); class != 0 {
+		return d.moveNamed(class, s.Names, "", s.NewName)
+	}
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		return d.renameRelation(s)
@@ -86,6 +89,9 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 
 // SetSchema plans ALTER … SET SCHEMA.
 func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
+	if class := NamedClass(s.Object); class != 0 {
+		return d.moveNamed(class, s.Names, s.NewSchema, "")
+	}
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
 	case ast.ObjectType_, ast.ObjectDomain:
@@ -299,6 +305,10 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
+	if class := NamedClass(s.Object); class != 0 {
+		d.changeNamed(class, s.Names).Owner = d.names.RoleOf(s.NewOwner).OID
+		return d.Finish()
+	}
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
 		if rel := d.composite(s.Names); rel != nil {
 			d.Edit.Relation(d.names.NamedRelation(rel).OID).Owner = d.names.RoleOf(s.NewOwner).OID

@@ -42,7 +42,7 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 		if i < len(s.Into.Columns) {
 			name = s.Into.Columns[i]
 		}
-		def := &ast.ColumnDef{At: ast.NoPos, Name: name, Type: d.typeNameOf(t.X, name), Collation: d.analyzer.Collator.ColumnName(t.X, name)}
+		def := &ast.ColumnDef{At: ast.NoPos, Name: name, Type: d.typeNameOf(t.X, name), Collation: d.collationName(d.analyzer.ColumnCollation(t.X, "table", name))}
 		create.Columns = append(create.Columns, def)
 		create.Order = append(create.Order, def)
 	}

@@ -96,7 +96,7 @@ func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 	if c.Physical == r.RowID {
 		return c.Physical + " INTEGER PRIMARY KEY"
 	}
-	sql := c.Physical + " " + types.StrictDecl(c.Type)
+	sql := c.Physical + " " + d.order(c).StrictDecl(c.Type)
 	if c.NotNull || c.Domain != 0 && d.Edit.Domain(c.Domain).NotNull() {
 		sql += " NOT NULL"
 	}

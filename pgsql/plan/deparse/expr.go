@@ -215,9 +215,13 @@ func (p *deparser) rare(x tree.Expr) {
 		}
 		p.expr(x.Args[0], true)
 	case *tree.Collate:
+		if x.Implicit {
+			p.expr(x.X, true)
+			break
+		}
 		p.open()
 		p.operand(x.X, x, true)
-		p.s(" COLLATE ", catalog.QuoteIdent(catalog.CollationName(x.Collation)))
+		p.s(" COLLATE ", catalog.CollationMark(x.Collation))
 		p.close()
 	case *tree.Aggregate, *tree.WindowCall, *tree.SubLink:
 		p.inQuery(x)

@@ -42,6 +42,7 @@ func NullSafe(key tree.Expr) tree.Expr {
 // JoinKeys returns expressions that have one storage form wherever the operands of an equality are equal, or nil. With format5
 // they call no function that is newer than that.
 func JoinKeys(op *builtin.Operator, a, b tree.Expr, format5 bool) (keyA, keyB tree.Expr) {
+	a, b = canonicalIn(op.Order, a), canonicalIn(op.Order, b)
 	native := tree.NativeOp(op, "=")
 	if native && Hashable(a.Type()) && Hashable(b.Type()) {
 		return a, b
@@ -128,7 +129,10 @@ func (e *emitter) hashTable(q *tree.Query) {
 		call.Args = append(call.Args, t.X)
 	}
 	if q.Hashing == tree.HashGroups {
-		call.SQL, call.Args = "hash_groups($*)", append(groupColumns(q.Targets), canonical(q.Group)...)
+		call.SQL, call.Args = "hash_groups($*)", groupColumns(q.Targets)
+		for _, key := range canonical(q.Group) {
+			call.Args = append(call.Args, canonicalIn(e.common.Collations.Order(key), key))
+		}
 	}
 	e.selectBody(&tree.Query{Level: q.Level, From: q.From, Where: q.Where, Targets: []tree.Target{{X: call}}}, topLevel, nil)
 }

@@ -101,9 +101,7 @@ func (e *emitter) aggregateTemplate(sql string, fn *builtin.Function, args []tre
 func (e *emitter) keys(keys []tree.SortKey) {
 	for i := range keys {
 		e.comma(i)
-		e.expr(keys[i].X)
-		e.collate(keys[i].X)
-		e.direction(&keys[i])
+		e.sortKey(&keys[i], keys[i].X)
 	}
 }
 
@@ -191,7 +189,7 @@ func (e *emitter) framing(x *tree.WindowCall, args []tree.Expr) {
 	} else if f.Mode == ast.FrameGroups || f.Exclude != ast.ExcludeNoOthers {
 		keys := &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1)}
 		for _, k := range w.Order {
-			keys.Args = append(keys.Args, k.X)
+			keys.Args = append(keys.Args, canonicalIn(e.common.Collations.Order(k.X), k.X))
 		}
 		key = keys
 	}
@@ -201,6 +199,9 @@ func (e *emitter) framing(x *tree.WindowCall, args []tree.Expr) {
 	e.list([]tree.Expr{
 		&tree.Const{Val: types.TextValue(f.Description())}, or(w.Start, &tree.Const{}), or(w.End, &tree.Const{}), key, or(x.Filter, tree.NewInt(1, types.BoolOID)),
 	})
+	if (name == "min" || name == "max") && types.IsText(x.OID) && e.common.Collations.Order(args[0]).Collated() {
+		template += ",'" + e.common.Collations.Order(args[0]).String() + "'"
+	}
 	if template != "" {
 		e.expand(", "+template, args, x.OID, false, false)
 	}

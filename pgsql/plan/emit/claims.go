@@ -96,9 +96,8 @@ func (e *emitter) newest(table *catalog.Relation) {
 		e.int(int(table.OID))
 		e.s(", value, ")
 		e.int(i)
-		if e.s(")"); types.Collation(c.Type) != "" {
-			e.s(" COLLATE ", types.Collation(c.Type))
-		}
+		e.s(")")
+		e.collation(e.common.Collations.Catalog.Order(c.Type, c.Collation).Collation(c.Type))
 		e.s(" AS ", c.Physical)
 		numbered = numbered && c.Physical != table.RowID
 	}

@@ -1,9 +1,10 @@
 package emit
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // compound writes a set operation. SQLite's operands cannot be parenthesised
@@ -13,6 +14,11 @@ func (e *emitter) compound(q *tree.Query, m mode) {
 		e.compoundAll(q, m)
 		e.orderBy(q)
 		e.limits(q)
+		return
+	}
+	if q.Op == ast.Union && !q.All && !slices.Contains(e.recursive, q) &&
+		slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return !e.common.Collations.Order(t.X).Deterministic() }) {
+		e.firstOfEqual(q)
 		return
 	}
 	e.operand(q.Left, q, true)
@@ -25,6 +31,24 @@ func (e *emitter) compound(q *tree.Query, m mode) {
 	e.limits(q)
 }
 
+// firstOfEqual writes a UNION of texts that may be equal and yet differ. SQLite's own would keep the last of them.
+func (e *emitter) firstOfEqual(q *tree.Query) {
+	all := *q
+	all.All, all.Tail = true, tree.Tail{}
+	e.s("SELECT DISTINCT ")
+	for i, t := range q.Targets {
+		e.comma(i)
+		e.operandColumn(i, t.X)
+		e.s(" AS m")
+		e.int(i + 1)
+	}
+	e.s(" FROM (")
+	e.compound(&all, inner)
+	e.s(")")
+	e.orderBy(q)
+	e.limits(q)
+}
+
 // operand writes one side of a set operation.
 func (e *emitter) operand(q, parent *tree.Query, left bool) {
 	plain := len(q.CTEs) == 0 && len(q.Order) == 0 && q.Limit == nil && q.Offset == nil && len(q.On) == 0
@@ -32,9 +56,9 @@ func (e *emitter) operand(q, parent *tree.Query, left bool) {
 		plain = plain && left && !(q.All && q.Op != ast.Union)
 	}
 	// In an ordered set operation SQLite does not find what a group reads beside its columns.
-	grouped := q.Grouping && needsCollation(parent)
-	if plain && !grouped && q.Op == ast.SetOpNone && q.Values == nil {
-		e.collated = needsCollation(parent)
+	grouped := q.Grouping && e.needsCollation(parent)
+	if plain && !grouped && q.Op == ast.SetOpNone && q.Values == nil && (!e.needsCollation(parent) || e.ownCollations(q, parent)) {
+		e.collated = e.needsCollation(parent)
 		e.query(q, inner)
 		return
 	}
@@ -42,14 +66,14 @@ func (e *emitter) operand(q, parent *tree.Query, left bool) {
 		e.recast(q)
 		return
 	}
-	if plain && q.Op != ast.SetOpNone && !needsCollation(parent) {
+	if plain && q.Op != ast.SetOpNone && !e.needsCollation(parent) {
 		e.query(q, inner)
 		return
 	}
 	e.s("SELECT ")
 	for i, t := range parent.Targets {
 		e.comma(i)
-		e.operandColumn(i, t.X.Type())
+		e.operandColumn(i, t.X)
 		e.s(" AS m")
 		e.int(i + 1)
 	}
@@ -76,12 +100,12 @@ func (e *emitter) recast(q *tree.Query) {
 
 // needsCollation tells whether the rows of a set operation are compared under a
 // collation.
-func needsCollation(q *tree.Query) bool {
+func (e *emitter) needsCollation(q *tree.Query) bool {
 	if q.Op == ast.Union && q.All {
 		return false
 	}
 	for _, t := range q.Targets {
-		if types.Collation(t.X.Type()) != "" {
+		if e.common.Collations.SQLite(t.X) != "" {
 			return true
 		}
 	}
@@ -104,7 +128,7 @@ func (e *emitter) compoundAll(q *tree.Query, m mode) {
 		}
 		e.s("SELECT ")
 		for i, t := range q.Targets {
-			e.operandColumn(i, t.X.Type())
+			e.operandColumn(i, t.X)
 			e.s(" AS m")
 			e.int(i + 1)
 			e.s(", ")
@@ -112,7 +136,7 @@ func (e *emitter) compoundAll(q *tree.Query, m mode) {
 		e.s("row_number() OVER (PARTITION BY ")
 		for i, t := range q.Targets {
 			e.comma(i)
-			e.operandColumn(i, t.X.Type())
+			e.operandColumn(i, t.X)
 		}
 		e.s(") AS n FROM (")
 		e.query(operand, inner)
@@ -121,11 +145,15 @@ func (e *emitter) compoundAll(q *tree.Query, m mode) {
 	e.s(")")
 }
 
-// operandColumn writes column i of an operand, under the collation of its type.
-func (w *writer) operandColumn(i int, of types.OID) {
-	w.s("m")
-	w.int(i + 1)
-	if c := types.Collation(of); c != "" {
-		w.s(" COLLATE ", c)
-	}
+// operandColumn writes column i of an operand, under the collation of the column of its set operation.
+func (e *emitter) operandColumn(i int, of tree.Expr) {
+	e.s("m")
+	e.int(i + 1)
+	e.collation(e.common.Collations.SQLite(of))
+}
+
+// ownCollations tells whether the columns of an operand compare under those of its set operation.
+func (e *emitter) ownCollations(q, parent *tree.Query) bool {
+	k := &e.common.Collations
+	return !k.Matter() || slices.EqualFunc(q.Visible(), parent.Visible(), func(own, of *tree.Target) bool { return k.SQLite(own.X) == k.SQLite(of.X) })
 }

@@ -36,6 +36,8 @@ type emitter struct {
 	searching bool          // the value of a search is written, which is repeated
 	collated  bool          // the next SELECT's columns carry their collations
 	again     bool          // the text is that of Again
+
+	recursive []*tree.Query // of WITH
 }
 
 func newEmitter(c *tree.Common) *emitter {
@@ -255,25 +257,6 @@ func (w *writer) columnName(r *tree.Entry, col int) {
 	w.int(col + 1)
 }
 
-// collate writes the COLLATE that a value of x's type compares under. Columns of
-// stored relations have it already, unless they come from a lower query, which may be a hash table.
-func (e *emitter) collate(x tree.Expr) {
-	c := types.Collation(x.Type())
-	if c == "" {
-		return
-	}
-	if v, ok := x.(*tree.Var); ok && v.Entry.Kind == tree.RelationEntry && e.bare != v.Entry && e.hoisted.of(columnOf{v.Entry, v.Col}) == nil {
-		return
-	}
-	e.s(" COLLATE ", c)
-}
-
-// compared writes x as the left operand of a comparison.
-func (e *emitter) compared(x tree.Expr) {
-	e.expr(x)
-	e.collate(x)
-}
-
 // list writes expressions separated by commas.
 func (e *emitter) list(xs []tree.Expr) {
 	for i, x := range xs {
@@ -360,6 +343,7 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 		return
 	}
 	e.timeBounds(x)
+	e.sameBytes(x)
 	if e.advised(x) || e.likePrefix(x) {
 		return
 	}

@@ -300,7 +300,7 @@ func (e *emitter) caseExpr(x *tree.Case) {
 	operand, values := volatileCase(x)
 	if operand != nil {
 		e.s(" ")
-		e.compared(operand)
+		e.comparedBy(x.Whens[0].When.(*tree.Op).Op, operand)
 	}
 	for i, w := range x.Whens {
 		if operand != nil {
@@ -339,9 +339,7 @@ func (e *emitter) listExpr(x *tree.Choice) {
 		fn = "min"
 	}
 	e.s("(SELECT ", fn, "(v")
-	if c := types.Collation(x.OID); c != "" {
-		e.s(" COLLATE ", c)
-	}
+	e.collation(e.common.Collations.SQLite(x.Args...))
 	e.s(") FROM (")
 	for i, arg := range x.Args {
 		if i > 0 {
@@ -369,9 +367,7 @@ func (e *emitter) extreme(x *tree.Choice, last int) {
 	e.expr(x.Args[last])
 	e.s(" WHEN ")
 	e.extreme(x, last-1)
-	if c := types.Collation(x.OID); c != "" {
-		e.s(" COLLATE ", c)
-	}
+	e.collation(e.common.Collations.SQLite(x.Args...))
 	if x.Kind == tree.Greatest {
 		e.s(" < ")
 	} else {
@@ -388,7 +384,7 @@ func (e *emitter) extreme(x *tree.Choice, last int) {
 func (e *emitter) distinct(x *tree.Distinct) {
 	if tree.NativeOp(x.Op, "=") {
 		e.s("(")
-		e.compared(x.Left)
+		e.comparedBy(x.Op, x.Left)
 		if x.Not {
 			e.s(" IS ")
 		} else {
@@ -418,7 +414,7 @@ func (e *emitter) distinct(x *tree.Distinct) {
 func (e *emitter) nullIf(x *tree.NullIf) {
 	if tree.NativeOp(x.Op, "=") && tree.IsVolatile(x.Left) {
 		e.s("nullif(")
-		e.compared(x.Left)
+		e.comparedBy(x.Op, x.Left)
 		e.s(", ")
 		e.expr(x.Right)
 		e.s(")")
@@ -519,7 +515,7 @@ func (e *emitter) rowCompare(x *tree.RowCompare) {
 	e.s("((")
 	for i, f := range x.Left {
 		e.comma(i)
-		e.compared(f)
+		e.comparedBy(x.Ops[i], f)
 	}
 	e.s(") ", x.Op, " (")
 	e.list(x.Right)
@@ -556,20 +552,26 @@ func (e *emitter) likePrefix(x tree.Expr) bool {
 		return false
 	}
 	v, ok := tree.WithoutRelabel(tree.WithoutCollate(tree.WithoutRelabel(o.Args[0]))).(*tree.Var)
-	if !ok || v.Entry.Kind != tree.RelationEntry || v.OID == types.BpcharOID || v.OID == types.ByteaOID {
+	if !ok || v.Entry.Kind != tree.RelationEntry || v.OID == types.BpcharOID || v.OID == types.ByteaOID ||
+		v.OID == types.CitextOID && e.common.Collations.Order(v).Collated() {
 		return false
 	}
 	prefix := literalPrefix(c.Val.Bytes)
 	if len(prefix) == 0 {
 		return false
 	}
+	bytewise := func() { // as only an index with text_pattern_ops or of C is, where the column has a locale
+		if e.expr(v); e.common.Collations.Order(v).Collated() && types.IsText(v.OID) {
+			e.collation("BINARY")
+		}
+	}
 	e.s("(")
-	e.expr(v)
+	bytewise()
 	e.s(" >= ")
 	e.quote(prefix)
 	if next := successor(prefix); next != nil {
 		e.s(" AND ")
-		e.expr(v)
+		bytewise()
 		e.s(" < ")
 		e.quote(next)
 	}

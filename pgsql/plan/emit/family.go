@@ -102,6 +102,7 @@ type restriction struct {
 	column string
 	op     string
 	values []tree.Expr
+	order  types.Order // in which they are compared
 }
 
 // restrictions finds those of an entry, with values that are not unknown before its rows are read. None holds for NULL, so
@@ -112,7 +113,7 @@ func restrictions(r *tree.Entry, where tree.Expr, unknown func(tree.Expr) bool) 
 		v, ok := tree.WithoutRelabel(column).(*tree.Var)
 		if ok && v.Entry == r && !r.Columns[v.Col].Hidden && tree.Mirrored[name] != "" && tree.NativeOp(op, op.Name) &&
 			types.Collation(v.OID) == types.Collation(column.Type()) && !slices.ContainsFunc(values, varies) {
-			list = append(list, restriction{r.Relation.ColumnByNum(r.Columns[v.Col].Num).Name, name, values})
+			list = append(list, restriction{r.Relation.ColumnByNum(r.Columns[v.Col].Num).Name, name, values, op.Order})
 		}
 	}
 	for _, x := range tree.Conjuncts(where) {
@@ -175,6 +176,9 @@ const waysMax = 16
 // under which condition.
 func (s restriction) meets(partition *catalog.Relation, family []*catalog.Relation) (only tree.Expr, may bool) {
 	b, ways := partition.Bound, &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
+	if own := b.OrderOf(0); own.String() != s.order.String() && (s.op != "=" || !own.Deterministic() || !s.order.Deterministic()) {
+		return nil, true
+	}
 	for _, x := range s.values {
 		if b.Default || b.Modulus > 0 {
 			if k, ok := x.(*tree.Const); !ok || s.op != "=" || len(b.Types) > 1 || takes(partition, family, k.Val) {
@@ -182,7 +186,7 @@ func (s restriction) meets(partition *catalog.Relation, family []*catalog.Relati
 			}
 		}
 		for _, tests := range s.ways(b) {
-			if way, may := holding(b.Types[0], tests, x); may && (way == nil || len(ways.Args) == waysMax) {
+			if way, may := holding(b.Types[0], b.OrderOf(0), tests, x); may && (way == nil || len(ways.Args) == waysMax) {
 				return nil, true
 			} else if may {
 				ways.Args = append(ways.Args, way)
@@ -228,15 +232,15 @@ func (s restriction) ways(b *catalog.Bound) (ways [][]test) {
 }
 
 // holding tells whether all tests may hold, and what is left of them for later.
-func holding(oid types.OID, tests []test, x tree.Expr) (left tree.Expr, may bool) {
+func holding(oid types.OID, order types.Order, tests []test, x tree.Expr) (left tree.Expr, may bool) {
 	for _, t := range tests {
 		switch k, known := x.(*tree.Const); {
 		case t.Infinite != 0:
 		case t.Value.IsNull() || tree.IsNull(x):
 			return nil, false
 		case !known:
-			left = tree.Both(left, tree.Compare(&tree.Const{Base: tree.Typed(oid, -1, -1), Val: t.Value}, t.op, x))
-		case strings.IndexByte(t.op, "<=>"[1+cmp.Compare(types.Compare(oid, t.Value, k.Val), 0)]) < 0:
+			left = tree.Both(left, tree.CompareIn(order, &tree.Const{Base: tree.Typed(oid, -1, -1), Val: t.Value}, t.op, x))
+		case strings.IndexByte(t.op, "<=>"[1+cmp.Compare(order.Compare(oid, t.Value, k.Val), 0)]) < 0:
 			return nil, false
 		}
 	}
@@ -244,7 +248,7 @@ func holding(oid types.OID, tests []test, x tree.Expr) (left tree.Expr, may bool
 }
 
 // HasKey is SQL for whether a table has a row with some values in columns. A partitioned one is
-// followed by its descendants.
+// followed by its descendants. Each value may end in a COLLATE.
 func HasKey(tables []*catalog.Relation, nums []int16, values []string) string {
 	exists := func(table *catalog.Relation) string {
 		same := make([]string, len(nums))

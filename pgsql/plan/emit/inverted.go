@@ -81,7 +81,7 @@ func (s searcher) write(words, rowid string) {
 func (s searcher) covering(x tree.Expr) (found []search) {
 	switch x := x.(type) {
 	case *tree.Op:
-		if len(x.Args) != 2 {
+		if len(x.Args) != 2 || !x.Op.MatchesAsC() {
 			return nil
 		}
 		if found = s.serving(x.Args[0], x.Op.Name, x.Args[1]); found == nil {

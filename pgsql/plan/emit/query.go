@@ -2,11 +2,11 @@ package emit
 
 import (
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 )
 
 // mode tells where a query is written.
@@ -50,6 +50,8 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	switch {
 	case q.Hashing >= tree.HashGroups:
 		e.hashTable(q)
+	case (q.Op != ast.SetOpNone || q.Values != nil) && e.sortsByKeys(q):
+		e.sortedOutside(q)
 	case q.Op != ast.SetOpNone:
 		e.compound(q, m)
 	case q.Values != nil:
@@ -97,6 +99,7 @@ func (e *emitter) with(q *tree.Query) {
 		e.s(" AS ")
 		switch {
 		case c.Recursive:
+			e.recursive = append(e.recursive, c.Query)
 		case c.Materialize == ast.MaterializeAlways || c.Refs > 1 && c.Materialize == ast.MaterializeDefault || tree.VolatileQuery(c.Query) ||
 			len(c.Query.Locking) > 0:
 			e.s("MATERIALIZED ")
@@ -211,8 +214,7 @@ func (e *emitter) groupBy(q *tree.Query) {
 		} else {
 			e.s(", ")
 		}
-		e.expr(g)
-		e.collate(g)
+		e.compared(g)
 	}
 	if len(q.Group) > 0 && keys == 0 {
 		e.s(" GROUP BY NULL")
@@ -377,17 +379,16 @@ func (e *emitter) orderBy(q *tree.Query) {
 		}
 		if written++; written == 1 {
 			e.s(" ORDER BY ")
+			e.abbreviation(q, k)
 		} else {
 			e.s(", ")
 		}
-		if k.Target >= 0 && !q.Targets[k.Target].Junk {
-			e.int(q.Ordinal(k.Target))
-			if c := types.Collation(q.Targets[k.Target].X.Type()); c != "" {
-				e.s(" COLLATE ", c)
-			}
-		} else {
-			e.compared(k.X)
+		if k.Target < 0 || q.Targets[k.Target].Junk || e.keyed(k.X, k.X) != k.X {
+			e.sortKey(k, k.X)
+			continue
 		}
+		e.int(q.Ordinal(k.Target))
+		e.collation(e.sortCollation(k, q.Targets[k.Target].X))
 		e.direction(k)
 	}
 }
@@ -576,12 +577,7 @@ func (e *emitter) outerKeys(q *tree.Query) {
 		} else {
 			e.s(", ")
 		}
-		e.s("o")
-		e.int(i + 1)
-		if c := types.Collation(q.Order[i].X.Type()); c != "" {
-			e.s(" COLLATE ", c)
-		}
-		e.direction(&q.Order[i])
+		e.sortKey(&q.Order[i], &rawExpr{Base: tree.Typed(q.Order[i].X.Type(), -1, -1), write: func(e *emitter) { e.s("o", strconv.Itoa(i+1)) }})
 	}
 }
 

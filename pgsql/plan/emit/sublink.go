@@ -20,7 +20,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 			e.s("NOT ")
 		}
 		e.s(builtin.AnyEqual, "(")
-		e.list([]tree.Expr{x.Array, x.Left})
+		e.list([]tree.Expr{canonicalIn(x.Op.Order, x.Array), canonicalIn(x.Op.Order, x.Left)})
 		e.s(", ")
 		e.int(int(types.ElemOf(x.Array.Type())))
 		e.s(")")
@@ -55,7 +55,7 @@ func isIn(x *tree.ArrayOp) bool {
 // inArray writes x [NOT] IN over the elements of an array.
 func (e *emitter) inArray(x *tree.ArrayOp) {
 	e.s("(")
-	e.compared(x.Left)
+	e.comparedBy(x.Op, x.Left)
 	if x.All {
 		e.s(" NOT")
 	}
@@ -89,7 +89,7 @@ func (e *emitter) quantify(all bool, test, rows func()) {
 func (e *emitter) inList(x *tree.ArrayOp) {
 	if isIn(x) {
 		e.s("(")
-		e.compared(x.Left)
+		e.comparedBy(x.Op, x.Left)
 		if x.All {
 			e.s(" NOT")
 		}
@@ -199,7 +199,11 @@ func (e *emitter) inQuery(x *tree.SubLink, not bool) {
 	}
 	for i, t := range x.Tests {
 		e.comma(i)
-		e.compared(t)
+		if x.Ops == nil {
+			e.compared(t)
+		} else {
+			e.comparedBy(x.Ops[i], t)
+		}
 	}
 	if len(x.Tests) > 1 {
 		e.s(")")

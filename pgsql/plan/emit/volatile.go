@@ -148,7 +148,7 @@ func (e *emitter) volatileFirst(x tree.Expr) bool {
 	values, over := e.common.NewEntry(nil, tree.SubqueryEntry), x.Copied()
 	for n, i := range first {
 		operand := over.Operand(i)
-		values.Columns = append(values.Columns, tree.Column{OID: (*operand).Type(), Typmod: (*operand).Mod()})
+		values.Columns = append(values.Columns, tree.Column{OID: (*operand).Type(), Typmod: (*operand).Mod(), Collation: e.common.Collations.OfColumn(*operand)})
 		*operand = tree.NewVar(values, n, -1)
 	}
 	e.s("(SELECT ")

@@ -1,29 +1,13 @@
 package lookup
 
 import (
-	"strings"
-
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
-
-// CheckCollation raises an error where no such collation is there.
-func (l *Names) CheckCollation(name []string, pos int) {
-	switch name[len(name)-1] {
-	case "C", "POSIX", "default", "ucs_basic":
-		return
-	}
-	if len(name) == 1 || name[0] == "pg_catalog" {
-		switch name[len(name)-1] {
-		case "en_US", "en_US.utf8", "C.utf8", "C.UTF-8", "und-x-icu", "unicode":
-			l.Fail(pos, pgerr.Unsupported("collation \"%s\" is not supported", strings.Join(name, ".")))
-		}
-	}
-	l.Failf(pos, pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", strings.Join(name, "."))
-}
 
 // TargetRelation resolves the relation that INSERT, UPDATE, DELETE or TRUNCATE
 // changes and checks that it can be.
@@ -176,6 +160,7 @@ type Names struct {
 func New(sql string, opt Options, planning bool) *Names {
 	l := &Names{Options: opt, Catalog: opt.Catalog, Env: opt.Env, Temporary: catalog.OwnTemporary(opt.SearchPath), planning: planning}
 	l.SQL, l.Common.Pending = sql, opt.Interrupted
+	l.Common.Collations = tree.Collations{Catalog: opt.Catalog, Conflict: l.conflict}
 	if l.Env == nil {
 		l.Env = types.DefaultEnv()
 	}
@@ -227,7 +212,7 @@ func (l *Names) RecordSpellings() { l.Options.Spelled = map[any][]string{} }
 // InCatalog runs f with another catalog. The statement does not come to depend on what f looks up.
 func (l *Names) InCatalog(cat *catalog.Catalog, f func()) {
 	before := *l
-	l.Catalog = cat
+	l.Catalog, l.Common.Collations.Catalog = cat, cat
 	f()
 	before.Found.behavior = l.Found.behavior
 	*l = before

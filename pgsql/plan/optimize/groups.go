@@ -20,6 +20,7 @@ func (o optimizer) hashGroups(q *tree.Query) bool {
 			switch y := y.(type) {
 			case *tree.Aggregate:
 				name, _ := y.Fn.Hashed()
+				can = can && !(isExtreme(y) && o.common.Collations.Order(y).Collated())
 				cells, can = cells+1, can && name != "" && !y.Distinct && len(y.Order) == 0
 				return false
 			case *tree.Var:

@@ -21,7 +21,7 @@ func isOption(x tree.Expr) bool {
 	case *tree.NullTest:
 		return given(x.X) != nil
 	case *tree.Op:
-		return (tree.NativeOp(x.Op, "=") || tree.NativeOp(x.Op, "<>")) && !slices.ContainsFunc(x.Args, func(arg tree.Expr) bool {
+		return !tree.Nondeterministic(x) && (tree.NativeOp(x.Op, "=") || tree.NativeOp(x.Op, "<>")) && !slices.ContainsFunc(x.Args, func(arg tree.Expr) bool {
 			return given(arg) == nil || !types.IsInteger(arg.Type()) && arg.Type() != types.TextOID && arg.Type() != types.BoolOID
 		})
 	case *tree.Bool:

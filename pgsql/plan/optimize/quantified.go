@@ -58,7 +58,7 @@ func ordersAlike(link *tree.SubLink) bool {
 	if tree.ComparesTimes(link.Ops[0]) {
 		return test != types.TimestamptzOID || value != types.TimestampOID
 	}
-	return tree.IsComparison(link.Ops[0]) && types.Collation(value) == types.Collation(test)
+	return tree.IsComparison(link.Ops[0]) && link.Ops[0].Collation == "" && types.Collation(value) == types.Collation(test)
 }
 
 // reduceAnyAll leaves the sub-query of an inequality with ANY or ALL, of = ALL and of <> ANY three rows: the least, the greatest,

@@ -129,7 +129,7 @@ func (optimizer) carryConstants(q *tree.Query) bool {
 
 func carry(q *tree.Query, j *tree.Join) (changed bool) {
 	leaf, ok := j.Right.(*tree.FromEntry)
-	if !ok || leaf.Entry.Source() == nil || leaf.Entry.Lateral {
+	if !ok || leaf.Entry.Source() == nil || leaf.Entry.Lateral || tree.Contains(j.On, tree.Nondeterministic) {
 		return false
 	}
 	for _, sides := range equated(j.On, leaf.Entry) {

@@ -10,6 +10,7 @@ import (
 type Common struct {
 	Interrupts
 	Advice
+	Collations Collations
 	Leakproof  bool     // the statement is: its conditions need not be kept from hidden rows
 	Configures bool     // it calls set_config, so a setting is no constant to it
 	Entries    []*Entry // by their numbers, from 1

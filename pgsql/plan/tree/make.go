@@ -105,9 +105,12 @@ func ConstInt(x Expr) (int64, bool) {
 }
 
 // Compare compares two values as an index over the first does. op is SQLite's.
-func Compare(x Expr, op string, y Expr) Expr {
+func Compare(x Expr, op string, y Expr) Expr { return CompareIn(types.Order{}, x, op, y) }
+
+// CompareIn is Compare for an index in an order. Without a collation that is the one of the column, if x is one.
+func CompareIn(order types.Order, x Expr, op string, y Expr) Expr {
 	sql := "($1 " + op + " $2)"
-	if c := types.Collation(x.Type()); c != "" {
+	if c := order.Collation(x.Type()); c != "" {
 		sql = "($1 " + op + " $2 COLLATE " + c + ")"
 	}
 	return &Template{Base: TypedBool(-1), SQL: sql, Args: []Expr{x, y}}

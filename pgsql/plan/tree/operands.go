@@ -107,7 +107,7 @@ func (x *Op) Copied() Expr {
 
 func (x *Op) Same(other Expr) bool {
 	y, ok := other.(*Op)
-	return ok && y.Op == x.Op
+	return ok && sameOperator(y.Op, x.Op)
 }
 
 func (x *Distinct) Operand(i int) *Expr { return nth{i: i}.one(&x.Left).one(&x.Right).at }
@@ -146,7 +146,7 @@ func (x *ArrayOp) Copied() Expr {
 
 func (x *ArrayOp) Same(other Expr) bool {
 	y, ok := other.(*ArrayOp)
-	return ok && y.Op == x.Op && y.All == x.All
+	return ok && sameOperator(y.Op, x.Op) && y.All == x.All
 }
 
 func (x *Bool) Operand(i int) *Expr { return at(x.Args, i) }

@@ -46,3 +46,6 @@ func ComparesTimes(op *builtin.Operator) bool {
 
 // Mirrored has for each comparison that an index serves the one with its operands swapped.
 var Mirrored = map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+
+// sameOperator tells whether two are the same under the same collation. Each use under one has a copy of its own.
+func sameOperator(a, b *builtin.Operator) bool { return a == b || a.OID == b.OID && a.SQL == b.SQL }

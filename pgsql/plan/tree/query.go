@@ -363,7 +363,7 @@ func CollectFixed(r *Entry, cond Expr, fixed map[int16]bool) {
 			}
 		}
 	case *Op:
-		if c.Op.Name != "=" || len(c.Args) != 2 {
+		if c.Op.Name != "=" || len(c.Args) != 2 || Nondeterministic(c) {
 			return
 		}
 		for i := range 2 {

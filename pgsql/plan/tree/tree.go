@@ -221,7 +221,8 @@ type SubLink struct {
 // SubVar is a column of the sub-query of the SubLink around it.
 type SubVar struct {
 	Base
-	Col int
+	Col       int
+	Collation uint32 // of the column, if it matters
 }
 
 // Array is ARRAY[…].
@@ -339,6 +340,7 @@ type Collate struct {
 	Base
 	X         Expr
 	Collation uint32
+	Implicit  bool // nobody has written it: x is a variable or an argument that has the collation
 }
 
 // Template is SQLite SQL with its operands in the places of $1, $2 and so on, like the
@@ -360,6 +362,7 @@ type SortKey struct {
 	Target     int
 	Desc       bool
 	NullsFirst bool
+	ByBytes    bool // USING ~<~, which knows no collation
 }
 
 // Target is an item of a select list. Junk targets serve ORDER BY or GROUP BY.
@@ -554,6 +557,8 @@ type Column struct {
 	Defined  *Definition // of such a column of type record: what these are
 	Presence bool        // never NULL in a row of the entry
 	Domain   types.OID   // that the column has, 0 for none: OID is the type that it is over
+	// Collation is set where the entry has nothing else to tell it by (Collations.OfColumn).
+	Collation uint32
 }
 
 // Definition is a column definition list.

@@ -39,6 +39,7 @@ func (t *Table) Width() (bytes int) {
 // Column describes one. Shares are of all rows, from 0 to 1.
 type Column struct {
 	Type     types.OID
+	Order    types.Order
 	Nulls    float64 // their share
 	Width    int     // of the others, in bytes
 	Distinct float64 // how many values there are; 0 is not known
@@ -49,7 +50,7 @@ type Column struct {
 	Correlation float64       // of the orders of values and of rows, from -1 to 1
 }
 
-func (c *Column) compare(a, b types.Value) int { return types.Compare(c.Type, a, b) }
+func (c *Column) compare(a, b types.Value) int { return c.Order.Compare(c.Type, a, b) }
 
 // rest is the share of rows with values that are not common.
 func (c *Column) rest() float64 {

@@ -13,6 +13,7 @@ const ValueBytesMax = 256
 // Sample has a column's values in some of its rows.
 type Sample struct {
 	Type               types.OID
+	Order              types.Order
 	values             []types.Value
 	rows, nulls, bytes int
 }
@@ -32,7 +33,7 @@ func (s *Sample) Add(v types.Value, size int) {
 
 // Describe tells of a table of so many rows, with at most target common values and as many steps between bounds.
 func (s *Sample) Describe(rows float64, target int) *Column {
-	c := &Column{Type: s.Type, Nulls: float64(s.nulls) / float64(max(s.rows, 1)), Width: s.bytes / max(s.rows-s.nulls, 1)}
+	c := &Column{Type: s.Type, Order: s.Order, Nulls: float64(s.nulls) / float64(max(s.rows, 1)), Width: s.bytes / max(s.rows-s.nulls, 1)}
 	if t := types.ByOID(s.Type); t != nil && t.Len > 0 {
 		c.Width = int(t.Len)
 	}

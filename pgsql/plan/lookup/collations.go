@@ -1,0 +1,86 @@
+package lookup
+
+import (
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// FindNamed returns the object of a class of catalog.Entry that a name means, or nil.
+func (l *Names) FindNamed(class uint32, name []string, pos int) *catalog.Entry {
+	if n := len(name); n > 1 {
+		if l.Catalog.SchemaNamed(l.Options.SearchPath, name[n-2]) == nil {
+			l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name[n-2])
+		}
+		l.enterSchema(name[n-2], pos)
+	}
+	return l.UseNamed(l.Catalog.ResolveNamed(class, l.Options.SearchPath, name))
+}
+
+// UseNamed records that the statement depends on an object, which may be nil, and returns it.
+func (l *Names) UseNamed(o *catalog.Entry) *catalog.Entry {
+	if o != nil && o.OID >= catalog.FirstUserOID && !slices.Contains(l.Found.Named, o) {
+		l.Found.Named = append(l.Found.Named, o)
+	}
+	return o
+}
+
+// UndefinedNamed is the error for a name that FindNamed has not found.
+func UndefinedNamed(class uint32, name []string) *pgerr.Error {
+	encoding := ""
+	if class == catalog.PgCollationOID {
+		encoding = ` for encoding "UTF8"`
+	}
+	return pgerr.New(pgerr.UndefinedObject, "%s \"%s\"%s does not exist", catalog.ClassWord(class), strings.Join(name, "."), encoding)
+}
+
+// Collation returns the one that COLLATE names.
+func (l *Names) Collation(name []string, pos int) *catalog.Entry {
+	last := name[len(name)-1]
+	o := l.FindNamed(catalog.PgCollationOID, name, pos)
+	if marked := catalog.MarkedCollation(last); marked != 0 && l.stored() {
+		o = l.UseNamed(l.Catalog.Named(catalog.PgCollationOID, marked))
+	} else if locale, is := strings.CutSuffix(last, ".UTF-8"); is && o == nil { // as macOS and the BSDs spell it
+		o = l.Catalog.NamedIn(catalog.PgCollationOID, catalog.PgCatalogOID, locale+".utf8")
+	}
+	if o == nil {
+		l.Fail(pos, UndefinedNamed(catalog.PgCollationOID, name))
+	}
+	if o.OID >= firstLocaleOID && !l.stored() {
+		l.NeedsFormat6(pos)
+	}
+	l.Common.Collations.Named = true
+	return o
+}
+
+// firstLocaleOID is that of the first collation which format 5 has not.
+const firstLocaleOID = 14000
+
+// NeedsFormat6 keeps a statement from the log while a node could not run it. A change of the schema waits a moment for that.
+func (l *Names) NeedsFormat6(pos int) {
+	if l.Found.Format6 = true; !l.Options.Format6 && !l.Options.ChangesSchema {
+		l.Fail(pos, pgerr.New(pgerr.FeatureNotSupported, "not all nodes of the cluster know this statement").WithHint("Upgrade them, and try again."))
+	}
+}
+
+// CollationFor returns the OID of the collation that COLLATE names for values of a type.
+func (l *Names) CollationFor(oid types.OID, name []string, pos int) uint32 {
+	o := l.Collation(name, pos)
+	switch {
+	case !tree.Collatable(oid):
+		l.Failf(pos, pgerr.DatatypeMismatch, "collations are not supported by type %s", l.TypeText(oid))
+	case !o.Collation.Deterministic && (oid == types.CitextOID || types.ElemOf(oid) == types.CitextOID):
+		l.Fail(pos, pgerr.Unsupported("nondeterministic collations are not supported for type citext").WithHint("Use text: the collation can ignore case."))
+	}
+	return o.OID
+}
+
+// conflict is tree.Collations.Conflict.
+func (l *Names) conflict(first, second tree.Derived) {
+	l.Failf(second.Pos, pgerr.CollationMismatch, "collation mismatch between explicit collations \"%s\" and \"%s\"",
+		l.Catalog.CollationName(first.OID), l.Catalog.CollationName(second.OID))
+}

@@ -1,0 +1,48 @@
+package session_test
+
+import (
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
+	"polyreme/raftlog"
+)
+
+// A node of format 5 has no collations to give to SQLite.
+func TestCollationsWaitForFormat6(t *testing.T) {
+	t.Parallel()
+	a := sqltest.StartAt(t, 1, raftlog.Version5).Nodes[0].Connect()
+	sqltest.Expect(t, a, `CREATE TABLE t (s text COLLATE "C")`, "")
+	sqltest.Expect(t, a, `DO $$ BEGIN CREATE COLLATION c (provider = icu, locale = 'de'); END $$`, "ERROR 0A000")
+	sqltest.Expect(t, a, `DELETE FROM t WHERE s < 'a' COLLATE "de-x-icu"`, "ERROR 0A000")
+}
+
+func TestLocalesThatAreNotObeyed(t *testing.T) {
+	t.Parallel()
+	a := sqltest.Start(t, 1).Nodes[0].Connect()
+	for _, locale := range []string{"km", "und-u-co-emoji", "en-u-kv-space-ka-shifted"} {
+		sqltest.Expect(t, a, "CREATE COLLATION c (provider = icu, locale = '"+locale+"')", "ERROR 0A000")
+	}
+}
+
+func TestLocaleOfADatabase(t *testing.T) {
+	t.Parallel()
+	c := sqltest.Start(t, 2)
+	a := c.Nodes[0].Connect()
+	sqltest.Expect(t, a, "CREATE DATABASE d LOCALE 'sv_SE.UTF-8'", "ERROR 22023")
+	sqltest.Expect(t, a, "CREATE DATABASE d LOCALE 'sv_SE.UTF-8' TEMPLATE template0", "")
+	config := c.Nodes[1].Config()
+	config.Database = "d"
+	d, err := pgconn.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close(t.Context())
+	sqltest.Expect(t, d, "SHOW lc_collate", "sv_SE.UTF-8")
+	sqltest.Expect(t, d, `CREATE TABLE t (s text PRIMARY KEY, c text COLLATE "C"); INSERT INTO t SELECT s, s FROM unnest('{ö,Z,a,B}'::text[]) s`, "")
+	sqltest.Expect(t, d, "SELECT s FROM t ORDER BY s", "a B Z ö")
+	sqltest.Expect(t, d, "SELECT c FROM t ORDER BY c", "B Z a ö")
+	sqltest.Expect(t, d, "SELECT s FROM t WHERE s::name < 'a' ORDER BY s", "B Z")
+	sqltest.Expect(t, d, "DELETE FROM t WHERE s < 'c' RETURNING 1", "1 1")
+}
