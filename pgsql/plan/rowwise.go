@@ -231,14 +231,15 @@ func setsAny(rel *catalog.Relation, nums []int16, sets func(*catalog.Column) boo
 // rowPlanner makes a Rowwise.
 type rowPlanner struct {
 	planner
-	st      *Statement
-	actions map[action]*RowChange
+	st         *Statement
+	actions    map[action]*RowChange
+	onConflict bool // the INSERT that is being planned has that clause
 }
 
 // rowwise completes the plan of a statement with the steps of its WITH clause, and those given.
 // result is its query, if it is one.
 func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *Statement {
-	p := rowPlanner{a, st, map[action]*RowChange{}}
+	p := rowPlanner{planner: a, st: st, actions: map[action]*RowChange{}}
 	steps := append(a.analyzer.Steps.First, own...)
 	for _, s := range steps {
 		if s.Keep != nil {

@@ -39,6 +39,7 @@ func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *cha
 
 // insert plans INSERT. from has the rows of a clause of MERGE, else it is nil.
 func (p rowPlanner) insert(i *tree.Insert, from *tree.Query) *RowChange {
+	p.onConflict = i.Conflict != nil
 	c := p.begin(i.Target.Relation, catalog.OnInsert)
 	c.target, c.find, c.searches = i.Target, cmp.Or(from, tree.Within(i.With)), i.Source != nil
 	c.merges = from != nil

@@ -18,6 +18,8 @@ type Computed struct {
 	// Violated gives the place in tests of the first one that the new row fails, or NULL.
 	Violated *Formula
 	tests    []columnTest
+	// OnlyRivals tells that SQLite knows all tests, so that they are only for a row which ON CONFLICT keeps from it.
+	OnlyRivals bool
 
 	Hidden     []catalog.HiddenColumn // of the table; their slots follow those of the new row
 	FillHidden *Formula               // nil where they keep their values
@@ -72,6 +74,9 @@ func (a planner) fillsHidden(rel *catalog.Relation, event catalog.TriggerType, s
 func (c *changing) computed(changes func(*catalog.Column) bool) {
 	if c.testsOnClient(c.Relation, c.Event, changes) {
 		c.testAll(changes)
+	} else if c.onConflict && c.Event == catalog.OnInsert && c.Relation.Stored() {
+		c.testAll(changes)
+		c.OnlyRivals = true
 	}
 	if !c.fillsHidden(c.Relation, c.Event, changes) {
 		return
@@ -120,7 +125,9 @@ func (c *changing) testAll(changes func(*catalog.Column) bool) {
 			add(columnTest{check: k}, c.overNew(k.Expr))
 		}
 	}
-	c.Violated = c.compute(nil, first)
+	if len(first.Whens) > 0 {
+		c.Violated = c.compute(nil, first)
+	}
 }
 
 // newHidden is the value that the new row has in a hidden column.

@@ -58,6 +58,9 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 	}
 	want := c.fields()
 	for _, row := range got.Rows {
+		if !c.ReturnsSet && len(c.out) == 0 && len(row) == 1 && row[0].IsNull() && types.IsRow(got.Fields[0].Type.OID) {
+			break // it gives NULL, not a row of NULLs
+		}
 		if row, err = c.fit(got.Fields, row, want); err != nil {
 			return jump{}, err
 		}

@@ -195,8 +195,10 @@ func (c *changing) finish(e event) error {
 	} else if strays {
 		return c.move(e)
 	}
-	if err := c.test(e); err != nil {
-		return err
+	if !e.OnlyRivals {
+		if err := c.test(e); err != nil {
+			return err
+		}
 	}
 	if err := c.compute(e.FillHidden, e.frame); err != nil {
 		return err
@@ -310,6 +312,9 @@ func (c *changing) upsert(stored, e event) error {
 		if rivals, err = c.rivals(k, e.frame); err == nil && len(rivals) == 0 { // it has not waited for one, then
 			return refusal
 		}
+	}
+	if err == nil && stored.OnlyRivals {
+		err = c.test(stored)
 	}
 	if err != nil || k.Event == 0 {
 		return err

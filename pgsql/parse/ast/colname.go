@@ -91,7 +91,7 @@ func subLinkName(e *SubLink) (string, int) {
 			if sel.Targets[0].Name != "" {
 				return sel.Targets[0].Name, 2
 			}
-			return figureName(sel.Targets[0].Value)
+			return ColumnName(sel.Targets[0].Value), 2
 		}
 	}
 	return "", 0

@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"bytes"
 	"errors"
 	"math"
 	"strconv"
@@ -441,7 +442,13 @@ func (p *deparser) sortExprs(list []tree.Expr) {
 func (p *deparser) sortExpr(x tree.Expr) {
 	paren := p.pretty
 	switch x := x.(type) {
-	case *tree.Var, *tree.Const:
+	case *tree.Const:
+		at := len(p.buf)
+		if p.expr(x, true); !bytes.Contains(p.buf[at:], []byte("::")) { // a bare number would name a column
+			p.s("::", p.typeText(x.OID, x.Typmod))
+		}
+		return
+	case *tree.Var:
 		paren = false
 	case *tree.Call, *tree.Aggregate, *tree.WindowCall:
 		paren = true

@@ -13,6 +13,7 @@ import (
 // collation writes COLLATE, unless the name is "".
 func (w *writer) collation(name string) {
 	if name != "" {
+		w.collations++
 		w.s(" COLLATE ", name)
 	}
 }

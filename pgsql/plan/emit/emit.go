@@ -50,6 +50,8 @@ type writer struct {
 	bare   *tree.Entry // this entry's columns are written without alias (RETURNING)
 	prefix string      // of bare columns: the table's name
 	anchor tree.Expr   // some column of the row that an expression is computed for, or nil (volatile.go)
+
+	collations int // how often COLLATE has been written for an operand
 }
 
 // Bare writes x with the columns of r under their own names alone, as constraints and
@@ -225,6 +227,7 @@ func (e *emitter) column(r *tree.Entry, col int) {
 			e.s("(")
 			e.parameter(n)
 			if c := types.Collation(r.Columns[col].OID); c != "" { // as the column has
+				e.collations++
 				e.s(" COLLATE ", c)
 			}
 			e.s(")")
@@ -273,6 +276,9 @@ func (e *emitter) expand(template string, args []tree.Expr, result types.OID, va
 		if len(args) > 0 && types.Collation(types.ElemOf(args[0].Type())) != "" {
 			template = exact
 		}
+	}
+	if strings.Contains(template, " COLLATE ") {
+		e.collations++
 	}
 	for i := 0; i < len(template); i++ {
 		c := template[i]

@@ -1,6 +1,7 @@
 package emit
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -8,15 +9,36 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 
 // expr writes an expression.
 func (e *emitter) expr(x tree.Expr) {
 	e.common.Check()
-	if e.volatileFirst(x) {
+	before := e.collations
+	if !e.volatileFirst(x) {
+		e.node(x)
+	}
+	if e.collations != before {
+		e.ownCollation(x)
+	}
+}
+
+// ownCollation follows an expression that has a COLLATE somewhere in it. SQLite would compare the whole by that, as in
+// CASE WHEN n COLLATE pg_numeric > '1' THEN 'a' END. https://sqlite.org/datatype3.html#assigning_collating_sequences_from_sql
+func (e *emitter) ownCollation(x tree.Expr) {
+	switch x.(type) {
+	case *tree.Case, *tree.Choice, *tree.NullIf, *tree.Call, *tree.Op, *tree.Cast, *tree.Template, *tree.Aggregate, *tree.WindowCall, *tree.Subscript, *tree.FieldSelect, *tree.Row:
+	default:
 		return
 	}
+	if c, category := types.Collation(x.Type()), typeconv.Category(x.Type()); c != "" || category == 'S' || category == 'V' {
+		e.s(" COLLATE ", cmp.Or(c, "BINARY"))
+	}
+}
+
+func (e *emitter) node(x tree.Expr) {
 	switch x := x.(type) {
 	case *tree.Var:
 		e.column(x.Entry, x.Col)

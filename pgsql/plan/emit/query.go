@@ -39,7 +39,7 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	if tree.SetsLast(q) {
 		q = e.splitSets(q)
 	}
-	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash {
+	if aggregates, windows := strays(q); aggregates || windows || q.Hashing == tree.GroupByHash || q.HasWindow && q.Grouping && len(q.Group) == 0 {
 		q = e.hoist(q, windows)
 	}
 	// These number their rows by a window function, which cannot have all keys, nor stand beside all clauses.
@@ -227,12 +227,16 @@ func (e *emitter) groupBy(q *tree.Query) {
 
 // aggregates tells whether a visible column has an aggregate of the query.
 func aggregates(q *tree.Query) bool {
-	return slices.ContainsFunc(q.Targets, func(t tree.Target) bool {
-		return !t.Junk && tree.Contains(t.X, func(x tree.Expr) bool {
+	found := false
+	for _, t := range q.Visible() {
+		tree.Walk(t.X, func(x tree.Expr) bool {
 			g, ok := x.(*tree.Aggregate)
-			return ok && g.Owner == q.Level
+			found = found || ok && g.Owner == q.Level
+			call, ok := x.(*tree.Call)
+			return !ok || call.Body == nil // a body may leave its argument out
 		})
-	})
+	}
+	return found
 }
 
 // fromItem writes a node of the join tree. SQLite gives the comma and JOIN the
