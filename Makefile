@@ -14,7 +14,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check quick lint test race processors sim integration isolation apps hostile failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build install dist deployments demo check quick lint test race processors sim integration isolation apps hostile generated failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -80,8 +80,9 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOf(IndexBuilds|LargeTransactions|Archives)$$' -sim.seeds=$(or $(SEEDS),1)
 
 integration: build ## real processes, psql, pgbench and drivers
-	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v -e /regress -e /random)
+	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v -e /regress -e /random -e /generated)
 	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) scripts/with-postgres.sh go test -count=1 ./integration/isolation/random
+	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) go test -count=1 ./integration/generated
 	go test -count=1 -tags apps ./integration/apps -run 'TestApps/(node-pg-migrate|pg-boss|sequelize)'
 
 isolation: setup build ## PostgreSQL's isolation suite, with the sessions on three nodes (SPEC=nowait)
@@ -99,6 +100,9 @@ deployments: build ## as root: installs the Debian package, builds by go install
 hostile: build ## rolling restarts, then random valid statements that hurt, on three nodes (TIME=1h SEED=7)
 	go test -count=1 ./integration/cluster -run TestRollingRestart -restart.rounds=20 -restart.wait=300ms
 	go test -count=1 -timeout 0 -v ./integration/hostile -hostile.wait=2s -hostile.late=100ms -hostile.calls=50000 -hostile.time=$(or $(TIME),10m) -hostile.seed=$(or $(SEED),1)
+
+generated: setup ## generated schemas and statements here and on PostgreSQL, and sqlsmith's (TIME=1h FROM=1000)
+	TMPDIR=$$(test -w /dev/shm && echo /dev/shm || echo /tmp) go test -count=1 -timeout 0 -v ./integration/generated -time $(or $(TIME),10m) -from $(or $(FROM),1000) -smith 200 | grep -v -e '^=== ' -e '^ *--- PASS'
 
 failover: build ## the profile datacenter: no election under full load, and how long a dead leader costs (TIME=1h DEATHS=20)
 	go test -count=1 -timeout 0 -v ./integration/cluster -run 'TestFailover$$' -failover.judge -failover.time=$(or $(TIME),1h) -failover.deaths=$(or $(DEATHS),20)

@@ -16,6 +16,7 @@ for package in "$@"; do dpkg -s "$package" >/dev/null 2>&1 || missing+=("$packag
 need psql postgresql-client-15
 need pgbench postgresql-contrib
 need initdb postgresql-15
+need sqlsmith sqlsmith
 need sqlite3 sqlite3
 need gcc gcc # for the race detector
 need qemu-aarch64 qemu-user # to compare results with those of other processors

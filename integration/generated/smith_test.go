@@ -1,0 +1,33 @@
+package generated
+
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+)
+
+// askSmith has sqlsmith draw statements over the schema, from all functions and operators of the catalog. What they give is
+// not compared, since SQL leaves most of it open. None may meet an internal error here.
+func (r *run) askSmith(seed, statements int) {
+	out, err := exec.CommandContext(r.t.Context(), "sqlsmith", "--dry-run", "--exclude-catalog", fmt.Sprint("--seed=", seed), fmt.Sprint("--max-queries=", statements),
+		fmt.Sprintf("--target=host=127.0.0.1 port=%d user=postgres dbname=generated", r.oracle.Port)).Output()
+	if err != nil {
+		r.t.Fatalf("sqlsmith (make setup installs it): %v", err)
+	}
+	ours := r.connect(r.cluster.Nodes[0].Config(), "generated")
+	ours.must("SET statement_timeout = '500ms'")
+	for statement := range strings.SplitSeq(string(out), ";\n") {
+		if strings.Contains(statement, "_backend(") { // it might end its own session
+			continue
+		}
+		ours.must("BEGIN")
+		if a := ours.ask(statement); a.code() == "XX000" {
+			r.different++
+			r.t.Errorf("sqlsmith: %v\n%s", a.err, strings.Join(strings.Fields(statement), " "))
+		} else if a.code() == "0A000" {
+			r.refusals["sqlsmith: "+strings.Fields(a.err.Message)[0]+" …"]++
+		}
+		r.smithed++
+		ours.must("ROLLBACK")
+	}
+}
