@@ -141,6 +141,9 @@ func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorSt
 	if s.cursors[t.Name] != nil || s.portals[t.Name] != nil {
 		return pgerr.New(pgerr.DuplicateCursor, "cursor %q already exists", t.Name)
 	}
+	if t.Query.Into != nil {
+		return pgerr.New(pgerr.SyntaxError, "SELECT ... INTO is not allowed here").At(ast.Character(p.Plan.Text, t.Query.Into.Pos()))
+	}
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return err

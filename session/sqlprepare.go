@@ -61,6 +61,42 @@ func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt,
 	return done, err
 }
 
+// createAsExecuted runs CREATE TABLE AS EXECUTE: that statement over the prepared query, with its parameters.
+func (s *Session) createAsExecuted(ctx context.Context, p *portal, t *ast.CreateTableAsStmt, last bool, r *pgwire.Reply) (bool, error) {
+	query, err := s.executed(ctx, p, t.Query.(*ast.ExecuteStmt))
+	if err != nil {
+		return true, err
+	} else if query == nil || !isSelect(query.Plan.Raw.Stmt) {
+		return true, pgerr.New(pgerr.WrongObjectType, "prepared statement is not a SELECT")
+	}
+	cat, err := s.client.Catalog(ctx)
+	if err != nil {
+		return true, err
+	}
+	create, raw := *t, query.Plan.Raw
+	create.Query, raw.Stmt = raw.Stmt, &create
+	declared := make([]uint32, len(query.Plan.Params))
+	for i, oid := range query.Plan.Params {
+		declared[i] = uint32(oid)
+	}
+	planned, err := s.planRaw(ctx, raw, query.Plan.Text, declared, cat)
+	if err != nil {
+		return true, err
+	}
+	for _, n := range planned.Notices {
+		s.notice(n, r)
+	}
+	if t.Into.WithNoData && planned.Notices == nil { // PostgreSQL runs the query for no rows
+		planned.Tag, planned.TagCount = "SELECT", true
+	}
+	return s.run(ctx, &portal{Portal: txn.Portal{Plan: planned, Params: query.Params}, started: true}, 0, last, r)
+}
+
+func isSelect(stmt ast.Stmt) bool {
+	_, ok := stmt.(*ast.SelectStmt)
+	return ok
+}
+
 // executed binds the statement that the EXECUTE in p names. An empty one has no portal.
 func (s *Session) executed(ctx context.Context, p *portal, t *ast.ExecuteStmt) (*portal, error) {
 	st, err := s.statement(t.Name)

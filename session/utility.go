@@ -30,6 +30,10 @@ func (s *Session) sessionStatement(raw ast.RawStmt) *plan.Statement {
 			st.Columns = p.Plan.Columns
 		}
 		return st
+	case *ast.CreateTableAsStmt:
+		if _, ok := t.Query.(*ast.ExecuteStmt); ok {
+			return &plan.Statement{Kind: plan.Utility, Node: t, Tag: "CREATE TABLE AS"}
+		}
 	case *ast.ExecuteStmt:
 		if p := s.statements[t.Name]; p != nil && p.plan != nil && t.Name != "" {
 			return &plan.Statement{Kind: plan.Utility, Node: t, Tag: p.plan.Tag, TagCount: p.plan.TagCount, Columns: p.plan.Columns}
@@ -64,6 +68,8 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		return false, s.show(p, t.Name)
 	case *ast.PrepareStmt:
 		return true, s.prepareSQL(ctx, p, t, r)
+	case *ast.CreateTableAsStmt:
+		return s.createAsExecuted(ctx, p, t, last, r)
 	case *ast.ExecuteStmt:
 		return s.executeSQL(ctx, p, t, last, r)
 	case *ast.DeallocateStmt:

@@ -61,6 +61,7 @@ func registerArrays(r *registry) {
 	registerArraySearch(r)
 	registerSubscripts(r)
 	registerAssignments(r)
+	registerRowImages(r)
 	registerQuantifiers(r)
 	registerArraySets(r)
 	registerArrayText(r)

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
@@ -68,6 +69,9 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 }
 
 func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
+	if _, ok := s.Query.(*ast.MergeStmt); ok {
+		a.failf(-1, pgerr.FeatureNotSupported, "MERGE not supported in COPY")
+	}
 	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, a.names.Options)
 	a.names.Check(-1, err)
 	sel, ok := s.Query.(*ast.SelectStmt)
@@ -250,6 +254,8 @@ func (o *copyOptions) read(d *ast.DefElem) {
 				o.failf(-1, pgerr.FeatureNotSupported, "cannot use \"match\" with HEADER in COPY TO")
 			}
 			o.plan.HeaderOnly = true
+		} else if !slices.Contains([]string{"", "true", "false", "on", "off", "0", "1"}, strings.ToLower(text)) {
+			o.failf(-1, pgerr.SyntaxError, "header requires a Boolean value or \"match\"")
 		}
 		o.plan.Header = o.plan.HeaderOnly || defOn(d)
 	case "quote":
@@ -365,7 +371,9 @@ func (o *copyOptions) columns(d *ast.DefElem, _ string, allowed bool, message st
 				out[i], found = true, true
 			}
 		}
-		if !found {
+		if !found && o.plan.Relation != nil && o.plan.Relation.Column(name) != nil {
+			o.failf(-1, pgerr.InvalidColumnReference, "%s column \"%s\" not referenced by COPY", strings.ToUpper(d.Name), name)
+		} else if !found {
 			o.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", name)
 		}
 	}
@@ -392,7 +400,7 @@ func defText(d *ast.DefElem) string {
 
 // defOn is the truth of a boolean option, on where no value is written.
 func defOn(d *ast.DefElem) bool {
-	switch defText(d) {
+	switch strings.ToLower(defText(d)) {
 	case "false", "off", "0":
 		return false
 	}

@@ -72,7 +72,9 @@ func (a planner) fillsHidden(rel *catalog.Relation, event catalog.TriggerType, s
 
 // computed plans Computed.
 func (c *changing) computed(changes func(*catalog.Column) bool) {
-	if c.testsOnClient(c.Relation, c.Event, changes) {
+	// SQLite tries only the checks of columns that are set, and the row may have broken one that is NOT VALID before.
+	unproven := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check && !k.Validated }
+	if c.testsOnClient(c.Relation, c.Event, changes) || c.Event == catalog.OnUpdate && slices.ContainsFunc(c.Relation.Constraints, unproven) {
 		c.testAll(changes)
 	} else if c.onConflict && c.Event == catalog.OnInsert && c.Relation.Stored() {
 		c.testAll(changes)

@@ -38,5 +38,8 @@ CREATE TABLE sized (v varchar(5), c char(3));
 CREATE FUNCTION either() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '%', to_json(new); RETURN coalesce(new, old); END $$;
 CREATE TRIGGER either BEFORE INSERT ON sized FOR EACH ROW EXECUTE FUNCTION either();
 INSERT INTO sized VALUES ('v', 'c') RETURNING *;
+CREATE TABLE made (m) AS EXECUTE of_t(10);
+DO $$ BEGIN EXECUTE 'CREATE TEMP TABLE empty AS EXECUTE of_t(1) WITH NO DATA'; END $$;
+SELECT *, (SELECT count(*) FROM empty) FROM made ORDER BY 1;
 SET client_min_messages TO warning;
 DROP SCHEMA tr_plpgsql_checks CASCADE;

@@ -61,7 +61,7 @@ func setWithin(s *Scope, x tree.Expr) (found tree.Expr) {
 		return nil
 	}
 	tree.Walk(x, func(y tree.Expr) bool {
-		if v, ok := y.(*tree.Var); ok && v.Entry == s.Query.Sets {
+		if v, ok := y.(*tree.Var); ok && slices.Contains(s.sets, v.Entry) {
 			found = y
 		}
 		return found == nil
@@ -145,10 +145,15 @@ func (a *Analyzer) sortKey(sb ast.SortBy, x tree.Expr) tree.SortKey {
 	return k
 }
 
+// unordered tells whether a type has no order, or has a field without one.
+func (a *Analyzer) unordered(t types.OID) bool {
+	return types.Unordered(t) || types.IsComposite(t) && slices.ContainsFunc(a.names.FieldsOf(t), func(f types.RecordField) bool { return a.unordered(f.Type) })
+}
+
 // sortable raises 42883 for a type without an order.
 func (a *Analyzer) sortable(x tree.Expr, pos int) {
 	t := x.Type()
-	if types.Unordered(t) {
+	if a.unordered(t) {
 		a.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", a.names.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
 	} else if t == types.ArrayOf(types.JSONBOID) || t == types.RecordArrayOID {

@@ -13,13 +13,18 @@ import (
 // and, in order, in each other.
 func (c *selection) with(w *ast.WithClause) {
 	c.q.Recurse = w.Recursive
-	for i, def := range w.CTEs {
+	defs := w.CTEs
+	for i, def := range defs {
 		for _, other := range w.CTEs[:i] {
 			if other.Name == def.Name {
 				c.failf(def.Pos(), pgerr.DuplicateAlias, "WITH query name \"%s\" specified more than once", def.Name)
 			}
 		}
-
+	}
+	if w.Recursive {
+		defs = c.inOrderOfUse(defs)
+	}
+	for _, def := range defs {
 		x := &tree.CTE{Name: def.Name, ID: c.names.Common.NewCTEID(), Materialize: def.Materialize}
 		sel, ok := def.Query.(*ast.SelectStmt)
 		switch {
@@ -101,7 +106,9 @@ func (c *selection) cteColumns(x *tree.CTE, def *ast.CommonTableExpr, q *tree.Qu
 // first gives the columns, which the second may read.
 func (c *selection) recursiveCTE(x *tree.CTE, def *ast.CommonTableExpr, sel *ast.SelectStmt) {
 	sub := &Scope{parent: c.s}
+	c.recursive = append(c.recursive, def)
 	sub.onLeft = func(left *tree.Query) {
+		c.recursive = c.recursive[:len(c.recursive)-1]
 		for i := range left.Targets {
 			left.Targets[i].X = c.ResolveUnknown(left.Targets[i].X)
 		}

@@ -145,7 +145,9 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 			return c.cteEntry(x, rv)
 		}
 		for _, def := range c.recursive {
-			if def.Name == rv.Name {
+			if sel, _ := def.Query.(*ast.SelectStmt); def.Name == rv.Name && sel.Op == ast.Union {
+				c.failf(rv.Pos(), pgerr.InvalidRecursion, "recursive reference to query \"%s\" must not appear within its non-recursive term", def.Name)
+			} else if def.Name == rv.Name {
 				c.failf(def.Pos(), pgerr.InvalidRecursion, "recursive query \"%s\" does not have the form non-recursive-term UNION [ALL] recursive-term", def.Name)
 			}
 		}
@@ -380,7 +382,10 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	for i := range it.cols {
 		it.cols[i].name = named.Columns[i].Name
 	}
-	it.name = named.Alias
+	if it.name = named.Alias; it.whole != nil && !a.prints && r.Function != nil && len(r.Function.Calls) == 1 && tree.SetReturning(r.Function.Calls[0]) {
+		row, _ := a.fields(it.whole) // a NULL becomes a row of NULLs
+		it.whole = &tree.Row{Base: row.Base, Args: row.Args, Names: row.Names, Whole: true, Present: tree.RowIDOf(r)}
+	}
 	return it
 }
 
@@ -447,31 +452,50 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	}
 	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy && s.clause != inDistinctOn && s.clause != inInsertTarget {
 		name := aggregateForbidden(s.clause)
-		if name == "" {
+		if s.clause == inFromFunction {
+			a.failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions must appear at top level of FROM")
+		} else if name == "" {
 			name = "this context"
 		}
 		a.failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", name)
 	}
-	q := s.Query
-	if q.Sets != nil && tree.Reads(f, q.Sets) {
-		a.fail(e.Pos(), pgerr.Unsupported("nested set-returning functions are not supported"))
-	}
-	if q.Sets == nil {
-		q.Sets = a.NewEntry(s, tree.FunctionEntry)
-		q.Sets.Function = &tree.TableFunction{}
-	}
-	first := len(q.Sets.Columns)
-	for i, call := range q.Sets.Function.Calls {
-		if tree.Equal(call, f) {
-			return srfRef(q.Sets, rowType, q.SetStart[i], len(tree.FunctionColumns(f, "")), e.Pos())
+	level := 0
+	for i, r := range s.sets {
+		if tree.Reads(f, r) && !a.prints {
+			level = i + 1
 		}
 	}
-	cols := tree.FunctionColumns(f, f.Fn.Name)
-	q.Sets.Function.Calls = append(q.Sets.Function.Calls, f)
-	q.SetStart = append(q.SetStart, first)
-	q.Sets.Columns = append(q.Sets.Columns, cols...)
-	tree.NameSetColumns(q.Sets)
-	return srfRef(q.Sets, rowType, first, len(cols), e.Pos())
+	if level == len(s.sets) {
+		s.Query.Sets = a.NewEntry(s, tree.FunctionEntry)
+		s.Query.Sets.Function, s.Query.SetStart = &tree.TableFunction{}, nil
+		s.sets = append(s.sets, s.Query.Sets)
+	}
+	r, first, cols := s.sets[level], 0, tree.FunctionColumns(f, f.Fn.Name)
+	for _, call := range r.Function.Calls {
+		if tree.Equal(call, f) {
+			return srfRef(r, rowType, first, len(cols), e.Pos())
+		}
+		first += len(tree.CallColumns(call, ""))
+	}
+	if r == s.Query.Sets {
+		s.Query.SetStart = append(s.Query.SetStart, first)
+	}
+	r.Function.Calls, r.Columns = append(r.Function.Calls, f), append(r.Columns, cols...)
+	tree.NameSetColumns(r)
+	return srfRef(r, rowType, first, len(cols), e.Pos())
+}
+
+// joinInnerSets makes the set-returning functions that are arguments of others items of FROM.
+func (a *Analyzer) joinInnerSets(s *Scope) {
+	if len(s.sets) < 2 {
+		return
+	}
+	if q := s.Query; q.HasAgg || len(q.Group) > 0 || q.Having != nil || q.HasWindow || len(q.On) > 0 {
+		a.fail(-1, pgerr.Unsupported("nested set-returning functions are not supported beside grouping, windows and DISTINCT ON").WithHint(setHint))
+	}
+	for _, r := range s.sets[:len(s.sets)-1] {
+		s.Query.From = append(s.Query.From, &tree.FromEntry{Entry: r})
+	}
 }
 
 func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {

@@ -1,8 +1,11 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 
@@ -25,7 +28,9 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	}
 	if len(list) > 1 {
 		all := append([]tree.Expr{left}, list...)
-		if oid := a.commonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) {
+		if oid := a.commonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) && !slices.ContainsFunc(all, func(x tree.Expr) bool {
+			return !typeconv.CanCoerce([]types.OID{x.Type()}, []types.OID{oid}, typeconv.Implicit)
+		}) {
 			for i := range list {
 				list[i] = a.coerceCommon(list[i], oid, "IN")
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/auth/acl"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -28,6 +29,10 @@ type merging struct {
 
 // Merge analyzes MERGE, and adds its steps. It returns the target, and a query without columns over the source.
 func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
+	if r := m.names.FindRelation(s.Rel); r != nil && (r.Kind == catalog.KindView || r.Kind == catalog.KindMatview) {
+		m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot execute MERGE on relation \"%s\"", r.Name).
+			WithDetail("This operation is not supported for %s.", map[bool]string{true: "views", false: "materialized views"}[r.Kind == catalog.KindView]))
+	}
 	rel := m.names.TargetRelation(s.Rel, "merge into")
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)

@@ -73,6 +73,9 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 	if !op.Implemented() {
 		a.fail(pos, pgerr.Unsupported("operator %s is not supported", a.operatorText(op)))
 	}
+	if op.Left == types.RecordOID && op.Name[0] == '*' {
+		a.needsFormat6(pos, "operator "+op.Name)
+	}
 	result := op.Result
 	if typeconv.IsPolymorphic(result) {
 		in := make([]types.OID, len(args))

@@ -1,33 +1,80 @@
 package analyze
 
 import (
+	"slices"
+
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
-// checkRecursiveRefs raises 42P19 unless the recursive term reads the query once,
-// in its own FROM clause and not within an outer join.
+// inOrderOfUse returns the queries of WITH RECURSIVE so that each comes after those that it reads.
+func (a *Analyzer) inOrderOfUse(defs []*ast.CommonTableExpr) (sorted []*ast.CommonTableExpr) {
+	if len(defs) == 1 {
+		return defs
+	}
+	reads := map[*ast.CommonTableExpr][]*ast.RangeVar{}
+	for _, def := range defs {
+		reads[def] = deparse.QueryRelations(def.Query)
+	}
+	for rest := slices.Clone(defs); len(rest) > 0; {
+		at := slices.IndexFunc(rest, func(def *ast.CommonTableExpr) bool {
+			return !slices.ContainsFunc(rest, func(other *ast.CommonTableExpr) bool {
+				return other.Name != def.Name && namesQuery(reads[def], other.Name)
+			})
+		})
+		if at < 0 {
+			a.failf(rest[0].Pos(), pgerr.FeatureNotSupported, "mutual recursion between WITH items is not implemented")
+		}
+		sorted = append(sorted, rest[at])
+		rest = slices.Delete(rest, at, at+1)
+	}
+	return sorted
+}
+
+func namesQuery(relations []*ast.RangeVar, name string) bool {
+	return slices.ContainsFunc(relations, func(rv *ast.RangeVar) bool { return rv.Schema == "" && rv.Name == name })
+}
+
+// checkRecursiveRefs raises 42P19 unless the recursive term reads the query once, and in a place where more rows of
+// it cannot make fewer. (checkWellFormedRecursion)
 func (a *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
 	term := x.Query.Right
-	message := ""
-	switch {
-	case x.Refs > 1:
-		message = "must not appear more than once"
-	case term.Op != ast.SetOpNone || len(term.CTEs) > 0:
-		a.fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported"))
-	case x.Ref.Owner != term.Level:
-		message = "must not appear within a subquery"
-	case term.HasAgg:
-		a.failf(-1, pgerr.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
-	}
-	for _, item := range term.From {
-		if tree.OuterJoined(item, func(r *tree.Entry) bool { return r.CTE == x }, false) {
-			message = "must not appear within an outer join"
+	reads := func(q *tree.Query) (found bool) {
+		if q != nil {
+			tree.EachQuery(q, func(q *tree.Query) {
+				found = found || slices.ContainsFunc(tree.Leaves(q.From...), func(r *tree.Entry) bool { return r.CTE == x })
+			})
 		}
+		return found
 	}
-	if message != "" {
-		a.failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" %s", def.Name, message)
+	refuse := func(where string) {
+		a.failf(-1, pgerr.InvalidRecursion, "recursive reference to query \"%s\" must not appear %s", def.Name, where)
+	}
+	if slices.ContainsFunc(tree.SubLinks(term), func(link *tree.SubLink) bool { return reads(link.Query) }) {
+		refuse("within a subquery")
+	}
+	tree.Parts(term, func(q *tree.Query) {
+		switch has := func(r *tree.Entry) bool { return r.CTE == x || reads(r.Query) }; {
+		case slices.ContainsFunc(q.From, func(item tree.FromItem) bool { return tree.OuterJoined(item, has, false) }):
+			refuse("within an outer join")
+		case q.Op == ast.Intersect && q.All && reads(q):
+			refuse("within INTERSECT")
+		case q.Op == ast.Except && (reads(q.Right) || q.All && reads(q.Left)):
+			refuse("within EXCEPT")
+		case q.HasAgg && slices.ContainsFunc(tree.Leaves(q.From...), func(r *tree.Entry) bool { return r.CTE == x }) && x.Refs == 1:
+			a.failf(-1, pgerr.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
+		}
+	})
+	if x.Refs > 1 {
+		refuse("more than once")
+	}
+	x.ByGenerations = x.Ref.Owner != term.Level || len(term.CTEs) > 0 || term.Grouping || term.HasWindow || term.Distinct || len(term.On) > 0 ||
+		len(term.Order) > 0 || term.Limit != nil || term.Offset != nil
+	if x.ByGenerations && len(x.Columns) > builtin.RowSetColumnsMax-3 { // SEARCH and CYCLE may add three
+		a.fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported with so many columns"))
 	}
 }
 

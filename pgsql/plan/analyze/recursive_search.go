@@ -31,6 +31,11 @@ func (q traversal) traverse(def *ast.CommonTableExpr) {
 	if q.cte.Query.Left.Op != ast.SetOpNone {
 		q.failf(-1, pgerr.FeatureNotSupported, "with a SEARCH or CYCLE clause, the left side of the UNION must be a SELECT")
 	}
+	if term := q.cte.Query.Right; term.Op != ast.SetOpNone {
+		q.failf(-1, pgerr.SyntaxError, "with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT")
+	} else if q.cte.Ref.Owner != term.Level {
+		q.failf(-1, pgerr.FeatureNotSupported, "with a SEARCH or CYCLE clause, the recursive reference to WITH query \"%s\" must be at the top level of its right-hand SELECT", def.Name)
+	}
 	q.cte.Traversed, q.cte.Query.Left = true, q.around(q.cte.Query.Left)
 	if def.Search != nil {
 		q.search(def.Search)

@@ -68,6 +68,7 @@ type Scope struct {
 	upserts     bool                 // RETURNING of INSERT … ON CONFLICT DO UPDATE
 	asksSet     bool                 // there is a GROUPING (…)
 	links       map[string]tree.Expr // its sub-queries by their texts; nil unless it has GROUP BY or DISTINCT
+	sets        []*tree.Entry        // the set-returning functions of the select list; those of each have arguments from the one before
 	hasSets     bool                 // GROUP BY has grouping sets
 	grouped     []int                // for each expression of GROUP BY, the target that it was named by
 	lends       bool                 // an aggregate of this query, or a GROUPING (…), stands in a sub-query
@@ -384,6 +385,8 @@ func (a *Analyzer) checkSystemColumn(in Clause, name string, pos int) {
 	case in == InPartitionKey:
 		a.failf(-1, pgerr.InvalidObjectDefinition, "partition key expressions cannot contain system column references")
 	case name == "tableoid":
+	case in == inMergeWhen:
+		a.failf(pos, pgerr.InvalidColumnReference, "cannot use system column \"%s\" in MERGE WHEN condition", name)
 	case in == InCheck:
 		a.failf(pos, pgerr.InvalidColumnReference, "system column \"%s\" reference in check constraint is invalid", name)
 	case in == InGenerated:

@@ -86,10 +86,16 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 			continue
 		}
 		if _, ok := x.(*tree.Default); ok {
-			if c.Generated != 0 {
+			if written.view != nil {
+				m.checkUpdatable(c)
+			} else if c.Generated != 0 {
 				continue
 			}
-			out = append(out, tree.Assignment{Column: c, X: m.DefaultOf(c)})
+			of := c
+			if written.view != nil { // the default of its table is for INSERT only
+				of = written.view.Column(t.Name)
+			}
+			out = append(out, tree.Assignment{Column: c, X: m.Assign(m.DefaultOf(of), c, -1)})
 			continue
 		}
 		m.checkUpdatable(c)

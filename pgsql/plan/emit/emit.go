@@ -23,12 +23,14 @@ type emitter struct {
 	constants int // among operands (another)
 	joins     int // || between texts
 	verb      int // Op.Verb
+	nested    int // how many joins in parentheses are being written
 
 	calls     int // of functions whose bodies are being written, one within the other
 	callStart int // where the outermost of them begins in the text
 
-	body    *frame   // of the function whose body is written, nil outside
-	hoisted *hoisted // nil where no query around is written as two
+	body      *frame      // of the function whose body is written, nil outside
+	recursing []*tree.CTE // whose recursive terms are being written, by generations
+	hoisted   *hoisted    // nil where no query around is written as two
 
 	where     tree.Expr     // WHERE of the query whose FROM is written
 	scanned   []*tree.Entry // the tables of that query, so far

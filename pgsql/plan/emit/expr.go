@@ -524,7 +524,7 @@ func (e *emitter) row(x *tree.Row) {
 // nullable tells whether an outer join may have found no row for a whole-row
 // reference.
 func (e *emitter) nullable(x *tree.Row) bool {
-	for _, f := range x.Args {
+	for _, f := range append([]tree.Expr{x.Present}, x.Args...) {
 		if v, ok := f.(*tree.Var); ok {
 			return v.Entry.Owner != nil && v.Entry.Owner.Query != nil && tree.OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
 		}

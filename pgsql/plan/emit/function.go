@@ -12,7 +12,19 @@ import (
 // table-valued function; others are put together in a sub-query, by row number.
 func (e *emitter) function(r *tree.Entry) {
 	defer e.anchored(anchorOfCalls(r.Function.Calls))()
-	if f, ok := tree.SoleSetCall(r); ok {
+	if f, ok := tree.SoleSetCall(r); ok && e.nested > 0 && f.Fn.Called() && !tree.ContainsVar(f) {
+		// The table of such functions has very many columns, and a join in parentheses takes all that its tables have.
+		e.s("(SELECT rowid AS rowid")
+		for _, name := range f.Fn.Columns {
+			e.s(", ")
+			e.name(name)
+		}
+		e.s(" FROM ")
+		e.callRows(f)
+		e.s(") AS ")
+		e.alias(r)
+		return
+	} else if ok {
 		e.expand(f.Fn.SQL, f.Args, f.OID, f.Variadic, false)
 		e.s(" AS ")
 		e.alias(r)

@@ -106,8 +106,11 @@ func (e *emitter) with(q *tree.Query) {
 		case c.Materialize == ast.MaterializeNever:
 			e.s("NOT MATERIALIZED ")
 		}
-		e.s("(")
-		e.query(c.Query, inner)
+		if e.s("("); c.Recursive && c.ByGenerations {
+			e.generations(c)
+		} else {
+			e.query(c.Query, inner)
+		}
 		e.s(")")
 	}
 	if !first {
@@ -248,6 +251,8 @@ func (e *emitter) fromItem(item tree.FromItem, parens bool) {
 	case *tree.Join:
 		if parens {
 			e.s("(")
+			e.nested++
+			defer func() { e.nested-- }()
 		}
 		e.fromItem(f.Left, false)
 		switch f.Kind {
@@ -334,6 +339,10 @@ func (e *emitter) leaf(r *tree.Entry) {
 		}
 		e.kept(r)
 	case tree.CTEEntry:
+		if slices.Contains(e.recursing, r.CTE) {
+			e.s("row_set(", generationsOf(r.CTE), ".newest)")
+			break
+		}
 		e.s("w")
 		e.int(r.CTE.ID)
 	case tree.SubqueryEntry:

@@ -490,16 +490,17 @@ type Change struct {
 
 // CTE is a common table expression.
 type CTE struct {
-	Name        string
-	ID          int
-	Query       *Query
-	Columns     []Column
-	Recursive   bool
-	Working     bool // its recursive term is being analyzed
-	Refs        int
-	Ref         *Entry // the last reference: at first that of the recursive term
-	Traversed   bool   // it has the columns of SEARCH or CYCLE
-	Materialize ast.CTEMaterialize
+	Name          string
+	ID            int
+	Query         *Query
+	Columns       []Column
+	Recursive     bool
+	Working       bool // its recursive term is being analyzed
+	Refs          int
+	Ref           *Entry // the last reference: at first that of the recursive term
+	ByGenerations bool   // its recursive term takes all rows of the step before at once, which SQLite does not
+	Traversed     bool   // it has the columns of SEARCH or CYCLE
+	Materialize   ast.CTEMaterialize
 }
 
 // EntryKind is the kind of a range table entry.

@@ -1,0 +1,19 @@
+CREATE SCHEMA tr_recursive_forms;
+SET search_path TO tr_recursive_forms;
+CREATE TABLE edge (a int, b int, w numeric);
+INSERT INTO edge VALUES (1, 2, 1.0), (1, 3, 5), (2, 3, 1.00), (3, 1, 1), (3, 4, 2);
+WITH RECURSIVE r(n, depth, place) AS (SELECT 1, 0, 1::bigint UNION ALL SELECT b, depth + 1, row_number() OVER (ORDER BY b) FROM r JOIN edge ON a = n WHERE depth < 3)
+SELECT * FROM r ORDER BY 2, 3;
+WITH RECURSIVE r(n) AS (SELECT 1 UNION SELECT * FROM (SELECT b FROM r, edge WHERE a = n) s) SELECT * FROM r ORDER BY 1;
+WITH RECURSIVE r(n) AS (SELECT 1.0 UNION SELECT DISTINCT n * 1.0 FROM r) SELECT * FROM r;
+WITH RECURSIVE r(n, cost) AS (SELECT 1, 0::numeric UNION ALL (SELECT b, cost + w FROM r JOIN edge ON a = n ORDER BY w LIMIT 1)) SELECT * FROM r LIMIT 5;
+WITH RECURSIVE r(s) AS (VALUES ('a'), ('b') UNION ALL (WITH z AS (TABLE r) SELECT x.s || y.s FROM z x, z y WHERE length(x.s) < 2)) SELECT * FROM r ORDER BY 1;
+WITH RECURSIVE r(n) AS (SELECT 1 UNION (SELECT n + 1 FROM r WHERE n < 4 EXCEPT SELECT 4)) SELECT * FROM r ORDER BY 1;
+WITH RECURSIVE x(n) AS (TABLE y UNION ALL SELECT n + 1 FROM x WHERE n < 3), y(n) AS (VALUES (1)) TABLE x;
+\set VERBOSITY sqlstate
+WITH RECURSIVE x(n) AS (SELECT 1 UNION TABLE y), y(n) AS (SELECT 1 UNION TABLE x) TABLE x;
+WITH RECURSIVE x(n) AS (TABLE x UNION SELECT 1) TABLE x;
+WITH RECURSIVE x(n) AS (SELECT 1 UNION SELECT (TABLE x)) TABLE x;
+WITH RECURSIVE x(n) AS (SELECT 1 UNION (SELECT 2 EXCEPT TABLE x)) TABLE x;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_recursive_forms CASCADE;
