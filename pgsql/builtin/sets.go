@@ -58,7 +58,12 @@ func (r *rowIterator) Next() (bool, error) {
 }
 
 // Column implements sqlite.RowIterator.
-func (r *rowIterator) Column(i int) types.Value { return r.row[i] }
+func (r *rowIterator) Column(i int) types.Value {
+	if i >= len(r.row) { // for an automatic index SQLite asks for all columns from the 64th on, if it needs one of them
+		return types.Value{}
+	}
+	return r.row[i]
+}
 
 // Close implements sqlite.RowIterator.
 func (r *rowIterator) Close() { r.rows, r.row = nil, nil }
