@@ -35,6 +35,7 @@ func has(t *testing.T, text string, parts ...string) {
 // runThree has three nodes of a program work, outside of the checkout.
 func runThree(t *testing.T, program, commit string) {
 	t.Chdir(t.TempDir())
+	t.Setenv("POLYREME_BINARY", program)
 	has(t, must(t, nil, program, "version"), node.Version, commit)
 	c := harness.StartSecureProgram(t, program, 3)
 	c.Nodes[1].MustQuery("CREATE TABLE t AS SELECT 170 AS oars")
