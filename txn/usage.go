@@ -38,13 +38,13 @@ func (t *Transaction) countRows() {
 		if st.Form != script.Rows {
 			continue
 		}
-		for name, w := range st.Weights() { // in any order: they are summed
+		st.Weigh(func(name string, w script.Weight) {
 			if table, ok := sqlfsm.TableOID(name); ok {
 				t.usage.Count(table, cumulative.Inserted, w.Inserted)
 				t.usage.Count(table, cumulative.Updated, w.Updated)
 				t.usage.Count(table, cumulative.Deleted, w.Deleted)
 			}
-		}
+		})
 	}
 }
 

@@ -57,12 +57,14 @@ type Counts [counters]int64
 
 // add sums up, but keeps the greater one of what is a moment or a mark.
 func (c *Counts) add(more *Counts) {
-	for i, n := range more {
-		if Counter(i) >= LastVacuum && Counter(i) <= ChangedAtAnalyze {
-			c[i] = max(c[i], n)
-		} else {
-			c[i] += n
-		}
+	for i := range LastVacuum {
+		c[i] += more[i]
+	}
+	for i := LastVacuum; i < Calls; i++ {
+		c[i] = max(c[i], more[i])
+	}
+	for i := Calls; i < counters; i++ {
+		c[i] += more[i]
 	}
 }
 

@@ -44,7 +44,7 @@ func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spille
 		if err := spool.Append(record); err != nil {
 			return s, err
 		}
-		more.weights.add(op)
+		more.weights.add(weigh(op))
 	}
 	more.spans[0].to = spool.Size()
 	return s.then(more), nil
@@ -65,7 +65,9 @@ func (s Spilled) then(next Spilled) Spilled {
 			s.spans = append(s.spans, more)
 		}
 	}
-	s.weights.join(next.weights)
+	for table, w := range next.weights { // in any order: they are summed
+		s.weights.add(table, w)
+	}
 	return s
 }
 

@@ -15,42 +15,47 @@ func (w Weight) Rows() int64 { return w.Inserted + w.Updated + w.Deleted }
 // Weights are by the physical names of tables.
 type Weights map[string]Weight
 
-func (w Weights) add(op *raftlog.Operation) {
-	one, rows := Weight{Operations: 1, Bytes: int64(op.SizeMax())}, int64(op.Sets)
+// weigh returns the table of an operation, "" for none, and what it does there.
+func weigh(op *raftlog.Operation) (table string, w Weight) {
+	w, rows := Weight{Operations: 1, Bytes: int64(op.SizeMax())}, int64(op.Sets)
 	switch {
 	case op.Builds != "":
-		w.join(Weights{op.Builds: {Builds: true}})
-		return
-	case op.Table == "":
-		return
+		return op.Builds, Weight{Builds: true}
 	case op.Verb == 0 && op.Moves: // a row whose key changes is deleted and inserted
 	case op.Verb == 0:
-		one.Deleted = rows
+		w.Deleted = rows
 	case op.Inserts && !op.Moves:
-		one.Inserted = rows
+		w.Inserted = rows
 	default:
-		one.Updated = rows
+		w.Updated = rows
 	}
-	w.join(Weights{op.Table: one})
+	return op.Table, w
 }
 
-func (w Weights) join(more Weights) {
-	for table, b := range more { // in any order: they are summed
-		a := w[table]
+func (w Weights) add(table string, b Weight) {
+	if a := w[table]; table != "" {
 		w[table] = Weight{a.Inserted + b.Inserted, a.Updated + b.Updated, a.Deleted + b.Deleted, a.Operations + b.Operations, a.Bytes + b.Bytes, a.Builds || b.Builds}
 	}
 }
 
-// Weights are those of what the step has done, also to tables that are replaced.
-func (st *Step) Weights() Weights {
+// Weigh gives add all that the step has done, also to tables that are replaced: in parts, and in no order.
+func (st *Step) Weigh(add func(table string, w Weight)) {
+	known, operations := st.Spilled.weights, st.Operations
 	if st.weights != nil {
-		return st.weights
+		known, operations = st.weights, nil
 	}
+	for table, w := range known { // in any order: they are summed
+		add(table, w)
+	}
+	for i := range operations {
+		add(weigh(&operations[i]))
+	}
+}
+
+// Weights are the sums of these.
+func (st *Step) Weights() Weights {
 	all := Weights{}
-	all.join(st.Spilled.weights)
-	for i := range st.Operations {
-		all.add(&st.Operations[i])
-	}
+	st.Weigh(all.add)
 	return all
 }
 
@@ -58,7 +63,7 @@ func (st *Step) Weights() Weights {
 func (t *Script) Weights() Weights {
 	all := Weights{}
 	for _, st := range t.Steps {
-		all.join(st.Weights())
+		st.Weigh(all.add)
 	}
 	return all
 }
