@@ -163,7 +163,7 @@ func (g *generator) definition() []*fragment {
 		return []*fragment{sql("ALTER TABLE ~ ALTER ~ TYPE ~ USING ~", table, text(c.name), g.word(k.lines["column"]...), g.expression(own, k, 1))}
 	case n < 91 && len(r.columns) > 6:
 		return []*fragment{sql("ALTER TABLE ~ DROP ~~", table, text(c.name), g.word("", " CASCADE"))}
-	case n < 94:
+	case n < 94 && c.name != "parent":
 		return []*fragment{sql("ALTER TABLE ~ RENAME ~ TO ~", table, text(c.name), text(g.name("a")))}
 	}
 	return []*fragment{sql("ALTER TABLE ~ ALTER ~ ~", table, text(c.name), pick(g, text("DROP DEFAULT"), text("SET NOT NULL"), sql("SET DEFAULT ~", g.untyped(c.kind))))}
@@ -231,9 +231,12 @@ func (g *generator) trigger(r *relation) []*fragment {
 	row.columns = slices.DeleteFunc(row.columns, func(c column) bool {
 		return slices.ContainsFunc(r.columns, func(a attribute) bool { return a.generated && "new."+a.name == c.sql.text })
 	})
-	c := g.data(r)
+	c, first := g.data(r), ""
+	if slices.Contains(r.names(), "parent") { // PostgreSQL lets a trigger undo ON DELETE SET NULL, and keeps the broken key
+		first = "IF new.parent IS NULL AND old.parent IS NOT NULL THEN RETURN new; END IF; "
+	}
 	return []*fragment{
-		sql("CREATE FUNCTION "+name+"() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF new.id = ~ THEN RETURN NULL; END IF; new."+c.name+" := ~; RETURN new; END $$",
+		sql("CREATE FUNCTION "+name+"() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "+first+"IF new.id = ~ THEN RETURN NULL; END IF; new."+c.name+" := ~; RETURN new; END $$",
 			g.number(smallRows), g.expression(row, c.kind, 2)),
 		sql("CREATE TRIGGER "+name+" BEFORE INSERT OR UPDATE ON "+r.name+" FOR EACH ROW~ EXECUTE FUNCTION "+name+"()",
 			g.maybe(40, func() *fragment { return sql("WHEN (~)", g.condition(row, 1)) })),

@@ -168,12 +168,11 @@ func extend(array *types.Array, low, high int64) error {
 // arraySetSlice assigns to a slice of a one-dimensional array, or to a slice
 // within an array of more dimensions.
 func arraySetSlice(e *Env, a []types.Value) (types.Value, error) {
-	if a[1].IsNull() {
-		return a[0], nil
-	}
 	array, err := decodeOrEmpty(a[0])
 	if err != nil {
 		return types.Value{}, err
+	} else if a[1].IsNull() {
+		return e.array(&array)
 	}
 	source, err := types.DecodeArray(a[1].Bytes)
 	if err != nil {

@@ -18,6 +18,12 @@ import (
 // exists writes EXISTS; condition tells that NULL is as good as false.
 func (e *emitter) exists(x *tree.SubLink, condition bool) {
 	in := membership(x)
+	if x.Query.Offset != nil { // SQLite drops DISTINCT from the query of EXISTS, although OFFSET counts its rows
+		e.s("EXISTS (SELECT 1 FROM (")
+		e.query(x.Query, inner)
+		e.s("))")
+		return
+	}
 	if in == nil {
 		e.s("EXISTS (")
 		e.query(x.Query, inner)

@@ -43,6 +43,9 @@ func (e *emitter) anchorWithout(q *tree.Query) tree.Expr {
 	case e.anchor != nil && tree.QueryContains(q, isGiven):
 		return e.anchor
 	}
+	if q.Values != nil { // its targets are no columns that SQLite has
+		return anchorOfCalls(slices.Concat(q.Values...))
+	}
 	var all []tree.Expr
 	tree.WalkQuery(q, func(x tree.Expr) bool {
 		all = append(all, x)
