@@ -37,5 +37,8 @@ SELECT * FROM (VALUES (greatest(random(), 2)), (1)) v ORDER BY 1;
 SELECT EXISTS (SELECT DISTINCT 1 FROM t OFFSET 1);
 CREATE TABLE lists AS SELECT NULL::int[] AS l;
 UPDATE lists SET l[1:1] = l RETURNING l;
+CREATE TABLE positive (l int[] CHECK (0 < ALL (l)));
+INSERT INTO positive VALUES ('{1,2}');
+INSERT INTO positive VALUES ('{1,0}');
 SET client_min_messages TO warning;
 DROP SCHEMA tr_generated_queries CASCADE;

@@ -59,7 +59,10 @@ func OnClient(a *analyze.Analyzer, r *catalog.Relation, text string) (on bool) {
 		var x tree.Expr
 		a.Settling(func() { x = a.CatalogExpr(a.RelationScope(r), text) })
 		on = needsSession(a.Names().Catalog, x) || tree.EffectsOf(x).Has(effect.AsksSettings) || tree.Contains(x, func(y tree.Expr) bool {
-			cast, ok := y.(*tree.Checked) // it is written as a sub-query
+			if o, ok := y.(*tree.ArrayOp); ok && o.Array != nil && !o.IsIn() { // it is written as a sub-query
+				return true
+			}
+			cast, ok := y.(*tree.Checked) // and so is this
 			return ok && len(cast.Tests) > 0
 		})
 	})

@@ -47,7 +47,7 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 		case *tree.WindowCall:
 			windows = windows || within
 		case *tree.ArrayOp: // its array is in FROM, where no aggregate of another query may be
-			aggregates = aggregates || !isIn(x) && tree.Contains(x.Array, tree.IsAggregate)
+			aggregates = aggregates || !x.IsIn() && tree.Contains(x.Array, tree.IsAggregate)
 		}
 		within = within || encloses(x)
 		for i := 0; x.Operand(i) != nil; i++ {

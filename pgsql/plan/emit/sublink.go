@@ -14,7 +14,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.inList(x)
 		return
 	}
-	native := isIn(x)
+	native := x.IsIn()
 	if native && (e.single() || tree.Contains(x.Array, tree.IsAggregate)) { // SQLite has no aggregate in FROM that is another query's
 		if x.All {
 			e.s("NOT ")
@@ -45,11 +45,6 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.unnest(x.Array)
 	})
 	e.s(" END")
-}
-
-// isIn tells whether x is SQLite's IN or NOT IN.
-func isIn(x *tree.ArrayOp) bool {
-	return !x.All && tree.NativeOp(x.Op, "=") || x.All && tree.NativeOp(x.Op, "<>")
 }
 
 // inArray writes x [NOT] IN over the elements of an array.
@@ -87,7 +82,7 @@ func (e *emitter) quantify(all bool, test, rows func()) {
 }
 
 func (e *emitter) inList(x *tree.ArrayOp) {
-	if isIn(x) {
+	if x.IsIn() {
 		e.s("(")
 		e.comparedBy(x.Op, x.Left)
 		if x.All {

@@ -176,7 +176,7 @@ func encloses(x tree.Expr) bool {
 	case *tree.Choice:
 		return x.Kind != tree.Coalesce
 	case *tree.ArrayOp:
-		return x.Array != nil || !isIn(x)
+		return x.Array != nil || !x.IsIn()
 	case *tree.Call:
 		repeats := func(uses int) bool { return uses > 1 }
 		return x.Body != nil && (x.Strict || slices.ContainsFunc(x.Uses(), repeats) || tree.Contains(x.Body, mayEnclose))

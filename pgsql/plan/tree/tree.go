@@ -113,6 +113,9 @@ type ArrayOp struct {
 	All   bool
 }
 
+// IsIn tells whether it is SQLite's IN or NOT IN.
+func (x *ArrayOp) IsIn() bool { return !x.All && NativeOp(x.Op, "=") || x.All && NativeOp(x.Op, "<>") }
+
 // Bool is AND, OR (any number of arguments) or NOT (one).
 type Bool struct {
 	Base
