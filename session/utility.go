@@ -98,6 +98,10 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		}
 		r.CommandComplete("CREATE SCHEMA")
 		return true, nil
+	case *ast.CreateTableAsStmt:
+		return s.createAsExecuted(ctx, p, t, last, r)
+	case *ast.CreateStmt, *ast.AlterTableStmt:
+		return s.withComputedBounds(ctx, p, last, r)
 	case *ast.ReindexStmt:
 		return true, s.reindex(ctx, p, t, r)
 	case *ast.ClusterStmt:

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -109,7 +110,7 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	err = operations(func(op *raftlog.Operation) error {
+	err = t.underRole(st, operations)(func(op *raftlog.Operation) error {
 		got, err := t.space.Run(op)
 		if err != nil {
 			return t.workspaceFailed(ctx, err)
@@ -222,4 +223,21 @@ func (t *Transaction) stateCatalog() (cat *catalog.Catalog, err error) {
 		s.catalog, err = t.node.Catalogs.At(s.Conn, s.Schema)
 	}
 	return s.catalog, err
+}
+
+// underRole has operations of a step run without foreign keys where session_replication_role says so.
+func (t *Transaction) underRole(st *script.Step, operations source) source {
+	if !st.KeysOff() {
+		return operations
+	}
+	return func(do func(*raftlog.Operation) error) error {
+		if err := do(&raftlog.Operation{Kind: raftlog.OpUncheck}); err != nil {
+			return err
+		}
+		err := operations(do)
+		if t.space == nil {
+			return err
+		}
+		return cmp.Or(err, do(&raftlog.Operation{Kind: raftlog.OpCheck}))
+	}
 }

@@ -108,5 +108,8 @@ type Operator struct {
 	Collating // of one that Under has made
 }
 
+// Declared tells whether a schema declares the operator.
+func (o *Operator) Declared() bool { return o.OID >= firstDeclared && o.Extension == "" }
+
 // Implemented tells whether the operator can be emitted.
 func (o *Operator) Implemented() bool { return o.SQL != "" }

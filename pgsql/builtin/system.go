@@ -43,6 +43,18 @@ func registerSystem(r *registry) {
 		}
 		return e.definition("view", uint32(oid), 0, len(a) > 1 && a[1].Bool()), nil
 	}
+	r.scalar("pg_get_statisticsobjdef_expressions", func(e *Env, a []types.Value) (types.Value, error) {
+		var texts []types.Value
+		for {
+			text := e.definition("statisticsobj_expression", uint32(a[0].Int64()), len(texts)+1, false)
+			if list := types.NewArray(texts); text.IsNull() && texts != nil {
+				return list.Value(), nil
+			} else if text.IsNull() {
+				return text, nil
+			}
+			texts = append(texts, text)
+		}
+	})
 	r.scalar("pg_get_viewdef_name", viewByName)
 	r.scalar("pg_get_viewdef_name_ext", viewByName)
 	r.scalar("pg_get_indexdef", func(e *Env, a []types.Value) (types.Value, error) {

@@ -105,7 +105,7 @@ func implementations() *registry {
 		registerText,
 		registerLike, registerLocales,
 		registerStatistics,
-		registerCollectors,
+		registerCollectors, registerFold, registerStates,
 		registerStrings,
 		registerBinary,
 		registerRegexps,

@@ -72,6 +72,7 @@ type Catalog struct {
 	named      map[uint32]*Entry
 	comments   *versioned[uint32, []comment] // by the OID of what they are on
 	grants     *versioned[uint32, []grant]   // the same
+	entities
 	*Shared
 	authority
 
@@ -143,6 +144,12 @@ type Relation struct {
 	Triggers    []*Trigger // by name
 	HasTriggers bool       // relhastriggers: it has or had some, or a foreign key at either end
 	RowSecurity RowSecurity
+	Tunings     Tunings
+	// ReplicaIdentity is relreplident, 0 for the default. It is kept for dumps.
+	ReplicaIdentity byte
+	// KeysDisabled tells that DISABLE TRIGGER ALL keeps writes to the table from checking foreign keys, at either end, and
+	// from their actions.
+	KeysDisabled bool
 	Lineage
 }
 
@@ -242,6 +249,8 @@ type Index struct {
 	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
 	Clustered        bool        // CLUSTER has named it last; that does not order any rows
 	Options          []string
+	Identifies       bool    // REPLICA IDENTITY names it
+	Tunings          Tunings // of its expressions
 }
 
 // Sequence is a row of pg_sequence; its state lives in polyreme_sequence.

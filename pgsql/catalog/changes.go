@@ -17,6 +17,7 @@ type changes struct {
 	functions  map[uint32]*Function
 	extensions map[uint32]*Extension
 	named      map[uint32]*Entry
+	entities   map[uint32]*Entity
 	comments   map[uint32][]comment // all those on what has the OID
 	grants     map[uint32][]grant   // the same
 	shared     *Shared              // nil where it stays
@@ -26,7 +27,7 @@ type changes struct {
 func newChanges() changes {
 	return changes{
 		schemas: map[uint32]*Schema{}, relations: map[uint32]*Relation{}, types: map[types.OID]*Type{}, functions: map[uint32]*Function{},
-		extensions: map[uint32]*Extension{}, named: map[uint32]*Entry{}, comments: map[uint32][]comment{}, grants: map[uint32][]grant{},
+		extensions: map[uint32]*Extension{}, entities: map[uint32]*Entity{}, named: map[uint32]*Entry{}, comments: map[uint32][]comment{}, grants: map[uint32][]grant{},
 	}
 }
 
@@ -56,7 +57,7 @@ func setComment(comments []comment, c comment) []comment {
 // touch.
 func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 	next := &Catalog{
-		Version: version, NextOID: nextOID,
+		Version: version, NextOID: nextOID, entities: c.entities.with(by.entities),
 		schemas: c.schemas, schemaNames: c.schemaNames, Shared: c.Shared, authority: c.authority, grants: c.grants.next(), extensions: c.extensions,
 		relations: c.relations.next(), types: c.types.next(), comments: c.comments.next(),
 		relationNames: c.relationNames.next(), typeNames: c.typeNames.next(),

@@ -42,6 +42,9 @@ func (c *Catalog) VersionOf(oid uint32) uint64 {
 	if x := c.extensions[oid]; x != nil {
 		return x.Version
 	}
+	if x := c.Entity(oid); x != nil {
+		return x.Version
+	}
 	return 0
 }
 

@@ -167,6 +167,7 @@ func indexRelation(r *Relation, i *Index) *Relation {
 		Owner:       r.Owner,
 		Index:       i,
 		Options:     i.Options,
+		Tunings:     i.Tunings,
 		Version:     r.Version,
 		System:      r.System,
 		Lineage:     Lineage{Key: r.Key, HasSubclass: r.Key != nil && r.HasSubclass},

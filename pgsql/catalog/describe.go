@@ -29,6 +29,9 @@ func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) 
 	if catalog == nil || catalog.Schema != PgCatalogOID {
 		return "", false
 	}
+	if x := c.Entity(oid); x != nil && x.Class == class {
+		return f.printer(f.path()).Describe(x), true
+	}
 	switch catalog.Name {
 	case "pg_class", "pg_policy":
 		return f.describeRelation(c.RelationByOID(oid), sub)

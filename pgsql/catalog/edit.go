@@ -293,6 +293,7 @@ func (e *Edit) SetDefault(column *Column, expr string) {
 // indexes on it are the caller's to drop first.
 func (e *Edit) DropColumn(r *Relation, num int16) {
 	old := r.Columns[num-1]
+	r.Tunings = r.Tunings.With(num, Tuning{})
 	e.SetComment(PgClassOID, r.OID, int32(num), "")
 	r.Columns[num-1] = &Column{
 		Num:     num,
@@ -330,6 +331,7 @@ func (e *Edit) DropIndex(r *Relation, oid uint32) {
 // foreign keys only where such a mark is.
 func (e *Edit) NewConstraint(r *Relation, k *Constraint) *Constraint {
 	k.OID = e.NewOID()
+	r.HasTriggers = r.HasTriggers || k.Deferrable // PostgreSQL checks it by one
 	if k.Kind == ForeignKey {
 		r.HasTriggers = true
 		if referenced := e.Relation(k.RefRelation); referenced != nil {
@@ -365,6 +367,9 @@ func (e *Edit) DropRelation(oid uint32) {
 	}
 	for _, t := range r.Triggers {
 		e.dropComments(PgTriggerOID, t.OID)
+	}
+	for _, x := range e.base.StatisticsOf(oid) {
+		e.DropEntity(x)
 	}
 	e.dropComments(PgTypeOID, r.RowType)
 	e.dropComments(PgPolicyOID, oid)
@@ -433,6 +438,11 @@ func (e *Edit) Catalog() *Catalog {
 	for _, o := range e.named { // in any order: all get the same
 		if o != nil {
 			o.Version = e.Version()
+		}
+	}
+	for _, x := range e.entities { // in any order: all get the same
+		if x != nil {
+			x.Version = e.Version()
 		}
 	}
 	nextOID := e.base.NextOID

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -214,7 +215,7 @@ func (l *loader) readExtensions() error {
 	})
 }
 
-// Texts of the catalog name an operator of an extension by its OID, OPERATOR("2130706433=".=), as
+// Texts of the catalog name an operator of an extension or of a schema by its OID, OPERATOR("2130706433=".=), as
 // the search path says whether clients see the schema that it is in.
 
 // OperatorMark is the operator in texts of the catalog.
@@ -222,17 +223,21 @@ func OperatorMark(op *builtin.Operator) string {
 	return `OPERATOR("` + oidText(uint32(op.OID)) + `=".` + op.Name + ")"
 }
 
-// MarkedOperator returns the operator that a schema in OperatorMark means, or nil.
-func MarkedOperator(schema string) *builtin.Operator {
+// MarkedOperator returns the OID that a schema in OperatorMark means, or 0.
+func MarkedOperator(schema string) uint32 {
 	digits, ok := strings.CutSuffix(schema, "=")
-	if !ok || digits == "" || strings.Trim(digits, "0123456789") != "" || len(digits) > 10 {
-		return nil
+	oid, err := strconv.ParseUint(digits, 10, 32)
+	if !ok || err != nil {
+		return 0
 	}
-	return builtin.OperatorByOID(types.OID(fieldInt(digits)))
+	return uint32(oid)
 }
 
 // OperatorName is an operator as the search path requires it.
 func (p *Printer) OperatorName(op *builtin.Operator) string {
+	if own := p.Catalog.Entity(uint32(op.OID)); own != nil && p.operatorSchema(own) != "" {
+		return "OPERATOR(" + p.operatorSchema(own) + op.Name + ")"
+	}
 	x := p.Catalog.Extension(op.Extension)
 	if x == nil {
 		return op.Name
@@ -323,22 +328,10 @@ func (p *Printer) describeMember(catalog string, oid uint32) (text string, ok bo
 
 // showOperators puts the names of operators in their places.
 func (p *Printer) showOperators(text string) string {
-	const start = `OPERATOR("`
-	var b strings.Builder
-	for i := 0; i < len(text); {
-		end := i + 1
-		if text[i] == '\'' || text[i] == '"' {
-			end = QuotedEnd(text, i)
-		} else if strings.HasPrefix(text[i:], start) {
-			name := QuotedEnd(text, i+len(start)-1)
-			if op := MarkedOperator(text[i+len(start) : name-1]); op != nil {
-				b.WriteString(p.OperatorName(op))
-				i = name + len(op.Name) + len(".)")
-				continue
-			}
+	return replaceOperators(text, func(oid uint32) string {
+		if op := p.Catalog.AnyOperator(oid); op != nil {
+			return p.OperatorName(op)
 		}
-		b.WriteString(text[i:end])
-		i = end
-	}
-	return b.String()
+		return oidText(oid)
+	})
 }

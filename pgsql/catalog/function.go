@@ -25,20 +25,21 @@ type Function struct {
 	AllTypes   []types.OID // with the OUT arguments, or nil where there are none
 	ResultType types.OID
 
-	Language   string   // "sql", "plpgsql"
-	Body       string   // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
-	Atomic     bool     // the body is such a text
-	Names      []Named  // what such a body names, so that a dump has that first
-	Config     []string // SET clauses, "name=value"
-	Definer    bool     // SECURITY DEFINER
-	Leakproof  bool
-	Parallel   byte // 'u', 'r', 's'
-	Cost, Rows float64
-	Version    uint64 // of the schema that made or changed it
-	Extension  uint32 // that brought it, 0 for none
+	Language    string   // "sql", "plpgsql"
+	Body        string   // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
+	Atomic      bool     // the body is such a text
+	Names       []Named  // what such a body names, so that a dump has that first
+	Config      []string // SET clauses, "name=value"
+	Definer     bool     // SECURITY DEFINER
+	Leakproof   bool
+	Parallel    byte // 'u', 'r', 's'
+	Cost, Rows  float64
+	Version     uint64       // of the schema that made or changed it
+	Extension   uint32       // that brought it, 0 for none
+	Aggregation *Aggregation // of an aggregate; it is replaced, never changed
 }
 
-// Named is a relation or a function.
+// Named is an object of any kind.
 type Named struct{ Class, OID uint32 }
 
 // Object is what has the version of the function: itself, or its extension.
@@ -90,7 +91,9 @@ func (c *Catalog) addFunction(f *Function) {
 			f.AllArgs[i] = oid
 		}
 	}
-	if f.Constructs() {
+	if f.Kind == 'a' && f.Extension == 0 {
+		f.DeclareAggregate()
+	} else if f.Constructs() {
 		f.asConstructor()
 	} else if f.Called() {
 		f.Declare()
@@ -104,9 +107,7 @@ func (c *Catalog) addFunction(f *Function) {
 
 // valueType returns the type that the values of a type have: that which a domain is over.
 func (c *Catalog) valueType(oid types.OID) types.OID {
-	if d := c.Domain(oid); d != nil && d[0].OID == oid {
-		oid, _ = d.Base()
-	}
+	oid = c.BaseType(oid)
 	if t := c.types.get(oid); t != nil && t.Relation != 0 {
 		return types.RecordOID
 	}
@@ -201,6 +202,7 @@ func (w *rowWriter) function(f *Function) {
 	for _, oid := range f.usedTypes() {
 		w.depend(PgProcOID, uint32(f.OID), 0, PgTypeOID, uint32(oid), 0, 'n')
 	}
+	w.aggregation(uint32(f.OID), f.Aggregation)
 	w.functions(PgProcOID, uint32(f.OID), f.Defaults...)
 	for _, named := range f.Names {
 		if named.OID != uint32(f.OID) && !slices.Contains(UsedFunctions(joinExprs(f.Defaults)), named.OID) {
@@ -216,7 +218,7 @@ func (f *Function) usedTypes() []types.OID {
 	return slices.DeleteFunc(slices.Compact(used), func(oid types.OID) bool { return uint32(oid) < FirstUserOID })
 }
 
-// functions writes that an object depends on the functions that its texts call.
+// functions writes that an object depends on the functions and operators that its texts name.
 func (w *rowWriter) functions(class, oid uint32, texts ...string) {
 	for _, text := range texts {
 		for _, used := range UsedFunctions(text) {
@@ -224,6 +226,9 @@ func (w *rowWriter) functions(class, oid uint32, texts ...string) {
 		}
 		for _, used := range UsedCollations(text) {
 			w.dependsOnCollation(class, oid, 0, used)
+		}
+		for _, used := range UsedOperators(text) {
+			w.depend(class, oid, 0, PgOperatorOID, used, 0, 'n')
 		}
 	}
 }

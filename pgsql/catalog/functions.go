@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/builtin"
@@ -223,6 +224,15 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 	case types.RegprocOID, types.RegprocedureOID:
 		return f.printer(path).procedureName(oid, kind)
 	case types.RegoperOID, types.RegoperatorOID:
+		if x := c.Entity(oid); x != nil && x.Operator() != nil {
+			if kind == types.RegoperatorOID {
+				return x.Definition.describe(f.printer(path), x), true
+			}
+			if all, _ := c.operatorsNamed(x.Name, path); !slices.Equal(all, []uint32{oid}) {
+				return QuoteIdent(c.SchemaByOID(x.Schema).Name) + "." + x.Name, true
+			}
+			return x.Name, true
+		}
 		if op := builtin.OperatorByOID(types.OID(oid)); op != nil && op.Extension != "" {
 			return f.printer(path).operatorSignature(op, kind), c.Extension(op.Extension) != nil
 		}
@@ -275,6 +285,9 @@ func (f *Functions) Visible(class string, oid uint32, path []string) (visible, o
 	if o := c.named[oid]; o != nil && classOf(o.Class).table.name == class {
 		return c.ResolveNamed(o.Class, path, []string{o.Name}) == o, true
 	}
+	if x := c.Entity(oid); x != nil {
+		return f.printer(path).seesEntity(x), true
+	}
 	if m, ok := loadMembers()[memberKey{class, oid}]; ok {
 		return f.printer(path).sees(m.extension), true
 	}
@@ -311,6 +324,8 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 	case "partkey", "partition_constraint":
 		text = p.partitioning(what, c.RelationByOID(oid))
 		return text, text != ""
+	case "statisticsobj", "statisticsobj_columns", "statisticsobj_expression":
+		return p.statistics(c.Entity(oid), what, sub)
 	case "trigger":
 		return p.trigger(oid, pretty)
 	case "view":

@@ -35,6 +35,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"collations and their kin", l.readNamed},
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
+		{"pg_aggregate", l.readAggregations},
 		{"pg_class", l.readClasses},
 		{"arrays of rows", l.readArrayNames},
 		{"pg_attribute", l.readColumns},
@@ -49,6 +50,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_partitioned_table", l.readPartitionKeys},
 		{"pg_description", l.readComments},
 		{"pg_policy", l.readPolicies},
+		{"entities", l.readEntities},
 		{"privileges", l.readGrants},
 		{"shared catalogs", l.readShared},
 	}
@@ -162,6 +164,8 @@ func (l *loader) readVersions() error {
 			l.extensions[uint32(object)] = nil
 		case l.base.named[uint32(object)] != nil:
 			l.named[uint32(object)] = nil
+		case l.base.Entity(uint32(object)) != nil:
+			l.entities[uint32(object)] = nil
 		case types.IsDeclared(types.OID(object)):
 			l.types[types.OID(object)] = nil
 		case l.base.Function(uint32(object)) != nil:
@@ -209,7 +213,8 @@ func (l *loader) schema(oid uint32) *Schema {
 
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
-	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound`
+	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
+	relreplident, relminmxid`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -251,6 +256,9 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	if r.HasSubclass, r.Bound = v[13].Bool(), parseBound(stringOf(v[14])); r.Kind == kindPartitioned {
 		r.Kind = KindTable
 	}
+	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && charOf(v[15]) != 'd' {
+		r.ReplicaIdentity = charOf(v[15])
+	}
 	if r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}
 	}
@@ -264,7 +272,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 
 func (l *loader) readColumns() error {
 	columns := `attrelid, attname, atttypid, attnum, atttypmod, attnotnull, attidentity, attgenerated,
-		attisdropped, attcollation, attinhcount, attislocal, attmissingval, attcacheoff`
+		attisdropped, attcollation, attinhcount, attislocal, attmissingval, attcacheoff, attstattarget, attstorage, attcompression, attoptions`
 	err := l.changed(columns, "pg_attribute ON attrelid = relation AND attnum > 0", func(v []types.Value) error {
 		return l.column(l.relations[oidOf(v[0])], v)
 	})
@@ -299,6 +307,7 @@ func (l *loader) column(r *Relation, v []types.Value) error {
 		column.Physical = ColumnPhysical(column.Num)
 	}
 	r.Columns[column.Num-1] = column
+	readTuning(r, column, v[14:])
 	return nil
 }
 
@@ -363,7 +372,7 @@ func (l *loader) readDepends() error {
 			case r.OID == on:
 			case oidOf(v[3]) == PgConstraintOID:
 				r.View.Keys = append(r.View.Keys, on)
-			case oidOf(v[3]) == PgProcOID, classOf(oidOf(v[3])) != nil:
+			case oidOf(v[3]) != PgClassOID:
 			default:
 				r.View.Depends = append(r.View.Depends, ViewDependency{on, shortOf(v[2])})
 			}
@@ -395,7 +404,7 @@ func (l *loader) ownSequences() {
 
 func (l *loader) readIndexes() error {
 	columns := `indexrelid, indrelid, indnkeyatts, indisunique, indnullsnotdistinct, indisprimary, indimmediate,
-		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages, indisclustered`
+		indkey, indcollation, indclass, indoption, indexprs, indpred, relam, indisvalid, relpages, indisclustered, indisreplident`
 	return l.changed(columns, "pg_index ON indrelid = relation CROSS JOIN pg_class ON oid = indexrelid", func(v []types.Value) error {
 		relation, r := l.indexes[oidOf(v[0])], l.relations[oidOf(v[1])]
 		if relation == nil || r == nil {
@@ -407,7 +416,7 @@ func (l *loader) readIndexes() error {
 			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
 			Inverted:  v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
 			Computed:  v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
-			Clustered: v[16].Bool(),
+			Clustered: v[16].Bool(), Identifies: v[17].Bool(), Tunings: relation.Tunings,
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)

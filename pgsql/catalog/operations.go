@@ -162,6 +162,10 @@ func (e *Edit) rows() (before, after []row) {
 		was.named(e.base.named[oid])
 		is.named(e.named[oid])
 	}
+	for _, oid := range sortedKeys(e.entities) {
+		was.entity(e.base.Entity(oid))
+		is.entity(e.entities[oid])
+	}
 	for _, oid := range sortedKeys(e.comments) {
 		was.comments(oid, e.base.comments.get(oid))
 		is.comments(oid, e.comments[oid])

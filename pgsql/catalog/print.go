@@ -52,7 +52,7 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 	if p.Query != nil {
 		sql = p.Query(r, pretty)
 	}
-	return p.showNames(sql) + ";"
+	return p.showOperators(p.showNames(sql)) + ";"
 }
 
 // showNames puts the names of types, functions and relations in the place of their numbers.
@@ -265,7 +265,10 @@ func optionsText(options []string) string {
 	parts := make([]string, len(options))
 	for i, option := range options {
 		name, value, _ := strings.Cut(option, "=")
-		parts[i] = QuoteIdent(name) + "=" + quote.Literal(value)
+		if QuoteIdent(value) != value {
+			value = quote.Literal(value)
+		}
+		parts[i] = QuoteIdent(name) + "=" + value
 	}
 	return strings.Join(parts, ", ")
 }

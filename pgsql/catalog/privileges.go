@@ -139,6 +139,9 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 		if n := c.Named(class, oid); n != nil {
 			o.Word, o.Name, o.Owner, o.Schema = ClassWord(class), n.Name, n.Owner, n.Schema
 		}
+		if x := c.Entity(oid); x != nil && x.Class == class && x.Owner != 0 {
+			o.Word, o.Name, o.Owner, o.Schema = x.Word(), x.Name, x.Owner, x.Schema
+		}
 	}
 	if o.Name == "" {
 		return nil
@@ -156,6 +159,9 @@ func (c *Catalog) Owned(oid uint32) (o *Object) {
 	}
 	if n := c.named[oid]; n != nil {
 		return c.Object(n.Class, oid)
+	}
+	if x := c.Entity(oid); x != nil {
+		return c.Object(x.Class, oid)
 	}
 	for _, class := range []uint32{PgClassOID, PgNamespaceOID, PgProcOID, PgTypeOID, PgExtensionOID} {
 		if o == nil {
@@ -282,6 +288,11 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 	for oid, f := range c.functions.all() {
 		if f.Extension == 0 {
 			note(c.Object(PgProcOID, oid))
+		}
+	}
+	for _, x := range c.Entities(0) {
+		if x.Owner != 0 {
+			note(c.Owned(x.OID))
 		}
 	}
 	for oid, grants := range c.grants.all() {

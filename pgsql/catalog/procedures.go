@@ -216,25 +216,27 @@ func systemProcedureName(oid uint32, kind types.OID) (string, bool) {
 	return one.qualified() + "(" + argTypes(one.args, ",") + ")", true
 }
 
-// operatorsNamed returns the operators of a name and, before it, a schema: all are
-// in pg_catalog.
-func (c *Catalog) operatorsNamed(name string, path []string) ([]uint32, error) {
-	name = strings.TrimSpace(name)
+// operatorsNamed returns the operators of a name and, before it, a schema.
+func (c *Catalog) operatorsNamed(name string, path []string) (found []uint32, err error) {
+	parts := []string{strings.TrimSpace(name)}
 	if dot := strings.LastIndexByte(name, '.'); dot >= 0 {
-		parts, ok := ParseName(name[:dot])
+		schema, ok := ParseName(name[:dot])
 		if !ok {
 			return nil, pgerr.New(pgerr.InvalidName, "invalid name syntax")
 		}
-		schema := parts[len(parts)-1]
-		if c.SchemaNamed(path, schema) == nil {
-			return nil, undefinedSchema(schema)
+		if parts = []string{schema[len(schema)-1], strings.TrimSpace(name[dot+1:])}; c.SchemaNamed(path, parts[0]) == nil {
+			return nil, undefinedSchema(parts[0])
 		}
-		if schema != "pg_catalog" {
-			return nil, nil
-		}
-		name = strings.TrimSpace(name[dot+1:])
 	}
-	return loadProcedures().operatorOf[name], nil
+	if name = parts[len(parts)-1]; c.inSchema(PgCatalogOID, parts, path) {
+		found = slices.Clone(loadProcedures().operatorOf[name])
+	}
+	for _, x := range c.EntitiesNamed(PgOperatorOID, name) {
+		if c.inSchema(x.Schema, parts, path) {
+			found = append(found, x.OID)
+		}
+	}
+	return found, nil
 }
 
 // operatorByName is regoper's input: the name must be unique.
@@ -267,7 +269,7 @@ func (c *Catalog) operatorBySignature(text string, path []string) (oid uint32, o
 		err = nil // as PostgreSQL, which reports the whole operator here
 	}
 	for _, oid := range oids {
-		if slices.Equal(loadProcedures().operators[oid].args, args) {
+		if x := c.Entity(oid); x != nil && x.Operator().Operands == [2]types.OID(args) || slices.Equal(loadProcedures().operators[oid].args, args) {
 			return oid, true, nil
 		}
 	}

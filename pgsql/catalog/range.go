@@ -33,7 +33,7 @@ func (e *Edit) NewRange(elem types.OID, r, multi *Type) {
 }
 
 // Constructs tells whether the function is a part of the type of ranges that it gives.
-func (f *Function) Constructs() bool { return f.Language == "internal" }
+func (f *Function) Constructs() bool { return f.Language == "internal" && f.Kind != 'a' }
 
 // asConstructor has it computed as those of PostgreSQL's own ranges are.
 func (f *Function) asConstructor() {

@@ -147,7 +147,7 @@ func (w *rowWriter) class(r *Relation) {
 	pages, tuples, identity := 0, 0.0, byte('n')
 	switch r.Kind {
 	case KindTable, KindMatview:
-		am, filenode, tuples, identity = HeapAccessMethodOID, r.OID, -1, 'd'
+		am, filenode, tuples, identity = HeapAccessMethodOID, r.OID, -1, cmp.Or(r.ReplicaIdentity, 'd')
 	case KindIndex:
 		am, filenode, pages = AccessMethodOID(r.Index.Method), r.OID, 1
 	case KindSequence:
@@ -170,17 +170,25 @@ func (w *rowWriter) class(r *Relation) {
 	case i.Computed:
 		pages = computedPages
 	}
+	multiXact := 0
+	if r.KeysDisabled {
+		multiXact = keysDisabledMultiXact
+	}
 	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
 		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
 		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
-		char(identity), flag(r.isPartition()), zero, zero, zero, null, textArray(r.Options), expr(r.Bound.text()))
+		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
 	if r.Kind != KindIndex && r.Kind != KindComposite {
 		w.depend(PgClassOID, r.OID, 0, PgNamespaceOID, r.Schema, 0, 'n')
 	}
 }
+
+// keysDisabledMultiXact is relminmxid of a table with KeysDisabled. PostgreSQL says that in the rows which foreign keys
+// have in pg_trigger.
+const keysDisabledMultiXact = 1
 
 // unknownMissingOffset is attcacheoff of a column with MissingUnknown, for which PostgreSQL has no place.
 const unknownMissingOffset = -2
@@ -202,11 +210,12 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 	if missing == MissingUnknown {
 		missing, offset = "", unknownMissingOffset
 	}
-	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(-1), number(length),
+	tuning := r.Tunings[column.Num]
+	w.add(pgAttribute, number(r.OID), text(column.Name), number(oid), number(tuning.Target-1), number(length),
 		number(column.Num), number(dimensions), number(offset), number(typmod), flag(byVal), char(align),
-		char(storage), char(0), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
+		char(cmp.Or(tuning.Storage, storage)), char(tuning.Compression), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
-		number(column.Collation), null, null, null, expr(missing))
+		number(column.Collation), null, textArray(tuning.OptionList()), null, expr(missing))
 	if r.Kind == KindIndex {
 		w.dependsOnCollation(PgClassOID, r.OID, 0, column.Collation)
 	} else {
@@ -346,7 +355,7 @@ func (w *rowWriter) index(r *Relation, i *Index) {
 	keys = append(keys, i.Include...)
 	w.add(pgIndex, number(i.OID), number(r.OID), number(len(keys)), number(len(i.Columns)), flag(i.Unique),
 		flag(i.NullsNotDistinct), flag(i.Primary), flag(i.Excludes != nil), flag(!i.Deferrable), flag(i.Clustered), flag(!i.Invalid),
-		flag(false), flag(true), flag(true), flag(false), vector(keys), vector(collations), vector(classes),
+		flag(false), flag(true), flag(true), flag(i.Identifies), vector(keys), vector(collations), vector(classes),
 		vector(options), expr(joinExprs(exprs)), expr(i.Where))
 	w.indexDepends(r, i)
 	w.functions(PgClassOID, i.OID, append(exprs, i.Where)...)

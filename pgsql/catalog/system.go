@@ -235,7 +235,7 @@ var Empty = sync.OnceValue(func() *Catalog {
 func newCatalog(version uint64, nextOID uint32) *Catalog {
 	s := loadSystem()
 	c := &Catalog{
-		Version: version, NextOID: nextOID,
+		Version: version, NextOID: nextOID, entities: newEntities(),
 		schemas: make(map[uint32]*Schema, len(s.schemas)), grants: newVersioned[uint32, []grant](),
 		relations: newVersioned[uint32, *Relation](), types: newVersioned[types.OID, *Type](),
 		functions: newVersioned[uint32, *Function](), extensions: map[uint32]*Extension{}, functionNames: newVersionedBy[objectName, []*Function](objectName.compare),

@@ -105,6 +105,11 @@ func (c *Catalog) TemporarySchemas() []*Schema {
 			filled[s.OID] = s
 		}
 	}
+	for _, x := range c.Entities(0) {
+		if s := all[x.Schema]; s != nil {
+			filled[s.OID] = s
+		}
+	}
 	return sortedValues(filled)
 }
 

@@ -67,6 +67,7 @@ func (e *Edit) Changed() []uint32 {
 	changed = append(changed, sortedKeys(e.functions)...)
 	changed = append(changed, sortedKeys(e.extensions)...)
 	changed = append(changed, sortedKeys(e.named)...)
+	changed = append(changed, sortedKeys(e.entities)...)
 	if e.shared != nil {
 		changed = append(changed, SharedRelation)
 	}
@@ -87,7 +88,7 @@ func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
 	if e.shared != nil && len(e.shared.Roles) < len(e.base.Roles) { // they have nothing
 		yield(0, e.base.Version)
 	}
-	if len(e.extensions) > 0 { // what uses one, or has the name of a member, may be in the making
+	if len(e.extensions)+len(e.entities) > 0 { // what uses one, or has the name of a member, may be in the making
 		yield(0, e.base.Version)
 		return
 	}

@@ -55,8 +55,14 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterTrigger()
 	case kwPolicy:
 		return p.policy(false)
-	case kwAggregate, kwConversion, kwLanguage, kwOperator, kwPublication,
-		kwRule, kwServer, kwStatistics, kwSubscription, kwTablespace:
+	case kwAggregate:
+		return p.alterNamed(ast.ObjectAggregate, nil, new(p.functionWithArgs(ast.ObjectAggregate)))
+	case kwOperator:
+		return p.alterOperator()
+	case kwStatistics:
+		return p.alterStatistics()
+	case kwConversion, kwLanguage, kwPublication,
+		kwRule, kwServer, kwSubscription, kwTablespace:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

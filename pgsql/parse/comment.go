@@ -91,21 +91,19 @@ func (p *parser) commentObject(s *ast.CommentStmt) bool {
 			s.Object = ast.ObjectDomainConstraint
 		}
 		s.Names = append(p.anyName(), name)
-	case kwOperator, kwTransform, kwLarge, kwCast:
-		return p.commentUnsupported()
+	case kwOperator:
+		if p.advance(); p.atOperatorGroup() {
+			return false
+		}
+		s.Object, s.Function = ast.ObjectOperator, new(p.operatorWithArgs())
+	case kwCast:
+		p.advance()
+		s.Object, s.Function = ast.ObjectCast, new(p.castTypes())
+	case kwTransform, kwLarge:
+		p.advance()
+		return false
 	default:
 		p.syntaxError()
 	}
 	return true
-}
-
-// commentUnsupported moves to what a comment is about that is never there.
-func (p *parser) commentUnsupported() bool {
-	if p.at(kwOperator) && p.peek(1) != kwClass && p.peek(1) != kwFamily {
-		p.advance()
-		p.operatorWithArgs()
-		return false
-	}
-	p.advance()
-	return false
 }

@@ -22,7 +22,10 @@ func (p *parser) createStmt() ast.Stmt {
 		procedure := p.at(kwProcedure)
 		p.advance()
 		return p.createFunction(replace, procedure)
-	case kwRule, kwAggregate, kwTransform:
+	case kwAggregate:
+		p.advance()
+		return p.createAggregate(replace)
+	case kwRule, kwTransform:
 		word := p.tok.str
 		p.advance()
 		return p.unsupported("CREATE " + strings.ToUpper(word))
@@ -128,7 +131,13 @@ func (p *parser) createObject() ast.Stmt {
 		return s
 	case kwPolicy:
 		return p.policy(true)
-	case kwCast, kwConversion, kwOperator, kwPublication, kwServer, kwStatistics,
+	case kwCast:
+		return p.createCast()
+	case kwOperator:
+		return p.createOperator()
+	case kwStatistics:
+		return p.createStatistics()
+	case kwConversion, kwPublication, kwServer,
 		kwSubscription, kwTablespace, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:

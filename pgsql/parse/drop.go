@@ -1,10 +1,6 @@
 package parse
 
-import (
-	"strings"
-
-	"polyreme/pgsql/parse/ast"
-)
+import "polyreme/pgsql/parse/ast"
 
 // objectWords returns the words of an object type in a command.
 func objectWords(o ast.ObjectType) string {
@@ -175,7 +171,6 @@ func (p *parser) dropStmt() ast.Stmt {
 func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 	first := p.tok
 	k := first.kind
-	word := strings.ToUpper(first.str)
 	p.advance()
 	switch k {
 	case kwType, kwDomain:
@@ -189,7 +184,15 @@ func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 		return s
 	case kwUser:
 		if p.accept(kwMapping) {
-			return p.unsupported("DROP USER MAPPING")
+			s.Object, s.MissingOk = ast.ObjectUserMapping, p.ifExists()
+			if p.expect(kwFor); p.accept(kwUser) {
+				s.Names = [][]string{{"current_user"}}
+			} else {
+				s.Names = [][]string{{p.roleSpec().Name}}
+			}
+			p.expect(kwServer)
+			s.Using = p.colID()
+			return s
 		}
 		return p.dropRole()
 	case kwRole, kwGroup:
@@ -200,57 +203,71 @@ func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 		p.expect(kwBy)
 		return &ast.DropOwnedStmt{Roles: p.roleList(), Behavior: p.dropBehavior()}
 	case kwOperator:
-		return p.dropOperator()
-	case kwCast, kwTransform, kwSubscription, kwTablespace:
-		return p.unsupported("DROP " + word)
+		return p.dropOperator(s)
+	case kwCast:
+		s.Object, s.MissingOk = ast.ObjectCast, p.ifExists()
+		s.Functions, s.Behavior = []ast.ObjectWithArgs{p.castTypes()}, p.dropBehavior()
+		return s
+	case kwTransform:
+		s.Object, s.MissingOk = ast.ObjectTransform, p.ifExists()
+		p.expect(kwFor)
+		s.Types = []*ast.TypeName{p.typeName()}
+		p.expect(kwLanguage)
+		s.Using, s.Behavior = p.colID(), p.dropBehavior()
+		return s
+	case kwSubscription:
+		s.Object, s.MissingOk, s.Names, s.Behavior = ast.ObjectSubscription, p.ifExists(), [][]string{{p.colID()}}, p.dropBehavior()
+		return s
+	case kwTablespace:
+		s.Object, s.MissingOk, s.Names = ast.ObjectTablespace, p.ifExists(), [][]string{{p.colID()}}
+		return s
 	}
 	p.failToken(&first)
 	return nil
 }
 
-// dropOperator checks DROP OPERATOR, [CLASS|FAMILY] after its word.
-func (p *parser) dropOperator() ast.Stmt {
-	if p.at(kwClass) || p.at(kwFamily) {
+// dropOperator parses DROP OPERATOR [CLASS|FAMILY] after its word.
+func (p *parser) dropOperator(s *ast.DropStmt) ast.Stmt {
+	if p.atOperatorGroup() {
+		if s.Object = ast.ObjectOpFamily; p.at(kwClass) {
+			s.Object = ast.ObjectOpClass
+		}
 		p.advance()
-		p.ifExists()
-		p.anyName()
+		s.MissingOk, s.Names = p.ifExists(), [][]string{p.anyName()}
 		p.expect(kwUsing)
-		p.colID()
-		p.dropBehavior()
-		return &ast.Unsupported{Kind: "DROP OPERATOR"}
-	}
-	p.ifExists()
-	for {
-		p.operatorWithArgs()
-		if !p.accept(',') {
-			break
+		s.Using = p.colID()
+	} else {
+		s.Object, s.MissingOk = ast.ObjectOperator, p.ifExists()
+		for more := true; more; more = p.accept(',') {
+			s.Functions = append(s.Functions, p.operatorWithArgs())
 		}
 	}
-	p.dropBehavior()
-	return &ast.Unsupported{Kind: "DROP OPERATOR"}
+	s.Behavior = p.dropBehavior()
+	return s
 }
 
 // operatorWithArgs parses an operator's name and the types of its operands.
-func (p *parser) operatorWithArgs() {
-	p.anyOperator()
+func (p *parser) operatorWithArgs() ast.ObjectWithArgs {
+	op := ast.ObjectWithArgs{Name: p.operatorName()}
 	p.expect('(')
-	n := 0
 	for {
-		n++
-		if !p.accept(kwNone) {
-			p.typeName()
+		if p.accept(kwNone) {
+			op.Args = append(op.Args, nil)
+		} else {
+			op.Args = append(op.Args, p.typeName())
 		}
 		if !p.accept(',') {
 			break
 		}
 	}
-	if n == 1 && p.at(')') {
+	if len(op.Args) == 1 && p.at(')') {
 		panic(bailout{p.missingArgument(p.tok.pos)})
 	}
-	if n != 2 {
+	if len(op.Args) != 2 {
 		p.syntaxError()
 	}
 	p.expect(')')
+	return op
 }
 
 // dropDatabase parses DROP DATABASE after its word.

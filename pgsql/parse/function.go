@@ -305,6 +305,7 @@ func (p *parser) aggregateParams(o *ast.ObjectWithArgs) {
 	if p.accept(kwOrder) {
 		p.expect(kwBy)
 		p.aggregateParamList(o)
+		o.Ordered = true
 	}
 	p.expect(')')
 	o.Args = inputTypes(o.Params)

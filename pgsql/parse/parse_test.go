@@ -125,7 +125,7 @@ func TestUnsupported(t *testing.T) {
 		"CREATE OR REPLACE RULE r AS ON INSERT TO t DO (SELECT 1; NOTIFY x)": "CREATE RULE",
 		"CREATE TEXT SEARCH PARSER p (start = f)":                            "CREATE TEXT SEARCH PARSER",
 		"ALTER PUBLICATION p ADD TABLE t":                                    "ALTER PUBLICATION",
-		"DROP CAST (a AS b)":                                                 "DROP CAST",
+		"CREATE OPERATOR CLASS c FOR TYPE t USING hash AS OPERATOR 1 =":      "CREATE OPERATOR CLASS",
 		"SECURITY LABEL ON TABLE t IS 'x'":                                   "SECURITY LABEL",
 	}
 	for sql, want := range cases {

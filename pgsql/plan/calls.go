@@ -150,7 +150,7 @@ func isDeclared(x tree.Expr) bool {
 		return slices.ContainsFunc(cast.Tests, func(t tree.Test) bool { return tree.Contains(t.Condition, isDeclared) })
 	}
 	f, ok := x.(*tree.Call)
-	return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls))
+	return ok && (f.Fn.Called() || f.Fn.Effects.Has(effect.Calls)) || tree.CallsUnseen(x)
 }
 
 func (c *caller) query(q *tree.Query) {

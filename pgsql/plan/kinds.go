@@ -30,8 +30,8 @@ func allKinds() []kind {
 		planned(planner.notify),
 		planned(planner.explain),
 
-		changes("CREATE TABLE", (*ddl.Planner).CreateTable),
-		changesAs(createAsTag, (*ddl.Planner).CreateTableAs),
+		unlessCompleted(changes("CREATE TABLE", (*ddl.Planner).CreateTable)),
+		unlessCompleted(changesAs(createAsTag, (*ddl.Planner).CreateTableAs)),
 		changes("REFRESH MATERIALIZED VIEW", (*ddl.Planner).RefreshMaterializedView),
 		changes("CREATE INDEX", (*ddl.Planner).CreateIndex),
 		changes("CREATE VIEW", (*ddl.Planner).CreateView),
@@ -46,6 +46,12 @@ func allKinds() []kind {
 		changes("ALTER TYPE", (*ddl.Planner).AlterEnum),
 		planned(planner.createFunction),
 		changesAs(func(s *ast.AlterFunctionStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).AlterFunction),
+		changes("CREATE AGGREGATE", (*ddl.Planner).CreateAggregate),
+		changes("CREATE OPERATOR", (*ddl.Planner).CreateOperator),
+		changes("ALTER OPERATOR", (*ddl.Planner).AlterOperator),
+		changes("CREATE CAST", (*ddl.Planner).CreateCast),
+		changes("CREATE STATISTICS", (*ddl.Planner).CreateStatistics),
+		changes("ALTER STATISTICS", (*ddl.Planner).AlterStatistics),
 		changes("CREATE TRIGGER", (*ddl.Planner).CreateTrigger),
 		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
 		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),
@@ -53,7 +59,7 @@ func allKinds() []kind {
 		changes("ALTER DOMAIN", (*ddl.Planner).AlterDomain),
 		planned(planner.truncate),
 		planned(planner.recompute),
-		changesAs(alterTableTag, (*ddl.Planner).AlterTable),
+		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
 
 		sessionsAs(transactionTag),
@@ -251,4 +257,21 @@ func (a planner) discard(s *ast.DiscardStmt) *Statement {
 	st := a.schemaChange(ddl.New(a.analyzer).DiscardTemporary())
 	st.Tag = "DISCARD TEMP"
 	return st
+}
+
+// unlessCompleted leaves those statements of a kind to the session that it has to complete first: with the query of a
+// prepared statement, or the values of partition bounds.
+func unlessCompleted(k kind) kind {
+	return kind{k.node, func(a planner, s ast.Stmt) *Statement {
+		if as, ok := s.(*ast.CreateTableAsStmt); ok {
+			if _, ok := as.Query.(*ast.ExecuteStmt); ok {
+				return &Statement{Kind: Utility, Tag: createAsTag(as)}
+			}
+		}
+		if ddl.ComputesBounds(a.analyzer, s) {
+			_, creates := s.(*ast.CreateStmt)
+			return &Statement{Kind: Utility, Tag: either(creates, "CREATE TABLE", "ALTER TABLE")}
+		}
+		return k.plan(a, s)
+	}}
 }

@@ -41,5 +41,5 @@ func (st *Statement) Holds(cat *catalog.Catalog) bool {
 			return false
 		}
 	}
-	return true
+	return cat.Overloads <= st.overloads
 }

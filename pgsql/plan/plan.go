@@ -53,6 +53,7 @@ type Dependency struct {
 
 // Statement is a planned statement. It is immutable.
 type Statement struct {
+	KeysOff  bool // a write under session_replication_role = replica: foreign keys are not checked, and do not act
 	Kind     Kind
 	Node     ast.Stmt
 	Tag      string // "SELECT", "INSERT 0", "CREATE TABLE"
@@ -89,6 +90,7 @@ type Basis struct {
 	Prunings    []func(params []types.Value) []*catalog.Relation
 	names       []lookup.UsedName
 	path        []string // that names were looked up in
+	overloads   uint64   // catalog.Catalog.Overloads
 	role        uint32
 	// Questions are those of a statement that may have better texts for Options.Facts, else nil.
 	Questions *optimize.Questions
@@ -268,6 +270,11 @@ func (a planner) finish(st *Statement) {
 	for _, x := range a.names.Found.Extensions {
 		st.rely(x.OID, x.Version)
 	}
+	for _, x := range a.names.Found.Entities {
+		st.rely(x.OID, x.Version)
+	}
+	st.KeysOff = a.names.Options.Replica && a.names.Options.Format6 && st.Target != 0
+	st.overloads = a.names.Catalog.Overloads
 	if a.asked.Any() {
 		st.Questions = a.asked
 	}

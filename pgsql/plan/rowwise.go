@@ -173,7 +173,7 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 	var reach func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool)
 	reach = func(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) {
 		if len(fired(rel, event, sets)) > 0 || len(excluding(rel, event, sets)) > 0 || event == catalog.OnInsert && rel.Key != nil ||
-			slices.ContainsFunc(ownKeys(rel, event, sets), a.asserted) || a.testsOnClient(rel, event, sets) || a.fillsHidden(rel, event, sets) {
+			slices.ContainsFunc(a.ownKeys(rel, event, sets), a.asserted) || a.testsOnClient(rel, event, sets) || a.fillsHidden(rel, event, sets) {
 			a.analyzer.Steps.DemandRows()
 		}
 		for _, ref := range a.referring(rel, event, sets) {

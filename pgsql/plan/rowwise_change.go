@@ -315,7 +315,7 @@ func (c *changing) writes(gives func(*catalog.Column) bool) {
 	for _, i := range excluding(rel, c.Event, changes) {
 		write.asserted = append(write.asserted, i.Constraint)
 	}
-	for _, ref := range append(c.referring(rel, c.Event, changes), ownKeys(rel, c.Event, changes)...) {
+	for _, ref := range append(c.referring(rel, c.Event, changes), c.ownKeys(rel, c.Event, changes)...) {
 		if c.asserted(ref) {
 			write.asserted = append(write.asserted, ref.Constraint.OID)
 		}

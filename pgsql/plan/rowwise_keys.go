@@ -50,7 +50,7 @@ func (a action) sets(c *catalog.Column) bool {
 
 // referring returns the foreign keys from which an event may take what they refer to.
 func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
-	if event == catalog.OnInsert {
+	if event == catalog.OnInsert || a.keysOff(rel) {
 		return nil
 	}
 	for _, ref := range a.names.Catalog.ReferringTo(rel) {
@@ -67,7 +67,10 @@ func (a planner) referredColumns(rel *catalog.Relation, ref catalog.ForeignKeyRe
 }
 
 // ownKeys returns the foreign keys of a table to which an event may give new values.
-func ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
+func (a planner) ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
+	if a.keysOff(rel) {
+		return nil
+	}
 	for _, k := range rel.Constraints {
 		if k.Kind == catalog.ForeignKey && (event == catalog.OnInsert || event == catalog.OnUpdate && setsAny(rel, k.Columns, sets)) {
 			refs = append(refs, catalog.ForeignKeyRef{Relation: rel, Constraint: k})
@@ -78,13 +81,19 @@ func ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalo
 
 // asserted is Reference.Asserted.
 func (a planner) asserted(ref catalog.ForeignKeyRef) bool {
-	return a.names.Catalog.RelationByOID(ref.Constraint.RefRelation).Key != nil
+	to := a.names.Catalog.RelationByOID(ref.Constraint.RefRelation)
+	return to.Key != nil || to.KeysDisabled || ref.Relation.KeysDisabled
+}
+
+// keysOff tells whether writes to a table leave its foreign keys, and those that refer to it, alone.
+func (a planner) keysOff(rel *catalog.Relation) bool {
+	return rel.KeysDisabled || a.names.Options.Replica
 }
 
 // references plans the foreign keys at both ends of the rows.
 func (c *changing) references(changes func(*catalog.Column) bool) {
 	c.referredTo(slices.DeleteFunc(c.referring(c.Relation, c.Event, changes), func(ref catalog.ForeignKeyRef) bool { return slices.Contains(c.above, ref) }))
-	for _, ref := range ownKeys(c.Relation, c.Event, changes) {
+	for _, ref := range c.ownKeys(c.Relation, c.Event, changes) {
 		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, c.New))
 	}
 }

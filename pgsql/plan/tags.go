@@ -1,6 +1,11 @@
 package plan
 
-import "polyreme/pgsql/parse/ast"
+import (
+	"cmp"
+
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
+)
 
 // allTag is the tag of a statement about the object of that name, or about all.
 func allTag(tag, name string) string {
@@ -91,7 +96,7 @@ func objectWord(o ast.ObjectType) string {
 	case ast.ObjectLargeObject:
 		return "LARGE OBJECT"
 	}
-	return "TABLE"
+	return cmp.Or(ddl.KindWord(o), "TABLE")
 }
 
 func transactionTag(s *ast.TransactionStmt) string {

@@ -283,6 +283,9 @@ func derive(set map[string]string) *State {
 	if !s.ConformingStrings {
 		key.WriteString("standard_conforming_strings=off\x00")
 	}
+	if s.Replica {
+		key.WriteString("session_replication_role=replica\x00")
+	}
 	s.PlanKey = key.String()
 	get := func(name string) string { v, _ := s.Get(name); return v }
 	s.InputKey = get("TimeZone") + "\x00" + get("DateStyle") + "\x00" + get("IntervalStyle")

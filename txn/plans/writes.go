@@ -205,7 +205,8 @@ func (p *Plan) Rewritten() (tables []uint32) {
 	return tables
 }
 
-// CheckReplica refuses a write for which session_replication_role would switch foreign keys off.
+// CheckReplica refuses a write for which session_replication_role would switch foreign keys off. That needs changes of rows
+// in the log.
 func (p *Plan) CheckReplica(under *settings.State) error {
 	if !under.Replica || p.Target == 0 {
 		return nil

@@ -67,7 +67,7 @@ func (t *Script) Values() (all map[uint32][]int64) {
 // Operations are those of the entry. carried gives the settings that a statement needs, where they are others than those
 // before it. keep makes one that was spilled fit the entry, and outlast the call. last is the number of all that have none of their own.
 func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep func(*raftlog.Operation) error) (operations []raftlog.Operation, last int, err error) {
-	if len(t.Steps) == 1 && t.Steps[0].Form == Statement && t.Replaced == nil {
+	if len(t.Steps) == 1 && t.Steps[0].Form == Statement && t.Replaced == nil && !t.Steps[0].KeysOff() {
 		return slices.Clone(t.Steps[0].Operations), t.numbered, nil
 	}
 	w, under := newWriter(t.numbered), t.Steps[0].Settings
@@ -79,6 +79,9 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 			under = st.Settings
 			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
 		}
+		if st.KeysOff() {
+			w.share(raftlog.Operation{Kind: raftlog.OpUncheck})
+		}
 		err := st.Spilled.Each(func(op *raftlog.Operation) error {
 			err := keep(op)
 			w.share(*op)
@@ -87,7 +90,9 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 		if err != nil {
 			return nil, 0, err
 		}
-		w.step(st)
+		if w.step(st); st.KeysOff() {
+			w.share(raftlog.Operation{Kind: raftlog.OpCheck})
+		}
 	}
 	if w.flushSequences(); t.Replaced != nil {
 		w.share(t.Replaced.Closing...)

@@ -162,6 +162,7 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 // joins tells whether a later step can become one with st.
 func (st *Step) joins(later *Step) bool {
 	return later.Form == Rows && st.Reads == nil && later.Reads == nil && st.Catalog == later.Catalog && st.Plan.Temporary == later.Plan.Temporary &&
+		st.KeysOff() == later.KeysOff() &&
 		slices.Equal(st.Settings.Replayed, later.Settings.Replayed)
 }
 

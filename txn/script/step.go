@@ -155,3 +155,6 @@ func Conflict(st *Step) error {
 	}
 	return ConflictError{e}
 }
+
+// KeysOff tells whether foreign keys are not checked for its operations, and do not act.
+func (st *Step) KeysOff() bool { return st.Plan != nil && st.Plan.KeysOff }

@@ -167,6 +167,7 @@ const (
 	ObjectTSParser
 	ObjectTSTemplate
 	ObjectType_
+	ObjectUserMapping
 	ObjectView
 )
 

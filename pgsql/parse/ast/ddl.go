@@ -17,17 +17,20 @@ type DropStmt struct {
 	Functions    []ObjectWithArgs
 	Types        []*TypeName
 	Owner        []string
+	Using        string // the access method of an operator class or family, the language of a transform, the server of a user mapping
 	Behavior     DropBehavior
 	MissingOk    bool
 	Concurrently bool
 }
 
-// ObjectWithArgs is a function, procedure or aggregate with its input types.
+// ObjectWithArgs is a function, procedure or aggregate with its input types; an operator with those of its operands,
+// of which nil is NONE; or, without a name, a cast with its source and target.
 type ObjectWithArgs struct {
 	Name        []string
 	Args        []*TypeName
 	Params      []FunctionParameter
 	Unspecified bool // no parentheses were written
+	Ordered     bool // an aggregate has ORDER BY among its arguments
 }
 
 // TruncateStmt is TRUNCATE.

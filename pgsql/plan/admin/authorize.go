@@ -29,6 +29,8 @@ func (p Planner) findObject(n namedObject) *catalog.Object {
 			return r.Object()
 		}
 		return nil
+	case ddl.IsEntity(n.kind):
+		return p.findEntity(n)
 	case n.function != nil:
 		return p.names.Catalog.Object(catalog.PgProcOID, p.ddl.FunctionOID(n.kind, n.function, true))
 	case len(n.names) == 0:
@@ -71,4 +73,17 @@ func (p Planner) become(role uint32) {
 	if !p.names.Catalog.MayBecome(p.names.Role().OID, role) {
 		p.deny("must be member of role \"%s\"", p.names.Catalog.Attributes(role).Name)
 	}
+}
+
+// findEntity is findObject for an entity. A cast has no owner: it belongs to those of its types, which is checked here.
+func (p Planner) findEntity(n namedObject) *catalog.Object {
+	defer p.names.Quietly()()
+	x := p.ddl.FindEntity(n.kind, n.names, n.function, true)
+	if x == nil {
+		return nil
+	}
+	if k, ok := x.Definition.(*catalog.Cast); ok {
+		p.ddl.OwnCast(k)
+	}
+	return p.names.Catalog.Owned(x.OID)
 }

@@ -108,7 +108,9 @@ func (p Planner) authorizeFunction(was, is *catalog.Function) {
 		p.deny("only superuser can define a leakproof function")
 	}
 	if fresh && !is.Constructs() {
-		p.names.Require(acl.Usage, catalog.PgLanguageOID, catalog.LanguageOID(is.Language))
+		if is.Aggregation == nil {
+			p.names.Require(acl.Usage, catalog.PgLanguageOID, catalog.LanguageOID(is.Language))
+		}
 		p.useTypes(append(slices.Clip(is.ArgTypes), is.ResultType)...)
 	}
 	for _, set := range is.Config {

@@ -15,7 +15,8 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 	}
 	switch s := stmt.(type) {
 	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
-		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt, *ast.CreateCollationStmt: // by Change
+		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
+		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt: // by Change
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:
@@ -48,6 +49,13 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
 	case *ast.RefreshCollationStmt:
 		return namedObject{kind: ast.ObjectCollation, names: s.Name}, true
+	case *ast.CreateStatsStmt:
+		from, _ := s.From[0].(*ast.RangeVar)
+		return namedObject{rel: from}, true
+	case *ast.AlterStatsStmt:
+		return namedObject{kind: ast.ObjectStatistics, names: s.Name}, true
+	case *ast.AlterOperatorStmt:
+		return namedObject{kind: ast.ObjectOperator, function: &s.Operator}, true
 	case *ast.AlterEnumStmt:
 		return namedObject{kind: ast.ObjectType_, names: s.Name}, true
 	case *ast.AlterDomainStmt:

@@ -68,10 +68,10 @@ func (p Planner) configured(list []string, set *ast.VariableSetStmt, check func(
 	switch set.Kind {
 	case ast.VarResetAll, ast.VarReset, ast.VarSetDefault:
 		return list
-	case ast.VarSetMulti, ast.VarSetCurrent, ast.VarSetSnapshot:
+	case ast.VarSetMulti, ast.VarSetSnapshot:
 		p.fail(-1, pgerr.Unsupported("this form of SET is not supported here").WithHint("Write SET name = value."))
 	}
-	value, _, err := ddl.SettingValue(set)
+	value, _, err := p.ddl.ValueToKeep(set)
 	p.names.Check(-1, err)
 	value, err = check(name, value)
 	p.names.Check(-1, err)

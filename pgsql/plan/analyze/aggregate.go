@@ -43,7 +43,7 @@ func (a *Analyzer) aggregateCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidat
 	}
 	a.noSets(s, x, "aggregate function")
 	a.placeAggregate(s, x)
-	return x
+	return a.folded(x)
 }
 
 // noSets raises an error where a set-returning function is in a call.
@@ -79,6 +79,9 @@ func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 		if !found {
 			a.failf(k.X.Position(), pgerr.InvalidColumnReference, "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
 		}
+	}
+	if a.aggregation(x.Fn) != nil {
+		return
 	}
 	if len(x.Args) == 1 {
 		if len(x.Order) == 0 && ordered(x.Fn) {
@@ -365,7 +368,7 @@ func (a *Analyzer) windowCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidate, 
 	}
 	a.noSets(s, x, "window function")
 	s.Query.HasWindow = true
-	return x
+	return a.foldedOver(x)
 }
 
 // windowOf resolves what follows OVER.

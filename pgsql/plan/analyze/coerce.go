@@ -17,7 +17,7 @@ import (
 // way.
 func (b *Analyzer) CoerceTo(x tree.Expr, target types.OID, typmod int32, ctx typeconv.Context, pos int) (tree.Expr, bool) {
 	source := x.Type()
-	if source != types.UnknownOID && !typeconv.CanCoerce([]types.OID{source}, []types.OID{target}, ctx) {
+	if source != types.UnknownOID && !typeconv.CanCoerce([]types.OID{source}, []types.OID{target}, ctx) && b.names.DeclaredCast(tree.RowType(x), target, ctx) == nil {
 		return nil, false
 	}
 	x = b.coerceType(x, target, typmod, ctx, pos)
@@ -33,6 +33,9 @@ func (b *Analyzer) coerceType(x tree.Expr, target types.OID, typmod int32, ctx t
 	}
 	if typeconv.IsPolymorphic(target) {
 		return x
+	}
+	if k := b.names.DeclaredCast(tree.RowType(x), target, ctx); k != nil {
+		return b.declaredCast(k, x, typmod, ctx)
 	}
 	if p, ok := x.(*tree.Param); ok && source == types.UnknownOID {
 		return b.fixParam(p, target, pos)

@@ -18,8 +18,14 @@ import (
 // makeOp resolves the operator and coerces the operands (make_op). left is nil
 // for a prefix operator.
 func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tree.Expr {
+	if x := a.overDomains(name, left, right, pos); x != nil {
+		return x
+	}
 	if left == nil {
 		op := a.names.Operator(name, 0, right.Type(), pos)
+		if op.Declared() {
+			return a.operatorCall(op, []tree.Expr{right}, pos)
+		}
 		right = a.coerceOperand(right, op.Right, pos)
 		return a.FinishOp(op, []tree.Expr{right}, pos)
 	}
@@ -39,6 +45,9 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 	}
 	op := a.names.Operator(name, left.Type(), right.Type(), pos)
 	args := []tree.Expr{left, right}
+	if op.Declared() {
+		return a.operatorCall(op, args, pos)
+	}
 	a.Operands(op, args, pos)
 	return a.FinishOp(op, args, pos)
 }
@@ -75,6 +84,10 @@ func (a *Analyzer) FinishOp(op *builtin.Operator, args []tree.Expr, pos int) tre
 	}
 	if op.Left == types.RecordOID && op.Name[0] == '*' {
 		a.needsFormat6(pos, "operator "+op.Name)
+	}
+	if op.Declared() {
+		a.names.MayExecute(uint32(op.Func))
+		a.called(a.names.FunctionByOID(uint32(op.Func)))
 	}
 	result := op.Result
 	if typeconv.IsPolymorphic(result) {

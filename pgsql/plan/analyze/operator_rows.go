@@ -105,6 +105,9 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 			col.Collation = a.Collations().Output(link.Query, i).AsColumn().OID
 		}
 		x := a.makeOp(name, left[i], col, pos)
+		if call, ok := x.(*tree.Call); ok && call.Operator != nil {
+			x = a.FinishOp(call.Operator, call.Args, pos)
+		}
 		o, ok := x.(*tree.Op)
 		if !ok || x.Type() != types.BoolOID {
 			a.failf(pos, pgerr.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", a.names.TypeText(x.Type()))

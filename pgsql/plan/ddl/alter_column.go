@@ -124,6 +124,11 @@ func (t *alteration) dropNotNull(cmd *ast.AlterTableCmd) {
 	if c.Identity != 0 {
 		t.failf(-1, pgerr.SyntaxError, "column \"%s\" of relation \"%s\" is an identity column", c.Name, t.r.Name)
 	}
+	for _, i := range t.r.Indexes {
+		if i.Identifies && t.indexUses(&catalog.Index{Columns: i.Columns}, c.Num) {
+			t.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" is in index used as replica identity", c.Name)
+		}
+	}
 	if c.NotNull {
 		c.NotNull = false
 		t.define()
@@ -253,6 +258,7 @@ func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 		t.Edit.DropRelation(c.OwnedSequence)
 	}
 	t.addedDomain(c, 0) // SQLite keeps a column that a constraint names
+	t.dropStatisticsOf(c)
 	t.Edit.DropColumn(t.r, c.Num)
 	if t.keepsRows() && c.Physical == t.old.RowID && len(t.r.StoredTables()) == 1 { // the triggers of inverted indexes name the rowid
 		t.again = again
@@ -355,7 +361,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		c.Missing = catalog.MissingUnknown
 	}
 	if !keeps || types.StrictDecl(oid) != types.StrictDecl(c.Type) || typeconv.Category(oid) != typeconv.Category(c.Type) {
-		t.checkNoKey(c)
+		t.rekey(c)
 	}
 	switch {
 	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
@@ -376,6 +382,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	c.Type, c.Typmod = oid, typmod
 	t.setCollation(c, domain, cmd.Collation)
 	t.recollate(c, was)
+	t.setTuning(t.r, c, catalog.Tuning{Target: t.r.Tunings[c.Num].Target, Options: t.r.Tunings[c.Num].Options})
 	t.retypeIndexes(c)
 	if c.OwnedSequence != 0 && c.Identity != 0 {
 		t.retypeSequence(c)
@@ -458,24 +465,6 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 		if other.Generated != 0 && t.textUses(other.Default, c.Num) {
 			t.fail(-1, pgerr.New(pgerr.SyntaxError, "cannot alter type of a column used by a generated column").
 				WithDetail("Column \"%s\" is used by generated column \"%s\".", c.Name, other.Name))
-		}
-	}
-}
-
-// checkNoKey refuses new values for a column where SQLite would not check its foreign key.
-func (t *alteration) checkNoKey(c *catalog.Column) {
-	refuse := func(k *catalog.Constraint) {
-		t.fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
-			WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
-	}
-	for _, ref := range t.names.Catalog.ReferencingForeignKeys(t.r.OID) {
-		if (ref.Relation.OID != t.r.OID || t.r.Key != nil) && slices.Contains(ref.Constraint.RefColumns, c.Num) {
-			refuse(ref.Constraint)
-		}
-	}
-	for _, k := range t.r.Constraints {
-		if k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
-			refuse(k)
 		}
 	}
 }

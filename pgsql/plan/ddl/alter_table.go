@@ -135,15 +135,6 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 	switch c.Kind {
 	case ast.ATChangeOwner:
 		t.changeOwner(t.r, c)
-	case ast.ATSetOptions:
-		t.r.Options = mergeOptions(t.r.Options, t.readOptions(c.Options))
-	case ast.ATResetOptions:
-		if slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Arg != nil }) {
-			t.failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
-		}
-		t.r.Options = slices.DeleteFunc(t.r.Options, func(o string) bool {
-			return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionName(o) == e.Name })
-		})
 	case ast.ATEnableRowSecurity, ast.ATDisableRowSecurity:
 		t.r.RowSecurity.Enabled = c.Kind == ast.ATEnableRowSecurity
 	case ast.ATForceRowSecurity, ast.ATNoForceRowSecurity:
@@ -152,25 +143,9 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.setPersistence('p')
 	case ast.ATSetUnlogged:
 		t.setPersistence('u')
-	case ast.ATSetStatistics, ast.ATSetStorage, ast.ATSetCompression:
-		if c.Name != "" {
-			column := t.column(t.r, c.Name)
-			if c.Kind == ast.ATSetCompression {
-				t.checkCompression(column, c.Word)
-			}
-		}
-		t.names.Notice(pgerr.SuccessfulCompletion, "column storage and statistics settings have no effect")
-	case ast.ATSetTablespace:
-		t.checkTablespace(c.Name)
-	case ast.ATClusterOn, ast.ATDropCluster:
-		t.markClustered(t.r, c)
 	case ast.ATDropOids:
-	case ast.ATReplicaIdentity:
-		if c.Word != "default" {
-			t.fail(-1, pgerr.Unsupported("REPLICA IDENTITY other than DEFAULT is not supported"))
-		}
 	default:
-		if !t.triggersOf(t.r).enable(c, t.only) {
+		if !t.tune(t.r, c) && !t.triggersOf(t.r).enable(c, t.only) {
 			t.fail(-1, pgerr.Unsupported("this form of ALTER TABLE is not supported"))
 		}
 	}
@@ -224,14 +199,16 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			d.alterComposite(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.Edit.Index(found.OID)
-			index.Options = mergeOptions(index.Options, d.readOptions(c.Options))
-			if c.Kind == ast.ATResetOptions {
-				index.Options = nil
-			}
+			index.Options = d.changedOptions(index.Options, c, d.readOptions)
+		case found.Index != nil && c.Kind == ast.ATSetStatistics:
+			d.tuneIndexColumn(found, c)
+		case found.Index != nil && c.Kind == ast.ATSetTablespace:
+			d.checkTablespace(c.Name)
+		case found.Kind == catalog.KindView && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
+			d.alterViewOptions(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
 			d.attachIndex(found, c.Rel)
-		case found.Stored() && (c.Kind == ast.ATClusterOn || c.Kind == ast.ATDropCluster):
-			d.markClustered(d.Edit.Relation(found.OID), c)
+		case found.Stored() && d.tune(d.Edit.Relation(found.OID), c):
 		case found.Index == nil && c.Kind == ast.ATChangeOwner:
 			d.changeOwner(d.Edit.Relation(found.OID), c)
 		default:

@@ -35,6 +35,7 @@ func (d *Planner) Finish() *Change {
 	for _, t := range d.altered {
 		t.finish()
 	}
+	d.checkRekeyed()
 	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Format6: d.format6 || d.names.Found.Format6}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	// The catalog's rows first: the default of a new column may draw from a

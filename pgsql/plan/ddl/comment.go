@@ -65,7 +65,10 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 			d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 		}
 		d.Edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
-	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
+	case ast.ObjectOperator, ast.ObjectCast, ast.ObjectStatistics:
+		x := d.FindEntity(s.Object, s.Names, s.Function, false)
+		d.Edit.SetComment(x.Class, x.OID, 0, text)
+	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		d.Edit.SetComment(catalog.PgProcOID, uint32(d.findFunction(s.Object, s.Function, false).OID), 0, text)
 	case ast.ObjectExtension:
 		if s.Names[0] == languageExtension {

@@ -45,7 +45,7 @@ func needsSession(cat *catalog.Catalog, x tree.Expr) (needs bool) {
 			needs = needs || tree.HasQuery(f.Body) || cat.Function(uint32(f.Fn.OID)).Definer
 		}
 	})
-	return needs
+	return needs || tree.Contains(x, tree.CallsUnseen)
 }
 
 // OnClient tells whether an expression of the catalog over the rows of r is none that SQLite can have in a

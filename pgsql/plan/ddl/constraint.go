@@ -225,6 +225,12 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 		k.Name = d.constraintName(r, keyNames(names), "fkey")
 	}
 	d.checkForeignForm(r, ref, def, k)
+	for _, end := range [...]*catalog.Relation{r, ref} {
+		if end.KeysDisabled {
+			d.fail(-1, pgerr.Unsupported("adding a foreign key is not supported while all triggers of table \"%s\" are disabled", end.Name).
+				WithHint("Use ENABLE TRIGGER ALL first."))
+		}
+	}
 	return d.Edit.NewConstraint(r, k)
 }
 
@@ -337,16 +343,21 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 			d.checkGeneratedAction("ON UPDATE", k.OnUpdate, "cnd")
 			d.checkGeneratedAction("ON DELETE", k.OnDelete, "nd")
 		}
-		if types.StrictDecl(c.Type) == types.StrictDecl(to.Type) && typeconv.Category(c.Type) == typeconv.Category(to.Type) &&
-			(c.Type == to.Type || !types.IsDeclared(c.Type)) {
-			continue
-		}
-		if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) || typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
-			d.fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
-		}
-		d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
-			WithDetail("Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s.", c.Name, to.Name, d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
+		d.checkForeignTypes(k, c, to)
 	}
+}
+
+// checkForeignTypes checks that a column can refer to another.
+func (d *Planner) checkForeignTypes(k *catalog.Constraint, c, to *catalog.Column) {
+	if types.StrictDecl(c.Type) == types.StrictDecl(to.Type) && typeconv.Category(c.Type) == typeconv.Category(to.Type) &&
+		(c.Type == to.Type || !types.IsDeclared(c.Type)) {
+		return
+	}
+	if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) || typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
+		d.fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
+	}
+	d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).
+		WithDetail("Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s.", c.Name, to.Name, d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
 }
 
 // checkGeneratedAction refuses an action that would write a generated column.

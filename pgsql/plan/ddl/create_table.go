@@ -157,7 +157,7 @@ func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.
 	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
 	t.setCollation(c, domain, def.Collation)
-	t.checkCompression(c, def.Compression)
+	t.setTuning(t.r, c, catalog.Tuning{Compression: t.compression(c, def.Compression)})
 	if c = t.declareColumn(t.r); serial != 0 {
 		t.addSerial(c)
 		state.hasDefault = true
@@ -402,6 +402,14 @@ func (t *newTable) like(l *ast.TableLike) {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)
 		n.NotNull, n.Collation, n.Domain = c.NotNull, c.Collation, c.Domain
 		n = t.declareColumn(t.r)
+		var tuning catalog.Tuning
+		if has(ast.LikeStorage) {
+			tuning.Storage = from.Tunings[c.Num].Storage
+		}
+		if has(ast.LikeCompression) {
+			tuning.Compression = from.Tunings[c.Num].Compression
+		}
+		t.setTuning(t.r, n, tuning)
 		switch {
 		case c.Identity != 0:
 			if has(ast.LikeIdentity) {
@@ -427,6 +435,9 @@ func (t *newTable) like(l *ast.TableLike) {
 				})
 			}
 		}
+	}
+	if has(ast.LikeStatistics) {
+		t.copyStatistics(t.r, from, has(ast.LikeComments))
 	}
 	if has(ast.LikeIndexes) {
 		for _, i := range from.Indexes {

@@ -182,6 +182,9 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 	for _, call := range written.Names().Found.Calls {
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.names.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
+	if len(written.Names().Found.Entities) > 0 {
+		return d.printedQuery(q, written.Names().Found.Entities), viewDependencies(d.names.Catalog, q, direct)
+	}
 	natural := d.spellColumns(sel, &splices)
 	splices = append(splices, d.settleLiterals(sel, written.Literals, direct)...)
 	return d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural), viewDependencies(d.names.Catalog, q, direct)

@@ -15,12 +15,14 @@ import (
 func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
-		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension:
+		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension, ast.ObjectAggregate:
 	case ast.ObjectTrigger:
 		return d.dropTrigger(s)
+	case ast.ObjectOperator, ast.ObjectCast, ast.ObjectStatistics:
+		return d.dropEntities(s)
 	default:
 		if NamedClass(s.Object) == 0 {
-			return d.dropOther(s)
+			return d.dropAbsent(s)
 		}
 	}
 	drop := newDropper(d, s.Behavior)
@@ -38,21 +40,6 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	}
 	drop.run()
 	return d.Finish()
-}
-
-// dropOther answers for the kinds of objects that no user has.
-func (d *Planner) dropOther(s *ast.DropStmt) *Change {
-	if s.MissingOk {
-		switch s.Object {
-		case ast.ObjectAggregate:
-			for _, f := range s.Functions {
-				d.names.Notice(pgerr.SuccessfulCompletion, "function %s() does not exist, skipping", strings.Join(f.Name, "."))
-			}
-			return d.Nothing()
-		}
-	}
-	d.fail(-1, pgerr.Unsupported("DROP of this kind of object is not supported"))
-	return nil
 }
 
 // dropper drops objects with what depends on them.
@@ -92,6 +79,7 @@ type root struct {
 	function  *catalog.Function
 	extension *catalog.Extension
 	named     *catalog.Entry
+	entity    *catalog.Entity
 }
 
 func objectKind(o ast.ObjectType) byte {
@@ -218,6 +206,8 @@ func (d *dropper) run() {
 			d.dropFunction(r.function, r.name)
 		case r.named != nil:
 			d.dropNamed(r.named)
+		case r.entity != nil:
+			d.dropEntity(r.entity)
 		case r.extension != nil:
 			d.dropExtension(r.extension)
 		default:
@@ -239,6 +229,11 @@ func (d *dropper) run() {
 	for _, f := range d.names.Catalog.Functions() {
 		if d.functions[uint32(f.OID)] && f.Extension == 0 {
 			d.Edit.DropFunction(uint32(f.OID))
+		}
+	}
+	for _, x := range d.names.Catalog.Entities(0) {
+		if d.gone[x.OID] {
+			d.Edit.DropEntity(x)
 		}
 	}
 	for _, x := range d.names.Catalog.Extensions() {
@@ -339,6 +334,11 @@ func (d *dropper) schemaContents(r root) {
 		}
 	}
 	contents = append(contents, d.namedOfSchema(r.schema.OID, r.name)...)
+	for _, x := range d.names.Catalog.Entities(0) {
+		if x.Schema == r.schema.OID {
+			contents = append(contents, dependent{x.OID, func() { d.dropDependentEntity(x, r.name) }})
+		}
+	}
 	d.inOrder(append(contents, d.extensionsOfSchema(r.schema.OID, r.name)...))
 }
 

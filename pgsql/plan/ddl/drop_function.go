@@ -3,15 +3,20 @@ package ddl
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // targetFunction resolves a function that DROP names.
 func (d *dropper) targetFunction(s *ast.DropStmt, o *ast.ObjectWithArgs) {
 	if f := d.findFunction(s.Object, o, s.MissingOk); f != nil {
+		if f.Kind == 'a' && s.Object == ast.ObjectFunction {
+			d.fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is an aggregate function", strings.Join(o.Name, ".")).WithHint("Use DROP AGGREGATE to drop aggregate functions."))
+		}
 		if x := d.names.Catalog.ExtensionByOID(f.Extension); x != nil {
 			d.required("function "+d.signatureText(f), "extension "+x.Name)
 		} else if f.Constructs() {
@@ -27,6 +32,7 @@ func (d *dropper) dropFunction(f *catalog.Function, name string) {
 		return
 	}
 	d.functions[uint32(f.OID)] = true
+	d.needing(name, catalog.Named{Class: catalog.PgProcOID, OID: uint32(f.OID)})
 	d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 	d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 }
@@ -141,4 +147,5 @@ func (d *dropper) functionsOfType(name string, is func(types.OID) bool) {
 			d.dropDependentFunction(f, name)
 		}
 	}
+	d.entitiesNeeding(name, func(n catalog.Named) bool { return n.Class == catalog.PgTypeOID && is(types.OID(n.OID)) })
 }

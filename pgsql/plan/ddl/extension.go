@@ -81,6 +81,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 	for _, f := range slices.Backward(functions) {
 		name := "function " + d.signatureText(d.names.Catalog.Function(uint32(f.OID)))
 		d.sooner(at, func() {
+			d.needing(name, catalog.Named{Class: catalog.PgProcOID, OID: uint32(f.OID)})
 			d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
 		})
 	}

@@ -32,6 +32,9 @@ func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt) (*Change, *catalog.F
 // replaceFunction is CREATE OR REPLACE FUNCTION on an existing one.
 func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Function) *catalog.Function {
 	drop := "Use DROP " + strings.ToUpper(old.Word()) + " " + d.signatureText(old) + " first."
+	if old.Aggregation != nil {
+		drop = "Use DROP AGGREGATE " + d.signatureText(old) + " first."
+	}
 	refuse := func(format string, args ...any) {
 		d.fail(-1, pgerr.New(pgerr.InvalidFunctionDefinition, format, args...).WithHint("%s", drop))
 	}
@@ -39,7 +42,7 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 	case !s.Replace:
 		d.failf(-1, pgerr.DuplicateFunction, "function \"%s\" already exists with same argument types", f.Name)
 	case old.Kind != f.Kind:
-		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot change routine kind").WithDetail("\"%s\" is a %s.", f.Name, old.Word()))
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot change routine kind").WithDetail("\"%s\" is %s.", f.Name, map[byte]string{'a': "an aggregate function", 'f': "a function", 'p': "a procedure"}[old.Kind]))
 	case old.ResultType != f.ResultType || old.ReturnsSet != f.ReturnsSet:
 		refuse("cannot change return type of existing function")
 	case f.ResultType == types.RecordOID && !slices.Equal(outputNames(old), outputNames(f)):
@@ -69,7 +72,7 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 func (d *Planner) redefineUsers(f *catalog.Function) {
 	callers := d.mayTakeIn(f)
 	uses := func(text string) bool {
-		return slices.ContainsFunc(catalog.UsedFunctions(text), func(oid uint32) bool { return callers[oid] })
+		return slices.ContainsFunc(d.names.Catalog.CalledFunctions(text), func(oid uint32) bool { return callers[oid] })
 	}
 	checks := func(k *catalog.Constraint) bool { return uses(k.Expr) }
 	ofDomain := func(c *catalog.Column) bool {
@@ -152,6 +155,11 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	word := "function"
 	if object == ast.ObjectProcedure {
 		word = "procedure"
+	} else if object == ast.ObjectAggregate {
+		word = "aggregate"
+	}
+	if missingOk && d.skipsTypes(o.Args...) {
+		return nil
 	}
 	args := d.argTypes(o)
 	var found []*catalog.Function
@@ -168,7 +176,15 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	}
 	name := strings.Join(o.Name, ".")
 	text := typeconv.CallSignature(o.Name, args, nil, d.typeText)
+	if object == ast.ObjectAggregate && len(args) == 0 {
+		text = name + "(*)"
+	}
 	switch {
+	case len(found) > 0 && object == ast.ObjectAggregate:
+		if found[0].Kind != 'a' {
+			d.failf(-1, pgerr.WrongObjectType, "function %s is not an aggregate", typeconv.CallSignature(o.Name, args, nil, d.typeText))
+		}
+		return found[0]
 	case o.Unspecified && len(found) > 1:
 		d.fail(-1, pgerr.New(pgerr.AmbiguousFunction, "%s name \"%s\" is not unique", word, name).
 			WithHint("Specify the argument list to select the %s unambiguously.", word))
@@ -180,7 +196,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	case missingOk:
 		var written []string
 		for _, t := range o.Args {
-			written = append(written, strings.Join(t.Names, "."))
+			written = append(written, writtenType(t))
 		}
 		text = name + "(" + strings.Join(written, ",") + ")"
 		d.names.Notice(pgerr.SuccessfulCompletion, "%s %s does not exist, skipping", word, text)
@@ -221,6 +237,9 @@ func systemFunction(o *ast.ObjectWithArgs, args []types.OID) *builtin.Function {
 // AlterFunction plans ALTER FUNCTION with attributes.
 func (d *Planner) AlterFunction(s *ast.AlterFunctionStmt) *Change {
 	old := d.findFunction(s.Object, &s.Function, false)
+	if old.Kind == 'a' {
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is an aggregate function", strings.Join(s.Function.Name, "."))
+	}
 	f := d.Edit.Function(uint32(old.OID))
 	given := d.readAttributes(f, s.Options)
 	if given["rows"] && !f.ReturnsSet {

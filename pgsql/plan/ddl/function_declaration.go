@@ -206,23 +206,29 @@ func (d *Planner) checkPolymorphic(f *catalog.Function) {
 		}
 	}
 	for _, out := range outs {
-		if !typeconv.IsPolymorphic(out) || slices.ContainsFunc(f.ArgTypes, func(in types.OID) bool {
-			return typeconv.IsPolymorphic(in) && typeconv.IsCompatible(in) == typeconv.IsCompatible(out) && (typeconv.IsOfRanges(in) || !typeconv.IsOfRanges(out))
-		}) {
-			continue
+		if detail := d.undetermined(out, f.ArgTypes); detail != "" {
+			d.fail(-1, pgerr.New(pgerr.InvalidFunctionDefinition, "cannot determine result data type").WithDetail("%s", detail))
 		}
-		any := "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
-		switch {
-		case typeconv.IsOfRanges(out) && typeconv.IsCompatible(out):
-			any = "anycompatiblerange or anycompatiblemultirange"
-		case typeconv.IsOfRanges(out):
-			any = "anyrange or anymultirange"
-		case typeconv.IsCompatible(out):
-			any = "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange"
-		}
-		d.fail(-1, pgerr.New(pgerr.InvalidFunctionDefinition, "cannot determine result data type").
-			WithDetail("A result of type %s requires at least one input of type %s.", d.names.TypeText(out), any))
 	}
+}
+
+// undetermined says why arguments of some types do not tell which type a result has, or returns "".
+func (d *Planner) undetermined(out types.OID, args []types.OID) string {
+	if !typeconv.IsPolymorphic(out) || slices.ContainsFunc(args, func(in types.OID) bool {
+		return typeconv.IsPolymorphic(in) && typeconv.IsCompatible(in) == typeconv.IsCompatible(out) && (typeconv.IsOfRanges(in) || !typeconv.IsOfRanges(out))
+	}) {
+		return ""
+	}
+	any := "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
+	switch {
+	case typeconv.IsOfRanges(out) && typeconv.IsCompatible(out):
+		any = "anycompatiblerange or anycompatiblemultirange"
+	case typeconv.IsOfRanges(out):
+		any = "anyrange or anymultirange"
+	case typeconv.IsCompatible(out):
+		any = "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange"
+	}
+	return "A result of type " + d.names.TypeText(out) + " requires at least one input of type " + any + "."
 }
 
 // readAttributes reads the options, and returns which are there.
@@ -311,10 +317,10 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 		f.Config = nil
 		return
 	}
-	if s.Kind == ast.VarSetCurrent || s.Kind == ast.VarSetMulti || s.Kind == ast.VarSetSnapshot {
+	if s.Kind == ast.VarSetMulti || s.Kind == ast.VarSetSnapshot {
 		d.fail(-1, pgerr.Unsupported("this form of SET is not supported in the definition of a function"))
 	}
-	value, unset, err := SettingValue(s)
+	value, unset, err := d.ValueToKeep(s)
 	d.names.Check(-1, err)
 	if !unset {
 		_, err = settings.New().With(s.Name, value)
@@ -380,4 +386,16 @@ func outputNames(f *catalog.Function) (columns []string) {
 		}
 	}
 	return columns
+}
+
+// ValueToKeep is SettingValue for a SET that the catalog keeps, which may be FROM CURRENT.
+func (d *Planner) ValueToKeep(s *ast.VariableSetStmt) (value string, unset bool, err error) {
+	if s.Kind != ast.VarSetCurrent {
+		return SettingValue(s)
+	}
+	if d.names.Options.Setting == nil {
+		return "", false, pgerr.Unsupported("SET … FROM CURRENT is not supported without a session")
+	}
+	value, err = d.names.Options.Setting(s.Name)
+	return value, false, err
 }

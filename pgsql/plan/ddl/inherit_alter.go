@@ -40,6 +40,9 @@ func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bo
 				WithHint("You may alter the constraint it derives from, instead."))
 		}
 		d.alterFamilyConstraint(r, *c, only)
+	case ast.ATSetStatistics, ast.ATSetStorage:
+		d.alter(r.OID).command(c)
+		d.repeatForChildren(r, c, only)
 	case ast.ATColumnDefault, ast.ATSetNotNull, ast.ATDropNotNull, ast.ATDropExpression, ast.ATAlterColumnType:
 		d.checkNotInherited(r, c)
 		d.alter(r.OID).command(c)

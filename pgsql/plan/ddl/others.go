@@ -20,6 +20,9 @@ func (d *Planner) FunctionOID(object ast.ObjectType, o *ast.ObjectWithArgs, miss
 	if f := d.findFunction(object, o, true); f != nil {
 		return uint32(f.OID)
 	}
+	if missingOk && d.skipsTypes(o.Args...) {
+		return 0
+	}
 	if f := systemFunction(o, d.argTypes(o)); f != nil && (len(o.Name) == 1 || o.Name[0] == "pg_catalog") {
 		return uint32(f.OID)
 	}
@@ -64,6 +67,9 @@ func (p *Planner) DropAll(objects []*catalog.Object, behavior ast.DropBehavior) 
 			r.extension = d.names.Catalog.ExtensionByOID(o.OID)
 		default:
 			if r.named = d.names.Catalog.Named(o.Class, o.OID); r.named != nil {
+				break
+			}
+			if r.entity = d.names.Catalog.Entity(o.OID); r.entity != nil {
 				break
 			}
 			if r.declared = d.names.Catalog.TypeByOID(types.OID(o.OID)); r.declared.Extension != 0 {

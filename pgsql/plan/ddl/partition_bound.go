@@ -156,8 +156,7 @@ func (b bounding) value(x tree.Expr) types.Value {
 	}
 	cast, ok := x.(*tree.Cast)
 	if !ok {
-		b.fail(x.Position(), pgerr.Unsupported("partition bounds other than constants are not supported").
-			WithHint("Compute the value first, as in EXECUTE format('... FOR VALUES IN (%%L)', value)."))
+		b.fail(x.Position(), pgerr.Unsupported("this partition bound is not supported").WithHint("Write it as a constant of the type of the key."))
 	}
 	v := b.value(cast.X)
 	if v.IsNull() || !cast.Run {
@@ -166,4 +165,21 @@ func (b bounding) value(x tree.Expr) types.Value {
 	v, err := types.Cast(cast.X.Type(), cast.OID, cast.Typmod, v, cast.Explicit, b.names.Env)
 	b.names.Check(-1, err)
 	return v.Clone()
+}
+
+// ComputesBounds tells whether a statement has a partition bound that is neither a constant nor a cast of one.
+func ComputesBounds(a *analyze.Analyzer, s ast.Stmt) (computes bool) {
+	ast.WithBounds(s, func(e ast.Expr) ast.Expr {
+		if findColumnRef(e) != nil { // MINVALUE, or an error
+			return e
+		}
+		x := tree.WithoutCollate(a.ExprIn(&analyze.Scope{}, e, analyze.InPartitionBound))
+		for cast, ok := x.(*tree.Cast); ok; cast, ok = x.(*tree.Cast) {
+			x = cast.X
+		}
+		_, constant := x.(*tree.Const)
+		computes = computes || !constant
+		return e
+	})
+	return computes
 }

@@ -17,9 +17,10 @@ type Planner struct {
 	Edit     *catalog.Edit
 	ops      []emit.Op
 	onCommit *OnCommit
-	altered  []*alteration // tables whose rows have yet to follow the catalog
-	scans    []Scan        // that the client's node makes before the change
-	format6  bool          // Change.Format6
+	altered  []*alteration           // tables whose rows have yet to follow the catalog
+	rekeyed  []catalog.ForeignKeyRef // one of whose columns gets other values
+	scans    []Scan                  // that the client's node makes before the change
+	format6  bool                    // Change.Format6
 
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View

@@ -38,7 +38,10 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameType(s)
 	case ast.ObjectDomainConstraint:
 		return d.renameDomainCheck(s)
-	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
+	case ast.ObjectStatistics:
+		x := d.FindEntity(s.Object, s.Names, nil, false)
+		return d.moveEntity(x, x.Schema, s.NewName)
+	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		return d.renameFunction(s)
 	}
 	d.fail(-1, pgerr.Unsupported("RENAME of this kind of object is not supported"))
@@ -100,7 +103,10 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 			return d.setTypeSchema(s)
 		}
 		s = &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Rel: rel, NewSchema: s.NewSchema}
-	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine:
+	case ast.ObjectOperator, ast.ObjectStatistics:
+		x := d.FindEntity(s.Object, s.Names, s.Function, false)
+		return d.moveEntity(x, d.schemaFor(s.NewSchema, x.Name, -1).OID, x.Name)
+	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		return d.setFunctionSchema(s)
 	case ast.ObjectExtension:
 		if !d.moveExtension(s) {
@@ -232,6 +238,7 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 			i.Columns[n].Expr = rewrite(i.Columns[n].Expr)
 		}
 	}
+	d.rewriteStatistics(r, rewrite)
 	if r.Key != nil {
 		r.Key = &catalog.PartitionKey{Strategy: r.Key.Strategy, Columns: slices.Clone(r.Key.Columns), Default: r.Key.Default}
 		for n := range r.Key.Columns {
@@ -317,7 +324,11 @@ func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 		}
 		return d.Finish()
 	}
-	if s.Function != nil && s.Object != ast.ObjectAggregate {
+	if IsEntity(s.Object) {
+		d.Edit.Entity(d.FindEntity(s.Object, s.Names, s.Function, false).OID).Owner = d.names.RoleOf(s.NewOwner).OID
+		return d.Finish()
+	}
+	if s.Function != nil {
 		f := d.findFunction(s.Object, s.Function, false)
 		d.Edit.Function(uint32(f.OID)).Owner = d.names.RoleOf(s.NewOwner).OID
 		return d.Finish()

@@ -25,7 +25,7 @@ func (d *Planner) SelectInto(s *ast.SelectStmt) *Change {
 func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	sel, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
-		d.fail(-1, pgerr.Unsupported("CREATE TABLE AS EXECUTE is not supported"))
+		d.failf(-1, pgerr.WrongObjectType, "prepared statement is not a SELECT")
 	}
 	q := d.analyzer.Query(&analyze.Scope{}, sel)
 	d.analyzer.ParamTypes()

@@ -54,7 +54,7 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 				b = append(b, ", "+d.checkSQL(r, k)...)
 			}
 		case catalog.ForeignKey:
-			if d.Edit.Peek(k.RefRelation).Key == nil { // else a query follows each write
+			if to := d.Edit.Peek(k.RefRelation); to.Key == nil && !to.KeysDisabled && !r.KeysDisabled { // else a query follows each write
 				b = append(b, ", "+d.foreignKeySQL(r, k, name)...)
 			}
 			if mixed := mixesNulls(r, k); mixed != "" {

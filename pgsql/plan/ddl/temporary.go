@@ -102,8 +102,16 @@ func (d *Planner) DropTemporary() *Change {
 		}
 	}
 	functions := slices.DeleteFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool { return f.SchemaOID != own.OID })
-	if len(all)+len(functions) == 0 {
+	entities := slices.DeleteFunc(d.names.Catalog.Entities(0), func(x *catalog.Entity) bool { return x.Schema != own.OID })
+	if len(all)+len(functions)+len(entities) == 0 {
 		return nil
+	}
+	drop := newDropper(d, ast.Cascade)
+	for _, x := range entities {
+		drop.roots = append(drop.roots, root{entity: x})
+	}
+	if drop.quiet = true; len(entities) > 0 {
+		drop.run()
 	}
 	d.dropAll(all, functions...)
 	return d.Finish()

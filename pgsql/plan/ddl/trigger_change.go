@@ -199,9 +199,8 @@ func (p triggerChange) enable(c *ast.AlterTableCmd, only bool) bool {
 	default:
 		return false
 	}
-	if c.Kind == ast.ATDisableTriggerAll && p.names.Catalog.HasForeignKeys(p.on) {
-		p.fail(-1, pgerr.Unsupported("disabling the foreign keys of table \"%s\" is not supported", p.on.Name).
-			WithHint("Use DISABLE TRIGGER USER, and SET CONSTRAINTS ALL DEFERRED to write rows in any order."))
+	if c.Kind == ast.ATDisableTriggerAll || c.Kind == ast.ATEnableTriggerAll {
+		p.switchKeys(p.on, c.Kind == ast.ATDisableTriggerAll, only)
 	}
 	triggers := p.on.Triggers
 	if c.Name != "" {

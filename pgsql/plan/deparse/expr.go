@@ -388,7 +388,7 @@ func (p *deparser) castOperand(x *tree.Cast, show bool) {
 // extensions by their OIDs.
 func (p *deparser) operatorName(op *builtin.Operator) string {
 	switch {
-	case op.Extension == "":
+	case op.Extension == "" && !op.Declared():
 		return op.Name
 	case p.shows():
 		return (&catalog.Printer{Catalog: p.query.Cat, Path: p.query.Path}).OperatorName(op)
@@ -408,6 +408,10 @@ func (p *deparser) operator(x *tree.Op) {
 }
 
 func (p *deparser) function(x *tree.Call) {
+	if op, ok := asWritten(x).(*tree.Op); ok {
+		p.operator(op)
+		return
+	}
 	if !x.Fn.Declared() && p.written(x) {
 		return
 	}

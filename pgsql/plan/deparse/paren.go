@@ -5,7 +5,7 @@ import "polyreme/pgsql/plan/tree"
 // simple is ruleutils' isSimpleNode: whether x needs no parentheses as an
 // operand of parent. show tells that implicit casts are written.
 func (p *deparser) simple(x, parent tree.Expr, show bool) bool {
-	switch x := x.(type) {
+	switch x := asWritten(x).(type) {
 	case *tree.Var, *tree.Const, *tree.Subscript, *tree.Array, *tree.Row, *tree.Choice, *tree.NullIf, *tree.Aggregate, *tree.WindowCall, *tree.Case, *tree.Call:
 		return true
 	case *tree.Cast:
@@ -66,4 +66,12 @@ func operatorRank(x *tree.Op) int {
 		return 2
 	}
 	return 0
+}
+
+// asWritten returns the operator of a schema in the place of the call of its function, and anything else as it is.
+func asWritten(x tree.Expr) tree.Expr {
+	if call, ok := x.(*tree.Call); ok && call.Operator != nil {
+		return &tree.Op{Base: call.Base, Op: call.Operator, Args: call.Args}
+	}
+	return x
 }

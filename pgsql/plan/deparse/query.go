@@ -418,6 +418,8 @@ func (p *deparser) orderKeys(keys []tree.SortKey, numbers bool) {
 			p.sortExpr(k.X)
 		}
 		switch {
+		case k.ByBytes:
+			p.s(" USING ", map[bool]string{false: "~<~", true: "~>~"}[k.Desc], " NULLS ", map[bool]string{false: "LAST", true: "FIRST"}[k.NullsFirst])
 		case k.Desc && !k.NullsFirst:
 			p.s(" DESC NULLS LAST")
 		case k.Desc:

@@ -236,3 +236,13 @@ func (e *emitter) bound(kind ast.BoundKind, offset tree.Expr) {
 		e.s("UNBOUNDED FOLLOWING")
 	}
 }
+
+// formula writes the text of its query as a constant.
+func (e *emitter) formula(x *tree.Formula) {
+	common := *e.common
+	common.Binding = nil // its parameters are not those of a part
+	own := newEmitter(&common)
+	own.s("SELECT ")
+	own.expr(x.X)
+	e.quote(own.buf)
+}

@@ -141,6 +141,8 @@ func (e *emitter) rareExpr(x tree.Expr) {
 		e.window(x)
 	case *tree.Template:
 		e.expand(x.SQL, x.Args, x.OID, false, false)
+	case *tree.Formula:
+		e.formula(x)
 	case *rawExpr:
 		x.write(e)
 	case *tree.SubVar:

@@ -18,7 +18,7 @@ import (
 func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *builtin.Operator {
 	ops := l.operatorsNamed(name)
 	if op := typeconv.ExactOperator(ops, left, right); op != nil {
-		return l.usedOperator(op)
+		return l.usedOperator(op, pos)
 	}
 	in := []types.OID{left, right}
 	if left == 0 {
@@ -35,19 +35,19 @@ func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *bui
 		}
 		cands = append(cands, typeconv.Candidate{Op: op, Args: args})
 	}
-	cands = typeconv.MatchArgTypes(in, cands)
+	cands = l.matching(in, cands)
 	switch len(cands) {
 	case 0:
 		l.operatorMissing(name, left, right, pos)
 	case 1:
-		return l.usedOperator(cands[0].Op)
+		return l.usedOperator(cands[0].Op, pos)
 	}
 	best := typeconv.SelectCandidate(in, cands)
 	if best == nil {
 		l.Fail(pos, pgerr.New(pgerr.AmbiguousFunction, "operator is not unique: %s", typeconv.OperatorSignature(name, left, right, l.TypeText)).
 			WithHint("Could not choose a best candidate operator. You might need to add explicit type casts."))
 	}
-	return l.usedOperator(best.Op)
+	return l.usedOperator(best.Op, pos)
 }
 
 func (l *Names) operatorMissing(name ast.Operator, left, right types.OID, pos int) {
@@ -90,7 +90,7 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			return nil, t
 		}
 	}
-	matches := typeconv.MatchArgTypes(in, cands)
+	matches := l.matching(in, cands)
 	switch len(matches) {
 	case 0:
 		l.functionMissing(call, given, names)
@@ -273,7 +273,7 @@ type Call struct {
 func (l *Names) withRow(f *catalog.Function) *builtin.Function {
 	row := l.Catalog.TypeByOID(f.ResultType)
 	isRow := row != nil && row.Relation != 0
-	if f.Procedure() {
+	if f.Procedure() || f.Aggregation != nil {
 		return asCalled(f)
 	}
 	if f.ReturnsSet && !isRow || !isRow && (f.ResultType != types.RecordOID || f.ArgModes == "") {
@@ -345,4 +345,23 @@ func asCalled(f *catalog.Function) *builtin.Function {
 	called := *f.Function
 	called.Args, called.ArgModes = f.AllArgs, strings.ReplaceAll(f.ArgModes, "o", "b")
 	return &called
+}
+
+// FunctionByOID returns the function of an operator, a cast or an aggregate, which the statement calls.
+func (l *Names) FunctionByOID(oid uint32) *builtin.Function {
+	if f := l.Catalog.Function(oid); f != nil {
+		l.UseFunction(f)
+	}
+	return l.Catalog.AnyFunction(oid)
+}
+
+// MayExecute has it checked that the user may call a function.
+func (l *Names) MayExecute(oid uint32) { l.whenRun(acl.Execute, catalog.PgProcOID, oid) }
+
+// Overloads returns the functions that a name may mean, with the types that they are declared to take.
+func (l *Names) Overloads(name []string) (all []typeconv.Candidate) {
+	for _, f := range l.functionsNamed(name, -1) {
+		all = append(all, typeconv.Candidate{Fn: f, Args: l.signature(f)})
+	}
+	return all
 }

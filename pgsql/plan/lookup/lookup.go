@@ -115,17 +115,19 @@ type Options struct {
 	Literals          *types.Env  // what the text of a constant means; nil is Env
 	Rowwise           bool        // a write goes row by row, also where it need not
 	User              string
-	Role, SessionRole uint32              // 0 is the system, for which nothing is checked
-	Defines           bool                // the statement keeps its queries and does not run them
-	NoRowSecurity     bool                // row_security is off
-	MD5               bool                // password_encryption says so
-	Random            func() string       // for the salt of a password
-	OIDs              *catalog.OIDs       // new objects draw from them; nil: all from the catalog's NextOID on
-	Variables         ast.Variables       // of the function around the statement, or nil
-	ChangesSchema     bool                // the statement does
-	SkipBodies        bool                // check_function_bodies is off
-	Format6           bool                // version 6 of the log is in force, with the steps that leave a table's rows alone
-	Facts             *distribution.Facts // that a query is optimized for; nil leaves it to SQLite
+	Role, SessionRole uint32                            // 0 is the system, for which nothing is checked
+	Defines           bool                              // the statement keeps its queries and does not run them
+	NoRowSecurity     bool                              // row_security is off
+	MD5               bool                              // password_encryption says so
+	Random            func() string                     // for the salt of a password
+	OIDs              *catalog.OIDs                     // new objects draw from them; nil: all from the catalog's NextOID on
+	Variables         ast.Variables                     // of the function around the statement, or nil
+	ChangesSchema     bool                              // the statement does
+	SkipBodies        bool                              // check_function_bodies is off
+	Replica           bool                              // session_replication_role says so: foreign keys are not checked
+	Setting           func(name string) (string, error) // the value in the session, for SET … FROM CURRENT; or nil
+	Format6           bool                              // version 6 of the log is in force, with the steps that leave a table's rows alone
+	Facts             *distribution.Facts               // that a query is optimized for; nil leaves it to SQLite
 
 	// Spelled, if not nil, gets the columns that each name, star and NATURAL JOIN stands for, by its node.
 	Spelled map[any][]string

@@ -6,6 +6,9 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // operatorsNamed returns the operators that a name may mean: those of PostgreSQL, and those that
@@ -15,8 +18,10 @@ func (l *Names) operatorsNamed(name ast.Operator) []*builtin.Operator {
 	if n := len(name.Schema); n > 0 {
 		schema = name.Schema[n-1]
 	}
-	if op := catalog.MarkedOperator(schema); op != nil && l.stored() {
-		return []*builtin.Operator{op}
+	if oid := catalog.MarkedOperator(schema); oid != 0 && l.stored() {
+		if op := l.Catalog.AnyOperator(oid); op != nil {
+			return []*builtin.Operator{op}
+		}
 	}
 	var found []*builtin.Operator
 	if schema == "" || schema == "pg_catalog" {
@@ -27,7 +32,98 @@ func (l *Names) operatorsNamed(name ast.Operator) []*builtin.Operator {
 			found = append(slices.Clip(found), op)
 		}
 	}
+	if l.stored() {
+		return found
+	}
+	return l.withDeclared(found, schema, name.Name)
+}
+
+// DeclaredOperators returns the operators with a name that a schema declares, or for "" those of the search path, in its order.
+func (l *Names) DeclaredOperators(schema, name string) (found []*catalog.Entity) {
+	all := l.Catalog.EntitiesNamed(catalog.PgOperatorOID, name)
+	if len(all) == 0 {
+		return nil
+	}
+	l.enterSchema(schema, -1)
+	for _, place := range (&UsedName{path: l.Options.SearchPath, schema: schema}).schemas() {
+		s := l.Catalog.SchemaNamed(l.Options.SearchPath, place)
+		for _, x := range all {
+			if s != nil && x.Schema == s.OID && (schema != "" || !IsTemporaryName(place)) {
+				found = append(found, x)
+			}
+		}
+	}
 	return found
+}
+
+// withDeclared adds the operators of schemas to those of the system. Of two with the same operands the first in the search
+// path hides the other.
+func (l *Names) withDeclared(found []*builtin.Operator, schema, name string) []*builtin.Operator {
+	for _, x := range l.DeclaredOperators(schema, name) {
+		op, path := l.Catalog.AnyOperator(x.OID), l.Options.SearchPath
+		switch at := slices.IndexFunc(found, func(other *builtin.Operator) bool { return other.Left == op.Left && other.Right == op.Right }); {
+		case at < 0:
+			found = append(slices.Clip(found), op)
+		case !found[at].Declared() && slices.Index(path, l.Catalog.SchemaByOID(x.Schema).Name) < slices.Index(path, "pg_catalog"):
+			found = slices.Clone(found)
+			found[at] = op
+		}
+	}
+	return found
+}
+
+// OperatorOverDomains returns the operator that is declared for just these types, of which one is a domain, or nil.
+func (l *Names) OperatorOverDomains(name ast.Operator, left, right types.OID) *builtin.Operator {
+	if l.Catalog.Overloads == 0 || l.stored() {
+		return nil
+	}
+	schema := ""
+	if n := len(name.Schema); n > 0 {
+		schema = name.Schema[n-1]
+	}
+	for _, x := range l.DeclaredOperators(schema, name.Name) {
+		if has := x.Operator().Operands; (left == has[0] || left == types.UnknownOID && has[0] == right) && (right == has[1] || right == types.UnknownOID && has[1] == left) {
+			return l.usedOperator(l.Catalog.AnyOperator(x.OID), -1)
+		}
+	}
+	return nil
+}
+
+// DeclaredCast returns the cast that has been created between two types, if it applies in a context. Texts of the catalog
+// mean the casts that were there when they were made.
+func (l *Names) DeclaredCast(source, target types.OID, ctx typeconv.Context) *catalog.Cast {
+	x := l.Catalog.Cast(source, target)
+	if x == nil || l.stored() && typeconv.FindPathway(target, source, ctx) != typeconv.PathNone {
+		return nil
+	}
+	k := x.Definition.(*catalog.Cast)
+	if k.Context != 'i' && ctx != typeconv.Explicit && (k.Context != 'a' || ctx != typeconv.Assignment) {
+		return nil
+	}
+	l.useEntity(x)
+	return k
+}
+
+// matching returns the candidates that arguments of some types can be given to, also by casts that have been created.
+func (l *Names) matching(in []types.OID, all []typeconv.Candidate) []typeconv.Candidate {
+	if l.Catalog.Overloads == 0 {
+		return typeconv.MatchArgTypes(in, all)
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(c typeconv.Candidate) bool {
+		given := slices.Clone(in)
+		for i := range given {
+			if l.DeclaredCast(in[i], c.Args[i], typeconv.Implicit) != nil {
+				given[i] = c.Args[i]
+			}
+		}
+		return !typeconv.CanCoerce(given, c.Args, typeconv.Implicit)
+	})
+}
+
+func (l *Names) useEntity(x *catalog.Entity) {
+	if !slices.Contains(l.Found.Entities, x) {
+		l.Found.Entities = append(l.Found.Entities, x)
+	}
 }
 
 // sees tells whether what an extension owns is found by a name with the schema, "" for none. Texts
@@ -41,8 +137,12 @@ func (l *Names) sees(x *catalog.Extension, schema string) bool {
 }
 
 // usedOperator notes that the statement uses an operator.
-func (l *Names) usedOperator(op *builtin.Operator) *builtin.Operator {
-	if op.Extension != "" {
+func (l *Names) usedOperator(op *builtin.Operator, pos int) *builtin.Operator {
+	if op.Declared() {
+		if l.useEntity(l.Catalog.Entity(uint32(op.OID))); op.Func == 0 {
+			l.Failf(pos, pgerr.UndefinedFunction, "operator is only a shell: %s", typeconv.OperatorSignature(ast.Operator{Name: op.Name}, op.Left, op.Right, l.TypeText))
+		}
+	} else if op.Extension != "" {
 		if x := l.Catalog.Extension(op.Extension); x != nil && !slices.Contains(l.Found.Extensions, x) {
 			l.Found.Extensions = append(l.Found.Extensions, x)
 		}

@@ -14,6 +14,8 @@ func WalkCalls(x Expr, visit func(*Call)) {
 		switch y := y.(type) {
 		case *Call:
 			visit(y)
+		case *Formula:
+			WalkCalls(y.X, visit)
 		case *Checked:
 			for _, t := range y.Tests {
 				WalkCalls(t.Condition, visit)
@@ -30,6 +32,9 @@ func EffectsOf(x Expr) (all effect.Set) {
 			all |= f.Fn.Effects
 		}
 	})
+	if Contains(x, CallsUnseen) {
+		all |= effect.Calls
+	}
 	return all
 }
 

@@ -66,10 +66,11 @@ type Call struct {
 	Args     []Expr
 	Variadic bool // the last arguments were gathered into an array by the caller
 	Name     string
-	Form     ast.FuncForm // in which it was written
-	Defaults int          // how many of the last arguments the call did not give
-	Body     Expr         // of a function in SQL: what it computes, over Arguments; nil where it is called
-	Strict   bool         // the body is for arguments that are not NULL
+	Operator *builtin.Operator // of a schema, as which it was written; or nil
+	Form     ast.FuncForm      // in which it was written
+	Defaults int               // how many of the last arguments the call did not give
+	Body     Expr              // of a function in SQL: what it computes, over Arguments; nil where it is called
+	Strict   bool              // the body is for arguments that are not NULL
 }
 
 // Argument stands for an argument of the call in whose body it is.

@@ -1,0 +1,118 @@
+package parse
+
+import (
+	"strings"
+
+	"polyreme/pgsql/parse/ast"
+)
+
+// createAggregate parses CREATE AGGREGATE after its word.
+func (p *parser) createAggregate(replace bool) ast.Stmt {
+	s := &ast.CreateAggregateStmt{Replace: replace, Aggregate: ast.ObjectWithArgs{Name: p.funcName()}}
+	if s.OldForm = p.at('(') && p.peek(2) == '='; !s.OldForm {
+		p.aggregateParams(&s.Aggregate)
+	}
+	s.Options = p.relOptions()
+	return s
+}
+
+// operatorName parses the name of an operator, with its schema before it.
+func (p *parser) operatorName() []string {
+	op := p.anyOperator()
+	return append(op.Schema, op.Name)
+}
+
+// atOperatorGroup tells whether CLASS or FAMILY follows OPERATOR.
+func (p *parser) atOperatorGroup() bool { return (p.at(kwClass) || p.at(kwFamily)) && p.peek(1) != '.' }
+
+// createOperator parses CREATE OPERATOR after its word.
+func (p *parser) createOperator() ast.Stmt {
+	if p.atOperatorGroup() {
+		return p.unsupported("CREATE OPERATOR " + strings.ToUpper(p.tok.str))
+	}
+	return &ast.CreateOperatorStmt{Name: p.operatorName(), Options: p.relOptions()}
+}
+
+// alterOperator parses ALTER OPERATOR after its word.
+func (p *parser) alterOperator() ast.Stmt {
+	if p.atOperatorGroup() {
+		return p.unsupported("ALTER OPERATOR " + strings.ToUpper(p.tok.str))
+	}
+	op := p.operatorWithArgs()
+	if p.at2(kwSet, '(') {
+		p.advance()
+		return &ast.AlterOperatorStmt{Operator: op, Options: p.relOptions()}
+	}
+	if p.at(kwRename) {
+		p.syntaxError()
+	}
+	return p.alterNamed(ast.ObjectOperator, nil, &op)
+}
+
+// alterNamed parses RENAME TO, OWNER TO or SET SCHEMA.
+func (p *parser) alterNamed(object ast.ObjectType, names []string, f *ast.ObjectWithArgs) ast.Stmt {
+	switch {
+	case p.accept(kwRename):
+		p.expect(kwTo)
+		return &ast.RenameStmt{Object: object, Names: names, Function: f, NewName: p.colID()}
+	case p.accept(kwSet):
+		p.expect(kwSchema)
+		return &ast.AlterObjectSchemaStmt{Object: object, Names: names, Function: f, NewSchema: p.colID()}
+	}
+	return p.ownerTo(object, names, f)
+}
+
+// castTypes parses (source AS target).
+func (p *parser) castTypes() ast.ObjectWithArgs {
+	p.expect('(')
+	source := p.typeName()
+	p.expect(kwAs)
+	target := p.typeName()
+	p.expect(')')
+	return ast.ObjectWithArgs{Args: []*ast.TypeName{source, target}}
+}
+
+// createCast parses CREATE CAST after its word.
+func (p *parser) createCast() ast.Stmt {
+	between := p.castTypes().Args
+	s := &ast.CreateCastStmt{Source: between[0], Target: between[1], Method: 'b', Context: 'e'}
+	switch {
+	case p.accept2(kwWith, kwInout):
+		s.Method = 'i'
+	case p.accept(kwWith):
+		p.expect(kwFunction)
+		s.Method, s.Function = 'f', new(p.functionWithArgs(ast.ObjectFunction))
+	default:
+		p.expectAll(kwWithout, kwFunction)
+	}
+	if p.accept2(kwAs, kwImplicit) {
+		s.Context = 'i'
+	} else if p.accept(kwAs) {
+		p.expect(kwAssignment)
+		s.Context = 'a'
+	}
+	return s
+}
+
+// createStatistics parses CREATE STATISTICS after its word.
+func (p *parser) createStatistics() ast.Stmt {
+	s := &ast.CreateStatsStmt{IfNotExists: p.ifNotExists(), Name: p.anyName(), Kinds: p.optParenNames()}
+	p.expect(kwOn)
+	for more := true; more; more = p.accept(',') {
+		s.Keys = append(s.Keys, p.indexKey())
+	}
+	p.expect(kwFrom)
+	s.From = p.fromList()
+	return s
+}
+
+// alterStatistics parses ALTER STATISTICS after its word.
+func (p *parser) alterStatistics() ast.Stmt {
+	s := &ast.AlterStatsStmt{MissingOk: p.ifExists(), Name: p.anyName()}
+	if !s.MissingOk && !p.at2(kwSet, kwStatistics) {
+		return p.alterNamed(ast.ObjectStatistics, s.Name, nil)
+	}
+	p.expectAll(kwSet, kwStatistics)
+	s.Target = p.signedInt()
+	return s
+}

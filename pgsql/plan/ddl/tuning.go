@@ -1,0 +1,176 @@
+package ddl
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgwire/pgerr"
+)
+
+// What tunes PostgreSQL's storage, planner and logical replication has no effect. It is checked as there, and kept for dumps.
+
+// tune plans a command that sets such a thing for a table or materialized view, and tells whether it is one.
+func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
+	switch c.Kind {
+	case ast.ATSetStatistics, ast.ATSetStorage, ast.ATSetCompression, ast.ATSetColumnOptions, ast.ATResetColumnOptions:
+		d.tuneColumn(r, c)
+	case ast.ATSetOptions, ast.ATResetOptions:
+		r.Options = d.changedOptions(r.Options, c, d.readOptions)
+	case ast.ATSetTablespace:
+		d.checkTablespace(c.Name)
+	case ast.ATSetAccessMethod:
+		if c.Name != "heap" && catalog.SystemHas("pg_am", "amname", c.Name) {
+			d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "access method \"%s\" is not of type TABLE", c.Name)
+		} else if c.Name != "heap" {
+			d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", c.Name)
+		}
+	case ast.ATClusterOn, ast.ATDropCluster:
+		d.markClustered(r, c)
+	case ast.ATReplicaIdentity:
+		d.replicaIdentity(r, c)
+	default:
+		return false
+	}
+	return true
+}
+
+// changedOptions returns a list of options after SET (…) or RESET (…).
+func (d *Planner) changedOptions(old []string, c *ast.AlterTableCmd, read func([]ast.DefElem) []string) []string {
+	if c.Kind == ast.ATSetOptions || c.Kind == ast.ATSetColumnOptions {
+		return mergeOptions(old, read(c.Options))
+	}
+	if slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Arg != nil }) {
+		d.failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
+	}
+	return slices.DeleteFunc(slices.Clone(old), func(o string) bool {
+		return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionName(o) == e.Name })
+	})
+}
+
+func (d *Planner) tuneColumn(r *catalog.Relation, c *ast.AlterTableCmd) {
+	if c.Name == "" {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot refer to non-index column by number")
+	}
+	column := d.column(r, c.Name)
+	t := r.Tunings[column.Num]
+	switch c.Kind {
+	case ast.ATSetStatistics:
+		t.Target = d.statisticsTarget(c.Value) + 1
+	case ast.ATSetStorage:
+		at, usual := slices.Index([]string{"plain", "external", "extended", "main"}, strings.ToLower(c.Word)), catalog.TypeStorage(column.Type)
+		if at < 0 {
+			d.failf(-1, pgerr.InvalidParameterValue, "invalid storage type \"%s\"", c.Word)
+		} else if at > 0 && usual == 'p' {
+			d.failf(-1, pgerr.FeatureNotSupported, "column data type %s can only have storage PLAIN", d.typeText(column.Type))
+		}
+		if t.Storage = "pexm"[at]; t.Storage == usual {
+			t.Storage = 0
+		}
+	case ast.ATSetCompression:
+		t.Compression = d.compression(column, c.Word)
+	default:
+		t.Options = strings.Join(d.changedOptions(t.OptionList(), c, d.columnOptions), ",")
+	}
+	if !d.setTuning(r, column, t) {
+		d.names.Notice(pgerr.SuccessfulCompletion, "column storage and statistics settings have no effect")
+	}
+}
+
+// setTuning tells whether the tuning is kept: nodes of an older format would lose it.
+func (d *Planner) setTuning(r *catalog.Relation, c *catalog.Column, t catalog.Tuning) bool {
+	if d.names.Options.Format6 {
+		r.Tunings = r.Tunings.With(c.Num, t)
+	}
+	return d.names.Options.Format6
+}
+
+// compression returns attcompression for a method.
+func (d *Planner) compression(c *catalog.Column, method string) byte {
+	d.checkCompression(c, method)
+	return map[string]byte{"pglz": 'p', "lz4": 'l'}[method]
+}
+
+func (d *Planner) columnOptions(options []ast.DefElem) (list []string) {
+	for i := range options {
+		text, _ := optionText(&options[i])
+		name := options[i].Name
+		if name != "n_distinct" && name != "n_distinct_inherited" {
+			d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", name)
+		}
+		d.names.Check(-1, storageOption{real: true, least: -1, most: math.MaxFloat64}.accept(name, text))
+		list = append(list, name+"="+text)
+	}
+	return list
+}
+
+// tuneIndexColumn is ALTER INDEX … SET STATISTICS.
+func (d *Planner) tuneIndexColumn(found *catalog.Relation, c *ast.AlterTableCmd) {
+	_, index := d.Edit.Index(found.OID)
+	num, target := c.Number, d.statisticsTarget(c.Value)
+	if c.Name != "" {
+		num = int(d.column(found, c.Name).Num)
+	}
+	if num > len(found.Columns) {
+		d.failf(-1, pgerr.UndefinedColumn, "column number %d of relation \"%s\" does not exist", num, found.Name)
+	}
+	if name := found.Columns[num-1].Name; num > len(index.Columns) || index.Columns[num-1].Expr == "" {
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter statistics on non-expression column \"%s\" of index \"%s\"", name, found.Name).
+			WithHint("Alter statistics on table column instead."))
+	}
+	index.Tunings, d.format6 = index.Tunings.With(int16(num), catalog.Tuning{Target: target + 1}), true
+}
+
+// replicaIdentity is ATExecReplicaIdentity.
+func (d *Planner) replicaIdentity(r *catalog.Relation, c *ast.AlterTableCmd) {
+	if r.ReplicaIdentity = 0; c.Word != "default" {
+		r.ReplicaIdentity, d.format6 = c.Word[0], true
+	}
+	var index *catalog.Index
+	for _, i := range r.Indexes {
+		if i.Identifies = c.Word == "index" && i.Name == c.Name; i.Identifies {
+			index = i
+		}
+	}
+	if c.Word != "index" {
+		return
+	}
+	refuse := func(code, kind string) {
+		d.failf(-1, code, "cannot use %s index \"%s\" as replica identity", kind, c.Name)
+	}
+	switch {
+	case index == nil && d.names.Catalog.Relation(r.Schema, c.Name) == nil:
+		d.failf(-1, pgerr.UndefinedObject, "index \"%s\" for table \"%s\" does not exist", c.Name, r.Name)
+	case index == nil:
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not an index for table \"%s\"", c.Name, r.Name)
+	case !index.Unique:
+		refuse(pgerr.WrongObjectType, "non-unique")
+	case index.Constraint != 0 && r.ConstraintByOID(index.Constraint).Deferrable:
+		refuse(pgerr.FeatureNotSupported, "non-immediate")
+	case slices.ContainsFunc(index.Columns, func(key catalog.IndexColumn) bool { return key.Expr != "" }):
+		refuse(pgerr.FeatureNotSupported, "expression")
+	case index.Where != "":
+		refuse(pgerr.FeatureNotSupported, "partial")
+	}
+	for _, key := range index.Columns {
+		if column := r.ColumnByNum(key.Num); !column.NotNull {
+			d.failf(-1, pgerr.WrongObjectType, "index \"%s\" cannot be used as replica identity because column \"%s\" is nullable", c.Name, column.Name)
+		}
+	}
+}
+
+// alterViewOptions is ALTER VIEW … SET (…) and RESET (…).
+func (d *Planner) alterViewOptions(r *catalog.Relation, c *ast.AlterTableCmd) {
+	r.Options = d.changedOptions(r.Options, c, func(list []ast.DefElem) []string { return d.viewOptions(&ast.ViewStmt{Options: list}) })
+	view := *r.View
+	view.Check, r.View = catalog.CheckOption(r.Options), &view
+	q := analyze.New(view.SQL, lookup.Options{Catalog: d.names.Catalog, SearchPath: analyze.CatalogPath}, analyze.Printing).StoredQuery(view.SQL)
+	if why := tree.NotWritable(q); why != "" && view.Check != 0 {
+		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why))
+	}
+}
