@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
@@ -17,37 +16,12 @@ import (
 
 // Changes of the schema that the session completes before they are planned.
 
-// createAsExecuted is CREATE TABLE … AS EXECUTE.
-func (s *Session) createAsExecuted(ctx context.Context, p *portal, t *ast.CreateTableAsStmt, last bool, r *pgwire.Reply) (bool, error) {
-	query, err := s.executed(ctx, p, t.Query.(*ast.ExecuteStmt))
-	if err != nil {
-		return true, err
-	}
-	if query == nil {
-		return true, pgerr.New(pgerr.WrongObjectType, "prepared statement is not a SELECT")
-	}
-	create, raw := *t, query.Plan.Raw
-	create.Query, raw.Stmt = raw.Stmt, &create
-	inner, err := s.portalOf(ctx, raw, query.Plan.Text, query.Plan.Params)
-	if err != nil {
-		return true, err
-	}
-	if inner.Params = query.Params; t.Into.WithNoData {
-		inner.Plan.Tag = "SELECT 0"
-	}
-	return s.run(ctx, inner, 0, last, r)
-}
-
-func (s *Session) portalOf(ctx context.Context, raw ast.RawStmt, text string, params []types.OID) (*portal, error) {
+func (s *Session) portalOf(ctx context.Context, raw ast.RawStmt, text string) (*portal, error) {
 	cat, err := s.client.Catalog(ctx)
 	if err != nil {
 		return nil, err
 	}
-	oids := make([]uint32, len(params))
-	for i, oid := range params {
-		oids[i] = uint32(oid)
-	}
-	planned, err := s.planRaw(ctx, raw, text, oids, cat)
+	planned, err := s.planRaw(ctx, raw, text, nil, cat)
 	return &portal{Portal: txn.Portal{Plan: planned}, started: true}, err
 }
 
@@ -68,7 +42,7 @@ func (s *Session) withComputedBounds(ctx context.Context, p *portal, last bool, 
 	if err != nil {
 		return true, err
 	}
-	inner, err := s.portalOf(ctx, raw, p.Plan.Text, nil)
+	inner, err := s.portalOf(ctx, raw, p.Plan.Text)
 	if err != nil {
 		return true, err
 	}
@@ -83,7 +57,7 @@ func (s *Session) asConstant(ctx context.Context, of *plans.Plan, e ast.Expr) (a
 	selecting := func(x ast.Expr) (*portal, error) {
 		raw := of.Raw
 		raw.Stmt = &ast.SelectStmt{Targets: []ast.ResTarget{{At: ast.NoPos, Value: x}}}
-		return s.portalOf(ctx, raw, of.Text, nil)
+		return s.portalOf(ctx, raw, of.Text)
 	}
 	typed, err := selecting(e)
 	if err != nil {

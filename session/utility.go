@@ -98,8 +98,6 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		}
 		r.CommandComplete("CREATE SCHEMA")
 		return true, nil
-	case *ast.CreateTableAsStmt:
-		return s.createAsExecuted(ctx, p, t, last, r)
 	case *ast.CreateStmt, *ast.AlterTableStmt:
 		return s.withComputedBounds(ctx, p, last, r)
 	case *ast.ReindexStmt:

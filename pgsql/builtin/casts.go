@@ -75,7 +75,7 @@ func canCast(from, to types.OID) bool {
 	if from == to || isTextual(from) || isTextual(to) {
 		return true
 	}
-	if f.IsArray() && t.IsArray() {
+	if (f.IsArray() || isVector(from)) && t.IsArray() {
 		return canCast(f.Elem, t.Elem)
 	}
 	return types.CastLookup(from, to) != nil || types.SameStorage(from, to)
@@ -157,7 +157,7 @@ func (e *Env) cast(from, to types.OID, typmod int32, v types.Value, explicit boo
 		e.SetTypes(e.Types)
 	}
 	f, t := types.ByOID(from), types.ByOID(to)
-	if f != nil && t != nil && f.IsArray() && t.IsArray() {
+	if f != nil && t != nil && (f.IsArray() || isVector(from)) && t.IsArray() {
 		return e.castArray(f.Elem, t.Elem, typmod, v, explicit)
 	}
 	if from == types.NumericOID || to == types.NumericOID {
@@ -202,3 +202,6 @@ func (e *Env) castArray(from, to types.OID, typmod int32, v types.Value, explici
 	}
 	return array.Value(), nil
 }
+
+// isVector tells the types that are stored as arrays, and written otherwise.
+func isVector(oid types.OID) bool { return oid == types.OidvectorOID || oid == types.Int2vectorOID }

@@ -57,7 +57,8 @@ var loadSystem = sync.OnceValue(func() *system {
 	s.readConstraints(byOID)
 	s.readIndexes(byOID)
 	for f := range syscat.Select("views", "oid query") {
-		byOID[fieldOID(f[0])].View = &View{SQL: f[1]}
+		r := byOID[fieldOID(f[0])]
+		r.View = &View{SQL: systemQuery(r, f[1])}
 	}
 	s.readMethods()
 	for _, r := range byOID { // in any order: each for itself

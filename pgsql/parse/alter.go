@@ -56,7 +56,7 @@ func (p *parser) alterStmt() ast.Stmt {
 	case kwPolicy:
 		return p.policy(false)
 	case kwAggregate:
-		return p.alterNamed(ast.ObjectAggregate, nil, new(p.functionWithArgs(ast.ObjectAggregate)))
+		return p.alterDefined(ast.ObjectAggregate, nil, new(p.functionWithArgs(ast.ObjectAggregate)))
 	case kwOperator:
 		return p.alterOperator()
 	case kwStatistics:

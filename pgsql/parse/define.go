@@ -46,11 +46,11 @@ func (p *parser) alterOperator() ast.Stmt {
 	if p.at(kwRename) {
 		p.syntaxError()
 	}
-	return p.alterNamed(ast.ObjectOperator, nil, &op)
+	return p.alterDefined(ast.ObjectOperator, nil, &op)
 }
 
-// alterNamed parses RENAME TO, OWNER TO or SET SCHEMA.
-func (p *parser) alterNamed(object ast.ObjectType, names []string, f *ast.ObjectWithArgs) ast.Stmt {
+// alterDefined parses RENAME TO, OWNER TO or SET SCHEMA.
+func (p *parser) alterDefined(object ast.ObjectType, names []string, f *ast.ObjectWithArgs) ast.Stmt {
 	switch {
 	case p.accept(kwRename):
 		p.expect(kwTo)
@@ -110,7 +110,7 @@ func (p *parser) createStatistics() ast.Stmt {
 func (p *parser) alterStatistics() ast.Stmt {
 	s := &ast.AlterStatsStmt{MissingOk: p.ifExists(), Name: p.anyName()}
 	if !s.MissingOk && !p.at2(kwSet, kwStatistics) {
-		return p.alterNamed(ast.ObjectStatistics, s.Name, nil)
+		return p.alterDefined(ast.ObjectStatistics, s.Name, nil)
 	}
 	p.expectAll(kwSet, kwStatistics)
 	s.Target = p.signedInt()

@@ -31,7 +31,7 @@ func allKinds() []kind {
 		planned(planner.explain),
 
 		unlessCompleted(changes("CREATE TABLE", (*ddl.Planner).CreateTable)),
-		unlessCompleted(changesAs(createAsTag, (*ddl.Planner).CreateTableAs)),
+		changesAs(createAsTag, (*ddl.Planner).CreateTableAs),
 		changes("REFRESH MATERIALIZED VIEW", (*ddl.Planner).RefreshMaterializedView),
 		changes("CREATE INDEX", (*ddl.Planner).CreateIndex),
 		changes("CREATE VIEW", (*ddl.Planner).CreateView),
@@ -259,15 +259,10 @@ func (a planner) discard(s *ast.DiscardStmt) *Statement {
 	return st
 }
 
-// unlessCompleted leaves those statements of a kind to the session that it has to complete first: with the query of a
-// prepared statement, or the values of partition bounds.
+// unlessCompleted leaves those statements of a kind to the session that it has to complete first: with the values
+// of partition bounds.
 func unlessCompleted(k kind) kind {
 	return kind{k.node, func(a planner, s ast.Stmt) *Statement {
-		if as, ok := s.(*ast.CreateTableAsStmt); ok {
-			if _, ok := as.Query.(*ast.ExecuteStmt); ok {
-				return &Statement{Kind: Utility, Tag: createAsTag(as)}
-			}
-		}
 		if ddl.ComputesBounds(a.analyzer, s) {
 			_, creates := s.(*ast.CreateStmt)
 			return &Statement{Kind: Utility, Tag: either(creates, "CREATE TABLE", "ALTER TABLE")}

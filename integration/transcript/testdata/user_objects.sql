@@ -60,7 +60,7 @@ CREATE FUNCTION near(int, int) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT ab
 CREATE FUNCTION far(a int, b int) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN abs(a - b) > 1; END';
 CREATE OPERATOR ~= (leftarg = int, rightarg = int, function = near, commutator = ~=, negator = !~=, restrict = eqsel);
 SELECT 1 !~= 2;
-CREATE OPERATOR !~= (leftarg = int, rightarg = int, procedure = far);
+CREATE OPERATOR !~= (leftarg = int, rightarg = int, procedure = far, negator = ~=);
 CREATE OPERATOR !! (rightarg = int8, function = factorial);
 CREATE FUNCTION tally_add(a tally, b tally) RETURNS tally LANGUAGE sql AS 'SELECT a.total + b.total, a.n + b.n';
 CREATE OPERATOR + (leftarg = tally, rightarg = tally, function = tally_add);
@@ -189,6 +189,7 @@ ALTER TABLE parent ALTER id TYPE text;
 UPDATE parent SET id = id + 10;
 SELECT * FROM child;
 
+DROP FUNCTION score CASCADE;
 DROP COLLATION IF EXISTS nothing;
 DROP EVENT TRIGGER IF EXISTS nothing;
 DROP FOREIGN TABLE IF EXISTS nothing, nowhere.nothing;

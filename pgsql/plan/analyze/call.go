@@ -16,6 +16,9 @@ import (
 
 // call analyzes a function call of any kind.
 func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
+	if spelled := overCatalogRows(e); spelled != nil {
+		return a.expr(s, spelled)
+	}
 	args, names := a.callArgs(s, e)
 	var ordered []tree.SortKey
 	if e.WithinGroup {

@@ -72,3 +72,21 @@ func (d *Planner) checkRekeyed() {
 		}
 	}
 }
+
+// checkNoKey refuses new values for a column where SQLite would not check its foreign key.
+func (t *alteration) checkNoKey(c *catalog.Column) {
+	refuse := func(k *catalog.Constraint) {
+		t.fail(-1, pgerr.Unsupported("changing the values of column \"%s\" under a foreign key is not supported", c.Name).
+			WithHint("Drop constraint \"%s\" first, and add it again afterwards.", k.Name))
+	}
+	for _, ref := range t.names.Catalog.ReferencingForeignKeys(t.r.OID) {
+		if (ref.Relation.OID != t.r.OID || t.r.Key != nil) && slices.Contains(ref.Constraint.RefColumns, c.Num) {
+			refuse(ref.Constraint)
+		}
+	}
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) && t.Edit.Peek(k.RefRelation).Key != nil {
+			refuse(k)
+		}
+	}
+}

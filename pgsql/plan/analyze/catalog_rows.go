@@ -1,0 +1,28 @@
+package analyze
+
+import (
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/parse/quote"
+)
+
+// trueTypeColumns are what the functions over a row of pg_attribute and one of pg_type give: of the attribute, and for a domain.
+var trueTypeColumns = map[string][2]string{"_pg_truetypid": {"atttypid", "typbasetype"}, "_pg_truetypmod": {"atttypmod", "typtypmod"}}
+
+// overCatalogRows spells out a call of one of them, or returns nil. Rows of the catalogs are no values.
+func overCatalogRows(e *ast.FuncCall) ast.Expr {
+	if len(e.Name) != 2 || e.Name[0] != "information_schema" || len(e.Args) != 2 {
+		return nil
+	}
+	columns, known := trueTypeColumns[e.Name[1]]
+	attribute, isRow := e.Args[0].(*ast.ColumnRef)
+	typ, isRowToo := e.Args[1].(*ast.ColumnRef)
+	if !known || !isRow || !isRowToo {
+		return nil
+	}
+	of := func(row *ast.ColumnRef, column string) string {
+		return quote.Ident(row.Names[len(row.Names)-1]) + "." + column
+	}
+	spelled, _ := parse.ParseExpr("CASE WHEN " + of(typ, "typtype") + " = 'd' THEN " + of(typ, columns[1]) + " ELSE " + of(attribute, columns[0]) + " END")
+	return spelled
+}
