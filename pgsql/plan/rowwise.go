@@ -189,6 +189,9 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate || a.changesEqualKeys(act) {
 				a.analyzer.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
 			}
+			if act.causes() == catalog.OnUpdate && slices.ContainsFunc(ref.Relation.Columns, func(c *catalog.Column) bool { return c.Generated != 0 && !c.Dropped }) {
+				a.analyzer.Steps.DemandRows() // nor does it know generated columns
+			}
 			reach(ref.Relation, act.causes(), act.sets)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
 
@@ -238,6 +239,10 @@ func (e *emitter) column(r *tree.Entry, col int) {
 	}
 	switch {
 	case e.bare == r:
+		if e.prefix != "" && typeconv.Category(r.Columns[col].OID) == 'E' { // in a sub-query of RETURNING a whole REAL comes as an INTEGER
+			e.s("(0.0 + ")
+			defer e.s(")")
+		}
 		if e.prefix != "" {
 			e.s(e.prefix, ".")
 		}
