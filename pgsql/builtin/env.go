@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
@@ -182,6 +183,9 @@ type Catalog interface {
 	Enum(oid types.OID) *types.Enum
 	// Fields returns those of a composite type.
 	Fields(oid types.OID) []types.RecordField
+	// TextConfig and TextDictionary return those of text search that a schema declares, or nil.
+	TextConfig(oid uint32) *textsearch.Config
+	TextDictionary(oid uint32) *textsearch.Dictionary
 	// FormatType names types that are not built in.
 	FormatType(oid types.OID, typmod int32) (string, bool)
 	// Visible tells whether an object is found by its bare name. Class is the

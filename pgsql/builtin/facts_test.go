@@ -3,6 +3,7 @@ package builtin
 import (
 	"testing"
 
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -104,6 +105,10 @@ func (f *facts) WritableColumns(oid uint32) []bool {
 }
 
 func (f *facts) Fields(types.OID) []types.RecordField { return nil }
+
+func (f *facts) TextConfig(uint32) *textsearch.Config { return nil }
+
+func (f *facts) TextDictionary(uint32) *textsearch.Dictionary { return nil }
 
 func (f *facts) Enum(types.OID) *types.Enum { return nil }
 

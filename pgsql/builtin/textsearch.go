@@ -80,7 +80,24 @@ func textConfig(e *Env, v types.Value) (*textsearch.Config, error) {
 	if v.Int64() == 0 {
 		return textsearch.ConfigOf(types.DefaultTextConfig)
 	}
+	if e.Catalog != nil && v.Int64() >= firstDeclaredOID {
+		if c := e.Catalog.TextConfig(uint32(v.Int64())); c != nil {
+			return c, c.Check()
+		}
+	}
 	return textsearch.ConfigOf(types.OID(v.Int64()))
+}
+
+// firstDeclaredOID is the least that an object of a user has.
+const firstDeclaredOID = 16384
+
+func textDictionary(e *Env, v types.Value) (*textsearch.Dictionary, error) {
+	if e.Catalog != nil && v.Int64() >= firstDeclaredOID {
+		if d := e.Catalog.TextDictionary(uint32(v.Int64())); d != nil {
+			return d, d.Check()
+		}
+	}
+	return textsearch.DictionaryOf(types.OID(v.Int64()))
 }
 
 // query reads a stored tsquery. The same ones come again and again.

@@ -9,16 +9,13 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// defaultParser is the OID of the only parser.
-const defaultParser = 3722
-
 // registerTextTokens implements the functions that show how a text is taken apart.
 func registerTextTokens(r *registry) {
 	checkParser := func(v types.Value, byName bool) error {
 		switch {
 		case byName && string(v.Bytes) != "default" && string(v.Bytes) != "pg_catalog.default":
 			return pgerr.New(pgerr.UndefinedObject, "text search parser \"%s\" does not exist", v.Bytes)
-		case !byName && v.Int64() != defaultParser:
+		case !byName && v.Int64() != textsearch.DefaultParser:
 			return pgerr.New(pgerr.InternalError, "cache lookup failed for text search parser %d", uint32(v.Int64()))
 		}
 		return nil
@@ -48,7 +45,7 @@ func registerTextTokens(r *registry) {
 		return debugText(e, types.IntValue(int64(e.Types.TextConfig)), a[0])
 	})
 	r.scalar("ts_lexize", func(e *Env, a []types.Value) (types.Value, error) {
-		d, err := textsearch.DictionaryOf(types.OID(a[0].Int64()))
+		d, err := textDictionary(e, a[0])
 		if err != nil {
 			return types.Value{}, err
 		}
@@ -75,10 +72,10 @@ func keepRow(e *Env, rows, columns int) error {
 	return e.meter.Extend(rows*size, size)
 }
 
-// lexemes returns what a dictionary makes of a word, as an array.
+// lexemes returns what a dictionary makes of a word, as an array; NULL if it does not know it.
 func lexemesOf(e *Env, d *textsearch.Dictionary, word []byte) (types.Value, error) {
 	lexeme, err := d.Lexeme(word, e.meter)
-	if err != nil {
+	if err != nil || !d.Knows(word, lexeme) {
 		return types.Value{}, err
 	}
 	if lexeme == nil {
@@ -98,13 +95,15 @@ func debugText(e *Env, config, text types.Value) (Rows, error) {
 		names := textsearch.Kinds[t.Kind-1]
 		row := []types.Value{types.TextValue(names[0]), types.TextValue(names[1]), types.TextBytes(t.Text), {}, {}, {}}
 		var list []types.Value
-		if oid, d := c.Dictionary(t.Kind); d != nil {
-			list = []types.Value{types.IntValue(int64(oid))}
+		for _, d := range c.Dictionaries(t.Kind) {
+			list = append(list, types.IntValue(int64(d.OID())))
 			lexemes, err := lexemesOf(e, d, t.Text)
 			if err != nil {
 				return err
 			}
-			row[4], row[5] = list[0], lexemes.Clone()
+			if row[5].IsNull() && !lexemes.IsNull() {
+				row[4], row[5] = list[len(list)-1], lexemes.Clone()
+			}
 		}
 		array := types.NewArray(list)
 		row[3] = array.Value()

@@ -1,24 +1,24 @@
 package builtin
 
 import (
-	"polyreme/pgsql/syscat"
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
 )
 
-// registerUnaccent implements the extension unaccent, whose dictionary cannot be another one.
+// registerUnaccent implements the extension unaccent.
 func registerUnaccent(r *registry) {
 	r.scalar("unaccent(text)", func(e *Env, a []types.Value) (types.Value, error) {
-		rules, b := syscat.Unaccent(), e.buffer()
-		for _, c := range string(a[0].Bytes) {
-			if to, changes := rules[c]; changes {
-				b = append(b, to...)
-			} else {
-				b = append(b, string(c)...)
-			}
+		return e.text(textsearch.AppendUnaccented(e.buffer(), a[0].Bytes)), e.meter.Charge(textsearch.UnaccentWork * len(a[0].Bytes))
+	})
+	r.scalar("unaccent(regdictionary,text)", func(e *Env, a []types.Value) (types.Value, error) {
+		d, err := textDictionary(e, a[0])
+		if err != nil {
+			return types.Value{}, err
 		}
-		return e.text(b), e.meter.Charge(unaccentWork * len(a[0].Bytes))
+		lexeme, err := d.Lexeme(a[1].Bytes, e.meter)
+		if lexeme == nil || !d.Knows(a[1].Bytes, lexeme) {
+			lexeme = a[1].Bytes
+		}
+		return e.text(append(e.buffer(), lexeme...)), err
 	})
 }
-
-// unaccentWork is the work of looking up a character.
-const unaccentWork = 20

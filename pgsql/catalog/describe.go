@@ -71,6 +71,8 @@ func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) 
 		{"pg_namespace", "schema ", types.RegnamespaceOID},
 		{"pg_authid", "role ", types.RegroleOID},
 		{"pg_collation", "collation ", types.RegcollationOID},
+		{"pg_ts_config", "text search configuration ", types.RegconfigOID},
+		{"pg_ts_dict", "text search dictionary ", types.RegdictionaryOID},
 	} {
 		if d.catalog == catalog.Name {
 			text, ok = f.Name(d.kind, oid, f.path())

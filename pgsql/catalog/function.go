@@ -230,6 +230,10 @@ func (w *rowWriter) functions(class, oid uint32, texts ...string) {
 		for _, used := range UsedOperators(text) {
 			w.depend(class, oid, 0, PgOperatorOID, used, 0, 'n')
 		}
+		scanTextSearch(text, func(of, used uint32) string {
+			w.depend(class, oid, 0, of, used, 0, 'n')
+			return ""
+		})
 	}
 }
 

@@ -103,7 +103,7 @@ func (f *Functions) Resolve(kind types.OID, name string, path []string) (oid uin
 		if r := c.Role(parts[0]); r != nil {
 			return r.OID, true, nil
 		}
-	case types.RegcollationOID:
+	case types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID:
 		if err := c.checkQualifier(name, path); err != nil {
 			return 0, false, err
 		}
@@ -217,7 +217,7 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 		if r := c.RoleByOID(oid); r != nil {
 			return QuoteIdent(r.Name), true
 		}
-	case types.RegcollationOID:
+	case types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID:
 		if o := c.Named(classOf(uint32(kind)).oid, oid); o != nil {
 			return c.NameOf(o, path), true
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
 )
 
@@ -16,7 +17,9 @@ type Entry struct {
 	Name          string
 	Version       uint64 // of the schema that made or changed it
 
-	Collation *Collation
+	Collation  *Collation
+	Dictionary *Dictionary
+	Map        []Mapping // of a configuration of text search
 }
 
 // namedClass is what differs between the classes of Entry.
@@ -33,6 +36,8 @@ type namedClass struct {
 
 var namedClasses = []namedClass{
 	{PgCollationOID, "collation", types.RegcollationOID, pgCollation, (*rowWriter).collation, (*loader).collation},
+	{PgTSDictOID, "text search dictionary", types.RegdictionaryOID, pgTSDict, (*rowWriter).dictionary, (*loader).dictionary},
+	{PgTSConfigOID, "text search configuration", types.RegconfigOID, pgTSConfig, (*rowWriter).textConfig, (*loader).textConfig},
 }
 
 // classOf returns the class with an OID, or whose objects a reg* type names; or nil.
@@ -53,6 +58,8 @@ func (c *Catalog) Named(class, oid uint32) *Entry {
 	o := c.named[oid]
 	if oid < FirstUserOID {
 		o = c.systemNamed().byOID[oid]
+	} else if oid == textsearch.UnaccentDictionary {
+		o = c.unaccentEntry()
 	}
 	if o == nil || o.Class != class {
 		return nil
@@ -67,6 +74,9 @@ func (c *Catalog) AllNamed() []*Entry { return sortedValues(c.named) }
 func (c *Catalog) NamedIn(class, schema uint32, name string) *Entry {
 	if schema == PgCatalogOID {
 		return c.systemNamed().byName[objectName{class, name}]
+	}
+	if o := c.unaccentEntry(); o != nil && o.Class == class && o.Schema == schema && o.Name == name {
+		return o
 	}
 	for _, o := range c.named { // in any order: one has the name
 		if o.Class == class && o.Schema == schema && o.Name == name {
@@ -95,7 +105,7 @@ func (c *Catalog) ResolveNamed(class uint32, path, name []string) *Entry {
 
 // NameOf is the name of an object as a search path requires it.
 func (c *Catalog) NameOf(o *Entry, path []string) string {
-	if c.ResolveNamed(o.Class, path, []string{o.Name}) == o {
+	if found := c.ResolveNamed(o.Class, path, []string{o.Name}); found != nil && found.OID == o.OID {
 		return QuoteIdent(o.Name)
 	}
 	return QualifiedName(c.schemas[o.Schema].Name, o.Name)

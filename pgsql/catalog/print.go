@@ -57,7 +57,7 @@ func (p *Printer) View(r *Relation, pretty bool) string {
 
 // showNames puts the names of types, functions and relations in the place of their numbers.
 func (p *Printer) showNames(text string) string {
-	return ReplaceRelations(p.showFunctions(p.showTypes(p.showCollations(text))), func(oid uint32) string {
+	return ReplaceRelations(p.showFunctions(p.showTypes(p.showCollations(p.showTextSearch(text)))), func(oid uint32) string {
 		if r := p.Catalog.RelationByOID(oid); r != nil {
 			return p.Catalog.RelationName(r, p.Path)
 		}

@@ -84,7 +84,7 @@ func (p *parser) alterTwoWords() ast.Stmt {
 		return p.unsupported("ALTER FOREIGN DATA WRAPPER")
 	case kwText:
 		p.expectAll(kwText, kwSearch)
-		return p.unsupported("ALTER TEXT SEARCH " + p.textSearchObject())
+		return p.alterTextSearch()
 	case kwEvent:
 		p.expectAll(kwEvent, kwTrigger)
 		return p.unsupported("ALTER EVENT TRIGGER")

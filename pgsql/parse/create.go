@@ -94,7 +94,7 @@ func (p *parser) createObject() ast.Stmt {
 	case kwText:
 		p.advance()
 		p.expect(kwSearch)
-		return p.unsupported("CREATE TEXT SEARCH " + p.textSearchObject())
+		return p.createTextSearch()
 	case kwAccess:
 		p.expectAll(kwAccess, kwMethod)
 		return p.unsupported("CREATE ACCESS METHOD")

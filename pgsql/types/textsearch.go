@@ -12,17 +12,19 @@ import (
 func init() {
 	for _, oid := range []OID{RegconfigOID, RegdictionaryOID} {
 		implement(oid, behaviour{
-			input: withoutMods(func(text []byte) (Value, error) { return textSearchIn(oid, text) }), receive: withoutMods(uint32Recv),
-			output: func(dst []byte, v Value, _ *Env) []byte { return textSearchOut(dst, oid, v) }, send: int4Send, class: "INTEGER",
+			input: withEnv(func(text []byte, env *Env) (Value, error) { return textSearchIn(oid, text, env) }), receive: withoutMods(uint32Recv),
+			output: func(dst []byte, v Value, env *Env) []byte { return textSearchOut(dst, oid, v, env) }, send: int4Send, class: "INTEGER",
 		})
 	}
 }
 
+// IsTextSearchName tells whether a type is regconfig or regdictionary.
+func IsTextSearchName(oid OID) bool { return oid == RegconfigOID || oid == RegdictionaryOID }
+
 // DefaultTextConfig is the configuration "english", which sessions begin with.
 const DefaultTextConfig OID = 13164
 
-// textSearchObjects are the configurations or the dictionaries of text search. There are
-// only PostgreSQL's own.
+// textSearchObjects are the configurations or the dictionaries of text search that every database has.
 type textSearchObjects struct {
 	what   string
 	byName map[string]OID
@@ -72,7 +74,7 @@ func TextSearchOID(kind OID, name string) (OID, error) {
 // TextSearchName returns the name of a configuration or dictionary, "" where there is none.
 func TextSearchName(kind, oid OID) string { return textSearchOf(kind).byOID[oid] }
 
-func textSearchIn(kind OID, text []byte) (Value, error) {
+func textSearchIn(kind OID, text []byte, env *Env) (Value, error) {
 	if len(text) == 1 && text[0] == '-' {
 		return IntValue(0), nil
 	}
@@ -84,15 +86,17 @@ func textSearchIn(kind OID, text []byte) (Value, error) {
 		return Value{}, err
 	}
 	oid, err := TextSearchOID(kind, name)
+	if err != nil && env != nil && env.RegIn != nil {
+		if declared, err := env.RegIn(kind, name); err == nil {
+			return IntValue(declared), nil
+		}
+	}
 	return IntValue(int64(oid)), err
 }
 
-func textSearchOut(dst []byte, kind OID, v Value) []byte {
-	if v.Int64() == 0 {
-		return append(dst, '-')
-	}
+func textSearchOut(dst []byte, kind OID, v Value, env *Env) []byte {
 	if name := TextSearchName(kind, OID(v.Int64())); name != "" {
 		return append(dst, name...)
 	}
-	return strconv.AppendInt(dst, v.Int64(), 10)
+	return regOut(dst, kind, v, env)
 }

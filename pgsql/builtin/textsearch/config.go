@@ -11,15 +11,41 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Config says which dictionary normalizes the tokens of each kind. Kinds without one are left out.
-type Config struct{ by [kinds]*Dictionary }
+// Config says which dictionaries are asked about the tokens of each kind. What none of them knows is left out.
+type Config struct{ by [kinds][]*Dictionary }
 
-// Dictionary returns that for tokens of a kind, or nil.
-func (c *Config) Dictionary(k Kind) (types.OID, *Dictionary) {
-	if d := c.by[k]; d != nil {
-		return d.oid, d
+// Dictionaries returns those for tokens of a kind.
+func (c *Config) Dictionaries(k Kind) []*Dictionary { return c.by[k] }
+
+// Add appends a dictionary to those of a kind.
+func (c *Config) Add(k Kind, d *Dictionary) { c.by[k] = append(c.by[k], d) }
+
+// Check refuses a configuration that needs a stemmer which there is not.
+func (c *Config) Check() error {
+	for _, list := range c.by {
+		for _, d := range list {
+			if d.lacks != "" {
+				return d.Check()
+			}
+		}
 	}
-	return 0, nil
+	return nil
+}
+
+// normalize returns the normal form of a token, which is nil for a stop word, and whether a dictionary knows it.
+func (c *Config) normalize(t Token, k known, m *types.Meter) (lexeme []byte, found bool, err error) {
+	word := t.Text
+	for _, d := range c.by[t.Kind] {
+		switch lexeme, err = k.lexeme(d, word, m); {
+		case err != nil:
+			return nil, false, err
+		case d.filters:
+			word = lexeme
+		case d.Knows(word, lexeme):
+			return lexeme, true, nil
+		}
+	}
+	return nil, false, nil
 }
 
 func oid(field string) types.OID {
@@ -39,7 +65,7 @@ var configs = sync.OnceValue(func() map[types.OID]*Config {
 			config = &Config{}
 			all[oid(row[0])] = config
 		}
-		config.by[oid(row[1])] = dictionaries()[oid(row[2])]
+		config.Add(Kind(oid(row[1])), dictionaries()[oid(row[2])])
 	}
 	return all
 })
@@ -50,22 +76,26 @@ func ConfigOf(oid types.OID) (*Config, error) {
 	if config == nil {
 		return nil, pgerr.New(pgerr.InternalError, "cache lookup failed for text search configuration %d", oid)
 	}
-	return config, config.by[Word].check() // the others have the same dictionary, or one that works
+	return config, config.by[Word][0].Check() // the others have the same dictionary, or one that works
 }
 
-// known are normal forms that were found before. By the letters of a word it is clear which
-// dictionary has its stem.
-type known map[string][]byte
+// known are normal forms that were found before. It may be nil.
+type known map[knownWord][]byte
+
+type knownWord struct {
+	to   *Dictionary
+	word string
+}
 
 func (k known) lexeme(d *Dictionary, word []byte, m *types.Meter) ([]byte, error) {
-	if d.stem == nil {
+	if d.stem == nil || k == nil {
 		return d.Lexeme(word, m)
 	}
-	if lexeme, ok := k[string(word)]; ok {
+	if lexeme, ok := k[knownWord{d, string(word)}]; ok {
 		return lexeme, m.Charge(wordWork)
 	}
 	lexeme, err := d.Lexeme(word, m)
-	k[string(word)] = lexeme
+	k[knownWord{d, string(word)}] = lexeme
 	return lexeme, err
 }
 
@@ -73,12 +103,11 @@ func (k known) lexeme(d *Dictionary, word []byte, m *types.Meter) ([]byte, error
 // counted on from one. Stop words have a place, but no form. It returns the last place.
 func (c *Config) lexemes(text []byte, place int, k known, m *types.Meter, each func(lexeme []byte, place int) error) (int, error) {
 	err := Tokens(text, m, func(t Token) error {
-		d := c.by[t.Kind]
-		if d == nil || len(t.Text) > types.LexemeBytesMax {
+		if len(t.Text) > types.LexemeBytesMax {
 			return nil
 		}
-		lexeme, err := k.lexeme(d, t.Text, m)
-		if err != nil {
+		lexeme, found, err := c.normalize(t, k, m)
+		if !found {
 			return err
 		}
 		place++

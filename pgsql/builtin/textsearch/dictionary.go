@@ -60,6 +60,20 @@ type Dictionary struct {
 	spell [2]*strings.Replacer
 	stops map[string]bool
 	lacks string // the language that has no stemmer here
+
+	filters bool // it takes accents away, and hands the word on
+	passes  bool // it knows only its stop words
+}
+
+// OID is that of its row in pg_ts_dict.
+func (d *Dictionary) OID() types.OID { return d.oid }
+
+// Knows tells whether what Lexeme has made of a word is an answer.
+func (d *Dictionary) Knows(word, lexeme []byte) bool {
+	if d.filters {
+		return string(word) != string(lexeme)
+	}
+	return !d.passes || lexeme == nil
 }
 
 // stemBytesMax is the length from which on a word is none of any language, and kept as it is.
@@ -81,8 +95,13 @@ func (d *Dictionary) Lexeme(word []byte, m *types.Meter) ([]byte, error) {
 	if err := m.Charge(work); err != nil {
 		return nil, err
 	}
+	if d.filters {
+		return AppendUnaccented([]byte{}, word), m.Charge(UnaccentWork * len(word))
+	}
 	word = lower(word)
-	if d.stem == nil || len(word) > stemBytesMax {
+	if d.stem == nil && d.stops[string(word)] {
+		return nil, nil
+	} else if d.stem == nil || len(word) > stemBytesMax {
 		return word, nil
 	}
 	if len(word) == 0 || d.stops[string(word)] {
@@ -135,39 +154,15 @@ func lower(word []byte) []byte {
 // dictionaries are all that the catalog has.
 var dictionaries = sync.OnceValue(func() map[types.OID]*Dictionary {
 	all := map[types.OID]*Dictionary{}
-	for row := range syscat.Select("pg_ts_dict", "oid dictname dictinitoption") {
-		d := &Dictionary{oid: oid(row[0]), name: row[1]}
-		if language := option(row[2], "language"); language != "" {
-			if d.stem, d.spell = stemmers[language], spellings[language]; d.stem == nil {
-				d.lacks = language
-			}
-		}
-		if list := option(row[2], "stopwords"); list != "" && d.lacks == "" {
-			d.stops = loadStops(list)
+	for row := range syscat.Select("pg_ts_dict", "oid dictname dictinitoption dicttemplate") {
+		d, err := NewDictionary(oid(row[0]), row[1], oid(row[3]), row[2])
+		if err != nil {
+			panic("textsearch: " + err.Error()) // a test loads all
 		}
 		all[d.oid] = d
 	}
 	return all
 })
-
-// option returns the value of one in a list like language = 'english', stopwords = 'english'.
-func option(list, name string) string {
-	_, after, _ := strings.Cut(list, name+" = '")
-	value, _, _ := strings.Cut(after, "'")
-	return value
-}
-
-func loadStops(list string) map[string]bool {
-	text, err := stopwords.ReadFile("stopwords/" + list + ".stop")
-	if err != nil {
-		panic("textsearch: " + err.Error()) // a test loads all
-	}
-	stops := map[string]bool{}
-	for _, word := range strings.Fields(string(text)) {
-		stops[word] = true
-	}
-	return stops
-}
 
 // DictionaryOf returns a dictionary of the catalog.
 func DictionaryOf(oid types.OID) (*Dictionary, error) {
@@ -175,10 +170,11 @@ func DictionaryOf(oid types.OID) (*Dictionary, error) {
 	if d == nil {
 		return nil, pgerr.New(pgerr.InternalError, "cache lookup failed for text search dictionary %d", oid)
 	}
-	return d, d.check()
+	return d, d.Check()
 }
 
-func (d *Dictionary) check() error {
+// Check refuses a dictionary that needs a stemmer which there is not.
+func (d *Dictionary) Check() error {
 	if d.lacks == "" {
 		return nil
 	}

@@ -55,13 +55,12 @@ func (h *headline) read(text []byte) error {
 		if err := h.meter.Extend(len(h.list)*sortedBytes, sortedBytes); err != nil {
 			return err
 		}
-		d := h.config.by[t.Kind]
-		if d == nil {
-			return nil
-		}
-		lexeme, err := d.Lexeme(t.Text, h.meter)
-		if place++; err != nil || lexeme == nil {
+		lexeme, found, err := h.config.normalize(t, nil, h.meter)
+		if !found {
 			return err
+		}
+		if place++; lexeme == nil {
+			return nil
 		}
 		last := len(h.list) - 1
 		h.list[last].place = min(place, types.TSPlaceMax)

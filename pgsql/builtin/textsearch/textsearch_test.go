@@ -134,7 +134,7 @@ func FuzzText(f *testing.F) {
 			t.Fatalf("%q became %q, %v", text, all.String(), err)
 		}
 		for _, d := range dictionaries() {
-			if d.check() == nil {
+			if d.Check() == nil {
 				if _, err := d.Lexeme([]byte(text), m); err != nil {
 					t.Fatal(err)
 				}

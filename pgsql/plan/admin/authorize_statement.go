@@ -16,7 +16,8 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 	switch s := stmt.(type) {
 	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
-		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt: // by Change
+		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
+		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt: // by Change
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:
@@ -56,6 +57,10 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 		return namedObject{kind: ast.ObjectStatistics, names: s.Name}, true
 	case *ast.AlterOperatorStmt:
 		return namedObject{kind: ast.ObjectOperator, function: &s.Operator}, true
+	case *ast.AlterTSConfigStmt:
+		return namedObject{kind: ast.ObjectTSConfiguration, names: s.Name}, true
+	case *ast.AlterTSDictionaryStmt:
+		return namedObject{kind: ast.ObjectTSDictionary, names: s.Name}, true
 	case *ast.AlterEnumStmt:
 		return namedObject{kind: ast.ObjectType_, names: s.Name}, true
 	case *ast.AlterDomainStmt:

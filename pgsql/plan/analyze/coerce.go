@@ -174,7 +174,7 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 			return nil // the cast costs nothing, and a view shows it
 		}
 	}
-	if !typeconv.Foldable(c.OID) || !typeconv.Foldable(target) || typeconv.DependsOnTime(target, c.Val.Bytes) {
+	if !typeconv.Foldable(c.OID) || types.IsTextSearchName(cmp.Or(types.ElemOf(c.OID), c.OID)) || !typeconv.Foldable(target) || typeconv.DependsOnTime(target, c.Val.Bytes) {
 		return nil
 	}
 	if b.forCatalog && typeconv.DependsOnSettings(c.OID, target) {

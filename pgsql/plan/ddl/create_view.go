@@ -361,6 +361,8 @@ func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, di
 		switch {
 		case types.IsDeclared(oid):
 			cast = "::" + catalog.TypeMark(oid)
+		case types.IsTextSearchName(oid) && c.Val.Int64() >= int64(catalog.FirstUserOID):
+			cast = "::" + types.FormatType(oid, -1)
 		case oid == types.RegclassOID:
 			oid, cast = types.OidOID, "::regclass"
 			if r := d.names.Catalog.RelationByOID(uint32(c.Val.Int64())); r != nil && (r.Stored() || r.Sequence != nil) {

@@ -62,6 +62,9 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 			d.order = append(d.order, view.OID)
 		}
 	}
+	if x.Name == "unaccent" {
+		d.unaccentUsers()
+	}
 	functions := builtin.FunctionsOf(x.Name)
 	for _, f := range functions {
 		d.functions[uint32(f.OID)] = true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -14,7 +15,9 @@ import (
 
 // NamedClass returns the class of a kind of object that is a catalog.Entry, else 0.
 func NamedClass(kind ast.ObjectType) uint32 {
-	return map[ast.ObjectType]uint32{ast.ObjectCollation: catalog.PgCollationOID}[kind]
+	return map[ast.ObjectType]uint32{
+		ast.ObjectCollation: catalog.PgCollationOID, ast.ObjectTSConfiguration: catalog.PgTSConfigOID, ast.ObjectTSDictionary: catalog.PgTSDictOID,
+	}[kind]
 }
 
 // newNamed begins an object of the current role, which is not in the Edit yet.
@@ -50,7 +53,7 @@ func (d *Planner) changeNamed(class uint32, name []string) *catalog.Entry {
 // ownNamed is named for one that must not be the system's.
 func (d *Planner) ownNamed(class uint32, name []string) *catalog.Entry {
 	o := d.named(class, name)
-	if o.OID < catalog.FirstUserOID {
+	if o.OID < catalog.FirstUserOID || o.OID == textsearch.UnaccentDictionary {
 		d.fail(-1, pgerr.Unsupported("changing the system's %s \"%s\" is not supported", catalog.ClassWord(class), o.Name).WithHint("Make a copy of it, and change that."))
 	}
 	return o
@@ -107,6 +110,9 @@ func (d *dropper) targetNamed(s *ast.DropStmt, name []string) {
 		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", catalog.ClassWord(class), strings.Join(name, "."))
 	case d.named(class, name).OID < catalog.FirstUserOID:
 		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", d.describeNamed(d.named(class, name)))
+	case d.named(class, name).OID == textsearch.UnaccentDictionary:
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because extension unaccent requires it", d.describeNamed(d.named(class, name))).
+			WithHint("You can drop extension unaccent instead."))
 	default:
 		o := d.named(class, name)
 		d.roots = append(d.roots, root{name: d.describeNamed(o), named: o})
@@ -117,7 +123,11 @@ func (d *dropper) targetNamed(s *ast.DropStmt, name []string) {
 func (d *dropper) dropNamed(o *catalog.Entry) {
 	d.gone[o.OID] = true
 	d.Edit.DropNamed(o)
-	d.collationUsers(o.OID, d.describeNamed(o))
+	if o.Collation != nil {
+		d.collationUsers(o.OID, d.describeNamed(o))
+	} else {
+		d.textSearchUsers(o)
+	}
 }
 
 // namedOfSchema lists the objects in a schema.

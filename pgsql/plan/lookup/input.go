@@ -1,6 +1,8 @@
 package lookup
 
 import (
+	"cmp"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
@@ -13,6 +15,8 @@ func (l *Names) InputEnv(oid types.OID) *types.Env {
 	case types.IsDeclared(oid) && l.stored():
 		l.UseType(oid)
 		return l.Catalog.StoredEnv()
+	case types.IsTextSearchName(cmp.Or(types.ElemOf(oid), oid)):
+		return l.catalogEnv()
 	case types.IsDeclared(oid), !typeconv.Foldable(oid), types.ElemOf(oid) != 0 && !typeconv.Foldable(types.ElemOf(oid)):
 		return l.catalogEnv()
 	}

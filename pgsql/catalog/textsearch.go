@@ -1,0 +1,180 @@
+package catalog
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"polyreme/pgsql/builtin/textsearch"
+	"polyreme/pgsql/types"
+)
+
+// The classes of text search.
+const (
+	PgTSDictOID   uint32 = 3600
+	PgTSConfigOID uint32 = 3602
+)
+
+// Mapping is a row of pg_ts_config_map. Those of a kind are asked in their order.
+type Mapping struct {
+	Kind       textsearch.Kind
+	Dictionary uint32
+}
+
+// Dictionary is a row of pg_ts_dict.
+type Dictionary struct {
+	Template uint32
+	Options  string // dictinitoption
+
+	made func() (*textsearch.Dictionary, error)
+}
+
+// NewDictionary returns the row for an object that has its OID.
+func NewDictionary(o *Entry, template uint32, options string) *Dictionary {
+	oid, name := types.OID(o.OID), o.Name
+	return &Dictionary{template, options, sync.OnceValues(func() (*textsearch.Dictionary, error) {
+		return textsearch.NewDictionary(oid, name, types.OID(template), options)
+	})}
+}
+
+// Check tells what is wrong with its template or its options.
+func (d *Dictionary) Check() error {
+	made, err := d.made()
+	if err != nil {
+		return err
+	}
+	return made.Check()
+}
+
+var unaccent = NewDictionary(&Entry{OID: textsearch.UnaccentDictionary, Name: "unaccent"}, textsearch.UnaccentTemplate, "rules = 'unaccent'")
+
+// unaccentEntry is the dictionary of that extension, or nil. Its row is the extension's to write.
+func (c *Catalog) unaccentEntry() *Entry {
+	x := c.Extension("unaccent")
+	if x == nil {
+		return nil
+	}
+	return &Entry{Class: PgTSDictOID, OID: textsearch.UnaccentDictionary, Schema: x.Schema, Owner: x.Owner, Name: x.Name, Dictionary: unaccent}
+}
+
+// Mappings returns those of a configuration, also of one of the system's.
+func (o *Entry) Mappings() (all []Mapping) {
+	if o.OID >= FirstUserOID {
+		return o.Map
+	}
+	config, _ := textsearch.ConfigOf(types.OID(o.OID)) // one that lacks a stemmer can be copied and mended
+	for i := range textsearch.Kinds {
+		for _, d := range config.Dictionaries(textsearch.Kind(i + 1)) {
+			all = append(all, Mapping{textsearch.Kind(i + 1), uint32(d.OID())})
+		}
+	}
+	return all
+}
+
+// TextConfig implements builtin.Catalog.
+func (f *Functions) TextConfig(oid uint32) *textsearch.Config {
+	c := f.Current()
+	o := c.Named(PgTSConfigOID, oid)
+	if o == nil {
+		return nil
+	}
+	config := new(textsearch.Config)
+	for _, m := range o.Map {
+		config.Add(m.Kind, c.textDictionary(m.Dictionary))
+	}
+	return config
+}
+
+// TextDictionary implements builtin.Catalog.
+func (f *Functions) TextDictionary(oid uint32) *textsearch.Dictionary {
+	return f.Current().textDictionary(oid)
+}
+
+func (c *Catalog) textDictionary(oid uint32) *textsearch.Dictionary {
+	o := c.Named(PgTSDictOID, oid)
+	if o == nil {
+		return nil
+	}
+	d, _ := o.Dictionary.made() // it was tried before the row was written
+	return d
+}
+
+var (
+	pgTSDict      = newTable("pg_ts_dict", `oid* dictname dictnamespace dictowner dicttemplate dictinitoption`)
+	pgTSConfig    = newTable("pg_ts_config", `oid* cfgname cfgnamespace cfgowner cfgparser`)
+	pgTSConfigMap = newTable("pg_ts_config_map", `mapcfg* maptokentype* mapseqno* mapdict`)
+)
+
+func (w *rowWriter) dictionary(o *Entry) []types.Value {
+	return []types.Value{number(o.Dictionary.Template), expr(o.Dictionary.Options)}
+}
+
+func (*loader) dictionary(o *Entry, v []types.Value) error {
+	o.Dictionary = NewDictionary(o, oidOf(v[0]), stringOf(v[1]))
+	return nil
+}
+
+func (w *rowWriter) textConfig(o *Entry) []types.Value {
+	count := map[textsearch.Kind]int64{}
+	for _, m := range o.Map {
+		count[m.Kind]++
+		w.add(pgTSConfigMap, number(o.OID), number(int64(m.Kind)), number(count[m.Kind]), number(m.Dictionary))
+		if m.Dictionary >= FirstUserOID {
+			w.depend(o.Class, o.OID, 0, PgTSDictOID, m.Dictionary, 0, 'n')
+		}
+	}
+	return []types.Value{number(int64(textsearch.DefaultParser))}
+}
+
+func (l *loader) textConfig(o *Entry, _ []types.Value) error {
+	if l == nil {
+		return nil
+	}
+	const sql = "SELECT maptokentype, mapdict FROM pg_ts_config_map WHERE mapcfg = ?1 ORDER BY maptokentype, mapseqno"
+	return l.query(sql, []types.Value{number(o.OID)}, func(v []types.Value) error {
+		o.Map = append(o.Map, Mapping{textsearch.Kind(v[0].Int64()), oidOf(v[1])})
+		return nil
+	})
+}
+
+// textSearchMark is how texts of the catalog name a configuration or a dictionary that a schema declares.
+var textSearchMark = regexp.MustCompile(`'([0-9]+)'(::regconfig|::regdictionary)`)
+
+// scanTextSearch replaces the OID of each such mark, unless it gets "".
+func scanTextSearch(text string, replace func(class, oid uint32) string) string {
+	if !strings.Contains(text, "'::reg") {
+		return text
+	}
+	return textSearchMark.ReplaceAllStringFunc(text, func(mark string) string {
+		parts, class := textSearchMark.FindStringSubmatch(mark), PgTSDictOID
+		if parts[2] == "::regconfig" {
+			class = PgTSConfigOID
+		}
+		oid, _ := strconv.ParseUint(parts[1], 10, 32)
+		if name := replace(class, uint32(oid)); name != "" {
+			return "'" + strings.ReplaceAll(name, "'", "''") + "'" + parts[2]
+		}
+		return mark
+	})
+}
+
+// UsesTextSearch tells whether a text of the catalog names one of some configurations and dictionaries.
+func UsesTextSearch(text string, oids ...uint32) (uses bool) {
+	scanTextSearch(text, func(_, oid uint32) string {
+		uses = uses || slices.Contains(oids, oid)
+		return ""
+	})
+	return uses
+}
+
+// showTextSearch puts their names in their places.
+func (p *Printer) showTextSearch(text string) string {
+	return scanTextSearch(text, func(class, oid uint32) string {
+		if o := p.Catalog.Named(class, oid); o != nil {
+			return p.Catalog.NameOf(o, p.Path)
+		}
+		return ""
+	})
+}

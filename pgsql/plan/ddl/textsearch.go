@@ -1,0 +1,213 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/builtin/textsearch"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/syscat"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
+func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
+	o := d.newNamed(catalog.PgTSConfigOID, s.Name)
+	var parsed, copied bool
+	for i := range s.Options {
+		switch option := &s.Options[i]; option.Name {
+		case "parser":
+			if name := strings.Join(d.optionName(option), "."); strings.TrimPrefix(name, "pg_catalog.") != "default" {
+				d.failf(-1, pgerr.UndefinedObject, "text search parser \"%s\" does not exist", name)
+			}
+			parsed = true
+		case "copy":
+			o.Map, copied = d.named(o.Class, d.optionName(option)).Mappings(), true
+		default:
+			d.failf(-1, pgerr.SyntaxError, "text search configuration parameter \"%s\" not recognized", option.Name)
+		}
+	}
+	if parsed && copied {
+		d.failf(-1, pgerr.SyntaxError, "cannot specify both PARSER and COPY options")
+	}
+	d.addTextSearch(o, "pg_ts_config_cfgname_index", "cfgname, cfgnamespace")
+	return d.Finish()
+}
+
+// addTextSearch adds an object. PostgreSQL leaves it to an index to find that its name is taken.
+func (d *Planner) addTextSearch(o *catalog.Entry, index, columns string) {
+	if d.names.Catalog.NamedIn(o.Class, o.Schema, o.Name) != nil {
+		d.fail(-1, pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index).
+			WithDetail("Key (%s)=(%s, %d) already exists.", columns, o.Name, o.Schema))
+	}
+	d.names.Found.WholeSchema = true // that its dictionaries are there
+	d.Edit.NewNamed(o)
+}
+
+// AlterTSConfig plans ADD, ALTER and DROP MAPPING.
+func (d *Planner) AlterTSConfig(s *ast.AlterTSConfigStmt) *Change {
+	o := d.changeNamed(catalog.PgTSConfigOID, s.Name)
+	kinds := d.tokenKinds(s.Tokens)
+	var with []uint32
+	for _, name := range s.Dictionaries {
+		with = append(with, d.named(catalog.PgTSDictOID, name).OID)
+	}
+	o.Map = slices.Clone(o.Map)
+	if s.Replace != nil {
+		old := d.named(catalog.PgTSDictOID, s.Replace).OID
+		for i, m := range o.Map {
+			if m.Dictionary == old && (kinds == nil || slices.Contains(kinds, m.Kind)) {
+				o.Map[i].Dictionary = with[0]
+			}
+		}
+		kinds = nil
+	}
+	for _, kind := range kinds {
+		is := func(m catalog.Mapping) bool { return m.Kind == kind }
+		switch has, name := slices.ContainsFunc(o.Map, is), textsearch.Kinds[kind-1][0]; {
+		case has && s.Add:
+			d.fail(-1, pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_ts_config_map_index\"").
+				WithDetail("Key (mapcfg, maptokentype, mapseqno)=(%d, %d, 1) already exists.", o.OID, kind))
+		case !has && s.MissingOk:
+			d.names.Notice(pgerr.SuccessfulCompletion, "mapping for token type \"%s\" does not exist, skipping", name)
+		case !has && with == nil:
+			d.failf(-1, pgerr.UndefinedObject, "mapping for token type \"%s\" does not exist", name)
+		}
+		o.Map = slices.DeleteFunc(o.Map, is)
+		for _, dictionary := range with {
+			o.Map = append(o.Map, catalog.Mapping{Kind: kind, Dictionary: dictionary})
+		}
+	}
+	slices.SortStableFunc(o.Map, func(a, b catalog.Mapping) int { return int(a.Kind) - int(b.Kind) })
+	d.checkUnindexed(o)
+	return d.Finish()
+}
+
+func (d *Planner) tokenKinds(names []string) (kinds []textsearch.Kind) {
+	for _, name := range names {
+		at := slices.IndexFunc(textsearch.Kinds[:], func(k [2]string) bool { return k[0] == name })
+		if at < 0 {
+			d.failf(-1, pgerr.InvalidParameterValue, "token type \"%s\" does not exist", name)
+		}
+		if kind := textsearch.Kind(at + 1); !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
+// CreateTSDictionary plans CREATE TEXT SEARCH DICTIONARY.
+func (d *Planner) CreateTSDictionary(s *ast.CreateTSDictionaryStmt) *Change {
+	o := d.newNamed(catalog.PgTSDictOID, s.Name)
+	var template uint32
+	var options [][2]string
+	for i := range s.Options {
+		if option := &s.Options[i]; option.Name == "template" {
+			template = d.textTemplate(d.optionName(option))
+		} else {
+			options = append(options, [2]string{option.Name, d.optionText(option)})
+		}
+	}
+	if template == 0 {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "text search template is required")
+	}
+	d.addTextSearch(o, "pg_ts_dict_dictname_index", "dictname, dictnamespace")
+	d.setDictionary(o, template, options)
+	return d.Finish()
+}
+
+func (d *Planner) textTemplate(name []string) uint32 {
+	bare := strings.TrimPrefix(strings.Join(name, "."), "pg_catalog.")
+	for row := range syscat.Select("pg_ts_template", "oid tmplname") {
+		if oid, _ := strconv.ParseUint(row[0], 10, 32); row[1] == bare {
+			return uint32(oid)
+		}
+	}
+	// The extension has a dictionary of the same name beside it.
+	if o := d.names.FindNamed(catalog.PgTSDictOID, name, -1); o == nil || o.OID != textsearch.UnaccentDictionary {
+		d.failf(-1, pgerr.UndefinedObject, "text search template \"%s\" does not exist", strings.Join(name, "."))
+	}
+	return textsearch.UnaccentTemplate
+}
+
+// AlterTSDictionary plans a change of the options of a dictionary.
+func (d *Planner) AlterTSDictionary(s *ast.AlterTSDictionaryStmt) *Change {
+	o := d.changeNamed(catalog.PgTSDictOID, s.Name)
+	options := textsearch.Options(o.Dictionary.Options)
+	for i := range s.Options {
+		option := &s.Options[i]
+		if options = slices.DeleteFunc(options, func(old [2]string) bool { return old[0] == option.Name }); option.Arg != nil {
+			options = append(options, [2]string{option.Name, d.optionText(option)})
+		}
+	}
+	d.setDictionary(o, o.Dictionary.Template, options)
+	d.checkUnindexed(append(configsWith(d.names.Catalog, o), o)...)
+	return d.Finish()
+}
+
+func (d *Planner) setDictionary(o *catalog.Entry, template uint32, options [][2]string) {
+	var list []string
+	for _, option := range options {
+		if strings.ContainsAny(option[0]+option[1], ",'=") {
+			d.failf(-1, pgerr.InvalidParameterValue, "invalid value of text search dictionary parameter \"%s\"", option[0])
+		}
+		list = append(list, option[0]+" = '"+option[1]+"'")
+	}
+	o.Dictionary = catalog.NewDictionary(o, template, strings.Join(list, ", "))
+	d.names.Check(-1, o.Dictionary.Check())
+}
+
+// configsWith returns the configurations that have a dictionary.
+func configsWith(c *catalog.Catalog, dictionary *catalog.Entry) []*catalog.Entry {
+	return slices.DeleteFunc(c.AllNamed(), func(o *catalog.Entry) bool {
+		return !slices.ContainsFunc(o.Map, func(m catalog.Mapping) bool { return m.Dictionary == dictionary.OID })
+	})
+}
+
+// checkUnindexed refuses to change what a table may compute its indexes, columns or checks by: SQLite takes
+// an index for damaged whose expression gives another value than it did.
+func (d *Planner) checkUnindexed(changed ...*catalog.Entry) {
+	d.names.Found.WholeSchema = true
+	for _, o := range changed {
+		inBody := slices.ContainsFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool {
+			return strings.Contains(strings.ToLower(f.Body), strings.ToLower(o.Name)) || catalog.UsesTextSearch(f.Body, o.OID)
+		})
+		uses := func(text string) bool {
+			return catalog.UsesTextSearch(text, o.OID) || inBody && catalog.UsedFunctions(text) != nil
+		}
+		for _, r := range d.names.Catalog.Relations() {
+			if !r.System && r.Stored() && (newDropper(d, 0).callsInTable(r, "", uses) != nil || uses(r.Key.Expressions()) || indexedByColumn(r)) {
+				d.fail(-1, pgerr.Unsupported("changing %s is not supported while the definition of table \"%s\" may use it", d.describeNamed(o), r.Name).
+					WithHint("Drop the index, generated column or check that does, and add it again afterwards."))
+			}
+		}
+	}
+}
+
+// indexedByColumn tells whether one of SQLite's indexes of a table may take its configuration from a column.
+func indexedByColumn(r *catalog.Relation) bool {
+	return slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return c.Type == types.RegconfigOID || c.Type == types.RegdictionaryOID }) &&
+		slices.ContainsFunc(r.Indexes, func(i *catalog.Index) bool { return i.Where != "" || !i.Inverted && i.HasColumn(0) })
+}
+
+// textSearchUsers notes what depends on a configuration or a dictionary that goes.
+func (d *dropper) textSearchUsers(o *catalog.Entry) {
+	name := d.describeNamed(o)
+	for _, config := range configsWith(d.names.Catalog, o) {
+		d.dropDependentNamed(config, name)
+	}
+	d.users(name, func(text string) bool { return catalog.UsesTextSearch(text, o.OID) })
+}
+
+// unaccentUsers notes what depends on the template and the dictionary of that extension.
+func (d *dropper) unaccentUsers() {
+	for _, o := range d.names.Catalog.AllNamed() {
+		if o.Dictionary != nil && o.Dictionary.Template == textsearch.UnaccentTemplate {
+			d.dropDependentNamed(o, "text search template unaccent")
+		}
+	}
+	d.textSearchUsers(d.names.Catalog.Named(catalog.PgTSDictOID, textsearch.UnaccentDictionary))
+}
