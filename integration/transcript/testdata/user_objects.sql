@@ -158,6 +158,9 @@ ALTER VIEW products SET (check_option = local);
 SELECT attname, attstattarget, attstorage, attcompression, attoptions FROM pg_attribute WHERE attrelid IN ('tuned'::regclass, 'tuned_s'::regclass) AND attnum > 0 ORDER BY 1;
 SELECT relname, relreplident, reloptions FROM pg_class WHERE relname IN ('t', 'tuned', 'tuned_s', 'scores') AND relnamespace = 'own'::regnamespace ORDER BY 1;
 CREATE FUNCTION here() RETURNS text LANGUAGE plpgsql SET search_path FROM CURRENT AS $$ BEGIN RETURN current_setting('search_path'); END $$;
+CREATE FUNCTION there() RETURNS text LANGUAGE sql SET search_path = pg_catalog AS $$ SELECT current_setting('search_path') || current_schema $$;
+SELECT there();
+DROP FUNCTION there;
 \da
 \do
 \dC mood

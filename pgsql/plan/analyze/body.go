@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -99,13 +100,18 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 	undo()
 }
 
+// asksForPath finds what looks at the search path while a body runs. Taken into a statement, it would see the caller's.
+var asksForPath = regexp.MustCompile(`(?i)search_path|current_schema|to_reg|_is_visible`)
+
 // onlySelect returns the query that a function consists of, nil if it is not one, or runs with
 // settings of its own.
 func (a *Analyzer) onlySelect(f *catalog.Function) *ast.SelectStmt {
 	if slices.Contains(a.within, f) || len(a.within) > bodyDepthMax {
 		return nil // it calls itself
 	}
-	own := slices.ContainsFunc(f.Config, func(item string) bool { return !strings.HasPrefix(item, "search_path=") })
+	own := slices.ContainsFunc(f.Config, func(item string) bool {
+		return !strings.HasPrefix(item, "search_path=") || asksForPath.MatchString(f.Body)
+	})
 	if f.Language != "sql" || f.Procedure() || own || f.Definer && f.Owner != a.names.Role().OID || a.prints || a.inlined > bodiesMax {
 		return nil
 	}
