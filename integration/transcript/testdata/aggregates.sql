@@ -48,6 +48,7 @@ SELECT 1 = ANY (array_agg(v)), 7 = ANY (array_agg(v)), 7 <> ALL (array_agg(v)) F
 SELECT v % 2 AS odd, 'b' = ANY (array_agg(w)) FROM (VALUES (1, 'a'), (2, 'b'), (3, 'c')) t(v, w) GROUP BY 1 ORDER BY 1;
 SELECT 1 = ANY (array_agg(v)), 1 <> ALL (array_agg(v)) FROM (VALUES (1)) t(v) WHERE v > 1;
 SELECT rank(sum(x)) WITHIN GROUP (ORDER BY x) FROM generate_series(1, 5) x;
+SELECT rank(x) WITHIN GROUP (ORDER BY x) FROM generate_series(1, 5) x;
 
 \set VERBOSITY terse
 DROP SCHEMA tr_agg CASCADE;

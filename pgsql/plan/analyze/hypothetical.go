@@ -35,6 +35,7 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 	if e.Filter != nil {
 		filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
+	s.direct = append(s.direct, row...)
 	before, equal := a.sortsBefore(keys, row)
 	count := func(condition tree.Expr, distinct ...tree.Expr) tree.Expr {
 		x := &tree.Aggregate{

@@ -69,6 +69,7 @@ type Scope struct {
 	asksSet     bool                 // there is a GROUPING (…)
 	links       map[string]tree.Expr // its sub-queries by their texts; nil unless it has GROUP BY or DISTINCT
 	sets        []*tree.Entry        // the set-returning functions of the select list; those of each have arguments from the one before
+	direct      []tree.Expr          // the direct arguments of hypothetical-set aggregates, which have to be grouped
 	hasSets     bool                 // GROUP BY has grouping sets
 	grouped     []int                // for each expression of GROUP BY, the target that it was named by
 	lends       bool                 // an aggregate of this query, or a GROUPING (…), stands in a sub-query

@@ -180,6 +180,9 @@ func (c *selection) checkGrouping() {
 	if c.q.Having != nil {
 		g.check(c.q.Having)
 	}
+	for _, x := range c.s.direct {
+		g.check(x)
+	}
 	for _, w := range c.q.Windows {
 		for _, x := range w.Partition {
 			g.check(x)
