@@ -356,6 +356,7 @@ func (w *Workspace) Close() error {
 		readers.finished(&w.lease)
 		return nil
 	}
+	v.executor.tally = nil // the next workspace is another client's
 	return readers.giveBackView(v, &w.lease)
 }
 

@@ -131,11 +131,11 @@ func (t *Transaction) record(ctx context.Context, st *script.Step, operations so
 	t.space.Record(int(t.rowsBytes()), part)
 	if st.Plan.ForPart == 0 { // the parts of a write that goes row by row come to rows that were found before
 		t.space.Tally(t.use)
-		defer t.space.Tally(nil)
 	}
 	if result, err = t.runEach(ctx, st, operations); t.space == nil {
 		return result, changes, err
 	}
+	t.space.Tally(nil)
 	changes, failure := t.space.Changes()
 	if failure != nil { // it may have come too late to end the operation
 		t.loseWorkspace()
