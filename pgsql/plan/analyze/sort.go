@@ -180,9 +180,7 @@ func (c *selection) checkGrouping() {
 	if c.q.Having != nil {
 		g.check(c.q.Having)
 	}
-	for _, x := range c.s.direct {
-		g.check(x)
-	}
+	g.checkDirect(c.s.direct)
 	for _, w := range c.q.Windows {
 		for _, x := range w.Partition {
 			g.check(x)
@@ -198,7 +196,15 @@ type groupCheck struct {
 	s *Scope
 	q *tree.Query
 
-	subqueries int // around the expression that is checked
+	subqueries int  // around the expression that is checked
+	direct     bool // it is a direct argument of an ordered-set aggregate
+}
+
+func (g groupCheck) checkDirect(args []tree.Expr) {
+	g.direct = true
+	for _, x := range args {
+		g.check(x)
+	}
 }
 
 func (g *groupCheck) check(x tree.Expr) {
@@ -210,9 +216,7 @@ func (g *groupCheck) check(x tree.Expr) {
 		}
 		switch e := e.(type) {
 		case *tree.Aggregate:
-			for _, direct := range e.Direct {
-				g.check(direct)
-			}
+			g.checkDirect(e.Direct)
 			return e.Owner != &g.s.Level
 		case *tree.GroupingCall:
 			return e.Owner != &g.s.Level
@@ -247,7 +251,11 @@ func (g *groupCheck) fail(v *tree.Var) {
 	if g.subqueries > 0 {
 		g.a.failf(v.Pos, pgerr.GroupingError, "subquery uses ungrouped column \"%s\" from outer query", name)
 	}
-	g.a.failf(v.Pos, pgerr.GroupingError, "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function", name)
+	e := pgerr.New(pgerr.GroupingError, "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function", name)
+	if g.direct {
+		e = e.WithDetail("Direct arguments of an ordered-set aggregate must use only grouped columns.")
+	}
+	g.a.fail(v.Pos, e)
 }
 
 // dependent tells whether the column is determined by the grouped columns: all
