@@ -69,7 +69,6 @@ type Catalog struct {
 	functions *versioned[uint32, *Function]
 
 	extensions map[uint32]*Extension
-	named      map[uint32]*Entry
 	comments   *versioned[uint32, []comment] // by the OID of what they are on
 	grants     *versioned[uint32, []grant]   // the same
 	entities

@@ -16,7 +16,6 @@ type changes struct {
 	types      map[types.OID]*Type // those that schemas declare, without their arrays
 	functions  map[uint32]*Function
 	extensions map[uint32]*Extension
-	named      map[uint32]*Entry
 	entities   map[uint32]*Entity
 	comments   map[uint32][]comment // all those on what has the OID
 	grants     map[uint32][]grant   // the same
@@ -27,7 +26,7 @@ type changes struct {
 func newChanges() changes {
 	return changes{
 		schemas: map[uint32]*Schema{}, relations: map[uint32]*Relation{}, types: map[types.OID]*Type{}, functions: map[uint32]*Function{},
-		extensions: map[uint32]*Extension{}, entities: map[uint32]*Entity{}, named: map[uint32]*Entry{}, comments: map[uint32][]comment{}, grants: map[uint32][]grant{},
+		extensions: map[uint32]*Extension{}, entities: map[uint32]*Entity{}, comments: map[uint32][]comment{}, grants: map[uint32][]grant{},
 	}
 }
 
@@ -89,7 +88,6 @@ func (c *Catalog) with(by *changes, version uint64, nextOID uint32) *Catalog {
 		next.removeFunction(c.functions.get(oid))
 	}
 	next.changeExtensions(by.extensions)
-	next.named = withNamed(c.named, by.named)
 	for _, t := range by.types { // in any order: each has names of its own
 		next.addType(t)
 	}

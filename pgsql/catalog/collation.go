@@ -78,14 +78,23 @@ func NewCollation(names LocaleNames, deterministic bool, encoding int64) *Collat
 var pgCollation = newTable("pg_collation", `oid* collname collnamespace collowner collprovider collisdeterministic collencoding
 	collcollate collctype colliculocale`)
 
-func (w *rowWriter) collation(o *Entry) []types.Value {
-	k := o.Collation
-	return []types.Value{char(k.Provider), flag(k.Deterministic), number(k.Encoding), expr(k.Collate), expr(k.CType), k.icuValue()}
+// Collation returns the definition of an entity that is one, else nil.
+func (x *Entity) Collation() *Collation {
+	k, _ := x.Definition.(*Collation)
+	return k
 }
 
-func (*loader) collation(o *Entry, v []types.Value) error {
-	o.Collation = NewCollation(LocaleNames{charOf(v[0]), stringOf(v[3]), stringOf(v[4]), stringOf(v[5])}, v[1].Bool(), v[2].Int64())
-	return nil
+// Needs implements Definition.
+func (*Collation) Needs() []Named { return nil }
+
+func (*Collation) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
+
+func (k *Collation) row(w *rowWriter, x *Entity) {
+	w.add(pgCollation, x.inSchemaRow(char(k.Provider), flag(k.Deterministic), number(k.Encoding), expr(k.Collate), expr(k.CType), k.icuValue())...)
+}
+
+func readCollation(v []types.Value) *Entity {
+	return readInSchema(v, NewCollation(LocaleNames{charOf(v[4]), stringOf(v[7]), stringOf(v[8]), stringOf(v[9])}, v[5].Bool(), v[6].Int64()))
 }
 
 // dependsOnCollation writes that an object has a collation, unless that is the system's.
@@ -105,7 +114,7 @@ func (c *Catalog) Locale(collation uint32) collate.Locale {
 		}
 	default:
 		if o := c.Named(PgCollationOID, collation); o != nil {
-			return o.Collation.locale()
+			return o.Collation().locale()
 		}
 	}
 	return collate.Locale{}
@@ -140,7 +149,7 @@ func (c *Catalog) KeyOrder(key IndexColumn) types.Order {
 
 // CollationName returns the name of a collation without its schema, or "".
 func (c *Catalog) CollationName(oid uint32) string {
-	return cmp.Or(c.Named(PgCollationOID, oid), &Entry{}).Name
+	return cmp.Or(c.Named(PgCollationOID, oid), &Entity{}).Name
 }
 
 // collateClause is " COLLATE name" as the search path requires it.

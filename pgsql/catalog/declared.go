@@ -36,9 +36,6 @@ func (c *Catalog) VersionOf(oid uint32) uint64 {
 	if f := c.Function(oid); f != nil {
 		return f.Version
 	}
-	if o := c.named[oid]; o != nil {
-		return o.Version
-	}
 	if x := c.extensions[oid]; x != nil {
 		return x.Version
 	}

@@ -435,11 +435,6 @@ func (e *Edit) Catalog() *Catalog {
 			x.Version = e.Version()
 		}
 	}
-	for _, o := range e.named { // in any order: all get the same
-		if o != nil {
-			o.Version = e.Version()
-		}
-	}
 	for _, x := range e.entities { // in any order: all get the same
 		if x != nil {
 			x.Version = e.Version()

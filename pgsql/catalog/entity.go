@@ -10,7 +10,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Entity is an object that is one row of its catalog and has no parts: an operator, a cast, extended statistics.
+// Entity is an object that is nothing but its rows in the catalogs, such as an operator, a cast or a collation.
 // What all have in common is here, so that they are found, renamed, given away and dropped in one way.
 // A new kind needs a Definition and a row in entityKinds.
 type Entity struct {
@@ -24,7 +24,7 @@ type Entity struct {
 
 // Definition is what only the entities of one kind have.
 type Definition interface {
-	// Needs returns the types and functions that the entity cannot be without.
+	// Needs returns the objects that the entity cannot be without.
 	Needs() []Named
 	row(w *rowWriter, x *Entity)
 	describe(p *Printer, x *Entity) string
@@ -34,14 +34,42 @@ type Definition interface {
 type entityKind struct {
 	class uint32
 	word  string
+	reg   types.OID // the type whose values name one, for the kinds of Catalog.Named
 	table *table
 	read  func(v []types.Value) *Entity // the inverse of Definition.row, but for the class and the OID
 }
 
 var entityKinds = []entityKind{
-	{PgOperatorOID, "operator", pgOperator, readOperator},
-	{PgCastOID, "cast", pgCast, readCast},
-	{PgStatisticExtOID, "statistics object", pgStatisticExt, readStatistics},
+	{PgOperatorOID, "operator", 0, pgOperator, readOperator},
+	{PgCastOID, "cast", 0, pgCast, readCast},
+	{PgStatisticExtOID, "statistics object", 0, pgStatisticExt, readStatistics},
+	{PgCollationOID, "collation", types.RegcollationOID, pgCollation, readCollation},
+	{PgTSDictOID, "text search dictionary", types.RegdictionaryOID, pgTSDict, readDictionary},
+	{PgTSConfigOID, "text search configuration", types.RegconfigOID, pgTSConfig, readTextConfig},
+}
+
+// kindOf returns the kind with a class, or whose entities a reg* type names.
+func kindOf(oid uint32) *entityKind {
+	return first(entityKinds, func(k *entityKind) bool { return k.class == oid || uint32(k.reg) == oid })
+}
+
+// ClassWord is what messages call the entities of a class.
+func ClassWord(class uint32) string { return kindOf(class).word }
+
+func (k entityKind) readRow(v []types.Value) *Entity {
+	x := k.read(v)
+	x.Class, x.OID = k.class, oidOf(v[0])
+	return x
+}
+
+// inSchemaRow is the row of an entity in a catalog that begins with OID, name, schema and owner.
+func (x *Entity) inSchemaRow(rest ...types.Value) []types.Value {
+	return append([]types.Value{number(x.OID), text(x.Name), number(x.Schema), number(x.Owner)}, rest...)
+}
+
+// readInSchema is the inverse.
+func readInSchema(v []types.Value, def Definition) *Entity {
+	return &Entity{Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Definition: def}
 }
 
 // entities are those of a catalog.
@@ -80,7 +108,7 @@ func (all entities) with(changed map[uint32]*Entity) entities {
 		}
 	}
 	for _, x := range next.entityByOID.all() {
-		if x.Class == PgOperatorOID || x.Class == PgCastOID {
+		if x.Overloads() {
 			next.Overloads = max(next.Overloads, x.Version)
 		}
 	}
@@ -106,9 +134,10 @@ func (all entities) Entities(class uint32) (list []*Entity) {
 }
 
 // Word is what messages call the kind of the entity.
-func (x *Entity) Word() string {
-	return entityKinds[slices.IndexFunc(entityKinds, func(k entityKind) bool { return k.class == x.Class })].word
-}
+func (x *Entity) Word() string { return ClassWord(x.Class) }
+
+// Overloads tells whether the entity is an operator or a cast.
+func (x *Entity) Overloads() bool { return x.Class == PgOperatorOID || x.Class == PgCastOID }
 
 // Rival returns the entity that has the name of x in its schema, or nil. Operators differ by their operands, too.
 func (c *Catalog) Rival(x *Entity) *Entity {
@@ -187,11 +216,10 @@ func (l *loader) readEntities() error {
 	}
 	for _, kind := range entityKinds {
 		err := l.changed(strings.Join(kind.table.columns, ", "), kind.table.name+" ON oid = relation AND oid >= 16384", func(v []types.Value) error {
-			x := kind.read(v)
-			x.Class, x.OID, x.Version = kind.class, oidOf(v[0]), l.versions[oidOf(v[0])]
-			l.entities[x.OID] = x
+			x := kind.readRow(v)
+			x.Version, l.entities[x.OID] = l.versions[x.OID], x
 			delete(l.relations, x.OID)
-			return nil
+			return l.readMappings(x)
 		})
 		if err != nil {
 			return err

@@ -107,7 +107,7 @@ func (f *Functions) Resolve(kind types.OID, name string, path []string) (oid uin
 		if err := c.checkQualifier(name, path); err != nil {
 			return 0, false, err
 		}
-		if o := c.ResolveNamed(classOf(uint32(kind)).oid, path, parts); o != nil {
+		if o := c.ResolveNamed(kindOf(uint32(kind)).class, path, parts); o != nil {
 			return o.OID, true, nil
 		}
 	case types.RegprocOID:
@@ -218,7 +218,7 @@ func (f *Functions) Name(kind types.OID, oid uint32, path []string) (name string
 			return QuoteIdent(r.Name), true
 		}
 	case types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID:
-		if o := c.Named(classOf(uint32(kind)).oid, oid); o != nil {
+		if o := c.Named(kindOf(uint32(kind)).class, oid); o != nil {
 			return c.NameOf(o, path), true
 		}
 	case types.RegprocOID, types.RegprocedureOID:
@@ -282,7 +282,7 @@ func (f *Functions) Visible(class string, oid uint32, path []string) (visible, o
 			return one.schema == PgCatalogOID, true
 		}
 	}
-	if o := c.named[oid]; o != nil && classOf(o.Class).table.name == class {
+	if o := c.Entity(oid); o != nil && kindOf(o.Class).reg != 0 {
 		return c.ResolveNamed(o.Class, path, []string{o.Name}) == o, true
 	}
 	if x := c.Entity(oid); x != nil {

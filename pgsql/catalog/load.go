@@ -32,7 +32,6 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"versions", l.readVersions},
 		{"pg_namespace", l.readSchemas},
 		{"pg_extension", l.readExtensions},
-		{"collations and their kin", l.readNamed},
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
 		{"pg_aggregate", l.readAggregations},
@@ -162,8 +161,6 @@ func (l *loader) readVersions() error {
 			l.schemas[uint32(object)] = nil
 		case l.base.extensions[uint32(object)] != nil:
 			l.extensions[uint32(object)] = nil
-		case l.base.named[uint32(object)] != nil:
-			l.named[uint32(object)] = nil
 		case l.base.Entity(uint32(object)) != nil:
 			l.entities[uint32(object)] = nil
 		case types.IsDeclared(types.OID(object)):

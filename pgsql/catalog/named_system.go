@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"fmt"
 	"strings"
 	"sync"
 
@@ -9,26 +8,25 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// systemNamed are the objects of the classes of Entry that every database has.
+// systemNamed are the entities with names that every database has.
 type systemNamed struct {
 	once   sync.Once
-	byOID  map[uint32]*Entry
-	byName map[objectName]*Entry // the class is in the place of the schema
+	byOID  map[uint32]*Entity
+	byName map[objectName]*Entity // the class is in the place of the schema
 }
 
 // systemNamed returns them. They are read when the first is asked for.
 func (c *Catalog) systemNamed() *systemNamed {
 	s := &loadSystem().named
 	s.once.Do(func() {
-		s.byOID, s.byName = map[uint32]*Entry{}, map[objectName]*Entry{}
-		for i := range namedClasses {
-			k := &namedClasses[i]
+		s.byOID, s.byName = map[uint32]*Entity{}, map[objectName]*Entity{}
+		for _, k := range entityKinds {
+			if k.reg == 0 {
+				continue
+			}
 			for values := range c.systemRows(k.table) {
-				o, err := k.readRow(nil, values)
-				if err != nil {
-					panic(fmt.Sprintf("catalog: %s %s: %v", k.word, o.Name, err))
-				}
-				s.byOID[o.OID], s.byName[objectName{k.oid, o.Name}] = o, o
+				o := k.readRow(values)
+				s.byOID[o.OID], s.byName[objectName{k.class, o.Name}] = o, o
 			}
 		}
 	})

@@ -158,10 +158,6 @@ func (e *Edit) rows() (before, after []row) {
 		was.extension(e.base.extensions[oid])
 		is.extension(e.extensions[oid])
 	}
-	for _, oid := range sortedKeys(e.named) {
-		was.named(e.base.named[oid])
-		is.named(e.named[oid])
-	}
 	for _, oid := range sortedKeys(e.entities) {
 		was.entity(e.base.Entity(oid))
 		is.entity(e.entities[oid])

@@ -136,10 +136,7 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 			}
 		}
 	default:
-		if n := c.Named(class, oid); n != nil {
-			o.Word, o.Name, o.Owner, o.Schema = ClassWord(class), n.Name, n.Owner, n.Schema
-		}
-		if x := c.Entity(oid); x != nil && x.Class == class && x.Owner != 0 {
+		if x := c.Named(class, oid); x != nil && x.Owner != 0 {
 			o.Word, o.Name, o.Owner, o.Schema = x.Word(), x.Name, x.Owner, x.Schema
 		}
 	}
@@ -156,9 +153,6 @@ func LanguageOID(name string) uint32 { return languages()[name] }
 func (c *Catalog) Owned(oid uint32) (o *Object) {
 	if oid < FirstUserOID {
 		return c.Object(PgNamespaceOID, oid)
-	}
-	if n := c.named[oid]; n != nil {
-		return c.Object(n.Class, oid)
 	}
 	if x := c.Entity(oid); x != nil {
 		return c.Object(x.Class, oid)
@@ -268,9 +262,6 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 		if _, temporary := TemporaryNumber(s.Name); !temporary {
 			note(c.Owned(s.OID))
 		}
-	}
-	for _, o := range c.AllNamed() {
-		note(c.Owned(o.OID))
 	}
 	for _, x := range c.Extensions() {
 		note(c.Owned(x.OID))

@@ -23,6 +23,9 @@ type Mapping struct {
 	Dictionary uint32
 }
 
+// TextConfig is the definition of a configuration of text search.
+type TextConfig struct{ Map []Mapping }
+
 // Dictionary is a row of pg_ts_dict.
 type Dictionary struct {
 	Template uint32
@@ -31,11 +34,10 @@ type Dictionary struct {
 	made func() (*textsearch.Dictionary, error)
 }
 
-// NewDictionary returns the row for an object that has its OID.
-func NewDictionary(o *Entry, template uint32, options string) *Dictionary {
-	oid, name := types.OID(o.OID), o.Name
+// NewDictionary returns the definition of the dictionary with an OID and a name.
+func NewDictionary(oid uint32, name string, template uint32, options string) *Dictionary {
 	return &Dictionary{template, options, sync.OnceValues(func() (*textsearch.Dictionary, error) {
-		return textsearch.NewDictionary(oid, name, types.OID(template), options)
+		return textsearch.NewDictionary(types.OID(oid), name, types.OID(template), options)
 	})}
 }
 
@@ -48,21 +50,21 @@ func (d *Dictionary) Check() error {
 	return made.Check()
 }
 
-var unaccent = NewDictionary(&Entry{OID: textsearch.UnaccentDictionary, Name: "unaccent"}, textsearch.UnaccentTemplate, "rules = 'unaccent'")
+var unaccent = NewDictionary(textsearch.UnaccentDictionary, "unaccent", textsearch.UnaccentTemplate, "rules = 'unaccent'")
 
 // unaccentEntry is the dictionary of that extension, or nil. Its row is the extension's to write.
-func (c *Catalog) unaccentEntry() *Entry {
+func (c *Catalog) unaccentEntry() *Entity {
 	x := c.Extension("unaccent")
 	if x == nil {
 		return nil
 	}
-	return &Entry{Class: PgTSDictOID, OID: textsearch.UnaccentDictionary, Schema: x.Schema, Owner: x.Owner, Name: x.Name, Dictionary: unaccent}
+	return &Entity{Class: PgTSDictOID, OID: textsearch.UnaccentDictionary, Schema: x.Schema, Owner: x.Owner, Name: x.Name, Definition: unaccent}
 }
 
 // Mappings returns those of a configuration, also of one of the system's.
-func (o *Entry) Mappings() (all []Mapping) {
+func (o *Entity) Mappings() (all []Mapping) {
 	if o.OID >= FirstUserOID {
-		return o.Map
+		return o.Definition.(*TextConfig).Map
 	}
 	config, _ := textsearch.ConfigOf(types.OID(o.OID)) // one that lacks a stemmer can be copied and mended
 	for i := range textsearch.Kinds {
@@ -81,7 +83,7 @@ func (f *Functions) TextConfig(oid uint32) *textsearch.Config {
 		return nil
 	}
 	config := new(textsearch.Config)
-	for _, m := range o.Map {
+	for _, m := range o.Mappings() {
 		config.Add(m.Kind, c.textDictionary(m.Dictionary))
 	}
 	return config
@@ -97,7 +99,7 @@ func (c *Catalog) textDictionary(oid uint32) *textsearch.Dictionary {
 	if o == nil {
 		return nil
 	}
-	d, _ := o.Dictionary.made() // it was tried before the row was written
+	d, _ := o.Dictionary().made() // it was tried before the row was written
 	return d
 }
 
@@ -107,34 +109,55 @@ var (
 	pgTSConfigMap = newTable("pg_ts_config_map", `mapcfg* maptokentype* mapseqno* mapdict`)
 )
 
-func (w *rowWriter) dictionary(o *Entry) []types.Value {
-	return []types.Value{number(o.Dictionary.Template), expr(o.Dictionary.Options)}
+// Dictionary returns the definition of an entity that is one, else nil.
+func (x *Entity) Dictionary() *Dictionary {
+	d, _ := x.Definition.(*Dictionary)
+	return d
 }
 
-func (*loader) dictionary(o *Entry, v []types.Value) error {
-	o.Dictionary = NewDictionary(o, oidOf(v[0]), stringOf(v[1]))
-	return nil
+// Needs implements Definition.
+func (*Dictionary) Needs() []Named { return nil }
+
+func (*Dictionary) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
+
+func (d *Dictionary) row(w *rowWriter, x *Entity) {
+	w.add(pgTSDict, x.inSchemaRow(number(d.Template), expr(d.Options))...)
 }
 
-func (w *rowWriter) textConfig(o *Entry) []types.Value {
-	count := map[textsearch.Kind]int64{}
-	for _, m := range o.Map {
-		count[m.Kind]++
-		w.add(pgTSConfigMap, number(o.OID), number(int64(m.Kind)), number(count[m.Kind]), number(m.Dictionary))
-		if m.Dictionary >= FirstUserOID {
-			w.depend(o.Class, o.OID, 0, PgTSDictOID, m.Dictionary, 0, 'n')
-		}
+func readDictionary(v []types.Value) *Entity {
+	return readInSchema(v, NewDictionary(oidOf(v[0]), stringOf(v[1]), oidOf(v[4]), stringOf(v[5])))
+}
+
+// Needs implements Definition.
+func (c *TextConfig) Needs() (all []Named) {
+	for _, m := range c.Map {
+		all = append(all, Named{PgTSDictOID, m.Dictionary})
 	}
-	return []types.Value{number(int64(textsearch.DefaultParser))}
+	return all
 }
 
-func (l *loader) textConfig(o *Entry, _ []types.Value) error {
-	if l == nil {
+func (*TextConfig) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
+
+func (c *TextConfig) row(w *rowWriter, x *Entity) {
+	count := map[textsearch.Kind]int64{}
+	for _, m := range c.Map {
+		count[m.Kind]++
+		w.add(pgTSConfigMap, number(x.OID), number(int64(m.Kind)), number(count[m.Kind]), number(m.Dictionary))
+	}
+	w.add(pgTSConfig, x.inSchemaRow(number(int64(textsearch.DefaultParser)))...)
+}
+
+func readTextConfig(v []types.Value) *Entity { return readInSchema(v, &TextConfig{}) }
+
+// readMappings completes an entity that has just been read, if it is a configuration.
+func (l *loader) readMappings(x *Entity) error {
+	c, ok := x.Definition.(*TextConfig)
+	if !ok {
 		return nil
 	}
 	const sql = "SELECT maptokentype, mapdict FROM pg_ts_config_map WHERE mapcfg = ?1 ORDER BY maptokentype, mapseqno"
-	return l.query(sql, []types.Value{number(o.OID)}, func(v []types.Value) error {
-		o.Map = append(o.Map, Mapping{textsearch.Kind(v[0].Int64()), oidOf(v[1])})
+	return l.query(sql, []types.Value{number(x.OID)}, func(v []types.Value) error {
+		c.Map = append(c.Map, Mapping{textsearch.Kind(v[0].Int64()), oidOf(v[1])})
 		return nil
 	})
 }

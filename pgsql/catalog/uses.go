@@ -66,7 +66,6 @@ func (e *Edit) Changed() []uint32 {
 	}
 	changed = append(changed, sortedKeys(e.functions)...)
 	changed = append(changed, sortedKeys(e.extensions)...)
-	changed = append(changed, sortedKeys(e.named)...)
 	changed = append(changed, sortedKeys(e.entities)...)
 	if e.shared != nil {
 		changed = append(changed, SharedRelation)
@@ -108,15 +107,6 @@ func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
 			yield(uint32(oid), old.Version)
 		}
 		if s := e.base.schemas[t.Schema]; s != nil && (old == nil || old.Schema != t.Schema) {
-			yield(s.OID, s.Version)
-		}
-	}
-	for _, oid := range sortedKeys(e.named) {
-		if e.base.named[oid] != nil { // what uses it may be in the making
-			yield(0, e.base.Version)
-			return
-		}
-		if s := e.base.schemas[e.named[oid].Schema]; s != nil {
 			yield(s.OID, s.Version)
 		}
 	}

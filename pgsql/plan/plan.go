@@ -264,9 +264,6 @@ func (a planner) finish(st *Statement) {
 	for _, f := range a.names.Found.Functions {
 		st.rely(f.Object(), f.Version)
 	}
-	for _, o := range a.names.Found.Named {
-		st.rely(o.OID, o.Version)
-	}
 	for _, x := range a.names.Found.Extensions {
 		st.rely(x.OID, x.Version)
 	}

@@ -37,7 +37,7 @@ func (p Planner) findObject(n namedObject) *catalog.Object {
 		return nil
 	case ddl.NamedClass(n.kind) != 0:
 		class := ddl.NamedClass(n.kind)
-		return p.names.Catalog.Object(class, cmp.Or(p.names.Catalog.ResolveNamed(class, p.names.Options.SearchPath, n.names), &catalog.Entry{}).OID)
+		return p.names.Catalog.Object(class, cmp.Or(p.names.Catalog.ResolveNamed(class, p.names.Options.SearchPath, n.names), &catalog.Entity{}).OID)
 	}
 	switch n.kind {
 	case ast.ObjectSchema:

@@ -74,8 +74,6 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 				p.ddl.Edit.Relation(h.OID).Owner = to
 			case h.Class == catalog.PgProcOID:
 				p.ddl.Edit.Function(h.OID).Owner = to
-			case catalog.ClassWord(h.Class) != "":
-				p.ddl.Edit.Named(h.OID).Owner = to
 			case p.names.Catalog.Entity(h.OID) != nil:
 				p.ddl.Edit.Entity(h.OID).Owner = to
 			case h.Class == catalog.PgExtensionOID:

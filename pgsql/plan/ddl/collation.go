@@ -18,10 +18,10 @@ import (
 // CreateCollation plans CREATE COLLATION.
 func (d *Planner) CreateCollation(s *ast.CreateCollationStmt) *Change {
 	o := d.newNamed(catalog.PgCollationOID, s.Name)
-	o.Collation = d.readCollation(s.Options)
+	o.Definition = d.readCollation(s.Options)
 	if other := d.names.Catalog.NamedIn(o.Class, o.Schema, o.Name); other != nil {
 		exists := fmt.Sprintf("collation \"%s\" already exists", o.Name)
-		if o.Collation.Encoding >= 0 && other.Collation.Encoding >= 0 {
+		if o.Collation().Encoding >= 0 && other.Collation().Encoding >= 0 {
 			exists = fmt.Sprintf("collation \"%s\" for encoding \"UTF8\" already exists", o.Name)
 		}
 		if !s.IfNotExists {
@@ -30,7 +30,7 @@ func (d *Planner) CreateCollation(s *ast.CreateCollationStmt) *Change {
 		d.names.Notice(pgerr.DuplicateObject, "%s, skipping", exists)
 		return d.Nothing()
 	}
-	d.Edit.NewNamed(o)
+	d.Edit.NewEntity(*o)
 	return d.Finish()
 }
 
@@ -50,7 +50,7 @@ func (d *Planner) readCollation(options []ast.DefElem) *catalog.Collation {
 		if of.OID == catalog.DefaultCollationOID {
 			d.failf(-1, pgerr.InvalidObjectDefinition, "collation \"default\" cannot be copied")
 		}
-		return of.Collation
+		return of.Collation()
 	}
 	names, deterministic := catalog.LocaleNames{Provider: catalog.ProviderLibc}, true
 	if o := given["deterministic"]; o != nil && o.Arg != nil {

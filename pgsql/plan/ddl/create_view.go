@@ -182,7 +182,7 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 	for _, call := range written.Names().Found.Calls {
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.names.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
-	if len(written.Names().Found.Entities) > 0 {
+	if slices.ContainsFunc(written.Names().Found.Entities, (*catalog.Entity).Overloads) {
 		return d.printedQuery(q, written.Names().Found.Entities), viewDependencies(d.names.Catalog, q, direct)
 	}
 	natural := d.spellColumns(sel, &splices)

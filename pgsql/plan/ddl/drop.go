@@ -78,7 +78,6 @@ type root struct {
 	declared  *catalog.Type
 	function  *catalog.Function
 	extension *catalog.Extension
-	named     *catalog.Entry
 	entity    *catalog.Entity
 }
 
@@ -204,8 +203,6 @@ func (d *dropper) run() {
 			d.dropType(r.declared, r.name)
 		case r.function != nil:
 			d.dropFunction(r.function, r.name)
-		case r.named != nil:
-			d.dropNamed(r.named)
 		case r.entity != nil:
 			d.dropEntity(r.entity)
 		case r.extension != nil:
@@ -333,7 +330,6 @@ func (d *dropper) schemaContents(r root) {
 			contents = append(contents, dependent{uint32(f.OID), func() { d.dropDependentFunction(f, r.name) }})
 		}
 	}
-	contents = append(contents, d.namedOfSchema(r.schema.OID, r.name)...)
 	for _, x := range d.names.Catalog.Entities(0) {
 		if x.Schema == r.schema.OID {
 			contents = append(contents, dependent{x.OID, func() { d.dropDependentEntity(x, r.name) }})

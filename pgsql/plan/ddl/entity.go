@@ -153,10 +153,15 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 	if d.gone[x.OID] {
 		return
 	}
-	if d.gone[x.OID] = true; x.Operator() != nil {
-		name := d.printer().Describe(x)
+	d.gone[x.OID] = true
+	switch name := d.printer().Describe(x); x.Class {
+	case catalog.PgOperatorOID:
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
 		d.users(name, func(text string) bool { return slices.Contains(catalog.UsedOperators(text), x.OID) })
+	case catalog.PgCollationOID:
+		d.collationUsers(x.OID, name)
+	case catalog.PgTSConfigOID, catalog.PgTSDictOID:
+		d.textSearchUsers(x)
 	}
 }
 

@@ -11,9 +11,9 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// This file has what is the same for all objects that are a catalog.Entry.
+// What is the same for the entities of catalog.Catalog.Named, of which some are the system's.
 
-// NamedClass returns the class of a kind of object that is a catalog.Entry, else 0.
+// NamedClass returns the class of such a kind of object, else 0.
 func NamedClass(kind ast.ObjectType) uint32 {
 	return map[ast.ObjectType]uint32{
 		ast.ObjectCollation: catalog.PgCollationOID, ast.ObjectTSConfiguration: catalog.PgTSConfigOID, ast.ObjectTSDictionary: catalog.PgTSDictOID,
@@ -21,10 +21,10 @@ func NamedClass(kind ast.ObjectType) uint32 {
 }
 
 // newNamed begins an object of the current role, which is not in the Edit yet.
-func (d *Planner) newNamed(class uint32, name []string) *catalog.Entry {
+func (d *Planner) newNamed(class uint32, name []string) *catalog.Entity {
 	d.names.NeedsFormat6(-1)
 	rv := RangeVarOf(name)
-	return &catalog.Entry{Class: class, Name: rv.Name, Schema: d.lastingSchema(class, rv.Schema, rv.Name).OID, Owner: d.names.Role().OID}
+	return &catalog.Entity{Class: class, Name: rv.Name, Schema: d.lastingSchema(class, rv.Schema, rv.Name).OID, Owner: d.names.Role().OID}
 }
 
 // lastingSchema is schemaFor where a temporary one will not do.
@@ -37,7 +37,7 @@ func (d *Planner) lastingSchema(class uint32, name, object string) *catalog.Sche
 }
 
 // named returns the object that a statement is about.
-func (d *Planner) named(class uint32, name []string) *catalog.Entry {
+func (d *Planner) named(class uint32, name []string) *catalog.Entity {
 	o := d.names.FindNamed(class, name, -1)
 	if o == nil {
 		d.fail(-1, lookup.UndefinedNamed(class, name))
@@ -46,12 +46,12 @@ func (d *Planner) named(class uint32, name []string) *catalog.Entry {
 }
 
 // changeNamed is named for one that is changed.
-func (d *Planner) changeNamed(class uint32, name []string) *catalog.Entry {
-	return d.Edit.Named(d.ownNamed(class, name).OID)
+func (d *Planner) changeNamed(class uint32, name []string) *catalog.Entity {
+	return d.Edit.Entity(d.ownNamed(class, name).OID)
 }
 
 // ownNamed is named for one that must not be the system's.
-func (d *Planner) ownNamed(class uint32, name []string) *catalog.Entry {
+func (d *Planner) ownNamed(class uint32, name []string) *catalog.Entity {
 	o := d.named(class, name)
 	if o.OID < catalog.FirstUserOID || o.OID == textsearch.UnaccentDictionary {
 		d.fail(-1, pgerr.Unsupported("changing the system's %s \"%s\" is not supported", catalog.ClassWord(class), o.Name).WithHint("Make a copy of it, and change that."))
@@ -69,7 +69,7 @@ func (d *Planner) moveNamed(class uint32, name []string, schema, newName string)
 	}
 	if other := d.names.Catalog.NamedIn(class, o.Schema, o.Name); other != nil && (other.OID != o.OID || schema == "") {
 		encoding := ""
-		if other.Collation != nil && other.Collation.Encoding >= 0 {
+		if other.Collation() != nil && other.Collation().Encoding >= 0 {
 			encoding = ` for encoding "UTF8"`
 		}
 		d.failf(-1, pgerr.DuplicateObject, "%s \"%s\"%s already exists in schema \"%s\"", catalog.ClassWord(class), o.Name, encoding, d.names.Catalog.SchemaByOID(o.Schema).Name)
@@ -95,11 +95,6 @@ func (d *Planner) optionName(o *ast.DefElem) []string {
 	return []string{d.optionText(o)}
 }
 
-// describeNamed is how messages about dependencies call an object.
-func (d *Planner) describeNamed(o *catalog.Entry) string {
-	return catalog.ClassWord(o.Class) + " " + d.names.Catalog.NameOf(o, d.names.Options.SearchPath)
-}
-
 // targetNamed resolves a name of DROP.
 func (d *dropper) targetNamed(s *ast.DropStmt, name []string) {
 	class, schema := NamedClass(s.Object), RangeVarOf(name).Schema
@@ -109,41 +104,12 @@ func (d *dropper) targetNamed(s *ast.DropStmt, name []string) {
 	case s.MissingOk && d.names.FindNamed(class, name, -1) == nil:
 		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", catalog.ClassWord(class), strings.Join(name, "."))
 	case d.named(class, name).OID < catalog.FirstUserOID:
-		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", d.describeNamed(d.named(class, name)))
+		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", d.printer().Describe(d.named(class, name)))
 	case d.named(class, name).OID == textsearch.UnaccentDictionary:
-		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because extension unaccent requires it", d.describeNamed(d.named(class, name))).
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because extension unaccent requires it", d.printer().Describe(d.named(class, name))).
 			WithHint("You can drop extension unaccent instead."))
 	default:
 		o := d.named(class, name)
-		d.roots = append(d.roots, root{name: d.describeNamed(o), named: o})
-	}
-}
-
-// dropNamed notes that an object goes, and what depends on it.
-func (d *dropper) dropNamed(o *catalog.Entry) {
-	d.gone[o.OID] = true
-	d.Edit.DropNamed(o)
-	if o.Collation != nil {
-		d.collationUsers(o.OID, d.describeNamed(o))
-	} else {
-		d.textSearchUsers(o)
-	}
-}
-
-// namedOfSchema lists the objects in a schema.
-func (d *dropper) namedOfSchema(schema uint32, on string) (list []dependent) {
-	for _, o := range d.names.Catalog.AllNamed() {
-		if o.Schema == schema {
-			list = append(list, dependent{o.OID, func() { d.dropDependentNamed(o, on) }})
-		}
-	}
-	return list
-}
-
-// dropDependentNamed notes that an object goes because of something else.
-func (d *dropper) dropDependentNamed(o *catalog.Entry, on string) {
-	if !d.gone[o.OID] {
-		d.note(d.describeNamed(o), on)
-		d.dropNamed(o)
+		d.roots = append(d.roots, root{name: d.printer().Describe(o), entity: o})
 	}
 }

@@ -66,9 +66,6 @@ func (p *Planner) DropAll(objects []*catalog.Object, behavior ast.DropBehavior) 
 		case catalog.PgExtensionOID:
 			r.extension = d.names.Catalog.ExtensionByOID(o.OID)
 		default:
-			if r.named = d.names.Catalog.Named(o.Class, o.OID); r.named != nil {
-				break
-			}
 			if r.entity = d.names.Catalog.Entity(o.OID); r.entity != nil {
 				break
 			}

@@ -16,6 +16,7 @@ import (
 // CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
 func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
 	o := d.newNamed(catalog.PgTSConfigOID, s.Name)
+	o.Definition = &catalog.TextConfig{}
 	var parsed, copied bool
 	for i := range s.Options {
 		switch option := &s.Options[i]; option.Name {
@@ -25,7 +26,7 @@ func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
 			}
 			parsed = true
 		case "copy":
-			o.Map, copied = d.named(o.Class, d.optionName(option)).Mappings(), true
+			o.Definition, copied = &catalog.TextConfig{Map: d.named(o.Class, d.optionName(option)).Mappings()}, true
 		default:
 			d.failf(-1, pgerr.SyntaxError, "text search configuration parameter \"%s\" not recognized", option.Name)
 		}
@@ -38,13 +39,12 @@ func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
 }
 
 // addTextSearch adds an object. PostgreSQL leaves it to an index to find that its name is taken.
-func (d *Planner) addTextSearch(o *catalog.Entry, index, columns string) {
+func (d *Planner) addTextSearch(o *catalog.Entity, index, columns string) *catalog.Entity {
 	if d.names.Catalog.NamedIn(o.Class, o.Schema, o.Name) != nil {
 		d.fail(-1, pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index).
 			WithDetail("Key (%s)=(%s, %d) already exists.", columns, o.Name, o.Schema))
 	}
-	d.names.Found.WholeSchema = true // that its dictionaries are there
-	d.Edit.NewNamed(o)
+	return d.Edit.NewEntity(*o)
 }
 
 // AlterTSConfig plans ADD, ALTER and DROP MAPPING.
@@ -55,19 +55,20 @@ func (d *Planner) AlterTSConfig(s *ast.AlterTSConfigStmt) *Change {
 	for _, name := range s.Dictionaries {
 		with = append(with, d.named(catalog.PgTSDictOID, name).OID)
 	}
-	o.Map = slices.Clone(o.Map)
+	config := &catalog.TextConfig{Map: slices.Clone(o.Mappings())}
+	o.Definition = config
 	if s.Replace != nil {
 		old := d.named(catalog.PgTSDictOID, s.Replace).OID
-		for i, m := range o.Map {
+		for i, m := range config.Map {
 			if m.Dictionary == old && (kinds == nil || slices.Contains(kinds, m.Kind)) {
-				o.Map[i].Dictionary = with[0]
+				config.Map[i].Dictionary = with[0]
 			}
 		}
 		kinds = nil
 	}
 	for _, kind := range kinds {
 		is := func(m catalog.Mapping) bool { return m.Kind == kind }
-		switch has, name := slices.ContainsFunc(o.Map, is), textsearch.Kinds[kind-1][0]; {
+		switch has, name := slices.ContainsFunc(config.Map, is), textsearch.Kinds[kind-1][0]; {
 		case has && s.Add:
 			d.fail(-1, pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"pg_ts_config_map_index\"").
 				WithDetail("Key (mapcfg, maptokentype, mapseqno)=(%d, %d, 1) already exists.", o.OID, kind))
@@ -76,12 +77,12 @@ func (d *Planner) AlterTSConfig(s *ast.AlterTSConfigStmt) *Change {
 		case !has && with == nil:
 			d.failf(-1, pgerr.UndefinedObject, "mapping for token type \"%s\" does not exist", name)
 		}
-		o.Map = slices.DeleteFunc(o.Map, is)
+		config.Map = slices.DeleteFunc(config.Map, is)
 		for _, dictionary := range with {
-			o.Map = append(o.Map, catalog.Mapping{Kind: kind, Dictionary: dictionary})
+			config.Map = append(config.Map, catalog.Mapping{Kind: kind, Dictionary: dictionary})
 		}
 	}
-	slices.SortStableFunc(o.Map, func(a, b catalog.Mapping) int { return int(a.Kind) - int(b.Kind) })
+	slices.SortStableFunc(config.Map, func(a, b catalog.Mapping) int { return int(a.Kind) - int(b.Kind) })
 	d.checkUnindexed(o)
 	return d.Finish()
 }
@@ -114,7 +115,7 @@ func (d *Planner) CreateTSDictionary(s *ast.CreateTSDictionaryStmt) *Change {
 	if template == 0 {
 		d.failf(-1, pgerr.InvalidObjectDefinition, "text search template is required")
 	}
-	d.addTextSearch(o, "pg_ts_dict_dictname_index", "dictname, dictnamespace")
+	o = d.addTextSearch(o, "pg_ts_dict_dictname_index", "dictname, dictnamespace")
 	d.setDictionary(o, template, options)
 	return d.Finish()
 }
@@ -136,19 +137,19 @@ func (d *Planner) textTemplate(name []string) uint32 {
 // AlterTSDictionary plans a change of the options of a dictionary.
 func (d *Planner) AlterTSDictionary(s *ast.AlterTSDictionaryStmt) *Change {
 	o := d.changeNamed(catalog.PgTSDictOID, s.Name)
-	options := textsearch.Options(o.Dictionary.Options)
+	options := textsearch.Options(o.Dictionary().Options)
 	for i := range s.Options {
 		option := &s.Options[i]
 		if options = slices.DeleteFunc(options, func(old [2]string) bool { return old[0] == option.Name }); option.Arg != nil {
 			options = append(options, [2]string{option.Name, d.optionText(option)})
 		}
 	}
-	d.setDictionary(o, o.Dictionary.Template, options)
+	d.setDictionary(o, o.Dictionary().Template, options)
 	d.checkUnindexed(append(configsWith(d.names.Catalog, o), o)...)
 	return d.Finish()
 }
 
-func (d *Planner) setDictionary(o *catalog.Entry, template uint32, options [][2]string) {
+func (d *Planner) setDictionary(o *catalog.Entity, template uint32, options [][2]string) {
 	var list []string
 	for _, option := range options {
 		if strings.ContainsAny(option[0]+option[1], ",'=") {
@@ -156,20 +157,20 @@ func (d *Planner) setDictionary(o *catalog.Entry, template uint32, options [][2]
 		}
 		list = append(list, option[0]+" = '"+option[1]+"'")
 	}
-	o.Dictionary = catalog.NewDictionary(o, template, strings.Join(list, ", "))
-	d.names.Check(-1, o.Dictionary.Check())
+	o.Definition = catalog.NewDictionary(o.OID, o.Name, template, strings.Join(list, ", "))
+	d.names.Check(-1, o.Dictionary().Check())
 }
 
 // configsWith returns the configurations that have a dictionary.
-func configsWith(c *catalog.Catalog, dictionary *catalog.Entry) []*catalog.Entry {
-	return slices.DeleteFunc(c.AllNamed(), func(o *catalog.Entry) bool {
-		return !slices.ContainsFunc(o.Map, func(m catalog.Mapping) bool { return m.Dictionary == dictionary.OID })
+func configsWith(c *catalog.Catalog, dictionary *catalog.Entity) []*catalog.Entity {
+	return slices.DeleteFunc(c.Entities(catalog.PgTSConfigOID), func(o *catalog.Entity) bool {
+		return !slices.ContainsFunc(o.Mappings(), func(m catalog.Mapping) bool { return m.Dictionary == dictionary.OID })
 	})
 }
 
 // checkUnindexed refuses to change what a table may compute its indexes, columns or checks by: SQLite takes
 // an index for damaged whose expression gives another value than it did.
-func (d *Planner) checkUnindexed(changed ...*catalog.Entry) {
+func (d *Planner) checkUnindexed(changed ...*catalog.Entity) {
 	d.names.Found.WholeSchema = true
 	for _, o := range changed {
 		inBody := slices.ContainsFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool {
@@ -180,7 +181,7 @@ func (d *Planner) checkUnindexed(changed ...*catalog.Entry) {
 		}
 		for _, r := range d.names.Catalog.Relations() {
 			if !r.System && r.Stored() && (newDropper(d, 0).callsInTable(r, "", uses) != nil || uses(r.Key.Expressions()) || indexedByColumn(r)) {
-				d.fail(-1, pgerr.Unsupported("changing %s is not supported while the definition of table \"%s\" may use it", d.describeNamed(o), r.Name).
+				d.fail(-1, pgerr.Unsupported("changing %s is not supported while the definition of table \"%s\" may use it", d.printer().Describe(o), r.Name).
 					WithHint("Drop the index, generated column or check that does, and add it again afterwards."))
 			}
 		}
@@ -194,19 +195,17 @@ func indexedByColumn(r *catalog.Relation) bool {
 }
 
 // textSearchUsers notes what depends on a configuration or a dictionary that goes.
-func (d *dropper) textSearchUsers(o *catalog.Entry) {
-	name := d.describeNamed(o)
-	for _, config := range configsWith(d.names.Catalog, o) {
-		d.dropDependentNamed(config, name)
-	}
+func (d *dropper) textSearchUsers(o *catalog.Entity) {
+	name := d.printer().Describe(o)
+	d.needing(name, catalog.Named{Class: o.Class, OID: o.OID})
 	d.users(name, func(text string) bool { return catalog.UsesTextSearch(text, o.OID) })
 }
 
 // unaccentUsers notes what depends on the template and the dictionary of that extension.
 func (d *dropper) unaccentUsers() {
-	for _, o := range d.names.Catalog.AllNamed() {
-		if o.Dictionary != nil && o.Dictionary.Template == textsearch.UnaccentTemplate {
-			d.dropDependentNamed(o, "text search template unaccent")
+	for _, o := range d.names.Catalog.Entities(catalog.PgTSDictOID) {
+		if o.Dictionary().Template == textsearch.UnaccentTemplate {
+			d.dropDependentEntity(o, "text search template unaccent")
 		}
 	}
 	d.textSearchUsers(d.names.Catalog.Named(catalog.PgTSDictOID, textsearch.UnaccentDictionary))

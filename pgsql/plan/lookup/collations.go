@@ -1,7 +1,6 @@
 package lookup
 
 import (
-	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -10,8 +9,8 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// FindNamed returns the object of a class of catalog.Entry that a name means, or nil.
-func (l *Names) FindNamed(class uint32, name []string, pos int) *catalog.Entry {
+// FindNamed returns the entity of a class that a name means, or nil.
+func (l *Names) FindNamed(class uint32, name []string, pos int) *catalog.Entity {
 	if n := len(name); n > 1 {
 		if l.Catalog.SchemaNamed(l.Options.SearchPath, name[n-2]) == nil {
 			l.Failf(pos, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name[n-2])
@@ -22,9 +21,9 @@ func (l *Names) FindNamed(class uint32, name []string, pos int) *catalog.Entry {
 }
 
 // UseNamed records that the statement depends on an object, which may be nil, and returns it.
-func (l *Names) UseNamed(o *catalog.Entry) *catalog.Entry {
-	if o != nil && o.OID >= catalog.FirstUserOID && !slices.Contains(l.Found.Named, o) {
-		l.Found.Named = append(l.Found.Named, o)
+func (l *Names) UseNamed(o *catalog.Entity) *catalog.Entity {
+	if o != nil && o.OID >= catalog.FirstUserOID {
+		l.useEntity(o)
 	}
 	return o
 }
@@ -39,7 +38,7 @@ func UndefinedNamed(class uint32, name []string) *pgerr.Error {
 }
 
 // Collation returns the one that COLLATE names.
-func (l *Names) Collation(name []string, pos int) *catalog.Entry {
+func (l *Names) Collation(name []string, pos int) *catalog.Entity {
 	last := name[len(name)-1]
 	o := l.FindNamed(catalog.PgCollationOID, name, pos)
 	if marked := catalog.MarkedCollation(last); marked != 0 && l.stored() {
@@ -73,7 +72,7 @@ func (l *Names) CollationFor(oid types.OID, name []string, pos int) uint32 {
 	switch {
 	case !tree.Collatable(oid):
 		l.Failf(pos, pgerr.DatatypeMismatch, "collations are not supported by type %s", l.TypeText(oid))
-	case !o.Collation.Deterministic && (oid == types.CitextOID || types.ElemOf(oid) == types.CitextOID):
+	case !o.Collation().Deterministic && (oid == types.CitextOID || types.ElemOf(oid) == types.CitextOID):
 		l.Fail(pos, pgerr.Unsupported("nondeterministic collations are not supported for type citext").WithHint("Use text: the collation can ignore case."))
 	}
 	return o.OID

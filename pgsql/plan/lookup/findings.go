@@ -19,9 +19,8 @@ type Findings struct {
 	Types       []*catalog.Type      // declared types whose names or values were looked up
 	Functions   []*catalog.Function  // declared functions that are called
 	Extensions  []*catalog.Extension // whose operators are used
-	Named       []*catalog.Entry     // collations and their kin that schemas declare
 	Format6     bool                 // NeedsFormat6
-	Entities    []*catalog.Entity    // operators and casts of schemas that are used
+	Entities    []*catalog.Entity    // of schemas, that are used
 	Calls       []Call               // of declared functions, in the text of the statement itself
 	Used        []UsedName           // the names that relations, types and functions were looked up by
 	WholeSchema bool                 // any change of the schema outdates the plan
