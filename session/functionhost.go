@@ -43,21 +43,21 @@ func (h *functionHost) Options() parse.Options {
 func (h *functionHost) PLpgSQL() *settings.PLpgSQL { return &h.client.Settings().PLpgSQL }
 
 // Type implements plpgsql.Types.
-func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, err error) {
+func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain bool, err error) {
 	defer h.failure(&err)
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
-		return t, err
+		return t, false, err
 	}
 	err = h.client.LookUp(h.ctx, cat, func(cat *catalog.Catalog) (err error) {
 		if name.PctType {
 			t, err = h.columnType(cat, name.Names)
 			return err
 		}
-		t.OID, t.Typmod, err = plan.ResolveType(cat, h.client.SearchPath(), name)
+		t.OID, t.Typmod, domain, err = plan.ResolveType(cat, h.client.SearchPath(), name)
 		return err
 	})
-	return t, err
+	return t, domain, err
 }
 
 // columnType is table.column%TYPE.

@@ -29,7 +29,10 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 	}
 	declared := make([]uint32, len(t.ArgTypes))
 	for i, name := range t.ArgTypes {
-		oid, _, err := plan.ResolveType(cat, s.client.SearchPath(), name)
+		oid, _, domain, err := plan.ResolveType(cat, s.client.SearchPath(), name)
+		if domain {
+			return pgerr.Unsupported("a domain is not supported as the type of a parameter").WithHint("Name the type that it is over, and cast the parameter.")
+		}
 		if err != nil {
 			return err
 		}

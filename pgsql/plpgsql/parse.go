@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -15,8 +16,8 @@ import (
 
 // Types finds what the types in declarations are.
 type Types interface {
-	// Type resolves a type as written, also name%TYPE of a column.
-	Type(name *ast.TypeName) (Type, error)
+	// Type resolves a type as written, also name%TYPE of a column. For a domain it is the type that this is over.
+	Type(name *ast.TypeName) (t Type, domain bool, err error)
 	// Row returns the columns of a relation, nil where there is none of the name.
 	Row(name []string) ([]Field, error)
 	// Options are the settings that texts are read with.
@@ -391,7 +392,12 @@ func (p *parser) variable(b *block, name string) {
 		p.fail(at, pgerr.NullValueNotAllowed, "variable \"%s\" must have a default value, since it's declared NOT NULL", name)
 	}
 	p.expect(";")
-	b.declared = append(b.declared, p.declareAs(v))
+	number := p.declareAs(v)
+	if b.declared = append(b.declared, number); v.domain != "" {
+		cast := quote.Ident(name) + "::" + v.domain
+		v.check = p.parsed(&expression{kind: sqlExpression, shown: cast, text: "SELECT " + cast}, at.Start, nil)
+		v.check.scope, v.check.mentioned = p.scope.soFar(), []mention{{variable: number}}
+	}
 }
 
 // dataType reads the type of a declaration.
@@ -430,7 +436,7 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 		names = chain(tokens[:n-2])
 		if number, rest, ok := p.scope.find(names); ok && is(last, "type") && len(rest) == 0 {
 			other := p.function.variables[number]
-			v.typ, v.record, v.row = other.typ, other.record, other.row
+			v.typ, v.record, v.row, v.domain = other.typ, other.record, other.row, other.domain
 			return
 		}
 		if is(last, "rowtype") {
@@ -443,7 +449,7 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 			return
 		}
 		if is(last, "type") && names != nil {
-			t, err := p.types.Type(&ast.TypeName{Names: names, PctType: true})
+			t, _, err := p.types.Type(&ast.TypeName{Names: names, PctType: true})
 			p.check(first, err)
 			v.typ = t
 			return
@@ -451,7 +457,10 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	}
 	name, err := parse.ParseTypeName(p.body[first.Start:last.End])
 	p.check(first, err)
-	if v.typ, err = p.types.Type(name); (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
+	var domain bool
+	if v.typ, domain, err = p.types.Type(name); domain {
+		v.domain = p.body[first.Start:last.End]
+	} else if (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
 		if fields, _ := p.types.Row(names); fields != nil { // the type that each table is
 			v.record, v.row = true, names
 			return

@@ -18,14 +18,14 @@ func (noTypes) Options() parse.Options { return parse.Options{} }
 
 func (noTypes) PLpgSQL() *settings.PLpgSQL { return &settings.PLpgSQL{} }
 
-func (noTypes) Type(name *ast.TypeName) (Type, error) {
+func (noTypes) Type(name *ast.TypeName) (Type, bool, error) {
 	switch name.Names[len(name.Names)-1] {
 	case "int4":
-		return Type{types.Int4OID, -1}, nil
+		return Type{types.Int4OID, -1}, false, nil
 	case "text":
-		return Type{types.TextOID, -1}, nil
+		return Type{types.TextOID, -1}, false, nil
 	}
-	return Type{}, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
+	return Type{}, false, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
 }
 
 func (noTypes) Row(name []string) ([]Field, error) {

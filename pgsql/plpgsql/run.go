@@ -289,7 +289,9 @@ func (c *call) initialize(ctx context.Context, number int) error {
 		}
 		c.values[number] = value{shape: c.shapeOf(fields), fields: make([]types.Value, len(fields))}
 	}
-	if v.initial == nil {
+	if v.initial == nil && v.check != nil {
+		return c.set(ctx, target{variable: number}, types.Value{}, v.typ) // its domain may refuse NULL
+	} else if v.initial == nil {
 		return nil
 	}
 	got, from, err := c.evaluate(ctx, v.initial)

@@ -216,6 +216,18 @@ func (c *call) convert(v types.Value, from, to Type) (types.Value, error) {
 
 // set gives a variable, a field or an element a value.
 func (c *call) set(ctx context.Context, to target, v types.Value, from Type) error {
+	before := c.values[to.variable].scalar
+	err := c.put(ctx, to, v, from)
+	if check := c.variables[to.variable].check; check != nil && err == nil {
+		if _, _, err = c.evaluate(ctx, check); err != nil {
+			c.values[to.variable].scalar = before // a handler may look at it
+		}
+	}
+	return err
+}
+
+// put is set without the constraints of a domain.
+func (c *call) put(ctx context.Context, to target, v types.Value, from Type) error {
 	declared, at := c.variables[to.variable], &c.values[to.variable]
 	if declared.record && to.field == "" {
 		return c.setRecord(to.variable, v, from)

@@ -28,8 +28,10 @@ type variable struct {
 	name     string
 	typ      Type
 	record   bool
-	row      []string // of %ROWTYPE: the relation's name
-	collate  []string // the name after COLLATE, or nil
+	row      []string    // of %ROWTYPE: the relation's name
+	collate  []string    // the name after COLLATE, or nil
+	domain   string      // its type as written, if that is one
+	check    *expression // the variable, cast to that
 	constant bool
 	notNull  bool
 	initial  *expression // or nil: NULL

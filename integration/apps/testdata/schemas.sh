@@ -1,4 +1,4 @@
-# The schemas of ten more programs load, and so do their dumps.
+# The schemas of eleven more programs load, and so do their dumps.
 while read -r package file; do
   once apt-get download -qq "$package"
   dpkg-deb --fsys-tarfile "$package"_*.deb | tar -xO "./$file" | zcat -f >"$WORK/schema.sql"
@@ -13,6 +13,7 @@ bacula-director-pgsql usr/share/dbconfig-common/data/bacula-director-pgsql/insta
 davical usr/share/davical/dba/rrule_functions.sql
 ejabberd usr/share/ejabberd/sql/pg.new.sql
 freeradius-config etc/freeradius/3.0/mods-config/sql/main/postgresql/schema.sql
+icingadb usr/share/icingadb/schema/pgsql/schema.sql
 icinga2-ido-pgsql usr/share/icinga2-ido-pgsql/schema/pgsql.sql
 icingaweb2-module-director usr/share/icingaweb2/modules/director/schema/pgsql.sql
 kea-admin usr/share/kea/scripts/pgsql/dhcpdb_create.pgsql

@@ -100,4 +100,16 @@ INSERT INTO answers DEFAULT VALUES;
 INSERT INTO answers VALUES (DEFAULT);
 SELECT * FROM answers;
 SELECT pg_typeof(coalesce(a, 1::answer)), pg_typeof(coalesce(a, 1)), pg_typeof(CASE WHEN a > 1 THEN a ELSE a END) FROM answers LIMIT 1;
+-- Variables of a domain are checked whenever they get a value.
+CREATE DOMAIN small AS numeric(4,1) NOT NULL CHECK (VALUE < 10);
+CREATE DOMAIN pair AS int[] CHECK (cardinality(VALUE) <= 2);
+DO $$
+DECLARE s small := 1.26; t s%TYPE := 2; p pair;
+BEGIN
+  BEGIN s := s * 10; EXCEPTION WHEN check_violation THEN RAISE NOTICE '%: %', SQLERRM, s; END;
+  BEGIN SELECT 1 INTO t WHERE false; EXCEPTION WHEN not_null_violation THEN RAISE NOTICE '%: %', SQLERRM, t; END;
+  BEGIN FOR i IN 1..3 LOOP p[i] := i; END LOOP; EXCEPTION WHEN check_violation THEN RAISE NOTICE '%: %', SQLERRM, p; END;
+  BEGIN FOR t IN SELECT generate_series(8, 11) LOOP END LOOP; EXCEPTION WHEN check_violation THEN RAISE NOTICE '%: %', SQLERRM, t; END;
+  BEGIN DECLARE u small; BEGIN END; EXCEPTION WHEN not_null_violation THEN RAISE NOTICE '%', SQLERRM; END;
+END $$;
 DROP SCHEMA domains CASCADE;
