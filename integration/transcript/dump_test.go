@@ -29,6 +29,7 @@ func TestDump(t *testing.T) {
 	}{
 		{"app_shop", "tr_shop", nil},
 		{"functions_in_definitions_describe", "described_definitions", nil},
+		{"rules", "ruled", nil},
 		{"user_objects", "own", nil},
 		{"extension_tables", "ext_tables", []string{"--extension", "*"}},
 	} {

@@ -136,6 +136,8 @@ type Relation struct {
 	View        *View         // KindView, KindMatview
 	Sequence    *Sequence     // KindSequence
 	Index       *Index        // KindIndex
+	Rule        *Rule         // KindRule; it is replaced, not changed
+	HasRules    bool          // a table has or had some
 	Policy      *Policy       // KindPolicy; it is replaced, not changed
 	Options     []string      // reloptions, "fillfactor=70"
 	Version     uint64        // schema version of its last change

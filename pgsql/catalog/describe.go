@@ -86,9 +86,9 @@ func (f *Functions) describeRelation(r *Relation, sub int) (text string, ok bool
 	if r == nil {
 		return "", false
 	}
-	if r.Policy != nil {
-		text, ok = f.describeRelation(f.Current().RelationByOID(r.Policy.Table), 0)
-		return "policy " + r.Name + " on " + text, ok
+	if r.On() != 0 {
+		text, ok = f.describeRelation(f.Current().RelationByOID(r.On()), 0)
+		return map[byte]string{KindPolicy: "policy ", KindRule: "rule "}[r.Kind] + r.Name + " on " + text, ok
 	}
 	text = kindName(r.Kind) + " " + f.Current().RelationName(r, f.path())
 	if sub == 0 {

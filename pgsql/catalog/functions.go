@@ -326,6 +326,8 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 		return text, text != ""
 	case "statisticsobj", "statisticsobj_columns", "statisticsobj_expression":
 		return p.statistics(c.Entity(oid), what, sub)
+	case "rule":
+		return p.rule(oid, pretty)
 	case "trigger":
 		return p.trigger(oid, pretty)
 	case "view":

@@ -107,7 +107,7 @@ func (e *Edit) settleGrants(next *Catalog) {
 		switch r := cmp.Or(e.relations[oid], e.base.relations.get(oid)); {
 		case r != nil && r.Policy != nil:
 			e.authorityVersion = e.Version()
-		case e.base.Entity(oid) != nil || next.Entity(oid) != nil: // nothing can be granted on them
+		case r != nil && r.Rule != nil, e.base.Entity(oid) != nil || next.Entity(oid) != nil: // nothing can be granted on them
 		case was == nil && is != nil:
 			e.grantDefaults(is)
 		case was != nil:

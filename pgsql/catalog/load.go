@@ -49,6 +49,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_partitioned_table", l.readPartitionKeys},
 		{"pg_description", l.readComments},
 		{"pg_policy", l.readPolicies},
+		{"rules", l.readRules},
 		{"entities", l.readEntities},
 		{"privileges", l.readGrants},
 		{"shared catalogs", l.readShared},
@@ -211,7 +212,7 @@ func (l *loader) schema(oid uint32) *Schema {
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
 	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
-	relreplident, relminmxid`
+	relreplident, relminmxid, relhasrules`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -253,6 +254,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	if r.HasSubclass, r.Bound = v[13].Bool(), parseBound(stringOf(v[14])); r.Kind == kindPartitioned {
 		r.Kind = KindTable
 	}
+	r.HasRules = r.Kind == KindTable && v[17].Bool()
 	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && charOf(v[15]) != 'd' {
 		r.ReplicaIdentity = charOf(v[15])
 	}
@@ -333,7 +335,7 @@ func (l *loader) readSequences() error {
 }
 
 func (l *loader) readViews() error {
-	return l.changed("oid, ev_class, ev_action", "pg_rewrite ON ev_class = relation", func(v []types.Value) error {
+	return l.changed("oid, ev_class, ev_action", "pg_rewrite ON ev_class = relation AND rulename = '_RETURN'", func(v []types.Value) error {
 		r := l.relations[oidOf(v[1])]
 		if r == nil {
 			return fmt.Errorf("rule on no relation %d", v[1].Int64())
@@ -363,7 +365,7 @@ func (l *loader) readDepends() error {
 	}
 	l.ownSequences()
 	return l.changed("objid, refobjid, refobjsubid, refclassid",
-		"pg_rewrite ON ev_class = relation CROSS JOIN pg_depend ON classid = 2618 AND objid = oid AND deptype = 'n'", func(v []types.Value) error {
+		"pg_rewrite ON ev_class = relation AND rulename = '_RETURN' CROSS JOIN pg_depend ON classid = 2618 AND objid = oid AND deptype = 'n'", func(v []types.Value) error {
 			r, on := l.rules[oidOf(v[0])], oidOf(v[1])
 			switch {
 			case r.OID == on:

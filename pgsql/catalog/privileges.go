@@ -100,7 +100,7 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 	o := &Object{Class: class, OID: oid, Owner: BootstrapUserOID}
 	switch class {
 	case PgClassOID:
-		if r := c.RelationByOID(oid); r != nil && r.Policy == nil {
+		if r := c.RelationByOID(oid); r != nil && r.On() == 0 {
 			return r.Object()
 		}
 	case PgNamespaceOID:
@@ -267,7 +267,7 @@ func (c *Catalog) Holdings(role uint32) (all []Holding) {
 		note(c.Owned(x.OID))
 	}
 	for _, r := range c.relations.all() {
-		if r.Index == nil && r.Policy == nil {
+		if r.Index == nil && r.On() == 0 {
 			note(r.Object())
 		}
 	}

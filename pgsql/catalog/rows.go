@@ -105,6 +105,10 @@ func (w *rowWriter) relation(r *Relation) {
 	if r == nil {
 		return
 	}
+	if r.Rule != nil {
+		w.rule(r)
+		return
+	}
 	if r.Policy != nil {
 		w.policy(r)
 		return
@@ -178,7 +182,7 @@ func (w *rowWriter) class(r *Relation) {
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
 		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
-		number(checks), flag(r.View != nil), flag(r.HasTriggers), flag(r.HasSubclass),
+		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
 	if r.Kind != KindIndex && r.Kind != KindComposite {

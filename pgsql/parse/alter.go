@@ -59,10 +59,12 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterDefined(ast.ObjectAggregate, nil, new(p.functionWithArgs(ast.ObjectAggregate)))
 	case kwOperator:
 		return p.alterOperator()
+	case kwRule:
+		return p.alterRule()
 	case kwStatistics:
 		return p.alterStatistics()
 	case kwConversion, kwLanguage, kwPublication,
-		kwRule, kwServer, kwSubscription, kwTablespace:
+		kwServer, kwSubscription, kwTablespace:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

@@ -25,7 +25,10 @@ func (p *parser) createStmt() ast.Stmt {
 	case kwAggregate:
 		p.advance()
 		return p.createAggregate(replace)
-	case kwRule, kwTransform:
+	case kwRule:
+		p.advance()
+		return p.createRule(replace)
+	case kwTransform:
 		word := p.tok.str
 		p.advance()
 		return p.unsupported("CREATE " + strings.ToUpper(word))

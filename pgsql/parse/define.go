@@ -116,3 +116,49 @@ func (p *parser) alterStatistics() ast.Stmt {
 	s.Target = p.signedInt()
 	return s
 }
+
+func (p *parser) createRule(replace bool) ast.Stmt {
+	s := &ast.RuleStmt{Replace: replace, Name: p.colID()}
+	p.expectAll(kwAs, kwOn)
+	if s.Event = map[string]byte{"select": '1', "update": '2', "insert": '3', "delete": '4'}[p.tok.str]; s.Event == 0 {
+		p.failToken(&p.tok)
+	}
+	p.advance()
+	p.expect(kwTo)
+	if s.Rel = p.qualifiedName(); p.accept(kwWhere) {
+		s.Where = p.expr()
+	}
+	p.expect(kwDo)
+	if s.Instead = p.accept(kwInstead); !s.Instead {
+		p.accept(kwAlso)
+	}
+	action := func() {
+		if p.at(kwNotify) {
+			s.Actions = append(s.Actions, p.statement())
+		} else if !p.at(';') && !p.at(')') {
+			s.Actions = append(s.Actions, p.preparable())
+		}
+	}
+	switch {
+	case p.accept(kwNothing):
+	case p.accept('('):
+		for action(); p.accept(';'); {
+			action()
+		}
+		p.expect(')')
+	default:
+		if action(); s.Actions == nil {
+			p.failToken(&p.tok)
+		}
+	}
+	return s
+}
+
+func (p *parser) alterRule() ast.Stmt {
+	s := &ast.RenameStmt{Object: ast.ObjectRule, Sub: p.colID()}
+	p.expect(kwOn)
+	s.Rel = p.qualifiedName()
+	p.expectAll(kwRename, kwTo)
+	s.NewName = p.colID()
+	return s
+}

@@ -122,11 +122,10 @@ func TestBackslashEscapes(t *testing.T) {
 // TestUnsupported checks that statements of kinds that we do not have are named.
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
-		"CREATE OR REPLACE RULE r AS ON INSERT TO t DO (SELECT 1; NOTIFY x)": "CREATE RULE",
-		"CREATE TEXT SEARCH PARSER p (start = f)":                            "CREATE TEXT SEARCH PARSER",
-		"ALTER PUBLICATION p ADD TABLE t":                                    "ALTER PUBLICATION",
-		"CREATE OPERATOR CLASS c FOR TYPE t USING hash AS OPERATOR 1 =":      "CREATE OPERATOR CLASS",
-		"SECURITY LABEL ON TABLE t IS 'x'":                                   "SECURITY LABEL",
+		"CREATE TEXT SEARCH PARSER p (start = f)":                       "CREATE TEXT SEARCH PARSER",
+		"ALTER PUBLICATION p ADD TABLE t":                               "ALTER PUBLICATION",
+		"CREATE OPERATOR CLASS c FOR TYPE t USING hash AS OPERATOR 1 =": "CREATE OPERATOR CLASS",
+		"SECURITY LABEL ON TABLE t IS 'x'":                              "SECURITY LABEL",
 	}
 	for sql, want := range cases {
 		list, err := Parse(sql)

@@ -52,6 +52,7 @@ func allKinds() []kind {
 		changes("CREATE CAST", (*ddl.Planner).CreateCast),
 		changes("CREATE STATISTICS", (*ddl.Planner).CreateStatistics),
 		changes("ALTER STATISTICS", (*ddl.Planner).AlterStatistics),
+		changes("CREATE RULE", (*ddl.Planner).CreateRule),
 		changes("CREATE TRIGGER", (*ddl.Planner).CreateTrigger),
 		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
 		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),

@@ -56,6 +56,9 @@ func printQuery(c *catalog.Catalog, path []string, view *catalog.Relation, sel *
 	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	defer lookup.Recover(&err)
 	q := a.Query(&analyze.Scope{}, sel)
+	if view.Rule != nil {
+		return deparse.Rule(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, view.Rule.Instead, pretty)
+	}
 	return deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, deparse.LiveNames(view), pretty)
 }
 

@@ -22,6 +22,7 @@ type Rowwise struct {
 	Parts  []*Statement
 	Stages []Stage
 	Result *Formula // the query after WITH, or TRUNCATE itself; nil where the last stage gives the result
+	Apart  bool     // each stage is a statement by itself, as rules make them
 	Merges bool     // it is MERGE
 	// Params is how many parameters the parts have in common: the client's, those of Calls, and the rows
 	// that stages keep.
@@ -44,7 +45,7 @@ func (r *Rowwise) locks() (all []tree.RowLock) {
 // ReadsOnce tells whether the first stage is an UPDATE or DELETE, and neither a later one nor the result reads tables
 // to find its rows. What the statement sees is then decided by one query.
 func (r *Rowwise) ReadsOnce() bool {
-	if first := r.Stages[0].Change; first == nil || first.Event == catalog.OnInsert {
+	if first := r.Stages[0].Change; first == nil || first.Event == catalog.OnInsert || r.Apart {
 		return false
 	}
 	later := []*Formula{r.Result}

@@ -95,6 +95,8 @@ func objectWord(o ast.ObjectType) string {
 		return "ROLE"
 	case ast.ObjectDatabase:
 		return "DATABASE"
+	case ast.ObjectRule:
+		return "RULE"
 	case ast.ObjectPolicy:
 		return "POLICY"
 	case ast.ObjectLargeObject:

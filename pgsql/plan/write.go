@@ -20,6 +20,9 @@ func writeOf(rel *catalog.Relation, tag string, returning []tree.Target) *Statem
 
 // insert plans INSERT.
 func (a planner) insert(s *ast.InsertStmt) *Statement {
+	if a.analyzer.MayHaveRules(s.Rel) {
+		return a.rewritten(s, "INSERT 0")
+	}
 	i := a.analyzer.Modifier().Insert(s)
 	a.analyzer.ParamTypes()
 	rel := i.Target.Relation
@@ -47,6 +50,9 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 
 // update plans UPDATE.
 func (a planner) update(s *ast.UpdateStmt) *Statement {
+	if a.analyzer.MayHaveRules(s.Rel) {
+		return a.rewritten(s, "UPDATE")
+	}
 	c := a.analyzer.Modifier().Update(s)
 	st := a.change(c, "UPDATE")
 	if !a.hasSteps() {
@@ -57,6 +63,9 @@ func (a planner) update(s *ast.UpdateStmt) *Statement {
 
 // delete plans DELETE.
 func (a planner) delete(s *ast.DeleteStmt) *Statement {
+	if a.analyzer.MayHaveRules(s.Rel) {
+		return a.rewritten(s, "DELETE")
+	}
 	return a.change(a.analyzer.Modifier().Delete(s), "DELETE")
 }
 
@@ -91,4 +100,25 @@ func (a planner) change(c *tree.Change, tag string) *Statement {
 // asksQuery tells whether RETURNING has a sub-query.
 func asksQuery(returning []tree.Target) bool {
 	return slices.ContainsFunc(returning, func(t tree.Target) bool { return tree.HasQuery(t.X) })
+}
+
+// rewritten plans a statement that goes row by row, with what its rules make of it.
+func (a planner) rewritten(s ast.Stmt, tag string) *Statement {
+	own, steps := a.analyzer.Rewritten(s)
+	a.analyzer.ParamTypes()
+	var returning []tree.Target
+	if own.Insert != nil {
+		returning = own.Insert.Returning
+	} else {
+		returning = own.Change.Returning
+	}
+	st := writeOf(own.Table(), tag, returning)
+	if steps == nil {
+		if own.Change != nil {
+			a.names.Common.Top = own.Change.Rows()
+		}
+		return a.rowwise(st, nil, own)
+	}
+	a.rowwise(st, nil, steps...).Rowwise.Apart = true
+	return st
 }

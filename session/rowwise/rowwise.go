@@ -54,9 +54,29 @@ type run struct {
 }
 
 // Run runs the write of p in a transaction.
-func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (raftlog.StatementResult, error) {
+func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (all raftlog.StatementResult, err error) {
+	if !p.Plan.Rowwise.Apart {
+		return runStages(ctx, tx, p, call, p.Plan.Rowwise)
+	}
+	all.Rows.Columns = len(p.Plan.Result)
+	for _, stage := range p.Plan.Rowwise.Stages {
+		one := *p.Plan.Rowwise
+		stage.Hidden = false
+		one.Stages = []plan.Stage{stage}
+		result, err := runStages(ctx, tx, p, call, &one)
+		if err != nil {
+			return raftlog.StatementResult{}, err
+		}
+		if all.Changed += result.Changed; len(result.Rows.Data) > 0 {
+			all.Rows = result.Rows
+		}
+	}
+	return all, nil
+}
+
+func runStages(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller, stages *plan.Rowwise) (raftlog.StatementResult, error) {
 	r := &run{
-		Rowwise: p.Plan.Rowwise, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
+		Rowwise: stages, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
 		changed: places{}, subjects: map[subject]*statement{}, deferred: map[*plan.RowTrigger]*list{},
 	}
 	r.params = make([]types.Value, r.Params)

@@ -45,8 +45,8 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 		l.ofNewParents(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
 	}
 	for _, oid := range st.Changes {
-		if was := l.cat.RelationByOID(oid); was != nil && was.Policy != nil {
-			l.add(was.Policy.Table, d.mode)
+		if was := l.cat.RelationByOID(oid); was != nil && was.On() != 0 {
+			l.add(was.On(), d.mode)
 		} else if was != nil {
 			l.add(oid, d.modeFor(was, l.cat, st.NewCatalog))
 		}

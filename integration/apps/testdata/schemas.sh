@@ -1,4 +1,4 @@
-# The schemas of eleven more programs load, and so do their dumps.
+# The schemas of twelve more programs load, and so do their dumps.
 while read -r package file; do
   once apt-get download -qq "$package"
   dpkg-deb --fsys-tarfile "$package"_*.deb | tar -xO "./$file" | zcat -f >"$WORK/schema.sql"
@@ -17,6 +17,7 @@ icingadb usr/share/icingadb/schema/pgsql/schema.sql
 icinga2-ido-pgsql usr/share/icinga2-ido-pgsql/schema/pgsql.sql
 icingaweb2-module-director usr/share/icingaweb2/modules/director/schema/pgsql.sql
 kea-admin usr/share/kea/scripts/pgsql/dhcpdb_create.pgsql
+ledgersmb usr/share/ledgersmb/sql/Pg-database.sql
 request-tracker5 usr/share/request-tracker5/etc/schema.Pg
 roundcube-core usr/share/roundcube/SQL/postgres.initial.sql
 zabbix-server-pgsql usr/share/zabbix-server-pgsql/schema.sql.gz

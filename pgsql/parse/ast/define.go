@@ -81,3 +81,15 @@ func WithBounds(s Stmt, replace func(Expr) Expr) Stmt {
 	}
 	return s
 }
+
+// RuleStmt is CREATE RULE. Event is as pg_rewrite has it.
+type RuleStmt struct {
+	Name             string
+	Rel              *RangeVar
+	Event            byte
+	Where            Expr
+	Replace, Instead bool
+	Actions          []Stmt
+}
+
+func (*RuleStmt) stmt() {}

@@ -50,6 +50,8 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
 	case *ast.RefreshCollationStmt:
 		return namedObject{kind: ast.ObjectCollation, names: s.Name}, true
+	case *ast.RuleStmt:
+		return namedObject{rel: s.Rel}, true
 	case *ast.CreateStatsStmt:
 		from, _ := s.From[0].(*ast.RangeVar)
 		return namedObject{rel: from}, true
@@ -76,7 +78,7 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 	case *ast.CommentStmt:
 		n := namedObject{s.Object, s.Names, nil, s.Function}
 		switch s.Object {
-		case ast.ObjectColumn, ast.ObjectTableConstraint, ast.ObjectDomainConstraint, ast.ObjectTrigger, ast.ObjectPolicy:
+		case ast.ObjectColumn, ast.ObjectTableConstraint, ast.ObjectDomainConstraint, ast.ObjectTrigger, ast.ObjectPolicy, ast.ObjectRule:
 			n.names = s.Names[:len(s.Names)-1]
 		case ast.ObjectType_, ast.ObjectDomain:
 			n.names = s.Type.Names

@@ -52,6 +52,9 @@ func (c *selection) from(list []ast.TableExpr) {
 	c.s.from = true
 	for _, t := range list {
 		item, names := c.tableExpr(t)
+		if len(names) == 1 && names[0].name == eventRows && c.names.Views > 0 {
+			names = ruleItems(names[0].Entry, false)
+		}
 		for i := range names {
 			if names[i].hasRel {
 				c.checkAlias(c.s.Items, &names[i], t.Pos())

@@ -34,6 +34,9 @@ func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 			WithDetail("This operation is not supported for %s.", map[bool]string{true: "views", false: "materialized views"}[r.Kind == catalog.KindView]))
 	}
 	rel := m.names.TargetRelation(s.Rel, "merge into")
+	if len(m.names.Catalog.Rules(rel)) > 0 {
+		m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot execute MERGE on relation \"%s\"", rel.Name).WithDetail("MERGE is not supported for relations with rules."))
+	}
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
 	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}

@@ -14,7 +14,8 @@ import (
 // Modifier analyzes statements that change rows.
 type Modifier struct {
 	*Analyzer
-	outer *selection // the query around it, of a statement in WITH
+	opened **written  // gets what the statement changes, where its rules are applied; else nil
+	outer  *selection // the query around it, of a statement in WITH
 }
 
 // Assign makes x what the column stores (transformAssignedExpr).

@@ -34,9 +34,9 @@ var verbs = map[string][2]string{"insert into": {"inserting into", "INSERT"}, "u
 // events are what the statements are to triggers.
 var events = map[string]catalog.TriggerType{"insert into": catalog.OnInsert, "update": catalog.OnUpdate, "delete from": catalog.OnDelete}
 
-// open opens the scope of a statement that changes a relation: its WITH clause and what it changes
+// openRelation opens the scope of a statement that changes a relation: its WITH clause and what it changes
 // under its alias.
-func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
+func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
 	rel := m.names.FindRelation(rv)
 	if rel == nil || rel.Kind != catalog.KindView {
 		rel = m.names.TargetRelation(rv, verb)
@@ -68,7 +68,7 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 // A view with INSTEAD OF triggers is its own table. checked tells that one above has CASCADED CHECK OPTION.
 func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree.ViewCheck) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
 	q, view := r.Query, r.View
-	if view.WrittenInstead(events[verb]) {
+	if view.WrittenInstead(events[verb]) || m.replaced(view, verb) {
 		r.Relation = view
 		for i, c := range view.Columns {
 			columns = append(columns, itemColumn{c.Name, tree.NewVar(r, i, -1)})
@@ -83,6 +83,9 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 	table, shown = q.From[0].(*tree.FromEntry).Entry, q.Where
 	inner := func(x tree.Expr) tree.Expr { return x }
 	if table.View != nil {
+		if len(m.rulesOf(table.View, ruleEvents[verb])) > 0 && !m.replaced(table.View, verb) {
+			m.fail(-1, pgerr.Unsupported("cannot %s view \"%s\": a view below it has rules", verb, view.Name))
+		}
 		below := table
 		var of []itemColumn
 		var also tree.Expr

@@ -143,6 +143,8 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.setPersistence('p')
 	case ast.ATSetUnlogged:
 		t.setPersistence('u')
+	case ast.ATEnableRule, ast.ATEnableAlwaysRule, ast.ATEnableReplicaRule, ast.ATDisableRule:
+		t.enableRule(c)
 	case ast.ATDropOids:
 	default:
 		if !t.tune(t.r, c) && !t.triggersOf(t.r).enable(c, t.only) {

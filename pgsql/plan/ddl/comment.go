@@ -42,6 +42,9 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	case ast.ObjectTrigger:
 		n := len(s.Names) - 1
 		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.names.NamedRelation(RangeVarOf(s.Names[:n]))).named(s.Names[n]).OID, 0, text)
+	case ast.ObjectRule:
+		n := len(s.Names) - 1
+		d.Edit.SetComment(catalog.PgRewriteOID, d.rule(d.names.NamedRelation(RangeVarOf(s.Names[:n])), s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
 		schema := d.Edit.Schema(s.Names[0])
 		if schema == nil {

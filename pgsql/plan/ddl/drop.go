@@ -16,6 +16,8 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
 		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension, ast.ObjectAggregate:
+	case ast.ObjectRule:
+		return d.dropRule(s)
 	case ast.ObjectTrigger:
 		return d.dropTrigger(s)
 	case ast.ObjectOperator, ast.ObjectCast, ast.ObjectStatistics:
@@ -343,7 +345,7 @@ func (d *dropper) depend(r *catalog.Relation, why string) {
 	if d.gone[r.OID] {
 		return
 	}
-	if d.gone[r.OID] = true; r.Policy == nil || !d.gone[r.Policy.Table] && !d.going[r.Policy.Table] {
+	if d.gone[r.OID] = true; r.On() == 0 || !d.gone[r.On()] && !d.going[r.On()] {
 		d.blockers, d.cascades = append(d.blockers, why), append(d.cascades, d.describe(r))
 	}
 	d.dependents(r, d.describe(r))

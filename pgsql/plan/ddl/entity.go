@@ -207,7 +207,6 @@ var absentKinds = map[ast.ObjectType]absentKind{
 	ast.ObjectOpClass:            {"operator class", "pg_opclass", "opcname"},
 	ast.ObjectOpFamily:           {"operator family", "pg_opfamily", "opfname"},
 	ast.ObjectPublication:        {word: "publication"},
-	ast.ObjectRule:               {word: "rule"},
 	ast.ObjectSubscription:       {word: "subscription"},
 	ast.ObjectTablespace:         {"tablespace", "pg_tablespace", "spcname"},
 	ast.ObjectTransform:          {word: "transform"},
@@ -247,8 +246,6 @@ func (d *Planner) dropAbsent(s *ast.DropStmt) *Change {
 			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a foreign table", rv.Name)
 		case s.Object == ast.ObjectUserMapping:
 			d.missing(s.MissingOk, pgerr.UndefinedObject, "server \"%s\" does not exist", s.Using)
-		case s.Object == ast.ObjectRule:
-			d.dropRule(s, name)
 		case s.Using != "" && !catalog.SystemHas("pg_am", "amname", s.Using):
 			d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.Using)
 		case s.Using != "":
@@ -258,18 +255,6 @@ func (d *Planner) dropAbsent(s *ast.DropStmt) *Change {
 		}
 	}
 	return d.Nothing()
-}
-
-func (d *Planner) dropRule(s *ast.DropStmt, name string) {
-	switch on := RangeVarOf(s.Owner); {
-	case !s.MissingOk:
-		d.failf(-1, pgerr.UndefinedObject, "rule \"%s\" for relation \"%s\" does not exist", name, d.names.NamedRelation(on).Name)
-	case d.skipsSchema(s.Owner):
-	case d.names.FindRelation(on) == nil:
-		d.missing(true, "", "relation \"%s\" does not exist", strings.Join(s.Owner, "."))
-	default:
-		d.missing(true, "", "rule \"%s\" for relation \"%s\" does not exist", name, strings.Join(s.Owner, "."))
-	}
 }
 
 // optionNames returns the value of an option that names a function or an operator. (defGetQualifiedName)

@@ -87,6 +87,9 @@ func keyNames(names []string) string {
 
 // describe is the relation in messages, qualified where it is not visible.
 func (d *Planner) describe(r *catalog.Relation) string {
+	if r.Rule != nil {
+		return "rule " + r.Name + " on " + d.describe(d.names.Catalog.RelationByOID(r.On()))
+	}
 	if r.Policy != nil {
 		return "policy " + r.Name + " on " + d.describe(d.names.Catalog.RelationByOID(r.Policy.Table))
 	}

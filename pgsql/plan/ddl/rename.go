@@ -26,6 +26,8 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameColumn(s)
 	case ast.ObjectTableConstraint:
 		return d.renameConstraint(s)
+	case ast.ObjectRule:
+		return d.renameRule(s)
 	case ast.ObjectTrigger:
 		d.triggersOf(d.names.NamedRelation(s.Rel)).rename(s.Sub, s.NewName)
 		return d.Finish()

@@ -18,6 +18,10 @@ var errUnprintable = errors.New("the query cannot be printed")
 // Query prints a query that was analyzed from source; columns are the names of its output
 // where they are given.
 func Query(q *tree.Query, source string, printer *Printer, columns []string, pretty bool) (text string, err error) {
+	return printed(source, printer, pretty, func(p *deparser) { p.selectQuery(q, queryContext{columns: columns, visible: true}) })
+}
+
+func printed(source string, printer *Printer, pretty bool, print func(*deparser)) (text string, err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -29,7 +33,7 @@ func Query(q *tree.Query, source string, printer *Printer, columns []string, pre
 	}()
 	printer.names, printer.taken, printer.calls = map[*tree.Entry]string{}, map[string]bool{}, map[*tree.Entry]*tree.Query{}
 	p := &deparser{source: source, pretty: pretty, query: printer}
-	p.selectQuery(q, queryContext{columns: columns, visible: true})
+	print(p)
 	return string(p.buf), nil
 }
 

@@ -1,0 +1,243 @@
+package analyze
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgwire/pgerr"
+)
+
+// The catalog keeps a rule as one query over its relation, as old and new. The name of each column says what it is:
+//
+//	condition   that of the rule
+//	insert n    EXISTS (SELECT n columns, RETURNING … FROM table), and after it
+//	source 0    EXISTS (the query or VALUES)
+//	update n    EXISTS (SELECT n times a column and its value, RETURNING … FROM table, others WHERE …)
+//	delete 0    EXISTS (SELECT RETURNING … FROM table, others WHERE …)
+//	select 0    EXISTS (the query)
+//	notify 0    EXISTS (SELECT pg_notify(…))
+
+// ruleRows are the names of the rows that the rules for an event see.
+var ruleRows = map[byte][]string{'2': {"old", "new"}, '3': {"new"}, '4': {"old"}}
+
+// RuleQuery checks the definition of a rule, and returns that query. (transformRuleStmt)
+func (a *Analyzer) RuleQuery(on *catalog.Relation, s *ast.RuleStmt) *ast.SelectStmt {
+	sel := &ast.SelectStmt{}
+	for _, name := range ruleRows[s.Event] {
+		sel.From = append(sel.From, &ast.RangeVar{At: ast.NoPos, Schema: on.SchemaName, Name: on.Name, Alias: &ast.Alias{Name: name}})
+	}
+	opt := a.names.Options
+	opt.Defines = true
+	own := New(a.names.SQL, opt, Statement|Printing|Rowwise)
+	outer := &selection{own, &Scope{}, &tree.Query{}}
+	outer.q.Level = &outer.s.Level
+	if outer.from(sel.From); s.Where != nil {
+		own.CoerceBool(own.ExprIn(outer.s, s.Where, inWhere), "WHERE")
+		sel.Targets = append(sel.Targets, ast.ResTarget{Name: "condition", Value: s.Where})
+	}
+	for i := range outer.s.Items {
+		outer.s.Items[i].hasCols = false
+	}
+	returns := false
+	for _, action := range s.Actions {
+		a.checkRuleRows(s, action)
+		checked := Modifier{Analyzer: own, outer: outer}.modification(action)
+		if returning := *checked.returning(); returning != nil {
+			a.checkRuleReturning(on, s, returning, returns)
+			returns = true
+		}
+		sel.Targets = append(sel.Targets, a.actionColumns(action, checked)...)
+	}
+	return sel
+}
+
+// checkRuleRows refuses an action that reads a row which the event does not have.
+func (a *Analyzer) checkRuleRows(s *ast.RuleStmt, action ast.Stmt) {
+	absent := map[byte]string{'3': "old", '4': "new"}[s.Event]
+	deparse.VisitNodes(action, func(n any) bool {
+		if ref, ok := n.(*ast.ColumnRef); ok && (len(ref.Names) == 2 || len(ref.Names) == 1 && ref.Star) && ref.Names[0] == absent {
+			a.failf(-1, pgerr.InvalidObjectDefinition, "ON %s rule cannot use %s", (&catalog.Rule{Event: s.Event}).Verb(), strings.ToUpper(absent))
+		}
+		return true
+	})
+}
+
+// checkRuleReturning is checkRuleResultList.
+func (a *Analyzer) checkRuleReturning(on *catalog.Relation, s *ast.RuleStmt, list []tree.Target, second bool) {
+	columns := on.LiveColumns()
+	switch {
+	case second:
+		a.failf(-1, pgerr.FeatureNotSupported, "cannot have multiple RETURNING lists in a rule")
+	case s.Where != nil:
+		a.failf(-1, pgerr.FeatureNotSupported, "RETURNING lists are not supported in conditional rules")
+	case !s.Instead:
+		a.failf(-1, pgerr.FeatureNotSupported, "RETURNING lists are not supported in non-INSTEAD rules")
+	case len(list) > len(columns):
+		a.failf(-1, pgerr.InvalidObjectDefinition, "RETURNING list has too many entries")
+	case len(list) < len(columns):
+		a.failf(-1, pgerr.InvalidObjectDefinition, "RETURNING list has too few entries")
+	}
+	for i, t := range list {
+		if c := columns[i]; t.X.Type() != c.Type {
+			a.fail(-1, pgerr.New(pgerr.InvalidObjectDefinition, "RETURNING list's entry %d has different type from column \"%s\"", i+1, c.Name).
+				WithDetail("RETURNING list entry has type %s, but column has type %s.", a.names.TypeText(t.X.Type()), a.names.TypeText(c.Type)))
+		}
+	}
+}
+
+func (a *Analyzer) notInRule(there bool, what string) {
+	if there {
+		a.fail(-1, pgerr.Unsupported("%s is not supported in a rule", what).WithHint("Use a trigger."))
+	}
+}
+
+func ruleColumn(verb string, n int, sel *ast.SelectStmt) ast.ResTarget {
+	return ast.ResTarget{Name: verb + " " + strconv.Itoa(n), Value: &ast.SubLink{Kind: ast.ExistsSubLink, Query: sel}}
+}
+
+// actionColumns returns the columns of that query for an action.
+func (a *Analyzer) actionColumns(action ast.Stmt, checked modification) []ast.ResTarget {
+	switch s := action.(type) {
+	case *ast.InsertStmt:
+		return a.insertAsColumns(s, checked)
+	case *ast.UpdateStmt:
+		a.notInRule(s.With != nil, "WITH")
+		sel := &ast.SelectStmt{From: append([]ast.TableExpr{s.Rel}, s.From...), Where: s.Where}
+		for _, t := range s.Set {
+			_, several := t.Value.(*ast.MultiAssign)
+			a.notInRule(several || t.Indirection != nil || isDefault(t.Value), "this form of SET")
+			sel.Targets = append(sel.Targets, columnNamed(s.Rel, t.Name), ast.ResTarget{Value: a.asColumn(t.Value, checked.named().Column(t.Name))})
+		}
+		sel.Targets = append(sel.Targets, s.Returning...)
+		return []ast.ResTarget{ruleColumn("update", len(s.Set), sel)}
+	case *ast.DeleteStmt:
+		a.notInRule(s.With != nil, "WITH")
+		return []ast.ResTarget{ruleColumn("delete", 0, &ast.SelectStmt{Targets: s.Returning, From: append([]ast.TableExpr{s.Rel}, s.Using...), Where: s.Where})}
+	case *ast.NotifyStmt:
+		texts := []ast.Expr{&ast.Const{Kind: ast.ConstString, Text: s.Channel}, &ast.Const{Kind: ast.ConstString, Text: s.Payload}}
+		return []ast.ResTarget{ruleColumn("notify", 0, &ast.SelectStmt{Targets: []ast.ResTarget{{Value: &ast.FuncCall{Name: []string{"pg_notify"}, Args: texts}}}})}
+	}
+	sel, ok := action.(*ast.SelectStmt)
+	a.notInRule(!ok || sel.Op != ast.SetOpNone || sel.Values != nil || sel.With != nil, "this statement")
+	return []ast.ResTarget{ruleColumn("select", 0, sel)}
+}
+
+func isDefault(e ast.Expr) bool {
+	_, is := e.(*ast.SetToDefault)
+	return is
+}
+
+func columnNamed(of *ast.RangeVar, name string) ast.ResTarget {
+	return ast.ResTarget{Value: &ast.ColumnRef{Names: []string{cmp.Or(of.Alias, &ast.Alias{Name: of.Name}).Name, name}}}
+}
+
+// asColumn gives a literal the type of the column that it is for.
+func (a *Analyzer) asColumn(e ast.Expr, c *catalog.Column) ast.Expr {
+	if k, ok := e.(*ast.Const); ok && (k.Kind == ast.ConstString || k.Kind == ast.ConstNull) {
+		return &ast.TypeCast{X: e, Type: a.names.NameOfType(c.Type, -1)}
+	}
+	return e
+}
+
+func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []ast.ResTarget {
+	a.notInRule(s.With != nil || s.OnConflict != nil || s.Override != ast.OverrideNone, "this form of INSERT")
+	source := *cmp.Or(s.Query, &ast.SelectStmt{})
+	a.notInRule(source.Op != ast.SetOpNone || source.With != nil || source.Values != nil && !plainValues(&source), "this query of INSERT")
+	columns := checked.named().LiveColumns()
+	for i, t := range s.Columns {
+		a.notInRule(t.Indirection != nil, "INSERT into a part of a column")
+		columns[i] = checked.named().Column(t.Name)
+	}
+	columns = columns[:len(checked.Insert.Given)]
+	source.Targets, source.Values = slices.Clone(source.Targets), slices.Clone(source.Values)
+	for i := 0; len(source.Targets) == len(columns) && i < len(columns); i++ {
+		source.Targets[i].Value = a.asColumn(source.Targets[i].Value, columns[i])
+	}
+	for n, row := range source.Values {
+		a.notInRule(slices.ContainsFunc(row, isDefault) && (len(source.Values) > 1 || len(row) != len(columns)), "this use of DEFAULT")
+		if len(row) != len(columns) { // new.*
+			continue
+		}
+		row = slices.Clone(row)
+		for i := len(row) - 1; i >= 0; i-- {
+			if row[i] = a.asColumn(row[i], columns[i]); isDefault(row[i]) {
+				row, columns = slices.Delete(row, i, i+1), slices.Delete(columns, i, i+1)
+			}
+		}
+		if source.Values[n] = row; len(row) == 0 {
+			source.Values = nil
+		}
+	}
+	target := &ast.SelectStmt{From: []ast.TableExpr{s.Rel}}
+	for _, c := range columns {
+		target.Targets = append(target.Targets, columnNamed(s.Rel, c.Name))
+	}
+	target.Targets = append(target.Targets, s.Returning...)
+	return []ast.ResTarget{ruleColumn("insert", len(columns), target), ruleColumn("source", 0, &source)}
+}
+
+// ruleParts returns the condition of a rule, or nil, and its actions. These read the relation eventRows, too.
+func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, actions []ast.Stmt) {
+	stmts, err := parse.Parse(rule.View.SQL)
+	a.names.Check(-1, err)
+	rows := &ast.RangeVar{At: ast.NoPos, Name: eventRows}
+	for _, t := range stmts[0].Stmt.(*ast.SelectStmt).Targets {
+		verb, count, _ := strings.Cut(t.Name, " ")
+		if verb == "condition" {
+			condition = t.Value
+			continue
+		}
+		n, _ := strconv.Atoi(count)
+		sel := t.Value.(*ast.SubLink).Query
+		name := func(i int) string { return sel.Targets[i].Value.(*ast.ColumnRef).Names[1] }
+		switch verb {
+		case "insert":
+			s := &ast.InsertStmt{Rel: sel.From[0].(*ast.RangeVar), Returning: sel.Targets[n:]}
+			for i := range n {
+				s.Columns = append(s.Columns, ast.ResTarget{Name: name(i)})
+			}
+			actions = append(actions, s)
+		case "source":
+			actions[len(actions)-1].(*ast.InsertStmt).Query = overRows(sel, rows)
+		case "update":
+			s := &ast.UpdateStmt{Rel: sel.From[0].(*ast.RangeVar), From: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets[2*n:]}
+			for i := range n {
+				s.Set = append(s.Set, ast.ResTarget{Name: name(2 * i), Value: sel.Targets[2*i+1].Value})
+			}
+			actions = append(actions, s)
+		case "delete":
+			actions = append(actions, &ast.DeleteStmt{Rel: sel.From[0].(*ast.RangeVar), Using: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets})
+		case "notify": // once, also without rows
+			actions = append(actions, sel)
+		default:
+			actions = append(actions, overRows(sel, rows))
+		}
+	}
+	return condition, actions
+}
+
+// overRows returns a query, or VALUES, for each of some rows.
+func overRows(sel *ast.SelectStmt, rows *ast.RangeVar) (all *ast.SelectStmt) {
+	if sel.Values == nil {
+		sel.From = append([]ast.TableExpr{rows}, sel.From...)
+		return sel
+	}
+	for _, row := range sel.Values {
+		one := &ast.SelectStmt{From: []ast.TableExpr{rows}}
+		for _, e := range row {
+			one.Targets = append(one.Targets, ast.ResTarget{Value: e})
+		}
+		if all != nil {
+			one = &ast.SelectStmt{Op: ast.Union, All: true, Left: all, Right: one}
+		}
+		all = one
+	}
+	return all
+}

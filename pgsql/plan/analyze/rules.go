@@ -1,0 +1,354 @@
+package analyze
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgwire/pgerr"
+)
+
+// Rules make several statements of one, which run one after the other. As in PostgreSQL each action finds the rows of the
+// statement again, and computes their new values again. (RewriteQuery)
+
+// eventRows is what actions call the query of these rows. Its columns are "old a", "new a" and so on.
+const eventRows = "*rows*"
+
+// modification is a statement that has been analyzed, with what it changes.
+type modification struct {
+	tree.Step
+	*written
+}
+
+func (m Modifier) modification(s ast.Stmt) (done modification) {
+	m.opened = &done.written
+	switch s := s.(type) {
+	case *ast.InsertStmt:
+		done.Insert = m.Insert(s)
+	case *ast.UpdateStmt:
+		done.Change = m.Update(s)
+	case *ast.DeleteStmt:
+		done.Change = m.Delete(s)
+	case *ast.SelectStmt:
+		done.Step.Query = m.Query(&Scope{parent: m.outer.s}, s)
+		done.Step.Query.CTEs, done.Keep = m.outer.q.CTEs, m.Steps.NewKept(&m.names.Common, &tree.Level{})
+	}
+	done.Counts = done.written != nil
+	return done
+}
+
+// named is the relation that the statement names.
+func (d modification) named() *catalog.Relation { return cmp.Or(d.view, d.Relation) }
+
+func (d modification) returning() *[]tree.Target {
+	switch {
+	case d.Insert != nil:
+		return &d.Insert.Returning
+	case d.Change != nil:
+		return &d.Change.Returning
+	}
+	return new([]tree.Target)
+}
+
+// ruleEvents are the events of rules by the verbs of statements.
+var ruleEvents = map[string]byte{"update": '2', "insert into": '3', "delete from": '4'}
+
+func eventOf(s tree.Step) byte {
+	switch {
+	case s.Insert != nil:
+		return '3'
+	case s.Change == nil:
+		return 0
+	case s.Change.Deletes:
+		return '4'
+	}
+	return '2'
+}
+
+// rulesOf returns the rules that fire for an event.
+func (a *Analyzer) rulesOf(on *catalog.Relation, event byte) []*catalog.Relation {
+	return slices.DeleteFunc(a.names.Catalog.Rules(on), func(r *catalog.Relation) bool {
+		a.names.UseWholeSchema()
+		k := r.Rule
+		return k.Event != event || k.Enabled == 'D' || k.Enabled != 'A' && (k.Enabled == 'R') != a.names.Options.Replica
+	})
+}
+
+// replaced tells whether a rule takes the place of every statement of a kind on a view.
+func (m Modifier) replaced(view *catalog.Relation, verb string) (always bool) {
+	sometimes := false
+	for _, rule := range m.rulesOf(view, ruleEvents[verb]) {
+		condition, _ := m.ruleParts(rule)
+		always, sometimes = always || rule.Rule.Instead && condition == nil, sometimes || rule.Rule.Instead
+	}
+	if sometimes && !always && !m.prints {
+		m.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot %s view \"%s\"", verb, view.Name).
+			WithDetail("Views with conditional DO INSTEAD rules are not automatically updatable."))
+	}
+	return always || m.prints && m.opened != nil // the action of a new rule may rely on one that is made later
+}
+
+// open is openRelation for a statement that may have rules.
+func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
+	s, t, q := m.openRelation(w, rv, verb)
+	if m.opened != nil {
+		*m.opened = t
+		return s, t, q
+	}
+	for _, on := range t.ruled() {
+		if len(m.rulesOf(on, ruleEvents[verb])) == 0 {
+			continue
+		}
+		m.Steps.DemandRows()
+		m.fail(-1, pgerr.Unsupported("rules are not supported for data-modifying statements in WITH"))
+	}
+	return s, t, q
+}
+
+// ruled returns the relations whose rules apply.
+func (t *written) ruled() []*catalog.Relation {
+	if t.view == nil || t.view == t.Relation {
+		return []*catalog.Relation{t.Relation}
+	}
+	return []*catalog.Relation{t.view, t.Relation}
+}
+
+// MayHaveRules tells whether INSERT, UPDATE or DELETE of a relation has to be analyzed by Rewritten.
+func (a *Analyzer) MayHaveRules(rv *ast.RangeVar) bool {
+	if !a.Steps.Rowwise {
+		return false
+	}
+	r := a.names.FindRelation(rv)
+	return r != nil && (r.HasRules || r.Kind == catalog.KindView)
+}
+
+// Rewritten returns a statement as it is, and the steps that its rules make of it: nil where it has none.
+func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step) {
+	again := func() modification { return a.Modifier().modification(s) }
+	own := again()
+	if !slices.ContainsFunc(own.ruled(), func(on *catalog.Relation) bool { return len(a.rulesOf(on, eventOf(own.Step))) > 0 }) {
+		return own.Step, nil
+	}
+	if len(a.Steps.First) > 0 {
+		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported for a relation with rules"))
+	}
+	if steps = a.rewrite(own, again, nil); steps == nil {
+		steps = []tree.Step{Modifier{Analyzer: a, outer: &selection{a, &Scope{}, &tree.Query{}}}.modification(&ast.SelectStmt{}).Step}
+	}
+	return own.Step, steps
+}
+
+// firing is an event of a relation whose rules are being applied.
+type firing struct {
+	on    *catalog.Relation
+	event byte
+}
+
+// rewrite returns the steps of a statement, of which at most one counts. again analyzes it anew.
+func (a *Analyzer) rewrite(own modification, again func() modification, within []firing) (steps []tree.Step) {
+	event, replaced, returned := eventOf(own.Step), false, false
+	for i := 0; event != 0 && !replaced && i < len(own.ruled()); i++ {
+		f := firing{own.ruled()[i], event}
+		for _, rule := range a.rulesOf(f.on, event) {
+			a.checkFiring(own, f, within)
+			condition, actions := a.ruleParts(rule)
+			for n := range actions {
+				action := func() modification { return a.action(again(), rule, n) }
+				first := action()
+				returned = returned || *first.returning() != nil
+				for _, s := range a.rewrite(first, action, append(slices.Clip(within), f)) {
+					s.Counts = s.Counts && rule.Rule.Instead && eventOf(s) == event
+					steps = append(steps, s)
+				}
+			}
+			if replaced = replaced || rule.Rule.Instead && condition == nil; rule.Rule.Instead && condition != nil {
+				before := again
+				a.leaveOut(own, rule)
+				if i == 0 && len(own.ruled()) > 1 {
+					again = func() modification { next := before(); a.leaveOut(next, rule); return next }
+				}
+			}
+		}
+	}
+	if replaced && !returned && *own.returning() != nil {
+		verb := (&catalog.Rule{Event: event}).Verb()
+		a.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot perform %s RETURNING on relation \"%s\"", verb, own.named().Name).
+			WithHint("You need an unconditional ON %s DO INSTEAD rule with a RETURNING clause.", verb))
+	}
+	counted := !replaced
+	for i := range slices.Backward(steps) {
+		steps[i].Counts, counted = steps[i].Counts && !counted, counted || steps[i].Counts
+	}
+	switch {
+	case replaced:
+		return steps
+	case own.Insert != nil:
+		return append([]tree.Step{own.Step}, steps...)
+	}
+	return append(steps, own.Step)
+}
+
+func (a *Analyzer) checkFiring(own modification, f firing, within []firing) {
+	switch {
+	case slices.Contains(within, f):
+		a.failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", f.on.Name)
+	case own.Insert != nil && own.Insert.Conflict != nil:
+		a.failf(-1, pgerr.FeatureNotSupported, "INSERT with ON CONFLICT clause cannot be used with table that has INSERT or UPDATE rules")
+	}
+}
+
+// inRule runs the analysis of a rule's text, with the privileges of the owner of its relation.
+func (a *Analyzer) inRule(rule *catalog.Relation, analyze func()) {
+	owner := a.names.Catalog.RelationByOID(rule.On()).Owner
+	body, from := a.body, a.names.Turn(lookup.Text{SQL: rule.View.SQL, Views: a.names.Views + 1, SearchPath: CatalogPath, Checker: owner})
+	a.body = nil
+	analyze()
+	a.body = body
+	a.names.Turn(from)
+}
+
+// changedRows returns the query of the rows that a statement changes, with their old and new values as a relation has them.
+func (a *Analyzer) changedRows(d modification, on *catalog.Relation) *tree.Query {
+	var q *tree.Query
+	given := map[int16]tree.Expr{}
+	if p := d.Insert; p != nil {
+		var values []tree.Expr
+		q, values = a.insertedRows(p)
+		for i, x := range values {
+			given[p.Columns[i].Num] = x
+		}
+	} else {
+		q = d.Change.Rows()
+		for _, set := range d.Change.Set {
+			given[set.Column.Num] = set.X
+		}
+	}
+	for _, row := range ruleRows[eventOf(d.Step)] {
+		for i, c := range on.LiveColumns() {
+			var x tree.Expr
+			if on == d.view {
+				x = d.item.cols[i].x
+			} else {
+				x = tree.VarOf(d.Entry, c.Num)
+			}
+			if row == "new" {
+				x = a.given(x, d.Entry, func(i int) tree.Expr {
+					c := d.Columns[i]
+					if d.Insert != nil {
+						return cmp.Or(given[c.Num], tree.Expr(&tree.Const{Base: tree.Typed(c.OID, c.Typmod, -1)}))
+					}
+					return cmp.Or(given[c.Num], tree.Expr(tree.NewVar(d.Entry, i, -1)))
+				})
+			}
+			q.Targets = append(q.Targets, tree.Target{Name: row + " " + c.Name, X: x})
+		}
+	}
+	return q
+}
+
+// given is tree.Given, which does not reach into sub-queries.
+func (a *Analyzer) given(x tree.Expr, r *tree.Entry, column func(i int) tree.Expr) tree.Expr {
+	if tree.Contains(x, func(y tree.Expr) bool { _, is := y.(*tree.SubLink); return is && tree.Reads(y, r) }) {
+		a.fail(-1, pgerr.Unsupported("a sub-query over the changed row is not supported here for a relation with rules").WithHint("Use a trigger."))
+	}
+	return tree.Given(x, r, column)
+}
+
+// insertedRows returns a query without targets for the rows of INSERT, and the values of its columns.
+func (a *Analyzer) insertedRows(p *tree.Insert) (*tree.Query, []tree.Expr) {
+	q := tree.Within(p.With)
+	switch {
+	case p.Source != nil:
+		q.From = []tree.FromItem{&tree.FromEntry{Entry: p.Source}}
+		return q, p.Values
+	case len(p.Rows) == 1:
+		return q, p.Rows[0]
+	}
+	item, values := a.names.Common.ValuesEntry(q, p.Rows)
+	q.From = []tree.FromItem{item}
+	return q, values
+}
+
+// ruleItems are old and new, over an entry of such rows.
+func ruleItems(r *tree.Entry, bare bool) (items []Item) {
+	for _, row := range [...]string{"old", "new"} {
+		it := Item{name: row, hasRel: true, hasCols: bare}
+		for i, c := range r.Columns {
+			if name, is := strings.CutPrefix(c.Name, row+" "); is && !c.Hidden {
+				it.cols = append(it.cols, itemColumn{name, tree.NewVar(r, i, -1)})
+			}
+		}
+		if it.cols != nil {
+			items = append(items, it)
+		}
+	}
+	return items
+}
+
+// meeting returns an entry for the rows of a query, a query of it without targets, and the condition of a rule over it.
+func (a *Analyzer) meeting(rows *tree.Query, rule *catalog.Relation) (r *tree.Entry, q *tree.Query, condition tree.Expr) {
+	s := &Scope{}
+	r = a.QueryEntry(s, rows)
+	if written, _ := a.ruleParts(rule); written != nil {
+		s.Items = ruleItems(r, true)
+		a.inRule(rule, func() { condition = a.CoerceBool(a.ExprIn(s, written, inWhere), "WHERE") })
+	}
+	return r, &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: r}}}, condition
+}
+
+// leaveOut keeps a statement from the rows that meet the condition of a rule.
+func (a *Analyzer) leaveOut(d modification, rule *catalog.Relation) {
+	rows := a.changedRows(d, a.names.Catalog.RelationByOID(rule.On()))
+	notTrue := func(x tree.Expr) tree.Expr { return &tree.BoolTest{Base: tree.TypedBool(-1), X: x, Not: true} }
+	if d.Change != nil {
+		r, _, condition := a.meeting(rows, rule)
+		d.Change.Where = tree.Both(d.Change.Where, notTrue(a.given(condition, r, func(i int) tree.Expr { return rows.Targets[i].X })))
+		return
+	}
+	p := d.Insert
+	r, q, condition := a.meeting(rows, rule)
+	for _, c := range p.Columns {
+		at := slices.IndexFunc(r.Columns, func(own tree.Column) bool { return own.Name == "new "+c.Name })
+		q.Targets = append(q.Targets, tree.Target{Name: c.Name, X: tree.NewVar(r, at, -1)})
+	}
+	q.Where = notTrue(condition)
+	p.With, p.Rows, p.Values = &tree.Query{Level: p.With.Level}, nil, nil
+	p.Source = a.QueryEntry(&Scope{}, q)
+	for i := range p.Columns {
+		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
+	}
+}
+
+// action analyzes action n of a rule for the rows of a statement. Its RETURNING gives what that of the statement asks for.
+func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done modification) {
+	on := a.names.Catalog.RelationByOID(rule.On())
+	r, q, condition := a.meeting(a.changedRows(of, on), rule)
+	for i, c := range r.Columns {
+		if !c.Hidden {
+			q.Targets = append(q.Targets, tree.Target{Name: c.Name, X: tree.NewVar(r, i, -1)})
+		}
+	}
+	q.Where = condition
+	rows := &tree.CTE{Name: eventRows, ID: a.names.Common.NewCTEID(), Query: q}
+	outer := &selection{a, &Scope{ctes: []*tree.CTE{rows}}, &tree.Query{CTEs: []*tree.CTE{rows}}}
+	outer.finishCTE(rows, &ast.CommonTableExpr{Name: eventRows})
+	_, actions := a.ruleParts(rule)
+	a.inRule(rule, func() { done = Modifier{Analyzer: a, outer: outer}.modification(actions[n]) })
+	gives := *done.returning()
+	if *done.returning() = nil; gives == nil {
+		return done
+	}
+	for _, t := range *of.returning() {
+		t.X = a.given(t.X, of.Entry, func(i int) tree.Expr {
+			at := slices.IndexFunc(on.LiveColumns(), func(c *catalog.Column) bool { return c.Name == of.Columns[i].Name })
+			a.notInRule(at < 0, "RETURNING of a system column")
+			return gives[at].X
+		})
+		*done.returning() = append(*done.returning(), t)
+	}
+	return done
+}

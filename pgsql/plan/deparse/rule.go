@@ -1,0 +1,138 @@
+package deparse
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/quote"
+	"polyreme/pgsql/plan/tree"
+)
+
+// Rule prints what follows the name of the relation in the definition of a rule, given the query that the catalog has of it.
+// (make_ruledef)
+func Rule(q *tree.Query, source string, printer *Printer, instead, pretty bool) (string, error) {
+	return printed(source, printer, pretty, func(p *deparser) {
+		p.nameTables(q)
+		parts := q.Visible()
+		if len(parts) > 0 && parts[0].Name == "condition" {
+			p.s("\n   WHERE ")
+			p.indent = indentClause
+			p.expr(parts[0].X, false)
+			parts = parts[1:]
+		}
+		if p.s(" DO "); instead {
+			p.s("INSTEAD ")
+		}
+		var actions []string
+		for i, t := range parts {
+			if p.indent = 0; t.Name != "source 0" {
+				actions = append(actions, p.apart(func() { p.action(parts[i:]) }))
+			}
+		}
+		switch {
+		case len(actions) == 0:
+			p.s("NOTHING")
+		case len(actions) > 1:
+			p.s("(", strings.Join(actions, ";\n"), ";\n)")
+		case actions[0][0] == '\n':
+			p.buf = append(p.buf[:len(p.buf)-1], actions[0]...)
+		default:
+			p.s(actions[0])
+		}
+	})
+}
+
+// action prints the first of some parts of a rule.
+func (p *deparser) action(parts []*tree.Target) {
+	verb, count, _ := strings.Cut(parts[0].Name, " ")
+	n, _ := strconv.Atoi(count)
+	q := parts[0].X.(*tree.SubLink).Query
+	list := q.Visible()
+	switch verb {
+	case "select":
+		p.nested(q, true)
+		return
+	case "notify":
+		text := func(i int) string { return string(list[0].X.(*tree.Call).Args[i].(*tree.Const).Val.Bytes) }
+		if p.s("\n NOTIFY ", catalog.QuoteIdent(text(0))); text(1) != "" {
+			p.s(", ", quote.Literal(text(1)))
+		}
+		return
+	}
+	added, target := p.nameTables(q), q.From[0].(*tree.FromEntry).Entry
+	p.indent = indentClause
+	if verb == "insert" {
+		p.insertAction(target, list[:n], parts[1].X.(*tree.SubLink).Query)
+	} else {
+		p.changeAction(q, list[:2*n])
+		n *= 2
+	}
+	if len(list) > n {
+		p.clause(" RETURNING", 1)
+		p.targets(&tree.Query{Targets: q.Targets[n:]}, queryContext{visible: true})
+	}
+	for _, name := range added {
+		delete(p.query.taken, name)
+	}
+}
+
+func (p *deparser) insertAction(target *tree.Entry, columns []*tree.Target, source *tree.Query) {
+	if p.s(" INSERT INTO ", p.query.Cat.RelationName(cmp.Or(target.View, target.Relation), p.query.Path), " "); target.Aliased {
+		p.s("AS ", catalog.QuoteIdent(p.query.names[target]), " ")
+	}
+	if len(columns) == 0 {
+		p.s("DEFAULT VALUES")
+		return
+	}
+	var names []string
+	for _, c := range columns {
+		names = append(names, targetColumn(c))
+	}
+	switch p.s("(", strings.Join(names, ", "), ") "); len(source.Values) {
+	case 0:
+		p.nested(source, false)
+	case 1:
+		p.clause("VALUES (", 2)
+		p.list(source.Values[0], false)
+		p.s(")")
+	default:
+		p.values(source.Values)
+	}
+}
+
+// targetColumn is the name that a column has now. The query keeps the one that it had when the rule was made.
+func targetColumn(t *tree.Target) string {
+	if v, ok := t.X.(*tree.Var); ok {
+		return catalog.QuoteIdent(v.Entry.Columns[v.Col].Name)
+	}
+	return catalog.QuoteIdent(t.Name)
+}
+
+// changeAction prints UPDATE, of which set has each column before its value, or without any DELETE.
+func (p *deparser) changeAction(q *tree.Query, set []*tree.Target) {
+	words := [2]string{" UPDATE ", " FROM "}
+	if len(set) == 0 {
+		words = [2]string{" DELETE FROM ", " USING "}
+	}
+	p.s(words[0])
+	p.fromItem(q.From[0])
+	for i := 0; i < len(set); i += 2 {
+		p.s([...]string{" SET ", ", "}[min(i, 1)], targetColumn(set[i]), " = ")
+		p.expr(set[i+1].X, false)
+	}
+	for i, item := range q.From[1:] {
+		if i == 0 {
+			p.clause(words[1], 2)
+		} else {
+			p.s(",")
+			p.clause("", indentItem)
+		}
+		p.fromItem(item)
+	}
+	if q.Where != nil {
+		p.clause(" WHERE ", 1)
+		p.expr(q.Where, false)
+	}
+}
