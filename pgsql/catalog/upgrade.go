@@ -44,7 +44,8 @@ func NeedsUpgrade(query Query) bool {
 // Upgrade compares a database with what this release would have made: the system's own rows, and
 // those that record what users have made. It returns nil if the database is of this release or a
 // later one. What users have changed of the system's objects (the schema public) stays as it is.
-func Upgrade(query Query) (*Upgrading, error) {
+// collations gives those that the query of a view has for its columns, or nil.
+func Upgrade(query Query, collations func(*Catalog, *Relation) []uint32) (*Upgrading, error) {
 	state, err := readCatalogState(query)
 	if err != nil || state.systemVersion >= syscat.Version {
 		return nil, err
@@ -66,6 +67,7 @@ func Upgrade(query Query) (*Upgrading, error) {
 	}
 	edit := c.Edit()
 	edit.renumberRowTypes()
+	edit.collateViews(collations)
 	u.ops.ops = append(u.ops.ops, edit.Operations()...) // these make the next version of the schema
 	u.ops.add(addUnversionedSQL, nil)
 	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
@@ -75,6 +77,20 @@ func Upgrade(query Query) (*Upgrading, error) {
 		result.ReliesOn = append(result.ReliesOn, ObjectVersion{oid, version})
 	})
 	return result, nil
+}
+
+// collateViews gives the columns of views the collations of their expressions. Earlier releases gave them those of their types.
+func (e *Edit) collateViews(collations func(*Catalog, *Relation) []uint32) {
+	for _, r := range e.base.Relations() {
+		if r.System || r.Kind != KindView {
+			continue
+		}
+		for i, oid := range collations(e.base, r) {
+			if i < len(r.Columns) && oid != 0 && oid != r.Columns[i].Collation {
+				e.Relation(r.OID).Columns[i].Collation = oid
+			}
+		}
+	}
 }
 
 // systemRows makes the system's tables and rows those of this release.

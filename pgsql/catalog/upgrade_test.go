@@ -79,7 +79,7 @@ func TestUpgrade(t *testing.T) {
 		addTable(e, e.Schema("public"), "t")
 		db.run(e.Operations())
 	}
-	u, err := Upgrade(old.query)
+	u, err := Upgrade(old.query, noCollations)
 	if err != nil || u == nil || u.ReliesOn[0] != (ObjectVersion{SystemRelation, 0}) {
 		t.Fatalf("Upgrade = %v, %v", u != nil, err)
 	}
@@ -93,7 +93,7 @@ func TestUpgrade(t *testing.T) {
 	if c, err := Load(old.query); err != nil || c.Relation(PublicOID, "t") == nil || c.Schema("public").Owner != 6171 {
 		t.Errorf("what users had is gone: %v", err)
 	}
-	if u, err := Upgrade(old.query); u != nil || err != nil {
+	if u, err := Upgrade(old.query, noCollations); u != nil || err != nil {
 		t.Errorf("upgraded again: %v, %v", u != nil, err)
 	}
 }
@@ -115,7 +115,7 @@ func TestUpgradeOfTheRest(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	u, err := Upgrade(db.query)
+	u, err := Upgrade(db.query, noCollations)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,3 +129,5 @@ func TestUpgradeOfTheRest(t *testing.T) {
 		t.Errorf("the index is not there: %v", err)
 	}
 }
+
+func noCollations(*Catalog, *Relation) []uint32 { return nil }

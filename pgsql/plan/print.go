@@ -92,3 +92,15 @@ func ExprCollation(c *catalog.Catalog, r *catalog.Relation, text string) uint32 
 	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	return a.Collations().Of(a.CatalogExpr(a.RelationScope(r), text)).AsColumn().OID
 }
+
+// ViewCollations returns those of the columns of a view's query, or nil if that cannot be analyzed.
+func ViewCollations(c *catalog.Catalog, view *catalog.Relation) (all []uint32) {
+	var err error
+	defer lookup.Recover(&err)
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ChangesSchema: true, SkipBodies: true}, analyze.CatalogText)
+	q := a.StoredQuery(view.View.SQL)
+	for i := range q.Visible() {
+		all = append(all, a.Collations().Output(q, i).AsColumn().OID)
+	}
+	return all
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -17,7 +18,7 @@ func NeedsUpgrade(conn *sqlite.Conn) bool { return catalog.NeedsUpgrade(queryOn(
 // databases of the cluster: the entry is not applied if there is one more by then.
 func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err error) {
 	defer reportPanic(&err)
-	u, err := catalog.Upgrade(queryOn(conn))
+	u, err := catalog.Upgrade(queryOn(conn), plan.ViewCollations)
 	if u == nil {
 		return nil, nil, err
 	}
@@ -34,7 +35,7 @@ func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err er
 func RehearseUpgrade(conn *sqlite.Conn) (err error) {
 	defer reportPanic(&err)
 	query := queryOn(conn)
-	u, err := catalog.Upgrade(query)
+	u, err := catalog.Upgrade(query, plan.ViewCollations)
 	if u == nil {
 		return err
 	}
