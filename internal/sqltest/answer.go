@@ -45,6 +45,10 @@ func (p *psql) query(sql string, use func(*table)) {
 			result.add(m.Values, p.null)
 		case *pgproto3.CommandComplete:
 			complete, result = append(complete, result), nil
+			if tag := string(m.CommandTag); p.variables["QUIET"] == "off" && !strings.HasPrefix(tag, "SELECT") {
+				print(0)
+				fmt.Fprintln(&p.out, tag)
+			}
 		case *pgproto3.ErrorResponse:
 			print(0)
 			p.message(m, sql, true)
