@@ -20,18 +20,5 @@ func (p *parser) alterCollation() ast.Stmt {
 		p.expect(kwVersion)
 		return &ast.RefreshCollationStmt{Name: name}
 	}
-	return p.alterNamed(ast.ObjectCollation, name)
-}
-
-// alterNamed parses RENAME TO, SET SCHEMA and OWNER TO after the name of an object.
-func (p *parser) alterNamed(object ast.ObjectType, name []string) ast.Stmt {
-	switch {
-	case p.accept(kwRename):
-		p.expect(kwTo)
-		return &ast.RenameStmt{Object: object, Names: name, NewName: p.colID()}
-	case p.accept(kwSet):
-		p.expect(kwSchema)
-		return &ast.AlterObjectSchemaStmt{Object: object, Names: name, NewSchema: p.colID()}
-	}
-	return p.ownerTo(object, name, nil)
+	return p.alterDefined(ast.ObjectCollation, name, nil)
 }

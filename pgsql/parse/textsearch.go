@@ -24,11 +24,11 @@ func (p *parser) alterTextSearch() ast.Stmt {
 	case word == "DICTIONARY" && p.at('('):
 		return &ast.AlterTSDictionaryStmt{Name: name, Options: p.relOptions()}
 	case word == "DICTIONARY":
-		return p.alterNamed(ast.ObjectTSDictionary, name)
+		return p.alterDefined(ast.ObjectTSDictionary, name, nil)
 	case p.at(kwAdd) || p.at(kwAlter) || p.at(kwDrop):
 		return p.alterMapping(name)
 	default:
-		return p.alterNamed(ast.ObjectTSConfiguration, name)
+		return p.alterDefined(ast.ObjectTSConfiguration, name, nil)
 	}
 }
 
