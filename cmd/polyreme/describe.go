@@ -105,6 +105,13 @@ func writeMarkdown(out io.Writer, all []*help) {
 	}
 }
 
+// flagWords lists the flags of a command, with spaces between.
+func (h *help) flagWords() string {
+	words := "--help"
+	h.eachFlag(func(name, _, _ string) { words += " --" + name })
+	return words
+}
+
 // writeBash completes commands, actions and flags, and else the names of files.
 func writeBash(out io.Writer, all []*help) {
 	var names []string
@@ -117,9 +124,7 @@ func writeBash(out io.Writer, all []*help) {
 			fmt.Fprintf(out, "  '2 %s '*) words='%s' ;;\n", h.name, strings.Join(h.actions, " "))
 			continue
 		}
-		flags := "--help"
-		h.eachFlag(func(name, _, _ string) { flags += " --" + name })
-		fmt.Fprintf(out, "  *[0-9]' %s '*) [[ $word == -* ]] && words='%s' ;;\n", h.name, flags)
+		fmt.Fprintf(out, "  *[0-9]' %s '*) [[ $word == -* ]] && words='%s' ;;\n", h.name, h.flagWords())
 	}
 	fmt.Fprint(out, "  esac\n  COMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n}\ncomplete -o default -F _polyreme polyreme\n")
 }
@@ -135,9 +140,7 @@ func writeZsh(out io.Writer, all []*help) {
 			fmt.Fprintf(out, "'3 %s '*) choices=(%s) ;;\n", h.name, strings.Join(h.actions, " "))
 			continue
 		}
-		flags := "--help"
-		h.eachFlag(func(name, _, _ string) { flags += " --" + name })
-		fmt.Fprintf(out, "*[0-9]' %s '*) [[ $PREFIX == -* ]] && choices=(%s) ;;\n", h.name, flags)
+		fmt.Fprintf(out, "*[0-9]' %s '*) [[ $PREFIX == -* ]] && choices=(%s) ;;\n", h.name, h.flagWords())
 	}
 	fmt.Fprint(out, "esac\ncompadd -a choices || _files\n")
 }
