@@ -71,6 +71,10 @@ func TestPostgreSQLTools(t *testing.T) {
 	})
 
 	t.Run("check_postgres", func(t *testing.T) {
+		// It counts in whole seconds, and takes an ANALYZE of 0 seconds ago for none.
+		harness.Await(t, "the analysis and the open transaction are a second old", func() bool {
+			return n.MustQuery("SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction' AND state_change < now() - interval '1 s'") == "1"
+		})
 		for action, want := range map[string]string{
 			"connection": "OK.* version 15", "backends": `OK.* [23] of \d+ connections`, "database_size --warning=1MB": "WARNING.* postgres: \\d{7}",
 			"relation_size --warning=2MB": `WARNING.* table "public.boat": 2\d{3} kB`, "indexes_size --warning=1GB": `OK.* "public.boat": 2\d{3} kB`,
