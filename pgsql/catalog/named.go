@@ -6,8 +6,8 @@ import (
 	"polyreme/pgsql/builtin/textsearch"
 )
 
-// Collations, and configurations and dictionaries of text search, are the entities that statements find by a name
-// under the search path. Every database is born with some.
+// Most entities are found by a name under the search path. Every database is born with some collations, and some
+// configurations and dictionaries of text search.
 
 // Named returns the object with an OID, also one of the system's; or nil.
 func (c *Catalog) Named(class, oid uint32) *Entity {
@@ -37,14 +37,17 @@ func (c *Catalog) NamedIn(class, schema uint32, name string) *Entity {
 // ResolveNamed returns the object that a name, with or without a schema, means under a search path; or nil.
 func (c *Catalog) ResolveNamed(class uint32, path, name []string) *Entity {
 	last := name[len(name)-1]
-	switch {
-	case len(name) > 1:
-		path = name[len(name)-2 : len(name)-1]
-	case !slices.Contains(path, "pg_catalog"):
+	if len(name) > 1 {
+		if s := c.SchemaNamed(path, name[len(name)-2]); s != nil {
+			return c.NamedIn(class, s.OID, last)
+		}
+		return nil
+	}
+	if !slices.Contains(path, "pg_catalog") {
 		path = append([]string{"pg_catalog"}, path...)
 	}
 	for _, schema := range path {
-		if s := c.Schema(schema); s != nil && c.NamedIn(class, s.OID, last) != nil {
+		if s := c.Schema(schema); s != nil && schema != OwnTemporary(path) && c.NamedIn(class, s.OID, last) != nil {
 			return c.NamedIn(class, s.OID, last)
 		}
 	}

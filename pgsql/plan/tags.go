@@ -85,12 +85,6 @@ func objectWord(o ast.ObjectType) string {
 		return "TRIGGER"
 	case ast.ObjectExtension:
 		return "EXTENSION"
-	case ast.ObjectTSConfiguration:
-		return "TEXT SEARCH CONFIGURATION"
-	case ast.ObjectTSDictionary:
-		return "TEXT SEARCH DICTIONARY"
-	case ast.ObjectCollation:
-		return "COLLATION"
 	case ast.ObjectRole:
 		return "ROLE"
 	case ast.ObjectDatabase:

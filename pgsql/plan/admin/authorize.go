@@ -35,9 +35,6 @@ func (p Planner) findObject(n namedObject) *catalog.Object {
 		return p.names.Catalog.Object(catalog.PgProcOID, p.ddl.FunctionOID(n.kind, n.function, true))
 	case len(n.names) == 0:
 		return nil
-	case ddl.NamedClass(n.kind) != 0:
-		class := ddl.NamedClass(n.kind)
-		return p.names.Catalog.Object(class, cmp.Or(p.names.Catalog.ResolveNamed(class, p.names.Options.SearchPath, n.names), &catalog.Entity{}).OID)
 	}
 	switch n.kind {
 	case ast.ObjectSchema:
@@ -85,5 +82,5 @@ func (p Planner) findEntity(n namedObject) *catalog.Object {
 	if k, ok := x.Definition.(*catalog.Cast); ok {
 		p.ddl.OwnCast(k)
 	}
-	return p.names.Catalog.Owned(x.OID)
+	return p.names.Catalog.Object(x.Class, x.OID)
 }

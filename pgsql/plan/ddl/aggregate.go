@@ -148,7 +148,7 @@ func (a aggregateDefinition) accumulator(prefix string) (c catalog.Accumulator, 
 		c.Space = int32(a.positiveOption(o))
 	}
 	if o := a.options[prefix+"finalfunc_modify"]; o != nil {
-		text, _ := optionText(o)
+		text := a.optionOrTrue(o)
 		at := slices.Index([]string{"read_only", "shareable", "read_write"}, text)
 		if at < 0 {
 			a.failf(-1, pgerr.SyntaxError, "parameter \"%s\" must be READ_ONLY, SHAREABLE, or READ_WRITE", o.Name)
@@ -156,7 +156,7 @@ func (a aggregateDefinition) accumulator(prefix string) (c catalog.Accumulator, 
 		c.FinalModify = "rsw"[at]
 	}
 	if o := a.options[prefix+"initcond"]; o != nil {
-		if c.Start, c.HasStart = optionText(o); !typeconv.IsPolymorphic(c.State) {
+		if c.Start, c.HasStart = a.optionText(o), true; !typeconv.IsPolymorphic(c.State) {
 			a.analyzer.CoerceTo(&tree.Const{Base: tree.Typed(types.UnknownOID, -1, -1), Val: types.TextValue(c.Start)}, a.names.Catalog.BaseType(c.State), -1, typeconv.Implicit, -1)
 		}
 	}

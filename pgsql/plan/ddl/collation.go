@@ -17,7 +17,7 @@ import (
 
 // CreateCollation plans CREATE COLLATION.
 func (d *Planner) CreateCollation(s *ast.CreateCollationStmt) *Change {
-	o := d.newNamed(catalog.PgCollationOID, s.Name)
+	o := d.beginEntity(catalog.PgCollationOID, s.Name)
 	o.Definition = d.readCollation(s.Options)
 	if other := d.names.Catalog.NamedIn(o.Class, o.Schema, o.Name); other != nil {
 		exists := fmt.Sprintf("collation \"%s\" already exists", o.Name)
@@ -30,13 +30,13 @@ func (d *Planner) CreateCollation(s *ast.CreateCollationStmt) *Change {
 		d.names.Notice(pgerr.DuplicateObject, "%s, skipping", exists)
 		return d.Nothing()
 	}
-	d.Edit.NewEntity(*o)
+	d.newEntity(*o)
 	return d.Finish()
 }
 
 // RefreshCollation plans ALTER COLLATION … REFRESH VERSION. The order of a collation never changes, and so it has no version.
 func (d *Planner) RefreshCollation(s *ast.RefreshCollationStmt) *Change {
-	d.named(catalog.PgCollationOID, s.Name)
+	d.FindEntity(ast.ObjectCollation, s.Name, nil, false)
 	d.names.Notice(pgerr.SuccessfulCompletion, "version has not changed")
 	return d.Nothing()
 }
@@ -46,7 +46,7 @@ func (d *Planner) readCollation(options []ast.DefElem) *catalog.Collation {
 	given := d.collationOptions(options)
 	value := func(name string) string { return d.optionText(given[name]) }
 	if from := given["from"]; from != nil {
-		of := d.names.Collation(d.optionName(from), -1)
+		of := d.names.Collation(d.optionNames(from), -1)
 		if of.OID == catalog.DefaultCollationOID {
 			d.failf(-1, pgerr.InvalidObjectDefinition, "collation \"default\" cannot be copied")
 		}

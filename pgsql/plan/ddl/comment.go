@@ -68,9 +68,6 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 			d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 		}
 		d.Edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
-	case ast.ObjectOperator, ast.ObjectCast, ast.ObjectStatistics:
-		x := d.FindEntity(s.Object, s.Names, s.Function, false)
-		d.Edit.SetComment(x.Class, x.OID, 0, text)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		d.Edit.SetComment(catalog.PgProcOID, uint32(d.findFunction(s.Object, s.Function, false).OID), 0, text)
 	case ast.ObjectExtension:
@@ -79,11 +76,11 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		}
 		d.Edit.SetComment(catalog.PgExtensionOID, d.installedExtension(s.Names[0]).OID, 0, text)
 	default:
-		class := NamedClass(s.Object)
-		if class == 0 {
+		if !IsEntity(s.Object) {
 			d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
 		}
-		d.Edit.SetComment(class, d.ownNamed(class, s.Names).OID, 0, text)
+		x := d.ownEntity(s.Object, s.Names, s.Function)
+		d.Edit.SetComment(x.Class, x.OID, 0, text)
 	}
 	c := d.Finish()
 	c.Changed = append(c.Changed, locked...)

@@ -11,21 +11,16 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// Drop plans DROP TABLE, VIEW, INDEX, SEQUENCE, SCHEMA and TYPE.
+// Drop plans DROP of what is in a database, but for policies.
 func (d *Planner) Drop(s *ast.DropStmt) *Change {
-	switch s.Object {
-	case ast.ObjectTable, ast.ObjectView, ast.ObjectIndex, ast.ObjectSequence, ast.ObjectSchema, ast.ObjectMatView,
-		ast.ObjectType_, ast.ObjectDomain, ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectExtension, ast.ObjectAggregate:
-	case ast.ObjectRule:
+	_, absent := absentKinds[s.Object]
+	switch {
+	case absent:
+		return d.dropAbsent(s)
+	case s.Object == ast.ObjectRule:
 		return d.dropRule(s)
-	case ast.ObjectTrigger:
+	case s.Object == ast.ObjectTrigger:
 		return d.dropTrigger(s)
-	case ast.ObjectOperator, ast.ObjectCast, ast.ObjectStatistics:
-		return d.dropEntities(s)
-	default:
-		if NamedClass(s.Object) == 0 {
-			return d.dropAbsent(s)
-		}
 	}
 	drop := newDropper(d, s.Behavior)
 	for _, names := range s.Names {
@@ -35,7 +30,11 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 		drop.targetType(s, name)
 	}
 	for i := range s.Functions {
-		drop.targetFunction(s, &s.Functions[i])
+		if IsEntity(s.Object) {
+			drop.targetEntity(s, nil, &s.Functions[i])
+		} else {
+			drop.targetFunction(s, &s.Functions[i])
+		}
 	}
 	if len(drop.roots) == 0 {
 		return d.Nothing()
@@ -109,8 +108,8 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		d.targetExtension(s, names[0])
 		return
 	}
-	if NamedClass(s.Object) != 0 {
-		d.targetNamed(s, names)
+	if IsEntity(s.Object) {
+		d.targetEntity(s, names, nil)
 		return
 	}
 	kind := objectKind(s.Object)

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
@@ -17,10 +18,15 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// What is the same for all entities: operators, casts, extended statistics.
+// What is the same for all entities (catalog.Entity): how they are found, renamed, moved, given away and dropped.
 
 var entityClasses = map[ast.ObjectType]uint32{
-	ast.ObjectOperator: catalog.PgOperatorOID, ast.ObjectCast: catalog.PgCastOID, ast.ObjectStatistics: catalog.PgStatisticExtOID,
+	ast.ObjectCast:            catalog.PgCastOID,
+	ast.ObjectCollation:       catalog.PgCollationOID,
+	ast.ObjectOperator:        catalog.PgOperatorOID,
+	ast.ObjectStatistics:      catalog.PgStatisticExtOID,
+	ast.ObjectTSConfiguration: catalog.PgTSConfigOID,
+	ast.ObjectTSDictionary:    catalog.PgTSDictOID,
 }
 
 // IsEntity tells whether the objects of a kind are entities.
@@ -28,6 +34,16 @@ func IsEntity(kind ast.ObjectType) bool { return entityClasses[kind] != 0 }
 
 func (d *Planner) printer() *catalog.Printer {
 	return &catalog.Printer{Catalog: d.names.Catalog, Path: d.names.Options.SearchPath}
+}
+
+// beginEntity returns one of the current role in a schema, which is not in the Edit yet.
+func (d *Planner) beginEntity(class uint32, name []string) *catalog.Entity {
+	rv := RangeVarOf(name)
+	schema := d.schemaFor(rv.Schema, rv.Name, -1)
+	if lookup.IsTemporaryName(schema.Name) {
+		d.fail(-1, pgerr.Unsupported("a temporary %s is not supported", catalog.ClassWord(class)).WithHint("Put it into another schema."))
+	}
+	return &catalog.Entity{Class: class, Name: rv.Name, Schema: schema.OID, Owner: d.names.Role().OID}
 }
 
 // newEntity adds one, which nodes of an older format would not know.
@@ -51,19 +67,23 @@ func (d *Planner) FindEntity(kind ast.ObjectType, names []string, with *ast.Obje
 	case ast.ObjectCast:
 		return d.findCast(with, missingOk)
 	}
-	rv, places := RangeVarOf(names), d.names.Options.SearchPath
-	if rv.Schema != "" {
-		places = []string{d.schemaNamed(rv.Schema).Name}
+	class := entityClasses[kind]
+	x := d.names.FindNamed(class, names, -1)
+	if x == nil && !missingOk {
+		d.fail(-1, lookup.UndefinedNamed(class, names))
+	} else if x == nil {
+		d.missing(true, "", "%s \"%s\" does not exist", catalog.ClassWord(class), strings.Join(names, "."))
 	}
-	for _, place := range places {
-		if s := d.names.Catalog.Schema(place); s != nil && (rv.Schema != "" || !lookup.IsTemporaryName(place)) {
-			if x := d.names.Catalog.Rival(&catalog.Entity{Class: entityClasses[kind], Schema: s.OID, Name: rv.Name}); x != nil {
-				return x
-			}
-		}
+	return x
+}
+
+// ownEntity is FindEntity for one that is changed, which must not be the system's.
+func (d *Planner) ownEntity(kind ast.ObjectType, names []string, with *ast.ObjectWithArgs) *catalog.Entity {
+	x := d.FindEntity(kind, names, with, false)
+	if d.names.Catalog.Entity(x.OID) == nil {
+		d.fail(-1, pgerr.Unsupported("changing the system's %s \"%s\" is not supported", x.Word(), x.Name).WithHint("Make a copy of it, and change that."))
 	}
-	d.missing(missingOk, pgerr.UndefinedObject, "statistics object \"%s\" does not exist", strings.Join(names, "."))
-	return nil
+	return x
 }
 
 func (d *Planner) schemaNamed(name string) *catalog.Schema {
@@ -111,42 +131,64 @@ func writtenType(t *ast.TypeName) string {
 	return strings.Join(t.Names, ".") + strings.Repeat("[]", min(1, len(t.ArrayBounds)))
 }
 
-// moveEntity gives an entity another schema or name.
-func (d *Planner) moveEntity(x *catalog.Entity, schema uint32, name string) *Change {
-	if x.Schema == schema && x.Name == name && x.Schema != 0 {
-		return d.Nothing()
-	}
-	moved, place := d.Edit.Entity(x.OID), d.names.Catalog.SchemaByOID(schema)
-	if schema != x.Schema && (place == nil || lookup.IsTemporaryName(place.Name)) {
-		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
-	}
-	if moved.Schema, moved.Name = schema, name; d.names.Catalog.Rival(moved) != nil {
-		if place == nil {
-			d.failf(-1, pgerr.DuplicateObject, "%s \"%s\" already exists", x.Word(), name)
-		}
-		d.failf(-1, pgerr.DuplicateObject, "%s \"%s\" already exists in schema \"%s\"", x.Word(), name, place.Name)
-	}
+func (d *Planner) renameEntity(s *ast.RenameStmt) *Change {
+	x := d.Edit.Entity(d.ownEntity(s.Object, s.Names, s.Function).OID)
+	x.Name = s.NewName
+	d.checkEntityName(x)
 	return d.Finish()
 }
 
-func (d *Planner) dropEntities(s *ast.DropStmt) *Change {
-	drop := newDropper(d, s.Behavior)
-	add := func(x *catalog.Entity) {
-		if x != nil {
-			drop.roots = append(drop.roots, root{name: d.printer().Describe(x), entity: x})
-		}
-	}
-	for _, names := range s.Names {
-		add(d.FindEntity(s.Object, names, nil, s.MissingOk))
-	}
-	for i := range s.Functions {
-		add(d.FindEntity(s.Object, nil, &s.Functions[i], s.MissingOk))
-	}
-	if len(drop.roots) == 0 {
+func (d *Planner) setEntitySchema(s *ast.AlterObjectSchemaStmt) *Change {
+	x := d.ownEntity(s.Object, s.Names, s.Function)
+	schema := d.schemaFor(s.NewSchema, x.Name, -1)
+	if schema.OID == x.Schema {
 		return d.Nothing()
+	} else if lookup.IsTemporaryName(schema.Name) {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
-	drop.run()
+	x = d.Edit.Entity(x.OID)
+	x.Schema = schema.OID
+	d.checkEntityName(x)
 	return d.Finish()
+}
+
+// checkEntityName refuses the name of an entity where another has it.
+func (d *Planner) checkEntityName(x *catalog.Entity) {
+	other, where := d.names.Catalog.Rival(x), ""
+	if x.Operator() == nil {
+		other = d.names.Catalog.NamedIn(x.Class, x.Schema, x.Name)
+	}
+	if other == nil {
+		return
+	}
+	name := x.Word() + ` "` + x.Name + `"`
+	if k := other.Collation(); k != nil && k.Encoding >= 0 {
+		name += ` for encoding "UTF8"`
+	}
+	if x.Schema != 0 {
+		where = ` in schema "` + d.names.Catalog.SchemaByOID(x.Schema).Name + `"`
+	}
+	d.failf(-1, pgerr.DuplicateObject, "%s already exists%s", name, where)
+}
+
+func (d *Planner) giveEntity(s *ast.AlterOwnerStmt) *Change {
+	d.Edit.Entity(d.ownEntity(s.Object, s.Names, s.Function).OID).Owner = d.names.RoleOf(s.NewOwner).OID
+	return d.Finish()
+}
+
+// targetEntity resolves a name of DROP.
+func (d *dropper) targetEntity(s *ast.DropStmt, names []string, with *ast.ObjectWithArgs) {
+	x := d.FindEntity(s.Object, names, with, s.MissingOk)
+	if x == nil {
+		return
+	}
+	name := d.printer().Describe(x)
+	if x.OID < catalog.FirstUserOID {
+		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", name)
+	} else if x.OID == textsearch.UnaccentDictionary {
+		d.required(name, "extension unaccent")
+	}
+	d.roots = append(d.roots, root{name: name, entity: x})
 }
 
 func (d *dropper) dropEntity(x *catalog.Entity) {
@@ -188,109 +230,6 @@ func (d *dropper) entitiesNeeding(name string, goes func(catalog.Named) bool) {
 			d.dropDependentEntity(x, name)
 		}
 	}
-}
-
-// absentKind is a kind of objects of which none can be created.
-type absentKind struct {
-	word            string
-	catalog, column string // with the names of those that every database has
-}
-
-var absentKinds = map[ast.ObjectType]absentKind{
-	ast.ObjectAccessMethod:       {"access method", "pg_am", "amname"},
-	ast.ObjectConversion:         {"conversion", "pg_conversion", "conname"},
-	ast.ObjectEventTrigger:       {word: "event trigger"},
-	ast.ObjectForeignDataWrapper: {word: "foreign-data wrapper"},
-	ast.ObjectForeignServer:      {word: "server"},
-	ast.ObjectForeignTable:       {word: "foreign table"},
-	ast.ObjectLanguage:           {"language", "pg_language", "lanname"},
-	ast.ObjectOpClass:            {"operator class", "pg_opclass", "opcname"},
-	ast.ObjectOpFamily:           {"operator family", "pg_opfamily", "opfname"},
-	ast.ObjectPublication:        {word: "publication"},
-	ast.ObjectSubscription:       {word: "subscription"},
-	ast.ObjectTablespace:         {"tablespace", "pg_tablespace", "spcname"},
-	ast.ObjectTransform:          {word: "transform"},
-	ast.ObjectTSConfiguration:    {"text search configuration", "pg_ts_config", "cfgname"},
-	ast.ObjectTSDictionary:       {"text search dictionary", "pg_ts_dict", "dictname"},
-	ast.ObjectTSParser:           {"text search parser", "pg_ts_parser", "prsname"},
-	ast.ObjectTSTemplate:         {"text search template", "pg_ts_template", "tmplname"},
-	ast.ObjectUserMapping:        {word: "user mapping"},
-}
-
-// KindWord is the kind of an entity, or of objects that cannot be created, in a command tag; else "".
-func KindWord(kind ast.ObjectType) string {
-	word := map[ast.ObjectType]string{ast.ObjectOperator: "operator", ast.ObjectCast: "cast", ast.ObjectStatistics: "statistics"}[kind]
-	return strings.ToUpper(strings.ReplaceAll(word+absentKinds[kind].word, "-", " "))
-}
-
-// dropAbsent plans DROP for such a kind. Scripts begin with DROP … IF EXISTS of whatever they may have made.
-func (d *Planner) dropAbsent(s *ast.DropStmt) *Change {
-	kind := absentKinds[s.Object]
-	for _, t := range s.Types {
-		if !s.MissingOk || !d.skipsTypes(t) {
-			d.missing(s.MissingOk, pgerr.UndefinedObject, "transform for type %s language \"%s\" does not exist", d.typeText(d.names.SignatureType(t)), s.Using)
-		}
-	}
-	for _, names := range s.Names {
-		rv, name := RangeVarOf(names), strings.Join(names, ".")
-		if s.MissingOk && d.skipsSchema(names) {
-			continue
-		}
-		if rv.Schema != "" {
-			d.schemaNamed(rv.Schema)
-		}
-		switch {
-		case (rv.Schema == "" || rv.Schema == "pg_catalog") && catalog.SystemHas(kind.catalog, kind.column, rv.Name):
-			d.fail(-1, pgerr.Unsupported("dropping %s %s is not supported", kind.word, name).WithHint("It is part of the database system."))
-		case s.Object == ast.ObjectForeignTable && d.names.FindRelation(rv) != nil:
-			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a foreign table", rv.Name)
-		case s.Object == ast.ObjectUserMapping:
-			d.missing(s.MissingOk, pgerr.UndefinedObject, "server \"%s\" does not exist", s.Using)
-		case s.Using != "" && !catalog.SystemHas("pg_am", "amname", s.Using):
-			d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.Using)
-		case s.Using != "":
-			d.missing(s.MissingOk, pgerr.UndefinedObject, "%s \"%s\" does not exist for access method \"%s\"", kind.word, name, s.Using)
-		default:
-			d.missing(s.MissingOk, pgerr.UndefinedObject, "%s \"%s\" does not exist", kind.word, name)
-		}
-	}
-	return d.Nothing()
-}
-
-// optionNames returns the value of an option that names a function or an operator. (defGetQualifiedName)
-func (d *Planner) optionNames(o *ast.DefElem) []string {
-	switch v := o.Arg.(type) {
-	case nil:
-		d.failf(-1, pgerr.SyntaxError, "%s requires a parameter", o.Name)
-	case ast.DefString:
-		return []string{string(v)}
-	case *ast.TypeName:
-		return v.Names
-	case ast.DefOperator:
-		return append(slices.Clone(v.Schema), v.Name)
-	}
-	d.failf(-1, pgerr.SyntaxError, "argument of %s must be a name", o.Name)
-	return nil
-}
-
-// optionType returns the value of an option that names a type. (defGetTypeName)
-func (d *Planner) optionType(o *ast.DefElem) *ast.TypeName {
-	if t, ok := o.Arg.(*ast.TypeName); ok {
-		unplaced := *t
-		unplaced.At = ast.NoPos
-		return &unplaced
-	}
-	return &ast.TypeName{At: ast.NoPos, Names: d.optionNames(o)}
-}
-
-// optionFlag is defGetBoolean.
-func (d *Planner) optionFlag(o *ast.DefElem) bool {
-	text, _ := optionText(o)
-	on, ok := booleanWord(strings.ToLower(text))
-	if !ok {
-		d.failf(-1, pgerr.SyntaxError, "%s requires a Boolean value", o.Name)
-	}
-	return on
 }
 
 // resultOf is the type that a function is declared to return.

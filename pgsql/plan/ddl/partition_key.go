@@ -25,7 +25,7 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 	case k.Strategy == catalog.ByList && len(s.Elems) > 1:
 		d.failf(-1, pgerr.InvalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
 	case len(r.Options) > 0:
-		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionName(r.Options[0]))
+		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionKey(r.Options[0]))
 	}
 	for i := range s.Elems {
 		e := &s.Elems[i]

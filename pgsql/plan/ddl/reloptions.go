@@ -63,7 +63,7 @@ func (d *Planner) readOptions(options []ast.DefElem) []string {
 	seen := map[[2]string]bool{}
 	for i := range options {
 		e := &options[i]
-		text, _ := optionText(e)
+		text := d.optionOrTrue(e)
 		if e.Namespace != "" && e.Namespace != "toast" {
 			d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter namespace \"%s\"", e.Namespace)
 		}
@@ -137,40 +137,16 @@ func booleanWord(word string) (value, ok bool) {
 	return false, false
 }
 
-// optionText is the value of an option as reloptions keep it.
-func optionText(e *ast.DefElem) (string, bool) {
-	switch v := e.Arg.(type) {
-	case nil:
-		return "true", true
-	case ast.DefString:
-		return string(v), true
-	case ast.DefInt:
-		return strconv.Itoa(int(v)), true
-	case ast.DefFloat:
-		return string(v), true
-	case ast.DefBool:
-		if v {
-			return "true", true
-		}
-		return "false", true
-	}
-	return "", false
-}
-
-// optionName is that of an option as the catalog keeps it: name=value.
-func optionName(option string) string {
-	for i := range option {
-		if option[i] == '=' {
-			return option[:i]
-		}
-	}
-	return option
+// optionKey is the name of an option as the catalog keeps it: name=value.
+func optionKey(option string) string {
+	name, _, _ := strings.Cut(option, "=")
+	return name
 }
 
 // mergeOptions replaces the options that are set anew.
 func mergeOptions(old, set []string) []string {
 	kept := slices.DeleteFunc(slices.Clone(old), func(o string) bool {
-		return slices.ContainsFunc(set, func(n string) bool { return optionName(n) == optionName(o) })
+		return slices.ContainsFunc(set, func(n string) bool { return optionKey(n) == optionKey(o) })
 	})
 	return append(kept, set...)
 }
@@ -179,7 +155,7 @@ func mergeOptions(old, set []string) []string {
 func (d *Planner) viewOptions(s *ast.ViewStmt) (list []string) {
 	for i := range s.Options {
 		e := &s.Options[i]
-		text, _ := optionText(e)
+		text := d.optionOrTrue(e)
 		switch e.Name {
 		case "security_barrier", "security_invoker":
 			if _, ok := booleanWord(strings.ToLower(text)); !ok {

@@ -16,8 +16,8 @@ import (
 // Rename plans ALTER … RENAME. Only the catalog changes: physical names come
 // from OIDs.
 func (d *Planner) Rename(s *ast.RenameStmt) *Change {
-	if class := NamedClass(s.Object); class != 0 {
-		return d.moveNamed(class, s.Names, "", s.NewName)
+	if IsEntity(s.Object) {
+		return d.renameEntity(s)
 	}
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
@@ -40,9 +40,6 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameType(s)
 	case ast.ObjectDomainConstraint:
 		return d.renameDomainCheck(s)
-	case ast.ObjectStatistics:
-		x := d.FindEntity(s.Object, s.Names, nil, false)
-		return d.moveEntity(x, x.Schema, s.NewName)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		return d.renameFunction(s)
 	}
@@ -94,8 +91,8 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 
 // SetSchema plans ALTER … SET SCHEMA.
 func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
-	if class := NamedClass(s.Object); class != 0 {
-		return d.moveNamed(class, s.Names, s.NewSchema, "")
+	if IsEntity(s.Object) {
+		return d.setEntitySchema(s)
 	}
 	switch s.Object {
 	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
@@ -105,9 +102,6 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 			return d.setTypeSchema(s)
 		}
 		s = &ast.AlterObjectSchemaStmt{Object: ast.ObjectType_, Rel: rel, NewSchema: s.NewSchema}
-	case ast.ObjectOperator, ast.ObjectStatistics:
-		x := d.FindEntity(s.Object, s.Names, s.Function, false)
-		return d.moveEntity(x, d.schemaFor(s.NewSchema, x.Name, -1).OID, x.Name)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		return d.setFunctionSchema(s)
 	case ast.ObjectExtension:
@@ -314,9 +308,8 @@ func (d *Planner) renameSchema(s *ast.RenameStmt) *Change {
 
 // AlterOwner plans ALTER … OWNER TO of schemas and types.
 func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
-	if class := NamedClass(s.Object); class != 0 {
-		d.changeNamed(class, s.Names).Owner = d.names.RoleOf(s.NewOwner).OID
-		return d.Finish()
+	if IsEntity(s.Object) {
+		return d.giveEntity(s)
 	}
 	if s.Object == ast.ObjectType_ || s.Object == ast.ObjectDomain {
 		if rel := d.composite(s.Names); rel != nil {
@@ -324,10 +317,6 @@ func (d *Planner) AlterOwner(s *ast.AlterOwnerStmt) *Change {
 		} else {
 			d.Edit.Type(d.declaredType(s.Names).OID).Owner = d.names.RoleOf(s.NewOwner).OID
 		}
-		return d.Finish()
-	}
-	if IsEntity(s.Object) {
-		d.Edit.Entity(d.FindEntity(s.Object, s.Names, s.Function, false).OID).Owner = d.names.RoleOf(s.NewOwner).OID
 		return d.Finish()
 	}
 	if s.Function != nil {

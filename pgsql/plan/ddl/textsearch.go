@@ -15,18 +15,18 @@ import (
 
 // CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
 func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
-	o := d.newNamed(catalog.PgTSConfigOID, s.Name)
+	o := d.beginEntity(catalog.PgTSConfigOID, s.Name)
 	o.Definition = &catalog.TextConfig{}
 	var parsed, copied bool
 	for i := range s.Options {
 		switch option := &s.Options[i]; option.Name {
 		case "parser":
-			if name := strings.Join(d.optionName(option), "."); strings.TrimPrefix(name, "pg_catalog.") != "default" {
+			if name := strings.Join(d.optionNames(option), "."); strings.TrimPrefix(name, "pg_catalog.") != "default" {
 				d.failf(-1, pgerr.UndefinedObject, "text search parser \"%s\" does not exist", name)
 			}
 			parsed = true
 		case "copy":
-			o.Definition, copied = &catalog.TextConfig{Map: d.named(o.Class, d.optionName(option)).Mappings()}, true
+			o.Definition, copied = &catalog.TextConfig{Map: d.FindEntity(ast.ObjectTSConfiguration, d.optionNames(option), nil, false).Mappings()}, true
 		default:
 			d.failf(-1, pgerr.SyntaxError, "text search configuration parameter \"%s\" not recognized", option.Name)
 		}
@@ -44,21 +44,21 @@ func (d *Planner) addTextSearch(o *catalog.Entity, index, columns string) *catal
 		d.fail(-1, pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index).
 			WithDetail("Key (%s)=(%s, %d) already exists.", columns, o.Name, o.Schema))
 	}
-	return d.Edit.NewEntity(*o)
+	return d.newEntity(*o)
 }
 
 // AlterTSConfig plans ADD, ALTER and DROP MAPPING.
 func (d *Planner) AlterTSConfig(s *ast.AlterTSConfigStmt) *Change {
-	o := d.changeNamed(catalog.PgTSConfigOID, s.Name)
+	o := d.Edit.Entity(d.ownEntity(ast.ObjectTSConfiguration, s.Name, nil).OID)
 	kinds := d.tokenKinds(s.Tokens)
 	var with []uint32
 	for _, name := range s.Dictionaries {
-		with = append(with, d.named(catalog.PgTSDictOID, name).OID)
+		with = append(with, d.FindEntity(ast.ObjectTSDictionary, name, nil, false).OID)
 	}
 	config := &catalog.TextConfig{Map: slices.Clone(o.Mappings())}
 	o.Definition = config
 	if s.Replace != nil {
-		old := d.named(catalog.PgTSDictOID, s.Replace).OID
+		old := d.FindEntity(ast.ObjectTSDictionary, s.Replace, nil, false).OID
 		for i, m := range config.Map {
 			if m.Dictionary == old && (kinds == nil || slices.Contains(kinds, m.Kind)) {
 				config.Map[i].Dictionary = with[0]
@@ -102,12 +102,12 @@ func (d *Planner) tokenKinds(names []string) (kinds []textsearch.Kind) {
 
 // CreateTSDictionary plans CREATE TEXT SEARCH DICTIONARY.
 func (d *Planner) CreateTSDictionary(s *ast.CreateTSDictionaryStmt) *Change {
-	o := d.newNamed(catalog.PgTSDictOID, s.Name)
+	o := d.beginEntity(catalog.PgTSDictOID, s.Name)
 	var template uint32
 	var options [][2]string
 	for i := range s.Options {
 		if option := &s.Options[i]; option.Name == "template" {
-			template = d.textTemplate(d.optionName(option))
+			template = d.textTemplate(d.optionNames(option))
 		} else {
 			options = append(options, [2]string{option.Name, d.optionText(option)})
 		}
@@ -136,7 +136,7 @@ func (d *Planner) textTemplate(name []string) uint32 {
 
 // AlterTSDictionary plans a change of the options of a dictionary.
 func (d *Planner) AlterTSDictionary(s *ast.AlterTSDictionaryStmt) *Change {
-	o := d.changeNamed(catalog.PgTSDictOID, s.Name)
+	o := d.Edit.Entity(d.ownEntity(ast.ObjectTSDictionary, s.Name, nil).OID)
 	options := textsearch.Options(o.Dictionary().Options)
 	for i := range s.Options {
 		option := &s.Options[i]

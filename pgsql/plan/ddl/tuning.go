@@ -49,7 +49,7 @@ func (d *Planner) changedOptions(old []string, c *ast.AlterTableCmd, read func([
 		d.failf(-1, pgerr.SyntaxError, "RESET must not include values for parameters")
 	}
 	return slices.DeleteFunc(slices.Clone(old), func(o string) bool {
-		return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionName(o) == e.Name })
+		return slices.ContainsFunc(c.Options, func(e ast.DefElem) bool { return e.Namespace == "" && optionKey(o) == e.Name })
 	})
 }
 
@@ -98,7 +98,7 @@ func (d *Planner) compression(c *catalog.Column, method string) byte {
 
 func (d *Planner) columnOptions(options []ast.DefElem) (list []string) {
 	for i := range options {
-		text, _ := optionText(&options[i])
+		text := d.optionOrTrue(&options[i])
 		name := options[i].Name
 		if name != "n_distinct" && name != "n_distinct_inherited" {
 			d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", name)
