@@ -92,7 +92,7 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Current: func() *catalog.Catalog { return cat },
 		Path:    c.SearchPath,
 		Expr:    plan.PrintExpr,
-		Query:   plan.PrintQuery, Writable: plan.WritableColumns, Collation: plan.ExprCollation,
+		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.WritableColumns, Collation: plan.ExprCollation,
 		Size: c.relationSize,
 	}
 	return &f.facts

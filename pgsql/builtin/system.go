@@ -93,7 +93,7 @@ func expressionText(e *Env, a []types.Value) (types.Value, error) {
 	if e.Catalog == nil {
 		return a[0], nil
 	}
-	return types.TextValue(e.Catalog.ExprText(string(a[0].Bytes), len(a) > 2 && a[2].Bool())), nil
+	return types.TextValue(e.inSessionStyle(e.Catalog.ExprText(string(a[0].Bytes), len(a) > 2 && a[2].Bool()))), nil
 }
 
 // Events of pg_relation_is_updatable, 1 << CmdType of PostgreSQL.
@@ -167,7 +167,7 @@ func (e *Env) definition(what string, oid uint32, sub int, pretty bool) types.Va
 	if !ok {
 		return types.Value{}
 	}
-	return types.TextValue(text)
+	return types.TextValue(e.inSessionStyle(text))
 }
 
 func serialSequence(e *Env, a []types.Value) (types.Value, error) {

@@ -450,6 +450,9 @@ func (e *Edit) Catalog() *Catalog {
 	return e.done
 }
 
+// Draft returns the schema with the changes so far, to analyze texts in. Unlike Catalog it does not end the edit.
+func (e *Edit) Draft() *Catalog { return e.base.with(&e.changes, e.Version(), e.base.NextOID) }
+
 // SetSchemaOwner gives the schema another owner.
 func (e *Edit) SetSchemaOwner(oid, owner uint32) {
 	s := *e.base.schemas[oid]

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -166,6 +167,9 @@ func configValue(name, value string) string {
 // sqlBody is print_function_sqlbody. The statement of RETURN is a SELECT without a semicolon.
 func (p *Printer) sqlBody(f *Function) string {
 	text := p.ExprText(f.Body, false)
+	if p.Body != nil && f.Atomic {
+		text = cmp.Or(p.showOperators(p.showNames(p.Body(f))), text)
+	}
 	if text == "" {
 		return "BEGIN ATOMIC\nEND"
 	}

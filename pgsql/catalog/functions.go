@@ -21,7 +21,8 @@ type Functions struct {
 	// Expr and Query are the Printer's.
 	Expr  func(c *Catalog, path []string, text string, pretty bool) string
 	Query func(c *Catalog, path []string, view *Relation, pretty bool) string
-	// Collation is the Printer's.
+	// Body and Collation are the Printer's.
+	Body      func(c *Catalog, path []string, f *Function) string
 	Collation func(c *Catalog, r *Relation, text string) uint32
 	// Writable tells which columns of a view can be written to, nil where the view cannot.
 	Writable func(c *Catalog, view *Relation) []bool
@@ -65,6 +66,9 @@ func (f *Functions) printer(path []string) *Printer {
 	}
 	if f.Collation != nil {
 		p.Collation = func(r *Relation, text string) uint32 { return f.Collation(c, r, text) }
+	}
+	if f.Body != nil {
+		p.Body = func(of *Function) string { return f.Body(c, path, of) }
 	}
 	if f.Query != nil {
 		p.Query = func(view *Relation, pretty bool) string { return f.Query(c, path, view, pretty) }

@@ -20,6 +20,8 @@ type Printer struct {
 	// leaves the text as it is. (The language's printer is above this package.)
 	Expr  func(text string, pretty bool) string
 	Query func(view *Relation, pretty bool) string
+	// Body reprints one that was written without quotes, or returns "".
+	Body func(f *Function) string
 	// Collation returns that of a canonical expression over a table. Nil takes it for the default.
 	Collation func(r *Relation, text string) uint32
 }

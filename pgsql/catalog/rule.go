@@ -83,16 +83,17 @@ func (l *loader) readRules() error {
 
 // rule is pg_get_ruledef.
 func (p *Printer) rule(oid uint32, pretty bool) (text string, ok bool) {
+	path := p.Path
+	if !pretty {
+		path = nil
+	}
 	if r := p.Catalog.RelationByOID(oid); r != nil && r.Rule != nil {
-		on, path := p.Catalog.RelationByOID(r.Rule.Table), p.Path
-		if !pretty {
-			path = nil
-		}
+		on := p.Catalog.RelationByOID(r.Rule.Table)
 		return "CREATE RULE " + QuoteIdent(r.Name) + " AS\n    ON " + r.Rule.Verb() + " TO " + p.Catalog.RelationName(on, path) + p.View(r, pretty), true
 	}
 	for _, r := range p.Catalog.Relations() {
 		if r.View != nil && r.View.RuleOID == oid && oid != 0 {
-			return "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO " + p.Catalog.RelationName(r, nil) + " DO INSTEAD " + p.View(r, pretty), true
+			return "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO " + p.Catalog.RelationName(r, path) + " DO INSTEAD " + p.View(r, pretty), true
 		}
 	}
 	return "", false

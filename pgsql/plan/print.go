@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/plan/tree"
 )
 
 // PrintExpr reprints an expression of the catalog for a session: with pretty
@@ -74,7 +75,32 @@ func shortNames(c *catalog.Catalog, path []string, text string, sel *ast.SelectS
 			splices = append(splices, deparse.Splice{At: rv.Pos(), End: deparse.NameEnd(text, rv.Pos()), Text: catalog.QuoteIdent(rv.Name)})
 		}
 	}
-	return deparse.ApplySplices(text, 0, len(text), splices)
+	return strings.ReplaceAll(deparse.ApplySplices(text, 0, len(text), splices), deparse.MadeAlias, "")
+}
+
+// PrintBody is the body of a function that was written without quotes, in the form of catalog.Function.Body but as ruleutils.c lays
+// it out; "" where the printer does not know all of it. It is the Body of catalog.Functions.
+func PrintBody(c *catalog.Catalog, path []string, f *catalog.Function) string {
+	stmts, err := parse.Parse(f.Body)
+	defer lookup.Recover(&err)
+	var lines []string
+	for _, raw := range stmts {
+		opt := lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ParamTypes: f.Args, Variables: analyze.Arguments(f)}
+		q := analyze.New(f.Body, opt, analyze.Printing|analyze.Rowwise).AsQuery(raw.Stmt)
+		printer := &deparse.Printer{Cat: c, Path: path, Function: f.Name, Arguments: lookup.InputNames(f.Function)}
+		var text string
+		if strings.HasSuffix(f.Body, ";") {
+			text, err = deparse.Atomic(q, f.Body, printer)
+			text += ";"
+		} else {
+			text, err = deparse.Returned(q.Targets[0].X.(*tree.SubLink).Query.Targets[0].X, f.Body, printer)
+			text = "SELECT " + text
+		}
+		if lines = append(lines, text); err != nil {
+			return ""
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // WritableColumns tells which columns of a view can be written to, nil where the view cannot. It is

@@ -203,7 +203,15 @@ func (p *printer) rangeFunction(t *RangeFunction) {
 	p.when(t.RowsFrom, "ROWS FROM(")
 	for i, f := range t.Funcs {
 		p.when(i > 0, ", ")
-		p.expr(f.Call)
+		if cast, ok := f.Call.(*TypeCast); ok { // only what looks like a call may stand here
+			p.text("CAST(")
+			p.expr(cast.X)
+			p.text(" AS ")
+			p.typeName(cast.Type)
+			p.text(")")
+		} else {
+			p.expr(f.Call)
+		}
 		if f.Columns != nil {
 			p.text(" AS ")
 			p.columnDefs(f.Columns)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
@@ -112,10 +111,6 @@ func Condition(cat *catalog.Catalog, path []string, query string, which int) (te
 	if text, bad := deparse.Expr(q.Targets[which].X, query); bad == nil && !tree.HasQuery(q.Targets[which].X) {
 		return (&catalog.Printer{Catalog: cat, Path: path}).ExprText(text, false), nil
 	}
-	const end = "end_of_policy"
-	table := q.From[0].(*tree.FromEntry).Entry
-	table.Alias, table.Aliased, q.Targets = table.Relation.Name, false, q.Targets[which:which+1]
-	text, err = deparse.Query(q, query, &deparse.Printer{Cat: cat, Path: path}, []string{end}, false)
-	a.Names().Check(-1, err)
-	return strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(text[:strings.LastIndex(text, " AS "+end)]), "SELECT")), nil
+	q.From[0].(*tree.FromEntry).Entry.Aliased = false
+	return deparse.Condition(q, q.Targets[which].X, query, &deparse.Printer{Cat: cat, Path: path})
 }

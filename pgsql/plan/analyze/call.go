@@ -39,13 +39,20 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 		return a.collatedAggregate(c.Fn, a.aggregateCall(s, e, c, args, ordered))
 	}
 	name := e.Name[len(e.Name)-1]
-	x := a.buildCallForm(c, name, args, e.Variadic, e.Pos())
-	if call, ok := x.(*tree.Call); ok {
-		call.Form = e.Form
-	}
+	x := withForm(a.buildCallForm(c, name, args, e.Variadic, e.Pos()), e, c, names)
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.setCall(s, e, x)
+	}
+	return x
+}
+
+// withForm notes in a call what only its printing needs.
+func withForm(x tree.Expr, e *ast.FuncCall, c *typeconv.Candidate, names []string) tree.Expr {
+	if call, ok := x.(*tree.Call); ok {
+		if call.Form = e.Form; len(names) > 0 && c.Fn.Variadic == 0 && len(c.Order) >= len(e.Args) {
+			call.Notation = &tree.Notation{Places: c.Order[:len(e.Args)], Names: names}
+		}
 	}
 	return x
 }

@@ -25,7 +25,7 @@ func (c *selection) with(w *ast.WithClause) {
 		defs = c.inOrderOfUse(defs)
 	}
 	for _, def := range defs {
-		x := &tree.CTE{Name: def.Name, ID: c.names.Common.NewCTEID(), Materialize: def.Materialize}
+		x := &tree.CTE{Name: def.Name, ID: c.names.Common.NewCTEID(), Materialize: def.Materialize, Renames: def.Columns != nil}
 		sel, ok := def.Query.(*ast.SelectStmt)
 		switch {
 		case !ok:

@@ -3,12 +3,14 @@ package analyze
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -103,7 +105,7 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		return c.join(t)
 	case *ast.RangeTableSample:
 		r := c.rangeVar(t.Rel)
-		r.Sample = c.sample(r, t)
+		r.Sample, r.Method, r.Repeatable = c.sample(r, t), t.Method[len(t.Method)-1], t.Repeatable != nil
 		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
 	case *ast.RangeTableFunc:
 		c.fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
@@ -186,6 +188,9 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	r.Access = access
 	r.Filter = c.Policies(r).Using(PolicySelect, false)
 	c.applyAlias(r, rv.Alias)
+	if text := c.names.SQL; c.prints && !c.sent && c.names.Views == 0 && rv.Pos() >= 0 && strings.HasPrefix(text[deparse.NameEnd(text, rv.Pos()):], deparse.MadeAlias) {
+		r.Aliased, r.Renames = false, 0
+	}
 	return r
 }
 
@@ -276,7 +281,7 @@ func (a *Analyzer) applyAlias(r *tree.Entry, alias *ast.Alias) {
 	if alias == nil {
 		return
 	}
-	r.Alias, r.Aliased = alias.Name, true
+	r.Alias, r.Aliased, r.Renames = alias.Name, true, len(alias.Columns)
 	it := Item{Entry: r}
 	if n := it.count(); len(alias.Columns) > n {
 		a.failf(-1, pgerr.InvalidColumnReference, "table \"%s\" has %d columns available but %d columns specified", alias.Name, n, len(alias.Columns))
@@ -436,7 +441,7 @@ func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall, columns []ast.ColumnDef)
 			return x
 		}
 	}
-	return a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos())
+	return withForm(a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos()), e, c, names)
 }
 
 // setCall is a set-returning function outside of FROM. In a select list it

@@ -121,7 +121,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 	for i, n := range t.Alias.Columns {
 		it.cols[i].name = n
 	}
-	j.Alias = t.Alias
+	j.Alias, j.Columns = t.Alias, nil
 	for i, column := range it.cols {
 		j.Columns = append(j.Columns, tree.Target{X: it.expr(i, -1), Name: column.name})
 	}

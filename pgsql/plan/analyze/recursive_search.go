@@ -36,12 +36,29 @@ func (q traversal) traverse(def *ast.CommonTableExpr) {
 	} else if q.cte.Ref.Owner != term.Level {
 		q.failf(-1, pgerr.FeatureNotSupported, "with a SEARCH or CYCLE clause, the recursive reference to WITH query \"%s\" must be at the top level of its right-hand SELECT", def.Name)
 	}
-	q.cte.Traversed, q.cte.Query.Left = true, q.around(q.cte.Query.Left)
+	plain := *q.cte.Query
+	plain.Right = new(*plain.Right)
+	q.cte.Traversal = &tree.Traversal{Query: &plain, Search: def.Search, Cycle: def.Cycle}
+	q.cte.Query.Left = q.around(q.cte.Query.Left)
+	q.checkNames(def)
 	if def.Search != nil {
 		q.search(def.Search)
 	}
 	if def.Cycle != nil {
 		q.cycle(def.Cycle)
+	}
+}
+
+// checkNames refuses one name for two of the columns that are added.
+func (q traversal) checkNames(def *ast.CommonTableExpr) {
+	switch c, s := def.Cycle, def.Search; {
+	case c == nil:
+	case c.MarkColumn == c.PathColumn:
+		q.failf(c.Pos(), pgerr.SyntaxError, "cycle mark column name and cycle path column name are the same")
+	case s != nil && s.SeqColumn == c.MarkColumn:
+		q.failf(s.Pos(), pgerr.SyntaxError, "search sequence column name and cycle mark column name are the same")
+	case s != nil && s.SeqColumn == c.PathColumn:
+		q.failf(s.Pos(), pgerr.SyntaxError, "search sequence column name and cycle path column name are the same")
 	}
 }
 
@@ -62,6 +79,10 @@ func (q traversal) cycle(c *ast.CTECycle) {
 	if c.MarkValue != nil {
 		marked, unmarked = q.exprOver(c.MarkValue), q.exprOver(c.MarkDefault)
 	}
+	oid := q.commonType([]tree.Expr{marked, unmarked}, "CYCLE")
+	marked, unmarked = q.coerceCommon(marked, oid, "CYCLE/SET/TO"), q.coerceCommon(unmarked, oid, "CYCLE/SET/DEFAULT")
+	q.comparable(&tree.Const{Base: tree.Typed(oid, -1, -1)})
+	q.cte.Traversal.Marked, q.cte.Traversal.Unmarked = marked, unmarked
 	mark, step := q.add("cycle mark", c.MarkColumn, c.Pos(), q.text("CASE WHEN false THEN a ELSE b END", marked, unmarked))
 	path := q.path("cycle path", c.PathColumn, c.Pos(), first, next)
 	step(q.text("CASE WHEN a = ANY (b) THEN c ELSE d END", traversalRow(next), path, marked, unmarked))

@@ -241,3 +241,11 @@ func overRows(sel *ast.SelectStmt, rows *ast.RangeVar) (all *ast.SelectStmt) {
 	}
 	return all
 }
+
+// AsQuery analyzes a statement of a function's body as the query that a rule would have of it.
+func (a *Analyzer) AsQuery(s ast.Stmt) *tree.Query {
+	if sel, ok := s.(*ast.SelectStmt); ok {
+		return a.Query(&Scope{}, &ast.SelectStmt{Targets: []ast.ResTarget{ruleColumn("select", 0, sel)}})
+	}
+	return a.Query(&Scope{}, &ast.SelectStmt{Targets: a.actionColumns(s, a.Modifier().modification(s))})
+}

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -391,6 +392,21 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.addedDomain(c, domain)
 	t.r.SettleRowID()
 	t.again = t.again || t.r.RowID != t.old.RowID
+}
+
+// retypeChecks prints the checks over columns that have got another type anew, with the casts that they need now.
+func (t *alteration) retypeChecks() {
+	for _, k := range t.r.Constraints {
+		if k.Kind == catalog.Check && !strings.Contains(k.Expr, catalog.WholeRow) && slices.ContainsFunc(k.Columns, func(num int16) bool {
+			was := t.old.ColumnByNum(num)
+			return was != nil && was.Type != t.r.ColumnByNum(num).Type
+		}) {
+			x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), k.Expr)
+			end := t.names.InStoredText()
+			k.Expr = t.deparse(x)
+			end()
+		}
+	}
 }
 
 // inTexts tells whether a check, an index expression, a predicate or the triggers of an inverted index use the column.

@@ -33,9 +33,10 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	for i := range cmds {
 		d.alterFamily(t.r, &cmds[i], t.only)
 	}
-	if slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn }) {
-		return d.keepingViews(d.Finish())
+	for _, t := range d.altered {
+		t.retypeChecks()
 	}
+	d.reshapes = slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn })
 	return d.Finish()
 }
 

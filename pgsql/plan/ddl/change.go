@@ -36,6 +36,9 @@ func (d *Planner) Finish() *Change {
 		t.finish()
 	}
 	d.checkRekeyed()
+	if d.reshapes {
+		d.keepViews()
+	}
 	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Format6: d.format6 || d.names.Found.Format6}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	// The catalog's rows first: the default of a new column may draw from a

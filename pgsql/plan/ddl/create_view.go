@@ -12,6 +12,7 @@ import (
 	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -22,7 +23,7 @@ import (
 // means the same whatever the search path and whatever columns come later.
 func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 	if s.Recursive {
-		d.fail(-1, pgerr.Unsupported("CREATE RECURSIVE VIEW is not supported; use WITH RECURSIVE in the view's query"))
+		return d.createRecursiveView(s)
 	}
 	q := d.analyzer.Query(&analyze.Scope{}, s.Query)
 	if len(d.analyzer.Steps.First) > 0 {
@@ -51,6 +52,29 @@ func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 	d.names.CheckOthers()
 	d.names.ForgetQuery() // the plan itself reads nothing
 	return d.Finish()
+}
+
+// createRecursiveView plans CREATE RECURSIVE VIEW in the text of the query that the parser has made of it.
+func (d *Planner) createRecursiveView(s *ast.ViewStmt) *Change {
+	query, _ := ast.Deparse(s.Query)
+	text := d.names.Turn(lookup.Text{})
+	long := text
+	long.SQL = "CREATE VIEW v AS " + query
+	d.names.Turn(long)
+	defer func() {
+		d.names.Turn(text)
+		if r := recover(); r != nil {
+			if err, ok := r.(*pgerr.Error); ok {
+				r = err.At(0) // its place is in the other text
+			}
+			panic(r)
+		}
+	}()
+	stmts, err := parse.Parse(long.SQL)
+	d.names.Check(-1, err)
+	plain := *s
+	plain.Recursive, plain.Query = false, stmts[0].Stmt.(*ast.ViewStmt).Query
+	return d.CreateView(&plain)
 }
 
 // viewOf is what the catalog keeps of a view's query, which has been analyzed.
@@ -146,6 +170,7 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 				c.Name, cat.CollationName(c.Collation), cat.CollationName(n.collation))
 		}
 	}
+	d.reshapes = len(columns) > len(r.Columns)
 	for _, n := range columns[len(r.Columns):] {
 		d.addViewColumn(r, n)
 	}

@@ -272,7 +272,7 @@ func (d *Planner) callable(fn *builtin.Function) uint32 {
 // printedQuery is the text that the catalog keeps of a query with operators or casts of schemas. These have no place in its
 // source where a mark could go.
 func (d *Planner) printedQuery(q *tree.Query, used []*catalog.Entity) string {
-	text, err := deparse.Query(q, d.names.SQL, &deparse.Printer{Cat: d.names.Catalog, Renamed: &deparse.Renamed{}}, nil, false)
+	text, err := deparse.Query(q, d.names.SQL, &deparse.Printer{Cat: d.names.Catalog, Keeps: true}, nil, false)
 	marked := catalog.UsedOperators(text)
 	if err != nil || slices.ContainsFunc(used, func(x *catalog.Entity) bool { return x.Operator() != nil && !slices.Contains(marked, x.OID) }) {
 		d.fail(-1, pgerr.Unsupported("this use of a user-defined operator or cast is not supported in a view").WithHint("Write the operator between its operands, or call its function."))

@@ -154,7 +154,7 @@ func (d *Planner) moveAll(relations []*catalog.Relation, schema *catalog.Schema)
 func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
 	for _, view := range d.names.Catalog.ViewsOver(r.OID) {
 		v := d.Edit.Relation(view.OID)
-		text := v.View.SQL
+		text := d.withoutSchemasInColumns(v.View.SQL)
 		stmts, err := parse.Parse(text)
 		d.names.Check(-1, err)
 		var splices []deparse.Splice
@@ -164,7 +164,7 @@ func (d *Planner) retarget(r *catalog.Relation, schema, name string) {
 			}
 			replacement := catalog.QualifiedName(schema, name)
 			if rv.Alias == nil && name != r.Name {
-				replacement += " " + catalog.QuoteIdent(r.Name) // its columns are called by it
+				replacement += deparse.MadeAlias + " " + catalog.QuoteIdent(r.Name) // its columns are called by it
 			}
 			splices = append(splices, deparse.Splice{At: rv.Pos(), End: deparse.NameEnd(text, rv.Pos()), Text: replacement})
 		}
@@ -185,8 +185,11 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
 	for _, table := range tables {
 		d.renameInTable(table, s)
 	}
-	d.renameInViews(tables, s.Sub, s.NewName)
-	return d.keepingViews(d.Finish())
+	for _, table := range tables {
+		table.Column(s.Sub).Name = s.NewName
+	}
+	d.reshapes = true
+	return d.Finish()
 }
 
 // renameInTable has what a table declares use the new name of a column.

@@ -1,6 +1,9 @@
 package deparse
 
 import (
+	"slices"
+	"strconv"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -21,35 +24,60 @@ func (p *deparser) variable(x *tree.Var) {
 		return
 	}
 	if q := p.query.calls[x.Entry]; q != nil {
-		p.setCall(q, x)
+		p.setCall(q, x, 1)
 		return
 	}
-	table, ok := p.query.names[x.Entry]
-	if !ok || x.Entry.Columns[x.Col].Hidden {
+	it := p.query.names[x.Entry]
+	if it == nil {
 		p.unknown()
 	}
-	p.s(catalog.QuoteIdent(table), ".", catalog.QuoteIdent(p.columnName(x.Entry, x.Col)))
-}
-
-// columnName is the name of a table's column in the text being written.
-func (p *deparser) columnName(r *tree.Entry, col int) string {
-	c := &r.Columns[col]
-	if n := p.query.Renamed; n.in(r) && c.Num == n.Num && c.Name == n.From {
-		return n.To
+	if x.Col >= len(it.known) {
+		p.hiddenField(x)
+		return
 	}
-	return c.Name
+	if !p.query.bare {
+		p.s(catalog.QuoteIdent(it.alias), ".")
+	}
+	p.s(catalog.QuoteIdent(it.known[x.Col].name))
 }
 
-// setCall writes the set-returning function that x stands for.
-func (p *deparser) setCall(q *tree.Query, x *tree.Var) {
-	for i, first := range q.SetStart {
-		last := i+1 == len(q.SetStart) && first+1 == len(q.Sets.Columns) || i+1 < len(q.SetStart) && q.SetStart[i+1] == first+1
-		if first == x.Col && last {
-			p.expr(q.Sets.Function.Calls[i], true)
+// hiddenField writes a hidden column of a sub-query as the field of the row that it has been taken from.
+func (p *deparser) hiddenField(x *tree.Var) {
+	for i, c := range x.Entry.Columns {
+		if at := slices.Index(c.Fields, x.Col); at >= 0 {
+			p.s("(")
+			p.variable(&tree.Var{Entry: x.Entry, Col: i})
+			p.s(").", catalog.QuoteIdent(c.Names[at]))
 			return
 		}
 	}
 	p.unknown()
+}
+
+// setCall writes the set-returning function whose columns are x and those after it, width in all.
+func (p *deparser) setCall(q *tree.Query, x *tree.Var, width int) {
+	bounds := append(slices.Clip(q.SetStart), len(q.Sets.Columns))
+	i := slices.Index(q.SetStart, x.Col)
+	if i < 0 || bounds[i+1] != x.Col+width {
+		p.unknown()
+	}
+	p.expr(q.Sets.Function.Calls[i], true)
+}
+
+// parameter writes an argument of the function whose body is printed.
+func (p *deparser) parameter(x *tree.Param) {
+	if p.query == nil || p.query.Function == "" {
+		panic(unprintable{x})
+	}
+	names := p.query.Arguments
+	if x.Num > len(names) || names[x.Num-1] == "" {
+		p.s("$", strconv.Itoa(x.Num))
+		return
+	}
+	if len(p.query.taken) > 0 { // a column may have its name
+		p.s(catalog.QuoteIdent(p.query.Function), ".")
+	}
+	p.s(catalog.QuoteIdent(names[x.Num-1]))
 }
 
 // inQuery writes what only queries have.

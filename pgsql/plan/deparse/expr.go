@@ -80,6 +80,7 @@ type deparser struct {
 	buf    []byte
 	indent int
 	pretty bool     // only the parentheses that pg_get_expr(…, true) keeps
+	flat   bool     // all is on one line
 	query  *Printer // nil within the definition of a table
 	// qualifies is set within a plan, and tells whose columns are written with their table's name.
 	qualifies func(*tree.Entry) bool
@@ -111,6 +112,13 @@ func (p *deparser) operand(x, parent tree.Expr, show bool) {
 
 // keyword starts a line with a word, as appendContextKeyword does.
 func (p *deparser) keyword(word string) {
+	if p.flat {
+		if n := len(p.buf); n > 0 && p.buf[n-1] != ' ' && p.buf[n-1] != '(' && (word == "" || IsWordByte(word[0])) {
+			p.s(" ")
+		}
+		p.s(word)
+		return
+	}
 	for len(p.buf) > 0 && p.buf[len(p.buf)-1] == ' ' {
 		p.buf = p.buf[:len(p.buf)-1]
 	}
@@ -182,6 +190,8 @@ func (p *deparser) expr(x tree.Expr, show bool) {
 
 func (p *deparser) rare(x tree.Expr) {
 	switch x := x.(type) {
+	case *tree.Param:
+		p.parameter(x)
 	case *tree.GroupingCall:
 		p.s("GROUPING(")
 		p.list(x.Args, true)
@@ -332,7 +342,7 @@ func (p *deparser) valueText(x *tree.Const) string {
 
 // shows tells whether a client is to read the text. The catalog keeps declared types by their
 // OIDs.
-func (p *deparser) shows() bool { return p.query != nil && p.query.Renamed == nil }
+func (p *deparser) shows() bool { return p.query != nil && !p.query.Keeps }
 
 // typeText writes the name of a type.
 func (p *deparser) typeText(oid types.OID, typmod int32) string {
@@ -416,6 +426,19 @@ func (p *deparser) function(x *tree.Call) {
 		return
 	}
 	p.functionName(x.Fn)
+	if n := x.Notation; n != nil {
+		for i, place := range n.Places {
+			if i > 0 {
+				p.s(", ")
+			}
+			if at := i - (len(n.Places) - len(n.Names)); at >= 0 {
+				p.s(catalog.QuoteIdent(n.Names[at]), " => ")
+			}
+			p.expr(x.Args[place], true)
+		}
+		p.s(")")
+		return
+	}
 	gathered := x.Variadic || x.Fn.Variadic != 0 && x.Fn.Variadic != types.AnyOID
 	for i, arg := range x.Args[:len(x.Args)-x.Defaults] {
 		if i > 0 {
@@ -633,11 +656,17 @@ func (p *deparser) subscript(x *tree.Subscript) {
 }
 
 func (p *deparser) row(x *tree.Row) {
+	var first *tree.Var
+	if len(x.Args) > 0 {
+		first, _ = x.Args[0].(*tree.Var)
+	}
 	switch {
 	case x.Column != nil:
 		p.expr(x.Column, true)
-	case x.Entry != nil && p.query != nil && p.query.names[x.Entry] != "":
-		p.s(catalog.QuoteIdent(p.query.names[x.Entry]), ".*") // its fields keep their names
+	case x.Entry != nil && p.query != nil && p.query.names[x.Entry] != nil:
+		p.s(catalog.QuoteIdent(p.query.names[x.Entry].alias), ".*") // its fields keep their names
+	case first != nil && p.query != nil && p.query.calls[first.Entry] != nil && x.Position() == first.Position():
+		p.setCall(p.query.calls[first.Entry], first, len(x.Args))
 	case x.OfTrigger():
 		p.s(x.Entry.Alias, ".*")
 	default:

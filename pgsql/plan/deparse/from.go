@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // from is get_from_clause.
@@ -39,62 +40,61 @@ func (p *deparser) fromItem(item tree.FromItem) {
 }
 
 func (p *deparser) table(r *tree.Entry) {
-	name := p.query.names[r]
+	it, rel := p.query.names[r], p.query.relation(r)
 	if r.Lateral {
 		p.s("LATERAL ")
 	}
-	alias := r.Aliased
-	var own []string
+	own := ""
 	switch {
-	case r.Sample != nil:
-		p.unknown()
-	case r.View != nil:
-		p.s(p.query.Cat.RelationName(r.View, p.query.Path))
-		alias = alias || name != r.View.Name
-		own = LiveNames(r.View)
-	case r.Kind == tree.RelationEntry:
-		if r.Only {
+	case rel != nil:
+		if own = rel.Name; r.Only {
 			p.s("ONLY ")
 		}
-		p.s(p.query.Cat.RelationName(r.Relation, p.query.Path))
-		alias = alias || name != r.Relation.Name
-		own = LiveNames(r.Relation)
+		p.s(p.query.Cat.RelationName(rel, p.query.Path))
 	case r.Kind == tree.CTEEntry:
-		p.s(catalog.QuoteIdent(r.CTE.Name))
-		alias = alias || name != r.CTE.Name
-		for i := range r.CTE.Columns {
-			if r.CTE.Columns[i].Hidden {
-				break
-			}
-			own = append(own, r.CTE.Columns[i].Name)
-		}
+		own = r.CTE.Name
+		p.s(catalog.QuoteIdent(own))
 	case r.Kind == tree.SubqueryEntry:
 		p.s("(")
 		p.nested(r.Query, true)
 		p.s(")")
-		own = targetNames(r.Query)
 	case r.Kind == tree.FunctionEntry:
 		p.tableFunction(r)
-		alias = true
 	default:
 		p.unknown()
 	}
-	if alias {
-		p.s(" ", catalog.QuoteIdent(name))
-	}
-	if p.query.Renamed.in(r) {
-		cols := slices.Clone(r.Columns)
-		for i := range cols {
-			old := cols[i].Name
-			cols[i].Name = p.columnName(r, i)
-			if i < len(own) && own[i] == old {
-				own[i] = cols[i].Name
-			}
+	if r.Aliased || it.differ || it.alias != own {
+		if rel != nil && !r.Aliased && p.query.Keeps {
+			p.s(MadeAlias)
 		}
-		p.columnAliases(cols, own)
+		p.alias(it, definedTypes(r))
+	}
+	if r.Sample != nil {
+		p.sample(r)
+	}
+}
+
+// alias writes that of an item, with those of its columns where they are needed. Types make these a column definition list.
+func (p *deparser) alias(it *itemNames, defined []types.RecordField) {
+	if p.s(" ", catalog.QuoteIdent(it.alias)); !it.differ || len(it.columns) == 0 {
 		return
 	}
-	p.columnAliases(r.Columns, own)
+	for i, c := range it.columns {
+		if p.s([...]string{"(", ", "}[min(i, 1)], catalog.QuoteIdent(c.name)); defined != nil {
+			p.s(" ", p.typeText(defined[i].Type, defined[i].Typmod))
+		}
+	}
+	p.s(")")
+}
+
+func (p *deparser) sample(r *tree.Entry) {
+	p.s(" TABLESAMPLE ", r.Method, " (")
+	p.expr(r.Sample[0], false)
+	if p.s(")"); r.Repeatable {
+		p.s(" REPEATABLE (")
+		p.expr(r.Sample[1], false)
+		p.s(")")
+	}
 }
 
 // LiveNames are the names of a relation's columns.
@@ -108,21 +108,57 @@ func LiveNames(r *catalog.Relation) []string {
 	return names
 }
 
-// tableFunction writes a function in FROM. Several are those of unnest.
+// definedColumns returns the column definition list of a call in FROM, or nil.
+func definedColumns(call tree.Expr) (names []string, fields []types.RecordField) {
+	f, ok := call.(*tree.Call)
+	if !ok || f.Fn.Defined == nil {
+		return nil, nil
+	}
+	for r := types.ReadRecord(f.Fn.Defined); r.Next(); {
+		fields = append(fields, types.RecordField{Type: r.Type, Typmod: r.Typmod})
+	}
+	return f.Fn.ArgNames[len(f.Fn.ArgNames)-len(fields):], fields
+}
+
+// definedTypes returns the types of the column definition list that follows the alias of an entry, or nil.
+func definedTypes(r *tree.Entry) []types.RecordField {
+	if r.Function == nil || len(r.Function.Calls) > 1 || r.Function.Ordinality {
+		return nil
+	}
+	_, fields := definedColumns(r.Function.Calls[0])
+	return fields
+}
+
+// tableFunction writes the functions of an item of FROM.
 func (p *deparser) tableFunction(r *tree.Entry) {
-	for i, call := range r.Function.Calls {
-		f, ok := call.(*tree.Call)
-		switch {
-		case len(r.Function.Calls) == 1:
-			p.expr(call, true)
-		case !ok || f.Fn.Name != "unnest" || len(f.Args) != 1:
-			p.unknown()
-		default:
-			p.s([...]string{"UNNEST(", ", "}[min(i, 1)])
-			p.expr(f.Args[0], true)
+	calls := r.Function.Calls
+	var arrays []tree.Expr
+	for _, call := range calls {
+		if f, ok := call.(*tree.Call); ok && f.Fn.Name == "unnest" && !f.Fn.Declared() && len(f.Args) == 1 {
+			arrays = append(arrays, f.Args[0])
 		}
 	}
-	if len(r.Function.Calls) > 1 {
+	switch _, defined := definedColumns(calls[0]); {
+	case slices.ContainsFunc(r.Columns, func(c tree.Column) bool { return c.Defined != nil }):
+		p.unknown()
+	case len(calls) == 1 && (defined == nil || !r.Function.Ordinality):
+		p.callInFrom(calls[0])
+	case len(arrays) == len(calls):
+		p.s("UNNEST(")
+		p.list(arrays, true)
+		p.s(")")
+	default:
+		for i, call := range calls {
+			p.s([...]string{"ROWS FROM(", ", "}[min(i, 1)])
+			p.callInFrom(call)
+			names, fields := definedColumns(call)
+			for k, field := range fields {
+				p.s([...]string{" AS (", ", "}[min(k, 1)], catalog.QuoteIdent(names[k]), " ", p.typeText(field.Type, field.Typmod))
+			}
+			if fields != nil {
+				p.s(")")
+			}
+		}
 		p.s(")")
 	}
 	if r.Function.Ordinality {
@@ -130,37 +166,40 @@ func (p *deparser) tableFunction(r *tree.Entry) {
 	}
 }
 
+// callInFrom is get_rule_expr_funccall: what does not look like a call is put into a cast.
+func (p *deparser) callInFrom(x tree.Expr) {
+	switch x := asWritten(x).(type) {
+	case *tree.Call, *tree.Choice, *tree.NullIf:
+		p.expr(x, true)
+		return
+	case *tree.Cast:
+		if p.timeKeyword(x) != "" {
+			p.expr(x, true)
+			return
+		}
+	}
+	p.s("CAST(")
+	p.expr(x, true)
+	p.s(" AS ", p.typeText(x.Type(), x.Mod()), ")")
+}
+
 // joinColumn tells whether x has a name only as the column of a join: of one with an alias, which is
-// table, or of a FULL JOIN that merges it.
+// table, or of one that computes it of both sides.
 func (p *deparser) joinColumn(x tree.Expr) (table, column string) {
 	if p.query == nil {
 		return "", ""
 	}
 	for _, j := range p.query.joins {
+		it := p.query.joinNames[j]
 		at := slices.IndexFunc(j.Columns, func(c tree.Target) bool { return tree.Equal(c.X, x) })
 		switch {
 		case at >= 0 && j.Alias != nil:
-			return catalog.QuoteIdent(j.Alias.Name) + ".", j.Columns[at].Name
-		case at >= 0 && j.Kind == ast.JoinFull && j.Columns[at].X == x && p.query.merged(j.Columns[at].Name) == 1:
-			return "", j.Columns[at].Name
+			return catalog.QuoteIdent(it.alias) + ".", it.known[at].name
+		case at >= 0 && j.Columns[at].X == x && computed(x):
+			return "", it.known[at].name
 		}
 	}
 	return "", ""
-}
-
-// merged counts the columns of that name which the tables so far have after USING has merged them.
-func (p *Printer) merged(name string) (n int) {
-	for r := range p.names { // in any order: they are counted
-		if slices.ContainsFunc(r.Columns, func(c tree.Column) bool { return c.Name == name }) {
-			n++
-		}
-	}
-	for _, j := range p.joins {
-		if slices.Contains(j.Using, name) {
-			n--
-		}
-	}
-	return n
 }
 
 func (p *deparser) join(j *tree.Join) {
@@ -173,19 +212,10 @@ func (p *deparser) join(j *tree.Join) {
 		p.close()
 		return
 	}
-	if p.query.Renamed != nil {
-		p.unknown()
-	}
 	p.s("(")
 	p.joinSides(j)
-	p.s(") ", catalog.QuoteIdent(j.Alias.Name))
-	if j.Alias.Columns != nil {
-		var columns []tree.Column
-		for _, c := range j.Columns {
-			columns = append(columns, tree.Column{Name: c.Name})
-		}
-		p.columnAliases(columns, nil)
-	}
+	p.s(")")
+	p.alias(p.query.joinNames[j], nil)
 }
 
 func (p *deparser) joinSides(j *tree.Join) {
@@ -215,11 +245,8 @@ func (p *deparser) joinSides(j *tree.Join) {
 	switch {
 	case j.Using != nil:
 		var names []string
-		for _, n := range j.Using {
-			if p.query.Renamed != nil && n == p.query.Renamed.From {
-				p.unknown()
-			}
-			names = append(names, catalog.QuoteIdent(n))
+		for _, c := range p.query.joinNames[j].known[:len(j.Using)] {
+			names = append(names, catalog.QuoteIdent(c.name))
 		}
 		p.s(" USING (", strings.Join(names, ", "), ")")
 		if j.UsingAlias != nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,7 +32,8 @@ func printed(source string, printer *Printer, pretty bool, print func(*deparser)
 			panic(r)
 		}
 	}()
-	printer.names, printer.taken, printer.calls = map[*tree.Entry]string{}, map[string]bool{}, map[*tree.Entry]*tree.Query{}
+	printer.names, printer.joinNames = map[*tree.Entry]*itemNames{}, map[*tree.Join]*itemNames{}
+	printer.taken, printer.calls = map[string]bool{}, map[*tree.Entry]*tree.Query{}
 	p := &deparser{source: source, pretty: pretty, query: printer}
 	print(p)
 	return string(p.buf), nil
@@ -39,13 +41,28 @@ func printed(source string, printer *Printer, pretty bool, print func(*deparser)
 
 // Printer is what a deparser of queries keeps.
 type Printer struct {
-	Cat     *catalog.Catalog
-	Path    []string
-	names   map[*tree.Entry]string // of the tables in the queries being printed
-	taken   map[string]bool
-	joins   []*tree.Join                // of these queries, outer ones first, but for those being printed
-	calls   map[*tree.Entry]*tree.Query // of set-returning functions in select lists
-	Renamed *Renamed
+	Cat   *catalog.Catalog // says what tables and columns are called; it may be newer than the tree
+	Path  []string
+	Keeps bool // the text is for the catalog, not for a client
+
+	Function  string   // whose body is printed, or ""
+	Arguments []string // their names
+
+	names     map[*tree.Entry]*itemNames // of the tables in the queries being printed
+	joinNames map[*tree.Join]*itemNames
+	taken     map[string]bool
+	joins     []*tree.Join                // of these queries, each before those in it, but for those being printed
+	calls     map[*tree.Entry]*tree.Query // of set-returning functions in select lists
+	bare      bool                        // columns are written without their table
+}
+
+// Condition prints an expression over the only table of a query, whose columns are named without it outside of sub-queries.
+func Condition(q *tree.Query, x tree.Expr, source string, printer *Printer) (string, error) {
+	return printed(source, printer, false, func(p *deparser) {
+		p.nameTables(q)
+		printer.bare = true
+		p.expr(x, false)
+	})
 }
 
 // queryContext says how a query is seen from around it.
@@ -75,8 +92,9 @@ func (p *deparser) unknown() { panic(unprintable{}) }
 
 // selectQuery is get_query_def.
 func (p *deparser) selectQuery(q *tree.Query, c queryContext) {
-	before := p.indent
-	added := p.nameTables(q)
+	defer func(indent int, bare bool) { p.indent, p.query.bare = indent, bare }(p.indent, p.query.bare)
+	defer p.nameTables(q)()
+	p.query.bare = false
 	p.with(q)
 	if q.Op != ast.SetOpNone {
 		p.setOperation(q, c, true)
@@ -106,19 +124,27 @@ func (p *deparser) selectQuery(q *tree.Query, c queryContext) {
 			p.count(q.Limit)
 		}
 	}
-	if len(q.Locking) > 0 {
-		p.unknown()
-	}
-	p.indent = before
-	for _, name := range added {
-		delete(p.query.taken, name)
+	p.locking(q)
+}
+
+// locking writes FOR UPDATE and its kin, once for each table.
+func (p *deparser) locking(q *tree.Query) {
+	for _, l := range q.Locking {
+		for _, r := range tree.Leaves(q.From...) {
+			named := slices.ContainsFunc(l.Rels, func(rv *ast.RangeVar) bool { return rv.Name == r.Alias })
+			if named || l.Rels == nil && (r.Kind == tree.RelationEntry || r.Kind == tree.SubqueryEntry) {
+				p.clause([...]string{" FOR KEY SHARE", " FOR SHARE", " FOR NO KEY UPDATE", " FOR UPDATE"}[l.Strength], 0)
+				p.s(" OF ", catalog.QuoteIdent(p.query.names[r].alias), [...]string{ast.LockWaitError: " NOWAIT", ast.LockWaitSkip: " SKIP LOCKED"}[l.Wait])
+			}
+		}
 	}
 }
 
 // count writes a number of rows: a small constant is an integer that was
 // coerced.
 func (p *deparser) count(x tree.Expr) {
-	if n, ok := tree.ConstInt(x); ok && n >= 0 && n <= math.MaxInt32 {
+	k, _ := x.(*tree.Const)
+	if n, ok := tree.ConstInt(x); ok && n >= 0 && n <= math.MaxInt32 && (k == nil || k.Folded == nil || !k.Folded.Explicit) {
 		p.s(strconv.FormatInt(n, 10))
 		return
 	}
@@ -128,40 +154,6 @@ func (p *deparser) count(x tree.Expr) {
 // nested prints a query within the one being printed.
 func (p *deparser) nested(q *tree.Query, visible bool) {
 	p.selectQuery(q, queryContext{visible: visible})
-}
-
-// nameTables gives the tables of the query names that no table around it has.
-func (p *deparser) nameTables(q *tree.Query) (added []string) {
-	var visit func(item tree.FromItem)
-	visit = func(item tree.FromItem) {
-		switch f := item.(type) {
-		case *tree.Join:
-			if p.query.joins = append(p.query.joins, f); f.Alias != nil {
-				if p.query.taken[f.Alias.Name] {
-					p.unknown()
-				}
-				p.query.taken[f.Alias.Name], added = true, append(added, f.Alias.Name)
-			}
-			visit(f.Left)
-			visit(f.Right)
-		case *tree.FromEntry:
-			name := f.Entry.Alias
-			for n := 1; p.query.taken[name]; n++ {
-				name = f.Entry.Alias + "_" + strconv.Itoa(n)
-			}
-			p.query.taken[name], p.query.names[f.Entry] = true, name
-			added = append(added, name)
-		default:
-			p.unknown()
-		}
-	}
-	for _, item := range q.From {
-		visit(item)
-	}
-	if q.Sets != nil {
-		p.query.calls[q.Sets] = q
-	}
-	return added
 }
 
 func (p *deparser) with(q *tree.Query) {
@@ -177,45 +169,52 @@ func (p *deparser) with(q *tree.Query) {
 		if i > 0 {
 			p.s(", ")
 		}
-		if c.Traversed {
-			p.unknown()
+		query := c.Query
+		if c.Traversal != nil {
+			query = c.Traversal.Query
 		}
-		p.s(catalog.QuoteIdent(c.Name))
-		p.columnAliases(c.Columns, targetNames(c.Query))
+		if p.s(catalog.QuoteIdent(c.Name)); c.Renames {
+			var names []string
+			for _, column := range c.Columns[:len(query.Visible())] {
+				names = append(names, column.Name)
+			}
+			p.s("(", identifiers(names), ")")
+		}
 		p.s(" AS ", [...]string{"", "MATERIALIZED ", "NOT MATERIALIZED "}[c.Materialize], "(")
 		p.keyword("")
-		p.nested(c.Query, true)
-		p.keyword("")
-		p.s(")")
+		p.nested(query, true)
+		p.keyword(")")
+		if c.Traversal != nil {
+			p.traversal(c.Traversal)
+		}
 	}
 	p.indent -= indentClause
 	p.keyword("")
 }
 
-// targetNames are the names of the columns that a query gives.
-func targetNames(q *tree.Query) []string {
-	var names []string
-	for _, t := range q.Visible() {
-		names = append(names, t.Name)
+// traversal writes SEARCH and CYCLE.
+func (p *deparser) traversal(t *tree.Traversal) {
+	if s := t.Search; s != nil {
+		p.s(" SEARCH ", map[bool]string{true: "BREADTH", false: "DEPTH"}[s.BreadthFirst], " FIRST BY ", identifiers(s.Columns), " SET ", catalog.QuoteIdent(s.SeqColumn))
 	}
-	return names
+	if c := t.Cycle; c != nil {
+		p.s(" CYCLE ", identifiers(c.Columns), " SET ", catalog.QuoteIdent(c.MarkColumn))
+		marks := p.apart(func() {
+			p.s(" TO ")
+			p.expr(t.Marked, false)
+			p.s(" DEFAULT ")
+			p.expr(t.Unmarked, false)
+		})
+		p.s(strings.TrimPrefix(marks, " TO true DEFAULT false"), " USING ", catalog.QuoteIdent(c.PathColumn))
+	}
 }
 
-// columnAliases writes (a, b) where the columns have other names than by
-// themselves.
-func (p *deparser) columnAliases(cols []tree.Column, names []string) {
-	differ := false
+func identifiers(names []string) string {
 	var list []string
-	for i := range cols {
-		if cols[i].Hidden {
-			continue
-		}
-		differ = differ || i >= len(names) || names[i] != cols[i].Name
-		list = append(list, catalog.QuoteIdent(cols[i].Name))
+	for _, name := range names {
+		list = append(list, catalog.QuoteIdent(name))
 	}
-	if differ {
-		p.s("(", strings.Join(list, ", "), ")")
-	}
+	return strings.Join(list, ", ")
 }
 
 // setOperation is get_setop_query. top tells that q is the query itself, whose
@@ -273,9 +272,11 @@ func hasTail(q *tree.Query) bool {
 // basicQuery is get_basic_select_query.
 func (p *deparser) basicQuery(q *tree.Query, c queryContext) {
 	p.indent += indentClause
-	p.s(" ")
+	if !p.flat {
+		p.s(" ")
+	}
 	if q.Values != nil {
-		p.values(q.Values)
+		p.valuesQuery(q, c)
 		return
 	}
 	p.s("SELECT")
@@ -341,6 +342,24 @@ func (p *deparser) groupItems(q *tree.Query, items []tree.GroupItem, plain bool)
 	}
 }
 
+// valuesQuery writes VALUES, within a SELECT if its columns are to have other names.
+func (p *deparser) valuesQuery(q *tree.Query, c queryContext) {
+	own := q.Visible()
+	if len(c.columns) != len(own) || slices.EqualFunc(own, c.columns, func(t *tree.Target, name string) bool { return t.Name == name }) {
+		p.values(q.Values)
+		return
+	}
+	rows := own[0].X.(*tree.Var).Entry
+	rows.Alias = "*VALUES*"
+	defer p.nameTables(&tree.Query{From: []tree.FromItem{&tree.FromEntry{Entry: rows}}})()
+	p.s("SELECT")
+	p.targets(q, c)
+	p.clause(" FROM ", 2)
+	p.s("(")
+	p.values(q.Values)
+	p.s(") ", catalog.QuoteIdent(p.query.names[rows].alias))
+}
+
 func (p *deparser) values(rows [][]tree.Expr) {
 	p.s("VALUES ")
 	for i, row := range rows {
@@ -388,15 +407,23 @@ func (p *deparser) apart(print func()) string {
 
 func (p *deparser) target(t *tree.Target, i int, c queryContext) {
 	x, name := t.X, t.Name
+	if k, ok := x.(*tree.Const); ok && k.Folded != nil && c.operand {
+		x = k.Folded
+	}
 	if cast, ok := x.(*tree.Cast); ok && c.operand && cast.Implicit && !cast.Explicit {
-		x = cast.X // the set operation's, which converts again
+		if _, merged := p.joinColumn(x); merged == "" {
+			x = cast.X // the set operation's, which converts again
+		}
+	}
+	if row, ok := x.(*tree.Row); ok && row.Column != nil {
+		x = row.Column
 	}
 	known := ""
 	if !c.visible {
 		known = "?column?"
 	}
-	if v, ok := x.(*tree.Var); ok && p.query.calls[v.Entry] == nil {
-		known = p.columnName(v.Entry, v.Col)
+	if v, ok := x.(*tree.Var); ok && p.query.names[v.Entry] != nil && !v.Entry.Columns[v.Col].Hidden {
+		known = p.query.names[v.Entry].known[v.Col].name
 	}
 	if _, column := p.joinColumn(x); column != "" {
 		known = column

@@ -61,8 +61,9 @@ func (p *deparser) action(parts []*tree.Target) {
 		}
 		return
 	}
-	added, target := p.nameTables(q), q.From[0].(*tree.FromEntry).Entry
-	p.indent = indentClause
+	defer p.nameTables(q)()
+	target := q.From[0].(*tree.FromEntry).Entry
+	p.indent += indentClause
 	if verb == "insert" {
 		p.insertAction(target, list[:n], parts[1].X.(*tree.SubLink).Query)
 	} else {
@@ -73,14 +74,11 @@ func (p *deparser) action(parts []*tree.Target) {
 		p.clause(" RETURNING", 1)
 		p.targets(&tree.Query{Targets: q.Targets[n:]}, queryContext{visible: true})
 	}
-	for _, name := range added {
-		delete(p.query.taken, name)
-	}
 }
 
 func (p *deparser) insertAction(target *tree.Entry, columns []*tree.Target, source *tree.Query) {
 	if p.s(" INSERT INTO ", p.query.Cat.RelationName(cmp.Or(target.View, target.Relation), p.query.Path), " "); target.Aliased {
-		p.s("AS ", catalog.QuoteIdent(p.query.names[target]), " ")
+		p.s("AS ", catalog.QuoteIdent(p.query.names[target].alias), " ")
 	}
 	if len(columns) == 0 {
 		p.s("DEFAULT VALUES")
@@ -95,7 +93,12 @@ func (p *deparser) insertAction(target *tree.Entry, columns []*tree.Target, sour
 		p.nested(source, false)
 	case 1:
 		p.clause("VALUES (", 2)
-		p.list(source.Values[0], false)
+		for i, x := range source.Values[0] {
+			if i > 0 {
+				p.s(", ")
+			}
+			p.element(x, false)
+		}
 		p.s(")")
 	default:
 		p.values(source.Values)

@@ -9,6 +9,10 @@ import (
 	"polyreme/pgsql/parse/ast"
 )
 
+// MadeAlias follows the name of a relation in a text of the catalog where nobody has written the alias after it. The alias keeps
+// the names of the text apart, and is not shown.
+const MadeAlias = " /*made*/"
+
 // Splice is a replacement within a text.
 type Splice struct {
 	At, End int

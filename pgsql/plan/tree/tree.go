@@ -68,9 +68,16 @@ type Call struct {
 	Name     string
 	Operator *builtin.Operator // of a schema, as which it was written; or nil
 	Form     ast.FuncForm      // in which it was written
+	Notation *Notation         // of a call with named arguments; else nil
 	Defaults int               // how many of the last arguments the call did not give
 	Body     Expr              // of a function in SQL: what it computes, over Arguments; nil where it is called
 	Strict   bool              // the body is for arguments that are not NULL
+}
+
+// Notation is how a call gives its arguments.
+type Notation struct {
+	Places []int    // in Call.Args, of each as it was written
+	Names  []string // of the last of these
 }
 
 // Argument stands for an argument of the call in whose body it is.
@@ -464,9 +471,11 @@ type ViewCheck struct {
 
 // Visibility is which rows of an entry a statement gets, and by what right.
 type Visibility struct {
-	Sample []Expr // TABLESAMPLE: the percentage and the seed
-	Access *Access
-	Filter Expr // of a table: its policies; nil for all rows
+	Sample     []Expr // TABLESAMPLE: the percentage and the seed
+	Method     string // as it was written
+	Repeatable bool   // the seed was written, too
+	Access     *Access
+	Filter     Expr // of a table: its policies; nil for all rows
 }
 
 // Conflict is ON CONFLICT.
@@ -501,10 +510,19 @@ type CTE struct {
 	Recursive     bool
 	Working       bool // its recursive term is being analyzed
 	Refs          int
-	Ref           *Entry // the last reference: at first that of the recursive term
-	ByGenerations bool   // its recursive term takes all rows of the step before at once, which SQLite does not
-	Traversed     bool   // it has the columns of SEARCH or CYCLE
+	Ref           *Entry     // the last reference: at first that of the recursive term
+	ByGenerations bool       // its recursive term takes all rows of the step before at once, which SQLite does not
+	Traversal     *Traversal // nil unless it has the columns of SEARCH or CYCLE
+	Renames       bool       // its columns were named in WITH
 	Materialize   ast.CTEMaterialize
+}
+
+// Traversal is SEARCH and CYCLE as they were written.
+type Traversal struct {
+	Query            *Query // without their columns
+	Search           *ast.CTESearch
+	Cycle            *ast.CTECycle
+	Marked, Unmarked Expr
 }
 
 // EntryKind is the kind of a range table entry.
@@ -528,6 +546,7 @@ type Entry struct {
 	Alias    string // visible name
 	Schema   string // of a relation without an alias
 	Aliased  bool
+	Renames  int // how many columns the alias names
 	Owner    *Level
 	Relation *catalog.Relation
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
