@@ -77,7 +77,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		p.Rows = txn.NewValueRows(result.Rows)
 		return false, nil
 	}
-	s.complete(p, result.Changed, r)
+	s.answer(p, &result, r)
 	return true, nil
 }
 
@@ -107,7 +107,11 @@ func (h *heldAnswer) Drop() {
 
 // answer sends the whole result of a write: RETURNING rows and the tag.
 func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.Reply) {
-	if p.Plan.Result == nil {
+	unasked := p.plain && p.Plan.Unasked != nil
+	if unasked {
+		p.Plan = new(*p.Plan)
+		p.Plan.Show(p.Plan.Unasked)
+	} else if p.Plan.Result == nil {
 		s.complete(p, result.Changed, r)
 		return
 	}
@@ -123,7 +127,7 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 		}
 		n++
 	}
-	if slices.ContainsFunc(p.Plan.Ops, func(op plan.Op) bool { return op.Counts }) {
+	if unasked || slices.ContainsFunc(p.Plan.Ops, func(op plan.Op) bool { return op.Counts }) {
 		n = result.Changed
 	}
 	s.complete(p, n, r)

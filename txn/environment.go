@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm/replay"
 	"polyreme/txn/script"
 )
@@ -22,7 +23,7 @@ type environment struct {
 // applies the operations of a step.
 func (t *Transaction) equipLog(st *script.Step) {
 	s, under := t.space, environment{st.Catalog, st.Settings, t.temporary.number}
-	if s.under == under {
+	if s.Env.Format5 = t.node.Store.Version() < raftlog.Version6; s.under == under {
 		return
 	}
 	s.under = under
@@ -64,7 +65,7 @@ func (n stepNotifier) Notify(channel, payload string) error {
 func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Types = *c.ValueEnv(cat)
 	env.Begin(env.Types.TransactionTime, c.seed())
-	env.Clock, env.Seeded = c.Clock, &c.seeded
+	env.Clock, env.Seeded, env.Format5 = c.Clock, &c.seeded, c.node.Store.Version() < raftlog.Version6
 	env.StatementTime = max(c.began, env.Types.TransactionTime)
 	env.Session = c.host.Functions()
 	env.Catalog = c.catalogFunctions(cat)
@@ -92,7 +93,7 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Current: func() *catalog.Catalog { return cat },
 		Path:    c.SearchPath,
 		Expr:    plan.PrintExpr,
-		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.WritableColumns, Collation: plan.ExprCollation,
+		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.Updatable, Collation: plan.ExprCollation,
 		Size: c.relationSize,
 	}
 	return &f.facts

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -21,6 +22,9 @@ type Env struct {
 	// Types has the settings for input and output. Types.TransactionTime is
 	// now().
 	Types types.Env
+
+	// Format5 tells that format 6 is not in force. A function refuses then what it refused in that release.
+	Format5 bool
 
 	// StatementTime is statement_timestamp(), in microseconds since 2000-01-01.
 	StatementTime int64
@@ -114,6 +118,14 @@ func (e *Env) Aside() (back func()) {
 	e.randomSource()
 	was := *e
 	return func() { *e = was }
+}
+
+// needsFormat6 refuses what a node of format 5 would refuse, while one may have to run the statement.
+func (e *Env) needsFormat6(what string) error {
+	if e.Format5 {
+		return pgerr.Unsupported("%s is not supported", what)
+	}
+	return nil
 }
 
 // randomSource returns the random stream of the transaction.
@@ -212,9 +224,9 @@ type Catalog interface {
 	// RelationSize is the size in bytes: part is "main", "table", "indexes"
 	// or "total".
 	RelationSize(part string, oid uint32) (size int64, ok bool, err error)
-	// WritableColumns tells of each column whether it can be written to; nil where the relation
-	// cannot.
-	WritableColumns(oid uint32) []bool
+	// Updatable is pg_relation_is_updatable: the events that a relation takes, as EventUpdate and its kin. If column is not 0
+	// only that one counts.
+	Updatable(oid uint32, column int16, byTriggers bool) int
 	// PartitionLinks tells the parent, 0 for the root, and the partitions of a table or an index
 	// that is partitioned or is a partition.
 	PartitionLinks(oid uint32) (parent uint32, partitions []uint32, leaf, ok bool)

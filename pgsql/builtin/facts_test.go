@@ -97,11 +97,11 @@ func (f *facts) ExprText(text string, pretty bool) string {
 	return "plain " + text
 }
 
-func (f *facts) WritableColumns(oid uint32) []bool {
+func (f *facts) Updatable(oid uint32, _ int16, _ bool) int {
 	if oid == 20000 {
-		return []bool{true}
+		return EventUpdate | EventInsert | EventDelete
 	}
-	return nil
+	return 0
 }
 
 func (f *facts) Fields(types.OID) []types.RecordField { return nil }

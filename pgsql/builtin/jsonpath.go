@@ -21,6 +21,7 @@ type pathRun struct {
 	current []byte // @
 	size    int    // of the array whose subscript is evaluated; -1 outside of one
 	lax     bool
+	zoned   bool // dates and times are compared by TimeZone where they need one
 	lenient bool // what is missing or of another kind is no error
 
 	base    pathBase // what an id of keyvalue() counts from
@@ -68,7 +69,7 @@ func (r *pathRun) item(x *types.PathItem, v []byte, to *found, unwrap bool) (boo
 	if err := r.env.meter.Charge(work + len(v)); err != nil {
 		return false, err
 	}
-	kind := types.JSONKind(v)
+	kind := pathKind(v)
 	if x.Op.IsTest() {
 		is, err := r.test(x, v)
 		if err != nil || x.Next == nil && to == nil {
@@ -180,7 +181,7 @@ func (r *pathRun) elements(x *types.PathItem, v []byte, to *found, at pathLevels
 		return false, err
 	}
 	for it := types.IterJSON(v); it.Next() && (to != nil || !any); {
-		inner := types.JSONKind(it.Value)
+		inner := pathKind(it.Value)
 		container := inner == '{' || inner == '['
 		is := false
 		if level >= at.first || at.first == types.PathDeepest && at.last == types.PathDeepest && !container {
@@ -276,7 +277,7 @@ func (r *pathRun) place(x *types.PathItem, v []byte) (int, error) {
 	if _, err := r.item(x, v, &to, r.lax); err != nil {
 		return 0, err
 	}
-	if len(to.values) != 1 || types.JSONKind(to.values[0]) != 'n' {
+	if len(to.values) != 1 || pathKind(to.values[0]) != 'n' {
 		return 0, pathFails("22033", "jsonpath array subscript is not a single numeric value")
 	}
 	n, err := types.ParseNumeric(to.values[0])
@@ -298,7 +299,7 @@ func (r *pathRun) operand(x *types.PathItem, v []byte, unwrap bool) ([][]byte, e
 	}
 	var all found
 	for _, value := range to.values {
-		if types.JSONKind(value) != '[' {
+		if pathKind(value) != '[' {
 			all.values = append(all.values, value)
 		} else if _, err := r.elements(nil, value, &all, pathLevels{1, 1}, 1, false); err != nil {
 			return nil, err
@@ -309,7 +310,7 @@ func (r *pathRun) operand(x *types.PathItem, v []byte, unwrap bool) ([][]byte, e
 
 // number is the single number that a list is.
 func number(list [][]byte) (types.Numeric, bool) {
-	if len(list) != 1 || types.JSONKind(list[0]) != 'n' {
+	if len(list) != 1 || pathKind(list[0]) != 'n' {
 		return types.Numeric{}, false
 	}
 	n, err := types.ParseNumeric(list[0])
@@ -462,9 +463,9 @@ func (r *pathRun) pair(x *types.PathItem, a, b []byte) (pathVerdict, error) {
 		return pathUnknown, err
 	}
 	if x.Op != types.PathStartsWith && x.Op != types.PathLikeRegex {
-		return comparePath(x.Op, a, b), nil
+		return r.compare(x.Op, a, b)
 	}
-	if types.JSONKind(a) != 's' {
+	if pathKind(a) != 's' {
 		return pathUnknown, nil
 	}
 	text := types.JSONUnquote(nil, a)
@@ -476,7 +477,7 @@ func (r *pathRun) pair(x *types.PathItem, a, b []byte) (pathVerdict, error) {
 		is, err := r.env.matches(re, text)
 		return verdict(is), err
 	}
-	if types.JSONKind(b) != 's' {
+	if pathKind(b) != 's' {
 		return pathUnknown, nil
 	}
 	return verdict(bytes.HasPrefix(text, types.JSONUnquote(nil, b))), nil
@@ -491,19 +492,25 @@ func pathRegexpFlags(f types.PathFlags) regexpFlags {
 	return flags
 }
 
-// comparePath compares two values: only null with what is of another kind.
-func comparePath(op types.PathOp, a, b []byte) pathVerdict {
-	ka, kb := types.JSONKind(a), types.JSONKind(b)
-	if jsonKindName(ka) != jsonKindName(kb) {
-		if ka == 'z' || kb == 'z' {
-			return verdict(op == types.PathNotEqual)
+// compare compares two values: only null with what is of another kind.
+func (r *pathRun) compare(op types.PathOp, a, b []byte) (pathVerdict, error) {
+	switch ka, kb := pathKind(a), pathKind(b); {
+	case ka == momentKind && kb == momentKind:
+		order, ok, err := r.compareMoments(a, b)
+		if !ok {
+			return pathUnknown, err
 		}
-		return pathUnknown
+		return orderIs(op, order), nil
+	case ka != kb && (ka == 'z' || kb == 'z'):
+		return verdict(op == types.PathNotEqual), nil
+	case pathKindName(a) != pathKindName(b) || ka == '{' || ka == '[':
+		return pathUnknown, nil
 	}
-	if ka == '{' || ka == '[' {
-		return pathUnknown
-	}
-	c := types.CompareJSONB(a, b)
+	return orderIs(op, types.CompareJSONB(a, b)), nil
+}
+
+// orderIs tells whether a comparison holds, given the order of its operands.
+func orderIs(op types.PathOp, c int) pathVerdict {
 	switch op {
 	case types.PathEqual:
 		return verdict(c == 0)
@@ -523,7 +530,7 @@ func comparePath(op types.PathOp, a, b []byte) pathVerdict {
 func (r *pathRun) method(x *types.PathItem, v []byte, kind byte, to *found) (bool, error) {
 	switch x.Op {
 	case types.PathType:
-		return r.next(x, types.AppendJSONString(nil, []byte(jsonKindName(kind))), to)
+		return r.next(x, types.AppendJSONString(nil, []byte(pathKindName(v))), to)
 	case types.PathSize:
 		size := 1
 		if kind == '[' {
@@ -537,7 +544,7 @@ func (r *pathRun) method(x *types.PathItem, v []byte, kind byte, to *found) (boo
 	case types.PathDouble:
 		return r.double(x, v, kind, to)
 	case types.PathDatetime:
-		return false, pgerr.Unsupported("jsonpath item method .datetime() is not supported")
+		return r.datetime(x, v, kind, to)
 	}
 	n, ok := number([][]byte{v})
 	if !ok {

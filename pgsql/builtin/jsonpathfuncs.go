@@ -11,11 +11,11 @@ import (
 // registerJSONPaths implements the functions and operators that ask a jsonb by a jsonpath. Those
 // with _tz differ only for dates and times.
 func registerJSONPaths(r *registry) {
-	for _, zone := range []string{"", "_tz"} {
-		r.scalar("jsonb_path_exists"+zone, pathExists)
-		r.scalar("jsonb_path_match"+zone, pathMatch)
+	for zone, ask := range map[string]pathAsker{"": {}, "_tz": {zoned: true}} { // in any order: each has its own keys
+		r.scalar("jsonb_path_exists"+zone, ask.exists)
+		r.scalar("jsonb_path_match"+zone, ask.match)
 		r.set("jsonb_path_query"+zone, "$1,$2,$3,$4", []string{"value"}, func(e *Env, a []types.Value) (Rows, error) {
-			to, err := pathValues(e, a)
+			to, err := ask.values(e, a)
 			if err != nil {
 				return nil, err
 			}
@@ -26,7 +26,7 @@ func registerJSONPaths(r *registry) {
 			return &valueRows{values: rows}, nil
 		})
 		r.scalar("jsonb_path_query_array"+zone, func(e *Env, a []types.Value) (types.Value, error) {
-			to, err := pathValues(e, a)
+			to, err := ask.values(e, a)
 			if err != nil {
 				return types.Value{}, err
 			}
@@ -40,23 +40,26 @@ func registerJSONPaths(r *registry) {
 			return types.TextBytes(l.shut()), nil
 		})
 		r.scalar("jsonb_path_query_first"+zone, func(e *Env, a []types.Value) (types.Value, error) {
-			to, err := pathValues(e, a)
+			to, err := ask.values(e, a)
 			if err != nil || len(to.values) == 0 {
 				return types.Value{}, err
 			}
 			return types.TextBytes(to.values[0]), nil
 		})
 	}
-	r.scalar("jsonb_path_exists_opr", pathExists)
-	r.scalar("jsonb_path_match_opr", pathMatch)
+	r.scalar("jsonb_path_exists_opr", pathAsker{}.exists)
+	r.scalar("jsonb_path_match_opr", pathAsker{}.match)
 }
 
 // pathWork is what reading a byte of a path is charged.
 const pathWork = 64
 
-// pathRunOf begins the evaluation of a[1] over a[0], with the variables a[2]. silent is a[3]: the
+// pathAsker is one of the functions.
+type pathAsker struct{ zoned bool }
+
+// begin begins the evaluation of a[1] over a[0], with the variables a[2]. silent is a[3]: the
 // operators, which have no such arguments, are.
-func pathRunOf(e *Env, a []types.Value) (r *pathRun, p *types.Path, silent bool, err error) {
+func (ask pathAsker) begin(e *Env, a []types.Value) (r *pathRun, p *types.Path, silent bool, err error) {
 	if err := e.meter.Charge(pathWork * len(a[1].Bytes)); err != nil {
 		return nil, nil, false, err
 	}
@@ -64,7 +67,7 @@ func pathRunOf(e *Env, a []types.Value) (r *pathRun, p *types.Path, silent bool,
 	if err != nil {
 		return nil, nil, false, err
 	}
-	r = &pathRun{env: e, root: a[0].Bytes, current: a[0].Bytes, size: -1, lax: !p.Strict, lenient: !p.Strict}
+	r = &pathRun{env: e, zoned: ask.zoned, root: a[0].Bytes, current: a[0].Bytes, size: -1, lax: !p.Strict, lenient: !p.Strict}
 	r.base, r.objects, silent = pathBase{of: a[0].Bytes}, 1, true
 	if len(a) > 2 {
 		if types.JSONKind(a[2].Bytes) != '{' {
@@ -88,8 +91,8 @@ func plainly(err error, silent bool) error {
 	return fault.client
 }
 
-func pathExists(e *Env, a []types.Value) (types.Value, error) {
-	r, p, silent, err := pathRunOf(e, a)
+func (ask pathAsker) exists(e *Env, a []types.Value) (types.Value, error) {
+	r, p, silent, err := ask.begin(e, a)
 	if err != nil {
 		return types.Value{}, err
 	}
@@ -104,18 +107,21 @@ func pathExists(e *Env, a []types.Value) (types.Value, error) {
 	return types.BoolValue(any), nil
 }
 
-// pathValues gives all values, those before an error where the caller is silent.
-func pathValues(e *Env, a []types.Value) (to found, err error) {
-	r, p, silent, err := pathRunOf(e, a)
+// values gives all values, those before an error where the caller is silent.
+func (ask pathAsker) values(e *Env, a []types.Value) (to found, err error) {
+	r, p, silent, err := ask.begin(e, a)
 	if err != nil {
 		return to, err
 	}
 	_, err = r.item(p.First, r.root, &to, r.lax)
+	for i := range to.values {
+		to.values[i] = asJSON(to.values[i])
+	}
 	return to, plainly(err, silent)
 }
 
-func pathMatch(e *Env, a []types.Value) (types.Value, error) {
-	to, err := pathValues(e, a)
+func (ask pathAsker) match(e *Env, a []types.Value) (types.Value, error) {
+	to, err := ask.values(e, a)
 	if err != nil {
 		return types.Value{}, err
 	}

@@ -2,7 +2,6 @@ package builtin
 
 import (
 	"bytes"
-	"strings"
 	"unicode/utf8"
 
 	"polyreme/pgsql/parse/quote"
@@ -34,32 +33,7 @@ func registerStrings(r *registry) {
 	r.typed("pg_num_nonnulls", "@*", func(_ *Env, a []types.Value) (types.Value, error) { return countNulls(a, false) })
 	r.scalar("parse_ident", parseIdentifier)
 	r.scalar("unistr", unistr)
-	r.scalar("unicode_is_normalized", func(_ *Env, a []types.Value) (types.Value, error) {
-		if err := checkNormalForm(a[1].Bytes); err != nil {
-			return types.Value{}, err
-		}
-		if !isASCII(a[0].Bytes) {
-			return types.Value{}, unsupportedFunction("is_normalized")
-		}
-		return types.BoolValue(true), nil
-	})
-	r.scalar("unicode_normalize_func", func(_ *Env, a []types.Value) (types.Value, error) {
-		if err := checkNormalForm(a[1].Bytes); err != nil {
-			return types.Value{}, err
-		}
-		if !isASCII(a[0].Bytes) {
-			return types.Value{}, unsupportedFunction("normalize")
-		}
-		return a[0], nil
-	})
-}
-
-func checkNormalForm(name []byte) error {
-	switch strings.ToUpper(string(name)) {
-	case "NFC", "NFD", "NFKC", "NFKD":
-		return nil
-	}
-	return pgerr.New(pgerr.InvalidParameterValue, "invalid normalization form: %s", name)
+	registerNormalize(r)
 }
 
 func quoteNullable(_ *Env, a []types.Value) (types.Value, error) {

@@ -2,7 +2,6 @@ package builtin
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -98,33 +97,25 @@ func expressionText(e *Env, a []types.Value) (types.Value, error) {
 
 // Events of pg_relation_is_updatable, 1 << CmdType of PostgreSQL.
 const (
-	eventUpdate = 1 << 2
-	eventInsert = 1 << 3
-	eventDelete = 1 << 4
+	EventUpdate = 1 << 2
+	EventInsert = 1 << 3
+	EventDelete = 1 << 4
 )
 
 // registerUpdatable implements what information_schema says of changes.
 func registerUpdatable(r *registry) {
-	columns := func(e *Env, oid int64) []bool {
+	events := func(e *Env, oid types.Value, column int64, byTriggers types.Value) int {
 		if e.Catalog == nil {
-			return nil
+			return 0
 		}
-		return e.Catalog.WritableColumns(uint32(oid))
+		return e.Catalog.Updatable(uint32(oid.Int64()), int16(column), byTriggers.Bool())
 	}
 	r.scalar("pg_relation_is_updatable", func(e *Env, a []types.Value) (types.Value, error) {
-		writable := columns(e, a[0].Int64())
-		events := int64(0)
-		if writable != nil {
-			events = eventDelete
-		}
-		if slices.Contains(writable, true) {
-			events |= eventInsert | eventUpdate
-		}
-		return types.IntValue(events), nil
+		return types.IntValue(int64(events(e, a[0], 0, a[1]))), nil
 	})
 	r.scalar("pg_column_is_updatable", func(e *Env, a []types.Value) (types.Value, error) {
-		writable, i := columns(e, a[0].Int64()), a[1].Int64()-1
-		return types.BoolValue(i >= 0 && i < int64(len(writable)) && writable[i]), nil
+		const both = EventUpdate | EventDelete
+		return types.BoolValue(a[1].Int64() > 0 && events(e, a[0], a[1].Int64(), a[2])&both == both), nil
 	})
 	r.scalar("pg_describe_object", func(e *Env, a []types.Value) (types.Value, error) {
 		if e.Catalog == nil {

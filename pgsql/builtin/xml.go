@@ -17,10 +17,10 @@ import (
 // https://www.postgresql.org/docs/15/functions-xml.html
 func registerXML(r *registry) {
 	r.support("xml_parse", true, func(e *Env, a []types.Value) (types.Value, error) {
-		return a[0], types.CheckXML(a[0].Bytes, a[1].Bool(), e.meter)
+		return a[0], types.CheckXML(a[0].Bytes, e.wantsDocument(a[1:]), e.meter)
 	})
 	r.support("xml_formed", true, func(e *Env, a []types.Value) (types.Value, error) {
-		err := types.CheckXML(a[0].Bytes, a[1].Bool(), e.meter)
+		err := types.CheckXML(a[0].Bytes, e.wantsDocument(a[1:]), e.meter)
 		if strings.HasPrefix(pgerr.Code(err), "2200") {
 			return types.BoolValue(false), nil
 		}
@@ -33,9 +33,10 @@ func registerXML(r *registry) {
 		}
 		return a[0], err
 	})
-	r.native("xml_parse($1,0)", "texttoxml")
+	r.native("xml_parse($1,0,0)", "texttoxml")
 	r.native("($1)", "xmltotext")
-	r.native("xml_formed($1,0)", "xml_is_well_formed", "xml_is_well_formed_content")
+	r.native("xml_formed($1,0,0)", "xml_is_well_formed")
+	r.native("xml_formed($1,0)", "xml_is_well_formed_content")
 	r.native("xml_formed($1,1)", "xml_is_well_formed_document")
 	r.scalar("xmlcomment", func(e *Env, a []types.Value) (types.Value, error) {
 		if bytes.Contains(a[0].Bytes, []byte("--")) || bytes.HasSuffix(a[0].Bytes, []byte("-")) {
@@ -69,6 +70,11 @@ func registerXML(r *registry) {
 	})
 }
 
+// wantsDocument tells whether a text has to be a document. The first argument says so; with a second one xmloption does.
+func (e *Env) wantsDocument(a []types.Value) bool {
+	return a[0].Bool() || len(a) > 1 && e.Types.XMLDocument
+}
+
 // xmlElement takes a name, the text of the attributes, and the content.
 func xmlElement(e *Env, a []types.Value) (types.Value, error) {
 	b := fmt.Appendf(e.buffer(), "<%s%s", a[0].Bytes, a[1].Bytes)
@@ -97,6 +103,8 @@ func appendXML(e *Env, dst []byte, oid types.OID, v types.Value, attribute bool)
 		oid = types.XMLOID
 	case oid == types.BoolOID:
 		text = strconv.AppendBool(nil, v.Bool())
+	case oid == types.ByteaOID && e.Types.XMLHex:
+		text = fmt.Appendf(nil, "%X", v.Bytes)
 	case oid == types.ByteaOID:
 		const line = 54
 		for part := range slices.Chunk(v.Bytes, line) {

@@ -24,30 +24,23 @@ type Functions struct {
 	// Body and Collation are the Printer's.
 	Body      func(c *Catalog, path []string, f *Function) string
 	Collation func(c *Catalog, r *Relation, text string) uint32
-	// Writable tells which columns of a view can be written to, nil where the view cannot.
-	Writable func(c *Catalog, view *Relation) []bool
+	// Writable is Updatable of a view.
+	Writable func(c *Catalog, view *Relation, column int16, byTriggers bool) int
 	// Size returns the bytes that a relation ("main", "indexes", "total", ...)
 	// takes; nil answers 0.
 	Size func(part string, r *Relation) (int64, error)
 }
 
-// WritableColumns tells of each column of a relation whether it can be written to; it returns nil
-// where the relation cannot.
-func (f *Functions) WritableColumns(oid uint32) []bool {
-	r := f.Current().RelationByOID(oid)
-	switch {
+// Updatable returns the events that a relation takes. If column is not 0 only that one counts.
+func (f *Functions) Updatable(oid uint32, column int16, byTriggers bool) int {
+	switch r := f.Current().RelationByOID(oid); {
 	case r == nil:
-		return nil
 	case r.Kind == KindView && f.Writable != nil:
-		return f.Writable(f.Current(), r)
-	case r.Kind != KindTable:
-		return nil
+		return f.Writable(f.Current(), r, column, byTriggers)
+	case r.Kind == KindTable:
+		return builtin.EventUpdate | builtin.EventInsert | builtin.EventDelete
 	}
-	all := make([]bool, len(r.Columns))
-	for i := range all {
-		all[i] = true
-	}
-	return all
+	return 0
 }
 
 func (f *Functions) path() []string {

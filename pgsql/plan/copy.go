@@ -78,6 +78,10 @@ func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	switch {
 	case ok && sel.Into != nil:
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY (SELECT INTO) is not supported")
+	case inner.Rowwise != nil && inner.Rowwise.rules == "DO INSTEAD NOTIFY":
+		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must not be a utility command")
+	case inner.Rowwise != nil && inner.Rowwise.rules != "":
+		a.failf(-1, pgerr.FeatureNotSupported, "%s rules are not supported for COPY", inner.Rowwise.rules)
 	case inner.Columns == nil:
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must have a RETURNING clause")
 	case inner.Kind == Write && len(inner.Params) > 0:

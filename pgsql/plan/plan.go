@@ -60,12 +60,14 @@ type Statement struct {
 	TagCount bool   // the tag is followed by the number of rows
 	Params   []types.OID
 	Columns  []Column
-	SQL      string    // Read
-	Ops      []emit.Op // Write and Schema
-	Calls    []Call    // of functions, which run before it
-	Notices  []*pgerr.Error
-	Copy     *CopyPlan
-	Explain  *ExplainPlan
+	// Unasked are the columns of a rule's SELECT, in a statement that has none. Only a simple query gets its rows.
+	Unasked []Column
+	SQL     string    // Read
+	Ops     []emit.Op // Write and Schema
+	Calls   []Call    // of functions, which run before it
+	Notices []*pgerr.Error
+	Copy    *CopyPlan
+	Explain *ExplainPlan
 
 	Effects  effect.Set // of its tables and functions, if its rows make it call them
 	Bounded  bool       // its own text bounds the work

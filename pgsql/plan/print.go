@@ -103,12 +103,11 @@ func PrintBody(c *catalog.Catalog, path []string, f *catalog.Function) string {
 	return strings.Join(lines, "\n")
 }
 
-// WritableColumns tells which columns of a view can be written to, nil where the view cannot. It is
-// the Writable of catalog.Functions.
-func WritableColumns(c *catalog.Catalog, view *catalog.Relation) (writable []bool) {
+// Updatable returns the events that a view takes. It is the Writable of catalog.Functions.
+func Updatable(c *catalog.Catalog, view *catalog.Relation, column int16, byTriggers bool) int {
 	var err error
-	defer lookup.Recover(&err) // it is not writable
-	return analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText).WritableColumns(view)
+	defer lookup.Recover(&err) // it takes none
+	return analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.CatalogText).Updatable(view, column, byTriggers)
 }
 
 // ExprCollation returns that of an expression of the catalog over a table. It is the Collation of catalog.Functions.

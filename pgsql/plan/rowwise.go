@@ -27,6 +27,8 @@ type Rowwise struct {
 	// Params is how many parameters the parts have in common: the client's, those of Calls, and the rows
 	// that stages keep.
 	Params int
+
+	rules string // what kind has made more of it than one change, or ""
 }
 
 // locks are those of the locking clauses of all parts.
@@ -63,6 +65,7 @@ type Stage struct {
 	Change *RowChange // whose RETURNING is
 	Keep   int        // the parameter that gets the rows, 0 where nobody reads them
 	Counts bool       // its rows are those of the command tag
+	Shows  bool       // its rows are Statement.Unasked
 	Hidden bool       // later stages read its table, and must not see the change
 }
 
@@ -159,12 +162,20 @@ const (
 // Reference is a foreign key as a row at one of its ends sees it.
 type Reference struct {
 	catalog.ForeignKeyRef
-	Referenced bool       // the row is the one that others refer to
-	Places     []int      // of the key in the row
-	Action     *RowChange // on those that refer to it, or nil
-	Asserted   bool       // SQLite does not know it: it refers to a partitioned table
-	Restricts  bool       // its check cannot be deferred
-	Dangles    *Formula   // has a row where the key is referred to, and is not there
+	Referenced bool         // the row is the one that others refer to
+	Places     []int        // of the key in the row
+	Action     *RowChange   // on those that refer to it, or nil
+	Ruled      *RuledAction // in its place, where their table has rules
+	Asserted   bool         // SQLite does not know it: it refers to a partitioned table
+	Restricts  bool         // its check cannot be deferred
+	Dangles    *Formula     // has a row where the key is referred to, and is not there
+}
+
+// RuledAction is the statements that rules make of the action of a foreign key.
+type RuledAction struct {
+	Slots  []int // of the frame of its cause, which they read
+	Param  int   // as the parameters from this one on
+	Stages []Stage
 }
 
 // demandRows has the statement planned row by row if an event needs that. sets tells the columns
@@ -187,6 +198,9 @@ func (a planner) demandRows(st *Statement, rel *catalog.Relation, event catalog.
 			}
 			seen[act] = true
 			st.relyOn(ref.Relation) // it may get triggers
+			if a.analyzer.HasRules(ref.Relation, act.causes()) {
+				a.analyzer.Steps.DemandRows()
+			}
 			if act.kind() == 'd' || ref.Constraint.SetColumns != nil || ref.Relation.Key != nil && act.causes() == catalog.OnUpdate || a.changesEqualKeys(act) {
 				a.analyzer.Steps.DemandRows() // SQLite does not know the defaults, sets all columns, and moves no rows
 			}
@@ -237,13 +251,14 @@ type rowPlanner struct {
 	planner
 	st         *Statement
 	actions    map[action]*RowChange
+	ruled      map[action]*RuledAction
 	onConflict bool // the INSERT that is being planned has that clause
 }
 
 // rowwise completes the plan of a statement with the steps of its WITH clause, and those given.
 // result is its query, if it is one.
 func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *Statement {
-	p := rowPlanner{planner: a, st: st, actions: map[action]*RowChange{}}
+	p := rowPlanner{planner: a, st: st, actions: map[action]*RowChange{}, ruled: map[action]*RuledAction{}}
 	steps := append(a.analyzer.Steps.First, own...)
 	for _, s := range steps {
 		if s.Keep != nil {

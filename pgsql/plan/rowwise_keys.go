@@ -104,7 +104,11 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 	for _, ref := range refs {
 		act, r := action{ref, c.Event, c.Relation.OID}, c.reference(ref, c.referredColumns(c.Relation, ref), c.Old)
 		r.Referenced, r.Restricts = true, act.kind() != 'a'
-		if act.acts() && ref.Constraint.Parent == 0 {
+		switch {
+		case !act.acts() || ref.Constraint.Parent != 0:
+		case c.analyzer.HasRules(act.Relation, act.causes()):
+			r.Ruled = c.ruledAction(act, r.Places)
+		default:
 			r.Action = c.action(act, r.Places)
 		}
 		c.RowChange.Keys = append(c.RowChange.Keys, r)
@@ -140,28 +144,56 @@ func (c *changing) action(act action, places []int) *RowChange {
 	}
 	child := c.begin(act.Relation, act.causes())
 	c.actions[act] = child.RowChange
+	change := c.actionChange(act, places, inSlot)
+	child.findOld(change.Target, change.Rows())
+	child.assign(change.Set)
+	child.finish(act.sets, nil, nil)
+	return child.RowChange
+}
+
+// ruledAction is action for a table with rules.
+func (c *changing) ruledAction(act action, places []int) *RuledAction {
+	if planned := c.ruled[act]; planned != nil {
+		return planned
+	}
+	all := c.st.Rowwise
+	ruled := &RuledAction{Param: all.Params + 1}
+	for _, i := range places {
+		ruled.Slots = append(ruled.Slots, c.Old(i), c.New(i))
+	}
+	c.ruled[act], all.Params = ruled, all.Params+len(ruled.Slots)
+	inParam := func(slot int, of *catalog.Column) tree.Expr {
+		return &tree.Param{Base: tree.Typed(of.Type, of.Typmod, -1), Num: ruled.Param + slices.Index(ruled.Slots, slot)}
+	}
+	for _, step := range c.analyzer.RewrittenChange(func() *tree.Change { return c.actionChange(act, places, inParam) }) {
+		ruled.Stages = append(ruled.Stages, c.stage(&step))
+	}
+	return ruled
+}
+
+// actionChange returns an action as a statement. value gives a slot of the frame of its cause.
+func (c *changing) actionChange(act action, places []int, value func(slot int, of *catalog.Column) tree.Expr) *tree.Change {
 	s := &analyze.Scope{}
 	rows := c.analyzer.RelationEntry(s, act.Relation)
 	c.names.Descend(rows, act.Relation.Key == nil)
-	q := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: rows}}}
-	var set []tree.Assignment
+	change := &tree.Change{From: &tree.Query{Level: &s.Level}, Target: rows, Deletes: act.causes() == catalog.OnDelete}
 	for i, num := range act.Constraint.Columns {
 		column, key := act.Relation.ColumnByNum(num), c.Columns[places[i]]
-		q.Where = tree.Both(q.Where, c.refersTo(act.ForeignKeyRef, i, tree.VarOf(rows, num), inSlot(c.Old(places[i]), key)))
+		change.Where = tree.Both(change.Where, c.refersTo(act.ForeignKeyRef, i, tree.VarOf(rows, num), value(c.Old(places[i]), key)))
+		set := tree.Assignment{Column: column}
 		switch {
-		case !act.sets(column):
+		case !act.sets(column) || change.Deletes:
+			continue
 		case act.kind() == 'd':
-			set = append(set, tree.Assignment{Column: column, X: c.analyzer.Modifier().DefaultOf(column)})
+			set.X = c.analyzer.Modifier().DefaultOf(column)
 		case act.kind() == 'n':
-			set = append(set, tree.Assignment{Column: column, X: &tree.Const{Base: tree.Typed(column.Type, -1, -1)}})
-		case act.event == catalog.OnUpdate:
-			set = append(set, tree.Assignment{Column: column, X: c.analyzer.Assign(inSlot(c.New(places[i]), key), column, -1)})
+			set.X = &tree.Const{Base: tree.Typed(column.Type, -1, -1)}
+		default:
+			set.X = c.analyzer.Assign(value(c.New(places[i]), key), column, -1)
 		}
+		change.Set = append(change.Set, set)
 	}
-	child.findOld(rows, q)
-	child.assign(set)
-	child.finish(act.sets, nil, nil)
-	return child.RowChange
+	return change
 }
 
 // Violation is the error for the key of a row that dangles, and is or was one of a table.

@@ -104,7 +104,7 @@ func asksQuery(returning []tree.Target) bool {
 
 // rewritten plans a statement that goes row by row, with what its rules make of it.
 func (a planner) rewritten(s ast.Stmt, tag string) *Statement {
-	own, steps := a.analyzer.Rewritten(s)
+	own, steps, kind := a.analyzer.Rewritten(s)
 	a.analyzer.ParamTypes()
 	var returning []tree.Target
 	if own.Insert != nil {
@@ -119,6 +119,15 @@ func (a planner) rewritten(s ast.Stmt, tag string) *Statement {
 		}
 		return a.rowwise(st, nil, own)
 	}
-	a.rowwise(st, nil, steps...).Rowwise.Apart = true
+	a.rowwise(st, nil, steps...)
+	st.Rowwise.Apart, st.Rowwise.rules = !a.hasSteps(), kind
+	for i := len(steps) - 1; i >= 0 && st.Columns == nil && st.Unasked == nil; i-- {
+		if steps[i].Shows {
+			for _, t := range steps[i].Query.Visible() {
+				st.Unasked = append(st.Unasked, resultColumn(t))
+			}
+			st.Rowwise.Stages[len(a.analyzer.Steps.First)+i].Shows = st.Unasked != nil
+		}
+	}
 	return st
 }

@@ -42,6 +42,7 @@ type State struct {
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
 	Replica           bool // session_replication_role says so
+	NoViews           bool // restrict_nonsystem_relation_kind has them
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
 	PLpgSQL           PLpgSQL
@@ -285,6 +286,9 @@ func derive(set map[string]string) *State {
 	}
 	if s.Replica {
 		key.WriteString("session_replication_role=replica\x00")
+	}
+	if s.NoViews {
+		key.WriteString("restrict_nonsystem_relation_kind=view\x00")
 	}
 	s.PlanKey = key.String()
 	get := func(name string) string { v, _ := s.Get(name); return v }

@@ -363,6 +363,15 @@ func checkSearchPath(value string) (string, error) {
 	return value, nil
 }
 
+func checkRelationKinds(value string) (string, error) {
+	for _, kind := range splitIdentifiers(value) {
+		if kind != "view" && kind != "foreign-table" {
+			return "", &pgerr.Error{Code: pgerr.InvalidParameterValue, Detail: "Unrecognized key word: \"" + kind + "\"."}
+		}
+	}
+	return value, nil
+}
+
 // checkTimeZone takes a zone's name, hours east of Greenwich as a number, or
 // INTERVAL 'offset', as SET TIME ZONE has them all.
 func checkTimeZone(value string) (string, error) {

@@ -45,6 +45,8 @@ type Env struct {
 	IntervalStyle    IntervalStyle
 	ExtraFloatDigits int  // PostgreSQL's default is 1
 	ByteaEscape      bool // bytea_output = escape
+	XMLHex           bool // xmlbinary = hex
+	XMLDocument      bool // xmloption = document
 
 	TextConfig OID // the configuration of text search; 0 is DefaultTextConfig
 

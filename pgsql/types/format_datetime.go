@@ -155,6 +155,7 @@ type dateNode struct {
 	key     dateKey
 	letters letterCase
 	literal string // of the pattern, or the text to copy
+	quoted  bool   // that text stood in quotes
 	fill    bool   // FM
 	local   bool   // TM: names without padding
 	ordinal string // "", "TH" or "th"
@@ -201,7 +202,7 @@ func parseDateFormat(pattern string) []dateNode {
 					i++
 				}
 				_, size := utf8.DecodeRuneInString(pattern[i:])
-				nodes = append(nodes, dateNode{literal: pattern[i : i+size]})
+				nodes = append(nodes, dateNode{literal: pattern[i : i+size], quoted: true})
 				i += size
 			}
 			i++

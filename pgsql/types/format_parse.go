@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -403,11 +404,16 @@ func nearYear(year int) int {
 // readDate is do_to_timestamp.
 func readDate(text, pattern string) (civil, *dateReader, error) {
 	r := &dateReader{all: text, text: text}
-	c := civil{month: 1, day: 1}
 	if err := r.read(parseDateFormat(pattern)); err != nil {
-		return c, r, err
+		return civil{}, r, err
 	}
-	overflow := func() error { return dtFieldOverflow.report([]byte(text), "timestamp", "") }
+	c, err := r.civil()
+	return c, r, err
+}
+
+// civil puts together the fields that have been read.
+func (r *dateReader) civil() (civil, error) {
+	c := civil{month: 1, day: 1}
 	if r.secondOfDay != 0 {
 		c.hour, c.minute, c.second = r.secondOfDay/3600, r.secondOfDay/60%60, r.secondOfDay%60
 	}
@@ -418,7 +424,7 @@ func readDate(text, pattern string) (civil, *dateReader, error) {
 	}
 	if r.clock12 {
 		if c.hour < 1 || c.hour > 12 {
-			return c, r, readError("hour \"%d\" is invalid for the 12-hour clock", c.hour).
+			return c, readError("hour \"%d\" is invalid for the 12-hour clock", c.hour).
 				WithHint("Use the 24-hour clock, or give an hour between 1 and 12.")
 		}
 		switch {
@@ -429,15 +435,23 @@ func readDate(text, pattern string) (civil, *dateReader, error) {
 		}
 	}
 	if err := r.date(&c); err != nil {
-		return c, r, err
+		return c, err
 	}
 	c.micros = r.millis*1000 + r.micros
 	if c.month < 1 || c.month > 12 || c.day < 1 || c.day > monthDays(c.year, c.month) ||
 		c.hour < 0 || c.hour > 23 || c.minute < 0 || c.minute > 59 || c.second < 0 || c.second > 59 ||
 		c.micros < 0 || c.micros >= usPerSecond {
-		return c, r, overflow()
+		return c, dtFieldOverflow.report([]byte(r.all), "timestamp", "")
 	}
-	return c, r, nil
+	return c, nil
+}
+
+// offset is that of TZH and TZM, in seconds east of Greenwich.
+func (r *dateReader) offset() (int, error) {
+	if r.zoneHour > timeZoneHourMax || r.zoneMinute > 59 {
+		return 0, dtZoneOverflow.report([]byte(r.all), "timestamp", "")
+	}
+	return cmp.Or(r.zoneSign, 1) * (r.zoneHour*60 + r.zoneMinute) * 60, nil
 }
 
 // date settles the date from whatever parts were given.
@@ -524,6 +538,11 @@ func ToDate(text, pattern string, _ *Env) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+	return c.days(text)
+}
+
+// days is the date that has been read from a text.
+func (c civil) days(text string) (int64, error) {
 	days := int64(julianDay(c.year, c.month, c.day) - epochJulian)
 	if !validJulian(c.year, c.month) || !validDate(days) {
 		return 0, dateOutOfRange([]byte(text))
@@ -539,14 +558,11 @@ func ToTimestampFormat(text, pattern string, env *Env) (int64, error) {
 	}
 	zone := zoneSpec{loc: env.location()}
 	if r.hasZone {
-		sign := 1
-		if r.zoneSign < 0 {
-			sign = -1
+		offset, err := r.offset()
+		if err != nil {
+			return 0, err
 		}
-		if r.zoneHour > timeZoneHourMax || r.zoneMinute > 59 {
-			return 0, dtZoneOverflow.report([]byte(text), "timestamp", "")
-		}
-		zone = zoneSpec{offset: sign * (r.zoneHour*60 + r.zoneMinute) * 60}
+		zone = zoneSpec{offset: offset}
 	}
 	ts, ok := c.timestamp()
 	if ok {

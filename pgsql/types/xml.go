@@ -15,7 +15,7 @@ import (
 // An xml is stored as its text. Clients get it without a declaration that says nothing.
 func init() {
 	implement(XMLOID, behaviour{input: withEnv(func(text []byte, env *Env) (Value, error) {
-		return TextBytes(text), CheckXML(text, false, cmp.Or(orDefault(env).Meter, new(Meter)))
+		return TextBytes(text), CheckXML(text, orDefault(env).XMLDocument, cmp.Or(orDefault(env).Meter, new(Meter)))
 	}), output: func(dst []byte, v Value, _ *Env) []byte {
 		d, rest := CutXMLDeclaration(v.Bytes)
 		if with := d.Append(dst); len(with) > len(dst) {

@@ -29,26 +29,51 @@ func (r *run) act() error {
 	return r.events.each(func(_ int, e event) error {
 		for n := range e.Keys {
 			k := &e.Keys[n]
-			if k.Action == nil || e.key(k) == nil {
-				continue
+			var err error
+			switch {
+			case e.key(k) == nil:
+			case k.Action != nil:
+				err = r.actOnce(k.Action, e.frame)
+			case k.Ruled != nil:
+				err = r.actByRules(k.Ruled, e.frame)
 			}
-			if err := r.begin(k.Action); err != nil {
-				return err
-			}
-			found, err := r.find(k.Action, e.frame)
 			if err != nil {
-				return err
-			}
-			r.changed = places{} // it is a statement of its own
-			if err := r.change(&plan.Stage{Change: k.Action}, found, nil); err != nil {
-				return err
-			}
-			if err := r.end(k.Action); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+}
+
+// actOnce runs a change as a statement of its own.
+func (r *run) actOnce(c *plan.RowChange, cause frame) error {
+	if err := r.begin(c); err != nil {
+		return err
+	}
+	found, err := r.find(c, cause)
+	if err != nil {
+		return err
+	}
+	r.changed = places{}
+	if err := r.change(&plan.Stage{Change: c}, found, nil); err != nil {
+		return err
+	}
+	return r.end(c)
+}
+
+// actByRules runs what rules make of an action.
+func (r *run) actByRules(a *plan.RuledAction, cause frame) (err error) {
+	for i, slot := range a.Slots {
+		r.params[a.Param-1+i] = cause[slot]
+	}
+	for i := 0; i < len(a.Stages) && err == nil; i++ {
+		if s := a.Stages[i]; s.Change != nil {
+			err = r.actOnce(s.Change, nil)
+		} else {
+			err = r.each(s.Query, nil, func([]types.Value) error { return nil })
+		}
+	}
+	return err
 }
 
 // check finds the foreign key that misses a row, if one does that is not deferred.

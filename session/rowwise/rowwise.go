@@ -140,7 +140,10 @@ func (r *run) findAll() ([]*list, error) {
 	for i := range r.Stages {
 		s := &r.Stages[i]
 		rows := func(take taker) (err error) {
-			if s.Query != nil {
+			if s.Shows {
+				r.result.Rows.Columns = s.Query.Columns
+				return r.each(s.Query, nil, r.show)
+			} else if s.Query != nil {
 				return r.each(s.Query, nil, take)
 			} else if found[i], err = r.find(s.Change, nil); err != nil || s.Keep == 0 {
 				return err

@@ -146,7 +146,7 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 		Current: current,
 		Path:    func() []string { return env.Session.SearchPath() },
 		Expr:    plan.PrintExpr,
-		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.WritableColumns, Collation: plan.ExprCollation,
+		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.Updatable, Collation: plan.ExprCollation,
 	}
 }
 

@@ -205,9 +205,12 @@ func (p *Plan) Rewritten() (tables []uint32) {
 	return tables
 }
 
-// CheckReplica refuses a write for which session_replication_role would switch foreign keys off. That needs changes of rows
-// in the log.
-func (p *Plan) CheckReplica(under *settings.State) error {
+// CheckFormat5 refuses a write under settings that a node of format 5 does not obey: those of XML, and session_replication_role where
+// it would switch foreign keys off.
+func (p *Plan) CheckFormat5(under *settings.State) error {
+	if under.Env.XMLHex || under.Env.XMLDocument {
+		return pgerr.Unsupported("xmlbinary and xmloption are not supported while a node of an older release is a member").WithHint("Reset them, or upgrade all nodes.")
+	}
 	if !under.Replica || p.Target == 0 {
 		return nil
 	}

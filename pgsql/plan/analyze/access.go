@@ -21,16 +21,18 @@ func (a *Analyzer) Policies(r *tree.Entry) Guard {
 
 // need notes a privilege on columns of the table, and on the views that lead to it.
 func (t *written) need(right acl.Rights, columns []*catalog.Column) {
-	for _, a := range append(t.between, t.Access, t.item.access) {
-		a.Need(right)
-	}
-	for _, a := range t.between {
-		a.Need(right, tree.WholeTable)
+	t.Access.Need(right)
+	t.item.access.Need(right)
+	for _, v := range t.views {
+		v.Access.Need(right)
 	}
 	for _, c := range columns {
 		if c.Generated == 0 {
 			t.Access.Need(right, c.Num)
-			t.item.access.Need(right, 1+int16(slices.IndexFunc(t.item.cols, func(of itemColumn) bool { shown, _ := tableColumn(of.x); return shown == c })))
+			t.item.access.Need(right, 1+int16(throughView{columns: t.item.cols}.place(c)))
+			for _, v := range t.views {
+				v.Access.Need(right, 1+int16(v.place(c)))
+			}
 		}
 	}
 }

@@ -31,10 +31,11 @@ type Analyzer struct {
 	Keys       []uint32 // primary keys that grouping relies on
 	FieldCalls bool     // a function is called as a field of its row
 
-	Steps    tree.Steps          // of a statement that changes rows in several places
-	targets  []*catalog.Relation // the tables that it names as those to change
-	inserted []*tree.Entry       // of INSERT … ON CONFLICT among them: the tables' rows (Without)
-	updated  []*catalog.Relation // tables that such have changed otherwise
+	ruledView *catalog.Relation   // for whose rules a statement is being analyzed again, or nil
+	Steps     tree.Steps          // of a statement that changes rows in several places
+	targets   []*catalog.Relation // the tables that it names as those to change
+	inserted  []*tree.Entry       // of INSERT … ON CONFLICT among them: the tables' rows (Without)
+	updated   []*catalog.Relation // tables that such have changed otherwise
 }
 
 // Mode says what a text is, and what it is analyzed for. Modes are combined with |.

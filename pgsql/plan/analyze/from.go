@@ -210,6 +210,9 @@ func (a *Analyzer) sequenceEntry(s *Scope, rel *catalog.Relation, _ int) *tree.E
 
 // viewEntry expands a view: its stored query stands in its place.
 func (c *selection) viewEntry(rel *catalog.Relation, pos int) *tree.Entry {
+	if c.names.Options.NoViews && !c.names.Options.Defines && rel.OID >= catalog.FirstUserOID {
+		c.failf(-1, pgerr.ObjectNotInPrerequisiteState, "access to non-system view \"%s\" is restricted", rel.Name)
+	}
 	r := c.textEntry(rel, rel.View.SQL, pos)
 	i := 0
 	for _, column := range rel.Columns {

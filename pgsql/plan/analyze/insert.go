@@ -17,6 +17,7 @@ import (
 func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	sc, t, q := m.open(s.With, s.Rel, "insert into")
 	m.names.Does(effect.Inserts)
+	m.into = t
 	p := &tree.Insert{With: q, Target: t.Entry, Checks: t.checks, Columns: m.insertColumns(s, t)}
 	switch {
 	case s.Query == nil:
@@ -30,7 +31,7 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	p.Given = p.Columns
 	t.need(acl.Insert, p.Given)
 	m.CompleteColumns(p)
-	sc.Items = []Item{t.item}
+	sc.Items, m.into = []Item{t.item}, nil
 	p.Conflict = m.onConflict(sc, t, s.OnConflict)
 	sc.Items = []Item{t.item}
 	sc.upserts = p.Conflict != nil && p.Conflict.Update
@@ -217,7 +218,7 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 			continue
 		}
 		// SQLite would give a column with a missing value that one in the place of NULL.
-		if m.storedDefault(c) == "" && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
+		if m.storedDefault(c) == "" && (m.into == nil || m.into.viewDefault(c) == "") && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
 			continue
 		}
 		p.Columns = append(p.Columns, c)
@@ -305,7 +306,7 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 	excluded := m.RelationEntry(s, t.Relation)
 	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, t.Access
 	s.Items = []Item{t.item, m.itemOver(t, excluded, "excluded")}
-	out.Set = m.assignments(s, t, c.Set)
+	out.Set = m.assignments(s, t, c.Set, "insert into")
 	if c.Where != nil {
 		out.Where = m.CoerceBool(m.ExprIn(s, c.Where, inWhere), "WHERE")
 	}

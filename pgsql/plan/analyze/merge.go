@@ -139,7 +139,7 @@ func (g *merging) when(w *ast.MergeWhen) {
 	} else {
 		c.Checks = g.checked(guard.found(PolicyUpdate, false, "target"), guard.newRows(PolicyUpdate, true))
 		g.names.Does(effect.Updates)
-		c.Set = g.assignments(s, tableWritten(g.target), w.Set)
+		c.Set = g.assignments(s, tableWritten(g.target), w.Set, "update")
 	}
 	if g.Steps.Rowwise {
 		g.Steps.First = append(g.Steps.First, tree.Step{Change: c, Query: q, Counts: true})

@@ -15,6 +15,7 @@ import (
 type Modifier struct {
 	*Analyzer
 	opened **written  // gets what the statement changes, where its rules are applied; else nil
+	into   *written   // of INSERT, whose views may have defaults
 	outer  *selection // the query around it, of a statement in WITH
 }
 
@@ -35,6 +36,10 @@ func (a *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 // DefaultOf is the value that a column gets where none is given.
 func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
 	switch {
+	case m.into != nil && m.into.viewDefault(c) != "":
+		m.checkGenerated(c, ast.OverrideNone)
+		return m.Assign(m.catalogExprIn(&Scope{}, m.into.viewDefault(c), InDefault), c, -1)
+	case m.into != nil && m.into.view != nil && m.into.view == m.ruledView && m.into.Relation != m.into.view: // its rules know nothing of the table
 	case c.Identity != 0 && c.OwnedSequence != 0:
 		return m.nextValue(c)
 	case c.Generated == 0 && m.storedDefault(c) != "":

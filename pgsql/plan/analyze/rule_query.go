@@ -19,6 +19,8 @@ import (
 //	condition   that of the rule
 //	insert n    EXISTS (SELECT n columns, RETURNING … FROM table), and after it
 //	source 0    EXISTS (the query or VALUES)
+//	conflict n  EXISTS (SELECT n keys FROM table WHERE …), each called by its operator class, and perhaps after it
+//	upsert n    EXISTS (SELECT n times a column and its value FROM table, table AS excluded WHERE …)
 //	update n    EXISTS (SELECT n times a column and its value, RETURNING … FROM table, others WHERE …)
 //	delete 0    EXISTS (SELECT RETURNING … FROM table, others WHERE …)
 //	select 0    EXISTS (the query)
@@ -110,11 +112,7 @@ func (a *Analyzer) actionColumns(action ast.Stmt, checked modification) []ast.Re
 	case *ast.UpdateStmt:
 		a.notInRule(s.With != nil, "WITH")
 		sel := &ast.SelectStmt{From: append([]ast.TableExpr{s.Rel}, s.From...), Where: s.Where}
-		for _, t := range s.Set {
-			_, several := t.Value.(*ast.MultiAssign)
-			a.notInRule(several || t.Indirection != nil || isDefault(t.Value), "this form of SET")
-			sel.Targets = append(sel.Targets, columnNamed(s.Rel, t.Name), ast.ResTarget{Value: a.asColumn(t.Value, checked.named().Column(t.Name))})
-		}
+		sel.Targets = a.setAsColumns(s.Rel, s.Set, checked)
 		sel.Targets = append(sel.Targets, s.Returning...)
 		return []ast.ResTarget{ruleColumn("update", len(s.Set), sel)}
 	case *ast.DeleteStmt:
@@ -127,6 +125,55 @@ func (a *Analyzer) actionColumns(action ast.Stmt, checked modification) []ast.Re
 	sel, ok := action.(*ast.SelectStmt)
 	a.notInRule(!ok || sel.Op != ast.SetOpNone || sel.Values != nil || sel.With != nil, "this statement")
 	return []ast.ResTarget{ruleColumn("select", 0, sel)}
+}
+
+func (a *Analyzer) setAsColumns(rel *ast.RangeVar, set []ast.ResTarget, checked modification) (columns []ast.ResTarget) {
+	for _, t := range set {
+		_, several := t.Value.(*ast.MultiAssign)
+		a.notInRule(several || t.Indirection != nil || isDefault(t.Value), "this form of SET")
+		columns = append(columns, columnNamed(rel, t.Name), ast.ResTarget{Value: a.asColumn(t.Value, checked.named().Column(t.Name))})
+	}
+	return columns
+}
+
+// noOpClass is what a key of ON CONFLICT is called that names none.
+const noOpClass = "-"
+
+func (a *Analyzer) conflictAsColumns(s *ast.InsertStmt, checked modification) []ast.ResTarget {
+	c := s.OnConflict
+	if c == nil {
+		return nil
+	}
+	infer := cmp.Or(c.Infer, &ast.InferClause{})
+	a.notInRule(infer.Constraint != "", "ON CONFLICT ON CONSTRAINT")
+	a.notInRule(readsRuleRows(c), "OLD or NEW in ON CONFLICT")
+	keys := &ast.SelectStmt{From: []ast.TableExpr{s.Rel}, Where: infer.Where}
+	for _, e := range infer.Elems {
+		key := ast.ResTarget{Name: cmp.Or(strings.Join(e.OpClass, "."), noOpClass), Value: cmp.Or(e.Expr, columnNamed(s.Rel, e.Name).Value)}
+		if e.Collation != nil {
+			key.Value = &ast.CollateExpr{X: key.Value, Collation: e.Collation}
+		}
+		keys.Targets = append(keys.Targets, key)
+	}
+	columns := []ast.ResTarget{ruleColumn("conflict", len(infer.Elems), keys)}
+	if !c.DoUpdate {
+		return columns
+	}
+	excluded := *s.Rel
+	excluded.Alias = &ast.Alias{Name: "excluded"}
+	return append(columns, ruleColumn("upsert", len(c.Set), &ast.SelectStmt{
+		Targets: a.setAsColumns(s.Rel, c.Set, checked), From: []ast.TableExpr{s.Rel, &excluded}, Where: c.Where,
+	}))
+}
+
+// readsRuleRows tells whether a part of an action names old or new.
+func readsRuleRows[Part any](part Part) (reads bool) {
+	deparse.VisitNodes(part, func(n any) bool {
+		ref, ok := n.(*ast.ColumnRef)
+		reads = reads || ok && len(ref.Names) > 0 && (ref.Names[0] == "old" || ref.Names[0] == "new")
+		return !reads
+	})
+	return reads
 }
 
 func isDefault(e ast.Expr) bool {
@@ -147,7 +194,7 @@ func (a *Analyzer) asColumn(e ast.Expr, c *catalog.Column) ast.Expr {
 }
 
 func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []ast.ResTarget {
-	a.notInRule(s.With != nil || s.OnConflict != nil || s.Override != ast.OverrideNone, "this form of INSERT")
+	a.notInRule(s.With != nil || s.Override != ast.OverrideNone, "this form of INSERT")
 	source := *cmp.Or(s.Query, &ast.SelectStmt{})
 	a.notInRule(source.Op != ast.SetOpNone || source.With != nil || source.Values != nil && !plainValues(&source), "this query of INSERT")
 	columns := checked.named().LiveColumns()
@@ -180,15 +227,26 @@ func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []as
 		target.Targets = append(target.Targets, columnNamed(s.Rel, c.Name))
 	}
 	target.Targets = append(target.Targets, s.Returning...)
-	return []ast.ResTarget{ruleColumn("insert", len(columns), target), ruleColumn("source", 0, &source)}
+	return append([]ast.ResTarget{ruleColumn("insert", len(columns), target), ruleColumn("source", 0, &source)}, a.conflictAsColumns(s, checked)...)
+}
+
+func (a *Analyzer) ruleColumns(rule *catalog.Relation) []ast.ResTarget {
+	stmts, err := parse.Parse(rule.View.SQL)
+	a.names.Check(-1, err)
+	return stmts[0].Stmt.(*ast.SelectStmt).Targets
+}
+
+// insertsQuery tells whether an action of a rule is INSERT … SELECT.
+func (a *Analyzer) insertsQuery(rule *catalog.Relation) bool {
+	return slices.ContainsFunc(a.ruleColumns(rule), func(t ast.ResTarget) bool {
+		return t.Name == "source 0" && t.Value.(*ast.SubLink).Query.Targets != nil
+	})
 }
 
 // ruleParts returns the condition of a rule, or nil, and its actions. These read the relation eventRows, too.
 func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, actions []ast.Stmt) {
-	stmts, err := parse.Parse(rule.View.SQL)
-	a.names.Check(-1, err)
 	rows := &ast.RangeVar{At: ast.NoPos, Name: eventRows}
-	for _, t := range stmts[0].Stmt.(*ast.SelectStmt).Targets {
+	for _, t := range a.ruleColumns(rule) {
 		verb, count, _ := strings.Cut(t.Name, " ")
 		if verb == "condition" {
 			condition = t.Value
@@ -197,7 +255,33 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 		n, _ := strconv.Atoi(count)
 		sel := t.Value.(*ast.SubLink).Query
 		name := func(i int) string { return sel.Targets[i].Value.(*ast.ColumnRef).Names[1] }
+		set := func() (list []ast.ResTarget) {
+			for i := range n {
+				list = append(list, ast.ResTarget{Name: name(2 * i), Value: sel.Targets[2*i+1].Value})
+			}
+			return list
+		}
+		for _, item := range sel.From {
+			if sub, ok := item.(*ast.RangeSubselect); ok && readsRuleRows(sub) { // they become an item before it
+				sub.Lateral = true
+			}
+		}
 		switch verb {
+		case "conflict":
+			c := &ast.OnConflict{}
+			if n > 0 {
+				c.Infer = &ast.InferClause{Where: sel.Where}
+			}
+			for _, key := range sel.Targets {
+				if collated, ok := key.Value.(*ast.CollateExpr); ok {
+					key.Value = collated.X
+				}
+				c.Infer.Elems = append(c.Infer.Elems, ast.IndexElem{Expr: key.Value})
+			}
+			actions[len(actions)-1].(*ast.InsertStmt).OnConflict = c
+		case "upsert":
+			c := actions[len(actions)-1].(*ast.InsertStmt).OnConflict
+			c.DoUpdate, c.Set, c.Where = true, set(), sel.Where
 		case "insert":
 			s := &ast.InsertStmt{Rel: sel.From[0].(*ast.RangeVar), Returning: sel.Targets[n:]}
 			for i := range n {
@@ -208,9 +292,7 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 			actions[len(actions)-1].(*ast.InsertStmt).Query = overRows(sel, rows)
 		case "update":
 			s := &ast.UpdateStmt{Rel: sel.From[0].(*ast.RangeVar), From: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets[2*n:]}
-			for i := range n {
-				s.Set = append(s.Set, ast.ResTarget{Name: name(2 * i), Value: sel.Targets[2*i+1].Value})
-			}
+			s.Set = set()
 			actions = append(actions, s)
 		case "delete":
 			actions = append(actions, &ast.DeleteStmt{Rel: sel.From[0].(*ast.RangeVar), Using: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets})

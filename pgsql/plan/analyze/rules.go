@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -36,6 +37,7 @@ func (m Modifier) modification(s ast.Stmt) (done modification) {
 	case *ast.SelectStmt:
 		done.Step.Query = m.Query(&Scope{parent: m.outer.s}, s)
 		done.Step.Query.CTEs, done.Keep = m.outer.q.CTEs, m.Steps.NewKept(&m.names.Common, &tree.Level{})
+		done.Shows = s.From != nil // NOTIFY has none
 	}
 	done.Counts = done.written != nil
 	return done
@@ -104,7 +106,7 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 			continue
 		}
 		m.Steps.DemandRows()
-		m.fail(-1, pgerr.Unsupported("rules are not supported for data-modifying statements in WITH"))
+		m.fail(-1, pgerr.Unsupported("rules are not supported in this statement"))
 	}
 	return s, t, q
 }
@@ -126,20 +128,28 @@ func (a *Analyzer) MayHaveRules(rv *ast.RangeVar) bool {
 	return r != nil && (r.HasRules || r.Kind == catalog.KindView)
 }
 
-// Rewritten returns a statement as it is, and the steps that its rules make of it: nil where it has none.
-func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step) {
-	again := func() modification { return a.Modifier().modification(s) }
+// Rewritten returns a statement as it is, and the steps that its rules make of it: nil where it has none. kind is kindOfRules.
+func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step, kind string) {
+	again := func() modification {
+		a.Steps.First = nil // those of its WITH clause come anew
+		return a.Modifier().modification(s)
+	}
 	own := again()
-	if !slices.ContainsFunc(own.ruled(), func(on *catalog.Relation) bool { return len(a.rulesOf(on, eventOf(own.Step))) > 0 }) {
-		return own.Step, nil
+	if a.rulesFor(own) == nil {
+		return own.Step, nil, ""
 	}
-	if len(a.Steps.First) > 0 {
-		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported for a relation with rules"))
+	changesInWith := len(a.Steps.First) > 0
+	if changesInWith && slices.ContainsFunc(a.rulesFor(own), a.insertsQuery) {
+		a.failf(-1, pgerr.FeatureNotSupported, "INSERT...SELECT rule actions are not supported for queries having data-modifying statements in WITH")
 	}
-	if steps = a.rewrite(own, again, nil); steps == nil {
+	if steps = a.rewrite(own, again, nil); changesInWith && len(steps) > 1 {
+		a.failf(-1, pgerr.FeatureNotSupported, "WITH cannot be used in a query that is rewritten by rules into multiple queries")
+	}
+	if kind = a.kindOfRules(own, steps); steps == nil {
+		a.Steps.First = nil
 		steps = []tree.Step{Modifier{Analyzer: a, outer: &selection{a, &Scope{}, &tree.Query{}}}.modification(&ast.SelectStmt{}).Step}
 	}
-	return own.Step, steps
+	return own.Step, steps, kind
 }
 
 // firing is an event of a relation whose rules are being applied.
@@ -157,7 +167,7 @@ func (a *Analyzer) rewrite(own modification, again func() modification, within [
 			a.checkFiring(own, f, within)
 			condition, actions := a.ruleParts(rule)
 			for n := range actions {
-				action := func() modification { return a.action(again(), rule, n) }
+				action := func() modification { return a.action(a.seenFrom(f.on, again), rule, n) }
 				first := action()
 				returned = returned || *first.returning() != nil
 				for _, s := range a.rewrite(first, action, append(slices.Clip(within), f)) {
@@ -190,6 +200,73 @@ func (a *Analyzer) rewrite(own modification, again func() modification, within [
 		return append([]tree.Step{own.Step}, steps...)
 	}
 	return append(steps, own.Step)
+}
+
+// seenFrom analyzes a statement again, for the rules of a relation.
+func (a *Analyzer) seenFrom(on *catalog.Relation, again func() modification) modification {
+	defer func(before *catalog.Relation) { a.ruledView = before }(a.ruledView)
+	a.ruledView = on
+	return again()
+}
+
+// RewrittenChange returns the steps that rules make of the change which build gives anew with each call.
+func (a *Analyzer) RewrittenChange(build func() *tree.Change) []tree.Step {
+	again := func() modification {
+		c := build()
+		return modification{tree.Step{Change: c}, tableWritten(c.Target)}
+	}
+	return a.rewrite(again(), again, nil)
+}
+
+// HasRules tells whether any fire for an event.
+func (a *Analyzer) HasRules(on *catalog.Relation, event catalog.TriggerType) bool {
+	return len(a.rulesOf(on, map[catalog.TriggerType]byte{catalog.OnUpdate: '2', catalog.OnInsert: '3', catalog.OnDelete: '4'}[event])) > 0
+}
+
+// inWith analyzes a statement of WITH. One rule may put one other statement in its place.
+func (m Modifier) inWith(s ast.Stmt) tree.Step {
+	again := func() modification { return m.modification(s) }
+	own := again()
+	if m.rulesFor(own) == nil {
+		return own.Step
+	}
+	m.Steps.DemandRows()
+	steps := m.rewrite(own, again, nil)
+	if kind := m.kindOfRules(own, steps); kind != "" {
+		m.failf(-1, pgerr.FeatureNotSupported, "%s rules are not supported for data-modifying statements in WITH", kind)
+	}
+	return steps[0]
+}
+
+// rulesFor returns those that a statement fires.
+func (a *Analyzer) rulesFor(own modification) (rules []*catalog.Relation) {
+	for _, on := range own.ruled() {
+		rules = append(rules, a.rulesOf(on, eventOf(own.Step))...)
+	}
+	return rules
+}
+
+// kindOfRules tells by what rules a statement has become some steps, "" where that is one change.
+func (a *Analyzer) kindOfRules(own modification, steps []tree.Step) string {
+	switch {
+	case len(steps) == 0:
+		return "DO INSTEAD NOTHING"
+	case len(steps) > 1:
+	case eventOf(steps[0]) != 0:
+		return ""
+	case steps[0].Shows:
+		return "DO INSTEAD SELECT"
+	default:
+		return "DO INSTEAD NOTIFY"
+	}
+	for _, rule := range a.rulesFor(own) {
+		if condition, _ := a.ruleParts(rule); !rule.Rule.Instead {
+			return "DO ALSO"
+		} else if condition != nil {
+			return "conditional DO INSTEAD"
+		}
+	}
+	return "multi-statement DO INSTEAD"
 }
 
 func (a *Analyzer) checkFiring(own modification, f firing, within []firing) {
@@ -326,7 +403,13 @@ func (a *Analyzer) leaveOut(d modification, rule *catalog.Relation) {
 // action analyzes action n of a rule for the rows of a statement. Its RETURNING gives what that of the statement asks for.
 func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done modification) {
 	on := a.names.Catalog.RelationByOID(rule.On())
-	r, q, condition := a.meeting(a.changedRows(of, on), rule)
+	written, actions := a.ruleParts(rule)
+	changed := a.changedRows(of, on)
+	if c := of.Change; c != nil && !tree.Reads(c.Where, c.Target) && !readsRuleRows(actions[n]) && !readsRuleRows(written) {
+		// Nothing is about the rows of the table, so PostgreSQL leaves it out: the action runs once, and not for each.
+		changed.From, changed.Targets = changed.From[1:], []tree.Target{{X: tree.NewInt(1, types.Int4OID)}}
+	}
+	r, q, condition := a.meeting(changed, rule)
 	for i, c := range r.Columns {
 		if !c.Hidden {
 			q.Targets = append(q.Targets, tree.Target{Name: c.Name, X: tree.NewVar(r, i, -1)})
@@ -336,7 +419,6 @@ func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done 
 	rows := &tree.CTE{Name: eventRows, ID: a.names.Common.NewCTEID(), Query: q}
 	outer := &selection{a, &Scope{ctes: []*tree.CTE{rows}}, &tree.Query{CTEs: []*tree.CTE{rows}}}
 	outer.finishCTE(rows, &ast.CommonTableExpr{Name: eventRows})
-	_, actions := a.ruleParts(rule)
 	a.inRule(rule, func() { done = Modifier{Analyzer: a, outer: outer}.modification(actions[n]) })
 	gives := *done.returning()
 	if *done.returning() = nil; gives == nil {

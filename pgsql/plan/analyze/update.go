@@ -18,7 +18,7 @@ func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	m.names.Does(effect.Updates)
 	c := &tree.Change{From: q, Target: t.Entry}
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
-	c.Set = m.assignments(sc, t, s.Set)
+	c.Set = m.assignments(sc, t, s.Set, "update")
 	m.finishChange(sc, c, t, PolicyUpdate, s.Where, s.Returning)
 	c.Checks = m.checked(m.Policies(t.Entry).newRows(PolicyUpdate, t.reads()), t.checks)
 	return c
@@ -63,7 +63,7 @@ func (m Modifier) writeFrom(s *Scope, target Item, q *tree.Query, list []ast.Tab
 }
 
 // assignments analyzes SET.
-func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) []tree.Assignment {
+func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget, verb string) []tree.Assignment {
 	r, rel := written.Entry, written.Relation
 	var out []tree.Assignment
 	saved := s.clause
@@ -71,7 +71,7 @@ func (m Modifier) assignments(s *Scope, written *written, list []ast.ResTarget) 
 	multi, whole := map[ast.Expr]*multiSource{}, map[*catalog.Column]bool{}
 	for i := range list {
 		t := &list[i]
-		c := m.column(written, t, "update")
+		c := m.column(written, t, verb)
 		written.need(acl.Update, []*catalog.Column{c})
 		earlier := slices.IndexFunc(out, func(other tree.Assignment) bool { return other.Column == c })
 		if earlier >= 0 && (whole[c] || len(t.Indirection) == 0) {

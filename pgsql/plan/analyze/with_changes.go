@@ -32,26 +32,20 @@ func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	m := Modifier{Analyzer: c.Analyzer, outer: c}
 	var returning []tree.Target
 	var k *Keeping
-	switch s := def.Query.(type) {
-	case *ast.InsertStmt:
-		p := m.Insert(s)
-		if m.Steps.Rowwise {
-			returning, k = m.rowwise(tree.Step{Insert: p}, &p.Returning)
-			break
-		}
-		if p.Conflict != nil {
-			k, returning = m.insertFirst(p)
-			break
-		}
-		var next *tree.Insert
-		next, returning, k = m.InsertLater(p)
-		m.Steps.Last = append(m.Steps.Last, tree.Step{Insert: next})
-	case *ast.UpdateStmt:
-		returning, k = m.changeInWith(m.Update(s))
-	case *ast.DeleteStmt:
-		returning, k = m.changeInWith(m.Delete(s))
-	default:
+	if _, merges := def.Query.(*ast.MergeStmt); merges {
 		c.failf(def.Pos(), pgerr.FeatureNotSupported, "MERGE not supported in WITH query")
+	}
+	switch step := m.inWith(def.Query); {
+	case step.Change != nil:
+		returning, k = m.changeInWith(step.Change)
+	case m.Steps.Rowwise:
+		returning, k = m.rowwise(tree.Step{Insert: step.Insert}, &step.Insert.Returning)
+	case step.Insert.Conflict != nil:
+		k, returning = m.insertFirst(step.Insert)
+	default:
+		var next *tree.Insert
+		next, returning, k = m.InsertLater(step.Insert)
+		m.Steps.Last = append(m.Steps.Last, tree.Step{Insert: next})
 	}
 	if returning == nil {
 		return // nothing may refer to it

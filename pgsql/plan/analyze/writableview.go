@@ -3,6 +3,7 @@ package analyze
 import (
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -20,9 +21,32 @@ type written struct {
 	view        *catalog.Relation // the statement names it, or nil
 	item        Item              // what its names mean
 	shown       tree.Expr         // the condition of the view
-	between     []*tree.Access    // to the views under it
+	views       []throughView     // it and those under it, the innermost first
 	barrier     bool              // one of them all is a security_barrier
 	checks      []tree.ViewCheck  // what new rows must meet of it, from the innermost view on
+}
+
+// throughView is a view that a statement writes through.
+type throughView struct {
+	*tree.Entry
+	columns []itemColumn // over the table
+}
+
+// place returns that of the view's column which shows one of the table, or -1.
+func (v throughView) place(c *catalog.Column) int {
+	return slices.IndexFunc(v.columns, func(of itemColumn) bool { shown, _ := tableColumn(of.x); return shown == c })
+}
+
+// viewDefault returns the default that a view gives a column of the table, "" for none. The outermost goes first.
+func (t *written) viewDefault(c *catalog.Column) string {
+	for _, v := range slices.Backward(t.views) {
+		for i, of := range v.columns {
+			if shown, _ := tableColumn(of.x); shown == c && v.View.Columns[i].Default != "" {
+				return v.View.Columns[i].Default
+			}
+		}
+	}
+	return ""
 }
 
 // tableWritten is a table that a statement names.
@@ -46,9 +70,9 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
 	access, from := m.names.Access(rel), c.viewEntry(rel, rv.Pos())
-	var checks []tree.ViewCheck
-	table, columns, shown := m.table(from, verb, false, &checks)
-	if table.View != nil || table.Family != nil || checks != nil && events[verb] != catalog.OnDelete {
+	t := &written{view: rel}
+	table, columns, shown := m.table(from, verb, false, t)
+	if table.View != nil || table.Family != nil || t.checks != nil && events[verb] != catalog.OnDelete {
 		m.Steps.DemandRows()
 	}
 	table.Owner, table.Target = &s.Level, true
@@ -56,17 +80,17 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	if rv.Alias != nil {
 		table.Alias = rv.Alias.Name
 	}
-	t := &written{Entry: table, view: rel, shown: shown, checks: checks}
+	t.Entry, t.shown = table, shown
 	t.item = Item{name: table.Alias, schema: rel.SchemaName, cols: columns, hasCols: true, hasRel: true, access: access}
 	for table.Filter = nil; from != table; from = from.Query.From[0].(*tree.FromEntry).Entry {
-		t.between, t.barrier = append(t.between, from.Access), t.barrier || from.View.Says("security_barrier")
+		t.barrier = t.barrier || from.View.Says("security_barrier")
 	}
 	return s, t, q
 }
 
 // table returns the table whose rows the entry of a view shows, and what its columns are of these.
 // A view with INSTEAD OF triggers is its own table. checked tells that one above has CASCADED CHECK OPTION.
-func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree.ViewCheck) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
+func (m Modifier) table(r *tree.Entry, verb string, checked bool, t *written) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
 	q, view := r.Query, r.View
 	if view.WrittenInstead(events[verb]) || m.replaced(view, verb) {
 		r.Relation = view
@@ -89,7 +113,7 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 		below := table
 		var of []itemColumn
 		var also tree.Expr
-		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', checks)
+		table, of, also = m.table(table, verb, checked || view.View.Check == 'c', t)
 		inner = tree.Substitute(func(y tree.Expr) tree.Expr {
 			if v, ok := y.(*tree.Var); ok && v.Entry == below {
 				return of[v.Col].x
@@ -99,11 +123,15 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, checks *[]tree
 		shown = tree.Behind(also, inner(shown))
 	}
 	if q.Where != nil && (checked || view.View.Check != 0) {
-		*checks = append(*checks, tree.ViewCheck{View: view.Name, Condition: inner(q.Where)})
+		t.checks = append(t.checks, tree.ViewCheck{View: view.Name, Condition: inner(q.Where)})
 	}
-	for i, t := range q.Visible() {
-		columns = append(columns, itemColumn{r.Columns[i].Name, inner(t.X)})
+	for i, target := range q.Visible()[:min(len(q.Visible()), len(view.Columns))] {
+		columns = append(columns, itemColumn{r.Columns[i].Name, inner(target.X)})
+		if view.Columns[i].Default != "" && events[verb] == catalog.OnInsert {
+			m.columnOf(&written{view: view, item: Item{cols: columns}}, i, verb)
+		}
 	}
+	t.views = append(t.views, throughView{r, columns})
 	return table, columns, shown
 }
 
@@ -134,7 +162,7 @@ func (m Modifier) itemOver(t *written, r *tree.Entry, name string) Item {
 func (a *Analyzer) viewColumns(view *catalog.Relation) (columns []itemColumn, table *tree.Entry) {
 	s := &Scope{}
 	c := &selection{a, s, &tree.Query{Level: &s.Level}}
-	table, columns, _ = Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, new([]tree.ViewCheck))
+	table, columns, _ = Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, &written{})
 	return columns, table
 }
 
@@ -156,11 +184,20 @@ func (m Modifier) columnOf(t *written, i int, verb string) *catalog.Column {
 	if c != nil {
 		return c
 	}
+	name, view := t.item.cols[i].name, t.view
+	for _, v := range slices.Backward(t.views) { // to the one that computes it
+		name, view = v.columns[i].name, v.View
+		below, ok := v.Query.Visible()[i].X.(*tree.Var)
+		if !ok || below.Entry.View == nil {
+			break
+		}
+		i = below.Col
+	}
 	detail := "View columns that are not columns of their base relation are not updatable."
 	if isColumn {
 		detail = "View columns that refer to system columns are not updatable."
 	}
-	m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot %s column \"%s\" of view \"%s\"", verb, t.item.cols[i].name, t.view.Name).
+	m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot %s column \"%s\" of view \"%s\"", verb, name, view.Name).
 		WithDetail("%s", detail))
 	return nil
 }
@@ -186,18 +223,47 @@ func (m Modifier) columns(t *written, given int) []*catalog.Column {
 		return out
 	}
 	for i := range min(given, len(t.item.cols)) {
-		out = append(out, m.columnOf(t, i, "insert into"))
+		c := m.columnOf(t, i, "insert into")
+		if slices.Contains(out, c) {
+			m.failf(-1, pgerr.SyntaxError, "multiple assignments to same column \"%s\"", c.Name)
+		}
+		out = append(out, c)
 	}
 	return out
 }
 
-// WritableColumns tells which columns of a view can be written to, nil where the view cannot.
-func (a *Analyzer) WritableColumns(view *catalog.Relation) []bool {
-	columns, _ := a.viewColumns(view)
-	writable := make([]bool, len(columns))
-	for i := range columns {
-		c, _ := tableColumn(columns[i].x)
-		writable[i] = c != nil
+// Updatable returns the events that a view takes, by itself, by its rules, and perhaps by its triggers. If column is not 0 only that
+// one counts. (relation_is_updatable)
+func (a *Analyzer) Updatable(view *catalog.Relation, column int16, byTriggers bool) int {
+	s := &Scope{}
+	r := (&selection{a, s, &tree.Query{Level: &s.Level}}).viewEntry(view, -1)
+	return a.updatable(r, func(i int) bool { return column == 0 || int(column) == i+1 }, byTriggers)
+}
+
+// updatable is that for an entry, of which some columns count.
+func (a *Analyzer) updatable(r *tree.Entry, counts func(i int) bool, byTriggers bool) (taken int) {
+	const all = builtin.EventUpdate | builtin.EventInsert | builtin.EventDelete
+	if r.View == nil {
+		return all
 	}
-	return writable
+	for verb, event := range ruleEvents { // in any order: it makes a set
+		replaced := slices.ContainsFunc(a.names.Catalog.Rules(r.View), func(rule *catalog.Relation) bool {
+			condition, _ := a.ruleParts(rule)
+			return rule.Rule.Event == event && rule.Rule.Instead && condition == nil
+		})
+		if replaced || byTriggers && r.View.WrittenInstead(events[verb]) {
+			taken |= 1 << (event - '0')
+		}
+	}
+	if tree.NotWritable(r.Query) != "" {
+		return taken
+	}
+	below, own := r.Query.From[0].(*tree.FromEntry).Entry, builtin.EventDelete
+	var shown []int
+	for i, t := range r.Query.Visible() {
+		if v, ok := t.X.(*tree.Var); ok && counts(i) && v.Entry == below && !below.Columns[v.Col].Hidden {
+			shown, own = append(shown, v.Col), all
+		}
+	}
+	return taken | own&a.updatable(below, func(i int) bool { return slices.Contains(shown, i) }, byTriggers)
 }

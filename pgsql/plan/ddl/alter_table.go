@@ -209,6 +209,9 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			d.checkTablespace(c.Name)
 		case found.Kind == catalog.KindView && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			d.alterViewOptions(d.Edit.Relation(found.OID), c)
+		case found.Kind == catalog.KindView && c.Kind == ast.ATColumnDefault:
+			d.format6 = true
+			(&alteration{Planner: d, r: d.Edit.Relation(found.OID)}).columnDefault(c)
 		case found.Index != nil && c.Kind == ast.ATAttachPartition && c.Bound == nil:
 			d.attachIndex(found, c.Rel)
 		case found.Stored() && d.tune(d.Edit.Relation(found.OID), c):

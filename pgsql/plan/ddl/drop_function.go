@@ -45,7 +45,7 @@ func (d *dropper) users(name string, uses func(text string) bool) {
 		case r.System || d.gone[r.OID] || d.going[r.OID]:
 		case r.View != nil && uses(r.View.SQL), uses(r.Key.Expressions()):
 			list = append(list, dependent{r.OID, func() { d.depend(r, d.describe(r)+" depends on "+name) }})
-		case r.Stored():
+		case r.Stored() || r.Kind == catalog.KindView:
 			list = append(list, d.callsInTable(r, name, uses)...)
 		}
 	}

@@ -164,6 +164,8 @@ func (d *dropper) dropType(t *catalog.Type, name string) {
 				d.typeInTable(t, name, r)
 			} else if r.View != nil && namesType(r.View.SQL, t) {
 				d.depend(r, d.describe(r)+" depends on "+name)
+			} else if r.Kind == catalog.KindView {
+				d.inOrder(d.callsInTable(r, name, func(text string) bool { return namesType(text, t) }))
 			}
 		})
 	}
@@ -279,6 +281,9 @@ func (d *dropper) dropTypeUsers() {
 		}
 		if r := d.Edit.Relation(u.table); r.Kind == catalog.KindComposite {
 			d.Edit.DropColumn(r, u.column)
+			continue
+		} else if r.Kind == catalog.KindView {
+			d.Edit.SetDefault(r.Columns[u.column-1], "")
 			continue
 		}
 		if t == nil || t.r.OID != u.table {

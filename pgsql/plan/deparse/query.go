@@ -290,10 +290,7 @@ func (p *deparser) basicQuery(q *tree.Query, c queryContext) {
 	}
 	p.targets(q, c)
 	p.from(q)
-	if q.Where != nil {
-		p.clause(" WHERE ", 1)
-		p.expr(q.Where, false)
-	}
+	p.where(q)
 	if len(q.GroupItems) > 0 {
 		p.clause(" GROUP BY ", 1)
 		p.groupItems(q, q.GroupItems, true)

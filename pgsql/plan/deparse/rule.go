@@ -2,6 +2,7 @@ package deparse
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,7 +28,7 @@ func Rule(q *tree.Query, source string, printer *Printer, instead, pretty bool) 
 		}
 		var actions []string
 		for i, t := range parts {
-			if p.indent = 0; t.Name != "source 0" {
+			if p.indent = 0; !slices.Contains([]string{"source", "conflict", "upsert"}, verbOf(t)) {
 				actions = append(actions, p.apart(func() { p.action(parts[i:]) }))
 			}
 		}
@@ -42,6 +43,12 @@ func Rule(q *tree.Query, source string, printer *Printer, instead, pretty bool) 
 			p.s(actions[0])
 		}
 	})
+}
+
+// verbOf says what a part of a rule is.
+func verbOf(part *tree.Target) string {
+	verb, _, _ := strings.Cut(part.Name, " ")
+	return verb
 }
 
 // action prints the first of some parts of a rule.
@@ -66,6 +73,9 @@ func (p *deparser) action(parts []*tree.Target) {
 	p.indent += indentClause
 	if verb == "insert" {
 		p.insertAction(target, list[:n], parts[1].X.(*tree.SubLink).Query)
+		if len(parts) > 2 && verbOf(parts[2]) == "conflict" {
+			p.onConflict(target, parts[2:])
+		}
 	} else {
 		p.changeAction(q, list[:2*n])
 		n *= 2
@@ -105,6 +115,64 @@ func (p *deparser) insertAction(target *tree.Entry, columns []*tree.Target, sour
 	}
 }
 
+// onConflict prints the first of some parts, and the next if that belongs to it.
+func (p *deparser) onConflict(target *tree.Entry, parts []*tree.Target) {
+	keys := parts[0].X.(*tree.SubLink).Query
+	p.query.names[tree.Leaves(keys.From...)[0]], p.query.bare = p.query.names[target], true
+	p.s(" ON CONFLICT")
+	for i, key := range keys.Visible() {
+		p.s([...]string{"(", ", "}[min(i, 1)])
+		x := key.X
+		collated, _ := x.(*tree.Collate)
+		if collated != nil {
+			x = collated.X
+		}
+		switch x.(type) {
+		case *tree.Var, *tree.Call:
+			p.expr(x, false)
+		default:
+			p.s("(")
+			p.expr(x, false)
+			p.s(")")
+		}
+		if collated != nil {
+			p.s(" COLLATE ", catalog.CollationMark(collated.Collation))
+		}
+		if key.Name != "-" {
+			p.s(" ", key.Name)
+		}
+		if i == len(keys.Visible())-1 {
+			p.s(")")
+		}
+	}
+	p.where(keys)
+	if p.query.bare = false; len(parts) == 1 || verbOf(parts[1]) != "upsert" {
+		p.s(" DO NOTHING")
+		return
+	}
+	update := parts[1].X.(*tree.SubLink).Query
+	p.query.names[tree.Leaves(update.From...)[0]] = p.query.names[target]
+	defer p.nameTables(&tree.Query{From: update.From[1:]})()
+	p.s(" DO UPDATE")
+	p.assignments(update.Visible())
+	p.where(update)
+}
+
+func (p *deparser) where(q *tree.Query) {
+	if q.Where != nil {
+		p.clause(" WHERE ", 1)
+		p.expr(q.Where, false)
+	}
+}
+
+// assignments prints SET, of which set has each column before its value.
+func (p *deparser) assignments(set []*tree.Target) {
+	for i := 0; i < len(set); i += 2 {
+		p.s([...]string{" SET ", ", "}[min(i, 1)], targetColumn(set[i]), " = ")
+		p.expr(set[i+1].X, false)
+	}
+}
+
 // targetColumn is the name that a column has now. The query keeps the one that it had when the rule was made.
 func targetColumn(t *tree.Target) string {
 	if v, ok := t.X.(*tree.Var); ok {
@@ -121,10 +189,7 @@ func (p *deparser) changeAction(q *tree.Query, set []*tree.Target) {
 	}
 	p.s(words[0])
 	p.fromItem(q.From[0])
-	for i := 0; i < len(set); i += 2 {
-		p.s([...]string{" SET ", ", "}[min(i, 1)], targetColumn(set[i]), " = ")
-		p.expr(set[i+1].X, false)
-	}
+	p.assignments(set)
 	for i, item := range q.From[1:] {
 		if i == 0 {
 			p.clause(words[1], 2)
@@ -134,8 +199,5 @@ func (p *deparser) changeAction(q *tree.Query, set []*tree.Target) {
 		}
 		p.fromItem(item)
 	}
-	if q.Where != nil {
-		p.clause(" WHERE ", 1)
-		p.expr(q.Where, false)
-	}
+	p.where(q)
 }

@@ -118,6 +118,7 @@ type Options struct {
 	Role, SessionRole uint32                            // 0 is the system, for which nothing is checked
 	Defines           bool                              // the statement keeps its queries and does not run them
 	NoRowSecurity     bool                              // row_security is off
+	NoViews           bool                              // restrict_nonsystem_relation_kind forbids those of users
 	MD5               bool                              // password_encryption says so
 	Random            func() string                     // for the salt of a password
 	OIDs              *catalog.OIDs                     // new objects draw from them; nil: all from the catalog's NextOID on

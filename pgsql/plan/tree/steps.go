@@ -45,6 +45,7 @@ type Step struct {
 	Change *Change
 	Once   []*Entry // kept rows of which no two may have the same first column, a row's id
 
+	Shows  bool // it is a SELECT of a rule, whose rows a client may get
 	Counts bool // its rows are those of the command tag
 }
 
