@@ -68,9 +68,10 @@ func newRange(oid, lower, upper types.Value, brackets string) (types.Value, erro
 		return types.Value{}, pgerr.New(pgerr.SyntaxError, "invalid range bound flags").
 			WithHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".")
 	}
+	elem := types.RangeElem(types.OID(oid.Int64()))
 	return types.MakeRange(types.OID(oid.Int64()),
-		types.Bound{Value: types.BoundText(lower), Inclusive: brackets[0] == '['},
-		types.Bound{Value: types.BoundText(upper), Inclusive: brackets[1] == ']'})
+		types.Bound{Value: types.BoundText(elem, lower), Inclusive: brackets[0] == '['},
+		types.Bound{Value: types.BoundText(elem, upper), Inclusive: brackets[1] == ']'})
 }
 
 // rangeTests are the tests of one with another. Their functions are called range_NAME,
@@ -105,8 +106,7 @@ func registerRangeTests(r *registry) {
 	}
 	element := func(ranges, of int) Scalar {
 		return func(_ *Env, a []types.Value) (types.Value, error) {
-			bound := types.Bound{Value: types.BoundText(a[of]), Inclusive: true}
-			return types.BoolValue(types.ParseRanges(a[ranges].Bytes).Contains(types.Ranges{{Lower: bound, Upper: bound}})), nil
+			return types.BoolValue(types.ParseRanges(a[ranges].Bytes).Has(a[of])), nil
 		}
 	}
 	r.scalar("range_contains_elem", element(0, 1))

@@ -11,9 +11,9 @@ var pgRange = newTable("pg_range", `rngtypid* rngsubtype rngmultitypid rngcollat
 
 // NewRange creates a type of ranges over elem and that of its multiranges, whose names, schemas and
 // owners are given, with the functions that make their values.
-func (e *Edit) NewRange(elem types.OID, r, multi *Type) {
+func (e *Edit) NewRange(elem types.OID, inC bool, r, multi *Type) {
 	for r.OID == 0 || e.peekType(r.OID) != nil {
-		r.OID, multi.OID = types.RangeKin(types.RangeOID(elem, e.NewOID()))
+		r.OID, multi.OID = types.RangeKin(types.RangeOID(elem, inC, e.NewOID()))
 	}
 	for _, t := range []*Type{r, multi} {
 		t.Kind, t.Array, t.Typmod, e.types[t.OID] = types.ByOID(t.OID).Kind, t.OID+1, -1, t
@@ -52,5 +52,11 @@ func (w *rowWriter) ranges(t *Type) {
 		return
 	}
 	w.typ(t, &typeSupport{category: 'R', input: 3834, output: 3835, receive: 3836, send: 3837, analyze: 3916})
-	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), zero, number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
+	collation := uint32(0)
+	if types.RangeInC(r) {
+		collation = CCollationOID
+	} else if types.IsText(types.RangeElem(r)) {
+		collation = DefaultCollationOID
+	}
+	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
 }

@@ -19,6 +19,11 @@ type CastEntry struct {
 
 // CastLookup returns the row of pg_cast from source to target, or nil.
 func CastLookup(source, target OID) *CastEntry {
+	if IsDeclared(source) && IsDeclared(target) && source != target {
+		if ranges, multiranges := RangeKin(source); source == ranges && target == multiranges {
+			source, target = rangeTypes[0].oid, rangeTypes[0].multi // it is as that of any other
+		}
+	}
 	casts := castTable()
 	i := sort.Search(len(casts), func(i int) bool {
 		c := &casts[i]

@@ -20,6 +20,8 @@ func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
 			f = v.Float64()
 		}
 		return binary.BigEndian.AppendUint64(dst, math.Float64bits(f))
+	case collation == RangeCollation && RangeElem(oid) == IntervalOID: // equal bounds may have other texts
+		return dst
 	case collation == NumericCollation, collation == JSONBCollation, collation == RangeCollation:
 		return append(appendWithoutScales(dst, v.Bytes), 0)
 	case collation == CitextCollation:

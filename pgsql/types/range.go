@@ -83,7 +83,7 @@ func MultirangeOf(elem OID) OID {
 	return builtinRange(func(t *rangeType) bool { return t.elem == elem }).multi
 }
 
-// Bound is an end of a range: a number as text, or nil for infinity.
+// Bound is an end of a range: its BoundText, or nil for infinity.
 type Bound struct {
 	Value     []byte
 	Inclusive bool
@@ -180,7 +180,7 @@ func CompareLower(a, b Bound) int {
 	case a.Value == nil || b.Value == nil:
 		return compareBool(a.Value != nil, b.Value != nil)
 	}
-	return cmp.Or(CompareNumericText(a.Value, b.Value), compareBool(!a.Inclusive, !b.Inclusive))
+	return cmp.Or(compareBounds(a.Value, b.Value), compareBool(!a.Inclusive, !b.Inclusive))
 }
 
 // CompareUpper orders two upper bounds.
@@ -189,7 +189,7 @@ func CompareUpper(a, b Bound) int {
 	case a.Value == nil || b.Value == nil:
 		return compareBool(a.Value == nil, b.Value == nil)
 	}
-	return cmp.Or(CompareNumericText(a.Value, b.Value), compareBool(a.Inclusive, b.Inclusive))
+	return cmp.Or(compareBounds(a.Value, b.Value), compareBool(a.Inclusive, b.Inclusive))
 }
 
 // CompareEnds compares an upper bound with a lower one: less than 0 where nothing is in both
@@ -198,7 +198,7 @@ func CompareEnds(upper, lower Bound) int {
 	if upper.Value == nil || lower.Value == nil {
 		return 1
 	}
-	return CompareNumericText(upper.Value, lower.Value)
+	return compareBounds(upper.Value, lower.Value)
 }
 
 // MakeRange makes a stored range of two bounds as a client gives them.
@@ -217,7 +217,7 @@ func (t *rangeType) settle(r Range) (Range, bool, error) {
 	r.Lower.Inclusive = r.Lower.Inclusive && r.Lower.Value != nil
 	r.Upper.Inclusive = r.Upper.Inclusive && r.Upper.Value != nil
 	if r.Lower.Value != nil && r.Upper.Value != nil {
-		switch c := CompareNumericText(r.Lower.Value, r.Upper.Value); {
+		switch c := compareBounds(r.Lower.Value, r.Upper.Value); {
 		case c > 0:
 			return r, false, pgerr.New(dataException, "range lower bound must be less than or equal to range upper bound")
 		case c == 0 && !(r.Lower.Inclusive && r.Upper.Inclusive):

@@ -6,20 +6,37 @@ import "slices"
 //
 //	0x78000006 + subtype << 22 + n << 4, and 8 more for its multiranges
 //
-// where subtype is a place in rangeSubtypes: those whose values are in the order of some numbers.
+// where subtype is a place in rangeSubtypes. Texts are there twice: with the default collation, and with "C". Both compare bytes.
 const rangesFrom OID = 0x78000006
 
 const subtypeShift = 22
 
-var rangeSubtypes = []OID{Int2OID, Int4OID, Int8OID, NumericOID, Float4OID, Float8OID, DateOID, TimeOID, TimestampOID, TimestamptzOID, MoneyOID}
+var rangeSubtypes = []OID{
+	Int2OID, Int4OID, Int8OID, NumericOID, Float4OID, Float8OID, DateOID, TimeOID, TimestampOID, TimestamptzOID, MoneyOID,
+	TextOID, TextOID, VarcharOID, VarcharOID, UUIDOID, InetOID, MacaddrOID, ByteaOID, IntervalOID, TimetzOID, 1007, 1016, // int4[], int8[]
+}
 
-// RangeOID is EnumOID for ranges over a type. It is 0 where there can be none.
-func RangeOID(elem OID, n uint32) OID {
+// numberSubtypes is how many of them are in the order of some numbers. The others came with format 6.
+const numberSubtypes = 11
+
+// BoundsAreNumbers tells whether ranges keep the values of a type as numbers.
+func BoundsAreNumbers(elem OID) bool { return !slices.Contains(rangeSubtypes[numberSubtypes:], elem) }
+
+// RangeOID is EnumOID for ranges over a type, perhaps with the collation "C". It is 0 where there can be none.
+func RangeOID(elem OID, inC bool, n uint32) OID {
 	at := slices.Index(rangeSubtypes, elem)
 	if at < 0 {
 		return 0
+	} else if inC {
+		at++
 	}
 	return rangesFrom + OID(at)<<subtypeShift + OID(n<<4)%(1<<subtypeShift)
+}
+
+// RangeInC tells whether a type of ranges that a schema declares has been given the collation "C".
+func RangeInC(oid OID) bool {
+	at := int((oid - rangesFrom) >> subtypeShift)
+	return at > 0 && at < len(rangeSubtypes) && rangeSubtypes[at-1] == rangeSubtypes[at]
 }
 
 // rangeTypeOf returns the type that ranges or multiranges are of; the zero one for other types.

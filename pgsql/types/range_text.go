@@ -125,32 +125,7 @@ func (p *rangeParser) value(text []byte) ([]byte, error) {
 		return nil, nil
 	}
 	v, err := ParseText(p.t.elem, -1, text, p.env)
-	return BoundText(v), err
-}
-
-// BoundText is the text that a range keeps of a bound, nil for NULL.
-func BoundText(v Value) []byte {
-	switch v.Kind {
-	case Int:
-		return NumericInt(v.Int64()).Append(nil)
-	case Float:
-		n, _ := ParseText(NumericOID, -1, AppendFloat(nil, v.Float64(), 64, 1), nil)
-		return n.Bytes
-	}
-	return bytes.Clone(v.Bytes)
-}
-
-// BoundValue is the value that a range has as a bound.
-func BoundValue(elem OID, text []byte) Value {
-	switch elem {
-	case NumericOID:
-		return TextBytes(text)
-	case Float4OID, Float8OID:
-		v, _ := float8In(text)
-		return v
-	}
-	n, _, _ := parseInt(text)
-	return IntValue(n)
+	return BoundText(p.t.elem, v), err
 }
 
 // rangeOut writes a range, which is empty where l is.
@@ -171,6 +146,9 @@ func boundOut(dst []byte, t *rangeType, b Bound, env *Env) []byte {
 	}
 	from := len(dst)
 	dst = AppendText(dst, t.elem, -1, BoundValue(t.elem, b.Value), env)
+	if text := dst[from:]; bytes.ContainsAny(text, "[]") {
+		return quoteInPlace(dst, from, bytes.Count(text, []byte(`"`))+bytes.Count(text, []byte(`\`)), 0)
+	}
 	return quoteRecordField(dst, from)
 }
 
@@ -313,7 +291,7 @@ func rangeReceived(t *rangeType, data []byte, env *Env) (r Range, ok bool, err e
 		if err != nil {
 			return r, false, err
 		}
-		b.Value, b.Inclusive = BoundText(v), flags&(rangeFlagLowerInclusive<<i) != 0
+		b.Value, b.Inclusive = BoundText(t.elem, v), flags&(rangeFlagLowerInclusive<<i) != 0
 	}
 	if len(data) > 0 {
 		return r, false, pgerr.New(pgerr.InvalidBinaryRepresentation, "improper binary format in range")

@@ -25,7 +25,7 @@ func ranges(elem types.OID) *Class {
 		return []string{rangeKey((bits.Len64(to-from)+levelBits-1)/levelBits*levelBits, from)}, nil
 	}
 	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, oid types.OID, v types.Value, _ *types.Meter) (Query, error) {
-		point := types.Bound{Value: types.BoundText(v)}
+		point := types.Bound{Value: types.BoundText(elem, v)}
 		asked := types.Ranges{{Lower: point, Upper: point}}
 		if types.RangeElem(oid) != 0 {
 			asked = types.ParseRanges(v.Bytes)
@@ -61,6 +61,12 @@ func hull(elem types.OID, all types.Ranges) (from, to uint64) {
 			return infinite
 		} else if elem == types.NumericOID || elem == types.Float4OID || elem == types.Float8OID {
 			return decimal(b.Value)
+		} else if !types.BoundsAreNumbers(elem) {
+			var first [8]byte // of a type that is not in the order of its bytes all bounds have one place
+			if types.Collation(elem) == "" && types.ElemOf(elem) == 0 {
+				copy(first[:], types.BoundValue(elem, b.Value).Bytes)
+			}
+			return binary.BigEndian.Uint64(first[:])
 		}
 		n, _ := strconv.ParseInt(string(b.Value), 10, 64)
 		return uint64(n) ^ 1<<63

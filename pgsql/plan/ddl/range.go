@@ -20,6 +20,8 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 		*last = objectName(*last, "", "multirange")
 	}
 	var elem, domain types.OID
+	var collation uint32
+	var difference []string
 	for _, o := range s.Options {
 		name, _ := o.Arg.(*ast.TypeName)
 		if word, plain := o.Arg.(ast.DefString); plain {
@@ -30,16 +32,24 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 			elem, _, domain = d.names.ValueType(name)
 		case o.Name == "multirange_type_name" && name != nil:
 			multi = name.Names
-		case o.Name == "subtype_diff": // it only helps PostgreSQL's GiST
+		case o.Name == "collation" && name != nil:
+			collation = d.names.Collation(name.Names, -1).OID
+		case o.Name == "subtype_diff" && name != nil: // it only helps PostgreSQL's GiST
+			difference = name.Names
 		default:
 			d.fail(-1, pgerr.Unsupported("attribute \"%s\" of a type of ranges is not supported", o.Name))
 		}
 	}
 	if elem == 0 {
 		d.failf(-1, pgerr.SyntaxError, "type attribute \"subtype\" is required")
-	} else if types.RangeOID(elem, 0) == 0 || domain != 0 {
+	} else if types.RangeOID(elem, false, 0) == 0 || domain != 0 {
 		d.fail(-1, pgerr.Unsupported("ranges of type %s are not supported", d.typeText(cmp.Or(domain, elem))))
 	}
+	d.checkRangeCollation(elem, collation)
+	if difference != nil {
+		d.names.Function(&ast.FuncCall{At: ast.NoPos, Name: difference}, []types.OID{elem, elem}, nil)
+	}
+	d.format6 = d.format6 || !types.BoundsAreNumbers(elem)
 	named := func(names []string) *catalog.Type {
 		schema, name := d.newTypeName(names)
 		return &catalog.Type{Schema: schema.OID, Name: name, ArrayName: d.Edit.ArrayName(schema.OID, name), Owner: d.names.Role().OID}
@@ -50,6 +60,16 @@ func (d *Planner) CreateRange(s *ast.CreateRangeStmt) *Change {
 	} else if r.Schema != m.Schema {
 		d.fail(-1, pgerr.Unsupported("multiranges in another schema than their ranges are not supported"))
 	}
-	d.Edit.NewRange(elem, r, m)
+	d.Edit.NewRange(elem, collation != 0 && collation != catalog.DefaultCollationOID, r, m)
 	return d.Finish()
+}
+
+// checkRangeCollation refuses one that does not compare bytes. 0 is none, or the default.
+func (d *Planner) checkRangeCollation(elem types.OID, collation uint32) {
+	switch {
+	case !types.IsText(elem) && collation != 0:
+		d.failf(-1, pgerr.WrongObjectType, "range collation specified but subtype does not support collation")
+	case types.IsText(elem) && d.names.Catalog.Order(elem, cmp.Or(collation, catalog.DefaultCollationOID)).Collated():
+		d.fail(-1, pgerr.Unsupported("ranges of texts in the order of a language are not supported").WithHint("Add collation = \"C\"."))
+	}
 }
