@@ -121,7 +121,7 @@ regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text RE
 
 fuzz:
 	for target in raftlog:FuzzEntry raftlog:FuzzBatch raftlog:FuzzResult cluster:FuzzFrame cluster:FuzzAppend locks:FuzzLocks snapshot:FuzzDecoder archive:FuzzContents \
-	  pgsql/parse:FuzzParse pgsql/parse:FuzzNormalize pgsql/plpgsql:FuzzCompile pgsql/plan:FuzzPlan pgsql/builtin/textsearch:FuzzText pgsql/types:FuzzParseText pgsql/types:FuzzParseBinary \
+	  pgsql/parse:FuzzParse pgsql/parse:FuzzNormalize pgsql/plpgsql:FuzzCompile pgsql/plan:FuzzPlan pgsql/builtin/textsearch:FuzzText pgsql/builtin/xpath:FuzzPath pgsql/types:FuzzParseText pgsql/types:FuzzParseBinary \
 	  pgsql/types:FuzzStored pgsql/builtin:FuzzRegexp pgsql/builtin:FuzzText pgwire/copyfmt:FuzzDecode sqlfsm/sqlite:FuzzExec pgwire:FuzzConnection \
 	  sqlitefile:FuzzDefinition; do \
 	  go test -run '^$$' -fuzz "^$${target#*:}\$$" -fuzztime $(FUZZTIME) "./$${target%%:*}"; \

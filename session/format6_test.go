@@ -16,7 +16,10 @@ func TestNewFunctionsWaitForFormat6(t *testing.T) {
 		`INSERT INTO t (j) VALUES ('"2020-01-01"')`,
 		`BEGIN; INSERT INTO t (j) VALUES ('"2020-01-01"')`,
 		`INSERT INTO t (s) VALUES (normalize('ä', NFD))`,
-		`SET xmlbinary = hex; INSERT INTO t (s) VALUES ('')`,
+		`SET LOCAL xmlbinary = hex; INSERT INTO t (s) VALUES ('')`,
+		`INSERT INTO t (s) VALUES (xpath('/a', '<a/>'))`,
+		`INSERT INTO t (s) SELECT * FROM XMLTABLE('/a' PASSING '<a/>' COLUMNS s text)`,
+		`DO $$ BEGIN CREATE TYPE r AS RANGE (subtype = uuid); END $$`,
 		`DO $$ BEGIN ALTER VIEW v ALTER s SET DEFAULT 'x'; END $$`,
 	} {
 		sqltest.Expect(t, a, sql, "ERROR 0A000")

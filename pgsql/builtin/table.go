@@ -137,7 +137,7 @@ func implementations() *registry {
 		registerSessionSets,
 		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
 		registerIntarray, registerLtree, registerStatements,
-		registerOrders, registerInverted, registerXML, registerSnapshots,
+		registerOrders, registerInverted, registerXML, registerSnapshots, registerQuerying,
 	} {
 		register(r)
 	}
@@ -204,7 +204,7 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 	first := !impl.used
 	impl.used = true
 	name := sqliteName(key)
-	f.Effects = impl.effects
+	f.Effects, f.Format6 = impl.effects, impl.format6
 	if impl.scalar == nil && impl.aggregate == nil && impl.set == nil {
 		f.SQL, f.OverSQL = impl.template, impl.template
 		return

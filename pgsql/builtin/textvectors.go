@@ -364,24 +364,7 @@ func registerQueries(r *registry) {
 		}
 		return types.TextBytes(q.Append(nil)), nil
 	})
-	r.scalar("tsquery_rewrite", func(e *Env, a []types.Value) (types.Value, error) {
-		var q [3]*types.TSQuery
-		for i := range q {
-			var err error
-			if q[i], err = e.query(a[i]); err != nil {
-				return types.Value{}, err
-			}
-		}
-		// Each place may get the new part, and each part is compared with the old one.
-		if err := e.meter.Room(len(a[0].Bytes) * (len(a[2].Bytes) + 1)); err != nil {
-			return types.Value{}, err
-		}
-		if err := e.meter.Charge(len(a[0].Bytes) * (len(a[1].Bytes) + 64)); err != nil {
-			return types.Value{}, err
-		}
-		rewritten, err := q[0].Rewrite(q[1], q[2])
-		return rewritten.Value(), err
-	})
+	r.scalar("tsquery_rewrite", rewriteQuery)
 	contains := func(e *Env, whole, part types.Value) (types.Value, error) {
 		x, err := e.query(whole)
 		if err != nil {
@@ -399,4 +382,24 @@ func registerQueries(r *registry) {
 	}
 	r.scalar("tsq_mcontains", func(e *Env, a []types.Value) (types.Value, error) { return contains(e, a[0], a[1]) })
 	r.scalar("tsq_mcontained", func(e *Env, a []types.Value) (types.Value, error) { return contains(e, a[1], a[0]) })
+}
+
+// rewriteQuery replaces a part of a query by another.
+func rewriteQuery(e *Env, a []types.Value) (types.Value, error) {
+	var q [3]*types.TSQuery
+	for i := range q {
+		var err error
+		if q[i], err = e.query(a[i]); err != nil {
+			return types.Value{}, err
+		}
+	}
+	// Each place may get the new part, and each part is compared with the old one.
+	if err := e.meter.Room(len(a[0].Bytes) * (len(a[2].Bytes) + 1)); err != nil {
+		return types.Value{}, err
+	}
+	if err := e.meter.Charge(len(a[0].Bytes) * (len(a[1].Bytes) + 64)); err != nil {
+		return types.Value{}, err
+	}
+	rewritten, err := q[0].Rewrite(q[1], q[2])
+	return rewritten.Value(), err
 }

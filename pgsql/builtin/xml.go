@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/builtin/xpath"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -16,6 +17,7 @@ import (
 // registerXML implements what makes XML; pgsql/plan/analyze calls most of it.
 // https://www.postgresql.org/docs/15/functions-xml.html
 func registerXML(r *registry) {
+	registerXPath(r)
 	r.support("xml_parse", true, func(e *Env, a []types.Value) (types.Value, error) {
 		return a[0], types.CheckXML(a[0].Bytes, e.wantsDocument(a[1:]), e.meter)
 	})
@@ -84,10 +86,7 @@ func xmlElement(e *Env, a []types.Value) (types.Value, error) {
 	return e.text(fmt.Appendf(b, ">%s</%s>", a[2].Bytes, a[0].Bytes)), nil
 }
 
-var (
-	xmlContent   = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\r", "&#x0d;")
-	xmlAttribute = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;", "\n", "&#10;", "\t", "&#9;")
-)
+var xmlAttribute = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;", "\n", "&#10;", "\t", "&#9;")
 
 // appendXML writes a value as content, or as that of an attribute. (SQL/XML:2008, 9.8)
 func appendXML(e *Env, dst []byte, oid types.OID, v types.Value, attribute bool) (_ []byte, err error) {
@@ -119,7 +118,7 @@ func appendXML(e *Env, dst []byte, oid types.OID, v types.Value, attribute bool)
 	if attribute {
 		return append(dst, xmlAttribute.Replace(string(text))...), err
 	} else if oid != types.XMLOID {
-		return append(dst, xmlContent.Replace(string(text))...), err
+		return append(dst, xpath.Escape(string(text))...), err
 	}
 	return append(dst, text...), err
 }

@@ -8,6 +8,8 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"polyreme/pgwire/pgerr"
 )
@@ -121,4 +123,18 @@ func repeatsAttribute(e xml.StartElement) bool {
 		seen[a.Name] = true
 	}
 	return len(seen) < len(e.Attr)
+}
+
+// XMLName makes a name of XML of an identifier; fully, one that says nothing about namespaces. (SQL/XML:2008, 9.1)
+func XMLName(name string, fully bool) string {
+	var out []byte
+	for i, c := range name {
+		allowed := unicode.IsLetter(c) || c == '_' || i > 0 && (unicode.IsDigit(c) || c == '.' || c == '-' || c == ':' && !fully)
+		if !allowed || strings.HasPrefix(name[i:], "_x") || fully && i == 0 && strings.HasPrefix(strings.ToLower(name), "xml") {
+			out = fmt.Appendf(out, "_x%04X_", c)
+		} else {
+			out = utf8.AppendRune(out, c)
+		}
+	}
+	return string(out)
 }

@@ -108,7 +108,8 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		r.Sample, r.Method, r.Repeatable = c.sample(r, t), t.Method[len(t.Method)-1], t.Repeatable != nil
 		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
 	case *ast.RangeTableFunc:
-		c.fail(t.Pos(), pgerr.Unsupported("XMLTABLE is not supported"))
+		r := c.xmlTable(t)
+		return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
 	}
 	c.fail(t.Pos(), pgerr.Unsupported("this FROM item is not supported"))
 	return nil, nil

@@ -3,8 +3,6 @@ package analyze
 import (
 	"fmt"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -63,9 +61,9 @@ func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
 		if strings.EqualFold(e.Name, "xml") {
 			b.fail(-1, pgerr.New(pgerr.SyntaxError, "invalid XML processing instruction").WithDetail("XML processing instruction target name cannot be \"%s\".", e.Name))
 		} else if e.Args == nil {
-			return xmlConcat(xmlText("<?" + xmlName(e.Name, false) + "?>"))
+			return xmlConcat(xmlText("<?" + types.XMLName(e.Name, false) + "?>"))
 		}
-		return xmlCall(types.XMLOID, "xml_pi($1, $2)", xmlText(xmlName(e.Name, false)), b.as(types.TextOID, e.Args[0], "XMLPI"))
+		return xmlCall(types.XMLOID, "xml_pi($1, $2)", xmlText(types.XMLName(e.Name, false)), b.as(types.TextOID, e.Args[0], "XMLPI"))
 	}
 	for _, arg := range e.Args {
 		parts = append(parts, b.as(types.XMLOID, arg, "XMLCONCAT"))
@@ -95,30 +93,16 @@ func (b xmlBuilder) element(e *ast.XMLExpr) tree.Expr {
 	for _, arg := range e.Args {
 		content = append(content, b.between("", arg, ""))
 	}
-	return xmlCall(types.XMLOID, "xml_element($*)", xmlText(xmlName(e.Name, false)), xmlConcat(attributes...), xmlConcat(content...))
+	return xmlCall(types.XMLOID, "xml_element($*)", xmlText(types.XMLName(e.Name, false)), xmlConcat(attributes...), xmlConcat(content...))
 }
 
 func (b xmlBuilder) name(t ast.ResTarget, of string) string {
 	if t.Name != "" {
-		return xmlName(t.Name, false)
+		return types.XMLName(t.Name, false)
 	} else if _, ok := t.Value.(*ast.ColumnRef); !ok {
 		b.failf(t.Pos(), pgerr.SyntaxError, "unnamed XML %s value must be a column reference", of)
 	}
-	return xmlName(ast.ColumnName(t.Value), true)
-}
-
-// xmlName makes a name of XML of an identifier; fully, one that says nothing about namespaces. (SQL/XML:2008, 9.1)
-func xmlName(name string, fully bool) string {
-	var out []byte
-	for i, c := range name {
-		allowed := unicode.IsLetter(c) || c == '_' || i > 0 && (unicode.IsDigit(c) || c == '.' || c == '-' || c == ':' && !fully)
-		if !allowed || strings.HasPrefix(name[i:], "_x") || fully && i == 0 && strings.HasPrefix(strings.ToLower(name), "xml") {
-			out = fmt.Appendf(out, "_x%04X_", c)
-		} else {
-			out = utf8.AppendRune(out, c)
-		}
-	}
-	return string(out)
+	return types.XMLName(ast.ColumnName(t.Value), true)
 }
 
 // serialize builds XMLSERIALIZE.

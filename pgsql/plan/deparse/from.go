@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -41,7 +42,7 @@ func (p *deparser) fromItem(item tree.FromItem) {
 
 func (p *deparser) table(r *tree.Entry) {
 	it, rel := p.query.names[r], p.query.relation(r)
-	if r.Lateral {
+	if r.Lateral || r.XMLTable != nil && r.XMLTable.Lateral {
 		p.s("LATERAL ")
 	}
 	own := ""
@@ -54,6 +55,9 @@ func (p *deparser) table(r *tree.Entry) {
 	case r.Kind == tree.CTEEntry:
 		own = r.CTE.Name
 		p.s(catalog.QuoteIdent(own))
+	case r.XMLTable != nil:
+		own = "xmltable"
+		p.xmlTable(r.XMLTable)
 	case r.Kind == tree.SubqueryEntry:
 		p.s("(")
 		p.nested(r.Query, true)
@@ -95,6 +99,40 @@ func (p *deparser) sample(r *tree.Entry) {
 		p.expr(r.Sample[1], false)
 		p.s(")")
 	}
+}
+
+// xmlTable is get_tablefunc.
+func (p *deparser) xmlTable(t *tree.XMLTable) {
+	enclosed := func(word string, x tree.Expr) {
+		if x != nil {
+			p.s(word, "(")
+			p.expr(x, true)
+			p.s(")")
+		}
+	}
+	p.s("XMLTABLE(")
+	for i, n := range t.Namespaces {
+		p.s([...]string{"XMLNAMESPACES (", ", "}[min(i, 1)])
+		p.expr(n.X, true)
+		p.s(" AS ", catalog.QuoteIdent(n.Name))
+	}
+	if t.Namespaces != nil {
+		p.s("), ")
+	}
+	enclosed("", t.Rows)
+	enclosed(" PASSING ", t.Document)
+	for i, c := range t.Columns {
+		if p.s([...]string{" COLUMNS ", ", "}[min(i, 1)], catalog.QuoteIdent(c.Name)); c.Ordinality {
+			p.s(" FOR ORDINALITY")
+			continue
+		}
+		p.s(" ", p.typeText(cmp.Or(c.Domain, c.OID), c.Typmod))
+		enclosed(" DEFAULT ", c.Default)
+		if enclosed(" PATH ", c.Path); c.NotNull {
+			p.s(" NOT NULL")
+		}
+	}
+	p.s(")")
 }
 
 // LiveNames are the names of a relation's columns.

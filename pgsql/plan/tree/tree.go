@@ -557,6 +557,7 @@ type Entry struct {
 	Query    *Query
 	CTE      *CTE
 	Function *TableFunction
+	XMLTable *XMLTable // that Query has been made of, for printing
 	Columns  []Column
 	Target   bool // of INSERT, UPDATE, DELETE
 	Claimed  bool // some query locks its rows
@@ -595,6 +596,21 @@ type Definition struct {
 type TableFunction struct {
 	Calls      []Expr // Call, or any expression that gives one row
 	Ordinality bool
+}
+
+// XMLTable is XMLTABLE as it was written.
+type XMLTable struct {
+	Lateral        bool
+	Namespaces     []Target
+	Rows, Document Expr
+	Columns        []XMLColumn
+}
+
+// XMLColumn is one of its columns.
+type XMLColumn struct {
+	Column
+	Ordinality, NotNull bool
+	Path, Default       Expr // nil where not given
 }
 
 // FromItem is a node of the join tree.
