@@ -77,7 +77,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(SIM) -run 'TestSimulationOfLoads$$' -sim.seeds=$(or $(SEEDS),6)
 	$(SIM) -run 'TestSimulationOfMigrations$$' -sim.seeds=$(or $(SEEDS),2)
 	$(SIM) -run 'TestSimulationOfMembers$$' -sim.seeds=$(or $(SEEDS),2)
-	$(SIM) -run 'TestSimulationOf(IndexBuilds|LargeTransactions|Archives)$$' -sim.seeds=$(or $(SEEDS),1)
+	$(SIM) -run 'TestSimulationOf(IndexBuilds|LargeTransactions|Patches|Archives)$$' -sim.seeds=$(or $(SEEDS),1)
 
 integration: build ## real processes, psql, pgbench and drivers
 	go test -count=1 -timeout 15m $$(go list ./integration/... | grep -v -e /regress -e /random -e /generated)

@@ -141,6 +141,9 @@ const (
 	OpFillTree     // the tree with the number Params[0] (INTEGER) gets the next records, Params[1] (BLOB)
 	OpVacateTables // OpClearTables, and foreign keys are not checked for the rest of the entry
 	OpAdoptTrees   // the trees take the places of others; for each Params has its name, its definition, and whether it is a table
+	// The kinds of row changes that go ahead of their entry, from Version6 on. Stage is the number of the build.
+	OpFillPatch  // each of Params (BLOB) is an encoded Entry with the settings for its one OpChangeRow
+	OpApplyPatch // these run in order, without CHECK constraints, and the build goes; Params are the tables that they change
 
 	opStepEnd
 )
@@ -158,6 +161,7 @@ var kindNames = map[OpKind]string{
 	OpLoad: "load a part of a database", OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
 	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop what was built",
 	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
+	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept",
 }
 
 // String says what the kind does.

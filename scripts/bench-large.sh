@@ -79,6 +79,7 @@ for rows in ${ROWS:-500000 5000000}; do
   done
   measure "+COPY" yes "\\copy big FROM '$dir/rows'"
   measure "UPDATE of all" yes "UPDATE big SET n = n + 1"
+  measure "UPDATE of a fiftieth" yes "UPDATE big SET email = 'new' || email WHERE id % 50 = 0"
   measure "CREATE TABLE AS" yes "CREATE TABLE twin AS TABLE big"
   measure "INSERT ... SELECT" yes "INSERT INTO big SELECT -id, parent, n, email, filler FROM big WHERE id % 2 = 0"
   measure "INSERT of a tenth" yes "INSERT INTO big SELECT id + $rows, parent, n, email, filler FROM big WHERE id > 0 AND id % 10 = 0"

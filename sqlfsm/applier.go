@@ -101,6 +101,7 @@ func newApplier(s *Store, writer *connection) *applier {
 	a.executor.ran = func(stmt *sqlite.Stmt) {
 		a.prepared.note(stmt)
 		s.recent.note(stmt, a.where.index)
+		s.reclaimer.graft.Load().note(stmt)
 	}
 	writer.env.Transactions = entryXact(0)
 	return a

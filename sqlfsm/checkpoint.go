@@ -177,7 +177,7 @@ func (c *checkpointer) loop() {
 		}
 		select {
 		case turn <- struct{}{}:
-			pause = time.After(reclaimer.step())
+			pause = time.After(reclaimer.step(reclaimer.work))
 		case <-pause:
 			pause = nil
 		case <-reclaimer.wake:

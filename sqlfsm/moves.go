@@ -54,6 +54,18 @@ func (l *moveLog) note(relation uint32, c *sqlite.Change) {
 	}
 }
 
+// add takes down the moves of another log.
+func (l *moveLog) add(other moveLog) {
+	for _, m := range other.moves {
+		if m.ticket != 0 {
+			m.ticket += l.left
+		}
+		l.moves = append(l.moves, m)
+	}
+	l.left += other.left
+	l.landed = l.left
+}
+
 // settle follows an entry that began when there were so many moves. Its own are kept with an index, or dropped with 0.
 func (l *moveLog) settle(before int, index raftlog.Index) {
 	if l.landed = l.left; index == 0 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"polyreme/sqlfsm/sqlite"
@@ -20,7 +21,8 @@ import (
 //  2. The tables that VACUUM FULL has named are packed (sqlite/pack.go).
 //  3. The file is shortened (sqlite/shrink.go): after VACUUM FULL, and when an eighth of it has stayed free for a while.
 //
-// The file says what is left of 1 and 3, so they go on after a restart. docs/decisions/0052.
+// The file says what is left of 1 and 3, so they go on after a restart. 2 and 3 wait while there is a graft (graft.go),
+// whose steps are taken here, too. docs/decisions/0052.
 
 const (
 	stepPages    = 1024 // that a step reads; it writes a quarter as many at most
@@ -39,6 +41,7 @@ const (
 type reclaimer struct {
 	store *Store
 	wake  chan struct{}
+	graft atomic.Pointer[graft]
 
 	mu      sync.Mutex   // guards what follows, up to the empty line
 	space   sqlite.Space // of the last commit
@@ -62,6 +65,7 @@ func (r *reclaimer) load(conn *sqlite.Conn) error {
 	if err := conn.BeginRead(); err != nil {
 		return err
 	}
+	r.endGraft(r.graft.Swap(nil))
 	r.note(conn.Space())
 	return conn.Rollback()
 }
@@ -144,10 +148,12 @@ func (r *reclaimer) next() (due bool, again time.Duration) {
 	unlinked, waiters := r.space.Unlinked, r.waiters
 	r.working, r.resting = moves, r.wait > 0
 	r.mu.Unlock()
-	switch {
+	switch g := r.graft.Load(); {
 	case c.conn == nil: // the file is being replaced
 		r.packer, r.shrinker = nil, nil
 	case r.store.Fault() != nil:
+	case g != nil:
+		return unlinked || g.life.Err() != nil, 0
 	case unlinked || moves && c.caughtUp():
 		return true, 0
 	case moves && !c.pinned():
@@ -167,11 +173,11 @@ func (r *reclaimer) next() (due bool, again time.Duration) {
 }
 
 // step takes one, with the write token, which it gives back. It returns how long to pause.
-func (r *reclaimer) step() time.Duration {
+func (r *reclaimer) step(work func(*sqlite.Conn) error) time.Duration {
 	s, began := r.store, time.Now()
 	conn, before := s.fsm.applier.writer.conn, r.committed()
 	s.readers.stir()
-	space, err := r.commitStep(conn)
+	space, err := commitStep(conn, work)
 	if err == nil {
 		s.showState(s.fsm.applier)
 		r.note(space)
@@ -179,7 +185,7 @@ func (r *reclaimer) step() time.Duration {
 	}
 	s.checkpoint.unlock()
 	if err != nil {
-		_ = s.fatal(fmt.Errorf("give space back: %w", err))
+		_ = s.fatal(fmt.Errorf("work on pages: %w", err))
 		return 0
 	}
 	pause := max(time.Since(began), stepPauseMin)
@@ -193,11 +199,11 @@ func (r *reclaimer) step() time.Duration {
 	return pause
 }
 
-func (r *reclaimer) commitStep(conn *sqlite.Conn) (space sqlite.Space, err error) {
+func commitStep(conn *sqlite.Conn, work func(*sqlite.Conn) error) (space sqlite.Space, err error) {
 	if err := conn.BeginImmediate(); err != nil {
 		return space, err
 	}
-	if err := r.work(conn); err != nil {
+	if err := work(conn); err != nil {
 		return space, errors.Join(err, conn.Rollback())
 	}
 	space = conn.Space()
@@ -207,8 +213,11 @@ func (r *reclaimer) commitStep(conn *sqlite.Conn) (space sqlite.Space, err error
 // work does what comes first.
 func (r *reclaimer) work(conn *sqlite.Conn) error {
 	before := conn.Space()
-	switch {
-	case before.Unlinked:
+	switch g := r.graft.Load(); {
+	case g != nil && g.life.Err() != nil:
+		r.graft.Store(nil)
+		return conn.Unpark()
+	case g != nil || before.Unlinked:
 		return conn.FreeUnlinked(stepPages)
 	case r.packer != nil:
 		done, err := r.packer.Step(conn, stepPages)

@@ -183,6 +183,14 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 		return true, a.stageAppend(e.Request.Session, op)
 	case raftlog.OpStagePart:
 		return true, a.stagePart(e.Request.Session, op)
+	case raftlog.OpFillPatch, raftlog.OpApplyPatch:
+		err := a.patch(op)
+		if rowConflict(err) {
+			return false, nil
+		}
+		return true, err
+	case raftlog.OpDropBuild:
+		a.store.reclaimer.takeGraft(Build(op.Stage))
 	case raftlog.OpReturnValues:
 		return true, a.sequences.giveBack(op.Params)
 	case raftlog.OpStageDiscard:

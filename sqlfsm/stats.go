@@ -16,6 +16,7 @@ type Stats struct {
 	Work        uint64 // of readers and workspaces: one for 1,000 steps of SQLite, or for about a millisecond in functions
 	FreeBytes   int64  // of the pages that wait in the file to be used again, or given back
 	Steps       uint64 // that have freed, packed or moved pages
+	Grafts      uint64 // patches that were applied by pages which were ready
 }
 
 // Stats returns the store's numbers.
@@ -30,6 +31,6 @@ func (s *Store) Stats() Stats {
 		Groups: s.groups.Load(), Proposals: s.proposals.Load(),
 		Checkpoints: s.checkpoint.passives.Load(), Truncations: s.checkpoint.truncations.Load(),
 		Scrubbed: s.checkpoint.scrubbed.Load(), Work: s.turns.paced.Load(),
-		FreeBytes: int64(s.reclaimer.committed().Free) * sqlite.PageSize, Steps: s.reclaimSteps.Load(),
+		FreeBytes: int64(s.reclaimer.committed().Free) * sqlite.PageSize, Steps: s.reclaimSteps.Load(), Grafts: s.grafts.Load(),
 	}
 }

@@ -171,6 +171,7 @@ type Store struct {
 	proposals atomic.Uint64
 
 	reclaimSteps atomic.Uint64
+	grafts       atomic.Uint64
 
 	fault  atomic.Pointer[stopped]
 	closed atomic.Bool

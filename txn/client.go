@@ -59,6 +59,8 @@ type Node struct {
 	Logger *slog.Logger
 	// AwaitFollowers waits a short while for the other nodes to have applied the log up to an index.
 	AwaitFollowers func(context.Context, raftlog.Index)
+	// Graft has all nodes get ready for a patch whose records end at an index, as far as they can (sqlfsm.Store.Graft).
+	Graft func(context.Context, sqlfsm.Patch, raftlog.Index)
 
 	Catalogs   *plans.Catalogs
 	Plans      *plans.Cache

@@ -36,7 +36,7 @@
 // SQLite lacks (Transaction.Assert); the rows that they are about are protected by claims (rowlocks.Claimant).
 //
 // A large transaction runs in the same ways, with its pages and its row changes in temporary files (spill.go). Its COMMIT
-// sends the tables that it has changed much ahead of the entry, whole (replace.go).
+// sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many rows (patch.go).
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //

@@ -20,7 +20,7 @@ import (
 // Its entry would keep every node busy for long. So a table of which it has changed much goes ahead of the entry, whole and
 // with its indexes, as the workspace has it (sqlfsm/replace.go). Nobody sees that, and the entry only puts it in the place
 // of the old one. Meanwhile the entries of others that change the table wait (locks.Replacing). Their statements do not: rows
-// keep their rowids, so what these have done fits afterwards.
+// keep their rowids, so what these have done fits afterwards. Of a table that is large beside its changes only these go ahead (patch.go).
 //
 // The entry checks no foreign key. The workspace has, and the transaction has the locks that keep them true. So it has the
 // condition that its node has not been without locks at any time.
@@ -28,7 +28,10 @@ import (
 const (
 	// longInLarge times the bytes of a large table is the work from which on an entry takes too long.
 	longInLarge = 4
-	// A table is replaced if that is no more than copyFactor times the work of its changes, or these are too many operations for an entry.
+	// pagesFactor times that is the size of the changed pages from which on it does, too, however few the rows.
+	pagesFactor = 8
+	// A table is replaced if that is no more than copyFactor times the work of its changes, or these can be no patch and are
+	// too many operations for an entry.
 	copyFactor    = 8
 	operationsMax = 10_000
 	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
@@ -39,7 +42,7 @@ const (
 
 func (t *Transaction) longBytes() int64 { return longInLarge * t.largeBytes() }
 
-// errLongRow keeps a table from being replaced.
+// errLongRow keeps a table from being replaced or patched.
 var errLongRow = errors.New("a row does not fit into an entry")
 
 // replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
@@ -47,7 +50,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if t.node.Store.Version() < raftlog.Version6 || t.script.Ending != nil || t.space != nil && t.space.Dirties() < t.largeBytes()/2 {
 		return nil
 	}
-	tables, err := t.worthReplacing(ctx)
+	tables, patched, err := t.worthSendingAhead(ctx)
 	if err == nil && tables != nil {
 		tables, err = t.lockReplaced(ctx, tables)
 	}
@@ -64,7 +67,14 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	}
 	r := &replacement{pieces: pieces{tx: t}, records: t.ownSpace().NewSpool(0)}
 	defer r.records.Close()
-	if err := r.read(ctx, tables); errors.Is(err, errLongRow) {
+	for _, table := range tables {
+		if slices.Contains(patched, table) {
+			r.patched = append(r.patched, table)
+		} else {
+			r.whole = append(r.whole, table)
+		}
+	}
+	if err := r.read(ctx); errors.Is(err, errLongRow) {
 		return nil
 	} else if err != nil {
 		return t.workspaceFailed(ctx, err)
@@ -73,8 +83,14 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	dirties := t.space.Dirties()
 	t.closeSpace() // its state would keep the pieces in the WAL
 	if err := r.send(ctx); err != nil {
+		return err
+	}
+	if replaced.Patch, err = r.sendPatch(ctx, r.patched, dirties); errors.Is(err, errLongRow) {
+		replaced.Tables = r.whole
+	} else if err != nil {
 		return err
 	}
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
@@ -89,37 +105,45 @@ func (t *Transaction) existing(tables []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return t.script.Made[table] })
 }
 
-// worthReplacing returns tables in order, nil for none. There is a workspace if it returns any.
-func (t *Transaction) worthReplacing(ctx context.Context) (tables []uint32, err error) {
+// worthSendingAhead returns tables in order, nil for none, and those among them that get a patch. There is a workspace if it returns any.
+func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []uint32, err error) {
 	weights := t.script.Weights()
 	if len(weights) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	if err := t.enter(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	const partsMax = 64 // a smaller part of what is long is not worth it
-	var total int64
+	var wholeWork, patchWork int64
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
 		table, ok := sqlfsm.TableOID(name)
 		size, err := t.space.SizeOf(name)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		w := weights[name]
 		work := w.Bytes + w.Rows()*entryWork*int64(1+size.Indexes)
 		if w.Builds {
 			work += size.Bytes
 		}
-		if ok && work >= t.longBytes()/partsMax && (size.Bytes <= copyFactor*work || w.Operations > operationsMax) {
-			tables, total = append(tables, table), total+work
+		switch large := size.Bytes > copyFactor*work; {
+		case !ok || work < t.longBytes()/partsMax:
+		case large && t.canPatch(table):
+			patched, patchWork = append(patched, table), patchWork+work
+		case !large || w.Operations > operationsMax:
+			tables, wholeWork = append(tables, table), wholeWork+work
 		}
 	}
-	if total < t.longBytes() {
-		return nil, nil
+	if wholeWork < t.longBytes() {
+		tables = nil
 	}
+	if scattered := tables == nil && t.space.Dirties() > pagesFactor*t.longBytes(); patchWork < t.longBytes() && !scattered {
+		patched = nil
+	}
+	tables = append(tables, patched...)
 	slices.Sort(tables)
-	return tables, nil
+	return tables, patched, nil
 }
 
 // lockReplaced keeps others from changing some tables, and waits until this node has all that they did. It returns the
@@ -147,21 +171,27 @@ func (t *Transaction) lockReplaced(ctx context.Context, tables []uint32) ([]uint
 type replacement struct {
 	sqlfsm.Replacement
 	pieces
-	records *spill.Spool // the pieces of all trees
-	counts  []int        // of these, for each
+	whole, patched []uint32
+	records        *spill.Spool // the pieces of all trees
+	counts         []int        // of these, for each
 }
 
-// read takes the content out of the workspace. A table that the transaction has dropped has none.
-func (r *replacement) read(ctx context.Context, tables []uint32) (err error) {
-	t := r.tx
+// storedTables returns the names that some tables and their inverted indexes have in SQLite. One that the transaction has dropped has none.
+func (t *Transaction) storedTables(ctx context.Context, tables []uint32) (names []string, err error) {
 	cat, err := t.Catalog(ctx)
-	if err != nil {
-		return err
-	}
-	for _, table := range tables {
-		if rel := cat.RelationByOID(table); rel != nil {
-			r.Tables = append(r.Tables, rel.StoredTables()...)
+	for i := 0; err == nil && i < len(tables); i++ {
+		if rel := cat.RelationByOID(tables[i]); rel != nil {
+			names = append(names, rel.StoredTables()...)
 		}
+	}
+	return names, err
+}
+
+// read takes the content of the whole tables out of the workspace.
+func (r *replacement) read(ctx context.Context) (err error) {
+	t := r.tx
+	if r.Tables, err = t.storedTables(ctx, r.whole); err != nil || r.Tables == nil {
+		return err
 	}
 	if r.Trees, err = t.space.Conn.Trees(r.Tables); err != nil || r.Trees == nil {
 		return err
@@ -189,7 +219,9 @@ func (r *replacement) inScript(tables []uint32) (*script.Replaced, error) {
 	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
 	var old []string
 	for _, table := range t.existing(tables) {
-		old = append(old, catalog.TablePhysical(table))
+		if slices.Contains(r.whole, table) {
+			old = append(old, catalog.TablePhysical(table))
+		}
 		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: table, Index: t.space.Index})
 	}
 	t.sequences.moved = slices.Sorted(maps.Keys(t.sequences.owned)) // DDL may have drawn for each row

@@ -101,6 +101,38 @@ func TestSimulationOfLargeTransactions(t *testing.T) {
 	})
 }
 
+// The same for changes to a small part of a table. The last faults come while the nodes get ready for them.
+func TestSimulationOfPatches(t *testing.T) {
+	const (
+		table = `DROP TABLE IF EXISTS register; CREATE TABLE register (id int PRIMARY KEY, word text UNIQUE, n int, filler text);
+			INSERT INTO register SELECT n, n, 0, repeat('x', 5000) FROM generate_series(1, 200) n`
+		records = 101 // each row moves, and fills one
+	)
+	forSeeds(t, func(t *testing.T, seed int64, dir string) {
+		synctest.Test(t, func(t *testing.T) {
+			c, random := newCluster(t, dir, nodes), rand.New(rand.NewPCG(uint64(seed), 13))
+			defer c.close()
+			c.repair()
+			c.want(c.leader(), table, "")
+			c.slowDown(random)
+			for round := 1; round <= 8; round++ {
+				tried, inserted := 0, []string{"1"}
+				sql := fmt.Sprintf("UPDATE register SET n = %d, word = repeat(md5(id || '-%[1]d'), 20) WHERE id > 0 AND id %% 2 = 0", round)
+				done := fmt.Sprintf("SELECT count(*) / 100 + count(*) %% 100 * 2 FROM register WHERE n = %d", round)
+				c.interrupt(random, sql, round%4, []int{records / 3, records}[(round-1)/4], done, func(writer *pgconn.PgConn) {
+					if tried++; sqltest.Run(writer, fmt.Sprintf("INSERT INTO register (id) VALUES (%d)", -tried-round*1e6)) == "" {
+						inserted = append(inserted, strconv.Itoa(-tried-round*1e6))
+					}
+				})
+				if there := c.number("SELECT count(*) FROM register WHERE id IN (" + strings.Join(inserted, ", ") + ")"); there != len(inserted) {
+					t.Errorf("beside %s: %d of %d acknowledged rows are there", sql, there, len(inserted))
+				}
+			}
+			c.checkNoLocks()
+		})
+	})
+}
+
 // interrupt runs a statement that sends keys or rows ahead, with a fault when a node has so many of them. done is a query
 // that gives 1 if the statement has happened, else 0. Another client calls write again and again.
 func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done string, write func(*pgconn.PgConn)) {

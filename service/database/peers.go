@@ -39,6 +39,7 @@ const (
 	lockMethod  = cluster.MethodUserMin + 1
 	xactMethod  = 210 // whether a transaction is in progress
 	usageMethod = 212 // how full the queues of notifications are; the answer is a float64, big endian
+	graftMethod = 218 // a graftCall as JSON; it is answered when the node is ready
 )
 
 // diskMethod asks for diskspace.Guard.Answer.
@@ -160,7 +161,9 @@ func guardDisks(c Config) *diskspace.Guard {
 func (r *Registry) listen() {
 	r.Cluster.Handle(diskMethod, func(context.Context, []byte) ([]byte, error) { return r.disks.Answer(), nil })
 	r.Cluster.Handle(appliedMethod, r.answerApplied)
-	for method, h := range map[uint8]handler{lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage} {
+	for method, h := range map[uint8]handler{
+		lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage, graftMethod: (*Database).answerGraft,
+	} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
 	}

@@ -16,6 +16,9 @@ const indexRows = 2679
 // BuildLock is what the transaction of an index build holds from before its first entry to its end.
 func BuildLock(b sqlfsm.Build) locks.Item { return locks.OnRow(indexRows, int64(b), locks.ForUpdate) }
 
+// GraftLock is what a transaction holds from when the nodes get ready for its patch: each has room for one. No build has its number.
+func GraftLock() locks.Item { return BuildLock(0) }
+
 // Builds drops what is left of index builds whose transactions have ended without the index, or have lost their node. It
 // works on the leader only, and belongs to one goroutine.
 type Builds struct {

@@ -11,7 +11,7 @@ import (
 // The pages of the file
 //
 // SQLite frees a table, and gives space back, only in one transaction that is as long as the data are large. So
-// unlink.go, shrink.go and pack.go do that in steps, on the pages themselves (https://sqlite.org/fileformat2.html).
+// unlink.go, shrink.go and pack.go do that in steps, and graft.go changes many rows so, on the pages themselves (https://sqlite.org/fileformat2.html).
 // They read and write through SQLite's pager: a step is a part of a transaction like any statement, and readers
 // keep their snapshots. No step changes what a query finds.
 
@@ -29,7 +29,7 @@ const (
 type Space struct {
 	Pages, Free uint32
 	Unlinked    bool // some are of dropped trees, and not free yet
-	Parked      bool // a Shrinker has set some free ones aside
+	Parked      bool // a Shrinker or a Graft has set some free ones aside
 }
 
 // Space is that of the state which the connection has in its open transaction.

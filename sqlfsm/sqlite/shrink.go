@@ -114,17 +114,21 @@ func (f *pages) markList(list int, marks []bool) {
 func (f *pages) writeList(list int, free []uint32) {
 	next := uint32(0)
 	for _, part := range slices.Backward(slices.Collect(slices.Chunk(free, trunkPagesMax+1))) {
-		var data [PageSize]byte
-		others := part[:len(part)-1]
-		binary.BigEndian.PutUint32(data[trunkNext:], next)
-		binary.BigEndian.PutUint32(data[trunkCount:], uint32(len(others)))
-		for i, page := range others {
-			binary.BigEndian.PutUint32(data[trunkPages+4*i:], page)
-		}
-		next = part[len(others)]
-		f.write(next, 0, data[:])
+		last := len(part) - 1
+		f.writeTrunk(part[last], next, part[:last])
+		next = part[last]
 	}
 	f.setNumber(1, list, next)
+}
+
+func (f *pages) writeTrunk(trunk, next uint32, listed []uint32) {
+	var data [PageSize]byte
+	binary.BigEndian.PutUint32(data[trunkNext:], next)
+	binary.BigEndian.PutUint32(data[trunkCount:], uint32(len(listed)))
+	for i, page := range listed {
+		binary.BigEndian.PutUint32(data[trunkPages+4*i:], page)
+	}
+	f.write(trunk, 0, data[:])
 }
 
 // mover moves pages below a limit.
@@ -259,8 +263,6 @@ func (m mover) park(page uint32) {
 			return
 		}
 	}
-	var data [PageSize]byte
-	binary.BigEndian.PutUint32(data[trunkNext:], trunk)
-	m.write(page, 0, data[:])
+	m.writeTrunk(page, trunk, nil)
 	m.setNumber(1, headerParked, page)
 }

@@ -72,7 +72,10 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 	}
 	w, under := newWriter(t.numbered), t.Steps[0].Settings
 	if t.Replaced != nil {
-		w.share(t.Replaced.Opening...)
+		if w.share(t.Replaced.Opening...); t.Replaced.Patch != nil {
+			w.share(t.Replaced.Patch...)
+			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
+		}
 	}
 	for _, st := range t.Steps {
 		if under != st.Settings && (st.AsksSettings() || !slices.Equal(under.Replayed, st.Settings.Replayed)) {

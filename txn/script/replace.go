@@ -8,15 +8,16 @@ import (
 	"polyreme/raftlog"
 )
 
-// Replaced is what a script has in the place of all that it did to the rows of some tables, whose content has gone ahead
-// of its entry (sqlfsm.Replacement).
+// Replaced is what a script has in the place of all that it did to the rows of some tables, whose content or changes have gone ahead
+// of its entry (sqlfsm.Replacement, sqlfsm.Patch).
 type Replaced struct {
 	Tables           []uint32
 	Opening, Closing []raftlog.Operation // before and after all steps
+	Patch            []raftlog.Operation // after Opening, and only in the entry
 	Conditions       []raftlog.Condition // for that content to be right
 }
 
-// Replace takes out of the steps what changes or reads the rows of the tables, which are empty while the steps run.
+// Replace takes out of the steps what changes or reads the rows of the tables, which are empty or already patched while the steps run.
 // It also takes out the checks of DDL all of whose tables are fixed: nobody else can have changed them. The script
 // cannot be cut afterwards.
 func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {

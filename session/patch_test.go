@@ -1,0 +1,141 @@
+package session_test
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
+	"polyreme/pgsql/builtin"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// With littleMemory 150 rows of w are many, and yet a small part of it. The same goes for heap, which has no key.
+const wideTables = `CREATE TYPE mood AS ENUM ('sad', 'glad');
+	CREATE TABLE w (id int PRIMARY KEY, n int CHECK (n < 1000), t int REFERENCES t, word text UNIQUE, m mood, filler text);
+	INSERT INTO w SELECT n, 0, 1, n, 'sad', repeat('x', 3000) FROM generate_series(1, 900) n;
+	CREATE INDEX ON w (m, n); CREATE INDEX ON w USING gin ((ARRAY[n])); CREATE TABLE heap AS SELECT id, n, filler FROM w; CREATE INDEX ON heap (n)`
+
+func onWideTables(t *testing.T, test func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn)) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, _ *pgconn.PgConn) {
+		conn := c.Nodes[0].Connect()
+		sqltest.Expect(t, conn, wideTables, "")
+		sqltest.Expect(t, conn, littleMemory, "")
+		test(t, c, conn)
+	})
+}
+
+func grafts(n *sqltest.Node) uint64 {
+	synctest.Wait()
+	return n.Store.First().Stats().Grafts
+}
+
+// beforeKind runs f once, before the next entry with an operation of a kind is applied.
+func beforeKind(c *sqltest.Cluster, kind raftlog.OpKind, f func()) {
+	var done atomic.Bool
+	c.Watch(func(e *raftlog.Entry) {
+		if hasKind(e, kind) && !done.Swap(true) {
+			f()
+		}
+	})
+}
+
+func TestPatchesHaveShortEntries(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		var long atomic.Int64
+		c.Watch(func(e *raftlog.Entry) {
+			for _, op := range e.Operations {
+				if op.Kind == raftlog.OpStageExec || op.Kind == raftlog.OpChangeRow && op.Sets > 10 && op.Table != "" {
+					long.Add(1)
+				}
+			}
+		})
+		for i, k := range []struct{ sql, query, want string }{
+			{"UPDATE w SET n = 1, m = 'glad' WHERE id % 6 = 0", "SELECT count(*) FROM w WHERE ARRAY[n] @> '{1}' AND m > 'sad'", "150"},
+			{"INSERT INTO w (id, n, t) SELECT -id, 2, id FROM t WHERE id <= 150", "SELECT count(*) FROM w WHERE n = 2", "150"},
+			{"UPDATE w SET id = id - 1000, word = id WHERE id < 0", "SELECT (min(id), count(word)) FROM w", "(-1150,1050)"},
+			{"DELETE FROM w WHERE id < 0", "SELECT count(*) FROM w", "900"},
+			{"BEGIN; INSERT INTO heap SELECT id, 3 FROM t; DELETE FROM heap WHERE n = 3 AND id > 200; UPDATE heap SET n = 4 WHERE n = 3; COMMIT", "SELECT sum(n) FROM heap", "800"},
+			{"BEGIN;" + strings.Repeat("UPDATE w SET n = n + 1 WHERE id = 1;", 60) + "COMMIT", "SELECT n FROM w WHERE id = 1", "60"},
+			{
+				"BEGIN; CREATE TEMP TABLE ids ON COMMIT DROP AS SELECT id FROM w WHERE id < 4; SAVEPOINT s; DELETE FROM w WHERE id < 100; ROLLBACK TO s;" +
+					"SET LOCAL timezone = 'Asia/Tokyo'; UPDATE w SET n = 6 WHERE id <= 150 AND id NOT IN (TABLE ids); COMMIT",
+				"SELECT count(*) FROM w WHERE n = 6", "147",
+			},
+			{"BEGIN; UPDATE t SET n = 7; UPDATE w SET n = 7 WHERE id <= 150; UPDATE heap SET n = 7 WHERE id <= 150; COMMIT", "SELECT count(*) FROM w JOIN t USING (id, n)", "150"},
+			{"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM w WHERE false; UPDATE w SET n = 8 WHERE n = 7; COMMIT", "SELECT count(*) FROM w WHERE n = 8", "150"},
+		} {
+			if got := runEach(conn, k.sql); got != "" || long.Swap(0) > 0 {
+				t.Errorf("%s: %q, or its entry was long", k.sql, got)
+			}
+			for _, n := range c.Nodes {
+				if sqltest.Expect(t, n.Connect(), k.query, k.want); grafts(n) != uint64(i+1) {
+					t.Fatalf("%s: %s has had %d grafts", k.sql, n.Name, grafts(n))
+				}
+			}
+		}
+		sqltest.Expect(t, conn, "UPDATE w SET n = id * 7 WHERE id <= 150", "ERROR 23514")
+	})
+}
+
+// Others read the table as it was, and write elsewhere. Who waits for a row follows it.
+func TestOthersBesideAPatch(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		open, waiter, reader := c.Nodes[0].Connect(), c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		sqltest.Expect(t, open, "BEGIN; UPDATE w SET n = -1 WHERE id = 900", "")
+		sqltest.Expect(t, conn, "BEGIN; UPDATE w SET id = -id, filler = '' WHERE id <= 150", "")
+		sqltest.Expect(t, reader, "DELETE FROM w WHERE id = 899", "") // its workspace lacks that
+		waiting := []<-chan string{sqltest.Later(t, waiter, "UPDATE w SET n = -2 WHERE word = '5'")}
+		beforeKind(c, raftlog.OpApplyPatch, func() {
+			sqltest.Expect(t, reader, "INSERT INTO t (id) SELECT 1000 + min(id) FROM w RETURNING id", "1001")
+			waiting = append(waiting, sqltest.Later(t, open, "COMMIT"))
+		})
+		sqltest.Expect(t, conn, "COMMIT", "")
+		for _, answer := range waiting {
+			if got := <-answer; got != "" {
+				t.Errorf("a writer got %q", got)
+			}
+		}
+		sqltest.Expect(t, reader, "SELECT (count(*), min(id), sum(n)) FROM w", "(899,-150,-3)")
+		if grafts(c.Nodes[0]) != 1 {
+			t.Error("there was no graft")
+		}
+	})
+}
+
+// A node that has lost its graft comes to the same rows.
+func TestPatchWithoutAGraft(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		store := c.Nodes[0].Store.First()
+		beforeKind(c, raftlog.OpApplyPatch, func() {
+			builds, _ := store.Builds(t.Context())
+			err := store.Graft(t.Context(), sqlfsm.Patch{Build: builds[0], Tables: []string{"pg_class"}}, func(*sqlite.Conn, *builtin.Env) error { return nil })
+			if err == nil || !strings.Contains(err.Error(), "other tables") {
+				t.Errorf("a graft for the wrong table: %v", err)
+			}
+		})
+		sqltest.Expect(t, conn, "UPDATE heap SET n = id WHERE id % 3 = 0", "")
+		for i, n := range c.Nodes {
+			if sqltest.Expect(t, n.Connect(), "SELECT count(*) FROM heap WHERE n > 0", "300"); grafts(n) != uint64(i) {
+				t.Errorf("%s has had %d grafts", n.Name, grafts(n))
+			}
+		}
+	})
+}
+
+func TestCanceledPatchIsSwept(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other, pid := c.Nodes[0].Connect(), sqltest.Run(conn, "SELECT pg_backend_pid()")
+		beforeKind(c, raftlog.OpFillPatch, func() {
+			sqltest.Expect(t, other, "SELECT pg_cancel_backend("+pid+")", "t")
+			synctest.Wait()
+		})
+		sqltest.Expect(t, conn, "UPDATE w SET n = 1 WHERE id <= 150", "ERROR 57014")
+		sqltest.Expect(t, other, "UPDATE w SET n = n WHERE id = 1; SELECT sum(n) FROM w", "0")
+	})
+}

@@ -1,0 +1,190 @@
+package sqlfsm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"polyreme/pgsql/builtin"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/spill"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// A patch that a node runs before its entry
+//
+// It runs in a workspace while the log goes on, and the pages that it changes come into the file beside the old ones, in
+// steps like those of the reclaimer (sqlite/graft.go). None of that is replicated state. A node that has not got so far,
+// has been restarted, or finds that the tables have changed after all, runs the patch in the entry.
+
+// graftPagesBytes is how much of these pages the workspace keeps in memory.
+const graftPagesBytes = 32 << 20
+
+// graft is the one that a store has at a time. The write token guards what changes.
+type graft struct {
+	Patch
+	ready   *sqlite.Graft // nil until all is placed
+	moves   moveLog       // of its rows, if they are not too many
+	spoiled bool          // others have written to the tables
+
+	// life ends when the work for it is of no use any more, and the reclaimer is to free what is parked.
+	life context.Context
+	end  context.CancelCauseFunc
+}
+
+var errGraftGone = errors.New("the patch was applied or dropped meanwhile, or the file was replaced")
+
+// Graft gets the store ready for the entry that applies a patch, all of whose records it has. It takes the place of any earlier one.
+// equip makes the functions of a connection know its schema. After an error that entry takes longer, and nothing else.
+func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *builtin.Env) error) (err error) {
+	if !s.MovesPages() || s.config.DiskIsShort() {
+		return errors.New("the disk has little room left, or an upgrade is not complete")
+	}
+	g, r := &graft{Patch: p}, &s.reclaimer
+	g.life, g.end = context.WithCancelCause(context.Background())
+	defer context.AfterFunc(ctx, func() { g.end(context.Cause(ctx)) })()
+	defer func() {
+		if err != nil {
+			r.endGraft(g)
+		}
+	}()
+	err = s.graftStep(g.life, func(conn *sqlite.Conn) error {
+		if there, err := conn.HasTable(p.Build.tree(0)); !there {
+			g.end(errGraftGone)
+			return err
+		}
+		r.shrinker = nil
+		r.endGraft(r.graft.Swap(g))
+		return conn.Unpark()
+	})
+	if err != nil {
+		return err
+	}
+	cut, moves, err := s.rehearse(g.life, p, equip)
+	if err != nil {
+		return err
+	}
+	defer cut.Close()
+	for done := false; !done && err == nil; {
+		err = s.graftStep(g.life, func(conn *sqlite.Conn) (err error) {
+			if done, err = cut.Place(conn, stepPages); done && err == nil {
+				g.ready, g.moves = cut, moves
+			}
+			return err
+		})
+	}
+	return err
+}
+
+// graftStep has the reclaimer take a step, and pauses.
+func (s *Store) graftStep(ctx context.Context, work func(*sqlite.Conn) error) error {
+	c, pause := &s.checkpoint, time.Duration(0)
+	err := c.do(func() error {
+		if c.conn == nil || ctx.Err() != nil {
+			return cmp.Or(context.Cause(ctx), errGraftGone)
+		}
+		select {
+		case c.token <- struct{}{}:
+		case <-c.quit:
+			return ErrClosed
+		}
+		if err := s.Fault(); err != nil {
+			c.unlock()
+			return err
+		}
+		pause = s.reclaimer.step(work)
+		return s.Fault()
+	})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-time.After(pause):
+	case <-ctx.Done():
+	}
+	return context.Cause(ctx)
+}
+
+// rehearse runs a patch in a workspace.
+func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, *builtin.Env) error) (_ *sqlite.Graft, moves moveLog, err error) {
+	base, err := s.Reader(ctx)
+	if err != nil {
+		return nil, moves, err
+	}
+	defer base.Release()
+	w, err := s.Workspace(ctx, WorkspaceConfig{Space: &spill.Space{Dir: s.config.Dir, LimitBytes: -1}, PagesBytes: graftPagesBytes, At: base})
+	if err != nil {
+		return nil, moves, err
+	}
+	defer w.Close()
+	var watcher sqlite.Watcher
+	defer watcher.Forget()
+	watcher.Begin(ctx, w.Conn)
+	defer watcher.End()
+
+	cutter, x := sqlite.NewCutter(w.view.overlay), &w.view.executor
+	var stray error
+	x.numbers, x.footprint = false, newFootprint()
+	x.ran = func(stmt *sqlite.Stmt) {
+		if slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && !slices.Contains(p.Tables, a.Table) }) {
+			stray = fmt.Errorf("the patch changes other tables than %v", p.Tables)
+		}
+	}
+	if err := cmp.Or(equip(w.Conn, w.Env), x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})); err != nil {
+		return nil, moves, err
+	}
+	err = x.runPatch(p.Build, func() {
+		if x.footprint != nil && len(x.footprint.moves) > 2*movesMax {
+			x.footprint = nil
+		}
+	})
+	if err = cmp.Or(context.Cause(ctx), w.Err(err), stray); err != nil {
+		return nil, moves, err
+	}
+	if x.footprint != nil {
+		moves = x.footprint.moveLog
+	}
+	cut, err := cutter.Cut(base.Conn, p.Tables)
+	return cut, moves, w.Err(err)
+}
+
+// endGraft has the reclaimer give up a graft, if there is one.
+func (r *reclaimer) endGraft(g *graft) {
+	if g != nil {
+		g.end(errGraftGone)
+		r.nudge()
+	}
+}
+
+// note is told of each statement of the writer that may have changed rows. It takes nil.
+func (g *graft) note(stmt *sqlite.Stmt) {
+	if g != nil && slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && slices.Contains(g.Tables, a.Table) }) {
+		g.spoiled = true
+	}
+}
+
+// takeGraft returns that of a build which is ending, or nil. It stays usable while the writer has the token.
+func (r *reclaimer) takeGraft(b Build) *graft {
+	g := r.graft.Load()
+	if g == nil || g.Build != b {
+		return nil
+	}
+	r.endGraft(g)
+	return g
+}
+
+// switchTo applies a patch by its graft, if there is one that fits.
+func (a *applier) switchTo(b Build) (switched bool, err error) {
+	g := a.store.reclaimer.takeGraft(b)
+	if g == nil || g.ready == nil || g.spoiled {
+		return false, nil
+	}
+	if switched, err = g.ready.Switch(a.writer.conn); switched {
+		a.executor.footprint.add(g.moves)
+		a.store.grafts.Add(1)
+	}
+	return switched, err
+}
