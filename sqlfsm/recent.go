@@ -49,7 +49,7 @@ func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index, follow
 // of returns an index that is not before the last change of a relation. The mutex is held.
 func (r *recentChanges) of(relation uint32) raftlog.Index {
 	if relation < firstUserOID {
-		return max(r.since, r.system)
+		return max(r.since, r.system, r.last[relation]) // those of large objects are stored as users' tables
 	}
 	return max(r.since, r.last[relation])
 }

@@ -106,7 +106,7 @@ func (l *lockList) addOnce(oid uint32, m locks.Mode) {
 
 // Lockable tells whether several sessions may use a relation, and one of them may alter it.
 func Lockable(r *catalog.Relation) bool {
-	return r != nil && !r.System && !r.IsTemporary() && r.Index == nil && r.On() == 0
+	return r != nil && (!r.System || r.OfLargeObjects()) && !r.IsTemporary() && r.Index == nil && r.On() == 0
 }
 
 // SameRows tells whether rows that were written for one definition of a table are right for another. Either

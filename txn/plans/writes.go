@@ -94,7 +94,7 @@ func (p *Plan) ByKey() bool {
 // it changes more than single rows of users' tables.
 func (p *Plan) AsStatement() bool {
 	target := p.Catalog.RelationByOID(p.Target)
-	return p.Kind == plan.Schema || p.Clears || target != nil && target.System
+	return p.Kind == plan.Schema || p.Clears || target != nil && target.System && !target.OfLargeObjects()
 }
 
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.
