@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
-	"polyreme/sqlfsm"
 	"polyreme/txn"
 )
 
@@ -44,15 +43,12 @@ func (s *Session) callResult(ctx context.Context, p *txn.Portal, i int) (result 
 func (s *Session) makeCall(ctx context.Context, p *txn.Portal, i int) (types.Value, error) {
 	call := &p.Plan.Calls[i]
 	if call.Columns > 0 {
-		rows, err := s.callRows(ctx, p, i, call.Columns)
-		return builtin.RowList(rows), err
+		return s.client.RowList(p, func(add func([]types.Value) error) error { return s.callRows(ctx, p, i, call.Columns, add) })
 	}
 	args, err := s.callArguments(ctx, p, i)
 	switch {
 	case err != nil:
 		return types.Value{}, err
-	case call.Function == 0:
-		return args[0], nil
 	case call.Set:
 		rows, err := s.callSet(ctx, call.Callee(), call.Defined, args)
 		return builtin.RowList(rows), err
@@ -76,36 +72,30 @@ func (s *Session) callArguments(ctx context.Context, p *txn.Portal, i int) ([]ty
 		}
 		return args, nil
 	}
-	if call.Function == 0 {
-		args = make([]types.Value, 1)
-	}
-	rows, err := s.callRows(ctx, p, i, len(args))
-	if len(rows) == 0 {
-		return args, err
-	}
-	return rows[0], err
+	return args, s.callRows(ctx, p, i, len(args), func(row []types.Value) error {
+		copy(args, cloneRow(row))
+		return nil
+	})
 }
 
-// callRows runs the query of call number i, whose rows have so many columns.
-func (s *Session) callRows(ctx context.Context, p *txn.Portal, i, columns int) (rows [][]types.Value, err error) {
+// callRows runs the query of call number i, and gives take its rows, which have so many columns. Each is valid for the call.
+func (s *Session) callRows(ctx context.Context, p *txn.Portal, i, columns int, take func([]types.Value) error) error {
 	q := &txn.Portal{Plan: p.Plan.OfCall(i), Params: p.Params}
-	if err := s.client.Query(ctx, q); err != nil {
-		return nil, err
-	}
 	defer q.Close()
+	if err := s.client.Query(ctx, q); err != nil {
+		return err
+	}
 	txn.Watch(ctx, q.Rows)
 	defer txn.Unwatch(q.Rows)
-	for room := s.client.Settings().WorkspaceBytes; ; {
+	for row := make([]types.Value, columns); ; {
 		if more, err := q.Rows.Next(); err != nil || !more {
-			return rows, err
+			return err
 		}
-		row := make([]types.Value, columns)
 		for i := range row {
-			row[i] = q.Rows.Column(i).Clone()
+			row[i] = q.Rows.Column(i)
 		}
-		if room -= types.Footprint(row); room < 0 && len(rows) > 0 {
-			return nil, sqlfsm.ErrTooManyRows
+		if err := take(row); err != nil {
+			return err
 		}
-		rows = append(rows, row)
 	}
 }

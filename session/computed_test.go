@@ -18,8 +18,8 @@ func TestComputedValuesGoAheadOfTheirEntry(t *testing.T) {
 	sqltest.Expect(t, a, "CREATE UNIQUE INDEX ON t (padded(n))", "")
 	sqltest.Expect(t, b, "SELECT n FROM t WHERE padded(n) = padded(8999)", "8999")
 	sqltest.Expect(t, b, "INSERT INTO t VALUES (9000)", "ERROR 23505")
-	sqltest.Expect(t, a, "SET polyreme.workspace_mem = '4MB'; ALTER TABLE t ALTER n TYPE int USING length(padded(n)) + n", "ERROR 53200")
-	sqltest.Expect(t, b, "SELECT max(n) FROM t", "9000")
+	sqltest.Expect(t, a, "SET polyreme.workspace_mem = '4MB'; ALTER TABLE t ALTER n TYPE int USING length(padded(n)) + n", "")
+	sqltest.Expect(t, b, "SELECT max(n) FROM t", "11000")
 }
 
 // A snapshot that lacks a row cannot give all rows their keys.

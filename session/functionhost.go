@@ -154,7 +154,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		if p.Plan.Result == nil {
 			return result, nil
 		}
-		p.Rows = txn.NewValueRows(changed.Rows)
+		p.Rows = p.Returned(changed.Rows)
 	} else if done, err := h.run(ctx, p, 0, false, h.calls.reply); err != nil {
 		return nil, err
 	} else if done {

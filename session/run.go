@@ -74,7 +74,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	case err != nil || later:
 		return true, err
 	case p.Plan.Result != nil:
-		p.Rows = txn.NewValueRows(result.Rows)
+		p.Rows = p.Returned(result.Rows)
 		return false, nil
 	}
 	s.answer(p, &result, r)

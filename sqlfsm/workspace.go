@@ -37,6 +37,8 @@ type Workspace struct {
 	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
 	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
 	Deferred func(constraint uint32) bool
+	// Shed, unless it is nil, may take the rows so far out of a result before each next one is added.
+	Shed func(*raftlog.Rows) error
 
 	immediate immediateKeys
 	store     *Store
@@ -213,7 +215,9 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 		return raftlog.StatementResult{}, w.Err(err)
 	}
 	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
+	w.view.executor.shed = w.Shed
 	err = w.view.run(op, &w.results[0])
+	w.view.executor.shed = nil
 	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
 	w.worked += op.Took.Work
 	if err != nil {

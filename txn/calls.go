@@ -30,7 +30,7 @@ func (c *Client) Query(ctx context.Context, p *Portal) error {
 		return c.Read(ctx, p)
 	}
 	result, _, err := c.Write(ctx, p, false, nil)
-	p.Rows = NewValueRows(result.Rows)
+	p.Rows = p.Returned(result.Rows)
 	return err
 }
 

@@ -103,7 +103,13 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	}
 	operations, last, err := s.Operations(
 		func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) },
-		func(op *raftlog.Operation) error { return staged.Keep(ctx, op) })
+		func(op *raftlog.Operation, add func(raftlog.Operation)) error {
+			return t.unlist(op, func(part *raftlog.Operation) error {
+				err := staged.Keep(ctx, part)
+				add(*part)
+				return err
+			})
+		})
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ type lockedQuery struct {
 // readLocked runs such a query.
 func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	rows, err := t.lockedRows(ctx, t.step(p, script.Rows), p)
-	if errors.Is(err, sqlfsm.ErrTooManyRows) && findsOnly(p.Plan) {
+	if errors.Is(err, sqlfsm.ErrTooManyRows) && mayLockAll(p.Plan) {
 		return t.readAllLocked(ctx, p)
 	} else if err == nil {
 		p.Rows = NewValueRows(rows)
@@ -51,17 +51,21 @@ func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// findsOnly tells whether a query locks no other rows than those which its statement is about to change.
-func findsOnly(p *plans.Plan) bool {
-	return p.Kind == plan.Read && p.Inner == nil && p.LimitSQL == "" && !slices.ContainsFunc(p.Locks, func(l plan.RowLock) bool { return !l.Changes })
+// mayLockAll tells whether the locks of all rows of its tables can stand for those that a query takes, and it can begin anew under them.
+func mayLockAll(p *plans.Plan) bool {
+	return p.Kind == plan.Read && p.Inner == nil && p.LimitSQL == "" &&
+		!slices.ContainsFunc(p.Locks, func(l plan.RowLock) bool { return !l.Changes && (l.Wait != ast.LockWaitBlock || runsOnce(p)) })
 }
 
 // readAllLocked starts such a query, which has more rows than fit into memory, once it has the locks of all rows of its tables.
 func (t *Transaction) readAllLocked(ctx context.Context, p *Portal) error {
 	var items []locks.Item
+	var kept []uint32 // the tables whose rows it does not change
 	for _, l := range p.Plan.Locks {
 		if t.shares(p.Plan, l.Relation) {
-			items = append(items, locks.OnAllRows(l.Relation, locks.Mode(l.Strength)))
+			if items = append(items, locks.OnAllRows(l.Relation, locks.Mode(l.Strength))); !l.Changes {
+				kept = append(kept, l.Relation)
+			}
 		}
 	}
 	if _, err := t.lockRows(ctx, locks.Request{Items: items}); err != nil {
@@ -74,6 +78,9 @@ func (t *Transaction) readAllLocked(ctx context.Context, p *Portal) error {
 	}
 	if err := cmp.Or(t.reachIndex(ctx, t.index), t.stateFor(ctx, p)); err != nil {
 		return err
+	}
+	if t.oneSnapshot() && t.node.Store.Changed(kept, t.space.Index) { // perhaps in rows of its own
+		return script.Conflict(nil)
 	}
 	rows, err := t.query(ctx, p, p.Plan.Query())
 	if t.unmet = t.oneSnapshot(); err == nil {
@@ -173,8 +180,8 @@ func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
 
 // each runs a text of the query, and gives take one row after the other until it has enough.
 func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []types.Value) (more bool)) error {
-	t, bytes, room := q.tx, int64(0), q.tx.settings.WorkspaceBytes
-	if findsOnly(q.portal.Plan) {
+	t, p, bytes, room := q.tx, q.portal.Plan, int64(0), q.tx.settings.WorkspaceBytes
+	if mayLockAll(p) && (p.ForPart > 0 || !t.oneSnapshot()) {
 		room = t.stepsBytes()
 	}
 	defer t.running(q.step)()
@@ -185,7 +192,7 @@ func (q *lockedQuery) each(ctx context.Context, sql string, take func(row []type
 		for i := range values {
 			row[i] = values[i].Clone()
 		}
-		if q.portal.Plan.ForPart > 0 {
+		if p.ForPart > 0 || mayLockAll(p) {
 			bytes += types.Footprint(row)
 		}
 		return bytes <= room && take(row)

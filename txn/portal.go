@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -30,6 +31,9 @@ type Portal struct {
 	long   bool          // what is left of that DDL would take the log long
 	copied copied        // the rows of COPY FROM, unless Params has them
 	sets   int           // how many it has then
+
+	head  resultset.Head      // of the rows that its write returns
+	lists []*builtin.RowSpool // the results of its Calls that are in temporary files
 }
 
 // operations are those of a write, as the statement with a number.
@@ -67,12 +71,20 @@ func (p *Portal) inWorkspace(number int) []raftlog.Operation {
 	return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.NotingRivals, Effects: p.Plan.Effects}, p.Params, number)
 }
 
-// Close ends the rows.
+// Returned gives all rows of its write, of which the result has the last.
+func (p *Portal) Returned(last raftlog.Rows) Rows { return p.head.Then(last) }
+
+// Close ends the rows, and drops its temporary files.
 func (p *Portal) Close() {
 	if p.Rows != nil {
 		p.Rows.Close()
 		p.Rows = nil
 	}
+	for _, list := range p.lists {
+		list.Close()
+	}
+	p.head.Drop()
+	p.lists = nil
 }
 
 // Renew makes the portal run another plan of its statement.

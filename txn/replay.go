@@ -168,7 +168,7 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	return t.underRole(st, operations)(func(given *raftlog.Operation) error {
+	return t.eachOf(st, operations, func(given *raftlog.Operation) error {
 		t.equipLog(st)
 		op := *given
 		op.Returns = op.Returns || st.Violation != nil

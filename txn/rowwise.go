@@ -20,6 +20,7 @@ import (
 // its triggers between them. The rows are locked before a trigger sees them.
 
 func (t *Transaction) runRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
+	p.head.Drop()
 	t.script.MayWrite(p.Plan.MayWrite) // its queries read the workspace
 	return t.host.RunRowwise(ctx, p)
 }

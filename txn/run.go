@@ -115,7 +115,9 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	w.finder, w.inParts = rowlocks.Finder{Scope: t.scope(w.portal.Plan)}, false
-	w.step.Spilled, w.step.Tables = script.Spilled{}, nil
+	if w.step.Spilled, w.step.Tables = (script.Spilled{}), nil; w.portal.Plan.Result != nil {
+		defer t.shedding(w.portal)()
+	}
 	result, w.changes, err = t.record(ctx, w.step, w.portal.expand(operations), func(part sqlfsm.Changes) error {
 		w.inParts = true
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))

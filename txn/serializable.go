@@ -57,7 +57,7 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 	rows, err := t.validate(ctx, st, p)
 	if err == nil {
 		t.push(st)
-		p.Rows = NewValueRows(rows)
+		p.Rows = p.Returned(rows)
 	}
 	return err
 }
@@ -73,6 +73,7 @@ func (t *Transaction) validate(ctx context.Context, st *script.Step, p *Portal) 
 	}
 	query := []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.Query(), p.Params)}
 	t.equipSession(p.Plan.Catalog)
+	defer t.shedding(p)()
 	result, err := t.run(ctx, st, query)
 	if query[0].Returns = false; p.Plan.Simple && query[0].Took.Work <= simpleWork {
 		st.Operations, st.Tables = append(st.Operations, query...), p.Plan.ReadsRelations

@@ -1,9 +1,13 @@
 package txn
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/spill"
 )
@@ -40,8 +44,50 @@ func (c *Client) ownSpace() *spill.Space {
 
 // NewSpool returns one in Space that lasts until the transaction ends.
 func (t *Transaction) NewSpool() *spill.Spool {
-	t.spools = append(t.spools, t.Space().NewSpool(0))
-	return t.spools[len(t.spools)-1]
+	spool := t.Space().NewSpool(0)
+	t.files = append(t.files, spool)
+	return spool
+}
+
+// Shed comes before each row is added to the result of p. It moves those so far to a file where they are many.
+func (c *Client) Shed(p *Portal, rows *raftlog.Rows) error {
+	if int64(len(rows.Data)) <= c.rowsBytes() {
+		return nil
+	}
+	return p.head.Take(c.ownSpace(), rows)
+}
+
+// shedding has the workspace do that for the operations of p, which begin anew, until done is called.
+func (t *Transaction) shedding(p *Portal) (done func()) {
+	w := t.space.Workspace
+	if p.head.Drop(); !p.Plan.Simple { // whose answer may be held
+		w.Shed = func(rows *raftlog.Rows) error { return t.Shed(p, rows) }
+	}
+	return func() { w.Shed = nil }
+}
+
+// RowList returns the value by which the statement of p reads the rows that a call gives to add.
+func (c *Client) RowList(p *Portal, call func(add func([]types.Value) error) error) (types.Value, error) {
+	list := builtin.NewRowSpool(c.Space(), c.rowsBytes())
+	err := call(list.Add)
+	value, failure := list.Value()
+	if builtin.IsSpooled(value) {
+		p.lists = append(p.lists, list)
+	}
+	return value, cmp.Or(err, failure)
+}
+
+// unlist gives do an operation or, where its rows are such a list in a file, its parts. Each is valid for the call.
+func (c *Client) unlist(op *raftlog.Operation, do func(*raftlog.Operation) error) error {
+	if !op.Listed {
+		return do(op)
+	}
+	return builtin.EachList(c.Space(), op.Params[0], func(list types.Value) error {
+		part := *op
+		part.Params, part.Sets = builtin.RowValues(list)
+		part.Listed, part.Builds = false, ""
+		return do(&part)
+	})
 }
 
 // The shares of polyreme.workspace_mem: for changed pages, for the steps of the script, and for the encoded rows of the

@@ -12,7 +12,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/spill"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
@@ -54,7 +53,7 @@ type Transaction struct {
 	resumes     bool            // the next such query goes on with the state that its statement began on
 	sequences   ownSequences
 	constraints constraints
-	spools      []*spill.Spool // of NewSpool
+	files       []interface{ Close() } // temporary ones that last as long as it does
 
 	space *space        // nil before the first statement that needs it, and after its loss
 	left  []*space      // earlier ones, which queries may still read
@@ -101,8 +100,8 @@ func (t *Transaction) release(committed bool) {
 	t.closeAll()
 	t.countRows()
 	t.script.Close()
-	for _, spool := range t.spools {
-		spool.Close()
+	for _, file := range t.files {
+		file.Close()
 	}
 	t.endExports()
 	if t.reader != nil {
@@ -218,6 +217,12 @@ func (t *Transaction) statementStep(p *Portal) *script.Step {
 		if p.Plan.Clears && it.BarsWriters() {
 			st.Tables = append(st.Tables, it.Key.Relation)
 		}
+	}
+	if p.Plan.Scans != nil && p.lists != nil { // the step needs them wherever it runs again
+		for _, list := range p.lists {
+			t.files = append(t.files, list)
+		}
+		p.lists, p.called, p.Params = nil, false, p.Params[:len(p.Plan.Params)]
 	}
 	t.script.MayWrite(p.Plan.MayWrite)
 	return st

@@ -110,7 +110,7 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 	defer t.running(st)()
 	t.watcher.Begin(ctx, t.space.Conn)
 	defer t.watcher.End()
-	err = t.underRole(st, operations)(func(op *raftlog.Operation) error {
+	err = t.eachOf(st, operations, func(op *raftlog.Operation) error {
 		got, err := t.space.Run(op)
 		if err != nil {
 			return t.workspaceFailed(ctx, err)
@@ -172,19 +172,18 @@ func (t *Transaction) each(ctx context.Context, p *Portal, sql string, take func
 	}
 }
 
-// collect runs such a query for a step, and returns all its rows.
+// collect runs such a query for a step, and returns its last rows (Portal.Returned).
 func (t *Transaction) collect(ctx context.Context, st *script.Step, p *Portal, sql string) (rows raftlog.Rows, err error) {
 	defer t.running(st)()
+	p.head.Drop()
 	rows.Columns = len(p.Plan.Result)
+	var failure error
 	err = t.each(ctx, p, sql, func(row []types.Value) bool {
-		rows.Columns = len(row)
+		rows.Columns, failure = len(row), t.Shed(p, &rows)
 		rows.Append(row)
-		return int64(len(rows.Data)) <= t.settings.WorkspaceBytes
+		return failure == nil
 	})
-	if err == nil && int64(len(rows.Data)) > t.settings.WorkspaceBytes {
-		err = sqlfsm.ErrTooManyRows
-	}
-	return rows, err
+	return rows, cmp.Or(err, failure)
 }
 
 // workspaceFailed gives the reason of a failure in the workspace, which is
@@ -225,19 +224,17 @@ func (t *Transaction) stateCatalog() (cat *catalog.Catalog, err error) {
 	return s.catalog, err
 }
 
-// underRole has operations of a step run without foreign keys where session_replication_role says so.
-func (t *Transaction) underRole(st *script.Step, operations source) source {
-	if !st.KeysOff() {
-		return operations
-	}
-	return func(do func(*raftlog.Operation) error) error {
+// eachOf gives do the operations of a step as they run: with their rows from files, and without foreign keys where
+// session_replication_role says so.
+func (t *Transaction) eachOf(st *script.Step, operations source, do func(*raftlog.Operation) error) error {
+	if st.KeysOff() {
 		if err := do(&raftlog.Operation{Kind: raftlog.OpUncheck}); err != nil {
 			return err
 		}
-		err := operations(do)
-		if t.space == nil {
-			return err
-		}
-		return cmp.Or(err, do(&raftlog.Operation{Kind: raftlog.OpCheck}))
 	}
+	err := operations(func(op *raftlog.Operation) error { return t.unlist(op, do) })
+	if !st.KeysOff() || t.space == nil {
+		return err
+	}
+	return cmp.Or(err, do(&raftlog.Operation{Kind: raftlog.OpCheck}))
 }

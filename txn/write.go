@@ -79,6 +79,9 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 		if err := c.Admit(ctx, p); err != nil {
 			return result, err
 		}
+		if err := c.callFirst(ctx, p); err != nil { // where their results have ended with the attempt
+			return result, err
+		}
 	}
 }
 

@@ -16,8 +16,8 @@ func registerRowSets(r *registry) {
 	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if len(a) == 0 {
 			return &rowSet{}, nil
-		} else if !a[0].IsNull() && a[0].Bytes[0] == spooledMark {
-			return spooledRows(e.conn.SpillSpace(), a[0].Bytes[1:])
+		} else if IsSpooled(a[0]) {
+			return spooledRows(e.conn.SpillSpace(), a[0])
 		}
 		return rowsOf(a[0]), nil
 	})

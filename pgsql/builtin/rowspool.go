@@ -65,14 +65,38 @@ type spooledSet struct {
 	*rowSet
 }
 
-func spooledRows(space *spill.Space, name []byte) (Rows, error) {
-	number, _ := binary.Uvarint(name)
+// IsSpooled tells whether a value of row_set stands for a temporary file.
+func IsSpooled(rows types.Value) bool { return len(rows.Bytes) > 0 && rows.Bytes[0] == spooledMark }
+
+// spooledLists returns what reads the file of such a value.
+func spooledLists(space *spill.Space, rows types.Value) (*spill.Reader, error) {
+	number, _ := binary.Uvarint(rows.Bytes[1:])
 	spool := space.Spool(number)
 	if spool == nil {
 		return nil, pgerr.New(pgerr.ProgramLimitExceeded, "too many rows of a transition table or of a WITH query for this use").
 			WithHint("Write fewer rows at once, or raise polyreme.workspace_mem.")
 	}
-	return &spooledSet{spool.NewReader(0, 2*spooledListBytes), &rowSet{}}, nil
+	return spool.NewReader(0, 2*spooledListBytes), nil
+}
+
+// EachList gives take the rows of such a value, as lists that RowList might have made. Each is valid for the call.
+func EachList(space *spill.Space, rows types.Value, take func(list types.Value) error) error {
+	lists, err := spooledLists(space, rows)
+	for more := true; more && err == nil; {
+		var list []byte
+		if list, more, err = lists.Next(); more {
+			err = take(types.BlobValue(list))
+		}
+	}
+	return err
+}
+
+func spooledRows(space *spill.Space, rows types.Value) (Rows, error) {
+	lists, err := spooledLists(space, rows)
+	if err != nil {
+		return nil, err
+	}
+	return &spooledSet{lists, &rowSet{}}, nil
 }
 
 func (s *spooledSet) Next() ([]types.Value, error) {

@@ -18,14 +18,15 @@ import (
 // before the statement. The statement has its result as a parameter, after those of the client
 // and of the calls before.
 type Call struct {
-	Function  uint32 // 0: the result is the value of Query
+	Function  uint32 // 0: the result is a list of all rows of Query
 	Set       bool   // the function gives rows
 	Collation uint32 // of its arguments, see builtin.Function
 	Defined   []byte // their columns, see builtin.Function
 	Args      []Argument
 	Query     *Statement // has the arguments in its first row, where Args do not say them
 	Outs      []int      // of a procedure: which of its arguments the columns of the result are
-	Columns   int        // unless 0, the result is a list of all rows of Query, which have so many
+	Columns   int        // of that list
+	Scan      bool       // it is for a ddl.Scan
 	Role      uint32     // that it runs as, 0 for the client's
 }
 
@@ -227,8 +228,8 @@ func (c *caller) source(r *tree.Entry) {
 	c.guard(r.Query)
 	defer func() { c.names.Common.Leakproof = false }()
 	c.advise(r.Query, nil)
-	query := callQuery(c.noteInner(&locking, func() string { return emit.RowList(&c.names.Common, r.Query, len(r.Columns)) }), effects)
-	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query})
+	query := callQuery(c.noteInner(&locking, func() string { return emit.Columns(&c.names.Common, r.Query, len(r.Columns)) }), effects)
+	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query, Columns: max(len(r.Columns), 1)})
 	c.names.Common.Params++
 	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.names.Common.Params
 	for i := range r.Columns {
@@ -254,7 +255,7 @@ func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
 		}
 	}
 	for _, s := range c.Scans {
-		st.Calls = append(st.Calls, Call{Query: callQuery(s.SQL, s.Effects), Columns: s.Columns, Role: s.Role})
+		st.Calls = append(st.Calls, Call{Query: callQuery(s.SQL, s.Effects), Columns: s.Columns, Scan: true, Role: s.Role})
 		st.Scans = append(st.Scans, s.Table)
 	}
 }
@@ -353,7 +354,7 @@ func argument(x tree.Expr) (a Argument, ok bool) {
 }
 
 // GivesRows tells whether it is no function, but the query of an INSERT.
-func (c Call) GivesRows() bool { return c.Function == 0 && c.Query != nil && c.Columns == 0 }
+func (c Call) GivesRows() bool { return c.Function == 0 && !c.Scan }
 
 // Callee is the function as it is called.
 func (c Call) Callee() builtin.Callee { return builtin.Callee{OID: c.Function, Collation: c.Collation} }

@@ -60,7 +60,9 @@ func start(c *Registry, f *databases.File) *Database {
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
 	d.AwaitFollowers = (&followers{cluster: c.Cluster, absent: map[string]time.Time{}}).await
-	d.Graft = func(ctx context.Context, p sqlfsm.Patch, index raftlog.Index) { d.graftEverywhere(ctx, log, graftCall{p, index}) }
+	d.Graft = func(ctx context.Context, p sqlfsm.Patch, index raftlog.Index) {
+		d.graftEverywhere(ctx, log, graftCall{p, index})
+	}
 	d.Values = sequence.New(sequence.Config{
 		Draw: func(ctx context.Context, of uint32, count int, limit time.Duration) ([]int64, error) {
 			return sequence.Draw(ctx, log, time.Now(), of, count, limit)

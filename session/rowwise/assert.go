@@ -23,7 +23,7 @@ type assertion struct {
 	query      *plan.Formula
 	mayWait    bool // if the constraint is deferred
 	violation  func(of event, found []types.Value) error
-	events     []event
+	events     *list
 	exclusion  *plan.Exclusion // or
 	key        *plan.Reference
 	waits      []locks.Item // for other transactions, before the query runs
@@ -32,46 +32,48 @@ type assertion struct {
 // assertions are those of a statement, in the order in which their first rows came.
 type assertions []*assertion
 
-// add has an assertion, or one like it, cover an event.
-func (list *assertions) add(a assertion, e event) {
-	at := slices.IndexFunc(*list, func(other *assertion) bool { return other.query == a.query && other.mayWait == a.mayWait })
+// cover has an assertion, or one like it, cover an event.
+func (r *run) cover(all *assertions, a assertion, e event) error {
+	at := slices.IndexFunc(*all, func(other *assertion) bool { return other.query == a.query && other.mayWait == a.mayWait })
 	if at < 0 {
-		at, *list = len(*list), append(*list, new(a))
+		a.events = &list{lasts: r.waits(&a)}
+		at, *all = len(*all), append(*all, new(a))
 	}
-	(*list)[at].events = append((*list)[at].events, e)
+	return r.add((*all)[at].events, e)
 }
 
-// exclude checks the EXCLUDE constraints and the deferrable keys of the new rows. Of two that
-// conflict the later one is told.
-func (r *run) exclude() error {
-	var events []event
-	err := r.events.each(func(_ int, e event) error {
-		if e.frame == nil || len(e.Exclusions) == 0 {
-			return nil
+// waits tells whether an assertion is left for later.
+func (r *run) waits(a *assertion) bool { return a.mayWait && r.tx.Deferred(a.constraint) }
+
+// eachExcluding gives take each event of a row that has an EXCLUDE constraint or a deferrable key, once for each.
+func (r *run) eachExcluding(take func(event, *plan.Exclusion) error) error {
+	return r.events.each(func(_ int, e event) (err error) {
+		for i := 0; err == nil && e.frame != nil && i < len(e.Exclusions); i++ {
+			err = take(e, &e.Exclusions[i])
 		}
-		events = append(events, e)
-		return r.keep(e.frame)
-	})
-	if err != nil || events == nil {
 		return err
-	}
-	waits, err := r.claim(events)
-	if err != nil {
+	})
+}
+
+// exclude checks these constraints.
+func (r *run) exclude() error {
+	waits, err := r.claim()
+	if err != nil || waits == nil {
 		return err
 	}
 	var asserted assertions
-	for _, e := range slices.Backward(events) {
-		for i := range e.Exclusions {
-			x := &e.Exclusions[i]
-			mayWait, err := r.inDoubt(x, e.frame)
-			if err != nil {
-				return err
-			}
-			violation := func(_ event, pair []types.Value) error { return r.violation(x, pair) }
-			asserted.add(assertion{
-				constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, violation: violation, exclusion: x, waits: waits[x],
-			}, e)
+	err = r.eachExcluding(func(e event, x *plan.Exclusion) error {
+		mayWait, err := r.inDoubt(x, e.frame)
+		if err != nil {
+			return err
 		}
+		violation := func(_ event, pair []types.Value) error { return r.violation(x, pair) }
+		return r.cover(&asserted, assertion{
+			constraint: x.Constraint, query: x.Pair, mayWait: mayWait || waits[x] != nil, violation: violation, exclusion: x, waits: waits[x],
+		}, e)
+	})
+	if err != nil {
+		return err
 	}
 	return r.assert(asserted)
 }
@@ -85,27 +87,28 @@ func (r *run) violation(x *plan.Exclusion, pair []types.Value) error {
 	return x.Violation(r.plan.Catalog, pair, r.tx.ValueEnv(r.plan.Catalog))
 }
 
-// claim claims the new keys of some rows. It returns what the constraints that are deferred have to wait for.
-func (r *run) claim(events []event) (waits map[*plan.Exclusion][]locks.Item, err error) {
+// claim claims the new keys of the rows, unless they are very many. It returns what the constraints that are deferred
+// have to wait for, and nil if there is no such row.
+func (r *run) claim() (waits map[*plan.Exclusion][]locks.Item, err error) {
 	var order []*plan.Exclusion
 	keys := map[*plan.Exclusion][][]types.Value{}
-	for _, e := range events {
-		for i := range e.Exclusions {
-			x := &e.Exclusions[i]
-			if x.Arbiter || e.keeps(x.Key) {
-				continue
-			}
-			key, err := r.query(x.Key, e.frame)
-			if err != nil {
-				return nil, err
-			}
-			if !slices.Contains(order, x) {
-				order = append(order, x)
-			}
-			keys[x] = append(keys[x], key...)
+	err = r.eachExcluding(func(e event, x *plan.Exclusion) error {
+		if waits == nil {
+			waits = map[*plan.Exclusion][]locks.Item{}
 		}
+		if x.Arbiter || e.keeps(x.Key) || len(keys[x]) > locks.RowsMax {
+			return nil
+		}
+		if !slices.Contains(order, x) {
+			order = append(order, x)
+		}
+		key, err := r.query(x.Key, e.frame)
+		keys[x] = append(keys[x], key...)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
-	waits = map[*plan.Exclusion][]locks.Item{}
 	for _, x := range order {
 		if waits[x], err = r.tx.Claimant(r.plan).Claim(r.ctx, x, keys[x], r.tx.Deferred(x.Constraint)); err != nil {
 			return nil, err
@@ -161,8 +164,8 @@ func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
 // assert runs queries now or, where they may wait, when their constraints are not deferred any more.
 func (r *run) assert(list assertions) error {
 	for _, a := range list {
-		if tx := r.tx; a.mayWait && tx.Deferred(a.constraint) {
-			tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertAll(ctx, a) })
+		if r.waits(a) {
+			r.tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertAll(ctx, a) })
 		} else if err := r.assertAll(r.ctx, a); err != nil {
 			return err
 		}
@@ -170,14 +173,26 @@ func (r *run) assert(list assertions) error {
 	return nil
 }
 
-// assertAll runs a query for all its events, after its waits.
+// assertAll runs a query for all its events, some at a time, after its waits. Of two rows that exclude each other the later one is told.
 func (r *run) assertAll(ctx context.Context, a *assertion) error {
 	if a.waits != nil {
 		if err := r.tx.Await(ctx, a.waits); err != nil {
 			return err
 		}
 	}
-	return r.assertOf(ctx, a, a.events)
+	var some []event
+	var bytes int64
+	return a.events.each(func(i int, e event) error {
+		some, bytes = append(some, e), bytes+types.Footprint(e.frame)
+		if i < a.events.length-1 && bytes <= r.tx.Settings().WorkspaceBytes/togetherShare {
+			return nil
+		}
+		if a.exclusion != nil {
+			slices.Reverse(some)
+		}
+		defer func() { some, bytes = nil, 0 }()
+		return r.assertOf(ctx, a, some)
+	})
 }
 
 // awaitObstacles waits for those who are changing the rows because of which a query has found something for an event. It
@@ -198,11 +213,12 @@ func (r *run) assertOf(ctx context.Context, a *assertion, events []event) error 
 	for _, e := range events {
 		p.Params = append(p.Params, r.arguments(a.query, e.frame)...)
 	}
+	first, violation, refers := events[0], a.violation, a.key != nil && !a.key.Referenced // the transaction keeps these, and not all events
 	found, err := r.tx.Assert(ctx, p, len(events), func(found []types.Value) error {
-		if a.key != nil && !a.key.Referenced && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
+		if refers && r.tx.Isolation >= ast.RepeatableRead { // the snapshot has the row, and others have taken it away
 			return script.Conflict(nil)
 		}
-		return a.violation(events[0], found)
+		return violation(first, found)
 	})
 	if found == nil {
 		return err

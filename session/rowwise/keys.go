@@ -86,8 +86,7 @@ func (r *run) check() error {
 			case e.key(k) == nil:
 			case k.Asserted:
 				violation := func(e event, _ []types.Value) error { return r.dangling(k, e) }
-				asserted.add(assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
-				err = r.keep(e.frame)
+				err = r.cover(&asserted, assertion{constraint: k.Constraint, query: k.Dangles, mayWait: !k.Restricts, key: k, violation: violation}, e)
 			case dangles && (k.Restricts || !r.tx.Deferred(k.Constraint)):
 				err = r.checkKey(k, e)
 			}

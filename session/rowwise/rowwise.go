@@ -21,7 +21,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/txn"
 	"polyreme/txn/plans"
 )
@@ -178,10 +177,9 @@ func (r *run) rowList(rows func(taker) error) (types.Value, error) {
 
 // show adds a row to the client's result.
 func (r *run) show(row []types.Value) error {
-	if r.result.Rows.Append(row); int64(len(r.result.Rows.Data)) > r.tx.Settings().WorkspaceBytes {
-		return sqlfsm.ErrTooManyRows
-	}
-	return nil
+	err := r.tx.Shed(r.portal, &r.result.Rows)
+	r.result.Rows.Append(row)
+	return err
 }
 
 // arguments are the parameters of a formula on a frame.

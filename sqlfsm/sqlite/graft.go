@@ -167,7 +167,9 @@ func (s *survey) keep(page uint32, c pageCopy) {
 	}
 }
 
-func (c pageCopy) linking(offset int) pageCopy { return binary.BigEndian.AppendUint16(c, uint16(offset)) }
+func (c pageCopy) linking(offset int) pageCopy {
+	return binary.BigEndian.AppendUint16(c, uint16(offset))
+}
 
 // listNode lists the pages below an old node that the new tree does not have.
 func (s *survey) listNode(page uint32, depth int) {

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
@@ -27,6 +28,12 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		op := &st.Ops[i]
 		params, sets := op.Params, op.Sets
 		switch {
+		case op.Step == emit.StoreRows && builtin.IsSpooled(given[len(st.Params)+op.Call-1]):
+			dst = append(dst, raftlog.Operation{
+				Kind: steps[op.Step], Statement: number, SQL: op.SQL, Table: op.Table, Sequences: sequences,
+				Listed: true, Params: given[len(st.Params)+op.Call-1:][:1], Builds: catalog.TablePhysical(st.Scans[op.Call-1]),
+			})
+			continue
 		case op.Step == emit.StoreRows:
 			if params, sets = builtin.RowValues(given[len(st.Params)+op.Call-1]); sets == 0 {
 				continue

@@ -1,5 +1,5 @@
 // Package resultset has the rows that statements give: those of a running query of SQLite's, and
-// those in memory.
+// those in memory or in a temporary file.
 package resultset
 
 import (

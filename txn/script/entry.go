@@ -64,11 +64,15 @@ func (t *Script) Values() (all map[uint32][]int64) {
 	return all
 }
 
+// Keep gives add operations that fit an entry, in the place of one that is spilled or listed.
+type Keep func(op *raftlog.Operation, add func(raftlog.Operation)) error
+
 // Operations are those of the entry. carried gives the settings that a statement needs, where they are others than those
-// before it. keep makes one that was spilled fit the entry, and outlast the call. last is the number of all that have none of their own.
-func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep func(*raftlog.Operation) error) (operations []raftlog.Operation, last int, err error) {
-	if len(t.Steps) == 1 && t.Steps[0].Form == Statement && t.Replaced == nil && !t.Steps[0].KeysOff() {
-		return slices.Clone(t.Steps[0].Operations), t.numbered, nil
+// before it. last is the number of all that have none of their own.
+func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep Keep) (operations []raftlog.Operation, last int, err error) {
+	listed := func(op raftlog.Operation) bool { return op.Listed }
+	if first := t.Steps[0]; len(t.Steps) == 1 && first.Form == Statement && t.Replaced == nil && !first.KeysOff() && !slices.ContainsFunc(first.Operations, listed) {
+		return slices.Clone(first.Operations), t.numbered, nil
 	}
 	w, under := newWriter(t.numbered), t.Steps[0].Settings
 	if t.Replaced != nil {
@@ -85,15 +89,10 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 		if st.KeysOff() {
 			w.share(raftlog.Operation{Kind: raftlog.OpUncheck})
 		}
-		err := st.Spilled.Each(func(op *raftlog.Operation) error {
-			err := keep(op)
-			w.share(*op)
-			return err
-		})
-		if err != nil {
+		if err := w.step(st, keep); err != nil {
 			return nil, 0, err
 		}
-		if w.step(st); st.KeysOff() {
+		if st.KeysOff() {
 			w.share(raftlog.Operation{Kind: raftlog.OpCheck})
 		}
 	}
@@ -128,19 +127,27 @@ func (w *writer) share(operations ...raftlog.Operation) {
 	}
 }
 
-func (w *writer) step(st *Step) {
+func (w *writer) step(st *Step, keep Keep) error {
+	add := func(op raftlog.Operation) { w.share(op) }
 	if st.Form == Statement {
 		w.flushSequences()
-		for _, op := range st.Operations {
-			w.add(op)
+		add = w.add
+	}
+	if err := st.Spilled.Each(func(op *raftlog.Operation) error { return keep(op, add) }); err != nil {
+		return err
+	}
+	for i, op := range st.Operations {
+		if !op.Listed {
+			add(op)
+		} else if err := keep(&st.Operations[i], add); err != nil {
+			return err
 		}
-	} else {
-		w.share(st.Operations...)
 	}
 	for _, op := range st.Sequences {
 		w.sequences[op.Params[0].Int64()] = op
 	}
 	w.notified = append(w.notified, st.Notified...)
+	return nil
 }
 
 // add appends an operation, or joins it to the last change of its table that has the same text: only

@@ -37,7 +37,7 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 			st.Operations = slices.DeleteFunc(slices.Clone(st.Operations), func(op raftlog.Operation) bool { return names[op.Table] })
 		case Check:
 			if slices.ContainsFunc(st.Tables, replaced) {
-				st.Operations = nil
+				st.Operations, st.Spilled = nil, Spilled{}
 			}
 		case Statement:
 			ahead := Ahead{}
@@ -47,7 +47,7 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 			st.Ahead, st.Operations = &ahead, nil
 			for _, op := range was.Operations {
 				read := op.Took.Read
-				if names[op.Table] || slices.ContainsFunc(read, replaced) || read != nil && !slices.ContainsFunc(read, func(table uint32) bool { return !fixed(table) }) {
+				if names[op.Table] || op.Listed && names[op.Builds] || slices.ContainsFunc(read, replaced) || read != nil && !slices.ContainsFunc(read, func(table uint32) bool { return !fixed(table) }) {
 					ahead.Passed = append(slices.Clip(ahead.Passed), op.SQL)
 					continue
 				}

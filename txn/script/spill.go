@@ -14,13 +14,15 @@ import (
 // Row changes that do not fit into memory
 //
 // They go to one temporary file of the script: those of a large statement while it runs, and those of many small ones when
-// the script has grown too large. Such steps are joined then, so that their number is bounded, too.
+// the script has grown too large. Such steps are joined then, so that their number is bounded, too. The queries of
+// constraints (Step.Violation) have parameters for each row, and go there as well.
 
-// Spilled are operations of row changes in that file. A copy stays as it is.
+// Spilled are operations in that file. A copy stays as it is.
 type Spilled struct {
 	spool   *spill.Spool
 	spans   []span
-	weights Weights // operations on other tables are passed over
+	weights Weights // row changes of other tables are passed over
+	queries bool    // they are the queries of a constraint
 }
 
 type span struct{ from, to int64 }
@@ -29,7 +31,7 @@ type span struct{ from, to int64 }
 const readAhead = 64 << 10
 
 // Empty tells whether there are none.
-func (s Spilled) Empty() bool { return len(s.weights) == 0 }
+func (s Spilled) Empty() bool { return len(s.weights) == 0 && !s.queries }
 
 // add returns s with more operations.
 func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spilled, error) {
@@ -39,12 +41,14 @@ func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spille
 		op := &operations[i]
 		head := []types.Value{
 			types.TextValue(op.Table), types.TextValue(op.SQL), types.IntValue(int64(op.Verb)), types.IntValue(int64(op.Sets)), types.BoolValue(op.Moves), types.BoolValue(op.Inserts),
+			types.BlobValue(op.Expect), types.IntValue(op.StepsMax), types.IntValue(op.Took.Steps),
 		}
 		record = raftlog.AppendValues(binary.AppendUvarint(raftlog.AppendValues(record[:0], head), uint64(len(op.Params))), op.Params)
 		if err := spool.Append(record); err != nil {
 			return s, err
 		}
 		more.weights.add(weigh(op))
+		more.queries = op.Read
 	}
 	more.spans[0].to = spool.Size()
 	return s.then(more), nil
@@ -80,7 +84,7 @@ func (s Spilled) Each(take func(*raftlog.Operation) error) error {
 	reader := s.spool.NewReader(0, readAhead)
 	for _, span := range s.spans {
 		for reader.MoveTo(span.from); reader.Place() < span.to; {
-			var head [6]types.Value
+			var head [9]types.Value
 			record, _, err := reader.Next()
 			if err == nil {
 				record, err = raftlog.DecodeValues(record, head[:])
@@ -92,7 +96,9 @@ func (s Spilled) Each(take func(*raftlog.Operation) error) error {
 				Kind: raftlog.OpChangeRow, Table: string(head[0].Bytes), SQL: string(head[1].Bytes), Verb: int(head[2].Int64()), Sets: int(head[3].Int64()),
 				Moves: head[4].Bool(), Inserts: head[5].Bool(),
 			}
-			if _, wanted := s.weights[op.Table]; !wanted {
+			if _, wanted := s.weights[op.Table]; s.queries {
+				op.Kind, op.Read, op.Expect, op.StepsMax, op.Took.Steps = raftlog.OpExec, true, head[6].Bytes, head[7].Int64(), head[8].Int64()
+			} else if !wanted {
 				continue
 			}
 			count, n := binary.Uvarint(record)
@@ -141,6 +147,12 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 			if st, err = t.join(space, t.Steps[from:to]); err != nil {
 				return err
 			}
+		} else if st.Violation != nil && st.Operations != nil {
+			st = new(*st)
+			if err := t.SpillRows(space, st, st.Operations); err != nil {
+				return err
+			}
+			st.Operations = nil
 		}
 		if steps = append(steps, st); len(marks) > 0 {
 			if _, marked := moved[to]; marked {

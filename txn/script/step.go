@@ -118,7 +118,7 @@ func (st *Step) size() int64 {
 	for i := range st.Params {
 		size += int64(len(st.Params[i].Bytes))
 	}
-	for i := 0; st.Form == Rows && i < len(st.Operations); i++ {
+	for i := 0; (st.Form == Rows || st.Violation != nil) && i < len(st.Operations); i++ {
 		size += fixed + types.Footprint(st.Operations[i].Params)
 	}
 	return size + types.Footprint(st.Notified)

@@ -66,16 +66,16 @@ func (s *Stages) Shorten(ctx context.Context, e *raftlog.Entry) error {
 	return nil
 }
 
-// Keep is for row changes that are valid only for the call. They go ahead or, if they are few, are copied.
+// Keep is for an operation that is valid only for the call. Row changes go ahead unless they are few; all else is copied.
 func (s *Stages) Keep(ctx context.Context, op *raftlog.Operation) error {
 	bytes := op.SizeMax()
-	if bytes >= aheadBytesMin || s.kept > entryBytes && bytes > 4*len(op.SQL) {
+	if op.Kind == raftlog.OpChangeRow && (bytes >= aheadBytesMin || s.kept > entryBytes && bytes > 4*len(op.SQL)) {
 		return s.send(ctx, op)
 	}
 	if s.kept += bytes; s.kept > raftlog.EntryBytesMax {
 		return pgerr.New(pgerr.ProgramLimitExceeded, "the transaction has too many statements").WithHint("Split it into smaller ones.")
 	}
-	op.Params = slices.Clone(op.Params)
+	op.Params, op.Expect = slices.Clone(op.Params), slices.Clone(op.Expect)
 	for i := range op.Params {
 		op.Params[i] = op.Params[i].Clone()
 	}

@@ -20,21 +20,30 @@ func StepOf(c *tree.Common, s *tree.Step) Op {
 	return Op{SQL: e.text()}
 }
 
-// RowList writes a query that makes one value of the rows of another, for a KeptEntry.
-func RowList(c *tree.Common, q *tree.Query, columns int) string {
+// Columns writes a query for the first columns of another, as a KeptEntry has them. It has at least one.
+func Columns(c *tree.Common, q *tree.Query, columns int) string {
 	e := newEmitter(c)
 	e.s("SELECT ")
-	e.rowList(q, columns, "")
+	if e.numbered(columns); columns == 0 {
+		e.s("NULL")
+	}
+	e.s(" FROM (")
+	e.query(q, inner)
+	e.s(")")
 	return e.text()
 }
 
-func (e *emitter) rowList(q *tree.Query, columns int, end string) {
-	e.s("row_list(")
+func (e *emitter) numbered(columns int) {
 	for i := range columns {
 		e.comma(i)
 		e.s("m")
 		e.int(i + 1)
 	}
+}
+
+func (e *emitter) rowList(q *tree.Query, columns int, end string) {
+	e.s("row_list(")
+	e.numbered(columns)
 	e.s(")", end, " FROM (")
 	e.query(q, inner)
 	e.s(")")

@@ -1,0 +1,96 @@
+package session_test
+
+import (
+	"bytes"
+	"crypto/md5"
+	"fmt"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"polyreme/internal/sqltest"
+	"polyreme/raftlog"
+)
+
+// manyRows is a table whose rows do not fit littleMemory, and a function that only a session can run.
+const manyRows = `CREATE TABLE many AS SELECT n, repeat(md5(n::text), 40) AS word FROM generate_series(1, 1000) n;
+	CREATE FUNCTION shout(word text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN upper(word); END'`
+
+// What a statement keeps for each row goes to a file, and no entry has it.
+func TestStatementsKeepNoRowsInMemory(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, manyRows, "")
+		longest := 0
+		c.Watch(func(e *raftlog.Entry) {
+			if longest = max(longest, len(raftlog.EncodeEntry(e))); hasKind(e, raftlog.OpStageExec) {
+				longest = raftlog.EntryBytesMax
+			}
+		})
+		for _, k := range []expectation{
+			{"CREATE TABLE late (n int, word text, UNIQUE (n, word) DEFERRABLE INITIALLY DEFERRED); INSERT INTO late TABLE many", ""},
+			{"INSERT INTO late SELECT n + 999, word FROM many UNION ALL SELECT * FROM many WHERE n = 1000", "ERROR 23505"},
+			{"BEGIN; INSERT INTO late TABLE many; DELETE FROM late WHERE ctid IN (SELECT min(ctid) FROM late GROUP BY n); COMMIT; SELECT count(*) FROM late", "1000"},
+			{"CREATE TABLE spans (r int4range, word text, EXCLUDE USING gist (r WITH &&)); INSERT INTO spans SELECT int4range(n, n + 1), word FROM many", ""},
+			{"INSERT INTO spans SELECT int4range(2000 - n, 2001 - n), word FROM many", "ERROR 23P01"},
+			{"CREATE TABLE p (n int PRIMARY KEY) PARTITION BY RANGE (n); CREATE TABLE p1 PARTITION OF p DEFAULT; INSERT INTO p SELECT n FROM many", ""},
+			{"CREATE TABLE child (n int REFERENCES p, word text); INSERT INTO child TABLE many", ""},
+			{"INSERT INTO child SELECT n + 1, word FROM many", "ERROR 23503"},
+			{"CREATE TABLE loud AS SELECT n, shout(word) AS word FROM many; SELECT count(*) FROM loud WHERE word = upper(word)", "1000"},
+			{"CREATE MATERIALIZED VIEW shouts AS SELECT shout(word) FROM many; REFRESH MATERIALIZED VIEW shouts; SELECT count(DISTINCT shout) FROM shouts", "1000"},
+			{"CREATE UNIQUE INDEX ON many (shout(word)); SELECT n FROM many WHERE shout(word) = upper(repeat(md5('7'), 40))", "7"},
+			{"BEGIN; ALTER TABLE loud ALTER word TYPE text USING shout(word || 'x'); UPDATE loud SET n = 0 WHERE n = 1; COMMIT; SELECT count(*) FROM loud WHERE word LIKE '%X'", "1000"},
+		} {
+			if got := runEach(conn, k.sql); got != k.want || longest > 128<<10 {
+				t.Errorf("%s: got %q, want %q; an entry had %d bytes", k.sql, got, k.want, longest)
+			}
+			longest = 0
+		}
+	})
+}
+
+func TestLongResults(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, manyRows+`; CREATE SEQUENCE s; CREATE TABLE fired (LIKE many);
+			CREATE TRIGGER same BEFORE UPDATE ON fired FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()`, "")
+		for _, sql := range []string{
+			"INSERT INTO fired TABLE many RETURNING *", "UPDATE fired SET word = word || 'x' RETURNING *", "SELECT nextval('s'), word FROM many",
+			"BEGIN; SELECT * FROM many FOR UPDATE; COMMIT", "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE many; DELETE FROM fired; COMMIT",
+		} {
+			results, err := conn.Exec(t.Context(), sql).ReadAll()
+			n := 0
+			for _, r := range results {
+				for _, row := range r.Rows {
+					if n++; string(row[0]) != fmt.Sprint(n) || len(row[1]) < 1280 {
+						t.Fatalf("%s: row %d is %.40s", sql, n, row)
+					}
+				}
+			}
+			if err != nil || n != 1000 {
+				t.Errorf("%s: %d rows, %v", sql, n, err)
+			}
+		}
+		sqltest.Expect(t, conn, "BEGIN; DO 'BEGIN PERFORM FROM many FOR UPDATE; END'", "")
+		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT FROM many WHERE n = 999 FOR SHARE NOWAIT", "ERROR 55P03")
+		sqltest.Expect(t, conn, "COMMIT", "")
+	})
+}
+
+// A large object is rows like any others, and so may be larger than the memory and than an entry.
+func TestLargeObjectsAreLoggedAsRows(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other := c.Nodes[0].Connect()
+		sqltest.Expect(t, conn, "BEGIN; SELECT lo_from_bytea(7, repeat('ab', 600000)::bytea)", "7")
+		sqltest.Expect(t, other, "SELECT lo_from_bytea(8, 'short')", "8")
+		sqltest.Expect(t, conn, "SELECT lo_put(7, 1199999, lo_get(8)); COMMIT", "")
+		want := append(bytes.Repeat([]byte("ab"), 600000)[:1199999], "short"...)
+		sqltest.Expect(t, other, "SELECT md5(lo_get(7))", fmt.Sprintf("%x", md5.Sum(want)))
+
+		sqltest.Expect(t, conn, "BEGIN; SELECT lo_put(8, 0, 'S')", "")
+		second := sqltest.Later(t, other, "SELECT lo_put(8, 1, 'H')")
+		sqltest.Expect(t, conn, "COMMIT", "")
+		if got := <-second; got != "" {
+			t.Errorf("the second writer got %q", got)
+		}
+		sqltest.Expect(t, conn, "SELECT (lo_unlink(7), encode(lo_get(8), 'escape'))", "(1,SHort)")
+	})
+}
