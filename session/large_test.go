@@ -50,8 +50,8 @@ func TestLargeTransactionsHaveShortEntries(t *testing.T) {
 			}
 		}
 		rows := strings.Repeat("1\tone\n", 3000)
-		if _, err := conn.CopyFrom(t.Context(), strings.NewReader(rows), "COPY m (id, word) FROM STDIN"); err != nil || replaced.Load() != 1 || long.Load() > 0 {
-			t.Errorf("COPY: %v, or its entry was long", err)
+		if got := sqltest.Copy(conn, "COPY m (id, word) FROM STDIN", rows); got != "COPY 3000" || replaced.Load() != 1 || long.Load() > 0 {
+			t.Errorf("COPY: %s, or its entry was long", got)
 		}
 		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT count(*) FROM m", "3300")
 	})

@@ -47,8 +47,8 @@ func TestReadsWaitForTheirTables(t *testing.T) {
 			}
 			sqltest.Expect(t, reader, "SELECT "+c[1], c[2])
 		}
-		if _, err := writer.CopyFrom(t.Context(), strings.NewReader(strings.Repeat("2\n", 20_000)), "COPY b FROM STDIN"); err != nil {
-			t.Fatal(err)
+		if got := sqltest.Copy(writer, "COPY b FROM STDIN", strings.Repeat("2\n", 20_000)); got != "COPY 20000" {
+			t.Fatal(got)
 		}
 		sqltest.Expect(t, writer, "INSERT INTO a VALUES (9) RETURNING k", "9")
 		began := time.Now()

@@ -31,8 +31,8 @@ func TestLargeCopyMeetsAnotherSchema(t *testing.T) {
 		exec(loads, "CREATE TABLE t(a text)")
 		exec(loads, "BEGIN")
 		rows := strings.Repeat(strings.Repeat("x", 1<<20)+"\n", 10)
-		if tag, err := loads.CopyFrom(t.Context(), strings.NewReader(rows), "COPY t FROM STDIN"); err != nil || tag.RowsAffected() != 10 {
-			t.Fatal(tag, err)
+		if got := sqltest.Copy(loads, "COPY t FROM STDIN", rows); got != "COPY 10" {
+			t.Fatal(got)
 		}
 		exec(alters, "CREATE VIEW v AS TABLE t")
 		if got := exec(loads, "COMMIT"); got != "COMMIT" {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // Run runs statements on a connection and returns the first column of the
@@ -50,4 +51,31 @@ func Later(t *testing.T, c *pgconn.PgConn, sql string) <-chan string {
 	case <-time.After(200 * time.Millisecond):
 	}
 	return done
+}
+
+// Copy runs a COPY FROM STDIN of rows that the server reads to their end, and returns its tag or "ERROR " and the SQLSTATE.
+// It is for simulated time, which stands still while pgconn's CopyFrom waits: that does so on a mutex.
+func Copy(c *pgconn.PgConn, sql, rows string) (answer string) {
+	send := c.Frontend()
+	send.Send(&pgproto3.Query{String: sql})
+	for err := send.Flush(); ; {
+		var m pgproto3.BackendMessage
+		if err == nil {
+			m, err = c.ReceiveMessage(context.Background())
+		}
+		switch m := m.(type) {
+		case nil:
+			return "ERROR " + err.Error()
+		case *pgproto3.CopyInResponse:
+			send.Send(&pgproto3.CopyData{Data: []byte(rows)})
+			send.Send(&pgproto3.CopyDone{})
+			err = send.Flush()
+		case *pgproto3.CommandComplete:
+			answer = string(m.CommandTag)
+		case *pgproto3.ErrorResponse:
+			answer = "ERROR " + m.Code
+		case *pgproto3.ReadyForQuery:
+			return answer
+		}
+	}
 }
