@@ -67,6 +67,7 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 					"SET LOCAL timezone = 'Asia/Tokyo'; UPDATE w SET n = 6 WHERE id <= 150 AND id NOT IN (TABLE ids); COMMIT",
 				"SELECT count(*) FROM w WHERE n = 6", "147",
 			},
+			{"BEGIN; CREATE SCHEMA s; UPDATE heap SET n = 9 WHERE id BETWEEN 301 AND 450; COMMIT", "SELECT count(*) FROM heap WHERE n = 9", "150"},
 			{"BEGIN; UPDATE t SET n = 7; UPDATE w SET n = 7 WHERE id <= 150; UPDATE heap SET n = 7 WHERE id <= 150; COMMIT", "SELECT count(*) FROM w JOIN t USING (id, n)", "150"},
 			{"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM w WHERE false; UPDATE w SET n = 8 WHERE n = 7; COMMIT", "SELECT count(*) FROM w WHERE n = 8", "150"},
 		} {
@@ -78,6 +79,9 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 					t.Fatalf("%s: %s has had %d grafts", k.sql, n.Name, grafts(n))
 				}
 			}
+		}
+		if got := runEach(conn, "BEGIN; ALTER TABLE w ADD late int; UPDATE w SET late = 1 WHERE id <= 400; COMMIT; SELECT sum(late) FROM w"); got != "400" || long.Load() > 0 {
+			t.Errorf("with DDL on the table: %q, or its entry was long", got)
 		}
 		sqltest.Expect(t, conn, "UPDATE w SET n = id * 7 WHERE id <= 150", "ERROR 23514")
 	})

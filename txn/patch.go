@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -18,11 +19,17 @@ import (
 // To replace the table would cost much more than the changes. So COMMIT sends these ahead (sqlfsm.Patch), under the same locks, and
 // waits until all nodes have worked them into pages of their own. Its entry only switches to those.
 
-// canPatch tells whether the row changes of a table may run before all DDL of the transaction.
+// canPatch tells whether the row changes of a table may run before all DDL of the transaction. The order of a declared type is in the catalog.
 func (t *Transaction) canPatch(table uint32) bool {
+	alters := func(it locks.Item) bool { return it.Key.Relation == table && it.Mode > locks.RowExclusive }
+	declared := func(c *catalog.Column) bool { return types.IsDeclared(c.Type) }
 	return !t.script.Made[table] && !slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool {
-		alters := func(it locks.Item) bool { return it.Key.Relation == table && it.Mode > locks.RowExclusive }
-		return st.Form == script.Statement && (!concernsTables(st.Plan.Raw.Stmt) || slices.ContainsFunc(st.Plan.TableLocks, alters))
+		if st.Form != script.Statement {
+			return false
+		}
+		r := st.Catalog.RelationByOID(table)
+		return r == nil || slices.Contains(st.Plan.Changes, table) || slices.ContainsFunc(st.Plan.TableLocks, alters) ||
+			!concernsTables(st.Plan.Raw.Stmt) && slices.ContainsFunc(r.Columns, declared)
 	})
 }
 

@@ -30,10 +30,11 @@ const (
 	longInLarge = 4
 	// pagesFactor times that is the size of the changed pages from which on it does, too, however few the rows.
 	pagesFactor = 8
-	// A table is replaced if that is no more than copyFactor times the work of its changes, or these can be no patch and are
-	// too many operations for an entry.
-	copyFactor    = 8
-	operationsMax = 10_000
+	// A table is replaced if that is no more than copyFactor times the work of its changes. Where these can be no patch it may be
+	// lastResortFactor times as much, or any amount if they are too many operations for an entry.
+	copyFactor       = 8
+	lastResortFactor = 64
+	operationsMax    = 10_000
 	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
 	entryWork = 64
 	// listBytesMax is the most that a piece can have. Only a very long row brings it there.
@@ -127,11 +128,11 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []
 		if w.Builds {
 			work += size.Bytes
 		}
-		switch large := size.Bytes > copyFactor*work; {
+		switch {
 		case !ok || work < t.longBytes()/partsMax:
-		case large && t.canPatch(table):
+		case size.Bytes > copyFactor*work && t.canPatch(table):
 			patched, patchWork = append(patched, table), patchWork+work
-		case !large || w.Operations > operationsMax:
+		case size.Bytes <= lastResortFactor*work || w.Operations > operationsMax:
 			tables, wholeWork = append(tables, table), wholeWork+work
 		}
 	}
