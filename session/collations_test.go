@@ -46,3 +46,16 @@ func TestLocaleOfADatabase(t *testing.T) {
 	sqltest.Expect(t, d, "SELECT s FROM t WHERE s::name < 'a' ORDER BY s", "B Z")
 	sqltest.Expect(t, d, "DELETE FROM t WHERE s < 'c' RETURNING 1", "1 1")
 }
+
+// The keys of a large index are sorted ahead, and by their abbreviations first.
+func TestLargeIndexesInTheOrderOfALanguage(t *testing.T) {
+	t.Parallel()
+	a := sqltest.Start(t, 1).Nodes[0].Connect()
+	sqltest.Expect(t, a, `SET polyreme.workspace_mem = 1024; CREATE TABLE t (s text COLLATE "sv-x-icu");
+		INSERT INTO t SELECT translate(left(md5(i::text), i % 5), '0123456', 'åÄöAZ-é') FROM generate_series(1, 3001) i; INSERT INTO t VALUES (NULL), (NULL)`, "")
+	for _, order := range []string{"", "DESC", "NULLS FIRST"} {
+		sqltest.Expect(t, a, "CREATE INDEX i ON t (s "+order+")", "")
+		sqltest.Expect(t, a, "SELECT ARRAY(SELECT s FROM t ORDER BY s "+order+") = ARRAY(SELECT s || '' FROM t ORDER BY 1 "+order+")", "t")
+		sqltest.Expect(t, a, "DROP INDEX i", "")
+	}
+}

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/collate"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -174,7 +176,7 @@ func (w *Workspace) SortKeys(definition string, tracked Build, take func(key []t
 		}
 		condition = "rowid NOT IN (SELECT rid FROM " + tracked.changed() + ")"
 	}
-	by, equal := "", make([]string, len(order))
+	by, equal := abbreviation(i.terms[0], order[0]), make([]string, len(order))
 	for n, clause := range order {
 		by += strconv.Itoa(n+1) + " " + clause + ", "
 		equal[n] = "?" + strconv.Itoa(n+1) + " = ?" + strconv.Itoa(len(order)+n+1) + " " + clause[:strings.LastIndexByte(clause, ' ')]
@@ -213,6 +215,16 @@ func (w *Workspace) SortKeys(definition string, tracked Build, take func(key []t
 	}
 }
 
+// abbreviation is a key to sort by before a text under a collation, "" before any other term. SQLite compares it much faster.
+func abbreviation(term, order string) string {
+	words := strings.Fields(order) // COLLATE, its name, and the direction
+	c := collate.Named(words[1])
+	if c == nil {
+		return ""
+	}
+	return builtin.Expand(builtin.AbbreviationSQL(c, true), []string{term}, nil, 0) + " COLLATE BINARY " + words[2] + ", "
+}
+
 // queryRow returns the first row of a query, nil if there is none.
 func queryRow(conn *sqlite.Conn, sql string, columns int, params ...types.Value) ([]types.Value, error) {
 	stmt, err := conn.Prepare(sql)
@@ -239,8 +251,7 @@ func (x *executor) build(op *raftlog.Operation, result *raftlog.StatementResult)
 	}
 	switch i := parseIndex(op.SQL); {
 	case op.Kind == raftlog.OpFillIndex && len(op.Params) >= max(op.Sets, 1):
-		fill := raftlog.Operation{Kind: raftlog.OpExec, SQL: b.insert(len(op.Params) / max(op.Sets, 1)), Params: op.Params, Sets: op.Sets}
-		return x.exec(&fill, result, false)
+		return x.fill(b, op.Params, len(op.Params)/max(op.Sets, 1), result)
 	case len(op.Params) != 1 || len(i.terms) == 0:
 	case op.Kind == raftlog.OpCatchUpIndex:
 		result.Changed, err = x.catchUp(b, i, op.Params[0].Int64())
@@ -249,6 +260,29 @@ func (x *executor) build(op *raftlog.Operation, result *raftlog.StatementResult)
 		return x.adopt(b, i, op)
 	}
 	return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
+}
+
+// fillValuesMax is how many values one statement of fill stores.
+const fillValuesMax = 200
+
+// fill stores keys that are in order, of so many values each. A statement takes several: within it SQLite stays at the end of the tree,
+// and does not search that for each.
+func (x *executor) fill(b Build, keys []types.Value, width int, result *raftlog.StatementResult) error {
+	for _, rows := range []int{max(1, fillValuesMax/width), 1} {
+		sets := len(keys) / (rows * width)
+		if sets == 0 {
+			continue
+		}
+		sql := "INSERT INTO " + b.keys() + " VALUES " + repeated("("+repeated("?", width, ", ")+")", rows, ", ")
+		if err := x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: sql, Params: keys[:sets*rows*width], Sets: sets}, result, false); err != nil {
+			return err
+		}
+		keys = keys[sets*rows*width:]
+	}
+	if len(keys) > 0 {
+		return pgerr.New(pgerr.ProtocolViolation, "an operation of an index build is malformed")
+	}
+	return nil
 }
 
 // insert is the statement that stores a key, which has so many values with its rowid.
