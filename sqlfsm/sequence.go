@@ -335,3 +335,25 @@ func (q *sequences) name(oid uint32) string {
 	}
 	return string(stmt.ColumnBytes(0))
 }
+
+// Sequence returns the state of a sequence.
+func (r *Reader) Sequence(oid uint32) (value int64, called bool, err error) {
+	s, err := newSequences(r.Conn).get(oid)
+	if err != nil {
+		return 0, false, r.Err(err)
+	}
+	return s.value, s.called, nil
+}
+
+// ShowSequence gives a sequence the state that queries of the workspace are to see.
+func (w *Workspace) ShowSequence(oid uint32, value int64, called bool) error {
+	q := w.view.sequences
+	s, err := q.get(oid)
+	if err != nil {
+		return w.Err(err)
+	}
+	if s.value != value || s.called != called {
+		q.move(s, value, called)
+	}
+	return w.Err(q.flush())
+}

@@ -1,14 +1,17 @@
 package txn
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strconv"
 
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/txn/plans"
 )
 
 // nextval in a workspace draws through the log, so that no other transaction is given the same value
@@ -81,6 +84,35 @@ func (t *Transaction) movedSequences() (operations []raftlog.Operation, err erro
 		operations = append(operations, op)
 	}
 	return operations, nil
+}
+
+// freshenSequences has the workspace show where sequences are now, if a statement reads that: no snapshot holds
+// for them. It is about those that the statement names, and those that the session has drawn from.
+func (t *Transaction) freshenSequences(ctx context.Context, p *plans.Plan) error {
+	if !p.Effects.Has(effect.SequenceRows) || p.AsStatement() {
+		return nil
+	}
+	if err := t.reach(ctx, raftlog.Interest{}); err != nil {
+		return err
+	}
+	newest, err := t.node.Store.Reader(ctx)
+	if err != nil {
+		return err
+	}
+	defer newest.Release()
+	for _, oid := range slices.AppendSeq(slices.Clone(p.ReadsRelations), maps.Keys(t.drawn.values)) {
+		if t.sequences.owned[oid] || p.Catalog.Sequence(oid) == nil {
+			continue
+		}
+		value, called, err := newest.Sequence(oid)
+		if err == nil {
+			err = t.space.ShowSequence(oid, t.node.Values.Given(oid, value), called)
+		}
+		if err != nil && pgerr.Code(err) != pgerr.UndefinedTable { // one of the two states may lack it
+			return err
+		}
+	}
+	return nil
 }
 
 // drawValue gives the statement that runs the next value of a sequence; ok is false where the

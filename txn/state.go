@@ -43,7 +43,10 @@ func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
 	if err != nil {
 		return err
 	}
-	return t.freshPlan(ctx, p)
+	if err := t.freshPlan(ctx, p); err != nil {
+		return err
+	}
+	return t.freshenSequences(ctx, p.Plan)
 }
 
 // behind tells whether the workspace lacks a change of a table that a statement touches, which was

@@ -87,7 +87,7 @@ func (t *Transaction) validates(p *plans.Plan) bool {
 // changed itself is not among what it reads. At READ COMMITTED it sees what is committed when it
 // begins.
 func (t *Transaction) readsFresh(p *plans.Plan) bool {
-	if t.comparesReads() || t.changesSchema() || p.Effects.Has(effect.Draws) || len(p.ReadsRelations) == 0 {
+	if t.comparesReads() || t.changesSchema() || p.Effects.Has(effect.Draws|effect.SequenceRows) || len(p.ReadsRelations) == 0 {
 		return false
 	}
 	return !slices.ContainsFunc(p.ReadsRelations, func(relation uint32) bool { return t.script.Wrote[relation] || t.sequences.owned[relation] })

@@ -209,6 +209,18 @@ func (d *Source) Forget(oid uint32) {
 	}
 }
 
+// Given returns the last value that somebody was given of a sequence that the log has at a value: those that
+// are left here do not count.
+func (d *Source) Given(oid uint32, logged int64) int64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if q := d.sequences[oid]; q != nil && len(q.spare) > 0 && q.last == logged && q.moves == d.config.Moves() &&
+		d.config.Now().Sub(q.at) <= spareAgeMax {
+		return q.given
+	}
+	return logged
+}
+
 // Spare takes away the values that are left of the sequences for which wanted says so, given how long
 // nobody has taken one, and returns the operations that give them back.
 func (d *Source) Spare(wanted func(oid uint32, idle time.Duration) bool) (back []raftlog.Operation) {
