@@ -167,6 +167,9 @@ func (c *caller) query(q *tree.Query) {
 	once := len(q.From) == 0 && q.Where == nil && q.Sets == nil && q.Limit == nil && q.Offset == nil
 	for i := range q.Targets {
 		q.Targets[i].X = c.expr(q.Targets[i].X, once)
+		if x := q.Targets[i].X; tree.IsVolatile(x) && tree.EffectsOf(x).Has(effect.Calls|effect.Draws) {
+			once = false // the calls after it must not overtake it
+		}
 	}
 	for _, row := range q.Values {
 		c.row(row)

@@ -33,3 +33,19 @@ begin; alter sequence p_id_seq restart 1000; select setval('p_id_seq', 2000); in
 begin; create sequence own; select setval('own', 7), nextval('own'); commit; select nextval('own');
 begin; select setval('own', 0); rollback;
 drop schema sequence_blocks cascade;
+create schema sequence_blocks; set search_path to sequence_blocks;
+-- last_value is the last value that was given out, in any snapshot and however many values the node has drawn ahead.
+create table p(id serial primary key); create sequence q;
+begin isolation level repeatable read;
+insert into p select from generate_series(1, 30);
+select last_value from p_id_seq;
+savepoint a; insert into p default values returning id;
+select setval('q', (select last_value from p_id_seq)), nextval('q'); select setval('q', 77); rollback to a;
+select last_value, pg_sequence_last_value('q') from q;
+commit;
+begin; insert into p select from generate_series(1, 30); select last_value - currval('p_id_seq') as ahead from p_id_seq; commit;
+-- The calls of a select list come in their order.
+create function later() returns bigint language plpgsql as 'begin return nextval(''q''); end';
+select nextval('q'), later(), case when random() >= 0 then later() end, later();
+set client_min_messages = warning;
+drop schema sequence_blocks cascade;
