@@ -3,6 +3,7 @@
 package apps
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"os"
@@ -34,17 +35,23 @@ func TestApps(t *testing.T) {
 					return
 				}
 				nodes := harness.StartAs(t, 3, role).Nodes
-				run(t, name, script, nodes[1].DSN())
+				run(t, name, script, nodes[1].DSN(), nodes[2].DSN(), nodes[0].DSN())
 				harness.CompareFiles(t, nodes)
 			})
 		}
 	}
 }
 
-func run(t *testing.T, name, script, dsn string) {
-	address, err := url.Parse(dsn)
-	if err != nil {
-		t.Fatal(err)
+// run runs a script for the servers of dsns, of which the first is its default.
+func run(t *testing.T, name, script string, dsns ...string) {
+	var address *url.URL
+	var ports []string
+	for _, dsn := range dsns {
+		server, err := url.Parse(dsn)
+		if err != nil {
+			t.Fatal(err)
+		}
+		address, ports = cmp.Or(address, server), append(ports, server.Port())
 	}
 	address.RawQuery = "sslmode=disable"
 	ctx, done := context.WithTimeout(t.Context(), runTimeMax)
@@ -52,7 +59,7 @@ func run(t *testing.T, name, script, dsn string) {
 	cmd := exec.CommandContext(ctx, "bash", script)
 	cmd.Env = append(os.Environ(), "BASH_ENV="+filepath.Join(filepath.Dir(script), "library.bash"), "APP="+name, "WORK="+t.TempDir(),
 		"DATABASE_URL="+address.String(), "PGHOST="+address.Hostname(), "PGPORT="+address.Port(),
-		"PGUSER="+address.User.Username(), "PGDATABASE="+address.Path[1:])
+		"PGUSER="+address.User.Username(), "PGDATABASE="+address.Path[1:], "PORTS="+strings.Join(ports, " "))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if out, err := cmd.CombinedOutput(); err != nil {

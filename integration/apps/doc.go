@@ -6,6 +6,7 @@
 //
 // A program is a script in testdata, which ends with an error where the program does not work.
 // It runs in a directory of its own in the user's cache, where what it has installed stays, with the
-// functions of testdata/library.bash. DATABASE_URL and the variables of libpq name an empty database.
+// functions of testdata/library.bash. DATABASE_URL and the variables of libpq name an empty database;
+// PORTS has the ports of all nodes.
 // Each program runs twice: as the superuser, and as a role that has nothing but that database.
 package apps

@@ -1,5 +1,6 @@
 # What the scripts of programs begin with. WORK is an empty directory.
 set -euo pipefail
+scripts=$(realpath "$(dirname "$BASH_ENV")/../../../scripts")
 unset BASH_ENV
 home=${XDG_CACHE_HOME:-$HOME/.cache}/polyreme/apps/$APP
 mkdir -p "$home"
@@ -18,10 +19,15 @@ from_npm() { once npm install --silent --no-audit --no-fund --prefix . "$@"; }
 
 from_go() { GOBIN=$home/bin once go install "$1"; }
 
-from_debian() {
-  dpkg -s "$@" >/dev/null 2>&1 && return
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+# from_debian PACKAGE…: installs them without starting their services.
+from_debian() { dpkg -s "$@" >/dev/null 2>&1 || "$scripts/setup.sh" "$@"; }
+
+# from_conda PROGRAM PACKAGE…: puts the program on PATH, unless it is there.
+from_conda() {
+  command -v "$1" >/dev/null && return
+  command -v micromamba >/dev/null || { echo "install $1 (${*:2}) and put it on PATH, or install micromamba" && return 1; }
+  once micromamba create -q -y -p "$home/conda" -c conda-forge "${@:2}"
+  PATH=$PATH:$home/conda/bin
 }
 
 # go_program MODULE@VERSION…: builds the program on standard input as bin/program.
@@ -42,7 +48,7 @@ go_suite() {
   go test -mod=mod -vet=off -c -o bin/suite "${1%@*}"
 }
 
-free_port() { node -e 's = net.createServer().listen(0, () => { process.stdout.write(`${s.address().port}`); s.close() })'; }
+free_port() { node -e 's = net.createServer().listen(0, "127.0.0.1", () => { process.stdout.write(`${s.address().port}`); s.close() })'; }
 
 # soon COMMAND…: waits for it to succeed.
 soon() {
@@ -60,3 +66,16 @@ says() {
   echo "${*:2}: no \"$1\" in: $out"
   return 1
 }
+
+# together COUNT COMMAND…: runs it so many times at once, each with its number as a further argument and with PGPORT at the next node.
+together() {
+  local ports=($PORTS) clients=() n
+  for n in $(seq "$1"); do
+    PGPORT=${ports[n % ${#ports[@]}]} "${@:2}" "$n" &
+    clients+=($!)
+  done
+  for n in "${clients[@]}"; do wait "$n"; done
+}
+
+# sql ARGUMENT…: psql, which prints bare values and stops at an error.
+sql() { psql -XqAt -v ON_ERROR_STOP=1 "$@"; }
