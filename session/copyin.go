@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sort"
 	"unicode/utf8"
 
 	"polyreme/pgsql/plan"
@@ -21,6 +22,9 @@ import (
 const (
 	// copyBatchBytes is how much data is handed over at once.
 	copyBatchBytes = 512 << 10
+	// copyTextsMax is of how many rows the text is kept for errors, and copyLinesMax of how many the line.
+	copyTextsMax = 1000
+	copyLinesMax = 1 << 20
 )
 
 // copy runs COPY FROM STDIN or COPY TO STDOUT.
@@ -127,7 +131,14 @@ type copyLoader struct {
 	params []types.Value // of the rows that are handed over next
 	sets   int           // how many these are
 	memory []byte        // that the params refer to
+
+	// For the errors of constraints, which come when all rows have arrived:
+	lines []rowLine // of the first row, and of each that is not in the line after the one before
+	texts []string  // the beginnings of the first rows
 }
+
+// rowLine is the line that a row ends in. Both count from 1.
+type rowLine struct{ row, line int }
 
 // feed gives the decoder a piece of data. Lines are converted as a whole: a character may be in two pieces.
 func (l *copyLoader) feed(piece []byte, last bool) error {
@@ -173,7 +184,39 @@ func (l *copyLoader) take() error {
 		}
 		l.sets++
 		l.rows++
+		l.noteRow()
 	}
+}
+
+// noteRow keeps the place of the last row.
+func (l *copyLoader) noteRow() {
+	if row := int(l.rows); len(l.lines) < copyLinesMax && (row == 1 || l.lineOf(row) != l.decoder.Line()) {
+		l.lines = append(l.lines, rowLine{row, l.decoder.Line()})
+	}
+	if !l.binary && len(l.texts) < copyTextsMax {
+		l.texts = append(l.texts, clip(l.decoder.Record()))
+	}
+}
+
+func (l *copyLoader) lineOf(row int) int {
+	at := l.lines[sort.Search(len(l.lines), func(i int) bool { return l.lines[i].row > row })-1]
+	return at.line + row - at.row
+}
+
+// atRow adds the place in the data to the error of a constraint or a trigger. As in PostgreSQL, foreign keys have none.
+func (l *copyLoader) atRow(err error) error {
+	e := *pgerr.From(err)
+	if e.Row == 0 || e.Row > int(l.rows) || e.Code == pgerr.ForeignKeyViolation || len(l.lines) == copyLinesMax && e.Row > l.lines[copyLinesMax-1].row {
+		return err
+	}
+	if e.Where != "" {
+		e.Where += "\n"
+	}
+	e.Where += fmt.Sprintf("COPY %s, line %d", l.plan.Relation.Name, l.lineOf(e.Row))
+	if e.Row <= len(l.texts) && e.Code != pgerr.UniqueViolation {
+		e.Where += ": \"" + l.texts[e.Row-1] + "\""
+	}
+	return &e
 }
 
 // value converts a field to storage form, in memory of its own.
@@ -250,6 +293,9 @@ func (l *copyLoader) finish(ctx context.Context) error {
 		return err
 	}
 	skipped, err := l.load.Finish(ctx)
+	if err != nil {
+		return l.atRow(err)
+	}
 	l.rows -= skipped
-	return err
+	return nil
 }

@@ -15,6 +15,8 @@ import (
 // executor runs operations on a connection. The applier and each Workspace have
 // one, so that a transaction does the same in both.
 type executor struct {
+	failedSet int // the set of parameters with which a statement has failed last, from 1 on
+
 	conn       *sqlite.Conn
 	statements []raftlog.StatementResult // of the entry being run
 	digest     []byte                    // of the last operation, if it was asked for
@@ -166,6 +168,7 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		x.env.Changed = nil
 		before := x.conn.TotalChanges()
 		if columns, err = x.step(stmt, op, result, digest); err != nil {
+			x.failedSet = set + 1
 			return err
 		}
 		if op.Kind == raftlog.OpChangeRow && (x.conn.TotalChanges() == before || x.conn.Changes() != 1) {

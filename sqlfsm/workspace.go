@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
@@ -221,7 +222,9 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
 	w.worked += op.Took.Work
 	if err != nil {
-		err = w.clientError(op, err)
+		if err = w.clientError(op, err); op.Sets > 0 {
+			err = pgerr.AtRow(err, w.view.executor.failedSet)
+		}
 	}
 	if watches {
 		err = w.checkKeys(err)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
 )
@@ -53,17 +54,28 @@ func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
 	if p.copied.rows == 0 && p.Plan.Rowwise == nil {
 		return 0, nil
 	}
+	rows := p.copied.rows
 	if l.batches == 1 && p.Plan.Rowwise == nil { // so few may go straight to the log
 		if err := p.Copied(func(values []types.Value, rows int) error { p.Params, p.sets = values, rows; return nil }); err != nil {
 			return 0, err
 		}
 		p.copied.rows = 0
 	}
+	alone := l.client.tx == nil
 	result, _, err := l.client.Write(ctx, p, true, nil)
+	if alone && p.copied.rows == 0 && err != nil && ofOneRow(pgerr.From(err)) && pgerr.From(err).Row == 0 { // the log does not tell which
+		p.Params, p.sets, p.copied.rows = nil, 0, rows
+		result, _, err = l.client.Write(ctx, p, true, nil)
+	}
 	if p.Plan.Rowwise == nil {
 		return 0, err
 	}
 	return int64(p.copied.rows) - result.Changed, err
+}
+
+// ofOneRow tells whether a constraint has failed that is tested as each row arrives.
+func ofOneRow(e *pgerr.Error) bool {
+	return e.Code == pgerr.NotNullViolation || e.Code == pgerr.CheckViolation || e.Code == pgerr.UniqueViolation
 }
 
 // Copied gives take the values of the rows of a COPY FROM, so many rows at a time.

@@ -51,10 +51,16 @@ func (p *Portal) expand(operations []raftlog.Operation) source {
 		return allOf(operations)
 	}
 	return func(do func(*raftlog.Operation) error) error {
+		before := 0
 		err := p.Copied(func(values []types.Value, rows int) error {
 			op := operations[0]
 			op.Params, op.Sets = values, rows
-			return do(&op)
+			err := do(&op)
+			if err != nil && pgerr.From(err).Row > 0 {
+				return pgerr.AtRow(err, before+pgerr.From(err).Row)
+			}
+			before += rows
+			return err
 		})
 		if err != nil {
 			return err

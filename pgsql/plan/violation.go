@@ -73,7 +73,7 @@ func TranslateError(cat *catalog.Catalog, st *Statement, err *pgerr.Error, value
 		t.rel = st.target
 	}
 	out := t.translate(st)
-	if out.Schema == rawSchema {
+	if out.Row = err.Row; out.Schema == rawSchema {
 		out.Schema = ""
 	}
 	return st.Discreet(t.cat, out)

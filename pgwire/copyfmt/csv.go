@@ -29,7 +29,13 @@ func (d *csvDecoder) nextLine() ([]byte, error) {
 		if quoted || c != '\n' && c != '\r' {
 			continue
 		}
-		return d.take(i)
+		inner := byte('\r') // as PostgreSQL counts the lines within quotes
+		if d.eol == eolNL {
+			inner = '\n'
+		}
+		line, err := d.take(i)
+		d.line += bytes.Count(line, []byte{inner})
+		return line, err
 	}
 	return d.takeRest()
 }

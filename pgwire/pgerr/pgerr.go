@@ -35,6 +35,9 @@ type Error struct {
 	Constraint string
 	Routine    string // of PostgreSQL's source, for the few errors that clients know by it
 
+	// Row tells, on this node, which of the rows of a COPY FROM has failed. It counts from 1; 0 is unknown.
+	Row int
+
 	// Cause is for the node's log, of an internal error: SQLite's message, or the stack of a panic.
 	Cause string
 
@@ -99,6 +102,17 @@ func (e *Error) At(position int) *Error {
 	c := *e
 	c.Position = position
 	return &c
+}
+
+// AtRow gives a Row to an error that the data has caused, or a trigger has raised. Others stay as they are.
+func AtRow(err error, row int) error {
+	var e *Error
+	if !errors.As(err, &e) || !strings.HasPrefix(e.Code, "2") && !strings.HasPrefix(e.Code, "P") {
+		return err
+	}
+	at := *e
+	at.Row = row
+	return &at
 }
 
 // From returns the client-visible error within err, or an internal error

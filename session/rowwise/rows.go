@@ -132,7 +132,14 @@ func (r *run) change(s *plan.Stage, found *list, returns taker) error {
 	c := changing{run: r, Stage: s, returns: returns, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
 	earlier := r.postponed
 	r.postponed = nil
-	err := found.each(func(_ int, e event) error { return cmp.Or(context.Cause(r.ctx), c.turn(e)) })
+	turns := 0
+	err := found.each(func(_ int, e event) error {
+		turns++
+		return cmp.Or(context.Cause(r.ctx), c.turn(e))
+	})
+	if err != nil && r.plan.Kind == plan.Copy {
+		err = pgerr.AtRow(err, turns)
+	}
 	if found.rest.Close(); err == nil && !c.hidden {
 		err = r.flush()
 	}
