@@ -94,7 +94,8 @@ func (c *Client) catalogFunctions(cat *catalog.Catalog) *catalog.Functions {
 		Path:    c.SearchPath,
 		Expr:    plan.PrintExpr,
 		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.Updatable, Collation: plan.ExprCollation,
-		Size: c.relationSize,
+		Origins: plan.ViewOrigins,
+		Size:    c.relationSize,
 	}
 	return &f.facts
 }

@@ -35,6 +35,9 @@ func registerSystem(r *registry) {
 	r.scalar("pg_get_viewdef_wrap", func(e *Env, a []types.Value) (types.Value, error) {
 		return e.definition("view", uint32(a[0].Int64()), 0, true), nil
 	})
+	r.support("view_tree", true, func(e *Env, a []types.Value) (types.Value, error) {
+		return e.definition("view_tree", uint32(a[0].Int64()), 0, false), nil
+	})
 	viewByName := func(e *Env, a []types.Value) (types.Value, error) {
 		oid, err := e.regIn(types.RegclassOID, string(a[0].Bytes))
 		if err != nil {

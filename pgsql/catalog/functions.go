@@ -26,6 +26,8 @@ type Functions struct {
 	Collation func(c *Catalog, r *Relation, text string) uint32
 	// Writable is Updatable of a view.
 	Writable func(c *Catalog, view *Relation, column int16, byTriggers bool) int
+	// Origins returns for each column of a view the one that it shows as it is, or zeros.
+	Origins func(c *Catalog, view *Relation) []ViewDependency
 	// Size returns the bytes that a relation ("main", "indexes", "total", ...)
 	// takes; nil answers 0.
 	Size func(part string, r *Relation) (int64, error)
@@ -327,6 +329,10 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 		return p.rule(oid, pretty)
 	case "trigger":
 		return p.trigger(oid, pretty)
+	case "view_tree":
+		if r := c.RelationByOID(oid); r != nil && r.View != nil && f.Origins != nil {
+			return viewTree(f.Origins(c, r)), true
+		}
 	case "view":
 		if r := c.RelationByOID(oid); r != nil && r.View != nil {
 			return p.View(r, pretty), true

@@ -63,6 +63,21 @@ func printQuery(c *catalog.Catalog, path []string, view *catalog.Relation, sel *
 	return deparse.Query(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, deparse.LiveNames(view), pretty)
 }
 
+// ViewOrigins is the Origins of catalog.Functions.
+func ViewOrigins(c *catalog.Catalog, view *catalog.Relation) (origins []catalog.ViewDependency) {
+	var err error // a view of the system that cannot be read has none
+	defer lookup.Recover(&err)
+	q := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing).StoredQuery(view.View.SQL)
+	for i := range view.LiveColumns() {
+		var from Column
+		if q.Op == 0 && i < len(q.Targets) {
+			from = resultColumn(&q.Targets[i])
+		}
+		origins = append(origins, catalog.ViewDependency{Relation: from.Relation, Column: from.Attnum})
+	}
+	return origins
+}
+
 // shortNames takes the schema from relations that are visible.
 func shortNames(c *catalog.Catalog, path []string, text string, sel *ast.SelectStmt) string {
 	var splices []deparse.Splice

@@ -147,6 +147,7 @@ func Catalog(env *builtin.Env, current func() *catalog.Catalog) *catalog.Functio
 		Path:    func() []string { return env.Session.SearchPath() },
 		Expr:    plan.PrintExpr,
 		Query:   plan.PrintQuery, Body: plan.PrintBody, Writable: plan.Updatable, Collation: plan.ExprCollation,
+		Origins: plan.ViewOrigins,
 	}
 }
 

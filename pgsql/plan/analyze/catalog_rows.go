@@ -1,9 +1,11 @@
 package analyze
 
 import (
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/parse/quote"
+	"polyreme/pgsql/plan/tree"
 )
 
 // trueTypeColumns are what the functions over a row of pg_attribute and one of pg_type give: of the attribute, and for a domain.
@@ -25,4 +27,18 @@ func overCatalogRows(e *ast.FuncCall) ast.Expr {
 	}
 	spelled, _ := parse.ParseExpr("CASE WHEN " + of(typ, "typtype") + " = 'd' THEN " + of(typ, columns[1]) + " ELSE " + of(attribute, columns[0]) + " END")
 	return spelled
+}
+
+// asNodeTree shows pg_rewrite.ev_action of a view, where the catalog keeps the text of the query, as a tree of nodes.
+// Other expressions stay as they are.
+func (a *Analyzer) asNodeTree(x tree.Expr) tree.Expr {
+	v, ok := x.(*tree.Var)
+	if !ok || v.Entry.Relation == nil || v.Entry.Relation.OID != catalog.PgRewriteOID || v.Entry.Kind != tree.RelationEntry ||
+		v.Entry.Relation.Column("ev_action").Num != v.Entry.Columns[v.Col].Num || !a.names.Options.Format6 || a.prints {
+		return x
+	}
+	column := func(name string) tree.Expr { return tree.VarOf(v.Entry, v.Entry.Relation.Column(name).Num) }
+	return &tree.Template{
+		Base: v.Base, SQL: "CASE WHEN $2 = '_RETURN' THEN view_tree($3) ELSE $1 END", Args: []tree.Expr{x, column("rulename"), column("ev_class")},
+	}
 }

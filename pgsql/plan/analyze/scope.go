@@ -184,11 +184,11 @@ func (a *Analyzer) columnRef(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	}
 	switch len(ref.Names) {
 	case 1:
-		return a.bareColumn(s, ref)
+		return a.asNodeTree(a.bareColumn(s, ref))
 	case 2:
-		return a.qualifiedColumn(s, "", ref.Names[0], ref.Names[1], ref.Pos())
+		return a.asNodeTree(a.qualifiedColumn(s, "", ref.Names[0], ref.Names[1], ref.Pos()))
 	case 3:
-		return a.qualifiedColumn(s, ref.Names[0], ref.Names[1], ref.Names[2], ref.Pos())
+		return a.asNodeTree(a.qualifiedColumn(s, ref.Names[0], ref.Names[1], ref.Names[2], ref.Pos()))
 	case 4:
 		if ref.Names[0] != a.names.Catalog.Current().Name {
 			a.failf(ref.Pos(), pgerr.FeatureNotSupported, "cross-database references are not implemented: %s", strings.Join(ref.Names, "."))
