@@ -26,3 +26,18 @@ func TestNewFunctionsWaitForFormat6(t *testing.T) {
 		sqltest.Expect(t, a, "ROLLBACK", "")
 	}
 }
+
+// A node of format 5 would not know what such columns and types are.
+func TestInnerDomainsWaitForFormat6(t *testing.T) {
+	t.Parallel()
+	a := sqltest.StartAt(t, 1, raftlog.Version5).Nodes[0].Connect()
+	sqltest.Expect(t, a, `CREATE DOMAIN pos AS int CHECK (VALUE > 0); CREATE TYPE pair AS (a int); CREATE TABLE t (p pair)`, "")
+	for _, sql := range []string{
+		`CREATE TABLE u (a pos[])`,
+		`CREATE TYPE more AS (a pos)`,
+		`CREATE DOMAIN ordered AS pair`,
+		`ALTER TYPE pair ADD ATTRIBUTE b int`,
+	} {
+		sqltest.Expect(t, a, sql, "ERROR 0A000")
+	}
+}

@@ -54,7 +54,9 @@ func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain bool, er
 			t, err = h.columnType(cat, name.Names)
 			return err
 		}
-		t.OID, t.Typmod, domain, err = plan.ResolveType(cat, h.client.SearchPath(), name)
+		var of types.OID
+		t.OID, t.Typmod, of, err = plan.ResolveType(cat, h.client.SearchPath(), name)
+		domain = of != 0
 		return err
 	})
 	return t, domain, err
@@ -93,8 +95,11 @@ func (h *functionHost) Row(name []string) (_ []plpgsql.Field, err error) {
 		return nil, err
 	}
 	rel, err := h.relation(h.ctx, cat, relationNamed(name))
-	if pgerr.Code(err) == pgerr.UndefinedTable {
-		return nil, nil
+	if pgerr.Code(err) == pgerr.UndefinedTable { // a domain over a composite type has its fields
+		oid, _, _, _ := plan.ResolveType(cat, h.client.SearchPath(), &ast.TypeName{Names: name})
+		if rel, err = cat.Composite(oid), nil; !types.IsComposite(oid) {
+			return nil, nil
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -116,7 +116,7 @@ func (s *functions) listPrepared([]types.Value) []builtin.Row {
 			continue
 		}
 		oids := make([]types.Value, len(st.plan.Params))
-		for i, oid := range st.plan.Params {
+		for i, oid := range st.paramTypes() {
 			oids[i] = types.IntValue(int64(oid))
 		}
 		array := types.NewArray(oids)

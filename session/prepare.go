@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -240,7 +241,7 @@ func (s *Session) DescribeStatement(ctx context.Context, name string, r *pgwire.
 	if err != nil {
 		return s.failBatch(ctx, err)
 	}
-	r.ParameterDescription(st.plan.Params)
+	r.ParameterDescription(st.paramTypes())
 	s.describe(&portal{Portal: txn.Portal{Plan: st.plan}}, r)
 	return nil
 }
@@ -257,7 +258,7 @@ func (s *Session) describe(p *portal, r *pgwire.Reply) {
 		if t := types.ByOID(c.Type); t != nil {
 			size = t.Len
 		}
-		s.columns = append(s.columns, pgwire.Column{Name: c.Name, Relation: c.Relation, Attnum: c.Attnum, Type: c.Type, Size: size, Typmod: c.Typmod})
+		s.columns = append(s.columns, pgwire.Column{Name: c.Name, Relation: c.Relation, Attnum: c.Attnum, Type: cmp.Or(c.Array, c.Type), Size: size, Typmod: c.Typmod})
 	}
 	r.RowDescription(s.columns, p.formats)
 }

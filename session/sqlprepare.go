@@ -1,7 +1,9 @@
 package session
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -30,13 +32,10 @@ func (s *Session) prepareSQL(ctx context.Context, p *portal, t *ast.PrepareStmt,
 	declared := make([]uint32, len(t.ArgTypes))
 	for i, name := range t.ArgTypes {
 		oid, _, domain, err := plan.ResolveType(cat, s.client.SearchPath(), name)
-		if domain {
-			return pgerr.Unsupported("a domain is not supported as the type of a parameter").WithHint("Name the type that it is over, and cast the parameter.")
-		}
 		if err != nil {
 			return err
 		}
-		declared[i] = uint32(oid)
+		declared[i] = uint32(cmp.Or(domain, oid))
 	}
 	raw := p.Plan.Raw
 	raw.Stmt = t.Query
@@ -112,12 +111,12 @@ func (s *Session) executed(ctx context.Context, p *portal, t *ast.ExecuteStmt) (
 	} else if err := s.revalidate(ctx, inner, cat); err != nil {
 		return nil, err
 	}
-	inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan)
+	inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan, st.paramTypes())
 	return inner, err
 }
 
 // arguments evaluates the expressions of EXECUTE as the parameter types.
-func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.ExecuteStmt, planned *plans.Plan) ([]types.Value, error) {
+func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.ExecuteStmt, planned *plans.Plan, as []types.OID) ([]types.Value, error) {
 	if len(t.Params) != len(planned.Params) {
 		return nil, pgerr.New(pgerr.SyntaxError, "wrong number of parameters for prepared statement %q", t.Name).
 			WithDetail("Expected %d parameters but got %d.", len(planned.Params), len(t.Params))
@@ -127,7 +126,7 @@ func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.Exe
 	}
 	raw := execute.Raw
 	var err error
-	if raw.Stmt, err = argumentQuery(t, planned); err != nil {
+	if raw.Stmt, err = argumentQuery(t, planned.Catalog, as); err != nil {
 		return nil, err
 	}
 	cat, err := s.client.Catalog(ctx)
@@ -156,16 +155,27 @@ func (s *Session) arguments(ctx context.Context, execute *plans.Plan, t *ast.Exe
 	return params, nil
 }
 
+// paramTypes are the types of the parameters as clients know them: a domain where one was declared.
+func (st *prepared) paramTypes() []types.OID {
+	all := slices.Clone(st.plan.Params)
+	for i, oid := range st.params[:min(len(st.params), len(all))] {
+		if types.IsDeclared(types.OID(oid)) {
+			all[i] = types.OID(oid)
+		}
+	}
+	return all
+}
+
 // argumentQuery makes the query that converts the arguments of EXECUTE. Its
 // expressions are EXECUTE's own, so that errors point into its text.
-func argumentQuery(t *ast.ExecuteStmt, planned *plans.Plan) (ast.Stmt, error) {
+func argumentQuery(t *ast.ExecuteStmt, cat *catalog.Catalog, as []types.OID) (ast.Stmt, error) {
 	var sql strings.Builder
 	sql.WriteString("SELECT ")
-	for i, oid := range planned.Params {
+	for i, oid := range as {
 		if i > 0 {
 			sql.WriteString(", ")
 		}
-		name := catalog.Printer{Catalog: planned.Catalog}
+		name := catalog.Printer{Catalog: cat}
 		sql.WriteString("NULL::" + name.TypeName(oid, -1))
 	}
 	raws, err := parse.Parse(sql.String())

@@ -14,7 +14,9 @@ import (
 //	jsonb_assign(jsonb, value, key, ...)    SET jsonb[key][...] = value
 //	shape_set(shape, i, size, part)         SET shape[i] = part, whose first bytes it takes
 //	row_as(row, defined)                    the row as one of a column definition list
+//	row_reshape(value, type, of, fields)    the value with other fields in the rows of the type "of" that it has
 func registerAssignments(r *registry) {
+	r.support("row_reshape", true, rowReshape)
 	r.support("jsonb_assign", false, jsonbAssign)
 	r.support("shape_set", false, shapeSet)
 	r.support("row_as", true, rowAs)
@@ -163,4 +165,46 @@ func fieldCount(row types.Value) (n int) {
 		n++
 	}
 	return n
+}
+
+// rowReshape takes the fields as a row, in which each has the place of the one that it was, or NULL if it is new.
+func rowReshape(_ *Env, a []types.Value) (types.Value, error) {
+	return reshape(a[0], types.OID(a[1].Int64()), types.OID(a[2].Int64()), a[3].Bytes)
+}
+
+func reshape(v types.Value, oid, of types.OID, fields []byte) (types.Value, error) {
+	elem := types.ElemOf(oid)
+	if v.IsNull() || !types.IsComposite(cmp.Or(elem, oid)) {
+		return v, nil
+	}
+	if elem != 0 {
+		array, err := types.DecodeArray(v.Bytes)
+		for i := 0; err == nil && i < len(array.Elems); i++ {
+			array.Elems[i], err = reshape(array.Elems[i], elem, of, fields)
+		}
+		return array.Value(), err
+	}
+	var values []types.Value
+	was := types.ReadRecord(v.Bytes)
+	for was.Next() {
+		value, err := reshape(was.Value, was.Type, of, fields)
+		if err != nil {
+			return v, err
+		}
+		values = append(values, value)
+	}
+	if oid != of {
+		fields = v.Bytes
+	}
+	row := []byte{}
+	for i, f := 0, types.ReadRecord(fields); f.Next(); i++ {
+		var value types.Value
+		if oid != of {
+			value = values[i]
+		} else if at := f.Value.Int64(); !f.Value.IsNull() && at >= 0 && at < int64(len(values)) {
+			value = values[at]
+		}
+		row = types.AppendRecord(row, types.AppendRecordField(nil, types.RecordField{Name: string(f.Name), Type: f.Type, Typmod: f.Typmod}), value)
+	}
+	return types.TextBytes(row), was.Err()
 }

@@ -50,16 +50,14 @@ func (c *Catalog) Within(relation uint32, oid types.OID) bool {
 	return has(&Column{Type: oid})
 }
 
-// Storing returns a column of a table that has rows of a relation in it, or nil.
-func (c *Catalog) Storing(relation uint32) (*Relation, *Column) {
+// Storing returns the tables with columns that have rows of a relation in them.
+func (c *Catalog) Storing(relation uint32) (tables []*Relation) {
 	for _, r := range c.relations.all() {
-		for _, column := range r.Columns {
-			if types.IsDeclared(column.Type) && r.Stored() && c.Within(relation, column.Type) {
-				return r, column
-			}
+		if r.Stored() && slices.ContainsFunc(r.Columns, func(column *Column) bool { return types.IsDeclared(column.Type) && c.Within(relation, column.Type) }) {
+			tables = append(tables, r)
 		}
 	}
-	return nil, nil
+	return tables
 }
 
 // TypesInUse returns the declared types that columns, views, constraints, indexes and domains use.

@@ -9,14 +9,15 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Domain is a domain, and the domains that it is over, the nearest first.
+// Domain is a domain, and the domains that it is over, the nearest first. The array over a domain counts as
+// a domain without constraints, which is over the array of the type that its elements have.
 type Domain []*Type
 
-// Domain returns the domain oid, or one that it is an array over; nil for other types.
-func (c *Catalog) Domain(oid types.OID) Domain { return domainOf(c.Declared(oid), c.types.get) }
+// Domain returns the domain oid, nil for other types.
+func (c *Catalog) Domain(oid types.OID) Domain { return domainOf(oid, c.types.get) }
 
 // Domain returns the domain as it now is, or nil.
-func (e *Edit) Domain(oid types.OID) Domain { return domainOf(e.peekType(oid), e.peekType) }
+func (e *Edit) Domain(oid types.OID) Domain { return domainOf(oid, e.peekType) }
 
 // peekType returns a declared type as it now is, without marking it changed.
 func (e *Edit) peekType(oid types.OID) *Type {
@@ -26,13 +27,44 @@ func (e *Edit) peekType(oid types.OID) *Type {
 	return e.base.types.get(oid)
 }
 
-func domainOf(t *Type, get func(types.OID) *Type) Domain {
-	var d Domain
-	for t != nil && t.Kind == 'd' {
-		d = append(d, t)
-		t = get(t.Base)
+func domainOf(oid types.OID, get func(types.OID) *Type) Domain {
+	switch {
+	case !types.IsDeclared(oid):
+	case types.IsDomainArray(oid):
+		if of := domainOf(oid-1, get); of != nil {
+			array := of[0].arrayOver()
+			array.Base, array.Typmod = of.Base()
+			array.Base, array.Collation = types.ArrayOf(array.Base), of[0].Collation
+			return Domain{array}
+		}
+	default:
+		if t := get(oid); t != nil && t.Kind == 'd' {
+			return append(Domain{t}, domainOf(t.Base, get)...)
+		}
 	}
-	return d
+	return nil
+}
+
+// Elem returns the domain of the elements where values are arrays over one, else 0.
+func (d Domain) Elem() types.OID {
+	if d == nil {
+		return 0
+	}
+	return d[len(d)-1].Elem
+}
+
+// InnerDomains returns the domains that elements and fields have, at any depth, in values of a type with
+// which a domain may go.
+func (c *Catalog) InnerDomains(oid, domain types.OID) (inner []*Type) {
+	if elem := c.Domain(domain).Elem(); elem != 0 {
+		inner = c.Domain(elem)
+	}
+	if r := c.Composite(oid); r != nil {
+		for _, field := range r.LiveColumns() {
+			inner = slices.Concat(inner, c.Domain(field.Domain), c.InnerDomains(field.Type, field.Domain))
+		}
+	}
+	return inner
 }
 
 // Base returns the type that the values have.
@@ -181,5 +213,5 @@ func (l *loader) domain(oid types.OID) Domain {
 		}
 		return l.base.types.get(oid)
 	}
-	return domainOf(get(oid), get)
+	return domainOf(oid, get)
 }

@@ -103,7 +103,7 @@ func (c *Catalog) AnyOperator(oid uint32) *builtin.Operator {
 
 // BaseType returns the type that a domain is over, and any other type itself.
 func (c *Catalog) BaseType(oid types.OID) types.OID {
-	if d := c.Domain(oid); d != nil && d[0].OID == oid {
+	if d := c.Domain(oid); d != nil {
 		oid, _ = d.Base()
 	}
 	return oid

@@ -129,7 +129,7 @@ func (b *bodyCheck) typeText(oid types.OID) string {
 
 // columns are the types of the row that the function returns, nil where it returns a value.
 func (b *bodyCheck) columns() (columns []types.OID) {
-	if t := b.catalog.TypeByOID(b.f.ResultType); t != nil && t.Relation != 0 {
+	if t := b.catalog.TypeByOID(b.catalog.BaseType(b.f.ResultType)); t != nil && t.Relation != 0 {
 		columns = []types.OID{}
 		for _, c := range b.catalog.RelationByOID(t.Relation).Columns {
 			if !c.Dropped {

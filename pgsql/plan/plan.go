@@ -39,6 +39,7 @@ type Column struct {
 	Filled   int32  // the typmod of char(n) by which values are filled up where Typmod is -1; or 0
 	Relation uint32 // the column's relation and number, 0 for an expression
 	Attnum   int16
+	Array    types.OID // the array over a domain that clients are told for Type, or 0
 }
 
 // ValueMod is the typmod by which the column's values are written.

@@ -45,11 +45,11 @@ func (a planner) testsOnClient(rel *catalog.Relation, event catalog.TriggerType,
 		}
 	}
 	return slices.ContainsFunc(rel.Constraints, over(rel)) || slices.ContainsFunc(rel.Columns, func(c *catalog.Column) bool {
-		if c.Domain == 0 || c.Dropped || !assigned(c, event, sets) {
+		if c.Dropped || !assigned(c, event, sets) {
 			return false
 		}
 		of := a.names.Catalog.Domain(c.Domain)
-		return slices.ContainsFunc(of.Checks(), over(of.Value(c.Physical)))
+		return a.names.TestsInside(c.Type, c.Domain) || of != nil && slices.ContainsFunc(of.Checks(), over(of.Value(c.Physical)))
 	})
 }
 
@@ -105,8 +105,11 @@ func (c *changing) testAll(changes func(*catalog.Column) bool) {
 		add(columnTest{column: c.Columns[i]}, &tree.NullTest{Base: tree.TypedBool(-1), X: c.newColumn(i), Not: true})
 	}
 	for i, column := range c.Columns {
-		if column.Domain == 0 || !assigned(column, c.Event, changes) {
+		if !assigned(column, c.Event, changes) {
 			continue
+		}
+		for _, test := range c.analyzer.InnerTests(c.newColumn(i), column.Domain) {
+			add(columnTest{column: column}, test.Condition) // which raises its error itself
 		}
 		of := c.names.Catalog.Domain(column.Domain)
 		if of.NotNull() {

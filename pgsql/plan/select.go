@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // selectStatement plans a SELECT, VALUES or set operation.
@@ -101,6 +102,9 @@ func resultColumn(t *tree.Target) Column {
 	c := Column{Name: t.Name, Type: t.X.Type(), Typmod: t.X.Mod()}
 	if filled := emit.FilledTo(t.X); c.Typmod < 0 && filled > 0 {
 		c.Filled = filled
+	}
+	if domain := tree.DomainOf(t.X); types.IsDomainArray(domain) {
+		c.Array = domain
 	}
 	if v, ok := t.X.(*tree.Var); ok {
 		c.Relation, c.Attnum = v.Entry.Columns[v.Col].Relation, v.Entry.Columns[v.Col].Num

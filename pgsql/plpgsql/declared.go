@@ -36,7 +36,7 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 
 // rowOf returns the relation whose rows a type is of, or nil.
 func rowOf(cat *catalog.Catalog, oid types.OID) *catalog.Relation {
-	if t := cat.TypeByOID(oid); t != nil && t.Relation != 0 {
+	if t := cat.TypeByOID(cat.BaseType(oid)); t != nil && t.Relation != 0 {
 		return cat.RelationByOID(t.Relation)
 	}
 	return nil

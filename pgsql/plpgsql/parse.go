@@ -460,7 +460,8 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	var domain bool
 	if v.typ, domain, err = p.types.Type(name); domain {
 		v.domain = p.body[first.Start:last.End]
-	} else if (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
+	}
+	if (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
 		if fields, _ := p.types.Row(names); fields != nil { // the type that each table is
 			v.record, v.row = true, names
 			return

@@ -216,12 +216,23 @@ func (c *call) convert(v types.Value, from, to Type) (types.Value, error) {
 
 // set gives a variable, a field or an element a value.
 func (c *call) set(ctx context.Context, to target, v types.Value, from Type) error {
-	before := c.values[to.variable].scalar
-	err := c.put(ctx, to, v, from)
-	if check := c.variables[to.variable].check; check != nil && err == nil {
-		if _, _, err = c.evaluate(ctx, check); err != nil {
-			c.values[to.variable].scalar = before // a handler may look at it
-		}
+	return c.tested(ctx, to.variable, func() error { return c.put(ctx, to, v, from) })
+}
+
+// tested assigns to a variable, and takes that back where its domain refuses the value: a handler may look at it.
+func (c *call) tested(ctx context.Context, number int, assign func() error) error {
+	check := c.variables[number].check
+	if check == nil {
+		return assign()
+	}
+	before := c.values[number]
+	before.fields = slices.Clone(before.fields)
+	err := assign()
+	if err == nil {
+		_, _, err = c.evaluate(ctx, check)
+	}
+	if err != nil {
+		c.values[number] = before
 	}
 	return err
 }
@@ -342,7 +353,7 @@ func sameFields(s *shape, fields []Field) bool {
 // store gives the variables of INTO a row, nil for none.
 func (c *call) store(ctx context.Context, to []target, fields []Field, row []types.Value) error {
 	if len(to) == 1 && to[0].field == "" && c.variables[to[0].variable].record {
-		return c.setRow(to[0].variable, fields, row)
+		return c.tested(ctx, to[0].variable, func() error { return c.setRow(to[0].variable, fields, row) })
 	}
 	if row != nil {
 		if err := c.checkWidths(len(row), len(to)); err != nil {

@@ -76,6 +76,8 @@ func (g partAssignment) intoField(whole tree.Expr, name string, path []ast.Indir
 func (g partAssignment) valueFor(part tree.Expr, mismatch, name string) tree.Expr {
 	x, ok := g.CoerceTo(g.value, part.Type(), part.Mod(), typeconv.Assignment, g.pos)
 	switch {
+	case ok && tree.DomainOf(part) != 0:
+		return g.checkedDomain(x, tree.DomainOf(part), g.pos)
 	case ok:
 		return x
 	case g.byText:

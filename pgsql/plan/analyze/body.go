@@ -47,7 +47,11 @@ func (a *Analyzer) declaredCall(x *tree.Call) tree.Expr {
 	if x.Fn.ReturnsSet {
 		return x // its place decides
 	}
-	a.inlineBody(x)
+	if base := a.names.Catalog.BaseType(f.ResultType); base != f.ResultType && types.IsComposite(base) {
+		x.OID = base
+	} else {
+		a.inlineBody(x)
+	}
 	if x.Body == nil {
 		a.called(x.Fn)
 	}

@@ -42,9 +42,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	x := withForm(a.buildCallForm(c, name, args, e.Variadic, e.Pos()), e, c, names)
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
-		return a.setCall(s, e, x)
+		return a.populated(x, a.setCall(s, e, x))
 	}
-	return x
+	return a.populated(x, x)
 }
 
 // withForm notes in a call what only its printing needs.
@@ -238,8 +238,10 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(f.ArgTypes[i]) {
-			args[i], _ = a.fields(a.coerceOperand(args[i], f.ArgTypes[i], args[i].Position()))
+		if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(a.names.Catalog.BaseType(f.ArgTypes[i])) {
+			if args[i] = a.coerceOperand(args[i], a.names.Catalog.BaseType(f.ArgTypes[i]), args[i].Position()); types.IsComposite(f.ArgTypes[i]) {
+				args[i], _ = a.fields(args[i])
+			}
 			continue
 		}
 		args[i] = a.coerceOperand(args[i], actual[i], args[i].Position())

@@ -37,16 +37,27 @@ func (b *Analyzer) coerceType(x tree.Expr, target types.OID, typmod int32, ctx t
 	if k := b.names.DeclaredCast(tree.RowType(x), target, ctx); k != nil {
 		return b.declaredCast(k, x, typmod, ctx)
 	}
-	if p, ok := x.(*tree.Param); ok && source == types.UnknownOID {
-		return b.fixParam(p, target, pos)
-	}
 	if row, ok := x.(*tree.Row); ok && target == types.RecordOID {
 		return x
 	} else if ok && types.IsComposite(target) && row.Column == nil && row.Entry == nil {
 		return b.toComposite(row, target, ctx, pos)
 	}
-	if types.IsComposite(cmp.Or(types.ElemOf(target), target)) {
-		b.names.UseType(target)
+	tested := tree.RowType(x) == target
+	y := b.coerceValue(x, target, typmod, ctx, pos)
+	if !types.IsComposite(cmp.Or(types.ElemOf(target), target)) {
+		return y
+	}
+	if b.names.UseType(target); tree.IsNull(y) || tested {
+		return y
+	}
+	return b.checkedAs(y, 0)
+}
+
+// coerceValue is coerceType by input or by a built-in cast.
+func (b *Analyzer) coerceValue(x tree.Expr, target types.OID, typmod int32, ctx typeconv.Context, pos int) tree.Expr {
+	source := x.Type()
+	if p, ok := x.(*tree.Param); ok && source == types.UnknownOID {
+		return b.fixParam(p, target, pos)
 	}
 	if c, ok := x.(*tree.Const); ok {
 		if folded := b.foldConst(c, target, typmod, ctx, pos); folded != nil {

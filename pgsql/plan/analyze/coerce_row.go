@@ -3,6 +3,7 @@ package analyze
 import (
 	"slices"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -14,13 +15,23 @@ func (a *Analyzer) fields(x tree.Expr) (row *tree.Row, ok bool) {
 	if row, ok = x.(*tree.Row); ok || !types.IsComposite(x.Type()) {
 		return row, ok
 	}
+	columns := a.attributes(x.Type())
 	a.noteCollations(a.names.Catalog.Composite(x.Type()))
 	row = &tree.Row{Base: tree.Typed(x.Type(), -1, x.Position()), Column: x}
-	for i, f := range a.names.FieldsOf(x.Type()) {
-		row.Args = append(row.Args, &tree.FieldSelect{Base: tree.Typed(f.Type, f.Typmod, x.Position()), X: x, Field: i, Name: f.Name})
+	for i, f := range columns {
+		row.Args = append(row.Args, &tree.FieldSelect{Base: tree.Typed(f.Type, f.Typmod, x.Position()), X: x, Field: i, Name: f.Name, Domain: f.Domain})
 		row.Names = append(row.Names, f.Name)
 	}
 	return row, true
+}
+
+// attributes are those of a composite type.
+func (a *Analyzer) attributes(oid types.OID) []*catalog.Column {
+	a.names.UseType(oid)
+	if r := a.names.Catalog.Composite(oid); r != nil {
+		return r.LiveColumns()
+	}
+	return nil
 }
 
 // toComposite converts ROW(…) field by field. (coerce_record_to_complex)
@@ -29,13 +40,16 @@ func (a *Analyzer) toComposite(x *tree.Row, target types.OID, ctx typeconv.Conte
 		a.fail(at, pgerr.New(pgerr.CannotCoerce, "cannot cast type record to %s", a.names.TypeText(target)).WithDetail(format, args...))
 	}
 	row, given := &tree.Row{Base: tree.Typed(target, -1, x.Pos)}, asWritten(x)
-	for i, f := range a.names.FieldsOf(target) {
+	for i, f := range a.attributes(target) {
 		if i == len(x.Args) {
 			refuse(pos, "Input has too few columns.")
 		}
 		y, ok := a.CoerceTo(given[i], f.Type, f.Typmod, ctx, pos)
 		if !ok {
 			refuse(pos, "Cannot cast type %s to %s in column %d.", a.names.TypeText(x.Args[i].Type()), a.names.TypeText(f.Type), i+1)
+		}
+		if f.Domain != 0 && tree.DomainOf(y) != f.Domain {
+			y = a.checkedDomain(y, f.Domain, pos)
 		}
 		row.Args, row.Names = append(row.Args, y), append(row.Names, f.Name)
 	}

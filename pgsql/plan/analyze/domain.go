@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"strings"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -22,6 +24,7 @@ func (a *Analyzer) checkedDomain(x tree.Expr, domain types.OID, pos int) tree.Ex
 func (a *Analyzer) DomainTests(domain catalog.Domain, physical string) (value *tree.Entry, tests []tree.Test) {
 	s := a.DomainScope(domain, physical)
 	value = s.Items[0].Entry
+	tests = a.InnerTests(tree.NewVar(value, 0, -1), domain[0].OID)
 	name := a.names.TypeText(domain[0].OID)
 	if domain.NotNull() {
 		tests = append(tests, tree.Test{
@@ -40,4 +43,52 @@ func (a *Analyzer) DomainTests(domain catalog.Domain, physical string) (value *t
 // DomainScope is a scope in which only VALUE is visible.
 func (a *Analyzer) DomainScope(domain catalog.Domain, physical string) *Scope {
 	return a.RelationScope(domain.Value(physical))
+}
+
+// checkedAs makes x a value of a domain, or for 0 only tests the domains of its fields.
+func (a *Analyzer) checkedAs(x tree.Expr, domain types.OID) tree.Expr {
+	if domain != 0 {
+		return a.checkedDomain(x, domain, x.Position())
+	}
+	if a.prints || !a.names.TestsInside(x.Type(), 0) {
+		return x
+	}
+	value := a.DomainScope(catalog.Domain{{Base: x.Type(), Typmod: -1}}, "m1").Items[0].Entry
+	return &tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), X: x, Value: value, Tests: a.InnerTests(tree.NewVar(value, 0, -1), 0)}
+}
+
+// InnerTests returns the tests of the elements or fields of x, with which a domain may go. Each is true, or raises the
+// error itself.
+func (a *Analyzer) InnerTests(x tree.Expr, domain types.OID) (tests []tree.Test) {
+	if a.prints || !a.names.TestsInside(x.Type(), domain) {
+		return nil
+	}
+	add := func(part tree.Expr) {
+		if checked, ok := part.(*tree.Checked); ok && len(checked.Tests) > 0 {
+			computed := &tree.Template{Base: tree.TypedBool(-1), SQL: "CASE WHEN $1 IS NULL THEN 1 ELSE typeof($2) <> '' END", Args: []tree.Expr{x, part}}
+			tests = append(tests, tree.Test{Condition: computed, Error: checked.Tests[0].Error})
+		}
+	}
+	if elem := types.ElemOf(x.Type()); elem != 0 {
+		each := a.checkedAs(&tree.Const{Base: tree.Typed(elem, x.Mod(), -1)}, a.names.Catalog.Domain(domain).Elem()).(*tree.Checked)
+		add(&tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), -1), X: x, Value: each.Value, Tests: each.Tests, Each: true})
+		return tests
+	}
+	row, _ := a.fields(x)
+	for _, field := range row.Args {
+		add(a.checkedAs(field, tree.DomainOf(field)))
+	}
+	return tests
+}
+
+// populated tests the domains in the rows that x has from a call, if that is of json_populate_record or its kin.
+func (a *Analyzer) populated(call, x tree.Expr) tree.Expr {
+	if f, ok := call.(*tree.Call); ok && !a.prints && !f.Fn.Called() && strings.Contains(f.Fn.Name, "populate_record") {
+		tested := a.checkedAs(x, tree.DomainOf(f.Args[0]))
+		if checked, ok := tested.(*tree.Checked); ok {
+			checked.Domain = 0 // no cast was written
+		}
+		return tested
+	}
+	return x
 }

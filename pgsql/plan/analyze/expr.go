@@ -207,7 +207,15 @@ func (a *Analyzer) param(p *ast.ParamRef) tree.Expr {
 	if f, ok := a.names.Options.Variables.(*body); ok && p.Number > len(f.args) {
 		a.failf(p.Pos(), pgerr.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
-	return a.paramRef(p.Number, p.Pos())
+	x := a.paramRef(p.Number, p.Pos())
+	if domain := a.Params[p.Number-1].domain; domain != 0 {
+		_, typmod := a.names.Catalog.Domain(domain).Base()
+		return a.checkedDomain(a.coerceTypmod(x, typmod, typeconv.Assignment, x.Pos), domain, x.Pos)
+	}
+	if types.IsDeclared(x.OID) {
+		return a.checkedAs(x, 0)
+	}
+	return x
 }
 
 func (a *Analyzer) binary(s *Scope, e *ast.BinaryExpr) tree.Expr {
@@ -362,6 +370,8 @@ func (a *Analyzer) typeCast(s *Scope, e *ast.TypeCast) tree.Expr {
 	x := a.castTo(s, e, oid, typmod)
 	if domain != 0 {
 		x = a.checkedDomain(x, domain, e.Pos())
+	} else if types.IsDomainArray(tree.DomainOf(x)) { // clients are told another type now
+		x = &tree.Cast{Base: tree.Typed(oid, x.Mod(), e.Pos()), X: x, Explicit: true}
 	}
 	return x
 }

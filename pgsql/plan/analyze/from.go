@@ -379,6 +379,8 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 		fields := []tree.Target{{X: x, Name: c.Name}}
 		if c.Defined != nil {
 			x = a.definedFields(x, c.Defined)
+		} else if c.Spread && r.Function != nil && len(r.Function.Calls) == 1 {
+			x = a.populated(r.Function.Calls[0], x)
 		}
 		if row, _ := a.fields(x); c.Spread {
 			fields = fieldsOf(row)

@@ -8,9 +8,10 @@ import (
 
 // Param is what is known of $n.
 type Param struct {
-	oid   types.OID
-	uses  []*tree.Param
-	inRow bool // it is a field of ROW(…), and so text unless a use says otherwise
+	oid    types.OID
+	domain types.OID // that it was declared with
+	uses   []*tree.Param
+	inRow  bool // it is a field of ROW(…), and so text unless a use says otherwise
 }
 
 // declareParams gives the first parameters their types; that of 0 is to be inferred.
@@ -19,7 +20,11 @@ func (a *Analyzer) declareParams(declared []types.OID) {
 		if oid == types.UnknownOID {
 			oid = 0
 		}
-		a.Params = append(a.Params, &Param{oid: oid})
+		p := &Param{oid: oid}
+		if types.IsDeclared(oid) && a.names.Catalog.Domain(oid) != nil {
+			p.oid, p.domain = a.names.Catalog.BaseType(oid), oid
+		}
+		a.Params = append(a.Params, p)
 	}
 	a.names.Common.Params = len(a.Params)
 }

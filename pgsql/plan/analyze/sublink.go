@@ -300,8 +300,11 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 		}
 		sub.Upper = append(sub.Upper, a.subscriptIndex(s, upper))
 	}
-	if sub.Slice {
+	if sub.Domain = a.names.Catalog.Domain(tree.DomainOf(x)).Elem(); sub.Slice {
 		sub.OID = container
+		if sub.Domain != 0 {
+			sub.Domain++ // the array over it
+		}
 	}
 	return sub
 }

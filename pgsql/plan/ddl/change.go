@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -32,6 +31,7 @@ type Change struct {
 
 // Finish ends the change, and that of each table.
 func (d *Planner) Finish() *Change {
+	retyped := d.reshapeRows()
 	for _, t := range d.altered {
 		t.finish()
 	}
@@ -48,7 +48,7 @@ func (d *Planner) Finish() *Change {
 	}
 	c.Ops = append(c.Ops, d.ops...)
 	c.Changed, c.Rewrites = d.Edit.Changed(), d.Edit.Rewrites()
-	d.checkRowTypes(c.Catalog, c.Changed)
+	d.checkRowTypes(c.Catalog, retyped)
 	return c
 }
 
@@ -96,23 +96,6 @@ func usedColumns(r *catalog.Relation, x tree.Expr) []int16 {
 type OnCommit struct {
 	Relation uint32
 	Drop     bool // ON COMMIT DROP; else DELETE ROWS
-}
-
-// checkRowTypes refuses to give other fields to rows that are stored: each value has its own.
-func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []uint32) {
-	for _, oid := range changed {
-		r := next.RelationByOID(oid)
-		if r == nil || d.names.Catalog.RelationByOID(oid) == nil || slices.Equal(next.Fields(types.OID(r.RowType)), d.names.Catalog.Fields(types.OID(r.RowType))) {
-			continue
-		}
-		if slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return next.Within(oid, c.Type) }) {
-			d.failf(-1, pgerr.InvalidTableDefinition, "composite type %s cannot be made a member of itself", r.Name)
-		}
-		if table, c := next.Storing(oid); table != nil {
-			d.fail(-1, pgerr.Unsupported("cannot alter type \"%s\" because column \"%s.%s\" uses it", r.Name, table.Name, c.Name).
-				WithHint("Make a new type, and change the column to it with USING."))
-		}
-	}
 }
 
 // checkImmutable refuses stable and volatile functions, also those of casts.

@@ -28,8 +28,10 @@ func (d *Planner) compositeAttribute(r *catalog.Relation, c *catalog.Column, t *
 	if len(r.Columns) > columnsMax {
 		d.failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 	}
-	c.Type, c.Typmod = d.names.TypeName(t)
-	d.setCollation(c, 0, collation)
+	if c.Type, c.Typmod, c.Domain = d.names.ValueType(t); c.Domain != 0 {
+		d.names.NeedsFormat6(-1)
+	}
+	d.setCollation(c, c.Domain, collation)
 	d.checkStorable(c.Name, c.Type)
 }
 

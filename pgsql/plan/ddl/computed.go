@@ -220,7 +220,7 @@ func (t *alteration) clientTests() (tests []rowTest) {
 			continue
 		}
 		of := t.names.Catalog.Domain(c.Domain)
-		if slices.ContainsFunc(of.Checks(), func(k *catalog.Constraint) bool { return t.onClient(of.Value(c.Physical), k.Expr) }) {
+		if t.names.TestsInside(c.Type, c.Domain) || slices.ContainsFunc(of.Checks(), func(k *catalog.Constraint) bool { return t.onClient(of.Value(c.Physical), k.Expr) }) {
 			value, all := t.analyzer.DomainTests(of, c.Physical)
 			for _, test := range all {
 				tests = append(tests, rowTest{rowValue{value, test.Condition}, test.Error})

@@ -26,13 +26,13 @@ func (d *Planner) CreateDomain(s *ast.CreateDomainStmt) *Change {
 		d.failf(s.Type.Pos(), pgerr.DatatypeMismatch, "\"%s\" is not a valid base type for a domain", s.Type)
 	}
 	if types.IsComposite(oid) {
-		d.fail(-1, pgerr.Unsupported("domains over composite types are not supported").WithHint("Give the columns of the type a CHECK."))
+		d.names.NeedsFormat6(-1)
 	}
 	value := &catalog.Column{Type: oid}
 	d.setCollation(value, over, s.Collation)
 	t := d.Edit.NewDomain(schema, name, d.Edit.ArrayName(schema.OID, name), d.names.Role().OID, oid, typmod)
 	if t.Collation = value.Collation; over != 0 {
-		of := d.names.Catalog.Declared(over)
+		of := d.names.Catalog.Domain(over)[0]
 		t.Base, t.Typmod, t.Default, t.DefaultText = over, -1, of.Default, of.DefaultText
 	}
 	var null, notNull, hasDefault bool
@@ -180,6 +180,7 @@ func (d *Planner) hasDomain(c *catalog.Column, t *catalog.Type) bool {
 // checkUsers fails where a row that is there has a column for which a condition on VALUE is false. inForce
 // tells that new rows have had to meet it already.
 func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string, inForce bool) {
+	d.refuseInnerUse(t)
 	of := d.Edit.Domain(t.OID)
 	for _, r := range d.domainUsers(t) {
 		for _, c := range r.Columns {
@@ -193,6 +194,17 @@ func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string, i
 			} else {
 				check := RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalExpr(value, condition))
 				d.add(emit.Op{SQL: check, Checks: r.Physical, Lasts: inForce})
+			}
+		}
+	}
+}
+
+// refuseInnerUse fails where elements or fields of a stored column have the domain: PostgreSQL does not test these either.
+func (d *Planner) refuseInnerUse(t *catalog.Type) {
+	for _, r := range d.names.Catalog.Relations() {
+		for _, c := range r.Columns {
+			if r.Stored() && !c.Dropped && slices.ContainsFunc(d.names.Catalog.InnerDomains(c.Type, c.Domain), func(inner *catalog.Type) bool { return inner.OID == t.OID }) {
+				d.failf(-1, pgerr.FeatureNotSupported, "cannot alter type \"%s\" because column \"%s.%s\" uses it", t.Name, r.Name, c.Name)
 			}
 		}
 	}

@@ -173,6 +173,9 @@ func (d *Planner) readResult(f *catalog.Function, s *ast.CreateFunctionStmt, out
 	default:
 		d.failf(-1, pgerr.InvalidFunctionDefinition, "function result type must be specified")
 	}
+	if base := d.names.Catalog.BaseType(f.ResultType); f.ReturnsSet && base != f.ResultType && types.IsComposite(base) {
+		d.fail(-1, pgerr.Unsupported("sets of a domain over a composite type are not supported").WithHint("Return SETOF the composite type."))
+	}
 	if bt := types.ByOID(f.ResultType); bt != nil && bt.Kind == 'p' && !returnable(f, bt) {
 		if f.Language == "sql" {
 			d.failf(-1, pgerr.InvalidFunctionDefinition, "SQL functions cannot return type %s", d.names.TypeText(f.ResultType))

@@ -113,7 +113,7 @@ func (d *Planner) typeNameOf(x tree.Expr, column string) *ast.TypeName {
 		d.failf(-1, pgerr.InvalidTableDefinition, "column \"%s\" has pseudo-type %s", column, d.names.TypeText(oid))
 	}
 	if domain := tree.DomainOf(x); domain != 0 {
-		declared := d.names.Catalog.Declared(domain)
+		declared := d.names.Catalog.Domain(domain)[0]
 		return &ast.TypeName{At: ast.NoPos, Names: []string{d.names.Catalog.SchemaByOID(declared.Schema).Name, declared.Name}}
 	}
 	return d.names.NameOfType(oid, typmod)

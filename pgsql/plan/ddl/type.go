@@ -109,7 +109,7 @@ func (d *dropper) targetType(s *ast.DropStmt, name *ast.TypeName) {
 		return
 	case oid == 0:
 		d.failf(-1, pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
-	case s.Object == ast.ObjectDomain && d.names.Catalog.Domain(oid) == nil:
+	case s.Object == ast.ObjectDomain && (t == nil || t.Kind != 'd'):
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a domain", strings.Join(name.Names, "."))
 	case t == nil:
 		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", text)

@@ -215,6 +215,10 @@ func (p *deparser) rare(x tree.Expr) {
 	case *tree.Subscript:
 		p.subscript(x)
 	case *tree.Checked:
+		if x.Domain == 0 { // the cast within says it
+			p.expr(x.X, true)
+			break
+		}
 		p.open()
 		p.operand(x.X, x, false)
 		p.close()

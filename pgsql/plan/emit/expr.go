@@ -212,7 +212,11 @@ func (e *emitter) checked(x *tree.Checked) {
 		e.expr(x.X)
 		return
 	}
-	e.s("(SELECT CASE")
+	name := x.Value.Columns[0].Physical
+	if e.s("(SELECT CASE"); x.Each {
+		name = "m2" // the elements have the other one
+		e.s(" WHEN (SELECT count(CASE")
+	}
 	bare, prefix := e.bare, e.prefix
 	e.bare, e.prefix = x.Value, ""
 	for _, t := range x.Tests {
@@ -226,9 +230,14 @@ func (e *emitter) checked(x *tree.Checked) {
 		e.s(")")
 	}
 	e.bare, e.prefix = bare, prefix
-	e.s(" ELSE ", x.Value.Columns[0].Physical, " END FROM (SELECT ")
+	if x.Each {
+		e.s(" END) FROM (SELECT value AS ", x.Value.Columns[0].Physical, " FROM ")
+		e.unnest(&tree.Template{Base: x.Base, SQL: name})
+		e.s(")) THEN NULL")
+	}
+	e.s(" ELSE ", name, " END FROM (SELECT ")
 	e.expr(x.X)
-	e.s(" AS ", x.Value.Columns[0].Physical, "))")
+	e.s(" AS ", name, "))")
 }
 
 // boolWidth is the number of terms of AND or OR in one run: SQLite's parser

@@ -1,6 +1,7 @@
 package lookup
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -44,6 +45,19 @@ func (l *Names) UseType(oid types.OID) {
 			l.UseType(f.Type)
 		}
 	}
+}
+
+// TestsInside tells whether values of a type, with which a domain may go, have elements or fields that a
+// domain tests. The plan depends on these.
+func (l *Names) TestsInside(oid, domain types.OID) (tests bool) {
+	if types.IsComposite(cmp.Or(types.ElemOf(oid), oid)) {
+		l.UseType(oid)
+	}
+	for _, t := range l.Catalog.InnerDomains(oid, domain) {
+		l.UseType(t.OID)
+		tests = tests || t.NotNull || len(t.Checks) > 0
+	}
+	return tests
 }
 
 // declaredType returns the OID of a type that was found in the catalog, or raises 0A000 where

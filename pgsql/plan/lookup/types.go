@@ -33,7 +33,7 @@ func WithoutPlace(rv *ast.RangeVar) *ast.RangeVar {
 func (l *Names) TypeName(t *ast.TypeName) (types.OID, int32) {
 	oid, typmod, domain := l.ValueType(t)
 	if domain != 0 {
-		l.Fail(t.Pos(), pgerr.Unsupported("the domain %s is not supported in this place", l.TypeText(domain)))
+		l.Fail(t.Pos(), pgerr.Unsupported("the domain %s is not supported in this place", l.TypeText(domain)).WithHint("Name the type that it is over."))
 	}
 	return oid, typmod
 }
@@ -45,8 +45,14 @@ func (l *Names) ValueType(t *ast.TypeName) (oid types.OID, typmod int32, domain 
 		oid, typmod = l.plainType(oid, t)
 		return oid, typmod, 0
 	}
-	if of := l.Catalog.Declared(oid); of.OID != oid || len(t.ArrayBounds) > 0 {
-		l.Fail(t.Pos(), pgerr.Unsupported("arrays over domains are not supported"))
+	if len(t.ArrayBounds) > 0 && !types.IsDomainArray(oid) {
+		oid++
+	}
+	if types.IsDomainArray(oid) {
+		if elem, _ := l.Catalog.Domain(oid - 1).Base(); types.ArrayOf(elem) == 0 || types.ByOID(elem).IsArray() {
+			l.Fail(t.Pos(), pgerr.Unsupported("arrays over a domain that is an array are not supported").WithHint("Use an array of two dimensions."))
+		}
+		l.NeedsFormat6(t.Pos())
 	}
 	if len(t.Typmods) > 0 {
 		l.Failf(t.Pos(), pgerr.SyntaxError, "type modifier is not allowed for type \"%s\"", strings.Join(t.Names, "."))

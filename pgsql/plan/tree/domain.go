@@ -13,6 +13,10 @@ func DomainOf(x Expr) types.OID {
 		return x.Domain
 	case *Var:
 		return x.Entry.Columns[x.Col].Domain
+	case *FieldSelect:
+		return x.Domain
+	case *Subscript:
+		return x.Domain
 	case *Choice:
 		return domainOfAll(x.Args)
 	case *Case:

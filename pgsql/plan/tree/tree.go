@@ -202,13 +202,15 @@ type Cast struct {
 	Implicit bool // not written by the user: FigureColname looks through it
 }
 
-// Checked is x as a value of a domain. Its type is the one that the domain is over.
+// Checked is x as a value of a domain. Its type is the one that the domain is over. Without a
+// domain only its elements or fields have one.
 type Checked struct {
 	Base
 	X      Expr
 	Domain types.OID
 	Value  *Entry // its column is x in the tests
 	Tests  []Test
+	Each   bool // the tests are for each element of x
 }
 
 // Test is a condition, and the error where it is false.
@@ -265,9 +267,10 @@ func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == ty
 // FieldSelect is a field of a value of a composite type.
 type FieldSelect struct {
 	Base
-	X     Expr
-	Field int // from 0 on
-	Name  string
+	X      Expr
+	Field  int // from 0 on
+	Name   string
+	Domain types.OID // of the field
 }
 
 // OfTrigger tells whether the row is old or new in WHEN: the catalog keeps it as a whole, with
@@ -285,10 +288,11 @@ type RowCompare struct {
 // Subscript is array[i], array[i:j] and chains of these.
 type Subscript struct {
 	Base
-	X     Expr
-	Slice bool
-	Lower []Expr // nil entries where not written
-	Upper []Expr
+	X      Expr
+	Slice  bool
+	Lower  []Expr // nil entries where not written
+	Upper  []Expr
+	Domain types.OID // of the element, or of the slice
 }
 
 // SliceBounds returns the bounds of a slice as SQLite's functions take them: a mask, and both of each dimension. Bit 2i

@@ -343,7 +343,7 @@ func CastByCall(name string, in types.OID) types.OID {
 	case PathRelabel:
 		return t.OID
 	case pathIO:
-		if in == types.RecordOID && Category(t.OID) == 'S' {
+		if types.IsRow(in) && Category(t.OID) == 'S' {
 			return 0 // text(x) and x.text are for functions and fields
 		}
 		if types.CastLookup(in, t.OID) != nil || Category(t.OID) == 'S' || Category(in) == 'S' {

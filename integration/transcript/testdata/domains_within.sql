@@ -1,0 +1,113 @@
+-- Domains in arrays, in composite types and as types of parameters; composite types that change under their columns.
+create schema domains_within; set search_path to domains_within;
+-- PostgreSQL finds what is wrong in a literal while it reads the statement, and tells the place.
+\set VERBOSITY sqlstate
+create domain pos as int check (value > 0);
+create domain code as varchar(3) not null;
+create table a (id int primary key, n pos[], c code[] default '{x}');
+insert into a values (1, '{1,2}', '{ab}'), (2, array[[1, null], [3, 4]], default), (3, null, '{}');
+insert into a values (4, array[-1]);
+insert into a values (4, '{{1},{0}}');
+insert into a values (4, null, '{a,NULL}');
+insert into a values (4, null, '{abcd}');
+insert into a values (4, null, array['abcd']::code[]);
+update a set n[1] = 0;
+update a set n = n || 0 where id = 1;
+update a set n[1] = n[1] + 1 where id = 1;
+copy a from stdin;
+5	{5,-5}	{}
+\.
+select *, pg_typeof(n), pg_typeof(n[1]), pg_typeof(n[1:1]), pg_typeof(n::int[]), 2 = any (n) from a order by id;
+select format_type(atttypid, atttypmod) from pg_attribute where attrelid = 'a'::regclass and attnum > 0 order by attnum;
+create function spoil() returns trigger language plpgsql as 'begin new.n := array[0]; return new; end';
+create trigger spoil before insert on a for each row execute function spoil();
+insert into a values (6);
+drop function spoil cascade;
+create function total(list pos[]) returns pos[] language plpgsql as 'declare v pos[] := list; begin v[1] := v[1] - 1; return v; end';
+select total('{2}'), pg_get_function_arguments('total'::regproc);
+select total('{1}');
+select total('{0}');
+create view av as select n, '{7}'::pos[] as seven from a;
+select pg_get_viewdef('av') like '%::pos[]%', pg_typeof(seven) from av limit 1;
+create table copied as select n from a;
+insert into copied values ('{0}');
+alter domain pos add check (value < 100);
+alter domain pos add constraint small check (value < 100) not valid;
+insert into copied values ('{100}');
+alter domain pos drop constraint small;
+insert into copied values ('{100}');
+create table b (n int[]); insert into b values ('{0}');
+alter table b alter n type pos[];
+alter table b add m pos[] default '{0}';
+alter table b alter n type pos[] using array[n[1] + 1];
+drop view av; drop table a, b, copied; drop function total;
+
+create type pair as (n pos, c code);
+create domain ordered as pair check ((value).n < length((value).c));
+create table p (id int primary key, one pair, many pair[], o ordered, os ordered[]);
+select row(0, 'a')::pair;
+select '(1,)'::pair;
+select '{"(1,a)","(0,b)"}'::pair[];
+select row(3, 'a')::ordered;
+select null::pair, pg_typeof(('(1,a)'::pair).n), (row(1, 'ab')::ordered).*;
+insert into p values (1, '(1,a)', array[(2, 'b')::pair], (1, 'ab'), '{"(2,abc)"}'), (2, null, null, null, '{NULL}');
+insert into p (id, one) values (3, (0, 'a'));
+insert into p (id, os) values (3, '{"(2,a)"}');
+insert into p (id, os) values (3, '{"(0,a)"}');
+update p set one.n = 0;
+update p set many[1].c = null where id = 1;
+update p set o.n = 2 where id = 1;
+update p set os[1].n = 3 where id = 1;
+update p set os[1].n = 1, one.c = 'z' where id = 1;
+\set VERBOSITY default
+\set SHOW_CONTEXT never
+select * from p order by id;
+select * from json_populate_record(null::pair, '{"n": 1, "c": "a"}');
+select * from json_populate_record(null::pair, '{"n": 1}');
+select * from jsonb_populate_recordset(null::ordered, '[{"n": 1, "c": "a"}]');
+select json_populate_recordset(null::pair, '[{"n": 0, "c": "a"}]');
+do $$ declare v ordered := (1, 'ab'); begin raise notice '% %', v, v.n; v := (2, 'ab'); end $$;
+do $$ declare v ordered := (1, 'ab'); begin v.n := 2; end $$;
+do $$ declare v ordered; begin select 2, 'a' into v; end $$;
+create function made(n int) returns ordered language sql as 'select row(n, ''ab'')::pair';
+create function made(o ordered) returns ordered language plpgsql as 'begin return (o.n + 1, o.c)::pair; end';
+select made(1), (made(row(1, 'abc')::pair)).c, m.* from made(1) m;
+select made(2);
+select made(made(1));
+select made(row(5, 'a')::pair);
+drop function made(int), made(ordered);
+alter table p drop many, drop o, drop os;
+alter domain code add check (value <> '');
+drop table p;
+alter type pair alter attribute c type int;
+drop domain ordered;
+
+prepare q (pos, code) as select $1 + 1, $2, pg_typeof($1);
+select parameter_types from pg_prepared_statements where name = 'q';
+execute q (1, 'a');
+execute q (0, 'a');
+execute q (1, null);
+deallocate q;
+
+create type place as (lat int, lon int);
+create type trip as (name text, stops place[]);
+create table t (id int primary key, at place unique, trip trip, check ((at).lat >= 0));
+create table empty (at place);
+insert into t values (1, (1, 2), ('a', '{"(3,4)",NULL}')), (2, null, ('b', null));
+alter type place add attribute height numeric;
+insert into t values (3, (1, 2, null));
+insert into t values (3, (1, 2, 3.5));
+select *, to_json(trip) from t order by id;
+alter table t drop constraint t_at_check;
+begin; alter type place rename attribute lat to latitude; alter type place drop attribute lon; select to_json(at), trip from t order by id; rollback;
+alter type place drop attribute lat;
+alter type place rename attribute lon to x;
+select (at).*, to_json(trip) from t order by id;
+alter type trip alter attribute name type varchar;
+create table holder (row t); insert into holder select t from t where id = 1;
+alter table t add note text default 'none';
+alter table t add note text;
+alter table t drop trip;
+select to_json(row) from holder;
+set client_min_messages = warning;
+drop schema domains_within cascade;

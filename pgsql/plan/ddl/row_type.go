@@ -1,0 +1,134 @@
+package ddl
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/lookup"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// A stored row value has the names and types of its fields with it. So where a composite type, or a table,
+// gets other attributes, all values of its type are written anew.
+
+// reshapeRows has the columns follow whose values have rows of a type that changes. It returns the relations of these types.
+func (d *Planner) reshapeRows() (changed []*catalog.Relation) {
+	same := func(a, b *catalog.Column) bool {
+		return a.Num == b.Num && a.Name == b.Name && a.Type == b.Type && a.Typmod == b.Typmod && a.Domain == b.Domain
+	}
+	for _, oid := range d.Edit.Changed() {
+		was, is := d.names.Catalog.RelationByOID(oid), d.Edit.Peek(oid)
+		if was != nil && is != nil && is.RowType != 0 && !slices.EqualFunc(was.LiveColumns(), is.LiveColumns(), same) {
+			changed = append(changed, is)
+		}
+	}
+	edited := d.Edit.Changed()
+	for _, is := range changed {
+		for _, r := range d.names.Catalog.Storing(is.OID) {
+			for _, c := range r.LiveColumns() {
+				if now := d.Edit.Peek(r.OID); now == nil || now.Columns[c.Num-1].Dropped || !d.names.Catalog.Within(is.OID, c.Type) {
+					continue
+				}
+				settled := slices.Contains(edited, r.OID) && !slices.ContainsFunc(d.altered, func(t *alteration) bool { return t.r.OID == r.OID })
+				d.reshapeColumn(is, r, c, settled)
+			}
+		}
+	}
+	return changed
+}
+
+// reshapeColumn rewrites the column c of r for the attributes that a type has now. settled tells that
+// the statement has finished another change of r.
+func (d *Planner) reshapeColumn(is, r *catalog.Relation, c *catalog.Column, settled bool) {
+	refusal := pgerr.New(pgerr.FeatureNotSupported, "cannot alter type \"%s\" because column \"%s.%s\" uses it", is.Name, r.Name, c.Name)
+	if is.Kind != catalog.KindComposite {
+		refusal = pgerr.New(pgerr.FeatureNotSupported, "cannot alter table \"%s\" because column \"%s.%s\" uses its row type", is.Name, r.Name, c.Name)
+	}
+	before := d.names.Catalog.RelationByOID(is.OID).LiveColumns()
+	fields, kept := []byte{}, 0
+	for i, field := range is.LiveColumns() {
+		var from types.Value
+		switch at := slices.IndexFunc(before, func(c *catalog.Column) bool { return c.Num == field.Num }); {
+		case at < 0 && (field.Default != "" || field.Identity != 0),
+			at >= 0 && (before[at].Type != field.Type || before[at].Typmod != field.Typmod || before[at].Domain != field.Domain):
+			d.fail(-1, refusal)
+		case at >= 0:
+			if from = types.IntValue(int64(at)); at == i && before[at].Name == field.Name {
+				kept++
+			}
+		}
+		fields = types.AppendRecord(fields, types.AppendRecordField(nil, types.RecordField{Name: field.Name, Type: field.Type, Typmod: field.Typmod}), from)
+	}
+	if r.Kind != catalog.KindTable || settled || d.alter(r.OID).reliesOnFields(c, kept == len(before)) {
+		d.fail(-1, refusal.WithHint("Drop the column's default, the expressions and foreign keys over it, or its materialized view, and make them again afterwards."))
+	}
+	d.names.NeedsFormat6(-1)
+	t := d.alter(r.OID)
+	t.source[c.Num] = fmt.Sprintf("row_reshape(%s, %d, %d, x'%x')", cmp.Or(t.source[c.Num], c.Physical), c.Type, is.RowType, fields)
+	if t.again = true; c.Missing != "" {
+		t.r.Columns[c.Num-1].Missing = catalog.MissingUnknown
+	}
+}
+
+// reliesOnFields tells whether something of the table would be wrong if the rows in a column had other fields; with
+// grows, if they had more.
+func (t *alteration) reliesOnFields(c *catalog.Column, grows bool) bool {
+	makesRows := func(text string) bool {
+		return slices.ContainsFunc(catalog.UsedTypes(text), func(oid types.OID) bool { return t.names.Catalog.Composite(oid) != nil })
+	}
+	relies := func(text string) bool { return makesRows(text) || !grows && t.textUses(text, c.Num) }
+	refers := func(k *catalog.Constraint) bool {
+		return k.Kind == catalog.ForeignKey && slices.Contains(k.Columns, c.Num) || k.Kind == catalog.Check && relies(k.Expr)
+	}
+	return makesRows(t.names.Catalog.DefaultOf(c)) || t.r.Key != nil && t.inPartitionKey(t.r, c) || slices.ContainsFunc(t.r.Constraints, refers) ||
+		slices.ContainsFunc(t.names.Catalog.Domain(c.Domain).Checks(), func(k *catalog.Constraint) bool { return !grows || makesRows(k.Expr) }) ||
+		slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool {
+			return other.Generated != 0 && !other.Dropped && relies(other.Default)
+		}) ||
+		slices.ContainsFunc(t.r.HiddenColumns(), func(h catalog.HiddenColumn) bool { return t.textUses(h.Expr, c.Num) }) ||
+		slices.ContainsFunc(t.r.Indexes, func(i *catalog.Index) bool {
+			return relies(i.Where) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return relies(key.Expr) })
+		})
+}
+
+// checkRowTypes refuses attributes that make a type a member of itself, or with which the checks of a domain mean nothing.
+func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relation) {
+	for _, r := range changed {
+		if slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return next.Within(r.OID, c.Type) }) {
+			d.failf(-1, pgerr.InvalidTableDefinition, "composite type %s cannot be made a member of itself", r.Name)
+		}
+		for _, t := range next.Types() {
+			if len(t.Checks) > 0 && next.Within(r.OID, next.BaseType(t.OID)) {
+				d.checkDomainOver(next, t, r)
+			}
+		}
+	}
+}
+
+// checkDomainOver fails unless the checks of a domain can be computed with the attributes that r has now.
+func (d *Planner) checkDomainOver(next *catalog.Catalog, t *catalog.Type, r *catalog.Relation) {
+	for _, k := range t.Checks {
+		err := func() (err error) {
+			defer lookup.Recover(&err)
+			a := analyze.New("", lookup.Options{Catalog: next, SearchPath: analyze.CatalogPath, Format6: true}, analyze.CatalogText)
+			a.CatalogExpr(a.DomainScope(next.Domain(t.OID), "c1"), k.Expr)
+			return nil
+		}()
+		if pgerr.Code(err) != pgerr.UndefinedColumn {
+			d.names.Check(-1, err)
+			continue
+		}
+		for _, c := range d.names.Catalog.RelationByOID(r.OID).LiveColumns() {
+			if r.Columns[c.Num-1].Dropped {
+				column := "column " + catalog.QuoteIdent(c.Name) + " of composite " + d.describe(r)
+				d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because other objects depend on it", column).
+					WithDetail("constraint %s depends on %s", catalog.QuoteIdent(k.Name), column).WithHint("Drop the constraint first."))
+			}
+		}
+		d.fail(-1, pgerr.Unsupported("renaming an attribute that the constraint %s of a domain names is not supported", k.Name).WithHint("Drop the constraint first."))
+	}
+}
