@@ -165,9 +165,8 @@ func (a *Analyzer) sortable(x tree.Expr, pos int) {
 	a.comparable(x)
 }
 
-// comparable raises 42883 for a type without equality, and 0A000 where its
-// storage does not compare.
-func (a *Analyzer) comparable(x tree.Expr) {
+// groupable raises 42883 for a type without equality.
+func (a *Analyzer) groupable(x tree.Expr) {
 	t := x.Type()
 	if e := types.ElemOf(t); e != 0 && typeconv.Category(t) == 'A' {
 		t = e
@@ -175,9 +174,15 @@ func (a *Analyzer) comparable(x tree.Expr) {
 	if types.Unordered(t) {
 		a.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", a.names.TypeText(x.Type()))
 	}
+}
+
+// comparable is groupable where SQLite compares the storage forms, and raises 0A000 where these do not tell.
+func (a *Analyzer) comparable(x tree.Expr) {
+	a.groupable(x)
 	// Equal jsonb values have equal bytes, but for zeros at the end of a number.
-	if t != x.Type() && types.Collation(t) != "" && t != types.JSONBOID {
-		a.fail(x.Position(), pgerr.Unsupported("sorting and grouping by %s is not supported", a.names.TypeText(x.Type())))
+	if elem := types.ElemOf(x.Type()); typeconv.Category(x.Type()) == 'A' && types.Collation(elem) != "" && elem != types.JSONBOID {
+		a.fail(x.Position(), pgerr.Unsupported("comparing values of %s is not supported in this place", a.names.TypeText(x.Type())).
+			WithHint("GROUP BY and ORDER BY take them, and so does ROW() of the array."))
 	}
 }
 
@@ -411,7 +416,7 @@ func (a *Analyzer) windowDef(s *Scope, def *ast.WindowDef) *tree.Window {
 	}
 	for _, p := range def.PartitionBy {
 		x := a.ResolveUnknown(a.expr(s, p))
-		a.comparable(x)
+		a.groupable(x)
 		w.Partition = append(w.Partition, x)
 	}
 	if len(def.OrderBy) > 0 {

@@ -155,7 +155,7 @@ func (c *selection) groupKey(e ast.Expr) int {
 	if w := windowWithin([]tree.Expr{x}); w != nil {
 		c.failf(w.Position(), pgerr.WindowingError, "window functions are not allowed in GROUP BY")
 	}
-	c.comparable(x)
+	c.groupable(x)
 	for i, g := range c.q.Group {
 		if tree.Equal(g, x) && (!c.s.hasSets || c.s.grouped[i] == target) {
 			return i

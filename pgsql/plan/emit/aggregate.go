@@ -149,7 +149,7 @@ func (e *emitter) window(x *tree.WindowCall) {
 		e.s("PARTITION BY ")
 		for i, p := range x.Win.Partition {
 			e.comma(i)
-			e.compared(p)
+			e.grouped(p)
 		}
 	}
 	if len(x.Win.Order) > 0 {

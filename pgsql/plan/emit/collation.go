@@ -37,7 +37,7 @@ func (e *emitter) comparedBy(op *builtin.Operator, x tree.Expr) {
 	}
 }
 
-// compared writes x as a key of groups.
+// compared writes x as SQLite is to compare it for equality.
 func (e *emitter) compared(x tree.Expr) {
 	if e.common.Collations.Order(x).Deterministic() {
 		e.expr(x)
@@ -46,6 +46,14 @@ func (e *emitter) compared(x tree.Expr) {
 		e.expr(e.keyed(x, x))
 		e.collation(e.common.Collations.SQLite(x))
 	}
+}
+
+// grouped writes x as a key of groups or partitions. SQLite compares arrays by their bytes, and rows by what is in them.
+func (e *emitter) grouped(x tree.Expr) {
+	if types.Collation(types.ElemOf(x.Type())) != "" && e.common.Collations.Order(x).Deterministic() {
+		x = &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: []tree.Expr{x}}
+	}
+	e.compared(x)
 }
 
 // sortKey writes a key of ORDER BY with its direction. value stands for its expression.

@@ -217,7 +217,7 @@ func (e *emitter) groupBy(q *tree.Query) {
 		} else {
 			e.s(", ")
 		}
-		e.compared(g)
+		e.grouped(g)
 	}
 	if len(q.Group) > 0 && keys == 0 {
 		e.s(" GROUP BY NULL")
@@ -519,7 +519,7 @@ func (e *emitter) distinctOn(q *tree.Query) {
 		e.s("row_number() OVER (PARTITION BY ")
 		for i, x := range q.On {
 			e.comma(i)
-			e.compared(x)
+			e.grouped(x)
 		}
 		if len(q.Order) > 0 {
 			e.s(" ORDER BY ")
