@@ -269,6 +269,9 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 	if container == types.JSONBOID {
 		return a.jsonSubscript(s, x, steps, pos)
 	}
+	if container == types.HstoreOID {
+		a.fail(pos, pgerr.Unsupported("subscripts of hstore are not supported").WithHint("Use the operators -> and ||."))
+	}
 	elem := types.ElemOf(container)
 	if container == types.NameOID && len(steps) == 1 && steps[0].Kind == ast.IndexStep {
 		return a.nameByte(x, a.subscriptIndex(s, steps[0].Upper), pos)
