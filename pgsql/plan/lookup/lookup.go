@@ -20,7 +20,7 @@ func (l *Names) TargetRelation(rv *ast.RangeVar, verb string) *catalog.Relation 
 		}
 		return rel
 	case catalog.KindView:
-		l.Fail(rv.Pos(), pgerr.Unsupported("cannot %s view \"%s\": updatable views are not supported", verb, rel.Name))
+		l.Fail(rv.Pos(), pgerr.Unsupported("cannot %s view \"%s\"", verb, rel.Name).WithHint("Name the table behind it."))
 	case catalog.KindMatview:
 		l.Failf(-1, pgerr.WrongObjectType, "cannot change materialized view \"%s\"", rel.Name)
 	case catalog.KindSequence:
