@@ -133,6 +133,33 @@ func TestSimulationOfPatches(t *testing.T) {
 	})
 }
 
+// A majority does not need the slowest node, but large work goes at its pace.
+func TestLargeWorkWaitsForASlowFollower(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, dir, nodes)
+		defer c.close()
+		c.repair()
+		leader := c.leader()
+		slow, client := c.members[(index(c.members, leader)+1)%nodes], c.session(leader)
+		defer client.Close(context.Background())
+		applied := func(m *member) int { return number(m.ask("SELECT idx FROM polyreme_applied")) }
+		client.must(littleMemory)
+		slow.slow.Store(int64(slowMax))
+		began, behind, ended := applied(leader), 0, make(chan struct{})
+		go func() {
+			defer close(ended)
+			client.must("CREATE TABLE wide AS SELECT repeat('x', 2000) FROM generate_series(1, 600)")
+		}()
+		for over := false; !over; time.Sleep(10 * time.Millisecond) {
+			over, behind = isClosed(ended), max(behind, applied(leader)-applied(slow))
+		}
+		if entries := applied(leader) - began; entries < 150 || behind > 40 {
+			t.Errorf("it was behind by %d of %d entries", behind, entries)
+		}
+	})
+}
+
 // interrupt runs a statement that sends keys or rows ahead, with a fault when a node has so many of them. done is a query
 // that gives 1 if the statement has happened, else 0. Another client calls write again and again.
 func (c *cluster) interrupt(random *rand.Rand, sql string, fault, keys int, done string, write func(*pgconn.PgConn)) {
