@@ -57,7 +57,7 @@ type Node struct {
 	Now    func() time.Time
 	Leads  func() bool // tells whether this node leads the cluster
 	Logger *slog.Logger
-	// AwaitFollowers waits a short while for the other nodes to have applied the log up to an index.
+	// AwaitFollowers waits for the other nodes to have applied the log up to an index, but for those that are down or far behind.
 	AwaitFollowers func(context.Context, raftlog.Index)
 	// Graft has all nodes get ready for a patch whose records end at an index, as far as they can (sqlfsm.Store.Graft).
 	Graft func(context.Context, sqlfsm.Patch, raftlog.Index)

@@ -9,10 +9,11 @@ import (
 	"polyreme/raftlog"
 )
 
-// appliedMethod is answered when the node has applied the log up to an index (uint64, big endian).
+// appliedMethod is answered when the node has applied the log up to an index, or after half of askLimit, with the index that it
+// has come to (both uint64, big endian).
 const appliedMethod = 216
 
-// absence is for how long a node is not waited for after it has not answered within askLimit.
+// absence is for how long a node is waited for while it gets on, and for how long it is not after it has failed to.
 const absence = 30 * time.Second
 
 // followers lets large work wait for the nodes that a majority does not need. Its methods may be called from any goroutine.
@@ -25,8 +26,6 @@ type followers struct {
 
 // await returns when all other nodes have applied the log up to an index, but for those that are down or far behind.
 func (f *followers) await(ctx context.Context, index raftlog.Index) {
-	limited, done := context.WithTimeout(ctx, askLimit)
-	defer done()
 	var calls sync.WaitGroup
 	for _, id := range f.cluster.Members() {
 		f.mu.Lock()
@@ -36,7 +35,7 @@ func (f *followers) await(ctx context.Context, index raftlog.Index) {
 			continue
 		}
 		calls.Go(func() {
-			if _, err := f.cluster.Call(limited, id, appliedMethod, binary.BigEndian.AppendUint64(nil, uint64(index))); err != nil && ctx.Err() == nil {
+			if !f.reaches(ctx, id, index) && ctx.Err() == nil {
 				f.mu.Lock()
 				defer f.mu.Unlock()
 				f.absent[id] = time.Now().Add(absence)
@@ -46,11 +45,33 @@ func (f *followers) await(ctx context.Context, index raftlog.Index) {
 	calls.Wait()
 }
 
+// reaches waits for one node, as long as that gets on.
+func (f *followers) reaches(ctx context.Context, id string, index raftlog.Index) bool {
+	var before raftlog.Index
+	for end := time.Now().Add(absence); time.Now().Before(end); {
+		limited, done := context.WithTimeout(ctx, askLimit)
+		reply, err := f.cluster.Call(limited, id, appliedMethod, binary.BigEndian.AppendUint64(nil, uint64(index)))
+		if done(); err != nil || len(reply) != 8 {
+			return false
+		}
+		applied := raftlog.Index(binary.BigEndian.Uint64(reply))
+		if applied >= index || applied == before {
+			return applied >= index
+		}
+		before = applied
+	}
+	return false
+}
+
 func (r *Registry) answerApplied(ctx context.Context, payload []byte) ([]byte, error) {
 	if len(payload) != 8 {
 		return nil, raftlog.ErrCorrupt
 	}
-	ctx, done := context.WithTimeout(ctx, askLimit)
+	ctx, done := context.WithTimeout(ctx, askLimit/2)
 	defer done()
-	return nil, r.Cluster.WaitApplied(ctx, raftlog.Index(binary.BigEndian.Uint64(payload)))
+	index := raftlog.Index(binary.BigEndian.Uint64(payload))
+	if r.Cluster.WaitApplied(ctx, index) != nil {
+		index = r.First.Store.AppliedIndex()
+	}
+	return binary.BigEndian.AppendUint64(nil, uint64(index)), nil
 }
