@@ -194,6 +194,7 @@ type Operation struct {
 	Took      Cost          // in a workspace, if it has run in one; it is not in the log
 	Builds    string        // the table of whose rows it makes an index or, with a Verb, a copy; it is not in the log
 	Inserts   bool          // OpChangeRow inserts; it is not in the log
+	Apart     bool          // in a workspace the sets before one that fails stay, which spares a savepoint; it is not in the log
 	Listed    bool          // Params[0] stands for rows in a temporary file, with values for the table Builds; no entry has such an operation
 	Moves     bool          // OpChangeRow deletes rows that an UPDATE gives other keys, or inserts them again in that order
 }

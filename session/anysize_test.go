@@ -3,7 +3,9 @@ package session_test
 import (
 	"bytes"
 	"crypto/md5"
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -72,6 +74,31 @@ func TestLongResults(t *testing.T) {
 		sqltest.Expect(t, conn, "BEGIN; DO 'BEGIN PERFORM FROM many FOR UPDATE; END'", "")
 		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT FROM many WHERE n = 999 FOR SHARE NOWAIT", "ERROR 55P03")
 		sqltest.Expect(t, conn, "COMMIT", "")
+	})
+}
+
+// The rows of a large COPY have no savepoint around them. The error is that of its row all the same.
+func TestLargeCopyFailsAtItsRow(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, "CREATE TABLE c (id serial, n int NOT NULL UNIQUE CHECK (n > 0), t int REFERENCES t, filler text)", "")
+		sqltest.Expect(t, conn, "BEGIN; SAVEPOINT s", "")
+		var good strings.Builder
+		for n := 1; n <= 5000; n++ {
+			fmt.Fprintf(&good, "%d\t1\t%0300d\n", n, n)
+		}
+		for row, detail := range map[string]string{
+			"7\t1": "Key (n)=(7) already exists.", "0\t1": "Failing row contains (5001, 0, 1, x).", "\\N\t1": "Failing row contains (5001, null, 1, x).",
+			"5001\t0": `Key (t)=(0) is not present in table "t".`,
+		} {
+			sqltest.Expect(t, conn, "ROLLBACK TO s; ALTER SEQUENCE c_id_seq RESTART; SELECT count(*) FROM c", "0")
+			if got := sqltest.Copy(conn, "COPY c (n, t, filler) FROM STDIN", good.String()+row+"\tx\n6000\t1\ty\n"); !strings.HasSuffix(got, detail) {
+				t.Errorf("%q: %s", row, got)
+			}
+		}
+		_, err := conn.Exec(t.Context(), "ROLLBACK; INSERT INTO c (n, t) SELECT n, 1 - n / 9000 FROM generate_series(1, 20000) n").ReadAll()
+		if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.ConstraintName != "c_t_fkey" {
+			t.Errorf("a key that is missed after many rows: %v", err)
+		}
 	})
 }
 

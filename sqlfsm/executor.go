@@ -15,8 +15,6 @@ import (
 // executor runs operations on a connection. The applier and each Workspace have
 // one, so that a transaction does the same in both.
 type executor struct {
-	failedSet int // the set of parameters with which a statement has failed last, from 1 on
-
 	conn       *sqlite.Conn
 	statements []raftlog.StatementResult // of the entry being run
 	digest     []byte                    // of the last operation, if it was asked for
@@ -34,9 +32,11 @@ type executor struct {
 	ran        func(*sqlite.Stmt)        // told of each statement that may have written; may be nil
 	tally      func(*sqlite.Usage)       // told of each statement; may be nil
 	shed       func(*raftlog.Rows) error // Workspace.Shed
+	beginSet   func()                    // comes before each set of an operation whose sets are apart
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
+	failedSet   int  // the set of parameters with which a statement has failed last, from 1 on
 
 	settings  func(*builtin.Env, []raftlog.Setting) error // Config.Settings
 	resettled bool                                        // an operation has changed them
@@ -165,6 +165,9 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		if x.enough != nil && x.enough() {
 			return errEnough
 		}
+		if op.Apart {
+			x.beginSet()
+		}
 		x.env.Changed = nil
 		before := x.conn.TotalChanges()
 		if columns, err = x.step(stmt, op, result, digest); err != nil {
@@ -200,7 +203,7 @@ const setsSavepoint = "sets"
 func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.StatementResult, digest bool) error {
 	switch op.Kind {
 	case raftlog.OpExec, raftlog.OpUniqueIndex:
-		if op.Sets <= 1 {
+		if op.Sets <= 1 || op.Apart {
 			return x.exec(op, result, digest)
 		}
 	case raftlog.OpChangeRow:

@@ -45,7 +45,7 @@ func (k *foreignKey) oid() uint32 {
 }
 
 // explainForeignKey finds the constraint that failed and its key.
-func explainForeignKey(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
+func explainForeignKey(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, again rerun) error {
 	keys, err := foreignKeys(conn)
 	if err != nil {
 		return err
@@ -55,6 +55,9 @@ func explainForeignKey(conn *sqlite.Conn, client *pgerr.Error, again rerun) erro
 	}
 	var rows []touched
 	conn.SetChangeHook(func(c *sqlite.Change) {
+		if len(rows) == touchedMax && format >= raftlog.Version6 && !conn.DeferredForeignKeys() { // none of them is at fault
+			rows = rows[:0]
+		}
 		if len(rows) < touchedMax && concerns(keys, c.Table) {
 			rows = append(rows, note(c))
 		}

@@ -264,7 +264,7 @@ func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*
 			return errDeferred, err
 		}
 	}
-	return explain(a.writer.conn, err, op, func(how manner, enough func() bool) error {
+	return explain(a.writer.conn, a.format, err, op, func(how manner, enough func() bool) error {
 		restore := a.sequences.rewind()
 		a.executor.rerun(how, enough)
 		defer func() {

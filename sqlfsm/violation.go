@@ -137,7 +137,7 @@ func never() bool { return false }
 // undone. op is the operation that failed. A local fault on the
 // way is the error: a node must not answer less than the others. refused, unless it is nil, is told of
 // the row that an UPDATE was to give a key which is taken.
-func explain(conn *sqlite.Conn, err error, op *raftlog.Operation, again rerun, refused func(*sqlite.Change)) (*pgerr.Error, error) {
+func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.Operation, again rerun, refused func(*sqlite.Change)) (*pgerr.Error, error) {
 	client := new(pgerr.Error)
 	*client = *clientError(err)
 	violated, ok := violationOf(err)
@@ -158,7 +158,7 @@ func explain(conn *sqlite.Conn, err error, op *raftlog.Operation, again rerun, r
 			case sqlite.CheckConstraint:
 				return explainCheck(conn, client, again)
 			case sqlite.ForeignKeyConstraint:
-				return explainForeignKey(conn, client, again)
+				return explainForeignKey(conn, format, client, again)
 			case sqlite.NotNullConstraint, sqlite.DatatypeConstraint:
 				return watch.explain(conn, client, again)
 			}

@@ -124,6 +124,7 @@ func (s *Store) openView() (*view, error) {
 	v.executor.attach(conn, v.env)
 	v.executor.settings, v.executor.numbers, v.executor.unlinks = s.config.Settings, true, true
 	v.sequences = newSequences(conn)
+	v.executor.beginSet = v.sequences.mark
 	return v, nil
 }
 
@@ -192,7 +193,7 @@ func (w *Workspace) Rebase() error {
 
 // Run executes an operation. The result's Digest is what Operation.Expect must
 // hold for the operation to be validated when the transaction is applied. After
-// an error the operation has changed nothing, unless SQLite rolled the whole
+// an error the operation has changed nothing, unless its sets are apart, or SQLite rolled the whole
 // transaction back (Lost).
 func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) {
 	w.results[0] = raftlog.StatementResult{}
@@ -216,14 +217,19 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 		return raftlog.StatementResult{}, w.Err(err)
 	}
 	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
-	w.view.executor.shed = w.Shed
+	w.view.executor.shed, w.view.executor.failedSet = w.Shed, 0
 	err = w.view.run(op, &w.results[0])
 	w.view.executor.shed = nil
 	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
 	w.worked += op.Took.Work
 	if err != nil {
-		if err = w.clientError(op, err); op.Sets > 0 {
-			err = pgerr.AtRow(err, w.view.executor.failedSet)
+		failed, set := *op, w.view.executor.failedSet
+		if op.Apart && set > 0 {
+			width := len(op.Params) / op.Sets
+			failed.Params, failed.Sets, failed.Apart = op.Params[(set-1)*width:set*width], 1, false
+		}
+		if err = w.clientError(&failed, err); op.Sets > 0 {
+			err = pgerr.AtRow(err, set)
 		}
 	}
 	if watches {
@@ -277,7 +283,7 @@ func (w *Workspace) clientError(op *raftlog.Operation, err error) error {
 	watch := w.view.executor.rowWatch // explain has a hook of its own
 	w.view.executor.rowWatch = rowWatch{}
 	defer func() { w.view.executor.rowWatch = watch }()
-	client, fault := explain(w.Conn, err, op, func(how manner, enough func() bool) error {
+	client, fault := explain(w.Conn, raftlog.Newest, err, op, func(how manner, enough func() bool) error {
 		restore := w.view.sequences.rewind()
 		w.view.executor.rerun(how, enough)
 		w.view.executor.again()

@@ -54,7 +54,7 @@ func (p *Portal) expand(operations []raftlog.Operation) source {
 		before := 0
 		err := p.Copied(func(values []types.Value, rows int) error {
 			op := operations[0]
-			op.Params, op.Sets = values, rows
+			op.Params, op.Sets, op.Apart = values, rows, true
 			err := do(&op)
 			if err != nil && pgerr.From(err).Row > 0 {
 				return pgerr.AtRow(err, before+pgerr.From(err).Row)

@@ -53,7 +53,7 @@ func Later(t *testing.T, c *pgconn.PgConn, sql string) <-chan string {
 	return done
 }
 
-// Copy runs a COPY FROM STDIN of rows that the server reads to their end, and returns its tag or "ERROR " and the SQLSTATE.
+// Copy runs a COPY FROM STDIN of rows that the server reads to their end, and returns its tag or "ERROR ", the SQLSTATE and the detail.
 // It is for simulated time, which stands still while pgconn's CopyFrom waits: that does so on a mutex.
 func Copy(c *pgconn.PgConn, sql, rows string) (answer string) {
 	send := c.Frontend()
@@ -73,7 +73,7 @@ func Copy(c *pgconn.PgConn, sql, rows string) (answer string) {
 		case *pgproto3.CommandComplete:
 			answer = string(m.CommandTag)
 		case *pgproto3.ErrorResponse:
-			answer = "ERROR " + m.Code
+			answer = "ERROR " + m.Code + " " + m.Detail
 		case *pgproto3.ReadyForQuery:
 			return answer
 		}
