@@ -27,6 +27,9 @@ create function total(list pos[]) returns pos[] language plpgsql as 'declare v p
 select total('{2}'), pg_get_function_arguments('total'::regproc);
 select total('{1}');
 select total('{0}');
+create function how_many(variadic list pos[]) returns int language sql as 'select cardinality(list)';
+select how_many(1, 2), pg_get_function_arguments('how_many'::regproc);
+select how_many(1, 0);
 create view av as select n, '{7}'::pos[] as seven from a;
 select pg_get_viewdef('av') like '%::pos[]%', pg_typeof(seven) from av limit 1;
 create table copied as select n from a;

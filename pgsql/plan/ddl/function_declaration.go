@@ -94,6 +94,9 @@ func (d *Planner) readVariadic(oid types.OID) types.OID {
 	case types.AnycompatiblearrayOID:
 		return types.AnycompatibleOID
 	}
+	if types.IsDomainArray(oid) {
+		oid = d.names.Catalog.BaseType(oid)
+	}
 	elem := types.ElemOf(oid)
 	if elem == 0 {
 		d.failf(-1, pgerr.InvalidFunctionDefinition, "VARIADIC parameter must be an array")
