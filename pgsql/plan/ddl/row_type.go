@@ -95,7 +95,7 @@ func (t *alteration) reliesOnFields(c *catalog.Column, grows bool) bool {
 		})
 }
 
-// checkRowTypes refuses attributes that make a type a member of itself, or with which the checks of a domain mean nothing.
+// checkRowTypes refuses attributes that make a type a member of itself, or with which a view or the checks of a domain mean nothing.
 func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relation) {
 	for _, r := range changed {
 		if slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool { return next.Within(r.OID, c.Type) }) {
@@ -106,18 +106,16 @@ func (d *Planner) checkRowTypes(next *catalog.Catalog, changed []*catalog.Relati
 				d.checkDomainOver(next, t, r)
 			}
 		}
+		if r.Kind == catalog.KindComposite {
+			d.checkViewsOf(next, r)
+		}
 	}
 }
 
 // checkDomainOver fails unless the checks of a domain can be computed with the attributes that r has now.
 func (d *Planner) checkDomainOver(next *catalog.Catalog, t *catalog.Type, r *catalog.Relation) {
 	for _, k := range t.Checks {
-		err := func() (err error) {
-			defer lookup.Recover(&err)
-			a := analyze.New("", lookup.Options{Catalog: next, SearchPath: analyze.CatalogPath, Format6: true}, analyze.CatalogText)
-			a.CatalogExpr(a.DomainScope(next.Domain(t.OID), "c1"), k.Expr)
-			return nil
-		}()
+		err := analyzed(next, func(a *analyze.Analyzer) { a.CatalogExpr(a.DomainScope(next.Domain(t.OID), "c1"), k.Expr) })
 		if pgerr.Code(err) != pgerr.UndefinedColumn {
 			d.names.Check(-1, err)
 			continue
@@ -131,4 +129,24 @@ func (d *Planner) checkDomainOver(next *catalog.Catalog, t *catalog.Type, r *cat
 		}
 		d.fail(-1, pgerr.Unsupported("renaming an attribute that the constraint %s of a domain names is not supported", k.Name).WithHint("Drop the constraint first."))
 	}
+}
+
+// checkViewsOf fails unless the views that name a composite type can be read with the attributes that it has now.
+func (d *Planner) checkViewsOf(next *catalog.Catalog, r *catalog.Relation) {
+	for _, view := range next.Relations() {
+		if view.View == nil || view.System || !namesType(view.View.SQL, next.TypeByOID(types.OID(r.RowType))) {
+			continue
+		}
+		if analyzed(next, func(a *analyze.Analyzer) { a.StoredQuery(view.View.SQL) }) != nil {
+			d.fail(-1, pgerr.Unsupported("changing the attributes of type %s that view \"%s\" relies on is not supported", r.Name, view.Name).
+				WithHint("Drop the view first, and create it again afterwards."))
+		}
+	}
+}
+
+// analyzed returns the error of analyzing a text of the catalog, if there is one.
+func analyzed(c *catalog.Catalog, text func(*analyze.Analyzer)) (err error) {
+	defer lookup.Recover(&err)
+	text(analyze.New("", lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, Format6: true}, analyze.CatalogText))
+	return nil
 }
