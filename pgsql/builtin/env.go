@@ -214,6 +214,8 @@ type Catalog interface {
 	// RoleName is pg_get_userbyid; RoleByName its inverse.
 	RoleName(oid uint32) (name string, ok bool)
 	IndexColumnProperties(index uint32, column int) map[string]bool
+	// IndexMethod returns the name of a relation, "" for none, and its access method if it is an index.
+	IndexMethod(oid uint32) (name, method string)
 	RoleByName(name string) (oid uint32, ok bool)
 	// SerialSequence is pg_get_serial_sequence, already qualified and quoted.
 	SerialSequence(relation uint32, column string) (name string, ok bool, err error)

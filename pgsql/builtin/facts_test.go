@@ -104,6 +104,8 @@ func (f *facts) Updatable(oid uint32, _ int16, _ bool) int {
 	return 0
 }
 
+func (f *facts) IndexMethod(uint32) (name, method string) { return "", "" }
+
 func (f *facts) Fields(types.OID) []types.RecordField { return nil }
 
 func (f *facts) TextConfig(uint32) *textsearch.Config { return nil }

@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -325,7 +326,9 @@ func sizePrettyNumeric(_ *Env, a []types.Value) (types.Value, error) {
 	return types.Value{}, unsupportedFunction("pg_size_pretty of a number this large")
 }
 
-func sizeBytes(_ *Env, a []types.Value) (types.Value, error) {
+var sizeExponent = regexp.MustCompile(`^[eE][-+]?\d+`)
+
+func sizeBytes(e *Env, a []types.Value) (types.Value, error) {
 	s := strings.TrimSpace(string(a[0].Bytes))
 	end := len(s)
 	for i, c := range s {
@@ -338,8 +341,13 @@ func sizeBytes(_ *Env, a []types.Value) (types.Value, error) {
 	if end == 0 {
 		return types.Value{}, invalid
 	}
+	if !e.Format5 {
+		end += len(sizeExponent.FindString(s[end:]))
+	}
 	n, err := types.ParseNumeric([]byte(s[:end]))
-	if err != nil {
+	if pgerr.Code(err) == pgerr.NumericValueOutOfRange && !e.Format5 {
+		return types.Value{}, err
+	} else if err != nil {
 		return types.Value{}, invalid
 	}
 	shift := int64(1)
@@ -356,8 +364,8 @@ func sizeBytes(_ *Env, a []types.Value) (types.Value, error) {
 	case "pb":
 		shift = 1 << 50
 	default:
-		e := invalid.WithDetail("Invalid size unit: \"%s\".", strings.TrimSpace(s[end:]))
-		return types.Value{}, e.WithHint("Valid units are \"bytes\", \"B\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".")
+		return types.Value{}, invalid.WithDetail("Invalid size unit: \"%s\".", strings.TrimSpace(s[end:])).
+			WithHint("Valid units are \"bytes\", \"B\", \"kB\", \"MB\", \"GB\", \"TB\", and \"PB\".")
 	}
 	if n, err = n.Mul(types.NumericInt(shift)); err == nil {
 		n, err = n.Round(0)

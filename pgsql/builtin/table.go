@@ -137,7 +137,7 @@ func implementations() *registry {
 		registerSessionSets,
 		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
 		registerIntarray, registerLtree, registerStatements,
-		registerOrders, registerInverted, registerXML, registerSnapshots, registerQuerying,
+		registerOrders, registerInverted, registerXML, registerSnapshots, registerQuerying, registerBRIN,
 	} {
 		register(r)
 	}

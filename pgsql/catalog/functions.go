@@ -345,6 +345,16 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 	return "", false
 }
 
+// IndexMethod returns the name of a relation, "" for none, and its access method if it is an index.
+func (f *Functions) IndexMethod(oid uint32) (name, method string) {
+	if i := f.Current().Index(oid); i != nil {
+		return i.Name, i.Method
+	} else if r := f.Current().RelationByOID(oid); r != nil {
+		return r.Name, ""
+	}
+	return "", ""
+}
+
 // IndexColumnProperties is what pg_index_column_has_property knows of a column, counted from 1.
 func (f *Functions) IndexColumnProperties(index uint32, column int) map[string]bool {
 	i := f.Current().Index(index)

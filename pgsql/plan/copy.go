@@ -171,7 +171,13 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 
 // copyFrom plans the INSERT that stores one row.
 func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
-	rel := a.names.TargetRelation(s.Rel, "copy to")
+	rel := a.names.Relation(s.Rel)
+	if rel.Kind != catalog.KindView {
+		rel = a.names.TargetRelation(s.Rel, "copy to")
+	} else if !rel.WrittenInstead(catalog.OnInsert) {
+		a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy to view \"%s\"", rel.Name).
+			WithHint("To enable copying to a view, provide an INSTEAD OF INSERT trigger."))
+	}
 	a.names.Does(effect.Inserts)
 	p.Relation = rel
 	st.Target, st.target = rel.OID, rel

@@ -2,6 +2,7 @@ package types
 
 import (
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"polyreme/pgwire/pgerr"
@@ -12,14 +13,11 @@ func init() {
 		RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID,
 		RegcollationOID,
 	} {
-		b := behaviour{
+		implement(oid, behaviour{
+			input:   withEnv(func(text []byte, env *Env) (Value, error) { return regIn(oid, text, env) }),
 			receive: withoutMods(uint32Recv), send: int4Send, class: "INTEGER",
 			output: func(dst []byte, v Value, env *Env) []byte { return regOut(dst, oid, v, env) },
-		}
-		if oid != RegcollationOID {
-			b.input = withEnv(func(text []byte, env *Env) (Value, error) { return regIn(oid, text, env) })
-		}
-		implement(oid, b)
+		})
 	}
 }
 
@@ -117,11 +115,19 @@ func UndefinedName(kind OID, name string) error {
 	case RegoperOID, RegoperatorOID:
 		return pgerr.New(pgerr.UndefinedFunction, "operator does not exist: %s", name)
 	case RegnamespaceOID:
-		return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
+		return pgerr.New(pgerr.InvalidSchemaName, "schema \"%s\" does not exist", meantName(name))
 	case RegroleOID:
-		return pgerr.New(pgerr.UndefinedObject, "role \"%s\" does not exist", name)
+		return pgerr.New(pgerr.UndefinedObject, "role \"%s\" does not exist", meantName(name))
 	case RegcollationOID:
 		return pgerr.New(pgerr.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
 	}
 	return pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", name)
+}
+
+// meantName is what an identifier stands for.
+func meantName(written string) string {
+	if len(written) > 1 && written[0] == '"' {
+		return strings.ReplaceAll(written[1:len(written)-1], `""`, `"`)
+	}
+	return string(AppendLower(nil, []byte(written)))
 }

@@ -189,6 +189,9 @@ func (c *changing) turn(e event) error {
 // finish is the rest of a row's turn, in the table that stores it.
 func (c *changing) finish(e event) error {
 	if goesOn, err := c.beforeRow(e); err != nil || !goesOn {
+		if c.plan.Kind == plan.Copy && !e.Relation.Stored() { // COPY counts what it has given to the triggers of a view
+			c.result.Changed++
+		}
 		return err
 	}
 	if err := c.compute(e.Generated, e.frame); err != nil {

@@ -273,6 +273,11 @@ func (a *Analyzer) fillDefaults(fn *builtin.Function, args []tree.Expr, pos int)
 	for i, x := range args {
 		if x == nil {
 			args[i] = a.CatalogExpr(&Scope{}, fn.Defaults[i-first])
+			if !typeconv.IsPolymorphic(fn.Args[i]) && args[i].Type() != types.UnknownOID { // it is assigned to the parameter
+				if y, ok := a.CoerceTo(args[i], fn.Args[i], -1, typeconv.Assignment, -1); ok {
+					args[i] = y
+				}
+			}
 		}
 	}
 	return args

@@ -78,7 +78,8 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 	for i := range cands {
 		if typeconv.SameOIDs(cands[i].Args, in) {
 			if slices.ContainsFunc(cands[i+1:], func(c typeconv.Candidate) bool {
-				return c.Fn.Called() && c.Fn.Schema == cands[i].Fn.Schema && typeconv.SameOIDs(c.Args, in) && len(c.Fn.Args) != len(cands[i].Fn.Args)
+				return c.Fn.Called() && c.Fn.Schema == cands[i].Fn.Schema && typeconv.SameOIDs(c.Args, in) &&
+					(len(c.Fn.Args) != len(cands[i].Fn.Args) || len(in) < len(c.Fn.Args))
 			}) {
 				break // by their defaults both fit
 			}

@@ -1,6 +1,10 @@
 package tree
 
-import "slices"
+import (
+	"slices"
+
+	"polyreme/pgsql/parse/ast"
+)
 
 // at is operand number i of a node whose operands are xs.
 func at(xs []Expr, i int) *Expr {
@@ -349,7 +353,13 @@ func (x *Aggregate) Copied() Expr {
 
 func (x *Aggregate) Same(other Expr) bool {
 	y, ok := other.(*Aggregate)
-	return ok && y.Fn == x.Fn && y.Distinct == x.Distinct && y.Star == x.Star && len(x.Order) == 0 && len(y.Order) == 0
+	return ok && y.Fn == x.Fn && y.Distinct == x.Distinct && y.Star == x.Star && len(y.Direct) == len(x.Direct) && len(y.Args) == len(x.Args) &&
+		slices.EqualFunc(x.Order, y.Order, sameDirection)
+}
+
+// sameDirection tells whether two keys are the same but for their expressions.
+func sameDirection(k, l SortKey) bool {
+	return k.Desc == l.Desc && k.NullsFirst == l.NullsFirst && k.ByBytes == l.ByBytes
 }
 
 func (x *WindowCall) Operand(i int) *Expr {
@@ -363,7 +373,19 @@ func (x *WindowCall) Copied() Expr {
 	return &y
 }
 
-func (x *WindowCall) Same(Expr) bool { return false }
+func (x *WindowCall) Same(other Expr) bool {
+	y, ok := other.(*WindowCall)
+	return ok && y.Fn == x.Fn && y.Star == x.Star && len(y.Args) == len(x.Args) && len(y.Win.Partition) == len(x.Win.Partition) &&
+		slices.EqualFunc(x.Win.Order, y.Win.Order, sameDirection) && sameFrame(x.Win.Frame, y.Win.Frame)
+}
+
+// sameFrame tells whether two frames, which may be nil, are the same but for their offsets.
+func sameFrame(f, g *ast.WindowFrame) bool {
+	if f == nil || g == nil {
+		return f == g
+	}
+	return f.Mode == g.Mode && f.Start.Kind == g.Start.Kind && f.End.Kind == g.End.Kind && f.Exclude == g.Exclude
+}
 
 func (x *Template) Operand(i int) *Expr { return at(x.Args, i) }
 
