@@ -34,6 +34,7 @@ type calls struct {
 	definers    int                // among them, with SECURITY DEFINER
 	acting      [2]*settings.State // outside and inside the last of these
 	restriction *restriction       // the operation that they run in, or nil
+	events      *events            // of the innermost command that fires event triggers, or nil
 	within      int                // subtransactions that they have open
 	atomic      bool               // the innermost cannot end the transaction
 }
@@ -133,7 +134,7 @@ func (s *Session) callFunction(ctx context.Context, callee builtin.Callee, args 
 	if err != nil {
 		return nil, err
 	}
-	if f.Trigger {
+	if f.Trigger || f.Event {
 		e := pgerr.New(pgerr.FeatureNotSupported, "trigger functions can only be called as triggers")
 		e.Where = "compilation of PL/pgSQL function \"" + f.declared.Name + "\" near line 1"
 		return nil, e

@@ -70,3 +70,13 @@ func (s *Session) outlastParent(ctx context.Context, p *portal) error {
 	}
 	return nil
 }
+
+// detachBetweenEvents is detachConcurrently after the event triggers of its start, which commit by themselves.
+func (s *Session) detachBetweenEvents(ctx context.Context, p *portal, e *events) error {
+	if s.client.Tx() != nil {
+		if err := s.client.Commit(ctx); err != nil {
+			return err
+		}
+	}
+	return s.recorded(ctx, p, e, func() error { return s.detachConcurrently(ctx, p) })
+}

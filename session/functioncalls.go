@@ -44,6 +44,12 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.isBlocked(args[0], args[1])
 	case "pg_restore_relation_stats", "pg_restore_attribute_stats":
 		return f.declineStatistics(), nil
+	case "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason":
+		return f.tableRewrite(function)
+	case "pg_identify_object", "pg_identify_object_as_address":
+		return f.identifyObject(function, args)
+	case "pg_get_object_address":
+		return f.objectAddress(args)
 	case "pg_trigger_depth":
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":

@@ -148,7 +148,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
 			return nil, err
 		}
-		changed, _, err := h.client.Write(ctx, &p.Portal, false, nil)
+		changed, _, err := h.change(ctx, p, false, nil)
 		if err := cmp.Or(err, h.checkDeferred()); err != nil {
 			return nil, err
 		}

@@ -30,9 +30,18 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"show_all_settings":         (*functions).listSettings,
 }
 
-// List runs one of lists.
-func (f *functions) List(function string, args []types.Value) []builtin.Row {
-	return lists[function](f, args)
+// fallibleLists are those that may fail.
+var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin.Row, error){
+	"pg_event_trigger_ddl_commands":    (*functions).listCommands,
+	"pg_event_trigger_dropped_objects": (*functions).listDropped,
+}
+
+// List runs one of either.
+func (f *functions) List(function string, args []types.Value) ([]builtin.Row, error) {
+	if list := fallibleLists[function]; list != nil {
+		return list(f, args)
+	}
+	return lists[function](f, args), nil
 }
 
 // listNodes makes the rows of polyreme_nodes.

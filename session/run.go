@@ -57,7 +57,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		return true, err
 	}
 	if detachesConcurrently(p.Plan.Raw.Stmt) {
-		if err = s.detachConcurrently(ctx, p); err == nil {
+		if err = s.withEvents(ctx, p.Plan.EventTag, func(e *events) error { return s.detachBetweenEvents(ctx, p, e) }); err == nil {
 			s.complete(p, 0, r)
 		}
 		return true, err
@@ -69,7 +69,7 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	} else if (rowsMax == 0 || p.Plan.Result == nil) && r.Holds() < pgwire.HoldsMax {
 		hold = func() txn.Answer { return &heldAnswer{s, p, r, r.Hold()} }
 	}
-	result, later, err := s.client.Write(ctx, &p.Portal, last, hold)
+	result, later, err := s.change(ctx, p, last, hold)
 	switch {
 	case err != nil || later:
 		return true, err

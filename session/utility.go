@@ -93,7 +93,11 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.ListenStmt:
 		return true, s.listen(ctx, t, last, r)
 	case *ast.CreateSchemaStmt:
-		if err := (&functionHost{Session: s, ctx: ctx}).createSchema(p, t); err != nil {
+		if err := s.withEvents(ctx, "CREATE SCHEMA", func(e *events) error {
+			e.compound = true
+			defer func() { e.compound = false }()
+			return (&functionHost{Session: s, ctx: ctx}).createSchema(p, t)
+		}); err != nil {
 			return true, err
 		}
 		r.CommandComplete("CREATE SCHEMA")

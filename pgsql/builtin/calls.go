@@ -92,12 +92,12 @@ func (f *Function) Declare() {
 
 // SpreadRow makes a function of the program that returns a row a table of that row, for FROM.
 func (f *Function) SpreadRow() {
-	fields := "1 AS rowid"
-	f.Columns = numbered("c", f.outs())
-	for i, name := range f.Columns {
-		fields += ", row_field(v, " + strconv.Itoa(i) + ") AS " + name
+	var fields []string
+	for i := range f.outs() {
+		fields = append(fields, "row_field(v, "+strconv.Itoa(i)+")")
 	}
-	f.SQL = "(SELECT " + fields + " FROM (SELECT " + f.SQL + " AS v))"
+	// Only the arguments of a table-valued function can read the items before it.
+	f.SQL, f.Columns = "row_set((SELECT row_list("+strings.Join(fields, ", ")+") FROM (SELECT "+f.SQL+" AS v)))", numbered("m", f.outs())
 }
 
 // outs counts the output columns that the signature names.

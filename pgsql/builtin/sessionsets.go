@@ -14,7 +14,7 @@ import (
 // session runs itself have one; anywhere else the functions answer 0A000.
 type Lister interface {
 	// List returns the rows of the set-returning function with the given prosrc.
-	List(function string, args []types.Value) []Row
+	List(function string, args []types.Value) ([]Row, error)
 }
 
 // Row is a row by the names of the function's columns. Those that it lacks are NULL. The one
@@ -23,20 +23,22 @@ type Row map[string]types.Value
 
 // listed are the functions that a Lister serves, by their prosrc, and what they are called with.
 var listed = map[string]string{
-	"polyreme_nodes":            "",
-	"pg_hba_file_rules":         "",
-	"pg_ident_file_mappings":    "",
-	"pg_cursor":                 "",
-	"pg_listening_channels":     "",
-	"pg_lock_status":            "",
-	"pg_prepared_statement":     "",
-	"pg_prepared_xact":          "",
-	"pg_stat_get_activity":      "$1",
-	"pg_stat_get_progress_info": "$1",
-	"pg_stat_get_wal_senders":   "",
-	"pg_ls_waldir":              "",
-	"polyreme_replication":      "",
-	"show_all_settings":         "",
+	"polyreme_nodes":                   "",
+	"pg_hba_file_rules":                "",
+	"pg_ident_file_mappings":           "",
+	"pg_event_trigger_ddl_commands":    "",
+	"pg_event_trigger_dropped_objects": "",
+	"pg_cursor":                        "",
+	"pg_listening_channels":            "",
+	"pg_lock_status":                   "",
+	"pg_prepared_statement":            "",
+	"pg_prepared_xact":                 "",
+	"pg_stat_get_activity":             "$1",
+	"pg_stat_get_progress_info":        "$1",
+	"pg_stat_get_wal_senders":          "",
+	"pg_ls_waldir":                     "",
+	"polyreme_replication":             "",
+	"show_all_settings":                "",
 }
 
 // Listed returns the functions that a Lister serves, by their prosrc.
@@ -54,6 +56,8 @@ func registerSessionSets(r *registry) {
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
 	registerCumulative(r)
+	registerCalled(r, 0, "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason",
+		"pg_identify_object", "pg_identify_object_as_address", "pg_get_object_address")
 	r.native("(CASE $1 WHEN 403 THEN CASE $2 WHEN 1 THEN 'initializing' WHEN 2 THEN 'scanning table' WHEN 3 THEN 'sorting live tuples' "+
 		"WHEN 4 THEN 'sorting dead tuples' WHEN 5 THEN 'loading tuples in tree' END END)", "pg_indexam_progress_phasename") // of a B-tree
 	expand := sqliteName("_pg_expandarray(anyarray)")
@@ -68,7 +72,11 @@ func listing(source string, columns []string, missing func(column string) types.
 		if !ok {
 			return nil, unsupportedFunction(source)
 		}
-		rows, err := inOrder(columns, lister.List(source, a), missing)
+		list, err := lister.List(source, a)
+		if err != nil {
+			return nil, err
+		}
+		rows, err := inOrder(columns, list, missing)
 		return &tableRows{rows: rows}, err
 	}
 }

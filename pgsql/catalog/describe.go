@@ -1,102 +1,98 @@
 package catalog
 
 import (
+	"slices"
+	"strings"
+
 	"polyreme/pgsql/types"
 )
 
-// kindName is the word for a kind of relation in descriptions.
-func kindName(kind byte) string {
-	switch kind {
-	case 'i':
+// Word is the kind of a relation in messages.
+func (r *Relation) Word() string {
+	switch r.Kind {
+	case KindIndex:
 		return "index"
-	case 'S':
+	case KindSequence:
 		return "sequence"
-	case 'v':
+	case KindView:
 		return "view"
-	case 'm':
+	case KindMatview:
 		return "materialized view"
-	case 'c':
+	case KindComposite:
 		return "composite type"
 	}
 	return "table"
 }
 
+// Indefinite is a word with its indefinite article.
+func Indefinite(word string) string {
+	if strings.ContainsRune("aeiou", rune(word[0])) {
+		return "an " + word
+	}
+	return "a " + word
+}
+
 // Describe is pg_describe_object: an object of the catalog class in words.
 // Names are qualified where the search path does not find them.
 func (f *Functions) Describe(class, oid uint32, sub int) (text string, ok bool) {
-	c := f.Current()
-	catalog := c.RelationByOID(class)
-	if catalog == nil || catalog.Schema != PgCatalogOID {
+	c, a := f.Current(), Address{class, oid, int32(sub)}
+	p, id := f.printer(f.path()), c.Identify(a)
+	if id.Text == "" {
 		return "", false
+	} else if x := c.Named(class, oid); x != nil {
+		return p.Describe(x), true
 	}
-	if x := c.Entity(oid); x != nil && x.Class == class {
-		return f.printer(f.path()).Describe(x), true
+	switch on, name, column := c.partOf(a); {
+	case column != 0:
+		return "default value for " + p.describeRelation(on, column), true
+	case on != nil:
+		return strings.TrimPrefix(id.Type, "table ") + " " + name + " on " + p.describeRelation(on, 0), true
 	}
-	switch catalog.Name {
-	case "pg_class", "pg_policy":
-		return f.describeRelation(c.RelationByOID(oid), sub)
+	named := func(word string, kind types.OID) (string, bool) {
+		name, ok := f.Name(kind, oid, p.Path)
+		return word + " " + name, ok
+	}
+	switch c.className(class) {
+	case "pg_class":
+		return p.describeRelation(c.RelationByOID(oid), int16(sub)), true
 	case "pg_constraint":
-		r, k := c.ConstraintByOID(oid)
-		if _, check := c.DomainCheck(oid); check != nil {
-			return "constraint " + QuoteIdent(check.Name), true
-		}
-		if k == nil {
-			return "", false
-		}
-		on, _ := f.describeRelation(r, 0)
-		return "constraint " + QuoteIdent(k.Name) + " on " + on, true
-	case "pg_extension":
-		if x := c.ExtensionByOID(oid); x != nil {
-			return "extension " + QuoteIdent(x.Name), true
-		}
-		return "extension plpgsql", oid < FirstUserOID
-	case "pg_cast", "pg_opclass", "pg_opfamily", "pg_ts_dict", "pg_ts_template":
-		return f.printer(f.path()).describeMember(catalog.Name, oid)
-	case "pg_database":
-		if d := c.DatabaseByOID(oid); d != nil {
-			return "database " + d.Name, true
-		}
-	case "pg_language":
-		if o := c.Object(class, oid); o != nil {
-			return "language " + o.Name, true
-		}
+		return "constraint " + id.Args[0], true
+	case "pg_type":
+		return named("type", types.RegtypeOID)
+	case "pg_proc":
+		return named("function", types.RegprocedureOID)
+	case "pg_operator":
+		return named("operator", types.RegoperatorOID)
+	case "pg_cast":
+		source, target := c.castTypes(oid)
+		return "cast " + (&Cast{Source: source, Target: target}).describe(p, nil), true
+	case "pg_default_acl":
+		d := first(c.Defaults, func(d *DefaultACL) bool { return d.OID == oid })
+		text = "default privileges on new " + strings.Replace(defaultWords[d.Kind], "tables", "relations", 1) + " belonging to role "
+		return text + strings.Join(id.Names, " in schema "), true
+	case "pg_opclass", "pg_opfamily":
+		return id.Type + " " + p.visibleName(id) + " for access method " + id.Names[0], true
+	case "pg_amop", "pg_amproc":
+		return id.Text, true
 	}
-	for _, d := range []struct {
-		catalog, word string
-		kind          types.OID
-	}{
-		{"pg_type", "type ", types.RegtypeOID},
-		{"pg_proc", "function ", types.RegprocedureOID},
-		{"pg_operator", "operator ", types.RegoperatorOID},
-		{"pg_namespace", "schema ", types.RegnamespaceOID},
-		{"pg_authid", "role ", types.RegroleOID},
-		{"pg_collation", "collation ", types.RegcollationOID},
-		{"pg_ts_config", "text search configuration ", types.RegconfigOID},
-		{"pg_ts_dict", "text search dictionary ", types.RegdictionaryOID},
-	} {
-		if d.catalog == catalog.Name {
-			text, ok = f.Name(d.kind, oid, f.path())
-			return d.word + text, ok
-		}
+	if id.Schema == "" {
+		return id.Type + " " + id.Names[0], true
 	}
-	return "", false
+	return id.Type + " " + p.visibleName(id), true
 }
 
-func (f *Functions) describeRelation(r *Relation, sub int) (text string, ok bool) {
-	if r == nil {
-		return "", false
+// visibleName is the name of what the system or an extension has.
+func (p *Printer) visibleName(id Identity) string {
+	if id.Schema == "pg_catalog" || slices.Contains(p.Path, id.Schema) {
+		return QuoteIdent(id.Name)
 	}
-	if r.On() != 0 {
-		text, ok = f.describeRelation(f.Current().RelationByOID(r.On()), 0)
-		return map[byte]string{KindPolicy: "policy ", KindRule: "rule "}[r.Kind] + r.Name + " on " + text, ok
+	return QualifiedName(id.Schema, id.Name)
+}
+
+func (p *Printer) describeRelation(r *Relation, column int16) string {
+	text := r.Word() + " " + p.Catalog.RelationName(r, p.Path)
+	if column != 0 {
+		return "column " + r.ColumnByNum(column).Name + " of " + text
 	}
-	text = kindName(r.Kind) + " " + f.Current().RelationName(r, f.path())
-	if sub == 0 {
-		return text, true
-	}
-	column := r.ColumnByNum(int16(sub))
-	if column == nil {
-		return "", false
-	}
-	return "column " + QuoteIdent(column.Name) + " of " + text, true
+	return text
 }

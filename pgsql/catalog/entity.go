@@ -46,6 +46,7 @@ var entityKinds = []entityKind{
 	{PgCollationOID, "collation", types.RegcollationOID, pgCollation, readCollation},
 	{PgTSDictOID, "text search dictionary", types.RegdictionaryOID, pgTSDict, readDictionary},
 	{PgTSConfigOID, "text search configuration", types.RegconfigOID, pgTSConfig, readTextConfig},
+	{PgEventTriggerOID, "event trigger", 0, pgEventTrigger, readEventTrigger},
 }
 
 // kindOf returns the kind with a class, or whose entities a reg* type names.

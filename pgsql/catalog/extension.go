@@ -305,27 +305,6 @@ var loadMembers = sync.OnceValue(func() map[memberKey]member {
 	return all
 })
 
-// describeMember is pg_describe_object of such an object.
-func (p *Printer) describeMember(catalog string, oid uint32) (text string, ok bool) {
-	m, ok := loadMembers()[memberKey{catalog, oid}]
-	if !ok || p.Catalog.Extension(m.extension) == nil {
-		return "", false
-	}
-	if catalog == "pg_cast" {
-		return "cast from " + p.TypeName(types.OID(fieldOID(m.fields[0])), types.TypmodUnknown) + " to " + p.TypeName(types.OID(fieldOID(m.fields[1])), types.TypmodUnknown), true
-	}
-	name := p.memberName(m.extension, m.fields[0])
-	switch catalog {
-	case "pg_opclass":
-		return "operator class " + name + " for access method " + AccessMethodName(fieldOID(m.fields[1])), true
-	case "pg_opfamily":
-		return "operator family " + name + " for access method " + AccessMethodName(fieldOID(m.fields[1])), true
-	case "pg_ts_dict":
-		return "text search dictionary " + name, true
-	}
-	return "text search template " + name, true
-}
-
 // showOperators puts the names of operators in their places.
 func (p *Printer) showOperators(text string) string {
 	return replaceOperators(text, func(oid uint32) string {

@@ -32,6 +32,9 @@ func (g *grant) object(c *Catalog, oid uint32) *Object {
 	return o.Column(g.sub)
 }
 
+// PgDefaultACLOID is the class of default privileges.
+const PgDefaultACLOID uint32 = 826
+
 // DefaultACL is a row of pg_default_acl. One for a schema adds to that for all.
 type DefaultACL struct {
 	OID, Role, Schema uint32
@@ -182,7 +185,7 @@ func (w *rowWriter) authority(e *Edit, c *Catalog) {
 		w.shared(c.Shared)
 	}
 	for _, d := range c.Defaults {
-		w.add(pgDefaultACL, number(d.OID), number(d.Role), number(d.Schema), text(strings.Replace(string(d.Kind), "s", "S", 1)), types.ACLValue(d.List))
+		w.add(pgDefaultACL, number(d.OID), number(d.Role), number(d.Schema), text(d.letter()), types.ACLValue(d.List))
 	}
 	for _, oid := range sortedKeys(e.grants) {
 		for _, g := range c.grants.get(oid) {

@@ -169,7 +169,7 @@ func TestDescribe(t *testing.T) {
 		{PgClassOID, u.Indexes[0].OID, 0, "index u_pkey"},
 		{c.Relation(PgCatalogOID, "pg_constraint").OID, u.Constraints[0].OID, 0, "constraint u_pkey on table u"},
 		{c.Relation(PgCatalogOID, "pg_type").OID, 23, 0, "type integer"},
-		{c.Relation(PgCatalogOID, "pg_namespace").OID, r.Schema, 0, `schema "S 1"`},
+		{c.Relation(PgCatalogOID, "pg_namespace").OID, r.Schema, 0, `schema S 1`},
 		{c.Relation(PgCatalogOID, "pg_authid").OID, 10, 0, "role postgres"},
 		{PgDatabaseOID, DatabaseOID, 0, "database postgres"},
 		{PgClassOID, 1, 0, ""},

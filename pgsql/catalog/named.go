@@ -37,6 +37,9 @@ func (c *Catalog) NamedIn(class, schema uint32, name string) *Entity {
 // ResolveNamed returns the object that a name, with or without a schema, means under a search path; or nil.
 func (c *Catalog) ResolveNamed(class uint32, path, name []string) *Entity {
 	last := name[len(name)-1]
+	if o := c.Rival(&Entity{Class: class, Name: last}); o != nil { // its kind is in no schema
+		return o
+	}
 	if len(name) > 1 {
 		if s := c.SchemaNamed(path, name[len(name)-2]); s != nil {
 			return c.NamedIn(class, s.OID, last)

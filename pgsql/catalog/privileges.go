@@ -77,7 +77,7 @@ type Object struct {
 
 // Object describes a relation as such.
 func (r *Relation) Object() *Object {
-	o := &Object{PgClassOID, r.OID, 0, acl.Table, kindName(r.Kind), r.Name, r.Owner, r.Schema}
+	o := &Object{PgClassOID, r.OID, 0, acl.Table, r.Word(), r.Name, r.Owner, r.Schema}
 	if r.Kind == KindSequence {
 		o.Kind = acl.Sequence
 	}

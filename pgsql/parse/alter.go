@@ -89,7 +89,7 @@ func (p *parser) alterTwoWords() ast.Stmt {
 		return p.alterTextSearch()
 	case kwEvent:
 		p.expectAll(kwEvent, kwTrigger)
-		return p.unsupported("ALTER EVENT TRIGGER")
+		return p.alterEventTrigger()
 	case kwLarge:
 		p.expectAll(kwLarge, kwObject)
 		s := &ast.AlterOwnerStmt{Object: ast.ObjectLargeObject, Names: []string{fmt.Sprint(p.defNumber())}}

@@ -103,7 +103,7 @@ func (p *parser) createObject() ast.Stmt {
 		return p.unsupported("CREATE ACCESS METHOD")
 	case kwEvent:
 		p.expectAll(kwEvent, kwTrigger)
-		return p.unsupported("CREATE EVENT TRIGGER")
+		return p.createEventTrigger()
 	}
 	p.advance()
 	switch k {

@@ -62,6 +62,14 @@ func (p *parser) alterDefined(object ast.ObjectType, names []string, f *ast.Obje
 	return p.ownerTo(object, names, f)
 }
 
+// renameOrGive is alterDefined for an object that is in no schema.
+func (p *parser) renameOrGive(object ast.ObjectType, name string) ast.Stmt {
+	if p.at(kwSet) {
+		p.syntaxError()
+	}
+	return p.alterDefined(object, []string{name}, nil)
+}
+
 // castTypes parses (source AS target).
 func (p *parser) castTypes() ast.ObjectWithArgs {
 	p.expect('(')

@@ -54,6 +54,8 @@ func allKinds() []kind {
 		changes("ALTER STATISTICS", (*ddl.Planner).AlterStatistics),
 		changes("CREATE RULE", (*ddl.Planner).CreateRule),
 		changes("CREATE TRIGGER", (*ddl.Planner).CreateTrigger),
+		changes("CREATE EVENT TRIGGER", (*ddl.Planner).CreateEventTrigger),
+		changes("ALTER EVENT TRIGGER", (*ddl.Planner).AlterEventTrigger),
 		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
 		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),
 		changes("CREATE TEXT SEARCH CONFIGURATION", (*ddl.Planner).CreateTSConfig),
@@ -209,7 +211,7 @@ func (a planner) statement(stmt ast.Stmt) *Statement {
 func (a planner) schemaChange(c *ddl.Change) *Statement {
 	a.admin().AuthorizeChange(c)
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
-	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Restarts: c.Restarts, OnCommit: c.OnCommit, Format6: c.Format6}
+	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Restarts: c.Restarts, OnCommit: c.OnCommit, Format6: c.Format6, change: c}
 	if a.callsOfChange(st, c); c.Fill != nil {
 		a.adviseInsert(c.Fill)
 		op := emit.Insert(&a.names.Common, c.Fill)

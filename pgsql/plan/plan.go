@@ -149,6 +149,9 @@ type SchemaChange struct {
 	Restarts   []uint32          // sequences that go back to their start
 	OnCommit   *ddl.OnCommit     // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
+	EventTag   string            // the command tag that event triggers see; "" where it fires none
+	Events     *ddl.Events       // nil where the database has no event triggers
+	change     *ddl.Change       // until the plan is made
 }
 
 // Command is the statement's name in messages: its tag without the oid that INSERT once
@@ -181,6 +184,7 @@ func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, mode analyze.Mode)
 			a.admin().AuthorizeTruncate(s)
 		}
 		st.Node = stmt.Stmt
+		a.noteEvents(st)
 		return st
 	})
 }
@@ -245,7 +249,9 @@ func (a planner) finish(st *Statement) {
 	st.Params = a.analyzer.ParamTypes()
 	st.Volatile = st.Volatile || a.names.Found.Volatile
 	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
-	st.Notices = append(st.Notices, a.names.Found.Notices...)
+	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {
+		st.Events.Notices, st.Notices = st.Notices, nil
+	}
 	if st.Rowwise != nil {
 		st.Inner = st.Rowwise.locks()
 	}

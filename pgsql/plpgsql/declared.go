@@ -11,6 +11,7 @@ import (
 func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual []types.OID) *Signature {
 	concrete := func(oid types.OID) Type { return Type{typeconv.Concrete(oid, actual, f.Args), -1} }
 	s := &Signature{Name: name, Result: concrete(f.Result), ReturnsSet: f.ReturnsSet, Procedure: f.Kind == 'p', Trigger: f.Result == types.TriggerOID}
+	s.Event = f.Result == types.EventTriggerOID
 	if rel := rowOf(cat, f.ResultType); rel != nil {
 		s.Row = FieldsOf(rel)
 	}

@@ -46,6 +46,14 @@ func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row [
 	return c.result.row, nil
 }
 
+// CallEventTrigger runs the function of an event trigger for a command.
+func CallEventTrigger(ctx context.Context, f *Function, host Host, event, tag string) error {
+	c := newCall(f, host)
+	c.values[f.trigger].scalar, c.values[f.trigger+1].scalar = types.TextValue(event), types.TextValue(tag)
+	_, err := c.block(ctx, f.body)
+	return err
+}
+
 // rowOf is the value of NEW or OLD.
 func (c *call) rowOf(fields []Field, row []types.Value) value {
 	v := value{shape: c.shapeOf(fields), fields: make([]types.Value, len(fields)), given: row != nil}

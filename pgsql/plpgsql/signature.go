@@ -17,6 +17,7 @@ type Signature struct {
 	ReturnsSet bool
 	Procedure  bool
 	Trigger    bool
+	Event      bool    // it is that of an event trigger
 	Collation  uint32  // of the arguments of the call, which all variables get; 0 for the default
 	Row        []Field // of the result where it is a row; nil otherwise, or where it is not known (record)
 }
@@ -55,7 +56,7 @@ func (s *Signature) label() string {
 
 // isVoid tells whether a function gives nothing but by its OUT arguments.
 func (s *Signature) isVoid() bool {
-	return !s.Trigger && (s.Result.OID == 0 || s.Result.OID == types.VoidOID)
+	return s.Event || !s.Trigger && (s.Result.OID == 0 || s.Result.OID == types.VoidOID)
 }
 
 // givesRow tells whether the result is a row, or rows.
@@ -123,6 +124,10 @@ func (p *parser) arguments() {
 		for _, v := range slices.Clone(triggerVariables) {
 			p.declareAs(&v)
 		}
+	}
+	if f.Event {
+		f.trigger = p.declare("tg_event", Type{types.TextOID, -1})
+		p.declare("tg_tag", Type{types.TextOID, -1})
 	}
 	f.found = p.declare("found", Type{types.BoolOID, -1})
 }

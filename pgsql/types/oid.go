@@ -132,6 +132,7 @@ const (
 	JSONBArrayOID            OID = 3807
 	AnyrangeOID              OID = 3831
 	AnymultirangeOID         OID = 4537
+	DDLCommandOID            OID = 32
 	EventTriggerOID          OID = 3838
 	JsonpathOID              OID = 4072
 	JsonpathArrayOID         OID = 4073

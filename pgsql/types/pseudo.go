@@ -6,7 +6,7 @@ import "polyreme/pgwire/pgerr"
 func init() {
 	for _, oid := range []OID{
 		AnyOID, AnyarrayOID, AnyelementOID, AnynonarrayOID, AnyenumOID, AnycompatibleOID, AnycompatiblearrayOID,
-		AnycompatiblenonarrayOID, TriggerOID, InternalOID,
+		AnycompatiblenonarrayOID, TriggerOID, EventTriggerOID, DDLCommandOID, InternalOID,
 	} {
 		implement(oid, behaviour{input: refuseInput(oid), receive: refuseBinary(oid)})
 	}

@@ -78,7 +78,7 @@ func (p Planner) Comment(s *ast.CommentStmt) *ddl.Change {
 		p.comment(catalog.PgDatabaseOID, p.database(s.Names[0]).OID, text)
 	case ast.ObjectPolicy:
 		n := len(s.Names) - 1
-		p.ddl.Edit.SetComment(catalog.PgPolicyOID, p.policy(ddl.RangeVarOf(s.Names[:n]), s.Names[n]).OID, 0, text)
+		p.ddl.SetComment(catalog.PgPolicyOID, p.policy(ddl.RangeVarOf(s.Names[:n]), s.Names[n]).OID, 0, text)
 	default:
 		return p.ddl.Comment(s)
 	}

@@ -18,6 +18,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt: // by Change
+	case *ast.CreateEventTrigStmt: // by their planners
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:
@@ -55,6 +56,8 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 	case *ast.CreateStatsStmt:
 		from, _ := s.From[0].(*ast.RangeVar)
 		return namedObject{rel: from}, true
+	case *ast.AlterEventTrigStmt:
+		return namedObject{kind: ast.ObjectEventTrigger, names: []string{s.Name}}, true
 	case *ast.AlterStatsStmt:
 		return namedObject{kind: ast.ObjectStatistics, names: s.Name}, true
 	case *ast.AlterOperatorStmt:

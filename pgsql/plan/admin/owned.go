@@ -26,8 +26,8 @@ func Dependents(cat *catalog.Catalog, path []string, role uint32) (lines []strin
 	}
 	for _, d := range cat.Defaults {
 		if d.Role == role || d.List.Names(role) {
-			on := map[acl.Kind]string{acl.Table: "relations", acl.Sequence: "sequences", acl.Function: "functions", acl.Type: "types", acl.Schema: "schemas"}
-			lines = append(lines, how[d.Role == role]+"default privileges on new "+on[d.Kind]+" belonging to role "+cat.Attributes(d.Role).Name)
+			text, _ := facts.Describe(catalog.PgDefaultACLOID, d.OID, 0)
+			lines = append(lines, how[d.Role == role]+text)
 		}
 	}
 	return lines
@@ -75,7 +75,7 @@ func (p Planner) ReassignOwned(s *ast.ReassignOwnedStmt) *ddl.Change {
 			case h.Class == catalog.PgProcOID:
 				p.ddl.Edit.Function(h.OID).Owner = to
 			case p.names.Catalog.Entity(h.OID) != nil:
-				p.ddl.Edit.Entity(h.OID).Owner = to
+				p.ddl.GiveEntity(p.names.Catalog.Entity(h.OID), p.names.Catalog.Attributes(to))
 			case h.Class == catalog.PgExtensionOID:
 				p.ddl.Edit.Extension(h.OID).Owner = to
 			default:

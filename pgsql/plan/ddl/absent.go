@@ -17,7 +17,6 @@ type absentKind struct {
 var absentKinds = map[ast.ObjectType]absentKind{
 	ast.ObjectAccessMethod:       {"access method", "pg_am", "amname"},
 	ast.ObjectConversion:         {"conversion", "pg_conversion", "conname"},
-	ast.ObjectEventTrigger:       {word: "event trigger"},
 	ast.ObjectForeignDataWrapper: {word: "foreign-data wrapper"},
 	ast.ObjectForeignServer:      {word: "server"},
 	ast.ObjectForeignTable:       {word: "foreign table"},

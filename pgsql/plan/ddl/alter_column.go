@@ -56,6 +56,9 @@ func (t *alteration) fillColumn(column *catalog.Column) {
 	t.source[column.Num] = value
 	x := t.values[column.Num].x
 	once := value != "NULL" && t.keepsRows() && column.Generated == 0 && !tree.IsVolatile(x) // all rows get the same
+	if of := t.Edit.Domain(domain); column.Generated != 0 || tree.IsVolatile(x) || of.NotNull() || of.Checks() != nil {
+		t.rewrites |= rewritesDefault
+	}
 	if value != "NULL" {
 		fill := emit.Op{SQL: "UPDATE " + t.r.Physical + " SET " + column.Physical + " = " + value, Verb: emit.VerbFirst, Builds: t.r.Physical}
 		if once {
@@ -358,6 +361,9 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	value := t.bareSQL(s.Items[0].Entry, y)
 	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || t.keepsValues(y, c.Num)
+	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {
+		t.rewrites |= rewritesColumn
+	}
 	if c.Missing != "" && (!keeps || oid != c.Type) {
 		c.Missing = catalog.MissingUnknown
 	}

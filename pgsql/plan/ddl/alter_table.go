@@ -72,6 +72,7 @@ type alteration struct {
 	filled    []int16            // new columns in which all rows get one value
 	enforced  []uint32           // checks that the client's node has to test
 	validates bool               // the constraint at hand has been in force for new rows
+	rewrites  int                // TableRewrite.Reason
 	reindexes bool               // all hidden columns get new values
 }
 
@@ -180,7 +181,7 @@ func (t *alteration) setPersistence(to byte) {
 			}
 		}
 	}
-	t.r.Persistence = to
+	t.r.Persistence, t.rewrites = to, t.rewrites|rewritesPersistence
 	for _, s := range t.names.Catalog.OwnedSequences(t.r.OID) {
 		t.Edit.Relation(s.OID).Persistence = to
 	}

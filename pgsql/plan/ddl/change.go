@@ -27,6 +27,8 @@ type Change struct {
 	Role      uint32       // that the functions of Fill run as, 0 for the client's
 	Format6   bool         // nodes of an older format would not understand it
 	Relies    func(func(relation uint32, version uint64))
+
+	planner *Planner // that has edited the catalog, or nil
 }
 
 // Finish ends the change, and that of each table.
@@ -39,7 +41,7 @@ func (d *Planner) Finish() *Change {
 	if d.reshapes {
 		d.keepViews()
 	}
-	c := &Change{Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Format6: d.format6 || d.names.Found.Format6}
+	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans, Format6: d.format6 || d.names.Found.Format6}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	// The catalog's rows first: the default of a new column may draw from a
 	// sequence that is made here.

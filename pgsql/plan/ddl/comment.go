@@ -23,7 +23,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if s.Object == ast.ObjectTable && r.Kind != catalog.KindTable {
 			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
-		d.Edit.SetComment(catalog.PgClassOID, r.OID, 0, text)
+		d.SetComment(catalog.PgClassOID, r.OID, 0, text)
 		if r.Kind != catalog.KindSequence { // which would count as altered, and give up the values drawn ahead
 			locked = append(locked, r.OID)
 		}
@@ -33,24 +33,24 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 			d.failf(-1, pgerr.SyntaxError, "column name must be qualified")
 		}
 		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
-		d.Edit.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
+		d.SetComment(catalog.PgClassOID, r.OID, int32(d.column(r, s.Names[n-1]).Num), text)
 		locked = append(locked, r.OID)
 	case ast.ObjectTableConstraint:
 		n := len(s.Names)
 		r := d.alterTarget(RangeVarOf(s.Names[:n-1]), ast.ObjectTable, false)
-		d.Edit.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
+		d.SetComment(catalog.PgConstraintOID, d.constraint(r, s.Names[n-1]).OID, 0, text)
 	case ast.ObjectTrigger:
 		n := len(s.Names) - 1
-		d.Edit.SetComment(catalog.PgTriggerOID, d.triggersOf(d.names.NamedRelation(RangeVarOf(s.Names[:n]))).named(s.Names[n]).OID, 0, text)
+		d.SetComment(catalog.PgTriggerOID, d.triggersOf(d.names.NamedRelation(RangeVarOf(s.Names[:n]))).named(s.Names[n]).OID, 0, text)
 	case ast.ObjectRule:
 		n := len(s.Names) - 1
-		d.Edit.SetComment(catalog.PgRewriteOID, d.rule(d.names.NamedRelation(RangeVarOf(s.Names[:n])), s.Names[n]).OID, 0, text)
+		d.SetComment(catalog.PgRewriteOID, d.rule(d.names.NamedRelation(RangeVarOf(s.Names[:n])), s.Names[n]).OID, 0, text)
 	case ast.ObjectSchema:
 		schema := d.Edit.Schema(s.Names[0])
 		if schema == nil {
 			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", s.Names[0])
 		}
-		d.Edit.SetComment(catalog.PgNamespaceOID, schema.OID, 0, text)
+		d.SetComment(catalog.PgNamespaceOID, schema.OID, 0, text)
 	case ast.ObjectDomainConstraint:
 		n := len(s.Names) - 1
 		t := d.declaredType(s.Names[:n])
@@ -58,7 +58,7 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if at < 0 {
 			d.failf(-1, pgerr.UndefinedObject, "constraint \"%s\" for domain %s does not exist", s.Names[n], d.typeText(t.OID))
 		}
-		d.Edit.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
+		d.SetComment(catalog.PgConstraintOID, t.Checks[at].OID, 0, text)
 	case ast.ObjectType_, ast.ObjectDomain:
 		oid := d.findType(s.Type.Names)
 		if oid == 0 {
@@ -67,22 +67,28 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 		if types.IsBuiltin(oid) {
 			d.failf(-1, pgerr.InsufficientPrivilege, "must be owner of type %s", d.typeText(oid))
 		}
-		d.Edit.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
+		d.SetComment(catalog.PgTypeOID, uint32(oid), 0, text)
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
-		d.Edit.SetComment(catalog.PgProcOID, uint32(d.findFunction(s.Object, s.Function, false).OID), 0, text)
+		d.SetComment(catalog.PgProcOID, uint32(d.findFunction(s.Object, s.Function, false).OID), 0, text)
 	case ast.ObjectExtension:
 		if s.Names[0] == languageExtension {
 			return d.Nothing() // its comment is the system's
 		}
-		d.Edit.SetComment(catalog.PgExtensionOID, d.installedExtension(s.Names[0]).OID, 0, text)
+		d.SetComment(catalog.PgExtensionOID, d.installedExtension(s.Names[0]).OID, 0, text)
 	default:
 		if !IsEntity(s.Object) {
 			d.fail(-1, pgerr.Unsupported("COMMENT ON this kind of object is not supported"))
 		}
 		x := d.ownEntity(s.Object, s.Names, s.Function)
-		d.Edit.SetComment(x.Class, x.OID, 0, text)
+		d.SetComment(x.Class, x.OID, 0, text)
 	}
 	c := d.Finish()
 	c.Changed = append(c.Changed, locked...)
 	return c
+}
+
+// SetComment is what COMMENT does to its object.
+func (d *Planner) SetComment(class, oid uint32, sub int32, text string) {
+	d.commented = catalog.Address{Class: class, OID: oid, Sub: sub}
+	d.Edit.SetComment(class, oid, sub, text)
 }

@@ -131,8 +131,8 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	}
 	if r.Kind != kind {
 		word := kindWord(kind)
-		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word).
-			WithHint("Use DROP %s to remove %s %s.", strings.ToUpper(kindWord(r.Kind)), article(kindWord(r.Kind)), kindWord(r.Kind)))
+		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s", r.Name, catalog.Indefinite(word)).
+			WithHint("Use DROP %s to remove %s.", strings.ToUpper(kindWord(r.Kind)), catalog.Indefinite(kindWord(r.Kind))))
 	}
 	if r.System {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
@@ -151,13 +151,6 @@ func missingCode(kind byte) string {
 		return pgerr.UndefinedObject
 	}
 	return pgerr.UndefinedTable
-}
-
-func article(word string) string {
-	if strings.ContainsRune("aeiou", rune(word[0])) {
-		return "an"
-	}
-	return "a"
 }
 
 // RangeVarOf is a qualified name as that of a relation.
@@ -189,6 +182,7 @@ func (d *dropper) targetSchema(s *ast.DropStmt, name string) {
 // run drops the roots.
 func (d *dropper) run() {
 	for _, r := range d.roots {
+		d.named = append(d.named, r.address())
 		if r.relation != nil && r.index == nil {
 			d.gone[r.relation.OID] = true
 			d.goWith(r.relation)

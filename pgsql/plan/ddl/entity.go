@@ -23,6 +23,7 @@ import (
 var entityClasses = map[ast.ObjectType]uint32{
 	ast.ObjectCast:            catalog.PgCastOID,
 	ast.ObjectCollation:       catalog.PgCollationOID,
+	ast.ObjectEventTrigger:    catalog.PgEventTriggerOID,
 	ast.ObjectOperator:        catalog.PgOperatorOID,
 	ast.ObjectStatistics:      catalog.PgStatisticExtOID,
 	ast.ObjectTSConfiguration: catalog.PgTSConfigOID,
@@ -172,8 +173,21 @@ func (d *Planner) checkEntityName(x *catalog.Entity) {
 }
 
 func (d *Planner) giveEntity(s *ast.AlterOwnerStmt) *Change {
-	d.Edit.Entity(d.ownEntity(s.Object, s.Names, s.Function).OID).Owner = d.names.RoleOf(s.NewOwner).OID
+	d.GiveEntity(d.ownEntity(s.Object, s.Names, s.Function), d.names.RoleOf(s.NewOwner))
 	return d.Finish()
+}
+
+// GiveEntity gives an entity another owner, who must be a superuser for some kinds.
+func (d *Planner) GiveEntity(x *catalog.Entity, to *catalog.Role) {
+	refuse := func(hint string) {
+		d.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to change owner of %s \"%s\"", x.Word(), x.Name).WithHint("%s", hint))
+	}
+	switch {
+	case to.Superuser || to.OID == x.Owner:
+	case x.Class == catalog.PgEventTriggerOID:
+		refuse("The owner of an event trigger must be a superuser.")
+	}
+	d.Edit.Entity(x.OID).Owner = to.OID
 }
 
 // targetEntity resolves a name of DROP.

@@ -185,6 +185,9 @@ func (d *Planner) readResult(f *catalog.Function, s *ast.CreateFunctionStmt, out
 		}
 		d.failf(-1, pgerr.FeatureNotSupported, "PL/pgSQL functions cannot return type %s", d.names.TypeText(f.ResultType))
 	}
+	if f.ResultType == types.EventTriggerOID && len(f.ArgTypes) > 0 {
+		d.failf(-1, pgerr.InvalidFunctionDefinition, "event trigger functions cannot have declared arguments")
+	}
 	for _, oid := range f.ArgTypes {
 		if bt := types.ByOID(oid); bt != nil && bt.Kind == 'p' && !typeconv.IsPolymorphic(oid) && (oid != types.RecordOID || f.Language == "sql") {
 			if f.Language == "sql" {

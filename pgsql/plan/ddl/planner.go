@@ -23,6 +23,9 @@ type Planner struct {
 	reshapes bool                    // columns are added, dropped or renamed
 	format6  bool                    // Change.Format6
 
+	named     []catalog.Address // the objects that DROP names
+	commented catalog.Address   // that of COMMENT
+
 	// materialized is the view whose rows the table has that is created, or nil.
 	materialized *catalog.View
 }
@@ -47,3 +50,10 @@ func (d *Planner) failf(pos int, code, format string, args ...any) {
 
 // Names returns what looks up the names of the statement.
 func (d *Planner) Names() *lookup.Names { return d.names }
+
+// needSuperuser refuses to let others do something.
+func (d *Planner) needSuperuser(what, hint string) {
+	if !d.names.Role().Superuser {
+		d.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to %s", what).WithHint("%s", hint))
+	}
+}

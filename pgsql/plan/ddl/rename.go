@@ -59,7 +59,7 @@ func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk
 	}
 	if kind := objectKind(object); object != ast.ObjectTable && r.Kind != kind {
 		word := kindWord(kind)
-		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s %s", r.Name, article(word), word)
+		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s", r.Name, catalog.Indefinite(word))
 	}
 	d.CheckChangeable(r)
 	return r
