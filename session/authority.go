@@ -36,6 +36,10 @@ func (s *Session) changedSetting(state *settings.State, name, value string, isDe
 	switch key := strings.ToLower(name); {
 	case key == "role", key == "session_authorization":
 		return s.changedRole(state, key, value, isDefault)
+	case !isDefault && (key == "default_tablespace" || key == "temp_tablespaces"):
+		if err := s.checkTablespaces(key, value); err != nil {
+			return nil, err
+		}
 	case settings.ForAll(name) != nil:
 		if cat, me := s.authority(); !cat.Attributes(me).Superuser {
 			return nil, settings.ForAll(name)

@@ -64,10 +64,12 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 			return s.vacate(ctx, "database", p.Catalog.Database(t.Names[0]), false)
 		}
 	case *ast.DropRoleStmt:
-		for _, d := range p.Catalog.Databases {
-			if err := s.checkElsewhere(ctx, p, d); err != nil {
-				return err
-			}
+		return s.elsewhere(ctx, p.Catalog, func(cat *catalog.Catalog) error { return checkDroppedRoles(p, cat) })
+	case *ast.DropStmt:
+		if t.Object == ast.ObjectTablespace {
+			return s.elsewhere(ctx, p.Catalog, func(cat *catalog.Catalog) error {
+				return admin.CheckEmpty(cat, nil, p.Catalog.Tablespace(t.Names[0][0]))
+			})
 		}
 	}
 	return nil
@@ -81,9 +83,11 @@ func setsArchive(stmt ast.Stmt) bool {
 
 // standsAlone tells whether a statement has to be a transaction of its own.
 func standsAlone(stmt ast.Stmt) bool {
-	switch stmt.(type) {
-	case *ast.CreatedbStmt, *ast.DropdbStmt, *ast.AlterSystemStmt:
+	switch t := stmt.(type) {
+	case *ast.CreatedbStmt, *ast.DropdbStmt, *ast.AlterSystemStmt, *ast.CreateTablespaceStmt:
 		return true
+	case *ast.DropStmt:
+		return t.Object == ast.ObjectTablespace
 	}
 	return false
 }
@@ -108,30 +112,42 @@ func (s *Session) vacate(ctx context.Context, word string, d *catalog.Database, 
 	return e.WithDetail("There are %d other sessions using the database.", len(others))
 }
 
-// checkElsewhere refuses to drop roles that have something in another database. What they get there at the
+// elsewhere gives the catalogs of the other databases to a function, until that fails.
+func (s *Session) elsewhere(ctx context.Context, here *catalog.Catalog, visit func(*catalog.Catalog) error) error {
+	for _, d := range here.Databases {
+		if d.OID == s.datid || d.OID == catalog.Template0OID || !here.HasFile(d.OID) {
+			continue
+		}
+		other, err := s.manager.Use(d.File())
+		if err != nil {
+			return err
+		}
+		cat, err := other.Current(ctx)
+		if other.Release(); err == nil {
+			err = visit(cat)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkDroppedRoles refuses to drop roles that have something in another database. What they get there at the
 // same moment stays, and is nobody's: an OID is not given again.
-func (s *Session) checkElsewhere(ctx context.Context, p *plans.Plan, d catalog.Database) error {
-	if d.OID == s.datid || d.OID == catalog.Template0OID || !p.Catalog.HasFile(d.OID) {
-		return nil
-	}
-	other, err := s.manager.Use(d.File())
-	if err != nil {
-		return err
-	}
-	defer other.Release()
-	cat, err := other.Current(ctx)
+func checkDroppedRoles(p *plans.Plan, other *catalog.Catalog) error {
 	for _, r := range p.Catalog.Roles {
-		if err != nil || p.NewCatalog.RoleByOID(r.OID) != nil {
+		if p.NewCatalog.RoleByOID(r.OID) != nil {
 			continue
 		}
 		shared := func(line string) bool {
 			return strings.HasPrefix(line, "owner of database ") || strings.HasPrefix(line, "privileges for database ")
 		}
-		if n := len(slices.DeleteFunc(admin.Dependents(cat, nil, r.OID), shared)); n > 0 {
-			return admin.ErrInUse(&r, fmt.Sprintf("%d object%s in database %s", n, "s"[:min(n-1, 1)], d.Name))
+		if n := len(slices.DeleteFunc(admin.Dependents(other, nil, r.OID), shared)); n > 0 {
+			return admin.ErrInUse(&r, fmt.Sprintf("%d object%s in database %s", n, "s"[:min(n-1, 1)], other.Current().Name))
 		}
 	}
-	return err
+	return nil
 }
 
 // databaseSize is pg_database_size.
@@ -147,23 +163,4 @@ func (f *functions) databaseSize(which types.Value) (none types.Value, err error
 		return none, o.Denied()
 	}
 	return types.IntValue(f.manager.Machine.Size(d.File())), nil
-}
-
-// tablespaceSize is pg_tablespace_size. All databases are in pg_default.
-func (f *functions) tablespaceSize(which types.Value) (none types.Value, err error) {
-	const defaultOID, globalOID = 1663, 1664
-	switch name := string(which.Bytes); {
-	case name == "pg_global" || which.Int64() == globalOID:
-		return types.IntValue(0), nil
-	case which.Kind == types.Int && which.Int64() != defaultOID:
-		return none, nil
-	case which.Kind != types.Int && name != "pg_default":
-		return none, pgerr.New(pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
-	}
-	cat, _ := (*Session)(f).authority()
-	var bytes int64
-	for _, file := range cat.Files {
-		bytes += f.manager.Machine.Size(file.Database)
-	}
-	return types.IntValue(bytes + f.manager.Machine.Size(0)), nil
 }

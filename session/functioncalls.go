@@ -25,6 +25,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.databaseSize(args[0])
 	case "pg_tablespace_size_oid", "pg_tablespace_size_name":
 		return f.tablespaceSize(args[0])
+	case "pg_tablespace_location":
+		return f.tablespaceLocation(args[0]), nil
 	case "pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn":
 		return lsnValue(f.db.Store.AppliedIndex()), nil
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 // fetch a new copy of the database: what is left to do is to say whether there is such a thing, and to
 // compute the keys again that come from functions of users.
 func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r *pgwire.Reply) error {
-	kind, concurrently := strings.ToUpper(t.Kind), false
+	kind, concurrently, tablespace := strings.ToUpper(t.Kind), false, ""
 	for _, o := range t.Options {
 		switch o.Name {
 		case "verbose", "concurrently":
@@ -27,7 +28,10 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 				return pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX CONCURRENTLY cannot run inside a transaction block")
 			}
 		case "tablespace":
-			return pgerr.Unsupported("tablespaces are not supported")
+			tablespace = fmt.Sprint(o.Arg)
+			if err := s.mayUseTablespace(ctx, tablespace); err != nil {
+				return err
+			}
 		default:
 			return pgerr.New(pgerr.SyntaxError, "unrecognized REINDEX option \"%s\"", o.Name).At(ast.Character(p.Plan.Text, o.Pos()))
 		}
@@ -75,7 +79,12 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	}
 	if err == nil {
 		needs := func(r *catalog.Relation) []locks.Item { return reindexLocks(r, only, concurrently) }
-		err = s.takeTurns(ctx, tables, needs, func(r *catalog.Relation) error { return s.reindexTable(ctx, p, r, concurrently) })
+		err = s.takeTurns(ctx, tables, needs, func(r *catalog.Relation) error {
+			if err := s.reindexTable(ctx, p, r, concurrently); err != nil || tablespace == "" {
+				return err
+			}
+			return s.moveIndexes(ctx, p, r, only, tablespace)
+		})
 	}
 	if err == nil {
 		r.CommandComplete("REINDEX")

@@ -22,6 +22,7 @@ import (
 
 var sharedTables = []string{
 	"polyreme_shared", "polyreme_file", "polyreme_setting", "pg_authid", "pg_auth_members", "pg_database", "pg_db_role_setting", "pg_shdescription",
+	"pg_tablespace",
 }
 
 // Shared is a copy of what all databases share.

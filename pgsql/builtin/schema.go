@@ -47,7 +47,7 @@ func registerSchema(r *registry) {
 	})
 	r.native("$1", "pg_relation_filenode")
 	r.native("($1 & 4294967295)", "xid8toxid")
-	r.native("(CASE WHEN $1 IS NOT NULL THEN '' END)", "pg_tablespace_location")
+	registerCalled(r, 0, "pg_tablespace_location")
 	r.native("(CASE WHEN $1 IS NULL THEN NULL END)", "pg_column_compression")
 	r.scalar("booland_statefunc", func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(a[0].Bool() && a[1].Bool()), nil

@@ -28,6 +28,7 @@ var listed = map[string]string{
 	"pg_ident_file_mappings":           "",
 	"pg_event_trigger_ddl_commands":    "",
 	"pg_event_trigger_dropped_objects": "",
+	"pg_tablespace_databases":          "$1",
 	"pg_cursor":                        "",
 	"pg_listening_channels":            "",
 	"pg_lock_status":                   "",

@@ -146,6 +146,7 @@ type Relation struct {
 	HasTriggers bool       // relhastriggers: it has or had some, or a foreign key at either end
 	RowSecurity RowSecurity
 	Tunings     Tunings
+	Tablespace  uint32 // 0 for that of the database
 	// ReplicaIdentity is relreplident, 0 for the default. It is kept for dumps.
 	ReplicaIdentity byte
 	// KeysDisabled tells that DISABLE TRIGGER ALL keeps writes to the table from checking foreign keys, at either end, and
@@ -250,6 +251,7 @@ type Index struct {
 	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
 	Clustered        bool        // CLUSTER has named it last; that does not order any rows
 	Options          []string
+	Tablespace       uint32  // 0 for that of the database
 	Identifies       bool    // REPLICA IDENTITY names it
 	Tunings          Tunings // of its expressions
 }

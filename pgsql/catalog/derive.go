@@ -168,6 +168,7 @@ func indexRelation(r *Relation, i *Index) *Relation {
 		Index:       i,
 		Options:     i.Options,
 		Tunings:     i.Tunings,
+		Tablespace:  i.Tablespace,
 		Version:     r.Version,
 		System:      r.System,
 		Lineage:     Lineage{Key: r.Key, HasSubclass: r.Key != nil && r.HasSubclass},

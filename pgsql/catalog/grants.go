@@ -69,8 +69,8 @@ func (e *Edit) ACL(o *Object) acl.List {
 	if g := first(e.grantsOn(o.OID), o.has); g != nil {
 		return g.list
 	}
-	if o.Kind == acl.Database && e.Shared().DatabaseByOID(o.OID).ACL != nil {
-		return e.shared.DatabaseByOID(o.OID).ACL
+	if own := cmp.Or(e.shared, e.base.Shared).ownACL(o); own != nil && *own != nil {
+		return *own
 	}
 	if o.Kind == acl.Column {
 		return nil
@@ -80,8 +80,8 @@ func (e *Edit) ACL(o *Object) acl.List {
 
 // SetACL replaces them.
 func (e *Edit) SetACL(o *Object, list acl.List) {
-	if o.Kind == acl.Database {
-		e.Shared().DatabaseByOID(o.OID).ACL = list
+	if e.base.ownACL(o) != nil {
+		*e.Shared().ownACL(o) = list
 		return
 	}
 	e.authorityVersion = e.Version()

@@ -16,11 +16,11 @@ var asked = map[string]struct {
 }{
 	"table": {PgClassOID, acl.Table}, "sequence": {PgClassOID, acl.Sequence}, "column": {PgClassOID, acl.Column}, "any_column": {PgClassOID, acl.Column},
 	"schema": {PgNamespaceOID, acl.Schema}, "database": {PgDatabaseOID, acl.Database}, "function": {PgProcOID, acl.Function},
-	"type": {PgTypeOID, acl.Type}, "language": {PgLanguageOID, acl.Language},
+	"type": {PgTypeOID, acl.Type}, "language": {PgLanguageOID, acl.Language}, "tablespace": {PgTablespaceOID, acl.Tablespace},
 }
 
 // HasPrivilege decides the has_*_privilege family, pg_has_role and row_security_active. name is that of
-// a database, a language or a column, whose number comes after a #. ok is false where there is no such object.
+// an object in no schema, or of a column, whose number comes after a #. ok is false where there is no such object.
 func (f *Functions) HasPrivilege(what string, role, object uint32, name, privileges string) (has, ok bool, err error) {
 	c, of := f.Current(), asked[what]
 	switch {
@@ -31,14 +31,10 @@ func (f *Functions) HasPrivilege(what string, role, object uint32, name, privile
 		return c.RelationByOID(object) != nil && c.Binds(c.RelationByOID(object), role), true, nil
 	case of.class == 0:
 		return c.Attributes(role).Superuser, true, nil
-	case what == "database" && name != "":
-		if c.Database(name) == nil {
-			return false, false, pgerr.New(pgerr.InvalidCatalogName, "database \"%s\" does not exist", name)
-		}
-		object = c.Database(name).OID
-	case what == "language" && name != "":
-		if object = LanguageOID(name); object == 0 {
-			return false, false, pgerr.New(pgerr.UndefinedObject, "language \"%s\" does not exist", name)
+	case name != "" && slices.Contains(inNoSchema, objectTypes[c.className(of.class)]) && what != "schema":
+		a, err := c.Locate(objectTypes[c.className(of.class)], []string{name}, nil, nil)
+		if object = a.OID; err != nil {
+			return false, false, err
 		}
 	}
 	wanted, err := wantedRights(of.kind, privileges)

@@ -246,6 +246,8 @@ func (l locator) candidates(catalog, name string) (oids []uint32) {
 		return []uint32{cmp.Or(l.Role(name), &Role{}).OID}
 	case "pg_database":
 		return []uint32{cmp.Or(l.Database(name), &Database{}).OID}
+	case "pg_tablespace":
+		return []uint32{cmp.Or(l.Tablespace(name), &Tablespace{}).OID}
 	case "pg_extension":
 		oids = []uint32{cmp.Or(l.Extension(name), &Extension{}).OID}
 	case "pg_default_acl":

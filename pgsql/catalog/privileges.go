@@ -111,6 +111,10 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 		if d := c.DatabaseByOID(oid); d != nil {
 			o.Kind, o.Word, o.Name, o.Owner = acl.Database, "database", d.Name, d.Owner
 		}
+	case PgTablespaceOID:
+		if t := c.TablespaceByOID(oid); t != nil {
+			o.Kind, o.Word, o.Name, o.Owner = acl.Tablespace, "tablespace", t.Name, t.Owner
+		}
 	case PgExtensionOID:
 		if x := c.extensions[oid]; x != nil {
 			o.Word, o.Name, o.Owner = "extension", x.Name, x.Owner
@@ -171,8 +175,8 @@ var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(aut
 
 // ACL returns the privileges on an object.
 func (c *Catalog) ACL(o *Object) acl.List {
-	if o.Kind == acl.Database && c.DatabaseByOID(o.OID).ACL != nil {
-		return c.DatabaseByOID(o.OID).ACL
+	if own := c.ownACL(o); own != nil && *own != nil {
+		return *own
 	}
 	if g := first(c.grants.get(o.OID), o.has); g != nil {
 		return g.list
@@ -246,17 +250,23 @@ type Holding struct {
 	Owns bool // else privileges on it name the role
 }
 
-// Holdings returns those of a role in this database, and the databases themselves.
+// Holdings returns those of a role in this database, and the databases and tablespaces themselves.
 func (c *Catalog) Holdings(role uint32) (all []Holding) {
 	note := func(o *Object) {
 		if o.Owner == role {
 			all = append(all, Holding{o, true})
 		}
 	}
-	for _, d := range c.Databases {
-		if note(c.Object(PgDatabaseOID, d.OID)); d.Owner != role && d.ACL.Names(role) {
-			all = append(all, Holding{Object: c.Object(PgDatabaseOID, d.OID)})
+	noteShared := func(o *Object) {
+		if note(o); o.Owner != role && c.ownACL(o).Names(role) {
+			all = append(all, Holding{Object: o})
 		}
+	}
+	for _, d := range c.Databases {
+		noteShared(c.Object(PgDatabaseOID, d.OID))
+	}
+	for _, t := range c.Tablespaces {
+		noteShared(c.Object(PgTablespaceOID, t.OID))
 	}
 	for _, s := range c.Schemas() {
 		if _, temporary := TemporaryNumber(s.Name); !temporary {

@@ -180,7 +180,7 @@ func (w *rowWriter) class(r *Relation) {
 	}
 	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
-		number(am), number(filenode), zero, number(pages), types.FloatValue(tuples), zero, zero,
+		number(am), number(filenode), number(r.Tablespace), number(pages), types.FloatValue(tuples), zero, zero,
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
 		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -24,13 +25,14 @@ const (
 
 // Shared is this database's copy of what all databases of a cluster have in common.
 type Shared struct {
-	Roles     []Role // by OID
-	Members   []Member
-	Databases []Database
-	Files     []File
-	Settings  []Settings
-	System    []string // ALTER SYSTEM: name=value
-	Comments  []SharedComment
+	Roles       []Role // by OID
+	Members     []Member
+	Databases   []Database
+	Tablespaces []Tablespace
+	Files       []File
+	Settings    []Settings
+	System      []string // ALTER SYSTEM: name=value
+	Comments    []SharedComment
 
 	generation, authority int64 // see sqlfsm.Shared
 	nextOID               uint32
@@ -65,6 +67,7 @@ type Database struct {
 	Template, AllowsConnections bool
 	ConnectionLimit             int64 // -1 for none
 	ACL                         acl.List
+	Tablespace                  uint32 // 0 for pg_default
 }
 
 // File is the number by which the log knows the database.
@@ -150,7 +153,7 @@ func (s *Shared) Setting(name string) string {
 	return ""
 }
 
-// NewOID returns one for a role or a database.
+// NewOID returns one for a role, a database or a tablespace.
 func (s *Shared) NewOID() uint32 {
 	s.nextOID++
 	return s.nextOID - 1
@@ -167,7 +170,7 @@ func (e *Edit) Shared() *Shared {
 	if e.shared == nil {
 		s := *e.base.Shared
 		s.Roles, s.Members, s.Databases, s.Files = slices.Clone(s.Roles), slices.Clone(s.Members), slices.Clone(s.Databases), slices.Clone(s.Files)
-		s.Settings, s.Comments = slices.Clone(s.Settings), slices.Clone(s.Comments)
+		s.Settings, s.Comments, s.Tablespaces = slices.Clone(s.Settings), slices.Clone(s.Comments), slices.Clone(s.Tablespaces)
 		s.generation++
 		e.shared = &s
 	}
@@ -176,11 +179,22 @@ func (e *Edit) Shared() *Shared {
 
 // changesAuthority tells whether somebody who was there before may do other things now.
 func (s *Shared) changesAuthority(old *Shared) bool {
-	return !slices.Equal(s.Members, old.Members) || slices.ContainsFunc(old.Roles, func(was Role) bool {
+	return !slices.Equal(s.Members, old.Members) || !reflect.DeepEqual(s.Tablespaces, old.Tablespaces) || slices.ContainsFunc(old.Roles, func(was Role) bool {
 		is := s.Attributes(was.OID)
 		return is.Name != was.Name || is.Superuser != was.Superuser || is.Inherit != was.Inherit || is.BypassRLS != was.BypassRLS
 	}) || slices.ContainsFunc(old.Databases, func(was Database) bool {
 		is := s.DatabaseByOID(was.OID)
 		return is != nil && (is.Owner != was.Owner || !slices.Equal(is.ACL, was.ACL) || (is.ACL == nil) != (was.ACL == nil))
 	})
+}
+
+// ownACL returns the privileges that an object has in its own row, nil where it is not one that databases share.
+func (s *Shared) ownACL(o *Object) *acl.List {
+	switch o.Kind {
+	case acl.Database:
+		return &s.DatabaseByOID(o.OID).ACL
+	case acl.Tablespace:
+		return &s.TablespaceByOID(o.OID).ACL
+	}
+	return nil
 }

@@ -28,11 +28,11 @@ var (
 	pgDBRoleSetting = newTable("pg_db_role_setting", `setdatabase* setrole* setconfig`)
 	pgSHDescription = newTable("pg_shdescription", `objoid* classoid* description`)
 
-	sharedTables = []*table{sharedState, sharedFile, sharedSetting, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription}
+	sharedTables = []*table{sharedState, sharedFile, pgTablespace, sharedSetting, pgAuthID, pgAuthMembers, pgDatabase, pgDBRoleSetting, pgSHDescription}
 )
 
 func (w *rowWriter) shared(s *Shared) {
-	const utf8, defaultTablespace = 6, 1663
+	const utf8 = 6
 	w.add(sharedState, number(1), number(s.generation), number(s.authority), number(s.nextOID), number(s.own))
 	for _, f := range s.Files {
 		w.add(sharedFile, number(f.Database), number(f.Template))
@@ -49,7 +49,10 @@ func (w *rowWriter) shared(s *Shared) {
 	}
 	for _, d := range s.Databases {
 		w.add(pgDatabase, number(d.OID), number(d.Owner), text(d.Name), text(d.Collate), text(d.CType), flag(d.Template), flag(d.AllowsConnections),
-			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char(d.Provider), zero, zero, number(defaultTablespace), d.icuValue())
+			number(d.ConnectionLimit), types.ACLValue(d.ACL), number(utf8), char(d.Provider), zero, zero, number(d.DefaultTablespace()), d.icuValue())
+	}
+	for i := range s.Tablespaces {
+		w.tablespace(&s.Tablespaces[i])
 	}
 	for _, c := range s.Settings {
 		w.add(pgDBRoleSetting, number(c.Database), number(c.Role), textArray(c.Config))
@@ -67,7 +70,9 @@ func (s *Shared) read(t *table, v []types.Value) {
 	case sharedFile:
 		s.Files = append(s.Files, File{oidOf(v[0]), oidOf(v[1])})
 	case sharedSetting:
-		s.System = append(s.System, stringOf(v[0]))
+		s.readSetting(stringOf(v[0]))
+	case pgTablespace:
+		s.Tablespaces = append(s.Tablespaces, Tablespace{OID: oidOf(v[0]), Name: stringOf(v[1]), Owner: oidOf(v[2]), ACL: types.ACLOf(v[3]), Options: textsOf(v[4])})
 	case pgAuthID:
 		s.Roles = append(s.Roles, Role{
 			oidOf(v[0]), stringOf(v[1]), v[2].Bool(), v[3].Bool(), v[4].Bool(), v[5].Bool(), v[6].Bool(), v[7].Bool(), v[8].Bool(),
@@ -78,8 +83,12 @@ func (s *Shared) read(t *table, v []types.Value) {
 	case pgDatabase:
 		names := LocaleNames{charOf(v[10]), stringOf(v[3]), stringOf(v[4]), stringOf(v[14])}
 		locale, _ := names.Locale(true) // it was tried before the row was written
+		space := oidOf(v[13])
+		if space == DefaultTablespaceOID {
+			space = 0
+		}
 		s.Databases = append(s.Databases, Database{
-			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), names, locale, v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]),
+			oidOf(v[0]), oidOf(v[1]), stringOf(v[2]), names, locale, v[5].Bool(), v[6].Bool(), v[7].Int64(), types.ACLOf(v[8]), space,
 		})
 	case pgDBRoleSetting:
 		s.Settings = append(s.Settings, Settings{oidOf(v[0]), oidOf(v[1]), textsOf(v[2])})
@@ -107,7 +116,7 @@ func (l *loader) readShared() (err error) {
 // firstShared is what a new cluster has.
 func (c *Catalog) firstShared() *Shared {
 	s := &Shared{nextOID: FirstUserOID}
-	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgSHDescription} {
+	for _, t := range []*table{pgAuthID, pgAuthMembers, pgDatabase, pgTablespace, pgSHDescription} {
 		for values := range c.systemRows(t) {
 			s.read(t, values)
 		}

@@ -83,8 +83,8 @@ func (e *Edit) ReliesOn(yield func(oid uint32, version uint64)) {
 	if e.shared != nil {
 		yield(SharedRelation, e.base.sharedVersion)
 	}
-	yield(AuthorityRelation, e.base.authorityVersion)               // owners and default privileges
-	if e.shared != nil && len(e.shared.Roles) < len(e.base.Roles) { // they have nothing
+	yield(AuthorityRelation, e.base.authorityVersion)                                                                  // owners and default privileges
+	if s := e.shared; s != nil && (len(s.Roles) < len(e.base.Roles) || len(s.Tablespaces) < len(e.base.Tablespaces)) { // they have nothing
 		yield(0, e.base.Version)
 	}
 	if len(e.extensions)+len(e.entities) > 0 { // what uses one, or has the name of a member, may be in the making

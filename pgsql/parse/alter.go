@@ -63,8 +63,9 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterRule()
 	case kwStatistics:
 		return p.alterStatistics()
-	case kwConversion, kwLanguage, kwPublication,
-		kwServer, kwSubscription, kwTablespace:
+	case kwTablespace:
+		return p.alterTablespace()
+	case kwConversion, kwLanguage, kwPublication, kwServer, kwSubscription:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

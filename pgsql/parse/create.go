@@ -140,8 +140,9 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createOperator()
 	case kwStatistics:
 		return p.createStatistics()
-	case kwConversion, kwPublication, kwServer,
-		kwSubscription, kwTablespace, kwAssertion:
+	case kwTablespace:
+		return p.createTablespace()
+	case kwConversion, kwPublication, kwServer, kwSubscription, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:
 		p.expect(kwConversion)

@@ -17,7 +17,7 @@ import (
 // and how it is planned.
 var kinds map[reflect.Type]kind
 
-func init() { kinds = kindsOf(slices.Concat(allKinds(), adminKinds(), refusedKinds())) } // EXPLAIN plans another one
+func init() { kinds = kindsOf(slices.Concat(allKinds(), adminKinds())) } // EXPLAIN plans another one
 
 func allKinds() []kind {
 	return []kind{
@@ -67,6 +67,7 @@ func allKinds() []kind {
 		planned(planner.truncate),
 		planned(planner.recompute),
 		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
+		changesAs(func(s *ast.AlterTableMoveAllStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).MoveAll),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
 
 		sessionsAs(transactionTag),
@@ -104,6 +105,8 @@ func adminKinds() []kind {
 		administers("ALTER DATABASE", admin.Planner.AlterDatabase),
 		administers("ALTER DATABASE", admin.Planner.AlterDatabaseSet),
 		administers("DROP DATABASE", admin.Planner.DropDatabase),
+		administers("CREATE TABLESPACE", admin.Planner.CreateTablespace),
+		administers("ALTER TABLESPACE", admin.Planner.AlterTablespace),
 		administers("ALTER SYSTEM", admin.Planner.AlterSystem),
 		administers("ALTER DEFAULT PRIVILEGES", admin.Planner.AlterDefaults),
 		administers("DROP OWNED", admin.Planner.DropOwned),
@@ -123,13 +126,6 @@ func either[T any](first bool, a, b T) T {
 		return a
 	}
 	return b
-}
-
-// refusedKinds are not there yet.
-func refusedKinds() []kind {
-	return []kind{
-		refused[*ast.AlterTableMoveAllStmt]("ALTER TABLE ALL IN TABLESPACE"),
-	}
 }
 
 // kind is a row of kinds.
@@ -186,14 +182,6 @@ func sessions[S ast.Stmt](tag string) kind { return sessionsAs(func(S) string { 
 
 func sessionsAs[S ast.Stmt](tag func(S) string) kind {
 	return planned(func(_ planner, s S) *Statement { return &Statement{Kind: Utility, Tag: tag(s)} })
-}
-
-// refused is a statement that is not there yet.
-func refused[S ast.Stmt](name string) kind {
-	return planned(func(a planner, _ S) *Statement {
-		a.fail(-1, pgerr.Unsupported("%s is not supported", name))
-		return nil
-	})
 }
 
 // statement plans by the kind of statement.

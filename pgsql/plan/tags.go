@@ -89,6 +89,8 @@ func objectWord(o ast.ObjectType) string {
 		return "ROLE"
 	case ast.ObjectDatabase:
 		return "DATABASE"
+	case ast.ObjectTablespace:
+		return "TABLESPACE"
 	case ast.ObjectRule:
 		return "RULE"
 	case ast.ObjectPolicy:

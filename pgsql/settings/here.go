@@ -161,7 +161,6 @@ var here = map[string][]change{
 		s.Env.DateOutput, s.Env.DateOrder = dateStyle(value)
 	})},
 	"default_table_access_method": {checked(checkAccessMethod)},
-	"default_tablespace":          {checked(checkTablespace)},
 	"default_text_search_config": {replayed, starts("pg_catalog.english"), checked(checkTextSearchConfig), kept(func(s *State, value string) {
 		s.Env.TextConfig, _ = types.TextSearchOID(types.RegconfigOID, value)
 	})},
@@ -202,7 +201,6 @@ var here = map[string][]change{
 	"standard_conforming_strings": {reported, kept(func(s *State, value string) { s.ConformingStrings = value == "on" })},
 	"statement_timeout":           {limit(func(s *State) *time.Duration { return &s.StatementTimeout })},
 	"temp_file_limit":             {kept(func(s *State, value string) { s.TempFileBytes = integer(value) << 10 })},
-	"temp_tablespaces":            {checked(checkTemporaryTablespaces)},
 	"TimeZone": {reported, replayed, starts("UTC"), checked(checkTimeZone), kept(func(s *State, value string) {
 		s.Env.TimeZone = zoneOrUTC(value)
 	})},

@@ -227,24 +227,6 @@ func checkDuration(value string) (string, error) {
 	return (time.Duration(integer(n)) * time.Millisecond).String(), nil
 }
 
-// checkTablespace takes the only tablespace that there is.
-func checkTablespace(value string) (string, error) {
-	if value != "" && value != "pg_default" {
-		e := &pgerr.Error{Code: pgerr.InvalidParameterValue}
-		return "", e.WithDetail("Tablespace %q does not exist.", value)
-	}
-	return value, nil
-}
-
-func checkTemporaryTablespaces(value string) (string, error) {
-	for _, name := range splitIdentifiers(value) {
-		if name != "" && name != "pg_default" {
-			return "", pgerr.New(pgerr.UndefinedObject, "tablespace %q does not exist", name)
-		}
-	}
-	return value, nil
-}
-
 func checkAccessMethod(value string) (string, error) {
 	if value != "heap" {
 		e := &pgerr.Error{Code: pgerr.InvalidParameterValue}

@@ -135,6 +135,7 @@ const (
 	Language    Kind = 'l'
 	LargeObject Kind = 'L'
 	Schema      Kind = 'n'
+	Tablespace  Kind = 't'
 	Type        Kind = 'T'
 )
 
@@ -142,7 +143,7 @@ const (
 var kinds = map[Kind][2]Rights{
 	Column: {Insert | Select | Update | References}, Table: {Execute - 1}, Sequence: {Select | Update | Usage},
 	Database: {Create | Temporary | Connect, Temporary | Connect}, Function: {Execute, Execute}, Language: {Usage, Usage},
-	LargeObject: {Select | Update}, Schema: {Usage | Create}, Type: {Usage, Usage}, 'p': {Set | AlterSystem}, 't': {Create}, 'F': {Usage}, 'S': {Usage},
+	LargeObject: {Select | Update}, Schema: {Usage | Create}, Type: {Usage, Usage}, 'p': {Set | AlterSystem}, Tablespace: {Create}, 'F': {Usage}, 'S': {Usage},
 }
 
 // All returns the privileges that there are on such an object.

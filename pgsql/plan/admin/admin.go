@@ -38,6 +38,9 @@ func (p Planner) failf(pos int, code, format string, args ...any) {
 
 // Rename plans ALTER … RENAME of anything.
 func (p Planner) Rename(s *ast.RenameStmt) *ddl.Change {
+	if s.Object == ast.ObjectTablespace {
+		return p.renameTablespace(s.Names[0], s.NewName)
+	}
 	switch p.Authorize(s); s.Object {
 	case ast.ObjectRole:
 		p.renameRole(s.Names[0], s.NewName)
@@ -57,6 +60,8 @@ func (p Planner) AlterOwner(s *ast.AlterOwnerStmt) *ddl.Change {
 	switch p.Authorize(s); s.Object {
 	case ast.ObjectDatabase:
 		p.giveDatabase(p.database(s.Names[0]), p.names.RoleOf(s.NewOwner).OID)
+	case ast.ObjectTablespace:
+		p.giveTablespace(p.tablespace(s.Names[0]), p.names.RoleOf(s.NewOwner).OID)
 	case ast.ObjectLargeObject:
 		p.become(p.names.RoleOf(s.NewOwner).OID)
 		p.giveLargeObjects(p.largeObject(s.Names[0]), p.names.RoleOf(s.NewOwner).OID)
@@ -76,6 +81,8 @@ func (p Planner) Comment(s *ast.CommentStmt) *ddl.Change {
 		p.comment(catalog.PgAuthIDOID, r.OID, text)
 	case ast.ObjectDatabase:
 		p.comment(catalog.PgDatabaseOID, p.database(s.Names[0]).OID, text)
+	case ast.ObjectTablespace:
+		p.comment(catalog.PgTablespaceOID, p.tablespace(s.Names[0]).OID, text)
 	case ast.ObjectPolicy:
 		n := len(s.Names) - 1
 		p.ddl.SetComment(catalog.PgPolicyOID, p.policy(ddl.RangeVarOf(s.Names[:n]), s.Names[n]).OID, 0, text)
@@ -92,9 +99,11 @@ func (p Planner) comment(class, oid uint32, text string) {
 	}
 }
 
-// Drop plans DROP of anything in a database.
+// Drop plans DROP of anything but roles and databases.
 func (p Planner) Drop(s *ast.DropStmt) *ddl.Change {
-	if p.Authorize(s); s.Object != ast.ObjectPolicy {
+	if p.Authorize(s); s.Object == ast.ObjectTablespace {
+		return p.dropTablespace(s)
+	} else if s.Object != ast.ObjectPolicy {
 		return p.ddl.Drop(s)
 	}
 	on, name := ddl.RangeVarOf(s.Owner), s.Names[0][0]

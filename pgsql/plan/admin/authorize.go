@@ -41,6 +41,8 @@ func (p Planner) findObject(n namedObject) *catalog.Object {
 		return p.names.Catalog.Object(catalog.PgNamespaceOID, cmp.Or(p.names.Catalog.Schema(n.names[len(n.names)-1]), &catalog.Schema{}).OID)
 	case ast.ObjectDatabase:
 		return p.names.Catalog.Object(catalog.PgDatabaseOID, cmp.Or(p.names.Catalog.Database(n.names[0]), &catalog.Database{}).OID)
+	case ast.ObjectTablespace:
+		return p.names.Catalog.Object(catalog.PgTablespaceOID, cmp.Or(p.names.Catalog.Tablespace(n.names[0]), &catalog.Tablespace{}).OID)
 	case ast.ObjectExtension:
 		return p.names.Catalog.Object(catalog.PgExtensionOID, cmp.Or(p.names.Catalog.Extension(n.names[0]), &catalog.Extension{}).OID)
 	case ast.ObjectLanguage:

@@ -18,7 +18,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt: // by Change
-	case *ast.CreateEventTrigStmt: // by their planners
+	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt: // by their planners
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:

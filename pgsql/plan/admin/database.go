@@ -68,7 +68,7 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 	case len(shared.Databases) >= databasesMax:
 		p.failf(-1, pgerr.ProgramLimitExceeded, "a cluster can have at most %d databases", databasesMax)
 	}
-	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, AllowsConnections: true, ConnectionLimit: -1}
+	d := catalog.Database{OID: shared.NewOID(), Owner: p.names.Role().OID, Name: s.Name, AllowsConnections: true, ConnectionLimit: -1, Tablespace: template.Tablespace}
 	for _, o := range s.Options {
 		p.createOption(&d, o)
 	}
@@ -81,7 +81,7 @@ func (p Planner) CreateDatabase(s *ast.CreatedbStmt) *ddl.Change {
 
 // fixed are the options of which there is one value here, in its spellings.
 var fixed = map[string][]string{
-	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "tablespace": {"PG_DEFAULT"}, "strategy": {"FILE_COPY", "WAL_LOG"},
+	"encoding": {"UTF8", "UTF-8", "UNICODE", "6"}, "strategy": {"FILE_COPY", "WAL_LOG"},
 }
 
 func (p Planner) createOption(d *catalog.Database, o ast.DefElem) {
@@ -101,10 +101,12 @@ func (p Planner) alterOption(d *catalog.Database, o ast.DefElem) {
 		if *flag = v.Bool(); err != nil {
 			p.failf(-1, pgerr.SyntaxError, "%s requires a Boolean value", o.Name)
 		}
+	case o.Name == "tablespace":
+		p.placeDatabase(d, fmt.Sprint(o.Arg))
 	case o.Name == "connection_limit":
 		d.ConnectionLimit = p.connectionLimit(o.Arg)
 	case fixed[o.Name] != nil, o.Name == "icu_rules", o.Name == "oid":
-		p.fail(o.Pos(), pgerr.Unsupported("%s \"%v\" is not supported", o.Name, o.Arg).WithHint("Leave it out: all databases have the encoding UTF8, and one tablespace."))
+		p.fail(o.Pos(), pgerr.Unsupported("%s \"%v\" is not supported", o.Name, o.Arg).WithHint("Leave it out: all databases have the encoding UTF8."))
 	default:
 		p.failf(o.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", o.Name)
 	}

@@ -30,6 +30,7 @@ var grantable = map[ast.ObjectType]struct {
 	ast.ObjectFunction: {acl.Function, "function"}, ast.ObjectProcedure: {acl.Function, "procedure"}, ast.ObjectRoutine: {acl.Function, "routine"},
 	ast.ObjectSchema: {acl.Schema, "schema"}, ast.ObjectType_: {acl.Type, "type"}, ast.ObjectDomain: {acl.Type, "domain"},
 	ast.ObjectLanguage: {acl.Language, "language"}, ast.ObjectLargeObject: {acl.LargeObject, "large object"},
+	ast.ObjectTablespace: {acl.Tablespace, "tablespace"},
 }
 
 // granting is a GRANT or a REVOKE.
@@ -95,6 +96,9 @@ func (p Planner) right(name string, valid acl.Rights, word string) acl.Rights {
 // Grant plans GRANT and REVOKE on objects.
 func (p Planner) Grant(s *ast.GrantStmt) *ddl.Change {
 	g := p.granting(s)
+	if s.Object == ast.ObjectTablespace {
+		p.ddl.NeedFormat6()
+	}
 	for _, name := range s.Rels {
 		g.onRelation(p.names.NamedRelation(name))
 	}

@@ -25,7 +25,6 @@ var absentKinds = map[ast.ObjectType]absentKind{
 	ast.ObjectOpFamily:           {"operator family", "pg_opfamily", "opfname"},
 	ast.ObjectPublication:        {word: "publication"},
 	ast.ObjectSubscription:       {word: "subscription"},
-	ast.ObjectTablespace:         {"tablespace", "pg_tablespace", "spcname"},
 	ast.ObjectTransform:          {word: "transform"},
 	ast.ObjectTSParser:           {"text search parser", "pg_ts_parser", "prsname"},
 	ast.ObjectTSTemplate:         {"text search template", "pg_ts_template", "tmplname"},

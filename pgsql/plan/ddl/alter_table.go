@@ -207,7 +207,7 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 		case found.Index != nil && c.Kind == ast.ATSetStatistics:
 			d.tuneIndexColumn(found, c)
 		case found.Index != nil && c.Kind == ast.ATSetTablespace:
-			d.checkTablespace(c.Name)
+			d.setTablespace(found, c.Name)
 		case found.Kind == catalog.KindView && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			d.alterViewOptions(d.Edit.Relation(found.OID), c)
 		case found.Kind == catalog.KindView && c.Kind == ast.ATColumnDefault:

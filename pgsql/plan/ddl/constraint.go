@@ -58,8 +58,6 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			d.failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 		}
 	}
-
-	d.checkTablespace(def.Tablespace)
 	if def.IndexName != "" {
 		return d.adoptIndex(r, def, primary)
 	}
@@ -68,6 +66,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 		names = []string{column}
 	}
 	index := &catalog.Index{Unique: true, Primary: primary, NullsNotDistinct: def.NullsNotDistinct, Options: d.readOptions(def.Options)}
+	index.Tablespace = d.chooseTablespace(r, def.Tablespace, 0)
 	columns := d.keyColumns(r, def, names, word)
 	for _, num := range columns {
 		c := r.ColumnByNum(num)
@@ -84,8 +83,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 
 // addExclusion adds an EXCLUDE constraint, and its index, to the catalog.
 func (d *Planner) addExclusion(r *catalog.Relation, def *ast.Constraint) *catalog.Constraint {
-	d.checkTablespace(def.Tablespace)
-	s := &ast.IndexStmt{AccessMethod: def.AccessMethod, Options: def.Options, Where: def.Where}
+	s := &ast.IndexStmt{AccessMethod: def.AccessMethod, Options: def.Options, Where: def.Where, Tablespace: def.Tablespace}
 	for _, x := range def.Exclusions {
 		s.Elems = append(s.Elems, x.Elem)
 	}

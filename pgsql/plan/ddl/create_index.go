@@ -27,7 +27,6 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 		d.failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
 	}
 	d.CheckChangeable(found)
-	d.checkTablespace(s.Tablespace)
 	if s.Concurrently && found.Key != nil && !found.IsTemporary() {
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot create index on partitioned table \"%s\" concurrently", found.Name)
 	}
@@ -55,7 +54,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Index {
 	index := &catalog.Index{
 		Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Method: s.AccessMethod,
-		Options: d.readOptions(s.Options),
+		Options: d.readOptions(s.Options), Tablespace: d.chooseTablespace(r, s.Tablespace, 0),
 	}
 	if index.Method == "" {
 		index.Method = "btree"

@@ -50,6 +50,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 		}
 	}
 	d.completeChild(t.r, s)
+	d.placeTable(t.r, s.Tablespace)
 	t.addConstraints()
 	d.childCreated(t.r)
 	if d.materialized != nil {
@@ -70,13 +71,6 @@ func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
 	case s.AccessMethod != "" && s.AccessMethod != "heap":
 		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
-	}
-	d.checkTablespace(s.Tablespace)
-}
-
-func (d *Planner) checkTablespace(name string) {
-	if name != "" && name != "pg_default" {
-		d.failf(-1, pgerr.UndefinedObject, "tablespace \"%s\" does not exist", name)
 	}
 }
 

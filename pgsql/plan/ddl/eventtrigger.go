@@ -55,7 +55,7 @@ func FiresEvents(stmt ast.Stmt, tag string) bool {
 
 // CreateEventTrigger plans CREATE EVENT TRIGGER.
 func (d *Planner) CreateEventTrigger(s *ast.CreateEventTrigStmt) *Change {
-	d.needSuperuser("create event trigger \""+s.Name+"\"", "Must be superuser to create an event trigger.")
+	d.NeedSuperuser("create event trigger \""+s.Name+"\"", "Must be superuser to create an event trigger.")
 	if !slices.Contains([]string{catalog.CommandStart, catalog.CommandEnd, catalog.SQLDrop, catalog.TableRewrite}, s.Event) {
 		d.failf(-1, pgerr.SyntaxError, "unrecognized event name \"%s\"", s.Event)
 	}

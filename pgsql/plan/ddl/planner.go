@@ -51,8 +51,8 @@ func (d *Planner) failf(pos int, code, format string, args ...any) {
 // Names returns what looks up the names of the statement.
 func (d *Planner) Names() *lookup.Names { return d.names }
 
-// needSuperuser refuses to let others do something.
-func (d *Planner) needSuperuser(what, hint string) {
+// NeedSuperuser refuses to let others do something.
+func (d *Planner) NeedSuperuser(what, hint string) {
 	if !d.names.Role().Superuser {
 		d.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to %s", what).WithHint("%s", hint))
 	}

@@ -59,6 +59,11 @@ var storageOptionTypes = map[string]storageOption{
 
 // readOptions reads WITH (...) of tables and indexes. The catalog keeps them.
 func (d *Planner) readOptions(options []ast.DefElem) []string {
+	return d.optionsOf(storageOptionTypes, options)
+}
+
+// optionsOf reads a list of some known options.
+func (d *Planner) optionsOf(known map[string]storageOption, options []ast.DefElem) []string {
 	var list []string
 	seen := map[[2]string]bool{}
 	for i := range options {
@@ -73,7 +78,7 @@ func (d *Planner) readOptions(options []ast.DefElem) []string {
 			}
 			continue
 		}
-		option, ok := storageOptionTypes[e.Name]
+		option, ok := known[e.Name]
 		if !ok {
 			d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", e.Name)
 		}

@@ -23,7 +23,7 @@ func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
 	case ast.ATSetOptions, ast.ATResetOptions:
 		r.Options = d.changedOptions(r.Options, c, d.readOptions)
 	case ast.ATSetTablespace:
-		d.checkTablespace(c.Name)
+		d.setTablespace(r, c.Name)
 	case ast.ATSetAccessMethod:
 		if c.Name != "heap" && catalog.SystemHas("pg_am", "amname", c.Name) {
 			d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "access method \"%s\" is not of type TABLE", c.Name)
