@@ -50,7 +50,7 @@ func (s *Session) cluster(ctx context.Context, p *portal, t *ast.ClusterStmt, r 
 // clusterIndex returns the index that CLUSTER of a table goes by: the one with a name or, for "", the marked one.
 func (s *Session) clusterIndex(cat *catalog.Catalog, r *catalog.Relation, name string) (*catalog.Index, error) {
 	switch {
-	case !r.Stored():
+	case !r.Stored() || r.Foreign != nil:
 		return nil, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a table or materialized view", r.Name)
 	case !s.owns(r):
 		return nil, pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", r.Object().Word, r.Name)

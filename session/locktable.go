@@ -28,11 +28,8 @@ func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) er
 	}
 	for _, name := range t.Rels {
 		_, err := s.lockNamed(ctx, name, wait, func(cat *catalog.Catalog, rel *catalog.Relation) ([]locks.Item, error) {
-			if rel.Index != nil || rel.Sequence != nil || rel.Kind == catalog.KindMatview {
-				return nil, pgerr.New(pgerr.WrongObjectType, "cannot lock relation \"%s\"", rel.Name).
-					WithDetail("This operation is not supported for %s.", map[byte]string{
-						catalog.KindSequence: "sequences", catalog.KindMatview: "materialized views", catalog.KindIndex: "indexes",
-					}[rel.Kind])
+			if rel.Word() != "table" && rel.Kind != catalog.KindView {
+				return nil, rel.NotFor(pgerr.WrongObjectType, "cannot lock relation \"%s\"", rel.Name)
 			}
 			return appendLocks(nil, cat, rel, !name.Only, m), s.mayLock(ctx, rel, m)
 		})

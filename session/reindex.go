@@ -164,7 +164,7 @@ func checkReindexed(rel *catalog.Relation, kind string) error {
 	switch {
 	case kind == "INDEX" && rel.Kind != catalog.KindIndex:
 		return pgerr.New(pgerr.WrongObjectType, "\"%s\" is not an index", rel.Name)
-	case kind != "INDEX" && !rel.Stored():
+	case kind != "INDEX" && (!rel.Stored() || rel.Foreign != nil):
 		return pgerr.New(pgerr.WrongObjectType, "\"%s\" is not a table or materialized view", rel.Name)
 	}
 	return nil

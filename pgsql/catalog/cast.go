@@ -19,7 +19,7 @@ type Cast struct {
 
 // CastName is the name that the entity of a cast has.
 func CastName(source, target types.OID) string {
-	return oidText(uint32(source)) + " " + oidText(uint32(target))
+	return PairName(uint32(source), uint32(target))
 }
 
 // Cast returns the cast that has been created from one type to another, or nil.

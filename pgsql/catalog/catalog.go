@@ -136,6 +136,7 @@ type Relation struct {
 	View        *View         // KindView, KindMatview
 	Sequence    *Sequence     // KindSequence
 	Index       *Index        // KindIndex
+	Foreign     *Foreign      // of a foreign table, whose kind is KindTable; it is replaced, not changed
 	Rule        *Rule         // KindRule; it is replaced, not changed
 	HasRules    bool          // a table has or had some
 	Policy      *Policy       // KindPolicy; it is replaced, not changed

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // Word is the kind of a relation in messages.
@@ -21,7 +22,19 @@ func (r *Relation) Word() string {
 	case KindComposite:
 		return "composite type"
 	}
+	if r.Foreign != nil {
+		return "foreign table"
+	}
 	return "table"
+}
+
+// NotFor is an error that says that something is not done with relations of the kind. (errdetail_relkind_not_supported)
+func (r *Relation) NotFor(code, format string, args ...any) *pgerr.Error {
+	plural := strings.Replace(r.Word(), "index", "indexe", 1) + "s"
+	if r.Key != nil {
+		plural = "partitioned " + plural
+	}
+	return pgerr.New(code, format, args...).WithDetail("This operation is not supported for %s.", plural)
 }
 
 // Indefinite is a word with its indefinite article.

@@ -293,7 +293,9 @@ func (e *Edit) SetDefault(column *Column, expr string) {
 // indexes on it are the caller's to drop first.
 func (e *Edit) DropColumn(r *Relation, num int16) {
 	old := r.Columns[num-1]
-	r.Tunings = r.Tunings.With(num, Tuning{})
+	if r.Tunings = r.Tunings.With(num, Tuning{}); r.Foreign != nil {
+		r.Foreign = r.Foreign.WithColumn(num, nil)
+	}
 	e.SetComment(PgClassOID, r.OID, int32(num), "")
 	r.Columns[num-1] = &Column{
 		Num:     num,

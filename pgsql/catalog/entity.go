@@ -15,7 +15,7 @@ import (
 // A new kind needs a Definition and a row in entityKinds.
 type Entity struct {
 	Class, OID uint32
-	Name       string // of a cast: the OIDs of its types
+	Name       string // PairName where its kind has none
 	Schema     uint32 // 0 where its kind is in none
 	Owner      uint32 // 0 where its kind has none
 	Version    uint64
@@ -47,6 +47,9 @@ var entityKinds = []entityKind{
 	{PgTSDictOID, "text search dictionary", types.RegdictionaryOID, pgTSDict, readDictionary},
 	{PgTSConfigOID, "text search configuration", types.RegconfigOID, pgTSConfig, readTextConfig},
 	{PgEventTriggerOID, "event trigger", 0, pgEventTrigger, readEventTrigger},
+	{PgForeignDataWrapperOID, "foreign-data wrapper", 0, pgForeignDataWrapper, readWrapper},
+	{PgForeignServerOID, "server", 0, pgForeignServer, readServer},
+	{PgUserMappingOID, "user mapping", 0, pgUserMapping, readUserMapping},
 }
 
 // kindOf returns the kind with a class, or whose entities a reg* type names.

@@ -39,7 +39,7 @@ func (f *Functions) Updatable(oid uint32, column int16, byTriggers bool) int {
 	case r == nil:
 	case r.Kind == KindView && f.Writable != nil:
 		return f.Writable(f.Current(), r, column, byTriggers)
-	case r.Kind == KindTable:
+	case r.Kind == KindTable && r.Foreign == nil:
 		return builtin.EventUpdate | builtin.EventInsert | builtin.EventDelete
 	}
 	return 0

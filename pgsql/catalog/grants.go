@@ -54,6 +54,7 @@ var (
 	aclColumns   = map[uint32]string{
 		PgClassOID: "pg_class SET relacl", PgNamespaceOID: "pg_namespace SET nspacl", PgProcOID: "pg_proc SET proacl",
 		PgTypeOID: "pg_type SET typacl", PgLanguageOID: "pg_language SET lanacl",
+		PgForeignDataWrapperOID: "pg_foreign_data_wrapper SET fdwacl", PgForeignServerOID: "pg_foreign_server SET srvacl",
 	}
 )
 
@@ -110,7 +111,7 @@ func (e *Edit) settleGrants(next *Catalog) {
 		switch r := cmp.Or(e.relations[oid], e.base.relations.get(oid)); {
 		case r != nil && r.Policy != nil:
 			e.authorityVersion = e.Version()
-		case r != nil && r.Rule != nil, e.base.Entity(oid) != nil || next.Entity(oid) != nil: // nothing can be granted on them
+		case r != nil && r.Rule != nil, cmp.Or(e.base.Entity(oid), next.Entity(oid)) != nil && cmp.Or(was, is, &Object{}).Kind == 0: // nothing can be granted on them
 		case was == nil && is != nil:
 			e.grantDefaults(is)
 		case was != nil:

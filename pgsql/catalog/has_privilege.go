@@ -17,6 +17,7 @@ var asked = map[string]struct {
 	"table": {PgClassOID, acl.Table}, "sequence": {PgClassOID, acl.Sequence}, "column": {PgClassOID, acl.Column}, "any_column": {PgClassOID, acl.Column},
 	"schema": {PgNamespaceOID, acl.Schema}, "database": {PgDatabaseOID, acl.Database}, "function": {PgProcOID, acl.Function},
 	"type": {PgTypeOID, acl.Type}, "language": {PgLanguageOID, acl.Language}, "tablespace": {PgTablespaceOID, acl.Tablespace},
+	"foreign_data_wrapper": {PgForeignDataWrapperOID, acl.Wrapper}, "server": {PgForeignServerOID, acl.Server},
 }
 
 // HasPrivilege decides the has_*_privilege family, pg_has_role and row_security_active. name is that of

@@ -97,7 +97,15 @@ func (c *Catalog) place(id *Identity, schema uint32, name string) {
 	}
 }
 
-func (c *Catalog) identifyEntity(id *Identity, x *Entity) { c.place(id, x.Schema, x.Name) }
+func (c *Catalog) identifyEntity(id *Identity, x *Entity) {
+	switch def := x.Definition.(type) {
+	case *UserMapping:
+		id.Names, id.Args = []string{c.MappedUser(x.Owner)}, []string{c.Entity(def.Server).Name}
+		id.Text = QuoteIdent(id.Names[0]) + " on server " + id.Args[0]
+	default:
+		c.place(id, x.Schema, x.Name)
+	}
+}
 
 func (c *Catalog) identifyRelation(id *Identity, r *Relation, num int16) {
 	if r == nil || r.On() != 0 {

@@ -38,6 +38,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_class", l.readClasses},
 		{"arrays of rows", l.readArrayNames},
 		{"pg_attribute", l.readColumns},
+		{"pg_foreign_table", l.readForeignTables},
 		{"pg_attrdef", l.readDefaults},
 		{"pg_sequence", l.readSequences},
 		{"pg_rewrite", l.readViews},
@@ -253,9 +254,11 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	}
 	if r.HasSubclass, r.Bound = v[13].Bool(), parseBound(stringOf(v[14])); r.Kind == kindPartitioned {
 		r.Kind = KindTable
+	} else if r.Kind == kindForeign {
+		r.Kind, r.Foreign = KindTable, &Foreign{}
 	}
 	r.HasRules = r.Kind == KindTable && v[17].Bool()
-	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && charOf(v[15]) != 'd' {
+	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && r.Foreign == nil && charOf(v[15]) != 'd' {
 		r.ReplicaIdentity = charOf(v[15])
 	}
 	if r.Kind == KindMatview {
@@ -271,7 +274,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 
 func (l *loader) readColumns() error {
 	columns := `attrelid, attname, atttypid, attnum, atttypmod, attnotnull, attidentity, attgenerated,
-		attisdropped, attcollation, attinhcount, attislocal, attmissingval, attcacheoff, attstattarget, attstorage, attcompression, attoptions`
+		attisdropped, attcollation, attinhcount, attislocal, attmissingval, attcacheoff, attstattarget, attstorage, attcompression, attoptions, attfdwoptions`
 	err := l.changed(columns, "pg_attribute ON attrelid = relation AND attnum > 0", func(v []types.Value) error {
 		return l.column(l.relations[oidOf(v[0])], v)
 	})
@@ -306,7 +309,9 @@ func (l *loader) column(r *Relation, v []types.Value) error {
 		column.Physical = ColumnPhysical(column.Num)
 	}
 	r.Columns[column.Num-1] = column
-	readTuning(r, column, v[14:])
+	if readTuning(r, column, v[14:]); r.Foreign != nil {
+		r.Foreign = r.Foreign.WithColumn(column.Num, textsOf(v[18]))
+	}
 	return nil
 }
 

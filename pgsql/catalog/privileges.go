@@ -142,6 +142,10 @@ func (c *Catalog) Object(class, oid uint32) *Object {
 	default:
 		if x := c.Named(class, oid); x != nil && x.Owner != 0 {
 			o.Word, o.Name, o.Owner, o.Schema = x.Word(), x.Name, x.Owner, x.Schema
+			o.Kind = map[uint32]acl.Kind{PgForeignDataWrapperOID: acl.Wrapper, PgForeignServerOID: acl.Server}[class]
+			if o.Kind == acl.Server {
+				o.Word = "foreign server"
+			}
 		}
 	}
 	if o.Name == "" {

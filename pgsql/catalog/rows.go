@@ -122,6 +122,9 @@ func (w *rowWriter) relation(r *Relation) {
 		w.systemColumns(r)
 	}
 	w.rowType(r)
+	if r.Foreign != nil {
+		w.foreignTable(r)
+	}
 	if r.Sequence != nil {
 		w.sequence(r)
 	}
@@ -164,6 +167,8 @@ func (w *rowWriter) class(r *Relation) {
 		kind, filenode, pages = kindPartitionedIndex, 0, 0
 	} else if r.Key != nil {
 		kind, filenode, am = kindPartitioned, 0, 0
+	} else if r.Foreign != nil {
+		kind, filenode, am, identity = kindForeign, 0, 0, 'n'
 	}
 	switch i := r.Index; {
 	case i == nil:
@@ -219,7 +224,7 @@ func (w *rowWriter) attribute(r *Relation, column *Column) {
 		number(column.Num), number(dimensions), number(offset), number(typmod), flag(byVal), char(align),
 		char(cmp.Or(tuning.Storage, storage)), char(tuning.Compression), flag(column.NotNull), flag(column.Default != ""), flag(missing != ""),
 		char(column.Identity), char(column.Generated), flag(column.Dropped), flag(!column.NotLocal), number(column.Inherited),
-		number(column.Collation), null, textArray(tuning.OptionList()), null, expr(missing))
+		number(column.Collation), null, textArray(tuning.OptionList()), textArray(cmp.Or(r.Foreign, &Foreign{}).Columns[column.Num]), expr(missing))
 	if r.Kind == KindIndex {
 		w.dependsOnCollation(PgClassOID, r.OID, 0, column.Collation)
 	} else {

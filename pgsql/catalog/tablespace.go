@@ -39,7 +39,7 @@ func (d *Database) DefaultTablespace() uint32 { return cmp.Or(d.Tablespace, Defa
 // InTablespace returns the tables, materialized views and indexes of users that are in a tablespace.
 func (c *Catalog) InTablespace(oid uint32) (list []*Relation) {
 	for _, r := range c.relations.all() {
-		if !r.System && (r.Stored() || r.Index != nil) && cmp.Or(r.Tablespace, c.Current().DefaultTablespace()) == oid {
+		if !r.System && (r.Stored() && r.Foreign == nil || r.Index != nil) && cmp.Or(r.Tablespace, c.Current().DefaultTablespace()) == oid {
 			list = append(list, r)
 		}
 	}

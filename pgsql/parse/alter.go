@@ -63,9 +63,11 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterRule()
 	case kwStatistics:
 		return p.alterStatistics()
+	case kwServer:
+		return p.server(false)
 	case kwTablespace:
 		return p.alterTablespace()
-	case kwConversion, kwLanguage, kwPublication, kwServer, kwSubscription:
+	case kwConversion, kwLanguage, kwPublication, kwSubscription:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)
@@ -84,7 +86,7 @@ func (p *parser) alterTwoWords() ast.Stmt {
 			return p.alterRelation(ast.ObjectForeignTable)
 		}
 		p.expectAll(kwData, kwWrapper)
-		return p.unsupported("ALTER FOREIGN DATA WRAPPER")
+		return p.wrapper(false)
 	case kwText:
 		p.expectAll(kwText, kwSearch)
 		return p.alterTextSearch()
@@ -106,7 +108,7 @@ func (p *parser) alterTwoWords() ast.Stmt {
 	}
 	p.expect(kwUser)
 	if p.accept(kwMapping) {
-		return p.unsupported("ALTER USER MAPPING")
+		return p.userMapping("ALTER")
 	}
 	return p.alterRole()
 }

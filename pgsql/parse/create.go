@@ -93,7 +93,7 @@ func (p *parser) createObject() ast.Stmt {
 			return p.createForeignTable()
 		}
 		p.expectAll(kwData, kwWrapper)
-		return p.unsupported("CREATE FOREIGN DATA WRAPPER")
+		return p.wrapper(true)
 	case kwText:
 		p.advance()
 		p.expect(kwSearch)
@@ -123,7 +123,7 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createExtension()
 	case kwUser:
 		if p.accept(kwMapping) {
-			return p.unsupported("CREATE USER MAPPING")
+			return p.userMapping("CREATE")
 		}
 		return p.createRole(word)
 	case kwRole, kwGroup:
@@ -140,9 +140,11 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createOperator()
 	case kwStatistics:
 		return p.createStatistics()
+	case kwServer:
+		return p.server(true)
 	case kwTablespace:
 		return p.createTablespace()
-	case kwConversion, kwPublication, kwServer, kwSubscription, kwAssertion:
+	case kwConversion, kwPublication, kwSubscription, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:
 		p.expect(kwConversion)

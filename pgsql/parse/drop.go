@@ -184,15 +184,7 @@ func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 		return s
 	case kwUser:
 		if p.accept(kwMapping) {
-			s.Object, s.MissingOk = ast.ObjectUserMapping, p.ifExists()
-			if p.expect(kwFor); p.accept(kwUser) {
-				s.Names = [][]string{{"current_user"}}
-			} else {
-				s.Names = [][]string{{p.roleSpec().Name}}
-			}
-			p.expect(kwServer)
-			s.Using = p.colID()
-			return s
+			return p.userMapping("DROP")
 		}
 		return p.dropRole()
 	case kwRole, kwGroup:

@@ -76,7 +76,7 @@ func (p *parser) otherStmt() ast.Stmt {
 	case kwImport:
 		p.advance()
 		p.expectAll(kwForeign, kwSchema)
-		return p.unsupported("IMPORT FOREIGN SCHEMA")
+		return p.importForeignSchema()
 	}
 	p.syntaxError()
 	return nil

@@ -145,7 +145,9 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 	rel := a.names.NamedRelation(s.Rel)
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
-		if rel.Key != nil {
+		if rel.Foreign != nil {
+			a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from foreign table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
+		} else if rel.Key != nil {
 			a.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot copy from partitioned table \"%s\"", rel.Name).WithHint("Try the COPY (SELECT ...) TO variant."))
 		}
 	case catalog.KindView:

@@ -240,6 +240,7 @@ func (a planner) finish(st *Statement) {
 	if st.role = a.names.Role().OID; a.names.AsksAuthority() {
 		st.rely(catalog.AuthorityRelation, a.names.Catalog.VersionOf(catalog.AuthorityRelation))
 	}
+	a.checkForeignTables(st)
 	if a.hasSteps() && !a.analyzer.Steps.Written {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}

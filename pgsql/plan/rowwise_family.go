@@ -50,9 +50,12 @@ func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.En
 		key[i].Value = v
 	}
 	for _, below := range r.Below {
-		if b := below.Table.Bound; b.Default || b.Holds(key) {
-			return below, nil
+		if b, foreign := below.Table.Bound, below.Table.Foreign; !b.Default && !b.Holds(key) {
+			continue
+		} else if foreign != nil {
+			return nil, cat.NoHandler(foreign.Server)
 		}
+		return below, nil
 	}
 	t := &translation{cat: cat, rel: r.Table, env: env}
 	texts := make([]string, len(values))

@@ -36,6 +36,10 @@ func vacuumTag(s *ast.VacuumStmt) string {
 	return "ANALYZE"
 }
 
+func createTableTag(s *ast.CreateStmt) string {
+	return either(s.Server == "", "CREATE TABLE", "CREATE FOREIGN TABLE")
+}
+
 func createAsTag(s *ast.CreateTableAsStmt) string {
 	if s.MatView {
 		return "CREATE MATERIALIZED VIEW"
@@ -91,6 +95,8 @@ func objectWord(o ast.ObjectType) string {
 		return "DATABASE"
 	case ast.ObjectTablespace:
 		return "TABLESPACE"
+	case ast.ObjectForeignTable:
+		return "FOREIGN TABLE"
 	case ast.ObjectRule:
 		return "RULE"
 	case ast.ObjectPolicy:

@@ -131,6 +131,8 @@ const (
 	Table       Kind = 'r'
 	Sequence    Kind = 's'
 	Database    Kind = 'd'
+	Wrapper     Kind = 'F'
+	Server      Kind = 'S'
 	Function    Kind = 'f'
 	Language    Kind = 'l'
 	LargeObject Kind = 'L'
@@ -143,7 +145,7 @@ const (
 var kinds = map[Kind][2]Rights{
 	Column: {Insert | Select | Update | References}, Table: {Execute - 1}, Sequence: {Select | Update | Usage},
 	Database: {Create | Temporary | Connect, Temporary | Connect}, Function: {Execute, Execute}, Language: {Usage, Usage},
-	LargeObject: {Select | Update}, Schema: {Usage | Create}, Type: {Usage, Usage}, 'p': {Set | AlterSystem}, Tablespace: {Create}, 'F': {Usage}, 'S': {Usage},
+	LargeObject: {Select | Update}, Schema: {Usage | Create}, Type: {Usage, Usage}, 'p': {Set | AlterSystem}, Tablespace: {Create}, Wrapper: {Usage}, Server: {Usage},
 }
 
 // All returns the privileges that there are on such an object.

@@ -17,7 +17,7 @@ type DropStmt struct {
 	Functions    []ObjectWithArgs
 	Types        []*TypeName
 	Owner        []string
-	Using        string // the access method of an operator class or family, the language of a transform, the server of a user mapping
+	Using        string // the access method of an operator class or family, the language of a transform
 	Behavior     DropBehavior
 	MissingOk    bool
 	Concurrently bool

@@ -51,13 +51,17 @@ func isTemporary(schema string) bool {
 // authorizePlace requires CREATE where an object has a new name or owner.
 func (p Planner) authorizePlace(next *catalog.Catalog, was, is *catalog.Object) {
 	database := p.names.Catalog.Current()
-	if *was == *is || is.Kind == acl.Schema && isTemporary(is.Name) {
+	if *was == *is || is.Kind == acl.Schema && isTemporary(is.Name) || is.Class == catalog.PgUserMappingOID {
 		return
 	}
 	if was.Owner != is.Owner {
 		p.become(is.Owner)
 	}
 	switch schema := next.Object(catalog.PgNamespaceOID, is.Schema); {
+	case is.Kind == acl.Server:
+		if wrapper := next.Owned(next.WrapperOf(is.OID).OID); was.Owner != is.Owner && next.Rights(is.Owner, wrapper)&acl.Usage == 0 {
+			p.fail(-1, wrapper.Denied())
+		}
 	case schema == nil:
 		p.names.Require(acl.Create, catalog.PgDatabaseOID, database.OID)
 	case isTemporary(schema.Name):

@@ -18,7 +18,11 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt: // by Change
-	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt: // by their planners
+	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt: // by their planners
+	case *ast.ServerStmt:
+		if !s.Create {
+			p.own(p.findObject(namedObject{kind: ast.ObjectForeignServer, names: []string{s.Name}}))
+		}
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:

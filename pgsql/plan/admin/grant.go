@@ -30,7 +30,8 @@ var grantable = map[ast.ObjectType]struct {
 	ast.ObjectFunction: {acl.Function, "function"}, ast.ObjectProcedure: {acl.Function, "procedure"}, ast.ObjectRoutine: {acl.Function, "routine"},
 	ast.ObjectSchema: {acl.Schema, "schema"}, ast.ObjectType_: {acl.Type, "type"}, ast.ObjectDomain: {acl.Type, "domain"},
 	ast.ObjectLanguage: {acl.Language, "language"}, ast.ObjectLargeObject: {acl.LargeObject, "large object"},
-	ast.ObjectTablespace: {acl.Tablespace, "tablespace"},
+	ast.ObjectTablespace: {acl.Tablespace, "tablespace"}, ast.ObjectForeignDataWrapper: {acl.Wrapper, "foreign-data wrapper"},
+	ast.ObjectForeignServer: {acl.Server, "foreign server"},
 }
 
 // granting is a GRANT or a REVOKE.
@@ -123,7 +124,7 @@ func (p Planner) object(kind ast.ObjectType, names []string) *catalog.Object {
 	switch {
 	case o == nil:
 		code := map[ast.ObjectType]string{ast.ObjectSchema: pgerr.InvalidSchemaName, ast.ObjectDatabase: pgerr.InvalidCatalogName}[kind]
-		p.failf(-1, cmp.Or(code, pgerr.UndefinedObject), "%s \"%s\" does not exist", grantable[kind].word, strings.Join(names, "."))
+		p.failf(-1, cmp.Or(code, pgerr.UndefinedObject), "%s \"%s\" does not exist", strings.TrimPrefix(grantable[kind].word, "foreign "), strings.Join(names, "."))
 	case o.Kind == acl.Type && p.ddl.TypeOID(names) != o.OID:
 		p.fail(-1, pgerr.New(invalidGrant, "cannot set privileges of array types").WithHint("Set the privileges of the element type instead."))
 	case kind == ast.ObjectDomain && p.names.Catalog.Domain(types.OID(o.OID)) == nil:

@@ -44,7 +44,7 @@ func (p Planner) checkPolicyName(table *catalog.Relation, name string) {
 func (p Planner) Policy(s *ast.PolicyStmt) *ddl.Change {
 	table, conditions := p.names.NamedRelation(s.Rel), s.Conditions
 	p.own(table.Object())
-	if p.ddl.CheckChangeable(table); table.Kind != catalog.KindTable {
+	if p.ddl.CheckChangeable(table); table.Word() != "table" {
 		p.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", table.Name)
 	}
 	var r *catalog.Relation

@@ -15,20 +15,16 @@ type absentKind struct {
 }
 
 var absentKinds = map[ast.ObjectType]absentKind{
-	ast.ObjectAccessMethod:       {"access method", "pg_am", "amname"},
-	ast.ObjectConversion:         {"conversion", "pg_conversion", "conname"},
-	ast.ObjectForeignDataWrapper: {word: "foreign-data wrapper"},
-	ast.ObjectForeignServer:      {word: "server"},
-	ast.ObjectForeignTable:       {word: "foreign table"},
-	ast.ObjectLanguage:           {"language", "pg_language", "lanname"},
-	ast.ObjectOpClass:            {"operator class", "pg_opclass", "opcname"},
-	ast.ObjectOpFamily:           {"operator family", "pg_opfamily", "opfname"},
-	ast.ObjectPublication:        {word: "publication"},
-	ast.ObjectSubscription:       {word: "subscription"},
-	ast.ObjectTransform:          {word: "transform"},
-	ast.ObjectTSParser:           {"text search parser", "pg_ts_parser", "prsname"},
-	ast.ObjectTSTemplate:         {"text search template", "pg_ts_template", "tmplname"},
-	ast.ObjectUserMapping:        {word: "user mapping"},
+	ast.ObjectAccessMethod: {"access method", "pg_am", "amname"},
+	ast.ObjectConversion:   {"conversion", "pg_conversion", "conname"},
+	ast.ObjectLanguage:     {"language", "pg_language", "lanname"},
+	ast.ObjectOpClass:      {"operator class", "pg_opclass", "opcname"},
+	ast.ObjectOpFamily:     {"operator family", "pg_opfamily", "opfname"},
+	ast.ObjectPublication:  {word: "publication"},
+	ast.ObjectSubscription: {word: "subscription"},
+	ast.ObjectTransform:    {word: "transform"},
+	ast.ObjectTSParser:     {"text search parser", "pg_ts_parser", "prsname"},
+	ast.ObjectTSTemplate:   {"text search template", "pg_ts_template", "tmplname"},
 }
 
 // KindWord is the kind of an entity, or of objects that cannot be created, in a command tag; else "".
@@ -59,10 +55,6 @@ func (d *Planner) dropAbsent(s *ast.DropStmt) *Change {
 		switch {
 		case (rv.Schema == "" || rv.Schema == "pg_catalog") && catalog.SystemHas(kind.catalog, kind.column, rv.Name):
 			d.fail(-1, pgerr.Unsupported("dropping %s %s is not supported", kind.word, name).WithHint("It is part of the database system."))
-		case s.Object == ast.ObjectForeignTable && d.names.FindRelation(rv) != nil:
-			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a foreign table", rv.Name)
-		case s.Object == ast.ObjectUserMapping:
-			d.missing(s.MissingOk, pgerr.UndefinedObject, "server \"%s\" does not exist", s.Using)
 		case s.Using != "" && !catalog.SystemHas("pg_am", "amname", s.Using):
 			d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.Using)
 		case s.Using != "":

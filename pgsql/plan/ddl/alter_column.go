@@ -345,10 +345,15 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.checkStorable(c.Name, oid)
 	s := t.analyzer.RelationScope(t.old)
 	var x tree.Expr
-	if cmd.Expr != nil {
+	if cmd.Expr != nil && t.r.Foreign != nil {
+		t.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", t.r.Name)
+	} else if cmd.Expr != nil {
 		x = t.analyzer.ExprIn(s, cmd.Expr, analyze.InUsing)
 	} else {
 		x = tree.NewVar(s.Items[0].Entry, s.Items[0].Find(c.Name), -1)
+	}
+	if t.r.Foreign != nil { // it has no values to convert
+		x = &tree.Const{Base: tree.Typed(oid, typmod, -1)}
 	}
 	y, ok := t.analyzer.CoerceTo(x, oid, typmod, typeconv.Assignment, -1)
 	if !ok {

@@ -19,6 +19,9 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	if found == nil {
 		return d.Nothing()
 	}
+	for i := range s.Cmds {
+		d.checkAction(found, &s.Cmds[i])
+	}
 	if found.Kind != catalog.KindTable {
 		d.alterOther(found, s)
 		return d.Finish()
@@ -147,6 +150,10 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.setPersistence('u')
 	case ast.ATEnableRule, ast.ATEnableAlwaysRule, ast.ATEnableReplicaRule, ast.ATDisableRule:
 		t.enableRule(c)
+	case ast.ATGenericOptions:
+		t.changeForeignOptions(t.r, nil, c.Options)
+	case ast.ATColumnFDWOptions:
+		t.changeForeignOptions(t.r, t.column(t.r, c.Name), c.Options)
 	case ast.ATDropOids:
 	default:
 		if !t.tune(t.r, c) && !t.triggersOf(t.r).enable(c, t.only) {

@@ -18,9 +18,9 @@ func (d *Planner) Comment(s *ast.CommentStmt) *Change {
 	}
 	var locked []uint32 // the relation that the comment is on, or on whose column
 	switch s.Object {
-	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
+	case ast.ObjectTable, ast.ObjectForeignTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		r := d.alterTarget(RangeVarOf(s.Names), s.Object, false)
-		if s.Object == ast.ObjectTable && r.Kind != catalog.KindTable {
+		if s.Object == ast.ObjectTable && r.Word() != "table" {
 			d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a table", r.Name)
 		}
 		d.SetComment(catalog.PgClassOID, r.OID, 0, text)

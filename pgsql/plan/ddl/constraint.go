@@ -58,7 +58,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 			d.failf(def.Pos(), pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 		}
 	}
-	if def.IndexName != "" {
+	if d.checkLocal(r, def, word); def.IndexName != "" {
 		return d.adoptIndex(r, def, primary)
 	}
 	names := def.Columns
@@ -83,6 +83,7 @@ func (d *Planner) addKey(r *catalog.Relation, def *ast.Constraint, column string
 
 // addExclusion adds an EXCLUDE constraint, and its index, to the catalog.
 func (d *Planner) addExclusion(r *catalog.Relation, def *ast.Constraint) *catalog.Constraint {
+	d.checkLocal(r, def, "exclusion")
 	s := &ast.IndexStmt{AccessMethod: def.AccessMethod, Options: def.Options, Where: def.Where, Tablespace: def.Tablespace}
 	for _, x := range def.Exclusions {
 		s.Elems = append(s.Elems, x.Elem)
@@ -202,6 +203,7 @@ func (d *Planner) checkIndexable(oid types.OID, method string) {
 
 // addForeignKey adds a foreign key to the catalog.
 func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column string) *catalog.Constraint {
+	d.checkLocal(r, def, "foreign key")
 	d.explicitName(r, def.Name)
 	names := def.Columns
 	if column != "" {
@@ -242,7 +244,7 @@ func (d *Planner) referenced(r *catalog.Relation, rv *ast.RangeVar) *catalog.Rel
 	if found.OID == r.OID {
 		return r
 	}
-	if found.Kind != catalog.KindTable {
+	if found.Word() != "table" {
 		d.failf(-1, pgerr.WrongObjectType, "referenced relation \"%s\" is not a table", found.Name)
 	}
 	d.CheckChangeable(found)

@@ -18,13 +18,8 @@ import (
 // CreateIndex plans CREATE INDEX.
 func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	found := d.names.NamedRelation(s.Rel)
-	switch found.Kind {
-	case catalog.KindTable, catalog.KindMatview:
-	case catalog.KindView:
-		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name).
-			WithDetail("This operation is not supported for views."))
-	default:
-		d.failf(-1, pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name)
+	if !found.Stored() || found.Foreign != nil {
+		d.fail(-1, found.NotFor(pgerr.WrongObjectType, "cannot create index on relation \"%s\"", found.Name))
 	}
 	d.CheckChangeable(found)
 	if s.Concurrently && found.Key != nil && !found.IsTemporary() {

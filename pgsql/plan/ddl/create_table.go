@@ -34,6 +34,9 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 		t.r.Persistence = 'u'
 	}
 	t.r.Options = d.readOptions(s.Options)
+	if s.Server != "" {
+		d.makeForeign(t.r, s)
+	}
 	d.beginChild(t.r, s)
 	for _, elem := range s.Order {
 		switch elem := elem.(type) {
@@ -63,8 +66,6 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 // checkCreateForm refuses the forms of CREATE TABLE that are not there.
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 	switch {
-	case s.Server != "":
-		d.fail(-1, pgerr.Unsupported("foreign tables are not supported"))
 	case s.OfType != nil:
 		d.fail(-1, pgerr.Unsupported("typed tables are not supported"))
 	case s.PartitionBy != nil && s.AccessMethod != "":
@@ -126,6 +127,7 @@ type columnState struct {
 func (t *newTable) addColumn(def *ast.ColumnDef) *catalog.Column {
 	var state columnState
 	c := t.typedColumn(def, &state)
+	t.changeForeignOptions(t.r, c, def.FDWOptions)
 	for _, k := range def.Constraints {
 		t.columnConstraint(c, k, &state)
 	}

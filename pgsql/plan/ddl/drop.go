@@ -82,22 +82,6 @@ type root struct {
 	entity    *catalog.Entity
 }
 
-func objectKind(o ast.ObjectType) byte {
-	switch o {
-	case ast.ObjectView:
-		return catalog.KindView
-	case ast.ObjectIndex:
-		return catalog.KindIndex
-	case ast.ObjectSequence:
-		return catalog.KindSequence
-	case ast.ObjectType_:
-		return catalog.KindComposite
-	case ast.ObjectMatView:
-		return catalog.KindMatview
-	}
-	return catalog.KindTable
-}
-
 // target resolves one name of the statement.
 func (d *dropper) target(s *ast.DropStmt, names []string) {
 	switch s.Object {
@@ -112,8 +96,10 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		d.targetEntity(s, names, nil)
 		return
 	}
-	kind := objectKind(s.Object)
-	rv := RangeVarOf(names)
+	word, rv, missingCode := relationWords[s.Object], RangeVarOf(names), pgerr.UndefinedTable
+	if s.Object == ast.ObjectIndex || s.Object == ast.ObjectForeignTable {
+		missingCode = pgerr.UndefinedObject
+	}
 	if rv.Schema != "" && d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, rv.Schema) == nil {
 		if !s.MissingOk {
 			d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", rv.Schema)
@@ -124,15 +110,14 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	r := d.names.FindRelation(rv)
 	if r == nil {
 		if !s.MissingOk {
-			d.failf(-1, missingCode(kind), "%s \"%s\" does not exist", kindWord(kind), strings.Join(names, "."))
+			d.failf(-1, missingCode, "%s \"%s\" does not exist", word, rv.Name)
 		}
-		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", kindWord(kind), strings.Join(names, "."))
+		d.names.Notice(pgerr.SuccessfulCompletion, "%s \"%s\" does not exist, skipping", word, rv.Name)
 		return
 	}
-	if r.Kind != kind {
-		word := kindWord(kind)
+	if kindWord(r) != word {
 		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "\"%s\" is not %s", r.Name, catalog.Indefinite(word)).
-			WithHint("Use DROP %s to remove %s.", strings.ToUpper(kindWord(r.Kind)), catalog.Indefinite(kindWord(r.Kind))))
+			WithHint("Use DROP %s to remove %s.", strings.ToUpper(kindWord(r)), catalog.Indefinite(kindWord(r))))
 	}
 	if r.System {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
@@ -144,13 +129,6 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
 	}
 	d.roots = append(d.roots, root{name: d.describe(r), relation: r, index: r.Index})
-}
-
-func missingCode(kind byte) string {
-	if kind == catalog.KindIndex {
-		return pgerr.UndefinedObject
-	}
-	return pgerr.UndefinedTable
 }
 
 // RangeVarOf is a qualified name as that of a relation.

@@ -21,13 +21,15 @@ import (
 // What is the same for all entities (catalog.Entity): how they are found, renamed, moved, given away and dropped.
 
 var entityClasses = map[ast.ObjectType]uint32{
-	ast.ObjectCast:            catalog.PgCastOID,
-	ast.ObjectCollation:       catalog.PgCollationOID,
-	ast.ObjectEventTrigger:    catalog.PgEventTriggerOID,
-	ast.ObjectOperator:        catalog.PgOperatorOID,
-	ast.ObjectStatistics:      catalog.PgStatisticExtOID,
-	ast.ObjectTSConfiguration: catalog.PgTSConfigOID,
-	ast.ObjectTSDictionary:    catalog.PgTSDictOID,
+	ast.ObjectCast:               catalog.PgCastOID,
+	ast.ObjectCollation:          catalog.PgCollationOID,
+	ast.ObjectEventTrigger:       catalog.PgEventTriggerOID,
+	ast.ObjectForeignDataWrapper: catalog.PgForeignDataWrapperOID,
+	ast.ObjectForeignServer:      catalog.PgForeignServerOID,
+	ast.ObjectOperator:           catalog.PgOperatorOID,
+	ast.ObjectStatistics:         catalog.PgStatisticExtOID,
+	ast.ObjectTSConfiguration:    catalog.PgTSConfigOID,
+	ast.ObjectTSDictionary:       catalog.PgTSDictOID,
 }
 
 // IsEntity tells whether the objects of a kind are entities.
@@ -183,9 +185,15 @@ func (d *Planner) GiveEntity(x *catalog.Entity, to *catalog.Role) {
 		d.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to change owner of %s \"%s\"", x.Word(), x.Name).WithHint("%s", hint))
 	}
 	switch {
+	case x.Class == catalog.PgForeignDataWrapperOID && !d.names.Role().Superuser:
+		refuse("Must be superuser to change owner of a foreign-data wrapper.")
+	case x.Class == catalog.PgUserMappingOID: // it stays that of its user
+		return
 	case to.Superuser || to.OID == x.Owner:
 	case x.Class == catalog.PgEventTriggerOID:
 		refuse("The owner of an event trigger must be a superuser.")
+	case x.Class == catalog.PgForeignDataWrapperOID:
+		refuse("The owner of a foreign-data wrapper must be a superuser.")
 	}
 	d.Edit.Entity(x.OID).Owner = to.OID
 }
@@ -214,6 +222,10 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 	case catalog.PgOperatorOID:
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
 		d.users(name, func(text string) bool { return slices.Contains(catalog.UsedOperators(text), x.OID) })
+	case catalog.PgForeignDataWrapperOID:
+		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
+	case catalog.PgForeignServerOID:
+		d.serverUsers(x, name)
 	case catalog.PgCollationOID:
 		d.collationUsers(x.OID, name)
 	case catalog.PgTSConfigOID, catalog.PgTSDictOID:

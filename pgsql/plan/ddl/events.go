@@ -45,7 +45,7 @@ func (c *Change) Events(names *lookup.Names, stmt ast.Stmt, tag string) *Events 
 	if d := c.planner; d != nil {
 		r.Dropped = d.Edit.Dropped(d.named)
 		for _, t := range d.altered {
-			if t.rewrites != 0 && t.r.Key == nil {
+			if t.rewrites != 0 && t.r.Key == nil && t.r.Foreign == nil {
 				r.Events.Rewrites = append(r.Events.Rewrites, TableRewrite{t.r.OID, t.rewrites})
 			}
 		}

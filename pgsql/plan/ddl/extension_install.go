@@ -77,7 +77,11 @@ func (d *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f
 
 // errUnavailable is the error of an extension that is not in the program.
 func errUnavailable(name string) *pgerr.Error {
-	return pgerr.New(pgerr.FeatureNotSupported, "extension \"%s\" is not available", name).
+	e := pgerr.New(pgerr.FeatureNotSupported, "extension \"%s\" is not available", name)
+	if name == "postgres_fdw" || name == "file_fdw" {
+		return e.WithHint("A node connects to no other server and reads no files for a query. Load the rows with COPY … FROM STDIN.")
+	}
+	return e.
 		WithDetail("Could not open extension control file \"/usr/share/postgresql/15/extension/%s.control\": No such file or directory.", name).
 		WithHint("The extension must first be installed on the system where PostgreSQL is running.")
 }

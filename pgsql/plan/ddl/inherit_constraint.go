@@ -113,6 +113,9 @@ func (d *Planner) passForeignKey(r *catalog.Relation, k *catalog.Constraint, onl
 
 // takeForeignKey gives a partition one of its table, or attaches one that it has.
 func (d *Planner) takeForeignKey(r, parent *catalog.Relation, k *catalog.Constraint) {
+	if r.Foreign != nil {
+		d.failf(-1, pgerr.WrongObjectType, "foreign key constraints are not supported on foreign tables")
+	}
 	columns, set := r.Renumber(parent, k.Columns), r.Renumber(parent, k.SetColumns)
 	for _, own := range r.Constraints {
 		if own.Parent == 0 && own.Validated && own.RefRelation == k.RefRelation && own.Match == k.Match &&

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -93,24 +94,16 @@ func (d *Planner) describe(r *catalog.Relation) string {
 	if r.Policy != nil {
 		return "policy " + r.Name + " on " + d.describe(d.names.Catalog.RelationByOID(r.Policy.Table))
 	}
-	return kindWord(r.Kind) + " " + d.names.Catalog.RelationName(r, d.names.Options.SearchPath)
+	return kindWord(r) + " " + d.names.Catalog.RelationName(r, d.names.Options.SearchPath)
 }
 
-// kindWord is the kind of a relation in messages.
-func kindWord(kind byte) string {
-	switch kind {
-	case catalog.KindView:
-		return "view"
-	case catalog.KindIndex:
-		return "index"
-	case catalog.KindSequence:
-		return "sequence"
-	case catalog.KindComposite:
-		return "type"
-	case catalog.KindMatview:
-		return "materialized view"
-	}
-	return "table"
+// kindWord is the kind of a relation in statements.
+func kindWord(r *catalog.Relation) string { return strings.TrimPrefix(r.Word(), "composite ") }
+
+// relationWords are those of the kinds that statements name.
+var relationWords = map[ast.ObjectType]string{
+	ast.ObjectTable: "table", ast.ObjectForeignTable: "foreign table", ast.ObjectView: "view", ast.ObjectMatView: "materialized view",
+	ast.ObjectIndex: "index", ast.ObjectSequence: "sequence", ast.ObjectType_: "type",
 }
 
 // checkName chooses a name for a check of r over some columns.

@@ -51,8 +51,11 @@ func (d *Planner) confinePartition(oid uint32, message string) {
 // furnishPartition gives a new partition the indexes, foreign keys and row triggers of its table.
 func (d *Planner) furnishPartition(r, parent *catalog.Relation) {
 	r.HasTriggers = r.HasTriggers || len(d.names.Catalog.ReferringTo(parent)) > 0
+	d.checkForeignPartition(r, parent)
 	for _, i := range parent.Indexes {
-		d.takeIndex(r, parent, i)
+		if r.Foreign == nil {
+			d.takeIndex(r, parent, i)
+		}
 	}
 	for _, t := range parent.Triggers {
 		d.takeTrigger(r, parent, t, false)

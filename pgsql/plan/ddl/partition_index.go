@@ -19,7 +19,12 @@ func (d *Planner) passIndex(r *catalog.Relation, i *catalog.Index, only bool) {
 		return
 	}
 	for _, partition := range d.partitions(r) {
-		i.Invalid = d.takeIndex(partition, r, i).Invalid || i.Invalid
+		if partition.Foreign == nil {
+			i.Invalid = d.takeIndex(partition, r, i).Invalid || i.Invalid
+		} else if i.Unique {
+			d.fail(-1, pgerr.New(pgerr.WrongObjectType, "cannot create unique index on partitioned table \"%s\"", r.Name).
+				WithDetail("Table \"%s\" contains partitions that are foreign tables.", r.Name))
+		}
 	}
 }
 
@@ -108,7 +113,7 @@ func (d *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
 	for linkIndex(r, own, i); i != nil; parent, i = d.Edit.Index(i.Parent) {
 		i.Invalid = slices.ContainsFunc(d.Edit.Children(parent.OID), func(partition *catalog.Relation) bool {
 			below := partition.IndexBelow(i.OID)
-			return below == nil || below.Invalid
+			return partition.Foreign == nil && (below == nil || below.Invalid)
 		})
 	}
 }

@@ -20,7 +20,7 @@ func (d *Planner) Rename(s *ast.RenameStmt) *Change {
 		return d.renameEntity(s)
 	}
 	switch s.Object {
-	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
+	case ast.ObjectTable, ast.ObjectForeignTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectIndex, ast.ObjectSequence:
 		return d.renameRelation(s)
 	case ast.ObjectColumn, ast.ObjectAttribute:
 		return d.renameColumn(s)
@@ -57,8 +57,7 @@ func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk
 	if r == nil {
 		r = d.names.NamedRelation(rv) // raises
 	}
-	if kind := objectKind(object); object != ast.ObjectTable && r.Kind != kind {
-		word := kindWord(kind)
+	if word := relationWords[object]; object != ast.ObjectTable && kindWord(r) != word {
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not %s", r.Name, catalog.Indefinite(word))
 	}
 	d.CheckChangeable(r)
@@ -95,7 +94,7 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 		return d.setEntitySchema(s)
 	}
 	switch s.Object {
-	case ast.ObjectTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
+	case ast.ObjectTable, ast.ObjectForeignTable, ast.ObjectView, ast.ObjectMatView, ast.ObjectSequence:
 	case ast.ObjectType_, ast.ObjectDomain:
 		rel := d.composite(s.Names)
 		if rel == nil {

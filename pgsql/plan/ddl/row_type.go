@@ -46,7 +46,7 @@ func (d *Planner) reshapeRows() (changed []*catalog.Relation) {
 func (d *Planner) reshapeColumn(is, r *catalog.Relation, c *catalog.Column, settled bool) {
 	refusal := pgerr.New(pgerr.FeatureNotSupported, "cannot alter type \"%s\" because column \"%s.%s\" uses it", is.Name, r.Name, c.Name)
 	if is.Kind != catalog.KindComposite {
-		refusal = pgerr.New(pgerr.FeatureNotSupported, "cannot alter table \"%s\" because column \"%s.%s\" uses its row type", is.Name, r.Name, c.Name)
+		refusal = pgerr.New(pgerr.FeatureNotSupported, "cannot alter %s \"%s\" because column \"%s.%s\" uses its row type", kindWord(is), is.Name, r.Name, c.Name)
 	}
 	before := d.names.Catalog.RelationByOID(is.OID).LiveColumns()
 	fields, kept := []byte{}, 0

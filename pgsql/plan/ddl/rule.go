@@ -16,8 +16,8 @@ func (d *Planner) CreateRule(s *ast.RuleStmt) *Change {
 	switch {
 	case on.Kind == catalog.KindMatview:
 		d.failf(-1, pgerr.FeatureNotSupported, "rules on materialized views are not supported")
-	case on.Kind != catalog.KindTable && on.Kind != catalog.KindView:
-		d.fail(-1, notForKind(on, "relation \"%s\" cannot have rules", on.Name))
+	case on.Word() != "table" && on.Kind != catalog.KindView:
+		d.fail(-1, on.NotFor(pgerr.WrongObjectType, "relation \"%s\" cannot have rules", on.Name))
 	case s.Event == '1':
 		d.fail(-1, pgerr.Unsupported("rules ON SELECT are not supported").WithHint("Use CREATE OR REPLACE VIEW."))
 	case s.Name == "_RETURN":

@@ -3,6 +3,7 @@ package ddl
 import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -53,7 +54,9 @@ func (d *Planner) checkWritable(s *catalog.Schema, object string, pos int) {
 // column returns the live column, or raises 42703.
 func (d *Planner) column(r *catalog.Relation, name string) *catalog.Column {
 	c := r.Column(name)
-	if c == nil {
+	if c == nil && r.Stored() && analyze.IsSystemColumn(name) {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot alter system column \"%s\"", name)
+	} else if c == nil {
 		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", name, r.Name)
 	}
 	return c

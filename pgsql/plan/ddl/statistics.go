@@ -1,7 +1,6 @@
 package ddl
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,7 +28,7 @@ func (d *Planner) CreateStatistics(s *ast.CreateStatsStmt) *Change {
 	}
 	r, rv := d.names.NamedRelation(lookup.WithoutPlace(from)), RangeVarOf(s.Name)
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindMatview {
-		d.fail(-1, notForKind(r, "cannot define statistics for relation \"%s\"", r.Name))
+		d.fail(-1, r.NotFor(pgerr.WrongObjectType, "cannot define statistics for relation \"%s\"", r.Name))
 	}
 	if r.System {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
@@ -48,12 +47,6 @@ func (d *Planner) CreateStatistics(s *ast.CreateStatsStmt) *Change {
 	x.Definition = def
 	d.newEntity(x)
 	return d.Finish()
-}
-
-// notForKind is an error with errdetail_relkind_not_supported.
-func notForKind(r *catalog.Relation, format string, args ...any) *pgerr.Error {
-	plural := map[byte]string{catalog.KindIndex: "indexes", catalog.KindComposite: "composite types"}[r.Kind]
-	return pgerr.New(pgerr.WrongObjectType, format, args...).WithDetail("This operation is not supported for %s.", cmp.Or(plural, kindWord(r.Kind)+"s"))
 }
 
 func (d *Planner) statisticsKeys(def *catalog.Statistics, r *catalog.Relation, keys []ast.IndexElem) {

@@ -58,7 +58,9 @@ func (d *Planner) chooseTablespace(table *catalog.Relation, name string, inherit
 // placeTable gives a new table its tablespace.
 func (d *Planner) placeTable(r *catalog.Relation, name string) {
 	var inherited uint32
-	if r.Bound != nil {
+	if r.Foreign != nil {
+		return
+	} else if r.Bound != nil {
 		inherited = d.Edit.Peek(r.Parents[0]).Tablespace
 	}
 	r.Tablespace = d.chooseTablespace(r, name, inherited)
@@ -89,7 +91,7 @@ func (d *Planner) MoveAll(s *ast.AlterTableMoveAllStmt) *Change {
 	}
 	d.names.UseWholeSchema()
 	moved := slices.DeleteFunc(d.names.Catalog.InTablespace(from.OID), func(r *catalog.Relation) bool {
-		return r.Kind != objectKind(s.Object) || r.IsTemporary() || owners != nil && !slices.Contains(owners, r.Owner)
+		return kindWord(r) != relationWords[s.Object] || r.IsTemporary() || owners != nil && !slices.Contains(owners, r.Owner)
 	})
 	for _, r := range moved {
 		if !d.names.Catalog.ActsAs(d.names.Role().OID, r.Owner) {

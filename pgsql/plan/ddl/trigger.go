@@ -11,8 +11,7 @@ import (
 // triggersOf begins a change of the triggers of a table or a view.
 func (d *Planner) triggersOf(r *catalog.Relation) triggerChange {
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindView {
-		d.fail(-1, pgerr.New(pgerr.WrongObjectType, "relation \"%s\" cannot have triggers", r.Name).
-			WithDetail("This operation is not supported for %ss.", strings.Replace(kindWord(r.Kind), "index", "indexe", 1)))
+		d.fail(-1, r.NotFor(pgerr.WrongObjectType, "relation \"%s\" cannot have triggers", r.Name))
 	}
 	d.CheckChangeable(r)
 	return triggerChange{Planner: d, on: d.Edit.Relation(r.OID)}

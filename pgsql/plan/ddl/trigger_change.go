@@ -79,6 +79,12 @@ func (p triggerChange) checkFree(name string) {
 func (p triggerChange) checkType(s *ast.CreateTrigStmt) {
 	view, instead, truncate := p.on.Kind == catalog.KindView, s.Timing == ast.InsteadOf, s.Events&ast.OnTruncate != 0
 	switch {
+	case p.on.Foreign != nil && instead:
+		p.wrongKind("foreign table", "Foreign tables cannot have INSTEAD OF triggers.")
+	case p.on.Foreign != nil && truncate:
+		p.wrongKind("foreign table", "Foreign tables cannot have TRUNCATE triggers.")
+	case p.on.Foreign != nil && s.Constraint:
+		p.wrongKind("foreign table", "Foreign tables cannot have constraint triggers.")
 	case !view && instead:
 		p.wrongKind("table", "Tables cannot have INSTEAD OF triggers.")
 	case view && !instead && s.Row:
@@ -112,6 +118,8 @@ func (p triggerChange) transition(s *ast.CreateTrigStmt, t *catalog.Trigger, one
 	case !one.Table:
 		p.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "ROW variable naming in the REFERENCING clause is not supported").
 			WithHint("Use OLD TABLE or NEW TABLE for naming transition tables."))
+	case p.on.Foreign != nil:
+		p.wrongKind("foreign table", "Triggers on foreign tables cannot have transition tables.")
 	case p.on.Kind == catalog.KindView:
 		p.wrongKind("view", "Triggers on views cannot have transition tables.")
 	case s.Timing != ast.After:

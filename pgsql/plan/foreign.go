@@ -1,0 +1,29 @@
+package plan
+
+import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
+)
+
+// checkForeignTables refuses a statement that would read or write one. A new row of a partitioned table is
+// refused when it turns out to be for one (Route.Choose).
+func (a planner) checkForeignTables(st *Statement) {
+	if a.names.Options.Defines || st.Kind == Schema && !st.Fills {
+		return
+	}
+	for _, r := range a.names.Found.Relations {
+		if r.Foreign != nil && a.reaches(r) && !(st.Kind == Copy && st.Target != 0 && a.names.Found.Descendants[r.OID]) {
+			a.fail(-1, a.names.Catalog.NoHandler(r.Foreign.Server))
+		}
+	}
+}
+
+// reaches tells of a relation that the statement uses whether it looks at its rows for some parameters: constants
+// may rule out a partition.
+func (a planner) reaches(r *catalog.Relation) bool {
+	prunings := a.names.Common.Prunings
+	return !a.names.Found.Descendants[r.OID] || prunings == nil ||
+		slices.ContainsFunc(prunings, func(p tree.Pruning) bool { return p.Entry != nil && slices.Contains(p.Needs(nil), r) })
+}
