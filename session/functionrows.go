@@ -34,6 +34,7 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin.Row, error){
 	"pg_event_trigger_ddl_commands":    (*functions).listCommands,
 	"pg_event_trigger_dropped_objects": (*functions).listDropped,
+	"pg_get_publication_tables":        (*functions).listPublished,
 	"pg_tablespace_databases":          (*functions).listTablespaceDatabases,
 }
 

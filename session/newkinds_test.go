@@ -30,6 +30,7 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 			"CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = simple)",
 			"CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION on_event()",
 			"CREATE FOREIGN DATA WRAPPER w", // without which there are no servers, user mappings and foreign tables
+			"CREATE PUBLICATION p FOR TABLE t",
 			"CREATE TABLESPACE s LOCATION '/nowhere'",
 			"GRANT CREATE ON TABLESPACE pg_default TO PUBLIC",
 			"ALTER TABLESPACE pg_default SET (seq_page_cost = 2)",

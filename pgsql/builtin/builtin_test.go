@@ -9,10 +9,10 @@ import (
 )
 
 // tablesRead are the tables that templates read.
-const tablesRead = "CREATE TABLE pg_class(oid INTEGER PRIMARY KEY, relname, relnamespace);" +
+const tablesRead = "CREATE TABLE pg_class(oid INTEGER PRIMARY KEY, relname, relnamespace, relkind, relpersistence, relreplident);" +
 	"CREATE TABLE pg_description(objoid, classoid, objsubid, description);" +
 	"CREATE TABLE pg_shdescription(objoid, classoid, description);" +
-	"CREATE TABLE pg_index(indexrelid INTEGER PRIMARY KEY, indkey);" +
+	"CREATE TABLE pg_index(indexrelid INTEGER PRIMARY KEY, indkey, indrelid, indimmediate, indisprimary, indisreplident);" +
 	"CREATE TABLE polyreme_sequence(oid INTEGER PRIMARY KEY, last_value, is_called);"
 
 func openTest(t testing.TB) (*sqlite.Conn, *Env) {

@@ -142,7 +142,7 @@ func TestFacts(t *testing.T) {
 	conn, env := openTest(t)
 	f := &facts{settings: map[string]string{settings.CurrentOID: "10", "work_mem": "4MB", "server_version": "15.99 (Test)"}}
 	env.Session, env.Sequences, env.Catalog = f, f, f
-	if err := conn.Exec("INSERT INTO pg_class VALUES (1259, 'pg_class', 11), (1255, 'pg_proc', 11), (1262, 'pg_database', 11), (9999, 'pg_class', 2200);" +
+	if err := conn.Exec("INSERT INTO pg_class(oid, relname, relnamespace) VALUES (1259, 'pg_class', 11), (1255, 'pg_proc', 11), (1262, 'pg_database', 11), (9999, 'pg_class', 2200);" +
 		"INSERT INTO pg_description VALUES (20000, 1259, 0, 'a comment'), (20000, 1259, 3, 'a column'), (20000, 1255, 3, 'no column');" +
 		"INSERT INTO pg_shdescription VALUES (5, 1262, 'a database')"); err != nil {
 		t.Fatal(err)

@@ -135,7 +135,9 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
 	r.native("0", "pg_is_in_recovery", "pg_jit_available")
-	r.native("(0 AND $1)", "pg_relation_is_publishable")
+	r.native("(SELECT c_.relkind IN ('r', 'p') AND c_.relpersistence = 'p' AND c_.oid >= 16384 FROM pg_class AS c_ WHERE c_.oid = $1)", "pg_relation_is_publishable")
+	r.native("(SELECT i_.indexrelid FROM pg_class AS c_, pg_index AS i_ WHERE c_.oid = $1 AND i_.indrelid = c_.oid AND i_.indimmediate AND "+
+		"(c_.relreplident = 'd' AND i_.indisprimary OR c_.relreplident = 'i' AND i_.indisreplident))", "pg_get_replica_identity_index")
 	// The argument stays in the text: a parameter in it must be bound.
 	r.native("(CASE WHEN $1 IS NULL THEN @1 ELSE @1 END)", "pg_typeof")
 	r.typed("pg_collation_for", "@1,$1", func(_ *Env, a []types.Value) (types.Value, error) {

@@ -29,6 +29,7 @@ var listed = map[string]string{
 	"pg_event_trigger_ddl_commands":    "",
 	"pg_event_trigger_dropped_objects": "",
 	"pg_tablespace_databases":          "$1",
+	"pg_get_publication_tables":        "$1",
 	"pg_cursor":                        "",
 	"pg_listening_channels":            "",
 	"pg_lock_status":                   "",

@@ -97,6 +97,7 @@ func (e *Edit) NewSchema(name string, owner uint32) *Schema {
 func (e *Edit) DropSchema(oid uint32) {
 	e.schemas[oid] = nil
 	e.dropComments(PgNamespaceOID, oid)
+	e.dropPublished(oid)
 }
 
 // RenameSchema gives the schema a new name.
@@ -373,6 +374,7 @@ func (e *Edit) DropRelation(oid uint32) {
 	for _, x := range e.base.StatisticsOf(oid) {
 		e.DropEntity(x)
 	}
+	e.dropPublished(oid)
 	e.dropComments(PgTypeOID, r.RowType)
 	e.dropComments(PgPolicyOID, oid)
 	e.dropComments(PgClassOID, oid)

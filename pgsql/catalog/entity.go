@@ -50,6 +50,9 @@ var entityKinds = []entityKind{
 	{PgForeignDataWrapperOID, "foreign-data wrapper", 0, pgForeignDataWrapper, readWrapper},
 	{PgForeignServerOID, "server", 0, pgForeignServer, readServer},
 	{PgUserMappingOID, "user mapping", 0, pgUserMapping, readUserMapping},
+	{PgPublicationOID, "publication", 0, pgPublication, readPublication},
+	{PgPublicationRelOID, "publication of", 0, pgPublicationRel, readPublished},
+	{PgPublicationNamespaceOID, "publication of", 0, pgPublicationNamespace, readPublished},
 }
 
 // kindOf returns the kind with a class, or whose entities a reg* type names.
@@ -80,7 +83,7 @@ func readInSchema(v []types.Value, def Definition) *Entity {
 type entities struct {
 	entityByOID  *versioned[uint32, *Entity]
 	entityByName *versioned[objectName, []*Entity] // with the class in the place of the schema; in the order of OIDs
-	// Overloads is the version of the newest operator or cast. Each may give a statement another meaning.
+	// Overloads is the version of the newest operator, cast or publication. Each may give a statement another meaning.
 	Overloads uint64
 }
 
@@ -112,7 +115,7 @@ func (all entities) with(changed map[uint32]*Entity) entities {
 		}
 	}
 	for _, x := range next.entityByOID.all() {
-		if x.Overloads() {
+		if x.Overloads() || x.Class == PgPublicationOID {
 			next.Overloads = max(next.Overloads, x.Version)
 		}
 	}
@@ -191,6 +194,8 @@ func (e *Edit) DropEntity(x *Entity) {
 	e.dropComments(x.Class, x.OID)
 	if x.Operator() != nil {
 		e.unlinkOperator(x.OID)
+	} else if x.Class == PgPublicationOID {
+		e.dropPublished(x.OID)
 	}
 }
 

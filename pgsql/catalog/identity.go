@@ -102,6 +102,13 @@ func (c *Catalog) identifyEntity(id *Identity, x *Entity) {
 	case *UserMapping:
 		id.Names, id.Args = []string{c.MappedUser(x.Owner)}, []string{c.Entity(def.Server).Name}
 		id.Text = QuoteIdent(id.Names[0]) + " on server " + id.Args[0]
+	case *Published:
+		member := Address{Class: PgClassOID, OID: def.Member}
+		if x.Class == PgPublicationNamespaceOID {
+			member.Class = PgNamespaceOID
+		}
+		id.Names, id.Args = c.Identify(member).Names, []string{c.Entity(def.Publication).Name}
+		id.Text = c.Identify(member).Text + " in publication " + id.Args[0]
 	default:
 		c.place(id, x.Schema, x.Name)
 	}

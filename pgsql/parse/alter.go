@@ -63,11 +63,13 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterRule()
 	case kwStatistics:
 		return p.alterStatistics()
+	case kwPublication:
+		return p.alterPublication()
 	case kwServer:
 		return p.server(false)
 	case kwTablespace:
 		return p.alterTablespace()
-	case kwConversion, kwLanguage, kwPublication, kwSubscription:
+	case kwConversion, kwLanguage, kwSubscription:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

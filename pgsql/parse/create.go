@@ -140,11 +140,13 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createOperator()
 	case kwStatistics:
 		return p.createStatistics()
+	case kwPublication:
+		return p.createPublication()
 	case kwServer:
 		return p.server(true)
 	case kwTablespace:
 		return p.createTablespace()
-	case kwConversion, kwPublication, kwSubscription, kwAssertion:
+	case kwConversion, kwSubscription, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:
 		p.expect(kwConversion)

@@ -123,7 +123,7 @@ func TestBackslashEscapes(t *testing.T) {
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
 		"CREATE TEXT SEARCH PARSER p (start = f)":                       "CREATE TEXT SEARCH PARSER",
-		"ALTER PUBLICATION p ADD TABLE t":                               "ALTER PUBLICATION",
+		"ALTER SUBSCRIPTION s ENABLE":                                   "ALTER SUBSCRIPTION",
 		"CREATE OPERATOR CLASS c FOR TYPE t USING hash AS OPERATOR 1 =": "CREATE OPERATOR CLASS",
 		"SECURITY LABEL ON TABLE t IS 'x'":                              "SECURITY LABEL",
 	}

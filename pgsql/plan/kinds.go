@@ -60,6 +60,9 @@ func allKinds() []kind {
 		changesAs(func(s *ast.ServerStmt) string { return either(s.Create, "CREATE", "ALTER") + " SERVER" }, (*ddl.Planner).Server),
 		changesAs(func(s *ast.UserMappingStmt) string { return s.Verb + " USER MAPPING" }, (*ddl.Planner).UserMapping),
 		changes("IMPORT FOREIGN SCHEMA", (*ddl.Planner).ImportForeignSchema),
+		changesAs(func(s *ast.PublicationStmt) string {
+			return either(s.Verb == "CREATE", "CREATE", "ALTER") + " PUBLICATION"
+		}, (*ddl.Planner).Publication),
 		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
 		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),
 		changes("CREATE TEXT SEARCH CONFIGURATION", (*ddl.Planner).CreateTSConfig),

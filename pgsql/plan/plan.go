@@ -241,6 +241,7 @@ func (a planner) finish(st *Statement) {
 		st.rely(catalog.AuthorityRelation, a.names.Catalog.VersionOf(catalog.AuthorityRelation))
 	}
 	a.checkForeignTables(st)
+	a.checkPublished(st)
 	if a.hasSteps() && !a.analyzer.Steps.Written {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}

@@ -23,6 +23,10 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		if !s.Create {
 			p.own(p.findObject(namedObject{kind: ast.ObjectForeignServer, names: []string{s.Name}}))
 		}
+	case *ast.PublicationStmt:
+		if s.Verb != "CREATE" {
+			p.own(p.findObject(namedObject{kind: ast.ObjectPublication, names: []string{s.Name}}))
+		}
 	case *ast.DropStmt:
 		p.authorizeDrop(s)
 	case *ast.CreateTrigStmt:

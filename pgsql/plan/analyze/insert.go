@@ -38,6 +38,7 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	p.Returning = m.returning(sc, s.Returning)
 	g := m.Policies(t.Entry)
 	if sc.upserts {
+		m.names.Upserts(p.Target)
 		p.Conflict.Checks = m.checked(g.found(PolicyUpdate, t.reads(), "new"), g.newRows(PolicyUpdate, t.reads()), t.checks)
 	}
 	p.Checks = m.checked(g.newRows(PolicyInsert, t.reads()), p.Checks)

@@ -132,6 +132,7 @@ func (g *merging) when(w *ast.MergeWhen) {
 		return
 	}
 	c := &tree.Change{Target: g.target, Deletes: w.Action == ast.MergeDelete}
+	g.names.Changes(g.target, c.Deletes)
 	if guard := g.Policies(g.target); c.Deletes {
 		g.names.Does(effect.Deletes)
 		g.target.Access.Need(acl.Delete)

@@ -52,6 +52,9 @@ const (
 	inCopyWhere
 )
 
+// InPublication is the row filter of one.
+const InPublication = inWhere
+
 // Scope is one level of a query: what its names mean.
 type Scope struct {
 	parent *Scope

@@ -41,6 +41,9 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byt
 	} else if where != nil {
 		c.Where = tree.Both(c.Where, m.CoerceBool(m.ExprIn(s, where, inWhere), "WHERE"))
 	}
+	if k, constant := c.Where.(*tree.Const); !constant || k.Val.Bool() || c.Target.Family == nil { // else no partition is left
+		m.names.Changes(c.Target, c.Deletes)
+	}
 	c.Where = tree.Both(c.Where, c.From.Pulled)
 	c.Returning = m.returning(s, returning)
 	shown := tree.Both

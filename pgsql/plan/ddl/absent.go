@@ -20,7 +20,6 @@ var absentKinds = map[ast.ObjectType]absentKind{
 	ast.ObjectLanguage:     {"language", "pg_language", "lanname"},
 	ast.ObjectOpClass:      {"operator class", "pg_opclass", "opcname"},
 	ast.ObjectOpFamily:     {"operator family", "pg_opfamily", "opfname"},
-	ast.ObjectPublication:  {word: "publication"},
 	ast.ObjectSubscription: {word: "subscription"},
 	ast.ObjectTransform:    {word: "transform"},
 	ast.ObjectTSParser:     {"text search parser", "pg_ts_parser", "prsname"},

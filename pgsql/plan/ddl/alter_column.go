@@ -320,6 +320,10 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 			d.note("constraint "+catalog.QuoteIdent(i.Name)+" on "+t.describe(t.old), name)
 		}
 	}
+	for _, x := range t.publishedWith(c) {
+		d.note(t.printer().Describe(x), name)
+		t.Edit.DropEntity(x)
+	}
 	var generated []*catalog.Column
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && other.Num != c.Num && t.textUses(other.Default, c.Num) {
@@ -484,6 +488,10 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
 				WithDetail("rule _RETURN on %s depends on column \"%s\"", t.describe(view), c.Name))
 		}
+	}
+	for _, x := range t.publishedWith(c) {
+		t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a publication WHERE clause").
+			WithDetail("%s depends on column \"%s\"", t.printer().Describe(x), c.Name))
 	}
 	if c.Generated != 0 {
 		return

@@ -171,6 +171,10 @@ func (t *alteration) setPersistence(to byte) {
 	if t.r.IsTemporary() {
 		t.failf(-1, pgerr.InvalidTableDefinition, "cannot change logged status of table \"%s\" because it is temporary", t.r.Name)
 	}
+	if len(t.names.Catalog.Published(t.r.OID)) > 0 {
+		t.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot change table \"%s\" to unlogged because it is part of a publication", t.r.Name).
+			WithDetail("Unlogged relations cannot be replicated."))
+	}
 	refuse := func(other *catalog.Relation, toWord, otherWord string) {
 		if other != nil && other.OID != t.r.OID && other.Persistence != to {
 			t.failf(-1, pgerr.InvalidTableDefinition, "could not change table \"%s\" to %s because it references %s table \"%s\"",

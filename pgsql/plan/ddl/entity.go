@@ -27,6 +27,7 @@ var entityClasses = map[ast.ObjectType]uint32{
 	ast.ObjectForeignDataWrapper: catalog.PgForeignDataWrapperOID,
 	ast.ObjectForeignServer:      catalog.PgForeignServerOID,
 	ast.ObjectOperator:           catalog.PgOperatorOID,
+	ast.ObjectPublication:        catalog.PgPublicationOID,
 	ast.ObjectStatistics:         catalog.PgStatisticExtOID,
 	ast.ObjectTSConfiguration:    catalog.PgTSConfigOID,
 	ast.ObjectTSDictionary:       catalog.PgTSDictOID,
@@ -190,6 +191,12 @@ func (d *Planner) GiveEntity(x *catalog.Entity, to *catalog.Role) {
 	case x.Class == catalog.PgUserMappingOID: // it stays that of its user
 		return
 	case to.Superuser || to.OID == x.Owner:
+	case x.Class == catalog.PgPublicationOID && !d.names.Role().Superuser:
+		if x.Definition.(*catalog.Publication).AllTables {
+			refuse("The owner of a FOR ALL TABLES publication must be a superuser.")
+		} else if slices.ContainsFunc(d.names.Catalog.Published(x.OID), func(m *catalog.Entity) bool { return m.Class == catalog.PgPublicationNamespaceOID }) {
+			refuse("The owner of a FOR TABLES IN SCHEMA publication must be a superuser.")
+		}
 	case x.Class == catalog.PgEventTriggerOID:
 		refuse("The owner of an event trigger must be a superuser.")
 	case x.Class == catalog.PgForeignDataWrapperOID:

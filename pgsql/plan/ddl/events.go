@@ -116,8 +116,22 @@ func (r reporter) commands(stmt ast.Stmt) {
 		r.renamed(&ast.RenameStmt{Rel: s.Rel})
 	case *ast.RenameStmt:
 		r.renamed(s)
+	case *ast.PublicationStmt:
+		r.publication(s)
 	default:
 		r.subject()
+	}
+}
+
+// publication tells of the members that ALTER adds, or else of the publication.
+func (r reporter) publication(s *ast.PublicationStmt) {
+	if s.Verb == "CREATE" || s.Options != nil {
+		r.subject()
+	}
+	for _, oid := range r.Changed {
+		if x := r.after.Entity(oid); x != nil && x.Published() != nil && s.Verb != "CREATE" {
+			r.tell(r.tag, x.Class, oid)
+		}
 	}
 }
 

@@ -237,6 +237,7 @@ func (d *Planner) renameInTexts(r *catalog.Relation, c *catalog.Column, name str
 		}
 	}
 	d.rewriteStatistics(r, rewrite)
+	d.rewriteFilters(r, rewrite)
 	if r.Key != nil {
 		r.Key = &catalog.PartitionKey{Strategy: r.Key.Strategy, Columns: slices.Clone(r.Key.Columns), Default: r.Key.Default}
 		for n := range r.Key.Columns {

@@ -13,7 +13,8 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// What tunes PostgreSQL's storage, planner and logical replication has no effect. It is checked as there, and kept for dumps.
+// What tunes PostgreSQL's storage and planner has no effect, and a replica identity none but in publications.
+// It is checked as there, and kept for dumps.
 
 // tune plans a command that sets such a thing for a table or materialized view, and tells whether it is one.
 func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {

@@ -24,7 +24,25 @@ type Findings struct {
 	Calls       []Call               // of declared functions, in the text of the statement itself
 	Used        []UsedName           // the names that relations, types and functions were looked up by
 	WholeSchema bool                 // any change of the schema outdates the plan
+	Changed     []Changed
 	Notices     []*pgerr.Error
+}
+
+// Changed is a table, with its descendants, whose rows the statement updates or deletes.
+type Changed struct {
+	Entry   *tree.Entry
+	Deletes bool
+	Routed  bool // by INSERT … ON CONFLICT DO UPDATE, in whichever partition a row is for
+}
+
+// Changes records one.
+func (l *Names) Changes(r *tree.Entry, deletes bool) {
+	l.Found.Changed = append(l.Found.Changed, Changed{Entry: r, Deletes: deletes})
+}
+
+// Upserts records one that an INSERT may make.
+func (l *Names) Upserts(r *tree.Entry) {
+	l.Found.Changed = append(l.Found.Changed, Changed{Entry: r, Routed: true})
 }
 
 // behavior is what a statement does when it runs.
@@ -109,6 +127,9 @@ func (l *Names) tell(severity string, e *pgerr.Error) {
 
 // Detail gives the last notice its detail.
 func (l *Names) Detail(text string) { l.Found.Notices[len(l.Found.Notices)-1].Detail = text }
+
+// Hint gives it its hint.
+func (l *Names) Hint(text string) { l.Found.Notices[len(l.Found.Notices)-1].Hint = text }
 
 // Quietly drops the notices that are added until the function that it returns is called.
 func (l *Names) Quietly() (end func()) {

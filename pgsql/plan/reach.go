@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
 )
 
@@ -16,6 +17,24 @@ func (a planner) checkForeignTables(st *Statement) {
 	for _, r := range a.names.Found.Relations {
 		if r.Foreign != nil && a.reaches(r) && !(st.Kind == Copy && st.Target != 0 && a.names.Found.Descendants[r.OID]) {
 			a.fail(-1, a.names.Catalog.NoHandler(r.Foreign.Server))
+		}
+	}
+}
+
+// checkPublished refuses a statement whose changes a publication could not tell.
+func (a planner) checkPublished(st *Statement) {
+	if a.names.Options.Defines || st.Kind == Schema && !st.Fills || a.names.Catalog.Overloads == 0 {
+		return
+	}
+	for _, c := range a.names.Found.Changed {
+		tables := append([]*catalog.Relation{c.Entry.Relation}, c.Entry.Family...)
+		if c.Routed && tables[0] != nil && tables[0].Key != nil {
+			tables = a.names.Catalog.Family(tables[0])
+		}
+		for _, r := range tables {
+			if r != nil && r.Key == nil && (c.Routed || a.reaches(r)) {
+				ddl.CheckReplicaIdentity(a.analyzer, r, c.Deletes)
+			}
 		}
 	}
 }

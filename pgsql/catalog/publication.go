@@ -1,0 +1,152 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/types"
+)
+
+// Publications, as PostgreSQL has them where wal_level is not logical: nothing is published.
+// https://www.postgresql.org/docs/15/logical-replication-publication.html
+
+// The classes of publications, and of their members.
+const (
+	PgPublicationOID          uint32 = 6104
+	PgPublicationRelOID       uint32 = 6106
+	PgPublicationNamespaceOID uint32 = 6237
+)
+
+// Publication is the definition of one.
+type Publication struct {
+	AllTables, Insert, Update, Delete, Truncate bool
+	ViaRoot                                     bool // publish_via_partition_root
+}
+
+// Published is the definition of a member: a table, or the tables of a schema.
+type Published struct {
+	Publication, Member uint32
+	Where               string  // PostgreSQL expression text, "" for all rows
+	Columns             []int16 // nil for all
+}
+
+// Published returns the definition of an entity that is such, else nil.
+func (x *Entity) Published() *Published {
+	m, _ := x.Definition.(*Published)
+	return m
+}
+
+// Published returns the tables and schemas of a publication or, for the OID of a table or a schema, its memberships.
+func (c *Catalog) Published(oid uint32) []*Entity {
+	return slices.DeleteFunc(c.Entities(0), func(x *Entity) bool {
+		m := x.Published()
+		return m == nil || m.Publication != oid && m.Member != oid
+	})
+}
+
+// PublishedTable returns the membership of a table in a publication, or nil.
+func (c *Catalog) PublishedTable(publication, table uint32) *Published {
+	return cmp.Or(c.Rival(&Entity{Class: PgPublicationRelOID, Name: PairName(publication, table)}), &Entity{}).Published()
+}
+
+// Publishable tells whether a relation can be in a publication.
+func (r *Relation) Publishable() bool {
+	return r.Word() == "table" && !r.System && r.Persistence == 'p'
+}
+
+// PublishedAs returns the table whose row filter and columns hold for a table in a publication: itself or, with
+// publish_via_partition_root, the topmost one above it that is a member. It returns nil for one that is not published.
+func (c *Catalog) PublishedAs(publication *Entity, r *Relation) (as *Relation) {
+	def := publication.Definition.(*Publication)
+	for table := r; r.Publishable(); table = c.RelationByOID(table.Parents[0]) {
+		if def.AllTables || c.PublishedTable(publication.OID, table.OID) != nil ||
+			c.Rival(&Entity{Class: PgPublicationNamespaceOID, Name: PairName(publication.OID, table.Schema)}) != nil {
+			as = table
+		}
+		if table.Bound == nil {
+			break
+		}
+	}
+	if as != nil && !def.ViaRoot {
+		return r
+	}
+	return as
+}
+
+// IdentityIndex returns the index that tells the rows of a table apart for replication, or nil.
+func (r *Relation) IdentityIndex() *Index {
+	for _, i := range r.Indexes {
+		if r.ReplicaIdentity == 0 && i.Primary && !i.Deferrable || r.ReplicaIdentity == 'i' && i.Identifies {
+			return i
+		}
+	}
+	return nil
+}
+
+// dropPublished drops what goes with a publication, a table or a schema.
+func (e *Edit) dropPublished(oid uint32) {
+	for _, x := range e.base.Published(oid) {
+		e.DropEntity(x)
+	}
+}
+
+var (
+	pgPublication          = newTable("pg_publication", `oid* pubname pubowner puballtables pubinsert pubupdate pubdelete pubtruncate pubviaroot`)
+	pgPublicationRel       = newTable("pg_publication_rel", `oid* prpubid prrelid prqual prattrs`)
+	pgPublicationNamespace = newTable("pg_publication_namespace", `oid* pnpubid pnnspid`)
+)
+
+// Needs implements Definition.
+func (*Publication) Needs() []Named { return nil }
+
+func (p *Publication) row(w *rowWriter, x *Entity) {
+	w.add(pgPublication, number(x.OID), text(x.Name), number(x.Owner), flag(p.AllTables), flag(p.Insert), flag(p.Update), flag(p.Delete), flag(p.Truncate), flag(p.ViaRoot))
+}
+
+func readPublication(v []types.Value) *Entity {
+	return &Entity{Name: stringOf(v[1]), Owner: oidOf(v[2]), Definition: &Publication{v[3].Bool(), v[4].Bool(), v[5].Bool(), v[6].Bool(), v[7].Bool(), v[8].Bool()}}
+}
+
+func (*Publication) describe(_ *Printer, x *Entity) string { return x.Name }
+
+// Needs implements Definition. A member goes with its publication, table or schema without a word.
+func (*Published) Needs() []Named { return nil }
+
+// Values returns prqual and prattrs.
+func (m *Published) Values() (where, columns types.Value) {
+	if m.Columns != nil {
+		columns = vector(m.Columns)
+	}
+	return expr(m.Where), columns
+}
+
+func (m *Published) row(w *rowWriter, x *Entity) {
+	w.depend(x.Class, x.OID, 0, PgPublicationOID, m.Publication, 0, 'a')
+	if x.Class == PgPublicationNamespaceOID {
+		w.add(pgPublicationNamespace, number(x.OID), number(m.Publication), number(m.Member))
+		w.depend(x.Class, x.OID, 0, PgNamespaceOID, m.Member, 0, 'a')
+		return
+	}
+	where, columns := m.Values()
+	w.add(pgPublicationRel, number(x.OID), number(m.Publication), number(m.Member), where, columns)
+	w.depend(x.Class, x.OID, 0, PgClassOID, m.Member, 0, 'a')
+	for _, num := range m.Columns {
+		w.depend(x.Class, x.OID, 0, PgClassOID, m.Member, num, 'n')
+	}
+}
+
+func readPublished(v []types.Value) *Entity {
+	m := &Published{Publication: oidOf(v[1]), Member: oidOf(v[2])}
+	if len(v) > 3 {
+		m.Where, m.Columns = stringOf(v[3]), shortsOf(v[4])
+	}
+	return &Entity{Name: PairName(m.Publication, m.Member), Definition: m}
+}
+
+func (m *Published) describe(p *Printer, x *Entity) string {
+	in := " in publication " + p.Catalog.Entity(m.Publication).Name
+	if x.Class == PgPublicationNamespaceOID {
+		return "schema " + p.Catalog.SchemaByOID(m.Member).Name + in
+	}
+	return p.describeRelation(p.Catalog.RelationByOID(m.Member), 0) + in
+}
