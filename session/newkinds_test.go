@@ -31,6 +31,8 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 			"CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION on_event()",
 			"CREATE FOREIGN DATA WRAPPER w", // without which there are no servers, user mappings and foreign tables
 			"CREATE PUBLICATION p FOR TABLE t",
+			"CREATE TABLE typed OF pair",
+			"ALTER TABLE t OF pair",
 			"CREATE TABLESPACE s LOCATION '/nowhere'",
 			"GRANT CREATE ON TABLESPACE pg_default TO PUBLIC",
 			"ALTER TABLESPACE pg_default SET (seq_page_cost = 2)",

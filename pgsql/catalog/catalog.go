@@ -128,6 +128,7 @@ type Relation struct {
 	RowID       string // physical name of the rowid alias column: "rid" or the integer primary key's
 	Owner       uint32
 	RowType     uint32 // composite type of its rows, 0 for sequences and indexes
+	OfType      uint32 // of a typed table: the composite type that has its columns
 	ArrayType   uint32 // array over RowType
 	ArrayName   string // its name, unless that is the usual one: Name after an underscore
 	Columns     []*Column

@@ -213,7 +213,7 @@ func (l *loader) schema(oid uint32) *Schema {
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
 	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
-	relreplident, relminmxid, relhasrules, reltablespace`
+	relreplident, relminmxid, relhasrules, reltablespace, reloftype`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -249,7 +249,7 @@ func (l *loader) readClasses() error {
 func (l *loader) class(v []types.Value) (*Relation, error) {
 	r := &Relation{
 		OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), RowType: oidOf(v[3]), Owner: oidOf(v[4]),
-		Persistence: charOf(v[5]), Kind: charOf(v[6]), Options: textsOf(v[8]), Tablespace: oidOf(v[18]),
+		Persistence: charOf(v[5]), Kind: charOf(v[6]), Options: textsOf(v[8]), Tablespace: oidOf(v[18]), OfType: oidOf(v[19]),
 		HasTriggers: v[9].Bool(), RowSecurity: RowSecurity{v[11].Bool(), v[12].Bool()}, Columns: make([]*Column, v[7].Int64()),
 	}
 	if r.HasSubclass, r.Bound = v[13].Bool(), parseBound(stringOf(v[14])); r.Kind == kindPartitioned {

@@ -184,12 +184,15 @@ func (w *rowWriter) class(r *Relation) {
 		multiXact = keysDisabledMultiXact
 	}
 	w.lineage(r)
-	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), zero, number(r.Owner),
+	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), number(r.OfType), number(r.Owner),
 		number(am), number(filenode), number(r.Tablespace), number(pages), types.FloatValue(tuples), zero, zero,
 		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
 		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
+	if r.OfType != 0 {
+		w.depend(PgClassOID, r.OID, 0, PgTypeOID, r.OfType, 0, 'n')
+	}
 	if r.Kind != KindIndex && r.Kind != KindComposite {
 		w.depend(PgClassOID, r.OID, 0, PgNamespaceOID, r.Schema, 0, 'n')
 	}

@@ -3,6 +3,8 @@ package catalog
 import (
 	"slices"
 	"strings"
+
+	"polyreme/pgsql/types"
 )
 
 // What a change of the schema relies on
@@ -46,6 +48,9 @@ func (r *Relation) uses(in *Catalog) []uint32 {
 		if of := in.Composite(c.Type); of != nil {
 			used = append(used, of.OID)
 		}
+	}
+	if of := in.Composite(types.OID(r.OfType)); of != nil {
+		used = append(used, of.OID)
 	}
 	if r.View != nil {
 		for _, d := range r.View.Depends {

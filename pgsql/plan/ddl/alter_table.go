@@ -21,6 +21,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	}
 	for i := range s.Cmds {
 		d.checkAction(found, &s.Cmds[i])
+		d.checkUntyped(found, &s.Cmds[i])
 	}
 	if found.Kind != catalog.KindTable {
 		d.alterOther(found, s)
@@ -150,6 +151,10 @@ func (t *alteration) option(c *ast.AlterTableCmd) {
 		t.setPersistence('u')
 	case ast.ATEnableRule, ast.ATEnableAlwaysRule, ast.ATEnableReplicaRule, ast.ATDisableRule:
 		t.enableRule(c)
+	case ast.ATAddOf:
+		t.makeTyped(c.Type)
+	case ast.ATDropOf:
+		t.makeUntyped()
 	case ast.ATGenericOptions:
 		t.changeForeignOptions(t.r, nil, c.Options)
 	case ast.ATColumnFDWOptions:
@@ -211,6 +216,9 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 		c := &s.Cmds[i]
 		switch {
 		case s.Object == ast.ObjectType_:
+			for _, table := range d.cascadingTo(found, c.Behavior) {
+				d.alterFamily(d.alter(table.OID).r, c, false)
+			}
 			d.alterComposite(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.Edit.Index(found.OID)

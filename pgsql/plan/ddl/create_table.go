@@ -36,6 +36,8 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	t.r.Options = d.readOptions(s.Options)
 	if s.Server != "" {
 		d.makeForeign(t.r, s)
+	} else if s.OfType != nil {
+		d.beginTyped(t.r, s.OfType)
 	}
 	d.beginChild(t.r, s)
 	for _, elem := range s.Order {
@@ -66,8 +68,6 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 // checkCreateForm refuses the forms of CREATE TABLE that are not there.
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
 	switch {
-	case s.OfType != nil:
-		d.fail(-1, pgerr.Unsupported("typed tables are not supported"))
 	case s.PartitionBy != nil && s.AccessMethod != "":
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
 	case s.AccessMethod != "" && s.AccessMethod != "heap":
@@ -388,11 +388,15 @@ func (t *newTable) generate(c *catalog.Column, k *ast.Constraint) {
 func (t *newTable) like(l *ast.TableLike) {
 	from := t.names.NamedRelation(l.Rel)
 	switch from.Kind {
-	case catalog.KindTable, catalog.KindView, catalog.KindMatview:
+	case catalog.KindTable, catalog.KindView, catalog.KindMatview, catalog.KindComposite:
 	default:
-		t.failf(-1, pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name)
+		t.fail(l.Rel.Pos(), from.NotFor(pgerr.WrongObjectType, "relation \"%s\" is invalid in LIKE clause", from.Name))
 	}
-	t.names.Require(acl.Select, catalog.PgClassOID, from.OID)
+	if from.Kind == catalog.KindComposite {
+		t.names.Require(acl.Usage, catalog.PgTypeOID, from.RowType)
+	} else {
+		t.names.Require(acl.Select, catalog.PgClassOID, from.OID)
+	}
 	has := func(o ast.LikeOptions) bool { return l.Options&o != 0 }
 	for _, c := range from.LiveColumns() {
 		n := t.Edit.NewColumn(t.r, c.Name, c.Type, c.Typmod)

@@ -356,6 +356,9 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	} else if t != nil {
 		d.functionsOfType("type "+d.typeText(types.OID(r.RowType)), func(oid types.OID) bool { return oid == t.OID || oid == t.Array })
 	}
+	for _, table := range d.typedTables(r) {
+		d.depend(table, d.describe(table)+" depends on "+name)
+	}
 }
 
 // sequenceUsers collects the defaults that call nextval on the sequence.

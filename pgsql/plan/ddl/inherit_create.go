@@ -94,16 +94,19 @@ func (d *Planner) declareColumn(r *catalog.Relation) *catalog.Column {
 	return first
 }
 
-// columnOption returns the column of a new partition that its statement says more of.
+// columnOption returns the column of a new partition or typed table that its statement says more of.
 func (d *Planner) columnOption(r *catalog.Relation, def *ast.ColumnDef) *catalog.Column {
-	c := r.Column(def.Name)
+	c, kind := r.Column(def.Name), "partitions"
+	if r.OfType != 0 {
+		kind = "typed tables"
+	}
 	switch {
 	case c == nil:
 		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", def.Name)
 	case declares(def, ast.ConstraintIdentity):
-		d.failf(-1, pgerr.FeatureNotSupported, "identity columns are not supported on partitions")
+		d.failf(-1, pgerr.FeatureNotSupported, "identity columns are not supported on %s", kind)
 	case declares(def, ast.ConstraintGenerated):
-		d.failf(-1, pgerr.FeatureNotSupported, "generated columns are not supported on partitions")
+		d.failf(-1, pgerr.FeatureNotSupported, "generated columns are not supported on %s", kind)
 	}
 	return c
 }
@@ -117,7 +120,7 @@ func (d *Planner) completeChild(r *catalog.Relation, s *ast.CreateStmt) {
 	if s.PartitionBy != nil {
 		r.Key = d.partitionKey(r, s.PartitionBy)
 	}
-	if r.Parents == nil {
+	if r.Parents == nil && r.OfType == 0 {
 		return
 	}
 	declared := map[string]*ast.ColumnDef{}

@@ -80,6 +80,8 @@ func (d *Planner) attachPartition(parent *catalog.Relation, c *ast.AlterTableCmd
 	switch {
 	case r.Bound != nil:
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is already a partition", r.Name)
+	case r.OfType != 0:
+		d.failf(-1, pgerr.WrongObjectType, "cannot attach a typed table as partition")
 	case r.Parents != nil:
 		d.failf(-1, pgerr.WrongObjectType, "cannot attach inheritance child as partition")
 	case r.Key == nil && d.Edit.Children(r.OID) != nil:

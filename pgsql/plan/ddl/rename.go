@@ -180,7 +180,13 @@ func (d *Planner) renameColumn(s *ast.RenameStmt) *Change {
 	if r.Column(s.Sub) == nil {
 		d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" does not exist", s.Sub)
 	}
-	tables := d.renameInFamily(r, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })
+	if r.OfType != 0 {
+		d.failf(-1, pgerr.WrongObjectType, "cannot rename column of typed table")
+	}
+	var tables []*catalog.Relation
+	for _, top := range append([]*catalog.Relation{r}, d.cascadingTo(r, s.Behavior)...) {
+		tables = append(tables, d.renameInFamily(top, "column", s, func(r *catalog.Relation) catalog.Heritage { return r.Column(s.Sub).Heritage })...)
+	}
 	for _, table := range tables {
 		d.renameInTable(table, s)
 	}
