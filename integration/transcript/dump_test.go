@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -37,6 +38,37 @@ func TestDump(t *testing.T) {
 	}
 }
 
+// TestDumpOfDatabase is the same for what is in no schema: a tablespace, and a whole database.
+func TestDumpOfDatabase(t *testing.T) {
+	target := golden.Oracle()
+	if target == "" {
+		target = harness.Start(t, 1).Nodes[0].DSN()
+	}
+	script, err := os.ReadFile("testdata/database/objects.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	address, err := url.Parse(target)
+	if err != nil {
+		t.Fatal(err)
+	}
+	address.Path = "/dumped"
+	psql(t, target, []byte("SET allow_in_place_tablespaces = on; CREATE TABLESPACE dumped LOCATION '' WITH (seq_page_cost = 2);"))
+	t.Cleanup(func() { psql(t, target, []byte("DROP TABLESPACE dumped;")) })
+	load := func(sql string) string {
+		psql(t, target, []byte("CREATE DATABASE dumped;"))
+		defer psql(t, target, []byte("DROP DATABASE dumped;"))
+		psql(t, address.String(), []byte("\\set ON_ERROR_STOP on\n"+sql))
+		return dumpBy(t, "pg_dump", "-d", address.String())
+	}
+	whole := load(string(script))
+	shared := regexp.MustCompile(`pg_tblspc/\d+`).ReplaceAllString(dumpBy(t, "pg_dumpall", "--tablespaces-only", "-d", target), "pg_tblspc/OID")
+	golden.Transcript(t, "testdata/database/objects", shared+whole)
+	if diff := cmp.Diff(whole, load(whole)); diff != "" {
+		t.Errorf("the dump changes when restored:\n%s", diff)
+	}
+}
+
 func dumpAndRestore(t *testing.T, target, name, schema string, more []string) {
 	script, err := os.ReadFile("testdata/" + name + ".sql")
 	if err != nil {
@@ -58,10 +90,14 @@ func dumpAndRestore(t *testing.T, target, name, schema string, more []string) {
 
 func dump(t *testing.T, dsn, schema string, more ...string) string {
 	t.Helper()
-	args := append([]string{"--schema", schema, "-d", dsn}, more...)
-	out, err := harness.Run(t, []string{"LC_ALL=C"}, "pg_dump", args...)
+	return dumpBy(t, "pg_dump", append([]string{"--schema", schema, "-d", dsn}, more...)...)
+}
+
+func dumpBy(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := harness.Run(t, []string{"LC_ALL=C"}, program, args...)
 	if err != nil {
-		t.Fatalf("pg_dump: %v\n%s", err, out)
+		t.Fatalf("%s: %v\n%s", program, err, out)
 	}
 	return dumpNoise.ReplaceAllString(out, "")
 }
