@@ -6,8 +6,6 @@ import (
 	"net"
 	"strings"
 
-	"polyreme/locks"
-	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/auth/hba"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -91,21 +89,6 @@ func (s *Session) mayMaintain(o *catalog.Object) error {
 		return nil
 	}
 	return pgerr.New(pgerr.InsufficientPrivilege, "must be owner of %s %s", o.Word, o.Name)
-}
-
-// mayLock is the same for LOCK TABLE.
-func (s *Session) mayLock(ctx context.Context, r *catalog.Relation, mode locks.Mode) error {
-	one := acl.Update | acl.Delete | acl.Truncate
-	switch mode {
-	case locks.AccessShare:
-		one = acl.Select
-	case locks.RowExclusive:
-		one |= acl.Insert
-	}
-	if cat, me := s.currentAuthority(ctx); cat.Rights(me, r.Object())&one == 0 {
-		return r.Object().Denied()
-	}
-	return nil
 }
 
 // listRules makes the rows of pg_hba_file_rules.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
@@ -31,7 +32,8 @@ func (s *Session) lock(ctx context.Context, t *ast.LockStmt, r *pgwire.Reply) er
 			if rel.Word() != "table" && rel.Kind != catalog.KindView {
 				return nil, rel.NotFor(pgerr.WrongObjectType, "cannot lock relation \"%s\"", rel.Name)
 			}
-			return appendLocks(nil, cat, rel, !name.Only, m), s.mayLock(ctx, rel, m)
+			authority, me := s.currentAuthority(ctx)
+			return appendLocks(nil, cat, rel, !name.Only, m), mayLock(authority, rel, m, me, me, map[[2]uint32]bool{})
 		})
 		if err != nil {
 			return err
@@ -83,4 +85,34 @@ func appendLocks(items []locks.Item, cat *catalog.Catalog, rel *catalog.Relation
 		}
 	}
 	return items
+}
+
+// mayLock checks the privileges of a role for a lock on a relation. What a view reads is checked for
+// its owner, or with security_invoker for the user. seen has the relations and roles that are checked.
+func mayLock(cat *catalog.Catalog, r *catalog.Relation, mode locks.Mode, role, user uint32, seen map[[2]uint32]bool) error {
+	one := acl.Update | acl.Delete | acl.Truncate
+	switch mode {
+	case locks.AccessShare:
+		one = acl.Select
+	case locks.RowExclusive:
+		one |= acl.Insert
+	}
+	if cat.Rights(role, r.Object())&one == 0 {
+		return r.Object().Denied()
+	}
+	if r.Kind != catalog.KindView || r.System || seen[[2]uint32{r.OID, role}] {
+		return nil
+	}
+	seen[[2]uint32{r.OID, role}] = true
+	if role = r.Owner; r.Says("security_invoker") {
+		role = user
+	}
+	for _, dep := range r.View.Depends {
+		if read := cat.RelationByOID(dep.Relation); read != nil && read != r && (read.Word() == "table" || read.Kind == catalog.KindView) {
+			if err := mayLock(cat, read, mode, role, user, seen); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

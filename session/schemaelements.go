@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -17,8 +18,12 @@ import (
 func (h *functionHost) createSchema(p *portal, t *ast.CreateSchemaStmt) error {
 	needTransaction(h.client)
 	name := t.Name
-	if name == "" {
-		name = t.Role.Name
+	switch {
+	case name != "":
+	case t.Role.Kind == ast.RoleSessionUser:
+		name = (*functions)(h.Session).SessionUser()
+	default:
+		name = cmp.Or(t.Role.Name, h.client.User())
 	}
 	parts, err := h.parts(p.Plan)
 	if err != nil {
@@ -97,7 +102,7 @@ func (h *functionHost) parts(planned *plans.Plan) ([]part, error) {
 	return parts, nil
 }
 
-// created is the name of what an element makes, nil for an index, which goes to its table.
+// created is the name of the relation that an element makes or adds to, nil for GRANT.
 func created(e ast.Stmt) *ast.RangeVar {
 	switch e := e.(type) {
 	case *ast.CreateStmt:
@@ -105,6 +110,10 @@ func created(e ast.Stmt) *ast.RangeVar {
 	case *ast.ViewStmt:
 		return e.Rel
 	case *ast.CreateSeqStmt:
+		return e.Rel
+	case *ast.IndexStmt:
+		return e.Rel
+	case *ast.CreateTrigStmt:
 		return e.Rel
 	}
 	return nil

@@ -163,6 +163,9 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 	}
 	rel := c.names.Relation(rv)
 	access := c.names.Access(rel)
+	if rel.System && rel.Name == "pg_shdepend" {
+		rel = sharedDependencies(rel)
+	}
 	var r *tree.Entry
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:

@@ -239,6 +239,9 @@ func (t *alteration) setIdentity(c *catalog.Column, options []ast.DefElem) {
 func (t *alteration) dropColumn(cmd *ast.AlterTableCmd) {
 	c := t.r.Column(cmd.Name)
 	if c == nil {
+		if analyze.IsSystemColumn(cmd.Name) && t.r.Word() == "table" {
+			t.failf(-1, pgerr.FeatureNotSupported, "cannot drop system column \"%s\"", cmd.Name)
+		}
 		if !cmd.MissingOk {
 			t.failf(-1, pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", cmd.Name, t.r.Name)
 		}
@@ -344,6 +347,10 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 // alterType is ALTER COLUMN TYPE.
 func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	c := t.column(t.r, cmd.Name)
+	if c.Generated != 0 && cmd.Expr != nil {
+		t.fail(-1, pgerr.New(pgerr.InvalidColumnDefinition, "cannot specify USING when altering type of generated column").
+			WithDetail("Column \"%s\" is a generated column.", c.Name))
+	}
 	t.checkTypeUsers(c)
 	oid, typmod, domain := t.names.ValueType(cmd.Type)
 	t.checkStorable(c.Name, oid)
@@ -389,9 +396,13 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		t.update = append(t.update, c.Physical+" = "+value)
 	}
 	if c.Default != "" {
-		d := t.analyzer.CatalogExpr(&analyze.Scope{}, c.Default)
+		d := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), c.Default)
+		what := "default"
+		if c.Generated != 0 {
+			what, t.again = "generation expression", true
+		}
 		if _, ok := t.analyzer.CoerceTo(d, oid, typmod, typeconv.Assignment, -1); !ok {
-			t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(oid))
+			t.failf(-1, pgerr.DatatypeMismatch, "%s for column \"%s\" cannot be cast automatically to type %s", what, c.Name, t.names.TypeText(oid))
 		}
 	}
 	was := *c
@@ -498,7 +509,7 @@ func (t *alteration) checkTypeUsers(c *catalog.Column) {
 	}
 	for _, other := range t.r.Columns {
 		if other.Generated != 0 && t.textUses(other.Default, c.Num) {
-			t.fail(-1, pgerr.New(pgerr.SyntaxError, "cannot alter type of a column used by a generated column").
+			t.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter type of a column used by a generated column").
 				WithDetail("Column \"%s\" is used by generated column \"%s\".", c.Name, other.Name))
 		}
 	}

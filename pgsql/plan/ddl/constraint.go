@@ -178,7 +178,7 @@ func (d *Planner) adoptIndex(r *catalog.Relation, def *ast.Constraint, primary b
 			d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" contains expressions", def.IndexName).
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
-		if c := r.ColumnByNum(key.Num); d.names.Catalog.KeyOrder(key).String() != d.order(c).String() {
+		if c := r.ColumnByNum(key.Num); key.Desc || key.NullsFirst || key.Collation != c.Collation {
 			d.fail(def.Pos(), pgerr.New(pgerr.WrongObjectType, "index \"%s\" column number %d does not have default sorting behavior", def.IndexName, n+1).
 				WithDetail("Cannot create a primary key or unique constraint using such an index."))
 		}
@@ -255,7 +255,9 @@ func (d *Planner) foreignColumns(r *catalog.Relation, names []string) []int16 {
 	var columns []int16
 	for _, name := range names {
 		c := r.Column(name)
-		if c == nil {
+		if c == nil && analyze.IsSystemColumn(name) {
+			d.failf(-1, pgerr.FeatureNotSupported, "system columns cannot be used in foreign keys")
+		} else if c == nil {
 			d.failf(-1, pgerr.UndefinedColumn, "column \"%s\" referenced in foreign key constraint does not exist", name)
 		}
 		columns = append(columns, c.Num)
@@ -353,7 +355,8 @@ func (d *Planner) checkForeignTypes(k *catalog.Constraint, c, to *catalog.Column
 		(c.Type == to.Type || !types.IsDeclared(c.Type)) {
 		return
 	}
-	if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) || typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
+	if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) ||
+		typeconv.Category(c.Type) != 'N' && typeconv.CanCoerce([]types.OID{to.Type}, []types.OID{c.Type}, typeconv.Implicit) {
 		d.fail(-1, pgerr.Unsupported("foreign key between columns of types %s and %s is not supported", d.names.TypeText(c.Type), d.names.TypeText(to.Type)))
 	}
 	d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "foreign key constraint \"%s\" cannot be implemented", k.Name).

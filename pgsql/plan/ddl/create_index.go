@@ -121,7 +121,9 @@ func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
 		if len(s.Elems) > 1 {
 			d.failf(-1, pgerr.FeatureNotSupported, "access method \"hash\" does not support multicolumn indexes")
 		}
-
+	}
+	if len(s.Including) > 0 && index.Method != "gist" && index.Method != "spgist" {
+		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support included columns", index.Method)
 	}
 	if index.Unique {
 		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)
@@ -168,6 +170,9 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 			}
 			if key.Name == "" || key.Name == "?column?" {
 				key.Name = "expr"
+			}
+			if key.Type == types.RecordOID {
+				d.checkStorable(key.Name, key.Type)
 			}
 		}
 	}

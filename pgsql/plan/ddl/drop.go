@@ -21,6 +21,10 @@ func (d *Planner) Drop(s *ast.DropStmt) *Change {
 		return d.dropRule(s)
 	case s.Object == ast.ObjectTrigger:
 		return d.dropTrigger(s)
+	case s.Concurrently && len(s.Names) > 1:
+		d.failf(-1, pgerr.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support dropping multiple objects")
+	case s.Concurrently && s.Behavior == ast.Cascade:
+		d.failf(-1, pgerr.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
 	}
 	drop := newDropper(d, s.Behavior)
 	for _, names := range s.Names {
