@@ -215,6 +215,9 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 		}
 	}
 	for _, c := range p.Target.Relation.Columns {
+		if c.Generated != 0 && m.into != nil && m.into.viewDefault(c) != "" {
+			m.checkGenerated(c, ast.OverrideNone)
+		}
 		if c.Dropped || c.Generated != 0 || hasColumn(p.Columns, c) {
 			continue
 		}
