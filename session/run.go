@@ -118,7 +118,8 @@ func (s *Session) answer(p *portal, result *raftlog.StatementResult, r *pgwire.R
 	if p.plain {
 		s.describe(p, r)
 	}
-	rows, env, encoders := txn.NewValueRows(result.Rows), s.client.ValueEnv(p.Plan.Catalog), p.encoders()
+	rows, env, encoders := p.Returned(result.Rows), s.client.ValueEnv(p.Plan.Catalog), p.encoders()
+	defer rows.Close()
 	var n int64
 	for {
 		more, err := rows.Next()
