@@ -122,7 +122,6 @@ type changing struct {
 	rows     int
 	hidden   bool            // its writes wait for the statement's queries
 	together bool            // nothing looks at the table between them
-	waiting  int64           // bytes of the rows that wait only to be written together
 	returns  taker           // the rows of RETURNING
 	early    [][]types.Value // RETURNING of the row that is being written, or nil
 }
@@ -130,8 +129,6 @@ type changing struct {
 // change makes the changes of a stage.
 func (r *run) change(s *plan.Stage, found *list, returns taker) error {
 	c := changing{run: r, Stage: s, returns: returns, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
-	earlier := r.postponed
-	r.postponed = nil
 	turns := 0
 	err := found.each(func(_ int, e event) error {
 		turns++
@@ -140,11 +137,10 @@ func (r *run) change(s *plan.Stage, found *list, returns taker) error {
 	if err != nil && r.plan.Kind == plan.Copy {
 		err = pgerr.AtRow(err, turns)
 	}
-	if found.rest.Close(); err == nil && !c.hidden {
-		err = r.flush()
+	if found.rest.Close(); err != nil {
+		return err
 	}
-	r.postponed = append(earlier, r.postponed...)
-	return err
+	return r.flush()
 }
 
 // looks tells whether something runs for each row that has to see the rows before it.
@@ -237,14 +233,9 @@ func (c *changing) store(e event) error {
 	switch {
 	case !e.Relation.Stored(): // its triggers have done it
 	case c.hidden:
-		c.postponed = append(c.postponed, e)
-		return c.keep(e.frame)
+		return c.add(&c.unseen, e)
 	case c.together:
-		c.postponed = append(c.postponed, e)
-		if c.waiting += types.Footprint(e.frame); c.waiting > c.tx.Settings().WorkspaceBytes/togetherShare {
-			c.waiting = 0
-			return c.flush()
-		}
+		return c.queue(e)
 	default:
 		return c.write(e.RowChange, []plans.Row{e.row()})
 	}
@@ -371,8 +362,18 @@ func (c *changing) inserted(e event) error {
 	return err
 }
 
+// queue has a row written with others.
+func (r *run) queue(e event) error {
+	r.postponed = append(r.postponed, e)
+	if r.bytes += types.Footprint(e.frame); r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare {
+		return r.flush()
+	}
+	return nil
+}
+
 // flush writes the rows that have waited, those of one table together.
 func (r *run) flush() error {
+	r.bytes = 0
 	slices.SortStableFunc(r.postponed, func(a, b event) int { return cmp.Compare(a.Relation.OID, b.Relation.OID) })
 	for len(r.postponed) > 0 {
 		of := r.postponed[0].RowChange

@@ -38,11 +38,12 @@ type run struct {
 	params []types.Value
 	portal *txn.Portal            // with the rows of COPY
 	past   *txn.Past              // what sub-queries see
-	bytes  int64                  // that rows take which have to stay in memory
 	files  []interface{ Close() } // of its lists
 
 	changed   places  // no row changes twice
-	postponed []event // rows that are not written yet
+	unseen    list    // rows that are written when the statement's queries have run
+	postponed []event // rows that wait to be written together
+	bytes     int64   // of these
 	events    list    // that are done, in order, as far as something follows from them
 	wrote     bool    // any row has changed
 	subjects  map[subject]*statement
@@ -103,11 +104,11 @@ func (r *run) close() {
 // stages makes the changes that the statement itself says. None of its queries may see them: those
 // whose rows nobody reads are made last, and of the others the writes wait where that is needed.
 func (r *run) stages() error {
-	state, bytes := r.tx.State(), r.bytes
+	state := r.tx.State()
 	found, err := r.findAll()
 	// A row that MERGE has waited for may belong to another of its clauses now.
 	for err == nil && r.Merges && r.tx.State() != state && !r.wrote {
-		state, r.bytes = r.tx.State(), bytes
+		state = r.tx.State()
 		found, err = r.findAll()
 	}
 	if err != nil {
@@ -117,6 +118,9 @@ func (r *run) stages() error {
 		if err := r.each(r.Result, nil, r.show); err != nil {
 			return err
 		}
+	}
+	if err := r.unseen.each(func(_ int, e event) error { return r.queue(e) }); err != nil {
+		return err
 	}
 	if err := r.flush(); err != nil {
 		return err
@@ -197,10 +201,14 @@ func (r *run) arguments(f *plan.Formula, in frame) []types.Value {
 
 // query returns the rows of a formula on a frame.
 func (r *run) query(f *plan.Formula, in frame) (rows [][]types.Value, err error) {
-	defer func(before int64) { r.bytes = before }(r.bytes) // who keeps them counts them
+	var bytes int64
 	err = r.each(f, in, func(row []types.Value) error {
 		rows = append(rows, row)
-		return r.keep(row)
+		if bytes += types.Footprint(row); bytes > r.tx.Settings().WorkspaceBytes {
+			return pgerr.New(pgerr.OutOfMemory, "the rows of the statement take more than %d kB", r.tx.Settings().WorkspaceBytes>>10).
+				WithHint("Write fewer rows at once, or raise polyreme.workspace_mem.")
+		}
+		return nil
 	})
 	return rows, err
 }
@@ -254,16 +262,6 @@ func (r *run) eachNow(f *plan.Formula, in frame, take taker) error {
 			return err
 		}
 	}
-}
-
-// keep counts values that stay in memory.
-func (r *run) keep(row []types.Value) error {
-	room := r.tx.Settings().WorkspaceBytes
-	if r.bytes += types.Footprint(row); r.bytes > room {
-		return pgerr.New(pgerr.OutOfMemory, "the rows of the statement take more than %d kB", room>>10).
-			WithHint("Write fewer rows at once, or raise polyreme.workspace_mem.")
-	}
-	return nil
 }
 
 // compute puts what a formula gives into its frame. There may be none.
