@@ -121,3 +121,30 @@ func TestLargeObjectsAreLoggedAsRows(t *testing.T) {
 		sqltest.Expect(t, conn, "SELECT (lo_unlink(7), encode(lo_get(8), 'escape'))", "(1,SHort)")
 	})
 }
+
+func TestLargeSetsOfFunctions(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, manyRows+`; CREATE TABLE copied (LIKE many);
+			CREATE FUNCTION queried() RETURNS SETOF many LANGUAGE plpgsql AS $$
+				DECLARE n int; BEGIN RETURN QUERY TABLE many; GET DIAGNOSTICS n = ROW_COUNT; ASSERT n = 1000; END $$;
+			CREATE FUNCTION looped() RETURNS SETOF record LANGUAGE plpgsql AS 'DECLARE r record; BEGIN FOR r IN TABLE many LOOP RETURN NEXT r; END LOOP; END';
+			CREATE FUNCTION plain() RETURNS SETOF many LANGUAGE sql AS 'SELECT 1; TABLE many'`, "")
+		for _, from := range []string{"queried()", "looped() AS r (n int, word text)", "plain()"} {
+			sqltest.Expect(t, conn, "SELECT sum(n + length(word)) FROM "+from, "1780500")
+			sqltest.Expect(t, conn, "INSERT INTO copied SELECT * FROM "+from, "")
+			sqltest.Expect(t, conn, "CREATE TABLE made AS SELECT * FROM "+from, "")
+			sqltest.Expect(t, conn, "SELECT count(*) FROM made NATURAL JOIN copied", "1000")
+			sqltest.Expect(t, conn, "DELETE FROM copied WHERE n IN (SELECT n FROM "+from+"); DROP TABLE made; SELECT count(*) FROM copied", "0")
+		}
+		sqltest.Expect(t, conn, "SELECT count(*) FROM looped() AS r (n text, word text)", "ERROR 42804")
+	})
+}
+
+func TestLargeWithChangesATableThatTheStatementReads(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, manyRows, "")
+		sqltest.Expect(t, conn, "WITH u AS (UPDATE many SET word = word || 'x' RETURNING n) SELECT count(*) FROM u JOIN many USING (n) WHERE word NOT LIKE '%x'", "1000")
+		sqltest.Expect(t, conn, "WITH d AS (DELETE FROM many RETURNING *) INSERT INTO many SELECT -d.n, m.word FROM d JOIN many m USING (n)", "")
+		sqltest.Expect(t, conn, "SELECT sum(n) FROM many WHERE word LIKE '%x'", "-500500")
+	})
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/txn"
 )
@@ -50,10 +49,11 @@ func (s *Session) makeCall(ctx context.Context, p *txn.Portal, i int) (types.Val
 	case err != nil:
 		return types.Value{}, err
 	case call.Set:
-		rows, err := s.callSet(ctx, call.Callee(), call.Defined, args)
-		return builtin.RowList(rows), err
+		return s.client.RowList(p, func(add func([]types.Value) error) error {
+			return s.callSet(ctx, call.Callee(), call.Defined, args, add)
+		})
 	}
-	got, err := s.callFunction(ctx, call.Callee(), args)
+	got, err := s.callFunction(ctx, call.Callee(), args, nil)
 	if err != nil {
 		return types.Value{}, err
 	}

@@ -92,7 +92,7 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v types.Value, err error) {
 	err = f.client.Amid(func(ctx context.Context) error {
-		got, err := (*Session)(f).callFunction(ctx, callee, cloned(args))
+		got, err := (*Session)(f).callFunction(ctx, callee, cloned(args), nil)
 		if err == nil {
 			v = got.Value
 		}
@@ -102,34 +102,46 @@ func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v t
 }
 
 // CallSet implements builtin.FunctionCaller.
-func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (rows [][]types.Value, err error) {
-	err = f.client.Amid(func(ctx context.Context) error {
-		rows, err = (*Session)(f).callSet(ctx, callee, defined, cloned(args))
-		return err
+func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (builtin.KeptRows, error) {
+	set := &functionSet{space: f.client.Space(), room: (&functionHost{Session: (*Session)(f)}).Room()}
+	err := f.client.Amid(func(ctx context.Context) error {
+		return (*Session)(f).callSet(ctx, callee, defined, cloned(args), set.add)
 	})
-	return rows, err
-}
-
-// callSet is callFunction for one that gives rows.
-func (s *Session) callSet(ctx context.Context, callee builtin.Callee, defined []byte, args []types.Value) ([][]types.Value, error) {
-	if f := builtin.FunctionByOID(types.OID(callee.OID)); f != nil {
-		return s.tableFunction(ctx, f, defined, args)
-	}
-	got, err := s.callFunction(ctx, callee, args)
 	if err != nil {
+		set.Drop()
 		return nil, err
 	}
-	return got.RowsAs(defined)
+	return set, nil
+}
+
+// callSet is callFunction for one that gives rows, which take may keep.
+func (s *Session) callSet(ctx context.Context, callee builtin.Callee, defined []byte, args []types.Value, take func([]types.Value) error) error {
+	takeAll := func(rows [][]types.Value, err error) error {
+		for i := 0; err == nil && i < len(rows); i++ {
+			err = take(rows[i])
+		}
+		return err
+	}
+	if f := builtin.FunctionByOID(types.OID(callee.OID)); f != nil {
+		return takeAll(s.tableFunction(ctx, f, defined, args))
+	}
+	takeReturned := func(got *plpgsql.Returned) error { return takeAll(got.RowsAs(defined)) }
+	last, err := s.callFunction(ctx, callee, args, takeReturned)
+	if err != nil {
+		return err
+	}
+	return takeReturned(last)
 }
 
 // callFunction runs a function that a schema declares. Of a polymorphic one each argument comes
-// after its type.
-func (s *Session) callFunction(ctx context.Context, callee builtin.Callee, args []types.Value) (*plpgsql.Returned, error) {
+// after its type. Of a large set take gets the first rows.
+func (s *Session) callFunction(ctx context.Context, callee builtin.Callee, args []types.Value, take func(*plpgsql.Returned) error) (*plpgsql.Returned, error) {
 	h, leave, err := s.enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}
 	defer leave()
+	h.take = take
 	f, args, err := h.compiled(callee, args)
 	if err != nil {
 		return nil, err

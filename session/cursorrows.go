@@ -108,3 +108,41 @@ func (r *storedRows) Next() (bool, error) {
 func (r *storedRows) Column(i int) types.Value { return r.store.row[i] }
 
 func (r *storedRows) Close() { r.store.close() }
+
+// functionSet has the rows that a function gave: the first in memory, the rest in a temporary file.
+type functionSet struct {
+	space *spill.Space
+	room  int64 // bytes of memory that are left
+	first [][]types.Value
+	rest  *storedRows
+}
+
+func (s *functionSet) add(row []types.Value) error {
+	if s.room > 0 {
+		s.first, s.room = append(s.first, row), s.room-types.Footprint(row)
+		return nil
+	} else if s.rest == nil {
+		s.rest = &storedRows{store: newRowStore(s.space, len(row))}
+	}
+	return s.rest.store.add(row)
+}
+
+// Next implements builtin.Rows.
+func (s *functionSet) Next() (row []types.Value, err error) {
+	if len(s.first) > 0 {
+		row, s.first = s.first[0], s.first[1:]
+		return row, nil
+	} else if s.rest == nil {
+		return nil, nil
+	} else if more, err := s.rest.Next(); !more {
+		return nil, err
+	}
+	return s.rest.store.row, nil
+}
+
+// Drop implements builtin.KeptRows.
+func (s *functionSet) Drop() {
+	if s.rest != nil {
+		s.rest.Close()
+	}
+}

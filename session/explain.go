@@ -61,7 +61,7 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 		}
 		return inner, err
 	}
-	inner, _, err := (&functionHost{s, ctx}).start(ctx, st, p.Params)
+	inner, _, err := (&functionHost{Session: s, ctx: ctx}).start(ctx, st, p.Params)
 	return inner, err
 }
 

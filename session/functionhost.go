@@ -22,7 +22,8 @@ import (
 // functionHost runs the SQL of a function as statements of the session's transaction.
 type functionHost struct {
 	*Session
-	ctx context.Context
+	ctx  context.Context
+	take func(*plpgsql.Returned) error // the rows of a set, while its function runs
 }
 
 var _ plpgsql.Host = (*functionHost)(nil)
@@ -123,7 +124,17 @@ func (h *functionHost) Notice(e *pgerr.Error) {
 }
 
 // Room implements plpgsql.Host.
-func (h *functionHost) Room() int64 { return h.client.Settings().WorkspaceBytes }
+func (h *functionHost) Room() int64 {
+	return min(h.client.Settings().WorkBytes, h.client.Settings().WorkspaceBytes/2)
+}
+
+// Take implements plpgsql.Host.
+func (h *functionHost) Take(rows *plpgsql.Returned) error {
+	if h.take == nil {
+		return nil // nobody reads them
+	}
+	return h.take(rows)
+}
 
 // Run implements plpgsql.Host.
 func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []types.Value, rowsMax int) (_ *plpgsql.Result, err error) {
@@ -188,7 +199,7 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		}
 		if rowsMax == plpgsql.NoRows {
 			continue
-		} else if rowsMax == plpgsql.ManyRows && size > min(h.client.Settings().WorkBytes, h.Room()/2) {
+		} else if rowsMax == plpgsql.ManyRows && size > h.Room() {
 			return h.collectRest(p, result)
 		}
 		row := make([]types.Value, len(p.Plan.Result))

@@ -79,7 +79,7 @@ func (s *Session) loggedPlan(ctx context.Context, p *portal) string {
 // tokensOf returns the beginning of a statement.
 func (s *Session) tokensOf(p *plans.Plan) (string, []parse.Token) {
 	text := p.Text[min(p.Raw.Start, len(p.Text)):min(p.Raw.End, len(p.Text), p.Raw.Start+longText)]
-	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
+	tokens, _ := (&functionHost{Session: s, ctx: s.db.Open}).Options().Tokens(text)
 	return text, tokens
 }
 
@@ -109,6 +109,6 @@ func (h *host) Redacted(p *plans.Plan) string { return (*Session)(h).redacted(p)
 // logInternal logs an error with the SQLSTATE XX000.
 func (s *Session) logInternal(e *pgerr.Error) {
 	text := s.text[:min(len(s.text), longText)]
-	tokens, _ := (&functionHost{s, s.db.Open}).Options().Tokens(text)
+	tokens, _ := (&functionHost{Session: s, ctx: s.db.Open}).Options().Tokens(text)
 	s.logger().Error("internal error", "error", e.Message, "statement", redact(text, tokens), "cause", e.Cause)
 }

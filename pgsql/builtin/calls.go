@@ -25,8 +25,14 @@ type Caller interface {
 // FunctionCaller runs functions that schemas declare. Of a polymorphic one each argument comes
 // after its type, which is an OID.
 type FunctionCaller interface {
-	CallFunction(callee Callee, args []types.Value) (types.Value, error)                // one value
-	CallSet(callee Callee, defined []byte, args []types.Value) ([][]types.Value, error) // rows of a function in FROM
+	CallFunction(callee Callee, args []types.Value) (types.Value, error)         // one value
+	CallSet(callee Callee, defined []byte, args []types.Value) (KeptRows, error) // rows of a function in FROM
+}
+
+// KeptRows may be in a temporary file, until Drop.
+type KeptRows interface {
+	Rows
+	Drop()
 }
 
 // Callee is a function that a schema declares, and Function.Collation of a call.
@@ -54,8 +60,7 @@ func registerDeclared(r *registry) {
 		if !ok {
 			return nil, errDeclared()
 		}
-		rows, err := caller.CallSet(calleeOf(a[0]), a[1].Bytes, a[2:])
-		return &tableRows{rows: rows}, err
+		return caller.CallSet(calleeOf(a[0]), a[1].Bytes, a[2:])
 	})
 }
 

@@ -66,4 +66,9 @@ func (r *rowIterator) Column(i int) types.Value {
 }
 
 // Close implements sqlite.RowIterator.
-func (r *rowIterator) Close() { r.rows, r.row = nil, nil }
+func (r *rowIterator) Close() {
+	if kept, ok := r.rows.(KeptRows); ok {
+		kept.Drop()
+	}
+	r.rows, r.row = nil, nil
+}

@@ -24,8 +24,10 @@ type Host interface {
 	Notice(e *pgerr.Error)
 	// Env is the environment in which values are read and written.
 	Env() *types.Env
-	// Room is how many bytes the rows of a result may take.
+	// Room is how many bytes of a set's rows the function keeps. When they are more it hands them to Take.
 	Room() int64
+	// Take is given rows of a set before the function ends. Call returns the rest.
+	Take(rows *Returned) error
 
 	// Open makes a cursor of a query. Without a name it gets one.
 	Open(ctx context.Context, name string, s *Statement, params []types.Value, options ast.CursorOptions) (named string, err error)
@@ -58,6 +60,29 @@ type Result struct {
 	Count   int64 // of the rows that it returned or changed
 	Changes bool  // it is one that changes rows
 	Outs    []int // CALL: which of the procedure's arguments the fields are
+}
+
+func (r *Result) close() {
+	if r.Rest != nil {
+		r.Rest.Close()
+	}
+}
+
+// each gives take all rows.
+func (r *Result) each(take func(row []types.Value) error) error {
+	for _, row := range r.Rows {
+		if err := take(row); err != nil {
+			return err
+		}
+	}
+	for r.Rest != nil {
+		if row, err := r.Rest.Next(); row == nil {
+			return err
+		} else if err := take(row); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Rest has rows in a temporary file.

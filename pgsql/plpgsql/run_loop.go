@@ -125,9 +125,8 @@ func (c *call) forQuery(ctx context.Context, s *forQuery) (jump, error) {
 	got, _, err := c.source(ctx, &s.query, ManyRows)
 	if err != nil {
 		return jump{}, err
-	} else if got.Rest != nil {
-		defer got.Rest.Close()
 	}
+	defer got.close()
 	return c.rows(ctx, s, got)
 }
 

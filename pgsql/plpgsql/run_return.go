@@ -1,7 +1,6 @@
 package plpgsql
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -71,11 +70,7 @@ func (c *call) returns(ctx context.Context, s *returnStatement) (err error) {
 func (c *call) given(j jump) (*Returned, error) {
 	switch {
 	case c.ReturnsSet:
-		got := &Returned{Fields: c.fields(), Rows: c.result.rows}
-		if got.Fields == nil {
-			got.Fields, got.records = c.result.columns, c
-		}
-		return got, nil
+		return c.takeRows(), nil
 	case len(c.out) > 0:
 		fields, row := c.fields(), c.outs()
 		got := &Returned{Fields: fields, Rows: [][]types.Value{row}, Value: row[0]}
@@ -105,6 +100,16 @@ func (c *call) given(j jump) (*Returned, error) {
 		got.Rows = [][]types.Value{c.result.row}
 	}
 	return got, nil
+}
+
+// takeRows takes those that a set has so far.
+func (c *call) takeRows() *Returned {
+	got := &Returned{Fields: c.fields(), Rows: c.result.rows}
+	if got.Fields == nil {
+		got.Fields, got.records = c.result.columns, c
+	}
+	c.result.rows, c.result.size = nil, 0
+	return got
 }
 
 // RowsAs returns the rows for a query whose column definition list has the fields of the stored row
@@ -188,17 +193,12 @@ func (c *call) outs() []types.Value {
 	return row
 }
 
-// add keeps a row of the result.
+// add adds a row to the result.
 func (c *call) add(row []types.Value) error {
-	const valueBytes = 40 // of a types.Value
-	for i := range row {
-		c.result.size += valueBytes + int64(len(row[i].Bytes))
-	}
-	if room := c.host.Room(); c.result.size > room {
-		return pgerr.New(pgerr.OutOfMemory, "the result of function %s takes more than %d kB", c.Name, room>>10).
-			WithHint("Raise polyreme.workspace_mem.")
-	}
 	c.result.rows = append(c.result.rows, row)
+	if c.result.size += types.Footprint(row); c.result.size > c.host.Room() {
+		return c.host.Take(c.takeRows())
+	}
 	return nil
 }
 
@@ -225,7 +225,10 @@ func (c *call) returnNext(ctx context.Context, s *returnNext) error {
 	case !d.isRow():
 		return errNoRow()
 	case want == nil:
-		return cmp.Or(c.columnsAre(d.fields), c.add(d.row))
+		if err := c.columnsAre(d.fields); err != nil {
+			return err
+		}
+		return c.add(d.row)
 	}
 	message := "returned record type does not match expected record type"
 	if s.variable >= 0 {
@@ -238,10 +241,11 @@ func (c *call) returnNext(ctx context.Context, s *returnNext) error {
 }
 
 func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
-	got, e, err := c.source(ctx, &s.query, 0)
+	got, e, err := c.source(ctx, &s.query, ManyRows)
 	if err != nil {
 		return err
 	}
+	defer got.close()
 	if got.Fields == nil {
 		command, _, _ := strings.Cut(strings.TrimSpace(e.text), " ")
 		return pgerr.New(pgerr.SyntaxError, "%s query does not return tuples", strings.ToUpper(command))
@@ -254,11 +258,8 @@ func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
 	if err != nil {
 		return c.explain(err, e)
 	}
-	for _, row := range got.Rows {
-		if err := c.add(row); err != nil {
-			return err
-		}
-	}
-	c.counted(int64(len(got.Rows)))
-	return nil
+	var count int64
+	err = got.each(func(row []types.Value) error { count++; return c.add(row) })
+	c.counted(count)
+	return err
 }

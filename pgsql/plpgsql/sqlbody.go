@@ -42,33 +42,44 @@ func CompileSQL(s *Signature, body string, in Types) (_ *Function, err error) {
 	return p.function, nil
 }
 
+// setOf runs the last statement of a function in SQL that returns a set.
+func (c *call) setOf(ctx context.Context, query *expression) error {
+	got, err := c.run(ctx, query, ManyRows)
+	if err != nil {
+		return err
+	}
+	defer got.close()
+	want := c.fields()
+	return got.each(func(row []types.Value) (err error) {
+		if row, err = c.fit(got.Fields, row, want); err != nil {
+			return err
+		}
+		return c.add(row)
+	})
+}
+
 // command runs a statement of a function in SQL.
 func (c *call) command(ctx context.Context, s *command) (jump, error) {
 	if !s.last || c.isVoid() && len(c.out) == 0 {
 		_, err := c.run(ctx, s.query, NoRows)
 		return jump{}, err
 	}
-	rowsMax := 1
 	if c.ReturnsSet {
-		rowsMax = 0
+		return jump{kind: returns}, c.setOf(ctx, s.query)
 	}
-	got, err := c.run(ctx, s.query, rowsMax)
+	got, err := c.run(ctx, s.query, 1)
 	if err != nil {
 		return jump{}, err
 	}
 	want := c.fields()
 	for _, row := range got.Rows {
-		if !c.ReturnsSet && len(c.out) == 0 && len(row) == 1 && row[0].IsNull() && types.IsRow(got.Fields[0].Type.OID) {
+		if len(c.out) == 0 && len(row) == 1 && row[0].IsNull() && types.IsRow(got.Fields[0].Type.OID) {
 			break // it gives NULL, not a row of NULLs
 		}
 		if row, err = c.fit(got.Fields, row, want); err != nil {
 			return jump{}, err
 		}
 		switch {
-		case c.ReturnsSet:
-			if err := c.add(row); err != nil {
-				return jump{}, err
-			}
 		case len(c.out) > 0:
 			for i, number := range c.out {
 				c.values[number].scalar = row[i]
