@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
@@ -77,35 +76,6 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 		})
 	}
 	return err
-}
-
-// graftStep has the reclaimer take a step, and pauses.
-func (s *Store) graftStep(ctx context.Context, work func(*sqlite.Conn) error) error {
-	c, pause := &s.checkpoint, time.Duration(0)
-	err := c.do(func() error {
-		if c.conn == nil || ctx.Err() != nil {
-			return cmp.Or(context.Cause(ctx), errGraftGone)
-		}
-		select {
-		case c.token <- struct{}{}:
-		case <-c.quit:
-			return ErrClosed
-		}
-		if err := s.Fault(); err != nil {
-			c.unlock()
-			return err
-		}
-		pause = s.reclaimer.step(work)
-		return s.Fault()
-	})
-	if err != nil {
-		return err
-	}
-	select {
-	case <-time.After(pause):
-	case <-ctx.Done():
-	}
-	return context.Cause(ctx)
 }
 
 // rehearse runs a patch in a workspace.

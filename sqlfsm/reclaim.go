@@ -1,6 +1,7 @@
 package sqlfsm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -262,4 +263,33 @@ func (r *reclaimer) look() {
 // worthShrinking tells whether enough of a file is free. An older release would never find parked pages.
 func (r *reclaimer) worthShrinking(space sqlite.Space) bool {
 	return space.Free >= freePagesMin && r.store.MovesPages() && (space.Free >= space.Pages/8 || r.store.config.DiskIsShort())
+}
+
+// graftStep has the reclaimer take a step, and pauses.
+func (s *Store) graftStep(ctx context.Context, work func(*sqlite.Conn) error) error {
+	c, pause := &s.checkpoint, time.Duration(0)
+	err := c.do(func() error {
+		if c.conn == nil || ctx.Err() != nil {
+			return cmp.Or(context.Cause(ctx), errGraftGone)
+		}
+		select {
+		case c.token <- struct{}{}:
+		case <-c.quit:
+			return ErrClosed
+		}
+		if err := s.Fault(); err != nil {
+			c.unlock()
+			return err
+		}
+		pause = s.reclaimer.step(work)
+		return s.Fault()
+	})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-time.After(pause):
+	case <-ctx.Done():
+	}
+	return context.Cause(ctx)
 }
