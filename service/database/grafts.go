@@ -33,7 +33,8 @@ func (d *Database) graftEverywhere(ctx context.Context, w within, call graftCall
 	}
 	began := time.Now()
 	d.graft(ctx, call)
-	defer time.AfterFunc(askLimit+2*time.Since(began), giveUp).Stop()
+	patience := time.AfterFunc(askLimit+2*time.Since(began), giveUp)
+	defer patience.Stop()
 	calls.Wait()
 }
 
