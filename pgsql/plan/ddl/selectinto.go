@@ -36,7 +36,10 @@ func (d *Planner) CreateTableAs(s *ast.CreateTableAsStmt) *Change {
 	if s.Into.OnCommit != ast.OnCommitNone && s.Into.Rel.Persistence != ast.Temporary {
 		d.fail(-1, errOnCommit())
 	}
-	create := &ast.CreateStmt{Rel: lookup.WithoutPlace(s.Into.Rel), IfNotExists: s.IfNotExists, Options: s.Into.Options, OnCommit: s.Into.OnCommit, Tablespace: s.Into.Tablespace}
+	create := &ast.CreateStmt{
+		Rel: lookup.WithoutPlace(s.Into.Rel), IfNotExists: s.IfNotExists, Options: s.Into.Options, OnCommit: s.Into.OnCommit,
+		Tablespace: s.Into.Tablespace, AccessMethod: s.Into.AccessMethod,
+	}
 	for i, t := range cols {
 		name := t.Name
 		if i < len(s.Into.Columns) {
