@@ -47,11 +47,11 @@ func (f *Function) asConstructor() {
 func (w *rowWriter) ranges(t *Type) {
 	r, multi := types.RangeKin(t.OID)
 	if t.OID == multi {
-		w.typ(t, &typeSupport{category: 'R', input: 4231, output: 4232, receive: 4233, send: 4234, analyze: 4242})
+		w.typ(t, &typeSupport{category: 'R', input: 4231, output: 4232, receive: 4233, send: 4234, analyze: 4242, align: rangeAlign(r)})
 		w.depend(PgTypeOID, uint32(multi), 0, PgTypeOID, uint32(r), 0, 'i')
 		return
 	}
-	w.typ(t, &typeSupport{category: 'R', input: 3834, output: 3835, receive: 3836, send: 3837, analyze: 3916})
+	w.typ(t, &typeSupport{category: 'R', input: 3834, output: 3835, receive: 3836, send: 3837, analyze: 3916, align: rangeAlign(r)})
 	collation := uint32(0)
 	if types.RangeInC(r) {
 		collation = CCollationOID
@@ -59,4 +59,12 @@ func (w *rowWriter) ranges(t *Type) {
 		collation = DefaultCollationOID
 	}
 	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
+}
+
+// rangeAlign is typalign of a type of ranges, of its multiranges, and of the arrays over both.
+func rangeAlign(ranges types.OID) byte {
+	if _, _, align, _ := physicalType(types.RangeElem(ranges)); align == 'd' {
+		return 'd'
+	}
+	return 'i'
 }
