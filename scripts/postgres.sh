@@ -15,7 +15,11 @@ start_postgres() {
   local dir=$1 port=$2
   mkdir -p "$dir"
   [ "$(id -u)" -ne 0 ] || chown nobody:nogroup "$dir"
-  as_postgres "$PG_BIN/initdb" -D "$dir" -A trust -U postgres --locale=C --encoding=UTF8 >"$dir.log" 2>&1
+  # initdb gives OIDs to the locales that `locale -a` lists. With the same on every machine, later objects have the same, too.
+  mkdir -m 755 -p "$dir.bin"
+  printf '#!/bin/sh\nprintf "C\\nC.utf8\\nPOSIX\\n"\n' >"$dir.bin/locale"
+  chmod 755 "$dir.bin/locale"
+  as_postgres env PATH="$dir.bin:$PATH" "$PG_BIN/initdb" -D "$dir" -A trust -U postgres --locale=C --encoding=UTF8 >"$dir.log" 2>&1
   as_postgres tee -a "$dir/postgresql.conf" >/dev/null <<CONF
 port = $port
 listen_addresses = '127.0.0.1'
