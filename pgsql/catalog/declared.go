@@ -145,7 +145,6 @@ var arraySupport = typeSupport{
 
 // declared writes the rows of a declared type.
 func (w *rowWriter) declared(t *Type, domain Domain) {
-	array := arraySupport
 	switch {
 	case t == nil:
 		return
@@ -153,12 +152,10 @@ func (w *rowWriter) declared(t *Type, domain Domain) {
 		w.enum(t)
 	case t.Kind != 'd':
 		w.ranges(t)
-		ranges, _ := types.RangeKin(t.OID)
-		array.align = rangeAlign(ranges)
 	default:
 		w.domain(t, domain)
 	}
-	w.typ(t.arrayOver(), &array)
+	w.typ(t.arrayOver(), &arraySupport)
 	w.depend(PgTypeOID, uint32(t.OID), 0, PgNamespaceOID, t.Schema, 0, 'n')
 	w.depend(PgTypeOID, uint32(t.Array), 0, PgTypeOID, uint32(t.OID), 0, 'i')
 }

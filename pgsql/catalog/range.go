@@ -61,7 +61,7 @@ func (w *rowWriter) ranges(t *Type) {
 	w.add(pgRange, number(r), number(types.RangeElem(r)), number(multi), number(collation), number(DefaultOpClass("btree", types.RangeElem(r))), zero, zero)
 }
 
-// rangeAlign is typalign of a type of ranges, of its multiranges, and of the arrays over both.
+// rangeAlign is typalign of a type of ranges and of its multiranges.
 func rangeAlign(ranges types.OID) byte {
 	if _, _, align, _ := physicalType(types.RangeElem(ranges)); align == 'd' {
 		return 'd'
