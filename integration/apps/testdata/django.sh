@@ -5,8 +5,9 @@ cd "$WORK"
 manage() { /usr/bin/python3 manage.py "$@"; }
 manage startapp fleet
 cat >>site_/settings.py <<'END'
+import os
 INSTALLED_APPS += ['fleet', 'django.contrib.postgres']
-DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': 'postgres'}}
+DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': os.environ['PGDATABASE']}}
 END
 cat >>fleet/models.py <<'END'
 from django.contrib.postgres import fields, indexes
@@ -37,4 +38,5 @@ END
 manage makemigrations
 manage migrate
 says FleetBoat manage inspectdb
+sql -U postgres -c "ALTER ROLE $PGUSER CREATEDB" # for the database of the tests
 manage test
