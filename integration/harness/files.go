@@ -7,8 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
@@ -22,9 +25,11 @@ const compareTries = 10
 // CompareFiles ends the nodes and makes sure that their databases are equal.
 func CompareFiles(t testing.TB, nodes []*Node) {
 	t.Helper()
-	for range compareTries {
+	for try := range compareTries {
 		for _, n := range nodes {
-			n.WaitReady()
+			if n.WaitReady(); try > 0 {
+				n.useDatabases()
+			}
 		}
 		for _, n := range nodes {
 			n.Kill()
@@ -48,6 +53,24 @@ func CompareFiles(t testing.TB, nodes []*Node) {
 		}
 	}
 	t.Fatal("the nodes do not come to the same index")
+}
+
+// useDatabases connects to each that lets it: a node brings its copy of what they share up to date only then.
+func (n *Node) useDatabases() {
+	names, err := n.Query("SELECT string_agg(datname, '/') FROM pg_database WHERE datallowconn")
+	config, parseErr := pgconn.ParseConfig(n.DSN())
+	if err != nil || parseErr != nil {
+		return
+	}
+	ctx, done := context.WithTimeout(context.Background(), readyLimit)
+	defer done()
+	for name := range strings.SplitSeq(strings.TrimSpace(names), "/") {
+		config.Database = name
+		if conn, err := pgconn.ConnectConfig(ctx, config); err == nil {
+			_ = conn.Exec(ctx, "SELECT FROM pg_database").Close()
+			_ = conn.Close(ctx)
+		}
+	}
 }
 
 // content is the digest of each table of each database at an index of the log.
