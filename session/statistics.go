@@ -3,6 +3,7 @@ package session
 import (
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -11,16 +12,28 @@ import (
 
 // The functions behind pg_stat_database, pg_stat_all_tables and their kin
 
-// seenCounts are the sums of all nodes. A transaction asks for them once.
+// seenCounts are the sums of all nodes. A transaction asks for them once, and again when stats_fetch_consistency changes.
 type seenCounts struct {
 	cumulative.Databases
 	at       int64
+	mode     string           // stats_fetch_consistency then
 	backends map[uint32]int64 // of each database; nil until somebody wants them
 }
 
 func (f *functions) seenCounts() *seenCounts {
-	if f.counting.seen == nil {
-		f.counting.seen = &seenCounts{Databases: f.manager.Counts.Sums(f.client.Running(), f.datid), at: f.client.Clock()}
+	if f.keptCounts() == nil {
+		mode, _ := f.client.Settings().Get(fetchConsistency)
+		f.counting.seen = &seenCounts{Databases: f.manager.Counts.Sums(f.client.Running(), f.datid), at: f.client.Clock(), mode: mode}
+	}
+	return f.counting.seen
+}
+
+const fetchConsistency = "stats_fetch_consistency"
+
+// keptCounts are those that the transaction has asked for and that still hold, or nil.
+func (f *functions) keptCounts() *seenCounts {
+	if seen := f.counting.seen; seen != nil && !f.client.Settings().Is(fetchConsistency, seen.mode) {
+		f.counting.seen = nil
 	}
 	return f.counting.seen
 }
@@ -60,11 +73,28 @@ func (f *functions) callStatistics(function string, args []types.Value) (types.V
 	if name, ok := strings.CutPrefix(name, "xact_"); ok {
 		return f.ofObject(name, oid, f.ownCounts)
 	}
-	return f.ofObject(name, oid, func(oid uint32) cumulative.Counts { return *f.seenCounts().Of(f.datid).Of(oid) })
+	return f.ofObject(name, oid, f.summedCounts)
+}
+
+// summedCounts are those of all nodes. An object has none once its DROP is committed, though the nodes forget them later.
+func (f *functions) summedCounts(oid uint32) cumulative.Counts {
+	counts := f.seenCounts().Of(f.datid).Of(oid)
+	if cat, _ := (*Session)(f).authority(); !isCounted(cat, oid) && !isCounted(f.db.Catalogs.Last(), oid) {
+		return cumulative.Counts{}
+	}
+	return *counts
+}
+
+// isCounted tells whether a catalog has a relation, an index or a function with an OID.
+func isCounted(cat *catalog.Catalog, oid uint32) bool {
+	return cat != nil && (cat.RelationByOID(oid) != nil || cat.Index(oid) != nil || cat.Function(oid) != nil)
 }
 
 // ownCounts are those of the transaction in progress.
 func (f *functions) ownCounts(oid uint32) cumulative.Counts {
+	if cat, _ := (*Session)(f).authority(); !isCounted(cat, oid) {
+		return cumulative.Counts{}
+	}
 	c, changes := *f.client.Usage().Of(oid), f.client.Changes(oid)
 	c[cumulative.Inserted], c[cumulative.Updated], c[cumulative.Deleted] = changes.Inserted, changes.Updated, changes.Deleted
 	return c
@@ -116,7 +146,7 @@ func (f *functions) ofObject(name string, oid uint32, countsOf func(uint32) cumu
 			n, err = f.client.Rows(r)
 		}
 	default:
-		if strings.HasPrefix(name, "function_") && c[cumulative.Calls] == 0 {
+		if strings.HasPrefix(name, "function_") && c[cumulative.Calls]+f.ownCounts(oid)[cumulative.Calls] == 0 {
 			return none, nil
 		}
 		return counterValue(name, objectCounters, &c), nil
@@ -157,10 +187,10 @@ func (f *functions) ofNode(name string) types.Value {
 	case "wal_receiver":
 		return types.Value{}
 	case "snapshot_timestamp":
-		if f.counting.seen == nil {
-			return types.Value{}
+		if seen := f.keptCounts(); seen != nil && seen.mode == "snapshot" {
+			return types.IntValue(seen.at)
 		}
-		return types.IntValue(f.counting.seen.at)
+		return types.Value{}
 	case "bgwriter_stat_reset_time":
 		return types.IntValue(raftlog.Microseconds(f.manager.started))
 	case "bgwriter_requested_checkpoints":

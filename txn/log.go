@@ -65,7 +65,9 @@ func (c *Client) propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result,
 			c.drawn.values[d.Sequence] = d.Value
 			c.node.Values.Forget(d.Sequence)
 		}
-		c.drawn.last = cmp.Or(result.LastDrawn, c.drawn.last)
+		if c.drawn.last = cmp.Or(result.LastDrawn, c.drawn.last); c.node.Catalogs.Sequence(c.drawn.last) != nil {
+			c.drawn.shared = c.drawn.last
+		}
 	}
 	return result, nil
 }

@@ -25,6 +25,7 @@ import (
 type sessionValues struct {
 	values map[uint32]int64
 	last   uint32 // the sequence of lastval, 0 none
+	shared uint32 // the last such one that this node's catalog had: if that lacks it now, it was dropped
 }
 
 // list are the values by sequence.
@@ -132,7 +133,7 @@ func (t *Transaction) drawValue(oid uint32) (value int64, ok bool, err error) {
 		return 0, false, err
 	}
 	d.Add(oid, value)
-	t.drawn.values[oid], t.drawn.last = value, oid // whatever becomes of the transaction
+	t.drawn.values[oid], t.drawn.last, t.drawn.shared = value, oid, oid // whatever becomes of the transaction
 	return value, true, nil
 }
 
@@ -224,7 +225,7 @@ func (q querySequences) CurrentValue(oid uint32) (int64, error) {
 }
 
 func (q querySequences) LastValue() (int64, error) {
-	if q.drawn.last == 0 {
+	if q.drawn.last == 0 || q.drawn.last == q.drawn.shared && q.node.Catalogs.Sequence(q.drawn.last) == nil {
 		return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
 	}
 	return q.drawn.values[q.drawn.last], nil

@@ -1,0 +1,38 @@
+-- The counts of what is dropped, snapshots of the statistics, and lastval().
+CREATE SCHEMA dropped_counts;
+SET search_path = dropped_counts;
+SET track_functions = 'all';
+CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 1; END';
+CREATE TABLE t (a int);
+CREATE TABLE ids AS SELECT 'f'::regproc::oid AS f, 't'::regclass::oid AS t;
+BEGIN;
+SET LOCAL stats_fetch_consistency = none;
+SELECT f();
+SELECT pg_stat_get_function_calls(f) FROM ids;
+INSERT INTO t VALUES (1);
+COMMIT;
+SELECT pg_stat_force_next_flush();
+BEGIN;
+INSERT INTO t VALUES (2);
+DROP TABLE t;
+DROP FUNCTION f;
+SELECT pg_stat_get_function_calls(f), pg_stat_get_tuples_inserted(t), pg_stat_get_xact_tuples_inserted(t) FROM ids;
+COMMIT;
+SELECT pg_stat_get_function_calls(f), pg_stat_get_tuples_inserted(t) FROM ids;
+BEGIN;
+SELECT pg_stat_get_function_calls(0);
+SELECT pg_stat_get_snapshot_timestamp() IS NOT NULL;
+SET LOCAL stats_fetch_consistency = snapshot;
+SELECT pg_stat_get_snapshot_timestamp() IS NOT NULL;
+SELECT pg_stat_get_function_calls(0);
+SELECT pg_stat_get_snapshot_timestamp() IS NOT NULL;
+COMMIT;
+RESET track_functions;
+-- lastval() ends with its sequence
+CREATE SEQUENCE s;
+SELECT nextval('s');
+SELECT lastval();
+DROP SEQUENCE s;
+SELECT lastval();
+DROP TABLE ids;
+DROP SCHEMA dropped_counts;
