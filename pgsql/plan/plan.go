@@ -73,6 +73,7 @@ type Statement struct {
 	Effects  effect.Set // of its tables and functions, if its rows make it call them
 	Bounded  bool       // its own text bounds the work
 	Volatile bool       // calls a volatile function
+	Windows  bool       // a query with window functions or DISTINCT ON, whose values depend on the order of ties
 	// Temporary tells that nothing but temporary tables changes, which a read-only
 	// transaction may do.
 	Temporary bool

@@ -34,6 +34,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.lockTargets(st, q, nil)
 	st.Bounded = tree.BoundedQuery(q)
+	tree.EachQuery(q, func(q *tree.Query) { st.Windows = st.Windows || dependsOnTies(q) })
 	a.advise(q, nil)
 	a.names.Common.Top, a.names.Common.Probed = q, a.names.Options.Facts != nil && a.names.Options.Facts.Probed
 	st.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
@@ -50,6 +51,12 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 		st.SQL = ""
 	}
 	return st
+}
+
+// dependsOnTies is Statement.Windows for one query. The rows that set-returning functions give after DISTINCT ON are
+// sorted once more here, and must keep their order in that.
+func dependsOnTies(q *tree.Query) bool {
+	return q.HasWindow || len(q.On) > 0 && (q.Sets == nil || !q.DistinctBeforeSets())
 }
 
 // guard decides whether the conditions of a query, which is all that the next text has, must be kept from hidden rows.

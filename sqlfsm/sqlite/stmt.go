@@ -21,6 +21,8 @@ type Stmt struct {
 	bound bool  // has bindings to clear
 	raise int   // place after the instruction that raiseCookie stands in for; 0: none
 
+	quickSorts bool // this execution has SortAsPostgreSQL
+
 	accesses []Access
 	held     []Held // by its functions, in this execution
 
@@ -144,9 +146,12 @@ func (s *Stmt) Step() (row bool, err error) {
 	outer := c.current
 	c.current = s
 	var rc int32
-	if first {
+	switch {
+	case s.quickSorts:
+		rc = s.sortingStep(first)
+	case first:
 		rc = s.firstStep()
-	} else {
+	default:
 		rc = lib.Xsqlite3_step(c.tls, s.p)
 	}
 	c.current = outer
@@ -165,11 +170,15 @@ func (s *Stmt) Step() (row bool, err error) {
 
 // firstStep makes the step in which SQLite prepares a statement anew that was for
 // another schema, and notes what it uses then.
-func (s *Stmt) firstStep() int32 {
+func (s *Stmt) firstStep() (rc int32) {
 	c := s.conn
 	outer := c.touched
 	c.touched = nil
-	rc := lib.Xsqlite3_step(c.tls, s.p)
+	if s.quickSorts {
+		rc = s.beginSorting()
+	} else {
+		rc = lib.Xsqlite3_step(c.tls, s.p)
+	}
 	s.accesses = append(s.accesses, c.touched...)
 	c.touched = outer
 	return rc
@@ -228,7 +237,9 @@ func (s *Stmt) Reset() {
 	if s.conn.db == 0 || s.p == 0 {
 		return
 	}
-	s.report()
+	if s.report(); s.quickSorts {
+		s.restoreSorts()
+	}
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()
