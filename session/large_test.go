@@ -117,3 +117,18 @@ func TestSpilledWorkspaceMoves(t *testing.T) {
 		sqltest.Expect(t, c.Nodes[0].Connect(), "SELECT count(*) FROM wide WHERE v = repeat(md5(id::text), 700)", "294")
 	})
 }
+
+// An upsert that takes its search back must find its place in a script whose steps have been joined.
+func TestUpsertMeetsDeletedRowInLongBlock(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE done (n int); CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO k VALUES (1, 0);
+			CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+			CREATE TRIGGER pass BEFORE INSERT ON k FOR EACH ROW EXECUTE FUNCTION pass()`, "")
+		sqltest.Expect(t, conn, "BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO done SELECT generate_series(1, 2000); INSERT INTO done VALUES (0)", "")
+		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..500 LOOP INSERT INTO done VALUES (i); END LOOP; END'; SET LOCAL polyreme.workspace_mem = '256MB'", "")
+		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..999 LOOP INSERT INTO done VALUES (i); END LOOP; END'", "")
+		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM k", "")
+		sqltest.Expect(t, conn, "INSERT INTO k VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 2 RETURNING n", "1")
+		sqltest.Expect(t, conn, "COMMIT; SELECT count(*) FROM done", "3500")
+	})
+}

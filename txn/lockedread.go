@@ -95,7 +95,7 @@ func (t *Transaction) lockedRows(ctx context.Context, st *script.Step, p *Portal
 	if err := q.begin(ctx); err != nil {
 		return shown, err
 	}
-	state, steps := t.space.Index, len(t.script.Steps)
+	state, steps := t.space.Index, t.script.Len()
 	stale, err := q.find(ctx)
 	if err == nil && t.space.Index != state && !p.Plan.Effects.Has(effect.Calls) { // a function may have deleted rows itself
 		err = t.scope(p.Plan).DropOutdated(q.before)
