@@ -1,6 +1,7 @@
 package session_test
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -130,5 +131,29 @@ func TestUpsertMeetsDeletedRowInLongBlock(t *testing.T) {
 		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM k", "")
 		sqltest.Expect(t, conn, "INSERT INTO k VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 2 RETURNING n", "1")
 		sqltest.Expect(t, conn, "COMMIT; SELECT count(*) FROM done", "3500")
+	})
+}
+
+// The checks of locked rows do not pile up, whether or not there are writes between them.
+func TestManyLockingStatements(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other := c.Nodes[0].Connect()
+		sqltest.Expect(t, conn, "CREATE TABLE done (n int)", "")
+		sqltest.Expect(t, conn, "BEGIN; INSERT INTO done VALUES (0)", "")
+		loop := "DO 'BEGIN FOR i IN 1..1500 LOOP PERFORM FROM t WHERE id = i %% 100 + %d FOR UPDATE; %s END LOOP; END'"
+		sqltest.Expect(t, conn, fmt.Sprintf(loop, 1, "INSERT INTO done VALUES (i);")+"; SAVEPOINT s", "")
+		sqltest.Expect(t, conn, fmt.Sprintf(loop, 101, "")+"; DELETE FROM done; ROLLBACK TO s", "")
+		sqltest.Expect(t, other, "SELECT id FROM t WHERE id = 50 FOR UPDATE NOWAIT", "ERROR 55P03")
+		sqltest.Expect(t, other, "UPDATE t SET n = 1 WHERE id = 150 RETURNING id", "150")
+		sqltest.Expect(t, conn, "COMMIT", "")
+
+		sqltest.Expect(t, conn, "BEGIN; INSERT INTO done VALUES (0); "+fmt.Sprintf(loop, 1, ""), "")
+		var conditions atomic.Int64
+		c.Watch(func(e *raftlog.Entry) { conditions.Store(max(conditions.Load(), int64(len(e.Unchanged)))) })
+		sqltest.Expect(t, conn, "COMMIT", "")
+		sqltest.Expect(t, other, "SELECT count(*) FROM done", "1502")
+		if conditions.Load() != 2 {
+			t.Errorf("the entry has %d conditions, not those of its locks now and since its beginning", conditions.Load())
+		}
 	})
 }

@@ -124,11 +124,15 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 
 // lockConditions say that nobody has written to the tables which the transaction has locked against all
 // writers. What it has copied from a table that it then drops depends on that, and so does what it has done ahead.
+// A long one that has dropped the checks of its locked rows must have had its locks all the time.
 func (t *Transaction) lockConditions() (conditions []raftlog.Condition) {
 	for _, it := range t.locks.Items() {
 		if it.BarsWriters() && t.script.Ending == nil {
 			conditions = append(conditions, raftlog.Condition{Relation: it.Key.Relation, Index: t.lockedAt[it.Key.Relation].index})
 		}
+	}
+	if t.script.Unchecked {
+		conditions = append(conditions, t.standing)
 	}
 	return append(conditions, t.script.AheadConditions()...)
 }

@@ -42,6 +42,11 @@ type lockedQuery struct {
 
 // readLocked runs such a query.
 func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
+	if p.Plan.ForPart == 0 { // a write that goes row by row may want to take the query back
+		if err := t.makeRoom(); err != nil {
+			return err
+		}
+	}
 	rows, err := t.lockedRows(ctx, t.step(p, script.Rows), p)
 	if errors.Is(err, sqlfsm.ErrTooManyRows) && mayLockAll(p.Plan) {
 		return t.readAllLocked(ctx, p)
@@ -337,6 +342,7 @@ func (q *lockedQuery) keep(ctx context.Context, stale bool) error {
 	for i := range st.Operations {
 		st.Operations[i].Returns = false // the log needs the digest only
 	}
+	st.Guarded = !stale && t.node.Store.Version() >= raftlog.Version6 // nodes of earlier formats know no locks
 	var err error
 	if t.push(st); stale && len(kept) > 0 {
 		err = t.meetOthers(ctx)

@@ -29,6 +29,8 @@ type Script struct {
 	Ending []raftlog.Operation
 	// Replaced is nil unless COMMIT has sent tables ahead.
 	Replaced *Replaced
+	// Unchecked tells that Spill has dropped steps that were Guarded.
+	Unchecked bool
 
 	numbered, unnumbered int // how many numbers of either kind were given out
 

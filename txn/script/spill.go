@@ -15,7 +15,8 @@ import (
 //
 // They go to one temporary file of the script: those of a large statement while it runs, and those of many small ones when
 // the script has grown too large. Such steps are joined then, so that their number is bounded, too. The queries of
-// constraints (Step.Violation) have parameters for each row, and go there as well.
+// constraints (Step.Violation) have parameters for each row, and go there as well. The checks of rows that are only
+// locked are dropped: the entry has the condition instead that no lock was lost at any time.
 
 // Spilled are operations in that file. A copy stays as it is.
 type Spilled struct {
@@ -130,6 +131,7 @@ func (t *Script) Grown() int64 { return t.Bytes() - t.left }
 // Spill moves all row changes to the file. marks are numbers of steps at which the script may be cut later. It moves these
 // to the same places among the steps that it leaves.
 func (t *Script) Spill(space *spill.Space, marks []*int) error {
+	t.dropGuarded(marks)
 	moved := map[int]int{}
 	for _, mark := range marks {
 		moved[*mark] = 0
@@ -169,6 +171,23 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	}
 	t.left, t.settled = t.Bytes(), t.Len()
 	return nil
+}
+
+// dropGuarded takes the steps out that are Guarded, and moves marks as Spill does.
+func (t *Script) dropGuarded(marks []*int) {
+	var kept []*Step
+	places := make([]int, len(t.Steps)+1)
+	for i, st := range t.Steps {
+		if !st.Guarded {
+			kept = append(kept, st)
+		}
+		places[i+1] = len(kept)
+	}
+	for _, mark := range marks {
+		*mark = places[*mark]
+	}
+	dropped := len(t.Steps) - len(kept)
+	t.Steps, t.joined, t.Unchecked = kept, t.joined+dropped, t.Unchecked || dropped > 0
 }
 
 // joins tells whether a later step can become one with st.

@@ -60,6 +60,8 @@ type Step struct {
 
 	// Unlisted are the locks that COMMIT takes in the place of those of very many keys.
 	Unlisted []locks.Item
+	// Guarded, of a Check, tells that it can fail only if the transaction loses locks.
+	Guarded bool
 	// Violation, of the Check of a constraint, makes the error for a row that it finds.
 	Violation func(found []types.Value) error
 
