@@ -1,6 +1,7 @@
 package session_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -119,21 +120,6 @@ func TestSpilledWorkspaceMoves(t *testing.T) {
 	})
 }
 
-// An upsert that takes its search back must find its place in a script whose steps have been joined.
-func TestUpsertMeetsDeletedRowInLongBlock(t *testing.T) {
-	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
-		sqltest.Expect(t, conn, `CREATE TABLE done (n int); CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO k VALUES (1, 0);
-			CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
-			CREATE TRIGGER pass BEFORE INSERT ON k FOR EACH ROW EXECUTE FUNCTION pass()`, "")
-		sqltest.Expect(t, conn, "BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO done SELECT generate_series(1, 2000); INSERT INTO done VALUES (0)", "")
-		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..500 LOOP INSERT INTO done VALUES (i); END LOOP; END'; SET LOCAL polyreme.workspace_mem = '256MB'", "")
-		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..999 LOOP INSERT INTO done VALUES (i); END LOOP; END'", "")
-		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM k", "")
-		sqltest.Expect(t, conn, "INSERT INTO k VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 2 RETURNING n", "1")
-		sqltest.Expect(t, conn, "COMMIT; SELECT count(*) FROM done", "3500")
-	})
-}
-
 // The checks of locked rows do not pile up, whether or not there are writes between them.
 func TestManyLockingStatements(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
@@ -154,6 +140,43 @@ func TestManyLockingStatements(t *testing.T) {
 		sqltest.Expect(t, other, "SELECT count(*) FROM done", "1502")
 		if conditions.Load() != 2 {
 			t.Errorf("the entry has %d conditions, not those of its locks now and since its beginning", conditions.Load())
+		}
+	})
+}
+
+// An upsert that takes its search back must find its place in a script whose steps have been joined.
+func TestUpsertMeetsDeletedRowInLongBlock(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE done (n int); CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO k VALUES (1, 0);
+			CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+			CREATE TRIGGER pass BEFORE INSERT ON k FOR EACH ROW EXECUTE FUNCTION pass()`, "")
+		sqltest.Expect(t, conn, "BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO done SELECT generate_series(1, 2000); INSERT INTO done VALUES (0)", "")
+		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..500 LOOP INSERT INTO done VALUES (i); END LOOP; END'; SET LOCAL polyreme.workspace_mem = '256MB'", "")
+		sqltest.Expect(t, conn, "DO 'BEGIN FOR i IN 1..999 LOOP INSERT INTO done VALUES (i); END LOOP; END'", "")
+		sqltest.Expect(t, c.Nodes[0].Connect(), "DELETE FROM k", "")
+		sqltest.Expect(t, conn, "INSERT INTO k VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET n = 2 RETURNING n", "1")
+		sqltest.Expect(t, conn, "COMMIT; SELECT count(*) FROM done", "3500")
+	})
+}
+
+// Rows for partitions are written together, and an error still has the line and the key of its own.
+func TestCopyIntoPartitionsNamesItsLine(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE p (id int PRIMARY KEY) PARTITION BY HASH (id);
+			CREATE TABLE p0 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 0); CREATE TABLE p1 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 1)`, "")
+		for _, bad := range []int{9, 500, 999} {
+			var rows strings.Builder
+			for line := 1; line <= 1000; line++ {
+				if line == bad {
+					rows.WriteString("7\n")
+				} else {
+					fmt.Fprintln(&rows, line)
+				}
+			}
+			_, err := conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY p FROM STDIN")
+			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Where != fmt.Sprint("COPY p, line ", bad) || e.Detail != "Key (id)=(7) already exists." {
+				t.Errorf("line %d: %#v", bad, err)
+			}
 		}
 	})
 }

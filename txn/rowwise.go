@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/script"
@@ -42,8 +43,10 @@ func (t *Transaction) RowAt(table uint32, place int64) int64 {
 }
 
 // Change writes rows, by a part of the plan that is for that. A single one that is refused leaves
-// the transaction as it was.
+// the transaction as it was. Among several new rows the error has the number of its own (pgerr.Error.Row), if it is of one.
 func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange, rows []plans.Row) error {
+	rowAt := func(place int64) int64 { return t.RowAt(of.Relation.OID, place) }
+	before := 0
 	for some := range slices.Chunk(rows, locks.RowsMax+1) {
 		if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
 			return err
@@ -52,15 +55,14 @@ func (t *Transaction) Change(ctx context.Context, p *Portal, of *plan.RowChange,
 			return err
 		}
 		w := t.writing(p)
-		w.asked, w.operations = true, func() (operations []raftlog.Operation) {
-			for i := range some {
-				operations = append(operations, some[i].Operation(of, t.RowAt(of.Relation.OID, some[i].Place), w.step.Number))
-			}
-			return operations
-		}
+		w.asked, w.operations = true, func() []raftlog.Operation { return plans.RowOperations(of, some, rowAt, w.step.Number) }
 		if _, err := w.write(ctx); err != nil {
+			if row := pgerr.From(err).Row; row > 0 {
+				return pgerr.AtRow(t.translate(p.Plan, err), before+row)
+			}
 			return t.translate(p.Plan, err)
 		}
+		before += len(some)
 	}
 	return nil
 }

@@ -31,6 +31,7 @@ type event struct {
 	*plan.RowChange
 	frame frame
 	named *event // the same as the table sees it that the statement names, where that has descendants
+	line  int    // of one that waits to be written with others: run.line in its turn
 }
 
 // row returns the old and the new row, as far as the event has them.
@@ -129,18 +130,17 @@ type changing struct {
 // change makes the changes of a stage.
 func (r *run) change(s *plan.Stage, found *list, returns taker) error {
 	c := changing{run: r, Stage: s, returns: returns, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
-	turns := 0
-	err := found.each(func(_ int, e event) error {
-		turns++
+	err := found.each(func(i int, e event) error {
+		r.line = i + 1
 		return cmp.Or(context.Cause(r.ctx), c.turn(e))
 	})
+	if found.rest.Close(); err == nil {
+		err = r.flush()
+	}
 	if err != nil && r.plan.Kind == plan.Copy {
-		err = pgerr.AtRow(err, turns)
+		return pgerr.AtRow(err, r.line)
 	}
-	if found.rest.Close(); err != nil {
-		return err
-	}
-	return r.flush()
+	return err
 }
 
 // looks tells whether something runs for each row that has to see the rows before it.
@@ -364,7 +364,7 @@ func (c *changing) inserted(e event) error {
 
 // queue has a row written with others.
 func (r *run) queue(e event) error {
-	r.postponed = append(r.postponed, e)
+	r.postponed = append(r.postponed, event{RowChange: e.RowChange, frame: e.frame, line: r.line})
 	if r.bytes += types.Footprint(e.frame); r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare {
 		return r.flush()
 	}
@@ -375,19 +375,25 @@ func (r *run) queue(e event) error {
 func (r *run) flush() error {
 	r.bytes = 0
 	slices.SortStableFunc(r.postponed, func(a, b event) int { return cmp.Compare(a.Relation.OID, b.Relation.OID) })
-	for len(r.postponed) > 0 {
-		of := r.postponed[0].RowChange
+	defer func() { r.postponed = nil }()
+	for left := r.postponed; len(left) > 0; {
+		of := left[0].RowChange
 		var rows []plans.Row
-		for ; len(r.postponed) > 0 && r.postponed[0].RowChange == of; r.postponed = r.postponed[1:] {
-			rows = append(rows, r.postponed[0].row())
+		for len(rows) < len(left) && left[len(rows)].RowChange == of {
+			rows = append(rows, left[len(rows)].row())
 		}
-		err := r.write(of, rows)
-		if of.Conflict != nil && pgerr.Code(err) == pgerr.UniqueViolation {
-			err = r.lateConflict(of, rows, err)
-		}
-		if err != nil {
+		if err := r.write(of, rows); err != nil {
+			if row := pgerr.From(err).Row; row > 0 {
+				r.line = left[row-1].line
+			} else if r.line = 0; len(rows) == 1 {
+				r.line = left[0].line
+			}
+			if of.Conflict != nil && pgerr.Code(err) == pgerr.UniqueViolation {
+				return r.lateConflict(of, rows, err)
+			}
 			return err
 		}
+		left = left[len(rows):]
 	}
 	return nil
 }

@@ -40,6 +40,7 @@ type run struct {
 	past   *txn.Past              // what sub-queries see
 	files  []interface{ Close() } // of its lists
 
+	line      int     // the number of the row whose turn it is, or that has failed; 0 if that is not known
 	changed   places  // no row changes twice
 	unseen    list    // rows that are written when the statement's queries have run
 	postponed []event // rows that wait to be written together

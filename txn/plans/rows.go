@@ -18,9 +18,25 @@ type Row struct {
 	Hidden   []types.Value // of the new row; nil where they stay
 }
 
-// Operation makes the change to the row with a rowid, and fails where that is not the old row. It
+// RowOperations make the changes to some rows. rowAt gives the rowid for a place. New rows are the sets of one operation.
+func RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64, statement int) (operations []raftlog.Operation) {
+	if len(rows) > 1 && rows[0].Old == nil {
+		op := rows[0].operation(of, 0, statement)
+		op.Params, op.Sets, op.Apart = make([]types.Value, 0, len(rows)*len(op.Params)), len(rows), true
+		for i := range rows {
+			op.Params = append(append(op.Params, rows[i].New...), rows[i].Hidden...)
+		}
+		return []raftlog.Operation{op}
+	}
+	for i := range rows {
+		operations = append(operations, rows[i].operation(of, rowAt(rows[i].Place), statement))
+	}
+	return operations
+}
+
+// operation makes the change to the row with a rowid, and fails where that is not the old row. It
 // assigns only what differs: for each key that is assigned SQLite looks for who refers to it.
-func (r *Row) Operation(of *plan.RowChange, rowid int64, statement int) raftlog.Operation {
+func (r *Row) operation(of *plan.RowChange, rowid int64, statement int) raftlog.Operation {
 	table := of.Relation.Physical
 	op := raftlog.Operation{Kind: raftlog.OpChangeRow, Table: table, Statement: statement, Verb: raftlog.VerbFirst}
 	all := make([]string, len(of.Columns))
