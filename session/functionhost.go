@@ -124,8 +124,11 @@ func (h *functionHost) Notice(e *pgerr.Error) {
 }
 
 // Room implements plpgsql.Host.
-func (h *functionHost) Room() int64 {
-	return min(h.client.Settings().WorkBytes, h.client.Settings().WorkspaceBytes/2)
+func (h *functionHost) Room() int64 { return h.resultBytes() }
+
+// resultBytes is how much of the rows that a function gives or asks for stays in memory.
+func (s *Session) resultBytes() int64 {
+	return min(s.client.Settings().WorkBytes, s.client.Settings().WorkspaceBytes/2)
 }
 
 // Take implements plpgsql.Host.
