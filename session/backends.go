@@ -71,6 +71,7 @@ func (s *Session) backend() backend {
 		Texts:   map[string]string{"application_name": application, "state": a.state, "query": a.query, "backend_type": "client backend"},
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}
+	b.Numbers["backend_xid"] = int64(uint32(s.client.Xact()))
 	switch w := a.lock.Load(); {
 	case w != nil:
 		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Lock", w.event

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"polyreme/locks"
 	"polyreme/pgsql/builtin"
@@ -11,7 +12,7 @@ import (
 	"polyreme/service/advisorylock"
 )
 
-// listLocks makes the rows of pg_locks: the advisory locks of all nodes.
+// listLocks makes the rows of pg_locks, for all nodes.
 func (s *functions) listLocks([]types.Value) []builtin.Row {
 	store := s.db.Store
 	if err := s.db.Log.WaitApplied(s.client.Running(), s.client.Index()); err != nil {
@@ -36,7 +37,41 @@ func (s *functions) listLocks([]types.Value) []builtin.Row {
 		}
 		rows = append(rows, row)
 	}
-	return append(rows, s.listRowLocks()...)
+	rows = slices.Concat(s.listRowLocks(), rows, s.listXactLocks())
+	nameTransactions(rows)
+	return rows
+}
+
+// listXactLocks are the rows of pg_locks for the locks that transactions have on their own ids.
+func (s *functions) listXactLocks() (rows []builtin.Row) {
+	_ = s.client.RevealXact() // without a majority it stays without an id, and has no row
+	for _, b := range s.manager.backends(s.client.Running()) {
+		if id := b.Numbers["backend_xid"]; id != 0 {
+			rows = append(rows, builtin.Row{
+				"locktype": types.TextValue("transactionid"), "transactionid": types.IntValue(id),
+				"virtualtransaction": types.TextValue("0/0"), "pid": holderPID(int64(b.PID)),
+				"mode": types.TextValue(locks.Exclusive.String()), "granted": types.BoolValue(true), "fastpath": types.BoolValue(false),
+			})
+		}
+	}
+	return rows
+}
+
+// nameTransactions gives all rows of a session one virtualtransaction that no other has: its PID, and the number that
+// the first of them has for the transaction.
+func nameTransactions(rows []builtin.Row) {
+	names := map[int64]types.Value{}
+	for _, row := range rows {
+		if row["pid"].IsNull() {
+			continue
+		}
+		pid := row["pid"].Int64()
+		if _, named := names[pid]; !named {
+			number, _, _ := strings.Cut(string(row["virtualtransaction"].Bytes), "/")
+			names[pid] = types.TextValue(fmt.Sprintf("%d/%s", pid, number))
+		}
+		row["virtualtransaction"] = names[pid]
+	}
 }
 
 // listRowLocks are the rows of pg_locks for row and table locks. A row is named by

@@ -133,6 +133,7 @@ type Client struct {
 	watcher        sqlite.Watcher
 	spill, changes spill.Space // Space and ownSpace
 	building       atomic.Pointer[BuildProgress]
+	shownXact      atomic.Int64 // Transaction.xact, for other goroutines
 	proposing      atomic.Bool
 	usage          cumulative.Pending
 	use            func(*sqlite.Usage) // counts there

@@ -26,7 +26,7 @@ func (t *Transaction) send(ctx context.Context) (result raftlog.Result, err erro
 	if result.Status = statusOf(&result); result.Status == raftlog.Applied {
 		t.committed = t.decided
 	} else if result.Status == raftlog.Conflict || result.Status == raftlog.Failed && t.yields {
-		t.node.Xacts.Release(t.xact) // the log has its outcome
+		t.releaseXact() // the log has its outcome
 		t.xact = 0
 	}
 	return result, nil

@@ -95,7 +95,7 @@ func (t *Transaction) release(committed bool) {
 	}
 	t.releaseAdvisory(0)
 	t.Client.tx = nil
-	t.node.Xacts.Release(t.xact)
+	t.releaseXact()
 	t.host.Ended(committed)
 	t.closeAll()
 	t.countRows()
@@ -144,7 +144,7 @@ func (c *Client) Fail() {
 	switch n := len(t.savepoints); {
 	case n == 0: // it cannot be committed any more
 		t.releaseAdvisory(0)
-		t.node.Xacts.Release(t.xact)
+		t.releaseXact()
 		t.unlock(0)
 		t.failExports()
 	case n == 1 && t.restarts():

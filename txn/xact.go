@@ -21,8 +21,27 @@ func (c *Client) assignXact(ctx context.Context) (int64, error) {
 			return 0, err
 		}
 		t.xact = id
+		c.shownXact.Store(id)
 	}
 	return t.xact, nil
+}
+
+// releaseXact tells that the id of the transaction, if it has one, is no longer in progress here.
+func (t *Transaction) releaseXact() {
+	t.node.Xacts.Release(t.xact)
+	t.shownXact.Store(0)
+}
+
+// Xact is the id of the transaction in progress, 0 while it has none. Any goroutine may call it.
+func (c *Client) Xact() int64 { return c.shownXact.Load() }
+
+// RevealXact gives a transaction that has written its id, before it looks at where that would be shown.
+func (c *Client) RevealXact() error {
+	if c.tx == nil || !c.tx.script.Writes() {
+		return nil
+	}
+	_, err := c.assignXact(c.Running())
+	return err
 }
 
 // hintXact tells the client of an unknown outcome how it can learn it.

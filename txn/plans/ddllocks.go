@@ -54,6 +54,9 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	for _, i := range l.droppedIndexes(st) {
 		l.addIndex(i, max(d.mode, locks.ShareUpdateExclusive))
 	}
+	for _, oid := range st.Changes {
+		l.ofValidatedKeys(l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid))
+	}
 	for i := 0; i < len(st.Rewrites) && !st.Temporary; i++ {
 		l.items = append(l.items, RewriteLock(st.Rewrites[i]))
 	}
@@ -143,6 +146,21 @@ func (l *lockList) ofNewParents(was, is *catalog.Relation) {
 		}
 		for _, member := range l.cat.Family(parent) {
 			l.items = append(l.items, locks.OnTable(member.OID, locks.ShareRowExclusive))
+		}
+	}
+}
+
+// ofValidatedKeys adds the locks of the queries that check the rows of a table against its foreign keys.
+func (l *lockList) ofValidatedKeys(was, is *catalog.Relation) {
+	for i := 0; was != nil && is != nil && i < len(is.Constraints); i++ {
+		k := is.Constraints[i]
+		parent := l.cat.RelationByOID(k.RefRelation)
+		if old := was.ConstraintByOID(k.OID); !Lockable(parent) || !k.Validated || old != nil && old.Validated {
+			continue
+		}
+		l.items = append(l.items, locks.OnTable(parent.OID, locks.RowShare))
+		for _, index := range slices.Concat(was.Indexes, parent.Indexes) {
+			l.addIndex(index, locks.AccessShare)
 		}
 	}
 }
@@ -239,6 +257,9 @@ func ddlOf(stmt ast.Stmt) ddl {
 	return on(nil, locks.AccessExclusive)
 }
 
+// viewOptions change what statements over a view do, so none may be under way.
+var viewOptions = []string{"check_option", "security_barrier", "security_invoker"}
+
 // alterTable follows AlterTableGetLockLevel in PostgreSQL's tablecmds.c.
 func alterTable(s *ast.AlterTableStmt) ddl {
 	d := ddl{mode: locks.ShareUpdateExclusive, others: locks.AccessShare}
@@ -247,8 +268,12 @@ func alterTable(s *ast.AlterTableStmt) ddl {
 		m := locks.AccessExclusive
 		switch c.Kind {
 		case ast.ATSetStatistics, ast.ATSetColumnOptions, ast.ATResetColumnOptions, ast.ATValidateConstraint, ast.ATClusterOn,
-			ast.ATDropCluster, ast.ATSetOptions, ast.ATResetOptions:
+			ast.ATDropCluster:
 			m = locks.ShareUpdateExclusive
+		case ast.ATSetOptions, ast.ATResetOptions:
+			if !slices.ContainsFunc(c.Options, func(o ast.DefElem) bool { return slices.Contains(viewOptions, o.Name) }) {
+				m = locks.ShareUpdateExclusive
+			}
 		case ast.ATEnableTrigger, ast.ATEnableAlwaysTrigger, ast.ATEnableReplicaTrigger, ast.ATDisableTrigger, ast.ATEnableTriggerAll,
 			ast.ATDisableTriggerAll, ast.ATEnableTriggerUser, ast.ATDisableTriggerUser:
 			m = locks.ShareRowExclusive
