@@ -40,6 +40,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	}
 	name := e.Name[len(e.Name)-1]
 	x := withForm(a.buildCallForm(c, name, args, e.Variadic, e.Pos()), e, c, names)
+	if call, ok := x.(*tree.Call); ok && c.Fn.Source == "pg_relation_filenode" && !c.Fn.Called() && (s.Query != nil || !a.names.Options.ChangesSchema) {
+		a.readFilenode(call)
+	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.populated(x, a.setCall(s, e, x))

@@ -42,3 +42,14 @@ func (a *Analyzer) asNodeTree(x tree.Expr) tree.Expr {
 		Base: v.Base, SQL: "CASE WHEN $2 = '_RETURN' THEN view_tree($3) ELSE $1 END", Args: []tree.Expr{x, column("rulename"), column("ev_class")},
 	}
 }
+
+// readFilenode has a call of pg_relation_filenode read pg_class, which alone knows of rewrites. The tables of the system have none.
+func (a *Analyzer) readFilenode(call *tree.Call) {
+	if a.prints {
+		return
+	}
+	fn := *call.Fn
+	fn.SQL = "(SELECT iif(filed.oid < 16384 AND filed.relkind <> 'v', filed.oid, nullif(filed.relfilenode, 0)) FROM pg_class AS filed WHERE filed.oid = $1)"
+	call.Fn = &fn
+	a.names.Use(a.names.Catalog.RelationByOID(catalog.PgClassOID))
+}

@@ -13,6 +13,9 @@ import (
 // finish emits what the actions noted.
 func (t *alteration) finish() {
 	defer t.widenWholeRows()
+	if t.rewrites != 0 && t.r.Key == nil && t.r.Foreign == nil && t.names.Options.Format6 {
+		t.showRewrite()
+	}
 	for _, check := range t.checks {
 		t.add(check)
 	}
@@ -29,6 +32,26 @@ func (t *alteration) finish() {
 	}
 	for _, op := range t.native {
 		t.add(op)
+	}
+}
+
+// showRewrite leaves in the system catalogs what tools know a rewrite by: the table and its indexes have another relfilenode, and
+// no column has a missing value. Like reltuples, relfilenode is in the rows of pg_class alone.
+func (t *alteration) showRewrite() {
+	renumber := emit.Op{SQL: "UPDATE pg_class SET relfilenode = ?2 WHERE oid = ?1"}
+	add := func(oid uint32) {
+		renumber.Params = append(renumber.Params, types.IntValue(int64(oid)), types.IntValue(int64(t.Edit.NewOID())))
+		renumber.Sets++
+	}
+	add(t.r.OID)
+	for _, i := range t.r.Indexes {
+		add(i.OID)
+	}
+	t.add(renumber)
+	for _, c := range t.r.Columns {
+		if c.Missing != "" && t.rewrites&rewritesDefault != 0 {
+			c.Missing = catalog.MissingUnknown
+		}
 	}
 }
 
