@@ -32,6 +32,8 @@ func (h *functionHost) createSchema(p *portal, t *ast.CreateSchemaStmt) error {
 	for _, part := range parts[1:] {
 		if rel := created(part.raw.Stmt); rel != nil && rel.Schema != "" && rel.Schema != name {
 			return pgerr.New(pgerr.InvalidSchemaDefinition, "CREATE specifies a schema (%s) different from the one being created (%s)", rel.Schema, name)
+		} else if rel != nil && rel.Persistence == ast.Temporary {
+			return pgerr.New(pgerr.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema")
 		}
 	}
 	slices.SortStableFunc(parts[1:], func(a, b part) int { return elementOrder(a.raw.Stmt) - elementOrder(b.raw.Stmt) })

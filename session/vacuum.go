@@ -40,7 +40,7 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 	for _, o := range t.Options {
 		switch o.Name {
 		case "analyze":
-			v.analyze = true
+			v.analyze = !switchedOff(o.Arg)
 		case "full":
 			if !switchedOff(o.Arg) {
 				v.mode = locks.AccessExclusive
@@ -48,6 +48,9 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		case "skip_locked":
 			v.wait = locks.Fail
 		}
+	}
+	if err := v.checkOptions(t.Options); err != nil {
+		return err
 	}
 	tables, named, err := v.tables(ctx, t.Rels)
 	if err != nil {
@@ -85,6 +88,30 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		s.countMaintenance(ctx, visited, cumulative.Analyze)
 	}
 	r.CommandComplete(v.tag)
+	return nil
+}
+
+// workersMax is the greatest value of the option PARALLEL.
+const workersMax = 1024
+
+// checkOptions refuses values that PostgreSQL does not take, and options that contradict FULL.
+func (v *vacuuming) checkOptions(options []ast.DefElem) error {
+	full := v.mode == locks.AccessExclusive
+	for _, o := range options {
+		workers, _ := o.Arg.(ast.DefInt)
+		at := ast.Character(v.text, min(o.Pos(), len(v.text)))
+		switch {
+		case o.Name == "process_toast" && full && switchedOff(o.Arg):
+			return pgerr.New(pgerr.FeatureNotSupported, "PROCESS_TOAST required with VACUUM FULL")
+		case o.Name != "parallel":
+		case o.Arg == nil:
+			return pgerr.New(pgerr.SyntaxError, "parallel option requires a value between 0 and %d", workersMax).At(at)
+		case workers < 0 || workers > workersMax:
+			return pgerr.New(pgerr.SyntaxError, "parallel workers for vacuum must be between 0 and %d", workersMax).At(at)
+		case workers > 0 && full:
+			return pgerr.New(pgerr.FeatureNotSupported, "VACUUM FULL cannot be performed in parallel")
+		}
+	}
 	return nil
 }
 
