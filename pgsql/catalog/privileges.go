@@ -177,6 +177,12 @@ func (c *Catalog) Owned(oid uint32) (o *Object) {
 var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(authid|shadow|statistic(_ext_data)?|largeobject|user_mapping|` +
 	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf|create_restore_point))$`)
 
+// Some of these are for pg_monitor, and some for pg_read_all_stats.
+var (
+	ofMonitors   = regexp.MustCompile(`^pg_ls_\w+dir$`)
+	ofStatistics = regexp.MustCompile(`^pg_(get_)?(shmem_allocations|backend_memory_contexts)$`)
+)
+
 // ACL returns the privileges on an object.
 func (c *Catalog) ACL(o *Object) acl.List {
 	if own := c.ownACL(o); own != nil && *own != nil {
@@ -188,8 +194,12 @@ func (c *Catalog) ACL(o *Object) acl.List {
 	list, all := o.Kind.Default(o.Owner), acl.Item{Grantor: o.Owner}
 	switch {
 	case o.OID >= FirstUserOID:
-	case o.Kind == acl.Function && (o.Name == "pg_ls_waldir" || o.Name == "pg_ls_tmpdir"):
+	case o.Kind == acl.Function && ofMonitors.MatchString(o.Name):
 		return list[1:].With(acl.Item{Grantee: MonitorRole, Grantor: o.Owner, Rights: acl.Execute})
+	case o.Kind == acl.Function && ofStatistics.MatchString(o.Name):
+		return list[1:].With(acl.Item{Grantee: ReadAllStatsRole, Grantor: o.Owner, Rights: acl.Execute})
+	case o.Kind == acl.Table && ofStatistics.MatchString(o.Name):
+		all.Grantee, all.Rights = ReadAllStatsRole, acl.Select
 	case o.Kind == acl.Function && reserved.MatchString(o.Name):
 		return list[1:]
 	case o.Kind == acl.Table && !reserved.MatchString(o.Name):
