@@ -167,7 +167,7 @@ func indexRelation(r *Relation, i *Index) *Relation {
 		Owner:       r.Owner,
 		Index:       i,
 		Options:     i.Options,
-		Tunings:     i.Tunings,
+		Tunings:     indexTunings(r, i),
 		Tablespace:  i.Tablespace,
 		Version:     r.Version,
 		System:      r.System,

@@ -420,7 +420,7 @@ func (l *loader) readIndexes() error {
 			Where: stringOf(v[12]), Method: AccessMethodName(oidOf(v[13])), Options: relation.Options, Invalid: !v[14].Bool(),
 			Inverted:  v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
 			Computed:  v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
-			Clustered: v[16].Bool(), Identifies: v[17].Bool(), Tunings: relation.Tunings, Tablespace: relation.Tablespace,
+			Clustered: v[16].Bool(), Identifies: v[17].Bool(), Tunings: ownTunings(relation), Tablespace: relation.Tablespace,
 		}
 		l.indexKeys(relation, i, v)
 		r.Indexes = append(r.Indexes, i)

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"strings"
 
 	"polyreme/pgsql/types"
@@ -55,4 +56,37 @@ func readTuning(r *Relation, column *Column, v []types.Value) {
 	if t != (Tuning{}) {
 		r.Tunings = r.Tunings.With(column.Num, t)
 	}
+}
+
+// StorageOf returns what children and indexes take over from a column: its compression, and its storage, which is never 0.
+func (r *Relation) StorageOf(c *Column) Tuning {
+	t := r.Tunings[c.Num]
+	return Tuning{Storage: cmp.Or(t.Storage, TypeStorage(c.Type)), Compression: t.Compression}
+}
+
+// indexTunings are those of the relation of an index: its own, and how the table stores its columns.
+func indexTunings(r *Relation, i *Index) Tunings {
+	all := i.Tunings
+	take := func(place int, num int16) {
+		if t := r.Tunings[num]; t.Storage != 0 || t.Compression != 0 {
+			all = all.With(int16(place+1), Tuning{Storage: t.Storage, Compression: t.Compression})
+		}
+	}
+	for n, key := range i.Columns {
+		take(n, key.Num)
+	}
+	for n, num := range i.Include {
+		take(len(i.Columns)+n, num)
+	}
+	return all
+}
+
+// ownTunings is the inverse of indexTunings.
+func ownTunings(index *Relation) (own Tunings) {
+	for _, c := range index.Columns {
+		if t := index.Tunings[c.Num]; t.Target != 0 {
+			own = own.With(c.Num, Tuning{Target: t.Target})
+		}
+	}
+	return own
 }

@@ -153,8 +153,9 @@ func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.
 	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
 	t.setCollation(c, domain, def.Collation)
-	t.setTuning(t.r, c, catalog.Tuning{Compression: t.compression(c, def.Compression)})
-	if c = t.declareColumn(t.r); serial != 0 {
+	tuning := catalog.Tuning{Compression: t.compression(c, def.Compression)}
+	c = t.declareColumn(t.r)
+	if t.takeStorage(t.r, c, tuning, c.Inherited > 0, "column"); serial != 0 {
 		t.addSerial(c)
 		state.hasDefault = true
 	}
@@ -404,12 +405,12 @@ func (t *newTable) like(l *ast.TableLike) {
 		n = t.declareColumn(t.r)
 		var tuning catalog.Tuning
 		if has(ast.LikeStorage) {
-			tuning.Storage = from.Tunings[c.Num].Storage
+			tuning.Storage = from.StorageOf(c).Storage
 		}
 		if has(ast.LikeCompression) {
 			tuning.Compression = from.Tunings[c.Num].Compression
 		}
-		t.setTuning(t.r, n, tuning)
+		t.takeStorage(t.r, n, tuning, n.Inherited > 0, "column")
 		switch {
 		case c.Identity != 0:
 			if has(ast.LikeIdentity) {

@@ -34,6 +34,8 @@ func (d *Planner) beginChild(r *catalog.Relation, s *ast.CreateStmt) {
 	for _, oid := range r.Parents {
 		for _, c := range d.Edit.Peek(oid).LiveColumns() {
 			d.takeColumn(r, c)
+			own := r.Column(c.Name)
+			d.takeStorage(r, own, d.Edit.Peek(oid).StorageOf(c), own.Inherited > 1, "inherited column")
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -89,6 +90,28 @@ func (d *Planner) setTuning(r *catalog.Relation, c *catalog.Column, t catalog.Tu
 		r.Tunings = r.Tunings.With(c.Num, t)
 	}
 	return d.names.Options.Format6
+}
+
+// takeStorage gives a new column the storage and the compression that a parent, LIKE or its definition has for it. With merges it has
+// some from a parent already, and they have to agree; what is the column's name in that error.
+func (d *Planner) takeStorage(r *catalog.Relation, c *catalog.Column, given catalog.Tuning, merges bool, what string) {
+	words := map[byte]string{'p': "PLAIN", 'e': "EXTERNAL", 'x': "EXTENDED", 'm': "MAIN"}
+	methods := map[byte]string{'p': "pglz", 'l': "lz4"}
+	t := r.StorageOf(c)
+	switch {
+	case !merges:
+	case given.Storage != 0 && given.Storage != t.Storage:
+		d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s \"%s\" has a storage parameter conflict", what, c.Name).
+			WithDetail("%s versus %s", words[t.Storage], words[given.Storage]))
+	case given.Compression != 0 && t.Compression != 0 && given.Compression != t.Compression:
+		d.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "column \"%s\" has a compression method conflict", c.Name).
+			WithDetail("%s versus %s", methods[t.Compression], methods[given.Compression]))
+	}
+	t.Compression = cmp.Or(given.Compression, t.Compression)
+	if t.Storage = cmp.Or(given.Storage, t.Storage); t.Storage == catalog.TypeStorage(c.Type) {
+		t.Storage = 0
+	}
+	d.setTuning(r, c, t)
 }
 
 // compression returns attcompression for a method.
