@@ -21,8 +21,20 @@ func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *Change {
 		}
 		d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.Rel.Name)
 	}
-	d.newSequence(schema, s.Rel.Name, types.Int8OID, s.Options)
+	if r := d.newSequence(schema, s.Rel.Name, types.Int8OID, s.Options); s.Rel.Persistence == ast.Unlogged {
+		r.Persistence = 'u'
+	}
 	return d.Finish()
+}
+
+// logSequence is SET LOGGED and SET UNLOGGED of a sequence, which is replicated either way.
+func (d *Planner) logSequence(r *catalog.Relation, logged bool) {
+	if r.IsTemporary() {
+		d.failf(-1, pgerr.InvalidTableDefinition, "cannot change logged status of table \"%s\" because it is temporary", r.Name)
+	}
+	if r.Persistence = 'u'; logged {
+		r.Persistence = 'p'
+	}
 }
 
 // newSequence creates a sequence with the given options.
