@@ -13,7 +13,7 @@ func ColumnName(e Expr) string {
 func figureName(e Expr) (string, int) {
 	switch e := e.(type) {
 	case *ColumnRef:
-		if !e.Star {
+		if len(e.Names) > 0 { // of t.* that is t
 			return e.Names[len(e.Names)-1], 2
 		}
 	case *IndirectionExpr:

@@ -344,6 +344,11 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 	r.Alias = name
 	tree.NameSetColumns(r)
 	named := tree.NamedResult(r)
+	if call, _ := r.Function.Calls[0].(*tree.Call); len(r.Function.Calls) == 1 && !t.Ordinality && (t.Alias == nil || len(t.Alias.Columns) == 0) {
+		if f := c.declaredFunction(call); f != nil && types.IsComposite(f.ResultType) {
+			r.ResultType = f.ResultType
+		}
+	}
 	c.declaredRows(c.s, r)
 	c.lateralFunction(c.s, r)
 	if t.Ordinality {

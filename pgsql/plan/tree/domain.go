@@ -38,7 +38,7 @@ func RowType(x Expr) types.OID {
 	if r := cmp.Or(row.Entry.View, row.Entry.Relation); r != nil && r.RowType != 0 && !r.System {
 		return types.OID(r.RowType)
 	}
-	return x.Type()
+	return cmp.Or(row.Entry.ResultType, x.Type())
 }
 
 // domainOfAll returns the domain of expressions of which one gives the value. They have it where

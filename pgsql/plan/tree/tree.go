@@ -364,7 +364,8 @@ type Template struct {
 	Base
 	SQL    string
 	Args   []Expr
-	Checks bool // it only checks its operand, which is what was written
+	Checks bool     // it only checks its operand, which is what was written
+	Words  []string // of one that is only printed: what stands before, between and after its operands
 }
 
 // Default is DEFAULT where INSERT or UPDATE allows it.
@@ -569,6 +570,8 @@ type Entry struct {
 	Kept     int    // KeptEntry: the number of the rows
 	Param    int    // KeptEntry: the number of the parameter, 0 for none
 	Without  *Entry // of a relation: kept rows with the ids of those that are not seen
+
+	ResultType types.OID // of a function whose columns are those of a composite type: that type; else 0
 }
 
 // Column is a column of a range table entry.
