@@ -56,6 +56,9 @@ func withForm(x tree.Expr, e *ast.FuncCall, c *typeconv.Candidate, names []strin
 		if call.Form = e.Form; len(names) > 0 && c.Fn.Variadic == 0 && len(c.Order) >= len(e.Args) {
 			call.Notation = &tree.Notation{Places: c.Order[:len(e.Args)], Names: names}
 		}
+		if e.Form == ast.NormalizeForm || e.Form == ast.IsNormalizedForm {
+			call.Defaults = len(call.Args) - len(e.Args)
+		}
 	}
 	return x
 }
@@ -195,7 +198,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 			return &tree.Const{Base: tree.Typed(result, -1, pos), Val: types.IntValue(int64(domain))}
 		}
 	case "pg_collation_for":
-		if tree.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID {
+		if !a.prints && (tree.Collatable(args[0].Type()) || args[0].Type() == types.UnknownOID) {
 			return a.collationFor(args[0], pos)
 		}
 	case "set_config":

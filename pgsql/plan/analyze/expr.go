@@ -383,6 +383,11 @@ func (a *Analyzer) castTo(s *Scope, e *ast.TypeCast, oid types.OID, typmod int32
 		}
 	}
 	x := a.expr(s, e.X)
+	if collated, ok := e.X.(*ast.CollateExpr); ok && !tree.Collatable(oid) {
+		if literal, ok := collated.X.(*ast.Const); ok { // it is read as the type, which has no use for a collation
+			x = a.expr(s, literal)
+		}
+	}
 	if e.Input {
 		return a.coerceTypmod(a.castExplicit(x, oid, -1, e.Pos()), typmod, typeconv.Assignment, e.Pos())
 	}

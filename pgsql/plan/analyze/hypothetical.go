@@ -36,6 +36,12 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 		filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
 	s.direct = append(s.direct, row...)
+	for i := range keys { // their conflicts are told in the order in which they are written
+		a.Collations().Of(row[i], keys[i].X)
+	}
+	if a.prints {
+		return a.hypotheticalCall(s, &tree.Aggregate{Base: tree.Typed(fn.Result, -1, e.Pos()), Fn: fn, Order: keys, Filter: filter}, row)
+	}
 	before, equal := a.sortsBefore(keys, row)
 	count := func(condition tree.Expr, distinct ...tree.Expr) tree.Expr {
 		x := &tree.Aggregate{
@@ -64,6 +70,18 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 	}
 	notAfter := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or, Args: []tree.Expr{before, equal}}
 	return result(types.Float8OID, "((1.0 + $1) / (1 + $2))", count(notAfter), count(nil))
+}
+
+// hypotheticalCall completes the call as it was written, to be printed.
+func (a *Analyzer) hypotheticalCall(s *Scope, x *tree.Aggregate, row []tree.Expr) tree.Expr {
+	for i := range x.Order {
+		k := &x.Order[i]
+		oid := a.commonType([]tree.Expr{row[i], k.X}, "WITHIN GROUP")
+		k.X = a.coerceCommon(k.X, oid, "WITHIN GROUP")
+		x.Direct, x.Args = append(x.Direct, a.coerceCommon(row[i], oid, "WITHIN GROUP")), append(x.Args, k.X)
+	}
+	a.placeAggregate(s, x)
+	return x
 }
 
 // countFunction is count with so many arguments.

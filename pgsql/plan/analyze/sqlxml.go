@@ -47,6 +47,9 @@ func (b xmlBuilder) as(oid types.OID, e ast.Expr, of string) tree.Expr {
 
 // build builds an expression.
 func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
+	if b.prints && e.Op != ast.XMLIsDocument {
+		return b.written(e)
+	}
 	var parts []tree.Expr
 	switch e.Op {
 	case ast.XMLElement:
@@ -112,9 +115,16 @@ func (b xmlBuilder) serialize(e *ast.XMLSerialize) tree.Expr {
 		sql = "xml_document($1)"
 	}
 	oid, typmod := b.names.TypeName(e.Type)
-	x, ok := b.CoerceTo(xmlCall(types.TextOID, sql, b.as(types.XMLOID, e.X, "XMLSERIALIZE")), oid, typmod, typeconv.Implicit, -1)
+	text := &tree.Template{Base: tree.Typed(types.TextOID, -1, -1), SQL: sql, Args: []tree.Expr{b.as(types.XMLOID, e.X, "XMLSERIALIZE")}}
+	if b.prints && types.IsBuiltin(oid) {
+		text.Words = []string{"XMLSERIALIZE(" + xmlOption(e.Document), " AS " + types.FormatType(oid, typmod) + ")"}
+	}
+	x, ok := b.CoerceTo(text, oid, typmod, typeconv.Implicit, -1)
 	if !ok {
 		b.failf(e.Pos(), pgerr.CannotCoerce, "cannot cast XMLSERIALIZE result to %s", b.names.TypeText(oid))
+	}
+	for cast, ok := x.(*tree.Cast); ok && b.prints; cast, ok = cast.X.(*tree.Cast) {
+		cast.Implicit = false // PostgreSQL shows it
 	}
 	return x
 }

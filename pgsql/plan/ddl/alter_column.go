@@ -435,6 +435,21 @@ func (t *alteration) retypeChecks() {
 	}
 }
 
+// retypePredicates is retypeChecks for the conditions of partial indexes.
+func (t *alteration) retypePredicates() {
+	for _, i := range t.r.Indexes {
+		if !i.Computed && !strings.Contains(i.Where, catalog.WholeRow) && slices.ContainsFunc(t.old.LiveColumns(), func(was *catalog.Column) bool {
+			is := t.r.ColumnByNum(was.Num)
+			return is != nil && !is.Dropped && is.Type != was.Type && t.textUses(i.Where, was.Num)
+		}) {
+			x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), i.Where)
+			end := t.names.InStoredText()
+			i.Where = t.deparse(x)
+			end()
+		}
+	}
+}
+
 // inTexts tells whether a check, an index expression, a predicate or the triggers of an inverted index use the column.
 func (t *alteration) inTexts(num int16) bool {
 	for _, k := range t.r.Constraints {

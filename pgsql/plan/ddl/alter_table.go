@@ -39,6 +39,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	}
 	for _, t := range d.altered {
 		t.retypeChecks()
+		t.retypePredicates()
 	}
 	d.reshapes = slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn })
 	return d.Finish()

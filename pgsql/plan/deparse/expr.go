@@ -224,6 +224,10 @@ func (p *deparser) rare(x tree.Expr) {
 		p.close()
 		p.s("::", p.typeText(x.Domain, -1))
 	case *tree.Template:
+		if x.Words != nil {
+			p.between(x.Words, x.Args)
+			break
+		}
 		if !x.Checks {
 			panic(unprintable{x})
 		}
@@ -242,6 +246,15 @@ func (p *deparser) rare(x tree.Expr) {
 	default:
 		panic(unprintable{x})
 	}
+}
+
+// between writes each expression after one of the words, and then the last word.
+func (p *deparser) between(words []string, xs []tree.Expr) {
+	for i, x := range xs {
+		p.s(words[i])
+		p.expr(x, true)
+	}
+	p.s(words[len(xs)])
 }
 
 // element writes x where t.* would stand for the columns of t: get_rule_expr_toplevel.
@@ -469,6 +482,10 @@ func (p *deparser) written(x *tree.Call) bool {
 		fillForm(words, p.s, func(i int) { p.expr(tree.WithoutImplicit(x.Args[i]), false) })
 		return true
 	}
+	if x.Form == ast.NormalizeForm || x.Form == ast.IsNormalizedForm {
+		p.normalization(x)
+		return true
+	}
 	if x.Fn.Name == "extract" && len(x.Args) == 2 {
 		if field, ok := x.Args[0].(*tree.Const); ok {
 			p.s("EXTRACT(", string(field.Val.Bytes), " FROM ")
@@ -486,6 +503,25 @@ func (p *deparser) written(x *tree.Call) bool {
 		return true
 	}
 	return false
+}
+
+// normalization writes NORMALIZE and IS NORMALIZED, whose form is a keyword.
+func (p *deparser) normalization(x *tree.Call) {
+	form := ""
+	if k, ok := x.Args[len(x.Args)-1].(*tree.Const); ok && len(x.Args)-x.Defaults == 2 {
+		form = " " + string(k.Val.Bytes)
+	}
+	if x.Form == ast.IsNormalizedForm {
+		p.s("(")
+		p.operand(x.Args[0], x, false)
+		p.s(" IS", form, " NORMALIZED)")
+		return
+	}
+	p.s("NORMALIZE(")
+	if p.expr(x.Args[0], false); form != "" {
+		p.s(",", form)
+	}
+	p.s(")")
 }
 
 // sourceKeyword returns the word of SQL that stands in the source where the
@@ -572,6 +608,9 @@ func (p *deparser) arrayOp(x *tree.ArrayOp) {
 	p.s(" ", p.operatorName(x.Op), word)
 	if x.Array != nil {
 		p.operand(x.Array, x, true)
+		if link, ok := x.Array.(*tree.SubLink); ok && link.Kind == ast.ExprSubLink { // else it would be read as ANY of the sub-query's rows
+			p.s("::", p.typeText(link.Type(), link.Mod()))
+		}
 	} else {
 		p.arrayList(x)
 	}

@@ -11,6 +11,8 @@ func formWords(form ast.FuncForm, function string, args int, similar bool) strin
 		return "TRIM(" + map[string]string{"btrim": "BOTH", "ltrim": "LEADING", "rtrim": "TRAILING"}[function] + last(2, " 1") + " FROM 0)"
 	case ast.PositionForm:
 		return "POSITION((1) IN (0))"
+	case ast.CollationForForm:
+		return "COLLATION FOR (0)"
 	case ast.OverlayForm:
 		return "OVERLAY(0 PLACING 1 FROM 2" + last(4, " FOR 3") + ")"
 	case ast.OverlapsForm:
