@@ -25,6 +25,7 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 			"CREATE OPERATOR === (function = int4eq, leftarg = int, rightarg = int)",
 			"CREATE CAST (pair AS int) WITH FUNCTION first_of(pair)",
 			"CREATE RULE r AS ON DELETE TO t DO INSTEAD NOTHING",
+			`CREATE RULE "_RETURN" AS ON SELECT TO t DO INSTEAD SELECT 1 AS a, 2 AS b`,
 			"CREATE STATISTICS s ON a, b FROM t",
 			"CREATE TEXT SEARCH CONFIGURATION c (COPY = simple)",
 			"CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = simple)",

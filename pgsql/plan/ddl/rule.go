@@ -19,7 +19,7 @@ func (d *Planner) CreateRule(s *ast.RuleStmt) *Change {
 	case on.Word() != "table" && on.Kind != catalog.KindView:
 		d.fail(-1, on.NotFor(pgerr.WrongObjectType, "relation \"%s\" cannot have rules", on.Name))
 	case s.Event == '1':
-		d.fail(-1, pgerr.Unsupported("rules ON SELECT are not supported").WithHint("Use CREATE OR REPLACE VIEW."))
+		return d.ruleOnSelect(s, on)
 	case s.Name == "_RETURN":
 		d.failf(-1, pgerr.InvalidObjectDefinition, "non-view rule for \"%s\" must not be named \"_RETURN\"", on.Name)
 	}
@@ -66,8 +66,11 @@ func (d *Planner) dropRule(s *ast.DropStmt) *Change {
 	case s.MissingOk && d.skipsSchema(s.Owner):
 	case s.MissingOk && d.names.FindRelation(on) == nil:
 		d.missing(true, "", "relation \"%s\" does not exist", strings.Join(s.Owner, "."))
-	case s.MissingOk && d.findRule(d.names.FindRelation(on), name) == nil:
+	case s.MissingOk && d.findRule(d.names.FindRelation(on), name) == nil && (name != "_RETURN" || d.names.FindRelation(on).View == nil):
 		d.missing(true, "", "rule \"%s\" for relation \"%s\" does not exist", name, strings.Join(s.Owner, "."))
+	case name == "_RETURN" && d.names.NamedRelation(on).View != nil:
+		view := d.describe(d.names.NamedRelation(on))
+		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop rule _RETURN on %s because %[1]s requires it", view).WithHint("You can drop %s instead.", view))
 	default:
 		d.Edit.DropRelation(d.rule(d.names.NamedRelation(on), name).OID)
 		return d.Finish()
