@@ -107,6 +107,14 @@ const (
 )
 
 func (p *Printer) definition(f *Function) string {
+	if f.Atomic {
+		return p.heading(f) + p.sqlBody(f) + "\n"
+	}
+	return p.heading(f) + "AS " + quotedBody(f)
+}
+
+// heading is the definition of a function up to its body.
+func (p *Printer) heading(f *Function) string {
 	var b strings.Builder
 	b.WriteString("CREATE OR REPLACE " + strings.ToUpper(f.Word()) + " " + QualifiedName(f.Schema, f.Name) + "(" + p.arguments(f, true) + ")\n")
 	if !f.Procedure() {
@@ -120,14 +128,15 @@ func (p *Printer) definition(f *Function) string {
 		name, value, _ := strings.Cut(item, "=")
 		b.WriteString(" SET " + QuoteIdent(name) + " TO " + configValue(name, value) + "\n")
 	}
-	if f.Atomic {
-		return b.String() + p.sqlBody(f) + "\n"
-	}
+	return b.String()
+}
+
+func quotedBody(f *Function) string {
 	tag := "$" + f.Word()
 	for strings.Contains(f.Body, tag) {
 		tag += "x"
 	}
-	return b.String() + "AS " + tag + "$" + f.Body + tag + "$\n"
+	return tag + "$" + f.Body + tag + "$\n"
 }
 
 // functionOptions are the attributes that are not the usual ones.
@@ -142,7 +151,11 @@ func functionOptions(f *Function) string {
 			s += option.word
 		}
 	}
-	if f.Cost != DefaultCost {
+	usual := float64(DefaultCost)
+	if f.Language == "internal" || f.Language == "c" {
+		usual = 1
+	}
+	if f.Cost != usual {
 		s += " COST " + strconv.FormatFloat(f.Cost, 'g', 6, 64)
 	}
 	if f.Rows > 0 && f.Rows != DefaultRows {

@@ -341,6 +341,9 @@ func (f *Functions) Definition(what string, oid uint32, sub int, pretty bool) (t
 		if f := c.Function(oid); f != nil {
 			return p.function(f, what, sub)
 		}
+		if what == "function" || what == "sqlbody" {
+			return p.systemFunction(oid, what)
+		}
 	}
 	return "", false
 }
