@@ -3,6 +3,7 @@ package txn
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"polyreme/locks"
 	"polyreme/raftlog"
@@ -15,6 +16,10 @@ const (
 	piecesAhead = 16 // between two waits for the followers, who may be behind by twice as many
 	// keyOverhead is what storing a key or a row counts for in a piece, besides its bytes.
 	keyOverhead = 32
+	// A piece that takes queueingMax longer than the fastest has stood in line for a disk or a processor, as the writes
+	// of others do then. The next one pauses for as long, up to pauseMax.
+	queueingMax = 15 * time.Millisecond
+	pauseMax    = 250 * time.Millisecond
 )
 
 // pieces sends the entries of builds, one at a time. The transaction holds a lock for each build, and what is left when
@@ -23,6 +28,7 @@ type pieces struct {
 	tx       *Transaction
 	sent     int
 	followed raftlog.Index // that all nodes must have applied at the next wait for them
+	fastest  time.Duration // that a piece has taken
 }
 
 // newBuild takes the lock of one.
@@ -43,7 +49,23 @@ func (s *pieces) proposePiece(ctx context.Context, op raftlog.Operation) (raftlo
 		}
 		s.followed = t.index
 	}
-	return s.propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{op}})
+	began := t.node.Now()
+	result, err := s.propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{op}})
+	if err == nil {
+		s.yield(ctx, t.node.Now().Sub(began))
+	}
+	return result, err
+}
+
+// yield follows a piece that has taken some time.
+func (s *pieces) yield(ctx context.Context, took time.Duration) {
+	s.fastest = min(cmp.Or(s.fastest, took), took)
+	if queued := took - s.fastest; queued > queueingMax {
+		select {
+		case <-time.After(min(2*queued, pauseMax)):
+		case <-ctx.Done():
+		}
+	}
 }
 
 // propose has the log apply an entry of a build.
