@@ -72,11 +72,6 @@ CREATE OR REPLACE RULE "_RETURN" AS ON SELECT TO later DO INSTEAD SELECT 7 AS a;
 TABLE above;
 DROP RULE "_RETURN" ON later;
 
--- Scripts know a library that is not there by its error.
-DO $$ BEGIN
-  CREATE FUNCTION fast() RETURNS int LANGUAGE c AS '$libdir/no_such_library';
-EXCEPTION WHEN undefined_file THEN RAISE NOTICE '%', SQLERRM;
-END $$;
 SELECT has_function_privilege('pg_monitor', 'pg_ls_logdir()', 'EXECUTE'), has_table_privilege('pg_read_all_stats', 'pg_shmem_allocations', 'SELECT');
 VACUUM (PARALLEL -1) r;
 VACUUM (PARALLEL 2, FULL) r;

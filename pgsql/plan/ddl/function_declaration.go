@@ -23,9 +23,6 @@ func (d *Planner) readFunction(s *ast.CreateFunctionStmt, owner uint32) *catalog
 		f.Kind = 'p'
 	}
 	given := d.readAttributes(f, s.Options)
-	if f.Language == "c" {
-		d.refuseLibrary(s)
-	}
 	d.functionBody(f, s, given)
 	d.readSignature(f, s)
 	switch {
@@ -301,8 +298,8 @@ func (d *Planner) functionAttribute(f *catalog.Function, o *ast.DefElem) {
 
 func (d *Planner) functionLanguage(name string) string {
 	switch name = strings.ToLower(name); name {
-	case "sql", "plpgsql", "c":
-	case "internal":
+	case "sql", "plpgsql":
+	case "c", "internal":
 		d.fail(-1, pgerr.Unsupported("functions in language %s are not supported", name).
 			WithHint("Write the function in SQL or PL/pgSQL."))
 	default:
