@@ -151,6 +151,7 @@ func TestCheckIsRefusedAfterAWrite(t *testing.T) {
 
 func TestCheckCanBeCanceled(t *testing.T) {
 	conn := sqltest.Start(t, 1).Nodes[0].Connect()
-	sqltest.Expect(t, conn, checkedTables+";"+littleMemory+"; SET statement_timeout = '50ms'", "")
+	sqltest.Expect(t, conn, checkedTables+";"+littleMemory, "")
+	sqltest.Expect(t, conn, "SET statement_timeout = '50ms'", "") // by itself, or it would count for the COMMIT of the tables
 	sqltest.Expect(t, conn, "ALTER TABLE t ADD CHECK (md5(repeat(id::text, 5000000)) <> '')", "ERROR 57014")
 }

@@ -49,8 +49,9 @@ func TestCallsAreCanceled(t *testing.T) {
 				INSERT INTO t VALUES (a);
 				BEGIN LOOP a := a + 1; a := a - 1; END LOOP; EXCEPTION WHEN OTHERS THEN NULL; END;
 				RETURN a;
-			END $$; SET statement_timeout = 50`)
-	for _, sql := range []string{"SELECT busy(1)", "SELECT busy(a) FROM t", "BEGIN; INSERT INTO t VALUES (3); SELECT busy(a) FROM t"} {
+			END $$`)
+	const limit = "SET LOCAL statement_timeout = 50; " // not for the other statements, which a busy machine may slow down
+	for _, sql := range []string{limit + "SELECT busy(1)", limit + "SELECT busy(a) FROM t", "BEGIN; INSERT INTO t VALUES (3); " + limit + "SELECT busy(a) FROM t"} {
 		ctx, done := context.WithTimeout(t.Context(), 10*time.Second)
 		_, err := conn.Exec(ctx, sql).ReadAll()
 		done()

@@ -55,6 +55,10 @@ func TestLargeCursor(t *testing.T) {
 
 // TestCursorsComputeFewRows: the work does not depend on the rows that are not fetched, whatever state the query reads.
 func TestCursorsComputeFewRows(t *testing.T) {
+	synctest.Test(t, cursorsComputeFewRows) // where no timer starts other work that would be counted
+}
+
+func cursorsComputeFewRows(t *testing.T) {
 	n := sqltest.Start(t, 1).Nodes[0]
 	n.Query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 50000)")
 	c, store := n.Connect(), n.Store.First()
