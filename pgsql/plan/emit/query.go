@@ -217,7 +217,7 @@ func (e *emitter) groupBy(q *tree.Query) {
 		} else {
 			e.s(", ")
 		}
-		e.grouped(g)
+		e.grouped(e.noOrdinal(g))
 	}
 	if len(q.Group) > 0 && keys == 0 {
 		e.s(" GROUP BY NULL")
@@ -397,7 +397,7 @@ func (e *emitter) orderBy(q *tree.Query) {
 			e.s(", ")
 		}
 		if k.Target < 0 || q.Targets[k.Target].Junk || e.keyed(k.X, k.X) != k.X {
-			e.sortKey(k, k.X)
+			e.sortKey(k, e.noOrdinal(k.X))
 			continue
 		}
 		e.int(q.Ordinal(k.Target))
