@@ -104,7 +104,14 @@ func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 }
 
 func (d *Planner) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
-	return "CONSTRAINT " + k.Physical() + " CHECK (" + d.physicalExpr(r, k.Expr) + ")"
+	condition := d.physicalExpr(r, k.Expr)
+	for _, key := range r.Constraints {
+		// The action of a key may meet a row that violates the check. SQLite only tries those that name a column which is set.
+		if !k.Validated && key.Kind == catalog.ForeignKey && strings.ContainsAny(string([]byte{key.OnUpdate, key.OnDelete}), "cn") {
+			condition = "(" + condition + ") OR typeof(" + r.ColumnByNum(key.Columns[0]).Physical + ") = ''"
+		}
+	}
+	return "CONSTRAINT " + k.Physical() + " CHECK (" + condition + ")"
 }
 
 // constantsMax is how many constants a constraint or an index may have as operands: SQLite

@@ -130,6 +130,10 @@ func (e *emitter) conflict(i *tree.Insert) {
 		e.s(" = ")
 		e.expr(set.X)
 	}
+	for _, column := range rechecked(i.Target, c.Set) {
+		e.s(", ", column.Physical, " = ")
+		e.expr(tree.VarOf(i.Target, column.Num))
+	}
 	once := len(i.Rows) != 1
 	if once {
 		// SQLite would update a row again that the statement has inserted or updated.
@@ -212,7 +216,7 @@ func (e *emitter) update(c *tree.Change, where tree.Expr) {
 		e.s(" = ")
 		e.expr(v.X)
 	}
-	for _, column := range rechecked(c) {
+	for _, column := range rechecked(c.Target, c.Set) {
 		e.s(", ", column.Physical, " = ")
 		e.expr(tree.VarOf(c.Target, column.Num))
 	}
@@ -224,12 +228,13 @@ func (e *emitter) update(c *tree.Change, where tree.Expr) {
 }
 
 // rechecked are the columns that are set to themselves for checks that are NOT VALID: SQLite only tries those of columns that are set.
-func rechecked(c *tree.Change) (columns []*catalog.Column) {
-	for _, k := range c.Target.Relation.Constraints {
+func rechecked(target *tree.Entry, set []tree.Assignment) (columns []*catalog.Column) {
+	for _, k := range target.Relation.Constraints {
 		if k.Kind != catalog.Check || k.Validated || len(k.Columns) == 0 {
 			continue
 		}
-		if column := c.Target.Relation.ColumnByNum(k.Columns[0]); column != nil && !c.Sets(column) {
+		column := target.Relation.ColumnByNum(k.Columns[0])
+		if column != nil && !slices.ContainsFunc(set, func(a tree.Assignment) bool { return a.Column == column }) {
 			columns = append(columns, column)
 		}
 	}
@@ -250,7 +255,7 @@ func (e *emitter) updateFromSelf(c *tree.Change, where tree.Expr) {
 		e.s(" = s.v")
 		e.int(i + 1)
 	}
-	for _, column := range rechecked(c) {
+	for _, column := range rechecked(c.Target, c.Set) {
 		e.s(", ", column.Physical, " = u.", column.Physical)
 	}
 	e.s(" FROM (SELECT ")
