@@ -8,19 +8,19 @@ import (
 
 // join analyzes a JOIN.
 func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
-	merge := c.s.merge
-	leftRule, rightRule := mergeRules(t.Type)
-	c.s.merge = leftRule
+	apart, nullable := c.s.apart, c.s.nullable
+	keepsLeft, keepsRight := t.Type == ast.JoinLeft || t.Type == ast.JoinFull, t.Type == ast.JoinRight || t.Type == ast.JoinFull
+	c.s.apart, c.s.nullable = keepsLeft || keepsRight, nullable || keepsRight
 	left, lnames := c.tableExpr(t.Left)
 	// The right side may be LATERAL over the left one.
 	n := len(c.s.Items)
 	c.s.Items = append(c.s.Items[:n:n], lnames...)
 	for i := range lnames {
-		c.s.Items[n+i].barred = t.Type == ast.JoinRight || t.Type == ast.JoinFull
+		c.s.Items[n+i].barred = keepsRight
 	}
-	c.s.merge = rightRule
+	c.s.apart, c.s.nullable = keepsRight, nullable || keepsLeft
 	right, rnames := c.tableExpr(t.Right)
-	c.s.Items, c.s.merge = c.s.Items[:n], merge
+	c.s.Items, c.s.apart, c.s.nullable = c.s.Items[:n], apart, nullable
 	for i := range rnames {
 		if rnames[i].hasRel {
 			c.checkAlias(lnames, &rnames[i], t.Pos())
@@ -86,17 +86,6 @@ func noteEntries(item tree.FromItem, to map[*tree.Entry]bool) {
 		noteEntries(f.Left, to)
 		noteEntries(f.Right, to)
 	}
-}
-
-// mergeRules says how LATERAL sub-queries on both sides of a join may merge.
-func mergeRules(kind ast.JoinType) (left, right mergeRule) {
-	switch kind {
-	case ast.JoinInner, ast.JoinCross:
-		return mergeFreely, mergeFreely
-	case ast.JoinLeft:
-		return mergeNever, mergeColumns
-	}
-	return mergeNever, mergeNever
 }
 
 // finishJoin gives the join its alias, which hides the names within.

@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 )
@@ -8,16 +10,6 @@ import (
 // A LATERAL sub-query that only joins, filters and computes is merged into the
 // query around it (PostgreSQL's pull_up_subqueries): its tables become tables of
 // the outer FROM, its condition part of the join's, its columns expressions.
-
-// mergeRule says how the join around the item that is being analyzed lets a LATERAL
-// sub-query merge.
-type mergeRule uint8
-
-const (
-	mergeFreely  mergeRule = iota
-	mergeColumns           // on the right of LEFT JOIN: columns become NULL, expressions may not
-	mergeNever
-)
 
 // pulledUp is a LATERAL sub-query on its way into the query around it: the
 // condition has yet to find its place.
@@ -31,7 +23,11 @@ func (*pulledUp) FromItem() {}
 // pullUp merges the sub-query of r into the scope s, or answers ok = false.
 func pullUp(s *Scope, r *tree.Entry) (p *pulledUp, it Item, ok bool) {
 	q := r.Query
-	if !tree.Simple(q) || tree.FromReads(q, &s.Level) || s.merge == mergeNever || s.merge == mergeColumns && !tree.OnlyColumns(q) {
+	if !tree.Simple(q) || tree.FromReads(q, &s.Level) || s.apart || s.nullable && !tree.OnlyColumns(q) {
+		return nil, Item{}, false
+	}
+	// A constant would not tell which query an aggregate of it belongs to, and grouping sets change a sub-query for all its uses.
+	if slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return !tree.ContainsVar(t.X) || tree.HasQuery(t.X) }) {
 		return nil, Item{}, false
 	}
 	item := q.From[0]

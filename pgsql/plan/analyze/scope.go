@@ -62,11 +62,12 @@ type Scope struct {
 	hidden []Item // what else is in FROM while the condition of a join is analyzed
 	ctes   []*tree.CTE
 	tree.Level
-	clause  Clause
-	windows []*tree.Window
-	from    bool // the FROM clause is being analyzed: items are for LATERAL only
-	lateral bool // a LATERAL item is being analyzed
-	merge   mergeRule
+	clause   Clause
+	windows  []*tree.Window
+	from     bool // the FROM clause is being analyzed: items are for LATERAL only
+	lateral  bool // a LATERAL item is being analyzed
+	apart    bool // the item of FROM that is being analyzed cannot give its condition to the join around it (pullUp)
+	nullable bool // an outer join may find no row of that item
 
 	upserts     bool                 // RETURNING of INSERT … ON CONFLICT DO UPDATE
 	asksSet     bool                 // there is a GROUPING (…)
