@@ -5,27 +5,31 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
 )
 
 // atomicText is what the catalog keeps of BEGIN ATOMIC … END and of RETURN: the statements, with
 // names that mean the same whatever the search path. The query of RETURN has no semicolon.
-func (d *Planner) atomicText(s *ast.CreateFunctionStmt) (string, []catalog.Named) {
+func (d *Planner) atomicText(f *catalog.Function, s *ast.CreateFunctionStmt) (string, []catalog.Named) {
 	body := d.freshBody(s)
 	if body == nil {
 		d.fail(-1, pgerr.New(pgerr.InternalError, "body of the function is not in the source"))
 	}
+	called := d.calledIn(f, d.freshBody(s))
 	if s.Return != nil {
-		d.qualifyBody(body.Return)
+		d.qualifyBody(body.Return, called)
 		return "SELECT " + ast.String(body.Return), d.namedIn(body.Return)
 	}
 	var b strings.Builder
 	for i, stmt := range body.Body {
-		d.qualifyBody(stmt)
+		d.qualifyBody(stmt, called)
 		text, ok := ast.Deparse(stmt)
 		if !ok {
 			d.fail(-1, pgerr.Unsupported("this statement is not supported in BEGIN ATOMIC"))
@@ -61,6 +65,36 @@ func (d *Planner) namedIn(n any) (all []catalog.Named) {
 	return all
 }
 
+// calledIn returns the declared functions that a body calls, by the places of their names: others may have the same name. It has
+// only some where the body has a fault, which is reported later.
+func (d *Planner) calledIn(f *catalog.Function, s *ast.CreateFunctionStmt) map[int]*catalog.Function {
+	own, signature := *f, *f.Function
+	own.Function, signature.Args = &signature, nil
+	for _, oid := range f.ArgTypes {
+		signature.Args = append(signature.Args, d.names.Catalog.BaseType(oid))
+	}
+	opt := d.names.Options
+	opt.ParamTypes, opt.OIDs, opt.Variables = signature.Args, nil, analyze.Arguments(&own)
+	statements, called := s.Body, map[int]*catalog.Function{}
+	if s.Return != nil {
+		statements = []ast.Stmt{&ast.SelectStmt{Targets: []ast.ResTarget{{Value: s.Return}}}}
+	}
+	for _, stmt := range statements {
+		a := analyze.New(d.names.SQL, opt, analyze.Printing|analyze.Rowwise)
+		switch stmt.(type) {
+		case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
+			func() {
+				defer lookup.Recover(new(error))
+				a.AsQuery(stmt)
+			}()
+		}
+		for _, call := range a.Names().Found.Calls {
+			called[call.Pos] = call.Function
+		}
+	}
+	return called
+}
+
 // freshBody parses the statement again: that which is planned may be planned once more.
 func (d *Planner) freshBody(s *ast.CreateFunctionStmt) *ast.CreateFunctionStmt {
 	stmts, err := parse.Parse(d.names.SQL)
@@ -73,8 +107,8 @@ func (d *Planner) freshBody(s *ast.CreateFunctionStmt) *ast.CreateFunctionStmt {
 	return nil
 }
 
-// qualifyBody gives the relations, types and functions of users in a syntax tree their schemas.
-func (d *Planner) qualifyBody(n any) {
+// qualifyBody gives the relations, types and functions of users in a syntax tree their schemas. called is of calledIn.
+func (d *Planner) qualifyBody(n any, called map[int]*catalog.Function) {
 	ctes := map[string]bool{}
 	deparse.VisitNodes(n, func(n any) bool {
 		if c, ok := n.(*ast.CommonTableExpr); ok {
@@ -97,6 +131,12 @@ func (d *Planner) qualifyBody(n any) {
 			}
 		case *ast.FuncCall:
 			if len(n.Name) > 1 {
+				break
+			}
+			if f := called[n.Pos()]; f != nil {
+				n.Name = []string{f.Schema, n.Name[0]}
+				break
+			} else if len(builtin.Functions(n.Name[0])) > 0 {
 				break
 			}
 			for _, name := range d.names.Options.SearchPath {

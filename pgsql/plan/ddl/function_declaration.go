@@ -33,6 +33,9 @@ func (d *Planner) readFunction(s *ast.CreateFunctionStmt, owner uint32) *catalog
 	case !given["rows"] && f.ReturnsSet:
 		f.Rows = catalog.DefaultRows
 	}
+	if f.Atomic {
+		f.Body, f.Names = d.atomicText(f, s)
+	}
 	if !given["cost"] {
 		f.Cost = catalog.DefaultCost
 	}
@@ -370,7 +373,6 @@ func (d *Planner) functionBody(f *catalog.Function, s *ast.CreateFunctionStmt, g
 		d.failf(-1, pgerr.InvalidFunctionDefinition, "inline SQL function body only valid for language SQL")
 	case unquoted:
 		f.Atomic = true
-		f.Body, f.Names = d.atomicText(s)
 		return
 	}
 	for i := range s.Options {
