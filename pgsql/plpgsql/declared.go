@@ -48,7 +48,11 @@ func FieldsOf(rel *catalog.Relation) []Field {
 	fields := []Field{}
 	for _, c := range rel.Columns {
 		if !c.Dropped {
-			fields = append(fields, Field{c.Name, Type{c.Type, c.Typmod}})
+			f := Field{Name: c.Name, Type: Type{c.Type, c.Typmod}}
+			if c.Collation != catalog.TypeCollation(c.Type) {
+				f.Collation = c.Collation
+			}
+			fields = append(fields, f)
 		}
 	}
 	return fields

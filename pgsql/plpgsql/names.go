@@ -67,8 +67,9 @@ type shape struct{ fields []Field }
 
 // Field is a column of a result, or a field of a record.
 type Field struct {
-	Name string
-	Type Type
+	Name      string
+	Type      Type
+	Collation uint32 // of a table's column that has another than its type; else 0
 }
 
 func (s *shape) index(name string) int {
@@ -144,13 +145,19 @@ func (v *visible) see(m mention, r record) seen {
 		if i < 0 {
 			return seen{err: errNoField(declared.name, m.field)}
 		}
-		return seen{variable: v.parameter(m.field, s.fields[i].Type, source{m.variable, i})}
+		return seen{variable: v.field(s.fields[i], source{m.variable, i})}
 	}
 	row := &ast.Variable{Name: declared.name, Conflict: v.scope.conflict, Null: r.null}
 	for i, f := range s.fields {
-		row.Fields = append(row.Fields, *v.parameter(f.Name, f.Type, source{m.variable, i}))
+		row.Fields = append(row.Fields, *v.field(f, source{m.variable, i}))
 	}
 	return seen{variable: row}
+}
+
+func (v *visible) field(f Field, from source) *ast.Variable {
+	p := v.parameter(f.Name, f.Type, from)
+	p.Collation = f.Collation
+	return p
 }
 
 func (v *visible) parameter(name string, t Type, from source) *ast.Variable {

@@ -32,7 +32,7 @@ func (noTypes) Row(name []string) ([]Field, error) {
 	if name[0] != "t" {
 		return nil, nil
 	}
-	return []Field{{"a", Type{types.Int4OID, -1}}}, nil
+	return []Field{{Name: "a", Type: Type{types.Int4OID, -1}}}, nil
 }
 
 // TestErrorsHaveTheirPlace looks where errors of the parser point: in characters of the body.

@@ -373,7 +373,7 @@ func (c *call) caseStatement(ctx context.Context, s *caseStatement) (jump, error
 		}
 		was := c.values[s.variable]
 		if was.shape == nil || was.shape.fields[0].Type != t {
-			was.shape = c.shapeOf([]Field{{"value", t}})
+			was.shape = c.shapeOf([]Field{{Name: "value", Type: t}})
 		}
 		c.values[s.variable] = value{shape: was.shape, fields: []types.Value{v}, given: true}
 	}

@@ -290,7 +290,7 @@ func (c *call) setRecord(number int, v types.Value, from Type) error {
 func readRecord(v types.Value) (fields []Field, row []types.Value, err error) {
 	r := types.ReadRecord(v.Bytes)
 	for r.Next() {
-		fields = append(fields, Field{string(r.Name), Type{r.Type, r.Typmod}})
+		fields = append(fields, Field{Name: string(r.Name), Type: Type{r.Type, r.Typmod}})
 		row = append(row, r.Value.Clone())
 	}
 	return fields, row, r.Err()

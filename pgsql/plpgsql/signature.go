@@ -72,13 +72,13 @@ func (f *Function) fields() []Field {
 	case len(f.out) > 0:
 		fields := make([]Field, len(f.out))
 		for i, number := range f.out {
-			fields[i] = Field{f.variables[number].name, f.variables[number].typ}
+			fields[i] = Field{Name: f.variables[number].name, Type: f.variables[number].typ}
 		}
 		return fields
 	case f.givesRow():
 		return nil
 	}
-	return []Field{{f.label(), f.Result}}
+	return []Field{{Name: f.label(), Type: f.Result}}
 }
 
 // triggerVariables are those of a trigger function, in the order of Trigger.variables.

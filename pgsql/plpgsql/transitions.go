@@ -58,7 +58,7 @@ func (t *transitions) in(text string, parameter func(i int) int) tables {
 		}
 		v := &ast.Variable{Name: table.Name, Param: parameter(i)}
 		for _, f := range t.fields {
-			v.Fields = append(v.Fields, ast.Variable{Name: f.Name, Type: uint32(f.Type.OID)})
+			v.Fields = append(v.Fields, ast.Variable{Name: f.Name, Type: uint32(f.Type.OID), Typmod: f.Type.Typmod, Collation: f.Collation})
 		}
 		found[table.Name] = v
 	}

@@ -67,7 +67,8 @@ func (c *selection) transitionTable(rv *ast.RangeVar) *tree.Entry {
 	r := c.NewEntry(c.s, tree.KeptEntry)
 	r.Param, r.Alias = rows.Param, rv.Name
 	for _, f := range rows.Fields {
-		r.Columns = append(r.Columns, tree.Column{Name: f.Name, OID: types.OID(f.Type), Typmod: -1})
+		r.Columns = append(r.Columns, tree.Column{Name: f.Name, OID: types.OID(f.Type), Typmod: f.Typmod, Collation: f.Collation})
+		c.Collations().Named = c.Collations().Named || f.Collation != 0
 	}
 	c.applyAlias(r, rv.Alias)
 	return r
