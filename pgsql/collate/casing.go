@@ -1,6 +1,7 @@
 package collate
 
 import (
+	"regexp"
 	"unicode"
 	"unicode/utf8"
 
@@ -45,8 +46,22 @@ func (c Casing) Changer(to Case) func(dst, text []byte) []byte {
 		return byCharacter(unicode.TurkishCase, to)
 	}
 	caser := [...]func(language.Tag, ...cases.Option) cases.Caser{cases.Lower, cases.Upper, cases.Title}[to](language.Make(string(c)))
-	return func(dst, text []byte) []byte { return append(dst, caser.Bytes(text)...) }
+	if to != Title {
+		return func(dst, text []byte) []byte { return append(dst, caser.Bytes(text)...) }
+	}
+	lower := c.Changer(Lower)
+	return func(dst, text []byte) []byte {
+		done := 0
+		for _, at := range noInitial.FindAllIndex(text, -1) {
+			dst, done = lower(append(dst, caser.Bytes(text[done:at[0]])...), text[at[0]:at[1]]), at[1]
+		}
+		return append(dst, caser.Bytes(text[done:])...)
+	}
 }
+
+// noInitial finds ideographs, each of which ends a word, and the rest of a word from a digit on: ICU makes 4th of 4TH. Package cases
+// would go on with the word after the first, and look for the first letter in the second.
+var noInitial = regexp.MustCompile(`\p{Han}+|\p{Nd}(?:[\p{Lu}\p{Ll}]['’.][\p{Lu}\p{Ll}]|[\p{Lu}\p{Ll}\pM\p{Nd}_])*`)
 
 func byCharacter(special unicode.SpecialCase, to Case) func(dst, text []byte) []byte {
 	return func(dst, text []byte) []byte {
