@@ -53,6 +53,7 @@ SELECT id FROM person WHERE name = 'ANNA';
 CREATE VIEW nicks AS SELECT nick, nick = 'x' AS is_x FROM person WHERE email LIKE 'a%';
 SELECT * FROM nicks;
 SELECT pg_get_viewdef('nicks');
+SELECT (nick, 1) IN (SELECT upper(p.nick::text)::citext, 1), nick IS DISTINCT FROM upper(nick::text)::citext FROM person p ORDER BY id;
 DROP TYPE citext;
 DROP EXTENSION citext;
 DROP EXTENSION citext CASCADE;

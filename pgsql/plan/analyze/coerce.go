@@ -188,7 +188,7 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 	if !typeconv.Foldable(c.OID) || types.IsTextSearchName(cmp.Or(types.ElemOf(c.OID), c.OID)) || !typeconv.Foldable(target) || typeconv.DependsOnTime(target, c.Val.Bytes) {
 		return nil
 	}
-	if b.forCatalog && typeconv.DependsOnSettings(c.OID, target) {
+	if (b.forCatalog || b.prints) && typeconv.DependsOnSettings(c.OID, target) {
 		return nil
 	}
 	as.Typmod = typeconv.ConversionTypmod(c.OID, target, typmod)

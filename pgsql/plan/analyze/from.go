@@ -336,9 +336,9 @@ func (c *selection) rangeFunction(t *ast.RangeFunction) *tree.Entry {
 				WithHint("Put a separate column definition list for each function inside ROWS FROM()."))
 		}
 		for _, call := range c.tableCalls(c.s, f.Call, columns) {
-			c.addCall(r, call, columnName(f.Call), columns)
+			c.addCall(r, call, c.columnName(f.Call), columns)
 		}
-		name = cmp.Or(name, columnName(f.Call))
+		name = cmp.Or(name, c.columnName(f.Call))
 	}
 	c.s.lateral, c.s.clause = saved, clause
 	r.Alias = name

@@ -26,28 +26,28 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 	if e.Not {
 		name.Name = "<>"
 	}
-	if len(list) > 1 {
-		all := append([]tree.Expr{left}, list...)
-		if oid := a.commonType(all, ""); oid != 0 && !types.IsRow(oid) && !tree.HasVars(list) && !slices.ContainsFunc(all, func(x tree.Expr) bool {
-			return !typeconv.CanCoerce([]types.OID{x.Type()}, []types.OID{oid}, typeconv.Implicit)
-		}) {
-			for i := range list {
-				list[i] = a.coerceCommon(list[i], oid, "IN")
-			}
-			op := a.names.Operator(name, left.Type(), oid, e.Pos())
-			args := []tree.Expr{left, list[0]}
-			a.Operands(op, args, e.Pos())
-			a.FinishOp(op, args, e.Pos())
-			list[0] = args[1]
-			for i := 1; i < len(list); i++ {
-				list[i] = a.coerceOperand(list[i], args[1].Type(), e.Pos())
-			}
-			x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: a.collatedOperator(op, append(args[:1:1], list...)...), Left: args[0], List: list, All: e.Not}
-			if oid != args[1].Type() {
-				x.Elem = oid
-			}
-			return x
+	// Items that read no column of this query get their common type, also where others do.
+	ofThisQuery := func(x tree.Expr) bool { return s != nil && tree.ReadsOwner(x, &s.Level) }
+	oid := a.listType(left, slices.DeleteFunc(slices.Clone(list), ofThisQuery))
+	for i := range list {
+		if oid != 0 && !ofThisQuery(list[i]) {
+			list[i] = a.coerceCommon(list[i], oid, "IN")
 		}
+	}
+	if oid != 0 && !tree.HasVars(list) {
+		op := a.names.Operator(name, left.Type(), oid, e.Pos())
+		args := []tree.Expr{left, list[0]}
+		a.Operands(op, args, e.Pos())
+		a.FinishOp(op, args, e.Pos())
+		list[0] = args[1]
+		for i := 1; i < len(list); i++ {
+			list[i] = a.coerceOperand(list[i], args[1].Type(), e.Pos())
+		}
+		x := &tree.ArrayOp{Base: tree.TypedBool(e.Pos()), Op: a.collatedOperator(op, append(args[:1:1], list...)...), Left: args[0], List: list, All: e.Not}
+		if oid != args[1].Type() {
+			x.Elem = oid
+		}
+		return x
 	}
 	x := &tree.Bool{Base: tree.TypedBool(e.Pos()), Kind: tree.Or}
 	if e.Not {
@@ -60,6 +60,21 @@ func (a *Analyzer) in(s *Scope, e *ast.InExpr) tree.Expr {
 		return x.Args[0]
 	}
 	return x
+}
+
+// listType is the type of the elements where items of IN make an array, else 0.
+func (a *Analyzer) listType(left tree.Expr, items []tree.Expr) types.OID {
+	if len(items) < 2 {
+		return 0
+	}
+	all := append([]tree.Expr{left}, items...)
+	oid := a.commonType(all, "")
+	if oid == 0 || types.IsRow(oid) || types.ElemOf(oid) != 0 || slices.ContainsFunc(all, func(x tree.Expr) bool {
+		return !typeconv.CanCoerce([]types.OID{x.Type()}, []types.OID{oid}, typeconv.Implicit)
+	}) {
+		return 0
+	}
+	return oid
 }
 
 // between is x BETWEEN low AND high, as the two comparisons that it stands for.

@@ -1,10 +1,12 @@
 package analyze
 
 import (
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -124,7 +126,7 @@ func (a *Analyzer) targetList(s *Scope, list []ast.ResTarget) []tree.Target {
 		x := a.expr(s, rt.Value)
 		name := rt.Name
 		if name == "" {
-			name = columnName(rt.Value)
+			name = a.columnName(rt.Value)
 		}
 		out = append(out, tree.Target{X: x, Name: name})
 	}
@@ -135,8 +137,13 @@ func (a *Analyzer) targetList(s *Scope, list []ast.ResTarget) []tree.Target {
 }
 
 // columnName is the name of an output column without a label.
-func columnName(e ast.Expr) string {
+func (a *Analyzer) columnName(e ast.Expr) string {
 	_, name := catalog.MarkedFunction(ast.ColumnName(e))
+	if t := a.names.Catalog.TypeByOID(catalog.MarkedType(name)); t != nil && slices.ContainsFunc(deparse.QueryTypes(&ast.SelectStmt{Where: e}), func(n *ast.TypeName) bool {
+		return n.Names[0] == name
+	}) {
+		return t.Name // the text of a view has its number
+	}
 	return name
 }
 

@@ -80,7 +80,10 @@ func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
 
 // between is a value between two texts, or NULL.
 func (b xmlBuilder) between(before string, value ast.Expr, after string) tree.Expr {
-	return xmlCall(types.XMLOID, fmt.Sprintf("($1 || xml_value(@2, $2, %t) || $3)", after == `"`), xmlText(before), b.ResolveUnknown(b.operand(value)), xmlText(after))
+	return &tree.Template{
+		Base: tree.Typed(types.XMLOID, -1, -1), SQL: fmt.Sprintf("($1 || xml_value(@2, $2, %t) || $3)", after == `"`),
+		Args: []tree.Expr{xmlText(before), b.ResolveUnknown(b.operand(value)), xmlText(after)}, Shows: true,
+	}
 }
 
 func (b xmlBuilder) element(e *ast.XMLExpr) tree.Expr {

@@ -53,7 +53,10 @@ func (k *Keeping) later(target *tree.Entry, returning []tree.Target, changed fun
 			}
 			if v.Entry == target {
 				if y := changed(target.Columns[v.Col].Num); y != nil {
-					return y
+					if y.Type() == v.OID && y.Mod() != v.Typmod {
+						y = &tree.Cast{Base: v.Base, X: y, Implicit: true}
+					}
+					return k.withCollation(y, k.Collations().OfColumn(v))
 				}
 			}
 			return k.push(v)

@@ -390,7 +390,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	case types.StrictDecl(oid) != types.StrictDecl(c.Type), oid != c.Type && t.inTexts(c.Num):
 		t.again = true // what is declared over the column means something else now
 	case keeps:
-	case c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
+	case domain != c.Domain, c.Physical == t.old.RowID, slices.ContainsFunc(t.r.Indexes, (*catalog.Index).Asserted):
 		t.again = true
 	default:
 		t.update = append(t.update, c.Physical+" = "+value)

@@ -205,6 +205,12 @@ func (p *deparser) rare(x tree.Expr) {
 		}
 	case *tree.Row:
 		p.row(x)
+	case *tree.RowCompare:
+		p.s("(")
+		p.row(&tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: x.Left})
+		p.s(" ", x.Op, " ")
+		p.row(&tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: x.Right})
+		p.s(")")
 	case *tree.FieldSelect:
 		if v, ok := x.X.(*tree.Var); ok && v.Entry.Columns[v.Col].Spread {
 			p.unknown()

@@ -36,6 +36,10 @@ func shown(name string, args []tree.Expr) []tree.Expr {
 	if !slices.ContainsFunc(args, isFilled) || !slices.Contains(showing, name) {
 		return args
 	}
+	return withBlanks(args)
+}
+
+func withBlanks(args []tree.Expr) []tree.Expr {
 	args = slices.Clone(args)
 	for i, x := range args {
 		if isFilled(x) {

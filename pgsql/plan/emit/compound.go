@@ -57,7 +57,8 @@ func (e *emitter) operand(q, parent *tree.Query, left bool) {
 	}
 	// In an ordered set operation SQLite does not find what a group reads beside its columns.
 	grouped := q.Grouping && e.needsCollation(parent)
-	if plain && !grouped && q.Op == ast.SetOpNone && q.Values == nil && (!e.needsCollation(parent) || e.ownCollations(q, parent)) {
+	recursive := !left && slices.Contains(e.recursive, parent) // it cannot be a sub-query, and the first term tells the collations
+	if plain && !grouped && q.Op == ast.SetOpNone && q.Values == nil && (!e.needsCollation(parent) || recursive || e.ownCollations(q, parent)) {
 		e.collated = e.needsCollation(parent)
 		e.query(q, inner)
 		return

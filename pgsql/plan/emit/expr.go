@@ -140,7 +140,11 @@ func (e *emitter) rareExpr(x tree.Expr) {
 	case *tree.WindowCall:
 		e.window(x)
 	case *tree.Template:
-		e.expand(x.SQL, x.Args, x.OID, false, false)
+		args := x.Args
+		if x.Shows {
+			args = withBlanks(args)
+		}
+		e.expand(x.SQL, args, x.OID, false, false)
 	case *tree.Formula:
 		e.formula(x)
 	case *rawExpr:

@@ -12,7 +12,7 @@ import (
 // table-valued function; others are put together in a sub-query, by row number.
 func (e *emitter) function(r *tree.Entry) {
 	defer e.anchored(anchorOfCalls(r.Function.Calls))()
-	if f, ok := tree.SoleSetCall(r); ok && e.nested > 0 && f.Fn.Called() && !tree.ContainsVar(f) {
+	if f, ok := tree.SoleSetCall(r); ok && e.nested > 0 && f.Fn.Called() && !tree.ReadsOwner(f, r.Owner) {
 		// The table of such functions has very many columns, and a join in parentheses takes all that its tables have.
 		e.s("(SELECT rowid AS rowid")
 		for _, name := range f.Fn.Columns {

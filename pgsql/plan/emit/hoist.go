@@ -48,6 +48,8 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 			windows = windows || within
 		case *tree.ArrayOp: // its array is in FROM, where no aggregate of another query may be
 			aggregates = aggregates || !x.IsIn() && tree.Contains(x.Array, tree.IsAggregate)
+		case *tree.Call: // so may be an argument
+			aggregates = aggregates || tree.Contains(x.Body, overArray) && tree.Contains(x, tree.IsAggregate)
 		}
 		within = within || encloses(x)
 		for i := 0; x.Operand(i) != nil; i++ {
@@ -58,6 +60,11 @@ func strays(q *tree.Query) (aggregates, windows bool) {
 		look(x, false)
 	}
 	return aggregates, windows
+}
+
+func overArray(x tree.Expr) bool {
+	op, ok := x.(*tree.ArrayOp)
+	return ok && op.Array != nil
 }
 
 // hoist returns the upper query, which has the expressions of q as they are: from now on the

@@ -17,7 +17,8 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 	native := x.IsIn()
 	if native && (e.single() || tree.Contains(x.Array, tree.IsAggregate)) { // SQLite has no aggregate in FROM that is another query's
 		if x.All {
-			e.s("NOT ")
+			e.s("(NOT ")
+			defer e.s(")")
 		}
 		e.s(builtin.AnyEqual, "(")
 		e.list([]tree.Expr{canonicalIn(x.Op.Order, x.Array), canonicalIn(x.Op.Order, x.Left)})

@@ -2,6 +2,7 @@ package emit
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -178,8 +179,11 @@ func encloses(x tree.Expr) bool {
 	case *tree.ArrayOp:
 		return x.Array != nil || !x.IsIn()
 	case *tree.Call:
+		if x.Body == nil {
+			return strings.HasPrefix(x.Fn.SQL, "(SELECT ")
+		}
 		repeats := func(uses int) bool { return uses > 1 }
-		return x.Body != nil && (x.Strict || slices.ContainsFunc(x.Uses(), repeats) || tree.Contains(x.Body, mayEnclose))
+		return x.Strict || slices.ContainsFunc(x.Uses(), repeats) || tree.Contains(x.Body, mayEnclose)
 	case *tree.SubLink, *tree.Checked:
 		return true
 	}
@@ -188,8 +192,8 @@ func encloses(x tree.Expr) bool {
 
 // mayEnclose is encloses without a look into further bodies.
 func mayEnclose(x tree.Expr) bool {
-	if call, ok := x.(*tree.Call); ok {
-		return call.Body != nil
+	if call, ok := x.(*tree.Call); ok && call.Body != nil {
+		return true
 	}
 	return encloses(x)
 }

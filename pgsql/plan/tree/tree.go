@@ -365,6 +365,7 @@ type Template struct {
 	SQL    string
 	Args   []Expr
 	Checks bool     // it only checks its operand, which is what was written
+	Shows  bool     // it sees the blanks that fill up a char(n)
 	Words  []string // of one that is only printed: what stands before, between and after its operands
 }
 

@@ -3,6 +3,7 @@ package typeconv
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -213,6 +214,8 @@ func Immutable(source, target types.OID) bool {
 	return true
 }
 
+var timeWithOffset = regexp.MustCompile(`^[0-9]+:[0-9:. ]+[+-][0-9:]+$`)
+
 // DependsOnTime tells whether the input text of a date or time means another
 // value at another time: 'now', 'today' and their kin.
 func DependsOnTime(oid types.OID, text []byte) bool {
@@ -221,7 +224,7 @@ func DependsOnTime(oid types.OID, text []byte) bool {
 	default:
 		return false
 	}
-	if oid == types.TimetzOID && bytes.ContainsAny(text, "0123456789") {
+	if oid == types.TimetzOID && bytes.ContainsAny(text, "0123456789") && !timeWithOffset.Match(text) {
 		return true // the offset of its zone is that of today
 	}
 	for word := range bytes.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
