@@ -12,7 +12,8 @@
 //   - Where a server may choose between equal values (1.0 and 1.00), these are brought into one form.
 //   - Floats are summed only where no sum is rounded.
 //   - A server may compute an expression for more rows than another. So an error that depends on the values (classes 21
-//     and 22) counts only where all rows are asked for, and only if PostgreSQL does not have it.
+//     and 22) counts only where all rows are asked for, and only if PostgreSQL does not have it, even
+//     where it cannot fold the constants.
 //
 // With -smith, Debian's sqlsmith draws more statements over each schema, of which none may meet an internal error.
 //

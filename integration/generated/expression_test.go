@@ -161,7 +161,7 @@ func (g *generator) fill(line string, s *scope, result *kind, depth int) *fragme
 }
 
 // call finds the aggregate in a line of the grammar, up to its last parenthesis.
-var call = regexp.MustCompile(`\b(count|sum|avg|min|max|bool_and|bool_or|bit_or|var_pop)\((\([^()]*\)|[^()])*\)`)
+var call = regexp.MustCompile(`\b(count|sum|avg|min|max|bool_and|bool_or|bit_or|var_pop|range_agg|total)\((\([^()]*\)|[^()])*\)`)
 
 // aggregate draws one over the rows of a scope. over is its window, if it has one.
 func (g *generator) aggregate(rows *scope, k *kind, depth int, over *fragment) *fragment {

@@ -55,9 +55,17 @@ func literal(value string) string { return "'" + strings.ReplaceAll(value, "'", 
 
 // render returns the text of a statement and the values of its parameters.
 func (f *fragment) render() (statement string, values []string) {
+	return f.renderWith(func(constant string) string { return constant })
+}
+
+func (f *fragment) renderWith(spell func(constant string) string) (statement string, values []string) {
 	var b strings.Builder
 	var parameters []*fragment
 	f.walk(func(g *fragment) {
+		if g.kind != nil && g.parts == nil {
+			b.WriteString(spell(g.text))
+			return
+		}
 		if !g.parameter {
 			b.WriteString(g.text)
 			return
@@ -68,6 +76,12 @@ func (f *fragment) render() (statement string, values []string) {
 		b.WriteString("$" + strconv.Itoa(slices.Index(parameters, g)+1))
 	})
 	return b.String(), values
+}
+
+// unfolded is the text with each constant in a sub-query. PostgreSQL then computes 1/a in 1/a + NULL, and in 1/a > 0 AND false.
+func (f *fragment) unfolded() string {
+	statement, _ := f.renderWith(func(constant string) string { return "coalesce((SELECT " + constant + "))" })
+	return statement
 }
 
 func (f *fragment) String() string {
@@ -96,7 +110,7 @@ func (f *fragment) simpler() (others []fragment) {
 	case f.kind == nil || f.parts == nil:
 		return nil
 	}
-	others = []fragment{{text: f.kind.constant(f.kind.values[0])}, {text: f.kind.constant(f.kind.values[1])}}
+	others = []fragment{{text: f.kind.constant(f.kind.values[0]), kind: f.kind}, {text: f.kind.constant(f.kind.values[1]), kind: f.kind}}
 	f.walk(func(g *fragment) {
 		if g != f && g.kind == f.kind {
 			others = append(others, *g)

@@ -179,6 +179,8 @@ func (r *run) step() {
 	switch relation := pick(r.generator, r.relations...); {
 	case n < 20:
 		r.check(&statement{sql: r.write(), changes: true, alone: r.chance(40)})
+	case n < 25 && strings.HasPrefix(relation.name, "keptbykey"):
+		r.check(&statement{sql: text("REFRESH MATERIALIZED VIEW CONCURRENTLY " + relation.name), changes: true, alone: true})
 	case n < 30 && strings.HasPrefix(relation.name, "kept"):
 		r.check(&statement{sql: text("REFRESH MATERIALIZED VIEW " + relation.name), changes: true, alone: true})
 	case n < 40 && relation.table && relation.rows == smallRows:
@@ -186,6 +188,8 @@ func (r *run) step() {
 		r.check(&statement{sql: sql("SELECT id, ~ FROM "+relation.name, r.expression(s, r.someKind(s), 3)), eager: true})
 	case n < 42:
 		r.block()
+	case n < 44:
+		r.check(&statement{sql: r.lockingQuery()})
 	default:
 		r.checkQuery()
 	}
@@ -258,6 +262,9 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 	if !st.changes && !r.inBlock {
 		theirs := r.theirs.ask(statement, values...)
 		ours = r.ours.ask(statement, values...)
+		if st.eager && theirs.err == nil && dependsOnValues(ours.code()) && dependsOnValues(r.theirs.ask(st.sql.unfolded(), values...).code()) {
+			return open, ours
+		}
 		return compare(st, theirs, ours), ours
 	}
 	begin, ends := "BEGIN", map[bool]string{false: "ROLLBACK", true: "COMMIT"}

@@ -97,12 +97,25 @@ func (g *generator) selection(around *scope, kinds []*kind, depth int, exact boo
 		targets = append(targets, sql(fmt.Sprint("~ AS c", i+1), x))
 	}
 	q := query{sql: sql("SELECT ~~ FROM ~~~", distinct, looseList(targets), from, where, grouping), rows: max(s.rows/max(around.rows, 1), 1)}
-	if len(s.keys) > 0 && shown.groups == nil && !distinct.optional && !strings.Contains(list(targets).String(), "unnest(ARRAY[") && g.chance(5) {
-		on := g.expression(s, g.someKind(s), 1)
-		q.sql = sql("(SELECT DISTINCT ON (~) ~ FROM ~~ ORDER BY ~, "+strings.Join(s.keys, ", ")+")", on, looseList(targets), from, where, on)
-		q.sql = sql("SELECT * FROM ~ d", q.sql)
+	if len(s.keys) > 0 && shown.groups == nil && !distinct.optional && !strings.Contains(list(targets).String(), "unnest(ARRAY[") && g.chance(12) {
+		by, keys := g.expression(s, g.someKind(s), 1), strings.Join(s.keys, ", ")
+		if g.chance(40) {
+			q.sql = sql("SELECT DISTINCT ON (~) ~ FROM ~~ ORDER BY ~, "+keys, by, looseList(targets), from, where, by)
+		} else {
+			q.sql = sql("~ ORDER BY ~~, "+keys+" LIMIT ~", q.sql, by, g.direction(), g.number(9))
+		}
+		q.sql = sql("SELECT * FROM (~) d", q.sql)
 	}
 	return q
+}
+
+// lockingQuery draws one that locks the rows of a table.
+func (g *generator) lockingQuery() *fragment {
+	r := g.table()
+	s := r.scope("t")
+	s.queries = true
+	return sql("SELECT t.id, ~ FROM "+r.name+" t~~ FOR ~", g.expression(s, g.someKind(s), 2), g.where(s, 2),
+		g.maybe(50, func() *fragment { return sql("ORDER BY ~, t.id LIMIT ~", pick(g, s.columns...).sql, g.number(9)) }), g.word("UPDATE", "SHARE", "UPDATE OF t SKIP LOCKED"))
 }
 
 func (g *generator) where(s *scope, depth int) *fragment {
@@ -127,6 +140,9 @@ func (g *generator) groupBy(s *scope, depth int) (*fragment, scope) {
 		c := s.columns[i]
 		if form == "~" && g.chance(20) {
 			c.sql, groups.queries = g.fill("coalesce($T, $T)", &scope{columns: s.columns}, c.kind, 1), false
+		}
+		if strings.HasPrefix(c.sql.text, "u") { // in a sub-query PostgreSQL does not find that the column of a FULL JOIN's USING is grouped
+			groups.queries = false
 		}
 		keys, groups.columns = append(keys, c.sql), append(groups.columns, column{canonical(c.kind, c.sql), c.kind})
 	}
@@ -173,6 +189,7 @@ func (g *generator) joins(around *scope, times, depth, joins int) (*fragment, *s
 		both := &scope{columns: slices.Concat(s.columns, r.columns), outer: around, rows: s.rows * r.rows}
 		c := pick(g, r.columns...)
 		on := sql("~ = ~", c.sql, g.leaf(&scope{columns: s.columns}, c.kind))
+		using := byKey && len(s.keys) == 1 && len(r.keys) == 1 && g.chance(25)
 		if byKey && len(r.keys) == 1 {
 			on, both.rows = sql(r.keys[0]+" = ~", g.word(s.keys[0], s.keys[0]+" + 1", s.keys[0]+" % 7")), s.rows+r.rows
 		} else if how != "FULL JOIN" && both.rows <= rowsMax && g.chance(30) {
@@ -182,6 +199,12 @@ func (g *generator) joins(around *scope, times, depth, joins int) (*fragment, *s
 			both.keys = slices.Concat(s.keys, r.keys)
 		}
 		both.queries = both.rows*times < rowsMax/20
+		if using {
+			alias := g.name("u")
+			both.columns = append(both.columns, column{text(alias + ".id"), g.kinds.named("int")})
+			f, s = sql("~ "+how+" ~ USING (id) AS "+alias, f, right), both
+			continue
+		}
 		f, s = sql("~ "+how+" ~ ON ~~", f, right, on, g.maybe(30, func() *fragment { return sql("AND ~", g.condition(both, min(depth, 1))) })), both
 	}
 	return f, s

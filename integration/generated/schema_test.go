@@ -78,12 +78,17 @@ func (g *generator) learn(rows [][]string) {
 
 // prelude is what all schemas have.
 var prelude = []string{
+	`CREATE EXTENSION citext`,
 	`CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy')`,
 	`CREATE TYPE pair AS (x integer, y text)`,
 	`CREATE DOMAIN small AS integer CHECK (VALUE < 100000)`,
 	`CREATE TABLE audit (what text)`,
 	`CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
 		INSERT INTO public.audit VALUES (concat_ws(' ', tg_when, tg_level, tg_op, md5(concat(old, new)))); RETURN coalesce(new, old); END $$`,
+	`CREATE FUNCTION note_all() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+		INSERT INTO public.audit SELECT concat_ws(' ', tg_op, count(*), md5(string_agg(c::text, '' ORDER BY id))) FROM changed c; RETURN NULL; END $$`,
+	`CREATE FUNCTION plus(sum bigint, n integer) RETURNS bigint LANGUAGE sql IMMUTABLE STRICT AS 'SELECT sum + n'`,
+	`CREATE AGGREGATE total(integer) (SFUNC = plus, STYPE = bigint, INITCOND = 0)`,
 	`CREATE FUNCTION rows_below(n integer) RETURNS TABLE (k integer, s text) LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN
 		FOR i IN 1 .. least(n, 3) LOOP k := i; s := repeat('a', i); RETURN NEXT; END LOOP; END $$`,
 }
@@ -98,7 +103,7 @@ func (g *generator) createTable(name string) (statements []*fragment) {
 	values := []*fragment{text("n")}
 	size := map[bool]int{false: smallRows / 2, true: largeRows}[name == "large"]
 	if name != "t1" && name != "large" && g.chance(50) {
-		parts = append(parts, sql("parent integer REFERENCES t1 (id) ~", g.word("ON DELETE CASCADE", "ON DELETE SET NULL", "ON DELETE SET NULL DEFERRABLE")))
+		parts = append(parts, sql("parent integer REFERENCES t1 (id) ~", g.word("ON DELETE CASCADE ON UPDATE CASCADE", "ON DELETE SET NULL", "ON DELETE SET NULL DEFERRABLE")))
 		values = append(values, text("nullif(n % 5, 0)"))
 	}
 	for i := range 4 + g.random.IntN(4) {
@@ -115,7 +120,9 @@ func (g *generator) createTable(name string) (statements []*fragment) {
 		values = append(values, text(fmt.Sprintf("CASE n %% %d %s END", len(cases)+1, strings.Join(cases, " "))))
 	}
 	create, bounds := sql("CREATE TABLE ~ (~)", text(name), list(parts)), []string(nil)
-	if partitioned && g.chance(50) {
+	if partitioned && g.chance(25) {
+		create, bounds = sql("~ PARTITION BY LIST (id)", create), []string{"FOR VALUES IN (1, 3, 20)", "FOR VALUES IN (2, 4, 5, 7)", "DEFAULT"}
+	} else if partitioned && g.chance(50) {
 		create, bounds = sql("~ PARTITION BY RANGE (id)", create), []string{"FOR VALUES FROM (MINVALUE) TO (5)", "FOR VALUES FROM (5) TO (15)", "DEFAULT"}
 	} else if partitioned {
 		create, bounds = sql("~ PARTITION BY HASH (id)", create), []string{"FOR VALUES WITH (MODULUS 2, REMAINDER 0)", "FOR VALUES WITH (MODULUS 2, REMAINDER 1)"}
@@ -147,12 +154,22 @@ func (g *generator) definition() []*fragment {
 	switch n := g.random.IntN(100); {
 	case n < 25:
 		return []*fragment{g.index(r)}
-	case n < 45:
+	case n < 41:
 		return []*fragment{g.view()}
+	case n < 44 && r.rows == smallRows:
+		name := g.name("keptbykey")
+		return []*fragment{
+			sql("CREATE MATERIALIZED VIEW "+name+" AS SELECT id, ~ AS c1 FROM ~ WHERE ~", g.expression(own, k, 2), table, g.condition(own, 1)),
+			text("CREATE UNIQUE INDEX ON " + name + " (id)"),
+		}
+	case n < 45:
+		return []*fragment{sql("DROP VIEW ~~", text(pick(g, g.relations...).name), g.word("", " CASCADE"))}
 	case n < 57:
 		return []*fragment{g.function(k)}
-	case n < 67:
+	case n < 66:
 		return g.trigger(r)
+	case n < 67:
+		return []*fragment{sql("CREATE RULE "+g.name("rule")+" AS ON DELETE TO ~ WHERE ~ DO ALSO INSERT INTO audit VALUES (old.id)", table, g.condition(r.scope("old"), 1))}
 	case n < 72:
 		return []*fragment{sql("ALTER TABLE ~ ADD ~", table, g.columnDefinition(g.name("a"), k))}
 	case n < 77:
@@ -173,6 +190,9 @@ func (g *generator) index(r *relation) *fragment {
 	own, c := r.scope(""), g.data(r)
 	if (c.kind.name == "json" || c.kind.name == "ints" || c.kind.name == "texts") && g.chance(60) {
 		return text("CREATE INDEX ON " + r.name + " USING gin (" + c.name + ")")
+	}
+	if (c.kind.name == "range" || c.kind.name == "period" || c.kind.name == "words") && g.chance(60) {
+		return text("CREATE INDEX ON " + r.name + " USING gist (" + c.name + ")")
 	}
 	keys := []*fragment{sql("~~", text(c.name), g.direction())}
 	if g.chance(25) {
@@ -224,6 +244,14 @@ func (g *generator) function(result *kind) *fragment {
 // trigger draws one that notes what happens, or one that changes or skips rows.
 func (g *generator) trigger(r *relation) []*fragment {
 	name, row := g.name("trigger"), r.scope("new")
+	if g.chance(15) {
+		forms := []string{"INSERT NEW", "UPDATE OLD", "DELETE OLD"}
+		if r.name == "t1" { // where MERGE also inserts into a partitioned table, PostgreSQL has inserted rows in the place of updated ones
+			forms = append(forms, "UPDATE NEW")
+		}
+		event, side, _ := strings.Cut(pick(g, forms...), " ")
+		return []*fragment{text("CREATE TRIGGER " + name + " AFTER " + event + " ON " + r.name + " REFERENCING " + side + " TABLE AS changed EXECUTE FUNCTION note_all()")}
+	}
 	if g.chance(50) {
 		return []*fragment{sql("CREATE TRIGGER "+name+" ~ ~ ON "+r.name+" FOR EACH ~ EXECUTE FUNCTION note()",
 			g.word("BEFORE", "AFTER"), g.word("INSERT", "UPDATE OR DELETE", "INSERT OR UPDATE OF "+g.data(r).name), g.word("ROW", "ROW", "STATEMENT"))}

@@ -15,6 +15,8 @@ func (g *generator) write() *fragment {
 	switch n := g.random.IntN(100); {
 	case n < 45:
 		f = g.insert(r, s)
+	case n < 49:
+		f = sql("UPDATE "+r.name+" t SET id = ~ WHERE t.id = ~", g.number(smallRows), g.number(smallRows))
 	case n < 75:
 		from, where := g.changed(r, s, "FROM")
 		f = sql("UPDATE "+r.name+" t SET ~~~", g.assignments(r, s), from, where)
