@@ -29,6 +29,10 @@ SELECT among(max(id)) FROM t;
 CREATE FUNCTION seven(p bool, q int) RETURNS int STRICT LANGUAGE sql AS 'SELECT 7';
 SELECT seven(42 <> ALL ((array_agg(DISTINCT 2))[:4]), 0) FROM t GROUP BY ();
 SELECT (42 <> ALL (array_agg(id))) IS NULL, (1 <> ALL (array_agg(id))) = false FROM t;
+-- A sub-query of ANY calls its functions once, unless it reads the row.
+CREATE FUNCTION told(n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE 'called'; RETURN n; END $$;
+SELECT id, id + 5 < ANY (SELECT told(u.id) FROM t u) FROM t ORDER BY 1;
+SELECT id, 1 < ANY (SELECT x FROM upto(t.id) x) FROM t ORDER BY 1;
 -- A recursive query whose terms have different collations.
 CREATE TABLE words (w text COLLATE "en-x-icu");
 INSERT INTO words VALUES ('a');

@@ -182,10 +182,24 @@ func (e *emitter) quantified(x *tree.SubLink) {
 			e.expand(op.SQL, []tree.Expr{x.Tests[i], x.Compared[i]}, types.BoolOID, false, false)
 		}
 		e.s(")")
-	}, func() { e.query(x.Query, inner) })
+	}, func() {
+		if callsFunctions(x.Query) { // else SQLite merges it with the test, and calls them again for each row that is tested
+			e.s("WITH m AS MATERIALIZED (")
+			defer e.s(") SELECT * FROM m")
+		}
+		e.query(x.Query, inner)
+	})
 	if x.Not {
 		e.s(")")
 	}
+}
+
+// callsFunctions tells whether a query calls a function that the session runs.
+func callsFunctions(q *tree.Query) bool {
+	return tree.QueryContains(q, func(x tree.Expr) bool {
+		f, ok := x.(*tree.Call)
+		return ok && f.Fn.Called() && f.Body == nil
+	})
 }
 
 func (e *emitter) inQuery(x *tree.SubLink, not bool) {
