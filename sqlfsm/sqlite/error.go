@@ -262,7 +262,7 @@ func (e *Error) told() error {
 // limits are parts of the messages with which SQLite refuses a statement for its size.
 var limits = []string{
 	"Expression tree is too large", "parser stack overflow", "Recursion limit", "too many terms in", "too many FROM clause terms",
-	"tables in a join", "too many references to", "too many arguments on function", "too many columns in",
+	"tables in a join", "too many references to", "too many arguments on function", "too many columns in", "subqueries nested too deep",
 }
 
 // failCode is fail for calls that do not set the connection's message.

@@ -122,3 +122,13 @@ func TestTooBigAndTooDeep(t *testing.T) {
 		}
 	}
 }
+
+// SQLite takes no WITH in a statement that has a thousand cursors. That is a limit, and no internal error.
+func TestTooManyCursorsAreTooComplex(t *testing.T) {
+	c := openTemp(t)
+	mustExec(t, c, "CREATE TABLE t(a)")
+	err := c.Exec("SELECT " + strings.Repeat("(WITH m AS (SELECT a FROM t) SELECT a FROM m), ", exprDepthMax) + "1")
+	if pgerr.Code(err) != pgerr.StatementTooComplex {
+		t.Errorf("got %v", err)
+	}
+}
