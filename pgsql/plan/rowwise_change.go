@@ -244,8 +244,14 @@ func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Tar
 			check.When = WhenComputed
 		}
 		check.refusal = fmt.Sprintf("%s row violates row-level security policy%s for table \"%s\"", cmp.Or(k.Found, "new"), name, k.Table)
-		check.Condition = c.compute(row, k.Condition)
-		c.Checks = append(c.Checks, check)
+		conditions := []tree.Expr{k.Condition}
+		if acts(k.Condition) { // those beside a volatile function see an earlier state than it does
+			conditions = tree.Conjuncts(k.Condition)
+		}
+		for _, x := range conditions {
+			check.Condition = c.computeEarlier(row, x)
+			c.Checks = append(c.Checks, check)
+		}
 	}
 	if returning != nil {
 		var list []tree.Expr
