@@ -230,6 +230,7 @@ func (c *changing) extra(r *tree.Entry, col int) int {
 // finish plans what follows from the new values. gives tells the columns that the statement names.
 func (c *changing) finish(gives func(*catalog.Column) bool, returning []tree.Target, checks []tree.ViewCheck) {
 	c.triggers(gives)
+	c.testGiven(gives)
 	after := c.seeing(c.New)
 	if c.Event == catalog.OnDelete {
 		after = c.seeing(c.Old)

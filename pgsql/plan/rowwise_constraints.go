@@ -17,7 +17,9 @@ import (
 type Computed struct {
 	// Violated gives the place in tests of the first one that the new row fails, or NULL.
 	Violated *Formula
-	tests    []columnTest
+	// Unfit is that for the domains alone, before a trigger sees the row. It is nil where none does.
+	Unfit *Formula
+	tests []columnTest
 	// OnlyRivals tells that SQLite knows all tests, so that they are only for a row which ON CONFLICT keeps from it.
 	OnlyRivals bool
 
@@ -92,47 +94,82 @@ func (c *changing) computed(changes func(*catalog.Column) bool) {
 	c.FillHidden.Into = into
 }
 
+// rowTests collects the conditions of some tests, of which the first to fail counts.
+type rowTests struct {
+	*changing
+	whens []tree.When
+}
+
+func (t *rowTests) require(test columnTest, condition tree.Expr) {
+	fails := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Not, Args: []tree.Expr{condition}}
+	t.whens = append(t.whens, tree.When{When: fails, Then: tree.NewInt(int64(len(t.tests)), types.Int4OID)})
+	t.tests = append(t.tests, test)
+}
+
+func (t *rowTests) notNull(i int) {
+	t.require(columnTest{column: t.Columns[i]}, &tree.NullTest{Base: tree.TypedBool(-1), X: t.newColumn(i), Not: true})
+}
+
+// domains adds the tests of the domains in column number i.
+func (t *rowTests) domains(i int) {
+	column := t.Columns[i]
+	for _, test := range t.analyzer.InnerTests(t.newColumn(i), column.Domain) {
+		t.require(columnTest{column: column}, test.Condition) // which raises its error itself
+	}
+	of := t.names.Catalog.Domain(column.Domain)
+	if of.NotNull() {
+		t.notNull(i)
+	}
+	for _, k := range of.Checks() {
+		s := t.analyzer.DomainScope(of, column.Physical)
+		t.require(columnTest{column, k}, tree.Given(t.analyzer.CatalogExpr(s, k.Expr), s.Items[0].Entry, func(int) tree.Expr { return t.newColumn(i) }))
+	}
+}
+
+// first gives the number of the first test that fails. It is nil where there are none.
+func (t *rowTests) first() *Formula {
+	if t.whens == nil {
+		return nil
+	}
+	number := tree.Typed(types.Int4OID, -1, -1)
+	return t.compute(nil, &tree.Case{Base: number, Whens: t.whens, Else: &tree.Const{Base: number}})
+}
+
+// testGiven plans Unfit: a value is one of its domain from the start, though a trigger may replace it or skip its row.
+func (c *changing) testGiven(gives func(*catalog.Column) bool) {
+	early := func(t RowTrigger) bool { return t.BeforeEachRow() || t.Type.Has(catalog.InsteadOf) }
+	if c.Event == catalog.OnDelete || !slices.ContainsFunc(c.Triggers, early) {
+		return
+	}
+	t := rowTests{changing: c}
+	for i, column := range c.Columns {
+		if column.Generated == 0 && assigned(column, c.Event, gives) {
+			t.domains(i)
+		}
+	}
+	c.Unfit = t.first()
+}
+
 // testAll plans all tests of a row, also those that SQLite makes, so that the first to fail is the one that
 // PostgreSQL reports: domains, then NOT NULL, then checks by name.
 func (c *changing) testAll(changes func(*catalog.Column) bool) {
-	first := &tree.Case{Base: tree.Typed(types.Int4OID, -1, -1), Else: &tree.Const{Base: tree.Typed(types.Int4OID, -1, -1)}}
-	add := func(test columnTest, condition tree.Expr) {
-		fails := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Not, Args: []tree.Expr{condition}}
-		first.Whens = append(first.Whens, tree.When{When: fails, Then: tree.NewInt(int64(len(c.tests)), types.Int4OID)})
-		c.tests = append(c.tests, test)
-	}
-	notNull := func(i int) {
-		add(columnTest{column: c.Columns[i]}, &tree.NullTest{Base: tree.TypedBool(-1), X: c.newColumn(i), Not: true})
-	}
+	t := rowTests{changing: c}
 	for i, column := range c.Columns {
-		if !assigned(column, c.Event, changes) {
-			continue
-		}
-		for _, test := range c.analyzer.InnerTests(c.newColumn(i), column.Domain) {
-			add(columnTest{column: column}, test.Condition) // which raises its error itself
-		}
-		of := c.names.Catalog.Domain(column.Domain)
-		if of.NotNull() {
-			notNull(i)
-		}
-		for _, k := range of.Checks() {
-			s := c.analyzer.DomainScope(of, column.Physical)
-			add(columnTest{column, k}, tree.Given(c.analyzer.CatalogExpr(s, k.Expr), s.Items[0].Entry, func(int) tree.Expr { return c.newColumn(i) }))
+		if assigned(column, c.Event, changes) {
+			t.domains(i)
 		}
 	}
 	for i, column := range c.Columns {
 		if column.NotNull {
-			notNull(i)
+			t.notNull(i)
 		}
 	}
 	for _, k := range slices.SortedFunc(slices.Values(c.Relation.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) }) {
 		if k.Kind == catalog.Check {
-			add(columnTest{check: k}, c.overNew(k.Expr))
+			t.require(columnTest{check: k}, c.overNew(k.Expr))
 		}
 	}
-	if len(first.Whens) > 0 {
-		c.Violated = c.compute(nil, first)
-	}
+	c.Violated = t.first()
 }
 
 // newHidden is the value that the new row has in a hidden column.
@@ -141,7 +178,7 @@ func (c *changing) newHidden(physical string) tree.Expr {
 	return inSlot(c.HiddenSlot(at), &catalog.Column{Type: c.Hidden[at].Type, Typmod: -1})
 }
 
-// Violation is the error for a new row of which Violated has given a number.
+// Violation is the error for a new row of which Violated or Unfit has given a number.
 func (c *RowChange) Violation(cat *catalog.Catalog, number int64, row []types.Value, env *types.Env) error {
 	names := make([]string, len(c.Columns))
 	for i, column := range c.Columns {
@@ -150,6 +187,8 @@ func (c *RowChange) Violation(cat *catalog.Catalog, number int64, row []types.Va
 	all := strings.Join(names, ",")
 	t := &translation{cat: cat, env: env, rel: c.Relation, values: row, raw: &pgerr.Error{Column: all, Where: all}}
 	switch test := c.tests[number]; {
+	case test.check == nil && cat.Domain(test.column.Domain).NotNull():
+		return t.domain(test.column, nil)
 	case test.check == nil:
 		return t.notNull(test.column)
 	case test.column != nil:

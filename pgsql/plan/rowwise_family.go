@@ -245,6 +245,7 @@ func (c *changing) stored(table *catalog.Relation, event catalog.TriggerType, gi
 	m.triggers(gives)
 	m.Triggers = slices.DeleteFunc(m.Triggers, func(t RowTrigger) bool { return !t.Type.Has(catalog.ForEachRow) })
 	if event != catalog.OnDelete {
+		m.testGiven(gives)
 		m.generate()
 	}
 	if c.Relation.Key != nil {

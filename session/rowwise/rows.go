@@ -184,6 +184,9 @@ func (c *changing) turn(e event) error {
 
 // finish is the rest of a row's turn, in the table that stores it.
 func (c *changing) finish(e event) error {
+	if err := c.test(e, e.Unfit); err != nil {
+		return err
+	}
 	if goesOn, err := c.beforeRow(e); err != nil || !goesOn {
 		if c.plan.Kind == plan.Copy && !e.Relation.Stored() { // COPY counts what it has given to the triggers of a view
 			c.result.Changed++
@@ -202,7 +205,7 @@ func (c *changing) finish(e event) error {
 		return c.move(e)
 	}
 	if !e.OnlyRivals {
-		if err := c.test(e); err != nil {
+		if err := c.test(e, e.Violated); err != nil {
 			return err
 		}
 	}
@@ -315,7 +318,7 @@ func (c *changing) upsert(stored, e event) error {
 		}
 	}
 	if err == nil && stored.OnlyRivals {
-		err = c.test(stored)
+		err = c.test(stored, stored.Violated)
 	}
 	if err != nil || k.Event == 0 {
 		return err
@@ -426,11 +429,11 @@ func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
 }
 
 // test refuses a row that violates a constraint which SQLite does not know.
-func (c *changing) test(e event) error {
-	if e.Violated == nil {
+func (c *changing) test(e event, violated *plan.Formula) error {
+	if violated == nil {
 		return nil
 	}
-	rows, err := c.query(e.Violated, e.frame)
+	rows, err := c.query(violated, e.frame)
 	if err != nil || rows[0][0].IsNull() {
 		return err
 	}
