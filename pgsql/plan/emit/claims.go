@@ -89,7 +89,10 @@ func Again(c *tree.Common, q *tree.Query) string {
 
 // newest writes the locked rows of a table, with the names and collations of its columns.
 func (e *emitter) newest(table *catalog.Relation) {
-	e.s("(WITH m AS MATERIALIZED (SELECT value AS rowid")
+	e.s("(")
+	defer e.s(")")
+	defer e.materialized()()
+	e.s("SELECT value AS rowid")
 	numbered := true
 	for i, c := range table.LiveColumns() {
 		e.s(", ", builtin.Newest, "(")
@@ -106,5 +109,5 @@ func (e *emitter) newest(table *catalog.Relation) {
 	}
 	e.s(" FROM json_each(", builtin.LockedRows, "(")
 	e.int(int(table.OID))
-	e.s("))) SELECT * FROM m)")
+	e.s("))")
 }

@@ -362,15 +362,27 @@ func (e *emitter) leaf(r *tree.Entry) {
 }
 
 func (e *emitter) subquery(r *tree.Entry) {
-	before, after := "(", ")"
 	if r.Hashed() {
-		before, after = "hashed_rows((", "))"
-	} else if volatileTargets(r.Query) {
-		before, after = "(WITH m AS MATERIALIZED (", ") SELECT * FROM m)"
+		e.s("hashed_rows(")
+		defer e.s(")")
 	}
-	e.s(before)
-	e.query(r.Query, inner)
-	e.s(after)
+	e.s("(")
+	e.innerQuery(r.Query, !r.Hashed() && volatileTargets(r.Query))
+	e.s(")")
+}
+
+// innerQuery writes a query within another. With once, SQLite does not merge the two.
+func (e *emitter) innerQuery(q *tree.Query, once bool) {
+	if once {
+		defer e.materialized()()
+	}
+	e.query(q, inner)
+}
+
+// materialized begins a query whose rows SQLite computes once and keeps. end follows it.
+func (w *writer) materialized() (end func()) {
+	w.s("WITH m AS MATERIALIZED (")
+	return func() { w.s(") SELECT * FROM m") }
 }
 
 // volatileTargets tells whether the select list of a sub-query is volatile:

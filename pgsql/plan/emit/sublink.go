@@ -183,11 +183,7 @@ func (e *emitter) quantified(x *tree.SubLink) {
 		}
 		e.s(")")
 	}, func() {
-		if callsFunctions(x.Query) { // else SQLite merges it with the test, and calls them again for each row that is tested
-			e.s("WITH m AS MATERIALIZED (")
-			defer e.s(") SELECT * FROM m")
-		}
-		e.query(x.Query, inner)
+		e.innerQuery(x.Query, callsFunctions(x.Query)) // else SQLite calls them again for each row that is tested
 	})
 	if x.Not {
 		e.s(")")
