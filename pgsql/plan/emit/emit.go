@@ -37,6 +37,7 @@ type emitter struct {
 	scanned   []*tree.Entry // the tables of that query, so far
 	outer     []*tree.Entry // those of all queries so far that outer joins fill with NULLs
 	searching bool          // the value of a search is written, which is repeated
+	tests     bool          // a condition is written, for which SQLite jumps and computes no value
 	collated  bool          // the next SELECT's columns carry their collations
 	again     bool          // the text is that of Again
 
@@ -343,6 +344,7 @@ func (e *emitter) conjunction(x tree.Expr) {
 }
 
 func (e *emitter) writeConjuncts(x tree.Expr) {
+	defer e.testing()()
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.And && len(b.Args) > 0 {
 		e.chain(" AND ", len(b.Args), func(i int) { e.writeConjuncts(b.Args[i]) })
 		return

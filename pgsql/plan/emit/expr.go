@@ -260,8 +260,44 @@ func (e *emitter) bool(x *tree.Bool) {
 		word = " OR "
 	}
 	e.s("(")
-	e.chain(word, len(x.Args), func(i int) { e.expr(x.Args[i]) })
+	e.chain(word, len(x.Args), func(i int) {
+		if i == 0 || e.tests || e.single() || !mayFail(x.Args[i]) {
+			e.expr(x.Args[i])
+			return
+		}
+		// For the value of AND and OR SQLite computes both sides, unless the right one has a sub-query. This one
+		// never runs, and has x <> 0 AND 1 / x > 0 stop at its left side.
+		e.s("(")
+		e.expr(x.Args[i])
+		e.s(" AND (1 OR (SELECT 1)))")
+	})
 	e.s(")")
+}
+
+// mayFail tells whether x does more than compare columns and constants.
+func mayFail(x tree.Expr) bool {
+	return !tree.Harmless(x) || tree.Contains(x, func(y tree.Expr) bool {
+		switch y := y.(type) {
+		case *tree.Op:
+			return !tree.IsComparison(y.Op)
+		case *tree.Cast:
+			return y.Run
+		}
+		return false
+	})
+}
+
+// testing says that a condition is written, until done is called.
+func (e *emitter) testing() (done func()) {
+	was := e.tests
+	e.tests = true
+	return func() { e.tests = was }
+}
+
+// test writes a condition.
+func (e *emitter) test(x tree.Expr) {
+	defer e.testing()()
+	e.expr(x)
 }
 
 // chain writes n terms joined by word, in groups where there are many.
@@ -344,7 +380,9 @@ func (e *emitter) caseExpr(x *tree.Case) {
 			w.When = values[i]
 		}
 		e.s(" WHEN ")
+		done := e.testing()
 		e.caseOperand(w.When)
+		done()
 		e.s(" THEN ")
 		e.caseOperand(w.Then)
 	}

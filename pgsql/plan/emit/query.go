@@ -27,9 +27,9 @@ func Query(c *tree.Common, q *tree.Query) string {
 // query writes a query.
 func (e *emitter) query(q *tree.Query, m mode) {
 	defer e.anchored(e.anchorWithout(q))()
-	around, scanned := e.hoisted, e.scanned
-	defer func() { e.hoisted, e.scanned = around, scanned }()
-	e.scanned = nil
+	around, scanned, tests := e.hoisted, e.scanned, e.tests
+	defer func() { e.hoisted, e.scanned, e.tests = around, scanned, tests }()
+	e.scanned, e.tests = nil, false
 	if around != nil && around.rows.Query == q {
 		e.hoisted = around.outer
 	}
@@ -224,7 +224,7 @@ func (e *emitter) groupBy(q *tree.Query) {
 	}
 	if q.Having != nil {
 		e.s(" HAVING ")
-		e.expr(q.Having)
+		e.test(q.Having)
 	}
 }
 
@@ -638,7 +638,8 @@ func (e *emitter) secured(r *tree.Entry) {
 	}
 	e.s("* FROM ")
 	if e.leaf(&all); r.Filter != nil {
-		e.expand(" WHERE $1", []tree.Expr{r.Filter}, 0, false, false)
+		e.s(" WHERE ")
+		e.test(r.Filter)
 	}
 	if r.Family == nil {
 		e.inside(r.Inside, true)
