@@ -226,11 +226,25 @@ func (s *Scope) within(outer *Scope) bool {
 // ownerOf is the innermost scope whose columns or aggregates some expressions read; s where they read none.
 func ownerOf(s *Scope, xs []tree.Expr) *Scope {
 	for at := s; at != nil; at = at.parent {
-		if slices.ContainsFunc(xs, func(x tree.Expr) bool { return tree.ReadsOwner(x, &at.Level) || aggregateOf(x, &at.Level) != nil }) {
+		if slices.ContainsFunc(xs, func(x tree.Expr) bool {
+			return tree.ReadsOwner(x, &at.Level) || aggregateOf(x, &at.Level) != nil || at.showsIn(x)
+		}) {
 			return at
 		}
 	}
 	return s
+}
+
+// showsIn tells whether x has a column of a view that a statement writes to. One that is constant reads no entry.
+func (s *Scope) showsIn(x tree.Expr) bool {
+	for _, it := range s.Items {
+		for _, c := range it.cols {
+			if !tree.ContainsVar(c.x) && tree.Contains(x, func(y tree.Expr) bool { return y == c.x }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // aggregateOf returns an aggregate or a GROUPING (…) in x that belongs to a level, or nil.

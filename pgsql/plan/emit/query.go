@@ -44,7 +44,7 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	}
 	// These number their rows by a window function, which cannot have all keys, nor stand beside all clauses.
 	numbered := len(q.On) > 0 || q.WithTies || tree.ContainsVar(q.Limit) || tree.ContainsVar(q.Offset)
-	if numbered && (volatileKeys(q) || q.HasWindow || q.Grouping || q.Distinct || q.Op != ast.SetOpNone || q.Values != nil) {
+	if numbered && (computesKeysOnce(q) || q.HasWindow || q.Grouping || q.Distinct || q.Op != ast.SetOpNone || q.Values != nil) {
 		q = e.keysFirst(q)
 	}
 	switch {

@@ -87,9 +87,11 @@ func anchorOfCalls(calls []tree.Expr) tree.Expr {
 	return &tree.Template{SQL: "coalesce($*)", Args: read}
 }
 
-// volatileKeys tells whether DISTINCT ON or ORDER BY has a volatile key.
-func volatileKeys(q *tree.Query) bool {
-	return slices.ContainsFunc(q.On, tree.IsVolatile) || slices.ContainsFunc(q.Order, func(k tree.SortKey) bool { return tree.IsVolatile(k.X) })
+// computesKeysOnce tells whether DISTINCT ON or ORDER BY has a key that must not be written several times: a volatile one,
+// or one with a sub-query, which may have such keys itself.
+func computesKeysOnce(q *tree.Query) bool {
+	once := func(x tree.Expr) bool { return tree.IsVolatile(x) || tree.HasQuery(x) }
+	return slices.ContainsFunc(q.On, once) || slices.ContainsFunc(q.Order, func(k tree.SortKey) bool { return once(k.X) })
 }
 
 // keysFirst returns q as a query over one that computes its columns and keys, each once for a row.
