@@ -103,7 +103,7 @@ func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v t
 
 // CallSet implements builtin.FunctionCaller.
 func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (builtin.KeptRows, error) {
-	set := &functionSet{space: f.client.Space(), room: (*Session)(f).resultBytes()}
+	set := &rowQueue{space: f.client.Space(), room: (*Session)(f).resultBytes()}
 	err := f.client.Amid(func(ctx context.Context) error {
 		return (*Session)(f).callSet(ctx, callee, defined, cloned(args), set.add)
 	})

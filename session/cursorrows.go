@@ -109,15 +109,17 @@ func (r *storedRows) Column(i int) types.Value { return r.store.row[i] }
 
 func (r *storedRows) Close() { r.store.close() }
 
-// functionSet has the rows that a function gave: the first in memory, the rest in a temporary file.
-type functionSet struct {
+// rowQueue has rows that are read once, those of a function or of a query in one: the first in memory, the rest in a
+// temporary file.
+type rowQueue struct {
 	space *spill.Space
 	room  int64 // bytes of memory that are left
 	first [][]types.Value
 	rest  *storedRows
 }
 
-func (s *functionSet) add(row []types.Value) error {
+// add adds a row, which it may keep.
+func (s *rowQueue) add(row []types.Value) error {
 	if s.room > 0 {
 		s.first, s.room = append(s.first, row), s.room-types.Footprint(row)
 		return nil
@@ -127,8 +129,8 @@ func (s *functionSet) add(row []types.Value) error {
 	return s.rest.store.add(row)
 }
 
-// Next implements builtin.Rows.
-func (s *functionSet) Next() (row []types.Value, err error) {
+// Next implements builtin.Rows and plpgsql.Rest.
+func (s *rowQueue) Next() (row []types.Value, err error) {
 	if len(s.first) > 0 {
 		row, s.first = s.first[0], s.first[1:]
 		return row, nil
@@ -137,11 +139,11 @@ func (s *functionSet) Next() (row []types.Value, err error) {
 	} else if more, err := s.rest.Next(); !more {
 		return nil, err
 	}
-	return s.rest.store.row, nil
+	return cloneRow(s.rest.store.row), nil
 }
 
-// Drop implements builtin.KeptRows.
-func (s *functionSet) Drop() {
+// Drop implements builtin.KeptRows and plpgsql.Rest.
+func (s *rowQueue) Drop() {
 	if s.rest != nil {
 		s.rest.Close()
 	}

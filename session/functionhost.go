@@ -220,32 +220,22 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 
 // collectRest takes the row that the portal is at, and all after it, into a temporary file.
 func (h *functionHost) collectRest(p *portal, result *plpgsql.Result) (err error) {
-	rest, row := &storedRows{store: newRowStore(h.client.Space(), len(p.Plan.Result))}, make([]types.Value, len(p.Plan.Result))
+	rest, row := &rowQueue{space: h.client.Space()}, make([]types.Value, len(p.Plan.Result))
 	for more := true; more && err == nil; {
 		for i := range row {
 			row[i] = p.Rows.Column(i)
 		}
-		if err = rest.store.add(row); err == nil {
+		if err = rest.add(row); err == nil {
 			more, err = p.Rows.Next()
 			h.warn(h.calls.reply)
 		}
 	}
 	if err != nil {
-		rest.Close()
+		rest.Drop()
 		return err
 	}
-	result.Rest = restOfRows{rest}
+	result.Rest = rest
 	return nil
-}
-
-// restOfRows implements plpgsql.Rest.
-type restOfRows struct{ *storedRows }
-
-func (r restOfRows) Next() ([]types.Value, error) {
-	if more, err := r.storedRows.Next(); !more {
-		return nil, err
-	}
-	return cloneRow(r.store.row), nil
 }
 
 func cloneRow(row []types.Value) []types.Value {

@@ -64,7 +64,7 @@ type Result struct {
 
 func (r *Result) close() {
 	if r.Rest != nil {
-		r.Rest.Close()
+		r.Rest.Drop()
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *Result) each(take func(row []types.Value) error) error {
 type Rest interface {
 	// Next returns one that the caller may keep, or nil after the last.
 	Next() ([]types.Value, error)
-	Close()
+	Drop()
 }
 
 // Returned is what a function gave.
