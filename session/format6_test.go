@@ -41,3 +41,14 @@ func TestInnerDomainsWaitForFormat6(t *testing.T) {
 		sqltest.Expect(t, a, sql, "ERROR 0A000")
 	}
 }
+
+// A node of format 5 runs queries again in the log, and must number their rows as the client's node did.
+func TestOrderOfTiesWaitsForFormat6(t *testing.T) {
+	t.Parallel()
+	const first = `SELECT DISTINCT ON (k) id FROM t ORDER BY k LIMIT 1`
+	for version, want := range map[raftlog.Version]string{raftlog.Version5: "3", raftlog.Version6: "15"} {
+		a := sqltest.StartAt(t, 1, version).Nodes[0].Connect()
+		sqltest.Expect(t, a, `CREATE TABLE t AS SELECT id, id % 3 AS k FROM generate_series(1, 20) id`, "")
+		sqltest.Expect(t, a, first, want)
+	}
+}
