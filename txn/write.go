@@ -119,6 +119,9 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.rest()
+	if p.Plan.Kind == plan.Schema && t.stands() && len(t.space.open) > 0 { // SQLite drops nothing while a query runs
+		t.closeSpace()
+	}
 	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
