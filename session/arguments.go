@@ -10,6 +10,8 @@ import (
 
 // CallFirst implements txn.Host.
 func (h *host) CallFirst(ctx context.Context, p *txn.Portal) error {
+	h.calls.uses.begin(p.Plan, p.Params)
+	defer h.calls.uses.end()
 	return (*Session)(h).callUpTo(ctx, p, len(p.Plan.Calls))
 }
 

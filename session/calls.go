@@ -29,6 +29,7 @@ type calls struct {
 	plain       [2]*settings.State            // the last that these had, before and after their search path
 	objects     largeobject.Descriptors
 	reply       *pgwire.Reply      // to the statement that runs
+	uses        uses               // what has called them
 	depth       int                // of the functions that run
 	triggers    int                // among them
 	definers    int                // among them, with SECURITY DEFINER
@@ -173,11 +174,13 @@ func (h *functionHost) invoke(ctx context.Context, f *compiled, args []types.Val
 
 // RunRowwise implements txn.Host.
 func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
+	h.calls.uses.begin(p.Plan, p.Params)
+	defer h.calls.uses.end()
 	result, err := rowwise.Run(ctx, h.client.Tx(), p, h.callTrigger)
 	if e, ok := errors.AsType[*pgerr.Error](err); ok && e.Detail != "" {
 		err = p.Plan.Discreet(p.Plan.Catalog, e)
 	}
-	return result, err
+	return result, h.calls.uses.explain(err)
 }
 
 // callTrigger is a rowwise.Caller.
@@ -199,6 +202,8 @@ func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	if err != nil {
 		return nil, err
 	}
+	h.calls.uses = append(h.calls.uses, use{table: t.Relation})
+	defer h.calls.uses.end()
 	h.calls.triggers++
 	defer func() { h.calls.triggers-- }()
 	err = host.configured(f, func() (err error) {

@@ -24,6 +24,8 @@ func (s *Session) copyOut(ctx context.Context, p *portal, r *pgwire.Reply) error
 	defer query.Close()
 	txn.Watch(ctx, query.Rows)
 	defer txn.Unwatch(query.Rows)
+	s.calls.uses.begin(query.Plan, query.Params)
+	defer s.calls.uses.end()
 	o := &copyOutput{columns: c.Columns, to: cmp.Or(c.Encoding, r.Encoding), options: copyOptions(c), env: s.client.ValueEnv(query.Plan.Catalog)}
 	for _, column := range c.Columns {
 		if c.Format == plan.CopyBinary {

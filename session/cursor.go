@@ -22,6 +22,8 @@ import (
 // cursor is a query that computes its rows as they are fetched. It keeps them, so that it scrolls.
 type cursor struct {
 	plan    *plans.Plan
+	params  []types.Value
+	uses    *uses // of its session
 	sql     string
 	made    int64     // when, in microseconds since 2000-01-01
 	rows    *rowStore // that were computed, with the columns of tables after their own
@@ -183,7 +185,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 		return err
 	}
 	c := &cursor{
-		tables: tables, tx: s.client.Tx(),
+		tables: tables, tx: s.client.Tx(), params: query.Params, uses: &s.calls.uses,
 		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
 		binary: options&ast.CursorBinary != 0, rest: query.Rows, rows: newRowStore(s.client.Space(), len(query.Plan.Result)), keep: s.keptBytes(options),
 	}
@@ -291,6 +293,8 @@ func (c *cursor) compute(ctx context.Context, wanted int64, more func() bool) er
 		return nil
 	}
 	txn.Watch(ctx, rest)
+	c.uses.begin(c.plan, c.params)
+	defer c.uses.end()
 	c.running = true
 	row, left, err := make([]types.Value, len(c.plan.Result)+2*len(c.tables)), true, error(nil)
 	for left && err == nil && !c.closed && more() {

@@ -33,6 +33,9 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 			return err
 		}
 	}
+	if err := s.checkNotInUse(p); err != nil {
+		return err
+	}
 	if p.Kind == plan.Schema {
 		s.audit(p)
 	}

@@ -43,15 +43,22 @@ func (s *Session) hasEventTriggers(ctx context.Context) bool {
 // change runs a statement that changes data or schema, with the event triggers that it fires. It is txn.Client.Write.
 func (s *Session) change(ctx context.Context, p *portal, last bool, hold func() txn.Answer) (result raftlog.StatementResult, later bool, err error) {
 	if p.Plan.EventTag == "" || p.Plan.Events == nil && !s.hasEventTriggers(ctx) {
-		return s.client.Write(ctx, &p.Portal, last, hold)
+		return s.changeInUse(ctx, p, last, hold)
 	}
 	err = s.withEvents(ctx, p.Plan.EventTag, func(e *events) error {
 		return s.recorded(ctx, p, e, func() (err error) {
-			result, _, err = s.client.Write(ctx, &p.Portal, false, nil)
+			result, _, err = s.changeInUse(ctx, p, false, nil)
 			return err
 		})
 	})
 	return result, false, err
+}
+
+// changeInUse is change without event triggers, for which the statement's tables are not in use.
+func (s *Session) changeInUse(ctx context.Context, p *portal, last bool, hold func() txn.Answer) (raftlog.StatementResult, bool, error) {
+	s.calls.uses.begin(p.Plan, p.Params)
+	defer s.calls.uses.end()
+	return s.client.Write(ctx, &p.Portal, last, hold)
 }
 
 // withEvents runs a command between the triggers of its start and those of its end.

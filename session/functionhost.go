@@ -190,6 +190,8 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.Result, rowsMax int) error {
 	txn.Watch(ctx, p.Rows)
 	defer txn.Unwatch(p.Rows)
+	h.calls.uses.beginRows(p)
+	defer h.calls.uses.end()
 	var size int64
 	for rowsMax <= 0 || len(result.Rows) < rowsMax {
 		more, err := p.Rows.Next()

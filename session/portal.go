@@ -20,6 +20,7 @@ import (
 type portal struct {
 	txn.Portal
 	statement *prepared // it came from, or nil
+	executes  *portal   // of EXECUTE: that of the prepared statement, whose rows it has; else nil
 	formats   []int16   // of the result
 	plain     bool      // it is of a simple query: the columns are sent with the rows
 

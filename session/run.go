@@ -154,6 +154,8 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 	s.calls.reply = r
 	txn.Watch(ctx, p.Rows)
 	defer txn.Unwatch(p.Rows)
+	s.calls.uses.beginRows(p)
+	defer s.calls.uses.end()
 	var n int64
 	env, encoders := s.client.ValueEnv(p.Plan.Catalog), p.encoders()
 	for rowsMax == 0 || n < rowsMax {

@@ -59,7 +59,7 @@ func (s *Session) executeSQL(ctx context.Context, p *portal, t *ast.ExecuteStmt,
 	}
 	done, err := s.run(ctx, inner, 0, last, r)
 	inner.keepPlan()
-	p.Rows = inner.Rows
+	p.Rows, p.executes = inner.Rows, inner
 	return done, err
 }
 

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -92,12 +93,21 @@ type Basis struct {
 	// which of these it needs for some parameters.
 	Descendants map[uint32]bool
 	Prunings    []func(params []types.Value) []*catalog.Relation
+	opens       []uint32                                         // tables that it is at work on while it runs
+	opensBelow  []func(params []types.Value) []*catalog.Relation // those of Prunings that are about their descendants
 	names       []lookup.UsedName
 	path        []string // that names were looked up in
 	overloads   uint64   // catalog.Catalog.Overloads
 	role        uint32
 	// Questions are those of a statement that may have better texts for Options.Facts, else nil.
 	Questions *optimize.Questions
+}
+
+// Opens tells whether the statement is at work on a table while it runs with some parameters.
+func (b *Basis) Opens(table uint32, params []types.Value) bool {
+	return slices.Contains(b.opens, table) || slices.ContainsFunc(b.opensBelow, func(needs func([]types.Value) []*catalog.Relation) bool {
+		return slices.ContainsFunc(needs(params), func(r *catalog.Relation) bool { return r.OID == table })
+	})
 }
 
 // Writing is about INSERT, UPDATE and DELETE.
@@ -268,7 +278,12 @@ func (a planner) finish(st *Statement) {
 	}
 	st.Descendants = a.names.Found.Descendants
 	for _, p := range a.names.Common.Prunings {
-		st.Prunings = append(st.Prunings, p.Needs)
+		if st.Prunings = append(st.Prunings, p.Needs); slices.Contains(a.names.Found.Opened, p.Entry) {
+			st.opensBelow = append(st.opensBelow, p.Needs)
+		}
+	}
+	for _, r := range a.names.Found.Opened {
+		st.opens = append(st.opens, r.Relation.OID)
 	}
 	for _, t := range a.names.Found.Types {
 		st.rely(t.Object(), t.Version)

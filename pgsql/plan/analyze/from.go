@@ -174,7 +174,9 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 			c.fail(-1, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "materialized view \"%s\" has not been populated", rel.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command."))
 		}
-		r = c.RelationEntry(c.s, rel)
+		if r = c.RelationEntry(c.s, rel); len(c.within) == 0 { // a function's tables are in use only while it runs
+			c.names.Open(r)
+		}
 		if c.names.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
 			c.Steps.DemandRows()
 		}

@@ -143,6 +143,7 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 // targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
 func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
 	r := m.RelationEntry(s, rel)
+	m.names.Open(r)
 	if m.names.Descend(r, only); r.Family != nil {
 		m.Steps.DemandRows()
 	}

@@ -15,6 +15,7 @@ type Findings struct {
 	behavior
 
 	Relations   []*catalog.Relation  // all that is read or written
+	Opened      []*tree.Entry        // the tables whose rows its own text, or that of a view, reads or writes
 	Descendants map[uint32]bool      // those among them that it only uses as children or partitions of others
 	Types       []*catalog.Type      // declared types whose names or values were looked up
 	Functions   []*catalog.Function  // declared functions that are called
@@ -87,6 +88,9 @@ func (l *Names) Use(r *catalog.Relation) {
 	}
 	l.Found.Relations = append(l.Found.Relations, r)
 }
+
+// Open records that the statement is at work on the table of an entry while it runs.
+func (l *Names) Open(r *tree.Entry) { l.Found.Opened = append(l.Found.Opened, r) }
 
 // UseFunction records that the statement depends on a declared function.
 func (l *Names) UseFunction(f *catalog.Function) {
