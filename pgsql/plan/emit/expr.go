@@ -16,10 +16,11 @@ import (
 // expr writes an expression.
 func (e *emitter) expr(x tree.Expr) {
 	e.common.Check()
-	before := e.collations
-	if !e.volatileFirst(x) {
+	before, tests := e.collations, e.tests
+	if e.tests = tests && testsOperands(x); !e.volatileFirst(x) {
 		e.node(x)
 	}
+	e.tests = tests
 	if e.collations != before {
 		e.ownCollation(x)
 	}
@@ -285,6 +286,17 @@ func mayFail(x tree.Expr) bool {
 		}
 		return false
 	})
+}
+
+// testsOperands tells whether those of a condition are conditions, too.
+func testsOperands(x tree.Expr) bool {
+	switch x := x.(type) {
+	case *tree.Bool, *tree.BoolTest, *tree.Argument:
+		return true
+	case *tree.Call:
+		return x.Body != nil
+	}
+	return false
 }
 
 // testing says that a condition is written, until done is called.
