@@ -63,6 +63,22 @@ func (a planner) seesRowsBefore(x tree.Expr, table *catalog.Relation) bool {
 	})
 }
 
+// mayChangeOwnRows tells whether the select list of a query calls a VOLATILE function that may write to one of its tables,
+// and can wait until all rows are read. In a workspace SQLite would show the query what that has written.
+func (a planner) mayChangeOwnRows(q *tree.Query) (may bool) {
+	if !a.names.Found.Effects.Has(effect.Calls) || !tree.PlainTargets(q) || q.Grouping || len(q.From) == 0 {
+		return false
+	}
+	guardsQuery := func(x tree.Expr) bool { return mayStopShort(x) && tree.HasQuery(x) } // which would run with the rows
+	for n, t := range q.Targets {
+		if q.Postponed(n) && tree.Contains(t.X, guardsQuery) {
+			return false
+		}
+		may = may || q.Postponed(n) && slices.ContainsFunc(a.names.Found.Opened, func(r *tree.Entry) bool { return a.seesRowsBefore(t.X, r.Relation) })
+	}
+	return may && q.Offset == nil // the functions run for the rows before it, too
+}
+
 // mayName tells whether a function, or one that it may call, has the name of a table in its text, or of a
 // relation through which the table is read, or makes its statements when it runs. Most functions are VOLATILE
 // only because that is the default, and going row by row is slow.

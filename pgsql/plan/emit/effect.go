@@ -3,9 +3,9 @@ package emit
 import "polyreme/pgsql/plan/tree"
 
 // effectsAfterSort tells whether some columns of q must be computed after its
-// rows are sorted.
+// rows are sorted, or read.
 func (e *emitter) effectsAfterSort(q *tree.Query) bool {
-	if len(q.Order) == 0 || q.Distinct || q.Sets != nil || e.collated {
+	if len(q.Order) == 0 && !q.RowsFirst || q.Distinct || q.Sets != nil || e.collated {
 		return false
 	}
 	for i := range q.Targets {
@@ -46,6 +46,10 @@ func (e *emitter) sorted(q *tree.Query, m mode) {
 		}
 	}
 	e.s(" FROM (")
+	defer e.s(")")
+	if q.RowsFirst {
+		defer e.materialized()()
+	}
 	var more func()
 	if len(read) > 0 {
 		more = func() { e.named(read) }
@@ -53,7 +57,6 @@ func (e *emitter) sorted(q *tree.Query, m mode) {
 	e.selectBody(&within, inner, more)
 	e.orderBy(&within)
 	e.limits(&within)
-	e.s(")")
 }
 
 // fromWithin returns the column that stands for x in the query around, or nil

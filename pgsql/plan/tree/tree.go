@@ -411,6 +411,7 @@ type Query struct {
 	Values   [][]Expr
 
 	HasAgg, HasWindow bool
+	RowsFirst         bool // all its rows are read before the columns with effects are computed
 	SingleRow         bool // known to give at most one row
 	Claimed           bool // the rows that it locks are among its columns (Claims)
 

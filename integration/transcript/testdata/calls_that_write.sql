@@ -1,0 +1,27 @@
+-- A query does not see what the functions of its select list write, also in a block that has written before.
+CREATE SCHEMA tr_calls_that_write;
+SET search_path TO tr_calls_that_write;
+CREATE TABLE t (id int PRIMARY KEY, n int);
+CREATE VIEW v AS TABLE t;
+CREATE FUNCTION copied(k int) RETURNS int LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (k + 10, 0); RETURN k; END';
+CREATE FUNCTION next_gone(k int) RETURNS int LANGUAGE sql AS 'DELETE FROM t WHERE id = k + 1 RETURNING id';
+CREATE FUNCTION counted(k int) RETURNS bigint LANGUAGE plpgsql AS 'BEGIN UPDATE t SET n = n + 1; RETURN (SELECT sum(n) FROM t); END';
+BEGIN;
+INSERT INTO t VALUES (1, 0), (2, 0), (3, 0);
+SAVEPOINT s;
+SELECT copied(id) FROM t LIMIT 5;
+ROLLBACK TO s;
+SELECT copied(id) FROM v ORDER BY id LIMIT 2;
+SELECT count(*) FROM t;
+ROLLBACK TO s;
+SELECT id, next_gone(id) FROM t ORDER BY id;
+ROLLBACK TO s;
+SELECT counted(id), n, (SELECT max(u.n) FROM t u WHERE u.id >= t.id) FROM t ORDER BY id DESC;
+ROLLBACK TO s;
+DECLARE c CURSOR FOR SELECT copied(id) FROM t;
+FETCH 2 FROM c;
+FETCH 5 FROM c;
+COMMIT;
+SELECT * FROM t ORDER BY id;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_calls_that_write CASCADE;
