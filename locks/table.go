@@ -198,6 +198,10 @@ func (t *Table) takeItem(o *owner, it Item, wait Wait) (next Item, busy, passing
 			return intention, true, t.locks[intention.Key].heldByOthers(o)&conflicts[intention.Mode]&rowModes == 0
 		}
 	}
+	// PostgreSQL 15 refuses NOWAIT where others wait for a table, even if this owner is whom they wait for.
+	if l := t.locks[it.Key]; wait == Fail && it.Key.Scope == WholeTable && l != nil && !l.heldBy(o, it.Mode) && l.awaitedAgainst(it.Mode) {
+		return it, true, false
+	}
 	// As in PostgreSQL, a row that can be shared with its holders is, whoever waits for it.
 	return it, !t.take(o, it, it.Key.Scope != OneRow), false
 }
@@ -209,7 +213,7 @@ func (t *Table) take(o *owner, it Item, fair bool) bool {
 		return false
 	}
 	// Who holds the lock in a weaker mode does not queue behind those who wait for it.
-	if fair && o.holds[it.Key] == nil && slices.ContainsFunc(l.queue, func(w *waiter) bool { return w.mode.Excludes(it.Mode) }) {
+	if fair && o.holds[it.Key] == nil && l.awaitedAgainst(it.Mode) {
 		return false
 	}
 	t.hold(l, o, it.Mode)
@@ -233,6 +237,11 @@ func (l *lock) holding(o *owner) int {
 func (l *lock) heldBy(o *owner, m Mode) bool {
 	at := l.holding(o)
 	return at >= 0 && l.holders[at].modes&m.bit() != 0
+}
+
+// awaitedAgainst tells whether somebody waits for the lock in a mode that excludes another.
+func (l *lock) awaitedAgainst(m Mode) bool {
+	return slices.ContainsFunc(l.queue, func(w *waiter) bool { return w.mode.Excludes(m) })
 }
 
 // heldByOthers returns the modes in which others than o hold the lock.
