@@ -30,11 +30,12 @@ import (
 // The answer to opAcquire:
 //
 //	outcome    byte
-//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows
+//	flags      byte     1 waited, 2 held follows, 4 moved, 8 began follows, 16 for update follows
 //	missed     uvarint
 //	committed  uvarint
 //	unknown    uvarint
 //	began      uvarint
+//	for update uvarint
 //	held       a byte for each item
 //	rivals     items, up to the end
 //
@@ -266,10 +267,13 @@ func flag(on bool) byte {
 }
 
 func (g *Grant) encode() []byte {
-	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3)
+	b := append(make([]byte, 0, 24+len(g.Held)), byte(g.Outcome), flag(g.Waited)|flag(g.Held != nil)<<1|flag(g.Moved)<<2|flag(g.Began != 0)<<3|flag(g.ForUpdate != 0)<<4)
 	b = appendNumbers(b, uint64(g.at), uint64(g.committed), uint64(g.unknown))
 	if g.Began != 0 {
 		b = appendNumbers(b, uint64(g.Began))
+	}
+	if g.ForUpdate != 0 {
+		b = appendNumbers(b, uint64(g.ForUpdate))
 	}
 	for _, h := range g.Held {
 		b = append(b, flag(h))
@@ -289,6 +293,9 @@ func decodeGrant(b []byte, r *Request) (Grant, error) {
 	g.committed, g.unknown = raftlog.Index(d.uvarint()), raftlog.Index(d.uvarint())
 	if flags&8 != 0 {
 		g.Began = raftlog.Index(d.uvarint())
+	}
+	if flags&16 != 0 {
+		g.ForUpdate = raftlog.Index(d.uvarint())
 	}
 	if flags&2 != 0 {
 		for _, h := range d.take(len(r.Items)) {

@@ -29,6 +29,9 @@ func (h *history) tell(it Item, g *Grant) {
 	if it.Key.Scope == OneRow {
 		h.tell(OnAllRows(it.Key.Relation, it.Mode.intention()), g)
 	}
+	if it.Key.Scope == OneRow && it.Mode == ForKeyShare {
+		g.ForUpdate = max(g.ForUpdate, h.commits.values[Item{Key: it.Key, Mode: ForUpdate}])
+	}
 	if it.Claim != nil {
 		g.committed = max(g.committed, h.commits.values[Item{Key: it.group(), Mode: Claims}])
 	}

@@ -154,6 +154,8 @@ type Grant struct {
 	// Began, with Waited, is an entry that was not before the last write to the table of the request's first row when
 	// it came. What later entries did to that table was committed during the wait. It is 0 where that is not known.
 	Began raftlog.Index
+	// ForUpdate is the last commit of an owner who had one of the rows FOR UPDATE that the request has FOR KEY SHARE, or 0.
+	ForUpdate raftlog.Index
 
 	at        int           // the number of Missed among the items
 	committed raftlog.Index // the last commit of an owner whose lock excluded one of these
@@ -168,6 +170,7 @@ func (g *Grant) Join(other Grant) {
 	g.Outcome, g.Missed, g.Waited = other.Outcome, other.Missed, g.Waited || other.Waited
 	g.Moved, g.Rivals = g.Moved || other.Moved, append(g.Rivals, other.Rivals...)
 	g.committed, g.unknown, g.Began = max(g.committed, other.committed), max(g.unknown, other.unknown), max(g.Began, other.Began)
+	g.ForUpdate = max(g.ForUpdate, other.ForUpdate)
 }
 
 // Held is a lock that an owner holds or waits for.

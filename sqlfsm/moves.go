@@ -99,11 +99,14 @@ func (r *recentChanges) movesAfter(index raftlog.Index) []move {
 }
 
 // Updated tells whether the node remembers that one of the rows for which among answers true was updated after a state.
-func (s *Store) Updated(index raftlog.Index, among func(relation uint32, row int64) bool) bool {
+// among is also told by which entry.
+func (s *Store) Updated(index raftlog.Index, among func(RowID, raftlog.Index) bool) bool {
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.movesAfter(index), func(m move) bool { return (m.stays || m.ticket != 0 && !m.arrives) && among(m.relation, m.row) })
+	return slices.ContainsFunc(r.movesAfter(index), func(m move) bool {
+		return (m.stays || m.ticket != 0 && !m.arrives) && among(RowID{m.relation, m.row}, m.index)
+	})
 }
 
 // Follow tells where rows of a table that were there in one state are in a later one. A row that has been deleted

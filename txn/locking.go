@@ -156,7 +156,7 @@ func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Gran
 	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}
-	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, r.Items) {
+	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, r.Items, g.ForUpdate) {
 		err = script.Conflict(nil)
 	}
 	return g, err

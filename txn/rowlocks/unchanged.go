@@ -78,15 +78,20 @@ func storedRow(conn *sqlite.Conn, table string, rowid int64) (map[string]types.V
 	return row, nil
 }
 
-// Updated tells whether others are known to have updated a row after a state that some locks keep from changing.
-func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item) bool {
-	kept := make(map[locks.Key]bool, len(items))
+// Updated tells whether others are known to have updated a row after a state that some locks keep from changing. For
+// FOR KEY SHARE only the entry forUpdate counts (locks.Grant.ForUpdate): PostgreSQL takes an UPDATE under that lock for
+// a change of the key.
+func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpdate raftlog.Index) bool {
+	kept := make(map[locks.Key]locks.Mode, len(items))
 	for _, it := range items {
-		if it.Mode >= locks.ForShare && it.Mode <= locks.ForUpdate {
-			kept[it.Key] = true
+		if it.Mode <= locks.ForUpdate && (it.Mode != locks.ForKeyShare || forUpdate > index) {
+			kept[it.Key] = max(kept[it.Key], it.Mode)
 		}
 	}
-	return len(kept) > 0 && store.Updated(index, func(table uint32, row int64) bool { return kept[keyOf(table, row)] })
+	return len(kept) > 0 && store.Updated(index, func(row sqlfsm.RowID, by raftlog.Index) bool {
+		mode, locked := kept[keyOf(row.Relation, row.Row)]
+		return locked && (mode != locks.ForKeyShare || by == forUpdate)
+	})
 }
 
 // Removal returns the operations that take the rows of some locks out of a workspace, whatever refers to them.
