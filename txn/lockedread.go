@@ -156,7 +156,7 @@ func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
 		}
 		p, needed := q.portal.Plan, t.index
 		if t.oneSnapshot() {
-			needed = g.AsNewAs()
+			needed = t.lastHeld(g)
 		}
 		if err := t.reachIndex(ctx, needed); err != nil {
 			return false, err

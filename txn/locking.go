@@ -152,7 +152,7 @@ type lockedTable struct {
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
 	g, err := t.requestUnchanged(ctx, r)
-	t.index = max(t.index, g.AsNewAs())
+	t.index = max(t.index, t.lastHeld(g))
 	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}

@@ -207,9 +207,6 @@ func (w *writing) lock(ctx context.Context, failure error) (stale bool, err erro
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
-	if t.oneSnapshot() && t.private(p.Target) && t.lacks(t.admitted, p) { // the lock of the table stands for those of its rows
-		return true, nil
-	}
 	return t.outdated(ctx, g, p)
 }
 

@@ -62,11 +62,21 @@ func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
 // outdated tells whether the workspace lacks what the last holders of some locks did to a table that a
 // statement touches.
 func (t *Transaction) outdated(ctx context.Context, g locks.Grant, p *plans.Plan) (bool, error) {
-	if g.AsNewAs() <= t.space.Index {
+	index := t.lastHeld(g)
+	if index <= t.space.Index {
 		return false, nil
 	}
-	err := t.reachIndex(ctx, g.AsNewAs())
-	return err == nil && t.lacks(g.AsNewAs(), p), err
+	err := t.reachIndex(ctx, index)
+	return err == nil && t.lacks(index, p), err
+}
+
+// lastHeld is the state that has all that the last holders of some rows did. Who has a table to itself takes no locks of
+// rows, so for a transaction that cannot move the locks of its tables count, too.
+func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
+	if t.oneSnapshot() {
+		return max(g.AsNewAs(), t.admitted)
+	}
+	return g.AsNewAs()
 }
 
 // lacks tells whether a statement might see something else in the state at an index, which this node has,
