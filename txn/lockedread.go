@@ -381,5 +381,5 @@ func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
 }
 
 func (t *Transaction) sharesRow(p *plans.Plan, table uint32, row int64) bool {
-	return t.shares(p, table) && t.space != nil && !t.space.Numbers(table, row)
+	return t.shares(p, table) && t.space != nil && !t.scope(p).Owns(p.Catalog.RelationByOID(table), row)
 }

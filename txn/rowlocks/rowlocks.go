@@ -30,7 +30,12 @@ func (s Scope) shares(r *catalog.Relation) bool { return plans.Lockable(r) && !s
 
 // sharesRow tells whether they also see one of its rows.
 func (s Scope) sharesRow(r *catalog.Relation, rowid int64) bool {
-	return s.shares(r) && !s.Workspace.Numbers(r.OID, rowid) && !s.inserted(r, rowid)
+	return s.shares(r) && !s.Owns(r, rowid)
+}
+
+// Owns tells whether the transaction has inserted a row itself.
+func (s Scope) Owns(r *catalog.Relation, rowid int64) bool {
+	return s.Workspace.Numbers(r.OID, rowid) || s.inserted(r, rowid)
 }
 
 // inserted tells whether the transaction has given a row the rowid that is its primary key.
