@@ -37,6 +37,7 @@ type writing struct {
 	obstacles []locks.Item // the rows because of which it has failed
 	grant     locks.Grant
 	stale     bool // the state lacks what the last holders of its locks did
+	overtaken bool // they have changed one of its rows, and it has not asked for all locks
 	// trail follows the rows that an UPDATE or DELETE has found at first, once it looks at no others.
 	trail *rowlocks.Trail
 }
@@ -104,7 +105,7 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 			return result, w.finish(ctx, ran, &result)
 		}
 		// A write by key is as well run again, unless it would compute something else.
-		keeps := failure == nil && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !(w.inParts && w.step.Plan.Upserts()) && !t.Dangles()
+		keeps := failure == nil && !w.overtaken && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !(w.inParts && w.step.Plan.Upserts()) && !t.Dangles()
 		if done, err := w.moveOn(ctx, keeps); done || err != nil {
 			return result, err
 		}
@@ -196,7 +197,7 @@ func (w *writing) lock(ctx context.Context, failure error) (stale bool, err erro
 	if p.Upserts() {
 		w.keepOrder(items)
 	}
-	g, err := t.lockRows(ctx, locks.Request{Items: items})
+	g, err := w.lockInTurn(ctx, items)
 	if len(w.obstacles) > 0 { // it has only waited for them
 		t.locks.Drop(w.before, func(it locks.Item) bool { return slices.Contains(w.obstacles, it) })
 	}
@@ -207,7 +208,36 @@ func (w *writing) lock(ctx context.Context, failure error) (stale bool, err erro
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
-	return t.outdated(ctx, g, p)
+	stale, err = t.outdated(ctx, g, p)
+	return stale || w.overtaken, err
+}
+
+// lockInTurn takes locks. Some may follow from the new values of the write's rows, like those of keys and of the rows of
+// other tables. If it has to wait for a row that is changed then, it does not go on to these (overtaken).
+func (w *writing) lockInTurn(ctx context.Context, items []locks.Item) (g locks.Grant, err error) {
+	t, p := w.tx, w.portal.Plan
+	found := func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && it.Key.Relation == p.Target }
+	follows := func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && it.Key.Relation != p.Target }
+	w.overtaken = false
+	for !t.oneSnapshot() && !p.Upserts() && !w.inParts && p.Effects.Has(effect.Updates|effect.Deletes) && slices.ContainsFunc(items, follows) {
+		got := t.locks.Acquire(ctx, locks.Request{Items: items, Wait: locks.Fail, Patience: t.settings.CommitTimeout, Yields: t.yields})
+		busy := slices.Index(items, got.Missed)
+		if g.Join(got); got.Outcome != locks.Busy || !found(got.Missed) {
+			break
+		}
+		got, err = t.lockRows(ctx, locks.Request{Items: items[:busy+1]})
+		if g.Join(got); err == nil {
+			err = t.reachIndex(ctx, t.index)
+		}
+		if w.overtaken = err == nil && rowlocks.Touched(t.node.Store, t.space.Index, t.index, items[busy]); w.overtaken || err != nil {
+			return g, err
+		}
+		items = items[busy+1:]
+	}
+	got, err := t.lockRows(ctx, locks.Request{Items: items})
+	g.Join(got)
+	t.index = max(t.index, g.AsNewAs())
+	return g, err
 }
 
 // hasAwaited tells whether a lock is a wait that the write has had already. Otherwise it has it from now on.

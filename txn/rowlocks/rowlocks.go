@@ -155,9 +155,10 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
+		rekeyed := row.Stays && slices.ContainsFunc(c.keys, func(k key) bool { return row.Differs&k.columns != 0 })
 		switch changed := locks.OnRow(c.Relation, row.Before, locks.Changed); {
 		case len(c.keys) == 0 && !c.claims:
-		case f.Plan.Upserts() && row != &c.Rows[len(c.Rows)-1]: // it may wait for a later row, and has changed this one by then
+		case rekeyed, f.Plan.Upserts() && row != &c.Rows[len(c.Rows)-1]: // it may wait for a key or a later row, and has changed this one by then
 			f.Items = append(f.Items, changed)
 		default:
 			f.Changed = append(f.Changed, changed)

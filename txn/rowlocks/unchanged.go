@@ -94,6 +94,11 @@ func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUp
 	})
 }
 
+// Touched tells whether others are known to have updated or deleted a row between two states.
+func Touched(store *sqlfsm.Store, from, to raftlog.Index, row locks.Item) bool {
+	return len(store.Follow(row.Key.Relation, []int64{row.Key.Row}, from, to)) == 0 || Updated(store, from, []locks.Item{row}, 0)
+}
+
 // Removal returns the operations that take the rows of some locks out of a workspace, whatever refers to them.
 func Removal(rows []locks.Item) []raftlog.Operation {
 	operations := []raftlog.Operation{{Kind: raftlog.OpUncheck}}
