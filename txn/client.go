@@ -119,6 +119,7 @@ type Client struct {
 	began int64
 
 	locks *locks.Holder
+	waits int // how often it has waited for others' locks
 	// admitted has what the earlier holders of its table locks did. lockedAt is the same for each table
 	// that it keeps writers from.
 	admitted raftlog.Index

@@ -69,13 +69,23 @@ func (c *Client) planForNewest(ctx context.Context, p *Portal) error {
 
 // lockAndRefresh takes locks, and has the portal planned for the catalog that there is then.
 func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.Item) error {
-	first := c.tx != nil && c.tx.reader == nil
+	names := slices.IndexFunc(items, plans.IsNameLock)
+	if names > 0 {
+		if err := c.lockAndRefresh(ctx, p, items[:names]); err != nil {
+			return err
+		}
+		return c.lockAndRefresh(ctx, p, items[names:])
+	}
+	first, waits := c.tx != nil && c.tx.reader == nil, c.waits
 	if err := c.lockBehindSnapshot(ctx, p.Plan, items); err != nil {
 		return err
 	}
 	cat, err := c.Catalog(ctx)
 	if err == nil {
 		err = c.LookUp(ctx, cat, func(cat *catalog.Catalog) error { return c.Refresh(ctx, p, cat) })
+	}
+	if names == 0 && c.waits != waits && pgerr.Code(err) == pgerr.DuplicateTable {
+		return plans.NameTaken(err)
 	}
 	if err == nil && first && c.tx.reader != nil {
 		return c.tx.dropUnfitSnapshot(p.Plan)
@@ -193,6 +203,7 @@ func (c *Client) request(ctx context.Context, r locks.Request) (g locks.Grant, e
 		c.node.LockWaits.Observe(time.Since(began))
 	}
 	if done(); g.Waited {
+		c.waits++
 		c.AskAgain()
 	}
 	return g, c.lockError(ctx, g)

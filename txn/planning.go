@@ -91,7 +91,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 			c.node.OIDs.Give(c.oids)
 			c.oids, err = c.node.OIDs.Take(ctx, wanted, c.settings.CommitTimeout)
 		case plans.UnknownName(pgerr.Code(err)): // DDL that is under way may make it right: LookUp tries again then
-			err = cmp.Or(c.lockTables(ctx, locks.OnTables(named, locks.AccessShare), locks.Block, true), err)
+			err = cmp.Or(c.lockTables(ctx, plans.LocksBeforeError(raw.Stmt, cat, options.Role, named), locks.Block, true), err)
 		}
 		if err != nil {
 			return nil, err

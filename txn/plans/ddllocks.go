@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgwire/pgerr"
 )
 
 // ofSchemaChange adds the locks of DDL: of the relations that it names, then of those that change with them.
@@ -60,11 +61,30 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	for i := 0; i < len(st.Rewrites) && !st.Temporary; i++ {
 		l.items = append(l.items, RewriteLock(st.Rewrites[i]))
 	}
+}
+
+// ofNewNames adds the locks of the names that DDL gives to relations. They come after all others.
+func (l *lockList) ofNewNames(st *plan.Statement) {
 	for _, oid := range st.Changes {
 		if was, is := l.cat.RelationByOID(oid), st.NewCatalog.RelationByOID(oid); is != nil && !is.IsTemporary() && (was == nil || was.Name != is.Name) {
 			l.items = append(l.items, nameLock(is))
 		}
 	}
+}
+
+// LocksBeforeError returns the locks that a statement takes of the relations which it names, before it fails for a name that is
+// unknown or taken. Whoever holds them may be changing just that. Only their owner gets those of DDL.
+func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []uint32) []locks.Item {
+	l := lockList{cat: cat}
+	for _, name := range ddlOf(stmt).names {
+		if r := l.find(name.rel, named); r != nil && cat.ActsAs(role, r.Owner) {
+			l.add(r.OID, name.mode)
+		}
+	}
+	for _, oid := range slices.Sorted(slices.Values(named)) {
+		l.add(oid, locks.AccessShare)
+	}
+	return l.items
 }
 
 // find returns the relation with a name among some tables and their indexes, or nil.
@@ -197,6 +217,19 @@ func nameLock(r *catalog.Relation) locks.Item {
 	h := fnv.New64a()
 	h.Write([]byte(r.SchemaName + "\x00" + r.Name))
 	return locks.OnRow(relationNames, int64(h.Sum64()), locks.ForUpdate)
+}
+
+// IsNameLock tells whether a lock is such a one.
+func IsNameLock(it locks.Item) bool { return it.Key.Relation == relationNames }
+
+// NameTaken is the error of a statement that has waited for a name, given the one that it would have had without a wait.
+// PostgreSQL has looked the name up before, and finds it in a unique index of its catalogs.
+func NameTaken(exists error) error {
+	const index = "pg_class_relname_nsp_index"
+	e := pgerr.New(pgerr.UniqueViolation, "duplicate key value violates unique constraint \"%s\"", index).
+		WithDetail("Another transaction was first: %s.", pgerr.From(exists).Message)
+	e.Schema, e.Table, e.Constraint = "pg_catalog", "pg_class", index
+	return e
 }
 
 // ddl is how a kind of statement locks.

@@ -47,6 +47,9 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 	for _, oid := range st.ReadsRelations {
 		add(oid, locks.AccessShare)
 	}
+	if st.Kind == plan.Schema {
+		l.ofNewNames(st)
+	}
 	return l.items, descendants
 }
 
