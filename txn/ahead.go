@@ -54,8 +54,11 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 		return err
 	}
 	r := &trial{pieces: pieces{tx: t}, portal: p, builds: map[string]*build{}}
-	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil || len(r.large) == 0 {
+	if r.large, err = t.overLargeTables(ctx, p.Plan.Ops); err != nil {
 		return err
+	}
+	if len(r.large) == 0 {
+		return t.checkNewestRows(ctx, r)
 	}
 	if p.long = slices.ContainsFunc(p.Plan.Ops, func(op emit.Op) bool { return r.large[op.SQL].Builds != "" }); !t.mayWorkAhead(p.Plan.Statement) {
 		return nil
@@ -73,6 +76,29 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 		return err
 	}
 	return t.move(ctx) // to a state that has the keys
+}
+
+// checkNewestRows tries a statement ahead whose small tables have other rows than the snapshot of REPEATABLE READ: a new
+// constraint has to hold for those, and for no others.
+func (t *Transaction) checkNewestRows(ctx context.Context, r *trial) error {
+	p := r.portal
+	if !t.isolated() || t.reader == nil || !t.node.Store.Changed(p.Plan.Touches, t.reader.Index) || p.Plan.Scans != nil || p.Plan.Refiled != nil ||
+		p.Plan.Fills || p.Plan.Effects.Has(effect.Draws) {
+		return nil
+	}
+	r.large = map[string]emit.Op{}
+	for _, op := range p.Plan.Ops {
+		if op.Checks != "" || op.Builds != "" {
+			r.large[op.SQL] = op
+		}
+	}
+	err := r.run(ctx)
+	if errors.Is(err, errNotAhead) {
+		return context.Cause(ctx)
+	}
+	r.done.Passed = slices.DeleteFunc(r.done.Passed, func(sql string) bool { return r.large[sql].Builds != "" })
+	p.ahead = &r.done
+	return t.translate(p.Plan, err)
 }
 
 // mayWorkAhead tells whether a trial of a statement shows what the log will find, and costs no more than the statement.
@@ -136,17 +162,21 @@ func (r *trial) work(ctx context.Context) error {
 }
 
 // run tries the statement. The transaction stays as it is.
-func (r *trial) run(ctx context.Context) (err error) {
-	t := r.tx
-	here, steps := t.space, t.script.Steps
-	defer func() { t.space, t.script.Steps = here, steps }()
-	if t.space, err = t.openSpace(ctx, nil); err != nil {
-		return err
-	}
-	defer t.closeSpace()
-	if t.replay(ctx, 0) != nil {
+func (r *trial) run(ctx context.Context) error {
+	failure := errNotAhead
+	err := r.tx.onNewestState(ctx, 0, func() error {
+		failure = r.operations(ctx)
+		return nil
+	})
+	if err != nil {
 		return errNotAhead
 	}
+	return failure
+}
+
+// operations runs those of the statement in the trial's workspace.
+func (r *trial) operations(ctx context.Context) error {
+	t := r.tx
 	st := t.step(r.portal, script.Check)
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())

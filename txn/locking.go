@@ -88,7 +88,7 @@ func (c *Client) lockAndRefresh(ctx context.Context, p *Portal, items []locks.It
 		return plans.NameTaken(err)
 	}
 	if err == nil && first && c.tx.reader != nil {
-		return c.tx.dropUnfitSnapshot(p.Plan)
+		return c.tx.dropUnfitSnapshot(ctx, p.Plan)
 	}
 	return err
 }
@@ -133,6 +133,7 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 	if lenient {
 		r.Patience = time.Nanosecond
 	}
+	before := len(c.locks.Items())
 	g, err := c.request(ctx, r)
 	switch {
 	case lenient && (g.Outcome == locks.Unreachable || err == nil && !g.Waited):
@@ -141,7 +142,10 @@ func (c *Client) lockTables(ctx context.Context, items []locks.Item, wait locks.
 		return err
 	}
 	c.admitted = max(c.admitted, g.AsNewAs())
-	if err := c.reachIndex(ctx, g.AsNewAs()); err != nil || barred == nil {
+	if err = c.reachIndex(ctx, g.AsNewAs()); err == nil && c.tx != nil {
+		err = c.tx.noteEmptied(ctx, before)
+	}
+	if err != nil || barred == nil {
 		return err
 	}
 	cat, err := c.node.Catalogs.Newest(ctx)
@@ -166,7 +170,7 @@ func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Gran
 	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}
-	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, r.Items, g.ForUpdate) {
+	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate) {
 		err = script.Conflict(nil)
 	}
 	return g, err

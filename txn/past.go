@@ -66,7 +66,7 @@ func (p *Past) Run(ctx context.Context, f func() error) (err error) {
 	now, state, all := t.space, t.state, t.script.Steps
 	t.space, t.state, t.script.Steps = p.space, p.state, all[:p.steps:p.steps]
 	if t.space == nil {
-		if t.space, err = t.openSpace(ctx, t.reader); err == nil {
+		if err = t.openOwn(ctx); err == nil {
 			t.state = t.space.Index
 			err = t.replay(ctx, 0)
 		}

@@ -178,7 +178,7 @@ func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*ca
 	if err == nil || !plans.MayBeStale(err) {
 		return err
 	}
-	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() {
+	if t := c.tx; t != nil && t.schema() != nil && t.oneSnapshot() && !t.adopts() {
 		return err
 	}
 	if failure := c.catchUp(ctx); failure != nil {
@@ -211,6 +211,9 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 	if err := t.Flush(ctx); err != nil || t.stands() && t.space.Schema == newest {
 		return err
 	}
+	if t.isolated() {
+		return t.followOnSnapshot(ctx)
+	}
 	return t.move(ctx)
 }
 
@@ -219,11 +222,12 @@ func (t *Transaction) followOthers(ctx context.Context) error {
 // state sees that through the newest schema.
 func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 	if t.oneSnapshot() && !t.changesSchema() {
-		cat, err := t.stateCatalog()
-		if err != nil {
+		return t.refreshBack(ctx, p)
+	}
+	if t.adopts() && (p.Plan.Kind == plan.Schema || t.node.Store.Changed(p.Plan.Touches, t.reader.Index)) {
+		if err := t.followOthers(ctx); err != nil {
 			return err
 		}
-		return t.refreshBack(ctx, p, cat)
 	}
 	for {
 		cat, err := t.Catalog(ctx)
@@ -238,6 +242,9 @@ func (t *Transaction) freshPlan(ctx context.Context, p *Portal) error {
 			if err := t.Admit(ctx, p); err != nil {
 				return err
 			}
+		}
+		if t.adopts() {
+			return t.refreshBack(ctx, p)
 		}
 		older := !t.changesSchema() && p.Plan.NewerThan(t.space.Schema)
 		if !older && (t.admitted == admitted || t.oneSnapshot() || !t.lacks(t.admitted, p.Plan)) {

@@ -8,7 +8,6 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
-	"polyreme/txn/plans"
 )
 
 // Read starts a query: p.Rows are its rows.
@@ -68,14 +67,14 @@ func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 	if err := t.takeSnapshot(ctx); err != nil {
 		return err
 	}
-	if p.Plan.Version != uint64(t.reader.Schema) {
-		cat, err := t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
+	if p.Plan.Version != uint64(t.reader.Schema) || t.seen.Emptied != nil {
+		s, err := t.snapshot()
 		if err != nil {
 			return err
 		}
-		if tables, _ := (plans.Snapshot{Catalog: cat}).Lacks(p.Plan); tables != nil && t.adopts() {
+		if _, adopts, _ := s.For(p.Plan, p.Plan.Catalog); adopts && t.adopts() {
 			return t.readWorkspace(ctx, p)
-		} else if err := t.refreshBack(ctx, p, cat); err != nil {
+		} else if err := t.refreshBack(ctx, p); err != nil {
 			return err
 		}
 	}

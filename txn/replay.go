@@ -246,12 +246,20 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 }
 
 // tryNewestState is replay in a workspace of its own. The transaction stays as it is.
-func (t *Transaction) tryNewestState(ctx context.Context, since raftlog.Index) (err error) {
+func (t *Transaction) tryNewestState(ctx context.Context, since raftlog.Index) error {
+	return t.onNewestState(ctx, since, func() error { return nil })
+}
+
+// onNewestState is tryNewestState, after which f runs there.
+func (t *Transaction) onNewestState(ctx context.Context, since raftlog.Index, f func() error) (err error) {
 	here, steps := t.space, t.script.Steps
 	defer func() { t.space, t.script.Steps = here, steps }()
 	if t.space, err = t.openSpace(ctx, nil); err != nil {
 		return err
 	}
 	defer t.closeSpace()
-	return t.replay(ctx, since)
+	if err := t.replay(ctx, since); err != nil {
+		return err
+	}
+	return f()
 }

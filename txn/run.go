@@ -403,6 +403,9 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	if t.oneSnapshot() && p.Plan.Scans != nil && t.node.Store.Changed(p.Plan.Scans, t.space.Index) { // it has not seen all rows
 		return result, script.Conflict(nil)
 	}
+	if err := t.renewRows(ctx, p); err != nil {
+		return result, err
+	}
 	st := t.statementStep(p)
 	var fill []raftlog.Operation
 	if last := len(st.Operations) - 1; p.Plan.Fills {
@@ -410,7 +413,9 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
-	if result, err = t.run(ctx, st, st.Operations); err != nil {
+	if result, err = t.run(ctx, st, st.Operations); t.isolated() && st.Ahead != nil && dependsOnData(err) { // for rows that are gone
+		return result, script.Conflict(nil)
+	} else if err != nil {
 		return result, err
 	}
 	if t.script.Push(st); fill == nil {

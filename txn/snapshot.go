@@ -6,22 +6,19 @@ import (
 	"slices"
 
 	"polyreme/locks"
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
-	"polyreme/pgwire/pgerr"
-	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
-// Waits and changes of the schema at REPEATABLE READ
+// Waits at REPEATABLE READ
 
 // lockBehindSnapshot takes the table locks of a statement. The first of a transaction at REPEATABLE READ takes
-// its snapshot before it waits, as in PostgreSQL. DDL that has to see all committed rows takes it afterwards.
+// its snapshot before it waits, as in PostgreSQL.
 func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []locks.Item) error {
 	t, query := c.tx, p.Kind == plan.Read && !p.LocksRows()
-	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() || p.ChecksRows() {
+	if t == nil || !t.isolated() || !t.Explicit() || t.reader != nil || t.inWorkspace() {
 		return c.lockTables(ctx, items, locks.Block, query)
 	}
 	if _, free := c.locks.Try(items); !free {
@@ -35,16 +32,23 @@ func (c *Client) lockBehindSnapshot(ctx context.Context, p *plans.Plan, items []
 	return c.lockTables(ctx, items, locks.Block, query)
 }
 
-// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of a wait for DDL
-// cannot run on it.
-func (t *Transaction) dropUnfitSnapshot(p *plans.Plan) error {
-	cat, err := t.node.Catalogs.At(t.reader.Conn, t.reader.Schema)
-	if err != nil || cat.Version == p.Version {
+// dropUnfitSnapshot gives up a snapshot that nothing has been read of, if the plan that has come of the wait for its locks cannot
+// run on it. That goes also for DDL which calls functions for the rows of a table, or goes over a large one: it needs the newest.
+func (t *Transaction) dropUnfitSnapshot(ctx context.Context, p *plans.Plan) error {
+	s, err := t.snapshot()
+	if err != nil {
 		return err
 	}
-	if tables, runs := (plans.Snapshot{Catalog: cat}).Lacks(p); !runs || tables != nil && !t.adopts() {
+	_, adopts, runs := s.For(p, p.Catalog)
+	if runs && p.Kind == plan.Schema {
+		large, err := t.overLargeTables(ctx, p.Ops)
+		if runs = p.Scans == nil && len(large) == 0; err != nil {
+			return err
+		}
+	}
+	if !runs || adopts && !t.adopts() {
 		t.reader.Release()
-		t.reader = nil
+		t.reader, t.seen = nil, seen{}
 	}
 	return nil
 }
@@ -57,44 +61,6 @@ func (c *Client) Reserve(ctx context.Context, p *plans.Plan) error {
 		return cmp.Or(c.freshen(ctx), t.takeSnapshot(ctx))
 	}
 	return err
-}
-
-// refreshBack has the plan of p fit the one state that the transaction sees, whose catalog is cat (plans.Snapshot).
-func (t *Transaction) refreshBack(ctx context.Context, p *Portal, cat *catalog.Catalog) error {
-	s := plans.Snapshot{Catalog: cat, Adopted: t.script.Schema().Adopted}
-	switch tables, runs := s.Lacks(p.Plan); {
-	case runs && tables == nil:
-		return nil
-	case runs && t.adopts():
-		return t.adopt(ctx, p, s, tables)
-	case !s.Allows(p.Plan):
-		return errSchemaConflict()
-	}
-	err := t.Refresh(ctx, p, cat)
-	if plans.UnknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
-		return errSchemaConflict()
-	}
-	return err
-}
-
-// adopts tells whether the transaction may adopt tables. An older release does not note what a new column is filled with.
-func (t *Transaction) adopts() bool {
-	return t.isolated() && t.node.Store.Version() >= raftlog.Version6
-}
-
-// adopt gives tables in the workspace the definitions that p is planned for. A new transaction needs none of that,
-// so it is the remedy where the old rows violate a new constraint, or are too many.
-func (t *Transaction) adopt(ctx context.Context, p *Portal, s plans.Snapshot, tables []uint32) error {
-	adoption, err := plan.Adopt(tables, s.Held, t.optionsOf(ctx, p.Plan.Catalog, t.settings))
-	if err == nil {
-		st := t.step(p, script.Check)
-		st.Adopts, st.OnSnapshot = tables, plans.AppendOperations(nil, adoption, nil, st.Number)
-		if err = t.tryStep(ctx, st); err == nil {
-			t.script.Push(st)
-			return nil
-		}
-	}
-	return cmp.Or(context.Cause(ctx), errSchemaConflict())
 }
 
 // onSnapshot tells whether the workspace stands on the state of the transaction's snapshot.
@@ -146,10 +112,15 @@ func (t *Transaction) checkUnchanged(ctx context.Context, items []locks.Item) er
 	return err
 }
 
+// lacksRow tells whether the row that a lock is for is not that of the snapshot, but one of the transaction's own with its key.
+func (t *Transaction) lacksRow(it locks.Item) bool {
+	return t.script.Removed(it) || slices.Contains(t.seen.Emptied, it.Key.Relation)
+}
+
 // changedRows returns those of some locks whose rows others have changed since the one state of the transaction.
 func (t *Transaction) changedRows(ctx context.Context, items []locks.Item) (_ []locks.Item, err error) {
 	var state rowlocks.State
-	own := t.script.Removed
+	own := t.lacksRow
 	switch {
 	case t.isolated() && t.reader != nil:
 		state.Conn, state.Index = t.reader.Conn, t.reader.Index

@@ -99,7 +99,7 @@ func (t *Transaction) enter(ctx context.Context) error {
 	t.closeSpace()
 	err := t.takeSnapshot(ctx)
 	if err == nil {
-		t.space, err = t.openSpace(ctx, t.reader)
+		err = t.openOwn(ctx)
 	}
 	if err != nil {
 		return err

@@ -62,6 +62,7 @@ type Transaction struct {
 	standing raftlog.Condition
 	pasts    []*Past        // that are not closed
 	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
+	seen     seen
 	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
 	// it has looked for such changes (meetOthers).
 	unmet bool

@@ -153,6 +153,7 @@ type SchemaChange struct {
 	NewCatalog *catalog.Catalog
 	Changes    []uint32          // relations and schemas that a change of the schema changes
 	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
+	Refiled    []uint32          // tables that PostgreSQL would rewrite
 	Fills      bool              // its last operation puts the rows of a query into a table
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
 	Format6    bool              // nodes of an older format would not understand it
@@ -200,15 +201,10 @@ func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, mode analyze.Mode)
 	})
 }
 
-// Adopt plans what gives some tables in an old snapshot the definitions that they have in the catalog of opt. held
-// returns the one that a table has there, nil for none.
-func Adopt(tables []uint32, held func(uint32) *catalog.Relation, opt lookup.Options) (_ *Statement, err error) {
+// Adopt plans what gives some relations in an old snapshot the definitions that they have in the catalog of opt.
+func Adopt(list []ddl.Adoption, opt lookup.Options) (_ *Statement, err error) {
 	defer lookup.Recover(&err)
-	d, st := ddl.New(newPlanner("", opt, analyze.Statement).analyzer), &Statement{Kind: Schema}
-	for _, oid := range tables {
-		st.Ops = append(st.Ops, d.Adopt(held(oid), opt.Catalog.RelationByOID(oid))...)
-	}
-	return st, nil
+	return &Statement{Kind: Schema, Ops: ddl.New(newPlanner("", opt, analyze.Statement).analyzer).Adopt(list)}, nil
 }
 
 // finished completes a plan; what is raised on the way is the error. There may be none.

@@ -1,65 +1,104 @@
 package plans
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
+	planddl "polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/types"
 )
 
 // An old snapshot in the new schema
 //
 // A statement at REPEATABLE READ sees the rows of its transaction's snapshot through the newest schema, as in
-// PostgreSQL. Mostly its plan runs on that snapshot as it is. A table that is new, or has new columns, is adopted
-// first: it gets the new definition in the transaction's workspace. Where that cannot be done the statement is
-// planned for the schema of the snapshot.
+// PostgreSQL. Mostly its plan runs on that snapshot as it is. A table that is new, has new columns or keys, or was
+// truncated or rewritten is adopted first: it gets the new definition in the transaction's workspace. Where that cannot
+// be done the statement is planned for the schema of the snapshot.
 
-// Snapshot is the schema that the one state of a transaction has.
+// Snapshot is the schema that the one state of a transaction has. Its maps and lists are replaced, never changed.
 type Snapshot struct {
 	Catalog *catalog.Catalog
-	Adopted map[uint32]*catalog.Relation // the definitions that tables have got in the workspace
+	// Emptied are the tables that others have truncated or rewritten since. PostgreSQL shows no rows of them.
+	Emptied []uint32
+	// Adopted are the relations that have in the workspace the definitions of Through. That is nil while there are none.
+	// Relation 0 stands for the system catalogs.
+	Adopted map[uint32]planddl.Use
+	Through *catalog.Catalog
 }
 
-// Held returns the definition that a table has there, nil for none.
-func (s Snapshot) Held(oid uint32) *catalog.Relation {
-	if r := s.Adopted[oid]; r != nil {
-		return r
+// For returns the snapshot as a plan needs it that was made for a catalog, or for DDL of the transaction on top of that.
+// adopts tells that this is more than it has. Without runs the plan cannot run on it.
+func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, runs bool) {
+	use, own := planddl.Reads, p.Private || p.Kind == plan.Schema
+	if p.Kind == plan.Schema {
+		use = planddl.Alters
+	} else if p.Kind != plan.Read || p.LocksRows() {
+		use = planddl.Writes
 	}
-	return s.Catalog.RelationByOID(oid)
-}
-
-// Lacks tells whether a plan for a newer catalog can run on the snapshot, and which tables have to be adopted for it.
-func (s Snapshot) Lacks(p *Plan) (tables []uint32, runs bool) {
-	if p.Version <= s.Catalog.Version || p.AsStatement() || p.Effects.Has(effect.SequenceRows) {
-		return nil, false
+	if s.Through != nil && s.Through.Version > cat.Version {
+		cat = s.Through
 	}
-	writes := p.Kind != plan.Read || p.LocksRows()
-	for _, oid := range p.Touches {
-		switch was, is := s.Held(oid), p.Catalog.RelationByOID(oid); {
+	if cat.Version <= s.Catalog.Version && s.Emptied == nil {
+		return s, false, true
+	}
+	next, wanted := s, map[uint32]planddl.Use{}
+	next.Through, runs = cat, own || !p.Effects.Has(effect.SequenceRows)
+	if use == planddl.Alters {
+		wanted[0] = use
+	}
+	for _, oid := range slices.Concat(p.Touches, p.DrawsFrom) {
+		switch was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); {
 		case is == nil || is.System: // functions of the catalog have to know the objects that its rows name
-			return nil, false
-		case !is.Stored() || was != nil && was.Version == is.Version:
-		case was == nil && is.Kind == catalog.KindTable:
-			tables = append(tables, oid)
-		case was == nil || !stores(was, is, writes) || s.keepsPartition(p, is) && !s.losesParents(p):
-			return nil, false
-		case writes || len(is.Columns) > len(was.Columns):
-			tables = append(tables, oid)
+			runs = runs && own
+		case was == nil && (is.Stored() || is.Sequence != nil), slices.Contains(s.Emptied, oid):
+			wanted[oid] = use
+		case !is.Stored() || was.Version == is.Version:
+		case !stores(was, is) || !own && s.keepsPartition(p, is) && !s.losesParents(p):
+			return s, false, false
+		case use != planddl.Reads || len(is.Columns) > len(was.Columns) || slices.ContainsFunc(is.Indexes, use.Needs):
+			wanted[oid] = use
 		}
 	}
-	for _, oid := range p.DrawsFrom {
-		if s.Held(oid) == nil && p.Catalog.Sequence(oid) != nil && !slices.Contains(tables, oid) {
-			tables = append(tables, oid)
+	if !runs && !slices.ContainsFunc(p.Touches, func(oid uint32) bool { return slices.Contains(s.Emptied, oid) }) {
+		return s, false, false
+	}
+	held := cmp.Or(s.Through, s.Catalog)
+	adopts = own && held.Version != cat.Version
+	for oid, use := range wanted { // in any order
+		adopts = adopts || s.Adopted[oid] < use || oid != 0 && held.VersionOf(oid) != cat.VersionOf(oid)
+	}
+	for oid, use := range s.Adopted {
+		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || stores(was, is) || slices.Contains(s.Emptied, oid) {
+			wanted[oid] = max(wanted[oid], use)
 		}
 	}
-	return tables, true
+	next.Adopted = wanted
+	return next, adopts, true
+}
+
+// Empty returns the snapshot in which a table has no rows.
+func (s Snapshot) Empty(table uint32) Snapshot {
+	s.Emptied, s.Adopted = append(slices.Clip(s.Emptied), table), maps.Clone(s.Adopted)
+	delete(s.Adopted, table) // it is to be adopted anew
+	return s
+}
+
+// Adoptions are what a workspace needs to have Adopted.
+func (s Snapshot) Adoptions() (list []planddl.Adoption) {
+	for _, oid := range slices.Sorted(maps.Keys(s.Adopted)) {
+		list = append(list, planddl.Adoption{Was: s.Catalog.RelationByOID(oid), Is: s.Through.RelationByOID(oid), Emptied: slices.Contains(s.Emptied, oid), Use: s.Adopted[oid]})
+	}
+	return list
 }
 
 // Allows tells whether a statement whose plan cannot run on the snapshot may be planned for the schema of that.
 func (s Snapshot) Allows(p *Plan) bool {
-	adopted := func(oid uint32) bool { return s.Adopted[oid] != nil }
-	return !slices.ContainsFunc(p.Touches, adopted) && (p.Kind != plan.Schema || s.Adopted == nil) && !s.losesParents(p)
+	adopted := func(oid uint32) bool { return s.Adopted[oid] != 0 || slices.Contains(s.Emptied, oid) }
+	return !slices.ContainsFunc(p.Touches, adopted) && (p.Kind != plan.Schema || s.Through == nil) && !p.Private && !s.losesParents(p)
 }
 
 // keepsPartition tells whether a partition of a table has begun to be detached since the snapshot, which still sees it.
@@ -90,30 +129,22 @@ func (s Snapshot) losesParents(p *Plan) bool {
 
 // stores tells whether rows that are stored for one definition of a table are rows of a later one, once they have
 // its new columns.
-func stores(was, is *catalog.Relation, writes bool) bool {
+func stores(was, is *catalog.Relation) bool {
 	if len(is.Columns) < len(was.Columns) {
 		return false
 	}
+	text := func(c *catalog.Column) bool { return c.Type == types.TextOID || c.Type == types.VarcharOID }
 	added := is.Columns[len(was.Columns):]
 	for i, old := range was.Columns {
-		if c := is.Columns[i]; !c.Dropped && c.Type != old.Type {
+		if c := is.Columns[i]; !c.Dropped && (c.Type != old.Type && !(text(c) && text(old)) || c.Collation != old.Collation) {
 			return false
 		}
 	}
 	for _, c := range added {
-		if c.Missing == catalog.MissingUnknown {
+		if c.Missing == catalog.MissingUnknown && !c.Dropped {
 			return false
 		}
 	}
-	return was.RowID == is.RowID && slices.Equal(was.HiddenColumns(), is.HiddenColumns()) && slices.Equal(neededIndexes(was, writes), neededIndexes(is, writes))
+	return was.RowID == is.RowID && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
 }
 
-// neededIndexes are those that a plan cannot do without. SQLite finds rows also without the others.
-func neededIndexes(r *catalog.Relation, writes bool) (names []string) {
-	for _, i := range r.Indexes {
-		if i.Inverted || i.Computed || writes && (i.Unique || i.Excludes != nil) {
-			names = append(names, i.Physical)
-		}
-	}
-	return names
-}

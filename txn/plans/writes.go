@@ -223,13 +223,3 @@ func (p *Plan) CheckFormat5(under *settings.State) error {
 	return nil
 }
 
-// ChecksRows tells whether a change of the schema tests the rows that are there, or computes new ones from them.
-func (p *Plan) ChecksRows() bool {
-	switch s := p.Raw.Stmt.(type) {
-	case *ast.IndexStmt:
-		return s.Unique || p.Scans != nil
-	case *ast.AlterTableStmt, *ast.AlterDomainStmt, *ast.RefreshMatViewStmt, *ast.RecomputeStmt:
-		return true
-	}
-	return false
-}

@@ -3,7 +3,6 @@
 package script
 
 import (
-	"maps"
 	"slices"
 
 	"polyreme/locks"
@@ -44,8 +43,6 @@ type OwnSchema struct {
 	Changed bool
 	Base    uint64           // version of the catalog that the first change was planned for
 	Catalog *catalog.Catalog // nil while it is still that of the state
-	// Adopted is plans.Snapshot.Adopted. It is replaced, never changed.
-	Adopted map[uint32]*catalog.Relation
 }
 
 // unnumberedFirst is beyond the numbers that the statements of an entry may have.
@@ -83,23 +80,10 @@ func (t *Script) Push(st *Step) {
 	if st.ChangesSchema() {
 		t.changeSchema(st)
 	}
-	if st.Adopts != nil {
-		t.adopt(st)
-	}
 	if st.Form != Check {
 		t.MayWrite(st.Tables)
 	}
 	t.Steps = append(t.Steps, st)
-}
-
-func (t *Script) adopt(st *Step) {
-	adopted := map[uint32]*catalog.Relation{}
-	maps.Copy(adopted, st.Schema.Adopted)
-	for _, oid := range st.Adopts {
-		adopted[oid] = st.Catalog.RelationByOID(oid)
-	}
-	st.Schema.Adopted = adopted
-	t.MayWrite(st.Adopts) // queries of them read the workspace
 }
 
 func (t *Script) changeSchema(st *Step) {

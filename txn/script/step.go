@@ -49,10 +49,9 @@ type Step struct {
 	Open       bool                // it has left foreign keys for later to satisfy
 
 	// OnSnapshot, of a Check without operations, does in the transaction's snapshot what others have done since. The log
-	// and all newer states have no need of that. Either it gives the tables Adopts the definitions of Catalog
-	// (plans.Snapshot), or it takes out the rows Removes, which are not what they were.
+	// and all newer states have no need of that. Either it takes out the rows Removes, which are not what they were, or it
+	// gives a table the newest rows.
 	OnSnapshot []raftlog.Operation
-	Adopts     []uint32
 	Removes    []locks.Item
 
 	// Ahead, of DDL, is what its operations have no need to do any more; or nil.

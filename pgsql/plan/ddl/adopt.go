@@ -1,26 +1,86 @@
 package ddl
 
 import (
+	"slices"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
-// Adopt returns the operations that give a table or a sequence of an old snapshot the definition that it has now. was is nil
-// where the snapshot does not have the table, which is empty then. Else no column may have changed its
-// type, and the new ones must know their missing values.
-func (d *Planner) Adopt(was, is *catalog.Relation) []emit.Op {
-	if d.ops = nil; is.Sequence != nil { // its values come through the log
-		for _, op := range catalog.SequenceOperations(is) {
-			d.add(emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
-		}
-		return d.ops
+// Adoption is a relation of an old snapshot that is to get the definition which it has now.
+type Adoption struct {
+	// Was is nil where the snapshot does not have it, and it is empty then. Else no column may have changed how it is
+	// stored, and the new ones must know their missing values.
+	Was, Is *catalog.Relation
+	Emptied bool // it loses its rows, whatever Was is
+	Use     Use
+}
+
+// Use is what statements do with such a relation. Each needs more of its indexes.
+type Use uint8
+
+// The uses.
+const (
+	Reads Use = iota + 1
+	Writes
+	Alters
+)
+
+// Needs tells whether statements cannot do without an index. SQLite finds rows also without the others.
+func (u Use) Needs(i *catalog.Index) bool {
+	return i.Physical != "" && (i.Inverted || i.Computed || u == Writes && (i.Unique || i.Excludes != nil) || u == Alters)
+}
+
+// Adopt returns the operations for some adoptions.
+func (d *Planner) Adopt(list []Adoption) []emit.Op {
+	if slices.ContainsFunc(list, func(a Adoption) bool { return a.Use == Alters }) {
+		d.freeNames()
 	}
-	if was == nil {
-		d.AddSQL(d.tableSQL(is, is.Physical))
-		d.createIndexes(is)
-		return d.ops
+	for _, a := range list {
+		switch {
+		case a.Is == nil || !a.Is.Stored() && a.Is.Sequence == nil:
+		case a.Is.Sequence != nil: // its values come through the log
+			for _, op := range catalog.SequenceOperations(a.Is) {
+				if a.Was == nil {
+					d.add(emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
+				}
+			}
+		case a.Was == nil || a.Emptied:
+			if a.Was != nil {
+				d.dropTables(a.Was.StoredTables())
+			}
+			d.AddSQL(d.tableSQL(a.Is, a.Is.Physical))
+			d.createIndexes(a.Is)
+		case a.Was.Version != a.Is.Version:
+			d.redefine(a)
+		}
+	}
+	return d.ops
+}
+
+// freeNames lets DDL use names that the system catalogs of the snapshot still have for objects which are gone.
+func (d *Planner) freeNames() {
+	for _, name := range [...]string{"pg_class", "pg_type", "pg_attribute", "pg_constraint", "pg_namespace", "pg_proc", "pg_trigger"} {
+		for _, i := range d.names.Catalog.Relation(catalog.PgCatalogOID, name).Indexes {
+			if i.Unique && !i.Primary && i.Physical != "" {
+				d.AddSQL(`DROP INDEX IF EXISTS "` + i.Physical + `"`)
+			}
+		}
+	}
+}
+
+// redefine adopts a table that keeps its rows.
+func (d *Planner) redefine(a Adoption) {
+	was, is := a.Was, a.Is
+	has := func(r *catalog.Relation, i *catalog.Index) bool {
+		return slices.ContainsFunc(r.Indexes, func(other *catalog.Index) bool { return other.Physical == i.Physical })
+	}
+	for _, i := range was.Indexes {
+		if !has(is, i) {
+			d.ops = append(d.ops, d.dropEntriesOps(i)...)
+		}
 	}
 	var dropped []string
 	for _, c := range was.LiveColumns() {
@@ -28,18 +88,17 @@ func (d *Planner) Adopt(was, is *catalog.Relation) []emit.Op {
 			dropped = append(dropped, c.Physical)
 		}
 	}
-	for _, i := range was.Indexes {
-		if dropped != nil && i.Physical != "" && is.IndexByOID(i.OID) == nil { // one that is newer than the snapshot is not there
-			d.add(emit.Op{Step: emit.DropIndex, Params: textValues(i.Physical)})
-		}
-	}
 	d.add(withoutColumns(d.defineOp(is, is.Physical), textValues(dropped...)))
 	for _, c := range is.Columns[len(was.Columns):] {
-		if c.Missing != "" {
+		if c.Missing != "" && !c.Dropped {
 			d.add(fillOp(is, c, "?", d.missingValue(c)))
 		}
 	}
-	return d.ops
+	for _, i := range is.Indexes {
+		if a.Use.Needs(i) && !has(was, i) {
+			d.ops = append(d.ops, d.indexOps(is, i)...)
+		}
+	}
 }
 
 // missingText is catalog.Column.Missing for a new column that the rows get a value in.

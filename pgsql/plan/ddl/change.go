@@ -18,6 +18,7 @@ type Change struct {
 	Ops       []emit.Op
 	Changed   []uint32 // relations and schemas
 	Rewrites  []catalog.Rewrite
+	Refiled   []uint32     // tables that PostgreSQL would rewrite
 	Restarts  []uint32     // sequences that go back to their start
 	OnCommit  *OnCommit    // of a temporary table that is created
 	Temporary bool         // nothing but temporary relations changes
@@ -49,7 +50,7 @@ func (d *Planner) Finish() *Change {
 		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Params: op.Params, Sets: op.Sets})
 	}
 	c.Ops = append(c.Ops, d.ops...)
-	c.Changed, c.Rewrites = d.Edit.Changed(), d.Edit.Rewrites()
+	c.Changed, c.Rewrites, c.Refiled = d.Edit.Changed(), d.Edit.Rewrites(), d.refiled
 	d.checkRowTypes(c.Catalog, retyped)
 	return c
 }

@@ -48,6 +48,7 @@ func (t *alteration) showRewrite() {
 		add(i.OID)
 	}
 	t.add(renumber)
+	t.refiled = append(t.refiled, t.r.OID)
 	for _, c := range t.r.Columns {
 		if c.Missing != "" && t.rewrites&rewritesDefault != 0 {
 			c.Missing = catalog.MissingUnknown

@@ -50,7 +50,7 @@ func (d *Planner) Truncate(s *ast.TruncateStmt) (*Change, []*catalog.Relation) {
 		}
 	}
 	ordered := d.childrenFirst(rels)
-	c.Ops = d.clearOps(ordered...)
+	c.Ops = append(d.clearOps(ordered...), d.showTruncation(ordered)...)
 	for _, rel := range ordered {
 		d.names.Use(rel)
 		if s.RestartIdentity {
@@ -78,6 +78,21 @@ func (d *Planner) clearOps(tables ...*catalog.Relation) (ops []emit.Op) {
 		ops = append(ops, emit.Op{Step: emit.ClearTables, Params: textValues(names...)})
 	}
 	return ops
+}
+
+// showTruncation gives tables another relfilenode, by which older snapshots know that their rows are gone. A plan may run
+// many times, so it cannot have new OIDs for that. With a large odd step no number comes twice in 2^32 times.
+func (d *Planner) showTruncation(tables []*catalog.Relation) []emit.Op {
+	renumber := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + 2654435761) % 4294967296 WHERE oid = ?1"}
+	for _, r := range tables {
+		if r.Key == nil && !r.IsTemporary() && d.names.Options.Format6 {
+			renumber.Params, renumber.Sets = append(renumber.Params, types.IntValue(int64(r.OID))), renumber.Sets+1
+		}
+	}
+	if renumber.Sets == 0 {
+		return nil
+	}
+	return []emit.Op{renumber}
 }
 
 // restartSequence sets a sequence back to its start.
