@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -272,6 +273,10 @@ func (q *lockedQuery) runAndLock(ctx context.Context) (g locks.Grant, all bool, 
 
 // lock takes the locks of some rows in their order, and waits for them or fails as they say.
 func (q *lockedQuery) lock(ctx context.Context, rows []rowlocks.Row) (g locks.Grant, err error) {
+	if gone := slices.IndexFunc(rows, func(c rowlocks.Row) bool { return c.Key.Row == catalog.GoneRowID }); gone >= 0 && q.portal.Plan.Gone != nil {
+		g, err = q.lock(ctx, rows[:gone])
+		return g, cmp.Or(err, script.Conflict(nil))
+	}
 	for len(rows) > 0 && err == nil {
 		fails := rows[0].Wait == ast.LockWaitError
 		n := slices.IndexFunc(rows, func(c rowlocks.Row) bool { return (c.Wait == ast.LockWaitError) != fails })

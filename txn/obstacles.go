@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgwire/pgerr"
@@ -18,8 +19,9 @@ import (
 //
 // A row that has a new key already, or refers to one that is to go, counts as it is now, whatever the snapshot has. If
 // others have changed it since, a transaction at SERIALIZABLE moves. One at REPEATABLE READ takes the row out of its
-// workspace, and the newest state decides (meetOthers). PostgreSQL would go on showing the old row, even beside a new
-// one with its key. SQLite cannot, so a later statement that searches that table fails with 40001.
+// workspace, and the newest state decides (meetOthers). PostgreSQL goes on showing the old row, even beside a new
+// one with its key. So the workspace keeps it in a table of rows that are gone, which later searches read, too. Who wants
+// to lock or change such a row gets 40001.
 
 // clearingsMax is how often one statement runs again for that.
 const clearingsMax = 100
@@ -37,7 +39,7 @@ func (w *writing) runOnSnapshot(ctx context.Context) (result raftlog.StatementRe
 		}
 		met := append(w.obstacles, t.scope(w.portal.Plan).Met(w.changes)...)
 		if cleared, failure := t.clearWay(ctx, w.portal.Plan, met, steps); failure != nil || !cleared {
-			if v := rowlocks.Violation(err); v != nil && v.DataType == sqlfsm.RawReferencing && t.script.LacksRowsOf(w.portal.Plan.Touches) {
+			if v := rowlocks.Violation(err); v != nil && v.DataType == sqlfsm.RawReferencing && t.script.Gone(w.portal.Plan.Touches) != nil {
 				err = script.Conflict(nil)
 			}
 			return result, cmp.Or(failure, err)
@@ -71,6 +73,24 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 	}
 	t.closeSpace()
 	return true, t.enter(ctx)
+}
+
+// showGone has a statement planned so that it finds the rows that are gone.
+func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
+	gone := t.script.Gone(p.Plan.ReadsRelations)
+	if p.Plan.ForPart > 0 || slices.Equal(gone, p.Plan.Gone) || !p.Plan.Searches() || p.Plan.AsStatement() && !p.Plan.Fills {
+		return nil
+	}
+	if t.script.Reshapes(gone) {
+		return script.Conflict(nil)
+	}
+	with := *p.Plan
+	with.Gone = gone
+	next, err := t.planAgain(ctx, &with, with.Catalog)
+	if err != nil {
+		return err
+	}
+	return p.Renew(next)
 }
 
 // AwaitRows waits, by some locks that it does not keep, for those who are changing rows that are in the way of a

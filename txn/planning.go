@@ -75,6 +75,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
 	options.ParamTypes, options.Facts, options.Rowwise, options.Families = declared, under.Facts, under.ByRows, under.Families
+	options.Gone = under.Gone
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
 		if plans.Lockable(r) && !slices.Contains(named, r.OID) {
@@ -102,7 +103,8 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p := plans.New(st, raw, text, cat)
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
-	p.Meaning, p.Settings, p.Literals, p.Facts, p.ByRows, p.Families = c.Meaning(literals), c.settings, literals, under.Facts, under.ByRows, under.Families
+	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
+	p.Facts, p.ByRows, p.Families, p.Gone = under.Facts, under.ByRows, under.Families, under.Gone
 	return p, nil
 }
 

@@ -7,7 +7,6 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
-	"polyreme/txn/script"
 )
 
 // The state that a statement sees
@@ -22,8 +21,6 @@ import (
 func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
 	byKey, stale := p.Plan.ByKey() && !t.oneSnapshot(), false
 	switch {
-	case p.Plan.ForPart == 0 && t.script.LacksRowsOf(p.Plan.ReadsRelations) && p.Plan.Searches():
-		err = script.Conflict(nil)
 	case byKey:
 		err = t.reach(ctx, raftlog.OnlySchema)
 		stale = t.stands() && t.lacks(t.admitted, p.Plan)
@@ -44,6 +41,9 @@ func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
 		return err
 	}
 	if err := t.freshPlan(ctx, p); err != nil {
+		return err
+	}
+	if err := t.showGone(ctx, p); err != nil {
 		return err
 	}
 	return t.freshenSequences(ctx, p.Plan)

@@ -49,7 +49,7 @@ func (c *Client) PlanFor(ctx context.Context, was *plans.Plan, facts *distributi
 	c.settings = was.Settings
 	options := c.optionsOf(ctx, was.Catalog, was.Literals)
 	oids := was.OIDs
-	options.ParamTypes, options.Facts, options.OIDs, options.Families = was.Params, facts, &oids, was.Families
+	options.ParamTypes, options.Facts, options.OIDs, options.Families, options.Gone = was.Params, facts, &oids, was.Families, was.Gone
 	return plan.Plan(was.Raw, was.Text, options)
 }
 

@@ -65,6 +65,8 @@ type Circumstances struct {
 	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
 	// one run of its statement.
 	Families *catalog.Catalog
+	// Gone is plan.Options.Gone. A plan with any is for one run, too.
+	Gone []uint32
 }
 
 // Fingerprint is a statement as pg_stat_statements knows it.
@@ -279,7 +281,7 @@ func (p *Plan) Without(n int) *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, Facts: p.Facts, ByRows: p.ByRows, Families: p.Families}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, Facts: p.Facts, ByRows: p.ByRows, Families: p.Families, Gone: p.Gone}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

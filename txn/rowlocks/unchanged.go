@@ -99,13 +99,15 @@ func Touched(store *sqlfsm.Store, from, to raftlog.Index, row locks.Item) bool {
 	return len(store.Follow(row.Key.Relation, []int64{row.Key.Row}, from, to)) == 0 || Updated(store, from, []locks.Item{row}, 0)
 }
 
-// Removal returns the operations that take the rows of some locks out of a workspace, whatever refers to them.
+// Removal returns the operations that move the rows of some locks to those that are gone (catalog.GonePhysical), whatever refers to them.
 func Removal(rows []locks.Item) []raftlog.Operation {
 	operations := []raftlog.Operation{{Kind: raftlog.OpUncheck}}
 	for _, it := range rows {
-		operations = append(operations, raftlog.Operation{
-			Kind: raftlog.OpExec, SQL: "DELETE FROM " + catalog.TablePhysical(it.Key.Relation) + " AS removed WHERE rowid = ?1", Params: []types.Value{types.IntValue(it.Key.Row)},
-		})
+		table, gone, row := catalog.TablePhysical(it.Key.Relation), catalog.GonePhysical(it.Key.Relation), []types.Value{types.IntValue(it.Key.Row)}
+		operations = append(operations,
+			raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TABLE IF NOT EXISTS " + gone + " AS SELECT * FROM " + table + " LIMIT 0"},
+			raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + gone + " SELECT * FROM " + table + " WHERE rowid = ?1", Params: row},
+			raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + table + " AS removed WHERE rowid = ?1", Params: row})
 	}
 	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck})
 }

@@ -12,6 +12,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/spill"
+	"polyreme/txn/plans"
 )
 
 // Script is what a transaction has done, in order. COMMIT sends it, it is put on another state where
@@ -144,9 +145,25 @@ func (t *Script) Removed(row locks.Item) bool {
 	return slices.ContainsFunc(t.removed(), func(it locks.Item) bool { return it.Key == row.Key })
 }
 
-// LacksRowsOf tells whether that has happened in one of some tables.
-func (t *Script) LacksRowsOf(tables []uint32) bool {
-	return slices.ContainsFunc(t.removed(), func(it locks.Item) bool { return slices.Contains(tables, it.Key.Relation) })
+// Gone returns those of some tables in which that has happened.
+func (t *Script) Gone(among []uint32) (tables []uint32) {
+	for _, it := range t.removed() {
+		if table := it.Key.Relation; slices.Contains(among, table) && !slices.Contains(tables, table) {
+			tables = append(tables, table)
+		}
+	}
+	return tables
+}
+
+// Reshapes tells whether a step after such a one has emptied one of some tables, or given it other columns.
+func (t *Script) Reshapes(tables []uint32) bool {
+	return slices.ContainsFunc(t.Steps, func(st *Step) bool {
+		return st.Form == Statement && slices.ContainsFunc(st.removed, func(it locks.Item) bool {
+			table, p := it.Key.Relation, st.Plan
+			return slices.Contains(tables, table) && slices.Contains(p.Touches, table) &&
+				(p.Clears || p.NewCatalog != nil && !plans.SameRows(p.Catalog.RelationByOID(table), p.NewCatalog.RelationByOID(table)))
+		})
+	})
 }
 
 // Schema returns the schema after the last step.

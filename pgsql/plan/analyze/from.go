@@ -180,6 +180,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 		if c.names.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
 			c.Steps.DemandRows()
 		}
+		c.names.Search(r)
 		c.names.Does(effect.Reads)
 	case catalog.KindView:
 		r = c.viewEntry(rel, rv.Pos())

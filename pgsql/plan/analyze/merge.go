@@ -39,6 +39,7 @@ func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 	}
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
+	m.searchTarget(r)
 	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
 	g.join(q)
 	r.Filter = m.Policies(r).Using(PolicySelect, false)

@@ -140,6 +140,13 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 	return s, q
 }
 
+// searchTarget is for a target whose rows the statement looks for. Only a query can find one that is gone.
+func (m Modifier) searchTarget(r *tree.Entry) {
+	if m.names.Search(r); r.Gone != nil {
+		m.Steps.DemandRows()
+	}
+}
+
 // targetEntry makes the entry of a table that is changed, with its descendants or only by itself.
 func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation, only bool) *tree.Entry {
 	r := m.RelationEntry(s, rel)

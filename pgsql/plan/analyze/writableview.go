@@ -65,13 +65,22 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	if rel == nil || rel.Kind != catalog.KindView {
 		rel = m.names.TargetRelation(rv, verb)
 		s, q := m.writeScope(w)
-		return s, tableWritten(m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)), q
+		r := m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)
+		if events[verb] != catalog.OnInsert {
+			m.searchTarget(r)
+		}
+		return s, tableWritten(r), q
 	}
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
 	access, from := m.names.Access(rel), c.viewEntry(rel, rv.Pos())
 	t := &written{view: rel}
 	table, columns, shown := m.table(from, verb, false, t)
+	if events[verb] == catalog.OnInsert {
+		table.Gone = nil
+	} else if table.Gone != nil {
+		m.Steps.DemandRows()
+	}
 	if table.View != nil || table.Family != nil || t.checks != nil && events[verb] != catalog.OnDelete {
 		m.Steps.DemandRows()
 	}

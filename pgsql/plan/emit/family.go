@@ -83,6 +83,13 @@ func (e *emitter) part(r *tree.Entry, p part) {
 		e.newest(p.table)
 		return
 	}
+	if slices.Contains(r.Gone, p.table.OID) {
+		e.s(" FROM ")
+		if e.withGone(p.table); e.common.Binding != nil {
+			e.common.Binding.Reads(p.table.OID)
+		}
+		return
+	}
 	words := " WHERE "
 	if e.s(" FROM ", p.table.Physical); p.only != nil {
 		e.s(words)

@@ -318,6 +318,10 @@ func (e *emitter) leaf(r *tree.Entry) {
 			e.family(r)
 			break
 		}
+		if r.Gone != nil {
+			e.withGone(r.Relation)
+			break
+		}
 		if r.Without != nil {
 			e.without(r)
 			break

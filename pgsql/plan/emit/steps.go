@@ -1,6 +1,11 @@
 package emit
 
-import "polyreme/pgsql/plan/tree"
+import (
+	"strconv"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
+)
 
 // StepOf writes one step of a statement that has several.
 func StepOf(c *tree.Common, s *tree.Step) Op {
@@ -88,4 +93,9 @@ func (w *writer) without(r *tree.Entry) {
 	w.s(" WHERE rowid NOT IN (SELECT m1 FROM ")
 	w.kept(r.Without)
 	w.s("))")
+}
+
+// withGone writes a table together with its rows that are gone.
+func (w *writer) withGone(table *catalog.Relation) {
+	w.s("(SELECT rowid AS rowid, * FROM ", table.Physical, " UNION ALL SELECT ", strconv.FormatInt(catalog.GoneRowID, 10), ", * FROM ", catalog.GonePhysical(table.OID), ")")
 }

@@ -28,6 +28,15 @@ func (l *Names) Descend(r *tree.Entry, only bool) {
 	}
 }
 
+// Search tells that the client's statement looks for rows of an entry, which has its descendants.
+func (l *Names) Search(r *tree.Entry) {
+	for _, oid := range l.Options.Gone {
+		if oid == r.Relation.OID || slices.ContainsFunc(r.Family, func(table *catalog.Relation) bool { return table.OID == oid }) {
+			r.Gone = append(r.Gone, oid)
+		}
+	}
+}
+
 // Children returns those of a table that the statement goes over. A statement that is planned again in its
 // course has the ones that it found at first, as far as they are still there (Options.Families).
 func (l *Names) Children(oid uint32) (children []*catalog.Relation) {

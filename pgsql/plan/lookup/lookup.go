@@ -137,6 +137,8 @@ type Options struct {
 	Named func(*catalog.Relation)
 	// Families, unless nil, is the catalog that says which children and partitions a table has.
 	Families *catalog.Catalog
+	// Gone are the tables of which searches see more rows than they have: those in catalog.GonePhysical.
+	Gone []uint32
 
 	// Interrupted, if not nil, is asked again and again while the statement is planned. Its
 	// error ends that, and is what Plan returns.

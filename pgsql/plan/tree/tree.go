@@ -569,9 +569,10 @@ type Entry struct {
 	Target   bool // of INSERT, UPDATE, DELETE
 	Claimed  bool // some query locks its rows
 	Lateral  bool
-	Kept     int    // KeptEntry: the number of the rows
-	Param    int    // KeptEntry: the number of the parameter, 0 for none
-	Without  *Entry // of a relation: kept rows with the ids of those that are not seen
+	Kept     int      // KeptEntry: the number of the rows
+	Param    int      // KeptEntry: the number of the parameter, 0 for none
+	Gone     []uint32 // of a relation that is searched: those of its tables that have rows which are gone (lookup.Options.Gone)
+	Without  *Entry   // of a relation: kept rows with the ids of those that are not seen
 
 	ResultType types.OID // of a function whose columns are those of a composite type: that type; else 0
 }
