@@ -169,7 +169,9 @@ func (q *lockedQuery) find(ctx context.Context) (stale bool, err error) {
 				return stale, nil
 			}
 			continue
-		case all && p.Again != "" && t.space == read: // a function may have moved it
+		case q.portal.Stops && g.Waited && t.space == read && len(q.Noted) <= resumedMax:
+			return false, ErrWaited
+		case all && p.Again != "" && !p.Merges() && t.space == read: // a function may have moved it
 			if done, err := q.recheck(ctx); done || err != nil {
 				return false, err
 			}
@@ -302,22 +304,8 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 	t, p, first := q.tx, q.portal.Plan, q.Result
 	trail, past := rowlocks.NewTrail(t.node.Store, t.space.Workspace, q.Noted, 0), t.leave()
 	defer past.Close()
-	for stale := true; stale; { // a row may have got another rowid, whose lock is another
-		if err := t.move(ctx); err != nil {
-			return false, err
-		}
-		if err := t.freshPlan(ctx, q.portal); err != nil || q.portal.Plan.Statement != p.Statement { // a fault has let DDL pass
-			return false, err
-		}
-		rows := trail.Follow(t.space.Workspace)
-		trail.DropLeft(t.locks, q.before)
-		g, err := q.lock(ctx, rows)
-		if err == nil {
-			stale, err = t.outdated(ctx, g, p)
-		}
-		if err != nil {
-			return false, err
-		}
+	if followed, err := q.follow(ctx, trail); err != nil || !followed {
+		return false, err
 	}
 	differ, err := trail.Fetch(&q.Query, p, past.space.Workspace, t.space.Workspace)
 	if err != nil || !differ {
@@ -330,6 +318,30 @@ func (q *lockedQuery) recheck(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 	q.KeepOrder(p, first)
+	return true, nil
+}
+
+// follow moves the transaction until it has the locks of the rows of a trail where they are now, and sees them as they
+// are. followed is false where a fault has let DDL pass.
+func (q *lockedQuery) follow(ctx context.Context, trail *rowlocks.Trail) (followed bool, err error) {
+	t, p := q.tx, q.portal.Plan
+	for stale := true; stale; { // a row may have got another rowid, whose lock is another
+		if err := t.move(ctx); err != nil {
+			return false, err
+		}
+		if err := t.freshPlan(ctx, q.portal); err != nil || q.portal.Plan.Statement != p.Statement {
+			return false, err
+		}
+		rows := trail.Follow(t.space.Workspace)
+		trail.DropLeft(t.locks, q.before)
+		g, err := q.lock(ctx, rows)
+		if err == nil {
+			stale, err = t.outdated(ctx, g, p)
+		}
+		if err != nil {
+			return false, err
+		}
+	}
 	return true, nil
 }
 

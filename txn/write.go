@@ -125,6 +125,9 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
+	if p.Plan.Merges() && p.Plan.ForPart == 0 {
+		t.lockedBefore = len(t.locks.Items())
+	}
 	if p.Plan.Rowwise != nil {
 		return t.runRowwise(ctx, p)
 	}

@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // Writes that go row by row
@@ -24,6 +25,9 @@ type Rowwise struct {
 	Result *Formula // the query after WITH, or TRUNCATE itself; nil where the last stage gives the result
 	Apart  bool     // each stage is a statement by itself, as rules make them
 	Merges bool     // it is MERGE
+	// Matches, of MERGE, gives all rows of the target that the source has a match for. After a wait the clauses look at these
+	// alone (Locking.Again). It is nil where no clause waits for rows, or they have to start anew.
+	Matches *Formula
 	// Params is how many parameters the parts have in common: the client's, those of Calls, and the rows
 	// that stages keep.
 	Params int
@@ -45,8 +49,11 @@ func (r *Rowwise) locks() (all []tree.RowLock) {
 }
 
 // ReadsOnce tells whether the first stage is an UPDATE or DELETE, and neither a later one nor the result reads tables
-// to find its rows. What the statement sees is then decided by one query.
+// to find its rows. What the statement sees is then decided by one query. So it is for MERGE by Matches.
 func (r *Rowwise) ReadsOnce() bool {
+	if r.Merges {
+		return r.Matches != nil && r.Stages[0].Change != nil
+	}
 	if first := r.Stages[0].Change; first == nil || first.Event == catalog.OnInsert || r.Apart {
 		return false
 	}
@@ -268,6 +275,7 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 	}
 	r := &Rowwise{Params: a.names.Common.Params}
 	st.Kind, st.Rowwise, a.analyzer.Steps.Written = Write, r, true
+	p.matches(steps)
 	for i := range steps {
 		stage := p.stage(&steps[i])
 		if stage.Change != nil {
@@ -276,12 +284,35 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 		p.hide(stage.Query)
 		r.Stages = append(r.Stages, stage)
 	}
+	if slices.ContainsFunc(r.Parts, func(part *Statement) bool { return part.Inner != nil }) {
+		r.Matches = nil
+	}
 	if result != nil {
 		defer p.adviseResult(result)()
 		r.Result = p.formula(result, nil)
 		p.hide(r.Result)
 	}
 	return st
+}
+
+// matches plans Rowwise.Matches. Only a clause of MERGE has both a change and a query.
+func (p rowPlanner) matches(steps []tree.Step) {
+	at := slices.IndexFunc(steps, func(s tree.Step) bool { return s.Change != nil && s.Query != nil })
+	if at < 0 || p.st.Tag != "MERGE" {
+		return
+	}
+	q := *steps[at].Query
+	q.Where, q.Targets = nil, []tree.Target{{X: tree.NewInt(1, types.Int4OID)}}
+	claims := tree.TableClaims(steps[at].Change.Target, ast.LockingClause{Strength: ast.ForNoKeyUpdate})
+	defer p.adviseShared(&q, rowIDs(claims)...)()
+	p.st.Rowwise.Matches = p.finding(&q, nil, claims)
+}
+
+func rowIDs(claims []tree.Claim) (list []tree.Expr) {
+	for _, claim := range claims {
+		list = append(list, claim.RowID)
+	}
+	return list
 }
 
 func (p rowPlanner) stage(s *tree.Step) Stage {

@@ -282,11 +282,7 @@ func (c *changing) finishFind() {
 	}
 	undo := func() {}
 	if c.merges {
-		var rowIDs []tree.Expr
-		for _, claim := range changed {
-			rowIDs = append(rowIDs, claim.RowID)
-		}
-		undo = c.adviseShared(c.find, rowIDs...)
+		undo = c.adviseShared(c.find, rowIDs(changed)...)
 	}
 	c.Find = c.finding(c.find, nil, changed)
 	undo()
@@ -294,7 +290,7 @@ func (c *changing) finishFind() {
 		return
 	}
 	part := c.st.Rowwise.Parts[c.Find.Part]
-	if part.ByPlace = part.Inner == nil && byPlace(c.find.Where, c.target); !c.searches { // MERGE, ON CONFLICT and foreign keys look at the newest rows
+	if part.ByPlace = part.Inner == nil && byPlace(c.find.Where, c.target); !c.searches && !c.merges { // ON CONFLICT and foreign keys look at the newest rows
 		part.Again, part.Rival = "", c.upserts
 	}
 }

@@ -65,7 +65,9 @@ func (p rowPlanner) finding(q *tree.Query, in slots, changed []tree.Claim) *Form
 	p.resultColumns(part, q)
 	p.lockTargets(part, q, changed)
 	part.SQL = p.noteInner(part, func() string { return emit.Query(&p.names.Common, q) })
-	p.lockTexts(part, q)
+	if p.lockTexts(part, q); p.st.Rowwise.Matches != nil && part.Again == "" && len(q.From) > 0 { // a clause that inserts
+		part.Again = emit.Again(&p.names.Common, q)
+	}
 	if part.ReadsRelations = b.reads; len(b.params) > emit.ParamsDirect {
 		p.fail(-1, pgerr.Unsupported("more than %d parameters are not supported in this statement", emit.ParamsDirect).WithHint("Write fewer rows at once."))
 	}

@@ -47,6 +47,7 @@ type run struct {
 	bytes     int64   // of these
 	events    list    // that are done, in order, as far as something follows from them
 	wrote     bool    // any row has changed
+	stops     bool    // txn.Portal.Stops of its queries
 	subjects  map[subject]*statement
 	result    raftlog.StatementResult
 
@@ -105,13 +106,11 @@ func (r *run) close() {
 // stages makes the changes that the statement itself says. None of its queries may see them: those
 // whose rows nobody reads are made last, and of the others the writes wait where that is needed.
 func (r *run) stages() error {
-	state := r.tx.State()
-	found, err := r.findAll()
-	// A row that MERGE has waited for may belong to another of its clauses now.
-	for err == nil && r.Merges && r.tx.State() != state && !r.wrote {
-		state = r.tx.State()
-		found, err = r.findAll()
+	find := r.findAll
+	if r.Merges {
+		find = r.findMerged
 	}
+	found, err := find()
 	if err != nil {
 		return err
 	}
@@ -244,7 +243,7 @@ func (r *run) eachNow(f *plan.Formula, in frame, take taker) error {
 	if f.Part == plan.NoPart {
 		return take(params)
 	}
-	p := &txn.Portal{Plan: r.plan.OfPart(f.Part), Params: params}
+	p := &txn.Portal{Plan: r.plan.OfPart(f.Part), Params: params, Stops: r.stops}
 	if err := r.tx.Query(r.ctx, p); err != nil {
 		return err
 	}

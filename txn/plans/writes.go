@@ -66,7 +66,7 @@ func (p *Plan) Upserts() bool {
 
 // Resumes tells whether a write has to go on row by row after a wait, so that it sees no other new rows than those that
 // it has waited for.
-func (p *Plan) Resumes() bool { return p.LooksAround || p.InSteps && !p.Merges() }
+func (p *Plan) Resumes() bool { return p.LooksAround || p.InSteps }
 
 // Merges tells whether the statement is MERGE.
 func (p *Plan) Merges() bool {

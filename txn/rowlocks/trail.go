@@ -153,6 +153,32 @@ func (t *Trail) Fetch(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) 
 	return differ, nil
 }
 
+// Add gives a query that has fetched other rows those of this trail, as they were where it began.
+func (t *Trail) Add(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) error {
+	for _, c := range t.rows {
+		table := c.Key.Relation
+		key := keyOf(table, c.rowIn(now))
+		if into.newest[key] != nil {
+			continue
+		}
+		row, err := rowOf(began.Conn, rowText(p.Catalog.RelationByOID(table)), c.Key.Row)
+		if err != nil {
+			return began.Err(err)
+		}
+		into.locked[table], into.newest[key] = append(into.locked[table], key.Row), row
+	}
+	return nil
+}
+
+// Without returns the rows that are not among some others.
+func Without(rows, others []Row) []Row {
+	among := make(map[locks.Key]bool, len(others))
+	for _, c := range others {
+		among[c.Key] = true
+	}
+	return slices.DeleteFunc(slices.Clone(rows), func(c Row) bool { return among[c.Key] })
+}
+
 // sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.
 func sameKeys(r *catalog.Relation, was, is []types.Value) bool {
 	if was == nil || is == nil {
