@@ -147,7 +147,9 @@ func (a *applier) readSchema(follows bool) error {
 		return err
 	}
 	a.sequences.forget()
-	a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index), follows)
+	if follows {
+		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
+	}
 	a.executor.footprint.unlisted = raftlog.AllTables
 	return a.store.config.LoadSchema(conn, a.writer.env, follows)
 }

@@ -29,15 +29,18 @@ const recentMax = 1 << 16
 // firstUserOID is that of the first relation which is not the system's.
 const firstUserOID = 16384
 
-// noteSchema takes down that the definitions of relations have changed at index. Unless that follows
-// from the state before, nothing is known of earlier ones any more.
-func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index, follows bool) {
+// begin starts with a file that has the state at an index. Nothing is known of earlier ones.
+func (r *recentChanges) begin(index raftlog.Index) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !follows {
-		r.analyzed = index
-	}
-	if !follows || len(r.last) > recentMax {
+	r.since, r.analyzed, r.last, r.moves = index, index, map[uint32]raftlog.Index{}, nil
+}
+
+// noteSchema takes down that the definitions of relations have changed at index.
+func (r *recentChanges) noteSchema(altered []uint32, index raftlog.Index) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.last) > recentMax {
 		r.since, r.last, r.moves = index, map[uint32]raftlog.Index{}, nil
 		return
 	}

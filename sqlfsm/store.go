@@ -231,6 +231,7 @@ func (s *Store) load() error {
 		return errors.Join(err, a.writer.conn.Close())
 	}
 	s.fsm.applier = a
+	s.recent.begin(a.applied.index)
 	s.advisory.replace(rows)
 	s.moves.Add(1)
 	s.publish(a)
