@@ -11,7 +11,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/emit"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
@@ -102,7 +101,7 @@ func (t *Transaction) refreshBack(ctx context.Context, p *Portal) error {
 	if !s.Allows(p.Plan) {
 		return errSchemaConflict()
 	}
-	if err = t.Refresh(ctx, p, s.Catalog); plans.UnknownName(pgerr.Code(err)) { // others have made it since, or it is no more what it was
+	if err = t.Refresh(ctx, p, s.Catalog); plans.MayBeStale(err) { // others have made it since, or it is no more what it was
 		return errSchemaConflict()
 	}
 	return err

@@ -91,7 +91,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		case errors.Is(err, catalog.ErrNeedsOIDs):
 			c.node.OIDs.Give(c.oids)
 			c.oids, err = c.node.OIDs.Take(ctx, wanted, c.settings.CommitTimeout)
-		case plans.UnknownName(pgerr.Code(err)): // DDL that is under way may make it right: LookUp tries again then
+		case plans.MayBeStale(err): // DDL that is under way may make it right: LookUp tries again then
 			err = cmp.Or(c.lockTables(ctx, plans.LocksBeforeError(raw.Stmt, cat, options.Role, named), locks.Block, true), err)
 		}
 		if err != nil {
@@ -171,10 +171,9 @@ func (c *Client) planSame(ctx context.Context, was *plans.Plan, cat *catalog.Cat
 	return next, err
 }
 
-// LookUp runs look, which finds what names of a statement mean, on a catalog. When a name, or a
-// value of an enum, is unknown there, it makes sure that this node has not just missed a schema change that
-// was acknowledged elsewhere. A node that cannot know says that, not that the name does not
-// exist.
+// LookUp runs look, which finds what names of a statement mean, on a catalog. When that fails, it makes sure that this node
+// has not just missed a schema change that was acknowledged elsewhere. A node that cannot know says that, not that a name
+// does not exist.
 func (c *Client) LookUp(ctx context.Context, cat *catalog.Catalog, look func(*catalog.Catalog) error) error {
 	err := look(cat)
 	if err == nil || !plans.MayBeStale(err) {

@@ -72,8 +72,8 @@ func (l *lockList) ofNewNames(st *plan.Statement) {
 	}
 }
 
-// LocksBeforeError returns the locks that a statement takes of the relations which it names, before it fails for a name that is
-// unknown or taken. Whoever holds them may be changing just that. Only their owner gets those of DDL.
+// LocksBeforeError returns the locks that a statement takes of the relations which it names, before it fails to be
+// planned. Whoever holds them may be changing just what it has failed for. Only their owner gets those of DDL.
 func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []uint32) []locks.Item {
 	l := lockList{cat: cat}
 	for _, name := range ddlOf(stmt).names {

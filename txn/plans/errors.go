@@ -33,21 +33,10 @@ func RawValues(detail string) ([]types.Value, error) {
 	return values, nil
 }
 
-// MayBeStale tells whether a newer catalog may not give an error.
+// MayBeStale tells whether a statement that could not be planned might be for a newer catalog. Nearly any error may come of a
+// column, a key or a privilege that has just been changed.
 func MayBeStale(err error) bool {
-	return pgerr.Code(err) == pgerr.ObjectNotInPrerequisiteState ||
-		UnknownName(pgerr.Code(err)) || types.IsUnknownLabel(err) || slices.Contains(ofAuthority, pgerr.Code(err))
+	code := pgerr.Code(err)
+	return len(code) == 5 && slices.Contains([]string{"0A", "22", "2B", "3D", "3F", "42", "55"}, code[:2]) && code != pgerr.LockNotAvailable
 }
 
-// ofAuthority are the errors that a newer state of privileges and databases may not give.
-var ofAuthority = []string{pgerr.InsufficientPrivilege, pgerr.InvalidCatalogName, "42P04", pgerr.DependentObjectsStillExist}
-
-// UnknownName tells whether an error may come from a catalog that is behind.
-func UnknownName(code string) bool {
-	switch code {
-	case pgerr.UndefinedTable, pgerr.UndefinedColumn, pgerr.UndefinedObject, pgerr.UndefinedFunction,
-		pgerr.InvalidSchemaName, pgerr.DuplicateTable, pgerr.DuplicateObject, pgerr.DuplicateColumn, pgerr.DuplicateSchema:
-		return true
-	}
-	return false
-}
