@@ -62,7 +62,8 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 	if rows, err = t.changedRows(ctx, rows); err != nil || len(rows) == 0 {
 		return false, err
 	}
-	if !t.script.CutTo(steps) {
+	settled := (p.LocksRivals || p.Rival) && slices.ContainsFunc(rows, func(it locks.Item) bool { return it.Key == t.metLock })
+	if settled || !t.script.CutTo(steps) { // PostgreSQL's ON CONFLICT looks for no other row once it waits for a lock
 		return false, script.Conflict(nil)
 	}
 	if t.isolated() {

@@ -89,6 +89,10 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 		if err := check(busy); err != nil {
 			return g, err
 		}
+		unchanged := locks.Request{Items: []locks.Item{{Key: busy.Key, Mode: locks.AwaitChange}}, Wait: locks.Fail, Patience: r.Patience}
+		if t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
+			t.metLock = busy.Key
+		}
 		next := slices.Index(left, busy) + 1
 		r.Items, r.Wait, left = left[:next], locks.Block, left[next:]
 		got, err = t.request(ctx, r)

@@ -44,17 +44,17 @@ type Transaction struct {
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
-	script      script.Script
-	savepoints  []savepoint
-	held        []heldWrite     // the last steps of the script, which have not run yet
-	current     *script.Step    // that runs now, or nil
-	replaying   bool            // it has run before
-	locking     *rowlocks.Query // of the query that locks rows now, or nil
-	resumes     bool            // the next such query goes on with the state that its statement began on
-	lockedBefore int // how many locks it had when its last MERGE began
-	sequences   ownSequences
-	constraints constraints
-	files       []interface{ Close() } // temporary ones that last as long as it does
+	script       script.Script
+	savepoints   []savepoint
+	held         []heldWrite     // the last steps of the script, which have not run yet
+	current      *script.Step    // that runs now, or nil
+	replaying    bool            // it has run before
+	locking      *rowlocks.Query // of the query that locks rows now, or nil
+	resumes      bool            // the next such query goes on with the state that its statement began on
+	lockedBefore int             // how many locks it had when its last MERGE began
+	sequences    ownSequences
+	constraints  constraints
+	files        []interface{ Close() } // temporary ones that last as long as it does
 
 	space *space        // nil before the first statement that needs it, and after its loss
 	left  []*space      // earlier ones, which queries may still read
@@ -64,6 +64,7 @@ type Transaction struct {
 	pasts    []*Past        // that are not closed
 	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	seen     seen
+	metLock  locks.Key // the last row that its write has waited for while another had only locked it
 	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
 	// it has looked for such changes (meetOthers).
 	unmet bool

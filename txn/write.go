@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
@@ -125,6 +126,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
+	t.metLock = locks.Key{}
 	if p.Plan.Merges() && p.Plan.ForPart == 0 {
 		t.lockedBefore = len(t.locks.Items())
 	}
