@@ -76,12 +76,18 @@ func (l *lockList) ofNewNames(st *plan.Statement) {
 // planned. Whoever holds them may be changing just what it has failed for. Only their owner gets those of DDL.
 func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []uint32) []locks.Item {
 	l := lockList{cat: cat}
+	owns := func(r *catalog.Relation) bool { return r != nil && cat.ActsAs(role, r.Owner) }
 	for _, name := range ddlOf(stmt).names {
-		if r := l.find(name.rel, named); r != nil && cat.ActsAs(role, r.Owner) {
+		if r := l.find(name.rel, named); owns(r) {
 			l.add(r.OID, name.mode)
 		}
 	}
-	for _, oid := range slices.Sorted(slices.Values(named)) {
+	_, truncates := stmt.(*ast.TruncateStmt)
+	drop, drops := stmt.(*ast.DropStmt)
+	for _, oid := range named {
+		if (truncates || drops && drop.Object == ast.ObjectTable) && owns(cat.RelationByOID(oid)) {
+			l.add(oid, locks.AccessExclusive)
+		}
 		l.add(oid, locks.AccessShare)
 	}
 	return l.items
