@@ -17,7 +17,7 @@ const (
 	// keyOverhead is what storing a key or a row counts for in a piece, besides its bytes.
 	keyOverhead = 32
 	// A piece that takes queueingMax longer than the fastest has stood in line for a disk or a processor, as the writes
-	// of others do then. The next one pauses for as long, up to pauseMax.
+	// of others do then. The next one pauses twice as long, up to pauseMax.
 	queueingMax = 15 * time.Millisecond
 	pauseMax    = 250 * time.Millisecond
 )
