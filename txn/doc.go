@@ -19,7 +19,7 @@
 // Row by row (rowwise.go). SQLite cannot stop within a write for a function that has statements of its
 // own, nor for a lock. So the session takes a write with triggers or with FOR UPDATE apart: a query finds and locks
 // its rows (lockedread.go), and they are written one after the other, each in the way above. A write with a join
-// or a sub-query goes on in this way after a wait, since it must not see the newest rows of other tables.
+// or a sub-query goes on in this way after a wait, since it must not see the newest rows of other tables. So does MERGE (merge.go).
 //
 // Straight to the log (straight.go). A simple statement outside of a block, one that names its rows by
 // key and asks nothing of its session, is held until its transaction ends and then runs on every node
@@ -71,7 +71,7 @@
 //  1. What a client was told about a committed write is what the log decided.
 //  2. A statement is planned for the catalog that the data it touches has: reads check the
 //     schema version of their snapshot, writes carry it as dependencies. A plan that is out of
-//     date is made again. An old snapshot is seen through the newest schema (plans.Snapshot).
+//     date is made again. An old snapshot is seen through the newest schema (adopt.go).
 //  3. What runs in a workspace is given its environment with it (environment.go).
 //  4. A workspace has all steps of the script and all savepoints, or is not used before they
 //     are there (Transaction.enter).
