@@ -27,7 +27,7 @@ import (
 type seen struct {
 	plans.Snapshot
 	adoption []raftlog.Operation // come first in each workspace that stands on it
-	adopted int // how often these have changed
+	adopted  int                 // how often these have changed
 }
 
 // snapshot returns the schema of the one state of the transaction.

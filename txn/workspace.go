@@ -22,7 +22,7 @@ type space struct {
 	sequences builtin.Sequences  // the workspace's own
 	under     environment        // that its functions answer by; zero for the session's
 	catalog   *catalog.Catalog   // of its state without the transaction's DDL; nil before it is needed
-	adopted int // seen.adopted when it was opened
+	adopted   int                // seen.adopted when it was opened
 	open      []*resultset.Query // that read it
 	// left tells that the transaction has gone on to another one, and it ends with its last query. lost
 	// tells that SQLite has undone all that was in it.

@@ -39,4 +39,3 @@ func MayBeStale(err error) bool {
 	code := pgerr.Code(err)
 	return len(code) == 5 && slices.Contains([]string{"0A", "22", "2B", "3D", "3F", "42", "55"}, code[:2]) && code != pgerr.LockNotAvailable
 }
-

@@ -147,4 +147,3 @@ func stores(was, is *catalog.Relation) bool {
 	}
 	return was.RowID == is.RowID && slices.Equal(was.HiddenColumns(), is.HiddenColumns())
 }
-

@@ -222,4 +222,3 @@ func (p *Plan) CheckFormat5(under *settings.State) error {
 	}
 	return nil
 }
-

@@ -20,7 +20,7 @@ type Planner struct {
 	altered  []*alteration           // tables whose rows have yet to follow the catalog
 	rekeyed  []catalog.ForeignKeyRef // one of whose columns gets other values
 	scans    []Scan                  // that the client's node makes before the change
-	refiled []uint32 // Change.Refiled
+	refiled  []uint32                // Change.Refiled
 	reshapes bool                    // columns are added, dropped or renamed
 	format6  bool                    // Change.Format6
 
