@@ -128,10 +128,9 @@ func (t *Script) SpillRows(space *spill.Space, st *Step, operations []raftlog.Op
 // Grown is how much memory the steps take beyond what the last Spill has left.
 func (t *Script) Grown() int64 { return t.Bytes() - t.left }
 
-// Spill moves all row changes to the file. marks are numbers of steps at which the script may be cut later. It moves these
+// Spill moves all row changes to the file, and drops the steps that are Guarded. marks are numbers of steps at which the script may be cut later. It moves these
 // to the same places among the steps that it leaves.
 func (t *Script) Spill(space *spill.Space, marks []*int) error {
-	t.dropGuarded(marks)
 	moved := map[int]int{}
 	for _, mark := range marks {
 		moved[*mark] = 0
@@ -139,27 +138,21 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	var steps []*Step
 	for from, to := 0, 1; from < len(t.Steps); from, to = to, to+1 {
 		st := t.Steps[from]
-		if st.Form == Rows {
-			for ; to < len(t.Steps) && st.joins(t.Steps[to]); to++ {
-				if _, marked := moved[to]; marked {
-					break
-				}
-			}
-			var err error
-			if st, err = t.join(space, t.Steps[from:to]); err != nil {
-				return err
-			}
-		} else if st.Violation != nil && st.Operations != nil {
-			st = new(*st)
-			if err := t.SpillRows(space, st, st.Operations); err != nil {
-				return err
-			}
-			st.Operations = nil
-		}
-		if steps = append(steps, st); len(marks) > 0 {
+		for ; st.Form == Rows && to < len(t.Steps) && (t.Steps[to].Guarded || st.joins(t.Steps[to])); to++ {
 			if _, marked := moved[to]; marked {
-				moved[to] = len(steps)
+				break
 			}
+		}
+		run := slices.DeleteFunc(slices.Clone(t.Steps[from:to]), func(st *Step) bool { return st.Guarded })
+		if t.Unchecked = t.Unchecked || len(run) < to-from; len(run) > 0 {
+			spilled, err := t.spilled(space, run)
+			if err != nil {
+				return err
+			}
+			steps = append(steps, spilled)
+		}
+		if _, marked := moved[to]; marked {
+			moved[to] = len(steps)
 		}
 	}
 	for _, mark := range marks {
@@ -173,21 +166,18 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	return nil
 }
 
-// dropGuarded takes the steps out that are Guarded, and moves marks as Spill does.
-func (t *Script) dropGuarded(marks []*int) {
-	var kept []*Step
-	places := make([]int, len(t.Steps)+1)
-	for i, st := range t.Steps {
-		if !st.Guarded {
-			kept = append(kept, st)
-		}
-		places[i+1] = len(kept)
+// spilled returns the step that stands for some in the form Rows, or for one in another.
+func (t *Script) spilled(space *spill.Space, run []*Step) (*Step, error) {
+	st := run[0]
+	if st.Form == Rows {
+		return t.join(space, run)
+	} else if st.Violation == nil || st.Operations == nil {
+		return st, nil
 	}
-	for _, mark := range marks {
-		*mark = places[*mark]
-	}
-	dropped := len(t.Steps) - len(kept)
-	t.Steps, t.joined, t.Unchecked = kept, t.joined+dropped, t.Unchecked || dropped > 0
+	st = new(*st)
+	err := t.SpillRows(space, st, st.Operations)
+	st.Operations = nil
+	return st, err
 }
 
 // joins tells whether a later step can become one with st.
