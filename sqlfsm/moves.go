@@ -98,15 +98,16 @@ func (r *recentChanges) movesAfter(index raftlog.Index) []move {
 	return r.moves[at:]
 }
 
-// Updated tells whether the node remembers that one of the rows for which among answers true was updated after a state.
-// among is also told by which entry.
-func (s *Store) Updated(index raftlog.Index, among func(RowID, raftlog.Index) bool) bool {
+// Changes gives take the rows that the node remembers to have been updated or deleted after a state, with the entry that did it.
+func (s *Store) Changes(index raftlog.Index, take func(row RowID, by raftlog.Index, deleted bool)) {
 	r := &s.recent
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.movesAfter(index), func(m move) bool {
-		return (m.stays || m.ticket != 0 && !m.arrives) && among(RowID{m.relation, m.row}, m.index)
-	})
+	for _, m := range r.movesAfter(index) {
+		if !m.arrives {
+			take(RowID{m.relation, m.row}, m.index, !m.stays && m.ticket == 0)
+		}
+	}
 }
 
 // Follow tells where rows of a table that were there in one state are in a later one. A row that has been deleted

@@ -162,7 +162,7 @@ type lockedTable struct {
 }
 
 // lockRows takes the locks of rows and keys. Later statements see what their last holders did. At REPEATABLE READ
-// it fails where they have updated a row since the snapshot, also to what it was.
+// it fails where they have updated a row since the snapshot, also to what it was, or replaced it by its like.
 func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Grant, error) {
 	r.Patience, r.Yields = t.settings.CommitTimeout, t.yields
 	g, err := t.requestUnchanged(ctx, r)
@@ -170,7 +170,16 @@ func (t *Transaction) lockRows(ctx context.Context, r locks.Request) (locks.Gran
 	if err != nil || !t.isolated() || r.Wait == locks.Skip || t.reader == nil || t.index <= t.reader.Index {
 		return g, err
 	}
-	if err = t.reachIndex(ctx, t.index); err == nil && rowlocks.Updated(t.node.Store, t.reader.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate) {
+	if err := t.reachIndex(ctx, t.index); err != nil {
+		return g, err
+	}
+	updated, deleted := rowlocks.Since(t.node.Store, t.reader.Index, slices.DeleteFunc(slices.Clone(r.Items), t.lacksRow), g.ForUpdate)
+	if !updated && deleted != nil { // a new row with the same values may have the place of one
+		var differ []locks.Item
+		differ, err = t.changedRows(ctx, deleted)
+		updated = len(differ) < len(deleted)
+	}
+	if err == nil && updated {
 		err = script.Conflict(nil)
 	}
 	return g, err

@@ -229,7 +229,8 @@ func (w *writing) lockInTurn(ctx context.Context, items []locks.Item) (g locks.G
 		if g.Join(got); err == nil {
 			err = t.reachIndex(ctx, t.index)
 		}
-		if w.overtaken = err == nil && rowlocks.Touched(t.node.Store, t.space.Index, t.index, items[busy]); w.overtaken || err != nil {
+		updated, deleted := rowlocks.Since(t.node.Store, t.space.Index, items[busy:busy+1], 0)
+		if w.overtaken = updated || deleted != nil; w.overtaken || err != nil {
 			return g, err
 		}
 		items = items[busy+1:]

@@ -78,25 +78,29 @@ func storedRow(conn *sqlite.Conn, table string, rowid int64) (map[string]types.V
 	return row, nil
 }
 
-// Updated tells whether others are known to have updated a row after a state that some locks keep from changing. For
-// FOR KEY SHARE only the entry forUpdate counts (locks.Grant.ForUpdate): PostgreSQL takes an UPDATE under that lock for
-// a change of the key.
-func Updated(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpdate raftlog.Index) bool {
+// Since tells what others are known to have done after a state to the rows that some locks keep from changing: whether they have
+// updated one, and which they have deleted. For FOR KEY SHARE only an update by the entry forUpdate counts
+// (locks.Grant.ForUpdate): PostgreSQL takes one under that lock for a change of the key.
+func Since(store *sqlfsm.Store, index raftlog.Index, items []locks.Item, forUpdate raftlog.Index) (updated bool, deleted []locks.Item) {
 	kept := make(map[locks.Key]locks.Mode, len(items))
 	for _, it := range items {
 		if it.Mode <= locks.ForUpdate && (it.Mode != locks.ForKeyShare || forUpdate > index) {
 			kept[it.Key] = max(kept[it.Key], it.Mode)
 		}
 	}
-	return len(kept) > 0 && store.Updated(index, func(row sqlfsm.RowID, by raftlog.Index) bool {
-		mode, locked := kept[keyOf(row.Relation, row.Row)]
-		return locked && (mode != locks.ForKeyShare || by == forUpdate)
+	if len(kept) == 0 {
+		return false, nil
+	}
+	store.Changes(index, func(row sqlfsm.RowID, by raftlog.Index, gone bool) {
+		switch mode, locked := kept[keyOf(row.Relation, row.Row)]; {
+		case !locked || mode == locks.ForKeyShare && by != forUpdate:
+		case gone:
+			deleted = append(deleted, locks.OnRow(row.Relation, row.Row, mode))
+		default:
+			updated = true
+		}
 	})
-}
-
-// Touched tells whether others are known to have updated or deleted a row between two states.
-func Touched(store *sqlfsm.Store, from, to raftlog.Index, row locks.Item) bool {
-	return len(store.Follow(row.Key.Relation, []int64{row.Key.Row}, from, to)) == 0 || Updated(store, from, []locks.Item{row}, 0)
+	return updated, deleted
 }
 
 // Removal returns the operations that move the rows of some locks to those that are gone (catalog.GonePhysical), whatever refers to them.
