@@ -8,10 +8,12 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/script"
 )
@@ -33,6 +35,14 @@ type space struct {
 // be no workspace.
 func (s *space) stepped() bool {
 	return s != nil && slices.ContainsFunc(s.open, (*resultset.Query).Steps)
+}
+
+// disturbs tells whether a write has to leave the workspace to its queries. They must not see what their functions write,
+// and SQLite drops nothing while one runs.
+func (s *space) disturbs(p *plans.Plan) bool {
+	return slices.ContainsFunc(s.open, func(q *resultset.Query) bool {
+		return p.Kind == plan.Schema || q.Steps() && p.Target != 0 && slices.ContainsFunc(q.Scans, p.Writes)
+	})
 }
 
 // close ends the workspace and its queries.
@@ -151,7 +161,9 @@ func (t *Transaction) query(ctx context.Context, p *Portal, sql string) (*result
 			s.Close()
 		}
 	}
-	s.open = append(s.open, rows)
+	if s.open = append(s.open, rows); !p.Plan.Bounded && !p.Plan.RowsFirst && p.Plan.ForPart == 0 {
+		rows.Scans = p.Plan.ReadsRelations
+	}
 	return rows, nil
 }
 

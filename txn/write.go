@@ -120,7 +120,7 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		return result, err
 	}
 	defer t.rest()
-	if p.Plan.Kind == plan.Schema && t.stands() && len(t.space.open) > 0 { // SQLite drops nothing while a query runs
+	if t.stands() && t.space.disturbs(p.Plan) {
 		t.closeSpace()
 	}
 	if err := t.stateFor(ctx, p); err != nil {

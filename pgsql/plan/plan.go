@@ -71,10 +71,11 @@ type Statement struct {
 	Copy    *CopyPlan
 	Explain *ExplainPlan
 
-	Effects  effect.Set // of its tables and functions, if its rows make it call them
-	Bounded  bool       // its own text bounds the work
-	Volatile bool       // calls a volatile function
-	Windows  bool       // a query with window functions or DISTINCT ON, whose values depend on the order of ties
+	Effects   effect.Set // of its tables and functions, if its rows make it call them
+	Bounded   bool       // its own text bounds the work
+	Volatile  bool       // calls a volatile function
+	RowsFirst bool       // a query that reads all its rows before it calls functions that may write
+	Windows   bool       // a query with window functions or DISTINCT ON, whose values depend on the order of ties
 	// Temporary tells that nothing but temporary tables changes, which a read-only
 	// transaction may do.
 	Temporary bool

@@ -34,6 +34,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.lockTargets(st, q, nil)
 	q.RowsFirst = a.mayChangeOwnRows(q)
+	st.RowsFirst = q.RowsFirst
 	st.Bounded = tree.BoundedQuery(q)
 	tree.EachQuery(q, func(q *tree.Query) { st.Windows = st.Windows || dependsOnTies(q) })
 	a.advise(q, nil)

@@ -97,6 +97,20 @@ func (p *Plan) AsStatement() bool {
 	return p.Kind == plan.Schema || p.Clears || target != nil && target.System && !target.OfLargeObjects()
 }
 
+// Writes tells whether a write may change rows of a table: a target, a partition of one, or by the actions of foreign keys.
+func (p *Plan) Writes(table uint32) bool {
+	var targets []uint32
+	for _, oid := range append([]uint32{p.Target}, p.OtherTargets...) {
+		for _, r := range p.Catalog.Family(p.Catalog.RelationByOID(oid)) {
+			targets = append(targets, r.OID)
+		}
+	}
+	if p.InsertsValues() {
+		return slices.Contains(targets, table)
+	}
+	return slices.Contains(reached(p.Catalog, targets), table)
+}
+
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.
 func (p *Plan) ListsLocks() bool { return !p.UsesSchema() && p.Effects.Has(effect.AsksLocks) }
 

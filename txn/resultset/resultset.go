@@ -42,6 +42,7 @@ type Query struct {
 	conn    *sqlite.Conn
 	Reader  *sqlfsm.Reader // released at the end when set
 	Closed  func()         // called at the end, of one that reads a workspace; or nil
+	Scans   []uint32       // the tables in which it may come to rows that are written while it runs
 	watcher *sqlite.Watcher
 	ctx     context.Context // of the client's statement that wants rows now
 	peeked  bool            // the first step was made; more is what it said

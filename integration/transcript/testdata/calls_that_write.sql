@@ -1,4 +1,4 @@
--- A query does not see what the functions of its select list write, also in a block that has written before.
+-- A query does not see what its functions write, also in a block that has written before.
 CREATE SCHEMA tr_calls_that_write;
 SET search_path TO tr_calls_that_write;
 CREATE TABLE t (id int PRIMARY KEY, n int);
@@ -17,6 +17,16 @@ ROLLBACK TO s;
 SELECT id, next_gone(id) FROM t ORDER BY id;
 ROLLBACK TO s;
 SELECT counted(id), n, (SELECT max(u.n) FROM t u WHERE u.id >= t.id) FROM t ORDER BY id DESC;
+ROLLBACK TO s;
+SELECT id FROM t WHERE copied(id) > 0 ORDER BY id LIMIT 5;
+SELECT count(*) FROM t;
+ROLLBACK TO s;
+SELECT DISTINCT next_gone(id) FROM t ORDER BY 1;
+SELECT id FROM t;
+ROLLBACK TO s;
+SELECT count(*), sum(copied(id)) FROM (SELECT id FROM t LIMIT 5) few;
+ROLLBACK TO s;
+SELECT id FROM t WHERE copied(id) > 0 ORDER BY id FOR UPDATE;
 ROLLBACK TO s;
 DECLARE c CURSOR FOR SELECT copied(id) FROM t;
 FETCH 2 FROM c;
