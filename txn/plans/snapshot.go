@@ -57,7 +57,7 @@ func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, run
 		case was == nil && (is.Stored() || is.Sequence != nil), slices.Contains(s.Emptied, oid):
 			wanted[oid] = use
 		case !is.Stored() || was.Version == is.Version:
-		case !stores(was, is) || !own && s.keepsPartition(p, is) && !s.losesParents(p):
+		case !stores(was, is) || !own && s.Adopted[oid] == 0 && s.keepsPartition(p, is) && !s.losesParents(p):
 			return s, false, false
 		case use != planddl.Reads || len(is.Columns) > len(was.Columns) || slices.ContainsFunc(is.Indexes, use.Needs):
 			wanted[oid] = use
