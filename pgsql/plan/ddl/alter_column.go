@@ -420,32 +420,30 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.again = t.again || t.r.RowID != t.old.RowID
 }
 
-// retypeChecks prints the checks over columns that have got another type anew, with the casts that they need now.
-func (t *alteration) retypeChecks() {
+// retypeConditions prints the checks and the conditions of partial indexes anew whose columns have got another type, with the
+// casts that they need now.
+func (t *alteration) retypeConditions() {
+	retyped := slices.DeleteFunc(slices.Clone(t.old.LiveColumns()), func(was *catalog.Column) bool {
+		is := t.r.ColumnByNum(was.Num)
+		return is == nil || is.Dropped || is.Type == was.Type
+	})
+	retype := func(text *string) {
+		uses := func(c *catalog.Column) bool { return t.textUses(*text, c.Num) }
+		if strings.Contains(*text, catalog.WholeRow) || !slices.ContainsFunc(retyped, uses) {
+			return
+		}
+		x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), *text)
+		defer t.names.InStoredText()()
+		*text = t.deparse(x)
+	}
 	for _, k := range t.r.Constraints {
-		if k.Kind == catalog.Check && !strings.Contains(k.Expr, catalog.WholeRow) && slices.ContainsFunc(k.Columns, func(num int16) bool {
-			was := t.old.ColumnByNum(num)
-			return was != nil && was.Type != t.r.ColumnByNum(num).Type
-		}) {
-			x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), k.Expr)
-			end := t.names.InStoredText()
-			k.Expr = t.deparse(x)
-			end()
+		if k.Kind == catalog.Check {
+			retype(&k.Expr)
 		}
 	}
-}
-
-// retypePredicates is retypeChecks for the conditions of partial indexes.
-func (t *alteration) retypePredicates() {
 	for _, i := range t.r.Indexes {
-		if !i.Computed && !strings.Contains(i.Where, catalog.WholeRow) && slices.ContainsFunc(t.old.LiveColumns(), func(was *catalog.Column) bool {
-			is := t.r.ColumnByNum(was.Num)
-			return is != nil && !is.Dropped && is.Type != was.Type && t.textUses(i.Where, was.Num)
-		}) {
-			x := t.analyzer.CatalogExpr(t.analyzer.RelationScope(t.r), i.Where)
-			end := t.names.InStoredText()
-			i.Where = t.deparse(x)
-			end()
+		if !i.Computed {
+			retype(&i.Where)
 		}
 	}
 }

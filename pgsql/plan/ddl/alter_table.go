@@ -38,8 +38,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 		d.alterFamily(t.r, &cmds[i], t.only)
 	}
 	for _, t := range d.altered {
-		t.retypeChecks()
-		t.retypePredicates()
+		t.retypeConditions()
 	}
 	d.reshapes = slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn })
 	return d.Finish()
