@@ -56,6 +56,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 	if err := s.beforeChange(ctx, p.Plan); err != nil {
 		return true, err
 	}
+	if err := p.Plan.TryConversions(p.Params, &s.client.Settings().Env); err != nil {
+		return true, err
+	}
 	if detachesConcurrently(p.Plan.Raw.Stmt) {
 		if err = s.withEvents(ctx, p.Plan.EventTag, func(e *events) error { return s.detachBetweenEvents(ctx, p, e) }); err == nil {
 			s.complete(p, 0, r)

@@ -136,8 +136,9 @@ type Writing struct {
 	Rowwise      *Rowwise // in the place of Ops, where it goes row by row
 	Direct       bool     // it is the part of such a write that is given rows to change
 	target       *catalog.Relation
-	asserted     []uint32   // Direct: the constraints whose queries have to follow it
-	insertion    []keyValue // what an INSERT of one row gives each column
+	asserted     []uint32     // Direct: the constraints whose queries have to follow it
+	insertion    []keyValue   // what an INSERT of one row gives each column
+	conversions  []conversion // of such an INSERT, if it draws from sequences
 }
 
 // RowID is a parameter, from 1, or a constant. The zero value is none.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
@@ -27,6 +28,9 @@ func (a planner) insert(s *ast.InsertStmt) *Statement {
 	a.analyzer.ParamTypes()
 	rel := i.Target.Relation
 	st, step := writeOf(rel, "INSERT 0", i.Returning), tree.Step{Insert: i, Counts: true}
+	if len(i.Rows) == 1 && a.names.Found.Effects.Has(effect.Draws) {
+		st.conversions = conversionsOf(i.Rows[0])
+	}
 	switch {
 	case a.analyzer.Steps.Rowwise:
 		return a.rowwise(st, nil, step)
