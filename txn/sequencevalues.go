@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"polyreme/locks"
+	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgwire/pgerr"
@@ -227,6 +228,11 @@ func (q querySequences) CurrentValue(oid uint32) (int64, error) {
 func (q querySequences) LastValue() (int64, error) {
 	if q.drawn.last == 0 || q.drawn.last == q.drawn.shared && q.node.Catalogs.Sequence(q.drawn.last) == nil {
 		return 0, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
+	}
+	if cat := q.functions.cat; cat != nil {
+		if r := cat.RelationByOID(q.drawn.last); r != nil && cat.Rights(q.settings.Identity().Current, r.Object())&(acl.Select|acl.Usage) == 0 {
+			return 0, r.Object().Denied()
+		}
 	}
 	return q.drawn.values[q.drawn.last], nil
 }

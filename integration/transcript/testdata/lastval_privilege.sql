@@ -1,0 +1,23 @@
+-- lastval() needs a privilege on its sequence.
+CREATE SCHEMA lastval_privilege;
+SET search_path = lastval_privilege;
+CREATE ROLE lastval_reader;
+GRANT USAGE ON SCHEMA lastval_privilege TO lastval_reader;
+CREATE SEQUENCE s;
+SELECT nextval('s');
+SET ROLE lastval_reader;
+SELECT lastval();
+RESET ROLE;
+GRANT UPDATE ON s TO lastval_reader;
+SET ROLE lastval_reader;
+SELECT nextval('s');
+SELECT lastval();
+RESET ROLE;
+GRANT SELECT ON s TO lastval_reader;
+SET ROLE lastval_reader;
+SELECT lastval();
+RESET ROLE;
+DROP OWNED BY lastval_reader;
+DROP ROLE lastval_reader;
+SET client_min_messages = warning;
+DROP SCHEMA lastval_privilege CASCADE;
