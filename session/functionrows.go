@@ -134,7 +134,7 @@ func (s *functions) listPrepared([]types.Value) []builtin.Row {
 		rows = append(rows, builtin.Row{
 			"name": types.TextValue(name), "statement": types.TextValue(st.sql), "prepare_time": types.IntValue(st.made),
 			"parameter_types": array.Value(), "from_sql": types.BoolValue(st.fromSQL),
-			"generic_plans": types.IntValue(0), "custom_plans": types.IntValue(0),
+			"generic_plans": types.IntValue(st.generic), "custom_plans": types.IntValue(st.custom),
 		})
 	}
 	return rows

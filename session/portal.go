@@ -107,6 +107,7 @@ func (s *Session) bind(ctx context.Context, m *pgproto3.Bind) error {
 	if len(m.ResultFormatCodes) > 0 {
 		p.formats = append([]int16(nil), m.ResultFormatCodes...)
 	}
+	st.count(s.client.Settings())
 	s.setPortal(m.DestinationPortal, p)
 	return nil
 }

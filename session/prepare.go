@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
@@ -24,6 +25,18 @@ type prepared struct {
 	plan    *plans.Plan // nil for an empty query string
 	fromSQL bool
 	made    int64 // when, in microseconds since 2000-01-01
+
+	// How often it was bound to run with a plan for any parameters, and with one that is chosen for their values.
+	generic, custom int64
+}
+
+// count notes that the statement is about to run.
+func (st *prepared) count(under *settings.State) {
+	if len(st.plan.Params) == 0 || under.GenericPlans {
+		st.generic++
+	} else {
+		st.custom++
+	}
 }
 
 // preparedMax bounds the prepared statements of one session.

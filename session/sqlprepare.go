@@ -111,7 +111,9 @@ func (s *Session) executed(ctx context.Context, p *portal, t *ast.ExecuteStmt) (
 	} else if err := s.revalidate(ctx, inner, cat); err != nil {
 		return nil, err
 	}
-	inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan, st.paramTypes())
+	if inner.Params, err = s.arguments(ctx, p.Plan, t, inner.Plan, st.paramTypes()); err == nil {
+		st.count(s.client.Settings())
+	}
 	return inner, err
 }
 

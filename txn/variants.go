@@ -37,8 +37,12 @@ func (c *Client) advise(ctx context.Context, p *Portal) error {
 func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, error) {
 	tables, err := c.node.Statistics.Tables(ctx, p.Plan.Catalog, p.Plan.ReadsRelations)
 	off := func(name string) bool { return c.settings.Is(name, "off") }
+	params := p.Params
+	if c.settings.GenericPlans {
+		params = nil
+	}
 	return &distribution.Facts{
-		Tables: tables, Params: p.Params, Env: c.ValueEnv(p.Plan.Catalog), Format5: c.node.Store.Version() < raftlog.Version6,
+		Tables: tables, Params: params, Env: c.ValueEnv(p.Plan.Catalog), Format5: c.node.Store.Version() < raftlog.Version6,
 		NoScans: off("enable_seqscan"), NoHashGroups: off("enable_hashagg"), NoHashJoins: off("enable_hashjoin"),
 	}, err
 }

@@ -190,6 +190,7 @@ var here = map[string][]change{
 	"restrict_nonsystem_relation_kind": {checked(checkRelationKinds), kept(func(s *State, value string) {
 		s.NoViews = slices.Contains(splitIdentifiers(value), "view")
 	})},
+	"plan_cache_mode":             {kept(func(s *State, value string) { s.GenericPlans = value == "force_generic_plan" })},
 	"row_security":                {replayed},
 	"ssl_min_protocol_version":    {only("TLSv1.2", "TLSv1.3")},
 	"log_statement":               {kept(func(s *State, value string) { s.LogStatement = value })},

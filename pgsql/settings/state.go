@@ -46,6 +46,7 @@ type State struct {
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
 	PLpgSQL           PLpgSQL
+	GenericPlans      bool // no plan is chosen by the values of parameters
 
 	// Replayed are the parameters that results of a write depend on and that
 	// are not at their default, ordered by name: what a log entry carries.
