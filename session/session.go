@@ -27,6 +27,7 @@ type Session struct {
 
 	// defaults are the settings the session began with, reported what the client was told.
 	defaults, reported *settings.State
+	reserved           []string // prefixes of parameters that LOAD has taken
 
 	statements map[string]*prepared
 	portals    map[string]*portal

@@ -48,6 +48,9 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	if handled, err := s.assignTransaction(name, value, isDefault); handled {
 		return err
 	}
+	if err := s.checkUnreserved(name); err != nil {
+		return err
+	}
 	change := func(state *settings.State) (*settings.State, error) {
 		return s.changedSetting(state, name, value, isDefault)
 	}

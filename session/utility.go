@@ -113,7 +113,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.CallStmt:
 		return s.call(ctx, p, r)
 	case *ast.LoadStmt:
-		return true, load(t, r)
+		return true, s.load(t, r)
 	case *ast.CheckPointStmt:
 		if cat, me := s.authority(); !cat.ActsAs(me, catalog.CheckpointRole) {
 			return true, pgerr.New(pgerr.InsufficientPrivilege, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
@@ -194,13 +194,4 @@ func (s *Session) resolve(cat *catalog.Catalog, name *ast.RangeVar) (*catalog.Re
 		}
 	}
 	return nil, pgerr.New(pgerr.UndefinedTable, "relation %q does not exist", name.Schema+"."+name.Name)
-}
-
-// load is LOAD, of what is in the program anyway.
-func load(t *ast.LoadStmt, r *pgwire.Reply) error {
-	if t.Filename != "auto_explain" {
-		return pgerr.Unsupported("LOAD is not supported").WithHint("Extensions are built in: see pg_available_extensions.")
-	}
-	r.CommandComplete("LOAD")
-	return nil
 }

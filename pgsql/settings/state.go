@@ -199,6 +199,18 @@ func (s *State) Override(name, value string) *State {
 	return derive(set)
 }
 
+// WithoutOwn returns the state without the client's own parameters that have a prefix, and their names.
+func (s *State) WithoutOwn(prefix string) (_ *State, names []string) {
+	set := maps.Clone(s.set)
+	for _, name := range slices.Sorted(maps.Keys(set)) {
+		if strings.HasPrefix(name, prefix+".") && Lookup(name) == nil {
+			delete(set, name)
+			names = append(names, name)
+		}
+	}
+	return derive(set), names
+}
+
 // ResetTo returns the state in which the parameter has the value that it has
 // in base.
 func (s *State) ResetTo(base *State, name string) (*State, error) {
