@@ -17,6 +17,7 @@ import (
 	"polyreme/pgwire/copyfmt"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
+	"polyreme/txn/plans"
 )
 
 const (
@@ -48,6 +49,18 @@ func (s *Session) copy(ctx context.Context, p *portal, last bool, r *pgwire.Repl
 		s.client.Begin(txn.Implicit)
 	}
 	return s.copyIn(ctx, p, r)
+}
+
+// checkFreeze refuses the option FREEZE where PostgreSQL does. It has no other effect.
+func (s *Session) checkFreeze(p *plans.Plan) error {
+	switch table, tx := p.Copy.Relation, s.client.Tx(); {
+	case !p.Copy.Freeze:
+	case table.Key != nil:
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot perform COPY FREEZE on a partitioned table")
+	case tx == nil || !tx.Renewed(table.OID):
+		return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "cannot perform COPY FREEZE because the table was not created or truncated in the current subtransaction")
+	}
+	return nil
 }
 
 // wireFormat gives the overall format of a COPY.
@@ -93,6 +106,9 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 	s.reportCopy(c, 0, 0)
 	in := r.CopyIn(wireFormat(c), len(c.Columns))
 	defer l.load.Close()
+	if err := s.checkFreeze(p.Plan); err != nil {
+		return err
+	}
 	for last := false; !last; {
 		piece, err := in.Next()
 		if last = errors.Is(err, io.EOF); last || err == nil {

@@ -42,6 +42,19 @@ func (t *Transaction) mark() mark {
 // Savepoints is how many savepoints there are.
 func (t *Transaction) Savepoints() int { return len(t.savepoints) }
 
+// Renewed tells whether the transaction has made, emptied or rewritten a table since its newest savepoint.
+func (t *Transaction) Renewed(table uint32) bool {
+	steps := t.script.Steps
+	if n := len(t.savepoints); n > 0 {
+		steps = steps[t.savepoints[n-1].mark.steps:]
+	}
+	return slices.ContainsFunc(steps, func(st *script.Step) bool {
+		p := st.Plan
+		return st.Form == script.Statement && (p.Clears && slices.Contains(p.ReadsRelations, table) ||
+			slices.Contains(p.Changes, table) && p.Catalog.RelationByOID(table) == nil || slices.Contains(p.Rewritten(), table))
+	})
+}
+
 // Savepoint is SAVEPOINT.
 func (t *Transaction) Savepoint(name string) error {
 	if name == restartSavepoint {
