@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
+	"polyreme/txn/plans"
 )
 
 // setConstraints is SET CONSTRAINTS: when the block's foreign keys are checked, and its constraint
@@ -36,6 +38,27 @@ func (s *Session) setConstraints(ctx context.Context, p *portal, t *ast.Constrai
 		return err
 	}
 	r.CommandComplete("SET CONSTRAINTS")
+	return nil
+}
+
+// checkNotPending refuses to drop a deferred foreign key that the transaction has yet to satisfy.
+func (s *Session) checkNotPending(p *plans.Plan) error {
+	tx := s.client.Tx()
+	if _, alters := p.Raw.Stmt.(*ast.AlterTableStmt); !alters || tx == nil {
+		return nil
+	}
+	for _, oid := range p.Changes {
+		table := cmp.Or(p.Catalog.RelationByOID(oid), &catalog.Relation{})
+		for _, k := range table.Constraints {
+			if _, stays := p.NewCatalog.ConstraintByOID(k.OID); stays != nil || k.Kind != catalog.ForeignKey || !tx.Violates(k) {
+				continue
+			}
+			if changes := s.client.Changes(oid); changes.Inserted+changes.Updated == 0 {
+				table = p.Catalog.RelationByOID(k.RefRelation)
+			}
+			return pgerr.New(pgerr.ObjectInUse, "cannot ALTER TABLE \"%s\" because it has pending trigger events", table.Name)
+		}
+	}
 	return nil
 }
 

@@ -37,6 +37,9 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 		return err
 	}
 	if p.Kind == plan.Schema {
+		if err := s.checkNotPending(p); err != nil {
+			return err
+		}
 		s.audit(p)
 	}
 	if !slices.Contains(p.Changes, catalog.SharedRelation) && !slices.Contains(p.Changes, catalog.AuthorityRelation) {

@@ -7,6 +7,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
@@ -110,6 +111,11 @@ func (t *Transaction) checkImmediate(ctx context.Context) error {
 		return err
 	}
 	return t.checkForeignKeys(ctx, t.deferredKeys(cat))
+}
+
+// Violates tells whether the transaction has left rows that violate a deferred foreign key.
+func (t *Transaction) Violates(k *catalog.Constraint) bool {
+	return t.stands() && t.Deferred(k) && pgerr.Code(t.space.CheckConstraints(func(oid uint32) bool { return oid != k.OID })) == pgerr.ForeignKeyViolation
 }
 
 // deferredKeys is Deferred by the OIDs of a catalog. It is nil before SET CONSTRAINTS.

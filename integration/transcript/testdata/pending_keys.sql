@@ -1,0 +1,21 @@
+-- A deferred foreign key cannot be dropped while it is violated.
+CREATE SCHEMA pending_keys;
+SET search_path = pending_keys;
+CREATE TABLE parent (id int PRIMARY KEY);
+CREATE TABLE child (id int CONSTRAINT key REFERENCES parent INITIALLY DEFERRED);
+INSERT INTO parent VALUES (1);
+INSERT INTO child VALUES (1);
+BEGIN;
+INSERT INTO child VALUES (2);
+ALTER TABLE child DROP CONSTRAINT key;
+ROLLBACK AND CHAIN;
+DELETE FROM parent;
+ALTER TABLE child DROP CONSTRAINT key;
+ROLLBACK AND CHAIN;
+INSERT INTO child VALUES (2);
+INSERT INTO parent VALUES (2);
+SET CONSTRAINTS key IMMEDIATE;
+ALTER TABLE child DROP CONSTRAINT key;
+COMMIT;
+SET client_min_messages = warning;
+DROP SCHEMA pending_keys CASCADE;
