@@ -121,3 +121,11 @@ func temporaryName(r *Relation, path []string) string {
 	}
 	return r.SchemaName
 }
+
+// IsTemporary tells whether an object is in a session's temporary schema.
+func (c *Catalog) IsTemporary(oid uint32) (is bool) {
+	if o := c.Owned(oid); o != nil && c.SchemaByOID(o.Schema) != nil {
+		_, is = TemporaryNumber(c.SchemaByOID(o.Schema).Name)
+	}
+	return is
+}

@@ -34,6 +34,9 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	if drop, ok := stmt.(*ast.DropStmt); ok && drop.Object == ast.ObjectIndex {
 		l.ofDroppedIndexes(st, d.mode)
 	}
+	if alter, ok := stmt.(*ast.AlterTableStmt); ok {
+		l.ofClusterIndex(alter, all)
+	}
 	if st.Clears && !st.Fills {
 		for _, oid := range all {
 			l.add(oid, locks.AccessExclusive)
@@ -105,6 +108,18 @@ func (l *lockList) find(name *ast.RangeVar, among []uint32) *catalog.Relation {
 		}
 	}
 	return nil
+}
+
+// ofClusterIndex adds the lock of the index that CLUSTER ON names.
+func (l *lockList) ofClusterIndex(s *ast.AlterTableStmt, among []uint32) {
+	for _, c := range s.Cmds {
+		if c.Kind != ast.ATClusterOn {
+			continue
+		}
+		if r := l.find(&ast.RangeVar{Name: c.Name}, among); r != nil && r.Index != nil {
+			l.addIndex(r.Index, locks.ShareUpdateExclusive)
+		}
+	}
 }
 
 // ofReferring adds the locks of the tables whose foreign keys refer to one.

@@ -236,3 +236,10 @@ func (p *Plan) CheckFormat5(under *settings.State) error {
 	}
 	return nil
 }
+
+// DefinesTemporary tells whether a change of the schema makes, alters or drops something temporary.
+func (p *Plan) DefinesTemporary() bool {
+	return p.Kind == plan.Schema && slices.ContainsFunc(p.Changes, func(oid uint32) bool {
+		return p.Catalog.IsTemporary(oid) || p.NewCatalog.IsTemporary(oid)
+	})
+}
