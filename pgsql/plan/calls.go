@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
@@ -222,7 +223,7 @@ func (c *caller) source(r *tree.Entry) {
 	}
 	c.level = r.Query.Level
 	c.query(r.Query)
-	if !tree.QueryContains(r.Query, isDeclared) && !c.names.Found.Effects.Has(effect.Locks) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
+	if !c.goesFirst(r.Query) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
 		return
 	}
 	effects := effect.Calls
@@ -240,6 +241,13 @@ func (c *caller) source(r *tree.Entry) {
 	}
 }
 
+// goesFirst tells whether a query whose rows are inserted has to run before its statement: it calls functions, locks rows, or
+// would find the table that is made for it in the system catalogs.
+func (a planner) goesFirst(q *tree.Query) bool {
+	return tree.QueryContains(q, isDeclared) || a.names.Found.Effects.Has(effect.Locks) ||
+		a.names.Options.ChangesSchema && slices.ContainsFunc(a.names.Found.Relations, func(r *catalog.Relation) bool { return r.System })
+}
+
 // callQuery is the plan of a Call's query. One that draws from sequences or notifies is a write.
 func callQuery(sql string, effects effect.Set) *Statement {
 	if effects.Has(effect.Draws | effect.Notifies) {
@@ -250,7 +258,7 @@ func callQuery(sql string, effects effect.Set) *Statement {
 
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
-	if c.Fill != nil && (tree.QueryContains(c.Fill.Source.Query, isDeclared) || a.names.Found.Effects.Has(effect.Locks)) {
+	if c.Fill != nil && a.goesFirst(c.Fill.Source.Query) {
 		a.names.Does(effect.Calls)
 		a.callFirstInserted(st, c.Fill)
 		for i := range st.Calls {
