@@ -50,16 +50,22 @@ func (b *bodyCheck) check() {
 	if path := lookup.SearchPath(b.f, opt.User, catalog.OwnTemporary(opt.SearchPath)); path != nil {
 		opt.SearchPath, opt.NamedPath = path, nil
 	}
-	if slices.Contains(b.f.Args, types.RecordOID) {
+	if slices.Contains(b.f.ArgTypes, types.RecordOID) {
 		return // its fields are known where it is called
+	}
+	variables, rows := analyze.Arguments(b.f), slices.Contains(b.f.Args, types.RecordOID)
+	if rows {
+		variables, opt.ParamTypes = analyze.RowArguments(b.catalog, b.f)
 	}
 	var last *Statement
 	for _, raw := range stmts {
 		last = nil
 		switch raw.Stmt.(type) {
 		case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
-			raw.Variables = analyze.Arguments(b.f)
-			last, err = Plan(raw, b.f.Body, opt)
+			raw.Variables = variables
+			if last, err = Plan(raw, b.f.Body, opt); rows && pgerr.Code(err) == pgerr.FeatureNotSupported {
+				return // a call has each field apart, with which more can be done
+			}
 			b.fail(err)
 		}
 	}
