@@ -169,7 +169,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 			continue
 		}
 		for _, f := range d.names.Catalog.FunctionsNamed(s.OID, rv.Name) {
-			if o.Unspecified && (object == ast.ObjectRoutine || f.Word() == word) || !o.Unspecified && (slices.Equal(f.ArgTypes, args) || d.sameWithOuts(f, o)) {
+			if o.Unspecified && (object == ast.ObjectRoutine || f.Word() == word) || !o.Unspecified && (slices.Equal(f.ArgTypes, args) || object != ast.ObjectFunction && d.sameWithOuts(f, o)) {
 				found = append(found, f)
 			}
 		}
@@ -188,6 +188,8 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	case o.Unspecified && len(found) > 1:
 		d.fail(-1, pgerr.New(pgerr.AmbiguousFunction, "%s name \"%s\" is not unique", word, name).
 			WithHint("Specify the argument list to select the %s unambiguously.", word))
+	case len(found) > 1 && found[0].SchemaOID == found[1].SchemaOID && len(o.Params) == len(o.Args): // one with its OUT arguments, one without
+		d.failf(-1, pgerr.AmbiguousFunction, "%s name \"%s\" is not unique", word, name)
 	case len(found) > 0:
 		if f := found[0]; object != ast.ObjectRoutine && f.Word() != word {
 			d.failf(-1, pgerr.WrongObjectType, "%s is not a %s", text, word)
@@ -214,7 +216,8 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 
 // sameWithOuts tells whether a procedure was named with its OUT arguments, too.
 func (d *Planner) sameWithOuts(f *catalog.Function, o *ast.ObjectWithArgs) bool {
-	if !f.Procedure() || len(o.Params) != len(f.AllTypes) || len(o.Params) == len(o.Args) {
+	marked := slices.ContainsFunc(o.Params, func(p ast.FunctionParameter) bool { return p.Mode != ast.ParamDefault })
+	if !f.Procedure() || len(o.Params) != len(f.AllTypes) || marked && len(o.Params) == len(o.Args) {
 		return false
 	}
 	for i := range o.Params {
