@@ -59,6 +59,7 @@ func (b *Analyzer) coerceValue(x tree.Expr, target types.OID, typmod int32, ctx 
 	if p, ok := x.(*tree.Param); ok && source == types.UnknownOID {
 		return b.fixParam(p, target, pos)
 	}
+	b.permitCast(source, target)
 	if c, ok := x.(*tree.Const); ok {
 		if folded := b.foldConst(c, target, typmod, ctx, pos); folded != nil {
 			return folded
@@ -75,6 +76,19 @@ func (b *Analyzer) coerceValue(x tree.Expr, target types.OID, typmod int32, ctx 
 		}
 	}
 	return b.convert(x, source, target, typeconv.ConversionTypmod(source, target, typmod), ctx)
+}
+
+// permitCast asks for the privilege on the function of a built-in cast, or of that between the elements of two arrays.
+func (b *Analyzer) permitCast(source, target types.OID) {
+	if !b.names.Restricted() {
+		return
+	}
+	if from, to := types.ElemOf(source), types.ElemOf(target); from != 0 && to != 0 {
+		source, target = from, to
+	}
+	if k := types.CastLookup(source, target); k != nil && k.Method == 'f' && source != target {
+		b.names.MayExecute(uint32(k.Func))
+	}
 }
 
 // convert wraps x into the conversion from source to target.
