@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
@@ -77,6 +78,9 @@ func literalValue(l *parse.Literal, oid types.OID, env *types.Env) (types.Value,
 		return types.Value{}, false
 	}
 	v, err := types.ParseText(oid, -1, []byte(l.Text), env)
+	if err == nil && oid == types.JsonpathOID {
+		err = builtin.CheckPatterns(v)
+	}
 	return v, err == nil
 }
 

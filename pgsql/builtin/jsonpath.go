@@ -586,3 +586,25 @@ func (r *pathRun) double(x *types.PathItem, v []byte, kind byte, to *found) (boo
 	}
 	return r.next(x, v, to)
 }
+
+// CheckPatterns compiles the regular expressions of a jsonpath, which its type only keeps.
+func CheckPatterns(path types.Value) error {
+	p, err := types.ParsePath(path.Bytes)
+	if err != nil {
+		return err
+	}
+	for items := []*types.PathItem{p.First}; len(items) > 0 && err == nil; items = items[1:] {
+		x := items[0]
+		if x == nil {
+			continue
+		}
+		items = append(items, x.Left, x.Right, x.Next)
+		for _, r := range x.Ranges {
+			items = append(items, r.From, r.To)
+		}
+		if x.Op == types.PathLikeRegex && len(x.Text) <= regexpSizeMax {
+			_, err = compileRegexp(string(x.Text), pathRegexpFlags(x.Flags))
+		}
+	}
+	return err
+}

@@ -228,6 +228,9 @@ func (n *normalizer) replaceable() bool {
 	if k := n.next.kind; k == kwPreceding || k == kwFollowing || k == tString {
 		return false
 	}
+	if n.prev == '(' && n.prev2.kind == tIdent && namesObject(n.prev2.str) {
+		return false
+	}
 	if n.tok.kind == tString {
 		return n.replaceableString()
 	}
@@ -254,7 +257,7 @@ func (n *normalizer) replaceableString() bool {
 	if first != '\'' && !longQuoted || !n.afterOperand(n.prev) {
 		return false
 	}
-	if n.prev == '(' && (n.prev2.kind == kwExtract || n.prev2.kind == tIdent && namesObject(n.prev2.str)) {
+	if n.prev == '(' && n.prev2.kind == kwExtract {
 		return false
 	}
 	if n.prev == tOp && strings.HasSuffix(n.last.str, "~") || n.prev == tOp && strings.HasPrefix(n.last.str, "~") {
@@ -271,7 +274,7 @@ func (n *normalizer) replaceableString() bool {
 func namesObject(function string) bool {
 	switch function {
 	case "nextval", "currval", "setval", "set_config", "current_setting", "to_regclass", "to_regtype",
-		"pg_get_serial_sequence":
+		"pg_get_serial_sequence", "satisfies_hash_partition":
 		return true
 	}
 	return false

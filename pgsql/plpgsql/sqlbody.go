@@ -108,6 +108,10 @@ func (c *call) fit(fields []Field, row []types.Value, want []Field) ([]types.Val
 		if fields, row, err = readRecord(row[0]); err != nil {
 			return nil, err
 		}
+		if len(c.out) > 0 && len(row) != len(want) {
+			return nil, pgerr.New(pgerr.DatatypeMismatch, "function return row and query-specified return row do not match").
+				WithDetail("Returned row contains %d %s, but query expects %d.", len(row), map[bool]string{true: "attribute", false: "attributes"}[len(row) == 1], len(want))
+		}
 	}
 	if want == nil {
 		return row, c.columnsAre(fields)

@@ -99,6 +99,9 @@ func Parse(text string, role func(name string) (uint32, error)) (i Item, err err
 	if m == nil {
 		return i, pgerr.New(pgerr.InvalidTextRepresentation, "invalid input syntax for type aclitem: \"%s\"", text)
 	}
+	if m[3] == `""` {
+		return i, pgerr.New(pgerr.InvalidTextRepresentation, "a name must follow the \"/\" sign")
+	}
 	number := func(name string) uint32 {
 		n, bad := strconv.ParseUint(cmp.Or(name, "0"), 10, 32)
 		oid := uint32(n)

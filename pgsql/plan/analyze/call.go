@@ -43,6 +43,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	if call, ok := x.(*tree.Call); ok && c.Fn.Source == "pg_relation_filenode" && !c.Fn.Called() && (s.Query != nil || !a.names.Options.ChangesSchema) {
 		a.readFilenode(call)
 	}
+	if call, ok := x.(*tree.Call); ok && a.sent && a.names.Views == 0 && s.Query != nil && !c.Fn.Called() {
+		a.checkConstants(call)
+	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.populated(x, a.setCall(s, e, x))

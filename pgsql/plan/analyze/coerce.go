@@ -181,6 +181,9 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 			mod = typmod
 		}
 		v, err := types.ParseText(target, mod, c.Val.Bytes, b.names.InputEnv(target))
+		if err == nil && target == types.JsonpathOID && b.sent && b.names.Views == 0 {
+			err = builtin.CheckPatterns(v)
+		}
 		b.names.Check(c.Pos, err)
 		if b.names.Options.Spelled != nil {
 			b.Literals = append(b.Literals, Literal{string(c.Val.Bytes), tree.Const{Base: as, Val: v.Clone()}})

@@ -38,7 +38,13 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 				return a.compareRows(name, asWritten(l), asWritten(r), pos)
 			}
 			at := slices.IndexFunc(l.Args, func(x tree.Expr) bool { return types.Unordered(x.Type()) })
-			if at >= 0 && !l.Whole && (name.Name[0] == '<' || name.Name[0] == '>') && !name.Is("<>") {
+			switch {
+			case at < 0 || l.Whole:
+			case name.Is("=") || name.Is("<>"):
+				if a.sent && a.names.Views == 0 {
+					a.failf(-1, pgerr.UndefinedFunction, "could not identify an equality operator for type %s", a.names.TypeText(l.Args[at].Type()))
+				}
+			case name.Name[0] == '<' || name.Name[0] == '>':
 				a.failf(-1, pgerr.UndefinedFunction, "could not identify a comparison function for type %s", a.names.TypeText(l.Args[at].Type()))
 			}
 		}

@@ -46,7 +46,7 @@ func (l *Names) actualType(d, elem, compat, in types.OID, pos int) types.OID {
 		return in
 	case elem == 0:
 		l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type because input has type unknown")
-	case typeconv.IsOfRanges(d) && typeconv.Over(d, elem) == 0:
+	case typeconv.IsOfRanges(d) && (l.Views == 0 || typeconv.Over(d, elem) == 0): // a stored text keeps the range that was built in
 		l.Failf(-1, pgerr.DatatypeMismatch, "could not determine polymorphic type %s because input has type unknown", l.TypeText(d))
 	case d == types.AnyarrayOID, d == types.AnycompatiblearrayOID:
 		return l.ArrayType(elem, pos)

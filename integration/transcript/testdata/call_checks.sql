@@ -1,0 +1,28 @@
+-- Calls and comparisons that have no meaning are errors.
+CREATE SCHEMA call_checks;
+SET search_path = call_checks;
+CREATE TABLE plain (a int);
+CREATE TABLE hashed (a int) PARTITION BY HASH (a);
+SELECT satisfies_hash_partition('plain'::regclass, 4, 0, 1);
+SELECT satisfies_hash_partition(1259, 4, 0, 1);
+SELECT satisfies_hash_partition('hashed'::regclass, 1, 0, 1);
+SELECT json_populate_recordset(NULL::record, '[]');
+SELECT jsonb_populate_recordset(NULL::record, '[]');
+SELECT * FROM json_populate_recordset(NULL::record, '[]');
+SELECT * FROM json_populate_recordset(NULL::record, '[{"a": 1}]') AS (a int);
+CREATE FUNCTION within(anycompatible, anycompatiblerange) RETURNS boolean LANGUAGE sql AS 'SELECT $1 <@ $2';
+CREATE FUNCTION inside(anyelement, anyrange) RETURNS boolean LANGUAGE sql AS 'SELECT $1 <@ $2';
+SELECT within(5, '[4,7)');
+SELECT inside(5, '[4,7)');
+SELECT within(5, int4range(4, 7)), inside(5, int4range(4, 7));
+CREATE TYPE place AS (a int, b point);
+SELECT ROW(1, '(1,2)')::place <> ROW(1, '(1,3)')::place;
+SELECT ROW(1, '(1,2)')::place = ROW(1, '(1,3)')::place;
+CREATE FUNCTION three(OUT a int, OUT b int) LANGUAGE sql AS 'SELECT (1, 2, 3)';
+DO $$ BEGIN PERFORM * FROM three(); EXCEPTION WHEN datatype_mismatch THEN RAISE NOTICE '%', sqlerrm; END $$;
+SELECT '""=r*/""'::aclitem;
+SELECT '$ ? (@ like_regex "(a")'::jsonpath;
+SELECT '$[0 to $ ? (@ like_regex "[")]'::jsonpath;
+SELECT '$ ? (@ like_regex "(a" flag "q")'::jsonpath;
+SET client_min_messages = warning;
+DROP SCHEMA call_checks CASCADE;
