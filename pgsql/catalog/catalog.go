@@ -179,7 +179,7 @@ type Column struct {
 	Physical      string // "" when dropped
 	Collation     uint32
 	OwnedSequence uint32 // the serial or identity sequence, 0 none
-	// Missing is attmissingval, the text of an array with the value that ADD COLUMN gave to the rows that were there.
+	// Missing is attmissingval, a stored text[] with the value that ADD COLUMN gave to the rows that were there.
 	// It is "" where they got NULL, and MissingUnknown where they got something else than a constant.
 	Missing string
 	Heritage

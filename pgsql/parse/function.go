@@ -47,7 +47,7 @@ func (p *parser) routineBody() []ast.Stmt {
 		}
 		if p.accept(kwReturn) {
 			x := p.expr()
-			list = append(list, &ast.SelectStmt{At: ast.At(x.Pos()), Targets: []ast.ResTarget{{At: ast.At(x.Pos()), Value: x}}})
+			list = append(list, &ast.SelectStmt{At: ast.At(x.Pos()), Targets: []ast.ResTarget{{At: ast.At(x.Pos()), Name: ast.Returned, Value: x}}})
 		} else {
 			list = append(list, p.statement())
 		}

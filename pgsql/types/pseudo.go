@@ -12,7 +12,7 @@ func init() {
 	}
 	nothing := withoutMods(func([]byte) (Value, error) { return TextBytes(nil), nil })
 	implement(VoidOID, behaviour{input: nothing, receive: nothing})
-	// The only values of anyarray are those of pg_statistic, which are arrays of text.
+	// The only values of anyarray are those of pg_statistic and attmissingval, which are arrays of text.
 	ByOID(AnyarrayOID).outputFor = func(int32) Encoder { return TextEncoder(TextArrayOID, -1) }
 	ByOID(AnyarrayOID).sendFor = func(int32) Encoder { return BinaryEncoder(TextArrayOID, -1) }
 	ByOID(AnyOID).spelling = `"any"`

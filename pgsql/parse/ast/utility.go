@@ -223,6 +223,9 @@ type ReindexStmt struct {
 	Options []DefElem // verbose, concurrently, tablespace
 }
 
+// Returned is the name of the only column of the SELECT that stands for RETURN within BEGIN ATOMIC.
+const Returned = "?return?"
+
 // RecomputeStmt has no syntax. REINDEX runs it for each table with an index that calls a user's function.
 type RecomputeStmt struct{ Table uint32 }
 

@@ -51,13 +51,19 @@ func (c *selection) join(t *ast.JoinExpr) (tree.FromItem, []Item) {
 		return c.finishJoin(j, t, merged)
 	}
 	names := append(lnames[:len(lnames):len(lnames)], rnames...)
-	if t.On != nil {
+	if t.On != nil && !(c.prints && wasNatural(t)) {
 		items, from := c.s.Items, c.s.from
 		c.s.Items, c.s.hidden, c.s.from = names, items, false
 		j.On = c.CoerceBool(c.ExprIn(c.s, t.On, inJoinOn), "JOIN/ON")
 		c.s.Items, c.s.hidden, c.s.from = items, nil, from
 	}
 	return c.finishJoin(j, t, names)
+}
+
+// wasNatural tells whether an outer join has the condition that the text of a view gives to a NATURAL one without common columns.
+func wasNatural(t *ast.JoinExpr) bool {
+	on, ok := t.On.(*ast.Const)
+	return ok && on.Kind == ast.ConstString && on.Text == "true" && t.Type != ast.JoinInner
 }
 
 // checkReach refuses a RIGHT or FULL JOIN of which an item is LATERAL over something outside

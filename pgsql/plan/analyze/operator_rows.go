@@ -50,7 +50,7 @@ func (a *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos i
 	case name.Name == "<>":
 		return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: parts}
 	case name.Name == "<" || name.Name == "<=" || name.Name == ">" || name.Name == ">=":
-		if slices.ContainsFunc(parts, func(x tree.Expr) bool { o, ok := x.(*tree.Op); return !ok || !tree.IsComparison(o.Op) }) {
+		if slices.ContainsFunc(parts, func(x tree.Expr) bool { o, ok := x.(*tree.Op); return !ok || !a.prints && !tree.IsComparison(o.Op) }) {
 			return a.fieldOrder(name.Name, left, right, pos)
 		}
 		return rowOrder(name.Name, parts, pos)

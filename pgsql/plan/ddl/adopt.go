@@ -109,15 +109,13 @@ func (d *Planner) missingText(c *catalog.Column, value tree.Expr) string {
 	}
 	env := types.DefaultEnv()
 	array := types.NewArray([]types.Value{types.TextBytes(types.AppendText(nil, c.Type, c.Typmod, k.Val, env))})
-	return string(types.AppendText(nil, types.ArrayOf(types.TextOID), -1, array.Value(), env))
+	return string(array.Value().Bytes)
 }
 
 // missingValue is the inverse of missingText.
 func (d *Planner) missingValue(c *catalog.Column) types.Value {
 	env := types.DefaultEnv()
-	array, err := types.ParseText(types.ArrayOf(types.TextOID), -1, []byte(c.Missing), env)
-	d.names.Check(-1, err)
-	texts := types.ReadArray(array.Bytes)
+	texts := types.ReadArray([]byte(c.Missing))
 	texts.Next()
 	value, err := types.ParseText(c.Type, c.Typmod, texts.Elem.Bytes, env)
 	d.names.Check(-1, err)

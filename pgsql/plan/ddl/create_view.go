@@ -165,7 +165,7 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
 				c.Name, d.names.FullTypeText(c.Type, c.Typmod), d.names.FullTypeText(n.oid, n.typmod))
 		}
-		if cat := d.names.Catalog; n.collation != 0 && cat.Locale(c.Collation) != cat.Locale(n.collation) {
+		if cat := d.names.Catalog; n.collation != 0 && c.Collation != n.collation {
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change collation of view column \"%s\" from \"%s\" to \"%s\"",
 				c.Name, cat.CollationName(c.Collation), cat.CollationName(n.collation))
 		}
@@ -351,8 +351,8 @@ func viewDependencies(cat *catalog.Catalog, q *tree.Query, direct map[uint32]boo
 			if c := &v.Entry.Columns[v.Col]; direct[c.Relation] {
 				seen[catalog.ViewDependency{Relation: c.Relation, Column: c.Num}] = true
 				used[c.Relation] = true
-			} else if r := rowsOfFunction(cat, v.Entry); r != nil && v.Col < len(r.LiveColumns()) {
-				seen[catalog.ViewDependency{Relation: r.OID, Column: r.LiveColumns()[v.Col].Num}] = true
+			} else if dep, ok := attributeOfFunction(cat, v); ok {
+				seen[dep] = true
 			}
 		}
 		return true
@@ -419,14 +419,25 @@ func (d *Planner) settleLiterals(sel *ast.SelectStmt, read []analyze.Literal, di
 	return splices
 }
 
-// rowsOfFunction returns the table or composite type whose rows a function in FROM gives, or nil.
-func rowsOfFunction(cat *catalog.Catalog, r *tree.Entry) *catalog.Relation {
-	if r.Function == nil || len(r.Function.Calls) != 1 {
-		return nil
+// attributeOfFunction returns the attribute that a column is, if it comes from a function in FROM that gives rows of a table or a
+// composite type.
+func attributeOfFunction(cat *catalog.Catalog, v *tree.Var) (dep catalog.ViewDependency, ok bool) {
+	if v.Entry.Function == nil {
+		return dep, false
 	}
-	call, ok := r.Function.Calls[0].(*tree.Call)
-	if !ok || !call.Fn.Called() {
-		return nil
+	at := v.Col
+	for _, x := range v.Entry.Function.Calls {
+		call, ok := x.(*tree.Call)
+		if !ok {
+			at--
+			continue
+		}
+		if call.Fn.Called() && at >= 0 {
+			if r := cat.Composite(cat.Function(uint32(call.Fn.OID)).ResultType); r != nil && at < len(r.LiveColumns()) {
+				return catalog.ViewDependency{Relation: r.OID, Column: r.LiveColumns()[at].Num}, true
+			}
+		}
+		at -= len(tree.FunctionColumns(call, ""))
 	}
-	return cat.Composite(cat.Function(uint32(call.Fn.OID)).ResultType)
+	return dep, false
 }

@@ -28,6 +28,7 @@ func (d *Planner) reshapeRows() (changed []*catalog.Relation) {
 	}
 	edited := d.Edit.Changed()
 	for _, is := range changed {
+		d.checkKeysOf(is)
 		for _, r := range d.names.Catalog.Storing(is.OID) {
 			for _, c := range r.LiveColumns() {
 				if now := d.Edit.Peek(r.OID); now == nil || now.Columns[c.Num-1].Dropped || !d.names.Catalog.Within(is.OID, c.Type) {
@@ -41,13 +42,39 @@ func (d *Planner) reshapeRows() (changed []*catalog.Relation) {
 	return changed
 }
 
+// checkKeysOf refuses another type for an attribute of rows that the expression of an index gives.
+func (d *Planner) checkKeysOf(is *catalog.Relation) {
+	cat := d.names.Catalog
+	if !slices.ContainsFunc(cat.RelationByOID(is.OID).LiveColumns(), func(was *catalog.Column) bool {
+		now := is.Columns[was.Num-1]
+		return !now.Dropped && (now.Type != was.Type || now.Typmod != was.Typmod)
+	}) {
+		return
+	}
+	for _, r := range cat.Relations() {
+		if r.Index == nil || r.Index.Table == is.OID {
+			continue
+		}
+		for _, key := range r.Index.Columns {
+			if key.Num == 0 && cat.Within(is.OID, key.Type) {
+				d.fail(-1, errRowsStored(is, r.Name, key.Name))
+			}
+		}
+	}
+}
+
+// errRowsStored refuses a change of a type, or of a table, whose rows a column has.
+func errRowsStored(is *catalog.Relation, relation, column string) *pgerr.Error {
+	if is.Kind == catalog.KindComposite {
+		return pgerr.New(pgerr.FeatureNotSupported, "cannot alter type \"%s\" because column \"%s.%s\" uses it", is.Name, relation, column)
+	}
+	return pgerr.New(pgerr.FeatureNotSupported, "cannot alter %s \"%s\" because column \"%s.%s\" uses its row type", kindWord(is), is.Name, relation, column)
+}
+
 // reshapeColumn rewrites the column c of r for the attributes that a type has now. settled tells that
 // the statement has finished another change of r.
 func (d *Planner) reshapeColumn(is, r *catalog.Relation, c *catalog.Column, settled bool) {
-	refusal := pgerr.New(pgerr.FeatureNotSupported, "cannot alter type \"%s\" because column \"%s.%s\" uses it", is.Name, r.Name, c.Name)
-	if is.Kind != catalog.KindComposite {
-		refusal = pgerr.New(pgerr.FeatureNotSupported, "cannot alter %s \"%s\" because column \"%s.%s\" uses its row type", kindWord(is), is.Name, r.Name, c.Name)
-	}
+	refusal := errRowsStored(is, r.Name, c.Name)
 	before := d.names.Catalog.RelationByOID(is.OID).LiveColumns()
 	fields, kept := []byte{}, 0
 	for i, field := range is.LiveColumns() {
