@@ -72,6 +72,12 @@ func (h *functionHost) System(sql string, params ...types.Value) (rows [][]types
 	return result.Rows, nil
 }
 
+// SystemOnce implements largeobject.Host.
+func (h *functionHost) SystemOnce(sql string) ([][]types.Value, error) {
+	defer delete(h.calls.system, sql)
+	return h.System(sql)
+}
+
 // NewOID implements largeobject.Host.
 func (h *functionHost) NewOID() (uint32, error) {
 	oids, err := h.db.OIDs.Take(h.ctx, 1, h.client.Settings().CommitTimeout)

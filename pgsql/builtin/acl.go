@@ -29,7 +29,7 @@ func registerACL(r *registry) {
 	})
 }
 
-// changeACL takes the list of a large object, its owner, whether to grant or to revoke, a grantee and acl.Rights.
+// changeACL takes the list of a large object, a grantor who is the owner if that is NULL, whether to grant or to revoke, a grantee and acl.Rights.
 func changeACL(_ *Env, a []types.Value) (types.Value, error) {
 	list, item := types.ACLOf(a[0]), acl.Item{Grantor: uint32(a[1].Int64()), Grantee: uint32(a[3].Int64()), Rights: acl.Rights(a[4].Int64())}
 	if list == nil {

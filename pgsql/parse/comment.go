@@ -1,6 +1,8 @@
 package parse
 
 import (
+	"fmt"
+
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -99,7 +101,10 @@ func (p *parser) commentObject(s *ast.CommentStmt) bool {
 	case kwCast:
 		p.advance()
 		s.Object, s.Function = ast.ObjectCast, new(p.castTypes())
-	case kwTransform, kwLarge:
+	case kwLarge:
+		p.expectAll(kwLarge, kwObject)
+		s.Object, s.Names = ast.ObjectLargeObject, []string{fmt.Sprint(p.defNumber())}
+	case kwTransform:
 		p.advance()
 		return false
 	default:

@@ -19,6 +19,8 @@ import (
 type Host interface {
 	// System runs a statement as the system, and returns its rows.
 	System(sql string, params ...types.Value) ([][]types.Value, error)
+	// SystemOnce is System for a statement that will not come again.
+	SystemOnce(sql string) ([][]types.Value, error)
 	NewOID() (uint32, error)
 	Role() uint32 // the current one
 	// May tells whether it has all of some privileges on an object; for none, whether it owns it.

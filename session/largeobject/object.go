@@ -2,6 +2,7 @@ package largeobject
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 
 	"polyreme/pgsql/auth/acl"
@@ -68,10 +69,22 @@ func (o object) unlink() error {
 	if err := o.check(0); err != nil {
 		return err
 	}
+	if err := o.dropComment(); err != nil {
+		return err
+	}
 	if _, err := o.System("DELETE FROM pg_catalog.pg_largeobject_metadata WHERE oid = $1", o.oid); err != nil {
 		return err
 	}
 	return o.dropFrom(0)
+}
+
+// dropComment changes the schema, and so looks first whether there is one.
+func (o object) dropComment() error {
+	rows, err := o.System("SELECT FROM pg_catalog.pg_description WHERE objoid = $1 AND classoid = 'pg_catalog.pg_largeobject'::regclass", o.oid)
+	if len(rows) > 0 {
+		_, err = o.SystemOnce(fmt.Sprintf("COMMENT ON LARGE OBJECT %d IS NULL", o.oid.Int64()))
+	}
+	return err
 }
 
 func (o object) dropFrom(page int64) error {

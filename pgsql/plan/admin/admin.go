@@ -83,6 +83,8 @@ func (p Planner) Comment(s *ast.CommentStmt) *ddl.Change {
 		p.comment(catalog.PgDatabaseOID, p.database(s.Names[0]).OID, text)
 	case ast.ObjectTablespace:
 		p.comment(catalog.PgTablespaceOID, p.tablespace(s.Names[0]).OID, text)
+	case ast.ObjectLargeObject:
+		p.commentLargeObject(s.Names[0], text)
 	case ast.ObjectPolicy:
 		n := len(s.Names) - 1
 		p.ddl.SetComment(catalog.PgPolicyOID, p.policy(ddl.RangeVarOf(s.Names[:n]), s.Names[n]).OID, 0, text)

@@ -1,0 +1,23 @@
+-- Who has a grant option on a large object can pass the privilege on.
+CREATE SCHEMA large_object_grants;
+SET search_path = large_object_grants;
+CREATE ROLE lo_first;
+CREATE ROLE lo_second;
+SELECT lo_create(4245);
+GRANT SELECT ON LARGE OBJECT 4245 TO lo_first WITH GRANT OPTION;
+SET ROLE lo_first;
+GRANT SELECT ON LARGE OBJECT 4245 TO lo_second;
+SELECT array_to_string(lomacl[2:], ' ') FROM pg_largeobject_metadata WHERE oid = 4245;
+SET ROLE lo_second;
+SELECT lo_get(4245);
+SET ROLE lo_first;
+REVOKE SELECT ON LARGE OBJECT 4245 FROM lo_second;
+SELECT array_to_string(lomacl[2:], ' ') FROM pg_largeobject_metadata WHERE oid = 4245;
+GRANT SELECT ON LARGE OBJECT 4245 TO lo_second;
+RESET ROLE;
+REVOKE SELECT ON LARGE OBJECT 4245 FROM lo_first CASCADE;
+SELECT cardinality(lomacl) FROM pg_largeobject_metadata WHERE oid = 4245;
+SELECT lo_unlink(4245);
+DROP ROLE lo_first, lo_second;
+SET client_min_messages = warning;
+DROP SCHEMA large_object_grants CASCADE;
