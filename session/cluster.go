@@ -34,7 +34,7 @@ func (s *Session) cluster(ctx context.Context, p *portal, t *ast.ClusterStmt, r 
 	case err != nil:
 	case table != nil && table.Key == nil:
 		needTransaction(s.client)
-		err = s.markClustered(ctx, p, table, index)
+		err = s.clusterTable(ctx, p, table, index)
 	case s.inBlock():
 		err = pgerr.New(pgerr.ActiveSQLTransaction, "CLUSTER cannot run inside a transaction block")
 	default:
@@ -88,10 +88,17 @@ func (s *Session) clusterAll(ctx context.Context, p *portal, above *catalog.Inde
 		return appendLocks(nil, cat, r, false, locks.AccessExclusive)
 	}, func(r *catalog.Relation) error {
 		if at := slices.IndexFunc(r.Indexes, wanted); at >= 0 {
-			return s.markClustered(ctx, p, r, r.Indexes[at])
+			return s.clusterTable(ctx, p, r, r.Indexes[at])
 		}
 		return nil
 	})
+}
+
+func (s *Session) clusterTable(ctx context.Context, p *portal, r *catalog.Relation, i *catalog.Index) error {
+	if err := s.markClustered(ctx, p, r, i); err != nil {
+		return err
+	}
+	return s.keepUp(ctx, p, r, ast.UpkeepStmt{Renumbered: r.WithIndexes()})
 }
 
 func (s *Session) markClustered(ctx context.Context, p *portal, r *catalog.Relation, i *catalog.Index) error {

@@ -7,11 +7,12 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/raftlog"
 	"polyreme/txn"
 )
 
-// This file has what the commands share that run as several transactions: REINDEX, CLUSTER and DETACH PARTITION
-// CONCURRENTLY.
+// This file has what the commands share that run as several transactions: REINDEX, CLUSTER, VACUUM and DETACH
+// PARTITION CONCURRENTLY.
 
 // takeTurns locks one table after the other, and has visit work on it as it is then. Outside of a transaction
 // the locks of one table end before those of the next are taken.
@@ -48,6 +49,17 @@ func (s *Session) runPart(ctx context.Context, p *portal, stmt ast.Stmt) error {
 		_, _, err = s.client.Write(ctx, &txn.Portal{Plan: planned}, true, nil)
 	}
 	return err
+}
+
+// keepUp records in pg_class what a command has done to a table. A client that may not write leaves that out, as does a
+// cluster with a node of an older release.
+func (s *Session) keepUp(ctx context.Context, p *portal, r *catalog.Relation, u ast.UpkeepStmt) error {
+	nothing := u.Renumbered == nil && u.Rows == nil && !u.NoIndexes && !u.NoChildren
+	if nothing || r.System || s.isOthersTemporary(r) || s.client.CheckWritable("") != nil || s.db.Store.Version() < raftlog.Version6 {
+		return nil
+	}
+	u.Table = r.OID
+	return s.runPart(ctx, p, &u)
 }
 
 func alterTable(r *catalog.Relation, c ast.AlterTableCmd) *ast.AlterTableStmt {

@@ -48,6 +48,11 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 			if err := cmp.Or(checkReindexed(rel, kind), s.mayMaintain(rel.Object())); err != nil {
 				return nil, err
 			}
+			if rel.Key != nil && s.client.InBlock() {
+				e := pgerr.New(pgerr.ActiveSQLTransaction, "REINDEX %s cannot run inside a transaction block", kind)
+				e.Where = fmt.Sprintf("while reindexing partitioned %s \"%s.%s\"", strings.ToLower(kind), rel.SchemaName, rel.Name)
+				return nil, e
+			}
 			if rel.Index != nil {
 				only, rel = rel.OID, cat.RelationByOID(rel.Index.Table)
 			}
@@ -80,7 +85,7 @@ func (s *Session) reindex(ctx context.Context, p *portal, t *ast.ReindexStmt, r 
 	if err == nil {
 		needs := func(r *catalog.Relation) []locks.Item { return reindexLocks(r, only, concurrently) }
 		err = s.takeTurns(ctx, tables, needs, func(r *catalog.Relation) error {
-			if err := s.reindexTable(ctx, p, r, concurrently); err != nil || tablespace == "" {
+			if err := s.reindexTable(ctx, p, r, only, concurrently); err != nil || tablespace == "" {
 				return err
 			}
 			return s.moveIndexes(ctx, p, r, only, tablespace)
@@ -97,17 +102,30 @@ func storedTables(cat *catalog.Catalog, which func(*catalog.Relation) bool) []*c
 	return slices.DeleteFunc(slices.Clone(cat.Relations()), func(r *catalog.Relation) bool { return r.System || !r.Stored() || !which(r) })
 }
 
-// reindexTable gives new values to the hidden columns of a table that is locked.
-func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relation, concurrently bool) error {
+// reindexTable gives new values to the hidden columns of a table that is locked, and another relfilenode to its indexes or,
+// unless only is 0, to those below that one.
+func (s *Session) reindexTable(ctx context.Context, p *portal, r *catalog.Relation, only uint32, concurrently bool) error {
 	if concurrently && plans.Lockable(r) {
 		if err := s.outlastUsers(ctx, r.OID); err != nil {
 			return err
 		}
 	}
-	if r.HiddenColumns() == nil || s.mayMaintain(r.Object()) != nil {
+	if s.mayMaintain(r.Object()) != nil {
 		return nil
 	}
-	return s.runPart(ctx, p, &ast.RecomputeStmt{Table: r.OID})
+	if r.HiddenColumns() != nil {
+		if err := s.runPart(ctx, p, &ast.RecomputeStmt{Table: r.OID}); err != nil {
+			return err
+		}
+	}
+	var u ast.UpkeepStmt
+	cat, _ := s.authority()
+	for _, i := range r.Indexes {
+		if r.Key == nil && isBelow(cat, i, only) {
+			u.Renumbered = append(u.Renumbered, i.OID)
+		}
+	}
+	return s.keepUp(ctx, p, r, u)
 }
 
 func reindexMode(concurrently bool) locks.Mode {

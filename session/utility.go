@@ -87,7 +87,7 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 	case *ast.LockStmt:
 		return true, s.lock(ctx, t, r)
 	case *ast.VacuumStmt:
-		return true, s.vacuum(ctx, t, r)
+		return true, s.vacuum(ctx, p, t, r)
 	case *ast.UnlistenStmt:
 		return true, s.unlisten(ctx, t, last, r)
 	case *ast.ListenStmt:

@@ -20,17 +20,18 @@ import (
 // vacuuming is a VACUUM or ANALYZE under way.
 type vacuuming struct {
 	*Session
-	reply   *pgwire.Reply
-	tag     string
-	analyze bool
-	mode    locks.Mode
-	wait    locks.Wait
+	reply    *pgwire.Reply
+	tag      string
+	analyze  bool
+	mode     locks.Mode
+	wait     locks.Wait
+	parallel bool
 }
 
 // vacuum runs ANALYZE through the log: planner statistics are part of the state that all nodes
 // share. Space is reused without VACUUM, which only takes its turn at each table. So does VACUUM FULL, and then it
 // has the tables packed without their locks.
-func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply) error {
+func (s *Session) vacuum(ctx context.Context, p *portal, t *ast.VacuumStmt, r *pgwire.Reply) error {
 	v := vacuuming{Session: s, reply: r, tag: "ANALYZE", analyze: !t.Vacuum, mode: locks.ShareUpdateExclusive}
 	if t.Vacuum {
 		if v.tag = "VACUUM"; s.client.InBlock() {
@@ -47,6 +48,8 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 			}
 		case "skip_locked":
 			v.wait = locks.Fail
+		case "parallel":
+			v.parallel = o.Arg != ast.DefInt(0)
 		}
 	}
 	if err := v.checkOptions(t.Options); err != nil {
@@ -87,8 +90,53 @@ func (s *Session) vacuum(ctx context.Context, t *ast.VacuumStmt, r *pgwire.Reply
 		}
 		s.countMaintenance(ctx, visited, cumulative.Analyze)
 	}
+	for _, table := range visited {
+		if err := v.keepUpWith(ctx, p, table); err != nil {
+			return err
+		}
+	}
 	r.CommandComplete(v.tag)
 	return nil
+}
+
+// keepUpWith brings a table's row of pg_class up to date, as far as the statistics have not: they know no table that the
+// transaction has made.
+func (v *vacuuming) keepUpWith(ctx context.Context, p *portal, r *catalog.Relation) (err error) {
+	if !r.Stored() || r.System || r.Foreign != nil || r.View != nil && r.View.Empty {
+		return nil
+	}
+	cat, err := v.client.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	u := ast.UpkeepStmt{NoIndexes: v.tag == "VACUUM" && r.HadIndexes, NoChildren: v.analyze && r.HasSubclass && cat.AllChildren(r.OID) == nil}
+	if v.mode == locks.AccessExclusive && r.Key == nil {
+		u.Renumbered = r.WithIndexes()
+	}
+	if v.analyze && v.client.Tx() != nil && v.db.Catalogs.Last().RelationByOID(r.OID) == nil {
+		if u.Rows, err = v.count(ctx, r); err != nil {
+			return err
+		}
+	}
+	return v.keepUp(ctx, p, r, u)
+}
+
+// count returns how many rows the client sees in a table, or in its partitions.
+func (v *vacuuming) count(ctx context.Context, r *catalog.Relation) (*int64, error) {
+	h, leave, err := v.enterFunction(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	from := catalog.QualifiedName(r.SchemaName, r.Name)
+	if r.Key == nil {
+		from = "ONLY " + from
+	}
+	rows, err := h.SystemOnce("SELECT count(*) FROM " + from)
+	if err != nil {
+		return nil, err
+	}
+	return new(rows[0][0].Int64()), nil
 }
 
 // workersMax is the greatest value of the option PARALLEL.
@@ -171,6 +219,9 @@ func (v *vacuuming) tables(ctx context.Context, list []ast.VacuumRel) (tables, n
 // visit takes the lock of a table and returns it as it is then, nil where it is skipped. Only of one that
 // the statement names the client is told so.
 func (v *vacuuming) visit(ctx context.Context, table *catalog.Relation, named bool) (*catalog.Relation, error) {
+	if v.parallel && table.IsTemporary() && len(table.Indexes) > 1 {
+		v.notice(warning(pgerr.Warning, "disabling parallel option of vacuum on \"%s\" --- cannot vacuum temporary tables in parallel", table.Name), v.reply)
+	}
 	if !plans.Lockable(table) || table.Kind != catalog.KindTable && table.Kind != catalog.KindMatview {
 		return table, nil
 	}

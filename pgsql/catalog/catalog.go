@@ -134,6 +134,7 @@ type Relation struct {
 	Columns     []*Column
 	Constraints []*Constraint // in the order of creation
 	Indexes     []*Index      // in the order of creation
+	HadIndexes  bool          // it has none, but relhasindex says so until VACUUM
 	View        *View         // KindView, KindMatview
 	Sequence    *Sequence     // KindSequence
 	Index       *Index        // KindIndex
@@ -162,6 +163,15 @@ type RowSecurity struct{ Enabled, Forced bool }
 
 // Stored tells whether the relation has rows of its own: it is a table or a materialized view.
 func (r *Relation) Stored() bool { return r.Kind == KindTable || r.Kind == KindMatview }
+
+// WithIndexes returns the OIDs of a table and of its indexes.
+func (r *Relation) WithIndexes() []uint32 {
+	all := []uint32{r.OID}
+	for _, i := range r.Indexes {
+		all = append(all, i.OID)
+	}
+	return all
+}
 
 // Column is a row of pg_attribute. Columns[i].Num is i+1: dropped ones stay.
 type Column struct {
@@ -250,6 +260,7 @@ type Index struct {
 	Constraint       uint32      // the constraint that it backs, 0 none
 	Excludes         []types.OID // of an EXCLUDE constraint: the operator of each key
 	Parent           uint32      // of a partition's index: the one that it is attached to, 0 none
+	HasSubclass      bool        // of a partitioned table's: it has or had some attached
 	Invalid          bool        // of a partitioned table's: some partitions have none attached yet
 	Clustered        bool        // CLUSTER has named it last; that does not order any rows
 	Options          []string

@@ -171,7 +171,7 @@ func indexRelation(r *Relation, i *Index) *Relation {
 		Tablespace:  i.Tablespace,
 		Version:     r.Version,
 		System:      r.System,
-		Lineage:     Lineage{Key: r.Key, HasSubclass: r.Key != nil && r.HasSubclass},
+		Lineage:     Lineage{Key: r.Key, HasSubclass: i.HasSubclass},
 	}
 	if i.Parent != 0 {
 		relation.Parents = []uint32{i.Parent}

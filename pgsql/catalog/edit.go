@@ -319,13 +319,14 @@ func (e *Edit) NewIndex(r *Relation, index *Index) *Index {
 		fillIndexColumn(r, index, i)
 	}
 	index.Inverted = index.Invertible()
-	r.Indexes = append(r.Indexes, index)
+	r.Indexes, r.HadIndexes = append(r.Indexes, index), false
 	return index
 }
 
 // DropIndex removes the index from the table.
 func (e *Edit) DropIndex(r *Relation, oid uint32) {
 	r.Indexes = slices.DeleteFunc(r.Indexes, func(i *Index) bool { return i.OID == oid })
+	r.HadIndexes = len(r.Indexes) == 0
 	e.dropComments(PgClassOID, oid)
 }
 

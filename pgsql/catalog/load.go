@@ -213,7 +213,7 @@ func (l *loader) schema(oid uint32) *Schema {
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
 	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
-	relreplident, relminmxid, relhasrules, reltablespace, reloftype`
+	relreplident, relminmxid, relhasrules, reltablespace, reloftype, relhasindex`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -257,7 +257,7 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	} else if r.Kind == kindForeign {
 		r.Kind, r.Foreign = KindTable, &Foreign{}
 	}
-	r.HasRules = r.Kind == KindTable && v[17].Bool()
+	r.HasRules, r.HadIndexes = r.Kind == KindTable && v[17].Bool(), v[20].Bool()
 	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && r.Foreign == nil && charOf(v[15]) != 'd' {
 		r.ReplicaIdentity = charOf(v[15])
 	}
@@ -421,9 +421,10 @@ func (l *loader) readIndexes() error {
 			Inverted:  v[15].Int64() == invertedPages || v[15].Int64() == computedInvertedPages,
 			Computed:  v[15].Int64() == computedPages || v[15].Int64() == computedInvertedPages,
 			Clustered: v[16].Bool(), Identifies: v[17].Bool(), Tunings: ownTunings(relation), Tablespace: relation.Tablespace,
+			HasSubclass: relation.HasSubclass,
 		}
 		l.indexKeys(relation, i, v)
-		r.Indexes = append(r.Indexes, i)
+		r.Indexes, r.HadIndexes = append(r.Indexes, i), false
 		return nil
 	})
 }

@@ -186,7 +186,7 @@ func (w *rowWriter) class(r *Relation) {
 	w.lineage(r)
 	w.add(pgClass, number(r.OID), text(r.Name), number(r.Schema), number(r.RowType), number(r.OfType), number(r.Owner),
 		number(am), number(filenode), number(r.Tablespace), number(pages), types.FloatValue(tuples), zero, zero,
-		flag(len(r.Indexes) > 0), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
+		flag(len(r.Indexes) > 0 || r.HadIndexes), flag(false), char(r.Persistence), char(kind), number(len(r.Columns)),
 		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))

@@ -73,6 +73,7 @@ func allKinds() []kind {
 		changes("ALTER DOMAIN", (*ddl.Planner).AlterDomain),
 		planned(planner.truncate),
 		planned(planner.recompute),
+		planned(planner.upkeep),
 		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
 		changesAs(func(s *ast.AlterTableMoveAllStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).MoveAll),
 		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
@@ -248,6 +249,13 @@ func (a planner) createSchema(s *ast.CreateSchemaStmt) *Statement {
 func (a planner) recompute(s *ast.RecomputeStmt) *Statement {
 	st := a.schemaChange(ddl.New(a.analyzer).Recompute(s.Table))
 	st.Tag = "REINDEX"
+	return st
+}
+
+// upkeep plans a part of a command of maintenance, whose privileges the session has checked.
+func (a planner) upkeep(s *ast.UpkeepStmt) *Statement {
+	st := a.schemaChange(ddl.New(a.analyzer).Upkeep(s))
+	st.Tag = "VACUUM"
 	return st
 }
 

@@ -32,6 +32,7 @@ const valuesMin = 16
 type counted struct {
 	table   *catalog.Relation
 	rows    int64
+	below   int64 // the rows of its partitions
 	lines   []line
 	columns map[int16]*distribution.Column
 }
@@ -101,7 +102,21 @@ func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (
 	if err == nil {
 		c.columns, err = describe(conn, cat, table, float64(c.rows))
 	}
+	if err == nil && table.Key != nil {
+		c.below, err = countAll(conn, cat.Family(table))
+	}
 	return c, err
+}
+
+func countAll(conn *sqlite.Conn, tables []*catalog.Relation) (sum int64, err error) {
+	for _, r := range tables {
+		n, err := conn.QueryInt64("SELECT count(*) FROM " + r.Physical)
+		if err != nil {
+			return 0, err
+		}
+		sum += n
+	}
+	return sum, nil
 }
 
 // perValue reads an index in its order. One over expressions keeps SQLite's guess.
@@ -147,7 +162,7 @@ func entryOf(all []counted, env *types.Env) *raftlog.Entry {
 	shown := raftlog.Operation{Kind: raftlog.OpExec, SQL: "UPDATE pg_class SET reltuples = CAST(?2 AS REAL) WHERE oid = ?1", Sets: len(all)}
 	for _, c := range all {
 		e.Dependencies = append(e.Dependencies, raftlog.Dependency{Relation: c.table.OID, Version: raftlog.SchemaVersion(c.table.Version)})
-		shown.Params = append(shown.Params, types.IntValue(int64(c.table.OID)), types.IntValue(int64(float32(c.rows))))
+		shown.Params = append(shown.Params, types.IntValue(int64(c.table.OID)), types.IntValue(int64(float32(c.rows+c.below))))
 		oid := types.IntValue(int64(c.table.OID))
 		e.Operations = append(e.Operations, raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM pg_statistic WHERE starelid = ?1", Params: []types.Value{oid}})
 		insert := raftlog.Operation{Kind: raftlog.OpExec, SQL: insertColumn, Sets: len(c.columns)}

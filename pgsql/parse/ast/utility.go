@@ -229,6 +229,15 @@ const Returned = "?return?"
 // RecomputeStmt has no syntax. REINDEX runs it for each table with an index that calls a user's function.
 type RecomputeStmt struct{ Table uint32 }
 
+// UpkeepStmt has no syntax. REINDEX, CLUSTER, VACUUM and ANALYZE run it for what they change in pg_class.
+type UpkeepStmt struct {
+	Table      uint32
+	Renumbered []uint32 // relations that get another relfilenode
+	Rows       *int64   // reltuples, or nil
+	NoIndexes  bool     // relhasindex is cleared, unless the table has some
+	NoChildren bool     // the same for relhassubclass
+}
+
 // ClusterStmt is CLUSTER.
 type ClusterStmt struct {
 	Rel     *RangeVar // nil: all
@@ -270,6 +279,7 @@ func (*UnlistenStmt) stmt()       {}
 func (*NotifyStmt) stmt()         {}
 func (*ReindexStmt) stmt()        {}
 func (*RecomputeStmt) stmt()      {}
+func (*UpkeepStmt) stmt()         {}
 func (*ClusterStmt) stmt()        {}
 func (*CheckPointStmt) stmt()     {}
 func (*ConstraintsSetStmt) stmt() {}

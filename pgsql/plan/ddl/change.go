@@ -157,7 +157,7 @@ func findColumnRef(e ast.Expr) *ast.ColumnRef {
 func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalog.Index {
 	n := *i
 	n.Columns, n.Include, n.Parent, n.Invalid, n.Clustered = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false, false
-	n.Tablespace = d.chooseTablespace(r, "", i.Tablespace)
+	n.Tablespace, n.HasSubclass = d.chooseTablespace(r, "", i.Tablespace), false
 	var names []string
 	for j, key := range n.Columns {
 		n.Columns[j].Num, names = r.Renumber(from, []int16{key.Num})[0], append(names, key.Name)

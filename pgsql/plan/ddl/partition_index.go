@@ -77,7 +77,7 @@ func (d *Planner) sameIndex(r *catalog.Relation, own *catalog.Index, parent *cat
 }
 
 func linkIndex(r *catalog.Relation, own, to *catalog.Index) {
-	if own.Parent = to.OID; to.Constraint != 0 {
+	if own.Parent, to.HasSubclass = to.OID, true; to.Constraint != 0 {
 		k := r.ConstraintByOID(own.Constraint)
 		k.Parent, k.Heritage = to.Constraint, inherited
 	}

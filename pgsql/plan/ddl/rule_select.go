@@ -110,7 +110,7 @@ func (d *Planner) makeView(table, r *catalog.Relation) {
 	}
 	d.AddSQL(RaiseIf(refusal("is not empty"), "", "SELECT 1 FROM "+table.Physical))
 	d.dropTables(table.StoredTables())
-	r.Kind, r.Physical, r.RowID, r.HasRules = catalog.KindView, "", "", false
+	r.Kind, r.Physical, r.RowID, r.HasRules, r.HadIndexes = catalog.KindView, "", "", false, false
 	r.Options, r.Tunings, r.Tablespace, r.ReplicaIdentity = nil, nil, 0, 0
 	for _, c := range r.Columns {
 		c.Physical = ""

@@ -68,7 +68,11 @@ func (d *Planner) placeTable(r *catalog.Relation, name string) {
 
 // setTablespace puts a table, a materialized view or an index into one.
 func (d *Planner) setTablespace(r *catalog.Relation, name string) {
-	if oid := d.intoTablespace(d.Tablespace(name)); r.Index != nil {
+	oid := d.intoTablespace(d.Tablespace(name))
+	if oid != r.Tablespace {
+		d.renumber(r.OID)
+	}
+	if r.Index != nil {
 		_, index := d.Edit.Index(r.OID)
 		index.Tablespace = oid
 	} else {

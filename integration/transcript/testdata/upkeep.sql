@@ -1,0 +1,60 @@
+-- What REINDEX, CLUSTER, VACUUM and ANALYZE change in pg_class.
+CREATE SCHEMA upkeep;
+SET search_path = upkeep;
+CREATE TABLE t (a int PRIMARY KEY, b int);
+CREATE INDEX t_b ON t (b);
+CREATE TABLE parted (a int) PARTITION BY LIST (a);
+CREATE TABLE part PARTITION OF parted DEFAULT;
+CREATE INDEX parted_a ON parted (a);
+CREATE TABLE was (relid oid, filenode oid);
+CREATE FUNCTION renumbered() RETURNS text LANGUAGE plpgsql AS $$
+DECLARE names text := (SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class JOIN was ON oid = relid WHERE relfilenode <> filenode);
+BEGIN
+  DELETE FROM was;
+  INSERT INTO was SELECT oid, relfilenode FROM pg_class WHERE relnamespace = 'upkeep'::regnamespace;
+  RETURN names;
+END $$;
+SELECT renumbered();
+REINDEX INDEX t_b;
+SELECT renumbered();
+REINDEX TABLE t;
+REINDEX INDEX parted_a;
+SELECT renumbered();
+CLUSTER t USING t_b;
+SELECT renumbered();
+VACUUM FULL parted;
+VACUUM t;
+SELECT renumbered();
+BEGIN;
+REINDEX TABLE t;
+ROLLBACK AND CHAIN;
+REINDEX TABLE parted;
+ROLLBACK;
+SELECT renumbered();
+CREATE INDEX parted_only ON ONLY parted (a);
+SELECT relname, relhassubclass FROM pg_class WHERE relname IN ('parted_a', 'parted_only') ORDER BY 1;
+DROP INDEX parted_only;
+-- relhasindex stays until VACUUM.
+DROP INDEX parted_a;
+SELECT relhasindex FROM pg_class WHERE oid = 'part'::regclass;
+VACUUM part;
+SELECT relhasindex FROM pg_class WHERE oid = 'part'::regclass;
+-- A partitioned table counts the rows of its partitions, and relhassubclass stays until ANALYZE.
+INSERT INTO parted VALUES (1), (2);
+ANALYZE parted;
+DROP TABLE part;
+SELECT reltuples, relhassubclass FROM pg_class WHERE oid = 'parted'::regclass;
+ANALYZE parted;
+SELECT reltuples, relhassubclass FROM pg_class WHERE oid = 'parted'::regclass;
+BEGIN;
+CREATE TABLE fresh AS SELECT generate_series(1, 3);
+ANALYZE fresh;
+SELECT reltuples FROM pg_class WHERE oid = 'fresh'::regclass;
+INSERT INTO fresh VALUES (4);
+COMMIT;
+SELECT reltuples, (SELECT count(*) FROM fresh) FROM pg_class WHERE oid = 'fresh'::regclass;
+CREATE TEMP TABLE own (a int PRIMARY KEY, b int UNIQUE);
+VACUUM (PARALLEL 1) own;
+DROP TABLE own;
+SET client_min_messages = warning;
+DROP SCHEMA upkeep CASCADE;

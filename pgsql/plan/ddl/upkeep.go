@@ -1,0 +1,38 @@
+package ddl
+
+import (
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/types"
+)
+
+// Upkeep plans what a command of maintenance changes in pg_class.
+func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
+	r := d.names.Catalog.RelationByOID(s.Table)
+	if r == nil {
+		return d.Nothing()
+	}
+	d.renumber(s.Renumbered...)
+	if s.Rows != nil {
+		d.add(emit.Op{SQL: "UPDATE pg_class SET reltuples = ?2 WHERE oid = ?1", Params: []types.Value{types.IntValue(int64(r.OID)), types.FloatValue(float64(float32(*s.Rows)))}})
+	}
+	if s.NoIndexes && r.HadIndexes {
+		d.Edit.Relation(r.OID).HadIndexes = false
+	}
+	if s.NoChildren && r.HasSubclass && d.names.Catalog.AllChildren(r.OID) == nil {
+		d.Edit.Relation(r.OID).HasSubclass = false
+	}
+	return d.Finish()
+}
+
+// renumber gives relations another relfilenode, by which tools know that PostgreSQL has written them anew. Like reltuples, it
+// is in the rows of pg_class alone. A relation without rows of its own has none.
+func (d *Planner) renumber(relations ...uint32) {
+	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = ?2 WHERE oid = ?1 AND relfilenode <> 0", Sets: len(relations)}
+	for _, oid := range relations {
+		op.Params = append(op.Params, types.IntValue(int64(oid)), types.IntValue(int64(d.Edit.NewOID())))
+	}
+	if op.Sets > 0 {
+		d.add(op)
+	}
+}
