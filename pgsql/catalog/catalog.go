@@ -37,6 +37,10 @@ const (
 	PgRewriteOID             uint32 = 2618
 )
 
+// FilenodeStep is what CLUSTER and its kin add to relfilenode, since older snapshots keep their rows. Any other change of it
+// tells them that the rows are gone.
+const FilenodeStep = 1 << 24
+
 // Relation kinds (pg_class.relkind).
 const (
 	KindTable     byte = 'r'

@@ -23,7 +23,7 @@ func Refiled(ctx context.Context, store *sqlfsm.Store, since *sqlite.Conn, table
 	}
 	err = store.Read(ctx, func(conn *sqlite.Conn) error {
 		is, err := conn.QueryInt64(query)
-		refiled = is != was && is != 0
+		refiled = (is-was)%catalog.FilenodeStep != 0 && is != 0
 		return err
 	})
 	return refiled && err == nil, err

@@ -36,9 +36,18 @@ func (t *alteration) finish() {
 }
 
 // showRewrite leaves in the system catalogs what tools know a rewrite by: the table and its indexes have another relfilenode, and
-// no column has a missing value.
+// no column has a missing value. Like reltuples, relfilenode is in the rows of pg_class alone.
 func (t *alteration) showRewrite() {
-	t.renumber(t.r.WithIndexes()...)
+	renumber := emit.Op{SQL: "UPDATE pg_class SET relfilenode = ?2 WHERE oid = ?1"}
+	add := func(oid uint32) {
+		renumber.Params = append(renumber.Params, types.IntValue(int64(oid)), types.IntValue(int64(t.Edit.NewOID())))
+		renumber.Sets++
+	}
+	add(t.r.OID)
+	for _, i := range t.r.Indexes {
+		add(i.OID)
+	}
+	t.add(renumber)
 	t.refiled = append(t.refiled, t.r.OID)
 	for _, c := range t.r.Columns {
 		if c.Missing != "" && t.rewrites&rewritesDefault != 0 {

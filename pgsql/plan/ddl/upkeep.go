@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
@@ -25,12 +26,12 @@ func (d *Planner) Upkeep(s *ast.UpkeepStmt) *Change {
 	return d.Finish()
 }
 
-// renumber gives relations another relfilenode, by which tools know that PostgreSQL has written them anew. Like reltuples, it
-// is in the rows of pg_class alone. A relation without rows of its own has none.
+// renumber gives relations another relfilenode, by which tools know that PostgreSQL has written them anew. Their rows stay
+// for older snapshots. A relation without rows of its own has no such number.
 func (d *Planner) renumber(relations ...uint32) {
-	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = ?2 WHERE oid = ?1 AND relfilenode <> 0", Sets: len(relations)}
+	op := emit.Op{SQL: "UPDATE pg_class SET relfilenode = (relfilenode + ?2) % 4294967296 WHERE oid = ?1 AND relfilenode <> 0", Sets: len(relations)}
 	for _, oid := range relations {
-		op.Params = append(op.Params, types.IntValue(int64(oid)), types.IntValue(int64(d.Edit.NewOID())))
+		op.Params = append(op.Params, types.IntValue(int64(oid)), types.IntValue(catalog.FilenodeStep))
 	}
 	if op.Sets > 0 {
 		d.add(op)
