@@ -275,7 +275,7 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 	}
 	r := &Rowwise{Params: a.names.Common.Params}
 	st.Kind, st.Rowwise, a.analyzer.Steps.Written = Write, r, true
-	p.matches(steps)
+	planMatches := p.matches(steps)
 	for i := range steps {
 		stage := p.stage(&steps[i])
 		if stage.Change != nil {
@@ -284,7 +284,7 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 		p.hide(stage.Query)
 		r.Stages = append(r.Stages, stage)
 	}
-	if slices.ContainsFunc(r.Parts, func(part *Statement) bool { return part.Inner != nil }) {
+	if planMatches(); slices.ContainsFunc(r.Parts, func(part *Statement) bool { return part.Inner != nil }) {
 		r.Matches = nil
 	}
 	if result != nil {
@@ -295,17 +295,20 @@ func (a planner) rowwise(st *Statement, result *tree.Query, own ...tree.Step) *S
 	return st
 }
 
-// matches plans Rowwise.Matches. Only a clause of MERGE has both a change and a query.
-func (p rowPlanner) matches(steps []tree.Step) {
+// matches begins Rowwise.Matches, which the clauses have to know of. It is finished after them, so that they are optimized as without it.
+func (p rowPlanner) matches(steps []tree.Step) (finish func()) {
 	at := slices.IndexFunc(steps, func(s tree.Step) bool { return s.Change != nil && s.Query != nil })
 	if at < 0 || p.st.Tag != "MERGE" {
-		return
+		return func() {}
 	}
 	q := *steps[at].Query
 	q.Where, q.Targets = nil, []tree.Target{{X: tree.NewInt(1, types.Int4OID)}}
 	claims := tree.TableClaims(steps[at].Change.Target, ast.LockingClause{Strength: ast.ForNoKeyUpdate})
-	defer p.adviseShared(&q, rowIDs(claims)...)()
-	p.st.Rowwise.Matches = p.finding(&q, nil, claims)
+	p.st.Rowwise.Matches = new(Formula)
+	return func() {
+		defer p.adviseShared(&q, rowIDs(claims)...)()
+		p.st.Rowwise.Matches = p.finding(&q, nil, claims)
+	}
 }
 
 func rowIDs(claims []tree.Claim) (list []tree.Expr) {
