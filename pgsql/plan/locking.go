@@ -108,7 +108,16 @@ func (a planner) lockTexts(st *Statement, q *tree.Query) {
 		q.Limit, q.Offset = nil, nil
 		st.UnlimitedSQL = emit.Query(&a.names.Common, q)
 	}
+	if st.Inner != nil && !stopsEarly(q) {
+		st.GoesOn = false
+	}
 	if st.LocksRows() && !st.Waits(ast.LockWaitSkip) {
 		st.Again = emit.Again(&a.names.Common, q)
 	}
+}
+
+// stopsEarly tells whether a query may leave rows of one within it unread.
+func stopsEarly(q *tree.Query) (may bool) {
+	tree.EachQuery(q, func(q *tree.Query) { may = may || q.Limit != nil })
+	return may || tree.QueryContains(q, tree.HasQuery)
 }
