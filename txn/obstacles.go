@@ -62,8 +62,11 @@ func (t *Transaction) clearWay(ctx context.Context, p *plans.Plan, rows []locks.
 	if rows, err = t.changedRows(ctx, rows); err != nil || len(rows) == 0 {
 		return false, err
 	}
-	settled := (p.LocksRivals || p.Rival) && slices.ContainsFunc(rows, func(it locks.Item) bool { return it.Key == t.metLock })
-	if settled || !t.script.CutTo(steps) { // PostgreSQL's ON CONFLICT looks for no other row once it waits for a lock
+	// Once PostgreSQL waits for the lock of a row, for ON CONFLICT or for a foreign key, it looks for no other.
+	settled := func(it locks.Item) bool {
+		return it.Key == t.metLock && (p.LocksRivals || p.Rival || it.Mode == locks.ForKeyShare)
+	}
+	if slices.ContainsFunc(rows, settled) || !t.script.CutTo(steps) {
 		return false, script.Conflict(nil)
 	}
 	if t.isolated() {

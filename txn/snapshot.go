@@ -90,7 +90,7 @@ func (t *Transaction) requestUnchanged(ctx context.Context, r locks.Request) (g 
 			return g, err
 		}
 		unchanged := locks.Request{Items: []locks.Item{{Key: busy.Key, Mode: locks.AwaitChange}}, Wait: locks.Fail, Patience: r.Patience}
-		if t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
+		if busy.Mode == locks.ForKeyShare || t.locks.Acquire(ctx, unchanged).Outcome == locks.Granted {
 			t.metLock = busy.Key
 		}
 		next := slices.Index(left, busy) + 1

@@ -64,7 +64,7 @@ type Transaction struct {
 	pasts    []*Past        // that are not closed
 	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	seen     seen
-	metLock  locks.Key // the last row that its write has waited for while another had only locked it
+	metLock  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it
 	// unmet tells that rows were locked which others may have changed since that snapshot, and met is how long
 	// it has looked for such changes (meetOthers).
 	unmet bool

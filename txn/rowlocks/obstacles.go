@@ -51,8 +51,8 @@ func (s Scope) InTheWay(e *pgerr.Error) ([]locks.Item, error) {
 	return nil, nil
 }
 
-// childMode waits for a row that refers to a key. Any UPDATE may take it out of the way.
-const childMode = locks.ForShare
+// childMode waits for a row that refers to a key. As in PostgreSQL, an UPDATE that is not committed leaves it in the way.
+const childMode = locks.ForKeyShare
 
 // Children returns the locks that wait for the rows which refer to a key by a foreign key.
 func (s Scope) Children(ref catalog.ForeignKeyRef, key []types.Value) ([]locks.Item, error) {
