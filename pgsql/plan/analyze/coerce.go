@@ -168,8 +168,15 @@ type Literal struct {
 // at run time.
 func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx typeconv.Context, pos int) tree.Expr {
 	as := tree.Typed(target, -1, c.Pos)
+	fold := func(v types.Value, shown bool) tree.Expr {
+		folded := &tree.Const{Base: as, Val: v.Clone()}
+		if shown {
+			folded.Folded = &tree.Cast{Base: as, X: c, Length: as.Typmod >= 0, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
+		}
+		return folded
+	}
 	if c.Val.IsNull() {
-		return &tree.Const{Base: as, Val: c.Val}
+		return fold(c.Val, c.OID != types.UnknownOID)
 	}
 	if c.OID == types.UnknownOID {
 		if typeconv.DependsOnTime(target, c.Val.Bytes) {
@@ -213,11 +220,7 @@ func (b *Analyzer) foldConst(c *tree.Const, target types.OID, typmod int32, ctx 
 	if err != nil {
 		return nil // an error of execution
 	}
-	folded := &tree.Const{Base: as, Val: v.Clone()}
-	if typeconv.Category(c.OID) == 'N' {
-		folded.Folded = &tree.Cast{Base: as, X: c, Length: as.Typmod >= 0, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
-	}
-	return folded
+	return fold(v, typeconv.Category(c.OID) == 'N')
 }
 
 // recastArray converts ARRAY[…]::t[] element by element, as PostgreSQL does, so

@@ -215,14 +215,14 @@ func (m Modifier) CompleteColumns(p *tree.Insert) {
 		}
 	}
 	for _, c := range p.Target.Relation.Columns {
-		if c.Generated != 0 && m.into != nil && m.into.viewDefault(c) != "" {
+		if c.Generated != 0 && m.viewDefault(c) != "" {
 			m.checkGenerated(c, ast.OverrideNone)
 		}
 		if c.Dropped || c.Generated != 0 || hasColumn(p.Columns, c) {
 			continue
 		}
 		// SQLite would give a column with a missing value that one in the place of NULL.
-		if m.storedDefault(c) == "" && (m.into == nil || m.into.viewDefault(c) == "") && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
+		if m.storedDefault(c) == "" && m.viewDefault(c) == "" && c.Identity == 0 && c.Missing == "" && c.Physical != p.Target.Relation.RowID {
 			continue
 		}
 		p.Columns = append(p.Columns, c)

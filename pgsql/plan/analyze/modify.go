@@ -36,9 +36,9 @@ func (a *Analyzer) Assign(x tree.Expr, c *catalog.Column, pos int) tree.Expr {
 // DefaultOf is the value that a column gets where none is given.
 func (m Modifier) DefaultOf(c *catalog.Column) tree.Expr {
 	switch {
-	case m.into != nil && m.into.viewDefault(c) != "":
+	case m.viewDefault(c) != "":
 		m.checkGenerated(c, ast.OverrideNone)
-		return m.Assign(m.catalogExprIn(&Scope{}, m.into.viewDefault(c), InDefault), c, -1)
+		return m.Assign(m.catalogExprIn(&Scope{}, m.viewDefault(c), InDefault), c, -1)
 	case m.into != nil && m.into.view != nil && m.into.view == m.ruledView && m.into.Relation != m.into.view: // its rules know nothing of the table
 	case c.Identity != 0 && c.OwnedSequence != 0:
 		return m.nextValue(c)

@@ -37,12 +37,16 @@ func (v throughView) place(c *catalog.Column) int {
 	return slices.IndexFunc(v.columns, func(of itemColumn) bool { shown, _ := tableColumn(of.x); return shown == c })
 }
 
-// viewDefault returns the default that a view gives a column of the table, "" for none. The outermost goes first.
-func (t *written) viewDefault(c *catalog.Column) string {
-	for _, v := range slices.Backward(t.views) {
+// viewDefault returns the default that a view gives a column of the table, "" for none. The outermost goes first. As in
+// PostgreSQL, that of a domain counts as the view's, and so comes before the table's own.
+func (m Modifier) viewDefault(c *catalog.Column) string {
+	if m.into == nil {
+		return ""
+	}
+	for _, v := range slices.Backward(m.into.views) {
 		for i, of := range v.columns {
-			if shown, _ := tableColumn(of.x); shown == c && v.View.Columns[i].Default != "" {
-				return v.View.Columns[i].Default
+			if shown, _ := tableColumn(of.x); shown == c && m.storedDefault(v.View.Columns[i]) != "" {
+				return m.storedDefault(v.View.Columns[i])
 			}
 		}
 	}

@@ -321,10 +321,17 @@ func (d *Planner) storedExpr(x tree.Expr, c *catalog.Column, what string) string
 			x = &tree.Const{Base: tree.Typed(k.OID, -1, k.Pos), Val: k.Val}
 		}
 	}
-	if k, ok := y.(*tree.Const); ok && k.Val.IsNull() && what == "default" && c.Domain == 0 && c.Typmod < 0 && x.Type() == c.Type {
-		return "" // the same as none
+	if what == "default" && d.isNoDefault(y, c) {
+		return ""
 	}
 	return d.deparse(x)
+}
+
+// isNoDefault tells whether x, which has the column's type, is a NULL that needs no cast: not to another type, to a length or
+// to a domain. The precision of an interval is a part of the constant.
+func (d *Planner) isNoDefault(x tree.Expr, c *catalog.Column) bool {
+	k, ok := x.(*tree.Const)
+	return ok && k.Val.IsNull() && k.Folded == nil && (k.Typmod < 0 || k.OID == types.IntervalOID) && (c.Domain == 0 || types.IsDomainArray(c.Domain))
 }
 
 // addConstraints adds the constraints that waited: keys first, so that the

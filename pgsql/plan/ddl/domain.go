@@ -86,7 +86,11 @@ func (d *Planner) setDomainDefault(t *catalog.Type, e ast.Expr) {
 		return
 	}
 	oid, typmod := d.Edit.Domain(t.OID).Base()
-	t.Default = d.defaultText(&catalog.Column{Name: t.Name, Type: oid, Typmod: typmod}, e)
+	value := &catalog.Column{Name: t.Name, Type: oid, Typmod: typmod}
+	if d.Edit.Domain(t.Base) != nil {
+		value.Domain = t.Base
+	}
+	t.Default = d.defaultText(value, e)
 	t.DefaultText = (&catalog.Printer{Catalog: d.names.Catalog, Path: d.names.Options.SearchPath}).ExprText(t.Default, false)
 }
 

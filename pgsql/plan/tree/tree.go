@@ -49,7 +49,7 @@ type Var struct {
 type Const struct {
 	Base
 	Val types.Value
-	// Folded is the cast of a number that has given the value, as definitions show it; or nil.
+	// Folded is the cast of a number or of NULL that has given the value, as definitions show it; or nil.
 	Folded *Cast
 }
 
