@@ -96,7 +96,7 @@ func (t *alteration) defaultSQL(c *catalog.Column) string {
 		t.failf(-1, pgerr.DatatypeMismatch, "default for column \"%s\" cannot be cast automatically to type %s", c.Name, t.names.TypeText(c.Type))
 	}
 	t.values[c.Num] = rowValue{s.Items[0].Entry, y}
-	return t.bareSQL(s.Items[0].Entry, y)
+	return t.bareSQL(s.Items[0].Entry, y, emit.InColumn)
 }
 
 func (t *alteration) nullsError(c *catalog.Column) *pgerr.Error {
@@ -374,7 +374,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 		}
 		t.fail(-1, pgerr.New(pgerr.DatatypeMismatch, "%s cannot be cast automatically to type %s", what, t.names.TypeText(oid)).WithHint("%s", hint))
 	}
-	value := t.bareSQL(s.Items[0].Entry, y)
+	value := t.bareSQL(s.Items[0].Entry, y, emit.InColumn)
 	t.source[c.Num], t.values[c.Num] = value, rowValue{s.Items[0].Entry, y}
 	keeps := value == c.Physical || t.keepsValues(y, c.Num)
 	if !t.keepsValues(y, c.Num) || types.ByOID(oid).Len != types.ByOID(c.Type).Len {

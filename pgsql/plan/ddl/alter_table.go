@@ -304,7 +304,7 @@ func (t *alteration) enforce(k *catalog.Constraint) {
 	case t.onClient(t.r, k.Expr):
 		t.enforced = append(t.enforced, k.OID)
 	default:
-		t.raise(k.Columns, t.checkError(k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalExpr(t.r, k.Expr))
+		t.raise(k.Columns, t.checkError(k), "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+t.physicalCondition(t.r, k.Expr))
 	}
 	t.define()
 }

@@ -94,7 +94,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 		if key.Num != 0 {
 			sql = r.ColumnByNum(key.Num).Physical
 		} else {
-			sql = d.physicalExpr(r, key.Expr)
+			sql = d.physicalExpr(r, key.Expr, emit.InKey)
 		}
 		long = append(long, "octet_length("+sql+") > "+strconv.Itoa(keyBytesMax))
 	}
@@ -103,7 +103,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 	}
 	query := "SELECT 1 FROM " + r.Physical + " WHERE (" + strings.Join(long, " OR ") + ")"
 	if index.Where != "" {
-		query += " AND " + d.physicalExpr(r, index.Where)
+		query += " AND " + d.physicalCondition(r, index.Where)
 	}
 	e := pgerr.New(pgerr.ProgramLimitExceeded, "index row size exceeds btree version 4 maximum 2704 for index \"%s\"", index.Name)
 	return []emit.Op{{SQL: RaiseIf(e, "", query), Checks: r.Physical, Lasts: true}} // later rows are not asked

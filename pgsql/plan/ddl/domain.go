@@ -113,7 +113,7 @@ func (d *Planner) addDomainCheck(t *catalog.Type, def *ast.Constraint) *catalog.
 	k := &catalog.Constraint{OID: d.Edit.NewOID(), Name: name, Kind: catalog.Check, Expr: d.deparse(x), Validated: !def.NotValid}
 	t.Checks = append(slices.Clone(t.Checks), k)
 	if !d.onClient(of.Value("c1"), k.Expr) {
-		d.physicalExpr(of.Value("c1"), k.Expr) // refuses what no table can have
+		d.physicalCondition(of.Value("c1"), k.Expr) // refuses what no table can have
 	}
 	return k
 }
@@ -196,7 +196,7 @@ func (d *Planner) checkUsers(t *catalog.Type, code, message, condition string, i
 			if value := of.Value(c.Physical); d.onClient(value, condition) {
 				d.testRows(r, rowTest{d.storedValue(value, condition), e})
 			} else {
-				check := RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalExpr(value, condition))
+				check := RaiseIf(e, "", "SELECT 1 FROM "+r.Physical+" WHERE NOT "+d.physicalCondition(value, condition))
 				d.add(emit.Op{SQL: check, Checks: r.Physical, Lasts: inForce})
 			}
 		}
@@ -249,7 +249,7 @@ func (t *alteration) addedDomain(c *catalog.Column, domain types.OID) {
 			if needsSession(t.names.Catalog, test.Condition) {
 				continue // the scan has it
 			}
-			sql, _ := emit.Bare(&t.names.Common, value, test.Condition)
+			sql, _ := emit.Bare(&t.names.Common, value, test.Condition, emit.InCondition)
 			check := RaiseIf(test.Error, "", "SELECT 1 FROM "+t.r.Physical+" WHERE NOT "+sql)
 			t.later = append(t.later, check) // of the values that it will have
 			t.native = append(t.native, emit.Op{SQL: check, Checks: t.r.Physical})

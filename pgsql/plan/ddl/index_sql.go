@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
 )
 
@@ -46,7 +47,7 @@ func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) str
 	} else if i.Computed {
 		sql = i.HiddenKey(at)
 	} else {
-		sql = d.physicalExpr(r, key.Expr)
+		sql = d.physicalExpr(r, key.Expr, placeIn(i, emit.InKey))
 		if sql[0] == '\'' {
 			sql = "+" + sql // by itself SQLite would take a text for the name of a column
 		}
@@ -62,6 +63,14 @@ func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) str
 		sql += " COLLATE " + collation
 	}
 	return sql
+}
+
+// placeIn returns the place of a key or of the predicate in an index.
+func placeIn(i *catalog.Index, usual emit.Place) emit.Place {
+	if i.Immediate() {
+		return emit.InUniqueIndex
+	}
+	return usual
 }
 
 // StandsForNull tells whether a value that an index has in the place of one of a type stands

@@ -33,7 +33,7 @@ func (d *Planner) Invert(r *catalog.Relation, i *catalog.Index) *Inversion {
 				v.columns = append(v.columns, name)
 			}
 		}
-		return d.physicalExpr(r, text)
+		return d.physicalExpr(r, text, emit.InKey)
 	}
 	hidden := func(name string) string {
 		v.columns = append(v.columns, name)

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -39,7 +40,7 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 			key.Num = v.Entry.Columns[v.Col].Num
 		} else {
 			key.Expr = d.deparse(x)
-			d.physicalExpr(r, key.Expr) // the partitions have it in a constraint
+			d.physicalExpr(r, key.Expr, emit.InKey) // the partitions have it in a constraint
 		}
 		k.Columns = append(k.Columns, key)
 	}

@@ -63,7 +63,7 @@ func (d *Planner) indexOps(r *catalog.Relation, i *catalog.Index) []emit.Op {
 	where := ""
 	if i.Where != "" {
 		if where = i.HiddenPredicate(); !i.Computed {
-			where = d.physicalExpr(r, i.Where)
+			where = d.physicalExpr(r, i.Where, placeIn(i, emit.InCondition))
 		}
 		if i.Immediate() {
 			op.Params = append(op.Params, types.TextValue(where))

@@ -80,7 +80,7 @@ func (d *Planner) partitionSQL(r *catalog.Relation) string {
 		return "0"
 	}
 	if text := d.Edit.PartitionConstraint(r); text != "" {
-		return d.physicalExpr(r, text)
+		return d.physicalCondition(r, text)
 	}
 	return ""
 }
@@ -104,7 +104,7 @@ func (d *Planner) columnSQL(r *catalog.Relation, c *catalog.Column) string {
 }
 
 func (d *Planner) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
-	condition := d.physicalExpr(r, k.Expr)
+	condition := d.physicalCondition(r, k.Expr)
 	for _, key := range r.Constraints {
 		// The action of a key may meet a row that violates the check. SQLite only tries those that name a column which is set.
 		if !k.Validated && key.Kind == catalog.ForeignKey && strings.ContainsAny(string([]byte{key.OnUpdate, key.OnDelete}), "cn") {
@@ -119,8 +119,8 @@ func (d *Planner) checkSQL(r *catalog.Relation, k *catalog.Constraint) string {
 const constantsMax = 5000
 
 // bareSQL is the SQL of an expression in a constraint or an index.
-func (d *Planner) bareSQL(r *tree.Entry, x tree.Expr) string {
-	sql, constants := emit.Bare(&d.names.Common, r, x)
+func (d *Planner) bareSQL(r *tree.Entry, x tree.Expr, in emit.Place) string {
+	sql, constants := emit.Bare(&d.names.Common, r, x, in)
 	if constants > constantsMax {
 		d.fail(-1, pgerr.New(pgerr.StatementTooComplex, "statement is too complex").
 			WithDetail("It has more than %d constants as operands.", constantsMax))
@@ -128,12 +128,17 @@ func (d *Planner) bareSQL(r *tree.Entry, x tree.Expr) string {
 	return sql
 }
 
+// physicalCondition is physicalExpr for a check.
+func (d *Planner) physicalCondition(r *catalog.Relation, text string) string {
+	return d.physicalExpr(r, text, emit.InCondition)
+}
+
 // physicalExpr emits an expression of the catalog over bare column names.
-func (d *Planner) physicalExpr(r *catalog.Relation, text string) string {
+func (d *Planner) physicalExpr(r *catalog.Relation, text string, in emit.Place) string {
 	s := d.analyzer.RelationScope(r)
 	x := d.analyzer.CatalogExpr(s, text)
 	d.refuseCalls(x)
-	sql := d.bareSQL(s.Items[0].Entry, x)
+	sql := d.bareSQL(s.Items[0].Entry, x, in)
 	if strings.Contains(sql, "(SELECT ") {
 		d.fail(-1, pgerr.Unsupported("the expression %s is not supported in this place", text))
 	}
@@ -190,7 +195,7 @@ func (d *Planner) domainSQL(c *catalog.Column) []byte {
 		if d.onClient(of.Value(c.Physical), k.Expr) {
 			continue
 		}
-		b = append(b, ", CONSTRAINT "+catalog.DomainPhysical(c, k)+" CHECK ("+d.physicalExpr(of.Value(c.Physical), k.Expr)+")"...)
+		b = append(b, ", CONSTRAINT "+catalog.DomainPhysical(c, k)+" CHECK ("+d.physicalCondition(of.Value(c.Physical), k.Expr)+")"...)
 	}
 	return b
 }

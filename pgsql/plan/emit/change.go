@@ -158,8 +158,8 @@ func (e *emitter) conflictTarget(c *tree.Conflict) {
 	if c.Keys == nil {
 		return
 	}
-	bare, prefix := e.bare, e.prefix
-	e.bare, e.prefix = c.Index, ""
+	bare, prefix, place := e.bare, e.prefix, e.place
+	e.bare, e.prefix, e.place = c.Index, "", InUniqueIndex
 	e.s("(")
 	e.list(c.Keys)
 	e.s(")")
@@ -167,7 +167,7 @@ func (e *emitter) conflictTarget(c *tree.Conflict) {
 		e.s(" WHERE ")
 		e.expr(c.Only)
 	}
-	e.bare, e.prefix = bare, prefix
+	e.bare, e.prefix, e.place = bare, prefix, place
 }
 
 // Change writes UPDATE or DELETE. Where RETURNING reads other tables than the target, a

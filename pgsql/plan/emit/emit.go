@@ -53,16 +53,30 @@ type writer struct {
 	buf    []byte
 	bare   *tree.Entry // this entry's columns are written without alias (RETURNING)
 	prefix string      // of bare columns: the table's name
+	place  Place       // of an expression with bare columns and no prefix
 	anchor tree.Expr   // some column of the row that an expression is computed for, or nil (volatile.go)
 
 	collations int // how often COLLATE has been written for an operand
 }
 
+// Place is where an expression over the bare columns of a table stands.
+type Place uint8
+
+// Places. Only the last may have sub-queries.
+const (
+	InCondition Place = iota // a check, or the predicate of an index
+	InKey                    // of an index
+	// InUniqueIndex is a key or the predicate of one. ON CONFLICT finds such an index by its text, which an earlier release may
+	// have written. So that text has to stay, although its AND and OR compute all operands where they give a value.
+	InUniqueIndex
+	InColumn // the value that ALTER TABLE gives it
+)
+
 // Bare writes x with the columns of r under their own names alone, as constraints and
 // indexes have them. constants is how many of its operands are such.
-func Bare(c *tree.Common, r *tree.Entry, x tree.Expr) (sql string, constants int) {
+func Bare(c *tree.Common, r *tree.Entry, x tree.Expr, in Place) (sql string, constants int) {
 	e := newEmitter(c)
-	e.bare = r
+	e.bare, e.place, e.tests = r, in, in == InCondition
 	e.expr(x)
 	return e.text(), e.constants
 }

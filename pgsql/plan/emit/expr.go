@@ -226,7 +226,7 @@ func (e *emitter) checked(x *tree.Checked) {
 	e.bare, e.prefix = x.Value, ""
 	for _, t := range x.Tests {
 		e.s(" WHEN NOT ")
-		e.expr(t.Condition)
+		e.test(t.Condition)
 		e.s(" THEN pg_raise(")
 		for i, field := range [...]string{t.Error.Code, t.Error.Message, "", t.Error.Schema, "", "", t.Error.Constraint} {
 			e.comma(i)
@@ -243,89 +243,6 @@ func (e *emitter) checked(x *tree.Checked) {
 	e.s(" ELSE ", name, " END FROM (SELECT ")
 	e.expr(x.X)
 	e.s(" AS ", name, "))")
-}
-
-// boolWidth is the number of terms of AND or OR in one run: SQLite's parser
-// makes a chain as deep as it is long, and its depth is limited.
-const boolWidth = 200
-
-func (e *emitter) bool(x *tree.Bool) {
-	if x.Kind == tree.Not {
-		e.s("(NOT ")
-		e.expr(x.Args[0])
-		e.s(")")
-		return
-	}
-	word := " AND "
-	if x.Kind == tree.Or {
-		word = " OR "
-	}
-	e.s("(")
-	e.chain(word, len(x.Args), func(i int) {
-		if i == 0 || e.tests || e.single() || !mayFail(x.Args[i]) {
-			e.expr(x.Args[i])
-			return
-		}
-		// For the value of AND and OR SQLite computes both sides, unless the right one has a sub-query. This one
-		// never runs, and has x <> 0 AND 1 / x > 0 stop at its left side.
-		e.s("(")
-		e.expr(x.Args[i])
-		e.s(" AND (1 OR (SELECT 1)))")
-	})
-	e.s(")")
-}
-
-// mayFail tells whether x does more than compare columns and constants.
-func mayFail(x tree.Expr) bool {
-	return !tree.Harmless(x) || tree.Contains(x, func(y tree.Expr) bool {
-		switch y := y.(type) {
-		case *tree.Op:
-			return !tree.IsComparison(y.Op)
-		case *tree.Cast:
-			return y.Run
-		}
-		return false
-	})
-}
-
-// testsOperands tells whether those of a condition are conditions, too.
-func testsOperands(x tree.Expr) bool {
-	switch x := x.(type) {
-	case *tree.Bool, *tree.BoolTest, *tree.Argument:
-		return true
-	case *tree.Call:
-		return x.Body != nil
-	}
-	return false
-}
-
-// testing says that a condition is written, until done is called.
-func (e *emitter) testing() (done func()) {
-	was := e.tests
-	e.tests = true
-	return func() { e.tests = was }
-}
-
-// test writes a condition.
-func (e *emitter) test(x tree.Expr) {
-	defer e.testing()()
-	e.expr(x)
-}
-
-// chain writes n terms joined by word, in groups where there are many.
-func (e *emitter) chain(word string, n int, term func(int)) {
-	for i := range n {
-		if i > 0 {
-			e.s(word)
-		}
-		if n > boolWidth && i%boolWidth == 0 {
-			e.s("(")
-		}
-		term(i)
-		if n > boolWidth && (i%boolWidth == boolWidth-1 || i == n-1) {
-			e.s(")")
-		}
-	}
 }
 
 func (e *emitter) boolTest(x *tree.BoolTest) {
