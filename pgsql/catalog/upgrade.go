@@ -35,6 +35,12 @@ type ObjectVersion struct {
 	Version uint64
 }
 
+// ViewAnalysis tells what this release makes of the stored query of a view. Each gives nil where that cannot be analyzed.
+type ViewAnalysis struct {
+	Collations   func(*Catalog, *Relation) []uint32 // of its columns
+	Dependencies func(*Catalog, *Relation) []ViewDependency
+}
+
 // NeedsUpgrade tells whether a database says that it is of an older release.
 func NeedsUpgrade(query Query) bool {
 	state, err := readCatalogState(query)
@@ -44,8 +50,7 @@ func NeedsUpgrade(query Query) bool {
 // Upgrade compares a database with what this release would have made: the system's own rows, and
 // those that record what users have made. It returns nil if the database is of this release or a
 // later one. What users have changed of the system's objects (the schema public) stays as it is.
-// collations gives those that the query of a view has for its columns, or nil.
-func Upgrade(query Query, collations func(*Catalog, *Relation) []uint32) (*Upgrading, error) {
+func Upgrade(query Query, views ViewAnalysis) (*Upgrading, error) {
 	state, err := readCatalogState(query)
 	if err != nil || state.systemVersion >= syscat.Version {
 		return nil, err
@@ -67,7 +72,8 @@ func Upgrade(query Query, collations func(*Catalog, *Relation) []uint32) (*Upgra
 	}
 	edit := c.Edit()
 	edit.renumberRowTypes()
-	edit.collateViews(collations)
+	edit.collateViews(views.Collations)
+	edit.renewDependencies(views.Dependencies)
 	u.ops.ops = append(u.ops.ops, edit.Operations()...) // these make the next version of the schema
 	u.ops.add(addUnversionedSQL, nil)
 	u.ops.add(setRelationVersionSQL, []types.Value{types.IntValue(SystemRelation)})
@@ -89,6 +95,19 @@ func (e *Edit) collateViews(collations func(*Catalog, *Relation) []uint32) {
 			if i < len(r.Columns) && oid != 0 && oid != r.Columns[i].Collation {
 				e.Relation(r.OID).Columns[i].Collation = oid
 			}
+		}
+	}
+}
+
+// renewDependencies gives views, materialized views and policies those of this release. In earlier ones a whole row made
+// them depend on all its columns, and the rows of a function on none.
+func (e *Edit) renewDependencies(dependencies func(*Catalog, *Relation) []ViewDependency) {
+	for _, r := range e.base.Relations() {
+		if r.System || r.View == nil {
+			continue
+		}
+		if now := dependencies(e.base, r); now != nil && !slices.Equal(now, r.View.Depends) {
+			e.Relation(r.OID).View.Depends = now
 		}
 	}
 }

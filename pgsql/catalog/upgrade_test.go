@@ -79,7 +79,7 @@ func TestUpgrade(t *testing.T) {
 		addTable(e, e.Schema("public"), "t")
 		db.run(e.Operations())
 	}
-	u, err := Upgrade(old.query, noCollations)
+	u, err := Upgrade(old.query, noAnalysis)
 	if err != nil || u == nil || u.ReliesOn[0] != (ObjectVersion{SystemRelation, 0}) {
 		t.Fatalf("Upgrade = %v, %v", u != nil, err)
 	}
@@ -93,7 +93,7 @@ func TestUpgrade(t *testing.T) {
 	if c, err := Load(old.query); err != nil || c.Relation(PublicOID, "t") == nil || c.Schema("public").Owner != 6171 {
 		t.Errorf("what users had is gone: %v", err)
 	}
-	if u, err := Upgrade(old.query, noCollations); u != nil || err != nil {
+	if u, err := Upgrade(old.query, noAnalysis); u != nil || err != nil {
 		t.Errorf("upgraded again: %v, %v", u != nil, err)
 	}
 }
@@ -115,7 +115,7 @@ func TestUpgradeOfTheRest(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	u, err := Upgrade(db.query, noCollations)
+	u, err := Upgrade(db.query, noAnalysis)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,4 +130,7 @@ func TestUpgradeOfTheRest(t *testing.T) {
 	}
 }
 
-func noCollations(*Catalog, *Relation) []uint32 { return nil }
+var noAnalysis = ViewAnalysis{
+	Collations:   func(*Catalog, *Relation) []uint32 { return nil },
+	Dependencies: func(*Catalog, *Relation) []ViewDependency { return nil },
+}

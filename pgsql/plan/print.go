@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
@@ -133,8 +134,13 @@ func ExprCollation(c *catalog.Catalog, r *catalog.Relation, text string) uint32 
 	return a.Collations().Of(a.CatalogExpr(a.RelationScope(r), text)).AsColumn().OID
 }
 
-// ViewCollations returns those of the columns of a view's query, or nil if that cannot be analyzed.
-func ViewCollations(c *catalog.Catalog, view *catalog.Relation) (all []uint32) {
+// ViewAnalysis is what catalog.Upgrade asks about views.
+func ViewAnalysis() catalog.ViewAnalysis {
+	return catalog.ViewAnalysis{Collations: viewCollations, Dependencies: ddl.StoredDependencies}
+}
+
+// viewCollations returns those of the columns of a view's query, or nil if that cannot be analyzed.
+func viewCollations(c *catalog.Catalog, view *catalog.Relation) (all []uint32) {
 	var err error
 	defer lookup.Recover(&err)
 	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ChangesSchema: true, SkipBodies: true}, analyze.CatalogText)

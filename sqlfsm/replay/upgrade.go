@@ -18,7 +18,7 @@ func NeedsUpgrade(conn *sqlite.Conn) bool { return catalog.NeedsUpgrade(queryOn(
 // databases of the cluster: the entry is not applied if there is one more by then.
 func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err error) {
 	defer reportPanic(&err)
-	u, err := catalog.Upgrade(queryOn(conn), plan.ViewCollations)
+	u, err := catalog.Upgrade(queryOn(conn), plan.ViewAnalysis())
 	if u == nil {
 		return nil, nil, err
 	}
@@ -35,7 +35,7 @@ func Upgrade(conn *sqlite.Conn) (e *raftlog.Entry, others []catalog.File, err er
 func RehearseUpgrade(conn *sqlite.Conn) (err error) {
 	defer reportPanic(&err)
 	query := queryOn(conn)
-	u, err := catalog.Upgrade(query, plan.ViewCollations)
+	u, err := catalog.Upgrade(query, plan.ViewAnalysis())
 	if u == nil {
 		return err
 	}

@@ -3,6 +3,17 @@ CREATE SCHEMA tr_generated_definitions;
 SET search_path TO tr_generated_definitions;
 CREATE TABLE t (id int PRIMARY KEY, a int, b text, c int, z timestamptz);
 INSERT INTO t VALUES (1, 2, 'x', 3), (2, 2, 'Y', 4);
+-- A view depends on no column for a whole row.
+CREATE VIEW whole AS SELECT id, to_jsonb(t) AS j, t::text AS s, (t).c, (SELECT json_agg(u) FROM t u WHERE u.id = t.id) FROM t;
+CREATE MATERIALIZED VIEW kept AS SELECT u::text FROM t u;
+ALTER TABLE t DROP a;
+ALTER TABLE t ALTER b TYPE varchar;
+SELECT * FROM whole ORDER BY id;
+REFRESH MATERIALIZED VIEW kept;
+SELECT * FROM kept ORDER BY 1;
+ALTER TABLE t DROP c;
+CREATE VIEW field AS SELECT (s.r).z FROM (SELECT t AS r FROM t) s;
+ALTER TABLE t DROP z;
 -- A strict function of NULL is a constant.
 CREATE INDEX ON t (extract(hour FROM NULL::timestamptz));
 CREATE INDEX ON t (id) WHERE to_char(z, lower(NULL)) IS NULL;

@@ -98,6 +98,14 @@ CREATE MATERIALIZED VIEW more.counts AS SELECT tags[1] AS tag, count(*) FROM mor
 CREATE UNIQUE INDEX ON more.counts (tag);
 CREATE MATERIALIZED VIEW more.unfilled AS SELECT 1 AS one WITH NO DATA;
 CREATE VIEW more.first_room AS SELECT * FROM more.bookings WHERE room = 1 WITH CHECK OPTION;
+CREATE TABLE more.wide (id int, spare int, word text);
+INSERT INTO more.wide VALUES (1, 2, 'a');
+CREATE VIEW more.whole AS SELECT to_json(w) FROM more.wide w;
+CREATE MATERIALIZED VIEW more.whole_kept AS SELECT id, w::text FROM more.wide w;
+CREATE POLICY whole ON more.wide USING (to_jsonb(wide) ? 'id');
+CREATE FUNCTION more.wides() RETURNS SETOF more.wide LANGUAGE sql AS 'TABLE more.wide';
+CREATE VIEW more.words AS SELECT word FROM more.wides();
+CREATE UNIQUE INDEX ON more.wide (id, (id > 0 AND length(word) > 0)) WHERE coalesce(id < 0 OR length(word) < 9, true);
 SELECT lo_from_bytea(70000, convert_to(repeat('large ', 2000), 'UTF8'));
 
 -- Nobody uses these databases during the upgrade. The templates get their files here.

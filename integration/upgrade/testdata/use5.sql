@@ -40,6 +40,10 @@ INSERT INTO more.measures VALUES ('2024-01-02', 'a', 4); -- fails
 UPDATE more.measures SET day = '2025-01-01' WHERE n = 1;
 SELECT tableoid::regclass, * FROM more.measures ORDER BY n;
 TABLE more.animals;
+INSERT INTO more.wide VALUES (1, 3, 'b') ON CONFLICT (id, (id > 0 AND length(word) > 0)) WHERE coalesce(id < 0 OR length(word) < 9, true) DO NOTHING;
+ALTER TABLE more.wide DROP spare;
+REFRESH MATERIALIZED VIEW more.whole_kept;
+SELECT * FROM more.whole, more.whole_kept, more.words;
 SELECT length(lo_get(70000)), lo_put(70000, 2, 'RG');
 
 \connect postgres alice

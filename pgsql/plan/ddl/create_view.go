@@ -343,8 +343,11 @@ func (d *Planner) spellColumns(sel *ast.SelectStmt, splices *[]deparse.Splice) (
 func viewDependencies(cat *catalog.Catalog, q *tree.Query, direct map[uint32]bool) []catalog.ViewDependency {
 	seen := map[catalog.ViewDependency]bool{}
 	used := map[uint32]bool{}
+	var consumed []tree.Expr
 	tree.WalkQuery(q, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok {
+		if consumed = append(consumed, consumedRows(x)...); slices.Contains(consumed, x) {
+			return false
+		} else if v, ok := x.(*tree.Var); ok {
 			if c := &v.Entry.Columns[v.Col]; direct[c.Relation] {
 				seen[catalog.ViewDependency{Relation: c.Relation, Column: c.Num}] = true
 				used[c.Relation] = true
@@ -370,6 +373,20 @@ func viewDependencies(cat *catalog.Catalog, q *tree.Query, direct map[uint32]boo
 		return int(a.Column) - int(b.Column)
 	})
 	return list
+}
+
+// consumedRows returns the whole rows among the operands of x, if they end there, as in to_json(t). Such a row has whichever
+// columns there are. Of any other some query may read a field.
+func consumedRows(x tree.Expr) (rows []tree.Expr) {
+	if _, field := x.(*tree.FieldSelect); field || types.IsRow(x.Type()) || types.IsRow(types.ElemOf(x.Type())) {
+		return nil
+	}
+	for i := 0; x.Operand(i) != nil; i++ {
+		if row, ok := (*x.Operand(i)).(*tree.Row); ok && row.Whole {
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // settleLiterals replaces literals by texts that mean the same to every reader, and later: dates and

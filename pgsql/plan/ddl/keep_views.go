@@ -58,10 +58,7 @@ func (d *Planner) keepView(view *catalog.Relation, after *catalog.Catalog) bool 
 	if err != nil {
 		return false // it meant nothing before
 	}
-	direct := map[uint32]bool{}
-	for _, dep := range view.View.Depends {
-		direct[dep.Relation] = true
-	}
+	direct := dependedOn(view)
 	wanted, _ := keptText(was, text, after)
 	now, err := printableQuery(after, text)
 	broken := err != nil
@@ -83,6 +80,24 @@ func (d *Planner) keepView(view *catalog.Relation, after *catalog.Catalog) bool 
 			WithHint("Drop the view first, and create it again afterwards."))
 	}
 	return false
+}
+
+// dependedOn returns the relations that a view depends on.
+func dependedOn(view *catalog.Relation) map[uint32]bool {
+	relations := map[uint32]bool{}
+	for _, dep := range view.View.Depends {
+		relations[dep.Relation] = true
+	}
+	return relations
+}
+
+// StoredDependencies returns what a view would depend on if it were made now, nil if its query cannot be analyzed.
+func StoredDependencies(c *catalog.Catalog, view *catalog.Relation) []catalog.ViewDependency {
+	q, err := printableQuery(c, view.View.SQL)
+	if err != nil {
+		return nil
+	}
+	return viewDependencies(c, q, dependedOn(view))
 }
 
 // withoutSchemasInColumns returns the text of a view so that no column is named by its table's schema, which is about to change.
