@@ -24,7 +24,7 @@ type Collating struct {
 
 // MatchesAsC tells whether an inverted index finds the rows for the call: that knows no collation.
 func (c Collating) MatchesAsC() bool {
-	return c.Order.Deterministic() && (c.Casing == collate.Simple || c.Casing == "und")
+	return c.Order.Deterministic() && (c.Casing == collate.Simple || c.Casing == collate.Root || c.Casing == collate.Swedish)
 }
 
 // LocaleUse is what a function does with a collation.

@@ -1,7 +1,7 @@
 package collate
 
 import (
-	"regexp"
+	"bytes"
 	"unicode"
 	"unicode/utf8"
 
@@ -19,12 +19,20 @@ const (
 	Turkish Casing = "turkish" // i is İ, and ı is I
 )
 
+// Casings of ICU that languages share.
+const (
+	Root    Casing = "und"
+	Swedish Casing = "sv" // as Root, but a colon between letters does not end a word
+)
+
 func icuCasing(language string) Casing {
 	switch language {
 	case "az", "el", "lt", "nl", "tr":
 		return Casing(language)
+	case "fi", "sv":
+		return Swedish
 	}
-	return "und"
+	return Root
 }
 
 // Case is one that letters are changed to.
@@ -51,17 +59,55 @@ func (c Casing) Changer(to Case) func(dst, text []byte) []byte {
 	}
 	lower := c.Changer(Lower)
 	return func(dst, text []byte) []byte {
-		done := 0
-		for _, at := range noInitial.FindAllIndex(text, -1) {
-			dst, done = lower(append(dst, caser.Bytes(text[done:at[0]])...), text[at[0]:at[1]]), at[1]
+		for text = lowerSigmas(text); len(text) > 0; {
+			n := wordLength(text, c == Swedish)
+			from, to := titlePart(text[:n])
+			dst = lower(append(append(dst, text[:from]...), caser.Bytes(text[from:to])...), text[to:n])
+			text = text[n:]
 		}
-		return append(dst, caser.Bytes(text[done:])...)
+		return dst
 	}
 }
 
-// noInitial finds ideographs, each of which ends a word, and the rest of a word from a digit on: ICU makes 4th of 4TH. Package cases
-// would go on with the word after the first, and look for the first letter in the second.
-var noInitial = regexp.MustCompile(`\p{Han}+|\p{Nd}(?:[\p{Lu}\p{Ll}]['’.][\p{Lu}\p{Ll}]|[\p{Lu}\p{Ll}\pM\p{Nd}_])*`)
+// titlePart finds the first letter, number or symbol of a word, and how far package cases would follow the word from there. That
+// would look further for a letter with a case, where ICU makes 4th of 4TH.
+func titlePart(word []byte) (from, to int) {
+	from = bytes.IndexFunc(word, func(r rune) bool {
+		return unicode.In(r, unicode.L, unicode.N, unicode.S) && !unicode.Is(unicode.Lm, r) || hasCase(r)
+	})
+	if from < 0 {
+		return len(word), len(word)
+	}
+	if n := bytes.IndexFunc(word[from:], func(r rune) bool { return !hasCase(r) && classOf(r) <= katakana }); n >= 0 {
+		return from, from + n
+	}
+	return from, len(word)
+}
+
+// lowerSigmas makes ς of each Σ that ends a run of letters with a case, and σ of the others. Such a run may span words.
+func lowerSigmas(text []byte) []byte {
+	counts := func(r rune) bool {
+		return !unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf, unicode.Lm, unicode.Sk) && !joins(r, letter, true)
+	}
+	casedAt := func(part []byte, at int) bool {
+		r, _ := utf8.DecodeRune(part[max(at, 0):])
+		return at >= 0 && hasCase(r)
+	}
+	var lowered []byte
+	done := 0
+	for at := bytes.IndexRune(text, 'Σ'); at >= 0; at = bytes.IndexRune(text[done:], 'Σ') {
+		before, after, sigma := text[:done+at], text[done+at+len("Σ"):], "σ"
+		if casedAt(before, bytes.LastIndexFunc(before, counts)) && !casedAt(after, bytes.IndexFunc(after, counts)) {
+			sigma = "ς"
+		}
+		lowered, done = append(append(lowered, before[done:]...), sigma...), len(text)-len(after)
+	}
+	return append(lowered, text[done:]...)
+}
+
+func hasCase(r rune) bool {
+	return unicode.In(r, unicode.Lu, unicode.Ll, unicode.Lt, unicode.Other_Lowercase, unicode.Other_Uppercase)
+}
 
 func byCharacter(special unicode.SpecialCase, to Case) func(dst, text []byte) []byte {
 	return func(dst, text []byte) []byte {

@@ -117,6 +117,39 @@ func TestOrdersAreICUs(t *testing.T) {
 	}
 }
 
+// TestTitlesAreICUs has PostgreSQL capitalize texts of all that may begin, join or end a word.
+func TestTitlesAreICUs(t *testing.T) {
+	conn, err := pgx.Connect(t.Context(), golden.NeedsOracle(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(context.Background())
+	pieces := strings.Split("a|B|a|B|i|J|I|ß|ǆ|é|Σ|ΑΣ|я|ª|ʰ|ⅰ|ⓐ|1|4|²|א|ก|日|あ|ア|가|:|.|,|;|'|’|·|@|_|-|$|😀| |\u0301|\u00ad|\u200b", "|")
+	lot := rand.NewPCG(1, 2)
+	for _, language := range []string{"en", "sv", "fi", "nl", "tr", "el", "lt"} {
+		texts := make([]string, 3000)
+		for i := range texts {
+			for range 2 + lot.Uint64()%5 {
+				texts[i] += pieces[lot.Uint64()%uint64(len(pieces))]
+			}
+		}
+		var titles, wrong []string
+		sql := `SELECT ARRAY(SELECT initcap(x COLLATE "` + language + `-x-icu") FROM unnest($1::text[]) x)`
+		if err := conn.QueryRow(t.Context(), sql, texts).Scan(&titles); err != nil {
+			t.Fatal(err)
+		}
+		title := icuCasing(language).Changer(Title)
+		for i, text := range texts {
+			if got := string(title(nil, []byte(text))); got != titles[i] {
+				wrong = append(wrong, fmt.Sprintf("%q is %q, want %q", text, got, titles[i]))
+			}
+		}
+		if wrong != nil {
+			t.Errorf("%s: %d differ: %s", language, len(wrong), strings.Join(wrong[:min(len(wrong), 10)], "; "))
+		}
+	}
+}
+
 // TestWaysAgree: Compare, keys and abbreviations give one order, and the tables of simple characters the library's weights.
 func TestWaysAgree(t *testing.T) {
 	for _, s := range samples(t) {

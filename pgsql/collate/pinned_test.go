@@ -45,7 +45,7 @@ func TestPinnedOrders(t *testing.T) {
 		c := mustICU(t, s.locale, true)
 		digest(s.locale+" "+c.Name(), s.texts, c.AppendKey)
 	}
-	for _, casing := range []Casing{Turkish, "und", "az", "el", "lt", "nl", "tr"} {
+	for _, casing := range []Casing{Turkish, Root, "az", "el", "lt", "nl", "tr", Swedish} {
 		for _, to := range []Case{Lower, Upper, Title} {
 			digest(fmt.Sprint("case ", casing, " ", to), characters[:0x2200/32], casing.Changer(to))
 		}
