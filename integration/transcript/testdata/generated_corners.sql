@@ -47,7 +47,7 @@ CREATE FUNCTION compares() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE NO
 CREATE TRIGGER compares AFTER UPDATE ON words REFERENCING NEW TABLE AS changed FOR EACH ROW EXECUTE FUNCTION compares();
 UPDATE words SET m = 1 RETURNING w < 'B';
 -- Words that begin with a digit, and blanks in XML.
-SELECT initcap('4TH of 1a2b, o''clock x9Y 3.5kg a日x' COLLATE "en-x-icu");
+SELECT initcap('4TH of 1a2b, o''clock x9Y 3.5kg a日x a:b' COLLATE "en-x-icu"), initcap('usa:s' COLLATE "sv-x-icu");
 SELECT xmlelement(NAME a, xmlattributes(c), c), xmlforest(c) FROM t ORDER BY id;
 -- A check that is NOT VALID is tried whenever its row changes.
 CREATE TABLE parent (id int PRIMARY KEY);
@@ -98,5 +98,17 @@ SET search_path TO tr_generated_corners;
 -- A parameter of IN beside columns.
 PREPARE listed AS SELECT (SELECT u.v IN (t.s, $1) AND u.id IN (u.d, $2, 1.5) FROM t u WHERE u.id = 1) FROM t;
 SELECT parameter_types FROM pg_prepared_statements;
+-- A field of a composite type has the collation of its attribute, not that of its value.
+CREATE DOMAIN word AS text;
+CREATE TYPE worded AS (plain text, english text COLLATE "en-x-icu", own word);
+CREATE TABLE letters AS SELECT 'B'::text COLLATE "en-x-icu" AS english, 'B'::text AS plain;
+CREATE VIEW fields AS SELECT (ROW(english, plain, english)::worded).plain, (ROW(english, plain, english)::worded).english FROM letters;
+SELECT plain < 'a', english < 'a', pg_typeof(plain::word COLLATE "C") FROM fields;
+SELECT (ROW(plain COLLATE "en-x-icu", 'B', 'B')::worded).plain < 'a', (ROW(english, plain, english)::worded).own < 'a',
+  pg_typeof((ROW(english, plain, english)::worded).own), ROW(english, '', '')::worded < ROW('a', '', '')::worded FROM letters;
+SELECT (ROW('B', 'B', 'B')::worded).english < 'a', ROW('', 'B', '')::worded < ROW('', 'a', '')::worded;
+SELECT plain < 'a', english < 'a' FROM (SELECT (ROW(english, plain, english)::worded).* FROM letters) s;
+CREATE VIEW made AS SELECT ROW(english, plain, english)::worded AS w FROM letters;
+SELECT (w).plain < 'a', (w).english < 'a', pg_get_viewdef('made') FROM made;
 SET client_min_messages TO warning;
 DROP SCHEMA tr_generated_corners CASCADE;

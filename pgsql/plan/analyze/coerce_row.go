@@ -51,12 +51,23 @@ func (a *Analyzer) toComposite(x *tree.Row, target types.OID, ctx typeconv.Conte
 		if f.Domain != 0 && tree.DomainOf(y) != f.Domain {
 			y = a.checkedDomain(y, f.Domain, pos)
 		}
-		row.Args, row.Names = append(row.Args, y), append(row.Names, f.Name)
+		row.Args, row.Names = append(row.Args, a.asAttribute(y, f)), append(row.Names, f.Name)
 	}
 	if len(x.Args) > len(row.Args) {
 		refuse(pos, "Input has too many columns.")
 	}
 	return row
+}
+
+// asAttribute gives a field the collation of its attribute, whichever its value has.
+func (a *Analyzer) asAttribute(x tree.Expr, f *catalog.Column) tree.Expr {
+	if !a.Collations().Named && f.Collation == catalog.TypeCollation(f.Type) {
+		return x
+	}
+	if has := a.Collations().Of(x); has.Rank == tree.Implicit && has.OID == f.Collation {
+		return x
+	}
+	return a.withCollation(x, f.Collation)
 }
 
 // asWritten returns the fields of a row. The literals among them that were taken for text have no type again.

@@ -17,6 +17,8 @@ func DomainOf(x Expr) types.OID {
 		return x.Domain
 	case *Subscript:
 		return x.Domain
+	case *Collate:
+		return DomainOf(x.X)
 	case *Choice:
 		return domainOfAll(x.Args)
 	case *Case:
