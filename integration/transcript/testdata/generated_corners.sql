@@ -110,5 +110,16 @@ SELECT (ROW('B', 'B', 'B')::worded).english < 'a', ROW('', 'B', '')::worded < RO
 SELECT plain < 'a', english < 'a' FROM (SELECT (ROW(english, plain, english)::worded).* FROM letters) s;
 CREATE VIEW made AS SELECT ROW(english, plain, english)::worded AS w FROM letters;
 SELECT (w).plain < 'a', (w).english < 'a', pg_get_viewdef('made') FROM made;
+-- An aggregate of a LATERAL sub-query's column belongs to the query that has the sub-query, wherever the value comes from.
+CREATE TABLE around AS SELECT g AS id, g + 1 AS a FROM generate_series(1, 2) g;
+CREATE TABLE inside AS SELECT generate_series(1, 2) AS x;
+SELECT (SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a AS c) l) FROM around o ORDER BY 1;
+SELECT (SELECT sum(l.c + o.id) FILTER (WHERE o.id > 1) FROM inside i, LATERAL (VALUES (i.x, 1)) l (x, c)) FROM around o ORDER BY 1;
+SELECT (SELECT string_agg(DISTINCT m.d::text, ',') FROM inside i, LATERAL (SELECT i.x, o.a AS c) l, LATERAL (SELECT l.c * 2 AS d) m) FROM around o ORDER BY 1;
+SELECT ARRAY(SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a AS c) l GROUP BY ROLLUP (l.x) ORDER BY 1) FROM around o ORDER BY 1;
+SELECT ARRAY(SELECT sum(sum(l.c)) OVER () FROM inside i, LATERAL (SELECT i.x, o.a AS c) l GROUP BY l.x HAVING max(l.c) > 2) FROM around o ORDER BY 1;
+SELECT (SELECT sum((SELECT l.c)) FROM inside i, LATERAL (SELECT i.x, 1 AS c) l) FROM around o ORDER BY 1;
+SELECT (SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a + 1 AS c FROM inside) l) FROM around o ORDER BY 1;
+UPDATE around o SET a = a WHERE id = 1 RETURNING (SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a AS c FROM inside) l);
 SET client_min_messages TO warning;
 DROP SCHEMA tr_generated_corners CASCADE;

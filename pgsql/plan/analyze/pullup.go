@@ -26,8 +26,11 @@ func pullUp(s *Scope, r *tree.Entry) (p *pulledUp, it Item, ok bool) {
 	if !tree.Simple(q) || tree.FromReads(q, &s.Level) || s.apart || s.nullable && !tree.OnlyColumns(q) {
 		return nil, Item{}, false
 	}
-	// A constant would not tell which query an aggregate of it belongs to, and grouping sets change a sub-query for all its uses.
-	if slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return !tree.ContainsVar(t.X) || tree.HasQuery(t.X) }) {
+	// A constant, or a column of a query further out, would not tell which query an aggregate of it belongs to. Grouping sets change
+	// a sub-query for all its uses.
+	if slices.ContainsFunc(q.Targets, func(t tree.Target) bool {
+		return !tree.ReadsOwner(t.X, q.Level) && !tree.ReadsOwner(t.X, &s.Level) || tree.HasQuery(t.X)
+	}) {
 		return nil, Item{}, false
 	}
 	item := q.From[0]
