@@ -106,12 +106,13 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	if err := cmp.Or(equip(w.Conn, w.Env), x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})); err != nil {
 		return nil, moves, err
 	}
+	w.Conn.PostponeKeys()
 	err = x.runPatch(p.Build, func() {
 		if x.footprint != nil && len(x.footprint.moves) > 2*movesMax {
 			x.footprint = nil
 		}
 	})
-	if err = cmp.Or(context.Cause(ctx), w.Err(err), stray); err != nil {
+	if err = cmp.Or(context.Cause(ctx), w.Err(cmp.Or(err, w.Conn.StoreKeys())), stray); err != nil {
 		return nil, moves, err
 	}
 	if x.footprint != nil {

@@ -36,10 +36,16 @@ func (x *executor) watchRows(before int64) (done func()) {
 	}
 }
 
+// roomPerRow bytes of a rowLog's room stand for a row that a statement changes before its keys begin to wait.
+const roomPerRow = 512
+
 func (x *executor) rowChange(c *sqlite.Change) {
 	x.watched++
 	if x.log != nil {
 		x.log.note(c, c.Op != sqlite.Insert && x.owns(string(c.Table), c.OldRowID))
+		if x.log.rows++; x.log.rows > x.log.room/roomPerRow {
+			x.conn.PostponeKeys()
+		}
 	}
 	if x.immediate != nil {
 		x.immediate.note(c)
@@ -103,7 +109,7 @@ var ErrTooManyRows = pgerr.New(pgerr.OutOfMemory, "the statement keeps more rows
 
 // Record has what the next operations do kept, until Changes is called. Whenever that takes more than so many bytes it
 // is given to part, in the middle of an operation, as if a statement had ended there. part may run queries. Its error ends
-// the operation.
+// the operation. The keys of many rows wait for sqlite.Conn.StoreKeys.
 func (w *Workspace) Record(bytes int, part func(Changes) error) {
 	log := &rowLog{room: bytes}
 	log.full = func() {

@@ -34,6 +34,7 @@ type rowLog struct {
 	tables    []*TableChanges
 	rivals    []Rival
 	refused   RowID
+	rows      int           // that have changed, with those of earlier parts
 	values    []byte        // encoded
 	room      int           // bytes that they may take
 	overflows bool          // they would take more

@@ -130,7 +130,7 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		return nil
 	}
 	open := t.space.Conn.DeferredForeignKeys()
-	if err := r.operations(ctx, st, st.Spilled.Each); err != nil {
+	if err := r.spilled(ctx, st); err != nil {
 		return err
 	}
 	if err := r.operations(ctx, st, allOf(st.Operations)); err != nil {
@@ -142,6 +142,17 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		}
 	}
 	return r.operations(ctx, st, allOf(st.Sequences))
+}
+
+// spilled runs the operations that a step has in a file.
+func (r *replayer) spilled(ctx context.Context, st *script.Step) error {
+	t := r.tx
+	if st.Spilled.Empty() {
+		return nil
+	}
+	t.space.Conn.PostponeKeys()
+	err := r.operations(ctx, st, st.Spilled.Each)
+	return cmp.Or(err, t.storeKeys(ctx))
 }
 
 // tryStep does in the workspace what a step has done on another state, all of it or nothing.

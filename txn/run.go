@@ -143,7 +143,7 @@ func (t *Transaction) record(ctx context.Context, st *script.Step, operations so
 	if failure != nil { // it may have come too late to end the operation
 		t.loseWorkspace()
 	}
-	return result, changes, cmp.Or(failure, err)
+	return result, changes, cmp.Or(failure, err, t.storeKeys(ctx))
 }
 
 // spillRows gives a step a part of what it does.

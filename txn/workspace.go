@@ -140,6 +140,19 @@ func (t *Transaction) runEach(ctx context.Context, st *script.Step, operations s
 	return result, err
 }
 
+// storeKeys ends sqlite.Conn.PostponeKeys, if there still is a workspace.
+func (t *Transaction) storeKeys(ctx context.Context) error {
+	if t.space == nil || !t.space.Conn.PostponesKeys() {
+		return nil
+	}
+	t.watcher.Begin(ctx, t.space.Conn)
+	defer t.watcher.End()
+	if err := t.space.Conn.StoreKeys(); err != nil {
+		return t.workspaceFailed(ctx, t.space.Err(err))
+	}
+	return nil
+}
+
 // running makes a step the one that draws from sequences, until done is called.
 func (t *Transaction) running(st *script.Step) (done func()) {
 	outer := t.current

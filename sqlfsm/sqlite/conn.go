@@ -69,6 +69,7 @@ type Conn struct {
 	overlay   *Overlay
 	walBuffer *walBuffer
 	temporary temporary
+	pending   *pending             // nil but after PostponeKeys
 	roots     map[uint32]treeNames // as treeAt has found them
 
 	bounds
@@ -228,6 +229,7 @@ func (c *Conn) Close() error {
 		return nil
 	}
 	var err error
+	c.dropKeys()
 	if db != 0 {
 		for p := lib.Xsqlite3_next_stmt(c.tls, db, 0); p != 0; p = lib.Xsqlite3_next_stmt(c.tls, db, 0) {
 			lib.Xsqlite3_finalize(c.tls, p)

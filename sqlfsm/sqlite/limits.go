@@ -55,6 +55,10 @@ func (c *Conn) Interrupt() {
 	}
 }
 
+func errInterrupted() error {
+	return &Error{Code: lib.SQLITE_INTERRUPT, Extended: lib.SQLITE_INTERRUPT, Message: "interrupted", Offset: -1, cause: ErrInterrupted}
+}
+
 // ClearInterrupt makes the connection usable again after Interrupt.
 func (c *Conn) ClearInterrupt() { c.interrupted.Store(false) }
 

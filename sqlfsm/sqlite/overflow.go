@@ -22,12 +22,13 @@ import (
 
 // overflow is the part of an Overlay for that.
 type overflow struct {
-	space  *spill.Space // nil: all pages stay in memory
-	limit  int64
-	grown  bool
-	file   *spill.File
-	slots  []uint32 // the place of each page in the file, counted from 1
-	stored uint32
+	space   *spill.Space // nil: all pages stay in memory
+	limit   int64
+	grown   bool
+	file    *spill.File
+	slots   []uint32 // the place of each page in the file, counted from 1
+	stored  uint32
+	failure error // of that file, or of the journal
 }
 
 // OverflowTo has the changed pages beyond about so many bytes go to a space. With nil they all stay in memory.
@@ -50,6 +51,7 @@ func (o *Overlay) stress(tls *libc.TLS, _, page uintptr) int32 {
 	case p.FpDirtyPrev == 0 && p.FpDirtyNext == 0: // without any changed page SQLite reads long values straight from its file
 	default:
 		if err := o.store(p); err != nil {
+			o.failure = err
 			o.conn.FailLater(err)
 		} else {
 			makeClean(tls, page)
@@ -124,7 +126,7 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 		err = io.ErrUnexpectedEOF
 	}
 	cacheDrop(tls, *result)
-	*result, o.conn.fault = 0, err
+	*result, o.conn.fault, o.failure = 0, err, err
 	return lib.SQLITE_INTERRUPT // which ends the transaction of a write, and is no fault of the node
 }
 

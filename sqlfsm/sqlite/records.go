@@ -3,7 +3,7 @@ package sqlite
 import (
 	"encoding/binary"
 	"slices"
-	"unsafe"
+	_ "unsafe" // for go:linkname
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -115,7 +115,6 @@ func (c *Conn) AppendRecords(table string, list []byte) error {
 	if err != nil {
 		return err
 	}
-	const payloadBytes = unsafe.Sizeof(lib.TBtreePayload{})
 	payload := libc.Xmalloc(c.tls, libc.Tsize_t(payloadBytes)+libc.Tsize_t(len(list)))
 	if payload == 0 {
 		return errNoMemory

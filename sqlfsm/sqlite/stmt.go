@@ -27,6 +27,7 @@ type Stmt struct {
 	held     []Held // by its functions, in this execution
 
 	tally    tally
+	keys     keyWrites
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
 
@@ -154,6 +155,9 @@ func (s *Stmt) Step() (row bool, err error) {
 	default:
 		rc = lib.Xsqlite3_step(c.tls, s.p)
 	}
+	if s.diverted() {
+		rc = c.pending.follow(rc)
+	}
 	c.current = outer
 	if rc == lib.SQLITE_ROW {
 		return true, nil
@@ -162,11 +166,16 @@ func (s *Stmt) Step() (row bool, err error) {
 	if rc == lib.SQLITE_DONE && s.raise > 0 {
 		rc = s.raiseCookie()
 	}
-	if rc == lib.SQLITE_DONE {
-		return false, nil
+	if rc != lib.SQLITE_DONE {
+		err = c.fail(rc)
 	}
-	return false, c.fail(rc)
+	if s.diverted() {
+		c.pending.leave(err != nil)
+	}
+	return false, err
 }
+
+func (s *Stmt) diverted() bool { return s.conn.pending != nil && s.conn.pending.writer == s }
 
 // firstStep makes the step in which SQLite prepares a statement anew that was for
 // another schema, and notes what it uses then.
@@ -174,14 +183,42 @@ func (s *Stmt) firstStep() (rc int32) {
 	c := s.conn
 	outer := c.touched
 	c.touched = nil
-	if s.quickSorts {
-		rc = s.beginSorting()
+	if s.quickSorts || c.pending != nil {
+		rc = s.editedStep()
 	} else {
 		rc = lib.Xsqlite3_step(c.tls, s.p)
 	}
 	s.accesses = append(s.accesses, c.touched...)
 	c.touched = outer
 	return rc
+}
+
+// editedStep is sqlite3_step for the first step of a run whose instructions are changed. It may have to make the program anew.
+func (s *Stmt) editedStep() int32 {
+	c := s.conn
+	for range lib.SQLITE_MAX_SCHEMA_RETRY {
+		if s.quickSorts {
+			s.replaceSorts()
+		}
+		if c.pending != nil {
+			if c.pending.admit(s); c.pending.err != nil {
+				c.fault = c.pending.err
+				return lib.SQLITE_INTERRUPT
+			}
+		}
+		rc := stepOnce(c.tls, s.p)
+		if rc != lib.SQLITE_SCHEMA {
+			return rc
+		}
+		if s.diverted() {
+			c.pending.leave(false)
+		}
+		if prepareAgain(c.tls, s.p) != lib.SQLITE_OK {
+			break
+		}
+		lib.Xsqlite3_reset(c.tls, s.p)
+	}
+	return lib.Xsqlite3_step(c.tls, s.p) // meets the error again, and reports it
 }
 
 // start begins an execution.
@@ -191,7 +228,7 @@ func (s *Stmt) start() error {
 		return ErrClosed
 	}
 	if c.interrupted.Load() {
-		return &Error{Code: lib.SQLITE_INTERRUPT, Extended: lib.SQLITE_INTERRUPT, Message: "interrupted", Offset: -1, cause: ErrInterrupted}
+		return errInterrupted()
 	}
 	if s.literals != nil {
 		if err := s.bindLiterals(); err != nil {
@@ -240,6 +277,9 @@ func (s *Stmt) Reset() {
 	if s.report(); s.quickSorts {
 		s.restoreSorts()
 	}
+	if s.diverted() {
+		s.conn.pending.leave(false)
+	}
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()
@@ -279,6 +319,9 @@ func (s *Stmt) Close() {
 }
 
 func (s *Stmt) finalize() {
+	if s.diverted() {
+		s.conn.pending.leave(false)
+	}
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
 	s.dropHeld()
 	s.p = 0

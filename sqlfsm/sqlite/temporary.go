@@ -130,7 +130,9 @@ func (c *Conn) temporaryResult(file uintptr, err error) int32 {
 	if err == nil {
 		return lib.SQLITE_OK
 	}
-	c.fault = err
+	if c.fault = err; at[cFile](file).fault == lib.SQLITE_INTERRUPT {
+		c.overlay.failure = err
+	}
 	return at[cFile](file).fault
 }
 

@@ -52,21 +52,6 @@ func (s *Stmt) sortingStep(first bool) (rc int32) {
 	return rc
 }
 
-// beginSorting is sqlite3_step for the first step, which may have to make the program anew.
-func (s *Stmt) beginSorting() int32 {
-	tls := s.conn.tls
-	for range lib.SQLITE_MAX_SCHEMA_RETRY {
-		s.replaceSorts()
-		if rc := stepOnce(tls, s.p); rc != lib.SQLITE_SCHEMA {
-			return rc
-		} else if prepareAgain(tls, s.p) != lib.SQLITE_OK {
-			break
-		}
-		lib.Xsqlite3_reset(tls, s.p)
-	}
-	return lib.Xsqlite3_step(tls, s.p) // meets the error again, and reports it
-}
-
 func (s *Stmt) program() []lib.TVdbeOp {
 	v := at[lib.TVdbe](s.p)
 	return unsafe.Slice(at[lib.TVdbeOp](v.FaOp), v.FnOp)

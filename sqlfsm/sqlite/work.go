@@ -3,8 +3,6 @@ package sqlite
 import (
 	"errors"
 
-	lib "modernc.org/sqlite/lib"
-
 	"polyreme/pgsql/types"
 )
 
@@ -58,7 +56,7 @@ func (c *Conn) WorkLeft() int64 { return c.workLeft + c.meter.Left() }
 func (c *Conn) moreWork() (int64, error) {
 	c.pace()
 	if c.interrupted.Load() {
-		return 0, &Error{Code: lib.SQLITE_INTERRUPT, Extended: lib.SQLITE_INTERRUPT, Message: "interrupted", Offset: -1, cause: ErrInterrupted}
+		return 0, errInterrupted()
 	}
 	if !c.workLimited {
 		c.worked += workPortion
