@@ -184,7 +184,7 @@ func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.Statement
 }
 
 // callTrigger is a rowwise.Caller.
-func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
+func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error) {
 	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
@@ -201,6 +201,11 @@ func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	f, err := host.compile(cat, declared, functionKey{relation: t.Relation}, nil)
 	if err != nil {
 		return nil, err
+	}
+	if host.before = before; declared.Definer || len(declared.Config) > 0 { // it must not run under the function's settings
+		if err := host.acts(); err != nil {
+			return nil, err
+		}
 	}
 	h.calls.uses = append(h.calls.uses, use{table: t.Relation})
 	defer h.calls.uses.end()

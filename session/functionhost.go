@@ -24,6 +24,8 @@ type functionHost struct {
 	*Session
 	ctx  context.Context
 	take func(*plpgsql.Returned) error // the rows of a set, while its function runs
+	// before, unless it is nil, comes before all that the function does besides computing.
+	before func() error
 }
 
 var _ plpgsql.Host = (*functionHost)(nil)
@@ -31,6 +33,19 @@ var _ plpgsql.Host = (*functionHost)(nil)
 // failure makes an error the client's before the function adds its context: one that says that a wait
 // has ended becomes the timeout or the cancellation that ended it.
 func (h *functionHost) failure(err *error) { *err = txn.Failure(h.ctx, *err) }
+
+// acts calls before.
+func (h *functionHost) acts() error {
+	if h.before == nil {
+		return nil
+	}
+	return h.before()
+}
+
+// onlyComputes tells whether a statement is a query that depends on no table and changes nothing.
+func onlyComputes(p *plans.Plan) bool {
+	return p.Kind == plan.Read && !p.Volatile && p.Rowwise == nil && len(p.ReadsRelations) == 0 && p.Effects&^effect.AsksSettings == 0
+}
 
 // Options implements plpgsql.Types.
 func (h *functionHost) Options() parse.Options {
@@ -119,6 +134,9 @@ func (h *functionHost) Env() *types.Env {
 
 // Notice implements plpgsql.Host.
 func (h *functionHost) Notice(e *pgerr.Error) {
+	if h.acts() != nil {
+		return
+	}
 	h.notice(e, h.calls.reply)
 	h.calls.reply.Deliver()
 }
@@ -143,6 +161,9 @@ func (h *functionHost) Take(rows *plpgsql.Returned) error {
 func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []types.Value, rowsMax int) (_ *plpgsql.Result, err error) {
 	defer h.failure(&err)
 	p, fields, err := h.start(ctx, st, params)
+	if err == nil && !onlyComputes(p.Plan) {
+		err = h.acts()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -316,6 +337,9 @@ func (h *functionHost) refuse(stmt ast.Stmt) error {
 // Within implements plpgsql.Host: a subtransaction is a savepoint that no client can name.
 func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	defer h.failure(&err)
+	if err := h.acts(); err != nil {
+		return err
+	}
 	if err := h.client.Flush(ctx); err != nil {
 		return err
 	}
@@ -384,6 +408,9 @@ func (h *functionHost) End(ctx context.Context, commit, chain bool) (err error) 
 // Open implements plpgsql.Host.
 func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statement, params []types.Value, options ast.CursorOptions) (_ string, err error) {
 	defer h.failure(&err)
+	if err := h.acts(); err != nil {
+		return "", err
+	}
 	for n := 1; name == "" || n > 1 && h.cursors[name] != nil; n++ {
 		name = fmt.Sprintf("<unnamed portal %d>", n)
 	}
@@ -410,6 +437,9 @@ func (h *functionHost) Open(ctx context.Context, name string, st *plpgsql.Statem
 
 // Fetch implements plpgsql.Host.
 func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
+	if err := h.acts(); err != nil {
+		return nil, err
+	}
 	c, err := h.cursor(h.ctx, how.Cursor)
 	if err != nil {
 		return nil, err
@@ -427,6 +457,9 @@ func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
 
 // CloseCursor implements plpgsql.Host.
 func (h *functionHost) CloseCursor(name string) error {
+	if err := h.acts(); err != nil {
+		return err
+	}
 	if h.cursors[name] == nil {
 		return pgerr.New(pgerr.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}

@@ -78,6 +78,9 @@ func ofOneRow(e *pgerr.Error) bool {
 	return e.Code == pgerr.NotNullViolation || e.Code == pgerr.CheckViolation || e.Code == pgerr.UniqueViolation
 }
 
+// CopiedRows is how many rows a COPY FROM has.
+func (p *Portal) CopiedRows() int { return p.copied.rows }
+
 // Copied gives take the values of the rows of a COPY FROM, so many rows at a time.
 func (p *Portal) Copied(take func(values []types.Value, rows int) error) error {
 	batches := p.copied.batches.NewReader(0, 0)

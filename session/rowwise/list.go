@@ -14,6 +14,8 @@ type list struct {
 	length int
 	first  []event
 	bytes  int64 // of these
+	// source, unless it is nil, makes them as they are asked for, once.
+	source func(take func(event) error) error
 
 	rest    *spill.Spool
 	lasts   bool              // that file outlives the statement
@@ -55,6 +57,9 @@ func (r *run) add(l *list, e event) error {
 
 // each gives take one event after the other, also those that are added meanwhile. Of event.named only whether there is one is sure.
 func (l *list) each(take func(i int, e event) error) error {
+	if i := -1; l.source != nil {
+		return l.source(func(e event) error { i++; return take(i, e) })
+	}
 	var rest *spill.Reader
 	for i := 0; i < l.length; i++ {
 		var e event

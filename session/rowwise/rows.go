@@ -3,6 +3,7 @@ package rowwise
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -67,7 +68,7 @@ func (r *run) find(c *plan.RowChange, cause frame) (found *list, err error) {
 	switch {
 	case c.Event == catalog.OnTruncate:
 	case c.Event == catalog.OnInsert && r.plan.Kind == plan.Copy:
-		err = r.findCopied(c, take)
+		found.length, found.source = r.portal.CopiedRows(), r.findCopied(c)
 	case c.Event.Has(catalog.OnUpdate|catalog.OnDelete) && c.Relation.Stored():
 		if err = r.each(c.Find, cause, take); err == nil {
 			return r.settle(found)
@@ -92,15 +93,24 @@ func newFrame(c *plan.RowChange, row []types.Value) frame {
 	return f
 }
 
-// findCopied gives the rows of COPY their defaults.
-func (r *run) findCopied(c *plan.RowChange, take taker) error {
-	return r.portal.Copied(func(values []types.Value, rows int) (err error) {
-		for i, width := 0, len(values)/rows; err == nil && i < rows; i++ {
-			copy(r.params, values[i*width:(i+1)*width])
-			err = r.each(c.Find, nil, take)
-		}
-		return cmp.Or(err, context.Cause(r.ctx))
-	})
+// findCopied gives the rows of COPY their defaults, each when it is its turn.
+func (r *run) findCopied(c *plan.RowChange) func(take func(event) error) error {
+	return func(take func(event) error) error {
+		return r.portal.Copied(func(values []types.Value, rows int) error {
+			for i, width := 0, len(values)/rows; i < rows; i++ {
+				copy(r.params, values[i*width:(i+1)*width])
+				r.line++
+				found, err := r.query(c.Find, nil)
+				for n := 0; err == nil && n < len(found); n++ {
+					err = take(event{RowChange: c, frame: newFrame(c, found[n])})
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
 }
 
 // settle completes the frames of rows that are there, whose query has locked them and has ended.
@@ -130,20 +140,19 @@ type changing struct {
 // change makes the changes of a stage.
 func (r *run) change(s *plan.Stage, found *list, returns taker) error {
 	c := changing{run: r, Stage: s, returns: returns, rows: found.length, hidden: s.Hidden && s.Keep > 0, together: found.length > 1 && !r.looks(s.Change)}
-	err := found.each(func(i int, e event) error {
-		r.line = i + 1
+	err := found.each(func(_ int, e event) error {
 		return cmp.Or(context.Cause(r.ctx), c.turn(e))
 	})
-	if found.rest.Close(); err == nil {
-		err = r.flush()
+	if found.rest.Close(); r.ctx.Err() == nil || err == nil {
+		err = cmp.Or(r.flush(), err) // the error of an earlier row comes first
 	}
-	if err != nil && r.plan.Kind == plan.Copy {
+	if err != nil && found.source != nil {
 		return pgerr.AtRow(err, r.line)
 	}
 	return err
 }
 
-// looks tells whether something runs for each row that has to see the rows before it.
+// looks tells whether something runs for each row that has to see the rows before it. Triggers tell that as they run (callBefore).
 func (r *run) looks(c *plan.RowChange) bool {
 	calls := func(f *plan.Formula) bool {
 		return f != nil && f.Part != plan.NoPart && r.Parts[f.Part].Volatile
@@ -154,7 +163,7 @@ func (r *run) looks(c *plan.RowChange) bool {
 		}
 	}
 	return c.Conflict != nil || calls(c.Returning) || calls(c.Violated) || slices.ContainsFunc(c.Values, calls) || len(c.Checks) > 0 ||
-		slices.ContainsFunc(c.Triggers, plan.RowTrigger.BeforeEachRow)
+		slices.ContainsFunc(c.Triggers, func(t plan.RowTrigger) bool { return t.BeforeEachRow() && calls(t.Condition) })
 }
 
 // turn changes one row.
@@ -229,7 +238,7 @@ func errTwice(command, ensure string) error {
 }
 
 // togetherShare is the part of polyreme.workspace_mem that rows take before they are written together.
-const togetherShare = 32
+const togetherShare = 128
 
 // store writes a row, or has it written with others.
 func (c *changing) store(e event) error {
@@ -376,10 +385,25 @@ func (r *run) queue(e event) error {
 
 // flush writes the rows that have waited, those of one table together.
 func (r *run) flush() error {
-	r.bytes = 0
-	slices.SortStableFunc(r.postponed, func(a, b event) int { return cmp.Compare(a.Relation.OID, b.Relation.OID) })
-	defer func() { r.postponed = nil }()
-	for left := r.postponed; len(left) > 0; {
+	if len(r.postponed) == 0 {
+		return nil
+	}
+	byTable := map[uint32][]event{}
+	for _, e := range r.postponed {
+		byTable[e.Relation.OID] = append(byTable[e.Relation.OID], e)
+	}
+	r.postponed, r.bytes = nil, 0
+	for _, table := range slices.Sorted(maps.Keys(byTable)) {
+		if err := r.writeAll(byTable[table]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeAll writes rows of one table.
+func (r *run) writeAll(left []event) error {
+	for len(left) > 0 {
 		of := left[0].RowChange
 		var rows []plans.Row
 		for len(rows) < len(left) && left[len(rows)].RowChange == of {

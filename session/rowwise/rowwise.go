@@ -25,8 +25,9 @@ import (
 	"polyreme/txn/plans"
 )
 
-// Caller runs the function of a trigger. The row is that which it returns, nil for NULL.
-type Caller func(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error)
+// Caller runs the function of a trigger. The row is that which it returns, nil for NULL. before, unless it is nil, comes before
+// all that the function does besides computing.
+type Caller func(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error)
 
 // run is one execution of a write.
 type run struct {
@@ -40,7 +41,7 @@ type run struct {
 	past   *txn.Past              // what sub-queries see
 	files  []interface{ Close() } // of its lists
 
-	line      int     // the number of the row whose turn it is, or that has failed; 0 if that is not known
+	line      int     // the number of the row of COPY whose turn it is, or that has failed; 0 if that is not known
 	changed   places  // no row changes twice
 	unseen    list    // rows that are written when the statement's queries have run
 	postponed []event // rows that wait to be written together

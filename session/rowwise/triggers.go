@@ -127,7 +127,7 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 		if k := e.Relation.ConstraintByOID(t.Constraint); k != nil && r.tx.Deferred(k) {
 			err = r.postpone(k, t, e)
 		} else {
-			_, err = r.call(r.ctx, t.Function, r.data(t, e))
+			_, err = r.call(r.ctx, t.Function, r.data(t, e), nil)
 		}
 		if err != nil {
 			return err
@@ -144,7 +144,7 @@ func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error
 		r.deferredBytes += types.Footprint(e.frame)
 		data := r.data(t, e)
 		r.tx.Defer(k, func(ctx context.Context) error {
-			_, err := call(ctx, t.Function, data)
+			_, err := call(ctx, t.Function, data, nil)
 			return err
 		})
 		return nil
@@ -155,7 +155,7 @@ func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error
 		r.tx.Defer(k, func(ctx context.Context) error {
 			delete(r.deferred, t)
 			return waiting.each(func(_ int, e event) error {
-				_, err := call(ctx, t.Function, r.data(t, e))
+				_, err := call(ctx, t.Function, r.data(t, e), nil)
 				return err
 			})
 		})
@@ -183,7 +183,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 			}
 		default:
 			var given []types.Value
-			if given, err = r.call(r.ctx, t.Function, r.data(t, e)); given == nil {
+			if given, err = r.callBefore(t, e); given == nil {
 				return false, err
 			}
 			copy(row.New, given)
@@ -193,6 +193,22 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 		}
 	}
 	return true, nil
+}
+
+// callBefore runs the function of a BEFORE ROW trigger. The earlier rows wait to be written together for as long as it only
+// computes. If they fail then, it was not called as far as anybody can tell.
+func (r *run) callBefore(t *plan.RowTrigger, e event) ([]types.Value, error) {
+	var failure error
+	row, err := r.call(r.ctx, t.Function, r.data(t, e), func() error {
+		if failure == nil {
+			failure = r.flush()
+		}
+		return failure
+	})
+	if failure != nil {
+		return nil, failure
+	}
+	return row, err
 }
 
 // data is what the function of a trigger sees.
