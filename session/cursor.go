@@ -210,6 +210,7 @@ func (s *Session) startCursor(ctx context.Context, query *portal) (tables tracke
 		return nil, err
 	}
 	query.Plan, tables = s.track(ctx, query.Plan)
+	query.Cursor = true
 	if err := s.client.Query(ctx, &query.Portal); err != nil || tables == nil {
 		return nil, err
 	}

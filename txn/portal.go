@@ -23,6 +23,8 @@ type Portal struct {
 	Rows   Rows // nil when there are none (left)
 	// Fixed tells that the client knows the columns: another plan must have the same.
 	Fixed bool
+	// Cursor tells that it is one.
+	Cursor bool
 	// Stops tells that a query which locks rows ends with ErrWaited where it would look at newer ones after a wait.
 	Stops bool
 	// Text, unless it is "", is what runs for the plan's query where the log does not repeat that.

@@ -42,7 +42,7 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 		params = nil
 	}
 	return &distribution.Facts{
-		Tables: tables, Params: params, Env: c.ValueEnv(p.Plan.Catalog), Format5: c.node.Store.Version() < raftlog.Version6,
+		Tables: tables, Params: params, Cursor: p.Cursor, Env: c.ValueEnv(p.Plan.Catalog), Format5: c.node.Store.Version() < raftlog.Version6,
 		NoScans: off("enable_seqscan"), NoHashGroups: off("enable_hashagg"), NoHashJoins: off("enable_hashjoin"),
 	}, err
 }

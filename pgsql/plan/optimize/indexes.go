@@ -59,6 +59,24 @@ func (o optimizer) takeOrderedIndex(q *tree.Query) (changed bool) {
 	return changed
 }
 
+// sortScatteredRows has ORDER BY sort all rows of a table, where the index that has the order would find them all over it.
+func (o optimizer) sortScatteredRows(q *tree.Query) bool {
+	leaves := tree.Leaves(q.From...)
+	if q != o.top || o.changes(q) || o.facts.Cursor || q.Limit != nil || len(q.Order) == 0 || q.Grouping || q.HasWindow || q.Distinct || len(q.On)+len(q.Locking) > 0 ||
+		len(leaves) != 1 || !o.understood(q) {
+		return false
+	}
+	const bytesPerCost = 64 // that a sort writes to its files, and reads
+	r, key := leaves[0], varOf(q.Order[0].X)
+	sorted := 1 + SortCost + float64(o.Width(r))/bytesPerCost
+	if len(leading(key)) == 0 || key.Entry != r || !o.best(nil, r, 1).sequential ||
+		slices.ContainsFunc(leading(key), func(i *catalog.Index) bool { return entryCost+o.rowCost(i, r) <= sorted }) {
+		return false
+	}
+	o.common.Sequential[r] = true
+	return true
+}
+
 // endsAtLimit tells whether a query needs no more rows of its join than LIMIT and OFFSET say, if they come in its order.
 func endsAtLimit(q *tree.Query) bool {
 	return q.Limit != nil && !q.Grouping && !q.HasWindow && tree.PlainTargets(q)

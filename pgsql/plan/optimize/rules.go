@@ -40,6 +40,7 @@ var rules = []rule{
 	{"tell_shares", once, reshapes, optimizer.tellShares},
 	{"begin_with_order", once, reshapes, optimizer.beginWithOrder},
 	{"take_ordered_index", once, reshapes, optimizer.takeOrderedIndex},
+	{"sort_scattered_rows", whole, reshapes, optimizer.sortScatteredRows},
 	{"hash_groups", toTheEnd, groups, optimizer.hashGroups},
 	{"order_joins", toTheEnd, reshapes, optimizer.orderJoins},
 

@@ -51,3 +51,9 @@ CREATE POLICY most ON secret USING (g <> 0);
 CREATE POLICY most ON guarded USING (allowed(g));
 CREATE VIEW fenced WITH (security_barrier) AS SELECT id, k, t FROM b WHERE g <> 0;
 GRANT ALL ON a, b, three, parted, secret, guarded, fenced TO PUBLIC;
+
+-- Both sizes share this one, which is too large for the processor's cache.
+CREATE TABLE IF NOT EXISTS public.scattered (id int PRIMARY KEY, near int, far int, more int);
+CREATE INDEX IF NOT EXISTS scattered_near ON public.scattered (near);
+CREATE INDEX IF NOT EXISTS scattered_far ON public.scattered (far);
+INSERT INTO public.scattered SELECT i, 2 * i, i * 7919 % 30011, i FROM generate_series(1, 30010) i WHERE NOT EXISTS (TABLE public.scattered);

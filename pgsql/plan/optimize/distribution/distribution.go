@@ -14,6 +14,7 @@ type Facts struct {
 	Tables map[uint32]*Table // by OID, of those that were analyzed
 	Params []types.Value
 	Env    *types.Env
+	Cursor bool // its first rows may be all that is fetched
 	Probed bool // the query reports its steps, for EXPLAIN ANALYZE
 	// Format5 tells that the log is not of format 6 yet: a node may have to run the text that has only the functions of its release.
 	Format5 bool
