@@ -83,6 +83,12 @@ func newMetrics(n *Node) *metrics {
 			}
 			return bytes
 		})
+		gauge("reclaiming_databases", "Databases whose files are giving space back, or are about to.", func() (databases float64) {
+			for _, f := range n.store.Files() {
+				databases += number(f.Reclaiming())
+			}
+			return databases
+		})
 		counter("pages_checked_total", "Pages of the database file compared with their checksums in the background.", func() uint64 { return n.store.First().Stats().Scrubbed })
 		for _, g := range archiveGauges {
 			gauge("archive_"+g.name, g.help, func() float64 { return g.of(n.archiver.Status()) })

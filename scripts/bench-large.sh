@@ -27,6 +27,14 @@ probe() {
   probes+=" $!"
 }
 
+# settle waits until the nodes have given space back, so that the next statement does not pay for that. The probes go on meanwhile.
+settle() {
+  for _ in $(seq 1200); do
+    curl -fsS http://127.0.0.1:1843{2,3,4}/metrics | awk '$1 == "polyreme_reclaiming_databases" { n += $2 } END { exit n == 0 }' || return 0
+    sleep 0.5
+  done
+}
+
 # measure NAME READS SQL: READS tells whether the table may be read meanwhile. What ONLY leaves out runs only if later
 # statements need it, which a name with a + says.
 measure() {
@@ -46,13 +54,12 @@ measure() {
     began=$(date +%s.%N)
     sql <<<"$3" || line+=" FAILED"
     line+=$(awk -v began="$began" -v now="$(date +%s.%N)" 'BEGIN { printf " %7.1f", now - began }')
-    sleep 1 # for the followers, and for space to be freed
+    sleep 1 # for the followers
+    for pid in $(servers); do most=$(($(ticks "$pid") - before[$pid] > most ? $(ticks "$pid") - before[$pid] : most)); done
+    [ "$system" = postgres ] || settle
     # shellcheck disable=SC2086
     kill $probes && wait $probes || true
-    for pid in $(servers); do
-      most=$(($(ticks "$pid") - before[$pid] > most ? $(ticks "$pid") - before[$pid] : most))
-      memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status")
-    done
+    for pid in $(servers); do memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status"); done
     line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" '/^Time:/ && $2 > most { most = $2 } /ERROR/ { failed = "!" }
       END { printf " %7.1f %7d%s", ticks / hz, most, failed }' "$dir/probes")
     [ "$system" = postgres ] || line+=$(printf ' %6d  |' $((memory / 1024)))
