@@ -26,6 +26,7 @@ func (c *Conn) CreateCollation(name string, compare func(a, b []byte) int) error
 		return int32(compare(view(p1, int(n1)), view(p2, int(n2))))
 	}
 	c.keep = append(c.keep, f)
+	defer c.spareLookaside()()
 	rc := lib.Xsqlite3_create_collation_v2(c.tls, c.db, z, lib.SQLITE_UTF8, 0, funcPointer(f), 0)
 	if rc != lib.SQLITE_OK {
 		return fmt.Errorf("create collation %s: %w", name, c.fail(rc))

@@ -236,6 +236,7 @@ func (c *Conn) createFunction(name string, nArgs int, flags FunctionFlags, p fun
 		return err
 	}
 	defer libc.Xfree(c.tls, z)
+	defer c.spareLookaside()()
 	enc := lib.SQLITE_UTF8 | int32(flags)
 	var rc int32
 	if p.value != 0 {
@@ -247,6 +248,18 @@ func (c *Conn) createFunction(name string, nArgs int, flags FunctionFlags, p fun
 		return fmt.Errorf("create function %s: %w", name, c.fail(rc))
 	}
 	return nil
+}
+
+// spareLookaside keeps what SQLite allocates out of the connection's lookaside memory, until done is called. That is for the small
+// blocks of each row and each run of a statement, and definitions which stay would use it all up.
+func (c *Conn) spareLookaside() (done func()) {
+	l := &at[lib.Tsqlite3](c.db).Flookaside
+	l.FbDisable, l.Fsz = l.FbDisable+1, 0
+	return func() {
+		if l.FbDisable--; l.FbDisable == 0 {
+			l.Fsz = l.FszTrue
+		}
+	}
 }
 
 // scalar is a registered function with the Context and Args that its calls

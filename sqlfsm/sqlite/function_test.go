@@ -3,8 +3,11 @@ package sqlite
 import (
 	"bytes"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
+
+	lib "modernc.org/sqlite/lib"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -227,4 +230,15 @@ func TestCollation(t *testing.T) {
 		t.Error("a panic in a collation was swallowed")
 	}
 	wantRows(t, c, "4", "SELECT count(*) FROM t")
+}
+
+func TestFunctionsSpareLookaside(t *testing.T) {
+	c := openTemp(t)
+	before := c.status(lib.SQLITE_DBSTATUS_LOOKASIDE_USED)
+	for i := range 100 {
+		must(t, c.CreateFunction("f"+strconv.Itoa(i), 0, 0, func(*Context, *Args) {}))
+	}
+	if used := c.status(lib.SQLITE_DBSTATUS_LOOKASIDE_USED); used != before {
+		t.Errorf("%d slots are used, and were %d", used, before)
+	}
 }
