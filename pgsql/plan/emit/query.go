@@ -64,11 +64,28 @@ func (e *emitter) query(q *tree.Query, m mode) {
 		e.sorted(q, m)
 	case tree.ContainsVar(q.Limit) || tree.ContainsVar(q.Offset):
 		e.limitedByRow(q)
+	case m == topLevel && q.Limit == nil && q.Offset != nil && len(q.Order) > 0 && len(q.Locking) == 0 && len(q.Visible()) > 0:
+		e.skippedAfterSort(q)
 	default:
 		e.selectBody(q, m, nil)
 		e.orderBy(q)
 		e.limits(q)
 	}
+}
+
+// skippedAfterSort writes OFFSET in a query around the sort. Under any LIMIT, which OFFSET needs, SQLite sorts by a transient index,
+// and that is slow once it spills. The function keeps it from making one query of the two.
+func (e *emitter) skippedAfterSort(q *tree.Query) {
+	e.s("SELECT ifnull(m1, NULL)")
+	for n := 2; n <= len(q.Visible()); n++ {
+		e.s(", m")
+		e.int(n)
+	}
+	e.s(" FROM (")
+	e.selectBody(q, inner, nil)
+	e.orderBy(q)
+	e.s(")")
+	e.limits(q)
 }
 
 // with writes the common table expressions that are used.
