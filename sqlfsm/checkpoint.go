@@ -35,6 +35,7 @@ type checkpointer struct {
 
 	truncateAt int64 // size at which a truncation is tried again
 	heldAt     int64 // size at which the writer waited; the applying goroutine's
+	trickled   int64 // size at the last trickle
 	trimmedAt  int64 // size at the last look for space to give back
 	scrubbing  scrubbing
 	resting    resting
@@ -63,7 +64,7 @@ const (
 	holdTimeMax      = 200 * time.Millisecond // how long the writer waits for a checkpoint
 	overlapAgeMax    = time.Second            // an older lease makes a truncation pointless
 	readersEndedStep = 2                      // divides the age from which leases end when the log is too large
-	hurryFactor      = 2                      // times CheckpointBytes from which on a checkpoint does not spare the disk
+	idleFactor       = 2                      // times CheckpointBytes that the file of an idle log keeps
 	backlogFactor    = 8                      // times CheckpointBytes that the writer may be ahead
 	streamLogFactor  = 4                      // a snapshot stream may hold that many times LogBytesMax
 )
@@ -223,9 +224,6 @@ func (c *checkpointer) close() error {
 
 // background does what the log's size asks for, and empties a log that has reached a limit.
 func (c *checkpointer) background(limit int64) {
-	if done, size := c.done.Load(), c.size.Load(); size-done < hurryFactor*c.store.config.CheckpointBytes {
-		durable.Trickle(c.store.path+"-wal", done, size)
-	}
 	if !c.copyPages() {
 		return
 	}
@@ -274,7 +272,7 @@ func (c *checkpointer) trim(now bool) {
 	c.trimmedAt = size
 	keep := config.TruncateBytes
 	if idle || config.DiskIsShort() {
-		keep = hurryFactor * config.CheckpointBytes
+		keep = idleFactor * config.CheckpointBytes
 	}
 	if !now && fileSize(c.store.path+"-wal") < keep && c.excess() <= 0 || !c.copyPages() {
 		return
@@ -300,6 +298,7 @@ func fileSize(path string) int64 {
 
 // passive copies what can be copied now and tells whether that was all.
 func (c *checkpointer) passive() (bool, error) {
+	c.trickle()
 	log, copied, err := c.conn.Checkpoint(sqlite.CheckpointPassive)
 	if err != nil {
 		if sqlite.Classify(err) == sqlite.Busy {
@@ -313,6 +312,16 @@ func (c *checkpointer) passive() (bool, error) {
 	}
 	c.scrubbing.settled = c.scrubbing.settled || log == copied
 	return log == copied, nil
+}
+
+// trickle has the disk take what is new in the log, which the checkpoint will sync.
+func (c *checkpointer) trickle() {
+	size := c.size.Load()
+	if size < c.trickled {
+		c.trickled = 0
+	}
+	durable.Trickle(c.store.path+"-wal", c.trickled, size)
+	c.trickled = size
 }
 
 // frameHeaderBytes is what each page costs more in the log.

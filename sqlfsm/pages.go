@@ -59,5 +59,5 @@ func (r *Reader) Term() (raftlog.Term, error) {
 // That is before the readers of clients are ended.
 func (s *Store) LogIsTooLarge() bool {
 	size := s.checkpoint.size.Load()
-	return size > s.config.LogBytesMax/2 || size > hurryFactor*s.config.CheckpointBytes && s.config.DiskIsShort()
+	return size > s.config.LogBytesMax/2 || size > idleFactor*s.config.CheckpointBytes && s.config.DiskIsShort()
 }

@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog/durable"
 )
 
 const (
@@ -22,6 +23,8 @@ const (
 	filesMax = 256
 	// lookBytes is by how much files grow between two looks at the disk.
 	lookBytes = 4 << 20
+	// cachedBytes is how much its files may have before they go to the disk as they are written. The system would write it all at once.
+	cachedBytes = 256 << 20
 )
 
 // Space is where the files of one client are, and how much memory it may use before it needs them.
@@ -83,6 +86,8 @@ type File struct {
 	space *Space
 	file  *os.File
 	size  int64
+	// behind is how much was written since the disk was last given any.
+	behind int
 }
 
 // Create makes an empty one.
@@ -116,6 +121,13 @@ func (f *File) WriteAt(p []byte, at int64) error {
 	}
 	f.size, f.space.used = f.size+more, f.space.used+more
 	f.space.Written += more
+	if f.behind += len(p); f.behind < durable.BehindBytes || f.space.used < cachedBytes {
+		return nil
+	}
+	f.behind = 0
+	if err := durable.WriteBehind(f.file.Fd()); err != nil {
+		return failure("write to", err)
+	}
 	return nil
 }
 
@@ -142,6 +154,9 @@ func (f *File) Truncate(size int64) error {
 
 // Close gives the space back. It is idempotent.
 func (f *File) Close() {
+	for left := f.size - durable.FreedBytes; left > 0 && f.file.Truncate(left) == nil; {
+		left -= durable.FreedBytes
+	}
 	if err := f.file.Close(); !errors.Is(err, os.ErrClosed) { // no other error matters: nobody wants what it holds
 		f.space.files--
 	}
