@@ -22,7 +22,8 @@ import (
 // copied everything and no reader needs the log, the next write starts the log
 // over, so in the usual case that is all there is. Readers that overlap without
 // a gap keep the log growing; then, beyond Config.TruncateBytes, leases are
-// held up for a moment and the log's file is cut under the write token.
+// held up for a moment and the log is emptied under the write token. Its file is cut
+// later, in steps.
 //
 // One goroutine owns the connection; others ask it through requests.
 type checkpointer struct {
@@ -61,7 +62,7 @@ type request struct {
 const (
 	agePeriod        = 5 * time.Second        // how often the readers' age is looked at
 	drainTimeMax     = 100 * time.Millisecond // how long leases are held up for a truncation
-	holdTimeMax      = 200 * time.Millisecond // how long the writer waits for a checkpoint
+	holdTimeMax      = 100 * time.Millisecond // how long the writer waits for a checkpoint
 	overlapAgeMax    = time.Second            // an older lease makes a truncation pointless
 	readersEndedStep = 2                      // divides the age from which leases end when the log is too large
 	idleFactor       = 2                      // times CheckpointBytes that the file of an idle log keeps
@@ -261,7 +262,15 @@ func (c *checkpointer) shorten(limit int64) error {
 		return nil
 	}
 	c.truncateAt = size + limit
-	return c.truncate()
+	return c.empty(limit)
+}
+
+// empty truncates the log if the readers let it, and leaves its file so many bytes.
+func (c *checkpointer) empty(keep int64) error {
+	if err := c.truncate(); err != nil {
+		return err
+	}
+	return c.cut(keep)
 }
 
 // trim shortens the two files where they are longer than they need be: the database after it has shrunk, and the log
@@ -274,12 +283,40 @@ func (c *checkpointer) trim(now bool) {
 	if idle || config.DiskIsShort() {
 		keep = idleFactor * config.CheckpointBytes
 	}
-	if !now && fileSize(c.store.path+"-wal") < keep && c.excess() <= 0 || !c.copyPages() {
+	if !now && fileSize(c.store.path+"-wal") <= keep && c.excess() <= 0 || !c.copyPages() {
 		return
 	}
-	if err := c.truncate(); err != nil {
+	if now || keep < config.TruncateBytes {
+		keep = 0
+	}
+	if err := c.empty(keep); err != nil {
 		_ = c.store.fatal(err)
 	}
+}
+
+// cut shortens the log's file to a length, as far as that is not in use. It lets the writer in between its steps, and stops before that would have to wait for a checkpoint.
+func (c *checkpointer) cut(keep int64) error {
+	length := fileSize(c.store.path + "-wal")
+	if length <= max(keep, c.size.Load()) {
+		return nil
+	}
+	if err := c.conn.SyncWAL(); err != nil {
+		return err
+	}
+	for more := true; more; more = more && length > keep && c.backlog() < backlogFactor/2*c.store.config.CheckpointBytes {
+		select {
+		case c.token <- struct{}{}:
+		case <-time.After(drainTimeMax):
+			return nil
+		}
+		var err error
+		length = max(keep, length-durable.FreedBytes)
+		more, err = c.conn.CutWAL(length)
+		if c.unlock(); err != nil && sqlite.Classify(err) != sqlite.Busy {
+			return err
+		}
+	}
+	return nil
 }
 
 // excess is by how much the database file is longer than its pages.
@@ -333,6 +370,9 @@ func (c *checkpointer) truncate() error {
 	if c.pinned() {
 		return nil
 	}
+	if _, err := c.passive(); err != nil { // what came during the last, which may have been long
+		return err
+	}
 	drained := readers.pause()
 	defer readers.resume()
 	select {
@@ -350,12 +390,12 @@ func (c *checkpointer) truncate() error {
 	defer c.unlock()
 	readers.stir()
 	defer readers.settle()
-	_, _, err := c.conn.Checkpoint(sqlite.CheckpointTruncate)
+	err := c.conn.EmptyWAL()
 	switch {
 	case err == nil:
 		c.size.Store(0)
 		c.done.Store(0)
-		c.truncateAt = 0
+		c.truncateAt, c.trickled = 0, 0
 		c.truncations.Add(1)
 		return nil
 	case sqlite.Classify(err) == sqlite.Busy:

@@ -134,7 +134,7 @@ func (s *Store) Sync() error { return s.mustSucceed(syncFile(s.path + "-wal")) }
 
 // Compact moves all into the database file, where no reader is in the way.
 func (s *Store) Compact() error {
-	return errors.Join(s.mustSucceed(s.checkpoint.do(s.checkpoint.truncate)), s.Sync())
+	return errors.Join(s.mustSucceed(s.checkpoint.do(func() error { return s.checkpoint.empty(0) })), s.Sync())
 }
 
 // CopyTo makes the durable file of a new database in a directory: the committed state, without what

@@ -1,6 +1,9 @@
 package sqlite
 
-import lib "modernc.org/sqlite/lib"
+import (
+	"modernc.org/libc"
+	lib "modernc.org/sqlite/lib"
+)
 
 // CheckpointMode is how far Checkpoint goes.
 type CheckpointMode int32
@@ -24,6 +27,45 @@ func (c *Conn) Checkpoint(mode CheckpointMode) (logFrames, checkpointed int, err
 		return 0, 0, c.fail(rc)
 	}
 	return int(*at[int32](c.scratch + 16)), int(*at[int32](c.scratch + 20)), nil
+}
+
+// EmptyWAL is CheckpointTruncate in a time that does not depend on the length of the file. It keeps that, and only loses its header.
+func (c *Conn) EmptyWAL() error {
+	c.walBuffer.spares = true
+	defer func() { c.walBuffer.spares = false }()
+	_, _, err := c.Checkpoint(CheckpointTruncate)
+	return err
+}
+
+// SyncWAL has to come between EmptyWAL and CutWAL. A crash could else leave the first of the old frames, which would undo the later ones.
+func (c *Conn) SyncWAL() error {
+	file, methods := c.walFile()
+	if rc := callable[func(*libc.TLS, uintptr, int32) int32](methods.FxSync)(c.tls, file, lib.SQLITE_SYNC_NORMAL); rc != lib.SQLITE_OK {
+		return failCode(rc, "sync WAL")
+	}
+	return nil
+}
+
+// CutWAL shortens the file to a length, or to that of its frames if that is more. Nobody may write meanwhile.
+func (c *Conn) CutWAL(length int64) (reached bool, err error) {
+	frames, _, err := c.Checkpoint(CheckpointNoop)
+	if err != nil {
+		return false, err
+	}
+	var used int64
+	if frames > 0 {
+		used = walHeaderBytes + int64(frames)*walFrameBytes
+	}
+	file, methods := c.walFile()
+	if rc := callable[func(*libc.TLS, uintptr, int64) int32](methods.FxTruncate)(c.tls, file, max(length, used)); rc != lib.SQLITE_OK {
+		return false, failCode(rc, "shorten WAL")
+	}
+	return used <= length, nil
+}
+
+func (c *Conn) walFile() (file uintptr, methods *lib.Tsqlite3_io_methods) {
+	file = mainWAL(c).FpWalFd
+	return file, at[lib.Tsqlite3_io_methods](at[lib.Tsqlite3_file](file).FpMethods)
 }
 
 // WALFrames returns the number of frames in the WAL after the last commit of

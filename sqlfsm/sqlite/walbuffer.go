@@ -34,6 +34,7 @@ type walBuffer struct {
 	used   int
 	commit bool // the last header held back carries the commit mark
 	failed int32
+	spares bool // the file keeps its length where SQLite would empty it (Conn.EmptyWAL)
 
 	write func(tls *libc.TLS, file, p uintptr, n int32, off int64) int32
 }
@@ -82,6 +83,10 @@ func (c *Conn) bufferWAL() {
 	xTruncate := func(tls *libc.TLS, file uintptr, n int64) int32 {
 		if rc := b.flush(tls, file); rc != lib.SQLITE_OK {
 			return rc
+		}
+		if b.spares && n == 0 {
+			clear(m.bytes[:walHeaderBytes])
+			return b.write(tls, file, b.memory+unsafe.Offsetof(m.bytes), walHeaderBytes, 0)
 		}
 		return truncate(tls, file, n)
 	}
