@@ -30,18 +30,22 @@ type segmentFiles struct {
 	making chan struct{} // closed when the preparation under way has ended
 	spare  string        // directory of a spare that is ready, or ""
 	size   uint64        // its size
+	// removing is closed when the files that Delete was given so far are gone.
+	removing chan struct{}
 }
 
 func newSegmentFiles() *segmentFiles { return &segmentFiles{} }
 
-// Close waits for the preparation under way.
+// Close waits for the preparation and the removals under way.
 func (s *segmentFiles) Close() error {
 	s.mu.Lock()
 	s.closed = true
-	making := s.making
+	making, removing := s.making, s.removing
 	s.mu.Unlock()
-	if making != nil {
-		<-making
+	for _, done := range [...]chan struct{}{making, removing} {
+		if done != nil {
+			<-done
+		}
 	}
 	return nil
 }
@@ -140,12 +144,24 @@ func writeZeroes(path string, size uint64) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Delete removes a file durably.
+// Delete has a file removed after the earlier ones, for appends wait until it returns. The log does not have that segment
+// any more, and where its file stays the next start removes it.
 func (s *segmentFiles) Delete(dir, name string) error {
-	if err := os.Remove(filepath.Join(dir, name)); err != nil {
-		return err
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return os.Remove(filepath.Join(dir, name))
 	}
-	return syncDirectory(dir)
+	earlier, done := s.removing, make(chan struct{})
+	s.removing = done
+	go func() { // Close waits for it
+		defer close(done)
+		if earlier != nil {
+			<-earlier
+		}
+		_ = os.Remove(filepath.Join(dir, name))
+	}()
+	return nil
 }
 
 // OpenReader opens a file for reading.
