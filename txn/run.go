@@ -383,7 +383,12 @@ func (t *Transaction) takeRows(st *script.Step, changes sqlfsm.Changes) (err err
 	if changes.Foreign {
 		return pgerr.Unsupported("a statement that changes a system table and other tables is not supported")
 	}
-	if st.Operations, err = t.rowOperations(st, changes); err != nil {
+	if t.spillsAtOnce(changes) {
+		err = t.spillRows(st, changes)
+	} else {
+		st.Operations, err = t.rowOperations(st, changes)
+	}
+	if err != nil {
 		return err
 	}
 	st.Notified, st.Open = append(st.Notified, changes.Notified...), t.space.Conn.DeferredForeignKeys()

@@ -96,6 +96,12 @@ func (c *Client) pagesBytes() int64 { return c.settings.WorkspaceBytes / 2 }
 func (c *Client) stepsBytes() int64 { return c.settings.WorkspaceBytes / 8 }
 func (c *Client) rowsBytes() int64  { return c.settings.WorkspaceBytes / 64 }
 
+// spillsAtOnce tells whether the changes of a step had better go to the file right away: they are many, and so were earlier ones.
+func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {
+	const manyRows = 1000
+	return changes.Len() >= manyRows && t.script.Bytes() > t.rowsBytes()
+}
+
 // makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
 func (t *Transaction) makeRoom() error {
 	if t.script.Grown() > t.stepsBytes() && !slices.ContainsFunc(t.pasts, func(p *Past) bool { return p.runs }) {

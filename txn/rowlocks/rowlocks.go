@@ -76,7 +76,7 @@ func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
 	f.rivalsAfter(math.MaxInt)
 	f.refused(changes.Refused)
 	if len(f.parents) > 1 {
-		slices.SortStableFunc(f.parents, func(a, b locks.Item) int {
+		slices.SortFunc(f.parents, func(a, b locks.Item) int {
 			return cmp.Or(cmp.Compare(a.Key.Relation, b.Key.Relation), cmp.Compare(a.Key.Row, b.Key.Row))
 		})
 	}
