@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sort"
 	"unicode/utf8"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgsql/types/charset"
@@ -229,7 +231,11 @@ func (l *copyLoader) atRow(err error) error {
 		e.Where += "\n"
 	}
 	e.Where += fmt.Sprintf("COPY %s, line %d", l.plan.Relation.Name, l.lineOf(e.Row))
-	if e.Row <= len(l.texts) && e.Code != pgerr.UniqueViolation {
+	// PostgreSQL has forgotten the text when it stores keys, unless a trigger has made it store one row at a time.
+	single := slices.ContainsFunc(l.plan.Relation.Triggers, func(t *catalog.Trigger) bool {
+		return t.Type.Has(catalog.OnInsert) && t.Type.Has(catalog.ForEachRow) && t.Type.Has(catalog.Before|catalog.InsteadOf)
+	})
+	if e.Row <= len(l.texts) && (e.Code != pgerr.UniqueViolation || single) {
 		e.Where += ": \"" + l.texts[e.Row-1] + "\""
 	}
 	return &e
