@@ -506,12 +506,26 @@ func (e *emitter) valuesQuery(q *tree.Query, m mode) {
 		}
 		e.s(" FROM (")
 	}
-	e.rows(q.Values)
+	if m == inner && len(q.Values) > 1 && slices.ContainsFunc(e.common.Entries, hasArms) {
+		e.s("WITH listed AS MATERIALIZED (")
+		e.rows(q.Values)
+		e.s(") SELECT * FROM listed")
+	} else {
+		e.rows(q.Values)
+	}
 	if sorted || m == inner {
 		e.s(")")
 		e.orderBy(q)
 		e.limits(q)
 	}
+}
+
+// hasArms tells whether a query reads an entry as a UNION ALL. SQLite may repeat the join for each arm, and run these in turns for
+// ORDER BY. They would share the one co-routine that it makes of VALUES, and take each other's rows.
+func hasArms(r *tree.Entry) bool {
+	source := r.Source()
+	return (r.Family != nil || source != nil && source.Op == ast.Union) &&
+		(r.Owner == nil || r.Owner.Query == nil || slices.Contains(tree.Leaves(r.Owner.Query.From...), r))
 }
 
 // valuesUnion writes VALUES over columns of an outer query as SELECTs: SQLite

@@ -1,0 +1,20 @@
+-- Each partition, and each arm of UNION ALL, is joined to all rows of VALUES.
+CREATE TABLE t (id int PRIMARY KEY, a int) PARTITION BY LIST (id);
+CREATE TABLE t0 PARTITION OF t FOR VALUES IN (1, 3);
+CREATE TABLE t1 PARTITION OF t FOR VALUES IN (2, 4);
+CREATE TABLE t2 PARTITION OF t DEFAULT;
+INSERT INTO t VALUES (1, 1), (4, 1), (6, 1);
+CREATE TABLE parent (id int);
+CREATE TABLE child () INHERITS (parent);
+INSERT INTO parent VALUES (1);
+INSERT INTO child VALUES (2);
+CREATE VIEW arms AS TABLE t0 UNION ALL TABLE t1;
+CREATE VIEW letters AS VALUES ('b'), ('c');
+SELECT t.id FROM t JOIN (VALUES ('b'), ('c')) v ON true ORDER BY 1;
+SELECT t.id, x FROM (VALUES ('b'), ('c')) v (x), t ORDER BY 1, 2 LIMIT 5;
+SELECT t.id, x FROM t JOIN (VALUES (1, 'b'), (1, 'c'), (2, 'd')) v (a, x) USING (a) ORDER BY 1, 2;
+SELECT id FROM arms, letters ORDER BY 1;
+SELECT id FROM parent, letters ORDER BY 1 DESC;
+SELECT id FROM (SELECT id FROM (TABLE t0 UNION ALL TABLE t2) u, (SELECT * FROM letters) l) q ORDER BY 1;
+SELECT ARRAY(SELECT id FROM t, (VALUES (1), (2)) v WHERE t.a = o.a ORDER BY 1) FROM t0 o;
+SELECT id FROM t WHERE a IN (VALUES (1), (2)) ORDER BY 1;
