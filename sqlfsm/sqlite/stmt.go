@@ -239,6 +239,7 @@ func (s *Stmt) start() error {
 	if c.current == nil {
 		c.fault, c.paced = nil, false
 		c.refresh()
+		c.rechunkJournal()
 		c.schema.followNewest()
 	}
 	if c.progress > 0 {
