@@ -50,6 +50,20 @@ func TestStatementsKeepNoRowsInMemory(t *testing.T) {
 	})
 }
 
+// Few rows are much work where each has many keys in an inverted index.
+func TestPostingsGoAhead(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE tagged (id int PRIMARY KEY, tags int[]); CREATE INDEX ON tagged USING gin (tags);
+			INSERT INTO tagged SELECT n, ARRAY(SELECT generate_series(n, n + 50)) FROM generate_series(1, 100) n`, "")
+		ahead := false
+		c.Watch(func(e *raftlog.Entry) { ahead = ahead || hasKind(e, raftlog.OpVacateTables) })
+		sqltest.Expect(t, conn, "DELETE FROM tagged WHERE id % 2 = 0; SELECT count(*) FROM tagged WHERE tags @> '{60}'", "25")
+		if !ahead {
+			t.Error("one entry has done it all")
+		}
+	})
+}
+
 func TestLongResults(t *testing.T) {
 	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
 		sqltest.Expect(t, conn, manyRows+`; CREATE SEQUENCE s; CREATE TABLE fired (LIKE many);

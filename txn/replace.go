@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/spill"
+	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/script"
 )
 
@@ -37,6 +38,8 @@ const (
 	operationsMax    = 10_000
 	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
 	entryWork = 64
+	// postingWork is what each of its keys counts for in an inverted index, which a trigger computes and stores.
+	postingWork = 4 * entryWork
 	// listBytesMax is the most that a piece can have. Only a very long row brings it there.
 	listBytesMax = raftlog.EntryBytesMax - 1<<20
 )
@@ -115,6 +118,10 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []
 	if err := t.enter(ctx); err != nil {
 		return nil, nil, err
 	}
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
 	const partsMax = 64 // a smaller part of what is long is not worth it
 	var wholeWork, patchWork int64
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
@@ -123,8 +130,12 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []
 		if err != nil {
 			return nil, nil, err
 		}
+		postings, err := t.postings(cat.RelationByOID(table), &size)
+		if err != nil {
+			return nil, nil, err
+		}
 		w := weights[name]
-		work := w.Bytes + w.Rows()*entryWork*int64(1+size.Indexes)
+		work := w.Bytes + w.Rows()*(entryWork*int64(1+size.Indexes)+postingWork*postings)
 		if w.Builds {
 			work += size.Bytes
 		}
@@ -145,6 +156,21 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []
 	tables = append(tables, patched...)
 	slices.Sort(tables)
 	return tables, patched, nil
+}
+
+// postings returns about how many keys each row of a table has in its inverted indexes, and adds their bytes to its size. The table may be nil.
+func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) (each int64, err error) {
+	const least = 3 // a table that is empty by now does not tell
+	for i := 0; table != nil && i < len(table.Indexes); i++ {
+		if index := table.Indexes[i]; index.Inverted && index.Physical != "" {
+			own, err := t.space.SizeOf(index.Physical)
+			if err != nil {
+				return 0, err
+			}
+			each, size.Bytes = each+max(own.Rows/max(size.Rows, 1), least), size.Bytes+own.Bytes
+		}
+	}
+	return each, nil
 }
 
 // lockReplaced keeps others from changing some tables, and waits until this node has all that they did. It returns the
