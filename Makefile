@@ -133,6 +133,7 @@ bench: build ## throughput and latency beside PostgreSQL, in one run
 	DELAY=1ms SCALES=4 CLIENTS="1 8" scripts/bench-transactions.sh
 
 bench-large: build ## statements over whole tables beside PostgreSQL, with probes (ROWS=500000 ONLY=COPY)
+	scripts/setup.sh curl
 	scripts/bench-large.sh
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
