@@ -12,13 +12,14 @@ import (
 // The leader decides, in its memory. The holder of the seat keeps it while it is heard of and is fit: it has applied what
 // the leader had a second or two ago, and the store has not refused it for long. When it is not, the first fit node that
 // asks after its own delay gets the seat. So a follower comes before the leader, which has enough to do, and that before a
-// node which has failed lately. A node without databases never asks.
+// node which has failed lately. Among those the one comes first whose failure is the oldest. A node without databases never asks.
 
 const (
 	followerDelay = 1500 * time.Millisecond
 	leaderDelay   = 2000 * time.Millisecond
 	failedDelay   = 2500 * time.Millisecond
-	headStart     = time.Second // shortens them where nobody is known to hold the seat: who does says so at once
+	turnDelay     = 2 * claimPeriod // more, for each node that has failed before
+	headStart     = time.Second     // shortens them where nobody is known to hold the seat: who does says so at once
 
 	lagPeriod    = time.Second
 	failingMax   = 10 * time.Second // after which another node tries: it may be this one that lacks a credential or a mount
@@ -96,6 +97,11 @@ func (s *seat) mayTake(c claim, leader string, now time.Time) bool {
 	case s.Holder == "" && c.Status != nil: // an earlier leader has named it
 		return true
 	case now.Sub(s.failed[c.Node]) < failedMemory:
+		for _, failed := range s.failed { // in any order: they are counted
+			if failed.Before(s.failed[c.Node]) {
+				vacant -= turnDelay
+			}
+		}
 		return vacant > failedDelay
 	case c.Node == leader:
 		return vacant > leaderDelay
