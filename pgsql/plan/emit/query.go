@@ -507,9 +507,9 @@ func (e *emitter) valuesQuery(q *tree.Query, m mode) {
 		e.s(" FROM (")
 	}
 	if m == inner && len(q.Values) > 1 && slices.ContainsFunc(e.common.Entries, hasArms) {
-		e.s("WITH listed AS MATERIALIZED (")
+		end := e.materialized()
 		e.rows(q.Values)
-		e.s(") SELECT * FROM listed")
+		end()
 	} else {
 		e.rows(q.Values)
 	}
