@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -387,14 +386,10 @@ func TestAdvisoryNodeFrozen(t *testing.T) {
 	waiter := newLocker(t, c.Leader())
 	granted := waiter.start("SELECT pg_advisory_lock(1)")
 	stranger.waiting(1)
-	if err := syscall.Kill(frozen.PID(), syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	frozen.Freeze()
 	t.Logf("released %v after the freeze", soon(t, granted, lockLimit))
 	late := holder.start("INSERT INTO written VALUES (1)")
-	if err := syscall.Kill(frozen.PID(), syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	frozen.Thaw()
 	frozen.WaitReady()
 	var e *pgconn.PgError
 	if err := <-late; !errors.As(err, &e) || e.Code != "57P01" || e.Severity != "FATAL" {

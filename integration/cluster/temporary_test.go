@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -183,15 +182,11 @@ func TestTemporaryTablesOfFrozenNode(t *testing.T) {
 	owner, stranger := newLocker(t, frozen), newLocker(t, c.Leader())
 	stranger.must("CREATE TABLE written(n int)")
 	owner.must("CREATE TEMP TABLE mine(n int)")
-	if err := syscall.Kill(frozen.PID(), syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	frozen.Freeze()
 	t.Logf("dropped %v after the freeze", stranger.swept())
 	stranger.must("CREATE TEMP TABLE mine(n int)") // in the schema that the other believes is its own
 	late := owner.start("INSERT INTO written VALUES (1)")
-	if err := syscall.Kill(frozen.PID(), syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	frozen.Thaw()
 	frozen.WaitReady()
 	var e *pgconn.PgError
 	if err := <-late; !errors.As(err, &e) || e.Code != "57P01" || e.Severity != "FATAL" {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -30,13 +29,6 @@ func one(t *testing.T, c *pgconn.PgConn, sql string) string {
 		return string(rows[0][0])
 	}
 	return ""
-}
-
-func signal(t *testing.T, n *harness.Node, s syscall.Signal) {
-	t.Helper()
-	if err := syscall.Kill(n.PID(), s); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // outcome asks a node for the outcome of a transaction until it has one. A node
@@ -69,7 +61,7 @@ func TestOutcomes(t *testing.T) {
 		leader := c.Leader()
 		pauses := round%4 == 3 && leader != owner
 		if pauses {
-			signal(t, leader, syscall.SIGSTOP)
+			leader.Freeze()
 		}
 		conn.Frontend().SendQuery(&pgproto3.Query{String: "COMMIT"})
 		if err := conn.Frontend().Flush(); err != nil {
@@ -90,7 +82,7 @@ func TestOutcomes(t *testing.T) {
 		}
 		conn.Conn().Close()
 		if pauses {
-			signal(t, leader, syscall.SIGCONT)
+			leader.Thaw()
 		}
 		if killed == other {
 			other = c.Nodes[(round+2)%3]
@@ -140,9 +132,9 @@ func TestOpenTransactions(t *testing.T) {
 			t.Errorf("on %s: %s", n.Name, got)
 		}
 	}
-	signal(t, owner, syscall.SIGSTOP)
+	owner.Freeze()
 	got, err := other.Query("SELECT pg_xact_status('" + id + "')")
-	signal(t, owner, syscall.SIGCONT)
+	owner.Thaw()
 	if err != nil || got != "aborted" {
 		t.Errorf("without its node: %q %v", got, err)
 	}

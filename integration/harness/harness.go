@@ -194,6 +194,20 @@ func (n *Node) Kill() {
 	<-n.exit
 }
 
+// Freeze suspends the process, and returns when all its threads stand still. The signal alone
+// does not do that: they run on until one of them has been scheduled to take it.
+func (n *Node) Freeze() {
+	n.t.Helper()
+	n.cmd.Process.Signal(syscall.SIGSTOP)
+	var status syscall.WaitStatus
+	if _, err := syscall.Wait4(n.PID(), &status, syscall.WUNTRACED, nil); err != nil || status.Exited() || status.Signaled() {
+		n.t.Fatalf("node %s is not suspended: status %#x, %v", n.Name, status, err)
+	}
+}
+
+// Thaw lets a frozen process go on.
+func (n *Node) Thaw() { n.cmd.Process.Signal(syscall.SIGCONT) }
+
 // Stop ends the process as an operator would and returns its exit code.
 func (n *Node) Stop() int {
 	n.t.Helper()
