@@ -144,6 +144,9 @@ const (
 	// The kinds of row changes that go ahead of their entry, from Version6 on. Stage is the number of the build.
 	OpFillPatch  // each of Params (BLOB) is an encoded Entry with the settings for its one OpChangeRow
 	OpApplyPatch // these run in order, without CHECK constraints, and the build goes; Params are the tables that they change
+	// OpKeepPart, from Version6 on: the first BLOB of the next OpFillTree or OpFillPatch of the build Stage begins with the
+	// Params[0] (BLOB) of all these.
+	OpKeepPart
 
 	opStepEnd
 )
@@ -161,7 +164,7 @@ var kindNames = map[OpKind]string{
 	OpLoad: "load a part of a database", OpCompact: "give space back", OpFillIndex: "store keys of an index", OpCatchUpIndex: "bring keys of an index up to date",
 	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop what was built",
 	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
-	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept",
+	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept", OpKeepPart: "keep a part of a long record",
 }
 
 // String says what the kind does.

@@ -13,6 +13,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/staging"
 )
 
 // With littleMemory 150 rows of w are many, and yet a small part of it. The same goes for heap, which has no key.
@@ -141,5 +142,23 @@ func TestCanceledPatchIsSwept(t *testing.T) {
 		})
 		sqltest.Expect(t, conn, "UPDATE w SET n = 1 WHERE id <= 150", "ERROR 57014")
 		sqltest.Expect(t, other, "UPDATE w SET n = n WHERE id = 1; SELECT sum(n) FROM w", "0")
+	})
+}
+
+// A row may be longer than any entry.
+func TestLongRowsGoAheadInParts(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		var longest atomic.Int64
+		c.Watch(func(e *raftlog.Entry) { longest.Store(max(longest.Load(), int64(staging.Size(e)))) })
+		sqltest.Expect(t, conn, "UPDATE heap SET filler = repeat(md5(id::text), 2000) WHERE id IN (1, 2, 900)", "")
+		sqltest.Expect(t, conn, "CREATE TABLE twin AS SELECT * FROM heap WHERE id < 9 OR id = 900", "")
+		for _, n := range c.Nodes {
+			if sqltest.Expect(t, n.Connect(), "SELECT count(*) FROM heap NATURAL JOIN twin WHERE filler = repeat(md5(id::text), 2000)", "3"); grafts(n) != 1 {
+				t.Errorf("%s has had %d grafts", n.Name, grafts(n))
+			}
+		}
+		if longest.Load() > 32_000 {
+			t.Errorf("an entry has %d bytes", longest.Load())
+		}
 	})
 }

@@ -209,7 +209,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 	case raftlog.OpChangeRow:
 		return x.changeRows(op, result)
 	case raftlog.OpStageExec, raftlog.OpClearTables, raftlog.OpFillIndex, raftlog.OpCatchUpIndex, raftlog.OpAdoptIndex, raftlog.OpDropBuild,
-		raftlog.OpFillTree, raftlog.OpVacateTables, raftlog.OpAdoptTrees:
+		raftlog.OpKeepPart, raftlog.OpFillTree, raftlog.OpVacateTables, raftlog.OpAdoptTrees:
 	default:
 		return x.other(op)
 	}
@@ -226,7 +226,7 @@ func (x *executor) run(session uint64, op *raftlog.Operation, result *raftlog.St
 		err = x.build(op, result)
 	case raftlog.OpVacateTables:
 		err = x.vacate(op, result)
-	case raftlog.OpFillTree, raftlog.OpAdoptTrees:
+	case raftlog.OpKeepPart, raftlog.OpFillTree, raftlog.OpAdoptTrees:
 		err = x.replace(op)
 	default:
 		err = x.exec(op, result, digest)

@@ -22,9 +22,9 @@ type Patch struct {
 	Tables []string // with those of inverted indexes
 }
 
-// Begin returns the operation that makes its table.
-func (p Patch) Begin() raftlog.Operation {
-	return raftlog.Operation{Kind: raftlog.OpExec, SQL: "CREATE TABLE " + p.Build.tree(0) + " (record)"}
+// Begin returns the operations that make its tables.
+func (p Patch) Begin() []raftlog.Operation {
+	return []raftlog.Operation{p.Build.beginParts(), {Kind: raftlog.OpExec, SQL: "CREATE TABLE " + p.Build.tree(0) + " (record)"}}
 }
 
 // PatchRecord is how a patch keeps an OpChangeRow that runs under some settings.
@@ -33,7 +33,7 @@ func PatchRecord(op raftlog.Operation, settings []raftlog.Setting) types.Value {
 	return types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version6, &raftlog.Entry{Settings: settings, Operations: []raftlog.Operation{op}}))
 }
 
-// Fill returns the operation that stores the next records.
+// Fill returns the operation that stores the next records. The beginning of the first may have come as parts.
 func (p Patch) Fill(records []types.Value) raftlog.Operation {
 	return raftlog.Operation{Kind: raftlog.OpFillPatch, Stage: uint64(p.Build), Params: records}
 }
@@ -53,10 +53,8 @@ func (a *applier) patch(op *raftlog.Operation) error {
 	if there, err := x.conn.HasTable(b.tree(0)); err != nil || !there {
 		return cmp.Or(err, error(errBuildLost))
 	}
-	var result raftlog.StatementResult
 	if op.Kind == raftlog.OpFillPatch {
-		fill := raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + b.tree(0) + " VALUES (?1)", Params: op.Params, Sets: len(op.Params)}
-		return x.exec(&fill, &result, false)
+		return x.fillPatch(b, op.Params)
 	}
 	switched, err := a.switchTo(b)
 	if !switched && err == nil {
@@ -67,13 +65,27 @@ func (a *applier) patch(op *raftlog.Operation) error {
 	}
 	for _, table := range textsOf(op.Params) { // whoever has to know of a write learns of it in the same way on all nodes
 		if err == nil {
-			err = x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table) + " WHERE 0"}, &result, false)
+			err = x.exec(&raftlog.Operation{Kind: raftlog.OpExec, SQL: "DELETE FROM " + quote(table) + " WHERE 0"}, new(raftlog.StatementResult), false)
 		}
 	}
 	if err != nil {
 		return err
 	}
 	return x.dropTrees(b)
+}
+
+// fillPatch stores records.
+func (x *executor) fillPatch(b Build, records []types.Value) error {
+	if len(records) == 0 {
+		return errMalformedPatch
+	}
+	first, err := x.afterParts(b, records[0].Bytes)
+	if err != nil {
+		return err
+	}
+	records = append([]types.Value{types.BlobValue(first)}, records[1:]...)
+	fill := raftlog.Operation{Kind: raftlog.OpExec, SQL: "INSERT INTO " + b.tree(0) + " VALUES (?1)", Params: records, Sets: len(records)}
+	return x.exec(&fill, new(raftlog.StatementResult), false)
 }
 
 var errMalformedPatch = pgerr.New(pgerr.ProtocolViolation, "a record of a patch is malformed")

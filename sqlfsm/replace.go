@@ -26,7 +26,8 @@ type Replacement struct {
 func (b Build) tree(n int) string { return b.keys() + "_" + strconv.Itoa(n) }
 
 // Begin returns the operations that make a table for each tree.
-func (r *Replacement) Begin() (operations []raftlog.Operation) {
+func (r *Replacement) Begin() []raftlog.Operation {
+	operations := []raftlog.Operation{r.Build.beginParts()}
 	for n, t := range r.Trees {
 		shape := " (record)"
 		if t.Keyed {
@@ -37,7 +38,7 @@ func (r *Replacement) Begin() (operations []raftlog.Operation) {
 	return operations
 }
 
-// Fill returns the operation that stores the next records of the tree with a number.
+// Fill returns the operation that stores the next records of the tree with a number. Their beginning may have come as parts.
 func (r *Replacement) Fill(tree int, records []byte) raftlog.Operation {
 	return raftlog.Operation{Kind: raftlog.OpFillTree, Stage: uint64(r.Build), Params: []types.Value{types.IntValue(int64(tree)), types.BlobValue(records)}}
 }
@@ -69,7 +70,7 @@ func (x *executor) vacate(op *raftlog.Operation, result *raftlog.StatementResult
 	return x.clearTables(op, result)
 }
 
-// replace is OpFillTree and OpAdoptTrees.
+// replace is OpKeepPart, OpFillTree and OpAdoptTrees.
 func (x *executor) replace(op *raftlog.Operation) error {
 	b, p := Build(op.Stage), op.Params
 	if there, err := x.conn.HasTable(b.tree(0)); err != nil {
@@ -78,9 +79,15 @@ func (x *executor) replace(op *raftlog.Operation) error {
 		return errBuildLost
 	}
 	switch {
+	case op.Kind == raftlog.OpKeepPart && len(p) == 1:
+		return x.keepPart(b, p[0])
 	case op.Kind == raftlog.OpFillTree && len(p) == 2:
-		return x.conn.AppendRecords(b.tree(int(p[0].Int64())), p[1].Bytes)
-	case op.Kind == raftlog.OpFillTree || len(p)%3 != 0:
+		records, err := x.afterParts(b, p[1].Bytes)
+		if err != nil {
+			return err
+		}
+		return x.conn.AppendRecords(b.tree(int(p[0].Int64())), records)
+	case op.Kind != raftlog.OpAdoptTrees || len(p)%3 != 0:
 		return pgerr.New(pgerr.ProtocolViolation, "an operation that replaces a table is malformed")
 	}
 	var tables, from []string
@@ -97,7 +104,7 @@ func (x *executor) replace(op *raftlog.Operation) error {
 	} else if !fits {
 		return errBuildLost
 	}
-	return x.conn.UnlinkTables(from)
+	return x.dropTrees(b)
 }
 
 // dropTrees drops the tables that Replacement.Begin has made, if they are there.
@@ -108,7 +115,7 @@ func (x *executor) dropTrees(b Build) error {
 		if err != nil || !there && tables == nil {
 			return err
 		} else if !there {
-			return x.conn.UnlinkTables(tables)
+			return x.conn.UnlinkTables(append(tables, b.parts()))
 		}
 		tables = append(tables, b.tree(len(tables)))
 	}

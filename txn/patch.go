@@ -55,7 +55,7 @@ func (s *pieces) sendPatch(ctx context.Context, tables []uint32, dirties int64) 
 	if p.Build, err = t.newBuild(ctx); err != nil {
 		return nil, err
 	}
-	if _, err := s.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: dirties, Operations: []raftlog.Operation{p.Begin()}}); err != nil {
+	if _, err := s.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: dirties, Operations: p.Begin()}); err != nil {
 		return nil, err
 	}
 	if err := s.sendRecords(ctx, p); err != nil {
@@ -74,7 +74,10 @@ func (s *pieces) sendRecords(ctx context.Context, p sqlfsm.Patch) error {
 	var records []types.Value
 	var bytes int64
 	flush := func() (err error) {
-		if len(records) > 0 {
+		if len(records) == 0 {
+			return nil
+		}
+		if records[0].Bytes, err = s.sendParts(ctx, p.Build, records[0].Bytes); err == nil { // a long one is alone
 			_, err = s.proposePiece(ctx, p.Fill(records))
 		}
 		records, bytes = nil, 0
@@ -88,9 +91,7 @@ func (s *pieces) sendRecords(ctx context.Context, p sqlfsm.Patch) error {
 			}
 			record := sqlfsm.PatchRecord(*op, settings)
 			size := int64(len(record.Bytes))
-			if size > listBytesMax {
-				return errLongRow
-			} else if bytes+size > t.largeBytes() {
+			if bytes+size > t.largeBytes() {
 				if err := flush(); err != nil {
 					return err
 				}

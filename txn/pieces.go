@@ -57,6 +57,14 @@ func (s *pieces) proposePiece(ctx context.Context, op raftlog.Operation) (raftlo
 	return result, err
 }
 
+// sendParts sends the beginning of a record that is too long for one piece, and returns the rest of it.
+func (s *pieces) sendParts(ctx context.Context, b sqlfsm.Build, record []byte) (end []byte, err error) {
+	for part := int(s.tx.largeBytes()); len(record) > 2*part && err == nil; record = record[part:] {
+		_, err = s.proposePiece(ctx, b.Part(record[:part]))
+	}
+	return record, err
+}
+
 // yield follows a piece that has taken some time.
 func (s *pieces) yield(ctx context.Context, took time.Duration) {
 	s.fastest = min(cmp.Or(s.fastest, took), took)

@@ -3,7 +3,6 @@ package txn
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -40,14 +39,9 @@ const (
 	entryWork = 64
 	// postingWork is what each of its keys counts for in an inverted index, which a trigger computes and stores.
 	postingWork = 4 * entryWork
-	// listBytesMax is the most that a piece can have. Only a very long row brings it there.
-	listBytesMax = raftlog.EntryBytesMax - 1<<20
 )
 
 func (t *Transaction) longBytes() int64 { return longInLarge * t.largeBytes() }
-
-// errLongRow keeps a table from being replaced or patched.
-var errLongRow = errors.New("a row does not fit into an entry")
 
 // replaceTables has those go ahead that the entry would take long for, and leaves the rest in the script.
 func (t *Transaction) replaceTables(ctx context.Context) error {
@@ -78,9 +72,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 			r.whole = append(r.whole, table)
 		}
 	}
-	if err := r.read(ctx); errors.Is(err, errLongRow) {
-		return nil
-	} else if err != nil {
+	if err := r.read(ctx); err != nil {
 		return t.workspaceFailed(ctx, err)
 	}
 	replaced, err := r.inScript(tables)
@@ -92,9 +84,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := r.send(ctx); err != nil {
 		return err
 	}
-	if replaced.Patch, err = r.sendPatch(ctx, r.patched, dirties); errors.Is(err, errLongRow) {
-		replaced.Tables = r.whole
-	} else if err != nil {
+	if replaced.Patch, err = r.sendPatch(ctx, r.patched, dirties); err != nil {
 		return err
 	}
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
@@ -227,9 +217,7 @@ func (r *replacement) read(ctx context.Context) (err error) {
 	full := func(bytes, records int) bool { return int64(bytes+records*keyOverhead) >= t.largeBytes() }
 	for n, tree := range r.Trees {
 		err := t.space.Conn.ReadRecords(tree, full, func(list []byte) error {
-			if r.counts[n]++; len(list) > listBytesMax {
-				return errLongRow
-			}
+			r.counts[n]++
 			return cmp.Or(context.Cause(ctx), r.records.Append(list))
 		})
 		if err != nil {
@@ -273,6 +261,9 @@ func (r *replacement) send(ctx context.Context) error {
 	for n, count := range r.counts {
 		for range count {
 			list, _, err := lists.Next()
+			if err == nil {
+				list, err = r.sendParts(ctx, r.Build, list)
+			}
 			if err == nil {
 				_, err = r.proposePiece(ctx, r.Fill(n, list))
 			}
