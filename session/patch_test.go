@@ -71,6 +71,18 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 			{"BEGIN; CREATE SCHEMA s; UPDATE heap SET n = 9 WHERE id BETWEEN 301 AND 450; COMMIT", "SELECT count(*) FROM heap WHERE n = 9", "150"},
 			{"BEGIN; UPDATE t SET n = 7; UPDATE w SET n = 7 WHERE id <= 150; UPDATE heap SET n = 7 WHERE id <= 150; COMMIT", "SELECT count(*) FROM w JOIN t USING (id, n)", "150"},
 			{"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM w WHERE false; UPDATE w SET n = 8 WHERE n = 7; COMMIT", "SELECT count(*) FROM w WHERE n = 8", "150"},
+			{"BEGIN; UPDATE w SET n = 10 WHERE id <= 150; ALTER TABLE w ALTER n SET NOT NULL; COMMIT", "SELECT count(*) FROM w WHERE n = 10", "150"},
+			{"BEGIN; UPDATE heap SET n = 11 WHERE id <= 150; ALTER TABLE heap DROP id; COMMIT", "SELECT count(*) FROM heap WHERE n = 11", "300"},
+			{
+				"BEGIN; ALTER TABLE w ADD at timestamptz DEFAULT now(); UPDATE w SET at = NULL WHERE id <= 70; INSERT INTO w (id, n) VALUES (0, 0);" +
+					"ALTER TABLE w ADD b int NOT NULL DEFAULT 2; UPDATE w SET b = 3 WHERE id BETWEEN 51 AND 120; COMMIT",
+				"SELECT (count(at), count(DISTINCT at), sum(b)) FROM w", "(831,1,1872)",
+			},
+			{
+				"BEGIN; CREATE TYPE size AS ENUM ('S', 'L'); CREATE TABLE r (id int PRIMARY KEY); INSERT INTO r VALUES (1); DROP INDEX w_array_idx;" +
+					"ALTER TABLE w DROP word, ADD s size, ADD r int REFERENCES r; UPDATE w SET s = 'L', r = 1, m = 'glad' WHERE id BETWEEN 1 AND 150; COMMIT",
+				"SELECT sum(r) FROM w WHERE s > 'S' AND m > 'sad'", "150",
+			},
 		} {
 			if got := runEach(conn, k.sql); got != "" || long.Swap(0) > 0 {
 				t.Errorf("%s: %q, or its entry was long", k.sql, got)
@@ -81,8 +93,11 @@ func TestPatchesHaveShortEntries(t *testing.T) {
 				}
 			}
 		}
-		if got := runEach(conn, "BEGIN; ALTER TABLE w ADD late int; UPDATE w SET late = 1 WHERE id <= 400; COMMIT; SELECT sum(late) FROM w"); got != "400" || long.Load() > 0 {
-			t.Errorf("with DDL on the table: %q, or its entry was long", got)
+		for _, between := range []string{"ALTER TABLE w DROP b", "CREATE INDEX ON w (t)"} { // these have the table replaced
+			sql := "BEGIN; UPDATE w SET n = 12 WHERE id <= 70; " + between + "; UPDATE w SET n = n + 1 WHERE id <= 70; COMMIT; SELECT count(*) FROM w WHERE n = 13"
+			if got := runEach(conn, sql); got != "71" || long.Load() > 0 {
+				t.Errorf("with %s: %q, or its entry was long", between, got)
+			}
 		}
 		sqltest.Expect(t, conn, "UPDATE w SET n = id * 7 WHERE id <= 150", "ERROR 23514")
 	})

@@ -95,15 +95,20 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	watcher.Begin(ctx, w.Conn)
 	defer watcher.End()
 
-	cutter, x := sqlite.NewCutter(w.view.overlay), &w.view.executor
+	x := &w.view.executor
+	x.numbers = false
+	if err := cmp.Or(equip(w.Conn, w.Env), w.define(p.Before), equip(w.Conn, w.Env)); err != nil {
+		return nil, moves, w.Err(err)
+	}
+	cutter := sqlite.NewCutter(w.view.overlay)
 	var stray error
-	x.numbers, x.footprint = false, newFootprint()
+	x.footprint = newFootprint()
 	x.ran = func(stmt *sqlite.Stmt) {
 		if slices.ContainsFunc(stmt.Accesses(), func(a sqlite.Access) bool { return a.Write && !slices.Contains(p.Tables, a.Table) }) {
 			stray = fmt.Errorf("the patch changes other tables than %v", p.Tables)
 		}
 	}
-	if err := cmp.Or(equip(w.Conn, w.Env), x.other(&raftlog.Operation{Kind: raftlog.OpUncheck})); err != nil {
+	if err := x.other(&raftlog.Operation{Kind: raftlog.OpUncheck}); err != nil {
 		return nil, moves, err
 	}
 	w.Conn.PostponeKeys()
@@ -120,6 +125,23 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 	}
 	cut, err := cutter.Cut(base.Conn, p.Tables)
 	return cut, moves, w.Err(err)
+}
+
+// define runs Patch.Before. Should that give the tables other definitions than the entry will, the graft does not fit.
+func (w *Workspace) define(before []byte) error {
+	if before == nil {
+		return nil
+	}
+	var e raftlog.Entry
+	if err := new(raftlog.Decoder).Entry(before, &e); err != nil {
+		return err
+	}
+	w.view.executor.begin(e.Moment)
+	err := w.store.config.Settings(w.Env, e.Settings)
+	for i := 0; err == nil && i < len(e.Operations); i++ {
+		_, err = w.Run(&e.Operations[i])
+	}
+	return err
 }
 
 // endGraft has the reclaimer give up a graft, if there is one.

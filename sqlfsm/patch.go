@@ -20,6 +20,7 @@ import (
 type Patch struct {
 	Build  Build
 	Tables []string // with those of inverted indexes
+	Before []byte   // for a graft: an encoded Entry with the DDL that comes before it in its own; nil for none
 }
 
 // Begin returns the operations that make its tables.

@@ -101,15 +101,13 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	if !t.keepsLocks {
 		e.Owner = t.locks.Name()
 	}
-	operations, last, err := s.Operations(
-		func(state *settings.State) []raftlog.Setting { return t.entrySettings(state, true) },
-		func(op *raftlog.Operation, add func(raftlog.Operation)) error {
-			return t.unlist(op, func(part *raftlog.Operation) error {
-				err := staged.Keep(ctx, part)
-				add(*part)
-				return err
-			})
+	operations, last, err := s.Operations(t.allSettings, func(op *raftlog.Operation, add func(raftlog.Operation)) error {
+		return t.unlist(op, func(part *raftlog.Operation) error {
+			err := staged.Keep(ctx, part)
+			add(*part)
+			return err
 		})
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +118,10 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 		e.Operations = slices.Concat(back, operations, after, s.Ending)
 	}
 	return e, err
+}
+
+func (t *Transaction) allSettings(state *settings.State) []raftlog.Setting {
+	return t.entrySettings(state, true)
 }
 
 // lockConditions say that nobody has written to the tables which the transaction has locked against all

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/sweep"
 	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
 	"polyreme/txn/script"
 )
 
@@ -19,18 +21,46 @@ import (
 // To replace the table would cost much more than the changes. So COMMIT sends these ahead (sqlfsm.Patch), under the same locks, and
 // waits until all nodes have worked them into pages of their own. Its entry only switches to those.
 
-// canPatch tells whether the row changes of a table may run before all DDL of the transaction. The order of a declared type is in the catalog.
-func (t *Transaction) canPatch(table uint32) bool {
+// patchPlace returns the number of the step before which the row changes of some tables run: after all DDL that one of them has followed.
+func (t *Transaction) patchPlace(tables []uint32) (place int) {
+	for _, table := range tables {
+		altered := 0
+		for i, st := range t.script.Steps {
+			if st.Form == script.Rows && slices.Contains(st.Tables, table) {
+				place = max(place, altered)
+			} else if st.Form == script.Statement && mayAlter(st, table) {
+				altered = i + 1
+			}
+		}
+	}
+	return place
+}
+
+// mayAlter tells whether row changes of a table may depend on a step in the form Statement. The order of a declared type is in the catalog.
+func mayAlter(st *script.Step, table uint32) bool {
 	alters := func(it locks.Item) bool { return it.Key.Relation == table && it.Mode > locks.RowExclusive }
 	declared := func(c *catalog.Column) bool { return types.IsDeclared(c.Type) }
-	return !t.script.Made[table] && !slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool {
-		if st.Form != script.Statement {
+	r := st.Catalog.RelationByOID(table)
+	return r == nil || slices.Contains(st.Plan.Changes, table) || slices.ContainsFunc(st.Plan.TableLocks, alters) ||
+		!concernsTables(st.Plan.Raw.Stmt) && slices.ContainsFunc(r.Columns, declared)
+}
+
+// canPatch tells whether all row changes of a table may run at such a place. Those from before it may, if the table has only got more
+// columns since. An index that was built ahead has the keys of one moment, which must be no other in the entry.
+func (t *Transaction) canPatch(table uint32, place int) bool {
+	var changed *catalog.Relation // as its last row changes have found it
+	for i, st := range t.script.Steps {
+		switch {
+		case st.Form == script.Rows && slices.Contains(st.Tables, table):
+			changed = st.Catalog.RelationByOID(table)
+		case st.Form != script.Statement || !mayAlter(st, table):
+		case slices.Contains(st.Tables, table) || st.Ahead != nil && st.Ahead.Built != nil:
+			return false
+		case changed != nil && i < place && !plans.OnlyWider(changed, cmp.Or(st.Schema.Catalog, st.Catalog).RelationByOID(table)):
 			return false
 		}
-		r := st.Catalog.RelationByOID(table)
-		return r == nil || slices.Contains(st.Plan.Changes, table) || slices.ContainsFunc(st.Plan.TableLocks, alters) ||
-			!concernsTables(st.Plan.Raw.Stmt) && slices.ContainsFunc(r.Columns, declared)
-	})
+	}
+	return !t.script.Made[table]
 }
 
 // concernsTables tells whether DDL changes nothing but the tables that it locks.
@@ -44,11 +74,9 @@ func concernsTables(stmt ast.Stmt) bool {
 	return false
 }
 
-// sendPatch has the log keep the row changes of some tables, which take about so many bytes of pages, and all nodes get ready
-// for them. It returns the operation that applies them, if there are any.
-func (s *pieces) sendPatch(ctx context.Context, tables []uint32, dirties int64) (_ []raftlog.Operation, err error) {
-	t := s.tx
-	var p sqlfsm.Patch
+// sendPatch has the log keep the row changes of some tables, which take about so many bytes of pages. It returns nil if there are none.
+func (s *pieces) sendPatch(ctx context.Context, tables []uint32, dirties int64) (p *sqlfsm.Patch, err error) {
+	t, p := s.tx, new(sqlfsm.Patch)
 	if p.Tables, err = t.storedTables(ctx, tables); err != nil || p.Tables == nil {
 		return nil, err
 	}
@@ -58,14 +86,25 @@ func (s *pieces) sendPatch(ctx context.Context, tables []uint32, dirties int64) 
 	if _, err := s.propose(ctx, &raftlog.Entry{ChangesSchema: true, Grows: true, Dirties: dirties, Operations: p.Begin()}); err != nil {
 		return nil, err
 	}
-	if err := s.sendRecords(ctx, p); err != nil {
-		return nil, err
+	return p, s.sendRecords(ctx, *p)
+}
+
+// graft has all nodes get ready for the patch of the script.
+func (t *Transaction) graft(ctx context.Context, p sqlfsm.Patch) error {
+	if t.script.Replaced.PatchPlace > 0 {
+		ddl := t.script.BeforePatch()
+		e := &raftlog.Entry{Moment: t.moment, Settings: t.entrySettings(ddl.Steps[0].Settings, true)}
+		var err error
+		if e.Operations, _, err = ddl.Operations(t.allSettings, func(*raftlog.Operation, func(raftlog.Operation)) error { return nil }); err != nil {
+			return err
+		}
+		p.Before = raftlog.EncodeEntryAs(raftlog.Version6, e)
 	}
 	if _, err := t.request(ctx, locks.Request{Items: []locks.Item{sweep.GraftLock()}, Patience: t.settings.CommitTimeout}); err != nil {
-		return nil, err
+		return err
 	}
 	t.node.Graft(ctx, p, t.index)
-	return []raftlog.Operation{p.Apply()}, context.Cause(ctx)
+	return context.Cause(ctx)
 }
 
 // sendRecords sends those of a patch, in pieces.

@@ -30,11 +30,8 @@ const (
 	longInLarge = 4
 	// pagesFactor times that is the size of the changed pages from which on it does, too, however few the rows.
 	pagesFactor = 8
-	// A table is replaced if that is no more than copyFactor times the work of its changes. Where these can be no patch it may be
-	// lastResortFactor times as much, or any amount if they are too many operations for an entry.
-	copyFactor       = 8
-	lastResortFactor = 64
-	operationsMax    = 10_000
+	// A table is replaced if that is no more than copyFactor times the work of its changes, or if these can be no patch.
+	copyFactor = 8
 	// entryWork is what a row counts for in each tree that it enters or leaves, besides its bytes.
 	entryWork = 64
 	// postingWork is what each of its keys counts for in an inverted index, which a trigger computes and stores.
@@ -48,34 +45,27 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if t.node.Store.Version() < raftlog.Version6 || t.script.Ending != nil || t.space != nil && t.space.Dirties() < t.largeBytes()/2 {
 		return nil
 	}
-	tables, patched, err := t.worthSendingAhead(ctx)
-	if err == nil && tables != nil {
-		tables, err = t.lockReplaced(ctx, tables)
+	a, err := t.worthSendingAhead(ctx)
+	if err == nil && a.tables() != nil {
+		err = t.lockReplaced(ctx, &a)
 	}
-	if err != nil || len(tables) == 0 {
+	if err != nil || a.tables() == nil {
 		return err
 	}
 	if err := t.checkReads(ctx, false); err != nil {
 		return err
 	}
-	if t.node.Store.Changed(t.existing(tables), t.space.Index) {
+	if t.node.Store.Changed(t.existing(a.tables()), t.space.Index) {
 		if err := t.move(ctx); err != nil {
 			return err
 		}
 	}
-	r := &replacement{pieces: pieces{tx: t}, records: t.ownSpace().NewSpool(0)}
+	r := &replacement{pieces: pieces{tx: t}, sentAhead: a, records: t.ownSpace().NewSpool(0)}
 	defer r.records.Close()
-	for _, table := range tables {
-		if slices.Contains(patched, table) {
-			r.patched = append(r.patched, table)
-		} else {
-			r.whole = append(r.whole, table)
-		}
-	}
 	if err := r.read(ctx); err != nil {
 		return t.workspaceFailed(ctx, err)
 	}
-	replaced, err := r.inScript(tables)
+	replaced, err := r.inScript()
 	if err != nil {
 		return err
 	}
@@ -84,14 +74,29 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err := r.send(ctx); err != nil {
 		return err
 	}
-	if replaced.Patch, err = r.sendPatch(ctx, r.patched, dirties); err != nil {
+	patch, err := r.sendPatch(ctx, r.patched, dirties)
+	if err != nil {
 		return err
 	}
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
+	if patch != nil {
+		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, t.patchPlace(r.patched)
+		if err := t.graft(ctx, *patch); err != nil {
+			return err
+		}
+	}
 	if err := t.reachIndex(ctx, t.index); err != nil {
 		return err
 	}
 	return t.move(ctx)
+}
+
+// sentAhead are the tables that go ahead of an entry whole, and those that get a patch.
+type sentAhead struct{ whole, patched []uint32 }
+
+// tables returns both in order, nil for none.
+func (a sentAhead) tables() []uint32 {
+	return slices.Sorted(slices.Values(slices.Concat(a.whole, a.patched)))
 }
 
 // existing are those of some tables that others know.
@@ -99,53 +104,67 @@ func (t *Transaction) existing(tables []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(tables), func(table uint32) bool { return t.script.Made[table] })
 }
 
-// worthSendingAhead returns tables in order, nil for none, and those among them that get a patch. There is a workspace if it returns any.
-func (t *Transaction) worthSendingAhead(ctx context.Context) (tables, patched []uint32, err error) {
+// worthSendingAhead chooses the tables. There is a workspace if it returns any.
+func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err error) {
 	weights := t.script.Weights()
 	if len(weights) == 0 {
-		return nil, nil, nil
+		return a, nil
 	}
 	if err := t.enter(ctx); err != nil {
-		return nil, nil, err
+		return a, err
 	}
 	cat, err := t.Catalog(ctx)
 	if err != nil {
-		return nil, nil, err
+		return a, err
 	}
 	const partsMax = 64 // a smaller part of what is long is not worth it
-	var wholeWork, patchWork int64
+	var larger []uint32 // than their changes, by far
+	works := map[uint32]int64{}
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
 		table, ok := sqlfsm.TableOID(name)
 		size, err := t.space.SizeOf(name)
 		if err != nil {
-			return nil, nil, err
+			return a, err
 		}
 		postings, err := t.postings(cat.RelationByOID(table), &size)
 		if err != nil {
-			return nil, nil, err
+			return a, err
 		}
 		w := weights[name]
 		work := w.Bytes + w.Rows()*(entryWork*int64(1+size.Indexes)+postingWork*postings)
 		if w.Builds {
 			work += size.Bytes
 		}
-		switch {
+		switch works[table] = work; {
 		case !ok || work < t.longBytes()/partsMax:
-		case size.Bytes > copyFactor*work && t.canPatch(table):
-			patched, patchWork = append(patched, table), patchWork+work
-		case size.Bytes <= lastResortFactor*work || w.Operations > operationsMax:
-			tables, wholeWork = append(tables, table), wholeWork+work
+		case size.Bytes > copyFactor*work:
+			larger = append(larger, table)
+		default:
+			a.whole = append(a.whole, table)
 		}
 	}
-	if wholeWork < t.longBytes() {
-		tables = nil
+	place := t.patchPlace(larger)
+	for _, table := range larger {
+		if t.canPatch(table, place) {
+			a.patched = append(a.patched, table)
+		} else if works[table] >= t.longBytes() {
+			a.whole = append(a.whole, table)
+		}
 	}
-	if scattered := tables == nil && t.space.Dirties() > pagesFactor*t.longBytes(); patchWork < t.longBytes() && !scattered {
-		patched = nil
+	short := func(tables []uint32) bool {
+		var sum int64
+		for _, table := range tables {
+			sum += works[table]
+		}
+		return sum < t.longBytes()
 	}
-	tables = append(tables, patched...)
-	slices.Sort(tables)
-	return tables, patched, nil
+	if short(a.whole) {
+		a.whole = nil
+	}
+	if scattered := a.whole == nil && t.space.Dirties() > pagesFactor*t.longBytes(); short(a.patched) && !scattered {
+		a.patched = nil
+	}
+	return a, nil
 }
 
 // postings returns about how many keys each row of a table has in its inverted indexes, and adds their bytes to its size. The table may be nil.
@@ -163,10 +182,10 @@ func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) 
 	return each, nil
 }
 
-// lockReplaced keeps others from changing some tables, and waits until this node has all that they did. It returns the
-// tables without those that cannot be kept so: others are building an index, or a prepared transaction may commit.
-func (t *Transaction) lockReplaced(ctx context.Context, tables []uint32) ([]uint32, error) {
-	shared := t.existing(tables)
+// lockReplaced keeps others from changing the tables, and waits until this node has all that they did. It leaves
+// out those that cannot be kept so: others are building an index, or a prepared transaction may commit.
+func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
+	shared := t.existing(a.tables())
 	var items []locks.Item
 	for _, table := range t.existing(t.script.Written()) { // all at once, and in the order in which everybody takes them
 		if slices.Contains(shared, table) {
@@ -175,22 +194,23 @@ func (t *Transaction) lockReplaced(ctx context.Context, tables []uint32) ([]uint
 		items = append(items, locks.OnTable(table, locks.Committing))
 	}
 	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
-		return nil, err
+		return err
 	}
-	tables = slices.DeleteFunc(tables, func(table uint32) bool {
+	open := func(table uint32) bool {
 		return slices.Contains(shared, table) && !t.locks.BarsWriters(table) &&
 			(t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted || len(t.node.Store.Prepared()) > 0)
-	})
-	return tables, t.catchUp(ctx)
+	}
+	a.whole, a.patched = slices.DeleteFunc(a.whole, open), slices.DeleteFunc(a.patched, open)
+	return t.catchUp(ctx)
 }
 
 // replacement is the content of some tables on its way to the log.
 type replacement struct {
 	sqlfsm.Replacement
 	pieces
-	whole, patched []uint32
-	records        *spill.Spool // the pieces of all trees
-	counts         []int        // of these, for each
+	sentAhead
+	records *spill.Spool // the pieces of all trees
+	counts  []int        // of these, for each
 }
 
 // storedTables returns the names that some tables and their inverted indexes have in SQLite. One that the transaction has dropped has none.
@@ -229,8 +249,8 @@ func (r *replacement) read(ctx context.Context) (err error) {
 }
 
 // inScript returns what takes the place of the tables' rows there.
-func (r *replacement) inScript(tables []uint32) (*script.Replaced, error) {
-	t := r.tx
+func (r *replacement) inScript() (*script.Replaced, error) {
+	t, tables := r.tx, r.tables()
 	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
 	var old []string
 	for _, table := range t.existing(tables) {

@@ -64,12 +64,13 @@ func (s *pageSet) add(page uint32) {
 type Cutter struct {
 	overlay *Overlay
 	used    pageSet
+	began   Space
 	done    bool
 }
 
-// NewCutter begins with a workspace that has a place for its overflow and has changed nothing. It cannot be used again afterwards.
+// NewCutter begins with a workspace that has a place for its overflow and has changed no row of the tables. It cannot be used again afterwards.
 func NewCutter(o *Overlay) *Cutter {
-	c, pager := &Cutter{overlay: o}, mainPager(o.conn)
+	c, pager := &Cutter{overlay: o, began: o.conn.Space()}, mainPager(o.conn)
 	o.grow()
 	usual := callable[getter](pager.FxGet)
 	pager.FxGet = kept(o.conn, getter(func(tls *libc.TLS, pager uintptr, page uint32, into uintptr, flags int32) int32 {
@@ -81,13 +82,22 @@ func NewCutter(o *Overlay) *Cutter {
 	return c
 }
 
-// Cut returns the changes of rows that the workspace has made, which must all be to some tables. base has the
-// snapshot that it began with. The caller must call Close.
+// Cut returns the changes of rows that the workspace has made since, which must all be to some tables. base has the
+// snapshot that it began with, in which these may have other definitions and more indexes. The caller must call Close.
 func (c *Cutter) Cut(base *Conn, tables []string) (*Graft, error) {
 	c.done = true
-	trees, err := base.Trees(tables)
+	trees, err := c.overlay.conn.Trees(tables)
 	if err != nil {
 		return nil, err
+	}
+	old, err := base.Trees(tables)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range trees {
+		if !slices.ContainsFunc(old, func(was Tree) bool { return was.Name == t.Name && was.root == t.root }) {
+			return nil, fmt.Errorf("the snapshot lacks the tree of %s", t.Name)
+		}
 	}
 	g := &Graft{tables: tables, copies: c.overlay.space.NewSpool(0), places: map[uint32]uint32{}}
 	s := survey{Graft: g, used: c.used, now: &pages{Conn: c.overlay.conn}, before: &pages{Conn: base}}
@@ -98,8 +108,8 @@ func (c *Cutter) Cut(base *Conn, tables []string) (*Graft, error) {
 		g.trees = append(g.trees, root)
 	}
 	err = errors.Join(s.now.err, s.before.err)
-	if more := s.now.Space().used() - base.Space().used(); err == nil && more != s.copied-len(g.replaced) {
-		err = fmt.Errorf("%d pages replace %d, but the workspace uses %d more than its snapshot", s.copied, len(g.replaced), more)
+	if more := s.now.Space().used() - c.began.used(); err == nil && more != s.copied-len(g.replaced) {
+		err = fmt.Errorf("%d pages replace %d, but the workspace uses %d more than before", s.copied, len(g.replaced), more)
 	}
 	if err != nil {
 		g.Close()

@@ -130,6 +130,14 @@ func SameColumns(was, is *catalog.Relation) bool {
 	return was.Name == is.Name && was.Schema == is.Schema && was.RowID == is.RowID && alike(was.Columns, is.Columns)
 }
 
+// OnlyWider tells whether changes of rows that were made for one definition of a table do the same under a later one, CHECK
+// constraints and foreign keys aside. It may have more columns, and these no index.
+func OnlyWider(was, is *catalog.Relation) bool {
+	stored := func(a, b *catalog.Column) bool { return a.Num == b.Num && a.Type == b.Type && a.NotNull == b.NotNull }
+	return is != nil && was.RowID == is.RowID && alike(was.Indexes, is.Indexes) && slices.Equal(was.HiddenColumns(), is.HiddenColumns()) &&
+		slices.EqualFunc(was.Columns, is.Columns[:min(len(was.Columns), len(is.Columns))], stored)
+}
+
 // alike compares the parts of two definitions.
 func alike[T any](was, is []*T) bool {
 	return slices.EqualFunc(was, is, func(a, b *T) bool { return a == b || reflect.DeepEqual(a, b) })

@@ -76,12 +76,13 @@ func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, kee
 	}
 	w, under := newWriter(t.numbered), t.Steps[0].Settings
 	if t.Replaced != nil {
-		if w.share(t.Replaced.Opening...); t.Replaced.Patch != nil {
-			w.share(t.Replaced.Patch...)
+		w.share(t.Replaced.Opening...)
+	}
+	for i, st := range t.Steps {
+		if r := t.Replaced; r != nil && r.Patch != nil && r.PatchPlace == i {
+			w.share(r.Patch...)
 			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))
 		}
-	}
-	for _, st := range t.Steps {
 		if under != st.Settings && (st.AsksSettings() || !slices.Equal(under.Replayed, st.Settings.Replayed)) {
 			under = st.Settings
 			w.add(sqlfsm.ChangeSettings(w.shared, carried(under)))

@@ -13,11 +13,12 @@ import (
 type Replaced struct {
 	Tables           []uint32
 	Opening, Closing []raftlog.Operation // before and after all steps
-	Patch            []raftlog.Operation // after Opening, and only in the entry
+	Patch            []raftlog.Operation // only in the entry
+	PatchPlace       int                 // the step that it comes before
 	Conditions       []raftlog.Condition // for that content to be right
 }
 
-// Replace takes out of the steps what changes or reads the rows of the tables, which are empty or already patched while the steps run.
+// Replace takes out of the steps what changes or reads the rows of the tables, which are empty or get a patch while the steps run.
 // It also takes out the checks of DDL all of whose tables are fixed: nobody else can have changed them. The script
 // cannot be cut afterwards.
 func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
@@ -58,4 +59,10 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 			}
 		}
 	}
+}
+
+// BeforePatch returns a script of the DDL that comes before the patch.
+func (t *Script) BeforePatch() *Script {
+	ddl := slices.DeleteFunc(slices.Clone(t.Steps[:t.Replaced.PatchPlace]), func(st *Step) bool { return st.Form != Statement })
+	return &Script{Steps: ddl, Replaced: &Replaced{Opening: t.Replaced.Opening}, numbered: t.numbered}
 }
