@@ -177,3 +177,18 @@ func TestLongRowsGoAheadInParts(t *testing.T) {
 		}
 	})
 }
+
+// A concurrent build follows a large transaction, however much of the table that changes.
+func TestPatchBesideAConcurrentBuild(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		writer := c.Nodes[0].Connect()
+		sqltest.Expect(t, writer, littleMemory, "")
+		beforeKind(c, raftlog.OpFillIndex, func() { sqltest.Expect(t, writer, "UPDATE t SET word = 'w' || id", "") })
+		sqltest.Expect(t, conn, "CREATE UNIQUE INDEX CONCURRENTLY ON t (word)", "")
+		for _, n := range c.Nodes {
+			if sqltest.Expect(t, n.Connect(), "SELECT id FROM t WHERE word = 'w77'", "77"); grafts(n) != 1 {
+				t.Errorf("%s has had %d grafts", n.Name, grafts(n))
+			}
+		}
+	})
+}

@@ -47,6 +47,22 @@ var trackers = [...]struct{ name, when, row string }{
 	{"_delete", "BEFORE DELETE", "old"}, {"_update", "BEFORE UPDATE", "old"}, {"_updated", "AFTER UPDATE", "new"}, {"_inserted", "AFTER INSERT", "new"},
 }
 
+// trackedIn returns the lists of changed rows that the triggers of some tables fill.
+func trackedIn(conn *sqlite.Conn, tables []string) (lists []string, err error) {
+	for _, table := range tables {
+		triggers, err := conn.Triggers(table)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range triggers {
+			if b, ok := buildNamed(name); ok && name == b.keys()+trackers[0].name {
+				lists = append(lists, b.changed())
+			}
+		}
+	}
+	return lists, nil
+}
+
 // errBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
 var errBuildLost = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to an interrupted build of an index or a table").
 	WithHint("The transaction might succeed if retried.")

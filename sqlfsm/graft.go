@@ -25,6 +25,7 @@ const graftPagesBytes = 32 << 20
 // graft is the one that a store has at a time. The write token guards what changes.
 type graft struct {
 	Patch
+	lists   []string      // those of its Tables in which tracked builds note the rows that change
 	ready   *sqlite.Graft // nil until all is placed
 	moves   moveLog       // of its rows, if they are not too many
 	spoiled bool          // others have written to the tables
@@ -55,6 +56,11 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 			g.end(errGraftGone)
 			return err
 		}
+		lists, err := trackedIn(conn, p.Tables)
+		if err != nil {
+			return err
+		}
+		g.Tables, g.lists = slices.Concat(p.Tables, lists), lists
 		r.shrinker = nil
 		r.endGraft(r.graft.Swap(g))
 		return conn.Unpark()
@@ -62,7 +68,7 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 	if err != nil {
 		return err
 	}
-	cut, moves, err := s.rehearse(g.life, p, equip)
+	cut, moves, err := s.rehearse(g.life, g.Patch, equip)
 	if err != nil {
 		return err
 	}
@@ -159,6 +165,13 @@ func (g *graft) note(stmt *sqlite.Stmt) {
 	}
 }
 
+// noteBuild is told of each build whose list of changed rows the writer may change. It takes nil.
+func (g *graft) noteBuild(b Build) {
+	if g != nil && slices.Contains(g.lists, b.changed()) {
+		g.spoiled = true
+	}
+}
+
 // takeGraft returns that of a build which is ending, or nil. It stays usable while the writer has the token.
 func (r *reclaimer) takeGraft(b Build) *graft {
 	g := r.graft.Load()
@@ -174,6 +187,9 @@ func (a *applier) switchTo(b Build) (switched bool, err error) {
 	g := a.store.reclaimer.takeGraft(b)
 	if g == nil || g.ready == nil || g.spoiled {
 		return false, nil
+	}
+	if lists, err := trackedIn(a.writer.conn, g.Tables); err != nil || !slices.Equal(lists, g.lists) {
+		return false, err
 	}
 	if switched, err = g.ready.Switch(a.writer.conn); switched {
 		a.executor.footprint.add(g.moves)

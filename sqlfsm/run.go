@@ -189,6 +189,8 @@ func (a *applier) operation(e *raftlog.Entry, op *raftlog.Operation) (bool, erro
 			return false, nil
 		}
 		return true, err
+	case raftlog.OpCatchUpIndex:
+		a.store.reclaimer.graft.Load().noteBuild(Build(op.Stage))
 	case raftlog.OpDropBuild:
 		a.store.reclaimer.takeGraft(Build(op.Stage))
 	case raftlog.OpReturnValues:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
@@ -89,10 +90,24 @@ func (r *trial) beginBuild(ctx context.Context, op emit.Op) (err error) {
 	// The triggers name columns, which must still be there.
 	e := &raftlog.Entry{ChangesSchema: true, Operations: b.Build.Track(op.SQL)}
 	e.Dependencies = []raftlog.Dependency{{Relation: b.table.OID, Version: raftlog.SchemaVersion(p.Catalog.VersionOf(b.table.OID))}}
+	release, err := r.betweenPatches(ctx, b)
+	if err != nil {
+		return err
+	}
+	defer release()
 	if _, err := r.propose(ctx, e); err != nil {
 		return err
 	}
 	return t.reachIndex(ctx, t.index)
+}
+
+// betweenPatches waits for a patch of the table of a tracked build, and keeps the next one out until release is called. The
+// nodes work its rows into the list of the changed ones, too, which has to stay as it is meanwhile.
+func (r *trial) betweenPatches(ctx context.Context, b *build) (release func(), err error) {
+	t := r.tx
+	before := len(t.locks.Items())
+	_, err = t.request(ctx, locks.Request{Items: []locks.Item{locks.OnTable(b.table.OID, locks.Committing)}, Patience: t.settings.CommitTimeout})
+	return func() { t.locks.Cut(before) }, err
 }
 
 // sort keeps the keys that the index has in the trial's workspace, as pieces.
@@ -163,15 +178,22 @@ func (r *trial) sendKeys(ctx context.Context) error {
 	return nil
 }
 
-// catchUp follows the writers of a tracked build until they leave less than a piece. Where they stay ahead for as many rows
-// as the table had, twice over, it leaves the rest to the statement's entry.
+// catchUp follows the writers of a tracked build until they leave less than a piece. Where they stay ahead for as many rows as the
+// table had, twice over, it keeps patches out. After as many again it leaves the rest to the statement's entry.
 func (r *trial) catchUp(ctx context.Context, b *build) error {
 	rows := max(r.tx.largeBytes()/piecesInLarge/changeBytes, changesMin)
-	for left := 2*b.rows + rows*rows; b.Tracked && left > 0; left -= rows {
+	patience := 2*b.rows + rows*rows
+	for done := int64(0); b.Tracked && done < 2*patience; done += rows {
 		r.report(b, CatchingUp, b.rows)
+		release, err := r.betweenPatches(ctx, b)
+		if err != nil {
+			return err
+		}
 		result, err := r.proposePiece(ctx, b.Build.CatchUp(b.definition, rows))
 		if err != nil || len(result.Statements) > 0 && result.Statements[0].Changed < rows {
 			return err
+		} else if done < patience {
+			release()
 		}
 	}
 	return nil

@@ -80,7 +80,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	}
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
 	if patch != nil {
-		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, t.patchPlace(r.patched)
+		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, a.place
 		if err := t.graft(ctx, *patch); err != nil {
 			return err
 		}
@@ -92,7 +92,10 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 }
 
 // sentAhead are the tables that go ahead of an entry whole, and those that get a patch.
-type sentAhead struct{ whole, patched []uint32 }
+type sentAhead struct {
+	whole, patched []uint32
+	place          int // of the patch
+}
 
 // tables returns both in order, nil for none.
 func (a sentAhead) tables() []uint32 {
@@ -143,9 +146,9 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 			a.whole = append(a.whole, table)
 		}
 	}
-	place := t.patchPlace(larger)
+	a.place = t.patchPlace(slices.Concat(larger, slices.DeleteFunc(t.existing(a.whole), t.locks.BarsWriters))) // lockReplaced may add these
 	for _, table := range larger {
-		if t.canPatch(table, place) {
+		if t.canPatch(table, a.place) {
 			a.patched = append(a.patched, table)
 		} else if works[table] >= t.longBytes() {
 			a.whole = append(a.whole, table)
@@ -182,8 +185,8 @@ func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) 
 	return each, nil
 }
 
-// lockReplaced keeps others from changing the tables, and waits until this node has all that they did. It leaves
-// out those that cannot be kept so: others are building an index, or a prepared transaction may commit.
+// lockReplaced keeps others from changing the tables, and waits until this node has all that they did. It leaves out those that a
+// prepared transaction may change. A table on which others may be building an index gets a patch, whose rows the build can follow.
 func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	shared := t.existing(a.tables())
 	var items []locks.Item
@@ -197,10 +200,14 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 		return err
 	}
 	open := func(table uint32) bool {
-		return slices.Contains(shared, table) && !t.locks.BarsWriters(table) &&
-			(t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted || len(t.node.Store.Prepared()) > 0)
+		return slices.Contains(shared, table) && !t.locks.BarsWriters(table) && len(t.node.Store.Prepared()) > 0
 	}
 	a.whole, a.patched = slices.DeleteFunc(a.whole, open), slices.DeleteFunc(a.patched, open)
+	for _, table := range t.existing(a.whole) {
+		if !t.locks.BarsWriters(table) && t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted {
+			a.whole, a.patched = slices.DeleteFunc(a.whole, func(other uint32) bool { return other == table }), append(a.patched, table)
+		}
+	}
 	return t.catchUp(ctx)
 }
 
