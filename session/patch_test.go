@@ -192,3 +192,28 @@ func TestPatchBesideAConcurrentBuild(t *testing.T) {
 		}
 	})
 }
+
+// A prepared transaction makes no entry long. Its COMMIT waits for the table, and nothing is lost.
+func TestPreparedBesideALargeTransaction(t *testing.T) {
+	onWideTables(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other, third := c.Nodes[0].Connect(), c.Nodes[0].Connect()
+		for kind, table := range map[raftlog.OpKind]string{raftlog.OpAdoptTrees: "t", raftlog.OpApplyPatch: "w"} {
+			sqltest.Expect(t, other, "BEGIN; UPDATE "+table+" SET n = 500 WHERE id = 1; PREPARE TRANSACTION 'p'", "")
+			var waiting <-chan string
+			beforeKind(c, kind, func() {
+				sqltest.Expect(t, third, "CREATE TABLE beside_"+table+" ()", "") // has the prepared one tried
+				waiting = sqltest.Later(t, other, "COMMIT PREPARED 'p'")
+			})
+			if sqltest.Expect(t, conn, "UPDATE "+table+" SET n = 500 WHERE id BETWEEN 2 AND 300", ""); waiting == nil {
+				t.Fatalf("the entry for %s was long", table)
+			} else if got := <-waiting; got != "" {
+				t.Errorf("COMMIT PREPARED beside %s: %q", table, got)
+			}
+			sqltest.Expect(t, conn, "SELECT count(*) FROM "+table+" WHERE n = 500", "300")
+		}
+		if grafts(c.Nodes[0]) != 1 {
+			t.Error("there was no graft")
+		}
+		sqltest.Expect(t, conn, "BEGIN; UPDATE heap SET filler = filler || 'y'; PREPARE TRANSACTION 'p'", "ERROR 54000")
+	})
+}

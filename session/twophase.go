@@ -67,7 +67,7 @@ func (s *Session) finishPrepared(ctx context.Context, gid string, commit bool, r
 			return pgerr.New(pgerr.InsufficientPrivilege, "permission denied to finish prepared transaction").WithHint("Must be superuser or the user that prepared the transaction.")
 		}
 	}
-	if err := s.client.Apply(ctx, raftlog.Operation{Kind: raftlog.OpFinishPrepared, Params: []types.Value{types.TextValue(gid), types.BoolValue(commit)}}); err != nil {
+	if err := s.client.FinishPrepared(ctx, gid, commit); err != nil {
 		return err
 	}
 	r.CommandComplete(tag)

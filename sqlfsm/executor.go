@@ -165,6 +165,9 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		if x.enough != nil && x.enough() {
 			return errEnough
 		}
+		if l := x.log; l != nil && l.overflows && l.refusal != nil {
+			return l.refusal
+		}
 		if op.Apart {
 			x.beginSet()
 		}

@@ -43,6 +43,16 @@ type Prepared struct {
 	tables  []string       // that changes depend on; nil before it is known
 }
 
+// Written returns the tables whose rows it changes.
+func (p *Prepared) Written() (tables []uint32) {
+	for i := range p.changes.Operations {
+		if table, _ := userTable(p.changes.Operations[i].Table); !slices.Contains(tables, table) {
+			tables = append(tables, table)
+		}
+	}
+	return tables
+}
+
 // Prepared returns the prepared transactions of the last committed state.
 func (s *Store) Prepared() []*Prepared { return *s.prepared.Load() }
 
@@ -152,6 +162,9 @@ func (t *twoPhase) holds(p *Prepared, after ...*raftlog.Entry) (bool, error) {
 // try runs entries until one fails, and undoes them.
 func (t *twoPhase) try(entries ...*raftlog.Entry) (result raftlog.Result, err error) {
 	const savepoint = "prepared"
+	if g := t.store.reclaimer.graft.Load(); g != nil {
+		defer func(was bool) { g.spoiled = was }(g.spoiled)
+	}
 	if err := t.writer.conn.Savepoint(savepoint); err != nil {
 		return result, err
 	}
@@ -278,9 +291,15 @@ func (p *Prepared) holder() raftlog.AdvisoryHolder {
 	return raftlog.AdvisoryHolder{Run: p.Xact, Session: p.Xact}
 }
 
+var errTooLargeToPrepare = pgerr.New(pgerr.ProgramLimitExceeded, "transaction is too large to be prepared").
+	WithHint("It may change %d kB of rows, and may not empty a table as a whole.", preparedBytesMax>>10)
+
 // rehearse tries an entry, and returns the columns changes and reads.
 func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []types.Value, err error) {
 	log := &rowLog{room: preparedBytesMax}
+	if t.format >= raftlog.Version6 {
+		log.refusal = errTooLargeToPrepare
+	}
 	t.executor.log = log
 	result, err = t.try(e)
 	if t.executor.log = nil; err != nil || result.Status != raftlog.Applied {
@@ -299,8 +318,7 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 		ok = ok && steps <= preparedStepsMax && len(kept[1].Bytes) <= preparedBytesMax
 	}
 	if !ok {
-		result = failed(0, pgerr.New(pgerr.ProgramLimitExceeded, "transaction is too large to be prepared").
-			WithHint("It may change %d kB of rows, and may not empty a table as a whole.", preparedBytesMax>>10))
+		result = failed(0, errTooLargeToPrepare)
 	}
 	return result, kept, err
 }
@@ -320,10 +338,7 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 		if result, err = t.run(&p.changes); err != nil || result.Status != raftlog.Applied {
 			return result, err
 		}
-		for i := range p.changes.Operations {
-			table, _ := userTable(p.changes.Operations[i].Table)
-			t.written.note(table)
-		}
+		t.written.note(p.Written()...)
 	}
 	if err := t.releaseLocks(p, params[1].Bool()); err != nil {
 		return result, err

@@ -39,6 +39,7 @@ type rowLog struct {
 	room      int           // bytes that they may take
 	overflows bool          // they would take more
 	full      func()        // if not nil, is called then, between two rows, and may empty the log
+	refusal   error         // if not nil, ends the operation then
 	foreign   bool          // something else has changed, too: a system table, or a table as a whole
 	old       []types.Value // of the row that changes now
 }

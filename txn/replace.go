@@ -46,10 +46,10 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 		return nil
 	}
 	a, err := t.worthSendingAhead(ctx)
-	if err == nil && a.tables() != nil {
-		err = t.lockReplaced(ctx, &a)
-	}
 	if err != nil || a.tables() == nil {
+		return err
+	}
+	if err := t.lockReplaced(ctx, &a); err != nil {
 		return err
 	}
 	if err := t.checkReads(ctx, false); err != nil {
@@ -185,8 +185,8 @@ func (t *Transaction) postings(table *catalog.Relation, size *sqlite.TableSize) 
 	return each, nil
 }
 
-// lockReplaced keeps others from changing the tables, and waits until this node has all that they did. It leaves out those that a
-// prepared transaction may change. A table on which others may be building an index gets a patch, whose rows the build can follow.
+// lockReplaced keeps others from changing the tables, and waits until this node has all that they did. A table on which they may be
+// building an index gets a patch, whose rows the build can follow.
 func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	shared := t.existing(a.tables())
 	var items []locks.Item
@@ -199,10 +199,6 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
 		return err
 	}
-	open := func(table uint32) bool {
-		return slices.Contains(shared, table) && !t.locks.BarsWriters(table) && len(t.node.Store.Prepared()) > 0
-	}
-	a.whole, a.patched = slices.DeleteFunc(a.whole, open), slices.DeleteFunc(a.patched, open)
 	for _, table := range t.existing(a.whole) {
 		if !t.locks.BarsWriters(table) && t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted {
 			a.whole, a.patched = slices.DeleteFunc(a.whole, func(other uint32) bool { return other == table }), append(a.patched, table)

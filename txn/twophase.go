@@ -4,8 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/locks"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
@@ -27,6 +30,20 @@ func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	return c.Commit(ctx)
 }
 
+// FinishPrepared commits a prepared transaction, or rolls it back. Like any COMMIT the first waits for those who are replacing its tables.
+func (c *Client) FinishPrepared(ctx context.Context, gid string, commit bool) error {
+	defer c.unlock(0)
+	for _, p := range c.node.Store.Prepared() {
+		if p.GID != gid || !commit || c.node.Store.Version() < raftlog.Version6 {
+			continue
+		}
+		if _, err := c.request(ctx, locks.Request{Items: locks.OnTables(p.Written(), locks.Committing), Patience: c.settings.CommitTimeout}); err != nil {
+			return err
+		}
+	}
+	return c.Apply(ctx, raftlog.Operation{Kind: raftlog.OpFinishPrepared, Params: []types.Value{types.TextValue(gid), types.BoolValue(commit)}})
+}
+
 // proposeAfterPrepared proposes an entry again until no prepared transaction is in its way.
 func (c *Client) proposeAfterPrepared(ctx context.Context, e *raftlog.Entry) (raftlog.Result, error) {
 	for {
@@ -40,7 +57,8 @@ func (c *Client) proposeAfterPrepared(ctx context.Context, e *raftlog.Entry) (ra
 	}
 }
 
-// awaitPrepared waits for the end of the prepared transaction that has held up the client's last entry.
+// awaitPrepared waits for the end of the prepared transaction that has held up the client's last entry. It does not
+// wait for one whose COMMIT would wait for the client.
 func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error {
 	xact, index := int64(held.Session), c.decided
 	ctx, done := c.limitLock(ctx)
@@ -51,8 +69,11 @@ func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error 
 			return err
 		}
 		index = c.node.Store.AppliedIndex() + 1
-		if !slices.ContainsFunc(c.node.Store.Prepared(), func(p *sqlfsm.Prepared) bool { return p.Xact == xact }) {
+		all := c.node.Store.Prepared()
+		if at := slices.IndexFunc(all, func(p *sqlfsm.Prepared) bool { return p.Xact == xact }); at < 0 {
 			return nil
+		} else if slices.ContainsFunc(locks.OnTables(all[at].Written(), locks.Replacing), c.locks.Has) {
+			return script.Conflict(nil)
 		}
 	}
 }
