@@ -180,3 +180,21 @@ func TestCopyIntoPartitionsNamesItsLine(t *testing.T) {
 		}
 	})
 }
+
+// The queries of constraints do not pile up either, and still find what others have committed meanwhile.
+func TestManyCheckedStatements(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, c *sqltest.Cluster, conn *pgconn.PgConn) {
+		other := c.Nodes[0].Connect()
+		sqltest.Expect(t, conn, `CREATE TABLE whole (id int PRIMARY KEY) PARTITION BY HASH (id); CREATE TABLE part PARTITION OF whole FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+			INSERT INTO whole VALUES (1); CREATE TABLE k (id int UNIQUE DEFERRABLE, whole int REFERENCES whole, during int4range, EXCLUDE USING gist (during WITH &&))`, "")
+		// Each row takes the range of one that has gone, so a query is right only in its place.
+		loop := `DO 'BEGIN FOR i IN %d..%d LOOP INSERT INTO k VALUES (i, 1, int4range(i / 2, i / 2 + 1));
+			IF i %% 2 = 0 THEN DELETE FROM k WHERE id = i; END IF; END LOOP; END'`
+		sqltest.Expect(t, conn, "BEGIN;"+fmt.Sprintf(loop, 0, 599)+"; SAVEPOINT s;"+fmt.Sprintf(loop, 600, 799)+"; ROLLBACK TO s", "")
+		sqltest.Expect(t, other, "INSERT INTO k VALUES (-1, 1, '[-5,-4)')", "")
+		sqltest.Expect(t, conn, "SELECT count(*) FROM k", "301")
+		sqltest.Expect(t, conn, "INSERT INTO k VALUES (-2, 1, '[7,8)')", "ERROR 23P01")
+		sqltest.Expect(t, conn, "ROLLBACK TO s; COMMIT", "")
+		sqltest.Expect(t, other, "SELECT count(*) FROM k", "301")
+	})
+}

@@ -181,8 +181,8 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 	defer t.watcher.End()
 	return t.eachOf(st, operations, func(given *raftlog.Operation) error {
 		t.equipLog(st)
-		op := *given
-		op.Returns = op.Returns || st.Violation != nil
+		op, violation := *given, st.ViolationOf(given)
+		op.Returns = op.Returns || violation != nil
 		got, err := t.space.Run(&op)
 		switch {
 		case err != nil:
@@ -190,8 +190,8 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 		case op.Expect == nil || bytes.Equal(op.Expect, got.Digest):
 			given.Took = op.Took
 			return nil
-		case st.Violation != nil:
-			return st.Violation(firstRow(got.Rows))
+		case violation != nil:
+			return violation(firstRow(got.Rows))
 		}
 		return script.Conflict(st)
 	})

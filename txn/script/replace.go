@@ -1,7 +1,6 @@
 package script
 
 import (
-	"maps"
 	"slices"
 
 	"polyreme/pgsql/catalog"
@@ -30,15 +29,13 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 	t.Replaced = r
 	for i, was := range t.Steps {
 		st := *was
-		t.Steps[i], st.Recheck, st.weights = &st, nil, was.Weights()
+		t.Steps[i], st.Recheck, st.weights, st.Spilled = &st, nil, was.Weights(), was.Spilled.without(names, replaced)
 		switch st.Form {
 		case Rows:
-			st.Spilled.weights = maps.Clone(st.Spilled.weights)
-			maps.DeleteFunc(st.Spilled.weights, func(table string, _ Weight) bool { return names[table] })
 			st.Operations = slices.DeleteFunc(slices.Clone(st.Operations), func(op raftlog.Operation) bool { return names[op.Table] })
 		case Check:
 			if slices.ContainsFunc(st.Tables, replaced) {
-				st.Operations, st.Spilled = nil, Spilled{}
+				st.Operations = nil
 			}
 		case Statement:
 			ahead := Ahead{}

@@ -15,15 +15,21 @@ import (
 //
 // They go to one temporary file of the script: those of a large statement while it runs, and those of many small ones when
 // the script has grown too large. Such steps are joined then, so that their number is bounded, too. The queries of
-// constraints (Step.Violation) have parameters for each row, and go there as well. The checks of rows that are only
-// locked are dropped: the entry has the condition instead that no lock was lost at any time.
+// constraints and of locked rows go there as well, in their places among the changes. Those that are
+// Guarded are dropped: the entry has the condition instead that no lock was lost at any time.
 
 // Spilled are operations in that file. A copy stays as it is.
 type Spilled struct {
 	spool   *spill.Spool
 	spans   []span
-	weights Weights // row changes of other tables are passed over
-	queries bool    // they are the queries of a constraint
+	weights Weights          // row changes of other tables are passed over
+	checks  map[string]check // by their texts; other queries are passed over
+}
+
+// check is what is kept of the steps in the form Check that had some query.
+type check struct {
+	tables    []uint32
+	violation func(found []types.Value) error
 }
 
 type span struct{ from, to int64 }
@@ -32,7 +38,7 @@ type span struct{ from, to int64 }
 const readAhead = 64 << 10
 
 // Empty tells whether there are none.
-func (s Spilled) Empty() bool { return len(s.weights) == 0 && !s.queries }
+func (s Spilled) Empty() bool { return len(s.weights)+len(s.checks) == 0 }
 
 // add returns s with more operations.
 func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spilled, error) {
@@ -42,14 +48,13 @@ func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spille
 		op := &operations[i]
 		head := []types.Value{
 			types.TextValue(op.Table), types.TextValue(op.SQL), types.IntValue(int64(op.Verb)), types.IntValue(int64(op.Sets)), types.BoolValue(op.Moves), types.BoolValue(op.Inserts),
-			types.BlobValue(op.Expect), types.IntValue(op.StepsMax), types.IntValue(op.Took.Steps),
+			types.BlobValue(op.Expect), types.IntValue(op.StepsMax), types.IntValue(op.Took.Steps), types.BoolValue(op.Sequences),
 		}
 		record = raftlog.AppendValues(binary.AppendUvarint(raftlog.AppendValues(record[:0], head), uint64(len(op.Params))), op.Params)
 		if err := spool.Append(record); err != nil {
 			return s, err
 		}
 		more.weights.add(weigh(op))
-		more.queries = op.Read
 	}
 	more.spans[0].to = spool.Size()
 	return s.then(more), nil
@@ -57,9 +62,9 @@ func (s Spilled) add(spool *spill.Spool, operations []raftlog.Operation) (Spille
 
 // then returns s with the operations of another behind its own.
 func (s Spilled) then(next Spilled) Spilled {
-	if s.Empty() {
+	if s.spans == nil {
 		return next
-	} else if next.Empty() {
+	} else if next.spans == nil {
 		return s
 	}
 	s.spans, s.weights = slices.Clone(s.spans), maps.Clone(s.weights)
@@ -85,7 +90,7 @@ func (s Spilled) Each(take func(*raftlog.Operation) error) error {
 	reader := s.spool.NewReader(0, readAhead)
 	for _, span := range s.spans {
 		for reader.MoveTo(span.from); reader.Place() < span.to; {
-			var head [9]types.Value
+			var head [10]types.Value
 			record, _, err := reader.Next()
 			if err == nil {
 				record, err = raftlog.DecodeValues(record, head[:])
@@ -97,9 +102,10 @@ func (s Spilled) Each(take func(*raftlog.Operation) error) error {
 				Kind: raftlog.OpChangeRow, Table: string(head[0].Bytes), SQL: string(head[1].Bytes), Verb: int(head[2].Int64()), Sets: int(head[3].Int64()),
 				Moves: head[4].Bool(), Inserts: head[5].Bool(),
 			}
-			if _, wanted := s.weights[op.Table]; s.queries {
-				op.Kind, op.Read, op.Expect, op.StepsMax, op.Took.Steps = raftlog.OpExec, true, head[6].Bytes, head[7].Int64(), head[8].Int64()
-			} else if !wanted {
+			if _, checks := s.checks[op.SQL]; checks {
+				op.Kind, op.Read, op.Expect, op.Sequences = raftlog.OpExec, true, head[6].Bytes, head[9].Bool()
+				op.StepsMax, op.Took.Steps = head[7].Int64(), head[8].Int64()
+			} else if _, wanted := s.weights[op.Table]; !wanted {
 				continue
 			}
 			count, n := binary.Uvarint(record)
@@ -138,18 +144,20 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	var steps []*Step
 	for from, to := 0, 1; from < len(t.Steps); from, to = to, to+1 {
 		st := t.Steps[from]
-		for ; st.Form == Rows && to < len(t.Steps) && (t.Steps[to].Guarded || st.joins(t.Steps[to])); to++ {
+		for ; st.spills() && to < len(t.Steps) && (t.Steps[to].Guarded || st.joins(t.Steps[to])); to++ {
 			if _, marked := moved[to]; marked {
 				break
 			}
 		}
 		run := slices.DeleteFunc(slices.Clone(t.Steps[from:to]), func(st *Step) bool { return st.Guarded })
 		if t.Unchecked = t.Unchecked || len(run) < to-from; len(run) > 0 {
-			spilled, err := t.spilled(space, run)
-			if err != nil {
-				return err
+			if st = run[0]; st.spills() {
+				var err error
+				if st, err = t.join(space, run); err != nil {
+					return err
+				}
 			}
-			steps = append(steps, spilled)
+			steps = append(steps, st)
 		}
 		if _, marked := moved[to]; marked {
 			moved[to] = len(steps)
@@ -166,30 +174,28 @@ func (t *Script) Spill(space *spill.Space, marks []*int) error {
 	return nil
 }
 
-// spilled returns the step that stands for some in the form Rows, or for one in another.
-func (t *Script) spilled(space *spill.Space, run []*Step) (*Step, error) {
-	st := run[0]
-	if st.Form == Rows {
-		return t.join(space, run)
-	} else if st.Violation == nil || st.Operations == nil {
-		return st, nil
-	}
-	st = new(*st)
-	err := t.SpillRows(space, st, st.Operations)
-	st.Operations = nil
-	return st, err
+// spills tells whether the operations of the step can go to the file.
+func (st *Step) spills() bool {
+	return st.Form == Rows || st.Form == Check && st.Operates() && st.Reads == nil && st.OnSnapshot == nil && !st.AsksSettings() &&
+		(st.Violation != nil || st.Plan.LocksRows())
 }
 
 // joins tells whether a later step can become one with st.
 func (st *Step) joins(later *Step) bool {
-	return later.Form == Rows && st.Reads == nil && later.Reads == nil && st.Catalog == later.Catalog && st.Plan.Temporary == later.Plan.Temporary &&
+	return later.spills() && st.Reads == nil && later.Reads == nil && st.Catalog == later.Catalog && st.Plan.Temporary == later.Plan.Temporary &&
 		st.KeysOff() == later.KeysOff() &&
 		slices.Equal(st.Settings.Replayed, later.Settings.Replayed)
 }
 
-// join returns a step that does what some have done, with all their row changes in the file.
+// join returns a step that does what some have done, with all their operations in the file.
 func (t *Script) join(space *spill.Space, steps []*Step) (*Step, error) {
-	all, w := *steps[len(steps)-1], newWriter(0)
+	all, w, checks := *steps[len(steps)-1], newWriter(0), map[string]check{}
+	for _, st := range slices.Backward(steps) {
+		if st.Form == Rows {
+			all = *st
+			break
+		}
+	}
 	all.Spilled, all.Operations, all.Tables, all.Notified, all.Sequences, all.Unlisted = Spilled{}, nil, nil, nil, nil, nil
 	all.Drawn = sequence.Drawn{}
 	flush := func() error {
@@ -203,8 +209,14 @@ func (t *Script) join(space *spill.Space, steps []*Step) (*Step, error) {
 			}
 			all.Spilled = all.Spilled.then(st.Spilled)
 		}
+		maps.Copy(checks, st.Spilled.checks)
 		for _, op := range st.Operations {
-			w.add(op)
+			if w.add(op); st.Form == Check {
+				checks[op.SQL] = check{st.Tables, st.Violation}
+			}
+		}
+		if st.Form == Check {
+			continue
 		}
 		for _, op := range st.Sequences {
 			w.sequences[op.Params[0].Int64()] = op
@@ -221,7 +233,7 @@ func (t *Script) join(space *spill.Space, steps []*Step) (*Step, error) {
 		return nil, err
 	}
 	w.flushSequences()
-	all.Sequences = w.operations
+	all.Sequences, all.Spilled.checks = w.operations, checks
 	return &all, nil
 }
 
@@ -247,3 +259,28 @@ func (t *Script) CutTo(n int) bool {
 
 // Close drops the file.
 func (t *Script) Close() { t.spool.Close() }
+
+// ViolationOf is Violation for one of the step's operations, nil if that is not the query of a constraint.
+func (st *Step) ViolationOf(op *raftlog.Operation) func(found []types.Value) error {
+	if len(st.Spilled.checks) > 0 {
+		return st.Spilled.checks[op.SQL].violation
+	}
+	return st.Violation
+}
+
+// checked returns the tables that the queries in the file read, in order.
+func (s Spilled) checked() (tables []uint32) {
+	for _, c := range s.checks {
+		tables = union(tables, c.tables)
+	}
+	slices.Sort(tables)
+	return tables
+}
+
+// without returns s without the changes of some tables, and without the queries that read them.
+func (s Spilled) without(names map[string]bool, tables func(uint32) bool) Spilled {
+	s.weights, s.checks = maps.Clone(s.weights), maps.Clone(s.checks)
+	maps.DeleteFunc(s.weights, func(table string, _ Weight) bool { return names[table] })
+	maps.DeleteFunc(s.checks, func(_ string, c check) bool { return slices.ContainsFunc(c.tables, tables) })
+	return s
+}

@@ -39,7 +39,7 @@ type Step struct {
 	// Catalog has the definitions that the operations are made for.
 	Catalog *catalog.Catalog
 
-	Spilled    Spilled // the first of its row changes, before those of Operations
+	Spilled    Spilled // the first of its operations, before those of Operations
 	Several    bool    // it was made of the steps of several statements
 	Operations []raftlog.Operation
 	Tables     []uint32            // that the operations change or, of a Check, read
@@ -147,6 +147,8 @@ func (st *Step) Carried(cat *catalog.Catalog) *Step {
 	if slices.ContainsFunc(st.Tables, func(oid uint32) bool {
 		was, is := st.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
 		return !plans.SameColumns(was, is) || st.Form != Check && !plans.SameRows(was, is)
+	}) || slices.ContainsFunc(st.Spilled.checked(), func(oid uint32) bool {
+		return !plans.SameColumns(st.Catalog.RelationByOID(oid), cat.RelationByOID(oid))
 	}) {
 		return nil
 	}
