@@ -198,3 +198,21 @@ func TestManyCheckedStatements(t *testing.T) {
 		sqltest.Expect(t, other, "SELECT count(*) FROM k", "301")
 	})
 }
+
+// Deferred events of many statements wait in a file, in the order in which they came.
+func TestManyDeferredEvents(t *testing.T) {
+	onIndexedTable(t, func(t *testing.T, _ *sqltest.Cluster, conn *pgconn.PgConn) {
+		sqltest.Expect(t, conn, `CREATE TABLE k (id int, filler text); CREATE TABLE fired (at serial, name text, id int);
+			CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO fired (name, id) VALUES (TG_NAME, NEW.id); RETURN NULL; END';
+			CREATE CONSTRAINT TRIGGER a AFTER INSERT ON k INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note();
+			CREATE CONSTRAINT TRIGGER b AFTER INSERT ON k INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note();
+			CREATE CONSTRAINT TRIGGER c AFTER INSERT ON k INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note(); SET work_mem = '64kB'`, "")
+		loop := "DO $$ BEGIN FOR i IN %d..%d LOOP INSERT INTO k VALUES (i, repeat('x', 1000)); END LOOP; END $$"
+		sqltest.Expect(t, conn, "BEGIN; SET LOCAL temp_file_limit = 0;"+fmt.Sprintf(loop, 1, 50), "ERROR 53400")
+		sqltest.Expect(t, conn, "ROLLBACK; BEGIN;"+fmt.Sprintf(loop, 1, 50)+"; SAVEPOINT s;"+fmt.Sprintf(loop, 901, 950)+"; ROLLBACK TO s", "")
+		sqltest.Expect(t, conn, "INSERT INTO k SELECT generate_series(51, 150), repeat('x', 1000); SET CONSTRAINTS b IMMEDIATE; SELECT count(*) FROM fired WHERE name = 'b'", "150")
+		sqltest.Expect(t, conn, "COMMIT", "")
+		sqltest.Expect(t, conn, "SELECT (count(*), bool_and(at = place)) FROM (SELECT at - min(at) OVER () + 1 AS at, "+
+			"row_number() OVER (ORDER BY name <> 'b', id, name) AS place FROM fired) f", "(450,t)")
+	})
+}

@@ -16,19 +16,13 @@ import (
 
 // At the log foreign keys are checked at the end of the entry in any case. So DEFERRED is an operation of the
 // transaction, which keeps SQLite from checking any, and the workspace checks those that are not deferred after each
-// statement. Constraint triggers wait here, and run as the last statements before COMMIT.
+// statement. Constraint triggers wait (pending.go), and run as the last statements before COMMIT.
 
 // constraints says when those of a transaction are checked. A copy stays as it is.
 type constraints struct {
 	all     ast.Tristate    // deferred by SET CONSTRAINTS ALL
 	named   map[uint32]bool // deferred by name since, or not
-	pending []deferredTrigger
-}
-
-// deferredTrigger is the call of a constraint trigger for one row.
-type deferredTrigger struct {
-	constraint *catalog.Constraint
-	fire       func(context.Context) error
+	pending pending
 }
 
 // Deferred tells whether a constraint waits for the end of the transaction.
@@ -37,11 +31,6 @@ func (t *Transaction) Deferred(k *catalog.Constraint) bool {
 		return deferred
 	}
 	return k.Deferrable && (t.constraints.all == ast.On || t.constraints.all == ast.Unset && k.Deferred)
-}
-
-// Defer has a trigger fired when its constraint is not deferred any more.
-func (t *Transaction) Defer(k *catalog.Constraint, fire func(context.Context) error) {
-	t.constraints.pending = append(t.constraints.pending, deferredTrigger{k, fire})
 }
 
 // Claimant returns what makes the claims of a write that goes row by row, for the workspace of the moment.
@@ -53,14 +42,6 @@ func (t *Transaction) Claimant(p *plans.Plan) rowlocks.Claimant {
 func (t *Transaction) Await(ctx context.Context, waits []locks.Item) error {
 	_, err := t.lockRows(ctx, locks.Request{Items: waits})
 	return err
-}
-
-// DeferredTriggers is how many triggers wait for the end of the client's transaction.
-func (c *Client) DeferredTriggers() int {
-	if c.tx == nil {
-		return 0
-	}
-	return len(c.tx.constraints.pending)
 }
 
 // SetConstraints is SET CONSTRAINTS, the statement of p, for some constraints or, without any, for all.
@@ -129,20 +110,3 @@ func (t *Transaction) deferredKeys(cat *catalog.Catalog) func(constraint uint32)
 	}
 }
 
-// fireDeferred runs the triggers that wait, and those that they defer, but for those that wait on.
-func (t *Transaction) fireDeferred(ctx context.Context, waits func(*catalog.Constraint) bool) error {
-	var left []deferredTrigger
-	for len(t.constraints.pending) > 0 {
-		due := t.constraints.pending
-		t.constraints.pending = nil
-		for _, d := range due {
-			if waits != nil && waits(d.constraint) {
-				left = append(left, d)
-			} else if err := d.fire(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	t.constraints.pending = left
-	return nil
-}

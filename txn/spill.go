@@ -42,13 +42,6 @@ func (c *Client) ownSpace() *spill.Space {
 	return &c.changes
 }
 
-// NewSpool returns one in Space that lasts until the transaction ends.
-func (t *Transaction) NewSpool() *spill.Spool {
-	spool := t.Space().NewSpool(0)
-	t.files = append(t.files, spool)
-	return spool
-}
-
 // Shed comes before each row is added to the result of p. It moves those so far to a file where they are many.
 func (c *Client) Shed(p *Portal, rows *raftlog.Rows) error {
 	if int64(len(rows.Data)) <= c.rowsBytes() {

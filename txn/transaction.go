@@ -54,6 +54,7 @@ type Transaction struct {
 	lockedBefore int             // how many locks it had when its last MERGE began
 	sequences    ownSequences
 	constraints  constraints
+	duties       duties
 	files        []interface{ Close() } // temporary ones that last as long as it does
 
 	space *space        // nil before the first statement that needs it, and after its loss

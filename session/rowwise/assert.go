@@ -36,7 +36,7 @@ type assertions []*assertion
 func (r *run) cover(all *assertions, a assertion, e event) error {
 	at := slices.IndexFunc(*all, func(other *assertion) bool { return other.query == a.query && other.mayWait == a.mayWait })
 	if at < 0 {
-		a.events = &list{lasts: r.waits(&a)}
+		a.events = new(list)
 		at, *all = len(*all), append(*all, new(a))
 	}
 	return r.add((*all)[at].events, e)
@@ -162,21 +162,32 @@ func (r *run) inDoubt(x *plan.Exclusion, in frame) (bool, error) {
 }
 
 // assert runs queries now or, where they may wait, when their constraints are not deferred any more.
-func (r *run) assert(list assertions) error {
-	for _, a := range list {
-		if r.waits(a) {
-			r.tx.Defer(a.constraint, func(ctx context.Context) error { return r.assertAll(ctx, a) })
-		} else if err := r.assertAll(r.ctx, a); err != nil {
+func (r *run) assert(list assertions) (err error) {
+	for i := 0; err == nil && i < len(list); i++ {
+		if a := list[i]; r.waits(a) {
+			err = r.assertLater(a)
+		} else {
+			err = r.assertAll(a)
+		}
+	}
+	return err
+}
+
+// assertLater leaves the waits of an assertion, and then its events, to the transaction.
+func (r *run) assertLater(a *assertion) error {
+	if tx, waits := r.tx, a.waits; waits != nil {
+		if err := tx.DeferOnce(a.constraint, func(ctx context.Context) error { return tx.Await(ctx, waits) }); err != nil {
 			return err
 		}
 	}
-	return nil
+	fulfil := func(ctx context.Context, events []event) error { return r.assertSome(ctx, a, events) }
+	return a.events.each(func(_ int, e event) error { return r.leave(txn.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil) })
 }
 
-// assertAll runs a query for all its events, some at a time, after its waits. Of two rows that exclude each other the later one is told.
-func (r *run) assertAll(ctx context.Context, a *assertion) error {
+// assertAll runs a query for all its events, some at a time, after its waits.
+func (r *run) assertAll(a *assertion) error {
 	if a.waits != nil {
-		if err := r.tx.Await(ctx, a.waits); err != nil {
+		if err := r.tx.Await(r.ctx, a.waits); err != nil {
 			return err
 		}
 	}
@@ -187,12 +198,17 @@ func (r *run) assertAll(ctx context.Context, a *assertion) error {
 		if i < a.events.length-1 && bytes <= r.tx.Settings().WorkspaceBytes/togetherShare {
 			return nil
 		}
-		if a.exclusion != nil {
-			slices.Reverse(some)
-		}
 		defer func() { some, bytes = nil, 0 }()
-		return r.assertOf(ctx, a, some)
+		return r.assertSome(r.ctx, a, some)
 	})
+}
+
+// assertSome runs it for some events. Of two rows that exclude each other the later one is told.
+func (r *run) assertSome(ctx context.Context, a *assertion, events []event) error {
+	if a.exclusion != nil {
+		slices.Reverse(events)
+	}
+	return r.assertOf(ctx, a, events)
 }
 
 // awaitObstacles waits for those who are changing the rows because of which a query has found something for an event. It

@@ -18,7 +18,6 @@ type list struct {
 	source func(take func(event) error) error
 
 	rest    *spill.Spool
-	lasts   bool              // that file outlives the statement
 	changes []*plan.RowChange // which its records name by their numbers
 	record  []byte
 }
@@ -40,9 +39,7 @@ func (r *run) add(l *list, e event) error {
 		l.first, l.bytes = append(l.first, e), l.bytes+types.Footprint(e.frame)
 		return nil
 	}
-	if l.rest == nil && l.lasts {
-		l.rest = r.tx.NewSpool()
-	} else if l.rest == nil {
+	if l.rest == nil {
 		l.rest = r.tx.Space().NewSpool(0)
 		r.files = append(r.files, l.rest)
 	}

@@ -51,9 +51,6 @@ type run struct {
 	stops     bool    // txn.Portal.Stops of its queries
 	subjects  map[subject]*statement
 	result    raftlog.StatementResult
-
-	deferred      map[*plan.RowTrigger]*list // events that wait in files of the transaction
-	deferredBytes int64                      // of those that wait in memory
 }
 
 // Run runs the write of p in a transaction.
@@ -80,7 +77,7 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 func runStages(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller, stages *plan.Rowwise) (raftlog.StatementResult, error) {
 	r := &run{
 		Rowwise: stages, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
-		changed: places{}, subjects: map[subject]*statement{}, deferred: map[*plan.RowTrigger]*list{},
+		changed: places{}, subjects: map[subject]*statement{},
 	}
 	r.params = make([]types.Value, r.Params)
 	r.past = tx.Past()

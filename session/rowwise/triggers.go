@@ -8,6 +8,8 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
+	"polyreme/txn"
+	"polyreme/raftlog"
 	"polyreme/txn/plans"
 )
 
@@ -136,31 +138,30 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 	return nil
 }
 
-// postpone has a trigger fire when its constraint is not deferred any more. Beyond work_mem the events of each trigger
-// wait in a file of its own, and so fire before or after all those of another.
+// postpone has a trigger fire when its constraint is not deferred any more.
 func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
-	call := r.call
-	if r.deferredBytes < r.tx.Settings().WorkBytes {
-		r.deferredBytes += types.Footprint(e.frame)
-		data := r.data(t, e)
-		r.tx.Defer(k, func(ctx context.Context) error {
-			_, err := call(ctx, t.Function, data, nil)
-			return err
-		})
-		return nil
-	}
-	if r.deferred[t] == nil {
-		waiting := &list{rest: r.tx.NewSpool()}
-		r.deferred[t] = waiting
-		r.tx.Defer(k, func(ctx context.Context) error {
-			delete(r.deferred, t)
-			return waiting.each(func(_ int, e event) error {
-				_, err := call(ctx, t.Function, r.data(t, e), nil)
+	return r.leave(txn.Duty{Constraint: k, Trigger: t}, e, func(ctx context.Context, events []event) (err error) {
+		for i := 0; err == nil && i < len(events); i++ {
+			_, err = r.call(ctx, t.Function, r.data(t, events[i]), nil)
+		}
+		return err
+	})
+}
+
+// leave is txn.Transaction.Defer for the frame of an event. fulfil may be given those of later runs of the plan.
+func (r *run) leave(d txn.Duty, e event, fulfil func(context.Context, []event) error) error {
+	slots := len(e.frame)
+	d.Of = e.RowChange
+	return r.tx.Defer(d, func(ctx context.Context, frames [][]byte) error {
+		events := make([]event, len(frames))
+		for i := range events {
+			events[i] = event{RowChange: d.Of, frame: make(frame, slots)}
+			if _, err := raftlog.DecodeValues(frames[i], events[i].frame); err != nil {
 				return err
-			})
-		})
-	}
-	return r.add(r.deferred[t], e)
+			}
+		}
+		return fulfil(ctx, events)
+	}, raftlog.AppendValues(nil, e.frame))
 }
 
 // beforeRow fires the BEFORE ROW or INSTEAD OF triggers. Each may change the new row, or say that
