@@ -109,4 +109,3 @@ func (t *Transaction) deferredKeys(cat *catalog.Catalog) func(constraint uint32)
 		return k != nil && t.Deferred(k)
 	}
 }
-

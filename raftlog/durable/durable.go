@@ -35,10 +35,3 @@ func SyncDir(dir string) error {
 	}
 	return errors.Join(d.Sync(), d.Close())
 }
-
-const (
-	// BehindBytes is how much is written between two calls of WriteBehind.
-	BehindBytes = 1 << 20
-	// FreedBytes is how much of a file is freed at once. A disk that is told of free blocks does nothing else meanwhile.
-	FreedBytes = 8 << 20
-)

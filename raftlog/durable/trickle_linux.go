@@ -23,9 +23,8 @@ func Trickle(path string, from, to int64) {
 	}
 }
 
-// WriteBehind has the disk begin with what was written to a file, when it has taken what the last call gave it. Who writes much calls it
-// every BehindBytes, so that no sync of the log finds more than that in its way. Its error is that of a write, and no sync repeats it.
-func WriteBehind(fd uintptr) error {
+// writeBehind has the disk begin with what was written to a file, when it has taken what the last call gave it.
+func writeBehind(fd uintptr) error {
 	err := unix.SyncFileRange(int(fd), 0, 0, unix.SYNC_FILE_RANGE_WAIT_BEFORE|unix.SYNC_FILE_RANGE_WRITE)
 	if err == unix.EIO || err == unix.ENOSPC || err == unix.EDQUOT { //nolint:errorlint // it is an Errno
 		return err

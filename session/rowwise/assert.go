@@ -181,7 +181,9 @@ func (r *run) assertLater(a *assertion) error {
 		}
 	}
 	fulfil := func(ctx context.Context, events []event) error { return r.assertSome(ctx, a, events) }
-	return a.events.each(func(_ int, e event) error { return r.leave(txn.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil) })
+	return a.events.each(func(_ int, e event) error {
+		return r.leave(txn.Duty{Constraint: a.constraint, Query: a.query}, e, fulfil)
+	})
 }
 
 // assertAll runs a query for all its events, some at a time, after its waits.

@@ -8,8 +8,8 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plpgsql"
 	"polyreme/pgsql/types"
-	"polyreme/txn"
 	"polyreme/raftlog"
+	"polyreme/txn"
 	"polyreme/txn/plans"
 )
 

@@ -83,11 +83,10 @@ func failure(verb string, err error) error {
 
 // File is a temporary file.
 type File struct {
-	space *Space
-	file  *os.File
-	size  int64
-	// behind is how much was written since the disk was last given any.
-	behind int
+	space  *Space
+	file   *os.File
+	size   int64
+	behind durable.Behind
 }
 
 // Create makes an empty one.
@@ -121,11 +120,10 @@ func (f *File) WriteAt(p []byte, at int64) error {
 	}
 	f.size, f.space.used = f.size+more, f.space.used+more
 	f.space.Written += more
-	if f.behind += len(p); f.behind < durable.BehindBytes || f.space.used < cachedBytes {
+	if f.space.used < cachedBytes {
 		return nil
 	}
-	f.behind = 0
-	if err := durable.WriteBehind(f.file.Fd()); err != nil {
+	if err := f.behind.Wrote(f.file.Fd(), len(p)); err != nil {
 		return failure("write to", err)
 	}
 	return nil
@@ -154,8 +152,8 @@ func (f *File) Truncate(size int64) error {
 
 // Close gives the space back. It is idempotent.
 func (f *File) Close() {
-	for left := f.size - durable.FreedBytes; left > 0 && f.file.Truncate(left) == nil; {
-		left -= durable.FreedBytes
+	if f.size > durable.FreedBytes {
+		_ = durable.Shorten(f.size, 0, f.file.Truncate) // else the rest goes at once
 	}
 	if err := f.file.Close(); !errors.Is(err, os.ErrClosed) { // no other error matters: nobody wants what it holds
 		f.space.files--

@@ -209,7 +209,7 @@ func (c *Conn) sumPages(s *PageSums) {
 		}
 		return errDamagedPage
 	}
-	var behind int32 // bytes that a checkpoint has written since the disk was last given any
+	var behind durable.Behind
 	xWrite := func(tls *libc.TLS, file, p uintptr, n int32, off int64) int32 {
 		first, last := uint32(off/PageSize)+1, uint32((off+int64(n)-1)/PageSize)+1
 		sum := uint32(0)
@@ -220,10 +220,8 @@ func (c *Conn) sumPages(s *PageSums) {
 		for page := first; page <= last; page++ {
 			s.set(page, sum)
 		}
-		if behind += n; behind >= durable.BehindBytes && rc == lib.SQLITE_OK {
-			if behind = 0; durable.WriteBehind(uintptr(at[lib.TunixFile](file).Fh)) != nil {
-				return lib.SQLITE_IOERR_WRITE
-			}
+		if rc == lib.SQLITE_OK && behind.Wrote(uintptr(at[lib.TunixFile](file).Fh), int(n)) != nil {
+			return lib.SQLITE_IOERR_WRITE
 		}
 		return rc
 	}

@@ -1,0 +1,34 @@
+package durable
+
+import "time"
+
+const (
+	// behindBytes is how much a Behind lets gather.
+	behindBytes = 1 << 20
+	// FreedBytes is how much of a file is freed at once. A disk that is told of free blocks does nothing else meanwhile.
+	FreedBytes = 8 << 20
+)
+
+// Behind has the disk take what is written to a file while more comes, so that no sync of the log finds much of it in its way.
+type Behind struct{ bytes int }
+
+// Wrote follows each write. Its error is that of an earlier one, and no sync repeats it.
+func (b *Behind) Wrote(fd uintptr, bytes int) error {
+	if b.bytes += bytes; b.bytes < behindBytes {
+		return nil
+	}
+	b.bytes = 0
+	return writeBehind(fd)
+}
+
+// Shorten has truncate take a file from one length to another in steps, and leaves the disk to others for half of the time.
+func Shorten(from, to int64, truncate func(length int64) error) error {
+	for {
+		began := time.Now()
+		from = max(to, from-FreedBytes)
+		if err := truncate(from); err != nil || from == to {
+			return err
+		}
+		time.Sleep(time.Since(began))
+	}
+}

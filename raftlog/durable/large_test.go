@@ -1,0 +1,38 @@
+package durable
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestShortenTakesSteps(t *testing.T) {
+	var lengths []int64
+	err := Shorten(2*FreedBytes+9, 5, func(length int64) error {
+		lengths = append(lengths, length)
+		return nil
+	})
+	if want := []int64{FreedBytes + 9, 9, 5}; err != nil || !slices.Equal(lengths, want) {
+		t.Errorf("got %v, %v; want %v", lengths, err, want)
+	}
+	if err := Shorten(2*FreedBytes, 0, func(int64) error { return os.ErrClosed }); !errors.Is(err, os.ErrClosed) {
+		t.Errorf("a failure gives %v", err)
+	}
+}
+
+func TestBehindLetsLittleGather(t *testing.T) {
+	f, err := os.Create(filepath.Join(t.TempDir(), "large"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	var b Behind
+	for range 10 {
+		n, err := f.Write(make([]byte, behindBytes/3))
+		if err = errors.Join(err, b.Wrote(f.Fd(), n)); err != nil || b.bytes >= behindBytes {
+			t.Fatalf("%d bytes have gathered: %v", b.bytes, err)
+		}
+	}
+}
