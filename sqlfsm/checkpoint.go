@@ -267,8 +267,14 @@ func (c *checkpointer) shorten(limit int64) error {
 
 // empty truncates the log if the readers let it, and leaves its file so many bytes.
 func (c *checkpointer) empty(keep int64) error {
-	if err := c.truncate(); err != nil {
-		return err
+	for again := true; again; {
+		err := c.truncate()
+		if err == nil {
+			again, err = c.conn.CutFile()
+		}
+		if err != nil {
+			return err
+		}
 	}
 	return c.cut(keep)
 }
@@ -370,8 +376,10 @@ func (c *checkpointer) truncate() error {
 	if c.pinned() {
 		return nil
 	}
-	if _, err := c.passive(); err != nil { // what came during the last, which may have been long
-		return err
+	if c.backlog() >= c.store.config.CheckpointBytes/8 { // it has come during the last checkpoint, which was long
+		if _, err := c.passive(); err != nil {
+			return err
+		}
 	}
 	drained := readers.pause()
 	defer readers.resume()

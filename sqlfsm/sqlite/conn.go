@@ -68,6 +68,7 @@ type Conn struct {
 	walPages  int  // frames in the WAL after the last commit here
 	overlay   *Overlay
 	walBuffer *walBuffer
+	cutFile   func() error // what EmptyWAL has left to CutFile, or nil
 	temporary temporary
 	pending   *pending             // nil but after PostponeKeys
 	roots     map[uint32]treeNames // as treeAt has found them

@@ -226,8 +226,10 @@ func (c *Conn) sumPages(s *PageSums) {
 		return rc
 	}
 	xTruncate := func(tls *libc.TLS, file uintptr, size int64) int32 {
-		s.truncate(uint32(size / PageSize))
-		return truncate(tls, file, size)
+		return c.shortenFile(size, func(length int64) int32 {
+			s.truncate(uint32(length / PageSize))
+			return truncate(tls, file, length)
+		})
 	}
 	xSync := func(tls *libc.TLS, file uintptr, flags int32) int32 {
 		if rc := sync(tls, file, flags); rc != lib.SQLITE_OK {

@@ -30,6 +30,7 @@ func (c *Conn) Checkpoint(mode CheckpointMode) (logFrames, checkpointed int, err
 }
 
 // EmptyWAL is CheckpointTruncate in a time that does not depend on the length of the file. It keeps that, and only loses its header.
+// CutFile has to follow it.
 func (c *Conn) EmptyWAL() error {
 	c.walBuffer.spares = true
 	defer func() { c.walBuffer.spares = false }()
