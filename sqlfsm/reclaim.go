@@ -26,7 +26,9 @@ import (
 // whose steps are taken here, too. docs/decisions/0052.
 
 const (
-	stepPages    = 1024 // that a step reads; it writes a quarter as many at most
+	stepPages    = 1024                  // that a step reads at most; it writes a quarter as many
+	stepPagesMin = 64                    // where they have to come from a slow disk
+	stepTime     = 10 * time.Millisecond // beyond which the next step has half as many
 	stepPauseMin = time.Millisecond
 	// stepBacklogFactor times CheckpointBytes may wait for a checkpoint before steps that write much stop.
 	stepBacklogFactor = 2
@@ -52,6 +54,7 @@ type reclaimer struct {
 	resting bool            // an attempt to shorten the file has failed lately
 	waiters []chan struct{} // closed when nothing is left that can be done
 
+	fewer    int // by which the next step falls short of stepPages
 	packer   *sqlite.Packer
 	shrinker *sqlite.Shrinker
 	rounds   int    // of shrinking that may follow
@@ -190,6 +193,11 @@ func (r *reclaimer) step(work func(*sqlite.Conn) error) time.Duration {
 		return 0
 	}
 	pause := max(time.Since(began), stepPauseMin)
+	if pause > stepTime {
+		r.fewer = stepPages - max(r.pages()/2, stepPagesMin)
+	} else {
+		r.fewer = max(r.fewer-stepPagesMin, 0)
+	}
 	s.reclaimSteps.Add(1)
 	switch {
 	case space.Pages < before.Pages:
@@ -199,6 +207,9 @@ func (r *reclaimer) step(work func(*sqlite.Conn) error) time.Duration {
 	}
 	return pause
 }
+
+// pages is how many the next step may read.
+func (r *reclaimer) pages() int { return stepPages - r.fewer }
 
 func commitStep(conn *sqlite.Conn, work func(*sqlite.Conn) error) (space sqlite.Space, err error) {
 	if err := conn.BeginImmediate(); err != nil {
@@ -219,9 +230,9 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 		r.graft.Store(nil)
 		return conn.Unpark()
 	case g != nil || before.Unlinked:
-		return conn.FreeUnlinked(stepPages)
+		return conn.FreeUnlinked(r.pages())
 	case r.packer != nil:
-		done, err := r.packer.Step(conn, stepPages)
+		done, err := r.packer.Step(conn, r.pages())
 		if done {
 			r.packer = nil
 		}
@@ -229,7 +240,7 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 	case r.shrinker == nil:
 		r.shrinker, r.rounds, r.aim = new(sqlite.Shrinker), max(r.rounds-1, 0), before.Free/2+2*sqlite.SlackMin
 	}
-	done, err := r.shrinker.Step(conn, stepPages)
+	done, err := r.shrinker.Step(conn, r.pages())
 	if !done || err != nil {
 		return err
 	}
