@@ -32,7 +32,7 @@ func OSFiles() VFS { return newSegmentFiles() }
 const (
 	SegmentBytesDefault = 16 << 20
 	cacheEntries        = 256 // a quarter of a second of a busy leader
-	cacheBytesMax       = 32 << 20
+	cacheBytesMax       = 8 << 20
 	StallLimitDefault   = 10 * time.Second
 )
 
