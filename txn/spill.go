@@ -85,7 +85,7 @@ func (c *Client) unlist(op *raftlog.Operation, do func(*raftlog.Operation) error
 
 // The shares of polyreme.workspace_mem: for changed pages, for the steps of the script, and for the encoded rows of the
 // statement that runs, which take some times as much while they become operations.
-func (c *Client) pagesBytes() int64 { return c.settings.WorkspaceBytes / 2 }
+func (c *Client) pagesBytes() int64 { return c.settings.WorkspaceBytes / 3 }
 func (c *Client) stepsBytes() int64 { return c.settings.WorkspaceBytes / 8 }
 func (c *Client) rowsBytes() int64  { return c.settings.WorkspaceBytes / 64 }
 
