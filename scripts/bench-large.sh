@@ -35,6 +35,12 @@ settle() {
   done
 }
 
+# flush has the disk take what PostgreSQL has left for later, which would stand in the way of the probes of the next statement.
+flush() {
+  for server in 16502 16503 16504; do psql -X -q -p $server -c CHECKPOINT; done
+  sync
+}
+
 # measure NAME READS SQL: READS tells whether the table may be read meanwhile. What ONLY leaves out runs only if later
 # statements need it, which a name with a + says.
 measure() {
@@ -62,7 +68,7 @@ measure() {
     for pid in $(servers); do memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status"); done
     line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" '/^Time:/ && $2 > most { most = $2 } /ERROR/ { failed = "!" }
       END { printf " %7.1f %7d%s", ticks / hz, most, failed }' "$dir/probes")
-    [ "$system" = postgres ] || line+=$(printf ' %6d  |' $((memory / 1024)))
+    if [ "$system" = postgres ]; then flush; else line+=$(printf ' %6d  |' $((memory / 1024))); fi
   done
   printf '%-28s%s\n' "$name" "$line"
 }
