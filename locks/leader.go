@@ -351,6 +351,7 @@ func (l *leader) tellGates(ctx context.Context, id string, list gateList) (err e
 // tend frees the locks of nodes that are gone, opens the gates that nobody needs, and looks for the
 // nodes that were silent.
 func (l *leader) tend(ctx context.Context) {
+	l.table.tidy()
 	for _, run := range l.table.Nodes() {
 		if run != noNode && l.gone(run) {
 			_ = l.inTurn(ctx, func() { l.dispossess(run) }) // it fails where there is nothing left to tend

@@ -131,7 +131,7 @@ func (t *Table) contests(o *owner, it Item) bool {
 	if it.Key.Scope == OneRow && t.contests(o, OnAllRows(it.Key.Relation, it.Mode.intention())) {
 		return true
 	}
-	l := t.locks[it.Key]
+	l := t.find(it.Key)
 	return l != nil && it.Mode != Landing && it.Mode != Committing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0
 }
 

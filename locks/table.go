@@ -19,6 +19,8 @@ type Table struct {
 	// after its release locks nothing.
 	ended recent[Owner, struct{}]
 	begun int64 // how many owners there have been
+	// lingering are locks that may still name a holder that has ended (lingering.go).
+	lingering []*lock
 	// advisoryWaits is Peers.AdvisoryWaits. It is set before the table is used.
 	advisoryWaits func() []AdvisoryWait
 }
@@ -34,6 +36,9 @@ type owner struct {
 	request *Request               // the one that is being served; an earlier one is given up
 	gaveUp  uint64                 // the number of the last request that it has given up
 	lapse   *time.Timer            // ends its SIRead locks; nil while it has none
+
+	ended     bool
+	committed raftlog.Index // then, or 0
 }
 
 // lock is a key that somebody holds or waits for.
@@ -222,8 +227,9 @@ func (t *Table) take(o *owner, it Item, fair bool) bool {
 
 // lock finds the lock of a key, or makes it.
 func (t *Table) lock(key Key) *lock {
-	l := t.locks[key]
+	l := t.find(key)
 	if l == nil {
+		t.sweepSome(1)
 		l = &lock{key: key}
 		t.locks[key] = l
 	}
@@ -426,6 +432,7 @@ func (t *Table) ReleaseAll(gone func(Owner) bool, index raftlog.Index) {
 func (t *Table) release(o *owner, index raftlog.Index) {
 	t.abandon(o)
 	t.lapse(o)
+	o.ended, o.committed = true, index
 	for key := range o.holds {
 		if key.Scope == Leaving && index != 0 {
 			t.tellMoved(Key{key.Relation, OneRow, key.Row})
@@ -434,8 +441,13 @@ func (t *Table) release(o *owner, index raftlog.Index) {
 	for group := range o.claims {
 		t.history.note(group, Claims.bit(), index)
 	}
+	many := len(o.holds) > sweptAtOnce
 	for key, l := range o.holds {
-		t.history.note(key, t.letGo(l, o, ^modeSet(0)), index)
+		if many && key.Scope == OneRow && len(l.queue) == 0 {
+			t.lingering = append(t.lingering, l)
+		} else {
+			t.sweep(l)
+		}
 	}
 	delete(t.owners, o.Owner)
 }
@@ -482,7 +494,7 @@ func (t *Table) List() (list []Held) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	add := func(o *owner, it Item, granted bool) {
-		if it.shown() && len(list) < listMax {
+		if it.shown() && !o.ended && len(list) < listMax {
 			list = append(list, Held{o.Owner, it, granted})
 		}
 	}
