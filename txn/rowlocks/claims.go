@@ -25,12 +25,15 @@ type Claimant struct {
 // missed for that is found at COMMIT.
 const comparisonsMax = 1 << 22
 
+// claimingMax is how many locks a transaction may hold and still make claims. The same goes for the conflicts of later rows.
+const claimingMax = 2 * locks.RowsMax
+
 // Claim claims keys, one after the other. Where another transaction has a key that conflicts, it waits for that
 // one, and has no claim of its own meanwhile: the other may want more keys of the kind. For a constraint that is
 // deferred it does not wait, and returns the locks that do.
 func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.Value, deferred bool) (waits []locks.Item, err error) {
 	index := c.Plan.Catalog.Index(x.Constraint.Index)
-	if !c.shares(c.Plan.Catalog.RelationByOID(index.Table)) || len(keys) > locks.RowsMax {
+	if !c.shares(c.Plan.Catalog.RelationByOID(index.Table)) || len(keys) > locks.RowsMax || len(c.Holder.Items()) > claimingMax {
 		return nil, nil
 	}
 	comparisons := 0
