@@ -2,8 +2,8 @@ package locks
 
 import "slices"
 
-// To give up 200,000 locks takes half a second, and a commit does so where the log is applied. So those of rows that nobody waits
-// for linger. Whoever comes to one sweeps it first, each new lock sweeps another, and the leader's chores the rest.
+// To give up 200,000 locks takes half a second, and a commit does so where the log is applied. So those of rows and claims that nobody
+// waits for linger. Whoever comes to one sweeps it first, each new lock sweeps another, and the leader's chores the rest.
 
 const (
 	sweptAtOnce = 4096

@@ -438,12 +438,16 @@ func (t *Table) release(o *owner, index raftlog.Index) {
 			t.tellMoved(Key{key.Relation, OneRow, key.Row})
 		}
 	}
-	for group := range o.claims {
-		t.history.note(group, Claims.bit(), index)
+	if len(o.claims) > sweptAtOnce {
+		t.history.forgotten = max(t.history.forgotten, index)
+	} else {
+		for group := range o.claims {
+			t.history.note(group, Claims.bit(), index)
+		}
 	}
 	many := len(o.holds) > sweptAtOnce
 	for key, l := range o.holds {
-		if many && key.Scope == OneRow && len(l.queue) == 0 {
+		if many && (key.Scope == OneRow || key.Scope == Claimed) && len(l.queue) == 0 {
 			t.lingering = append(t.lingering, l)
 		} else {
 			t.sweep(l)
