@@ -200,7 +200,9 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 		return err
 	}
 	for _, table := range t.existing(a.whole) {
-		if !t.locks.BarsWriters(table) && t.ask(ctx, []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}).Outcome != locks.Granted {
+		// It must not wait for that lock: a build may be waiting for the others.
+		alone := locks.Request{Items: []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}, Wait: locks.Fail, Patience: t.settings.CommitTimeout}
+		if !t.locks.BarsWriters(table) && t.locks.Acquire(ctx, alone).Outcome != locks.Granted {
 			a.whole, a.patched = slices.DeleteFunc(a.whole, func(other uint32) bool { return other == table }), append(a.patched, table)
 		}
 	}

@@ -56,6 +56,9 @@ func TestSimulationOfIndexBuilds(t *testing.T) {
 func (c *cluster) interruptBuild(random *rand.Rand, sql string, fault, keys int) {
 	writes := rand.New(rand.NewPCG(random.Uint64(), 0))
 	c.interrupt(random, sql, fault, keys, "SELECT count(*) FROM pg_class WHERE relname = 'built'", func(writer *pgconn.PgConn) {
+		if writes.IntN(16) == 0 { // a large write
+			sqltest.Run(writer, littleMemory+"; UPDATE register SET word = md5(word)")
+		}
 		sqltest.Run(writer, fmt.Sprintf("UPDATE register SET word = md5(word), n = %d WHERE id = %d", writes.IntN(7), 1+writes.IntN(indexedRows)))
 	})
 	c.want(c.leader(), "DROP INDEX IF EXISTS built; ALTER TABLE register ALTER word DROP NOT NULL", "")
@@ -118,6 +121,9 @@ func TestSimulationOfPatches(t *testing.T) {
 			for round := 1; round <= 8; round++ {
 				tried, inserted := 0, []string{"1"}
 				sql := fmt.Sprintf("UPDATE register SET n = %d, word = repeat(md5(id || '-%[1]d'), 20) WHERE id > 0 AND id %% 2 = 0", round)
+				if (round+round/4+int(seed))%2 == 0 {
+					sql = fmt.Sprintf("BEGIN; ALTER TABLE register ADD c%d int DEFAULT 1; %s; COMMIT", round, sql)
+				}
 				done := fmt.Sprintf("SELECT count(*) / 100 + count(*) %% 100 * 2 FROM register WHERE n = %d", round)
 				c.interrupt(random, sql, round%4, []int{records / 3, records}[(round-1)/4], done, func(writer *pgconn.PgConn) {
 					if tried++; sqltest.Run(writer, fmt.Sprintf("INSERT INTO register (id) VALUES (%d)", -tried-round*1e6)) == "" {
