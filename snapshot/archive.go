@@ -48,6 +48,7 @@ type unpacker struct {
 	left  []File // of the first the size that is left
 	file  *os.File
 	sums  *sqlite.SumWriter
+	both  io.Writer
 }
 
 func (u *unpacker) Write(chunk []byte) (_ int, err error) {
@@ -97,8 +98,9 @@ func (u *unpacker) add(data []byte) (err error) {
 			return err
 		}
 		u.sums = sqlite.NewSumWriter(path)
+		u.both = io.MultiWriter(durable.Writer(u.file), u.sums)
 	}
-	_, err = io.MultiWriter(u.file, u.sums).Write(data)
+	_, err = u.both.Write(data)
 	if u.left[0].Size -= int64(len(data)); err != nil || u.left[0].Size > 0 {
 		return err
 	}

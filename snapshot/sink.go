@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -54,7 +55,7 @@ func (k *sink) Write(p []byte) (int, error) {
 			return 0, fmt.Errorf("receive snapshot: %w", err)
 		}
 		k.file = f
-		k.buffer = bufio.NewWriterSize(f, 1<<20)
+		k.buffer = bufio.NewWriterSize(durable.Writer(f), 1<<20)
 		k.sums = sqlite.NewSumWriter(k.store.path(incomingName))
 		k.unpacker = unpacker{dir: k.store.path(incomingName) + OthersSuffix, first: io.MultiWriter(k.buffer, k.sums)}
 		k.decoder = newDecoder(&k.unpacker)

@@ -1,6 +1,10 @@
 package durable
 
-import "time"
+import (
+	"io"
+	"os"
+	"time"
+)
 
 const (
 	// behindBytes is how much a Behind lets gather.
@@ -19,6 +23,22 @@ func (b *Behind) Wrote(fd uintptr, bytes int) error {
 	}
 	b.bytes = 0
 	return writeBehind(fd)
+}
+
+// Writer writes to a file with a Behind.
+func Writer(file *os.File) io.Writer { return &writer{file: file} }
+
+type writer struct {
+	file *os.File
+	Behind
+}
+
+func (w *writer) Write(p []byte) (int, error) {
+	n, err := w.file.Write(p)
+	if err != nil {
+		return n, err
+	}
+	return n, w.Wrote(w.file.Fd(), n)
 }
 
 // Shorten has truncate take a file from one length to another in steps, and leaves the disk to others for half of the time.

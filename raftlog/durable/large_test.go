@@ -28,11 +28,13 @@ func TestBehindLetsLittleGather(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	var b Behind
+	w := &writer{file: f}
 	for range 10 {
-		n, err := f.Write(make([]byte, behindBytes/3))
-		if err = errors.Join(err, b.Wrote(f.Fd(), n)); err != nil || b.bytes >= behindBytes {
-			t.Fatalf("%d bytes have gathered: %v", b.bytes, err)
+		if _, err := w.Write(make([]byte, behindBytes/3)); err != nil || w.bytes >= behindBytes {
+			t.Fatalf("%d bytes have gathered: %v", w.bytes, err)
 		}
+	}
+	if info, err := f.Stat(); err != nil || info.Size() != 10*(behindBytes/3) {
+		t.Errorf("the file is %v: %v", info, err)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"polyreme/raftlog/durable"
 )
 
 // spillPattern names the files of spill, in the directory of the databases.
@@ -21,7 +23,7 @@ func newSpill(dir string, pages io.Reader) (*spill, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = io.Copy(file, pages)
+	_, err = io.Copy(durable.Writer(file), pages)
 	if err := errors.Join(err, file.Close()); err != nil {
 		return nil, errors.Join(err, os.Remove(file.Name()))
 	}
