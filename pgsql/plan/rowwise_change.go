@@ -71,11 +71,11 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 	if len(i.Rows) == 1 {
 		return values
 	}
-	// What all rows have alike, a default for one, is computed when it is their turn.
+	// What all rows have alike, a default for one, is computed when it is their turn. A sub-query must not see the rows before.
 	var differ, late []int
 	rows := make([][]tree.Expr, len(i.Rows))
 	for n, x := range values {
-		if i.Columns[n].Generated == 0 && slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return !tree.Equal(row[n], x) }) {
+		if i.Columns[n].Generated == 0 && (hasOwnQuery(x) || slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return !tree.Equal(row[n], x) })) {
 			sees := func(row []tree.Expr) bool { return c.seesRowsBefore(row[n], c.Relation) }
 			if slices.ContainsFunc(i.Rows, sees) && !slices.ContainsFunc(i.Rows, func(row []tree.Expr) bool { return tree.HasQuery(row[n]) }) {
 				late = append(late, n)
@@ -99,6 +99,15 @@ func (c *changing) inserted(i *tree.Insert) []tree.Expr {
 		values[n] = ofRow(i.Rows, n, columns[len(differ)])
 	}
 	return values
+}
+
+// hasOwnQuery is tree.HasQuery without a look into the bodies of functions.
+func hasOwnQuery(x tree.Expr) bool {
+	_, found := x.(*tree.SubLink)
+	for i := 0; !found && x != nil && x.Operand(i) != nil; i++ {
+		found = hasOwnQuery(*x.Operand(i))
+	}
+	return found
 }
 
 // change plans UPDATE or DELETE. from has the rows of a clause of MERGE, else it is nil.

@@ -65,7 +65,7 @@ func (a *Analyzer) exprNode(s *Scope, e ast.Expr) tree.Expr {
 	case *ast.ScalarArrayExpr:
 		return a.scalarArray(s, e)
 	case *ast.SubLink:
-		return s.shared(e, a.subLink(s, e))
+		return a.subLink(s, e)
 	case *ast.CaseExpr:
 		return a.caseExpr(s, e)
 	case *ast.CoalesceExpr:

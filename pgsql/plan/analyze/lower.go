@@ -62,11 +62,16 @@ func (a *Analyzer) lowerGroups(q *tree.Query) {
 		below.SetFunctions, q.SetFunctions = q.SetFunctions, tree.SetFunctions{}
 		below.Sets.Owner = below.Level
 	}
+	// Sub-queries are changed in place, which those of GROUP BY must not be.
+	keys := slices.DeleteFunc(slices.Clone(below.Group), func(x tree.Expr) bool { return !tree.HasQuery(x) })
 	s := tree.Substitute(func(x tree.Expr) tree.Expr {
 		if call, ok := x.(*tree.Aggregate); ok && call.Owner == q.Level {
 			own := call.Copied().(*tree.Aggregate)
 			own.Owner = below.Level
 			return l.column(own)
+		}
+		if slices.ContainsFunc(keys, func(key tree.Expr) bool { return tree.Equal(x, key) }) {
+			return l.column(x)
 		}
 		return l.variable(x)
 	})

@@ -69,16 +69,15 @@ type Scope struct {
 	apart    bool // the item of FROM that is being analyzed cannot give its condition to the join around it (pullUp)
 	nullable bool // an outer join may find no row of that item
 
-	upserts     bool                 // RETURNING of INSERT … ON CONFLICT DO UPDATE
-	asksSet     bool                 // there is a GROUPING (…)
-	links       map[string]tree.Expr // its sub-queries by their texts; nil unless it has GROUP BY or DISTINCT
-	sets        []*tree.Entry        // the set-returning functions of the select list; those of each have arguments from the one before
-	direct      []tree.Expr          // the direct arguments of hypothetical-set aggregates, which have to be grouped
-	hasSets     bool                 // GROUP BY has grouping sets
-	grouped     []int                // for each expression of GROUP BY, the target that it was named by
-	lends       bool                 // an aggregate of this query, or a GROUPING (…), stands in a sub-query
-	keepUnknown bool                 // literals of unknown type stay so in the output
-	onLeft      func(*tree.Query)    // called after the left side of a set operation: recursive queries
+	upserts     bool              // RETURNING of INSERT … ON CONFLICT DO UPDATE
+	asksSet     bool              // there is a GROUPING (…)
+	sets        []*tree.Entry     // the set-returning functions of the select list; those of each have arguments from the one before
+	direct      []tree.Expr       // the direct arguments of hypothetical-set aggregates, which have to be grouped
+	hasSets     bool              // GROUP BY has grouping sets
+	grouped     []int             // for each expression of GROUP BY, the target that it was named by
+	lends       bool              // an aggregate of this query, or a GROUPING (…), stands in a sub-query
+	keepUnknown bool              // literals of unknown type stay so in the output
+	onLeft      func(*tree.Query) // called after the left side of a set operation: recursive queries
 }
 
 // Item is a name in a scope. Exactly one of rte and cols is set: cols is for

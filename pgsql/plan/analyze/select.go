@@ -56,9 +56,6 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 func (c *selection) plainSelect(sel *ast.SelectStmt) {
 	c.from(sel.From)
 	c.s.clause = inSelect
-	if len(sel.GroupBy) > 0 || sel.Distinct {
-		c.s.links = map[string]tree.Expr{}
-	}
 	c.windowClause(sel)
 	c.q.Targets = c.targetList(c.s, sel.Targets)
 	if sel.Where != nil {

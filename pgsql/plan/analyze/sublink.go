@@ -17,21 +17,6 @@ func (a *Analyzer) subquery(s *Scope, sel *ast.SelectStmt, ctes []*tree.CTE) *tr
 	return a.Query(sub, sel)
 }
 
-// shared returns the sub-query that was written in the same way before, where GROUP BY or DISTINCT has to know that, else x.
-func (s *Scope) shared(e *ast.SubLink, x tree.Expr) tree.Expr {
-	after := s.clause == inSelect || s.clause == inHaving || s.clause == inOrderBy || s.clause == inGroupBy || s.clause == inDistinctOn
-	if s.links == nil || !after {
-		return x
-	}
-	text := ast.String(e)
-	if s.links[text] == nil {
-		s.links[text] = x
-	} else if (s.clause == inSelect || s.clause == inHaving) && tree.IsVolatile(x) {
-		return x
-	}
-	return s.links[text]
-}
-
 func (a *Analyzer) subLink(s *Scope, e *ast.SubLink) tree.Expr {
 	if s.clause >= InDefault { // what a table declares
 		a.failf(e.Pos(), pgerr.FeatureNotSupported, "cannot use subquery in %s", strings.TrimSuffix(aggregateForbidden(s.clause), "s"))

@@ -7,6 +7,6 @@
 // sub-query, a function or a reference to WITH.
 //
 // An expression knows its operands (Expr.Operand), so that walking, rewriting and comparing
-// are written once (walk.go). A new kind of node is a type here with these methods, a case in
+// are written once (walk.go, equal.go). A new kind of node is a type here with these methods, a case in
 // pgsql/plan/emit and, if a table or a view may have it, one in pgsql/plan/deparse.
 package tree

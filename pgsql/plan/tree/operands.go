@@ -277,13 +277,16 @@ func (x *SubLink) Copied() Expr {
 	return &y
 }
 
-func (x *SubLink) Same(Expr) bool { return false }
+func (x *SubLink) Same(other Expr) bool { return new(comparison).nodes(x, other) }
 
 func (x *SubVar) Operand(int) *Expr { return nil }
 
 func (x *SubVar) Copied() Expr { return x }
 
-func (x *SubVar) Same(Expr) bool { return false }
+func (x *SubVar) Same(other Expr) bool {
+	y, ok := other.(*SubVar)
+	return ok && y.Col == x.Col
+}
 
 func (x *Array) Operand(i int) *Expr { return at(x.Elems, i) }
 

@@ -148,23 +148,3 @@ func rewriteCase(x *Case, f func(Expr) Expr) Expr {
 		return f(y)
 	})
 }
-
-// Equal tells whether two expressions are the same computation, as
-// PostgreSQL's equal() for the purposes of GROUP BY, DISTINCT and ORDER BY.
-func Equal(x, y Expr) bool {
-	if x == y {
-		return true
-	}
-	if x == nil || y == nil || x.Type() != y.Type() || !x.Same(y) {
-		return false
-	}
-	for i := 0; ; i++ {
-		a, b := x.Operand(i), y.Operand(i)
-		if a == nil || b == nil {
-			return a == b
-		}
-		if !Equal(*a, *b) {
-			return false
-		}
-	}
-}
