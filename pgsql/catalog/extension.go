@@ -233,6 +233,29 @@ func MarkedOperator(schema string) uint32 {
 	return uint32(oid)
 }
 
+// Most operators of a view's text have no mark, and those of CASE, NULLIF or USING cannot have one. They are looked up among
+// those of all extensions, but for the ones that a comment at its end names: the search path did not have these when it was made.
+const unseenMark = " /*without "
+
+// WithUnseen returns the text of a view that does not see the operators of some extensions.
+func WithUnseen(text string, extensions []string) string {
+	if len(extensions) == 0 {
+		return text
+	}
+	return text + unseenMark + strings.Join(extensions, " ") + "*/"
+}
+
+// CutUnseen undoes WithUnseen.
+func CutUnseen(text string) (query string, extensions []string) {
+	if rest, ok := strings.CutSuffix(text, "*/"); ok {
+		at := max(strings.LastIndex(rest, " /*"), 0)
+		if names, ok := strings.CutPrefix(rest[at:], unseenMark); ok {
+			return rest[:at], strings.Fields(names)
+		}
+	}
+	return text, nil
+}
+
 // OperatorName is an operator as the search path requires it.
 func (p *Printer) OperatorName(op *builtin.Operator) string {
 	if own := p.Catalog.Entity(uint32(op.OID)); own != nil && p.operatorSchema(own) != "" {

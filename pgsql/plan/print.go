@@ -57,6 +57,7 @@ func PrintQuery(c *catalog.Catalog, path []string, view *catalog.Relation, prett
 func printQuery(c *catalog.Catalog, path []string, view *catalog.Relation, sel *ast.SelectStmt, pretty bool) (text string, err error) {
 	a := analyze.New(view.View.SQL, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath}, analyze.Printing)
 	defer lookup.Recover(&err)
+	a.Names().AsMade(view.View.SQL)
 	q := a.Query(&analyze.Scope{}, sel)
 	if view.Rule != nil {
 		return deparse.Rule(q, view.View.SQL, &deparse.Printer{Cat: c, Path: path}, view.Rule.Instead, pretty)
@@ -81,6 +82,7 @@ func ViewOrigins(c *catalog.Catalog, view *catalog.Relation) (origins []catalog.
 
 // shortNames takes the schema from relations that are visible.
 func shortNames(c *catalog.Catalog, path []string, text string, sel *ast.SelectStmt) string {
+	text, _ = catalog.CutUnseen(text)
 	var splices []deparse.Splice
 	for _, rv := range deparse.QueryRelations(sel) {
 		s := c.Schema(rv.Schema)

@@ -12,9 +12,12 @@ import (
 
 // Policies returns the policies of an entry.
 func (a *Analyzer) Policies(r *tree.Entry) Guard {
-	return Guard{Analyzer: a, entry: r, analyze: func(name string, e ast.Expr) (x tree.Expr) {
+	return Guard{Analyzer: a, entry: r, analyze: func(text, name string, e ast.Expr) (x tree.Expr) {
 		s := &Scope{Items: []Item{{name: name, schema: r.Schema, Entry: r, hasCols: true, hasRel: true}}}
-		a.stored(func() { x = a.CoerceBool(a.ExprIn(s, e, inWhere), "POLICY") })
+		a.stored(func() {
+			a.names.AsMade(text)
+			x = a.CoerceBool(a.ExprIn(s, e, inWhere), "POLICY")
+		})
 		return x
 	}}
 }

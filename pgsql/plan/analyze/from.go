@@ -258,6 +258,7 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 		} else {
 			c.names.CheckAs(rel.Owner)
 		}
+		c.names.AsMade(sql)
 		q = c.Query(&Scope{}, sel)
 	})
 	c.names.Use(rel)

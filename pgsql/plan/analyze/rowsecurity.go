@@ -30,7 +30,7 @@ type Guard struct {
 	*Analyzer
 	entry *tree.Entry
 	// analyze reads a stored condition in which the entry has a name.
-	analyze func(name string, condition ast.Expr) tree.Expr
+	analyze func(text, name string, condition ast.Expr) tree.Expr
 }
 
 // Binds tells whether there are any to respect.
@@ -117,7 +117,7 @@ func (g Guard) condition(policy *catalog.Relation, which int) tree.Expr {
 	var x tree.Expr
 	g.entry.Access = nil
 	g.names.InPolicy(table.OID, access.Role, func() {
-		x = g.analyze(cmp.Or(sel.From[0].(*ast.RangeVar).Alias, &ast.Alias{Name: table.Name}).Name, sel.Targets[which].Value)
+		x = g.analyze(policy.View.SQL, cmp.Or(sel.From[0].(*ast.RangeVar).Alias, &ast.Alias{Name: table.Name}).Name, sel.Targets[which].Value)
 	})
 	g.entry.Access = access
 	copy(g.entry.Columns, columns)

@@ -282,6 +282,7 @@ func (a *Analyzer) checkFiring(own modification, f firing, within []firing) {
 func (a *Analyzer) inRule(rule *catalog.Relation, analyze func()) {
 	owner := a.names.Catalog.RelationByOID(rule.On()).Owner
 	body, from := a.body, a.names.Turn(lookup.Text{SQL: rule.View.SQL, Views: a.names.Views + 1, SearchPath: CatalogPath, Checker: owner})
+	a.names.AsMade(rule.View.SQL)
 	a.body = nil
 	analyze()
 	a.body = body

@@ -15,6 +15,7 @@ func (a *Analyzer) StoredQuery(text string) *tree.Query {
 	if !ok {
 		a.fail(-1, pgerr.New(pgerr.InternalError, "stored query is not a query"))
 	}
+	a.names.AsMade(text)
 	return a.Query(&Scope{}, sel)
 }
 

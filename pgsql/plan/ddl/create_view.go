@@ -207,12 +207,14 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 	for _, call := range written.Names().Found.Calls {
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.names.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
-	if slices.ContainsFunc(written.Names().Found.Entities, (*catalog.Entity).Overloads) {
-		return d.printedQuery(q, written.Names().Found.Entities), viewDependencies(d.names.Catalog, q, direct)
+	found := written.Names().Found
+	if slices.ContainsFunc(found.Entities, (*catalog.Entity).Overloads) {
+		return catalog.WithUnseen(d.printedQuery(q, found.Entities), found.Unseen), viewDependencies(d.names.Catalog, q, direct)
 	}
 	natural := d.spellColumns(sel, &splices)
 	splices = append(splices, d.settleLiterals(sel, written.Literals, direct)...)
-	return d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural), viewDependencies(d.names.Catalog, q, direct)
+	text := d.canonicalQuery(deparse.ApplySplices(d.names.SQL, from, to, splices), natural)
+	return catalog.WithUnseen(text, found.Unseen), viewDependencies(d.names.Catalog, q, direct)
 }
 
 // canonicalQuery prints a query anew: without comments, in one form of blanks

@@ -129,7 +129,12 @@ func printableQuery(c *catalog.Catalog, text string) (q *tree.Query, err error) 
 
 // keptText prints a query for a catalog to keep, with the names that it has there.
 func keptText(q *tree.Query, source string, c *catalog.Catalog) (string, error) {
-	return deparse.Query(q, source, &deparse.Printer{Cat: c, Keeps: true}, nil, false)
+	text, err := deparse.Query(q, source, &deparse.Printer{Cat: c, Keeps: true}, nil, false)
+	if err != nil {
+		return "", err
+	}
+	_, unseen := catalog.CutUnseen(source)
+	return catalog.WithUnseen(text, unseen), nil
 }
 
 // planAlike tells whether two stored queries, each in its catalog, are planned to one statement.

@@ -663,11 +663,13 @@ func (p *deparser) caseExpr(x *tree.Case) {
 	}
 	for _, w := range x.Whens {
 		p.keyword("WHEN ")
-		when := w.When
+		when, withCast := w.When, false
 		if op, ok := when.(*tree.Op); ok && x.Arg != nil && len(op.Args) == 2 {
 			when = op.Args[1]
+			// Without its cast to text, a text of the catalog would mean the operator of citext, which was not in sight.
+			withCast = !p.shows() && x.Arg.Type() == types.CitextOID && tree.WithoutImplicit(when).Type() == types.CitextOID
 		}
-		p.expr(when, false)
+		p.expr(when, withCast)
 		p.s(" THEN ")
 		p.expr(w.Then, true)
 	}

@@ -20,6 +20,7 @@ type Findings struct {
 	Types       []*catalog.Type      // declared types whose names or values were looked up
 	Functions   []*catalog.Function  // declared functions that are called
 	Extensions  []*catalog.Extension // whose operators are used
+	Unseen      []string             // the extensions whose operators might have been used, had the search path their schemas
 	Format6     bool                 // NeedsFormat6
 	Entities    []*catalog.Entity    // of schemas, that are used
 	Calls       []Call               // of declared functions, in the text of the statement itself

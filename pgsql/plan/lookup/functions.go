@@ -16,6 +16,7 @@ import (
 // Operator finds the operator for the operand types; left is 0 for a prefix
 // operator. It raises 42883 or 42725.
 func (l *Names) Operator(name ast.Operator, left, right types.OID, pos int) *builtin.Operator {
+	l.noteUnseen(name, left, right)
 	ops := l.operatorsNamed(name)
 	if op := typeconv.ExactOperator(ops, left, right); op != nil {
 		return l.usedOperator(op, pos)

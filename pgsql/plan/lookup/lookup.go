@@ -156,8 +156,9 @@ type Names struct {
 
 	Temporary string // the session's schema of temporary relations, "" for none
 	Found     Findings
-	planning  bool // a statement, not the text of something in the catalog
-	Source    bool // the body of a function, which is as the user has written it
+	planning  bool     // a statement, not the text of something in the catalog
+	Source    bool     // the body of a function, which is as the user has written it
+	unseen    []string // the extensions whose operators the text of the catalog does not mean
 }
 
 // New begins to look up the names in sql. planning tells that sql is a statement, and not the text
@@ -187,15 +188,19 @@ type Text struct {
 	Variables  ast.Variables
 	Source     bool
 	Checker    uint32
+	unseen     []string
 }
 
 // Turn goes to another text, and returns the one before.
 func (l *Names) Turn(to Text) (from Text) {
-	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker}
-	l.Checker = to.Checker
+	from = Text{l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source, l.Checker, l.unseen}
+	l.Checker, l.unseen = to.Checker, to.unseen
 	l.SQL, l.Views, l.Options.SearchPath, l.Options.Variables, l.Source = to.SQL, to.Views, to.SearchPath, to.Variables, to.Source
 	return from
 }
+
+// AsMade has operators mean what they did when the text of a view, a policy or a rule was made, until the next Turn.
+func (l *Names) AsMade(text string) { _, l.unseen = catalog.CutUnseen(text) }
 
 // InStoredText has what follows count as a text of the catalog, until end is called: its positions
 // are not those of the statement.

@@ -133,7 +133,26 @@ func (l *Names) sees(x *catalog.Extension, schema string) bool {
 		s := l.Catalog.SchemaNamed(l.Options.SearchPath, schema)
 		return s != nil && s.OID == x.Schema
 	}
-	return l.stored() || slices.Contains(l.Options.SearchPath, l.Catalog.SchemaByOID(x.Schema).Name)
+	if l.stored() {
+		return !slices.Contains(l.unseen, x.Name)
+	}
+	return slices.Contains(l.Options.SearchPath, l.Catalog.SchemaByOID(x.Schema).Name)
+}
+
+// noteUnseen records the extensions outside of the search path that have an operator for such operands.
+func (l *Names) noteUnseen(name ast.Operator, left, right types.OID) {
+	if len(name.Schema) > 0 || l.stored() || l.Source {
+		return
+	}
+	for _, op := range builtin.AddedOperators(name.Name) {
+		x := l.Catalog.Extension(op.Extension)
+		if x == nil || l.sees(x, "") || slices.Contains(l.Found.Unseen, x.Name) || (op.Left == 0) != (left == 0) {
+			continue
+		}
+		if left == 0 || typeconv.CanCoerce([]types.OID{left, right}, []types.OID{op.Left, op.Right}, typeconv.Implicit) {
+			l.Found.Unseen = append(l.Found.Unseen, x.Name)
+		}
+	}
 }
 
 // usedOperator notes that the statement uses an operator.
