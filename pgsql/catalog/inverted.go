@@ -13,6 +13,7 @@ const (
 	invertedPages         = 2
 	computedPages         = 3
 	computedInvertedPages = 4
+	stopsEarlyPages       = 5
 )
 
 // InvertedAs returns the type as which an inverted index has the values of a column, 0 where it has them not.

@@ -178,6 +178,8 @@ func (w *rowWriter) class(r *Relation) {
 		pages = invertedPages
 	case i.Computed:
 		pages = computedPages
+	case i.StopsEarly:
+		pages = stopsEarlyPages
 	}
 	multiXact := 0
 	if r.KeysDisabled {

@@ -22,6 +22,26 @@ SELECT tableoid::regclass, x FROM parted ORDER BY x;
 -- ON CONFLICT finds an index with them.
 CREATE UNIQUE INDEX ON t (id, (x > 0 AND abs(x) > 0)) WHERE coalesce(x > 5 OR abs(x) >= 0, false);
 INSERT INTO t VALUES (1, 0) ON CONFLICT (id, (x > 0 AND abs(x) > 0)) WHERE coalesce(x > 5 OR abs(x) >= 0, false) DO NOTHING;
+-- Unique indexes, also as they come to other tables.
+CREATE TABLE keyed (id int, x int, n int DEFAULT 0);
+INSERT INTO keyed VALUES (1, 0), (2, 1), (3, NULL);
+CREATE UNIQUE INDEX ON keyed (id, (x <> 0 AND 1 / x > 0)) WHERE (x = 0 OR 1 / x > 0) IS NOT FALSE;
+INSERT INTO keyed VALUES (4, 0), (1, 1);
+INSERT INTO keyed VALUES (4, 0);
+INSERT INTO keyed VALUES (1, 0) ON CONFLICT (id, (x <> 0 AND 1 / x > 0)) WHERE (x = 0 OR 1 / x > 0) IS NOT FALSE DO UPDATE SET n = 1 RETURNING *;
+ALTER TABLE keyed ALTER n TYPE bigint;
+ALTER TABLE keyed RENAME n TO m;
+INSERT INTO keyed VALUES (1, 0) ON CONFLICT (id, (x <> 0 AND 1 / x > 0)) WHERE (x = 0 OR 1 / x > 0) IS NOT FALSE DO UPDATE SET m = 2 RETURNING *;
+CREATE TABLE alike (LIKE keyed INCLUDING ALL);
+INSERT INTO alike VALUES (1, 0), (1, 0) ON CONFLICT (id, (x <> 0 AND 1 / x > 0)) WHERE (x = 0 OR 1 / x > 0) IS NOT FALSE DO NOTHING;
+CREATE TABLE keyed_parts (LIKE keyed INCLUDING ALL) PARTITION BY LIST (id);
+ALTER TABLE keyed_parts ATTACH PARTITION alike FOR VALUES IN (1);
+CREATE TABLE keyed_rest PARTITION OF keyed_parts DEFAULT;
+INSERT INTO keyed_parts VALUES (1, 0), (2, 0), (2, 0) ON CONFLICT (id, (x <> 0 AND 1 / x > 0)) WHERE (x = 0 OR 1 / x > 0) IS NOT FALSE DO NOTHING;
+-- A volatile check computes each operand once.
+CREATE TABLE tossed (x int, known bool, CHECK (((x <> 0 AND random() / x < 2 AND x > 0) IS NOT NULL) = known), CHECK ((random() < 0.5 OR abs(x) < 0) IS NOT NULL OR x IS NULL));
+INSERT INTO tossed SELECT i % 3 - 1, true FROM generate_series(1, 100) i;
+INSERT INTO tossed VALUES (NULL, false);
 -- Columns that ALTER TABLE computes.
 ALTER TABLE t ADD g bool GENERATED ALWAYS AS (x <> 0 AND 1 / x > 0) STORED, ADD h int;
 ALTER TABLE t ALTER h TYPE bool USING x = 0 OR random() / x > 2;

@@ -72,6 +72,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 		index.Where = d.deparse(x)
 	}
 	index.Computed = d.indexOnClient(r, index)
+	index.StopsEarly = d.names.Options.Format6 && d.needsEarlyStop(r, index)
 	return index
 }
 

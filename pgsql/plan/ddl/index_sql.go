@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"cmp"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
@@ -67,10 +68,19 @@ func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) str
 
 // placeIn returns the place of a key or of the predicate in an index.
 func placeIn(i *catalog.Index, usual emit.Place) emit.Place {
-	if i.Immediate() {
-		return emit.InUniqueIndex
+	if i.Immediate() && !i.StopsEarly {
+		return emit.InPlainIndex
 	}
 	return usual
+}
+
+// needsEarlyStop tells whether a unique index has an AND or an OR whose plain text might fail.
+func (d *Planner) needsEarlyStop(r *catalog.Relation, i *catalog.Index) bool {
+	differs := func(text string, usual emit.Place) bool {
+		return text != "" && d.physicalExpr(r, text, usual) != d.physicalExpr(r, text, emit.InPlainIndex)
+	}
+	return i.Unique && !i.Computed &&
+		(differs(i.Where, emit.InCondition) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return differs(key.Expr, emit.InKey) }))
 }
 
 // StandsForNull tells whether a value that an index has in the place of one of a type stands

@@ -3,6 +3,7 @@ package emit
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/plan/tree"
 )
@@ -10,7 +11,7 @@ import (
 // PostgreSQL computes the operands of AND and OR from the left, and stops at one that decides, so that x <> 0 AND 1 / x > 0
 // never fails. SQLite does the same in a condition, but for a value it computes both sides. And in either case, if only one side
 // has a sub-query, that side comes last and only where it is needed. So an operand that may fail gets a sub-query (inItsTurn).
-// Where none is allowed, the value is made of conditions (byConditions).
+// Where none is allowed, a CASE chooses (byCases).
 
 // boolWidth is the number of terms of AND or OR in one run: SQLite's parser
 // makes a chain as deep as it is long, and its depth is limited.
@@ -28,8 +29,8 @@ func (e *emitter) bool(x *tree.Bool) {
 		word = " OR "
 	}
 	queries := !e.single() || e.place == InColumn
-	if !queries && !e.tests && e.place != InUniqueIndex && slices.ContainsFunc(x.Args[1:], mayFail) && !tree.IsVolatile(x) {
-		e.byConditions(x)
+	if !queries && !e.tests && e.place != InPlainIndex && slices.ContainsFunc(x.Args[1:], mayFail) {
+		e.byCases(x)
 		return
 	}
 	e.s("(")
@@ -53,13 +54,30 @@ func (e *emitter) inItsTurn(x tree.Expr) {
 	e.s(" AND (1 OR (SELECT 1)))")
 }
 
-// byConditions writes the value of AND or OR as the outcome of two conditions.
-func (e *emitter) byConditions(x *tree.Bool) {
-	e.s("CASE WHEN ")
-	e.test(x)
-	e.s(" THEN 1 WHEN NOT ")
-	e.test(x)
-	e.s(" THEN 0 END")
+// byCases writes the value of AND or OR so that each operand is computed at most once, for it may be volatile:
+//
+//	CASE a WHEN 0 THEN 0 WHEN 1 THEN b ELSE (b AND NULL) END
+func (e *emitter) byCases(x *tree.Bool) {
+	if len(x.Args) > boolWidth {
+		groups := &tree.Bool{Base: x.Base, Kind: x.Kind}
+		for args := range slices.Chunk(x.Args, boolWidth) {
+			groups.Args = append(groups.Args, &tree.Bool{Base: x.Base, Kind: x.Kind, Args: args})
+		}
+		x = groups
+	}
+	known, unknown := " WHEN 0 THEN 0 WHEN 1 THEN ", " AND NULL) END"
+	if x.Kind == tree.Or {
+		known, unknown = " WHEN 1 THEN 1 WHEN 0 THEN ", " OR NULL) END"
+	}
+	e.s(strings.Repeat("CASE ", len(x.Args)-1))
+	e.expr(x.Args[0])
+	for _, arg := range x.Args[1:] {
+		e.s(known)
+		e.expr(arg)
+		e.s(" ELSE (")
+		e.expr(arg)
+		e.s(unknown)
+	}
 }
 
 // mayFail tells whether x does more than compare columns and constants.

@@ -159,13 +159,16 @@ func (e *emitter) conflictTarget(c *tree.Conflict) {
 		return
 	}
 	bare, prefix, place := e.bare, e.prefix, e.place
-	e.bare, e.prefix, e.place = c.Index, "", InUniqueIndex
+	e.bare, e.prefix, e.place = c.Index, "", InPlainIndex
+	if c.Index.Relation.IndexByOID(c.Arbiter).StopsEarly {
+		e.place = InKey
+	}
 	e.s("(")
 	e.list(c.Keys)
 	e.s(")")
 	if c.Only != nil {
 		e.s(" WHERE ")
-		e.expr(c.Only)
+		e.test(c.Only)
 	}
 	e.bare, e.prefix, e.place = bare, prefix, place
 }

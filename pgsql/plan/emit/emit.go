@@ -66,9 +66,9 @@ type Place uint8
 const (
 	InCondition Place = iota // a check, or the predicate of an index
 	InKey                    // of an index
-	// InUniqueIndex is a key or the predicate of one. ON CONFLICT finds such an index by its text, which an earlier release may
-	// have written. So that text has to stay, although its AND and OR compute all operands where they give a value.
-	InUniqueIndex
+	// InPlainIndex is a key or the predicate of a unique index without catalog.Index.StopsEarly. ON CONFLICT finds an index by its
+	// text, which format 5 may have written. So that text has to stay, although its AND and OR compute all operands where they give a value.
+	InPlainIndex
 	InColumn // the value that ALTER TABLE gives it
 )
 
