@@ -33,9 +33,12 @@ func (r *run) compareDumps() {
 	if onlyTheirs, onlyOurs := outline(theirDump), outline(ourDump); !slices.Equal(onlyTheirs, onlyOurs) {
 		r.t.Errorf("the dumps differ\nPostgreSQL: %q\nhere: %q", without(onlyTheirs, onlyOurs), without(onlyOurs, onlyTheirs))
 	}
-	for _, s := range []server{again, atTheirs, atOurs} {
-		for _, table := range tables {
-			s.ask("INSERT INTO " + table + " (id) VALUES (-1)") // it shows the defaults, or fails on all
+	for _, table := range tables {
+		insert := "INSERT INTO " + table + " (id) VALUES (-1)" // it shows the defaults, or fails on all
+		theirs := again.ask(insert)
+		atTheirs.ask(insert)
+		if !dependsOnValues(theirs.code()) { // else it is open, as in compare: PostgreSQL folds constants that no row comes to
+			atOurs.ask(insert)
 		}
 	}
 	for _, s := range []server{atTheirs, atOurs} {
