@@ -1,7 +1,9 @@
 package ddl
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
@@ -141,7 +143,21 @@ func keptText(q *tree.Query, source string, c *catalog.Catalog) (string, error) 
 func planAlike(c *catalog.Catalog, text string, other *catalog.Catalog, otherText string) bool {
 	x, err := emittedQuery(c, text)
 	y, otherErr := emittedQuery(other, otherText)
-	return err == nil && otherErr == nil && x == y
+	return err == nil && otherErr == nil && renumbered(x) == renumbered(y)
+}
+
+// numbered finds the names of entries and of the queries of WITH in SQLite's text.
+var numbered = regexp.MustCompile(`\b[rwg]\d+\b`)
+
+// renumbered numbers these in the order of the text. A sub-query that ORDER BY or GROUP BY repeats has used up some numbers.
+func renumbered(sql string) string {
+	numbers := map[string]int{}
+	return numbered.ReplaceAllStringFunc(sql, func(name string) string {
+		if numbers[name] == 0 {
+			numbers[name] = len(numbers) + 1
+		}
+		return name[:1] + strconv.Itoa(numbers[name])
+	})
 }
 
 // emittedQuery plans the text of a stored query.
