@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
 )
 
 // at is operand number i of a node whose operands are xs.
@@ -89,7 +90,7 @@ func (x *Call) Copied() Expr {
 
 func (x *Call) Same(other Expr) bool {
 	y, ok := other.(*Call)
-	return ok && y.Fn.OID == x.Fn.OID
+	return ok && y.Fn.OID == x.Fn.OID && (y.Variadic == x.Variadic || x.Fn.Variadic != types.AnyOID) // concat(a) is not concat(VARIADIC a)
 }
 
 func (x *Argument) Operand(int) *Expr { return nil }
