@@ -28,7 +28,13 @@ SELECT (SELECT a % 2) + 1, (SELECT sum(b)) FROM t GROUP BY (SELECT a % 2) ORDER 
 SELECT (SELECT a % 2), (SELECT sum(b)) FROM t GROUP BY 1 ORDER BY 1;
 SELECT (SELECT a % 2), (SELECT sum(b)) FROM t GROUP BY ROLLUP ((SELECT a % 2)) ORDER BY 1, 2;
 SELECT (SELECT t.a % 2), count(*) FROM t, u GROUP BY ROLLUP ((SELECT t.a % 2)) ORDER BY 1, 2;
+-- A view keeps them when its names change.
+CREATE TABLE s AS TABLE u;
+CREATE VIEW w AS SELECT upper((SELECT min(c) FROM s x WHERE x.a = s.a)), count(*) FROM s GROUP BY (SELECT min(c) FROM s x WHERE x.a = s.a) ORDER BY 1;
+ALTER TABLE s RENAME a TO n;
+TABLE w;
 -- These differ.
+SELECT concat(VARIADIC ARRAY[x, y]) FROM (VALUES ('a', 'bz'), ('ab', NULL)) v(x, y) ORDER BY concat(ARRAY[x, y]);
 SELECT DISTINCT (SELECT min(c) FROM u WHERE u.a = t.a) FROM t ORDER BY (SELECT min(c) FROM u WHERE u.a = u.a);
 SELECT DISTINCT (SELECT min(c) FROM u) FROM t ORDER BY (SELECT min(c) FROM v u);
 SELECT DISTINCT (SELECT min(x.c) FROM u x, u y) FROM t ORDER BY (SELECT min(y.c) FROM u x, u y);
@@ -41,6 +47,12 @@ SELECT (SELECT a + 1) FROM t GROUP BY (SELECT a + 2);
 -- Each of two volatile ones is computed.
 SELECT DISTINCT (SELECT random()) AS x, (SELECT random()) AS y INTO drawn FROM t;
 SELECT x <> y FROM drawn;
+-- A volatile key of GROUP BY has one value for its group.
+SELECT count(*) = count(DISTINCT r) FROM (SELECT (random() * 9)::int AS r, (SELECT count(b)) FROM t, generate_series(1, 50) GROUP BY 1) q;
+SELECT bool_and(r > 4) FROM (SELECT (random() * 19)::int AS r FROM t, generate_series(1, 50) GROUP BY 1 HAVING (random() * 19)::int > 4) q;
+SELECT count(*) = count(DISTINCT r) FROM (SELECT (random() * 19)::int + 1 AS r FROM t, generate_series(1, 50) GROUP BY (random() * 19)::int) q;
+SELECT count(*) = count(DISTINCT r) FROM (SELECT (SELECT (random() * 19)::int + a) AS r FROM t, generate_series(1, 50) WHERE a > 0 GROUP BY 1) q;
+SELECT count(*) - count(DISTINCT r), sum(n) FROM (SELECT (SELECT (random() * 19)::int + a) AS r, count(b) AS n FROM t, generate_series(1, 50) WHERE a > 0 GROUP BY ROLLUP (1)) q;
 -- The rows of VALUES do not see each other, also where they are written one by one.
 CREATE FUNCTION passes() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN new; END';
 CREATE TRIGGER passes BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION passes();

@@ -49,6 +49,37 @@ func (l lowering) variable(x tree.Expr) tree.Expr {
 	return nil
 }
 
+// computesKeyAgain tells whether SQLite would give a volatile key of GROUP BY another value after grouping. It keeps the
+// value only for a target that is the key, and has no sub-query.
+func (c *selection) computesKeyAgain() bool {
+	return !tree.GroupsBySet(c.q) && slices.ContainsFunc(c.q.Group, func(key tree.Expr) bool {
+		is := func(x tree.Expr) bool { return tree.Equal(x, key) }
+		within := func(t tree.Target) bool { return !is(t.X) && tree.Contains(t.X, is) }
+		return tree.IsVolatile(key) && (c.s.lends || tree.HasQuery(key) || tree.Contains(c.q.Having, is) || slices.ContainsFunc(c.q.Targets, within))
+	})
+}
+
+// lowerKeys has a sub-query compute the volatile keys of GROUP BY.
+func (a *Analyzer) lowerKeys(q *tree.Query) {
+	l := a.lower(q)
+	keys := slices.DeleteFunc(slices.Clone(q.Group), func(x tree.Expr) bool { return !tree.IsVolatile(x) })
+	columns := make([]tree.Expr, len(keys))
+	for i, key := range keys {
+		columns[i] = l.column(key)
+	}
+	s := tree.Substitute(func(x tree.Expr) tree.Expr {
+		if i := slices.IndexFunc(keys, func(key tree.Expr) bool { return tree.Equal(x, key) }); i >= 0 {
+			return tree.Unshared(columns[i])
+		}
+		return l.variable(x)
+	})
+	for i, x := range q.Group {
+		q.Group[i] = s.In(x)
+	}
+	s.AfterGrouping(q)
+	s.SetCalls(q)
+}
+
 // lowerGroups has a sub-query make the groups of q, and compute its aggregates. Then no sub-query in an
 // expression of q has an aggregate of q, which SQLite would take for the sub-query's own.
 func (a *Analyzer) lowerGroups(q *tree.Query) {

@@ -42,6 +42,9 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 	}
 	a.checkCollations(q)
 	c.locking(sel)
+	if !a.prints && c.computesKeyAgain() {
+		a.lowerKeys(q)
+	}
 	if !a.prints && (s.hasSets || s.asksSet) {
 		c.spreadGroupingSets(sel.GroupDistinct)
 	}
