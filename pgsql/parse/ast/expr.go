@@ -183,6 +183,7 @@ const (
 	AllSubLink                       // Test Op ALL (SELECT …)
 	ExprSubLink                      // (SELECT …)
 	ArraySubLink                     // ARRAY (SELECT …)
+	RowSubLink                       // (a, b) Op (SELECT …), which analysis makes of an ExprSubLink
 )
 
 // SubLink is a sub-query in an expression.

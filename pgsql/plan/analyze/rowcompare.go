@@ -24,21 +24,18 @@ func (a *Analyzer) rowComparison(s *Scope, e *ast.BinaryExpr) tree.Expr {
 	return nil
 }
 
-// rowCompareQuery is (a, b) = (SELECT x, y …).
+// rowCompareQuery is (a, b) op (SELECT x, y …).
 func (a *Analyzer) rowCompareQuery(s *Scope, e *ast.BinaryExpr, l *ast.RowExpr, r *ast.SubLink) tree.Expr {
 	q := a.subquery(s, r.Query, nil)
 	left := a.exprList(s, l.Args)
 	cols := q.Visible()
 	if len(cols) > len(left) {
-		a.failf(r.Pos(), pgerr.SyntaxError, "subquery has too many columns")
+		a.failf(e.Pos(), pgerr.SyntaxError, "subquery has too many columns")
 	}
 	if len(cols) < len(left) {
-		a.failf(r.Pos(), pgerr.SyntaxError, "subquery has too few columns")
+		a.failf(e.Pos(), pgerr.SyntaxError, "subquery has too few columns")
 	}
-	if e.Op.Name != "=" {
-		a.fail(e.Pos(), pgerr.Unsupported("comparison of a row and a sub-query by %s is not supported", e.Op.Name))
-	}
-	link := &tree.SubLink{Base: tree.TypedBool(e.Pos()), Kind: ast.AnySubLink, Query: q, OpName: "="}
-	a.linkTests(link, ast.Operator{Name: "="}, left, cols, e.Pos())
+	link := &tree.SubLink{Base: tree.TypedBool(e.Pos()), Kind: ast.RowSubLink, Query: q, OpName: e.Op.Name}
+	a.linkTests(link, e.Op, left, cols, e.Pos())
 	return link
 }

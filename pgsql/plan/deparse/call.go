@@ -256,6 +256,8 @@ func (p *deparser) subLink(x *tree.SubLink) {
 		}
 	case ast.AllSubLink:
 		p.s(" ", x.OpName, " ALL ")
+	case ast.RowSubLink:
+		p.s(" ", x.OpName, " ")
 	default:
 		inner = false
 	}

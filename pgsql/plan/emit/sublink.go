@@ -1,6 +1,8 @@
 package emit
 
 import (
+	"strconv"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
@@ -151,9 +153,9 @@ func (e *emitter) arraySubLink(x *tree.SubLink) {
 	e.s("))")
 }
 
-// quantified writes IN, ANY and ALL over a sub-query.
+// quantified writes IN, ANY and ALL over a sub-query. The comparison with its only row is ANY, too.
 func (e *emitter) quantified(x *tree.SubLink) {
-	any := x.Kind == ast.AnySubLink
+	any := x.Kind != ast.AllSubLink
 	in := true
 	for _, op := range x.Ops {
 		in = in && (any && tree.NativeOp(op, "=") || !any && tree.NativeOp(op, "<>") && len(x.Ops) == 1)
@@ -183,11 +185,28 @@ func (e *emitter) quantified(x *tree.SubLink) {
 		}
 		e.s(")")
 	}, func() {
+		if x.Kind == ast.RowSubLink {
+			e.onlyRow(x)
+			return
+		}
 		e.innerQuery(x.Query, callsFunctions(x.Query)) // else SQLite calls them again for each row that is tested
 	})
 	if x.Not {
 		e.s(")")
 	}
+}
+
+// onlyRow writes a query that gives the row of a sub-query, or NULLs for none; more than one is an error.
+func (e *emitter) onlyRow(x *tree.SubLink) {
+	e.s("SELECT ")
+	for i := range x.Tests {
+		name := "m" + strconv.Itoa(i+1)
+		e.comma(i)
+		e.s("pg_single(", name, ") AS ", name)
+	}
+	e.s(" FROM (")
+	e.query(x.Query, inner)
+	e.s(")")
 }
 
 // callsFunctions tells whether a query calls a function that the session runs.
@@ -228,7 +247,11 @@ func (e *emitter) inQuery(x *tree.SubLink, not bool) {
 		e.list(x.Compared)
 		e.s(" FROM (")
 	}
-	e.query(x.Query, inner)
+	if x.Kind == ast.RowSubLink {
+		e.onlyRow(x)
+	} else {
+		e.query(x.Query, inner)
+	}
 	if !plain {
 		e.s(")")
 	}

@@ -25,7 +25,7 @@ func rewordTests(q *tree.Query, words func(*tree.SubLink) tree.Expr) bool {
 
 // repeatable tells whether a test over a sub-query may be written more than once. One within another would multiply.
 func repeatable(link *tree.SubLink) bool {
-	return link.Ops != nil && tree.SubLinks(link.Query) == nil && !slices.ContainsFunc(link.Tests, tree.HasQuery) && tree.Outside(link.Query) == nil
+	return link.Ops != nil && link.Kind != ast.RowSubLink && tree.SubLinks(link.Query) == nil && !slices.ContainsFunc(link.Tests, tree.HasQuery) && tree.Outside(link.Query) == nil
 }
 
 func (optimizer) compareWithExtreme(q *tree.Query) bool {
@@ -91,7 +91,7 @@ func (o optimizer) reduceAnyAll(q *tree.Query) (changed bool) {
 }
 
 func reducible(link *tree.SubLink) bool {
-	if len(link.Ops) != 1 || isRow(link.Compared[0]) {
+	if len(link.Ops) != 1 || link.Kind == ast.RowSubLink || isRow(link.Compared[0]) {
 		return false
 	}
 	name, all := link.Ops[0].Name, link.Kind == ast.AllSubLink

@@ -224,8 +224,8 @@ type SubLink struct {
 	Base
 	Kind     ast.SubLinkKind
 	Query    *Query
-	Tests    []Expr              // Any, All: the left operands
-	Ops      []*builtin.Operator // Any, All: one per operand
+	Tests    []Expr              // Any, All, Row: the left operands
+	Ops      []*builtin.Operator // Any, All, Row: one per operand
 	Compared []Expr              // the sub-query's columns as compared, over SubVar
 	OpName   string
 	Not      bool

@@ -1,0 +1,20 @@
+-- A row is compared with the only row of a sub-query, and with NULLs where that has none.
+CREATE SCHEMA tr_row_and_subquery;
+SET search_path TO tr_row_and_subquery;
+CREATE TABLE t (id int PRIMARY KEY, n numeric, s text);
+INSERT INTO t VALUES (1, 10, 'b'), (2, 9.0, 'a'), (3, 9.00, 'a'), (4, NULL, 'B'), (5, 100, NULL);
+SELECT id, (n, s) = (SELECT n, s FROM t WHERE id = 2), (n, s) <> (SELECT n, s FROM t WHERE id = 2), (n, s) = (SELECT n, s FROM t WHERE id = 9) FROM t ORDER BY id;
+SELECT id FROM t WHERE (n, id) > (SELECT n, id FROM t WHERE id = 2) ORDER BY n, id;
+SELECT id, (s, n) <= (SELECT s, n FROM t u WHERE u.id = t.id + 1), ROW(id) < (SELECT 2.5) FROM t ORDER BY id;
+SELECT id FROM t WHERE NOT (id, s) = (SELECT id, s FROM t WHERE false);
+SELECT id FROM t WHERE (s COLLATE "und-x-icu", id) >= (SELECT 'b', 0) ORDER BY id;
+SELECT s, (count(*), min(id)) > (SELECT 1, 4), (max(n), 1) = (SELECT 9, 1) FROM t GROUP BY s ORDER BY s;
+SELECT id FROM t WHERE (n, s) = (SELECT n, s FROM t);
+SELECT id FROM t WHERE (n, s) < (SELECT n, s FROM t);
+SELECT ROW(id) > (SELECT id FROM t) FROM t;
+SELECT (1, 2) < (SELECT 1);
+CREATE VIEW v AS SELECT id, (n, s) = (SELECT n, s FROM t u WHERE u.id = t.id + 1) AS same FROM t WHERE (id, 0) > (SELECT 1, 1);
+SELECT * FROM v ORDER BY id;
+UPDATE t SET s = 'c' WHERE (n, id) >= (SELECT max(n), 0 FROM t) RETURNING id;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_row_and_subquery CASCADE;
