@@ -244,7 +244,7 @@ func simpleNode(x, parent ast.Expr) bool {
 	case *ast.NotExpr:
 		_, ok := parent.(*ast.BoolExpr)
 		return ok
-	case *ast.NullTest, *ast.BooleanTest, *ast.DistinctExpr, *ast.ScalarArrayExpr:
+	case *ast.NullTest, *ast.BooleanTest, *ast.DistinctExpr:
 		_, ok := parent.(*ast.BoolExpr)
 		return ok
 	}
