@@ -122,10 +122,10 @@ func (d *Planner) constrain(r *catalog.Relation, def *ast.Constraint, index *cat
 
 func (d *Planner) keyName(r *catalog.Relation, def *ast.Constraint, names []string) string {
 	if def.Name != "" {
-		d.explicitName(r, def.Name)
 		if d.Edit.NameTaken(r.Schema, def.Name) {
 			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", def.Name)
 		}
+		d.explicitName(r, def.Name)
 		return def.Name
 	}
 	switch def.Kind {

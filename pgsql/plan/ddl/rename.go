@@ -268,15 +268,15 @@ func (d *Planner) renameConstraint(s *ast.RenameStmt) *Change {
 	if k.Kind == catalog.Check && !k.NoInherit {
 		tables = d.renameInFamily(r, "constraint", s, func(r *catalog.Relation) catalog.Heritage { return r.Constraint(s.Sub).Heritage })
 	}
-	for _, table := range tables {
-		d.explicitName(table, s.NewName)
-		table.Constraint(s.Sub).Name = s.NewName
-	}
 	if k.OwnsIndex() {
 		if d.Edit.NameTaken(r.Schema, s.NewName) {
 			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", s.NewName)
 		}
 		changed.IndexByOID(k.Index).Name = s.NewName
+	}
+	for _, table := range tables {
+		d.explicitName(table, s.NewName)
+		table.Constraint(s.Sub).Name = s.NewName
 	}
 	return d.Finish()
 }
