@@ -315,6 +315,7 @@ func (t *alteration) dropColumnUsers(c *catalog.Column, behavior ast.DropBehavio
 	d := newDropper(t.Planner, behavior)
 	d.quiet, d.roots = t.quiet, []root{{name: name}}
 	d.viewsOfColumn(t.r, c, name)
+	d.usersOfOwned(t.r, c)
 	for _, using := range t.triggersOf(t.r).using(c.Num) {
 		d.dropDependentTrigger(t.old, using, name)
 	}

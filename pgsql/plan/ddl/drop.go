@@ -330,11 +330,10 @@ func (d *dropper) depend(r *catalog.Relation, why string) {
 // dependents collects what depends on r: views, foreign keys of other tables,
 // defaults over a sequence, and the sequences that it owns.
 func (d *dropper) dependents(r *catalog.Relation, name string) {
-	for _, s := range d.names.Catalog.OwnedSequences(r.OID) {
-		if !d.gone[s.OID] {
-			d.gone[s.OID] = true
-			d.order = append(d.order, s.OID)
-		}
+	owned := slices.DeleteFunc(slices.Clone(d.names.Catalog.OwnedSequences(r.OID)), func(s *catalog.Relation) bool { return d.gone[s.OID] })
+	for _, s := range owned {
+		d.gone[s.OID] = true
+		d.order = append(d.order, s.OID)
 	}
 	for _, v := range d.names.Catalog.ViewsOver(r.OID) {
 		d.depend(v, d.describe(v)+" depends on "+name)
@@ -363,6 +362,9 @@ func (d *dropper) dependents(r *catalog.Relation, name string) {
 	for _, table := range d.typedTables(r) {
 		d.depend(table, d.describe(table)+" depends on "+name)
 	}
+	for _, s := range owned { // by now the children are gone, whose defaults have them too
+		d.dependents(s, d.describe(s))
+	}
 }
 
 // sequenceUsers collects the defaults that call nextval on the sequence.
@@ -373,12 +375,34 @@ func (d *dropper) sequenceUsers(r *catalog.Relation, name string) {
 		d.fail(-1, pgerr.New(pgerr.DependentObjectsStillExist, "cannot drop %s because %s requires it", name, column).
 			WithHint("You can drop %s instead.", column))
 	}
+	d.defaultsOf(r, name, func(*catalog.Relation, *catalog.Column) bool { return false })
+}
+
+// usersOfOwned collects what depends on the sequence of a column that is dropped, from its table and the descendants of that.
+func (d *dropper) usersOfOwned(r *catalog.Relation, c *catalog.Column) {
+	s := d.names.Catalog.RelationByOID(c.OwnedSequence)
+	if s == nil {
+		return
+	}
+	name, family := d.describe(s), d.Edit.Family(r)
+	for _, v := range d.names.Catalog.ViewsOver(s.OID) {
+		d.depend(v, d.describe(v)+" depends on "+name)
+	}
+	d.defaultsOf(s, name, func(table *catalog.Relation, other *catalog.Column) bool {
+		edited := d.Edit.Peek(table.OID).Columns[other.Num-1] // by an earlier action of the statement
+		return edited.Dropped || edited.Default != other.Default ||
+			other.Name == c.Name && slices.ContainsFunc(family, func(member *catalog.Relation) bool { return member.OID == table.OID })
+	})
+}
+
+// defaultsOf collects the defaults that name a sequence, but for those that go anyway.
+func (d *dropper) defaultsOf(r *catalog.Relation, name string, goes func(*catalog.Relation, *catalog.Column) bool) {
 	for _, table := range d.names.Catalog.Relations() {
 		if d.gone[table.OID] || d.going[table.OID] || table.System {
 			continue
 		}
 		for _, c := range table.Columns {
-			if !slices.Contains(catalog.UsedRelations(c.Default), r.OID) {
+			if !slices.Contains(catalog.UsedRelations(c.Default), r.OID) || goes(table, c) {
 				continue
 			}
 			text := "default value for column " + catalog.QuoteIdent(c.Name) + " of " + d.describe(table)
