@@ -8,6 +8,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/spill"
@@ -71,11 +72,13 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	}
 	dirties := t.space.Dirties()
 	t.closeSpace() // its state would keep the pieces in the WAL
-	if err := r.send(ctx); err != nil {
-		return err
+	var patch *sqlfsm.Patch
+	if err = r.send(ctx); err == nil {
+		patch, err = r.sendPatch(ctx, r.patched, dirties)
 	}
-	patch, err := r.sendPatch(ctx, r.patched, dirties)
-	if err != nil {
+	if pgerr.Code(err) == pgerr.DiskFull && t.script.Weights().OnlyDelete() { // a long entry needs less room, and may use the reserve
+		return t.move(ctx)
+	} else if err != nil {
 		return err
 	}
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })

@@ -121,6 +121,8 @@ func TestDiskNearlyFull(t *testing.T) {
 		}
 		c.want(client, "DELETE FROM register WHERE id = 1", "")
 		c.want(client, "DELETE FROM register WHERE id < 500", "")
+		c.want(client, littleMemory+"; DELETE FROM first WHERE id <= 150", "")    // it would be a patch
+		c.want(client, littleMemory+"; DELETE FROM register WHERE id > 1000", "") // and this would replace its table
 		c.want(client, "ALTER TABLE register DROP pad", "")
 		c.want(client, "DROP TABLE first", "")
 		time.Sleep(15 * time.Second)

@@ -15,6 +15,16 @@ func (w Weight) Rows() int64 { return w.Inserted + w.Updated + w.Deleted }
 // Weights are by the physical names of tables.
 type Weights map[string]Weight
 
+// OnlyDelete tells whether no row is written.
+func (w Weights) OnlyDelete() bool {
+	for _, table := range w {
+		if table.Inserted+table.Updated > 0 || table.Builds {
+			return false
+		}
+	}
+	return true
+}
+
 // weigh returns the table of an operation, "" for none, and what it does there.
 func weigh(op *raftlog.Operation) (table string, w Weight) {
 	w, rows := Weight{Operations: 1, Bytes: int64(op.SizeMax())}, int64(op.Sets)
