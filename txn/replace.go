@@ -202,11 +202,14 @@ func (t *Transaction) lockReplaced(ctx context.Context, a *sentAhead) error {
 	if _, err := t.request(ctx, locks.Request{Items: items, Patience: t.settings.CommitTimeout}); err != nil {
 		return err
 	}
-	for _, table := range t.existing(a.whole) {
+	for _, table := range slices.DeleteFunc(t.existing(a.whole), t.locks.BarsWriters) {
 		// It must not wait for that lock: a build may be waiting for the others.
 		alone := locks.Request{Items: []locks.Item{locks.OnTable(table, locks.ShareUpdateExclusive)}, Wait: locks.Fail, Patience: t.settings.CommitTimeout}
-		if !t.locks.BarsWriters(table) && t.locks.Acquire(ctx, alone).Outcome != locks.Granted {
+		switch g, err := t.request(ctx, alone); {
+		case g.Outcome == locks.Busy:
 			a.whole, a.patched = slices.DeleteFunc(a.whole, func(other uint32) bool { return other == table }), append(a.patched, table)
+		case err != nil:
+			return err
 		}
 	}
 	return t.catchUp(ctx)
