@@ -35,8 +35,9 @@
 // that was locked against writers must be unchanged. The entry also has the queries of the constraints that
 // SQLite lacks (Transaction.Assert); the rows that they are about are protected by claims (rowlocks.Claimant).
 //
-// A large transaction runs in the same ways, with its pages and its row changes in temporary files (spill.go). Its COMMIT
-// sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many rows (patch.go).
+// A large transaction runs in the same ways, with its pages, its row changes and its deferred events in temporary files (spill.go,
+// pending.go). Its COMMIT sends the tables that it has changed much ahead of the entry, whole (replace.go), and of others the many
+// rows (patch.go).
 //
 // SERIALIZABLE adds that what was read must be unchanged, too (serializable.go).
 //
