@@ -28,6 +28,7 @@ type Stmt struct {
 
 	tally    tally
 	keys     keyWrites
+	found    *foundRows // of this execution, or nil
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
 
@@ -158,12 +159,15 @@ func (s *Stmt) Step() (row bool, err error) {
 	if s.diverted() {
 		rc = c.pending.follow(rc)
 	}
+	if s.found != nil {
+		rc = s.found.follow(s, rc)
+	}
 	c.current = outer
 	if rc == lib.SQLITE_ROW {
 		return true, nil
 	}
 	s.busy = false
-	if rc == lib.SQLITE_DONE && s.raise > 0 {
+	if s.dropFound(); rc == lib.SQLITE_DONE && s.raise > 0 {
 		rc = s.raiseCookie()
 	}
 	if rc != lib.SQLITE_DONE {
@@ -281,6 +285,7 @@ func (s *Stmt) Reset() {
 	if s.diverted() {
 		s.conn.pending.leave(false)
 	}
+	s.dropFound()
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()
@@ -323,6 +328,7 @@ func (s *Stmt) finalize() {
 	if s.diverted() {
 		s.conn.pending.leave(false)
 	}
+	s.dropFound()
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
 	s.dropHeld()
 	s.p = 0
