@@ -24,7 +24,7 @@ const (
 	// lookBytes is by how much files grow between two looks at the disk.
 	lookBytes = 4 << 20
 	// cachedBytes is how much its files may have before they go to the disk as they are written. The system would write it all at once.
-	cachedBytes = 256 << 20
+	cachedBytes = 32 << 20
 )
 
 // Space is where the files of one client are, and how much memory it may use before it needs them.
