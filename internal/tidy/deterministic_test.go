@@ -27,7 +27,7 @@ var exempt = map[string]string{
 	"raftlog/store.go": "the log's own housekeeping", "raftlog/repair.go": "segment meta data",
 	"sqlfsm/reader.go": "age of leases", "sqlfsm/checkpoint.go": "age and size of the write-ahead log",
 	"sqlfsm/store.go": "configuration", "sqlfsm/turns.go": "turns of connections that do not apply",
-	"sqlfsm/reclaim.go": "pauses between steps that change no rows",
+	"sqlfsm/reclaim.go": "pauses between steps that change no rows", "raftlog/durable/large.go": "pauses while a file is shortened",
 }
 
 var banned = map[string][]string{
