@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs statements over a whole table (a key, a foreign key, two indexes; rows of 160 bytes) on three Polyreme nodes and on
-# PostgreSQL with two synchronous standbys, in turn and at default settings. It prints the time, the CPU time of the busiest
+# PostgreSQL with two synchronous standbys, in turn and at default settings, but see flush. It prints the time, the CPU time of the busiest
 # server, the most memory that a node had, and the longest answer to three probes: a write to another table at a follower,
 # one to another database at the leader, and a read of the table itself where PostgreSQL allows that.
 # ROWS are the sizes, ONLY is a pattern for the statements, and SYSTEMS=polyreme leaves PostgreSQL out.
@@ -35,8 +35,10 @@ settle() {
   done
 }
 
-# flush has the disk take what PostgreSQL has left for later, which would stand in the way of the probes of the next statement.
+# flush has PostgreSQL do now what it has left for later, which would else fall into the next statement of Polyreme: the work of
+# autovacuum, and a checkpoint.
 flush() {
+  sql <<<"SELECT 'VACUUM ANALYZE ' || relname FROM pg_stat_user_tables WHERE n_dead_tup > 0.2 * n_live_tup + 50 \gexec"
   for server in 16502 16503 16504; do psql -X -q -p $server -c CHECKPOINT; done
   sync
 }
@@ -78,6 +80,7 @@ for system in $systems; do
     -c "ALTER TABLE parent ADD PRIMARY KEY (id)" \
     -c 'CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := NEW.n + 1; RETURN NEW; END $$'
   sql -d elsewhere -c "CREATE TABLE other (n int)"
+  [ "$system" = polyreme ] || sql -c "ALTER SYSTEM SET autovacuum = off" -c "SELECT pg_reload_conf()"
 done
 for rows in ${ROWS:-500000 5000000}; do
   awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) printf "%d\t%d\t%d\tuser%d@example.org\t%0120d\n", i, i % 1000 + 1, i % 97, i * 7919 % rows, i }' >"$dir/rows"
