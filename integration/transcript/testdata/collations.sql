@@ -110,5 +110,10 @@ SELECT tableoid::regclass, k FROM parts ORDER BY k;
 SELECT k FROM parts WHERE k < 'c' ORDER BY k;
 SELECT k FROM parts WHERE k < 'c' COLLATE "C" ORDER BY k;
 SELECT k FROM parts WHERE k = 'Bild';
+-- A generated column sees the others under their collations, whichever the values had.
+CREATE TABLE derived (en text COLLATE "en-x-icu", c text COLLATE "C", most text GENERATED ALWAYS AS (greatest('a', en)) STORED, fewest text GENERATED ALWAYS AS (least(c, 'a')) STORED);
+INSERT INTO derived VALUES ('Abc', 'Abc') RETURNING *;
+INSERT INTO derived VALUES ('Abc' COLLATE "C", 'Abc' COLLATE "en-x-icu"), ('B', 'B') RETURNING *;
+UPDATE derived SET en = c, c = en WHERE en = 'B' RETURNING *;
 SET client_min_messages = warning;
 DROP SCHEMA collations CASCADE;

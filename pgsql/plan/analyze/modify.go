@@ -93,7 +93,7 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 			if tree.IsVolatile(value) { // it would be computed a second time
 				m.Steps.DemandRows()
 			}
-			return value
+			return m.withCollation(value, m.Collations().OfColumn(v))
 		}
 		return nil
 	})
