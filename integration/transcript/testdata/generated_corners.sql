@@ -121,5 +121,11 @@ SELECT ARRAY(SELECT sum(sum(l.c)) OVER () FROM inside i, LATERAL (SELECT i.x, o.
 SELECT (SELECT sum((SELECT l.c)) FROM inside i, LATERAL (SELECT i.x, 1 AS c) l) FROM around o ORDER BY 1;
 SELECT (SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a + 1 AS c FROM inside) l) FROM around o ORDER BY 1;
 UPDATE around o SET a = a WHERE id = 1 RETURNING (SELECT sum(l.c) FROM inside i, LATERAL (SELECT i.x, o.a AS c FROM inside) l);
+-- An aggregate stays in its query where its columns stand beside FALSE, or a sub-query reads an outer one through WITH.
+SELECT max(1) FILTER (WHERE false AND id > 0) <= ALL (SELECT x FROM inside WHERE x > 5) FROM around GROUP BY a;
+SELECT greatest(count(*) FILTER (WHERE (false AND a > 0) AND id > 0), 5), greatest(count(false AND a > 0), 1) FROM around;
+SELECT (SELECT sum(o.a) FILTER (WHERE false AND x > 0 OR o.id = 2) FROM inside) FROM around o ORDER BY o.id;
+SELECT l.* FROM around o LEFT JOIN LATERAL (WITH w AS (SELECT o.a FROM inside WHERE x < o.id) SELECT count(*) FILTER (WHERE EXISTS (SELECT FROM w)), sum((SELECT max(a) FROM w)) FROM inside) l ON true ORDER BY o.id;
+SELECT (WITH w AS (SELECT o.a) SELECT sum((SELECT a FROM w)) FROM (SELECT o.id) s, inside GROUP BY ()) FROM around o ORDER BY o.id;
 SET client_min_messages TO warning;
 DROP SCHEMA tr_generated_corners CASCADE;

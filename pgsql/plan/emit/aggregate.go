@@ -17,7 +17,7 @@ func (e *emitter) aggregate(x *tree.Aggregate) {
 	if e.hoisted.write(e, x) {
 		return
 	}
-	x = heldInItsQuery(x)
+	x = e.heldInItsQuery(x)
 	args := x.Args
 	if len(x.Direct) > 0 {
 		args = append(append([]tree.Expr{}, x.Direct...), x.Args...)

@@ -41,36 +41,6 @@ func inlinedColumn(r *tree.Entry, col int) tree.Expr {
 	return r.Query.Output(col).X
 }
 
-// heldInItsQuery gives an aggregate a condition on the row of an inlined sub-query, if it would else read only the columns of
-// queries further out. SQLite would take it for an aggregate of one of those.
-func heldInItsQuery(x *tree.Aggregate) *tree.Aggregate {
-	var inlined *tree.Entry
-	own, others := false, false
-	var visit func(y tree.Expr) bool
-	visit = func(y tree.Expr) bool {
-		switch v, ok := y.(*tree.Var); {
-		case !ok:
-		case v.Entry.Owner != x.Owner:
-			others = true
-		case v.Entry.Lateral && tree.Inlined(v.Entry):
-			inlined = v.Entry
-			tree.Walk(inlinedColumn(v.Entry, v.Col), visit)
-		default:
-			own = true
-		}
-		return !own
-	}
-	if tree.Walk(x, visit); own || !others || inlined == nil {
-		return x
-	}
-	held := *x
-	held.Filter = tree.Both(&rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
-		e.alias(inlined)
-		e.s(`."1"`)
-	}}, x.Filter)
-	return &held
-}
-
 // sideBySide writes functions that read columns of the query. The rows of all get their numbers, and those
 // with the same number become one.
 func (e *emitter) sideBySide(r *tree.Entry) {
