@@ -29,10 +29,7 @@ func (s *Session) reserve(prefix string, r *pgwire.Reply) {
 	if slices.Contains(s.reserved, prefix) {
 		return
 	}
-	now, removed := s.client.Settings().WithoutOwn(prefix)
-	base, _ := s.client.Base().WithoutOwn(prefix)
-	s.client.Use(now, base)
-	for _, name := range removed {
+	for _, name := range s.client.ForgetOwn(prefix) {
 		s.notice(warning(pgerr.InvalidName, "invalid configuration parameter name \"%s\", removing it", name).WithDetail("\"%s\" is now a reserved prefix.", prefix), r)
 	}
 	s.reserved = append(s.reserved, prefix)

@@ -62,7 +62,7 @@ func (s *Session) assign(name, value string, isDefault, local bool, r *pgwire.Re
 	if local {
 		if r != nil && !within { // that of set_config lasts until Sync
 			s.notice(warning(pgerr.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"), r)
-			return nil
+			next = s.client.Settings().Knowing(next)
 		}
 	} else if base, err = change(base); err != nil {
 		return err

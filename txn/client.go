@@ -195,11 +195,20 @@ func (c *Client) Settings() *settings.State { return c.settings }
 func (c *Client) Base() *settings.State { return c.base }
 
 // Use puts settings into force. base are those that go on after the transaction.
+// A parameter of the client's own that it has once set stays known, whatever becomes of its value.
 func (c *Client) Use(state, base *settings.State) {
-	c.settings, c.base = state, base
+	c.settings = state.Knowing(c.settings)
+	c.base = base.Knowing(c.settings)
 	if t := c.tx; t != nil {
 		t.limitAnew()
 	}
+}
+
+// ForgetOwn takes the client's own parameters with a prefix away, and returns their names.
+func (c *Client) ForgetOwn(prefix string) (names []string) {
+	c.settings, names = c.settings.WithoutOwn(prefix)
+	c.base, _ = c.base.WithoutOwn(prefix)
+	return names
 }
 
 // Index is that of the client's newest write.

@@ -28,6 +28,7 @@ type Pair struct{ Name, Value string }
 // State is the values of all parameters in one session. It is immutable.
 type State struct {
 	set map[string]string // canonical values of parameters that are not at their default, by lower-case name
+	own []string          // those of its names that are the client's own
 
 	// Derived values.
 	Env             types.Env
@@ -199,11 +200,28 @@ func (s *State) Override(name, value string) *State {
 	return derive(set)
 }
 
+// Knowing returns the state with all of the client's own parameters that another has. Those that it lacked are empty.
+func (s *State) Knowing(other *State) *State {
+	var set map[string]string
+	for _, name := range other.own {
+		if _, known := s.set[name]; !known {
+			if set == nil {
+				set = maps.Clone(s.set)
+			}
+			set[name] = ""
+		}
+	}
+	if set == nil {
+		return s
+	}
+	return derive(set)
+}
+
 // WithoutOwn returns the state without the client's own parameters that have a prefix, and their names.
 func (s *State) WithoutOwn(prefix string) (_ *State, names []string) {
 	set := maps.Clone(s.set)
-	for _, name := range slices.Sorted(maps.Keys(set)) {
-		if strings.HasPrefix(name, prefix+".") && Lookup(name) == nil {
+	for _, name := range s.own {
+		if strings.HasPrefix(name, prefix+".") {
 			delete(set, name)
 			names = append(names, name)
 		}
@@ -277,6 +295,12 @@ func unknown(name string) error {
 // derive makes a State of canonical values. The map is the State's from then on.
 func derive(set map[string]string) *State {
 	s := &State{set: set, Env: *types.DefaultEnv()}
+	for name := range set {
+		if lookup[name] == nil && strings.Contains(name, ".") {
+			s.own = append(s.own, name)
+		}
+	}
+	slices.Sort(s.own)
 	var key strings.Builder
 	for _, p := range parameters {
 		if p.keep == nil && !p.Replayed {
