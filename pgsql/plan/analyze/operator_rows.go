@@ -49,15 +49,20 @@ func (a *Analyzer) compareRows(name ast.Operator, left, right []tree.Expr, pos i
 		return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.And, Args: parts}
 	case name.Name == "<>":
 		return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: parts}
-	case name.Name == "<" || name.Name == "<=" || name.Name == ">" || name.Name == ">=":
-		if slices.ContainsFunc(parts, func(x tree.Expr) bool { o, ok := x.(*tree.Op); return !ok || !a.prints && !tree.IsComparison(o.Op) }) {
-			return a.fieldOrder(name.Name, left, right, pos)
-		}
-		return rowOrder(name.Name, parts, pos)
 	}
-	a.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", name.Name).
-		WithHint("Row comparison operators must be associated with btree operator families."))
-	return nil
+	a.checkOrdering(name.Name, pos)
+	if slices.ContainsFunc(parts, func(x tree.Expr) bool { o, ok := x.(*tree.Op); return !ok || !a.prints && !tree.IsComparison(o.Op) }) {
+		return a.fieldOrder(name.Name, left, right, pos)
+	}
+	return rowOrder(name.Name, parts, pos)
+}
+
+// checkOrdering refuses an operator by which rows have no order.
+func (a *Analyzer) checkOrdering(op string, pos int) {
+	if op != "<" && op != "<=" && op != ">" && op != ">=" {
+		a.fail(pos, pgerr.New(pgerr.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", op).
+			WithHint("Row comparison operators must be associated with btree operator families."))
+	}
 }
 
 // rowOrder builds the node of an ordering comparison from the comparisons of the fields, which are SQLite's own.
@@ -78,19 +83,31 @@ func (a *Analyzer) fieldOrder(op string, left, right []tree.Expr, pos int) tree.
 		return a.makeOp(ast.Operator{Name: op}, left[0], right[0], pos)
 	}
 	before := a.makeOp(ast.Operator{Name: op[:1]}, left[0], right[0], pos)
-	if tree.IsVolatile(before) {
-		a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported over volatile functions").WithHint("Call them in a sub-query."))
-	}
-	equal := a.makeOp(ast.Operator{Name: "="}, left[0], right[0], pos)
+	equal := a.equalFields(left[0], right[0], pos)
 	return &tree.Bool{Base: tree.TypedBool(pos), Kind: tree.Or, Args: []tree.Expr{before, tree.Both(equal, a.fieldOrder(op, left[1:], right[1:], pos))}}
 }
 
-// checkRowOrder refuses an ordering of rows by operators that are not SQLite's own.
-func (a *Analyzer) checkRowOrder(ops []*builtin.Operator, pos int) {
-	for _, op := range ops {
-		if !tree.IsComparison(op) {
-			a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported"))
+// equalFields is the equality in such a comparison, which computes its operands a second time.
+func (a *Analyzer) equalFields(left, right tree.Expr, pos int) tree.Expr {
+	equal := a.makeOp(ast.Operator{Name: "="}, left, right, pos)
+	if tree.IsVolatile(equal) {
+		a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported over volatile functions").WithHint("Call them in a sub-query."))
+	}
+	return equal
+}
+
+// linkOrder finds the equalities that the ordering of a row and those of a sub-query needs, unless SQLite can compare them as rows.
+func (a *Analyzer) linkOrder(link *tree.SubLink, pos int) {
+	a.checkOrdering(link.OpName, pos)
+	if !slices.ContainsFunc(link.Ops, func(op *builtin.Operator) bool { return !tree.IsComparison(op) }) {
+		return
+	}
+	for i, test := range link.Tests[:len(link.Tests)-1] {
+		equal, ok := a.equalFields(test, link.Compared[i], pos).(*tree.Op)
+		if !ok || link.Ops[i].Declared() {
+			a.fail(pos, pgerr.Unsupported("this comparison of rows is not supported").WithHint("Compare their fields one by one."))
 		}
+		link.Equals = append(link.Equals, equal.Op)
 	}
 }
 
@@ -115,7 +132,7 @@ func (a *Analyzer) linkTests(link *tree.SubLink, name ast.Operator, left []tree.
 		link.Tests[i], link.Ops[i], link.Compared[i] = o.Args[0], o.Op, o.Args[1]
 	}
 	if len(left) > 1 && name.Name != "=" && name.Name != "<>" {
-		a.checkRowOrder(link.Ops, pos)
+		a.linkOrder(link, pos)
 	}
 }
 

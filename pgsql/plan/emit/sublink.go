@@ -168,6 +168,10 @@ func (e *emitter) quantified(x *tree.SubLink) {
 		e.s("(NOT ")
 	}
 	e.quantify(!any, func() {
+		if x.Equals != nil {
+			e.fieldOrder(x, 0)
+			return
+		}
 		if len(x.Ops) > 1 && x.OpName != "=" && x.OpName != "<>" {
 			e.rowCompare(&tree.RowCompare{Base: x.Base, Op: x.OpName, Left: x.Tests, Right: x.Compared, Ops: x.Ops})
 			return
@@ -194,6 +198,24 @@ func (e *emitter) quantified(x *tree.SubLink) {
 	if x.Not {
 		e.s(")")
 	}
+}
+
+// fieldOrder writes the ordering of rows from a field on: the first ones that are not equal decide.
+func (e *emitter) fieldOrder(x *tree.SubLink, i int) {
+	compare := func(op *builtin.Operator) {
+		e.expand(op.SQL, []tree.Expr{x.Tests[i], x.Compared[i]}, types.BoolOID, false, false)
+	}
+	if i == len(x.Equals) {
+		compare(x.Ops[i])
+		return
+	}
+	e.s("CASE WHEN ")
+	compare(x.Equals[i])
+	e.s(" THEN ")
+	e.fieldOrder(x, i+1)
+	e.s(" ELSE ")
+	compare(x.Ops[i])
+	e.s(" END")
 }
 
 // onlyRow writes a query that gives the row of a sub-query, or NULLs for none; more than one is an error.

@@ -226,6 +226,7 @@ type SubLink struct {
 	Query    *Query
 	Tests    []Expr              // Any, All, Row: the left operands
 	Ops      []*builtin.Operator // Any, All, Row: one per operand
+	Equals   []*builtin.Operator // of all operands but the last, where Ops order rows and are not SQLite's own
 	Compared []Expr              // the sub-query's columns as compared, over SubVar
 	OpName   string
 	Not      bool
