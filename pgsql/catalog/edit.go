@@ -196,6 +196,16 @@ func (e *Edit) NameTaken(schema uint32, name string) bool {
 	return !changed // a changed one was looked at above
 }
 
+// Made returns the relation of that name which the Edit has created, or nil. A statement creates them in one schema.
+func (e *Edit) Made(name string) *Relation {
+	for oid, r := range e.relations { // in any order: there is only one
+		if r != nil && r.Name == name && e.base.relations.get(oid) == nil {
+			return r
+		}
+	}
+	return nil
+}
+
 // NewTable creates a table without columns in the schema.
 func (e *Edit) NewTable(schema *Schema, name string, owner uint32) *Relation {
 	r := e.newRelation(schema, name, owner, KindTable)

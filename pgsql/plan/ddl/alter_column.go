@@ -29,6 +29,7 @@ func (t *alteration) addColumn(c *ast.AlterTableCmd) {
 	}
 	n := &newTable{Planner: t.Planner, r: t.r, schema: t.names.Catalog.SchemaByOID(t.r.Schema)}
 	column := n.addColumn(def)
+	n.setDefaults()
 	later := n.later
 	for _, p := range later {
 		if p.def.Kind == ast.ConstraintGenerated {

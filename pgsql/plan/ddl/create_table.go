@@ -54,6 +54,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 			d.failf(-1, pgerr.TooManyColumns, "tables can have at most %d columns", columnsMax)
 		}
 	}
+	t.setDefaults()
 	d.completeChild(t.r, s)
 	d.placeTable(t.r, s.Tablespace)
 	t.addConstraints()
@@ -211,7 +212,7 @@ func (t *newTable) columnConstraint(c *catalog.Column, k *ast.Constraint, state 
 		}
 		t.checkOnce(c, k, state)
 		state.hasDefault = true
-		t.Edit.SetDefault(c, t.defaultText(c, k.Expr))
+		t.later = append(t.later, pending{k, c.Name})
 	case ast.ConstraintIdentity:
 		if state.identity {
 			t.failf(k.Pos(), pgerr.SyntaxError, "multiple identity specifications for column \"%s\" of table \"%s\"", c.Name, t.r.Name)
@@ -282,6 +283,16 @@ func (t *newTable) addIdentity(c *catalog.Column, k *ast.Constraint) {
 	c.OwnedSequence, c.NotNull, c.Identity = sequence.OID, true, 'd'
 	if k.Always {
 		c.Identity = 'a'
+	}
+}
+
+// setDefaults sets the defaults that waited, since they may name the sequence of any column.
+func (t *newTable) setDefaults() {
+	for _, p := range t.later {
+		if p.def.Kind == ast.ConstraintDefault {
+			c := t.r.Column(p.column)
+			t.Edit.SetDefault(c, t.defaultText(c, p.def.Expr))
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"cmp"
+	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -37,19 +38,46 @@ func (l *Names) catalogEnv() *types.Env {
 // regIn resolves the text of a regclass, regtype and the like against the
 // catalog of the plan: such constants are folded, as PostgreSQL folds them.
 func (l *Names) regIn(oid types.OID, name string) (int64, error) {
+	parts, valid := catalog.ParseName(name)
+	var rv *ast.RangeVar
+	if oid == types.RegclassOID && valid {
+		if rv = (&ast.RangeVar{Name: parts[len(parts)-1]}); len(parts) > 1 {
+			rv.Schema = parts[len(parts)-2]
+		}
+		if r := l.made(rv); r != nil && (len(parts) < 3 || len(parts) == 3 && parts[0] == l.Catalog.Current().Name) {
+			return int64(r.OID), nil
+		}
+	}
 	names := catalog.Functions{Current: func() *catalog.Catalog { return l.Catalog }}
 	found, ok, err := names.Resolve(oid, name, l.Options.SearchPath)
 	if err == nil && !ok {
 		err = types.UndefinedName(oid, name)
 	}
-	if parts, valid := catalog.ParseName(name); oid == types.RegclassOID && valid && err == nil {
-		rv := ast.RangeVar{Name: parts[len(parts)-1]}
-		if len(parts) > 1 {
-			rv.Schema = parts[len(parts)-2]
-		}
-		l.lookUp(&rv) // the plan holds as long as the name means the same
+	if rv != nil && err == nil {
+		l.lookUp(rv) // the plan holds as long as the name means the same
 	} else {
 		l.Found.WholeSchema = true
 	}
 	return int64(found), err
+}
+
+// made returns the relation that a name means if the statement itself has created it, as the sequence of a serial column. Else it is nil.
+func (l *Names) made(rv *ast.RangeVar) *catalog.Relation {
+	if l.Edit == nil {
+		return nil
+	}
+	r, path := l.Edit.Made(rv.Name), l.Options.SearchPath
+	if r == nil {
+		return nil
+	}
+	meant := r.IsTemporary() // its schema comes first if that is new, too
+	if rv.Schema != "" {
+		meant = rv.Schema == r.SchemaName || rv.Schema == catalog.TemporaryAlias && r.IsTemporary()
+	} else if at := slices.Index(path, r.SchemaName); at >= 0 {
+		meant = l.Catalog.Resolve(path[:at], rv.Name) == nil
+	}
+	if !meant {
+		return nil
+	}
+	return r
 }

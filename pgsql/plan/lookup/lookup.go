@@ -151,6 +151,7 @@ type Names struct {
 	Authority
 	Options Options
 	Catalog *catalog.Catalog
+	Edit    *catalog.Edit // what the statement makes of it, if it changes the schema
 	Env     *types.Env
 	regEnv  *types.Env // env with the catalog of the plan; made when it is needed
 
