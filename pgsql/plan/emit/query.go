@@ -487,12 +487,17 @@ func (e *emitter) count(x tree.Expr, check, null string) {
 	}
 }
 
+// unitedRowsMax is how many rows of VALUES are written as a UNION ALL to keep SQLite from making a co-routine of them. More go into a
+// WITH, which it does not take in a statement with a thousand cursors.
+const unitedRowsMax = 100
+
 func (e *emitter) valuesQuery(q *tree.Query, m mode) {
-	if tree.HasVars(q.Values[0]) {
+	sorted := len(q.Order) > 0 || q.Limit != nil || q.Offset != nil
+	noCoroutine := m == inner && len(q.Values) > 1 && (slices.ContainsFunc(e.common.Entries, hasArms) || slices.ContainsFunc(e.common.Entries, besideRightJoin))
+	if tree.HasVars(q.Values[0]) || noCoroutine && !sorted && len(q.Values) <= unitedRowsMax {
 		e.valuesUnion(q)
 		return
 	}
-	sorted := len(q.Order) > 0 || q.Limit != nil || q.Offset != nil
 	if sorted || m == inner {
 		e.s("SELECT ")
 		for i := range q.Values[0] {
@@ -506,7 +511,7 @@ func (e *emitter) valuesQuery(q *tree.Query, m mode) {
 		}
 		e.s(" FROM (")
 	}
-	if m == inner && len(q.Values) > 1 && slices.ContainsFunc(e.common.Entries, hasArms) {
+	if noCoroutine {
 		end := e.materialized()
 		e.rows(q.Values)
 		end()
@@ -528,7 +533,18 @@ func hasArms(r *tree.Entry) bool {
 		(r.Owner == nil || r.Owner.Query == nil || slices.Contains(tree.Leaves(r.Owner.Query.From...), r))
 }
 
-// valuesUnion writes VALUES over columns of an outer query as SELECTs: SQLite
+// besideRightJoin tells whether the query of an entry has a RIGHT or FULL JOIN. For the rows without a match SQLite marks the left side
+// as NULL, and never takes that mark from a co-routine of VALUES: what is computed over these would stay NULL when the join runs again.
+func besideRightJoin(r *tree.Entry) bool {
+	return r.Owner != nil && r.Owner.Query != nil && slices.ContainsFunc(r.Owner.Query.From, hasRightJoin)
+}
+
+func hasRightJoin(item tree.FromItem) bool {
+	f, ok := item.(*tree.Join)
+	return ok && (f.Kind == ast.JoinRight || f.Kind == ast.JoinFull || hasRightJoin(f.Left) || hasRightJoin(f.Right))
+}
+
+// valuesUnion writes VALUES as SELECTs. Over columns of an outer query SQLite
 // would name its columns after those.
 func (e *emitter) valuesUnion(q *tree.Query) {
 	for i, row := range q.Values {
