@@ -7,8 +7,9 @@ import (
 )
 
 // SQLite gives an aggregate to the innermost query of which it names a column. It may see fewer of these than the tree has: a column of an
-// inlined sub-query is an expression, its parser drops what stands beside FALSE under AND, and it looks into the WITH queries that a
-// sub-query reads. Such an aggregate gets a condition that is true, and names a column of its own query.
+// inlined sub-query is an expression, the body of a function may leave an argument out, its parser drops what stands beside FALSE
+// under AND, and it looks into the WITH queries that a sub-query reads. Such an aggregate gets a condition that is true, and
+// names a column of its own query.
 
 func (e *emitter) heldInItsQuery(x *tree.Aggregate) *tree.Aggregate {
 	anchor, _ := e.anchor.(*tree.Var)
@@ -20,6 +21,11 @@ func (e *emitter) heldInItsQuery(x *tree.Aggregate) *tree.Aggregate {
 			strays = true
 		case *tree.Bool:
 			if tree.Contains(y, mayBeDropped) {
+				strays = true
+				return false
+			}
+		case *tree.Call:
+			if dropsArguments(y) {
 				strays = true
 				return false
 			}
@@ -63,4 +69,17 @@ func inlined(r *tree.Entry) bool { return r.Lateral && tree.Inlined(r) }
 func mayBeDropped(x tree.Expr) bool {
 	b, ok := x.(*tree.Bool)
 	return ok && b.Kind == tree.And && slices.ContainsFunc(b.Args, func(arg tree.Expr) bool { return !tree.ContainsVar(arg) })
+}
+
+// dropsArguments tells whether the body that is written for a call may lack an argument, or a field of one.
+func dropsArguments(x *tree.Call) bool {
+	return x.Body != nil && (slices.Contains(x.Uses(), 0) || tree.Contains(x.Body, func(y tree.Expr) bool {
+		switch y := y.(type) {
+		case *tree.Argument:
+			return y.Field > 0
+		case *tree.Call:
+			return y.Body != nil
+		}
+		return mayBeDropped(y)
+	}))
 }

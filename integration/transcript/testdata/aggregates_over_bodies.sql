@@ -1,0 +1,20 @@
+-- An aggregate belongs to the query whose columns it names, also where a function does not look at them.
+CREATE SCHEMA tr_aggregates_over_bodies;
+SET search_path TO tr_aggregates_over_bodies;
+CREATE TABLE t (id int PRIMARY KEY, a int);
+INSERT INTO t VALUES (1, 10), (2, 20);
+CREATE FUNCTION yes(n int) RETURNS boolean LANGUAGE sql AS 'SELECT true';
+CREATE FUNCTION never(n int) RETURNS boolean LANGUAGE sql AS 'SELECT false AND n > 0';
+CREATE FUNCTION former(m int, n int) RETURNS int LANGUAGE sql AS 'SELECT m';
+CREATE FUNCTION nested(m int, n int) RETURNS int LANGUAGE sql AS 'SELECT former(m, n)';
+SELECT (SELECT max(o.a) FILTER (WHERE yes(i.id)) FROM t i) FROM t o ORDER BY 1;
+SELECT (SELECT max(o.a) FILTER (WHERE NOT never(i.id)) FROM t i) FROM t o ORDER BY 1;
+SELECT (SELECT sum(former(o.a, i.a)) FROM t i) FROM t o ORDER BY 1;
+SELECT (SELECT sum(nested(o.a, i.a)) FROM t i) FROM t o ORDER BY 1;
+SELECT (SELECT array_agg(o.a ORDER BY former(1, i.a)) FROM t i) FROM t o ORDER BY 1;
+SELECT (SELECT sum(former(o.a, i.a)) FROM t i) FROM t o WHERE false;
+SELECT (SELECT sum(former(1, o.a))) FROM t o;
+SELECT greatest(sum(former(1, a)), 0) FROM t;
+SELECT (SELECT greatest(sum(former(o.a, i.a)), 0) FROM t i) FROM t o ORDER BY 1;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_aggregates_over_bodies CASCADE;
