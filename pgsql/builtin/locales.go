@@ -37,6 +37,7 @@ const (
 	ordering            // its first two arguments, and its result has none of their texts
 	equating            // the same, but only equality matters
 	choosing            // the greater or the lesser of two
+	ranking             // two values of citext, which has no keys
 	removing            // elements that are equal to one
 	casing              // lower, upper and initcap
 	liking              // LIKE
@@ -53,6 +54,7 @@ var localeUses = sync.OnceValue(func() map[string]LocaleUse {
 		equating: `array_eq array_ne record_eq record_ne arraycontains arraycontained arrayoverlap array_position array_position_start
 			array_positions hashtext hashtextextended hashbpchar hashbpcharextended`,
 		choosing: "text_larger text_smaller bpchar_larger bpchar_smaller array_larger array_smaller",
+		ranking:  "citext_cmp citext_larger citext_smaller",
 		removing: "array_remove array_replace",
 		casing:   "lower upper initcap",
 		liking:   "textlike textnlike namelike namenlike",
@@ -120,6 +122,8 @@ func (f *Function) Under(c Collating) (string, error) {
 		return keyed.Replace(f.SQL), nil
 	case use == choosing && c.Order.Collated():
 		return keyed.Replace("CASE ($1 "+map[bool]string{true: ">", false: "<"}[strings.HasSuffix(f.Source, "larger")]+" $2)") + " WHEN 1 THEN $1 WHEN 0 THEN $2 END", nil
+	case use == ranking && c.Order.Collated():
+		return strings.ReplaceAll(rankingSQL[f.Source], "$1 ?", "$1 COLLATE "+c.Collation), nil
 	case use == casing && c.Casing != collate.Simple:
 		return caseSQL(c.Casing, map[string]collate.Case{"upper": collate.Upper, "initcap": collate.Title}[f.Source], 1), nil
 	case use == matching && (c.Order.Collated() || c.Casing != collate.Simple):
@@ -128,6 +132,13 @@ func (f *Function) Under(c Collating) (string, error) {
 		return strings.Replace(f.Source[:strings.Index(f.Source, "like")], "ic", "", 1) + "like(" + caseSQL(c.Casing, collate.Lower, 1) + "," + caseSQL(c.Casing, collate.Lower, 2) + ")", nil
 	}
 	return f.SQL, nil
+}
+
+// rankingSQL has the templates of that use, with ? in the place of COLLATE.
+var rankingSQL = map[string]string{
+	"citext_cmp":     "(($1 ? > $2) - ($1 ? < $2))",
+	"citext_larger":  "CASE ($1 ? > $2) WHEN 1 THEN $1 WHEN 0 THEN $2 END",
+	"citext_smaller": "CASE ($1 ? < $2) WHEN 1 THEN $1 WHEN 0 THEN $2 END",
 }
 
 // KeysSQL is the template for types.Order.Keys of argument number n.

@@ -90,7 +90,11 @@ func (e *emitter) aggregateTemplate(sql string, fn *builtin.Function, args []tre
 		e.s("DISTINCT ")
 	}
 	collated := distinct || name == "min" || name == "max"
-	e.expand(sql[open+1:end], args, result, false, collated)
+	inside := sql[open+1 : end]
+	if (name == "min" || name == "max") && e.common.Collations.Order(args[0]).Text != nil {
+		inside = "$1" // the collation of the type would follow that of the locale, and win
+	}
+	e.expand(inside, args, result, false, collated)
 	if len(order) > 0 {
 		e.s(" ORDER BY ")
 		e.keys(order)
@@ -200,7 +204,7 @@ func (e *emitter) framing(x *tree.WindowCall, args []tree.Expr) {
 	e.list([]tree.Expr{
 		&tree.Const{Val: types.TextValue(f.Description())}, or(w.Start, &tree.Const{}), or(w.End, &tree.Const{}), key, or(x.Filter, tree.NewInt(1, types.BoolOID)),
 	})
-	if (name == "min" || name == "max") && types.IsText(x.OID) && e.common.Collations.Order(args[0]).Collated() {
+	if (name == "min" || name == "max") && (types.IsText(x.OID) || x.OID == types.CitextOID) && e.common.Collations.Order(args[0]).Collated() {
 		template += ",'" + e.common.Collations.Order(args[0]).String() + "'"
 	}
 	if template != "" {
