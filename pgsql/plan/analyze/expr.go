@@ -376,7 +376,7 @@ func (a *Analyzer) typeCast(s *Scope, e *ast.TypeCast) tree.Expr {
 	x := a.castTo(s, e, oid, typmod)
 	if domain != 0 {
 		x = a.checkedDomain(x, domain, e.Pos())
-	} else if tree.DomainOf(x) != 0 { // it is no value of the domain any more
+	} else if tree.DomainOf(x) != 0 || a.prints && tree.PassesDomain(x) { // it is no value of the domain any more
 		x = &tree.Cast{Base: tree.Typed(oid, x.Mod(), e.Pos()), X: x, Length: typmod >= 0, Explicit: true}
 	}
 	return x

@@ -2,7 +2,10 @@ package tree
 
 import (
 	"cmp"
+	"slices"
 
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 )
 
@@ -29,6 +32,35 @@ func DomainOf(x Expr) types.OID {
 		return domainOfAll(results)
 	}
 	return 0
+}
+
+// PassesDomain tells whether PostgreSQL may take x for a value of a domain, also where DomainOf does not: through sub-queries and
+// polymorphic functions. A cast of such a value to the base type has to be printed.
+func PassesDomain(x Expr) bool {
+	polymorphic := func(fn *builtin.Function, args []Expr) bool {
+		return (fn.Result == types.AnyelementOID || fn.Result == types.AnycompatibleOID) && slices.ContainsFunc(args, PassesDomain)
+	}
+	if x == nil || DomainOf(x) != 0 {
+		return x != nil
+	}
+	switch x := x.(type) {
+	case *Aggregate:
+		return polymorphic(x.Fn, x.Args)
+	case *WindowCall:
+		return polymorphic(x.Fn, x.Args)
+	case *Call:
+		return polymorphic(x.Fn, x.Args)
+	case *SubLink:
+		return x.Kind == ast.ExprSubLink && slices.ContainsFunc(outputs(x.Query, 0), PassesDomain)
+	case *Var:
+		q := giving(x.Entry)
+		return q != nil && slices.ContainsFunc(outputs(q, x.Col), PassesDomain)
+	case *Choice:
+		return !slices.ContainsFunc(x.Args, func(y Expr) bool { return !PassesDomain(y) })
+	case *Case:
+		return PassesDomain(x.Else) && !slices.ContainsFunc(x.Whens, func(w When) bool { return !PassesDomain(w.Then) })
+	}
+	return false
 }
 
 // RowType is the type of an expression; that of a relation's row is the relation's.
