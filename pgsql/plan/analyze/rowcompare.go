@@ -15,13 +15,35 @@ func (a *Analyzer) rowComparison(s *Scope, e *ast.BinaryExpr) tree.Expr {
 	}
 	switch r := e.Right.(type) {
 	case *ast.RowExpr:
-		return a.compareRows(e.Op, a.exprList(s, l.Args), a.exprList(s, r.Args), e.Pos())
+		left, right := a.exprList(s, l.Args), a.exprList(s, r.Args)
+		x := a.compareRows(e.Op, left, right, e.Pos())
+		ofColumn := s.clause == InGenerated || s.clause == InDefault || a.names.Views > 0 && s.Query == nil // a stored one may be printed anew
+		if _, spelled := x.(*tree.Bool); spelled && ofColumn && a.names.Options.Format6 {
+			return a.shownAsRows(x, e, left, right)
+		}
+		return x
 	case *ast.SubLink:
 		if r.Kind == ast.ExprSubLink {
 			return a.rowCompareQuery(s, e, l, r)
 		}
 	}
 	return nil
+}
+
+// shownAsRows has the catalog keep an ordering of rows as that, where x spells it out. PostgreSQL computes the constant parts of a
+// generated column before it knows their collations, and could not restore a comparison of two constant fields.
+func (a *Analyzer) shownAsRows(x tree.Expr, e *ast.BinaryExpr, left, right []tree.Expr) tree.Expr {
+	if len(left) == 1 || e.Op.Name == "=" || e.Op.Name == "<>" {
+		return x
+	}
+	parts := make([]tree.Expr, len(left))
+	for i := range parts {
+		parts[i] = a.makeOp(e.Op, left[i], right[i], e.Pos())
+		if o, ok := parts[i].(*tree.Op); !ok || o.Op.Extension != "" { // a row has no place for the schema of each operator
+			return x
+		}
+	}
+	return &tree.Template{Base: tree.TypedBool(e.Pos()), SQL: "$2", Args: []tree.Expr{rowOrder(e.Op.Name, parts, e.Pos()), x}, Checks: true}
 }
 
 // rowCompareQuery is (a, b) op (SELECT x, y …).
