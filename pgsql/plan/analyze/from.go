@@ -19,7 +19,7 @@ import (
 // lateralFunction makes a function that gives one row and reads columns of the
 // query a LATERAL sub-query of one row.
 func (a *Analyzer) lateralFunction(s *Scope, r *tree.Entry) {
-	if r.Function == nil {
+	if r.Function == nil || a.prints && slices.ContainsFunc(r.Columns, isSpread) {
 		return
 	}
 	if len(r.Function.Calls) != 1 || r.Function.Ordinality || tree.SetReturning(r.Function.Calls[0]) || !tree.ReadsOwner(r.Function.Calls[0], &s.Level) {
@@ -386,6 +386,7 @@ func isSpread(c tree.Column) bool { return c.Spread }
 // spread is the name of a function in FROM that gives values of a composite type.
 func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	it, named := Item{hasCols: true, hasRel: true}, &tree.Entry{Alias: r.Alias}
+	widths := make([]int, len(r.Columns))
 	for i, c := range r.Columns {
 		x := tree.NewVar(r, i, -1)
 		fields := []tree.Target{{X: x, Name: c.Name}}
@@ -397,7 +398,7 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 		if row, _ := a.fields(x); c.Spread {
 			fields = fieldsOf(row)
 		}
-		if len(r.Columns) == 1 {
+		if widths[i] = len(fields); len(r.Columns) == 1 {
 			it.whole = x
 		}
 		for _, f := range fields {
@@ -407,6 +408,14 @@ func (a *Analyzer) spread(r *tree.Entry, alias *ast.Alias) Item {
 	a.applyAlias(named, alias)
 	for i := range it.cols {
 		it.cols[i].name = named.Columns[i].Name
+	}
+	if a.prints {
+		r.Alias, r.Aliased = named.Alias, named.Aliased
+		for i, rest := 0, named.Columns; i < len(widths); i, rest = i+1, rest[widths[i]:] {
+			for _, c := range rest[:widths[i]] {
+				r.Columns[i].Called = append(r.Columns[i].Called, c.Name)
+			}
+		}
 	}
 	if it.name = named.Alias; it.whole != nil && !a.prints && r.Function != nil && len(r.Function.Calls) == 1 && tree.SetReturning(r.Function.Calls[0]) {
 		row, _ := a.fields(it.whole) // a NULL becomes a row of NULLs

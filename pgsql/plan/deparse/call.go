@@ -31,14 +31,23 @@ func (p *deparser) variable(x *tree.Var) {
 	if it == nil {
 		p.unknown()
 	}
-	if x.Col >= len(it.known) {
+	_, at, ok := place(x)
+	switch {
+	case x.Entry.Columns[x.Col].Spread && len(x.Entry.Columns) == 1:
+		p.s(catalog.QuoteIdent(it.alias), ".*")
+	case !ok || at >= len(it.known):
 		p.hiddenField(x)
-		return
+	default:
+		p.column(it, at)
 	}
+}
+
+// column writes a known column of an item of FROM.
+func (p *deparser) column(it *itemNames, at int) {
 	if !p.query.bare {
 		p.s(catalog.QuoteIdent(it.alias), ".")
 	}
-	p.s(catalog.QuoteIdent(it.known[x.Col].name))
+	p.s(catalog.QuoteIdent(it.known[at].name))
 }
 
 // hiddenField writes a hidden column of a sub-query as the field of the row that it has been taken from.

@@ -212,8 +212,12 @@ func (p *deparser) rare(x tree.Expr) {
 		p.row(&tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: x.Right})
 		p.s(")")
 	case *tree.FieldSelect:
-		if v, ok := x.X.(*tree.Var); ok && v.Entry.Columns[v.Col].Spread {
-			p.unknown()
+		if r, at, ok := place(x); ok {
+			if p.query == nil || p.query.names[r] == nil || at >= len(p.query.names[r].known) {
+				p.unknown()
+			}
+			p.column(p.query.names[r], at)
+			break
 		}
 		p.s("(")
 		p.expr(x.X, true)
@@ -266,8 +270,9 @@ func (p *deparser) between(words []string, xs []tree.Expr) {
 // element writes x where t.* would stand for the columns of t: get_rule_expr_toplevel.
 func (p *deparser) element(x tree.Expr, show bool) {
 	if p.expr(x, show); bytes.HasSuffix(p.buf, []byte(".*")) {
-		if row, ok := x.(*tree.Row); ok {
-			p.s("::", p.typeText(row.OID, -1))
+		switch x.(type) {
+		case *tree.Row, *tree.Var:
+			p.s("::", p.typeText(x.Type(), -1))
 		}
 	}
 }

@@ -116,6 +116,14 @@ func (n *naming) collectEntry(r *tree.Entry) {
 		if c.Hidden {
 			break
 		}
+		if c.Spread && r.Kind != tree.FunctionEntry {
+			panic(unprintable{})
+		} else if c.Spread || c.Called != nil {
+			for _, name := range c.Called {
+				it.known = append(it.known, &column{own: name, known: name})
+			}
+			continue
+		}
 		k := &column{own: c.Name, known: c.Name, dropped: rel != nil}
 		if i < r.Renames {
 			k.wanted = c.Name
@@ -140,6 +148,24 @@ func (n *naming) collectEntry(r *tree.Entry) {
 		it.alias = rel.Name
 	}
 	it.alias, n.names[r] = n.take(it.alias), it
+}
+
+// place returns which of the known columns of its item x is, if it is one: a function in FROM shows the fields of its rows.
+func place(x tree.Expr) (r *tree.Entry, at int, ok bool) {
+	f, field := x.(*tree.FieldSelect)
+	if field {
+		x, at = f.X, f.Field
+	}
+	v, ok := x.(*tree.Var)
+	if !ok || v.Entry.Columns[v.Col].Spread != field || v.Entry.Columns[v.Col].Hidden {
+		return nil, 0, false
+	}
+	for _, c := range v.Entry.Columns[:v.Col] {
+		if at++; c.Spread {
+			at += len(c.Called) - 1
+		}
+	}
+	return v.Entry, at, true
 }
 
 func (n *naming) collectJoin(j *tree.Join) {

@@ -419,8 +419,8 @@ func (p *deparser) target(t *tree.Target, i int, c queryContext) {
 	if !c.visible {
 		known = "?column?"
 	}
-	if v, ok := x.(*tree.Var); ok && p.query.names[v.Entry] != nil && !v.Entry.Columns[v.Col].Hidden {
-		known = p.query.names[v.Entry].known[v.Col].name
+	if r, at, ok := place(x); ok && p.query.names[r] != nil {
+		known = p.query.names[r].known[at].name
 	}
 	if _, column := p.joinColumn(x); column != "" {
 		known = column

@@ -590,6 +590,7 @@ type Column struct {
 	Names    []string // of those
 	Hidden   bool
 	Spread   bool        // of a function in FROM: the query sees its fields as columns
+	Called   []string    // in a query that is printed, if the entry has such a column: what this one, or each of its fields, is called
 	Defined  *Definition // of such a column of type record: what these are
 	Presence bool        // never NULL in a row of the entry
 	Domain   types.OID   // that the column has, 0 for none: OID is the type that it is over

@@ -1,0 +1,28 @@
+-- A view over a function that gives values of a composite type is shown in PostgreSQL's words, with the schemas of its operators.
+CREATE SCHEMA tr_printed_composite_functions;
+SET search_path TO tr_printed_composite_functions;
+CREATE EXTENSION citext;
+CREATE TYPE pair AS (x int, y citext);
+CREATE TABLE t (x int, ps pair[]);
+INSERT INTO t VALUES (1, '{"(1,a)","(2,B)"}');
+CREATE VIEW aliased AS SELECT p.a, b FROM unnest('{"(1,a)","(2,B)"}'::pair[]) p (a, b) WHERE b LIKE 'A%';
+CREATE VIEW bare AS SELECT * FROM unnest('{"(1,a)"}'::pair[]) WHERE y = 'A';
+CREATE VIEW numbered AS SELECT p.* FROM unnest('{"(1,a)","(2,B)"}'::pair[]) WITH ORDINALITY p (a);
+CREATE VIEW several AS SELECT * FROM unnest('{7}'::int[], '{"(1,a)"}'::pair[], '{8}'::int[]) p (a, b, c, d);
+CREATE VIEW merged AS SELECT x, y FROM t JOIN unnest('{"(1,a)"}'::pair[]) p USING (x);
+CREATE VIEW whole AS SELECT p, to_json(p) FROM unnest('{"(1,a)"}'::pair[]) p;
+CREATE VIEW populated AS SELECT y FROM jsonb_populate_record(NULL::pair, '{"y": "a"}') p;
+SET search_path TO '';
+SELECT definition FROM pg_views WHERE schemaname = 'tr_printed_composite_functions' ORDER BY viewname;
+SET search_path TO tr_printed_composite_functions;
+CREATE VIEW beside AS SELECT p.y FROM t, jsonb_populate_record(ps[1], '{"x": 3}') p;
+DO $$ BEGIN EXECUTE 'CREATE VIEW again AS ' || pg_get_viewdef('beside'); END $$;
+TABLE again;
+DROP VIEW again, beside;
+ALTER TABLE t RENAME x TO z;
+ALTER TABLE t ADD y int;
+TABLE aliased;
+TABLE numbered;
+TABLE merged;
+SET client_min_messages TO warning;
+DROP SCHEMA tr_printed_composite_functions CASCADE;
