@@ -15,6 +15,8 @@
 //     and 22) counts only where all rows are asked for, and only if PostgreSQL does not have it, even
 //     where it cannot fold the constants.
 //
+// Where PostgreSQL contradicts itself, the generator knows the case: see lax in the grammar, losesCollation and foldsColumns.
+//
 // With -smith, Debian's sqlsmith draws more statements over each schema, of which none may meet an internal error.
 //
 // A refusal (0A000) is no difference; -v lists them. The same seed gives the same statements.

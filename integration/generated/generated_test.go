@@ -114,6 +114,7 @@ func start(t *testing.T, oracle string, kinds grammar, seed int) *run {
 	r := &run{t: t, oracle: config, cluster: sqltest.Start(t, 2)}
 	r.generator = &generator{random: rand.New(rand.NewPCG(uint64(seed), 0)), kinds: kinds, functions: map[*kind][]string{}}
 	r.theirs, r.ours = r.newDatabase(config, "generated"), r.newDatabase(r.cluster.Nodes[0].Config(), "generated")
+	r.theirs.lax = "coalesce"
 	r.theirs.must("SET jit = off; SET max_parallel_workers_per_gather = 0; SET synchronous_commit = off")
 	t.Cleanup(func() {
 		if t.Failed() && *keep != "" {
@@ -141,7 +142,7 @@ func (r *run) connect(config *pgconn.Config, database string) server {
 		r.t.Fatal(err)
 	}
 	r.t.Cleanup(func() { conn.Conn().Close() })
-	return server{r.t, conn}
+	return server{t: r.t, conn: conn}
 }
 
 func (r *run) makeSchema() {
@@ -265,7 +266,10 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 		if st.eager && theirs.err == nil && dependsOnValues(ours.code()) && dependsOnValues(r.theirs.ask(st.sql.unfolded(), values...).code()) {
 			return open, ours
 		}
-		return compare(st, theirs, ours), ours
+		if d = compare(st, theirs, ours); d != nil && d.sort == "rows" && r.losesCollation(st, ours) {
+			return open, ours
+		}
+		return d, ours
 	}
 	begin, ends := "BEGIN", map[bool]string{false: "ROLLBACK", true: "COMMIT"}
 	if r.inBlock {
@@ -273,6 +277,10 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 	}
 	r.theirs.must(begin)
 	theirs, ending := r.theirs.ask(statement, values...), []server{r.theirs}
+	if theirs.err == nil && r.foldsColumns(statement) {
+		r.theirs.must(ends[false])
+		return open, ours
+	}
 	if !st.alone || !commit || theirs.err != nil {
 		r.ours.must(begin)
 		ending = append(ending, r.ours)
@@ -292,6 +300,32 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 		r.script = append(r.script, statement+";")
 	}
 	return d, ours
+}
+
+// losesCollation tells whether PostgreSQL gives our rows once it cannot fold a CASE. With a branch that it drops it also drops the
+// collation that the whole has from there, and sorts by another.
+func (r *run) losesCollation(st *statement, ours answer) bool {
+	statement, values := st.sql.render()
+	if !strings.Contains(statement, "CASE ") || !strings.Contains(statement, "ORDER BY") {
+		return false
+	}
+	unfolded := r.theirs.ask(st.sql.unfolded(), values...)
+	unfolded.heading = ours.heading
+	return unfolded.err == nil && compare(st, unfolded, ours) == nil
+}
+
+// foldsColumns tells whether PostgreSQL has just given a materialized view other columns than it does WITH NO DATA, and so than its
+// own dump has: with the lengths and collations that are left when it has folded constants.
+func (r *run) foldsColumns(statement string) bool {
+	rest, ok := strings.CutPrefix(statement, "CREATE MATERIALIZED VIEW ")
+	if !ok {
+		return false
+	}
+	name, query, _ := strings.Cut(rest, " ")
+	r.theirs.must("SAVEPOINT unfolded; CREATE MATERIALIZED VIEW unfolded " + query + " WITH NO DATA")
+	defer r.theirs.must("ROLLBACK TO unfolded")
+	return r.theirs.must(`SELECT FROM pg_attribute a JOIN pg_attribute b USING (attnum) WHERE a.attrelid = '`+name+`'::regclass
+		AND b.attrelid = 'unfolded'::regclass AND (a.atttypmod, a.attcollation) <> (b.atttypmod, b.attcollation)`) != nil
 }
 
 // compareTables compares the rows of those that are wanted.

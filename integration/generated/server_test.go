@@ -15,6 +15,7 @@ import (
 type server struct {
 	t    *testing.T
 	conn *pgconn.PgConn
+	lax  string // what it gets in the place of the grammar's /*lax*/
 }
 
 // answer is what has come of a statement.
@@ -34,6 +35,7 @@ func (a answer) code() string {
 // ask runs a statement: as a simple query unless it has parameters.
 func (s server) ask(statement string, values ...string) (a answer) {
 	var err error
+	statement = strings.ReplaceAll(statement, "/*lax*/", s.lax)
 	if len(values) == 0 {
 		results := s.conn.Exec(s.t.Context(), statement)
 		for results.NextResult() {
@@ -105,6 +107,11 @@ func dependsOnValues(code string) bool {
 	return strings.HasPrefix(code, "21") || strings.HasPrefix(code, "22") || code == "54000"
 }
 
+// ofStatement tells whether an error is one of the statement's text, and not of a row. A trigger finds the faults of its own text with a row.
+func (a answer) ofStatement() bool {
+	return a.code()[:2] == "42" && !strings.Contains(a.err.Where, "PL/pgSQL function trigger")
+}
+
 // compare returns how our answer differs from PostgreSQL's, or nil.
 func compare(st *statement, theirs, ours answer) *difference {
 	a, b := theirs.code(), ours.code()
@@ -112,9 +119,11 @@ func compare(st *statement, theirs, ours answer) *difference {
 	case a == b && a != "":
 		return nil
 	case b == "XX000":
+	case a == "XX000" && b == "42804" && strings.HasPrefix(theirs.err.Message, "unrecognized node type"): // it fails to convert a default with a slice
+		return open
 	case a == "0A000" || b == "0A000", dependsOnValues(a), dependsOnValues(b) && !(st.eager && a == ""):
 		return open
-	case a != "" && b != "" && st.changes && (a[:2] == "42") == (b[:2] == "42"): // of several faults, or rows, any may come first
+	case a != "" && b != "" && st.changes && theirs.ofStatement() == ours.ofStatement(): // of several faults, or rows, any may come first
 		return open
 	case (a == "42P17" || a == "42P22") && b == "": // a definition may have operators and constants here that depend on the time zone, or have no collation
 		return open
