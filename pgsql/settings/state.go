@@ -295,7 +295,7 @@ func unknown(name string) error {
 // derive makes a State of canonical values. The map is the State's from then on.
 func derive(set map[string]string) *State {
 	s := &State{set: set, Env: *types.DefaultEnv()}
-	for name := range set {
+	for name := range set { // in any order: sorted below
 		if lookup[name] == nil && strings.Contains(name, ".") {
 			s.own = append(s.own, name)
 		}
