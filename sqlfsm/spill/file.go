@@ -2,18 +2,21 @@ package spill
 
 import (
 	"errors"
-	"io"
 	"os"
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog/durable"
 )
 
+// tailBytes is how much of what is appended in small pieces goes to the system at once.
+const tailBytes = 128 << 10
+
 // File is a temporary file.
 type File struct {
 	space  *Space
 	file   *os.File
 	size   int64
+	tail   []byte // its last bytes, which the system does not have yet
 	behind durable.Behind
 }
 
@@ -43,25 +46,55 @@ func (f *File) WriteAt(p []byte, at int64) error {
 	if err := f.space.allows(more); err != nil {
 		return err
 	}
-	if _, err := f.file.WriteAt(p, at); err != nil {
-		return failure("write to", err)
+	if err := f.write(p, at); err != nil {
+		return err
 	}
 	f.size, f.space.used = f.size+more, f.space.used+more
 	f.space.Written += more
-	if f.space.used < cachedBytes {
-		return nil
+	return nil
+}
+
+// stored is where the tail begins.
+func (f *File) stored() int64 { return f.size - int64(len(f.tail)) }
+
+// write has the tail take p if that is small and belongs there.
+func (f *File) write(p []byte, at int64) error {
+	end := at + int64(len(p))
+	joins := at >= f.stored() && at <= f.size && len(p) < bufferBytes
+	if len(f.tail) > 0 && end > f.stored() && (!joins || end > f.stored()+tailBytes) {
+		if err := f.store(f.tail, f.stored()); err != nil {
+			return err
+		}
+		f.tail, joins = f.tail[:0], joins && at == f.size
 	}
-	if err := f.behind.Wrote(f.file.Fd(), len(p)); err != nil {
+	if !joins {
+		return f.store(p, at)
+	}
+	f.tail = append(f.tail, p[copy(f.tail[at-f.stored():], p):]...)
+	return nil
+}
+
+// store gives the system some bytes.
+func (f *File) store(p []byte, at int64) error {
+	_, err := f.file.WriteAt(p, at)
+	if err == nil && f.space.used >= cachedBytes {
+		err = f.behind.Wrote(f.file.Fd(), len(p))
+	}
+	if err != nil {
 		return failure("write to", err)
 	}
 	return nil
 }
 
 // ReadAt fills p, or as much of it as the file has.
-func (f *File) ReadAt(p []byte, at int64) (int, error) {
-	n, err := f.file.ReadAt(p, at)
-	if err != nil && err != io.EOF {
-		return n, failure("read from", err)
+func (f *File) ReadAt(p []byte, at int64) (n int, err error) {
+	if stored := f.stored(); at < stored {
+		if n, err = f.file.ReadAt(p[:min(int64(len(p)), stored-at)], at); err != nil {
+			return n, failure("read from", err)
+		}
+	}
+	if from := at + int64(n) - f.stored(); from >= 0 && from < int64(len(f.tail)) {
+		n += copy(p[n:], f.tail[from:])
 	}
 	return n, nil
 }
@@ -71,9 +104,13 @@ func (f *File) Truncate(size int64) error {
 	if size >= f.size {
 		return nil
 	}
-	if err := f.file.Truncate(size); err != nil {
-		return failure("truncate", err)
+	stored := f.stored()
+	if size < stored {
+		if err := f.file.Truncate(size); err != nil {
+			return failure("truncate", err)
+		}
 	}
+	f.tail = f.tail[:max(size-stored, 0)]
 	f.space.used, f.size = f.space.used-(f.size-size), size
 	return nil
 }
@@ -81,11 +118,11 @@ func (f *File) Truncate(size int64) error {
 // Close gives the space back. It is idempotent.
 func (f *File) Close() {
 	if f.size > durable.FreedBytes {
-		_ = durable.Shorten(f.size, 0, f.file.Truncate) // else the rest goes at once
+		_ = durable.Shorten(f.stored(), 0, f.file.Truncate) // else the rest goes at once
 	}
 	if err := f.file.Close(); !errors.Is(err, os.ErrClosed) { // no other error matters: nobody wants what it holds
 		f.space.files--
 	}
 	f.space.used -= f.size
-	f.size = 0
+	f.size, f.tail = 0, nil
 }

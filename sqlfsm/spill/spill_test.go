@@ -98,6 +98,39 @@ func TestTable(t *testing.T) {
 	}
 }
 
+func TestFile(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	file, err := newSpace(t, 0).Create()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	var want []byte
+	for step := range 5000 {
+		p := make([]byte, 1+random.IntN([]int{10, 5000, 5000, 2 * bufferBytes}[step%4]))
+		at := max(0, len(want)+[]int{0, 0, 0, 0, -random.IntN(100), -random.IntN(2 * tailBytes), random.IntN(100)}[random.IntN(7)])
+		switch n := random.IntN(40); {
+		case n == 0:
+			want, err = want[:min(at, len(want))], file.Truncate(int64(at))
+		case n < 15:
+			n, err = file.ReadAt(p, int64(at))
+			if !bytes.Equal(p[:n], want[min(at, len(want)):min(at+len(p), len(want))]) {
+				t.Fatalf("step %d: read %d other bytes at %d of %d", step, n, at, len(want))
+			}
+		default:
+			for i := range p {
+				p[i] = byte(step + i)
+			}
+			want = append(want, make([]byte, max(at+len(p)-len(want), 0))...)
+			copy(want[at:], p)
+			err = file.WriteAt(p, int64(at))
+		}
+		if err != nil || file.Size() != int64(len(want)) {
+			t.Fatalf("step %d: %d bytes for %d, %v", step, file.Size(), len(want), err)
+		}
+	}
+}
+
 func TestFailures(t *testing.T) {
 	s := newSpace(t, 0)
 	s.LimitBytes = 100 << 10
