@@ -2,6 +2,7 @@ package statistics
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -40,28 +41,40 @@ func each(conn *sqlite.Conn, sql string, param types.Value, take func(column fun
 	return err
 }
 
-// describe samples a table of so many rows.
-func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation, rows float64) (map[int16]*distribution.Column, error) {
+// dice always fall in the same way, so that a table which stays as it is keeps its statistics.
+func dice() sqlite.Dice { return rand.New(rand.NewPCG(0, 0)).Int64N }
+
+// sample returns the rowids of so many rows as a JSON array, and about how many the table has.
+func sample(conn *sqlite.Conn, table *catalog.Relation, wanted int) (rowids types.Value, rows int64, err error) {
+	found, rows, err := conn.SampleRows(table.Physical, wanted, dice())
+	return types.TextValue(strings.ReplaceAll(fmt.Sprint(found), " ", ",")), rows, err
+}
+
+// describe samples a table.
+func describe(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (rows int64, _ map[int16]*distribution.Column, _ error) {
 	columns := table.LiveColumns()
-	if columns = columns[:min(len(columns), targetsMax/2)]; len(columns) == 0 || rows == 0 {
-		return nil, nil
+	columns = columns[:min(len(columns), targetsMax/2)]
+	target := min(targetMax, targetsMax/max(len(columns), 1))
+	rowids, rows, err := sample(conn, table, target*rowsPerTarget)
+	if err != nil || len(columns) == 0 || rows == 0 {
+		return rows, nil, err
 	}
-	target, samples, list := min(targetMax, targetsMax/len(columns)), make([]distribution.Sample, len(columns)), []string{}
+	samples, list := make([]distribution.Sample, len(columns)), []string{}
 	for i, c := range columns {
 		samples[i].Type, samples[i].Order = c.Type, cat.Order(c.Type, c.Collation)
 		list = append(list, fmt.Sprintf("iif(octet_length(%s) > %d, NULL, %[1]s), octet_length(%[1]s)", c.Physical, distribution.ValueBytesMax))
 	}
-	sql := "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE pg_sample(rowid, ?1, 0.0)"
-	err := each(conn, sql, types.FloatValue(100*min(1, float64(target*rowsPerTarget)/rows)), func(column func(int) types.Value) {
+	sql := "SELECT " + strings.Join(list, ", ") + " FROM " + table.Physical + " NOT INDEXED WHERE rowid IN (SELECT value FROM json_each(?1))"
+	err = each(conn, sql, rowids, func(column func(int) types.Value) {
 		for i := range samples {
 			samples[i].Add(column(2*i), int(column(2*i+1).Int64()))
 		}
 	})
 	described := map[int16]*distribution.Column{}
 	for i := 0; i < len(columns) && err == nil; i++ {
-		described[columns[i].Num] = samples[i].Describe(rows, target)
+		described[columns[i].Num] = samples[i].Describe(float64(rows), target)
 	}
-	return described, err
+	return rows, described, err
 }
 
 // valueEnv is what the texts of values are written and read with.

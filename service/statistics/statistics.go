@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -88,7 +89,9 @@ func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (
 	if there, err := conn.QueryInt64("SELECT count(*) FROM pragma_table_info('" + table.Physical + "')"); there == 0 {
 		return c, err
 	}
-	c.rows, err = conn.QueryInt64("SELECT count(*) FROM " + table.Physical)
+	if c.rows, c.columns, err = describe(conn, cat, table); err != nil {
+		return c, err
+	}
 	rows := max(c.rows, sqlite.RowsMin)
 	c.lines = []line{{"", []int64{rows}}}
 	for _, index := range table.Indexes {
@@ -99,9 +102,6 @@ func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (
 			}
 		}
 	}
-	if err == nil {
-		c.columns, err = describe(conn, cat, table, float64(c.rows))
-	}
 	if err == nil && table.Key != nil {
 		c.below, err = countAll(conn, cat.Family(table))
 	}
@@ -110,7 +110,7 @@ func countOn(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (
 
 func countAll(conn *sqlite.Conn, tables []*catalog.Relation) (sum int64, err error) {
 	for _, r := range tables {
-		n, err := conn.QueryInt64("SELECT count(*) FROM " + r.Physical)
+		_, n, err := sample(conn, r, targetMax*rowsPerTarget)
 		if err != nil {
 			return 0, err
 		}
@@ -119,15 +119,19 @@ func countAll(conn *sqlite.Conn, tables []*catalog.Relation) (sum int64, err err
 	return sum, nil
 }
 
-// perValue reads an index in its order. One over expressions keeps SQLite's guess.
+// indexLeavesMax is how many leaves stand for all of an index.
+const indexLeavesMax = 4000
+
+// perValue samples an index. One over expressions keeps SQLite's guess.
 func perValue(conn *sqlite.Conn, table, index string, rows int64) (each []int64, err error) {
-	text, err := conn.QueryText(`SELECT iif(min(cid) < 0, '', coalesce(group_concat(name || ' COLLATE "' || coll || '"'), '')) FROM pragma_index_xinfo('` + index + "') WHERE key")
-	keys, last := strings.Split(text, ","), rows/valuesMin
-	for i := 0; i < len(keys) && text != "" && err == nil; i++ {
-		if last > 1 {
-			last, err = conn.QueryInt64(fmt.Sprintf("SELECT min(%d, round(coalesce(avg(n), 1))) FROM (SELECT count(*) n FROM %s INDEXED BY %s WHERE %s NOTNULL GROUP BY %s)",
-				last, table, index, keys[i], strings.Join(keys[:i+1], ",")))
-		}
+	columns, err := conn.QueryInt64("SELECT iif(min(cid) < 0, 0, count(*)) FROM pragma_index_xinfo('" + index + "') WHERE key")
+	if err != nil || columns == 0 {
+		return nil, err
+	}
+	keys, err := conn.KeysPerValue(table, index, int(columns), indexLeavesMax, dice())
+	last := rows / valuesMin
+	for _, n := range keys {
+		last = min(last, int64(math.Round(n)))
 		each = append(each, last)
 	}
 	return each, err

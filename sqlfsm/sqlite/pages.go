@@ -224,10 +224,13 @@ func (n *node) payloadAt(i int) int {
 	return n.cell(i) + 4
 }
 
+// localBytesMin is how much a node has at least of a row or key that overflows.
+const localBytesMin = (PageSize-12)*32/255 - 23
+
 // overflowAt is where cell i has the first page of what does not fit into the node, 0 if all does. Each such page
 // begins with the number of the next.
 func (n *node) overflowAt(i int) int {
-	const least, mostOfIndex, mostOfTable = (PageSize-12)*32/255 - 23, (PageSize-12)*64/255 - 23, PageSize - 35
+	const least, mostOfIndex, mostOfTable = localBytesMin, (PageSize-12)*64/255 - 23, PageSize - 35
 	most, ofTable := mostOfIndex, n.data[n.header]&nodeOfTable != 0
 	if ofTable && !n.leaf() {
 		return 0
@@ -247,9 +250,12 @@ func (n *node) overflowAt(i int) int {
 	return offset + least
 }
 
-// varint reads one of SQLite's, but for the value of a ninth byte, and returns the offset behind it.
+// varint reads one of SQLite's, and returns the offset behind it.
 func (n *node) varint(offset int) (value uint64, next int) {
-	for next = offset; next < min(offset+9, PageSize); next++ {
+	for next = offset; next < PageSize; next++ {
+		if next == offset+8 {
+			return value<<8 | uint64(n.data[next]), next + 1
+		}
 		if value = value<<7 | uint64(n.data[next]&0x7f); n.data[next] < 0x80 {
 			return value, next + 1
 		}
