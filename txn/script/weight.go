@@ -5,7 +5,7 @@ import "polyreme/raftlog"
 // Weight is how much was done to the rows of a table.
 type Weight struct {
 	Inserted, Updated, Deleted int64
-	Operations, Bytes          int64
+	Bytes                      int64
 	Builds                     bool // DDL goes over all of them, for an index or a copy
 }
 
@@ -27,7 +27,7 @@ func (w Weights) OnlyDelete() bool {
 
 // weigh returns the table of an operation, "" for none, and what it does there.
 func weigh(op *raftlog.Operation) (table string, w Weight) {
-	w, rows := Weight{Operations: 1, Bytes: int64(op.SizeMax())}, int64(op.Sets)
+	w, rows := Weight{Bytes: int64(op.SizeMax())}, int64(op.Sets)
 	switch {
 	case op.Builds != "":
 		return op.Builds, Weight{Builds: true}
@@ -44,7 +44,7 @@ func weigh(op *raftlog.Operation) (table string, w Weight) {
 
 func (w Weights) add(table string, b Weight) {
 	if a := w[table]; table != "" {
-		w[table] = Weight{a.Inserted + b.Inserted, a.Updated + b.Updated, a.Deleted + b.Deleted, a.Operations + b.Operations, a.Bytes + b.Bytes, a.Builds || b.Builds}
+		w[table] = Weight{a.Inserted + b.Inserted, a.Updated + b.Updated, a.Deleted + b.Deleted, a.Bytes + b.Bytes, a.Builds || b.Builds}
 	}
 }
 
