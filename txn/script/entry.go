@@ -27,7 +27,7 @@ func (t *Script) Dependencies() []raftlog.Dependency {
 	var before OwnSchema
 	for _, st := range t.Steps {
 		if st.Form != Statement {
-			for _, table := range union(slices.Clip(st.Tables), st.Spilled.checked()) {
+			for _, table := range st.used() {
 				if table >= catalog.FirstUserOID { // the log keeps no versions of the system's
 					add(table, raftlog.SchemaVersion(st.Catalog.VersionOf(table)))
 				}

@@ -141,14 +141,15 @@ func (st *Step) Replanned(next *plans.Plan) *Step {
 	return &now
 }
 
+// used are its Tables, and those that its queries in the file read.
+func (st *Step) used() []uint32 { return union(slices.Clip(st.Tables), st.Spilled.checked()) }
+
 // Carried returns a step in another form than Statement for another catalog, nil where one of its
 // tables is not what it was.
 func (st *Step) Carried(cat *catalog.Catalog) *Step {
-	if slices.ContainsFunc(st.Tables, func(oid uint32) bool {
+	if slices.ContainsFunc(st.used(), func(oid uint32) bool {
 		was, is := st.Catalog.RelationByOID(oid), cat.RelationByOID(oid)
-		return !plans.SameColumns(was, is) || st.Form != Check && !plans.SameRows(was, is)
-	}) || slices.ContainsFunc(st.Spilled.checked(), func(oid uint32) bool {
-		return !plans.SameColumns(st.Catalog.RelationByOID(oid), cat.RelationByOID(oid))
+		return !plans.SameColumns(was, is) || st.Form != Check && slices.Contains(st.Tables, oid) && !plans.SameRows(was, is)
 	}) {
 		return nil
 	}
