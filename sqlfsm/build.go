@@ -47,8 +47,8 @@ var trackers = [...]struct{ name, when, row string }{
 	{"_delete", "BEFORE DELETE", "old"}, {"_update", "BEFORE UPDATE", "old"}, {"_updated", "AFTER UPDATE", "new"}, {"_inserted", "AFTER INSERT", "new"},
 }
 
-// trackedIn returns the lists of changed rows that the triggers of some tables fill.
-func trackedIn(conn *sqlite.Conn, tables []string) (lists []string, err error) {
+// trackedIn returns the builds whose triggers on some tables note the rows that change.
+func trackedIn(conn *sqlite.Conn, tables ...string) (builds []Build, err error) {
 	for _, table := range tables {
 		triggers, err := conn.Triggers(table)
 		if err != nil {
@@ -56,11 +56,11 @@ func trackedIn(conn *sqlite.Conn, tables []string) (lists []string, err error) {
 		}
 		for _, name := range triggers {
 			if b, ok := buildNamed(name); ok && name == b.keys()+trackers[0].name {
-				lists = append(lists, b.changed())
+				builds = append(builds, b)
 			}
 		}
 	}
-	return lists, nil
+	return builds, nil
 }
 
 // errBuildLost is for a build that was swept, or whose table was emptied or altered: its node has lost its locks.
@@ -313,9 +313,9 @@ func (b Build) whereKey(values int) string {
 
 // catchUp brings the keys of up to so many changed rows up to date, or of all for a negative number.
 func (x *executor) catchUp(b Build, i newIndex, most int64) (rows int64, err error) {
-	if triggers, err := x.conn.Triggers(i.table); err != nil {
+	if builds, err := trackedIn(x.conn, i.table); err != nil {
 		return 0, err
-	} else if !slices.Contains(triggers, b.keys()+trackers[0].name) {
+	} else if !slices.Contains(builds, b) {
 		return 0, errBuildLost
 	}
 	conn, n := x.conn, len(i.terms)
@@ -405,10 +405,10 @@ func (x *executor) dropBuild(b Build, tables ...string) error {
 // spoilBuilds keeps the tracked builds of a table from ending well, before a change that their triggers cannot follow. Locks
 // allow that only for builds that have lost their client. If the table loses columns the triggers go, for they may name them.
 func (x *executor) spoilBuilds(table string, losesColumns bool) error {
-	triggers, err := x.conn.Triggers(table)
-	for _, name := range triggers {
-		switch b, ok := buildNamed(name); {
-		case !ok || err != nil || name != b.keys()+trackers[0].name:
+	builds, err := trackedIn(x.conn, table)
+	for _, b := range builds {
+		switch {
+		case err != nil:
 		case losesColumns:
 			err = x.dropBuild(b)
 		default:

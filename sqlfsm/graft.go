@@ -25,7 +25,7 @@ const graftPagesBytes = 32 << 20
 // graft is the one that a store has at a time. The write token guards what changes.
 type graft struct {
 	Patch
-	lists   []string      // those of its Tables in which tracked builds note the rows that change
+	builds  []Build       // that track its tables; Tables has their lists of changed rows, too
 	ready   *sqlite.Graft // nil until all is placed
 	moves   moveLog       // of its rows, if they are not too many
 	spoiled bool          // others have written to the tables
@@ -56,11 +56,13 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 			g.end(errGraftGone)
 			return err
 		}
-		lists, err := trackedIn(conn, p.Tables)
+		builds, err := trackedIn(conn, p.Tables...)
 		if err != nil {
 			return err
 		}
-		g.Tables, g.lists = slices.Concat(p.Tables, lists), lists
+		for _, b := range builds {
+			g.Tables, g.builds = append(slices.Clip(g.Tables), b.changed()), append(g.builds, b)
+		}
 		r.shrinker = nil
 		r.endGraft(r.graft.Swap(g))
 		return conn.Unpark()
@@ -103,7 +105,10 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 
 	x := &w.view.executor
 	x.numbers = false
-	if err := cmp.Or(equip(w.Conn, w.Env), w.define(p.Before), equip(w.Conn, w.Env)); err != nil {
+	if err = equip(w.Conn, w.Env); err == nil && p.Before != nil {
+		err = cmp.Or(w.define(p.Before), equip(w.Conn, w.Env))
+	}
+	if err != nil {
 		return nil, moves, w.Err(err)
 	}
 	cutter := sqlite.NewCutter(w.view.overlay)
@@ -135,9 +140,6 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 
 // define runs Patch.Before. Should that give the tables other definitions than the entry will, the graft does not fit.
 func (w *Workspace) define(before []byte) error {
-	if before == nil {
-		return nil
-	}
 	var e raftlog.Entry
 	if err := new(raftlog.Decoder).Entry(before, &e); err != nil {
 		return err
@@ -167,7 +169,7 @@ func (g *graft) note(stmt *sqlite.Stmt) {
 
 // noteBuild is told of each build whose list of changed rows the writer may change. It takes nil.
 func (g *graft) noteBuild(b Build) {
-	if g != nil && slices.Contains(g.lists, b.changed()) {
+	if g != nil && slices.Contains(g.builds, b) {
 		g.spoiled = true
 	}
 }
@@ -188,7 +190,7 @@ func (a *applier) switchTo(b Build) (switched bool, err error) {
 	if g == nil || g.ready == nil || g.spoiled {
 		return false, nil
 	}
-	if lists, err := trackedIn(a.writer.conn, g.Tables); err != nil || !slices.Equal(lists, g.lists) {
+	if builds, err := trackedIn(a.writer.conn, g.Tables...); err != nil || !slices.Equal(builds, g.builds) {
 		return false, err
 	}
 	if switched, err = g.ready.Switch(a.writer.conn); switched {
