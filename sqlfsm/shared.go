@@ -10,6 +10,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -151,7 +152,7 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 		return err
 	}
 	sums := sqlite.NewSumWriter(path)
-	out := bufio.NewWriterSize(io.MultiWriter(file, sums), 64*sqlite.PageSize)
+	out := bufio.NewWriterSize(io.MultiWriter(durable.Writer(file), sums), 64*sqlite.PageSize)
 	_, err = io.Copy(out, pages)
 	if err := errors.Join(err, out.Flush(), file.Close(), sums.Save()); err != nil {
 		return err
