@@ -77,7 +77,7 @@ func (s *Store) Graft(ctx context.Context, p Patch, equip func(*sqlite.Conn, *bu
 	defer cut.Close()
 	for done := false; !done && err == nil; {
 		err = s.graftStep(g.life, func(conn *sqlite.Conn) (err error) {
-			if done, err = cut.Place(conn, r.pages()); done && err == nil {
+			if done, err = cut.Place(conn, r.pages); done && err == nil {
 				g.ready, g.moves = cut, moves
 			}
 			return err

@@ -54,7 +54,7 @@ type reclaimer struct {
 	resting bool            // an attempt to shorten the file has failed lately
 	waiters []chan struct{} // closed when nothing is left that can be done
 
-	fewer    int // by which the next step falls short of stepPages
+	pages    int // that the next step may read
 	packer   *sqlite.Packer
 	shrinker *sqlite.Shrinker
 	rounds   int    // of shrinking that may follow
@@ -70,6 +70,7 @@ func (r *reclaimer) load(conn *sqlite.Conn) error {
 		return err
 	}
 	r.endGraft(r.graft.Swap(nil))
+	r.pages = stepPages
 	r.note(conn.Space())
 	return conn.Rollback()
 }
@@ -194,9 +195,9 @@ func (r *reclaimer) step(work func(*sqlite.Conn) error) time.Duration {
 	}
 	pause := max(time.Since(began), stepPauseMin)
 	if pause > stepTime {
-		r.fewer = stepPages - max(r.pages()/2, stepPagesMin)
+		r.pages = max(r.pages/2, stepPagesMin)
 	} else {
-		r.fewer = max(r.fewer-stepPagesMin, 0)
+		r.pages = min(r.pages+stepPagesMin, stepPages)
 	}
 	s.reclaimSteps.Add(1)
 	switch {
@@ -207,9 +208,6 @@ func (r *reclaimer) step(work func(*sqlite.Conn) error) time.Duration {
 	}
 	return pause
 }
-
-// pages is how many the next step may read.
-func (r *reclaimer) pages() int { return stepPages - r.fewer }
 
 func commitStep(conn *sqlite.Conn, work func(*sqlite.Conn) error) (space sqlite.Space, err error) {
 	if err := conn.BeginImmediate(); err != nil {
@@ -230,9 +228,9 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 		r.graft.Store(nil)
 		return conn.Unpark()
 	case g != nil || before.Unlinked:
-		return conn.FreeUnlinked(r.pages())
+		return conn.FreeUnlinked(r.pages)
 	case r.packer != nil:
-		done, err := r.packer.Step(conn, r.pages())
+		done, err := r.packer.Step(conn, r.pages)
 		if done {
 			r.packer = nil
 		}
@@ -240,7 +238,7 @@ func (r *reclaimer) work(conn *sqlite.Conn) error {
 	case r.shrinker == nil:
 		r.shrinker, r.rounds, r.aim = new(sqlite.Shrinker), max(r.rounds-1, 0), before.Free/2+2*sqlite.SlackMin
 	}
-	done, err := r.shrinker.Step(conn, r.pages())
+	done, err := r.shrinker.Step(conn, r.pages)
 	if !done || err != nil {
 		return err
 	}
