@@ -49,10 +49,6 @@ func (s *Stmt) spillRowSet() error {
 	return s.found.take(s)
 }
 
-func (s *Stmt) registerAt(register int32) uintptr {
-	return at[lib.TVdbe](s.p).FaMem + uintptr(register)*cellSize
-}
-
 // rowSet returns the one that the instruction at a place will read, 0 if there is none yet or it has begun to.
 func (s *Stmt) rowSet(place int) uintptr {
 	holder := at[cell](s.registerAt(s.instruction(place).Fp1))
