@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/emit"
@@ -106,8 +105,7 @@ func (r *trial) beginBuild(ctx context.Context, op emit.Op) (err error) {
 func (r *trial) betweenPatches(ctx context.Context, b *build) (release func(), err error) {
 	t := r.tx
 	before := len(t.locks.Items())
-	_, err = t.request(ctx, locks.Request{Items: []locks.Item{locks.OnTable(b.table.OID, locks.Committing)}, Patience: t.settings.CommitTimeout})
-	return func() { t.locks.Cut(before) }, err
+	return func() { t.locks.Cut(before) }, t.lockCommitting(ctx, b.table.OID)
 }
 
 // sort keeps the keys that the index has in the trial's workspace, as pieces.

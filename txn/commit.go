@@ -122,13 +122,19 @@ func (t *Transaction) beforeEntry(ctx context.Context) error {
 // they have read of one.
 func (t *Transaction) land(ctx context.Context) error {
 	tables := t.script.Written()
-	if _, err := t.request(ctx, locks.Request{Items: locks.OnTables(tables, locks.Committing), Patience: t.settings.CommitTimeout}); err != nil {
+	if err := t.lockCommitting(ctx, tables...); err != nil {
 		return err
 	}
 	if len(tables) > 0 && t.reads.held == 0 {
 		t.ask(ctx, locks.OnTables(tables, locks.Landing))
 	}
 	return nil
+}
+
+// lockCommitting waits for those who are replacing or patching some tables, and keeps the next ones out.
+func (c *Client) lockCommitting(ctx context.Context, tables ...uint32) error {
+	_, err := c.request(ctx, locks.Request{Items: locks.OnTables(tables, locks.Committing), Patience: c.settings.CommitTimeout})
+	return err
 }
 
 // checkDeferred checks the foreign keys that were left for the end. Others may have satisfied them since.

@@ -37,7 +37,7 @@ func (c *Client) FinishPrepared(ctx context.Context, gid string, commit bool) er
 		if p.GID != gid || !commit || c.node.Store.Version() < raftlog.Version6 {
 			continue
 		}
-		if _, err := c.request(ctx, locks.Request{Items: locks.OnTables(p.Written(), locks.Committing), Patience: c.settings.CommitTimeout}); err != nil {
+		if err := c.lockCommitting(ctx, p.Written()...); err != nil {
 			return err
 		}
 	}
