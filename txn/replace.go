@@ -61,6 +61,10 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 			return err
 		}
 	}
+	onlyDeletes := t.script.Weights().OnlyDelete()
+	if a.patched == nil && !onlyDeletes {
+		t.script.FreeRows(a.whole) // the records take as much room again
+	}
 	r := &replacement{pieces: pieces{tx: t}, sentAhead: a, records: t.ownSpace().NewSpool(0)}
 	defer r.records.Close()
 	if err := r.read(ctx); err != nil {
@@ -76,7 +80,7 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	if err = r.send(ctx); err == nil {
 		patch, err = r.sendPatch(ctx, r.patched, dirties)
 	}
-	if pgerr.Code(err) == pgerr.DiskFull && t.script.Weights().OnlyDelete() { // a long entry needs less room, and may use the reserve
+	if pgerr.Code(err) == pgerr.DiskFull && onlyDeletes { // a long entry needs less room, and may use the reserve
 		return t.move(ctx)
 	} else if err != nil {
 		return err

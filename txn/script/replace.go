@@ -21,11 +21,7 @@ type Replaced struct {
 // It also takes out the checks of DDL all of whose tables are fixed: nobody else can have changed them. The script
 // cannot be cut afterwards.
 func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
-	names := map[string]bool{}
-	for _, table := range r.Tables {
-		names[catalog.TablePhysical(table)] = true
-	}
-	replaced := func(table uint32) bool { return slices.Contains(r.Tables, table) }
+	names, replaced := tablesIn(r.Tables)
 	t.Replaced = r
 	for i, was := range t.Steps {
 		st := *was
@@ -56,6 +52,23 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 			}
 		}
 	}
+}
+
+// FreeRows gives the space of the file back if Replace of some tables will leave nothing in it. The script cannot run until then.
+func (t *Script) FreeRows(tables []uint32) {
+	names, replaced := tablesIn(tables)
+	if !slices.ContainsFunc(t.Steps, func(st *Step) bool { return !st.Spilled.without(names, replaced).Empty() }) {
+		t.spool.Close()
+	}
+}
+
+// tablesIn returns the physical names of some tables, and what tells whether an OID is of one of them.
+func tablesIn(tables []uint32) (names map[string]bool, has func(table uint32) bool) {
+	names = map[string]bool{}
+	for _, table := range tables {
+		names[catalog.TablePhysical(table)] = true
+	}
+	return names, func(table uint32) bool { return slices.Contains(tables, table) }
 }
 
 // BeforePatch returns a script of the DDL that comes before the patch.
