@@ -30,7 +30,7 @@ func (r *run) compareDumps() {
 	atTheirs, atOurs := r.newDatabase(r.oracle, "ours"), r.newDatabase(r.cluster.Nodes[0].Config(), "theirs")
 	restored(there, "ours", ourDump)
 	restored(here, "theirs", theirDump)
-	if onlyTheirs, onlyOurs := outline(r.withoutRenamed(theirDump)), outline(r.withoutRenamed(ourDump)); !slices.Equal(onlyTheirs, onlyOurs) {
+	if onlyTheirs, onlyOurs := outline(theirDump), outline(ourDump); !slices.Equal(onlyTheirs, onlyOurs) {
 		r.t.Errorf("the dumps differ\nPostgreSQL: %q\nhere: %q", without(onlyTheirs, onlyOurs), without(onlyOurs, onlyTheirs))
 	}
 	for _, table := range tables {
@@ -59,17 +59,6 @@ var (
 	// expressions finds where one may begin.
 	expressions = regexp.MustCompile(` (DEFAULT|CHECK|AS|WHEN|WHERE) |,$| USING `)
 )
-
-// withoutRenamed leaves out the names of the indexes of partitions, where a column of their table has got a type. PostgreSQL then makes
-// these anew, with names of its own choice. Here they keep theirs.
-func (r *run) withoutRenamed(dump string) string {
-	for _, table := range tables {
-		if slices.ContainsFunc(r.script, regexp.MustCompile(`^ALTER TABLE `+table+` ALTER \w+ TYPE `).MatchString) {
-			dump = regexp.MustCompile(`\b(`+table+`_\d)_\w+_idx\d*\b`).ReplaceAllString(dump, "${1}_idx")
-		}
-	}
-	return dump
-}
 
 // outline is what a dump declares, without the expressions: PostgreSQL may spell these in another way.
 func outline(dump string) (lines []string) {
