@@ -52,12 +52,3 @@ func TestOrderOfTiesWaitsForFormat6(t *testing.T) {
 		sqltest.Expect(t, a, first, want)
 	}
 }
-
-// A node of format 5 has such a view depend on each column, and all nodes must drop the same.
-func TestViewOfWholeRowInFormat5(t *testing.T) {
-	t.Parallel()
-	a := sqltest.StartAt(t, 1, raftlog.Version5).Nodes[0].Connect()
-	sqltest.Expect(t, a, "CREATE TABLE t (id int, n int)", "")
-	sqltest.Expect(t, a, "CREATE VIEW v AS SELECT id FROM t WHERE t IS NULL", "")
-	sqltest.Expect(t, a, "ALTER TABLE t DROP n", "ERROR 2BP01")
-}

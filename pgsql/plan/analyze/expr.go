@@ -277,13 +277,9 @@ func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 }
 
 // staysWhole tells whether x is the row of a relation in a query that is printed. Spelled out, it would depend on each of the columns.
-// So it does in a new view while a node of format 5 may have to make that, too.
 func (a *Analyzer) staysWhole(x tree.Expr) bool {
-	if !a.prints || a.sent && !a.names.Options.Format6 {
-		return false
-	}
 	row, ok := x.(*tree.Row)
-	return ok && row.Whole && row.Entry != nil && row.Entry.Owner != nil && row.Entry.Owner.Query != nil
+	return ok && a.prints && row.Whole && row.Entry != nil && row.Entry.Owner != nil && row.Entry.Owner.Query != nil
 }
 
 func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
