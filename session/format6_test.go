@@ -52,3 +52,15 @@ func TestOrderOfTiesWaitsForFormat6(t *testing.T) {
 		sqltest.Expect(t, a, first, want)
 	}
 }
+
+// ON CONFLICT finds an index by its text, so that of format 5 must stay as it was written.
+func TestRowArgumentInIndexOfFormat5(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[raftlog.Version]string{raftlog.Version5: "1", raftlog.Version6: "2"} {
+		a := sqltest.StartAt(t, 1, version).Nodes[0].Connect()
+		sqltest.Expect(t, a, `CREATE TYPE pair AS (x int, y text); CREATE TABLE t (p pair);
+			CREATE FUNCTION shown(p pair) RETURNS text IMMUTABLE RETURN p::text; CREATE UNIQUE INDEX ON t (shown(p))`, "")
+		sqltest.Expect(t, a, `INSERT INTO t VALUES (NULL), (NULL) ON CONFLICT (shown(p)) DO NOTHING`, "")
+		sqltest.Expect(t, a, `SELECT count(*) FROM t`, want)
+	}
+}

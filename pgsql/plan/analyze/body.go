@@ -201,11 +201,7 @@ func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 	if field > 0 {
 		x = row.Args[field-1]
 	} else if isRow {
-		fields := &tree.Row{Base: tree.Typed(row.OID, -1, -1), Names: row.Names, Whole: row.Whole}
-		for i := range row.Args {
-			fields.Args = append(fields.Args, a.argument(&ast.ParamRef{At: ast.NoPos, Number: n + (i+1)*fieldParam}))
-		}
-		return fields
+		return a.rowArgument(row, n)
 	}
 	collation := a.body.collation
 	if field > 0 {
@@ -221,6 +217,22 @@ func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 		}
 	}
 	return a.withCollation(x, collation)
+}
+
+// rowArgument is $n where the call gives a row. If that may be NULL, its fields do not make up its value.
+func (a *Analyzer) rowArgument(given *tree.Row, n int) *tree.Row {
+	row := &tree.Row{Base: tree.Typed(given.OID, -1, -1), Names: given.Names, Whole: given.Whole}
+	for i := range given.Args {
+		row.Args = append(row.Args, a.argument(&ast.ParamRef{At: ast.NoPos, Number: n + (i+1)*fieldParam}))
+	}
+	switch {
+	case !given.MayBeNull():
+	case a.body.rows:
+		row.Column = given
+	default:
+		row.Column = &tree.Argument{Base: row.Base, Num: n}
+	}
+	return row
 }
 
 // bodyResult makes the first column of the first row the result.

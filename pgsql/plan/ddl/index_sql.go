@@ -74,7 +74,7 @@ func placeIn(i *catalog.Index, usual emit.Place) emit.Place {
 	return usual
 }
 
-// needsEarlyStop tells whether a unique index has an AND or an OR whose plain text might fail.
+// needsEarlyStop tells whether a unique index has something that its plain text does not get right, such as an AND or an OR that might fail.
 func (d *Planner) needsEarlyStop(r *catalog.Relation, i *catalog.Index) bool {
 	differs := func(text string, usual emit.Place) bool {
 		return text != "" && d.physicalExpr(r, text, usual) != d.physicalExpr(r, text, emit.InPlainIndex)

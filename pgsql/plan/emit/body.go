@@ -113,6 +113,15 @@ func (e *emitter) argument(x *tree.Argument) {
 	e.body = f
 }
 
+// givenAsRow tells whether x is an argument for which the call has a row whose fields are known.
+func (e *emitter) givenAsRow(x tree.Expr) bool {
+	if arg, ok := x.(*tree.Argument); ok && arg.Field == 0 {
+		_, ok = e.body.args[arg.Num-1].(*tree.Row)
+		return ok
+	}
+	return false
+}
+
 // cheap tells whether an argument may as well be computed each time: it is a column or a constant,
 // or aggregates that the query around has computed.
 func (e *emitter) cheap(x tree.Expr, of *frame) bool {

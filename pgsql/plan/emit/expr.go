@@ -462,7 +462,7 @@ const rowPartFields = 100
 // row writes a row as a value. That of a relation is NULL where an outer join found
 // none.
 func (e *emitter) row(x *tree.Row) {
-	if x.Column != nil {
+	if x.Column != nil && (e.place != InPlainIndex || !e.givenAsRow(x.Column)) {
 		e.expr(x.Column)
 		return
 	}

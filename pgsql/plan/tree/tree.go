@@ -265,6 +265,11 @@ type Row struct {
 // the operators of the fields, other rows by those of type record.
 func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == types.RecordOID }
 
+// MayBeNull tells whether the row is a value, or that of a query's relation, for which an outer join may find none.
+func (r *Row) MayBeNull() bool {
+	return r.Column != nil || r.Whole && (r.Entry == nil || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
+}
+
 // FieldSelect is a field of a value of a composite type.
 type FieldSelect struct {
 	Base
