@@ -207,6 +207,9 @@ func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 	if field > 0 {
 		collation = a.inputCollation([]tree.Expr{x})
 	}
+	if collation == 0 && a.body.rows && a.inputCollation([]tree.Expr{x}) != 0 { // it stands there with its own
+		collation = catalog.DefaultCollationOID
+	}
 	switch c := x.(type) {
 	case *tree.Const:
 		x = &tree.Const{Base: tree.Typed(c.OID, -1, -1), Val: c.Val}

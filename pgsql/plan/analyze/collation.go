@@ -249,6 +249,9 @@ func (a *Analyzer) inputCollation(args []tree.Expr) uint32 {
 
 // calledWith returns a function that a schema declares as it is called with some arguments.
 func (a *Analyzer) calledWith(fn *builtin.Function, args []tree.Expr) *builtin.Function {
+	if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && f.Atomic {
+		args = a.asDeclaredBy(f)
+	}
 	collation := a.inputCollation(args)
 	if collation == 0 || fn.Extension != "" {
 		return fn
@@ -257,6 +260,17 @@ func (a *Analyzer) calledWith(fn *builtin.Function, args []tree.Expr) *builtin.F
 	collated.Collation = collation
 	collated.Declare()
 	return &collated
+}
+
+// asDeclaredBy returns values of the domains that a function takes. A body that is written with RETURN or BEGIN ATOMIC is bound
+// when it is made, so it has their collations and not those of a call.
+func (a *Analyzer) asDeclaredBy(f *catalog.Function) (args []tree.Expr) {
+	for _, oid := range f.ArgTypes {
+		if domain := a.names.Catalog.Domain(oid); domain != nil && domain[0].Collation != catalog.DefaultCollationOID {
+			args = append(args, a.withCollation(&tree.Const{Base: tree.Typed(a.names.Catalog.BaseType(oid), -1, -1)}, domain[0].Collation))
+		}
+	}
+	return args
 }
 
 // collationFor is COLLATION FOR (x): the name, or NULL where x has none.
