@@ -240,6 +240,7 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 		in[i] = x.Type()
 	}
 	actual, result := a.names.ResolveGenerics(in, declared, fn.Result, pos)
+	f := a.names.Catalog.Function(uint32(fn.OID))
 	for i := range args {
 		if actual[i] == types.AnyOID {
 			if fn.Name != "pg_typeof" && fn.Name != "pg_collation_for" { // which tell that a literal is unknown
@@ -247,13 +248,16 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(a.names.Catalog.BaseType(f.ArgTypes[i])) {
+		if f != nil && len(f.ArgTypes) == len(args) && types.IsComposite(a.names.Catalog.BaseType(f.ArgTypes[i])) {
 			if args[i] = a.coerceOperand(args[i], a.names.Catalog.BaseType(f.ArgTypes[i]), args[i].Position()); types.IsComposite(f.ArgTypes[i]) {
 				args[i], _ = a.fields(args[i])
 			}
 			continue
 		}
 		args[i] = a.coerceOperand(args[i], actual[i], args[i].Position())
+		if f == nil || i >= len(f.ArgTypes) || a.names.Catalog.Domain(f.ArgTypes[i]) == nil {
+			args[i] = a.asBase(args[i], declared[i])
+		}
 	}
 	if c.Variadic > 0 {
 		args = a.gatherVariadic(c, args, pos)

@@ -19,6 +19,34 @@ func (a *Analyzer) checkedDomain(x tree.Expr, domain types.OID, pos int) tree.Ex
 	return &tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), pos), X: x, Domain: domain, Value: value, Tests: tests}
 }
 
+// ofDomain tells whether a cast of x to its own type is one from a domain.
+func (a *Analyzer) ofDomain(x tree.Expr) bool {
+	return tree.DomainOf(x) != 0 || a.prints && tree.PassesDomain(x)
+}
+
+// asBase is x as an operand that is declared with some type. A value of a domain is cast to its base type there. Nothing happens to
+// the value, so the cast is only in what is printed or kept as a text, where it still holds after the column has got another type.
+func (a *Analyzer) asBase(x tree.Expr, declared types.OID) tree.Expr {
+	switch declared {
+	case types.AnyOID, types.AnyelementOID, types.AnynonarrayOID, types.AnycompatibleOID, types.AnycompatiblenonarrayOID, types.RecordOID:
+		return x
+	}
+	if !a.prints && !a.names.Options.ChangesSchema || !a.ofDomain(x) || types.IsComposite(x.Type()) {
+		return x
+	}
+	return &tree.Cast{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), X: x, Implicit: true}
+}
+
+// asCommonBase is asBase for expressions of which one gives the value, unless all are of one domain.
+func (a *Analyzer) asCommonBase(xs []tree.Expr) {
+	if a.ofDomain(&tree.Choice{Args: xs}) {
+		return
+	}
+	for i, x := range xs {
+		xs[i] = a.asBase(x, x.Type())
+	}
+}
+
 // DomainTests returns what values of a domain are tested for, over an entry whose only column
 // has the physical name.
 func (a *Analyzer) DomainTests(domain catalog.Domain, physical string) (value *tree.Entry, tests []tree.Test) {

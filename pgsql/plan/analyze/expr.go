@@ -320,6 +320,7 @@ func (a *Analyzer) list(s *Scope, kind tree.ChoiceKind, name string, list []ast.
 		a.names.Operator(ast.Operator{Name: "<"}, oid, oid, pos)
 	}
 	x := &tree.Choice{Base: tree.Typed(oid, tree.CommonTypmod(args, oid), pos), Kind: kind, Args: args}
+	a.asCommonBase(x.Args)
 	if kind == tree.Coalesce {
 		a.noSetsIn(s, x, "COALESCE")
 		return x
@@ -361,6 +362,7 @@ func (a *Analyzer) caseExpr(s *Scope, e *ast.CaseExpr) tree.Expr {
 	for i := range results {
 		results[i] = a.coerceCommon(results[i], c.OID, "CASE/WHEN")
 	}
+	a.asCommonBase(results)
 	for i := range c.Whens {
 		c.Whens[i].Then = results[i+1]
 	}
@@ -376,7 +378,7 @@ func (a *Analyzer) typeCast(s *Scope, e *ast.TypeCast) tree.Expr {
 	x := a.castTo(s, e, oid, typmod)
 	if domain != 0 {
 		x = a.checkedDomain(x, domain, e.Pos())
-	} else if tree.DomainOf(x) != 0 || a.prints && tree.PassesDomain(x) { // it is no value of the domain any more
+	} else if a.ofDomain(x) { // it is no value of the domain any more
 		x = &tree.Cast{Base: tree.Typed(oid, x.Mod(), e.Pos()), X: x, Length: typmod >= 0, Explicit: true}
 	}
 	return x

@@ -26,7 +26,7 @@ func (a *Analyzer) makeOp(name ast.Operator, left, right tree.Expr, pos int) tre
 		if op.Declared() {
 			return a.operatorCall(op, []tree.Expr{right}, pos)
 		}
-		right = a.coerceOperand(right, op.Right, pos)
+		right = a.asBase(a.coerceOperand(right, op.Right, pos), op.Right)
 		return a.FinishOp(op, []tree.Expr{right}, pos)
 	}
 	if l, ok := left.(*tree.Row); ok {
@@ -65,14 +65,13 @@ func sameTypes(xs, ys []tree.Expr) bool {
 // Operands coerces both operands to the operator's types, polymorphic ones
 // included.
 func (a *Analyzer) Operands(op *builtin.Operator, args []tree.Expr, pos int) {
-	if !typeconv.IsPolymorphic(op.Left) && !typeconv.IsPolymorphic(op.Right) {
-		args[0] = a.coerceOperand(args[0], op.Left, pos)
-		args[1] = a.coerceOperand(args[1], op.Right, pos)
-		return
+	left, right := op.Left, op.Right
+	if typeconv.IsPolymorphic(left) || typeconv.IsPolymorphic(right) {
+		actual, _ := a.names.ResolveGenerics([]types.OID{args[0].Type(), args[1].Type()}, []types.OID{left, right}, op.Result, pos)
+		left, right = actual[0], actual[1]
 	}
-	actual, _ := a.names.ResolveGenerics([]types.OID{args[0].Type(), args[1].Type()}, []types.OID{op.Left, op.Right}, op.Result, pos)
-	args[0] = a.coerceOperand(args[0], actual[0], pos)
-	args[1] = a.coerceOperand(args[1], actual[1], pos)
+	args[0] = a.asBase(a.coerceOperand(args[0], left, pos), op.Left)
+	args[1] = a.asBase(a.coerceOperand(args[1], right, pos), op.Right)
 }
 
 // coerceOperand converts x to the type that an operator or a function takes.

@@ -63,6 +63,14 @@ func PassesDomain(x Expr) bool {
 	return false
 }
 
+// withinBase returns the value of a domain that x casts to its base type, or else x. Operands have that cast whether it is written or not.
+func withinBase(x Expr) Expr {
+	if cast, ok := x.(*Cast); ok && !cast.Run && cast.OID == cast.X.Type() && DomainOf(cast.X) != 0 {
+		return cast.X
+	}
+	return x
+}
+
 // RowType is the type of an expression; that of a relation's row is the relation's.
 func RowType(x Expr) types.OID {
 	row, ok := x.(*Row)

@@ -21,7 +21,7 @@ type comparison struct {
 }
 
 func (c *comparison) exprs(x, y Expr) bool {
-	if x == y {
+	if x, y = withinBase(x), withinBase(y); x == y {
 		return true
 	}
 	if x == nil || y == nil || x.Type() != y.Type() || !c.nodes(x, y) {
