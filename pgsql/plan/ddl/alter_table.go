@@ -39,6 +39,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 	}
 	for _, t := range d.altered {
 		t.retypeConditions()
+		t.renameRetyped()
 	}
 	d.reshapes = slices.ContainsFunc(cmds, func(c ast.AlterTableCmd) bool { return c.Kind == ast.ATAddColumn || c.Kind == ast.ATDropColumn })
 	return d.Finish()
@@ -73,6 +74,7 @@ type alteration struct {
 
 	values    map[int16]rowValue // the expressions of source
 	hidden    map[string]string  // rebuild: the same as source for the hidden columns that get new values
+	retyped   []int16            // columns that ALTER COLUMN TYPE names
 	filled    []int16            // new columns in which all rows get one value
 	enforced  []uint32           // checks that the client's node has to test
 	validates bool               // the constraint at hand has been in force for new rows

@@ -158,23 +158,10 @@ func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalo
 	n := *i
 	n.Columns, n.Include, n.Parent, n.Invalid, n.Clustered = slices.Clone(i.Columns), r.Renumber(from, i.Include), 0, false, false
 	n.Tablespace, n.HasSubclass = d.chooseTablespace(r, "", i.Tablespace), false
-	var names []string
 	for j, key := range n.Columns {
-		n.Columns[j].Num, names = r.Renumber(from, []int16{key.Num})[0], append(names, key.Name)
+		n.Columns[j].Num = r.Renumber(from, []int16{key.Num})[0]
 	}
-	for _, num := range n.Include {
-		names = append(names, r.ColumnByNum(num).Name)
-	}
-	label, name2 := "idx", keyNames(names)
-	switch {
-	case i.Primary:
-		label, name2 = "pkey", ""
-	case i.Excludes != nil:
-		label = "excl"
-	case i.Constraint != 0:
-		label = "key"
-	}
-	n.Name = d.keyIndexName(r, name2, label)
+	n.Name = d.copyName(r, &n)
 	if d.Edit.NewIndex(r, &n); i.Constraint != 0 {
 		k := *from.ConstraintByOID(i.Constraint)
 		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}

@@ -164,15 +164,7 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 		} else {
 			d.checkImmutable(x, "functions in index expression must be marked IMMUTABLE", pgerr.InvalidObjectDefinition)
 			key.Expr, key.Type, key.Typmod = d.deparse(x), x.Type(), x.Mod()
-			if f, ok := x.(*tree.Call); ok {
-				key.Name = f.Fn.Name
-			} else {
-				key.Name = ast.ColumnName(e.Expr)
-			}
-			if key.Name == "" || key.Name == "?column?" {
-				key.Name = "expr"
-			}
-			if key.Type == types.RecordOID {
+			if key.Name = keyName(e.Expr, x); key.Type == types.RecordOID {
 				d.checkStorable(key.Name, key.Type)
 			}
 		}
@@ -180,6 +172,17 @@ func (d *Planner) indexElem(r *catalog.Relation, index *catalog.Index, e *ast.In
 	d.indexOpClass(index, &key, e)
 	d.checkKeyCollation(index, key)
 	return key
+}
+
+// keyName is the name of an index's column for an expression, which is given as it was written and as it was analyzed.
+func keyName(written ast.Expr, x tree.Expr) string {
+	if f, ok := x.(*tree.Call); ok {
+		return f.Fn.Name
+	}
+	if name := ast.ColumnName(written); name != "" && name != "?column?" {
+		return name
+	}
+	return "expr"
 }
 
 func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e *ast.IndexElem) {

@@ -149,6 +149,20 @@ func (d *Planner) checkNames(next *catalog.Catalog, changed []uint32) {
 	}
 }
 
+// copyName chooses a name for an index that r has from another table.
+func (d *Planner) copyName(r *catalog.Relation, i *catalog.Index) string {
+	columns := keyNames(indexNames(i, r))
+	switch {
+	case i.Primary:
+		return d.keyIndexName(r, "", "pkey")
+	case i.Excludes != nil:
+		return d.keyIndexName(r, columns, "excl")
+	case i.Constraint != 0:
+		return d.keyIndexName(r, columns, "key")
+	}
+	return d.keyIndexName(r, columns, "idx")
+}
+
 // keyIndexName chooses a name for the index of a constraint, which gets it as well.
 func (d *Planner) keyIndexName(r *catalog.Relation, name2, label string) string {
 	for n, l := 1, label; ; n, l = n+1, label+strconv.Itoa(n) {

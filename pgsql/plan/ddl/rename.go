@@ -74,10 +74,7 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 	}
 	if r.Index != nil {
 		table, index := d.Edit.Index(r.OID)
-		index.Name = s.NewName
-		if index.Constraint != 0 {
-			table.ConstraintByOID(index.Constraint).Name = s.NewName
-		}
+		renameIndex(table, index, s.NewName)
 		return d.Finish()
 	}
 	if r.RowType != 0 && !d.Edit.FreeTypeName(r.Schema, s.NewName) {
@@ -86,6 +83,13 @@ func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
 	d.retarget(r, r.SchemaName, s.NewName)
 	d.Edit.MoveRelation(r.OID, d.Edit.Schema(r.SchemaName), s.NewName)
 	return d.Finish()
+}
+
+// renameIndex names an index of r, and the constraint that it backs.
+func renameIndex(r *catalog.Relation, i *catalog.Index, name string) {
+	if i.Name = name; i.Constraint != 0 {
+		r.ConstraintByOID(i.Constraint).Name = name
+	}
 }
 
 // SetSchema plans ALTER … SET SCHEMA.

@@ -1,8 +1,11 @@
 package ddl
 
 import (
+	"slices"
 	"time"
 
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -38,4 +41,35 @@ func isUTC(zone *time.Location) bool {
 	_, offset := moment.Zone()
 	start, end := moment.ZoneBounds()
 	return offset == 0 && start.IsZero() && end.IsZero()
+}
+
+// renameRetyped gives the indexes over retyped columns the names that they would get now. PostgreSQL makes them anew from their
+// definitions, which do not have the names of their columns, nor those of the partitions' indexes.
+func (t *alteration) renameRetyped() {
+	var attached []*catalog.Index
+	for _, i := range t.r.Indexes {
+		if !slices.ContainsFunc(t.retyped, func(num int16) bool { return t.indexUses(i, num) }) {
+			continue
+		}
+		for n, key := range i.Columns {
+			i.Columns[n].Name = t.currentName(key)
+		}
+		if nameExpressions(i); i.Parent != 0 {
+			attached = append(attached, i)
+			renameIndex(t.r, i, "")
+		}
+	}
+	for _, i := range attached {
+		renameIndex(t.r, i, t.copyName(t.r, i))
+	}
+}
+
+// currentName is the name that the definition of a key gives it.
+func (t *alteration) currentName(key catalog.IndexColumn) string {
+	if key.Num != 0 {
+		return t.r.ColumnByNum(key.Num).Name
+	}
+	written, err := parse.ParseExpr(key.Expr)
+	t.names.Check(-1, err)
+	return keyName(written, t.storedValue(t.r, key.Expr).x)
 }
