@@ -260,7 +260,7 @@ func boolTestName(e *ast.BooleanTest) string {
 func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 	x := a.expr(s, e.X)
 	row, ok := a.fields(x)
-	if !ok || a.staysWhole(x) {
+	if !ok || a.staysWhole(row) {
 		if x.Type() == types.UnknownOID {
 			x = a.ResolveUnknown(x)
 		}
@@ -276,16 +276,17 @@ func (a *Analyzer) nullTest(s *Scope, e *ast.NullTest) tree.Expr {
 	return all
 }
 
-// staysWhole tells whether x is the row of a relation in a query that is printed. Spelled out, it would depend on each of the columns.
+// staysWhole tells whether x is a row that a query has as a whole, and the query is printed. Spelled out, it would depend on each of
+// the columns, and could not be NULL.
 func (a *Analyzer) staysWhole(x tree.Expr) bool {
 	row, ok := x.(*tree.Row)
-	return ok && a.prints && row.Whole && row.Entry != nil && row.Entry.Owner != nil && row.Entry.Owner.Query != nil
+	return ok && a.prints && (row.Column != nil || row.Optional() || row.Entry != nil && row.MayBeNull())
 }
 
 func (a *Analyzer) distinct(s *Scope, e *ast.DistinctExpr) tree.Expr {
 	left, right := a.expr(s, e.Left), a.expr(s, e.Right)
 	if l, ok := left.(*tree.Row); ok {
-		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() && !(a.staysWhole(l) && a.staysWhole(r)) {
+		if r, ok := right.(*tree.Row); ok && !l.OfTrigger() && !a.staysWhole(l) && !a.staysWhole(r) {
 			return a.distinctRows(l, r, e.Not, e.Pos())
 		}
 	}

@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/builtin"
@@ -10,9 +11,31 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// distinctRows is IS [NOT] DISTINCT FROM over rows, field by field. It is also
-// what = and <> mean for two whole rows, where nulls are equal (record_eq).
+// distinctRows is IS [NOT] DISTINCT FROM over rows. A NULL is distinct from a row of NULLs.
 func (a *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
+	x := a.distinctFields(l, r, not, pos)
+	if left, right := isMissing(l), isMissing(r); left != nil || right != nil {
+		never := constant(types.BoolOID, types.BoolValue(false))
+		x.Args = append(x.Args, a.makeDistinct(cmp.Or[tree.Expr](left, never), cmp.Or[tree.Expr](right, never), not, pos))
+	}
+	return x
+}
+
+// equalRows is = or <> for two whole rows, in whose fields NULLs are equal (record_eq).
+func (a *Analyzer) equalRows(l, r *tree.Row, equal bool, pos int) tree.Expr {
+	x := &tree.Case{Base: tree.TypedBool(pos), Else: a.distinctFields(l, r, equal, pos)}
+	for _, row := range []*tree.Row{l, r} {
+		if missing := isMissing(row); missing != nil {
+			x.Whens = append(x.Whens, tree.When{When: missing, Then: constant(types.BoolOID, types.Value{})})
+		}
+	}
+	if x.Whens == nil {
+		return x.Else
+	}
+	return x
+}
+
+func (a *Analyzer) distinctFields(l, r *tree.Row, not bool, pos int) *tree.Bool {
 	if len(l.Args) != len(r.Args) {
 		a.failf(pos, pgerr.SyntaxError, "unequal number of entries in row expressions")
 	}
@@ -25,6 +48,14 @@ func (a *Analyzer) distinctRows(l, r *tree.Row, not bool, pos int) tree.Expr {
 		x.Args = append(x.Args, a.makeDistinct(left[i], right[i], not, pos))
 	}
 	return x
+}
+
+// isMissing returns the test of whether a row is NULL as a whole, or nil for one that never is.
+func isMissing(row *tree.Row) tree.Expr {
+	if row.Column == nil && !row.Optional() {
+		return nil
+	}
+	return &tree.NullTest{Base: tree.TypedBool(row.Pos), X: cmp.Or[tree.Expr](row.Column, row.Present, row)}
 }
 
 // compareRows is PostgreSQL's make_row_comparison_op.

@@ -466,7 +466,7 @@ func (e *emitter) row(x *tree.Row) {
 		e.expr(x.Column)
 		return
 	}
-	optional := x.Whole && e.nullable(x)
+	optional := x.Optional()
 	if optional {
 		e.s("iif(")
 		if x.Present != nil {
@@ -501,17 +501,6 @@ func (e *emitter) row(x *tree.Row) {
 	if optional {
 		e.s(", NULL)")
 	}
-}
-
-// nullable tells whether an outer join may have found no row for a whole-row
-// reference.
-func (e *emitter) nullable(x *tree.Row) bool {
-	for _, f := range append([]tree.Expr{x.Present}, x.Args...) {
-		if v, ok := f.(*tree.Var); ok {
-			return v.Entry.Owner != nil && v.Entry.Owner.Query != nil && tree.OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
-		}
-	}
-	return false
 }
 
 // rowCompare writes row values: all comparisons are SQLite's own.

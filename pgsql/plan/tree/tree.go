@@ -265,6 +265,16 @@ type Row struct {
 // the operators of the fields, other rows by those of type record.
 func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == types.RecordOID }
 
+// Optional tells whether it is a relation's row for which an outer join may find none, of those that its query has so far.
+func (r *Row) Optional() bool {
+	for _, f := range append([]Expr{r.Present}, r.Args...) {
+		if v, ok := f.(*Var); ok && r.Whole {
+			return v.Entry.Owner != nil && v.Entry.Owner.Query != nil && OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
+		}
+	}
+	return false
+}
+
 // MayBeNull tells whether the row is a value, or that of a query's relation, for which an outer join may find none.
 func (r *Row) MayBeNull() bool {
 	return r.Column != nil || r.Whole && (r.Entry == nil || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
