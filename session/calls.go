@@ -207,6 +207,9 @@ func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 			return nil, err
 		}
 	}
+	if rel := cat.RelationByOID(t.Relation); rel != nil {
+		t.RowType = types.OID(rel.RowType)
+	}
 	h.calls.uses = append(h.calls.uses, use{table: t.Relation})
 	defer h.calls.uses.end()
 	h.calls.triggers++

@@ -104,23 +104,23 @@ func relationNamed(names []string) *ast.RangeVar {
 }
 
 // Row implements plpgsql.Types.
-func (h *functionHost) Row(name []string) (_ []plpgsql.Field, err error) {
+func (h *functionHost) Row(name []string) (_ []plpgsql.Field, _ types.OID, err error) {
 	defer h.failure(&err)
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	rel, err := h.relation(h.ctx, cat, relationNamed(name))
 	if pgerr.Code(err) == pgerr.UndefinedTable { // a domain over a composite type has its fields
 		oid, _, _, _ := plan.ResolveType(cat, h.client.SearchPath(), &ast.TypeName{Names: name})
 		if rel, err = cat.Composite(oid), nil; !types.IsComposite(oid) {
-			return nil, nil
+			return nil, 0, nil
 		}
 	}
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return plpgsql.FieldsOf(rel), nil
+	return plpgsql.FieldsOf(rel), types.OID(rel.RowType), nil
 }
 
 // Env implements plpgsql.Host.

@@ -27,7 +27,7 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 		if i < len(f.ArgNames) {
 			a.Name = f.ArgNames[i]
 		}
-		if rel := rowOf(cat, declared[i]); rel != nil {
+		if rel := rowOf(cat, concrete(declared[i]).OID); rel != nil {
 			a.Row = []string{rel.SchemaName, rel.Name}
 		}
 		s.Args = append(s.Args, a)

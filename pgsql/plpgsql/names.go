@@ -63,7 +63,10 @@ func mentionOf(number int, rest []string) mention {
 }
 
 // shape is what fields a record has.
-type shape struct{ fields []Field }
+type shape struct {
+	fields []Field
+	typ    types.OID // the composite type that they are of, or 0
+}
 
 // Field is a column of a result, or a field of a record.
 type Field struct {
@@ -76,14 +79,19 @@ func (s *shape) index(name string) int {
 	return slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name })
 }
 
+// is compares a shape, which may be nil.
+func (s *shape) is(fields []Field, typ types.OID) bool {
+	return s != nil && s.typ == typ && slices.Equal(s.fields, fields)
+}
+
 // shapeOf returns the shape of records with some fields: the same for the same.
-func (f *Function) shapeOf(fields []Field) *shape {
+func (f *Function) shapeOf(fields []Field, typ types.OID) *shape {
 	for _, s := range f.shapes {
-		if sameFields(s, fields) {
+		if s.is(fields, typ) {
 			return s
 		}
 	}
-	s := &shape{fields}
+	s := &shape{fields, typ}
 	if len(f.shapes) == shapesMax {
 		f.shapes = f.shapes[:0]
 	}
@@ -147,7 +155,7 @@ func (v *visible) see(m mention, r record) seen {
 		}
 		return seen{variable: v.field(s.fields[i], source{m.variable, i})}
 	}
-	row := &ast.Variable{Name: declared.name, Conflict: v.scope.conflict, Null: r.null}
+	row := &ast.Variable{Name: declared.name, Type: uint32(s.typ), Conflict: v.scope.conflict, Null: r.null}
 	for i, f := range s.fields {
 		row.Fields = append(row.Fields, *v.field(f, source{m.variable, i}))
 	}

@@ -18,8 +18,8 @@ import (
 type Types interface {
 	// Type resolves a type as written, also name%TYPE of a column. For a domain it is the type that this is over.
 	Type(name *ast.TypeName) (t Type, domain bool, err error)
-	// Row returns the columns of a relation, nil where there is none of the name.
-	Row(name []string) ([]Field, error)
+	// Row returns the columns of a relation, nil where there is none of the name, and the type of its rows.
+	Row(name []string) ([]Field, types.OID, error)
 	// Options are the settings that texts are read with.
 	Options() parse.Options
 	// PLpgSQL returns the settings of the language.
@@ -440,7 +440,7 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 			return
 		}
 		if is(last, "rowtype") {
-			fields, err := p.types.Row(names)
+			fields, _, err := p.types.Row(names)
 			p.check(first, err)
 			if fields == nil {
 				p.fail(first, pgerr.UndefinedTable, "relation \"%s\" does not exist", strings.Join(names, "."))
@@ -462,7 +462,7 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 		v.domain = p.body[first.Start:last.End]
 	}
 	if (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
-		if fields, _ := p.types.Row(names); fields != nil { // the type that each table is
+		if fields, _, _ := p.types.Row(names); fields != nil { // the type that each table is
 			v.record, v.row = true, names
 			return
 		}

@@ -28,11 +28,11 @@ func (noTypes) Type(name *ast.TypeName) (Type, bool, error) {
 	return Type{}, false, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
 }
 
-func (noTypes) Row(name []string) ([]Field, error) {
+func (noTypes) Row(name []string) ([]Field, types.OID, error) {
 	if name[0] != "t" {
-		return nil, nil
+		return nil, 0, nil
 	}
-	return []Field{{Name: "a", Type: Type{types.Int4OID, -1}}}, nil
+	return []Field{{Name: "a", Type: Type{types.Int4OID, -1}}}, 0, nil
 }
 
 // TestErrorsHaveTheirPlace looks where errors of the parser point: in characters of the body.

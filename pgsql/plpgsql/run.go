@@ -308,11 +308,11 @@ func (c *call) initialize(ctx context.Context, number int) error {
 	v := c.variables[number]
 	c.values[number] = value{}
 	if v.row != nil {
-		fields, err := c.host.Row(v.row)
+		fields, typ, err := c.host.Row(v.row)
 		if err != nil {
 			return err
 		}
-		c.values[number] = value{shape: c.shapeOf(fields), fields: make([]types.Value, len(fields))}
+		c.values[number] = value{shape: c.shapeOf(fields, typ), fields: make([]types.Value, len(fields))}
 	}
 	if v.initial == nil && v.check != nil {
 		return c.set(ctx, target{variable: number}, types.Value{}, v.typ) // its domain may refuse NULL
@@ -373,7 +373,7 @@ func (c *call) caseStatement(ctx context.Context, s *caseStatement) (jump, error
 		}
 		was := c.values[s.variable]
 		if was.shape == nil || was.shape.fields[0].Type != t {
-			was.shape = c.shapeOf([]Field{{Name: "value", Type: t}})
+			was.shape = c.shapeOf([]Field{{Name: "value", Type: t}}, 0)
 		}
 		c.values[s.variable] = value{shape: was.shape, fields: []types.Value{v}, given: true}
 	}

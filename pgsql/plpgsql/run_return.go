@@ -31,21 +31,25 @@ func (d *datum) isNull() bool { return d.row == nil && d.value.IsNull() }
 // datum computes what RETURN has behind it.
 func (c *call) datum(ctx context.Context, r *returned) (d datum, err error) {
 	if r.variable < 0 {
-		if d.value, d.typ, err = c.evaluate(ctx, r.value); err != nil || !d.isRow() || d.value.IsNull() {
-			return d, err
-		}
+		d.value, d.typ, err = c.evaluate(ctx, r.value)
+	} else if v := c.variables[r.variable]; v.record {
+		return c.values[r.variable].datum(), nil
+	} else {
+		d.value, d.typ = c.values[r.variable].scalar, v.typ
+	}
+	if err == nil && d.isRow() && !d.value.IsNull() {
 		d.fields, d.row, err = readRecord(d.value)
-		return d, err
 	}
-	v, at := c.variables[r.variable], &c.values[r.variable]
-	if !v.record {
-		return datum{value: at.scalar, typ: v.typ}, nil
-	}
+	return d, err
+}
+
+// datum is the row that a record has.
+func (at *value) datum() (d datum) {
 	d.typ = Type{types.RecordOID, -1}
 	if at.given {
 		d.fields, d.row = at.shape.fields, slices.Clone(at.fields)
 	}
-	return d, nil
+	return d
 }
 
 func errNoRow() error {

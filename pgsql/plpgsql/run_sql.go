@@ -283,7 +283,10 @@ func (c *call) setRecord(number int, v types.Value, from Type) error {
 	if err != nil {
 		return err
 	}
-	return c.setRow(number, fields, row)
+	if from.OID == types.RecordOID {
+		return c.setRow(number, fields, row)
+	}
+	return c.setRowOf(number, from.OID, fields, row)
 }
 
 // readRecord takes a row value apart.
@@ -309,11 +312,16 @@ func makeRecord(fields []Field, row []types.Value) types.Value {
 // setRow gives a record a row of a result, nil for none. One of a row type keeps its fields,
 // and takes as many values as there are.
 func (c *call) setRow(number int, fields []Field, row []types.Value) error {
+	return c.setRowOf(number, 0, fields, row)
+}
+
+// setRowOf is setRow for a row of a composite type, or for 0 of none.
+func (c *call) setRowOf(number int, typ types.OID, fields []Field, row []types.Value) error {
 	at := &c.values[number]
 	at.given = fields != nil
 	if c.variables[number].row == nil {
-		if fields != nil && !sameFields(at.shape, fields) {
-			at.shape = c.shapeOf(fields)
+		if fields != nil && !at.shape.is(fields, typ) {
+			at.shape = c.shapeOf(fields, typ)
 		}
 		if at.shape != nil {
 			at.fields = make([]types.Value, len(at.shape.fields))
@@ -336,18 +344,6 @@ func (c *call) setRow(number int, fields []Field, row []types.Value) error {
 	}
 	at.fields = values
 	return nil
-}
-
-func sameFields(s *shape, fields []Field) bool {
-	if s == nil || len(s.fields) != len(fields) {
-		return false
-	}
-	for i, f := range fields {
-		if s.fields[i] != f {
-			return false
-		}
-	}
-	return true
 }
 
 // store gives the variables of INTO a row, nil for none.

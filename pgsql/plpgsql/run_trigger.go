@@ -14,6 +14,7 @@ type Trigger struct {
 	Schema, Table                string
 	Args                         []string
 	Fields                       []Field       // of the relation
+	RowType                      types.OID     // that has them
 	Old, New                     []types.Value // nil: not there (NULL)
 	Transitions                  []Transition
 }
@@ -22,8 +23,8 @@ type Trigger struct {
 func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row []types.Value, err error) {
 	c := newCall(f, host)
 	if t.Level == "ROW" {
-		c.values[f.trigger] = c.rowOf(t.Fields, t.New)
-		c.values[f.trigger+1] = c.rowOf(t.Fields, t.Old)
+		c.values[f.trigger] = c.rowOf(t, t.New)
+		c.values[f.trigger+1] = c.rowOf(t, t.Old)
 	}
 	for i, v := range t.variables() {
 		c.values[f.trigger+2+i].scalar = v
@@ -55,8 +56,8 @@ func CallEventTrigger(ctx context.Context, f *Function, host Host, event, tag st
 }
 
 // rowOf is the value of NEW or OLD.
-func (c *call) rowOf(fields []Field, row []types.Value) value {
-	v := value{shape: c.shapeOf(fields), fields: make([]types.Value, len(fields)), given: row != nil}
+func (c *call) rowOf(t *Trigger, row []types.Value) value {
+	v := value{shape: c.shapeOf(t.Fields, t.RowType), fields: make([]types.Value, len(t.Fields)), given: row != nil}
 	copy(v.fields, row)
 	return v
 }

@@ -71,7 +71,7 @@ type Tables interface {
 type Variable struct {
 	Param  int // $n; 0 for a row
 	Name   string
-	Type   uint32 // OID of a row's type, if it has a name
+	Type   uint32 // OID of its type; for a row 0 where that has no name
 	Typmod int32  // of that type
 	Fields []Variable
 	Null   bool // the row is NULL, not one of NULLs

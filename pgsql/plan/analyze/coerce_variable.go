@@ -1,6 +1,9 @@
 package analyze
 
 import (
+	"slices"
+
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -16,10 +19,20 @@ func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 		}
 		return a.withCollation(x, v.Collation)
 	}
-	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true}
+	row := &tree.Row{Base: tree.Typed(a.rowType(v), -1, pos), Whole: true}
 	for i := range v.Fields {
 		row.Args = append(row.Args, a.variableValue(&v.Fields[i], pos))
 		row.Names = append(row.Names, v.Fields[i].Name)
 	}
 	return row
+}
+
+// rowType is the composite type of a variable's row while that has its fields, or else record.
+func (a *Analyzer) rowType(v *ast.Variable) types.OID {
+	oid := types.OID(v.Type)
+	same := func(c *catalog.Column, f ast.Variable) bool { return c.Name == f.Name && c.Type == types.OID(f.Type) }
+	if types.IsComposite(oid) && a.names.Catalog.Composite(oid) != nil && slices.EqualFunc(a.attributes(oid), v.Fields, same) {
+		return oid
+	}
+	return types.RecordOID
 }

@@ -29,7 +29,7 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 		a.fail(-1, pgerr.From(err))
 	}
 	if v.Null && !ref.Star {
-		return &tree.Const{Base: tree.Typed(types.RecordOID, -1, ref.Pos())}
+		return &tree.Const{Base: tree.Typed(a.rowType(v), -1, ref.Pos())}
 	}
 	if a.body != nil {
 		return a.argument(&ast.ParamRef{At: ast.At(ref.Pos()), Number: v.Param})
