@@ -116,7 +116,7 @@ func (a *Analyzer) scalarArray(s *Scope, e *ast.ScalarArrayExpr) tree.Expr {
 	x.Op = a.collatedOperator(op, x.Left, array)
 	x.Array = array
 	if list, ok := constElements(array); ok {
-		x.List, x.Array = list, nil
+		x.List, x.Array, x.Literal = list, nil, array.(*tree.Const)
 		return x
 	}
 	if l, ok := array.(*tree.Array); ok && !l.Nested {

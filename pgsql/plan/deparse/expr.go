@@ -622,6 +622,8 @@ func (p *deparser) arrayOp(x *tree.ArrayOp) {
 		if link, ok := x.Array.(*tree.SubLink); ok && link.Kind == ast.ExprSubLink { // else it would be read as ANY of the sub-query's rows
 			p.s("::", p.typeText(link.Type(), link.Mod()))
 		}
+	} else if x.Literal != nil {
+		p.expr(x.Literal, true)
 	} else {
 		p.arrayList(x)
 	}

@@ -113,12 +113,13 @@ type NullIf struct {
 // list (IN, ARRAY[…]), list holds its elements and array is nil.
 type ArrayOp struct {
 	Base
-	Op    *builtin.Operator
-	Left  Expr
-	Array Expr
-	List  []Expr
-	Elem  types.OID // type of the list before it was relabelled, 0 if it was not
-	All   bool
+	Op      *builtin.Operator
+	Left    Expr
+	Array   Expr
+	List    []Expr
+	Elem    types.OID // type of the list before it was relabelled, 0 if it was not
+	All     bool
+	Literal *Const // the array that List was made of, which is printed in its place; or nil
 }
 
 // IsIn tells whether it is SQLite's IN or NOT IN.
