@@ -14,6 +14,19 @@ func (c *Catalog) Composite(oid types.OID) *Relation {
 	return nil
 }
 
+// Extends tells whether the rows of one composite type are values of another, too: its table inherits from that of the other, or is
+// a table OF it.
+func (c *Catalog) Extends(oid, other types.OID) bool {
+	r := c.Composite(oid)
+	if r == nil || !types.IsComposite(oid) || !types.IsComposite(other) {
+		return false
+	}
+	return types.OID(r.OfType) == other || slices.ContainsFunc(r.Parents, func(parent uint32) bool {
+		of := types.OID(c.RelationByOID(parent).RowType)
+		return of == other || c.Extends(of, other)
+	})
+}
+
 // Fields returns those of a composite type.
 func (c *Catalog) Fields(oid types.OID) (fields []types.RecordField) {
 	r := c.Composite(oid)

@@ -17,7 +17,8 @@ import (
 // way.
 func (b *Analyzer) CoerceTo(x tree.Expr, target types.OID, typmod int32, ctx typeconv.Context, pos int) (tree.Expr, bool) {
 	source := x.Type()
-	if source != types.UnknownOID && !typeconv.CanCoerce([]types.OID{source}, []types.OID{target}, ctx) && b.names.DeclaredCast(tree.RowType(x), target, ctx) == nil {
+	if source != types.UnknownOID && !typeconv.CanCoerce([]types.OID{source}, []types.OID{target}, ctx) &&
+		b.names.DeclaredCast(tree.RowType(x), target, ctx) == nil && !b.names.Catalog.Extends(source, target) {
 		return nil, false
 	}
 	x = b.coerceType(x, target, typmod, ctx, pos)
@@ -36,6 +37,9 @@ func (b *Analyzer) coerceType(x tree.Expr, target types.OID, typmod int32, ctx t
 	}
 	if k := b.names.DeclaredCast(tree.RowType(x), target, ctx); k != nil {
 		return b.declaredCast(k, x, typmod, ctx)
+	}
+	if b.names.Catalog.Extends(source, target) {
+		return b.toAncestor(x, target, ctx)
 	}
 	if row, ok := x.(*tree.Row); ok && target == types.RecordOID {
 		return x

@@ -59,6 +59,24 @@ func (a *Analyzer) toComposite(x *tree.Row, target types.OID, ctx typeconv.Conte
 	return row
 }
 
+// toAncestor converts the row of a table to one of a table that it inherits from, by the names of the fields. (ConvertRowtypeExpr)
+func (a *Analyzer) toAncestor(x tree.Expr, target types.OID, ctx typeconv.Context) tree.Expr {
+	as := tree.Typed(target, -1, x.Position())
+	if a.prints {
+		return &tree.Cast{Base: as, X: x, Explicit: ctx == typeconv.Explicit, Implicit: ctx != typeconv.Explicit}
+	}
+	own, _ := a.fields(x)
+	row, columns := &tree.Row{Base: as}, a.attributes(x.Type())
+	for _, f := range a.attributes(target) {
+		at := slices.IndexFunc(columns, func(c *catalog.Column) bool { return c.Name == f.Name })
+		row.Args, row.Names = append(row.Args, own.Args[at]), append(row.Names, f.Name)
+	}
+	if missing := isMissing(own); missing != nil {
+		return &tree.Case{Base: as, Whens: []tree.When{{When: missing, Then: constant(target, types.Value{})}}, Else: row}
+	}
+	return row
+}
+
 // asAttribute gives a field the collation of its attribute, whichever its value has.
 func (a *Analyzer) asAttribute(x tree.Expr, f *catalog.Column) tree.Expr {
 	if !a.Collations().Named && f.Collation == catalog.TypeCollation(f.Type) {

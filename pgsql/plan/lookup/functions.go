@@ -195,22 +195,38 @@ func (l *Names) plainRows(in []types.OID) []types.OID {
 	return in
 }
 
-// takingRows leaves out the functions that take the rows of other tables.
+// takingRows leaves out the functions that take the rows of other tables. Those for a table's ancestors stay if there is none for itself.
 func (l *Names) takingRows(fns []*builtin.Function, in []types.OID) []*builtin.Function {
 	if !slices.ContainsFunc(in, l.isRow) {
 		return fns
 	}
-	return slices.DeleteFunc(slices.Clone(fns), func(f *builtin.Function) bool {
-		if !f.Declared() {
-			return false
-		}
+	var own, inherited []*builtin.Function
+	named := false // one of own names the type of a row
+	for _, f := range fns {
+		var same, ancestor, other bool
 		for i, oid := range l.signature(f) {
-			if i < len(in) && oid != in[i] && l.isRow(oid) && l.isRow(in[i]) {
-				return true
+			switch {
+			case i >= len(in) || !f.Declared() || !l.isRow(oid) || !l.isRow(in[i]):
+			case oid == in[i]:
+				same = true
+			case l.Catalog.Extends(in[i], oid):
+				ancestor = true
+			default:
+				other = true
 			}
 		}
-		return false
-	})
+		switch {
+		case other:
+		case ancestor:
+			inherited = append(inherited, f)
+		default:
+			own, named = append(own, f), named || same
+		}
+	}
+	if named {
+		return own
+	}
+	return append(own, inherited...)
 }
 
 // FunctionOver returns the declared function of one argument, which is a row of the type, that a
