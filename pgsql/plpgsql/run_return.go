@@ -77,7 +77,7 @@ func (c *call) given(j jump) (*Returned, error) {
 		return c.takeRows(), nil
 	case len(c.out) > 0:
 		fields, row := c.fields(), c.outs()
-		got := &Returned{Fields: fields, Rows: [][]types.Value{row}, Value: row[0]}
+		got := &Returned{Fields: fields, Rows: [][]types.Value{c.outColumns()}, Value: row[0]}
 		if len(row) > 1 {
 			got.Value = makeRecord(fields, row)
 		}
@@ -197,6 +197,14 @@ func (c *call) outs() []types.Value {
 	return row
 }
 
+// outColumns are the OUT arguments as a row of the result. The only one of a function has its fields there, if it is a row.
+func (c *call) outColumns() []types.Value {
+	if c.Row == nil {
+		return c.outs()
+	}
+	return slices.Clone(c.values[c.out[0]].fields)
+}
+
 // add adds a row to the result.
 func (c *call) add(row []types.Value) error {
 	c.result.rows = append(c.result.rows, row)
@@ -208,7 +216,7 @@ func (c *call) add(row []types.Value) error {
 
 func (c *call) returnNext(ctx context.Context, s *returnNext) error {
 	if len(c.out) > 0 {
-		return c.add(c.outs())
+		return c.add(c.outColumns())
 	}
 	d, err := c.datum(ctx, &s.returned)
 	if err != nil {
