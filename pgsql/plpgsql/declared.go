@@ -14,6 +14,8 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 	s.Event = f.Result == types.EventTriggerOID
 	if rel := rowOf(cat, f.ResultType); rel != nil {
 		s.Row = FieldsOf(rel)
+	} else if rel := rowOf(cat, concrete(f.ResultType).OID); rel != nil && f.ReturnsSet { // of a polymorphic type
+		s.Row, s.Packed = FieldsOf(rel), true
 	}
 	all, declared := f.AllArgs, f.AllTypes
 	if all == nil {

@@ -112,6 +112,11 @@ func (c *call) takeRows() *Returned {
 	if got.Fields == nil {
 		got.Fields, got.records = c.result.columns, c
 	}
+	if c.Packed {
+		for i, row := range got.Rows {
+			got.Rows[i] = []types.Value{makeRecord(c.Row, row)}
+		}
+	}
 	c.result.rows, c.result.size = nil, 0
 	return got
 }

@@ -20,6 +20,7 @@ type Signature struct {
 	Event      bool    // it is that of an event trigger
 	Collation  uint32  // of the arguments of the call, which all variables get; 0 for the default
 	Row        []Field // of the result where it is a row; nil otherwise, or where it is not known (record)
+	Packed     bool    // the caller takes each row of a set as one value
 }
 
 // Argument is one of a function: its Mode is that of pg_proc.proargmodes.

@@ -71,9 +71,14 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 	if err != nil {
 		return jump{}, err
 	}
+	for _, number := range c.out { // without a row they are NULL, whatever came in
+		if err := c.put(ctx, target{variable: number}, types.Value{}, c.variables[number].typ); err != nil {
+			return jump{}, err
+		}
+	}
 	want := c.fields()
 	for _, row := range got.Rows {
-		if len(c.out) == 0 && len(row) == 1 && row[0].IsNull() && types.IsRow(got.Fields[0].Type.OID) {
+		if (len(c.out) == 0 || c.Row != nil) && len(row) == 1 && row[0].IsNull() && types.IsRow(got.Fields[0].Type.OID) {
 			break // it gives NULL, not a row of NULLs
 		}
 		if row, err = c.fit(got.Fields, row, want); err != nil {
@@ -81,8 +86,8 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 		}
 		switch {
 		case len(c.out) > 0:
-			for i, number := range c.out {
-				c.values[number].scalar = row[i]
+			if err := c.setOuts(ctx, want, row); err != nil {
+				return jump{}, err
 			}
 		case c.givesRow():
 			fields := want
@@ -95,6 +100,19 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 		}
 	}
 	return jump{kind: returns}, nil
+}
+
+// setOuts gives the OUT arguments a row of the result: the reverse of outColumns.
+func (c *call) setOuts(ctx context.Context, fields []Field, row []types.Value) error {
+	if c.Row != nil {
+		return c.setRow(c.out[0], fields, row)
+	}
+	for i, number := range c.out {
+		if err := c.put(ctx, target{variable: number}, row[i], fields[i].Type); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // fit makes a row of the last statement one of the result: its columns, or the row that its only

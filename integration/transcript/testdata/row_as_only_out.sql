@@ -13,7 +13,10 @@ CREATE FUNCTION all_of(anyelement) RETURNS SETOF anyelement LANGUAGE plpgsql AS 
 BEGIN
 	RETURN QUERY EXECUTE format('SELECT * FROM %s', pg_typeof($1));
 END $$;
-CREATE FUNCTION each_of(r anyelement) RETURNS SETOF anyelement LANGUAGE plpgsql AS $$ BEGIN RETURN NEXT r; r.id := 5; RETURN NEXT r; END $$;
+CREATE FUNCTION each_of(r anyelement) RETURNS SETOF anyelement LANGUAGE plpgsql AS $$ BEGIN RETURN NEXT r; RETURN NEXT r; END $$;
+CREATE FUNCTION each_in_sql(r anyelement) RETURNS SETOF anyelement LANGUAGE sql AS $$ SELECT 1; SELECT r UNION ALL SELECT r $$;
+CREATE FUNCTION beside(OUT r t, OUT n int) LANGUAGE sql AS $$ SELECT 1; SELECT t, id FROM t ORDER BY id $$;
+CREATE FUNCTION without_row(INOUT n int) LANGUAGE sql AS $$ SELECT 1; SELECT n WHERE false $$;
 CREATE FUNCTION patched(INOUT r anyelement, j json) LANGUAGE plpgsql AS $$ BEGIN r := json_populate_record(r, j); END $$;
 CREATE PROCEDURE set_id(INOUT r t) LANGUAGE plpgsql AS $$ BEGIN r.id := 3; END $$;
 \pset null NULL
@@ -28,6 +31,7 @@ SELECT * FROM each_of('(1,a)'::t);
 SELECT all_of(NULL::t), each_of('(1,a)'::t);
 SELECT * FROM patched(NULL::t, '{"s": "x"}');
 SELECT patched(t, '{"id": 9}') FROM t ORDER BY id;
+SELECT * FROM each_in_sql('(1,a)'::t), beside(), without_row(1);
 CALL set_id(NULL);
 SET client_min_messages = warning;
 DROP SCHEMA row_as_only_out CASCADE;
