@@ -104,11 +104,14 @@ func (c *Cutter) Cut(base *Conn, tables []string) (*Graft, error) {
 	for _, t := range trees {
 		root := graftedTree{Tree: t, is: s.copyNode(t.root, 0)}
 		s.before.read(t.root, 0, root.was[:])
-		s.listNode(t.root, 0)
 		g.trees = append(g.trees, root)
 	}
+	more := s.now.Space().used() - c.began.used()
+	if s.listOld(false); more != s.copied-len(g.replaced) { // long values have gone, which only the old leaves know
+		s.listOld(true)
+	}
 	err = errors.Join(s.now.err, s.before.err)
-	if more := s.now.Space().used() - c.began.used(); err == nil && more != s.copied-len(g.replaced) {
+	if err == nil && more != s.copied-len(g.replaced) {
 		err = fmt.Errorf("%d pages replace %d, but the workspace uses %d more than before", s.copied, len(g.replaced), more)
 	}
 	if err != nil {
@@ -134,6 +137,7 @@ type survey struct {
 	now, before *pages
 	shared      pageSet // the first pages of the long values that stay where they are
 	copied      int
+	record      []byte // the last that was kept
 }
 
 // copyNode returns the copy of a node, after it has kept those of the used pages below. A long value counts as used if its first page is.
@@ -173,7 +177,8 @@ func (s *survey) copyChain(first uint32) {
 
 func (s *survey) keep(page uint32, c pageCopy) {
 	if s.copied++; s.now.err == nil {
-		s.now.err = s.copies.Append(append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(c)), page), c...))
+		s.record = append(binary.BigEndian.AppendUint32(s.record[:0], page), c...)
+		s.now.err = s.copies.Append(s.record)
 	}
 }
 
@@ -181,8 +186,16 @@ func (c pageCopy) linking(offset int) pageCopy {
 	return binary.BigEndian.AppendUint16(c, uint16(offset))
 }
 
-// listNode lists the pages below an old node that the new tree does not have.
-func (s *survey) listNode(page uint32, depth int) {
+// listOld lists the old pages that the new trees do not have. Without leaves it reads few of those, and misses their long values.
+func (s *survey) listOld(leaves bool) {
+	s.replaced = s.replaced[:0]
+	for _, t := range s.trees {
+		s.listNode(t.root, 0, leaves)
+	}
+}
+
+// listNode is listOld below a node, and tells whether that is a leaf.
+func (s *survey) listNode(page uint32, depth int, leaves bool) bool {
 	var n node
 	if depth > depthMax {
 		s.before.check(lib.SQLITE_CORRUPT)
@@ -193,12 +206,15 @@ func (s *survey) listNode(page uint32, depth int) {
 			s.replaced = append(s.replaced, s.before.chain(n.number(at))...)
 		}
 	}
+	overLeaves := false // all children are, or none
 	for i := 0; i <= n.cells && !n.leaf(); i++ {
 		if child := n.number(n.childAt(i)); s.used.has(child) {
-			s.replaced = append(s.replaced, child)
-			s.listNode(child, depth+1)
+			if s.replaced = append(s.replaced, child); leaves || !overLeaves {
+				overLeaves = s.listNode(child, depth+1, leaves)
+			}
 		}
 	}
+	return n.leaf()
 }
 
 // chain returns the overflow pages of a value.
