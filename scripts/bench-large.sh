@@ -69,7 +69,7 @@ measure() {
     kill $probes && wait $probes || true
     for pid in $(servers); do memory=$(awk -v most="$memory" '/VmHWM/ { print ($2 > most ? $2 : most) }' "/proc/$pid/status"); done
     line+=$(awk -v ticks="$most" -v hz="$(getconf CLK_TCK)" '/^Time:/ && $2 > most { most = $2 } /ERROR/ { failed = "!" }
-      END { printf " %7.1f %7d%s", ticks / hz, most, failed }' "$dir/probes")
+      END { printf " %7.2f %7d%s", ticks / hz, most, failed }' "$dir/probes")
     if [ "$system" = postgres ]; then flush; else line+=$(printf ' %6d  |' $((memory / 1024))); fi
   done
   printf '%-28s%s\n' "$name" "$line"
