@@ -34,5 +34,8 @@ ALTER TABLE t ALTER a TYPE text;
 SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass AND conname = 'c1';
 SELECT indexdef FROM pg_indexes WHERE schemaname = current_schema AND tablename = 't';
 TABLE v;
+CREATE TABLE lists (a small, n int, CHECK (ARRAY[a, n] <> ARRAY[a]::int[] AND ARRAY[a, a] IS NOT NULL));
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'lists'::regclass;
+ALTER TABLE lists ALTER a TYPE bool USING true;
 SET client_min_messages = warning;
 DROP SCHEMA domain_operands CASCADE;

@@ -170,6 +170,7 @@ func (a *Analyzer) array(s *Scope, e *ast.ArrayExpr) tree.Expr {
 		x.OID, x.Elem = a.names.ArrayType(oid, e.Pos()), oid
 	}
 	x.Typmod = tree.CommonTypmod(x.Elems, oid)
+	a.asCommonBase(x.Elems)
 	return x
 }
 
@@ -189,7 +190,7 @@ func (a *Analyzer) arrayOf(s *Scope, e *ast.ArrayExpr, elem, oid types.OID, typm
 			continue
 		}
 		x.From = tree.CommonConst(x.From, len(x.Elems), y)
-		x.Elems = append(x.Elems, a.castExplicit(y, elem, typmod, e.Pos()))
+		x.Elems = append(x.Elems, a.asBase(a.castExplicit(y, elem, typmod, e.Pos()), elem))
 	}
 	if x.From == elem || x.From == types.UnknownOID {
 		x.From = 0
