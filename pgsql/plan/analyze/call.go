@@ -1,7 +1,6 @@
 package analyze
 
 import (
-	"cmp"
 	"slices"
 
 	"polyreme/pgsql/builtin"
@@ -139,23 +138,18 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 	return c, args, nil
 }
 
-// functionField is row.f where f is a function of the row.
-func (a *Analyzer) functionField(s *Scope, it *Item, name string, pos int) tree.Expr {
-	if it.Entry == nil {
+// callByField is x.name as a way to say name(x), or nil.
+func (a *Analyzer) callByField(x tree.Expr, name string, pos int) tree.Expr {
+	call := &ast.FuncCall{At: ast.NoPos, Name: []string{name}}
+	if !a.names.Takes(call, tree.RowType(x)) {
 		return nil
 	}
-	r := cmp.Or(it.Entry.View, it.Entry.Relation)
-	if r == nil || r.RowType == 0 || r.System {
-		return nil
-	}
-	f := a.names.FunctionOver(name, types.OID(r.RowType))
-	if f == nil || f.ReturnsSet {
+	c, _ := a.names.Function(call, []types.OID{tree.RowType(x)}, nil)
+	if c == nil || c.Fn.Kind != 'f' || c.Fn.ReturnsSet {
 		return nil
 	}
 	a.FieldCalls = true
-	call := &ast.FuncCall{At: ast.NoPos, Name: []string{f.Schema, name}}
-	c, _ := a.names.Function(call, []types.OID{types.OID(r.RowType)}, nil)
-	return a.buildCall(c, name, []tree.Expr{a.wholeRow(s, it, pos)}, pos)
+	return a.buildCall(c, name, []tree.Expr{x}, pos)
 }
 
 // reorder puts named arguments in the order of the parameters; places to be

@@ -273,9 +273,9 @@ func (a *Analyzer) qualifiedColumn(s *Scope, schema, rel, name string, pos int) 
 		if x := a.systemColumn(s, it.Entry, name, pos); x != nil {
 			return x
 		}
-	}
-	if x := a.functionField(s, it, name, pos); x != nil {
-		return x
+		if x := a.callByField(a.wholeRow(s, it, pos), name, pos); x != nil {
+			return x
+		}
 	}
 	a.missingColumn(s, rel, name, pos)
 	return nil

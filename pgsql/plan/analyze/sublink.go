@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/builtin"
@@ -226,9 +227,14 @@ func subscriptSteps(path []ast.Indirection) (n int) {
 	return n
 }
 
-// field selects a named field of a row.
+// field selects a named field of a row, or else calls the function of that name.
 func (a *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
 	row, ok := a.fields(x)
+	if !ok || !slices.Contains(row.Names, name) {
+		if call := a.callByField(x, name, pos); call != nil {
+			return call
+		}
+	}
 	if !ok {
 		a.failf(pos, pgerr.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, a.names.TypeText(x.Type()))
 	}
@@ -239,6 +245,9 @@ func (a *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
 	}
 	if len(row.Names) == 0 && len(name) == 2 && name[0] == 'f' && name[1] >= '1' && int(name[1]-'1') < len(row.Args) {
 		return row.Args[name[1]-'1']
+	}
+	if row.Whole && row.Entry != nil {
+		a.failf(pos, pgerr.UndefinedColumn, "column %s.%s does not exist", row.Entry.Alias, name)
 	}
 	if types.IsComposite(x.Type()) {
 		a.failf(pos, pgerr.UndefinedColumn, "column \"%s\" not found in data type %s", name, a.names.TypeText(x.Type()))

@@ -229,19 +229,6 @@ func (l *Names) takingRows(fns []*builtin.Function, in []types.OID) []*builtin.F
 	return append(own, inherited...)
 }
 
-// FunctionOver returns the declared function of one argument, which is a row of the type, that a
-// column reference may mean; nil if there is none.
-func (l *Names) FunctionOver(name string, row types.OID) *catalog.Function {
-	for _, schema := range l.Options.SearchPath {
-		if s := l.Catalog.Schema(schema); s != nil {
-			if f := l.Catalog.FunctionWith(s.OID, name, []types.OID{row}); f != nil {
-				return f
-			}
-		}
-	}
-	return nil
-}
-
 // schemas are those in which a name is looked up.
 func (n *UsedName) schemas() []string {
 	if n.schema != "" {
