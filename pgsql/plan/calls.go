@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // Call is a call of a function that a schema declares, or a query with such calls, which runs
@@ -241,11 +242,21 @@ func (c *caller) source(r *tree.Entry) {
 	}
 }
 
-// goesFirst tells whether a query whose rows are inserted has to run before its statement: it calls functions, locks rows, or
-// would find the table that is made for it in the system catalogs.
+// goesFirst tells whether a query whose rows are inserted has to run before its statement: it calls functions, locks rows, needs
+// its role, or would find the table that is made for it in the system catalogs.
 func (a planner) goesFirst(q *tree.Query) bool {
-	return tree.QueryContains(q, isDeclared) || a.names.Found.Effects.Has(effect.Locks) ||
+	return tree.QueryContains(q, isDeclared) || a.names.Found.Effects.Has(effect.Locks) || a.needsRole(q) ||
 		a.names.Options.ChangesSchema && slices.ContainsFunc(a.names.Found.Relations, func(r *catalog.Relation) bool { return r.System })
+}
+
+// needsRole tells whether a query would give other rows as the client's role than as its own.
+func (a planner) needsRole(q *tree.Query) bool { return a.asOther && tree.QueryContains(q, asksRole) }
+
+// asksRole tells whether x is a call of a built-in function whose result depends on the current role.
+func asksRole(x tree.Expr) bool {
+	call, ok := x.(*tree.Call)
+	return ok && (strings.HasPrefix(call.Fn.Name, "has_") ||
+		slices.Contains([]string{"current_user", "getpgusername", "pg_has_role", "row_security_active", "current_schema", "current_schemas"}, call.Fn.Name))
 }
 
 // callQuery is the plan of a Call's query. One that draws from sequences or notifies is a write.
@@ -258,9 +269,14 @@ func callQuery(sql string, effects effect.Set) *Statement {
 
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
+	a.asOther = c.Role != 0 && c.Role != a.names.Role().OID
 	if c.Fill != nil && a.goesFirst(c.Fill.Source.Query) {
 		a.names.Does(effect.Calls)
 		a.callFirstInserted(st, c.Fill)
+		if left := c.Fill.Source.Query; left != nil && a.needsRole(left) {
+			a.fail(-1, pgerr.Unsupported("only its owner can refresh a materialized view with more than %d columns that depends on the current role",
+				builtin.RowSetColumnsMax).WithHint("Use SET ROLE first."))
+		}
 		for i := range st.Calls {
 			st.Calls[i].Role = c.Role
 		}

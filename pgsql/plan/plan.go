@@ -224,11 +224,12 @@ type planner struct {
 	analyzer *analyze.Analyzer
 	names    *lookup.Names // the analyzer's
 	asked    *optimize.Questions
+	asOther  bool // the query runs as another role than the client's
 }
 
 func newPlanner(sql string, opt lookup.Options, mode analyze.Mode) planner {
 	analyzer := analyze.New(sql, opt, mode)
-	a := planner{analyzer, analyzer.Names(), &optimize.Questions{}}
+	a := planner{analyzer: analyzer, names: analyzer.Names(), asked: &optimize.Questions{}}
 	a.names.Common.Stored = a.storedOver
 	return a
 }

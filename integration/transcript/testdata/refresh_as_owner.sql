@@ -1,0 +1,24 @@
+-- Whoever refreshes a materialized view, its query runs as its owner.
+CREATE SCHEMA refresh_as_owner;
+SET search_path = refresh_as_owner;
+CREATE ROLE refresh_owner;
+GRANT ALL ON SCHEMA refresh_as_owner TO refresh_owner;
+CREATE TABLE notes (who name, n int);
+INSERT INTO notes VALUES ('refresh_owner', 1), (current_user, 2);
+ALTER TABLE notes ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON notes USING (who = current_user);
+GRANT SELECT ON notes TO refresh_owner;
+SET ROLE refresh_owner;
+CREATE MATERIALIZED VIEW mine AS TABLE notes;
+CREATE MATERIALIZED VIEW asks AS SELECT has_table_privilege('notes', 'INSERT');
+CREATE UNIQUE INDEX ON mine (n);
+RESET ROLE;
+REFRESH MATERIALIZED VIEW mine;
+TABLE mine;
+REFRESH MATERIALIZED VIEW CONCURRENTLY mine;
+TABLE mine;
+REFRESH MATERIALIZED VIEW asks;
+TABLE asks;
+SET client_min_messages = warning;
+DROP SCHEMA refresh_as_owner CASCADE;
+DROP ROLE refresh_owner;
