@@ -33,7 +33,7 @@ func (s *Session) callResult(ctx context.Context, p *txn.Portal, i int) (result 
 	if owner == 0 {
 		return s.makeCall(ctx, p, i)
 	}
-	err = s.restricted(ctx, owner, func() (err error) {
+	err = s.restricted(owner, func() (err error) {
 		result, err = s.makeCall(ctx, p, i)
 		return err
 	})

@@ -65,21 +65,21 @@ func (s *Session) changedRole(state *settings.State, name, value string, isDefau
 }
 
 // actAs makes another role the current one, until restore is called.
-func (h *functionHost) actAs(role uint32) (restore func()) {
-	cat, me := h.Session.authority()
-	outside, c := h.client.Settings(), &h.calls
+func (s *Session) actAs(role uint32) (restore func()) {
+	cat, me := s.authority()
+	outside, c := s.client.Settings(), &s.calls
 	if c.definers++; me != role {
 		if c.acting[0] != outside || c.acting[1].Identity().Current != role {
 			c.acting = [2]*settings.State{outside, login.Acting(outside, cat.Attributes(role).Name, cat.Attributes(role))}
 		}
-		h.client.Use(c.acting[1], h.client.Base())
+		s.client.Use(c.acting[1], s.client.Base())
 	}
-	inside := h.client.Settings()
+	inside := s.client.Settings()
 	return func() {
-		if c.definers--; h.client.Settings() != inside {
-			outside = h.client.Settings().As(outside.Identity())
+		if c.definers--; s.client.Settings() != inside {
+			outside = s.client.Settings().As(outside.Identity())
 		}
-		h.client.Use(outside, h.client.Base())
+		s.client.Use(outside, s.client.Base())
 	}
 }
 

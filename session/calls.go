@@ -176,15 +176,22 @@ func (h *functionHost) invoke(ctx context.Context, f *compiled, args []types.Val
 func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
 	h.calls.uses.begin(p.Plan, p.Params)
 	defer h.calls.uses.end()
-	result, err := rowwise.Run(ctx, h.client.Tx(), p, h.callTrigger)
+	result, err := rowwise.Run(ctx, h.client.Tx(), p, h)
 	if e, ok := errors.AsType[*pgerr.Error](err); ok && e.Detail != "" {
 		err = p.Plan.Discreet(p.Plan.Catalog, e)
 	}
 	return result, h.calls.uses.explain(err)
 }
 
-// callTrigger is a rowwise.Caller.
-func (h *host) callTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error) {
+// EnterAction implements rowwise.Host.
+func (h *host) EnterAction(owner uint32) (leave func()) {
+	h.calls.triggers++
+	restore := (*Session)(h).actAs(owner)
+	return func() { restore(); h.calls.triggers-- }
+}
+
+// CallTrigger implements rowwise.Host.
+func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error) {
 	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package session
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
@@ -22,9 +21,9 @@ type restriction struct {
 }
 
 // restricted runs an operation as the owner of a relation.
-func (s *Session) restricted(ctx context.Context, owner uint32, operation func() error) error {
+func (s *Session) restricted(owner uint32, operation func() error) error {
 	settings, base, outside := s.client.Settings(), s.client.Base(), s.calls.restriction
-	restore := (&functionHost{Session: s, ctx: ctx}).actAs(owner)
+	restore := s.actAs(owner)
 	s.calls.restriction = &restriction{deferred: s.client.DeferredTriggers()}
 	defer func() {
 		s.calls.restriction = outside

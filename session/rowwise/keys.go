@@ -26,23 +26,27 @@ func (e event) key(k *plan.Reference) []types.Value {
 
 // act runs the actions of foreign keys, for the rows that these change as well.
 func (r *run) act() error {
+	r.said = r.events.length
 	return r.events.each(func(_ int, e event) error {
 		for n := range e.Keys {
-			k := &e.Keys[n]
-			var err error
-			switch {
-			case e.key(k) == nil:
-			case k.Action != nil:
-				err = r.actOnce(k.Action, e.frame)
-			case k.Ruled != nil:
-				err = r.actByRules(k.Ruled, e.frame)
-			}
-			if err != nil {
+			if err := r.actFor(&e.Keys[n], e); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+}
+
+// actFor runs the action of one foreign key, if it has one for the event.
+func (r *run) actFor(k *plan.Reference, e event) error {
+	if k.Action == nil && k.Ruled == nil || e.key(k) == nil {
+		return nil
+	}
+	defer r.host.EnterAction(k.Relation.Owner)()
+	if k.Action != nil {
+		return r.actOnce(k.Action, e.frame)
+	}
+	return r.actByRules(k.Ruled, e.frame)
 }
 
 // actOnce runs a change as a statement of its own.

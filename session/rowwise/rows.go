@@ -33,6 +33,7 @@ type event struct {
 	frame frame
 	named *event // the same as the table sees it that the statement names, where that has descendants
 	line  int    // of one that waits to be written with others: run.line in its turn
+	acted bool   // of one whose AFTER triggers fire: it comes of the action of a foreign key
 }
 
 // row returns the old and the new row, as far as the event has them.

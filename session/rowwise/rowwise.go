@@ -25,16 +25,21 @@ import (
 	"polyreme/txn/plans"
 )
 
-// Caller runs the function of a trigger. The row is that which it returns, nil for NULL. before, unless it is nil, comes before
-// all that the function does besides computing.
-type Caller func(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error)
+// Host is the session in which triggers run.
+type Host interface {
+	// CallTrigger runs the function of a trigger. The row is that which it returns, nil for NULL. before, unless it is nil, comes
+	// before all that the function does besides computing.
+	CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error)
+	// EnterAction begins the action of a foreign key on a table. In PostgreSQL that is a trigger which runs as the table's owner.
+	EnterAction(owner uint32) (leave func())
+}
 
 // run is one execution of a write.
 type run struct {
 	*plan.Rowwise
 	ctx    context.Context
 	tx     *txn.Transaction
-	call   Caller
+	host   Host
 	plan   *plans.Plan
 	params []types.Value
 	portal *txn.Portal            // with the rows of COPY
@@ -47,6 +52,7 @@ type run struct {
 	postponed []event // rows that wait to be written together
 	bytes     int64   // of these
 	events    list    // that are done, in order, as far as something follows from them
+	said      int     // how many of them the statement itself says; the rest come of foreign keys
 	wrote     bool    // any row has changed
 	stops     bool    // txn.Portal.Stops of its queries
 	subjects  map[subject]*statement
@@ -54,16 +60,16 @@ type run struct {
 }
 
 // Run runs the write of p in a transaction.
-func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (all raftlog.StatementResult, err error) {
+func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, host Host) (all raftlog.StatementResult, err error) {
 	if !p.Plan.Rowwise.Apart {
-		return runStages(ctx, tx, p, call, p.Plan.Rowwise)
+		return runStages(ctx, tx, p, host, p.Plan.Rowwise)
 	}
 	all.Rows.Columns = len(p.Plan.Result)
 	for _, stage := range p.Plan.Rowwise.Stages {
 		one := *p.Plan.Rowwise
 		stage.Hidden = false
 		one.Stages = []plan.Stage{stage}
-		result, err := runStages(ctx, tx, p, call, &one)
+		result, err := runStages(ctx, tx, p, host, &one)
 		if err != nil {
 			return raftlog.StatementResult{}, err
 		}
@@ -74,9 +80,9 @@ func Run(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller) (
 	return all, nil
 }
 
-func runStages(ctx context.Context, tx *txn.Transaction, p *txn.Portal, call Caller, stages *plan.Rowwise) (raftlog.StatementResult, error) {
+func runStages(ctx context.Context, tx *txn.Transaction, p *txn.Portal, host Host, stages *plan.Rowwise) (raftlog.StatementResult, error) {
 	r := &run{
-		Rowwise: stages, ctx: ctx, tx: tx, call: call, plan: p.Plan, portal: p,
+		Rowwise: stages, ctx: ctx, tx: tx, host: host, plan: p.Plan, portal: p,
 		changed: places{}, subjects: map[subject]*statement{},
 	}
 	r.params = make([]types.Value, r.Params)

@@ -101,6 +101,7 @@ func (r *run) after() error {
 		if e.frame == nil && r.subjects[subjectOf(e.RowChange)].end != i {
 			return nil
 		}
+		e.acted = i >= r.said
 		return r.fireAll(e, 0)
 	})
 }
@@ -109,6 +110,9 @@ func (r *run) after() error {
 func (r *run) fires(t *plan.RowTrigger, e event, timing catalog.TriggerType) (bool, error) {
 	if t.Type&(catalog.Before|catalog.InsteadOf) != timing || t.Type.Has(catalog.ForEachRow) != (e.frame != nil) || !t.Fires(r.tx.Settings().Replica) {
 		return false, nil
+	}
+	if e.acted { // PostgreSQL computes the condition during the action
+		defer r.host.EnterAction(e.Relation.Owner)()
 	}
 	return r.holds(t.Condition, e.frame)
 }
@@ -129,7 +133,7 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 		if k := e.Relation.ConstraintByOID(t.Constraint); k != nil && r.tx.Deferred(k) {
 			err = r.postpone(k, t, e)
 		} else {
-			_, err = r.call(r.ctx, t.Function, r.data(t, e), nil)
+			_, err = r.host.CallTrigger(r.ctx, t.Function, r.data(t, e), nil)
 		}
 		if err != nil {
 			return err
@@ -142,7 +146,7 @@ func (r *run) fireAll(e event, timing catalog.TriggerType) error {
 func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
 	return r.leave(txn.Duty{Constraint: k, Trigger: t}, e, func(ctx context.Context, events []event) (err error) {
 		for i := 0; err == nil && i < len(events); i++ {
-			_, err = r.call(ctx, t.Function, r.data(t, events[i]), nil)
+			_, err = r.host.CallTrigger(ctx, t.Function, r.data(t, events[i]), nil)
 		}
 		return err
 	})
@@ -200,7 +204,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 // computes. If they fail then, it was not called as far as anybody can tell.
 func (r *run) callBefore(t *plan.RowTrigger, e event) ([]types.Value, error) {
 	var failure error
-	row, err := r.call(r.ctx, t.Function, r.data(t, e), func() error {
+	row, err := r.host.CallTrigger(r.ctx, t.Function, r.data(t, e), func() error {
 		if failure == nil {
 			failure = r.flush()
 		}

@@ -168,5 +168,28 @@ UPDATE page SET title = 'Oars';
 COMMIT;
 INSERT INTO page DEFAULT VALUES;
 SELECT * FROM page ORDER BY id;
+
+-- The action of a foreign key counts as a trigger, and runs as the owner of the table that it changes.
+CREATE TABLE owner (id int PRIMARY KEY);
+CREATE TABLE owned (id int PRIMARY KEY REFERENCES owner ON DELETE CASCADE ON UPDATE CASCADE);
+CREATE TABLE part (id int REFERENCES owned ON DELETE SET NULL ON UPDATE CASCADE);
+CREATE FUNCTION depth() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN RAISE NOTICE '% % % %: %, %', tg_table_name, tg_when, tg_level, tg_op, pg_trigger_depth(), current_user = session_user; RETURN coalesce(NEW, OLD); END $$;
+CREATE TRIGGER a BEFORE UPDATE OR DELETE ON owned EXECUTE FUNCTION depth();
+CREATE TRIGGER b BEFORE UPDATE OR DELETE ON owned FOR EACH ROW EXECUTE FUNCTION depth();
+CREATE TRIGGER c BEFORE DELETE ON owned FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION depth();
+CREATE TRIGGER d AFTER UPDATE OR DELETE ON owned FOR EACH ROW EXECUTE FUNCTION depth();
+CREATE TRIGGER direct AFTER DELETE ON owned FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION depth();
+CREATE TRIGGER e BEFORE UPDATE ON part FOR EACH ROW EXECUTE FUNCTION depth();
+INSERT INTO owner VALUES (1), (2);
+INSERT INTO owned VALUES (1), (2);
+INSERT INTO part VALUES (1);
+UPDATE owner SET id = 3 WHERE id = 1;
+GRANT USAGE ON SCHEMA triggers TO PUBLIC;
+GRANT ALL ON owner TO PUBLIC;
+SET ROLE pg_monitor;
+DELETE FROM owner WHERE id = 3;
+RESET ROLE;
+DELETE FROM owned;
 SET client_min_messages TO warning;
 DROP SCHEMA triggers CASCADE;
