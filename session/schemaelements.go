@@ -13,7 +13,7 @@ import (
 )
 
 // createSchema is CREATE SCHEMA with statements that make what is in it. They run one after the
-// other, with the schema before all others in the search path.
+// other, as the schema's owner, and with the schema before all others in the search path.
 // (transformCreateSchemaStmtElements)
 func (h *functionHost) createSchema(p *portal, t *ast.CreateSchemaStmt) error {
 	needTransaction(h.client)
@@ -38,21 +38,36 @@ func (h *functionHost) createSchema(p *portal, t *ast.CreateSchemaStmt) error {
 	}
 	slices.SortStableFunc(parts[1:], func(a, b part) int { return elementOrder(a.raw.Stmt) - elementOrder(b.raw.Stmt) })
 	state, base := h.client.Settings(), h.client.Base()
-	path, _ := state.Get("search_path")
-	inside, err := state.With("search_path", catalog.QuoteIdent(name)+", "+path)
-	if err != nil {
-		return err
-	}
 	defer h.client.Use(state, base)
 	return h.Within(h.ctx, func() error {
-		for _, part := range parts {
-			if _, err := h.Run(h.ctx, &plpgsql.Statement{Text: part.text, Raw: part.raw}, nil, plpgsql.NoRows); err != nil {
-				return part.locate(err)
+		if err := h.runPart(parts[0]); err != nil {
+			return err
+		}
+		path, _ := state.Get("search_path")
+		inside, err := state.With("search_path", catalog.QuoteIdent(name)+", "+path)
+		if err != nil {
+			return err
+		}
+		cat, err := h.client.Catalog(h.ctx)
+		if err != nil {
+			return err
+		}
+		h.client.Use(inside, base)
+		defer h.actAs(cat.Schema(name).Owner)()
+		for _, part := range parts[1:] {
+			if err := h.runPart(part); err != nil {
+				return err
 			}
-			h.client.Use(inside, base)
 		}
 		return nil
 	})
+}
+
+func (h *functionHost) runPart(p part) error {
+	if _, err := h.Run(h.ctx, &plpgsql.Statement{Text: p.text, Raw: p.raw}, nil, plpgsql.NoRows); err != nil {
+		return p.locate(err)
+	}
+	return nil
 }
 
 // part is a statement within that of the client.

@@ -20,3 +20,13 @@ TABLE s7.t7;
 DROP SCHEMA s1 CASCADE;
 DROP SCHEMA s2 CASCADE;
 DROP SCHEMA postgres CASCADE;
+-- The elements are made by the schema's owner.
+CREATE ROLE elements_owner;
+CREATE SCHEMA AUTHORIZATION elements_owner CREATE TABLE t (id serial) CREATE VIEW v AS TABLE t GRANT SELECT ON v TO PUBLIC;
+SELECT relname, relowner::regrole, relacl FROM pg_class WHERE relnamespace = 'elements_owner'::regnamespace ORDER BY 1;
+SELECT current_user = session_user;
+CREATE SCHEMA s8 AUTHORIZATION elements_owner CREATE TABLE t (id nope);
+SELECT current_user = session_user;
+SET client_min_messages = warning;
+DROP SCHEMA elements_owner CASCADE;
+DROP ROLE elements_owner;
