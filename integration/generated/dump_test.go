@@ -14,6 +14,7 @@ import (
 
 // compareDumps restores the dump of each server on the other.
 func (r *run) compareDumps() {
+	r.dropOpenViews()
 	there, here := fmt.Sprint(r.oracle.Port), r.listen()
 	theirDump, ourDump := r.client(there, "generated", "", "pg_dump"), r.client(here, "generated", "", "pg_dump")
 	restored := func(port, database, dump string) {
@@ -49,6 +50,20 @@ func (r *run) compareDumps() {
 			if d := compare(&statement{}, again.ask("TABLE "+view.name), s.ask("TABLE "+view.name)); !view.table && d != nil && d != open {
 				r.t.Errorf("after a restore: %s\n%s", view.name, d.detail)
 			}
+		}
+	}
+}
+
+// dropOpenViews drops the materialized views of which it is open whether REFRESH fails. A restore runs that.
+func (r *run) dropOpenViews() {
+	for _, view := range r.relations {
+		if !strings.HasPrefix(view.name, "kept") {
+			continue
+		}
+		if d, _ := r.try(&statement{sql: text("REFRESH MATERIALIZED VIEW " + view.name), changes: true}, false); d == open {
+			r.both("DROP MATERIALIZED VIEW " + view.name + " CASCADE")
+		} else if d != nil {
+			r.t.Errorf("REFRESH of %s: %s", view.name, d.detail)
 		}
 	}
 }

@@ -260,8 +260,8 @@ func (g *generator) trigger(r *relation) []*fragment {
 		return slices.ContainsFunc(r.columns, func(a attribute) bool { return a.generated && "new."+a.name == c.sql.text })
 	})
 	c, first := g.data(r), ""
-	if slices.Contains(r.names(), "parent") { // PostgreSQL lets a trigger undo ON DELETE SET NULL, and keeps the broken key
-		first = "IF new.parent IS NULL AND old.parent IS NOT NULL THEN RETURN new; END IF; "
+	if slices.Contains(r.names(), "parent") { // PostgreSQL lets a trigger undo the action of a foreign key, and keeps the broken key
+		first = "IF pg_trigger_depth() > 1 AND new.parent IS DISTINCT FROM old.parent THEN RETURN new; END IF; "
 	}
 	return []*fragment{
 		sql("CREATE FUNCTION "+name+"() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "+first+"IF new.id = ~ THEN RETURN NULL; END IF; new."+c.name+" := ~; RETURN new; END $$",
