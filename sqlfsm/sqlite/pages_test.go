@@ -148,6 +148,33 @@ func TestShrinkAndPack(t *testing.T) {
 	}
 }
 
+// A table whose leaves lie backwards in the file is read page by page: the kernel reads ahead only forwards.
+func TestLeavesLieForwards(t *testing.T) {
+	const fill = `CREATE TABLE %s AS WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 12000) SELECT zeroblob(900) FROM n;`
+	for name, then := range map[string]func(*testing.T, *Conn){
+		"moved": func(t *testing.T, c *Conn) {
+			mustExec(t, c, fmt.Sprintf(fill, "b")+"DROP TABLE a")
+			finish(t, c, new(Shrinker).Step, func() {})
+		},
+		"in sorted free pages": func(t *testing.T, c *Conn) {
+			mustExec(t, c, "CREATE TABLE last (n); DROP TABLE a")
+			inStep(t, c, func() error { f := c.editPages(0); f.sortFree(false); return f.err })
+			mustExec(t, c, fmt.Sprintf(fill, "b"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := openTemp(t)
+			mustExec(t, c, fmt.Sprintf(fill, "a"))
+			then(t, c)
+			percent, err := c.QueryInt64(`SELECT 100 * sum(step = 1) / count(*)
+				FROM (SELECT pageno - lag(pageno) OVER (ORDER BY path) AS step FROM dbstat WHERE name = 'b' AND pagetype = 'leaf')`)
+			if must(t, err); percent < 95 {
+				t.Errorf("%d %% of the leaves follow the one before", percent)
+			}
+		})
+	}
+}
+
 // Whatever others write between the steps, the file stays sound, and has what a file without steps has.
 func TestStepsBetweenWrites(t *testing.T) {
 	c, twin := openTemp(t), openTemp(t)

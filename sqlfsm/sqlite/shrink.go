@@ -110,11 +110,13 @@ func (f *pages) markList(list int, marks []bool) {
 	}
 }
 
-// writeList makes a list of pages. A trunk is the last of those that it has, and is used after them.
+// writeList makes a list from which pages are taken in their order, so that a scan reads the file forwards. A trunk
+// gives them from its end, and then itself.
 func (f *pages) writeList(list int, free []uint32) {
 	next := uint32(0)
 	for _, part := range slices.Backward(slices.Collect(slices.Chunk(free, trunkPagesMax+1))) {
 		last := len(part) - 1
+		slices.Reverse(part[:last])
 		f.writeTrunk(part[last], next, part[:last])
 		next = part[last]
 	}
