@@ -462,8 +462,8 @@ func (c *call) execute(ctx context.Context, s *execute) error {
 	if s.into != nil && got.Fields == nil {
 		return pgerr.New(pgerr.SyntaxError, "INTO used with a command that cannot return data")
 	}
-	if got.Changes || got.Fields != nil {
-		c.counted(got.Count)
+	if c.count = got.Count; got.Fields != nil || isWrite(st.Raw.Stmt) {
+		c.setFound(got.Count > 0)
 	}
 	if s.into == nil {
 		return nil
@@ -479,6 +479,15 @@ func (c *call) execute(ctx context.Context, s *execute) error {
 		}
 	}
 	return c.take(ctx, s.into, got)
+}
+
+// isWrite tells whether a statement sets FOUND without giving rows. Others that change rows do not: CREATE TABLE AS, TRUNCATE, COPY.
+func isWrite(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
+		return true
+	}
+	return false
 }
 
 // notOne is the error of INTO STRICT for so many rows, nil for one.
