@@ -66,10 +66,6 @@ func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain bool, er
 		return t, false, err
 	}
 	err = h.client.LookUp(h.ctx, cat, func(cat *catalog.Catalog) (err error) {
-		if name.PctType {
-			t, err = h.columnType(cat, name.Names)
-			return err
-		}
 		var of types.OID
 		t.OID, t.Typmod, of, err = plan.ResolveType(cat, h.client.SearchPath(), name)
 		domain = of != 0
@@ -78,21 +74,31 @@ func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain bool, er
 	return t, domain, err
 }
 
-// columnType is table.column%TYPE.
-func (h *functionHost) columnType(cat *catalog.Catalog, names []string) (t plpgsql.Type, err error) {
+// Column implements plpgsql.Types.
+func (h *functionHost) Column(names []string) (_ plpgsql.Column, err error) {
+	defer h.failure(&err)
 	n := len(names) - 1
 	if n < 1 {
-		return t, pgerr.New(pgerr.SyntaxError, "invalid type name \"%s%%TYPE\"", strings.Join(names, "."))
+		return plpgsql.Column{}, pgerr.New(pgerr.SyntaxError, "invalid type name \"%s%%TYPE\"", strings.Join(names, "."))
 	}
-	rel, err := h.resolve(cat, relationNamed(names[:n]))
+	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
-		return t, err
+		return plpgsql.Column{}, err
 	}
-	c := rel.Column(names[n])
-	if c == nil {
-		return t, pgerr.New(pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", names[n], rel.Name)
-	}
-	return plpgsql.Type{OID: c.Type, Typmod: c.Typmod}, nil
+	var column plpgsql.Column
+	err = h.client.LookUp(h.ctx, cat, func(cat *catalog.Catalog) error {
+		rel, err := h.resolve(cat, relationNamed(names[:n]))
+		if err != nil {
+			return err
+		}
+		c := rel.Column(names[n])
+		if c == nil {
+			return pgerr.New(pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", names[n], rel.Name)
+		}
+		column = plpgsql.ColumnOf(cat, c)
+		return nil
+	})
+	return column, err
 }
 
 func relationNamed(names []string) *ast.RangeVar {

@@ -50,12 +50,39 @@ func FieldsOf(rel *catalog.Relation) []Field {
 	fields := []Field{}
 	for _, c := range rel.Columns {
 		if !c.Dropped {
-			f := Field{Name: c.Name, Type: Type{c.Type, c.Typmod}}
-			if c.Collation != catalog.TypeCollation(c.Type) {
-				f.Collation = c.Collation
-			}
-			fields = append(fields, f)
+			fields = append(fields, fieldOf(c))
 		}
 	}
 	return fields
+}
+
+func fieldOf(c *catalog.Column) Field {
+	f := Field{Name: c.Name, Type: Type{c.Type, c.Typmod}}
+	if c.Collation != catalog.TypeCollation(c.Type) {
+		f.Collation = c.Collation
+	}
+	return f
+}
+
+// Column is what a variable gets from table.column%TYPE.
+type Column struct {
+	Field
+	Domain string   // as it is written in a cast, or ""
+	Row    []string // the name of its composite type, or nil
+}
+
+// ColumnOf describes a column for %TYPE.
+func ColumnOf(cat *catalog.Catalog, c *catalog.Column) Column {
+	column := Column{Field: fieldOf(c)}
+	if rel := rowOf(cat, c.Type); rel != nil {
+		column.Row = []string{rel.SchemaName, rel.Name}
+	}
+	domain, array := c.Domain, ""
+	if types.IsDomainArray(domain) {
+		domain, array = domain-1, "[]"
+	}
+	if d := cat.Domain(domain); d != nil {
+		column.Domain = catalog.QualifiedName(cat.SchemaByOID(d[0].Schema).Name, d[0].Name) + array
+	}
+	return column
 }

@@ -1,6 +1,7 @@
 package plpgsql
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/parse/ast"
@@ -139,7 +140,7 @@ func (v *visible) see(m mention, r record) seen {
 	declared, s := v.scope.function.variables[m.variable], r.shape
 	if !declared.record {
 		scalar := v.parameter(declared.name, declared.typ, source{m.variable, -1})
-		scalar.Collate, scalar.Collation = declared.collate, v.scope.function.Collation
+		scalar.Collate, scalar.Collation = declared.collate, cmp.Or(declared.collation, v.scope.function.Collation)
 		return seen{variable: scalar}
 	}
 	if s == nil && m.field == "" {

@@ -16,8 +16,10 @@ import (
 
 // Types finds what the types in declarations are.
 type Types interface {
-	// Type resolves a type as written, also name%TYPE of a column. For a domain it is the type that this is over.
+	// Type resolves a type as written. For a domain it is the type that this is over.
 	Type(name *ast.TypeName) (t Type, domain bool, err error)
+	// Column resolves table.column%TYPE.
+	Column(name []string) (Column, error)
 	// Row returns the columns of a relation, nil where there is none of the name, and the type of its rows.
 	Row(name []string) ([]Field, types.OID, error)
 	// Options are the settings that texts are read with.
@@ -376,6 +378,9 @@ func (p *parser) declaration(b *block) {
 func (p *parser) variable(b *block, name string) {
 	v := &variable{name: name, constant: p.accept("constant")}
 	p.dataType(v)
+	if is(p.tok(), "collate") {
+		v.collate = nil // of %TYPE
+	}
 	for word := "collate"; p.accept(word); word = "." {
 		v.collate = append(v.collate, p.name())
 	}
@@ -434,24 +439,17 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	names := chain(tokens)
 	if n := len(tokens); n >= 3 && is(&tokens[n-2], "%") {
 		names = chain(tokens[:n-2])
-		if number, rest, ok := p.scope.find(names); ok && is(last, "type") && len(rest) == 0 {
-			other := p.function.variables[number]
-			v.typ, v.record, v.row, v.domain = other.typ, other.record, other.row, other.domain
+		if names != nil && is(last, "type") {
+			p.copyType(v, names, first)
 			return
 		}
-		if is(last, "rowtype") {
+		if names != nil && is(last, "rowtype") {
 			fields, _, err := p.types.Row(names)
 			p.check(first, err)
 			if fields == nil {
 				p.fail(first, pgerr.UndefinedTable, "relation \"%s\" does not exist", strings.Join(names, "."))
 			}
 			v.record, v.row = true, names
-			return
-		}
-		if is(last, "type") && names != nil {
-			t, _, err := p.types.Type(&ast.TypeName{Names: names, PctType: true})
-			p.check(first, err)
-			v.typ = t
 			return
 		}
 	}
@@ -470,6 +468,19 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	p.check(first, err)
 }
 
+// copyType gives a variable the type and the collation of another, or of a column: name%TYPE.
+func (p *parser) copyType(v *variable, names []string, at *parse.Token) {
+	if number, rest, ok := p.scope.find(names); ok && len(rest) == 0 {
+		other := p.function.variables[number]
+		v.typ, v.record, v.row, v.domain = other.typ, other.record, other.row, other.domain
+		v.collate, v.collation = other.collate, other.collation
+		return
+	}
+	c, err := p.types.Column(names)
+	p.check(at, err)
+	v.typ, v.record, v.row, v.domain, v.collation = c.Type, c.Row != nil, c.Row, c.Domain, c.Collation
+}
+
 // check fails with err at a token.
 func (p *parser) check(t *parse.Token, err error) {
 	if err != nil {
@@ -485,8 +496,8 @@ func chain(tokens []parse.Token) []string {
 	for i := range tokens {
 		t := &tokens[i]
 		switch {
-		case i%2 == 0 && (t.Kind == parse.TokenWord || t.Kind == parse.TokenName):
-			names = append(names, t.Text)
+		case i%2 == 0 && identifier(t) != "":
+			names = append(names, identifier(t))
 		case i%2 == 1 && is(t, "."):
 		default:
 			return nil

@@ -28,6 +28,10 @@ func (noTypes) Type(name *ast.TypeName) (Type, bool, error) {
 	return Type{}, false, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
 }
 
+func (noTypes) Column([]string) (Column, error) {
+	return Column{}, pgerr.New(pgerr.UndefinedColumn, "no column")
+}
+
 func (noTypes) Row(name []string) ([]Field, types.OID, error) {
 	if name[0] != "t" {
 		return nil, 0, nil
@@ -41,6 +45,7 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 		"BEGIN é := 1; END":                            "é",
 		"BEGIN IF 1 = THEN NULL; END IF; END":          " THEN",
 		"DECLARE x nothing; BEGIN END":                 "nothing",
+		"DECLARE x 1%TYPE; BEGIN END":                  "1%",
 		"DECLARE x int; x text; BEGIN END":             "x text",
 		"BEGIN NULL; EXCEPTION WHEN no THEN NULL; END": "no THEN",
 		"BEGIN RAISE 'a%'; END":                        "'a%'",

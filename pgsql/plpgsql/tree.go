@@ -25,17 +25,18 @@ type Function struct {
 // variable is what a declaration makes: a scalar, or a record whose fields are known when it
 // gets a row.
 type variable struct {
-	name     string
-	typ      Type
-	record   bool
-	row      []string    // of %ROWTYPE: the relation's name
-	collate  []string    // the name after COLLATE, or nil
-	domain   string      // its type as written, if that is one
-	check    *expression // the variable, cast to that
-	constant bool
-	notNull  bool
-	initial  *expression // or nil: NULL
-	cursor   *boundCursor
+	name      string
+	typ       Type
+	record    bool
+	row       []string    // of %ROWTYPE: the relation's name
+	collate   []string    // the name after COLLATE, or nil
+	collation uint32      // of the column that it has its type from, as in Field
+	domain    string      // its type as written, if that is one
+	check     *expression // the variable, cast to that
+	constant  bool
+	notNull   bool
+	initial   *expression // or nil: NULL
+	cursor    *boundCursor
 }
 
 // boundCursor is a cursor variable with its query.

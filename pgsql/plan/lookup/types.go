@@ -1,6 +1,7 @@
 package lookup
 
 import (
+	"cmp"
 	"strings"
 
 	"polyreme/pgsql/catalog"
@@ -153,8 +154,9 @@ func (l *Names) columnType(t *ast.TypeName) types.OID {
 	if c == nil {
 		l.Failf(t.Pos(), pgerr.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", t.Names[n-1], rel.Name)
 	}
-	l.Notice(pgerr.SuccessfulCompletion, "type reference %s%%TYPE converted to %s", strings.Join(t.Names, "."), l.TypeText(c.Type))
-	return c.Type
+	oid := cmp.Or(c.Domain, c.Type)
+	l.Notice(pgerr.SuccessfulCompletion, "type reference %s%%TYPE converted to %s", strings.Join(t.Names, "."), l.TypeText(oid))
+	return oid
 }
 
 // typmod computes the type modifier.
