@@ -137,7 +137,7 @@ func (a planner) turnTargets(i *tree.Insert) (targets []int) {
 		return nil
 	}
 	for n, t := range q.Targets {
-		if q.Postponed(n) && !tree.HasQuery(t.X) && a.seesRowsBefore(t.X, i.Target.Relation) {
+		if q.Postponed(n) && a.seesRowsBefore(t.X, i.Target.Relation) {
 			targets = append(targets, n)
 		}
 	}
@@ -152,16 +152,25 @@ func takeTargets(q *tree.Query, r *tree.Entry, targets []int) map[int]tree.Expr 
 		x := q.Targets[n].X
 		q.Targets[n].X = &tree.Const{Base: tree.Typed(x.Type(), x.Mod(), -1)}
 		taken[q.Ordinal(n)-1] = tree.Rewrite(x, func(y tree.Expr) tree.Expr {
-			switch y.(type) {
-			case *tree.Var, *tree.WindowCall:
-				q.Targets = append(q.Targets, tree.Target{X: y})
-				r.Columns = append(r.Columns, tree.Column{OID: y.Type(), Typmod: y.Mod()})
-				return tree.NewVar(r, len(r.Columns)-1, -1)
+			if !staysInQuery(y) {
+				return nil
 			}
-			return nil
+			q.Targets = append(q.Targets, tree.Target{X: y})
+			r.Columns = append(r.Columns, tree.Column{OID: y.Type(), Typmod: y.Mod()})
+			return tree.NewVar(r, len(r.Columns)-1, -1)
 		})
 	}
 	return taken
+}
+
+// staysInQuery tells whether a part of a target that is taken out is still computed by its query. A sub-query stays with as much
+// around it as can, so that a CASE still guards it.
+func staysInQuery(x tree.Expr) bool {
+	switch x.(type) {
+	case *tree.Var, *tree.WindowCall, *tree.SubLink:
+		return true
+	}
+	return tree.HasQuery(x) && !acts(x)
 }
 
 // valuesAtTurn returns the values of INSERT … SELECT, which compute the turnTargets of its query themselves.

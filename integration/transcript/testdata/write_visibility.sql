@@ -51,6 +51,11 @@ CREATE FUNCTION next_by(step int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETUR
 ALTER TABLE doc ALTER no SET DEFAULT next_no();
 INSERT INTO doc (v) VALUES ('a'), ('b'), ('c') RETURNING no;
 INSERT INTO doc (v) SELECT 'd' FROM generate_series(1, 2) RETURNING no;
+BEGIN;
+INSERT INTO doc SELECT next_no() + (SELECT count(*) FROM doc), 'beside a sub-query' FROM generate_series(1, 2) RETURNING no;
+INSERT INTO doc SELECT coalesce((SELECT -no FROM doc WHERE no = g), next_no()) FROM generate_series(5, 7) g RETURNING no;
+INSERT INTO doc SELECT next_no() + CASE WHEN g > 0 THEN (SELECT 2 / g) ELSE 0 END FROM generate_series(0, 2) g RETURNING no;
+ROLLBACK;
 INSERT INTO doc VALUES (DEFAULT, 'e'), (10, 'f'), (next_by(5), 'g') RETURNING no;
 INSERT INTO doc SELECT next_by(n), 'h' || n FROM generate_series(1, 3) n ORDER BY n DESC RETURNING *;
 ALTER TABLE doc ALTER no SET DEFAULT next_by(2);
