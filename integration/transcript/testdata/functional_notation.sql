@@ -11,5 +11,7 @@ SELECT p.nothing FROM people p;
 SELECT (p).nothing FROM people p;
 SELECT (p.id).nothing FROM people p;
 SELECT p.name FROM people p;
+WITH RECURSIVE r (n, was) AS (SELECT 1, '' UNION ALL SELECT n + 1, r.to_json::text FROM r WHERE n < 3 AND r IS NOT NULL) TABLE r;
+WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT r.min + 1 FROM r) TABLE r;
 SET client_min_messages = warning;
 DROP SCHEMA functional_notation CASCADE;

@@ -273,6 +273,8 @@ func (a *Analyzer) qualifiedColumn(s *Scope, schema, rel, name string, pos int) 
 		if x := a.systemColumn(s, it.Entry, name, pos); x != nil {
 			return x
 		}
+	}
+	if it.Entry != nil && a.names.HasFunction(name) {
 		if x := a.callByField(a.wholeRow(s, it, pos), name, pos); x != nil {
 			return x
 		}

@@ -176,6 +176,9 @@ func (l *Names) Takes(call *ast.FuncCall, in ...types.OID) bool {
 	return len(typeconv.MatchArgTypes(l.plainRows(in), typeconv.Candidates(fns, len(in), nil, true))) > 0
 }
 
+// HasFunction tells whether the search path has a function of a name.
+func (l *Names) HasFunction(name string) bool { return len(l.functionsNamed([]string{name}, -1)) > 0 }
+
 func (l *Names) isRow(oid types.OID) bool {
 	t := l.Catalog.TypeByOID(oid)
 	return t != nil && t.Relation != 0

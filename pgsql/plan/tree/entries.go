@@ -20,7 +20,7 @@ func Presence(r *Entry, pos int) Expr {
 		c.Physical = "rowid"
 	case r.Kind == SubqueryEntry && !r.Lateral && PlainTargets(r.Query):
 		r.Query.Targets = append(r.Query.Targets, Target{X: NewInt(1, types.Int8OID), Hidden: true})
-	case r.Kind == CTEEntry && !r.CTE.Recursive && PlainTargets(r.CTE.Query):
+	case r.Kind == CTEEntry && !r.CTE.Recursive && r.CTE.Query != nil && PlainTargets(r.CTE.Query):
 		if cols := r.CTE.Columns; len(cols) == 0 || !cols[len(cols)-1].Presence { // else another reference has added it
 			r.CTE.Columns = append(cols, c)
 			r.CTE.Query.Targets = append(r.CTE.Query.Targets, Target{X: NewInt(1, types.Int8OID), Hidden: true})
