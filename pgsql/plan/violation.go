@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -365,7 +366,7 @@ func (t *translation) indexKeyText(index *catalog.Index) (string, bool) {
 	values := make([]string, len(t.values))
 	for i, c := range index.Columns {
 		v := t.values[i]
-		if index.NullsNotDistinct && ddl.StandsForNull(c.Type, v) {
+		if index.NullsNotDistinct && emit.StandsForNull(c.Type, v) {
 			v = types.Value{}
 		}
 		values[i] = t.valueText(c.Type, c.Typmod, v)

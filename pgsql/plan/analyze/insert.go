@@ -299,6 +299,9 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 		m.conflictTarget(t, out, c.Infer)
 		out.Index.Access = t.Access
 		tree.Named(&tree.Row{Args: out.Keys})
+		if slices.ContainsFunc(out.Keys, func(key tree.Expr) bool { return !tree.MayRead(key, out.Index) }) {
+			m.Steps.DemandRows() // SQLite finds no index by a constant
+		}
 	} else if c.DoUpdate {
 		m.fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name)."))

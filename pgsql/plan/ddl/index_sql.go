@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/emit"
-	"polyreme/pgsql/types"
 )
 
 // indexSQL returns the statement that creates the physical index, with a condition if that
@@ -34,8 +33,7 @@ func (d *Planner) indexSQL(r *catalog.Relation, i *catalog.Index, where string) 
 	return string(b)
 }
 
-// indexKeySQL is one key. SQLite takes NULLs to differ from each other: where
-// they must not, a value of another storage class stands for NULL.
+// indexKeySQL is one key.
 func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) string {
 	key := i.Columns[at]
 	sql, collation := "", d.names.Catalog.KeyOrder(key).Collation(key.Type)
@@ -49,17 +47,8 @@ func (d *Planner) indexKeySQL(r *catalog.Relation, i *catalog.Index, at int) str
 		sql = i.HiddenKey(at)
 	} else {
 		sql = d.physicalExpr(r, key.Expr, placeIn(i, emit.InKey))
-		if sql[0] == '\'' {
-			sql = "+" + sql // by itself SQLite would take a text for the name of a column
-		}
 	}
-	if i.NullsNotDistinct && i.Immediate() {
-		marker := "x''"
-		if types.StrictDecl(key.Type) == "BLOB" {
-			marker = "''"
-		}
-		sql = "ifnull(" + sql + ", " + marker + ")"
-	}
+	sql = emit.IndexKey(i, at, sql)
 	if collation != "" {
 		sql += " COLLATE " + collation
 	}
@@ -81,14 +70,4 @@ func (d *Planner) needsEarlyStop(r *catalog.Relation, i *catalog.Index) bool {
 	}
 	return i.Unique && !i.Computed &&
 		(differs(i.Where, emit.InCondition) || slices.ContainsFunc(i.Columns, func(key catalog.IndexColumn) bool { return differs(key.Expr, emit.InKey) }))
-}
-
-// StandsForNull tells whether a value that an index has in the place of one of a type stands
-// for NULL.
-func StandsForNull(oid types.OID, v types.Value) bool {
-	marker := types.Blob
-	if types.StrictDecl(oid) == "BLOB" {
-		marker = types.Text
-	}
-	return v.Kind == marker && len(v.Bytes) == 0
 }

@@ -160,11 +160,17 @@ func (e *emitter) conflictTarget(c *tree.Conflict) {
 	}
 	bare, prefix, place := e.bare, e.prefix, e.place
 	e.bare, e.prefix, e.place = c.Index, "", InPlainIndex
-	if c.Index.Relation.IndexByOID(c.Arbiter).StopsEarly {
+	index := c.Index.Relation.IndexByOID(c.Arbiter)
+	if index.StopsEarly {
 		e.place = InKey
 	}
 	e.s("(")
-	e.list(c.Keys)
+	for n, key := range c.Keys {
+		e.comma(n)
+		from := len(e.buf)
+		e.expr(key)
+		e.buf = append(e.buf[:from], IndexKey(index, n, string(e.buf[from:]))...)
+	}
 	e.s(")")
 	if c.Only != nil {
 		e.s(" WHERE ")
