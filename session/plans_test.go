@@ -46,6 +46,19 @@ func TestConditionsThatFollow(t *testing.T) {
 	})
 }
 
+func TestKeysWithEqualNullsServeQueries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query(`CREATE TABLE t (i int UNIQUE NULLS NOT DISTINCT, n numeric UNIQUE NULLS NOT DISTINCT, b bytea UNIQUE NULLS NOT DISTINCT,
+			s varchar COLLATE "en-x-icu" UNIQUE NULLS NOT DISTINCT);
+			INSERT INTO t SELECT g, g, g::text::bytea, g FROM generate_series(1, 999) g UNION ALL VALUES (NULL::int, NULL::int, NULL::bytea, NULL::int)`)
+		for _, condition := range []string{"i = 5", "998 < i", "n = 5.0", "b <= '1'", "s = '5'"} {
+			wantPlan(t, n, "SELECT FROM t WHERE "+condition, "Index Cond")
+			sqltest.Expect(t, n.Connect(), "SELECT count(*) FROM t WHERE "+condition, "1")
+		}
+	})
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

@@ -374,6 +374,7 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 	}
 	e.timeBounds(x)
 	e.sameBytes(x)
+	e.asKeys(x)
 	if e.advised(x) || e.likePrefix(x) {
 		return
 	}

@@ -1,9 +1,11 @@
 package emit
 
 import (
+	"cmp"
 	"regexp"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
 
@@ -23,6 +25,36 @@ func IndexKey(i *catalog.Index, n int, sql string) string {
 		return "ifnull(" + sql + ", '')"
 	}
 	return "ifnull(" + sql + ", x'')"
+}
+
+// asKeys writes before a comparison of a column the same of its key in an index with NULLS NOT DISTINCT: only then does that serve it.
+func (e *emitter) asKeys(x tree.Expr) {
+	o, ok := x.(*tree.Op)
+	if !ok || e.bare != nil || tree.Mirrored[o.Op.Name] == "" || !tree.NativeOp(o.Op, o.Op.Name) {
+		return
+	}
+	for i, op := range []string{o.Op.Name, tree.Mirrored[o.Op.Name]} {
+		v, ok := tree.WithoutRelabel(o.Args[i]).(*tree.Var)
+		if !ok || !v.Entry.Plain() {
+			continue
+		}
+		if key := e.keyOf(v, o.Op.Order.Collation(o.Op.Left)); key != "" && !tree.IsVolatile(o) && !tree.HasQuery(o) {
+			e.expand("("+key+" "+op+" $2) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
+		}
+	}
+}
+
+// keyOf is a column $1 as such an index has it under a collation, or "".
+func (e *emitter) keyOf(v *tree.Var, collation string) string {
+	for _, i := range v.Entry.Relation.Indexes {
+		for n, key := range i.Columns {
+			if i.NullsNotDistinct && i.Immediate() && key.Num != 0 && key.Num == v.Entry.Columns[v.Col].Num &&
+				e.common.Collations.Catalog.KeyOrder(key).Collation(key.Type) == collation {
+				return IndexKey(i, n, "$1") + " COLLATE " + cmp.Or(collation, "BINARY")
+			}
+		}
+	}
+	return ""
 }
 
 // StandsForNull tells whether a value that an index has in the place of one of a type stands
