@@ -289,6 +289,11 @@ func (d *Planner) referencedKey(ref *catalog.Relation, def *ast.Constraint, k *c
 	if k.Index != 0 {
 		d.fail(-1, pgerr.Unsupported("a foreign key to an index that has another collation than its columns is not supported").WithHint("Give the columns a UNIQUE constraint."))
 	}
+	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool {
+		return i.Immediate() && i.Where == "" && i.NullsNotDistinct && sameColumns(i, k.RefColumns)
+	}) {
+		d.fail(-1, pgerr.Unsupported("a foreign key to a key with NULLS NOT DISTINCT is not supported").WithHint("Give the columns a plain UNIQUE constraint, too."))
+	}
 	if slices.ContainsFunc(ref.Indexes, func(i *catalog.Index) bool { return i.Unique && i.Deferrable && sameColumns(i, k.RefColumns) }) {
 		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table \"%s\"", ref.Name)
 	}
