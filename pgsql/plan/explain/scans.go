@@ -123,7 +123,7 @@ func (k *block) index(n *Node, r *tree.Entry, m []string, conditions []tree.Expr
 		}
 	}
 	var keys []string
-	terms := word.ReplaceAllStringFunc(m[3], func(w string) string {
+	terms := word.ReplaceAllStringFunc(strings.ReplaceAll(m[3], "<expr>", "expression"), func(w string) string {
 		keys = append(keys, spell(table, w))
 		return keys[len(keys)-1]
 	})
