@@ -59,6 +59,24 @@ func TestKeysWithEqualNullsServeQueries(t *testing.T) {
 	})
 }
 
+func TestIndexesServeAnOrWithCollations(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query(`CREATE EXTENSION citext;
+			CREATE TABLE t (id int PRIMARY KEY, mail citext UNIQUE, name varchar COLLATE "en-x-icu" UNIQUE, amount numeric UNIQUE);
+			INSERT INTO t SELECT g, 'M' || g, 'n' || g, g FROM generate_series(1, 999) g; ANALYZE`)
+		for _, condition := range []string{
+			"mail = 'm5' OR name = 'n6'", "id = 5 OR id = 7 AND amount = 7.0", "amount IN (1.0, 1000) OR amount > 998.5", "mail = ANY ('{m1}') OR name > 'N998'",
+		} {
+			if plan := n.Query("EXPLAIN SELECT FROM t WHERE " + condition); strings.Contains(plan, "Seq Scan") {
+				t.Error(plan)
+			}
+			sqltest.Expect(t, n.Connect(), "SELECT count(*) FROM t WHERE "+condition, "2")
+		}
+		sqltest.Expect(t, n.Connect(), `SELECT count(*) FROM t WHERE id = 0 OR name < 'N2' COLLATE "C" OR mail::text = 'm1'`, "0")
+	})
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

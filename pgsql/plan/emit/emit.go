@@ -38,6 +38,7 @@ type emitter struct {
 	outer     []*tree.Entry // those of all queries so far that outer joins fill with NULLs
 	searching bool          // the value of a search is written, which is repeated
 	tests     bool          // a condition is written, for which SQLite jumps and computes no value
+	inOr      bool          // it is within an OR of WHERE or ON
 	collated  bool          // the next SELECT's columns carry their collations
 	again     bool          // the text is that of Again
 
@@ -379,6 +380,8 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 		return
 	}
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {
+		defer func(was bool) { e.inOr = was }(e.inOr)
+		e.inOr = true
 		all := append(implied(b), x)
 		e.chain(" AND ", len(all), func(i int) { e.expr(all[i]) })
 		return

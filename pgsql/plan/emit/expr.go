@@ -51,7 +51,11 @@ func (e *emitter) node(x tree.Expr) {
 		if x.Op.SQL == builtin.Concatenation && e.longJoin(x) {
 			return
 		}
+		from := len(e.buf)
 		e.template(x.Op.SQL, e.operands(withoutAffinity(x.Op, matched(x.Op, x.Args))), x.OID)
+		if e.inOr && tree.NativeOp(x.Op, x.Op.Name) {
+			e.dropCollate(from, x, x.Args[0])
+		}
 	case *tree.Call:
 		e.call(x)
 	case *tree.Cast:
@@ -85,7 +89,10 @@ func (e *emitter) node(x tree.Expr) {
 	case *tree.SubLink:
 		e.subLink(x)
 	case *tree.ArrayOp:
-		e.arrayOp(x)
+		from := len(e.buf)
+		if e.arrayOp(x); e.inOr && tree.NativeOp(x.Op, x.Op.Name) {
+			e.dropCollate(from, x, x.Left)
+		}
 	default:
 		e.rareExpr(x)
 	}
