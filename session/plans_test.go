@@ -77,6 +77,22 @@ func TestIndexesServeAnOrWithCollations(t *testing.T) {
 	})
 }
 
+func TestPartialIndexesOnBooleans(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		n.Query("CREATE TABLE t AS SELECT g AS id, CASE g WHEN 1 THEN true WHEN 2 THEN false END AS b FROM generate_series(1, 999) g")
+		for id, spellings := range map[string][]string{"1": {"b", "b = true"}, "2": {"NOT b", "b = false"}} {
+			for _, indexed := range spellings {
+				n.Query("DROP INDEX IF EXISTS few; CREATE INDEX few ON t (id) WHERE " + indexed + "; ANALYZE")
+				for _, asked := range spellings {
+					wantPlan(t, n, "SELECT id FROM t WHERE "+asked, "few")
+					sqltest.Expect(t, n.Connect(), "SELECT id FROM t WHERE "+asked, id)
+				}
+			}
+		}
+	})
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

@@ -375,6 +375,7 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 	}
 	e.timeBounds(x)
 	e.sameBytes(x)
+	e.otherSpelling(x)
 	e.asKeys(x)
 	if e.advised(x) || e.likePrefix(x) {
 		return

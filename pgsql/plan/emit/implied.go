@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 )
 
 // Of an OR over several tables SQLite can ask nothing before it has joined them all. What follows from it is written beside it:
@@ -74,6 +75,28 @@ func (e *emitter) timeBounds(x tree.Expr) {
 		if op[0] != '>' {
 			e.expand("$1 <= pg_time_bound($2,@2,@1,1) AND ", []tree.Expr{v, o.Args[1-i]}, 0, false, false)
 		}
+	}
+}
+
+// otherSpelling writes b before b = true, NOT b before b = false, and the other way round. SQLite finds a partial index by the
+// text of its condition.
+func (e *emitter) otherSpelling(x tree.Expr) {
+	other := "($1 = 1) AND "
+	switch y := x.(type) {
+	case *tree.Bool:
+		if y.Kind == tree.Not {
+			x, other = y.Args[0], "($1 = 0) AND "
+		}
+	case *tree.Op:
+		if c, ok := y.Args[len(y.Args)-1].(*tree.Const); ok && c.OID == types.BoolOID && !c.Val.IsNull() && tree.NativeOp(y.Op, "=") {
+			if x, other = y.Args[0], "$1 AND "; !c.Val.Bool() {
+				other = "(NOT $1) AND "
+			}
+		}
+	}
+	partial := func(i *catalog.Index) bool { return i.Where != "" }
+	if v, ok := x.(*tree.Var); ok && e.bare == nil && v.Entry.Plain() && slices.ContainsFunc(v.Entry.Relation.Indexes, partial) {
+		e.expand(other, []tree.Expr{v}, 0, false, false)
 	}
 }
 
