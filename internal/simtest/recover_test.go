@@ -64,7 +64,9 @@ func TestLostMajority(t *testing.T) {
 		c.crash(behind)
 		c.survey(behind, "The cluster has a leader")
 
-		// The survivor hears of the write, and of nothing after it.
+		// The survivor hears of the write, and of nothing after it: the leader sends it one append at a time,
+		// so none may be on its way when the answers stop.
+		synctest.Wait()
 		c.net.CutOneWay(ahead.name, leader.name)
 		clients[1].must("INSERT INTO t VALUES (2)")
 		time.Sleep(time.Millisecond)
