@@ -199,3 +199,29 @@ func checkAllUpgraded(t *testing.T, n *harness.Node) {
 		}
 	}
 }
+
+// TestSignatureOfRelease: the statements that made a function with %TYPE of a domain's column go on meaning that function.
+func TestSignatureOfRelease(t *testing.T) {
+	t.Parallel()
+	const create = "CREATE OR REPLACE FUNCTION "
+	functions := []string{
+		"f(a t.n%TYPE) RETURNS t.n%TYPE LANGUAGE sql AS 'SELECT a + STEP'",
+		"g(a int) RETURNS t.n%TYPE LANGUAGE sql AS 'SELECT a + STEP'",
+		"h(a t.n%TYPE, OUT b t.n%TYPE, OUT c int) LANGUAGE sql AS 'SELECT a + STEP, 0'",
+	}
+	n := harness.StartProgram(t, releases[len(releases)-1].binary(t), 1).Nodes[0]
+	n.MustQuery("CREATE DOMAIN positive AS int CHECK (VALUE > 0); CREATE TABLE t (n positive)")
+	for _, f := range functions {
+		n.MustQuery(create + strings.Replace(f, "STEP", "1", 1))
+	}
+	n.Stop()
+	n.Program = current(t)
+	n.Start()
+	waitUpgraded(t, n)
+	for _, f := range functions {
+		n.MustQuery(create + strings.Replace(f, "STEP", "2", 1))
+	}
+	compare(t, "the new bodies", "3|3|3", n.MustQuery("SELECT f(1), g(1), (h(1)).b"))
+	n.MustQuery("DROP FUNCTION f(t.n%TYPE), g(int), h(t.n%TYPE)")
+	compare(t, "the functions left", "0", n.MustQuery("SELECT count(*) FROM pg_proc WHERE pronamespace = 'public'::regnamespace"))
+}

@@ -21,6 +21,9 @@ func (d *Planner) CreateFunction(s *ast.CreateFunctionStmt) (*Change, *catalog.F
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied for schema %s", schema.Name)
 	}
 	f := d.readFunction(s, d.names.Role().OID)
+	if s.Replace {
+		d.keepBaseTypes(s, schema.OID, f)
+	}
 	if old := d.names.Catalog.FunctionWith(schema.OID, f.Name, f.ArgTypes); old != nil {
 		f = d.replaceFunction(s, old, f)
 	} else {
@@ -168,6 +171,7 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 		if s == nil {
 			continue
 		}
+		args := d.storedArgs(s.OID, rv.Name, o.Args, args)
 		for _, f := range d.names.Catalog.FunctionsNamed(s.OID, rv.Name) {
 			if o.Unspecified && (object == ast.ObjectRoutine || f.Word() == word) || !o.Unspecified && (slices.Equal(f.ArgTypes, args) || object != ast.ObjectFunction && d.sameWithOuts(f, o)) {
 				found = append(found, f)
