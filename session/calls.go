@@ -322,7 +322,7 @@ func (h *functionHost) compile(cat *catalog.Catalog, declared *catalog.Function,
 	for _, oid := range actual {
 		key.actual += strconv.Itoa(int(oid)) + " "
 	}
-	if f := h.calls.compiled[key]; f != nil && f.declared == declared {
+	if f := h.calls.compiled[key]; f != nil && f.declared == declared && !f.Outdated(cat) {
 		return f, nil
 	}
 	signature := plpgsql.SignatureOf(cat, declared, h.client.ValueEnv(cat).RegOut(types.RegprocedureOID, int64(declared.OID)), actual)

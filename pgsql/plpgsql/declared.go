@@ -1,7 +1,10 @@
 package plpgsql
 
 import (
+	"slices"
+
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 )
@@ -30,7 +33,7 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 			a.Name = f.ArgNames[i]
 		}
 		if rel := rowOf(cat, concrete(declared[i]).OID); rel != nil {
-			a.Row = []string{rel.SchemaName, rel.Name}
+			a.Row = types.OID(rel.RowType)
 		}
 		s.Args = append(s.Args, a)
 	}
@@ -41,6 +44,14 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 func rowOf(cat *catalog.Catalog, oid types.OID) *catalog.Relation {
 	if t := cat.TypeByOID(cat.BaseType(oid)); t != nil && t.Relation != 0 {
 		return cat.RelationByOID(t.Relation)
+	}
+	return nil
+}
+
+// FieldsOfType are the fields of a composite type, nil if there is no such.
+func FieldsOfType(cat *catalog.Catalog, oid types.OID) []Field {
+	if rel := rowOf(cat, oid); rel != nil {
+		return FieldsOf(rel)
 	}
 	return nil
 }
@@ -64,25 +75,28 @@ func fieldOf(c *catalog.Column) Field {
 	return f
 }
 
-// Column is what a variable gets from table.column%TYPE.
+// Column is what a variable gets from table.column%TYPE. It has its types by their OIDs: they may be renamed, or lie in a schema
+// that the caller may not enter.
 type Column struct {
 	Field
-	Domain string   // as it is written in a cast, or ""
-	Row    []string // the name of its composite type, or nil
+	Domain     types.OID // or 0
+	DomainName string    // as errors show it
+	Row        types.OID // its composite type, or 0
 }
 
 // ColumnOf describes a column for %TYPE.
 func ColumnOf(cat *catalog.Catalog, c *catalog.Column) Column {
 	column := Column{Field: fieldOf(c)}
 	if rel := rowOf(cat, c.Type); rel != nil {
-		column.Row = []string{rel.SchemaName, rel.Name}
+		column.Row = types.OID(rel.RowType)
 	}
-	domain, array := c.Domain, ""
-	if types.IsDomainArray(domain) {
-		domain, array = domain-1, "[]"
-	}
-	if d := cat.Domain(domain); d != nil {
-		column.Domain = catalog.QualifiedName(cat.SchemaByOID(d[0].Schema).Name, d[0].Name) + array
+	if d := cat.Declared(c.Domain); d != nil {
+		column.Domain, column.DomainName = c.Domain, quote.Ident(d.Name)
 	}
 	return column
+}
+
+// Outdated tells whether a type is gone that a variable has from a column: the function is to be compiled again.
+func (f *Function) Outdated(cat *catalog.Catalog) bool {
+	return slices.ContainsFunc(f.copied, func(oid types.OID) bool { return oid != 0 && cat.TypeByOID(oid) == nil })
 }

@@ -402,6 +402,9 @@ func (p *parser) variable(b *block, name string) {
 		cast := quote.Ident(name) + "::" + v.domain
 		v.check = p.parsed(&expression{kind: sqlExpression, shown: cast, text: "SELECT " + cast}, at.Start, nil)
 		v.check.scope, v.check.mentioned = p.scope.soFar(), []mention{{variable: number}}
+		if v.domainOID != 0 {
+			v.check.raw.Stmt.(*ast.SelectStmt).Targets[0].Value.(*ast.TypeCast).Type.OID = uint32(v.domainOID)
+		}
 	}
 }
 
@@ -473,12 +476,14 @@ func (p *parser) copyType(v *variable, names []string, at *parse.Token) {
 	if number, rest, ok := p.scope.find(names); ok && len(rest) == 0 {
 		other := p.function.variables[number]
 		v.typ, v.record, v.row, v.domain = other.typ, other.record, other.row, other.domain
-		v.collate, v.collation = other.collate, other.collation
+		v.rowType, v.domainOID, v.collate, v.collation = other.rowType, other.domainOID, other.collate, other.collation
 		return
 	}
 	c, err := p.types.Column(names)
 	p.check(at, err)
-	v.typ, v.record, v.row, v.domain, v.collation = c.Type, c.Row != nil, c.Row, c.Domain, c.Collation
+	v.typ, v.record, v.rowType, v.collation = c.Type, c.Row != 0, c.Row, c.Collation
+	v.domain, v.domainOID = c.DomainName, c.Domain
+	p.function.copied = append(p.function.copied, c.Row, c.Domain)
 }
 
 // check fails with err at a token.

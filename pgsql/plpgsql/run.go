@@ -13,6 +13,8 @@ import (
 // Host runs the SQL of a function.
 type Host interface {
 	Types
+	// Fields returns those of a composite type.
+	Fields(row types.OID) ([]Field, error)
 	// Run runs a statement and returns up to rowsMax of its rows, 0 for all. With NoRows it
 	// counts them.
 	Run(ctx context.Context, s *Statement, params []types.Value, rowsMax int) (*Result, error)
@@ -105,7 +107,7 @@ type Returned struct {
 func Call(ctx context.Context, f *Function, host Host, args []types.Value) (*Returned, error) {
 	c := newCall(f, host)
 	for i, a := range f.Args {
-		if a.Row != nil {
+		if a.Row != 0 {
 			if err := c.initialize(ctx, i); err != nil { // the first variables are the arguments
 				return nil, err
 			}
@@ -303,12 +305,21 @@ func (c *call) block(ctx context.Context, b *block) (j jump, err error) {
 	return j, err
 }
 
+// fieldsOf returns the fields that the type of a variable has now, and that type.
+func (c *call) fieldsOf(v *variable) ([]Field, types.OID, error) {
+	if v.row != nil {
+		return c.host.Row(v.row)
+	}
+	fields, err := c.host.Fields(v.rowType)
+	return fields, v.rowType, err
+}
+
 // initialize gives a variable its first value.
 func (c *call) initialize(ctx context.Context, number int) error {
 	v := c.variables[number]
 	c.values[number] = value{}
-	if v.row != nil {
-		fields, typ, err := c.host.Row(v.row)
+	if v.hasFields() {
+		fields, typ, err := c.fieldsOf(v)
 		if err != nil {
 			return err
 		}

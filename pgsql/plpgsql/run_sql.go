@@ -319,7 +319,7 @@ func (c *call) setRow(number int, fields []Field, row []types.Value) error {
 func (c *call) setRowOf(number int, typ types.OID, fields []Field, row []types.Value) error {
 	at := &c.values[number]
 	at.given = fields != nil
-	if c.variables[number].row == nil {
+	if !c.variables[number].hasFields() {
 		if fields != nil && !at.shape.is(fields, typ) {
 			at.shape = c.shapeOf(fields, typ)
 		}

@@ -28,7 +28,7 @@ type Argument struct {
 	Name string
 	Mode byte // 'i', 'o', 'b', 'v' or 't'
 	Type Type
-	Row  []string // the name of the relation whose row it is, or nil
+	Row  types.OID // its composite type, or 0
 }
 
 func (a *Argument) isIn() bool  { return a.Mode != 'o' && a.Mode != 't' }
@@ -104,7 +104,7 @@ func (p *parser) arguments() {
 	for i := range f.Args {
 		a := &f.Args[i]
 		byNumber := "$" + strconv.Itoa(i+1)
-		v := &variable{name: a.Name, typ: a.Type, record: types.IsRow(a.Type.OID), row: a.Row}
+		v := &variable{name: a.Name, typ: a.Type, record: types.IsRow(a.Type.OID), rowType: a.Row}
 		if v.name == "" {
 			v.name = byNumber
 		}

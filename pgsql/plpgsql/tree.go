@@ -14,8 +14,9 @@ type Function struct {
 	in, out   []int // those of the arguments, and of the results
 	trigger   int   // the first of those that a trigger function has (triggerVariables)
 	body      *block
-	shapes    []*shape // that records have had
-	sql       bool     // it is written in SQL
+	shapes    []*shape    // that records have had
+	copied    []types.OID // the domains and composite types that variables have from columns
+	sql       bool        // it is written in SQL
 
 	printsParams bool // plpgsql.print_strict_params
 	// Shadowing is what the check shadowed_variables has to say.
@@ -29,15 +30,20 @@ type variable struct {
 	typ       Type
 	record    bool
 	row       []string    // of %ROWTYPE: the relation's name
+	rowType   types.OID   // or the composite type that it has from an argument or a column
 	collate   []string    // the name after COLLATE, or nil
 	collation uint32      // of the column that it has its type from, as in Field
 	domain    string      // its type as written, if that is one
+	domainOID types.OID   // of that, where it is a column's
 	check     *expression // the variable, cast to that
 	constant  bool
 	notNull   bool
 	initial   *expression // or nil: NULL
 	cursor    *boundCursor
 }
+
+// hasFields tells whether it is a record of a declared type.
+func (v *variable) hasFields() bool { return v.row != nil || v.rowType != 0 }
 
 // boundCursor is a cursor variable with its query.
 type boundCursor struct {

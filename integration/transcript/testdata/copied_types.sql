@@ -22,5 +22,17 @@ SELECT but(ARRAY[1, 2], 1), but(ARRAY['a', 'b'], 'b');
 CREATE FUNCTION less(n t.n%TYPE) RETURNS t.n%TYPE LANGUAGE plpgsql AS 'BEGIN RETURN n - 1; END';
 SELECT pg_get_function_arguments('less'::regproc), less(2);
 DO $$ BEGIN PERFORM less(1); EXCEPTION WHEN check_violation THEN RAISE NOTICE '%', SQLERRM; END $$;
+-- A variable keeps its type under another name.
+CREATE DOMAIN odd AS int CHECK (VALUE % 2 = 1);
+CREATE TYPE span AS (low int, high int);
+CREATE TABLE kept (o odd, os odd[], s span);
+CREATE FUNCTION fill(i int, given span) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE o kept.o%TYPE := i; os kept.os%TYPE := ARRAY[3]; s kept.s%TYPE := (i, given.high);
+BEGIN RETURN concat(o, os, s.high); END $$;
+SELECT fill(1, (1, 2));
+ALTER DOMAIN odd RENAME TO uneven;
+ALTER TYPE span RENAME TO stretch;
+SELECT fill(1, (1, 2));
+DO $$ BEGIN PERFORM fill(2, (1, 2)); EXCEPTION WHEN check_violation THEN RAISE NOTICE '%', SQLERRM; END $$;
 SET client_min_messages = warning;
 DROP SCHEMA copied_types CASCADE;

@@ -198,7 +198,8 @@ type TypeName struct {
 	Typmods     []Expr // varchar(10): one Const; interval: the mask, then the precision
 	ArrayBounds []int  // one per dimension, -1 where no size is written
 	SetOf       bool
-	PctType     bool // name%TYPE
+	PctType     bool   // name%TYPE
+	OID         uint32 // of the type, where a program has found it already: Names are only shown then
 }
 
 // Interval masks: the first type modifier of an interval with fields, as in

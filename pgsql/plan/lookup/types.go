@@ -87,6 +87,10 @@ func (l *Names) lookupType(t *ast.TypeName) types.OID {
 	if t.PctType {
 		return l.columnType(t)
 	}
+	if oid := types.OID(t.OID); l.Catalog.Declared(oid) != nil {
+		l.UseType(oid)
+		return oid
+	}
 	name := t.Names[len(t.Names)-1]
 	switch len(t.Names) {
 	case 1:
