@@ -61,7 +61,8 @@ func (a *Analyzer) quantifiedSubLink(s *Scope, e *ast.SubLink) tree.Expr {
 		left = a.exprList(s, row.Args)
 	} else {
 		left = []tree.Expr{a.expr(s, e.Test)}
-		if row, ok := left[0].(*tree.Row); ok && !row.Whole && row.Column == nil {
+		_, column := e.Test.(*ast.ColumnRef) // that of a view that is written to stands as its expression
+		if row, ok := left[0].(*tree.Row); ok && !column && !row.Whole && row.Column == nil {
 			left = asWritten(row)
 		}
 	}
