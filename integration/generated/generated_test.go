@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -137,6 +138,7 @@ func (r *run) newDatabase(config *pgconn.Config, name string) server {
 func (r *run) connect(config *pgconn.Config, database string) server {
 	config = config.Copy()
 	config.Database, config.RuntimeParams["timezone"] = database, "Europe/Berlin"
+	config.RuntimeParams["statement_timeout"] = "1min" // rowsMax rests on estimates, and PostgreSQL may refuse what takes hours
 	conn, err := pgconn.ConnectConfig(r.t.Context(), config)
 	if err != nil {
 		r.t.Fatal(err)
@@ -266,10 +268,7 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 		if st.eager && theirs.err == nil && dependsOnValues(ours.code()) && dependsOnValues(r.theirs.ask(st.sql.unfolded(), values...).code()) {
 			return open, ours
 		}
-		if d = compare(st, theirs, ours); d != nil && d.sort == "rows" && r.losesCollation(st, ours) {
-			return open, ours
-		}
-		return d, ours
+		return r.judge(st, theirs, ours), ours
 	}
 	begin, ends := "BEGIN", map[bool]string{false: "ROLLBACK", true: "COMMIT"}
 	if r.inBlock {
@@ -286,7 +285,7 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 		ending = append(ending, r.ours)
 	}
 	ours = r.ours.ask(statement, values...)
-	if d = compare(st, theirs, ours); d == nil && ours.err == nil && st.changes {
+	if d = r.judge(st, theirs, ours); d == nil && ours.err == nil && st.changes {
 		d = r.compareTables(r.theirs, r.ours, func(name string) bool { return name != "large" || strings.Contains(statement, " large ") })
 	}
 	st.alone, commit = len(ending) == 1, commit && d == nil && ours.err == nil
@@ -302,6 +301,15 @@ func (r *run) try(st *statement, commit bool) (d *difference, ours answer) {
 	return d, ours
 }
 
+// judge is compare, but for the queries that PostgreSQL sorts wrongly.
+func (r *run) judge(st *statement, theirs, ours answer) *difference {
+	d := compare(st, theirs, ours)
+	if d != nil && d.sort == "rows" && !st.changes && (r.losesCollation(st, ours) || r.missortsGroups(st, ours)) {
+		return open
+	}
+	return d
+}
+
 // losesCollation tells whether PostgreSQL gives our rows once it cannot fold a CASE. With a branch that it drops it also drops the
 // collation that the whole has from there, and sorts by another.
 func (r *run) losesCollation(st *statement, ours answer) bool {
@@ -313,6 +321,24 @@ func (r *run) losesCollation(st *statement, ours answer) bool {
 	unfolded.heading = ours.heading
 	return unfolded.err == nil && compare(st, unfolded, ours) == nil
 }
+
+// missortsGroups tells whether PostgreSQL gives our rows once it sorts apart from grouping. It does not sort by a column that
+// a condition fixes, although a grouping set makes it NULL.
+func (r *run) missortsGroups(st *statement, ours answer) bool {
+	statement, values := st.sql.render()
+	if st.order == nil || !groupingSets.MatchString(statement) {
+		return false
+	}
+	order := *st.order
+	*st.order = *sql(") TABLE unsorted~", &order)
+	statement, _ = st.sql.render()
+	*st.order = order
+	apart := r.theirs.ask("WITH unsorted AS MATERIALIZED ("+statement, values...)
+	apart.heading = ours.heading
+	return apart.err == nil && compare(st, apart, ours) == nil
+}
+
+var groupingSets = regexp.MustCompile(`GROUP BY (CUBE|ROLLUP|GROUPING SETS)`)
 
 // foldsColumns tells whether PostgreSQL has just given a materialized view other columns than it does WITH NO DATA, and so than its
 // own dump has: with the lengths and collations that are left when it has folded constants.

@@ -119,7 +119,7 @@ func compare(st *statement, theirs, ours answer) *difference {
 	case a == b && a != "":
 		return nil
 	case b == "XX000":
-	case a == "XX000" && b == "42804" && strings.HasPrefix(theirs.err.Message, "unrecognized node type"): // it fails to convert a default with a slice
+	case a == "XX000" && (b == "42804" || b == "") && strings.HasPrefix(theirs.err.Message, "unrecognized node type"): // it fails to convert a default with a slice
 		return open
 	case a == "0A000" || b == "0A000", dependsOnValues(a), dependsOnValues(b) && !(st.eager && a == ""):
 		return open
