@@ -193,7 +193,7 @@ func (e *emitter) quantified(x *tree.SubLink) {
 			e.onlyRow(x)
 			return
 		}
-		e.innerQuery(x.Query, callsFunctions(x.Query)) // else SQLite calls them again for each row that is tested
+		e.innerQuery(x.Query, tree.Outside(x.Query) == nil || callsFunctions(x.Query)) // else SQLite computes it again for each row that is tested
 	})
 	if x.Not {
 		e.s(")")
