@@ -19,6 +19,17 @@ func onArray(f func(e *Env, array types.Array, a []types.Value) (types.Value, er
 	}
 }
 
+// onDims is onArray for a function of the dimensions: it gets no elements.
+func onDims(f func(e *Env, array types.Array, a []types.Value) (types.Value, error)) Scalar {
+	return func(e *Env, a []types.Value) (types.Value, error) {
+		dims, err := types.ArrayDims(a[0].Bytes)
+		if err != nil {
+			return types.Value{}, err
+		}
+		return f(e, types.Array{Dims: dims}, a)
+	}
+}
+
 // dimension returns dimension n (from 1) of an array.
 func dimension(array types.Array, n int64) (types.ArrayDim, bool) {
 	if n < 1 || n > int64(len(array.Dims)) {
@@ -29,7 +40,7 @@ func dimension(array types.Array, n int64) (types.ArrayDim, bool) {
 
 func registerArrayFacts(r *registry) {
 	ofDimension := func(f func(d types.ArrayDim) int64) Scalar {
-		return onArray(func(_ *Env, array types.Array, a []types.Value) (types.Value, error) {
+		return onDims(func(_ *Env, array types.Array, a []types.Value) (types.Value, error) {
 			d, ok := dimension(array, a[1].Int64())
 			if !ok {
 				return types.Value{}, nil
@@ -40,16 +51,20 @@ func registerArrayFacts(r *registry) {
 	r.scalar("array_length", ofDimension(func(d types.ArrayDim) int64 { return int64(d.Len) }))
 	r.scalar("array_lower", ofDimension(func(d types.ArrayDim) int64 { return int64(d.Lower) }))
 	r.scalar("array_upper", ofDimension(func(d types.ArrayDim) int64 { return int64(d.Lower) + int64(d.Len) - 1 }))
-	r.scalar("array_cardinality", onArray(func(_ *Env, array types.Array, _ []types.Value) (types.Value, error) {
-		return types.IntValue(int64(len(array.Elems))), nil
+	r.scalar("array_cardinality", onDims(func(_ *Env, array types.Array, _ []types.Value) (types.Value, error) {
+		count := int64(min(len(array.Dims), 1))
+		for _, d := range array.Dims {
+			count *= int64(d.Len)
+		}
+		return types.IntValue(count), nil
 	}))
-	r.scalar("array_ndims", onArray(func(_ *Env, array types.Array, _ []types.Value) (types.Value, error) {
+	r.scalar("array_ndims", onDims(func(_ *Env, array types.Array, _ []types.Value) (types.Value, error) {
 		if len(array.Dims) == 0 {
 			return types.Value{}, nil
 		}
 		return types.IntValue(int64(len(array.Dims))), nil
 	}))
-	r.scalar("array_dims", onArray(func(e *Env, array types.Array, _ []types.Value) (types.Value, error) {
+	r.scalar("array_dims", onDims(func(e *Env, array types.Array, _ []types.Value) (types.Value, error) {
 		if len(array.Dims) == 0 {
 			return types.Value{}, nil
 		}
@@ -100,6 +115,11 @@ func lengthened(v types.Value) (types.Array, error) {
 
 func registerArrayChanges(r *registry) {
 	r.scalar("array_append", func(e *Env, a []types.Value) (types.Value, error) {
+		if v, ok := types.ReadVector(a[0].Bytes); ok && !e.Format5 { // that format counts the work by elements
+			if longer, ok := v.AppendWith(e.buffer(), v.End(), a[1]); ok {
+				return e.blob(longer), e.meter.Charge(len(longer))
+			}
+		}
 		array, err := lengthened(a[0])
 		if err != nil {
 			return types.Value{}, err

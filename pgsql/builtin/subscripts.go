@@ -38,6 +38,9 @@ func jsonbGet(_ *Env, a []types.Value) (types.Value, error) {
 }
 
 func arrayGet(_ *Env, a []types.Value) (types.Value, error) {
+	if v, ok := types.ReadVector(a[0].Bytes); ok && len(a) == 2 {
+		return v.At(a[1].Int64())
+	}
 	array, err := types.DecodeArray(a[0].Bytes)
 	if err != nil || len(array.Dims) != len(a)-1 {
 		return types.Value{}, err
