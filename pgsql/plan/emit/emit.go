@@ -365,7 +365,7 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 		e.chain(" AND ", len(b.Args), func(i int) { e.writeConjuncts(b.Args[i]) })
 		return
 	}
-	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") {
+	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") && !e.searchedOnce(o) {
 		e.inArray(o)
 		return
 	}

@@ -17,7 +17,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		return
 	}
 	native := x.IsIn()
-	if native && (e.single() || tree.Contains(x.Array, tree.IsAggregate)) { // SQLite has no aggregate in FROM that is another query's
+	if native && (e.single() || e.searchedOnce(x) || tree.Contains(x.Array, tree.IsAggregate)) { // SQLite has no aggregate in FROM that is another query's
 		if x.All {
 			e.s("(NOT ")
 			defer e.s(")")
@@ -48,6 +48,15 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.unnest(x.Array)
 	})
 	e.s(" END")
+}
+
+// searchedOnce tells whether x = ANY (array) looks for the same value in all rows. For IN, SQLite would make an index of each array.
+func (e *emitter) searchedOnce(x *tree.ArrayOp) bool {
+	switch tree.WithoutRelabel(x.Left).(type) {
+	case *tree.Const, *tree.Param:
+		return e.bare == nil && !tree.HasQuery(x.Array)
+	}
+	return false
 }
 
 // inArray writes x [NOT] IN over the elements of an array.
