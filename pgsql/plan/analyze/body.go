@@ -283,20 +283,29 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	}
 	f := a.names.Catalog.Function(uint32(x.Fn.OID))
 	sel := a.onlySelect(f)
-	// The function fits its rows to lengths and scales, which columns do not say.
-	fits := x.Fn.Defined != nil || slices.ContainsFunc(a.names.FieldsOf(f.ResultType), func(c types.RecordField) bool { return c.Typmod >= 0 })
-	if sel == nil || fits || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
+	if sel == nil || x.Fn.Defined != nil || slices.ContainsFunc(x.Args, tree.IsVolatile) || slices.ContainsFunc(x.Args, tree.HasQuery) {
 		return nil
 	}
 	undo := a.names.Tentatively()
 	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation, rows: true}, sel)
 	if q != nil && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
-		if q = a.asDeclared(q, columns); q != nil {
+		if q = a.asDeclared(q, columns); q != nil && fits(q, a.names.FieldsOf(f.ResultType)) {
 			return q
 		}
 	}
 	undo()
 	return nil
+}
+
+// fits tells whether the columns of a query have the lengths and scales of some fields. If not, the function has to fit its rows to them.
+func fits(q *tree.Query, fields []types.RecordField) bool {
+	columns := q.Visible()
+	for i, f := range fields {
+		if f.Typmod >= 0 && (len(columns) != len(fields) || columns[i].X.Mod() != f.Typmod) {
+			return false
+		}
+	}
+	return true
 }
 
 // asDeclared converts the columns of a query to those of its function, nil where that is an error
