@@ -93,6 +93,37 @@ func TestPartialIndexesOnBooleans(t *testing.T) {
 	})
 }
 
+// TestIndexesServeParameters: the range of a pattern is used only if it has a prefix, and a condition reaches into a function.
+func TestIndexesServeParameters(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		conn := n.Connect()
+		sqltest.Expect(t, conn, `CREATE TABLE t (id int PRIMARY KEY, name varchar(9) UNIQUE, more numeric(5,1));
+			INSERT INTO t SELECT g, 'n' || g FROM generate_series(1, 2000) g;
+			CREATE FUNCTION whole() RETURNS SETOF t STABLE LANGUAGE sql AS 'TABLE t';
+			CREATE FUNCTION rounded() RETURNS SETOF t STABLE LANGUAGE sql AS 'SELECT id, name, 1.25 FROM t';
+			PREPARE matches(text) AS SELECT count(*) FROM t WHERE name LIKE $1`, "")
+		n.Query("ANALYZE")
+		for _, c := range []struct {
+			sql, rows string
+			indexed   bool
+		}{
+			{"EXECUTE matches('%199')", "2", false},
+			{"EXECUTE matches('n199%')", "11", true},
+			{"EXECUTE matches('_199')", "1", false},
+			{"SELECT name FROM whole() WHERE id = 7", "n7", true},
+			{"SELECT more FROM rounded() WHERE id = 7", "1.3", false},
+		} {
+			synctest.Wait()
+			before := n.Store.First().Stats().Work
+			sqltest.Expect(t, conn, c.sql, c.rows)
+			if work := n.Store.First().Stats().Work - before; work <= 2 != c.indexed {
+				t.Errorf("%s: %d thousand steps", c.sql, work)
+			}
+		}
+	})
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

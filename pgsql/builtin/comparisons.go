@@ -39,6 +39,7 @@ func registerComparisons(r *registry) {
 	r.support("array_cmp", true, arrayCmp)
 	registerMixedDates(r)
 	r.support("pg_time_bound", true, timeBound)
+	r.support(PrefixBound, true, prefixBound)
 }
 
 var comparisonOperators = [...]struct{ name, sql string }{

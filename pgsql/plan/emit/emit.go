@@ -377,7 +377,7 @@ func (e *emitter) writeConjuncts(x tree.Expr) {
 	e.sameBytes(x)
 	e.otherSpelling(x)
 	e.asKeys(x)
-	if e.advised(x) || e.likePrefix(x) {
+	if e.advised(x) || e.prefixRange(x) {
 		return
 	}
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/plan/tree"
 )
@@ -58,6 +59,7 @@ type Questions struct {
 	restrictions []restriction // with parameters, or with the time
 	counts       []tree.Expr   // LIMIT and OFFSET
 	options      []tree.Expr
+	matches      []emit.Match
 	costly       bool // SQLite may take long although no table is known to be large
 	constants    bool // a rule may apply with constants in the places of its parameters, and not with these
 	some         bool
@@ -80,6 +82,9 @@ func (asked *Questions) Add(c *tree.Common, q *tree.Query) {
 			if c.of != nil && !c.constant() {
 				asked.restrictions = append(asked.restrictions, c.restriction)
 			}
+		}
+		for _, x := range tree.Conjuncts(rest) {
+			asked.matches = append(asked.matches, matchesIn(x)...)
 		}
 		asked.constants = asked.constants || slices.ContainsFunc(conjunctsOf(q), mayHaveCommonKeys)
 		if q.Limit != nil {
@@ -142,6 +147,9 @@ func (asked *Questions) Answer(f *distribution.Facts, tables []uint32) string {
 	}
 	for _, x := range asked.options {
 		answer = append(answer, byte(truthOf(x, f)))
+	}
+	for _, m := range asked.matches {
+		answer = strconv.AppendBool(answer, hasPrefix(m, f))
 	}
 	return string(answer)
 }

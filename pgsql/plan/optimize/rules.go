@@ -17,6 +17,7 @@ type rule struct {
 var rules = []rule{
 	// The shape that SQLite does best with, whatever the tables hold.
 	{"decide_options", anySize, reshapes, optimizer.decideOptions}, // first: it is to find the options that Questions has
+	{"bound_prefixes", anySize, reshapes, optimizer.boundPrefixes},
 	{"inline_ctes", anySize, reshapes, optimizer.inlineCTEs},
 	{"drop_dependent_keys", anySize, reshapes, optimizer.dropDependentKeys},
 	{"move_not_inward", anywhere, reshapes, optimizer.moveNotInward},

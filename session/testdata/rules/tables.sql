@@ -57,3 +57,10 @@ CREATE TABLE IF NOT EXISTS public.scattered (id int PRIMARY KEY, near int, far i
 CREATE INDEX IF NOT EXISTS scattered_near ON public.scattered (near);
 CREATE INDEX IF NOT EXISTS scattered_far ON public.scattered (far);
 INSERT INTO public.scattered SELECT i, 2 * i, i * 7919 % 30011, i FROM generate_series(1, 30010) i WHERE NOT EXISTS (TABLE public.scattered);
+
+CREATE TABLE named AS SELECT id, t, t::varchar COLLATE "en-x-icu" AS word, ci FROM b;
+CREATE INDEX ON named (t);
+CREATE INDEX ON named (upper(t));
+CREATE INDEX ON named (word varchar_pattern_ops);
+CREATE INDEX ON named (ci);
+INSERT INTO named SELECT -1, w, w, w FROM unnest('{az1,AZ2,a@,a[,éa,êa,a.c,abc,ac,a%c}'::text[]) w;
