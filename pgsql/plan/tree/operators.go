@@ -48,4 +48,7 @@ func ComparesTimes(op *builtin.Operator) bool {
 var Mirrored = map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 // sameOperator tells whether two are the same under the same collation. Each use under one has a copy of its own.
-func sameOperator(a, b *builtin.Operator) bool { return a == b || a.OID == b.OID && a.SQL == b.SQL }
+// That of a bytewise one depends on whether the statement has met any collation yet.
+func sameOperator(a, b *builtin.Operator) bool {
+	return a == b || a.OID == b.OID && (a.SQL == b.SQL || !a.Order.Collated() && !b.Order.Collated() && a.Casing == b.Casing)
+}
