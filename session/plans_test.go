@@ -124,6 +124,25 @@ func TestIndexesServeParameters(t *testing.T) {
 	})
 }
 
+func TestFunctionsSideBySideAreLinear(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := sqltest.Start(t, 1).Nodes[0]
+		conn, array := n.Connect(), "ARRAY(SELECT generate_series(1, 2000))"
+		for _, from := range []string{
+			"unnest(" + array + ", NULL::text[], " + array + ")",
+			"(SELECT unnest(" + array + "), unnest(" + array + ")) s",
+			"ROWS FROM (generate_series(1, 2000), upper('a'), generate_series(2, 2000)) WITH ORDINALITY",
+		} {
+			synctest.Wait()
+			before := n.Store.First().Stats().Work
+			sqltest.Expect(t, conn, "SELECT count(*) FROM "+from, "2000")
+			if work := n.Store.First().Stats().Work - before; work > 400 {
+				t.Errorf("%s: %d thousand steps", from, work)
+			}
+		}
+	})
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

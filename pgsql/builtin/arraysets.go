@@ -9,8 +9,8 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// unnestColumnsMax is how many arrays unnest takes side by side.
-const unnestColumnsMax = 16
+// UnnestColumnsMax is how many arrays unnest takes side by side.
+const UnnestColumnsMax = 16
 
 func registerArraySets(r *registry) {
 	r.set("array_unnest", "$1", []string{"value"}, unnest)
@@ -20,11 +20,11 @@ func registerArraySets(r *registry) {
 		}
 		return unnest(e, a)
 	})
-	columns := make([]string, unnestColumnsMax)
+	columns := make([]string, UnnestColumnsMax)
 	for i := range columns {
 		columns[i] = "v" + strconv.Itoa(i+1)
 	}
-	r.supportSet("array_unnest_many", unnestColumnsMax, columns, unnestMany)
+	r.supportSet("array_unnest_many", UnnestColumnsMax, columns, unnestMany)
 	r.set("generate_subscripts", "$1,$2,$3", []string{"value"}, subscriptRows)
 	r.set("generate_subscripts_nodir", "$1,$2", []string{"value"}, subscriptRows)
 	r.set("_pg_expandarray(anyarray)", "$1", []string{"x", "n"}, expandArray)
@@ -54,7 +54,7 @@ func (r *arrayRows) Next() ([]types.Value, error) {
 // manyRows yields several arrays side by side, the shorter filled with NULL.
 type manyRows struct {
 	readers []types.ArrayReader
-	row     [unnestColumnsMax]types.Value
+	row     [UnnestColumnsMax]types.Value
 }
 
 func unnestMany(_ *Env, a []types.Value) (Rows, error) {

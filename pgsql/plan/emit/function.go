@@ -2,6 +2,7 @@ package emit
 
 import (
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan/tree"
@@ -31,74 +32,121 @@ func (e *emitter) function(r *tree.Entry) {
 		return
 	}
 	if tree.Correlated(r) {
+		e.s("row_set((SELECT row_list(")
+		for k := range columnCount(r.Function.Calls) + 1 {
+			e.comma(k)
+			e.s("m", strconv.Itoa(k+1))
+		}
+		e.s(") FROM (")
+		e.functions(r)
+		e.s("))) AS ")
+	} else {
+		e.s("(")
+		e.functions(r)
+		e.s(") AS ")
+	}
+	e.alias(r)
+}
+
+func columnCount(calls []tree.Expr) (n int) {
+	for _, c := range calls {
+		n += len(callColumnNames(c))
+	}
+	return n
+}
+
+// functions writes the query of one function, or of several side by side (ROWS FROM). Its last column has the numbers of the rows.
+func (e *emitter) functions(r *tree.Entry) {
+	calls := r.Function.Calls
+	arrays := unnested(calls)
+	if len(calls) > 1 && arrays == nil {
 		e.sideBySide(r)
 		return
 	}
-	e.functions(r)
+	names := callColumnNames(calls[0])
+	if arrays != nil {
+		names = nil
+		for k := range arrays {
+			names = append(names, "v"+strconv.Itoa(k+1))
+		}
+	}
+	e.s("SELECT ")
+	for k, name := range names {
+		e.s("f.")
+		e.name(name)
+		e.s(" AS m", strconv.Itoa(k+1), ", ")
+	}
+	e.s("f.rowid AS m", strconv.Itoa(len(names)+1), " FROM ")
+	if arrays != nil {
+		e.expand("array_unnest_many($*)", arrays, 0, false, false)
+	} else {
+		e.callRows(calls[0])
+	}
+	e.s(" AS f")
 }
 
-// functions writes several functions side by side (ROWS FROM): a full join by
-// row number.
-func (e *emitter) functions(r *tree.Entry) {
-	e.s("(SELECT ")
-	col := 0
+// unnested returns the arrays of unnest(a, b, …), if one function can read them side by side.
+func unnested(calls []tree.Expr) (arrays []tree.Expr) {
+	if len(calls) < 2 || len(calls) > builtin.UnnestColumnsMax {
+		return nil
+	}
+	for _, c := range calls {
+		f, ok := tree.SetCall(c)
+		if !ok || f.Fn.SQL != implemented("unnest", types.AnyarrayOID).SQL || tree.IsVolatile(f) {
+			return nil
+		}
+		arrays = append(arrays, f.Args[0])
+	}
+	return arrays
+}
+
+// sideBySide writes the query of several functions. The rows of all get their numbers, and those with the same number become one.
+// That is its last column.
+func (e *emitter) sideBySide(r *tree.Entry) {
+	var of []int // for each column, the number of its call
+	var names []string
 	for i, c := range r.Function.Calls {
-		for k, name := range callColumnNames(c) {
-			if i+k > 0 {
-				e.s(", ")
-			}
-			col++
-			e.s("f")
-			e.int(i)
-			e.s(".")
-			e.name(name)
-			e.s(" AS m")
-			e.int(col)
+		for _, name := range callColumnNames(c) {
+			of, names = append(of, i), append(names, name)
 		}
 	}
-	if r.Function.Ordinality {
-		e.s(", coalesce(")
-		for i := range r.Function.Calls {
-			e.comma(i)
-			e.s("f")
-			e.int(i)
-			e.s(".rowid")
-		}
-		if len(r.Function.Calls) == 1 {
-			e.s(", 1")
-		}
-		e.s(") AS m")
-		e.int(col + 1)
+	e.s("SELECT ")
+	for k := range names {
+		e.s("max(m", strconv.Itoa(k+1), ") AS m", strconv.Itoa(k+1), ", ")
 	}
-	e.s(" FROM ")
+	e.s("n AS m", strconv.Itoa(len(names)+1), " FROM (")
 	for i, c := range r.Function.Calls {
 		if i > 0 {
-			e.s(" FULL JOIN ")
+			e.s(" UNION ALL ")
 		}
-		e.callRows(c)
-		e.s(" AS f")
-		e.int(i)
-		for k := range i {
-			if k == 0 {
-				e.s(" ON f")
-				e.int(i)
-				e.s(".rowid = coalesce(")
+		// A function that reads nothing of the query is called once for all its rows.
+		once, own := tree.IsVolatile(c) && !tree.ContainsVar(c), slices.Index(of, i)
+		e.s("SELECT f.rowid AS n")
+		for k, name := range names {
+			if e.s(", "); of[k] == i && once {
+				e.s("f.m", strconv.Itoa(k-own+1))
+			} else if of[k] == i {
+				e.s("f.")
+				e.name(name)
 			} else {
-				e.s(", ")
+				e.s("NULL")
 			}
-			e.s("f")
-			e.int(k)
-			e.s(".rowid")
-			if k == i-1 {
-				if i == 1 {
-					e.s(", NULL")
-				}
-				e.s(")")
-			}
+			e.s(" AS m", strconv.Itoa(k+1))
 		}
+		if e.s(" FROM "); once {
+			e.s("row_set((SELECT row_list(")
+			for k, name := range callColumnNames(c) {
+				e.comma(k)
+				e.name(name)
+			}
+			e.s(") FROM ")
+		}
+		if e.callRows(c); once {
+			e.s("))")
+		}
+		e.s(" AS f")
 	}
-	e.s(") AS ")
-	e.alias(r)
+	e.s(") GROUP BY n ORDER BY n")
 }
 
 // callRows writes a call as a table with a rowid.
