@@ -113,11 +113,23 @@ func lengthened(v types.Value) (types.Array, error) {
 	return array, nil
 }
 
+// joined is first || second, where that needs no decoding. Format 5 counts the work by the decoded elements.
+func (e *Env) joined(first, second types.Packed) (v types.Value, ok bool, err error) {
+	if e.Format5 {
+		return v, false, nil
+	}
+	b, ok := first.AppendJoined(e.buffer(), second)
+	if !ok {
+		return v, false, nil
+	}
+	return e.blob(b), true, e.meter.Charge(len(b))
+}
+
 func registerArrayChanges(r *registry) {
 	r.scalar("array_append", func(e *Env, a []types.Value) (types.Value, error) {
-		if v, ok := types.ReadVector(a[0].Bytes); ok && !e.Format5 { // that format counts the work by elements
-			if longer, ok := v.AppendWith(e.buffer(), v.End(), a[1]); ok {
-				return e.blob(longer), e.meter.Charge(len(longer))
+		if p, ok := types.ReadPacked(a[0].Bytes); ok {
+			if v, ok, err := e.joined(p, types.PackOne(a[1], 1)); ok {
+				return v, err
 			}
 		}
 		array, err := lengthened(a[0])
@@ -128,6 +140,11 @@ func registerArrayChanges(r *registry) {
 		return e.array(&array)
 	})
 	r.scalar("array_prepend", func(e *Env, a []types.Value) (types.Value, error) {
+		if p, ok := types.ReadPacked(a[1].Bytes); ok {
+			if v, ok, err := e.joined(types.PackOne(a[0], p.Dims[0].Lower), p); ok {
+				return v, err
+			}
+		}
 		array, err := lengthened(a[1])
 		if err != nil {
 			return types.Value{}, err
@@ -200,6 +217,12 @@ func arrayCat(e *Env, a []types.Value) (types.Value, error) {
 	}
 	if a[1].IsNull() {
 		return a[0], nil
+	}
+	first, ok := types.ReadPacked(a[0].Bytes)
+	if second, also := types.ReadPacked(a[1].Bytes); ok && also {
+		if v, ok, err := e.joined(first, second); ok {
+			return v, err
+		}
 	}
 	x, err := types.DecodeArray(a[0].Bytes)
 	if err != nil {

@@ -38,8 +38,12 @@ func jsonbGet(_ *Env, a []types.Value) (types.Value, error) {
 }
 
 func arrayGet(_ *Env, a []types.Value) (types.Value, error) {
-	if v, ok := types.ReadVector(a[0].Bytes); ok && len(a) == 2 {
-		return v.At(a[1].Int64())
+	if p, ok := types.ReadPacked(a[0].Bytes); ok {
+		subscripts := make([]int32, 0, 6)
+		for _, n := range a[1:] {
+			subscripts = append(subscripts, int32(n.Int64())) // analysis has made it an integer
+		}
+		return p.At(subscripts)
 	}
 	array, err := types.DecodeArray(a[0].Bytes)
 	if err != nil || len(array.Dims) != len(a)-1 {

@@ -413,8 +413,8 @@ func (c *call) setElement(ctx context.Context, place *types.Value, t Type, subsc
 	if err != nil {
 		return err
 	}
-	if vector, ok := types.ReadVector(place.Bytes); ok && len(at) == 1 {
-		if changed, ok := vector.AppendWith(make([]byte, 0, len(place.Bytes)+len(v.Bytes)+9), int64(at[0]), v); ok {
+	if packed, ok := types.ReadPacked(place.Bytes); ok {
+		if changed, ok := packed.With(at, v); ok {
 			*place = types.BlobValue(changed)
 			return nil
 		}
