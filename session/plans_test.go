@@ -143,6 +143,13 @@ func TestFunctionsSideBySideAreLinear(t *testing.T) {
 	})
 }
 
+func TestLongSetOperations(t *testing.T) {
+	conn := sqltest.Start(t, 1).Nodes[0].Connect()
+	for op, want := range map[string]string{"UNION ALL": "901", "UNION": "2", "EXCEPT": "1", "INTERSECT": "0"} {
+		sqltest.Expect(t, conn, "SELECT count(*) FROM (SELECT 0"+strings.Repeat(" "+op+" SELECT 1", 900)+") s", want)
+	}
+}
+
 func TestStatementsOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := sqltest.Start(t, 2).Nodes

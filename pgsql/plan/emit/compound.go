@@ -53,7 +53,7 @@ func (e *emitter) firstOfEqual(q *tree.Query) {
 func (e *emitter) operand(q, parent *tree.Query, left bool) {
 	plain := len(q.CTEs) == 0 && len(q.Order) == 0 && q.Limit == nil && q.Offset == nil && len(q.On) == 0
 	if q.Op != ast.SetOpNone {
-		plain = plain && left && !(q.All && q.Op != ast.Union)
+		plain = plain && left && !(q.All && q.Op != ast.Union) && chained(q)%compoundMax != 0
 	}
 	// In an ordered set operation SQLite does not find what a group reads beside its columns.
 	grouped := q.Grouping && e.needsCollation(parent)
@@ -81,6 +81,14 @@ func (e *emitter) operand(q, parent *tree.Query, left bool) {
 	e.s(" FROM (")
 	e.query(q, inner)
 	e.s(")")
+}
+
+// chained counts the set operations down the left side of one.
+func chained(q *tree.Query) (n int) {
+	for ; q.Op != ast.SetOpNone; q = q.Left {
+		n++
+	}
+	return n
 }
 
 // recast writes a set operation whose columns are converted for the one around
