@@ -21,6 +21,7 @@ type quadratic struct {
 
 // hashJoins gives the quadratic joins of a query hash tables.
 func (o optimizer) hashJoins(q *tree.Query) (changed bool) {
+	o.workingTableFirst(q)
 	for j := range joinings(q) {
 		if h := o.quadraticJoin(j); h != nil && o.pays(h) {
 			o.hash(h)
@@ -199,8 +200,8 @@ func (o optimizer) goesLast(h *quadratic, x tree.Expr) bool {
 	return !o.common.Placed[h.inner[0]] && !slices.ContainsFunc(h.outer, fixed) && (transient(x) || o.searched(h.q, x) != nil)
 }
 
-// transient tells whether SQLite makes an index of x for a join. It does for a column, unless that is of a function, or
-// is in an index already, even one that the query cannot use.
+// transient tells whether SQLite makes an index of x for a join. It does for a column, unless that is of a function, of VALUES,
+// of a recursive step, or is in an index already, even one that the query cannot use.
 func transient(x tree.Expr) bool {
 	v := varOf(x)
 	if v == nil {
@@ -208,11 +209,41 @@ func transient(x tree.Expr) bool {
 	}
 	r := v.Entry
 	if q := r.Source(); q != nil {
-		return !r.Lateral && q.Hashing == tree.NoHashing && !readsFunction(q)
+		if t := q.Output(v.Col); r.CTE != nil && tree.Simple(q) && t != nil && varOf(t.X) == nil { // SQLite may put the expression in its place
+			return false
+		}
+		return !r.Lateral && q.Hashing == tree.NoHashing && !readsFunction(q) && len(q.Values) <= fewRows && !isWorkingTable(r)
 	}
 	return r.Kind == tree.RelationEntry && (!r.Plain() || !slices.ContainsFunc(r.Relation.Indexes, func(i *catalog.Index) bool {
 		return !i.Inverted && i.HasColumn(columnOf(v).num)
 	}))
+}
+
+// isWorkingTable tells whether an entry is that by which a recursive query reads itself.
+func isWorkingTable(r *tree.Entry) (is bool) {
+	if r.CTE != nil && r.CTE.Recursive {
+		tree.EachQuery(r.CTE.Query, func(q *tree.Query) { is = is || slices.Contains(tree.Leaves(q.From...), r) })
+	}
+	return is
+}
+
+// workingTableFirst puts that before the table that it is joined to, which can then be the inner side.
+func (o optimizer) workingTableFirst(q *tree.Query) {
+	turn := func(first, second *tree.FromItem) {
+		if f, ok := (*second).(*tree.FromEntry); ok && isWorkingTable(f.Entry) {
+			other := *first
+			set(o, first, *second)
+			set(o, second, other)
+		}
+	}
+	for _, j := range joins(q.From...) {
+		if !isOuter(j) {
+			turn(&j.Left, &j.Right)
+		}
+	}
+	if len(q.From) > 1 {
+		turn(&q.From[0], &q.From[1])
+	}
 }
 
 // readsFunction tells whether a query may be merged with the one around it, and brings no table but a function into it.
@@ -281,7 +312,7 @@ func (o optimizer) pays(h *quadratic) bool {
 	if len(h.outer) == 1 { // a table too many costs little, one too few has no bound
 		loops = max(loops, o.surelyLeft(h.outer[0]))
 	}
-	return loops >= loopsMin || !h.nested && tree.Outside(h.q) != nil // one table serves all runs of a sub-query
+	return loops >= loopsMin || slices.ContainsFunc(h.outer, isWorkingTable) || !h.nested && tree.Outside(h.q) != nil // one table serves all runs of a sub-query
 }
 
 // multiplies tells whether the inner side is a join that has far more rows than its tables, as long as it knows no outer row.
