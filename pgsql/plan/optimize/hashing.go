@@ -200,8 +200,8 @@ func (o optimizer) goesLast(h *quadratic, x tree.Expr) bool {
 	return !o.common.Placed[h.inner[0]] && !slices.ContainsFunc(h.outer, fixed) && (transient(x) || o.searched(h.q, x) != nil)
 }
 
-// transient tells whether SQLite makes an index of x for a join. It does for a column, unless that is of a function, of VALUES,
-// of a recursive step, or is in an index already, even one that the query cannot use.
+// transient tells whether SQLite makes an index of x for a join. It does for a column, unless that is of a function,
+// seemsSmall, or is in an index already, even one that the query cannot use.
 func transient(x tree.Expr) bool {
 	v := varOf(x)
 	if v == nil {
@@ -212,38 +212,17 @@ func transient(x tree.Expr) bool {
 		if t := q.Output(v.Col); r.CTE != nil && tree.Simple(q) && t != nil && varOf(t.X) == nil { // SQLite may put the expression in its place
 			return false
 		}
-		return !r.Lateral && q.Hashing == tree.NoHashing && !readsFunction(q) && len(q.Values) <= fewRows && !isWorkingTable(r)
+		return !r.Lateral && q.Hashing == tree.NoHashing && !readsFunction(q) && !seemsSmall(r)
 	}
 	return r.Kind == tree.RelationEntry && (!r.Plain() || !slices.ContainsFunc(r.Relation.Indexes, func(i *catalog.Index) bool {
 		return !i.Inverted && i.HasColumn(columnOf(v).num)
 	}))
 }
 
-// isWorkingTable tells whether an entry is that by which a recursive query reads itself.
-func isWorkingTable(r *tree.Entry) (is bool) {
-	if r.CTE != nil && r.CTE.Recursive {
-		tree.EachQuery(r.CTE.Query, func(q *tree.Query) { is = is || slices.Contains(tree.Leaves(q.From...), r) })
-	}
-	return is
-}
-
-// workingTableFirst puts that before the table that it is joined to, which can then be the inner side.
-func (o optimizer) workingTableFirst(q *tree.Query) {
-	turn := func(first, second *tree.FromItem) {
-		if f, ok := (*second).(*tree.FromEntry); ok && isWorkingTable(f.Entry) {
-			other := *first
-			set(o, first, *second)
-			set(o, second, other)
-		}
-	}
-	for _, j := range joins(q.From...) {
-		if !isOuter(j) {
-			turn(&j.Left, &j.Right)
-		}
-	}
-	if len(q.From) > 1 {
-		turn(&q.From[0], &q.From[1])
-	}
+// seemsSmall tells whether SQLite may expect a row or so of a sub-query, however many it has.
+func seemsSmall(r *tree.Entry) bool {
+	q := r.Source()
+	return len(q.Values) > fewRows || q.HasWindow || q.Sets != nil || r.CTE != nil && r.CTE.Recursive
 }
 
 // readsFunction tells whether a query may be merged with the one around it, and brings no table but a function into it.
