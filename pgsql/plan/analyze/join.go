@@ -155,8 +155,8 @@ func (c *selection) joinUsing(j *tree.Join, using []string, left, right []Item, 
 		}
 		l := c.usingColumn(left, name, "left")
 		r := c.usingColumn(right, name, "right")
-		conds.Args = append(conds.Args, c.makeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
 		merged.cols = append(merged.cols, itemColumn{name, c.mergedColumn(t.Type, l, r)})
+		conds.Args = append(conds.Args, c.makeOp(ast.Operator{Name: "="}, l, r, t.Pos()))
 	}
 	j.On, j.UsingAlias, j.Columns = conds, t.UsingAlias, appendItem(nil, &merged, -1)
 	if len(conds.Args) == 1 {
