@@ -16,9 +16,9 @@ func SignatureOf(cat *catalog.Catalog, f *catalog.Function, name string, actual 
 	s := &Signature{Name: name, Result: concrete(f.Result), ReturnsSet: f.ReturnsSet, Procedure: f.Kind == 'p', Trigger: f.Result == types.TriggerOID}
 	s.Event = f.Result == types.EventTriggerOID
 	if rel := rowOf(cat, f.ResultType); rel != nil {
-		s.Row = FieldsOf(rel)
+		s.Row, s.rowOf = FieldsOf(rel), rel
 	} else if rel := rowOf(cat, concrete(f.ResultType).OID); rel != nil && f.ReturnsSet { // of a polymorphic type
-		s.Row, s.Packed = FieldsOf(rel), true
+		s.Row, s.rowOf, s.Packed = FieldsOf(rel), rel, true
 	}
 	all, declared := f.AllArgs, f.AllTypes
 	if all == nil {
@@ -96,7 +96,11 @@ func ColumnOf(cat *catalog.Catalog, c *catalog.Column) Column {
 	return column
 }
 
-// Outdated tells whether a type is gone that a variable has from a column: the function is to be compiled again.
+// Outdated tells whether the function is to be compiled again: the type of its result has changed, or one is gone that a variable
+// has from a column.
 func (f *Function) Outdated(cat *catalog.Catalog) bool {
+	if f.rowOf != nil && cat.RelationByOID(f.rowOf.OID) != f.rowOf {
+		return true
+	}
 	return slices.ContainsFunc(f.copied, func(oid types.OID) bool { return oid != 0 && cat.TypeByOID(oid) == nil })
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 )
 
@@ -21,6 +22,8 @@ type Signature struct {
 	Collation  uint32  // of the arguments of the call, which all variables get; 0 for the default
 	Row        []Field // of the result where it is a row; nil otherwise, or where it is not known (record)
 	Packed     bool    // the caller takes each row of a set as one value
+
+	rowOf *catalog.Relation // that Row is of
 }
 
 // Argument is one of a function: its Mode is that of pg_proc.proargmodes.
