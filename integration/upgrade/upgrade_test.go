@@ -200,8 +200,9 @@ func checkAllUpgraded(t *testing.T, n *harness.Node) {
 	}
 }
 
-// TestSignatureOfRelease: the statements that made a function with %TYPE of a domain's column go on meaning that function.
-func TestSignatureOfRelease(t *testing.T) {
+// TestDefinitionsOfRelease: the statements that made a function with %TYPE of a domain's column, or a view of a function's rows,
+// replace these although their types are found more exactly now.
+func TestDefinitionsOfRelease(t *testing.T) {
 	t.Parallel()
 	const create = "CREATE OR REPLACE FUNCTION "
 	functions := []string{
@@ -210,7 +211,9 @@ func TestSignatureOfRelease(t *testing.T) {
 		"h(a t.n%TYPE, OUT b t.n%TYPE, OUT c int) LANGUAGE sql AS 'SELECT a + STEP, 0'",
 	}
 	n := harness.StartProgram(t, releases[len(releases)-1].binary(t), 1).Nodes[0]
-	n.MustQuery("CREATE DOMAIN positive AS int CHECK (VALUE > 0); CREATE TABLE t (n positive)")
+	const view = "CREATE OR REPLACE VIEW v AS SELECT * FROM whole()"
+	n.MustQuery("CREATE DOMAIN positive AS int CHECK (VALUE > 0); CREATE TABLE t (n positive, s varchar(3))")
+	n.MustQuery(create + "whole() RETURNS SETOF t LANGUAGE sql AS 'TABLE t'; " + view)
 	for _, f := range functions {
 		n.MustQuery(create + strings.Replace(f, "STEP", "1", 1))
 	}
@@ -222,6 +225,6 @@ func TestSignatureOfRelease(t *testing.T) {
 		n.MustQuery(create + strings.Replace(f, "STEP", "2", 1))
 	}
 	compare(t, "the new bodies", "3|3|3", n.MustQuery("SELECT f(1), g(1), (h(1)).b"))
-	n.MustQuery("DROP FUNCTION f(t.n%TYPE), g(int), h(t.n%TYPE)")
+	n.MustQuery(view + "; DROP VIEW v; DROP FUNCTION f(t.n%TYPE), g(int), h(t.n%TYPE), whole")
 	compare(t, "the functions left", "0", n.MustQuery("SELECT count(*) FROM pg_proc WHERE pronamespace = 'public'::regnamespace"))
 }

@@ -289,7 +289,7 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	undo := a.names.Tentatively()
 	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation, rows: true}, sel)
 	if q != nil && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
-		if q = a.asDeclared(q, columns); q != nil && fits(q, a.names.FieldsOf(f.ResultType)) {
+		if q = a.asDeclared(q, columns); q != nil && fits(q, columns) {
 			return q
 		}
 	}
@@ -297,15 +297,9 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	return nil
 }
 
-// fits tells whether the columns of a query have the lengths and scales of some fields. If not, the function has to fit its rows to them.
-func fits(q *tree.Query, fields []types.RecordField) bool {
-	columns := q.Visible()
-	for i, f := range fields {
-		if f.Typmod >= 0 && (len(columns) != len(fields) || columns[i].X.Mod() != f.Typmod) {
-			return false
-		}
-	}
-	return true
+// fits tells whether a query gives the lengths and scales of some columns. If not, the function has to fit its rows to them.
+func fits(q *tree.Query, columns []tree.Column) bool {
+	return slices.EqualFunc(q.Visible(), columns, func(t *tree.Target, c tree.Column) bool { return c.Typmod < 0 || t.X.Mod() == c.Typmod })
 }
 
 // asDeclared converts the columns of a query to those of its function, nil where that is an error

@@ -414,7 +414,7 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	if it.whole != nil {
 		return it.whole
 	}
-	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && len(it.Entry.Columns) == 1 {
+	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && len(it.Entry.Columns) == 1 && it.Entry.ResultType == 0 {
 		return it.column(0, pos)
 	}
 	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true, Entry: it.Entry}

@@ -161,7 +161,8 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 			d.fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot change name of view column \"%s\" to \"%s\"", c.Name, n.name).
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead."))
 		}
-		if c.Type != n.oid || c.Typmod != n.typmod {
+		released := c.Typmod < 0 && len(d.names.Catalog.CalledFunctions(r.View.SQL)) > 0 // format 5 gave the columns of functions no lengths
+		if c.Type != n.oid || c.Typmod != n.typmod && !released {
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
 				c.Name, d.names.FullTypeText(c.Type, c.Typmod), d.names.FullTypeText(n.oid, n.typmod))
 		}
