@@ -12,8 +12,10 @@ import (
 func TestPacked(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	elems := []Value{
-		{}, IntValue(0), IntValue(-300), IntValue(0x010002), IntValue(math.MinInt64), FloatValue(1.5), FloatValue(0),
-		BlobValue(nil), BlobValue([]byte{0}), BlobValue([]byte{0, 0, 1}), BlobValue([]byte{0xff, 0, 2}), {Kind: Text, Bytes: []byte("text")},
+		{},
+		IntValue(0), IntValue(-300), IntValue(0x010002), IntValue(math.MinInt64), FloatValue(1.5), FloatValue(0),
+		BlobValue(nil), BlobValue([]byte{0}), BlobValue([]byte{0, 0, 1}), BlobValue([]byte{0xff, 0, 2}),
+		{Kind: Text, Bytes: []byte("text")},
 	}
 	draw := func() Value { return elems[random.IntN(len(elems))] }
 	packed := 0
