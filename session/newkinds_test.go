@@ -31,6 +31,9 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 			"CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = simple)",
 			"CREATE EVENT TRIGGER e ON sql_drop EXECUTE FUNCTION on_event()",
 			"CREATE FOREIGN DATA WRAPPER w", // without which there are no servers, user mappings and foreign tables
+			"CREATE EXTENSION earthdistance CASCADE",
+			"CREATE EXTENSION isn",
+			"CREATE EXTENSION bloom",
 			"CREATE PUBLICATION p FOR TABLE t",
 			"CREATE TABLE typed OF pair",
 			"ALTER TABLE t OF pair",

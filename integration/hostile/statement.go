@@ -11,7 +11,7 @@ import (
 const schemaSQL = `CREATE SCHEMA hostile;
 CREATE EXTENSION "uuid-ossp"; CREATE EXTENSION pgcrypto; CREATE EXTENSION citext; CREATE EXTENSION pg_trgm; CREATE EXTENSION hstore;
 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; CREATE EXTENSION unaccent; CREATE EXTENSION fuzzystrmatch;
-CREATE EXTENSION intarray; CREATE EXTENSION ltree;
+CREATE EXTENSION intarray; CREATE EXTENSION ltree; CREATE EXTENSION earthdistance CASCADE; CREATE EXTENSION isn;
 CREATE TABLE hostile.victim(id int PRIMARY KEY, v text);
 INSERT INTO hostile.victim SELECT i, repeat('v', i * 100) FROM generate_series(1, 50) i;
 CREATE TABLE hostile.beat(node int, n int, PRIMARY KEY (node, n));`

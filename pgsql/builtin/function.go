@@ -20,6 +20,7 @@ type Function struct {
 	ReturnsSet bool
 	Volatility byte // 'i' immutable, 's' stable, 'v' volatile
 	Result     types.OID
+	Domain     types.OID   // that the results of an extension's function satisfy without a check, 0 for none
 	Args       []types.OID // types of the input arguments
 	AllArgs    []types.OID // with the OUT arguments, or nil where there are none
 	ArgModes   string      // one letter for each of AllArgs: i, o, b, v, t

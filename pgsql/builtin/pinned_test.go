@@ -77,6 +77,7 @@ func pinnedTables(t *testing.T) []string {
 		fmt.Sprintf("Unicode %s %.6x, normalization %s", unicode.Version, letters.Sum(nil), norm.Version),
 		fmt.Sprintf("time zones %.6x", sha256.Sum256(read("../types/zoneinfo.zip"))),
 		fmt.Sprintf("stop words %.6x", sha256.Sum256(read("textsearch/stopwords/*.stop"))),
+		fmt.Sprintf("hyphens of product numbers %.6x", sha256.Sum256(read("../syscat/data/hyphens.txt"))),
 		"stemmers " + string(regexp.MustCompile(`snowballstem \S+`).Find(read("../../go.mod"))),
 	}
 }
@@ -200,9 +201,11 @@ func (p *pinner) call(stmt *sqlite.Stmt, digest hash.Hash) {
 	fmt.Fprintln(digest, pgerr.Code(err), p.conn.WorkLeft())
 }
 
-// pinnedType replaces a pseudo-type.
+// pinnedType replaces a pseudo-type or a domain.
 func pinnedType(oid types.OID) types.OID {
-	if chosen := withElem(oid, types.NumericOID); chosen != oid {
+	if oid == types.EarthOID {
+		return types.CubeOID
+	} else if chosen := withElem(oid, types.NumericOID); chosen != oid {
 		return chosen
 	}
 	return concrete(oid)

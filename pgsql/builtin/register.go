@@ -48,6 +48,7 @@ func registerCollations(conn *sqlite.Conn) error {
 		{types.RangeCollation, types.CompareRanges},
 		{types.TSQueryCollation, types.CompareTSQueries},
 		{types.CitextCollation, types.CompareCitext},
+		{types.CubeCollation, types.CompareCubes},
 	} {
 		if err := conn.CreateCollation(c.name, c.compare); err != nil {
 			return fmt.Errorf("register collation %s: %w", c.name, err)

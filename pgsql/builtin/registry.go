@@ -192,6 +192,8 @@ func keyOf(f *Function) string {
 func typeName(oid types.OID) string {
 	if t := types.ByOID(oid); t != nil {
 		return t.Name
+	} else if oid == types.EarthOID {
+		return "earth"
 	}
 	return "unknown"
 }

@@ -179,6 +179,10 @@ func (w *rowWriter) domain(t *Type, over Domain) {
 		w.depend(PgTypeOID, uint32(t.OID), 0, PgTypeOID, uint32(t.Base), 0, 'n')
 	}
 	w.functions(PgTypeOID, uint32(t.OID), t.Default)
+	w.domainChecks(t)
+}
+
+func (w *rowWriter) domainChecks(t *Type) {
 	for _, k := range t.Checks {
 		w.add(pgConstraint, number(k.OID), text(k.Name), number(t.Schema), char(Check), flag(false),
 			flag(false), flag(k.Validated), zero, number(t.OID), zero, zero, zero,
@@ -210,6 +214,11 @@ func (l *loader) domain(oid types.OID) Domain {
 	get := func(oid types.OID) *Type {
 		if t, changed := l.types[oid]; changed {
 			return t
+		}
+		for _, x := range l.extensions { // in any order: one has the name
+			if oid == types.EarthOID && x != nil && x.Name == "earthdistance" {
+				return x.types()[0]
+			}
 		}
 		return l.base.types.get(oid)
 	}

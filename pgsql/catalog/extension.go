@@ -17,13 +17,14 @@ import (
 // pgsql/builtin). Its types and functions are derived from it, as indexes are from their table: they
 // are in the schema that the extension is in, and change with it.
 type Extension struct {
-	OID     uint32
-	Name    string
-	Schema  uint32
-	Owner   uint32
-	Edition string   // extversion
-	Views   []uint32 // that it owns
-	Version uint64   // of the schema that made or changed it
+	OID      uint32
+	Name     string
+	Schema   uint32
+	Owner    uint32
+	Edition  string   // extversion
+	Views    []uint32 // that it owns
+	Requires []uint32 // other extensions
+	Version  uint64   // of the schema that made or changed it
 }
 
 // PgExtensionOID is the class of extensions.
@@ -96,6 +97,9 @@ func (c *Catalog) addMembers(x *Extension) {
 	for _, f := range builtin.FunctionsOf(x.Name) {
 		call := *f
 		call.Schema = c.schemas[x.Schema].Name
+		if c.Domain(f.Result) != nil {
+			call.Domain = f.Result
+		}
 		c.addFunction(&Function{
 			Function: &call, SchemaOID: x.Schema, Owner: x.Owner, ArgTypes: f.Args, AllTypes: f.AllArgs, ResultType: f.Result,
 			Language: "c", Cost: 1, Version: x.Version, Extension: x.OID,
@@ -115,17 +119,37 @@ func (c *Catalog) removeMembers(x *Extension) {
 
 // types are the types of the extension, without the arrays over them.
 func (x *Extension) types() (all []*Type) {
-	for f := range syscat.ExtensionNamed(x.Name).Select("pg_type", "oid") {
-		t := types.ByOID(types.OID(fieldOID(f[0])))
-		if t.IsArray() {
+	for f := range syscat.ExtensionNamed(x.Name).Select("pg_type", "oid typname typtype typarray typbasetype") {
+		if f[3] == "0" {
 			continue
 		}
-		all = append(all, &Type{
-			OID: t.OID, Schema: x.Schema, Name: t.Name, Kind: t.Kind, Array: t.Array, ArrayName: types.ByOID(t.Array).Name,
-			Owner: x.Owner, Typmod: -1, Version: x.Version, Extension: x.OID,
-		})
+		t := &Type{
+			OID: types.OID(fieldOID(f[0])), Schema: x.Schema, Name: f[1], Kind: fieldChar(f[2]), Array: types.OID(fieldOID(f[3])), ArrayName: "_" + f[1],
+			Base: types.OID(fieldOID(f[4])), Owner: x.Owner, Typmod: -1, Version: x.Version, Extension: x.OID,
+		}
+		if t.OID == types.EarthOID {
+			t.Checks = earthChecks()
+		}
+		all = append(all, t)
 	}
 	return all
+}
+
+// earthChecks are the constraints of the only domain that an extension has. Their OIDs follow that of its array.
+func earthChecks() (checks []*Constraint) {
+	marks := []string{"::cube", `::"` + oidText(uint32(types.CubeOID)) + `"`}
+	for _, f := range slices.Concat(builtin.FunctionsOf("cube"), builtin.FunctionsOf("earthdistance")) {
+		marks = append(marks, f.Name+"(", FunctionMark(f)+"(")
+	}
+	marked := strings.NewReplacer(marks...)
+	for i, k := range [...][2]string{
+		{"not_point", "cube_is_point(VALUE)"},
+		{"not_3d", "(cube_dim(VALUE) <= 3)"},
+		{"on_surface", "(abs(((cube_distance(VALUE, '(0)'::cube) / earth()) - '1'::double precision)) < '1e-06'::double precision)"},
+	} {
+		checks = append(checks, &Constraint{OID: uint32(types.EarthOID) + 2 + uint32(i), Name: k[0], Kind: Check, Validated: true, Expr: marked.Replace(k[1])})
+	}
+	return checks
 }
 
 // NewExtension installs an extension in the schema.
@@ -163,6 +187,12 @@ func (w *rowWriter) extension(x *Extension) {
 	for _, view := range x.Views {
 		w.depend(PgClassOID, view, 0, PgExtensionOID, x.OID, 0, 'e')
 	}
+	for _, other := range x.Requires {
+		w.depend(PgExtensionOID, x.OID, 0, PgExtensionOID, other, 0, 'n')
+	}
+	for _, t := range x.types() {
+		w.domainChecks(t)
+	}
 	of := syscat.ExtensionNamed(x.Name)
 	for _, r := range loadSystem().relations {
 		if slices.Contains(syscat.MemberCatalogs, r.Name) {
@@ -191,8 +221,8 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 		case "pg_aggregate", "pg_amop", "pg_amproc":
 			continue // parts of others
 		case "pg_type":
-			if elem := types.ElemOf(types.OID(fieldOID(fields[0]))); elem != 0 {
-				w.depend(r.OID, fieldOID(fields[0]), 0, r.OID, uint32(elem), 0, 'i')
+			if elem := fieldOID(fields[slices.Index(rows.Columns, "typelem")]); elem != 0 {
+				w.depend(r.OID, fieldOID(fields[0]), 0, r.OID, elem, 0, 'i')
 				continue
 			}
 		}
@@ -203,10 +233,14 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 // readExtensions reads the extensions that have changed.
 func (l *loader) readExtensions() error {
 	const views = "(SELECT group_concat(objid, ' ' ORDER BY objid) FROM pg_depend WHERE refclassid = 3079 AND refobjid = relation AND classid = 1259)"
-	return l.changed("oid, extname, extnamespace, extowner, extversion, "+views, "pg_extension ON oid = relation", func(v []types.Value) error {
+	const requires = "(SELECT group_concat(refobjid, ' ' ORDER BY refobjid) FROM pg_depend WHERE classid = 3079 AND objid = relation AND refclassid = 3079)"
+	return l.changed("oid, extname, extnamespace, extowner, extversion, "+views+", "+requires, "pg_extension ON oid = relation", func(v []types.Value) error {
 		x := &Extension{OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Edition: stringOf(v[4])}
 		for view := range strings.FieldsSeq(stringOf(v[5])) {
 			x.Views = append(x.Views, fieldOID(view))
+		}
+		for other := range strings.FieldsSeq(stringOf(v[6])) {
+			x.Requires = append(x.Requires, fieldOID(other))
 		}
 		x.Version = l.versions[x.OID]
 		l.extensions[x.OID] = x

@@ -6,6 +6,12 @@ import "polyreme/pgsql/types"
 // of that name.
 func AccessMethodOID(name string) uint32 { return loadSystem().methods[name] }
 
+// HasAccessMethod tells whether the access method is there: an extension may have to bring it.
+func (c *Catalog) HasAccessMethod(name string) bool {
+	row, _ := c.builtinRow("pg_am", "amname", AccessMethodOID(name))
+	return row != nil
+}
+
 // AccessMethodName returns the name of the access method oid.
 func AccessMethodName(oid uint32) string { return loadSystem().methodName[oid] }
 

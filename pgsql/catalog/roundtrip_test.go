@@ -201,6 +201,22 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
+// A node that starts reads the extension and the columns of its domain at once.
+func TestDomainOfExtensionRoundTrip(t *testing.T) {
+	db := newTestDatabase(t)
+	e := Empty().Edit()
+	public := e.Schema("public")
+	cube := e.NewExtension(public, syscat.ExtensionNamed("cube"), BootstrapUserOID)
+	e.NewExtension(public, syscat.ExtensionNamed("earthdistance"), BootstrapUserOID).Requires = []uint32{cube.OID}
+	e = db.apply(e).Edit()
+	r := addTable(e, public, "t")
+	e.NewColumn(r, "at", types.CubeOID, -1).Domain = types.EarthOID
+	db.apply(e)
+	if c := db.load().RelationByOID(r.OID).Column("at"); c.Type != types.CubeOID || c.Domain != types.EarthOID {
+		t.Errorf("after loading: type %d, domain %d", c.Type, c.Domain)
+	}
+}
+
 // TestExtensionsRoundTrip installs, moves and drops each extension.
 func TestExtensionsRoundTrip(t *testing.T) {
 	db := newTestDatabase(t)

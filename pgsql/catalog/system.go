@@ -175,11 +175,11 @@ func (s *system) readIndexes(byOID map[uint32]*Relation) {
 }
 
 func (s *system) readMethods() {
-	for f := range syscat.Select("pg_am", "oid amname") {
-		s.methods[f[1]] = fieldOID(f[0])
-		s.methodName[fieldOID(f[0])] = f[1]
-	}
 	read := func(extension string, rows func(catalog, columns string) iter.Seq[[]string]) {
+		for f := range rows("pg_am", "oid amname") {
+			s.methods[f[1]] = fieldOID(f[0])
+			s.methodName[fieldOID(f[0])] = f[1]
+		}
 		for f := range rows("pg_opclass", "oid opcmethod opcname opcintype opcdefault") {
 			s.opClasses = append(s.opClasses, OpClass{
 				OID: fieldOID(f[0]), Method: fieldOID(f[1]), Name: f[2], Input: types.OID(fieldOID(f[3])), Default: fieldBool(f[4]),

@@ -35,6 +35,11 @@ func own() []*Parameter {
 		threshold("pg_trgm.strict_word_similarity_threshold", "0.5", "<<%"),
 		threshold("pg_trgm.word_similarity_threshold", "0.6", "<%"),
 		{
+			Name: "isn.weak", Default: "off", Kind: Bool, Category: "Customized Options", Flags: hidden[1:2], Replayed: true,
+			keep:    func(s *State, _ *Parameter, value string) { s.Env.WeakISN = value == "on" },
+			Context: User, Description: "Marks product numbers with a wrong check digit, and does not refuse them.",
+		},
+		{
 			Name: "polyreme.commit_timeout", Default: "30s", Kind: String, Category: category, check: checkDuration,
 			keep:    func(s *State, _ *Parameter, value string) { s.CommitTimeout = duration(value) },
 			Context: User, Description: "Sets how long a write waits for a quorum before its outcome is reported as unknown.",

@@ -12,21 +12,26 @@ import (
 // it. The OIDs of what they own follow from their places: add new ones at the end.
 var extensionNames = []string{
 	"uuid-ossp", "pgcrypto", "citext", "pg_trgm", "hstore", "btree_gin", "btree_gist", "unaccent", "fuzzystrmatch", "intarray",
-	"ltree", "pg_stat_statements", "tablefunc",
+	"ltree", "pg_stat_statements", "tablefunc", "cube", "earthdistance", "isn", "bloom",
 }
+
+// extensionsOfFormat5 is how many of them that format has.
+const extensionsOfFormat5 = 13
 
 // MemberCatalogs are the catalogs in which extensions have rows, in the order in which a
 // database gets them.
 var MemberCatalogs = []string{
 	"pg_type", "pg_proc", "pg_aggregate", "pg_operator", "pg_opfamily", "pg_opclass", "pg_amop", "pg_amproc", "pg_cast",
-	"pg_ts_template", "pg_ts_dict",
+	"pg_ts_template", "pg_ts_dict", "pg_am",
 }
 
 // Extension is one that CREATE EXTENSION can install. PostgreSQL writes its file in
-// data/extensions (TestExtensions -rewrite): the first line has the version, the library and the
-// comment, apart by tabs, and the rows follow as in polyreme.txt. They are in no schema yet.
+// data/extensions (TestExtensions -rewrite): the first line has the version, the library, the
+// comment and the extensions that it requires, apart by tabs, and the rows follow as in polyreme.txt. They are in no schema yet.
 type Extension struct {
 	Name, Version, Comment string
+	Requires               []string
+	Format6                bool // nodes of an older format lack it
 
 	library string
 	rows    map[string]string // by their catalog
@@ -42,7 +47,8 @@ var Extensions = sync.OnceValue(func() []*Extension {
 		}
 		heading, rest, _ := strings.Cut(string(text), "\n")
 		fields := strings.Split(heading, "\t")
-		all[i] = &Extension{Name: name, Version: fields[0], library: fields[1], Comment: fields[2], rows: sections("\n" + rest)}
+		all[i] = &Extension{Name: name, Version: fields[0], library: fields[1], Comment: fields[2], Requires: fields[3:], rows: sections("\n" + rest)}
+		all[i].Format6 = i >= extensionsOfFormat5
 	}
 	slices.SortFunc(all, func(a, b *Extension) int { return strings.Compare(a.Name, b.Name) })
 	return all

@@ -16,6 +16,7 @@ import (
 // others have numbers of the same range, which no other object of their catalogs gets.
 const (
 	typesFrom     = 0x70000006
+	domainsFrom   = 0x70000002
 	typesStep     = 8
 	membersFrom   = 0x7f000000
 	typesEach     = 64 // that an extension may have
@@ -42,6 +43,7 @@ func TestExtensions(t *testing.T) {
 	}
 	resolve := references["type"].load
 	defer func() { references["type"].load = resolve }()
+	numbers := map[string]string{} // our OIDs by the server's; an extension may name what an earlier one owns
 	for number, name := range extensionNames {
 		if err := conn.Exec(t.Context(), `CREATE EXTENSION "`+name+`"`).Close(); err != nil {
 			t.Fatal(err)
@@ -52,10 +54,7 @@ func TestExtensions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		text := extensionText(t, conn, name, number, called)
-		if err := conn.Exec(t.Context(), `DROP EXTENSION "`+name+`"`).Close(); err != nil {
-			t.Fatal(err)
-		}
+		text := extensionText(t, conn, name, number, numbers, called)
 		path := "data/extensions/" + name + ".txt"
 		if had, _ := os.ReadFile(path); string(had) == text {
 			continue
@@ -66,6 +65,36 @@ func TestExtensions(t *testing.T) {
 			t.Error(err)
 		}
 	}
+	if err := conn.Exec(t.Context(), `DROP EXTENSION "`+strings.Join(extensionNames, `", "`)+`"`).Close(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// hyphensSQL lists the numbers from which on the extension isn puts hyphens in other places. It splits each range of numbers
+// into ten for as long as its ends differ, and those of books and music further: there a range may lie between two of one form.
+const hyphensSQL = `WITH RECURSIVE part(prefix) AS (
+		SELECT '' UNION ALL SELECT prefix || digit FROM part, generate_series(0, 9) digit
+		WHERE length(prefix) < CASE WHEN prefix ^@ '97899' THEN 10 WHEN prefix ~ '^97[89]' THEN 8 ELSE 3 END
+			OR pg_temp.form(prefix, '0') <> pg_temp.form(prefix, '9')
+	), forms AS (SELECT DISTINCT rpad(prefix, 12, '0') AS first, pg_temp.form(prefix, '0') AS form FROM part)
+	SELECT first, form FROM (SELECT *, lag(form) OVER (ORDER BY first) FROM forms) f WHERE form IS DISTINCT FROM lag ORDER BY first`
+
+// TestHyphens compares where product numbers have their hyphens and, with -rewrite, writes it.
+func TestHyphens(t *testing.T) {
+	conn := golden.Connect(t)
+	const setup = `BEGIN; SET LOCAL jit = off; CREATE EXTENSION isn; CREATE FUNCTION pg_temp.form(prefix text, fill text) RETURNS text
+		RETURN translate((rpad(prefix, 12, fill) || '?')::ean13::text, '0123456789', '##########')`
+	if err := conn.Exec(t.Context(), setup).Close(); err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	for _, row := range copyOut(t, conn, hyphensSQL) {
+		text.WriteString(row[0] + "\t" + row[1] + "\n")
+	}
+	if err := conn.Exec(t.Context(), "ROLLBACK").Close(); err != nil {
+		t.Fatal(err)
+	}
+	golden.File(t, "data/hyphens.txt", text.String())
 }
 
 // TestUnaccent compares the rules of the dictionary unaccent and, with -rewrite, writes them.
@@ -86,8 +115,8 @@ func TestUnaccent(t *testing.T) {
 }
 
 // extensionText makes the file of an extension that the server has installed.
-func extensionText(t *testing.T, conn *pgconn.PgConn, name string, number int, called map[*names]map[string]string) string {
-	rows, numbers := map[string][][]string{}, map[string]string{}
+func extensionText(t *testing.T, conn *pgconn.PgConn, name string, number int, numbers map[string]string, called map[*names]map[string]string) string {
+	rows := map[string][][]string{}
 	extension := "(SELECT oid FROM pg_extension WHERE extname = '" + name + "')"
 	members := func(catalog string) string {
 		return "SELECT objid FROM pg_depend WHERE refobjid = " + extension + " AND deptype = 'e' AND classid = 'pg_catalog." + catalog + "'::regclass"
@@ -112,18 +141,22 @@ func extensionText(t *testing.T, conn *pgconn.PgConn, name string, number int, c
 				if elem := numbers[row[Open(catalog).column("typelem")]]; elem != "" {
 					array, _ := strconv.Atoi(elem)
 					oid = array + 1
+				} else if row[Open(catalog).column("typtype")] == "d" {
+					oid += domainsFrom - typesFrom
 				}
 				numbers[row[0]] = strconv.Itoa(oid)
 				isType[numbers[row[0]]] = row[1]
 			}
 		}
 	}
-	about := copyOut(t, conn, `SELECT default_version, comment FROM pg_available_extensions WHERE name = '`+name+"'")[0]
+	about := copyOut(t, conn, `SELECT version, comment, coalesce(array_to_string(requires, ' '), '')
+		FROM pg_available_extension_versions WHERE installed AND name = '`+name+"'")[0]
 	library := copyOut(t, conn, "SELECT DISTINCT probin FROM pg_proc WHERE prolang = 13 AND oid IN ("+members("pg_proc")+")")
 	if len(library) == 0 {
 		library = [][]string{{""}}
 	}
-	return fmt.Sprintf("%s\t%s\t%s\n", about[0], library[0][0], about[1]) + memberText(rows, numbers, isType, library[0][0], called)
+	heading := append([]string{about[0], library[0][0], about[1]}, strings.Fields(about[2])...)
+	return strings.Join(heading, "\t") + "\n" + memberText(rows, numbers, isType, library[0][0], called)
 }
 
 // memberText writes rows under their new OIDs.

@@ -47,6 +47,7 @@ type Env struct {
 	ByteaEscape      bool // bytea_output = escape
 	XMLHex           bool // xmlbinary = hex
 	XMLDocument      bool // xmloption = document
+	WeakISN          bool // isn.weak: a wrong check digit is marked, not refused
 
 	TextConfig OID // the configuration of text search; 0 is DefaultTextConfig
 

@@ -29,6 +29,8 @@ func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
 	case collation == IntervalCollation:
 		days, micros := IntervalOf(v).span()
 		return binary.AppendVarint(binary.AppendVarint(dst, days), micros)
+	case collation == CubeCollation:
+		return CubeOf(v).appendEqualKey(dst)
 	case collation == RecordCollation:
 		for r := ReadRecord(v.Bytes); r.Next(); {
 			dst = AppendEqualKey(dst, r.Type, r.Value)

@@ -8,6 +8,9 @@ const (
 	HstoreOID OID = DeclaredFrom + 8*64*4 + 6
 	LtreeOID  OID = DeclaredFrom + 8*64*10 + 6
 	LqueryOID OID = DeclaredFrom + 8*(64*10+1) + 6
+	CubeOID   OID = DeclaredFrom + 8*64*13 + 6
+	EarthOID  OID = DeclaredFrom + 8*64*14 + 2 // a domain over cube
+	EAN13OID  OID = DeclaredFrom + 8*64*15 + 6 // the other types of isn follow it
 )
 
 // extensionTypes are the types of all extensions, and the arrays over them, by OID. Whether a
@@ -23,6 +26,9 @@ func readExtensionTypes() map[OID]*Type {
 		}
 		for f := range x.Select("pg_type", typeColumns) {
 			t := typeOf(f)
+			if t.Kind == 'd' || IsDomainArray(t.OID) { // no value has such a type
+				continue
+			}
 			for _, name := range [...]*string{&t.Input, &t.Output, &t.Send, &t.ModOut} {
 				if own := functions[*name]; own != "" {
 					*name = own

@@ -26,6 +26,8 @@ func ClassOf(oid types.OID) *Class {
 		return documents(jsonKeys)
 	case t != nil && t.Name == "hstore":
 		return documents(hstoreKeys)
+	case oid == types.CubeOID:
+		return cubes()
 	case oid == types.TsvectorOID:
 		return &Class{[]string{"@@"}, lexemes, textQuery}
 	case types.RangeElem(oid) != 0:

@@ -39,11 +39,7 @@ const (
 // declaredCall completes the call of a function that a schema declares.
 func (a *Analyzer) declaredCall(x *tree.Call) tree.Expr {
 	f := a.names.Catalog.Function(uint32(x.Fn.OID))
-	for i, oid := range f.ArgTypes {
-		if oid != f.Args[i] && a.names.Catalog.Domain(oid) != nil && tree.DomainOf(x.Args[i]) != oid {
-			x.Args[i] = a.checkedDomain(x.Args[i], oid, x.Args[i].Position())
-		}
-	}
+	a.checkArguments(f, x.Args)
 	if x.Fn.ReturnsSet {
 		return x // its place decides
 	}

@@ -189,6 +189,9 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 	if a.called(fn); pos >= 0 { // else nobody has written it, as for an identity
 		a.names.PermitCall(fn, args)
 	}
+	if f := a.names.Catalog.Function(uint32(fn.OID)); f != nil && fn.Extension != "" {
+		a.checkArguments(f, args)
+	}
 	switch fn.Name {
 	case "pg_typeof":
 		if domain := tree.DomainOf(args[0]); domain != 0 {

@@ -19,6 +19,15 @@ func (a *Analyzer) checkedDomain(x tree.Expr, domain types.OID, pos int) tree.Ex
 	return &tree.Checked{Base: tree.Typed(x.Type(), x.Mod(), pos), X: x, Domain: domain, Value: value, Tests: tests}
 }
 
+// checkArguments makes the arguments of a call values of the domains that the function declares for them.
+func (a *Analyzer) checkArguments(f *catalog.Function, args []tree.Expr) {
+	for i, oid := range f.ArgTypes {
+		if oid != f.Args[i] && a.names.Catalog.Domain(oid) != nil && tree.DomainOf(args[i]) != oid {
+			args[i] = a.checkedDomain(args[i], oid, args[i].Position())
+		}
+	}
+}
+
 // ofDomain tells whether a cast of x to its own type is one from a domain.
 func (a *Analyzer) ofDomain(x tree.Expr) bool {
 	return tree.DomainOf(x) != 0 || a.prints && tree.PassesDomain(x)

@@ -224,7 +224,7 @@ func (d *Planner) alterOther(found *catalog.Relation, s *ast.AlterTableStmt) {
 			d.alterComposite(d.Edit.Relation(found.OID), c)
 		case found.Index != nil && (c.Kind == ast.ATSetOptions || c.Kind == ast.ATResetOptions):
 			_, index := d.Edit.Index(found.OID)
-			index.Options = d.changedOptions(index.Options, c, d.readOptions)
+			index.Options = d.changedOptions(index.Options, c, func(list []ast.DefElem) []string { return d.indexOptions(index.Method, list) })
 		case found.Index != nil && c.Kind == ast.ATSetStatistics:
 			d.tuneIndexColumn(found, c)
 		case found.Index != nil && c.Kind == ast.ATSetTablespace:

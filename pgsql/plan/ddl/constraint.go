@@ -357,7 +357,7 @@ func (d *Planner) checkForeignForm(r, ref *catalog.Relation, def *ast.Constraint
 // checkForeignTypes checks that a column can refer to another.
 func (d *Planner) checkForeignTypes(k *catalog.Constraint, c, to *catalog.Column) {
 	if types.StrictDecl(c.Type) == types.StrictDecl(to.Type) && typeconv.Category(c.Type) == typeconv.Category(to.Type) &&
-		(c.Type == to.Type || !types.IsDeclared(c.Type)) {
+		(c.Type == to.Type || !types.IsDeclared(c.Type) || types.ComparableISNs(c.Type, to.Type)) {
 		return
 	}
 	if typeconv.CanCoerce([]types.OID{c.Type}, []types.OID{to.Type}, typeconv.Implicit) ||

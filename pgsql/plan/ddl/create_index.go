@@ -49,7 +49,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Index {
 	index := &catalog.Index{
 		Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Method: s.AccessMethod,
-		Options: d.readOptions(s.Options), Tablespace: d.chooseTablespace(r, s.Tablespace, 0),
+		Options: d.indexOptions(s.AccessMethod, s.Options), Tablespace: d.chooseTablespace(r, s.Tablespace, 0),
 	}
 	if index.Method == "" {
 		index.Method = "btree"
@@ -112,7 +112,7 @@ func (d *Planner) checkKeySizes(r *catalog.Relation, index *catalog.Index) []emi
 
 // checkMethod refuses access methods that do not exist, or cannot do what is asked.
 func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
-	if catalog.AccessMethodOID(index.Method) == 0 || index.Method == "heap" {
+	if !d.names.Catalog.HasAccessMethod(index.Method) || index.Method == "heap" {
 		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
 	}
 	switch index.Method {

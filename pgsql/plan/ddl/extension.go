@@ -53,7 +53,19 @@ func (d *dropper) extensionsOfSchema(schema uint32, on string) (list []dependent
 // dropExtension notes that an extension goes with what it owns, and what uses that. PostgreSQL looks
 // at the newest of these first and tells of the oldest first.
 func (d *dropper) dropExtension(x *catalog.Extension) {
+	if d.gone[x.OID] {
+		return
+	}
 	d.gone[x.OID] = true
+	for _, other := range d.names.Catalog.Extensions() {
+		named := slices.ContainsFunc(d.roots, func(r root) bool { return r.extension == other })
+		if slices.Contains(other.Requires, x.OID) && !d.gone[other.OID] {
+			if !named {
+				d.note("extension "+other.Name, "extension "+x.Name)
+			}
+			d.dropExtension(other)
+		}
+	}
 	at := len(d.blockers)
 	for _, view := range x.ViewsIn(d.names.Catalog) {
 		if !d.gone[view.OID] {

@@ -34,9 +34,11 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 	if of == nil {
 		d.fail(-1, errUnavailable(s.Name))
 	}
-	schema := ""
-	for _, o := range s.Options { // no extension needs another: CASCADE has nothing to do
+	schema, cascade := "", false
+	for _, o := range s.Options {
 		switch text, _ := o.Arg.(ast.DefString); o.Name {
+		case "cascade":
+			cascade = true
 		case "schema":
 			schema = string(text)
 		case "new_version":
@@ -49,8 +51,30 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 	if lookup.IsTemporaryName(home.Name) {
 		d.fail(-1, pgerr.Unsupported("extensions in temporary schemas are not supported"))
 	}
+	d.addExtension(of, home, owner, cascade)
+	return true
+}
+
+// addExtension installs an extension, and with cascade those that it requires.
+func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner uint32, cascade bool) *catalog.Extension {
+	var requires []uint32
+	for _, name := range of.Requires {
+		other := d.names.Catalog.Extension(name)
+		if other == nil && !cascade {
+			d.fail(-1, pgerr.New(pgerr.UndefinedObject, "required extension \"%s\" is not installed", name).
+				WithHint("Use CREATE EXTENSION ... CASCADE to install required extensions too."))
+		} else if other == nil {
+			d.names.Notice(pgerr.SuccessfulCompletion, "installing required extension \"%s\"", name)
+			other = d.addExtension(syscat.ExtensionNamed(name), home, owner, cascade)
+		}
+		requires = append(requires, other.OID)
+	}
+	if of.Format6 {
+		d.NeedFormat6()
+	}
 	d.checkMembers(of, home)
 	x := d.Edit.NewExtension(home, of, owner)
+	x.Requires = requires
 	d.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
 	for _, f := range builtin.FunctionsOf(x.Name) {
 		if args, shown := extensionViews[f.Name]; shown {
@@ -60,7 +84,7 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 			d.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
 		}
 	}
-	return true
+	return x
 }
 
 // extensionViews are the functions that have a view of their name, which all may read, and their arguments there.

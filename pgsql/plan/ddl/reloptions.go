@@ -62,6 +62,18 @@ func (d *Planner) readOptions(options []ast.DefElem) []string {
 	return d.optionsOf(storageOptionTypes, options)
 }
 
+// indexOptions is readOptions for an index with any access method.
+func (d *Planner) indexOptions(method string, options []ast.DefElem) []string {
+	if method != "bloom" {
+		return d.readOptions(options)
+	}
+	known := map[string]storageOption{"length": integerOption(1, 4096)}
+	for column := range 32 {
+		known["col"+strconv.Itoa(column+1)] = integerOption(1, 4095)
+	}
+	return d.optionsOf(known, options)
+}
+
 // optionsOf reads a list of some known options.
 func (d *Planner) optionsOf(known map[string]storageOption, options []ast.DefElem) []string {
 	var list []string

@@ -20,6 +20,8 @@ func DomainOf(x Expr) types.OID {
 		return x.Domain
 	case *Subscript:
 		return x.Domain
+	case *Call:
+		return x.Fn.Domain
 	case *Collate:
 		return DomainOf(x.X)
 	case *Choice:

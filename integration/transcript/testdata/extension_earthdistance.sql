@@ -1,0 +1,32 @@
+-- earthdistance: distances on the earth, over cubes and over points.
+CREATE SCHEMA extension_earthdistance;
+SET search_path = extension_earthdistance;
+CREATE EXTENSION earthdistance;
+CREATE EXTENSION earthdistance CASCADE;
+SELECT requires FROM pg_available_extension_versions WHERE name = 'earthdistance' AND installed;
+SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE contypid = 'earth'::regtype ORDER BY 1;
+CREATE TABLE port (name text PRIMARY KEY, lat float8, lon float8, at earth GENERATED ALWAYS AS (ll_to_earth(lat, lon)) STORED);
+CREATE INDEX near ON port USING gist (ll_to_earth(lat, lon));
+INSERT INTO port VALUES ('Piraeus', 37.94, 23.64), ('Aegina', 37.75, 23.43), ('Syracuse', 37.07, 15.29), ('Suva', -18.14, 178.44), ('Atlantis', NULL, NULL);
+SELECT name, latitude(at)::numeric(9, 6), longitude(at)::numeric(9, 6), earth_distance(at, ll_to_earth(37.98, 23.73))::numeric(12, 3),
+  (point(lon, lat) <@> point(-170, 10))::numeric(12, 5) FROM port ORDER BY 4;
+CREATE VIEW saronic AS SELECT name FROM port WHERE earth_box(ll_to_earth(37.98, 23.73), 50000) @> ll_to_earth(lat, lon);
+TABLE saronic ORDER BY 1;
+SELECT pg_get_viewdef('saronic'), pg_get_indexdef('near'::regclass), pg_typeof(ll_to_earth(0, 0)), ll_to_earth(0, 0), earth();
+SELECT x, sec_to_gc(x)::numeric(12, 3), gc_to_sec(x)::numeric(12, 3) FROM unnest('{-1, 0, 1e6, 1e9, NaN}'::float8[]) x;
+SELECT latitude(cube(1));
+SELECT '(6378168),(0)'::earth;
+CREATE TABLE route (stop earth, stops earth[]);
+INSERT INTO route VALUES ('(6378168,0,0,0)');
+INSERT INTO route VALUES ('(6378168)', ARRAY[ll_to_earth(0, 0)]) RETURNING *;
+DROP TYPE earth;
+DROP VIEW saronic;
+DROP TABLE port, route;
+DROP EXTENSION cube;
+DROP EXTENSION cube CASCADE;
+CREATE EXTENSION earthdistance CASCADE;
+DROP EXTENSION cube, earthdistance;
+SELECT count(*) FROM pg_constraint WHERE conname = 'on_surface';
+CREATE EXTENSION earthdistance CASCADE;
+SET client_min_messages = warning;
+DROP SCHEMA extension_earthdistance CASCADE;
