@@ -244,8 +244,12 @@ func (a planner) refersTo(ref catalog.ForeignKeyRef, i int, column, value tree.E
 
 // changesEqualKeys tells whether an action is due also when a key becomes another that is equal to it. SQLite takes none then.
 func (a planner) changesEqualKeys(act action) bool {
-	for i := range act.Constraint.Columns {
-		if _, referred := a.keyOrders(act.ForeignKeyRef, i); act.event == catalog.OnUpdate && !referred.Deterministic() {
+	if act.event != catalog.OnUpdate {
+		return false
+	}
+	for i, num := range act.Constraint.RefColumns {
+		oid := a.names.Catalog.RelationByOID(act.Constraint.RefRelation).ColumnByNum(num).Type
+		if _, referred := a.keyOrders(act.ForeignKeyRef, i); !referred.Deterministic() || types.EqualMayDiffer(oid) {
 			return true
 		}
 	}

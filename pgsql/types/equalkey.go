@@ -6,6 +6,11 @@ import (
 	"math"
 )
 
+// EqualMayDiffer tells whether values of a type can be equal and yet look different, as 1.0 and 1.00 or 0 and -0 do.
+func EqualMayDiffer(oid OID) bool {
+	return Collation(oid) != "" || oid == Float4OID || oid == Float8OID
+}
+
 // AppendEqualKey appends bytes that are the same for all values of a type which Compare takes for equal. Values that are
 // not equal mostly get others.
 func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
