@@ -124,7 +124,10 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 		return nil, nil, x
 	}
 	c, to := a.names.Function(e, in, names)
-	if to != 0 {
+	if domain := a.names.Catalog.Domain(to); domain != nil {
+		base, typmod := domain.Base()
+		return nil, nil, a.checkedDomain(a.castExplicit(args[0], base, typmod, e.Pos()), to, e.Pos())
+	} else if to != 0 {
 		return nil, nil, a.castExplicit(args[0], to, -1, e.Pos())
 	}
 	if c.Fn.Kind == 'p' {

@@ -209,7 +209,7 @@ func (d *Planner) viewText(sel *ast.SelectStmt) (string, []catalog.ViewDependenc
 		splices = append(splices, deparse.Splice{At: call.Pos, End: deparse.NameEnd(d.names.SQL, call.Pos), Text: catalog.FunctionMark(call.Function.Function)})
 	}
 	found := written.Names().Found
-	if slices.ContainsFunc(found.Entities, (*catalog.Entity).Overloads) {
+	if found.CastCalls || slices.ContainsFunc(found.Entities, (*catalog.Entity).Overloads) {
 		return catalog.WithUnseen(d.printedQuery(q, found.Entities), found.Unseen), viewDependencies(d.names.Catalog, q, direct)
 	}
 	natural := d.spellColumns(sel, &splices)

@@ -140,7 +140,7 @@ func (d *Planner) qualifyBody(n any, called map[int]*catalog.Function) {
 				break
 			}
 			for _, name := range d.names.Options.SearchPath {
-				if s := d.names.Catalog.Schema(name); s != nil && len(d.names.Catalog.FunctionsNamed(s.OID, n.Name[0])) > 0 {
+				if s := d.names.Catalog.Schema(name); s != nil && d.hasCallNamed(s, n.Name[0]) {
 					n.Name = []string{name, n.Name[0]}
 					break
 				}
@@ -148,4 +148,10 @@ func (d *Planner) qualifyBody(n any, called map[int]*catalog.Function) {
 		}
 		return true
 	})
+}
+
+// hasCallNamed tells whether a schema has a function of a name, or a type that a call may cast to.
+func (d *Planner) hasCallNamed(s *catalog.Schema, name string) bool {
+	t := d.names.Catalog.Type(s.OID, name)
+	return len(d.names.Catalog.FunctionsNamed(s.OID, name)) > 0 || t != nil && t.Relation == 0
 }

@@ -24,6 +24,7 @@ type Findings struct {
 	Format6     bool                 // NeedsFormat6
 	Entities    []*catalog.Entity    // of schemas, that are used
 	Calls       []Call               // of declared functions, in the text of the statement itself
+	CastCalls   bool                 // that text casts to a declared type by a call of its name
 	Used        []UsedName           // the names that relations, types and functions were looked up by
 	WholeSchema bool                 // any change of the schema outdates the plan
 	Changed     []Changed

@@ -87,12 +87,17 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			return l.chosen(&cands[i], call), 0
 		}
 	}
+	matches := l.matching(in, cands)
 	if len(in) == 1 && len(names) == 0 && len(call.Name) <= 2 && !call.Star && call.Over == nil {
-		if t := typeconv.CastByCall(name, in[0]); t != 0 {
-			return nil, t
+		if t := types.ByName(name); typeconv.CastByCall(t, in[0]) {
+			return nil, t.OID
+		}
+		// Release 0.1 calls a function that takes the argument, and programs may rely on it.
+		if t := l.typeCalled(call.Name); t != nil && !takes(in, matches) && typeconv.CastByCall(types.ByOID(l.Catalog.BaseType(t.OID)), in[0]) {
+			l.Found.CastCalls = l.Found.CastCalls || l.Views == 0
+			return nil, l.declaredType(&ast.TypeName{At: call.At, Names: call.Name}, t)
 		}
 	}
-	matches := l.matching(in, cands)
 	switch len(matches) {
 	case 0:
 		l.functionMissing(call, given, names)
@@ -105,6 +110,21 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			WithHint("Could not choose a best candidate function. You might need to add explicit type casts."))
 	}
 	return l.chosen(best, call), 0
+}
+
+// takes tells whether one of some functions that match is the best.
+func takes(in []types.OID, matches []typeconv.Candidate) bool {
+	return len(matches) == 1 || len(matches) > 1 && typeconv.SelectCandidate(in, slices.Clone(matches)) != nil
+}
+
+// typeCalled returns the type that a schema declares under the name in a call, or nil.
+func (l *Names) typeCalled(names []string) *catalog.Type {
+	if len(names) == 1 {
+		return l.Catalog.ResolveType(l.Options.SearchPath, names[0])
+	} else if schema := l.Catalog.SchemaNamed(l.Options.SearchPath, names[0]); schema != nil {
+		return l.Catalog.Type(schema.OID, names[1])
+	}
+	return nil
 }
 
 // functionsNamed returns the functions of a qualified or bare name, those that the search path

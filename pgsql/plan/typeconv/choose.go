@@ -331,26 +331,23 @@ func inputArgument(fn *builtin.Function, name string) int {
 
 // CastByCall tells whether name(x) is a cast: a type's name over an unknown
 // literal, or a conversion that needs no function.
-func CastByCall(name string, in types.OID) types.OID {
-	t := types.ByName(name)
-	if t == nil || t.Kind == 'p' {
-		return 0
+func CastByCall(t *types.Type, in types.OID) bool {
+	if t == nil || t.Kind == 'p' || t.Kind == 'c' {
+		return false
 	}
 	if in == types.UnknownOID {
-		return t.OID
+		return true
 	}
 	switch FindPathway(t.OID, in, Explicit) {
 	case PathRelabel:
-		return t.OID
+		return true
 	case pathIO:
 		if types.IsRow(in) && Category(t.OID) == 'S' {
-			return 0 // text(x) and x.text are for functions and fields
+			return false // text(x) and x.text are for functions and fields
 		}
-		if types.CastLookup(in, t.OID) != nil || Category(t.OID) == 'S' || Category(in) == 'S' {
-			return t.OID
-		}
+		return types.CastLookup(in, t.OID) != nil || Category(t.OID) == 'S' || Category(in) == 'S'
 	}
-	return 0
+	return false
 }
 
 // CallSignature names a function and its arguments in messages; typeText names types.

@@ -1,0 +1,25 @@
+-- A cast to a type of a schema can be written as a call.
+CREATE SCHEMA cast_as_call;
+SET search_path = cast_as_call;
+CREATE TYPE mood AS ENUM ('sad', 'glad');
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TYPE pair AS (a int, b int);
+CREATE EXTENSION cube;
+SELECT mood('glad'), cast_as_call.mood('sad'::text), positive(1), pg_typeof(positive('2')), cube('(1,2)'), cube(NULL);
+SELECT positive(0);
+SELECT positive(1.5);
+SELECT mood(1);
+SELECT pair('(1,2)');
+CREATE TABLE t (m mood DEFAULT mood('glad'), s text CHECK (mood(s) IS NOT NULL));
+CREATE VIEW v AS SELECT m, mood(s), mood('sad') AS sad, positive(1) FROM t;
+ALTER TYPE mood RENAME TO temper;
+INSERT INTO t (s) VALUES ('sad');
+TABLE v;
+CREATE FUNCTION f(n int) RETURNS int RETURN positive(n);
+SET search_path = public;
+SELECT cast_as_call.f(1);
+DROP FUNCTION cast_as_call.f;
+TABLE cast_as_call.v;
+DROP DOMAIN cast_as_call.positive;
+SET client_min_messages = warning;
+DROP SCHEMA cast_as_call CASCADE;
