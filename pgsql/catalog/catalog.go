@@ -242,6 +242,7 @@ type IndexColumn struct {
 	Desc       bool
 	NullsFirst bool
 	OpClass    uint32
+	Options    string // of the operator class, as Tuning.Options
 	Collation  uint32
 }
 

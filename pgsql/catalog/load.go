@@ -445,7 +445,7 @@ func (l *loader) indexKeys(relation *Relation, i *Index, v []types.Value) {
 		key := IndexColumn{
 			Num: int16(num), Name: attribute.Name, Type: attribute.Type, Typmod: attribute.Typmod,
 			Desc: options[n]&1 != 0, NullsFirst: options[n]&2 != 0,
-			OpClass: uint32(classes[n]), Collation: uint32(collations[n]),
+			OpClass: uint32(classes[n]), Options: relation.Tunings[attribute.Num].Options, Collation: uint32(collations[n]),
 		}
 		if num == 0 {
 			key.Expr, exprs = exprs[0], exprs[1:]

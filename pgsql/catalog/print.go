@@ -218,8 +218,11 @@ func (p *Printer) indexColumnOptions(b *strings.Builder, r *Relation, i *Index, 
 	if key.Collation != 0 && key.Collation != p.collationIn(r, key.Num, key.Expr) {
 		b.WriteString(p.collateClause(key.Collation))
 	}
-	if c := OpClassByOID(key.OpClass); c != nil && c.OID != DefaultOpClass(i.Method, key.Type) {
+	if c := OpClassByOID(key.OpClass); c != nil && (c.OID != DefaultOpClass(i.Method, key.Type) || key.Options != "") {
 		b.WriteString(" " + p.memberName(c.Extension, c.Name))
+	}
+	if key.Options != "" {
+		b.WriteString(" (" + optionsText(strings.Split(key.Options, ",")) + ")")
 	}
 	switch {
 	case key.Desc && key.NullsFirst:

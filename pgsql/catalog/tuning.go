@@ -73,7 +73,11 @@ func indexTunings(r *Relation, i *Index) Tunings {
 		}
 	}
 	for n, key := range i.Columns {
-		take(n, key.Num)
+		if take(n, key.Num); key.Options != "" {
+			t := all[int16(n+1)]
+			t.Options = key.Options
+			all = all.With(int16(n+1), t)
+		}
 	}
 	for n, num := range i.Include {
 		take(len(i.Columns)+n, num)

@@ -490,7 +490,7 @@ func (t *alteration) retypeIndexes(c *catalog.Column) {
 		for n := range i.Columns {
 			if key := &i.Columns[n]; key.Num == c.Num {
 				named := &ast.IndexElem{}
-				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) {
+				if key.OpClass != catalog.DefaultOpClass(i.Method, key.Type) || key.Options != "" {
 					named.OpClass = []string{catalog.OpClassByOID(key.OpClass).Name}
 				}
 				key.Type, key.Typmod, key.OpClass = c.Type, c.Typmod, catalog.DefaultOpClass(i.Method, c.Type)

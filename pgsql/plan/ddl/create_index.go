@@ -196,7 +196,12 @@ func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e
 		d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)
 	}
 	if len(e.OpClassOpts) > 0 {
-		d.failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
+		known := opClassOptions(index.Method, name)
+		if known == nil {
+			d.failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
+		}
+		key.Options = strings.Join(d.optionsOf(known, e.OpClassOpts), ",")
+		d.NeedFormat6()
 	}
 	if !typeconv.CanCoerce([]types.OID{key.Type}, []types.OID{c.Input}, typeconv.Implicit) {
 		d.failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", name, d.names.TypeText(key.Type))

@@ -74,6 +74,27 @@ func (d *Planner) indexOptions(method string, options []ast.DefElem) []string {
 	return d.optionsOf(known, options)
 }
 
+// signatureClasses are the operator classes of GiST that have the option siglen.
+var signatureClasses = []string{"tsvector_ops", "gist_trgm_ops", "gist_hstore_ops", "gist_ltree_ops", "gist__ltree_ops", "gist__intbig_ops"}
+
+// opClassOptions returns the options of an operator class, nil where it has none.
+func opClassOptions(method, class string) map[string]storageOption {
+	switch {
+	case method == "gist" && slices.Contains(signatureClasses, class):
+		return map[string]storageOption{"siglen": integerOption(1, 2024)}
+	case class == "gist__int_ops":
+		return map[string]storageOption{"numranges": integerOption(1, 252)}
+	case strings.HasSuffix(class, "_minmax_multi_ops"):
+		return map[string]storageOption{"values_per_range": integerOption(8, 256)}
+	case strings.HasSuffix(class, "_bloom_ops"):
+		return map[string]storageOption{
+			"n_distinct_per_range": {real: true, least: -1, most: math.MaxInt32},
+			"false_positive_rate":  {real: true, least: 0.0001, most: 0.25},
+		}
+	}
+	return nil
+}
+
 // optionsOf reads a list of some known options.
 func (d *Planner) optionsOf(known map[string]storageOption, options []ast.DefElem) []string {
 	var list []string
