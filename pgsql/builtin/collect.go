@@ -148,7 +148,7 @@ func (s *arrayAggNested) Result(*Env) (types.Value, error) {
 // direct arguments first, then the sorted one; the caller adds ORDER BY to the
 // argument list, so rows come in order. The direct argument is constant.
 func registerOrderedSets(r *registry) {
-	r.aggregate("mode(anyelement)", "$1", true, func() Aggregate { return &mode{} })
+	r.aggregate("mode(anyelement)", "$1,@1", true, func() Aggregate { return &mode{} })
 	r.aggregate("percentile_disc(float8,anyelement)", "$1,$2", false, func() Aggregate { return &percentile{} })
 	r.aggregate("percentile_cont(float8,float8)", "$1,$2", false, func() Aggregate { return &percentile{continuous: true} })
 	r.aggregate("percentile_cont(float8,interval)", "$1,$2", false, func() Aggregate { return &percentile{continuous: true, spans: true} })
@@ -165,8 +165,12 @@ type mode struct {
 	currentCount, bestCount int64
 }
 
-func (s *mode) Step(_ *Env, a []types.Value) error {
-	if s.currentCount > 0 && types.CompareNative(s.current, a[0]) == 0 {
+func (s *mode) Step(e *Env, a []types.Value) error {
+	oid := types.OID(intArg(a, 1, 0))
+	if e.Format5 { // which knows no type here, and compares what is stored
+		oid = 0
+	}
+	if s.currentCount > 0 && types.Compare(oid, s.current, a[0]) == 0 {
 		s.currentCount++
 	} else {
 		s.current, s.currentCount = a[0].Clone(), 1

@@ -105,7 +105,7 @@ func implementations() *registry {
 		registerText,
 		registerLike, registerLocales,
 		registerStatistics,
-		registerCollectors, registerFold, registerStates,
+		registerCollectors, registerFold, registerStates, registerDistinct,
 		registerStrings,
 		registerBinary,
 		registerRegexps,

@@ -11,6 +11,9 @@ func EqualMayDiffer(oid OID) bool {
 	return Collation(oid) != "" || oid == Float4OID || oid == Float8OID
 }
 
+// ByElements tells whether a type is an array whose bytes do not tell its order, because its elements need a collation.
+func ByElements(oid OID) bool { return Collation(ElemOf(oid)) != "" }
+
 // AppendEqualKey appends bytes that are the same for all values of a type which Compare takes for equal. Values that are
 // not equal mostly get others.
 func AppendEqualKey(dst []byte, oid OID, v Value) []byte {

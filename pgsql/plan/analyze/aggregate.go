@@ -83,17 +83,24 @@ func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 	if a.aggregation(x.Fn) != nil {
 		return
 	}
-	if len(x.Args) == 1 {
-		if len(x.Order) == 0 && ordered(x.Fn) {
-			x.Order = []tree.SortKey{{X: x.Args[0], Target: -1}}
-		}
-		return
-	}
-	if len(x.Args) > 1 && (x.Fn.Name != "string_agg" || x.Args[0].Type() != types.TextOID) {
-		a.fail(x.Pos, pgerr.Unsupported("DISTINCT with an aggregate of several arguments is not supported"))
-	}
-	if len(x.Order) == 0 {
+	if len(x.Order) == 0 && ordered(x.Fn) {
 		x.Order = []tree.SortKey{{X: x.Args[0], Target: -1}}
+	}
+	// SQLite's own DISTINCT takes one argument, and compares arrays by their bytes.
+	joinsTexts := x.Fn.Name == "string_agg" && x.Args[0].Type() == types.TextOID
+	switch volatile := slices.ContainsFunc(x.Args, tree.IsVolatile); {
+	case len(x.Args) == 1:
+		x.BySorting = a.names.Options.Format6 && !volatile && types.ByElements(x.Args[0].Type())
+	case joinsTexts:
+		x.BySorting = a.names.Options.Format6 && !volatile && tree.ContainsVar(x.Args[1])
+	case volatile:
+		a.fail(x.Pos, pgerr.Unsupported("DISTINCT over several arguments with a volatile one is not supported").WithHint("Compute them in a sub-query."))
+	default:
+		a.needsFormat6(x.Pos, "DISTINCT with an aggregate of several arguments")
+		for _, arg := range x.Args {
+			a.groupable(arg)
+		}
+		x.BySorting = true
 	}
 }
 
@@ -101,7 +108,7 @@ func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 // with DISTINCT PostgreSQL sorts it.
 func ordered(fn *builtin.Function) bool {
 	switch fn.Name {
-	case "array_agg", "json_agg", "jsonb_agg":
+	case "array_agg", "json_agg", "jsonb_agg", "string_agg":
 		return true
 	}
 	return false
@@ -159,10 +166,10 @@ func (a *Analyzer) sortable(x tree.Expr, pos int) {
 	if a.unordered(t) {
 		a.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", a.names.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
-	} else if t == types.ArrayOf(types.JSONBOID) || t == types.RecordArrayOID {
-		a.fail(pos, pgerr.Unsupported("sorting by %s is not supported in this place", a.names.TypeText(t)).WithHint("Sort by ROW() of the array."))
+	} else if types.ByElements(t) && tree.IsVolatile(x) { // its key computes it again
+		a.fail(pos, pgerr.Unsupported("sorting by a volatile value of %s is not supported", a.names.TypeText(t)).WithHint("Compute it in a sub-query."))
 	}
-	a.comparable(x)
+	a.groupable(x)
 }
 
 // groupable raises 42883 for a type without equality.
@@ -173,16 +180,6 @@ func (a *Analyzer) groupable(x tree.Expr) {
 	}
 	if types.Unordered(t) {
 		a.failf(x.Position(), pgerr.UndefinedFunction, "could not identify an equality operator for type %s", a.names.TypeText(x.Type()))
-	}
-}
-
-// comparable is groupable where SQLite compares the storage forms, and raises 0A000 where these do not tell.
-func (a *Analyzer) comparable(x tree.Expr) {
-	a.groupable(x)
-	// Equal jsonb values have equal bytes, but for zeros at the end of a number.
-	if elem := types.ElemOf(x.Type()); typeconv.Category(x.Type()) == 'A' && types.Collation(elem) != "" && elem != types.JSONBOID {
-		a.fail(x.Position(), pgerr.Unsupported("comparing values of %s is not supported in this place", a.names.TypeText(x.Type())).
-			WithHint("GROUP BY and ORDER BY take them, and so does ROW() of the array."))
 	}
 }
 

@@ -81,7 +81,7 @@ func (q traversal) cycle(c *ast.CTECycle) {
 	}
 	oid := q.commonType([]tree.Expr{marked, unmarked}, "CYCLE")
 	marked, unmarked = q.coerceCommon(marked, oid, "CYCLE/SET/TO"), q.coerceCommon(unmarked, oid, "CYCLE/SET/DEFAULT")
-	q.comparable(&tree.Const{Base: tree.Typed(oid, -1, -1)})
+	q.groupable(&tree.Const{Base: tree.Typed(oid, -1, -1)})
 	q.cte.Traversal.Marked, q.cte.Traversal.Unmarked = marked, unmarked
 	mark, step := q.add("cycle mark", c.MarkColumn, c.Pos(), q.text("CASE WHEN false THEN a ELSE b END", marked, unmarked))
 	path := q.path("cycle path", c.PathColumn, c.Pos(), first, next)

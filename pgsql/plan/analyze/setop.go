@@ -58,7 +58,7 @@ func (a *Analyzer) matchColumns(q *tree.Query, name string, pos int) {
 		a.recast(q.Left, i, oid, name)
 		a.recast(q.Right, i, oid, name)
 		if q.Op != ast.Union || !q.All {
-			a.comparable(&tree.Const{Base: tree.Typed(oid, -1, pair[0].Position())})
+			a.groupable(&tree.Const{Base: tree.Typed(oid, -1, pair[0].Position())})
 		}
 		q.Targets = append(q.Targets, tree.Target{X: &tree.Const{Base: tree.Typed(oid, mod, -1)}, Name: left[i].Name})
 	}

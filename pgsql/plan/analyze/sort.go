@@ -6,7 +6,6 @@ import (
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -16,12 +15,6 @@ func (c *selection) orderBy(sel *ast.SelectStmt) {
 	for _, sb := range sel.OrderBy {
 		i := c.sortTarget(sb.X, "ORDER BY", inOrderBy, true)
 		c.q.Targets[i].X = c.ResolveUnknown(c.q.Targets[i].X)
-		if x := c.q.Targets[i].X; types.Collation(types.ElemOf(x.Type())) != "" && sel.Targets != nil && !sel.Distinct && !tree.IsVolatile(x) {
-			// SQLite sorts arrays by their bytes, and rows by what is in them.
-			row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, x.Position()), Args: []tree.Expr{x}}
-			present := &tree.NullTest{Base: tree.TypedBool(-1), X: x, Not: true}
-			i = c.q.FindTarget(&tree.Case{Base: row.Base, Whens: []tree.When{{When: present, Then: row}}, Else: &tree.Const{Base: row.Base}})
-		}
 		k := c.sortKey(sb, c.q.Targets[i].X)
 		k.Target = i
 		duplicate := false
@@ -111,7 +104,7 @@ func (c *selection) distinctClause(sel *ast.SelectStmt) {
 	for i := range c.q.Targets {
 		if !c.q.Targets[i].Junk {
 			c.q.Targets[i].X = c.ResolveUnknown(c.q.Targets[i].X)
-			c.comparable(c.q.Targets[i].X)
+			c.groupable(c.q.Targets[i].X)
 		}
 	}
 }

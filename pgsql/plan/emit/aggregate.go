@@ -22,7 +22,10 @@ func (e *emitter) aggregate(x *tree.Aggregate) {
 	if len(x.Direct) > 0 {
 		args = append(append([]tree.Expr{}, x.Direct...), x.Args...)
 	}
-	if x.Distinct && len(args) == 2 {
+	if x.BySorting {
+		e.distinctBySorting(x)
+		return
+	} else if x.Distinct && len(args) == 2 {
 		e.distinctText(x)
 		return
 	}
@@ -31,6 +34,28 @@ func (e *emitter) aggregate(x *tree.Aggregate) {
 		args = append([]tree.Expr{}, args...)
 	}
 	e.aggregateCall(x.Fn, shown(x.Fn.Name, args), x.OID, x.Star, x.Distinct, order)
+	e.filter(x.Filter)
+}
+
+// distinctBySorting writes an aggregate whose rows are sorted by all arguments, so that equal ones follow each other.
+func (e *emitter) distinctBySorting(x *tree.Aggregate) {
+	key, order := recordOf(), slices.Clone(x.Order)
+	for _, arg := range x.Args {
+		key.Args = append(key.Args, canonicalIn(e.common.Collations.Order(arg), arg))
+		order = append(order, tree.SortKey{X: arg, Target: -1})
+	}
+	name, template := x.Fn.Framed()
+	counts := x.Fn.Name == "count" || x.Fn.Name == "regr_count" // without rows nothing tells which aggregate it is
+	if counts {
+		e.s("ifnull(")
+		defer e.s(", 0)")
+	}
+	e.s(builtin.Distinct, "('", name, "', ")
+	e.expr(key)
+	e.expand(", "+template, shown(x.Fn.Name, x.Args), x.OID, false, false)
+	e.s(" ORDER BY ")
+	e.keys(order)
+	e.s(")")
 	e.filter(x.Filter)
 }
 

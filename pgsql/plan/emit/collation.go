@@ -52,8 +52,8 @@ func (e *emitter) compared(x tree.Expr) {
 
 // grouped writes x as a key of groups or partitions. SQLite compares arrays by their bytes, and rows by what is in them.
 func (e *emitter) grouped(x tree.Expr) {
-	if types.Collation(types.ElemOf(x.Type())) != "" && e.common.Collations.Order(x).Deterministic() {
-		x = &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1), Args: []tree.Expr{x}}
+	if types.ByElements(x.Type()) && e.common.Collations.Order(x).Deterministic() {
+		x = recordOf(x)
 	}
 	e.compared(x)
 }
@@ -61,7 +61,9 @@ func (e *emitter) grouped(x tree.Expr) {
 // sortKey writes a key of ORDER BY with its direction. value stands for its expression.
 func (e *emitter) sortKey(k *tree.SortKey, value tree.Expr) {
 	value = e.keyed(k.X, value)
-	if e.expr(value); k.ByBytes || value != k.X {
+	if types.ByElements(k.X.Type()) {
+		e.expand("iif($1 IS NULL, NULL, $2) COLLATE "+types.RecordCollation, []tree.Expr{value, recordOf(value)}, 0, false, false)
+	} else if e.expr(value); k.ByBytes || value != k.X {
 		e.collation(e.sortCollation(k, k.X))
 	} else {
 		e.collate(k.X)
@@ -100,8 +102,11 @@ func canonicalIn(order types.Order, x tree.Expr) tree.Expr {
 
 // sortsByKeys tells whether a query is ordered by a value that needs them.
 func (e *emitter) sortsByKeys(q *tree.Query) bool {
-	return slices.ContainsFunc(q.Order, func(k tree.SortKey) bool { return e.keyed(k.X, k.X) != k.X })
+	return slices.ContainsFunc(q.Order, func(k tree.SortKey) bool { return e.needsKey(k.X) })
 }
+
+// needsKey tells whether SQLite cannot sort by a value as it is.
+func (e *emitter) needsKey(x tree.Expr) bool { return types.ByElements(x.Type()) || e.keyed(x, x) != x }
 
 // sortedOutside writes a set operation or VALUES within a query that sorts it: SQLite orders those only by their columns.
 func (e *emitter) sortedOutside(q *tree.Query) {
@@ -109,10 +114,15 @@ func (e *emitter) sortedOutside(q *tree.Query) {
 	rows.CTEs, rows.Tail = nil, tree.Tail{}
 	e.s("SELECT * FROM (")
 	e.query(&rows, inner)
-	e.s(") ORDER BY ")
+	e.s(")")
+	e.tailOutside(q)
+}
+
+// tailOutside writes ORDER BY and the limits of a query in one around it, which reads its columns.
+func (e *emitter) tailOutside(q *tree.Query) {
 	for i := range q.Order {
 		k := &q.Order[i]
-		e.comma(i)
+		e.s([...]string{" ORDER BY ", ", "}[min(i, 1)])
 		e.sortKey(k, &tree.SubVar{Base: tree.Typed(k.X.Type(), -1, -1), Col: q.Ordinal(k.Target) - 1})
 	}
 	e.limits(q)

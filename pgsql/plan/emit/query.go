@@ -50,6 +50,8 @@ func (e *emitter) query(q *tree.Query, m mode) {
 	switch {
 	case q.Hashing >= tree.HashGroups:
 		e.hashTable(q)
+	case e.comparesElements(q):
+		e.byGroups(q)
 	case (q.Op != ast.SetOpNone || q.Values != nil) && e.sortsByKeys(q):
 		e.sortedOutside(q)
 	case q.Op != ast.SetOpNone:
@@ -429,7 +431,7 @@ func (e *emitter) orderBy(q *tree.Query) {
 		} else {
 			e.s(", ")
 		}
-		if k.Target < 0 || q.Targets[k.Target].Junk || e.keyed(k.X, k.X) != k.X {
+		if k.Target < 0 || q.Targets[k.Target].Junk || e.needsKey(k.X) {
 			e.sortKey(k, e.noOrdinal(k.X))
 			continue
 		}
@@ -598,7 +600,9 @@ func (e *emitter) distinctOn(q *tree.Query) {
 // wrapped writes a query around q that returns its columns. Within, q also has
 // its ORDER BY keys as o1, o2, …, which outerKeys reads, and what numbers writes.
 func (e *emitter) wrapped(q *tree.Query, numbers func()) {
-	e.s("SELECT ")
+	if e.s("SELECT "); len(q.Visible()) == 0 {
+		e.s("1")
+	}
 	for i := range len(q.Visible()) {
 		e.comma(i)
 		e.s("m")

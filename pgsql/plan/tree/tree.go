@@ -339,6 +339,8 @@ type Aggregate struct {
 	Star     bool
 	Filter   Expr
 	Owner    *Level
+
+	BySorting bool // DISTINCT is more than SQLite's can do, and is left to builtin.Distinct
 }
 
 // WindowCall is a window function call.
