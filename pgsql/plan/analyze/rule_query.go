@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -25,6 +26,8 @@ import (
 //	delete 0    EXISTS (SELECT RETURNING … FROM table, others WHERE …)
 //	select 0    EXISTS (the query)
 //	notify 0    EXISTS (SELECT pg_notify(…))
+//
+// A column that is assigned to may be an element or a field of one. A value that is called deparse.RuleDefault stands for DEFAULT.
 
 // ruleRows are the names of the rows that the rules for an event see.
 var ruleRows = map[byte][]string{'2': {"old", "new"}, '3': {"new"}, '4': {"old"}}
@@ -129,11 +132,55 @@ func (a *Analyzer) actionColumns(action ast.Stmt, checked modification) []ast.Re
 
 func (a *Analyzer) setAsColumns(rel *ast.RangeVar, set []ast.ResTarget, checked modification) (columns []ast.ResTarget) {
 	for _, t := range set {
-		_, several := t.Value.(*ast.MultiAssign)
-		a.notInRule(several || t.Indirection != nil || isDefault(t.Value), "this form of SET")
-		columns = append(columns, columnNamed(rel, t.Name), ast.ResTarget{Value: a.asColumn(t.Value, checked.named().Column(t.Name))})
+		if several, ok := t.Value.(*ast.MultiAssign); ok {
+			row, listed := several.Source.(*ast.RowExpr)
+			a.notInRule(!listed || len(row.Args) != several.Columns, "SET of several columns to other than a list")
+			t.Value = row.Args[several.Column-1]
+		}
+		target := a.ruleTarget(rel, t, checked)
+		value := ast.ResTarget{Value: a.asColumn(t.Value, target.oid)}
+		if isDefault(t.Value) {
+			value = ast.ResTarget{Name: deparse.RuleDefault, Value: target.read.Value}
+		}
+		columns = append(columns, target.read, value)
 	}
 	return columns
+}
+
+// ruleTarget is what an action assigns to.
+type ruleTarget struct {
+	read ast.ResTarget
+	oid  types.OID
+}
+
+func (a *Analyzer) ruleTarget(rel *ast.RangeVar, t ast.ResTarget, checked modification) ruleTarget {
+	target := ruleTarget{columnNamed(rel, t.Name), checked.named().Column(t.Name).Type}
+	for i, step := range t.Indirection {
+		switch {
+		case step.Kind == ast.FieldStep:
+			target.oid = a.names.Catalog.Composite(target.oid).Column(step.Name).Type
+		case i > 0 && t.Indirection[i-1].Kind != ast.FieldStep: // one of several subscripts
+		case !slices.ContainsFunc(t.Indirection[i:][:subscriptSteps(t.Indirection[i:])], isSlice):
+			a.notInRule(types.ElemOf(target.oid) == 0 && target.oid != types.JSONBOID, "assignment to a part of "+a.names.TypeText(target.oid))
+			target.oid = cmp.Or(types.ElemOf(target.oid), target.oid)
+		}
+	}
+	if t.Indirection != nil {
+		target.read.Value = &ast.IndirectionExpr{X: target.read.Value, Steps: t.Indirection}
+	}
+	return target
+}
+
+func isSlice(step ast.Indirection) bool { return step.Kind == ast.SliceStep }
+
+// assignedBy is the inverse of ruleTarget.
+func assignedBy(read ast.Expr) ast.ResTarget {
+	if part, ok := read.(*ast.IndirectionExpr); ok {
+		t := assignedBy(part.X)
+		t.Indirection = append(t.Indirection, part.Steps...)
+		return t
+	}
+	return ast.ResTarget{Name: read.(*ast.ColumnRef).Names[1]}
 }
 
 // noOpClass is what a key of ON CONFLICT is called that names none.
@@ -186,9 +233,9 @@ func columnNamed(of *ast.RangeVar, name string) ast.ResTarget {
 }
 
 // asColumn gives a literal the type of the column that it is for.
-func (a *Analyzer) asColumn(e ast.Expr, c *catalog.Column) ast.Expr {
+func (a *Analyzer) asColumn(e ast.Expr, oid types.OID) ast.Expr {
 	if k, ok := e.(*ast.Const); ok && (k.Kind == ast.ConstString || k.Kind == ast.ConstNull) {
-		return &ast.TypeCast{X: e, Type: a.names.NameOfType(c.Type, -1)}
+		return &ast.TypeCast{X: e, Type: a.names.NameOfType(oid, -1)}
 	}
 	return e
 }
@@ -197,15 +244,18 @@ func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []as
 	a.notInRule(s.With != nil || s.Override != ast.OverrideNone, "this form of INSERT")
 	source := *cmp.Or(s.Query, &ast.SelectStmt{})
 	a.notInRule(source.Op != ast.SetOpNone || source.With != nil || source.Values != nil && !plainValues(&source), "this query of INSERT")
-	columns := checked.named().LiveColumns()
-	for i, t := range s.Columns {
-		a.notInRule(t.Indirection != nil, "INSERT into a part of a column")
-		columns[i] = checked.named().Column(t.Name)
+	var columns []ruleTarget
+	for _, t := range s.Columns {
+		columns = append(columns, a.ruleTarget(s.Rel, t, checked))
 	}
-	columns = columns[:len(checked.Insert.Given)]
+	if columns == nil {
+		for _, c := range checked.named().LiveColumns()[:len(checked.Insert.Given)] {
+			columns = append(columns, ruleTarget{columnNamed(s.Rel, c.Name), c.Type})
+		}
+	}
 	source.Targets, source.Values = slices.Clone(source.Targets), slices.Clone(source.Values)
 	for i := 0; len(source.Targets) == len(columns) && i < len(columns); i++ {
-		source.Targets[i].Value = a.asColumn(source.Targets[i].Value, columns[i])
+		source.Targets[i].Value = a.asColumn(source.Targets[i].Value, columns[i].oid)
 	}
 	for n, row := range source.Values {
 		a.notInRule(slices.ContainsFunc(row, isDefault) && (len(source.Values) > 1 || len(row) != len(columns)), "this use of DEFAULT")
@@ -214,7 +264,7 @@ func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []as
 		}
 		row = slices.Clone(row)
 		for i := len(row) - 1; i >= 0; i-- {
-			if row[i] = a.asColumn(row[i], columns[i]); isDefault(row[i]) {
+			if row[i] = a.asColumn(row[i], columns[i].oid); isDefault(row[i]) {
 				row, columns = slices.Delete(row, i, i+1), slices.Delete(columns, i, i+1)
 			}
 		}
@@ -224,7 +274,7 @@ func (a *Analyzer) insertAsColumns(s *ast.InsertStmt, checked modification) []as
 	}
 	target := &ast.SelectStmt{From: []ast.TableExpr{s.Rel}}
 	for _, c := range columns {
-		target.Targets = append(target.Targets, columnNamed(s.Rel, c.Name))
+		target.Targets = append(target.Targets, c.read)
 	}
 	target.Targets = append(target.Targets, s.Returning...)
 	return append([]ast.ResTarget{ruleColumn("insert", len(columns), target), ruleColumn("source", 0, &source)}, a.conflictAsColumns(s, checked)...)
@@ -254,10 +304,13 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 		}
 		n, _ := strconv.Atoi(count)
 		sel := t.Value.(*ast.SubLink).Query
-		name := func(i int) string { return sel.Targets[i].Value.(*ast.ColumnRef).Names[1] }
 		set := func() (list []ast.ResTarget) {
 			for i := range n {
-				list = append(list, ast.ResTarget{Name: name(2 * i), Value: sel.Targets[2*i+1].Value})
+				to, value := assignedBy(sel.Targets[2*i].Value), sel.Targets[2*i+1]
+				if to.Value = value.Value; value.Name == deparse.RuleDefault {
+					to.Value = &ast.SetToDefault{}
+				}
+				list = append(list, to)
 			}
 			return list
 		}
@@ -285,7 +338,7 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 		case "insert":
 			s := &ast.InsertStmt{Rel: sel.From[0].(*ast.RangeVar), Returning: sel.Targets[n:]}
 			for i := range n {
-				s.Columns = append(s.Columns, ast.ResTarget{Name: name(i)})
+				s.Columns = append(s.Columns, assignedBy(sel.Targets[i].Value))
 			}
 			actions = append(actions, s)
 		case "source":

@@ -698,6 +698,10 @@ func (p *deparser) subscript(x *tree.Subscript) {
 		p.expr(x.X, true)
 		p.s(")")
 	}
+	p.brackets(x)
+}
+
+func (p *deparser) brackets(x *tree.Subscript) {
 	for i := range x.Upper {
 		p.s("[")
 		if x.Slice {

@@ -11,6 +11,9 @@ import (
 	"polyreme/pgsql/plan/tree"
 )
 
+// RuleDefault is the name of a value that stands for DEFAULT in the query of a rule.
+const RuleDefault = "set to default"
+
 // Rule prints what follows the name of the relation in the definition of a rule, given the query that the catalog has of it.
 // (make_ruledef)
 func Rule(q *tree.Query, source string, printer *Printer, instead, pretty bool) (string, error) {
@@ -96,7 +99,7 @@ func (p *deparser) insertAction(target *tree.Entry, columns []*tree.Target, sour
 	}
 	var names []string
 	for _, c := range columns {
-		names = append(names, targetColumn(c))
+		names = append(names, p.apart(func() { p.assigned(c.X, c.Name) }))
 	}
 	switch p.s("(", strings.Join(names, ", "), ") "); len(source.Values) {
 	case 0:
@@ -168,17 +171,30 @@ func (p *deparser) where(q *tree.Query) {
 // assignments prints SET, of which set has each column before its value.
 func (p *deparser) assignments(set []*tree.Target) {
 	for i := 0; i < len(set); i += 2 {
-		p.s([...]string{" SET ", ", "}[min(i, 1)], targetColumn(set[i]), " = ")
-		p.expr(set[i+1].X, false)
+		p.s([...]string{" SET ", ", "}[min(i, 1)])
+		p.assigned(set[i].X, set[i].Name)
+		if p.s(" = "); set[i+1].Name == RuleDefault {
+			p.s("DEFAULT")
+		} else {
+			p.expr(set[i+1].X, false)
+		}
 	}
 }
 
-// targetColumn is the name that a column has now. The query keeps the one that it had when the rule was made.
-func targetColumn(t *tree.Target) string {
-	if v, ok := t.X.(*tree.Var); ok {
-		return catalog.QuoteIdent(v.Entry.Columns[v.Col].Name)
+// assigned prints a column, or a part of one, by the names that it has now. The query keeps the name that it had when the rule was made.
+func (p *deparser) assigned(x tree.Expr, name string) {
+	switch x := x.(type) {
+	case *tree.Var:
+		p.s(catalog.QuoteIdent(x.Entry.Columns[x.Col].Name))
+	case *tree.FieldSelect:
+		p.assigned(x.X, name)
+		p.s(".", catalog.QuoteIdent(x.Name))
+	case *tree.Subscript:
+		p.assigned(x.X, name)
+		p.brackets(x)
+	default:
+		p.s(catalog.QuoteIdent(name))
 	}
-	return catalog.QuoteIdent(t.Name)
 }
 
 // changeAction prints UPDATE, of which set has each column before its value, or without any DELETE.
