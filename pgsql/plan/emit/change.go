@@ -205,7 +205,9 @@ func (e *emitter) change(c *tree.Change, where tree.Expr) {
 	switch {
 	case c.Deletes:
 		e.delete(c, where)
-	case c.AssignsByQuery() || slices.ContainsFunc(tree.Leaves(c.From.From...), (*tree.Entry).Hashed): // UPDATE's own FROM loses hidden columns
+	case c.AssignsByQuery(),
+		slices.ContainsFunc(tree.Leaves(c.From.From...), (*tree.Entry).Hashed), // UPDATE's own FROM loses hidden columns
+		len(c.From.From) > 0 && tree.IsVolatile(where):                         // forJoinedRows reads such
 		e.updateFromSelf(c, where)
 	default:
 		e.update(c, where)
@@ -302,7 +304,7 @@ func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
 	restore()
 	if where != nil {
 		e.s(" WHERE ")
-		e.conjunction(where)
+		e.conjunction(where, append(slices.Clip(q.From), &tree.FromEntry{Entry: r})...)
 	}
 }
 

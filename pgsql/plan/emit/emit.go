@@ -353,9 +353,9 @@ func (e *emitter) argType(args []tree.Expr, i int, variadic bool) {
 	e.int(oid)
 }
 
-// conjunction writes a condition of WHERE or ON: there NULL is as good as false.
-func (e *emitter) conjunction(x tree.Expr) {
-	e.writeConjuncts(e.withHidden(x))
+// conjunction writes a condition of WHERE or ON over some items: there NULL is as good as false.
+func (e *emitter) conjunction(x tree.Expr, over ...tree.FromItem) {
+	e.writeConjuncts(e.withHidden(forJoinedRows(x, tree.Leaves(over...))))
 	e.withSearches(x)
 }
 

@@ -31,7 +31,7 @@ func (e *emitter) probedWhere(q *tree.Query) {
 	e.probe("pg_probe_start", leaves[0], builtin.Started, cmp.Or[tree.Expr](tree.Outside(q), &tree.Const{}))
 	if each("pg_probe", builtin.Visited); q.Where != nil {
 		e.s(" AND ")
-		e.conjunction(q.Where)
+		e.conjunction(q.Where, q.From...)
 	}
 	each("SELECT pg_probe", builtin.Passed)
 }

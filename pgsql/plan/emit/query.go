@@ -139,6 +139,9 @@ func (e *emitter) with(q *tree.Query) {
 
 // selectBody writes SELECT … up to HAVING. extra, if set, writes more columns.
 func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
+	if slices.ContainsFunc(q.From, hasRightJoin) && tree.IsVolatile(q.Where) {
+		q = e.afterRightJoins(q)
+	}
 	if len(q.From) > 0 || q.Sets != nil {
 		defer e.anchored(anchorOf(q))()
 	}
@@ -192,7 +195,7 @@ func (e *emitter) selectBody(q *tree.Query, m mode, extra func()) {
 		e.probedWhere(q)
 	} else if q.Where != nil {
 		e.s(" WHERE ")
-		e.conjunction(q.Where)
+		e.conjunction(q.Where, q.From...)
 	}
 	if e.groupBy(q); probed && len(q.Group) > 0 {
 		e.probedHaving(q)
@@ -290,7 +293,7 @@ func (e *emitter) fromItem(item tree.FromItem, parens bool) {
 		case f.On != nil:
 			e.s(" ON ")
 			restore := e.anchored(anchorOfJoin(f))
-			e.conjunction(f.On)
+			e.conjunction(f.On, f)
 			restore()
 		case f.Kind != ast.JoinInner && f.Kind != ast.JoinCross:
 			e.s(" ON 1")

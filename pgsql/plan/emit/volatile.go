@@ -87,6 +87,64 @@ func anchorOfCalls(calls []tree.Expr) tree.Expr {
 	return &tree.Template{SQL: "coalesce($*)", Args: read}
 }
 
+// forJoinedRows returns a condition over a join in which those that are volatile and read none of its entries seem to read all. SQLite
+// would test them in its outermost loop, so that random() < 0.5 took all partners of a row or none.
+func forJoinedRows(where tree.Expr, joined []*tree.Entry) tree.Expr {
+	free := func(x tree.Expr) bool {
+		return tree.IsVolatile(x) && !slices.ContainsFunc(joined, func(r *tree.Entry) bool { return tree.Reads(x, r) })
+	}
+	conditions := tree.Conjuncts(where)
+	if len(joined) == 0 || len(joined) == 1 && joined[0].Plain() || !slices.ContainsFunc(conditions, free) {
+		return where
+	}
+	var all tree.Expr
+	for _, x := range conditions {
+		if free(x) {
+			args := []tree.Expr{x, tree.NewInt(0, types.BoolOID)}
+			for _, r := range joined {
+				args = append(args, loopsOf(r)...)
+			}
+			x = &tree.Template{Base: tree.TypedBool(-1), SQL: "coalesce($*)", Args: args}
+		}
+		all = tree.Both(all, x)
+	}
+	return all
+}
+
+// afterRightJoins returns a query whose volatile conditions read one more entry, a single row. Those that read no more than a
+// RIGHT or FULL JOIN SQLite tests twice for the rows without a match.
+func (e *emitter) afterRightJoins(q *tree.Query) *tree.Query {
+	later := *q
+	last, columns := e.common.ValuesEntry(q, [][]tree.Expr{{tree.NewInt(0, types.BoolOID)}})
+	later.From, later.Where = append(slices.Clip(q.From), last), nil
+	for _, x := range tree.Conjuncts(q.Where) {
+		if tree.IsVolatile(x) {
+			x = &tree.Template{Base: tree.TypedBool(-1), SQL: "coalesce($*)", Args: []tree.Expr{forJoinedRows(x, tree.Leaves(q.From...)), columns[0]}}
+		}
+		later.Where = tree.Both(later.Where, x)
+	}
+	return &later
+}
+
+// loopsOf returns something of each loop that SQLite may make of an entry, as far as its columns show these.
+func loopsOf(r *tree.Entry) (marks []tree.Expr) {
+	if len(r.Columns) == 0 {
+		return nil
+	} else if row := rowOf(r); row != nil && (r.Hashed() || r.Plain() && !r.Claimed) {
+		return []tree.Expr{row}
+	}
+	marks = []tree.Expr{anchorIn(r)}
+	if source := r.Source(); source != nil {
+		var seen []*tree.Entry
+		for i, t := range source.Visible() {
+			if v, ok := t.X.(*tree.Var); ok && i < len(r.Columns) && !slices.Contains(seen, v.Entry) {
+				marks, seen = append(marks, tree.NewVar(r, i, -1)), append(seen, v.Entry)
+			}
+		}
+	}
+	return marks
+}
+
 // computesKeysOnce tells whether DISTINCT ON or ORDER BY has a key that must not be written several times: a volatile one,
 // or one with a sub-query, which may have such keys itself.
 func computesKeysOnce(q *tree.Query) bool {
