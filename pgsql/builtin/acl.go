@@ -1,6 +1,8 @@
 package builtin
 
 import (
+	"slices"
+
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -15,6 +17,18 @@ func registerACL(r *registry) {
 		return types.ACLValue(acl.Kind(a[0].Bytes[0]).Default(uint32(a[1].Int64()))), nil
 	})
 	r.set("aclexplode", "$1", []string{"grantor", "grantee", "privilege_type", "is_grantable"}, explodeACL)
+	r.scalar("makeaclitem", makeACLItem)
+	r.scalar("aclitem_eq", func(_ *Env, a []types.Value) (types.Value, error) {
+		return types.BoolValue(aclItem(a[0]) == aclItem(a[1])), nil
+	})
+	r.scalar("aclcontains", func(_ *Env, a []types.Value) (types.Value, error) {
+		wanted := aclItem(a[1])
+		return types.BoolValue(slices.ContainsFunc(types.ACLOf(a[0]), func(has acl.Item) bool {
+			has.Rights &= wanted.Rights
+			return has == wanted
+		})), nil
+	})
+	r.since6("makeaclitem", "aclitem_eq", "aclcontains")
 	r.support("acl_handed", true, func(_ *Env, a []types.Value) (types.Value, error) {
 		return types.ACLValue(types.ACLOf(a[0]).Handed(uint32(a[1].Int64()), uint32(a[2].Int64()))), nil
 	})
@@ -27,6 +41,22 @@ func registerACL(r *registry) {
 		}
 		return a[0], err
 	})
+}
+
+func aclItem(stored types.Value) acl.Item {
+	item, _ := acl.Parse(string(stored.Bytes), nil)
+	return item
+}
+
+// makeACLItem takes a grantee, a grantor, a privilege and whether that can be granted.
+func makeACLItem(_ *Env, a []types.Value) (types.Value, error) {
+	item := acl.Item{Grantee: uint32(a[0].Int64()), Grantor: uint32(a[1].Int64()), Rights: acl.Named(string(a[2].Bytes))}
+	if item.Rights == 0 {
+		return types.Value{}, pgerr.New(pgerr.InvalidParameterValue, "unrecognized privilege type: \"%s\"", a[2].Bytes)
+	} else if a[3].Bool() {
+		item.Rights |= item.Rights.Options()
+	}
+	return types.TextValue(item.Stored()), nil
 }
 
 // changeACL takes the list of a large object, a grantor who is the owner if that is NULL, whether to grant or to revoke, a grantee and acl.Rights.

@@ -216,6 +216,8 @@ type Catalog interface {
 	IndexColumnProperties(index uint32, column int) map[string]bool
 	// IndexMethod returns the name of a relation, "" for none, and its access method if it is an index.
 	IndexMethod(oid uint32) (name, method string)
+	// AccessMethod returns the name of one, "" for none.
+	AccessMethod(oid uint32) string
 	RoleByName(name string) (oid uint32, ok bool)
 	// SerialSequence is pg_get_serial_sequence, already qualified and quoted.
 	SerialSequence(relation uint32, column string) (name string, ok bool, err error)

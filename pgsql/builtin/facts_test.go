@@ -284,3 +284,5 @@ func TestPercentileOfIntervals(t *testing.T) {
 }
 
 func (f *facts) PartitionLinks(uint32) (uint32, []uint32, bool, bool) { return 0, nil, false, false }
+
+func (f *facts) AccessMethod(uint32) string { return "" }

@@ -135,6 +135,16 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
 	r.native("0", "pg_is_in_recovery", "pg_jit_available")
+	for _, key := range []string{"pg_is_wal_replay_paused", "pg_get_wal_replay_pause_state"} {
+		r.scalar(key, func(*Env, []types.Value) (types.Value, error) {
+			return types.Value{}, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "recovery is not in progress").
+				WithHint("Recovery control functions can only be executed during recovery.")
+		})
+		r.since6(key)
+	}
+	// A node logs to its standard error, and its collations have no versions.
+	r.native("NULL", "pg_current_logfile")
+	r.native("(CASE WHEN $1 IS NULL THEN NULL END)", "pg_current_logfile_1arg", "pg_collation_actual_version", "pg_database_collation_actual_version")
 	r.native("(SELECT c_.relkind IN ('r', 'p') AND c_.relpersistence = 'p' AND c_.oid >= 16384 FROM pg_class AS c_ WHERE c_.oid = $1)", "pg_relation_is_publishable")
 	r.native("(SELECT i_.indexrelid FROM pg_class AS c_, pg_index AS i_ WHERE c_.oid = $1 AND i_.indrelid = c_.oid AND i_.indimmediate AND "+
 		"(c_.relreplident = 'd' AND i_.indisprimary OR c_.relreplident = 'i' AND i_.indisreplident))", "pg_get_replica_identity_index")

@@ -66,14 +66,6 @@ func registerSystem(r *registry) {
 	r.scalar("pg_get_indexdef_ext", func(e *Env, a []types.Value) (types.Value, error) {
 		return e.definition("index", uint32(a[0].Int64()), int(a[1].Int64()), a[2].Bool()), nil
 	})
-	r.scalar("pg_index_column_has_property", func(e *Env, a []types.Value) (types.Value, error) {
-		if e.Catalog != nil {
-			if has, ok := e.Catalog.IndexColumnProperties(uint32(a[0].Int64()), int(a[1].Int64()))[strings.ToLower(string(a[2].Bytes))]; ok {
-				return types.BoolValue(has), nil
-			}
-		}
-		return types.Value{}, nil
-	})
 	r.scalar("pg_get_userbyid", func(e *Env, a []types.Value) (types.Value, error) {
 		if e.Catalog != nil {
 			if name, ok := e.Catalog.RoleName(uint32(a[0].Int64())); ok {
@@ -83,6 +75,7 @@ func registerSystem(r *registry) {
 		return types.TextValue(fmt.Sprintf("unknown (OID=%d)", a[0].Int64())), nil
 	})
 	r.scalar("pg_get_serial_sequence", serialSequence)
+	registerIndexProperties(r)
 	registerDescriptions(r)
 	registerVisibility(r)
 	registerLookups(r)

@@ -358,6 +358,9 @@ func (f *Functions) IndexMethod(oid uint32) (name, method string) {
 	return "", ""
 }
 
+// AccessMethod implements builtin.Catalog.
+func (f *Functions) AccessMethod(oid uint32) string { return AccessMethodName(oid) }
+
 // IndexColumnProperties is what pg_index_column_has_property knows of a column, counted from 1.
 func (f *Functions) IndexColumnProperties(index uint32, column int) map[string]bool {
 	i := f.Current().Index(index)
@@ -367,10 +370,17 @@ func (f *Functions) IndexColumnProperties(index uint32, column int) map[string]b
 	case column > len(i.Columns):
 		return map[string]bool{"orderable": false, "distance_orderable": false, "returnable": true}
 	}
-	key, btree := i.Columns[column-1], i.Method == "btree"
+	key, btree, tree := i.Columns[column-1], i.Method == "btree", i.Method == "gist" || i.Method == "spgist"
+	has := func(catalog, columns, value string) bool {
+		return tree && f.Current().familyHas(key.OpClass, catalog, columns, value)
+	}
+	supports := func(number string) bool { return has("pg_amproc", "amprocfamily amprocnum", number) }
+	compress, fetch := map[string]string{"gist": "3", "spgist": "6"}, "9" // the support functions that make a key lossy, and undo that
 	return map[string]bool{
 		"asc": btree && !key.Desc, "desc": key.Desc, "nulls_first": key.NullsFirst, "nulls_last": btree && !key.NullsFirst,
-		"orderable": btree, "distance_orderable": false, "returnable": btree, "search_array": btree, "search_nulls": btree,
+		"orderable": btree, "search_array": btree, "search_nulls": btree || tree || i.Method == "brin",
+		"distance_orderable": has("pg_amop", "amopfamily amoppurpose", "o"),
+		"returnable":         btree || tree && !supports(compress[i.Method]) || i.Method == "gist" && supports(fetch),
 	}
 }
 

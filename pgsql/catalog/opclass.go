@@ -91,3 +91,14 @@ func binaryCoercible(oid types.OID) types.OID {
 	}
 	return 0
 }
+
+// familyHas tells whether a member of an operator class's family has a value. columns are that of the family and that of the value.
+func (c *Catalog) familyHas(class uint32, catalog, columns, value string) bool {
+	family, _ := c.builtinRow("pg_opclass", "opcfamily", class)
+	for f := range c.builtinRows(catalog, columns) {
+		if family != nil && f[1] == family[0] && f[2] == value {
+			return true
+		}
+	}
+	return false
+}
