@@ -74,6 +74,8 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 			m.searchTarget(r)
 		}
 		return s, tableWritten(r), q
+	} else if rel.System && rel.Name == "pg_settings" && events[verb] == catalog.OnUpdate {
+		m.fail(rv.Pos(), pgerr.Unsupported("UPDATE of pg_settings is not supported").WithHint("Use SET or set_config()."))
 	}
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}

@@ -16,6 +16,9 @@ func (l *Names) TargetRelation(rv *ast.RangeVar, verb string) *catalog.Relation 
 	switch rel.Kind {
 	case catalog.KindTable:
 		if rel.System && !rel.OfLargeObjects() {
+			if l.Role().Superuser {
+				l.Fail(-1, pgerr.Unsupported("writing to the system catalog %s is not supported", rel.Name).WithHint("Use CREATE, ALTER or DROP."))
+			}
 			l.Failf(-1, pgerr.InsufficientPrivilege, "permission denied for table %s", rel.Name)
 		}
 		return rel
