@@ -25,6 +25,8 @@ type Extension struct {
 	Views    []uint32 // that it owns
 	Requires []uint32 // other extensions
 	Version  uint64   // of the schema that made or changed it
+
+	altered map[types.OID]alteredFunction // it is replaced, never changed
 }
 
 // PgExtensionOID is the class of extensions.
@@ -95,14 +97,14 @@ func (c *Catalog) addMembers(x *Extension) {
 		c.addType(t)
 	}
 	for _, f := range builtin.FunctionsOf(x.Name) {
-		call := *f
-		call.Schema = c.schemas[x.Schema].Name
+		call, now := *f, x.function(f.OID)
+		call.Schema, call.Volatility = c.schemas[x.Schema].Name, now.volatility
 		if c.Domain(f.Result) != nil {
 			call.Domain = f.Result
 		}
 		c.addFunction(&Function{
 			Function: &call, SchemaOID: x.Schema, Owner: x.Owner, ArgTypes: f.Args, AllTypes: f.AllArgs, ResultType: f.Result,
-			Language: "c", Cost: 1, Version: x.Version, Extension: x.OID,
+			Language: "c", Config: now.config, Cost: 1, Version: x.Version, Extension: x.OID,
 		})
 	}
 }
@@ -212,6 +214,10 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 				values[i] = number(x.Schema)
 			case strings.HasSuffix(column.Name, "owner"):
 				values[i] = number(x.Owner)
+			case column.Name == "provolatile":
+				values[i] = char(x.function(types.OID(fieldOID(fields[0]))).volatility)
+			case column.Name == "proconfig":
+				values[i] = textArray(x.function(types.OID(fieldOID(fields[0]))).config)
 			default:
 				values[i] = fieldValue(column, fields[i])
 			}

@@ -32,6 +32,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"versions", l.readVersions},
 		{"pg_namespace", l.readSchemas},
 		{"pg_extension", l.readExtensions},
+		{"pg_proc", l.readAlteredFunctions},
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
 		{"pg_aggregate", l.readAggregations},

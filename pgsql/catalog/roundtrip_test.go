@@ -84,7 +84,7 @@ func flatten(c *Catalog) flat {
 }
 
 func diffCatalogs(a, b *Catalog) string {
-	return cmp.Diff(flatten(a), flatten(b), cmpopts.EquateEmpty(), cmp.AllowUnexported(comment{}), cmpopts.IgnoreUnexported(builtin.Function{}))
+	return cmp.Diff(flatten(a), flatten(b), cmpopts.EquateEmpty(), cmp.AllowUnexported(comment{}, Extension{}, alteredFunction{}), cmpopts.IgnoreUnexported(builtin.Function{}))
 }
 
 // addTable creates a table the way CREATE TABLE does: two columns, a primary
@@ -456,5 +456,21 @@ func TestFunctions(t *testing.T) {
 	e.DropFunction(uint32(other.OID))
 	if c = db.apply(e); c.VersionOf(oid) != 0 || c.FunctionsNamed(PublicOID, "plus") != nil {
 		t.Error("the dropped function is there")
+	}
+}
+
+func TestAlteredMemberRoundTrip(t *testing.T) {
+	db := newTestDatabase(t)
+	e := Empty().Edit()
+	e.NewExtension(e.Schema("public"), syscat.ExtensionNamed("unaccent"), BootstrapUserOID)
+	c := db.apply(e)
+	f := *c.FunctionsNamed(PublicOID, "unaccent")[0]
+	f.Function = new(*f.Function)
+	f.Volatility, f.Config = 'i', []string{"search_path=public"}
+	e = c.Edit()
+	e.AlterMember(&f)
+	db.apply(e)
+	if got := db.load().Function(uint32(f.OID)); got.Volatility != 'i' || len(got.Config) != 1 {
+		t.Errorf("after loading: volatility %c, settings %v", got.Volatility, got.Config)
 	}
 }

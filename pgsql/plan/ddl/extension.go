@@ -25,6 +25,23 @@ func (d *Planner) AlterExtension(s *ast.AlterExtensionStmt) *Change {
 	return d.Nothing()
 }
 
+// alterMember is ALTER FUNCTION for one of an extension. It takes what programs do to have such a function in an index, and
+// nothing that would let a key differ between nodes. None of these functions looks up names, so search_path holds as it is.
+func (d *Planner) alterMember(old *catalog.Function, options []ast.DefElem) *Change {
+	f, call := *old, *old.Function
+	f.Function, f.Config = &call, slices.Clone(old.Config)
+	d.readAttributes(&f, options)
+	unaccents := f.Name == "unaccent" && f.Volatility != 'v'
+	otherOption := func(o ast.DefElem) bool { return o.Name != "volatility" && o.Name != "set" }
+	otherSetting := func(setting string) bool { return optionKey(setting) != "search_path" || f.Called() }
+	if f.Volatility != old.Volatility && !unaccents || slices.ContainsFunc(options, otherOption) || slices.ContainsFunc(f.Config, otherSetting) {
+		d.fail(-1, pgerr.Unsupported("this change of an extension's function is not supported").WithHint("Call it from a function of your own."))
+	}
+	d.Edit.AlterMember(&f)
+	d.NeedFormat6()
+	return d.Finish()
+}
+
 // targetExtension resolves a name of DROP EXTENSION.
 func (d *dropper) targetExtension(s *ast.DropStmt, name string) {
 	if s.MissingOk && name != languageExtension && d.names.Catalog.Extension(name) == nil {

@@ -246,6 +246,8 @@ func (d *Planner) AlterFunction(s *ast.AlterFunctionStmt) *Change {
 	old := d.findFunction(s.Object, &s.Function, false)
 	if old.Kind == 'a' {
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is an aggregate function", strings.Join(s.Function.Name, "."))
+	} else if old.Extension != 0 {
+		return d.alterMember(old, s.Options)
 	}
 	f := d.Edit.Function(uint32(old.OID))
 	given := d.readAttributes(f, s.Options)
