@@ -55,7 +55,7 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 // withForm notes in a call what only its printing needs.
 func withForm(x tree.Expr, e *ast.FuncCall, c *typeconv.Candidate, names []string) tree.Expr {
 	if call, ok := x.(*tree.Call); ok {
-		if call.Form = e.Form; len(names) > 0 && c.Fn.Variadic == 0 && len(c.Order) >= len(e.Args) {
+		if call.Form = e.Form; len(names) > 0 && len(c.Order) >= len(e.Args) {
 			call.Notation = &tree.Notation{Places: c.Order[:len(e.Args)], Names: names}
 		}
 		if e.Form == ast.NormalizeForm || e.Form == ast.IsNormalizedForm {
@@ -175,7 +175,7 @@ func (a *Analyzer) buildCall(c *typeconv.Candidate, name string, args []tree.Exp
 func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree.Expr, variadic bool, pos int) tree.Expr {
 	fn := c.Fn
 	a.checkFunction(fn, name, pos)
-	if variadic {
+	if variadic && args[len(args)-1] != nil {
 		last := args[len(args)-1]
 		if t := last.Type(); t != types.UnknownOID && types.ElemOf(t) == 0 {
 			a.failf(last.Position(), pgerr.DatatypeMismatch, "VARIADIC argument must be an array")

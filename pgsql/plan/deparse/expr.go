@@ -459,6 +459,9 @@ func (p *deparser) function(x *tree.Call) {
 			if i > 0 {
 				p.s(", ")
 			}
+			if x.Fn.Variadic != 0 && i == len(n.Places)-1 {
+				p.s("VARIADIC ")
+			}
 			if at := i - (len(n.Places) - len(n.Names)); at >= 0 {
 				p.s(catalog.QuoteIdent(n.Names[at]), " => ")
 			}

@@ -220,7 +220,8 @@ func Candidates(fns []*builtin.Function, nargs int, names []string, expandVariad
 	var out []Candidate
 	for _, fn := range fns {
 		if len(names) > 0 {
-			if c, ok := namedCandidate(fn, nargs, names); ok {
+			// The array of a variadic function has a name only where it is given whole, and last.
+			if c, ok := namedCandidate(fn, nargs, names); ok && (fn.Variadic == 0 || !expandVariadic && c.Order[nargs-1] == nargs-1) {
 				out = append(out, c)
 			}
 			continue
@@ -285,7 +286,7 @@ func SameOIDs(x, y []types.OID) bool {
 // namedCandidate matches a call with named arguments: the last len(names) of
 // nargs arguments have names.
 func namedCandidate(fn *builtin.Function, nargs int, names []string) (Candidate, bool) {
-	if len(fn.ArgNames) == 0 || nargs > len(fn.Args) || fn.Variadic != 0 {
+	if len(fn.ArgNames) == 0 || nargs > len(fn.Args) {
 		return Candidate{}, false
 	}
 	c := Candidate{Fn: fn, defaults: len(fn.Args) - nargs}
