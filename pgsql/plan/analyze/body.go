@@ -52,7 +52,9 @@ func (a *Analyzer) declaredCall(x *tree.Call) tree.Expr {
 		a.called(x.Fn)
 	}
 	if f.ResultType != f.Result && a.names.Catalog.Domain(f.ResultType) != nil {
-		return a.checkedDomain(x, f.ResultType, x.Pos)
+		checked := a.checkedDomain(x, f.ResultType, x.Pos).(*tree.Checked)
+		checked.Result = true
+		return checked
 	}
 	return x
 }

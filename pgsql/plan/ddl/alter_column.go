@@ -423,7 +423,7 @@ func (t *alteration) alterType(cmd *ast.AlterTableCmd) {
 	t.again = t.again || t.r.RowID != t.old.RowID
 }
 
-// retypeConditions prints the checks and the conditions of partial indexes anew whose columns have got another type, with the
+// retypeConditions prints the checks and the expressions of indexes anew whose columns have got another type, with the
 // casts that they need now.
 func (t *alteration) retypeConditions() {
 	retyped := slices.DeleteFunc(slices.Clone(t.old.LiveColumns()), func(was *catalog.Column) bool {
@@ -447,6 +447,9 @@ func (t *alteration) retypeConditions() {
 	for _, i := range t.r.Indexes {
 		if !i.Computed {
 			retype(&i.Where)
+			for n := range i.Columns {
+				retype(&i.Columns[n].Expr)
+			}
 		}
 	}
 }

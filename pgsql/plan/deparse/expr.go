@@ -225,7 +225,7 @@ func (p *deparser) rare(x tree.Expr) {
 	case *tree.Subscript:
 		p.subscript(x)
 	case *tree.Checked:
-		if x.Domain == 0 { // the cast within says it
+		if x.Domain == 0 || x.Result { // the cast or the call within says it
 			p.expr(x.X, true)
 			break
 		}

@@ -10,6 +10,8 @@ func (p *deparser) simple(x, parent tree.Expr, show bool) bool {
 		return true
 	case *tree.Template:
 		return x.Words != nil
+	case *tree.Checked:
+		return x.Result && p.simple(x.X, parent, show)
 	case *tree.Cast:
 		if x.Implicit && !x.Explicit && !show {
 			return p.simple(x.X, parent, show)

@@ -212,6 +212,7 @@ type Checked struct {
 	Value  *Entry // its column is x in the tests
 	Tests  []Test
 	Each   bool // the tests are for each element of x
+	Result bool // x is a call of a function that gives the domain, so no cast was written
 }
 
 // Test is a condition, and the error where it is false.
