@@ -38,6 +38,8 @@ func (s *Session) changedSetting(state *settings.State, name, value string, isDe
 		if err := s.checkTablespaces(key, value); err != nil {
 			return nil, err
 		}
+	case !isDefault && key == textConfigSetting:
+		return s.withTextConfig(state, value)
 	case settings.ForAll(name) != nil:
 		if cat, me := s.authority(); !cat.Attributes(me).Superuser {
 			return nil, settings.ForAll(name)

@@ -261,6 +261,11 @@ func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 				return nil, err
 			}
 		}
+		if own := inside.Env.OwnTextConfig; own != "" && own != outside.Env.OwnTextConfig {
+			if inside, err = h.withTextConfig(inside, own); err != nil {
+				return nil, err
+			}
+		}
 		f.outside, f.inside = outside, inside
 	}
 	inside, base := f.inside, h.client.Base()

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/settings"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
@@ -62,11 +63,17 @@ func (t *Transaction) proposeUnderLocks(ctx context.Context) (result raftlog.Res
 	return result, errLocksLost
 }
 
+// hasOwnTextConfig tells whether a step has a setting that nodes of format 5 refuse.
+func hasOwnTextConfig(st *script.Step) bool { return st.Settings.Env.OwnTextConfig != "" }
+
 // entry makes the log entry of the transaction. One that only read has none but for its id.
 func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raftlog.Entry, err error) {
 	s := &t.script
 	if !s.Writes() {
 		return &raftlog.Entry{Moment: t.moment, Xact: t.xact, Operations: s.Ending}, nil
+	}
+	if t.node.Store.Version() < raftlog.Version6 && slices.ContainsFunc(s.Steps, hasOwnTextConfig) {
+		return nil, pgerr.Unsupported("default_text_search_config must name a built-in configuration until all nodes are upgraded")
 	}
 	e := &raftlog.Entry{Moment: t.moment, Writes: s.Written(), ChangesSchema: t.changesSchema() || s.Replaced != nil, Rehearsed: t.stands()}
 	if t.stands() {

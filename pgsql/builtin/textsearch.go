@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"cmp"
 	"strings"
 
 	"polyreme/pgsql/builtin/textsearch"
@@ -14,7 +15,7 @@ import (
 func registerTextSearch(r *registry) {
 	configured := func(key string, f func(e *Env, c *textsearch.Config, a []types.Value) (types.Value, error)) {
 		r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
-			c, err := textConfig(e, types.IntValue(int64(e.Types.TextConfig)))
+			c, err := defaultTextConfig(e)
 			if err != nil {
 				return types.Value{}, err
 			}
@@ -28,12 +29,7 @@ func registerTextSearch(r *registry) {
 			return f(e, c, a[1:])
 		})
 	}
-	r.scalar("get_current_ts_config", func(e *Env, _ []types.Value) (types.Value, error) {
-		if e.Types.TextConfig == 0 {
-			return types.IntValue(int64(types.DefaultTextConfig)), nil
-		}
-		return types.IntValue(int64(e.Types.TextConfig)), nil
-	})
+	r.scalar("get_current_ts_config", currentTextConfig)
 	configured("to_tsvector", func(e *Env, c *textsearch.Config, a []types.Value) (types.Value, error) {
 		d := textsearch.NewDocument(c, e.meter)
 		if err := d.Add(a[0].Bytes); err != nil {
@@ -74,6 +70,23 @@ func byID(key string) string {
 		return base + "_byid_opt"
 	}
 	return key + "_byid"
+}
+
+// currentTextConfig is the OID of default_text_search_config.
+func currentTextConfig(e *Env, _ []types.Value) (types.Value, error) {
+	if name := e.Types.OwnTextConfig; name != "" {
+		oid, err := e.regIn(types.RegconfigOID, name)
+		return types.IntValue(oid), err
+	}
+	return types.IntValue(int64(cmp.Or(e.Types.TextConfig, types.DefaultTextConfig))), nil
+}
+
+func defaultTextConfig(e *Env) (*textsearch.Config, error) {
+	oid, err := currentTextConfig(e, nil)
+	if err != nil {
+		return nil, err
+	}
+	return textConfig(e, oid)
 }
 
 func textConfig(e *Env, v types.Value) (*textsearch.Config, error) {
@@ -120,7 +133,7 @@ func registerTextMatches(r *registry) {
 	r.scalar("ts_match_vq", func(e *Env, a []types.Value) (types.Value, error) { return match(e, a[0], a[1]) })
 	r.scalar("ts_match_qv", func(e *Env, a []types.Value) (types.Value, error) { return match(e, a[1], a[0]) })
 	vectorOf := func(e *Env, text types.Value) (*textsearch.Config, types.Value, error) {
-		c, err := textConfig(e, types.IntValue(int64(e.Types.TextConfig)))
+		c, err := defaultTextConfig(e)
 		if err != nil {
 			return nil, types.Value{}, err
 		}

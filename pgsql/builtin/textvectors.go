@@ -42,7 +42,11 @@ func registerTextTokens(r *registry) {
 	columns := []string{"alias", "description", "token", "dictionaries", "dictionary", "lexemes"}
 	r.set("ts_debug(regconfig,text)", "$1,$2", columns, func(e *Env, a []types.Value) (Rows, error) { return debugText(e, a[0], a[1]) })
 	r.set("ts_debug(text)", "$1", columns, func(e *Env, a []types.Value) (Rows, error) {
-		return debugText(e, types.IntValue(int64(e.Types.TextConfig)), a[0])
+		config, err := currentTextConfig(e, nil)
+		if err != nil {
+			return nil, err
+		}
+		return debugText(e, config, a[0])
 	})
 	r.scalar("ts_lexize", func(e *Env, a []types.Value) (types.Value, error) {
 		d, err := textDictionary(e, a[0])

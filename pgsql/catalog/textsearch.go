@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // The classes of text search.
@@ -73,6 +74,16 @@ func (o *Entity) Mappings() (all []Mapping) {
 		}
 	}
 	return all
+}
+
+// DefaultTextConfig checks a value of default_text_search_config, and returns it with its schema.
+func (c *Catalog) DefaultTextConfig(value string, path []string) (string, error) {
+	if name, ok := ParseName(value); ok {
+		if config := c.ResolveNamed(PgTSConfigOID, path, name); config != nil {
+			return c.NameOf(config, nil), nil
+		}
+	}
+	return "", pgerr.New(pgerr.InvalidParameterValue, "invalid value for parameter \"default_text_search_config\": \"%s\"", value)
 }
 
 // TextConfig implements builtin.Catalog.

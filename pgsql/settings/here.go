@@ -168,6 +168,9 @@ var here = map[string][]change{
 	"default_table_access_method": {checked(checkAccessMethod)},
 	"default_text_search_config": {replayed, starts("pg_catalog.english"), checked(checkTextSearchConfig), kept(func(s *State, value string) {
 		s.Env.TextConfig, _ = types.TextSearchOID(types.RegconfigOID, value)
+		if s.Env.OwnTextConfig = ""; s.Env.TextConfig == 0 {
+			s.Env.OwnTextConfig = value
+		}
 	})},
 	"default_toast_compression":           {only("pglz")},
 	"default_transaction_read_only":       {reported},

@@ -235,10 +235,13 @@ func checkAccessMethod(value string) (string, error) {
 	return value, nil
 }
 
-// checkTextSearchConfig returns a configuration with its schema.
+// checkTextSearchConfig returns a built-in configuration with its schema. Any other is looked up where it is used.
 func checkTextSearchConfig(value string) (string, error) {
 	oid, err := types.TextSearchOID(types.RegconfigOID, value)
 	if err != nil {
+		if value != "" && !strings.HasPrefix(value, "pg_catalog.") {
+			return value, nil
+		}
 		return "", &pgerr.Error{Code: pgerr.InvalidParameterValue}
 	}
 	return "pg_catalog." + types.TextSearchName(types.RegconfigOID, oid), nil

@@ -49,7 +49,8 @@ type Env struct {
 	XMLDocument      bool // xmloption = document
 	WeakISN          bool // isn.weak: a wrong check digit is marked, not refused
 
-	TextConfig OID // the configuration of text search; 0 is DefaultTextConfig
+	TextConfig    OID    // the configuration of text search; 0 is DefaultTextConfig
+	OwnTextConfig string // in its place, the name of one that a schema declares
 
 	// TransactionTime is now(), in microseconds since 2000-01-01 UTC. 'now',
 	// 'today' and two-digit years of time zones depend on it.

@@ -335,8 +335,13 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 	value, unset, err := d.ValueToKeep(s)
 	d.names.Check(-1, err)
 	if !unset {
-		_, err = settings.New().With(s.Name, value)
-		d.names.Check(-1, err)
+		state, err := settings.New().With(s.Name, value)
+		if d.names.Check(-1, err); state.Env.OwnTextConfig != "" {
+			d.NeedFormat6()
+			if _, err := d.names.Catalog.DefaultTextConfig(value, d.names.Options.SearchPath); !d.names.Options.SkipBodies { // a dump has it later
+				d.names.Check(-1, err)
+			}
+		}
 	}
 	same := func(item string) bool {
 		name, _, _ := strings.Cut(item, "=")
