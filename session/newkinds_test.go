@@ -16,7 +16,7 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a := sqltest.StartAt(t, 1, raftlog.Version5).Nodes[0].Connect()
-		sqltest.Expect(t, a, `CREATE TABLE t (a int, b int); CREATE TYPE pair AS (a int, b int);
+		sqltest.Expect(t, a, `CREATE TABLE t (a int, b int); CREATE TYPE pair AS (a int, b int); CREATE EXTENSION unaccent;
 			CREATE FUNCTION on_event() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
 			CREATE FUNCTION first_of(pair) RETURNS int LANGUAGE sql AS 'SELECT $1.a'`, "")
 		for _, sql := range []string{
@@ -26,6 +26,8 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 			"CREATE CAST (pair AS int) WITH FUNCTION first_of(pair)",
 			"CREATE RULE r AS ON DELETE TO t DO INSTEAD NOTHING",
 			`CREATE RULE "_RETURN" AS ON SELECT TO t DO INSTEAD SELECT 1 AS a, 2 AS b`,
+			"CREATE INDEX ON t USING brin (a int4_minmax_multi_ops (values_per_range = 8))",
+			"ALTER FUNCTION unaccent(text) IMMUTABLE",
 			"CREATE STATISTICS s ON a, b FROM t",
 			"CREATE TEXT SEARCH CONFIGURATION c (COPY = simple)",
 			"CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = simple)",
@@ -48,6 +50,23 @@ func TestNewKindsWaitForFormat6(t *testing.T) {
 					t.Errorf("%s: %v, want 0A000 that asks for an upgrade", sql, err)
 				}
 			}
+		}
+	})
+}
+
+// Nor does an entry get a function or a setting that such a node would refuse.
+func TestNewFormsWaitForFormat6(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		node := sqltest.StartAt(t, 1, raftlog.Version5).Nodes[0]
+		a := node.Connect()
+		sqltest.Expect(t, a, "CREATE TABLE t (s text); ALTER DATABASE postgres SET default_text_search_config = own", "")
+		sqltest.Expect(t, node.Connect(), "INSERT INTO t VALUES (NULL)", "ERROR 0A000")
+		for _, sql := range []string{
+			"INSERT INTO t SELECT json_object_agg(DISTINCT s, s) FROM t",
+			"INSERT INTO t SELECT relacl @> relacl[1] FROM pg_class",
+		} {
+			sqltest.Expect(t, a, sql, "ERROR 0A000")
 		}
 	})
 }
