@@ -33,8 +33,16 @@ func (f *functions) Setting(name string) (string, bool) {
 
 // SetSetting is set_config().
 func (f *functions) SetSetting(name, value string, local bool) (string, error) {
-	s := (*Session)(f)
-	if err := s.assign(name, value, false, local, nil); err != nil {
+	return (*Session)(f).setConfig(name, value, false, local)
+}
+
+// ResetSetting is set_config() with NULL.
+func (f *functions) ResetSetting(name string, local bool) (string, error) {
+	return (*Session)(f).setConfig(name, "", true, local)
+}
+
+func (s *Session) setConfig(name, value string, isDefault, local bool) (string, error) {
+	if err := s.assign(name, value, isDefault, local, nil); err != nil {
 		return "", err
 	}
 	return s.setting(name)

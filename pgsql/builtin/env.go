@@ -172,6 +172,8 @@ type Session interface {
 	Setting(name string) (value string, ok bool)
 	// SetSetting is set_config; it returns the new value as SHOW prints it.
 	SetSetting(name, value string, local bool) (string, error)
+	// ResetSetting is set_config with NULL.
+	ResetSetting(name string, local bool) (string, error)
 	// Fact answers what only the server process knows: "server_start_time" and
 	// "conf_load_time" (timestamptz), "client_addr", "client_port",
 	// "server_addr", "server_port", "notification_queue_usage"

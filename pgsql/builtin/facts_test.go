@@ -27,6 +27,10 @@ func (f *facts) Setting(name string) (string, bool) {
 	return v, ok
 }
 
+func (f *facts) ResetSetting(name string, local bool) (string, error) {
+	return f.SetSetting(name, "", local)
+}
+
 func (f *facts) SetSetting(name, value string, _ bool) (string, error) {
 	f.settings[name] = value
 	return value, nil

@@ -117,6 +117,9 @@ func registerSettings(r *registry) {
 	r.scalar("set_config_by_name", needSession("set_config", func(_ *Env, s Session, a []types.Value) (types.Value, error) {
 		if a[0].IsNull() {
 			return types.Value{}, pgerr.New(pgerr.NullValueNotAllowed, "SET requires parameter name")
+		} else if a[1].IsNull() {
+			v, err := s.ResetSetting(string(a[0].Bytes), a[2].Bool())
+			return types.TextValue(v), err
 		}
 		v, err := s.SetSetting(string(a[0].Bytes), string(a[1].Bytes), a[2].Bool())
 		if err != nil {

@@ -133,6 +133,10 @@ func (f facts) Setting(name string) (string, bool) {
 	return v, err == nil
 }
 
+func (f facts) ResetSetting(name string, local bool) (string, error) {
+	return f.SetSetting(name, "", local)
+}
+
 func (f facts) SetSetting(string, string, bool) (string, error) {
 	return "", pgerr.Unsupported("set_config() in a statement that writes is not supported")
 }
