@@ -267,11 +267,19 @@ func registerHstoreMakers(r *registry) {
 	registerHstoreRecords(r)
 }
 
+// rowOrNulls returns a row of NULLs in the place of a NULL of a composite type. Format 5 knows no type here.
+func (e *Env) rowOrNulls(row types.Value, oid int64) (types.Value, error) {
+	if !row.IsNull() || e.Format5 || !types.IsComposite(types.OID(oid)) {
+		return row, nil
+	}
+	return types.MakeComposite(types.OID(oid), &e.Types, func(int, types.RecordField) (types.Value, error) { return types.Value{}, nil })
+}
+
 // registerHstoreRecords implements what makes rows to pairs, and puts pairs into rows.
 func registerHstoreRecords(r *registry) {
-	r.scalar("hstore(record)", func(e *Env, a []types.Value) (types.Value, error) {
-		if a[0].IsNull() {
-			return types.Value{}, nil
+	r.typed("hstore(record)", "$1,@1", func(e *Env, a []types.Value) (_ types.Value, err error) {
+		if a[0], err = e.rowOrNulls(a[0], intArg(a, 1, 0)); a[0].IsNull() {
+			return types.Value{}, err
 		}
 		var pairs []types.HstorePair
 		for r := types.ReadRecord(a[0].Bytes); r.Next(); {
@@ -283,9 +291,12 @@ func registerHstoreRecords(r *registry) {
 		}
 		return types.HstoreValue(pairs), e.meter.Charge(hstoreWork * len(a[0].Bytes))
 	})
-	r.scalar("populate_record(anyelement,hstore)", func(e *Env, a []types.Value) (types.Value, error) {
+	r.typed("populate_record(anyelement,hstore)", "$1,$2,@1", func(e *Env, a []types.Value) (types.Value, error) {
+		base, err := e.rowOrNulls(a[0], intArg(a, 2, 0))
 		switch {
-		case a[0].IsNull():
+		case err != nil:
+			return types.Value{}, err
+		case base.IsNull():
 			return types.Value{}, pgerr.Unsupported("populate_record() of no row is not supported")
 		case a[1].IsNull():
 			return a[0], nil
@@ -299,7 +310,7 @@ func registerHstoreRecords(r *registry) {
 			given[p.Key] = p
 		}
 		var row []byte
-		for r := types.ReadRecord(a[0].Bytes); r.Next(); {
+		for r := types.ReadRecord(base.Bytes); r.Next(); {
 			v := r.Value
 			if p, ok := given[string(r.Name)]; ok && p.Null {
 				v = types.Value{}

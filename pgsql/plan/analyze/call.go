@@ -254,6 +254,9 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
+		if fn.Extension == "hstore" && types.IsComposite(args[i].Type()) && actual[i] == types.RecordOID { // of a NULL only the type has the fields
+			continue
+		}
 		args[i] = a.coerceOperand(args[i], actual[i], args[i].Position())
 		if f == nil || i >= len(f.ArgTypes) || a.names.Catalog.Domain(f.ArgTypes[i]) == nil {
 			args[i] = a.asBase(args[i], declared[i])
