@@ -59,16 +59,16 @@ func (h *functionHost) Options() parse.Options {
 func (h *functionHost) PLpgSQL() *settings.PLpgSQL { return &h.client.Settings().PLpgSQL }
 
 // Type implements plpgsql.Types.
-func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain bool, err error) {
+func (h *functionHost) Type(name *ast.TypeName) (t plpgsql.Type, domain *catalog.Type, err error) {
 	defer h.failure(&err)
 	cat, err := h.client.Catalog(h.ctx)
 	if err != nil {
-		return t, false, err
+		return t, nil, err
 	}
 	err = h.client.LookUp(h.ctx, cat, func(cat *catalog.Catalog) (err error) {
 		var of types.OID
 		t.OID, t.Typmod, of, err = plan.ResolveType(cat, h.client.SearchPath(), name)
-		domain = of != 0
+		domain = cat.Declared(of)
 		return err
 	})
 	return t, domain, err

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/parse/quote"
@@ -17,7 +18,7 @@ import (
 // Types finds what the types in declarations are.
 type Types interface {
 	// Type resolves a type as written. For a domain it is the type that this is over.
-	Type(name *ast.TypeName) (t Type, domain bool, err error)
+	Type(name *ast.TypeName) (t Type, domain *catalog.Type, err error)
 	// Column resolves table.column%TYPE.
 	Column(name []string) (Column, error)
 	// Row returns the columns of a relation, nil where there is none of the name, and the type of its rows.
@@ -458,9 +459,11 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 	}
 	name, err := parse.ParseTypeName(p.body[first.Start:last.End])
 	p.check(first, err)
-	var domain bool
-	if v.typ, domain, err = p.types.Type(name); domain {
-		v.domain = p.body[first.Start:last.End]
+	var domain *catalog.Type
+	if v.typ, domain, err = p.types.Type(name); domain != nil {
+		if v.domain = p.body[first.Start:last.End]; domain.Collation != catalog.TypeCollation(v.typ.OID) {
+			v.collation = domain.Collation
+		}
 	}
 	if (err != nil || types.IsComposite(v.typ.OID)) && names != nil {
 		if fields, _, _ := p.types.Row(names); fields != nil { // the type that each table is

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/settings"
@@ -18,14 +19,14 @@ func (noTypes) Options() parse.Options { return parse.Options{} }
 
 func (noTypes) PLpgSQL() *settings.PLpgSQL { return &settings.PLpgSQL{} }
 
-func (noTypes) Type(name *ast.TypeName) (Type, bool, error) {
+func (noTypes) Type(name *ast.TypeName) (Type, *catalog.Type, error) {
 	switch name.Names[len(name.Names)-1] {
 	case "int4":
-		return Type{types.Int4OID, -1}, false, nil
+		return Type{types.Int4OID, -1}, nil, nil
 	case "text":
-		return Type{types.TextOID, -1}, false, nil
+		return Type{types.TextOID, -1}, nil, nil
 	}
-	return Type{}, false, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
+	return Type{}, nil, pgerr.New(pgerr.UndefinedObject, "type \"%s\" does not exist", strings.Join(name.Names, "."))
 }
 
 func (noTypes) Column([]string) (Column, error) {

@@ -32,7 +32,7 @@ type variable struct {
 	row       []string    // of %ROWTYPE: the relation's name
 	rowType   types.OID   // or the composite type that it has from an argument or a column
 	collate   []string    // the name after COLLATE, or nil
-	collation uint32      // of the column that it has its type from, as in Field
+	collation uint32      // of the column or the domain that it has its type from, as in Field
 	domain    string      // its type as written, if that is one
 	domainOID types.OID   // of that, where it is a column's
 	check     *expression // the variable, cast to that

@@ -156,10 +156,10 @@ func (a *Analyzer) folding(fn *builtin.Function, by catalog.Accumulator, args []
 	return f
 }
 
-// params returns parameters of a formula, from one number on.
-func params(first int, of ...types.OID) (list []tree.Expr) {
+// params returns parameters of a formula, from one number on. They have the collation of the aggregate's arguments.
+func (f folding) params(first int, of ...types.OID) (list []tree.Expr) {
 	for i, oid := range of {
-		list = append(list, &tree.Param{Base: tree.Typed(oid, -1, -1), Num: first + i})
+		list = append(list, f.withCollation(&tree.Param{Base: tree.Typed(oid, -1, -1), Num: first + i}, f.inputCollation(f.args)))
 	}
 	return list
 }
@@ -188,7 +188,7 @@ func (f folding) start() tree.Expr {
 
 // same is the formula that compares the arguments of two rows.
 func (f folding) same() tree.Expr {
-	all, before, after := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.And}, params(1, f.in...), params(1+len(f.in), f.in...)
+	all, before, after := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.And}, f.params(1, f.in...), f.params(1+len(f.in), f.in...)
 	for i := range before {
 		all.Args = append(all.Args, f.makeDistinct(before[i], after[i], true, -1))
 	}
@@ -202,13 +202,13 @@ func (f folding) arguments(flags builtin.FoldFlags, same tree.Expr) []tree.Expr 
 	}
 	of := append([]types.OID{f.State}, f.in...)
 	return append([]tree.Expr{
-		constant(types.Int4OID, types.IntValue(int64(flags))), f.formula(f.Step, params(1, of...)), f.formula(f.Inverse, params(1, of...)), same, f.start(),
+		constant(types.Int4OID, types.IntValue(int64(flags))), f.formula(f.Step, f.params(1, of...)), f.formula(f.Inverse, f.params(1, of...)), same, f.start(),
 	}, f.args...)
 }
 
 // result makes the aggregate's result of the call of builtin.Fold, whose Base is still that of the aggregate.
 func (f folding) result(fold tree.Expr, base *tree.Base) tree.Expr {
-	args := params(1, f.State)
+	args := f.params(1, f.State)
 	for _, oid := range f.in {
 		if f.FinalExtra {
 			args = append(args, constant(oid, types.Value{}))
@@ -219,5 +219,6 @@ func (f folding) result(fold tree.Expr, base *tree.Base) tree.Expr {
 		oid = formula.X.Type()
 	}
 	base.OID = types.ByteaOID
-	return &tree.Template{Base: tree.Typed(oid, -1, base.Pos), SQL: builtin.FoldResult, Args: []tree.Expr{final, fold, f.start()}}
+	result := &tree.Template{Base: tree.Typed(oid, -1, base.Pos), SQL: builtin.FoldResult, Args: []tree.Expr{final, fold, f.start()}}
+	return f.withCollation(result, f.inputCollation(f.args))
 }
