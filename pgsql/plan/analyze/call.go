@@ -58,9 +58,6 @@ func withForm(x tree.Expr, e *ast.FuncCall, c *typeconv.Candidate, names []strin
 		if call.Form = e.Form; len(names) > 0 && len(c.Order) >= len(e.Args) {
 			call.Notation = &tree.Notation{Places: c.Order[:len(e.Args)], Names: names}
 		}
-		if e.Form == ast.NormalizeForm || e.Form == ast.IsNormalizedForm {
-			call.Defaults = len(call.Args) - len(e.Args)
-		}
 	}
 	return x
 }
@@ -213,7 +210,7 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 			a.names.MarkKeptSequence(args[0])
 		}
 	}
-	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: a.collatedCall(fn, args), Args: args, Variadic: variadic, Name: name}
+	return &tree.Call{Base: tree.Typed(result, -1, pos), Fn: a.collatedCall(fn, args), Args: args, Variadic: variadic, Name: name, Defaults: max(0, len(args)-given)}
 }
 
 func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
