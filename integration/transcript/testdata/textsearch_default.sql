@@ -13,5 +13,10 @@ TABLE t;
 CREATE FUNCTION f() RETURNS tsvector LANGUAGE sql SET default_text_search_config = 'textsearch_default.plain' AS $$ SELECT to_tsvector('boats') $$;
 RESET default_text_search_config;
 SELECT f(), to_tsvector('boats');
+-- A name that is only a part of a word in a body is not used there.
+CREATE FUNCTION one() RETURNS int LANGUAGE sql AS 'SELECT n FROM abs(1) n';
+CREATE TABLE u (n int DEFAULT one());
+CREATE TEXT SEARCH CONFIGURATION fr (COPY = french);
+ALTER TEXT SEARCH CONFIGURATION fr DROP MAPPING FOR url;
 SET client_min_messages = warning;
 DROP SCHEMA textsearch_default CASCADE;

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -172,12 +173,17 @@ func configsWith(c *catalog.Catalog, dictionary *catalog.Entity) []*catalog.Enti
 // an index for damaged whose expression gives another value than it did.
 func (d *Planner) checkUnindexed(changed ...*catalog.Entity) {
 	d.names.Found.WholeSchema = true
+	hasBody := func(oid uint32) bool {
+		f := d.names.Catalog.Function(oid)
+		return f != nil && f.Body != ""
+	}
 	for _, o := range changed {
+		named := regexp.MustCompile(`(?i)(^|\W)` + regexp.QuoteMeta(o.Name) + `($|\W)`)
 		inBody := slices.ContainsFunc(d.names.Catalog.Functions(), func(f *catalog.Function) bool {
-			return strings.Contains(strings.ToLower(f.Body), strings.ToLower(o.Name)) || catalog.UsesTextSearch(f.Body, o.OID)
+			return named.MatchString(f.Body) || catalog.UsesTextSearch(f.Body, o.OID)
 		})
 		uses := func(text string) bool {
-			return catalog.UsesTextSearch(text, o.OID) || inBody && catalog.UsedFunctions(text) != nil
+			return catalog.UsesTextSearch(text, o.OID) || inBody && slices.ContainsFunc(catalog.UsedFunctions(text), hasBody)
 		}
 		for _, r := range d.names.Catalog.Relations() {
 			if !r.System && r.Stored() && (newDropper(d, 0).callsInTable(r, "", uses) != nil || uses(r.Key.Expressions()) || indexedByColumn(r)) {
