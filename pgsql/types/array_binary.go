@@ -27,7 +27,7 @@ func arrayRecv(t *Type, typmod int32, data []byte, env *Env) (Value, error) {
 		return Value{}, tooManyDimensions(int(ndim))
 	case flags != 0 && flags != 1:
 		return Value{}, pgerr.New(pgerr.InvalidBinaryRepresentation, "invalid array flags")
-	case elem != t.Elem:
+	case elem != t.Elem && IsBuiltin(elem) && IsBuiltin(t.Elem): // other types have other numbers on each server
 		return Value{}, pgerr.New(pgerr.DatatypeMismatch,
 			"binary data has array element type %d (%s) instead of expected %d (%s)",
 			elem, FormatType(elem, -1), t.Elem, FormatType(t.Elem, -1))
