@@ -152,7 +152,7 @@ func (v *visible) see(m mention, r record) seen {
 	if m.field != "" {
 		i := s.index(m.field)
 		if i < 0 {
-			return seen{err: errNoField(declared.name, m.field)}
+			return v.systemColumn(m, r)
 		}
 		return seen{variable: v.field(s.fields[i], source{m.variable, i})}
 	}
@@ -161,6 +161,25 @@ func (v *visible) see(m mention, r record) seen {
 		row.Fields = append(row.Fields, *v.field(f, source{m.variable, i}))
 	}
 	return seen{variable: row}
+}
+
+// systemColumn is see for a field that a record lacks. The rows of a trigger have those of their table.
+func (v *visible) systemColumn(m mention, r record) seen {
+	f := v.scope.function
+	if f.Trigger && (m.variable == f.trigger || m.variable == f.trigger+1) {
+		switch m.field {
+		case "tableoid":
+			at := slices.IndexFunc(triggerVariables, func(v variable) bool { return v.name == "tg_relid" })
+			return v.see(mention{variable: f.trigger + at}, record{})
+		case "xmin":
+			row := v.see(mention{variable: m.variable}, r)
+			row.variable.Version = true
+			return row
+		case "ctid", "xmax", "cmin", "cmax":
+			return seen{err: pgerr.Unsupported("system column \"%s\" is not supported in a trigger's row", m.field).WithHint("Use the primary key.")}
+		}
+	}
+	return seen{err: errNoField(f.variables[m.variable].name, m.field)}
 }
 
 func (v *visible) field(f Field, from source) *ast.Variable {

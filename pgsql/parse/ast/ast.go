@@ -69,12 +69,13 @@ type Tables interface {
 
 // Variable is a parameter of the statement, or a row of such.
 type Variable struct {
-	Param  int // $n; 0 for a row
-	Name   string
-	Type   uint32 // OID of its type; for a row 0 where that has no name
-	Typmod int32  // of that type
-	Fields []Variable
-	Null   bool // the row is NULL, not one of NULLs
+	Param   int // $n; 0 for a row
+	Name    string
+	Type    uint32 // OID of its type; for a row 0 where that has no name
+	Typmod  int32  // of that type
+	Fields  []Variable
+	Null    bool // the row is NULL, not one of NULLs
+	Version bool // the name means xmin of the row
 	// Collate is the name of the collation that it is declared with. Without one it has Collation, an OID; 0 is the default.
 	Collate   []string
 	Collation uint32

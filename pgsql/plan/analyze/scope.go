@@ -338,6 +338,9 @@ func (a *Analyzer) missingFrom(s *Scope, rel string, pos int) {
 
 // systemColumn answers tableoid, ctid, xmin and xmax; the others have no counterpart.
 func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) tree.Expr {
+	if r.Kind == tree.TriggerEntry && IsSystemColumn(name) {
+		a.fail(pos, pgerr.Unsupported("system column \"%s\" is not supported in the condition of a trigger", name).WithHint("Test it in the function."))
+	}
 	if r.Kind != tree.RelationEntry || r.Relation == nil || !IsSystemColumn(name) {
 		return nil
 	}

@@ -28,7 +28,9 @@ func (a *Analyzer) variable(s *Scope, ref *ast.ColumnRef) tree.Expr {
 	if err != nil {
 		a.fail(-1, pgerr.From(err))
 	}
-	if v.Null && !ref.Star {
+	if v.Version {
+		return tree.VersionOf(a.variableValue(v, ref.Pos()).(*tree.Row).Args, ref.Pos())
+	} else if v.Null && !ref.Star {
 		return &tree.Const{Base: tree.Typed(a.rowType(v), -1, ref.Pos())}
 	}
 	if a.body != nil {

@@ -40,6 +40,11 @@ func RowIDAs(oid types.OID, r *Entry, pos int) Expr {
 	return &Var{Base: Typed(oid, -1, pos), Entry: r, Col: at}
 }
 
+// VersionOf is RowVersion of a row with these values.
+func VersionOf(columns []Expr, pos int) Expr {
+	return &Template{Base: Typed(types.XidOID, -1, pos), SQL: "pg_row_version($1)", Args: []Expr{&Row{Base: Typed(types.RecordOID, -1, pos), Args: columns}}}
+}
+
 // RowVersion is xmin: programs compare it to find out whether a row is still as they have read
 // it. So a number for its content does, where PostgreSQL has that of the transaction.
 func RowVersion(r *Entry, pos int) Expr {
