@@ -14,7 +14,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check quick lint test race processors sim integration isolation apps hostile generated failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-micro pg-compare regress docker clean setup
+.PHONY: build install dist deployments demo check quick lint test race processors sim integration isolation apps hostile generated failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-collations bench-micro pg-compare regress docker clean setup
 
 build: ## the binary, static and stripped
 	go build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -144,6 +144,9 @@ bench-backup: build ## backup and restore beside pgBackRest, and what the contin
 
 bench-functions: build ## built-in functions beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-functions.sh
+
+bench-collations: build ## sorting and indexing a million words beside PostgreSQL with ICU
+	scripts/with-postgres.sh scripts/bench-collations.sh
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...
