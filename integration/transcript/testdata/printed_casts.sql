@@ -16,5 +16,7 @@ SELECT indexdef FROM pg_indexes WHERE schemaname = current_schema ORDER BY 1;
 SELECT pg_get_viewdef('v'), pg_get_viewdef('v', true), pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass;
 CREATE VIEW w AS SELECT jsonb_set('{}', '{a}', '1'), jsonb_path_exists('1', '$'), make_interval(1), make_interval(days => 1), normalize(s) FROM t;
 SELECT pg_get_viewdef('w');
+CREATE TABLE plain AS SELECT '{1}'::numeric(4, 1)[]::numeric[] AS a, 'a'::varchar(3)::varchar AS b, NULL::numeric(4, 1)::numeric AS c;
+SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'plain'::regclass AND attnum > 0 ORDER BY attnum;
 SET client_min_messages = warning;
 DROP SCHEMA printed_casts CASCADE;

@@ -414,7 +414,9 @@ func (a *Analyzer) castExplicit(x tree.Expr, oid types.OID, typmod int32, pos in
 	if c, ok := y.(*tree.Cast); ok && y != x {
 		c.Implicit = false
 	}
-	if _, constant := y.(*tree.Const); typmod < 0 && y.Type() == oid && y.Mod() >= 0 && !constant {
+	_, constant := y.(*tree.Const)
+	keepsLength := constant && (y != x || oid == types.BpcharOID) // that of a char(n) stands for its blanks
+	if typmod < 0 && y.Type() == oid && y.Mod() >= 0 && !keepsLength {
 		return &tree.Cast{Base: tree.Typed(oid, -1, pos), X: y, Explicit: true} // without the length
 	}
 	return y

@@ -139,6 +139,13 @@ func queryTargets(q *tree.Query) []tree.Target {
 	return targets
 }
 
+// typmodNow is what this release makes of a view's column. Format 5 gave the columns of functions no lengths, and left constants theirs
+// under a cast, and such a view can be replaced by its own text.
+func (d *Planner) typmodNow(view *catalog.Relation, column int) int32 {
+	a := analyze.New(view.View.SQL, lookup.Options{Catalog: d.names.Catalog, SearchPath: analyze.CatalogPath, Format6: true}, analyze.Printing)
+	return queryTargets(a.StoredQuery(view.View.SQL))[column].X.Mod()
+}
+
 // replaceView is CREATE OR REPLACE VIEW on an existing one.
 func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *catalog.View, columns []viewColumn) {
 	if !d.names.Catalog.ActsAs(d.names.Role().OID, old.Owner) {
@@ -161,8 +168,7 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 			d.fail(-1, pgerr.New(pgerr.InvalidTableDefinition, "cannot change name of view column \"%s\" to \"%s\"", c.Name, n.name).
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead."))
 		}
-		released := c.Typmod < 0 && len(d.names.Catalog.CalledFunctions(r.View.SQL)) > 0 // format 5 gave the columns of functions no lengths
-		if c.Type != n.oid || c.Typmod != n.typmod && !released {
+		if c.Type != n.oid || c.Typmod != n.typmod && d.typmodNow(old, i) != n.typmod {
 			d.failf(-1, pgerr.InvalidTableDefinition, "cannot change data type of view column \"%s\" from %s to %s",
 				c.Name, d.names.FullTypeText(c.Type, c.Typmod), d.names.FullTypeText(n.oid, n.typmod))
 		}
