@@ -24,6 +24,11 @@ SELECT jsonb_object_agg(DISTINCT s, n), json_object_agg(DISTINCT s, n ORDER BY n
   string_agg(DISTINCT s, n::text), string_agg(DISTINCT s::bytea, ',') FROM t;
 SELECT s, json_object_agg(DISTINCT n, 'x'::text) FILTER (WHERE n < 5), count(DISTINCT a) FILTER (WHERE n < 5) FROM t GROUP BY ROLLUP (s) ORDER BY s;
 SELECT jsonb_object_agg(DISTINCT s, to_json(n)) FROM t;
+ALTER TABLE t ADD CHECK (greatest(a, '{9.5}', NULL) >= a);
+SELECT greatest(a, '{9.5}'), least(NULL, a, '{9.5}') FROM t ORDER BY id;
+CREATE VIEW ends AS SELECT max(a), min(a), max(DISTINCT a)::text = '{10}' AS same, array_to_string(greatest(min(a), '{1}'), '') < '10' AS less FROM t WHERE id IN (1, 2, 5);
+SELECT *, pg_get_viewdef('ends'), (SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 't'::regclass AND contype = 'c') FROM ends;
+SELECT max(a) OVER (ORDER BY id ROWS 1 PRECEDING), min(a) OVER (ORDER BY id::numeric RANGE 1.5 PRECEDING) FROM t WHERE id IN (1, 2, 5) ORDER BY id;
 CREATE VIEW v AS SELECT a, json_object_agg(DISTINCT s, n) FROM t WHERE id <> 4 GROUP BY a ORDER BY a;
 SELECT pg_get_viewdef('v');
 TABLE v;

@@ -203,10 +203,15 @@ func hidden(sql string, x tree.Expr) tree.Expr {
 	return &tree.Template{Base: tree.Typed(x.Type(), x.Mod(), x.Position()), SQL: sql, Args: []tree.Expr{x}, Checks: true}
 }
 
-// byKeys has x, which gives the least or the greatest of some arrays, compare their keys.
+// byKeys has x, which gives the least or the greatest of some arrays, compare their keys or their elements where their bytes do not tell.
 func (a *Analyzer) byKeys(x tree.Expr, arrays []tree.Expr) tree.Expr {
 	order := a.Collations().Order(arrays...)
-	if !order.Collated() || types.ElemOf(x.Type()) == 0 {
+	if !order.Collated() && types.ByElements(x.Type()) {
+		for i, array := range arrays {
+			arrays[i] = &tree.Template{Base: tree.Typed(types.RecordOID, -1, array.Position()), SQL: builtin.InRowSQL(x.Type()), Args: []tree.Expr{array}, Checks: true}
+		}
+		return hidden(builtin.FromRowSQL, x)
+	} else if !order.Collated() || types.ElemOf(x.Type()) == 0 {
 		return x
 	}
 	for i := range arrays {

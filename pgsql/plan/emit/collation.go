@@ -62,7 +62,7 @@ func (e *emitter) grouped(x tree.Expr) {
 func (e *emitter) sortKey(k *tree.SortKey, value tree.Expr) {
 	value = e.keyed(k.X, value)
 	if types.ByElements(k.X.Type()) {
-		e.expand("iif($1 IS NULL, NULL, $2) COLLATE "+types.RecordCollation, []tree.Expr{value, recordOf(value)}, 0, false, false)
+		e.expand(builtin.InRowSQL(k.X.Type())+" COLLATE "+types.RecordCollation, []tree.Expr{value}, 0, false, false)
 	} else if e.expr(value); k.ByBytes || value != k.X {
 		e.collation(e.sortCollation(k, k.X))
 	} else {
