@@ -219,9 +219,9 @@ func (p *deparser) rare(x tree.Expr) {
 			p.column(p.query.names[r], at)
 			break
 		}
-		p.s("(")
-		p.expr(x.X, true)
-		p.s(").", catalog.QuoteIdent(x.Name))
+		_, element := x.X.(*tree.Subscript)
+		p.container(x.X, element || isField(x.X))
+		p.s(".", catalog.QuoteIdent(x.Name))
 	case *tree.Subscript:
 		p.subscript(x)
 	case *tree.Checked:
@@ -693,14 +693,29 @@ func (p *deparser) caseExpr(x *tree.Case) {
 	p.keyword("END")
 }
 
-func (p *deparser) subscript(x *tree.Subscript) {
-	if _, ok := x.X.(*tree.Var); ok {
-		p.expr(x.X, true)
-	} else {
-		p.s("(")
-		p.expr(x.X, true)
-		p.s(")")
+// isField tells whether x is shown as a field, and not as the column of a function in FROM.
+func isField(x tree.Expr) bool {
+	field, ok := x.(*tree.FieldSelect)
+	if !ok {
+		return false
 	}
+	_, _, column := place(field)
+	return !column
+}
+
+// container prints what a field or a subscript follows.
+func (p *deparser) container(x tree.Expr, bare bool) {
+	if !bare {
+		p.s("(")
+		defer p.s(")")
+	}
+	p.expr(x, true)
+}
+
+func (p *deparser) subscript(x *tree.Subscript) {
+	_, column := x.X.(*tree.Var)
+	_, field := x.X.(*tree.FieldSelect)
+	p.container(x.X, column || field)
 	p.brackets(x)
 }
 

@@ -8,6 +8,8 @@ func (p *deparser) simple(x, parent tree.Expr, show bool) bool {
 	switch x := asWritten(x).(type) {
 	case *tree.Var, *tree.Const, *tree.Subscript, *tree.Array, *tree.Row, *tree.Choice, *tree.NullIf, *tree.Aggregate, *tree.WindowCall, *tree.Case, *tree.Call:
 		return true
+	case *tree.FieldSelect:
+		return true
 	case *tree.Template:
 		return x.Words != nil
 	case *tree.Checked:
