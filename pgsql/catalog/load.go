@@ -474,6 +474,8 @@ func (l *loader) readConstraints() error {
 			k.OnUpdate, k.OnDelete, k.Match = charOf(v[9]), charOf(v[10]), charOf(v[11])
 		case Check:
 			k.NoInherit = v[12].Bool()
+		default: // without a parent it goes without saying
+			k.NoInherit = v[12].Bool() && k.Parent != 0
 		}
 		if i := r.IndexByOID(k.Index); i != nil && k.OwnsIndex() {
 			i.Constraint = k.OID

@@ -165,6 +165,7 @@ func (d *Planner) copyIndex(r, from *catalog.Relation, i *catalog.Index) *catalo
 	if d.Edit.NewIndex(r, &n); i.Constraint != 0 {
 		k := *from.ConstraintByOID(i.Constraint)
 		k.Columns, k.Name, k.Index, k.Parent, k.Heritage = r.Renumber(from, k.Columns), n.Name, n.OID, 0, catalog.Heritage{}
+		k.NoInherit = false
 		n.Constraint = d.Edit.NewConstraint(r, &k).OID
 	}
 	return &n

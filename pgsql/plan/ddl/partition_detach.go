@@ -86,7 +86,7 @@ func (d *Planner) releasePartition(r, parent *catalog.Relation) {
 		i.Parent = 0
 	}
 	for _, k := range r.Constraints {
-		k.Parent, k.Heritage = 0, catalog.Heritage{}
+		k.Parent, k.Heritage, k.NoInherit = 0, catalog.Heritage{}, k.NoInherit && k.Kind == catalog.Check
 		d.Edit.Relation(k.RefRelation) // its plans have the actions
 	}
 	for _, t := range slices.Clone(r.Triggers) {

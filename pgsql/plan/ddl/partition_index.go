@@ -54,7 +54,7 @@ func (d *Planner) checkLocalIndex(r *catalog.Relation, i *catalog.Index) {
 func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *catalog.Index {
 	for _, own := range r.Indexes {
 		if own.Parent == 0 && (!own.Invalid || d.names.Catalog.Index(i.OID) == nil) && d.sameIndex(r, own, parent, i) && (i.Constraint == 0 || own.Constraint != 0) {
-			linkIndex(r, own, i)
+			linkIndex(r, own, i, true)
 			return own
 		}
 	}
@@ -62,7 +62,7 @@ func (d *Planner) takeIndex(r, parent *catalog.Relation, i *catalog.Index) *cata
 		d.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", r.Name)
 	}
 	own := d.copyIndex(r, parent, i)
-	linkIndex(r, own, i)
+	linkIndex(r, own, i, false)
 	d.alterRows(r, func(t *alteration) { t.build(own) })
 	d.passIndex(r, own, false)
 	return own
@@ -76,10 +76,11 @@ func (d *Planner) sameIndex(r *catalog.Relation, own *catalog.Index, parent *cat
 		})
 }
 
-func linkIndex(r *catalog.Relation, own, to *catalog.Index) {
+// linkIndex makes an index a part of its table's. The constraint of one that stood alone keeps connoinherit.
+func linkIndex(r *catalog.Relation, own, to *catalog.Index, stoodAlone bool) {
 	if own.Parent, to.HasSubclass = to.OID, true; to.Constraint != 0 {
 		k := r.ConstraintByOID(own.Constraint)
-		k.Parent, k.Heritage = to.Constraint, inherited
+		k.Parent, k.Heritage, k.NoInherit = to.Constraint, inherited, k.NoInherit || stoodAlone
 	}
 }
 
@@ -110,7 +111,7 @@ func (d *Planner) attachIndex(to *catalog.Relation, rv *ast.RangeVar) {
 	case i.Constraint != 0 && own.Constraint == 0:
 		refuse(pgerr.InvalidObjectDefinition, "The index \"%s\" belongs to a constraint in table \"%s\" but no constraint exists for index \"%s\".", i.Name, parent.Name, own.Name)
 	}
-	for linkIndex(r, own, i); i != nil; parent, i = d.Edit.Index(i.Parent) {
+	for linkIndex(r, own, i, own.Parent == 0); i != nil; parent, i = d.Edit.Index(i.Parent) {
 		i.Invalid = slices.ContainsFunc(d.Edit.Children(parent.OID), func(partition *catalog.Relation) bool {
 			below := partition.IndexBelow(i.OID)
 			return partition.Foreign == nil && (below == nil || below.Invalid)
