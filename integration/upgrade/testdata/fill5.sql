@@ -106,6 +106,10 @@ CREATE POLICY whole ON more.wide USING (to_jsonb(wide) ? 'id');
 CREATE FUNCTION more.wides() RETURNS SETOF more.wide LANGUAGE sql AS 'TABLE more.wide';
 CREATE VIEW more.words AS SELECT word FROM more.wides();
 CREATE UNIQUE INDEX ON more.wide (id, (id > 0 AND length(word) > 0)) WHERE coalesce(id < 0 OR length(word) < 9, true);
+CREATE TYPE more.single AS (n int);
+CREATE TABLE more.keyed (a numeric[], p more.single);
+CREATE UNIQUE INDEX ON more.keyed (greatest(a, '{1}'), ((p #= 'other=>1').n));
+INSERT INTO more.keyed VALUES ('{2}', ROW(1));
 SELECT lo_from_bytea(70000, convert_to(repeat('large ', 2000), 'UTF8'));
 
 -- Nobody uses these databases during the upgrade. The templates get their files here.

@@ -41,6 +41,7 @@ UPDATE more.measures SET day = '2025-01-01' WHERE n = 1;
 SELECT tableoid::regclass, * FROM more.measures ORDER BY n;
 TABLE more.animals;
 INSERT INTO more.wide VALUES (1, 3, 'b') ON CONFLICT (id, (id > 0 AND length(word) > 0)) WHERE coalesce(id < 0 OR length(word) < 9, true) DO NOTHING;
+INSERT INTO more.keyed VALUES ('{2}', ROW(1)) ON CONFLICT (greatest(a, '{1}'), ((p #= 'other=>1').n)) DO NOTHING;
 ALTER TABLE more.wide DROP spare;
 REFRESH MATERIALIZED VIEW more.whole_kept;
 SELECT * FROM more.whole, more.whole_kept, more.words;

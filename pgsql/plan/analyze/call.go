@@ -251,7 +251,8 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		if fn.Extension == "hstore" && types.IsComposite(args[i].Type()) && actual[i] == types.RecordOID { // of a NULL only the type has the fields
+		if row := withRowType(args[i]); row != nil && fn.Extension == "hstore" && actual[i] == types.RecordOID {
+			args[i] = row // of a NULL only the type has the fields
 			continue
 		}
 		args[i] = a.coerceOperand(args[i], actual[i], args[i].Position())
@@ -263,6 +264,17 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 		args = a.gatherVariadic(c, args, pos)
 	}
 	return args, result
+}
+
+// withRowType returns a value of a composite type, without the cast to record that texts of format 5 have; nil for other values.
+func withRowType(x tree.Expr) tree.Expr {
+	if cast, ok := x.(*tree.Cast); ok && cast.OID == types.RecordOID {
+		x = cast.X
+	}
+	if !types.IsComposite(x.Type()) {
+		return nil
+	}
+	return x
 }
 
 // gatherVariadic makes one array of the last arguments.

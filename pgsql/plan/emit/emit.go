@@ -301,6 +301,9 @@ func (e *emitter) expand(template string, args []tree.Expr, result types.OID, va
 			template = exact
 		}
 	}
+	if e.place == InPlainIndex && format5Templates[template] != "" {
+		template = format5Templates[template]
+	}
 	if strings.Contains(template, " COLLATE ") {
 		e.collations++
 	}

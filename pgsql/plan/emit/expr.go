@@ -148,6 +148,10 @@ func (e *emitter) rareExpr(x tree.Expr) {
 	case *tree.WindowCall:
 		e.window(x)
 	case *tree.Template:
+		if e.place == InPlainIndex && choiceByBytes(x) != nil {
+			e.expr(choiceByBytes(x))
+			break
+		}
 		args := x.Args
 		if x.Shows {
 			args = withBlanks(args)
