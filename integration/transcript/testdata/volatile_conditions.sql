@@ -21,6 +21,7 @@ SELECT calls('SELECT count(*) FROM (SELECT 0, a.id, b.x FROM t a, t b) j WHERE %
 SELECT calls('SELECT count(*) FROM (SELECT 5 AS n) p, generate_series(1, n) WHERE %s');
 SELECT calls('SELECT count(*) FROM t a, LATERAL (SELECT * FROM t b WHERE b.id <= a.id LIMIT 2) b WHERE %s');
 SELECT calls('WITH w AS (TABLE t UNION ALL TABLE t) SELECT count(*) FROM t, w WHERE %s');
+SELECT calls('SELECT count(*) FROM t, (SELECT 1 / (k - 1), id FROM t OFFSET 0) unread WHERE %s');
 SELECT calls('UPDATE t SET k = 1 FROM t b, t c WHERE %s');
 -- How PostgREST counts the new rows of an upsert.
 BEGIN;

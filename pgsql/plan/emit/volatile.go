@@ -94,17 +94,20 @@ func forJoinedRows(where tree.Expr, joined []*tree.Entry) tree.Expr {
 		return tree.IsVolatile(x) && !slices.ContainsFunc(joined, func(r *tree.Entry) bool { return tree.Reads(x, r) })
 	}
 	conditions := tree.Conjuncts(where)
-	if len(joined) == 0 || len(joined) == 1 && joined[0].Plain() || !slices.ContainsFunc(conditions, free) {
+	if !slices.ContainsFunc(conditions, free) {
+		return where
+	}
+	var loops []tree.Expr
+	for _, r := range joined {
+		loops = append(loops, loopsOf(r)...)
+	}
+	if len(loops) < 2 {
 		return where
 	}
 	var all tree.Expr
 	for _, x := range conditions {
 		if free(x) {
-			args := []tree.Expr{x, tree.NewInt(0, types.BoolOID)}
-			for _, r := range joined {
-				args = append(args, loopsOf(r)...)
-			}
-			x = &tree.Template{Base: tree.TypedBool(-1), SQL: "coalesce($*)", Args: args}
+			x = &tree.Template{Base: tree.TypedBool(-1), SQL: "coalesce($*)", Args: append([]tree.Expr{x, tree.NewInt(0, types.BoolOID)}, loops...)}
 		}
 		all = tree.Both(all, x)
 	}
@@ -133,7 +136,6 @@ func loopsOf(r *tree.Entry) (marks []tree.Expr) {
 	} else if row := rowOf(r); row != nil && (r.Hashed() || r.Plain() && !r.Claimed) {
 		return []tree.Expr{row}
 	}
-	marks = []tree.Expr{anchorIn(r)}
 	if source := r.Source(); source != nil {
 		var seen []*tree.Entry
 		for i, t := range source.Visible() {
@@ -141,6 +143,9 @@ func loopsOf(r *tree.Entry) (marks []tree.Expr) {
 				marks, seen = append(marks, tree.NewVar(r, i, -1)), append(seen, v.Entry)
 			}
 		}
+	}
+	if marks == nil { // only now a computed column, which may fail for rows of which nobody wants it
+		return []tree.Expr{anchorIn(r)}
 	}
 	return marks
 }
