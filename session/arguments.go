@@ -12,6 +12,7 @@ import (
 func (h *host) CallFirst(ctx context.Context, p *txn.Portal) error {
 	h.calls.uses.begin(p.Plan, p.Params)
 	defer h.calls.uses.end()
+	defer h.client.Calling(false)()
 	return (*Session)(h).callUpTo(ctx, p, len(p.Plan.Calls))
 }
 

@@ -17,14 +17,13 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/session/largeobject"
-	"polyreme/session/rowwise"
+	"polyreme/session/modify"
 	"polyreme/txn"
 	"polyreme/txn/plans"
 )
 
 // calls are the functions of schemas as a session runs them.
 type calls struct {
-	probing     probing
 	compiled    map[functionKey]*compiled
 	system      map[string]*plpgsql.Statement // of built-in functions, by their texts
 	plain       [2]*settings.State            // the last that these had, before and after their search path
@@ -94,6 +93,7 @@ var _ builtin.FunctionCaller = (*functions)(nil)
 
 // CallFunction implements builtin.FunctionCaller.
 func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v types.Value, err error) {
+	defer f.client.Calling(f.isStable(callee))()
 	err = f.client.Amid(func(ctx context.Context) error {
 		got, err := (*Session)(f).callFunction(ctx, callee, cloned(args), nil)
 		if err == nil {
@@ -104,9 +104,16 @@ func (f *functions) CallFunction(callee builtin.Callee, args []types.Value) (v t
 	return v, err
 }
 
+// isStable tells whether a function that a query calls is STABLE.
+func (f *functions) isStable(callee builtin.Callee) bool {
+	cat, err := f.client.Catalog(f.client.Running())
+	return err == nil && cat.Function(callee.OID) != nil && cat.Function(callee.OID).ReadsByCall()
+}
+
 // CallSet implements builtin.FunctionCaller.
 func (f *functions) CallSet(callee builtin.Callee, defined []byte, args []types.Value) (builtin.KeptRows, error) {
 	set := &rowQueue{space: f.client.Space(), room: (*Session)(f).resultBytes()}
+	defer f.client.Calling(f.isStable(callee))()
 	err := f.client.Amid(func(ctx context.Context) error {
 		return (*Session)(f).callSet(ctx, callee, defined, cloned(args), set.add)
 	})
@@ -174,31 +181,32 @@ func (h *functionHost) invoke(ctx context.Context, f *compiled, args []types.Val
 	return got, err
 }
 
-// RunRowwise implements txn.Host.
-func (h *host) RunRowwise(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
+// Modify implements txn.Host.
+func (h *host) Modify(ctx context.Context, p *txn.Portal) (raftlog.StatementResult, error) {
 	h.calls.uses.begin(p.Plan, p.Params)
 	defer h.calls.uses.end()
-	result, err := rowwise.Run(ctx, h.client.Tx(), p, h)
+	result, err := modify.Run(ctx, h.client.Tx(), p, h)
 	if e, ok := errors.AsType[*pgerr.Error](err); ok && e.Detail != "" {
 		err = p.Plan.Discreet(p.Plan.Catalog, e)
 	}
 	return result, h.calls.uses.explain(err)
 }
 
-// EnterAction implements rowwise.Host.
+// EnterAction implements modify.Host.
 func (h *host) EnterAction(owner uint32) (leave func()) {
 	h.calls.triggers++
 	restore := (*Session)(h).actAs(owner)
 	return func() { restore(); h.calls.triggers-- }
 }
 
-// CallTrigger implements rowwise.Host.
+// CallTrigger implements modify.Host.
 func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error) {
 	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
 	}
 	defer leave()
+	defer h.client.Calling(false)()
 	cat, err := h.client.Catalog(ctx)
 	if err != nil {
 		return nil, err

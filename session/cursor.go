@@ -137,6 +137,9 @@ func (all cursors) computing() (n int) {
 // declare runs DECLARE.
 func (s *Session) declare(ctx context.Context, p *portal, t *ast.DeclareCursorStmt, r *pgwire.Reply) error {
 	hold := t.Options&ast.CursorHold != 0
+	if err := checkLockingCursor(t); err != nil {
+		return err
+	}
 	if !hold && !s.inBlock() {
 		return pgerr.New(pgerr.NoActiveSQLTransaction, "DECLARE CURSOR can only be used in transaction blocks")
 	}
@@ -172,6 +175,22 @@ func isQuery(p *plans.Plan) bool {
 	return p.Kind == plan.Read || p.Kind == plan.Write && p.Result != nil && !p.Effects.Has(effect.Changes)
 }
 
+// checkLockingCursor refuses the options that a cursor with FOR UPDATE or its kin cannot have.
+func checkLockingCursor(t *ast.DeclareCursorStmt) error {
+	refuse := func(form, kind string) error {
+		return pgerr.New(pgerr.FeatureNotSupported, "DECLARE %s ... %s is not supported", form, t.Query.Locking[0].Strength).
+			WithDetail("%s cursors must be READ ONLY.", kind)
+	}
+	switch {
+	case len(t.Query.Locking) == 0:
+	case t.Options&ast.CursorHold != 0:
+		return refuse("CURSOR WITH HOLD", "Holdable")
+	case t.Options&ast.CursorScroll != 0:
+		return refuse("SCROLL CURSOR", "Scrollable")
+	}
+	return nil
+}
+
 // openCursor starts a query, whose rows become those of a cursor.
 func (s *Session) openCursor(ctx context.Context, name string, query *portal, sql string, options ast.CursorOptions) error {
 	if err := s.cursors.settle(ctx); err != nil {
@@ -186,7 +205,7 @@ func (s *Session) openCursor(ctx context.Context, name string, query *portal, sq
 	}
 	c := &cursor{
 		tables: tables, tx: s.client.Tx(), params: query.Params, uses: &s.calls.uses,
-		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0,
+		plan: query.Plan.Without(2 * len(tables)), sql: sql, made: s.client.Clock(), hold: options&ast.CursorHold != 0, scroll: options&ast.CursorNoScroll == 0 && (options&ast.CursorScroll != 0 || !query.Plan.LocksRows()),
 		binary: options&ast.CursorBinary != 0, rest: query.Rows, rows: newRowStore(s.client.Space(), len(query.Plan.Result)), keep: s.keptBytes(options),
 	}
 	if err := s.beginCursor(ctx, c); err != nil {
@@ -269,8 +288,8 @@ func (s *Session) beginCursor(ctx context.Context, c *cursor) error {
 	if !runs || c.hold || s.cursors.computing() >= runningMax || s.db.Store.Crowded() {
 		return c.compute(ctx, 0, func() bool { return true })
 	}
-	c.fragile = q.InWorkspace() || c.calls()
-	if c.calls() || c.plan.Volatile {
+	c.fragile = (q.InWorkspace() || c.calls()) && !c.plan.LocksRows() // that one must lock no row before it is fetched
+	if c.calls() || c.plan.Volatile || c.plan.LocksRows() {
 		return nil
 	}
 	until := q.Worked() + aheadWork

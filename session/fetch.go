@@ -130,6 +130,7 @@ func (c *cursor) reach(ctx context.Context, t ast.FetchStmt) error {
 	if last <= c.rows.count {
 		return nil
 	}
+	txn.Want(c.rest, max(last-c.rows.count, 1))
 	return cmp.Or(c.compute(ctx, first, func() bool { return c.rows.count < last }), c.failure)
 }
 

@@ -44,7 +44,7 @@ func (h *functionHost) acts() error {
 
 // onlyComputes tells whether a statement is a query that depends on no table and changes nothing.
 func onlyComputes(p *plans.Plan) bool {
-	return p.Kind == plan.Read && !p.Volatile && p.Rowwise == nil && len(p.ReadsRelations) == 0 && p.Effects&^effect.AsksSettings == 0
+	return p.Kind == plan.Read && !p.Volatile && p.Modify == nil && len(p.ReadsRelations) == 0 && p.Effects&^effect.AsksSettings == 0
 }
 
 // Options implements plpgsql.Types.
@@ -229,6 +229,7 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 	defer txn.Unwatch(p.Rows)
 	h.calls.uses.beginRows(p)
 	defer h.calls.uses.end()
+	txn.Want(p.Rows, int64(max(rowsMax, 0)))
 	var size int64
 	for rowsMax <= 0 || len(result.Rows) < rowsMax {
 		more, err := p.Rows.Next()

@@ -64,16 +64,12 @@ func (s *Session) loggedPlan(ctx context.Context, p *portal) string {
 	}
 	ctx, done := context.WithTimeout(ctx, loggedPlanLimit)
 	defer done()
-	e, err := s.explanation(ctx, p, nil, false)
-	if err != nil {
-		return pgerr.Code(err)
-	}
-	steps, err := s.stepsOf(ctx, e)
+	e, err := s.explanation(ctx, p, nil)
 	if err != nil {
 		return pgerr.Code(err)
 	}
 	format, _ := s.client.Settings().Get("auto_explain.log_format")
-	return strings.Join(explain.Report{Options: explain.Options{Format: format, Costs: true}, Plan: e.Tree(steps, "")}.Lines(), "\n")
+	return strings.Join(explain.Report{Options: explain.Options{Format: format, Costs: true}, Plan: e.Tree(false)}.Lines(), "\n")
 }
 
 // tokensOf returns the beginning of a statement.

@@ -55,7 +55,7 @@ func (s *Session) normalized(ctx context.Context, sql string) (*plans.Plan, []ty
 		}
 		s.db.Plans.Put(key, p)
 	}
-	if p.Questions.NeedsConstants() || !p.Bounded && slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) }) {
+	if p.NeedsConstants || !p.Bounded && slices.ContainsFunc(p.ReadsRelations, func(oid uint32) bool { return indexesExpressions(cat.RelationByOID(oid)) }) {
 		return nil, nil
 	}
 	params := make([]types.Value, len(literals))

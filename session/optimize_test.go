@@ -294,7 +294,7 @@ func TestTimesOfOtherTypes(t *testing.T) {
 		n.Query(`CREATE TABLE t AS SELECT z::date d, z::timestamp s, z FROM (SELECT DISTINCT day + i * interval '150 min' z
 			FROM unnest('{1999-03-28, 1999-10-31, 2011-12-30, infinity, -infinity}'::timestamptz[]) day, generate_series(-9, 14) i) a;
 			CREATE INDEX ON t (d); CREATE INDEX of_s ON t (s); CREATE INDEX ON t (z)`)
-		wantPlan(t, n, "DELETE FROM t WHERE s < now() - interval '1 day'", "of_s")
+		wantPlan(t, n, "DELETE FROM t WHERE s > now() - interval '2 days' AND s < now() - interval '1 day'", "of_s")
 		for _, zone := range []string{"Europe/Rome", "America/Havana", "Pacific/Apia"} {
 			for _, pair := range strings.Fields("ds dz sz") {
 				for _, op := range []string{"<", "=", ">="} {

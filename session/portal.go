@@ -49,9 +49,9 @@ func (p *portal) encoders() []types.Encoder {
 	return mixed
 }
 
-// keepPlan has the prepared statement go on with the plan that its portal has now, unless that is for its parameters alone.
+// keepPlan has the prepared statement go on with the plan that its portal has now, unless that is for one run.
 func (p *portal) keepPlan() {
-	if p.statement != nil && p.Plan != nil && p.Plan.Kind != plan.Utility && p.Plan.Facts == nil && p.Plan.Families == nil && p.Plan.Gone == nil {
+	if p.statement != nil && p.Plan != nil && p.Plan.Kind != plan.Utility && p.Plan.Families == nil && p.Plan.Gone == nil {
 		p.statement.plan = p.Plan
 	}
 }

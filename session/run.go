@@ -159,6 +159,7 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 	defer txn.Unwatch(p.Rows)
 	s.calls.uses.beginRows(p)
 	defer s.calls.uses.end()
+	txn.Want(p.Rows, rowsMax)
 	var n int64
 	env, encoders := s.client.ValueEnv(p.Plan.Catalog), p.encoders()
 	for rowsMax == 0 || n < rowsMax {

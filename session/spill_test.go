@@ -40,10 +40,10 @@ func TestSpills(t *testing.T) {
 		"SELECT a.i, b.i, b.s FROM t a FULL JOIN t b ON a.k + 0 = b.k + 3000",
 		"SELECT k, count(*), sum(i), avg(i::numeric), min(s), count(*) FILTER (WHERE i > 5000) FROM t GROUP BY k",
 	} {
-		for begin, digest := range map[string]string{"BEGIN; ": "sum(hashtext(x::text))::text", bySQLite: "string_agg(md5(x::text), '')"} {
+		for _, begin := range []string{"BEGIN; ", "BEGIN ISOLATION LEVEL SERIALIZABLE; "} {
 			run := func(settings string) string {
 				defer sqltest.Run(conn, "ROLLBACK")
-				return sqltest.Run(conn, fmt.Sprintf("%s%s; SELECT md5(%s) FROM (%s) x", begin, settings, digest, query))
+				return sqltest.Run(conn, fmt.Sprintf("%s%s; SELECT md5(sum(hashtext(x::text))::text) FROM (%s) x", begin, settings, query))
 			}
 			want := run("SET work_mem = '1GB'; SET temp_file_limit = 0")
 			if refused, got := run("SET work_mem = '64kB'; SET temp_file_limit = 0"), run("SET work_mem = '64kB'; SET temp_file_limit = '40MB'"); len(want) != 32 || refused != "ERROR 53400" || got != want {

@@ -12,11 +12,14 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
+// ConcurrentDelete is PostgreSQL's message for a row that others have deleted since the snapshot.
+const ConcurrentDelete = "could not serialize access due to concurrent delete"
+
 // errRowChanged and errRowDeleted tell that a row is not there any more as it was found.
 var (
 	errRowChanged = pgerr.New(pgerr.SerializationFailure, ConcurrentUpdate).
 			WithHint("The transaction might succeed if retried.")
-	errRowDeleted = pgerr.New(pgerr.SerializationFailure, "could not serialize access due to concurrent delete").
+	errRowDeleted = pgerr.New(pgerr.SerializationFailure, ConcurrentDelete).
 			WithHint("The transaction might succeed if retried.")
 )
 

@@ -49,11 +49,6 @@ func digestSQL(columns []string) string {
 	return digestSQL(parts)
 }
 
-// SameRow returns the condition for columns to have the values of a row, and its one parameter.
-func SameRow(columns []string, row []types.Value) (sql string, param types.Value) {
-	return digestSQL(columns) + " = ?", types.IntValue(digestOf(row, nil))
-}
-
 func registerRowDigest(conn *sqlite.Conn) error {
 	var encoded []byte
 	return conn.CreateFunction(rowDigest, -1, sqlite.DirectOnly, func(ctx *sqlite.Context, args *sqlite.Args) {
@@ -77,3 +72,9 @@ func appendRow(dst []byte, layout *sqlite.Layout, column func(int) types.Value) 
 	}
 	return dst
 }
+
+// SameRow returns the condition for columns to have the values of a row. Its one parameter is the RowDigest of these.
+func SameRow(columns []string) string { return digestSQL(columns) + " = ?" }
+
+// RowDigest is that parameter.
+func RowDigest(row []types.Value) types.Value { return types.IntValue(digestOf(row, nil)) }

@@ -83,7 +83,7 @@ func (t *Transaction) workAhead(ctx context.Context, p *Portal) (err error) {
 func (t *Transaction) checkNewestRows(ctx context.Context, r *trial) error {
 	p := r.portal
 	if !t.isolated() || t.reader == nil || !t.node.Store.Changed(p.Plan.Touches, t.reader.Index) || p.Plan.Scans != nil || p.Plan.Refiled != nil ||
-		p.Plan.Fills || p.Plan.Effects.Has(effect.Draws) {
+		p.Plan.Fill != nil || p.Plan.Effects.Has(effect.Draws) {
 		return nil
 	}
 	r.large = map[string]emit.Op{}
@@ -109,7 +109,7 @@ func (t *Transaction) mayWorkAhead(st *plan.Statement) bool {
 
 // writesNoRows tells whether a statement is DDL that writes nothing for each row of a table, but for indexes that can be built ahead.
 func writesNoRows(st *plan.Statement) bool {
-	return st.Kind == plan.Schema && !st.Fills && !st.Effects.Has(effect.Draws) &&
+	return st.Kind == plan.Schema && st.Fill == nil && !st.Effects.Has(effect.Draws) &&
 		!slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return op.Builds != "" && op.Pieces == nil })
 }
 

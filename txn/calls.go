@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 
 	"polyreme/pgsql/plan"
@@ -12,7 +13,7 @@ import (
 // A function that a schema declares has statements of its own. Where a call depends on no row of
 // the statement around it, it runs before that one, which has the result as a parameter
 // (plan.Call): so it may wait for locks, and move the transaction to another state. The log never
-// has a call. Others run while SQLite steps the query. What the client keeps about that is put aside
+// has a call. Others run while the query computes a row. What the client keeps about that is put aside
 // for them (Amid). The query keeps its workspace if the transaction moves meanwhile.
 
 // callFirst runs the functions whose results the statement of p has as parameters.
@@ -34,28 +35,55 @@ func (c *Client) Query(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// Amid runs f, whose statements are the client's, while SQLite steps a query that calls it.
+// Amid runs f, whose statements are the client's, for a function that a query calls.
 func (c *Client) Amid(f func(ctx context.Context) error) error {
-	ctx, resume := c.watcher.Pause()
-	defer resume()
-	leased := c.advisory.Leased
-	defer func() { c.advisory.Leased = leased }()
-	t := c.tx
-	if t != nil && t.reader != nil {
-		defer t.reader.Env.Aside()()
+	ctx := c.Running()
+	return c.Within(func() error { return f(ctx) })
+}
+
+// Within is Amid for a caller that has the context.
+func (c *Client) Within(f func() error) error {
+	var s *space
+	if c.tx != nil && c.stepping != nil {
+		s = c.tx.spaceOf(c.stepping)
 	}
-	if t == nil || !t.space.stepped() {
-		return f(ctx)
-	}
-	s := t.space
-	defer s.Env.Aside()()
-	defer func(under environment) { s.under = under }(s.under)
-	err := f(ctx)
-	if err == nil && s.lost {
+	defer c.aside()()
+	err := f()
+	if err == nil && s != nil && s.lost {
 		err = pgerr.New(pgerr.SerializationFailure, "the state of the transaction was lost while a query called a function").
 			WithHint("The transaction might succeed if retried.")
 	}
 	return err
+}
+
+// aside puts the query that computes a row aside for other statements, if there is one. back returns to it.
+func (c *Client) aside() (back func()) {
+	q, leased := c.stepping, c.advisory.Leased
+	if q == nil {
+		return func() {}
+	}
+	s := &space{}
+	if c.tx != nil {
+		s = cmp.Or(c.tx.spaceOf(q), s)
+	}
+	_, resume := c.watcher.Pause()
+	envBack, under := q.Env.Aside(), s.under
+	c.stepping = nil
+	return func() {
+		envBack()
+		c.stepping, c.advisory.Leased, s.under = q, leased, under
+		resume()
+	}
+}
+
+// Calling tells that the query which computes a row calls a function, until done is called. The queries of a stable one see the
+// state that this query sees. Those of any other get their own (manual, 38.7).
+func (c *Client) Calling(stable bool) (done func()) {
+	outer := c.pinned
+	if c.pinned = nil; stable {
+		c.pinned = c.stepping
+	}
+	return func() { c.pinned = outer }
 }
 
 // asked tells whether the client has asked how new its state must be.

@@ -26,6 +26,7 @@ import (
 	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
 // Log is where writes are ordered and reads learn how new their data must be.
@@ -88,8 +89,8 @@ type Host interface {
 	// CallFirst runs the functions that a statement calls before it, and adds their results to its
 	// parameters.
 	CallFirst(ctx context.Context, p *Portal) error
-	// RunRowwise runs a write that goes row by row in the transaction.
-	RunRowwise(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
+	// Modify runs a write that has a plan.Modify in the transaction.
+	Modify(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
 	// Redacted returns the beginning of a statement without its strings, which may be passwords.
 	Redacted(p *plans.Plan) string
 	// Terminate ends the connection of the client. Any goroutine may call it.
@@ -132,7 +133,9 @@ type Client struct {
 	oids           catalog.OIDs // for the objects that it makes
 	functions      catalogFunctions
 	watcher        sqlite.Watcher
-	spill, changes spill.Space // Space and ownSpace
+	stepping       *resultset.Query // that computes a row now, unless it has been put aside
+	pinned         *resultset.Query // on whose state the queries of a STABLE function run, or nil
+	spill, changes spill.Space      // Space and ownSpace
 	building       atomic.Pointer[BuildProgress]
 	shownXact      atomic.Int64 // Transaction.xact, for other goroutines
 	proposing      atomic.Bool

@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"context"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan"
@@ -29,7 +31,7 @@ func (t *Transaction) equipLog(st *script.Step) {
 	env := s.Env
 	env.SetTypes(under.settings.Env)
 	env.Types.TransactionTime = t.moment.Time
-	env.Clock, env.Seeded, env.Claims = nil, nil, nil
+	env.Clock, env.Seeded = nil, nil
 	env.Session = replay.Session(under.settings.WithTemporary(t.temporary.schema()))
 	env.Sequences = workspaceSequences{s.sequences, t}
 	env.Transactions = writeXact{queryXact{t.Client}}
@@ -43,9 +45,6 @@ func (t *Transaction) equipSession(cat *catalog.Catalog) {
 	s.under, t.advisory.Leased = environment{}, s.Workspace
 	t.equipReader(s.Env, cat)
 	s.Env.Sequences, s.Env.Notifier = workspaceSequences{s.sequences, t}, stepNotifier{t}
-	if s.Env.Claims = nil; t.locking != nil {
-		s.Env.Claims = t.locking
-	}
 }
 
 // stepNotifier gives what a query sends to the step that runs.
@@ -71,6 +70,15 @@ func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Sequences = querySequences{c}
 	env.Transactions = queryXact{c}
 	env.SpillTo(c.Space())
+}
+
+// NewEnv returns an environment for expressions that a statement computes outside of any query.
+func (c *Client) NewEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env {
+	const portion = 1 << 20 // about a millisecond
+	env := builtin.NewEnv()
+	c.equipReader(env, cat)
+	env.Meter().More = func() (int64, error) { return portion, context.Cause(ctx) }
+	return env
 }
 
 // catalogFunctions keeps what functions are told of the catalog used last.

@@ -51,11 +51,11 @@ func (l *Load) Close() {
 // triggers have left out.
 func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
 	p := l.portal
-	if p.copied.rows == 0 && p.Plan.Rowwise == nil {
+	if p.copied.rows == 0 && p.Plan.Modify == nil {
 		return 0, nil
 	}
 	rows := p.copied.rows
-	if l.batches == 1 && p.Plan.Rowwise == nil { // so few may go straight to the log
+	if l.batches == 1 && p.Plan.Modify == nil { // so few may go straight to the log
 		if err := p.Copied(func(values []types.Value, rows int) error { p.Params, p.sets = values, rows; return nil }); err != nil {
 			return 0, err
 		}
@@ -67,7 +67,7 @@ func (l *Load) Finish(ctx context.Context) (skipped int64, err error) {
 		p.Params, p.sets, p.copied.rows = nil, 0, rows
 		result, _, err = l.client.Write(ctx, p, true, nil)
 	}
-	if p.Plan.Rowwise == nil {
+	if p.Plan.Modify == nil {
 		return 0, err
 	}
 	return int64(p.copied.rows) - result.Changed, err
@@ -78,8 +78,8 @@ func ofOneRow(e *pgerr.Error) bool {
 	return e.Code == pgerr.NotNullViolation || e.Code == pgerr.CheckViolation || e.Code == pgerr.UniqueViolation
 }
 
-// CopiedRows is how many rows a COPY FROM has.
-func (p *Portal) CopiedRows() int { return p.copied.rows }
+// Line is the number of the row of a COPY FROM that the executor is at, or 0.
+func (p *Portal) Line() int { return p.line }
 
 // Copied gives take the values of the rows of a COPY FROM, so many rows at a time.
 func (p *Portal) Copied(take func(values []types.Value, rows int) error) error {

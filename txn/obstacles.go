@@ -82,8 +82,8 @@ func (w *writing) beginAgain(ctx context.Context, a attempt, rows []locks.Item) 
 	if err := t.showGone(ctx, p); err != nil {
 		return err
 	}
-	if w.step.Plan, w.step.Notified = p.Plan, nil; p.Plan.Rowwise != nil && p.Plan.ForPart == 0 {
-		return errRowwise
+	if w.step.Plan, w.step.Notified = p.Plan, nil; p.Plan.Modify != nil {
+		return errModify
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func (w *writing) try(ctx context.Context, code string, note func(sqlfsm.Changes
 		return err
 	}
 	operations := func(do func(*raftlog.Operation) error) error {
-		return w.portal.expand(w.operations())(func(given *raftlog.Operation) error {
+		return w.source(w.operations())(func(given *raftlog.Operation) error {
 			op := *given
 			if op.Returns = false; replaces {
 				op.SQL, op.Verb = sqlfsm.Replacing(given), 0
@@ -221,7 +221,7 @@ func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.It
 		st.OnSnapshot = rowlocks.Removal(st.Removes)
 		t.script.Push(st)
 		t.unmet, t.met = true, 0
-		// A statement that goes row by row may come here for each row, and must not replay all that it has done each time.
+		// A statement may come here for each row, and must not replay all that it has done each time.
 		if t.stands() && t.onSnapshot() && len(t.space.open) == 0 {
 			err := (&replayer{tx: t}).run(ctx, st)
 			if err != nil {
@@ -237,7 +237,7 @@ func (t *Transaction) remove(ctx context.Context, p *plans.Plan, rows []locks.It
 // showGone has a statement planned so that it finds the rows that are gone.
 func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
 	gone := t.script.Gone(p.Plan.ReadsRelations)
-	if p.Plan.ForPart > 0 || slices.Equal(gone, p.Plan.Gone) || !p.Plan.Searches() || p.Plan.AsStatement() && !p.Plan.Fills {
+	if p.Plan.ForPart > 0 || slices.Equal(gone, p.Plan.Gone) || !p.Plan.Searches() || p.Plan.AsStatement() {
 		return nil
 	}
 	if t.script.Reshapes(gone) {
@@ -256,6 +256,7 @@ func (t *Transaction) showGone(ctx context.Context, p *Portal) error {
 // write. again tells that the transaction sees another state now, where they may be gone. What it has read
 // since so many Changes, to find them, does not count then.
 func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []locks.Item, since int) (again bool, err error) {
+	defer t.aside()()
 	defer t.locks.Cut(len(t.locks.Items()))
 	g, err := t.lockRows(ctx, locks.Request{Items: waits})
 	if t.oneSnapshot() && (err == nil || conflicts(err)) {
@@ -266,7 +267,7 @@ func (t *Transaction) AwaitRows(ctx context.Context, p *plans.Plan, waits []lock
 	if stale, err := t.outdated(ctx, g, p); err != nil || !stale {
 		return false, err
 	}
-	return true, t.move(ctx)
+	return true, t.moveAmid(ctx)
 }
 
 // obstructed is the error of a step that does not fit another state for a row that has its key there.

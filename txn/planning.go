@@ -65,7 +65,7 @@ func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params 
 	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
 }
 
-// planWith is Plan under the catalog, the literals and the facts of some circumstances.
+// planWith is Plan under some circumstances.
 func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, params []uint32, under plans.Circumstances) (*plans.Plan, error) {
 	cat, literals := under.Catalog, under.Literals
 	declared := make([]types.OID, len(params))
@@ -73,7 +73,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 		declared[i] = types.OID(oid)
 	}
 	options, drawn := c.optionsOf(ctx, cat, literals), c.oids
-	options.ParamTypes, options.Facts, options.Rowwise, options.Families = declared, under.Facts, under.ByRows, under.Families
+	options.ParamTypes, options.ByExecutor, options.Families = declared, under.ByExecutor, under.Families
 	options.Gone = under.Gone
 	var named []uint32
 	options.Named = func(r *catalog.Relation) {
@@ -103,7 +103,7 @@ func (c *Client) planWith(ctx context.Context, raw ast.RawStmt, text string, par
 	p.OIDs = catalog.OIDs{Next: drawn.Next, End: c.oids.Next}
 	p.Private = c.tx != nil && c.tx.schema() == cat
 	p.Meaning, p.Settings, p.Literals = c.Meaning(literals), c.settings, literals
-	p.Facts, p.ByRows, p.Families, p.Gone = under.Facts, under.ByRows, under.Families, under.Gone
+	p.ByExecutor, p.Families, p.Gone = under.ByExecutor, under.Families, under.Gone
 	return p, nil
 }
 
@@ -144,7 +144,7 @@ func (c *Client) Refresh(ctx context.Context, p *Portal, cat *catalog.Catalog) e
 }
 
 // planAgain plans a statement against cat, with the parameter types that its values already
-// have, under the settings and for the facts that it was planned with.
+// have, under the settings that it was planned with.
 func (c *Client) planAgain(ctx context.Context, was *plans.Plan, cat *catalog.Catalog) (*plans.Plan, error) {
 	now := c.settings
 	c.settings = was.Settings

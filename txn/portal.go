@@ -1,11 +1,13 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
+	"polyreme/locks"
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/exec"
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/types"
@@ -26,10 +28,8 @@ type Portal struct {
 	Fixed bool
 	// Cursor tells that it is one.
 	Cursor bool
-	// Stops tells that a query which locks rows ends with ErrWaited where it would look at newer ones after a wait.
-	Stops bool
-	// Text, unless it is "", is what runs for the plan's query where the log does not repeat that.
-	Text string
+	// Earlier, of a part that writes rows, is how many its statement has written before.
+	Earlier int
 	// Planned, unless it is nil, is what the executor runs for the plan's query.
 	Planned *planner.Query
 
@@ -38,6 +38,9 @@ type Portal struct {
 	long   bool          // what is left of that DDL would take the log long
 	copied copied        // the rows of COPY FROM, unless Params has them
 	sets   int           // how many it has then
+
+	line   int          // of these, see Line
+	rivals []locks.Item // that its query has tried to lock last, if the plan is a Rival
 
 	head  resultset.Head      // of the rows that its write returns
 	lists []*builtin.RowSpool // the results of its Calls that are in temporary files
@@ -109,7 +112,7 @@ func (p *Portal) Renew(next *plans.Plan) error {
 		return errSchemaConflict()
 	}
 	if next.Statement != p.Plan.Statement {
-		p.Text, p.Planned = "", nil
+		p.Planned = nil
 	}
 	p.Plan = next
 	return nil
@@ -130,30 +133,26 @@ type Rows = resultset.Rows
 var (
 	Watch   = resultset.Watch
 	Unwatch = resultset.Unwatch
+	Want    = resultset.Want
 )
 
 // NewValueRows returns the rows of a result.
 func NewValueRows(r raftlog.Rows) *resultset.Values { return resultset.NewValues(r) }
 
-// ownText stands for that of the portal's query.
-const ownText = ""
+// open starts the query of p on conn, whose functions have env.
+func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, host exec.Host) (*resultset.Query, error) {
+	if !p.Plan.Executable {
+		return c.openText(ctx, p, conn, env, p.Plan.SQL)
+	}
+	query, err := c.planned(ctx, p, conn)
+	if err != nil {
+		return nil, err
+	}
+	return c.queryOf(ctx, p, conn, env, resultset.NewExecution(query, conn, env, p.Params, host, c.use)), nil
+}
 
-// open starts the query of p on conn, whose functions have env. For another text than its own SQLite runs that, with the parameters of p.
-func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, sql string) (*resultset.Query, error) {
-	if sql == ownText && c.Executes(p.Plan) {
-		if query, err := c.planned(ctx, p, conn); err != nil {
-			return nil, err
-		} else if query != nil {
-			return resultset.NewQuery(ctx, conn, resultset.NewExecution(query, conn, env, p.Params, c.use), &c.watcher), nil
-		}
-	}
-	if sql = cmp.Or(sql, p.Text); sql == ownText {
-		best, err := c.advised(ctx, p)
-		if err != nil {
-			return nil, err
-		}
-		sql = best.Query()
-	}
+// openText has SQLite run a text with the parameters of p.
+func (c *Client) openText(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, sql string) (*resultset.Query, error) {
 	c.watcher.Begin(ctx, conn)
 	stmt, err := conn.Prepare(sql)
 	c.watcher.End()
@@ -164,8 +163,12 @@ func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *bu
 		stmt.Release()
 		return nil, err
 	}
-	if stmt.Tally(c.use); p.Plan.Windows {
-		stmt.SortAsPostgreSQL()
-	}
-	return resultset.NewQuery(ctx, conn, stmt, &c.watcher), nil
+	stmt.Tally(c.use)
+	return c.queryOf(ctx, p, conn, env, stmt), nil
+}
+
+func (c *Client) queryOf(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env, stmt resultset.Statement) *resultset.Query {
+	q := resultset.NewQuery(ctx, conn, stmt, &c.watcher, &c.stepping)
+	q.Env, q.Schema, q.Bounded = env, raftlog.SchemaVersion(p.Plan.Version), p.Plan.Bounded && p.Plan.Modify == nil && !p.Plan.Effects.Has(effect.ReadsByCalls)
+	return q
 }

@@ -5,9 +5,11 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
+	"polyreme/txn/script"
 )
 
 // Read starts a query: p.Rows are its rows.
@@ -24,11 +26,19 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if err := c.FlushBefore(ctx, p); err != nil {
 		return err
 	}
+	if p.Cursor { // it may outlive the query that has called its function
+		defer c.Calling(false)()
+	}
 	way := c.queryWay(p.Plan)
-	if way == readLocked || way == readValidated {
-		if err := c.advise(ctx, p); err != nil {
+	if way == readPinned {
+		return c.readPinned(ctx, p)
+	} else if c.tx != nil && len(c.tx.unwritten) > 0 {
+		if err := c.tx.writeHeldBack(p.Plan); err != nil {
 			return err
 		}
+		way = c.queryWay(p.Plan)
+	}
+	if way == readLocked || way == readValidated {
 		if err := c.tx.holdReads(ctx, p.Plan); err != nil {
 			return err
 		}
@@ -62,6 +72,36 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	return c.readNewest(ctx, p)
 }
 
+// readPinned starts a query on the state of the one that has called its function.
+func (c *Client) readPinned(ctx context.Context, p *Portal) error {
+	q := c.pinned
+	if t := c.tx; t != nil && t.validates(p.Plan) {
+		st := t.step(p, script.Check)
+		t.noteRead(st, nil)
+		t.push(st)
+	} else if t != nil && t.isolated() {
+		if err := t.showGone(ctx, p); err != nil {
+			return err
+		}
+	}
+	c.equipReader(q.Env, p.Plan.Catalog)
+	rows, err := c.open(ctx, p, q.Conn(), q.Env, exec.Host{})
+	if err == nil {
+		rows.Borrowed, p.Rows = q.InWorkspace(), rows
+	}
+	return err
+}
+
+// readLocked starts a query with FOR UPDATE or its kin. It locks its rows as they are asked for.
+func (t *Transaction) readLocked(ctx context.Context, p *Portal) error {
+	if err := t.prepareLocks(ctx, p.Plan); err != nil {
+		return err
+	} else if t.comparesReads() {
+		return t.readValidated(ctx, p)
+	}
+	return t.readWorkspace(ctx, p)
+}
+
 // readSnapshot starts a query on the one snapshot of the transaction.
 func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 	if err := t.takeSnapshot(ctx); err != nil {
@@ -79,7 +119,7 @@ func (t *Transaction) readSnapshot(ctx context.Context, p *Portal) error {
 		}
 	}
 	t.equipReader(t.reader.Env, p.Plan.Catalog)
-	rows, err := t.open(ctx, p, t.reader.Conn, t.reader.Env, ownText)
+	rows, err := t.open(ctx, p, t.reader.Conn, t.reader.Env, exec.Host{})
 	if err != nil {
 		return err
 	}
@@ -114,7 +154,7 @@ func (c *Client) tryNewest(ctx context.Context, p *Portal) (done bool, err error
 		return false, err
 	}
 	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, reader.Env, ownText)
+	rows, err := c.open(ctx, p, reader.Conn, reader.Env, exec.Host{})
 	if err != nil {
 		reader.Release()
 		return uint64(c.node.Store.SchemaVersion()) == cat.Version, err
@@ -147,7 +187,7 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 	if err != nil {
 		return err
 	}
-	rows, err := t.query(ctx, p, ownText)
+	rows, err := t.query(ctx, p, t.hostOf(p))
 	if err == nil {
 		p.Rows = rows
 	}
@@ -163,9 +203,15 @@ func (t *Transaction) readsLockedRow(ctx context.Context, p *Portal) (locked boo
 	if err := t.freshPlan(ctx, p); err != nil || !p.Plan.Simple {
 		return false, err
 	}
-	err = t.each(ctx, p, p.Plan.KeySQL, func(row []types.Value) bool {
+	t.equipSession(p.Plan.Catalog)
+	rows, err := t.openText(ctx, p, t.space.Conn, t.space.Env, p.Plan.KeySQL)
+	if err != nil {
+		return false, err
+	}
+	defer rows.Close()
+	err = t.drain(ctx, rows, func(row []types.Value) error {
 		locked = t.locks.Covers(locks.OnRow(p.Plan.ReadsRelations[0], row[0].Int64(), locks.ForShare))
-		return false
+		return ErrEnough
 	})
 	return locked, err
 }
@@ -209,7 +255,7 @@ func (c *Client) readOnce(ctx context.Context, p *Portal, way way) error {
 // openOnce makes the rows of p, which release reader.
 func (c *Client) openOnce(ctx context.Context, p *Portal, reader *sqlfsm.Reader) error {
 	c.equipReader(reader.Env, p.Plan.Catalog)
-	rows, err := c.open(ctx, p, reader.Conn, reader.Env, ownText)
+	rows, err := c.open(ctx, p, reader.Conn, reader.Env, exec.Host{})
 	if err != nil {
 		reader.Release()
 		return err

@@ -108,7 +108,7 @@ func (r *replayer) fit(ctx context.Context, st *script.Step) (*script.Step, erro
 	switch {
 	case err != nil && st.Plan.Kind == plan.Schema: // others have taken the name, or what it was for
 		return nil, err
-	case err != nil, next.Kind != st.Plan.Kind, next.Rowwise != nil, next.Fills != st.Plan.Fills:
+	case err != nil, next.Kind != st.Plan.Kind, next.Modify != nil, (next.Fill == nil) != (st.Plan.Fill == nil):
 		return nil, errSchemaConflict()
 	}
 	return st.Replanned(next), nil
@@ -129,14 +129,13 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 	if r.since == 0 && st.Form == script.Check && t.comparesReads() && st.Plan.Kind == plan.Read && !st.Plan.LocksRows() && st.Violation == nil {
 		return nil
 	}
-	open := t.space.Conn.DeferredForeignKeys()
 	if err := r.spilled(ctx, st); err != nil {
 		return err
 	}
 	if err := r.operations(ctx, st, allOf(st.Operations)); err != nil {
 		return err
 	}
-	if st.Form == script.Rows && !st.Open && !open { // others may have given a row children, or taken its parent
+	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
 		if err := t.space.CheckConstraints(nil); err != nil {
 			return t.inTheWay(st, err)
 		}

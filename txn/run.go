@@ -25,8 +25,10 @@ type writing struct {
 	step   *script.Step
 	// operations makes what runs, for the plan and the state of the moment.
 	operations func() []raftlog.Operation
-	before     int  // how many locks the transaction had before the statement
-	asked      bool // the state has all that was committed before the statement
+	// decided, unless it is nil, takes their place: it looks at the workspace before each operation that it gives.
+	decided source
+	before  int  // how many locks the transaction had before the statement
+	asked   bool // the state has all that was committed before the statement
 	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
 	awaited map[locks.Item]bool
 	view    view
@@ -43,16 +45,16 @@ type writing struct {
 	trail *rowlocks.Trail
 }
 
-// errRowwise ends a write that turns out to go row by row: others have made a trigger, or it resumes.
-var errRowwise = errors.New("the write has to go row by row")
+// errModify ends a simple write that turns out to need the executor, as when others have made a trigger.
+var errModify = errors.New("the write needs the executor")
 
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
 func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	switch {
 	case p.Plan.AsStatement():
 		result, err = t.runStatement(ctx, p)
-	case p.Plan.Effects.Has(effect.Calls) || p.Plan.LocksRows() || t.Executes(p.Plan):
-		result, err = t.runCalling(ctx, p)
+	case p.Plan.Target == 0:
+		result, err = t.runQuery(ctx, p)
 	default:
 		result, err = t.writing(p).write(ctx)
 	}
@@ -78,12 +80,7 @@ func (w *writing) write(ctx context.Context) (raftlog.StatementResult, error) {
 func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	for round := 0; ; round++ {
-		ran, resumes := w.operations(), round == 0 && w.step.Plan.Resumes() && !t.oneSnapshot()
-		if resumes {
-			if err := t.space.Savepoint(len(t.savepoints)); err != nil {
-				return result, err
-			}
-		}
+		ran := w.operations()
 		var failure error
 		result, failure = w.record(ctx, ran)
 		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
@@ -93,10 +90,6 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 			if w.stale, err = w.lock(ctx, failure); w.stale && failure == nil && !t.oneSnapshot() && !w.inParts {
 				w.restrict(round)
 			}
-		}
-		if resumes && err == nil {
-			waits := w.grant.Waited || w.grant.Outcome == locks.Outdated
-			err = w.resume(ctx, w.stale && waits && failure == nil && !w.inParts && w.changes.Len() <= resumedMax)
 		}
 		switch {
 		case err != nil:
@@ -117,15 +110,22 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 // record runs operations of the write, and keeps what they did to rows.
 func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
 	t := w.tx
-	w.finder, w.inParts = rowlocks.Finder{Scope: t.scope(w.portal.Plan)}, false
+	w.finder, w.inParts = rowlocks.Finder{Scope: t.scope(w.portal.Plan), Earlier: w.portal.Earlier}, false
 	if w.step.Spilled, w.step.Tables = (script.Spilled{}), nil; w.portal.Plan.Result != nil {
 		defer t.shedding(w.portal)()
 	}
-	result, w.changes, err = t.record(ctx, w.step, w.portal.expand(operations), func(part sqlfsm.Changes) error {
+	result, w.changes, err = t.record(ctx, w.step, w.source(operations), func(part sqlfsm.Changes) error {
 		w.inParts = true
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
 	})
 	return result, err
+}
+
+func (w *writing) source(operations []raftlog.Operation) source {
+	if w.decided != nil {
+		return w.decided
+	}
+	return w.portal.expand(operations)
 }
 
 // record runs operations under the session's environment, and returns what they did to rows. Where that is too much for
@@ -134,7 +134,7 @@ func (t *Transaction) record(ctx context.Context, st *script.Step, operations so
 	t.equipSession(st.Catalog)
 	t.space.Deferred = t.deferredKeys(st.Catalog)
 	t.space.Record(int(t.rowsBytes()), part)
-	if st.Plan.ForPart == 0 { // the parts of a write that goes row by row come to rows that were found before
+	if st.Plan.ForPart == 0 { // the executor has counted how it found its rows
 		t.space.Tally(t.use)
 	}
 	if result, err = t.runEach(ctx, st, operations); t.space == nil {
@@ -326,25 +326,6 @@ func (w *writing) restrict(round int) {
 	}
 }
 
-// resumedMax is up to how many rows a write resumes, which holds them all in memory. A larger one looks
-// at the newest rows of all tables.
-const resumedMax = 10_000
-
-// resume ends the savepoint before a write with a join, a sub-query or changes in WITH. If it is wanted, the write is taken back,
-// and is to go on row by row from the state that it began on (errRowwise).
-func (w *writing) resume(ctx context.Context, wanted bool) error {
-	t, savepoint := w.tx, len(w.tx.savepoints)
-	if wanted {
-		byRows := *w.portal.Plan
-		byRows.ByRows = true
-		if next, err := t.planAgain(ctx, &byRows, byRows.Catalog); err == nil && next.Rowwise.ReadsOnce() && w.portal.Renew(next) == nil {
-			t.resumes, t.lockedBefore = true, w.before
-			return cmp.Or(t.space.RollbackTo(savepoint), t.space.Release(savepoint), errRowwise)
-		}
-	}
-	return t.space.Release(savepoint)
-}
-
 // moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
 // changes there that the write has made: if they fit it is done, and has run once.
 func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error) {
@@ -364,8 +345,8 @@ func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error)
 	if err := t.scope(p).DropOutdated(w.before); err != nil {
 		return false, err
 	}
-	if p.Rowwise != nil {
-		return false, errRowwise
+	if p.Modify != nil {
+		return false, errModify
 	}
 	if st := made.Carried(p.Catalog); keeps && st != nil {
 		inserts := !p.Effects.Has(effect.Updates|effect.Deletes) && !p.Upserts()
@@ -377,8 +358,9 @@ func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error)
 			return false, err
 		}
 	}
-	if w.step.Plan, w.step.Catalog = p, p.Catalog; w.step.Drawn.Set {
-		w.step.Drawn = sequence.Drawn{} // nextval must not be given what setval took
+	if w.step.Plan, w.step.Catalog = p, p.Catalog; w.step.Drawn.Set || w.grant.Waited && p.Effects.Has(effect.Updates) && !p.Upserts() {
+		// nextval must not be given what setval took, and an UPDATE draws anew for a row that it has waited for.
+		w.step.Drawn = sequence.Drawn{}
 	}
 	return false, nil
 }
@@ -396,6 +378,7 @@ func (w *writing) finish(ctx context.Context, ran []raftlog.Operation, result *r
 		if err := t.meetOthers(ctx); err != nil {
 			return err
 		}
+		t.unmet = st.Open && st.Plan.Direct // the actions of foreign keys are yet to come
 	}
 	return w.done(ctx)
 }
@@ -435,10 +418,6 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		return result, err
 	}
 	st := t.statementStep(p)
-	var fill []raftlog.Operation
-	if last := len(st.Operations) - 1; p.Plan.Fills {
-		st.Operations, fill = st.Operations[:last:last], st.Operations[last:]
-	}
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
 	if result, err = t.run(ctx, st, st.Operations); t.isolated() && st.Ahead != nil && dependsOnData(err) { // for rows that are gone
@@ -446,47 +425,41 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 	} else if err != nil {
 		return result, err
 	}
-	if t.script.Push(st); fill == nil {
+	if t.script.Push(st); p.Plan.Fill == nil {
 		return result, nil
 	}
 	rows := t.step(p, script.Rows)
-	rows.Catalog, fill[0].Statement = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog), rows.Number
-	result, changes, err := t.record(ctx, rows, allOf(fill), func(part sqlfsm.Changes) error { return t.spillRows(rows, part) })
+	rows.Catalog = cmp.Or(p.Plan.NewCatalog, p.Plan.Catalog)
+	fill := plans.FillOperation(p.Plan.Statement, p.Params, rows.Number)
+	if fill == nil {
+		return result, nil
+	}
+	result, changes, err := t.record(ctx, rows, allOf([]raftlog.Operation{*fill}), func(part sqlfsm.Changes) error { return t.spillRows(rows, part) })
 	if err == nil {
 		err = t.takeRows(rows, changes)
 	}
-	if err != nil {
-		return result, err
+	if err == nil {
+		t.push(rows)
 	}
-	if t.comparesReads() {
-		t.noteRead(rows, fill)
-	}
-	t.push(rows)
-	return result, nil
+	return result, err
 }
 
-// runCalling runs a query that draws from sequences or notifies, and locks rows or calls functions which have
-// statements of their own. SQLite cannot stop for those within an operation, but within a query it can.
-func (t *Transaction) runCalling(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
-	if p.Plan.Target != 0 || len(p.Plan.Ops) != 1 {
-		return result, pgerr.Unsupported("calls of functions for the rows of this statement are not supported").
-			WithHint("Call them in a query first, or write them in SQL with one SELECT.")
-	}
+// runQuery runs a query that draws from sequences or notifies.
+func (t *Transaction) runQuery(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
+	err = t.asStep(p, func() error { return t.execute(ctx, p, Writing{}, t.collecting(p, &result.Rows)) })
+	return result, err
+}
+
+// asStep runs a statement of the executor, and makes what it has drawn from sequences and has notified a step.
+func (t *Transaction) asStep(p *Portal, run func() error) (err error) {
 	st := t.step(p, script.Rows)
-	if p.Plan.LocksRows() {
-		result.Rows, err = t.lockedRows(ctx, st, p)
-	} else {
-		result.Rows, err = t.collect(ctx, st, p, ownText)
+	defer t.running(st)()
+	if err := run(); err != nil {
+		return err
 	}
-	if err != nil {
-		return result, err
-	}
-	if st.Sequences, err = t.movedSequences(); err != nil {
-		return result, err
-	}
-	if t.comparesReads() {
-		t.noteRead(st, nil)
+	if t.stands() {
+		st.Sequences, err = t.movedSequences()
 	}
 	t.push(st)
-	return result, nil
+	return err
 }

@@ -60,6 +60,9 @@ func (t *Transaction) Savepoint(name string) error {
 	if name == restartSavepoint {
 		return t.setRestart()
 	}
+	if err := t.writeHeldBack(nil); err != nil {
+		return err
+	}
 	if t.space != nil {
 		if err := t.space.Savepoint(len(t.savepoints)); err != nil {
 			return err

@@ -107,6 +107,15 @@ func (t *Transaction) movedSequences() (operations []raftlog.Operation, err erro
 	return operations, nil
 }
 
+// keepSequences has the script keep what the statement that runs has done to the transaction's own sequences so far, for another workspace.
+func (t *Transaction) keepSequences() error {
+	moved, err := t.movedSequences()
+	for _, op := range moved {
+		t.script.MoveSequence(op)
+	}
+	return err
+}
+
 // rollBackSequences is the part of ROLLBACK TO that is about own sequences. Their DDL is undone, but as in PostgreSQL
 // what nextval and setval have done since the savepoint is not.
 func (t *Transaction) rollBackSequences(to ownSequences) error {
@@ -192,12 +201,20 @@ func errDrawsHere() error {
 
 // workspaceSequences answers in the workspace of a transaction.
 type workspaceSequences struct {
-	own builtin.Sequences
-	tx  *Transaction
+	first builtin.Sequences // of the workspace that the statement began in
+	tx    *Transaction
+}
+
+// own returns the sequences of the workspace that the transaction stands on.
+func (q workspaceSequences) own() builtin.Sequences {
+	if q.tx.stands() {
+		return q.tx.space.sequences
+	}
+	return q.first
 }
 
 func (q workspaceSequences) NextValue(oid uint32) (int64, error) {
-	value, err := q.own.NextValue(oid)
+	value, err := q.own().NextValue(oid)
 	if t := q.tx; err == nil && t.sequences.has(oid) && !t.replaying {
 		t.drawn.values[oid], t.drawn.last = value, oid
 		t.sequences.moveTo(oid, value, true)
@@ -221,7 +238,7 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 		d.Add(oid, value)
 		d.Set = true
 	}
-	err := q.own.SetValue(oid, value, called)
+	err := q.own().SetValue(oid, value, called)
 	if err != nil || t.replaying {
 		return err
 	}
@@ -238,7 +255,7 @@ func (q workspaceSequences) CurrentValue(oid uint32) (int64, error) {
 	if value, err := (querySequences{q.tx.Client}).CurrentValue(oid); err == nil {
 		return value, nil
 	}
-	return q.own.CurrentValue(oid) // which knows the name of a new sequence for its error
+	return q.own().CurrentValue(oid) // which knows the name of a new sequence for its error
 }
 
 func (q workspaceSequences) LastValue() (int64, error) {

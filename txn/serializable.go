@@ -2,16 +2,21 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"hash/maphash"
 	"slices"
 	"time"
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/settings"
+	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
@@ -53,10 +58,14 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 	if err := t.stateFor(ctx, p); err != nil {
 		return err
 	}
-	st := t.step(p, script.Check)
-	rows, err := t.validate(ctx, st, p)
+	checked, err := t.expectRow(ctx, p)
+	var rows raftlog.Rows
+	if take := t.collecting(p, &rows); err == nil && checked {
+		err = t.each(ctx, p, exec.Host{}, take)
+	} else if err == nil {
+		err = t.execute(ctx, p, Writing{}, take)
+	}
 	if err == nil {
-		t.push(st)
 		p.Rows = p.Returned(rows)
 	}
 	return err
@@ -65,22 +74,78 @@ func (t *Transaction) readValidated(ctx context.Context, p *Portal) error {
 // simpleWork is about how many nanoseconds a query may have taken that the log is to run.
 const simpleWork = 1 << 20
 
-// validate runs the query of p, and gives a step what it takes to check it.
-func (t *Transaction) validate(ctx context.Context, st *script.Step, p *Portal) (raftlog.Rows, error) {
-	if runsOnce(p.Plan) {
-		t.noteRead(st, nil)
-		return t.collect(ctx, st, p, ownText)
+// expectRow has the log read the row of a simple query again, and tells whether it will.
+func (t *Transaction) expectRow(ctx context.Context, p *Portal) (checked bool, err error) {
+	if !p.Plan.Simple {
+		return false, nil
 	}
-	query := []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.Query(), p.Params)}
+	st := t.step(p, script.Check)
+	st.Operations, st.Tables = []raftlog.Operation{p.Plan.Validated(st.Number, p.Plan.RowSQL, p.Params)}, p.Plan.ReadsRelations
 	t.equipSession(p.Plan.Catalog)
-	defer t.shedding(p)()
-	result, err := t.run(ctx, st, query)
-	if query[0].Returns = false; p.Plan.Simple && query[0].Took.Work <= simpleWork {
-		st.Operations, st.Tables = append(st.Operations, query...), p.Plan.ReadsRelations
-	} else {
-		t.noteRead(st, query)
+	if _, err := t.run(ctx, st, st.Operations); err != nil || st.Operations[0].Took.Work > simpleWork {
+		return false, err
 	}
-	return result.Rows, err
+	st.Operations[0].Returns = false
+	t.push(st)
+	return true, nil
+}
+
+// witness has the digest of all that has decided about a query of a SERIALIZABLE transaction.
+type witness struct {
+	hash   maphash.Hash
+	record []byte
+	shown  bool // it has seen any row
+}
+
+var witnessSeed = maphash.MakeSeed()
+
+func newWitness() *witness {
+	w := new(witness)
+	w.hash.SetSeed(witnessSeed)
+	return w
+}
+
+func (w *witness) see(values []types.Value) {
+	w.record, w.shown = raftlog.AppendValues(append(w.record[:0], 0), values), true
+	w.hash.Write(w.record)
+}
+
+// beginRead makes the step for what a query is about to read, which end completes. With writes the step comes before their steps, where a
+// second run finds the same rows. There is none for a query that skips rows, and none for one that finds its row by a key and locks it.
+func (t *Transaction) beginRead(p *Portal, query *planner.Query, w Writing, seen *witness) (end func()) {
+	st := t.step(p, script.Check)
+	if st.Reads = query.AllTables(); p.Plan.SkipsRows() || len(st.Reads) == 0 {
+		return func() {}
+	}
+	if !runsOnce(p.Plan) && !p.Plan.Effects.Has(effect.Notifies) && (w.Repeats || w.Writer == nil && p.Plan.Kind != plan.Write) {
+		st.Params, st.Rerun = p.Params, &script.Rerun{Query: query, Draws: t.current}
+	}
+	byKey := p.Plan.LocksRows() && len(st.Reads) == 1 && (p.Plan.Bounded || p.Plan.Rival)
+	early := w.Writer != nil && !byKey
+	if early {
+		t.push(st)
+	}
+	return func() {
+		if st.Rerun != nil {
+			st.Rerun.Digest, st.Rerun.Done = seen.hash.Sum64(), true
+		}
+		if !early && !(byKey && seen.shown) {
+			t.push(st)
+		}
+	}
+}
+
+// rerun runs the query of a step again, without locks and without writes, and returns its digest.
+func (t *Transaction) rerun(ctx context.Context, st *script.Step) (digest uint64, err error) {
+	defer func(now *settings.State) { t.settings = now }(t.settings)
+	defer t.running(cmp.Or(st.Rerun.Draws, st))()
+	t.settings = st.Settings
+	seen := newWitness()
+	err = t.each(ctx, &Portal{Plan: st.Plan, Params: st.Params, Planned: st.Rerun.Query}, exec.Host{Witness: seen.see}, func(row []types.Value) error {
+		seen.see(row)
+		return nil
+	})
+	return seen.hash.Sum64(), err
 }
 
 // runsOnce tells whether a statement calls functions that must not run a second time.
@@ -95,6 +160,13 @@ func (t *Transaction) noteRead(st *script.Step, ran []raftlog.Operation) {
 
 // recheck runs the statement of a step again. It must show its client the same, and change the same rows.
 func (t *Transaction) recheck(ctx context.Context, st *script.Step) error {
+	if st.Rerun != nil && st.Rerun.Done {
+		digest, err := t.rerun(ctx, st)
+		if err == nil && digest != st.Rerun.Digest || dependsOnData(err) {
+			return script.Conflict(st)
+		}
+		return err
+	}
 	if st.Recheck == nil || !st.Spilled.Empty() {
 		return script.Conflict(st)
 	}
@@ -139,7 +211,7 @@ func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) erro
 			continue
 		}
 		if slices.ContainsFunc(read, func(table uint32) bool { return slices.Contains(written, table) }) && !t.readAgain(ctx, st) {
-			st.Reads, st.Recheck, st.Operations, st.Tables = read, nil, nil, nil // its tables must be unchanged
+			st.Reads, st.Recheck, st.Rerun, st.Operations, st.Tables = read, nil, nil, nil, nil // its tables must be unchanged
 		}
 		t.script.Push(st)
 	}
@@ -149,7 +221,13 @@ func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) erro
 // readAgain gives the queries of a step the digests that they have without the writes that were undone, so
 // that others' changes are still noticed. It tells whether that could be done.
 func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
-	if !t.stands() || st.Catalog != t.schema() && st.Plan.Private || len(st.Operations)+len(st.Recheck) == 0 {
+	if !t.stands() || st.Catalog != t.schema() && st.Plan.Private {
+		return false
+	} else if st.Rerun != nil && st.Rerun.Done {
+		digest, err := t.rerun(ctx, st)
+		st.Rerun.Digest = digest
+		return err == nil
+	} else if len(st.Operations)+len(st.Recheck) == 0 {
 		return false
 	}
 	for _, queries := range [][]raftlog.Operation{st.Operations, st.Recheck} {

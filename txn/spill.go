@@ -3,7 +3,6 @@ package txn
 import (
 	"cmp"
 	"path/filepath"
-	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
@@ -39,6 +38,7 @@ func (c *Client) ownSpace() *spill.Space {
 	if c.changes.Dir == "" {
 		c.changes = spill.Space{Dir: c.Space().Dir, LimitBytes: -1}
 	}
+	c.changes.SortBytes = c.rowsBytes()
 	return &c.changes
 }
 
@@ -48,6 +48,17 @@ func (c *Client) Shed(p *Portal, rows *raftlog.Rows) error {
 		return nil
 	}
 	return p.head.Take(c.ownSpace(), rows)
+}
+
+// AddRow adds a row to the last ones of the result of p. One without columns gets a NULL, so that it can be counted.
+func (c *Client) AddRow(p *Portal, rows *raftlog.Rows, row []types.Value) error {
+	if len(row) == 0 {
+		row = make([]types.Value, 1)
+	}
+	rows.Columns = len(row)
+	err := c.Shed(p, rows)
+	rows.Append(row)
+	return err
 }
 
 // shedding has the workspace do that for the operations of p, which begin anew, until done is called.
@@ -97,20 +108,13 @@ func (t *Transaction) spillsAtOnce(changes sqlfsm.Changes) bool {
 
 // makeRoom comes before a step. It refuses that where what cannot go to a file has all the memory that it may.
 func (t *Transaction) makeRoom() error {
-	if t.script.Grown() > t.stepsBytes() && !slices.ContainsFunc(t.pasts, func(p *Past) bool { return p.runs }) {
+	if t.script.Grown() > t.stepsBytes() {
 		var marks []*int
 		for i := range t.savepoints {
 			marks = append(marks, &t.savepoints[i].mark.steps)
 		}
-		for _, p := range t.pasts {
-			p.Differs(nil)
-			marks = append(marks, &p.steps)
-		}
 		if err := t.script.Spill(t.ownSpace(), marks); err != nil {
 			return err
-		}
-		for _, p := range t.pasts {
-			p.looked = len(t.script.Steps)
 		}
 	}
 	if t.script.Bytes() > t.settings.WorkspaceBytes {

@@ -52,7 +52,7 @@ func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
 // behind tells whether the workspace lacks a change of a table that a statement touches, which was
 // acknowledged before the statement.
 func (t *Transaction) behind(ctx context.Context, p *plans.Plan) (bool, error) {
-	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows) {
+	if len(p.Touches) == 0 && !p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) {
 		return false, nil
 	}
 	err := t.reach(ctx, raftlog.Interest{})
@@ -82,7 +82,7 @@ func (t *Transaction) lastHeld(g locks.Grant) raftlog.Index {
 // lacks tells whether a statement might see something else in the state at an index, which this node has,
 // than in that of the workspace.
 func (t *Transaction) lacks(index raftlog.Index, p *plans.Plan) bool {
-	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows) || t.node.Store.Changed(p.Touches, t.space.Index))
+	return t.space.Index < index && (p.Effects.Has(effect.SequenceRows|effect.ReadsByCalls) || t.node.Store.Changed(p.Touches, t.space.Index))
 }
 
 // enter sees to it that there is a workspace which has all that the transaction did.
@@ -119,6 +119,14 @@ func (t *Transaction) move(ctx context.Context) (err error) {
 		return err
 	}
 	return t.replayOrLose(ctx)
+}
+
+// moveAmid is move for a statement that is under way.
+func (t *Transaction) moveAmid(ctx context.Context) error {
+	if err := t.keepSequences(); err != nil {
+		return err
+	}
+	return t.move(ctx)
 }
 
 // takeSnapshot has the transaction see one state.

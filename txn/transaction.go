@@ -12,7 +12,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -44,25 +43,23 @@ type Transaction struct {
 	end     time.Time       // by transaction_timeout; zero for never
 	xact    int64           // its id, 0 for none
 
-	script       script.Script
-	savepoints   []savepoint
-	held         []heldWrite     // the last steps of the script, which have not run yet
-	current      *script.Step    // that runs now, or nil
-	replaying    bool            // it has run before
-	locking      *rowlocks.Query // of the query that locks rows now, or nil
-	resumes      bool            // the next such query goes on with the state that its statement began on
-	lockedBefore int             // how many locks it had when its last MERGE, or write that resumes, began
-	sequences    ownSequences
-	constraints  constraints
-	duties       duties
-	files        []interface{ Close() } // temporary ones that last as long as it does
+	script      script.Script
+	savepoints  []savepoint
+	held        []heldWrite  // the last steps of the script, which have not run yet
+	current     *script.Step // that runs now, or nil
+	replaying   bool         // it has run before
+	unwritten   []*Unwritten // of the statements that run, the outermost first
+	writes      int          // counts its statements that have changed rows
+	sequences   ownSequences
+	constraints constraints
+	duties      duties
+	files       []interface{ Close() } // temporary ones that last as long as it does
 
 	space *space        // nil before the first statement that needs it, and after its loss
 	left  []*space      // earlier ones, which queries may still read
 	state raftlog.Index // that the script has run on last; 0 before the first workspace
 	// standing says that the node has kept its locks since before the first workspace.
 	standing raftlog.Condition
-	pasts    []*Past        // that are not closed
 	reader   *sqlfsm.Reader // the one snapshot of a transaction that keeps one, unless its workspace does
 	seen     seen
 	metLock  locks.Key // the last row that its write has waited for: FOR KEY SHARE, or while another had only locked it

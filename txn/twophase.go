@@ -1,10 +1,14 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -15,6 +19,9 @@ import (
 // Prepare is Commit, but the log keeps the transaction for later, as op says (raftlog.OpPrepare).
 func (c *Client) Prepare(ctx context.Context, op raftlog.Operation) error {
 	err := c.tx.fireDeferred(ctx, nil) // they take locks, too
+	if err == nil {
+		err = c.tx.expectReads(ctx)
+	}
 	if err == nil {
 		op, err = sqlfsm.WithLocks(op, c.locks.Encode(), c.tx.advisoryLocks)
 	}
@@ -80,18 +87,79 @@ func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error 
 }
 
 // isPrepared reports whether the transaction ends with PREPARE TRANSACTION. Its entry has to stay valid for long, so it cannot
-// have the condition that a table is unchanged. The log runs again all that it has read at SERIALIZABLE instead, and compares the digests.
+// have the condition that a table is unchanged. The log reads again what it has read at SERIALIZABLE instead, and compares the digests.
 func (t *Transaction) isPrepared() bool { return t.script.Ending != nil }
+
+// readsByExecutor tells whether a step has read tables by a query that the log cannot run.
+func readsByExecutor(st *script.Step) bool { return len(st.Reads) > 0 && st.Recheck == nil }
+
+// expectReads adds a step by which the log finds that others have changed a row that such a query may have come to.
+func (t *Transaction) expectReads(ctx context.Context) error {
+	if !slices.ContainsFunc(t.script.Steps, readsByExecutor) {
+		return nil
+	}
+	if err := cmp.Or(t.Flush(ctx), t.enter(ctx)); err != nil {
+		return err
+	}
+	cat, err := t.Catalog(ctx)
+	if err != nil {
+		return err
+	}
+	for _, read := range slices.Clone(t.script.Steps) {
+		if !readsByExecutor(read) {
+			continue
+		}
+		st := t.step(&Portal{Plan: read.Plan}, script.Check)
+		st.Catalog, st.Settings = cat, read.Settings
+		for _, oid := range read.Reads {
+			if table := cat.RelationByOID(oid); table != nil && table.Stored() && table.Physical != "" && oid >= catalog.FirstUserOID && !t.script.Made[oid] {
+				sql, params := t.searchOf(ctx, read, table)
+				st.Operations, st.Tables = append(st.Operations, read.Plan.Validated(st.Number, sql, params)), append(st.Tables, oid)
+			}
+		}
+		t.equipLog(st)
+		for i := range st.Operations {
+			if st.Operations[i].Expect, err = t.digestOf(ctx, st, &st.Operations[i]); err != nil {
+				return err
+			}
+		}
+		t.push(st)
+	}
+	return nil
+}
+
+// searchOf returns a query for all rows of a table that a step may have read, and its parameters.
+func (t *Transaction) searchOf(ctx context.Context, read *script.Step, table *catalog.Relation) (sql string, params []types.Value) {
+	if p := read.Plan; p.ForPart == 0 && p.ForCall == 0 && read.Rerun != nil && p.Catalog.RelationByOID(table.OID).Version == table.Version {
+		if st, err := t.PlanFor(ctx, p, &distribution.Facts{Searches: true}); err == nil && st.Searches[table.OID] != "" {
+			return st.Searches[table.OID], read.Params
+		}
+	}
+	return plan.AllRows(table), nil
+}
+
+// digestOf runs a query of a step, and keeps none of its rows.
+func (t *Transaction) digestOf(ctx context.Context, st *script.Step, query *raftlog.Operation) ([]byte, error) {
+	query.Returns = false
+	defer t.running(st)()
+	t.watcher.Begin(ctx, t.space.Conn)
+	defer t.watcher.End()
+	got, err := t.space.Run(query)
+	if err != nil {
+		return nil, t.workspaceFailed(ctx, err)
+	}
+	return got.Digest, nil
+}
 
 // withReadsInLog returns the script in which every step that has read is a statement or a check of the log.
 func withReadsInLog(s *script.Script) (*script.Script, error) {
 	all := *s
 	all.Steps = slices.Clone(s.Steps)
 	for i, was := range s.Steps {
-		if len(was.Reads) == 0 {
+		if len(was.Reads) == 0 || readsByExecutor(was) { // expectReads has seen to that
 			continue
 		}
-		if was.Recheck == nil || was.Form == script.Rows && !was.Numbered() {
+		if was.Form == script.Rows && !was.Numbered() {
 			return nil, pgerr.Unsupported("this SERIALIZABLE transaction cannot be prepared").
 				WithDetail("It has a statement that cannot run twice: %s", was.Plan.Source()).WithHint("Use REPEATABLE READ for it.")
 		}

@@ -18,23 +18,25 @@ const (
 	readWorkspace            // with what the transaction did
 	readValidated            // the same, and the log compares the rows
 	readLocked               // the same, with locks of the rows
+	readPinned               // on the state of the query that has called its function
 
 	// Writes.
 	writeStraight  // held, and to the log with the end of the transaction
 	writeWorkspace // in the workspace
-	writeRowwise   // there, row by row
+	writeModify    // there, by the executor
 )
 
 var wayNames = [...]string{
 	readNewest: "the newest state", readSnapshot: "the transaction's state", readWorkspace: "the transaction's workspace",
 	readValidated: "the transaction's workspace; COMMIT compares the rows",
 	readLocked:    "the transaction's workspace, with locks",
-	writeStraight: "the log", writeWorkspace: "a workspace, then the log", writeRowwise: "a workspace, row by row, then the log",
+	readPinned:    "the state of the calling query",
+	writeStraight: "the log", writeWorkspace: "a workspace, then the log", writeModify: "the executor and a workspace, then the log",
 }
 
 // Way says which way a statement would take now.
 func (c *Client) Way(p *plans.Plan) string {
-	if p.Rowwise == nil && (p.Kind == plan.Read || p.Kind == plan.Copy) {
+	if p.Modify == nil && (p.Kind == plan.Read || p.Kind == plan.Copy) {
 		return wayNames[c.queryWay(p)]
 	}
 	return wayNames[c.writeWay(p, true)]
@@ -44,6 +46,8 @@ func (c *Client) Way(p *plans.Plan) string {
 func (c *Client) queryWay(p *plans.Plan) way {
 	t := c.tx
 	switch {
+	case c.readsPinned(p):
+		return readPinned
 	case t == nil:
 		return readNewest
 	case p.LocksRows():
@@ -58,12 +62,22 @@ func (c *Client) queryWay(p *plans.Plan) way {
 	return readNewest
 }
 
+// readsPinned tells whether a query of a STABLE function has to run on the state of the query that has called that. A transaction that
+// keeps one state has no other, unless it has left a workspace to that query.
+func (c *Client) readsPinned(p *plans.Plan) bool {
+	q := c.pinned
+	if q == nil || p.LocksRows() || len(p.ReadsRelations) == 0 && !p.Effects.Has(effect.ReadsByCalls) || p.Effects.Has(effect.SequenceRows) || p.NewerThan(q.Schema) {
+		return false
+	}
+	return c.tx == nil || !c.tx.oneSnapshot() || q.InWorkspace()
+}
+
 // writeWay chooses the way of a write. waits tells that the client can do without the answer until the
 // transaction ends.
 func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 	switch t := c.tx; {
-	case p.Rowwise != nil:
-		return writeRowwise
+	case p.Modify != nil:
+		return writeModify
 	case p.Volatile && c.seeded.Begun(): // only the session knows what random() gives next
 	case waits && goesStraight(p) && (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil):
 		return writeStraight
@@ -73,7 +87,7 @@ func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 
 // goesStraight tells whether the log may run a write that has run nowhere before.
 func goesStraight(p *plans.Plan) bool {
-	return p.Simple && !p.KeysOff || p.Rowwise == nil && !p.Fills && p.Scans == nil && (p.Kind == plan.Schema || p.Clears)
+	return p.Simple && !p.KeysOff || p.Modify == nil && p.Fill == nil && p.Scans == nil && (p.Kind == plan.Schema || p.Clears)
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction
@@ -87,7 +101,7 @@ func (t *Transaction) validates(p *plans.Plan) bool {
 // changed itself is not among what it reads. At READ COMMITTED it sees what is committed when it
 // begins.
 func (t *Transaction) readsFresh(p *plans.Plan) bool {
-	if t.comparesReads() || t.changesSchema() || p.Effects.Has(effect.Draws|effect.SequenceRows) || len(p.ReadsRelations) == 0 {
+	if t.comparesReads() || t.changesSchema() || p.Effects.Has(effect.Draws|effect.SequenceRows|effect.ReadsByCalls) || len(p.ReadsRelations) == 0 {
 		return false
 	}
 	return !slices.ContainsFunc(p.ReadsRelations, func(relation uint32) bool { return t.script.Wrote[relation] || t.sequences.has(relation) })

@@ -8,7 +8,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan"
+	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -31,17 +31,17 @@ type space struct {
 	left, lost bool
 }
 
-// stepped tells whether SQLite steps a query of the workspace: we are in a function that it calls. There may
+// stepped tells whether a query of the workspace computes a row: we are in a function that it calls. There may
 // be no workspace.
 func (s *space) stepped() bool {
 	return s != nil && slices.ContainsFunc(s.open, (*resultset.Query).Steps)
 }
 
-// disturbs tells whether a write has to leave the workspace to its queries. They must not see what their functions write,
-// and SQLite drops nothing while one runs.
+// disturbs tells whether a write has to leave the workspace to its queries. They must not see what is written after they began, and
+// SQLite drops nothing while one runs.
 func (s *space) disturbs(p *plans.Plan) bool {
 	return slices.ContainsFunc(s.open, func(q *resultset.Query) bool {
-		return p.Kind == plan.Schema || q.Steps() && p.Target != 0 && slices.ContainsFunc(q.Scans, p.Writes)
+		return p.AsStatement() || p.Target != 0 && p.Modify == nil && q.MayRead(p.Target)
 	})
 }
 
@@ -161,11 +161,11 @@ func (t *Transaction) running(st *script.Step) (done func()) {
 	return func() { t.current = outer }
 }
 
-// query starts a query in the workspace, with the parameters of p.
-func (t *Transaction) query(ctx context.Context, p *Portal, sql string) (*resultset.Query, error) {
+// query starts the query of p in the workspace.
+func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*resultset.Query, error) {
 	s := t.space
 	t.equipSession(p.Plan.Catalog)
-	rows, err := t.open(ctx, p, s.Conn, s.Env, sql)
+	rows, err := t.open(ctx, p, s.Conn, s.Env, host)
 	if err != nil {
 		return nil, err
 	}
@@ -174,42 +174,75 @@ func (t *Transaction) query(ctx context.Context, p *Portal, sql string) (*result
 			s.Close()
 		}
 	}
-	if s.open = append(s.open, rows); !p.Plan.Bounded && !p.Plan.RowsFirst && p.Plan.ForPart == 0 {
-		rows.Scans = p.Plan.ReadsRelations
-	}
+	s.open = append(s.open, rows)
 	return rows, nil
 }
 
-// each runs such a query, and gives take one row after the other until it has enough.
-func (t *Transaction) each(ctx context.Context, p *Portal, sql string, take func(row []types.Value) (more bool)) error {
-	rows, err := t.query(ctx, p, sql)
-	if err != nil {
-		return err
+// hostOf returns that of a query which is about to start in the workspace, and writes nothing.
+func (t *Transaction) hostOf(p *Portal) (host exec.Host) {
+	if p.Plan.LocksRows() {
+		host.Locker = &locker{tx: t, portal: p, found: t.space, writes: t.writes}
 	}
-	defer rows.Close()
+	return host
+}
+
+// ErrEnough ends a query whose rows are not wanted any more. It is no failure.
+var ErrEnough = errors.New("no more rows are wanted")
+
+// drain gives take the rows of a query in the workspace. Each is valid for the call.
+func (t *Transaction) drain(ctx context.Context, rows *resultset.Query, take func(row []types.Value) error) error {
 	rows.Watch(ctx)
 	defer rows.Unwatch()
 	for {
-		if more, err := rows.Next(); err != nil {
+		more, err := rows.Next()
+		if err != nil {
 			return t.workspaceFailed(ctx, err)
-		} else if !more || !take(rows.Values()) {
+		} else if !more {
 			return nil
+		}
+		if err := take(rows.Values()); errors.Is(err, ErrEnough) {
+			return nil
+		} else if err != nil {
+			return err
 		}
 	}
 }
 
-// collect runs such a query for a step, and returns its last rows (Portal.Returned).
-func (t *Transaction) collect(ctx context.Context, st *script.Step, p *Portal, sql string) (rows raftlog.Rows, err error) {
-	defer t.running(st)()
+// each runs the query of p in the workspace, and gives take its rows.
+func (t *Transaction) each(ctx context.Context, p *Portal, host exec.Host, take func(row []types.Value) error) error {
+	rows, err := t.query(ctx, p, host)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	return t.drain(ctx, rows, take)
+}
+
+// collecting returns what adds a row to the last ones of a portal's result (Portal.Returned).
+func (t *Transaction) collecting(p *Portal, rows *raftlog.Rows) func(row []types.Value) error {
 	p.head.Drop()
 	rows.Columns = len(p.Plan.Result)
-	var failure error
-	err = t.each(ctx, p, sql, func(row []types.Value) bool {
-		rows.Columns, failure = len(row), t.Shed(p, &rows)
-		rows.Append(row)
-		return failure == nil
-	})
-	return rows, cmp.Or(err, failure)
+	return func(row []types.Value) error { return t.AddRow(p, rows, row) }
+}
+
+// spaceOf returns the workspace that a query reads, or nil.
+func (t *Transaction) spaceOf(q *resultset.Query) *space {
+	if t.space != nil && t.space.Conn == q.Conn() {
+		return t.space
+	} else if at := slices.IndexFunc(t.left, func(s *space) bool { return slices.Contains(s.open, q) }); at >= 0 {
+		return t.left[at]
+	}
+	return nil
+}
+
+// protectQueries leaves the workspace to its queries, if they would see a write. The transaction has none then.
+func (t *Transaction) protectQueries(p *plans.Plan) error {
+	if !t.stands() || !t.space.disturbs(p) {
+		return nil
+	}
+	err := t.keepSequences()
+	t.closeSpace()
+	return err
 }
 
 // workspaceFailed gives the reason of a failure in the workspace, which is

@@ -1,13 +1,12 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
@@ -37,15 +36,7 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.Admit(ctx, p); err != nil {
 		return result, false, err
 	}
-	if slices.ContainsFunc(p.Plan.Calls, plan.Call.GivesRows) { // else the plan may depend on what the calls give
-		if err := c.advise(ctx, p); err != nil {
-			return result, false, err
-		}
-	}
 	if err := c.callFirst(ctx, p); err != nil {
-		return result, false, err
-	}
-	if err := c.advise(ctx, p); err != nil {
 		return result, false, err
 	}
 	if c.tx == nil && last {
@@ -85,6 +76,15 @@ func (c *Client) writeAlone(ctx context.Context, p *Portal) (raftlog.StatementRe
 
 // write sends a write on its way.
 func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) (result raftlog.StatementResult, later bool, err error) {
+	if err := t.writeHeldBack(p.Plan); err != nil {
+		return result, false, err
+	}
+	// SQLite would take the keys that a statement around this one has left open for this one's.
+	if len(t.unwritten) > 0 && p.Plan.Target != 0 && t.Dangles() && len(p.Plan.Catalog.ReferencingForeignKeys(p.Plan.Target)) > 0 {
+		if err := t.ByExecutor(ctx, p); err != nil {
+			return result, false, err
+		}
+	}
 	if err := t.workAhead(ctx, p); err != nil {
 		return result, false, err
 	}
@@ -99,7 +99,7 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	return result, false, err
 }
 
-// writeNow runs a write in the workspace, as a whole or row by row.
+// writeNow runs a write in the workspace.
 func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.StatementResult, err error) {
 	if err := t.makeRoom(); err != nil {
 		return result, err
@@ -110,34 +110,28 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		t.script.Push(st)
 		return result, nil
 	}
-	if p.Plan.Rowwise != nil {
+	if p.Plan.Modify != nil {
 		defer t.AskOnce()()
 	}
 	if err := t.holdReads(ctx, p.Plan); err != nil {
 		return result, err
 	}
 	defer t.rest()
-	if t.stands() && t.space.disturbs(p.Plan) {
-		t.closeSpace()
+	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(p.Plan)); err != nil {
+		return result, err
 	}
 	if err := t.stateFor(ctx, p); err != nil {
 		return result, err
 	}
-	t.metLock = locks.Key{}
-	if p.Plan.Merges() && p.Plan.ForPart == 0 {
-		t.lockedBefore = len(t.locks.Items())
+	if t.metLock = (locks.Key{}); p.Plan.Target != 0 {
+		t.writes++
 	}
-	if p.Plan.Rowwise != nil {
-		return t.runRowwise(ctx, p)
-	}
-	was := p.Plan
-	if result, err = t.runWrite(ctx, p); errors.Is(err, errRowwise) {
-		if p.Plan.ByRows { // for this time only
-			defer func() { p.Plan, t.resumes = was, false }()
+	if p.Plan.Modify == nil {
+		if result, err = t.runWrite(ctx, p); !errors.Is(err, errModify) {
+			return result, err
 		}
-		return t.runRowwise(ctx, p)
 	}
-	return result, err
+	return t.runModify(ctx, p)
 }
 
 // CheckWritable refuses a command that writes in read-only transactions.

@@ -108,7 +108,7 @@ func TestSimulationOfPatches(t *testing.T) {
 	const (
 		table = `DROP TABLE IF EXISTS register; CREATE TABLE register (id int PRIMARY KEY, word text UNIQUE, n int, filler text);
 			INSERT INTO register SELECT n, n, 0, repeat('x', 5000) FROM generate_series(1, 200) n`
-		records = 101 // each row moves, and fills one
+		records = 100 // each changed row fills one
 	)
 	forSeeds(t, func(t *testing.T, seed int64, dir string) {
 		synctest.Test(t, func(t *testing.T) {
@@ -119,7 +119,7 @@ func TestSimulationOfPatches(t *testing.T) {
 			c.slowDown(random)
 			for round := 1; round <= 8; round++ {
 				tried, inserted := 0, []string{"1"}
-				sql := fmt.Sprintf("UPDATE register SET n = %d, word = repeat(md5(id || '-%[1]d'), 20) WHERE id > 0 AND id %% 2 = 0", round)
+				sql := fmt.Sprintf("UPDATE register SET n = %d, word = repeat(md5(id || '-%[1]d'), 20), filler = repeat('%[1]d', 5000) WHERE id > 0 AND id %% 2 = 0", round)
 				if (round+round/4+int(seed))%2 == 0 {
 					sql = fmt.Sprintf("BEGIN; ALTER TABLE register ADD c%d int DEFAULT 1; %s; COMMIT", round, sql)
 				}

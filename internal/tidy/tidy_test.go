@@ -30,7 +30,7 @@ var order = strings.Fields(`
 
 	sqlfsm sqlfsm/databases locks archive/store archive
 
-	pgsql/plan/optimize/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
+	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
 	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
 	pgsql/plan/optimize pgsql/plan/explain pgsql/plan/planner pgsql/plan
 	sqlfsm/replay pgsql/plpgsql archive/restore

@@ -127,6 +127,9 @@ func polymorphic(oid types.OID) bool {
 // brought it.
 func (f *Function) Declared() bool { return f.OID >= firstDeclared }
 
+// ReadsByCall tells whether a call runs queries on the snapshot of its statement, as that of a STABLE function does.
+func (f *Function) ReadsByCall() bool { return f.Volatility == 's' && f.Called() }
+
 // Called tells whether the function has a body of users, which the session runs or the statement
 // takes in.
 func (f *Function) Called() bool {

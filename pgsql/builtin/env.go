@@ -92,8 +92,12 @@ func (e *Env) Reset() {
 	e.SetTypes(*types.DefaultEnv())
 }
 
-// SpillTo is sqlite.Conn.SpillTo for the connection of the Env.
-func (e *Env) SpillTo(space *spill.Space) { e.conn.SpillTo(space) }
+// SpillTo is sqlite.Conn.SpillTo for the connection of the Env, if it has one.
+func (e *Env) SpillTo(space *spill.Space) {
+	if e.conn != nil {
+		e.conn.SpillTo(space)
+	}
+}
 
 // SetTypes replaces the settings for input and output, and keeps the lookup of
 // names through the Env. An owner that assigns Types itself brings its own.

@@ -1,6 +1,8 @@
 package builtin
 
 import (
+	"encoding/binary"
+
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -28,7 +30,7 @@ type rowList struct{ values []byte }
 
 func (l *rowList) Step(e *Env, a []types.Value) error {
 	if l.values == nil {
-		l.values = []byte{byte(len(a))}
+		l.values = binary.BigEndian.AppendUint16(nil, uint16(len(a)))
 	}
 	size := 0
 	for i := range a {
@@ -64,7 +66,7 @@ func RowList(rows [][]types.Value) types.Value {
 
 func appendRow(list []byte, row []types.Value) []byte {
 	if len(list) == 0 {
-		list = append(list, byte(len(row)))
+		list = binary.BigEndian.AppendUint16(list, uint16(len(row)))
 	}
 	for _, v := range row {
 		list = types.AppendTagged(list, v)
@@ -95,7 +97,7 @@ func rowsOf(v types.Value) *rowSet {
 	if v.IsNull() {
 		return &rowSet{}
 	}
-	return &rowSet{row: make([]types.Value, v.Bytes[0]), rest: v.Bytes[1:]}
+	return &rowSet{row: make([]types.Value, binary.BigEndian.Uint16(v.Bytes)), rest: v.Bytes[2:]}
 }
 
 // RowValues returns the values of the rows in what RowList has made, and how many rows these are.

@@ -28,6 +28,7 @@ const (
 	TakesAdvisory  // advisory locks, or releases them
 	TakesUntilDone // of them those that end with the transaction
 	Calls          // functions that schemas declare and the session runs
+	ReadsByCalls   // tables that it does not name: it calls STABLE functions among those, which read on its snapshot
 	AsksSession    // what only the client's node knows or does: the clock, the session, other sessions
 
 	end
@@ -43,7 +44,7 @@ var names = [...]string{
 	"reads", "inserts", "updates", "deletes", "locks rows",
 	"draws from sequences", "asks what was drawn", "touches the state of sequences", "asks for the transaction's id", "asks for settings", "asks for locks",
 	"notifies", "declares deferred keys", "takes advisory locks", "until the transaction ends",
-	"calls functions", "asks the session",
+	"calls functions", "reads by calls", "asks the session",
 }
 
 // String lists the effects for people.

@@ -14,6 +14,8 @@ type With struct {
 	Dependence   Dependence  // of the query
 	// Version names the rows. The slot gets another value whenever they are computed anew, so what was made of them depends on it.
 	Version expr.Slot
+	// Writes tells that the query changes rows. It runs once, and to its end, whether or not anything reads it.
+	Writes bool
 }
 
 type with struct {
@@ -36,12 +38,16 @@ func (r *Run) sharedAs(version expr.Slot) *sharedRows {
 }
 
 func (n *With) open(r *Run) iterator {
-	return &with{With: n, iterator: n.Input.open(r), rows: r.sharedAs(n.Version)}
+	rows := r.sharedAs(n.Version)
+	if n.Writes {
+		rows.input, rows.slots, r.writes = n.Query.open(r), n.Slots, append(r.writes, rows)
+	}
+	return &with{With: n, iterator: n.Input.open(r), rows: rows}
 }
 
 func (it *with) rewind() {
 	r := it.rows.r
-	if it.Dependence.keepValid(r); it.changed(r, &it.Dependence) {
+	if it.Dependence.keepValid(r); !it.Writes && it.changed(r, &it.Dependence) {
 		if it.version == 0 {
 			it.rows.input, it.rows.slots = it.Query.open(r), it.Slots
 		}

@@ -11,7 +11,9 @@ type Materialize struct {
 	Slots      []expr.Slot
 	Dependence Dependence
 	// Eager has all rows read before the first is given: they must not show what later steps of the query write.
+	// First is its number in Plan.First then.
 	Eager bool
+	First int
 }
 
 // sharedRows are the rows of an input as far as any of their readers has asked for them.
@@ -57,6 +59,11 @@ func (s *sharedRows) has(n int) bool {
 	return true
 }
 
+func (s *sharedRows) readAll() {
+	for s.has(s.list.Len()) {
+	}
+}
+
 // sharedReader gives shared rows in slots of its own choice.
 type sharedReader struct {
 	rows   *sharedRows
@@ -85,6 +92,9 @@ type materialize struct {
 
 func (n *Materialize) open(r *Run) iterator {
 	rows := &sharedRows{r: r, input: n.Input.open(r), slots: n.Slots, list: r.newList()}
+	if n.Eager && r.Found != nil {
+		rows.list.Space = r.Found
+	}
 	return &materialize{Materialize: n, sharedReader: sharedReader{rows: rows, into: n.Slots}}
 }
 
@@ -93,6 +103,8 @@ func (it *materialize) rewind() {
 	if it.at = 0; it.changed(it.rows.r, &it.Dependence) {
 		it.rows.forget()
 	}
-	for it.Eager && it.rows.has(it.rows.list.Len()) {
+	if it.Eager {
+		it.rows.readAll()
+		it.rows.r.read = append(it.rows.r.read, it.First)
 	}
 }

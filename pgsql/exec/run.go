@@ -3,12 +3,14 @@ package exec
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/exec/storage"
 	"polyreme/pgsql/types"
+	"polyreme/sqlfsm/spill"
 )
 
 // Plan is a query that is ready to run.
@@ -17,6 +19,27 @@ type Plan struct {
 	Columns  []expr.Slot // of the result
 	SubPlans []SubPlan   // by the numbers that expr.Query gives
 	Layout   expr.Layout
+
+	// Tables are those that the plan may read at any time. First are those that it reads only for an eager Materialize, by the
+	// number of that. AnyTable tells that it calls a STABLE function, which may read all.
+	Tables   []uint32
+	First    [][]uint32
+	AnyTable bool
+}
+
+// AllTables returns the tables that the plan scans.
+func (p *Plan) AllTables() []uint32 {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Tables, slices.Concat(p.First...)))))
+}
+
+// Host is what a run needs of its transaction. Without a Locker nothing is locked, and without a Writer nothing is written.
+type Host struct {
+	Locker Locker
+	Writer Writer
+	// Found, unless it is nil, is where an eager Materialize keeps its rows. Those that a write has found do not count for work_mem.
+	Found *spill.Space
+	// Witness, unless it is nil, is shown all values that decide what a ModifyTable writes.
+	Witness func(values []types.Value)
 }
 
 // Node is an operator of a plan.
@@ -39,12 +62,18 @@ const rowWork = 40
 // Run is one execution of a plan. It belongs to one goroutine at a time.
 type Run struct {
 	expr.Frame
+	Host
+	// Wanted is how many more rows of the result are sure to be asked for, or 0 for all. It keeps rows from being locked ahead.
+	Wanted int64
+
 	plan     *Plan
 	snapshot storage.Snapshot
 	root     iterator
 	over     bool
 	subplans []func() types.Value // each is opened when it is first needed
 	shared   map[expr.Slot]*sharedRows
+	writes   []*sharedRows // the queries of WITH that write, in their order
+	read     []int         // the numbers among Plan.First that are done
 	stores   []interface{ Close() }
 	record   []byte // memory in which operators make records
 }
@@ -57,6 +86,14 @@ func (p *Plan) Start(snapshot storage.Snapshot, env *builtin.Env, params []types
 		r.subplans, r.Subquery = make([]func() types.Value, len(p.SubPlans)), r.runSubPlan
 	}
 	return r
+}
+
+// Restart begins the run anew, with other parameters.
+func (r *Run) Restart(params []types.Value) {
+	r.Close()
+	r.Forget(params)
+	clear(r.subplans)
+	r.root, r.over, r.shared, r.writes, r.read = nil, false, nil, nil, nil
 }
 
 // Next moves to the next row of the result, and reports whether there is one. There is none after an error.
@@ -73,8 +110,31 @@ func (r *Run) Next() (more bool, err error) {
 		r.root = r.plan.Root.open(r)
 		r.root.rewind()
 	}
-	return r.root.next(), nil
+	if r.root.next() {
+		r.Wanted = max(r.Wanted-1, min(r.Wanted, 1))
+		return true, nil
+	}
+	for _, rows := range slices.Backward(r.writes) { // PostgreSQL's order for those that nobody has read to the end
+		rows.readAll()
+	}
+	return false, nil
 }
+
+// MayRead tells whether the run may still read a table.
+func (r *Run) MayRead(table uint32) bool {
+	if r.over {
+		return false
+	}
+	for number, tables := range r.plan.First {
+		if !slices.Contains(r.read, number) && slices.Contains(tables, table) {
+			return true
+		}
+	}
+	return r.plan.AnyTable || slices.Contains(r.plan.Tables, table)
+}
+
+// catch turns the panic of an expression into an error, for callers outside of the executor.
+func catch(err *error) { *err = errorOf(recover()) }
 
 // errorOf returns the error for a recovered panic. A fault of the program ends only its own statement.
 func errorOf(recovered any) error {

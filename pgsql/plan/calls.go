@@ -13,7 +13,6 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // Call is a call of a function that a schema declares, or a query with such calls, which runs
@@ -64,9 +63,9 @@ func (a planner) call(s *ast.CallStmt) *Statement {
 	return st
 }
 
-// caller finds the calls of a statement that can run before it: those that depend on no row.
-// PostgreSQL calls a volatile function where it stands, and so only those go first that are sure
-// to be called once. Others have the same result whenever they are called.
+// caller finds the calls of a statement that can run before it, so that no query is open while they run and a write stays simple. They
+// depend on no row. A volatile function goes first only if it is sure to be called once, and a STABLE one never does: it reads on the
+// snapshot of its statement.
 type caller struct {
 	planner
 	calls []Call
@@ -74,9 +73,9 @@ type caller struct {
 	whole bool        // sub-queries in arguments read nothing but tables
 }
 
-// callFirst takes the calls out of a query.
+// callFirst takes the calls out of a query that reads no table, which would show what they have written.
 func (a planner) callFirst(st *Statement, q *tree.Query) {
-	if !a.names.Found.Effects.Has(effect.Calls) {
+	if !a.names.Found.Effects.Has(effect.Calls) || len(a.names.Found.Relations) > 0 || a.names.Found.Effects.Has(effect.ReadsByCalls) {
 		return
 	}
 	c := caller{planner: a, level: q.Level, whole: len(q.CTEs) == 0}
@@ -84,51 +83,41 @@ func (a planner) callFirst(st *Statement, q *tree.Query) {
 	c.done(st, tree.QueryContains(q, isDeclared))
 }
 
-// callFirstInserted takes the calls out of an INSERT.
-func (a planner) callFirstInserted(st *Statement, i *tree.Insert) {
-	if !a.names.Found.Effects.Has(effect.Calls) {
+// callFirstWritten takes the calls out of a write of one row.
+func (a planner) callFirstWritten(st *Statement, s *tree.Step) {
+	if !a.names.Found.Effects.Has(effect.Calls) || a.names.Found.Effects.Has(effect.ReadsByCalls) || s.Insert != nil && len(s.Insert.Rows) > 1 {
 		return
 	}
-	c := caller{planner: a, whole: i.With == nil || len(i.With.CTEs) == 0}
-	for _, row := range i.Rows {
-		c.row(row)
+	c := caller{planner: a, whole: s.Insert != nil}
+	if i := s.Insert; i != nil {
+		c.inserted(i)
+	} else {
+		for i := range s.Change.Set {
+			s.Change.Set[i].X = c.expr(s.Change.Set[i].X, false)
+		}
+		s.Change.Where = c.expr(s.Change.Where, false)
 	}
-	c.source(i.Source)
-	c.whole = false
-	for n := range i.Values {
-		i.Values[n] = c.expr(i.Values[n], false)
-	}
-	left := i.Source != nil && tree.QueryContains(i.Source.Query, isDeclared) || slices.ContainsFunc(i.Rows, anyDeclared) || anyDeclared(i.Values)
-	if k := i.Conflict; k != nil {
-		left = left || tree.Contains(k.Where, isDeclared) || assignsDeclared(k.Set)
-	}
-	c.done(st, left || returnsDeclared(i.Returning))
+	generates := slices.ContainsFunc(s.Table().Columns, func(k *catalog.Column) bool { return k.Generated != 0 && !k.Dropped })
+	c.done(st, generates || tree.QueryContains(s.AsQuery(&a.names.Common), isDeclared))
 }
 
-// callFirstChanged takes the calls out of an UPDATE or DELETE.
-func (a planner) callFirstChanged(st *Statement, change *tree.Change) {
-	if !a.names.Found.Effects.Has(effect.Calls) {
-		return
+// inserted takes the calls out of the row of an INSERT, in the order of the table's columns and as far as they overtake nothing.
+func (c *caller) inserted(i *tree.Insert) {
+	once := true
+	for _, column := range i.Target.Relation.Columns {
+		if at := slices.Index(i.Columns, column); at >= 0 && column.Generated == 0 {
+			i.Rows[0][at] = c.expr(i.Rows[0][at], once)
+			once = once && !mustNotBeOvertaken(i.Rows[0][at])
+		}
 	}
-	c := caller{planner: a}
-	for i := range change.Set {
-		change.Set[i].X = c.expr(change.Set[i].X, false)
-	}
-	change.Where = c.expr(change.Where, false)
-	c.done(st, tree.Contains(change.Where, isDeclared) || assignsDeclared(change.Set) || returnsDeclared(change.Returning) ||
-		tree.QueryContains(change.From, isDeclared))
+}
+
+func mustNotBeOvertaken(x tree.Expr) bool {
+	return tree.IsVolatile(x) && tree.EffectsOf(x).Has(effect.Calls|effect.Draws)
 }
 
 func anyDeclared(list []tree.Expr) bool {
 	return slices.ContainsFunc(list, func(x tree.Expr) bool { return tree.Contains(x, isDeclared) })
-}
-
-func assignsDeclared(set []tree.Assignment) bool {
-	return slices.ContainsFunc(set, func(a tree.Assignment) bool { return tree.Contains(a.X, isDeclared) })
-}
-
-func returnsDeclared(targets []tree.Target) bool {
-	return slices.ContainsFunc(targets, func(t tree.Target) bool { return tree.Contains(t.X, isDeclared) })
 }
 
 // done completes what a statement says of its calls. left tells that some are left in it.
@@ -169,9 +158,7 @@ func (c *caller) query(q *tree.Query) {
 	once := len(q.From) == 0 && q.Where == nil && q.Sets == nil && q.Limit == nil && q.Offset == nil
 	for i := range q.Targets {
 		q.Targets[i].X = c.expr(q.Targets[i].X, once)
-		if x := q.Targets[i].X; tree.IsVolatile(x) && tree.EffectsOf(x).Has(effect.Calls|effect.Draws) {
-			once = false // the calls after it must not overtake it
-		}
+		once = once && !mustNotBeOvertaken(q.Targets[i].X)
 	}
 	for _, row := range q.Values {
 		c.row(row)
@@ -206,7 +193,7 @@ func (c *caller) function(r *tree.Entry) {
 		}
 		return
 	}
-	if !f.Fn.Called() || !c.free(f) || len(r.Columns) > builtin.RowSetColumnsMax {
+	if !f.Fn.Called() || !c.free(f) {
 		return
 	}
 	r.Kind, r.Function, r.Param = tree.KeptEntry, nil, c.add(f, true)
@@ -217,74 +204,41 @@ func (c *caller) function(r *tree.Entry) {
 	}
 }
 
-// source has the rows of a query made before the statement where it calls functions for them.
-func (c *caller) source(r *tree.Entry) {
-	if r == nil || r.Query == nil {
-		return
-	}
-	c.level = r.Query.Level
-	c.query(r.Query)
-	if !c.goesFirst(r.Query) || !c.whole || len(r.Columns) > builtin.RowSetColumnsMax {
-		return
-	}
-	effects := effect.Calls
-	tree.WalkQuery(r.Query, noteEffects(&effects))
-	var locking Statement
-	c.guard(r.Query)
-	defer func() { c.names.Common.Leakproof = false }()
-	c.advise(r.Query, nil)
-	query := callQuery(c.noteInner(&locking, func() string { return emit.Columns(&c.names.Common, r.Query, len(r.Columns)) }), effects)
-	query.Locking, c.calls = locking.Locking, append(c.calls, Call{Query: query, Columns: max(len(r.Columns), 1)})
-	c.names.Common.Params++
-	r.Kind, r.Query, r.Param = tree.KeptEntry, nil, c.names.Common.Params
-	for i := range r.Columns {
-		r.Columns[i].Physical = ""
-	}
-}
-
-// goesFirst tells whether a query whose rows are inserted has to run before its statement: it calls functions, locks rows, needs
-// its role, or would find the table that is made for it in the system catalogs.
-func (a planner) goesFirst(q *tree.Query) bool {
-	return tree.QueryContains(q, isDeclared) || a.names.Found.Effects.Has(effect.Locks) || a.needsRole(q) ||
-		a.names.Options.ChangesSchema && slices.ContainsFunc(a.names.Found.Relations, func(r *catalog.Relation) bool { return r.System })
-}
-
-// needsRole tells whether a query would give other rows as the client's role than as its own.
-func (a planner) needsRole(q *tree.Query) bool { return a.asOther && tree.QueryContains(q, asksRole) }
-
-// asksRole tells whether x is a call of a built-in function whose result depends on the current role.
-func asksRole(x tree.Expr) bool {
-	call, ok := x.(*tree.Call)
-	return ok && (strings.HasPrefix(call.Fn.Name, "has_") ||
-		slices.Contains([]string{"current_user", "getpgusername", "pg_has_role", "row_security_active", "current_schema", "current_schemas"}, call.Fn.Name))
-}
-
-// callQuery is the plan of a Call's query. One that draws from sequences or notifies is a write.
-func callQuery(sql string, effects effect.Set) *Statement {
-	if effects.Has(effect.Draws | effect.Notifies) {
-		return &Statement{Kind: Write, Effects: effects, Ops: []emit.Op{{SQL: sql, Returns: true}}}
-	}
-	return &Statement{Kind: Read, Effects: effects, SQL: sql}
-}
-
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
-	a.asOther = c.Role != 0 && c.Role != a.names.Role().OID
-	if c.Fill != nil && a.goesFirst(c.Fill.Source.Query) {
-		a.names.Does(effect.Calls)
-		a.callFirstInserted(st, c.Fill)
-		if left := c.Fill.Source.Query; left != nil && a.needsRole(left) {
-			a.fail(-1, pgerr.Unsupported("only its owner can refresh a materialized view with more than %d columns that depends on the current role",
-				builtin.RowSetColumnsMax).WithHint("Use SET ROLE first."))
-		}
-		for i := range st.Calls {
-			st.Calls[i].Role = c.Role
-		}
+	if c.Fill != nil {
+		a.guard(c.Fill.Query)
+		st.Calls = []Call{{Query: a.callQuery(c.Fill.Query), Columns: len(c.Fill.Query.Targets), Role: c.Role}}
+		st.Fill, st.Locks = &emit.Op{SQL: c.Fill.SQL, Verb: emit.VerbFirst, Counts: c.Counts}, st.Calls[0].Query.Locks
 	}
 	for _, s := range c.Scans {
-		st.Calls = append(st.Calls, Call{Query: callQuery(s.SQL, s.Effects), Columns: s.Columns, Scan: true, Role: s.Role})
+		scan := &Statement{Kind: kindOfQuery(s.Effects), Effects: s.Effects, SQL: s.SQL}
+		st.Calls = append(st.Calls, Call{Query: scan, Columns: s.Columns, Scan: true, Role: s.Role})
 		st.Scans = append(st.Scans, s.Table)
 	}
+}
+
+// callQuery is the plan of a Call's query.
+func (a planner) callQuery(q *tree.Query) *Statement {
+	st := &Statement{Effects: a.effectsOf(q)}
+	st.Kind = kindOfQuery(st.Effects)
+	a.planQuery(st, q)
+	return st
+}
+
+// kindOfQuery tells whether a query is a write, as one is that draws from sequences or notifies.
+func kindOfQuery(effects effect.Set) Kind {
+	return either(effects.Has(effect.Draws|effect.Notifies), Write, Read)
+}
+
+// effectsOf returns the effects of a query that is a part of the statement.
+func (a planner) effectsOf(q *tree.Query) effect.Set {
+	effects := a.names.Found.Effects & (effect.SequenceRows | effect.AsksSettings | effect.AsksLocks | effect.ReadsByCalls)
+	tree.WalkQuery(q, func(x tree.Expr) bool {
+		effects |= tree.EffectsOf(x)
+		return false
+	})
+	return effects
 }
 
 // expr takes the calls out of an expression. once tells that it is computed once; else only
@@ -355,10 +309,7 @@ func (c *caller) add(f *tree.Call, set bool) int {
 	}
 	if call.Query != nil {
 		q.Level.Query = q
-		if anyDeclared(args) { // under CASE
-			call.Query.Effects = effect.Calls
-		}
-		call.Query.SQL = c.noteInner(call.Query, func() string { return emit.Query(&c.names.Common, q) })
+		call.Query = c.callQuery(q)
 	}
 	c.calls = append(c.calls, call)
 	c.names.Common.Params++
@@ -379,9 +330,6 @@ func argument(x tree.Expr) (a Argument, ok bool) {
 	}
 	return a, false
 }
-
-// GivesRows tells whether it is no function, but the query of an INSERT.
-func (c Call) GivesRows() bool { return c.Function == 0 && !c.Scan }
 
 // Callee is the function as it is called.
 func (c Call) Callee() builtin.Callee { return builtin.Callee{OID: c.Function, Collation: c.Collation} }

@@ -26,14 +26,13 @@ const (
 	CopyBinary
 )
 
-// CopyPlan is COPY: for TO, SQL is a query; for FROM, an INSERT whose parameters
-// ?1… are the columns in storage form, with their typmods applied on input.
+// CopyPlan is COPY. For TO its statement is a query. For FROM it is an INSERT whose parameters
+// are the columns in storage form, with their typmods applied on input.
 type CopyPlan struct {
 	Encoding   *charset.Encoding // nil is client_encoding
 	From       bool
-	Writes     bool // its query changes something: the session runs that as a statement, and there is no SQL
+	Writes     bool // its query changes something: the session runs that as a statement
 	Columns    []Column
-	SQL        string
 	Relation   *catalog.Relation // nil for COPY (query) TO
 	Format     CopyFormat
 	Delimiter  byte
@@ -61,7 +60,7 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 	case s.From:
 		a.copyFrom(st, p, s)
 	default:
-		a.copyTo(p, s)
+		a.copyTo(st, p, s)
 	}
 	a.copyOptions(p, s.Options)
 	st.Columns = p.Columns
@@ -72,16 +71,18 @@ func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	if _, ok := s.Query.(*ast.MergeStmt); ok {
 		a.failf(-1, pgerr.FeatureNotSupported, "MERGE not supported in COPY")
 	}
-	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, a.names.Options)
+	options := a.names.Options
+	options.Facts = nil
+	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, options)
 	a.names.Check(-1, err)
 	sel, ok := s.Query.(*ast.SelectStmt)
 	switch {
 	case ok && sel.Into != nil:
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY (SELECT INTO) is not supported")
-	case inner.Rowwise != nil && inner.Rowwise.rules == "DO INSTEAD NOTIFY":
+	case inner.Modify != nil && inner.Modify.rules == "DO INSTEAD NOTIFY":
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must not be a utility command")
-	case inner.Rowwise != nil && inner.Rowwise.rules != "":
-		a.failf(-1, pgerr.FeatureNotSupported, "%s rules are not supported for COPY", inner.Rowwise.rules)
+	case inner.Modify != nil && inner.Modify.rules != "":
+		a.failf(-1, pgerr.FeatureNotSupported, "%s rules are not supported for COPY", inner.Modify.rules)
 	case inner.Columns == nil:
 		a.failf(-1, pgerr.FeatureNotSupported, "COPY query must have a RETURNING clause")
 	case inner.Kind == Write && len(inner.Params) > 0:
@@ -94,9 +95,8 @@ func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	q := a.analyzer.Query(&analyze.Scope{}, sel)
 	p.Columns = shownColumns(q)
 	a.noCopyParams()
-	a.advise(q, nil)
-	p.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
-	a.lockTexts(st, q)
+	a.guard(q)
+	a.planQuery(st, q)
 }
 
 func (a planner) noCopyParams() {
@@ -139,7 +139,7 @@ func describeColumn(rel *catalog.Relation, c *catalog.Column) Column {
 	return Column{Name: c.Name, Type: c.Type, Typmod: c.Typmod, Relation: rel.OID, Attnum: c.Num}
 }
 
-func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
+func (a planner) copyTo(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	rel := a.names.NamedRelation(s.Rel)
 	switch rel.Kind {
 	case catalog.KindTable, catalog.KindMatview:
@@ -166,7 +166,7 @@ func (a planner) copyTo(p *CopyPlan, s *ast.CopyStmt) {
 		q.Targets = append(q.Targets, tree.Target{X: tree.Named(tree.VarOf(r, c.Num))})
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 	}
-	p.SQL = emit.Query(&a.names.Common, q)
+	a.planQuery(st, q)
 }
 
 // copyFrom plans the INSERT that stores one row.
@@ -203,15 +203,13 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	}
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
-	if a.demandRowsOf(st, &step); a.analyzer.Steps.Rowwise {
+	if q := step.AsQuery(&a.names.Common); !isBounded(&step, q) || !a.isSimple(st, q) || a.names.Found.Effects.Has(effect.Calls) {
 		a.names.Common.Params = len(row)
-		a.rowwise(st, nil, step).Kind = Copy
+		a.modify(st, q).Kind = Copy
 		return
 	}
 	st.inserts(a.names.Catalog, func(c *catalog.Column) bool { return slices.Contains(given, c) })
-	op := emit.Insert(&a.names.Common, in)
-	p.SQL = op.SQL
-	st.Ops = []emit.Op{{SQL: p.SQL, Verb: op.Verb, Counts: true}}
+	st.Ops = []emit.Op{emit.Insert(&a.names.Common, in)}
 }
 
 // copyOptions reads the options of COPY.

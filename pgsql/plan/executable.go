@@ -4,30 +4,27 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/emit"
-	"polyreme/pgsql/plan/optimize/distribution"
 	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/plan/tree"
 )
 
-// planQuery has the executor run a query, unless that locks rows or SQLite is asked for. It reports whether the statement is
-// complete with that: one that is planned with facts needs no text for SQLite.
-func (a planner) planQuery(st *Statement, q *tree.Query) (complete bool) {
+// planQuery has the executor run a query. The plan waits for Options.Facts, unless no facts could change it.
+func (a planner) planQuery(st *Statement, q *tree.Query) {
+	st.Executable, st.Locks = true, tree.MarkLocks(q)
+	a.notePrunings(q)
+	st.NeedsConstants = tree.QueryContains(q, mayHaveCommonKeys)
 	facts := a.names.Options.Facts
-	if a.names.Found.Effects.Has(effect.Locks) || facts != nil && facts.ForSQLite {
-		return false
+	if facts != nil && facts.Searches {
+		st.Searches = a.searches(q)
+		return
 	}
-	st.Executable = true
-	config := queryplanner.Config{Common: &a.names.Common, Facts: facts}
-	config.Calls = func(oid uint32) bool {
-		return slices.ContainsFunc(a.names.Found.Functions, func(f *catalog.Function) bool { return uint32(f.OID) == oid })
-	}
-	config.Formula = func(x *tree.Formula) string { return emit.Formula(&a.names.Common, x) }
+	config := a.plannerConfig(facts)
 	switch always := a.hasOnePlan(st); {
 	case facts == nil && !always:
-		return false
+		return
 	case facts != nil && always: // EXPLAIN shows the plan that runs
 		config.Facts = &distribution.Facts{Tables: facts.Tables, Lacks: facts.Lacks}
 	}
@@ -35,7 +32,27 @@ func (a planner) planQuery(st *Statement, q *tree.Query) (complete bool) {
 		config.Explain = &queryplanner.Explaining{Analyze: a.explained.Analyze, Timing: a.explained.Timing, Show: a.showInPlan}
 	}
 	st.Planned = queryplanner.Plan(q, config)
-	return facts != nil
+}
+
+func (a planner) plannerConfig(facts *distribution.Facts) queryplanner.Config {
+	return queryplanner.Config{
+		Common: &a.names.Common, Facts: facts,
+		Calls: func(oid uint32) bool {
+			return slices.ContainsFunc(a.names.Found.Functions, func(f *catalog.Function) bool { return uint32(f.OID) == oid })
+		},
+		Formula: func(x *tree.Formula) string { return emit.Formula(&a.names.Common, x) },
+	}
+}
+
+// mayHaveCommonKeys tells whether x is an OR whose first arm joins two tables by an equality with a parameter in it. The planner
+// takes that out of the OR if all arms have it, which it cannot tell of different parameters.
+func mayHaveCommonKeys(x tree.Expr) bool {
+	or, ok := x.(*tree.Bool)
+	return ok && or.Kind == tree.Or && slices.ContainsFunc(tree.Conjuncts(or.Args[0]), func(y tree.Expr) bool {
+		op, ok := y.(*tree.Op)
+		return ok && op.Op.Name == "=" && !slices.ContainsFunc(op.Args, func(arg tree.Expr) bool { return !tree.ContainsVar(arg) }) &&
+			tree.Contains(op, func(z tree.Expr) bool { _, param := z.(*tree.Param); return param })
+	})
 }
 
 // hasOnePlan tells whether no facts can make a better plan of a query: it finds one row by a key, or reads no table that is ever analyzed.
@@ -47,4 +64,22 @@ func (a planner) hasOnePlan(st *Statement) bool {
 func (a planner) showInPlan(x tree.Expr, own *tree.Entry) string {
 	qualifies := func(r *tree.Entry) bool { return r != own && (own != nil || len(a.names.Common.Entries) > 1) }
 	return (&catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}).ExprText(deparse.InPlan(x, a.names.SQL, qualifies), false)
+}
+
+// operatorBytes is about the memory of an operator with its expressions.
+const operatorBytes = 1 << 10
+
+// Bytes is about the memory of the statement's texts and plans.
+func (st *Statement) Bytes() int {
+	bytes := len(st.SQL) + len(st.KeySQL) + len(st.RowSQL)
+	for _, op := range st.Ops {
+		bytes += len(op.SQL)
+	}
+	if st.Planned != nil {
+		bytes += st.Planned.Operators * operatorBytes
+	}
+	for i := 0; st.Modify != nil && i < len(st.Modify.Parts); i++ {
+		bytes += operatorBytes + st.Modify.Parts[i].Bytes()
+	}
+	return bytes
 }

@@ -5,21 +5,17 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/explain"
-	"polyreme/pgsql/plan/tree"
+	queryplanner "polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// ExplainPlan is EXPLAIN of a statement. When it is to run, the session plans it again with Options.Facts, runs SQL, if there is any,
-// and gives its rows to Tree.
+// ExplainPlan is EXPLAIN of a statement. When it is to run, the session plans it again with Options.Facts.
 type ExplainPlan struct {
 	Statement *Statement
-	SQL       string // EXPLAIN QUERY PLAN of the statement's SQLite SQL
 	Options   explain.Options
-	about     explain.Statement
 }
 
 // ErrNoExplanation is for statements that have no plan.
@@ -49,22 +45,6 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 		a.fail(-1, ErrNoExplanation())
 	}
 	a.finish(p.Statement)
-	if a.names.Options.Facts == nil || p.Statement.Planned != nil {
-		return st
-	}
-	p.about = explain.Statement{Common: &a.names.Common, Relations: a.names.Found.Relations, Facts: a.names.Options.Facts, Show: func(text string) string {
-		return (&catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}).ExprText(text, false)
-	}}
-	switch {
-	case p.Statement.SQL != "":
-		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.SQL
-	case p.Statement.Rowwise != nil:
-		if at := slices.IndexFunc(p.Statement.Rowwise.Parts, func(s *Statement) bool { return s.SQL != "" && s.ReadsRelations != nil }); at >= 0 {
-			p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.Rowwise.Parts[at].SQL
-		}
-	case p.Statement.Kind == Write && len(p.Statement.Ops) > 0:
-		p.SQL = "EXPLAIN QUERY PLAN " + p.Statement.Ops[0].SQL
-	}
 	return st
 }
 
@@ -107,54 +87,37 @@ func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {
 
 var explainTypes = map[string]types.OID{"text": types.TextOID, "yaml": types.TextOID, "json": types.JSONOID, "xml": types.XMLOID}
 
-// Tree makes the plan that is shown. text is explain.Statement's.
-func (p *ExplainPlan) Tree(rows []explain.Row, text string) *explain.Node {
-	if planned := p.Statement.Planned; planned != nil {
-		if text == "" {
-			planned.Shown.DropDetails()
+// Queries returns the plans that the executor runs for the statement: its own, those that rules make of it, or that of the query
+// which fills a new table.
+func (st *Statement) Queries() (all []*queryplanner.Query) {
+	switch {
+	case st.Planned != nil:
+		return append(all, st.Planned)
+	case st.Fill != nil:
+		return st.Calls[0].Query.Queries()
+	case st.Modify != nil:
+		for _, s := range st.Modify.Stages {
+			all = append(all, st.Modify.Parts[s.Part].Queries()...)
 		}
-		return planned.Shown
 	}
-	about := p.about
-	about.Common, about.Text = cmp.Or(about.Common, &tree.Common{}), text
-	top, st := about.Tree(rows), p.Statement
-	if st.target == nil {
-		return top
-	}
-	verb := strings.Fields(st.Tag)[0]
-	top = explain.Above(verb[:1]+strings.ToLower(verb[1:]), top)
-	top.Relation = st.target.Name
-	return top
+	return all
 }
 
-// Details are what VERBOSE adds: what the statement does, which way it takes, the optimizer's rules that changed it, and SQLite's texts.
+// Tree returns the plan that is shown, which is that of the last of the statement's queries. Without details it has no conditions
+// and no keys.
+func (p *ExplainPlan) Tree(details bool) *explain.Node {
+	queries := p.Statement.Queries()
+	if len(queries) == 0 || queries[len(queries)-1].Shown == nil {
+		return &explain.Node{Type: "Result"}
+	}
+	shown := queries[len(queries)-1].Shown
+	if !details {
+		shown.DropDetails()
+	}
+	return shown
+}
+
+// Details are what VERBOSE adds: what the statement does, and which way it takes.
 func (p *ExplainPlan) Details(way string) explain.Fields {
-	return explain.Fields{
-		{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")},
-		{Name: "Way", Value: way},
-		{Name: "Rules", Value: cmp.Or(p.about.Common, &tree.Common{}).Rules},
-		{Name: "SQLite", Value: strings.Join(p.Statement.Texts(), "; ")},
-	}
-}
-
-// Texts are those that SQLite runs for the statement.
-func (st *Statement) Texts() []string {
-	texts := []string{st.SQL}
-	if st.Copy != nil && !st.Copy.From {
-		texts = append(texts, st.Copy.SQL)
-	}
-	for _, op := range st.Ops {
-		texts = append(texts, op.SQL)
-	}
-	for _, call := range st.Calls {
-		if call.GivesRows() {
-			texts = append(texts, call.Query.Texts()...)
-		}
-	}
-	if st.Rowwise != nil {
-		for _, part := range st.Rowwise.Parts {
-			texts = append(texts, part.Texts()...)
-		}
-	}
-	return slices.DeleteFunc(texts, func(sql string) bool { return sql == "" })
+	return explain.Fields{{Name: "Effects", Value: cmp.Or(p.Statement.Effects.String(), "none")}, {Name: "Way", Value: way}}
 }

@@ -5,11 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/plan/ddl"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -22,9 +20,9 @@ func init() { kinds = kindsOf(slices.Concat(allKinds(), adminKinds())) } // EXPL
 func allKinds() []kind {
 	return []kind{
 		planned(planner.selectStatement),
-		planned(planner.insert),
-		planned(planner.update),
-		planned(planner.delete),
+		writes[*ast.InsertStmt]("INSERT 0"),
+		writes[*ast.UpdateStmt]("UPDATE"),
+		writes[*ast.DeleteStmt]("DELETE"),
 		planned(planner.merge),
 		planned(planner.copyStatement),
 		planned(planner.notify),
@@ -155,6 +153,11 @@ func planned[S ast.Stmt](plan func(planner, S) *Statement) kind {
 	return kind{reflect.TypeFor[S](), func(a planner, s ast.Stmt) *Statement { return plan(a, s.(S)) }}
 }
 
+// writes is a statement that changes rows.
+func writes[S ast.Stmt](tag string) kind {
+	return planned(func(a planner, s S) *Statement { return a.write(s, tag) })
+}
+
 // changes is a statement about the schema.
 func changes[S ast.Stmt](tag string, change func(*ddl.Planner, S) *ddl.Change) kind {
 	return changesAs(func(S) string { return tag }, change)
@@ -208,25 +211,15 @@ func (a planner) schemaChange(c *ddl.Change) *Statement {
 	a.admin().AuthorizeChange(c)
 	st := &Statement{Kind: Schema, Temporary: c.Temporary}
 	st.SchemaChange = SchemaChange{NewCatalog: c.Catalog, Changes: c.Changed, Rewrites: c.Rewrites, Refiled: c.Refiled, Restarts: c.Restarts, OnCommit: c.OnCommit, change: c}
-	if a.callsOfChange(st, c); c.Fill != nil {
-		a.adviseInsert(c.Fill)
-		op := emit.Insert(&a.names.Common, c.Fill)
-		c.Ops = append(c.Ops, emit.Op{SQL: op.SQL, Verb: op.Verb, Counts: c.Counts, Queries: true})
-	}
+	a.callsOfChange(st, c)
 	if st.Ops = c.Ops; c.Catalog == nil {
 		st.Kind, st.Clears = Write, true
-	}
-	if slices.ContainsFunc(c.Ops, func(op emit.Op) bool {
-		return strings.Contains(op.SQL, "polyreme_call(") || strings.Contains(op.SQL, "polyreme_rows(")
-	}) {
-		a.fail(-1, pgerr.Unsupported("calling a function for the rows of a query with more than %d columns is not supported here", builtin.RowSetColumnsMax).
-			WithHint("Make the table first, and fill it with INSERT."))
 	}
 	for i := range st.Ops { // a new value may come from a function in SQL
 		op := &st.Ops[i]
 		op.Queries = op.Queries || op.Verb != 0 && strings.Contains(op.SQL, "(SELECT ")
 	}
-	if st.Fills = c.Fill != nil; c.Counts {
+	if c.Counts {
 		st.Tag, st.TagCount = "SELECT", true
 	}
 	if c.Relies != nil {

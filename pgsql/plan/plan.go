@@ -3,7 +3,6 @@ package plan
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 
@@ -15,9 +14,7 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/lookup"
-	"polyreme/pgsql/plan/optimize"
 	queryplanner "polyreme/pgsql/plan/planner"
-	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -27,8 +24,8 @@ type Kind uint8
 
 // Kinds.
 const (
-	Read    Kind = iota // SQL is a query
-	Write               // Ops go to the log
+	Read    Kind = iota // a query
+	Write               // it changes rows, draws from sequences or notifies
 	Schema              // Ops go to the log and NewCatalog is the catalog after them
 	Utility             // the session does it: Node
 	Copy                // COPY: Copy
@@ -78,26 +75,31 @@ type Statement struct {
 	Columns      []Column
 	// Unasked are the columns of a rule's SELECT, in a statement that has none. Only a simple query gets its rows.
 	Unasked []Column
-	SQL     string    // Read
+	SQL     string    // of the query of a constraint, which SQLite runs
 	Ops     []emit.Op // Write and Schema
 	Calls   []Call    // of functions, which run before it
 	Notices []*pgerr.Error
 	Copy    *CopyPlan
 	Explain *ExplainPlan
 
-	// Executable tells that it is a query which pgsql/exec runs. Planned is its plan. That is nil until it is planned with
+	// Executable tells that pgsql/exec runs it. Planned is its plan. That is nil until it is planned with
 	// Options.Facts, unless no facts could change it.
 	Executable bool
 	Planned    *queryplanner.Query
 
-	Effects   effect.Set // of its tables and functions, if its rows make it call them
-	Bounded   bool       // its own text bounds the work
-	Volatile  bool       // calls a volatile function
-	RowsFirst bool       // a query that reads all its rows before it calls functions that may write
-	Windows   bool       // a query with window functions or DISTINCT ON, whose values depend on the order of ties
+	Effects  effect.Set // of its tables and functions, if its rows make it call them
+	Bounded  bool       // its own text bounds the work
+	Volatile bool       // calls a volatile function
+	// NeedsConstants tells that it had better not be planned with parameters for its constants.
+	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
 	// transaction may do.
 	Temporary bool
+
+	// Searches has for some tables a query of SQLite's for all rows that the statement may come to, if Options.Facts asks for that.
+	Searches map[uint32]string
+
+	about string // what a part that the executor runs is for (SamePart)
 
 	Basis
 	Writing
@@ -119,9 +121,10 @@ type Basis struct {
 	path        []string // that names were looked up in
 	overloads   uint64   // catalog.Catalog.Overloads
 	role        uint32
-	// Questions are those of a statement that may have better texts for Options.Facts, else nil.
-	Questions *optimize.Questions
 }
+
+// Path is the search path by which its names were looked up.
+func (b *Basis) Path() []string { return b.path }
 
 // Opens tells whether the statement is at work on a table while it runs with some parameters.
 func (b *Basis) Opens(table uint32, params []types.Value) bool {
@@ -135,7 +138,6 @@ type Writing struct {
 	Target uint32 // the relation
 	// OtherTargets are further relations that a WITH clause changes.
 	OtherTargets []uint32
-	InSteps      bool     // tree.Steps: it finds its rows, and changes them then
 	Keys         []uint32 // unique indexes of the target in which it may give a key that another statement gives, too
 	Rekeys       bool     // it may take a key of columns away from a row that stays
 	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
@@ -145,15 +147,13 @@ type Writing struct {
 	Among []emit.Op
 	// ByRowID tells that it names its one row by a key that is the SQLite rowid, and so has no need of Among.
 	ByRowID bool
-	// LooksAround tells that it has a join or a sub-query, which must not see the newest rows after a wait, or that it
-	// names rows by ctid.
-	LooksAround bool
 	// NotingRivals is an INSERT … ON CONFLICT for the workspace, which has to know the rows that it leaves as they
 	// are; else nil. LocksRivals tells that it locks them, as DO UPDATE does.
 	NotingRivals []emit.Op
 	LocksRivals  bool
-	Rowwise      *Rowwise // in the place of Ops, where it goes row by row
-	Direct       bool     // it is the part of such a write that is given rows to change
+	Modify       *Modify // in the place of Ops, where the executor runs it
+	Direct       bool    // it is the part of such a write that is given rows to change
+	MeetsRivals  bool    // Direct: these are rows of ON CONFLICT
 	target       *catalog.Relation
 	asserted     []uint32     // Direct: the constraints whose queries have to follow it
 	insertion    []keyValue   // what an INSERT of one row gives each column
@@ -175,7 +175,7 @@ type SchemaChange struct {
 	Changes    []uint32          // relations and schemas that a change of the schema changes
 	Rewrites   []catalog.Rewrite // the rows of the system catalogs that it changes or deletes
 	Refiled    []uint32          // tables that PostgreSQL would rewrite
-	Fills      bool              // its last operation puts the rows of a query into a table
+	Fill       *emit.Op          // stores the rows of the first of Calls after Ops, or nil
 	Scans      []uint32          // tables for whose rows Calls compute values, or test constraints
 	Clears     bool              // it is a Write that empties tables as a whole, whatever rows a snapshot shows
 	Restarts   []uint32          // sequences that go back to their start
@@ -190,26 +190,15 @@ type SchemaChange struct {
 // gave.
 func (st *Statement) Command() string { return strings.TrimSuffix(st.Tag, " 0") }
 
-// Plan analyzes one statement of the source text sql and emits its SQL.
+// Plan plans one statement of the source text sql.
 func Plan(stmt ast.RawStmt, sql string, opt lookup.Options) (*Statement, error) {
-	if opt.Rowwise {
-		return planAs(stmt, sql, opt, analyze.Statement|analyze.Rowwise)
-	}
-	st, err := planAs(stmt, sql, opt, analyze.Statement)
-	if errors.Is(err, tree.ErrRowwise) {
-		return planAs(stmt, sql, opt, analyze.Statement|analyze.Rowwise)
-	}
-	return st, err
-}
-
-func planAs(stmt ast.RawStmt, sql string, opt lookup.Options, mode analyze.Mode) (*Statement, error) {
 	switch opt.Variables = stmt.Variables; s := stmt.Stmt.(type) {
 	case *ast.CreateTableAsStmt:
 		opt.Defines = s.Into.WithNoData
 	case *ast.ViewStmt, *ast.CreateFunctionStmt:
 		opt.Defines = true
 	}
-	a := newPlanner(sql, opt, mode)
+	a := newPlanner(sql, opt, analyze.Statement)
 	return a.finished(func() *Statement {
 		st := a.statement(stmt.Stmt)
 		if s, ok := stmt.Stmt.(*ast.TruncateStmt); ok {
@@ -241,15 +230,13 @@ func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
 type planner struct {
 	analyzer *analyze.Analyzer
 	names    *lookup.Names // the analyzer's
-	asked    *optimize.Questions
 	// explained has the options of the EXPLAIN that the statement is planned for, or is nil.
 	explained *explain.Options
-	asOther   bool // the query runs as another role than the client's
 }
 
 func newPlanner(sql string, opt lookup.Options, mode analyze.Mode) planner {
 	analyzer := analyze.New(sql, opt, mode)
-	a := planner{analyzer: analyzer, names: analyzer.Names(), asked: &optimize.Questions{}}
+	a := planner{analyzer: analyzer, names: analyzer.Names()}
 	a.names.Common.Stored = a.storedOver
 	return a
 }
@@ -272,20 +259,14 @@ func (a planner) finish(st *Statement) {
 	}
 	a.checkForeignTables(st)
 	a.checkPublished(st)
-	if a.hasSteps() && !a.analyzer.Steps.Written {
+	if a.analyzer.WritesInWith > 0 && st.Modify == nil && st.Kind != Explain && (st.Copy == nil || !st.Copy.Writes) {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
-	}
-	if st.Target != 0 && a.names.Found.Effects.Has(effect.Calls|effect.Locks) {
-		a.analyzer.Steps.DemandRows()
 	}
 	st.Params, st.ParamDomains = a.analyzer.ParamTypes(), a.analyzer.ParamDomains()
 	st.Volatile = st.Volatile || a.names.Found.Volatile
 	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
 	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {
 		st.Events.Notices, st.Notices = st.Notices, nil
-	}
-	if st.Rowwise != nil {
-		st.Inner = st.Rowwise.locks()
 	}
 	a.finishTemporary(st)
 	if a.names.Found.WholeSchema {
@@ -318,9 +299,6 @@ func (a planner) finish(st *Statement) {
 	}
 	st.KeysOff = a.names.Options.Replica && st.Target != 0
 	st.overloads = a.names.Catalog.Overloads
-	if a.asked.Any() {
-		st.Questions = a.asked
-	}
 	st.names, st.path = a.names.Found.Used, a.names.Options.SearchPath
 	for _, n := range a.names.Found.Used {
 		st.relyOn(a.names.Catalog.RelationByOID(n.OID))

@@ -104,7 +104,7 @@ func PrintBody(c *catalog.Catalog, path []string, f *catalog.Function) string {
 	var lines []string
 	for _, raw := range stmts {
 		opt := lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ParamTypes: f.Args, Variables: analyze.Arguments(f)}
-		q := analyze.New(f.Body, opt, analyze.Printing|analyze.Rowwise).AsQuery(raw.Stmt)
+		q := analyze.New(f.Body, opt, analyze.Printing).AsQuery(raw.Stmt)
 		printer := &deparse.Printer{Cat: c, Path: path, Function: f.Name, Arguments: lookup.InputNames(f.Function)}
 		var text string
 		if strings.HasSuffix(f.Body, ";") {

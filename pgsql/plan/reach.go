@@ -12,7 +12,7 @@ import (
 // refused when it turns out to be for one (Route.Choose).
 func (a planner) checkForeignTables(st *Statement) {
 	plannedAgain := st.Planned != nil && a.names.Options.Facts != nil // its first plan has been checked
-	if a.names.Options.Defines || st.Kind == Schema && !st.Fills || plannedAgain {
+	if a.names.Options.Defines || st.Kind == Schema && st.Fill == nil || plannedAgain {
 		return
 	}
 	for _, r := range a.names.Found.Relations {
@@ -24,7 +24,7 @@ func (a planner) checkForeignTables(st *Statement) {
 
 // checkPublished refuses a statement whose changes a publication could not tell.
 func (a planner) checkPublished(st *Statement) {
-	if a.names.Options.Defines || st.Kind == Schema && !st.Fills || a.names.Catalog.Overloads == 0 {
+	if a.names.Options.Defines || st.Kind == Schema && st.Fill == nil || a.names.Catalog.Overloads == 0 {
 		return
 	}
 	for _, c := range a.names.Found.Changed {

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
@@ -24,44 +26,23 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	st := &Statement{Kind: Read, Tag: "SELECT", TagCount: true}
 	st.Columns = shownColumns(q)
 	a.analyzer.ParamTypes()
-	if a.hasSteps() {
-		return a.selectSteps(st, q)
+	if a.analyzer.WritesInWith > 0 {
+		return a.modify(st, q)
 	}
 	a.guard(q)
 	a.callFirst(st, q)
-	if split := a.effectsAfterLocks(st, q); split != nil {
-		return split
-	}
-	a.lockTargets(st, q, nil)
-	q.RowsFirst = a.mayChangeOwnRows(q)
-	st.RowsFirst = q.RowsFirst
-	st.Bounded = tree.BoundedQuery(q)
-	if a.planQuery(st, q) {
-		return st
-	}
-	tree.EachQuery(q, func(q *tree.Query) { st.Windows = st.Windows || dependsOnTies(q) })
-	a.advise(q, nil)
-	a.names.Common.Top, a.names.Common.Probed = q, a.names.Options.Facts != nil && a.names.Options.Facts.Probed
-	st.SQL = a.noteInner(st, func() string { return emit.Query(&a.names.Common, q) })
-	a.names.Common.Probed = false
-	if st.KeySQL = a.keyText(q); st.KeySQL != "" && tree.SubLinks(q) == nil {
-		st.RowID = rowIDOf(tree.Leaves(q.From...)[0], q.Where)
-	}
-	a.lockTexts(st, q)
+	q.RowsFirst, st.Bounded = a.mayChangeOwnRows(q), tree.BoundedQuery(q)
+	a.keyTexts(st, q)
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
-		st.Kind = Write
-		st.Ops = []emit.Op{{SQL: st.SQL, Returns: true}}
-		st.SQL = ""
+		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q)
+		if st.Bounded {
+			st.Ops = []emit.Op{{SQL: emit.Query(&a.names.Common, q), Returns: true}}
+		}
 	}
+	a.planQuery(st, q)
 	return st
-}
-
-// dependsOnTies is Statement.Windows for one query. The rows that set-returning functions give after DISTINCT ON are
-// sorted once more here, and must keep their order in that.
-func dependsOnTies(q *tree.Query) bool {
-	return q.HasWindow || len(q.On) > 0 && (q.Sets == nil || !q.DistinctBeforeSets())
 }
 
 // guard decides whether the conditions of a query, which is all that the next text has, must be kept from hidden rows.
@@ -71,17 +52,28 @@ func (a planner) guard(q *tree.Query) {
 	}
 }
 
-// keyText is the query for the rowid of the row that a query finds by its key, "" for
-// other queries.
-func (a planner) keyText(q *tree.Query) string {
-	if q.Op != ast.SetOpNone || q.Values != nil || !tree.BoundedFrom(q) {
-		return ""
+// keyTexts gives a query that finds one row by its key the texts by which SQLite finds that row, too.
+func (a planner) keyTexts(st *Statement, q *tree.Query) {
+	if q.Op != ast.SetOpNone || q.Values != nil || !tree.BoundedFrom(q) || tree.HasQuery(q.Where) {
+		return
 	}
 	r := q.From[0].(*tree.FromEntry).Entry
-	if r.Relation == nil || r.Relation.Kind != catalog.KindTable || r.Relation.System || a.names.Found.Volatile || len(a.names.Found.Relations) != 1 {
-		return ""
+	if r.Relation.Kind != catalog.KindTable || r.Relation.System || a.names.Found.Volatile || len(a.names.Found.Relations) != 1 ||
+		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) {
+		return
 	}
-	return emit.Rows(&a.names.Common, r, q.Where)
+	where := tree.Behind(r.Filter, q.Where)
+	if st.KeySQL = emit.Row(&a.names.Common, r, where, tree.RowIDOf(r)); tree.SubLinks(q) != nil {
+		return
+	}
+	read := []tree.Expr{tree.NewInt(1, types.Int4OID)}
+	tree.WalkQuery(q, func(x tree.Expr) bool {
+		if v, ok := x.(*tree.Var); ok && v.Entry == r && !r.Columns[v.Col].Hidden && !slices.ContainsFunc(read, v.Same) {
+			read = append(read, v)
+		}
+		return true
+	})
+	st.RowSQL, st.RowID = emit.Row(&a.names.Common, r, where, read...), rowIDOf(r, q.Where)
 }
 
 // rowIDOf finds the one that a condition on a table asks for.

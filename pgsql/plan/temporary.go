@@ -25,7 +25,7 @@ func (a planner) finishTemporary(st *Statement) {
 	case st.Kind == Write:
 		st.Temporary = a.names.Found.Effects.Has(effect.Draws)
 	case st.LocksRows():
-		st.Temporary = !slices.ContainsFunc(slices.Collect(st.AllLocks), func(l tree.RowLock) bool { return !a.names.Catalog.RelationByOID(l.Relation).IsTemporary() })
+		st.Temporary = !slices.ContainsFunc(st.Locks, func(l tree.RowLock) bool { return !a.names.Catalog.RelationByOID(l.Relation).IsTemporary() })
 	}
 }
 

@@ -19,118 +19,105 @@ func writeOf(rel *catalog.Relation, tag string, returning []tree.Target) *Statem
 	return st
 }
 
-// insert plans INSERT.
-func (a planner) insert(s *ast.InsertStmt) *Statement {
-	if a.analyzer.MayHaveRules(s.Rel) {
-		return a.rewritten(s, "INSERT 0")
-	}
-	i := a.analyzer.Modifier().Insert(s)
+// write plans INSERT, UPDATE or DELETE.
+func (a planner) write(s ast.Stmt, tag string) *Statement {
+	own, steps, kind := a.analyzer.Rewritten(s)
 	a.analyzer.ParamTypes()
-	rel := i.Target.Relation
-	st, step := writeOf(rel, "INSERT 0", i.Returning), tree.Step{Insert: i, Counts: true}
-	if len(i.Rows) == 1 && a.names.Found.Effects.Has(effect.Draws) {
+	q := own.AsQuery(&a.names.Common)
+	st := writeOf(own.Table(), tag, q.Targets)
+	if steps != nil {
+		return a.ruled(st, steps, kind)
+	}
+	if i := own.Insert; i != nil && len(i.Rows) == 1 && a.names.Found.Effects.Has(effect.Draws) {
 		st.conversions = conversionsOf(i.Rows[0])
 	}
-	switch {
-	case a.analyzer.Steps.Rowwise:
-		return a.rowwise(st, nil, step)
-	case a.hasSteps():
-		return a.insertSteps(st, i)
+	if !isBounded(&own, q) {
+		return a.modify(st, q)
 	}
-	a.demandRowsOf(st, &step)
-	a.callFirstInserted(st, i)
+	if st.Bounded = true; !a.isSimple(st, q) {
+		return a.modify(st, q)
+	}
+	if a.callFirstWritten(st, &own); a.names.Found.Effects.Has(effect.Calls) || a.explained != nil || a.names.Options.ByExecutor {
+		return a.modify(st, own.AsQuery(&a.names.Common))
+	}
+	if own.Insert != nil {
+		a.simpleInsert(st, own.Insert)
+	} else {
+		a.simpleChange(st, own.Change)
+	}
+	return st
+}
+
+// isBounded tells whether the text of a write bounds its work: it has a list of rows, or names one row by a key. q is the step as a query.
+func isBounded(s *tree.Step, q *tree.Query) bool {
+	if len(q.CTEs) > 0 || tree.SubLinks(q) != nil {
+		return false
+	} else if s.Insert != nil {
+		return s.Insert.Source == nil
+	}
+	return len(s.Change.From.From) == 0 && tree.UniqueMatch(s.Change.Target, s.Change.Where)
+}
+
+// isSimple tells whether SQLite can do all that follows from such a write. Its text may go straight to the log then.
+func (a planner) isSimple(st *Statement, q *tree.Query) bool {
+	action := q.Write.Actions[0]
+	return !a.analyzer.NeedsExecutor && !a.needsWriter(st.target, action.Event, action.Gives) &&
+		(action.Conflict == nil || !action.Conflict.Update || !hasEffects(action.Conflict) && !a.needsWriter(st.target, catalog.OnUpdate, action.Conflict.AsUpdate().Gives))
+}
+
+// hasEffects tells whether DO UPDATE calls a function that must not run before its row is locked.
+func hasEffects(k *tree.Conflict) (has bool) {
+	k.AsUpdate().Walk(func(x tree.Expr) bool {
+		has = has || tree.IsEffect(x)
+		return !has
+	})
+	return has
+}
+
+// needsWriter tells whether an event has consequences that only session/modify knows. sets tells the columns of an UPDATE.
+func (a planner) needsWriter(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) bool {
+	return len(fired(rel, event, sets))+len(excluding(rel, event, sets))+len(a.referring(rel, event, sets)) > 0 || rel.Key != nil ||
+		slices.ContainsFunc(a.ownKeys(rel, event, sets), a.asserted) || a.testsOnClient(rel, event, sets) || a.fillsHidden(rel, event, sets)
+}
+
+func (a planner) simpleInsert(st *Statement, i *tree.Insert) {
 	st.insertsAs(a.names.Catalog, i)
-	st.Bounded = i.Rows != nil && !slices.ContainsFunc(i.Rows, tree.HasVars) && !i.Conflict.AsksQuery() && !asksQuery(i.Returning)
-	if a.adviseInsert(i); i.Source != nil {
-		a.names.Common.Top = i.Source.Query
-	}
-	st.Ops = append(st.Ops, emit.Insert(&a.names.Common, i))
+	st.Ops = []emit.Op{emit.Insert(&a.names.Common, i)}
 	st.NotingRivals, st.LocksRivals = emit.NotingRivals(&a.names.Common, i), i.Conflict != nil && i.Conflict.Update
 	if len(i.Rows) == 1 {
 		st.insertion = keyValues(i)
 	}
-	return st
 }
 
-// update plans UPDATE.
-func (a planner) update(s *ast.UpdateStmt) *Statement {
-	if a.analyzer.MayHaveRules(s.Rel) {
-		return a.rewritten(s, "UPDATE")
-	}
-	c := a.analyzer.Modifier().Update(s)
-	st := a.change(c, "UPDATE")
-	if !a.hasSteps() {
+func (a planner) simpleChange(st *Statement, c *tree.Change) {
+	if !c.Deletes {
 		st.updates(a.names.Catalog, c.Sets)
 	}
-	return st
-}
-
-// delete plans DELETE.
-func (a planner) delete(s *ast.DeleteStmt) *Statement {
-	if a.analyzer.MayHaveRules(s.Rel) {
-		return a.rewritten(s, "DELETE")
-	}
-	return a.change(a.analyzer.Modifier().Delete(s), "DELETE")
-}
-
-func (a planner) change(c *tree.Change, tag string) *Statement {
-	a.analyzer.ParamTypes()
-	st, step := writeOf(c.Target.Relation, tag, c.Returning), tree.Step{Change: c, Counts: true}
-	a.names.Common.Top = c.Rows()
-	if !a.hasSteps() {
-		a.callFirstChanged(st, c)
-	}
-	switch {
-	case a.analyzer.Steps.Rowwise:
-		return a.rowwise(st, nil, step)
-	case a.hasSteps():
-		return a.changeSteps(st, c)
-	case emit.ReturnsOthers(c) && (a.names.Found.Volatile || asksQuery(c.Returning)): // it would be computed before the change
-		a.analyzer.Steps.DemandRows()
-	}
-	a.demandRowsOf(st, &step)
-	st.Bounded = len(c.From.From) == 0 && tree.UniqueMatch(c.Target, c.Where) && !c.AssignsByQuery() && !asksQuery(c.Returning)
-	a.names.Common.Top = a.adviseChange(c)
-	st.Ops, st.ByRowID = emit.Change(&a.names.Common, c), st.Bounded && rowIDOf(c.Target, c.Where).Known()
-	if !st.ByRowID {
+	if st.Ops, st.ByRowID = emit.Change(&a.names.Common, c), rowIDOf(c.Target, c.Where).Known(); !st.ByRowID {
 		st.Among = emit.Among(&a.names.Common, c)
 	}
-	if !st.Bounded {
-		st.LooksAround = len(c.From.From) > 0 || tree.HasQuery(c.Where) || c.AssignsByQuery() || asksQuery(c.Returning) || byPlace(c.Where, c.Target)
-	}
-	return st
 }
 
-// asksQuery tells whether RETURNING has a sub-query.
-func asksQuery(returning []tree.Target) bool {
-	return slices.ContainsFunc(returning, func(t tree.Target) bool { return tree.HasQuery(t.X) })
-}
-
-// rewritten plans a statement that goes row by row, with what its rules make of it.
-func (a planner) rewritten(s ast.Stmt, tag string) *Statement {
-	own, steps, kind := a.analyzer.Rewritten(s)
+// merge plans MERGE.
+func (a planner) merge(s *ast.MergeStmt) *Statement {
+	q := a.analyzer.Modifier().Merge(s)
 	a.analyzer.ParamTypes()
-	var returning []tree.Target
-	if own.Insert != nil {
-		returning = own.Insert.Returning
-	} else {
-		returning = own.Change.Returning
+	return a.modify(writeOf(q.Write.Target.Relation, "MERGE", nil), q)
+}
+
+// ruled plans the statements that rules have made of a write. kind says which rules, unless these are one change.
+func (a planner) ruled(st *Statement, steps []tree.Step, kind string) *Statement {
+	p := a.beginModify(st)
+	st.Modify.rules = kind
+	for i := range steps {
+		st.Modify.Stages = append(st.Modify.Stages, p.partStage(&steps[i]))
 	}
-	st := writeOf(own.Table(), tag, returning)
-	if steps == nil {
-		if own.Change != nil {
-			a.names.Common.Top = own.Change.Rows()
-		}
-		return a.rowwise(st, nil, own)
-	}
-	a.rowwise(st, nil, steps...)
-	st.Rowwise.Apart, st.Rowwise.rules = !a.hasSteps(), kind
 	for i := len(steps) - 1; i >= 0 && st.Columns == nil && st.Unasked == nil; i-- {
 		if steps[i].Shows {
 			for _, t := range steps[i].Query.Visible() {
 				st.Unasked = append(st.Unasked, resultColumn(t))
 			}
-			st.Rowwise.Stages[len(a.analyzer.Steps.First)+i].Shows = st.Unasked != nil
+			st.Modify.Stages[i].Shows = st.Unasked != nil
 		}
 	}
 	return st

@@ -5,10 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 )
 
 // The tables that a trigger names by REFERENCING are parameters of the statements that mention
@@ -29,9 +27,6 @@ type Transition struct {
 
 // newTransitions makes them of the tables that a trigger has, all with the same fields.
 func newTransitions(all []Transition, fields []Field) (t transitions, err error) {
-	if all != nil && len(fields) > builtin.RowSetColumnsMax {
-		return t, pgerr.Unsupported("transition tables with more than %d columns are not supported", builtin.RowSetColumnsMax)
-	}
 	for _, table := range all {
 		t.names += fmt.Sprintf("%q %v", table.Name, fields)
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
 )

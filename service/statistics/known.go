@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/sqlfsm"
 )
 

@@ -103,9 +103,5 @@ func (c *Cache) follow(cat *catalog.Catalog) {
 
 // bytes is about how much memory a plan takes: itself, and the parsed text.
 func (p *Plan) bytes() int {
-	n := 4<<10 + 8*len(p.Text) + len(p.parts)<<10
-	for _, sql := range p.Texts() {
-		n += len(sql)
-	}
-	return n
+	return 4<<10 + 8*len(p.Text) + p.Bytes()
 }

@@ -37,7 +37,7 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 	if alter, ok := stmt.(*ast.AlterTableStmt); ok {
 		l.ofClusterIndex(alter, all)
 	}
-	if st.Clears && !st.Fills {
+	if st.Clears && st.Fill == nil {
 		for _, oid := range all {
 			l.add(oid, locks.AccessExclusive)
 		}

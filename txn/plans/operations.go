@@ -39,7 +39,7 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 				continue
 			}
 		case params != nil || op.Step != emit.RunSQL:
-		case st.Scans != nil || st.Fills && i < len(st.Ops)-1: // the results of calls are not for the log
+		case st.Scans != nil || st.Fill != nil: // the results of calls are not for the log
 			params = given[:len(st.Params)]
 		default:
 			params = given
@@ -53,6 +53,18 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 	}
 	return dst
+}
+
+// FillOperation is the operation that stores the rows of a statement's query, or nil if there are none. given are the parameters of the
+// statement, with these rows.
+func FillOperation(st *plan.Statement, given []types.Value, number int) *raftlog.Operation {
+	op := &raftlog.Operation{Kind: raftlog.OpExec, Statement: number, SQL: st.Fill.SQL, Verb: st.Fill.Verb, Counts: st.Fill.Counts}
+	if rows := given[len(st.Params)]; builtin.IsSpooled(rows) {
+		op.Listed, op.Params = true, []types.Value{rows}
+	} else if op.Params, op.Sets = builtin.RowValues(rows); op.Sets == 0 {
+		return nil
+	}
+	return op
 }
 
 // RowArray is the parameter that has the SQLite rowids of rows.

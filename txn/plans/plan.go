@@ -9,7 +9,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
@@ -58,10 +57,8 @@ type Circumstances struct {
 	Meaning  Meaning
 	Settings *settings.State
 	Literals *settings.State // that the texts of its constants were read under
-	// Facts, unless nil, are what it was advised for. Such a plan is right for their parameters alone, and is not shared.
-	Facts *distribution.Facts
-	// ByRows tells that it goes row by row only because it had to wait (plan.Options.Rowwise).
-	ByRows bool
+	// ByExecutor is plan.Options.ByExecutor.
+	ByExecutor bool
 	// Families, unless nil, is the earlier catalog whose children and partitions it goes over. Such a plan is for
 	// one run of its statement.
 	Families *catalog.Catalog
@@ -80,11 +77,11 @@ type Kin struct {
 	// ForCall is 0, but for the plan of the query that makes the arguments of a call: its number
 	// among Calls, from 1.
 	ForCall int
-	// ForPart is the same for the parts of a write that goes row by row.
+	// ForPart is the same for the parts of a plan.Modify.
 	ForPart int
 	parts   []*Plan // without a catalog
 
-	variants *variants // of a statement with Questions
+	variants *variants // of one that is Executable
 }
 
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
@@ -97,7 +94,7 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	for _, d := range st.Depends {
 		p.Used = append(p.Used, raftlog.Dependency{Relation: d.Relation, Version: raftlog.SchemaVersion(d.Version)})
 	}
-	if st.Questions != nil || st.Executable {
+	if st.Executable {
 		p.variants = &variants{}
 	}
 	p.Touches, p.sees = touched(st, cat), seen(st, cat)
@@ -106,8 +103,8 @@ func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog)
 	}
 	p.Simple, p.StraightLocks = simple(st, cat), straightLocks(st, cat)
 	p.TableLocks, p.descendants = tableLocks(st, raw.Stmt, cat)
-	if st.Rowwise != nil {
-		for _, part := range st.Rowwise.Parts {
+	if st.Modify != nil {
+		for _, part := range st.Modify.Parts {
 			planned := New(part, raw, text, cat)
 			planned.Catalog, planned.ForPart = nil, len(p.parts)+1
 			p.parts = append(p.parts, planned)
@@ -150,8 +147,17 @@ func (p *Plan) Like(was *Plan) *Plan {
 func (p *Plan) OfCall(i int) *Plan {
 	next := *p
 	next.Statement, next.Result, next.ForCall, next.sees = p.Calls[i].Query, nil, i+1, 0
-	next.Simple = false
+	next.Simple, next.variants = false, &variants{}
 	return &next
+}
+
+// Explained returns the plan that runs the operators which EXPLAIN has planned of its statement.
+func (p *Plan) Explained(shown *plan.Statement) *Plan {
+	st := *p.Statement
+	st.Planned, st.Calls, st.Modify = shown.Planned, slices.Clone(shown.Calls), shown.Modify
+	next := New(&st, p.Raw, p.Text, p.Catalog)
+	next.Circumstances, next.OIDs = p.Circumstances, p.OIDs
+	return next
 }
 
 // Show sets the columns of the result.
@@ -177,15 +183,17 @@ func (p *Plan) SameCalls(other *Plan) bool {
 	return slices.EqualFunc(p.Calls, other.Calls, func(a, b plan.Call) bool { return a.Function == b.Function && a.Set == b.Set })
 }
 
-// Query is the SQLite text of a statement that reads.
-func (p *Plan) Query() string {
-	switch p.Kind {
-	case plan.Copy:
-		return p.Copy.SQL
-	case plan.Write: // a query that draws from sequences or notifies
-		return p.Ops[0].SQL
+// Within returns that statement of another plan of the same text which is what p is of its own, or nil.
+func (p *Plan) Within(st *plan.Statement) *plan.Statement {
+	switch call, part := p.ForCall-1, p.ForPart-1; {
+	case call >= len(st.Calls), part >= 0 && (st.Modify == nil || part >= len(st.Modify.Parts)):
+		return nil
+	case call >= 0:
+		return st.Calls[call].Query
+	case part >= 0:
+		return st.Modify.Parts[part]
 	}
-	return p.SQL
+	return st
 }
 
 // sourceMax is how much of a statement an error shows, in bytes.
@@ -281,7 +289,7 @@ func (p *Plan) Without(n int) *Plan {
 // Replanning returns the circumstances for another plan of the statement. Once a statement is under way it keeps the
 // children and partitions that it has found, as in PostgreSQL.
 func (p *Plan) Replanning(cat *catalog.Catalog) Circumstances {
-	under := Circumstances{Catalog: cat, Literals: p.Literals, Facts: p.Facts, ByRows: p.ByRows, Families: p.Families, Gone: p.Gone}
+	under := Circumstances{Catalog: cat, Literals: p.Literals, ByExecutor: p.ByExecutor, Families: p.Families, Gone: p.Gone}
 	if p.ForPart > 0 && p.Families == nil {
 		under.Families = p.Catalog
 	}

@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"slices"
 	"strings"
 
 	"polyreme/pgsql/builtin"
@@ -18,46 +19,67 @@ type Row struct {
 	Hidden   []types.Value // of the new row; nil where they stay
 }
 
-// RowOperations make the changes to some rows. rowAt gives the rowid for a place. New rows are the sets of one operation.
+// RowOperations make the changes to some rows. rowAt gives the rowid for a place. Rows that follow each other, and have the same columns
+// assigned, are the sets of one operation.
 func RowOperations(of *plan.RowChange, rows []Row, rowAt func(place int64) int64, statement int) (operations []raftlog.Operation) {
-	if len(rows) > 1 && rows[0].Old == nil {
-		op := rows[0].operation(of, 0, statement)
-		op.Params, op.Sets, op.Apart = make([]types.Value, 0, len(rows)*len(op.Params)), len(rows), true
-		for i := range rows {
-			op.Params = append(append(op.Params, rows[i].New...), rows[i].Hidden...)
-		}
-		return []raftlog.Operation{op}
-	}
+	var assigned, last []int
 	for i := range rows {
-		operations = append(operations, rows[i].operation(of, rowAt(rows[i].Place), statement))
+		row := &rows[i]
+		if assigned = row.assigned(of, assigned[:0]); i == 0 || !slices.Equal(assigned, last) {
+			operations, last = append(operations, row.operation(of, assigned, statement)), slices.Clone(assigned)
+		}
+		op := &operations[len(operations)-1]
+		for _, n := range assigned {
+			op.Params = append(op.Params, row.New[n])
+		}
+		if op.Params = append(op.Params, row.Hidden...); row.Old != nil {
+			op.Params = append(op.Params, types.IntValue(rowAt(row.Place)), sqlfsm.RowDigest(row.Old))
+		}
+		op.Sets++
+	}
+	for i := range operations {
+		if op := &operations[i]; len(rows) == 1 && len(op.Params) > 0 {
+			op.Sets = 0
+		} else {
+			op.Apart = true
+		}
 	}
 	return operations
 }
 
-// operation makes the change to the row with a rowid, and fails where that is not the old row. It
-// assigns only what differs: for each key that is assigned SQLite looks for who refers to it.
-func (r *Row) operation(of *plan.RowChange, rowid int64, statement int) raftlog.Operation {
+// assigned appends the numbers of the columns that get a value. An UPDATE assigns only what differs, since SQLite checks each foreign key
+// that is assigned. If nothing differs it assigns a column that is in no constraint, where there is one.
+func (r *Row) assigned(of *plan.RowChange, columns []int) []int {
+	for i := range r.New {
+		if r.Old == nil || !r.Old[i].Identical(r.New[i]) {
+			columns = append(columns, i)
+		}
+	}
+	if len(columns) > 0 || len(r.New) == 0 {
+		return columns
+	}
+	return append(columns, max(0, slices.IndexFunc(of.Columns, func(c *catalog.Column) bool {
+		return !slices.ContainsFunc(of.Relation.Constraints, func(k *catalog.Constraint) bool { return slices.Contains(k.Columns, c.Num) })
+	})))
+}
+
+// operation has no parameters yet. It changes a row like r, and fails where that is not the old row.
+func (r *Row) operation(of *plan.RowChange, assigned []int, statement int) raftlog.Operation {
 	table := of.Relation.Physical
 	op := raftlog.Operation{Kind: raftlog.OpChangeRow, Table: table, Statement: statement, Verb: raftlog.VerbFirst}
-	all := make([]string, len(of.Columns))
 	var columns, values []string
-	for i, c := range of.Columns {
-		all[i] = c.Physical
-		last := i == len(all)-1 && columns == nil // an UPDATE that changes nothing
-		if r.New == nil || r.Old != nil && r.Old[i].Identical(r.New[i]) && !last {
-			continue
-		}
+	for _, i := range assigned {
 		value := "?"
-		if c.Physical == of.Relation.RowID { // SQLite would number a NULL
+		if of.Columns[i].Physical == of.Relation.RowID { // SQLite would number a NULL
 			value = "ifnull(?, " + builtin.NoRowID + "())"
 		}
-		columns, values, op.Params = append(columns, c.Physical), append(values, value), append(op.Params, r.New[i])
+		columns, values = append(columns, of.Columns[i].Physical), append(values, value)
 	}
-	if len(all) == 0 {
+	if len(of.Columns) == 0 {
 		columns, values = []string{catalog.RowIDColumn}, []string{"NULL"}
 	}
-	for i, v := range r.Hidden {
-		columns, values, op.Params = append(columns, of.Hidden[i].Physical), append(values, "?"), append(op.Params, v)
+	for i := range r.Hidden {
+		columns, values = append(columns, of.Hidden[i].Physical), append(values, "?")
 	}
 	switch {
 	case r.Old == nil:
@@ -68,8 +90,10 @@ func (r *Row) operation(of *plan.RowChange, rowid int64, statement int) raftlog.
 	default:
 		op.SQL = "UPDATE " + table + " AS changed SET (" + strings.Join(columns, ", ") + ") = (" + strings.Join(values, ", ") + ")"
 	}
-	same, digest := sqlfsm.SameRow(all, r.Old)
-	op.SQL += " WHERE rowid = ? AND " + same
-	op.Params = append(op.Params, types.IntValue(rowid), digest)
+	all := make([]string, len(of.Columns))
+	for i, c := range of.Columns {
+		all[i] = c.Physical
+	}
+	op.SQL += " WHERE rowid = ? AND " + sqlfsm.SameRow(all)
 	return op
 }

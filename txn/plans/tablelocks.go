@@ -41,7 +41,7 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 	for _, oid := range st.DrawsFrom {
 		add(oid, locks.RowExclusive)
 	}
-	for row := range st.AllLocks {
+	for _, row := range st.Locks {
 		add(row.Relation, locks.RowShare)
 	}
 	for _, oid := range st.ReadsRelations {

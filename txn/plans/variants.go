@@ -2,28 +2,16 @@ package plans
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
-	"polyreme/pgsql/plan"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/planner"
 )
 
-const (
-	// variantBytesMax bounds what variants keeps beside the last.
-	variantBytesMax = 16 << 10
-	variantBytes    = 1 << 10 // of each, besides its texts
-)
-
-// variants are the plans that pgsql/plan/optimize has made of a statement, by the answers to its Questions. They have no catalog, and
-// are nil where the plan itself is the best.
+// variants are the plans that the executor has for a statement, for different statistics and parameters.
 type variants struct {
-	mu    sync.Mutex // guards what follows
-	plans map[string]*Plan
-	bytes int
-	// planned are those for the executor, the newest first. The list is replaced, not changed.
-	planned []*planner.Query
+	mu      sync.Mutex       // guards planned
+	planned []*planner.Query // the newest first; the list is replaced, not changed
 }
 
 const (
@@ -32,9 +20,8 @@ const (
 	plannedOperatorsMax = 500
 )
 
-// PlannedFor returns the executor's plan of an Executable statement for some facts. again plans the statement for them. The
-// result is nil if a temporary table has taken one of its names since it was planned.
-func (p *Plan) PlannedFor(facts *distribution.Facts, again func() (*plan.Statement, error)) (*planner.Query, error) {
+// PlannedFor returns the executor's plan of an Executable statement for some facts. again plans the statement for them.
+func (p *Plan) PlannedFor(facts *distribution.Facts, again func() (*planner.Query, error)) (*planner.Query, error) {
 	v := p.variants
 	v.mu.Lock()
 	known := v.planned
@@ -42,11 +29,11 @@ func (p *Plan) PlannedFor(facts *distribution.Facts, again func() (*plan.Stateme
 	if at := slices.IndexFunc(known, func(q *planner.Query) bool { return q.Fits(facts) }); at >= 0 {
 		return known[at], nil
 	}
-	st, err := again()
-	if err != nil || !slices.Equal(st.ReadsRelations, p.ReadsRelations) || st.Planned == nil {
+	fresh, err := again()
+	if err != nil {
 		return nil, err
 	}
-	kept, operators := []*planner.Query{st.Planned}, 0
+	kept, operators := []*planner.Query{fresh}, 0
 	for _, q := range known {
 		if operators += q.Operators; len(kept) < plannedMax && operators <= plannedOperatorsMax {
 			kept = append(kept, q)
@@ -55,53 +42,5 @@ func (p *Plan) PlannedFor(facts *distribution.Facts, again func() (*plan.Stateme
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.planned = kept
-	return st.Planned, nil
-}
-
-// Variant returns the best plan of a statement with Questions for some facts. again plans it for them.
-func (p *Plan) Variant(facts *distribution.Facts, again func() (*plan.Statement, error)) (*Plan, error) {
-	answer := p.Questions.Answer(facts, p.ReadsRelations)
-	if answer == "" {
-		return p, nil
-	}
-	kept, known := p.variants.get(answer)
-	if !known {
-		st, err := again()
-		if err != nil {
-			return nil, err
-		}
-		// A temporary table may have taken a name since.
-		if slices.Equal(st.ReadsRelations, p.ReadsRelations) && !slices.Equal(st.Texts(), p.Texts()) {
-			st.Questions = nil
-			kept = New(st, p.Raw, p.Text, p.Catalog)
-			kept.Catalog, kept.Last, kept.Fingerprint = nil, p.Last, p.Fingerprint
-		}
-		p.variants.put(answer, kept)
-	}
-	if kept == nil {
-		return p, nil
-	}
-	next := *kept
-	next.Circumstances = p.Circumstances
-	next.Facts, next.OIDs = facts, p.OIDs
-	return &next, nil
-}
-
-func (v *variants) get(answer string) (p *Plan, known bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	p, known = v.plans[answer]
-	return p, known
-}
-
-func (v *variants) put(answer string, p *Plan) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.plans == nil || v.bytes > variantBytesMax {
-		v.plans, v.bytes = map[string]*Plan{}, 0
-	}
-	v.plans[answer] = p
-	if v.bytes += len(answer); p != nil {
-		v.bytes += variantBytes + len(strings.Join(p.Texts(), ""))
-	}
+	return fresh, nil
 }

@@ -22,21 +22,19 @@ const simpleBytesMax = 4 << 20
 // needs nothing of its session but what an entry brings. Every node can run it, in no time.
 func simple(st *plan.Statement, cat *catalog.Catalog) bool {
 	const needsSession = effect.Calls | effect.TakesAdvisory | effect.AsksSession | effect.AsksLocks | effect.AsksXact | effect.Locks
-	if st.Effects.Has(needsSession) || st.Rowwise != nil {
+	if st.Effects.Has(needsSession) || st.Modify != nil {
 		return false
 	}
 	switch st.Kind {
 	case plan.Read:
-		return st.Bounded && st.KeySQL != "" && st.Effects == effect.Reads
+		return st.Bounded && st.RowSQL != "" && st.Effects == effect.Reads
 	case plan.Copy:
 		return st.Copy.From
 	}
 	if slices.ContainsFunc(st.Ops, func(op emit.Op) bool { return len(op.SQL) > simpleBytesMax }) {
 		return false
 	}
-	// Who takes a key away that others may refer to has to wait for them, and so to know its row.
-	takesKey := (st.Effects.Has(effect.Deletes) || st.Rekeys) && len(cat.ReferencingForeignKeys(st.Target)) > 0
-	return st.Kind == plan.Write && st.Bounded && !st.InSteps && !takesKey
+	return st.Kind == plan.Write && st.Bounded
 }
 
 // straightLocks are the locks that a write needs where nobody knows its rows before the log.
@@ -56,15 +54,11 @@ func straightLocks(st *plan.Statement, cat *catalog.Catalog) (items []locks.Item
 	return items
 }
 
-// Upserts tells whether the statement is INSERT … ON CONFLICT, or may be one in WITH, or MERGE.
+// Upserts tells whether the statement is INSERT … ON CONFLICT, or the part that writes the rows of one.
 func (p *Plan) Upserts() bool {
 	insert, ok := p.Raw.Stmt.(*ast.InsertStmt)
-	return ok && insert.OnConflict != nil || p.InSteps
+	return ok && insert.OnConflict != nil || p.MeetsRivals
 }
-
-// Resumes tells whether a write has to go on row by row after a wait, so that it sees no other new rows than those that
-// it has waited for.
-func (p *Plan) Resumes() bool { return p.LooksAround || p.InSteps }
 
 // Merges tells whether the statement is MERGE.
 func (p *Plan) Merges() bool {
@@ -85,7 +79,7 @@ func (p *Plan) Searches() bool {
 
 // ByKey tells whether the statement is a write that reads no other rows than those which it changes.
 func (p *Plan) ByKey() bool {
-	return p.InsertsValues() || p.Target != 0 && p.Bounded && !p.Upserts() && len(p.ReadsRelations) == 1
+	return p.Modify == nil && (p.InsertsValues() || p.Target != 0 && p.Bounded && !p.Upserts() && len(p.ReadsRelations) == 1)
 }
 
 // AsStatement tells whether the log runs a write itself also where it has run in a workspace, since
@@ -93,20 +87,6 @@ func (p *Plan) ByKey() bool {
 func (p *Plan) AsStatement() bool {
 	target := p.Catalog.RelationByOID(p.Target)
 	return p.Kind == plan.Schema || p.Clears || target != nil && target.System && !target.OfLargeObjects()
-}
-
-// Writes tells whether a write may change rows of a table: a target, a partition of one, or by the actions of foreign keys.
-func (p *Plan) Writes(table uint32) bool {
-	var targets []uint32
-	for _, oid := range append([]uint32{p.Target}, p.OtherTargets...) {
-		for _, r := range p.Catalog.Family(p.Catalog.RelationByOID(oid)) {
-			targets = append(targets, r.OID)
-		}
-	}
-	if p.InsertsValues() {
-		return slices.Contains(targets, table)
-	}
-	return slices.Contains(reached(p.Catalog, targets), table)
 }
 
 // ListsLocks tells whether a query reads pg_locks and nothing else that is stored.

@@ -1,6 +1,8 @@
 package resultset
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/storage"
@@ -15,19 +17,21 @@ type Execution struct {
 	conn    *sqlite.Conn
 	env     *builtin.Env
 	params  []types.Value
+	host    exec.Host
+	wanted  int64 // what Want has said since the last step, or -1
 	tell    func(*sqlite.Usage)
 	reading *sqlite.Reading // nil before the first step, and for a query that reads nothing of the database
 	run     *exec.Run       // nil before the first step
 }
 
 // NewExecution returns one that has not begun. env is that of the connection's functions. At its end tell is told how it has used the trees.
-func NewExecution(query *planner.Query, conn *sqlite.Conn, env *builtin.Env, params []types.Value, tell func(*sqlite.Usage)) *Execution {
+func NewExecution(query *planner.Query, conn *sqlite.Conn, env *builtin.Env, params []types.Value, host exec.Host, tell func(*sqlite.Usage)) *Execution {
 	// The caller may use the memory of the parameters again while the rows are read.
 	own := make([]types.Value, len(params))
 	for i := range params {
 		own[i] = params[i].Clone()
 	}
-	return &Execution{query: query, conn: conn, env: env, params: own, tell: tell}
+	return &Execution{query: query, conn: conn, env: env, params: own, host: host, tell: tell}
 }
 
 // Step implements Statement. The first step pins the state that the query sees.
@@ -44,8 +48,31 @@ func (e *Execution) Step() (more bool, err error) {
 			return false, err
 		}
 		e.run = e.query.Start(snapshot, e.env, e.params)
+		e.run.Host = e.host
+	}
+	if e.wanted >= 0 {
+		e.run.Wanted, e.wanted = e.wanted, -1
 	}
 	return e.run.Next()
+}
+
+// Plan is what it runs.
+func (e *Execution) Plan() *planner.Query { return e.query }
+
+func (e *Execution) mayRead(table uint32) bool {
+	if e.run == nil {
+		return e.query.AnyTable || slices.Contains(e.query.AllTables(), table)
+	}
+	return e.run.MayRead(table)
+}
+
+func (e *Execution) again(params []types.Value) {
+	if e.params = params; e.run != nil && e.reading != nil {
+		e.Release()
+		e.run, e.reading = nil, nil
+	} else if e.run != nil {
+		e.run.Restart(params)
+	}
 }
 
 // ColumnCount implements Statement.

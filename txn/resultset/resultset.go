@@ -1,4 +1,4 @@
-// Package resultset has the rows that statements give: those of a running query of SQLite's, and
+// Package resultset has the rows that statements give: those of a running query, and
 // those in memory or in a temporary file.
 package resultset
 
@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -36,6 +37,13 @@ func Unwatch(rows Rows) {
 	}
 }
 
+// Want tells how many more rows are sure to be asked for, or with 0 that all are. A query locks no others ahead.
+func Want(rows Rows, n int64) {
+	if q, ok := rows.(*Query); ok && q.Execution() != nil {
+		q.Execution().wanted = n
+	}
+}
+
 // Statement gives the rows of a Query. It is an Execution, or a statement of SQLite's.
 type Statement interface {
 	Step() (more bool, err error)
@@ -46,18 +54,22 @@ type Statement interface {
 
 // Query are the rows of a running statement.
 type Query struct {
-	stmt    Statement
-	conn    *sqlite.Conn
-	Reader  *sqlfsm.Reader // released at the end when set
-	Closed  func()         // called at the end, of one that reads a workspace; or nil
-	Scans   []uint32       // the tables in which it may come to rows that are written while it runs
-	watcher *sqlite.Watcher
-	ctx     context.Context // of the client's statement that wants rows now
-	peeked  bool            // the first step was made; more is what it said
-	more    bool
-	done    bool // SQLite begins anew when it is asked for rows after the last
+	stmt     Statement
+	conn     *sqlite.Conn
+	Reader   *sqlfsm.Reader        // released at the end when set
+	Closed   func()                // called at the end, of one that reads a workspace; or nil
+	Env      *builtin.Env          // of its functions
+	Schema   raftlog.SchemaVersion // that it is planned for
+	Bounded  bool                  // it has read all that it will when it gives its first row, or calls a function for it
+	Borrowed bool                  // it reads the workspace of another query, which outlives it
+	current  **Query               // is this one while it computes a row
+	watcher  *sqlite.Watcher
+	ctx      context.Context // of the client's statement that wants rows now
+	peeked   bool            // the first step was made; more is what it said
+	more     bool
+	done     bool // SQLite begins anew when it is asked for rows after the last
 
-	stepping bool // SQLite runs it: perhaps a function that it calls
+	stepping bool // it computes a row: perhaps a function that it calls runs
 }
 
 // Watch makes the end of ctx interrupt the rows until Unwatch.
@@ -82,19 +94,40 @@ func (q *Query) First() error {
 }
 
 // InWorkspace tells whether it reads a workspace, and so would see what its transaction does meanwhile.
-func (q *Query) InWorkspace() bool { return q.Closed != nil }
+func (q *Query) InWorkspace() bool { return q.Closed != nil || q.Borrowed }
 
 // Worked is sqlite.Conn.Worked of its connection.
 func (q *Query) Worked() int64 { return q.conn.Worked() }
 
-// Steps tells whether SQLite runs it: we are in a function that it calls.
+// Steps tells whether it computes a row: we are in a function that it calls.
 func (q *Query) Steps() bool { return q.stepping }
 
 func (q *Query) step() (more bool, err error) {
-	q.stepping = true
+	outer := *q.current
+	q.stepping, *q.current = true, q
 	more, err = q.stmt.Step()
-	q.stepping = false
+	q.stepping, *q.current = false, outer
 	return more, err
+}
+
+// Conn is the connection that it reads.
+func (q *Query) Conn() *sqlite.Conn { return q.conn }
+
+// Execution returns its run of the executor, or nil if SQLite runs it.
+func (q *Query) Execution() *Execution {
+	e, _ := q.stmt.(*Execution)
+	return e
+}
+
+// MayRead tells whether it may still read a table.
+func (q *Query) MayRead(table uint32) bool {
+	return !q.done && !q.Bounded && (q.Execution() == nil || q.Execution().mayRead(table))
+}
+
+// Again has the executor run the query anew, with other parameters.
+func (q *Query) Again(params []types.Value) {
+	q.Execution().again(params)
+	q.done = false
 }
 
 // Next implements Rows.
@@ -156,9 +189,10 @@ func (q *Query) Close() {
 	}
 }
 
-// NewQuery returns the rows of a statement that has its parameters. ctx is that of the client's.
-func NewQuery(ctx context.Context, conn *sqlite.Conn, stmt Statement, watcher *sqlite.Watcher) *Query {
-	return &Query{stmt: stmt, conn: conn, watcher: watcher, ctx: ctx}
+// NewQuery returns the rows of a statement that has its parameters. ctx is that of the client's, and current has the
+// query of that client which computes a row.
+func NewQuery(ctx context.Context, conn *sqlite.Conn, stmt Statement, watcher *sqlite.Watcher, current **Query) *Query {
+	return &Query{current: current, stmt: stmt, conn: conn, watcher: watcher, ctx: ctx}
 }
 
 // Values are rows in memory.

@@ -142,9 +142,9 @@ func (c Claimant) conflicting(x *plan.Exclusion, key []types.Value, rivals []riv
 		if !conflicts {
 			both, params = append(append(both[:0], key...), other.key...), params[:0]
 			for _, n := range x.Conflicts.Params {
-				params = append(params, both[^n])
+				params = append(params, both[n])
 			}
-			if err := eachRow(c.Workspace.Conn, c.Plan.Rowwise.Parts[x.Conflicts.Part].SQL, params, func([]types.Value) { conflicts = true }); err != nil {
+			if err := eachRow(c.Workspace.Conn, c.Plan.Modify.Parts[x.Conflicts.Part].SQL, params, func([]types.Value) { conflicts = true }); err != nil {
 				return nil, err
 			}
 		}

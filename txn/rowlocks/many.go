@@ -38,6 +38,21 @@ func (f *Finder) begin() {
 // Crowded tells whether the transaction has so many locks that Items leaves out those which it holds.
 func (f *Finder) Crowded() bool { return f.Holder != nil && len(f.Holder.Items()) > heldMax }
 
+// Condensed returns the locks of some rows, or those of all rows of their tables if the transaction holds too many for more single
+// ones, or the query has locked too many earlier.
+func Condensed(held *locks.Holder, earlier int, rows []locks.Item) []locks.Item {
+	if len(held.Items()) <= heldMax && earlier < locks.RowsMax {
+		return rows
+	}
+	var all []locks.Item
+	for _, it := range rows {
+		if !slices.Contains(all, allRows(it)) {
+			all = append(all, allRows(it))
+		}
+	}
+	return all
+}
+
 // many tells whether the statement has changed more rows of a table than it locks the new keys of.
 func (f *Finder) many(t *sqlfsm.TableChanges) bool {
 	rows := len(t.Rows)
@@ -45,13 +60,13 @@ func (f *Finder) many(t *sqlfsm.TableChanges) bool {
 		f.tally.rows[t.Relation] += rows
 		rows = f.tally.rows[t.Relation]
 	}
-	return rows > locks.RowsMax || f.Crowded()
+	return f.Earlier+rows > locks.RowsMax || f.Crowded()
 }
 
 // condense adds the locks of the last changes, which are all that Items has, to those of the parts before.
 func (f *Finder) condense() {
 	most := locks.RowsMax
-	if f.Crowded() {
+	if f.Crowded() || f.Earlier > locks.RowsMax {
 		most = 0
 		f.begin()
 	}

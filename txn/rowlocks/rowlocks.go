@@ -48,6 +48,8 @@ func (s Scope) inserted(r *catalog.Relation, rowid int64) bool {
 // Finder finds the locks of one statement.
 type Finder struct {
 	Scope
+	// Earlier is how many rows the statement has changed before these.
+	Earlier int
 
 	// Items are the locks in the order in which PostgreSQL would take them: tables; for each row its own
 	// lock, then those of its new keys; last the rows that foreign keys refer to.
@@ -88,7 +90,7 @@ func (f *Finder) Find(changes sqlfsm.Changes, violation *pgerr.Error) error {
 // spared tells whether PostgreSQL would not have come to the rows that the actions of foreign keys have changed in a
 // table: it takes the keys in the order of their making, and an earlier one has failed.
 func (f *Finder) spared(r *catalog.Relation, violation *pgerr.Error) bool {
-	if violation == nil || violation.DataType != sqlfsm.RawReferenced || r.OID == f.Plan.Target || f.Plan.InSteps {
+	if violation == nil || violation.DataType != sqlfsm.RawReferenced || r.OID == f.Plan.Target {
 		return false
 	}
 	return !slices.ContainsFunc(r.Constraints, func(k *catalog.Constraint) bool {
@@ -105,12 +107,17 @@ type changing struct {
 	referred sqlfsm.ColumnSet // the columns that a foreign key could refer to
 	claims   bool             // it has keys that are claimed and not locked (Claimant)
 	takesKey bool             // some row has lost such a key
-	row      []types.Value
+	// allLocked tells whether the statement has locked all its rows FOR NO KEY UPDATE, and whether FOR UPDATE.
+	allLocked [2]bool
+	row       []types.Value
 }
 
 func (f *Finder) table(r *catalog.Relation, t *sqlfsm.TableChanges) (err error) {
 	c := changing{TableChanges: t, relation: r, row: make([]types.Value, len(t.Columns))}
 	private := f.Private(r.OID)
+	if f.Earlier > locks.RowsMax {
+		c.allLocked = [2]bool{f.Holder.Covers(locks.OnAllRows(r.OID, locks.ForNoKeyUpdate)), f.Holder.Covers(locks.OnAllRows(r.OID, locks.ForUpdate))}
+	}
 	if !private {
 		f.Items = append(f.Items, locks.OnTable(r.OID, locks.RowExclusive))
 		if err := f.describeKeys(&c); err != nil {
@@ -150,8 +157,11 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	if !row.Stays || row.Differs&c.referred != 0 {
 		mode, c.takesKey = locks.ForUpdate, true
 	}
-	if p := f.Plan; p.Rekeys && p.Target == c.Relation && p.Upserts() && !p.InSteps { // whatever value ON CONFLICT assigns
+	if p := f.Plan; p.Rekeys && p.Target == c.Relation && p.Upserts() { // whatever value ON CONFLICT assigns
 		mode = locks.ForUpdate
+	}
+	if mode <= locks.ForNoKeyUpdate && c.allLocked[0] || c.allLocked[1] {
+		return
 	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))

@@ -6,6 +6,7 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
@@ -18,6 +19,7 @@ type Trail struct {
 	store *sqlfsm.Store
 	index raftlog.Index // of the state that it has come to
 	rows  []followed
+	texts rowTexts
 }
 
 // followed is a row of a Trail.
@@ -36,9 +38,6 @@ func NewTrail(store *sqlfsm.Store, w *sqlfsm.Workspace, found []Row, since raftl
 	}
 	return t
 }
-
-// Len is how many rows it began with.
-func (t *Trail) Len() int { return len(t.rows) }
 
 // Changed returns the rows of a table that a statement has found and changed.
 func Changed(changes sqlfsm.Changes, table uint32) (found []Row) {
@@ -115,67 +114,33 @@ func (t *Trail) DropLeft(held *locks.Holder, n int) {
 	held.Drop(n, func(it locks.Item) bool { return left[it.Key] })
 }
 
-// Fetch gives a query its rows as they are in the workspace that the trail has come to, and tells whether any
-// differs from what it was in the workspace where it began.
-func (t *Trail) Fetch(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) (differ bool, err error) {
-	into.locked, into.newest, into.origins = map[uint32][]int64{}, map[locks.Key][]types.Value{}, map[locks.Key]locks.Key{}
-	texts := rowTexts{}
-	for _, c := range t.rows {
-		table := c.Key.Relation
-		key := keyOf(table, c.rowIn(now))
-		if differ = differ || c.gone || key != c.Key; c.gone || into.newest[key] != nil {
-			continue
-		}
-		text := texts.of(p.Catalog, table)
-		row, err := rowOf(now.Conn, text, key.Row)
-		if err != nil {
-			return false, now.Err(err)
-		}
-		if !differ || p.ByPlace || c.Mode == locks.ForKeyShare {
-			was, err := rowOf(began.Conn, text, c.Key.Row)
-			if err != nil {
-				return false, began.Err(err)
-			}
-			if c.Mode == locks.ForKeyShare && sameKeys(p.Catalog.RelationByOID(table), was, row) { // that lock does not mind the rest
-				row = was
-			}
-			same := slices.EqualFunc(was, row, types.Value.Identical)
-			if differ = differ || !same; !same && p.ByPlace {
-				continue
-			}
-		}
-		if row != nil {
-			into.locked[table], into.newest[key], into.origins[key] = append(into.locked[table], key.Row), row, c.Key
-		}
-	}
-	return differ, nil
+// Now returns row number i where it is in the workspace that the trail has come to, and whether it is still there.
+func (t *Trail) Now(i int, w *sqlfsm.Workspace) (row Row, there bool) {
+	row = t.rows[i].Row
+	row.Key.Row = t.rows[i].rowIn(w)
+	return row, !t.rows[i].gone
 }
 
-// Add gives a query that has fetched other rows those of this trail, as they were where it began.
-func (t *Trail) Add(into *Query, p *plans.Plan, began, now *sqlfsm.Workspace) error {
-	texts := rowTexts{}
-	for _, c := range t.rows {
-		table := c.Key.Relation
-		key := keyOf(table, c.rowIn(now))
-		if into.newest[key] != nil {
-			continue
-		}
-		row, err := rowOf(began.Conn, texts.of(p.Catalog, table), c.Key.Row)
-		if err != nil {
-			return began.Err(err)
-		}
-		into.locked[table], into.newest[key] = append(into.locked[table], key.Row), row
+// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the one where the trail began. For
+// FOR KEY SHARE only its keys count.
+func (t *Trail) Newest(i int, cat *catalog.Catalog, began, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
+	c := &t.rows[i]
+	if c.gone {
+		return v, true, nil
+	} else if t.texts == nil {
+		t.texts = rowTexts{}
 	}
-	return nil
-}
-
-// Without returns the rows that are not among some others.
-func Without(rows, others []Row) []Row {
-	among := make(map[locks.Key]bool, len(others))
-	for _, c := range others {
-		among[c.Key] = true
+	text := t.texts.of(cat, c.Key.Relation)
+	v.RowID = c.rowIn(now)
+	if v.Values, err = rowOf(now.Conn, text, v.RowID); err != nil {
+		return v, false, now.Err(err)
 	}
-	return slices.DeleteFunc(slices.Clone(rows), func(c Row) bool { return among[c.Key] })
+	was, err := rowOf(began.Conn, text, c.Key.Row)
+	if c.own { // the query knows it by its first number
+		v.RowID = c.Key.Row
+	}
+	same := slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
+	return v, !same || v.Values == nil, began.Err(err)
 }
 
 // sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.

@@ -121,3 +121,13 @@ func Removal(rows []locks.Item) []raftlog.Operation {
 	}
 	return append(operations, raftlog.Operation{Kind: raftlog.OpCheck})
 }
+
+// Deleted tells whether the newest state is known to lack a row.
+func Deleted(ctx context.Context, store *sqlfsm.Store, row locks.Key) (deleted bool) {
+	err := store.Read(ctx, func(conn *sqlite.Conn) error {
+		found, err := rowOf(conn, "SELECT 1 FROM "+catalog.TablePhysical(row.Relation)+" WHERE rowid = ?1", row.Row)
+		deleted = found == nil
+		return err
+	})
+	return deleted && err == nil
+}

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan"
+	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -69,6 +70,7 @@ type Step struct {
 	// and change the same rows. It is nil for a statement that cannot run twice.
 	Reads   []uint32
 	Recheck []raftlog.Operation
+	Rerun   *Rerun // in the place of Recheck, for a statement that the executor has run
 
 	Schema  OwnSchema // after it
 	bytes   int64     // about the memory of the script up to it
@@ -130,10 +132,7 @@ func (st *Step) Replanned(next *plans.Plan) *Step {
 	now := *st
 	now.Plan, now.Catalog = next, next.Catalog
 	now.Operations = st.Ahead.Rest(next.Statement, plans.AppendOperations(nil, next.Statement, st.Params, st.Number))
-	switch {
-	case next.Fills: // its rows are the next step
-		now.Operations = now.Operations[:len(now.Operations)-1]
-	case next.Kind == plan.Write && len(now.Operations) == len(st.Operations):
+	if next.Kind == plan.Write && len(now.Operations) == len(st.Operations) {
 		for i := range now.Operations {
 			now.Operations[i].Expect = st.Operations[i].Expect
 		}
@@ -143,6 +142,14 @@ func (st *Step) Replanned(next *plans.Plan) *Step {
 
 // used are its Tables, and those that its queries in the file read.
 func (st *Step) used() []uint32 { return union(slices.Clip(st.Tables), st.Spilled.checked()) }
+
+// Rerun is what it takes to run a query of the executor again, without locks and without writes.
+type Rerun struct {
+	Query  *planner.Query
+	Draws  *Step  // that has what it has drawn from sequences, or nil
+	Digest uint64 // of its rows, or of those that it has given its writer
+	Done   bool   // the query has ended, and so Digest is complete
+}
 
 // Carried returns a step in another form than Statement for another catalog, nil where one of its
 // tables, or of those that it has read, is not what it was.
@@ -171,6 +178,11 @@ type ConflictError struct{ Client *pgerr.Error }
 
 func (e ConflictError) Error() string { return e.Client.Error() }
 func (e ConflictError) Unwrap() error { return e.Client }
+
+// Deleted is the error of a transaction that wants to change a row which others have deleted since its snapshot.
+func Deleted() error {
+	return ConflictError{pgerr.New(pgerr.SerializationFailure, sqlfsm.ConcurrentDelete).WithHint("The transaction might succeed if retried.")}
+}
 
 // Conflict is the error of a transaction one of whose statements, if st is known, would
 // have another result now than its client was shown.

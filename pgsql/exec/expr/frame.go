@@ -40,6 +40,12 @@ func (f *Frame) Init(l Layout, env *builtin.Env, params []types.Value) {
 	f.Params, f.Env, f.Meter = params, env, env.Meter()
 }
 
+// Forget prepares the frame for another run, with other parameters.
+func (f *Frame) Forget(params []types.Value) {
+	clear(f.constants)
+	f.Params = params
+}
+
 // Charge counts work in units of about a nanosecond, and ends the query if it has been canceled.
 func (f *Frame) Charge(work int) { Check(f.Meter.Charge(work)) }
 

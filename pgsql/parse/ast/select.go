@@ -351,3 +351,7 @@ func (*RangeFunction) tableExpr()    {}
 func (*RangeTableSample) tableExpr() {}
 func (*RangeTableFunc) tableExpr()   {}
 func (*JoinExpr) tableExpr()         {}
+
+func (s LockStrength) String() string {
+	return [...]string{ForKeyShare: "FOR KEY SHARE", ForShare: "FOR SHARE", ForNoKeyUpdate: "FOR NO KEY UPDATE", ForUpdate: "FOR UPDATE"}[s]
+}

@@ -43,11 +43,11 @@ func (t *written) need(right acl.Rights, columns []*catalog.Column) {
 // reads tells whether the statement has named columns of what it changes.
 func (t *written) reads() bool { return cmp.Or(t.item.access, t.Access).Reads() }
 
-// checked returns checks of rows, for which a write goes row by row.
+// checked returns checks of rows, for which a write needs the executor.
 func (m Modifier) checked(checks ...[]tree.ViewCheck) []tree.ViewCheck {
 	all := slices.Concat(checks...)
 	if len(all) > 0 {
-		m.Steps.DemandRows()
+		m.NeedsExecutor = true
 	}
 	return all
 }

@@ -4,7 +4,6 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
-	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -32,10 +31,12 @@ type Analyzer struct {
 	FieldCalls bool     // a function is called as a field of its row
 
 	ruledView *catalog.Relation   // for whose rules a statement is being analyzed again, or nil
-	Steps     tree.Steps          // of a statement that changes rows in several places
 	targets   []*catalog.Relation // the tables that it names as those to change
-	inserted  []*tree.Entry       // of INSERT … ON CONFLICT among them: the tables' rows (Without)
-	updated   []*catalog.Relation // tables that such have changed otherwise
+
+	// WritesInWith counts the statements in WITH that change rows.
+	WritesInWith int
+	// NeedsExecutor tells that the statement is a write which SQLite could not run as one of its own.
+	NeedsExecutor bool
 }
 
 // Mode says what a text is, and what it is analyzed for. Modes are combined with |.
@@ -48,14 +49,12 @@ const CatalogText Mode = 0
 const (
 	Statement Mode = 1 << iota // the text is a statement, as a client has written it
 	Printing                   // the tree is to be printed, not to run
-	Rowwise                    // a write is to go row by row
 )
 
 // New returns an analyzer of the text sql.
 func New(sql string, opt lookup.Options, mode Mode) *Analyzer {
 	names := lookup.New(sql, opt, mode&Statement != 0)
 	a := &Analyzer{names: names, prints: mode&Printing != 0, sent: mode&Statement != 0, path: names.Options.SearchPath}
-	a.Steps.Rowwise = mode&Rowwise != 0
 	a.declareParams(opt.ParamTypes)
 	return a
 }

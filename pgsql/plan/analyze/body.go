@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/lookup"
@@ -71,6 +72,8 @@ func (a *Analyzer) declaredFunction(x *tree.Call) *catalog.Function {
 func (a *Analyzer) called(fn *builtin.Function) {
 	if fn.Volatility == 'v' {
 		a.names.MarkVolatile()
+	} else if fn.ReadsByCall() {
+		a.names.Does(effect.ReadsByCalls)
 	}
 	a.names.Does(fn.Effects)
 }
@@ -92,7 +95,7 @@ func (a *Analyzer) inlineBody(x *tree.Call) {
 	}
 	if columns := q.Visible(); len(columns) == 1 && tree.Inlinable(q) {
 		x.Body = a.bodyResult(f, q, x.OID)
-		sees := f.Volatility == 'v' && tree.ReadsTable(x.Body, a.targets) // the rows that the statement has changed so far
+		sees := f.Volatility == 'v' && tree.ReadsTable(x.Body, nil) // a newer state than its statement does
 		if tree.Separable(x) && !sees {
 			x.Strict = f.Strict && !tree.NullWith(x.Body, len(x.Args))
 			return
@@ -217,7 +220,7 @@ func (a *Analyzer) argument(p *ast.ParamRef) tree.Expr {
 			x = &tree.Argument{Base: tree.Typed(x.Type(), -1, -1), Num: n, Field: field}
 		}
 	}
-	return a.withCollation(x, collation)
+	return a.WithCollation(x, collation)
 }
 
 // rowArgument is $n where the call gives a row. If that may be NULL, its fields do not make up its value.
@@ -286,7 +289,8 @@ func (a *Analyzer) rowsOf(call tree.Expr, columns []tree.Column) *tree.Query {
 	}
 	undo := a.names.Tentatively()
 	q := a.tryBodyQuery(&body{of: f, args: x.Args, collation: x.Fn.Collation, rows: true}, sel)
-	if q != nil && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
+	sees := f.Volatility == 'v' && (a.targets != nil || a.names.Found.Effects.Has(effect.Calls)) // what its statement has done so far
+	if q != nil && !sees && tree.Inlinable(q) && (f.ReturnsSet || tree.OnlyComputes(q)) && (!f.Strict || tree.NeverNull(x.Args)) {
 		if q = a.asDeclared(q, columns); q != nil && fits(q, columns) {
 			return q
 		}

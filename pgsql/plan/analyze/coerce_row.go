@@ -85,7 +85,7 @@ func (a *Analyzer) asAttribute(x tree.Expr, f *catalog.Column) tree.Expr {
 	if has := a.Collations().Of(x); has.Rank == tree.Implicit && has.OID == f.Collation {
 		return x
 	}
-	return a.withCollation(x, f.Collation)
+	return a.WithCollation(x, f.Collation)
 }
 
 // asWritten returns the fields of a row. The literals among them that were taken for text have no type again.

@@ -15,9 +15,9 @@ func (a *Analyzer) variableValue(v *ast.Variable, pos int) tree.Expr {
 		x := a.paramRef(v.Param, pos)
 		x.Typmod = v.Typmod
 		if v.Collate != nil {
-			return a.withCollation(x, a.names.Collation(v.Collate, -1).OID)
+			return a.WithCollation(x, a.names.Collation(v.Collate, -1).OID)
 		}
-		return a.withCollation(x, v.Collation)
+		return a.WithCollation(x, v.Collation)
 	}
 	row := &tree.Row{Base: tree.Typed(a.rowType(v), -1, pos), Whole: true}
 	for i := range v.Fields {

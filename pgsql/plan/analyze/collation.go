@@ -23,8 +23,8 @@ func (a *Analyzer) collate(s *Scope, e *ast.CollateExpr) tree.Expr {
 	return &tree.Collate{Base: tree.Typed(x.Type(), x.Mod(), e.Pos()), X: x, Collation: a.names.CollationFor(x.Type(), e.Collation, e.Pos())}
 }
 
-// withCollation gives a variable or an argument a collation, unless that is 0.
-func (a *Analyzer) withCollation(x tree.Expr, collation uint32) tree.Expr {
+// WithCollation gives a variable or an argument a collation, unless that is 0.
+func (a *Analyzer) WithCollation(x tree.Expr, collation uint32) tree.Expr {
 	if collation == 0 || !tree.Collatable(x.Type()) {
 		return x
 	}
@@ -272,7 +272,7 @@ func (a *Analyzer) calledWith(fn *builtin.Function, args []tree.Expr) *builtin.F
 func (a *Analyzer) asDeclaredBy(f *catalog.Function) (args []tree.Expr) {
 	for _, oid := range f.ArgTypes {
 		if domain := a.names.Catalog.Domain(oid); domain != nil && domain[0].Collation != catalog.DefaultCollationOID {
-			args = append(args, a.withCollation(&tree.Const{Base: tree.Typed(a.names.Catalog.BaseType(oid), -1, -1)}, domain[0].Collation))
+			args = append(args, a.WithCollation(&tree.Const{Base: tree.Typed(a.names.Catalog.BaseType(oid), -1, -1)}, domain[0].Collation))
 		}
 	}
 	return args

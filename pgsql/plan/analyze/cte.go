@@ -45,11 +45,25 @@ func (c *selection) with(w *ast.WithClause) {
 		if def.Search != nil || def.Cycle != nil {
 			traversal{Analyzer: c.Analyzer, cte: x, exprOver: c.exprOver, around: c.around}.traverse(def)
 		}
-		if some, blind := changes(w); ok && some && (blind || c.Steps.Rowwise && len(x.Query.Locking) > 0 || tree.VolatileQuery(x.Query)) {
-			c.keepCTE(x)
-		}
 		c.s.ctes = append(c.s.ctes, x)
 		c.q.CTEs = append(c.q.CTEs, x)
+	}
+}
+
+// changingCTE analyzes INSERT, UPDATE or DELETE in WITH: what refers to it reads its RETURNING.
+func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
+	if c.s.parent != nil {
+		c.failf(def.Pos(), pgerr.FeatureNotSupported, "WITH clause containing a data-modifying statement must be at the top level")
+	}
+	if _, merges := def.Query.(*ast.MergeStmt); merges {
+		c.failf(def.Pos(), pgerr.FeatureNotSupported, "MERGE not supported in WITH query")
+	}
+	step := Modifier{Analyzer: c.Analyzer, outer: c}.inWith(def.Query)
+	step.Counts = false
+	x.Query = step.AsQuery(&c.names.Common)
+	x.Query.CTEs = slices.DeleteFunc(slices.Clone(x.Query.CTEs), func(other *tree.CTE) bool { return slices.Contains(c.q.CTEs, other) })
+	if c.WritesInWith++; len(x.Query.Targets) > 0 {
+		c.finishCTE(x, def)
 	}
 }
 
@@ -180,7 +194,7 @@ func (c *selection) checkRecursiveCollation(x *tree.CTE, def *ast.CommonTableExp
 
 // cteEntry makes the entry of a reference to a common table expression.
 func (c *selection) cteEntry(x *tree.CTE, rv *ast.RangeVar) *tree.Entry {
-	if x.Query == nil && !x.Working {
+	if !x.Working && (x.Query == nil || x.Query.Write != nil && len(x.Query.Targets) == 0) {
 		c.failf(rv.Pos(), pgerr.FeatureNotSupported, "WITH query \"%s\" does not have a RETURNING clause", x.Name)
 	}
 	r := c.NewEntry(c.s, tree.CTEEntry)

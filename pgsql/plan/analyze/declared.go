@@ -160,7 +160,7 @@ func (a *Analyzer) folding(fn *builtin.Function, by catalog.Accumulator, args []
 func (f folding) params(first int, of ...types.OID) (list []tree.Expr) {
 	collation := f.inputCollation(f.args)
 	for i, oid := range of {
-		list = append(list, f.withCollation(&tree.Param{Base: tree.Typed(oid, -1, -1), Num: first + i}, collation))
+		list = append(list, f.WithCollation(&tree.Param{Base: tree.Typed(oid, -1, -1), Num: first + i}, collation))
 	}
 	return list
 }
@@ -221,5 +221,10 @@ func (f folding) result(fold tree.Expr, base *tree.Base) tree.Expr {
 	}
 	base.OID = types.ByteaOID
 	result := &tree.Template{Base: tree.Typed(oid, -1, base.Pos), SQL: builtin.FoldResult, Args: []tree.Expr{final, fold, f.start()}}
-	return f.withCollation(result, f.inputCollation(f.args))
+	return f.WithCollation(result, f.inputCollation(f.args))
+}
+
+func isVolatileCall(x tree.Expr) bool {
+	f, ok := x.(*tree.Call)
+	return ok && f.Fn.Volatility == 'v'
 }

@@ -175,9 +175,7 @@ func (c *selection) rangeVar(rv *ast.RangeVar) *tree.Entry {
 		if r = c.RelationEntry(c.s, rel); len(c.within) == 0 { // a function's tables are in use only while it runs
 			c.names.Open(r)
 		}
-		if c.names.Descend(r, rv.Only); slices.Contains(c.updated, rel) || r.Family != nil && c.inserted != nil {
-			c.Steps.DemandRows()
-		}
+		c.names.Descend(r, rv.Only)
 		c.names.Search(r)
 		c.names.Does(effect.Reads)
 	case catalog.KindView:

@@ -300,7 +300,7 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 		out.Index.Access = t.Access
 		tree.Named(&tree.Row{Args: out.Keys})
 		if slices.ContainsFunc(out.Keys, func(key tree.Expr) bool { return !tree.MayRead(key, out.Index) }) {
-			m.Steps.DemandRows() // SQLite finds no index by a constant
+			m.NeedsExecutor = true // SQLite finds no index by a constant
 		}
 	} else if c.DoUpdate {
 		m.fail(c.Pos(), pgerr.New(pgerr.SyntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
@@ -313,7 +313,7 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 	excluded := m.RelationEntry(s, t.Relation)
 	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, t.Access
 	s.Items = []Item{t.item, m.itemOver(t, excluded, "excluded")}
-	out.Set = m.assignments(s, t, c.Set, "insert into")
+	out.Excluded, out.Set = excluded, m.assignments(s, t, c.Set, "insert into")
 	if c.Where != nil {
 		out.Where = m.CoerceBool(m.ExprIn(s, c.Where, inWhere), "WHERE")
 	}
@@ -415,7 +415,7 @@ func keysAmong(xs, ys []tree.Expr) bool {
 
 // CopyWhere has the INSERT of a COPY take its row only if that meets a condition, which sees the defaults too.
 func (m Modifier) CopyWhere(p *tree.Insert, where ast.Expr) {
-	m.Steps.DemandRows()
+	m.NeedsExecutor = true
 	s, rel := &Scope{}, p.Target.Relation
 	s.Query = &tree.Query{Level: &s.Level}
 	row := &tree.Query{Level: &tree.Level{}}

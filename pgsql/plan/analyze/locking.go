@@ -15,7 +15,7 @@ func (c *selection) locking(sel *ast.SelectStmt) {
 	if len(sel.Locking) == 0 {
 		return
 	}
-	name := [...]string{"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE", "FOR UPDATE"}[sel.Locking[0].Strength]
+	name := sel.Locking[0].Strength.String()
 	bad := ""
 	switch {
 	case c.q.Op != ast.SetOpNone:

@@ -8,27 +8,21 @@ import (
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
-	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// merging is a MERGE under analysis. Each WHEN clause is a step of its own: a query for the rows
-// that it is about, which are kept, and a change made of them.
+// merging is a MERGE under analysis.
 type merging struct {
 	Modifier
 	stmt   *ast.MergeStmt
 	target *tree.Entry
-	with   *tree.Query
-	source tree.FromItem
+	query  *tree.Query
 	scope  *Scope
 	items  [2][]Item // what is visible in WHEN; by MergeWhen.Matched
-	on     tree.Expr
-	found  [2]tree.Expr // that no clause before was for the pair; by MergeWhen.Matched
-	once   []*tree.Entry
 }
 
-// Merge analyzes MERGE, and adds its steps. It returns the target, and a query without columns over the source.
-func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
+// Merge analyzes MERGE. The query joins the source with the target, and has an action for each WHEN clause.
+func (m Modifier) Merge(s *ast.MergeStmt) *tree.Query {
 	if r := m.names.FindRelation(s.Rel); r != nil && (r.Kind == catalog.KindView || r.Kind == catalog.KindMatview) {
 		m.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot execute MERGE on relation \"%s\"", r.Name).
 			WithDetail("This operation is not supported for %s.", map[bool]string{true: "views", false: "materialized views"}[r.Kind == catalog.KindView]))
@@ -40,7 +34,8 @@ func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 	sc, q := m.writeScope(s.With)
 	r := m.targetEntry(sc, s.Rel, rel, s.Rel.Only)
 	m.searchTarget(r)
-	g := &merging{Modifier: m, stmt: s, target: r, with: q, scope: sc}
+	g := &merging{Modifier: m, stmt: s, target: r, query: q, scope: sc}
+	q.Write = &tree.Write{Target: r, Merges: true, Counts: true}
 	g.join(q)
 	r.Filter = m.Policies(r).Using(PolicySelect, false)
 	var last [2]bool
@@ -52,18 +47,14 @@ func (m Modifier) Merge(s *ast.MergeStmt) (*tree.Entry, *tree.Query) {
 		last[b2i(w.Matched)] = w.Cond == nil
 	}
 	for i := range s.Whens {
-		g.when(&s.Whens[i])
+		q.Write.Actions = append(q.Write.Actions, g.when(&s.Whens[i]))
 	}
-	if len(g.once) > 0 {
-		m.Steps.First = append(m.Steps.First, tree.Step{Once: g.once})
-	}
-	return r, tree.Within(q, g.source)
+	return q
 }
 
 // join analyzes USING and ON.
 func (g *merging) join(q *tree.Query) {
 	(&selection{g.Analyzer, g.scope, q}).from([]ast.TableExpr{g.stmt.Source})
-	g.source, q.From = q.From[0], nil
 	target := ItemOf(g.target)
 	for i := range g.scope.Items {
 		if it := &g.scope.Items[i]; it.hasRel && it.name == target.name {
@@ -74,107 +65,53 @@ func (g *merging) join(q *tree.Query) {
 	g.items = [2][]Item{g.scope.Items, append([]Item{target}, g.scope.Items...)}
 	g.scope.Items = g.items[1]
 	g.scope.parent = &Scope{from: true, Items: []Item{target}} // where it is not visible it is there
-	g.on = tree.Both(g.CoerceBool(g.ExprIn(g.scope, g.stmt.On, inJoinOn), "JOIN/ON"), q.Pulled)
-	for _, r := range tree.Leaves(g.source) {
-		if len(g.stmt.Whens) > 1 && r.Kind == tree.SubqueryEntry && !r.Lateral && tree.QueryContains(r.Query, isVolatileCall) {
-			g.keepSource(r)
-		}
+	join := &tree.Join{Kind: ast.JoinInner, Left: q.From[0], Right: &tree.FromEntry{Entry: g.target}}
+	join.On = tree.Both(g.CoerceBool(g.ExprIn(g.scope, g.stmt.On, inJoinOn), "JOIN/ON"), q.Pulled)
+	if slices.ContainsFunc(g.stmt.Whens, func(w ast.MergeWhen) bool { return !w.Matched && w.Action != ast.MergeDoNothing }) {
+		join.Kind = ast.JoinLeft
 	}
-	if len(g.stmt.Whens) > 1 && (tree.IsVolatile(g.on) || tree.QueryContains(&tree.Query{From: []tree.FromItem{g.source}}, isVolatileCall)) {
-		g.fail(-1, pgerr.Unsupported("MERGE with several WHEN clauses over volatile functions is not supported").
-			WithHint("Call them in a sub-query of USING."))
-	}
+	q.From = []tree.FromItem{join}
 }
 
-// keepSource has a sub-query of USING run once, before all clauses, which read its rows.
-func (g *merging) keepSource(r *tree.Entry) {
-	inner := g.names.Common.NewEntry(g.with.Level, tree.SubqueryEntry)
-	inner.Query, inner.Columns = r.Query, slices.Clone(r.Columns)
-	k := g.keep(tree.Within(g.with, &tree.FromEntry{Entry: inner}))
-	r.Query = k.Rows()
-	for i, c := range r.Columns {
-		r.Query.Targets = append(r.Query.Targets, tree.Target{X: k.push(tree.NewVar(inner, i, -1)), Name: c.Name, Hidden: c.Hidden})
-	}
-}
-
-func isVolatileCall(x tree.Expr) bool {
-	f, ok := x.(*tree.Call)
-	return ok && f.Fn.Volatility == 'v'
-}
-
-// when adds the steps of a WHEN clause.
-func (g *merging) when(w *ast.MergeWhen) {
+// when analyzes a WHEN clause.
+func (g *merging) when(w *ast.MergeWhen) *tree.Action {
 	s := g.scope
 	s.Items = g.items[b2i(w.Matched)]
-	id := tree.RowIDOf(g.target)
-	where := g.found[b2i(w.Matched)]
+	action := &tree.Action{When: &tree.NullTest{Base: tree.TypedBool(-1), X: tree.RowIDOf(g.target), Not: w.Matched}}
 	if w.Cond != nil {
-		cond := g.CoerceBool(g.ExprIn(s, w.Cond, inMergeWhen), "WHEN")
-		if tree.IsVolatile(cond) {
-			g.fail(cond.Position(), pgerr.Unsupported("volatile functions in WHEN of MERGE are not supported"))
-		}
-		rest := &tree.BoolTest{Base: tree.TypedBool(-1), X: cond, Kind: ast.TestTrue, Not: true}
-		g.found[b2i(w.Matched)] = tree.Both(where, rest)
-		where = tree.Both(where, cond)
+		action.When = tree.Both(action.When, g.CoerceBool(g.ExprIn(s, w.Cond, inMergeWhen), "WHEN"))
 	}
-	if w.Action == ast.MergeDoNothing {
+	switch w.Action {
+	case ast.MergeDoNothing:
 		g.target.Access.Need(acl.Select)
-		return
-	}
-	join := &tree.Join{Kind: ast.JoinInner, Left: g.source, Right: &tree.FromEntry{Entry: g.target}, On: g.on}
-	if !w.Matched {
-		join.Kind = ast.JoinLeft
-		where = tree.Both(where, &tree.NullTest{Base: tree.TypedBool(-1), X: id})
-	}
-	q := tree.Within(g.with, join)
-	q.Where = where
-	if w.Action == ast.MergeInsert {
-		g.insert(w, q)
-		return
-	}
-	c := &tree.Change{Target: g.target, Deletes: w.Action == ast.MergeDelete}
-	g.names.Changes(g.target, c.Deletes)
-	if guard := g.Policies(g.target); c.Deletes {
+	case ast.MergeInsert:
+		g.insert(w, action)
+	case ast.MergeDelete:
+		g.names.Changes(g.target, true)
 		g.names.Does(effect.Deletes)
 		g.target.Access.Need(acl.Delete)
-		c.Checks = g.checked(guard.found(PolicyDelete, false, "target"))
-	} else {
-		c.Checks = g.checked(guard.found(PolicyUpdate, false, "target"), guard.newRows(PolicyUpdate, true))
+		action.Event, action.Checks = catalog.OnDelete, g.Policies(g.target).found(PolicyDelete, false, "target")
+	default:
+		g.names.Changes(g.target, false)
+		guard := g.Policies(g.target)
+		action.Event, action.Checks = catalog.OnUpdate, slices.Concat(guard.found(PolicyUpdate, false, "target"), guard.newRows(PolicyUpdate, true))
 		g.names.Does(effect.Updates)
-		c.Set = g.assignments(s, tableWritten(g.target), w.Set, "update")
+		action.Set = g.assignments(s, tableWritten(g.target), w.Set, "update")
 	}
-	if g.Steps.Rowwise {
-		g.Steps.First = append(g.Steps.First, tree.Step{Change: c, Query: q, Counts: true})
-		return
-	}
-	k := g.keep(q)
-	g.Steps.Last = append(g.Steps.Last, tree.Step{Change: g.changeOf(k, c, id), Counts: true})
-	g.once = append(g.once, k.rows)
+	return action
 }
 
-func (g *merging) insert(w *ast.MergeWhen, q *tree.Query) {
+func (g *merging) insert(w *ast.MergeWhen, action *tree.Action) {
 	g.names.Does(effect.Inserts)
 	s := &ast.InsertStmt{At: w.At, Rel: g.stmt.Rel, Columns: w.Columns, Override: w.Override}
-	p := &tree.Insert{With: g.with, Target: g.target, Rows: [][]tree.Expr{{}}}
+	p := &tree.Insert{With: g.query, Target: g.target, Rows: [][]tree.Expr{{}}}
 	if w.Values != nil {
 		s.Query = &ast.SelectStmt{Values: [][]ast.Expr{w.Values}}
 		p.Columns = g.insertColumns(s, tableWritten(g.target))
 		g.insertValues(&Scope{parent: g.scope}, p, s, false)
 	}
-	p.Given, p.Checks = p.Columns, g.checked(g.Policies(g.target).newRows(PolicyInsert, false))
-	tableWritten(g.target).need(acl.Insert, p.Given)
+	action.Event, action.Given, action.Checks = catalog.OnInsert, p.Columns, g.Policies(g.target).newRows(PolicyInsert, false)
+	tableWritten(g.target).need(acl.Insert, action.Given)
 	g.CompleteColumns(p)
-	if g.Steps.Rowwise {
-		g.Steps.First = append(g.Steps.First, tree.Step{Insert: p, Query: q, Counts: true})
-		return
-	}
-	k := g.keep(q)
-	next := &tree.Insert{With: &tree.Query{Level: q.Level}, Target: g.target, Given: p.Given, Columns: p.Columns, Source: k.rows}
-	for _, x := range p.Rows[0] {
-		next.Values = append(next.Values, k.push(x))
-	}
-	if len(next.Values) == 0 {
-		k.push(tree.NewInt(1, types.Int4OID)) // there are rows all the same
-	}
-	g.Steps.Last = append(g.Steps.Last, tree.Step{Insert: next, Counts: true})
+	action.Set = p.Assignments(p.Rows[0])
 }

@@ -92,9 +92,9 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 		if v, ok := y.(*tree.Var); ok && v.Entry == r {
 			value := values(r.Columns[v.Col].Num)
 			if tree.IsVolatile(value) { // it would be computed a second time
-				m.Steps.DemandRows()
+				m.NeedsExecutor = true
 			}
-			return m.withCollation(value, m.Collations().OfColumn(v))
+			return m.WithCollation(value, m.Collations().OfColumn(v))
 		}
 		return nil
 	})
@@ -144,7 +144,7 @@ func (m Modifier) writeScope(w *ast.WithClause) (*Scope, *tree.Query) {
 // searchTarget is for a target whose rows the statement looks for. Only a query can find one that is gone.
 func (m Modifier) searchTarget(r *tree.Entry) {
 	if m.names.Search(r); r.Gone != nil {
-		m.Steps.DemandRows()
+		m.NeedsExecutor = true
 	}
 }
 
@@ -153,7 +153,7 @@ func (m Modifier) targetEntry(s *Scope, rv *ast.RangeVar, rel *catalog.Relation,
 	r := m.RelationEntry(s, rel)
 	m.names.Open(r)
 	if m.names.Descend(r, only); r.Family != nil {
-		m.Steps.DemandRows()
+		m.NeedsExecutor = true
 	}
 	m.targets = append(append(m.targets, rel), r.Family...)
 	r.Target, r.Access = true, m.names.Access(rel)

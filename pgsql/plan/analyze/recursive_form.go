@@ -3,7 +3,6 @@ package analyze
 import (
 	"slices"
 
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/tree"
@@ -70,11 +69,6 @@ func (a *Analyzer) checkRecursiveRefs(x *tree.CTE, def *ast.CommonTableExpr) {
 	})
 	if x.Refs > 1 {
 		refuse("more than once")
-	}
-	x.ByGenerations = x.Ref.Owner != term.Level || len(term.CTEs) > 0 || term.Grouping || term.HasWindow || term.Distinct || len(term.On) > 0 ||
-		len(term.Order) > 0 || term.Limit != nil || term.Offset != nil
-	if x.ByGenerations && len(x.Columns) > builtin.RowSetColumnsMax-3 { // SEARCH and CYCLE may add three
-		a.fail(def.Pos(), pgerr.Unsupported("this form of recursive query is not supported with so many columns"))
 	}
 }
 

@@ -40,7 +40,7 @@ func (a *Analyzer) RuleQuery(on *catalog.Relation, s *ast.RuleStmt) *ast.SelectS
 	}
 	opt := a.names.Options
 	opt.Defines = true
-	own := New(a.names.SQL, opt, Statement|Printing|Rowwise)
+	own := New(a.names.SQL, opt, Statement|Printing)
 	outer := &selection{own, &Scope{}, &tree.Query{}}
 	outer.q.Level = &outer.s.Level
 	if outer.from(sel.From); s.Where != nil {

@@ -36,7 +36,7 @@ func (m Modifier) modification(s ast.Stmt) (done modification) {
 		done.Change = m.Delete(s)
 	case *ast.SelectStmt:
 		done.Step.Query = m.Query(&Scope{parent: m.outer.s}, s)
-		done.Step.Query.CTEs, done.Keep = m.outer.q.CTEs, m.Steps.NewKept(&m.names.Common, &tree.Level{})
+		done.Step.Query.CTEs = m.outer.q.CTEs
 		done.Shows = s.From != nil // NOTIFY has none
 	}
 	done.Counts = done.written != nil
@@ -105,7 +105,6 @@ func (m Modifier) open(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope
 		if len(m.rulesOf(on, ruleEvents[verb])) == 0 {
 			continue
 		}
-		m.Steps.DemandRows()
 		m.fail(-1, pgerr.Unsupported("rules are not supported in this statement"))
 	}
 	return s, t, q
@@ -119,26 +118,17 @@ func (t *written) ruled() []*catalog.Relation {
 	return []*catalog.Relation{t.view, t.Relation}
 }
 
-// MayHaveRules tells whether INSERT, UPDATE or DELETE of a relation has to be analyzed by Rewritten.
-func (a *Analyzer) MayHaveRules(rv *ast.RangeVar) bool {
-	if !a.Steps.Rowwise {
-		return false
-	}
-	r := a.names.FindRelation(rv)
-	return r != nil && (r.HasRules || r.Kind == catalog.KindView)
-}
-
 // Rewritten returns a statement as it is, and the steps that its rules make of it: nil where it has none. kind is kindOfRules.
 func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step, kind string) {
 	again := func() modification {
-		a.Steps.First = nil // those of its WITH clause come anew
+		a.WritesInWith = 0 // those of its WITH clause come anew
 		return a.Modifier().modification(s)
 	}
 	own := again()
 	if a.rulesFor(own) == nil {
 		return own.Step, nil, ""
 	}
-	changesInWith := len(a.Steps.First) > 0
+	changesInWith := a.WritesInWith > 0
 	if changesInWith && slices.ContainsFunc(a.rulesFor(own), a.insertsQuery) {
 		a.failf(-1, pgerr.FeatureNotSupported, "INSERT...SELECT rule actions are not supported for queries having data-modifying statements in WITH")
 	}
@@ -146,7 +136,7 @@ func (a *Analyzer) Rewritten(s ast.Stmt) (original tree.Step, steps []tree.Step,
 		a.failf(-1, pgerr.FeatureNotSupported, "WITH cannot be used in a query that is rewritten by rules into multiple queries")
 	}
 	if kind = a.kindOfRules(own, steps); steps == nil {
-		a.Steps.First = nil
+		a.WritesInWith = 0
 		steps = []tree.Step{Modifier{Analyzer: a, outer: &selection{a, &Scope{}, &tree.Query{}}}.modification(&ast.SelectStmt{}).Step}
 	}
 	return own.Step, steps, kind
@@ -230,7 +220,6 @@ func (m Modifier) inWith(s ast.Stmt) tree.Step {
 	if m.rulesFor(own) == nil {
 		return own.Step
 	}
-	m.Steps.DemandRows()
 	steps := m.rewrite(own, again, nil)
 	if kind := m.kindOfRules(own, steps); kind != "" {
 		m.failf(-1, pgerr.FeatureNotSupported, "%s rules are not supported for data-modifying statements in WITH", kind)

@@ -167,11 +167,6 @@ func (a *Analyzer) RelationEntry(s *Scope, rel *catalog.Relation) *tree.Entry {
 	}
 	a.noteCollations(rel)
 	a.names.Use(rel)
-	for _, rows := range a.inserted {
-		if rows.Relation == rel {
-			r.Without = rows
-		}
-	}
 	return r
 }
 
@@ -362,11 +357,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 			return tree.RowVersion(r, pos)
 		case "xmax":
 			if s.upserts { // PostgreSQL has locked the rows that were there
-				sql := "iif(pg_row_updated($1), $2, 0)"
-				if a.Steps.Rowwise { // in the place of the rowid is whether there was one
-					sql = "iif($1, $2, 0)"
-				}
-				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: sql, Args: []tree.Expr{tree.RowIDOf(r), tree.RowVersion(r, pos)}}
+				return &tree.Template{Base: tree.Typed(types.XidOID, -1, pos), SQL: "iif($1, $2, 0)", Args: []tree.Expr{tree.Found(r), tree.RowVersion(r, pos)}}
 			}
 			return &tree.Const{Base: tree.Typed(types.XidOID, -1, pos), Val: types.IntValue(0)}
 		}

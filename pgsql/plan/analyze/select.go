@@ -51,7 +51,6 @@ func (a *Analyzer) Query(s *Scope, sel *ast.SelectStmt) *tree.Query {
 	if !a.prints && s.lends {
 		a.lowerGroups(q)
 	}
-	a.checkExpressible(q)
 	return q
 }
 

@@ -56,7 +56,6 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byt
 // writeFrom analyzes FROM of UPDATE or USING of DELETE beside the target.
 func (m Modifier) writeFrom(s *Scope, target Item, q *tree.Query, list []ast.TableExpr) []Item {
 	(&selection{m.Analyzer, s, q}).from(list)
-	m.checkExpressibleFrom(q)
 	for i := range s.Items {
 		if s.Items[i].hasRel {
 			m.checkAlias([]Item{target}, &s.Items[i], -1)
@@ -174,7 +173,6 @@ func (m Modifier) multiSource(s *Scope, source *ast.MultiAssign) *multiSource {
 
 // shareRow has all columns come from one run of the source's query.
 func (m Modifier) shareRow(src *multiSource, pos int) {
-	m.Steps.DemandRows()
 	q, row := tree.Pick(src.query, 0), &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos)}
 	src.shared = &tree.SubLink{Base: row.Base, Kind: ast.ExprSubLink, Query: q}
 	for i, t := range src.query.Visible() {

@@ -85,10 +85,10 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	if events[verb] == catalog.OnInsert {
 		table.Gone = nil
 	} else if table.Gone != nil {
-		m.Steps.DemandRows()
+		m.NeedsExecutor = true
 	}
 	if table.View != nil || table.Family != nil || t.checks != nil && events[verb] != catalog.OnDelete {
-		m.Steps.DemandRows()
+		m.NeedsExecutor = true
 	}
 	table.Owner, table.Target = &s.Level, true
 	table.Alias, table.Aliased = rel.Name, rv.Alias != nil

@@ -26,7 +26,7 @@ func (d *Planner) CreateView(s *ast.ViewStmt) *Change {
 		return d.createRecursiveView(s)
 	}
 	q := d.analyzer.Query(&analyze.Scope{}, s.Query)
-	if len(d.analyzer.Steps.First) > 0 {
+	if d.analyzer.WritesInWith > 0 {
 		d.failf(-1, pgerr.FeatureNotSupported, "views must not contain data-modifying statements in WITH")
 	}
 	if len(d.analyzer.Params) > 0 {

@@ -80,7 +80,7 @@ func (d *Planner) calledIn(f *catalog.Function, s *ast.CreateFunctionStmt) map[i
 		statements = []ast.Stmt{&ast.SelectStmt{Targets: []ast.ResTarget{{Value: s.Return}}}}
 	}
 	for _, stmt := range statements {
-		a := analyze.New(d.names.SQL, opt, analyze.Printing|analyze.Rowwise)
+		a := analyze.New(d.names.SQL, opt, analyze.Printing)
 		switch stmt.(type) {
 		case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt:
 			func() {

@@ -1,23 +1,24 @@
 package ddl
 
 import (
-	"regexp"
+	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
-	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgwire/pgerr"
 )
 
 // keepViews has the texts of views mean what they did, after columns have been added, dropped or renamed. A text that would not is
-// printed anew, with other names and aliases. That one is kept only if it is planned to the very statement of the one before.
+// printed anew, with other names and aliases. That one is kept only if it means what the one before did.
 func (d *Planner) keepViews() {
 	var views []*catalog.Relation
 	for _, oid := range d.Edit.Changed() {
@@ -139,31 +140,43 @@ func keptText(q *tree.Query, source string, c *catalog.Catalog) (string, error) 
 	return catalog.WithUnseen(text, unseen), nil
 }
 
-// planAlike tells whether two stored queries, each in its catalog, are planned to one statement.
+// planAlike tells whether two stored queries, each in its catalog, mean the same.
 func planAlike(c *catalog.Catalog, text string, other *catalog.Catalog, otherText string) bool {
-	x, err := emittedQuery(c, text)
-	y, otherErr := emittedQuery(other, otherText)
-	return err == nil && otherErr == nil && renumbered(x) == renumbered(y)
+	x, err := meaningOf(c, text)
+	y, otherErr := meaningOf(other, otherText)
+	return err == nil && otherErr == nil && x == y
 }
 
-// numbered finds the names of entries and of the queries of WITH in SQLite's text.
-var numbered = regexp.MustCompile(`\b[rwg]\d+\b`)
-
-// renumbered numbers these in the order of the text. A sub-query that ORDER BY or GROUP BY repeats has used up some numbers.
-func renumbered(sql string) string {
-	numbers := map[string]int{}
-	return numbered.ReplaceAllStringFunc(sql, func(name string) string {
-		if numbers[name] == 0 {
-			numbers[name] = len(numbers) + 1
-		}
-		return name[:1] + strconv.Itoa(numbers[name])
-	})
-}
-
-// emittedQuery plans the text of a stored query.
-func emittedQuery(c *catalog.Catalog, text string) (sql string, err error) {
+// meaningOf describes what the names in the text of a stored query stand for. Entries are numbered in the order in which they come.
+func meaningOf(c *catalog.Catalog, text string) (_ string, err error) {
 	defer lookup.Recover(&err)
 	// The bodies of functions may name what only a session's search path finds.
 	a := analyze.New(text, lookup.Options{Catalog: c, SearchPath: analyze.CatalogPath, ChangesSchema: true, SkipBodies: true}, analyze.CatalogText)
-	return emit.Query(&a.Names().Common, a.StoredQuery(text)), nil
+	q, numbers, meaning := a.StoredQuery(text), map[*tree.Entry]int{}, &strings.Builder{}
+	number := func(r *tree.Entry) int {
+		numbers[r] = cmp.Or(numbers[r], len(numbers)+1)
+		return numbers[r]
+	}
+	tree.EachQuery(q, func(q *tree.Query) {
+		fmt.Fprint(meaning, "query ", len(q.Targets), len(q.Group), len(q.Order))
+		for _, r := range tree.Leaves(q.From...) {
+			if fmt.Fprint(meaning, " entry ", number(r)); r.Kind == tree.RelationEntry {
+				fmt.Fprint(meaning, " of ", r.Relation.OID)
+			}
+		}
+	})
+	tree.WalkQuery(q, func(x tree.Expr) bool {
+		switch fmt.Fprintf(meaning, " %T %d", x, x.Type()); x := x.(type) {
+		case *tree.Var:
+			fmt.Fprint(meaning, " ", number(x.Entry), " ", cmp.Or(x.Entry.Columns[x.Col].Physical, strconv.Itoa(x.Col)))
+		case *tree.Const:
+			fmt.Fprint(meaning, " ", x.Val)
+		case *tree.Call:
+			fmt.Fprint(meaning, " ", x.Fn.OID)
+		case *tree.FieldSelect:
+			fmt.Fprint(meaning, " ", x.Field)
+		}
+		return true
+	})
+	return meaning.String(), nil
 }

@@ -1,7 +1,7 @@
 package ddl
 
 import (
-	"slices"
+	"strings"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -73,22 +73,6 @@ func newRelation(old, cat *catalog.Catalog, changed []uint32, rv *ast.RangeVar) 
 	return nil
 }
 
-// fill is the INSERT of the query's rows into a new table.
-func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *tree.Insert {
-	s := &analyze.Scope{}
-	target := d.analyzer.NewEntry(s, tree.RelationEntry)
-	target.Relation = rel
-	p := &tree.Insert{With: &tree.Query{Level: &s.Level}, Target: target, Columns: slices.Clone(rel.Columns)}
-	for _, h := range rel.HiddenColumns() {
-		p.Columns = append(p.Columns, &catalog.Column{Physical: h.Physical, Type: h.Type})
-	}
-	p.Source = d.analyzer.QueryEntry(s, d.withHidden(rel, q))
-	for i := range p.Columns {
-		p.Values = append(p.Values, tree.NewVar(p.Source, i, -1))
-	}
-	return p
-}
-
 // withHidden returns the query for the rows of a table with their hidden columns.
 func (d *Planner) withHidden(rel *catalog.Relation, q *tree.Query) *tree.Query {
 	if rel.HiddenColumns() == nil {
@@ -120,4 +104,31 @@ func (d *Planner) typeNameOf(x tree.Expr, column string) *ast.TypeName {
 		return &ast.TypeName{At: ast.NoPos, Names: []string{d.names.Catalog.SchemaByOID(declared.Schema).Name, declared.Name}}
 	}
 	return d.names.NameOfType(oid, typmod)
+}
+
+// Fill is a query whose rows become those of a table, and the INSERT that stores one of them.
+type Fill struct {
+	Query *tree.Query
+	SQL   string
+}
+
+// fill puts the rows of a query into a table that has none.
+func (d *Planner) fill(rel *catalog.Relation, q *tree.Query) *Fill {
+	var columns []string
+	for _, c := range rel.Columns {
+		columns = append(columns, c.Physical)
+	}
+	for _, h := range rel.HiddenColumns() {
+		columns = append(columns, h.Physical)
+	}
+	s := &analyze.Scope{}
+	source := d.analyzer.QueryEntry(s, d.withHidden(rel, q))
+	rows := &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: source}}}
+	for i := range columns {
+		rows.Targets = append(rows.Targets, tree.Target{X: tree.NewVar(source, i, -1)})
+	}
+	if columns == nil { // SQLite numbers the rows
+		columns, rows.Targets = []string{catalog.RowIDColumn}, []tree.Target{{X: &tree.Const{Base: tree.Typed(types.Int8OID, -1, -1)}}}
+	}
+	return &Fill{rows, "INSERT INTO " + rel.Physical + "(" + strings.Join(columns, ", ") + ") VALUES (?" + strings.Repeat(", ?", len(columns)-1) + ")"}
 }

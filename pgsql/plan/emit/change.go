@@ -38,7 +38,6 @@ func NotingRivals(c *tree.Common, i *tree.Insert) []Op {
 }
 
 func (e *emitter) insert(i *tree.Insert) {
-	e.with(i.With)
 	e.verb = len(e.buf) + VerbFirst
 	e.s("INSERT INTO ")
 	e.name(i.Target.Relation.Physical)
@@ -59,12 +58,6 @@ func (e *emitter) insert(i *tree.Insert) {
 // insertNothing writes rows whose columns are all NULL: SQLite numbers the hidden row id.
 func (e *emitter) insertNothing(i *tree.Insert) {
 	e.s("(rid) ")
-	if i.Source != nil {
-		e.s("SELECT NULL FROM ")
-		e.leaf(i.Source)
-		e.s(" WHERE 1")
-		return
-	}
 	e.s("VALUES (NULL)")
 	for range len(i.Rows) - 1 {
 		e.s(", (NULL)")
@@ -81,25 +74,15 @@ func (e *emitter) columnList(columns []*catalog.Column) {
 }
 
 func (e *emitter) insertSource(i *tree.Insert) {
-	if i.Source == nil {
-		e.s("VALUES ")
-		for n, row := range i.Rows {
-			e.comma(n)
-			e.s("(")
-			constants := e.constants
-			e.storedList(i, row)
-			e.constants = constants // each row is prepared by itself
-			e.s(")")
-		}
-		return
+	e.s("VALUES ")
+	for n, row := range i.Rows {
+		e.comma(n)
+		e.s("(")
+		constants := e.constants
+		e.storedList(i, row)
+		e.constants = constants // each row is prepared by itself
+		e.s(")")
 	}
-	e.s("SELECT ")
-	restore := e.anchored(anchorIn(i.Source))
-	e.storedList(i, i.Values)
-	restore()
-	e.s(" FROM ")
-	e.leaf(i.Source)
-	e.s(" WHERE 1")
 }
 
 func (e *emitter) storedList(i *tree.Insert, row []tree.Expr) {
@@ -179,47 +162,41 @@ func (e *emitter) conflictTarget(c *tree.Conflict) {
 	e.bare, e.prefix, e.place = bare, prefix, place
 }
 
-// Change writes UPDATE or DELETE. Where RETURNING reads other tables than the target, a
-// query for it comes first.
+// Change writes an UPDATE or DELETE of one table, which has a condition.
 func Change(common *tree.Common, c *tree.Change) []Op {
-	var ops []Op
-	returning := c.Returning
-	if ReturnsOthers(c) {
-		ops, returning = append(ops, returningFirst(common, c)), nil
-	}
 	e := newEmitter(common)
-	e.with(c.From)
-	e.change(c, c.Where)
-	e.writeReturning(c.Target, returning)
-	op := e.changing(returning)
-	if c.Deletes && c.Where == nil && len(c.From.From) == 0 && !op.Returns {
-		op.SQL += " WHERE 1" // else SQLite empties the table without telling of its rows
-	}
-	return append(ops, op)
-}
-
-// change writes UPDATE or DELETE up to its condition, which may be another one than its own.
-func (e *emitter) change(c *tree.Change, where tree.Expr) {
 	defer e.anchored(anchorIn(c.Target))()
-	e.scanned = append(e.scanned, c.Target)
-	switch {
-	case c.Deletes:
-		e.delete(c, where)
-	case c.AssignsByQuery(),
-		slices.ContainsFunc(tree.Leaves(c.From.From...), (*tree.Entry).Hashed), // UPDATE's own FROM loses hidden columns
-		len(c.From.From) > 0 && tree.IsVolatile(where):                         // forJoinedRows reads such
-		e.updateFromSelf(c, where)
-	default:
-		e.update(c, where)
+	if c.Deletes {
+		e.s("DELETE FROM ")
+		e.table(c.Target)
+	} else {
+		e.update(c)
 	}
+	e.s(" WHERE ")
+	e.conjunction(c.Where)
+	e.writeReturning(c.Target, c.Returning)
+	return []Op{e.changing(c.Returning)}
 }
 
-func (e *emitter) update(c *tree.Change, where tree.Expr) {
+// Among is Change for a statement that changes no other rows than those in one more parameter, a JSON array of SQLite rowids. Its
+// condition is checked again, as PostgreSQL does after a wait.
+func Among(common *tree.Common, c *tree.Change) []Op {
+	among := *c
+	among.Where = tree.Both(&rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
+		e.alias(c.Target)
+		e.s(".")
+		e.name(c.Target.Relation.RowID)
+		e.s(" IN (SELECT value FROM json_each(")
+		e.parameter(common.Params + 1)
+		e.s("))")
+	}}, c.Where)
+	return Change(common, &among)
+}
+
+func (e *emitter) update(c *tree.Change) {
 	e.verb = len(e.buf) + VerbFirst
 	e.s("UPDATE ")
-	e.name(c.Target.Relation.Physical)
-	e.s(" AS ")
-	e.alias(c.Target)
+	e.table(c.Target)
 	e.s(" SET ")
 	for i, v := range c.Set {
 		e.comma(i)
@@ -230,11 +207,6 @@ func (e *emitter) update(c *tree.Change, where tree.Expr) {
 	for _, column := range rechecked(c.Target, c.Set) {
 		e.s(", ", column.Physical, " = ")
 		e.expr(tree.VarOf(c.Target, column.Num))
-	}
-	e.fromClause(c.From)
-	if where != nil {
-		e.s(" WHERE ")
-		e.conjunction(where)
 	}
 }
 
@@ -250,83 +222,6 @@ func rechecked(target *tree.Entry, set []tree.Assignment) (columns []*catalog.Co
 		}
 	}
 	return columns
-}
-
-// updateFromSelf computes all new values in a query first, and then writes them
-// row by row.
-func (e *emitter) updateFromSelf(c *tree.Change, where tree.Expr) {
-	rel := c.Target.Relation
-	e.verb = len(e.buf) + VerbFirst
-	e.s("UPDATE ")
-	e.name(rel.Physical)
-	e.s(" AS u SET ")
-	for i, v := range c.Set {
-		e.comma(i)
-		e.name(v.Column.Physical)
-		e.s(" = s.v")
-		e.int(i + 1)
-	}
-	for _, column := range rechecked(c.Target, c.Set) {
-		e.s(", ", column.Physical, " = u.", column.Physical)
-	}
-	e.s(" FROM (SELECT ")
-	e.rowID(c.Target)
-	e.s(" AS k")
-	for i, v := range c.Set {
-		e.s(", ")
-		e.expr(v.X)
-		e.s(" AS v")
-		e.int(i + 1)
-	}
-	e.selfFrom(c.Target, c.From, where)
-	e.s(") AS s WHERE u.")
-	e.name(rel.RowID)
-	e.s(" = s.k")
-}
-
-// rowID writes the SQLite rowid of an entry's rows.
-func (w *writer) rowID(r *tree.Entry) {
-	w.alias(r)
-	w.s(".")
-	w.name(r.Relation.RowID)
-}
-
-// selfFrom writes FROM target, others WHERE condition.
-func (e *emitter) selfFrom(r *tree.Entry, q *tree.Query, where tree.Expr) {
-	e.s(" FROM ")
-	restore := e.anchored(nil)
-	e.noteOuterJoins(q)
-	e.leaf(r)
-	for _, item := range q.From {
-		e.s(", ")
-		e.fromItem(item, true)
-	}
-	restore()
-	if where != nil {
-		e.s(" WHERE ")
-		e.conjunction(where, append(slices.Clip(q.From), &tree.FromEntry{Entry: r})...)
-	}
-}
-
-// delete writes DELETE; USING becomes a query of the row ids.
-func (e *emitter) delete(c *tree.Change, where tree.Expr) {
-	e.s("DELETE FROM ")
-	e.name(c.Target.Relation.Physical)
-	if len(c.From.From) == 0 {
-		e.s(" AS ")
-		e.alias(c.Target)
-		if where != nil {
-			e.s(" WHERE ")
-			e.conjunction(where)
-		}
-		return
-	}
-	e.s(" AS u WHERE u.")
-	e.name(c.Target.Relation.RowID)
-	e.s(" IN (SELECT ")
-	e.rowID(c.Target)
-	e.selfFrom(c.Target, c.From, where)
-	e.s(")")
 }
 
 // storedValue writes the value of a column. SQLite numbers a NULL in its rowid; the
@@ -373,53 +268,4 @@ func (e *emitter) writeReturning(r *tree.Entry, targets []tree.Target) {
 // changing is the operation that changes rows of a table, with RETURNING.
 func (e *emitter) changing(returning []tree.Target) Op {
 	return Op{SQL: e.text(), Verb: e.verb, Counts: true, Returns: len(returning) > 0}
-}
-
-// ReturnsOthers tells whether RETURNING reads columns of other tables than the
-// target.
-func ReturnsOthers(c *tree.Change) bool {
-	return slices.ContainsFunc(c.Returning, func(t tree.Target) bool {
-		return tree.Contains(t.X, func(x tree.Expr) bool {
-			v, ok := x.(*tree.Var)
-			return ok && v.Entry.Owner == c.Target.Owner && v.Entry != c.Target
-		})
-	})
-}
-
-// returningFirst is RETURNING as a query of its own, which runs before the rows
-// change: one row for each row of the target, with the new values in place of
-// the old ones.
-func returningFirst(common *tree.Common, c *tree.Change) Op {
-	e := newEmitter(common)
-	e.with(c.From)
-	e.anchor = anchorIn(c.Target)
-	e.s("SELECT ")
-	for i, t := range c.Returning {
-		e.comma(i)
-		e.expr(tree.Rewrite(t.X, func(x tree.Expr) tree.Expr {
-			v, ok := x.(*tree.Var)
-			if !ok || v.Entry != c.Target {
-				return nil
-			}
-			for _, s := range c.Set {
-				if s.Column.Num == c.Target.Columns[v.Col].Num {
-					return s.X
-				}
-			}
-			return nil
-		}))
-	}
-	e.selfFrom(c.Target, c.From, c.Where)
-	e.s(" GROUP BY ")
-	e.rowID(c.Target)
-	return Op{SQL: e.text(), Returns: true}
-}
-
-// Rows is the query for the rowids of the rows of an entry that a condition finds.
-func Rows(c *tree.Common, r *tree.Entry, where tree.Expr) string {
-	e := newEmitter(c)
-	e.s("SELECT ")
-	e.rowID(r)
-	e.selfFrom(r, &tree.Query{}, where)
-	return e.text()
 }

@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
@@ -24,25 +23,15 @@ type emitter struct {
 	constants int // among operands (another)
 	joins     int // || between texts
 	verb      int // Op.Verb
-	nested    int // how many joins in parentheses are being written
 
 	calls     int // of functions whose bodies are being written, one within the other
 	callStart int // where the outermost of them begins in the text
 
-	body      *frame      // of the function whose body is written, nil outside
-	recursing []*tree.CTE // whose recursive terms are being written, by generations
-	hoisted   *hoisted    // nil where no query around is written as two
+	body *frame // of the function whose body is written, nil outside
 
-	where     tree.Expr     // WHERE of the query whose FROM is written
-	scanned   []*tree.Entry // the tables of that query, so far
-	outer     []*tree.Entry // those of all queries so far that outer joins fill with NULLs
-	searching bool          // the value of a search is written, which is repeated
-	tests     bool          // a condition is written, for which SQLite jumps and computes no value
-	inOr      bool          // it is within an OR of WHERE or ON
-	collated  bool          // the next SELECT's columns carry their collations
-	again     bool          // the text is that of Again
+	tests bool // a condition is written, for which SQLite jumps and computes no value
+	inOr  bool // it is within an OR of WHERE or ON
 
-	recursive []*tree.Query // of WITH
 }
 
 func newEmitter(c *tree.Common) *emitter {
@@ -239,7 +228,10 @@ func (w *writer) float(f float64) {
 
 // column writes a reference to a column of a range table entry.
 func (e *emitter) column(r *tree.Entry, col int) {
-	if e.hoisted != nil && e.hoisted.write(e, columnOf{r, col}) {
+	if r.Columns[col].Hidden && r.Columns[col].Physical == tree.FoundColumn {
+		e.s("pg_row_updated(")
+		e.expr(tree.RowIDOf(r))
+		e.s(")")
 		return
 	}
 	if b := e.common.Binding; b != nil {
@@ -265,9 +257,6 @@ func (e *emitter) column(r *tree.Entry, col int) {
 		}
 	case r.Kind == tree.ExcludedEntry:
 		e.s("excluded.")
-	case r.Lateral && tree.Inlined(r):
-		e.lateralColumn(r, col)
-		return
 	default:
 		e.alias(r)
 		e.s(".")
@@ -356,33 +345,21 @@ func (e *emitter) argType(args []tree.Expr, i int, variadic bool) {
 	e.int(oid)
 }
 
-// conjunction writes a condition of WHERE or ON over some items: there NULL is as good as false.
-func (e *emitter) conjunction(x tree.Expr, over ...tree.FromItem) {
-	e.writeConjuncts(e.withHidden(forJoinedRows(x, over)))
-	e.withSearches(x)
-}
-
-func (e *emitter) writeConjuncts(x tree.Expr) {
+// conjunction writes a condition of WHERE: there NULL is as good as false.
+func (e *emitter) conjunction(x tree.Expr) {
 	defer e.testing()()
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.And && len(b.Args) > 0 {
-		e.chain(" AND ", len(b.Args), func(i int) { e.writeConjuncts(b.Args[i]) })
+		e.chain(" AND ", len(b.Args), func(i int) { e.conjunction(b.Args[i]) })
 		return
 	}
-	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") && !e.searchedOnce(o) {
+	if o, ok := x.(*tree.ArrayOp); ok && o.Array != nil && !o.All && tree.NativeOp(o.Op, "=") {
 		e.inArray(o)
-		return
-	}
-	if l, ok := x.(*tree.SubLink); ok && l.Kind == ast.ExistsSubLink {
-		e.exists(l, true)
 		return
 	}
 	e.timeBounds(x)
 	e.sameBytes(x)
 	e.otherSpelling(x)
 	e.asKeys(x)
-	if e.advised(x) || e.prefixRange(x) {
-		return
-	}
 	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {
 		defer func(was bool) { e.inOr = was }(e.inOr)
 		e.inOr = true

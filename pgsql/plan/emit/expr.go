@@ -83,10 +83,10 @@ func (e *emitter) node(x tree.Expr) {
 		e.caseExpr(x)
 	case *tree.Choice:
 		e.listExpr(x)
-	case *tree.Aggregate:
-		e.aggregate(x)
-	case *tree.SubLink:
-		e.subLink(x)
+	case *tree.SubLink: // of a constraint; SQLite takes the first row
+		e.s("(")
+		e.query(x.Query)
+		e.s(")")
 	case *tree.ArrayOp:
 		from := len(e.buf)
 		if e.arrayOp(x); e.inOr && tree.NativeOp(x.Op, x.Op.Name) {
@@ -144,8 +144,6 @@ func (e *emitter) rareExpr(x tree.Expr) {
 		e.rowCompare(x)
 	case *tree.Subscript:
 		e.subscript(x)
-	case *tree.WindowCall:
-		e.window(x)
 	case *tree.Template:
 		if e.place == InPlainIndex {
 			if choice := choiceByBytes(x); choice != nil {
@@ -158,13 +156,8 @@ func (e *emitter) rareExpr(x tree.Expr) {
 			args = withBlanks(args)
 		}
 		e.expand(x.SQL, args, x.OID, false, false)
-	case *tree.Formula:
-		e.formula(x)
 	case *rawExpr:
 		x.write(e)
-	case *tree.SubVar:
-		e.s("m")
-		e.int(x.Col + 1)
 	default:
 		panic(fmt.Sprintf("cannot emit %T", x))
 	}
@@ -184,7 +177,7 @@ func (e *emitter) template(sql string, args []tree.Expr, result types.OID) {
 }
 
 func (e *emitter) call(x *tree.Call) {
-	if x.Body != nil {
+	if x.Body != nil && !tree.HasQuery(x.Body) { // else only a session runs the text, and calls the function
 		e.inlineCall(x)
 		return
 	}

@@ -3,6 +3,7 @@ package emit
 import (
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
@@ -102,4 +103,41 @@ func (e *emitter) otherSpelling(x tree.Expr) {
 
 func inIndex(v *tree.Var) bool {
 	return slices.ContainsFunc(v.Entry.Relation.Indexes, func(i *catalog.Index) bool { return i.HasColumn(v.Entry.Columns[v.Col].Num) })
+}
+
+// withoutAffinity returns the operands of a comparison of a float column with a cast. SQLite takes no index of such a column for a
+// value that has the affinity REAL. https://sqlite.org/datatype3.html#affinity_of_expressions
+func withoutAffinity(op *builtin.Operator, args []tree.Expr) []tree.Expr {
+	for i := 0; i < 2 && len(args) == 2; i++ {
+		v, column := args[i].(*tree.Var)
+		cast, ok := args[1-i].(*tree.Cast)
+		if column && ok && cast.Run && (v.OID == types.Float4OID || v.OID == types.Float8OID) && tree.IsComparison(op) && !tree.Reads(cast, v.Entry) {
+			args = slices.Clone(args)
+			args[1-i] = &tree.Template{Base: cast.Base, SQL: "(+$1)", Args: []tree.Expr{cast}}
+		}
+	}
+	return args
+}
+
+func readingOf(x tree.Expr, entries ...*tree.Entry) (of reading) {
+	tree.Walk(x, func(y tree.Expr) bool {
+		switch y := y.(type) {
+		case *tree.Var:
+			own := slices.Contains(entries, y.Entry)
+			of.own, of.others = of.own || own, of.others || !own
+		case *tree.SubLink, *tree.SubVar, *tree.Aggregate, *tree.WindowCall, *tree.Row, *rawExpr:
+			of.unclear = true
+		case *tree.Call:
+			of.unclear = of.unclear || y.Fn.Volatility == 'v'
+		}
+		return true
+	})
+	return of
+}
+
+// reading tells whose columns an expression reads.
+type reading struct {
+	own     bool // those of the entries
+	others  bool
+	unclear bool // it has more in it, or not the same value each time
 }

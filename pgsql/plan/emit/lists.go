@@ -3,6 +3,7 @@ package emit
 import (
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 )
@@ -49,4 +50,14 @@ func (e *emitter) inValues(list []tree.Expr) {
 		e.expand(unnest.SQL, []tree.Expr{&tree.Const{Val: arrayOf(part)}}, part[0].Type(), false, false)
 		union = " UNION ALL "
 	}
+}
+
+// implemented returns the function with exactly these argument types, which has to be there.
+func implemented(name string, args ...types.OID) *builtin.Function {
+	for _, fn := range builtin.Functions(name) {
+		if slices.Equal(fn.Args, args) && fn.Implemented() {
+			return fn
+		}
+	}
+	panic("no function " + name)
 }

@@ -96,51 +96,56 @@ func (r Report) summary() (all Fields) {
 	return all
 }
 
+// Run is what was measured of a whole statement.
+type Run struct {
+	Rows           int64
+	Planning, Took time.Duration
+}
+
 // figures are those of a node that are shown.
 type figures struct{ costs, times, rows, removed, buffers Fields }
 
 func (r Report) figures(n *Node) (f figures) {
 	if r.Costs {
-		f.costs = Fields{{"Startup Cost", number(n.startup*costOfRow, 2)}, {"Total Cost", number(n.cost*costOfRow, 2)}, {"Plan Rows", number(max(n.rows, 1), 0)}, {"Plan Width", n.Width}}
+		f.costs = Fields{{"Startup Cost", number(n.startup*costOfRow, 2)}, {"Total Cost", number(n.cost*costOfRow, 2)}, {"Plan Rows", number(n.shownRows(), 0)}, {"Plan Width", n.Width}}
 	}
-	a := n.measured()
-	if !a.counted {
+	c := n.Counters
+	if c == nil {
 		return f
 	}
-	f.rows = Fields{{"Actual Rows", number(a.rows/max(a.loops, 1), 0)}, {"Actual Loops", number(a.loops, 0)}}
+	loops := float64(c.Loops)
+	each := func(rows int64) json.Number { return number(float64(rows)/max(loops, 1), 0) }
+	f.rows = Fields{{"Actual Rows", each(c.Rows)}, {"Actual Loops", number(loops, 0)}}
 	if r.Timing {
-		f.times = Fields{{"Actual Startup Time", milliseconds(a.first, a.loops)}, {"Actual Total Time", milliseconds(a.time, a.loops)}}
+		f.times = Fields{{"Actual Startup Time", milliseconds(c.Startup, loops)}, {"Actual Total Time", milliseconds(c.Total, loops)}}
 	}
-	if c := n.Counters; c != nil && c.RemovedByJoin > 0 {
-		f.removed = Fields{{"Rows Removed by Join Filter", number(float64(c.RemovedByJoin)/max(a.loops, 1), 0)}}
+	if c.RemovedByJoin > 0 {
+		f.removed = Fields{{"Rows Removed by Join Filter", each(c.RemovedByJoin)}}
 	}
-	if a.removed > 0 && (n.Type != "Bitmap Heap Scan" || n.Counters != nil) { // in SQLite that scan tests rows twice
-		f.removed = append(f.removed, Field{"Rows Removed by Filter", number(a.removed/max(a.loops, 1), 0)})
+	if c.Removed > 0 {
+		f.removed = append(f.removed, Field{"Rows Removed by Filter", each(c.Removed)})
 	}
-	if c := n.Counters; c != nil && c.Loops > 0 && strings.HasSuffix(n.Type, "Sort") {
+	if c.Loops > 0 && strings.HasSuffix(n.Type, "Sort") {
 		f.removed = append(f.removed, Field{"Sort Method", map[bool]string{false: "quicksort", true: "external merge"}[c.Spilled]})
-	} else if c != nil && c.Spilled {
+	} else if c.Spilled {
 		f.removed = append(f.removed, Field{"Storage", "Disk"})
 	}
-	if r.Buffers && a.hit+a.read > 0 {
-		f.buffers = Fields{{"Shared Hit Blocks", a.hit}, {"Shared Read Blocks", a.read}}
+	if r.Buffers && c.Hits+c.Reads > 0 {
+		f.buffers = Fields{{"Shared Hit Blocks", c.Hits}, {"Shared Read Blocks", c.Reads}}
 	}
 	return f
 }
 
-// measured returns what the node did.
-func (n *Node) measured() actual {
-	c := n.Counters
-	if c == nil {
-		return n.actual
+// shownRows is the estimate of rows. Only a ModifyTable without RETURNING has none.
+func (n *Node) shownRows() float64 {
+	if n.Operation != "" {
+		return n.rows
 	}
-	a := actual{counted: true, rows: float64(c.Rows), loops: float64(c.Loops), removed: float64(c.Removed), first: c.Startup}
-	a.time, a.hit, a.read = c.Total, c.Hits, c.Reads
-	return a
+	return max(n.rows, 1)
 }
 
 func (n *Node) title() string {
-	title := strings.TrimSpace(n.Type + " " + n.Command)
+	title := strings.TrimSpace(cmp.Or(n.Operation, n.Type) + " " + n.Command)
 	if n.Backward {
 		title += " Backward"
 	}
@@ -165,9 +170,9 @@ func (r Report) text(n *Node, lead string) []string {
 	if f.costs != nil {
 		head += fmt.Sprintf("  (cost=%v..%v rows=%v width=%v)", f.costs.values()...)
 	}
-	switch a := n.measured(); {
-	case !a.counted:
-	case a.loops == 0:
+	switch {
+	case n.Counters == nil:
+	case n.Counters.Loops == 0:
 		head += " (never executed)"
 	case f.times != nil:
 		head += fmt.Sprintf(" (actual time=%v..%v rows=%v loops=%v)", append(f.times, f.rows...).values()...)
@@ -229,6 +234,7 @@ func (r Report) node(n *Node, relationship string) Fields {
 		{"Subplan Name", n.Name},
 		{"Join Type", n.Join},
 		{"Command", n.Command},
+		{"Operation", n.Operation},
 		{"Scan Direction", direction},
 		{"Index Name", n.Index},
 		{"Relation Name", n.Relation},

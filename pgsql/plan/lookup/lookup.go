@@ -3,7 +3,7 @@ package lookup
 import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -111,13 +111,14 @@ func (l *Names) lookUp(rv *ast.RangeVar) *catalog.Relation {
 
 // Options is what a statement's meaning depends on besides its text.
 type Options struct {
-	Catalog           *catalog.Catalog
-	SearchPath        []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
-	NamedPath         []string    // where new relations go: catalog.NamedPath; nil is SearchPath
-	ParamTypes        []types.OID // declared types of $1…; 0 is to be inferred
-	Env               *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
-	Literals          *types.Env  // what the text of a constant means; nil is Env
-	Rowwise           bool        // a write goes row by row, also where it need not
+	Catalog    *catalog.Catalog
+	SearchPath []string    // where names are looked up: catalog.EffectivePath, "$user" already replaced
+	NamedPath  []string    // where new relations go: catalog.NamedPath; nil is SearchPath
+	ParamTypes []types.OID // declared types of $1…; 0 is to be inferred
+	Env        *types.Env  // folding of constants: TimeZone, DateStyle; nil is the default
+	Literals   *types.Env  // what the text of a constant means; nil is Env
+	// ByExecutor has the executor run a write even if it is simple.
+	ByExecutor        bool
 	User              string
 	Role, SessionRole uint32                            // 0 is the system, for which nothing is checked
 	Defines           bool                              // the statement keeps its queries and does not run them

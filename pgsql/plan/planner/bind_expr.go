@@ -39,6 +39,9 @@ func (p *planner) bindAll(xs []tree.Expr) []*expr.Expr {
 func (p *planner) bind(x tree.Expr) *expr.Expr {
 	p.Common.Check()
 	y := p.groupKey(x)
+	if len(p.shared) > 0 && p.shared[x] != nil {
+		y = p.shared[x]
+	}
 	if y == nil {
 		y = p.bindNode(x).As(x.Type())
 	}
@@ -68,6 +71,11 @@ func (p *planner) groupKey(x tree.Expr) *expr.Expr {
 func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 	switch x := x.(type) {
 	case *tree.Var:
+		if p.Binding != nil {
+			if n, bound := p.Binding.Column(x.Entry, x.Col); bound {
+				return p.parameter(n, x.OID)
+			}
+		}
 		b := p.entries[x.Entry]
 		if b.columns[x.Col] == nil {
 			b.columns[x.Col] = b.make(x.Col)
@@ -76,7 +84,7 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 	case *tree.Const:
 		return expr.Constant(x.Val, x.OID)
 	case *tree.Param:
-		return expr.New(expr.Expr{Kind: expr.Param, Type: x.OID, Number: x.Num})
+		return p.parameter(x.Num, x.OID)
 	case *tree.Op:
 		return p.bindOperator(x)
 	case *tree.Call:
@@ -152,6 +160,13 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 	panic(fmt.Sprintf("cannot plan %T", x))
 }
 
+func (p *planner) parameter(number int, oid types.OID) *expr.Expr {
+	if p.Binding != nil {
+		number = p.Binding.Parameter(number)
+	}
+	return expr.New(expr.Expr{Kind: expr.Param, Type: oid, Number: number})
+}
+
 func negatedIf(not bool, x *expr.Expr) *expr.Expr {
 	if not {
 		return expr.Negated(x)
@@ -177,6 +192,9 @@ func (p *planner) expand(t expr.Template, fn *builtin.Function) *expr.Expr {
 
 // completion returns expr.Template.Complete for the template of a function, which may be nil.
 func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
+	if fn != nil && fn.ReadsByCall() {
+		p.query.Stored, p.query.AnyTable = true, true
+	}
 	return func(x *expr.Expr) {
 		if x.Declared = x.Name == builtin.DeclaredCall; fn != nil {
 			x.Varies = fn.Volatility == 'v' || p.Common.Configures && fn.Name == "current_setting"

@@ -121,7 +121,7 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 		e.rowid = p.newSlot()
 		slots = append(slots, e.rowid)
 	}
-	e.binding = &binding{columns: make([]*expr.Expr, len(slots)), make: func(i int) *expr.Expr { return expr.ColumnAt(slots[i], r.Columns[i].OID) }}
+	e.binding = &binding{table: e, columns: make([]*expr.Expr, len(slots)), make: func(i int) *expr.Expr { return expr.ColumnAt(slots[i], r.Columns[i].OID) }}
 	p.tables = append(p.tables, e)
 	p.bindEntry(r, e.binding)
 	if all := expr.SlotsOf(slots...); r.Family == nil {
@@ -191,7 +191,7 @@ func (p *planner) bindStored(s *scan, text string) *expr.Expr {
 	if tree.Contains(x, func(y tree.Expr) bool { v, ok := y.(*tree.Var); return ok && v.Entry != s.Entry }) {
 		return nil // it reads a column that only a child has
 	}
-	p.bindEntry(s.Entry, &binding{columns: slices.Clone(s.columns), make: s.make}) // so its columns do not count as used
+	p.bindEntry(s.Entry, &binding{columns: slices.Clone(s.columns), make: s.make, table: s.tableEntry}) // so its columns do not count as used
 	return p.bind(x)
 }
 

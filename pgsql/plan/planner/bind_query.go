@@ -17,10 +17,12 @@ type binder struct {
 	entries  map[*tree.Entry]*binding
 	ctes     map[*tree.CTE]*cte // those that are not put in the place of their references
 	levels   []*level           // of the queries that are being bound, the outermost first
+	inScope  map[*tree.CTE]bool // those of the queries that are being bound
 	cases    map[*tree.Case]*expr.Expr
-	compared []*expr.Expr // the columns of the sub-query whose comparison is being bound
-	body     *body        // of the function that is being bound in the place of its call, or nil
-	inverted bool         // a table has an inverted index
+	shared   map[tree.Expr]*expr.Expr // the sub-queries that several assignments have in common
+	compared []*expr.Expr             // the columns of the sub-query whose comparison is being bound
+	body     *body                    // of the function that is being bound in the place of its call, or nil
+	inverted bool                     // a table has an inverted index
 
 	versions, counters expr.Slots // those of all queries of WITH, and of all bodies
 }
@@ -36,6 +38,7 @@ func (b *binder) settled(reads expr.Slots) bool {
 type binding struct {
 	columns []*expr.Expr
 	make    func(column int) *expr.Expr
+	table   *tableEntry // nil for other entries
 }
 
 // level is a query that is being bound.
@@ -67,7 +70,8 @@ func (p *planner) bindQuery(q *tree.Query) (rows relation, columns []*expr.Expr)
 	l := &level{Query: q, first: p.compiler.NewSlots(0), body: p.body}
 	p.levels = append(p.levels, l)
 	defer func() { p.levels = p.levels[:len(p.levels)-1] }()
-	kept := p.bindCTEs(q)
+	kept, leave := p.bindCTEs(q)
+	defer leave()
 	switch {
 	case q.Op != ast.SetOpNone:
 		rows = p.bindSetOperation(q)
@@ -75,6 +79,9 @@ func (p *planner) bindQuery(q *tree.Query) (rows relation, columns []*expr.Expr)
 		rows = p.bindValues(q)
 	default:
 		rows = p.bindWhere(p.bindFrom(q.From), q.Where)
+	}
+	if q.Write != nil {
+		rows = p.bindWrite(q, rows)
 	}
 	return p.within(kept, p.bindRest(l, rows))
 }
@@ -193,6 +200,9 @@ func (p *planner) arrange(s *selection, places []int, sets *functions) {
 	}
 	if s.rows = newSorted(s.rows, withKeys(order, on)); on != nil {
 		s.rows = &distinctOn{above(s.rows), s.rows, on}
+	}
+	if q.Marks != nil {
+		s.rows = p.bindLocks(q, s.rows)
 	}
 	if q.RowsFirst && sets == nil {
 		s.rows = p.limited(q, s.rows, order)
@@ -378,17 +388,23 @@ func (p *planner) bindSetOperation(q *tree.Query) (rows relation) {
 	return &copies{above(groups), groups, counts[0], counts[1], q.Op == ast.Intersect, q.All}
 }
 
-// bindCTEs binds the queries of WITH whose rows are kept. The others are bound where they are read.
-func (p *planner) bindCTEs(q *tree.Query) (kept []*cte) {
+// bindCTEs binds the queries of WITH whose rows are kept. The others are bound where they are read. leave ends their scope.
+func (p *planner) bindCTEs(q *tree.Query) (kept []*cte, leave func()) {
+	var entered []*tree.CTE
 	for _, c := range q.CTEs {
-		once := c.Materialize == ast.MaterializeAlways || c.Refs > 1 && c.Materialize == ast.MaterializeDefault
-		if delete(p.ctes, c); c.Refs == 0 || !c.Recursive && !once && !tree.VolatileQuery(c.Query) {
+		if p.inScope[c] { // the action of a rule has the WITH clause of its statement again
+			continue
+		} else if p.inScope == nil {
+			p.inScope = map[*tree.CTE]bool{}
+		}
+		p.inScope[c], entered = true, append(entered, c)
+		if delete(p.ctes, c); !isKept(c) {
 			continue
 		}
 		if p.ctes == nil {
 			p.ctes = map[*tree.CTE]*cte{}
 		}
-		own := &cte{name: c.Name, version: p.newSlot()}
+		own := &cte{name: c.Name, version: p.newSlot(), writes: c.Query.Write != nil}
 		p.versions = p.versions.Union(expr.SlotsOf(own.version))
 		var columns []*expr.Expr
 		if c.Recursive {
@@ -401,12 +417,26 @@ func (p *planner) bindCTEs(q *tree.Query) (kept []*cte) {
 		}
 		p.ctes[c], kept = own, append(kept, own)
 	}
-	return kept
+	return kept, func() {
+		for _, c := range entered {
+			delete(p.inScope, c)
+		}
+	}
+}
+
+// isKept tells whether a query of WITH runs once, and not in the place of each reference.
+func isKept(c *tree.CTE) (kept bool) {
+	if c.Query.Write != nil || c.Refs == 0 {
+		return c.Query.Write != nil
+	}
+	tree.EachQuery(c.Query, func(q *tree.Query) { kept = kept || q.Marks != nil })
+	return kept || c.Recursive || c.Materialize == ast.MaterializeAlways || c.Refs > 1 && c.Materialize == ast.MaterializeDefault || tree.VolatileQuery(c.Query)
 }
 
 func (p *planner) bindRecursion(c *tree.CTE) (rows relation, columns []*expr.Expr) {
 	q := c.Query
-	kept := p.bindCTEs(q)
+	kept, leave := p.bindCTEs(q)
+	defer leave()
 	slots, columns := p.newColumns(len(q.Left.Visible()), func(i int) types.OID { return cmp.Or(c.Columns[i].OID, types.UnknownOID) })
 	r := &recursion{working: &cte{name: c.Name, version: p.newSlot(), slots: slots}, distinct: !q.All}
 	for i, x := range columns {

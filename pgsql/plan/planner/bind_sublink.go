@@ -63,7 +63,7 @@ func semiJoin(kind exec.JoinKind, rows, inner relation, on []*expr.Expr) relatio
 
 // bindExists binds the query of EXISTS, without what cannot change whether it has a row.
 func (p *planner) bindExists(q *tree.Query) relation {
-	if count, constant := tree.ConstInt(tree.WithoutImplicit(q.Limit)); q.Op == ast.SetOpNone && q.Values == nil && q.Sets == nil && !q.Grouping &&
+	if count, constant := tree.ConstInt(tree.WithoutImplicit(q.Limit)); q.Marks == nil && q.Op == ast.SetOpNone && q.Values == nil && q.Sets == nil && !q.Grouping &&
 		q.Offset == nil && (q.Limit == nil || constant && count > 0) {
 		q = &tree.Query{Level: q.Level, CTEs: q.CTEs, From: q.From, Where: q.Where}
 	}

@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 )
 
 // bitmapSearch is a search of a b-tree or of an inverted index whose rowids go into a bitmap.

@@ -11,6 +11,7 @@ type cte struct {
 	version expr.Slot // names the rows in a run
 	query   relation  // nil for a working table
 	slots   []expr.Slot
+	writes  bool
 	path    *path // of the query, once it is planned
 }
 
@@ -47,7 +48,7 @@ func (r *with) plan(p *planner, req request) *path {
 	t := &path{rows: in.rows, startup: in.startup + query.startup, total: in.total + query.total + query.rows*storeCost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s, own := in.build(need), query.build(expr.SlotsOf(r.slots...))
-		s.node = &exec.With{Input: s.node, Query: own.finish(), Slots: r.slots, Dependence: own.dependence(), Version: r.version}
+		s.node = &exec.With{Input: s.node, Query: own.finish(), Slots: r.slots, Dependence: own.dependence(), Version: r.version, Writes: r.writes}
 		s.reads, s.volatile = s.reads.Union(own.reads.Without(own.writes)), s.volatile || own.volatile
 		if s.sets(r.version); s.shown != nil {
 			own.shown.Name, own.shown.Relationship = "CTE "+r.name, "InitPlan"

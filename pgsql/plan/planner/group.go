@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 )
 
 // group is GROUP BY, DISTINCT, or aggregates over all rows. Its keys are columns of its input. All columns of the input stay,

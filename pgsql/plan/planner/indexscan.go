@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 )
 
 // search is how an index finds rows for some restrictions.

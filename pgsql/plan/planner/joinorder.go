@@ -7,7 +7,7 @@ import (
 
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 )
 
 // The order of joins
@@ -298,7 +298,7 @@ func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)
 	}
 	if !hashes {
 		if it.lateral.Empty() {
-			j.inner = p.materialized(j.inner, false)
+			j.inner = p.materialized(j.inner)
 			loops(p.nestedLoop(j, j.inner.rows*rereadCost))
 		}
 		return

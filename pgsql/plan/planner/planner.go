@@ -6,8 +6,8 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/explain"
-	"polyreme/pgsql/plan/optimize/distribution"
 	"polyreme/pgsql/plan/tree"
 )
 
@@ -20,6 +20,8 @@ type Config struct {
 	Calls func(function uint32) bool
 	// Formula returns the text by which an aggregate of the schema calls one of its functions.
 	Formula func(*tree.Formula) string
+	// Binding, unless it is nil, makes parameters of the columns that the query has from outside.
+	Binding tree.Binding
 	// Explain is nil unless the plan is made to be shown.
 	Explain *Explaining
 }
@@ -67,6 +69,7 @@ type planner struct {
 
 	// While the plan is built: nested tells that a sub-query is, and seldom that the expressions are computed for a row or two.
 	nested, seldom bool
+	scans          []uint32 // the tables that have been built so far, but for those of exec.Plan.First
 
 	sources  map[*expr.Expr]tree.Expr // for EXPLAIN
 	subPlans []*explain.Node          // that no operator shows yet
@@ -93,6 +96,7 @@ func Plan(q *tree.Query, config Config) *Query {
 	}
 	top := p.best(rows, req).build(expr.SlotsOf(p.query.Columns...))
 	p.query.Root, p.query.Shown, p.query.Layout = top.finish(), top.shown, p.compiler.Layout
+	p.query.Tables = slices.Compact(slices.Sorted(slices.Values(p.scans)))
 	return p.query
 }
 

@@ -94,7 +94,11 @@ func (r *project) plan(p *planner, req request) *path {
 	if len(below.order) == 0 && len(req.order) > 0 { // all rows go into a sort
 		below.rows, below.bound = 0, expr.Discard
 	}
-	in := p.best(r.input, below)
+	return p.filtered(r.over(p, p.best(r.input, below)), rest, r.outputs)
+}
+
+// over computes the values for the rows of a path of the input.
+func (r *project) over(p *planner, in *path) *path {
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		var computed []int
@@ -120,7 +124,7 @@ func (r *project) plan(p *planner, req request) *path {
 		s.node = node
 		return s
 	}
-	return p.filtered(t, rest, r.outputs)
+	return t
 }
 
 // barrier keeps the conditions of the query around it from the rows that a policy or a view with security_barrier is about to
@@ -176,15 +180,31 @@ type readFirst struct {
 }
 
 func (r *readFirst) plan(p *planner, req request) *path {
-	return p.filtered(p.materialized(p.best(r.input, request{}), true), req.quals, r.outputs)
+	in := p.best(r.input, request{})
+	t := &path{rows: in.rows, startup: in.total, total: in.total + in.rows*storeCost}
+	t.build = func(need expr.Slots) *step {
+		s := p.newStep("Materialize", t)
+		s.node = s.input(p.buildEager(in, need))
+		return s
+	}
+	return p.filtered(t, req.quals, r.outputs)
+}
+
+// buildEager builds a path so that all its rows are read before the first is given.
+func (p *planner) buildEager(in *path, need expr.Slots) *step {
+	before := len(p.scans)
+	s := in.build(need)
+	s.node = &exec.Materialize{Input: s.node, Slots: s.kept(need), Dependence: s.dependence(), Eager: true, First: len(p.query.First)}
+	p.query.First, p.scans = append(p.query.First, slices.Clone(p.scans[before:])), p.scans[:before]
+	return s
 }
 
 // materialized keeps the rows of a path for when it runs again.
-func (p *planner) materialized(in *path, eager bool) *path {
+func (p *planner) materialized(in *path) *path {
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*storeCost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s, input := p.newStep("Materialize", t), in.build(need)
-		s.node = &exec.Materialize{Input: s.input(input), Slots: input.kept(need), Dependence: input.dependence(), Eager: eager}
+		s.node = &exec.Materialize{Input: s.input(input), Slots: input.kept(need), Dependence: input.dependence()}
 		return s
 	}
 	return t

@@ -5,7 +5,7 @@ import (
 
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 )
 
 // relation is an operator of relational algebra.

@@ -9,7 +9,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/tree"
 )
 
@@ -135,6 +135,7 @@ func (c *scanCosting) sequential() *path {
 
 func (c *scanCosting) newStep(kind string, t *path) *step {
 	s := c.p.newStep(kind, t)
+	c.p.scans = append(c.p.scans, c.table.OID)
 	if c.p.query.Stored = true; s.shown != nil {
 		s.shown.Relation, s.shown.Alias, s.shown.Width = c.table.Name, c.Alias, int(c.width)
 		if c.table != c.Relation && !c.Aliased {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
 )
 

@@ -6,7 +6,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
-	"polyreme/pgsql/plan/optimize/distribution"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
 )
 

@@ -48,7 +48,7 @@ func (r *Entry) Source() *Query {
 
 // Plain tells whether an entry is written as the name of a table.
 func (r *Entry) Plain() bool {
-	return r.Kind == RelationEntry && r.Relation.Stored() && r.Family == nil && r.Filter == nil && r.Sample == nil && r.Without == nil && r.Gone == nil
+	return r.Kind == RelationEntry && r.Relation.Stored() && r.Family == nil && r.Filter == nil && r.Sample == nil && r.Gone == nil
 }
 
 // Leaves are the entries of join trees, from the left.

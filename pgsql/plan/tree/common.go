@@ -11,13 +11,11 @@ type Common struct {
 	Interrupts
 	Advice
 	Collations Collations
-	Leakproof  bool     // the statement is: its conditions need not be kept from hidden rows
-	Configures bool     // it calls set_config, so a setting is no constant to it
-	Entries    []*Entry // by their numbers, from 1
-	Top        *Query   // what the statement reads, or nil
-	Params     int      // $1 to $n
-	// InnerLocks are those of the sub-queries that have been written so far.
-	InnerLocks []RowLock
+	Leakproof  bool      // the statement is: its conditions need not be kept from hidden rows
+	Configures bool      // it calls set_config, so a setting is no constant to it
+	Entries    []*Entry  // by their numbers, from 1
+	Top        *Query    // what the statement reads, or nil
+	Params     int       // $1 to $n
 	Binding    Binding   // of the part of the statement that is being written, nil where it has no parts
 	Prunings   []Pruning // of the entries with descendants that are read or written
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
@@ -48,8 +46,6 @@ type Binding interface {
 	Column(r *Entry, col int) (param int, bound bool)
 	// Parameter returns the part's own number for a parameter.
 	Parameter(n int) int
-	// Reads notes a relation that the part reads.
-	Reads(relation uint32)
 }
 
 // NewEntry numbers a range table entry.

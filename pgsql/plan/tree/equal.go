@@ -138,13 +138,13 @@ func (c *comparison) pair(x, y *Entry) bool {
 	}
 	c.entries[x] = y
 	named := x.Alias == y.Alias && slices.EqualFunc(x.Columns, y.Columns, func(a, b Column) bool { return a.Name == b.Name })
-	stored := x.Relation == y.Relation && x.View == y.View && x.Only == y.Only && x.Kept == y.Kept && x.Param == y.Param
+	stored := x.Relation == y.Relation && x.View == y.View && x.Only == y.Only && x.Param == y.Param
 	return x.Kind == y.Kind && named && stored && c.visibleRows(x, y) &&
 		c.queries(x.Query, y.Query) && c.withQueries(x.CTE, y.CTE) && c.functions(x.Function, y.Function)
 }
 
 func (c *comparison) visibleRows(x, y *Entry) bool {
-	return c.lists(x.Sample, y.Sample) && c.exprs(x.Filter, y.Filter) && c.pair(x.Without, y.Without) &&
+	return c.lists(x.Sample, y.Sample) && c.exprs(x.Filter, y.Filter) &&
 		c.exprs(x.Inside.Where, y.Inside.Where) && c.tails(Tail{Order: x.Inside.Order, Limit: x.Inside.Limit}, Tail{Order: y.Inside.Order, Limit: y.Inside.Limit})
 }
 

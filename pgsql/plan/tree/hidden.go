@@ -40,6 +40,20 @@ func RowIDAs(oid types.OID, r *Entry, pos int) Expr {
 	return &Var{Base: Typed(oid, -1, pos), Entry: r, Col: at}
 }
 
+// FoundColumn is the physical name of a column that the target of INSERT … ON CONFLICT has for RETURNING. It tells whether the
+// row has been updated, and not inserted.
+const FoundColumn = "found"
+
+// Found returns that column.
+func Found(r *Entry) Expr {
+	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Hidden && c.Physical == FoundColumn })
+	if at < 0 {
+		at = len(r.Columns)
+		r.Columns = append(r.Columns, Column{OID: types.BoolOID, Typmod: -1, Physical: FoundColumn, Hidden: true})
+	}
+	return NewVar(r, at, -1)
+}
+
 // VersionOf is RowVersion of a row with these values.
 func VersionOf(columns []Expr, pos int) Expr {
 	return &Template{Base: Typed(types.XidOID, -1, pos), SQL: "pg_row_version($1)", Args: []Expr{&Row{Base: Typed(types.RecordOID, -1, pos), Args: columns}}}

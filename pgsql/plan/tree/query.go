@@ -59,15 +59,21 @@ func OuterJoined(item FromItem, meant func(*Entry) bool, nullable bool) bool {
 //
 // SQLite keeps the two apart: restriction 5 of its query flattener.
 
-// isEffect tells whether x is a call of a function that has an effect.
-func isEffect(x Expr) bool {
+// IsEffect tells whether x is a call of a function that has an effect.
+func IsEffect(x Expr) bool {
 	f, ok := x.(*Call)
 	return ok && f.Body == nil && (f.Fn.Effects.Has(effect.Draws|effect.Notifies) || f.Fn.Called() && f.Fn.Volatility == 'v')
 }
 
+// MayWrite tells whether x is a call of a volatile function that has statements of its own.
+func MayWrite(x Expr) bool {
+	f, ok := x.(*Call)
+	return ok && f.Body == nil && f.Fn.Called() && f.Fn.Volatility == 'v'
+}
+
 // hasEffect tells whether an effect is in x.
 func hasEffect(x Expr) bool {
-	return Contains(x, isEffect)
+	return Contains(x, IsEffect)
 }
 
 // Postponed tells whether target i is computed after the sort.

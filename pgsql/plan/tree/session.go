@@ -38,10 +38,10 @@ func EffectsOf(x Expr) (all effect.Set) {
 	return all
 }
 
-// ReadsTable tells whether a sub-query in x reads one of some tables.
+// ReadsTable tells whether a sub-query in x reads one of some tables, or for nil any.
 func ReadsTable(x Expr, tables []*catalog.Relation) (reads bool) {
 	among := func(r *catalog.Relation) bool {
-		return r != nil && slices.ContainsFunc(tables, func(table *catalog.Relation) bool { return table.OID == r.OID })
+		return r != nil && (tables == nil || slices.ContainsFunc(tables, func(table *catalog.Relation) bool { return table.OID == r.OID }))
 	}
 	seen := map[*CTE]bool{}
 	var look func(q *Query)

@@ -434,7 +434,8 @@ type Query struct {
 	HasAgg, HasWindow bool
 	RowsFirst         bool // all its rows are read before the columns with effects are computed
 	SingleRow         bool // known to give at most one row
-	Claimed           bool // the rows that it locks are among its columns (Claims)
+
+	Write *Write // of a statement that changes rows, whose RETURNING are the targets; else nil
 
 	Groups
 	SetOperation
@@ -464,6 +465,7 @@ type Tail struct {
 	Offset   Expr
 	WithTies bool
 	Locking  []ast.LockingClause // FOR UPDATE and its kin
+	Marks    []RowMark           // the tables that these apply to (MarkLocks)
 }
 
 // Assignment is a column and its new value.
@@ -508,14 +510,15 @@ type Visibility struct {
 
 // Conflict is ON CONFLICT.
 type Conflict struct {
-	Index   *Entry      // the target again: what keys and predicate are over
-	Keys    []Expr      // of the unique index that it is about; nil: of any
-	Only    Expr        // the index's predicate
-	Arbiter uint32      // its OID
-	Checks  []ViewCheck // of the update
-	Update  bool
-	Set     []Assignment
-	Where   Expr
+	Excluded *Entry      // of DO UPDATE
+	Index    *Entry      // the target again: what keys and predicate are over
+	Keys     []Expr      // of the unique index that it is about; nil: of any
+	Only     Expr        // the index's predicate
+	Arbiter  uint32      // its OID
+	Checks   []ViewCheck // of the update
+	Update   bool
+	Set      []Assignment
+	Where    Expr
 }
 
 // Change is UPDATE or DELETE.
@@ -531,18 +534,17 @@ type Change struct {
 
 // CTE is a common table expression.
 type CTE struct {
-	Name          string
-	ID            int
-	Query         *Query
-	Columns       []Column
-	Recursive     bool
-	Working       bool // its recursive term is being analyzed
-	Refs          int
-	Ref           *Entry     // the last reference: at first that of the recursive term
-	ByGenerations bool       // its recursive term takes all rows of the step before at once, which SQLite does not
-	Traversal     *Traversal // nil unless it has the columns of SEARCH or CYCLE
-	Renames       bool       // its columns were named in WITH
-	Materialize   ast.CTEMaterialize
+	Name        string
+	ID          int
+	Query       *Query
+	Columns     []Column
+	Recursive   bool
+	Working     bool // its recursive term is being analyzed
+	Refs        int
+	Ref         *Entry     // the last reference: at first that of the recursive term
+	Traversal   *Traversal // nil unless it has the columns of SEARCH or CYCLE
+	Renames     bool       // its columns were named in WITH
+	Materialize ast.CTEMaterialize
 }
 
 // Traversal is SEARCH and CYCLE as they were written.
@@ -564,7 +566,7 @@ const (
 	CTEEntry
 	ExcludedEntry // excluded of ON CONFLICT
 	TriggerEntry  // old or new in WHEN of a trigger
-	KeptEntry     // rows that an earlier step has kept (Steps), or that a parameter has
+	KeptEntry     // rows that a parameter has
 )
 
 // Entry is a range table entry.
@@ -588,12 +590,9 @@ type Entry struct {
 	XMLTable *XMLTable // that Query has been made of, for printing
 	Columns  []Column
 	Target   bool // of INSERT, UPDATE, DELETE
-	Claimed  bool // some query locks its rows
 	Lateral  bool
-	Kept     int      // KeptEntry: the number of the rows
-	Param    int      // KeptEntry: the number of the parameter, 0 for none
+	Param    int      // KeptEntry: the number of the parameter
 	Gone     []uint32 // of a relation that is searched: those of its tables that have rows which are gone (lookup.Options.Gone)
-	Without  *Entry   // of a relation: kept rows with the ids of those that are not seen
 
 	ResultType types.OID // of a function whose columns are those of a composite type: that type; else 0
 }

@@ -47,6 +47,7 @@ func WalkQuery(q *Query, visit func(Expr) bool) {
 		walkAll(q.Sets.Function.Calls, visit)
 	}
 	Walk(q.Where, visit)
+	q.Write.walk(visit)
 	Walk(q.Having, visit)
 	Walk(q.Limit, visit)
 	Walk(q.Offset, visit)

@@ -1,0 +1,229 @@
+package exec
+
+import (
+	"slices"
+
+	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/exec/rowstore"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+)
+
+// LockRows locks the rows of some tables that each row of its input comes from. Where another transaction has changed one of
+// these meanwhile, it computes its row again from the newest version, as PostgreSQL's EvalPlanQual does.
+//
+// A request for locks may cross the network. So it locks as many rows at once as are sure to be wanted.
+type LockRows struct {
+	Input Node
+	Marks []RowMark
+	Slots []expr.Slot // of the input, as far as anything reads them later
+	// Recheck has a row if the slots still make one once the marked tables have their newest versions in them.
+	Recheck Node
+
+	Bound expr.Slot // in which a Limit tells how many rows it wants, or Discard
+	// Outermost tells that its rows are those of the result, and Sparing that an operator above may stop at any row.
+	Outermost, Sparing bool
+	// Singly tells that a function with effects runs for each of its rows before the next one is locked.
+	Singly bool
+	// Volatile tells that the input must not be read ahead.
+	Volatile bool
+}
+
+// RowMark is a table in FROM whose rows are locked.
+type RowMark struct {
+	Table    expr.Eval // the OID of the table that stores the row
+	RowID    expr.Slot // NULL where an outer join has found no row
+	Strength expr.Eval // an ast.LockStrength, or NULL for a row that needs no lock
+	Wait     ast.LockWait
+	// Changes tells that the statement is about to change the row, and ByPlace that it names the row by its ctid.
+	Changes, ByPlace bool
+	// Columns has for each of its tables the slots of the columns, in their order.
+	Columns map[uint32][]expr.Slot
+}
+
+// Locker takes the locks of rows for a transaction.
+type Locker interface {
+	// Lock decides about at least one of the pending candidates, and about none before it has decided about the earlier ones.
+	Lock(b *Batch) error
+}
+
+// Batch has the candidates that LockRows has read.
+type Batch struct {
+	Marks      []RowMark
+	Candidates []Candidate
+	// Want is how many of them are to be locked, or 0 for all. Only with SKIP LOCKED are there more candidates than that.
+	Want int
+
+	it *lockRows
+}
+
+// Candidate is a row of the input.
+type Candidate struct {
+	Rows    []MarkedRow // for each mark, as the query has found them
+	Verdict Verdict
+	Revised bool // Batch.Revise has given it other versions
+
+	record []byte
+}
+
+// MarkedRow is a row of a table. Table is 0 where there is none to lock.
+type MarkedRow struct {
+	Table    uint32
+	RowID    int64
+	Strength ast.LockStrength
+}
+
+// Verdict is what has become of a Candidate.
+type Verdict uint8
+
+// The verdicts.
+const (
+	Pending Verdict = iota
+	Locked
+	Dropped
+)
+
+// Version is a row of a table as it is now. Values is nil for one that has been deleted.
+type Version struct {
+	RowID  int64
+	Values []types.Value
+}
+
+// Revise computes a candidate again from other versions of its rows, and drops it if it no longer qualifies. versions has an item
+// for each mark, which is nil for a row that is as it was found.
+func (b *Batch) Revise(c *Candidate, versions []*Version) (err error) {
+	defer catch(&err)
+	it, slots := b.it, b.it.r.Slots
+	rowstore.Cut(c.record, slots, it.Slots)
+	for i, v := range versions {
+		switch mark := &b.Marks[i]; {
+		case v == nil:
+		case v.Values == nil:
+			slots[mark.RowID] = types.Value{}
+		default:
+			for n, slot := range mark.Columns[c.Rows[i].Table] {
+				slots[slot] = v.Values[n]
+			}
+			slots[mark.RowID] = types.IntValue(v.RowID)
+		}
+	}
+	if it.recheck == nil {
+		it.recheck = it.Recheck.open(it.r)
+	}
+	if it.recheck.rewind(); it.recheck.next() {
+		c.record, c.Revised = slices.Clone(it.r.recordOf(it.Slots)), true
+	} else {
+		c.Verdict = Dropped
+	}
+	return nil
+}
+
+const (
+	// batchRowsMax and batchBytesMax bound the candidates of one request.
+	batchRowsMax  = 2048
+	batchBytesMax = 1 << 20
+	// skipAhead is how many candidates SKIP LOCKED offers at least, since others may have the first ones.
+	skipAhead = 32
+)
+
+type lockRows struct {
+	*LockRows
+	r              *Run
+	input, recheck iterator
+	stash          stash
+	batch          Batch
+	given          int64
+	exhausted      bool
+}
+
+func (n *LockRows) open(r *Run) iterator {
+	if r.Locker == nil {
+		return n.Input.open(r)
+	}
+	it := &lockRows{LockRows: n, r: r, input: n.Input.open(r)}
+	it.batch = Batch{Marks: n.Marks, it: it}
+	return it
+}
+
+func (it *lockRows) rewind() {
+	it.batch.Candidates, it.given, it.exhausted, it.stash.full = nil, 0, false, false
+	it.input.rewind()
+}
+
+func (it *lockRows) next() bool {
+	for b := &it.batch; ; {
+		if len(b.Candidates) == 0 || b.Candidates[0].Verdict == Pending {
+			if it.readCandidates(); len(b.Candidates) == 0 {
+				return false
+			}
+			expr.Check(it.r.Locker.Lock(b))
+			continue
+		}
+		c := &b.Candidates[0]
+		if b.Candidates = b.Candidates[1:]; c.Verdict == Locked {
+			rowstore.Cut(c.record, it.r.Slots, it.Slots)
+			it.given++
+			return true
+		}
+	}
+}
+
+// wanted returns how many more rows are sure to be asked for, or 0 for all.
+func (it *lockRows) wanted() int64 {
+	var bounded int64
+	if it.Bound != expr.Discard && it.r.Slots[it.Bound].Int64() > 0 {
+		bounded = max(it.r.Slots[it.Bound].Int64()-it.given, 1)
+	}
+	switch asked := it.r.Wanted; {
+	case it.Singly:
+		return 1
+	case bounded > 0 && asked > 0 && it.Outermost:
+		return min(bounded, asked)
+	case bounded > 0:
+		return bounded
+	case it.Sparing || asked > 0 && !it.Outermost:
+		return 1
+	default:
+		return asked
+	}
+}
+
+// readCandidates adds rows of the input to those that are pending.
+func (it *lockRows) readCandidates() {
+	b, size := &it.batch, batchRowsMax
+	if b.Want = int(min(it.wanted(), batchRowsMax)); b.Want > 0 {
+		size = b.Want
+	}
+	if it.Volatile {
+		size = 1
+	} else if slices.ContainsFunc(it.Marks, func(m RowMark) bool { return m.Wait == ast.LockWaitSkip }) {
+		size = max(size, skipAhead)
+	}
+	if it.exhausted {
+		return
+	}
+	it.stash.restore(it.r, it.Slots)
+	for bytes := 0; len(b.Candidates) < size && bytes < batchBytesMax; {
+		if it.exhausted = !it.input.next(); it.exhausted {
+			return
+		}
+		c := Candidate{Rows: make([]MarkedRow, len(it.Marks))}
+		for i := range it.Marks {
+			c.Rows[i] = it.marked(&it.Marks[i])
+		}
+		c.record = slices.Clone(it.r.recordOf(it.Slots))
+		b.Candidates, bytes = append(b.Candidates, c), bytes+len(c.record)
+	}
+	it.stash.save(it.r, it.Slots)
+}
+
+func (it *lockRows) marked(m *RowMark) (row MarkedRow) {
+	rowid := it.r.Slots[m.RowID]
+	if rowid.IsNull() {
+		return row
+	}
+	if strength := m.Strength(&it.r.Frame); !strength.IsNull() {
+		row = MarkedRow{Table: uint32(m.Table(&it.r.Frame).Int64()), RowID: rowid.Int64(), Strength: ast.LockStrength(strength.Int64())}
+	}
+	return row
+}

@@ -1,0 +1,187 @@
+package exec
+
+import (
+	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/types"
+)
+
+// ModifyTable is INSERT, UPDATE, DELETE or MERGE. It computes what the statement says about each row of its input, and gives
+// that to the Writer. Its own rows are those that have been written, for RETURNING.
+type ModifyTable struct {
+	Input   Node
+	Actions []Action  // one, or the clauses of MERGE
+	Clause  expr.Eval // gives the number of a row's action, or NULL for none; nil where there is only one
+
+	// The row that UPDATE or DELETE has found. These are nil where there is none, and RowID is also nil for a view.
+	Old          []expr.Eval
+	Table, RowID expr.Eval
+
+	// Row is where RETURNING, the checks and ON CONFLICT read the row of the table. Excluded has the row that was proposed.
+	Row, Excluded RowSlots
+	Returns       bool
+}
+
+// RowSlots are the slots of a Row.
+type RowSlots struct {
+	Columns             []expr.Slot
+	Table, RowID, Found expr.Slot
+}
+
+// Row is a row of the table that a statement writes.
+type Row struct {
+	Values []types.Value // of the columns that the table named in the statement has
+	Table  uint32        // that stores it
+	RowID  int64
+	Found  bool // it is a version of a row that was there before
+}
+
+// Action is what a statement does to a row.
+type Action struct {
+	Change   int  // the number by which the Writer knows it
+	Inserts  bool // there is no old row
+	Shared   []Assignment
+	Values   []ColumnValue
+	Checks   []expr.Test // of views and policies
+	Conflict *Action     // ON CONFLICT DO UPDATE, or nil
+	If       expr.Test   // the WHERE of that
+}
+
+// ColumnValue computes the new value of a column.
+type ColumnValue struct {
+	Column int
+	Value  expr.Eval
+}
+
+// Writer does for a table all that the statement does not say itself: triggers, partitions, constraints and foreign keys.
+type Writer interface {
+	// Begin comes before a ModifyTable reads its input, and End after the last row. Rows that the Writer has held back are due then.
+	Begin(actions []Action) error
+	End(actions []Action) error
+	// Write changes one row. The values are valid for the call. new has a value for each column, also for DELETE.
+	Write(t Turn, old Row, new []types.Value) error
+}
+
+// Turn lets a Writer compute the clauses of an action.
+type Turn struct {
+	*Action
+	it *modifyTable
+}
+
+// Passes tells whether a row meets the check with a number.
+func (t Turn) Passes(check int, row Row) (passes bool, err error) {
+	defer catch(&err)
+	t.it.show(&t.it.Row, row)
+	return t.it.r.passes(t.Checks[check]), nil
+}
+
+// OnConflict returns the turn of the row that is in the way of a new one.
+func (t Turn) OnConflict() Turn { return Turn{t.Conflict, t.it} }
+
+// Updates tells of such a turn whether the row is to be updated.
+func (t Turn) Updates(rival, excluded Row) (updates bool, err error) {
+	defer catch(&err)
+	t.it.show(&t.it.Row, rival)
+	t.it.show(&t.it.Excluded, excluded)
+	return t.it.r.passes(t.If), nil
+}
+
+// Assign puts the values that such a turn assigns into a row. They are valid until the next turn.
+func (t Turn) Assign(rival, excluded Row, new []types.Value) (err error) {
+	defer catch(&err)
+	t.it.show(&t.it.Row, rival)
+	t.it.show(&t.it.Excluded, excluded)
+	t.it.assign(t.Action, new)
+	return nil
+}
+
+// Return adds a row to those of the ModifyTable. Its values must not change any more. Only the rows of an INSERT may come
+// after the call of Write that they belong to.
+func (t Turn) Return(row Row) {
+	if t.it.Returns {
+		t.it.written = append(t.it.written, row)
+	}
+}
+
+type modifyTable struct {
+	*ModifyTable
+	r            *Run
+	input        iterator
+	old, new     []types.Value
+	written      []Row
+	begun, ended bool
+}
+
+func (n *ModifyTable) open(r *Run) iterator {
+	width := len(n.Row.Columns)
+	values := make([]types.Value, 2*width)
+	return &modifyTable{ModifyTable: n, r: r, input: n.Input.open(r), old: values[:width], new: values[width:]}
+}
+
+// rewind does nothing, for a statement writes once.
+func (*modifyTable) rewind() {}
+
+func (it *modifyTable) next() bool {
+	w := it.r.Writer
+	if !it.begun {
+		if it.begun = true; w != nil {
+			expr.Check(w.Begin(it.Actions))
+		}
+		it.input.rewind()
+	}
+	for len(it.written) == 0 {
+		if it.ended {
+			return false
+		} else if it.ended = !it.input.next(); !it.ended {
+			it.turn()
+		} else if w != nil {
+			expr.Check(w.End(it.Actions))
+		}
+	}
+	it.show(&it.Row, it.written[0])
+	it.written = it.written[1:]
+	return true
+}
+
+func (it *modifyTable) turn() {
+	f, action := &it.r.Frame, &it.Actions[0]
+	if it.r.Charge(rowWork * (1 + len(it.new))); it.Clause != nil {
+		number := it.Clause(f)
+		if number.IsNull() {
+			return
+		}
+		action = &it.Actions[number.Int64()]
+	}
+	var old Row
+	if clear(it.new); !action.Inserts {
+		for i, value := range it.Old {
+			it.old[i] = value(f)
+		}
+		if old = (Row{Values: it.old, Table: uint32(it.Table(f).Int64()), Found: true}); it.RowID != nil {
+			old.RowID = it.RowID(f).Int64()
+		}
+		copy(it.new, it.old)
+	}
+	if it.assign(action, it.new); it.r.Witness != nil {
+		it.r.Witness([]types.Value{types.IntValue(int64(action.Change))})
+		it.r.Witness(old.Values)
+		it.r.Witness(it.new)
+	}
+	if it.r.Writer != nil {
+		expr.Check(it.r.Writer.Write(Turn{action, it}, old, it.new))
+	}
+}
+
+func (it *modifyTable) assign(a *Action, row []types.Value) {
+	it.r.assign(a.Shared)
+	for _, v := range a.Values {
+		row[v.Column] = v.Value(&it.r.Frame)
+	}
+}
+
+func (it *modifyTable) show(in *RowSlots, row Row) {
+	slots := it.r.Slots
+	for i, slot := range in.Columns {
+		slots[slot] = row.Values[i]
+	}
+	slots[in.Table], slots[in.RowID], slots[in.Found] = types.IntValue(int64(row.Table)), types.IntValue(row.RowID), types.BoolValue(row.Found)
+}

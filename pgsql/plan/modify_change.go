@@ -1,0 +1,310 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// changing is a RowChange in the making.
+type changing struct {
+	rowPlanner
+	*RowChange
+	target   *tree.Entry
+	rows     [][]tree.Expr           // of INSERT … VALUES, by set
+	set      []tree.Assignment       // of the statement
+	upserts  bool                    // it is an INSERT with ON CONFLICT, or the DO UPDATE of one
+	ignores  *tree.Conflict          // DO NOTHING, which is for each partition to plan
+	arbiters []*catalog.Index        // of ON CONFLICT
+	above    []catalog.ForeignKeyRef // of a partition: those that the statement's table takes care of
+}
+
+func (p rowPlanner) begin(rel *catalog.Relation, event catalog.TriggerType) *changing {
+	c := &RowChange{Relation: rel, Event: event, Columns: rel.LiveColumns(), Upsert: NoPart}
+	c.Hidden = rel.HiddenColumns()
+	c.Slots = c.HiddenSlot(len(c.Hidden))
+	return &changing{rowPlanner: p, RowChange: c}
+}
+
+// write adds the changes of a query's actions to a stage, and completes the query for the planner.
+func (p rowPlanner) write(stage *Stage, q *tree.Query) {
+	w := q.Write
+	var clauses []ast.LockingClause
+	for _, a := range w.Actions {
+		if a.Event == 0 {
+			continue
+		}
+		c := p.begin(w.Target.Relation, a.Event)
+		c.target, c.set, c.rows, c.Counts, c.Merges = w.Target, a.Set, w.Rows, w.Counts, w.Merges
+		a.Change, stage.Changes = len(stage.Changes), append(stage.Changes, c.RowChange)
+		if a.Event == catalog.OnInsert {
+			c.ShowsRowID = slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return readsPlace(t.X, w.Target) })
+			if c.insert(a); a.Conflict != nil && a.Conflict.Update {
+				stage.Changes = append(stage.Changes, c.Conflict)
+			}
+			continue
+		}
+		c.finish(a)
+		a.Strength, a.TakesKey = c.lockOf(a)
+		clauses = append(clauses, ast.LockingClause{Strength: a.Strength})
+	}
+	if w.Mark = tree.NewRowMark(w.Target, q.Where, clauses...); w.Mark != nil {
+		w.Mark.Changes = true
+	}
+	// An INSERT needs it only to keep its own rows from its source. Functions with effects have to run between the rows.
+	source := &tree.Query{From: q.From, Where: q.Where}
+	w.ReadsFirst = (w.Merges || w.Actions[0].Event != catalog.OnInsert || p.analyzer.WritesInWith == 0 && tree.ReadsTable(&tree.SubLink{Query: source}, w.Target.Tables())) &&
+		!tree.QueryContains(source, tree.IsEffect) && !slices.ContainsFunc(w.Actions, func(a *tree.Action) bool { return tree.Contains(a.When, tree.IsEffect) })
+}
+
+func readsPlace(x tree.Expr, table *tree.Entry) bool {
+	return tree.Contains(x, func(y tree.Expr) bool {
+		v, ok := y.(*tree.Var)
+		return ok && v.Entry == table && v.OID == types.TidOID && table.Columns[v.Col].Hidden
+	})
+}
+
+// insert plans INSERT.
+func (c *changing) insert(a *tree.Action) {
+	k := a.Conflict
+	if c.upserts = k != nil; c.Relation.Key != nil && k != nil && !k.Update {
+		c.ignores = k
+	} else if k != nil {
+		c.Conflict = c.conflict(k)
+	}
+	if c.finish(a); c.Route != nil {
+		c.pruneInsert()
+	}
+	if c.Conflict != nil && c.Members == nil && c.isPlain() && c.Conflict.isPlain() && !c.mayAct(k) {
+		c.writesUpserts()
+	}
+}
+
+// mayAct tells whether computing ON CONFLICT for a row may write, lock or draw: by a function, or by a sub-query that reads a query of WITH.
+func (c *changing) mayAct(k *tree.Conflict) bool {
+	effects := c.names.Found.Effects
+	return hasEffects(k) || effects.Has(effect.Calls) || k.AsksQuery() && (c.analyzer.WritesInWith > 0 || effects.Has(effect.Locks))
+}
+
+// isPlain tells whether a row's turn runs no statement but its own write.
+func (c *RowChange) isPlain() bool {
+	isPart := func(f *Formula) bool { return f != nil && f.Query == nil }
+	return c.Exclusions == nil && !slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow) && !slices.ContainsFunc([]*Formula{c.Generated, c.Violated, c.FillHidden}, isPart)
+}
+
+// writesUpserts makes the part that both inserts and updates.
+func (c *changing) writesUpserts() {
+	parts := c.st.Modify.Parts
+	both := *parts[c.Write]
+	if both.MeetsRivals = true; c.Conflict.Event != 0 {
+		updates := parts[c.Conflict.Write]
+		both.Effects, both.Rekeys, both.LocksRivals = both.Effects|updates.Effects, updates.Rekeys, true
+	}
+	c.Upsert = c.add(&both)
+}
+
+// compute makes a formula of expressions over the frame.
+func (c *changing) compute(in slots, list ...tree.Expr) *Formula {
+	q := &tree.Query{}
+	q.Level = &tree.Level{Query: q}
+	for _, x := range list {
+		q.Targets = append(q.Targets, tree.Target{X: x})
+	}
+	return c.formula("formula "+strconv.Itoa(len(c.st.Modify.Parts)), q, in)
+}
+
+// finish plans what follows from the values that an action gives.
+func (c *changing) finish(a *tree.Action) {
+	c.triggers(a.Gives)
+	if c.testGiven(a.Gives); c.Event != catalog.OnDelete {
+		c.generate()
+	}
+	for _, k := range a.Checks {
+		check, name := RowCheck{View: k.View}, either(k.Policy == "", "", ` "`+k.Policy+`"`)
+		if k.Found != "" {
+			check.When, name = WhenFound, name+" (USING expression)"
+		} else if k.Table != "" {
+			check.When = WhenComputed
+		}
+		check.refusal = fmt.Sprintf("%s row violates row-level security policy%s for table \"%s\"", cmp.Or(k.Found, "new"), name, k.Table)
+		c.Checks = append(c.Checks, check)
+	}
+	if spreads(c.target, c.Event) {
+		c.spread(a.Gives)
+	} else if c.Relation.Stored() {
+		c.writes(a.Gives)
+	}
+}
+
+// lockOf returns tree.Action.Strength and TakesKey. PostgreSQL locks a row FOR UPDATE where a key changes that a foreign key could refer
+// to. For ON CONFLICT and BEFORE triggers the lock comes before the new values, and so it goes by the columns that are assigned.
+func (c *changing) lockOf(a *tree.Action) (strength ast.LockStrength, takesKey tree.Expr) {
+	if c.Event == catalog.OnDelete {
+		return ast.ForUpdate, nil
+	}
+	changes := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
+	for _, set := range a.Set {
+		switch {
+		case set.Column.Generated != 0 || !isKeyColumn(c.Relation, set.Column):
+		case c.upserts || slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow):
+			return ast.ForUpdate, nil
+		case !tree.IsVolatile(set.X) && !tree.HasQuery(set.X) && !tree.Contains(set.X, isDeclared): // else the write itself takes the stronger lock
+			changes.Args = append(changes.Args, tree.Compare(tree.VarOf(c.target, set.Column.Num), "IS NOT", set.X))
+		}
+	}
+	if changes.Args == nil {
+		return ast.ForNoKeyUpdate, nil
+	}
+	return ast.ForNoKeyUpdate, changes
+}
+
+func isKeyColumn(rel *catalog.Relation, column *catalog.Column) bool {
+	return slices.ContainsFunc(rel.Indexes, func(ix *catalog.Index) bool {
+		return ix.Unique && ix.Where == "" && slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return k.Num == column.Num })
+	})
+}
+
+// find plans Find: the row of a query over the target, as far as some columns go. It has its place first.
+func (c *changing) find(about string, q *tree.Query, columns func(i int) bool) {
+	into := []int{SlotPlace, SlotTable}
+	q.Targets = []tree.Target{{X: tree.RowIDOf(c.target)}, {X: tree.TableOID(c.target, -1)}}
+	for i, column := range c.Columns {
+		if columns(i) {
+			q.Targets, into = append(q.Targets, tree.Target{X: tree.VarOf(c.target, column.Num)}), append(into, c.Old(i))
+		}
+	}
+	c.Find = c.formula(about, q, nil)
+	c.Find.Into = into
+}
+
+// writes makes the part that writes rows, and plans the foreign keys.
+func (c *changing) writes(gives func(*catalog.Column) bool) {
+	rel := c.Relation
+	changes := gives
+	if c.Event == catalog.OnInsert || slices.ContainsFunc(c.Triggers, func(t RowTrigger) bool { return t.Type.Has(catalog.Before) }) {
+		changes = func(*catalog.Column) bool { return true }
+	}
+	write := Statement{Kind: Write, Bounded: true, Temporary: rel.IsTemporary(), Effects: effect.Deletes, KeysOff: c.names.Options.Replica}
+	write.Writing, write.ReadsRelations = Writing{Target: rel.OID, target: rel, Direct: true}, []uint32{rel.OID}
+	for _, i := range excluding(rel, c.Event, changes) {
+		write.asserted = append(write.asserted, i.Constraint)
+	}
+	for _, ref := range append(c.referring(rel, c.Event, changes), c.ownKeys(rel, c.Event, changes)...) {
+		if c.asserted(ref) {
+			write.asserted = append(write.asserted, ref.Constraint.OID)
+		}
+	}
+	switch c.Event {
+	case catalog.OnInsert:
+		write.Effects = effect.Inserts
+		write.inserts(c.names.Catalog, gives)
+	case catalog.OnUpdate:
+		write.Effects = effect.Updates
+		write.updates(c.names.Catalog, changes)
+	}
+	c.Write = c.add(&write)
+	c.computed(changes)
+	c.references(changes)
+	c.exclusions(changes)
+}
+
+// overRow assigns expressions of the catalog over the new row to columns.
+func (c *changing) overRow(columns []*catalog.Column, text func(*catalog.Column) string) *Formula {
+	var list []tree.Expr
+	var into []int
+	for _, column := range columns {
+		list, into = append(list, c.analyzer.Assign(c.overNew(text(column)), column, -1)), append(into, c.New(c.at(column.Num)))
+	}
+	f := c.compute(nil, list...)
+	f.Into = into
+	return f
+}
+
+// generate plans the stored generated columns.
+func (c *changing) generate() {
+	if columns := slices.DeleteFunc(slices.Clone(c.Columns), func(k *catalog.Column) bool { return k.Generated == 0 }); len(columns) > 0 {
+		c.Generated = c.overRow(columns, func(k *catalog.Column) string { return k.Default })
+	}
+}
+
+// triggers plans those that the event fires.
+func (c *changing) triggers(sets func(*catalog.Column) bool) {
+	for _, t := range fired(c.Relation, c.Event, sets) {
+		planned := RowTrigger{Trigger: t}
+		if t.When != "" {
+			in := c.analyzer.TriggerScope(c.Relation)
+			planned.Condition = c.compute(func(r *tree.Entry, col int) int {
+				switch r {
+				case in.Old:
+					return c.Old(col)
+				case in.New:
+					return c.New(col)
+				}
+				return -1
+			}, c.analyzer.CatalogExpr(in.Scope, t.When))
+		}
+		if t.Function == catalog.TSVectorUpdate || t.Function == catalog.TSVectorUpdateColumn {
+			vector, from, text := ddl.TSVectorTrigger(c.names, c.Relation, t, c.Event)
+			if c.Event == catalog.OnUpdate && !slices.ContainsFunc(from, sets) {
+				continue
+			}
+			planned.Assigns = c.overRow([]*catalog.Column{vector}, func(*catalog.Column) string { return text })
+		}
+		c.Triggers = append(c.Triggers, planned)
+	}
+}
+
+// conflict plans ON CONFLICT: an UPDATE of the row that has the key of the new one.
+func (c *changing) conflict(k *tree.Conflict) *RowChange {
+	if !c.Relation.Stored() {
+		return nil // a view has no keys
+	}
+	q := &tree.Query{Level: c.target.Owner, From: []tree.FromItem{&tree.FromEntry{Entry: c.target}}, Where: c.sameKey(k)}
+	if q.Where == nil {
+		return nil
+	}
+	u := c.begin(c.Relation, either(k.Update, catalog.OnUpdate, 0))
+	if u.target, u.upserts, u.Counts = c.target, true, c.Counts; k.Update {
+		update := k.AsUpdate()
+		u.finish(update)
+		strength, _ := u.lockOf(update)
+		q.Locking = []ast.LockingClause{{Strength: strength}}
+	}
+	if u.find("rival", q, func(int) bool { return k.Update }); q.Marks != nil {
+		c.st.Modify.Parts[u.Find.Part].Rival = true
+	}
+	return u.RowChange
+}
+
+// sameKey is the condition for a row of the target to be in the way of the new one; nil where none
+// can be.
+func (c *changing) sameKey(k *tree.Conflict) tree.Expr {
+	some := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Or}
+	for _, index := range c.Relation.Indexes {
+		if !index.Unique && index.Excludes == nil || k.Arbiter != 0 && k.Arbiter != index.OID {
+			continue
+		}
+		if index.Deferrable {
+			e := pgerr.New(pgerr.ObjectNotInPrerequisiteState, "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+			e.Schema, e.Table, e.Constraint = c.Relation.SchemaName, c.Relation.Name, index.Name
+			c.fail(-1, e)
+		}
+		c.arbiters = append(c.arbiters, index)
+		by := ddl.NewExclusion(c.analyzer, c.Relation, index)
+		row := by.RowOf(c.target)
+		some.Args = append(some.Args, by.Conflict(row, row.Given(c.newRow())))
+	}
+	if len(some.Args) == 0 {
+		return nil
+	}
+	return some
+}

@@ -1,0 +1,200 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/ddl"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// Computed is what a write has to compute for each new row, because SQLite cannot: the constraints and the
+// keys of indexes that call functions (ddl/computed.go).
+type Computed struct {
+	// Violated gives the place in tests of the first one that the new row fails, or NULL.
+	Violated *Formula
+	// Unfit is that for the domains alone, before a trigger sees the row. It is nil where none does.
+	Unfit *Formula
+	tests []columnTest
+	// OnlyRivals tells that SQLite knows all tests, so that they are only for a row which ON CONFLICT keeps from it.
+	OnlyRivals bool
+
+	Hidden     []catalog.HiddenColumn // of the table; their slots follow those of the new row
+	FillHidden *Formula               // nil where they keep their values
+}
+
+// columnTest is NOT NULL of a column, a check of its domain, or a check of the table.
+type columnTest struct {
+	column *catalog.Column
+	check  *catalog.Constraint
+}
+
+// HiddenSlot is the slot of hidden column number i.
+func (c *RowChange) HiddenSlot(i int) int { return c.New(len(c.Columns)) + i }
+
+// testsOnClient tells whether an event has to meet a constraint that SQLite does not know.
+func (a planner) testsOnClient(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) bool {
+	if event == catalog.OnDelete {
+		return false
+	}
+	over := func(r *catalog.Relation) func(*catalog.Constraint) bool {
+		return func(k *catalog.Constraint) bool {
+			return k.Kind == catalog.Check && ddl.OnClient(a.analyzer, r, k.Expr)
+		}
+	}
+	return slices.ContainsFunc(rel.Constraints, over(rel)) || slices.ContainsFunc(rel.Columns, func(c *catalog.Column) bool {
+		if c.Dropped || !assigned(c, event, sets) {
+			return false
+		}
+		of := a.names.Catalog.Domain(c.Domain)
+		return a.names.TestsInside(c.Type, c.Domain) || of != nil && slices.ContainsFunc(of.Checks(), over(of.Value(c.Physical)))
+	})
+}
+
+// assigned tells whether an INSERT or UPDATE may give a column a value.
+func assigned(c *catalog.Column, event catalog.TriggerType, sets func(*catalog.Column) bool) bool {
+	return event == catalog.OnInsert || c.Generated != 0 || sets(c)
+}
+
+// fillsHidden tells whether an event needs new values for the hidden columns.
+func (a planner) fillsHidden(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) bool {
+	if event == catalog.OnDelete {
+		return false
+	}
+	return slices.ContainsFunc(excluding(rel, event, sets), func(i *catalog.Index) bool { return i.Computed }) ||
+		slices.ContainsFunc(rel.HiddenColumns(), func(h catalog.HiddenColumn) bool {
+			return event == catalog.OnInsert ||
+				slices.ContainsFunc(ddl.Uses(a.analyzer, rel, h.Expr), func(num int16) bool { return assigned(rel.ColumnByNum(num), event, sets) })
+		})
+}
+
+// computed plans Computed.
+func (c *changing) computed(changes func(*catalog.Column) bool) {
+	// SQLite tries only the checks of columns that are set, and the row may have broken one that is NOT VALID before.
+	unproven := func(k *catalog.Constraint) bool { return k.Kind == catalog.Check && !k.Validated }
+	if c.testsOnClient(c.Relation, c.Event, changes) || c.Event == catalog.OnUpdate && slices.ContainsFunc(c.Relation.Constraints, unproven) {
+		c.testAll(changes)
+	} else if c.upserts && c.Event == catalog.OnInsert && c.Relation.Stored() {
+		c.testAll(changes)
+		c.OnlyRivals = true
+	}
+	if !c.fillsHidden(c.Relation, c.Event, changes) {
+		return
+	}
+	var list []tree.Expr
+	var into []int
+	for i, h := range c.Hidden {
+		list, into = append(list, c.overNew(h.Expr)), append(into, c.HiddenSlot(i))
+	}
+	c.FillHidden = c.compute(nil, list...)
+	c.FillHidden.Into = into
+}
+
+// rowTests collects the conditions of some tests, of which the first to fail counts.
+type rowTests struct {
+	*changing
+	whens []tree.When
+}
+
+func (t *rowTests) require(test columnTest, condition tree.Expr) {
+	fails := &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.Not, Args: []tree.Expr{condition}}
+	t.whens = append(t.whens, tree.When{When: fails, Then: tree.NewInt(int64(len(t.tests)), types.Int4OID)})
+	t.tests = append(t.tests, test)
+}
+
+func (t *rowTests) notNull(i int) {
+	t.require(columnTest{column: t.Columns[i]}, &tree.NullTest{Base: tree.TypedBool(-1), X: t.newColumn(i), Not: true})
+}
+
+// domains adds the tests of the domains in column number i.
+func (t *rowTests) domains(i int) {
+	column := t.Columns[i]
+	for _, test := range t.analyzer.InnerTests(t.newColumn(i), column.Domain) {
+		t.require(columnTest{column: column}, test.Condition) // which raises its error itself
+	}
+	of := t.names.Catalog.Domain(column.Domain)
+	if of.NotNull() {
+		t.notNull(i)
+	}
+	for _, k := range of.Checks() {
+		s := t.analyzer.DomainScope(of, column.Physical)
+		t.require(columnTest{column, k}, tree.Given(t.analyzer.CatalogExpr(s, k.Expr), s.Items[0].Entry, func(int) tree.Expr { return t.newColumn(i) }))
+	}
+}
+
+// first gives the number of the first test that fails. It is nil where there are none.
+func (t *rowTests) first() *Formula {
+	if t.whens == nil {
+		return nil
+	}
+	number := tree.Typed(types.Int4OID, -1, -1)
+	return t.compute(nil, &tree.Case{Base: number, Whens: t.whens, Else: &tree.Const{Base: number}})
+}
+
+// testGiven plans Unfit: a value is one of its domain from the start, though a trigger may replace it or skip its row.
+func (c *changing) testGiven(gives func(*catalog.Column) bool) {
+	early := func(t RowTrigger) bool { return t.BeforeEachRow() || t.Type.Has(catalog.InsteadOf) }
+	if c.Event == catalog.OnDelete || !slices.ContainsFunc(c.Triggers, early) {
+		return
+	}
+	t := rowTests{changing: c}
+	for i, column := range c.Columns {
+		if column.Generated == 0 && assigned(column, c.Event, gives) {
+			t.domains(i)
+		}
+	}
+	c.Unfit = t.first()
+}
+
+// testAll plans all tests of a row, also those that SQLite makes, so that the first to fail is the one that
+// PostgreSQL reports: domains, then NOT NULL, then checks by name.
+func (c *changing) testAll(changes func(*catalog.Column) bool) {
+	t := rowTests{changing: c}
+	for i, column := range c.Columns {
+		if assigned(column, c.Event, changes) {
+			t.domains(i)
+		}
+	}
+	for i, column := range c.Columns {
+		if column.NotNull {
+			t.notNull(i)
+		}
+	}
+	for _, k := range slices.SortedFunc(slices.Values(c.Relation.Constraints), func(a, b *catalog.Constraint) int { return cmp.Compare(a.Name, b.Name) }) {
+		if k.Kind == catalog.Check {
+			t.require(columnTest{check: k}, c.overNew(k.Expr))
+		}
+	}
+	c.Violated = t.first()
+}
+
+// newHidden is the value that the new row has in a hidden column.
+func (c *changing) newHidden(physical string) tree.Expr {
+	at := slices.IndexFunc(c.Hidden, func(h catalog.HiddenColumn) bool { return h.Physical == physical })
+	return inSlot(c.HiddenSlot(at), &catalog.Column{Type: c.Hidden[at].Type, Typmod: -1})
+}
+
+// Violation is the error for a new row of which Violated or Unfit has given a number.
+func (c *RowChange) Violation(cat *catalog.Catalog, number int64, row []types.Value, env *types.Env) error {
+	names := make([]string, len(c.Columns))
+	for i, column := range c.Columns {
+		names[i] = column.Physical
+	}
+	all := strings.Join(names, ",")
+	t := &translation{cat: cat, env: env, rel: c.Relation, values: row, raw: &pgerr.Error{Column: all, Where: all}}
+	switch test := c.tests[number]; {
+	case test.check == nil && cat.Domain(test.column.Domain).NotNull():
+		return t.domain(test.column, nil)
+	case test.check == nil:
+		return t.notNull(test.column)
+	case test.column != nil:
+		return t.domain(test.column, test.check)
+	default:
+		t.raw.Constraint = test.check.Physical()
+		return t.check()
+	}
+}

@@ -1,0 +1,269 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan/analyze"
+	"polyreme/pgsql/plan/emit"
+	"polyreme/pgsql/plan/tree"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+)
+
+// For the rows that the executor writes SQLite only counts what foreign keys miss. Their actions and
+// checks are parts, as they are queries in PostgreSQL (ri_triggers.c): actions fire triggers.
+
+// action is what a foreign key does at an event of the table that it refers to.
+type action struct {
+	catalog.ForeignKeyRef
+	event catalog.TriggerType
+	on    uint32 // the table of the event, which may be a partition of that
+}
+
+func (a action) kind() byte {
+	if a.event == catalog.OnDelete {
+		return a.Constraint.OnDelete
+	}
+	return a.Constraint.OnUpdate
+}
+
+func (a action) acts() bool { return a.kind() != 'a' && a.kind() != 'r' }
+
+// causes is the event of the rows that refer.
+func (a action) causes() catalog.TriggerType {
+	if a.kind() == 'c' {
+		return a.event
+	}
+	return catalog.OnUpdate
+}
+
+func (a action) sets(c *catalog.Column) bool {
+	if some := a.Constraint.SetColumns; some != nil && a.event == catalog.OnDelete {
+		return slices.Contains(some, c.Num)
+	}
+	return slices.Contains(a.Constraint.Columns, c.Num)
+}
+
+// referring returns the foreign keys from which an event may take what they refer to.
+func (a planner) referring(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
+	if event == catalog.OnInsert || a.keysOff(rel) {
+		return nil
+	}
+	for _, ref := range a.names.Catalog.ReferringTo(rel) {
+		if event == catalog.OnDelete || setsAny(rel, a.referredColumns(rel, ref), sets) {
+			refs = append(refs, ref)
+		}
+	}
+	return refs
+}
+
+// referredColumns are those of a table that a foreign key refers to.
+func (a planner) referredColumns(rel *catalog.Relation, ref catalog.ForeignKeyRef) []int16 {
+	return rel.Renumber(a.names.Catalog.RelationByOID(ref.Constraint.RefRelation), ref.Constraint.RefColumns)
+}
+
+// ownKeys returns the foreign keys of a table to which an event may give new values.
+func (a planner) ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets func(*catalog.Column) bool) (refs []catalog.ForeignKeyRef) {
+	if a.keysOff(rel) {
+		return nil
+	}
+	for _, k := range rel.Constraints {
+		if k.Kind == catalog.ForeignKey && (event == catalog.OnInsert || event == catalog.OnUpdate && setsAny(rel, k.Columns, sets)) {
+			refs = append(refs, catalog.ForeignKeyRef{Relation: rel, Constraint: k})
+		}
+	}
+	return refs
+}
+
+// asserted is Reference.Asserted.
+func (a planner) asserted(ref catalog.ForeignKeyRef) bool {
+	to := a.names.Catalog.RelationByOID(ref.Constraint.RefRelation)
+	return to.Key != nil || to.KeysDisabled || ref.Relation.KeysDisabled
+}
+
+// keysOff tells whether writes to a table leave its foreign keys, and those that refer to it, alone.
+func (a planner) keysOff(rel *catalog.Relation) bool {
+	return rel.KeysDisabled || a.names.Options.Replica
+}
+
+// references plans the foreign keys at both ends of the rows.
+func (c *changing) references(changes func(*catalog.Column) bool) {
+	c.referredTo(slices.DeleteFunc(c.referring(c.Relation, c.Event, changes), func(ref catalog.ForeignKeyRef) bool { return slices.Contains(c.above, ref) }))
+	for _, ref := range inOrderOfCreation(c.ownKeys(c.Relation, c.Event, changes)) {
+		c.RowChange.Keys = append(c.RowChange.Keys, c.reference(ref, ref.Constraint.Columns, c.New, false))
+	}
+}
+
+// inOrderOfCreation sorts foreign keys as PostgreSQL's triggers for them fire.
+func inOrderOfCreation(refs []catalog.ForeignKeyRef) []catalog.ForeignKeyRef {
+	slices.SortStableFunc(refs, func(a, b catalog.ForeignKeyRef) int { return cmp.Compare(a.Constraint.OID, b.Constraint.OID) })
+	return refs
+}
+
+// referredTo plans foreign keys that refer to the rows. Of a partitioned table's the partitions have
+// copies: those check, and it acts, for an action may move rows.
+func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
+	for _, ref := range inOrderOfCreation(refs) {
+		act, r := action{ref, c.Event, c.Relation.OID}, c.reference(ref, c.referredColumns(c.Relation, ref), c.Old, action{ref, c.Event, 0}.kind() == 'r')
+		r.Referenced, r.Restricts = true, act.kind() != 'a'
+		switch {
+		case !act.acts() || ref.Constraint.Parent != 0:
+		case c.analyzer.HasRules(act.Relation, act.causes()):
+			r.Ruled = c.ruledAction(act, r.Places)
+		default:
+			r.Action = c.action(act, r.Places)
+		}
+		c.RowChange.Keys = append(c.RowChange.Keys, r)
+	}
+}
+
+// reference plans the check of a key that some columns of the old or the new row have. With always it fails also
+// where another row has got that key, as RESTRICT does.
+func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row func(int) int, always bool) Reference {
+	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref), Always: always, Dangles: &Formula{}}
+	var values []string
+	for i, num := range columns {
+		values = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i))
+		r.Places, r.Dangles.Params = append(r.Places, c.at(num)), append(r.Dangles.Params, row(c.at(num)))
+	}
+	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
+	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
+	part := &Statement{
+		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values) + " THEN " + emit.HasKey(own, k.Columns, values) + " END",
+	}
+	if always && !r.Asserted {
+		part.SQL = "SELECT 1 WHERE " + emit.HasKey(own, k.Columns, values)
+	}
+	for _, table := range append(own, parents...) {
+		if part.ReadsRelations = append(part.ReadsRelations, table.OID); r.Asserted {
+			c.names.Use(table)
+		}
+	}
+	r.Dangles.Part = c.add(part)
+	return r
+}
+
+// action plans the change of the rows that refer to some keys, which are at some places of the old rows.
+func (c *changing) action(act action, places []int) *Stage {
+	if planned := c.actions[act]; planned != nil {
+		return planned
+	}
+	stage := &Stage{}
+	c.actions[act] = stage
+	keys := c.names.Common.NewEntry(nil, tree.KeptEntry)
+	var slots []int
+	for _, i := range places {
+		column := tree.Column{OID: c.Columns[i].Type, Typmod: c.Columns[i].Typmod}
+		slots, keys.Columns = append(slots, c.Old(i), c.New(i)), append(keys.Columns, column, column)
+	}
+	change := c.actionChange(act, places, func(slot int, _ *catalog.Column) tree.Expr { return tree.NewVar(keys, slices.Index(slots, slot), -1) })
+	keys.Owner, keys.Param = change.From.Level, 1
+	q := (&tree.Step{Change: change}).AsQuery(&c.names.Common)
+	q.From = append([]tree.FromItem{&tree.FromEntry{Entry: keys}}, q.From...)
+	c.changes(stage, q, false)
+	stage.Part = c.add(c.planByKeys("action "+act.Constraint.Name+" "+act.event.Operation(), q, nil))
+	c.st.Modify.Parts[stage.Part].Rival = true
+	c.st.relyOn(act.Relation) // it may get triggers
+	return stage
+}
+
+// ruledAction is action for a table with rules.
+func (c *changing) ruledAction(act action, places []int) *RuledAction {
+	if planned := c.ruled[act]; planned != nil {
+		return planned
+	}
+	all := c.st.Modify
+	ruled := &RuledAction{Param: all.Params + 1}
+	for _, i := range places {
+		ruled.Slots = append(ruled.Slots, c.Old(i), c.New(i))
+	}
+	c.ruled[act], all.Params = ruled, all.Params+len(ruled.Slots)
+	inParam := func(slot int, of *catalog.Column) tree.Expr {
+		return &tree.Param{Base: tree.Typed(of.Type, of.Typmod, -1), Num: ruled.Param + slices.Index(ruled.Slots, slot)}
+	}
+	for _, step := range c.analyzer.RewrittenChange(func() *tree.Change { return c.actionChange(act, places, inParam) }) {
+		ruled.Stages = append(ruled.Stages, c.partStage(&step))
+	}
+	return ruled
+}
+
+// actionChange returns an action as a statement. value gives a slot of the frame of its cause.
+func (c *changing) actionChange(act action, places []int, value func(slot int, of *catalog.Column) tree.Expr) *tree.Change {
+	s := &analyze.Scope{}
+	rows := c.analyzer.RelationEntry(s, act.Relation)
+	c.names.Descend(rows, act.Relation.Key == nil)
+	change := &tree.Change{From: &tree.Query{Level: &s.Level}, Target: rows, Deletes: act.causes() == catalog.OnDelete}
+	for i, num := range act.Constraint.Columns {
+		column, key := act.Relation.ColumnByNum(num), c.Columns[places[i]]
+		change.Where = tree.Both(change.Where, c.refersTo(act.ForeignKeyRef, i, tree.VarOf(rows, num), value(c.Old(places[i]), key)))
+		set := tree.Assignment{Column: column}
+		switch {
+		case !act.sets(column) || change.Deletes:
+			continue
+		case act.kind() == 'd':
+			set.X = c.analyzer.Modifier().DefaultOf(column)
+		case act.kind() == 'n':
+			set.X = &tree.Const{Base: tree.Typed(column.Type, -1, -1)}
+		default:
+			set.X = c.analyzer.Assign(value(c.New(places[i]), key), column, -1)
+		}
+		change.Set = append(change.Set, set)
+	}
+	return change
+}
+
+// MayLeaveRows tells whether its action may leave rows that refer to the same key as before: by their defaults, or by a trigger.
+func (r *Reference) MayLeaveRows() bool {
+	c := r.Action.Changes[0]
+	return r.Constraint.OnDelete == 'd' || r.Constraint.OnUpdate == 'd' || c.Members != nil || slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow)
+}
+
+// Violation is the error for the key of a row that dangles, and is or was one of a table.
+func (r *Reference) Violation(cat *catalog.Catalog, table uint32, row []types.Value, env *types.Env) error {
+	t := &translation{cat: cat, env: env, raw: &pgerr.Error{Constraint: r.Constraint.Physical()}}
+	var columns []string
+	for i, num := range r.Constraint.Columns {
+		columns, t.values = append(columns, catalog.ColumnPhysical(num)), append(t.values, row[r.Places[i]])
+	}
+	if t.raw.Column = strings.Join(columns, ","); r.Referenced {
+		t.rel = r.Relation
+		return t.stillReferenced(r.Relation, cat.RelationByOID(table), r.Constraint)
+	}
+	return t.foreignKey()
+}
+
+// Violation is the error for a row that its view does not show.
+func (k *RowCheck) Violation(of *RowChange, row []types.Value, env *types.Env) error {
+	if k.When != WhenStored {
+		return pgerr.New(pgerr.InsufficientPrivilege, "%s", k.refusal)
+	}
+	return pgerr.New(pgerr.WithCheckOptionViolation, "new row violates check option for view \"%s\"", k.View).
+		WithDetail("%s", failingRow(of.Columns, row, env))
+}
+
+// keyOrders returns those of column i of a foreign key, and of the column that it refers to. The second decides what is equal.
+func (a planner) keyOrders(ref catalog.ForeignKeyRef, i int) (own, referred types.Order) {
+	cat, k := a.names.Catalog, ref.Constraint
+	from, to := ref.Relation.ColumnByNum(k.Columns[i]), cat.RelationByOID(k.RefRelation).ColumnByNum(k.RefColumns[i])
+	return cat.Order(from.Type, from.Collation), cat.Order(to.Type, to.Collation)
+}
+
+// keyCollation is the COLLATE for a comparison with column i of a foreign key, "" where that of either table does.
+func (a planner) keyCollation(ref catalog.ForeignKeyRef, i int) string {
+	if own, referred := a.keyOrders(ref, i); !own.Deterministic() || !referred.Deterministic() {
+		return " COLLATE " + cmp.Or(referred.Text.Name(), "BINARY")
+	}
+	return ""
+}
+
+// refersTo is the condition that column i of a foreign key has the value of a key.
+func (a planner) refersTo(ref catalog.ForeignKeyRef, i int, column, value tree.Expr) tree.Expr {
+	if collate := a.keyCollation(ref, i); collate != "" {
+		return &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 = $2" + collate + ")", Args: []tree.Expr{column, value}}
+	}
+	return tree.Compare(column, "=", value)
+}

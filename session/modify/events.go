@@ -1,0 +1,119 @@
+package modify
+
+import (
+	"context"
+	"slices"
+	"sort"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
+)
+
+// What follows from the rows that have changed
+//
+// PostgreSQL queues an event for each, and fires them in order when the statement's query has ended. The actions and checks of foreign
+// keys are triggers among the others there, with names that begin with keyTriggers. The rows that an action changes are queued in turn.
+
+const keyTriggers = "RI_ConstraintTrigger"
+
+// groupMax is how many events have their foreign keys followed at once, where no trigger can tell.
+const groupMax = 2048
+
+func isAfterRow(t plan.RowTrigger) bool {
+	return t.Type.Has(catalog.ForEachRow) && !t.Type.Has(catalog.Before|catalog.InsteadOf)
+}
+
+// isFollowed tells whether something follows from each row of a change, even if no foreign key misses a row afterwards.
+func isFollowed(c *plan.RowChange) bool {
+	return len(c.Exclusions) > 0 || c.Members != nil && len(c.Keys) > 0 || slices.ContainsFunc(c.Triggers, isAfterRow) ||
+		slices.ContainsFunc(c.Keys, func(k plan.Reference) bool { return k.Asserted || k.Always || k.Action != nil || k.Ruled != nil })
+}
+
+// note keeps what will be needed of a changed row.
+func (r *run) note(e event) error {
+	for i := range e.Keys {
+		r.defers = r.defers || !r.checksNow(&e.Keys[i])
+	}
+	if len(e.Triggers) > 0 {
+		e.of = r.statement(e.RowChange)
+		if err := r.addTransition(e); err != nil {
+			return err
+		}
+	}
+	if !isFollowed(e.RowChange) {
+		return nil
+	}
+	return r.add(r.events, e)
+}
+
+// noteDangling keeps the events of rows that have just been written, if only the checks of their foreign keys may need them.
+func (r *run) noteDangling(events ...event) (err error) {
+	if !r.tx.Dangles() {
+		return nil
+	}
+	for i := 0; err == nil && i < len(events); i++ {
+		if e := events[i]; !isFollowed(e.RowChange) && slices.ContainsFunc(e.Keys, func(k plan.Reference) bool { return r.checksNow(&k) }) {
+			err = r.add(r.events, e)
+		}
+	}
+	return err
+}
+
+// follow goes through the events, in rounds: those of the statement, those that these have caused, and so on.
+func (r *run) follow() error {
+	for r.events.length > 0 {
+		round := r.events
+		r.events = new(list)
+		if err := r.exclude(round); err != nil {
+			return err
+		}
+		if err := r.followRound(round); err != nil {
+			return err
+		}
+		round.rest.Close()
+	}
+	return nil
+}
+
+func (r *run) followRound(round *list) error {
+	var group []event
+	var bytes int64
+	followGroup := func() error {
+		defer func() { group, bytes = group[:0], 0 }()
+		return r.followKeys(group)
+	}
+	err := round.each(func(_ int, e event) error {
+		if len(group) > 0 && (group[0].RowChange != e.RowChange || e.frame == nil || len(group) == groupMax || bytes > r.tx.Settings().WorkspaceBytes/togetherShare) {
+			if err := followGroup(); err != nil {
+				return err
+			}
+		}
+		switch {
+		case r.ctx.Err() != nil:
+			return context.Cause(r.ctx)
+		case e.frame == nil:
+			return r.afterStatement(e)
+		case slices.ContainsFunc(e.Triggers, isAfterRow):
+			return r.followAlone(e)
+		}
+		group, bytes = append(group, e), bytes+types.Footprint(e.frame)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return followGroup()
+}
+
+// followAlone fires the AFTER triggers of a row, with its foreign keys among them.
+func (r *run) followAlone(e event) error {
+	before := sort.Search(len(e.Triggers), func(i int) bool { return e.Triggers[i].Name > keyTriggers })
+	if err := r.fire(e, e.Triggers[:before], 0); err != nil {
+		return err
+	}
+	if err := r.followKeys([]event{e}); err != nil {
+		return err
+	}
+	return r.fire(e, e.Triggers[before:], 0)
+}

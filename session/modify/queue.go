@@ -1,0 +1,102 @@
+package modify
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/sqlfsm"
+	"polyreme/txn"
+	"polyreme/txn/plans"
+)
+
+// queue has the rows that wait to be written together, which takes one request for their locks. They wait until they are many, their
+// stage ends, or a function is about to run a statement that could see them.
+type queue struct {
+	unwritten  txn.Unwritten
+	waiting    []event
+	bytes      int64
+	written    int   // how many rows have left it
+	failure    error // of a write; the statement fails by it, whatever a function has made of it
+	failedLine int   // of COPY: the number of that row, or -1 if it is not known
+}
+
+const (
+	// togetherShare is the part of polyreme.workspace_mem that rows take before they are written.
+	togetherShare = 128
+	// upsertsMax is how many rows of ON CONFLICT are written together.
+	upsertsMax = 2048
+)
+
+// hold adds a row to the queue.
+func (r *run) hold(e event) error {
+	if n := len(r.waiting); n == 0 || r.waiting[n-1].RowChange != e.RowChange {
+		r.unwritten.Add(e.Relation.OID)
+	}
+	r.waiting, r.bytes = append(r.waiting, e), r.bytes+types.Footprint(e.frame)
+	if r.bytes > r.tx.Settings().WorkspaceBytes/togetherShare || e.Upsert != plan.NoPart && len(r.waiting) >= upsertsMax {
+		return r.flush()
+	}
+	return nil
+}
+
+// flush writes the rows that wait, those of one table together.
+func (r *run) flush() error {
+	waiting := r.waiting
+	r.waiting, r.bytes = nil, 0
+	if tables := r.unwritten.Take(); len(tables) > 1 {
+		slices.SortStableFunc(waiting, func(a, b event) int { return cmp.Compare(tables[a.Relation.OID], tables[b.Relation.OID]) })
+	}
+	for len(waiting) > 0 && r.failure == nil {
+		n := 1
+		for n < len(waiting) && waiting[n].RowChange == waiting[0].RowChange {
+			n++
+		}
+		r.failure, waiting = r.writeAll(waiting[:n]), waiting[n:]
+	}
+	return r.failure
+}
+
+// writeAll writes rows of one change.
+func (r *run) writeAll(events []event) error {
+	if events[0].Upsert != plan.NoPart {
+		return r.upsertAll(events)
+	}
+	rows := make([]plans.Row, len(events))
+	for i := range events {
+		rows[i] = events[i].row()
+	}
+	if err := r.write(events[0].RowChange, rows); err != nil {
+		if row := pgerr.From(err).Row; row > 0 {
+			r.failedLine = events[row-1].line
+		} else if r.failedLine = -1; len(rows) == 1 {
+			r.failedLine = events[0].line
+		}
+		return err
+	}
+	return r.noteDangling(events...)
+}
+
+// writing returns the portal of a part that is about to write so many rows.
+func (r *run) writing(part, rows int) *txn.Portal {
+	p := &txn.Portal{Plan: r.plan.OfPart(part), Earlier: r.written}
+	r.written += rows
+	return p
+}
+
+// write gives the transaction some rows of a change.
+func (r *run) write(of *plan.RowChange, rows []plans.Row) error {
+	err := r.tx.Change(r.ctx, r.writing(of.Write, len(rows)), of, rows)
+	if sqlfsm.RowDiffers(err) && r.tx.Writes() != r.writes {
+		verb := strings.ToLower(of.Event.Operation()) + "d"
+		if of.Merges {
+			verb = "updated or deleted"
+		}
+		return pgerr.New(pgerr.TriggeredDataChangeViolation, "tuple to be %s was already modified by an operation triggered by the current command", verb).
+			WithHint("Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.")
+	}
+	return err
+}

@@ -1,0 +1,272 @@
+package modify
+
+import (
+	"cmp"
+	"slices"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec"
+	"polyreme/pgsql/plan"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/txn/plans"
+)
+
+// frame has the values that belong to one row, in the slots of its plan.RowChange.
+type frame []types.Value
+
+func (f frame) take(from *plan.Formula, row []types.Value) {
+	for i, slot := range from.Into {
+		f[slot] = row[i]
+	}
+}
+
+// own gives the values memory of their own.
+func (f frame) own() {
+	size := 0
+	for i := range f {
+		size += len(f[i].Bytes)
+	}
+	memory := make([]byte, 0, size)
+	for i := range f {
+		if n := len(f[i].Bytes); f[i].Bytes != nil {
+			memory = append(memory, f[i].Bytes...)
+			f[i].Bytes = memory[len(memory)-n : len(memory) : len(memory)]
+		}
+	}
+}
+
+// event is the change of a row or, without a frame, the end of a statement.
+type event struct {
+	*plan.RowChange
+	frame frame
+	named *event     // the same as the table sees it that the statement names, where that has descendants
+	turn  exec.Turn  // until the row is written
+	line  int        // of COPY
+	of    *statement // of one that has been noted
+	acted bool       // it comes of the action of a foreign key
+}
+
+// row returns the old and the new row, as far as the event has them.
+func (e event) row() (row plans.Row) {
+	if e.frame == nil {
+		return row
+	}
+	if e.Event != catalog.OnInsert {
+		row.Place, row.Old = e.frame[plan.SlotPlace].Int64(), e.frame[e.Old(0):e.Old(len(e.Columns))]
+	}
+	if e.Event != catalog.OnDelete {
+		row.New = e.frame[e.New(0):e.New(len(e.Columns))]
+	}
+	if e.FillHidden != nil {
+		row.Hidden = e.frame[e.HiddenSlot(0):e.HiddenSlot(len(e.Hidden))]
+	}
+	return row
+}
+
+// clearGenerated makes the generated columns of the new row NULL, as a BEFORE trigger sees them.
+func (e event) clearGenerated() {
+	for i, column := range e.Columns {
+		if column.Generated != 0 {
+			e.frame[e.New(i)] = types.Value{}
+		}
+	}
+}
+
+// place is a row of a table.
+type place struct {
+	relation uint32
+	row      int64
+}
+
+func (e event) place() place {
+	return place{uint32(e.frame[plan.SlotTable].Int64()), e.frame[plan.SlotPlace].Int64()}
+}
+
+// shown is the row that the clauses of the statement see: the new one, unless there is none or the old one is asked for.
+func (e event) shown(old bool) exec.Row {
+	both := e.row()
+	row := exec.Row{Values: both.New, Table: uint32(e.frame[plan.SlotTable].Int64()), RowID: e.frame[plan.SlotPlace].Int64(), Found: e.Event != catalog.OnInsert}
+	if old || both.New == nil {
+		row.Values = both.Old
+	} else if key := e.Relation.RowIDPrimaryKey(); key != nil {
+		row.RowID = both.New[slices.Index(e.Columns, key)].Int64()
+	}
+	return row
+}
+
+// Write implements exec.Writer.
+func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
+	c := r.stage.Changes[t.Change]
+	e := event{RowChange: c, frame: make(frame, c.Slots), turn: t, line: r.portal.Line(), acted: r.acting}
+	e.frame[plan.SlotTable] = types.IntValue(int64(cmp.Or(old.Table, c.Relation.OID)))
+	if copy(e.frame[c.Old(0):], old.Values); c.Event != catalog.OnDelete {
+		copy(e.frame[c.New(0):], new)
+		e.clearGenerated()
+	}
+	if e.frame.own(); old.Found && c.Relation.Stored() {
+		e.frame[plan.SlotPlace] = types.IntValue(r.tx.FoundPlace(old.Table, old.RowID))
+		if e.frame, err = r.complete(c, e.frame); err != nil {
+			return err
+		}
+	}
+	if r.failure != nil {
+		return r.failure
+	}
+	return r.turn(e)
+}
+
+// turn changes one row.
+func (r *run) turn(e event) error {
+	if e.Event != catalog.OnInsert && e.Relation.Stored() {
+		if r.changed.has(e.place()) && e.Merges {
+			return errTwice("MERGE", "not more than one source row matches any one target row")
+		} else if r.changed.has(e.place()) {
+			return nil
+		}
+		r.changed.add(e.place())
+	}
+	if err := r.checkRow(e, plan.WhenFound); err != nil {
+		return err
+	}
+	e, err := r.descend(e)
+	if err != nil {
+		return err
+	}
+	return r.finish(e)
+}
+
+// finish is the rest of a row's turn, in the table that stores it.
+func (r *run) finish(e event) error {
+	if err := r.test(e, e.Unfit); err != nil {
+		return err
+	}
+	if goesOn, err := r.beforeRow(e); err != nil || !goesOn {
+		if r.plan.Kind == plan.Copy && !e.Relation.Stored() { // COPY counts what it has given to the triggers of a view
+			r.result.Changed++
+		}
+		return err
+	}
+	if err := r.generate(e); err != nil {
+		return err
+	}
+	if strays, err := r.strays(e); err != nil {
+		return err
+	} else if strays {
+		return r.move(e)
+	}
+	if err := r.verify(e); err != nil {
+		return err
+	}
+	switch {
+	case e.Upsert != plan.NoPart:
+		return r.hold(e)
+	case e.Conflict != nil:
+		return r.upsert(e, e)
+	case e.named != nil && e.named.Conflict != nil:
+		return r.upsert(e, e.up())
+	}
+	if err := r.store(e); err != nil {
+		return err
+	}
+	return r.done(e)
+}
+
+// generate completes a new row, and tests it against the policies.
+func (r *run) generate(e event) error {
+	if err := r.compute(e.Generated, e.frame); err != nil {
+		return err
+	}
+	return r.checkRow(e.up(), plan.WhenComputed)
+}
+
+// verify tests the constraints that SQLite does not know, and computes the keys that it cannot.
+func (r *run) verify(e event) error {
+	if !e.OnlyRivals {
+		if err := r.test(e, e.Violated); err != nil {
+			return err
+		}
+	}
+	return r.compute(e.FillHidden, e.frame)
+}
+
+func errTwice(command, ensure string) error {
+	return pgerr.New(pgerr.CardinalityViolation, "%s command cannot affect row a second time", command).WithHint("Ensure that %s.", ensure)
+}
+
+// store has a row written with others, or at once where RETURNING needs its rowid.
+func (r *run) store(e event) error {
+	if !e.Relation.Stored() { // its triggers have done it
+		return nil
+	} else if !e.up().ShowsRowID {
+		return r.hold(e)
+	}
+	return r.writeNow(e)
+}
+
+// writeNow writes one row, after those that wait. A new row learns its place.
+func (r *run) writeNow(e event) error {
+	if err := r.flush(); err != nil {
+		return err
+	}
+	if err := r.write(e.RowChange, []plans.Row{e.row()}); err != nil {
+		return err
+	}
+	if e.Event == catalog.OnInsert {
+		e.frame[plan.SlotPlace] = types.IntValue(r.tx.LastInserted(e.Relation.OID))
+		e.up().frame[plan.SlotPlace] = e.frame[plan.SlotPlace]
+	}
+	return r.noteDangling(e)
+}
+
+// done notes that a row has changed, and gives it to RETURNING.
+func (r *run) done(e event) error {
+	if e.named != nil {
+		if err := r.note(e); err != nil {
+			return err
+		}
+		e = e.up()
+	}
+	if err := r.checkRow(e, plan.WhenStored); err != nil {
+		return err
+	}
+	if err := r.note(e); err != nil {
+		return err
+	}
+	if e.Counts {
+		r.result.Changed++
+	}
+	row := e.shown(false)
+	if row.RowID <= 0 && e.Relation.RowIDPrimaryKey() == nil && (row.Found || e.ShowsRowID) {
+		row.RowID = r.tx.RowAt(row.Table, row.RowID)
+	}
+	e.turn.Return(row)
+	return nil
+}
+
+// test refuses a row that violates a constraint which SQLite does not know.
+func (r *run) test(e event, violated *plan.Formula) error {
+	if violated == nil {
+		return nil
+	}
+	row, err := r.first(violated, e.frame)
+	if err != nil || row[0].IsNull() {
+		return err
+	}
+	return e.Violation(r.plan.Catalog, row[0].Int64(), e.row().New, r.tx.ValueEnv(r.plan.Catalog))
+}
+
+// checkRow refuses a row that a view or a policy does not allow.
+func (r *run) checkRow(e event, when plan.CheckTime) error {
+	for i := range e.Checks {
+		if e.Checks[i].When != when {
+			continue
+		}
+		if allowed, err := e.turn.Passes(i, e.shown(when == plan.WhenFound)); err != nil {
+			return err
+		} else if !allowed {
+			return e.Checks[i].Violation(e.RowChange, e.row().New, r.tx.ValueEnv(r.plan.Catalog))
+		}
+	}
+	return nil
+}

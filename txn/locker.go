@@ -1,0 +1,363 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"polyreme/locks"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/exec"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/raftlog"
+	"polyreme/txn/plans"
+	"polyreme/txn/rowlocks"
+	"polyreme/txn/script"
+)
+
+// The locks of the rows that a query finds
+//
+// The executor's LockRows asks for them, for FOR UPDATE and its kin and for the rows that a write is about to change. The query keeps the
+// workspace that it began in. If others have changed its rows since that state, a transaction at READ COMMITTED moves to the newest, and
+// the query computes these rows again from their newest versions, as in PostgreSQL. A transaction that keeps one state fails.
+
+// prepareLocks comes before a statement that locks rows takes its state. The writers of tables that it reads FOR KEY SHARE have to ask for
+// the locks of their rows from now on. Those of foreign keys need not: who may take a key away that others refer to never goes straight
+// to the log.
+func (t *Transaction) prepareLocks(ctx context.Context, p *plans.Plan) error {
+	var items []locks.Item
+	for _, l := range p.Locks {
+		if t.ReadOnly && !p.Temporary && p.ForPart == 0 {
+			return t.CheckWritable("SELECT " + l.Strength.String())
+		}
+		if l.Strength == ast.ForKeyShare && t.shares(p, l.Relation) {
+			items = append(items, locks.AgainstStraight(l.Relation))
+		}
+	}
+	if items == nil {
+		return nil
+	}
+	_, err := t.lockRows(ctx, locks.Request{Items: items})
+	return err
+}
+
+// shares tells whether others may lock the rows of a table.
+func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
+	r := p.Catalog.RelationByOID(table)
+	return (plans.Lockable(r) || r.HasRewrites()) && !t.private(table)
+}
+
+// locker implements exec.Locker for one query.
+type locker struct {
+	tx     *Transaction
+	portal *Portal
+	found  *space // that the query reads
+	writes int    // Transaction.writes when it began
+	locked int    // how many rows it has locked
+	view   view
+	needed raftlog.Index // the state that has all that the last holders of its locks did
+}
+
+// locking is one call of Lock.
+type locking struct {
+	*locker
+	*exec.Batch
+	ctx    context.Context
+	back   func() // to the query (Client.aside)
+	before int    // how many locks the transaction had
+
+	rows  []rowlocks.Row // of all candidates, as they were found
+	spans [][2]int       // of each candidate among them
+	marks []int          // the number of each one's mark
+	own   []bool         // the transaction may have changed it since; nil for none
+	asked []rowlocks.Row // whose locks it has asked for last
+	last  tableOfRows
+	trail *rowlocks.Trail // nil while the transaction stands on the query's workspace
+}
+
+// Lock implements exec.Locker.
+func (l *locker) Lock(b *exec.Batch) error {
+	t := l.tx
+	ctx := t.Running()
+	k := &locking{locker: l, Batch: b, ctx: ctx, back: t.aside(), before: len(t.locks.Items())}
+	defer func() { k.back() }()
+	if err := cmp.Or(t.makeRoom(), t.enter(ctx)); err != nil {
+		return err
+	}
+	k.list()
+	skips := slices.ContainsFunc(b.Marks, func(m exec.RowMark) bool { return m.Wait == ast.LockWaitSkip })
+	for {
+		if k.follow(); skips {
+			if err := k.revise(); err != nil {
+				return err
+			}
+		}
+		chosen, g, err := k.choose(skips)
+		if err != nil {
+			return err
+		}
+		stale, err := k.acquire(chosen, g)
+		if err != nil {
+			return err
+		} else if !stale || t.oneSnapshot() {
+			return k.finish(chosen, skips, stale)
+		}
+		if err := t.moveAmid(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// list takes the rows of the candidates.
+func (k *locking) list() {
+	t := k.tx
+	for _, c := range k.Candidates {
+		from := len(k.rows)
+		for n, row := range c.Rows {
+			if row.Table != 0 {
+				it := locks.OnRow(row.Table, row.RowID, locks.Mode(row.Strength))
+				k.rows, k.marks = append(k.rows, rowlocks.Row{Item: it, Wait: k.Marks[n].Wait, Changes: k.Marks[n].Changes}), append(k.marks, n)
+			}
+		}
+		k.spans = append(k.spans, [2]int{from, len(k.rows)})
+	}
+	for i := 0; t.writes != k.writes && t.space != k.found && i < len(k.rows); i++ {
+		row := k.rows[i]
+		k.own = append(k.own, !row.Changes && (!k.isShared(k.found, row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
+	}
+}
+
+// tableOfRows caches what a call has found out about the table and the mode of its last row.
+type tableOfRows struct {
+	all      locks.Item
+	relation *catalog.Relation
+	shared   bool // others may lock its rows
+	covered  bool // the transaction has the lock of all rows
+}
+
+func (k *locking) tableOf(row rowlocks.Row) *tableOfRows {
+	t, p := k.tx, k.portal.Plan
+	if all := locks.OnAllRows(row.Key.Relation, row.Mode); k.last.all != all {
+		k.last = tableOfRows{all, p.Catalog.RelationByOID(row.Key.Relation), t.shares(p, row.Key.Relation), t.locks.Covers(all)}
+	}
+	return &k.last
+}
+
+// isShared tells whether other transactions see a row of a workspace.
+func (k *locking) isShared(in *space, row rowlocks.Row) bool {
+	table := k.tableOf(row)
+	return table.shared && !rowlocks.Scope{Workspace: in.Workspace, Holder: k.tx.locks}.Owns(table.relation, row.Key.Row)
+}
+
+// follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
+func (k *locking) follow() {
+	if t := k.tx; t.space != k.found {
+		if k.trail == nil {
+			k.trail = rowlocks.NewTrail(t.node.Store, k.found.Workspace, k.rows, 0)
+		}
+		k.trail.Follow(t.space.Workspace)
+		k.trail.DropLeft(t.locks, k.before)
+	}
+}
+
+// sharedRows appends those rows of a candidate that need locks, where they are now.
+func (k *locking) sharedRows(rows []rowlocks.Row, candidate int) []rowlocks.Row {
+	for i := k.spans[candidate][0]; i < k.spans[candidate][1]; i++ {
+		row, there := k.rows[i], true
+		if k.trail != nil {
+			row, there = k.trail.Now(i, k.tx.space.Workspace)
+		}
+		done := row.Changes && k.tableOf(row).covered && !k.tx.oneSnapshot() // nothing is left to ask or to compare
+		if there && !done && k.isShared(k.tx.space, row) {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func (k *locking) rowsOf(candidates []int) (rows []rowlocks.Row) {
+	for _, c := range candidates {
+		rows = k.sharedRows(rows, c)
+	}
+	return rows
+}
+
+// choose returns the candidates that are to be locked. With skips these are as many free ones as are wanted, whose locks with SKIP LOCKED it
+// has taken. It drops those that others have.
+func (k *locking) choose(skips bool) (chosen []int, g locks.Grant, err error) {
+	var pending, widths []int
+	for i := range k.Candidates {
+		if k.Candidates[i].Verdict == exec.Pending {
+			pending = append(pending, i)
+		}
+	}
+	if !skips {
+		return pending, g, nil
+	}
+	r := locks.Request{Wait: locks.Skip, Want: min(k.Want, len(pending))}
+	for _, c := range pending {
+		rows := slices.DeleteFunc(k.sharedRows(nil, c), func(row rowlocks.Row) bool { return row.Wait != ast.LockWaitSkip })
+		if widths, r.Items = append(widths, len(rows)), append(r.Items, rowlocks.ItemsOf(rows)...); len(rows) != widths[0] {
+			r.Want = 0
+		}
+		r.Width = widths[0]
+	}
+	g, err = k.tx.lockRows(k.ctx, r)
+	for i, held := 0, g.Held; err == nil && i < len(pending) && (k.Want == 0 || len(chosen) < k.Want); i, held = i+1, held[widths[i]:] {
+		if slices.Contains(held[:widths[i]], false) {
+			k.Candidates[pending[i]].Verdict = exec.Dropped
+		} else {
+			chosen = append(chosen, pending[i])
+		}
+	}
+	return chosen, g, err
+}
+
+// acquire takes the other locks of some candidates in their order, and waits for them or fails as they say. stale tells that the
+// transaction's workspace lacks what the last holders of these, or of those in g, have done.
+func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
+	t, p := k.tx, k.portal.Plan
+	rows := slices.DeleteFunc(k.rowsOf(chosen), func(row rowlocks.Row) bool { return row.Wait == ast.LockWaitSkip })
+	if k.asked = rows; p.Rival {
+		k.portal.rivals = rowlocks.ItemsOf(rows)
+	}
+	gone := slices.IndexFunc(rows, func(row rowlocks.Row) bool { return row.Key.Row == catalog.GoneRowID && p.Gone != nil })
+	if gone >= 0 {
+		rows = rows[:gone]
+	}
+	for len(rows) > 0 && g.Outcome != locks.Outdated {
+		r, n := locks.Request{}, 1
+		for n < len(rows) && rows[n].Wait == rows[0].Wait {
+			n++
+		}
+		if r.Items = rowlocks.ItemsOf(rows[:n]); rows[0].Wait == ast.LockWaitError {
+			r.Wait = locks.Fail
+		} else {
+			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items)
+		}
+		got, err := t.lockFound(k.ctx, &k.view, t.space.Index, r)
+		if g.Join(got); g.Moved && !p.Rival {
+			return false, errMoved()
+		} else if err != nil {
+			return false, err
+		}
+		rows = rows[n:]
+	}
+	if gone >= 0 {
+		return false, script.Conflict(nil)
+	}
+	if k.needed = max(k.needed, t.lastHeld(g)); !t.oneSnapshot() {
+		k.needed = t.index
+	}
+	if err := t.reachIndex(k.ctx, k.needed); err != nil {
+		return false, err
+	}
+	return g.Outcome == locks.Outdated || t.space.Index < k.needed && t.node.Store.Changed(p.Touches, t.space.Index), nil
+}
+
+// revise has the query compute the pending candidates again whose rows are not as it has found them. It drops those that the
+// transaction itself has changed since the query began, as PostgreSQL does.
+func (k *locking) revise() error {
+	t := k.tx
+	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.found.Index)) {
+		return nil
+	}
+	for n := range k.Candidates {
+		c, versions := &k.Candidates[n], []*exec.Version(nil)
+		for i := k.spans[n][0]; i < k.spans[n][1] && c.Verdict == exec.Pending; i++ {
+			now, differs, err := k.trail.Newest(i, k.portal.Plan.Catalog, k.found.Workspace, t.space.Workspace)
+			switch {
+			case err != nil:
+				return err
+			case differs && (k.own != nil && k.own[i] || k.Marks[k.marks[i]].ByPlace):
+				c.Verdict = exec.Dropped
+			case differs || c.Revised:
+				if versions == nil {
+					versions = make([]*exec.Version, len(k.Marks))
+				}
+				versions[k.marks[i]] = &now
+			}
+		}
+		if versions != nil && c.Verdict == exec.Pending {
+			if err := k.within(func() error { return k.Revise(c, versions) }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// within runs a part of the query.
+func (k *locking) within(run func() error) error {
+	k.back()
+	defer func() { k.back = k.tx.aside() }()
+	return run()
+}
+
+// finish ends a call whose chosen candidates have their locks. stale tells that the transaction's one state lacks what their last holders did.
+func (k *locking) finish(chosen []int, skips, stale bool) error {
+	t := k.tx
+	if !skips {
+		if err := k.revise(); err != nil {
+			return err
+		}
+	}
+	chosen = slices.DeleteFunc(chosen, func(c int) bool { return k.Candidates[c].Verdict != exec.Pending })
+	for _, c := range chosen {
+		k.Candidates[c].Verdict = exec.Locked
+	}
+	rows := k.asked
+	if skips || k.trail != nil {
+		rows = k.rowsOf(chosen)
+	}
+	if k.locked += len(rows); skips { // what it has locked and does not want any more is for others
+		wanted := map[locks.Key]bool{}
+		for _, row := range rows {
+			wanted[row.Key] = true
+		}
+		t.locks.Drop(k.before, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && !wanted[it.Key] })
+	}
+	return t.keepLocked(k.ctx, k.portal, rows, stale)
+}
+
+// keepLocked makes some locked rows a step. Should a fault take the locks, the log finds that the rows are not what the client was shown.
+// A write sees to that itself for those that it changes.
+func (t *Transaction) keepLocked(ctx context.Context, p *Portal, rows []rowlocks.Row, stale bool) error {
+	kept := slices.DeleteFunc(slices.Clone(rows), func(row rowlocks.Row) bool { return row.Changes })
+	if len(kept) > 0 {
+		if err := t.expectRows(ctx, p, rowlocks.ItemsOf(kept), !stale); err != nil {
+			return err
+		} else if stale {
+			return t.meetOthers(ctx)
+		}
+	}
+	if !stale || len(rows) == 0 {
+		return nil
+	}
+	if t.unmet = true; !t.isolated() { // the write finds out
+		return nil
+	}
+	changed, err := t.changedRows(ctx, rowlocks.ItemsOf(rows)) // before a trigger sees them
+	if err != nil || len(changed) == 0 {
+		return err
+	} else if rowlocks.Deleted(ctx, t.node.Store, changed[0].Key) {
+		return script.Deleted()
+	}
+	return script.Conflict(nil)
+}
+
+// expectRows adds a step by which the log finds that some rows are not as they are now. guarded is script.Step.Guarded.
+func (t *Transaction) expectRows(ctx context.Context, p *Portal, rows []locks.Item, guarded bool) error {
+	st := t.step(p, script.Check)
+	st.Operations, st.Tables = rowlocks.Checks(p.Plan, st.Number, rows)
+	t.equipLog(st)
+	if _, err := t.run(ctx, st, st.Operations); err != nil {
+		return err
+	}
+	for i := range st.Operations {
+		st.Operations[i].Returns = false // the log needs the digest only
+	}
+	st.Guarded = guarded
+	t.push(st)
+	return nil
+}
