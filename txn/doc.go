@@ -8,21 +8,21 @@
 // of its tables, and is planned again if it had to wait for DDL (Client.Admit). Then a write goes one of
 // three ways (Client.writeWay):
 //
-// In the workspace (run.go). The transaction has a private, writable view of one state of the database.
-// The statement runs there, and what it does to rows is recorded. Then it asks the leader for the locks of
-// these rows, of their new keys, and of the rows that they refer to, in one message. Mostly the answer is
-// that nobody has touched them since that state, and the statement is done. Otherwise, after any wait, the
-// transaction moves: it puts its own row changes on the newest state (replay.go), and the statement looks
-// again at the rows that it had found. That is PostgreSQL's READ COMMITTED (manual, 13.2.1). A
-// transaction that keeps one snapshot does not move, and fails if the rows have changed.
+// By the executor (modify.go). The transaction has a workspace: a private, writable view of one state of the database.
+// The write's query finds its rows there, and asks the leader for their locks, many in one message (locker.go). Mostly the answer
+// is that nobody has touched them since that state. Otherwise, after any wait, the transaction moves: it puts its own row
+// changes on the newest state (replay.go). The query stays on the old state, and computes only the changed rows again. That is
+// PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot does not move, and fails if the rows have changed.
+// The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
+// could see them (unwritten.go), and then has them written as the next way does.
 //
-// Row by row (rowwise.go). SQLite cannot stop within a write for a function that has statements of its
-// own, nor for a lock. So the session takes a write with triggers or with FOR UPDATE apart: a query finds and locks
-// its rows (lockedread.go), and they are written one after the other, each in the way above. A write with a join
-// or a sub-query goes on in this way after a wait, since it must not see the newest rows of other tables. So does MERGE (merge.go).
+// As a text in the workspace (run.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
+// SQLite cannot do. SQLite runs it, and what it does to rows is recorded. Then it asks for the locks of these rows, of their new
+// keys, and of the rows that they refer to, in one message. If the transaction has to move for these, the statement looks
+// again at the rows that it had found.
 //
-// Straight to the log (straight.go). A simple statement outside of a block, one that names its rows by
-// key and asks nothing of its session, is held until its transaction ends and then runs on every node
+// Straight to the log (straight.go). A simple write outside of a block that
+// asks nothing of its session is held until its transaction ends and then runs on every node
 // (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
 // while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
 // workspace. DDL, TRUNCATE and writes to system tables
@@ -45,11 +45,15 @@
 //
 // The first row that fits counts (Client.queryWay):
 //
-//	FOR UPDATE and its kin, also in a sub-query     readLocked     in the workspace, then it locks its rows
+//	in a STABLE function that a query calls         readPinned     on the state of that query
+//	FOR UPDATE and its kin, also in a sub-query     readLocked     in the workspace; it locks rows as they are asked for
 //	SERIALIZABLE, in a transaction that may write   readValidated  in the workspace; COMMIT checks it
 //	of tables that the transaction has changed      readWorkspace  in the workspace
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
+//
+// A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
+// query may still read, the transaction leaves the workspace to that query, and is replayed into a new one (workspace.go).
 //
 // # The life of a transaction
 //

@@ -1,4 +1,4 @@
-// Package exec runs the plans of queries over the cursors of a storage.Snapshot.
+// Package exec runs the plans of queries and writes over the cursors of a storage.Snapshot.
 //
 // A plan is a tree of operators, which have PostgreSQL's names and a file each. Rows are pulled: an operator asks its
 // input for one row at a time, so nothing is read or computed before somebody wants it.
@@ -9,6 +9,12 @@
 // and "the input has a row" means that the input has set its slots. A join therefore copies nothing, and the inner side of a
 // nested loop reads the outer row as any expression does. Operators that hold rows (package rowstore) save the slots that
 // the planner has listed, and set them again later.
+//
+// # Locks and writes
+//
+// The executor changes no row and takes no lock itself. LockRows asks the run's Locker, for as many rows as are sure to be wanted, and
+// computes a row again if the Locker finds a newer version. ModifyTable gives each old and new row to the run's Writer. The snapshot
+// of a run never shows what its Writer has written; whoever starts the run sees to that.
 //
 // # Invariants
 //

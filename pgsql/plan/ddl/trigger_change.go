@@ -11,7 +11,7 @@ import (
 )
 
 // This file reads what statements declare of triggers, and refuses what PostgreSQL refuses.
-// When they fire is planned in pgsql/plan (rowwise.go).
+// When they fire is planned in pgsql/plan (modify_change.go).
 // https://www.postgresql.org/docs/15/sql-createtrigger.html
 
 // triggerChange changes the triggers of a relation.

@@ -1,4 +1,4 @@
-// Package planner makes the plan of a query, which pgsql/exec runs, from the typed tree of pgsql/plan/analyze.
+// Package planner makes the plan of a query or a write, which pgsql/exec runs, from the typed tree of pgsql/plan/analyze.
 //
 // It works in three passes.
 //
@@ -12,6 +12,10 @@
 // inner side of a nested loop, to LATERAL and to a correlated sub-query. Each kind of relation has a file.
 //
 // Building turns the chosen path into operators. Only then is it known which slots are needed, and only these are read and kept.
+//
+// A write is a query with a modifyTable above its FROM and WHERE, and RETURNING is its select list. It and FOR UPDATE lock rows by a
+// lockRows, which has a second plan for the time after a wait. That one reads the locked tables from their slots, and computes only the
+// conditions and values above them again.
 //
 // Costs (cost.go) are in units of reading one row in a sequential scan. Estimates (estimate.go) come from the statistics
 // of ANALYZE and the values of the parameters. A Query knows what it has assumed about these, and is used while that holds.
