@@ -31,6 +31,9 @@ type calls struct {
 	reply       *pgwire.Reply      // to the statement that runs
 	started     *plans.Plan        // of that statement
 	uses        uses               // what has called them
+	loops       []*loop            // that they are in, the innermost last
+	pinned      []*cursor          // that their loops run over, the innermost last
+	replays     replays            // of the transaction
 	depth       int                // of the functions that run
 	triggers    int                // among them
 	definers    int                // among them, with SECURITY DEFINER

@@ -103,9 +103,12 @@ func (all cursors) settle(ctx context.Context) error {
 	return nil
 }
 
-// settleBefore is settle, but not for the statements that only use or end cursors.
-func (all cursors) settleBefore(ctx context.Context, stmt ast.Stmt) error {
-	switch t := stmt.(type) {
+// settleBefore is settle, but not for the statements that only use or end cursors, nor for the expressions of functions.
+func (s *Session) settleBefore(ctx context.Context, p *plans.Plan) error {
+	if s.calls.depth > 0 && onlyComputes(p) && len(p.Calls) == 0 {
+		return nil
+	}
+	switch t := p.Raw.Stmt.(type) {
 	case *ast.FetchStmt, *ast.ClosePortalStmt:
 		return nil
 	case *ast.TransactionStmt:
@@ -113,7 +116,7 @@ func (all cursors) settleBefore(ctx context.Context, stmt ast.Stmt) error {
 			return nil
 		}
 	}
-	return all.settle(ctx)
+	return s.settle(ctx)
 }
 
 // dropFragile ends those that are not settled, before a savepoint is rolled back to. They were declared after it.
@@ -193,7 +196,7 @@ func checkLockingCursor(t *ast.DeclareCursorStmt) error {
 
 // openCursor starts a query, whose rows become those of a cursor.
 func (s *Session) openCursor(ctx context.Context, name string, query *portal, sql string, options ast.CursorOptions) error {
-	if err := s.cursors.settle(ctx); err != nil {
+	if err := s.settle(ctx); err != nil {
 		return err
 	}
 	if tx := s.client.Tx(); tx != nil {
@@ -366,6 +369,9 @@ func (s *Session) closeCursor(t *ast.ClosePortalStmt, r *pgwire.Reply) error {
 		return pgerr.New(pgerr.InvalidCursorState, "cannot drop active portal %q", t.Name)
 	} else if p == nil && s.cursors[t.Name] == nil {
 		return pgerr.New(pgerr.InvalidCursorName, "cursor %q does not exist", t.Name)
+	}
+	if err := s.checkNotPinned(t.Name); err != nil {
+		return err
 	}
 	s.ClosePortal(t.Name)
 	r.CommandComplete("CLOSE CURSOR")

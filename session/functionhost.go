@@ -17,6 +17,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn"
 	"polyreme/txn/plans"
+	"polyreme/txn/resultset"
 )
 
 // functionHost runs the SQL of a function as statements of the session's transaction.
@@ -186,14 +187,22 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 	return h.runPortal(ctx, p, fields, rowsMax)
 }
 
-func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (*plpgsql.Result, error) {
-	defer p.Close()
+func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (_ *plpgsql.Result, err error) {
+	looping := false
+	defer func() {
+		if !looping {
+			p.Close()
+		}
+	}()
 	if err := h.checkRestricted(p.Plan); err != nil {
 		return nil, err
 	}
 	result := &plpgsql.Result{Changes: p.Plan.Effects.Has(effect.Changes), Fields: fields}
 	if p.Plan.Kind == plan.Write || p.Plan.Kind == plan.Schema {
-		if err := h.cursors.settle(ctx); err != nil {
+		if err := h.settle(ctx); err != nil {
+			return nil, err
+		}
+		if err := h.spareReplay(p.Plan); err != nil {
 			return nil, err
 		}
 		if err := h.Session.beforeChange(ctx, p.Plan); err != nil {
@@ -204,6 +213,7 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 			return nil, err
 		}
 		result.Count = changed.Changed
+		h.calls.replays.changed += changed.Changed
 		if _, query := p.Plan.Raw.Stmt.(*ast.SelectStmt); query { // its WITH clause changes rows
 			result.Changes, result.Count = false, 0
 		}
@@ -219,6 +229,14 @@ func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsq
 	}
 	if _, ok := p.Plan.Raw.Stmt.(*ast.CallStmt); ok {
 		result.Outs = p.Plan.Calls[len(p.Plan.Calls)-1].Outs
+	}
+	if rowsMax == plpgsql.LoopRows {
+		if q, runs := p.Rows.(*resultset.Query); runs && p.Plan.Kind == plan.Read {
+			looping = true
+			result.Rest, err = h.beginLoop(p, q)
+			return result, err
+		}
+		rowsMax = plpgsql.ManyRows
 	}
 	return result, h.collect(ctx, p, result, rowsMax)
 }
@@ -240,15 +258,12 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		if !result.Changes {
 			result.Count++
 		}
-		if rowsMax == plpgsql.NoRows {
+		if rowsMax == plpgsql.NoRows || rowsMax == plpgsql.FirstRows && len(result.Rows) == 2 {
 			continue
 		} else if rowsMax == plpgsql.ManyRows && size > h.Room() {
 			return h.collectRest(p, result)
 		}
-		row := make([]types.Value, len(p.Plan.Result))
-		for i := range row {
-			row[i] = p.Plan.Result[i].Stored(p.Rows.Column(i)).Clone()
-		}
+		row := p.ownRow()
 		if size += types.Footprint(row); size > h.client.Settings().WorkspaceBytes {
 			return pgerr.New(pgerr.OutOfMemory, "the result of a query in a function takes more than %d kB", h.client.Settings().WorkspaceBytes>>10).
 				WithHint("Raise polyreme.workspace_mem.")
@@ -256,6 +271,15 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 		result.Rows = append(result.Rows, row)
 	}
 	return nil
+}
+
+// ownRow returns a copy of the row that the portal is at, as variables hold it.
+func (p *portal) ownRow() []types.Value {
+	row := make([]types.Value, len(p.Plan.Result))
+	for i := range row {
+		row[i] = p.Plan.Result[i].Stored(p.Rows.Column(i)).Clone()
+	}
+	return row
 }
 
 // collectRest takes the row that the portal is at, and all after it, into a temporary file.
@@ -360,7 +384,7 @@ func (h *functionHost) Within(ctx context.Context, f func() error) (err error) {
 	if err := h.client.Flush(ctx); err != nil {
 		return err
 	}
-	if err := h.cursors.settle(ctx); err != nil {
+	if err := h.settle(ctx); err != nil {
 		return err
 	}
 	needTransaction(h.client)
@@ -405,6 +429,9 @@ func (h *functionHost) End(ctx context.Context, commit, chain bool) (err error) 
 			verb = "commit"
 		}
 		return pgerr.New(pgerr.InvalidTransactionTermination, "cannot %s while a subtransaction is active", verb)
+	}
+	if err := h.holdLoops(ctx); err != nil {
+		return err
 	}
 	modes := h.client.Tx().Modes
 	if commit {
@@ -483,6 +510,9 @@ func (h *functionHost) CloseCursor(name string) error {
 	}
 	if h.cursors[name] == nil {
 		return pgerr.New(pgerr.InvalidCursorName, "cursor \"%s\" does not exist", name)
+	}
+	if err := h.checkNotPinned(name); err != nil {
+		return err
 	}
 	h.cursors.close(name)
 	return nil

@@ -21,7 +21,7 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 	if err := s.client.Refusal(p.Plan.Raw.Stmt); err != nil {
 		return true, err
 	}
-	if err := s.cursors.settleBefore(ctx, p.Plan.Raw.Stmt); err != nil {
+	if err := s.settleBefore(ctx, p.Plan); err != nil {
 		return true, err
 	}
 	if tx := s.client.Tx(); tx != nil && p.Plan.Kind != plan.Utility {
@@ -73,6 +73,9 @@ func (s *Session) write(ctx context.Context, p *portal, rowsMax int64, last bool
 		hold = func() txn.Answer { return &heldAnswer{s, p, r, r.Hold()} }
 	}
 	result, later, err := s.change(ctx, p, last, hold)
+	if s.client.Tx() != nil {
+		s.calls.replays.changed += result.Changed
+	}
 	switch {
 	case err != nil || later:
 		return true, err

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -97,10 +98,10 @@ func (h *host) Warn(e *pgerr.Error) {
 func (h *host) Ended(committed bool) {
 	s := (*Session)(h)
 	s.countTransaction(committed)
-	s.calls.objects = nil
+	s.calls.objects, s.calls.replays = nil, replays{}
 	s.dropPortals()
 	for name, c := range s.cursors {
-		if !c.hold || !committed && c.open {
+		if (!c.hold || !committed && c.open) && !slices.Contains(s.calls.pinned, c) {
 			s.cursors.close(name)
 		}
 		c.open = false

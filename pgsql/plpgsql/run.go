@@ -36,6 +36,8 @@ type Host interface {
 	// Fetch moves a cursor and returns the rows that it passes; of MOVE only their count.
 	Fetch(how *ast.FetchStmt) (*Result, error)
 	CloseCursor(name string) error
+	// Pin keeps a cursor open for a loop, also beyond the end of the transaction, until unpin closes it.
+	Pin(name string) (unpin func())
 }
 
 // NoRows is for who wants none of a statement's rows.
@@ -43,6 +45,12 @@ const NoRows = -1
 
 // ManyRows is for who wants all, also by Result.Rest.
 const ManyRows = -2
+
+// LoopRows is ManyRows for a loop, which may want only some: Result.Rest may compute them as they are asked for.
+const LoopRows = -3
+
+// FirstRows is for who wants all rows computed and counted, and only the first two of them.
+const FirstRows = -4
 
 // Statement is an SQL statement for the host.
 type Statement struct {
@@ -87,7 +95,7 @@ func (r *Result) each(take func(row []types.Value) error) error {
 	return nil
 }
 
-// Rest has rows in a temporary file.
+// Rest has rows in a temporary file, or those of a query that still runs.
 type Rest interface {
 	// Next returns one that the caller may keep, or nil after the last.
 	Next() ([]types.Value, error)
@@ -291,11 +299,13 @@ func (c *call) block(ctx context.Context, b *block) (j jump, err error) {
 	if len(b.handlers) == 0 {
 		j, err = c.statements(ctx, b.body)
 	} else {
+		entered := false // An error before that is one of earlier statements, or of the query of a loop around the block.
 		err = c.host.Within(ctx, func() (err error) {
+			entered = true
 			j, err = c.statements(ctx, b.body)
 			return err
 		})
-		if err != nil && context.Cause(ctx) == nil {
+		if err != nil && entered && context.Cause(ctx) == nil {
 			j, err = c.handle(ctx, b, err)
 		}
 	}

@@ -75,12 +75,13 @@ func (c *call) forCursor(ctx context.Context, s *forQuery) (jump, error) {
 		return jump{}, err
 	}
 	name := string(c.values[s.cursor].scalar.Bytes)
+	defer c.host.Pin(name)()
 	j, err := c.cursorRows(ctx, s, name)
 	if err != nil {
 		return jump{}, err
 	}
 	c.values[s.cursor].scalar = was
-	return j, c.host.CloseCursor(name)
+	return j, nil
 }
 
 func (c *call) cursorName(number int) (string, error) {

@@ -93,26 +93,26 @@ func (c *call) rows(ctx context.Context, s *forQuery, got *Result) (jump, error)
 	if got.Fields == nil {
 		return jump{}, pgerr.New(pgerr.InvalidCursorDefinition, "cannot open a query that returns no rows as cursor")
 	}
-	if len(got.Rows) == 0 {
-		err := c.store(ctx, s.to, got.Fields, nil)
-		c.setFound(false)
-		return jump{}, err
-	}
-	defer c.setFound(true)
 	for i := 0; ; i++ {
 		var row []types.Value
 		var err error
 		if i < len(got.Rows) {
 			row = got.Rows[i]
-		} else if got.Rest == nil {
-			return jump{}, nil
-		} else if row, err = got.Rest.Next(); row == nil {
+		} else if got.Rest != nil {
+			row, err = got.Rest.Next()
+		}
+		if row == nil {
+			if i == 0 && err == nil {
+				err = c.store(ctx, s.to, got.Fields, nil)
+			}
+			c.setFound(i > 0)
 			return jump{}, err
 		}
 		if err := c.store(ctx, s.to, got.Fields, row); err != nil {
 			return jump{}, err
 		}
 		if ends, out, err := c.turn(ctx, s.body, s.name); ends {
+			c.setFound(true)
 			return out, err
 		}
 	}
@@ -122,7 +122,7 @@ func (c *call) forQuery(ctx context.Context, s *forQuery) (jump, error) {
 	if s.cursor >= 0 {
 		return c.forCursor(ctx, s)
 	}
-	got, _, err := c.source(ctx, &s.query, ManyRows)
+	got, _, err := c.source(ctx, &s.query, LoopRows)
 	if err != nil {
 		return jump{}, err
 	}

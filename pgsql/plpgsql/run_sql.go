@@ -568,7 +568,7 @@ func (c *call) runDynamic(ctx context.Context, e *expression, all *Statement, pa
 			return nil, pgerr.New(pgerr.FeatureNotSupported, "EXECUTE of transaction commands is not implemented")
 		}
 		st, wanted := *all, rowsMax
-		if st.Raw = raw; wanted == ManyRows && i < len(e.raws)-1 {
+		if st.Raw = raw; (wanted == ManyRows || wanted == LoopRows) && i < len(e.raws)-1 {
 			wanted = NoRows
 		}
 		if got, err = c.host.Run(ctx, &st, params, wanted); err != nil {
@@ -593,10 +593,8 @@ func (c *call) source(ctx context.Context, s *rowSource, rowsMax int) (*Result, 
 }
 
 func (c *call) executeDynamic(ctx context.Context, s *executeDynamic) error {
-	rowsMax := 1
-	if s.strict {
-		rowsMax = 2
-	} else if s.into == nil {
+	rowsMax := FirstRows
+	if s.into == nil {
 		rowsMax = NoRows
 	}
 	e, st, params, err := c.dynamic(ctx, &s.rowSource)
