@@ -149,6 +149,12 @@ func (h *functionHost) Env() *types.Env {
 	return h.client.ValueEnv(cat)
 }
 
+// DeclaresOperator implements plpgsql.Host.
+func (h *functionHost) DeclaresOperator(name string) bool {
+	cat, err := h.client.Catalog(h.ctx)
+	return err != nil || len(cat.EntitiesNamed(catalog.PgOperatorOID, name)) > 0
+}
+
 // Notice implements plpgsql.Host.
 func (h *functionHost) Notice(e *pgerr.Error) {
 	if h.acts() != nil {

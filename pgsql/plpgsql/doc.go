@@ -5,6 +5,7 @@
 //	parse*.go     the text of a body → Function: blocks, statements, variables by number
 //	names.go      scopes: what a name means at a place; what SQL sees of the variables
 //	run*.go       Call runs a Function
+//	array.go      arrays that stay unpacked in their variables
 //	conditions.go names of errors
 //
 // A function runs on the node of its client, between the statements of the database; what the

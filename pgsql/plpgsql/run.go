@@ -26,6 +26,8 @@ type Host interface {
 	Notice(e *pgerr.Error)
 	// Env is the environment in which values are read and written.
 	Env() *types.Env
+	// DeclaresOperator tells whether any schema may have an operator of a name.
+	DeclaresOperator(name string) bool
 	// Room is how many bytes of a set's rows the function keeps. When they are more it hands them to Take.
 	Room() int64
 	// Take is given rows of a set before the function ends. Call returns the rest.
@@ -158,6 +160,9 @@ type value struct {
 	shape  *shape
 	fields []types.Value
 	given  bool // else the record is NULL, and so are its fields
+
+	array   *unpacked // It is the scalar taken apart, or nil.
+	touches int       // So often only elements of the array have been used.
 }
 
 // jump tells how a statement ends that is not followed by the next.

@@ -47,7 +47,7 @@ func (c *call) prepared(e *expression) *prepared {
 	raw.Variables = v
 	p.statement = &Statement{Text: e.text, Raw: raw, Params: v.types, sources: v.sources}
 	if len(e.mentioned) > 0 || isConst(raw.Stmt) { // errors tell where constants are
-		p.simple = v.simplify(raw.Stmt)
+		p.simple, p.appending = v.simplify(raw.Stmt), v.appending(e)
 	}
 	e.prepared = slices.Insert(e.prepared[:min(len(e.prepared), preparedMax-1)], 0, p)
 	return p
@@ -78,16 +78,19 @@ func (c *call) parameters(st *Statement) []types.Value {
 	}
 	params := make([]types.Value, len(st.sources))
 	for i, from := range st.sources {
-		switch {
-		case from.variable < 0:
-			params[i] = c.tables.tables[from.field].Rows
-		case from.field < 0:
-			params[i] = c.values[from.variable].scalar
-		default:
-			params[i] = c.values[from.variable].fields[from.field]
-		}
+		params[i] = c.parameter(from)
 	}
 	return params
+}
+
+func (c *call) parameter(from source) types.Value {
+	switch {
+	case from.variable < 0:
+		return c.tables.tables[from.field].Rows
+	case from.field < 0:
+		return c.values[from.variable].packed()
+	}
+	return c.values[from.variable].fields[from.field]
 }
 
 // explain says in an error which SQL it is about: as the query that its position is in, or as a
@@ -158,9 +161,14 @@ func (c *call) evaluate(ctx context.Context, e *expression) (types.Value, Type, 
 		}
 		return v, Type{x.typ, -1}, err
 	}
-	got, err := c.runPrepared(ctx, e, p.statement, 2)
+	return c.evaluateWith(ctx, e, p.statement, c.parameters(p.statement))
+}
+
+// evaluateWith has the host compute the value of an expression.
+func (c *call) evaluateWith(ctx context.Context, e *expression, st *Statement, params []types.Value) (types.Value, Type, error) {
+	got, err := c.host.Run(ctx, st, params, 2)
 	if err != nil {
-		return types.Value{}, Type{}, err
+		return types.Value{}, Type{}, c.explain(err, e)
 	}
 	if len(got.Fields) != 1 {
 		what := "query"
@@ -259,7 +267,7 @@ func (c *call) put(ctx context.Context, to target, v types.Value, from Type) err
 		place, t, at.given = &at.fields[i], at.shape.fields[i].Type, true
 	}
 	if len(to.subscripts) > 0 {
-		return c.setElement(ctx, place, t, to.subscripts, v, from)
+		return c.setElement(ctx, to, place, t, v, from)
 	}
 	v, err := c.convert(v, from, t)
 	if err != nil {
@@ -268,7 +276,7 @@ func (c *call) put(ctx context.Context, to target, v types.Value, from Type) err
 	if v.IsNull() && declared.notNull {
 		return pgerr.New(pgerr.NullValueNotAllowed, "null value cannot be assigned to variable \"%s\" declared NOT NULL", declared.name)
 	}
-	*place = v
+	*place, at.array, at.touches = v, nil, 0
 	return nil
 }
 
@@ -373,19 +381,26 @@ func (c *call) store(ctx context.Context, to []target, fields []Field, row []typ
 }
 
 func (c *call) assign(ctx context.Context, s *assign) error {
+	if p := c.prepared(s.value); p.appending != nil && p.appending.variable == s.to.variable && s.to.subscripts == nil && c.variables[s.to.variable].check == nil {
+		if done, err := c.appendTo(ctx, s, p); done {
+			return err
+		}
+		to := &c.values[s.to.variable]
+		defer func(touches int) { to.touches = touches }(to.touches) // This one counts, though it uses the whole array.
+	}
 	v, from, err := c.evaluate(ctx, s.value)
 	if err != nil {
 		return err
 	}
-	if err := c.set(ctx, s.to, v, from); err != nil {
-		return c.explainAssignment(err, s.value)
-	}
-	return nil
+	return c.explainAssignment(c.set(ctx, s.to, v, from), s.value)
 }
 
 // explainAssignment is explain for a value that does not fit. PostgreSQL reads a literal as one
 // of the variable's type, so the position of an error is known.
 func (c *call) explainAssignment(err error, e *expression) error {
+	if err == nil {
+		return nil
+	}
 	told := *pgerr.From(err)
 	if pgerr.From(err) == c.told || told.Code == pgerr.NullValueNotAllowed {
 		return err
@@ -400,10 +415,10 @@ func (c *call) explainAssignment(err error, e *expression) error {
 }
 
 // setElement changes an element of an array.
-func (c *call) setElement(ctx context.Context, place *types.Value, t Type, subscripts []*expression, v types.Value, from Type) error {
+func (c *call) setElement(ctx context.Context, to target, place *types.Value, t Type, v types.Value, from Type) error {
 	elem := typeconv.ElemOf(t.OID)
-	at := make([]int32, len(subscripts))
-	for i, e := range subscripts {
+	at := make([]int32, len(to.subscripts))
+	for i, e := range to.subscripts {
 		n, err := c.evaluateAs(ctx, e, Type{types.Int4OID, -1})
 		if err != nil {
 			return err
@@ -416,6 +431,11 @@ func (c *call) setElement(ctx context.Context, place *types.Value, t Type, subsc
 	v, err := c.convert(v, from, Type{elem, t.Typmod})
 	if err != nil {
 		return err
+	}
+	if of, declared := &c.values[to.variable], c.variables[to.variable]; declared.record || declared.check != nil {
+		of.array = nil // A change that a domain refuses is taken back, so only the scalar has it.
+	} else if u := of.touch(); u != nil {
+		return u.set(at, v)
 	}
 	if packed, ok := types.ReadPacked(place.Bytes); ok {
 		if changed, ok := packed.With(at, v); ok {

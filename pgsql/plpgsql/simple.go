@@ -25,14 +25,20 @@ func constant(oid types.OID, v types.Value) simple {
 
 // simplify finds out whether a query is a simple expression.
 func (v *visible) simplify(s ast.Stmt) simple {
-	if !isSimple(s) {
+	if !isPlain(s) {
 		return simple{}
 	}
-	q := s.(*ast.SelectStmt)
-	if len(q.GroupBy) > 0 || q.Having != nil || q.Limit != nil || q.Offset != nil || q.With != nil {
-		return simple{}
-	}
-	return v.simple(q.Targets[0].Value)
+	return v.simple(s.(*ast.SelectStmt).Targets[0].Value)
+}
+
+// isPlain tells whether a query is a value without any clause.
+func isPlain(s ast.Stmt) bool {
+	q, _ := s.(*ast.SelectStmt)
+	return isSimple(s) && len(q.GroupBy) == 0 && q.Having == nil && q.Limit == nil && q.Offset == nil && q.With == nil
+}
+
+func nameOfParam(e *ast.ParamRef) *ast.ColumnRef {
+	return &ast.ColumnRef{Names: []string{"$" + strconv.Itoa(e.Number)}}
 }
 
 func (v *visible) simple(e ast.Expr) simple {
@@ -42,7 +48,9 @@ func (v *visible) simple(e ast.Expr) simple {
 	case *ast.ColumnRef:
 		return v.simpleVariable(e)
 	case *ast.ParamRef:
-		return v.simpleVariable(&ast.ColumnRef{Names: []string{"$" + strconv.Itoa(e.Number)}})
+		return v.simpleVariable(nameOfParam(e))
+	case *ast.IndirectionExpr:
+		return v.simpleElement(e)
 	case *ast.UnaryExpr:
 		if x := v.simple(e.X); e.Op.Is("-") && isInteger(x) {
 			return integers(builtin.Arithmetic("-", x.typ), x.typ, constant(x.typ, types.IntValue(0)), x)

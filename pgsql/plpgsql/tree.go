@@ -73,9 +73,10 @@ type expression struct {
 // prepared is an expression for records of some shapes.
 type prepared struct {
 	statement *Statement
-	records   []record // of the variables that it mentions
-	tables    string   // transitions.names
-	simple    simple   // what it computes
+	records   []record   // of the variables that it mentions
+	tables    string     // transitions.names
+	simple    simple     // what it computes
+	appending *appending // or nil
 }
 
 // record is what decides how a statement sees a variable: the fields that it has, and whether it

@@ -1,0 +1,254 @@
+package plpgsql
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/typeconv"
+	"polyreme/pgsql/types"
+)
+
+// Arrays in variables
+//
+// To find or change an element of a stored array takes time in proportion to the array. So a variable keeps its array unpacked
+// while only a[i], a[i] := x and a := a || x touch it. All else reads it by value.packed.
+
+// unpackAfter is how many of these touches in a row are worth unpacking an array and packing it again.
+const unpackAfter = 8
+
+// unpacked is the array of a variable.
+type unpacked struct {
+	types.Array
+	bytes   int  // Its elements have so many bytes of text.
+	changed bool // The variable's scalar is out of date.
+}
+
+// packed returns the value of a variable that is no record.
+func (v *value) packed() types.Value {
+	if v.touches = 0; v.array != nil && v.array.changed {
+		v.scalar, v.array = v.array.Value(), nil
+	}
+	return v.scalar
+}
+
+// touch counts a use of an element, and returns the array if it is unpacked now.
+func (v *value) touch() *unpacked {
+	if v.touches++; v.array == nil && v.touches >= unpackAfter && !v.scalar.IsNull() {
+		if a, err := types.DecodeArray(v.scalar.Bytes); err == nil { // The packed form reports an error.
+			v.array = &unpacked{Array: a}
+			for _, elem := range a.Elems {
+				v.array.bytes += len(elem.Bytes)
+			}
+		}
+	}
+	return v.array
+}
+
+// offsetOf returns the place of an element among all, or -1 if the array has none at some subscripts.
+func offsetOf(dims []types.ArrayDim, at []int32) (offset int) {
+	if len(at) != len(dims) {
+		return -1
+	}
+	for i, d := range dims {
+		n := int(at[i]) - int(d.Lower)
+		if n < 0 || n >= int(d.Len) {
+			return -1
+		}
+		offset = offset*int(d.Len) + n
+	}
+	return offset
+}
+
+// element is a[i].
+func (v *value) element(at []int32) (none types.Value, err error) {
+	var a types.Array
+	if u := v.touch(); u != nil {
+		a = u.Array
+	} else if v.scalar.IsNull() {
+		return none, nil
+	} else if p, ok := types.ReadPacked(v.scalar.Bytes); ok {
+		r := types.ReadArray(v.scalar.Bytes)
+		for n := offsetOf(p.Dims, at); n >= 0 && r.Next(); n-- {
+			if n == 0 {
+				return r.Elem.Clone(), nil
+			}
+		}
+		return none, r.Err()
+	} else if a, err = types.DecodeArray(v.scalar.Bytes); err != nil {
+		return none, err
+	}
+	if n := offsetOf(a.Dims, at); n >= 0 {
+		return a.Elems[n], nil
+	}
+	return none, nil
+}
+
+// set is a[i] := x.
+func (u *unpacked) set(at []int32, x types.Value) error {
+	bytes := u.bytes + len(x.Bytes)
+	if n := offsetOf(u.Dims, at); n >= 0 {
+		bytes -= len(u.Elems[n].Bytes)
+	}
+	if bytes > types.ValueBytesMax {
+		return types.ValueTooLarge()
+	} else if err := u.Set(at, x); err != nil {
+		return err
+	}
+	u.bytes, u.changed = bytes, true
+	return nil
+}
+
+// add appends elements to an array of one dimension, unless that would exceed a limit.
+func (u *unpacked) add(elems ...types.Value) (added bool) {
+	bytes, count := u.bytes, len(u.Elems)+len(elems)
+	for _, x := range elems {
+		bytes += len(x.Bytes)
+	}
+	if bytes > types.ValueBytesMax || count > types.ArrayItemsMax || int(u.Dims[0].Lower)+count > math.MaxInt32 {
+		return false
+	}
+	u.Elems, u.Dims[0].Len, u.bytes, u.changed = append(u.Elems, elems...), int32(count), bytes, true
+	return true
+}
+
+// arrayVariable returns the number of the variable that an expression is, if that is an array.
+func (v *visible) arrayVariable(e ast.Expr) (number int, found *ast.Variable) {
+	if param, ok := e.(*ast.ParamRef); ok {
+		e = nameOfParam(param)
+	}
+	ref, ok := e.(*ast.ColumnRef)
+	if !ok || ref.Star {
+		return 0, nil
+	}
+	found, err := v.Variable(ref.Names)
+	if err != nil || found == nil || found.Param == 0 || typeconv.Elem(types.OID(found.Type)) == 0 || v.sources[found.Param-1].field >= 0 {
+		return 0, nil
+	}
+	return v.sources[found.Param-1].variable, found
+}
+
+// simpleElement is a[i] of a variable.
+func (v *visible) simpleElement(e *ast.IndirectionExpr) simple {
+	number, found := v.arrayVariable(e.X)
+	if found == nil || e.Assigned != nil || len(e.Steps) > dimsMax {
+		return simple{}
+	}
+	elem := typeconv.Elem(types.OID(found.Type))
+	if types.IsRow(elem) || elem == types.TextOID && (found.Collate != nil || found.Collation != 0) {
+		return simple{}
+	}
+	subscripts := make([]simple, len(e.Steps))
+	for i, step := range e.Steps {
+		if step.Kind != ast.IndexStep {
+			return simple{}
+		} else if subscripts[i] = v.simple(step.Upper); subscripts[i].typ != types.Int4OID {
+			return simple{}
+		}
+	}
+	return simple{elem, func(c *call) (none types.Value, err error) {
+		of := &c.values[number]
+		if of.array == nil && of.scalar.IsNull() { // PostgreSQL computes no subscript then.
+			return none, nil
+		}
+		var at [dimsMax]int32
+		null := false
+		for i, x := range subscripts {
+			n, err := x.compute(c)
+			if err != nil {
+				return none, err
+			}
+			at[i], null = int32(n.Int64()), null || n.IsNull()
+		}
+		if null {
+			return none, nil
+		}
+		return of.element(at[:len(subscripts)])
+	}}
+}
+
+// dimsMax is MAXDIM.
+const dimsMax = 6
+
+// appending is an expression a || x, where a is a variable.
+type appending struct {
+	variable int
+	param    int    // This parameter of the statement is a, counted from 0.
+	element  simple // It computes x, if that is simple and an element.
+}
+
+// appending returns nil unless a query is such an expression, and x can be computed without a being packed.
+func (v *visible) appending(e *expression) *appending {
+	if !isPlain(e.raw.Stmt) {
+		return nil
+	}
+	join, ok := e.raw.Stmt.(*ast.SelectStmt).Targets[0].Value.(*ast.BinaryExpr)
+	if !ok || !join.Op.Is("||") {
+		return nil
+	}
+	number, found := v.arrayVariable(join.Left)
+	if found == nil {
+		return nil
+	}
+	a := &appending{variable: number, param: found.Param - 1}
+	if x := v.simple(join.Right); x.typ == typeconv.Elem(types.OID(found.Type)) && found.Typmod < 0 {
+		a.element = x
+		return a
+	}
+	isArray := func(m mention) bool { return m.variable == number }
+	if slices.ContainsFunc(e.mentioned[slices.IndexFunc(e.mentioned, isArray)+1:], isArray) {
+		return nil
+	}
+	return a
+}
+
+// appendTo runs an assignment if it is a := a || x and the array is unpacked.
+func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool, err error) {
+	to, declared := &c.values[s.to.variable], c.variables[s.to.variable]
+	if c.host.DeclaresOperator("||") {
+		to.touches = 0
+		return false, nil
+	}
+	u := to.touch()
+	if u == nil || len(u.Dims) != 1 {
+		to.touches %= unpackAfter
+		return false, nil
+	}
+	var tail types.Array
+	if x := p.appending.element; x.compute != nil {
+		elem, err := x.compute(c)
+		return err != nil || u.add(elem), err // Otherwise it may be computed again, since it is simple.
+	}
+	// The same statement with an empty array gives what is to be appended, in the type of the result.
+	params := make([]types.Value, len(p.statement.sources))
+	for i, from := range p.statement.sources {
+		if params[i] = tail.Value(); i != p.appending.param {
+			params[i] = c.parameter(from)
+		}
+	}
+	v, from, err := c.evaluateWith(ctx, s.value, p.statement, params)
+	if err != nil {
+		return true, err
+	}
+	if from.OID == declared.typ.OID && !v.IsNull() {
+		if v, err = c.convert(v, from, declared.typ); err == nil {
+			tail, err = types.DecodeArray(v.Bytes)
+		}
+		if err != nil || len(tail.Dims) <= 1 && u.add(tail.Elems...) {
+			return true, c.explainAssignment(err, s.value)
+		}
+	}
+	if !v.IsNull() {
+		const text = "SELECT $1 || $2"
+		raws, err := c.host.Options().Parse(text)
+		if err != nil {
+			return true, err
+		}
+		join := &Statement{Text: text, Raw: raws[0], Params: []types.OID{declared.typ.OID, from.OID}}
+		if v, from, err = c.evaluateWith(ctx, s.value, join, []types.Value{to.packed(), v}); err != nil {
+			return true, err
+		}
+	}
+	return true, c.explainAssignment(c.set(ctx, s.to, v, from), s.value)
+}
