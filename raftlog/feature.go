@@ -48,6 +48,7 @@ const (
 	ExactKeys             // a new unique index compares arrays and rows by what is in them
 	MergedArchiveLog      // the writer of the archive merges small segments of the log, and removes them
 	OutdatedRequests      // a request for locks says on which state its rows were found
+	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
 
 	featureCount
 )
@@ -82,6 +83,7 @@ var formats = [featureCount]Version{
 	ExactKeys:             Version7,
 	MergedArchiveLog:      Version7,
 	OutdatedRequests:      Version7,
+	OldestViolations:      Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

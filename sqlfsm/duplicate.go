@@ -1,6 +1,9 @@
 package sqlfsm
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -50,15 +53,87 @@ func (x indexed) keyOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, err
 	for i, c := range columns {
 		columns[i] = "?" + strconv.Itoa(i+1) + " AS " + quote(c)
 	}
-	stmt, err := conn.Prepare("SELECT " + strings.Join(x.terms, ", ") + " FROM (SELECT " + strings.Join(columns, ", ") + ")")
+	return queryRow(conn, "SELECT "+strings.Join(x.terms, ", ")+" FROM (SELECT "+strings.Join(columns, ", ")+")", len(x.terms), row...)
+}
+
+// explainOldest adds the index that PostgreSQL would name: the oldest in which a row has the key of one of those that it has replaced.
+// SQLite names the rowid, or else the newest.
+func explainOldest(conn *sqlite.Conn, client *pgerr.Error, table string, row []types.Value, replaced [][]types.Value) error {
+	names, err := texts(conn, `SELECT name FROM pragma_index_list(?1) WHERE "unique" AND name GLOB 'i[0-9]*' AND name NOT GLOB 'i*[^0-9]*'`+
+		` ORDER BY length(name), name`, table)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		key, err := sharedKey(conn, name, row, replaced)
+		if key != nil {
+			client.Where, client.Hint = name, string(raftlog.AppendValues(nil, key))
+		}
+		if key != nil || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sharedKey returns the key that a row has in an index, if one of some others has it too.
+func sharedKey(conn *sqlite.Conn, index string, row []types.Value, others [][]types.Value) ([]types.Value, error) {
+	x, err := indexOf(conn, index)
+	if err != nil {
+		return nil, err
+	}
+	collations, err := texts(conn, `SELECT coll FROM pragma_index_xinfo(?1) WHERE "key" ORDER BY seqno`, index)
+	if err != nil || len(collations) != len(x.terms) {
+		return nil, err
+	}
+	key, err := x.entryOf(conn, row)
+	if key == nil {
+		return nil, err
+	}
+	equal := make([]string, len(key))
+	for i := range equal {
+		equal[i] = fmt.Sprintf("?%d = ?%d COLLATE %s", i+1, len(key)+i+1, quote(collations[i]))
+	}
+	for _, other := range others {
+		theirs, err := x.entryOf(conn, other)
+		if theirs != nil {
+			theirs, err = queryRow(conn, "SELECT 1 WHERE "+strings.Join(equal, " AND "), 1, slices.Concat(key, theirs)...)
+		}
+		if err != nil {
+			return nil, err
+		} else if theirs != nil {
+			return key, nil
+		}
+	}
+	return nil, nil
+}
+
+// entryOf is keyOf, but nil for a row that a partial index leaves out. The columns have their collations.
+func (x indexed) entryOf(conn *sqlite.Conn, row []types.Value) ([]types.Value, error) {
+	columns, err := columnNames(conn, x.table)
+	if err != nil || len(columns) != len(row) {
+		return nil, err
+	}
+	params := make([]string, len(columns))
+	for i := range columns {
+		columns[i], params[i] = quote(columns[i]), "?"+strconv.Itoa(i+1)
+	}
+	// The columns of a compound have the collations of its first part, and the limit keeps the condition out of the parts.
+	rows := "SELECT " + strings.Join(columns, ", ") + " FROM " + quote(x.table) + " WHERE 0 UNION ALL SELECT " + strings.Join(params, ", ") + " LIMIT 1"
+	return queryRow(conn, "SELECT "+strings.Join(x.terms, ", ")+" FROM ("+rows+") WHERE "+cmp.Or(x.where, "1"), len(x.terms), row...)
+}
+
+// texts returns the first column of a query that has one parameter.
+func texts(conn *sqlite.Conn, sql, param string) ([]string, error) {
+	stmt, err := conn.Prepare(sql)
 	if err != nil {
 		return nil, err
 	}
 	defer stmt.Release()
-	if err := stmt.BindAll(row); err != nil {
+	if err := stmt.BindString(1, param); err != nil {
 		return nil, err
 	}
-	return firstRow(stmt, len(x.terms))
+	return firstColumn(stmt)
 }
 
 // firstRow returns the first row of a statement, nil if there is none.

@@ -2,7 +2,9 @@ package sqlfsm
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -44,11 +46,19 @@ func (k *foreignKey) oid() uint32 {
 	return uint32(oid)
 }
 
+// oldestFirst puts keys into the order in which PostgreSQL tests them.
+func oldestFirst(keys []foreignKey) {
+	slices.SortStableFunc(keys, func(a, b foreignKey) int { return cmp.Compare(a.oid(), b.oid()) })
+}
+
 // explainForeignKey finds the constraint that failed and its key.
 func explainForeignKey(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, again rerun) error {
 	keys, err := foreignKeys(conn)
 	if err != nil {
 		return err
+	}
+	if format.Has(raftlog.OldestViolations) {
+		oldestFirst(keys)
 	}
 	if err := conn.Exec("PRAGMA defer_foreign_keys=ON"); err != nil {
 		return err

@@ -36,6 +36,7 @@ func (w *Workspace) watchKeys(op *raftlog.Operation) (watches bool, err error) {
 		return false, nil
 	case k.keys == nil:
 		k.keys, err = foreignKeys(w.Conn)
+		oldestFirst(k.keys)
 	}
 	if len(k.keys) == 0 || err != nil {
 		return false, err

@@ -40,11 +40,17 @@ type nullRow struct {
 func watchNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Operation) (*nullRow, error) {
 	n := &nullRow{table: violated.Table, rowID: -1}
 	var err error
-	if violated.Kind == sqlite.DatatypeConstraint {
+	if violated.Kind != sqlite.NotNullConstraint {
 		n.table, err = writtenTable(conn, op.SQL)
 	}
 	if n.table == "" || err != nil {
 		return nil, err
+	}
+	if violated.Kind == sqlite.CheckConstraint { // It may be that of a table which a foreign key changes.
+		definition, err := texts(conn, "SELECT sql FROM sqlite_schema WHERE name = ?1", n.table)
+		if err != nil || len(definition) == 0 || !strings.Contains(definition[0], "CONSTRAINT "+violated.Name+" ") {
+			return nil, err
+		}
 	}
 	if n.columns, err = columnNames(conn, n.table); err != nil || len(n.columns) == 0 {
 		return nil, err
@@ -107,9 +113,12 @@ func (n *nullRow) explain(conn *sqlite.Conn, client *pgerr.Error, again rerun) e
 	})
 	err := again(noting, never)
 	conn.SetChangeHook(nil)
-	if len(row) == len(n.columns) && (numberless || client.Code == pgerr.NotNullViolation) {
+	if len(row) == len(n.columns) && (numberless && client.Code != pgerr.CheckViolation || client.Code == pgerr.NotNullViolation) {
 		client.Table = n.table
 		client.Where = strings.Join(n.columns, ",")
+		client.Detail = string(raftlog.AppendValues(nil, row))
+	} else if len(row) == len(n.columns) && client.Code == pgerr.CheckViolation {
+		client.Table, client.Column = n.table, strings.Join(n.columns, ",")
 		client.Detail = string(raftlog.AppendValues(nil, row))
 	}
 	return err
@@ -149,8 +158,10 @@ func writtenTable(conn *sqlite.Conn, sql string) (string, error) {
 }
 
 // withNulls runs explain between watchNulls and end.
-func withNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Operation, explain func(*nullRow) error) error {
-	if violated.Kind != sqlite.NotNullConstraint && violated.Kind != sqlite.DatatypeConstraint {
+func withNulls(conn *sqlite.Conn, format raftlog.Version, violated sqlite.Constraint, op *raftlog.Operation, explain func(*nullRow) error) error {
+	// A row that a check refuses may not be stored without the checks either, if its key is taken.
+	skips := violated.Kind == sqlite.CheckConstraint && format.Has(raftlog.OldestViolations) && strings.Contains(op.SQL, " ON CONFLICT ")
+	if violated.Kind != sqlite.NotNullConstraint && violated.Kind != sqlite.DatatypeConstraint && !skips {
 		return explain(nil)
 	}
 	watch, err := watchNulls(conn, violated, op)

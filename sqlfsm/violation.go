@@ -32,7 +32,9 @@ import (
 //	            for each, or of an index on expressions those of its terms; ""
 //	            where they are not known
 //	Where       23502 and 42804: physical names of all columns of the table, of
-//	            which Detail then has the values
+//	            which Detail then has the values; 23505: i<oid> of the oldest
+//	            index that the row violates, which may be another than SQLite's
+//	Hint        23505: the values of the terms of the index in Where, as in Detail
 //
 // The values are found by running the failed operation again inside a savepoint
 // with the change hook on: this costs only those who fail, and is the same on
@@ -147,15 +149,18 @@ func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.O
 	if !ok || client.Schema != RawSchema {
 		return client, nil
 	}
-	return client, withNulls(conn, violated, op, func(watch *nullRow) error {
+	return client, withNulls(conn, format, violated, op, func(watch *nullRow) error {
 		return undone(conn, func() error {
 			switch violated.Kind {
 			case sqlite.UniqueConstraint, sqlite.PrimaryKeyConstraint:
 				if op.Kind == raftlog.OpUniqueIndex {
 					return explainIndex(conn, client, op)
 				}
-				return explainUnique(conn, client, violated, again, refused)
+				return explainUnique(conn, format, client, violated, again, refused)
 			case sqlite.CheckConstraint:
+				if watch != nil {
+					return watch.explain(conn, client, again)
+				}
 				return explainCheck(conn, client, again)
 			case sqlite.ForeignKeyConstraint:
 				return explainForeignKey(conn, format, client, again)
@@ -188,7 +193,7 @@ func undone(conn *sqlite.Conn, explain func() error) error {
 // explainUnique finds the key that exists already: with OR REPLACE the failing
 // row is the first to be stored after a row of the table was deleted to make
 // room for it.
-func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Constraint, again rerun, refused func(*sqlite.Change)) error {
+func explainUnique(conn *sqlite.Conn, format raftlog.Version, client *pgerr.Error, violated sqlite.Constraint, again rerun, refused func(*sqlite.Change)) error {
 	table := violated.Table
 	var index indexed
 	var err error
@@ -199,6 +204,7 @@ func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Const
 		table = index.table
 	}
 	var row []types.Value
+	var replaced [][]types.Value
 	stored := false
 	conn.SetChangeHook(func(c *sqlite.Change) {
 		if stored || c.Depth() != 0 || string(c.Table) != table || row == nil && c.Op != sqlite.Delete {
@@ -207,7 +213,7 @@ func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Const
 		// The deleted row has an equal key; it stands in where a foreign key
 		// keeps the row from going.
 		if t := note(c); c.Op == sqlite.Delete {
-			row = t.old
+			row, replaced = t.old, append(replaced, t.old)
 		} else {
 			row, stored = t.new, true
 		}
@@ -230,6 +236,9 @@ func explainUnique(conn *sqlite.Conn, client *pgerr.Error, violated sqlite.Const
 	}
 	if len(key) > 0 {
 		client.Detail = string(raftlog.AppendValues(nil, key))
+	}
+	if err == nil && stored && format.Has(raftlog.OldestViolations) {
+		return explainOldest(conn, client, table, row, replaced)
 	}
 	return err
 }
@@ -280,15 +289,7 @@ func explainCheck(conn *sqlite.Conn, client *pgerr.Error, again rerun) error {
 
 // columnNames returns the columns of a table in order.
 func columnNames(conn *sqlite.Conn, table string) ([]string, error) {
-	stmt, err := conn.Prepare("SELECT name FROM pragma_table_info(?1) ORDER BY cid")
-	if err != nil {
-		return nil, err
-	}
-	defer stmt.Release()
-	if err := stmt.BindString(1, table); err != nil {
-		return nil, err
-	}
-	return firstColumn(stmt)
+	return texts(conn, "SELECT name FROM pragma_table_info(?1) ORDER BY cid", table)
 }
 
 // columnNumbers returns the positions of columns in a table.

@@ -15,7 +15,7 @@ import (
 )
 
 // rawSchema marks an error that carries SQLite's facts in physical names:
-// Code, Table, Column, Constraint, DataType and Detail as package sqlfsm
+// Code, Table, Column, Constraint, DataType, Detail, Where and Hint as package sqlfsm
 // documents them.
 const rawSchema = "polyreme.raw"
 
@@ -64,6 +64,11 @@ func TranslateError(cat *catalog.Catalog, st *Statement, err *pgerr.Error, value
 			t.values = vs
 		}
 	}
+	if values != nil && err.Hint != "" {
+		if vs, bad := values(err.Hint); bad == nil {
+			t.oldest = vs
+		}
+	}
 	t.rel = t.relation(err.Table)
 	if oid, ok := physicalOID(err.Constraint, 'i'); ok && t.rel == nil {
 		if ix := t.cat.Index(oid); ix != nil {
@@ -107,6 +112,7 @@ type translation struct {
 	raw    *pgerr.Error
 	rel    *catalog.Relation
 	values []types.Value
+	oldest []types.Value // the key in the oldest index that is violated
 	env    *types.Env
 	path   []string
 
@@ -284,6 +290,10 @@ func (t *translation) unique() *pgerr.Error {
 	}
 	columns := strings.Split(t.raw.Column, ",")
 	index := t.violatedIndex(columns)
+	byTerms := index != nil && (t.raw.Column == "" || index.Computed)
+	if older := t.olderIndex(index); older != nil {
+		index, t.values, byTerms = older, t.oldest, true
+	}
 	name := ""
 	if index != nil {
 		name = index.Name
@@ -297,7 +307,7 @@ func (t *translation) unique() *pgerr.Error {
 	e := t.base(pgerr.UniqueViolation, format, name)
 	e.Constraint = name
 	text, ok := "", false
-	if index != nil && (t.raw.Column == "" || index.Computed) {
+	if byTerms {
 		text, ok = t.indexKeyText(index)
 	} else {
 		text, ok = t.keyText(columns, t.columnNames(columns))
@@ -306,6 +316,14 @@ func (t *translation) unique() *pgerr.Error {
 		e.Detail = "Key " + text + suffix
 	}
 	return e
+}
+
+// olderIndex returns an index that the row violates too, and that PostgreSQL tests before the one that SQLite names, or nil.
+func (t *translation) olderIndex(named *catalog.Index) *catalog.Index {
+	if oid, ok := physicalOID(t.raw.Where, 'i'); ok && named != nil && oid < named.OID {
+		return t.rel.IndexByOID(oid)
+	}
+	return nil
 }
 
 // violatedIndex is the index that SQLite names, or the one over its columns.
