@@ -33,7 +33,7 @@ func (e *emitter) arrayOp(x *tree.ArrayOp) {
 		e.s(" END")
 		return
 	}
-	elem := &tree.SubVar{Base: tree.Typed(types.ElemOf(x.Array.Type()), -1, x.Pos)}
+	elem := &tree.Template{Base: tree.Typed(types.ElemOf(x.Array.Type()), -1, x.Pos), SQL: "m1"}
 	e.s("CASE WHEN ")
 	e.expr(x.Array)
 	e.s(" IS NULL THEN NULL ELSE ")
