@@ -43,15 +43,6 @@ func (x *Context) ResultNull() { lib.Xsqlite3_result_null(x.tls, x.p) }
 // ResultInt64 sets an integer.
 func (x *Context) ResultInt64(v int64) { lib.Xsqlite3_result_int64(x.tls, x.p, v) }
 
-// ResultBool sets 1 or 0.
-func (x *Context) ResultBool(v bool) {
-	if v {
-		lib.Xsqlite3_result_int64(x.tls, x.p, 1)
-	} else {
-		lib.Xsqlite3_result_int64(x.tls, x.p, 0)
-	}
-}
-
 // ResultFloat sets a real; SQLite makes NULL of a NaN.
 func (x *Context) ResultFloat(v float64) { lib.Xsqlite3_result_double(x.tls, x.p, v) }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -107,3 +108,32 @@ func positions(opcode uint8) bool {
 	}
 	return false
 }
+
+// editedStep is sqlite3_step for the first step of a run whose instructions are changed. It may have to make the program anew.
+func (s *Stmt) editedStep() int32 {
+	c := s.conn
+	for range lib.SQLITE_MAX_SCHEMA_RETRY {
+		if c.pending.admit(s); c.pending.err != nil {
+			c.fault = c.pending.err
+			return lib.SQLITE_INTERRUPT
+		}
+		rc := stepOnce(c.tls, s.p)
+		if rc != lib.SQLITE_SCHEMA {
+			return rc
+		}
+		if s.diverted() {
+			c.pending.leave(false)
+		}
+		if prepareAgain(c.tls, s.p) != lib.SQLITE_OK {
+			break
+		}
+		lib.Xsqlite3_reset(c.tls, s.p)
+	}
+	return lib.Xsqlite3_step(c.tls, s.p) // meets the error again, and reports it
+}
+
+//go:linkname stepOnce modernc.org/sqlite/lib._sqlite3Step
+func stepOnce(tls *libc.TLS, statement uintptr) int32
+
+//go:linkname prepareAgain modernc.org/sqlite/lib._sqlite3Reprepare
+func prepareAgain(tls *libc.TLS, statement uintptr) int32

@@ -121,10 +121,6 @@ func (c *Conn) tick() int32 {
 	}
 	c.current.ticks++
 	c.growTransients()
-	if err := c.current.spillRowSet(); err != nil {
-		c.fault = err
-		return 1
-	}
 	if c.paceStep(); c.interrupted.Load() {
 		c.fault = ErrInterrupted
 		return 1

@@ -21,14 +21,11 @@ type Stmt struct {
 	bound bool  // has bindings to clear
 	raise int   // place after the instruction that raiseCookie stands in for; 0: none
 
-	quickSorts bool // this execution has SortAsPostgreSQL
-
 	accesses []Access
 	held     []Held // by its functions, in this execution
 
 	tally    tally
 	keys     keyWrites
-	found    *foundRows // of this execution, or nil
 	arena    arena
 	literals []literal // the values of its last parameters (literals.go)
 
@@ -148,26 +145,20 @@ func (s *Stmt) Step() (row bool, err error) {
 	outer := c.current
 	c.current = s
 	var rc int32
-	switch {
-	case s.quickSorts:
-		rc = s.sortingStep(first)
-	case first:
+	if first {
 		rc = s.firstStep()
-	default:
+	} else {
 		rc = lib.Xsqlite3_step(c.tls, s.p)
 	}
 	if s.diverted() {
 		rc = c.pending.follow(rc)
-	}
-	if s.found != nil {
-		rc = s.found.follow(s, rc)
 	}
 	c.current = outer
 	if rc == lib.SQLITE_ROW {
 		return true, nil
 	}
 	s.busy = false
-	if s.dropFound(); rc == lib.SQLITE_DONE && s.raise > 0 {
+	if rc == lib.SQLITE_DONE && s.raise > 0 {
 		rc = s.raiseCookie()
 	}
 	if rc != lib.SQLITE_DONE {
@@ -187,7 +178,7 @@ func (s *Stmt) firstStep() (rc int32) {
 	c := s.conn
 	outer := c.touched
 	c.touched = nil
-	if s.quickSorts || c.pending != nil {
+	if c.pending != nil {
 		rc = s.editedStep()
 	} else {
 		rc = lib.Xsqlite3_step(c.tls, s.p)
@@ -199,34 +190,6 @@ func (s *Stmt) firstStep() (rc int32) {
 	}
 	c.touched = outer
 	return rc
-}
-
-// editedStep is sqlite3_step for the first step of a run whose instructions are changed. It may have to make the program anew.
-func (s *Stmt) editedStep() int32 {
-	c := s.conn
-	for range lib.SQLITE_MAX_SCHEMA_RETRY {
-		if s.quickSorts {
-			s.replaceSorts()
-		}
-		if c.pending != nil {
-			if c.pending.admit(s); c.pending.err != nil {
-				c.fault = c.pending.err
-				return lib.SQLITE_INTERRUPT
-			}
-		}
-		rc := stepOnce(c.tls, s.p)
-		if rc != lib.SQLITE_SCHEMA {
-			return rc
-		}
-		if s.diverted() {
-			c.pending.leave(false)
-		}
-		if prepareAgain(c.tls, s.p) != lib.SQLITE_OK {
-			break
-		}
-		lib.Xsqlite3_reset(c.tls, s.p)
-	}
-	return lib.Xsqlite3_step(c.tls, s.p) // meets the error again, and reports it
 }
 
 // start begins an execution.
@@ -288,13 +251,10 @@ func (s *Stmt) Reset() {
 	if s.conn.db == 0 || s.p == 0 {
 		return
 	}
-	if s.report(); s.quickSorts {
-		s.restoreSorts()
-	}
+	s.report()
 	if s.diverted() {
 		s.conn.pending.leave(false)
 	}
-	s.dropFound()
 	lib.Xsqlite3_reset(s.conn.tls, s.p)
 	s.busy = false
 	s.dropHeld()
@@ -337,7 +297,6 @@ func (s *Stmt) finalize() {
 	if s.diverted() {
 		s.conn.pending.leave(false)
 	}
-	s.dropFound()
 	lib.Xsqlite3_finalize(s.conn.tls, s.p)
 	s.dropHeld()
 	s.p = 0
@@ -389,18 +348,6 @@ func (s *Stmt) ColumnInt64(i int) int64 {
 		return 0
 	}
 	return cellInt(m)
-}
-
-// ColumnFloat64 returns column i if it is a number, else 0.
-func (s *Stmt) ColumnFloat64(i int) float64 {
-	m := s.cell(i)
-	if m == nil {
-		return 0
-	}
-	if k := cellKind(m); k != types.Int && k != types.Float {
-		return 0
-	}
-	return cellFloat(m)
 }
 
 // ColumnBytes returns column i if it is a text or a blob, else nil; valid until
