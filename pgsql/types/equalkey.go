@@ -6,11 +6,6 @@ import (
 	"math"
 )
 
-// EqualMayDiffer tells whether values of a type can be equal and yet look different, as 1.0 and 1.00 or 0 and -0 do.
-func EqualMayDiffer(oid OID) bool {
-	return Collation(oid) != "" || oid == Float4OID || oid == Float8OID
-}
-
 // ByElements tells whether a type is an array whose bytes do not tell its order, because its elements need a collation.
 func ByElements(oid OID) bool { return Collation(ElemOf(oid)) != "" }
 
@@ -70,4 +65,15 @@ func appendWithoutScales(dst, text []byte) []byte {
 		}
 	}
 	return dst
+}
+
+// FloatKey maps floats to integers in their order, with NaN last. Equal floats get the same. Inverted indexes store these.
+func FloatKey(f float64) uint64 {
+	switch {
+	case math.IsNaN(f):
+		return math.MaxUint64
+	case f < 0:
+		return ^math.Float64bits(f)
+	}
+	return math.Float64bits(f) | 1<<63
 }

@@ -35,5 +35,5 @@ func extent(c types.Cube, i int) (from, to uint64) {
 	if i >= len(c) || math.IsNaN(c[i][0]) || math.IsNaN(c[i][1]) {
 		return 0, math.MaxUint64
 	}
-	return ordered(c[i].Low()), ordered(c[i].High())
+	return types.FloatKey(c[i].Low()), types.FloatKey(c[i].High())
 }

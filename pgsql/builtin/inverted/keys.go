@@ -2,7 +2,6 @@ package inverted
 
 import (
 	"encoding/binary"
-	"math"
 	"slices"
 	"strconv"
 
@@ -79,7 +78,7 @@ func elements(prefix string, elem types.OID, array types.Value, meter *types.Met
 		case v.Kind == types.Int:
 			key = binary.AppendVarint(key, v.Int64())
 		case v.Kind == types.Float:
-			key = binary.BigEndian.AppendUint64(key, ordered(v.Float64()))
+			key = binary.BigEndian.AppendUint64(key, types.FloatKey(v.Float64()))
 		case collation == types.NumericCollation:
 			key = binary.BigEndian.AppendUint64(key, decimal(v.Bytes))
 		case collation == types.CitextCollation:
@@ -92,21 +91,10 @@ func elements(prefix string, elem types.OID, array types.Value, meter *types.Met
 	return keys, err
 }
 
-// ordered gives no greater number for a smaller one, and the same for equal ones.
-func ordered(f float64) uint64 {
-	switch {
-	case math.IsNaN(f):
-		return math.MaxUint64
-	case f < 0:
-		return ^math.Float64bits(f)
-	}
-	return math.Float64bits(f) | 1<<63
-}
-
-// decimal is ordered for the text of a number.
+// decimal is types.FloatKey for the text of a number.
 func decimal(text []byte) uint64 {
 	f, _ := strconv.ParseFloat(string(text), 64) // beyond its range an infinity
-	return ordered(f)
+	return types.FloatKey(f)
 }
 
 // documents have names at their top, and values at the ends of paths.

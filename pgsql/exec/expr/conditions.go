@@ -166,16 +166,20 @@ func (c *Compiler) in(x *Expr) Eval {
 	}
 }
 
+// ElementCount is how many elements an array has. NULL has none.
+func ElementCount(array types.Value) (count int) {
+	for r := types.ReadArray(array.Bytes); !array.IsNull() && r.Next(); {
+		count++
+	}
+	return count
+}
+
 // Elements appends the elements of an array.
 func Elements(dst []types.Value, array types.Value) []types.Value {
 	if array.IsNull() {
 		return dst
 	}
-	count := 0
-	for r := types.ReadArray(array.Bytes); r.Next(); {
-		count++
-	}
-	dst = slices.Grow(dst, count)
+	dst = slices.Grow(dst, ElementCount(array))
 	r := types.ReadArray(array.Bytes)
 	for r.Next() {
 		dst = append(dst, r.Elem)

@@ -122,7 +122,7 @@ func (o Order) SortKeys() (func(types.Value) types.Value, Order) {
 func (o *Order) Prefix(v *types.Value) uint64 {
 	switch {
 	case o.oid == types.Float4OID || o.oid == types.Float8OID:
-		return floatPrefix(v.Float8())
+		return types.FloatKey(v.Float8())
 	case o.oid == 0:
 		return 0
 	case v.Kind == types.Int:
@@ -133,18 +133,7 @@ func (o *Order) Prefix(v *types.Value) uint64 {
 		return binary.BigEndian.Uint64(head[:])
 	case o.oid == types.NumericOID:
 		f, _ := strconv.ParseFloat(unsafe.String(unsafe.SliceData(v.Bytes), len(v.Bytes)), 64) // beyond its range it gives an infinity
-		return floatPrefix(f)
+		return types.FloatKey(f)
 	}
 	return 0
-}
-
-// floatPrefix maps floats to integers in their order, with NaN last.
-func floatPrefix(f float64) uint64 {
-	switch {
-	case math.IsNaN(f):
-		return math.MaxUint64
-	case f < 0:
-		return ^math.Float64bits(f)
-	}
-	return math.Float64bits(f) | 1<<63
 }

@@ -264,17 +264,10 @@ func (p *planner) restrictionShare(r restriction) float64 {
 // arrayShare is for = ANY of an array, where one value has a share.
 func (p *planner) arrayShare(array *expr.Expr, c columnFacts, one float64) float64 {
 	rows := max(c.rows, 1/one)
-	if share, known := p.figure([]*expr.Expr{array}, rows, func(v []types.Value) float64 { return min(one*elementCount(v[0]), 1) }); known {
+	if share, known := p.figure([]*expr.Expr{array}, rows, func(v []types.Value) float64 { return min(one*float64(expr.ElementCount(v[0])), 1) }); known {
 		return share
 	}
 	return one * unknownValues
-}
-
-func elementCount(array types.Value) (count float64) {
-	for r := types.ReadArray(array.Bytes); !array.IsNull() && r.Next(); {
-		count++
-	}
-	return count
 }
 
 // below returns the share of the rows whose values compare with one by an inequality.

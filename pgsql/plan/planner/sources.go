@@ -83,7 +83,7 @@ func (p *planner) rowsOfCall(c *setCall) float64 {
 	case c.name == "generate_series" && len(c.args) == 2 && types.IsInteger(c.args[0].Type):
 		count = func(v []types.Value) float64 { return float64(v[1].Int64()) - float64(v[0].Int64()) + 1 }
 	case c.name == "unnest" && len(c.args) > 0 && types.ElemOf(c.args[0].Type) != 0:
-		count = func(v []types.Value) float64 { return elementCount(v[0]) }
+		count = func(v []types.Value) float64 { return float64(expr.ElementCount(v[0])) }
 	default:
 		return setRows
 	}
