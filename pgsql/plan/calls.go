@@ -116,10 +116,6 @@ func mustNotBeOvertaken(x tree.Expr) bool {
 	return tree.IsVolatile(x) && tree.EffectsOf(x).Has(effect.Calls|effect.Draws)
 }
 
-func anyDeclared(list []tree.Expr) bool {
-	return slices.ContainsFunc(list, func(x tree.Expr) bool { return tree.Contains(x, isDeclared) })
-}
-
 // done completes what a statement says of its calls. left tells that some are left in it.
 func (c *caller) done(st *Statement, left bool) {
 	st.Calls = c.calls
@@ -207,7 +203,6 @@ func (c *caller) function(r *tree.Entry) {
 // callsOfChange plans what the client's node computes before a change of the schema.
 func (a planner) callsOfChange(st *Statement, c *ddl.Change) {
 	if c.Fill != nil {
-		a.guard(c.Fill.Query)
 		st.Calls = []Call{{Query: a.callQuery(c.Fill.Query), Columns: len(c.Fill.Query.Targets), Role: c.Role}}
 		st.Fill, st.Locks = &emit.Op{SQL: c.Fill.SQL, Verb: emit.VerbFirst, Counts: c.Counts}, st.Calls[0].Query.Locks
 	}

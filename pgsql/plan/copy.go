@@ -95,7 +95,6 @@ func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	q := a.analyzer.Query(&analyze.Scope{}, sel)
 	p.Columns = shownColumns(q)
 	a.noCopyParams()
-	a.guard(q)
 	a.planQuery(st, q)
 }
 

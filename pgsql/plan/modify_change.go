@@ -92,7 +92,8 @@ func (c *changing) insert(a *tree.Action) {
 // mayAct tells whether computing ON CONFLICT for a row may write, lock or draw: by a function, or by a sub-query that reads a query of WITH.
 func (c *changing) mayAct(k *tree.Conflict) bool {
 	effects := c.names.Found.Effects
-	return hasEffects(k) || effects.Has(effect.Calls) || k.AsksQuery() && (c.analyzer.WritesInWith > 0 || effects.Has(effect.Locks))
+	asksQuery := k.Where != nil && tree.HasQuery(k.Where) || slices.ContainsFunc(k.Set, func(v tree.Assignment) bool { return tree.HasQuery(v.X) })
+	return hasEffects(k) || effects.Has(effect.Calls) || asksQuery && (c.analyzer.WritesInWith > 0 || effects.Has(effect.Locks))
 }
 
 // isPlain tells whether a row's turn runs no statement but its own write.

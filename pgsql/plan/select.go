@@ -29,7 +29,6 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if a.analyzer.WritesInWith > 0 {
 		return a.modify(st, q)
 	}
-	a.guard(q)
 	a.callFirst(st, q)
 	q.RowsFirst, st.Bounded = a.mayChangeOwnRows(q), tree.BoundedQuery(q)
 	a.keyTexts(st, q)
@@ -43,13 +42,6 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.planQuery(st, q)
 	return st
-}
-
-// guard decides whether the conditions of a query, which is all that the next text has, must be kept from hidden rows.
-func (a planner) guard(q *tree.Query) {
-	if a.names.Common.Leakproof = a.names.AsksAuthority() && tree.Leakproof(q); !a.names.Common.Leakproof {
-		tree.PushDown(q)
-	}
 }
 
 // keyTexts gives a query that finds one row by its key the texts by which SQLite finds that row, too.

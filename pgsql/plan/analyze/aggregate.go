@@ -86,20 +86,8 @@ func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 	if len(x.Order) == 0 && ordered(x.Fn) {
 		x.Order = []tree.SortKey{{X: x.Args[0], Target: -1}}
 	}
-	// SQLite's own DISTINCT takes one argument, and compares arrays by their bytes.
-	joinsTexts := x.Fn.Name == "string_agg" && x.Args[0].Type() == types.TextOID
-	switch volatile := slices.ContainsFunc(x.Args, tree.IsVolatile); {
-	case len(x.Args) == 1:
-		x.BySorting = !volatile && types.ByElements(x.Args[0].Type())
-	case joinsTexts:
-		x.BySorting = !volatile && tree.ContainsVar(x.Args[1])
-	case volatile:
-		a.fail(x.Pos, pgerr.Unsupported("DISTINCT over several arguments with a volatile one is not supported").WithHint("Compute them in a sub-query."))
-	default:
-		for _, arg := range x.Args {
-			a.groupable(arg)
-		}
-		x.BySorting = true
+	for i := 0; len(x.Args) > 1 && i < len(x.Args); i++ {
+		a.groupable(x.Args[i])
 	}
 }
 
@@ -378,9 +366,6 @@ func (a *Analyzer) windowCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidate, 
 		x.Filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
 	x.Win = a.windowOf(s, e.Over)
-	if name, _ := fn.Framed(); x.Win.Computed && x.ReadsFrame() && name == "" {
-		a.fail(e.Pos(), pgerr.Unsupported("function %s is not supported over this frame", fn.Name).WithHint("Give the frame offsets that are constant numbers."))
-	}
 	a.noSets(s, x, "window function")
 	s.Query.HasWindow = true
 	return a.foldedOver(x)

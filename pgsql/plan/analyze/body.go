@@ -243,7 +243,7 @@ func (a *Analyzer) rowArgument(given *tree.Row, n int) *tree.Row {
 func (a *Analyzer) bodyResult(f *catalog.Function, q *tree.Query, result types.OID) tree.Expr {
 	x := q.Visible()[0].X
 	if !tree.OnlyComputes(q) {
-		q.SingleRow = true // it may have more: SQLite takes the first
+		q.SingleRow = true // it may have more: the first counts
 		x = &tree.SubLink{Base: tree.Typed(x.Type(), x.Mod(), -1), Kind: ast.ExprSubLink, Query: q}
 	}
 	y, ok := a.CoerceTo(x, result, -1, typeconv.Assignment, -1)

@@ -5,7 +5,4 @@
 //
 // One Analyzer does it for a text. It has a lookup.Names, in whose Findings it records what the
 // statement does and depends on.
-//
-// A tree that comes out can be written for SQLite: what cannot is refused here as well, with
-// 0A000.
 package analyze

@@ -1,8 +1,6 @@
 package analyze
 
 import (
-	"math"
-
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/plan/typeconv"
@@ -31,7 +29,6 @@ func (a *Analyzer) frame(s *Scope, w *tree.Window, f *ast.WindowFrame) {
 	w.End = a.frameOffset(s, w, f.End.Offset)
 	a.checkOffset(f, w.Start, "starting")
 	a.checkOffset(f, w.End, "ending")
-	w.Computed = !plainOffset(w.Start) || !plainOffset(w.End)
 }
 
 func (a *Analyzer) frameOffset(s *Scope, w *tree.Window, e ast.Expr) tree.Expr {
@@ -83,19 +80,4 @@ func (a *Analyzer) rangeOffsetType(key types.OID, offset tree.Expr) types.OID {
 			WithHint("Cast the offset value to an appropriate type."))
 	}
 	return oid
-}
-
-// plainOffset tells whether SQLite finds a bound by itself: it adds finite constants to numbers.
-func plainOffset(x tree.Expr) bool {
-	if x == nil {
-		return true
-	}
-	c, ok := tree.WithoutRelabel(x).(*tree.Const)
-	switch {
-	case !ok:
-		return false
-	case c.Val.Kind == types.Float:
-		return c.Val.Float64() >= 0 && !math.IsInf(c.Val.Float64(), 1)
-	}
-	return c.Val.Kind == types.Int && c.Val.Int64() >= 0 && c.Val.Int64() <= math.MaxInt32
 }

@@ -10,9 +10,9 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// This file makes a query with grouping sets one that SQLite runs.
+// This file makes a query with grouping sets one that groups in one way.
 //
-// SQLite groups in one way. A query with several grouping sets reads its rows once for each of
+// A query with several grouping sets reads its rows once for each of
 // them: FROM is joined with a table that has a row for each set, and tells which expressions are
 // in it. What is not is NULL, in GROUP BY and wherever the query shows it.
 //

@@ -122,14 +122,11 @@ func (e *emitter) givenAsRow(x tree.Expr) bool {
 	return false
 }
 
-// cheap tells whether an argument may as well be computed each time: it is a column or a constant,
-// or aggregates that the query around has computed.
+// cheap tells whether an argument may as well be computed each time: it is a column or a constant.
 func (e *emitter) cheap(x tree.Expr, of *frame) bool {
 	switch x := x.(type) {
-	case *tree.Const, *tree.Param:
+	case *tree.Const, *tree.Param, *tree.Var:
 		return true
-	case *tree.Var:
-		return !x.Entry.Lateral || !tree.Inlined(x.Entry)
 	case *tree.Cast:
 		return !x.Run && e.cheap(x.X, of)
 	case *tree.Row: // its fields are asked for
@@ -137,15 +134,5 @@ func (e *emitter) cheap(x tree.Expr, of *frame) bool {
 	case *tree.Argument:
 		return e.cheap(of.args[x.Num-1], of.outer)
 	}
-	computed := false
-	tree.Walk(x, func(y tree.Expr) bool {
-		switch y.(type) {
-		case *tree.Aggregate, *tree.WindowCall:
-			computed = true
-		case *tree.SubLink:
-			return false
-		}
-		return true
-	})
-	return computed
+	return false
 }

@@ -17,8 +17,7 @@ func (w *writer) collation(name string) {
 	}
 }
 
-// collate writes the COLLATE that x compares under. Columns of stored relations have that of their type already,
-// unless they come from a lower query, which may be a hash table.
+// collate writes the COLLATE that x compares under. Columns of stored relations have that of their type already.
 func (e *emitter) collate(x tree.Expr) {
 	c := e.common.Collations.SQLite(x)
 	if v, ok := x.(*tree.Var); ok && v.Entry.Kind == tree.RelationEntry && e.bare != v.Entry && c == types.Collation(v.OID) {

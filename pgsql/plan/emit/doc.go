@@ -1,10 +1,17 @@
 // Package emit writes typed trees as SQLite's SQL, over the physical names of the catalog and
-// with ?n for $n.
+// with ?n for $n. The executor runs queries and writes (pgsql/plan/planner); this package is for
+// what every node has to compute when it applies the log:
 //
-// It cannot fail: it is given only what has a counterpart in SQLite, and pgsql/exec runs the rest.
-// A panic here is a fault of the program.
+//   - the expressions of definitions: checks, keys and predicates of indexes, new values of columns (Bare, Qualified);
+//   - simple writes, which have no sub-query and may go straight to the log (Insert, Change);
+//   - the plain queries of constraints and of reads by key (Query, Row, HasKey).
 //
-// How names look: the range table entry number n of a statement is called rn, its column number
-// m cm unless it is a stored relation, whose names come from the catalog; common table
-// expressions are called wn.
+// Its callers see to it that a tree is one of these. A panic here is a fault of the program,
+// unless it is a *pgerr.Error about a limit.
+//
+// The texts of checks, index keys and targets of ON CONFLICT must stay byte for byte as the
+// released formats have them: SQLite finds an index by its text.
+//
+// How names look: the range table entry number n of a statement is called rn, and its columns
+// are called m1, m2 and so on unless the catalog has names for them.
 package emit

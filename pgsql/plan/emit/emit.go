@@ -30,8 +30,6 @@ type emitter struct {
 	body *frame // of the function whose body is written, nil outside
 
 	tests bool // a condition is written, for which SQLite jumps and computes no value
-	inOr  bool // it is within an OR of WHERE or ON
-
 }
 
 func newEmitter(c *tree.Common) *emitter {
@@ -360,12 +358,5 @@ func (e *emitter) conjunction(x tree.Expr) {
 	e.sameBytes(x)
 	e.otherSpelling(x)
 	e.asKeys(x)
-	if b, ok := x.(*tree.Bool); ok && b.Kind == tree.Or {
-		defer func(was bool) { e.inOr = was }(e.inOr)
-		e.inOr = true
-		all := append(implied(b), x)
-		e.chain(" AND ", len(all), func(i int) { e.expr(all[i]) })
-		return
-	}
 	e.expr(x)
 }

@@ -29,7 +29,7 @@ func (e *emitter) expr(x tree.Expr) {
 // CASE WHEN n COLLATE pg_numeric > '1' THEN 'a' END. https://sqlite.org/datatype3.html#assigning_collating_sequences_from_sql
 func (e *emitter) ownCollation(x tree.Expr) {
 	switch x.(type) {
-	case *tree.Case, *tree.Choice, *tree.NullIf, *tree.Call, *tree.Op, *tree.Cast, *tree.Template, *tree.Aggregate, *tree.WindowCall, *tree.Subscript, *tree.FieldSelect, *tree.Row:
+	case *tree.Case, *tree.Choice, *tree.NullIf, *tree.Call, *tree.Op, *tree.Cast, *tree.Template, *tree.Subscript, *tree.FieldSelect, *tree.Row:
 	default:
 		return
 	}
@@ -50,11 +50,7 @@ func (e *emitter) node(x tree.Expr) {
 		if x.Op.SQL == builtin.Concatenation && e.longJoin(x) {
 			return
 		}
-		from := len(e.buf)
 		e.template(x.Op.SQL, e.operands(withoutAffinity(x.Op, matched(x.Op, x.Args))), x.OID)
-		if e.inOr && tree.NativeOp(x.Op, x.Op.Name) {
-			e.dropCollate(from, x, x.Args[0])
-		}
 	case *tree.Call:
 		e.call(x)
 	case *tree.Cast:
@@ -88,10 +84,7 @@ func (e *emitter) node(x tree.Expr) {
 		e.query(x.Query)
 		e.s(")")
 	case *tree.ArrayOp:
-		from := len(e.buf)
-		if e.arrayOp(x); e.inOr && tree.NativeOp(x.Op, x.Op.Name) {
-			e.dropCollate(from, x, x.Left)
-		}
+		e.arrayOp(x)
 	default:
 		e.rareExpr(x)
 	}

@@ -25,8 +25,8 @@ func Row(c *tree.Common, r *tree.Entry, where tree.Expr, values ...tree.Expr) st
 }
 
 func (e *emitter) query(q *tree.Query) {
-	defer func(bare *tree.Entry, tests, inOr bool) { e.bare, e.tests, e.inOr = bare, tests, inOr }(e.bare, e.tests, e.inOr)
-	e.tests, e.inOr = false, false
+	defer func(tests bool) { e.tests = tests }(e.tests)
+	e.tests = false
 	e.s("SELECT ")
 	for i, t := range q.Visible() {
 		e.comma(i)

@@ -76,7 +76,7 @@ func encloses(x tree.Expr) bool {
 		}
 		repeats := func(uses int) bool { return uses > 1 }
 		return x.Strict || slices.ContainsFunc(x.Uses(), repeats) || tree.Contains(x.Body, mayEnclose)
-	case *tree.SubLink, *tree.Checked:
+	case *tree.Checked:
 		return true
 	}
 	return false

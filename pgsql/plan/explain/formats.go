@@ -36,7 +36,7 @@ type Report struct {
 	More Fields
 }
 
-// costOfRow makes the costs of pgsql/plan/optimize about as large as PostgreSQL's.
+// costOfRow makes the costs of pgsql/plan/planner about as large as PostgreSQL's.
 const costOfRow = 0.02
 
 // Lines returns the rows of "QUERY PLAN".

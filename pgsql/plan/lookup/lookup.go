@@ -132,7 +132,7 @@ type Options struct {
 	SkipBodies        bool                              // check_function_bodies is off
 	Replica           bool                              // session_replication_role says so: foreign keys are not checked
 	Setting           func(name string) (string, error) // the value in the session, for SET … FROM CURRENT; or nil
-	Facts             *distribution.Facts               // that a query is optimized for; nil leaves it to SQLite
+	Facts             *distribution.Facts               // that a query is planned for; with nil it gets no plan yet, unless no facts could change that
 
 	// Format is the format of the log that is in force. It decides what a statement may send to the log or store in
 	// the catalog. The zero value has no feature.

@@ -107,39 +107,6 @@ func leakyRows(q *Query) bool {
 	return readsRow(q.Limit) || readsRow(q.Offset)
 }
 
-// Leakproof tells whether nothing but the results of a whole query could tell of a row.
-func Leakproof(q *Query) bool {
-	rest := *q
-	rest.Targets = slices.DeleteFunc(slices.Clone(q.Targets), func(t Target) bool { return !HasQuery(t.X) })
-	own, found := ownPolicies(q), false
-	WalkQuery(&rest, func(x Expr) bool {
-		if found || slices.Contains(own, x) {
-			return false
-		}
-		found = leaks(x)
-		return true
-	})
-	return !found
-}
-
-// ownPolicies returns the filters of a query in which one table alone hides rows: its policies may see them all.
-func ownPolicies(q *Query) (filters []Expr) {
-	var table *catalog.Relation
-	alone := true
-	EachQuery(q, func(q *Query) {
-		for _, r := range Leaves(q.From...) {
-			if r.Hides() {
-				alone = alone && r.Filter != nil && (table == nil || table == r.Relation)
-				table, filters = r.Relation, append(filters, r.Filter)
-			}
-		}
-	})
-	if !alone {
-		return nil
-	}
-	return filters
-}
-
 // Behind is guard AND x, where the parts of x that could tell of a row see only those that pass the guard.
 func Behind(guard, x Expr) Expr {
 	if guard == nil {
@@ -166,27 +133,5 @@ func Guard(guard, x Expr) Expr {
 	return &Template{Base: Typed(x.Type(), -1, -1), SQL: guardSQL, Args: []Expr{guard, x}}
 }
 
-// Guarded returns what Guard was given, or nil.
-func Guarded(x Expr) (guard, hidden Expr) {
-	if t, ok := x.(*Template); ok && t.SQL == guardSQL {
-		return t.Args[0], t.Args[1]
-	}
-	return nil, nil
-}
-
-// PushDown repeats the comparisons of WHERE with constants in the filters of their tables, where indexes serve them.
-func PushDown(q *Query) {
-	for _, x := range Conjuncts(q.Where) {
-		op, ok := x.(*Op)
-		if !ok || len(op.Args) != 2 {
-			continue
-		}
-		column := op.Args[0]
-		if c, ok := column.(*Cast); ok {
-			column = c.X
-		}
-		if v, ok := column.(*Var); ok && v.Entry.Filter != nil && v.Entry.Owner == q.Level && !readsRow(op.Args[1]) && !HasQuery(op) && !Contains(op, leaks) {
-			v.Entry.Filter = Both(v.Entry.Filter, Unshared(op))
-		}
-	}
-}
+// Hides tells whether an entry has policies, or is a view with security_barrier.
+func (r *Entry) Hides() bool { return r.Filter != nil || r.View.Says("security_barrier") }

@@ -2,21 +2,17 @@ package tree
 
 import (
 	"polyreme/pgsql/catalog"
-	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 )
 
 // Common is what all parts of the tree of a statement have in common.
 type Common struct {
 	Interrupts
-	Advice
 	Collations Collations
-	Leakproof  bool      // the statement is: its conditions need not be kept from hidden rows
 	Configures bool      // it calls set_config, so a setting is no constant to it
 	Entries    []*Entry  // by their numbers, from 1
-	Top        *Query    // what the statement reads, or nil
 	Params     int       // $1 to $n
-	Binding    Binding   // of the part of the statement that is being written, nil where it has no parts
+	Binding    Binding   // of the part of the statement that is being written for SQLite, nil where it has no parts
 	Prunings   []Pruning // of the entries with descendants that are read or written
 	// Stored reads an expression that the catalog has of a table as one over an entry, which is for
 	// that table or for one that it descends from.
@@ -58,15 +54,6 @@ func (c *Common) NewEntry(owner *Level, kind EntryKind) *Entry {
 func (c *Common) NewCTEID() int {
 	c.ctes++
 	return c.ctes
-}
-
-// NewCTE returns a query of WITH that is computed once.
-func (c *Common) NewCTE(q *Query) *CTE {
-	cte := &CTE{ID: c.NewCTEID(), Name: "in", Query: q, Materialize: ast.MaterializeAlways}
-	for _, t := range q.Visible() {
-		cte.Columns = append(cte.Columns, Column{Name: t.Name, OID: t.X.Type(), Typmod: t.X.Mod()})
-	}
-	return cte
 }
 
 // Interrupts end work over a statement that nobody wants any more.

@@ -26,7 +26,7 @@ func Presence(r *Entry, pos int) Expr {
 			r.CTE.Query.Targets = append(r.CTE.Query.Targets, Target{X: NewInt(1, types.Int8OID), Hidden: true})
 		}
 	case r.Kind == SubqueryEntry && r.Lateral:
-		c.Physical = "rowid" // of row_set
+		c.Physical = "rowid"
 	default:
 		return nil
 	}
@@ -80,4 +80,17 @@ func (c *Common) ValuesEntry(q *Query, rows [][]Expr) (FromItem, []Expr) {
 		columns = append(columns, NewVar(r, i, -1))
 	}
 	return &FromEntry{Entry: r}, columns
+}
+
+// Source is the query that gives the rows of an entry, nil for a table or a function.
+func (r *Entry) Source() *Query {
+	if r.CTE != nil {
+		return r.CTE.Query
+	}
+	return r.Query
+}
+
+// Plain tells whether an entry gives all rows of one table, and no others.
+func (r *Entry) Plain() bool {
+	return r.Kind == RelationEntry && r.Relation.Stored() && r.Family == nil && r.Filter == nil && r.Sample == nil && r.Gone == nil
 }

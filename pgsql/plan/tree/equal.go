@@ -78,7 +78,7 @@ func (c *comparison) sources(x, y *Query) bool {
 }
 
 func (c *comparison) groups(x, y *Query) bool {
-	return x.Grouping == y.Grouping && x.Hashing == y.Hashing && c.lists(x.Group, y.Group) &&
+	return x.Grouping == y.Grouping && c.lists(x.Group, y.Group) &&
 		slices.EqualFunc(x.GroupItems, y.GroupItems, sameGroupItem) && c.exprs(x.Having, y.Having)
 }
 
@@ -144,8 +144,7 @@ func (c *comparison) pair(x, y *Entry) bool {
 }
 
 func (c *comparison) visibleRows(x, y *Entry) bool {
-	return c.lists(x.Sample, y.Sample) && c.exprs(x.Filter, y.Filter) &&
-		c.exprs(x.Inside.Where, y.Inside.Where) && c.tails(Tail{Order: x.Inside.Order, Limit: x.Inside.Limit}, Tail{Order: y.Inside.Order, Limit: y.Inside.Limit})
+	return c.lists(x.Sample, y.Sample) && c.exprs(x.Filter, y.Filter)
 }
 
 func (c *comparison) functions(x, y *TableFunction) bool {

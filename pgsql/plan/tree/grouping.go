@@ -13,7 +13,6 @@ type Groups struct {
 	// GroupItems are those of GROUP BY as they were written, where there are grouping sets. They
 	// are for printing: a query that runs has other expressions in Group.
 	GroupItems []GroupItem
-	Hashing    Hashing
 }
 
 // GroupItem is an item of GROUP BY: expressions, or sets of such.

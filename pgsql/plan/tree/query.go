@@ -51,13 +51,7 @@ func OuterJoined(item FromItem, meant func(*Entry) bool, nullable bool) bool {
 
 // A select list may have effects: nextval() draws, pg_notify() sends. With ORDER
 // BY PostgreSQL computes such columns after the sort, and so in its order and
-// for the rows within LIMIT only (make_sort_input_target in planner.c). SQLite
-// computes all columns before the sort, so they stand in a query around the one
-// that sorts:
-//
-//	SELECT nextval(s), m2 FROM (SELECT NULL AS m1, … AS m2, … ORDER BY … LIMIT …)
-//
-// SQLite keeps the two apart: restriction 5 of its query flattener.
+// for the rows within LIMIT only (make_sort_input_target in planner.c).
 
 // IsEffect tells whether x is a call of a function that has an effect.
 func IsEffect(x Expr) bool {
@@ -114,31 +108,6 @@ func ReadsOwner(x Expr, l *Level) bool {
 	})
 }
 
-// SQLite has no LATERAL but for table-valued functions. What is done here:
-//
-//   - a LATERAL sub-query that only computes: its columns become expressions where
-//     they are used, and in FROM stands (SELECT 1);
-//   - any other: a scalar sub-query, which may be correlated, makes one value of its
-//     rows (row_list), and a table-valued function gives them back (row_set);
-//   - several functions side by side over columns of the query: in the same way.
-
-// Inlined tells whether the columns of a LATERAL sub-query become expressions.
-func Inlined(r *Entry) bool {
-	q := r.Query
-	if q.Limit != nil || q.Offset != nil || q.Sets != nil || q.Op != 0 || q.Where != nil || len(q.From) > 0 || q.Grouping || len(q.CTEs) > 0 {
-		return false
-	}
-	if q.Values != nil && len(q.Values) != 1 || r.Owner.Query == nil || OuterJoinedEntry(r.Owner.Query, r) {
-		return false
-	}
-	return !VolatileQuery(q)
-}
-
-// Correlated tells whether an entry of functions reads columns of the query, or of one around it.
-func Correlated(r *Entry) bool {
-	return slices.ContainsFunc(r.Function.Calls, func(c Expr) bool { return ReadsOwner(c, r.Owner) || ContainsVar(c) && !HasQuery(c) })
-}
-
 // VolatileQuery tells whether a query calls a volatile function: it must then
 // run as often as PostgreSQL runs it.
 func VolatileQuery(q *Query) bool {
@@ -146,32 +115,6 @@ func VolatileQuery(q *Query) bool {
 		f, ok := x.(*Call)
 		return ok && f.Volatile()
 	})
-}
-
-// Ordinal is the number of a visible target in the output.
-func (q *Query) Ordinal(target int) int {
-	n := 0
-	for i := 0; i <= target; i++ {
-		if !q.Targets[i].Junk {
-			n++
-		}
-	}
-	return n
-}
-
-// PostgreSQL computes the set-returning functions of a select list after grouping
-// and window functions, and with DISTINCT ON after that, if ORDER BY does not read
-// them (make_sort_input_target in planner.c). As items of FROM they would multiply
-// the rows that those see, so they stand in a query around them:
-//
-//	SELECT r2.m1, r3.value FROM (SELECT count(*) OVER () AS m1 FROM t) AS r2 JOIN
-//	generate_series(1, 3) AS r3
-//
-// Functions that GROUP BY reads are computed before it, as items of FROM.
-
-// SetsLast tells whether the set-returning functions of q need a query of their own.
-func SetsLast(q *Query) bool {
-	return q.Sets != nil && !GroupsBySet(q) && (q.Grouping || q.HasWindow || q.DistinctBeforeSets())
 }
 
 // GroupsBySet tells whether GROUP BY reads a set-returning function.
@@ -182,17 +125,6 @@ func GroupsBySet(q *Query) bool {
 		}
 	}
 	return false
-}
-
-// DistinctBeforeSets tells whether DISTINCT ON picks its rows before the
-// set-returning functions multiply them.
-func (q *Query) DistinctBeforeSets() bool {
-	for i := range q.Order {
-		if Reads(q.Order[i].X, q.Sets) {
-			return false
-		}
-	}
-	return len(q.On) > 0 && len(q.Order) > 0
 }
 
 // Within is a query without columns yet, over some items, under the WITH clause of another.
@@ -207,17 +139,6 @@ func (c *Change) Rows() *Query {
 	return q
 }
 
-// AssignsByQuery tells whether a new value comes from a sub-query: SQLite would
-// run it while rows change, PostgreSQL's sees none of the changes.
-func (c *Change) AssignsByQuery() bool {
-	return slices.ContainsFunc(c.Set, func(v Assignment) bool { return HasQuery(v.X) })
-}
-
-// AsksQuery tells whether ON CONFLICT DO UPDATE depends on a sub-query.
-func (c *Conflict) AsksQuery() bool {
-	return c != nil && (c.Where != nil && HasQuery(c.Where) || slices.ContainsFunc(c.Set, func(v Assignment) bool { return HasQuery(v.X) }))
-}
-
 // Sets tells whether a column gets a new value.
 func (c *Change) Sets(column *catalog.Column) bool {
 	return slices.ContainsFunc(c.Set, func(v Assignment) bool { return v.Column == column })
@@ -229,7 +150,7 @@ func PlainTargets(q *Query) bool {
 }
 
 // NameSetColumns gives the columns of a single set-returning function the names
-// that its table has in SQLite.
+// that its implementation has for them. That of WITH ORDINALITY is called rowid.
 func NameSetColumns(r *Entry) {
 	f, ok := SoleSetCall(r)
 	for i := range r.Columns {
@@ -405,7 +326,7 @@ func (q *Query) Visible() []*Target {
 	return out
 }
 
-// Output returns the target that is column number col of the emitted query.
+// Output returns the target that is column number col of the result.
 func (q *Query) Output(col int) *Target {
 	for i := range q.Targets {
 		if q.Targets[i].Junk {

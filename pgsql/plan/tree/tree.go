@@ -1,8 +1,6 @@
 package tree
 
 import (
-	"strings"
-
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
@@ -340,8 +338,6 @@ type Aggregate struct {
 	Star     bool
 	Filter   Expr
 	Owner    *Level
-
-	BySorting bool // DISTINCT is more than SQLite's can do, and is left to builtin.Distinct
 }
 
 // WindowCall is a window function call.
@@ -354,11 +350,6 @@ type WindowCall struct {
 	Win    *Window
 }
 
-// ReadsFrame tells whether the frame matters to the function.
-func (x *WindowCall) ReadsFrame() bool {
-	return x.Fn.Kind != 'w' || strings.HasSuffix(x.Fn.Name, "_value")
-}
-
 // Window is a window definition after names are resolved.
 type Window struct {
 	Name      string
@@ -367,7 +358,6 @@ type Window struct {
 	Frame     *ast.WindowFrame
 	Start     Expr
 	End       Expr
-	Computed  bool // SQLite cannot find the frame: builtin.Framing does
 }
 
 // Collate is x COLLATE name.
@@ -582,7 +572,6 @@ type Entry struct {
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
 	Only     bool                // it was written with ONLY
 	Visibility
-	Inside   Inside
 	View     *catalog.Relation // whose query stands here
 	Query    *Query
 	CTE      *CTE

@@ -72,7 +72,6 @@ func WalkFrom(item FromItem, visit func(Expr) bool) {
 		WalkQuery(f.Entry.Query, visit)
 		walkAll(f.Entry.Sample, visit)
 		Walk(f.Entry.Filter, visit)
-		Walk(f.Entry.Inside.Where, visit)
 		if f.Entry.Function != nil {
 			walkAll(f.Entry.Function.Calls, visit)
 		}
@@ -118,7 +117,7 @@ func Rewrite(x Expr, f func(Expr) Expr) Expr {
 	return rewriteOperands(x.Copied(), f)
 }
 
-// Unshared returns a copy of x, which has no sub-query, with columns of its own: pgsql/plan/optimize changes these in place.
+// Unshared returns a copy of x, which has no sub-query, with columns of its own, which may then be changed in place.
 func Unshared(x Expr) Expr {
 	return Rewrite(x, func(y Expr) Expr {
 		if v, ok := y.(*Var); ok {

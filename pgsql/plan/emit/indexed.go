@@ -9,54 +9,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Of an OR over several tables SQLite can ask nothing before it has joined them all. What follows from it is written beside it:
-//
-//	a.k = b.k AND a.x = 1 AND b.y = 2 OR a.k = b.k AND a.x = 3
-//	a.k = b.k AND (a.x = 1 OR a.x = 3)
-
-// impliedMax bounds the branches that are looked at, and the conditions of each.
-const impliedMax = 16
-
-// implied returns these conditions. They cannot fail, whichever rows they see.
-func implied(or *tree.Bool) (all []tree.Expr) {
-	var entries []*tree.Entry
-	tree.Walk(or, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && !slices.Contains(entries, v.Entry) {
-			entries = append(entries, v.Entry)
-		}
-		return true
-	})
-	if len(entries) < 2 || len(or.Args) > impliedMax {
-		return nil
-	}
-	var branches [][]tree.Expr
-	for _, arg := range or.Args {
-		plain := slices.DeleteFunc(tree.Conjuncts(arg), func(x tree.Expr) bool { return !tree.Harmless(x) })
-		branches = append(branches, plain[:min(len(plain), impliedMax)])
-	}
-	for _, x := range branches[0] {
-		lacks := func(branch []tree.Expr) bool {
-			return !slices.ContainsFunc(branch, func(y tree.Expr) bool { return tree.Equal(x, y) })
-		}
-		if !slices.ContainsFunc(branches, lacks) {
-			all = append(all, x)
-		}
-	}
-	for _, r := range entries {
-		own := &tree.Bool{Base: or.Base, Kind: tree.Or, Args: make([]tree.Expr, len(branches))}
-		for i, branch := range branches {
-			for _, x := range branch {
-				if readingOf(x, r) == (reading{own: true}) {
-					own.Args[i] = tree.Both(own.Args[i], x)
-				}
-			}
-		}
-		if !slices.Contains(own.Args, nil) {
-			all = append(all, own)
-		}
-	}
-	return all
-}
+// SQLite takes an index only for a condition of the form that the index has. So such a form is written beside some others.
 
 // timeBounds writes before a comparison of a column with a time of another type, which is a call, the range that
 // follows from it in the column's own: an index serves that.
@@ -117,27 +70,4 @@ func withoutAffinity(op *builtin.Operator, args []tree.Expr) []tree.Expr {
 		}
 	}
 	return args
-}
-
-func readingOf(x tree.Expr, entries ...*tree.Entry) (of reading) {
-	tree.Walk(x, func(y tree.Expr) bool {
-		switch y := y.(type) {
-		case *tree.Var:
-			own := slices.Contains(entries, y.Entry)
-			of.own, of.others = of.own || own, of.others || !own
-		case *tree.SubLink, *tree.SubVar, *tree.Aggregate, *tree.WindowCall, *tree.Row, *rawExpr:
-			of.unclear = true
-		case *tree.Call:
-			of.unclear = of.unclear || y.Fn.Volatility == 'v'
-		}
-		return true
-	})
-	return of
-}
-
-// reading tells whose columns an expression reads.
-type reading struct {
-	own     bool // those of the entries
-	others  bool
-	unclear bool // it has more in it, or not the same value each time
 }
