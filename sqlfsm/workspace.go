@@ -149,7 +149,7 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	v.overlay.Pin(v.pin)
 	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
-	v.env.Transactions, v.env.Rival, v.env.Claims, v.executor.log = nil, nil, nil, nil
+	v.env.Transactions, v.env.Rival, v.executor.log = nil, nil, nil
 	keep := p.finished(l) && err == nil
 	v.conn.ClearInterrupt()
 	p.mu.Lock()

@@ -54,7 +54,6 @@ func registerWindows(r *registry) {
 	r.native("last_value($1)", "window_last_value")
 	r.native("nth_value($1,window_count($2,'nth_value'))", "window_nth_value")
 	r.support("window_count", false, windowCount)
-	registerFrames(r)
 }
 
 // windowCount checks the number that ntile() and nth_value() take. SQLite cannot

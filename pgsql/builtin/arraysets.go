@@ -14,12 +14,6 @@ const UnnestColumnsMax = 16
 
 func registerArraySets(r *registry) {
 	r.set("array_unnest", "$1", []string{"value"}, unnest)
-	r.supportSet("array_values", 1, []string{"value"}, func(e *Env, a []types.Value) (Rows, error) {
-		if len(a) == 0 || a[0].IsNull() {
-			return &valueRows{}, nil
-		}
-		return unnest(e, a)
-	})
 	columns := make([]string, UnnestColumnsMax)
 	for i := range columns {
 		columns[i] = "v" + strconv.Itoa(i+1)

@@ -17,24 +17,10 @@ func registerCollectors(r *registry) {
 	}{{"text", types.Text}, {"bytea", types.Blob}} {
 		key := "string_agg(" + t.name + "," + t.name + ")"
 		r.aggregate(key, "$1,$2", false, func() Aggregate { return &stringAgg{kind: t.kind} })
-		r.byKey[key].distinct = sqliteName(key) + "(string_pair($1,$2))"
 	}
-	r.support("string_pair", false, stringPair)
 	r.aggregate("array_agg(anynonarray)", "$1", false, func() Aggregate { return &arrayAgg{} })
 	r.aggregate("array_agg(anyarray)", "$1", false, func() Aggregate { return &arrayAggNested{} })
 	registerOrderedSets(r)
-}
-
-// stringPair packs a value and its delimiter into one argument, so that DISTINCT
-// can be applied to both: the length of the value, the value, the delimiter.
-func stringPair(e *Env, a []types.Value) (types.Value, error) {
-	if a[0].IsNull() {
-		return types.Value{}, nil
-	}
-	b := binary.AppendUvarint(e.buffer(), uint64(len(a[0].Bytes)))
-	b = append(append(b, a[0].Bytes...), a[1].Bytes...)
-	e.scratch = b
-	return types.BlobValue(b), nil
 }
 
 // stringAgg is string_agg: with one argument, of stringPair's form.

@@ -47,10 +47,8 @@ type Env struct {
 	Changed ChangedRows
 	// Rival is told of each row (by rowid) that ON CONFLICT meets and leaves as it is. It may be nil.
 	Rival func(row int64)
-	// Claims is set while a query runs whose rows are locked.
-	Claims Claims
 
-	kept map[int64][]byte // rows that operations of one statement leave to those after them
+	kept map[int64][]byte // rows that operations of one statement leave to those after them (format6_kept.go)
 	// Noting tells that a write runs again to find the row that it failed for: NoRowID
 	// gives a number that stands for a NULL.
 	Noting bool
@@ -61,7 +59,7 @@ type Env struct {
 	seed     [16]byte
 	random   *rand.ChaCha8
 	scratch  []byte
-	searched []types.Value // the statement's last search, with its index, if that has named all rows
+	searched []types.Value // the statement's last search, with its index, if that has named all rows (format6_inverted.go)
 	regexps  regexpCache
 	// ownTextConfig is the last that default_text_search_config has named. Begin and SetTypes forget it.
 	ownTextConfig foundTextConfig

@@ -24,7 +24,7 @@ import (
 // https://www.postgresql.org/docs/15/xaggr.html
 
 // Fold is that aggregate. It is in no catalog.
-var Fold = &Function{Name: "fold", SQL: "fold($*)", OverSQL: "fold($*)", Kind: 'a', Volatility: 'i'}
+var Fold = &Function{Name: "fold", SQL: "fold($*)", Kind: 'a', Volatility: 'i'}
 
 // FoldResult is the template of the result, of the query for it or NULL, the value of Fold, and the first state.
 const FoldResult = "fold_result($1,$2,$3)"

@@ -29,8 +29,6 @@ const NullRowNumber = math.MinInt64
 // registerPlanner registers what the planner emits besides functions of
 // PostgreSQL:
 //
-//	pg_single(x)                  aggregate: the one value of a scalar sub-query
-//	pg_limit(n), pg_offset(n)     checked counts of LIMIT and OFFSET
 //	pg_raise(code, message)       fails; up to six more arguments are the error's
 //	                              detail, schema, table, column, constraint, hint
 //	pg_parameter(list, n)         a parameter that is bound in a list (sqlite.BindAll)
@@ -41,15 +39,9 @@ const NullRowNumber = math.MinInt64
 //	pg_rival(row)                 false; notes that ON CONFLICT has met the row
 //	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
 //	pg_row_version(row)           xmin: a number for the content of a row
+//	pg_equal_key(x, type, other)  EqualKey
 //	row_value(fields, value, ...) a row (types.AppendRecord); fields describes them
 func registerPlanner(r *registry) {
-	r.aggregates = append(r.aggregates, aggregateEntry{name: "pg_single", make: func() Aggregate { return &single{} }})
-	r.support("pg_limit", false, func(_ *Env, a []types.Value) (types.Value, error) {
-		return rowCount(a[0], types.IntValue(math.MaxInt64), pgerr.InvalidRowCountInLimit, "LIMIT must not be negative")
-	})
-	r.support("pg_offset", false, func(_ *Env, a []types.Value) (types.Value, error) {
-		return rowCount(a[0], types.IntValue(0), pgerr.InvalidRowCountInOffset, "OFFSET must not be negative")
-	})
 	// Volatile, as SQLite compares each constant call with all others of a statement.
 	r.supportVolatile("pg_parameter", false, func(_ *Env, a []types.Value) (types.Value, error) {
 		return sqlite.Listed(a[0].Bytes, a[1].Int64()), nil
@@ -91,39 +83,11 @@ func registerPlanner(r *registry) {
 	r.support("pg_sample", false, sampled)
 	r.support("row_value", false, rowValue)
 	r.support("row_field", true, rowField)
-	registerHashTables(r)
-	registerProbes(r)
-	registerClaims(r)
+	r.support(EqualKey, true, equalKey)
 }
 
 // firstXact is PostgreSQL's FirstNormalTransactionId: smaller numbers mean something else.
 const firstXact = 3
-
-// single is the state of pg_single: one row, or an error.
-type single struct {
-	seen  bool
-	value types.Value
-}
-
-func (s *single) Step(_ *Env, a []types.Value) error {
-	if s.seen {
-		return pgerr.New(pgerr.CardinalityViolation, "more than one row returned by a subquery used as an expression")
-	}
-	s.seen, s.value = true, a[0].Clone()
-	return nil
-}
-
-func (s *single) Result(*Env) (types.Value, error) { return s.value, nil }
-
-func rowCount(n, null types.Value, code, message string) (types.Value, error) {
-	switch {
-	case n.IsNull():
-		return null, nil
-	case n.Int64() < 0:
-		return types.Value{}, pgerr.New(code, "%s", message)
-	}
-	return n, nil
-}
 
 // rowValue makes a row of values. The first argument has the description of each
 // field, with its length before it.
@@ -189,4 +153,20 @@ func (c *ChangedRows) Add(rowid int64, updated bool) {
 func (c ChangedRows) has(rowid int64) (changed, updated bool) {
 	group, bit := c[rowid>>6], uint64(1)<<(rowid&63)
 	return group.changed&bit != 0, group.updated&bit != 0
+}
+
+// EqualKey is a function of a value, its type, and the type of the values that it is compared with. It gives equal
+// values one storage form.
+const EqualKey = "pg_equal_key"
+
+func equalKey(e *Env, a []types.Value) (types.Value, error) {
+	v, own, other := a[0], types.OID(a[1].Int64()), types.OID(a[2].Int64())
+	if own == types.DateOID && other != own {
+		v = types.IntValue(dateMicroseconds(v.Int64()))
+	}
+	if other == types.TimestamptzOID && other != own {
+		v = types.IntValue(localToUTC(e, v.Int64()))
+	}
+	e.scratch = types.AppendEqualKey(append(e.scratch[:0], 1), own, v)
+	return types.BlobValue(e.scratch), nil
 }

@@ -5,8 +5,7 @@ import "polyreme/pgsql/types"
 // registerQuantifiers registers what the planner emits for "x op ANY (array)"
 // and "x op ALL (array)": array_any_<op>(x, array, elemtype) and
 // array_all_<op>(...), for the ops eq, ne, lt, le, gt, ge, like, nlike, ilike,
-// nilike, regex, nregex, iregex and niregex. For = ANY over a large array
-// "x IN (SELECT value FROM array_values(array))" can use an index.
+// nilike, regex, nregex, iregex and niregex.
 func registerQuantifiers(r *registry) {
 	tests := map[string]func(e *Env, elem types.OID, x, y types.Value) (bool, error){}
 	for _, op := range comparisonOperators {

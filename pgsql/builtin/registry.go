@@ -79,8 +79,7 @@ type implementation struct {
 	skipNulls bool
 	invert    bool
 	columns   []string
-	distinct  string // template with one argument, for DISTINCT
-	session   bool   // served by Caller
+	session   bool // served by Caller
 	effects   effect.Set
 	used      bool
 }

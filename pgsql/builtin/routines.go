@@ -119,11 +119,6 @@ func (e *Env) Compute(sql string, params []types.Value) (types.Value, error) {
 	return e.compute(sql, params[0], params[1:])
 }
 
-// CompareShifted compares the key of a row with a bound of a RANGE frame, which is base plus or minus an offset.
-func CompareShifted(e *Env, oid types.OID, key, base, offset types.Value, minus, upper bool) (int, error) {
-	return compareShifted(e, oid, key, base, offset, minus, upper)
-}
-
 // CollationNamed returns the comparison of texts that SQLite knows by a name, or nil.
 func CollationNamed(name string) func(a, b []byte) int {
 	for _, c := range typeCollations {

@@ -10,7 +10,7 @@ import (
 // RowSetColumnsMax is how many columns row_set has.
 const RowSetColumnsMax = 200
 
-// registerRowSets registers the two halves of LATERAL: row_list makes one value of the
+// registerRowSets registers two functions: row_list makes one value of the
 // rows of a sub-query, and row_set gives them back in FROM as m1, m2, ….
 func registerRowSets(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "row_list", make: func() Aggregate { return &rowList{} }})

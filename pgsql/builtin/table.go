@@ -3,7 +3,6 @@ package builtin
 import (
 	"slices"
 	"sort"
-	"strings"
 	"sync"
 
 	"polyreme/pgsql/types"
@@ -105,7 +104,7 @@ func implementations() *registry {
 		registerText,
 		registerLike, registerLocales,
 		registerStatistics,
-		registerCollectors, registerFold, registerStates, registerDistinct,
+		registerCollectors, registerFold, registerStates,
 		registerStrings,
 		registerBinary,
 		registerRegexps,
@@ -133,7 +132,7 @@ func implementations() *registry {
 		registerMoment,
 		registerInputOutput,
 		registerPlanner,
-		registerKept,
+		registerFormat6,
 		registerSessionSets,
 		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
 		registerIntarray, registerLtree, registerStatements, registerCube, registerEarthDistance, registerISN,
@@ -194,10 +193,6 @@ func buildTable() *Table {
 	return t
 }
 
-// overSuffix ends the SQLite name of an aggregate for use with OVER that has no
-// inverse of its own.
-const overSuffix = "_over"
-
 // implement joins a row with its implementation. The first row with a key makes
 // the entry that is registered on connections.
 func (t *Table) implement(f *Function, key string, impl *implementation) {
@@ -206,7 +201,7 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 	name := sqliteName(key)
 	f.Effects = impl.effects
 	if impl.scalar == nil && impl.aggregate == nil && impl.set == nil {
-		f.SQL, f.OverSQL = impl.template, impl.template
+		f.SQL = impl.template
 		return
 	}
 	f.Columns, f.BySession = impl.columns, impl.session
@@ -217,10 +212,6 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 		if !impl.session {
 			f.scalar = impl.scalar
 		}
-	}
-	f.OverSQL, f.DistinctSQL = f.SQL, impl.distinct
-	if impl.aggregate != nil && !impl.invert {
-		f.OverSQL = name + overSuffix + strings.TrimPrefix(f.SQL, name)
 	}
 	if !first {
 		return

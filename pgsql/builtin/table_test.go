@@ -83,11 +83,7 @@ func TestTemplatesCompile(t *testing.T) {
 			prepare(f.Signature(), `SELECT "`+strings.Join(f.Columns, `", "`)+`" FROM `+call)
 		case f.Kind == 'a':
 			prepare(f.Signature(), "SELECT "+call)
-			prepare(f.Signature(), "SELECT "+Expand(f.OverSQL, args, f.Args, f.Result)+" OVER ()")
-			if f.DistinctSQL != "" {
-				distinct := strings.Replace(Expand(f.DistinctSQL, args, f.Args, f.Result), "(", "(DISTINCT ", 1)
-				prepare(f.Signature(), "SELECT "+distinct)
-			}
+			prepare(f.Signature(), "SELECT "+Expand(overSQL(f), args, f.Args, f.Result)+" OVER ()")
 		case f.Kind == 'w':
 			prepare(f.Signature(), "SELECT "+call+" OVER ()")
 		default:
@@ -247,7 +243,7 @@ func TestOver(t *testing.T) {
 	} {
 		f := FunctionByOID(c.oid)
 		sql := "WITH v(x) AS (VALUES (1),(2),(3),(4)) SELECT group_concat(y) FROM (SELECT " +
-			Expand(f.OverSQL, []string{"x"}, f.Args, f.Result) + " OVER (ORDER BY x ROWS 1 PRECEDING) AS y FROM v)"
+			Expand(overSQL(f), []string{"x"}, f.Args, f.Result) + " OVER (ORDER BY x ROWS 1 PRECEDING) AS y FROM v)"
 		got, err := conn.QueryText(sql)
 		if err != nil {
 			t.Errorf("%s: %v", f.Signature(), err)
@@ -271,4 +267,12 @@ func (f *Function) eval(env *Env, args []types.Value) (v types.Value, ok bool, e
 	}
 	v, err = f.scalar(env, args)
 	return v.Clone(), true, err
+}
+
+// overSQL is the template of an aggregate with OVER, as format 6 wrote it.
+func overSQL(f *Function) string {
+	if name, args, _ := strings.Cut(f.SQL, "("); aggregateNamed(name+overSuffix) != nil {
+		return name + overSuffix + "(" + args
+	}
+	return f.SQL
 }

@@ -8,6 +8,8 @@ import (
 	"polyreme/sqlfsm/spill"
 )
 
+// Only entries of released formats call what is here (format6.go).
+//
 // SQLite groups by sorting and joins by indexes. For hash tables an aggregate gathers all rows of a query, and gives a
 // number by which a table-valued function finds them until the statement ends:
 //
@@ -15,14 +17,12 @@ import (
 //	JOIN hashed_rows((SELECT hash_rows(hash_key(key…), a, b) FROM t)) AS r ON r.a2 = hash_key(key…)
 //
 // The text has an aggregate for each column, with $ for each of its arguments and ? for a filter after them.
-// Keys are equal where their storage forms are. The log may have such texts: rows and groups come in the order in which they were gathered,
-// also where a table does not fit the memory of the connection's spill.Space and goes to disk.
+// Keys are equal where their storage forms are. Rows and groups come in the order in which they were gathered.
+// The tables stay in memory: the connection that applies the log has no temporary files.
 
 const (
-	// HashColumnsMax is how many keys and aggregates a hash table of groups may have.
-	HashColumnsMax = 64
-	hashBytesMax   = 1 << 30
-	hashCellBytes  = 80 // what a key, a value or a state takes besides its bytes, about
+	hashBytesMax  = 1 << 30
+	hashCellBytes = 80 // what a key, a value or a state takes besides its bytes, about
 )
 
 func registerHashTables(r *registry) {
@@ -35,29 +35,12 @@ func registerHashTables(r *registry) {
 		}
 		return types.BlobValue(e.scratch), nil
 	})
-	r.support(EqualKey, true, equalKey)
 	r.supportSet("hashed_rows", 2, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if g, ok := e.conn.Held(a[0].Int64()).(*hashGroups); ok {
 			return g.scan(e)
 		}
 		return e.conn.Held(a[0].Int64()).(*hashRows).scan(e, a[1:])
 	})
-}
-
-// EqualKey is a function of a value, its type, and the type of the values that it is compared with. It gives equal
-// values one storage form. It is there from format 6 on.
-const EqualKey = "pg_equal_key"
-
-func equalKey(e *Env, a []types.Value) (types.Value, error) {
-	v, own, other := a[0], types.OID(a[1].Int64()), types.OID(a[2].Int64())
-	if own == types.DateOID && other != own {
-		v = types.IntValue(dateMicroseconds(v.Int64()))
-	}
-	if other == types.TimestamptzOID && other != own {
-		v = types.IntValue(localToUTC(e, v.Int64()))
-	}
-	e.scratch = types.AppendEqualKey(append(e.scratch[:0], 1), own, v)
-	return types.BlobValue(e.scratch), nil
 }
 
 func appendKey(key []byte, values []types.Value) []byte {
@@ -67,14 +50,14 @@ func appendKey(key []byte, values []types.Value) []byte {
 	return key
 }
 
-// hashBytes is about the size of a table. It has a limit where nothing spills, as in the log.
+// hashBytes is about the size of a table.
 type hashBytes int
 
 func (n *hashBytes) add(e *Env, values []types.Value) error {
 	for i := range values {
 		*n += hashBytes(hashCellBytes + len(values[i].Bytes))
 	}
-	if *n > hashBytesMax && e.conn.SpillSpace() == nil {
+	if *n > hashBytesMax {
 		return pgerr.New(pgerr.OutOfMemory, "a hash table exceeds %d MB", hashBytesMax>>20).
 			WithHint("ANALYZE the tables of the query, or SET enable_hashagg and enable_hashjoin to off.")
 	}
@@ -101,7 +84,7 @@ type hashRows struct {
 
 func (h *hashRows) Step(e *Env, a []types.Value) error {
 	if h.table == nil {
-		h.table, h.columns = spill.NewTable(e.conn.SpillSpace()), len(a)-1
+		h.table, h.columns = spill.NewTable(nil), len(a)-1
 		e.conn.Hold(h) // so that it is closed if the statement fails
 	}
 	h.record = appendKey(h.record[:0], a[1:])

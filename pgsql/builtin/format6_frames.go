@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
+// Only entries of released formats call what is here (format6.go).
+//
 // SQLite finds the frame of a row only for offsets that are constant numbers. For all others a window function is
 //
 //	pg_frame(description, start, end, key, filter, arguments…) OVER (… ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING)
@@ -18,9 +19,6 @@ import (
 // SQLite gives such an aggregate all rows of the partition first. Then it asks for one result after the other, and takes
 // the first row out after each. So pg_frame has all rows, knows the current one, and finds its frame as PostgreSQL does
 // (nodeWindowAgg.c).
-
-// Framing is the name of that aggregate.
-const Framing = "pg_frame"
 
 // The places of its arguments.
 const (
@@ -32,39 +30,17 @@ const (
 )
 
 func registerFrames(r *registry) {
-	r.aggregates = append(r.aggregates, aggregateEntry{name: Framing, invertible: true, make: func() Aggregate { return &framing{} }})
+	r.aggregates = append(r.aggregates, aggregateEntry{name: "pg_frame", invertible: true, make: func() Aggregate { return &framing{} }})
 }
 
-// Frame describes a frame, and what is computed over it.
-type Frame struct {
-	Function         string // as Function.Framed calls it
+// frameDescription is the first argument of pg_frame, which has these fields with blanks between them.
+type frameDescription struct {
+	Function         string // first_value, last_value, nth_value, or what aggregateNamed knows
 	Mode             ast.FrameMode
 	Start, End       ast.BoundKind
 	Exclude          ast.FrameExclusion
 	Key              types.OID // of the value that tells peers, and that RANGE measures by
 	Desc, NullsFirst bool
-}
-
-// Description is the first argument of pg_frame.
-func (f Frame) Description() string {
-	return fmt.Sprintf("%s %d %d %d %d %d %t %t", f.Function, f.Mode, f.Start, f.End, f.Exclude, f.Key, f.Desc, f.NullsFirst)
-}
-
-// pickers are the window functions that take one row of the frame.
-var pickers = []string{"first_value", "last_value", "nth_value"}
-
-// Framed returns what pg_frame calls a function, and the template of its arguments. The name is "" for one that it does not compute.
-func (f *Function) Framed() (name, args string) {
-	name, args, _ = strings.Cut(strings.TrimSuffix(f.SQL, ")"), "(")
-	switch {
-	case name == "min" || name == "max":
-		return name, "$1,@1"
-	case args == "*":
-		return name, ""
-	case slices.Contains(pickers, name) || aggregateNamed(name) != nil:
-		return name, args
-	}
-	return "", ""
 }
 
 // aggregateNamed returns an aggregate that is computed in Go, or nil.
@@ -79,7 +55,7 @@ func aggregateNamed(name string) *aggregateEntry {
 
 // framing is pg_frame over one partition.
 type framing struct {
-	Frame
+	frameDescription
 	offsets [2]types.Value // of the start and the end
 	rows    []framedRow
 	size    int   // of the rows
@@ -88,7 +64,7 @@ type framing struct {
 	current    int
 	head, tail int // the frame of a row so far is rows[head:tail]; neither ever goes back
 
-	aggregate *aggregateEntry // nil for one of the pickers
+	aggregate *aggregateEntry // nil for a function that takes one row of the frame
 	state     Aggregate       // has rows[from:to]
 	from, to  int
 }
@@ -198,7 +174,7 @@ func (f *framing) rangeBound(e *Env, kind ast.BoundKind, at, end int) (int, erro
 		switch {
 		case !key.IsNull() && !base.IsNull():
 			var err error
-			if order, err = compareShifted(e, f.Key, key, base, f.offsets[end], (kind == ast.OffsetPreceding) != f.Desc, (end == 1) != f.Desc); err != nil {
+			if order, err = CompareShifted(e, f.Key, key, base, f.offsets[end], (kind == ast.OffsetPreceding) != f.Desc, (end == 1) != f.Desc); err != nil {
 				return 0, err
 			} else if f.Desc {
 				order = -order

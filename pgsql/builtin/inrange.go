@@ -12,9 +12,9 @@ func errFrameSize() error {
 	return pgerr.New(pgerr.InvalidPrecedingOrFollowingSize, "invalid preceding or following size in window function")
 }
 
-// compareShifted compares a key with base plus an offset, or minus it, as PostgreSQL's functions in_range do. upper tells
+// CompareShifted compares a key with base plus an offset, or minus it, as PostgreSQL's functions in_range do. upper tells
 // that the result is the greatest key of the frame, not the least.
-func compareShifted(e *Env, oid types.OID, key, base, offset types.Value, minus, upper bool) (int, error) {
+func CompareShifted(e *Env, oid types.OID, key, base, offset types.Value, minus, upper bool) (int, error) {
 	var err error
 	switch oid {
 	case types.Int2OID, types.Int4OID, types.Int8OID:

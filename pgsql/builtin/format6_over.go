@@ -2,6 +2,12 @@ package builtin
 
 import "polyreme/pgsql/types"
 
+// Only entries of released formats call what is here (format6.go).
+
+// overSuffix ends the SQLite name of an aggregate for use with OVER that has no
+// inverse of its own.
+const overSuffix = "_over"
+
 // replayed gives an aggregate without an inverse one: it keeps the rows of the
 // frame, and after the oldest has left computes again from those that remain.
 type replayed struct {

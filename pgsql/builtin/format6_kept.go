@@ -4,6 +4,8 @@ import (
 	"polyreme/pgsql/types"
 )
 
+// Only entries of released formats call what is here (format6.go).
+
 // registerKept registers what keeps rows from one operation of a statement to the next:
 //
 //	pg_keep(n, rows)          keeps what row_list made under the number n
