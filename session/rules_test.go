@@ -95,13 +95,10 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// checkExecutor makes sure of the answer of a case, and of its bound, if the executor runs it.
+// checkExecutor makes sure of the answer of a case, and of its bound.
 func checkExecutor(t *testing.T, conn *pgconn.PgConn, bound, sql, want string) {
 	in := func(schema, sql string) string {
 		return answerOf(t, conn, "SET LOCAL search_path = "+schema+", public; "+sql)
-	}
-	if strings.Contains(in("small", explained("VERBOSE", sql)), "SQLite: ") {
-		return
 	}
 	if got := in("small", sql); got != want {
 		t.Errorf("%s: the executor answers %s", sql, got)
@@ -177,7 +174,7 @@ func TestHashJoinsOfFloatsAndWideRows(t *testing.T) {
 	}
 }
 
-// TestJoinsKeepRows compares random joins of all sorts of entries with what SQLite makes of them alone.
+// TestJoinsKeepRows compares random joins of all sorts of entries with what other plans make of them.
 func TestJoinsKeepRows(t *testing.T) {
 	const joinCases = 80
 	pick := picker(rand.New(rand.NewPCG(7, 3)))
@@ -193,7 +190,7 @@ func TestJoinsKeepRows(t *testing.T) {
 			pick(";;; AND $b.id > 100; AND $a.id < 200; AND $b.k <> $a.id; AND $b.id IN (4, 41, 600)"))
 	}
 	join := func() string { return pick(" JOIN ; JOIN ; LEFT JOIN ; LEFT JOIN ; RIGHT JOIN ; FULL JOIN ") }
-	applied := map[string]int{}
+	applied := map[string]int{"Index Cond": 0, "Append": 0, "Hash Cond": 0}
 	for range joinCases {
 		few := pick("few;three") + " x"
 		from := pick(strings.Join([]string{
@@ -207,16 +204,22 @@ func TestJoinsKeepRows(t *testing.T) {
 		rest := " FROM " + from + " WHERE " + pick("true;true;y.id < 400;y.id IS NULL;z.k = 2;x.k IS NOT NULL;y.k + 0 > 3")
 		sql := "WITH w AS (TABLE parent) SELECT " + pick("count(*), count(y), count(z), sum(x.id), sum(y.k), sum(z.id)"+rest+";x.id, y, z.id"+rest+" ORDER BY y.id, 1, 3, y.k LIMIT 9")
 		const serializable = "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; "
-		want := answerOf(t, conn, serializable+unadvised+sql)
-		for _, before := range []string{"", serializable} {
+		want := answerOf(t, conn, withoutHashing+sql)
+		for _, before := range []string{"", serializable, withoutIndexes} {
 			if got := answerOf(t, conn, before+sql); got != want || strings.HasPrefix(got, "ERROR") {
 				t.Errorf("%s%s\n got %s\nwant %s", before, sql, got, want)
 			}
 		}
+		chosen := answerOf(t, conn, "EXPLAIN "+sql)
+		for part := range applied {
+			if strings.Contains(chosen, part) {
+				applied[part]++
+			}
+		}
 	}
-	for _, rule := range []string{"look_up_rows", "move_conditions_inside", "hash_joins"} {
-		if applied[rule] < joinCases/20 {
-			t.Errorf("%s applies to %d cases only", rule, applied[rule])
+	for part, cases := range applied {
+		if cases < joinCases/20 {
+			t.Errorf("only %d plans have %s", cases, part)
 		}
 	}
 }

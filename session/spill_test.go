@@ -21,8 +21,7 @@ func openSpills(dir string) (n int) {
 	return n
 }
 
-// TestSpills: what does not fit work_mem goes to a file, which temp_file_limit tells. The rows stay the same. Where SQLite runs the
-// query their order does, too, since the log may run the same text in memory.
+// TestSpills: what does not fit work_mem goes to a file, which temp_file_limit tells. The rows stay the same.
 func TestSpills(t *testing.T) {
 	n := sqltest.Start(t, 1).Nodes[0]
 	n.Query("CREATE TABLE t AS SELECT i, i * 7919 % 4000 k, repeat(md5((i % 11000)::text), 8) s FROM generate_series(1, 12000) i; CREATE TABLE u (s text)")

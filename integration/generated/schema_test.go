@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The ids of a table are below its size. Only the large one is worth the optimizer's while.
+// The ids of a table are below its size. Only the large one is worth the planner's while.
 const (
 	smallRows = 24
 	largeRows = 1200

@@ -32,7 +32,7 @@ var order = strings.Fields(`
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
 	pgsql/plan/emit pgsql/plan/deparse pgsql/plan/analyze pgsql/plan/ddl pgsql/plan/admin
-	pgsql/plan/optimize pgsql/plan/explain pgsql/plan/planner pgsql/plan
+	pgsql/plan/explain pgsql/plan/planner pgsql/plan
 	sqlfsm/replay pgsql/plpgsql archive/restore
 
 	service/sequence
@@ -44,7 +44,7 @@ var order = strings.Fields(`
 	cluster service/database service/archiver
 
 	pgwire/copyfmt pgwire
-	session/login session/rowwise session/largeobject session/tablefunc session
+	session/login session/modify session/largeobject session/tablefunc session
 	console node/toolchain node sqlitefile cmd/polyreme
 `)
 

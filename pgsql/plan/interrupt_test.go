@@ -47,7 +47,7 @@ func TestPlanningIsInterrupted(t *testing.T) {
 	}
 }
 
-// SQLite needs time for each pair of constants; there may be many all the same.
+// A statement may have many constants.
 func TestManyConstants(t *testing.T) {
 	t.Parallel()
 	s := pgbench(t)

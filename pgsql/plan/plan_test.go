@@ -14,7 +14,7 @@ import (
 )
 
 // TestPlan plans the statements of testdata/plan and compares what comes out:
-// the SQLite SQL, the types of parameters and columns, the properties. Lines of
+// the SQLite SQL where there is any, the types of parameters and columns, the properties. Lines of
 // DDL before the first case make the schema.
 func TestPlan(t *testing.T) {
 	golden.Cases(t, "testdata/plan/*.txt", func(t *testing.T, cases iter.Seq[*golden.Case]) {

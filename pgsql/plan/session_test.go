@@ -10,24 +10,24 @@ import (
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse"
+	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
 
 // session runs PostgreSQL statements on a database file, as a node does, with
-// nothing between: plan, SQLite, text of the values.
+// nothing between: plan, executor or SQLite, text of the values. Its writes must have no sub-queries and fire no triggers.
 type session struct {
 	t      testing.TB
 	conn   *sqlite.Conn
 	env    *builtin.Env
 	cat    *catalog.Catalog
 	params []types.Value
-	// executes has the executor run the queries that it can, in the place of SQLite.
-	executes bool
 }
 
 // sequences is the state of sequences. It is in memory: a failed statement keeps
@@ -88,6 +88,7 @@ func newSession(t testing.TB) *session {
 	if err := builtin.Register(conn, s.env); err != nil {
 		t.Fatal(err)
 	}
+	conn.SpillTo(&spill.Space{Dir: t.TempDir(), SortBytes: 1 << 20, HashBytes: 1 << 20, LimitBytes: -1})
 	for _, sql := range []string{
 		"BEGIN IMMEDIATE",
 		"CREATE TABLE polyreme_sequence (oid INTEGER PRIMARY KEY, last_value INTEGER, is_called INTEGER) STRICT",
@@ -213,6 +214,16 @@ func (s *session) execute(sql string, yield func([]types.Value) error) error {
 	}
 }
 
+// plainChange writes an UPDATE or DELETE for SQLite, although a node would have its executor run it. The actions of foreign keys are SQLite's then.
+func (s *session) plainChange(st *Statement, sql string) []emit.Op {
+	a := newPlanner(sql, s.options(), analyze.Statement)
+	own, _, _ := a.analyzer.Rewritten(st.Node)
+	if own.Change == nil || own.Change.Where == nil {
+		s.t.Fatalf("only a node runs %s", sql)
+	}
+	return emit.Change(&a.names.Common, own.Change)
+}
+
 func (s *session) options() lookup.Options {
 	return lookup.Options{Catalog: s.cat, SearchPath: []string{"public"}, User: "postgres", Env: &s.env.Types}
 }
@@ -239,12 +250,12 @@ func (s *session) exec(sql string) string {
 	if st.Kind == Utility {
 		return st.Tag + "\n"
 	}
-	run := s.run
-	if s.executes && st.Kind == Read && st.Executable {
+	run, ops := s.run, st.Ops
+	if st.Modify != nil {
+		ops = s.plainChange(st, sql)
+	} else if st.Executable {
 		run = func(_ emit.Op, _ []types.Value, yield func([]types.Value) error) error { return s.execute(sql, yield) }
-	}
-	if st.Kind == Read {
-		st = &Statement{Kind: Read, Tag: st.Tag, TagCount: st.TagCount, Columns: st.Columns, Ops: []emit.Op{{SQL: st.SQL, Returns: true}}}
+		ops = []emit.Op{{Returns: true}}
 	}
 	var out strings.Builder
 	if len(st.Columns) > 0 {
@@ -260,8 +271,7 @@ func (s *session) exec(sql string) string {
 	if err := s.conn.Exec("SAVEPOINT statement"); err != nil {
 		return err.Error()
 	}
-	s.env.ForgetKept()
-	for _, op := range st.Ops {
+	for _, op := range ops {
 		err := run(op, s.params, func(row []types.Value) error {
 			if op.Returns {
 				rows++

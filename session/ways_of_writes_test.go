@@ -8,16 +8,11 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/jackc/pgx/v5/pgconn"
-
 	"polyreme/internal/sqltest"
 )
 
 const (
-	unadvised = "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "
-	// bySQLite begins a transaction whose queries SQLite runs, because the log may have to repeat them.
-	bySQLite = "BEGIN ISOLATION LEVEL SERIALIZABLE; "
-	// stamped has the writes of sale go row by row.
+	// stamped gives the writes of sale a trigger.
 	stamped = `CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN coalesce(new, old); END';
 		CREATE TRIGGER stamp BEFORE INSERT OR UPDATE OR DELETE ON sale FOR EACH ROW EXECUTE FUNCTION stamp()`
 	allSales = "SELECT md5(string_agg(s::text, '' ORDER BY id)) FROM sale s"
@@ -49,15 +44,9 @@ func randomWrite(random *rand.Rand) string {
 	}[random.IntN(8)]
 }
 
-// textsOf returns what SQLite would run for a statement.
-func textsOf(conn *pgconn.PgConn, sql string) string {
-	_, texts, _ := strings.Cut(sqltest.Run(conn, "EXPLAIN VERBOSE "+sql), "SQLite: ")
-	return texts
-}
-
-// TestAdviceKeepsWrites has random writes do what they do without advice, wherever they run.
-func TestAdviceKeepsWrites(t *testing.T) {
-	for name, before := range map[string]string{"whole": "SELECT", "row by row": stamped} {
+// TestWaysKeepWrites has random writes do what they do by another plan, wherever they run.
+func TestWaysKeepWrites(t *testing.T) {
+	for name, before := range map[string]string{"plain": "SELECT", "with a trigger": stamped} {
 		t.Run(name, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(4, uint64(len(name))))
 			synctest.Test(t, func(t *testing.T) {
@@ -69,9 +58,9 @@ func TestAdviceKeepsWrites(t *testing.T) {
 				for range 60 {
 					sql, begin := randomWrite(random), picker(random)(";BEGIN;BEGIN ISOLATION LEVEL REPEATABLE READ;BEGIN ISOLATION LEVEL SERIALIZABLE")
 					plain, conn := n.Connect(), n.Connect()
-					sqltest.Run(plain, unadvised+"BEGIN")
+					sqltest.Run(plain, withoutHashing+"BEGIN")
 					sqltest.Run(conn, begin)
-					if textsOf(conn, sql) != textsOf(plain, sql) {
+					if explain := "EXPLAIN (COSTS off) " + sql; sqltest.Run(conn, explain) != sqltest.Run(plain, explain) {
 						differ++
 					}
 					want, wantAll := sortedResult(t, plain, sql), sqltest.Run(plain, allSales)
@@ -86,15 +75,15 @@ func TestAdviceKeepsWrites(t *testing.T) {
 					conn.Close(t.Context())
 				}
 				if differ < 20 {
-					t.Errorf("only %d have advice", differ)
+					t.Errorf("only %d have several plans", differ)
 				}
 			})
 		})
 	}
 }
 
-// TestWritesHaveAdvice tells by the row that LIMIT 1 comes to first which index was taken: that of buyers, or that of times.
-func TestWritesHaveAdvice(t *testing.T) {
+// TestWritesChooseIndexes tells by the row that LIMIT 1 comes to first which index was taken: that of buyers, or that of times.
+func TestWritesChooseIndexes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startShop(t)
 		n.Query("CREATE FUNCTION least_buyer(n int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN n; END'; CREATE TABLE seen (n serial, id int)")
@@ -125,8 +114,8 @@ func TestWritesHaveAdvice(t *testing.T) {
 	})
 }
 
-// TestAdviceIsForOneExecution: a prepared write does not keep the plan that was made for its last parameters.
-func TestAdviceIsForOneExecution(t *testing.T) {
+// TestPlanIsForOneExecution: a prepared write does not keep the plan that was made for its last parameters.
+func TestPlanIsForOneExecution(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		conn := startShop(t).Connect()
 		const sql = "DELETE FROM sale WHERE id < 9 AND ($1::int IS NULL OR id = $1) RETURNING id"
@@ -149,8 +138,8 @@ func TestAdviceIsForOneExecution(t *testing.T) {
 	})
 }
 
-// TestAdviceOutlivesChanges: a block that is planned again, since others have changed its table, finds the same rows as before.
-func TestAdviceOutlivesChanges(t *testing.T) {
+// TestPlanOutlivesChanges: a block that is planned again, since others have changed its table, finds the same rows as before.
+func TestPlanOutlivesChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startShop(t)
 		conn := n.Connect()

@@ -37,55 +37,68 @@ func picker(random *rand.Rand) func(list string) string {
 	}
 }
 
-// wantSameRows compares the rows of the executor, and those of the optimized text for SQLite, with what SQLite makes of a query alone.
+// Settings under which most statements get other plans than those that the planner would choose.
+const (
+	withoutHashing = "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "
+	withoutIndexes = "SET enable_indexscan = off; SET enable_bitmapscan = off; SET enable_nestloop = off; "
+)
+
+// wantSameRows compares the rows of the chosen plan with those of two others.
 func wantSameRows(t *testing.T, n *sqltest.Node, sql string) {
 	t.Helper()
-	want := sortedRows(t, n, bySQLite+unadvised+sql)
-	for _, before := range []string{"", bySQLite} {
+	want := sortedRows(t, n, sql)
+	for _, before := range []string{withoutHashing, withoutIndexes} {
 		if got := sortedRows(t, n, before+sql); !slices.Equal(got, want) {
 			t.Errorf("%s%s\n got %.300s\nwant %.300s", before, sql, fmt.Sprint(got), fmt.Sprint(want))
 		}
 	}
 }
 
-// TestRewritesKeepRows has random queries of each shape that is rewritten, and of those near it.
-func TestRewritesKeepRows(t *testing.T) {
+// hasOtherPlan tells whether wantSameRows has more than one plan to compare.
+func hasOtherPlan(n *sqltest.Node, sql string) bool {
+	sql = "EXPLAIN (COSTS off) " + sql
+	chosen := n.Query(sql)
+	return n.Query(withoutIndexes+sql) != chosen || n.Query(withoutHashing+sql) != chosen
+}
+
+// TestShapesKeepRows has random queries of each shape for which there is a faster way than the plain one, and of those near it.
+func TestShapesKeepRows(t *testing.T) {
 	pick := picker(rand.New(rand.NewPCG(2, 3)))
 	where := func() string { return pick("true;true;k > 20;k IS NOT NULL;n <> 3;id % 600 > 0;s < '9'") }
 	limit := func() string {
 		return pick("LIMIT 3;LIMIT 1;LIMIT 0;LIMIT 2 OFFSET 3;LIMIT 2 OFFSET NULL;LIMIT 900;LIMIT ALL")
 	}
 	direction := func() string { return pick(";DESC;NULLS FIRST;DESC NULLS LAST") }
-	shapes := map[string]func() string{ // by what the text for SQLite has then
-		" IN (SELECT r": func() string {
+	shapes := map[string]func() string{
+		"EXISTS": func() string {
 			return fmt.Sprintf("SELECT id FROM item i WHERE %s EXISTS (SELECT FROM %s WHERE %s AND %s) AND %s ORDER BY id %s", pick(";;;NOT"),
 				pick("sale s;sale s JOIN buyer b ON b.id = buyer;sale s JOIN buyer b ON b.id = buyer AND b.id < i.k;sale s LEFT JOIN buyer b ON b.id = buyer"),
 				pick("s.id = i.id;s.id = k;buyer = k;total = n AND s.id = i.id;s.id > k"), pick("state = 'open';at < '2025-01-04';s.id < 0;buyer < i.k"), where(), pick(";;LIMIT 400"))
 		},
-		"EXISTS (SELECT": func() string {
+		"IN": func() string {
 			return fmt.Sprintf("SELECT id FROM item i WHERE %s (SELECT %s FROM %s WHERE %s) AND %s", pick("k IN;id IN;id = ANY;k NOT IN;id > ANY"), pick("s.id;buyer;buyer;s.id + 1"),
 				pick("sale s;sale s;sale s JOIN buyer b ON b.id = buyer;sale s LEFT JOIN buyer b ON b.id = buyer"), pick("true;total > 4;buyer IS NULL;s.id > i.k"),
 				pick("k = 7;k IS NULL;id = 8;id < 4;true ORDER BY id LIMIT 3"))
 		},
-		"AND EXISTS (SELECT": func() string {
+		"a join within an outer join": func() string {
 			return fmt.Sprintf("WITH w AS (SELECT * FROM item WHERE k > 3) SELECT %s FROM %s i LEFT JOIN (%s ON %s) ON %s WHERE %s", pick("i.id, s, b;i.id, s.id, b.id IS NULL"), pick("item;w"),
 				pick("sale s JOIN buyer b;buyer b JOIN sale s;sale s LEFT JOIN buyer b;sale s RIGHT JOIN buyer b"),
 				pick("b.id = buyer;b.id = buyer AND credit > total;b.id = buyer;b.id = coalesce(buyer, 7)"),
 				pick("s.id = k;s.id = i.id AND total > 2;b.id = k;s.id = k AND credit > 2"), pick("i.id < 90;k = 14;i.id < 90 AND b.id IS NULL"))
 		},
-		"iif((r": func() string {
+		"NOT EXISTS": func() string {
 			return fmt.Sprintf("SELECT id FROM item i WHERE NOT EXISTS (SELECT FROM sale s JOIN buyer b ON b.id = buyer WHERE %s AND %s) AND %s",
 				pick("s.id = k;buyer = k;total = n AND s.id = i.id"), pick("state = 'open';at < '2025-01-04';s.id < 0;buyer < i.k"), where())
 		},
-		"iif(((r": func() string {
+		"NOT IN": func() string {
 			return fmt.Sprintf(pick("SELECT id FROM item WHERE (%s) NOT IN (SELECT %s FROM sale WHERE %s) AND id < 600;SELECT id FROM item WHERE (%s) <> ALL (SELECT %s FROM sale WHERE %s) AND id < 600"),
 				pick("k, n;k % 37, id % 11;id, n"), pick("buyer, total;id, total;buyer, id % 11;NULL::int, NULL::numeric"), pick("id < 99;id < 0;total > 3 AND buyer > 3;id < 99 GROUP BY id"))
 		},
-		"LIMIT 1)": func() string {
+		"ANY and ALL": func() string {
 			return fmt.Sprintf("SELECT id FROM item WHERE %s (%s %s %s (SELECT %s)) AND id %% 7 = 0", pick(";;;NOT"), "n", pick("<;<=;>;>=;<>;="), pick("ANY;ALL"),
 				pick("credit FROM buyer;credit FROM buyer WHERE credit > 2;credit FROM buyer WHERE id < 0;NULL::numeric;total * 10 FROM sale ORDER BY id DESC LIMIT 3;credit FROM buyer WHERE id > k"))
 		},
-		"hash_rows(": func() string {
+		"a correlated sub-query": func() string {
 			sub := fmt.Sprintf("FROM sale s WHERE %s AND %s", pick("total = n;total + 1 = n;buyer + 0 = k AND total = i.id % 11;s.id % 500 = k"),
 				pick("s.id <> i.id;s.id > i.id;s.id BETWEEN i.id AND i.id + 99;buyer + 0 > 7;total < (SELECT max(credit) FROM buyer WHERE id > k)"))
 			return fmt.Sprintf(pick("SELECT id, EXISTS (SELECT %s) FROM item i WHERE id < 60;SELECT id FROM item i WHERE NOT EXISTS (SELECT %s) AND id < 60;"+
@@ -93,18 +106,18 @@ func TestRewritesKeepRows(t *testing.T) {
 				"SELECT i.id, x.* FROM item i LEFT JOIN LATERAL (SELECT s.* %s ORDER BY at LIMIT 2) x ON true WHERE i.id < 60;SELECT i.id, x.* FROM item i, LATERAL (SELECT at %s) x WHERE i.id < 60;"+
 				"SELECT id FROM item i WHERE k %% 37 IN (SELECT buyer %s) AND id < 60"), sub)
 		},
-		"CROSS JOIN": func() string {
+		"the first rows of a join": func() string {
 			return fmt.Sprintf("SELECT i.id, s.id FROM sale s %s JOIN item i ON %s WHERE %s ORDER BY %s %s, 1, 2 %s", pick(";;;LEFT"), pick("i.id = s.id;k = s.id;k = buyer"),
 				pick("true;total > 4;i.id % 2 = 0"), pick("at;s.id;i.id"), direction(), limit())
 		},
-		"m1 = ": func() string {
+		"a join with groups": func() string {
 			return fmt.Sprintf("SELECT i.id, i.s, count(*), sum(c) FROM item i %s JOIN (SELECT buyer, count(*) c FROM sale GROUP BY 1) x ON x.buyer = %s WHERE %s GROUP BY i.s, i.id, x.c",
 				pick("LEFT;LEFT;FULL"), pick("i.id;i.id;k"), pick("i.id = 7;i.id = 99;k = 7;i.id = 7 OR k = 14"))
 		},
-		"(SELECT max(": func() string {
+		"min and max": func() string {
 			return fmt.Sprintf("SELECT max(%s), %s FROM item WHERE %s", pick("id;k;s"), pick("min(k);min(n)::int, min(s);max(id) - min(id);count(*);min(k) FILTER (WHERE id > 900);1"), where())
 		},
-		"SELECT DISTINCT r": func() string {
+		"the first groups": func() string {
 			key := pick("k;n;s")
 			return fmt.Sprintf(pick("SELECT count(*), sum(id) FROM item WHERE %[2]s GROUP BY %[1]s ORDER BY %[1]s %[3]s %[4]s;"+
 				"SELECT sum(id) FROM item WHERE %[2]s GROUP BY id %% 2, %[1]s ORDER BY %[1]s %[3]s, id %% 2 %[4]s;"+
@@ -112,7 +125,7 @@ func TestRewritesKeepRows(t *testing.T) {
 				"SELECT sum(id) FROM item WHERE %[2]s GROUP BY ROLLUP (%[1]s) ORDER BY %[1]s %[3]s, 1 %[4]s;"+
 				"SELECT DISTINCT ON (%[1]s) id FROM item WHERE %[2]s ORDER BY %[1]s %[3]s, id DESC %[4]s"), key, where(), direction(), limit())
 		},
-		"LIMIT pg_limit(max(": func() string {
+		"the first row numbers": func() string {
 			return fmt.Sprintf("SELECT x.* FROM (SELECT id, row_number() OVER (%s ORDER BY k %s, id) r, %s FROM item WHERE %s) x %s WHERE %s", pick(";;;PARTITION BY id % 2"), direction(),
 				pick("1;1;count(*) OVER ();rank() OVER (ORDER BY s)"), where(), pick(";FULL JOIN buyer b ON b.id = x.id"), pick("r <= 5;r < 4;7 >= r;r = 3;r BETWEEN 3 AND 6;r < -1;r < 2.5;r > 1990"))
 		},
@@ -122,16 +135,16 @@ func TestRewritesKeepRows(t *testing.T) {
 		n.Query(`CREATE TABLE item AS SELECT i id, nullif(i * 7 % 500, 1) k, round(nullif(i % 400, 9), i % 3) n, nullif(i % 450, 2)::text s FROM generate_series(1, 2000) i;
 			ALTER TABLE item ADD PRIMARY KEY (id); CREATE INDEX ON item (k); CREATE INDEX ON item (n); CREATE INDEX ON item (s)`)
 		n.Query("ANALYZE")
-		for _, sign := range slices.Sorted(maps.Keys(shapes)) {
-			rewritten := 0
+		for _, name := range slices.Sorted(maps.Keys(shapes)) {
+			differ := 0
 			for range 40 {
-				sql := shapes[sign]()
-				if wantSameRows(t, n, sql); strings.Contains(n.Query(bySQLite+"EXPLAIN (ANALYZE, VERBOSE) "+sql), sign) {
-					rewritten++
+				sql := shapes[name]()
+				if wantSameRows(t, n, sql); hasOtherPlan(n, sql) {
+					differ++
 				}
 			}
-			if rewritten < 4 {
-				t.Errorf("only %d have %q", rewritten, sign)
+			if differ < 4 {
+				t.Errorf("%s: only %d have several plans", name, differ)
 			}
 		}
 	})
@@ -183,8 +196,8 @@ func TestOptions(t *testing.T) {
 	})
 }
 
-// TestAdviceKeepsRows compares random queries with what SQLite makes of them alone.
-func TestAdviceKeepsRows(t *testing.T) {
+// TestHashingKeepsRows has random joins and groups, with hash tables and without.
+func TestHashingKeepsRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 3))
 	pick := picker(random)
 	synctest.Test(t, func(t *testing.T) {
@@ -211,7 +224,7 @@ func TestAdviceKeepsRows(t *testing.T) {
 	})
 }
 
-func TestAdvice(t *testing.T) {
+func TestChosenPlans(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startShop(t)
 		for _, c := range [][2]string{
@@ -236,11 +249,6 @@ func TestAdvice(t *testing.T) {
 			{"ANALYZE SELECT count(*) FROM buyer WHERE land = '1'", "Rows Removed by Filter: 27"},
 		} {
 			wantPlan(t, n, c[0], c[1])
-		}
-		for _, sql := range []string{"WHERE random() < 2 GROUP BY total", "GROUP BY total, random() < 2", "GROUP BY total ORDER BY random()"} {
-			if plan := n.Query(bySQLite + "EXPLAIN ANALYZE SELECT random() FROM sale " + sql); strings.Contains(plan, "Hash") {
-				t.Errorf("%s has advice, although it is volatile: %s", sql, plan)
-			}
 		}
 		// The way shows in the order of the rows: by time, or by buyer.
 		conn := n.Connect()
@@ -276,7 +284,7 @@ func TestHashJoinsInCorners(t *testing.T) {
 	})
 }
 
-// TestManyJoinsInParentheses: taken out, they would be more tables than SQLite joins.
+// TestManyJoinsInParentheses joins more than 64 tables.
 func TestManyJoinsInParentheses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sql := "SELECT count(*) FROM sale a"
@@ -308,7 +316,7 @@ func TestTimesOfOtherTypes(t *testing.T) {
 	})
 }
 
-// TestHashedKeysCompareAsNumbers: what comes out of a hash table has no collation, as a column has.
+// TestHashedKeysCompareAsNumbers: a numeric that comes out of a hash table is not compared as its text.
 func TestHashedKeysCompareAsNumbers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		conn := startShop(t).Connect()
@@ -328,7 +336,7 @@ func TestSubqueriesWithoutHashTables(t *testing.T) {
 			"(SELECT max(at) FROM sale b WHERE b.total = a.total)",
 			"EXISTS (SELECT FROM sale b WHERE b.total = a.total AND b.id > a.id)",
 		} {
-			if plan := n.Query(bySQLite + "EXPLAIN VERBOSE SELECT " + sub + " FROM sale a"); strings.Contains(plan, "hash_rows") {
+			if plan := n.Query("EXPLAIN SELECT " + sub + " FROM sale a"); strings.Contains(plan, "Hash") {
 				t.Errorf("%s: %s", sub, plan)
 			}
 		}
