@@ -46,9 +46,8 @@ func (a *Analyzer) checkCollations(q *tree.Query) {
 		return
 	}
 	if q.Op != ast.SetOpNone && (q.Op != ast.Union || !q.All) || q.Distinct {
-		for i, t := range q.Visible() {
+		for i := range q.Visible() {
 			a.noMixed(a.Collations().Output(q, i))
-			a.checkDistinctCollation(t.X)
 		}
 	}
 	for i := range q.Order {
@@ -92,13 +91,6 @@ func (a *Analyzer) checkSortCollation(x tree.Expr) {
 	}
 }
 
-// checkDistinctCollation refuses values that only their keys tell to be equal, where SQLite compares the values themselves.
-func (a *Analyzer) checkDistinctCollation(x tree.Expr) {
-	if order := a.Collations().Order(x); order.ByKeys(x.Type()) && !order.Deterministic() {
-		a.fail(x.Position(), pgerr.Unsupported("nondeterministic collations are not supported for distinct arrays and rows").WithHint("Use GROUP BY."))
-	}
-}
-
 // Indeterminate raises 42P22.
 func (a *Analyzer) Indeterminate(what string) {
 	a.fail(-1, pgerr.New(pgerr.IndeterminateCollation, "could not determine which collation to use for %s", what).WithHint(collateHint))
@@ -128,9 +120,6 @@ func (a *Analyzer) checkExprCollations(x tree.Expr, what string) {
 		case *tree.Aggregate:
 			for i := range y.Order {
 				a.checkSortCollation(y.Order[i].X)
-			}
-			if y.Distinct {
-				a.checkDistinctCollation(y.Args[0])
 			}
 		case *tree.SubLink:
 			for i, test := range y.Tests {

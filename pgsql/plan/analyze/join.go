@@ -66,37 +66,8 @@ func wasNatural(t *ast.JoinExpr) bool {
 	return ok && on.Kind == ast.ConstString && on.Text == "true" && t.Type != ast.JoinInner
 }
 
-// checkReach refuses a RIGHT or FULL JOIN of which an item is LATERAL over something outside
-// of the join: SQLite would have to run the join for each row of that.
-func (c *selection) checkReach(j *tree.Join, pos int) {
-	if j.Kind != ast.JoinRight && j.Kind != ast.JoinFull {
-		return
-	}
-	within := map[*tree.Entry]bool{}
-	noteEntries(j, within)
-	tree.WalkFrom(j, func(x tree.Expr) bool {
-		if v, ok := x.(*tree.Var); ok && v.Entry.Owner == &c.s.Level && !within[v.Entry] {
-			c.fail(pos, pgerr.Unsupported("a LATERAL reference from within a RIGHT or FULL JOIN to table \"%s\" outside of it is not supported", v.Entry.Alias).
-				WithHint("Make the join a sub-query: LATERAL (SELECT ... FROM ...)."))
-		}
-		return true
-	})
-}
-
-// noteEntries adds the entries of a join tree.
-func noteEntries(item tree.FromItem, to map[*tree.Entry]bool) {
-	switch f := item.(type) {
-	case *tree.FromEntry:
-		to[f.Entry] = true
-	case *tree.Join:
-		noteEntries(f.Left, to)
-		noteEntries(f.Right, to)
-	}
-}
-
 // finishJoin gives the join its alias, which hides the names within.
 func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tree.FromItem, []Item) {
-	c.checkReach(j, t.Pos())
 	if t.Alias == nil {
 		return j, names
 	}

@@ -49,8 +49,8 @@ func (l lowering) variable(x tree.Expr) tree.Expr {
 	return nil
 }
 
-// computesKeyAgain tells whether SQLite would give a volatile key of GROUP BY another value after grouping. It keeps the
-// value only for a target that is the key, and has no sub-query.
+// computesKeyAgain tells whether a volatile key of GROUP BY stands in other places than as a target, or has a sub-query.
+// Grouping sets and lowerGroups would have it computed again there, with another value.
 func (c *selection) computesKeyAgain() bool {
 	return !tree.GroupsBySet(c.q) && slices.ContainsFunc(c.q.Group, func(key tree.Expr) bool {
 		is := func(x tree.Expr) bool { return tree.Equal(x, key) }
@@ -81,7 +81,7 @@ func (a *Analyzer) lowerKeys(q *tree.Query) {
 }
 
 // lowerGroups has a sub-query make the groups of q, and compute its aggregates. Then no sub-query in an
-// expression of q has an aggregate of q, which SQLite would take for the sub-query's own.
+// expression of q has an aggregate of q.
 func (a *Analyzer) lowerGroups(q *tree.Query) {
 	bySets := tree.GroupsBySet(q)
 	l := a.lower(q)
