@@ -384,6 +384,3 @@ func (c *Conn) status(op int32) int64 {
 	}
 	return int64(*at[int32](c.scratch + 32))
 }
-
-//go:linkname setCacheSize modernc.org/sqlite/lib._sqlite3BtreeSetCacheSize
-func setCacheSize(tls *libc.TLS, tree uintptr, pages int32) int32

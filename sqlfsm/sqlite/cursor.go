@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
-	_ "unsafe" // for go:linkname
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -349,9 +348,3 @@ func (k *treeCursor) RowID() int64 {
 	}
 	return rowid.Int64()
 }
-
-//go:linkname cursorPrevious modernc.org/sqlite/lib._sqlite3BtreePrevious
-func cursorPrevious(tls *libc.TLS, cursor uintptr, flags int32) int32
-
-//go:linkname seekRowID modernc.org/sqlite/lib._sqlite3BtreeTableMoveto
-func seekRowID(tls *libc.TLS, cursor uintptr, rowid int64, biasRight int32, side uintptr) int32

@@ -1,12 +1,17 @@
 // Package sqlite is the one door to the embedded SQLite engine
 // (modernc.org/sqlite/lib, SQLite in pure Go). No other package calls it.
 //
-// It assumes the exact versions of modernc.org/sqlite and modernc.org/libc in
-// go.mod: result rows and function arguments are read straight from SQLite's
-// own value cells, a workspace (Overlay) relies on the internals of wal.c that
-// its file explains, cursor.go reads the cells of b-tree pages, and the files with go:linkname call functions that SQLite does
-// not export. The tests of this package are the conformance suite
-// for a new version of either module.
+// It assumes the exact versions of modernc.org/sqlite and modernc.org/libc in go.mod, because it goes past SQLite's
+// public interface in four ways:
+//
+//   - It calls functions that SQLite does not export. linked.go declares all of them.
+//   - It reads SQLite's structs: value cells (value.go), the cells of b-tree pages (cursor.go, fields.go), the parsed
+//     schema (schema.go, foreignkeys.go), and the index of the WAL, on which a workspace rests (overlay.go).
+//   - It writes pages and free lists (pages.go, shrink.go, pack.go, unlink.go, graft.go).
+//   - It changes compiled programs (keywrites.go, schema.go).
+//
+// The tests of this package are the conformance suite for a new version of either module. docs/hacking.md has the
+// steps of such an upgrade.
 //
 // Invariants:
 //

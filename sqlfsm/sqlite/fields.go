@@ -6,7 +6,6 @@ import (
 	"slices"
 	"unsafe"
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 
 	"polyreme/pgsql/exec/storage"
@@ -232,9 +231,3 @@ func decodeField(v *types.Value, serial uint64, data []byte) {
 
 // addressOf returns the address of memory that is SQLite's.
 func addressOf(memory []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(memory))) }
-
-//go:linkname columnExpr modernc.org/sqlite/lib._sqlite3ColumnExpr
-func columnExpr(tls *libc.TLS, table, column uintptr) uintptr
-
-//go:linkname valueFromExpr modernc.org/sqlite/lib._sqlite3ValueFromExpr
-func valueFromExpr(tls *libc.TLS, db, expr uintptr, encoding, affinity uint8, into uintptr) int32

@@ -1,8 +1,6 @@
 package sqlite
 
 import (
-	_ "unsafe" // for go:linkname
-
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
@@ -92,13 +90,3 @@ func (c *Conn) referring(table string) (keys []uintptr, err error) {
 	}
 	return keys, nil
 }
-
-// findTable returns a table of the parsed schema, 0 if there is none.
-//
-//go:linkname findTable modernc.org/sqlite/lib._sqlite3FindTable
-func findTable(tls *libc.TLS, db, name, database uintptr) uintptr
-
-// keysTo returns the first foreign key that refers to a table.
-//
-//go:linkname keysTo modernc.org/sqlite/lib._sqlite3FkReferences
-func keysTo(tls *libc.TLS, table uintptr) uintptr

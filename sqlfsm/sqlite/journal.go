@@ -1,9 +1,6 @@
 package sqlite
 
 import (
-	_ "unsafe" // for go:linkname
-
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -41,9 +38,3 @@ func (c *Conn) rechunkJournal() {
 	}
 	freeChunks(c.tls, was.FpFirst)
 }
-
-//go:linkname writeJournal modernc.org/sqlite/lib._memjrnlWrite
-func writeJournal(tls *libc.TLS, journal, data uintptr, n int32, offset int64) int32
-
-//go:linkname freeChunks modernc.org/sqlite/lib._memjrnlFreeChunks
-func freeChunks(tls *libc.TLS, first uintptr)

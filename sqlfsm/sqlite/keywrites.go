@@ -4,7 +4,6 @@ import (
 	"slices"
 	"unsafe"
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -131,9 +130,3 @@ func (s *Stmt) editedStep() int32 {
 	}
 	return lib.Xsqlite3_step(c.tls, s.p) // meets the error again, and reports it
 }
-
-//go:linkname stepOnce modernc.org/sqlite/lib._sqlite3Step
-func stepOnce(tls *libc.TLS, statement uintptr) int32
-
-//go:linkname prepareAgain modernc.org/sqlite/lib._sqlite3Reprepare
-func prepareAgain(tls *libc.TLS, statement uintptr) int32

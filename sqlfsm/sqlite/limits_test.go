@@ -66,6 +66,33 @@ func TestStepLimitIsDeterministic(t *testing.T) {
 	}
 }
 
+// TestStepsArePinned notices a version of SQLite that counts steps differently. The counts decide which entries are refused.
+func TestStepsArePinned(t *testing.T) {
+	c := openTemp(t)
+	mustExec(t, c, "CREATE TABLE parent(id INTEGER PRIMARY KEY, name TEXT UNIQUE)")
+	mustExec(t, c, "CREATE TABLE child(id INTEGER PRIMARY KEY, parent INTEGER REFERENCES parent ON DELETE CASCADE, n CHECK (n >= 0))")
+	mustExec(t, c, "CREATE INDEX of_parent ON child(parent)")
+	c.SetVMStepLimit(1 << 30) // steps are counted only under a limit
+	for _, pinned := range []struct {
+		sql   string
+		steps int64
+	}{
+		{"INSERT INTO parent WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c LIMIT 1000) SELECT i, 'p' || i FROM c", 35000},
+		{"INSERT INTO child SELECT id, id, 0 FROM parent", 27000},
+		{"INSERT INTO child SELECT id, id, 1 FROM parent WHERE true ON CONFLICT (id) DO UPDATE SET n = n + excluded.n", 27000},
+		{"UPDATE child SET n = n + 1 WHERE parent IN (SELECT id FROM parent WHERE name > 'p5')", 13250},
+		{"SELECT n, count(*) FROM parent p JOIN child c ON c.parent = p.id GROUP BY n", 14000},
+		{"DELETE FROM parent WHERE id > 100", 47500},
+	} {
+		before := c.Stepped()
+		_, err := rows(c, pinned.sql)
+		must(t, err)
+		if steps := c.Stepped() - before; steps != pinned.steps {
+			t.Errorf("%s takes %d steps, not %d", pinned.sql, steps, pinned.steps)
+		}
+	}
+}
+
 func TestInterrupt(t *testing.T) {
 	c := openTemp(t)
 	running := make(chan struct{})

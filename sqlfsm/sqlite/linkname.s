@@ -1,2 +1,2 @@
-// The compiler lets functions have no body in Go (schema.go) only where a package has
+// The compiler lets functions have no body in Go (linked.go) only where a package has
 // a file in assembly.

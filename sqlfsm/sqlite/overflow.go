@@ -2,7 +2,6 @@ package sqlite
 
 import (
 	"io"
-	_ "unsafe" // for go:linkname
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -129,21 +128,3 @@ func (o *Overlay) fetch(tls *libc.TLS, pager uintptr, page uint32, into uintptr)
 	*result, o.conn.fault, o.failure = 0, err, err
 	return lib.SQLITE_INTERRUPT // which ends the transaction of a write, and is no fault of the node
 }
-
-//go:linkname cacheFetch modernc.org/sqlite/lib._sqlite3PcacheFetch
-func cacheFetch(tls *libc.TLS, cache uintptr, page uint32, create int32) uintptr
-
-//go:linkname cacheFetchStress modernc.org/sqlite/lib._sqlite3PcacheFetchStress
-func cacheFetchStress(tls *libc.TLS, cache uintptr, page uint32, into uintptr) int32
-
-//go:linkname cacheFetchFinish modernc.org/sqlite/lib._sqlite3PcacheFetchFinish
-func cacheFetchFinish(tls *libc.TLS, cache uintptr, page uint32, fetched uintptr) uintptr
-
-//go:linkname cacheDrop modernc.org/sqlite/lib._sqlite3PcacheDrop
-func cacheDrop(tls *libc.TLS, page uintptr)
-
-//go:linkname makeClean modernc.org/sqlite/lib._sqlite3PcacheMakeClean
-func makeClean(tls *libc.TLS, page uintptr)
-
-//go:linkname journalInMemory modernc.org/sqlite/lib._sqlite3JournalIsInMemory
-func journalInMemory(tls *libc.TLS, journal uintptr) int32

@@ -1,8 +1,6 @@
 package sqlite
 
 import (
-	_ "unsafe" // for go:linkname
-
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
@@ -137,29 +135,3 @@ func (f *pages) descend(cursor uintptr, root uint32, path []int) bool {
 	}
 	return f.err == nil
 }
-
-//go:linkname cursorSize modernc.org/sqlite/lib._sqlite3BtreeCursorSize
-func cursorSize(tls *libc.TLS) int32
-
-//go:linkname openCursor modernc.org/sqlite/lib._sqlite3BtreeCursor
-func openCursor(tls *libc.TLS, tree uintptr, root uint32, write int32, keys, cursor uintptr) int32
-
-//go:linkname closeCursor modernc.org/sqlite/lib._sqlite3BtreeCloseCursor
-func closeCursor(tls *libc.TLS, cursor uintptr) int32
-
-//go:linkname moveToRoot modernc.org/sqlite/lib._moveToRoot
-func moveToRoot(tls *libc.TLS, cursor uintptr) int32
-
-//go:linkname moveToChild modernc.org/sqlite/lib._moveToChild
-func moveToChild(tls *libc.TLS, cursor uintptr, page uint32) int32
-
-//go:linkname computeFree modernc.org/sqlite/lib._btreeComputeFreeSpace
-func computeFree(tls *libc.TLS, page uintptr) int32
-
-// balanceLeaves divides the cells of a child and of its left neighbour anew; with bulk the left one gets all that fit.
-//
-//go:linkname balanceLeaves modernc.org/sqlite/lib._balance_nonroot
-func balanceLeaves(tls *libc.TLS, parent uintptr, child int32, dividers uintptr, isRoot, bulk int32) int32
-
-//go:linkname balance modernc.org/sqlite/lib._balance
-func balance(tls *libc.TLS, cursor uintptr) int32

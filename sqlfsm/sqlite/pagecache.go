@@ -95,11 +95,6 @@ var fetchPage = func(tls *libc.TLS, cache uintptr, page uint32, create int32) ui
 	return fetchAlone(tls, cache, page, create)
 }
 
-// fetchAlone is what the cache's own xFetch does where no other cache shares its list.
-//
-//go:linkname fetchAlone modernc.org/sqlite/lib._pcache1FetchNoMutex
-func fetchAlone(tls *libc.TLS, cache uintptr, page uint32, create int32) uintptr
-
 // addPages gives a cache a block of free pages. Without memory it does nothing: the cache
 // then asks for a page, and gets the error.
 func addPages(tls *libc.TLS, cache uintptr) {

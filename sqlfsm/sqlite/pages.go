@@ -2,9 +2,7 @@ package sqlite
 
 import (
 	"encoding/binary"
-	_ "unsafe" // for go:linkname
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -330,21 +328,3 @@ func (t *tour) walk(f *pages, visit func(tree storedTree, from []int) (stopped [
 	}
 	return false
 }
-
-//go:linkname beginTree modernc.org/sqlite/lib._sqlite3BtreeBeginTrans
-func beginTree(tls *libc.TLS, tree uintptr, write int32, cookie uintptr) int32
-
-//go:linkname getPage modernc.org/sqlite/lib._btreeGetPage
-func getPage(tls *libc.TLS, shared uintptr, page uint32, into uintptr, flags int32) int32
-
-//go:linkname releasePage modernc.org/sqlite/lib._releasePage
-func releasePage(tls *libc.TLS, page uintptr)
-
-//go:linkname writePage modernc.org/sqlite/lib._sqlite3PagerWrite
-func writePage(tls *libc.TLS, page uintptr) int32
-
-//go:linkname allocatePage modernc.org/sqlite/lib._allocateBtreePage
-func allocatePage(tls *libc.TLS, shared, into, number uintptr, near uint32, mode uint8) int32
-
-//go:linkname freePage modernc.org/sqlite/lib._freePage2
-func freePage(tls *libc.TLS, shared, parsed uintptr, page uint32) int32

@@ -323,24 +323,3 @@ func (k *keyStore) change(record []byte, deletes bool) error {
 	k.check(rc)
 	return cmp.Or(k.overlay.failure, k.err)
 }
-
-//go:linkname holdKeyInfo modernc.org/sqlite/lib._sqlite3KeyInfoRef
-func holdKeyInfo(tls *libc.TLS, keyInfo uintptr) uintptr
-
-//go:linkname releaseKeyInfo modernc.org/sqlite/lib._sqlite3KeyInfoUnref
-func releaseKeyInfo(tls *libc.TLS, keyInfo uintptr)
-
-//go:linkname allocateUnpacked modernc.org/sqlite/lib._sqlite3VdbeAllocUnpackedRecord
-func allocateUnpacked(tls *libc.TLS, keyInfo uintptr) uintptr
-
-//go:linkname unpackRecord modernc.org/sqlite/lib._sqlite3VdbeRecordUnpack
-func unpackRecord(tls *libc.TLS, size int32, record, into uintptr)
-
-//go:linkname freeOfConnection modernc.org/sqlite/lib._sqlite3DbFree
-func freeOfConnection(tls *libc.TLS, db, p uintptr)
-
-//go:linkname seekKey modernc.org/sqlite/lib._sqlite3BtreeIndexMoveto
-func seekKey(tls *libc.TLS, cursor, unpacked, beside uintptr) int32
-
-//go:linkname cursorDelete modernc.org/sqlite/lib._sqlite3BtreeDelete
-func cursorDelete(tls *libc.TLS, cursor uintptr, flags uint8) int32

@@ -3,7 +3,6 @@ package sqlite
 import (
 	"encoding/binary"
 	"slices"
-	_ "unsafe" // for go:linkname
 
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
@@ -188,27 +187,3 @@ func (c *Conn) moveTree(to, from uint32) error {
 	f.write(from, 0, empty[:])
 	return f.err
 }
-
-//go:linkname cursorFirst modernc.org/sqlite/lib._sqlite3BtreeFirst
-func cursorFirst(tls *libc.TLS, cursor, empty uintptr) int32
-
-//go:linkname cursorLast modernc.org/sqlite/lib._sqlite3BtreeLast
-func cursorLast(tls *libc.TLS, cursor, empty uintptr) int32
-
-//go:linkname cursorNext modernc.org/sqlite/lib._sqlite3BtreeNext
-func cursorNext(tls *libc.TLS, cursor uintptr, flags int32) int32
-
-//go:linkname cursorRowID modernc.org/sqlite/lib._sqlite3BtreeIntegerKey
-func cursorRowID(tls *libc.TLS, cursor uintptr) int64
-
-//go:linkname cursorInsert modernc.org/sqlite/lib._sqlite3BtreeInsert
-func cursorInsert(tls *libc.TLS, cursor, payload uintptr, flags, sought int32) int32
-
-//go:linkname payloadSize modernc.org/sqlite/lib._sqlite3BtreePayloadSize
-func payloadSize(tls *libc.TLS, cursor uintptr) uint32
-
-//go:linkname payloadFetch modernc.org/sqlite/lib._sqlite3BtreePayloadFetch
-func payloadFetch(tls *libc.TLS, cursor, local uintptr) uintptr
-
-//go:linkname readPayload modernc.org/sqlite/lib._sqlite3BtreePayload
-func readPayload(tls *libc.TLS, cursor uintptr, offset, bytes uint32, into uintptr) int32

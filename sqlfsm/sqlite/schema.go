@@ -160,7 +160,7 @@ func (c *schema) narrow(s *Stmt) error {
 		text := "rowid>" + strconv.FormatInt(last, 10) + " AND " + libc.GoString(*where) + "\x00"
 		memory := lib.Xsqlite3_malloc64(c.tls, uint64(len(text)))
 		copy(view(memory, len(text)), text)
-		freeText(c.tls, c.db, *where)
+		freeOfConnection(c.tls, c.db, *where)
 		*where = memory
 	}
 	return nil
@@ -390,7 +390,7 @@ func (c *schema) parse(o *schemaObject) bool {
 	p.init.Fdb, p.init.FpzErrMsg = c.db, memory+unsafe.Offsetof(p.message)
 	p.init.FmxPage = math.MaxUint32 // the writer has seen its pages
 	rc := parseObject(c.tls, memory+unsafe.Offsetof(p.init), int32(len(row)), memory+unsafe.Offsetof(p.row), 0)
-	freeText(c.tls, c.db, p.message)
+	freeOfConnection(c.tls, c.db, p.message)
 	return rc == lib.SQLITE_OK && p.init.Frc == lib.SQLITE_OK && p.message == 0
 }
 
@@ -400,38 +400,3 @@ type parsing struct {
 	message uintptr
 	row     [5]uintptr
 }
-
-// unlinkTable takes a table with its indexes out of the parsed schema.
-//
-//go:linkname unlinkTable modernc.org/sqlite/lib._sqlite3UnlinkAndDeleteTable
-func unlinkTable(tls *libc.TLS, db uintptr, database int32, name uintptr)
-
-// parseObject takes a row of sqlite_schema into the parsed schema.
-//
-//go:linkname parseObject modernc.org/sqlite/lib._sqlite3InitCallback
-func parseObject(tls *libc.TLS, init uintptr, columns int32, row, names uintptr) int32
-
-// freeText frees what parseObject says of a failure.
-//
-//go:linkname freeText modernc.org/sqlite/lib._sqlite3DbFree
-func freeText(tls *libc.TLS, db, text uintptr)
-
-// loadStatistics gives the parsed indexes what ANALYZE has found.
-//
-//go:linkname loadStatistics modernc.org/sqlite/lib._sqlite3AnalysisLoad
-func loadStatistics(tls *libc.TLS, db uintptr, database int32) int32
-
-// updateMeta sets a number in the head of the file.
-//
-//go:linkname updateMeta modernc.org/sqlite/lib._sqlite3BtreeUpdateMeta
-func updateMeta(tls *libc.TLS, tree uintptr, place int32, number uint32) int32
-
-// dropTree gives the pages of a table or an index back.
-//
-//go:linkname dropTree modernc.org/sqlite/lib._sqlite3BtreeDropTable
-func dropTree(tls *libc.TLS, tree uintptr, root int32, moved uintptr) int32
-
-// unlinkTrigger takes a trigger out of the parsed schema.
-//
-//go:linkname unlinkTrigger modernc.org/sqlite/lib._sqlite3UnlinkAndDeleteTrigger
-func unlinkTrigger(tls *libc.TLS, db uintptr, database int32, name uintptr)

@@ -3,9 +3,7 @@ package sqlite
 import (
 	"encoding/binary"
 	"slices"
-	_ "unsafe" // for go:linkname
 
-	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 )
 
@@ -148,11 +146,3 @@ func (f *pages) freeChain(page uint32) uint32 {
 	}
 	return page
 }
-
-//go:linkname findIndex modernc.org/sqlite/lib._sqlite3FindIndex
-func findIndex(tls *libc.TLS, db, name, database uintptr) uintptr
-
-// saveCursors has the statements that are reading a tree let go of its pages.
-//
-//go:linkname saveCursors modernc.org/sqlite/lib._saveAllCursors
-func saveCursors(tls *libc.TLS, shared uintptr, root uint32, except uintptr) int32
