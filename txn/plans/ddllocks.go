@@ -80,16 +80,15 @@ func (l *lockList) ofNewNames(st *plan.Statement) {
 func LocksBeforeError(stmt ast.Stmt, cat *catalog.Catalog, role uint32, named []uint32) []locks.Item {
 	l := lockList{cat: cat}
 	owns := func(r *catalog.Relation) bool { return r != nil && cat.ActsAs(role, r.Owner) }
-	for _, name := range ddlOf(stmt).names {
+	d := ddlOf(stmt)
+	for _, name := range d.names {
 		if r := l.find(name.rel, named); owns(r) {
 			l.add(r.OID, name.mode)
 		}
 	}
-	_, truncates := stmt.(*ast.TruncateStmt)
-	drop, drops := stmt.(*ast.DropStmt)
 	for _, oid := range named {
-		if (truncates || drops && drop.Object == ast.ObjectTable) && owns(cat.RelationByOID(oid)) {
-			l.add(oid, locks.AccessExclusive)
+		if d.onAllNamed && owns(cat.RelationByOID(oid)) {
+			l.add(oid, d.mode)
 		}
 		l.add(oid, locks.AccessShare)
 	}
@@ -258,6 +257,8 @@ type ddl struct {
 	names  []lockedName
 	mode   locks.Mode // of a relation whose definition changes
 	others locks.Mode // of one that only gets a new version
+	// onAllNamed says that every table which the statement names is locked in mode.
+	onAllNamed bool
 }
 
 type lockedName struct {
@@ -268,7 +269,7 @@ type lockedName struct {
 
 func ddlOf(stmt ast.Stmt) ddl {
 	on := func(rel *ast.RangeVar, m locks.Mode) ddl {
-		return ddl{[]lockedName{{rel: rel, mode: m}}, m, locks.AccessShare}
+		return ddl{names: []lockedName{{rel: rel, mode: m}}, mode: m, others: locks.AccessShare}
 	}
 	unless := func(weaker bool, weak, strong locks.Mode) locks.Mode {
 		if weaker {
@@ -284,7 +285,10 @@ func ddlOf(stmt ast.Stmt) ddl {
 	case *ast.RecomputeStmt:
 		return ddl{mode: locks.Share, others: locks.Share}
 	case *ast.DropStmt:
-		return on(nil, unless(s.Concurrently, locks.ShareUpdateExclusive, locks.AccessExclusive))
+		mode := unless(s.Concurrently, locks.ShareUpdateExclusive, locks.AccessExclusive)
+		return ddl{mode: mode, others: locks.AccessShare, onAllNamed: s.Object == ast.ObjectTable}
+	case *ast.TruncateStmt:
+		return ddl{mode: locks.AccessExclusive, others: locks.AccessShare, onAllNamed: true}
 	case *ast.RefreshMatViewStmt:
 		return on(s.Rel, unless(s.Concurrently, locks.Exclusive, locks.AccessExclusive))
 	case *ast.RenameStmt:

@@ -33,20 +33,30 @@ type Snapshot struct {
 // For returns the snapshot as a plan needs it that was made for a catalog, or for DDL of the transaction on top of that.
 // adopts tells that this is more than it has. Without runs the plan cannot run on it.
 func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, runs bool) {
-	use, own := planddl.Reads, p.Private || p.Kind == plan.Schema
-	if p.Kind == plan.Schema {
-		use = planddl.Alters
-	} else if p.Kind != plan.Read || p.LocksRows() {
-		use = planddl.Writes
-	}
 	if s.Through != nil && s.Through.Version > cat.Version {
 		cat = s.Through
 	}
 	if cat.Version <= s.Catalog.Version && s.Emptied == nil {
 		return s, false, true
 	}
-	next, wanted := s, map[uint32]planddl.Use{}
-	next.Through, runs = cat, own || !p.Effects.Has(effect.SequenceRows)
+	wanted, runs := s.wantedBy(p, cat)
+	if !runs {
+		return s, false, false
+	}
+	adopts = s.lacks(p, wanted, cat)
+	for oid, use := range s.Adopted {
+		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || stores(was, is) || s.isEmptied(oid) {
+			wanted[oid] = max(wanted[oid], use)
+		}
+	}
+	s.Through, s.Adopted = cat, wanted
+	return s, adopts, true
+}
+
+// wantedBy returns the relations that a plan needs to have adopted from a catalog. runs is false if that would not help.
+func (s Snapshot) wantedBy(p *Plan, cat *catalog.Catalog) (wanted map[uint32]planddl.Use, runs bool) {
+	use, own := useOf(p), needsOwnSchema(p)
+	wanted, runs = map[uint32]planddl.Use{}, own || !p.Effects.Has(effect.SequenceRows)
 	if use == planddl.Alters {
 		wanted[0] = use
 	}
@@ -54,31 +64,44 @@ func (s Snapshot) For(p *Plan, cat *catalog.Catalog) (next Snapshot, adopts, run
 		switch was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); {
 		case is == nil || is.System: // functions of the catalog have to know the objects that its rows name
 			runs = runs && own
-		case was == nil && (is.Stored() || is.Sequence != nil), slices.Contains(s.Emptied, oid):
+		case was == nil && (is.Stored() || is.Sequence != nil), s.isEmptied(oid):
 			wanted[oid] = use
 		case !is.Stored() || was.Version == is.Version:
 		case !stores(was, is) || !own && s.Adopted[oid] == 0 && s.keepsPartition(p, is) && !s.losesParents(p):
-			return s, false, false
+			return nil, false
 		case use != planddl.Reads || len(is.Columns) > len(was.Columns) || slices.ContainsFunc(is.Indexes, use.Needs):
 			wanted[oid] = use
 		}
 	}
-	if !runs && !slices.ContainsFunc(p.Touches, func(oid uint32) bool { return slices.Contains(s.Emptied, oid) }) {
-		return s, false, false
-	}
+	return wanted, runs || slices.ContainsFunc(p.Touches, s.isEmptied)
+}
+
+// lacks tells whether the workspace has yet to adopt something of what a plan wants from a catalog.
+func (s Snapshot) lacks(p *Plan, wanted map[uint32]planddl.Use, cat *catalog.Catalog) bool {
 	held := cmp.Or(s.Through, s.Catalog)
-	adopts = own && held.Version != cat.Version
 	for oid, use := range wanted { // in any order
-		adopts = adopts || s.Adopted[oid] < use || oid != 0 && held.VersionOf(oid) != cat.VersionOf(oid)
-	}
-	for oid, use := range s.Adopted {
-		if was, is := s.Catalog.RelationByOID(oid), cat.RelationByOID(oid); was == nil || is == nil || !is.Stored() || stores(was, is) || slices.Contains(s.Emptied, oid) {
-			wanted[oid] = max(wanted[oid], use)
+		if s.Adopted[oid] < use || oid != 0 && held.VersionOf(oid) != cat.VersionOf(oid) {
+			return true
 		}
 	}
-	next.Adopted = wanted
-	return next, adopts, true
+	return needsOwnSchema(p) && held.Version != cat.Version
 }
+
+// useOf tells what a plan does with its relations.
+func useOf(p *Plan) planddl.Use {
+	switch {
+	case p.Kind == plan.Schema:
+		return planddl.Alters
+	case p.Kind != plan.Read || p.LocksRows():
+		return planddl.Writes
+	}
+	return planddl.Reads
+}
+
+// needsOwnSchema tells whether a plan is DDL, or was made for DDL of its transaction.
+func needsOwnSchema(p *Plan) bool { return p.Private || p.Kind == plan.Schema }
+
+func (s Snapshot) isEmptied(table uint32) bool { return slices.Contains(s.Emptied, table) }
 
 // Empty returns the snapshot in which a table has no rows.
 func (s Snapshot) Empty(table uint32) Snapshot {
@@ -90,14 +113,14 @@ func (s Snapshot) Empty(table uint32) Snapshot {
 // Adoptions are what a workspace needs to have Adopted.
 func (s Snapshot) Adoptions() (list []planddl.Adoption) {
 	for _, oid := range slices.Sorted(maps.Keys(s.Adopted)) {
-		list = append(list, planddl.Adoption{Was: s.Catalog.RelationByOID(oid), Is: s.Through.RelationByOID(oid), Emptied: slices.Contains(s.Emptied, oid), Use: s.Adopted[oid]})
+		list = append(list, planddl.Adoption{Was: s.Catalog.RelationByOID(oid), Is: s.Through.RelationByOID(oid), Emptied: s.isEmptied(oid), Use: s.Adopted[oid]})
 	}
 	return list
 }
 
 // Allows tells whether a statement whose plan cannot run on the snapshot may be planned for the schema of that.
 func (s Snapshot) Allows(p *Plan) bool {
-	adopted := func(oid uint32) bool { return s.Adopted[oid] != 0 || slices.Contains(s.Emptied, oid) }
+	adopted := func(oid uint32) bool { return s.Adopted[oid] != 0 || s.isEmptied(oid) }
 	return !slices.ContainsFunc(p.Touches, adopted) && (p.Kind != plan.Schema || s.Through == nil) && !p.Private && !s.losesParents(p)
 }
 
