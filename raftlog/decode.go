@@ -148,6 +148,7 @@ func (d *Decoder) operation(r *reader, o *Operation) {
 	}
 	o.Counts, o.Returns, o.Read = flags&opCounts != 0, flags&opReturns != 0, flags&opRead != 0
 	o.Sequences, o.Defers, o.Moves = flags&opSequences != 0, flags&opDefers != 0, flags&opMoves != 0
+	o.Upserts = flags&opUpserts != 0
 	o.Statement = r.int()
 	if flags&opSteps != 0 {
 		o.StepsMax = int64(min(r.uvarint(), math.MaxInt64))

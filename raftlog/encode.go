@@ -44,6 +44,7 @@ const (
 	opTable
 	opSteps
 	opMoves
+	opUpserts
 
 	opFlagsEnd
 )
@@ -155,7 +156,8 @@ func appendOperation(dst []byte, version Version, o *Operation) []byte {
 	flags := bitIf(o.Counts, opCounts) | bitIf(o.Returns, opReturns) | bitIf(o.Read, opRead) | bitIf(o.Expect != nil, opExpect) |
 		bitIf(o.Stage != 0, opStage) | bitIf(o.Sets > 1, opSets) |
 		bitIf(o.Verb == VerbFirst, opInserts) | bitIf(o.Verb != 0 && o.Verb != VerbFirst, opVerb) | bitIf(o.Sequences, opSequences) | bitIf(o.Defers, opDefers) |
-		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version.Has(StepLimits), opSteps) | bitIf(o.Moves && version.Has(RowMoves), opMoves)
+		bitIf(o.Table != "", opTable) | bitIf(o.StepsMax > 0 && version.Has(StepLimits), opSteps) | bitIf(o.Moves && version.Has(RowMoves), opMoves) |
+		bitIf(o.Upserts && version.Has(OldestViolations), opUpserts)
 	dst = binary.AppendUvarint(append(dst, byte(o.Kind)), flags)
 	dst = binary.AppendUvarint(dst, uint64(o.Statement))
 	if flags&opSteps != 0 {

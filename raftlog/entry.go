@@ -190,6 +190,7 @@ type Operation struct {
 	Verb      int           // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	Sequences bool          // SQL reads or writes the tables of sequences by itself
 	Defers    bool          // SQL declares a foreign key that is checked at the end of transactions
+	Upserts   bool          // SQL is an INSERT with ON CONFLICT
 	Stage     uint64        // for the stage kinds, and those of an index build
 	Table     string        // whose rows OpChangeRow changes, or OpStageExec in its place
 	Expect    []byte        // nil, or the digest of the result that the client was shown

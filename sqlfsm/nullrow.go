@@ -88,7 +88,7 @@ func (n *nullRow) end(conn *sqlite.Conn) error {
 	if n == nil || !conn.InTransaction() {
 		return nil // what a transaction made goes with it
 	}
-	return conn.Exec("DROP TRIGGER temp." + noteOnInsert + ";DROP TRIGGER temp." + noteOnUpdate + ";DROP TABLE temp." + noteTable)
+	return conn.ExecBesideReaders("DROP TRIGGER temp." + noteOnInsert + ";DROP TRIGGER temp." + noteOnUpdate + ";DROP TABLE temp." + noteTable)
 }
 
 // explain finds the row: the last that was about to be stored, or the first
@@ -158,10 +158,10 @@ func writtenTable(conn *sqlite.Conn, sql string) (string, error) {
 }
 
 // withNulls runs explain between watchNulls and end.
-func withNulls(conn *sqlite.Conn, format raftlog.Version, violated sqlite.Constraint, op *raftlog.Operation, explain func(*nullRow) error) error {
-	// A row that a check refuses may not be stored without the checks either, if its key is taken.
-	skips := violated.Kind == sqlite.CheckConstraint && format.Has(raftlog.OldestViolations) && strings.Contains(op.SQL, " ON CONFLICT ")
-	if violated.Kind != sqlite.NotNullConstraint && violated.Kind != sqlite.DatatypeConstraint && !skips {
+func withNulls(conn *sqlite.Conn, violated sqlite.Constraint, op *raftlog.Operation, explain func(*nullRow) error) error {
+	// Switching off the checks would not show the row of an upsert, which is not stored if its key is taken.
+	checked := violated.Kind == sqlite.CheckConstraint && op.Upserts
+	if violated.Kind != sqlite.NotNullConstraint && violated.Kind != sqlite.DatatypeConstraint && !checked {
 		return explain(nil)
 	}
 	watch, err := watchNulls(conn, violated, op)

@@ -149,7 +149,7 @@ func explain(conn *sqlite.Conn, format raftlog.Version, err error, op *raftlog.O
 	if !ok || client.Schema != RawSchema {
 		return client, nil
 	}
-	return client, withNulls(conn, format, violated, op, func(watch *nullRow) error {
+	return client, withNulls(conn, violated, op, func(watch *nullRow) error {
 		return undone(conn, func() error {
 			switch violated.Kind {
 			case sqlite.UniqueConstraint, sqlite.PrimaryKeyConstraint:

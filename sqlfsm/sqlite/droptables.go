@@ -27,6 +27,16 @@ func (c *Conn) UnlinkTables(tables []string) error {
 	return c.schema.redefine(func() error { return c.schema.dropTables(tables, (*pages).unlink) })
 }
 
+// ExecBesideReaders is Exec for a script that drops a table which none of the running statements reads. SQLite refuses any DROP TABLE
+// while a statement runs, unless its count of those that will not mind says otherwise.
+func (c *Conn) ExecBesideReaders(script string) error {
+	db := at[lib.Tsqlite3](c.db)
+	readers := db.FnVdbeRead
+	db.FnVDestroy += readers
+	defer func() { db.FnVDestroy -= readers }()
+	return c.Exec(script)
+}
+
 func (c *schema) dropTables(tables []string, drop func(f *pages, root uint32)) error {
 	if at[lib.Tsqlite3](c.db).FnVdbeRead > 0 {
 		return &Error{Code: lib.SQLITE_LOCKED, Extended: lib.SQLITE_LOCKED, Message: "database table is locked", Offset: -1}

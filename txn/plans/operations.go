@@ -46,7 +46,7 @@ func AppendOperations(dst []raftlog.Operation, st *plan.Statement, given []types
 		}
 		dst = append(dst, raftlog.Operation{
 			Kind: steps[op.Step], Statement: number, SQL: op.SQL, Verb: op.Verb, Params: params, Sets: sets, Table: op.Table,
-			Counts: op.Counts, Returns: op.Returns, Sequences: sequences, Defers: defers, Builds: op.Builds,
+			Counts: op.Counts, Returns: op.Returns, Upserts: op.Upserts, Sequences: sequences, Defers: defers, Builds: op.Builds,
 		})
 		if st.Kind == plan.Write || op.Queries {
 			dst[len(dst)-1].StepsMax = stepsFor(op.SQL)

@@ -12,7 +12,9 @@ import (
 func Insert(c *tree.Common, i *tree.Insert) Op {
 	e := newEmitter(c)
 	e.insert(i)
-	return e.changing(i.Returning)
+	op := e.changing(i.Returning)
+	op.Upserts = i.Conflict != nil
+	return op
 }
 
 // NotingRivals writes an INSERT that tells of the rows which ON CONFLICT leaves as they are (builtin.Rival), so

@@ -30,6 +30,7 @@ type Op struct {
 	SQL     string
 	Verb    int           // place in SQL behind the word INSERT or UPDATE, if it is one of them
 	Counts  bool          // its changed rows count into the tag
+	Upserts bool          // it is an INSERT with ON CONFLICT
 	Queries bool          // of a change of the schema: the size of its table does not bound its work
 	Returns bool          // its rows are those of RETURNING
 	Params  []types.Value // of catalog rows: the op has its own parameters, not the client's
