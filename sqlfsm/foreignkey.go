@@ -38,6 +38,7 @@ type foreignKey struct {
 	childPlaces []int             // of childKey in child
 	places      []int             // of parentKey in parent
 	restricts   []sqlite.ChangeOp // the changes of the parent for which it says RESTRICT
+	deferred    bool              // it is INITIALLY DEFERRED
 }
 
 // oid is that of the constraint, 0 if it has none.
@@ -46,9 +47,15 @@ func (k *foreignKey) oid() uint32 {
 	return uint32(oid)
 }
 
-// oldestFirst puts keys into the order in which PostgreSQL tests them.
+// oldestFirst puts keys into the order in which PostgreSQL tests them: by age, and those that are deferred after all others.
 func oldestFirst(keys []foreignKey) {
-	slices.SortStableFunc(keys, func(a, b foreignKey) int { return cmp.Compare(a.oid(), b.oid()) })
+	rank := func(k foreignKey) uint64 {
+		if k.deferred {
+			return 1<<32 + uint64(k.oid())
+		}
+		return uint64(k.oid())
+	}
+	slices.SortStableFunc(keys, func(a, b foreignKey) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // explainForeignKey finds the constraint that failed and its key.
@@ -262,6 +269,7 @@ func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
 	var keys []foreignKey
 	child, id := "", int64(-1)
 	var names []string
+	var deferred []bool
 	for {
 		row, err := stmt.Step()
 		if err != nil {
@@ -273,10 +281,13 @@ func foreignKeys(conn *sqlite.Conn) ([]foreignKey, error) {
 		if name := string(stmt.ColumnBytes(0)); name != child {
 			child, id = name, -1
 			names = sqlite.ForeignKeyNames(stmt.ColumnBytes(1))
+			if deferred, err = conn.DeclaredDeferred(child); err != nil {
+				return nil, err
+			}
 		}
 		if n := stmt.ColumnInt64(2); n != id {
 			id = n
-			keys = append(keys, foreignKey{child: child, parent: string(stmt.ColumnBytes(3))})
+			keys = append(keys, foreignKey{child: child, parent: string(stmt.ColumnBytes(3)), deferred: deferred[id]})
 			for i, op := range [...]sqlite.ChangeOp{sqlite.Update, sqlite.Delete} {
 				if k := &keys[len(keys)-1]; string(stmt.ColumnBytes(6+i)) == "RESTRICT" {
 					k.restricts = append(k.restricts, op)

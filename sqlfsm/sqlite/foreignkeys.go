@@ -67,26 +67,47 @@ func (c *Conn) FloorForeignKeys() {
 	db.FnDeferredCons, db.FnDeferredImmCons = max(db.FnDeferredCons, 0), max(db.FnDeferredImmCons, 0)
 }
 
-// referring returns the foreign keys that refer to a table, as SQLite has them in memory.
-func (c *Conn) referring(table string) (keys []uintptr, err error) {
-	name, err := cString(table)
+// DeclaredDeferred tells of each foreign key of a table whether it is INITIALLY DEFERRED, by its id in PRAGMA foreign_key_list.
+func (c *Conn) DeclaredDeferred(table string) (deferred []bool, err error) {
+	found, err := c.parsedTable(table)
 	if err != nil {
 		return nil, err
 	}
-	defer libc.Xfree(c.tls, name)
-	found := findTable(c.tls, c.db, name, 0)
-	if found == 0 { // the schema is not parsed yet
-		s, err := c.Prepare("SELECT 1 FROM " + quoteName(table))
-		if err != nil {
-			return nil, err
-		}
-		s.Close() // from the cache it would parse nothing the next time
-		if found = findTable(c.tls, c.db, name, 0); found == 0 {
-			return nil, definitionError("no such table: " + table)
-		}
+	for key := at[lib.TTable](found).Fu.Ftab.FpFKey; key != 0; key = at[lib.TFKey](key).FpNextFrom {
+		deferred = append(deferred, at[lib.TFKey](key).FisDeferred != 0)
+	}
+	return deferred, nil
+}
+
+// referring returns the foreign keys that refer to a table, as SQLite has them in memory.
+func (c *Conn) referring(table string) (keys []uintptr, err error) {
+	found, err := c.parsedTable(table)
+	if err != nil {
+		return nil, err
 	}
 	for key := keysTo(c.tls, found); key != 0; key = at[lib.TFKey](key).FpNextTo {
 		keys = append(keys, key)
 	}
 	return keys, nil
+}
+
+// parsedTable returns a table of the parsed schema.
+func (c *Conn) parsedTable(table string) (uintptr, error) {
+	name, err := cString(table)
+	if err != nil {
+		return 0, err
+	}
+	defer libc.Xfree(c.tls, name)
+	if found := findTable(c.tls, c.db, name, 0); found != 0 {
+		return found, nil
+	}
+	s, err := c.Prepare("SELECT 1 FROM " + quoteName(table)) // the schema is not parsed yet
+	if err != nil {
+		return 0, err
+	}
+	s.Close() // from the cache it would parse nothing the next time
+	if found := findTable(c.tls, c.db, name, 0); found != 0 {
+		return found, nil
+	}
+	return 0, definitionError("no such table: " + table)
 }
