@@ -357,7 +357,7 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	}
 	set := slices.DeleteFunc(w.numbers(), func(i int) bool { return !w.sets[i] })
 	if len(set) == 0 { // it has written what was there
-		set = slices.DeleteFunc(w.numbers(), func(i int) bool { return i == w.RowID && len(w.Columns) > 1 })[:1]
+		set = []int{w.harmless()}
 	}
 	assigned := make([]string, len(set))
 	for i, n := range set {
@@ -376,6 +376,17 @@ func (w *rowWriter) update(rows []ChangedRow, own bool) error {
 	}
 	w.add("UPDATE "+w.name+" AS changed SET "+strings.Join(assigned, ", ")+w.where(own), raftlog.VerbFirst, len(rows), params)
 	return nil
+}
+
+// harmless returns a column that may be assigned its own value. For a column of a foreign key SQLite would refuse a row that has long been
+// an orphan, and for the rowid it would write all indexes.
+func (w *rowWriter) harmless() int {
+	for i, refers := range w.Refers {
+		if !refers && i != w.RowID {
+			return i
+		}
+	}
+	return max(w.RowID, 0)
 }
 
 // insert stores rows. What is new in a table that numbers its rows has no number yet.

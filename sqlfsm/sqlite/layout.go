@@ -14,6 +14,7 @@ type Layout struct {
 	RowID   int    // the column that is the rowid, -1 if there is none
 	Unique  []bool // which columns decide about unique keys, but for the rowid
 	Places  []int  // of the columns in a Change
+	Refers  []bool // which columns are in a foreign key of the table
 }
 
 // Layout describes the table whose row changes. It may be kept.
@@ -29,6 +30,12 @@ func (h *Change) Layout() Layout {
 	for p := table.FpIndex; p != 0; p = at[lib.TIndex](p).FpNext {
 		if index := at[lib.TIndex](p); index.FonError != lib.OE_None {
 			l.unique(index)
+		}
+	}
+	l.Refers = make([]bool, len(l.Columns))
+	for p := table.Fu.Ftab.FpFKey; p != 0; p = at[lib.TFKey](p).FpNextFrom {
+		for _, column := range unsafe.Slice(at[lib.TsColMap](p+unsafe.Sizeof(lib.TFKey{})), at[lib.TFKey](p).FnCol) {
+			l.Refers[slices.Index(l.Places, int(column.FiFrom))] = true
 		}
 	}
 	return l
