@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/txn/plans"
@@ -87,10 +88,15 @@ func (f *functions) currentOf(args []types.Value) (none types.Value, err error) 
 	has := func(table uint32) bool {
 		return slices.ContainsFunc(c.plan.Catalog.Family(c.plan.Catalog.RelationByOID(table)), func(r *catalog.Relation) bool { return int64(r.OID) == args[1].Int64() })
 	}
-	n := slices.IndexFunc(c.tables, has)
-	if n < 0 || slices.ContainsFunc(c.tables[n+1:], has) {
+	refuse := func(why string) error {
 		table := f.client.ValueEnv(c.plan.Catalog).RegOut(types.RegclassOID, args[1].Int64())
-		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table)
+		return pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" %s table \"%s\"", name, why, table)
+	}
+	n := slices.IndexFunc(c.tables, has)
+	if locks := c.plan.Locks; len(locks) > 0 && !slices.ContainsFunc(locks, func(l tree.RowLock) bool { return has(l.Relation) }) {
+		return none, refuse("does not have a FOR UPDATE/SHARE reference to")
+	} else if n < 0 || slices.ContainsFunc(c.tables[n+1:], has) {
+		return none, refuse("is not a simply updatable scan of")
 	} else if c.at < 1 || c.at > c.rows.count {
 		return none, pgerr.New(pgerr.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
 	}
