@@ -82,6 +82,8 @@ type newTable struct {
 	r      *catalog.Relation
 	schema *catalog.Schema
 	later  []pending // constraints, added when all columns are known
+	// indexedLike are the tables of LIKE whose indexes it gets, after its own keys.
+	indexedLike []*catalog.Relation
 }
 
 // pending is a constraint and the column that it was written at, or "".
@@ -357,15 +359,21 @@ func (t *newTable) addConstraints() {
 		}
 	}
 	t.mergeKeys()
-	order := []ast.ConstraintKind{ast.ConstraintCheck, ast.ConstraintPrimary, ast.ConstraintUnique, ast.ConstraintExclusion, ast.ConstraintForeign}
-	for _, kind := range order {
+	t.addOfKinds(ast.ConstraintCheck, ast.ConstraintPrimary, ast.ConstraintUnique, ast.ConstraintExclusion)
+	t.copyIndexes()
+	t.addOfKinds(ast.ConstraintForeign)
+	t.later = nil
+}
+
+// addOfKinds adds the constraints of some kinds that waited, in the order of the kinds.
+func (t *newTable) addOfKinds(kinds ...ast.ConstraintKind) {
+	for _, kind := range kinds {
 		for _, p := range t.later {
 			if p.def.Kind == kind {
 				t.addConstraint(p.def, p.column)
 			}
 		}
 	}
-	t.later = nil
 }
 
 // setNotNull is NOT NULL as a constraint of the table.
@@ -459,6 +467,16 @@ func (t *newTable) like(l *ast.TableLike) {
 		t.copyStatistics(t.r, from, has(ast.LikeComments))
 	}
 	if has(ast.LikeIndexes) {
+		t.indexedLike = append(t.indexedLike, from)
+	}
+}
+
+// copyIndexes makes the indexes that LIKE has asked for.
+func (t *newTable) copyIndexes() {
+	for _, from := range t.indexedLike {
+		if from.PrimaryKey() != nil && t.r.PrimaryKey() != nil {
+			t.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
+		}
 		for _, i := range from.Indexes {
 			t.copyIndex(t.r, from, i)
 		}
