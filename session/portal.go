@@ -25,7 +25,8 @@ type portal struct {
 	plain     bool      // it is of a simple query: the columns are sent with the rows
 
 	started  bool
-	level    int // how many savepoints there were at Bind
+	level    int  // how many savepoints there were at Bind
+	resumed  bool // an earlier Execute has sent rows
 	finished bool
 	failed   bool
 	running  bool      // Execute is at work on it

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -168,7 +169,9 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 	for rowsMax == 0 || n < rowsMax {
 		more, err := p.Rows.Next()
 		s.warn(r)
-		if err != nil {
+		if errors.Is(err, txn.ErrRedefined) && n == 0 && !p.resumed && p.Plan.Kind == plan.Read {
+			return s.sendRowsAgain(ctx, p, rowsMax, r)
+		} else if err != nil {
 			p.Close()
 			return err
 		}
@@ -184,8 +187,17 @@ func (s *Session) sendRows(ctx context.Context, p *portal, rowsMax int64, r *pgw
 			return err
 		}
 	}
+	p.resumed = true
 	r.PortalSuspended()
 	return nil
+}
+
+// sendRowsAgain plans and runs a query anew of which the client has seen nothing.
+func (s *Session) sendRowsAgain(ctx context.Context, p *portal, rowsMax int64, r *pgwire.Reply) error {
+	if err := s.client.ReadAgain(ctx, &p.Portal); err != nil {
+		return err
+	}
+	return s.sendRows(ctx, p, rowsMax, r)
 }
 
 // complete sends the tag of a statement that returned n rows.

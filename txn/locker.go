@@ -104,8 +104,26 @@ func (l *locker) Lock(b *exec.Batch) error {
 		}
 		if err := t.moveAmid(ctx); err != nil {
 			return err
+		} else if err := k.checkTables(); err != nil {
+			return err
 		}
 	}
+}
+
+// ErrRedefined ends a query that has waited for a row, and finds that its table has been dropped or altered meanwhile. That can only happen
+// after a fault has taken the lock of the table.
+var ErrRedefined = errSchemaConflict()
+
+// checkTables makes sure that the newest state has the rows of the locked tables as the query reads them.
+func (k *locking) checkTables() error {
+	p := k.portal.Plan
+	cat, err := k.tx.Catalog(k.ctx)
+	for i := 0; err == nil && i < len(p.Locks); i++ {
+		if table := p.Locks[i].Relation; !plans.SameColumns(p.Catalog.RelationByOID(table), cat.RelationByOID(table)) {
+			return ErrRedefined
+		}
+	}
+	return err
 }
 
 // list takes the rows of the candidates.

@@ -72,6 +72,13 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	return c.readNewest(ctx, p)
 }
 
+// ReadAgain starts a query anew that has ended with ErrRedefined before its first row. Its columns have to stay what they were.
+func (c *Client) ReadAgain(ctx context.Context, p *Portal) error {
+	p.Rows.Close()
+	p.Rows, p.Fixed = nil, true
+	return c.Read(ctx, p)
+}
+
 // readPinned starts a query on the state of the one that has called its function.
 func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	q := c.pinned
