@@ -1,7 +1,9 @@
 package sqlfsm
 
 import (
+	"context"
 	"errors"
+	"slices"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -183,6 +185,29 @@ func (w *Workspace) CheckConstraints(waits func(oid uint32) bool) error {
 		return w.Err(err)
 	}
 	return violated
+}
+
+// BlameParent turns an error of CheckConstraints into one of the referenced table, if the transaction has taken the key away: it has
+// written that table, and the committed state has the key.
+func (s *Store) BlameParent(ctx context.Context, violation *pgerr.Error, wrote map[uint32]bool) error {
+	return s.Read(ctx, func(conn *sqlite.Conn) error {
+		keys, err := foreignKeys(conn)
+		at := slices.IndexFunc(keys, func(k foreignKey) bool { return k.name == violation.Constraint })
+		if err != nil || at < 0 {
+			return err
+		}
+		key, value := &keys[at], make([]types.Value, len(keys[at].parentKey))
+		if parent, _ := userTable(key.parent); !wrote[parent] {
+			return nil
+		} else if _, err := raftlog.DecodeValues([]byte(violation.Detail), value); err != nil {
+			return err
+		}
+		there, err := present(conn, key.parent, key.parentKey, value)
+		if there {
+			violation.DataType = RawReferenced
+		}
+		return err
+	})
 }
 
 func textsOf(values []types.Value) (texts []string) {

@@ -154,7 +154,11 @@ func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constrain
 	if failure != nil {
 		return failure
 	}
-	return plan.TranslateError(cat, nil, pgerr.From(err), plans.RawValues, t.ValueEnv(cat))
+	violation := pgerr.From(err)
+	if err := t.node.Store.BlameParent(ctx, violation, t.script.Wrote); err != nil {
+		return err
+	}
+	return plan.TranslateError(cat, nil, violation, plans.RawValues, t.ValueEnv(cat))
 }
 
 func (t *Transaction) moveToNewest(ctx context.Context) error {
