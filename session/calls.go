@@ -203,7 +203,7 @@ func (h *host) EnterAction(owner uint32) (leave func()) {
 }
 
 // CallTrigger implements modify.Host.
-func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error) {
+func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
 	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err
@@ -221,11 +221,6 @@ func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trig
 	f, err := host.compile(cat, declared, functionKey{relation: t.Relation}, nil)
 	if err != nil {
 		return nil, err
-	}
-	if host.before = before; declared.Definer || len(declared.Config) > 0 { // it must not run under the function's settings
-		if err := host.acts(); err != nil {
-			return nil, err
-		}
 	}
 	if rel := cat.RelationByOID(t.Relation); rel != nil {
 		t.RowType = types.OID(rel.RowType)

@@ -25,8 +25,6 @@ type functionHost struct {
 	*Session
 	ctx  context.Context
 	take func(*plpgsql.Returned) error // the rows of a set, while its function runs
-	// before, unless it is nil, comes before all that the function does besides computing.
-	before func() error
 }
 
 var _ plpgsql.Host = (*functionHost)(nil)
@@ -35,12 +33,13 @@ var _ plpgsql.Host = (*functionHost)(nil)
 // has ended becomes the timeout or the cancellation that ended it.
 func (h *functionHost) failure(err *error) { *err = txn.Failure(h.ctx, *err) }
 
-// acts calls before.
-func (h *functionHost) acts() error {
-	if h.before == nil {
-		return nil
-	}
-	return h.before()
+// acts comes before all that a function does besides computing and reading. The rows that the calling statement holds back are written first: if one
+// of them is refused, PostgreSQL would not have called the function.
+func (h *functionHost) acts() error { return h.client.WriteHeldBack() }
+
+// onlyReads tells whether a statement is a query that changes nothing, or leaves that to the functions that it calls.
+func onlyReads(p *plans.Plan) bool {
+	return p.Kind == plan.Read && p.Modify == nil && p.Effects&^(effect.Reads|effect.AsksSettings|effect.Calls|effect.ReadsByCalls) == 0
 }
 
 // onlyComputes tells whether a statement is a query that depends on no table and changes nothing.
@@ -184,7 +183,7 @@ func (h *functionHost) Take(rows *plpgsql.Returned) error {
 func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []types.Value, rowsMax int) (_ *plpgsql.Result, err error) {
 	defer h.failure(&err)
 	p, fields, err := h.start(ctx, st, params)
-	if err == nil && !onlyComputes(p.Plan) {
+	if err == nil && !onlyReads(p.Plan) {
 		err = h.acts()
 	}
 	if err != nil {

@@ -16,6 +16,7 @@ type Unwritten struct {
 
 	tables   map[uint32]int // numbered in the order of their first rows
 	settings *settings.State
+	failure  error // of Write
 }
 
 // Add notes that a table has such rows.
@@ -40,18 +41,28 @@ func (t *Transaction) HoldBack(u *Unwritten) (done func()) {
 	return func() { t.unwritten = t.unwritten[:len(t.unwritten)-1] }
 }
 
+// WriteHeldBack writes all rows that running statements hold back.
+func (c *Client) WriteHeldBack() error {
+	if c.tx == nil {
+		return nil
+	}
+	return c.tx.writeHeldBack(nil)
+}
+
 // writeHeldBack writes the rows that a statement may look at, or for nil all.
 func (t *Transaction) writeHeldBack(p *plans.Plan) error {
 	for _, u := range t.unwritten {
 		sees := func(table uint32) bool { _, has := u.tables[table]; return has }
-		if u.tables == nil || p != nil && !p.AsStatement() && !p.Effects.Has(effect.ReadsByCalls) && !slices.ContainsFunc(p.Touches, sees) {
+		if u.failure != nil {
+			return u.failure
+		} else if u.tables == nil || p != nil && !p.AsStatement() && !p.Effects.Has(effect.ReadsByCalls) && !slices.ContainsFunc(p.Touches, sees) {
 			continue
 		}
 		now := t.settings
 		t.settings = u.settings
-		err := u.Write()
-		if t.settings = now; err != nil {
-			return err
+		u.failure = u.Write()
+		if t.settings = now; u.failure != nil {
+			return u.failure
 		}
 	}
 	return nil

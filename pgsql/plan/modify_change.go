@@ -96,8 +96,11 @@ func (c *changing) mayAct(k *tree.Conflict) bool {
 	return hasEffects(k) || effects.Has(effect.Calls) || asksQuery && (c.analyzer.WritesInWith > 0 || effects.Has(effect.Locks))
 }
 
-// isPlain tells whether a row's turn runs no statement but its own write.
+// isPlain tells whether a row's turn runs no statement but its own write, and cannot fail after that.
 func (c *RowChange) isPlain() bool {
+	if slices.ContainsFunc(c.Checks, func(k RowCheck) bool { return k.When == WhenStored }) {
+		return false
+	}
 	isPart := func(f *Formula) bool { return f != nil && f.Query == nil }
 	return c.Exclusions == nil && !slices.ContainsFunc(c.Triggers, RowTrigger.BeforeEachRow) && !slices.ContainsFunc([]*Formula{c.Generated, c.Violated, c.FillHidden}, isPart)
 }

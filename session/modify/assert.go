@@ -57,6 +57,9 @@ func eachExcluding(events *list, take func(event, *plan.Exclusion) error) error 
 
 // exclude checks these constraints.
 func (r *run) exclude(events *list) error {
+	if !r.excludes {
+		return nil
+	}
 	waits, err := r.claim(events)
 	if err != nil || waits == nil {
 		return err

@@ -1,6 +1,7 @@
 package modify
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sort"
@@ -35,6 +36,7 @@ func (r *run) note(e event) error {
 	for i := range e.Keys {
 		r.defers = r.defers || !r.checksNow(&e.Keys[i])
 	}
+	r.excludes = r.excludes || len(e.Exclusions) > 0
 	if len(e.Triggers) > 0 {
 		e.of = r.statement(e.RowChange)
 		if err := r.addTransition(e); err != nil {
@@ -44,6 +46,26 @@ func (r *run) note(e event) error {
 	if !isFollowed(e.RowChange) {
 		return nil
 	}
+	return r.add(r.events, e)
+}
+
+// noteAtBothLevels is note for the table that stores a row, and for the one that the statement names. The foreign keys of the latter take
+// their turn among the triggers of the former, unless the row has moved.
+func (r *run) noteAtBothLevels(e event) error {
+	if e.named == nil {
+		return r.note(e)
+	}
+	named := e.up()
+	if named.moved { // the errors of its foreign keys then name the table of the statement, and no partition
+		named.frame = slices.Clone(named.frame)
+		named.frame[plan.SlotTable] = types.IntValue(int64(named.Relation.OID))
+	} else if len(named.Keys) > 0 && slices.ContainsFunc(e.Triggers, isAfterRow) {
+		e.half = beforeKeys
+	}
+	if err := cmp.Or(r.note(e), r.note(named)); err != nil || e.half == bothHalves {
+		return err
+	}
+	e.half, e.of = afterKeys, r.statement(e.RowChange)
 	return r.add(r.events, e)
 }
 
@@ -109,10 +131,13 @@ func (r *run) followRound(round *list) error {
 // followAlone fires the AFTER triggers of a row, with its foreign keys among them.
 func (r *run) followAlone(e event) error {
 	before := sort.Search(len(e.Triggers), func(i int) bool { return e.Triggers[i].Name > keyTriggers })
+	if e.half == afterKeys {
+		return r.fire(e, e.Triggers[before:], 0)
+	}
 	if err := r.fire(e, e.Triggers[:before], 0); err != nil {
 		return err
 	}
-	if err := r.followKeys([]event{e}); err != nil {
+	if err := r.followKeys([]event{e}); err != nil || e.half == beforeKeys {
 		return err
 	}
 	return r.fire(e, e.Triggers[before:], 0)

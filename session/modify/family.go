@@ -48,7 +48,7 @@ func (e event) down(as *plan.RowChange) event {
 	for i, at := range m.Places {
 		f[as.Old(at)], f[as.New(at)] = e.frame[e.Old(i)], e.frame[e.New(i)]
 	}
-	return event{RowChange: as, frame: f, named: &e, turn: e.turn, line: e.line, acted: e.acted}
+	return event{eventKind: eventKind{RowChange: as, acted: e.acted}, frame: f, named: &e, turn: e.turn, line: e.line}
 }
 
 // up is an event as the table sees it that the statement names.
@@ -100,7 +100,7 @@ func (r *run) route(e event) error {
 }
 
 // strays tells whether the new row belongs to another partition by now, which the frame of the
-// statement's table names then. Only UPDATE may do that.
+// statement's table names then. Only UPDATE may do that. A row that no partition takes strays with an error.
 func (r *run) strays(e event) (bool, error) {
 	if e.named == nil || e.named.Route == nil || e.Event == catalog.OnInsert && len(e.Triggers) == 0 {
 		return false, nil
@@ -116,16 +116,22 @@ func (r *run) strays(e event) (bool, error) {
 	case named.Members[e.Relation.OID].Leave == nil:
 		err = pgerr.New(pgerr.FeatureNotSupported, "invalid ON UPDATE specification").
 			WithDetail("The result tuple would appear in a different partition than the original tuple.")
+	default:
+		return true, err
 	}
-	return true, err
+	return false, err
 }
 
-// move deletes a row that strays, and inserts it where it belongs.
-func (r *run) move(e event) error {
+// move deletes a row that strays, and inserts it where it belongs. homeless is the error if it belongs nowhere, which PostgreSQL
+// finds only after the deletion.
+func (r *run) move(e event, homeless error) error {
 	named := *e.named
+	named.moved = true
 	e.RowChange = named.Members[e.Relation.OID].Leave
 	if goesOn, err := r.beforeRow(e); err != nil || !goesOn {
 		return err
+	} else if homeless != nil {
+		return homeless
 	}
 	if err := r.tx.Leaves(r.ctx, e.Relation.OID, e.row().Place); err != nil {
 		return err

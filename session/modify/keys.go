@@ -54,6 +54,12 @@ func (r *run) followKeys(events []event) error {
 		return r.assert(asserted)
 	}
 	for n := range keys {
+		if acts(keys[n]) { // the checks of the older keys come first
+			if err := r.assert(asserted); err != nil {
+				return err
+			}
+			asserted = nil
+		}
 		if err := r.followKey(&keys[n], events, &asserted); err != nil {
 			return err
 		}
@@ -191,9 +197,5 @@ func (r *run) awaitChildren(ctx context.Context, k *plan.Reference, e event, sin
 }
 
 func (r *run) dangling(k *plan.Reference, e event) error {
-	table := uint32(e.frame[plan.SlotTable].Int64())
-	if e.Route != nil { // the row may have moved, and then the error names the table of the statement
-		table = e.Relation.OID
-	}
-	return k.Violation(r.plan.Catalog, table, e.key(k), r.tx.ValueEnv(r.plan.Catalog))
+	return k.Violation(r.plan.Catalog, e.place().relation, e.key(k), r.tx.ValueEnv(r.plan.Catalog))
 }

@@ -14,7 +14,7 @@ type list struct {
 	first  []event
 	bytes  int64 // of these
 	rest   *spill.Spool
-	kinds  []event // without their frames; its records name them by their numbers
+	kinds  []eventKind // its records name them by their numbers
 	record []byte
 }
 
@@ -38,10 +38,9 @@ func (r *run) add(l *list, e event) error {
 		l.rest = r.tx.Space().NewSpool(0)
 		r.files = append(r.files, l.rest)
 	}
-	kind := event{RowChange: e.RowChange, of: e.of, acted: e.acted}
-	number := slices.IndexFunc(l.kinds, func(k event) bool { return k.RowChange == kind.RowChange && k.of == kind.of && k.acted == kind.acted })
+	number := slices.Index(l.kinds, e.eventKind)
 	if number < 0 {
-		number, l.kinds = len(l.kinds), append(l.kinds, kind)
+		number, l.kinds = len(l.kinds), append(l.kinds, e.eventKind)
 	}
 	head := [headValues]types.Value{types.IntValue(int64(number)), types.IntValue(int64(len(e.frame)))}
 	l.record = raftlog.AppendValues(raftlog.AppendValues(l.record[:0], head[:]), e.frame)
@@ -81,7 +80,7 @@ func (l *list) read(from *spill.Reader) (e event, err error) {
 	if err != nil {
 		return e, err
 	}
-	e = l.kinds[head[headKind].Int64()]
+	e.eventKind = l.kinds[head[headKind].Int64()]
 	if slots := head[headSlots].Int64(); slots > 0 {
 		e.frame = make(frame, slots)
 		_, err = raftlog.DecodeValues(record, e.frame)

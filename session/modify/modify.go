@@ -29,9 +29,8 @@ import (
 
 // Host is the session in which triggers run.
 type Host interface {
-	// CallTrigger runs the function of a trigger. The row is that which it returns, nil for NULL. before, unless it is nil, comes
-	// before all that the function does besides computing.
-	CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger, before func() error) (row []types.Value, err error)
+	// CallTrigger runs the function of a trigger. The row is that which it returns, nil for NULL.
+	CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error)
 	// EnterAction begins the action of a foreign key on a table. In PostgreSQL that is a trigger which runs as the table's owner.
 	EnterAction(owner uint32) (leave func())
 }
@@ -53,10 +52,11 @@ type run struct {
 	files    []interface{ Close() }
 
 	queue
-	changed places // no row changes twice
-	writes  int    // txn.Transaction.Writes when it began
-	defers  bool   // it has written rows with a foreign key that is deferred
-	acting  bool   // the stage is the action of a foreign key
+	changed  places // no row changes twice
+	writes   int    // txn.Transaction.Writes when it began
+	defers   bool   // it has written rows with a foreign key that is deferred
+	excludes bool   // it has written rows with an EXCLUDE constraint or a deferrable key
+	acting   bool   // the stage is the action of a foreign key
 
 	events   *list                  // that have not been followed yet
 	ended    []*plan.RowChange      // whose statement triggers are not among them yet

@@ -38,14 +38,30 @@ func (f frame) own() {
 
 // event is the change of a row or, without a frame, the end of a statement.
 type event struct {
-	*plan.RowChange
+	eventKind
 	frame frame
-	named *event     // the same as the table sees it that the statement names, where that has descendants
-	turn  exec.Turn  // until the row is written
-	line  int        // of COPY
+	named *event    // the same as the table sees it that the statement names, where that has descendants
+	turn  exec.Turn // until the row is written
+	line  int       // of COPY
+	moved bool      // the row has gone to another partition
+}
+
+// eventKind is what many events have in common.
+type eventKind struct {
+	*plan.RowChange
 	of    *statement // of one that has been noted
 	acted bool       // it comes of the action of a foreign key
+	half  half
 }
+
+// half tells which of a row's AFTER triggers an event fires.
+type half uint8
+
+const (
+	bothHalves half = iota
+	beforeKeys      // those whose names come before the triggers of foreign keys, and these
+	afterKeys
+)
 
 // row returns the old and the new row, as far as the event has them.
 func (e event) row() (row plans.Row) {
@@ -83,6 +99,15 @@ func (e event) place() place {
 	return place{uint32(e.frame[plan.SlotTable].Int64()), e.frame[plan.SlotPlace].Int64()}
 }
 
+// newPlace is where the row is after an INSERT or UPDATE.
+func (e event) newPlace() place {
+	at := e.place()
+	if e.Relation.RowIDPrimaryKey() != nil {
+		at.row = e.shown(false).RowID
+	}
+	return at
+}
+
 // shown is the row that the clauses of the statement see: the new one, unless there is none or the old one is asked for.
 func (e event) shown(old bool) exec.Row {
 	both := e.row()
@@ -98,7 +123,7 @@ func (e event) shown(old bool) exec.Row {
 // Write implements exec.Writer.
 func (r *run) Write(t exec.Turn, old exec.Row, new []types.Value) (err error) {
 	c := r.stage.Changes[t.Change]
-	e := event{RowChange: c, frame: make(frame, c.Slots), turn: t, line: r.portal.Line(), acted: r.acting}
+	e := event{eventKind: eventKind{RowChange: c, acted: r.acting}, frame: make(frame, c.Slots), turn: t, line: r.portal.Line()}
 	e.frame[plan.SlotTable] = types.IntValue(int64(cmp.Or(old.Table, c.Relation.OID)))
 	if copy(e.frame[c.Old(0):], old.Values); c.Event != catalog.OnDelete {
 		copy(e.frame[c.New(0):], new)
@@ -150,10 +175,10 @@ func (r *run) finish(e event) error {
 	if err := r.generate(e); err != nil {
 		return err
 	}
-	if strays, err := r.strays(e); err != nil {
+	if strays, err := r.strays(e); strays {
+		return r.move(e, err)
+	} else if err != nil {
 		return err
-	} else if strays {
-		return r.move(e)
 	}
 	if err := r.verify(e); err != nil {
 		return err
@@ -221,18 +246,13 @@ func (r *run) writeNow(e event) error {
 
 // done notes that a row has changed, and gives it to RETURNING.
 func (r *run) done(e event) error {
-	if e.named != nil {
-		if err := r.note(e); err != nil {
-			return err
-		}
-		e = e.up()
-	}
-	if err := r.checkRow(e, plan.WhenStored); err != nil {
+	if err := r.checkRow(e.up(), plan.WhenStored); err != nil {
 		return err
 	}
-	if err := r.note(e); err != nil {
+	if err := r.noteAtBothLevels(e); err != nil {
 		return err
 	}
+	e = e.up()
 	if e.Counts {
 		r.result.Changed++
 	}

@@ -77,13 +77,16 @@ func (r *run) begin(c *plan.RowChange) error {
 		return nil
 	}
 	s.begun = true
-	return r.fire(event{RowChange: c, of: s}, c.Triggers, catalog.Before)
+	return r.fire(event{eventKind: eventKind{RowChange: c, of: s}}, c.Triggers, catalog.Before)
 }
 
 // End implements exec.Writer. COPY runs its ModifyTable once for each line, and ends only after the last.
 func (r *run) End(actions []exec.Action) error {
 	changes := r.changesOf(actions)
-	if slices.ContainsFunc(changes, func(c *plan.RowChange) bool { return c.Upsert != plan.NoPart }) {
+	// Rows that wait may have events yet to come, and those of an upsert also rows for RETURNING.
+	if slices.ContainsFunc(changes, func(c *plan.RowChange) bool {
+		return c.Upsert != plan.NoPart || len(c.Triggers) > 0 && r.plan.Kind != plan.Copy
+	}) {
 		if err := r.flush(); err != nil {
 			return err
 		}
@@ -109,7 +112,7 @@ func (r *run) endStatements() (err error) {
 	for i := 0; err == nil && i < len(r.ended); i++ {
 		s := r.statement(r.ended[i])
 		s.ends++
-		err = r.add(r.events, event{RowChange: r.ended[i], of: s, acted: r.acting})
+		err = r.add(r.events, event{eventKind: eventKind{RowChange: r.ended[i], of: s, acted: r.acting}})
 	}
 	r.ended = nil
 	return err
@@ -162,7 +165,7 @@ func (r *run) fire(e event, triggers []plan.RowTrigger, timing catalog.TriggerTy
 func (r *run) postpone(k *catalog.Constraint, t *plan.RowTrigger, e event) error {
 	return r.leave(txn.Duty{Constraint: k, Trigger: t}, e, func(ctx context.Context, events []event) (err error) {
 		for i := 0; err == nil && i < len(events); i++ {
-			_, err = r.host.CallTrigger(ctx, t.Function, r.data(t, events[i]), nil)
+			_, err = r.host.CallTrigger(ctx, t.Function, r.data(t, events[i]))
 		}
 		return err
 	})
@@ -175,7 +178,7 @@ func (r *run) leave(d txn.Duty, e event, fulfil func(context.Context, []event) e
 	return r.tx.Defer(d, func(ctx context.Context, frames [][]byte) error {
 		events := make([]event, len(frames))
 		for i := range events {
-			events[i] = event{RowChange: d.Of, frame: make(frame, slots)}
+			events[i] = event{eventKind: eventKind{RowChange: d.Of}, frame: make(frame, slots)}
 			if _, err := raftlog.DecodeValues(frames[i], events[i].frame); err != nil {
 				return err
 			}
@@ -220,7 +223,7 @@ func (r *run) beforeRow(e event) (goesOn bool, err error) {
 // then, it was not called as far as anybody can tell.
 func (r *run) call(t *plan.RowTrigger, e event) (row []types.Value, err error) {
 	err = r.tx.Within(func() (err error) {
-		row, err = r.host.CallTrigger(r.ctx, t.Function, r.data(t, e), r.flush)
+		row, err = r.host.CallTrigger(r.ctx, t.Function, r.data(t, e))
 		return err
 	})
 	if r.failure != nil {

@@ -20,7 +20,7 @@ func errUpsertedTwice() error {
 // rivalOf makes the event of the row that Find has found in the way of a new one.
 func (r *run) rivalOf(e event, found []types.Value) event {
 	k := e.Conflict
-	rival := event{RowChange: k, frame: make(frame, k.Slots), turn: e.turn.OnConflict(), line: e.line, acted: e.acted}
+	rival := event{eventKind: eventKind{RowChange: k, acted: e.acted}, frame: make(frame, k.Slots), turn: e.turn.OnConflict(), line: e.line}
 	rival.frame.take(k.Find, found)
 	rival.frame[plan.SlotPlace] = types.IntValue(r.tx.Place(uint32(found[plan.SlotTable].Int64()), found[plan.SlotPlace].Int64()))
 	copy(rival.frame[k.New(0):], rival.frame[k.Old(0):k.New(0)])
@@ -78,7 +78,7 @@ func (r *run) upsert(stored, e event) error {
 	if updates, err := r.resolve(rival, e); err != nil || !updates {
 		return err
 	}
-	r.changed.add(rival.place())
+	r.changed.add(rival.newPlace())
 	if rival, err = r.descend(rival); err != nil {
 		return err
 	}
@@ -111,14 +111,14 @@ func (r *run) upsertAll(events []event) error {
 			if err != nil {
 				return err
 			} else if done.frame != nil {
-				changed.add(done.place())
+				changed.add(done.newPlace())
 				written = append(written, done)
 			}
 		}
 		return nil
 	})
 	for i := 0; err == nil && i < len(written); i++ {
-		r.changed.add(written[i].place())
+		r.changed.add(written[i].newPlace())
 		err = r.done(written[i])
 	}
 	if err != nil {
