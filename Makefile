@@ -23,7 +23,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-collations bench-micro pg-compare regress docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-collations bench-micro pg-compare regress docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -123,7 +123,10 @@ hostile-states: build ## random schemas and transactions that contradict their c
 	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/hostile/states -time $(or $(TIME),10m) -from $(or $(FROM),1000)
 
 generated: setup-long ## generated schemas and statements here and on PostgreSQL, and sqlsmith's (TIME=1h FROM=1000)
-	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/generated -time $(or $(TIME),10m) -from $(or $(FROM),1000) -smith 200 | grep -v -e '^=== ' -e '^ *--- PASS'
+	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/generated -run Seeds -time $(or $(TIME),10m) -from $(or $(FROM),1000) -smith 200 | grep -v -e '^=== ' -e '^ *--- PASS'
+
+effects: setup ## generated writes here and on PostgreSQL: which functions and triggers run, in which order (TIME=1h FROM=1000)
+	$(MEMORY) go test -count=1 -timeout 0 -v ./integration/generated -run Effects -time $(or $(TIME),10m) -from $(or $(FROM),1000) | grep -v -e '^=== ' -e '^ *--- PASS'
 
 failover: build ## the profile datacenter: no election under full load, and how long a dead leader costs (TIME=1h DEATHS=20)
 	go test -count=1 -timeout 0 -v ./integration/cluster -run 'TestFailover$$' -failover.judge -failover.time=$(or $(TIME),1h) -failover.deaths=$(or $(DEATHS),20)

@@ -17,10 +17,15 @@
 //
 // Where PostgreSQL contradicts itself, the generator knows the case: see lax in the grammar, losesCollation and foldsColumns.
 //
+// TestEffects draws other schemas: few rows, and many foreign keys, triggers and functions that tell of their calls by notices. Each write
+// begins with the same rows. Its notices, rows, tag and error have to be PostgreSQL's, in the same order, and so have the tables
+// of the second node afterwards.
+//
 // With -smith, Debian's sqlsmith draws more statements over each schema, of which none may meet an internal error.
 //
 // A refusal (0A000) is no difference; -v lists them. The same seed gives the same statements.
 //
 //	make generated TIME=1h FROM=1000
+//	make effects TIME=1h FROM=1000
 //	go test ./integration/generated -run Seeds -from 17 -seeds 1 -keep /tmp/scripts
 package generated
