@@ -44,7 +44,7 @@ func (all *uses) beginRows(p *portal) {
 // end removes the innermost.
 func (all *uses) end() { *all = slices.Delete(*all, len(*all)-1, len(*all)) }
 
-// explain returns the error of the innermost, a write that goes row by row. Its parts are planned again after a change of
+// explain returns the error of the innermost, a write that the executor runs. Its parts are planned again after a change of
 // its table, and fail as if another session had made it.
 func (all uses) explain(err error) error {
 	table := all[len(all)-1].altered

@@ -22,8 +22,8 @@ type immediateKeys struct {
 // immediateRowsMax is beyond how many changed rows the whole tables are checked.
 const immediateRowsMax = 1 << 16
 
-// watchKeys prepares the check of an operation, and tells whether it needs one. Row changes do not: a write that goes
-// row by row checks its keys itself.
+// watchKeys prepares the check of an operation, and tells whether it needs one. Row changes do not: a write that the
+// executor runs checks its keys itself.
 func (w *Workspace) watchKeys(op *raftlog.Operation) (watches bool, err error) {
 	x, k := &w.view.executor, &w.immediate
 	switch {

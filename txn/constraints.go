@@ -33,7 +33,7 @@ func (t *Transaction) Deferred(k *catalog.Constraint) bool {
 	return k.Deferrable && (t.constraints.all == ast.On || t.constraints.all == ast.Unset && k.Deferred)
 }
 
-// Claimant returns what makes the claims of a write that goes row by row, for the workspace of the moment.
+// Claimant returns what makes the claims of a write that the executor runs, for the workspace of the moment.
 func (t *Transaction) Claimant(p *plans.Plan) rowlocks.Claimant {
 	return rowlocks.Claimant{Scope: t.scope(p), Lock: t.lockRows}
 }

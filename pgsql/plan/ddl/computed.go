@@ -17,7 +17,7 @@ import (
 // Expressions that only the client's node computes
 //
 // No node runs a user's function when it applies the log. So SQLite is not told of a check constraint that
-// calls one: writes to its table go row by row, and test it themselves. An index that calls one is over hidden
+// calls one: the executor runs the writes to its table, and these test it themselves. An index that calls one is over hidden
 // columns, which such writes fill (catalog.HiddenColumn).
 //
 // Where a change of the schema needs such an expression for the rows that are there, a query goes over the

@@ -164,7 +164,7 @@ func (d *Planner) foreignKeySQL(r *catalog.Relation, k *catalog.Constraint, name
 		case 'c':
 			sql += on.event + "CASCADE"
 		case 'n', 'd':
-			// What would SET DEFAULT goes row by row, where SQLite does not act.
+			// The executor runs what would SET DEFAULT, and SQLite does not act then.
 			sql += on.event + "SET NULL"
 		}
 	}
