@@ -48,15 +48,12 @@ var effectTables = []string{"parent", "child", "grandchild"}
 // effectSchema draws the tables, with foreign keys, triggers, views and a policy.
 func (g *generator) effectSchema() []string {
 	const columns = "id int PRIMARY KEY, a int, b int, n int NOT NULL CHECK (n < 400)"
-	// COMMIT checks deferred foreign keys last, and PostgreSQL by the order of their rows. So a schema defers either these or other things.
-	deferredKeys, deferredOthers := "DEFERRABLE INITIALLY DEFERRED", ""
-	if g.chance(50) {
-		deferredKeys, deferredOthers = "", deferredKeys
-	}
+	// COMMIT takes what is deferred kind by kind, and PostgreSQL row by row. So a schema defers one kind.
+	deferred := map[string]string{pick(g, "foreign keys", "foreign keys", "unique keys", "triggers"): "DEFERRABLE INITIALLY DEFERRED"}
 	all := []string{"CREATE TABLE audit (id int, a int, n bigint NOT NULL)"}
 	for _, table := range effectTables {
 		if !g.chance(25) {
-			unique := pick(g, "", "", ", UNIQUE (n)", ", UNIQUE (n) "+deferredOthers)
+			unique := pick(g, "", "", ", UNIQUE (n)", ", UNIQUE (n) "+deferred["unique keys"])
 			all = append(all, "CREATE TABLE "+table+" ("+columns+unique+")")
 			continue
 		}
@@ -67,12 +64,12 @@ func (g *generator) effectSchema() []string {
 	for _, key := range [][3]string{{"child", "a", "parent"}, {"child", "b", "parent"}, {"grandchild", "a", "child"}, {"grandchild", "b", "grandchild"}} {
 		if g.chance(80) {
 			all = append(all, fmt.Sprintf("ALTER TABLE %s ADD FOREIGN KEY (%s) REFERENCES %s ON DELETE %s ON UPDATE %s %s", key[0], key[1], key[2],
-				g.keyAction(), g.keyAction(), pick(g, "", deferredKeys)))
+				g.keyAction(), g.keyAction(), pick(g, "", deferred["foreign keys"])))
 		}
 	}
 	all = append(all, effectFunctions...)
 	for range pick(g, 0, 2, 5, 9) {
-		all = append(all, g.effectTrigger(deferredOthers))
+		all = append(all, g.effectTrigger(deferred["triggers"]))
 	}
 	return append(all,
 		"CREATE VIEW some_children AS SELECT * FROM child WHERE n < 200 WITH CHECK OPTION",
@@ -172,20 +169,25 @@ func (g *generator) effectWrite(table string) string {
 		return "DELETE FROM " + target + " WHERE " + g.effectWhere(low)
 	case 6:
 		if slices.Contains(effectTables, table) {
-			set, deletes := g.effectSet("k"), pick(g, "", " WHEN MATCHED AND "+g.call("when", "t.n")+" % 3 = 0 THEN DELETE")
-			if strings.HasPrefix(set, "id") { // PostgreSQL would show rows that change their partition to the triggers of DELETE
-				deletes = ""
-			}
-			return "MERGE INTO " + target + " USING " + source + " ON t.id = k" + deletes +
-				" WHEN MATCHED THEN UPDATE SET " + set + pick(g, "", " WHEN NOT MATCHED THEN INSERT VALUES ("+values+")")
+			return "MERGE INTO " + target + " USING " + source + " ON t.id = k" + pick(g, "", " WHEN MATCHED AND "+g.call("when", "t.n")+" % 3 = 0 THEN DELETE") +
+				" WHEN MATCHED THEN UPDATE SET " + g.effectValues("k") + pick(g, "", " WHEN NOT MATCHED THEN INSERT VALUES ("+values+")")
 		}
 	}
 	return "UPDATE " + target + " SET " + g.effectSet("1") + " WHERE " + g.effectWhere(low)
 }
 
+// effectSet draws what SET assigns. MERGE takes effectValues, for PostgreSQL has wrong transition tables where MERGE moves a row.
 func (g *generator) effectSet(step string) string {
+	if g.chance(25) {
+		return "id = " + g.call("id", pick(g, "t.id + 20", "t.id + 20", "t.id + 1", "t.id"))
+	}
+	return g.effectValues(step)
+}
+
+// effectValues draws assignments that leave the primary key alone.
+func (g *generator) effectValues(step string) string {
 	n := "n = " + g.call("set", pick(g, "t.n + "+step, "t.n + "+step, "t.n", "t.n * 50", "nullif(t.n, 6)"))
-	return pick(g, n, n, n+", a = "+g.call("key", pick(g, "t.a + 1", "NULL::int", "t.a")), "id = "+g.call("id", pick(g, "t.id + 20", "t.id + 20", "t.id + 1", "t.id")))
+	return pick(g, n, n, n+", a = "+g.call("key", pick(g, "t.a + 1", "NULL::int", "t.a")))
 }
 
 func (g *generator) effectWhere(low int) string {
