@@ -2,11 +2,11 @@ package sqlite
 
 import (
 	"go/ast"
-	"go/build"
 	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -51,11 +51,11 @@ func TestLinkedSignatures(t *testing.T) {
 // readLibrary returns the parameters and results of SQLite's private functions, and what its type aliases stand for.
 // The source is generated, and so large that only these lines of it are parsed.
 func readLibrary(t *testing.T) (functions, aliases map[string]string) {
-	library, err := build.Import(libraryPath, ".", 0)
+	files, err := exec.Command("go", "list", "-f", `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`, libraryPath).Output()
 	must(t, err)
 	functions, aliases = map[string]string{}, map[string]string{}
-	for _, file := range library.GoFiles {
-		source, err := os.ReadFile(filepath.Join(library.Dir, file))
+	for file := range strings.SplitSeq(strings.TrimSpace(string(files)), "\n") {
+		source, err := os.ReadFile(file)
 		must(t, err)
 		for line := range strings.SplitSeq(string(source), "\n") {
 			if m := privateFunc.FindStringSubmatch(line); m != nil {
