@@ -96,10 +96,22 @@ func (s succession) decided(ctx context.Context) bool {
 	}
 }
 
-// handOver has raft hand over to one voter after the other until one leads. raft itself
+// handOver finds a successor. It asks the voters a second time if none has taken over: one that has just
+// restarted may not have been heard of yet, or its first answer was lost with an old connection.
+func (s succession) handOver(ctx context.Context) error {
+	if err := s.offer(ctx); err == nil || !sleep(ctx, leadRetry) {
+		return err
+	}
+	if !s.node.IsLeader() {
+		return nil
+	}
+	return s.offer(ctx)
+}
+
+// offer has raft hand over to one voter after the other until one leads. raft itself
 // would take the one with the longest log, be it reachable or not, and accept no entry
 // until that has failed.
-func (s succession) handOver(ctx context.Context) error {
+func (s succession) offer(ctx context.Context) error {
 	n, err := s.node, errNoSuccessor
 	for _, next := range s.candidates(ctx, appliedOf, 0) {
 		for {

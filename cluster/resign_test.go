@@ -41,6 +41,23 @@ func TestResign(t *testing.T) {
 	})
 }
 
+// TestResignAsksAgain: a voter that is not ready at the first question still gets the leadership.
+func TestResignAsksAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTrial(t, 3)
+		defer c.close()
+		l := c.leader(-1)
+		c.settle()
+		late := (l + 1) % 3
+		c.nodes[late].leadership.resigned.Store(true)
+		c.nodes[(l+2)%3].leadership.resigned.Store(true)
+		time.AfterFunc(leadRetry/2, func() { c.nodes[late].leadership.resigned.Store(false) })
+		if err := c.nodes[l].Resign(t.Context()); err != nil || c.leader(l) != late {
+			t.Errorf("node %d does not lead: %v", late, err)
+		}
+	})
+}
+
 // TestAllResign: nodes that stop together still have a leader for their last entries.
 func TestAllResign(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
