@@ -175,6 +175,7 @@ func TestOptions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startShop(t)
 		wantPlan(t, n, "SELECT * FROM sale WHERE (NULL::int IS NULL OR id = NULL) AND (3 IS NULL OR buyer = 3 AND total > 1)", "of_buyer")
+		wantPlan(t, n, "SELECT * FROM sale WHERE buyer = coalesce(3, buyer)", "of_buyer")
 		conn := n.Connect()
 		// This condition is no option, although it comes to stand in a WHERE.
 		sqltest.Expect(t, conn, "PREPARE j(int) AS SELECT count(s.id) FROM sale a LEFT JOIN (sale s JOIN buyer b ON b.id = s.buyer AND $1 IS NULL) ON s.id = a.id WHERE a.id < 3; EXECUTE j(NULL)", "2")

@@ -14,7 +14,7 @@ func (p *planner) simplified(quals []*expr.Expr) (simpler []*expr.Expr) {
 		if x.Kind == expr.Compare && x.Args[0].Kind != expr.Column {
 			x = withoutBooleanConstant(x)
 		}
-		if x.Kind != expr.Or && x.Kind != expr.Case {
+		if x.Kind != expr.Or && x.Kind != expr.Case && optionalValue(x) == nil {
 			simpler = append(simpler, expr.Conjuncts(x)...)
 			continue
 		}
@@ -76,6 +76,9 @@ func (p *planner) decided(x *expr.Expr) *expr.Expr {
 			return p.decided(expr.Node(expr.Case, x.Type, x.Args[2:]...))
 		}
 	}
+	if given := optionalValue(x); given != nil && p.decided(expr.Node(expr.IsNull, types.BoolOID, given)) == expr.False {
+		return expr.Compared(x.Args[0], x.Op, given, x.Order)
+	}
 	calls := func(y *expr.Expr) bool { return y.Kind == expr.Call || y.Kind == expr.Lookup }
 	if !x.Invariant() || x.Kind == expr.Const || expr.Contains(x, calls) {
 		return x
@@ -98,6 +101,14 @@ func (p *planner) decided(x *expr.Expr) *expr.Expr {
 		return expr.True
 	}
 	return expr.False
+}
+
+// optionalValue returns the parameter or constant of a condition such as "id = coalesce($1, id)", or nil.
+func optionalValue(x *expr.Expr) *expr.Expr {
+	if x.Kind != expr.Compare || x.Args[1].Kind != expr.Coalesce || !x.Args[1].Args[0].Invariant() || x.Invariant() {
+		return nil
+	}
+	return x.Args[1].Args[0]
 }
 
 // factored takes the conditions that all arms of an OR have in common out of it.
