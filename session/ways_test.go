@@ -170,6 +170,14 @@ func TestNegations(t *testing.T) {
 	})
 }
 
+// TestJobQueueUsesItsKey: the rows that a locking sub-query has chosen are found by their keys, and not by a scan of the table.
+func TestJobQueueUsesItsKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const claim = "UPDATE sale SET total = 0 WHERE id IN (SELECT id FROM sale WHERE buyer = 3 LIMIT 2 FOR UPDATE SKIP LOCKED)"
+		wantPlan(t, startShop(t), claim, "Index Cond: (id = ")
+	})
+}
+
 // TestOptions: conditions that a parameter switches off have their index, and no plan serves other options than its own.
 func TestOptions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

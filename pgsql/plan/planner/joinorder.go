@@ -59,9 +59,9 @@ func (g *graph) search(req request) *path {
 }
 
 // offerUnique lets the item of a semi join come before the items that it is compared with: without its duplicates it can be
-// joined like any other.
+// joined like any other. A volatile one is then read once and whole, as the sub-query of a job queue with FOR UPDATE needs it.
 func (g *graph) offerUnique(it *item) {
-	if it.kind != exec.SemiJoin || !it.lateral.Empty() || it.props().volatile || g.p.effort > effortMax {
+	if it.kind != exec.SemiJoin || !it.lateral.Empty() || it.props().volatile && g.repeated || g.p.effort > effortMax {
 		return
 	}
 	keys, others := hashKeysOf(it.on, g.outputs.Without(it.props().outputs), it.props().outputs)
