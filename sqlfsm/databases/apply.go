@@ -158,19 +158,20 @@ func (m *Machine) Observe(observe func(raftlog.Index, []raftlog.Result)) { m.obs
 // applyParts applies those of open databases in parallel. The others follow one at a time: there
 // may be no room to open them all.
 func (m *Machine) applyParts(parts []*part) error {
-	open, release := m.useOpen(func(*File) bool { return true })
 	errs := make([]error, len(parts))
 	var closed []int
 	var running sync.WaitGroup
 	for i, p := range parts {
-		if slices.ContainsFunc(open, func(f *File) bool { return f.Database == p.Database }) {
-			running.Go(func() { errs[i] = m.applyPart(p) })
+		if f := m.useIfOpen(p.Database); f != nil {
+			running.Go(func() {
+				defer f.Release()
+				errs[i] = m.applyPart(p)
+			})
 		} else {
 			closed = append(closed, i)
 		}
 	}
 	running.Wait()
-	release()
 	for _, i := range closed {
 		errs[i] = m.applyPart(parts[i])
 	}

@@ -130,11 +130,16 @@ func (m *Machine) syncOpen() (next manifest, err error) {
 		return next, nil
 	}
 	next.Files, next.Open = maps.Clone(next.Files), m.Databases()
-	written, release := m.useOpen(func(f *File) bool { return f.written.Load() > uint64(next.Applied) })
-	defer release()
-	for _, f := range written {
-		next.note(f)
-		err = errors.Join(err, f.Sync())
+	for _, database := range next.Open { // one at a time, so that clients can have the others closed meanwhile
+		f := m.useIfOpen(database)
+		if f == nil {
+			continue
+		}
+		if f.written.Load() > uint64(next.Applied) {
+			next.note(f)
+			err = errors.Join(err, f.Sync())
+		}
+		f.Release()
 	}
 	return next, err
 }

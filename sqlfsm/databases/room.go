@@ -67,19 +67,13 @@ func (f *File) unneeded() bool {
 	return f.unused() && !f.Observer.Load().HasLocks() && len(f.AdvisoryNodes()) == 0
 }
 
-// useOpen returns those of the open databases that pick chooses. They stay open until release is called.
-func (m *Machine) useOpen(pick func(*File) bool) (files []*File, release func()) {
+// useIfOpen is Use for a database that is open. It returns nil for another.
+func (m *Machine) useIfOpen(database uint32) *File {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, f := range m.open {
-		if pick(f) {
-			f.users.Add(1)
-			files = append(files, f)
-		}
+	f := m.find(database)
+	if f != nil {
+		f.users.Add(1)
 	}
-	return files, func() {
-		for _, f := range files {
-			f.Release()
-		}
-	}
+	return f
 }
