@@ -263,10 +263,9 @@ func (p *pool) finished(l *lease) (current bool) {
 func (p *pool) giveBack(own *connection, l *lease) {
 	own.turn.end()
 	var err error
-	if !l.keeps || own.cache.grown {
+	if !l.keeps {
 		err = own.conn.Rollback()
 	}
-	own.cache.shrink()
 	own.conn.SpillTo(nil)
 	own.env.Catalog, own.env.Session, own.env.Sequences, own.env.Clock = nil, nil, nil, nil
 	own.env.Transactions = nil
@@ -368,10 +367,13 @@ func (p *pool) retire(cause error) {
 	p.discard(idle, views)
 }
 
-// trim closes the connections that were idle since the last time.
+// trim closes the connections that were idle since the last time, and shrinks the caches of the others.
 func (p *pool) trim() {
 	p.mu.Lock()
 	idle, views := p.idle.trim(), p.views.trim()
+	for _, own := range p.idle.items {
+		own.cache.look()
+	}
 	p.mu.Unlock()
 	p.discard(idle, views)
 }

@@ -10,7 +10,7 @@ import (
 // readers can serve nearly all of them: those are favoured, with a cache that holds the tables which are in use.
 //
 // A long query that goes through an index would read the same pages from the file again and again: a few at a time
-// get a larger one, until their connection is given back.
+// get a larger one. Their connections keep it for the next such query, until none has come for a while.
 const (
 	favouredFactor = 4 // times Config.ReaderCacheKiB
 	favouredMax    = 4 // in a database
@@ -56,6 +56,7 @@ func (p *pool) closeReader(own *connection) {
 	if own.favoured {
 		p.favoured.giveBack()
 	}
+	own.cache.shrink()
 	p.store.closeQuietly(own.conn)
 }
 
@@ -74,14 +75,23 @@ type growing struct {
 	conn     *sqlite.Conn
 	usualKiB int
 	grown    bool
+	needed   bool // a long query has run since the last look
 }
 
 func (g *growing) Pace(first bool, interrupted <-chan struct{}) {
 	g.turn.Pace(first, interrupted)
-	if g.had >= roomyTurns && !g.grown && roomy.take(roomyMax) {
+	if g.needed = g.needed || g.had > 0; g.had >= roomyTurns && !g.grown && roomy.take(roomyMax) {
 		g.grown = true
 		g.conn.SetCache(roomyKiB)
 	}
+}
+
+// look shrinks a cache that no long query has used since the last look.
+func (g *growing) look() {
+	if !g.needed {
+		g.shrink()
+	}
+	g.needed = false
 }
 
 func (g *growing) shrink() {

@@ -72,6 +72,7 @@ type Conn struct {
 	temporary temporary
 	pending   *pending             // nil but after PostponeKeys
 	readings  []*Reading           // the queries that have cursors of their own
+	scanning  *longScan            // the scan for which pages are being read ahead, or nil
 	roots     map[uint32]treeNames // as treeAt has found them
 
 	bounds

@@ -30,6 +30,7 @@ type treeCursor struct {
 	copies bool        // the connection may change the page of the entry
 	use    storage.Use
 	rows   int64 // how many entries it has stood on
+	scan   longScan
 
 	rowid  int64  // of a table's entry
 	record []byte // the part of the entry's record that is in its page; for an index the whole record
@@ -52,6 +53,7 @@ func (k *treeCursor) close() {
 	closeCursor(k.conn.tls, k.p)
 	libc.Xfree(k.conn.tls, k.p)
 	k.freeSpare()
+	k.scan.free(k.conn.tls)
 	k.p, k.record = 0, nil
 }
 
@@ -197,6 +199,9 @@ func (k *treeCursor) Step(backward bool) (bool, error) {
 		next -= 2
 	}
 	if page := at[lib.TMemPage](b.FpPage); page.Fleaf == 0 || uint(next) >= uint(page.FnCell) {
+		if k.use == storage.Sequential && !backward && k.conn.config.ReadOnly {
+			return k.stepInScan()
+		}
 		return k.stepBySQLite(backward)
 	}
 	setCell(b, next)

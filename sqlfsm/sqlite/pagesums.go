@@ -191,13 +191,16 @@ func (c *Conn) sumPages(s *PageSums) {
 	m := at[lib.Tsqlite3_io_methods](memory)
 	file := at[lib.Tsqlite3_file](mainPager(c).Ffd)
 	*m = *at[lib.Tsqlite3_io_methods](file.FpMethods)
-	read := callable[func(*libc.TLS, uintptr, uintptr, int32, int64) int32](m.FxRead)
+	read := callable[readFile](m.FxRead)
 	write := callable[func(*libc.TLS, uintptr, uintptr, int32, int64) int32](m.FxWrite)
 	truncate := callable[func(*libc.TLS, uintptr, int64) int32](m.FxTruncate)
 	sync := callable[func(*libc.TLS, uintptr, int32) int32](m.FxSync)
 	xRead := func(tls *libc.TLS, file, p uintptr, n int32, off int64) int32 {
-		rc := read(tls, file, p, n, off)
-		if n != PageSize || off%PageSize != 0 || rc != lib.SQLITE_OK && rc != lib.SQLITE_IOERR_SHORT_READ {
+		if n != PageSize || off%PageSize != 0 {
+			return read(tls, file, p, n, off)
+		}
+		rc := c.scanning.readPage(tls, read, file, p, off)
+		if rc != lib.SQLITE_OK && rc != lib.SQLITE_IOERR_SHORT_READ {
 			return rc
 		}
 		page := uint32(off/PageSize) + 1
@@ -253,7 +256,7 @@ func (c *Conn) sumPages(s *PageSums) {
 func (c *Conn) CheckPages(first uint32, n int) (next uint32, err error) {
 	file := mainPager(c).Ffd
 	m := at[lib.Tsqlite3_io_methods](at[lib.Tsqlite3_file](file).FpMethods)
-	read := callable[func(*libc.TLS, uintptr, uintptr, int32, int64) int32](m.FxRead)
+	read := callable[readFile](m.FxRead)
 	size := callable[func(*libc.TLS, uintptr, uintptr) int32](m.FxFileSize)
 	if rc := size(c.tls, file, c.scratch); rc != lib.SQLITE_OK {
 		return 0, failCode(rc, "size of the file")
