@@ -184,8 +184,9 @@ func (s *sumNumeric) note(n types.Numeric, delta int64) (finite bool) {
 	return false
 }
 
-func (s *sumNumeric) Step(_ *Env, a []types.Value) (err error) {
-	n := types.NumericOf(a[0])
+func (s *sumNumeric) Step(_ *Env, a []types.Value) error { return s.StepNumeric(types.NumericOf(a[0])) }
+
+func (s *sumNumeric) StepNumeric(n types.Numeric) (err error) {
 	if s.note(n, 1) {
 		s.sum, err = s.sum.Add(n)
 	}

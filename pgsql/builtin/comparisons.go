@@ -2,7 +2,6 @@ package builtin
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"polyreme/pgsql/types"
@@ -64,29 +63,31 @@ const (
 // registerMixedDates implements the comparisons between date, timestamp and
 // timestamptz: the narrower side is converted, saturating.
 func registerMixedDates(r *registry) {
-	asTimestamp := func(_ *Env, v types.Value) int64 { return v.Int64() }
-	convert := map[string]func(*Env, types.Value) int64{
-		"date/timestamp":        func(_ *Env, v types.Value) int64 { return dateMicroseconds(v.Int64()) },
-		"date/timestamptz":      func(e *Env, v types.Value) int64 { return localToUTC(e, dateMicroseconds(v.Int64())) },
-		"timestamp/timestamptz": func(e *Env, v types.Value) int64 { return localToUTC(e, v.Int64()) },
+	convert := map[string]func(*Env, int64) int64{
+		"date/timestamp":        func(_ *Env, date int64) int64 { return dateMicroseconds(date) },
+		"date/timestamptz":      func(e *Env, date int64) int64 { return localToUTC(e, dateMicroseconds(date)) },
+		"timestamp/timestamptz": localToUTC,
 	}
-	for pair, narrow := range convert { // in any order: the table is sorted
+	for pair, widen := range convert { // in any order: the table is sorted
 		from, to, _ := strings.Cut(pair, "/")
-		for _, op := range comparisonOperators {
-			holds := comparisonHolds(op.name)
-			r.scalar(fmt.Sprintf("%s_%s_%s", from, op.name, to), func(e *Env, a []types.Value) (types.Value, error) {
-				return types.BoolValue(holds(cmp.Compare(narrow(e, a[0]), asTimestamp(e, a[1])))), nil
-			})
-			r.scalar(fmt.Sprintf("%s_%s_%s", to, op.name, from), func(e *Env, a []types.Value) (types.Value, error) {
-				return types.BoolValue(holds(cmp.Compare(asTimestamp(e, a[0]), narrow(e, a[1])))), nil
+		register := func(key string, f func(e *Env, x, y int64) int64) {
+			if to == "timestamp" { // no time zone is involved
+				r.integer2(key, func(x, y int64) (int64, error) { return f(nil, x, y), nil })
+				return
+			}
+			r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
+				return types.IntValue(f(e, a[0].Int64(), a[1].Int64())), nil
 			})
 		}
-		r.scalar(from+"_cmp_"+to, func(e *Env, a []types.Value) (types.Value, error) {
-			return types.IntValue(int64(cmp.Compare(narrow(e, a[0]), asTimestamp(e, a[1])))), nil
-		})
-		r.scalar(to+"_cmp_"+from, func(e *Env, a []types.Value) (types.Value, error) {
-			return types.IntValue(int64(cmp.Compare(asTimestamp(e, a[0]), narrow(e, a[1])))), nil
-		})
+		both := func(name string, result func(order int) int64) {
+			register(from+"_"+name+"_"+to, func(e *Env, x, y int64) int64 { return result(cmp.Compare(widen(e, x), y)) })
+			register(to+"_"+name+"_"+from, func(e *Env, x, y int64) int64 { return result(cmp.Compare(x, widen(e, y))) })
+		}
+		for _, op := range comparisonOperators {
+			holds := comparisonHolds(op.name)
+			both(op.name, func(order int) int64 { return types.BoolValue(holds(order)).Int64() })
+		}
+		both("cmp", func(order int) int64 { return int64(order) })
 	}
 }
 

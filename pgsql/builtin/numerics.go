@@ -11,18 +11,12 @@ import (
 func (e *Env) numeric(n types.Numeric) types.Value { return e.text(n.Append(e.buffer())) }
 
 func registerNumerics(r *registry) {
-	for key, op := range map[string]func(n, m types.Numeric) (types.Numeric, error){
+	for key, op := range map[string]NumericOperator{
 		"numeric_add": types.Numeric.Add, "numeric_sub": types.Numeric.Sub, "numeric_mul": types.Numeric.Mul,
 		"numeric_div": types.Numeric.Div, "numeric_mod": types.Numeric.Mod, "numeric_div_trunc": types.Numeric.DivTrunc,
 		"numeric_gcd": numericGCD, "numeric_lcm": numericLCM,
 	} {
-		r.scalar(key, func(e *Env, a []types.Value) (types.Value, error) {
-			n, err := op(types.NumericOf(a[0]), types.NumericOf(a[1]))
-			if err != nil {
-				return types.Value{}, err
-			}
-			return e.numeric(n), nil
-		})
+		r.numeric2(key, op)
 	}
 	for key, op := range map[string]func(n types.Numeric) (types.Numeric, error){
 		"numeric_sqrt": types.Numeric.Sqrt,

@@ -31,6 +31,12 @@ type Inverter interface {
 	Inverse(e *Env, a []types.Value) error
 }
 
+// NumericAggregate is an Aggregate of one numeric, which need not be given in its storage form.
+type NumericAggregate interface {
+	Aggregate
+	StepNumeric(n types.Numeric) error
+}
+
 // Rows is what a set-returning function yields, one row at a time. The values
 // are valid until the next call.
 type Rows interface {
@@ -50,7 +56,11 @@ type scalarEntry struct {
 	numeric  bool // has arguments of type numeric
 	run      Scalar
 	integer2 func(x, y int64) (int64, error)
+	numeric2 NumericOperator
 }
+
+// NumericOperator is a function of two numerics.
+type NumericOperator func(n, m types.Numeric) (types.Numeric, error)
 
 type aggregateEntry struct {
 	name       string
@@ -74,6 +84,7 @@ type implementation struct {
 	template  string // native, or a call other than name($1,...)
 	scalar    Scalar
 	integer2  func(x, y int64) (int64, error)
+	numeric2  NumericOperator
 	aggregate func() Aggregate
 	set       SetFunction
 	skipNulls bool
@@ -128,6 +139,17 @@ func (r *registry) integer2(key string, f func(x, y int64) (int64, error)) {
 	r.add(key, &implementation{integer2: f, scalar: func(_ *Env, a []types.Value) (types.Value, error) {
 		n, err := f(a[0].Int64(), a[1].Int64())
 		return types.IntValue(n), err
+	}})
+}
+
+// numeric2 implements key by a function of two numerics. The executor chains those without printing the numbers between them.
+func (r *registry) numeric2(key string, f NumericOperator) {
+	r.add(key, &implementation{numeric2: f, scalar: func(e *Env, a []types.Value) (types.Value, error) {
+		n, err := f(types.NumericOf(a[0]), types.NumericOf(a[1]))
+		if err != nil {
+			return types.Value{}, err
+		}
+		return e.numeric(n), nil
 	}})
 }
 

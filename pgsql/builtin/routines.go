@@ -55,6 +55,9 @@ func (s *scalarEntry) OverIntegers() func(x, y int64) (int64, error) {
 	return s.integer2
 }
 
+// OverNumerics returns the function as one of two numerics that are not NULL, or nil if it is no such function.
+func (s *scalarEntry) OverNumerics() NumericOperator { return s.numeric2 }
+
 // Call computes the function. The result is valid until the next call of any function with the Env.
 func (s *scalarEntry) Call(e *Env, args []types.Value) (types.Value, error) {
 	if skip, err := e.chargeArguments(args, s.strict, s.numeric); skip || err != nil {
@@ -84,6 +87,12 @@ func (e *Env) chargeArguments(args []types.Value, strict, numeric bool) (skip bo
 
 // New returns the state of the aggregate before its first row.
 func (a *aggregateEntry) New() Aggregate { return a.make() }
+
+// OverNumerics tells whether its state is a NumericAggregate.
+func (a *aggregateEntry) OverNumerics() bool {
+	_, is := a.make().(NumericAggregate)
+	return is
+}
 
 // Collects tells whether the state grows with each row, as that of string_agg does.
 func (a *aggregateEntry) Collects() bool { return strings.Contains(a.name, "agg") }

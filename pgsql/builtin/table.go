@@ -221,6 +221,7 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 	case impl.scalar != nil:
 		t.scalars = append(t.scalars, scalarEntry{
 			name: name, strict: f.Strict, volatile: f.Volatility == 'v', numeric: numeric, run: impl.scalar, integer2: impl.integer2,
+			numeric2: impl.numeric2,
 		})
 	case impl.aggregate != nil:
 		t.aggregates = append(t.aggregates, aggregateEntry{

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/rowstore"
@@ -23,6 +25,8 @@ type AggregateCall struct {
 	Slot   expr.Slot // gets the result
 	Filter expr.Test
 	Args   []expr.Eval
+	// Numeric takes the place of Args for a builtin.NumericAggregate.
+	Numeric expr.Numeric
 	// Collects tells that its state grows with each row.
 	Collects bool
 
@@ -78,9 +82,16 @@ func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 }
 
 func (a *accumulator) step(call *AggregateCall, state builtin.Aggregate) {
-	a.args = a.args[:0]
-	for _, arg := range call.Args {
-		a.args = append(a.args, arg(&a.r.Frame))
+	if call.Numeric != nil {
+		if n, ok := call.Numeric(&a.r.Frame); ok {
+			a.r.Charge(n.Work())
+			expr.Check(state.(builtin.NumericAggregate).StepNumeric(n))
+		}
+		return
+	}
+	a.args = slices.Grow(a.args[:0], len(call.Args))[:len(call.Args)]
+	for i, arg := range call.Args {
+		a.args[i].Assign(arg(&a.r.Frame))
 	}
 	if call.admits(a.r, a.args) {
 		expr.Check(state.Step(a.r.Env, a.args))

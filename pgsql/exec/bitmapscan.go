@@ -152,7 +152,7 @@ func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch
 	if moved(it.table.Seek(nil, false, true)) {
 		last = it.table.RowID()
 	}
-	found, err := search.Candidates(it.r.Env, search.Value(&it.r.Frame), last, func(from, to []byte, take func(inverted.Posting) bool) {
+	found, err := search.Candidates(it.r.Env, *search.Value(&it.r.Frame), last, func(from, to []byte, take func(inverted.Posting) bool) {
 		var row [3]types.Value
 		index := s.entries.cursor
 		for more := moved(index.Seek([]types.Value{types.BlobValue(from)}, false, false)); more; more = moved(index.Step(false)) {

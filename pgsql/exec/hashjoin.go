@@ -40,9 +40,9 @@ func (t *keyedTable) hash(inner bool) (hash uint64, null bool) {
 	for i := range t.keys {
 		key, v := &t.keys[i], &t.values[i]
 		if inner {
-			*v = key.Inner(&t.r.Frame)
+			v.Assign(key.Inner(&t.r.Frame))
 		} else {
-			*v = key.Outer(&t.r.Frame)
+			v.Assign(key.Outer(&t.r.Frame))
 		}
 		hash, null = key.Order.Hash(hash, v, &t.r.Scratch), null || v.IsNull() && !key.NullSafe
 		t.r.Charge(rowWork + len(v.Bytes))

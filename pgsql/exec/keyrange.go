@@ -91,10 +91,11 @@ func (c *rangeCursor) rewind() {
 func (c *rangeCursor) valuesOf(n int) []types.Value {
 	equal, values := &c.Equal[n], c.lists[n][:0]
 	for _, value := range equal.List {
-		values = append(values, value(&c.r.Frame))
+		values = append(values, types.Value{})
+		values[len(values)-1].Assign(value(&c.r.Frame))
 	}
 	if equal.Array != nil {
-		values = expr.Elements(values, equal.Array(&c.r.Frame))
+		values = expr.Elements(values, *equal.Array(&c.r.Frame))
 	}
 	if !equal.Null {
 		values = slices.DeleteFunc(values, types.Value.IsNull)
@@ -144,7 +145,7 @@ func (c *rangeCursor) edgeOf(b *KeyBound) edge {
 			c.over = c.over || i == 0
 			break
 		}
-		c.bounds = append(c.bounds, v)
+		c.bounds = append(c.bounds, *v)
 	}
 	if len(c.bounds) == from {
 		return edge{}

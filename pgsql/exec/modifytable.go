@@ -154,7 +154,7 @@ func (it *modifyTable) turn() {
 	var old Row
 	if clear(it.new); !action.Inserts {
 		for i, value := range it.Old {
-			it.old[i] = value(f)
+			it.old[i].Assign(value(f))
 		}
 		if old = (Row{Values: it.old, Table: uint32(it.Table(f).Int64()), Found: true}); it.RowID != nil {
 			old.RowID = it.RowID(f).Int64()
@@ -174,7 +174,7 @@ func (it *modifyTable) turn() {
 func (it *modifyTable) assign(a *Action, row []types.Value) {
 	it.r.assign(a.Shared)
 	for _, v := range a.Values {
-		row[v.Column] = v.Value(&it.r.Frame)
+		row[v.Column].Assign(v.Value(&it.r.Frame))
 	}
 }
 

@@ -73,7 +73,7 @@ type Assignment struct {
 
 func (r *Run) assign(list []Assignment) {
 	for i := range list {
-		r.Slots[list[i].Slot] = list[i].Value(&r.Frame)
+		r.Slots[list[i].Slot].Assign(list[i].Value(&r.Frame))
 	}
 }
 
@@ -131,7 +131,7 @@ func (it *valuesScan) next() bool {
 		rowstore.Cut(row.Record, it.r.Slots, it.Slots)
 	}
 	for i, value := range row.Values {
-		it.r.Slots[it.Slots[i]] = value(&it.r.Frame)
+		it.r.Slots[it.Slots[i]].Assign(value(&it.r.Frame))
 	}
 	it.at++
 	return true

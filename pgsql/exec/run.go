@@ -70,7 +70,7 @@ type Run struct {
 	snapshot storage.Snapshot
 	root     iterator
 	over     bool
-	subplans []func() types.Value // each is opened when it is first needed
+	subplans []func() *types.Value // each is opened when it is first needed
 	shared   map[expr.Slot]*sharedRows
 	writes   []*sharedRows // the queries of WITH that write, in their order
 	read     []int         // the numbers among Plan.First that are done
@@ -83,7 +83,7 @@ func (p *Plan) Start(snapshot storage.Snapshot, env *builtin.Env, params []types
 	r := &Run{plan: p, snapshot: snapshot}
 	r.Init(p.Layout, env, params)
 	if p.SubPlans != nil {
-		r.subplans, r.Subquery = make([]func() types.Value, len(p.SubPlans)), r.runSubPlan
+		r.subplans, r.Subquery = make([]func() *types.Value, len(p.SubPlans)), r.runSubPlan
 	}
 	return r
 }
@@ -205,9 +205,9 @@ type stash struct {
 }
 
 func (s *stash) save(r *Run, slots []expr.Slot) {
-	s.values, s.full = s.values[:0], true
-	for _, slot := range slots {
-		s.values = append(s.values, r.Slots[slot])
+	s.values, s.full = slices.Grow(s.values[:0], len(slots))[:len(slots)], true
+	for i, slot := range slots {
+		s.values[i].Assign(&r.Slots[slot])
 	}
 }
 
@@ -215,7 +215,7 @@ func (s *stash) save(r *Run, slots []expr.Slot) {
 func (s *stash) restore(r *Run, slots []expr.Slot) {
 	if s.full {
 		for i, slot := range slots {
-			r.Slots[slot] = s.values[i]
+			r.Slots[slot].Assign(&s.values[i])
 		}
 	}
 	s.full = false

@@ -35,7 +35,7 @@ const (
 	HashedAny                    // the same, by a hash table of the rows
 )
 
-func (r *Run) runSubPlan(number int) types.Value {
+func (r *Run) runSubPlan(number int) *types.Value {
 	if r.subplans[number] == nil {
 		r.subplans[number] = (&subPlan{SubPlan: &r.plan.SubPlans[number], r: r}).value
 	}
@@ -51,17 +51,17 @@ type subPlan struct {
 	hashed *hashedRows
 }
 
-func (s *subPlan) value() types.Value {
+func (s *subPlan) value() *types.Value {
 	if s.input == nil {
 		s.input = s.Input.open(s.r)
 	}
 	if s.Kind == HashedAny {
-		return s.lookUp()
+		s.result = s.lookUp()
 	} else if s.changed(s.r, &s.Dependence) {
 		s.input.rewind()
 		s.result = s.compute()
 	}
-	return s.result
+	return &s.result
 }
 
 func (s *subPlan) compute() (v types.Value) {
@@ -84,9 +84,9 @@ func (s *subPlan) anyOf(rows iterator) types.Value {
 	result := types.BoolValue(false)
 	for rows.next() {
 		if v := s.Value(&s.r.Frame); v.IsNull() {
-			result = v
+			result = *v
 		} else if v.Bool() {
-			return v
+			return *v
 		}
 	}
 	return result

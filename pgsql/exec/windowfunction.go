@@ -28,7 +28,7 @@ func (c *WindowCall) appendValues(r *Run, record []byte) []byte {
 	for _, arg := range c.Args {
 		var v types.Value
 		if passes.Bool() {
-			v = arg(&r.Frame)
+			v = *arg(&r.Frame)
 		}
 		record = rowstore.AppendValue(record, &v)
 	}

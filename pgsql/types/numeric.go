@@ -254,11 +254,46 @@ func NumericOf(v Value) Numeric {
 	if v.Kind == Int {
 		return NumericInt(v.Int64())
 	}
-	n, err := parseNumeric(v.Bytes)
+	return StoredNumeric(v.Bytes)
+}
+
+// StoredNumeric is NumericOf for the text of a value.
+func StoredNumeric(text []byte) Numeric {
+	if n, ok := plainNumeric(text); ok {
+		return n
+	}
+	n, err := parseNumeric(text)
 	if err != nil {
 		return NumericNaN()
 	}
 	return n
+}
+
+// plainNumeric reads the most common kind of number: a short one that begins with a digit, and has at most a point besides.
+func plainNumeric(text []byte) (n Numeric, ok bool) {
+	if len(text) == 0 || len(text) >= len(pow10Small) {
+		return n, false
+	}
+	point := 0
+	for i, c := range text {
+		if digit := c - '0'; digit <= 9 {
+			n.small = n.small*10 + int64(digit)
+		} else if c != '.' || i == 0 || point > 0 {
+			return n, false
+		} else {
+			point, n.scale = i, int32(len(text)-i-1)
+		}
+	}
+	return n, true
+}
+
+// Work is about how many nanoseconds it takes to read, to print or to multiply n.
+func (n Numeric) Work() int {
+	if n.big == nil {
+		return 10 + int(n.scale)
+	}
+	digits := n.big.BitLen()/3 + int(n.scale)
+	return digits * int(math.Sqrt(float64(digits)))
 }
 
 // Value returns the storage form of n.

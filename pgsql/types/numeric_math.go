@@ -76,6 +76,9 @@ func align(n, m Numeric) (Numeric, Numeric) {
 
 // Add returns n + m.
 func (n Numeric) Add(m Numeric) (Numeric, error) {
+	if sum := n.small + m.small; n.form|m.form == numericFinite && n.big == nil && m.big == nil && n.scale == m.scale && (sum > n.small) == (m.small > 0) {
+		return Numeric{small: sum, scale: n.scale}, nil
+	}
 	if n.form != numericFinite || m.form != numericFinite {
 		return addSpecial(n, m), nil
 	}

@@ -2,6 +2,7 @@ package types
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math/big"
 	"strconv"
@@ -265,13 +266,11 @@ func compareDecimal(a, b []byte) int {
 	if wholea != wholeb {
 		return wholea - wholeb
 	}
-	if c := bytes.Compare(a[:wholea], b[:wholeb]); c != 0 {
-		return c
-	}
-	a, b = fraction(a, wholea), fraction(b, wholeb)
 	n := min(len(a), len(b))
-	if c := bytes.Compare(a[:n], b[:n]); c != 0 {
-		return c
+	for i := range n { // the points are in the same place
+		if a[i] != b[i] {
+			return cmp.Compare(a[i], b[i])
+		}
 	}
 	if anyNonZero(a[n:]) {
 		return 1
@@ -300,7 +299,7 @@ func fraction(s []byte, whole int) []byte {
 
 func anyNonZero(s []byte) bool {
 	for _, c := range s {
-		if c != '0' {
+		if c > '0' {
 			return true
 		}
 	}

@@ -34,6 +34,10 @@ func (v *Value) Set(kind Kind, number int64, bytes []byte) {
 	v.Kind, v.num, v.Bytes = kind, number, bytes
 }
 
+// Assign is *v = *from, but faster for a value that has just been Set: the processor cannot pass the stores of its fields on to
+// the wide loads of a plain copy.
+func (v *Value) Assign(from *Value) { v.Set(from.Kind, from.num, from.Bytes) }
+
 // IntValue returns the INTEGER v.
 func IntValue(v int64) Value { return Value{Kind: Int, num: v} }
 

@@ -2,13 +2,14 @@ package expr
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/types"
 )
 
 // Eval computes a value.
-type Eval func(*Frame) types.Value
+type Eval func(*Frame) *types.Value
 
 // Test tells whether a condition is true. It is not where the condition is NULL.
 type Test func(*Frame) bool
@@ -48,12 +49,12 @@ func (c *Compiler) Eval(x *Expr) Eval {
 	c.constant = true
 	compute, at := c.node(x), c.newConstant()
 	c.constant = false
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		k := &f.constants[at]
 		if !k.known {
-			k.value, k.known = compute(f), true
+			k.value, k.known = *compute(f), true
 		}
-		return k.value
+		return &k.value
 	}
 }
 
@@ -67,22 +68,22 @@ func (c *Compiler) newConstant() int {
 	return c.Layout.constants - 1
 }
 
-func (c *Compiler) newBuffer() int {
-	c.Layout.buffers++
-	return c.Layout.buffers - 1
+func (c *Compiler) newResult() int {
+	c.Layout.results++
+	return c.Layout.results - 1
 }
 
 func (c *Compiler) node(x *Expr) Eval {
 	switch x.Kind {
 	case Const:
-		v := x.Value
-		return func(*Frame) types.Value { return v }
+		v := new(x.Value)
+		return func(*Frame) *types.Value { return v }
 	case Param:
 		n := x.Number - 1
-		return func(f *Frame) types.Value { return f.Params[n] }
+		return func(f *Frame) *types.Value { return &f.Params[n] }
 	case Column:
 		slot := x.Slot
-		return func(f *Frame) types.Value { return f.Slots[slot] }
+		return func(f *Frame) *types.Value { return &f.Slots[slot] }
 	case Call:
 		return c.call(x)
 	case Native:
@@ -103,13 +104,13 @@ func (c *Compiler) node(x *Expr) Eval {
 		return c.connective(x)
 	case Not:
 		arg := c.Eval(x.Args[0])
-		return func(f *Frame) types.Value {
+		return func(f *Frame) *types.Value {
 			v := arg(f)
 			return truth(!v.Bool(), v.IsNull())
 		}
 	case IsNull:
 		arg := c.Eval(x.Args[0])
-		return func(f *Frame) types.Value { return types.BoolValue(arg(f).IsNull()) }
+		return func(f *Frame) *types.Value { return Boolean(arg(f).IsNull()) }
 	case Case:
 		return c.cases(x)
 	case Coalesce:
@@ -119,26 +120,45 @@ func (c *Compiler) node(x *Expr) Eval {
 	case Concat:
 		return c.concat(x)
 	case Let:
-		value, body, slot := c.Eval(x.Args[0]), c.Eval(x.Args[1]), x.Slot
-		return func(f *Frame) types.Value {
-			f.Slots[slot] = value(f)
-			return body(f)
-		}
+		return c.let(x)
 	case Operator:
 		return c.Eval(x.Args[0])
 	case Counter:
-		return func(f *Frame) types.Value {
+		at := c.newResult()
+		return func(f *Frame) *types.Value {
 			f.counter++
-			return types.IntValue(f.counter)
+			return f.results[at].integer(f.counter)
 		}
 	case Subquery:
 		constant := c.constant
 		c.constant = false
 		number := x.Query.Number()
 		c.constant = constant
-		return func(f *Frame) types.Value { return f.Subquery(number) }
+		return c.copied(func(f *Frame) *types.Value { return f.Subquery(number) })
 	}
 	panic(fmt.Sprintf("cannot compile an expression of kind %d", x.Kind))
+}
+
+func (c *Compiler) let(x *Expr) Eval {
+	value, body, slot := c.Eval(x.Args[0]), c.Eval(x.Args[1]), x.Slot
+	return c.copied(func(f *Frame) *types.Value {
+		f.Slots[slot].Assign(value(f))
+		return body(f)
+	})
+}
+
+// copied gives a node a result of its own. That is for a value which another use of the same node would overwrite.
+func (c *Compiler) copied(eval Eval) Eval {
+	at := c.newResult()
+	return func(f *Frame) *types.Value {
+		v := eval(f)
+		if len(v.Bytes) > resultBytesMax {
+			return new(*v)
+		}
+		own := &f.results[at].value
+		own.Assign(v)
+		return own
+	}
 }
 
 // arguments returns a function that computes the operands of x, into a range of the frame that is its own.
@@ -150,45 +170,48 @@ func (c *Compiler) arguments(x *Expr) func(*Frame) []types.Value {
 	return func(f *Frame) []types.Value {
 		args := f.arguments[from:to:to]
 		for i, eval := range evals {
-			args[i] = eval(f)
+			args[i].Assign(eval(f))
 		}
 		return args
 	}
 }
 
 func (c *Compiler) call(x *Expr) Eval {
-	routine := x.Routine
+	routine, at := x.Routine, c.newResult()
 	if op := routine.OverIntegers(); op != nil && len(x.Args) == 2 {
 		left, right := c.Eval(x.Args[0]), c.Eval(x.Args[1])
-		return func(f *Frame) types.Value {
+		return func(f *Frame) *types.Value {
 			a, b := left(f), right(f)
 			if a.IsNull() || b.IsNull() {
-				return types.Value{}
+				return null
 			}
 			n, err := op(a.Int64(), b.Int64())
 			Check(err)
-			return types.IntValue(n)
+			return f.results[at].integer(n)
 		}
 	}
-	arguments, buffer := c.arguments(x), c.newBuffer()
-	return func(f *Frame) types.Value {
+	if routine.OverNumerics() != nil {
+		return printed(c.arithmetic(x), at)
+	}
+	arguments := c.arguments(x)
+	return func(f *Frame) *types.Value {
 		args := arguments(f)
 		v, err := routine.Call(f.Env, args)
-		if Check(err); v.Kind >= types.Text {
-			if f.keep(buffer, &v); len(v.Bytes) > bufferBytesMax {
-				clear(args) // a chain of calls must not hold all its large values
-			}
+		Check(err)
+		kept := f.results[at].keep(v.Kind, v.Int64(), v.Bytes)
+		if len(v.Bytes) > resultBytesMax {
+			clear(args) // a chain of calls must not hold all its large values
 		}
-		return v
+		return kept
 	}
 }
 
 func (c *Compiler) lookup(x *Expr) Eval {
 	arguments, sql := c.arguments(x), x.Name
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		v, err := f.Env.Compute(sql, arguments(f))
 		Check(err)
-		return v
+		return &v
 	}
 }
 
@@ -214,44 +237,42 @@ var natives = map[string]func(args []types.Value, buffer []byte) types.Value{
 }
 
 func (c *Compiler) native(x *Expr) Eval {
-	arguments, compute, strict, buffer := c.arguments(x), natives[x.Name], x.Name != typeOf, c.newBuffer()
+	arguments, compute, strict, at := c.arguments(x), natives[x.Name], x.Name != typeOf, c.newResult()
 	const digitsMax = 20
-	return func(f *Frame) types.Value {
-		args := arguments(f)
+	return func(f *Frame) *types.Value {
+		args, own := arguments(f), &f.results[at]
 		if strict && (args[0].IsNull() || args[len(args)-1].IsNull()) {
-			return types.Value{}
+			return null
 		}
-		if f.buffers[buffer] == nil {
-			f.buffers[buffer] = make([]byte, 0, digitsMax)
+		if own.memory == nil {
+			own.memory = make([]byte, 0, digitsMax)
 		}
-		v := compute(args, f.buffers[buffer])
-		v.Bytes = v.Bytes[:len(v.Bytes):len(v.Bytes)]
-		return v
+		v := compute(args, own.memory)
+		own.value.Set(v.Kind, v.Int64(), slices.Clip(v.Bytes))
+		return &own.value
 	}
 }
 
 func (c *Compiler) concat(x *Expr) Eval {
-	arguments, buffer := c.arguments(x), c.newBuffer()
-	return func(f *Frame) types.Value {
+	arguments, at := c.arguments(x), c.newResult()
+	return func(f *Frame) *types.Value {
 		args, size := arguments(f), 0
 		for i := range args {
 			if args[i].IsNull() {
-				return types.Value{}
+				return null
 			}
 			size += len(args[i].Bytes)
 		}
 		Check(f.Meter.Room(size))
-		text := f.buffers[buffer][:0]
+		text := f.results[at].memory[:0]
 		if size > cap(text) || text == nil {
-			if text = make([]byte, 0, size); size <= bufferBytesMax {
-				f.buffers[buffer] = text
-			}
+			text = make([]byte, 0, size)
 		}
 		for i := range args {
 			text = append(text, args[i].Bytes...)
 		}
 		clear(args)
-		return types.TextBytes(text[:size:size])
+		return f.results[at].text(text)
 	}
 }
 
@@ -262,7 +283,7 @@ func (c *Compiler) cases(x *Expr) Eval {
 		whens[i], results[i] = c.Test(x.Args[2*i]), c.Eval(x.Args[2*i+1])
 	}
 	results[n] = c.Eval(x.Args[2*n])
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		for i, when := range whens {
 			if when(f) {
 				return results[i](f)
@@ -274,7 +295,7 @@ func (c *Compiler) cases(x *Expr) Eval {
 
 func (c *Compiler) coalesce(x *Expr) Eval {
 	args := c.Evals(x.Args)
-	return func(f *Frame) (v types.Value) {
+	return func(f *Frame) (v *types.Value) {
 		for _, arg := range args {
 			if v = arg(f); !v.IsNull() {
 				break
@@ -286,7 +307,7 @@ func (c *Compiler) coalesce(x *Expr) Eval {
 
 func (c *Compiler) extreme(x *Expr) Eval {
 	arguments, op, order := c.arguments(x), x.Op, x.Order
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		args := arguments(f)
 		best := &args[0]
 		for i := range args {
@@ -294,6 +315,6 @@ func (c *Compiler) extreme(x *Expr) Eval {
 				best = v
 			}
 		}
-		return *best
+		return best
 	}
 }

@@ -6,12 +6,26 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// truth returns a boolean of SQL's three values.
-func truth(value, null bool) types.Value {
-	if null {
-		return types.Value{}
+// The values that conditions give. Nobody changes them.
+var (
+	null    = &types.Value{}
+	yes, no = new(types.BoolValue(true)), new(types.BoolValue(false))
+)
+
+// Boolean returns a value that must not be changed.
+func Boolean(value bool) *types.Value {
+	if value {
+		return yes
 	}
-	return types.BoolValue(value)
+	return no
+}
+
+// truth returns a boolean of SQL's three values.
+func truth(value, unknown bool) *types.Value {
+	if unknown {
+		return null
+	}
+	return Boolean(value)
 }
 
 // Filter compiles the AND of some conditions. The result is nil where there is none.
@@ -81,31 +95,25 @@ func (c *Compiler) eachTest(xs []*Expr) []Test {
 
 // compareTest reads a column in its slot, which most conditions have on their left.
 func (c *Compiler) compareTest(x *Expr) Test {
-	op, order, slot := x.Op, x.Order, x.Args[0].Slot
-	if x.Args[0].Kind == Column && x.Args[1].Kind == Const && !x.Args[1].Value.IsNull() {
-		b := x.Args[1].Value
-		return func(f *Frame) bool {
-			a := &f.Slots[slot]
-			return !a.IsNull() && op.Holds(order.Compare(a, &b))
-		}
+	op, order := x.Op, x.Order
+	if x.Args[0].Kind == Column {
+		slot, right := x.Args[0].Slot, c.Eval(x.Args[1])
+		return func(f *Frame) bool { return order.holds(&f.Slots[slot], op, right(f)) }
 	}
 	left, right := c.Eval(x.Args[0]), c.Eval(x.Args[1])
-	return func(f *Frame) bool {
-		a, b := left(f), right(f)
-		return !a.IsNull() && !b.IsNull() && op.Holds(order.Compare(&a, &b))
-	}
+	return func(f *Frame) bool { return order.holds(left(f), op, right(f)) }
 }
 
 func (c *Compiler) compare(x *Expr) Eval {
 	left, right, op, order := c.Eval(x.Args[0]), c.Eval(x.Args[1]), x.Op, x.Order
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		a, b := left(f), right(f)
 		if op&nullSafe != 0 {
-			return types.BoolValue(order.Same(&a, &b) == (op == NotDistinct))
+			return Boolean(order.Same(a, b) == (op == NotDistinct))
 		} else if a.IsNull() || b.IsNull() {
-			return types.Value{}
+			return null
 		}
-		return types.BoolValue(op.Holds(order.Compare(&a, &b)))
+		return Boolean(op.Holds(order.Compare(a, b)))
 	}
 }
 
@@ -114,32 +122,32 @@ func (c *Compiler) rowCompare(x *Expr) Eval {
 	for i, field := range x.Args {
 		operands[i], orders[i] = c.Evals(field.Args), field.Order
 	}
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		order := 0
 		for i := 0; i < len(operands) && order == 0; i++ {
 			a, b := operands[i][0](f), operands[i][1](f)
 			if a.IsNull() || b.IsNull() {
-				return types.Value{}
+				return null
 			}
-			order = orders[i].Compare(&a, &b)
+			order = orders[i].Compare(a, b)
 		}
-		return types.BoolValue(op.Holds(order))
+		return Boolean(op.Holds(order))
 	}
 }
 
 // connective computes AND or OR from the left, and stops at an operand that decides.
 func (c *Compiler) connective(x *Expr) Eval {
 	args, decides := c.Evals(x.Args), x.Kind == Or
-	return func(f *Frame) types.Value {
-		null := false
+	return func(f *Frame) *types.Value {
+		unknown := false
 		for _, arg := range args {
 			if v := arg(f); v.IsNull() {
-				null = true
+				unknown = true
 			} else if v.Bool() == decides {
 				return v
 			}
 		}
-		return truth(!decides, null)
+		return truth(!decides, unknown)
 	}
 }
 
@@ -148,21 +156,21 @@ func (c *Compiler) in(x *Expr) Eval {
 	if !slices.ContainsFunc(x.Args[1:], func(item *Expr) bool { return !item.Invariant() }) {
 		return c.inSet(left, order, func(f *Frame) (values []types.Value, null bool) {
 			for _, item := range items {
-				values = append(values, item(f))
+				values = append(values, *item(f))
 			}
 			return values, false
 		})
 	}
-	return func(f *Frame) types.Value {
-		a, null := left(f), false
+	return func(f *Frame) *types.Value {
+		a, unknown := left(f), false
 		for _, item := range items {
 			if b := item(f); a.IsNull() || b.IsNull() {
-				null = true
-			} else if order.Same(&a, &b) {
-				return types.BoolValue(true)
+				unknown = true
+			} else if order.Same(a, b) {
+				return Boolean(true)
 			}
 		}
-		return truth(false, null)
+		return truth(false, unknown)
 	}
 }
 
@@ -193,25 +201,25 @@ func (c *Compiler) inArray(x *Expr) Eval {
 	if x.Args[1].Invariant() {
 		return c.inSet(left, order, func(f *Frame) ([]types.Value, bool) {
 			v := array(f)
-			return Elements(nil, v), v.IsNull()
+			return Elements(nil, *v), v.IsNull()
 		})
 	}
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		a, list := left(f), array(f)
 		if list.IsNull() {
 			return list
 		}
 		f.Charge(len(list.Bytes))
-		r, null := types.ReadArray(list.Bytes), false
+		r, unknown := types.ReadArray(list.Bytes), false
 		for r.Next() {
 			if a.IsNull() || r.Elem.IsNull() {
-				null = true
-			} else if order.Same(&a, &r.Elem) {
-				return types.BoolValue(true)
+				unknown = true
+			} else if order.Same(a, &r.Elem) {
+				return Boolean(true)
 			}
 		}
 		Check(r.Err())
-		return truth(false, null)
+		return truth(false, unknown)
 	}
 }
 
@@ -221,11 +229,28 @@ type valueSet struct {
 	null   bool          // the list has a NULL, or is NULL itself
 }
 
+func (s *valueSet) has(v *types.Value, order *Order) bool {
+	const fewValues = 4 // are sooner tested for equality than searched
+	values := s.values
+	for len(values) > fewValues {
+		if middle := len(values) / 2; order.Compare(v, &values[middle]) < 0 {
+			values = values[:middle]
+		} else {
+			values = values[middle:]
+		}
+	}
+	for i := range values {
+		if order.Same(v, &values[i]) {
+			return true
+		}
+	}
+	return false
+}
+
 // inSet looks for a value in a list that is the same for all rows. list also tells whether the list itself is NULL.
 func (c *Compiler) inSet(left Eval, order Order, list func(*Frame) ([]types.Value, bool)) Eval {
 	at := c.newConstant()
-	compare := func(a, b types.Value) int { return order.Compare(&a, &b) }
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		v, set := left(f), f.constants[at].set
 		if set == nil {
 			all, null := list(f)
@@ -233,36 +258,36 @@ func (c *Compiler) inSet(left Eval, order Order, list func(*Frame) ([]types.Valu
 			set.values = slices.DeleteFunc(all, types.Value.IsNull)
 			slices.SortFunc(set.values, func(a, b types.Value) int {
 				f.Charge(1 + len(a.Bytes))
-				return compare(a, b)
+				return order.Compare(&a, &b)
 			})
 			f.constants[at].set = set
 		}
 		if v.IsNull() {
 			return truth(false, set.null || len(set.values) > 0)
 		}
-		_, found := slices.BinarySearchFunc(set.values, v, compare)
+		found := set.has(v, &order)
 		return truth(found, !found && set.null)
 	}
 }
 
 func (c *Compiler) anyElement(x *Expr) Eval {
 	array, test, slot := c.Eval(x.Args[0]), c.Eval(x.Args[1]), x.Slot
-	return func(f *Frame) types.Value {
+	return func(f *Frame) *types.Value {
 		list := array(f)
 		if list.IsNull() {
 			return list
 		}
-		r, null := types.ReadArray(list.Bytes), false
+		r, unknown := types.ReadArray(list.Bytes), false
 		for r.Next() {
 			f.Charge(1 + len(r.Elem.Bytes))
-			f.Slots[slot] = r.Elem
+			f.Slots[slot].Assign(&r.Elem)
 			if v := test(f); v.IsNull() {
-				null = true
+				unknown = true
 			} else if v.Bool() {
-				return v
+				return yes
 			}
 		}
 		Check(r.Err())
-		return truth(false, null)
+		return truth(false, unknown)
 	}
 }

@@ -1,12 +1,14 @@
 package expr
 
 import (
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 )
 
 // Layout says how large the Frame of a plan is.
-type Layout struct{ slots, arguments, buffers, constants int }
+type Layout struct{ slots, arguments, results, constants int }
 
 // Frame has all that changes while a query runs.
 type Frame struct {
@@ -15,12 +17,12 @@ type Frame struct {
 	Env    *builtin.Env
 	Meter  *types.Meter
 	// Subquery runs the sub-query with a number (Query.Number).
-	Subquery func(number int) types.Value
+	Subquery func(number int) *types.Value
 	// Scratch is memory for Order.Hash.
 	Scratch []byte
 
 	arguments []types.Value // each call has a range of them
-	buffers   [][]byte      // each call has one for its result
+	results   []result      // each call has one
 	constants []constant    // of the expressions that are Invariant
 	counter   int64
 }
@@ -36,7 +38,7 @@ type constant struct {
 func (f *Frame) Init(l Layout, env *builtin.Env, params []types.Value) {
 	values := make([]types.Value, 1+l.slots+l.arguments)
 	f.Slots, f.arguments = values[:1+l.slots], values[1+l.slots:]
-	f.buffers, f.constants = make([][]byte, l.buffers), make([]constant, l.constants)
+	f.results, f.constants = make([]result, l.results), make([]constant, l.constants)
 	f.Params, f.Env, f.Meter = params, env, env.Meter()
 }
 
@@ -49,19 +51,44 @@ func (f *Frame) Forget(params []types.Value) {
 // Charge counts work in units of about a nanosecond, and ends the query if it has been canceled.
 func (f *Frame) Charge(work int) { Check(f.Meter.Charge(work)) }
 
-// bufferBytesMax is the size of a result above which its call keeps no memory for the next one.
-const bufferBytesMax = 16 << 10
+// result is where a call keeps its value.
+type result struct {
+	value  types.Value
+	memory []byte
+}
 
-// keep copies the result of a function to the buffer of its call: the next function would overwrite it.
-func (f *Frame) keep(buffer int, v *types.Value) {
-	if len(v.Bytes) > bufferBytesMax {
-		*v = v.Clone()
-	} else if len(v.Bytes) > 0 {
-		f.buffers[buffer] = append(f.buffers[buffer][:0], v.Bytes...)
-		v.Bytes = f.buffers[buffer][:len(v.Bytes):len(v.Bytes)]
-	} else {
-		v.Bytes = []byte{}
+// resultBytesMax is the size of a value above which its call keeps neither it nor memory for the next one.
+const resultBytesMax = 16 << 10
+
+// keep copies the value of a function, which the next function would overwrite.
+func (r *result) keep(kind types.Kind, number int64, bytes []byte) *types.Value {
+	switch {
+	case kind < types.Text:
+	case len(bytes) > resultBytesMax:
+		return &types.Value{Kind: kind, Bytes: slices.Clip(slices.Clone(bytes))}
+	case len(bytes) > 0:
+		r.memory = append(r.memory[:0], bytes...)
+		bytes = slices.Clip(r.memory)
+	default:
+		bytes = []byte{}
 	}
+	r.value.Set(kind, number, bytes)
+	return &r.value
+}
+
+func (r *result) integer(n int64) *types.Value {
+	r.value.Set(types.Int, n, nil)
+	return &r.value
+}
+
+// text takes a text that was appended to r.memory[:0].
+func (r *result) text(bytes []byte) *types.Value {
+	if len(bytes) > resultBytesMax {
+		return new(types.TextBytes(slices.Clip(bytes)))
+	}
+	r.memory = bytes
+	r.value.Set(types.Text, 0, slices.Clip(bytes))
+	return &r.value
 }
 
 // failure is the panic of Fail.

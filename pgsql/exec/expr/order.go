@@ -1,6 +1,7 @@
 package expr
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"math"
@@ -65,15 +66,32 @@ func (o *Order) Compare(a, b *types.Value) int {
 	switch {
 	case a.Kind == types.Int && b.Kind == types.Int:
 		return cmp.Compare(a.Int64(), b.Int64())
-	case o.compare != nil && a.Kind == b.Kind && a.Kind >= types.Text:
+	case a.Kind != b.Kind || a.Kind < types.Text:
+		return types.CompareNative(*a, *b)
+	case o.compare != nil:
 		return o.compare(a.Bytes, b.Bytes)
 	}
-	return types.CompareNative(*a, *b)
+	return bytes.Compare(a.Bytes, b.Bytes)
+}
+
+// holds tells whether a comparison is true, which it is not with NULL.
+func (o *Order) holds(a *types.Value, op Comparison, b *types.Value) bool {
+	switch {
+	case a.Kind == types.Int && b.Kind == types.Int:
+		return op.Holds(cmp.Compare(a.Int64(), b.Int64()))
+	case a.Kind == types.Null || b.Kind == types.Null:
+		return false
+	case op == Equal:
+		return o.Same(a, b)
+	}
+	return op.Holds(o.Compare(a, b))
 }
 
 // Same tells whether two values are equal, or both NULL.
 func (o *Order) Same(a, b *types.Value) bool {
 	switch {
+	case a.Kind == types.Int && b.Kind == types.Int:
+		return a.Int64() == b.Int64()
 	case a.Kind == types.Null || b.Kind == types.Null:
 		return a.Kind == b.Kind
 	case a.Kind == types.Text && b.Kind == types.Text && o.compare == nil:

@@ -132,6 +132,9 @@ func (p *planner) selectivity(quals []*expr.Expr, own expr.Slots) float64 {
 	share := 1.0
 	var bounds []restriction // of which the other side has not been met yet
 	for _, x := range quals {
+		if follow := p.boundsOf(x, own); len(follow) == 1 { // it may be one side of a range
+			x = follow[0]
+		}
 		r, ok := comparisonOf(x, own)
 		if !ok || r.op == expr.Equal || r.op&expr.NotEqual == expr.NotEqual || r.op == expr.NotDistinct {
 			share *= p.share(x, own)
@@ -376,7 +379,7 @@ func valuesOf(xs []*expr.Expr) func(*distribution.Facts) (values []types.Value, 
 			frame.Init(compiler.Layout, env, facts.Params)
 		}
 		for _, eval := range evals {
-			values = append(values, eval(&frame))
+			values = append(values, *eval(&frame))
 		}
 		return values, true
 	}

@@ -185,7 +185,12 @@ func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.A
 	input := in.build(below)
 	node := exec.Aggregate{Input: s.input(input), Keys: groupKeys(keys), Kept: append(slotList(keys), input.kept(need.Without(slotsOfKeys(keys)))...)}
 	for _, c := range calls {
-		call := exec.AggregateCall{AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter)), Args: s.evals(c.args)}
+		call := exec.AggregateCall{AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter))}
+		if c.Routine != nil && c.Routine.OverNumerics() {
+			call.Numeric = s.numeric(c.args[0])
+		} else {
+			call.Args = s.evals(c.args)
+		}
 		if call.Collects = c.Routine != nil && c.Routine.Collects(); c.order != nil {
 			for i, x := range c.inputs {
 				call.Inputs = append(call.Inputs, exec.Assignment{Slot: c.slots[i], Value: s.eval(x)})

@@ -89,10 +89,10 @@ func (pruned *pruning) compile(s *step) func(*expr.Frame, []int) []int {
 		asked, count := slices.Clone(shapes), 0
 		for i := range asked {
 			for _, value := range lists[i] {
-				asked[i].values = append(asked[i].values, value(f))
+				asked[i].values = append(asked[i].values, *value(f))
 			}
 			if arrays[i] != nil {
-				asked[i].values = expr.Elements(asked[i].values, arrays[i](f))
+				asked[i].values = expr.Elements(asked[i].values, *arrays[i](f))
 			}
 			count += len(asked[i].values)
 		}

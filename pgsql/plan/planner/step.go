@@ -108,6 +108,11 @@ func (s *step) evals(xs []*expr.Expr) []expr.Eval {
 	return s.p.compiler.Evals(xs)
 }
 
+func (s *step) numeric(x *expr.Expr) expr.Numeric {
+	defer s.compiling(x)()
+	return s.p.compiler.Numeric(x)
+}
+
 // test compiles conditions. As in PostgreSQL, plain comparisons come first, and may guard the others. The costly ones come
 // last. The result is nil for none.
 func (s *step) test(quals []*expr.Expr) expr.Test {
