@@ -23,7 +23,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-functions bench-collations bench-micro pg-compare regress docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-micro pg-compare regress docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -162,6 +162,9 @@ bench-large: build ## statements over whole tables beside PostgreSQL, with probe
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
 	scripts/with-postgres.sh scripts/bench-queries.sh
+
+bench-tpch: build ## the 22 queries of TPC-H at scale 1, beside PostgreSQL
+	scripts/with-postgres.sh scripts/bench-queries.sh tpch
 
 bench-backup: build ## backup and restore beside pgBackRest, and what the continuous archive costs
 	scripts/bench-backup.sh
