@@ -39,15 +39,17 @@ func picker(random *rand.Rand) func(list string) string {
 
 // Settings under which most statements get other plans than those that the planner would choose.
 const (
-	withoutHashing = "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; "
+	withoutHashing = "SET enable_seqscan = off; SET enable_hashagg = off; SET enable_hashjoin = off; SET enable_mergejoin = off; "
 	withoutIndexes = "SET enable_indexscan = off; SET enable_bitmapscan = off; SET enable_nestloop = off; "
+	byMerging      = "SET enable_hashjoin = off; SET enable_nestloop = off; "
+	inParallel     = "SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0; "
 )
 
-// wantSameRows compares the rows of the chosen plan with those of two others.
+// wantSameRows compares the rows of the chosen plan with those of others.
 func wantSameRows(t *testing.T, n *sqltest.Node, sql string) {
 	t.Helper()
 	want := sortedRows(t, n, sql)
-	for _, before := range []string{withoutHashing, withoutIndexes} {
+	for _, before := range []string{withoutHashing, withoutIndexes, byMerging, inParallel + withoutIndexes} {
 		if got := sortedRows(t, n, before+sql); !slices.Equal(got, want) {
 			t.Errorf("%s%s\n got %.300s\nwant %.300s", before, sql, fmt.Sprint(got), fmt.Sprint(want))
 		}

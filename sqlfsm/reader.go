@@ -86,7 +86,7 @@ func (s *Store) borrow(ctx context.Context) (*Reader, error) {
 		return nil, err
 	}
 	r.own, r.Conn, r.Env = own, own.conn, own.env
-	s.readers.started(&r.lease, own.conn.Interrupt)
+	s.readers.started(&r.lease, own.conn.Interrupt, own.conn)
 	return r, nil
 }
 
@@ -126,6 +126,7 @@ func (r *Reader) Release() {
 // lease is the right to use a connection, and to pin a state with it.
 type lease struct {
 	store      *Store
+	conn       *sqlite.Conn // of a Reader, once it has started
 	began      time.Time
 	generation uint64
 	keeps      bool          // its transaction may stay for the next
@@ -237,11 +238,11 @@ func (p *pool) admit(ctx context.Context, l *lease, want bool) (*connection, err
 	}
 }
 
-// started makes a lease endable. One that was ended already is interrupted now.
-func (p *pool) started(l *lease, end func()) {
+// started makes a lease endable. One that was ended already is interrupted now. conn is nil unless the lease is a Reader's.
+func (p *pool) started(l *lease, end func(), conn *sqlite.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	l.end = end
+	l.end, l.conn = end, conn
 	if l.cause != nil {
 		end()
 	}
@@ -262,6 +263,7 @@ func (p *pool) finished(l *lease) (current bool) {
 // giveBack takes a read connection back.
 func (p *pool) giveBack(own *connection, l *lease) {
 	own.turn.end()
+	own.cache.dismiss()
 	var err error
 	if !l.keeps {
 		err = own.conn.Rollback()

@@ -16,7 +16,7 @@ const (
 	favouredMax    = 4 // in a database
 
 	roomyKiB   = 64 << 10
-	roomyMax   = 2
+	roomyMax   = 3
 	roomyTurns = 5 // after which a query is long
 )
 
@@ -75,14 +75,37 @@ type growing struct {
 	conn     *sqlite.Conn
 	usualKiB int
 	grown    bool
+	worker   bool
 	needed   bool // a long query has run since the last look
 }
 
 func (g *growing) Pace(first bool, interrupted <-chan struct{}) {
+	if g.worker {
+		return
+	}
 	g.turn.Pace(first, interrupted)
-	if g.needed = g.needed || g.had > 0; g.had >= roomyTurns && !g.grown && roomy.take(roomyMax) {
+	if g.needed = g.needed || g.had > 0; g.had >= roomyTurns {
+		g.grow()
+	}
+}
+
+func (g *growing) grow() {
+	if !g.grown && roomy.take(roomyMax) {
 		g.grown = true
 		g.conn.SetCache(roomyKiB)
+	}
+}
+
+// serve makes the reader one of the workers, until dismiss. A parallel query is a long one.
+func (g *growing) serve() {
+	g.worker, g.needed = true, true
+	g.grow()
+}
+
+func (g *growing) dismiss() {
+	if g.worker {
+		g.worker = false
+		workers.giveBack()
 	}
 }
 

@@ -163,6 +163,7 @@ type Store struct {
 	fsm        FSM
 	readers    pool
 	turns      *turns
+	hired      atomic.Uint64 // how many leases were for workers
 	checkpoint checkpointer
 	reclaimer  reclaimer
 	progress   Progress

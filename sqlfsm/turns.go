@@ -107,6 +107,19 @@ func (q *turns) grantLocked(t *turn, now time.Time) {
 	q.holders = append(q.holders, holder{t, t.until})
 }
 
+// free returns how many places a long statement may fill with its workers, and whether other long statements run or wait.
+func (q *turns) free(now time.Time) (places int, others bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	running := len(q.waiting)
+	for _, h := range q.holders {
+		if now.Sub(h.until) <= turnGrace {
+			running++
+		}
+	}
+	return q.places - max(running-1, 0), running > 1
+}
+
 // leave ends a turn, or the wait for one.
 func (q *turns) leave(t *turn) {
 	q.mu.Lock()

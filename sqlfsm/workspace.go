@@ -94,7 +94,7 @@ func (w *Workspace) open(config WorkspaceConfig) (err error) {
 	}
 	w.view.overlay.OverflowTo(config.Space, config.PagesBytes)
 	w.Conn, w.Env = w.view.conn, w.view.env
-	s.readers.started(&w.lease, w.Conn.Interrupt)
+	s.readers.started(&w.lease, w.Conn.Interrupt, nil)
 	w.Env.Sequences = w.view.sequences
 	w.view.sequences.forget()
 	w.view.sequences.begin()

@@ -148,6 +148,9 @@ func (c *Client) open(ctx context.Context, p *Portal, conn *sqlite.Conn, env *bu
 	if err != nil {
 		return nil, err
 	}
+	if query.Parallel {
+		host.Crew = c.newCrew(p.Plan.Catalog, conn, env)
+	}
 	return c.queryOf(ctx, p, conn, env, resultset.NewExecution(query, conn, env, p.Params, host, c.use)), nil
 }
 

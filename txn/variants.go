@@ -19,6 +19,11 @@ func (c *Client) FactsOf(ctx context.Context, p *Portal) (*distribution.Facts, e
 	if !c.settings.GenericPlans && p.Plan.Kind != plan.Copy {
 		facts.Params = p.Params
 	}
+	if s := &c.settings.Parallel; !p.Cursor {
+		facts.Parallel = distribution.Parallel{
+			Workers: min(s.WorkersPerGather, s.Workers), SetupCost: s.SetupCost, TupleCost: s.TupleCost, TableBytesMin: s.TableBytesMin,
+		}
+	}
 	for i, name := range distribution.WaySettings {
 		if c.settings.Is(name, "off") {
 			facts.Off |= 1 << i

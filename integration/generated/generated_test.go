@@ -107,6 +107,13 @@ type run struct {
 	script       []string // what has changed the database
 }
 
+// plans are settings under which the small tables of a seed get the plans of large ones. No answer may depend on them.
+var plans = []string{
+	"RESET ALL",
+	"SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0",
+	"SET enable_hashjoin = off; SET enable_nestloop = off",
+}
+
 func start(t *testing.T, oracle string, kinds grammar, seed int) *run {
 	config, err := pgconn.ParseConfig(oracle)
 	if err != nil {
@@ -117,6 +124,7 @@ func start(t *testing.T, oracle string, kinds grammar, seed int) *run {
 	r.theirs, r.ours = r.newDatabase(config, "generated"), r.newDatabase(r.cluster.Nodes[0].Config(), "generated")
 	r.theirs.lax = "coalesce"
 	r.theirs.must("SET jit = off; SET max_parallel_workers_per_gather = 0; SET synchronous_commit = off")
+	r.ours.must(plans[seed%len(plans)])
 	t.Cleanup(func() {
 		if t.Failed() && *keep != "" {
 			if err := os.WriteFile(filepath.Join(*keep, fmt.Sprint(seed, ".sql")), []byte(strings.Join(r.script, "\n")+"\n"), 0o644); err != nil {

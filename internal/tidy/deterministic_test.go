@@ -28,7 +28,7 @@ var exempt = map[string]string{
 	"sqlfsm/reader.go": "age of leases", "sqlfsm/checkpoint.go": "age and size of the write-ahead log",
 	"sqlfsm/store.go": "configuration", "sqlfsm/turns.go": "turns of connections that do not apply",
 	"sqlfsm/reclaim.go": "pauses between steps that change no rows", "raftlog/durable/large.go": "pauses while a file is shortened",
-	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE",
+	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE", "sqlfsm/workers.go": "how many workers a query has",
 }
 
 var banned = map[string][]string{

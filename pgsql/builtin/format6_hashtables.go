@@ -109,7 +109,9 @@ func (h *hashRows) scan(e *Env, key []types.Value) (Rows, error) {
 		return nil, err
 	}
 	if len(key) > 0 {
-		return &hashScan{Scan: h.table.Find(key[0].Bytes), columns: h.columns}, nil
+		scan := &hashScan{columns: h.columns}
+		scan.Find(h.table, key[0].Bytes)
+		return scan, nil
 	}
 	return &hashScan{Scan: h.table.All(), columns: h.columns}, nil
 }

@@ -17,7 +17,21 @@ type Aggregate struct {
 	// Kept are the slots that have the values of the group's first row. The slots of Keys come first.
 	Kept  []expr.Slot
 	Calls []AggregateCall
+	Stage Stage
 }
+
+// Stage says which part of the work an Aggregate does. Below a Gather a partial one makes the states of each morsel, and above it
+// a final one combines these.
+type Stage uint8
+
+// The stages.
+const (
+	WholeStage Stage = iota
+	PartialStage
+	FinalStage
+)
+
+func (s Stage) String() string { return [...]string{"", "Partial", "Finalize"}[s] }
 
 // AggregateCall is the call of an aggregate function.
 type AggregateCall struct {
@@ -40,12 +54,14 @@ type AggregateCall struct {
 type accumulator struct {
 	r       *Run
 	calls   []AggregateCall
+	stage   Stage
 	args    []types.Value
 	sorters []*rowstore.Sorter // for each call; nil unless it sorts
 }
 
-func (r *Run) newAccumulator(calls []AggregateCall) accumulator {
-	a := accumulator{r: r, calls: calls, sorters: make([]*rowstore.Sorter, len(calls))}
+func (r *Run) newAccumulator(n *Aggregate) accumulator {
+	calls := n.Calls
+	a := accumulator{r: r, calls: calls, stage: n.Stage, sorters: make([]*rowstore.Sorter, len(calls))}
 	for i := range calls {
 		if calls[i].Sorting != nil {
 			a.sorters[i] = r.newSorter(calls[i].Sorting)
@@ -68,6 +84,10 @@ func (a *accumulator) begin(states []builtin.Aggregate) []builtin.Aggregate {
 func (a *accumulator) add(states []builtin.Aggregate) (grown int64) {
 	for i := range a.calls {
 		switch call := &a.calls[i]; {
+		case a.stage == FinalStage:
+			if partial := call.Args[0](&a.r.Frame); !partial.IsNull() {
+				expr.Check(states[i].(builtin.Combiner).Combine(a.r.Env, *partial))
+			}
 		case !a.r.passes(call.Filter):
 		case call.Sorting != nil:
 			a.r.assign(call.Inputs)
@@ -112,7 +132,13 @@ func (a *accumulator) finish(states []builtin.Aggregate) {
 				}
 			}
 		}
-		a.r.Slots[call.Slot] = resultOf(a.r, states[i])
+		if a.stage == PartialStage {
+			partial, err := states[i].(builtin.Combiner).Partial(a.r.Env)
+			expr.Check(err)
+			a.r.Slots[call.Slot] = partial.Clone()
+		} else {
+			a.r.Slots[call.Slot] = resultOf(a.r, states[i])
+		}
 	}
 }
 
@@ -127,7 +153,7 @@ type aggregate struct {
 }
 
 func (n *Aggregate) open(r *Run) iterator {
-	return &aggregate{Aggregate: n, accumulator: r.newAccumulator(n.Calls), input: n.Input.open(r)}
+	return &aggregate{Aggregate: n, accumulator: r.newAccumulator(n), input: n.Input.open(r)}
 }
 
 func (it *aggregate) rewind() {

@@ -27,6 +27,9 @@ func (f *AggregateFunction) newState(slides bool) builtin.Aggregate {
 	return &extreme{of: f}
 }
 
+// Combines tells whether the function can be computed in stages.
+func (f *AggregateFunction) Combines() bool { return f.Routine == nil || f.Routine.Combines() }
+
 // admits tells whether the state is to see a row.
 func (f *AggregateFunction) admits(r *Run, args []types.Value) bool {
 	if f.Routine == nil {
@@ -59,6 +62,13 @@ func (c *count) Inverse(*builtin.Env, []types.Value) error {
 
 func (c *count) Result(*builtin.Env) (types.Value, error) { return types.IntValue(int64(*c)), nil }
 
+func (c *count) Partial(e *builtin.Env) (types.Value, error) { return c.Result(e) }
+
+func (c *count) Combine(_ *builtin.Env, partial types.Value) error {
+	*c += count(partial.Int64())
+	return nil
+}
+
 // replaces tells whether a later value takes the place of the best one so far. Of equal values PostgreSQL keeps the later.
 func (f *AggregateFunction) replaces(later, best *types.Value) bool {
 	return (f.Extreme | expr.Equal).Holds(f.Order.Compare(later, best))
@@ -82,6 +92,12 @@ func (x *extreme) Step(e *builtin.Env, args []types.Value) error {
 }
 
 func (x *extreme) Result(*builtin.Env) (types.Value, error) { return x.best, nil }
+
+func (x *extreme) Partial(e *builtin.Env) (types.Value, error) { return x.Result(e) }
+
+func (x *extreme) Combine(e *builtin.Env, partial types.Value) error {
+	return x.Step(e, []types.Value{partial})
+}
 
 // slidingExtreme is min or max over a frame that rows leave. It keeps only the values that no later one replaces, so
 // the first of these is the result.

@@ -102,13 +102,13 @@ func (it *bitmapHeapScan) search() {
 	}
 	it.rows, it.at = bitmap{listed: it.rows.listed[:0]}, 0
 	for i, s := range it.Searches {
-		before, began := len(it.rows.listed), s.Counters.begin()
+		before, began := len(it.rows.listed), it.r.counters(s.Counters).begin()
 		if s.Range != nil {
 			it.searchRange(s.Range, &it.searches[i])
 		} else {
 			it.searchInverted(s.Inverted, &it.searches[i])
 		}
-		s.Counters.end(began, len(it.rows.listed)-before)
+		it.r.counters(s.Counters).end(began, len(it.rows.listed)-before)
 	}
 	slices.Sort(it.rows.listed)
 	it.rows.listed = slices.Compact(it.rows.listed)

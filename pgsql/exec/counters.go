@@ -1,15 +1,35 @@
 package exec
 
-import "time"
+import (
+	"sync/atomic"
+	"time"
+)
 
 // Counters are what EXPLAIN ANALYZE shows of an operator. A plan that has any serves one run only.
 type Counters struct {
 	Loops, Rows int64
 	// Removed and RemovedByJoin count the rows that its filter and its join condition have not let pass.
-	Removed, RemovedByJoin int64
+	Removed, RemovedByJoin atomic.Int64
 	Startup, Total         time.Duration // up to the first row of each loop, and in all, with its inputs
 	Hits, Reads            int64         // pages that were in the cache, and others, with its inputs
 	Spilled                bool          // it has needed temporary files
+	Workers                int           // that a Gather has got
+}
+
+// counters returns those in which a run counts for an operator, which may have none. A worker has its own, until it is dismissed.
+func (r *Run) counters(shared *Counters) *Counters {
+	if shared == nil || r.counted == nil {
+		return shared
+	}
+	if r.counted[shared] == nil {
+		r.counted[shared] = &Counters{}
+	}
+	return r.counted[shared]
+}
+
+func (c *Counters) add(other *Counters) {
+	c.Loops, c.Rows, c.Startup, c.Total = c.Loops+other.Loops, c.Rows+other.Rows, c.Startup+other.Startup, c.Total+other.Total
+	c.Hits, c.Reads, c.Spilled = c.Hits+other.Hits, c.Reads+other.Reads, c.Spilled || other.Spilled
 }
 
 // begin starts a loop of an operator that does all its work at once. The counters may be nil.
@@ -37,11 +57,14 @@ type Measured struct {
 type measured struct {
 	*Measured
 	r     *Run
+	own   *Counters
 	input iterator
 	fresh bool // no row was asked for since it was rewound
 }
 
-func (n *Measured) open(r *Run) iterator { return &measured{Measured: n, r: r, input: n.Input.open(r)} }
+func (n *Measured) open(r *Run) iterator {
+	return &measured{Measured: n, r: r, own: r.counters(n.Counters), input: n.Input.open(r)}
+}
 
 func (it *measured) rewind() {
 	it.fresh = true
@@ -51,16 +74,16 @@ func (it *measured) rewind() {
 func (it *measured) next() (more bool) {
 	it.measure(func() { more = it.input.next() })
 	if it.fresh {
-		it.Counters.Loops++
+		it.own.Loops++
 	}
 	if it.fresh = false; more {
-		it.Counters.Rows++
+		it.own.Rows++
 	}
 	return more
 }
 
 func (it *measured) measure(work func()) {
-	c := it.Counters
+	c := it.own
 	var began time.Time
 	if it.Timed {
 		began = time.Now()

@@ -16,6 +16,11 @@
 // computes a row again if the Locker finds a newer version. ModifyTable gives each old and new row to the run's Writer. The snapshot
 // of a run never shows what its Writer has written; whoever starts the run sees to that.
 //
+// # Workers
+//
+// A Gather runs its input on other goroutines, each with a Run, a snapshot and an Env of its own (workers.go). They share with
+// the leader only the plan, its parameters and sealed hash tables.
+//
 // # Invariants
 //
 //  1. A Node is immutable, and any number of goroutines may run it. All that changes is in its iterator.
@@ -23,6 +28,6 @@
 //  3. An operator that sets slots of its input puts their values back before it asks the input for another row (stash).
 //  4. What an operator holds is kept when it is rewound, unless a slot that its input reads has changed (Dependence).
 //  5. Every loop charges the meter, which ends the query when it is canceled.
-//  6. An error is a panic (expr.Fail) up to Run.Next. All cursors and temporary files belong to the Run, so no operator
-//     has to clean up after one.
+//  6. An error is a panic (expr.Fail) up to Run.Next. All cursors, temporary files and workers belong to the Run, so no
+//     operator has to clean up after one.
 package exec

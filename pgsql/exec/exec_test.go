@@ -149,6 +149,34 @@ func TestJoins(t *testing.T) {
 	}
 }
 
+// A merge join gives the rows of a nested loop, also where the rows with one key go through a temporary file.
+func TestMergeJoins(t *testing.T) {
+	// ascending has keys that each come so many times, with gaps between them and NULL at the end.
+	ascending := func(b *bench, count, times, step int64) *numbers {
+		in := b.numbers(count, 1)
+		in.keyOf = func(number int64) types.Value {
+			if number > count-3 {
+				return types.Value{}
+			}
+			return types.IntValue(number / times * step)
+		}
+		return in
+	}
+	for _, kind := range []JoinKind{InnerJoin, LeftJoin, SemiJoin, AntiJoin} {
+		b := newBench(t, scarceMemory)
+		outer, inner := ascending(b, 40, 2, 2), ascending(b, 30_000, 6000, 3)
+		columns := []expr.Slot{outer.number, inner.number}[:2-kind/SemiJoin]
+		join := Join{Kind: kind, Outer: outer, Inner: inner, InnerSlots: []expr.Slot{inner.number, inner.key}}
+		got := b.rows(&MergeJoin{Join: join, Keys: []MergeKey{{Outer: outer.key, Inner: inner.key}}}, columns...)
+		if b.wantSpilled(true); inner.read != inner.count {
+			t.Errorf("%v join: %d inner rows were read", kind, inner.read)
+		}
+		if want := b.joinOf(kind, false, outer, inner); len(got) == 0 || !slices.Equal(got, want) {
+			t.Errorf("%v join: %d rows differ from the %d of a nested loop", kind, len(got), len(want))
+		}
+	}
+}
+
 func TestHashJoinsSpill(t *testing.T) {
 	for _, kind := range []JoinKind{InnerJoin, LeftJoin, RightJoin, FullJoin, SemiJoin, AntiJoin} {
 		var results [][]string

@@ -59,7 +59,7 @@ type hashAggregate struct {
 }
 
 func (n *HashAggregate) open(r *Run) iterator {
-	return &hashAggregate{HashAggregate: n, accumulator: r.newAccumulator(n.Calls), input: n.Input.open(r), groups: groupTable{r: r, keys: n.Keys}}
+	return &hashAggregate{HashAggregate: n, accumulator: r.newAccumulator(&n.Aggregate), input: n.Input.open(r), groups: groupTable{r: r, keys: n.Keys}}
 }
 
 func (it *hashAggregate) rewind() {
@@ -117,7 +117,7 @@ func (it *hashAggregate) overflow() {
 	}
 	if !it.overflowed {
 		if it.sorter.Close(); it.Counters != nil {
-			it.Counters.Spilled = true
+			it.r.counters(it.Counters).Spilled = true
 		}
 	}
 	it.overflowed, it.serial = true, it.serial+1

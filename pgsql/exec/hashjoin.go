@@ -32,7 +32,7 @@ type keyedTable struct {
 }
 
 func (r *Run) newKeyedTable(keys []HashKey) keyedTable {
-	return keyedTable{r: r, keys: keys, table: r.newHashTable(), values: make([]types.Value, len(keys))}
+	return keyedTable{r: r, keys: keys, table: r.newHashTable(), values: make([]types.Value, len(keys)), matches: rowstore.Matches{Meter: r.Meter}}
 }
 
 // hash computes the keys of the outer or the inner row. null tells that the row can match none.
@@ -101,6 +101,10 @@ func (it *hashJoin) rewind() {
 
 // build fills the table. It runs when the first outer row is there, so that an empty outer side spares it.
 func (it *hashJoin) build() {
+	if shared := it.r.tables[it.HashJoin]; shared != nil {
+		it.table, it.built = shared, true
+		return
+	}
 	it.table.Close()
 	for it.inner.rewind(); it.inner.next(); {
 		if hash, null := it.hash(true); !null || it.Kind.keepsInner() {
@@ -111,6 +115,18 @@ func (it *hashJoin) build() {
 	if it.built = true; it.Kind.keepsInner() {
 		it.met = make([]uint64, it.table.Len()/64+1)
 	}
+}
+
+// share builds the table of a join for all who run it: the leader itself, and the workers that it hires from now on.
+func (r *Run) share(n *HashJoin) {
+	if r.tables[n] != nil {
+		return
+	}
+	it := &hashJoin{HashJoin: n, keyedTable: r.newKeyedTable(n.Keys), inner: n.Inner.open(r)}
+	if it.build(); r.tables == nil {
+		r.tables = map[*HashJoin]*rowstore.HashTable{}
+	}
+	r.tables[n] = it.table
 }
 
 func (it *hashJoin) next() bool {

@@ -38,14 +38,14 @@ type Join struct {
 type NestedLoop struct{ Join }
 
 type nestedLoop struct {
-	*NestedLoop
+	*Join
 	r                *Run
 	outer, inner     iterator
 	joining, matched bool // the inner side is being read for an outer row, and one of its rows has matched
 }
 
 func (n *NestedLoop) open(r *Run) iterator {
-	return &nestedLoop{NestedLoop: n, r: r, outer: n.Outer.open(r), inner: n.Inner.open(r)}
+	return &nestedLoop{Join: &n.Join, r: r, outer: n.Outer.open(r), inner: n.Inner.open(r)}
 }
 
 func (it *nestedLoop) rewind() {

@@ -36,6 +36,7 @@ func (p *Plan) AllTables() []uint32 {
 type Host struct {
 	Locker Locker
 	Writer Writer
+	Crew   Crew // without one a Gather has no workers
 	// Found, unless it is nil, is where an eager Materialize keeps its rows. Those that a write has found do not count for work_mem.
 	Found *spill.Space
 	// Witness, unless it is nil, is shown all values that decide what a ModifyTable writes.
@@ -76,6 +77,10 @@ type Run struct {
 	read     []int         // the numbers among Plan.First that are done
 	stores   []interface{ Close() }
 	record   []byte // memory in which operators make records
+
+	gathers []*gather
+	tables  map[*HashJoin]*rowstore.HashTable // that a leader has built for its workers
+	counted map[*Counters]*Counters           // what a worker has counted for these; nil in a leader
 }
 
 // Start begins a run, which does no work before the first call of Next.
@@ -93,7 +98,7 @@ func (r *Run) Restart(params []types.Value) {
 	r.Close()
 	r.Forget(params)
 	clear(r.subplans)
-	r.root, r.over, r.shared, r.writes, r.read = nil, false, nil, nil, nil
+	r.root, r.over, r.shared, r.writes, r.read, r.tables = nil, false, nil, nil, nil, nil
 }
 
 // Next moves to the next row of the result, and reports whether there is one. There is none after an error.
@@ -149,12 +154,15 @@ func errorOf(recovered any) error {
 // Column returns a column of the row, which is valid until the next call of Next.
 func (r *Run) Column(i int) types.Value { return r.Slots[r.plan.Columns[i]] }
 
-// Close drops the temporary files. The owner of the snapshot closes the cursors.
+// Close ends the workers and drops the temporary files. The owner of the snapshot closes the cursors.
 func (r *Run) Close() {
+	for _, g := range r.gathers {
+		g.stop()
+	}
 	for _, store := range r.stores {
 		store.Close()
 	}
-	r.stores, r.over = nil, true
+	r.gathers, r.stores, r.over = nil, nil, true
 }
 
 // budget returns what a store of rows may use, and has the store closed with the run.

@@ -1,8 +1,11 @@
 package exec
 
 import (
+	"math"
+
 	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/exec/storage"
+	"polyreme/pgsql/types"
 )
 
 // Scan is what all scans of a table have in common. A row's columns are read in two parts: those that Filter needs, and for
@@ -61,36 +64,53 @@ func moved(found bool, err error) bool {
 }
 
 // SeqScan reads all rows of a table, in the order of their rowids.
-type SeqScan struct{ Scan }
+type SeqScan struct {
+	Scan
+	// Morsel is nil but in a Parallel Seq Scan. That reads only the rows of the morsel, if it is one of the table with this Number.
+	Morsel *Morsel
+	Number int
+}
 
 type seqScan struct {
 	*SeqScan
 	rowReader
 	cursor storage.Cursor // nil until the first row is wanted
 	begun  bool
+	last   int64 // the rowid at which it ends
 }
 
 func (n *SeqScan) open(r *Run) iterator { return &seqScan{SeqScan: n, rowReader: rowReader{r: r}} }
 
 func (it *seqScan) rewind() { it.begun = false }
 
-func (it *seqScan) next() bool {
+// move goes to the next row, or to the first.
+func (it *seqScan) move() bool {
+	if it.begun {
+		return moved(it.cursor.Step(false))
+	}
+	var first []types.Value
+	if it.begun, it.last = true, math.MaxInt64; it.Morsel != nil {
+		if it.r.Slots[it.Morsel.Table].Int64() != int64(it.Number) {
+			return false
+		}
+		first, it.last = it.r.Slots[it.Morsel.First:][:1], it.r.Slots[it.Morsel.Last].Int64()
+	}
 	if it.cursor == nil {
 		it.cursor = it.r.openCursor(it.Table, storage.Sequential)
 		it.rowReader = it.readerOf(it.r, it.cursor)
 	}
-	for {
-		var found bool
-		if it.begun {
-			found = moved(it.cursor.Step(false))
-		} else {
-			found, it.begun = moved(it.cursor.Seek(nil, false, false)), true
-		}
-		if !found {
+	return moved(it.cursor.Seek(first, false, false))
+}
+
+func (it *seqScan) next() bool {
+	for it.move() {
+		if it.Morsel != nil && it.cursor.RowID() > it.last {
+			it.cursor.Reject()
 			return false
 		} else if it.readEarly() {
 			it.readLate()
 			return true
 		}
 	}
+	return false
 }

@@ -72,6 +72,6 @@ func (it *sort) sortBatch() {
 	}
 	it.sorter.Sort()
 	if it.sorted = true; it.Counters != nil && it.sorter.Spilled() {
-		it.Counters.Spilled = true
+		it.r.counters(it.Counters).Spilled = true
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/emit"
@@ -22,6 +23,7 @@ func (a planner) planQuery(st *Statement, q *tree.Query) {
 		return
 	}
 	config := a.plannerConfig(facts)
+	config.Parallel = q.Write == nil && st.Modify == nil && (st.Effects|a.names.Found.Effects)&^effect.Reads == 0
 	switch always := a.hasOnePlan(st); {
 	case facts == nil && !always:
 		return

@@ -62,7 +62,7 @@ func (p rowPlanner) formula(about string, q *tree.Query, in slots) *Formula {
 
 // planByKeys plans a part that looks for few rows. It takes an index wherever there is one, whatever the statistics say.
 func (p rowPlanner) planByKeys(about string, q *tree.Query, b tree.Binding) *Statement {
-	part, facts := p.partOf(q), &distribution.Facts{Off: distribution.SeqScans | distribution.HashJoins}
+	part, facts := p.partOf(q), &distribution.Facts{Off: distribution.SeqScans | distribution.HashJoins | distribution.MergeJoins}
 	if given := p.names.Options.Facts; given != nil {
 		facts.Lacks = given.Lacks
 	}

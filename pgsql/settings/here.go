@@ -192,8 +192,13 @@ var here = map[string][]change{
 	"log_timezone":                        {starts("UTC")},
 	"maintenance_work_mem":                {kept(func(s *State, value string) { s.MaintenanceBytes = integer(value) << 10 })},
 	"max_connections":                     {starts("1000")},
+	"max_parallel_workers":                {kept(func(s *State, value string) { s.Parallel.Workers = int(integer(value)) })},
+	"max_parallel_workers_per_gather":     {kept(func(s *State, value string) { s.Parallel.WorkersPerGather = int(integer(value)) })},
 	"max_prepared_transactions":           {starts("100")},
 	"max_stack_depth":                     {starts("2048")},
+	"min_parallel_table_scan_size":        {kept(func(s *State, value string) { s.Parallel.TableBytesMin = integer(value) << 13 })},
+	"parallel_setup_cost":                 {kept(func(s *State, value string) { s.Parallel.SetupCost, _ = strconv.ParseFloat(value, 64) })},
+	"parallel_tuple_cost":                 {kept(func(s *State, value string) { s.Parallel.TupleCost, _ = strconv.ParseFloat(value, 64) })},
 	"search_path":                         {replayed, checked(checkSearchPath), kept(func(s *State, value string) { s.SearchPath = splitIdentifiers(value) })},
 	"restrict_nonsystem_relation_kind": {checked(checkRelationKinds), kept(func(s *State, value string) {
 		s.NoViews = slices.Contains(splitIdentifiers(value), "view")

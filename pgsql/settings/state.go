@@ -40,6 +40,7 @@ type State struct {
 	Encoding       *charset.Encoding // client_encoding; nil is UTF8
 	WorkspaceBytes int64
 	Memory
+	Parallel          Parallel
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
 	Replica           bool // session_replication_role says so
@@ -349,4 +350,13 @@ type Memory struct {
 	MaintenanceBytes int64   // maintenance_work_mem
 	HashFactor       float64 // hash_mem_multiplier
 	TempFileBytes    int64   // temp_file_limit; negative for none
+}
+
+// Parallel says when a query uses several processors.
+type Parallel struct {
+	Workers          int     // max_parallel_workers
+	WorkersPerGather int     // max_parallel_workers_per_gather
+	SetupCost        float64 // parallel_setup_cost
+	TupleCost        float64 // parallel_tuple_cost
+	TableBytesMin    int64   // min_parallel_table_scan_size
 }

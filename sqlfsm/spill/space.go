@@ -3,7 +3,7 @@
 // A file has no name, so that nothing is left of it after a crash. What goes wrong with one is an error of the statement,
 // never a fault of the node. Nothing spills where the log is applied, and no result depends on whether something does.
 //
-// A Space and all that is made of it belong to one goroutine at a time.
+// A Space and all that is made of it belong to one goroutine at a time. Only a sealed Table may be read by several.
 package spill
 
 import (

@@ -87,7 +87,9 @@ func TestTable(t *testing.T) {
 			}
 		}
 		for key, numbers := range want {
-			if got := read(table.Find([]byte(key))); !slices.Equal(got, numbers) {
+			var scan Scan
+			scan.Find(table, []byte(key))
+			if got := read(scan); !slices.Equal(got, numbers) {
 				t.Errorf("with %d bytes, key %q has the rows %v, want %v", memory, key, got, numbers)
 			}
 		}

@@ -15,7 +15,7 @@ const (
 )
 
 // Table is a hash table of rows, which are numbered from 1 as they are added. A key may have many, and the empty one has none.
-// All rows are added before any is read.
+// All rows are added before any is read. Then several goroutines may scan it.
 //
 // On disk it has its rows twice: in the order of their numbers, and sorted by AppendKey.
 type Table struct {
@@ -32,7 +32,6 @@ type Table struct {
 	sorted *Spool
 	fences []fence
 	record []byte
-	idle   *Reader // of sorted, that a scan has left
 }
 
 // row is where one is in Table.bytes. next is the number of the next one with its key, or 0.
@@ -142,6 +141,7 @@ type Scan struct {
 	next   int     // the number of the next row in memory, 0 for none
 	reader *Reader // on disk; nil at the end
 	key    []byte  // that its records begin with there
+	idle   *Reader // that the last search has left
 }
 
 // All returns a scan of all rows.
@@ -152,18 +152,18 @@ func (t *Table) All() Scan {
 	return Scan{table: t, next: min(1, len(t.rows))}
 }
 
-// Find returns a scan of the rows of a key.
-func (t *Table) Find(key []byte) Scan {
-	s := Scan{table: t, byKey: true, next: t.chains[string(key)].first}
+// Find makes s a scan of the rows of a key. It uses the memory of its last search again.
+func (s *Scan) Find(t *Table, key []byte) {
+	*s = Scan{table: t, byKey: true, next: t.chains[string(key)].first, key: s.key, idle: s.idle}
 	if len(t.fences) == 0 {
-		return s
+		return
 	}
-	if s.key, s.reader, t.idle = AppendKey(nil, key), t.idle, nil; s.reader == nil {
-		s.reader = t.sorted.NewReader(0, 2*fenceBytes)
+	if s.idle == nil || s.idle.spool != t.sorted {
+		s.idle = t.sorted.NewReader(0, 2*fenceBytes)
 	}
+	s.key, s.reader = AppendKey(s.key[:0], key), s.idle
 	hash := headOf(s.key)
 	s.reader.MoveTo(t.fences[max(sort.Search(len(t.fences), func(i int) bool { return t.fences[i].hash >= hash })-1, 0)].at)
-	return s
 }
 
 // Next returns the value of a row, which is valid until the next call; ok is false at the end.
@@ -188,7 +188,7 @@ func (s *Scan) Next() (value []byte, ok bool, err error) {
 			return rest[8:], true, nil
 		}
 		if !more || bytes.Compare(record, s.key) > 0 {
-			s.table.idle, s.reader = s.reader, nil
+			s.reader = nil
 			return nil, false, err
 		}
 	}

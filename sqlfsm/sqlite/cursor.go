@@ -353,3 +353,16 @@ func (k *treeCursor) RowID() int64 {
 	}
 	return rowid.Int64()
 }
+
+// RowIDAhead implements storage.Cursor by the pages above the entry's. A cell of such a page has the greatest rowid of its child,
+// and the last child has no cell.
+func (k *treeCursor) RowIDAhead(pages int) int64 {
+	b := at[lib.TBtCursor](k.p)
+	for level, skipped := int(b.FiPage)-1, pages-1; level >= 0; level, skipped = level-1, 0 {
+		if page, cell := at[lib.TMemPage](b.FapPage[level]), int(b.FaiIdx[level])+skipped; cell < int(page.FnCell) {
+			rowid, _ := recordVarint(at[[PageSize]byte](page.FaData)[:], cellOffset(page, cell)+int(page.FchildPtrSize))
+			return max(int64(rowid), k.rowid)
+		}
+	}
+	return math.MaxInt64
+}

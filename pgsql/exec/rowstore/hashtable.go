@@ -6,6 +6,7 @@ import (
 	"math/bits"
 
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/spill"
 )
 
@@ -88,13 +89,13 @@ func (b *Buckets) Reset() {
 }
 
 // HashTable is filled with records, and then finds them by their hashes, in the order in which they were added. Beyond its
-// memory all records go to a table in temporary files. So the rows that probe it keep their order in either case.
+// memory all records go to a table in temporary files. So the rows that probe it keep their order in either case. Once it is
+// sealed, several goroutines may search it.
 type HashTable struct {
 	Budget
 	memory Buckets
 	file   *spill.Table // nil while the records are in memory
 	count  int
-	key    [4]byte
 }
 
 // Len returns the number of records.
@@ -103,7 +104,7 @@ func (t *HashTable) Len() int { return t.count }
 // Add adds a copy of a record.
 func (t *HashTable) Add(hash uint64, record []byte) {
 	if t.count++; t.file != nil {
-		expr.Check(t.file.Add(t.keyOf(uint32(hash>>32)), record))
+		expr.Check(t.file.Add(keyOf(uint32(hash>>32)), record))
 		return
 	}
 	if t.memory.add(hash, record); t.memory.Bytes() <= t.Space.HashBytes && t.count < math.MaxInt32/4 {
@@ -111,17 +112,14 @@ func (t *HashTable) Add(hash uint64, record []byte) {
 	}
 	t.file = spill.NewTable(t.Space)
 	for i, e := range t.memory.entries {
-		expr.Check(t.file.Add(t.keyOf(e.hash), e.record))
+		expr.Check(t.file.Add(keyOf(e.hash), e.record))
 		expr.Check(t.Meter.Charge(100 + len(e.record)))
 		t.memory.entries[i].record = nil
 	}
 	t.memory = Buckets{}
 }
 
-func (t *HashTable) keyOf(hash uint32) []byte {
-	binary.BigEndian.PutUint32(t.key[:], hash)
-	return t.key[:]
-}
+func keyOf(hash uint32) []byte { return binary.BigEndian.AppendUint32(make([]byte, 0, 4), hash) }
 
 // Seal ends the filling.
 func (t *HashTable) Seal() {
@@ -145,6 +143,7 @@ func (t *HashTable) Close() {
 type Matches struct {
 	// Number is that of the record that Next has given last, from 1.
 	Number int
+	Meter  *types.Meter
 	table  *HashTable
 	next   int
 	all    bool
@@ -154,7 +153,7 @@ type Matches struct {
 // Find begins with the records that have a hash. Some others may be among them.
 func (m *Matches) Find(t *HashTable, hash uint64) {
 	if m.table, m.all = t, false; t.file != nil {
-		m.scan = t.file.Find(t.keyOf(uint32(hash >> 32)))
+		m.scan.Find(t.file, keyOf(uint32(hash>>32)))
 	} else {
 		m.next = t.memory.Find(hash)
 	}
@@ -181,7 +180,7 @@ func (m *Matches) Next() (record []byte, ok bool) {
 	case t.file != nil:
 		record, ok, err := m.scan.Next()
 		expr.Check(err)
-		expr.Check(t.Meter.Charge(1000))
+		expr.Check(m.Meter.Charge(1000))
 		m.Number = int(m.scan.Number)
 		return record, ok
 	case m.next == 0:

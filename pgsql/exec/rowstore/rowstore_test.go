@@ -107,7 +107,7 @@ func TestHashTableKeepsTheOrderOfEqualKeys(t *testing.T) {
 			table.Add(hash(n%keys), []byte(strconv.Itoa(n+1)))
 		}
 		table.Seal()
-		var m Matches
+		m := Matches{Meter: budget.Meter}
 		numbers := func() (found []int) {
 			for record, ok := m.Next(); ok; record, ok = m.Next() {
 				if found = append(found, m.Number); string(record) != strconv.Itoa(m.Number) {

@@ -67,6 +67,9 @@ type Cursor interface {
 	Reject()
 	// RowID returns the rowid of the entry.
 	RowID() int64
+	// RowIDAhead returns the rowid up to which a table has about so many pages from the entry on, and never less than that of the entry.
+	// Near the end of the table it returns math.MaxInt64.
+	RowIDAhead(pages int) int64
 	// Select returns a reader of some columns. An index has the columns that are its keys, and the rowid.
 	Select(columns []Column) (Reader, error)
 }

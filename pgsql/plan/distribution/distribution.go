@@ -19,9 +19,17 @@ type Facts struct {
 	// Searches asks for plan.Statement.Searches.
 	Searches bool
 
-	Off Ways // that settings have turned off
+	Off      Ways // that settings have turned off
+	Parallel Parallel
 	// Lacks has the stored names of indexes that the catalog has, and the transaction's snapshot has not.
 	Lacks []string
+}
+
+// Parallel is what the settings say about parallel plans.
+type Parallel struct {
+	Workers              int // of a Gather; 0 for no parallel plans
+	SetupCost, TupleCost float64
+	TableBytesMin        int64
 }
 
 // Ways is a set of ways to run a query.
@@ -36,10 +44,13 @@ const (
 	HashJoins
 	HashAggregates
 	Sorts
+	MergeJoins
 )
 
 // WaySettings are the names of the settings that turn the ways off.
-var WaySettings = [...]string{"enable_seqscan", "enable_indexscan", "enable_bitmapscan", "enable_nestloop", "enable_hashjoin", "enable_hashagg", "enable_sort"}
+var WaySettings = [...]string{
+	"enable_seqscan", "enable_indexscan", "enable_bitmapscan", "enable_nestloop", "enable_hashjoin", "enable_hashagg", "enable_sort", "enable_mergejoin",
+}
 
 // Shuns tells whether a way is turned off.
 func (f *Facts) Shuns(way Ways) bool { return f.Off&way != 0 }

@@ -119,11 +119,14 @@ func (r Report) figures(n *Node) (f figures) {
 	if r.Timing {
 		f.times = Fields{{"Actual Startup Time", milliseconds(c.Startup, loops)}, {"Actual Total Time", milliseconds(c.Total, loops)}}
 	}
-	if c.RemovedByJoin > 0 {
-		f.removed = Fields{{"Rows Removed by Join Filter", each(c.RemovedByJoin)}}
+	if rows := c.RemovedByJoin.Load(); rows > 0 {
+		f.removed = Fields{{"Rows Removed by Join Filter", each(rows)}}
 	}
-	if c.Removed > 0 {
-		f.removed = append(f.removed, Field{"Rows Removed by Filter", each(c.Removed)})
+	if n.Type == "Gather" {
+		f.removed = append(f.removed, Field{"Workers Launched", c.Workers})
+	}
+	if rows := c.Removed.Load(); rows > 0 {
+		f.removed = append(f.removed, Field{"Rows Removed by Filter", each(rows)})
 	}
 	if c.Loops > 0 && strings.HasSuffix(n.Type, "Sort") {
 		f.removed = append(f.removed, Field{"Sort Method", map[bool]string{false: "quicksort", true: "external merge"}[c.Spilled]})
@@ -145,7 +148,10 @@ func (n *Node) shownRows() float64 {
 }
 
 func (n *Node) title() string {
-	title := strings.TrimSpace(cmp.Or(n.Operation, n.Type) + " " + n.Command)
+	title := strings.TrimSpace(n.Stage + " " + cmp.Or(n.Operation, n.Type) + " " + n.Command)
+	if n.Parallel {
+		title = "Parallel " + title
+	}
 	if n.Backward {
 		title += " Backward"
 	}
@@ -230,8 +236,10 @@ func (r Report) node(n *Node, relationship string) Fields {
 	f, all := r.figures(n), Fields{
 		{"Node Type", n.Type},
 		{"Strategy", strategies[n.Type]},
+		{"Partial Mode", n.Stage},
 		{"Parent Relationship", relationship},
 		{"Subplan Name", n.Name},
+		{"Parallel Aware", n.Parallel},
 		{"Join Type", n.Join},
 		{"Command", n.Command},
 		{"Operation", n.Operation},

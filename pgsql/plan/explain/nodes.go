@@ -13,7 +13,8 @@ type Node struct {
 	Plans                              []*Node
 
 	Function, CTE, Command, Operation string
-	Backward                          bool
+	Backward, Parallel                bool
+	Stage                             string         // of an aggregate around a Gather: "Partial" or "Finalize"
 	SubPlans                          []*Node        // that its expressions run, and queries of WITH
 	Name, Relationship                string         // of such a plan: "SubPlan 1" and "SubPlan"
 	Counters                          *exec.Counters // nil unless the plan is measured

@@ -64,6 +64,9 @@ func (r *appended) path(p *planner, pruned pruning, req request) *path {
 	if !presorted {
 		return nil
 	}
+	if req.order == nil {
+		t.division = divisionOfAll(inputs)
+	}
 	choosing := operatorCost * float64(len(inputs))
 	t.rows = max(1, t.rows*pruned.share)
 	t.startup, t.total = t.startup*pruned.share+choosing, t.total*pruned.share+choosing+t.rows*compareCost*float64(len(req.order))

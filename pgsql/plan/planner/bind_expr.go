@@ -199,6 +199,9 @@ func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
 		if x.Declared = x.Name == builtin.DeclaredCall; fn != nil {
 			x.Varies = fn.Volatility == 'v' || p.Common.Configures && fn.Name == "current_setting"
 		}
+		if x.Varies || x.Declared || fn != nil && (fn.BySession || fn.Effects != 0) {
+			p.Parallel = false
+		}
 		if x.Varies && p.body != nil {
 			x.Slot = p.body.counter
 		}

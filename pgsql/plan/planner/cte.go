@@ -25,7 +25,7 @@ func (c *cte) planned(p *planner) *path {
 	if c.path == nil {
 		defer func(outer *scan) { p.scanned = outer }(p.scanned)
 		p.scanned = nil
-		c.path = p.best(c.query, request{})
+		c.path = p.gathered(p.best(c.query, request{}), request{})
 	}
 	return c.path
 }
@@ -44,7 +44,7 @@ func newWith(c *cte, input relation) relation {
 }
 
 func (r *with) plan(p *planner, req request) *path {
-	query, in := r.planned(p), p.best(r.input, req)
+	query, in := r.planned(p), p.gathered(p.best(r.input, req), req)
 	t := &path{rows: in.rows, startup: in.startup + query.startup, total: in.total + query.total + query.rows*storeCost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s, own := in.build(need), query.build(expr.SlotsOf(r.slots...))

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
@@ -194,10 +195,21 @@ func (p *planner) share(x *expr.Expr, own expr.Slots) float64 {
 			return p.selectivity(bounds, own)
 		} else if x.Declared {
 			return inequalShare
+		} else if negatedMatch(x) {
+			return 1 - 5*matchShare
 		}
 		return 5 * matchShare
 	}
 	return unknownShare
+}
+
+// negatedMatch tells whether a call is of an operator such as NOT LIKE, !~ or <>, which most rows meet. PostgreSQL's names for the
+// functions of these operators tell that.
+func negatedMatch(x *expr.Expr) bool {
+	if x.Kind == expr.Operator {
+		x = x.Args[0]
+	}
+	return strings.HasSuffix(x.Name, "nlike") || strings.HasSuffix(x.Name, "regexne") || strings.Contains(x.Name+"_", "_ne_")
 }
 
 // equalityShare is for an equality of the columns of two relations, which have so many rows. Either number may be 0 for unknown.

@@ -16,6 +16,7 @@ type group struct {
 	input relation
 	keys  []sortKey
 	calls []*aggregateCall
+	stage exec.Stage
 }
 
 // aggregateCall is the call of an aggregate.
@@ -41,7 +42,7 @@ func (c *aggregateCall) overRows() []*expr.Expr {
 }
 
 func newGroup(input relation, keys []sortKey, calls []*aggregateCall) *group {
-	g := &group{above(input), input, nil, calls}
+	g := &group{properties: above(input), input: input, calls: calls}
 	for _, k := range keys {
 		g.keys = withKeys(g.keys, []sortKey{{x: k.x, order: k.order.ForEquality(), loose: true}})
 	}
@@ -55,7 +56,8 @@ func newGroup(input relation, keys []sortKey, calls []*aggregateCall) *group {
 func (g *group) plan(p *planner, req request) *path {
 	below, rest := request{repeated: req.repeated}, req.quals
 	if len(g.keys) == 0 {
-		t := (&request{}).cheaper(g.bySorted(p, p.best(g.input, below), nil), g.byExtremes(p, below))
+		t := g.inStages(p, p.best(g.input, below), func(g *group, in *path) *path { return g.bySorted(p, in, nil) })
+		t = (&request{}).cheaper(t, g.byExtremes(p, below))
 		t.sorted = len(req.order)
 		return p.filtered(t, rest, g.outputs)
 	}
@@ -71,7 +73,8 @@ func (g *group) plan(p *planner, req request) *path {
 		// Like PostgreSQL it sorts a few rows, which a UNION of some values then shows in their order.
 		const fewRows = 5
 		if mustSort = in.rows <= fewRows && g.calls == nil; !mustSort {
-			best = g.inKeyOrder(p, g.byHashing(p, in), req, rest == nil)
+			best = g.inStages(p, in, func(g *group, in *path) *path { return g.byHashing(p, in) })
+			best = g.inKeyOrder(p, best, req, rest == nil)
 		}
 	}
 	if mustSort || p.effort < effortMax {
@@ -184,9 +187,12 @@ func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.A
 	}
 	input := in.build(below)
 	node := exec.Aggregate{Input: s.input(input), Keys: groupKeys(keys), Kept: append(slotList(keys), input.kept(need.Without(slotsOfKeys(keys)))...)}
+	if node.Stage = g.stage; s.shown != nil {
+		s.shown.Stage = g.stage.String()
+	}
 	for _, c := range calls {
 		call := exec.AggregateCall{AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter))}
-		if c.Routine != nil && c.Routine.OverNumerics() {
+		if c.Routine != nil && c.Routine.OverNumerics() && g.stage != exec.FinalStage {
 			call.Numeric = s.numeric(c.args[0])
 		} else {
 			call.Args = s.evals(c.args)

@@ -93,6 +93,11 @@ type hashKey struct {
 	recheck *expr.Expr
 }
 
+// condition returns what the key stands for, with the outer side first.
+func (k hashKey) condition() *expr.Expr {
+	return cmp.Or(k.recheck, expr.Compared(k.outer, k.qual.Op, k.inner, k.qual.Order))
+}
+
 // equalKeyOf returns a value that has one storage form wherever an operand equals the other. It is for the equalities that call a
 // function: those of rows, of some arrays, and of two types of time.
 func equalKeyOf(operand, other *expr.Expr) *expr.Expr {
@@ -148,7 +153,7 @@ func (p *planner) nestedLoop(j joining, each float64) *path {
 	} else {
 		each += j.inner.rows / 2 * p.costOf(j.on...)
 	}
-	t := &path{rows: j.rows, startup: j.outer.startup + j.inner.startup, sorted: j.outer.sorted}
+	t := &path{rows: j.rows, startup: j.outer.startup + j.inner.startup, sorted: j.outer.sorted, division: j.outer.division}
 	t.total = j.outer.total + max(j.inner.total, each) + (j.outer.rows-1)*each + j.rows*emitCost
 	t.build = func(need expr.Slots) *step {
 		s, need := p.newStep("Nested Loop", t), need.Union(readsOf(j.on))
@@ -171,19 +176,23 @@ func (s *step) join(j joining, outer, inner *step, need expr.Slots) exec.Join {
 
 // hashJoin joins by a hash table of the inner rows. weight scales the cost of making that table.
 func (p *planner) hashJoin(j joining, weight float64) *path {
-	j.on = append(rechecksOf(j.keys), j.on...)
+	j.on, j.inner = append(rechecksOf(j.keys), j.on...), p.gathered(j.inner, request{})
+	keepsInner := j.kind == exec.RightJoin || j.kind == exec.FullJoin
+	if keepsInner {
+		j.outer = p.gathered(j.outer, request{})
+	}
 	factor := hashFactor(j.inner.rows)
 	build := weight * (j.inner.total + hashSetupCost + j.inner.rows*hashBuildCost*factor)
-	t := &path{rows: j.rows, startup: j.outer.startup + build}
+	t := &path{rows: j.rows, startup: j.outer.startup + build, division: j.outer.division.sharing(build)}
 	t.total = j.outer.total + build + j.outer.rows*hashProbeCost*factor + j.rows*(emitCost+rereadCost+p.costOf(j.on...))
-	if j.kind != exec.RightJoin && j.kind != exec.FullJoin {
+	if !keepsInner {
 		t.sorted = j.outer.sorted
 	}
 	t.build = func(need expr.Slots) *step {
 		var outerKeys, innerKeys, quals []*expr.Expr
 		for _, k := range j.keys {
 			outerKeys, innerKeys = append(outerKeys, k.outer), append(innerKeys, k.inner)
-			quals = append(quals, cmp.Or(k.recheck, expr.Compared(k.outer, k.qual.Op, k.inner, k.qual.Order)))
+			quals = append(quals, k.condition())
 		}
 		s, need := p.newStep("Hash Join", t), need.Union(readsOf(j.on))
 		outer, rows := j.outer.build(need.Union(readsOf(outerKeys))), j.inner.build(need.Union(readsOf(innerKeys)))
@@ -192,6 +201,9 @@ func (p *planner) hashJoin(j joining, weight float64) *path {
 		node := &exec.HashJoin{Keys: s.hashKeys(j.keys), OuterSlots: outer.kept(need), Dependence: rows.dependence(innerKeys...)}
 		if s.shown != nil && quals != nil {
 			s.detail("Hash Cond", p.showAll(quals, nil))
+		}
+		if gather := t.division.building(); gather != nil {
+			gather.Shared = append(gather.Shared, node)
 		}
 		node.Join, s.node = s.join(j, outer, hash, need), node
 		return s

@@ -50,11 +50,12 @@ type graph struct {
 	conditions []*condition
 	others     []*expr.Expr // conditions that read no item
 	repeated   bool
+	open       bool // it reads slots that others set, so workers cannot share its joins
 }
 
 // planJoins plans a relation together with the joins and filters at its top.
 func (p *planner) planJoins(r relation, req request) *path {
-	g := &graph{p: p, outputs: r.props().outputs, quals: p.simplified(req.quals), repeated: req.repeated}
+	g := &graph{p: p, outputs: r.props().outputs, quals: p.simplified(req.quals), repeated: req.repeated, open: readsOutside(r, req.quals)}
 	g.collect(r)
 	if len(g.items) == 1 {
 		req.quals = g.quals

@@ -21,6 +21,7 @@ type joined struct {
 	items   itemSet
 	outputs expr.Slots
 	rows    float64
+	alone   *item // nil unless that is the only one
 	// cheapest has the least cost for all rows. wanted, which may be nil, is the best one for the order and the limit of the request.
 	cheapest, wanted *path
 }
@@ -38,7 +39,7 @@ const writtenOrderBias = 1.3
 
 func (g *graph) search(req request) *path {
 	for _, it := range g.items {
-		it.alone = g.p.best(it.relation, request{quals: it.local, repeated: g.repeated || !it.lateral.Empty()})
+		it.alone = g.pathOf(it, request{quals: it.local, repeated: g.repeated || !it.lateral.Empty()})
 		g.offerUnique(it)
 	}
 	s := &joinSearch{graph: g, fraction: 1}
@@ -51,11 +52,25 @@ func (g *graph) search(req request) *path {
 	}
 	best := req.cheaper(written.cheapest, written.wanted)
 	if all := s.inAnyOrder(); all != nil {
-		if other := req.cheaper(all.cheapest, all.wanted); req.price(other)*writtenOrderBias < req.price(best) {
+		if other := req.cheaper(all.cheapest, all.wanted); s.price(other)*writtenOrderBias < s.price(best) {
 			return other
 		}
 	}
 	return best
+}
+
+// price is that of a path of all items, with the gain that a Gather on it would bring.
+func (s *joinSearch) price(t *path) float64 {
+	return s.req.price(t) - (t.total-t.gatheredCost())*s.fraction
+}
+
+// pathOf plans an item by itself.
+func (g *graph) pathOf(it *item, req request) *path {
+	t := g.p.best(it.relation, req)
+	if g.open {
+		return g.p.gathered(t, req)
+	}
+	return t
 }
 
 // offerUnique lets the item of a semi join come before the items that it is compared with: without its duplicates it can be
@@ -137,7 +152,7 @@ func (s *joinSearch) inAnyOrder() *joined {
 // promise ranks sets of the same size: by their cost so far, and by what their rows will cost further joins.
 func (s *joinSearch) promise(set *joined) float64 {
 	const laterCost = 5 * rowCost
-	cost := set.cheapest.total + set.rows*laterCost
+	cost := set.cheapest.gatheredCost() + set.rows*laterCost
 	if set.wanted != nil {
 		cost = min(cost, s.partialCost(set.wanted)+set.rows*s.fraction*laterCost)
 	}
@@ -168,10 +183,10 @@ func (s *joinSearch) candidates(set *joined) []int {
 // begin returns the set of one item.
 func (s *joinSearch) begin(n int) *joined {
 	it := cmp.Or(s.items[n].unique, s.items[n])
-	set := &joined{items: expr.SlotsOf(expr.Slot(n)), outputs: it.props().outputs, rows: it.alone.rows, cheapest: it.alone}
+	set := &joined{items: expr.SlotsOf(expr.Slot(n)), outputs: it.props().outputs, rows: it.alone.rows, alone: it, cheapest: it.alone}
 	order := orderWithin(s.req.order, s.outputs.Without(set.outputs))
 	if len(order) > 0 && s.p.effort < effortMax || len(s.req.order) == 0 && s.fraction < 1 {
-		if t := s.p.best(it.relation, request{quals: it.local, order: order, rows: max(1, set.rows*s.fraction), repeated: s.repeated}); s.serves(t) {
+		if t := s.pathOf(it, request{quals: it.local, order: order, rows: max(1, set.rows*s.fraction), repeated: s.repeated}); s.serves(t) {
 			set.wanted = t
 		}
 	}
@@ -217,7 +232,7 @@ func (s *joinSearch) extend(set *joined, n int, larger *joined) {
 		t = s.p.filtered(t, after, outputs)
 		if larger.cheapest == nil {
 			*larger = joined{items: items, outputs: outputs, rows: t.rows, cheapest: t}
-		} else if t.total < larger.cheapest.total {
+		} else if t.gatheredCost() < larger.cheapest.gatheredCost() {
 			larger.cheapest = t
 		}
 		if s.serves(t) && (larger.wanted == nil || s.partialCost(t) < s.partialCost(larger.wanted)) {
@@ -237,11 +252,12 @@ func (s *joinSearch) extend(set *joined, n int, larger *joined) {
 	}
 }
 
-// removable returns the path of a left join, which is built without the join if that can neither add rows nor a needed column.
+// removable returns the path of a left join, which is built without the join if that can add no rows, no needed column and no order.
 func (s *joinSearch) removable(join, outer *path, it *item) *path {
 	t := *join
 	t.build = func(need expr.Slots) *step {
-		if table, ok := it.relation.(*scan); ok && !need.Meets(table.outputs) && table.hasAtMostOne(s.p, slices.Concat(it.local, it.on)) {
+		table, ok := it.relation.(*scan)
+		if ok && join.sorted <= outer.sorted && !need.Meets(table.outputs) && table.hasAtMostOne(s.p, slices.Concat(it.local, it.on)) {
 			return outer.build(need)
 		}
 		return join.build(need)
@@ -294,6 +310,11 @@ func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)
 			loops(p.nestedLoop(probed, probe.total))
 		} else {
 			loops(p.nestedLoop(probed, probe.costFor(1)))
+		}
+	}
+	if keys != nil && it.lateral.Empty() {
+		if t := s.merging(joining{j.kind, j.outer, j.inner, keys, others, j.rows}, set, it); t != nil {
+			offer(t)
 		}
 	}
 	if !hashes {

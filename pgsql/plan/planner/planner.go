@@ -22,6 +22,8 @@ type Config struct {
 	Formula func(*tree.Formula) string
 	// Binding, unless it is nil, makes parameters of the columns that the query has from outside.
 	Binding tree.Binding
+	// Parallel tells that the statement does nothing but read, so that workers may run parts of it.
+	Parallel bool
 	// Explain is nil unless the plan is made to be shown.
 	Explain *Explaining
 }
@@ -40,6 +42,8 @@ type Query struct {
 	// Stored tells that it reads the database, and Indexes are those that it searches there.
 	Stored  bool
 	Indexes []*storage.Tree
+	// Parallel tells that it has a Gather.
+	Parallel bool
 	// Operators counts them, as a measure of its size.
 	Operators int
 	// Shown is the plan for EXPLAIN, or nil.
@@ -94,7 +98,7 @@ func Plan(q *tree.Query, config Config) *Query {
 	if p.Facts.Cursor {
 		req.rows = cursorRows
 	}
-	top := p.best(rows, req).build(expr.SlotsOf(p.query.Columns...))
+	top := p.gathered(p.best(rows, req), req).build(expr.SlotsOf(p.query.Columns...))
 	p.query.Root, p.query.Shown, p.query.Layout = top.finish(), top.shown, p.compiler.Layout
 	p.query.Tables = slices.Compact(slices.Sorted(slices.Values(p.scans)))
 	return p.query
@@ -109,9 +113,9 @@ func (p *planner) assumeSettings() {
 	if p.Facts == nil {
 		p.Facts = &distribution.Facts{}
 	}
-	off, cursor, generic, lacks := p.Facts.Off, p.Facts.Cursor, len(p.Facts.Params) == 0, p.Facts.Lacks
+	off, cursor, generic, lacks, parallel := p.Facts.Off, p.Facts.Cursor, len(p.Facts.Params) == 0, p.Facts.Lacks, p.Facts.Parallel
 	p.assume(func(f *distribution.Facts) bool {
-		return f.Off == off && f.Cursor == cursor && (len(f.Params) == 0) == generic && slices.Equal(f.Lacks, lacks)
+		return f.Off == off && f.Cursor == cursor && (len(f.Params) == 0) == generic && slices.Equal(f.Lacks, lacks) && f.Parallel == parallel
 	})
 }
 

@@ -99,7 +99,7 @@ func (r *project) plan(p *planner, req request) *path {
 
 // over computes the values for the rows of a path of the input.
 func (r *project) over(p *planner, in *path) *path {
-	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted}
+	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted, division: in.division}
 	t.build = func(need expr.Slots) *step {
 		var computed []int
 		for i, x := range r.values {

@@ -83,8 +83,9 @@ type sortKey struct {
 // path is one way to get the rows of a relation, with its estimates for one run.
 type path struct {
 	rows           float64
-	startup, total float64 // the costs up to the first row, and up to the last
-	sorted         int     // by how many of the first keys of the request's order the rows are sorted
+	startup, total float64   // the costs up to the first row, and up to the last
+	sorted         int       // by how many of the first keys of the request's order the rows are sorted
+	division       *division // nil unless workers can share the path
 	// build makes the operators. need has the slots that those above read, and perhaps others.
 	build func(need expr.Slots) *step
 }
@@ -131,6 +132,9 @@ func (p *planner) best(r relation, req request) *path {
 		req.bound = expr.Discard
 	}
 	t := r.plan(p, req)
+	if t.division != nil && readsOutside(r, own) {
+		t = undivided(t)
+	}
 	if req.repeated {
 		t = req.cheaper(t, p.hashedLookup(r, req, t))
 	}
@@ -187,6 +191,7 @@ func (p *planner) filtered(in *path, quals []*expr.Expr, own expr.Slots) *path {
 		return in
 	}
 	t := &path{rows: max(1, in.rows*p.selectivity(quals, own)), startup: in.startup, total: in.total + in.rows*p.costOf(quals...), sorted: in.sorted}
+	t.division = in.division
 	t.build = func(need expr.Slots) *step {
 		s := in.build(need.Union(readsOf(quals)))
 		s.node = &exec.Filter{Input: s.node, If: s.filter("Filter", quals, nil)}
@@ -201,7 +206,7 @@ func (p *planner) gated(in *path, quals []*expr.Expr) *path {
 	if len(quals) == 0 {
 		return in
 	}
-	cost := p.costOf(quals...)
+	in, cost := p.gathered(in, request{}), p.costOf(quals...)
 	t := &path{rows: in.rows, startup: in.startup + cost, total: in.total + cost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("Result", t)

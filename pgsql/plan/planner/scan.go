@@ -124,10 +124,16 @@ func (c *scanCosting) visit() float64 { return rowCost + pageCost*c.missShare()*
 
 func (c *scanCosting) sequential() *path {
 	off := c.p.disabled(distribution.SeqScans)
-	t := &path{rows: c.result, startup: off, total: off + c.rows*(c.visit()+c.p.costOf(c.quals...))}
+	t := &path{rows: c.result, startup: off, total: off + c.rows*(c.visit()+c.p.costOf(c.quals...)), division: c.division()}
 	t.build = func(need expr.Slots) *step {
 		s := c.newStep("Seq Scan", t)
-		s.node = &exec.SeqScan{Scan: c.reading(s, c.quals, need)}
+		node := &exec.SeqScan{Scan: c.reading(s, c.quals, need)}
+		if gather := t.division.building(); gather != nil {
+			node.Morsel, node.Number, gather.Tables = &gather.Morsel, len(gather.Tables), append(gather.Tables, c.tree)
+		}
+		if s.node = node; s.shown != nil {
+			s.shown.Parallel = node.Morsel != nil
+		}
 		return s
 	}
 	return t

@@ -62,6 +62,7 @@ func (p *planner) sortedFor(in *path, req request) *path {
 	if in.sorted >= len(req.order) {
 		return in
 	}
+	in = p.gathered(in, request{})
 	t := new(sortEstimate(in, req.rows))
 	t.sorted = len(req.order)
 	t.build = func(need expr.Slots) *step {
@@ -190,7 +191,7 @@ func (r *limit) plan(p *planner, req request) *path {
 	if count < rowsMax {
 		below.rows = count + offset
 	}
-	in := p.best(r.input, below)
+	in := p.gathered(p.best(r.input, below), below)
 	t := &path{rows: max(min(count, in.rows-offset), 1), startup: in.costFor(offset + shareMin), total: in.costFor(below.rows), sorted: commonKeys(req.order, r.order)}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("Limit", t)

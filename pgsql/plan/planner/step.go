@@ -144,7 +144,7 @@ func (s *step) filter(label string, quals []*expr.Expr, own *tree.Entry) expr.Te
 	return func(f *expr.Frame) bool {
 		passes := test(f)
 		if !passes {
-			*removed++
+			removed.Add(1)
 		}
 		return passes
 	}

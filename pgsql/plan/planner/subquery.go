@@ -46,7 +46,7 @@ func (q *subquery) path(repeated bool) *path {
 	}
 	defer func(outer *scan) { q.p.scanned = outer }(q.p.scanned)
 	q.p.scanned = nil
-	if q.paths[at] = q.p.best(q.rows, req); q.kind == exec.Any && q.p.settled(q.rows.props().outer) {
+	if q.paths[at] = q.p.gathered(q.p.best(q.rows, req), req); q.kind == exec.Any && q.p.settled(q.rows.props().outer) {
 		q.paths[at] = q.p.materialized(q.paths[at])
 	}
 	return q.paths[at]
