@@ -13,9 +13,16 @@ type Rows struct {
 	Data    []byte
 }
 
-// Append adds one row of r.Columns values.
+// Append adds one row of r.Columns values. A client's node also keeps rows of the executor so, whose values may have
+// types.Value.Blanks. Those of an entry's result come from SQLite, and have none.
 func (r *Rows) Append(row []types.Value) {
-	r.Data = AppendValues(r.Data, row)
+	for _, v := range row {
+		if v.Blanks() > 0 {
+			r.Data = types.AppendWithBlanks(r.Data, v)
+		} else {
+			r.Data = AppendValue(r.Data, v)
+		}
+	}
 	r.Count++
 }
 
@@ -25,11 +32,20 @@ func (r *Rows) Next(dst []types.Value) (bool, error) {
 	if r.Count == 0 {
 		return false, nil
 	}
-	rest, err := DecodeValues(r.Data, dst[:r.Columns])
-	if err != nil {
-		return false, err
+	in := reader{b: r.Data}
+	for i := range dst[:r.Columns] {
+		if len(in.b) == 0 || in.b[0] != types.BlanksTag {
+			dst[i] = in.value()
+		} else if v, rest, ok := types.CutWithBlanks(in.b); ok {
+			dst[i], in.b = v, rest
+		} else {
+			in.fail("blanks")
+		}
 	}
-	r.Data = rest
+	if in.err != nil {
+		return false, in.err
+	}
+	r.Data = in.b
 	r.Count--
 	return true, nil
 }

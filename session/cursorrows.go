@@ -47,7 +47,7 @@ func (s *rowStore) add(row []types.Value) error {
 	}
 	s.record = s.record[:0]
 	for _, v := range row {
-		s.record = types.AppendTagged(s.record, v)
+		s.record = types.AppendWithBlanks(s.record, v)
 	}
 	err := s.spool.Append(s.record)
 	if err == nil {
@@ -79,7 +79,7 @@ func (s *rowStore) get(number int64) ([]types.Value, error) {
 		}
 	}
 	for i := 0; ok && i < len(s.row); i++ {
-		s.row[i], record, ok = types.CutTagged(record)
+		s.row[i], record, ok = types.CutWithBlanks(record)
 	}
 	if !ok {
 		s.next = -1

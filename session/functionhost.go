@@ -278,11 +278,11 @@ func (h *functionHost) collect(ctx context.Context, p *portal, result *plpgsql.R
 	return nil
 }
 
-// ownRow returns a copy of the row that the portal is at, as variables hold it.
+// ownRow returns a copy of the row that the portal is at.
 func (p *portal) ownRow() []types.Value {
 	row := make([]types.Value, len(p.Plan.Result))
 	for i := range row {
-		row[i] = p.Plan.Result[i].Stored(p.Rows.Column(i)).Clone()
+		row[i] = p.Rows.Column(i).Clone()
 	}
 	return row
 }
@@ -292,7 +292,7 @@ func (h *functionHost) collectRest(p *portal, result *plpgsql.Result) (err error
 	rest, row := &rowQueue{space: h.client.Space()}, make([]types.Value, len(p.Plan.Result))
 	for more := true; more && err == nil; {
 		for i := range row {
-			row[i] = p.Plan.Result[i].Stored(p.Rows.Column(i))
+			row[i] = p.Rows.Column(i)
 		}
 		if err = rest.add(row); err == nil {
 			more, err = p.Rows.Next()
@@ -499,11 +499,7 @@ func (h *functionHost) Fetch(how *ast.FetchStmt) (*plpgsql.Result, error) {
 		return result, txn.Failure(h.ctx, err)
 	}
 	return result, c.each(passed, func(row []types.Value) error {
-		own := make([]types.Value, len(row))
-		for i := range row {
-			own[i] = c.plan.Result[i].Stored(row[i]).Clone()
-		}
-		result.Rows = append(result.Rows, own)
+		result.Rows = append(result.Rows, cloneRow(row))
 		return nil
 	})
 }

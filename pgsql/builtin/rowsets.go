@@ -69,7 +69,7 @@ func appendRow(list []byte, row []types.Value) []byte {
 		list = binary.BigEndian.AppendUint16(list, uint16(len(row)))
 	}
 	for _, v := range row {
-		list = types.AppendTagged(list, v)
+		list = types.AppendWithBlanks(list, v)
 	}
 	return list
 }
@@ -85,7 +85,7 @@ func (s *rowSet) Next() ([]types.Value, error) {
 	}
 	for i := range s.row {
 		var ok bool
-		if s.row[i], s.rest, ok = types.CutTagged(s.rest); !ok {
+		if s.row[i], s.rest, ok = types.CutWithBlanks(s.rest); !ok {
 			return nil, pgerr.New(pgerr.DataCorrupted, "rows of a sub-query are damaged")
 		}
 	}

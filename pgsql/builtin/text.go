@@ -16,7 +16,7 @@ const (
 	Join          = "text_join"
 )
 
-// Filled gives a value of char(n), whose typmod follows, the blanks that fill it up.
+// Filled gives a value of char(n), whose typmod follows, the blanks that fill it up. With -1 the value has its own.
 const Filled = "char_filled"
 
 func registerText(r *registry) {
@@ -24,7 +24,7 @@ func registerText(r *registry) {
 	r.support(Join, true, join)
 	r.support(Filled, true, func(e *Env, a []types.Value) (types.Value, error) {
 		typmod := int32(a[1].Int64())
-		b, err := e.room(len(a[0].Bytes) + int(typmod))
+		b, err := e.room(len(a[0].Bytes) + max(int(typmod), a[0].Blanks()))
 		if err != nil {
 			return types.Value{}, err
 		}
@@ -35,6 +35,7 @@ func registerText(r *registry) {
 	r.scalar("textlen", textLength)
 	r.scalar("bpcharlen", textLength)
 	r.scalar("textoctetlen", func(_ *Env, a []types.Value) (types.Value, error) { return types.IntValue(int64(len(a[0].Bytes))), nil })
+	r.native("textoctetlen($1)", "bpcharoctetlen") // its argument comes with its blanks
 	r.scalar("bit_length(text)", bitLength)
 	r.scalar("bit_length(bytea)", bitLength)
 	r.scalar("lower", func(e *Env, a []types.Value) (types.Value, error) {

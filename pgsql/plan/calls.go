@@ -295,6 +295,9 @@ func (c *caller) add(f *tree.Call, set bool) int {
 	}
 	q := &tree.Query{Level: &tree.Level{}}
 	for _, x := range args {
+		if x.Type() == types.BpcharOID && x.Mod() >= 0 { // the function does not know the length, so the value has to know its blanks
+			x = &tree.Cast{Base: tree.Typed(types.BpcharOID, -1, -1), X: x}
+		}
 		a, ok := argument(x)
 		if !ok {
 			call.Query = &Statement{Kind: Read}
@@ -319,7 +322,7 @@ func argument(x tree.Expr) (a Argument, ok bool) {
 	case *tree.Param:
 		return Argument{Param: x.Num}, true
 	case *tree.Cast:
-		if !x.Run && !x.Length {
+		if !x.Run && !x.Length && !tree.IsFilled(x) {
 			return argument(x.X)
 		}
 	}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -34,26 +33,17 @@ const (
 
 // Column is a column of the result, as RowDescription tells it.
 type Column struct {
-	Name      string
-	Type      types.OID
-	Typmod    int32
-	Filled    int32  // the typmod of char(n) by which values are filled up where Typmod is -1; or 0
-	HasBlanks bool   // the query itself has filled up its values of char(n), whose lengths differ
-	Relation  uint32 // the column's relation and number, 0 for an expression
-	Attnum    int16
-	Array     types.OID // the array over a domain that clients are told for Type, or 0
+	Name     string
+	Type     types.OID
+	Typmod   int32
+	Filled   int32  // the typmod of char(n) by which values are filled up where Typmod is -1; or 0
+	Relation uint32 // the column's relation and number, 0 for an expression
+	Attnum   int16
+	Array    types.OID // the array over a domain that clients are told for Type, or 0
 }
 
 // ValueMod is the typmod by which the column's values are written.
 func (c *Column) ValueMod() int32 { return cmp.Or(c.Filled, c.Typmod) }
-
-// Stored returns a value of the column as tables and variables have it.
-func (c *Column) Stored(v types.Value) types.Value {
-	if c.HasBlanks {
-		v.Bytes = bytes.TrimRight(v.Bytes, " ")
-	}
-	return v
-}
 
 // Dependency is a relation, or a type, at the version that the plan was made for; relation 0
 // is the whole schema.

@@ -35,7 +35,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
-		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q)
+		st.Kind, st.Bounded = Write, st.Bounded && tree.OnlyComputes(q) && !tree.ShowsOwnBlanks(q)
 		if st.Bounded {
 			st.Ops = []emit.Op{{SQL: emit.Query(&a.names.Common, q), Returns: true}}
 		}
@@ -94,7 +94,7 @@ func (a planner) resultColumns(st *Statement, q *tree.Query) {
 	}
 }
 
-// shownColumns describes the columns of a query whose rows go to a client, and sees to it that values of char(n) get their blanks.
+// shownColumns describes the columns of a query whose rows go to a client.
 func shownColumns(q *tree.Query) []Column {
 	columns := []Column{} // rows without columns are rows still
 	for i, t := range q.Visible() {
@@ -102,7 +102,6 @@ func shownColumns(q *tree.Query) []Column {
 		if filled := tree.ColumnFilledTo(q, i); c.Typmod < 0 && filled > 0 {
 			c.Filled = filled
 		}
-		c.HasBlanks = c.ValueMod() < 0 && tree.FillBranches(q, i)
 		columns = append(columns, c)
 	}
 	return columns

@@ -276,7 +276,13 @@ func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
 		return c.explain(err, e)
 	}
 	var count int64
-	err = got.each(func(row []types.Value) error { count++; return c.add(row) })
+	err = got.each(func(row []types.Value) error {
+		for i, f := range got.Fields {
+			row[i] = types.WithOwnBlanks(f.Type.OID, f.Type.Typmod, row[i])
+		}
+		count++
+		return c.add(row)
+	})
 	c.counted(count)
 	return err
 }

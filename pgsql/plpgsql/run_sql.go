@@ -216,7 +216,7 @@ func (c *call) evaluateAs(ctx context.Context, e *expression, t Type) (types.Val
 // by way of its text. (exec_cast_value)
 func (c *call) convert(v types.Value, from, to Type) (types.Value, error) {
 	if v.IsNull() || from.OID == to.OID && (to.Typmod < 0 || to.Typmod == from.Typmod) {
-		return v, nil
+		return types.WithOwnBlanks(from.OID, from.Typmod, v), nil
 	}
 	env := c.host.Env()
 	if from.OID != to.OID && typeconv.FindPathway(to.OID, from.OID, typeconv.Assignment) == typeconv.PathNone {

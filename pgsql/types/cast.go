@@ -334,7 +334,7 @@ func convertText(from, to OID, v Value) (r Value, done bool) {
 	case TextOID, VarcharOID, UnknownOID:
 		return v, true
 	case BpcharOID:
-		return TextBytes(trimRightBlanks(v.Bytes)), true
+		return BlankPadded(v.Bytes), true
 	case NameOID:
 		return nameIn(v.Bytes), true
 	case CharOID:

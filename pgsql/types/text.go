@@ -33,9 +33,6 @@ func init() {
 // nameBytesMax is the longest identifier: NAMEDATALEN less the final NUL.
 const nameBytesMax = 63
 
-// blanks pads char(n) output.
-var blanks = []byte("                                                                ")
-
 // CheckUTF8 returns 22021 where b is not valid UTF-8 or holds a NUL, with
 // PostgreSQL's message. Text from a client must pass it before it is parsed.
 func CheckUTF8(b []byte) error {
@@ -129,15 +126,15 @@ func varcharIn(typmod int32, text []byte) (Value, error) {
 }
 
 func bpcharIn(typmod int32, text []byte) (Value, error) {
-	if typmod >= typmodHeader {
-		n := int(typmod - typmodHeader)
-		size, more := prefixChars(text, n)
-		if more && !allBlank(text[size:]) {
-			return Value{}, valueTooLong("character", n)
-		}
-		text = text[:size]
+	if typmod < typmodHeader {
+		return BlankPadded(text), nil
 	}
-	return TextBytes(trimRightBlanks(text)), nil
+	n := int(typmod - typmodHeader)
+	size, more := prefixChars(text, n)
+	if more && !allBlank(text[size:]) {
+		return Value{}, valueTooLong("character", n)
+	}
+	return TextBytes(trimRightBlanks(text[:size])), nil
 }
 
 func trimRightBlanks(s []byte) []byte {
@@ -151,24 +148,6 @@ func allBlank(s []byte) bool { return len(trimRightBlanks(s)) == 0 }
 
 func valueTooLong(typeName string, n int) error {
 	return pgerr.New(pgerr.StringDataRightTruncation, "value too long for type %s(%d)", typeName, n)
-}
-
-// bpcharEncoder pads with blanks to the n characters of char(n).
-func bpcharEncoder(typmod int32) Encoder {
-	if typmod < typmodHeader {
-		return bytesOut
-	}
-	n := int(typmod - typmodHeader)
-	return func(dst []byte, v Value, _ *Env) []byte { return appendPadded(dst, v.Bytes, n) }
-}
-
-// appendPadded appends s and blanks up to n characters.
-func appendPadded(dst, s []byte, n int) []byte {
-	dst = append(dst, s...)
-	for missing := n - utf8.RuneCount(s); missing > 0; missing -= len(blanks) {
-		dst = append(dst, blanks[:min(missing, len(blanks))]...)
-	}
-	return dst
 }
 
 func nameRecv(data []byte) (Value, error) {

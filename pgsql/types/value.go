@@ -25,7 +25,7 @@ const (
 // source: it is valid until that source moves on. Clone makes it independent.
 type Value struct {
 	Kind  Kind
-	num   int64  // Int: the number; Float: its IEEE 754 bits
+	num   int64  // Int: the number; Float: its IEEE 754 bits; Text: its Blanks
 	Bytes []byte // Text, Blob
 }
 
@@ -84,7 +84,7 @@ func (v Value) Clone() Value {
 
 // Identical tells whether two values are stored alike. Equal ones may not be: 1.0 and 1.00.
 func (v Value) Identical(other Value) bool {
-	return v.Kind == other.Kind && v.Int64() == other.Int64() && bytes.Equal(v.Bytes, other.Bytes)
+	return v.Kind == other.Kind && (v.Kind == Text || v.num == other.num) && bytes.Equal(v.Bytes, other.Bytes)
 }
 
 // Footprint is how many bytes of memory a row takes.

@@ -119,6 +119,12 @@ func (c *Compiler) node(x *Expr) Eval {
 		return c.extreme(x)
 	case Concat:
 		return c.concat(x)
+	case Blanks:
+		arg, typmod, at := c.Eval(x.Args[0]), int32(x.Number), c.newResult()
+		return func(f *Frame) *types.Value {
+			f.results[at].value = types.WithOwnBlanks(types.BpcharOID, typmod, *arg(f))
+			return &f.results[at].value
+		}
 	case Let:
 		return c.let(x)
 	case Operator:

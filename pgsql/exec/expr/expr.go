@@ -31,6 +31,7 @@ const (
 	Coalesce               // the first of Args that is not NULL
 	Extreme                // the greatest of Args if Op is Greater, else the least, in Order
 	Concat                 // the texts Args, one after the other
+	Blanks                 // the char(n) Args[0], whose typmod is Number, as a value that knows its blanks
 	Let                    // Args[1], with the value of Args[0] in Slot
 	Counter                // another number each time
 	Subquery               // the result of Query
@@ -113,6 +114,9 @@ const sizeMax = 1 << 30
 
 // New completes a node.
 func New(x Expr) *Expr {
+	if x.Kind == Compare || x.Kind == In || x.Kind == InArray {
+		x.Args = withoutBlanks(x.Args)
+	}
 	x.reads, x.size = Slots{}, 1
 	x.volatile, x.costly = x.Varies || x.Kind == Counter, x.Declared || x.Kind == Subquery || x.Kind == Lookup
 	for _, arg := range x.Args {
@@ -129,6 +133,20 @@ func New(x Expr) *Expr {
 		x.reads = x.reads.Union(SlotsOf(x.Slot))
 	}
 	return &x
+}
+
+// withoutBlanks returns the operands of a comparison as an index has them. Their blanks do not count there.
+func withoutBlanks(args []*Expr) []*Expr {
+	if !slices.ContainsFunc(args, func(arg *Expr) bool { return arg.Kind == Blanks }) {
+		return args
+	}
+	args = slices.Clone(args)
+	for i := range args {
+		for args[i].Kind == Blanks {
+			args[i] = args[i].Args[0]
+		}
+	}
+	return args
 }
 
 // Reads returns the slots that x reads and does not set itself.
@@ -257,6 +275,7 @@ func Conjuncts(x *Expr) []*Expr {
 func Same(x, y *Expr) bool {
 	return x == y || x.Kind == y.Kind && x.size == y.size && x.Slot == y.Slot && x.Op == y.Op && x.Number == y.Number && x.Name == y.Name &&
 		x.Routine == y.Routine && x.Query == y.Query && x.Order.Collation == y.Order.Collation && x.Value.Identical(y.Value) &&
+		x.Value.Blanks() == y.Value.Blanks() &&
 		slices.EqualFunc(x.Args, y.Args, Same)
 }
 
@@ -297,7 +316,7 @@ func NullWith(x *Expr, slots Slots) bool {
 		return false
 	case x.Kind == Column:
 		return true
-	case x.Kind == In || x.Kind == Operator:
+	case x.Kind == In || x.Kind == Operator || x.Kind == Blanks:
 		return NullWith(x.Args[0], slots)
 	case x.Kind == Call && x.Routine.Strict(), x.Kind == Native && x.Name != typeOf, x.Kind == Compare && x.Op&nullSafe == 0, x.Kind == Concat, x.Kind == Not:
 		return slices.ContainsFunc(x.Args, func(arg *Expr) bool { return NullWith(arg, slots) })

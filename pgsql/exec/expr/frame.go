@@ -65,7 +65,9 @@ func (r *result) keep(kind types.Kind, number int64, bytes []byte) *types.Value 
 	switch {
 	case kind < types.Text:
 	case len(bytes) > resultBytesMax:
-		return &types.Value{Kind: kind, Bytes: slices.Clip(slices.Clone(bytes))}
+		large := &types.Value{}
+		large.Set(kind, number, slices.Clip(slices.Clone(bytes)))
+		return large
 	case len(bytes) > 0:
 		r.memory = append(r.memory[:0], bytes...)
 		bytes = slices.Clip(r.memory)

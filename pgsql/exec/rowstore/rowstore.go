@@ -21,7 +21,7 @@ type Budget struct {
 	Meter *types.Meter // it ends long work when the query is canceled
 }
 
-// shortInt tags an integer of four bytes. Other values are tagged by their types.Kind.
+// shortInt tags an integer of four bytes. Other values are tagged by their types.Kind, or by types.BlanksTag.
 const shortInt = 0xff
 
 // AppendValue appends a value to a record.
@@ -36,6 +36,9 @@ func AppendValue(record []byte, v *types.Value) []byte {
 		return binary.LittleEndian.AppendUint64(append(record, byte(types.Int)), uint64(v.Int64()))
 	case types.Float:
 		return binary.LittleEndian.AppendUint64(append(record, byte(types.Float)), math.Float64bits(v.Float64()))
+	}
+	if v.Blanks() > 0 {
+		return types.AppendWithBlanks(record, *v)
 	}
 	return append(binary.AppendUvarint(append(record, byte(v.Kind)), uint64(len(v.Bytes))), v.Bytes...)
 }
@@ -52,6 +55,9 @@ func CutValue(record []byte, v *types.Value) []byte {
 	case types.Int, types.Float:
 		v.Set(kind, int64(binary.LittleEndian.Uint64(record[1:])), nil)
 		return record[9:]
+	case types.BlanksTag:
+		*v, record, _ = types.CutWithBlanks(record)
+		return record
 	default:
 		size, n := uint64(record[1]), 1
 		if size >= 0x80 {

@@ -44,7 +44,7 @@ func (p *planner) bindAggregate(x *tree.Aggregate) *expr.Expr {
 	defer func(grouped bool) { l.grouped = grouped }(l.grouped)
 	l.grouped = false
 	written := slices.Concat(x.Direct, x.Args)
-	args := p.bindShown(written, tree.ShowsBlanks(x.Fn.Name))
+	args := p.bindArguments(x, x.Fn, written)
 	c := &aggregateCall{result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), distinct: x.Distinct}
 	if x.Distinct || len(x.Order) > 0 {
 		args = p.sortedArguments(c, x, written, args)
@@ -119,7 +119,7 @@ func (p *planner) bindWindowCall(x *tree.WindowCall) *expr.Expr {
 	if at := slices.Index(w.written, x); at >= 0 {
 		return w.calls[at].result
 	}
-	c := &windowCall{name: x.Fn.Name, result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), args: p.bindShown(x.Args, tree.ShowsBlanks(x.Fn.Name))}
+	c := &windowCall{name: x.Fn.Name, result: expr.ColumnAt(p.newSlot(), x.OID), filter: p.bindOrNil(x.Filter), args: p.bindArguments(x, x.Fn, x.Args)}
 	if x.Fn.Kind != 'w' {
 		c.name = ""
 		c.AggregateFunction, c.args = p.aggregateOf(x.Fn, x.Args, c.args, x.OID)

@@ -91,7 +91,7 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 		if x.Body != nil {
 			return p.bindBody(x)
 		}
-		return p.expand(expr.Template{SQL: x.Fn.SQL, Args: p.bindShown(x.Args, tree.ShowsBlanks(x.Fn.Name)), Result: x.OID, Variadic: x.Variadic}, x.Fn)
+		return p.expand(expr.Template{SQL: x.Fn.SQL, Args: p.bindArguments(x, x.Fn, x.Args), Result: x.OID, Variadic: x.Variadic}, x.Fn)
 	case *tree.Template:
 		return p.expand(expr.Template{SQL: x.SQL, Args: p.bindShown(x.Args, x.Shows), Result: x.OID}, nil)
 	case *tree.Cast:
@@ -115,7 +115,7 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 		return negatedIf(!x.Not, p.notDistinct(x.Op, p.bind(x.Left), p.bind(x.Right)))
 	case *tree.NullIf:
 		right := p.bind(x.Right)
-		return p.compiler.Share(p.bind(x.Left), func(left *expr.Expr) *expr.Expr {
+		return p.compiler.Share(p.bindAs(x, x.Left), func(left *expr.Expr) *expr.Expr {
 			return expr.Node(expr.Case, x.OID, p.operator(x.Op, types.BoolOID, left, right), expr.Null, left)
 		})
 	case *tree.ArrayOp:
@@ -140,7 +140,7 @@ func (p *planner) bindNode(x tree.Expr) *expr.Expr {
 	case *tree.FieldSelect:
 		return call("row_field", x.OID, p.bind(x.X), integer(int64(x.Field)))
 	case *tree.Subscript:
-		return p.bindSubscript(x)
+		return withOwnBlanks(x, p.bindSubscript(x))
 	case *tree.Argument:
 		if x.Field > 0 {
 			return p.body.fields[x.Num-1][x.Field-1]
@@ -207,17 +207,6 @@ func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
 		}
 		p.query.Stored = p.query.Stored || x.Kind == expr.Lookup
 	}
-}
-
-// bindShown binds some arguments. With blanks the values of char(n) among them are filled up.
-func (p *planner) bindShown(args []tree.Expr, blanks bool) []*expr.Expr {
-	bound := p.bindAll(args)
-	for i, x := range args {
-		if blanks && tree.IsFilled(x) {
-			bound[i] = call(builtin.Filled, x.Type(), bound[i], integer(int64(tree.FilledTo(x))))
-		}
-	}
-	return bound
 }
 
 func (p *planner) operator(op *builtin.Operator, result types.OID, args ...*expr.Expr) *expr.Expr {
@@ -344,7 +333,7 @@ func (p *planner) bindArrayOp(x *tree.ArrayOp) *expr.Expr {
 }
 
 func (p *planner) bindCast(x *tree.Cast) *expr.Expr {
-	value := p.bind(x.X)
+	value := p.bindAs(x, x.X)
 	if !x.Run {
 		return value
 	}
@@ -363,9 +352,9 @@ func (p *planner) bindCase(x *tree.Case) *expr.Expr {
 	arms := func() *expr.Expr {
 		var args []*expr.Expr
 		for _, w := range x.Whens {
-			args = append(args, p.bind(w.When), p.bind(w.Then))
+			args = append(args, p.bind(w.When), p.bindAs(x, w.Then))
 		}
-		return expr.Node(expr.Case, x.OID, append(args, p.bind(x.Else))...)
+		return expr.Node(expr.Case, x.OID, append(args, p.bindAs(x, x.Else))...)
 	}
 	if x.Arg == nil {
 		return arms()
@@ -386,7 +375,10 @@ func (p *planner) extremeOrder(args ...tree.Expr) expr.Order {
 }
 
 func (p *planner) bindChoice(x *tree.Choice) *expr.Expr {
-	args := p.bindAll(x.Args)
+	args := make([]*expr.Expr, len(x.Args))
+	for i, arg := range x.Args {
+		args[i] = p.bindAs(x, arg)
+	}
 	if x.Kind == tree.Coalesce {
 		return expr.Node(expr.Coalesce, x.OID, args...)
 	}
@@ -400,7 +392,7 @@ func (p *planner) bindChoice(x *tree.Choice) *expr.Expr {
 // bindChecked binds a value that becomes one of a domain.
 func (p *planner) bindChecked(x *tree.Checked) *expr.Expr {
 	if len(x.Tests) == 0 {
-		return p.bind(x.X)
+		return p.bindAs(x, x.X)
 	}
 	// tested raises the error of the first test that a value fails, and else gives a result.
 	tested := func(value, result *expr.Expr) *expr.Expr {
@@ -412,7 +404,7 @@ func (p *planner) bindChecked(x *tree.Checked) *expr.Expr {
 		}
 		return expr.Node(expr.Case, result.Type, append(args, result)...)
 	}
-	return p.compiler.Share(p.bind(x.X), func(value *expr.Expr) *expr.Expr {
+	return p.compiler.Share(p.bindAs(x, x.X), func(value *expr.Expr) *expr.Expr {
 		if !x.Each {
 			return tested(value, value)
 		}
@@ -479,7 +471,7 @@ type body struct {
 }
 
 func (p *planner) bindBody(x *tree.Call) *expr.Expr {
-	b := &body{args: p.bindAll(x.Args), fields: make([][]*expr.Expr, len(x.Args))}
+	b := &body{args: p.bindArguments(x, x.Fn, x.Args), fields: make([][]*expr.Expr, len(x.Args))}
 	var shared []int
 	for i, uses := range x.Uses() {
 		if row, ok := x.Args[i].(*tree.Row); ok {
@@ -504,7 +496,7 @@ func (p *planner) bindBody(x *tree.Call) *expr.Expr {
 			b.counter = outer.counter
 		}
 		p.body = b
-		result := p.bind(x.Body)
+		result := p.bindAs(x, x.Body)
 		if p.body = outer; b.counter != expr.Discard && (outer == nil || outer.counter != b.counter) && result.Reads().Has(b.counter) {
 			counter := expr.Expr{Kind: expr.Counter}
 			if outer != nil {

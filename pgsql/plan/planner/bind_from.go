@@ -233,7 +233,7 @@ func (p *planner) bindSetCall(f *functions, x tree.Expr) (c setCall, width int) 
 		return c, 1
 	}
 	fn := written.Fn
-	template := expr.Template{SQL: fn.SQL, Args: p.bindAll(written.Args), Result: written.OID, Variadic: written.Variadic, Complete: p.completion(fn)}
+	template := expr.Template{SQL: fn.SQL, Args: p.bindArguments(written, fn, written.Args), Result: written.OID, Variadic: written.Variadic, Complete: p.completion(fn)}
 	name, args := template.Invocation()
 	if c = (setCall{name: fn.Name, routine: builtin.SetNamed(name), args: args}); c.routine == nil {
 		panic("no set-returning function " + name)

@@ -316,6 +316,9 @@ func (p *planner) bindValues(q *tree.Query) relation {
 	for i, row := range q.Values {
 		if v.rows[i].Record = constantRecord(row); v.rows[i].Record == nil {
 			v.computed[i] = p.bindAll(row)
+			for n, x := range row {
+				v.computed[i][n] = withOwnBlanks(x, v.computed[i][n])
+			}
 			v.computes(v.computed[i]...)
 		}
 	}
@@ -332,14 +335,19 @@ func constantRecord(row []tree.Expr) (record []byte) {
 		if !ok {
 			return nil
 		}
-		record = rowstore.AppendValue(record, &c.Val)
+		record = rowstore.AppendValue(record, new(types.WithOwnBlanks(c.OID, c.Typmod, c.Val)))
 	}
 	return record
 }
 
-// into binds a query, and has its columns put into some slots. more are the values of the slots after these.
-func (p *planner) into(q *tree.Query, slots []expr.Slot, more ...*expr.Expr) relation {
+// into binds an operand of a set operation, and has its columns put into some slots. more are the values of the slots after these.
+func (p *planner) into(operation, q *tree.Query, slots []expr.Slot, more ...*expr.Expr) relation {
 	rows, columns := p.bindQuery(q)
+	for i, t := range q.Visible() {
+		if t.X.Type() == types.BpcharOID && operation.Targets[i].X.Mod() < 0 {
+			columns[i] = withOwnBlanks(t.X, columns[i])
+		}
+	}
 	return newProject(rows, slots, append(columns[:len(slots)-len(more):len(slots)-len(more)], more...))
 }
 
@@ -372,7 +380,7 @@ func (p *planner) bindSetOperation(q *tree.Query) (rows relation) {
 	if q.Op == ast.Union {
 		var inputs []relation
 		for _, branch := range branches(q, q.All, nil) {
-			inputs = append(inputs, p.into(branch, slots))
+			inputs = append(inputs, p.into(q, branch, slots))
 		}
 		if rows = newAppended(expr.SlotsOf(slots...), inputs...); q.All {
 			return rows
@@ -383,7 +391,7 @@ func (p *planner) bindSetOperation(q *tree.Query) (rows relation) {
 	marks, marked := p.newColumns(2, func(int) types.OID { return types.BoolOID })
 	counts, counted := p.newColumns(2, func(int) types.OID { return types.Int8OID })
 	slots = append(slots, marks...)
-	rows = newAppended(expr.SlotsOf(slots...), p.into(q.Left, slots, expr.True, expr.Null), p.into(q.Right, slots, expr.Null, expr.True))
+	rows = newAppended(expr.SlotsOf(slots...), p.into(q, q.Left, slots, expr.True, expr.Null), p.into(q, q.Right, slots, expr.Null, expr.True))
 	groups := p.distinctRows(rows, p.keysOfColumns(q, columns), []*aggregateCall{{result: counted[0], args: marked[:1]}, {result: counted[1], args: marked[1:]}})
 	return &copies{above(groups), groups, counts[0], counts[1], q.Op == ast.Intersect, q.All}
 }
@@ -446,9 +454,9 @@ func (p *planner) bindRecursion(c *tree.CTE) (rows relation, columns []*expr.Exp
 		}
 		r.keys = append(r.keys, key)
 	}
-	r.first = p.into(q.Left, slots)
+	r.first = p.into(q, q.Left, slots)
 	p.ctes[c] = r.working
-	r.step = p.into(q.Right, slots)
+	r.step = p.into(q, q.Right, slots)
 	r.properties = newAppended(expr.SlotsOf(slots...), r.first, r.step).properties
 	r.outer, rows = r.outer.Without(expr.SlotsOf(r.working.version)), r
 	for _, c := range slices.Backward(kept) {

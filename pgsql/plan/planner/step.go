@@ -212,6 +212,8 @@ func (p *planner) show(x *expr.Expr, own *tree.Entry) string {
 		return p.Explain.Show(&tree.Const{Base: tree.Typed(cmp.Or(oid, types.UnknownOID), -1, -1), Val: x.Value}, own)
 	case expr.Subquery:
 		return x.Query.(*subquery).reference()
+	case expr.Blanks:
+		return p.show(x.Args[0], own)
 	case expr.Let:
 		return p.show(x.Args[1], own)
 	case expr.Operator:

@@ -1,7 +1,6 @@
 package tree
 
 import (
-	"fmt"
 	"slices"
 
 	"polyreme/pgsql/builtin"
@@ -15,7 +14,7 @@ var (
 	patternOperators = []string{"~~", "!~~", "~~*", "!~~*", "~", "!~", "~*", "!~*"}
 
 	showing = []string{
-		"concat", "concat_ws", "format", "to_json", "to_jsonb", "json_build_array", "jsonb_build_array",
+		"octet_length", "concat", "concat_ws", "format", "to_json", "to_jsonb", "json_build_array", "jsonb_build_array",
 		"json_build_object", "jsonb_build_object", "json_agg", "jsonb_agg", "json_object_agg", "jsonb_object_agg",
 	}
 )
@@ -30,6 +29,32 @@ func MatchesBlanks(op *builtin.Operator) bool {
 
 // IsFilled tells whether x is a value of char(n) whose length is known.
 func IsFilled(x Expr) bool { return x.Type() == types.BpcharOID && FilledTo(x) >= 0 }
+
+// HasOwnBlanks tells whether x is of type character without a length, so that only its values can know their blanks.
+// Those that a table has stored know of none.
+func HasOwnBlanks(x Expr) bool {
+	if x.Type() != types.BpcharOID || x.Mod() >= 0 {
+		return false
+	}
+	v, isVar := x.(*Var)
+	return !isVar || v.Entry.Kind != RelationEntry
+}
+
+// ShowsOwnBlanks tells whether the result of a query depends on blanks that only values know. SQLite does not keep these.
+func ShowsOwnBlanks(q *Query) bool {
+	unknown := func(x Expr) bool { return HasOwnBlanks(x) && !IsFilled(x) }
+	return slices.ContainsFunc(q.Targets, func(t Target) bool { return unknown(t.X) }) || QueryContains(q, func(x Expr) bool {
+		switch x := x.(type) {
+		case *Call:
+			return ShowsBlanks(x.Fn.Name) && slices.ContainsFunc(x.Args, unknown)
+		case *Template:
+			return x.Shows && slices.ContainsFunc(x.Args, unknown)
+		case *Op:
+			return MatchesBlanks(x.Op) && unknown(x.Args[0])
+		}
+		return false
+	})
+}
 
 // FilledTo returns the type modifier by which a value of char(n), or those in an array, are
 // filled up, -1 if they are not. It is that of the type, or where an expression gives a value of
@@ -62,7 +87,9 @@ func FilledTo(x Expr) int32 {
 			return ColumnFilledTo(x.Query, 0)
 		}
 	case *WindowCall:
-		if len(x.Args) > 0 {
+		if len(x.Args) == 3 { // lag or lead with a default
+			return allFilledTo([]Expr{x.Args[0], x.Args[2]})
+		} else if len(x.Args) > 0 {
 			return FilledTo(x.Args[0])
 		}
 	case *Var:
@@ -83,55 +110,27 @@ func ColumnFilledTo(q *Query, column int) int32 {
 	if x.Mod() >= 0 || x.Type() != types.BpcharOID && x.Type() != types.BpcharArrayOID {
 		return x.Mod()
 	}
-	var values []Expr
-	for _, source := range sourcesOf(q, column) {
-		if (*source).Type() != x.Type() { // an inner set operation has another type
-			return -1
-		}
-		values = append(values, *source)
+	sources := sourcesOf(q, column)
+	if slices.ContainsFunc(sources, func(source Expr) bool { return source.Type() != x.Type() }) { // an inner set operation has another type
+		return -1
 	}
-	return allFilledTo(values)
+	return allFilledTo(sources)
 }
 
-// sourcesOf returns the places of the expressions whose values a column of a query has.
-func sourcesOf(q *Query, column int) (sources []*Expr) {
+// sourcesOf returns the expressions whose values a column of a query has.
+func sourcesOf(q *Query, column int) (sources []Expr) {
 	switch {
 	case q.Op == ast.Union:
 		return append(sourcesOf(q.Left, column), sourcesOf(q.Right, column)...)
 	case q.Op != ast.SetOpNone:
 		return sourcesOf(q.Left, column)
 	case q.Values == nil:
-		return []*Expr{&q.Visible()[column].X}
+		return []Expr{q.Visible()[column].X}
 	}
 	for _, row := range q.Values {
-		sources = append(sources, &row[column])
+		sources = append(sources, row[column])
 	}
 	return sources
-}
-
-// FillBranches has each branch of a UNION ALL, or each row of VALUES, fill up its own values of a column of char(n): their
-// lengths differ, so the reader of the result cannot. It reports whether it has changed the query. It does not where
-// anything compares these values, which needs them without blanks.
-func FillBranches(q *Query, column int) (changed bool) {
-	if q.Op == ast.SetOpNone && q.Values == nil || q.Visible()[column].X.Type() != types.BpcharOID || !onlyAppends(q) {
-		return false
-	}
-	for _, source := range sourcesOf(q, column) {
-		if x := *source; IsFilled(x) {
-			sql := fmt.Sprintf("%s($1, %d)", builtin.Filled, FilledTo(x))
-			*source, changed = &Template{Base: Typed(types.BpcharOID, -1, x.Position()), SQL: sql, Args: []Expr{x}}, true
-		}
-	}
-	return changed
-}
-
-// onlyAppends tells whether the rows of all branches of a query reach its result without a search for duplicates.
-// Sorting does no harm, since a blank is less than any printable character.
-func onlyAppends(q *Query) bool {
-	if q.Op == ast.SetOpNone {
-		return true // a branch compares values of its own only, which are all filled alike
-	}
-	return q.Op == ast.Union && q.All && onlyAppends(q.Left) && onlyAppends(q.Right)
 }
 
 // allFilledTo is FilledTo for the values of which an expression gives one.
