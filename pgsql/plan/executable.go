@@ -14,7 +14,7 @@ import (
 
 // planQuery has the executor run a query. The plan waits for Options.Facts, unless no facts could change it.
 func (a planner) planQuery(st *Statement, q *tree.Query) {
-	st.Executable, st.Locks = true, tree.MarkLocks(q)
+	st.Executable, st.Locks = true, a.markLocks(q)
 	a.notePrunings(q)
 	st.NeedsConstants = tree.QueryContains(q, mayHaveCommonKeys)
 	facts := a.names.Options.Facts

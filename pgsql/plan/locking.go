@@ -27,3 +27,12 @@ func (l *Locking) LocksRows() bool { return len(l.Locks) > 0 }
 func (l *Locking) SkipsRows() bool {
 	return slices.ContainsFunc(l.Locks, func(lock tree.RowLock) bool { return lock.Wait == ast.LockWaitSkip })
 }
+
+// markLocks applies the locking clauses of a statement, and returns all its locks of rows.
+func (a planner) markLocks(q *tree.Query) []tree.RowLock {
+	locks, err := tree.MarkLocks(q)
+	if err != nil {
+		a.fail(-1, err)
+	}
+	return locks
+}

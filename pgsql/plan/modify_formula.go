@@ -68,7 +68,7 @@ func (p rowPlanner) planByKeys(about string, q *tree.Query, b tree.Binding) *Sta
 	}
 	p.notePrunings(q)
 	config := p.plannerConfig(facts)
-	part.about, part.Executable, part.Locks, config.Binding = about, true, tree.MarkLocks(q), b
+	part.about, part.Executable, part.Locks, config.Binding = about, true, p.markLocks(q), b
 	part.Planned = queryplanner.Plan(q, config)
 	return part
 }

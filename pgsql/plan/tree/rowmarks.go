@@ -1,11 +1,13 @@
 package tree
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
 // RowLock is how a statement locks the rows of one table.
@@ -50,8 +52,9 @@ func (r *Entry) Tables() []*catalog.Relation {
 }
 
 // MarkLocks gives each query in a statement the Marks for its locking clauses. It returns all locks of the statement, also those of
-// the rows that it changes.
-func MarkLocks(statement *Query) (all []RowLock) {
+// the rows that it changes. It fails for a clause that applies to the nullable side of an outer join.
+func MarkLocks(statement *Query) (all []RowLock, err *pgerr.Error) {
+	var marker marker
 	note := func(m *RowMark) {
 		for _, table := range m.Entry.Tables() {
 			all = append(all, RowLock{table.OID, m.Strength, m.Wait})
@@ -59,7 +62,10 @@ func MarkLocks(statement *Query) (all []RowLock) {
 	}
 	EachQuery(statement, func(q *Query) {
 		if len(q.Locking) > 0 && givesTableRows(q) {
-			q.Marks = marksOf(q, nil)
+			if marker.nullable == nil {
+				marker.nullable = findNullable(statement)
+			}
+			q.Marks = marker.marksOf(q, nil, false)
 		}
 		for i := range q.Marks {
 			note(&q.Marks[i])
@@ -68,7 +74,13 @@ func MarkLocks(statement *Query) (all []RowLock) {
 			note(q.Write.Mark)
 		}
 	})
-	return all
+	return all, marker.err
+}
+
+// marker applies the locking clauses of a statement.
+type marker struct {
+	nullable nullableEntries
+	err      *pgerr.Error // the first refusal
 }
 
 // givesTableRows tells whether each row of a query comes from one row of each item in its FROM.
@@ -76,9 +88,15 @@ func givesTableRows(q *Query) bool {
 	return q.Op == ast.SetOpNone && q.Values == nil && !q.Distinct && len(q.On) == 0 && !q.Grouping && !q.HasAgg
 }
 
+// isOnlyJoin tells whether the rows of a sub-query are all that its FROM and WHERE give, and it does not lock them itself.
+func isOnlyJoin(q *Query) bool {
+	return givesTableRows(q) && len(q.Locking) == 0 && q.Limit == nil && q.Offset == nil && q.Sets == nil && !q.HasWindow
+}
+
 // marksOf returns the marks of the tables in a query, and in the views and sub-queries in its FROM. One of these that is more than a
-// join gets the clauses instead, and locks its rows itself. outer are the clauses that apply to all tables of q.
-func marksOf(q *Query, outer []ast.LockingClause) (marks []RowMark) {
+// join gets the clauses instead, and locks its rows itself. outer are the clauses that apply to all tables of q, and nullable tells
+// that an outer join around q may fill its columns with NULLs.
+func (k *marker) marksOf(q *Query, outer []ast.LockingClause, nullable bool) (marks []RowMark) {
 	for _, r := range Leaves(q.From...) {
 		clauses := slices.Clone(outer)
 		for _, clause := range q.Locking {
@@ -86,14 +104,17 @@ func marksOf(q *Query, outer []ast.LockingClause) (marks []RowMark) {
 				clauses = append(clauses, ast.LockingClause{Strength: clause.Strength, Wait: clause.Wait})
 			}
 		}
-		switch sub := r.Query; {
-		case clauses == nil:
-		case r.Kind != SubqueryEntry:
+		switch sub, nullable := r.Query, nullable || k.nullable[r]; {
+		case clauses == nil, r.Kind != RelationEntry && r.Kind != SubqueryEntry, sub != nil && sub.Values != nil:
+		case r.Kind == SubqueryEntry && isOnlyJoin(sub):
+			marks = append(marks, k.marksOf(sub, clauses, nullable)...)
+		case nullable:
+			strongest := slices.MaxFunc(clauses, func(a, b ast.LockingClause) int { return cmp.Compare(a.Strength, b.Strength) }).Strength
+			k.err = cmp.Or(k.err, pgerr.New(pgerr.FeatureNotSupported, "%s cannot be applied to the nullable side of an outer join", strongest))
+		case r.Kind == RelationEntry:
 			if m := NewRowMark(r, q.Where, clauses...); m != nil {
 				marks = append(marks, *m)
 			}
-		case givesTableRows(sub) && len(sub.Locking) == 0 && sub.Limit == nil && sub.Offset == nil && sub.Sets == nil && !sub.HasWindow:
-			marks = append(marks, marksOf(sub, clauses)...)
 		case !sub.HasWindow:
 			sub.Locking = slices.Concat(sub.Locking, clauses)
 		}
