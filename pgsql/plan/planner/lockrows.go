@@ -139,10 +139,14 @@ func (c *recheck) of(r relation) *path {
 }
 
 func (c *recheck) ofJoin(r *join) *path {
+	if r.kind == exec.FullJoin { // a side can be locked only where some condition rejects the rows that lack it
+		r = &join{r.properties, exec.LeftJoin, r.left, r.right, r.on}
+		if !r.left.props().outputs.Meets(c.rowids) {
+			r.left, r.right = r.right, r.left
+		}
+	}
 	j := joining{kind: r.kind, outer: c.of(r.left), rows: 1}
 	switch right := r.right.props(); {
-	case r.kind == exec.FullJoin:
-		j.kind, j.inner = exec.LeftJoin, c.of(r.right)
 	case r.kind != exec.SemiJoin && r.kind != exec.AntiJoin:
 		j.inner, j.on = c.of(r.right), r.on
 		c.reads = c.reads.Union(readsOf(r.on))
