@@ -11,15 +11,16 @@ import (
 type WindowAgg struct {
 	Input            Node
 	Partition, Order []GroupKey
-	// Slots are those that it keeps of each row. It computes the values of Calls once for each row, and keeps these too.
-	Slots []expr.Slot
-	Calls []WindowCall
+	// Slots are those that it keeps of each row. Calls read only the first ArgumentSlots of them.
+	Slots         []expr.Slot
+	ArgumentSlots int
+	Calls         []WindowCall
 	// While, unless it is nil, is a condition on the results that never holds again in a partition once it has failed.
 	While expr.Test
 }
 
 // partition has the rows of one partition, as far as they were read. A record is the number of the row's group of peers, its
-// first key of the order, the values of each call, and the slots.
+// first key of the order, and the slots.
 type partition struct {
 	*WindowAgg
 	r      *Run
@@ -38,7 +39,7 @@ type partition struct {
 const (
 	groupPlace = iota
 	keyPlace
-	callsPlace
+	slotsPlace
 )
 
 // begin starts the partition of the row that the input stands on.
@@ -61,9 +62,6 @@ func (p *partition) add() {
 		key = r.Slots[p.Order[0].Slot]
 	}
 	p.record = rowstore.AppendValue(rowstore.AppendValue(p.record[:0], &group), &key)
-	for i := range p.Calls {
-		p.record = p.Calls[i].appendValues(r, p.record)
-	}
 	p.record = rowstore.Append(p.record, r.Slots, p.Slots)
 	r.Charge(rowWork + len(p.record))
 	p.list.Add(p.record)
@@ -105,41 +103,37 @@ func (p *partition) clamp(n int) int {
 // rowPointer reads the rows of a partition.
 type rowPointer struct {
 	cursor rowstore.Cursor
-	values []types.Value
+	head   [slotsPlace]types.Value // the values before the slots
 	rest   []byte
 }
 
-// at returns the first so many values of a row. They are valid until the pointer moves.
-func (w *rowPointer) at(p *partition, n, count int) []types.Value {
-	if len(w.values) < count {
-		w.values = make([]types.Value, count)
-	}
+// at moves the pointer to a row, and returns the values before its slots. They are valid until the pointer moves again.
+func (w *rowPointer) at(p *partition, n int) []types.Value {
 	w.rest = w.cursor.At(p.list, n)
-	for i := range count {
-		w.rest = rowstore.CutValue(w.rest, &w.values[i])
+	for i := range w.head {
+		w.rest = rowstore.CutValue(w.rest, &w.head[i])
 	}
 	p.r.Charge(rowWork)
-	return w.values[:count]
+	return w.head[:]
 }
 
-func (w *rowPointer) groupAt(p *partition, n int) int64 {
-	return w.at(p, n, callsPlace)[groupPlace].Int64()
-}
+func (w *rowPointer) groupAt(p *partition, n int) int64 { return w.at(p, n)[groupPlace].Int64() }
+
+// load sets the slots that the calls read to those of the row at the pointer.
+func (w *rowPointer) load(p *partition) { rowstore.Cut(w.rest, p.r.Slots, p.Slots[:p.ArgumentSlots]) }
 
 type windowAgg struct {
 	partition
 	functions []*windowFunction
-	width     int // how many values come before the slots in a record
 	current   int
 	pointer   rowPointer
 	begun     bool
 }
 
 func (n *WindowAgg) open(r *Run) iterator {
-	it := &windowAgg{partition: partition{WindowAgg: n, r: r, input: n.Input.open(r), list: r.newList()}, width: callsPlace}
+	it := &windowAgg{partition: partition{WindowAgg: n, r: r, input: n.Input.open(r), list: r.newList()}}
 	for i := range n.Calls {
-		it.functions = append(it.functions, &windowFunction{WindowCall: &n.Calls[i], p: &it.partition, place: it.width})
-		it.width += 1 + len(n.Calls[i].Args)
+		it.functions = append(it.functions, &windowFunction{WindowCall: &n.Calls[i], p: &it.partition, args: make([]types.Value, len(n.Calls[i].Args))})
 	}
 	return it
 }
@@ -151,7 +145,7 @@ func (it *windowAgg) rewind() {
 
 func (it *windowAgg) next() bool {
 	for it.advance() {
-		row := it.pointer.at(&it.partition, it.current, it.width)
+		row := it.pointer.at(&it.partition, it.current)
 		for _, f := range it.functions {
 			it.r.Slots[f.Slot] = f.compute(it.current, row)
 		}

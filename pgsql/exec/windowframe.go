@@ -88,7 +88,7 @@ func (f *windowFunction) rangeBound(end int, w *rowPointer, at int, base types.V
 	frame := &f.Frame
 	minus, upper := (frame.Bounds[end] == ast.OffsetPreceding) != frame.Desc, (end == 1) != frame.Desc
 	for ; f.p.has(at); at++ {
-		order, key := 0, w.at(f.p, at, callsPlace)[keyPlace] // of the row to the bound, as the window sorts
+		order, key := 0, w.at(f.p, at)[keyPlace] // of the row to the bound, as the window sorts
 		switch {
 		case !key.IsNull() && !base.IsNull():
 			var err error
@@ -109,9 +109,9 @@ func (f *windowFunction) rangeBound(end int, w *rowPointer, at int, base types.V
 	return at
 }
 
-// excluded tells whether EXCLUDE takes the row at a pointer out of the frame.
-func (f *windowFunction) excluded(current, at int, w *rowPointer) bool {
-	switch peer := w.values[groupPlace].Int64() == f.group; f.Frame.Exclude {
+// excluded tells whether EXCLUDE takes a row out of the frame.
+func (f *windowFunction) excluded(current, at int) bool {
+	switch peer := f.excludes() && f.pointer.groupAt(f.p, at) == f.group; f.Frame.Exclude {
 	case ast.ExcludeCurrentRow:
 		return at == current
 	case ast.ExcludeGroup:

@@ -5,12 +5,12 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/exec/expr"
-	"polyreme/pgsql/exec/rowstore"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
-// WindowCall is the call of a window function, or of an aggregate with OVER.
+// WindowCall is the call of a window function, or of an aggregate with OVER. As in PostgreSQL, its arguments are computed each time
+// that they are needed, and for no other rows.
 type WindowCall struct {
 	// Name is that of the window function, "" for an aggregate.
 	Name string
@@ -19,27 +19,15 @@ type WindowCall struct {
 	Filter expr.Test
 	Args   []expr.Eval
 	Frame  Frame
-}
-
-// appendValues appends whether the row passes FILTER, and the arguments. These are not computed for a row that does not pass.
-func (c *WindowCall) appendValues(r *Run, record []byte) []byte {
-	passes := types.BoolValue(r.passes(c.Filter))
-	record = rowstore.AppendValue(record, &passes)
-	for _, arg := range c.Args {
-		var v types.Value
-		if passes.Bool() {
-			v = *arg(&r.Frame)
-		}
-		record = rowstore.AppendValue(record, &v)
-	}
-	return record
+	// Volatile tells that Filter or Args may give other values each time, so that a row cannot be taken out of an aggregate again.
+	Volatile bool
 }
 
 // windowFunction is the state of a WindowCall.
 type windowFunction struct {
 	*WindowCall
-	p     *partition
-	place int // of its values in a record
+	p    *partition
+	args []types.Value // of the row that the aggregate has last looked at
 	frameFinder
 	pointer rowPointer
 
@@ -57,15 +45,28 @@ func (f *windowFunction) beginPartition() {
 	f.head, f.tail, f.group, f.state = 0, 0, 0, nil
 }
 
-// argumentsAt returns the arguments of a row, and whether the row passes FILTER.
-func (f *windowFunction) argumentsAt(w *rowPointer, n int) (args []types.Value, passes bool) {
-	row := w.at(f.p, n, f.place+1+len(f.Args))
-	return row[f.place+1:], row[f.place].Bool()
+// argumentAt computes argument i for a row. The value is valid until the function looks at another row.
+func (f *windowFunction) argumentAt(i, row int) types.Value {
+	f.pointer.at(f.p, row)
+	f.pointer.load(f.p)
+	return *f.Args[i](&f.p.r.Frame)
 }
 
-// compute returns the result for the current row, of which row has the values.
+// takes tells whether a row counts for the aggregate. If so, args has its arguments.
+func (f *windowFunction) takes(w *rowPointer, row int) bool {
+	r := f.p.r
+	w.at(f.p, row)
+	if w.load(f.p); !r.passes(f.Filter) {
+		return false
+	}
+	for i, arg := range f.Args {
+		f.args[i].Assign(arg(&r.Frame))
+	}
+	return f.admits(r, f.args)
+}
+
+// compute returns the result for the current row. row has the values before its slots.
 func (f *windowFunction) compute(current int, row []types.Value) types.Value {
-	args := row[f.place+1 : f.place+1+len(f.Args)]
 	if group := row[groupPlace].Int64(); group != f.group {
 		f.group, f.rank = group, int64(current)+1
 	}
@@ -82,23 +83,23 @@ func (f *windowFunction) compute(current int, row []types.Value) types.Value {
 		f.tail = f.firstOfGroup(&f.tailPointer, f.tail, f.group+1)
 		return types.FloatValue(float64(f.tail) / float64(f.p.clamp(math.MaxInt)))
 	case "ntile":
-		return f.ntile(current, args[0])
+		return f.ntile(current)
 	case "lag":
-		return f.shifted(current, -1, args)
+		return f.shifted(current, -1)
 	case "lead":
-		return f.shifted(current, 1, args)
+		return f.shifted(current, 1)
 	case "":
 		f.findFrame(current, row)
 		return f.aggregate(current)
 	}
 	f.findFrame(current, row)
-	return f.pick(current, args)
+	return f.pick(current)
 }
 
 // ntile takes the number of buckets from the first row that has one. The first buckets get the rows that are left over.
-func (f *windowFunction) ntile(current int, argument types.Value) types.Value {
+func (f *windowFunction) ntile(current int) types.Value {
 	if current == 0 || f.buckets.IsNull() {
-		f.buckets, f.from = argument, current
+		f.buckets, f.from = f.argumentAt(0, current), current
 	}
 	if f.buckets.IsNull() {
 		return f.buckets
@@ -114,32 +115,32 @@ func (f *windowFunction) ntile(current int, argument types.Value) types.Value {
 }
 
 // shifted is lag or lead.
-func (f *windowFunction) shifted(current, direction int, args []types.Value) types.Value {
-	if len(args) > 1 {
-		if args[1].IsNull() {
-			return args[1]
+func (f *windowFunction) shifted(current, direction int) types.Value {
+	if len(f.Args) > 1 {
+		offset := f.argumentAt(1, current)
+		if offset.IsNull() {
+			return offset
 		}
-		direction *= int(args[1].Int64())
+		direction *= int(offset.Int64())
 	}
 	if f.p.has(current + direction) {
-		other, _ := f.argumentsAt(&f.pointer, current+direction)
-		return other[0]
-	} else if len(args) > 2 {
-		return args[2]
+		return f.argumentAt(0, current+direction)
+	} else if len(f.Args) > 2 {
+		return f.argumentAt(2, current)
 	}
 	return types.Value{}
 }
 
 // pick is first_value, last_value or nth_value.
-func (f *windowFunction) pick(current int, args []types.Value) types.Value {
+func (f *windowFunction) pick(current int) types.Value {
 	at, step, skip := f.head, 1, int64(0)
 	switch f.Name {
 	case "last_value":
 		at, step = f.tail-1, -1
 	case "nth_value":
-		if args[1].IsNull() {
-			return args[1]
-		} else if skip = args[1].Int64() - 1; skip < 0 {
+		if n := f.argumentAt(1, current); n.IsNull() {
+			return n
+		} else if skip = n.Int64() - 1; skip < 0 {
 			expr.Fail(pgerr.New(pgerr.InvalidArgumentForNthValue, "argument of nth_value must be greater than zero"))
 		}
 		if !f.excludes() {
@@ -147,9 +148,9 @@ func (f *windowFunction) pick(current int, args []types.Value) types.Value {
 		}
 	}
 	for ; at >= f.head && at < f.tail; at += step {
-		if other, _ := f.argumentsAt(&f.pointer, at); !f.excluded(current, at, &f.pointer) {
+		if !f.excluded(current, at) {
 			if skip--; skip < 0 {
-				return other[0]
+				return f.argumentAt(0, at)
 			}
 		}
 	}
@@ -160,18 +161,18 @@ func (f *windowFunction) pick(current int, args []types.Value) types.Value {
 func (f *windowFunction) aggregate(current int) types.Value {
 	r := f.p.r
 	inverter, inverts := f.state.(builtin.Inverter)
-	if f.state == nil || f.excludes() || f.head > f.from && (!inverts || f.head >= f.to) {
+	if f.state == nil || f.excludes() || f.head > f.from && (!inverts || f.Volatile || f.head >= f.to) {
 		f.state, f.from, f.to, f.known = f.newState(f.slides()), f.head, f.head, false
 	}
 	for ; f.from < f.head; f.from++ {
-		if args, passes := f.argumentsAt(&f.leaving, f.from); passes && f.admits(r, args) {
-			expr.Check(inverter.Inverse(r.Env, args))
+		if f.takes(&f.leaving, f.from) {
+			expr.Check(inverter.Inverse(r.Env, f.args))
 			f.known = false
 		}
 	}
 	for ; f.to < f.tail; f.to++ {
-		if args, passes := f.argumentsAt(&f.pointer, f.to); passes && !f.excluded(current, f.to, &f.pointer) && f.admits(r, args) {
-			expr.Check(f.state.Step(r.Env, args))
+		if !f.excluded(current, f.to) && f.takes(&f.pointer, f.to) {
+			expr.Check(f.state.Step(r.Env, f.args))
 			f.known = false
 		}
 	}

@@ -44,6 +44,10 @@ func (w *window) plan(p *planner, req request) *path {
 	return p.filtered(t, rest, w.outputs)
 }
 
+func (c *windowCall) volatile() bool {
+	return slices.ContainsFunc(c.args, (*expr.Expr).Volatile) || c.filter != nil && c.filter.Volatile()
+}
+
 // ranks tells whether the result never falls within a partition, and needs no later rows.
 func (c *windowCall) ranks() bool {
 	return c.name == "row_number" || c.name == "rank" || c.name == "dense_rank"
@@ -62,21 +66,21 @@ func (w *window) runCondition(quals []*expr.Expr) *expr.Expr {
 
 // build leaves out the calls whose results nobody needs.
 func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *step {
-	calls, _ := split(w.calls, func(c *windowCall) bool {
-		return need.Has(c.result.Slot) || slices.ContainsFunc(c.args, (*expr.Expr).Volatile) || c.filter != nil && c.filter.Volatile()
-	})
+	calls, _ := split(w.calls, func(c *windowCall) bool { return need.Has(c.result.Slot) || c.volatile() })
 	if calls == nil {
 		return in.build(need)
 	}
-	below := need.Union(slotsOfKeys(w.partition)).Union(slotsOfKeys(w.order))
+	var read expr.Slots
 	for _, c := range calls {
-		below = below.Union(readsOf(c.args)).Union(readsOf(expr.Conjuncts(c.filter)))
+		read = read.Union(readsOf(c.args)).Union(readsOf(expr.Conjuncts(c.filter)))
 	}
-	input := in.build(below)
-	node := &exec.WindowAgg{Input: s.input(input), Partition: groupKeys(w.partition), Order: groupKeys(w.order), Slots: input.kept(need)}
+	input := in.build(need.Union(read).Union(slotsOfKeys(w.partition)).Union(slotsOfKeys(w.order)))
+	node := &exec.WindowAgg{Input: s.input(input), Partition: groupKeys(w.partition), Order: groupKeys(w.order), Slots: input.kept(read)}
+	node.ArgumentSlots, node.Slots = len(node.Slots), append(node.Slots, input.kept(need.Without(read))...)
 	for _, c := range calls {
 		call := exec.WindowCall{
 			Name: c.name, AggregateFunction: c.AggregateFunction, Slot: c.result.Slot, Filter: s.test(expr.Conjuncts(c.filter)), Args: s.evals(c.args), Frame: c.frame,
+			Volatile: c.volatile(),
 		}
 		call.Frame.Offsets = [2]expr.Eval{s.eval(c.offsets[0]), s.eval(c.offsets[1])}
 		node.Calls = append(node.Calls, call)
