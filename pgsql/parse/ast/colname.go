@@ -1,8 +1,11 @@
 package ast
 
 // ColumnName is the name of an output column without a label (FigureColname).
-func ColumnName(e Expr) string {
-	name, _ := figureName(e)
+func ColumnName(e Expr) string { return ColumnNameWith(e, nil) }
+
+// ColumnNameWith is ColumnName for an expression whose scalar sub-queries have been analyzed. columns has the name of each one's column.
+func ColumnNameWith(e Expr, columns map[*SubLink]string) string {
+	name, _ := figureName(e, columns)
 	if name == "" {
 		return "?column?"
 	}
@@ -10,7 +13,7 @@ func ColumnName(e Expr) string {
 }
 
 // figureName returns the name and its strength: 2 for a name, 1 for a type's.
-func figureName(e Expr) (string, int) {
+func figureName(e Expr, columns map[*SubLink]string) (string, int) {
 	switch e := e.(type) {
 	case *ColumnRef:
 		if len(e.Names) > 0 { // of t.* that is t
@@ -22,27 +25,27 @@ func figureName(e Expr) (string, int) {
 				return e.Steps[i].Name, 2
 			}
 		}
-		return figureName(e.X)
+		return figureName(e.X, columns)
 	case *FuncCall:
 		return e.Name[len(e.Name)-1], 2
 	case *NullIfExpr:
 		return "nullif", 2
 	case *TypeCast:
-		if name, strength := figureName(e.X); strength > 1 {
+		if name, strength := figureName(e.X, columns); strength > 1 {
 			return name, strength
 		}
 		if e.Type != nil {
 			return e.Type.Names[len(e.Type.Names)-1], 1
 		}
 	case *CollateExpr:
-		return figureName(e.X)
+		return figureName(e.X, columns)
 	case *GroupingFunc:
 		return "grouping", 2
 	case *SubLink:
-		return subLinkName(e)
+		return subLinkName(e, columns)
 	case *CaseExpr:
 		if e.Else != nil {
-			if name, strength := figureName(e.Else); strength > 1 {
+			if name, strength := figureName(e.Else, columns); strength > 1 {
 				return name, strength
 			}
 		}
@@ -73,26 +76,14 @@ func figureName(e Expr) (string, int) {
 	return "", 0
 }
 
-func subLinkName(e *SubLink) (string, int) {
+func subLinkName(e *SubLink, columns map[*SubLink]string) (string, int) {
 	switch e.Kind {
 	case ExistsSubLink:
 		return "exists", 2
 	case ArraySubLink:
 		return "array", 2
 	case ExprSubLink:
-		sel := e.Query
-		for sel.Op != SetOpNone {
-			sel = sel.Left
-		}
-		if sel.Values != nil {
-			return "column1", 2
-		}
-		if len(sel.Targets) > 0 {
-			if sel.Targets[0].Name != "" {
-				return sel.Targets[0].Name, 2
-			}
-			return ColumnName(sel.Targets[0].Value), 2
-		}
+		return columns[e], 2
 	}
 	return "", 0
 }

@@ -26,6 +26,8 @@ type Analyzer struct {
 
 	recursive []*ast.CommonTableExpr // of WITH RECURSIVE, without the form of a recursive query
 
+	linkColumns map[*ast.SubLink]string // the names of the columns of scalar sub-queries
+
 	// The definition of a view has to know these.
 	Keys       []uint32 // primary keys that grouping relies on
 	FieldCalls bool     // a function is called as a field of its row

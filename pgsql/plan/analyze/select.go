@@ -137,7 +137,7 @@ func (a *Analyzer) targetList(s *Scope, list []ast.ResTarget) []tree.Target {
 
 // columnName is the name of an output column without a label.
 func (a *Analyzer) columnName(e ast.Expr) string {
-	_, name := catalog.MarkedFunction(ast.ColumnName(e))
+	_, name := catalog.MarkedFunction(ast.ColumnNameWith(e, a.linkColumns))
 	if t := a.names.Catalog.TypeByOID(catalog.MarkedType(name)); t != nil && slices.ContainsFunc(deparse.QueryTypes(&ast.SelectStmt{Where: e}), func(n *ast.TypeName) bool {
 		return n.Names[0] == name
 	}) {

@@ -32,6 +32,10 @@ func (a *Analyzer) subLink(s *Scope, e *ast.SubLink) tree.Expr {
 		if len(cols) != 1 {
 			a.failf(e.Pos(), pgerr.SyntaxError, "subquery must return only one column")
 		}
+		if a.linkColumns == nil {
+			a.linkColumns = map[*ast.SubLink]string{}
+		}
+		a.linkColumns[e] = cols[0].Name
 		return &tree.SubLink{Base: tree.Typed(cols[0].X.Type(), cols[0].X.Mod(), e.Pos()), Kind: e.Kind, Query: q}
 	case ast.ArraySubLink:
 		return a.arraySubLink(s, e)
