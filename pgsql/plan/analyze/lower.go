@@ -67,17 +67,27 @@ func (a *Analyzer) lowerKeys(q *tree.Query) {
 	for i, key := range keys {
 		columns[i] = l.column(key)
 	}
-	s := tree.Substitute(func(x tree.Expr) tree.Expr {
+	var byColumns *tree.Substitution
+	byColumns = tree.Substitute(func(x tree.Expr) tree.Expr {
 		if i := slices.IndexFunc(keys, func(key tree.Expr) bool { return tree.Equal(x, key) }); i >= 0 {
 			return tree.Unshared(columns[i])
 		}
-		return l.variable(x)
+		link, ok := x.(*tree.SubLink)
+		if !ok {
+			return nil
+		}
+		for i, test := range link.Tests { // its query is not entered: there the same expression is computed anew
+			link.Tests[i] = byColumns.In(test)
+		}
+		return link
 	})
-	for i, x := range q.Group {
-		q.Group[i] = s.In(x)
+	for _, s := range []*tree.Substitution{byColumns, tree.Substitute(l.variable)} {
+		for i, x := range q.Group {
+			q.Group[i] = s.In(x)
+		}
+		s.AfterGrouping(q)
+		s.SetCalls(q)
 	}
-	s.AfterGrouping(q)
-	s.SetCalls(q)
 }
 
 // lowerGroups has a sub-query make the groups of q, and compute its aggregates. Then no sub-query in an

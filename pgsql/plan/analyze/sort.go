@@ -203,7 +203,7 @@ func (g groupCheck) checkDirect(args []tree.Expr) {
 func (g *groupCheck) check(x tree.Expr) {
 	tree.Walk(x, func(e tree.Expr) bool {
 		for _, k := range g.q.Group {
-			if tree.Equal(e, k) {
+			if tree.Equal(e, k) && (g.subqueries == 0 || !tree.IsVolatile(k)) {
 				return false
 			}
 		}

@@ -24,7 +24,7 @@ type binder struct {
 	body     *body                    // of the function that is being bound in the place of its call, or nil
 	inverted bool                     // a table has an inverted index
 
-	versions, counters expr.Slots // those of all queries of WITH, and of all bodies
+	versions, counters expr.Slots // those of all queries of WITH; those of bodies and of levels
 }
 
 // settled tells whether a volatile part of a query, which reads some slots, runs only once for each set of their values. That is so
@@ -46,6 +46,8 @@ type level struct {
 	*tree.Query
 	first expr.Slot // all slots from this one on are its own, or those of queries within it
 	body  *body
+	// counter has another value for each row that has the slot countedBy, unless that is Discard. See bindInner.
+	counter, countedBy expr.Slot
 	// grouped tells that its expressions are about groups by now. These have the values of keys.
 	grouped    bool
 	keys       []*expr.Expr
@@ -68,6 +70,7 @@ func (p *planner) bindEntry(r *tree.Entry, b *binding) {
 func (p *planner) bindQuery(q *tree.Query) (rows relation, columns []*expr.Expr) {
 	p.Common.Check()
 	l := &level{Query: q, first: p.compiler.NewSlots(0), body: p.body}
+	l.counter = p.newSlot()
 	p.levels = append(p.levels, l)
 	defer func() { p.levels = p.levels[:len(p.levels)-1] }()
 	kept, leave := p.bindCTEs(q)
@@ -83,7 +86,10 @@ func (p *planner) bindQuery(q *tree.Query) (rows relation, columns []*expr.Expr)
 	if q.Write != nil {
 		rows = p.bindWrite(q, rows)
 	}
-	return p.within(kept, p.bindRest(l, rows))
+	if rows, columns = p.within(kept, p.bindRest(l, rows)); l.countedBy != expr.Discard {
+		return p.countingRuns(l, rows, columns)
+	}
+	return rows, columns
 }
 
 // selection is the rows of a query with the expressions of all its targets, also the junk ones.

@@ -29,7 +29,7 @@ func (p *planner) bindWhere(rows relation, where tree.Expr) relation {
 			}
 		case link != nil && link.Kind == ast.AnySubLink && !not && !link.Not:
 			left := p.bindAll(link.Tests)
-			inner, columns := p.bindQuery(link.Query)
+			inner, columns := p.bindInner(link.Query)
 			if slices.ContainsFunc(left, (*expr.Expr).Volatile) || !readsOf(left).Meets(rows.props().outputs) || inner.props().volatile && !p.settled(inner.props().outer) {
 				quals = append(quals, p.quantified(link, left, inner, columns))
 			} else {
@@ -67,7 +67,7 @@ func (p *planner) bindExists(q *tree.Query) relation {
 		q.Offset == nil && (q.Limit == nil || constant && count > 0) {
 		q = &tree.Query{Level: q.Level, CTEs: q.CTEs, From: q.From, Where: q.Where}
 	}
-	rows, _ := p.bindQuery(q)
+	rows, _ := p.bindInner(q)
 	return rows
 }
 
@@ -80,7 +80,7 @@ func (p *planner) bindSubLink(x *tree.SubLink) *expr.Expr {
 		return p.subquery(exec.Exists, p.bindExists(x.Query), nil, x.OID)
 	}
 	left := p.bindAll(x.Tests)
-	rows, columns := p.bindQuery(x.Query)
+	rows, columns := p.bindInner(x.Query)
 	switch x.Kind {
 	case ast.ExprSubLink:
 		if x.Query.SingleRow {

@@ -1,0 +1,40 @@
+-- Volatile keys and sub-queries run as often as in PostgreSQL.
+CREATE SCHEMA volatile_runs;
+SET search_path = volatile_runs;
+CREATE TABLE t (id int PRIMARY KEY, a int);
+INSERT INTO t VALUES (1, 0), (2, 0), (3, 0);
+CREATE SEQUENCE s;
+-- Keys of GROUP BY.
+SELECT * FROM (SELECT count(*) FROM t GROUP BY random()) s;
+SELECT count(*) FROM (SELECT FROM t GROUP BY random()) s;
+SELECT * FROM (SELECT a, count(*) FROM t GROUP BY a, random() HAVING random() >= 0) s;
+WITH w AS (SELECT count(*) FROM t GROUP BY random()) TABLE w;
+SELECT ARRAY(SELECT count(*) FROM t GROUP BY random()), 3 IN (SELECT count(*) FROM t GROUP BY random());
+SELECT count(*) FROM t GROUP BY random() UNION ALL SELECT 5;
+CREATE VIEW v AS SELECT count(*) FROM t GROUP BY random();
+TABLE v;
+SELECT pg_get_viewdef('v');
+SELECT * FROM t, LATERAL (SELECT count(*) FROM t u WHERE u.id <= t.id GROUP BY random()) s ORDER BY 1;
+SELECT * FROM (SELECT count(*) FROM t GROUP BY ROLLUP (random())) s ORDER BY 1;
+SELECT random() = (SELECT random()), count(*) FROM t GROUP BY random();
+SELECT random() IN (SELECT random()), count(*) FROM t GROUP BY random();
+SELECT (SELECT random() + a) FROM t GROUP BY random() + a;
+-- A sub-query that reads only a row two levels out runs once for each such row.
+ALTER SEQUENCE s RESTART;
+SELECT id, ARRAY(SELECT (SELECT nextval('s') + t.a) FROM t u) FROM t;
+SELECT id, (SELECT array_agg((SELECT nextval('s') + t.a)) FROM t u) FROM t;
+SELECT id, ARRAY(SELECT (SELECT nextval('s') + t.a + u.a) FROM t u) FROM t;
+SELECT id, ARRAY(SELECT (SELECT nextval('s')) + t.a FROM t u) FROM t;
+SELECT id, ARRAY(SELECT ARRAY(SELECT (SELECT nextval('s') + t.a) FROM t w)::text FROM t u) FROM t;
+SELECT id, ARRAY(SELECT ARRAY(SELECT (SELECT nextval('s') + u.a + t.a) FROM t w)::text FROM t u) FROM t;
+SELECT id, (SELECT count(*) FROM t u WHERE u.id < (SELECT nextval('s') + t.a)), currval('s') FROM t;
+SELECT id, (SELECT count(*) FROM t u WHERE u.a + 0 * u.id < (SELECT nextval('s') + t.a)), currval('s') FROM t;
+SELECT id, (SELECT count(*) FROM t u WHERE EXISTS (SELECT FROM t w WHERE w.a = t.a AND nextval('s') > 0)), currval('s') FROM t;
+SELECT id, (SELECT count(*) FROM t u WHERE u.id NOT IN (SELECT nextval('s') + t.a)), currval('s') FROM t;
+SELECT id, (SELECT count(*) FROM t u WHERE u.id IN (SELECT nextval('s') * t.a + 1)), currval('s') FROM t;
+SELECT id, ARRAY(SELECT ARRAY(SELECT nextval('s') + t.a) FROM t u) FROM t;
+SELECT id FROM t WHERE EXISTS (SELECT FROM t u WHERE u.a + 1000 < (SELECT nextval('s') + t.a));
+SELECT currval('s');
+SELECT t.id, x FROM t, LATERAL (SELECT (SELECT nextval('s') + t.a) AS x FROM t u) l ORDER BY x, 1;
+SET client_min_messages = warning;
+DROP SCHEMA volatile_runs CASCADE;
