@@ -33,12 +33,14 @@ func TestReindexMakesOldKeysExact(t *testing.T) {
 	sqltest.Expect(t, a, `INSERT INTO t VALUES ('{1.00}') ON CONFLICT (n) DO NOTHING RETURNING n`, "{1.00}")
 	sqltest.Expect(t, a, `REINDEX TABLE t`, "ERROR 23505")
 	sqltest.Expect(t, a, `DELETE FROM t WHERE n::text <> '{1}'`, "")
+	sqltest.Expect(t, a, `INSERT INTO child VALUES ('{1.0}')`, "ERROR 23503")
 	sqltest.Expect(t, a, `REINDEX DATABASE postgres`, "")
 	sqltest.Expect(t, a, `ANALYZE t`, "")
 	sqltest.Expect(t, a, `INSERT INTO t VALUES ('{1.0}')`, "ERROR 23505")
 	sqltest.Expect(t, a, `INSERT INTO t VALUES ('{1.0}') ON CONFLICT (n) DO NOTHING RETURNING n`, "")
 	sqltest.Expect(t, a, `INSERT INTO parts VALUES (1, '{1}'), (1, '{1.0}') ON CONFLICT (k, n) DO NOTHING RETURNING n`, "{1}")
-	sqltest.Expect(t, a, `INSERT INTO child VALUES ('{1}')`, "")
+	sqltest.Expect(t, a, `INSERT INTO child VALUES ('{1.0}')`, "")
+	sqltest.Expect(t, a, `DELETE FROM t`, "ERROR 23503")
 	sqltest.Expect(t, a, `INSERT INTO child VALUES ('{2}')`, "ERROR 23503")
 }
 

@@ -131,7 +131,7 @@ type Reference struct {
 	Places     []int        // of the key in the row
 	Action     *Stage       // on those that refer to it, or nil; its parameter is a list of old and new keys
 	Ruled      *RuledAction // in its place, where their table has rules
-	Asserted   bool         // SQLite does not know it: it refers to a partitioned table
+	Asserted   bool         // SQLite does not know it (catalog.KeyAsserted)
 	Restricts  bool         // its check cannot be deferred
 	Always     bool         // its check may fail although no key is missing
 	Dangles    *Formula     // has a row where the key is referred to, and is not there

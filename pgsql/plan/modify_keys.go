@@ -81,8 +81,12 @@ func (a planner) ownKeys(rel *catalog.Relation, event catalog.TriggerType, sets 
 
 // asserted is Reference.Asserted.
 func (a planner) asserted(ref catalog.ForeignKeyRef) bool {
-	to := a.names.Catalog.RelationByOID(ref.Constraint.RefRelation)
-	return to.Key != nil || to.KeysDisabled || ref.Relation.KeysDisabled
+	return a.names.Catalog.KeyAsserted(ref.Relation, ref.Constraint, a.names.Catalog.RelationByOID(ref.Constraint.RefRelation))
+}
+
+// keyMatch says how the columns of a foreign key are compared.
+func (a planner) keyMatch(ref catalog.ForeignKeyRef) catalog.KeyMatch {
+	return a.names.Catalog.KeyMatchOf(ref.Constraint, a.names.Catalog.RelationByOID(ref.Constraint.RefRelation))
 }
 
 // keysOff tells whether writes to a table leave its foreign keys, and those that refer to it, alone.
@@ -108,7 +112,15 @@ func inOrderOfCreation(refs []catalog.ForeignKeyRef) []catalog.ForeignKeyRef {
 // copies: those check, and it acts, for an action may move rows.
 func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 	for _, ref := range inOrderOfCreation(refs) {
-		act, r := action{ref, c.Event, c.Relation.OID}, c.reference(ref, c.referredColumns(c.Relation, ref), c.Old, action{ref, c.Event, 0}.kind() == 'r')
+		act, columns := action{ref, c.Event, c.Relation.OID}, c.referredColumns(c.Relation, ref)
+		if act.kind() == 'r' {
+			r := c.reference(ref, columns, c.Old, true)
+			r.Referenced, r.Restricts = true, true
+			if c.RowChange.Keys = append(c.RowChange.Keys, r); !c.asserted(ref) {
+				continue
+			}
+		}
+		r := c.reference(ref, columns, c.Old, false)
 		r.Referenced, r.Restricts = true, act.kind() != 'a'
 		switch {
 		case !act.acts() || ref.Constraint.Parent != 0:
@@ -122,9 +134,9 @@ func (c *changing) referredTo(refs []catalog.ForeignKeyRef) {
 }
 
 // reference plans the check of a key that some columns of the old or the new row have. With always it fails also
-// where another row has got that key, as RESTRICT does.
+// where another row has got that key, as RESTRICT does. Such a check is never asserted, since later statements may bring the key back.
 func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row func(int) int, always bool) Reference {
-	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref), Always: always, Dangles: &Formula{}}
+	r := Reference{ForeignKeyRef: ref, Asserted: c.asserted(ref) && !always, Always: always, Dangles: &Formula{}}
 	var values []string
 	for i, num := range columns {
 		values = append(values, "?"+strconv.Itoa(i+1)+c.keyCollation(ref, i))
@@ -132,11 +144,10 @@ func (c *changing) reference(ref catalog.ForeignKeyRef, columns []int16, row fun
 	}
 	k, own := ref.Constraint, []*catalog.Relation{ref.Relation}
 	parents := catalog.FamilyBy(c.names.Catalog.RelationByOID(k.RefRelation), c.names.Children)
-	part := &Statement{
-		Kind: Read, SQL: "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values) + " THEN " + emit.HasKey(own, k.Columns, values) + " END",
-	}
-	if always && !r.Asserted {
-		part.SQL = "SELECT 1 WHERE " + emit.HasKey(own, k.Columns, values)
+	referred := emit.HasKey(own, k.Columns, values, c.keyMatch(ref))
+	part := &Statement{Kind: Read, SQL: "SELECT 1 WHERE " + referred}
+	if !always {
+		part.SQL = "SELECT 1 WHERE CASE WHEN NOT " + emit.HasKey(parents, k.RefColumns, values, c.keyMatch(ref)) + " THEN " + referred + " END"
 	}
 	for _, table := range append(own, parents...) {
 		if part.ReadsRelations = append(part.ReadsRelations, table.OID); r.Asserted {
@@ -252,9 +263,9 @@ func (a planner) keyOrders(ref catalog.ForeignKeyRef, i int) (own, referred type
 	return cat.Order(from.Type, from.Collation), cat.Order(to.Type, to.Collation)
 }
 
-// keyCollation is the COLLATE for a comparison with column i of a foreign key, "" where that of either table does.
+// keyCollation is the COLLATE for a comparison with column i of a foreign key, "" where that of either table or its keyMatch does.
 func (a planner) keyCollation(ref catalog.ForeignKeyRef, i int) string {
-	if own, referred := a.keyOrders(ref, i); !own.Deterministic() || !referred.Deterministic() {
+	if own, referred := a.keyOrders(ref, i); !a.keyMatch(ref).Exact(i) && (!own.Deterministic() || !referred.Deterministic()) {
 		return " COLLATE " + cmp.Or(referred.Text.Name(), "BINARY")
 	}
 	return ""
@@ -262,8 +273,9 @@ func (a planner) keyCollation(ref catalog.ForeignKeyRef, i int) string {
 
 // refersTo is the condition that column i of a foreign key has the value of a key.
 func (a planner) refersTo(ref catalog.ForeignKeyRef, i int, column, value tree.Expr) tree.Expr {
-	if collate := a.keyCollation(ref, i); collate != "" {
-		return &tree.Template{Base: tree.TypedBool(-1), SQL: "($1 = $2" + collate + ")", Args: []tree.Expr{column, value}}
+	if match, collate := a.keyMatch(ref), a.keyCollation(ref, i); match.Exact(i) || collate != "" {
+		sql := "(" + match.Operand(i, "$1") + " = " + match.Operand(i, "$2") + collate + ")"
+		return &tree.Template{Base: tree.TypedBool(-1), SQL: sql, Args: []tree.Expr{column, value}}
 	}
 	return tree.Compare(column, "=", value)
 }

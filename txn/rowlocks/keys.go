@@ -26,6 +26,7 @@ type key struct {
 	rowID  bool              // that is the table's rowid
 	fresh  bool              // a new row has drawn it
 	parent *catalog.Relation // of a foreign key
+	match  catalog.KeyMatch  // how that is compared
 }
 
 // isRowID tells whether an index stands for the rowid of its table.
@@ -121,9 +122,10 @@ func (f *Finder) describeForeignKeys(c *changing) {
 				!slices.ContainsFunc(c.Rows, func(row sqlfsm.ChangedRow) bool { return row.Stays && row.Differs&k.columns != 0 }) {
 				continue
 			}
+			k.match = f.Plan.Catalog.KeyMatchOf(con, named)
 			columns := make([]string, len(con.RefColumns))
 			for i, num := range con.RefColumns {
-				columns[i] = parent.Column(named.ColumnByNum(num).Name).Physical
+				columns[i] = k.match.Operand(i, parent.Column(named.ColumnByNum(num).Name).Physical)
 			}
 			if k.parent = parent; parent != named || len(columns) > 1 || columns[0] != parent.RowID {
 				k.sql = byValues(parent, columns)
@@ -207,7 +209,7 @@ func (f *Finder) parent(k *key, row []types.Value) error {
 	}
 	values := k.values(row)
 	if values != nil && k.sql != "" {
-		return eachRow(f.Workspace.Conn, k.sql, values, add)
+		return eachRow(f.Workspace.Conn, k.sql, k.match.Parameters(values), add)
 	}
 	if values != nil {
 		add(values)

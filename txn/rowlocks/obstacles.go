@@ -56,11 +56,11 @@ const childMode = locks.ForKeyShare
 
 // Children returns the locks that wait for the rows which refer to a key by a foreign key.
 func (s Scope) Children(ref catalog.ForeignKeyRef, key []types.Value) ([]locks.Item, error) {
-	columns := make([]string, len(key))
+	columns, match := make([]string, len(key)), s.Plan.Catalog.KeyMatchOf(ref.Constraint, s.Plan.Catalog.RelationByOID(ref.Constraint.RefRelation))
 	for i, num := range ref.Constraint.Columns {
-		columns[i] = catalog.ColumnPhysical(num)
+		columns[i] = match.Operand(i, catalog.ColumnPhysical(num))
 	}
-	return s.having(ref.Relation, columns, key, "", childMode)
+	return s.having(ref.Relation, columns, match.Parameters(key), "", childMode)
 }
 
 // having returns the locks of the first rows of a table that meet a condition, and in which some terms have some values.

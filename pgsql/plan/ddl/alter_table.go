@@ -408,7 +408,7 @@ func (t *alteration) raiseDangling(k *catalog.Constraint) {
 	e.Constraint = k.Name
 	parents := append([]*catalog.Relation{ref}, catalog.Attached(t.Edit.Family(ref)[1:])...)
 	t.raise(asked, e, keyDetail(columns, "is not present in table \""+ref.Name+"\"."), "SELECT * FROM "+t.old.Physical+" AS t WHERE "+
-		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(parents, k.RefColumns, values))
+		strings.Join(values, " IS NOT NULL AND ")+" IS NOT NULL AND NOT "+emit.HasKey(parents, k.RefColumns, values, t.names.Catalog.KeyMatchOf(k, ref)))
 	if mixed := mixesNulls(t.r, k); mixed != "" {
 		t.raise(k.Columns, e.WithDetail(MixedNulls), "", "SELECT 1 FROM "+t.r.Physical+" WHERE "+mixed)
 	}

@@ -225,7 +225,6 @@ func (d *Planner) addForeignKey(r *catalog.Relation, def *ast.Constraint, column
 		k.Name = d.constraintName(r, keyNames(names), "fkey")
 	}
 	d.checkForeignForm(r, ref, def, k)
-	d.referTo(r, ref, ref.IndexByOID(k.Index))
 	for _, end := range [...]*catalog.Relation{r, ref} {
 		if end.KeysDisabled {
 			d.fail(-1, pgerr.Unsupported("adding a foreign key is not supported while all triggers of table \"%s\" are disabled", end.Name).

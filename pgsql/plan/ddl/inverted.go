@@ -132,8 +132,6 @@ func (d *Planner) dropEntriesOps(i *catalog.Index) []emit.Op {
 	switch {
 	case i.Physical == "":
 		return nil
-	case i.Exact:
-		return []emit.Op{{Step: emit.DropIndex, Params: textValues(i.Physical)}, {Step: emit.DropIndex, Params: textValues(referredName(i))}}
 	case !i.Inverted:
 		return []emit.Op{{Step: emit.DropIndex, Params: textValues(i.Physical)}}
 	}

@@ -104,9 +104,15 @@ func (d *Planner) checkUnreferred(r *catalog.Relation, ref catalog.ForeignKeyRef
 	d.names.Use(ref.Relation)
 	columns, values := keyOf(ref.Relation, k.Columns)
 	e := pgerr.New(pgerr.ForeignKeyViolation, "removing partition \"%s\" violates foreign key constraint \"%s\"", r.Name, name)
-	e.Schema, e.Table, e.Constraint = ref.Relation.SchemaName, ref.Relation.Name, name
-	check := RaiseIf(e, keyDetail(columns, "is still referenced from table \""+ref.Relation.Name+"\"."),
-		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+emit.HasKey(d.Edit.Family(r), r.Renumber(d.Edit.Peek(k.RefRelation), k.RefColumns), values))
+	declaring := ref.Relation
+	for declared := k; declared.Parent != 0; {
+		declaring, declared = d.names.Catalog.ConstraintByOID(declared.Parent)
+	}
+	e.Schema, e.Table, e.Constraint = declaring.SchemaName, declaring.Name, name
+	named := d.Edit.Peek(k.RefRelation)
+	referred := emit.HasKey(d.Edit.Family(r), r.Renumber(named, k.RefColumns), values, d.names.Catalog.KeyMatchOf(k, named))
+	check := RaiseIf(e, keyDetail(columns, "is still referenced from table \""+declaring.Name+"\"."),
+		"SELECT * FROM "+ref.Relation.Physical+" AS t WHERE "+referred)
 	d.add(emit.Op{SQL: check, Checks: ref.Relation.Physical})
 }
 

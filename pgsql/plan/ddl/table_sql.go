@@ -17,7 +17,7 @@ import (
 func (d *Planner) createIndexes(r *catalog.Relation) {
 	for _, i := range r.Indexes {
 		if i.Physical != "" {
-			d.ops = slices.Concat(d.ops, d.indexOps(r, i), d.referredOps(r, i))
+			d.ops = append(d.ops, d.indexOps(r, i)...)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 				b = append(b, ", "+d.checkSQL(r, k)...)
 			}
 		case catalog.ForeignKey:
-			if to := d.Edit.Peek(k.RefRelation); to.Key == nil && !to.KeysDisabled && !r.KeysDisabled { // else a query follows each write
+			if !d.names.Catalog.KeyAsserted(r, k, d.referredBy(r, k)) {
 				b = append(b, ", "+d.foreignKeySQL(r, k, name)...)
 			}
 			if mixed := mixesNulls(r, k); mixed != "" {
@@ -71,6 +71,14 @@ func (d *Planner) tableSQL(r *catalog.Relation, name string) string {
 		}
 	}
 	return string(append(b, ") STRICT"...))
+}
+
+// referredBy returns the table that a foreign key of r refers to.
+func (d *Planner) referredBy(r *catalog.Relation, k *catalog.Constraint) *catalog.Relation {
+	if k.RefRelation == r.OID {
+		return r
+	}
+	return d.Edit.Peek(k.RefRelation)
 }
 
 // partitionSQL is the condition for the rows that a partition may have, "" for all. A partitioned

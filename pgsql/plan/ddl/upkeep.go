@@ -37,8 +37,8 @@ func (d *Planner) reindex(table *catalog.Relation, indexes []uint32) {
 		}
 		if exact := old.Exact || d.wantsExact(old); exact != old.Exact || old.MayGoStale() {
 			r, i := d.Edit.Index(old.OID)
-			i.Exact = exact
-			d.ops = slices.Concat(d.ops, d.dropEntriesOps(old), d.indexOps(r, i), d.referredOps(r, i))
+			d.setExact(r, i, exact)
+			d.ops = slices.Concat(d.ops, d.dropEntriesOps(old), d.indexOps(r, i))
 		}
 	}
 }

@@ -79,11 +79,11 @@ func Formula(c *tree.Common, x *tree.Formula) string {
 
 // HasKey is SQL for whether a table has a row with some values in columns. A partitioned one is
 // followed by its descendants. Each value may end in a COLLATE.
-func HasKey(tables []*catalog.Relation, nums []int16, values []string) string {
+func HasKey(tables []*catalog.Relation, nums []int16, values []string, match catalog.KeyMatch) string {
 	exists := func(table *catalog.Relation) string {
 		same := make([]string, len(nums))
 		for i, num := range table.Renumber(tables[0], nums) {
-			same[i] = table.ColumnByNum(num).Physical + " = " + values[i]
+			same[i] = match.Operand(i, table.ColumnByNum(num).Physical) + " = " + match.Operand(i, values[i])
 		}
 		return "EXISTS (SELECT 1 FROM " + table.Physical + " WHERE " + strings.Join(same, " AND ") + ")"
 	}

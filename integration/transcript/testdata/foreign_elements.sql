@@ -1,0 +1,91 @@
+-- Foreign keys compare arrays and rows by what is in them.
+CREATE SCHEMA foreign_elements;
+SET search_path = foreign_elements;
+CREATE EXTENSION citext;
+CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE TYPE named AS (s text COLLATE caseless);
+CREATE TABLE parent (n numeric[] PRIMARY KEY, i interval[] UNIQUE, c citext[] UNIQUE, t text[] COLLATE caseless UNIQUE, j jsonb[] UNIQUE, r named UNIQUE);
+CREATE TABLE child (n numeric[] REFERENCES parent, i interval[] REFERENCES parent (i), c citext[] REFERENCES parent (c),
+  t text[] COLLATE caseless REFERENCES parent (t), j jsonb[] REFERENCES parent (j), r named REFERENCES parent (r));
+INSERT INTO parent VALUES ('{1.00}', '{1 day}', '{Ab}', '{Ab}', '{1.00}', '(Ab)');
+INSERT INTO child VALUES ('{1.0}', '{24 hours}', '{aB}', '{aB}', '{1.0}', '(aB)');
+INSERT INTO child (n) VALUES ('{1.01}');
+INSERT INTO child (t) VALUES ('{aC}');
+UPDATE child SET i = '{25 hours}';
+COPY child (n, c) FROM STDIN;
+{1}	{AB}
+\.
+DELETE FROM parent;
+UPDATE parent SET i = '{2 days}';
+UPDATE parent SET c = '{x}';
+UPDATE parent SET t = '{x}';
+UPDATE parent SET r = '(x)';
+UPDATE parent SET n = '{1.000}', t = '{AB}';
+TRUNCATE parent;
+DROP TABLE child;
+-- Actions.
+CREATE TABLE cascading (n numeric[] REFERENCES parent ON UPDATE CASCADE ON DELETE CASCADE);
+CREATE TABLE nulling (t text[] COLLATE caseless REFERENCES parent (t) ON UPDATE SET NULL ON DELETE SET NULL);
+CREATE TABLE defaulting (i interval[] DEFAULT '{48 hours}' REFERENCES parent (i) ON DELETE SET DEFAULT);
+CREATE TABLE restricting (c citext[] REFERENCES parent (c) ON UPDATE RESTRICT ON DELETE RESTRICT);
+INSERT INTO parent VALUES ('{2.0}', '{2 days}');
+INSERT INTO cascading VALUES ('{1}'), ('{1.0}'), ('{2}');
+INSERT INTO nulling VALUES ('{ab}');
+INSERT INTO defaulting VALUES ('{24 hours}');
+INSERT INTO restricting VALUES ('{ab}');
+UPDATE parent SET n = '{3.0}', t = '{x}' WHERE n = '{1}';
+SELECT * FROM cascading, nulling ORDER BY 1;
+UPDATE parent SET c = '{AB}' WHERE n = '{3}';
+DELETE FROM parent WHERE n = '{3}';
+UPDATE cascading SET n = '{3}' WHERE n = '{3}';
+DELETE FROM restricting;
+DELETE FROM parent WHERE n = '{3}';
+SELECT * FROM cascading, defaulting;
+DELETE FROM parent;
+-- A new key checks the rows that there are.
+CREATE TABLE later (n numeric[]);
+INSERT INTO later VALUES ('{2.00}'), ('{4}');
+ALTER TABLE later ADD FOREIGN KEY (n) REFERENCES parent;
+ALTER TABLE later ADD FOREIGN KEY (n) REFERENCES parent DEFERRABLE NOT VALID;
+DELETE FROM later WHERE n = '{4}';
+ALTER TABLE later VALIDATE CONSTRAINT later_n_fkey;
+ALTER TABLE later ADD m numeric[] DEFAULT '{2}' REFERENCES parent;
+ALTER TABLE later ADD o numeric[] DEFAULT '{5}' REFERENCES parent;
+BEGIN;
+SET CONSTRAINTS ALL DEFERRED;
+INSERT INTO later VALUES ('{6}');
+INSERT INTO parent VALUES ('{6.0}');
+COMMIT;
+BEGIN;
+SET CONSTRAINTS ALL DEFERRED;
+INSERT INTO later VALUES ('{7}');
+COMMIT;
+ALTER TABLE parent ALTER n TYPE numeric[] USING n::numeric(5, 3)[];
+ALTER TABLE parent ALTER n TYPE numeric[] USING n || 1.0;
+DELETE FROM parent WHERE n = '{6}';
+-- Several columns in another order than the key's, a table that refers to itself, and partitions.
+CREATE TABLE tree (k int, n numeric[], up numeric[], UNIQUE (n, k), FOREIGN KEY (k, up) REFERENCES tree (k, n) ON DELETE CASCADE);
+INSERT INTO tree VALUES (1, '{1.0}', '{1}'), (1, '{2.0}', '{1}'), (1, '{3.0}', '{2}'), (2, '{2}', NULL);
+INSERT INTO tree VALUES (2, '{3}', '{1}');
+DELETE FROM tree WHERE n = '{2}' AND k = 1;
+SELECT * FROM tree ORDER BY k;
+CREATE TABLE parts (k int, n numeric[], PRIMARY KEY (k, n)) PARTITION BY LIST (k);
+CREATE TABLE part PARTITION OF parts FOR VALUES IN (1);
+CREATE TABLE pieces (k int, n numeric[], FOREIGN KEY (k, n) REFERENCES parts ON UPDATE RESTRICT) PARTITION BY LIST (k);
+CREATE TABLE piece PARTITION OF pieces DEFAULT;
+INSERT INTO parts VALUES (1, '{1.0}');
+INSERT INTO pieces VALUES (1, '{1}');
+INSERT INTO pieces VALUES (1, '{2}');
+DELETE FROM parts;
+UPDATE parts SET n = '{1.00}';
+ALTER TABLE parts DETACH PARTITION part;
+-- The key follows the type of its columns.
+CREATE TABLE retyped (n int[] PRIMARY KEY, up int[] REFERENCES retyped);
+INSERT INTO retyped VALUES ('{1}', '{1}');
+ALTER TABLE retyped ALTER n TYPE numeric[], ALTER up TYPE numeric[];
+INSERT INTO retyped VALUES ('{2}', '{1.0}');
+ALTER TABLE retyped ALTER n TYPE int[], ALTER up TYPE int[];
+INSERT INTO retyped VALUES ('{3}', '{2}');
+INSERT INTO retyped VALUES ('{4}', '{5}');
+SET client_min_messages = warning;
+DROP SCHEMA foreign_elements CASCADE;
