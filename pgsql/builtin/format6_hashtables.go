@@ -35,7 +35,7 @@ func registerHashTables(r *registry) {
 		}
 		return types.BlobValue(e.scratch), nil
 	})
-	r.supportSet("hashed_rows", 2, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet("hashed_rows", 2, numbered("m", rowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if g, ok := e.conn.Held(a[0].Int64()).(*hashGroups); ok {
 			return g.scan(e)
 		}

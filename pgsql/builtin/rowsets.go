@@ -7,15 +7,15 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// RowSetColumnsMax is how many columns row_set has.
-const RowSetColumnsMax = 200
+// rowSetColumnsMax is how many columns row_set has.
+const rowSetColumnsMax = 200
 
 // registerRowSets registers two functions: row_list makes one value of the
 // rows of a sub-query, and row_set gives them back in FROM as m1, m2, ….
 func registerRowSets(r *registry) {
 	r.aggregates = append(r.aggregates, aggregateEntry{name: "row_list", make: func() Aggregate { return &rowList{} }})
 
-	r.supportSet("row_set", 1, numbered("m", RowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
+	r.supportSet("row_set", 1, numbered("m", rowSetColumnsMax), func(e *Env, a []types.Value) (Rows, error) {
 		if len(a) == 0 {
 			return &rowSet{}, nil
 		} else if IsSpooled(a[0]) {

@@ -6,11 +6,11 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// XMLTable gives the texts of the columns of XMLTABLE. It is in no catalog. It takes the document, the path of the rows, the prefixes
-// and names of namespaces in one array, the paths of the columns in another, and for each column the category of its type, or
-// XMLCategory.
-var XMLTable = &Function{
-	Name: "xmltable", SQL: "xml_table($1,$2,$3,$4,$5)", Kind: 'f', Volatility: 'i', ReturnsSet: true, Columns: numbered("c", RowSetColumnsMax),
+// XMLTable returns the function that gives the texts of so many columns of XMLTABLE. It is in no catalog. It takes the document, the
+// path of the rows, the prefixes and names of namespaces in one array, the paths of the columns in another, and for each column the
+// category of its type, or XMLCategory.
+func XMLTable(columns int) *Function {
+	return &Function{Name: "xmltable", SQL: "xml_table($1,$2,$3,$4,$5)", Kind: 'f', Volatility: 'i', ReturnsSet: true, Columns: numbered("c", columns)}
 }
 
 // XMLCategory stands for the type xml among categories.
@@ -29,7 +29,7 @@ func registerXPath(r *registry) {
 			return types.BoolValue(!areNodes || len(nodes) > 0), err
 		})
 	}
-	r.supportSet("xml_table", 5, XMLTable.Columns, xmlTable)
+	r.supportSet("xml_table", 5, XMLTable(rowSetColumnsMax).Columns, xmlTable)
 	r.support("xml_required", false, func(_ *Env, a []types.Value) (types.Value, error) {
 		if a[0].IsNull() {
 			return a[0], pgerr.New(pgerr.NullValueNotAllowed, "null is not allowed in column \"%s\"", a[1].Bytes)

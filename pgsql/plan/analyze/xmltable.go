@@ -16,10 +16,10 @@ import (
 func (c *selection) xmlTable(t *ast.RangeTableFunc) *tree.Entry {
 	if t.Alias != nil && len(t.Alias.Columns) > len(t.Columns) {
 		c.failf(-1, pgerr.InvalidColumnReference, "XMLTABLE function has %d columns available but %d columns specified", len(t.Columns), len(t.Alias.Columns))
-	} else if len(t.Columns) >= builtin.RowSetColumnsMax {
-		c.fail(t.Pos(), pgerr.Unsupported("XMLTABLE with %d columns or more is not supported", builtin.RowSetColumnsMax))
+	} else if len(t.Columns) > targetsMax {
+		c.failf(t.Pos(), pgerr.TooManyColumns, "functions in FROM can return at most %d columns", targetsMax)
 	}
-	written := c.xmlTableParts(t)
+	written, fn := c.xmlTableParts(t), builtin.XMLTable(len(t.Columns))
 	s := &Scope{}
 	texts := c.NewEntry(s, tree.FunctionEntry)
 	s.Query = &tree.Query{Level: &s.Level, From: []tree.FromItem{&tree.FromEntry{Entry: texts}}}
@@ -39,21 +39,21 @@ func (c *selection) xmlTable(t *ast.RangeTableFunc) *tree.Entry {
 			path = xmlText(column.Name)
 		}
 		paths, categories = append(paths, path), append(categories, category)
-		texts.Columns = append(texts.Columns, tree.Column{Name: column.Name, OID: types.TextOID, Typmod: -1, Physical: builtin.XMLTable.Columns[i]})
+		texts.Columns = append(texts.Columns, tree.Column{Name: column.Name, OID: types.TextOID, Typmod: -1, Physical: fn.Columns[i]})
 	}
 	texts.Columns = append(texts.Columns, tree.Column{Name: "ordinality", OID: types.Int8OID, Typmod: -1, Physical: "rowid"})
 	array := func(elems []tree.Expr) tree.Expr {
 		return &tree.Array{Base: tree.Typed(types.ArrayOf(types.TextOID), -1, -1), Elem: types.TextOID, Elems: elems}
 	}
 	texts.Function = &tree.TableFunction{Ordinality: true, Calls: []tree.Expr{&tree.Call{
-		Base: tree.Typed(types.RecordOID, -1, -1), Fn: builtin.XMLTable, Name: builtin.XMLTable.Name,
+		Base: tree.Typed(types.RecordOID, -1, -1), Fn: fn, Name: fn.Name,
 		Args: []tree.Expr{written.Document, written.Rows, array(pairs), array(paths), xmlText(string(categories))},
 	}}}
 	for i, column := range written.Columns {
 		s.Query.Targets = append(s.Query.Targets, tree.Target{Name: column.Name, X: c.xmlColumn(column, texts, i)})
 	}
 	r := c.QueryEntry(c.s, s.Query)
-	r.Alias, r.Lateral, r.XMLTable = builtin.XMLTable.Name, readsScope(s.Query, c.s), written
+	r.Alias, r.Lateral, r.XMLTable = fn.Name, readsScope(s.Query, c.s), written
 	c.applyAlias(r, t.Alias)
 	return r
 }
