@@ -61,7 +61,7 @@ func setWithin(s *Scope, x tree.Expr) (found tree.Expr) {
 		return nil
 	}
 	tree.Walk(x, func(y tree.Expr) bool {
-		if v, ok := y.(*tree.Var); ok && slices.Contains(s.sets, v.Entry) {
+		if v, ok := y.(*tree.Var); ok && v.Entry == s.Query.Sets {
 			found = y
 		}
 		return found == nil
@@ -153,8 +153,6 @@ func (a *Analyzer) sortable(x tree.Expr, pos int) {
 	if a.unordered(t) {
 		a.fail(pos, pgerr.New(pgerr.UndefinedFunction, "could not identify an ordering operator for type %s", a.names.TypeText(t)).
 			WithHint("Use an explicit ordering operator or modify the query."))
-	} else if types.ByElements(t) && tree.IsVolatile(x) { // its key computes it again
-		a.fail(pos, pgerr.Unsupported("sorting by a volatile value of %s is not supported", a.names.TypeText(t)).WithHint("Compute it in a sub-query."))
 	}
 	a.groupable(x)
 }
@@ -361,12 +359,12 @@ func (a *Analyzer) windowCall(s *Scope, e *ast.FuncCall, c *typeconv.Candidate, 
 	if w := windowWithin(args); w != nil {
 		a.failf(w.Position(), pgerr.WindowingError, "window function calls cannot be nested")
 	}
-	x := &tree.WindowCall{Base: tree.Typed(result, -1, e.Pos()), Fn: fn, Args: args, Star: e.Star}
+	x := &tree.WindowCall{Base: tree.Typed(result, -1, e.Pos()), Fn: fn, Args: args, Star: e.Star, Win: &tree.Window{}}
 	if e.Filter != nil {
 		x.Filter = a.CoerceBool(a.ExprIn(s, e.Filter, inFilter), "FILTER")
 	}
+	a.noSets(s, x, "window function") // the keys of its window may have some
 	x.Win = a.windowOf(s, e.Over)
-	a.noSets(s, x, "window function")
 	s.Query.HasWindow = true
 	return a.foldedOver(x)
 }

@@ -145,13 +145,6 @@ func (c *selection) recursiveCTE(x *tree.CTE, def *ast.CommonTableExpr, sel *ast
 		c.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "could not implement recursive UNION").
 			WithDetail("All column datatypes must be hashable."))
 	}
-	for _, column := range x.Columns {
-		// It compares bytes. Those of equal documents and of equal paths through a graph seldom differ.
-		byBytes := types.ElemOf(column.OID) == types.JSONBOID || column.OID == types.RecordArrayOID
-		if !sel.All && types.ByElements(column.OID) && !byBytes {
-			c.fail(def.Pos(), pgerr.Unsupported("a recursive UNION over %s is not supported", c.names.TypeText(column.OID)).WithHint("Use UNION ALL."))
-		}
-	}
 }
 
 // hashable tells whether PostgreSQL can hash the values of a type that has an order.

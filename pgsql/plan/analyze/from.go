@@ -487,8 +487,7 @@ func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall, columns []ast.ColumnDef)
 	return withForm(a.buildCallForm(c, e.Name[len(e.Name)-1], args, e.Variadic, e.Pos()), e, c, names)
 }
 
-// setCall is a set-returning function outside of FROM. In a select list it
-// becomes a FROM item of its own, joined to each row.
+// setCall is a set-returning function outside of FROM. It becomes a call of the query's Sets.
 func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 	f, ok := x.(*tree.Call)
 	if !ok {
@@ -501,7 +500,7 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 			return f
 		}
 	}
-	if s.Query == nil || s.clause != inSelect && s.clause != inOrderBy && s.clause != inGroupBy && s.clause != inDistinctOn && s.clause != inInsertTarget {
+	if s.Query == nil || !slices.Contains([]Clause{inSelect, inOrderBy, inGroupBy, inDistinctOn, inWindow, inInsertTarget}, s.clause) {
 		name := aggregateForbidden(s.clause)
 		if s.clause == inFromFunction {
 			a.failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions must appear at top level of FROM")
@@ -510,43 +509,21 @@ func (a *Analyzer) setCall(s *Scope, e *ast.FuncCall, x tree.Expr) tree.Expr {
 		}
 		a.failf(e.Pos(), pgerr.FeatureNotSupported, "set-returning functions are not allowed in %s", name)
 	}
-	level := 0
-	for i, r := range s.sets {
-		if tree.Reads(f, r) && !a.prints {
-			level = i + 1
-		}
-	}
-	if level == len(s.sets) {
+	if s.Query.Sets == nil {
 		s.Query.Sets = a.NewEntry(s, tree.FunctionEntry)
-		s.Query.Sets.Function, s.Query.SetStart = &tree.TableFunction{}, nil
-		s.sets = append(s.sets, s.Query.Sets)
+		s.Query.Sets.Function = &tree.TableFunction{}
 	}
-	r, first, cols := s.sets[level], 0, a.callColumns(f, f.Fn.Name)
+	r, first, cols := s.Query.Sets, 0, a.callColumns(f, f.Fn.Name)
 	for _, call := range r.Function.Calls {
 		if tree.Equal(call, f) {
 			return srfRef(r, rowType, first, len(cols), e.Pos())
 		}
 		first += len(tree.CallColumns(call, ""))
 	}
-	if r == s.Query.Sets {
-		s.Query.SetStart = append(s.Query.SetStart, first)
-	}
+	s.Query.SetStart = append(s.Query.SetStart, first)
 	r.Function.Calls, r.Columns = append(r.Function.Calls, f), append(r.Columns, cols...)
 	tree.NameSetColumns(r)
 	return srfRef(r, rowType, first, len(cols), e.Pos())
-}
-
-// joinInnerSets makes the set-returning functions that are arguments of others items of FROM.
-func (a *Analyzer) joinInnerSets(s *Scope) {
-	if len(s.sets) < 2 {
-		return
-	}
-	if q := s.Query; q.HasAgg || len(q.Group) > 0 || q.Having != nil || q.HasWindow || len(q.On) > 0 {
-		a.fail(-1, pgerr.Unsupported("nested set-returning functions are not supported beside grouping, windows and DISTINCT ON").WithHint(setHint))
-	}
-	for _, r := range s.sets[:len(s.sets)-1] {
-		s.Query.From = append(s.Query.From, &tree.FromEntry{Entry: r})
-	}
 }
 
 func srfRef(r *tree.Entry, rowType types.OID, first, n, pos int) tree.Expr {

@@ -213,8 +213,9 @@ func (g *spreading) keys() []tree.Expr {
 // substitute changes what the query computes after grouping.
 func (g *spreading) substitute(replace func(tree.Expr) tree.Expr) {
 	s := tree.Substitute(replace)
-	if s.AfterGrouping(g.q); !tree.GroupsBySet(g.q) {
-		s.SetCalls(g.q)
+	s.AfterGrouping(g.q)
+	for _, call := range g.q.SetCallsAfterGrouping() {
+		g.q.Sets.Function.Calls[call] = s.In(g.q.Sets.Function.Calls[call])
 	}
 }
 

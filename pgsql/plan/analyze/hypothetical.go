@@ -60,11 +60,11 @@ func (a *Analyzer) hypothetical(s *Scope, e *ast.FuncCall, fn *builtin.Function,
 	case "rank":
 		return result(types.Int8OID, "(1 + $1)", count(before))
 	case "dense_rank":
-		if len(keys) > 1 {
-			a.fail(e.Pos(), pgerr.Unsupported("dense_rank() within a group of several keys is not supported"))
+		all := &tree.Row{Base: tree.Typed(types.RecordOID, -1, -1)} // unlike a key it is never NULL, so it always counts
+		for _, k := range keys {
+			all.Args = append(all.Args, k.X)
 		}
-		null := &tree.NullTest{Base: tree.TypedBool(-1), X: keys[0].X}
-		return result(types.Int8OID, "(1 + $1 + ($2 > 0))", count(before, keys[0].X), count(tree.Both(before, null)))
+		return result(types.Int8OID, "(1 + $1)", count(before, all))
 	case "percent_rank":
 		return result(types.Float8OID, "iif($2 = 0, 0.0, $1 * 1.0 / $2)", count(before), count(nil))
 	}

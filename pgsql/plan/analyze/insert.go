@@ -96,7 +96,6 @@ func (m Modifier) insertValues(outer *Scope, p *tree.Insert, s *ast.InsertStmt, 
 		columns, p.Rows[i] = m.insertedRow(sc, p.Columns, s, xs)
 	}
 	if p.Columns = columns; sc.Query != nil && sc.Query.Sets != nil {
-		m.joinInnerSets(sc)
 		m.selectValues(outer, p, sc.Query)
 	}
 }

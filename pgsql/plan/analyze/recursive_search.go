@@ -21,6 +21,8 @@ type traversal struct {
 	exprOver func(e ast.Expr, columns ...tree.Expr) tree.Expr
 	// around returns a query of all columns of another.
 	around func(*tree.Query) *tree.Query
+	// term is the recursive term as it was written, in the FROM of the one that computes the new columns.
+	term *tree.Entry
 }
 
 // traverse adds the columns of the clauses.
@@ -39,7 +41,8 @@ func (q traversal) traverse(def *ast.CommonTableExpr) {
 	plain := *q.cte.Query
 	plain.Right = new(*plain.Right)
 	q.cte.Traversal = &tree.Traversal{Query: &plain, Search: def.Search, Cycle: def.Cycle}
-	q.cte.Query.Left = q.around(q.cte.Query.Left)
+	q.cte.Query.Left, q.cte.Query.Right = q.around(q.cte.Query.Left), q.around(q.cte.Query.Right)
+	q.term = tree.Leaves(q.cte.Query.Right.From...)[0]
 	q.checkNames(def)
 	if def.Search != nil {
 		q.search(def.Search)
@@ -86,8 +89,7 @@ func (q traversal) cycle(c *ast.CTECycle) {
 	mark, step := q.add("cycle mark", c.MarkColumn, c.Pos(), q.text("CASE WHEN false THEN a ELSE b END", marked, unmarked))
 	path := q.path("cycle path", c.PathColumn, c.Pos(), first, next)
 	step(q.text("CASE WHEN a = ANY (b) THEN c ELSE d END", traversalRow(next), path, marked, unmarked))
-	term := q.cte.Query.Right
-	term.Where = tree.Both(term.Where, q.text("a <> b", mark, marked))
+	q.cte.Query.Right.Where = q.text("a <> b", mark, marked)
 }
 
 // path adds the array of the keys on the way to a row, and returns that of the row before.
@@ -122,9 +124,6 @@ func (q traversal) keys(clause string, names []string, pos int) (first, next []t
 		}
 		first, next = append(first, q.cte.Query.Left.Visible()[at].X), append(next, q.cte.Query.Right.Visible()[at].X)
 	}
-	if slices.ContainsFunc(next, tree.IsVolatile) || q.cte.Query.Right.Grouping {
-		q.fail(pos, pgerr.Unsupported("%s columns that are volatile or grouped are not supported", clause).WithHint("Keep the path in an array of your own."))
-	}
 	return first, next
 }
 
@@ -142,5 +141,7 @@ func (q traversal) add(what, name string, pos int, first tree.Expr) (before tree
 	union.Left.Targets = append(union.Left.Targets, tree.Target{X: first, Name: name})
 	union.Right.Targets = append(union.Right.Targets, tree.Target{})
 	last := len(union.Right.Targets) - 1
-	return tree.NewVar(x.Ref, at, -1), func(next tree.Expr) { union.Right.Targets[last].X = next }
+	q.term.Query.Targets = append(q.term.Query.Targets, tree.Target{X: tree.NewVar(x.Ref, at, -1)})
+	q.term.Columns = append(q.term.Columns, x.Ref.Columns[at])
+	return tree.NewVar(q.term, len(q.term.Columns)-1, -1), func(next tree.Expr) { union.Right.Targets[last].X = next }
 }

@@ -71,7 +71,6 @@ type Scope struct {
 
 	upserts     bool              // RETURNING of INSERT … ON CONFLICT DO UPDATE
 	asksSet     bool              // there is a GROUPING (…)
-	sets        []*tree.Entry     // the set-returning functions of the select list; those of each have arguments from the one before
 	direct      []tree.Expr       // the direct arguments of hypothetical-set aggregates, which have to be grouped
 	hasSets     bool              // GROUP BY has grouping sets
 	grouped     []int             // for each expression of GROUP BY, the target that it was named by

@@ -71,7 +71,6 @@ func (c *selection) plainSelect(sel *ast.SelectStmt) {
 	c.groupBy(sel)
 	c.distinctClause(sel)
 	c.limits(sel)
-	c.joinInnerSets(c.s)
 	for i := range c.q.Targets {
 		if !c.s.keepUnknown {
 			c.q.Targets[i].X = c.ResolveUnknown(c.q.Targets[i].X)

@@ -165,10 +165,8 @@ func (c *selection) checkGrouping() {
 	for i := range c.q.Targets {
 		g.check(c.q.Targets[i].X)
 	}
-	if c.q.Sets != nil && !tree.GroupsBySet(c.q) {
-		for _, call := range c.q.Sets.Function.Calls {
-			g.check(call)
-		}
+	for _, call := range c.q.SetCallsAfterGrouping() {
+		g.check(c.q.Sets.Function.Calls[call])
 	}
 	if c.q.Having != nil {
 		g.check(c.q.Having)
@@ -222,7 +220,7 @@ func (g *groupCheck) check(x tree.Expr) {
 			}
 			return false
 		case *tree.Var:
-			if e.Entry == g.q.Sets && !tree.GroupsBySet(g.q) {
+			if e.Entry == g.q.Sets && slices.Contains(g.q.SetCallsAfterGrouping(), slices.Max(g.q.SetCallsIn(e))) {
 				return true // computed after the groups are made
 			}
 			if e.Entry.Owner == &g.s.Level && !g.dependent(e) {
@@ -235,7 +233,7 @@ func (g *groupCheck) check(x tree.Expr) {
 
 func (g *groupCheck) fail(v *tree.Var) {
 	if v.Entry == g.q.Sets {
-		g.a.fail(v.Pos, pgerr.Unsupported("set-returning functions in a select list with grouping are not supported"))
+		g.a.fail(v.Pos, pgerr.Unsupported("a set-returning function within a key of GROUP BY is not supported outside of that key").WithHint(setHint))
 	}
 	name := v.Entry.Alias + "." + v.Entry.Columns[v.Col].Name
 	if v.Entry.Alias == "" {

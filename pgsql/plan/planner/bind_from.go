@@ -195,33 +195,50 @@ func (p *planner) bindStored(s *scan, text string) *expr.Expr {
 	return p.bind(x)
 }
 
-// bindFunctions binds the functions of an entry, or the rows that a parameter has.
+// bindFunctions binds the functions of an entry in FROM, or the rows that a parameter has.
 func (p *planner) bindFunctions(r *tree.Entry) *functions {
-	f := &functions{alias: r.Alias, ordinality: p.newSlot()}
-	columns := make([]*expr.Expr, len(r.Columns))
-	next := 0
-	add := func(c setCall, width int) {
-		for ; width > 0 && next < len(columns) && r.Columns[next].Physical != storage.RowID; width, next = width-1, next+1 {
-			c.slots = append(c.slots, p.newSlot())
-			columns[next] = expr.ColumnAt(c.slots[len(c.slots)-1], r.Columns[next].OID)
-		}
-		f.computes(c.args...)
-		f.sets(c.slots...)
-		f.calls = append(f.calls, c)
-	}
-	if r.Kind == tree.KeptEntry {
-		add(setCall{name: r.Alias, routine: builtin.SetNamed("row_set"), args: []*expr.Expr{expr.New(expr.Expr{Kind: expr.Param, Number: r.Param})}}, len(columns))
-	} else {
-		for _, x := range r.Function.Calls {
-			add(p.bindSetCall(f, x))
-		}
-	}
-	for ; next < len(columns); next++ {
-		columns[next] = expr.ColumnAt(f.ordinality, r.Columns[next].OID)
-	}
-	f.sets(f.ordinality)
+	f, columns := p.newFunctions(r), make([]*expr.Expr, len(r.Columns))
 	p.bindEntry(r, &binding{columns: columns})
+	given := slices.IndexFunc(r.Columns, func(c tree.Column) bool { return c.Physical == storage.RowID }) // the others are the ordinality
+	if given < 0 {
+		given = len(columns)
+	}
+	for call, next := 0, 0; call == 0 || r.Kind != tree.KeptEntry && call < len(r.Function.Calls); call++ {
+		next = p.addCall(f, r, call, next, given)
+	}
+	for i, x := range columns {
+		if x == nil {
+			columns[i] = expr.ColumnAt(f.ordinality, r.Columns[i].OID)
+		}
+	}
 	return f
+}
+
+// newFunctions returns functions of an entry, which have no calls yet.
+func (p *planner) newFunctions(r *tree.Entry) *functions {
+	f := &functions{alias: r.Alias, ordinality: p.newSlot()}
+	f.sets(f.ordinality)
+	return f
+}
+
+// addCall binds a call of an entry as one of f. It gives the entry's columns from one on, and at most up to another. The result
+// is the column after its last.
+func (p *planner) addCall(f *functions, r *tree.Entry, call, from, to int) int {
+	var c setCall
+	width := len(r.Columns)
+	if r.Kind == tree.KeptEntry {
+		c = setCall{name: r.Alias, routine: builtin.SetNamed("row_set"), args: []*expr.Expr{expr.New(expr.Expr{Kind: expr.Param, Number: r.Param})}}
+	} else {
+		c, width = p.bindSetCall(f, r.Function.Calls[call])
+	}
+	for i := from; i < min(from+width, to); i++ {
+		c.slots = append(c.slots, p.newSlot())
+		p.entries[r].columns[i] = expr.ColumnAt(c.slots[i-from], r.Columns[i].OID)
+	}
+	f.computes(c.args...)
+	f.sets(c.slots...)
+	f.calls = append(f.calls, c)
+	return from + len(c.slots)
 }
 
 // bindSetCall binds one call of some functions, and returns how many columns it has.

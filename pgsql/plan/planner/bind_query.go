@@ -54,6 +54,7 @@ type level struct {
 	aggregates []*aggregateCall
 	written    []*tree.Aggregate // for each of aggregates
 	windows    []*boundWindow
+	boundSets  []int // the set-returning functions of its select list that have been bound
 }
 
 // inlinedSizeMax is the size up to which an expression of a sub-query stands in each place where its column is used.
@@ -118,18 +119,14 @@ func (p *planner) within(kept []*cte, s selection) (rows relation, columns []*ex
 // bindRest binds all that follows FROM and WHERE, in PostgreSQL's order (planner.c, grouping_planner).
 func (p *planner) bindRest(l *level, rows relation) selection {
 	q := l.Query
-	var sets *functions // that are still to be joined
-	if q.Sets != nil && (tree.GroupsBySet(q) || windowsReadSets(q)) {
-		rows = newProjectSet(rows, p.bindFunctions(q.Sets))
-	}
+	rows = p.bindSets(l, q.SetCallsIn(q.Group...)).over(rows)
 	var keys []sortKey
 	if q.Grouping {
 		rows, keys = p.bindKeys(rows, q.Group)
 		l.grouped, l.keys = true, expressionsOf(keys)
 	}
-	if q.Sets != nil && !tree.GroupsBySet(q) && !windowsReadSets(q) {
-		sets = p.bindFunctions(q.Sets)
-	}
+	beforeWindows := p.bindSets(l, setCallsOfWindows(q))
+	sets := p.bindSets(l, q.SetCallsAfterGrouping())
 	having := expr.Conjuncts(p.bindOrNil(q.Having))
 	s := selection{query: q}
 	for _, t := range q.Targets {
@@ -155,37 +152,22 @@ func (p *planner) bindRest(l *level, rows relation) selection {
 	if l.grouped = false; q.Grouping {
 		rows = newFilter(newGroup(rows, keys, l.aggregates), having)
 	}
-	s.rows = p.addWindows(l, rows)
+	s.rows = p.addWindows(l, beforeWindows.over(rows))
 	p.arrange(&s, places, sets)
 	return s
-}
-
-func newProjectSet(input relation, sets *functions) relation {
-	sets.inSelectList = true
-	return &projectSet{above(input, sets), input, sets}
-}
-
-func windowsReadSets(q *tree.Query) bool {
-	return q.HasWindow && slices.ContainsFunc(q.AfterGrouping(), func(x tree.Expr) bool {
-		return tree.Contains(x, func(y tree.Expr) bool {
-			_, window := y.(*tree.WindowCall)
-			return window && tree.Reads(y, q.Sets)
-		})
-	})
 }
 
 // arrange adds set-returning functions, DISTINCT, ORDER BY and LIMIT. places are the targets that are keys of ORDER BY, and then
 // those of DISTINCT ON. As in PostgreSQL, what is volatile or multiplies rows is computed after the sort unless it is a key, and
 // so is what is costly if a LIMIT may spare it (make_sort_input_target).
-func (p *planner) arrange(s *selection, places []int, sets *functions) {
+func (p *planner) arrange(s *selection, places []int, sets stagedSets) {
 	q := s.query
-	readsSets := func(x *expr.Expr) bool { return sets != nil && x.Reads().Meets(sets.props().outputs) }
-	if sets != nil && (q.Distinct || len(q.Order) == 0 || slices.ContainsFunc(places, func(at int) bool { return readsSets(s.targets[at]) })) {
-		s.rows, sets = newProjectSet(s.rows, sets), nil
+	if sets != nil && (q.Distinct || len(q.Order) == 0 || slices.ContainsFunc(places, func(at int) bool { return sets.readBy(s.targets[at]) })) {
+		s.rows, sets = sets.over(s.rows), nil
 	}
 	if q.Distinct || places != nil {
 		s.rows, s.targets = p.projecting(s.rows, s.targets, func(i int, x *expr.Expr) bool {
-			return q.Distinct || slices.Contains(places, i) || !x.Volatile() && !x.Invariant() && !readsSets(x) && !(x.Costly() && q.Limit != nil)
+			return q.Distinct || slices.Contains(places, i) || !x.Volatile() && !x.Invariant() && !sets.readBy(x) && !(x.Costly() && q.Limit != nil)
 		})
 	}
 	var order, on []sortKey
@@ -214,9 +196,7 @@ func (p *planner) arrange(s *selection, places []int, sets *functions) {
 		s.rows = p.limited(q, s.rows, order)
 		p.readTablesFirst(s)
 	}
-	if sets != nil {
-		s.rows = newProjectSet(s.rows, sets)
-	}
+	s.rows = sets.over(s.rows)
 	if slices.ContainsFunc(s.targets, (*expr.Expr).Volatile) { // then the order of all matters
 		s.rows, s.targets = p.inSlots(s.rows, s.targets)
 	}

@@ -117,16 +117,6 @@ func VolatileQuery(q *Query) bool {
 	})
 }
 
-// GroupsBySet tells whether GROUP BY reads a set-returning function.
-func GroupsBySet(q *Query) bool {
-	for _, g := range q.Group {
-		if q.Sets != nil && Reads(g, q.Sets) {
-			return true
-		}
-	}
-	return false
-}
-
 // Within is a query without columns yet, over some items, under the WITH clause of another.
 func Within(with *Query, from ...FromItem) *Query {
 	return &Query{Level: with.Level, CTEs: with.CTEs, Recurse: with.Recurse, From: from}
