@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan"
@@ -192,6 +193,17 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 	return h.runPortal(ctx, p, fields, rowsMax)
 }
 
+// Compute implements plpgsql.Host.
+func (h *functionHost) Compute(ctx context.Context, st *plpgsql.Statement, variables expr.Variables) (v types.Value, _ *plpgsql.Field, err error) {
+	defer h.failure(&err)
+	kept, err := h.planOf(ctx, st)
+	if err != nil || kept.evaluator == nil {
+		return v, nil, err
+	}
+	v, err = kept.evaluator.Compute(h.client.FormulaEnv(ctx, kept.Catalog), variables)
+	return v, &kept.fields[0], err
+}
+
 func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (_ *plpgsql.Result, err error) {
 	looping := false
 	defer func() {
@@ -318,25 +330,26 @@ func cloneRow(row []types.Value) []types.Value {
 // planned is the plan of a statement that a function keeps.
 type planned struct {
 	*plans.Plan
-	fields []plpgsql.Field
+	fields    []plpgsql.Field
+	evaluator *expr.Evaluator // nil unless the plan is nothing but a formula
 }
 
-// start gives the portal of a statement of the function, planned for the schema as it is, and the
-// columns of its result.
-func (h *functionHost) start(ctx context.Context, st *plpgsql.Statement, params []types.Value) (*portal, []plpgsql.Field, error) {
-	if err := h.refuse(st.Raw.Stmt); err != nil {
-		return nil, nil, err
-	}
+// planOf returns the plan of a statement of the function, for the schema as it is.
+func (h *functionHost) planOf(ctx context.Context, st *plpgsql.Statement) (*planned, error) {
 	cat, err := h.client.Catalog(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	p := &portal{Portal: txn.Portal{Params: params}, started: true}
-	kept, ok := st.Kept.(*planned)
-	if ok && h.client.Meaning(kept.Literals) == kept.Meaning {
+	kept, _ := st.Kept.(*planned)
+	means := kept != nil && h.client.Meaning(kept.Literals) == kept.Meaning
+	if means && kept.Fits(cat) {
+		return kept, nil
+	}
+	var p txn.Portal
+	if means {
 		p.Plan = kept.Plan
-		err = h.client.Refresh(ctx, &p.Portal, cat)
-	} else {
+		err = h.client.Refresh(ctx, &p, cat)
+	} else if err = h.refuse(st.Raw.Stmt); err == nil {
 		declared := make([]uint32, len(st.Params))
 		for i, oid := range st.Params {
 			declared[i] = uint32(oid)
@@ -344,21 +357,30 @@ func (h *functionHost) start(ctx context.Context, st *plpgsql.Statement, params 
 		p.Plan, err = h.planRaw(ctx, st.Raw, st.Text, declared, cat)
 	}
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if kept == nil || kept.Plan != p.Plan {
-		kept = &planned{p.Plan, fieldsOf(p.Plan)}
+	kept = &planned{Plan: p.Plan, fields: fieldsOf(p.Plan)}
+	if q := kept.Planned; q != nil && q.Formula != nil && onlyComputes(p.Plan) && kept.TableLocks == nil && kept.Notices == nil && len(kept.Params) <= len(st.Params) {
+		kept.evaluator = q.Formula.Evaluator()
 	}
 	if p.Plan.Kind != plan.Utility && p.Plan.Kind != plan.Schema {
 		st.Kept = kept
 	}
-	if len(p.Plan.Params) > len(params) {
+	return kept, nil
+}
+
+// start gives the portal of a statement of the function, and the columns of its result.
+func (h *functionHost) start(ctx context.Context, st *plpgsql.Statement, params []types.Value) (*portal, []plpgsql.Field, error) {
+	kept, err := h.planOf(ctx, st)
+	if err != nil {
+		return nil, nil, err
+	} else if len(kept.Params) > len(params) {
 		return nil, nil, pgerr.New(pgerr.UndefinedParameter, "there is no parameter $%d", len(params)+1)
 	}
-	for _, n := range p.Plan.Notices {
+	for _, n := range kept.Notices {
 		h.Notice(n)
 	}
-	return p, kept.fields, nil
+	return &portal{Portal: txn.Portal{Plan: kept.Plan, Params: params}, started: true}, kept.fields, nil
 }
 
 // fieldsOf are the columns that a plan gives.

@@ -132,6 +132,7 @@ type Client struct {
 	drawn          sessionValues
 	oids           catalog.OIDs // for the objects that it makes
 	functions      catalogFunctions
+	formulas       formulaEnv
 	watcher        sqlite.Watcher
 	stepping       *resultset.Query // that computes a row now, unless it has been put aside
 	pinned         *resultset.Query // on whose state the queries of a STABLE function run, or nil

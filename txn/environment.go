@@ -72,13 +72,45 @@ func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.SpillTo(c.Space())
 }
 
+// workPortion is what functions may do between two looks for a cancellation: about a millisecond.
+const workPortion = 1 << 20
+
 // NewEnv returns an environment for expressions that a statement computes outside of any query.
 func (c *Client) NewEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env {
-	const portion = 1 << 20 // about a millisecond
 	env := builtin.NewEnv()
 	c.equipReader(env, cat)
-	env.Meter().More = func() (int64, error) { return portion, context.Cause(ctx) }
+	env.Meter().More = func() (int64, error) { return workPortion, context.Cause(ctx) }
 	return env
+}
+
+// formulaEnv is the one environment of a client's formulas, and what it was last equipped for.
+type formulaEnv struct {
+	env *builtin.Env
+	ctx context.Context
+	formulaMoment
+}
+
+type formulaMoment struct {
+	catalog                *catalog.Catalog
+	settings               *settings.State
+	statement, transaction int64 // when these began
+}
+
+// FormulaEnv is NewEnv for an expression that is computed at once, and calls no function of the schema.
+func (c *Client) FormulaEnv(ctx context.Context, cat *catalog.Catalog) *builtin.Env {
+	f, now := &c.formulas, formulaMoment{catalog: cat, settings: c.settings, statement: c.began}
+	if f.env == nil {
+		f.env = builtin.NewEnv()
+		f.env.Meter().More = func() (int64, error) { return workPortion, context.Cause(f.ctx) }
+	}
+	if f.ctx = ctx; c.tx != nil {
+		now.transaction = c.tx.moment.Time
+	}
+	if f.formulaMoment != now || c.functions.cat != cat {
+		f.formulaMoment = now
+		c.equipReader(f.env, cat)
+	}
+	return f.env
 }
 
 // catalogFunctions keeps what functions are told of the catalog used last.

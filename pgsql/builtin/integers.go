@@ -71,19 +71,6 @@ func registerArithmetic(r *registry, prefix string, t intType) {
 	}
 }
 
-// Arithmetic returns how the operator +, -, *, / or % makes an integer of type t of two, or nil.
-func Arithmetic(name string, t types.OID) func(x, y int64) (int64, error) {
-	switch t {
-	case types.Int2OID:
-		return int2Type.arithmetic()[name]
-	case types.Int4OID:
-		return int4Type.arithmetic()[name]
-	case types.Int8OID:
-		return int8Type.arithmetic()[name]
-	}
-	return nil
-}
-
 // arithmetic are the operators whose result is of the type.
 func (t intType) arithmetic() map[string]func(x, y int64) (int64, error) {
 	operators := map[string]func(x, y int64) (int64, error){

@@ -7,6 +7,9 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
+// ArrayElement is the function that gives the element of an array at some subscripts.
+const ArrayElement = "array_get"
+
 // registerSubscripts registers what the planner emits for subscripts:
 //
 //	array_get(array, i, ...)                      array[i][...]
@@ -18,7 +21,7 @@ import (
 // Bit 2n of mask says that the lower bound of dimension n is left out (it is the
 // array's), bit 2n+1 the upper one.
 func registerSubscripts(r *registry) {
-	r.support("array_get", true, arrayGet)
+	r.support(ArrayElement, true, arrayGet)
 	r.support("array_slice", true, arraySlice)
 	r.support("array_set", false, arraySet)
 	r.support("array_set_slice", false, arraySetSlice)

@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"fmt"
-	"runtime/debug"
 	"slices"
 
 	"polyreme/pgsql/builtin"
@@ -108,7 +106,7 @@ func (r *Run) Next() (more bool, err error) {
 	}
 	defer func() {
 		if r.over = !more; !more {
-			err = errorOf(recover())
+			err = expr.ErrorOf(recover())
 		}
 	}()
 	if r.root == nil {
@@ -139,17 +137,7 @@ func (r *Run) MayRead(table uint32) bool {
 }
 
 // catch turns the panic of an expression into an error, for callers outside of the executor.
-func catch(err *error) { *err = errorOf(recover()) }
-
-// errorOf returns the error for a recovered panic. A fault of the program ends only its own statement.
-func errorOf(recovered any) error {
-	if err := expr.Catch(recovered); err != nil || recovered == nil {
-		return err
-	} else if err, ok := recovered.(error); ok {
-		return fmt.Errorf("panic in the executor: %w\n%s", err, debug.Stack())
-	}
-	return fmt.Errorf("panic in the executor: %v\n%s", recovered, debug.Stack())
-}
+func catch(err *error) { *err = expr.ErrorOf(recover()) }
 
 // Column returns a column of the row, which is valid until the next call of Next.
 func (r *Run) Column(i int) types.Value { return r.Slots[r.plan.Columns[i]] }

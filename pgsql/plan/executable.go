@@ -23,6 +23,7 @@ func (a planner) planQuery(st *Statement, q *tree.Query) {
 		return
 	}
 	config := a.plannerConfig(facts)
+	config.WithFormula = a.names.Options.Variables != nil
 	config.Parallel = q.Write == nil && st.Modify == nil && (st.Effects|a.names.Found.Effects)&^effect.Reads == 0
 	switch always := a.hasOnePlan(st); {
 	case facts == nil && !always:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strconv"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/typeconv"
@@ -116,7 +117,7 @@ func (u *unpacked) add(elems ...types.Value) (added bool) {
 // arrayVariable returns the number of the variable that an expression is, if that is an array.
 func (v *visible) arrayVariable(e ast.Expr) (number int, found *ast.Variable) {
 	if param, ok := e.(*ast.ParamRef); ok {
-		e = nameOfParam(param)
+		e = &ast.ColumnRef{Names: []string{"$" + strconv.Itoa(param.Number)}}
 	}
 	ref, ok := e.(*ast.ColumnRef)
 	if !ok || ref.Star {
@@ -129,53 +130,10 @@ func (v *visible) arrayVariable(e ast.Expr) (number int, found *ast.Variable) {
 	return v.sources[found.Param-1].variable, found
 }
 
-// simpleElement is a[i] of a variable.
-func (v *visible) simpleElement(e *ast.IndirectionExpr) simple {
-	number, found := v.arrayVariable(e.X)
-	if found == nil || e.Assigned != nil || len(e.Steps) > dimsMax {
-		return simple{}
-	}
-	elem := typeconv.Elem(types.OID(found.Type))
-	if types.IsRow(elem) || elem == types.TextOID && (found.Collate != nil || found.Collation != 0) {
-		return simple{}
-	}
-	subscripts := make([]simple, len(e.Steps))
-	for i, step := range e.Steps {
-		if step.Kind != ast.IndexStep {
-			return simple{}
-		} else if subscripts[i] = v.simple(step.Upper); subscripts[i].typ != types.Int4OID {
-			return simple{}
-		}
-	}
-	return simple{elem, func(c *call) (none types.Value, err error) {
-		of := &c.values[number]
-		if of.array == nil && of.scalar.IsNull() { // PostgreSQL computes no subscript then.
-			return none, nil
-		}
-		var at [dimsMax]int32
-		null := false
-		for i, x := range subscripts {
-			n, err := x.compute(c)
-			if err != nil {
-				return none, err
-			}
-			at[i], null = int32(n.Int64()), null || n.IsNull()
-		}
-		if null {
-			return none, nil
-		}
-		return of.element(at[:len(subscripts)])
-	}}
-}
-
-// dimsMax is MAXDIM.
-const dimsMax = 6
-
 // appending is an expression a || x, where a is a variable.
 type appending struct {
 	variable int
-	param    int    // This parameter of the statement is a, counted from 0.
-	element  simple // It computes x, if that is simple and an element.
+	param    int // This parameter of the statement is a.
 }
 
 // appending returns nil unless a query is such an expression, and x can be computed without a being packed.
@@ -191,17 +149,14 @@ func (v *visible) appending(e *expression) *appending {
 	if found == nil {
 		return nil
 	}
-	a := &appending{variable: number, param: found.Param - 1}
-	if x := v.simple(join.Right); x.typ == typeconv.Elem(types.OID(found.Type)) && found.Typmod < 0 {
-		a.element = x
-		return a
-	}
 	isArray := func(m mention) bool { return m.variable == number }
 	if slices.ContainsFunc(e.mentioned[slices.IndexFunc(e.mentioned, isArray)+1:], isArray) {
 		return nil
 	}
-	return a
+	return &appending{variable: number, param: found.Param}
 }
+
+var emptyArray = new(types.Array).Value()
 
 // appendTo runs an assignment if it is a := a || x and the array is unpacked.
 func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool, err error) {
@@ -215,23 +170,15 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 		to.touches %= unpackAfter
 		return false, nil
 	}
-	var tail types.Array
-	if x := p.appending.element; x.compute != nil {
-		elem, err := x.compute(c)
-		return err != nil || u.add(elem), err // Otherwise it may be computed again, since it is simple.
-	}
 	// The same statement with an empty array gives what is to be appended, in the type of the result.
-	params := make([]types.Value, len(p.statement.sources))
-	for i, from := range p.statement.sources {
-		if params[i] = tail.Value(); i != p.appending.param {
-			params[i] = c.parameter(from)
-		}
-	}
-	v, from, err := c.evaluateWith(ctx, s.value, p.statement, params)
+	args := c.arguments(p.statement)
+	args.given, args.replaced = &emptyArray, p.appending.param
+	v, from, err := c.evaluateWith(ctx, s.value, p.statement, args)
 	if err != nil {
 		return true, err
 	}
 	if from.OID == declared.typ.OID && !v.IsNull() {
+		var tail types.Array
 		if v, err = c.convert(v, from, declared.typ); err == nil {
 			tail, err = types.DecodeArray(v.Bytes)
 		}
@@ -246,7 +193,7 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 			return true, err
 		}
 		join := &Statement{Text: text, Raw: raws[0], Params: []types.OID{declared.typ.OID, from.OID}}
-		if v, from, err = c.evaluateWith(ctx, s.value, join, []types.Value{to.packed(), v}); err != nil {
+		if v, from, err = c.evaluateByQuery(ctx, s.value, join, []types.Value{to.packed(), v}); err != nil {
 			return true, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"polyreme/pgsql/exec/expr"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -18,6 +19,8 @@ type Host interface {
 	// Run runs a statement and returns up to rowsMax of its rows, 0 for all. With NoRows it
 	// counts them.
 	Run(ctx context.Context, s *Statement, params []types.Value, rowsMax int) (*Result, error)
+	// Compute is a fast Run for a statement that only computes one value. For any other it returns no field.
+	Compute(ctx context.Context, s *Statement, variables expr.Variables) (types.Value, *Field, error)
 	// Within runs f as a subtransaction: its effects go when it gives an error.
 	Within(ctx context.Context, f func() error) error
 	// End ends the transaction and begins the next.
@@ -150,8 +153,9 @@ type call struct {
 	handled []*pgerr.Error
 	told    *pgerr.Error // the last error whose place has been added
 
-	result result
-	tables transitions
+	result  result
+	tables  transitions
+	current arguments // of the statement that is about to run
 }
 
 // value is that of a variable: a scalar, or the fields of a record that has a shape.

@@ -46,9 +46,7 @@ func (c *call) prepared(e *expression) *prepared {
 	v, raw := look(e, p.records, &c.tables), e.raw
 	raw.Variables = v
 	p.statement = &Statement{Text: e.text, Raw: raw, Params: v.types, sources: v.sources}
-	if len(e.mentioned) > 0 || isConst(raw.Stmt) { // errors tell where constants are
-		p.simple, p.appending = v.simplify(raw.Stmt), v.appending(e)
-	}
+	p.appending = v.appending(e)
 	e.prepared = slices.Insert(e.prepared[:min(len(e.prepared), preparedMax-1)], 0, p)
 	return p
 }
@@ -72,25 +70,65 @@ func (c *call) record(m mention) record {
 	return record{at.shape, null}
 }
 
-func (c *call) parameters(st *Statement) []types.Value {
-	if len(st.sources) == 0 {
+// arguments are the parameters of a statement in a call. They implement expr.Variables.
+type arguments struct {
+	call    *call
+	sources []source
+	// given, unless it is nil, has the value of the parameter with the number replaced.
+	given    *types.Value
+	replaced int
+}
+
+// arguments returns those of a statement, which are valid until it is called again.
+func (c *call) arguments(st *Statement) *arguments {
+	c.current = arguments{call: c, sources: st.sources}
+	return &c.current
+}
+
+func (c *call) parameters(st *Statement) []types.Value { return c.arguments(st).all() }
+
+func (a *arguments) all() []types.Value {
+	if len(a.sources) == 0 {
 		return nil
 	}
-	params := make([]types.Value, len(st.sources))
-	for i, from := range st.sources {
-		params[i] = c.parameter(from)
+	params := make([]types.Value, len(a.sources))
+	for i := range params {
+		params[i] = a.Value(i + 1)
 	}
 	return params
 }
 
-func (c *call) parameter(from source) types.Value {
-	switch {
+// Value implements expr.Variables.
+func (a *arguments) Value(number int) types.Value {
+	switch from := a.sources[number-1]; {
+	case number == a.replaced:
+		return *a.given
 	case from.variable < 0:
-		return c.tables.tables[from.field].Rows
+		return a.call.tables.tables[from.field].Rows
 	case from.field < 0:
-		return c.values[from.variable].packed()
+		return a.call.values[from.variable].packed()
+	default:
+		return a.call.values[from.variable].fields[from.field]
 	}
-	return c.values[from.variable].fields[from.field]
+}
+
+// array returns the value that has the array of a parameter.
+func (a *arguments) array(number int) *value {
+	if from := a.sources[number-1]; from.field < 0 {
+		return &a.call.values[from.variable]
+	}
+	return &value{scalar: a.Value(number)}
+}
+
+// Null implements expr.Variables.
+func (a *arguments) Null(number int) bool {
+	v := a.array(number)
+	return v.array == nil && v.scalar.IsNull()
+}
+
+// Element implements expr.Variables.
+func (a *arguments) Element(number int, subscripts []int32) (types.Value, error) {
+	return a.array(number).element(subscripts)
 }
 
 // explain says in an error which SQL it is about: as the query that its position is in, or as a
@@ -138,12 +176,10 @@ func isSimple(s ast.Stmt) bool {
 	return ok && len(q.From) == 0 && q.Where == nil && len(q.Targets) == 1 && !hasQuery(q.Targets[0].Value)
 }
 
-func isConst(s ast.Stmt) bool {
-	q, ok := s.(*ast.SelectStmt)
-	if ok && len(q.Targets) == 1 {
-		_, ok = q.Targets[0].Value.(*ast.Const)
-	}
-	return ok
+// isPlain tells whether a query is a value without any clause.
+func isPlain(s ast.Stmt) bool {
+	q, _ := s.(*ast.SelectStmt)
+	return isSimple(s) && len(q.GroupBy) == 0 && q.Having == nil && q.Limit == nil && q.Offset == nil && q.With == nil
 }
 
 func hasQuery(e ast.Expr) bool {
@@ -153,19 +189,22 @@ func hasQuery(e ast.Expr) bool {
 
 // evaluate computes a value.
 func (c *call) evaluate(ctx context.Context, e *expression) (types.Value, Type, error) {
-	p := c.prepared(e)
-	if x := &p.simple; x.compute != nil {
-		v, err := x.compute(c)
-		if x.typ == types.UnknownOID {
-			return v, Type{types.TextOID, -1}, err
-		}
-		return v, Type{x.typ, -1}, err
-	}
-	return c.evaluateWith(ctx, e, p.statement, c.parameters(p.statement))
+	st := c.prepared(e).statement
+	return c.evaluateWith(ctx, e, st, c.arguments(st))
 }
 
 // evaluateWith has the host compute the value of an expression.
-func (c *call) evaluateWith(ctx context.Context, e *expression, st *Statement, params []types.Value) (types.Value, Type, error) {
+func (c *call) evaluateWith(ctx context.Context, e *expression, st *Statement, args *arguments) (types.Value, Type, error) {
+	if v, field, err := c.host.Compute(ctx, st, args); err != nil {
+		return v, Type{}, c.explain(err, e)
+	} else if field != nil {
+		return v, field.Type, nil
+	}
+	return c.evaluateByQuery(ctx, e, st, args.all())
+}
+
+// evaluateByQuery has the host run an expression as a query.
+func (c *call) evaluateByQuery(ctx context.Context, e *expression, st *Statement, params []types.Value) (types.Value, Type, error) {
 	got, err := c.host.Run(ctx, st, params, 2)
 	if err != nil {
 		return types.Value{}, Type{}, c.explain(err, e)

@@ -75,7 +75,6 @@ type prepared struct {
 	statement *Statement
 	records   []record   // of the variables that it mentions
 	tables    string     // transitions.names
-	simple    simple     // what it computes
 	appending *appending // or nil
 }
 

@@ -125,6 +125,8 @@ func (c *Compiler) node(x *Expr) Eval {
 			f.results[at].value = types.WithOwnBlanks(types.BpcharOID, typmod, *arg(f))
 			return &f.results[at].value
 		}
+	case Element:
+		return c.element(x)
 	case Let:
 		return c.let(x)
 	case Operator:

@@ -12,5 +12,5 @@
 //  1. An Expr is not changed after it was made.
 //  2. A value that a closure returns is valid until that closure runs again, or until a slot that it reads changes. It is
 //     given by a pointer, since Go copies a types.Value through memory. The caller must not change it.
-//  3. A closure reports an error by Fail, which panics. Whoever runs a query recovers from that (Catch).
+//  3. A closure reports an error by Fail, which panics. Whoever runs a query recovers from that (ErrorOf).
 package expr

@@ -32,6 +32,7 @@ const (
 	Extreme                // the greatest of Args if Op is Greater, else the least, in Order
 	Concat                 // the texts Args, one after the other
 	Blanks                 // the char(n) Args[0], whose typmod is Number, as a value that knows its blanks
+	Element                // that of the parameter Number at the subscripts Args; only in a Formula
 	Let                    // Args[1], with the value of Args[0] in Slot
 	Counter                // another number each time
 	Subquery               // the result of Query

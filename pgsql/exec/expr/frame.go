@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"fmt"
+	"runtime/debug"
 	"slices"
 
 	"polyreme/pgsql/builtin"
@@ -25,6 +27,9 @@ type Frame struct {
 	results   []result      // each call has one
 	constants []constant    // of the expressions that are Invariant
 	counter   int64
+
+	variables  Variables // while a Formula is computed
+	subscripts []int32   // a stack, of the Elements that are being computed
 }
 
 // constant is the value of an invariant expression, or the set of an invariant list, once it is known.
@@ -106,8 +111,15 @@ func Check(err error) {
 	}
 }
 
-// Catch returns the error of a recovered panic, or nil if that was not one of Fail.
-func Catch(recovered any) error {
-	f, _ := recovered.(failure)
-	return f.err
+// ErrorOf returns the error for a recovered panic, which may be nil. A fault of the program ends only its own statement.
+func ErrorOf(recovered any) error {
+	switch cause := recovered.(type) {
+	case nil:
+		return nil
+	case failure:
+		return cause.err
+	case error:
+		return fmt.Errorf("panic in the executor: %w\n%s", cause, debug.Stack())
+	}
+	return fmt.Errorf("panic in the executor: %v\n%s", recovered, debug.Stack())
 }

@@ -452,7 +452,7 @@ func (p *planner) bindRow(x *tree.Row) *expr.Expr {
 }
 
 func (p *planner) bindSubscript(x *tree.Subscript) *expr.Expr {
-	name, indexes := "array_get", x.Upper
+	name, indexes := builtin.ArrayElement, x.Upper
 	if x.Slice {
 		name, indexes = "array_slice", x.SliceBounds()
 	} else if x.OID == types.JSONBOID && x.X.Type() == types.JSONBOID {

@@ -24,6 +24,8 @@ type Config struct {
 	Binding tree.Binding
 	// Parallel tells that the statement does nothing but read, so that workers may run parts of it.
 	Parallel bool
+	// WithFormula asks for Query.Formula.
+	WithFormula bool
 	// Explain is nil unless the plan is made to be shown.
 	Explain *Explaining
 }
@@ -44,6 +46,8 @@ type Query struct {
 	Indexes []*storage.Tree
 	// Parallel tells that it has a Gather.
 	Parallel bool
+	// Formula, unless it is nil, computes the only value of a query that reads nothing and calls no volatile function.
+	Formula *expr.Formula
 	// Operators counts them, as a measure of its size.
 	Operators int
 	// Shown is the plan for EXPLAIN, or nil.
@@ -90,6 +94,9 @@ func Plan(q *tree.Query, config Config) *Query {
 		p.sources = map[*expr.Expr]tree.Expr{}
 	}
 	rows, columns := p.bindQuery(q)
+	if p.WithFormula && isOneRow(rows) && len(columns) == 1 && columns[0].Invariant() && !columns[0].Costly() {
+		p.query.Formula = p.compiler.Formula(columns[0])
+	}
 	rows, columns = p.inSlots(rows, columns[:len(q.Visible())])
 	for _, c := range columns {
 		p.query.Columns = append(p.query.Columns, c.Slot)
