@@ -31,6 +31,7 @@ type treeCursor struct {
 	use    storage.Use
 	rows   int64 // how many entries it has stood on
 	scan   longScan
+	leaf   knownLeaf
 
 	rowid  int64  // of a table's entry
 	record []byte // the part of the entry's record that is in its page; for an index the whole record
@@ -110,24 +111,12 @@ func (k *treeCursor) toEnd(last bool) (bool, error) {
 	return k.arrive()
 }
 
-func (k *treeCursor) seekRow(rowid int64, beyond, backward bool) (bool, error) {
-	if rc := seekRowID(k.conn.tls, k.p, rowid, 0, k.conn.scratch); rc != lib.SQLITE_OK || at[lib.TBtCursor](k.p).FeState != lib.CURSOR_VALID {
-		return false, cursorError(rc)
-	}
-	if side := *at[int32](k.conn.scratch); side == 0 && beyond || side != 0 && (side > 0) == backward {
-		return k.stepBySQLite(backward)
-	}
-	return k.arrive()
-}
-
 // seekKey goes down the tree to the boundary between the entries that are wanted and the others.
 func (k *treeCursor) seekKey(key []types.Value, beyond, backward bool) (bool, error) {
-	tls, b := k.conn.tls, at[lib.TBtCursor](k.p)
-	if rc := moveToRoot(tls, k.p); rc == lib.SQLITE_EMPTY {
-		return false, nil
-	} else if rc != lib.SQLITE_OK {
-		return false, cursorError(rc)
+	if found, err := k.toRoot(); !found {
+		return false, err
 	}
+	b := at[lib.TBtCursor](k.p)
 	least := 0 // the result of Compare from which on an entry is behind the boundary
 	if beyond != backward {
 		least = 1
@@ -150,26 +139,47 @@ func (k *treeCursor) seekKey(key []types.Value, beyond, backward bool) (bool, er
 			}
 		}
 		if page.Fleaf != 0 {
-			if backward && low == 0 || !backward && low == int(page.FnCell) {
-				setCell(b, max(low-1, 0))
-				return k.stepBySQLite(backward)
-			} else if backward {
-				low--
-			}
-			setCell(b, low)
-			return k.arrive()
-		}
-		child := int(page.FhdrOffset) + rightChildOffset
-		if setCell(b, low); low < int(page.FnCell) {
-			child = cellOffset(page, low)
-		}
-		if child+4 > PageSize {
-			return false, errDamagedCell
-		}
-		if rc := moveToChild(tls, k.p, binary.BigEndian.Uint32(at[[PageSize]byte](page.FaData)[child:])); rc != lib.SQLITE_OK {
-			return false, cursorError(rc)
+			return k.besideBoundary(low, backward)
+		} else if err := k.toChild(low); err != nil {
+			return false, err
 		}
 	}
+}
+
+// toRoot begins a search. It reports whether the tree has any entry.
+func (k *treeCursor) toRoot() (bool, error) {
+	rc := moveToRoot(k.conn.tls, k.p)
+	if rc == lib.SQLITE_EMPTY {
+		return false, nil
+	}
+	return rc == lib.SQLITE_OK, cursorError(rc)
+}
+
+// toChild goes down from a cell of the cursor's page. The child after the last cell has none.
+func (k *treeCursor) toChild(cell int) error {
+	b := at[lib.TBtCursor](k.p)
+	page := at[lib.TMemPage](b.FpPage)
+	child := int(page.FhdrOffset) + rightChildOffset
+	if setCell(b, cell); cell < int(page.FnCell) {
+		child = cellOffset(page, cell)
+	}
+	if child+4 > PageSize {
+		return errDamagedCell
+	}
+	return cursorError(moveToChild(k.conn.tls, k.p, binary.BigEndian.Uint32(at[[PageSize]byte](page.FaData)[child:])))
+}
+
+// besideBoundary ends a search in a leaf, at the entry of a cell or with backward at the one before. That may be in another page.
+func (k *treeCursor) besideBoundary(cell int, backward bool) (bool, error) {
+	b := at[lib.TBtCursor](k.p)
+	if backward && cell == 0 || !backward && cell == int(at[lib.TMemPage](b.FpPage).FnCell) {
+		setCell(b, max(cell-1, 0))
+		return k.stepBySQLite(backward)
+	} else if backward {
+		cell--
+	}
+	setCell(b, cell)
+	return k.arrive()
 }
 
 // rightChildOffset is where the header of an interior page has the number of its last child.
@@ -352,17 +362,4 @@ func (k *treeCursor) RowID() int64 {
 		}
 	}
 	return rowid.Int64()
-}
-
-// RowIDAhead implements storage.Cursor by the pages above the entry's. A cell of such a page has the greatest rowid of its child,
-// and the last child has no cell.
-func (k *treeCursor) RowIDAhead(pages int) int64 {
-	b := at[lib.TBtCursor](k.p)
-	for level, skipped := int(b.FiPage)-1, pages-1; level >= 0; level, skipped = level-1, 0 {
-		if page, cell := at[lib.TMemPage](b.FapPage[level]), int(b.FaiIdx[level])+skipped; cell < int(page.FnCell) {
-			rowid, _ := recordVarint(at[[PageSize]byte](page.FaData)[:], cellOffset(page, cell)+int(page.FchildPtrSize))
-			return max(int64(rowid), k.rowid)
-		}
-	}
-	return math.MaxInt64
 }

@@ -2,6 +2,7 @@ package sqlite
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -122,5 +123,62 @@ func TestCursorsCheckTheirTrees(t *testing.T) {
 		if _, err := r.Open(tree, storage.ByKey); err == nil {
 			t.Errorf("%+v opens", tree)
 		}
+	}
+}
+
+// unevenRows fills a tree of three levels with rowids that are dense, far apart, and at both ends of their range.
+const unevenRows = `CREATE TABLE t(id INTEGER PRIMARY KEY, s TEXT);
+	WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c WHERE i<30000)
+	INSERT INTO t SELECT CASE i%3 WHEN 0 THEN i WHEN 1 THEN -i*i*i ELSE i<<40 END, printf('%.300c', 'x') FROM c;
+	INSERT INTO t VALUES (-9223372036854775808, ''), (9223372036854775807, ''); DELETE FROM t WHERE id BETWEEN 9000 AND 12000`
+
+func TestSearchesByRowID(t *testing.T) {
+	c := openTemp(t)
+	mustExec(t, c, unevenRows)
+	var ids []int64
+	for _, row := range selected(t, c, "SELECT id FROM t ORDER BY id") {
+		ids = append(ids, row[0].Int64())
+	}
+	cursor, err := beginReading(t, c).Open(tableTree, storage.Fetching)
+	must(t, err)
+	random := rand.New(rand.NewPCG(1, 2))
+	for n, near := 0, 0; n < 100_000; n++ {
+		if near = (near + 1) % len(ids); n%4 == 0 { // the others are mostly in the same leaf
+			near = random.IntN(len(ids))
+		}
+		rowid, beyond, backward := ids[near]+random.Int64N(3)-1, random.IntN(2) == 0, random.IntN(2) == 0
+		want, there := slices.BinarySearch(ids, rowid)
+		if there && beyond != backward {
+			want++
+		}
+		if backward {
+			want--
+		}
+		found, err := cursor.Seek([]types.Value{types.IntValue(rowid)}, beyond, backward)
+		if must(t, err); found != (want >= 0 && want < len(ids)) || found && cursor.RowID() != ids[want] {
+			t.Fatalf("the search for %d, beyond %v, backward %v, finds %v, %d", rowid, beyond, backward, found, cursor.RowID())
+		}
+		if found && cursor.RowIDAhead(1) < cursor.RowID() {
+			t.Fatalf("the page of row %d ends at %d", cursor.RowID(), cursor.RowIDAhead(1))
+		}
+	}
+}
+
+// A long scan leaves few pages in the cache, and takes those that the WAL has from there.
+func TestLongScans(t *testing.T) {
+	path := tempPath(t)
+	sums, err := OpenPageSums(path, func(page uint32) { t.Errorf("page %d is damaged", page) })
+	must(t, err)
+	writer := openConfig(t, Config{Path: path, Sums: sums})
+	mustExec(t, writer, unevenRows+"; VACUUM")
+	checkpoint(t, writer)
+	mustExec(t, writer, "UPDATE t SET s = upper(s) WHERE id % 500 = 0")
+	c := openConfig(t, Config{Path: path, Sums: sums, ReadOnly: true, CacheKiB: 64 << 10})
+	got, want := walk(t, beginReading(t, c), tableTree, "id, s", nil, false, false, nil), selected(t, writer, "SELECT id, s FROM t")
+	if !slices.EqualFunc(got, want, func(a, b []types.Value) bool { return slices.EqualFunc(a, b, types.Value.Identical) }) {
+		t.Errorf("%d rows differ from the statement's %d", len(got), len(want))
+	}
+	if read, kept := int64(c.pageCounts()[1]), c.MemoryUsed()/PageSize; read < 2*scanPagesKept || kept > scanPagesKept*5/4 {
+		t.Errorf("%d pages were read, and %d are kept", read, kept)
 	}
 }

@@ -112,34 +112,42 @@ func (r *fieldReader) Read(slots []types.Value) (err error) {
 	} else if header, err = k.overflow(0, offset); err != nil {
 		return err
 	}
-	fields := r.fields
-	for place := 0; len(fields) > 0 && next < len(header); place++ {
-		serial := uint64(header[next])
-		if serial < 0x80 {
-			next++
-		} else {
+	place := 0
+	for i := range r.fields {
+		f := &r.fields[i]
+		for ; place < f.place && next < len(header) && header[next] < 0x80; place, next = place+1, next+1 {
+			offset += int(shortSizes[header[next]&0x7f])
+		}
+		var serial uint64
+		for size := 0; place <= f.place; place++ {
+			if next >= len(header) {
+				r.readMissing(slots, i)
+				return nil
+			}
 			serial, next = recordVarint(header, next)
+			offset, size = offset+size, serialSize(serial)
 		}
-		size := serialSize(serial)
-		if f := &fields[0]; f.place == place {
-			var data []byte
-			if end := offset + size; end <= len(record) {
-				data = record[offset:end:end]
-			} else if data, err = k.overflow(offset, size); err != nil {
-				return err
-			}
-			v := &slots[f.slot]
-			if decodeField(v, serial, data); f.real && v.Kind == types.Int {
-				*v = types.FloatValue(float64(v.Int64()))
-			}
-			fields = fields[1:]
+		var data []byte
+		end := offset + serialSize(serial)
+		if end <= len(record) {
+			data = record[offset:end:end]
+		} else if data, err = k.overflow(offset, end-offset); err != nil {
+			return err
 		}
-		offset += size
-	}
-	for i := range fields {
-		slots[fields[i].slot] = fields[i].missing
+		v := &slots[f.slot]
+		if decodeField(v, serial, data); f.real && v.Kind == types.Int {
+			*v = types.FloatValue(float64(v.Int64()))
+		}
+		offset = end
 	}
 	return nil
+}
+
+// readMissing sets the fields from one on, which the record lacks.
+func (r *fieldReader) readMissing(slots []types.Value, from int) {
+	for _, f := range r.fields[from:] {
+		slots[f.slot] = f.missing
+	}
 }
 
 // recordReader reads the fields of a whole record one after the other.
@@ -172,6 +180,13 @@ func (r *recordReader) next(v *types.Value) bool {
 // recordVarint reads the number at an offset, and returns the offset behind it. Where the data ends within the number,
 // that offset lies beyond the data.
 func recordVarint(data []byte, offset int) (n uint64, next int) {
+	if offset < len(data) && data[offset] < 0x80 {
+		return uint64(data[offset]), offset + 1
+	}
+	return longVarint(data, offset)
+}
+
+func longVarint(data []byte, offset int) (n uint64, next int) {
 	for i := 0; offset+i < len(data); i++ {
 		b := data[offset+i]
 		if i == 8 {
@@ -185,6 +200,14 @@ func recordVarint(data []byte, offset int) (n uint64, next int) {
 }
 
 var numberSizes = [12]uint8{0, 1, 2, 3, 4, 6, 8, 8}
+
+// shortSizes has the serialSize of the serial types that take one byte.
+var shortSizes = func() (sizes [0x80]uint8) {
+	for serial := range sizes {
+		sizes[serial] = uint8(serialSize(uint64(serial)))
+	}
+	return sizes
+}()
 
 // serialSize returns how many bytes a field of a serial type has.
 func serialSize(serial uint64) int {

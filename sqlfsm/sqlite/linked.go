@@ -103,9 +103,6 @@ func cursorNext(tls *libc.TLS, cursor uintptr, flags int32) int32
 //go:linkname cursorPrevious modernc.org/sqlite/lib._sqlite3BtreePrevious
 func cursorPrevious(tls *libc.TLS, cursor uintptr, flags int32) int32
 
-//go:linkname seekRowID modernc.org/sqlite/lib._sqlite3BtreeTableMoveto
-func seekRowID(tls *libc.TLS, cursor uintptr, rowid int64, biasRight int32, side uintptr) int32
-
 //go:linkname seekKey modernc.org/sqlite/lib._sqlite3BtreeIndexMoveto
 func seekKey(tls *libc.TLS, cursor, unpacked, beside uintptr) int32
 
