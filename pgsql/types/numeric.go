@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"strconv"
 	"sync"
+	"unsafe"
 
 	"polyreme/pgwire/pgerr"
 )
@@ -285,6 +286,15 @@ func plainNumeric(text []byte) (n Numeric, ok bool) {
 		}
 	}
 	return n, true
+}
+
+// NearestFloat returns the float that is nearest to a stored numeric, or an infinity beyond the range of floats.
+func NearestFloat(text []byte) float64 {
+	if n, ok := plainNumeric(text); ok && n.small < 1<<53 { // both operands are exact, so the quotient is rounded once
+		return float64(n.small) / float64(pow10Small[n.scale])
+	}
+	f, _ := strconv.ParseFloat(unsafe.String(unsafe.SliceData(text), len(text)), 64)
+	return f
 }
 
 // Work is about how many nanoseconds it takes to read, to print or to multiply n.

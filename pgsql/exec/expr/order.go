@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
-	"strconv"
-	"unsafe"
 
 	"github.com/zeebo/xxh3"
 
@@ -136,6 +134,9 @@ func (o Order) SortKeys() (func(types.Value) types.Value, Order) {
 	return func(v types.Value) types.Value { return o.texts.Keys(o.oid, v) }, OrderOf(o.oid, types.Order{})
 }
 
+// OfIntegers tells whether all values are stored as integers.
+func (o *Order) OfIntegers() bool { return o.oid != 0 && types.StrictDecl(o.oid) == "INTEGER" }
+
 // Prefix returns a number for a value that is not NULL. Of two values the one with the lesser number is the lesser.
 func (o *Order) Prefix(v *types.Value) uint64 {
 	switch {
@@ -150,8 +151,7 @@ func (o *Order) Prefix(v *types.Value) uint64 {
 		copy(head[:], v.Bytes)
 		return binary.BigEndian.Uint64(head[:])
 	case o.oid == types.NumericOID:
-		f, _ := strconv.ParseFloat(unsafe.String(unsafe.SliceData(v.Bytes), len(v.Bytes)), 64) // beyond its range it gives an infinity
-		return types.FloatKey(f)
+		return types.FloatKey(types.NearestFloat(v.Bytes))
 	}
 	return 0
 }

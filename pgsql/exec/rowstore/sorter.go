@@ -38,6 +38,8 @@ type Sorting struct {
 	convert []func(types.Value) types.Value // for each key: what is kept in the place of its value, or nil
 	rest    []expr.Slot                     // whose values follow the keys in a record
 	all     []expr.Slot                     // where the values of a record go
+	// byPrefix tells that the only key is an integer, so that two prefixes are equal only where the keys are, or one is NULL.
+	byPrefix bool
 }
 
 // NewSorting describes a sort that gives back the values of some slots.
@@ -51,7 +53,7 @@ func NewSorting(keys []Key, kept expr.Slots) *Sorting {
 			s.all, kept = append(s.all, k.Slot), kept.Without(expr.SlotsOf(k.Slot))
 		}
 	}
-	s.rest = kept.List()
+	s.rest, s.byPrefix = kept.List(), len(keys) == 1 && keys[0].Order.OfIntegers()
 	s.all = append(s.all, s.rest...)
 	return s
 }
@@ -153,6 +155,8 @@ func (s *Sorter) entryOf(record []byte) sortEntry {
 func (s *Sorter) compare(a, b sortEntry) int {
 	if a.prefix != b.prefix {
 		return cmp.Compare(a.prefix, b.prefix)
+	} else if s.byPrefix && a.prefix != 0 && a.prefix != math.MaxUint64 {
+		return 0
 	}
 	return s.compareRecords(a.record, b.record)
 }
