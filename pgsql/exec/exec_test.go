@@ -124,7 +124,9 @@ func (b *bench) wantSpilled(want bool) {
 // joinOf joins two inputs by their keys, and returns the numbers of the rows that the kind of join shows.
 func (b *bench) joinOf(kind JoinKind, hashed bool, outer, inner *numbers) []string {
 	join, columns := Join{Kind: kind, Outer: outer, Inner: inner, InnerSlots: []expr.Slot{inner.number}}, []expr.Slot{outer.number, inner.number}
-	if kind >= SemiJoin {
+	if kind >= RightSemiJoin {
+		columns = columns[1:]
+	} else if kind >= SemiJoin {
 		columns = columns[:1]
 	}
 	if !hashed {
@@ -138,9 +140,10 @@ func (b *bench) joinOf(kind JoinKind, hashed bool, outer, inner *numbers) []stri
 func TestJoins(t *testing.T) {
 	for kind, want := range map[JoinKind]string{
 		InnerJoin: "1:1 1:4 2:2", LeftJoin: "1:1 1:4 2:2 3:- 4:-", RightJoin: "1:1 1:4 2:2 -:3", FullJoin: "1:1 1:4 2:2 3:- 4:- -:3", SemiJoin: "1 2", AntiJoin: "3 4",
+		RightSemiJoin: "1 2 4", RightAntiJoin: "3",
 	} {
 		for _, hashed := range []bool{true, false} {
-			if b := newBench(t, ampleMemory); hashed || !kind.keepsInner() {
+			if b := newBench(t, ampleMemory); hashed || !kind.MarksInner() {
 				if got := strings.Join(b.joinOf(kind, hashed, b.numbers(4, 4), b.numbers(4, 3)), " "); got != want {
 					t.Errorf("%v join, hashed %v: %s, want %s", kind, hashed, got, want)
 				}
@@ -178,7 +181,7 @@ func TestMergeJoins(t *testing.T) {
 }
 
 func TestHashJoinsSpill(t *testing.T) {
-	for _, kind := range []JoinKind{InnerJoin, LeftJoin, RightJoin, FullJoin, SemiJoin, AntiJoin} {
+	for _, kind := range []JoinKind{InnerJoin, LeftJoin, RightJoin, FullJoin, SemiJoin, AntiJoin, RightSemiJoin, RightAntiJoin} {
 		var results [][]string
 		for _, memory := range []int64{ampleMemory, scarceMemory} {
 			b := newBench(t, memory)

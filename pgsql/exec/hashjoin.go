@@ -84,8 +84,8 @@ type hashJoin struct {
 	dependent
 	built            bool
 	probing, matched bool     // the table is being searched for an outer row, and one of its rows has matched
-	unmatched        bool     // the outer side is at its end, and the inner rows without a match are being given
-	met              []uint64 // a bit for each inner row that has matched, where the others are kept
+	marked           bool     // the outer side is at its end, and inner rows are being given by whether they have had a match
+	met              []uint64 // a bit for each inner row that has matched, if the kind of join asks
 }
 
 func (n *HashJoin) open(r *Run) iterator {
@@ -95,7 +95,7 @@ func (n *HashJoin) open(r *Run) iterator {
 func (it *hashJoin) rewind() {
 	it.outer.rewind()
 	it.built = !it.changed(it.r, &it.Dependence) && it.built
-	it.probing, it.unmatched = false, false
+	it.probing, it.marked = false, false
 	clear(it.met)
 }
 
@@ -112,7 +112,7 @@ func (it *hashJoin) build() {
 		}
 	}
 	it.table.Seal()
-	if it.built = true; it.Kind.keepsInner() {
+	if it.built = true; it.Kind.MarksInner() {
 		it.met = make([]uint64, it.table.Len()/64+1)
 	}
 }
@@ -130,12 +130,12 @@ func (r *Run) share(n *HashJoin) {
 }
 
 func (it *hashJoin) next() bool {
-	for !it.unmatched {
+	for !it.marked {
 		if !it.probing && !it.probeNext() {
-			if !it.Kind.keepsInner() {
+			if !it.Kind.MarksInner() {
 				return false
 			}
-			it.beginUnmatched()
+			it.beginMarked()
 			break
 		}
 		rest, found := it.nextMatch()
@@ -146,17 +146,20 @@ func (it *hashJoin) next() bool {
 			}
 			continue
 		}
+		if it.Kind >= RightSemiJoin && it.hasMet() {
+			continue
+		}
 		if rowstore.Cut(rest, it.r.Slots, it.InnerSlots); !it.r.passes(it.On) {
 			continue
 		}
 		if n := it.matches.Number; it.met != nil {
 			it.met[n/64] |= 1 << (n % 64)
 		}
-		if it.matched, it.probing = true, it.Kind < SemiJoin; it.Kind != AntiJoin {
+		if it.matched, it.probing = true, it.Kind != SemiJoin && it.Kind != AntiJoin; it.Kind < AntiJoin {
 			return true
 		}
 	}
-	return it.nextUnmatched()
+	return it.nextMarked()
 }
 
 // probeNext begins the search for the next outer row, and reports whether there is one that matters.
@@ -179,21 +182,26 @@ func (it *hashJoin) probeNext() bool {
 	return true
 }
 
-func (it *hashJoin) beginUnmatched() {
+// hasMet tells whether the inner row that the table has given last has had a match.
+func (it *hashJoin) hasMet() bool {
+	return it.met[it.matches.Number/64]&(1<<(it.matches.Number%64)) != 0
+}
+
+func (it *hashJoin) beginMarked() {
 	if !it.built {
 		it.build()
 	}
-	it.unmatched = true
+	it.marked = true
 	it.matches.All(it.table)
 }
 
-func (it *hashJoin) nextUnmatched() bool {
+func (it *hashJoin) nextMarked() bool {
 	for {
 		record, found := it.matches.Next()
 		if !found {
 			return false
 		}
-		if it.r.Charge(rowWork); it.met[it.matches.Number/64]&(1<<(it.matches.Number%64)) != 0 {
+		if it.r.Charge(rowWork); it.hasMet() != (it.Kind == RightSemiJoin) {
 			continue
 		}
 		for i := range it.values {

@@ -13,17 +13,23 @@ const (
 	FullJoin
 	SemiJoin // each outer row that has a match, once
 	AntiJoin // each outer row that has none
+	// RightSemiJoin and RightAntiJoin are these with their sides swapped. Only a HashJoin can be one.
+	RightSemiJoin
+	RightAntiJoin
 )
 
 func (k JoinKind) String() string {
-	return [...]string{"Inner", "Left", "Right", "Full", "Semi", "Anti"}[k]
+	return [...]string{"Inner", "Left", "Right", "Full", "Semi", "Anti", "Right Semi", "Right Anti"}[k]
 }
 
 // keepsOuter tells whether the join gives the outer rows that have no match.
 func (k JoinKind) keepsOuter() bool { return k == LeftJoin || k == FullJoin || k == AntiJoin }
 
 // keepsInner tells the same of the inner rows.
-func (k JoinKind) keepsInner() bool { return k == RightJoin || k == FullJoin }
+func (k JoinKind) keepsInner() bool { return k == RightJoin || k == FullJoin || k == RightAntiJoin }
+
+// MarksInner tells whether the join has to know which inner rows have had a match.
+func (k JoinKind) MarksInner() bool { return k.keepsInner() || k == RightSemiJoin }
 
 // Join is what all joins have in common.
 type Join struct {

@@ -146,6 +146,9 @@ func (g *group) bySorted(p *planner, in *path, keys []sortKey) *path {
 		if keys == nil {
 			kind = "Aggregate"
 		}
+		if keys == nil && !g.volatile && g.wanted(need) == nil { // its one row is all that counts
+			return p.best(&oneRow{}, request{}).build(need)
+		}
 		s := p.newStep(kind, t)
 		s.node = new(g.build(s, in, keys, need))
 		return s
@@ -176,11 +179,17 @@ func (g *group) byHashing(p *planner, in *path) *path {
 	return t
 }
 
-// build makes the part of the operator that both ways have. It leaves out the calls whose results nobody needs.
-func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.Aggregate {
+// wanted leaves out the calls whose results nobody needs.
+func (g *group) wanted(need expr.Slots) []*aggregateCall {
 	calls, _ := split(g.calls, func(c *aggregateCall) bool {
 		return need.Has(c.result.Slot) || slices.ContainsFunc(c.overRows(), (*expr.Expr).Volatile)
 	})
+	return calls
+}
+
+// build makes the part of the operator that both ways have.
+func (g *group) build(s *step, in *path, keys []sortKey, need expr.Slots) exec.Aggregate {
+	calls := g.wanted(need)
 	below := need.Union(slotsOfKeys(keys))
 	for _, c := range calls {
 		below = below.Union(readsOf(c.overRows()))

@@ -177,15 +177,16 @@ func (s *step) join(j joining, outer, inner *step, need expr.Slots) exec.Join {
 // hashJoin joins by a hash table of the inner rows. weight scales the cost of making that table.
 func (p *planner) hashJoin(j joining, weight float64) *path {
 	j.on, j.inner = append(rechecksOf(j.keys), j.on...), p.gathered(j.inner, request{})
-	keepsInner := j.kind == exec.RightJoin || j.kind == exec.FullJoin
-	if keepsInner {
+	if j.kind.MarksInner() {
 		j.outer = p.gathered(j.outer, request{})
 	}
 	factor := hashFactor(j.inner.rows)
 	build := weight * (j.inner.total + hashSetupCost + j.inner.rows*hashBuildCost*factor)
 	t := &path{rows: j.rows, startup: j.outer.startup + build, division: j.outer.division.sharing(build)}
 	t.total = j.outer.total + build + j.outer.rows*hashProbeCost*factor + j.rows*(emitCost+rereadCost+p.costOf(j.on...))
-	if !keepsInner {
+	if j.kind >= exec.RightSemiJoin {
+		t.startup = t.total - j.rows*rereadCost
+	} else if !j.kind.MarksInner() {
 		t.sorted = j.outer.sorted
 	}
 	t.build = func(need expr.Slots) *step {

@@ -295,6 +295,17 @@ func (p *planner) hashJoinsOff() bool { return p.Facts.Shuns(distribution.HashJo
 // unanalyzedFactor makes reading all of a table without statistics dearer than its indexes: the table may be huge.
 const unanalyzedFactor = 4
 
+// swappedKinds says what a join becomes when its sides are swapped.
+var swappedKinds = map[exec.JoinKind]exec.JoinKind{
+	exec.InnerJoin: exec.InnerJoin, exec.LeftJoin: exec.RightJoin, exec.SemiJoin: exec.RightSemiJoin, exec.AntiJoin: exec.RightAntiJoin,
+}
+
+// volatile tells whether it would show if more rows were read than a semi join or an anti join with some conditions needs.
+func (g *graph) volatile(on []*expr.Expr) bool {
+	return slices.ContainsFunc(g.items, func(it *item) bool { return it.props().volatile }) ||
+		slices.ContainsFunc(slices.Concat(g.quals, on), (*expr.Expr).Volatile)
+}
+
 // methods offers the ways to join an item to a path of a set.
 func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)) {
 	p := s.p
@@ -326,10 +337,8 @@ func (s *joinSearch) methods(j joining, set *joined, it *item, offer func(*path)
 	}
 	j.keys, j.on = keys, others
 	offer(p.hashJoin(j, s.hashWeight(it.relation, it.local)))
-	if j.kind <= exec.LeftJoin && j.outer == set.cheapest {
-		if j.outer, j.inner, j.keys = j.inner, j.outer, make([]hashKey, len(keys)); j.kind == exec.LeftJoin {
-			j.kind = exec.RightJoin
-		}
+	if j.outer == set.cheapest && (j.kind <= exec.LeftJoin || !s.volatile(j.on)) {
+		j.kind, j.outer, j.inner, j.keys = swappedKinds[j.kind], j.inner, j.outer, make([]hashKey, len(keys))
 		for i, k := range keys {
 			j.keys[i] = hashKey{k.qual, k.inner, k.outer, k.recheck}
 		}
