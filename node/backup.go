@@ -77,8 +77,11 @@ func receive(r *bufio.Reader) (m message, err error) {
 	return m, nil
 }
 
+// ErrBrokenOff is within the error for an answer that has not come to its end, as when the node has stopped.
+var ErrBrokenOff = errors.New("the node's answer has broken off")
+
 func errBrokenOff(err error) error {
-	return fmt.Errorf("the node's answer has broken off (%w): see its log", err)
+	return fmt.Errorf("%w (%w): see its log", ErrBrokenOff, err)
 }
 
 // messageBytesMax bounds a line.

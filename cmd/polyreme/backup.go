@@ -67,12 +67,7 @@ func backupCreate(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("--to: %w", err)
 	}
-	pages, err := requestData(ctx, *addr, "/backup/pages", nil)
-	if err != nil {
-		return err
-	}
-	defer pages.Close()
-	state, err := node.StoreBackup(ctx, pages, *to, r.options(*patience), r.progress)
+	state, err := copyFromNode(ctx, *addr, *to, *patience, r)
 	if err != nil {
 		return r.fail(err)
 	}
@@ -84,6 +79,31 @@ func backupCreate(ctx context.Context, args []string, out io.Writer) error {
 		StoredBytes int64  `json:"stored_bytes"`
 	}{state.Position, *to, len(state.Files), state.Bytes(), state.Added}
 	return r.result(result, "backup of %s: %s, stored as %s in %s\n", positionText("", state.Position), sizeText(result.Bytes), sizeText(state.Added), *to)
+}
+
+const (
+	// copiesMax is how often a backup begins. A node that dies of each attempt is not asked for ever.
+	copiesMax     = 5
+	nodeRetryWait = time.Second
+)
+
+// copyFromNode stores a node's pages in an archive. If the answer breaks off it waits for the node and begins anew, because
+// only the lost request knew which pages have changed since they were sent.
+func copyFromNode(ctx context.Context, addr endpoint, to string, patience time.Duration, r *reporter) (*archive.State, error) {
+	pages, err := requestData(ctx, addr, "/backup/pages", nil)
+	for copies := 1; err == nil; copies++ {
+		var state *archive.State
+		state, err = node.StoreBackup(ctx, pages, to, r.options(patience), r.progress)
+		if pages.Close(); !errors.Is(err, node.ErrBrokenOff) || copies == copiesMax {
+			return state, err
+		}
+		for lost := time.Now(); err != nil && time.Since(lost) < patience && ctx.Err() == nil; {
+			r.progress(restore.Progress{Trouble: err.Error()})
+			time.Sleep(nodeRetryWait)
+			pages, err = requestData(ctx, addr, "/backup/pages", nil)
+		}
+	}
+	return nil, err
 }
 
 // requestData asks a node for something that takes long. A password goes to one without TLS only when that asks for it.

@@ -5,9 +5,13 @@ import (
 	"io/fs"
 	"maps"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -190,4 +194,31 @@ func TestRestoredCluster(t *testing.T) {
 	}
 	expect(t, stranger, "branch", "BEGIN; LOCK t; INSERT INTO t DEFAULT VALUES; COMMIT; SELECT (count(*), (SELECT tableowner FROM pg_tables WHERE tablename = 't')) FROM t", "(2,ann)")
 	stranger.MustQuery("DROP DATABASE branch")
+}
+
+// A backup outlasts a restart of its node.
+func TestNodeIsLostDuringBackup(t *testing.T) {
+	t.Parallel()
+	p, n := program{t: t}, harness.Start(t, 1).Nodes[0]
+	n.MustQuery("CREATE TABLE t AS SELECT generate_series(1, 1000) n")
+	var requests atomic.Int32
+	node := httputil.NewSingleHostReverseProxy(must(url.Parse("http://" + n.HTTP)))
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch number := requests.Add(1); {
+		case number == 2:
+			http.Error(w, "not ready: starting", http.StatusServiceUnavailable)
+		case number == 3:
+			node.ServeHTTP(w, r)
+		default:
+			whole := httptest.NewRecorder()
+			node.ServeHTTP(whole, r)
+			w.Write(whole.Body.Bytes()[:whole.Body.Len()/2])
+		}
+	}))
+	defer proxy.Close()
+	location := filepath.Join(t.TempDir(), "backup")
+	create := []string{"backup", "create", "--http-addr", proxy.Listener.Addr().String(), "--to", location}
+	p.run(create...)
+	p.refuses("has broken off", append(create, "--retry-for", "0s")...)
+	expect(t, p.restored(location), "postgres", "SELECT sum(n) FROM t", "500500")
 }
