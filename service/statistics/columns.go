@@ -21,8 +21,8 @@ const (
 
 	insertColumn = "INSERT INTO pg_statistic VALUES (NULL, ?1, ?2, 0, ?3, ?4, ?5, iif(?6 ISNULL, 0, 1), iif(?8 ISNULL, 0, 2), iif(?9 ISNULL, 0, 3)," +
 		" 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, ?7, NULL, ?9, NULL, NULL, CAST(?6 AS TEXT), CAST(?8 AS TEXT), NULL, NULL, NULL)"
-	selectColumns = "SELECT reltuples, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3" +
-		" FROM pg_statistic, pg_class WHERE oid = starelid AND starelid = ?1"
+	selectColumns = "SELECT reltuples, staattnum, stanullfrac, stawidth, stadistinct, stavalues1, stanumbers1, stavalues2, stanumbers3, starelid" +
+		" FROM pg_statistic CROSS JOIN pg_class WHERE oid = starelid AND starelid IN (SELECT value FROM json_each(?1))"
 )
 
 // each gives the rows of a query to take.
@@ -47,7 +47,11 @@ func dice() sqlite.Dice { return rand.New(rand.NewPCG(0, 0)).Int64N }
 // sample returns the rowids of so many rows as a JSON array, and about how many the table has.
 func sample(conn *sqlite.Conn, table *catalog.Relation, wanted int) (rowids types.Value, rows int64, err error) {
 	found, rows, err := conn.SampleRows(table.Physical, wanted, dice())
-	return types.TextValue(strings.ReplaceAll(fmt.Sprint(found), " ", ",")), rows, err
+	return jsonArray(found), rows, err
+}
+
+func jsonArray(numbers []int64) types.Value {
+	return types.TextValue(strings.ReplaceAll(fmt.Sprint(numbers), " ", ","))
 }
 
 // describe samples a table.
@@ -120,21 +124,28 @@ func stored(c *distribution.Column, rows float64, env *types.Env) []types.Value 
 	}
 }
 
-// load reads what is stored of a table, but for columns whose texts are no values any more: an enum's were renamed.
-func load(conn *sqlite.Conn, cat *catalog.Catalog, table *catalog.Relation) (*distribution.Table, error) {
-	env := valueEnv(cat)
-	t := &distribution.Table{Columns: map[int16]*distribution.Column{}}
-	return t, each(conn, selectColumns, types.IntValue(int64(table.OID)), func(column func(int) types.Value) {
+// load reads what is stored of some tables, but for columns whose texts are no values any more: an enum's were renamed. It takes
+// one pass over pg_statistic, which has no index. With coarse it leaves out the lists of values.
+func load(conn *sqlite.Conn, cat *catalog.Catalog, tables []*catalog.Relation, coarse bool) (map[uint32]*distribution.Table, error) {
+	env, all, oids := valueEnv(cat), make(map[uint32]*distribution.Table, len(tables)), make([]int64, len(tables))
+	for i, r := range tables {
+		all[r.OID], oids[i] = &distribution.Table{Columns: map[int16]*distribution.Column{}}, int64(r.OID)
+	}
+	return all, each(conn, selectColumns, jsonArray(oids), func(column func(int) types.Value) {
+		table := cat.RelationByOID(uint32(column(9).Int64()))
+		t := all[table.OID]
 		of := table.ColumnByNum(int16(column(1).Int64()))
 		if t.Rows = column(0).Float8(); of == nil {
 			return
 		}
 		c := &distribution.Column{
 			Type: of.Type, Order: cat.Order(of.Type, of.Collation), Nulls: column(2).Float8(), Width: int(column(3).Int64()), Distinct: max(column(4).Float8(), -t.Rows*column(4).Float8()),
-			Common: elementsOf(column(5)), Bounds: elementsOf(column(7)),
 		}
-		for _, v := range elementsOf(column(6)) {
-			c.Frequencies = append(c.Frequencies, v.Float8())
+		if !coarse {
+			c.Common, c.Bounds = elementsOf(column(5)), elementsOf(column(7))
+			for _, v := range elementsOf(column(6)) {
+				c.Frequencies = append(c.Frequencies, v.Float8())
+			}
 		}
 		for _, v := range elementsOf(column(8)) {
 			c.Correlation = v.Float8()

@@ -9,68 +9,84 @@ import (
 	"polyreme/sqlfsm"
 )
 
-// knownMax is of how many tables Known keeps the statistics.
-const knownMax = 1024
+// knownMax is of how many tables Known keeps the statistics. A statement over more tables than that, which are partitions as a rule,
+// gets them coarse: without the lists of values, which take nearly all of the memory.
+const (
+	knownMax    = 1024
+	coarseShare = 1.0 / 32 // of a table that coarse statistics count for
+)
 
 // Known has the statistics of a database in memory, as far as queries ask for them.
 type Known struct {
 	Store *sqlfsm.Store
 
-	mu     sync.Mutex // guards tables
+	mu     sync.Mutex // guards what follows
 	tables map[tableVersion]*distribution.Table
+	weight float64 // how many tables these count for
 }
 
 type tableVersion struct {
 	oid     uint32
 	version uint64
-}
-
-// Table returns those of a relation, nil where it has none.
-func (k *Known) Table(ctx context.Context, cat *catalog.Catalog, oid uint32) (t *distribution.Table, err error) {
-	r := cat.RelationByOID(oid)
-	if !has(r) {
-		return nil, nil
-	}
-	k.mu.Lock()
-	t = k.tables[tableVersion{oid, r.Version}]
-	k.mu.Unlock()
-	if t == nil || t.Read < uint64(k.Store.Analyzed()) {
-		t, err = k.read(ctx, cat, r)
-	}
-	if err != nil || t.Rows <= 0 {
-		return nil, err
-	}
-	return t, nil
+	coarse  bool
 }
 
 // Tables returns those that some relations have.
 func (k *Known) Tables(ctx context.Context, cat *catalog.Catalog, oids []uint32) (all map[uint32]*distribution.Table, err error) {
-	all = map[uint32]*distribution.Table{}
-	for i := 0; i < len(oids) && err == nil; i++ {
-		all[oids[i]], err = k.Table(ctx, cat, oids[i])
+	var missing []*catalog.Relation
+	all = make(map[uint32]*distribution.Table, len(oids))
+	analyzed, coarse := uint64(k.Store.Analyzed()), len(oids) > knownMax
+	k.mu.Lock()
+	for _, oid := range oids {
+		if r := cat.RelationByOID(oid); !has(r) {
+			continue
+		} else if t := k.tables[tableVersion{oid, r.Version, coarse}]; t == nil || t.Read < analyzed {
+			missing = append(missing, r)
+		} else if t.Rows > 0 {
+			all[oid] = t
+		}
+	}
+	k.mu.Unlock()
+	if missing == nil {
+		return all, nil
+	}
+	read, err := k.read(ctx, cat, missing, coarse)
+	for oid, t := range read { // in any order: it fills a map
+		if t.Rows > 0 {
+			all[oid] = t
+		}
 	}
 	return all, err
 }
 
 // read does not wait for a connection: who asks may hold one, as all others do.
-func (k *Known) read(ctx context.Context, cat *catalog.Catalog, r *catalog.Relation) (*distribution.Table, error) {
+func (k *Known) read(ctx context.Context, cat *catalog.Catalog, tables []*catalog.Relation, coarse bool) (map[uint32]*distribution.Table, error) {
 	now, cancel := context.WithCancel(ctx)
 	cancel()
 	reader, err := k.Store.Reader(now)
 	if err != nil {
-		return &distribution.Table{}, context.Cause(ctx)
+		return nil, context.Cause(ctx)
 	}
 	defer reader.Release()
-	t, err := load(reader.Conn, cat, r)
+	read, err := load(reader.Conn, cat, tables, coarse)
 	if err != nil {
 		return nil, reader.Err(err)
 	}
-	t.Read = uint64(reader.Index)
+	each := 1.0
+	if coarse {
+		each = coarseShare
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.tables == nil || len(k.tables) >= knownMax {
-		k.tables = map[tableVersion]*distribution.Table{}
+	if k.tables == nil || k.weight >= knownMax {
+		k.tables, k.weight = map[tableVersion]*distribution.Table{}, 0
 	}
-	k.tables[tableVersion{r.OID, r.Version}] = t
-	return t, nil
+	for _, r := range tables {
+		key, t := tableVersion{r.OID, r.Version, coarse}, read[r.OID]
+		if t.Read = uint64(reader.Index); k.tables[key] == nil {
+			k.weight += each
+		}
+		k.tables[key] = t
+	}
+	return read, nil
 }

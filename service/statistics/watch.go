@@ -1,6 +1,7 @@
 package statistics
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -44,15 +45,13 @@ func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
 	ctx, done := context.WithTimeout(ctx, roundLimit)
 	defer done()
 	began := time.Now()
+	w.takeOver(ctx, cat)
 	tables, changed, large := map[uint32]*watched{}, []counted{}, false
 	for _, r := range cat.Relations() {
 		if !has(r) || r.IsTemporary() {
 			continue
 		}
-		t := w.tables[r.OID]
-		if t == nil {
-			t = w.takeOver(ctx, cat, r)
-		}
+		t := cmp.Or(w.tables[r.OID], &watched{})
 		tables[r.OID] = t
 		w.refresh(ctx, cat, t, r)
 		if large = large || t.now.rows >= sqlite.RowsMin; t.due && t.now.of(r) {
@@ -72,13 +71,21 @@ func (w *Watcher) Look(ctx context.Context, cat *catalog.Catalog) {
 	w.tables, w.next = tables, time.Now().Add(max(restMin, roundFactor*time.Since(began)))
 }
 
-// takeOver lets what an earlier leader has recorded of a table stand until this node sees it written.
-func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog, r *catalog.Relation) *watched {
-	known, _ := w.Known.Table(ctx, cat, r.OID) // else it is counted
-	if known == nil {
-		return &watched{}
+// takeOver lets what an earlier leader has recorded of the tables that are not watched yet stand until this node sees them written.
+func (w *Watcher) takeOver(ctx context.Context, cat *catalog.Catalog) {
+	var others []uint32
+	for _, r := range cat.Relations() {
+		if has(r) && !r.IsTemporary() && w.tables[r.OID] == nil {
+			others = append(others, r.OID)
+		}
 	}
-	return &watched{now: counted{table: r, rows: int64(known.Rows)}, at: w.Store.Analyzed()}
+	known, _ := w.Known.Tables(ctx, cat, others) // else they are counted
+	if w.tables == nil {
+		w.tables = map[uint32]*watched{}
+	}
+	for oid, t := range known { // in any order: it fills a map
+		w.tables[oid] = &watched{now: counted{table: cat.RelationByOID(oid), rows: int64(t.Rows)}, at: w.Store.Analyzed()}
+	}
 }
 
 func (w *Watcher) refresh(ctx context.Context, cat *catalog.Catalog, t *watched, r *catalog.Relation) {

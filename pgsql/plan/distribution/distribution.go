@@ -112,6 +112,9 @@ func (c *Column) Below(v types.Value) (share float64) {
 			share += c.Frequencies[i]
 		}
 	}
+	if len(c.Bounds) == 0 {
+		return share + c.rest()/2
+	}
 	switch at, _ := slices.BinarySearchFunc(c.Bounds, v, c.compare); at {
 	case 0:
 		return share
