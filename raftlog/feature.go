@@ -49,6 +49,7 @@ const (
 	MergedArchiveLog      // the writer of the archive merges small segments of the log, and removes them
 	OutdatedRequests      // a request for locks says on which state its rows were found
 	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
+	MoreEntities          // the catalog has user-defined operator classes and families, conversions, and text search parsers and templates
 
 	featureCount
 )
@@ -84,6 +85,7 @@ var formats = [featureCount]Version{
 	MergedArchiveLog:      Version7,
 	OutdatedRequests:      Version7,
 	OldestViolations:      Version7,
+	MoreEntities:          Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -4,19 +4,35 @@ package builtin
 type AccessMethod struct {
 	CanOrder, CanUnique, CanMultiColumn, CanExclude, CanInclude bool
 	Clusterable, IndexScan, BitmapScan, BackwardScan            bool
+
+	// What its operator classes may have. Operators and support functions are numbered from 1.
+	CanOrderByOperator, OwnStorage bool
+	Strategies                     int   // the last number of an operator; 0 if any will do
+	Functions, OptionsFunction     int   // the last number of a function, and that of the one which parses options
+	RequiredFunctions              []int // those that belong to a class and not only to its family; nil for all
 }
 
 var accessMethods = map[string]AccessMethod{
 	"btree": {
 		CanOrder: true, CanUnique: true, CanMultiColumn: true, CanExclude: true, CanInclude: true,
 		Clusterable: true, IndexScan: true, BitmapScan: true, BackwardScan: true,
+		Strategies: 5, Functions: 5, OptionsFunction: 5, RequiredFunctions: []int{1},
 	},
-	"hash":   {CanExclude: true, IndexScan: true, BitmapScan: true, BackwardScan: true},
-	"gist":   {CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true, IndexScan: true, BitmapScan: true},
-	"spgist": {CanExclude: true, CanInclude: true, IndexScan: true, BitmapScan: true},
-	"gin":    {CanMultiColumn: true, BitmapScan: true},
-	"brin":   {CanMultiColumn: true, BitmapScan: true},
-	"bloom":  {CanMultiColumn: true, BitmapScan: true},
+	"hash": {
+		CanExclude: true, IndexScan: true, BitmapScan: true, BackwardScan: true,
+		Strategies: 1, Functions: 3, OptionsFunction: 3, RequiredFunctions: []int{1},
+	},
+	"gist": {
+		CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true, IndexScan: true, BitmapScan: true,
+		CanOrderByOperator: true, OwnStorage: true, Functions: 11, OptionsFunction: 10, RequiredFunctions: []int{1, 2, 5, 6, 7},
+	},
+	"spgist": {
+		CanExclude: true, CanInclude: true, IndexScan: true, BitmapScan: true,
+		CanOrderByOperator: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{1, 2, 3, 4, 5},
+	},
+	"gin":   {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{2, 3}},
+	"brin":  {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 15, OptionsFunction: 5},
+	"bloom": {CanMultiColumn: true, BitmapScan: true, Strategies: 1, Functions: 2, OptionsFunction: 2},
 }
 
 // AccessMethodNamed returns the access method of a name. One that does not exist can do nothing.

@@ -197,6 +197,8 @@ type Catalog interface {
 	// TextConfig and TextDictionary return those of text search that a schema declares, or nil.
 	TextConfig(oid uint32) *textsearch.Config
 	TextDictionary(oid uint32) *textsearch.Dictionary
+	// TextParser returns the parser of text search that a name means, or 0.
+	TextParser(name string) uint32
 	// FormatType names types that are not built in.
 	FormatType(oid types.OID, typmod int32) (string, bool)
 	// Visible tells whether an object is found by its bare name. Class is the

@@ -114,6 +114,8 @@ func (f *facts) Fields(types.OID) []types.RecordField { return nil }
 
 func (f *facts) TextConfig(uint32) *textsearch.Config { return nil }
 
+func (f *facts) TextParser(string) uint32 { return 0 }
+
 func (f *facts) TextDictionary(uint32) *textsearch.Dictionary { return nil }
 
 func (f *facts) Enum(types.OID) *types.Enum { return nil }

@@ -241,6 +241,9 @@ func registerHeadlines(configured configuredFunc) {
 	for _, suffix := range []string{"", "_opt"} {
 		for _, of := range []string{"", "_json", "_jsonb"} {
 			configured("ts_headline"+of+suffix, func(e *Env, c *textsearch.Config, a []types.Value) (types.Value, error) {
+				if c.NoHeadlines {
+					return types.Value{}, pgerr.New(pgerr.FeatureNotSupported, "text search parser does not support headline creation")
+				}
 				text := ""
 				if len(a) > 2 {
 					text = string(a[2].Bytes)

@@ -9,27 +9,38 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
+// checkParser fails unless a name or an OID is that of a parser. All parsers find the same tokens.
+func checkParser(e *Env, v types.Value, byName bool) error {
+	if byName {
+		if name := string(v.Bytes); name == "default" || name == "pg_catalog.default" || e.Catalog != nil && e.Catalog.TextParser(name) != 0 {
+			return nil
+		}
+		return pgerr.New(pgerr.UndefinedObject, "text search parser \"%s\" does not exist", v.Bytes)
+	}
+	const pgTSParser = 3601
+	oid := uint32(v.Int64())
+	known := oid == textsearch.DefaultParser
+	if !known && e.Catalog != nil {
+		_, known = e.Catalog.Describe(pgTSParser, oid, 0)
+	}
+	if !known {
+		return pgerr.New(pgerr.InternalError, "cache lookup failed for text search parser %d", oid)
+	}
+	return nil
+}
+
 // registerTextTokens implements the functions that show how a text is taken apart.
 func registerTextTokens(r *registry) {
-	checkParser := func(v types.Value, byName bool) error {
-		switch {
-		case byName && string(v.Bytes) != "default" && string(v.Bytes) != "pg_catalog.default":
-			return pgerr.New(pgerr.UndefinedObject, "text search parser \"%s\" does not exist", v.Bytes)
-		case !byName && v.Int64() != textsearch.DefaultParser:
-			return pgerr.New(pgerr.InternalError, "cache lookup failed for text search parser %d", uint32(v.Int64()))
-		}
-		return nil
-	}
 	for suffix, byName := range map[string]bool{"_byid": false, "_byname": true} {
-		r.set("ts_token_type"+suffix, "$1", []string{"tokid", "alias", "description"}, func(_ *Env, a []types.Value) (Rows, error) {
+		r.set("ts_token_type"+suffix, "$1", []string{"tokid", "alias", "description"}, func(e *Env, a []types.Value) (Rows, error) {
 			var rows listedRows
 			for i, k := range textsearch.Kinds {
 				rows = append(rows, []types.Value{types.IntValue(int64(i + 1)), types.TextValue(k[0]), types.TextValue(k[1])})
 			}
-			return &rows, checkParser(a[0], byName)
+			return &rows, checkParser(e, a[0], byName)
 		})
 		r.set("ts_parse"+suffix, "$1,$2", []string{"tokid", "token"}, func(e *Env, a []types.Value) (Rows, error) {
-			if err := checkParser(a[0], byName); err != nil {
+			if err := checkParser(e, a[0], byName); err != nil {
 				return nil, err
 			}
 			var rows listedRows

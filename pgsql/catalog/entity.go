@@ -30,11 +30,16 @@ type Definition interface {
 	describe(p *Printer, x *Entity) string
 }
 
+// scattered is a Definition that is not all in the row of its entity.
+type scattered interface {
+	readRest(l *loader, x *Entity) error
+}
+
 // entityKind says how the entities of a class are kept.
 type entityKind struct {
 	class uint32
 	word  string
-	reg   types.OID // the type whose values name one, for the kinds of Catalog.Named
+	reg   types.OID // the type whose values name one, or 0
 	table *table
 	read  func(v []types.Value) *Entity // the inverse of Definition.row, but for the class and the OID
 }
@@ -53,11 +58,23 @@ var entityKinds = []entityKind{
 	{PgPublicationOID, "publication", 0, pgPublication, readPublication},
 	{PgPublicationRelOID, "publication of", 0, pgPublicationRel, readPublished},
 	{PgPublicationNamespaceOID, "publication of", 0, pgPublicationNamespace, readPublished},
+	{PgOpfamilyOID, "operator family", 0, pgOpfamily, readOperatorFamily},
+	{PgOpclassOID, "operator class", 0, pgOpclass, readOperatorClass},
+	{PgAmopOID, "operator", 0, pgAmop, readFamilyMember},
+	{PgAmprocOID, "function", 0, pgAmproc, readFamilyMember},
+	{PgConversionOID, "conversion", 0, pgConversion, readConversion},
+	{PgTSParserOID, "text search parser", 0, pgTSParser, readTextParser},
+	{PgTSTemplateOID, "text search template", 0, pgTSTemplate, readTextTemplate},
 }
 
 // kindOf returns the kind with a class, or whose entities a reg* type names.
 func kindOf(oid uint32) *entityKind {
 	return first(entityKinds, func(k *entityKind) bool { return k.class == oid || uint32(k.reg) == oid })
+}
+
+// bornWith tells whether Catalog.Named knows the entities of the kind that every database has.
+func (k *entityKind) bornWith() bool {
+	return k.reg != 0 || k.class == PgConversionOID || k.class == PgTSParserOID || k.class == PgTSTemplateOID
 }
 
 // ClassWord is what messages call the entities of a class.
@@ -146,10 +163,11 @@ func (x *Entity) Word() string { return ClassWord(x.Class) }
 // Overloads tells whether the entity is an operator or a cast.
 func (x *Entity) Overloads() bool { return x.Class == PgOperatorOID || x.Class == PgCastOID }
 
-// Rival returns the entity that has the name of x in its schema, or nil. Operators differ by their operands, too.
+// Rival returns the entity that has the name of x in its schema, or nil. Operators differ by their operands, too,
+// and operator classes and families by their access methods.
 func (c *Catalog) Rival(x *Entity) *Entity {
 	for _, other := range c.EntitiesNamed(x.Class, x.Name) {
-		if op := x.Operator(); other.Schema == x.Schema && (op == nil || op.Operands == other.Operator().Operands) {
+		if op := x.Operator(); other.Schema == x.Schema && other.Method() == x.Method() && (op == nil || op.Operands == other.Operator().Operands) {
 			return other
 		}
 	}
@@ -206,7 +224,23 @@ func (w *rowWriter) entity(x *Entity) {
 	if x.Definition.row(w, x); x.Schema != 0 {
 		w.depend(x.Class, x.OID, 0, PgNamespaceOID, x.Schema, 0, 'n')
 	}
-	w.needs(x.Class, x.OID, x.Definition.Needs())
+	for _, other := range x.Definition.Needs() {
+		if other.OID >= FirstUserOID {
+			w.depend(x.Class, x.OID, 0, other.Class, other.OID, 0, x.Dependency(other))
+		}
+	}
+}
+
+// Dependency is pg_depend.deptype for something that an entity needs. With any but 'n' it goes along without CASCADE.
+func (x *Entity) Dependency(on Named) byte {
+	m, member := x.Definition.(*FamilyMember)
+	switch {
+	case member && on.Class == PgOpclassOID:
+		return 'i'
+	case member && m.Class == 0, x.Class == PgOpclassOID && on.Class == PgOpfamilyOID:
+		return 'a'
+	}
+	return 'n'
 }
 
 // needs writes that an object depends on some others, as far as these are not the system's.
@@ -228,7 +262,10 @@ func (l *loader) readEntities() error {
 			x := kind.readRow(v)
 			x.Version, l.entities[x.OID] = l.versions[x.OID], x
 			delete(l.relations, x.OID)
-			return l.readMappings(x)
+			if def, ok := x.Definition.(scattered); ok {
+				return def.readRest(l, x)
+			}
+			return nil
 		})
 		if err != nil {
 			return err

@@ -281,7 +281,7 @@ func (f *Functions) Visible(class string, oid uint32, path []string) (visible, o
 			return one.schema == PgCatalogOID, true
 		}
 	}
-	if o := c.Entity(oid); o != nil && kindOf(o.Class).reg != 0 {
+	if o := c.Entity(oid); o != nil && kindOf(o.Class).bornWith() {
 		return c.ResolveNamed(o.Class, path, []string{o.Name}) == o, true
 	}
 	if x := c.Entity(oid); x != nil {

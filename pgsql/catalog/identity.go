@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strconv"
 	"strings"
 
 	"polyreme/pgsql/auth/acl"
@@ -41,7 +42,7 @@ var objectTypes = map[string]string{
 	"pg_ts_parser": "text search parser", "pg_ts_template": "text search template", "pg_type": "type", "pg_user_mapping": "user mapping",
 }
 
-// nameColumns are those with the names of the objects that only the system and extensions have.
+// nameColumns are those with the names of the objects that the system and extensions have.
 var nameColumns = map[string]string{
 	"pg_am": "amname", "pg_conversion": "conname", "pg_opclass": "opcname opcmethod", "pg_opfamily": "opfname opfmethod",
 	"pg_ts_parser": "prsname", "pg_ts_template": "tmplname",
@@ -73,12 +74,14 @@ func (c *Catalog) Identify(a Address) Identity {
 		c.identifyCast(&id, a.OID)
 	case catalog == "pg_default_acl":
 		c.identifyDefaults(&id, a.OID)
-	case catalog == "pg_amop" || catalog == "pg_amproc":
-		c.identifyFamilyMember(&id, catalog, a.OID)
-	case nameColumns[catalog] != "":
-		c.identifyBuiltin(&id, catalog, a.OID)
 	case x != nil:
 		c.identifyEntity(&id, x)
+	case catalog == "pg_amop" || catalog == "pg_amproc":
+		if f, _ := c.builtinRow(catalog, memberColumns[catalog], a.OID); f != nil {
+			c.identifyFamilyMember(&id, fieldOID(f[0]), f[1], types.OID(fieldOID(f[2])), types.OID(fieldOID(f[3])))
+		}
+	case nameColumns[catalog] != "":
+		c.identifyBuiltin(&id, catalog, a.OID)
 	default:
 		c.identifyOther(&id, a)
 	}
@@ -109,9 +112,19 @@ func (c *Catalog) identifyEntity(id *Identity, x *Entity) {
 		}
 		id.Names, id.Args = c.Identify(member).Names, []string{c.Entity(def.Publication).Name}
 		id.Text = c.Identify(member).Text + " in publication " + id.Args[0]
+	case *FamilyMember:
+		c.identifyFamilyMember(id, def.Family, strconv.Itoa(def.Number), def.Left, def.Right)
 	default:
-		c.place(id, x.Schema, x.Name)
+		if c.place(id, x.Schema, x.Name); x.Method() != 0 {
+			id.using(x.Method())
+		}
 	}
+}
+
+// using adds the access method of an operator class or family.
+func (id *Identity) using(method uint32) {
+	name := AccessMethodName(method)
+	id.Text, id.Names = id.Text+" USING "+name, append([]string{name}, id.Names...)
 }
 
 func (c *Catalog) identifyRelation(id *Identity, r *Relation, num int16) {
@@ -276,8 +289,7 @@ func (c *Catalog) identifyBuiltin(id *Identity, catalog string, oid uint32) {
 		schema = 0
 	}
 	if c.place(id, schema, f[0]); len(f) > 1 {
-		method := AccessMethodName(fieldOID(f[1]))
-		id.Text, id.Names = id.Text+" USING "+method, append([]string{method}, id.Names...)
+		id.using(fieldOID(f[1]))
 	}
 }
 
@@ -286,15 +298,10 @@ var memberColumns = map[string]string{
 	"pg_amop": "amopfamily amopstrategy amoplefttype amoprighttype", "pg_amproc": "amprocfamily amprocnum amproclefttype amprocrighttype",
 }
 
-func (c *Catalog) identifyFamilyMember(id *Identity, catalog string, oid uint32) {
-	f, _ := c.builtinRow(catalog, memberColumns[catalog], oid)
-	if f == nil {
-		return
-	}
-	var family Identity
-	c.identifyBuiltin(&family, "pg_opfamily", fieldOID(f[0]))
-	id.Names, id.Args = append(family.Names, f[1]), c.qualifiedTypes(types.OID(fieldOID(f[2])), types.OID(fieldOID(f[3])))
-	id.Text = strings.Fields(id.Type)[0] + " " + f[1] + " (" + strings.Join(id.Args, ", ") + ") of " + family.Text
+func (c *Catalog) identifyFamilyMember(id *Identity, of uint32, number string, left, right types.OID) {
+	family := c.Identify(Address{Class: PgOpfamilyOID, OID: of})
+	id.Names, id.Args = append(family.Names, number), c.qualifiedTypes(left, right)
+	id.Text = strings.Fields(id.Type)[0] + " " + number + " (" + strings.Join(id.Args, ", ") + ") of " + family.Text
 }
 
 // identifyOther is for what is in no schema, and for the parts of relations and domains.

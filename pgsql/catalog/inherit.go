@@ -182,6 +182,9 @@ func (w *rowWriter) lineage(r *Relation) {
 	var classes, collations []uint32
 	for _, key := range r.Key.Columns {
 		nums, classes, collations = append(nums, key.Num), append(classes, key.OpClass), append(collations, key.Collation)
+		if OpClassByOID(key.OpClass) == nil {
+			w.depend(PgClassOID, r.OID, 0, PgOpclassOID, key.OpClass, 0, 'n')
+		}
 	}
 	w.add(pgPartitionedTable, number(r.OID), char(r.Key.Strategy), number(len(nums)), number(r.Key.Default),
 		vector(nums), vector(classes), vector(collations), expr(r.Key.Expressions()))

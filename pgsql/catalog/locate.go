@@ -95,6 +95,10 @@ func (l locator) checkLengths() error {
 func (l locator) missing() error {
 	code := map[string]string{"schema": pgerr.InvalidSchemaName, "database": pgerr.InvalidCatalogName}[l.typ]
 	name := `"` + strings.Join(l.names, ".") + `"`
+	if n := len(l.names); l.class == PgAmopOID || l.class == PgAmprocOID {
+		return pgerr.New(pgerr.UndefinedObject, "%s %s (%s) of operator family %s for access method %s does not exist",
+			strings.Fields(l.typ)[0], l.names[n-1], strings.Join(l.args, ", "), strings.Join(l.names[1:n-1], "."), l.names[0])
+	}
 	if l.class == PgProcOID || l.class == PgOperatorOID {
 		code, name = pgerr.UndefinedFunction, strings.Join(l.names, ".")+"("+strings.Join(l.args, ", ")+")"
 	}
@@ -208,7 +212,7 @@ func (c *Catalog) Part(r *Relation, class uint32, name string) uint32 {
 
 // search finds the other objects by comparing their identities.
 func (l locator) search(catalog string) (uint32, error) {
-	if kind := kindOf(l.class); kind != nil && catalog != "pg_cast" && len(l.args) == 0 {
+	if kind := kindOf(l.class); kind != nil && catalog != "pg_cast" && nameColumns[catalog] == "" && len(l.args) == 0 {
 		return cmp.Or(l.ResolveNamed(l.class, l.path, l.names), &Entity{}).OID, nil
 	}
 	names, args := slices.Clone(l.names), slices.Clone(l.args)

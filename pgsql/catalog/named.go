@@ -6,8 +6,8 @@ import (
 	"polyreme/pgsql/builtin/textsearch"
 )
 
-// Most entities are found by a name under the search path. Every database is born with some collations, and some
-// configurations and dictionaries of text search.
+// Most entities are found by a name under the search path. Every database is born with some collations and conversions, and
+// with some objects of text search.
 
 // Named returns the object with an OID, also one of the system's; or nil.
 func (c *Catalog) Named(class, oid uint32) *Entity {
@@ -40,9 +40,14 @@ func (c *Catalog) ResolveNamed(class uint32, path, name []string) *Entity {
 	if o := c.Rival(&Entity{Class: class, Name: last}); o != nil { // its kind is in no schema
 		return o
 	}
+	return c.resolve(path, name, func(schema uint32) *Entity { return c.NamedIn(class, schema, last) })
+}
+
+// resolve returns the first object that is found in the schema of a name, or else in those of a search path.
+func (c *Catalog) resolve(path, name []string, in func(schema uint32) *Entity) *Entity {
 	if len(name) > 1 {
 		if s := c.SchemaNamed(path, name[len(name)-2]); s != nil {
-			return c.NamedIn(class, s.OID, last)
+			return in(s.OID)
 		}
 		return nil
 	}
@@ -50,8 +55,10 @@ func (c *Catalog) ResolveNamed(class uint32, path, name []string) *Entity {
 		path = append([]string{"pg_catalog"}, path...)
 	}
 	for _, schema := range path {
-		if s := c.Schema(schema); s != nil && schema != OwnTemporary(path) && c.NamedIn(class, s.OID, last) != nil {
-			return c.NamedIn(class, s.OID, last)
+		if s := c.Schema(schema); s != nil && schema != OwnTemporary(path) {
+			if o := in(s.OID); o != nil {
+				return o
+			}
 		}
 	}
 	return nil

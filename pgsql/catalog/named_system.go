@@ -21,7 +21,7 @@ func (c *Catalog) systemNamed() *systemNamed {
 	s.once.Do(func() {
 		s.byOID, s.byName = map[uint32]*Entity{}, map[objectName]*Entity{}
 		for _, k := range entityKinds {
-			if k.reg == 0 {
+			if !k.bornWith() {
 				continue
 			}
 			for values := range c.systemRows(k.table) {

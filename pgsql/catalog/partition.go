@@ -59,7 +59,7 @@ func (r *Relation) KeyTexts() (texts []string) {
 
 // Bound says which keys a partition has. pg_class.relpartbound keeps it as JSON.
 type Bound struct {
-	Types              []types.OID   // of the key
+	Types              []types.OID   // of the key; types.HashedOID for a column that a user-defined operator class hashes
 	Orders             []types.Order `json:",omitempty"` // of the key; nil where it has no texts that a collation orders
 	Default            bool          `json:",omitempty"`
 	Modulus, Remainder int           `json:",omitempty"`
@@ -107,8 +107,14 @@ func parseBound(text string) *Bound {
 	return b.Bound
 }
 
-// Holds tells whether the partition is for a key. The default one is for none.
-func (b *Bound) Holds(key []Datum) bool {
+// TakesHashes tells whether user-defined operator classes hash some columns of the key.
+func (b *Bound) TakesHashes() bool { return slices.Contains(b.Types, types.HashedOID) }
+
+// Holds tells whether the partition may be for a key. The default one is for none. If it TakesHashes, it may be for any.
+func (b *Bound) Holds(key []Datum) bool { return b.TakesHashes() || b.HoldsHashed(key) }
+
+// HoldsHashed tells whether the partition is for a key that has the hashes of user-defined operator classes in it.
+func (b *Bound) HoldsHashed(key []Datum) bool {
 	switch {
 	case b.Modulus > 0:
 		var hash uint64
@@ -198,20 +204,31 @@ func (p *Printer) PartitionColumns(r *Relation, pretty, options bool) string {
 	var texts []string
 	for _, key := range r.Key.Columns {
 		text := p.IndexColumn(r, &Index{Columns: []IndexColumn{{Num: key.Num, Expr: key.Expr}}}, 0, pretty)
-		class := OpClassByOID(key.OpClass)
-		usual := class.Default
-		if c := r.ColumnByNum(key.Num); c != nil {
-			usual = class.OID == DefaultOpClass(AccessMethodName(class.Method), c.Type)
-		}
 		if options && key.Collation != 0 && key.Collation != p.collationIn(r, key.Num, key.Expr) {
 			text += p.collateClause(key.Collation)
 		}
-		if options && !usual {
-			text += " " + p.memberName(class.Extension, class.Name)
+		if options {
+			text += p.partitionOpClass(r, key)
 		}
 		texts = append(texts, text)
 	}
 	return strings.Join(texts, ", ")
+}
+
+// partitionOpClass is the operator class of a column of a key after a blank, or "" where it is the default.
+func (p *Printer) partitionOpClass(r *Relation, key KeyColumn) string {
+	class := OpClassByOID(key.OpClass)
+	if class == nil {
+		return " " + p.groupName(p.Catalog.Entity(key.OpClass))
+	}
+	usual := class.Default
+	if c := r.ColumnByNum(key.Num); c != nil {
+		usual = class.OID == DefaultOpClass(AccessMethodName(class.Method), c.Type)
+	}
+	if usual {
+		return ""
+	}
+	return " " + p.memberName(class.Extension, class.Name)
 }
 
 // partitioning is pg_get_partkeydef and pg_get_partition_constraintdef, "" for none.

@@ -25,7 +25,10 @@ type Mapping struct {
 }
 
 // TextConfig is the definition of a configuration of text search.
-type TextConfig struct{ Map []Mapping }
+type TextConfig struct {
+	Parser uint32
+	Map    []Mapping
+}
 
 // Dictionary is a row of pg_ts_dict.
 type Dictionary struct {
@@ -35,10 +38,11 @@ type Dictionary struct {
 	made func() (*textsearch.Dictionary, error)
 }
 
-// NewDictionary returns the definition of the dictionary with an OID and a name.
-func NewDictionary(oid uint32, name string, template uint32, options string) *Dictionary {
+// NewDictionary returns the definition of the dictionary with an OID and a name. builtin is the template of the system or
+// of an extension that does what its own does.
+func NewDictionary(oid uint32, name string, template, builtin uint32, options string) *Dictionary {
 	return &Dictionary{template, options, sync.OnceValues(func() (*textsearch.Dictionary, error) {
-		return textsearch.NewDictionary(types.OID(oid), name, types.OID(template), options)
+		return textsearch.NewDictionary(types.OID(oid), name, types.OID(builtin), options)
 	})}
 }
 
@@ -51,7 +55,7 @@ func (d *Dictionary) Check() error {
 	return made.Check()
 }
 
-var unaccent = NewDictionary(textsearch.UnaccentDictionary, "unaccent", textsearch.UnaccentTemplate, "rules = 'unaccent'")
+var unaccent = NewDictionary(textsearch.UnaccentDictionary, "unaccent", textsearch.UnaccentTemplate, textsearch.UnaccentTemplate, "rules = 'unaccent'")
 
 // unaccentEntry is the dictionary of that extension, or nil. Its row is the extension's to write.
 func (c *Catalog) unaccentEntry() *Entity {
@@ -94,6 +98,9 @@ func (f *Functions) TextConfig(oid uint32) *textsearch.Config {
 		return nil
 	}
 	config := new(textsearch.Config)
+	if parser := c.Entity(o.Definition.(*TextConfig).Parser); parser != nil {
+		config.NoHeadlines = parser.Definition.(*TextParser).Headline == 0
+	}
 	for _, m := range o.Mappings() {
 		config.Add(m.Kind, c.textDictionary(m.Dictionary))
 	}
@@ -127,7 +134,12 @@ func (x *Entity) Dictionary() *Dictionary {
 }
 
 // Needs implements Definition.
-func (*Dictionary) Needs() []Named { return nil }
+func (d *Dictionary) Needs() []Named {
+	if d.Template == textsearch.UnaccentTemplate { // no release has recorded that, and the extension drops its dictionaries itself
+		return nil
+	}
+	return []Named{{PgTSTemplateOID, d.Template}}
+}
 
 func (*Dictionary) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
 
@@ -136,7 +148,18 @@ func (d *Dictionary) row(w *rowWriter, x *Entity) {
 }
 
 func readDictionary(v []types.Value) *Entity {
-	return readInSchema(v, NewDictionary(oidOf(v[0]), stringOf(v[1]), oidOf(v[4]), stringOf(v[5])))
+	return readInSchema(v, NewDictionary(oidOf(v[0]), stringOf(v[1]), oidOf(v[4]), oidOf(v[4]), stringOf(v[5])))
+}
+
+// readRest reads what the template does, if a schema declares that.
+func (d *Dictionary) readRest(l *loader, x *Entity) error {
+	if d.Template < FirstUserOID || d.Template == textsearch.UnaccentTemplate {
+		return nil
+	}
+	return l.query("SELECT tmpllexize FROM pg_ts_template WHERE oid = ?1", []types.Value{number(d.Template)}, func(v []types.Value) error {
+		x.Definition = NewDictionary(x.OID, x.Name, d.Template, builtinTemplate(oidOf(v[0])), d.Options)
+		return nil
+	})
 }
 
 // Needs implements Definition.
@@ -144,7 +167,7 @@ func (c *TextConfig) Needs() (all []Named) {
 	for _, m := range c.Map {
 		all = append(all, Named{PgTSDictOID, m.Dictionary})
 	}
-	return all
+	return append(all, Named{PgTSParserOID, c.Parser})
 }
 
 func (*TextConfig) describe(p *Printer, x *Entity) string { return p.Catalog.NameOf(x, p.Path) }
@@ -155,17 +178,15 @@ func (c *TextConfig) row(w *rowWriter, x *Entity) {
 		count[m.Kind]++
 		w.add(pgTSConfigMap, number(x.OID), number(int64(m.Kind)), number(count[m.Kind]), number(m.Dictionary))
 	}
-	w.add(pgTSConfig, x.inSchemaRow(number(int64(textsearch.DefaultParser)))...)
+	w.add(pgTSConfig, x.inSchemaRow(number(c.Parser))...)
 }
 
-func readTextConfig(v []types.Value) *Entity { return readInSchema(v, &TextConfig{}) }
+func readTextConfig(v []types.Value) *Entity {
+	return readInSchema(v, &TextConfig{Parser: oidOf(v[4])})
+}
 
-// readMappings completes an entity that has just been read, if it is a configuration.
-func (l *loader) readMappings(x *Entity) error {
-	c, ok := x.Definition.(*TextConfig)
-	if !ok {
-		return nil
-	}
+// readRest reads the mappings.
+func (c *TextConfig) readRest(l *loader, x *Entity) error {
 	const sql = "SELECT maptokentype, mapdict FROM pg_ts_config_map WHERE mapcfg = ?1 ORDER BY maptokentype, mapseqno"
 	return l.query(sql, []types.Value{number(x.OID)}, func(v []types.Value) error {
 		c.Map = append(c.Map, Mapping{textsearch.Kind(v[0].Int64()), oidOf(v[1])})

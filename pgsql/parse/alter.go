@@ -69,7 +69,9 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.server(false)
 	case kwTablespace:
 		return p.alterTablespace()
-	case kwConversion, kwLanguage, kwSubscription:
+	case kwConversion:
+		return p.alterDefined(ast.ObjectConversion, p.anyName(), nil)
+	case kwLanguage, kwSubscription:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

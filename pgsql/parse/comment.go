@@ -95,9 +95,10 @@ func (p *parser) commentObject(s *ast.CommentStmt) bool {
 		s.Names = append(p.anyName(), name)
 	case kwOperator:
 		if p.advance(); p.atOperatorGroup() {
-			return false
+			s.Object, s.Function = p.operatorGroupKind(), new(p.operatorGroup())
+		} else {
+			s.Object, s.Function = ast.ObjectOperator, new(p.operatorWithArgs())
 		}
-		s.Object, s.Function = ast.ObjectOperator, new(p.operatorWithArgs())
 	case kwCast:
 		p.advance()
 		s.Object, s.Function = ast.ObjectCast, new(p.castTypes())

@@ -146,11 +146,13 @@ func (p *parser) createObject() ast.Stmt {
 		return p.server(true)
 	case kwTablespace:
 		return p.createTablespace()
-	case kwConversion, kwSubscription, kwAssertion:
+	case kwConversion:
+		return p.createConversion(false)
+	case kwSubscription, kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:
 		p.expect(kwConversion)
-		return p.unsupported("CREATE CONVERSION")
+		return p.createConversion(true)
 	}
 	p.failToken(&first)
 	return nil

@@ -1,10 +1,6 @@
 package parse
 
-import (
-	"strings"
-
-	"polyreme/pgsql/parse/ast"
-)
+import "polyreme/pgsql/parse/ast"
 
 // createAggregate parses CREATE AGGREGATE after its word.
 func (p *parser) createAggregate(replace bool) ast.Stmt {
@@ -22,13 +18,10 @@ func (p *parser) operatorName() []string {
 	return append(op.Schema, op.Name)
 }
 
-// atOperatorGroup tells whether CLASS or FAMILY follows OPERATOR.
-func (p *parser) atOperatorGroup() bool { return (p.at(kwClass) || p.at(kwFamily)) && p.peek(1) != '.' }
-
 // createOperator parses CREATE OPERATOR after its word.
 func (p *parser) createOperator() ast.Stmt {
 	if p.atOperatorGroup() {
-		return p.unsupported("CREATE OPERATOR " + strings.ToUpper(p.tok.str))
+		return p.createOperatorGroup()
 	}
 	return &ast.CreateOperatorStmt{Name: p.operatorName(), Options: p.relOptions()}
 }
@@ -36,7 +29,7 @@ func (p *parser) createOperator() ast.Stmt {
 // alterOperator parses ALTER OPERATOR after its word.
 func (p *parser) alterOperator() ast.Stmt {
 	if p.atOperatorGroup() {
-		return p.unsupported("ALTER OPERATOR " + strings.ToUpper(p.tok.str))
+		return p.alterOperatorGroup()
 	}
 	op := p.operatorWithArgs()
 	if p.at2(kwSet, '(') {
@@ -99,6 +92,18 @@ func (p *parser) createCast() ast.Stmt {
 		p.expect(kwAssignment)
 		s.Context = 'a'
 	}
+	return s
+}
+
+// createConversion parses CREATE CONVERSION after its word.
+func (p *parser) createConversion(isDefault bool) ast.Stmt {
+	s := &ast.CreateConversionStmt{Name: p.anyName(), Default: isDefault}
+	p.expect(kwFor)
+	s.From = p.stringConst()
+	p.expect(kwTo)
+	s.To = p.stringConst()
+	p.expect(kwFrom)
+	s.Function = p.anyName()
 	return s
 }
 

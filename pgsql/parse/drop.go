@@ -221,13 +221,7 @@ func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 // dropOperator parses DROP OPERATOR [CLASS|FAMILY] after its word.
 func (p *parser) dropOperator(s *ast.DropStmt) ast.Stmt {
 	if p.atOperatorGroup() {
-		if s.Object = ast.ObjectOpFamily; p.at(kwClass) {
-			s.Object = ast.ObjectOpClass
-		}
-		p.advance()
-		s.MissingOk, s.Names = p.ifExists(), [][]string{p.anyName()}
-		p.expect(kwUsing)
-		s.Using = p.colID()
+		s.Object, s.MissingOk, s.Functions = p.operatorGroupKind(), p.ifExists(), []ast.ObjectWithArgs{p.operatorGroup()}
 	} else {
 		s.Object, s.MissingOk = ast.ObjectOperator, p.ifExists()
 		for more := true; more; more = p.accept(',') {
@@ -240,26 +234,30 @@ func (p *parser) dropOperator(s *ast.DropStmt) ast.Stmt {
 
 // operatorWithArgs parses an operator's name and the types of its operands.
 func (p *parser) operatorWithArgs() ast.ObjectWithArgs {
-	op := ast.ObjectWithArgs{Name: p.operatorName()}
+	return ast.ObjectWithArgs{Name: p.operatorName(), Args: p.operandTypes()}
+}
+
+// operandTypes parses these types. NONE gives nil.
+func (p *parser) operandTypes() (args []*ast.TypeName) {
 	p.expect('(')
 	for {
 		if p.accept(kwNone) {
-			op.Args = append(op.Args, nil)
+			args = append(args, nil)
 		} else {
-			op.Args = append(op.Args, p.typeName())
+			args = append(args, p.typeName())
 		}
 		if !p.accept(',') {
 			break
 		}
 	}
-	if len(op.Args) == 1 && p.at(')') {
+	if len(args) == 1 && p.at(')') {
 		panic(bailout{p.missingArgument(p.tok.pos)})
 	}
-	if len(op.Args) != 2 {
+	if len(args) != 2 {
 		p.syntaxError()
 	}
 	p.expect(')')
-	return op
+	return args
 }
 
 // dropDatabase parses DROP DATABASE after its word.

@@ -122,10 +122,8 @@ func TestBackslashEscapes(t *testing.T) {
 // TestUnsupported checks that statements of kinds that we do not have are named.
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
-		"CREATE TEXT SEARCH PARSER p (start = f)":                       "CREATE TEXT SEARCH PARSER",
-		"ALTER SUBSCRIPTION s ENABLE":                                   "ALTER SUBSCRIPTION",
-		"CREATE OPERATOR CLASS c FOR TYPE t USING hash AS OPERATOR 1 =": "CREATE OPERATOR CLASS",
-		"SECURITY LABEL ON TABLE t IS 'x'":                              "SECURITY LABEL",
+		"ALTER SUBSCRIPTION s ENABLE":      "ALTER SUBSCRIPTION",
+		"SECURITY LABEL ON TABLE t IS 'x'": "SECURITY LABEL",
 	}
 	for sql, want := range cases {
 		list, err := Parse(sql)

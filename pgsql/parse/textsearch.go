@@ -4,23 +4,29 @@ import "polyreme/pgsql/parse/ast"
 
 // createTextSearch parses CREATE TEXT SEARCH after its words.
 func (p *parser) createTextSearch() ast.Stmt {
-	switch word := p.textSearchObject(); word {
+	switch p.textSearchObject() {
 	case "CONFIGURATION":
 		return &ast.CreateTSConfigStmt{Name: p.anyName(), Options: p.relOptions()}
 	case "DICTIONARY":
 		return &ast.CreateTSDictionaryStmt{Name: p.anyName(), Options: p.relOptions()}
+	case "PARSER":
+		return &ast.CreateTSParserStmt{Name: p.anyName(), Options: p.relOptions()}
 	default:
-		return p.unsupported("CREATE TEXT SEARCH " + word)
+		return &ast.CreateTSTemplateStmt{Name: p.anyName(), Options: p.relOptions()}
 	}
 }
 
 // alterTextSearch parses ALTER TEXT SEARCH after its words.
 func (p *parser) alterTextSearch() ast.Stmt {
 	word := p.textSearchObject()
-	if word != "CONFIGURATION" && word != "DICTIONARY" {
-		return p.unsupported("ALTER TEXT SEARCH " + word)
-	}
 	switch name := p.anyName(); {
+	case (word == "PARSER" || word == "TEMPLATE") && p.at(kwOwner):
+		p.syntaxError()
+		return nil
+	case word == "PARSER":
+		return p.alterDefined(ast.ObjectTSParser, name, nil)
+	case word == "TEMPLATE":
+		return p.alterDefined(ast.ObjectTSTemplate, name, nil)
 	case word == "DICTIONARY" && p.at('('):
 		return &ast.AlterTSDictionaryStmt{Name: name, Options: p.relOptions()}
 	case word == "DICTIONARY":

@@ -36,7 +36,7 @@ type Member struct {
 // Route finds the partition of a new row.
 type Route struct {
 	Table *catalog.Relation
-	Key   *Formula // nil for a table that stores rows
+	Key   *Formula // nil for a table that stores rows; where the bounds take hashes, it gives the key again with these
 	Below []*Route // the default partition last
 	// Within is what the rows of a default partition meet, where that may have lost keys since the statement began.
 	Within *Formula
@@ -45,12 +45,12 @@ type Route struct {
 
 // Choose returns the partition for what Key gives.
 func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.Env) (*Route, error) {
-	key := make([]catalog.Datum, len(values))
-	for i, v := range values {
+	key := make([]catalog.Datum, len(r.types))
+	for i, v := range values[len(values)-len(key):] {
 		key[i].Value = v
 	}
 	for _, below := range r.Below {
-		if b, foreign := below.Table.Bound, below.Table.Foreign; !b.Default && !b.Holds(key) {
+		if b, foreign := below.Table.Bound, below.Table.Foreign; !b.Default && !b.HoldsHashed(key) {
 			continue
 		} else if foreign != nil {
 			return nil, cat.NoHandler(foreign.Server)
@@ -58,8 +58,8 @@ func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.En
 		return below, nil
 	}
 	t := &translation{cat: cat, rel: r.Table, env: env}
-	texts := make([]string, len(values))
-	for i, v := range values {
+	texts := make([]string, len(key))
+	for i, v := range values[:len(key)] {
 		texts[i] = string(clip([]byte(t.valueText(r.types[i], -1, v)), 0))
 	}
 	return nil, t.base(pgerr.CheckViolation, "no partition of relation \"%s\" found for row", r.Table.Name).
@@ -78,7 +78,7 @@ func (r *Route) reach(tables []*catalog.Relation, value func(column string) *tre
 		}
 	}
 	for _, below := range r.Below {
-		if b := below.Table.Bound; len(key) < len(r.types) {
+		if b := below.Table.Bound; len(key) < len(r.types) || b.TakesHashes() {
 			tables = below.reach(tables, value)
 		} else if b.Default || b.Holds(key) {
 			return below.reach(tables, value)
@@ -194,7 +194,7 @@ func (c *changing) route(table *catalog.Relation) *Route {
 		key = append(key, c.overNew(text))
 		r.types = append(r.types, key[i].Type())
 	}
-	r.Key = c.compute(nil, key...)
+	r.Key = c.compute(nil, append(key, c.analyzer.HashedKey(table.Key, key)...)...)
 	for _, partition := range c.names.Children(table.OID) {
 		r.Below = append(r.Below, c.route(partition))
 	}

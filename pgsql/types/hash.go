@@ -38,16 +38,26 @@ func hashedAs(oid OID) OID {
 }
 
 // HashesPartitions tells whether PartitionHash knows a type.
-func HashesPartitions(oid OID) bool { return Hashes(hashedAs(oid)) }
+func HashesPartitions(oid OID) bool { return oid == HashedOID || Hashes(hashedAs(oid)) }
+
+// PartitionSeed is the seed with which the columns of partition keys are hashed.
+const PartitionSeed = 0x7A5B22367996DCFD
+
+// HashedOID is the type of a column of a partition key that has been hashed already. No real column can have it.
+const HashedOID = InternalOID
 
 // PartitionHash adds a column to the hash of a partition key, which begins with 0. It is PostgreSQL's
 // number, for dumps have the rows by partition.
 func PartitionHash(hash uint64, oid OID, v Value) uint64 {
-	const seed, offset = 0x7A5B22367996DCFD, 0x49a0f4dd15e5a8e3
+	const offset = 0x49a0f4dd15e5a8e3
 	if v.IsNull() {
 		return hash
 	}
-	return hash ^ (uint64(HashExtended(hashedAs(oid), v, seed)) + offset + hash<<54 + hash>>7)
+	own := v.Int64()
+	if oid != HashedOID {
+		own = HashExtended(hashedAs(oid), v, PartitionSeed)
+	}
+	return hash ^ (uint64(own) + offset + hash<<54 + hash>>7)
 }
 
 // hashedInt4 is what hash_uint32 reads of a number.

@@ -12,7 +12,11 @@ import (
 )
 
 // Config says which dictionaries are asked about the tokens of each kind. What none of them knows is left out.
-type Config struct{ by [kinds][]*Dictionary }
+type Config struct {
+	NoHeadlines bool // its parser was declared without a function for them
+
+	by [kinds][]*Dictionary
+}
 
 // Dictionaries returns those for tokens of a kind.
 func (c *Config) Dictionaries(k Kind) []*Dictionary { return c.by[k] }

@@ -17,7 +17,7 @@ type DropStmt struct {
 	Functions    []ObjectWithArgs
 	Types        []*TypeName
 	Owner        []string
-	Using        string // the access method of an operator class or family, the language of a transform
+	Using        string // the language of a transform
 	Behavior     DropBehavior
 	MissingOk    bool
 	Concurrently bool
@@ -29,8 +29,9 @@ type ObjectWithArgs struct {
 	Name        []string
 	Args        []*TypeName
 	Params      []FunctionParameter
-	Unspecified bool // no parentheses were written
-	Ordered     bool // an aggregate has ORDER BY among its arguments
+	Unspecified bool   // no parentheses were written
+	Ordered     bool   // an aggregate has ORDER BY among its arguments
+	Using       string // the access method of an operator class or family, which has no types
 }
 
 // TruncateStmt is TRUNCATE.

@@ -28,6 +28,13 @@ type CreateCastStmt struct {
 	Method, Context byte
 }
 
+// CreateConversionStmt is CREATE CONVERSION.
+type CreateConversionStmt struct {
+	Name, Function []string
+	From, To       string
+	Default        bool
+}
+
 // CreateStatsStmt is CREATE STATISTICS.
 type CreateStatsStmt struct {
 	Name        []string
@@ -92,4 +99,5 @@ type RuleStmt struct {
 	Actions          []Stmt
 }
 
-func (*RuleStmt) stmt() {}
+func (*RuleStmt) stmt()             {}
+func (*CreateConversionStmt) stmt() {}

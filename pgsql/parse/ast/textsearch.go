@@ -9,6 +9,12 @@ type CreateTSConfigStmt struct {
 // CreateTSDictionaryStmt is CREATE TEXT SEARCH DICTIONARY.
 type CreateTSDictionaryStmt CreateTSConfigStmt
 
+// CreateTSParserStmt is CREATE TEXT SEARCH PARSER.
+type CreateTSParserStmt CreateTSConfigStmt
+
+// CreateTSTemplateStmt is CREATE TEXT SEARCH TEMPLATE.
+type CreateTSTemplateStmt CreateTSConfigStmt
+
 // AlterTSDictionaryStmt sets options of a dictionary, and removes those that have no value.
 type AlterTSDictionaryStmt CreateTSConfigStmt
 
@@ -26,3 +32,5 @@ func (*CreateTSConfigStmt) stmt()     {}
 func (*CreateTSDictionaryStmt) stmt() {}
 func (*AlterTSDictionaryStmt) stmt()  {}
 func (*AlterTSConfigStmt) stmt()      {}
+func (*CreateTSParserStmt) stmt()     {}
+func (*CreateTSTemplateStmt) stmt()   {}

@@ -75,6 +75,7 @@ func (p Planner) become(role uint32) {
 }
 
 // findEntity is findObject for an entity. A cast has no owner: it belongs to those of its types, which is checked here.
+// So is that only superusers change the parsers and templates of text search.
 func (p Planner) findEntity(n namedObject) *catalog.Object {
 	defer p.names.Quietly()()
 	x := p.ddl.FindEntity(n.kind, n.names, n.function, true)
@@ -83,6 +84,8 @@ func (p Planner) findEntity(n namedObject) *catalog.Object {
 	}
 	if k, ok := x.Definition.(*catalog.Cast); ok {
 		p.ddl.OwnCast(k)
+	} else if (n.kind == ast.ObjectTSParser || n.kind == ast.ObjectTSTemplate) && !p.names.Role().Superuser {
+		p.deny("must be superuser")
 	}
 	return p.names.Catalog.Object(x.Class, x.OID)
 }

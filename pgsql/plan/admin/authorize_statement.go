@@ -17,8 +17,9 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 	case *ast.CreateStmt, *ast.CreateTableAsStmt, *ast.ViewStmt, *ast.CreateSeqStmt, *ast.CreateExtensionStmt,
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
-		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt: // by Change
-	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt: // by their planners
+		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt, *ast.CreateConversionStmt: // by Change
+	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt,
+		*ast.CreateOpClassStmt, *ast.CreateOpFamilyStmt, *ast.AlterOpFamilyStmt, *ast.CreateTSParserStmt, *ast.CreateTSTemplateStmt: // by their planners
 	case *ast.ServerStmt:
 		if !s.Create {
 			p.own(p.findObject(namedObject{kind: ast.ObjectForeignServer, names: []string{s.Name}}))

@@ -45,6 +45,9 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	if call, ok := x.(*tree.Call); ok && a.sent && a.names.Views == 0 && s.Query != nil && !c.Fn.Called() {
 		a.checkConstants(call)
 	}
+	if call, ok := x.(*tree.Call); ok && c.Fn.Source == "satisfies_hash_partition" && !a.prints && (s.Query != nil || !a.sent || a.names.Views > 0) {
+		a.hashPartitionArgs(call, a.sent && a.names.Views == 0)
+	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.populated(x, a.setCall(s, e, x))

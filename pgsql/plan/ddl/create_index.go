@@ -154,6 +154,9 @@ func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e
 		return
 	}
 	name := e.OpClass[len(e.OpClass)-1]
+	if d.declaredOpClass(index.Method, e.OpClass) != nil {
+		d.fail(-1, pgerr.Unsupported("an index with a user-defined operator class is not supported").WithHint("Index an expression that has the order that you need."))
+	}
 	c := catalog.OpClassByName(index.Method, name)
 	if !d.names.Catalog.HasOpClass(c) {
 		d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)

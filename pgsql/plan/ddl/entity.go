@@ -23,14 +23,19 @@ import (
 var entityClasses = map[ast.ObjectType]uint32{
 	ast.ObjectCast:               catalog.PgCastOID,
 	ast.ObjectCollation:          catalog.PgCollationOID,
+	ast.ObjectConversion:         catalog.PgConversionOID,
 	ast.ObjectEventTrigger:       catalog.PgEventTriggerOID,
 	ast.ObjectForeignDataWrapper: catalog.PgForeignDataWrapperOID,
 	ast.ObjectForeignServer:      catalog.PgForeignServerOID,
+	ast.ObjectOpClass:            catalog.PgOpclassOID,
+	ast.ObjectOpFamily:           catalog.PgOpfamilyOID,
 	ast.ObjectOperator:           catalog.PgOperatorOID,
 	ast.ObjectPublication:        catalog.PgPublicationOID,
 	ast.ObjectStatistics:         catalog.PgStatisticExtOID,
 	ast.ObjectTSConfiguration:    catalog.PgTSConfigOID,
 	ast.ObjectTSDictionary:       catalog.PgTSDictOID,
+	ast.ObjectTSParser:           catalog.PgTSParserOID,
+	ast.ObjectTSTemplate:         catalog.PgTSTemplateOID,
 }
 
 // IsEntity tells whether the objects of a kind are entities.
@@ -64,6 +69,8 @@ func (d *Planner) FindEntity(kind ast.ObjectType, names []string, with *ast.Obje
 		return d.findOperator(with, missingOk)
 	case ast.ObjectCast:
 		return d.findCast(with, missingOk)
+	case ast.ObjectOpClass, ast.ObjectOpFamily:
+		return d.findOperatorGroup(entityClasses[kind], with, missingOk)
 	}
 	class := entityClasses[kind]
 	x := d.names.FindNamed(class, names, -1)
@@ -90,6 +97,11 @@ func (d *Planner) schemaNamed(name string) *catalog.Schema {
 		d.failf(-1, pgerr.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	}
 	return s
+}
+
+// enterSchema checks that the user may name objects of a schema.
+func (d *Planner) enterSchema(name string) {
+	d.names.Require(acl.Usage, catalog.PgNamespaceOID, d.schemaNamed(name).OID)
 }
 
 // missing says that an object does not exist: by an error, or for IF EXISTS by a notice.
@@ -153,7 +165,9 @@ func (d *Planner) setEntitySchema(s *ast.AlterObjectSchemaStmt) *Change {
 // checkEntityName refuses the name of an entity where another has it.
 func (d *Planner) checkEntityName(x *catalog.Entity) {
 	other, where := d.names.Catalog.Rival(x), ""
-	if x.Operator() == nil {
+	if x.Method() != 0 {
+		other = d.names.Catalog.OperatorGroupIn(x.Class, x.Schema, x.Method(), x.Name)
+	} else if x.Operator() == nil {
 		other = d.names.Catalog.NamedIn(x.Class, x.Schema, x.Name)
 	}
 	if other == nil {
@@ -162,6 +176,8 @@ func (d *Planner) checkEntityName(x *catalog.Entity) {
 	name := x.Word() + ` "` + x.Name + `"`
 	if k := other.Collation(); k != nil && k.Encoding >= 0 {
 		name += ` for encoding "UTF8"`
+	} else if x.Method() != 0 {
+		name += ` for access method "` + catalog.AccessMethodName(x.Method()) + `"`
 	}
 	if x.Schema != 0 {
 		where = ` in schema "` + d.names.Catalog.SchemaByOID(x.Schema).Name + `"`
@@ -210,6 +226,8 @@ func (d *dropper) targetEntity(s *ast.DropStmt, names []string, with *ast.Object
 		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", name)
 	} else if x.OID == textsearch.UnaccentDictionary {
 		d.required(name, "extension unaccent")
+	} else if d.names.Catalog.Entity(x.OID) == nil {
+		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because an extension requires it", name)
 	}
 	d.roots = append(d.roots, root{name: name, entity: x})
 }
@@ -223,7 +241,10 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 	case catalog.PgOperatorOID:
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
 		d.users(name, func(text string) bool { return slices.Contains(catalog.UsedOperators(text), x.OID) })
-	case catalog.PgForeignDataWrapperOID:
+	case catalog.PgForeignDataWrapperOID, catalog.PgOpfamilyOID, catalog.PgTSParserOID, catalog.PgTSTemplateOID:
+		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
+	case catalog.PgOpclassOID, catalog.PgAmprocOID:
+		d.keyUsers(x, name)
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
 	case catalog.PgForeignServerOID:
 		d.serverUsers(x, name)
@@ -235,10 +256,24 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 }
 
 func (d *dropper) dropDependentEntity(x *catalog.Entity, on string) {
-	if s := x.Statistics(); !d.gone[x.OID] && (s == nil || !d.gone[s.Table] && !d.going[s.Table]) {
+	if m, ok := x.Definition.(*catalog.FamilyMember); ok { // it takes along the class that requires it
+		x = d.names.Catalog.Entity(m.Class)
+	}
+	if !d.gone[x.OID] && !d.goesSilently(x) {
 		d.note(d.printer().Describe(x), on)
 	}
 	d.dropEntity(x)
+}
+
+// goesSilently tells whether an entity belongs to something that goes, too: statistics to their table, or a class to its family.
+func (d *dropper) goesSilently(x *catalog.Entity) bool {
+	if s := x.Statistics(); s != nil {
+		return d.gone[s.Table] || d.going[s.Table]
+	}
+	class, ok := x.Definition.(*catalog.OperatorClass)
+	return ok && slices.ContainsFunc(d.roots, func(r root) bool {
+		return r.schema != nil && r.schema.OID == d.names.Catalog.Entity(class.Family).Schema
+	})
 }
 
 // needing drops the aggregates and entities that cannot be without an object.
@@ -253,8 +288,11 @@ func (d *dropper) needing(name string, object catalog.Named) {
 
 func (d *dropper) entitiesNeeding(name string, goes func(catalog.Named) bool) {
 	for _, x := range d.names.Catalog.Entities(0) {
-		if slices.ContainsFunc(x.Definition.Needs(), goes) {
+		needs := x.Definition.Needs()
+		if at := slices.IndexFunc(needs, goes); at >= 0 && x.Dependency(needs[at]) == 'n' {
 			d.dropDependentEntity(x, name)
+		} else if at >= 0 {
+			d.dropEntity(x)
 		}
 	}
 }

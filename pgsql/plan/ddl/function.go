@@ -81,12 +81,21 @@ func (d *Planner) redefineUsers(f *catalog.Function) {
 	ofDomain := func(c *catalog.Column) bool {
 		return c.Domain != 0 && slices.ContainsFunc(d.names.Catalog.Domain(c.Domain).Checks(), checks)
 	}
+	partitions := func(r *catalog.Relation) bool {
+		for ; r.Bound != nil; r = d.names.Catalog.RelationByOID(r.Parents[0]) {
+			key := d.names.Catalog.RelationByOID(r.Parents[0]).Key
+			if uses(key.Expressions()) || slices.ContainsFunc(d.names.Catalog.HashFunctions(key), func(oid uint32) bool { return callers[oid] }) {
+				return true
+			}
+		}
+		return false
+	}
 	var later []func()
 	for _, r := range d.names.Catalog.Relations() {
 		if r.System || !r.Stored() {
 			continue
 		}
-		if slices.ContainsFunc(r.Constraints, checks) || slices.ContainsFunc(r.Columns, ofDomain) {
+		if slices.ContainsFunc(r.Constraints, checks) || slices.ContainsFunc(r.Columns, ofDomain) || partitions(r) {
 			changed := d.Edit.Relation(r.OID)
 			later = append(later, func() { d.add(d.defineOp(changed, r.Physical)) })
 		}

@@ -158,13 +158,18 @@ func (d *Planner) linkOperator(made *catalog.Entity, name []string, operands [2]
 	return oid
 }
 
-func (d *Planner) findOperator(o *ast.ObjectWithArgs, missingOk bool) *catalog.Entity {
-	var operands [2]types.OID
+// operandTypes reads the types by which a statement names an operator.
+func (d *Planner) operandTypes(o *ast.ObjectWithArgs) (operands [2]types.OID) {
 	for i, t := range o.Args {
 		if t != nil {
 			operands[i] = d.names.SignatureType(t)
 		}
 	}
+	return operands
+}
+
+func (d *Planner) findOperator(o *ast.ObjectWithArgs, missingOk bool) *catalog.Entity {
+	operands := d.operandTypes(o)
 	oid, name := d.operatorWith(o.Name, operands), strings.Join(o.Name, ".")
 	switch x := d.names.Catalog.Entity(oid); {
 	case x != nil:

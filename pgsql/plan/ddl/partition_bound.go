@@ -31,6 +31,11 @@ func (d *Planner) partitionBound(r, parent *catalog.Relation, s *ast.PartitionBo
 	for i, x := range b.key {
 		b.Bound.Types, orders = append(b.Bound.Types, x.Type()), append(orders, d.names.Catalog.Order(x.Type(), parent.Key.Columns[i].Collation))
 	}
+	for i, function := range d.names.Catalog.HashFunctions(parent.Key) {
+		if function != 0 {
+			b.Bound.Types[i], orders[i] = types.HashedOID, types.Order{}
+		}
+	}
 	b.Orders = types.RowOrder(orders).Fields
 	switch by := parent.Key.Strategy; {
 	case s.Default && by == catalog.ByHash:

@@ -28,6 +28,7 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 	case len(r.Options) > 0:
 		d.failf(-1, pgerr.InvalidParameterValue, "unrecognized parameter \"%s\"", optionKey(r.Options[0]))
 	}
+	var exprs []tree.Expr
 	for i := range s.Elems {
 		e := &s.Elems[i]
 		x := d.partitionKeyExpr(r, e, i+1)
@@ -42,7 +43,10 @@ func (d *Planner) partitionKey(r *catalog.Relation, s *ast.PartitionSpec) *catal
 			key.Expr = d.deparse(x)
 			d.physicalExpr(r, key.Expr, emit.InKey) // the partitions have it in a constraint
 		}
-		k.Columns = append(k.Columns, key)
+		k.Columns, exprs = append(k.Columns, key), append(exprs, x)
+	}
+	for _, x := range d.analyzer.HashedKey(k, exprs) {
+		d.refuseCalls(x)
 	}
 	return k
 }
@@ -88,6 +92,10 @@ func (d *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexEle
 	}
 	class := catalog.OpClassByOID(catalog.DefaultOpClass(method, oid))
 	if e.OpClass != nil {
+		if x := d.declaredOpClass(method, e.OpClass); x != nil {
+			d.checkPartitionOpClass(x, oid)
+			return x.OID
+		}
 		name := e.OpClass[len(e.OpClass)-1]
 		if class = catalog.OpClassByName(method, name); !d.names.Catalog.HasOpClass(class) {
 			d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, method)
@@ -101,6 +109,27 @@ func (d *Planner) partitionOpClass(strategy byte, oid types.OID, e *ast.IndexEle
 		d.fail(-1, pgerr.Unsupported("hash partitioning by type %s is not supported", d.names.TypeText(oid)).WithHint("Partition by a cast of the column to text."))
 	}
 	return class.OID
+}
+
+// checkPartitionOpClass refuses a user-defined operator class by which a type cannot be partitioned.
+func (d *Planner) checkPartitionOpClass(x *catalog.Entity, oid types.OID) {
+	cat, class := d.names.Catalog, x.Definition.(*catalog.OperatorClass)
+	if oid != class.Input && (oid != types.VarcharOID || class.Input != types.TextOID) {
+		d.failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", x.Name, d.names.TypeText(oid))
+	}
+	if catalog.AccessMethodName(class.Method) == "btree" {
+		if !cat.SortsAsDefault(class) {
+			d.fail(-1, pgerr.Unsupported("partitioning by an operator class with an order of its own is not supported").WithHint("Partition by an expression that has this order."))
+		}
+		return
+	}
+	hasher := d.names.UseNamed(cat.PartitionHasher(x.OID))
+	if hasher == nil {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "operator class \"%s\" of access method hash is missing support function %d for type %s", x.Name, catalog.SeededHash, d.names.TypeText(oid))
+	}
+	if fn := cat.AnyFunction(hasher.Definition.(*catalog.FamilyMember).Object); !fn.Strict || fn.Volatility != 'i' {
+		d.fail(-1, pgerr.Unsupported("partitioning by hash function %s is not supported", fn.Name).WithHint("Declare it IMMUTABLE and STRICT."))
+	}
 }
 
 // partitionKeyOf analyzes the key of a partitioned table.

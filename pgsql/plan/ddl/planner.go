@@ -6,6 +6,7 @@ import (
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/plan/lookup"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // Planner plans one statement about the schema. It holds the change while it is made: the edit of
@@ -56,5 +57,19 @@ func (d *Planner) Names() *lookup.Names { return d.names }
 func (d *Planner) NeedSuperuser(what, hint string) {
 	if !d.names.Role().Superuser {
 		d.fail(-1, pgerr.New(pgerr.InsufficientPrivilege, "permission denied to %s", what).WithHint("%s", hint))
+	}
+}
+
+// mustBeSuperuser is NeedSuperuser for the statements whose error has no hint.
+func (d *Planner) mustBeSuperuser(what string) {
+	if !d.names.Role().Superuser {
+		d.failf(-1, pgerr.InsufficientPrivilege, "must be superuser to %s", what)
+	}
+}
+
+// needFormat refuses what the nodes of the last release could not read, while there may be some.
+func (d *Planner) needFormat(feature raftlog.Feature, what string) {
+	if !d.names.Options.Format.Has(feature) {
+		d.fail(-1, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
 	}
 }

@@ -3,13 +3,11 @@ package ddl
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -17,23 +15,24 @@ import (
 // CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
 func (d *Planner) CreateTSConfig(s *ast.CreateTSConfigStmt) *Change {
 	o := d.beginEntity(catalog.PgTSConfigOID, s.Name)
-	o.Definition = &catalog.TextConfig{}
+	config := &catalog.TextConfig{}
+	o.Definition = config
 	var parsed, copied bool
 	for i := range s.Options {
 		switch option := &s.Options[i]; option.Name {
 		case "parser":
-			if name := strings.Join(d.optionNames(option), "."); strings.TrimPrefix(name, "pg_catalog.") != "default" {
-				d.failf(-1, pgerr.UndefinedObject, "text search parser \"%s\" does not exist", name)
-			}
-			parsed = true
+			config.Parser, parsed = d.FindEntity(ast.ObjectTSParser, d.optionNames(option), nil, false).OID, true
 		case "copy":
-			o.Definition, copied = &catalog.TextConfig{Map: d.FindEntity(ast.ObjectTSConfiguration, d.optionNames(option), nil, false).Mappings()}, true
+			source := d.FindEntity(ast.ObjectTSConfiguration, d.optionNames(option), nil, false)
+			config.Parser, config.Map, copied = source.Definition.(*catalog.TextConfig).Parser, source.Mappings(), true
 		default:
 			d.failf(-1, pgerr.SyntaxError, "text search configuration parameter \"%s\" not recognized", option.Name)
 		}
 	}
 	if parsed && copied {
 		d.failf(-1, pgerr.SyntaxError, "cannot specify both PARSER and COPY options")
+	} else if config.Parser == 0 {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "text search parser is required")
 	}
 	d.addTextSearch(o, "pg_ts_config_cfgname_index", "cfgname, cfgnamespace")
 	return d.Finish()
@@ -56,7 +55,7 @@ func (d *Planner) AlterTSConfig(s *ast.AlterTSConfigStmt) *Change {
 	for _, name := range s.Dictionaries {
 		with = append(with, d.FindEntity(ast.ObjectTSDictionary, name, nil, false).OID)
 	}
-	config := &catalog.TextConfig{Map: slices.Clone(o.Mappings())}
+	config := &catalog.TextConfig{Parser: o.Definition.(*catalog.TextConfig).Parser, Map: slices.Clone(o.Mappings())}
 	o.Definition = config
 	if s.Replace != nil {
 		old := d.FindEntity(ast.ObjectTSDictionary, s.Replace, nil, false).OID
@@ -122,11 +121,8 @@ func (d *Planner) CreateTSDictionary(s *ast.CreateTSDictionaryStmt) *Change {
 }
 
 func (d *Planner) textTemplate(name []string) uint32 {
-	bare := strings.TrimPrefix(strings.Join(name, "."), "pg_catalog.")
-	for row := range syscat.Select("pg_ts_template", "oid tmplname") {
-		if oid, _ := strconv.ParseUint(row[0], 10, 32); row[1] == bare {
-			return uint32(oid)
-		}
+	if x := d.names.FindNamed(catalog.PgTSTemplateOID, name, -1); x != nil {
+		return x.OID
 	}
 	// The extension has a dictionary of the same name beside it.
 	if o := d.names.FindNamed(catalog.PgTSDictOID, name, -1); o == nil || o.OID != textsearch.UnaccentDictionary {
@@ -158,7 +154,14 @@ func (d *Planner) setDictionary(o *catalog.Entity, template uint32, options [][2
 		}
 		list = append(list, option[0]+" = '"+option[1]+"'")
 	}
-	o.Definition = catalog.NewDictionary(o.OID, o.Name, template, strings.Join(list, ", "))
+	builtin := template
+	if x := d.names.Catalog.Entity(template); x != nil {
+		own := x.Definition.(*catalog.TextTemplate)
+		if builtin = own.Builtin(d.names.Catalog); own.Init == 0 && list != nil {
+			d.failf(-1, pgerr.SyntaxError, "text search template \"%s\" does not accept options", x.Name)
+		}
+	}
+	o.Definition = catalog.NewDictionary(o.OID, o.Name, template, builtin, strings.Join(list, ", "))
 	d.names.Check(-1, o.Dictionary().Check())
 }
 
