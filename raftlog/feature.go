@@ -50,6 +50,7 @@ const (
 	OutdatedRequests      // a request for locks says on which state its rows were found
 	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
 	MoreEntities          // the catalog has user-defined operator classes and families, conversions, and text search parsers and templates
+	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
 
 	featureCount
 )
@@ -86,6 +87,7 @@ var formats = [featureCount]Version{
 	OutdatedRequests:      Version7,
 	OldestViolations:      Version7,
 	MoreEntities:          Version7,
+	FileDictionaries:      Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

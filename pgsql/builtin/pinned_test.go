@@ -77,6 +77,7 @@ func pinnedTables(t *testing.T) []string {
 		fmt.Sprintf("Unicode %s %.6x, normalization %s", unicode.Version, letters.Sum(nil), norm.Version),
 		fmt.Sprintf("time zones %.6x", sha256.Sum256(read("../types/zoneinfo.zip"))),
 		fmt.Sprintf("stop words %.6x", sha256.Sum256(read("textsearch/stopwords/*.stop"))),
+		fmt.Sprintf("sample dictionaries %.6x", sha256.Sum256(read("textsearch/samples/*_sample*"))),
 		fmt.Sprintf("hyphens of product numbers %.6x", sha256.Sum256(read("../syscat/data/hyphens.txt"))),
 		"stemmers " + string(regexp.MustCompile(`snowballstem \S+`).Find(read("../../go.mod"))),
 	}

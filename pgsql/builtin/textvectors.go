@@ -89,14 +89,15 @@ func keepRow(e *Env, rows, columns int) error {
 
 // lexemes returns what a dictionary makes of a word, as an array; NULL if it does not know it.
 func lexemesOf(e *Env, d *textsearch.Dictionary, word []byte) (types.Value, error) {
-	lexeme, err := d.Lexeme(word, e.meter)
-	if err != nil || !d.Knows(word, lexeme) {
+	forms, found, err := d.Forms(word, e.meter)
+	if err != nil || !found {
 		return types.Value{}, err
 	}
-	if lexeme == nil {
-		return e.textArray(nil), nil
+	var texts []string
+	for _, f := range forms {
+		texts = append(texts, string(f.Text))
 	}
-	return e.textArray([]string{string(lexeme)}), nil
+	return e.textArray(texts), nil
 }
 
 // debugText shows the tokens of a text and what a configuration makes of them.

@@ -15,9 +15,10 @@ func registerUnaccent(r *registry) {
 		if err != nil {
 			return types.Value{}, err
 		}
-		lexeme, err := d.Lexeme(a[1].Bytes, e.meter)
-		if lexeme == nil || !d.Knows(a[1].Bytes, lexeme) {
-			lexeme = a[1].Bytes
+		forms, found, err := d.Forms(a[1].Bytes, e.meter)
+		lexeme := a[1].Bytes
+		if found && len(forms) > 0 {
+			lexeme = forms[0].Text
 		}
 		return e.text(append(e.buffer(), lexeme...)), err
 	})

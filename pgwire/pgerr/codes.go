@@ -141,6 +141,7 @@ const (
 	ErrorInAssignment                              = "22005"
 	StackedDiagnosticsAccessedWithoutActiveHandler = "0Z002"
 	CaseNotFound                                   = "20000"
+	ConfigFileError                                = "F0000"
 	RaiseException                                 = "P0001"
 	NoDataFound                                    = "P0002"
 	TooManyRows                                    = "P0003"

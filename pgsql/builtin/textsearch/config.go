@@ -2,6 +2,7 @@ package textsearch
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"sync"
@@ -15,14 +16,18 @@ import (
 type Config struct {
 	NoHeadlines bool // its parser was declared without a function for them
 
-	by [kinds][]*Dictionary
+	by         [kinds][]*Dictionary
+	hasPhrases bool // one of them is a thesaurus
 }
 
 // Dictionaries returns those for tokens of a kind.
 func (c *Config) Dictionaries(k Kind) []*Dictionary { return c.by[k] }
 
 // Add appends a dictionary to those of a kind.
-func (c *Config) Add(k Kind, d *Dictionary) { c.by[k] = append(c.by[k], d) }
+func (c *Config) Add(k Kind, d *Dictionary) {
+	_, phrases := d.file.(*thesaurus)
+	c.by[k], c.hasPhrases = append(c.by[k], d), c.hasPhrases || phrases
+}
 
 // Check refuses a configuration that needs a stemmer which there is not.
 func (c *Config) Check() error {
@@ -34,22 +39,6 @@ func (c *Config) Check() error {
 		}
 	}
 	return nil
-}
-
-// normalize returns the normal form of a token, which is nil for a stop word, and whether a dictionary knows it.
-func (c *Config) normalize(t Token, k known, m *types.Meter) (lexeme []byte, found bool, err error) {
-	word := t.Text
-	for _, d := range c.by[t.Kind] {
-		switch lexeme, err = k.lexeme(d, word, m); {
-		case err != nil:
-			return nil, false, err
-		case d.filters:
-			word = lexeme
-		case d.Knows(word, lexeme):
-			return lexeme, true, nil
-		}
-	}
-	return nil, false, nil
 }
 
 func oid(field string) types.OID {
@@ -83,42 +72,24 @@ func ConfigOf(oid types.OID) (*Config, error) {
 	return config, config.by[Word][0].Check() // the others have the same dictionary, or one that works
 }
 
-// known are normal forms that were found before. It may be nil.
-type known map[knownWord][]byte
-
-type knownWord struct {
-	to   *Dictionary
-	word string
-}
-
-func (k known) lexeme(d *Dictionary, word []byte, m *types.Meter) ([]byte, error) {
-	if d.stem == nil || k == nil {
-		return d.Lexeme(word, m)
-	}
-	if lexeme, ok := k[knownWord{d, string(word)}]; ok {
-		return lexeme, m.Charge(wordWork)
-	}
-	lexeme, err := d.Lexeme(word, m)
-	k[knownWord{d, string(word)}] = lexeme
-	return lexeme, err
-}
-
 // lexemes calls each with the normal forms of the words of a text and their places, which are
 // counted on from one. Stop words have a place, but no form. It returns the last place.
-func (c *Config) lexemes(text []byte, place int, k known, m *types.Meter, each func(lexeme []byte, place int) error) (int, error) {
-	err := Tokens(text, m, func(t Token) error {
-		if len(t.Text) > types.LexemeBytesMax {
-			return nil
-		}
-		lexeme, found, err := c.normalize(t, k, m)
+func (c *Config) lexemes(text []byte, place int, k known, m *types.Meter, each func(f Form, place int) error) (int, error) {
+	n := normalizer{config: c, known: k, meter: m}
+	err := n.read(text, func(_ Token, forms []Form, found bool) error {
 		if !found {
-			return err
+			return nil
 		}
 		place++
-		if lexeme == nil {
-			return nil
+		for _, f := range forms {
+			if f.Advances {
+				place++
+			}
+			if err := each(f, place); err != nil {
+				return err
+			}
 		}
-		return each(lexeme, place)
+		return nil
 	})
 	return place, err
 }
@@ -145,8 +116,8 @@ func NewDocument(c *Config, m *types.Meter) *Document {
 // Add takes in a text. Where several are added, no phrase reaches from one into the next.
 func (d *Document) Add(text []byte) error {
 	before := len(d.words)
-	place, err := d.config.lexemes(text, d.place, d.known, d.meter, func(lexeme []byte, place int) error {
-		d.words = append(d.words, documentWord{lexeme, place})
+	place, err := d.config.lexemes(text, d.place, d.known, d.meter, func(f Form, place int) error {
+		d.words = append(d.words, documentWord{f.Text, place})
 		return d.meter.Extend(len(d.words)*sortedBytes, sortedBytes)
 	})
 	if d.place = place; len(d.words) > before {
@@ -190,28 +161,48 @@ func (d *Document) Vector() types.TSVector {
 // each other, or with and stand anywhere. longWords is that of types.ParseTSQuery.
 func (c *Config) Query(text []byte, syntax types.TSSyntax, join types.TSOp, longWords bool, m *types.Meter) (*types.TSQuery, error) {
 	return types.ParseTSQuery(text, syntax, longWords, func(word []byte, weights uint8, prefix bool) (*types.TSQuery, error) {
-		var q *types.TSQuery
-		last := 0
-		add := func(part *types.TSQuery) (err error) {
-			if q == nil {
-				q = part
-				return nil
-			}
-			q, err = types.JoinTSQueries(join, 1, q, part)
-			return err
-		}
-		_, err := c.lexemes(word, 0, known{}, m, func(lexeme []byte, place int) error {
-			for ; last > 0 && last+1 < place; last++ { // of a stop word the place remains
-				if err := add(&types.TSQuery{Op: types.TSStop}); err != nil {
-					return err
-				}
-			}
-			last = place
-			return add(&types.TSQuery{Word: lexeme, Weights: weights, Prefix: prefix})
+		o := operand{join: join}
+		_, err := c.lexemes(word, 0, known{}, m, func(f Form, place int) error {
+			o.add(&types.TSQuery{Word: f.Text, Weights: weights, Prefix: prefix || f.Prefix}, f.Variant, place)
+			return o.err
 		})
-		if q == nil {
-			q = &types.TSQuery{Op: types.TSStop}
-		}
-		return q, err
+		o.endPlace()
+		return cmp.Or(o.places, &types.TSQuery{Op: types.TSStop}), cmp.Or(err, o.err)
 	})
+}
+
+// operand joins the forms that one operand of a query has. Those of a variant are all asked for, and any variant of a place will do.
+type operand struct {
+	join types.TSOp // between places
+
+	// What has been joined so far, each nil if nothing: the places before the last, its variants before the last, and the forms of that.
+	places, variants, forms *types.TSQuery
+	place, variant          int
+	err                     error
+}
+
+func (o *operand) add(form *types.TSQuery, variant, place int) {
+	if place != o.place {
+		for o.endPlace(); o.place > 0 && o.place+1 < place; o.place++ { // of a stop word the place remains
+			o.places = o.joined(o.join, o.places, &types.TSQuery{Op: types.TSStop})
+		}
+	} else if variant != o.variant {
+		o.endVariant()
+	}
+	o.forms, o.place, o.variant = o.joined(types.TSAnd, o.forms, form), place, variant
+}
+
+func (o *operand) endVariant() { o.variants, o.forms = o.joined(types.TSOr, o.variants, o.forms), nil }
+
+func (o *operand) endPlace() {
+	o.endVariant()
+	o.places, o.variants = o.joined(o.join, o.places, o.variants), nil
+}
+
+func (o *operand) joined(op types.TSOp, left, right *types.TSQuery) (q *types.TSQuery) {
+	if left == nil || right == nil || o.err != nil {
+		return cmp.Or(left, right)
+	}
+	q, o.err = types.JoinTSQueries(op, 1, left, right)
+	return q
 }

@@ -63,6 +63,14 @@ type Dictionary struct {
 
 	filters bool // it takes accents away, and hands the word on
 	passes  bool // it knows only its stop words
+
+	file wordFile // nil unless its template reads one
+}
+
+// wordFile is what a dictionary of the template ispell, synonym or thesaurus has read.
+type wordFile interface {
+	// forms returns nil for a word that it does not know.
+	forms(word []byte, m *types.Meter) ([]Form, error)
 }
 
 // OID is that of its row in pg_ts_dict.
@@ -86,7 +94,7 @@ const (
 	stemByteWork = 60
 )
 
-// Lexeme returns the normal form of a word, or nil for a stop word.
+// Lexeme returns the normal form of a word, or nil for a stop word. It is for dictionaries that read no file.
 func (d *Dictionary) Lexeme(word []byte, m *types.Meter) ([]byte, error) {
 	work := wordWork + len(word)
 	if d.stem != nil {
@@ -155,7 +163,11 @@ func lower(word []byte) []byte {
 var dictionaries = sync.OnceValue(func() map[types.OID]*Dictionary {
 	all := map[types.OID]*Dictionary{}
 	for row := range syscat.Select("pg_ts_dict", "oid dictname dictinitoption dicttemplate") {
-		d, err := NewDictionary(oid(row[0]), row[1], oid(row[3]), row[2])
+		d := &Dictionary{oid: oid(row[0]), name: row[1]}
+		given, err := readOptions(oid(row[3]), row[2])
+		if err == nil {
+			err = d.setRules(oid(row[3]), given)
+		}
 		if err != nil {
 			panic("textsearch: " + err.Error()) // a test loads all
 		}

@@ -10,7 +10,7 @@
 //
 // Columns are generated and indexes filled by these functions where the log is applied, so all
 // nodes must give the same lexemes. These follow from the scanner, from the stop words in
-// stopwords, from the stemmers of the module snowballstem in the version that go.mod names, and
+// stopwords, from the dictionaries in samples, from the stemmers of the module snowballstem in the version that go.mod names, and
 // from Go's tables of Unicode. To change one of them is to change what the log means, and needs a
 // version of the cluster (raftlog.Version).
 package textsearch

@@ -47,37 +47,41 @@ func (c *Config) Headline(dst, text []byte, q *types.TSQuery, o HeadlineOptions,
 // read finds the tokens of the text and which of them match.
 func (h *headline) read(text []byte) error {
 	place := 0
-	return Tokens(text, h.meter, func(t Token) error {
-		if len(t.Text) > types.LexemeBytesMax {
-			return nil
-		}
+	n := normalizer{config: h.config, meter: h.meter}
+	return n.read(text, func(t Token, forms []Form, found bool) error {
 		h.list = append(h.list, shown{Token: t})
 		if err := h.meter.Extend(len(h.list)*sortedBytes, sortedBytes); err != nil {
 			return err
 		}
-		lexeme, found, err := h.config.normalize(t, nil, h.meter)
-		if !found {
-			return err
-		}
-		if place++; lexeme == nil {
-			return nil
-		}
-		last := len(h.list) - 1
-		h.list[last].place = min(place, types.TSPlaceMax)
-		for _, word := range h.words {
-			if compareWord(lexeme, word) != 0 {
-				continue
+		last, own := len(h.list)-1, place+1
+		for _, f := range forms {
+			if f.Advances {
+				own++
 			}
-			if h.list[last].match == nil {
-				h.list[last].match = word
-				continue
-			}
-			again := h.list[last]
-			again.match, again.repeated = word, true
-			h.list = append(h.list, again)
+			h.list[last].place = min(own, types.TSPlaceMax)
+			h.mark(last, f.Text)
 		}
-		return h.meter.Charge(len(h.words) * scanWork)
+		if found {
+			place = own
+		}
+		return h.meter.Charge(len(forms) * len(h.words) * scanWork)
 	})
+}
+
+// mark notes the words of the query that a lexeme of a token matches. The token is repeated for each but the first.
+func (h *headline) mark(token int, lexeme []byte) {
+	for _, word := range h.words {
+		if compareWord(lexeme, word) != 0 {
+			continue
+		}
+		if h.list[token].match == nil {
+			h.list[token].match = word
+			continue
+		}
+		again := h.list[token]
+		again.match, again.repeated = word, true
+		h.list = append(h.list, again)
+	}
 }
 
 func (h *headline) interesting(i int) bool { return h.list[i].match != nil && !h.list[i].repeated }

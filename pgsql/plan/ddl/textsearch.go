@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // CreateTSConfig plans CREATE TEXT SEARCH CONFIGURATION.
@@ -109,7 +110,7 @@ func (d *Planner) CreateTSDictionary(s *ast.CreateTSDictionaryStmt) *Change {
 		if option := &s.Options[i]; option.Name == "template" {
 			template = d.textTemplate(d.optionNames(option))
 		} else {
-			options = append(options, [2]string{option.Name, d.optionText(option)})
+			options = append(options, d.dictionaryOption(option))
 		}
 	}
 	if template == 0 {
@@ -138,7 +139,7 @@ func (d *Planner) AlterTSDictionary(s *ast.AlterTSDictionaryStmt) *Change {
 	for i := range s.Options {
 		option := &s.Options[i]
 		if options = slices.DeleteFunc(options, func(old [2]string) bool { return old[0] == option.Name }); option.Arg != nil {
-			options = append(options, [2]string{option.Name, d.optionText(option)})
+			options = append(options, d.dictionaryOption(option))
 		}
 	}
 	d.setDictionary(o, o.Dictionary().Template, options)
@@ -146,13 +147,22 @@ func (d *Planner) AlterTSDictionary(s *ast.AlterTSDictionaryStmt) *Change {
 	return d.Finish()
 }
 
+// dictionaryOption returns the name and the value of an option as the catalog has them. Only a number has no quotes.
+func (d *Planner) dictionaryOption(o *ast.DefElem) [2]string {
+	value := d.optionText(o)
+	if strings.ContainsAny(o.Name+value, ",'=") {
+		d.failf(-1, pgerr.InvalidParameterValue, "invalid value of text search dictionary parameter \"%s\"", o.Name)
+	}
+	if _, number := o.Arg.(ast.DefInt); !number {
+		value = "'" + value + "'"
+	}
+	return [2]string{o.Name, value}
+}
+
 func (d *Planner) setDictionary(o *catalog.Entity, template uint32, options [][2]string) {
 	var list []string
 	for _, option := range options {
-		if strings.ContainsAny(option[0]+option[1], ",'=") {
-			d.failf(-1, pgerr.InvalidParameterValue, "invalid value of text search dictionary parameter \"%s\"", option[0])
-		}
-		list = append(list, option[0]+" = '"+option[1]+"'")
+		list = append(list, option[0]+" = "+option[1])
 	}
 	builtin := template
 	if x := d.names.Catalog.Entity(template); x != nil {
@@ -160,6 +170,9 @@ func (d *Planner) setDictionary(o *catalog.Entity, template uint32, options [][2
 		if builtin = own.Builtin(d.names.Catalog); own.Init == 0 && list != nil {
 			d.failf(-1, pgerr.SyntaxError, "text search template \"%s\" does not accept options", x.Name)
 		}
+	}
+	if builtin == textsearch.IspellTemplate || builtin == textsearch.SynonymTemplate || builtin == textsearch.ThesaurusTemplate {
+		d.needFormat(raftlog.FileDictionaries, "a text search dictionary that reads a file")
 	}
 	o.Definition = catalog.NewDictionary(o.OID, o.Name, template, builtin, strings.Join(list, ", "))
 	d.names.Check(-1, o.Dictionary().Check())
