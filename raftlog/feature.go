@@ -51,6 +51,7 @@ const (
 	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
 	MoreEntities          // the catalog has user-defined operator classes and families, conversions, and text search parsers and templates
 	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
+	MoreHashes            // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
 
 	featureCount
 )
@@ -88,6 +89,7 @@ var formats = [featureCount]Version{
 	OldestViolations:      Version7,
 	MoreEntities:          Version7,
 	FileDictionaries:      Version7,
+	MoreHashes:            Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

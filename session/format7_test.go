@@ -72,3 +72,27 @@ func TestLongSearchWordsWaitForFormat7(t *testing.T) {
 	raiseFormat(t, n)
 	sqltest.Expect(t, a, insert, "")
 }
+
+// Nodes of format 6 could not read these objects, or lack the functions that they call.
+func TestNewObjectsWaitForFormat7(t *testing.T) {
+	t.Parallel()
+	n := sqltest.StartAt(t, 2, raftlog.Version6).Nodes[0]
+	a := n.Connect()
+	statements := []string{
+		`CREATE OPERATOR FAMILY f USING hash`,
+		`CREATE OPERATOR CLASS c FOR TYPE int USING hash AS OPERATOR 1 =`,
+		`CREATE CONVERSION c FOR 'LATIN1' TO 'UTF8' FROM iso8859_1_to_utf8`,
+		`CREATE TEXT SEARCH TEMPLATE t (LEXIZE = dsimple_lexize)`,
+		`CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = synonym, SYNONYMS = synonym_sample)`,
+		`CREATE TABLE parts (n numeric) PARTITION BY HASH (n)`,
+		`CREATE TABLE checked (n numeric CHECK (hash_numeric(n) <> 0))`,
+		`CREATE OPERATOR # (RIGHTARG = numeric, FUNCTION = hash_numeric)`,
+	}
+	for _, sql := range statements {
+		sqltest.Expect(t, a, sql, "ERROR 0A000")
+	}
+	raiseFormat(t, n)
+	for _, sql := range statements {
+		sqltest.Expect(t, a, sql, "")
+	}
+}

@@ -49,10 +49,16 @@ type Function struct {
 	Effects effect.Set
 
 	scalar Scalar
+	since  *raftlog.Feature // that has brought it, if the last release lacks it
 }
 
 // Implemented tells whether a call of f can be emitted.
 func (f *Function) Implemented() bool { return f.SQL != "" }
+
+// AwaitsUpgrade tells whether some nodes may lack f while a format is in force. No call of it may reach the log or the catalog then.
+func (f *Function) AwaitsUpgrade(format raftlog.Version) bool {
+	return f.since != nil && format.Writable() && !format.Has(*f.since)
+}
 
 // Signature returns name(type, type), as PostgreSQL's messages write it.
 func (f *Function) Signature() string {

@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // registerPartitions implements the functions about partitioned tables.
@@ -57,7 +58,7 @@ func partitionTree(e *Env, a []types.Value) (Rows, error) {
 
 // satisfiesHashPartition has the type of each argument before it. It does not look at the table:
 // constraints know no catalog.
-func satisfiesHashPartition(_ *Env, a []types.Value) (types.Value, error) {
+func satisfiesHashPartition(e *Env, a []types.Value) (types.Value, error) {
 	modulus, remainder := a[3].Int64(), a[5].Int64()
 	switch {
 	case a[1].IsNull() || a[3].IsNull() || a[5].IsNull():
@@ -72,7 +73,7 @@ func satisfiesHashPartition(_ *Env, a []types.Value) (types.Value, error) {
 	var hash uint64
 	for key := range slices.Chunk(a[6:], 2) {
 		oid := types.OID(key[0].Int64())
-		if !types.HashesPartitions(oid) {
+		if !types.HashesPartitions(oid) || !types.HashesWhole(oid) && !e.Format.Has(raftlog.MoreHashes) {
 			return types.Value{}, pgerr.Unsupported("hash partitioning by this type is not supported")
 		}
 		hash = types.PartitionHash(hash, oid, key[1])

@@ -199,7 +199,7 @@ func (t *Table) implement(f *Function, key string, impl *implementation) {
 	first := !impl.used
 	impl.used = true
 	name := sqliteName(key)
-	f.Effects = impl.effects
+	f.Effects, f.since = impl.effects, impl.since
 	if impl.scalar == nil && impl.aggregate == nil && impl.set == nil {
 		f.SQL = impl.template
 		return

@@ -38,7 +38,10 @@ func hashedAs(oid OID) OID {
 }
 
 // HashesPartitions tells whether PartitionHash knows a type.
-func HashesPartitions(oid OID) bool { return oid == HashedOID || Hashes(hashedAs(oid)) }
+func HashesPartitions(oid OID) bool { return oid == HashedOID || HashesWhole(oid) || hashesKeys(oid) }
+
+// HashesWhole tells whether the hash of a partition key of a type is that of one string of bytes. The others need a Hasher.
+func HashesWhole(oid OID) bool { return Hashes(hashedAs(oid)) }
 
 // PartitionSeed is the seed with which the columns of partition keys are hashed.
 const PartitionSeed = 0x7A5B22367996DCFD
@@ -53,11 +56,16 @@ func PartitionHash(hash uint64, oid OID, v Value) uint64 {
 	if v.IsNull() {
 		return hash
 	}
-	own := v.Int64()
-	if oid != HashedOID {
-		own = HashExtended(hashedAs(oid), v, PartitionSeed)
+	var own uint64
+	switch {
+	case oid == HashedOID:
+		own = uint64(v.Int64())
+	case HashesWhole(oid):
+		own = uint64(HashExtended(hashedAs(oid), v, PartitionSeed))
+	default:
+		own, _ = Hasher{Extended: true, Seed: PartitionSeed}.Hash(oid, v) // it fails only where HashesPartitions is false
 	}
-	return hash ^ (uint64(own) + offset + hash<<54 + hash>>7)
+	return hash ^ (own + offset + hash<<54 + hash>>7)
 }
 
 // hashedInt4 is what hash_uint32 reads of a number.

@@ -219,6 +219,8 @@ func (a *Analyzer) buildCallForm(c *typeconv.Candidate, name string, args []tree
 func (a *Analyzer) checkFunction(fn *builtin.Function, name string, pos int) {
 	if !fn.Implemented() {
 		a.fail(pos, pgerr.Unsupported("function %s is not supported", fn.Signature()))
+	} else if fn.AwaitsUpgrade(a.names.Options.Format) {
+		a.fail(pos, pgerr.Unsupported("function %s is not supported during an upgrade", fn.Signature()).WithHint("Finish the upgrade of all nodes first."))
 	}
 }
 

@@ -70,6 +70,10 @@ func (d *Planner) mustBeSuperuser(what string) {
 // needFormat refuses what the nodes of the last release could not read, while there may be some.
 func (d *Planner) needFormat(feature raftlog.Feature, what string) {
 	if !d.names.Options.Format.Has(feature) {
-		d.fail(-1, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
+		d.refuseDuringUpgrade(what)
 	}
+}
+
+func (d *Planner) refuseDuringUpgrade(what string) {
+	d.fail(-1, pgerr.Unsupported("%s is not supported during an upgrade", what).WithHint("Finish the upgrade of all nodes first."))
 }
