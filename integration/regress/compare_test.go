@@ -158,9 +158,6 @@ func lines(r Result, volatile []bool) []string {
 			if c < len(volatile) && volatile[c] {
 				continue
 			}
-			if v == "="+database { // current_database() and the catalogs of information_schema
-				v = "=" + onlyDatabase
-			}
 			cells[c] = v
 		}
 		list[i] = strings.Join(cells, "\x00")

@@ -41,6 +41,7 @@ func TestRegress(t *testing.T) {
 	}
 	var mu sync.Mutex // guards r
 	node := harness.Start(t, 1).Nodes[0]
+	node.MustQuery("CREATE DATABASE " + database)
 	setup := &replayed{file: setupFile, player: &player{oids: map[string]string{}}, reasons: reasons, spoiled: map[string]bool{}, tied: map[string][]string{}}
 	setup.replay(t, node, oracle, []string{setupFile})
 	node.Stop()

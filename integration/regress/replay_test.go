@@ -1,7 +1,6 @@
 package regress
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -12,9 +11,6 @@ import (
 	"strings"
 	"time"
 )
-
-// onlyDatabase is the name that the database of a cluster has.
-const onlyDatabase = "postgres"
 
 // answerLimit is the longest wait for an answer of Polyreme.
 const answerLimit = 20 * time.Second
@@ -32,7 +28,7 @@ type player struct {
 // connection is lost.
 func (p *player) play(e Exchange) (Answer, error) {
 	if e.Connect {
-		p.startup = startupTo(onlyDatabase, e.Request)
+		p.startup = e.Request
 		return p.connect()
 	}
 	if p.conn == nil {
@@ -41,13 +37,6 @@ func (p *player) play(e Exchange) (Answer, error) {
 		}
 	}
 	return p.ask(p.request(e), e.Copies)
-}
-
-// startupTo returns a startup message that asks for another database than the suite's.
-func startupTo(name string, message []byte) []byte {
-	changed := bytes.Replace(message, []byte("database\x00"+database+"\x00"), []byte("database\x00"+name+"\x00"), 1)
-	binary.BigEndian.PutUint32(changed, uint32(len(changed)))
-	return changed
 }
 
 func (p *player) connect() (Answer, error) {
