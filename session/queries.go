@@ -37,6 +37,17 @@ func (f *functions) Fetch(cursor string, count int64) (builtin.Result, error) {
 	})
 }
 
+// DescribeCursor implements builtin.Querier.
+func (f *functions) DescribeCursor(cursor string) (builtin.Result, error) {
+	return f.ask(func(h *functionHost) (*plpgsql.Result, error) {
+		c, err := h.cursor(h.ctx, cursor)
+		if err != nil {
+			return nil, err
+		}
+		return &plpgsql.Result{Fields: fieldsOf(c.plan)}, nil
+	})
+}
+
 // ask gets rows while a query runs.
 func (f *functions) ask(get func(*functionHost) (*plpgsql.Result, error)) (all builtin.Result, err error) {
 	err = f.client.Amid(func(ctx context.Context) error {
