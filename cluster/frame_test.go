@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -87,7 +88,7 @@ func TestFaults(t *testing.T) {
 	}
 	sent := &pgerr.Error{Code: pgerr.ObjectInUse, Message: "busy", Hint: "wait"}
 	var got *pgerr.Error
-	if !errors.As(decodeFault(encodeFault(sent)), &got) || *got != *sent {
+	if !errors.As(decodeFault(encodeFault(sent)), &got) || !reflect.DeepEqual(got, sent) {
 		t.Errorf("%v arrives as %v", sent, got)
 	}
 }

@@ -53,6 +53,7 @@ func (s *Session) Parse(ctx context.Context, name, sql string, params []uint32, 
 	planning, done := s.limitPlanning(ctx, sql)
 	defer done()
 	if err := s.parse(planning, name, sql, params); err != nil {
+		s.noticesBefore(err, r)
 		return s.failBatch(ctx, err)
 	}
 	return nil

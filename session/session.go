@@ -145,6 +145,13 @@ func (s *Session) notice(e *pgerr.Error, r *pgwire.Reply) {
 	r.Notice(e)
 }
 
+// noticesBefore sends those that planning gave before it failed.
+func (s *Session) noticesBefore(err error, r *pgwire.Reply) {
+	for _, n := range pgerr.From(err).Notices {
+		s.notice(n, r)
+	}
+}
+
 // noticeRanks orders severities as the values of client_min_messages are.
 var noticeRanks = map[string]int{"DEBUG": 4, "LOG": 5, "NOTICE": 6, "WARNING": 7}
 

@@ -33,6 +33,7 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 		err = txn.Failure(ctx, err)
 		s.client.Fail()
 		r.Settle()
+		s.noticesBefore(err, r)
 	}
 	tx := s.client.Tx()
 	switch {

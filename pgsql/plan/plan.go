@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -208,12 +209,22 @@ func Adopt(list []ddl.Adoption, opt lookup.Options) (_ *Statement, err error) {
 
 // finished completes a plan; what is raised on the way is the error. There may be none.
 func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
+	defer a.keepNotices(&err)
 	defer lookup.Recover(&err)
 	st := plan()
 	if st != nil {
 		a.finish(st)
 	}
 	return st, nil
+}
+
+// keepNotices gives an error the notices that came before it. It is for defer.
+func (a planner) keepNotices(err *error) {
+	if e, ok := errors.AsType[*pgerr.Error](*err); ok && a.names.Found.Notices != nil {
+		own := *e
+		own.Notices = a.names.Found.Notices
+		*err = &own
+	}
 }
 
 // planner makes the plans of statements.

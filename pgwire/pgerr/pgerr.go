@@ -35,6 +35,9 @@ type Error struct {
 	Constraint string
 	Routine    string // of PostgreSQL's source, for the few errors that clients know by it
 
+	// Notices are those of a statement that has failed while it was planned. The session sends them before the error.
+	Notices []*Error
+
 	// Row tells, on this node, which of the rows of a COPY FROM has failed. It counts from 1; 0 is unknown.
 	Row int
 
