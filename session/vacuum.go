@@ -203,13 +203,37 @@ func (v *vacuuming) tables(ctx context.Context, list []ast.VacuumRel) (tables, n
 		}); err != nil {
 			return nil, nil, err
 		}
-		if v.mayMaintain(family[0].Object()) != nil {
-			v.notice(warning(pgerr.Warning, "skipping \"%s\" --- only table or database owner can %s it", family[0].Name, strings.ToLower(v.tag)), v.reply)
-		} else {
-			tables, named = append(tables, family...), append(named, family[0])
+		for _, table := range family { // each partition has an owner of its own
+			if v.mayVacuum(table) {
+				tables = append(tables, table)
+			} else if table == family[0] && table.Key == nil { // it stands for its children
+				break
+			}
 		}
+		named = append(named, family[0])
 	}
 	return tables, named, nil
+}
+
+// mayVacuum tells whether the client may have a table vacuumed or analyzed, and warns it if not.
+func (v *vacuuming) mayVacuum(r *catalog.Relation) bool {
+	if v.mayMaintain(r.Object()) == nil {
+		return true
+	}
+	who := "table or database owner"
+	if r.System && slices.Contains(sharedCatalogs, r.Name) {
+		who = "superuser"
+	} else if r.Schema == catalog.PgCatalogOID {
+		who = "superuser or database owner"
+	}
+	v.notice(warning(pgerr.Warning, "skipping \"%s\" --- only %s can %s it", r.Name, who, strings.ToLower(v.tag)), v.reply)
+	return false
+}
+
+// sharedCatalogs are those that belong to no one database.
+var sharedCatalogs = []string{
+	"pg_auth_members", "pg_authid", "pg_database", "pg_db_role_setting", "pg_parameter_acl", "pg_replication_origin",
+	"pg_shdepend", "pg_shdescription", "pg_shseclabel", "pg_subscription", "pg_tablespace",
 }
 
 // visit takes the lock of a table and returns it as it is then, nil where it is skipped. Only of one that
