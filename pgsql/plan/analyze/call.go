@@ -141,18 +141,23 @@ func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string
 	return c, args, nil
 }
 
-// callByField is x.name as a way to say name(x), or nil.
-func (a *Analyzer) callByField(x tree.Expr, name string, pos int) tree.Expr {
+// callByField is x.name as a way to say name(x), or nil. Without a scope the function cannot return a set.
+func (a *Analyzer) callByField(s *Scope, x tree.Expr, name string, pos int) tree.Expr {
 	call := &ast.FuncCall{At: ast.NoPos, Name: []string{name}}
 	if !a.names.Takes(call, tree.RowType(x)) {
 		return nil
 	}
 	c, _ := a.names.Function(call, []types.OID{tree.RowType(x)}, nil)
-	if c == nil || c.Fn.Kind != 'f' || c.Fn.ReturnsSet {
+	if c == nil || c.Fn.Kind != 'f' || c.Fn.ReturnsSet && s == nil {
 		return nil
 	}
 	a.FieldCalls = true
-	return a.buildCall(c, name, []tree.Expr{x}, pos)
+	x = a.buildCall(c, name, []tree.Expr{x}, pos)
+	if c.Fn.ReturnsSet {
+		a.called(c.Fn)
+		return a.setCall(s, call, x)
+	}
+	return x
 }
 
 // reorder puts named arguments in the order of the parameters; places to be

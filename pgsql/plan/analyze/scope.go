@@ -269,7 +269,7 @@ func (a *Analyzer) qualifiedColumn(s *Scope, schema, rel, name string, pos int) 
 		}
 	}
 	if it.Entry != nil && a.names.HasFunction(name) {
-		if x := a.callByField(a.wholeRow(s, it, pos), name, pos); x != nil {
+		if x := a.callByField(s, a.wholeRow(s, it, pos), name, pos); x != nil {
 			return x
 		}
 	}

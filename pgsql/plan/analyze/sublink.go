@@ -236,7 +236,7 @@ func subscriptSteps(path []ast.Indirection) (n int) {
 func (a *Analyzer) field(x tree.Expr, name string, pos int) tree.Expr {
 	row, ok := a.fields(x)
 	if !ok || !slices.Contains(row.Names, name) {
-		if call := a.callByField(x, name, pos); call != nil {
+		if call := a.callByField(nil, x, name, pos); call != nil {
 			return call
 		}
 	}
