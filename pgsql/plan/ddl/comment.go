@@ -92,3 +92,10 @@ func (d *Planner) SetComment(class, oid uint32, sub int32, text string) {
 	d.commented = catalog.Address{Class: class, OID: oid, Sub: sub}
 	d.Edit.SetComment(class, oid, sub, text)
 }
+
+// copyComment gives a new object the comment of another of its class.
+func (d *Planner) copyComment(class, from, to uint32) {
+	if text := d.names.Catalog.Comment(class, from, 0); text != "" {
+		d.Edit.SetComment(class, to, 0, text)
+	}
+}

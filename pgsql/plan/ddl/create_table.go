@@ -83,7 +83,13 @@ type newTable struct {
 	schema *catalog.Schema
 	later  []pending // constraints, added when all columns are known
 	// indexedLike are the tables of LIKE whose indexes it gets, after its own keys.
-	indexedLike []*catalog.Relation
+	indexedLike []indexSource
+}
+
+// indexSource is a table whose indexes LIKE copies, perhaps with their comments.
+type indexSource struct {
+	*catalog.Relation
+	comments bool
 }
 
 // pending is a constraint and the column that it was written at, or "".
@@ -457,9 +463,10 @@ func (t *newTable) like(l *ast.TableLike) {
 	if has(ast.LikeConstraints) {
 		for _, k := range from.Constraints {
 			if k.Kind == catalog.Check {
-				t.Edit.NewConstraint(t.r, &catalog.Constraint{
-					Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit,
-				})
+				own := &catalog.Constraint{Name: k.Name, Kind: k.Kind, Columns: t.r.Renumber(from, k.Columns), Expr: k.Expr, Validated: true, NoInherit: k.NoInherit}
+				if t.Edit.NewConstraint(t.r, own); has(ast.LikeComments) {
+					t.copyComment(catalog.PgConstraintOID, k.OID, own.OID)
+				}
 			}
 		}
 	}
@@ -467,7 +474,7 @@ func (t *newTable) like(l *ast.TableLike) {
 		t.copyStatistics(t.r, from, has(ast.LikeComments))
 	}
 	if has(ast.LikeIndexes) {
-		t.indexedLike = append(t.indexedLike, from)
+		t.indexedLike = append(t.indexedLike, indexSource{from, has(ast.LikeComments)})
 	}
 }
 
@@ -478,7 +485,9 @@ func (t *newTable) copyIndexes() {
 			t.failf(-1, pgerr.InvalidTableDefinition, "multiple primary keys for table \"%s\" are not allowed", t.r.Name)
 		}
 		for _, i := range from.Indexes {
-			t.copyIndex(t.r, from, i)
+			if own := t.copyIndex(t.r, from.Relation, i); from.comments {
+				t.copyComment(catalog.PgClassOID, i.OID, own.OID)
+			}
 		}
 	}
 }
