@@ -72,7 +72,13 @@ func (p *parser) otherStmt() ast.Stmt {
 	case kwSecurity:
 		p.advance()
 		p.expect(kwLabel)
-		return p.unsupported("SECURITY LABEL")
+		s := &ast.SecurityLabelStmt{}
+		if p.accept(kwFor) {
+			s.Provider = p.wordOrString()
+		}
+		p.expect(kwOn)
+		p.unsupported("SECURITY LABEL") // only a provider would look at the object and the label
+		return s
 	case kwImport:
 		p.advance()
 		p.expectAll(kwForeign, kwSchema)

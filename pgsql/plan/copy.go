@@ -184,10 +184,11 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	r := a.analyzer.RelationEntry(sc, rel)
 	in := &tree.Insert{With: &tree.Query{Level: &sc.Level}, Target: r}
 	in.Columns = a.copyColumns(rel, s.Columns)
-	if r.Access = a.names.Access(rel); a.analyzer.Policies(r).Binds() {
+	r.Access = a.names.Access(rel)
+	r.Access.Need(acl.Insert)
+	if a.names.Permit(); a.analyzer.Policies(r).Binds() {
 		a.fail(-1, pgerr.Unsupported("COPY FROM not supported with row-level security").WithHint("Use INSERT statements instead."))
 	}
-	r.Access.Need(acl.Insert)
 	var row []tree.Expr
 	for i, c := range in.Columns {
 		r.Access.Need(acl.Insert, c.Num)

@@ -123,6 +123,7 @@ func adminKinds() []kind {
 		administers("ALTER DEFAULT PRIVILEGES", admin.Planner.AlterDefaults),
 		administers("DROP OWNED", admin.Planner.DropOwned),
 		administers("REASSIGN OWNED", admin.Planner.ReassignOwned),
+		administers("SECURITY LABEL", admin.Planner.SecurityLabel),
 		administers("COMMENT", admin.Planner.Comment),
 		administersAs(func(s *ast.GrantStmt) string { return either(s.Grant, "GRANT", "REVOKE") }, admin.Planner.Grant),
 		administersAs(func(s *ast.GrantRoleStmt) string { return either(s.Grant, "GRANT ROLE", "REVOKE ROLE") }, admin.Planner.GrantRole),

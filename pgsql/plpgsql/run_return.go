@@ -265,6 +265,9 @@ func (c *call) returnQuery(ctx context.Context, s *returnQuery) error {
 	defer got.close()
 	if got.Fields == nil {
 		command, _, _ := strings.Cut(strings.TrimSpace(e.text), " ")
+		if strings.EqualFold(command, "select") { // no other gives no rows
+			command = "SELECT INTO"
+		}
 		return pgerr.New(pgerr.SyntaxError, "%s query does not return tuples", strings.ToUpper(command))
 	}
 	if want := c.fields(); want == nil {

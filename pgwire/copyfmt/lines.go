@@ -181,7 +181,7 @@ func (l *lines) matchHeader() error {
 	}
 	for i, f := range l.fields {
 		if f == nil {
-			return bad("column name mismatch in header line field %d: got null value (%q), expected %q", i+1, l.options.Null, l.names[i])
+			return bad("column name mismatch in header line field %d: got null value (\"%s\"), expected \"%s\"", i+1, l.options.Null, l.names[i])
 		}
 		if string(f) != l.names[i] {
 			return bad("column name mismatch in header line field %d: got %q, expected %q", i+1, string(f), l.names[i])

@@ -20,6 +20,11 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 		d.mode, d.names[0].mode = locks.Share, locks.Share
 	}
 	all := slices.Concat(st.ReadsRelations, st.Changes)
+	if s, ok := stmt.(*ast.RenameStmt); ok && s.Object == ast.ObjectIndex {
+		if r := l.find(s.Rel, all); r != nil && r.Index == nil { // ALTER INDEX also renames other relations, which need the strong lock
+			d.mode, d.names[0].mode = locks.AccessExclusive, locks.AccessExclusive
+		}
+	}
 	for _, name := range d.names {
 		switch r := l.find(name.rel, all); {
 		case r == nil:

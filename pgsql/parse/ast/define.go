@@ -35,6 +35,9 @@ type CreateConversionStmt struct {
 	Default        bool
 }
 
+// SecurityLabelStmt is SECURITY LABEL. Provider is "" where it names none.
+type SecurityLabelStmt struct{ Provider string }
+
 // CreateStatsStmt is CREATE STATISTICS.
 type CreateStatsStmt struct {
 	Name        []string
@@ -101,3 +104,4 @@ type RuleStmt struct {
 
 func (*RuleStmt) stmt()             {}
 func (*CreateConversionStmt) stmt() {}
+func (*SecurityLabelStmt) stmt()    {}

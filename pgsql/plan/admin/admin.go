@@ -143,3 +143,12 @@ func (p Planner) connectionLimit(arg ast.DefArg) int64 {
 	}
 	return int64(n)
 }
+
+// SecurityLabel fails as it does in a PostgreSQL without a label provider. These are libraries in C.
+func (p Planner) SecurityLabel(s *ast.SecurityLabelStmt) *ddl.Change {
+	if s.Provider != "" {
+		p.failf(-1, pgerr.InvalidParameterValue, "security label provider \"%s\" is not loaded", s.Provider)
+	}
+	p.failf(-1, pgerr.InvalidParameterValue, "no security label providers have been loaded")
+	return nil
+}

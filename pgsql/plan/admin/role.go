@@ -57,6 +57,9 @@ func (p Planner) CreateRole(s *ast.CreateRoleStmt) *ddl.Change {
 		p.addMember(group, r, p.names.Role().OID, false)
 	}
 	for _, list := range []string{"adminmembers", "rolemembers"} {
+		if members, _ := options[list].(ast.DefList); slices.ContainsFunc(members, func(m ast.DefArg) bool { return m.(ast.DefRole).Role.Name == r.Name }) {
+			p.addMember(r, r, p.names.Role().OID, false) // it fails
+		}
 		for _, member := range p.roles(options[list]) {
 			p.addMember(r, member, p.names.Role().OID, list == "adminmembers")
 		}

@@ -141,7 +141,9 @@ func (d *Planner) keyColumns(r *catalog.Relation, def *ast.Constraint, names []s
 	var columns []int16
 	for _, name := range names {
 		c := r.Column(name)
-		if c == nil {
+		if c == nil && def.Kind == ast.ConstraintPrimary && d.names.Catalog.RelationByOID(r.OID) != nil && !slices.Contains(def.Including, name) {
+			d.column(r, name) // it fails as SET NOT NULL does, which PostgreSQL runs first
+		} else if c == nil {
 			d.failf(def.Pos(), pgerr.UndefinedColumn, "column \"%s\" named in key does not exist", name)
 		}
 		if slices.Contains(columns, c.Num) {

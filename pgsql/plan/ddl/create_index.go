@@ -82,12 +82,12 @@ func (d *Planner) checkMethod(index *catalog.Index, s *ast.IndexStmt) {
 		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", index.Method)
 	}
 	method := builtin.AccessMethodNamed(index.Method)
+	if len(s.Including) > 0 && !method.CanInclude {
+		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support included columns", index.Method)
+	}
 	// Released databases may have an SP-GiST index of several columns, and their dumps have to load.
 	if len(s.Elems) > 1 && !method.CanMultiColumn && index.Method != "spgist" {
 		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support multicolumn indexes", index.Method)
-	}
-	if len(s.Including) > 0 && !method.CanInclude {
-		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support included columns", index.Method)
 	}
 	if index.Unique && !method.CanUnique {
 		d.failf(-1, pgerr.FeatureNotSupported, "access method \"%s\" does not support unique indexes", index.Method)

@@ -284,7 +284,7 @@ func (d *Planner) findKind(rv *ast.RangeVar, kind byte, what string, missingOk b
 	if missingOk {
 		r := d.names.FindRelation(rv)
 		if r == nil {
-			d.names.Notice(pgerr.UndefinedTable, "relation \"%s\" does not exist, skipping", rv.Name)
+			d.names.Notice(pgerr.SuccessfulCompletion, "relation \"%s\" does not exist, skipping", rv.Name)
 			return nil
 		}
 	}

@@ -13,6 +13,9 @@ import (
 
 // Drop plans DROP of what is in a database, but for policies.
 func (d *Planner) Drop(s *ast.DropStmt) *Change {
+	if len(s.Owner) > 1 && !s.MissingOk {
+		d.schemaNamed(RangeVarOf(s.Owner).Schema)
+	}
 	_, absent := absentKinds[s.Object]
 	switch {
 	case absent:

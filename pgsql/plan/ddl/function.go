@@ -199,6 +199,9 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 		}
 		return found[0]
 	case o.Unspecified && len(found) > 1:
+		if object == ast.ObjectRoutine {
+			word = "routine"
+		}
 		d.fail(-1, pgerr.New(pgerr.AmbiguousFunction, "%s name \"%s\" is not unique", word, name).
 			WithHint("Specify the argument list to select the %s unambiguously.", word))
 	case len(found) > 1 && found[0].SchemaOID == found[1].SchemaOID && len(o.Params) == len(o.Args): // one with its OUT arguments, one without

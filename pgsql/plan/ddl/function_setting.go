@@ -14,7 +14,7 @@ func SettingValue(t *ast.VariableSetStmt) (value string, isDefault bool, err err
 	if t.Kind == ast.VarSetDefault || t.Kind == ast.VarReset {
 		return "", true, nil
 	}
-	quoteEach := strings.EqualFold(t.Name, "search_path")
+	quoteEach := listsNames(t.Name)
 	parts := make([]string, 0, len(t.Args))
 	for _, arg := range t.Args {
 		part, err := settingText(t.Name, arg)
@@ -33,11 +33,16 @@ func SettingValue(t *ast.VariableSetStmt) (value string, isDefault bool, err err
 }
 
 func isListSetting(name string) bool {
+	return listsNames(name) || strings.EqualFold(name, "datestyle") || strings.Contains(name, ".")
+}
+
+// listsNames tells whether the value of a setting is a list of names, which are quoted as identifiers are.
+func listsNames(name string) bool {
 	switch strings.ToLower(name) {
-	case "search_path", "datestyle":
+	case "search_path", "temp_tablespaces", "local_preload_libraries", "session_preload_libraries":
 		return true
 	}
-	return strings.Contains(name, ".")
+	return false
 }
 
 func settingText(name string, arg ast.Expr) (string, error) {

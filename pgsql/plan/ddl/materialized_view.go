@@ -42,7 +42,7 @@ func (d *Planner) RefreshMaterializedView(s *ast.RefreshMatViewStmt) *Change {
 func (d *Planner) checkConcurrently(s *ast.RefreshMatViewStmt, r *catalog.Relation) {
 	switch {
 	case s.WithNoData:
-		d.failf(-1, pgerr.SyntaxError, "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together")
+		d.failf(-1, pgerr.SyntaxError, "CONCURRENTLY and WITH NO DATA options cannot be used together")
 	case r.View.Empty:
 		d.failf(-1, pgerr.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
 	}

@@ -96,7 +96,12 @@ func (b bounding) list() {
 
 func (b bounding) span() {
 	from, to := b.written.From, b.written.To
-	b.From, b.To = b.end("FROM", from), b.end("TO", to)
+	for i, word := range [...]string{"FROM", "TO"} {
+		if len([][]ast.Expr{from, to}[i]) != len(b.key) {
+			b.failf(-1, pgerr.InvalidTableDefinition, "%s must specify exactly one value per partitioning column", word)
+		}
+	}
+	b.From, b.To = b.end(from), b.end(to)
 	at := func(end []ast.Expr, order int) int { return end[max(order, -order, 1)-1].Pos() }
 	if order := b.Order(b.From, b.To); order >= 0 {
 		show := catalog.Printer{Catalog: b.names.Catalog}
@@ -115,10 +120,7 @@ func (b bounding) span() {
 }
 
 // end reads FROM or TO.
-func (b bounding) end(word string, list []ast.Expr) (end []catalog.Datum) {
-	if len(list) != len(b.key) {
-		b.failf(-1, pgerr.InvalidTableDefinition, "%s must specify exactly one value per partitioning column", word)
-	}
+func (b bounding) end(list []ast.Expr) (end []catalog.Datum) {
 	for i, e := range list {
 		var d catalog.Datum
 		if ref, ok := e.(*ast.ColumnRef); ok && len(ref.Names) == 1 {

@@ -65,7 +65,11 @@ func (d *Planner) alterTarget(rv *ast.RangeVar, object ast.ObjectType, missingOk
 }
 
 func (d *Planner) renameRelation(s *ast.RenameStmt) *Change {
-	r := d.alterTarget(s.Rel, s.Object, s.MissingOk)
+	kind := s.Object
+	if kind == ast.ObjectIndex { // like ALTER TABLE, it renames a relation of any kind
+		kind = ast.ObjectTable
+	}
+	r := d.alterTarget(s.Rel, kind, s.MissingOk)
 	if r == nil {
 		return d.Nothing()
 	}

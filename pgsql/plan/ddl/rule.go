@@ -80,6 +80,9 @@ func (d *Planner) dropRule(s *ast.DropStmt) *Change {
 
 func (d *Planner) renameRule(s *ast.RenameStmt) *Change {
 	on := d.names.NamedRelation(lookup.WithoutPlace(s.Rel))
+	if s.Sub == "_RETURN" && on.View != nil {
+		d.failf(-1, pgerr.InvalidObjectDefinition, "renaming an ON SELECT rule is not allowed")
+	}
 	r := d.rule(on, s.Sub)
 	if d.findRule(on, s.NewName) != nil || s.NewName == "_RETURN" {
 		d.failf(-1, pgerr.DuplicateObject, "rule \"%s\" for relation \"%s\" already exists", s.NewName, on.Name)

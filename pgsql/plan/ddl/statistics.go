@@ -23,8 +23,10 @@ const (
 // CreateStatistics plans CREATE STATISTICS.
 func (d *Planner) CreateStatistics(s *ast.CreateStatsStmt) *Change {
 	from, ok := s.From[0].(*ast.RangeVar)
-	if !ok || len(s.From) != 1 {
+	if len(s.From) != 1 {
 		d.failf(-1, pgerr.FeatureNotSupported, "only a single relation is allowed in CREATE STATISTICS")
+	} else if !ok {
+		d.failf(-1, pgerr.FeatureNotSupported, "CREATE STATISTICS only supports relation names in the FROM clause")
 	}
 	r, rv := d.names.NamedRelation(lookup.WithoutPlace(from)), RangeVarOf(s.Name)
 	if r.Kind != catalog.KindTable && r.Kind != catalog.KindMatview {

@@ -133,7 +133,9 @@ func (d *Planner) tuneIndexColumn(found *catalog.Relation, c *ast.AlterTableCmd)
 	if num > len(found.Columns) {
 		d.failf(-1, pgerr.UndefinedColumn, "column number %d of relation \"%s\" does not exist", num, found.Name)
 	}
-	if name := found.Columns[num-1].Name; num > len(index.Columns) || index.Columns[num-1].Expr == "" {
+	if name := found.Columns[num-1].Name; num > len(index.Columns) {
+		d.failf(-1, pgerr.FeatureNotSupported, "cannot alter statistics on included column \"%s\" of index \"%s\"", name, found.Name)
+	} else if index.Columns[num-1].Expr == "" {
 		d.fail(-1, pgerr.New(pgerr.FeatureNotSupported, "cannot alter statistics on non-expression column \"%s\" of index \"%s\"", name, found.Name).
 			WithHint("Alter statistics on table column instead."))
 	}
