@@ -49,7 +49,7 @@ const (
 	MergedArchiveLog      // the writer of the archive merges small segments of the log, and removes them
 	OutdatedRequests      // a request for locks says on which state its rows were found
 	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
-	MoreEntities          // the catalog has user-defined operator classes and families, conversions, and text search parsers and templates
+	MoreEntities          // the catalog has user-defined operator classes and families, conversions, table access methods, and text search parsers and templates
 	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
 	MoreHashes            // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
 

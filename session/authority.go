@@ -38,6 +38,10 @@ func (s *Session) changedSetting(state *settings.State, name, value string, isDe
 		if err := s.checkTablespaces(key, value); err != nil {
 			return nil, err
 		}
+	case !isDefault && key == "default_table_access_method" && value != "":
+		if err := s.checkTableMethod(value); err != nil {
+			return nil, err
+		}
 	case !isDefault && key == textConfigSetting:
 		return s.withTextConfig(state, value)
 	case settings.ForAll(name) != nil:

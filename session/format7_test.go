@@ -81,6 +81,7 @@ func TestNewObjectsWaitForFormat7(t *testing.T) {
 	statements := []string{
 		`CREATE OPERATOR FAMILY f USING hash`,
 		`CREATE OPERATOR CLASS c FOR TYPE int USING hash AS OPERATOR 1 =`,
+		`CREATE ACCESS METHOD m TYPE TABLE HANDLER heap_tableam_handler`,
 		`CREATE CONVERSION c FOR 'LATIN1' TO 'UTF8' FROM iso8859_1_to_utf8`,
 		`CREATE TEXT SEARCH TEMPLATE t (LEXIZE = dsimple_lexize)`,
 		`CREATE TEXT SEARCH DICTIONARY d (TEMPLATE = synonym, SYNONYMS = synonym_sample)`,

@@ -110,3 +110,16 @@ func (s *Session) moveIndexes(ctx context.Context, p *portal, r *catalog.Relatio
 func isBelow(cat *catalog.Catalog, i *catalog.Index, above uint32) bool {
 	return i.OID == above || i.Parent == above || i.Parent != 0 && isBelow(cat, cat.Index(i.Parent), above)
 }
+
+// checkTableMethod refuses a value of default_table_access_method that names none.
+func (s *Session) checkTableMethod(name string) error {
+	cat, _ := s.authority()
+	switch _, err := cat.TableMethodNamed(name); {
+	case err == nil:
+		return nil
+	case err.Code != pgerr.UndefinedObject:
+		return err
+	}
+	return pgerr.New(pgerr.InvalidParameterValue, "invalid value for parameter \"default_table_access_method\": \"%s\"", name).
+		WithDetail("Table access method \"%s\" does not exist.", name)
+}

@@ -62,6 +62,7 @@ var entityKinds = []entityKind{
 	{PgOpclassOID, "operator class", 0, pgOpclass, readOperatorClass},
 	{PgAmopOID, "operator", 0, pgAmop, readFamilyMember},
 	{PgAmprocOID, "function", 0, pgAmproc, readFamilyMember},
+	{PgAmOID, "access method", 0, pgAm, readTableMethod},
 	{PgConversionOID, "conversion", 0, pgConversion, readConversion},
 	{PgTSParserOID, "text search parser", 0, pgTSParser, readTextParser},
 	{PgTSTemplateOID, "text search template", 0, pgTSTemplate, readTextTemplate},

@@ -217,7 +217,7 @@ func (l *loader) schema(oid uint32) *Schema {
 // classColumns are what readClasses and readIndexes read of pg_class.
 const classColumns = `oid, relname, relnamespace, reltype, relowner, relpersistence, relkind, relnatts, reloptions,
 	relhastriggers, relispopulated, relrowsecurity, relforcerowsecurity, relhassubclass, relpartbound,
-	relreplident, relminmxid, relhasrules, reltablespace, reloftype, relhasindex`
+	relreplident, relminmxid, relhasrules, reltablespace, reloftype, relhasindex, relam`
 
 func (l *loader) readClasses() error {
 	err := l.changed(classColumns, "pg_class ON oid = relation", func(v []types.Value) error {
@@ -264,6 +264,9 @@ func (l *loader) class(v []types.Value) (*Relation, error) {
 	r.HasRules, r.HadIndexes = r.Kind == KindTable && v[17].Bool(), v[20].Bool()
 	if r.KeysDisabled = v[16].Int64() == keysDisabledMultiXact; r.Stored() && r.Foreign == nil && charOf(v[15]) != 'd' {
 		r.ReplicaIdentity = charOf(v[15])
+	}
+	if method := oidOf(v[21]); r.Stored() && method != HeapAccessMethodOID {
+		r.Method = method
 	}
 	if r.Kind == KindMatview {
 		r.View = &View{Empty: !v[10].Bool()}

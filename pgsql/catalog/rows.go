@@ -154,7 +154,7 @@ func (w *rowWriter) class(r *Relation) {
 	pages, tuples, identity := 0, 0.0, byte('n')
 	switch r.Kind {
 	case KindTable, KindMatview:
-		am, filenode, tuples, identity = HeapAccessMethodOID, r.OID, -1, cmp.Or(r.ReplicaIdentity, 'd')
+		am, filenode, tuples, identity = cmp.Or(r.Method, HeapAccessMethodOID), r.OID, -1, cmp.Or(r.ReplicaIdentity, 'd')
 	case KindIndex:
 		am, filenode, pages = AccessMethodOID(r.Index.Method), r.OID, 1
 	case KindSequence:
@@ -184,6 +184,9 @@ func (w *rowWriter) class(r *Relation) {
 		number(checks), flag(r.View != nil || r.HasRules), flag(r.HasTriggers), flag(r.HasSubclass),
 		flag(r.RowSecurity.Enabled), flag(r.RowSecurity.Forced), flag(r.View == nil || !r.View.Empty),
 		char(identity), flag(r.isPartition()), zero, zero, number(multiXact), null, textArray(r.Options), expr(r.Bound.text()))
+	if r.Stored() && r.Method != 0 {
+		w.depend(PgClassOID, r.OID, 0, PgAmOID, r.Method, 0, 'n')
+	}
 	if r.OfType != 0 {
 		w.depend(PgClassOID, r.OID, 0, PgTypeOID, r.OfType, 0, 'n')
 	}

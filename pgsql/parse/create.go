@@ -100,7 +100,7 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createTextSearch()
 	case kwAccess:
 		p.expectAll(kwAccess, kwMethod)
-		return p.unsupported("CREATE ACCESS METHOD")
+		return p.createAccessMethod()
 	case kwEvent:
 		p.expectAll(kwEvent, kwTrigger)
 		return p.createEventTrigger()

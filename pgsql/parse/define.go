@@ -95,6 +95,18 @@ func (p *parser) createCast() ast.Stmt {
 	return s
 }
 
+// createAccessMethod parses CREATE ACCESS METHOD after its words.
+func (p *parser) createAccessMethod() ast.Stmt {
+	s := &ast.CreateAmStmt{Name: p.colID()}
+	p.expect(kwType)
+	if s.Index = p.accept(kwIndex); !s.Index {
+		p.expect(kwTable)
+	}
+	p.expect(kwHandler)
+	s.Handler = p.anyName()
+	return s
+}
+
 // createConversion parses CREATE CONVERSION after its word.
 func (p *parser) createConversion(isDefault bool) ast.Stmt {
 	s := &ast.CreateConversionStmt{Name: p.anyName(), Default: isDefault}

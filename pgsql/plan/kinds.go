@@ -50,6 +50,7 @@ func allKinds() []kind {
 		changes("CREATE OPERATOR CLASS", (*ddl.Planner).CreateOpClass),
 		changes("CREATE OPERATOR FAMILY", (*ddl.Planner).CreateOpFamily),
 		changes("ALTER OPERATOR FAMILY", (*ddl.Planner).AlterOpFamily),
+		changes("CREATE ACCESS METHOD", (*ddl.Planner).CreateAccessMethod),
 		changes("CREATE CONVERSION", (*ddl.Planner).CreateConversion),
 		changes("CREATE CAST", (*ddl.Planner).CreateCast),
 		changes("CREATE STATISTICS", (*ddl.Planner).CreateStatistics),

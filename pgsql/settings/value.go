@@ -227,10 +227,11 @@ func checkDuration(value string) (string, error) {
 	return (time.Duration(integer(n)) * time.Millisecond).String(), nil
 }
 
+// checkAccessMethod leaves it to the session to look up the name.
 func checkAccessMethod(value string) (string, error) {
-	if value != "heap" {
+	if value == "" {
 		e := &pgerr.Error{Code: pgerr.InvalidParameterValue}
-		return "", e.WithDetail("Table access method %q does not exist.", value)
+		return "", e.WithDetail("default_table_access_method cannot be empty.")
 	}
 	return value, nil
 }

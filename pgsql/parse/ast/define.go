@@ -28,6 +28,13 @@ type CreateCastStmt struct {
 	Method, Context byte
 }
 
+// CreateAmStmt is CREATE ACCESS METHOD.
+type CreateAmStmt struct {
+	Name    string
+	Index   bool // else it is for tables
+	Handler []string
+}
+
 // CreateConversionStmt is CREATE CONVERSION.
 type CreateConversionStmt struct {
 	Name, Function []string
@@ -105,3 +112,4 @@ type RuleStmt struct {
 func (*RuleStmt) stmt()             {}
 func (*CreateConversionStmt) stmt() {}
 func (*SecurityLabelStmt) stmt()    {}
+func (*CreateAmStmt) stmt()         {}

@@ -75,7 +75,7 @@ func (p Planner) become(role uint32) {
 }
 
 // findEntity is findObject for an entity. A cast has no owner: it belongs to those of its types, which is checked here.
-// So is that only superusers change the parsers and templates of text search.
+// Other entities without an owner, such as access methods, belong to superusers.
 func (p Planner) findEntity(n namedObject) *catalog.Object {
 	defer p.names.Quietly()()
 	x := p.ddl.FindEntity(n.kind, n.names, n.function, true)
@@ -84,7 +84,7 @@ func (p Planner) findEntity(n namedObject) *catalog.Object {
 	}
 	if k, ok := x.Definition.(*catalog.Cast); ok {
 		p.ddl.OwnCast(k)
-	} else if (n.kind == ast.ObjectTSParser || n.kind == ast.ObjectTSTemplate) && !p.names.Role().Superuser {
+	} else if x.Owner == 0 && !p.names.Role().Superuser {
 		p.deny("must be superuser")
 	}
 	return p.names.Catalog.Object(x.Class, x.OID)

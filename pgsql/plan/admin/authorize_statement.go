@@ -19,7 +19,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt, *ast.CreateConversionStmt: // by Change
 	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt,
-		*ast.CreateOpClassStmt, *ast.CreateOpFamilyStmt, *ast.AlterOpFamilyStmt, *ast.CreateTSParserStmt, *ast.CreateTSTemplateStmt: // by their planners
+		*ast.CreateOpClassStmt, *ast.CreateOpFamilyStmt, *ast.AlterOpFamilyStmt, *ast.CreateTSParserStmt, *ast.CreateTSTemplateStmt, *ast.CreateAmStmt: // by their planners
 	case *ast.ServerStmt:
 		if !s.Create {
 			p.own(p.findObject(namedObject{kind: ast.ObjectForeignServer, names: []string{s.Name}}))
@@ -38,6 +38,9 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 			p.deny("must be superuser")
 		}
 		o := p.findObject(n)
+		if s, ok := stmt.(*ast.CommentStmt); ok && o != nil && s.Object == ast.ObjectTableConstraint {
+			o.Word = "relation"
+		}
 		p.own(o)
 		if _, index := stmt.(*ast.IndexStmt); index && o != nil {
 			p.names.Require(acl.Create, catalog.PgNamespaceOID, o.Schema)

@@ -15,7 +15,6 @@ type absentKind struct {
 }
 
 var absentKinds = map[ast.ObjectType]absentKind{
-	ast.ObjectAccessMethod: {"access method", "pg_am", "amname"},
 	ast.ObjectLanguage:     {"language", "pg_language", "lanname"},
 	ast.ObjectSubscription: {word: "subscription"},
 	ast.ObjectTransform:    {word: "transform"},

@@ -23,6 +23,7 @@ func (d *Planner) AlterTable(s *ast.AlterTableStmt) *Change {
 		d.checkAction(found, &s.Cmds[i])
 		d.checkUntyped(found, &s.Cmds[i])
 	}
+	d.checkOneMethod(s.Cmds)
 	if found.Kind != catalog.KindTable {
 		d.alterOther(found, s)
 		return d.Finish()

@@ -57,6 +57,7 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 	t.setDefaults()
 	d.completeChild(t.r, s)
 	d.placeTable(t.r, s.Tablespace)
+	d.setTableMethod(t.r, s.AccessMethod)
 	t.addConstraints()
 	d.childCreated(t.r)
 	if d.materialized != nil {
@@ -68,11 +69,8 @@ func (d *Planner) CreateTable(s *ast.CreateStmt) *Change {
 
 // checkCreateForm refuses the forms of CREATE TABLE that are not there.
 func (d *Planner) checkCreateForm(s *ast.CreateStmt) {
-	switch {
-	case s.PartitionBy != nil && s.AccessMethod != "":
+	if s.PartitionBy != nil && s.AccessMethod != "" {
 		d.failf(-1, pgerr.FeatureNotSupported, "specifying a table access method is not supported on a partitioned table")
-	case s.AccessMethod != "" && s.AccessMethod != "heap":
-		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", s.AccessMethod)
 	}
 }
 

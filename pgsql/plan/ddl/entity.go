@@ -21,6 +21,7 @@ import (
 // What is the same for all entities (catalog.Entity): how they are found, renamed, moved, given away and dropped.
 
 var entityClasses = map[ast.ObjectType]uint32{
+	ast.ObjectAccessMethod:       catalog.PgAmOID,
 	ast.ObjectCast:               catalog.PgCastOID,
 	ast.ObjectCollation:          catalog.PgCollationOID,
 	ast.ObjectConversion:         catalog.PgConversionOID,
@@ -69,6 +70,8 @@ func (d *Planner) FindEntity(kind ast.ObjectType, names []string, with *ast.Obje
 		return d.findOperator(with, missingOk)
 	case ast.ObjectCast:
 		return d.findCast(with, missingOk)
+	case ast.ObjectAccessMethod:
+		return d.findAccessMethod(names[0], missingOk)
 	case ast.ObjectOpClass, ast.ObjectOpFamily:
 		return d.findOperatorGroup(entityClasses[kind], with, missingOk)
 	}
@@ -246,6 +249,8 @@ func (d *dropper) dropEntity(x *catalog.Entity) {
 	case catalog.PgOpclassOID, catalog.PgAmprocOID:
 		d.keyUsers(x, name)
 		d.needing(name, catalog.Named{Class: x.Class, OID: x.OID})
+	case catalog.PgAmOID:
+		d.methodUsers(x, name)
 	case catalog.PgForeignServerOID:
 		d.serverUsers(x, name)
 	case catalog.PgCollationOID:

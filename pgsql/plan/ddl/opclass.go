@@ -85,9 +85,7 @@ func (d *Planner) addOperatorGroup(x *catalog.Entity) *catalog.Entity {
 
 // indexMethodOID returns the access method that USING names.
 func (d *Planner) indexMethodOID(name string) uint32 {
-	if !d.names.Catalog.HasAccessMethod(name) {
-		d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", name)
-	} else if builtin.AccessMethodNamed(name).Functions == 0 {
+	if d.findAccessMethod(name, false); builtin.AccessMethodNamed(name).Functions == 0 {
 		d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "access method \"%s\" is not of type INDEX", name)
 	}
 	return catalog.AccessMethodOID(name)

@@ -27,11 +27,10 @@ func (d *Planner) tune(r *catalog.Relation, c *ast.AlterTableCmd) bool {
 	case ast.ATSetTablespace:
 		d.setTablespace(r, c.Name)
 	case ast.ATSetAccessMethod:
-		if c.Name != "heap" && catalog.SystemHas("pg_am", "amname", c.Name) {
-			d.failf(-1, pgerr.ObjectNotInPrerequisiteState, "access method \"%s\" is not of type TABLE", c.Name)
-		} else if c.Name != "heap" {
-			d.failf(-1, pgerr.UndefinedObject, "access method \"%s\" does not exist", c.Name)
+		if r.Key != nil && c.Name != "heap" { // the dumps of PostgreSQL 17 and later may set heap
+			d.failf(-1, pgerr.WrongObjectType, "cannot change access method of a partitioned table")
 		}
+		d.setTableMethod(r, c.Name)
 	case ast.ATClusterOn, ast.ATDropCluster:
 		d.markClustered(r, c)
 	case ast.ATReplicaIdentity:

@@ -1,0 +1,23 @@
+-- A table access method with the handler of heap.
+CREATE SCHEMA table_methods;
+SET search_path = table_methods;
+CREATE ACCESS METHOD own_heap TYPE TABLE HANDLER heap_tableam_handler;
+CREATE ACCESS METHOD heap TYPE TABLE HANDLER heap_tableam_handler;
+COMMENT ON ACCESS METHOD own_heap IS 'a copy';
+SELECT amhandler, amtype, obj_description(oid, 'pg_am') FROM pg_am WHERE amname = 'own_heap';
+CREATE TABLE a (n int) USING own_heap;
+SET default_table_access_method = own_heap;
+CREATE TABLE b AS SELECT 1 AS n;
+CREATE TABLE c (n int) PARTITION BY LIST (n);
+RESET default_table_access_method;
+CREATE TABLE d (n int);
+ALTER TABLE d SET ACCESS METHOD own_heap;
+ALTER TABLE a SET ACCESS METHOD heap;
+ALTER TABLE b ADD m serial;
+SELECT relname, amname FROM pg_class c LEFT JOIN pg_am m ON m.oid = relam WHERE relnamespace = 'table_methods'::regnamespace ORDER BY 1;
+DROP ACCESS METHOD own_heap;
+DROP ACCESS METHOD own_heap CASCADE;
+DROP ACCESS METHOD IF EXISTS own_heap;
+DROP ACCESS METHOD heap;
+DROP TABLE a, c;
+DROP SCHEMA table_methods;

@@ -1,0 +1,82 @@
+package ddl
+
+import (
+	"cmp"
+
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+)
+
+// CreateAccessMethod plans CREATE ACCESS METHOD.
+func (d *Planner) CreateAccessMethod(s *ast.CreateAmStmt) *Change {
+	d.NeedSuperuser(`create access method "`+s.Name+`"`, "Must be superuser to create an access method.")
+	d.needFormat(raftlog.MoreEntities, "CREATE ACCESS METHOD")
+	x := catalog.Entity{Class: catalog.PgAmOID, Name: s.Name}
+	if d.names.Catalog.Rival(&x) != nil || d.names.Catalog.HasAccessMethod(s.Name) {
+		d.failf(-1, pgerr.DuplicateObject, "access method \"%s\" already exists", s.Name)
+	}
+	handler, result := d.requireFunction(s.Handler, types.InternalOID), "table_am_handler"
+	if s.Index {
+		result = "index_am_handler"
+	}
+	if d.typeText(handler.Result) != result {
+		d.failf(-1, pgerr.WrongObjectType, "function %s must return type %s", handler.Name, result)
+	} else if s.Index {
+		d.fail(-1, pgerr.Unsupported("user-defined index access methods are not supported").WithHint("Use the built-in method that has this handler."))
+	}
+	x.Definition = &catalog.TableMethod{Handler: uint32(handler.OID)} // only that of heap has this result
+	d.Edit.NewEntity(x)
+	return d.Finish()
+}
+
+// findAccessMethod is FindEntity for an access method.
+func (d *Planner) findAccessMethod(name string, missingOk bool) *catalog.Entity {
+	if d.names.Catalog.HasAccessMethod(name) {
+		return &catalog.Entity{Class: catalog.PgAmOID, OID: catalog.AccessMethodOID(name), Name: name, Definition: &catalog.TableMethod{}}
+	}
+	x := d.names.FindNamed(catalog.PgAmOID, []string{name}, -1)
+	if x == nil {
+		d.missing(missingOk, pgerr.UndefinedObject, "access method \"%s\" does not exist", name)
+	}
+	return x
+}
+
+// setTableMethod gives a table the access method that a statement names, or for "" that of default_table_access_method.
+func (d *Planner) setTableMethod(r *catalog.Relation, name string) {
+	if show := d.names.Options.Setting; name == "" && show != nil {
+		name, _ = show("default_table_access_method")
+	}
+	if r.Method = 0; name == "" || r.Key != nil || r.Foreign != nil {
+		return
+	}
+	x, err := d.names.Catalog.TableMethodNamed(name)
+	if err != nil {
+		d.fail(-1, err)
+	} else if x != nil {
+		r.Method = d.names.UseNamed(x).OID
+	}
+}
+
+// checkOneMethod refuses an ALTER TABLE that sets two access methods.
+func (d *Planner) checkOneMethod(cmds []ast.AlterTableCmd) {
+	name := ""
+	for i := range cmds {
+		if c := &cmds[i]; c.Kind == ast.ATSetAccessMethod {
+			if name = cmp.Or(name, c.Name); name != c.Name {
+				d.failf(-1, pgerr.FeatureNotSupported, "cannot have multiple SET ACCESS METHOD subcommands")
+			}
+		}
+	}
+}
+
+// methodUsers notes the tables and materialized views that have an access method which goes.
+func (d *dropper) methodUsers(x *catalog.Entity, name string) {
+	for _, r := range d.names.Catalog.Relations() {
+		if r.Stored() && r.Method == x.OID {
+			d.depend(r, d.describe(r)+" depends on "+name)
+		}
+	}
+}
