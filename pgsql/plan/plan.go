@@ -219,8 +219,9 @@ func (a planner) finished(plan func() *Statement) (_ *Statement, err error) {
 }
 
 // keepNotices gives an error the notices that came before it. It is for defer.
+// Some privileges are checked last here, and whoever lacks them must not learn from notices what the statement would have done.
 func (a planner) keepNotices(err *error) {
-	if e, ok := errors.AsType[*pgerr.Error](*err); ok && a.names.Found.Notices != nil {
+	if e, ok := errors.AsType[*pgerr.Error](*err); ok && a.names.Found.Notices != nil && e.Code != pgerr.InsufficientPrivilege {
 		own := *e
 		own.Notices = a.names.Found.Notices
 		*err = &own
