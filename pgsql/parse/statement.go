@@ -77,7 +77,7 @@ func (p *parser) otherStmt() ast.Stmt {
 			s.Provider = p.wordOrString()
 		}
 		p.expect(kwOn)
-		p.unsupported("SECURITY LABEL") // only a provider would look at the object and the label
+		p.skipStatement() // only a provider would look at the object and the label
 		return s
 	case kwImport:
 		p.advance()
@@ -88,10 +88,14 @@ func (p *parser) otherStmt() ast.Stmt {
 	return nil
 }
 
-// unsupported skips the rest of a statement of a kind that Polyreme does not
-// have: up to a semicolon outside parentheses. At least one token must follow
-// the words of the kind.
+// unsupported skips the rest of a statement of a kind that Polyreme does not have.
 func (p *parser) unsupported(kindWords string) ast.Stmt {
+	p.skipStatement()
+	return &ast.Unsupported{Kind: kindWords}
+}
+
+// skipStatement goes on to a semicolon outside parentheses. There must be at least one token before that.
+func (p *parser) skipStatement() {
 	if p.at(tEOF) || p.at(';') {
 		p.syntaxError()
 	}
@@ -106,13 +110,13 @@ func (p *parser) unsupported(kindWords string) ast.Stmt {
 			}
 		case ';':
 			if depth == 0 {
-				return &ast.Unsupported{Kind: kindWords}
+				return
 			}
 		case tEOF:
 			if depth > 0 {
 				p.syntaxError()
 			}
-			return &ast.Unsupported{Kind: kindWords}
+			return
 		}
 	}
 }
