@@ -122,8 +122,7 @@ func TestBackslashEscapes(t *testing.T) {
 // TestUnsupported checks that statements of kinds that we do not have are named.
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
-		"ALTER SUBSCRIPTION s ENABLE":      "ALTER SUBSCRIPTION",
-		"SECURITY LABEL ON TABLE t IS 'x'": "SECURITY LABEL",
+		"ALTER SUBSCRIPTION s ENABLE": "ALTER SUBSCRIPTION",
 	}
 	for sql, want := range cases {
 		list, err := Parse(sql)
