@@ -26,6 +26,19 @@ func (p *parser) commentStmt() ast.Stmt {
 	return p.unsupported("COMMENT")
 }
 
+// securityLabel parses SECURITY LABEL after its words. Only a provider would look at the object and the label.
+func (p *parser) securityLabel() ast.Stmt {
+	s, rest := &ast.SecurityLabelStmt{}, &ast.CommentStmt{}
+	if p.accept(kwFor) {
+		s.Provider = p.wordOrString()
+	}
+	if p.expect(kwOn); !p.commentObject(rest) {
+		p.syntaxError()
+	}
+	p.commentText(rest)
+	return s
+}
+
 // commentText parses IS 'text' or IS NULL.
 func (p *parser) commentText(s *ast.CommentStmt) {
 	p.expect(kwIs)

@@ -72,13 +72,7 @@ func (p *parser) otherStmt() ast.Stmt {
 	case kwSecurity:
 		p.advance()
 		p.expect(kwLabel)
-		s := &ast.SecurityLabelStmt{}
-		if p.accept(kwFor) {
-			s.Provider = p.wordOrString()
-		}
-		p.expect(kwOn)
-		p.skipStatement() // only a provider would look at the object and the label
-		return s
+		return p.securityLabel()
 	case kwImport:
 		p.advance()
 		p.expectAll(kwForeign, kwSchema)
@@ -88,14 +82,10 @@ func (p *parser) otherStmt() ast.Stmt {
 	return nil
 }
 
-// unsupported skips the rest of a statement of a kind that Polyreme does not have.
+// unsupported skips the rest of a statement of a kind that Polyreme does not
+// have: up to a semicolon outside parentheses. At least one token must follow
+// the words of the kind.
 func (p *parser) unsupported(kindWords string) ast.Stmt {
-	p.skipStatement()
-	return &ast.Unsupported{Kind: kindWords}
-}
-
-// skipStatement goes on to a semicolon outside parentheses. There must be at least one token before that.
-func (p *parser) skipStatement() {
 	if p.at(tEOF) || p.at(';') {
 		p.syntaxError()
 	}
@@ -110,13 +100,13 @@ func (p *parser) skipStatement() {
 			}
 		case ';':
 			if depth == 0 {
-				return
+				return &ast.Unsupported{Kind: kindWords}
 			}
 		case tEOF:
 			if depth > 0 {
 				p.syntaxError()
 			}
-			return
+			return &ast.Unsupported{Kind: kindWords}
 		}
 	}
 }
