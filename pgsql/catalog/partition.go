@@ -117,16 +117,21 @@ func (b *Bound) Holds(key []Datum) bool { return b.TakesHashes() || b.HoldsHashe
 func (b *Bound) HoldsHashed(key []Datum) bool {
 	switch {
 	case b.Modulus > 0:
-		var hash uint64
-		for i, d := range key {
-			hash = types.PartitionHash(hash, b.Types[i], b.OrderOf(i).Canonical(b.Types[i], d.Value))
-		}
-		return hash%uint64(b.Modulus) == uint64(b.Remainder)
+		return b.takesHash(b.hashOf(key))
 	case b.From != nil:
 		return b.Order(key, b.To) < 0 && b.Order(b.From, key) <= 0 && !slices.ContainsFunc(key, Datum.isNull)
 	}
 	return slices.ContainsFunc(b.In, func(d Datum) bool { return b.compareAt(0, d, key[0]) == 0 })
 }
+
+func (b *Bound) hashOf(key []Datum) (hash uint64) {
+	for i, d := range key {
+		hash = types.PartitionHash(hash, b.Types[i], b.OrderOf(i).Canonical(b.Types[i], d.Value))
+	}
+	return hash
+}
+
+func (b *Bound) takesHash(hash uint64) bool { return hash%uint64(b.Modulus) == uint64(b.Remainder) }
 
 // Order compares two keys or ends of ranges. Where they differ its absolute value is the number of
 // the column that decides, from 1.

@@ -41,6 +41,7 @@ type Route struct {
 	// Within is what the rows of a default partition meet, where that may have lost keys since the statement began.
 	Within *Formula
 	types  []types.OID
+	search *catalog.PartitionSearch // among Below
 }
 
 // Choose returns the partition for what Key gives.
@@ -49,13 +50,11 @@ func (r *Route) Choose(cat *catalog.Catalog, values []types.Value, env *types.En
 	for i, v := range values[len(values)-len(key):] {
 		key[i].Value = v
 	}
-	for _, below := range r.Below {
-		if b, foreign := below.Table.Bound, below.Table.Foreign; !b.Default && !b.HoldsHashed(key) {
-			continue
-		} else if foreign != nil {
+	if n := r.search.Find(key); n >= 0 {
+		if foreign := r.Below[n].Table.Foreign; foreign != nil {
 			return nil, cat.NoHandler(foreign.Server)
 		}
-		return below, nil
+		return r.Below[n], nil
 	}
 	t := &translation{cat: cat, rel: r.Table, env: env}
 	texts := make([]string, len(key))
@@ -195,7 +194,9 @@ func (c *changing) route(table *catalog.Relation) *Route {
 		r.types = append(r.types, key[i].Type())
 	}
 	r.Key = c.compute(nil, append(key, c.analyzer.HashedKey(table.Key, key)...)...)
-	for _, partition := range c.names.Children(table.OID) {
+	partitions := c.names.Children(table.OID)
+	r.search = catalog.NewPartitionSearch(partitions)
+	for _, partition := range partitions {
 		r.Below = append(r.Below, c.route(partition))
 	}
 	return r
