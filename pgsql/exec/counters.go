@@ -13,6 +13,8 @@ type Counters struct {
 	Startup, Total         time.Duration // up to the first row of each loop, and in all, with its inputs
 	Hits, Reads            int64         // pages that were in the cache, and others, with its inputs
 	Spilled                bool          // it has needed temporary files
+	Bounded                bool          // a Sort has kept only the first rows
+	Bytes                  int64         // the most that a Sort has held, in memory or in files
 	Workers                int           // that a Gather has got
 }
 
@@ -30,6 +32,7 @@ func (r *Run) counters(shared *Counters) *Counters {
 func (c *Counters) add(other *Counters) {
 	c.Loops, c.Rows, c.Startup, c.Total = c.Loops+other.Loops, c.Rows+other.Rows, c.Startup+other.Startup, c.Total+other.Total
 	c.Hits, c.Reads, c.Spilled = c.Hits+other.Hits, c.Reads+other.Reads, c.Spilled || other.Spilled
+	c.Bounded, c.Bytes = c.Bounded || other.Bounded, max(c.Bytes, other.Bytes)
 }
 
 // begin starts a loop of an operator that does all its work at once. The counters may be nil.

@@ -70,8 +70,10 @@ func (it *sort) sortBatch() {
 			it.last.save(it.r, it.Presorted)
 		}
 	}
+	bounded := it.sorter.Bounded()
 	it.sorter.Sort()
-	if it.sorted = true; it.Counters != nil && it.sorter.Spilled() {
-		it.r.counters(it.Counters).Spilled = true
+	if it.sorted = true; it.Counters != nil {
+		c := it.r.counters(it.Counters)
+		c.Spilled, c.Bounded, c.Bytes = c.Spilled || it.sorter.Spilled(), c.Bounded || bounded, max(c.Bytes, it.sorter.Bytes())
 	}
 }

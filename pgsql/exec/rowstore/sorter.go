@@ -104,6 +104,17 @@ type sortRun struct {
 // Spilled tells whether the rows did not fit into memory.
 func (s *Sorter) Spilled() bool { return s.spool != nil }
 
+// Bounded tells whether only the first Bound rows are being kept.
+func (s *Sorter) Bounded() bool { return s.heap }
+
+// Bytes returns the size of the rows: in the files if they did not fit into memory, and else there.
+func (s *Sorter) Bytes() int64 {
+	if s.spool != nil {
+		return s.spool.Size()
+	}
+	return s.bytes + int64(len(s.entries))*sortEntryBytes
+}
+
 // Add adds the row that the slots have.
 func (s *Sorter) Add(values []types.Value) {
 	s.record = s.record[:0]
