@@ -50,8 +50,9 @@ func (s *Session) explain(ctx context.Context, p *portal) error {
 // explained returns the portal of the statement in an EXPLAIN.
 func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 	st := &plpgsql.Statement{Raw: p.Plan.Raw, Text: p.Plan.Text, Params: p.Plan.Params}
-	st.Raw.Stmt = st.Raw.Stmt.(*ast.ExplainStmt).Query
-	if t, ok := st.Raw.Stmt.(*ast.ExecuteStmt); ok {
+	query, cursor := plan.Explained(st.Raw.Stmt.(*ast.ExplainStmt))
+	st.Raw.Stmt = query
+	if t, ok := query.(*ast.ExecuteStmt); ok {
 		inner, err := s.executed(ctx, p, t)
 		if err == nil && (inner == nil || inner.Plan.Kind > plan.Schema) {
 			err = plan.ErrNoExplanation()
@@ -59,6 +60,9 @@ func (s *Session) explained(ctx context.Context, p *portal) (*portal, error) {
 		return inner, err
 	}
 	inner, _, err := (&functionHost{Session: s, ctx: ctx}).start(ctx, st, p.Params)
+	if err == nil {
+		inner.Cursor = cursor
+	}
 	return inner, err
 }
 
@@ -68,6 +72,7 @@ func (s *Session) explanation(ctx context.Context, p *portal, options []ast.DefE
 	if err != nil {
 		return nil, err
 	}
+	facts.Given = p.Params
 	around := *p.Plan
 	around.Raw.Stmt = &ast.ExplainStmt{Query: p.Plan.Raw.Stmt, Options: options}
 	st, err := s.client.PlanFor(ctx, &around, facts)

@@ -5,7 +5,6 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan/deparse"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/emit"
 	queryplanner "polyreme/pgsql/plan/planner"
@@ -32,7 +31,7 @@ func (a planner) planQuery(st *Statement, q *tree.Query) {
 		config.Facts = &distribution.Facts{Tables: facts.Tables, Lacks: facts.Lacks}
 	}
 	if a.explained != nil && facts != nil {
-		config.Explain = &queryplanner.Explaining{Analyze: a.explained.Analyze, Timing: a.explained.Timing, Show: a.showInPlan}
+		config.Explain = a.explaining(facts)
 	}
 	st.Planned = queryplanner.Plan(q, config)
 }
@@ -61,12 +60,6 @@ func mayHaveCommonKeys(x tree.Expr) bool {
 // hasOnePlan tells whether no facts can make a better plan of a query: it finds one row by a key, or reads no table that is ever analyzed.
 func (a planner) hasOnePlan(st *Statement) bool {
 	return st.Bounded || !slices.ContainsFunc(a.names.Found.Relations, func(r *catalog.Relation) bool { return !r.System && r.Kind != catalog.KindView })
-}
-
-// showInPlan prints an expression for EXPLAIN. Columns of own, or of the only table, have no qualifier.
-func (a planner) showInPlan(x tree.Expr, own *tree.Entry) string {
-	qualifies := func(r *tree.Entry) bool { return r != own && (own != nil || len(a.names.Common.Entries) > 1) }
-	return (&catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}).ExprText(deparse.InPlan(x, a.names.SQL, qualifies), false)
 }
 
 // operatorBytes is about the memory of an operator with its expressions.

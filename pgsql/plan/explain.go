@@ -5,9 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/plan/deparse"
+	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/plan/explain"
 	queryplanner "polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -40,12 +44,32 @@ func (a planner) explain(s *ast.ExplainStmt) *Statement {
 		return st
 	}
 	a.explained = &p.Options
-	p.Statement = a.statement(s.Query)
+	query, _ := Explained(s)
+	p.Statement = a.statement(query)
 	if p.Statement.Kind == Utility {
 		a.fail(-1, ErrNoExplanation())
 	}
 	a.finish(p.Statement)
 	return st
+}
+
+// explaining returns what the planner needs to show the plan for some facts.
+func (a planner) explaining(facts *distribution.Facts) *queryplanner.Explaining {
+	printer := &catalog.Printer{Catalog: a.names.Catalog, Path: a.names.Options.SearchPath}
+	return &queryplanner.Explaining{
+		Analyze: a.explained.Analyze, Timing: a.explained.Timing, Verbose: a.explained.Verbose, Facts: facts,
+		Show: func(x tree.Expr, qualifier func(*tree.Entry) string) string {
+			return printer.ExprText(deparse.InPlan(x, a.names.SQL, &deparse.Plan{Env: facts.Env, Qualifier: qualifier}), false)
+		},
+	}
+}
+
+// Explained returns the statement whose plan an EXPLAIN shows. For DECLARE that is the query of the cursor.
+func Explained(s *ast.ExplainStmt) (query ast.Stmt, cursor bool) {
+	if declare, ok := s.Query.(*ast.DeclareCursorStmt); ok {
+		return declare.Query, true
+	}
+	return s.Query, false
 }
 
 func (a planner) explainOption(p *explain.Options, o *ast.DefElem) {

@@ -104,6 +104,8 @@ type Expr struct {
 	Varies bool
 	// Declared tells that the node calls a function of the schema, which runs statements of its own.
 	Declared bool
+	// Source is the number by which the planner knows how the node was written, for EXPLAIN, or 0.
+	Source int32
 
 	reads            Slots
 	volatile, costly bool

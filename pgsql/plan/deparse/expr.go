@@ -2,7 +2,6 @@ package deparse
 
 import (
 	"bytes"
-	"cmp"
 	"strconv"
 	"strings"
 
@@ -22,40 +21,6 @@ import (
 // the expression that cannot be written, if there is one.
 func Expr(x tree.Expr, source string) (text string, bad tree.Expr) {
 	return (&deparser{source: source}).whole(x)
-}
-
-// InPlan prints an expression for EXPLAIN.
-func InPlan(x tree.Expr, source string, qualifies func(*tree.Entry) bool) string {
-	text, _ := (&deparser{source: source, qualifies: qualifies}).whole(x)
-	lines := strings.Split(strings.TrimSpace(text), "\n")
-	for i := range lines {
-		lines[i] = strings.TrimSpace(lines[i])
-	}
-	return cmp.Or(strings.Join(lines, " "), "(…)")
-}
-
-// planned prints what is otherwise in a plan.
-func planned(p *deparser, x tree.Expr) bool {
-	switch x := x.(type) {
-	case *tree.Param:
-		p.s("$", strconv.Itoa(x.Num))
-	case *tree.SubLink:
-		p.s("(SubPlan)")
-	case *tree.Aggregate:
-		if p.s(x.Fn.Name, "("); x.Star {
-			p.s("*")
-		}
-		p.list(x.Args, true)
-		p.s(")")
-	case *tree.Var:
-		if x.Entry.Alias != "" && p.qualifies(x.Entry) {
-			p.s(catalog.QuoteIdent(x.Entry.Alias), ".")
-		}
-		p.s(catalog.QuoteIdent(cmp.Or(x.Entry.Columns[x.Col].Name, "?column?")))
-	default:
-		return false
-	}
-	return true
 }
 
 func (p *deparser) whole(x tree.Expr) (text string, bad tree.Expr) {
@@ -82,8 +47,7 @@ type deparser struct {
 	pretty bool     // only the parentheses that pg_get_expr(…, true) keeps
 	flat   bool     // all is on one line
 	query  *Printer // nil within the definition of a table
-	// qualifies is set within a plan, and tells whose columns are written with their table's name.
-	qualifies func(*tree.Entry) bool
+	plan   *Plan    // nil unless the text is for EXPLAIN
 }
 
 // open and close write the parentheses that pretty leaves out.
@@ -133,7 +97,7 @@ func (p *deparser) s(parts ...string) {
 
 // expr writes x. Implicit casts are shown where show is set.
 func (p *deparser) expr(x tree.Expr, show bool) {
-	if p.qualifies != nil && planned(p, x) {
+	if p.plan != nil && p.planned(x) {
 		return
 	}
 	if table, column := p.joinColumn(x); column != "" {
@@ -144,7 +108,7 @@ func (p *deparser) expr(x tree.Expr, show bool) {
 	case *tree.Var:
 		p.variable(x)
 	case *tree.Const:
-		if x.Folded != nil && p.qualifies == nil { // plans have the value
+		if x.Folded != nil && p.plan == nil { // plans have the value
 			p.cast(x.Folded, show)
 		} else {
 			p.constant(x)
@@ -366,7 +330,9 @@ func (p *deparser) valueText(x *tree.Const) string {
 		oid = types.OidOID
 	}
 	env := types.DefaultEnv()
-	if types.IsDeclared(oid) && p.shows() {
+	if p.plan != nil && p.plan.Env != nil {
+		return string(types.AppendText(nil, oid, x.Typmod, x.Val, p.plan.Env))
+	} else if types.IsDeclared(oid) && p.shows() {
 		env.Enum = p.query.Cat.Enum
 	}
 	return string(types.AppendText(nil, oid, x.Typmod, x.Val, env))
@@ -754,7 +720,7 @@ func (p *deparser) row(x *tree.Row) {
 	case x.OfTrigger():
 		p.s(x.Entry.Alias, ".*")
 	default:
-		if x.Whole && x.Entry != nil && p.query == nil && p.qualifies == nil {
+		if x.Whole && x.Entry != nil && p.query == nil && p.plan == nil {
 			p.s(catalog.WholeRow)
 		} else {
 			p.s("ROW(")

@@ -13,6 +13,7 @@ import (
 type Facts struct {
 	Tables map[uint32]*Table // by OID, of those that were analyzed
 	Params []types.Value
+	Given  []types.Value // for EXPLAIN: the parameters, also where the plan is to be generic
 	Env    *types.Env
 	Cursor bool // its first rows may be all that is fetched
 

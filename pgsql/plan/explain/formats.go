@@ -103,7 +103,7 @@ type Run struct {
 }
 
 // figures are those of a node that are shown.
-type figures struct{ costs, times, rows, removed, buffers Fields }
+type figures struct{ costs, times, rows, removed, sort, buffers Fields }
 
 func (r Report) figures(n *Node) (f figures) {
 	if r.Costs {
@@ -129,7 +129,13 @@ func (r Report) figures(n *Node) (f figures) {
 		f.removed = append(f.removed, Field{"Rows Removed by Filter", each(rows)})
 	}
 	if c.Loops > 0 && strings.HasSuffix(n.Type, "Sort") {
-		f.removed = append(f.removed, Field{"Sort Method", map[bool]string{false: "quicksort", true: "external merge"}[c.Spilled]})
+		method, space := "quicksort", "Memory"
+		if c.Spilled {
+			method, space = "external merge", "Disk"
+		} else if c.Bounded {
+			method = "top-N heapsort"
+		}
+		f.sort = Fields{{"Sort Method", method}, {"Sort Space Used", (c.Bytes + 1023) / 1024}, {"Sort Space Type", space}}
 	} else if c.Spilled {
 		f.removed = append(f.removed, Field{"Storage", "Disk"})
 	}
@@ -163,12 +169,29 @@ func (n *Node) title() string {
 	} else if n.Index != "" {
 		title += " using " + catalog.QuoteIdent(n.Index)
 	}
-	if on := cmp.Or(n.Relation, n.Function, n.CTE, n.Alias); on != "" {
-		if title += " on " + catalog.QuoteIdent(on); n.Alias != on && n.Alias != "" {
-			title += " " + catalog.QuoteIdent(n.Alias)
-		}
+	return title + n.target()
+}
+
+// target names what a node reads or writes.
+func (n *Node) target() string {
+	on, text := cmp.Or(n.Relation, n.Function, n.CTE, n.Alias), " on "
+	if on == "" {
+		return ""
+	} else if n.Schema != "" {
+		text += catalog.QuoteIdent(n.Schema) + "."
 	}
-	return title
+	if text += catalog.QuoteIdent(on); n.Alias != on && n.Alias != "" {
+		text += " " + catalog.QuoteIdent(n.Alias)
+	}
+	return text
+}
+
+// details returns the lines of a node that are known without a run.
+func (n *Node) details() Fields {
+	if removed := len(n.Plans) - len(n.Inputs()); removed > 0 {
+		return append(slices.Clip(n.Details), Field{"Subplans Removed", removed})
+	}
+	return n.Details
 }
 
 func (r Report) text(n *Node, lead string) []string {
@@ -185,7 +208,13 @@ func (r Report) text(n *Node, lead string) []string {
 	default:
 		head += fmt.Sprintf(" (actual rows=%v loops=%v)", f.rows.values()...)
 	}
-	lines := append([]string{head}, slices.Concat(n.Details, f.removed).lines(indent, "")...)
+	lines := append([]string{head}, slices.Concat(n.details(), f.removed).lines(indent, "")...)
+	if f.sort != nil {
+		lines = append(lines, indent+fmt.Sprintf("Sort Method: %[1]v  %[3]v: %[2]vkB", f.sort.values()...))
+	}
+	for _, table := range n.Targets {
+		lines = append(lines, indent+n.Operation+table.target())
+	}
 	if f.buffers != nil {
 		lines = append(lines, indent+fmt.Sprintf("Buffers: shared hit=%v read=%v", f.buffers.values()...))
 	}
@@ -204,7 +233,7 @@ func (n *Node) below() []*Node {
 	of := func(relationship string) []*Node {
 		return slices.DeleteFunc(slices.Clone(n.SubPlans), func(sub *Node) bool { return sub.Relationship != relationship })
 	}
-	return slices.Concat(of("InitPlan"), n.Plans, of("SubPlan"))
+	return slices.Concat(of("InitPlan"), n.Inputs(), of("SubPlan"))
 }
 
 // relationshipOf tells what a plan is to the node above it.
@@ -237,23 +266,32 @@ func (r Report) node(n *Node, relationship string) Fields {
 		{"Node Type", n.Type},
 		{"Strategy", strategies[n.Type]},
 		{"Partial Mode", n.Stage},
+		{"Operation", n.Operation},
 		{"Parent Relationship", relationship},
 		{"Subplan Name", n.Name},
 		{"Parallel Aware", n.Parallel},
+		{"Async Capable", false},
 		{"Join Type", n.Join},
 		{"Command", n.Command},
-		{"Operation", n.Operation},
 		{"Scan Direction", direction},
 		{"Index Name", n.Index},
 		{"Relation Name", n.Relation},
 		{"Function Name", n.Function},
 		{"CTE Name", n.CTE},
+		{"Schema", n.Schema},
 		{"Alias", n.Alias},
 	}
 	if strategies[n.Type] != "" {
 		all[0].Value = "Aggregate"
 	}
-	all = slices.Concat(all, f.costs, f.times, f.rows, n.Details, f.removed, f.buffers).given()
+	all = slices.Concat(all, f.costs, f.times, f.rows, n.details(), f.removed, f.sort, f.buffers).given()
+	var targets []Fields
+	for _, table := range n.Targets {
+		targets = append(targets, Fields{{"Relation Name", table.Relation}, {"Schema", table.Schema}, {"Alias", table.Alias}}.given())
+	}
+	if targets != nil {
+		all = append(all, Field{"Target Tables", targets})
+	}
 	var plans []Fields
 	for _, below := range n.below() {
 		plans = append(plans, r.node(below, n.relationshipOf(below)))

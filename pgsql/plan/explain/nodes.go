@@ -2,21 +2,26 @@
 package explain
 
 import (
+	"slices"
+
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/exec"
 )
 
 // Node is a step of a plan.
 type Node struct {
-	Type, Join, Index, Relation, Alias string
-	Details                            Fields
-	Plans                              []*Node
+	Type, Join, Index, Schema, Relation, Alias string
+	Details                                    Fields
+	Plans                                      []*Node
 
 	Function, CTE, Command, Operation string
 	Backward, Parallel                bool
 	Stage                             string         // of an aggregate around a Gather: "Partial" or "Finalize"
 	SubPlans                          []*Node        // that its expressions run, and queries of WITH
 	Name, Relationship                string         // of such a plan: "SubPlan 1" and "SubPlan"
+	Number                            int            // of a sub-query among those of its statement, from 1
+	Targets                           []*Node        // of a ModifyTable: the scans of the partitions or children that it writes
+	Pruned                            bool           // the Append above it is known not to read it
 	Counters                          *exec.Counters // nil unless the plan is measured
 
 	startup, cost, rows float64 // estimates for each loop
@@ -28,10 +33,15 @@ func (n *Node) SetEstimates(startup, total, rows float64) {
 	n.startup, n.cost, n.rows = startup, total, rows
 }
 
+// Inputs returns the plans below the node, but for those that were pruned before the run.
+func (n *Node) Inputs() []*Node {
+	return slices.DeleteFunc(slices.Clone(n.Plans), func(in *Node) bool { return in.Pruned && (in.Counters == nil || in.Counters.Loops == 0) })
+}
+
 // DropDetails takes the expressions, and so the constants, out of a plan.
 func (n *Node) DropDetails() {
 	n.Details = nil
-	for _, below := range n.below() {
+	for _, below := range slices.Concat(n.Plans, n.SubPlans) {
 		below.DropDetails()
 	}
 }

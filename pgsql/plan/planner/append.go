@@ -11,7 +11,9 @@ import (
 type appended struct {
 	properties
 	inputs     []relation
-	partitions *partition // nil unless the inputs are the partitions of a table
+	table      *tableEntry   // nil for UNION ALL
+	partitions *partitioning // nil unless the inputs are the partitions of a table
+	children   []*child      // nil unless the inputs are a table and those that inherit from it
 }
 
 // newAppended returns the rows of some inputs. columns are the slots that they share.
@@ -31,56 +33,92 @@ func (r *appended) plan(p *planner, req request) *path {
 		return p.nothing(len(req.order))
 	}
 	below := request{quals: quals, repeated: req.repeated}
-	if len(pruned.numbers) == 1 && pruned.atRunTime == nil {
+	if len(pruned.numbers) == 1 && pruned.tests == nil {
 		below.order, below.rows = req.order, req.rows
 		return p.filtered(p.best(r.inputs[pruned.numbers[0]], below), rest, r.outputs)
 	}
 	if req.order == nil {
 		below.rows = req.rows
 	}
-	best := r.path(p, pruned, below)
-	if len(req.order) > 0 && p.effort < effortMax && !slices.ContainsFunc(req.order, func(k sortKey) bool { return !isOutput(k.x, r) }) {
+	best := r.path(p, pruned, below, false)
+	if len(req.order) > 0 && p.effort < effortMax {
 		below.order, below.rows = slices.Clone(req.order), req.rows
 		for i := range below.order {
-			below.order[i].loose = false // the merge compares the rows of different inputs
+			below.order[i].loose = false // the order has to hold across the inputs
 		}
-		best = req.cheaper(best, r.path(p, pruned, below))
+		if numbers := r.partitions.inOrder(p, pruned.numbers, below, r.outputs); numbers != nil {
+			pruned.numbers = numbers
+			best = req.cheaper(best, r.path(p, pruned, below, false))
+		} else if r.hasKeys(req.order) {
+			best = req.cheaper(best, r.path(p, pruned, below, true))
+		}
 	}
 	return p.filtered(best, rest, r.outputs)
 }
 
-// path is that of an Append, or for a request with an order that of a Merge Append. It is nil if all inputs would have to be sorted.
-func (r *appended) path(p *planner, pruned pruning, req request) *path {
+// hasKeys tells whether the keys of an order are columns, as a sort and a merge need them.
+func (r *appended) hasKeys(order []sortKey) bool {
+	return !slices.ContainsFunc(order, func(k sortKey) bool { return !isOutput(k.x, r) })
+}
+
+// path is that of an Append or a Merge Append of inputs that each have the order of a request. It is nil if all would have to be sorted.
+func (r *appended) path(p *planner, pruned pruning, req request, merges bool) *path {
 	t := &path{sorted: len(req.order)}
-	inputs, presorted := make([]*path, len(pruned.numbers)), len(req.order) == 0
-	for i, n := range pruned.numbers {
+	var inputs []*path
+	var numbers []int
+	presorted := len(req.order) == 0
+	for _, n := range pruned.numbers {
 		in := p.best(r.inputs[n], req)
-		presorted = presorted || in.sorted > 0 && in.rows > 1
-		inputs[i] = p.sortedFor(in, req)
-		if t.rows, t.total = t.rows+inputs[i].rows, t.total+inputs[i].total; i == 0 || req.order != nil {
-			t.startup += inputs[i].startup
+		if in.empty {
+			continue
 		}
+		if in.sorted < len(req.order) && !r.hasKeys(req.order) {
+			return nil
+		}
+		presorted = presorted || in.sorted > 0 && in.rows > 1
+		in = p.sortedFor(in, req)
+		if t.rows, t.total = t.rows+in.rows, t.total+in.total; inputs == nil || merges {
+			t.startup += in.startup
+		}
+		inputs, numbers = append(inputs, in), append(numbers, n)
 	}
-	if !presorted {
+	switch pruned.numbers = numbers; {
+	case inputs == nil:
+		return p.nothing(len(req.order))
+	case !presorted:
 		return nil
+	case len(inputs) == 1 && pruned.tests == nil:
+		return inputs[0]
 	}
 	if req.order == nil {
 		t.division = divisionOfAll(inputs)
 	}
 	choosing := operatorCost * float64(len(inputs))
 	t.rows = max(1, t.rows*pruned.share)
-	t.startup, t.total = t.startup*pruned.share+choosing, t.total*pruned.share+choosing+t.rows*compareCost*float64(len(req.order))
+	t.startup, t.total = t.startup*pruned.share+choosing, t.total*pruned.share+choosing
+	var merged []sortKey
+	if merges {
+		merged, t.total = req.order, t.total+t.rows*compareCost*float64(len(req.order))
+	}
 	t.build = func(need expr.Slots) *step {
-		kind, keys := "Append", slotsOfKeys(req.order)
-		if req.order != nil {
+		kind, keys := "Append", slotsOfKeys(merged)
+		if merges {
 			kind = "Merge Append"
 		}
 		s := p.newStep(kind, t)
 		node := exec.Append{Prune: pruned.compile(s)}
+		restore := p.keepingValues(r.outputs)
 		for _, in := range inputs {
-			node.Inputs = append(node.Inputs, s.input(in.build(need.Union(keys))))
+			member := in.build(need.Union(keys))
+			if node.Inputs = append(node.Inputs, s.input(member)); r.table != nil {
+				s.members = append(s.members, member)
+			}
 		}
-		if s.node = &node; req.order != nil {
+		if restore(); r.table != nil {
+			s.showWhole(r.table.label)
+			s.showPruned(&pruned)
+		}
+		if s.node = &node; merges {
 			s.node = &exec.MergeAppend{Append: node, Keys: storeKeys(req.order), Slots: append(slotList(req.order), s.kept(need.Without(keys))...)}
 			s.showKeys("Sort Key", req.order)
 		}

@@ -43,11 +43,10 @@ func (p *planner) bind(x tree.Expr) *expr.Expr {
 		y = p.shared[x]
 	}
 	if y == nil {
-		y = p.bindNode(x).As(x.Type())
+		y = p.noteSource(x, p.bindNode(x).As(x.Type()))
 	}
-	// A column of a sub-query is shown as what it stands for.
-	if _, isVar := x.(*tree.Var); p.sources != nil && (p.sources[y] == nil || !isVar && y.Kind != expr.Const) && y != expr.True && y != expr.False {
-		p.sources[y] = x
+	if p.showing != nil {
+		p.showing.bound[x] = y
 	}
 	return y
 }
@@ -210,7 +209,11 @@ func (p *planner) completion(fn *builtin.Function) func(*expr.Expr) {
 }
 
 func (p *planner) operator(op *builtin.Operator, result types.OID, args ...*expr.Expr) *expr.Expr {
-	return p.expand(expr.Template{SQL: op.SQL, Args: args, Result: result}, nil)
+	x := p.expand(expr.Template{SQL: op.SQL, Args: args, Result: result}, nil)
+	if p.showing != nil && x.Kind != expr.Const {
+		return p.withSource(x, &tree.Op{Base: tree.Typed(result, -1, -1), Op: op, Args: make([]tree.Expr, len(args))}, args...)
+	}
+	return x
 }
 
 func (p *planner) bindOperator(x *tree.Op) *expr.Expr {
@@ -220,9 +223,6 @@ func (p *planner) bindOperator(x *tree.Op) *expr.Expr {
 		(y.Kind != expr.Compare || types.ElemOf(args[0].Type) != 0) && slices.ContainsFunc(args, func(arg *expr.Expr) bool {
 		return builtin.InvertedOperators(arg.Type) != nil || types.IsText(arg.Type)
 	}) {
-		if p.sources != nil {
-			p.sources[y] = x
-		}
 		return expr.New(expr.Expr{Kind: expr.Operator, Type: x.OID, Name: x.Op.Name, Args: []*expr.Expr{y, args[0], args[1]}})
 	}
 	return y
@@ -285,7 +285,15 @@ const longList = 100
 
 // constantArray returns the array of a long list of constants, or nil for another list.
 func constantArray(list []tree.Expr, oid types.OID) *expr.Expr {
-	if len(list) < longList || len(list) > types.ArrayItemsMax {
+	if len(list) < longList {
+		return nil
+	}
+	return arrayOfConstants(list, oid)
+}
+
+// arrayOfConstants is constantArray for a list of any length.
+func arrayOfConstants(list []tree.Expr, oid types.OID) *expr.Expr {
+	if len(list) > types.ArrayItemsMax {
 		return nil
 	}
 	var array []byte

@@ -41,6 +41,7 @@ func (p *planner) bindItem(item tree.FromItem, nullable bool) relation {
 }
 
 func (p *planner) bindLeaf(r *tree.Entry, nullable bool) (rows relation) {
+	p.noteEntries(1 + len(r.Family))
 	switch {
 	case r.Kind == tree.RelationEntry && r.Relation.Kind == catalog.KindSequence:
 		rows = p.bindSequence(r)
@@ -81,10 +82,11 @@ func (p *planner) bindSubquery(r *tree.Entry, nullable bool) relation {
 func (p *planner) bindCTEScan(r *tree.Entry) relation {
 	of := p.ctes[r.CTE]
 	slots, columns := p.columnsOf(r)
-	scan := &cteScan{of: of, alias: r.Alias, slots: slots[:min(len(slots), len(of.slots))]}
+	scan := &cteScan{of: of, slots: slots[:min(len(slots), len(of.slots))]}
 	scan.sets(scan.slots...)
 	scan.outer = expr.SlotsOf(of.version)
 	p.bindEntry(r, &binding{columns: columns})
+	scan.label = p.newLabel(r, "")
 	return scan
 }
 
@@ -99,6 +101,7 @@ func (p *planner) bindSequence(r *tree.Entry) relation {
 	}
 	rows, columns := p.inSlots(&oneRow{}, columns)
 	p.bindEntry(r, &binding{columns: columns})
+	p.newLabel(r, "")
 	return rows
 }
 
@@ -124,6 +127,7 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 	e.binding = &binding{table: e, columns: make([]*expr.Expr, len(slots)), make: func(i int) *expr.Expr { return expr.ColumnAt(slots[i], r.Columns[i].OID) }}
 	p.tables = append(p.tables, e)
 	p.bindEntry(r, e.binding)
+	e.label = p.newLabel(r, "")
 	if all := expr.SlotsOf(slots...); r.Family == nil {
 		rows = p.bindMember(e, r.Relation, all)
 	} else {
@@ -134,6 +138,9 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 	}
 	arguments, columns := p.inSlots(&oneRow{}, p.bindAll(r.Sample))
 	drawn := call("pg_sample", types.BoolOID, expr.ColumnAt(e.rowid, types.Int8OID), columns[0], columns[1])
+	if p.showing != nil {
+		drawn = p.withSource(drawn, words([]string{"TABLESAMPLE " + r.Method + " (", ")"}, nil), columns[0])
+	}
 	return newJoin(exec.InnerJoin, arguments, rows, []*expr.Expr{drawn})
 }
 
@@ -161,26 +168,28 @@ func (p *planner) bindMember(e *tableEntry, table *catalog.Relation, slots expr.
 // bindFamily returns the rows of a table and its descendants.
 func (p *planner) bindFamily(e *tableEntry, slots expr.Slots) relation {
 	var inputs []relation
+	var children []*child
 	partitions, largest := map[uint32]*partition{}, -1.0
 	for i, table := range e.Family {
 		p.Common.Check()
-		node := &partition{input: -1}
-		if table.Key != nil {
-			node.key = e.slotOf(table, table.ColumnByNum(table.Key.Columns[0].Num))
-		} else {
+		node := &partition{table: table, input: -1}
+		if table.Key == nil {
 			node.input, inputs = len(inputs), append(inputs, p.bindMember(e, table, slots))
+		}
+		if e.Relation.Key == nil {
+			children = append(children, &child{scan: scan{tableEntry: e, table: table}})
 		}
 		if partitions[table.OID] = node; i > 0 && table.Bound != nil {
 			parent := partitions[table.Parents[0]]
-			node.bound, parent.children = table.Bound, append(parent.children, node)
+			parent.children = append(parent.children, node)
 		}
 		if t := p.statistics(table); t != nil && len(t.Columns) > 0 && t.Rows > largest {
 			e.sampled, largest = table, t.Rows
 		}
 	}
 	rows := newAppended(slots, inputs...)
-	if e.Relation.Key != nil {
-		rows.partitions = partitions[e.Family[0].OID]
+	if rows.table, rows.children = e, children; e.Relation.Key != nil {
+		rows.partitions = &partitioning{entry: e, root: partitions[e.Family[0].OID]}
 	}
 	return rows
 }
@@ -193,6 +202,15 @@ func (p *planner) bindStored(s *scan, text string) *expr.Expr {
 	}
 	p.bindEntry(s.Entry, &binding{columns: slices.Clone(s.columns), make: s.make, table: s.tableEntry}) // so its columns do not count as used
 	return p.bind(x)
+}
+
+// bindIfCalled is bindStored for an expression whose functions the statement calls itself, and else returns nil. The client may lack
+// the privilege for another function.
+func (p *planner) bindIfCalled(s *scan, text string) *expr.Expr {
+	if text == "" || slices.ContainsFunc(catalog.UsedFunctions(text), func(oid uint32) bool { return !p.Calls(oid) }) {
+		return nil
+	}
+	return p.bindStored(s, text)
 }
 
 // bindFunctions binds the functions of an entry in FROM, or the rows that a parameter has.
@@ -211,6 +229,7 @@ func (p *planner) bindFunctions(r *tree.Entry) *functions {
 			columns[i] = expr.ColumnAt(f.ordinality, r.Columns[i].OID)
 		}
 	}
+	f.label = p.newLabel(r, "")
 	return f
 }
 
@@ -235,6 +254,9 @@ func (p *planner) addCall(f *functions, r *tree.Entry, call, from, to int) int {
 		c.slots = append(c.slots, p.newSlot())
 		p.entries[r].columns[i] = expr.ColumnAt(c.slots[i-from], r.Columns[i].OID)
 	}
+	if r.Kind != tree.KeptEntry {
+		p.noteSetCall(r.Function.Calls[call], &c)
+	}
 	f.computes(c.args...)
 	f.sets(c.slots...)
 	f.calls = append(f.calls, c)
@@ -246,6 +268,9 @@ func (p *planner) bindSetCall(f *functions, x tree.Expr) (c setCall, width int) 
 	written, ok := tree.SetCall(x)
 	if !ok {
 		c = setCall{name: f.alias, args: []*expr.Expr{p.bind(x)}}
+		if call, ok := x.(*tree.Call); ok {
+			c.name = call.Fn.Name
+		}
 		f.declared = f.declared || c.args[0].Costly()
 		return c, 1
 	}

@@ -311,6 +311,7 @@ func (p *planner) bindValues(q *tree.Query) relation {
 	v.sets(slots...)
 	v.slots = slots
 	p.bindEntry(entry, &binding{columns: columns})
+	v.label = p.newLabel(entry, "*VALUES*")
 	return v
 }
 
@@ -334,6 +335,7 @@ func (p *planner) into(operation, q *tree.Query, slots []expr.Slot, more ...*exp
 			columns[i] = withOwnBlanks(t.X, columns[i])
 		}
 	}
+	p.noteOperand(slots, columns)
 	return newProject(rows, slots, append(columns[:len(slots)-len(more):len(slots)-len(more)], more...))
 }
 
@@ -353,9 +355,7 @@ func branches(q *tree.Query, all bool, list []*tree.Query) []*tree.Query {
 func (p *planner) keysOfColumns(q *tree.Query, columns []*expr.Expr) (keys []sortKey) {
 	for i, x := range columns {
 		source := &tree.Var{Base: tree.Typed(x.Type, -1, -1), Entry: q.Out, Col: i}
-		if keys = append(keys, p.sortKeyOf(tree.SortKey{X: source}, x)); p.sources != nil {
-			p.sources[x] = source
-		}
+		keys = append(keys, p.sortKeyOf(tree.SortKey{X: source}, x))
 	}
 	return keys
 }

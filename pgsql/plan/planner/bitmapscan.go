@@ -13,6 +13,7 @@ import (
 type bitmapSearch struct {
 	entries, cost float64
 	tree          *search
+	or            *expr.Expr // the OR for one of whose arms it is, or nil
 	// Of an inverted index:
 	index    *index
 	inverted builtin.InvertedSearch
@@ -102,6 +103,9 @@ func (c *scanCosting) orBitmap(x *expr.Expr, given []*expr.Expr) (all bitmap) {
 		}
 		all = append(all, best...)
 	}
+	for i := range all {
+		all[i].or = x
+	}
 	return all
 }
 
@@ -137,6 +141,7 @@ func (c *scanCosting) buildBitmap(b bitmap, t *path, need expr.Slots) *step {
 	}
 	for _, one := range b {
 		search := c.p.newStep("Bitmap Index Scan", &path{rows: one.entries, total: one.cost})
+		search.showScanOf(c.label)
 		scan := exec.BitmapIndexScan{Counters: search.counters()}
 		if one.tree != nil {
 			scan.Range = new(c.keyRange(search, one.tree, ordering{}))
@@ -153,5 +158,6 @@ func (c *scanCosting) buildBitmap(b bitmap, t *path, need expr.Slots) *step {
 		}
 	}
 	node.Scan, s.node = c.reading(s, c.quals, need), node
+	s.showRechecks(b)
 	return s
 }

@@ -51,7 +51,7 @@ func (r *with) plan(p *planner, req request) *path {
 		s.node = &exec.With{Input: s.node, Query: own.finish(), Slots: r.slots, Dependence: own.dependence(), Version: r.version, Writes: r.writes}
 		s.reads, s.volatile = s.reads.Union(own.reads.Without(own.writes)), s.volatile || own.volatile
 		if s.sets(r.version); s.shown != nil {
-			own.shown.Name, own.shown.Relationship = "CTE "+r.name, "InitPlan"
+			own.showSubPlan("InitPlan", "CTE "+r.name, r.slots)
 			s.shown.SubPlans = append(s.shown.SubPlans, own.shown)
 		}
 		s.estimate(t)
@@ -64,7 +64,7 @@ func (r *with) plan(p *planner, req request) *path {
 type cteScan struct {
 	properties
 	of    *cte
-	alias string
+	label *label // nil unless the plan is explained
 	slots []expr.Slot
 }
 
@@ -82,8 +82,8 @@ func (r *cteScan) plan(p *planner, req request) *path {
 			}
 		}
 		s.node, s.reads, s.writes = &exec.CTEScan{Version: r.of.version, Slots: slots}, r.outer, r.outputs.Intersect(need)
-		if s.shown != nil {
-			s.shown.CTE, s.shown.Alias = r.of.name, r.alias
+		if s.showScanOf(r.label); s.shown != nil {
+			s.shown.CTE = r.of.name
 		}
 		return s
 	}

@@ -20,5 +20,7 @@
 // Costs (cost.go) are in units of reading one row in a sequential scan. Estimates (estimate.go) come from the statistics
 // of ANALYZE and the values of the parameters. A Query knows what it has assumed about these, and is used while that holds.
 //
+// What EXPLAIN shows of a plan is collected beside all three passes (show*.go).
+//
 // The planner does not change the tree.
 package planner

@@ -113,21 +113,14 @@ func (s *scan) bindExpressions(p *planner, ix *index) bool {
 	if ix.bound {
 		return true
 	}
-	bind := func(text string) *expr.Expr {
-		// The client may lack the privilege for a function that the statement does not call.
-		if text == "" || slices.ContainsFunc(catalog.UsedFunctions(text), func(oid uint32) bool { return !p.Calls(oid) }) {
-			return nil
-		}
-		return p.bindStored(s, text)
-	}
-	if predicate := bind(ix.def.Where); predicate != nil {
+	if predicate := p.bindIfCalled(s, ix.def.Where); predicate != nil {
 		ix.predicate = expr.Conjuncts(predicate)
 	} else if ix.def.Where != "" {
 		return false
 	}
 	for i, n := range ix.def.StoredOrder() {
 		if column := ix.def.Columns[n]; column.Num == 0 && p.Common.Collations.Catalog.ExactCollation(ix.def, n) == "" {
-			if x := bind(column.Expr); x != nil {
+			if x := p.bindIfCalled(s, column.Expr); x != nil {
 				ix.keys[i].xs = []*expr.Expr{x}
 			}
 		}

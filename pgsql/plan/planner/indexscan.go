@@ -225,12 +225,9 @@ func (c *scanCosting) showSearch(step *step, ix *index, quals []*expr.Expr) {
 	if ix.def != nil {
 		c.p.query.Indexes = append(c.p.query.Indexes, ix.tree)
 	}
-	if step.shown == nil {
-		return
-	}
-	if step.shown.Index = ix.name; quals != nil {
-		sameSource := func(x, y *expr.Expr) bool { return c.p.sources[x] != nil && c.p.sources[x] == c.p.sources[y] }
-		step.detail("Index Cond", c.p.showAll(slices.CompactFunc(slices.Clone(quals), sameSource), c.Entry))
+	if step.shown != nil {
+		step.shown.Index = ix.name
+		step.showIndexConditions(quals, c.outputs)
 	}
 }
 

@@ -168,7 +168,7 @@ func (p *planner) nestedLoop(j joining, each float64) *path {
 // join makes the part of the operator that all joins have.
 func (s *step) join(j joining, outer, inner *step, need expr.Slots) exec.Join {
 	node := exec.Join{Kind: j.kind, Outer: s.input(outer), Inner: s.input(inner), InnerSlots: inner.kept(need)}
-	if node.On = s.filter("Join Filter", j.on, nil); s.shown != nil {
+	if node.On = s.filter("Join Filter", j.on); s.shown != nil {
 		s.shown.Join, s.shown.Width = j.kind.String(), outer.shown.Width+inner.shown.Width
 	}
 	return node
@@ -200,13 +200,11 @@ func (p *planner) hashJoin(j joining, weight float64) *path {
 		hash := p.newStep("Hash", &path{rows: j.inner.rows, startup: j.inner.total, total: j.inner.total})
 		hash.node = hash.input(rows)
 		node := &exec.HashJoin{Keys: s.hashKeys(j.keys), OuterSlots: outer.kept(need), Dependence: rows.dependence(innerKeys...)}
-		if s.shown != nil && quals != nil {
-			s.detail("Hash Cond", p.showAll(quals, nil))
-		}
 		if gather := t.division.building(); gather != nil {
 			gather.Shared = append(gather.Shared, node)
 		}
 		node.Join, s.node = s.join(j, outer, hash, need), node
+		s.showConditions("Hash Cond", quals...)
 		return s
 	}
 	return t

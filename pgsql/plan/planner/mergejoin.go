@@ -58,10 +58,9 @@ func (p *planner) mergeJoin(j joining) *path {
 		for _, k := range j.keys {
 			node.Keys, quals = append(node.Keys, exec.MergeKey{Outer: k.outer.Slot, Inner: k.inner.Slot, Order: k.qual.Order}), append(quals, k.condition())
 		}
-		if need = need.Union(readsOf(quals)); s.shown != nil {
-			s.detail("Merge Cond", p.showAll(quals, nil))
-		}
+		need = need.Union(readsOf(quals))
 		node.Join, s.node = s.join(j, j.outer.build(need), j.inner.build(need), need), node
+		s.showConditions("Merge Cond", quals...)
 		return s
 	}
 	return t

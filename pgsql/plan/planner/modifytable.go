@@ -28,6 +28,7 @@ type modifyTable struct {
 	row, excluded exec.RowSlots
 	returns       bool
 	computed      []*expr.Expr // all expressions of the operator
+	label         *label       // nil unless the plan is explained
 }
 
 // action is a tree.Action that has been bound.
@@ -59,10 +60,18 @@ func (p *planner) bindWrite(q *tree.Query, rows relation) relation {
 			r.actions = append(r.actions, r.bindAction(p, a, a.Change, columns))
 		}
 	}
-	r.row = p.bindWritten(w.Target, columns)
+	if b := p.entries[w.Target]; b != nil && b.table != nil {
+		r.label = b.table.label
+	}
+	if r.row = p.bindWritten(w.Target, columns); r.label == nil {
+		r.label = p.newLabel(w.Target, "")
+		p.noteEntries(2) // the table, and the rows for it
+	}
+	p.labelColumns(r.label, w.Target)
 	for _, a := range r.actions {
 		if r.bindChecks(p, a); a.Conflict != nil && a.Conflict.Update {
 			r.excluded = p.bindWritten(a.Conflict.Excluded, columns)
+			p.newLabel(a.Conflict.Excluded, "excluded")
 			a.conflict = r.bindAction(p, a.Conflict.AsUpdate(), a.change+1, columns)
 			a.conflict.conflictOnly = r.computing(p.bindOrNil(a.Conflict.Where))
 			r.bindChecks(p, a.conflict)
@@ -241,7 +250,7 @@ func (a *action) build(s *step) *exec.Action {
 	}
 	if a.conflict != nil {
 		built.Conflict = a.conflict.build(s)
-		built.Conflict.If = s.filter("Conflict Filter", expr.Conjuncts(a.conflict.conflictOnly), nil)
+		built.Conflict.If = s.filter("Conflict Filter", expr.Conjuncts(a.conflict.conflictOnly))
 	}
 	return built
 }
@@ -252,7 +261,12 @@ func (r *modifyTable) show(s *step) {
 		return
 	}
 	target, first := r.write.Target, r.write.Actions[0]
-	if s.shown.Relation, s.shown.Alias, s.shown.Operation = target.Relation.Name, target.Alias, commands[first.Event]; r.write.Merges {
+	if s.showTable(target.Relation); target.Family != nil {
+		s.showWhole(r.label)
+	} else {
+		s.showScanOf(r.label)
+	}
+	if s.shown.Operation = commands[first.Event]; r.write.Merges {
 		s.shown.Operation = "Merge"
 	}
 	if !r.returns {

@@ -34,8 +34,12 @@ type Config struct {
 type Explaining struct {
 	// Analyze has the operators count their rows, and Timing their time, too.
 	Analyze, Timing bool
-	// Show prints an expression. The columns of own, which may be nil, have no qualifier.
-	Show func(x tree.Expr, own *tree.Entry) string
+	// Verbose asks for the lists of outputs, and for the schemas of tables.
+	Verbose bool
+	// Facts has the parameters and the settings of the statement, also if the plan does not depend on them.
+	Facts *distribution.Facts
+	// Show prints an expression. qualifier returns what the columns of an entry are qualified with, or "".
+	Show func(x tree.Expr, qualifier func(*tree.Entry) string) string
 }
 
 // Query is a planned query. It is immutable, unless it was planned for EXPLAIN ANALYZE.
@@ -79,8 +83,8 @@ type planner struct {
 	nested, seldom bool
 	scans          []uint32 // the tables that have been built so far, but for those of exec.Plan.First
 
-	sources  map[*expr.Expr]tree.Expr // for EXPLAIN
-	subPlans []*explain.Node          // that no operator shows yet
+	showing  *showing        // nil unless the plan is explained
+	subPlans []*explain.Node // that no operator shows yet
 }
 
 // cursorRows is how many rows of a cursor are taken to be fetched.
@@ -91,7 +95,7 @@ func Plan(q *tree.Query, config Config) *Query {
 	p := &planner{Config: config, query: &Query{Plan: &exec.Plan{}}}
 	p.compiler.Interrupt = config.Common.Check
 	if p.assumeSettings(); config.Explain != nil {
-		p.sources = map[*expr.Expr]tree.Expr{}
+		p.showing = newShowing(config.Explain)
 	}
 	rows, columns := p.bindQuery(q)
 	if p.WithFormula && isOneRow(rows) && len(columns) == 1 && columns[0].Invariant() && !columns[0].Costly() {
@@ -108,6 +112,9 @@ func Plan(q *tree.Query, config Config) *Query {
 	top := p.gathered(p.best(rows, req), req).build(expr.SlotsOf(p.query.Columns...))
 	p.query.Root, p.query.Shown, p.query.Layout = top.finish(), top.shown, p.compiler.Layout
 	p.query.Tables = slices.Compact(slices.Sorted(slices.Values(p.scans)))
+	if p.showing != nil {
+		p.showing.complete(top.shown, p.query.Columns)
+	}
 	return p.query
 }
 

@@ -36,8 +36,9 @@ func (p *planner) projecting(input relation, xs []*expr.Expr, wanted func(i int,
 			continue
 		}
 		slots, values = append(slots, p.newSlot()), append(values, x)
-		xs[i] = p.showAs(expr.ColumnAt(slots[len(slots)-1], x.Type), x)
+		xs[i] = expr.ColumnAt(slots[len(slots)-1], x.Type)
 	}
+	p.noteValues(slots, values)
 	return newProject(input, slots, values), xs
 }
 
@@ -77,7 +78,7 @@ func (r *project) plan(p *planner, req request) *path {
 	below.quals, below.order = nil, nil
 	for _, x := range req.quals {
 		if y := r.overInput(x); y != nil && !y.Volatile() {
-			below.quals = append(below.quals, expr.Conjuncts(y)...)
+			below.quals = append(below.quals, expr.Conjuncts(withoutConstants(y))...)
 		} else {
 			rest = append(rest, x)
 		}
@@ -99,7 +100,7 @@ func (r *project) plan(p *planner, req request) *path {
 
 // over computes the values for the rows of a path of the input.
 func (r *project) over(p *planner, in *path) *path {
-	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted, division: in.division}
+	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*p.costOf(r.values...), sorted: in.sorted, division: in.division, empty: in.empty}
 	t.build = func(need expr.Slots) *step {
 		var computed []int
 		for i, x := range r.values {
@@ -110,6 +111,7 @@ func (r *project) over(p *planner, in *path) *path {
 		for _, i := range computed {
 			need = need.Union(r.values[i].Reads())
 		}
+		p.noteValues(r.slots, r.values)
 		s := in.build(need)
 		if computed == nil {
 			return s
@@ -135,8 +137,19 @@ type barrier struct {
 }
 
 func (r *barrier) plan(p *planner, req request) *path {
-	req.quals = p.simplified(req.quals)
+	_, req.quals = split(p.simplified(req.quals), func(x *expr.Expr) bool { return !x.Volatile() && isTestedIn(r.input, x) })
 	return p.passDown(r, r.input, req, func(x *expr.Expr) bool { return expr.Leakproof(x, r.outputs) }, unchanged)
+}
+
+// isTestedIn tells whether the filters at the top of a relation have a condition. The policies for several commands often repeat one.
+func isTestedIn(r relation, x *expr.Expr) bool {
+	switch r := r.(type) {
+	case *barrier:
+		return isTestedIn(r.input, x)
+	case *filter:
+		return hasSame(r.quals, x) || isTestedIn(r.input, x)
+	}
+	return false
 }
 
 // projectSet gives for each row of its input the rows of the set-returning functions of a select list.
@@ -156,7 +169,7 @@ func (r *projectSet) plan(p *planner, req request) *path {
 			s, inner := p.newStep("ProjectSet", t), sets.build(need)
 			s.node = &exec.NestedLoop{Join: exec.Join{Outer: s.input(in.build(need.Union(inner.reads))), Inner: inner.node}}
 			s.reads, s.writes, s.volatile = s.reads.Union(inner.reads), s.writes.Union(inner.writes), s.volatile || inner.volatile
-			if s.shown != nil {
+			if s.noteReads(inner.reads); s.shown != nil {
 				s.shown.SubPlans = inner.shown.SubPlans
 			}
 			return s

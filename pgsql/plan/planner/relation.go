@@ -86,6 +86,7 @@ type path struct {
 	startup, total float64   // the costs up to the first row, and up to the last
 	sorted         int       // by how many of the first keys of the request's order the rows are sorted
 	division       *division // nil unless workers can share the path
+	empty          bool      // it is known to give no row
 	// build makes the operators. need has the slots that those above read, and perhaps others.
 	build func(need expr.Slots) *step
 }
@@ -175,7 +176,7 @@ func unchanged(t *path) *path { return t }
 
 // nothing is the path without rows.
 func (p *planner) nothing(sorted int) *path {
-	t := &path{rows: 1, sorted: sorted}
+	t := &path{rows: 1, sorted: sorted, empty: true}
 	t.build = func(expr.Slots) *step {
 		s := p.newStep("Result", &path{})
 		s.node = &exec.Result{Empty: true}
@@ -194,7 +195,7 @@ func (p *planner) filtered(in *path, quals []*expr.Expr, own expr.Slots) *path {
 	t.division = in.division
 	t.build = func(need expr.Slots) *step {
 		s := in.build(need.Union(readsOf(quals)))
-		s.node = &exec.Filter{Input: s.node, If: s.filter("Filter", quals, nil)}
+		s.addFilter(quals)
 		s.estimate(t)
 		return s
 	}
@@ -210,7 +211,7 @@ func (p *planner) gated(in *path, quals []*expr.Expr) *path {
 	t := &path{rows: in.rows, startup: in.startup + cost, total: in.total + cost, sorted: in.sorted}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("Result", t)
-		s.node = &exec.Gate{Input: s.input(in.build(need)), If: s.filter("One-Time Filter", quals, nil)}
+		s.node = &exec.Gate{Input: s.input(in.build(need)), If: s.filter("One-Time Filter", quals)}
 		return s
 	}
 	return t

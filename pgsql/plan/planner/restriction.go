@@ -133,7 +133,9 @@ func (p *planner) boundsOf(x *expr.Expr, own expr.Slots) []*expr.Expr {
 		}
 	}
 	for _, bound := range bounds {
-		p.showAs(bound, x)
+		if limit := bound.Args[1]; limit.Kind == expr.Call && (limit.Name != builtin.PrefixBound || limit.Args[0].Kind != expr.Const) {
+			bound.Source = x.Source // EXPLAIN has no words for the limit
+		}
 	}
 	p.noteSimpler(x, bounds)
 	return bounds

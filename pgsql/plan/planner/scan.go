@@ -20,6 +20,7 @@ type tableEntry struct {
 	first           expr.Slot
 	rowid, tableOID expr.Slot         // Discard where the query does not ask for them
 	sampled         *catalog.Relation // whose statistics stand for the entry
+	label           *label            // nil unless the plan is explained
 }
 
 func (e *tableEntry) has(slot expr.Slot) bool {
@@ -143,10 +144,9 @@ func (c *scanCosting) newStep(kind string, t *path) *step {
 	s := c.p.newStep(kind, t)
 	c.p.scans = append(c.p.scans, c.table.OID)
 	if c.p.query.Stored = true; s.shown != nil {
-		s.shown.Relation, s.shown.Alias, s.shown.Width = c.table.Name, c.Alias, int(c.width)
-		if c.table != c.Relation && !c.Aliased {
-			s.shown.Alias = c.table.Name
-		}
+		s.showTable(c.table)
+		s.showScanOf(c.label)
+		s.shown.Width = int(c.width)
 	}
 	return s
 }
@@ -166,7 +166,7 @@ func (c *scanCosting) reading(s *step, filter []*expr.Expr, need expr.Slots) exe
 	early := c.early(filter, need)
 	late := need.Intersect(c.outputs).Without(early)
 	s.writes = early.Union(late)
-	return exec.Scan{Table: c.tree, Early: c.stored(early), Late: c.stored(late), Filter: s.filter("Filter", filter, c.Entry)}
+	return exec.Scan{Table: c.tree, Early: c.stored(early), Late: c.stored(late), Filter: s.filter("Filter", filter)}
 }
 
 // stored returns the columns of the table for some slots.

@@ -185,6 +185,15 @@ func withValues(x *expr.Expr, params []types.Value) *expr.Expr {
 	return withoutBooleanConstant(x)
 }
 
+// withoutConstants returns the outcome of a comparison of two constants that are not NULL, and any other condition as it is. Such
+// a one is left where a condition reaches a branch of a UNION that has a constant for the column.
+func withoutConstants(x *expr.Expr) *expr.Expr {
+	if x.Kind != expr.Compare || slices.ContainsFunc(x.Args, func(arg *expr.Expr) bool { return arg.Kind != expr.Const || arg.Value.IsNull() }) {
+		return x
+	}
+	return expr.Constant(types.BoolValue(x.Op.Holds(x.Order.Compare(&x.Args[0].Value, &x.Args[1].Value))), types.BoolOID)
+}
+
 // withoutBooleanConstant turns a condition such as "x = false" into "NOT x".
 func withoutBooleanConstant(x *expr.Expr) *expr.Expr {
 	if x.Kind != expr.Compare || x.Args[1].Type != types.BoolOID || x.Args[1].Kind != expr.Const || x.Args[1].Value.IsNull() {

@@ -31,6 +31,7 @@ type values struct {
 	rows  []exec.ValuesRow // without their Values
 	// computed has the rows that are not all constants, by their numbers.
 	computed map[int][]*expr.Expr
+	label    *label // nil unless the plan is explained
 }
 
 func (v *values) plan(p *planner, req request) *path {
@@ -44,9 +45,8 @@ func (v *values) plan(p *planner, req request) *path {
 				node.Rows[i].Values = s.evals(v.computed[i])
 			}
 		}
-		if s.sets(v.slots...); s.shown != nil {
-			s.shown.Alias = "*VALUES*"
-		}
+		s.sets(v.slots...)
+		s.showScanOf(v.label)
 		s.node = node
 		return s
 	}
@@ -59,7 +59,8 @@ type functions struct {
 	calls        []setCall
 	ordinality   expr.Slot
 	alias        string
-	declared     bool // the schema has one of them
+	label        *label // nil unless the plan is explained and they are in FROM
+	declared     bool   // the schema has one of them
 	inSelectList bool
 	counter      expr.Slot // of the body that they are in, or Discard
 }
@@ -70,6 +71,7 @@ type setCall struct {
 	routine *builtin.SetRoutine
 	args    []*expr.Expr
 	slots   []expr.Slot
+	written *expr.Expr // for EXPLAIN: what is printed as the call, or nil
 }
 
 // setRows is how many rows a function is taken to give where nothing tells.
@@ -115,9 +117,7 @@ func (f *functions) plan(p *planner, req request) *path {
 			s.node = node.Inputs[0]
 		}
 		s.reads, s.writes, s.volatile = s.reads.Union(f.outer), f.outputs.Intersect(need), f.volatile
-		if s.shown != nil {
-			s.shown.Function, s.shown.Alias = f.calls[0].name, f.alias
-		}
+		s.showCalls(f)
 		return s
 	}
 	return p.filtered(t, req.quals, f.outputs)

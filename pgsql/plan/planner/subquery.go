@@ -100,9 +100,10 @@ func (q *subquery) Number() int {
 	plan.Input, plan.Dependence = s.finish(), s.dependence()
 	p.query.SubPlans = append(p.query.SubPlans, plan)
 	if q.number = len(p.query.SubPlans); s.shown != nil {
-		s.shown.Relationship = "SubPlan"
-		if s.shown.Name = "SubPlan " + strconv.Itoa(q.number); q.Reads().Empty() {
-			s.shown.Relationship, s.shown.Name = "InitPlan", "InitPlan "+strconv.Itoa(q.number)+" (returns "+q.reference()+")"
+		if s.shown.Number = q.number; q.Reads().Empty() && q.kind != exec.HashedAny {
+			s.showSubPlan("InitPlan", "InitPlan "+strconv.Itoa(q.number)+" (returns "+q.reference()+")", need.List())
+		} else {
+			s.showSubPlan("SubPlan", "SubPlan "+strconv.Itoa(q.number), need.List())
 		}
 		p.subPlans = append(p.subPlans, s.shown)
 	}

@@ -86,8 +86,7 @@ func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *st
 		node.Calls = append(node.Calls, call)
 		s.sets(c.result.Slot)
 	}
-	if node.While, s.node = s.test(expr.Conjuncts(while)), node; while != nil && s.shown != nil {
-		s.detail("Run Condition", s.p.show(while, nil))
-	}
+	node.While, s.node = s.test(expr.Conjuncts(while)), node
+	s.showConditions("Run Condition", expr.Conjuncts(while)...)
 	return s
 }
