@@ -14,10 +14,18 @@ import (
 
 // bindWhere returns the rows that meet a condition, which may be nil. EXISTS, NOT EXISTS and IN among its parts become joins.
 func (p *planner) bindWhere(rows relation, where tree.Expr) relation {
+	return p.bindConditions(rows, tree.Conjuncts(where), nil)
+}
+
+// bindConditions is bindWhere for rows that meet some other conditions already. What a policy or a view guards is tested behind a barrier.
+func (p *planner) bindConditions(rows relation, conditions, met []tree.Expr) relation {
 	var quals []*expr.Expr
-	for _, x := range tree.Conjuncts(where) {
+	for i, x := range conditions {
 		link, not := subLinkOf(x)
-		switch {
+		switch guard, guarded := tree.Guarded(x); {
+		case guard != nil && allAmong(tree.Conjuncts(guard), slices.Concat(met, conditions[:i])):
+			rows, quals = newFilter(rows, quals), nil
+			rows = p.bindConditions(&barrier{above(rows), rows}, tree.Conjuncts(guarded), slices.Concat(met, conditions[:i]))
 		case link != nil && link.Kind == ast.ExistsSubLink:
 			inner := p.bindExists(link.Query)
 			if in := inner.props(); in.volatile || !in.outer.Meets(rows.props().outputs) {
@@ -40,6 +48,12 @@ func (p *planner) bindWhere(rows relation, where tree.Expr) relation {
 		}
 	}
 	return newFilter(rows, quals)
+}
+
+func allAmong(some, list []tree.Expr) bool {
+	return !slices.ContainsFunc(some, func(x tree.Expr) bool {
+		return !slices.ContainsFunc(list, func(y tree.Expr) bool { return x == y || tree.Equal(x, y) })
+	})
 }
 
 // subLinkOf returns the sub-query that a condition is, or that it is the negation of.

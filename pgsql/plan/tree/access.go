@@ -133,5 +133,13 @@ func Guard(guard, x Expr) Expr {
 	return &Template{Base: Typed(x.Type(), -1, -1), SQL: guardSQL, Args: []Expr{guard, x}}
 }
 
+// Guarded returns the two operands of a Guard, or nil for another expression.
+func Guarded(x Expr) (guard, guarded Expr) {
+	if t, ok := x.(*Template); ok && t.SQL == guardSQL {
+		return t.Args[0], t.Args[1]
+	}
+	return nil, nil
+}
+
 // Hides tells whether an entry has policies, or is a view with security_barrier.
 func (r *Entry) Hides() bool { return r.Filter != nil || r.View.Says("security_barrier") }
