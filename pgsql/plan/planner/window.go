@@ -5,6 +5,7 @@ import (
 
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/exec/expr"
+	"polyreme/pgsql/parse/ast"
 )
 
 // window computes the window functions that have the same partitions and order. Its keys are columns of its input.
@@ -32,14 +33,19 @@ func (w *window) plan(p *planner, req request) *path {
 	below := request{order: keys, repeated: req.repeated}
 	var rest []*expr.Expr
 	below.quals, rest = split(req.quals, passes)
-	while, follows := w.runCondition(rest), commonKeys(req.order, keys)
+	tested := len(rest)
+	while, rest := w.runCondition(rest)
+	follows := commonKeys(req.order, keys)
 	if while != nil && len(w.partition) == 0 {
 		below.rows = max(p.countOf(while.Args[1], rowsMax), 1)
-	} else if rest == nil && follows == len(req.order) && !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return !c.ranks() }) {
+	} else if tested == 0 && follows == len(req.order) && !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return !c.ranks() }) {
 		below.rows = req.rows
 	}
 	in := p.ordered(w.input, below)
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*(2*storeCost+float64(len(w.calls))), sorted: follows}
+	if len(rest) < tested {
+		t.rows = max(1, t.rows*p.selectivity(expr.Conjuncts(while), w.outputs))
+	}
 	t.build = func(need expr.Slots) *step { return w.build(p.newStep("WindowAgg", t), in, while, need) }
 	return p.filtered(t, rest, w.outputs)
 }
@@ -53,19 +59,31 @@ func (c *windowCall) ranks() bool {
 	return c.name == "row_number" || c.name == "rank" || c.name == "dense_rank"
 }
 
-// runCondition returns an upper bound that one of some conditions puts on a rank, or nil. No row after one that fails it is wanted.
-func (w *window) runCondition(quals []*expr.Expr) *expr.Expr {
-	for _, x := range quals {
+// grows tells whether the result never falls within a partition. That is so for ranks, and for a count from the first row on.
+func (c *windowCall) grows() bool {
+	counts := c.name == "" && c.Routine == nil && c.Extreme == 0
+	return c.ranks() || counts && !c.volatile() && c.frame.Bounds[0] == ast.UnboundedPreceding && c.frame.Exclude == ast.ExcludeNoOthers
+}
+
+// runCondition returns an upper bound that one of some conditions puts on a result that grows, or nil. No row after one that fails
+// it is wanted. rest are the conditions that the other rows still have to meet.
+func (w *window) runCondition(quals []*expr.Expr) (while *expr.Expr, rest []*expr.Expr) {
+	for i, x := range quals {
 		r, ok := comparisonOf(x, w.outputs)
-		if ok && r.op&expr.Greater == 0 && slices.ContainsFunc(w.calls, func(c *windowCall) bool { return c.ranks() && expr.Same(c.result, r.operand) }) {
-			return expr.Compared(r.operand, expr.LessOrEqual, r.values[0], r.order)
+		if !ok || r.op&expr.Greater != 0 || !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return c.grows() && expr.Same(c.result, r.operand) }) {
+			continue
 		}
+		if r.equates() {
+			return expr.Compared(r.operand, expr.LessOrEqual, r.values[0], r.order), quals
+		}
+		return expr.Compared(r.operand, r.op, r.values[0], r.order), slices.Concat(quals[:i], quals[i+1:])
 	}
-	return nil
+	return nil, quals
 }
 
 // build leaves out the calls whose results nobody needs.
 func (w *window) build(s *step, in *path, while *expr.Expr, need expr.Slots) *step {
+	need = need.Union(readsOf(expr.Conjuncts(while)))
 	calls, _ := split(w.calls, func(c *windowCall) bool { return need.Has(c.result.Slot) || c.volatile() })
 	if calls == nil {
 		return in.build(need)
