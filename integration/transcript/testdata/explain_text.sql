@@ -34,6 +34,11 @@ BEGIN
 END$$;
 SELECT verbosely('SELECT name, id + 1 FROM ship');
 SELECT verbosely('SELECT * FROM wreck');
+SELECT verbosely('SELECT g FROM generate_series(1, 3) g');
+EXPLAIN (COSTS off) SELECT * FROM unnest('{}'::ship[]) WHERE id > 1;
+CREATE AGGREGATE product(int) (SFUNC = int4mul, STYPE = int);
+SELECT verbosely('SELECT product(id), product(DISTINCT id) FROM ship') LIMIT 2;
+DROP AGGREGATE product(int);
 -- Indexes.
 CREATE INDEX ON ship (id);
 CREATE INDEX ON ship USING gin (tags);

@@ -114,6 +114,7 @@ func (a *Analyzer) folded(x *tree.Aggregate) tree.Expr {
 			x.Order = append(x.Order, tree.SortKey{X: arg, Target: -1})
 		}
 	}
+	x.Folds = &tree.Folded{Fn: x.Fn, Args: len(x.Args), Distinct: x.Distinct, Star: x.Star}
 	x.Fn, x.Args, x.Distinct, x.Star = builtin.Fold, f.arguments(0, same), false, false
 	return f.result(x, &x.Base)
 }
@@ -135,6 +136,7 @@ func (a *Analyzer) foldedOver(x *tree.WindowCall) tree.Expr {
 		a.failf(-1, pgerr.FeatureNotSupported, "aggregate function %s does not support use as a window function", typeconv.CallSignature([]string{x.Fn.Name}, x.Fn.Args, nil, a.names.TypeText))
 	}
 	f := a.folding(x.Fn, by, x.Args)
+	x.Folds = &tree.Folded{Fn: x.Fn, Args: len(x.Args), Star: x.Star}
 	x.Fn, x.Args, x.Star = builtin.Fold, f.arguments(flags, noFormula()), false
 	return f.result(x, &x.Base)
 }

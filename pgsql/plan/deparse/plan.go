@@ -42,10 +42,13 @@ func (p *deparser) planned(x tree.Expr) bool {
 		p.filter(x.Filter)
 		p.s(" OVER (?)")
 	case *tree.Var:
-		if table := p.plan.Qualifier(x.Entry); table != "" {
-			p.s(catalog.QuoteIdent(table), ".")
+		p.plannedColumn(x.Entry, cmp.Or(x.Entry.Columns[x.Col].Name, "?column?"))
+	case *tree.FieldSelect:
+		r, _, column := place(x) // a function in FROM shows the fields of its rows as columns
+		if column {
+			p.plannedColumn(r, x.Name)
 		}
-		p.s(catalog.QuoteIdent(cmp.Or(x.Entry.Columns[x.Col].Name, "?column?")))
+		return column
 	case *tree.Call:
 		if name := x.Fn.Name; x.Fn.Declared() || name != "current_user" && name != "session_user" {
 			return false
@@ -63,6 +66,13 @@ func (p *deparser) planned(x tree.Expr) bool {
 		return false
 	}
 	return true
+}
+
+func (p *deparser) plannedColumn(r *tree.Entry, name string) {
+	if table := p.plan.Qualifier(r); table != "" {
+		p.s(catalog.QuoteIdent(table), ".")
+	}
+	p.s(catalog.QuoteIdent(name))
 }
 
 // wholeRow prints the row of a table by that table's name. It reports false for other rows.

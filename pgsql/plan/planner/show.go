@@ -156,6 +156,9 @@ func (s *step) showCalls(f *functions) {
 				s.showKeys("Function Call", []sortKey{{x: c.written}})
 			}
 		}
+		if fn := f.calls[0].fn; fn != nil && fn.Extension == "" {
+			s.shown.Schema = cmp.Or(fn.Schema, "pg_catalog")
+		}
 	}
 }
 

@@ -119,7 +119,7 @@ func isImmutable(x tree.Expr) bool {
 	return false
 }
 
-// simplest returns a node in the form that PostgreSQL's planner gives it.
+// simplest returns a node in the form that PostgreSQL's plans have. It may change the node.
 func simplest(x tree.Expr) tree.Expr {
 	switch x := x.(type) {
 	case *tree.Bool:
@@ -141,6 +141,16 @@ func simplest(x tree.Expr) tree.Expr {
 					return negation(x.Args[1-side])
 				}
 			}
+		}
+	case *tree.Aggregate:
+		if f := x.Folds; f != nil {
+			if x.Fn, x.Args, x.Distinct, x.Star = f.Fn, x.Args[len(x.Args)-f.Args:], f.Distinct, f.Star; f.Distinct {
+				x.Order = x.Order[:len(x.Order)-f.Args] // the analysis has added the arguments
+			}
+		}
+	case *tree.WindowCall:
+		if f := x.Folds; f != nil {
+			x.Fn, x.Args, x.Star = f.Fn, x.Args[len(x.Args)-f.Args:], f.Star
 		}
 	case *tree.ArrayOp:
 		if x.Array == nil && x.Literal == nil && len(x.List) > 0 {
@@ -217,7 +227,7 @@ func (p *planner) assembled(x *expr.Expr, given expr.Slots) tree.Expr {
 	}
 	switch x.Kind {
 	case expr.Compare:
-		return infix(args[0], x.Op.String(), args[1])
+		return simplest(infix(args[0], x.Op.String(), args[1]))
 	case expr.And:
 		return &tree.Bool{Base: tree.TypedBool(-1), Kind: tree.And, Args: args}
 	case expr.Or:
@@ -239,9 +249,12 @@ func (p *planner) assembled(x *expr.Expr, given expr.Slots) tree.Expr {
 		texts[len(texts)-2] = " ELSE "
 		return words(texts, args...)
 	case expr.Call:
-		if x.Name == "pg_row_version" {
+		switch x.Name {
+		case "pg_row_version":
 			return word("xmin")
-		} else if x.Name == builtin.PrefixBound {
+		case "fold_result":
+			return args[1]
+		case builtin.PrefixBound:
 			return cmp.Or(p.valueOf(x.As(types.TextOID), -1), args[0])
 		}
 	}

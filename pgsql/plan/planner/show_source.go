@@ -163,6 +163,9 @@ func (p *planner) noteSetCall(x tree.Expr, c *setCall) {
 	if p.showing == nil {
 		return
 	}
+	if call, ok := x.(*tree.Call); ok {
+		c.fn = call.Fn
+	}
 	if c.routine == nil {
 		c.written = c.args[0]
 	} else {

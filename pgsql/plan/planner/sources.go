@@ -71,7 +71,9 @@ type setCall struct {
 	routine *builtin.SetRoutine
 	args    []*expr.Expr
 	slots   []expr.Slot
-	written *expr.Expr // for EXPLAIN: what is printed as the call, or nil
+	// For EXPLAIN: what is printed as the call, and its function. Either may be nil.
+	written *expr.Expr
+	fn      *builtin.Function
 }
 
 // setRows is how many rows a function is taken to give where nothing tells.

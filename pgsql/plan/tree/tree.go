@@ -327,6 +327,13 @@ func (x *Subscript) SliceBounds() []Expr {
 	return bounds
 }
 
+// Folded is how the call of a declared aggregate was written, which has become one of builtin.Fold.
+type Folded struct {
+	Fn             *builtin.Function
+	Args           int // how many of the last arguments are its own
+	Distinct, Star bool
+}
+
 // Aggregate is an aggregate call.
 type Aggregate struct {
 	Base
@@ -338,6 +345,7 @@ type Aggregate struct {
 	Star     bool
 	Filter   Expr
 	Owner    *Level
+	Folds    *Folded // nil unless Fn is builtin.Fold
 }
 
 // WindowCall is a window function call.
@@ -348,6 +356,7 @@ type WindowCall struct {
 	Star   bool
 	Filter Expr
 	Win    *Window
+	Folds  *Folded // nil unless Fn is builtin.Fold
 }
 
 // Window is a window definition after names are resolved.
