@@ -60,4 +60,15 @@ DROP OPERATOR FAMILY tens USING hash;
 SELECT count(*) FROM pg_opclass WHERE opcname = 'decades';
 DROP FUNCTION plain, by_tens;
 
+-- Conditions on such a key are not compared as if the values were hashes.
+CREATE FUNCTION whole(n numeric, seed bigint) RETURNS bigint LANGUAGE sql IMMUTABLE STRICT AS 'SELECT n::bigint';
+CREATE OPERATOR CLASS wholes FOR TYPE numeric USING hash AS OPERATOR 1 =, FUNCTION 2 whole(numeric, bigint);
+CREATE TABLE w (n numeric) PARTITION BY HASH (n wholes);
+CREATE TABLE w0 PARTITION OF w FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+INSERT INTO w VALUES (10);
+SELECT n FROM w WHERE n > 9 AND n < 11;
+DROP TABLE w;
+DROP OPERATOR FAMILY wholes USING hash;
+DROP FUNCTION whole;
+
 DROP SCHEMA operator_classes;
