@@ -89,6 +89,15 @@ func (p *deparser) parameter(x *tree.Param) {
 	p.s(catalog.QuoteIdent(names[x.Num-1]))
 }
 
+// windowCall writes the call of a window function as far as its window.
+func (p *deparser) windowCall(x *tree.WindowCall) {
+	p.functionName(x.Fn)
+	p.arguments(x.Args, x.Star)
+	p.s(")")
+	p.filter(x.Filter)
+	p.s(" OVER ")
+}
+
 // inQuery writes what only queries have.
 func (p *deparser) inQuery(x tree.Expr) {
 	if p.query == nil {
@@ -98,11 +107,7 @@ func (p *deparser) inQuery(x tree.Expr) {
 	case *tree.Aggregate:
 		p.aggregate(x)
 	case *tree.WindowCall:
-		p.functionName(x.Fn)
-		p.arguments(x.Args, x.Star)
-		p.s(")")
-		p.filter(x.Filter)
-		p.s(" OVER ")
+		p.windowCall(x)
 		if x.Win.Name != "" {
 			p.s(catalog.QuoteIdent(x.Win.Name))
 		} else {

@@ -36,11 +36,8 @@ func (p *deparser) planned(x tree.Expr) bool {
 	case *tree.Aggregate:
 		p.aggregate(x)
 	case *tree.WindowCall:
-		p.functionName(x.Fn)
-		p.arguments(x.Args, x.Star)
-		p.s(")")
-		p.filter(x.Filter)
-		p.s(" OVER (?)")
+		p.windowCall(x)
+		p.s("(?)")
 	case *tree.Var:
 		p.plannedColumn(x.Entry, cmp.Or(x.Entry.Columns[x.Col].Name, "?column?"))
 	case *tree.FieldSelect:

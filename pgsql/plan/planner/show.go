@@ -16,9 +16,8 @@ import (
 // What EXPLAIN shows
 //
 // Binding notes how each expression was written and what each slot stands for (show_source.go). Building notes the conditions and the
-// keys of each step (this file) as typed trees (show_expr.go).
-// These are printed when the plan is whole, because only then is it known what its
-// tables are called (show_plan.go). For a plan that is not explained, all functions of these files return at once.
+// keys of each step (this file) as typed trees (show_expr.go). These are printed when the plan is whole, because only then is it known
+// what its tables are called (show_plan.go). For a plan that is not explained, all functions of these files return at once.
 
 // showing is what the planner keeps for EXPLAIN.
 type showing struct {
