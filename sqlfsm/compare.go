@@ -152,31 +152,30 @@ func (s *Store) NextDigest(ctx context.Context) (*raftlog.Operation, error) {
 		last.table = tables[int(r.Index)%len(tables)]
 	}
 	for _, table := range tables {
-		if table > last.table && s.isNew(table) {
+		if written, unknown := s.sinceDigest(table); table > last.table && (written || unknown) {
 			return digestOperation(table, math.MinInt64), nil
 		}
 	}
-	if last.index == r.Index { // nothing but the comparison is going on
-		return nil, nil
-	}
+	idle := last.index == r.Index // nothing but the comparison is going on
 	for _, table := range tables {
-		if s.isNew(table) {
+		if written, unknown := s.sinceDigest(table); written || unknown && !idle {
 			return digestOperation(table, math.MinInt64), nil
 		}
 	}
 	return nil, nil
 }
 
-// isNew tells whether a table may have been written since it was digested.
-func (s *Store) isNew(table string) bool {
+// sinceDigest tells whether a table was written since it was digested. That is unknown for one that has not been digested, and for
+// the state machine's own tables, which every entry may write.
+func (s *Store) sinceDigest(table string) (written, unknown bool) {
 	s.digests.mu.Lock()
-	began, known := s.digests.began[table]
+	began, digested := s.digests.began[table]
 	s.digests.mu.Unlock()
-	if relation, ok := userTable(table); ok {
-		return !known || s.Changed([]uint32{relation}, began)
+	if !digested || strings.HasPrefix(table, "polyreme_") {
+		return false, true
 	}
-	// Of the catalog tables it is enough to know when the schema has changed.
-	return !known || strings.HasPrefix(table, "polyreme_") || s.Changed(nil, began)
+	relation, _ := userTable(table) // 0 stands for all tables of the catalog
+	return s.Written(relation) > began, false
 }
 
 func digestOperation(table string, after int64) *raftlog.Operation {

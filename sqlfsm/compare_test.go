@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"testing"
 
 	"polyreme/raftlog"
@@ -19,7 +21,8 @@ func TestDigests(t *testing.T) {
 		}
 	}
 	for _, m := range machines {
-		m.script("CREATE TABLE t20001(c1 INTEGER PRIMARY KEY, c2 TEXT) STRICT", "CREATE TABLE t20002(c1 INTEGER PRIMARY KEY) STRICT")
+		m.script("CREATE TABLE t20001(c1 INTEGER PRIMARY KEY, c2 TEXT) STRICT", "CREATE TABLE t20002(c1 INTEGER PRIMARY KEY) STRICT",
+			"CREATE TABLE pg_kinds(oid INTEGER PRIMARY KEY) STRICT")
 	}
 	both(entry(fmt.Sprintf("WITH RECURSIVE g(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM g WHERE i < %d) INSERT INTO t20001 SELECT i, 'row ' || i FROM g", digestRowsMax+10)))
 	both(entry("INSERT INTO t20002 VALUES (1)"))
@@ -58,6 +61,19 @@ func TestDigests(t *testing.T) {
 	again, _ := compare()
 	if got := fmt.Sprint(again); !bytes.Contains([]byte(got), []byte("t20002")) || bytes.Contains([]byte(got), []byte("t20001")) {
 		t.Errorf("after a change of t20002 read %v", again)
+	}
+
+	// A table is read again also if its last write came while the round went on with later tables.
+	both(entry("UPDATE t20001 SET c2 = c2 WHERE c1 = 7"))
+	both(entry("INSERT INTO t20002 VALUES (3)"))
+	both(&raftlog.Entry{Operations: []raftlog.Operation{*digestOperation("t20001", math.MinInt64)}})
+	both(entry("UPDATE t20001 SET c2 = c2 WHERE c1 = 7"))
+	if again, _ := compare(); fmt.Sprint(again[:2]) != "[t20001 t20002]" || !slices.Contains(again[2:], "t20001") {
+		t.Errorf("after a write during a round read %v", again)
+	}
+	both(entry("INSERT INTO pg_kinds VALUES (1)"))
+	if again, _ := compare(); !slices.Contains(again, "pg_kinds") {
+		t.Errorf("after a change of the catalog read %v", again)
 	}
 	machines[2].Diverged(machines[2].AppliedIndex())
 	if !errors.Is(machines[2].Fault(), raftlog.ErrDiverged) {
