@@ -194,14 +194,13 @@ func (h *functionHost) Run(ctx context.Context, st *plpgsql.Statement, params []
 }
 
 // Compute implements plpgsql.Host.
-func (h *functionHost) Compute(ctx context.Context, st *plpgsql.Statement, variables expr.Variables) (v types.Value, _ *plpgsql.Field, err error) {
+func (h *functionHost) Compute(ctx context.Context, st *plpgsql.Statement, variables expr.Variables, result *types.Value) (_ *plpgsql.Field, err error) {
 	defer h.failure(&err)
 	kept, err := h.planOf(ctx, st)
 	if err != nil || kept.evaluator == nil {
-		return v, nil, err
+		return nil, err
 	}
-	v, err = kept.evaluator.Compute(h.client.FormulaEnv(ctx, kept.Catalog), variables)
-	return v, &kept.fields[0], err
+	return &kept.fields[0], kept.evaluator.Compute(h.client.FormulaEnv(ctx, kept.Catalog), variables, result)
 }
 
 func (h *functionHost) runPortal(ctx context.Context, p *portal, fields []plpgsql.Field, rowsMax int) (_ *plpgsql.Result, err error) {

@@ -27,11 +27,11 @@ type unpacked struct {
 }
 
 // packed returns the value of a variable that is no record.
-func (v *value) packed() types.Value {
+func (v *value) packed() *types.Value {
 	if v.touches = 0; v.array != nil && v.array.changed {
 		v.scalar, v.array = v.array.Value(), nil
 	}
-	return v.scalar
+	return &v.scalar
 }
 
 // touch counts a use of an element, and returns the array if it is unpacked now.
@@ -179,7 +179,7 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 	}
 	if from.OID == declared.typ.OID && !v.IsNull() {
 		var tail types.Array
-		if v, err = c.convert(v, from, declared.typ); err == nil {
+		if *v, err = c.convert(*v, from, declared.typ); err == nil {
 			tail, err = types.DecodeArray(v.Bytes)
 		}
 		if err != nil || len(tail.Dims) <= 1 && u.add(tail.Elems...) {
@@ -193,7 +193,7 @@ func (c *call) appendTo(ctx context.Context, s *assign, p *prepared) (done bool,
 			return true, err
 		}
 		join := &Statement{Text: text, Raw: raws[0], Params: []types.OID{declared.typ.OID, from.OID}}
-		if v, from, err = c.evaluateByQuery(ctx, s.value, join, []types.Value{to.packed(), v}); err != nil {
+		if *v, from, err = c.evaluateByQuery(ctx, s.value, join, []types.Value{*to.packed(), *v}); err != nil {
 			return true, err
 		}
 	}

@@ -31,7 +31,7 @@ func (c *call) callProcedure(ctx context.Context, s *callProcedure) error {
 		if !ok {
 			return pgerr.New(pgerr.SyntaxError, "procedure parameter \"%s\" is an output parameter but corresponding argument is not writable", name)
 		}
-		if err := c.set(ctx, to, got.Rows[0][i], got.Fields[i].Type); err != nil {
+		if err := c.set(ctx, to, &got.Rows[0][i], got.Fields[i].Type); err != nil {
 			return err
 		}
 	}

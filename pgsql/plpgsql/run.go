@@ -19,8 +19,8 @@ type Host interface {
 	// Run runs a statement and returns up to rowsMax of its rows, 0 for all. With NoRows it
 	// counts them.
 	Run(ctx context.Context, s *Statement, params []types.Value, rowsMax int) (*Result, error)
-	// Compute is a fast Run for a statement that only computes one value. For any other it returns no field.
-	Compute(ctx context.Context, s *Statement, variables expr.Variables) (types.Value, *Field, error)
+	// Compute is a fast Run for a statement that only computes one value, which it puts into result. For any other it returns no field.
+	Compute(ctx context.Context, s *Statement, variables expr.Variables, result *types.Value) (*Field, error)
 	// Within runs f as a subtransaction: its effects go when it gives an error.
 	Within(ctx context.Context, f func() error) error
 	// End ends the transaction and begins the next.
@@ -127,7 +127,7 @@ func Call(ctx context.Context, f *Function, host Host, args []types.Value) (*Ret
 		}
 	}
 	for i, number := range f.in {
-		if err := c.set(ctx, target{variable: number}, args[i], c.variables[number].typ); err != nil {
+		if err := c.set(ctx, target{variable: number}, &args[i], c.variables[number].typ); err != nil {
 			return nil, c.tell(pgerr.From(err), c.during("while storing call arguments into local variables"))
 		}
 	}
@@ -153,9 +153,10 @@ type call struct {
 	handled []*pgerr.Error
 	told    *pgerr.Error // the last error whose place has been added
 
-	result  result
-	tables  transitions
-	current arguments // of the statement that is about to run
+	result   result
+	tables   transitions
+	current  arguments   // of the statement that is about to run
+	computed types.Value // what evaluateWith returns
 }
 
 // value is that of a variable: a scalar, or the fields of a record that has a shape.
@@ -345,7 +346,7 @@ func (c *call) initialize(ctx context.Context, number int) error {
 		c.values[number] = value{shape: c.shapeOf(fields, typ), fields: make([]types.Value, len(fields))}
 	}
 	if v.initial == nil && v.check != nil {
-		return c.set(ctx, target{variable: number}, types.Value{}, v.typ) // its domain may refuse NULL
+		return c.set(ctx, target{variable: number}, &types.Value{}, v.typ) // its domain may refuse NULL
 	} else if v.initial == nil {
 		return nil
 	}
@@ -353,7 +354,7 @@ func (c *call) initialize(ctx context.Context, number int) error {
 	if err != nil {
 		return err
 	}
-	return c.set(ctx, target{variable: number}, got, from)
+	return c.set(ctx, target{variable: number}, &got, from)
 }
 
 // handle runs the first handler for an error. Without one the error goes on.

@@ -60,7 +60,7 @@ func (c *call) cursorArguments(ctx context.Context, cursor *boundCursor, args []
 		if err != nil {
 			return err
 		}
-		if err := c.set(ctx, target{variable: cursor.args[i]}, v, t); err != nil {
+		if err := c.set(ctx, target{variable: cursor.args[i]}, &v, t); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,7 @@ func (c *call) forInteger(ctx context.Context, s *forInteger) (jump, error) {
 	defer func() { c.setFound(ran) }()
 	for i := from; step > 0 && i <= to || step < 0 && i >= to; i += step {
 		ran = true
-		c.values[s.variable].scalar = types.IntValue(i)
+		c.values[s.variable].scalar.Set(types.Int, i, nil)
 		if ends, out, err := c.turn(ctx, s.body, s.name); ends {
 			return out, err
 		}
@@ -184,7 +184,7 @@ func (c *call) forEach(ctx context.Context, s *forEach) (jump, error) {
 func (c *call) spread(ctx context.Context, to []target, v types.Value, from Type) error {
 	switch {
 	case len(to) == 1:
-		return c.set(ctx, to[0], v, from)
+		return c.set(ctx, to[0], &v, from)
 	case v.IsNull():
 		return c.store(ctx, to, nil, nil)
 	case !types.IsRow(from.OID):

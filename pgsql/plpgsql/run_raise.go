@@ -183,7 +183,7 @@ func (c *call) diagnostics(s *diagnostics) error {
 		default:
 			v = types.TextValue(itemOf(c.handled[len(c.handled)-1], d.item))
 		}
-		if err := c.set(context.Background(), d.to, v, t); err != nil {
+		if err := c.set(context.Background(), d.to, &v, t); err != nil {
 			return err
 		}
 	}

@@ -35,7 +35,7 @@ func (c *call) datum(ctx context.Context, r *returned) (d datum, err error) {
 	} else if v := c.variables[r.variable]; v.record {
 		return c.values[r.variable].datum(), nil
 	} else {
-		d.value, d.typ = c.values[r.variable].packed(), v.typ
+		d.value, d.typ = *c.values[r.variable].packed(), v.typ
 	}
 	if err == nil && d.isRow() && !d.value.IsNull() {
 		d.fields, d.row, err = readRecord(d.value)
@@ -194,7 +194,7 @@ func match(got, want []Field, message string) error {
 func (c *call) outs() []types.Value {
 	row := make([]types.Value, len(c.out))
 	for i, number := range c.out {
-		row[i] = c.values[number].packed()
+		row[i] = *c.values[number].packed()
 		if at := &c.values[number]; c.variables[number].record && at.given {
 			row[i] = makeRecord(at.shape.fields, at.fields)
 		}

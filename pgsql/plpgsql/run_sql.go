@@ -93,22 +93,22 @@ func (a *arguments) all() []types.Value {
 	}
 	params := make([]types.Value, len(a.sources))
 	for i := range params {
-		params[i] = a.Value(i + 1)
+		params[i] = *a.Value(i + 1)
 	}
 	return params
 }
 
 // Value implements expr.Variables.
-func (a *arguments) Value(number int) types.Value {
+func (a *arguments) Value(number int) *types.Value {
 	switch from := a.sources[number-1]; {
 	case number == a.replaced:
-		return *a.given
+		return a.given
 	case from.variable < 0:
-		return a.call.tables.tables[from.field].Rows
+		return &a.call.tables.tables[from.field].Rows
 	case from.field < 0:
 		return a.call.values[from.variable].packed()
 	default:
-		return a.call.values[from.variable].fields[from.field]
+		return &a.call.values[from.variable].fields[from.field]
 	}
 }
 
@@ -117,7 +117,7 @@ func (a *arguments) array(number int) *value {
 	if from := a.sources[number-1]; from.field < 0 {
 		return &a.call.values[from.variable]
 	}
-	return &value{scalar: a.Value(number)}
+	return &value{scalar: *a.Value(number)}
 }
 
 // Null implements expr.Variables.
@@ -190,17 +190,22 @@ func hasQuery(e ast.Expr) bool {
 // evaluate computes a value.
 func (c *call) evaluate(ctx context.Context, e *expression) (types.Value, Type, error) {
 	st := c.prepared(e).statement
-	return c.evaluateWith(ctx, e, st, c.arguments(st))
+	v, from, err := c.evaluateWith(ctx, e, st, c.arguments(st))
+	return *v, from, err
 }
 
-// evaluateWith has the host compute the value of an expression.
-func (c *call) evaluateWith(ctx context.Context, e *expression, st *Statement, args *arguments) (types.Value, Type, error) {
-	if v, field, err := c.host.Compute(ctx, st, args); err != nil {
-		return v, Type{}, c.explain(err, e)
-	} else if field != nil {
-		return v, field.Type, nil
+// evaluateWith has the host compute the value of an expression. The next expression overwrites that value.
+func (c *call) evaluateWith(ctx context.Context, e *expression, st *Statement, args *arguments) (_ *types.Value, from Type, err error) {
+	field, err := c.host.Compute(ctx, st, args, &c.computed)
+	switch {
+	case err != nil:
+		c.computed, err = types.Value{}, c.explain(err, e)
+	case field != nil:
+		from = field.Type
+	default:
+		c.computed, from, err = c.evaluateByQuery(ctx, e, st, args.all())
 	}
-	return c.evaluateByQuery(ctx, e, st, args.all())
+	return &c.computed, from, err
 }
 
 // evaluateByQuery has the host run an expression as a query.
@@ -266,7 +271,7 @@ func (c *call) convert(v types.Value, from, to Type) (types.Value, error) {
 }
 
 // set gives a variable, a field or an element a value.
-func (c *call) set(ctx context.Context, to target, v types.Value, from Type) error {
+func (c *call) set(ctx context.Context, to target, v *types.Value, from Type) error {
 	return c.tested(ctx, to.variable, func() error { return c.put(ctx, to, v, from) })
 }
 
@@ -289,10 +294,10 @@ func (c *call) tested(ctx context.Context, number int, assign func() error) erro
 }
 
 // put is set without the constraints of a domain.
-func (c *call) put(ctx context.Context, to target, v types.Value, from Type) error {
+func (c *call) put(ctx context.Context, to target, v *types.Value, from Type) error {
 	declared, at := c.variables[to.variable], &c.values[to.variable]
 	if declared.record && to.field == "" {
-		return c.setRecord(to.variable, v, from)
+		return c.setRecord(to.variable, *v, from)
 	}
 	place, t := &at.scalar, declared.typ
 	if declared.record {
@@ -306,16 +311,20 @@ func (c *call) put(ctx context.Context, to target, v types.Value, from Type) err
 		place, t, at.given = &at.fields[i], at.shape.fields[i].Type, true
 	}
 	if len(to.subscripts) > 0 {
-		return c.setElement(ctx, to, place, t, v, from)
+		return c.setElement(ctx, to, place, t, *v, from)
 	}
-	v, err := c.convert(v, from, t)
-	if err != nil {
-		return err
+	if from != t || t.Typmod >= 0 {
+		converted, err := c.convert(*v, from, t)
+		if err != nil {
+			return err
+		}
+		v = &converted
 	}
 	if v.IsNull() && declared.notNull {
 		return pgerr.New(pgerr.NullValueNotAllowed, "null value cannot be assigned to variable \"%s\" declared NOT NULL", declared.name)
 	}
-	*place, at.array, at.touches = v, nil, 0
+	place.Assign(v)
+	at.array, at.touches = nil, 0
 	return nil
 }
 
@@ -412,7 +421,7 @@ func (c *call) store(ctx context.Context, to []target, fields []Field, row []typ
 		if i < len(row) {
 			v, t = row[i], fields[i].Type
 		}
-		if err := c.set(ctx, to[i], v, t); err != nil {
+		if err := c.set(ctx, to[i], &v, t); err != nil {
 			return err
 		}
 	}
@@ -420,14 +429,15 @@ func (c *call) store(ctx context.Context, to []target, fields []Field, row []typ
 }
 
 func (c *call) assign(ctx context.Context, s *assign) error {
-	if p := c.prepared(s.value); p.appending != nil && p.appending.variable == s.to.variable && s.to.subscripts == nil && c.variables[s.to.variable].check == nil {
+	p := c.prepared(s.value)
+	if p.appending != nil && p.appending.variable == s.to.variable && s.to.subscripts == nil && c.variables[s.to.variable].check == nil {
 		if done, err := c.appendTo(ctx, s, p); done {
 			return err
 		}
 		to := &c.values[s.to.variable]
 		defer func(touches int) { to.touches = touches }(to.touches) // This one counts, though it uses the whole array.
 	}
-	v, from, err := c.evaluate(ctx, s.value)
+	v, from, err := c.evaluateWith(ctx, s.value, p.statement, c.arguments(p.statement))
 	if err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (c *call) command(ctx context.Context, s *command) (jump, error) {
 		return jump{}, err
 	}
 	for _, number := range c.out { // without a row they are NULL, whatever came in
-		if err := c.put(ctx, target{variable: number}, types.Value{}, c.variables[number].typ); err != nil {
+		if err := c.put(ctx, target{variable: number}, &types.Value{}, c.variables[number].typ); err != nil {
 			return jump{}, err
 		}
 	}
@@ -108,7 +108,7 @@ func (c *call) setOuts(ctx context.Context, fields []Field, row []types.Value) e
 		return c.setRow(c.out[0], fields, row)
 	}
 	for i, number := range c.out {
-		if err := c.put(ctx, target{variable: number}, row[i], fields[i].Type); err != nil {
+		if err := c.put(ctx, target{variable: number}, &row[i], fields[i].Type); err != nil {
 			return err
 		}
 	}

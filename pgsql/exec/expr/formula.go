@@ -11,7 +11,7 @@ import (
 // The values do not change while anybody has them.
 type Variables interface {
 	// Value returns a parameter by its number, from 1.
-	Value(number int) types.Value
+	Value(number int) *types.Value
 	// Null tells whether that is NULL.
 	Null(number int) bool
 	// Element returns one of a parameter that is an array. No subscript is NULL.
@@ -83,8 +83,8 @@ type Evaluator struct {
 // Evaluator returns a new one.
 func (f *Formula) Evaluator() *Evaluator { return &Evaluator{Formula: f} }
 
-// Compute returns the value, which belongs to the caller.
-func (e *Evaluator) Compute(env *builtin.Env, variables Variables) (_ types.Value, err error) {
+// Compute sets result to the value, whose bytes belong to the caller.
+func (e *Evaluator) Compute(env *builtin.Env, variables Variables, result *types.Value) (err error) {
 	f := &e.frame
 	if f.Env != env {
 		f.Init(e.layout, env, make([]types.Value, slices.Max(append([]int{0}, e.whole...))))
@@ -95,13 +95,12 @@ func (e *Evaluator) Compute(env *builtin.Env, variables Variables) (_ types.Valu
 	}()
 	f.variables, f.subscripts = variables, f.subscripts[:0]
 	for _, number := range e.whole {
-		v := variables.Value(number)
-		f.Params[number-1].Set(v.Kind, v.Int64(), v.Bytes)
+		f.Params[number-1].Assign(variables.Value(number))
 	}
 	f.Forget(f.Params)
-	v := e.value(f)
-	if e.lasts || len(v.Bytes) > resultBytesMax { // the frame does not use the memory of a large result again
-		return *v, nil
+	result.Assign(e.value(f))
+	if result.Bytes != nil && !e.lasts && len(result.Bytes) <= resultBytesMax { // the frame does not use the memory of a large result again
+		*result = result.Clone()
 	}
-	return v.Clone(), nil
+	return nil
 }
