@@ -71,6 +71,7 @@ test:
 race: ALONE = RowChangesDoTheSame|MemoryDecidesNothing|WorkOfFunctionsIsBounded|CostlyWorkspaces|XactTablesAreBounded
 race:
 	CGO_ENABLED=1 go test -race -short -skip '^Test($(ALONE))$$' ./sqlfsm
+	CGO_ENABLED=1 go test -race -short -run '^Test(ParallelQueries|Workers)' ./session
 	CGO_ENABLED=1 go test -race -short -cpu 1 -skip '^Test(Moves(OneByOne)?|Spare.*|LeaderRecordsNames)$$' $(RACEPKGS)
 	CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulation(OfTransactions)?$$' ./internal/simtest -sim.seeds=1
 	$(if $(SEEDS),CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulationOfLoads$$' ./internal/simtest -sim.seeds=1)
