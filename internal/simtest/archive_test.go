@@ -305,9 +305,11 @@ func TestArchiveWithAFailingStore(t *testing.T) {
 			}
 		}
 		a.run("postgres", "INSERT INTO t VALUES (0)")
-		time.Sleep(time.Minute)
-		if s := a.status(); a.writer() != a.leader() || s.Error != "" || s.Covered < a.leader().run.Store().AppliedIndex() || len(s.CutOff) != 2 {
-			a.t.Errorf("%+v", s)
+		time.Sleep(58 * time.Second)
+		applied := a.leader().run.Store().AppliedIndex()
+		time.Sleep(2 * time.Second) // the writer reads the log once a second, and the nodes' own entries keep coming
+		if s := a.status(); a.writer() != a.leader() || s.Error != "" || s.Covered < applied || len(s.CutOff) != 2 {
+			a.t.Errorf("%s leads and had applied %d: %+v", a.leader().name, applied, s)
 		}
 
 		a.delay.Store(int64(time.Hour))
