@@ -52,6 +52,9 @@ const (
 	MoreEntities          // the catalog has user-defined operator classes and families, conversions, table access methods, and text search parsers and templates
 	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
 	MoreHashes            // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
+	OrderedSequences      // followers ask the leader for the values of a sequence with CACHE 1
+	RowRanges             // a large statement locks ranges of rows
+	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
 
 	featureCount
 )
@@ -90,6 +93,9 @@ var formats = [featureCount]Version{
 	MoreEntities:          Version7,
 	FileDictionaries:      Version7,
 	MoreHashes:            Version7,
+	OrderedSequences:      Version7,
+	RowRanges:             Version7,
+	EqualKeyLocks:         Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

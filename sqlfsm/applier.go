@@ -99,6 +99,7 @@ func newApplier(s *Store, writer *connection) *applier {
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
 	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
 	a.sequences = newSequences(writer.conn)
+	a.sequences.flushed = map[uint32]int64{}
 	writer.env.Sequences, writer.env.Notifier = a.sequences, &a.notifications
 	a.executor.attach(writer.conn, writer.env)
 	a.executor.settings, a.executor.footprint = s.config.Settings, newFootprint()

@@ -173,7 +173,7 @@ type Store struct {
 	vocabulary vocabulary
 
 	fileState
-	moves     atomic.Uint64 // of sequences
+	drawn     drawnValues
 	groups    atomic.Uint64
 	proposals atomic.Uint64
 
@@ -240,7 +240,7 @@ func (s *Store) load() error {
 	s.fsm.applier = a
 	s.recent.begin(a.applied.index)
 	s.advisory.replace(rows)
-	s.moves.Add(1)
+	a.sequences.moves++
 	s.publish(a)
 	return nil
 }
@@ -253,8 +253,7 @@ func (s *Store) publish(a *applier) {
 		s.prepared.Store(new(a.prepared.all))
 	}
 	s.inForce.Store(uint32(a.applied.version))
-	s.moves.Add(a.sequences.moves)
-	a.sequences.moves = 0
+	s.drawn.publish(a.sequences)
 	s.progress.Advance(a.applied.index)
 }
 
@@ -334,10 +333,6 @@ func (s *Store) Path() string { return s.path }
 func (s *Store) SchemaVersion() raftlog.SchemaVersion {
 	return raftlog.SchemaVersion(s.schema.Load())
 }
-
-// SequenceMoves counts what changed sequences by other means than nextval: values
-// drawn before such a change are not to be given after it.
-func (s *Store) SequenceMoves() uint64 { return s.moves.Load() }
 
 // connection is a connection of the file with the state of its functions.
 type connection struct {

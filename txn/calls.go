@@ -107,7 +107,7 @@ func (c *Client) AskOnce() (done func()) {
 
 // AskAgain tells that time has passed since.
 func (c *Client) AskAgain() {
-	if c.asked == askedOnce {
+	if c.node.Values.End(&c.drawn.statement); c.asked == askedOnce {
 		c.asked = askOnce
 	}
 }

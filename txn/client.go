@@ -172,12 +172,15 @@ func (c *Client) Close() {
 }
 
 // Busy tells that a statement of the client begins at a time.
-func (c *Client) Busy(now int64) { c.began = now }
+func (c *Client) Busy(now int64) {
+	c.node.Values.Finish(&c.drawn.statement)
+	c.began = now
+}
 
 // Idle tells that the client has all its answers. Outside of a transaction, the locks and the local settings
 // of its queries end.
 func (c *Client) Idle() {
-	if c.tx == nil {
+	if c.node.Values.Finish(&c.drawn.statement); c.tx == nil {
 		c.unlock(0)
 		c.Use(c.base, c.base)
 	}

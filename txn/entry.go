@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -128,7 +127,7 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	e.Operations = operations
 	script.AllowSteps(e)
 	after, err := t.onCommit(ctx, last)
-	if back := t.spareValues(last); len(back)+len(after)+len(s.Ending) > 0 {
+	if back := t.spareValues(ctx, last); len(back)+len(after)+len(s.Ending) > 0 {
 		e.Operations = slices.Concat(back, operations, after, s.Ending)
 	}
 	return e, err
@@ -181,9 +180,10 @@ func (t *Transaction) costly() bool {
 	return slices.ContainsFunc(t.script.Steps, func(st *script.Step) bool { return st.Plan.GoesOverRows() })
 }
 
-// spareValues are the operations that give back what this node has drawn ahead, where its client would
+// spareValues are the operations that give back what was reserved for this node, where its client would
 // see a gap otherwise: of a sequence from which one statement has drawn many values, or the log is about to.
-func (t *Transaction) spareValues(statement int) []raftlog.Operation {
+func (t *Transaction) spareValues(ctx context.Context, statement int) []raftlog.Operation {
+	t.node.Values.End(&t.drawn.statement)
 	var sequences []uint32
 	for _, st := range t.script.Steps {
 		for oid, values := range st.Drawn.Values {
@@ -196,7 +196,7 @@ func (t *Transaction) spareValues(statement int) []raftlog.Operation {
 	if sequences == nil && !straight || t.isPrepared() {
 		return nil
 	}
-	back := t.node.Values.Spare(func(oid uint32, _ time.Duration) bool {
+	back := t.node.Values.Spare(ctx, func(oid uint32) bool {
 		_, drew := t.drawn.values[oid]
 		return slices.Contains(sequences, oid) || straight && (drew || t.fillsFrom(oid))
 	})

@@ -20,6 +20,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if err := c.callFirst(ctx, p); err != nil {
 		return err
 	}
+	c.returnReserves(ctx, p.Plan)
 	if c.tx == nil && (p.Plan.Effects.Has(effect.AsksXact|effect.TakesUntilDone) || p.Plan.LocksRows()) {
 		c.Begin(Implicit) // so that the id has an outcome, and the locks an end
 	}

@@ -10,8 +10,10 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/service/sequence"
 	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 )
@@ -28,6 +30,9 @@ type sessionValues struct {
 	values map[uint32]int64
 	last   uint32 // the sequence of lastval, 0 none
 	shared uint32 // the last such one that this node's catalog had: if that lacks it now, it was dropped
+
+	statement sequence.Statement
+	index     raftlog.Index // Client.index when the statement last drew
 }
 
 // list are the values by sequence.
@@ -137,6 +142,19 @@ func (t *Transaction) rollBackSequences(to ownSequences) error {
 	return nil
 }
 
+// returnReserves comes before a statement that may read the state of sequences, which is to have the last values that were given, and not
+// the last that were reserved. Where the log cannot be reached, the statement sees the latter or fails by itself.
+func (c *Client) returnReserves(ctx context.Context, p *plans.Plan) {
+	if !p.Effects.Has(effect.SequenceRows) || c.settings.ReadConsistency != settings.Linearizable {
+		return
+	}
+	c.node.Values.End(&c.drawn.statement)
+	if back := c.node.Values.All(ctx); back != nil {
+		_, index, _ := c.node.Log.ProposeWithin(ctx, &raftlog.Entry{Operations: back}, c.settings.CommitTimeout)
+		c.index = max(c.index, index)
+	}
+}
+
 // freshenSequences has the workspace show where sequences are now, if a statement reads that: no snapshot holds
 // for them. It is about those that the statement names, and those that the session has drawn from.
 func (t *Transaction) freshenSequences(ctx context.Context, p *plans.Plan) error {
@@ -157,7 +175,7 @@ func (t *Transaction) freshenSequences(ctx context.Context, p *plans.Plan) error
 		}
 		value, called, err := newest.Sequence(oid)
 		if err == nil {
-			err = t.space.ShowSequence(oid, t.node.Values.Given(oid, value), called)
+			err = t.space.ShowSequence(oid, value, called)
 		}
 		if err != nil && pgerr.Code(err) != pgerr.UndefinedTable { // one of the two states may lack it
 			return err
@@ -179,7 +197,11 @@ func (t *Transaction) drawValue(oid uint32) (value int64, ok bool, err error) {
 	if err := t.lockSequence(oid); err != nil {
 		return 0, false, err
 	}
-	if value, err = t.node.Values.Next(t.Running(), oid, len(d.Values[oid]), t.settings.CommitTimeout); err != nil {
+	if t.drawn.index != t.index { // it may have seen values that others have drawn meanwhile
+		t.node.Values.End(&t.drawn.statement)
+		t.drawn.index = t.index
+	}
+	if value, err = t.node.Values.Next(t.Running(), &t.drawn.statement, oid, t.settings.CommitTimeout); err != nil {
 		return 0, false, err
 	}
 	d.Add(oid, value)
@@ -232,6 +254,7 @@ func (q workspaceSequences) SetValue(oid uint32, value int64, called bool) error
 		if err := t.lockSequence(oid); err != nil {
 			return err
 		}
+		t.node.Values.End(&t.drawn.statement)
 		if err := t.node.Values.Set(t.Running(), oid, value, called, t.settings.CommitTimeout); err != nil {
 			return err
 		}

@@ -39,6 +39,7 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}
+	c.returnReserves(ctx, p.Plan)
 	if c.tx == nil && last {
 		result, err = c.writeAlone(ctx, p)
 		return result, false, err

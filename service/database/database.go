@@ -71,7 +71,9 @@ func start(c *Registry, f *databases.File) *Database {
 		Set: func(ctx context.Context, of uint32, value int64, called bool, limit time.Duration) error {
 			return sequence.Set(ctx, log, time.Now(), of, value, called, limit)
 		},
-		Moves: f.SequenceMoves, Now: time.Now, Definition: d.Catalogs.Sequence,
+		Moves: f.SequenceMoves, Logged: f.LastDrawn, Now: time.Now, Definition: d.Catalogs.Sequence,
+		LeaderGives: func() bool { return f.Version().Has(raftlog.OrderedSequences) },
+		Leads:       c.Cluster.IsLeader, CallLeader: log.askForValues, CatchUp: log.catchUpByLease,
 	})
 	d.Open, d.stop = context.WithCancel(context.Background())
 	d.Listeners.Relay(c.Cluster.PushCommit)
@@ -101,9 +103,9 @@ const idleValues = 200 * time.Millisecond
 
 // returnValues gives back the values of sequences that nobody on this node wants. Those that fail to get there are lost.
 func (d *Database) returnValues() {
-	if back := d.Values.Spare(func(_ uint32, idle time.Duration) bool { return idle > idleValues }); len(back) > 0 {
-		_, _ = d.propose(d.Open, &raftlog.Entry{Operations: back})
-	}
+	d.Values.ReturnIdle(idleValues, func(back []raftlog.Operation) {
+		_, _, _ = d.Log.ProposeWithin(d.Open, &raftlog.Entry{Operations: back}, time.Second)
+	})
 }
 
 func (d *Database) analyzer() statistics.Analyzer {

@@ -36,10 +36,11 @@ type Cluster interface {
 // Methods of the peer port that are about the first database. Each next one is the same about another, whose
 // OID comes before the payload (uint32, big endian).
 const (
-	lockMethod  = cluster.MethodUserMin + 1
-	xactMethod  = 210 // whether a transaction is in progress
-	usageMethod = 212 // how full the queues of notifications are; the answer is a float64, big endian
-	graftMethod = 218 // a graftCall as JSON; it is answered when the node is ready
+	lockMethod   = cluster.MethodUserMin + 1
+	xactMethod   = 210 // whether a transaction is in progress
+	usageMethod  = 212 // how full the queues of notifications are; the answer is a float64, big endian
+	graftMethod  = 218 // a graftCall as JSON; it is answered when the node is ready
+	valuesMethod = 240 // for sequence.Source.Serve
 )
 
 // diskMethod asks for diskspace.Guard.Answer.
@@ -116,6 +117,24 @@ func (w within) CatchUp(ctx context.Context) error {
 	return w.WaitApplied(ctx, index)
 }
 
+// catchUpByLease is CatchUp that asks nobody while this node has a read lease.
+func (w within) catchUpByLease(ctx context.Context) error {
+	index, err := w.ReadIndexByLease(ctx, raftlog.Interest{})
+	if err != nil || index <= w.AppliedIndex() {
+		return err
+	}
+	return w.WaitApplied(ctx, index)
+}
+
+// askForValues calls the leader about sequences. The call ends when the leader is another one.
+func (w within) askForValues(ctx context.Context, payload []byte) ([]byte, error) {
+	leader, _, lasts := w.Leadership()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(lasts, cancel)()
+	return w.call(ctx, leader, valuesMethod, payload)
+}
+
 func (w within) CallLocks(ctx context.Context, id string, payload []byte) ([]byte, error) {
 	return w.call(ctx, id, lockMethod, payload)
 }
@@ -163,6 +182,7 @@ func (r *Registry) listen() {
 	r.Cluster.Handle(appliedMethod, r.answerApplied)
 	for method, h := range map[uint8]handler{
 		lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage, graftMethod: (*Database).answerGraft,
+		valuesMethod: (*Database).answerValues,
 	} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
@@ -185,6 +205,10 @@ func (r *Registry) pass(ctx context.Context, h handler, payload []byte) ([]byte,
 
 func (d *Database) answerLocks(ctx context.Context, payload []byte) ([]byte, error) {
 	return d.locks.Serve(ctx, payload)
+}
+
+func (d *Database) answerValues(ctx context.Context, payload []byte) ([]byte, error) {
+	return d.Values.Serve(ctx, payload)
 }
 
 // grantNow answers requests for locks that are free.

@@ -1,21 +1,26 @@
-// Package sequence draws values of sequences through the log for the blocks of a node.
+// Package sequence gives the values of nextval to the transactions that run in workspaces.
 //
-// How many it draws at once follows from the demand: single values, without gaps, at first
-// and for a client that asks now and then, and for a busy sequence what is used within
-// drawSpan. What is left is given back (Spare), so that a client which is alone sees no gaps. Where others
-// have drawn meanwhile it is lost, as with CACHE in PostgreSQL. No value is kept for longer than
+// A node reserves values through the log, and gives them out from memory. How many it reserves follows from the demand: single values at
+// first and for a client that asks now and then, and for a busy sequence what is used within drawSpan. What is left is given back, so that a
+// client which is alone sees no gaps.
+//
+// A sequence with CACHE 1 is ordered: a call of nextval that begins after another has ended gets a later value, whichever nodes the two
+// are on. So a reserve of such a sequence counts only while the log has not moved the sequence since, and a node catches up with the log
+// before it looks at that. This rule alone keeps the order, through any change of leader. To keep nodes from spoiling each other's reserves,
+// the followers ask the leader for their values (leader.go).
+//
+// With a larger CACHE each node has a reserve of its own, as each session has in PostgreSQL. It keeps that for no longer than
 // spareAgeMax, so that the values of different nodes do not drift far apart.
 package sequence
 
 import (
 	"context"
-	crand "crypto/rand"
+	"slices"
 	"sync"
 	"time"
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 )
 
@@ -26,34 +31,44 @@ type Config struct {
 	Draw func(ctx context.Context, oid uint32, n int, limit time.Duration) ([]int64, error)
 	// Set is setval through the log, in the same way.
 	Set func(ctx context.Context, oid uint32, value int64, called bool, limit time.Duration) error
-	// Moves is Store.SequenceMoves.
-	Moves func() uint64
-	Now   func() time.Time
+	// Moves is Store.SequenceMoves, and Logged is Store.LastDrawn.
+	Moves  func() uint64
+	Logged func(oid uint32) (value int64, known bool)
+	Now    func() time.Time
 	// Definition returns that of a sequence, nil where it is not known.
 	Definition func(oid uint32) *catalog.Sequence
+
+	// LeaderGives tells whether all nodes know raftlog.OrderedSequences.
+	LeaderGives func() bool
+	Leads       func() bool
+	// CallLeader sends a message to the Serve of the leader's Source.
+	CallLeader func(ctx context.Context, payload []byte) ([]byte, error)
+	// CatchUp waits until this node has applied all that was acknowledged before the call.
+	CatchUp func(ctx context.Context) error
 }
 
-// Source gives values to all blocks of a node.
+// Source gives values to all transactions of a node.
 type Source struct {
 	config Config
 
-	mu        sync.Mutex // guards what follows
-	sequences map[uint32]*drawnSequence
+	mu       sync.Mutex // guards what follows
+	reserves map[uint32]*reserve
 }
 
-// drawnSequence is what the Source has of one sequence.
-type drawnSequence struct {
-	spare   []int64
-	last    int64         // of them
-	given   int64         // the value that was given out last
-	used    time.Time     // when it was
-	moves   uint64        // from before they were drawn
-	at      time.Time     // when they were
-	batch   int           // how many were
-	quick   int           // draws one after the other without a pause
-	waiting int           // blocks that wait for the draw under way
-	drawing chan struct{} // closed when it ends; nil without one
-	stale   bool          // Forget was called meanwhile
+// reserve is what the Source has of one sequence.
+type reserve struct {
+	spare    []int64
+	last     int64         // of them
+	given    int64         // the value that was given out last
+	used     time.Time     // when it was
+	moves    uint64        // from before they were drawn
+	at       time.Time     // when they were
+	batch    int           // how many were
+	quick    int           // draws one after the other without a pause
+	waiting  int           // clients that wait for the draw under way
+	drawing  chan struct{} // closed when the draw, or ReturnIdle, ends; nil without one
+	stale    bool          // Forget was called meanwhile
+	atLeader bool          // the leader had a reserve when this node last asked it
 }
 
 const (
@@ -70,92 +85,115 @@ const (
 
 // New returns a Source that has no values yet.
 func New(config Config) *Source {
-	return &Source{config: config, sequences: map[uint32]*drawnSequence{}}
+	return &Source{config: config, reserves: map[uint32]*reserve{}}
 }
 
-// Next returns a value that nobody else is given. The statement that asks has had so many before, which
-// tells that it may want more. The limit is that of Config.Draw.
-func (d *Source) Next(ctx context.Context, oid uint32, had int, limit time.Duration) (int64, error) {
+// demand is a request for values.
+type demand struct {
+	oid     uint32
+	most    int           // values that are wanted
+	had     int           // by the statement before, which tells that it may want more
+	ordered bool          // the sequence is, and this node has caught up
+	limit   time.Duration // of Config.Draw
+}
+
+// take returns one value or more from the reserve of this node, and tells whether any are left there.
+func (s *Source) take(ctx context.Context, d demand) (values []int64, more bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for {
-		d.mu.Lock()
-		q := d.sequences[oid]
-		if q == nil {
-			d.prune()
-			q = &drawnSequence{}
-			d.sequences[oid] = q
-		}
-		if q.moves != d.config.Moves() {
-			q.reset()
-		} else if d.config.Now().Sub(q.at) > spareAgeMax {
-			q.spare = nil
-		}
+		q := s.reserveOf(d.oid)
+		s.check(q, d)
 		if len(q.spare) > 0 {
-			value := q.spare[0]
-			q.spare, q.given, q.used = q.spare[1:], value, d.config.Now()
-			d.mu.Unlock()
-			return value, nil
+			values = q.give(d.most, s.config.Now())
+			return values, len(q.spare) > 0, nil
 		}
 		drawing := q.drawing
 		if drawing == nil {
-			return d.draw(ctx, oid, had, limit, q)
+			values, err = s.draw(ctx, q, d)
+			return values, len(q.spare) > 0, err
 		}
 		q.waiting++
-		d.mu.Unlock()
+		s.mu.Unlock()
 		select {
 		case <-drawing:
 		case <-ctx.Done():
-			return 0, context.Cause(ctx)
+		}
+		if s.mu.Lock(); ctx.Err() != nil {
+			return nil, false, context.Cause(ctx)
 		}
 	}
 }
 
-// prune forgets the sequences that have no value left, when there are many.
-func (d *Source) prune() {
-	if len(d.sequences) < sequencesMax {
-		return
-	}
-	for oid, q := range d.sequences {
-		if q.drawing == nil && d.config.Now().Sub(q.at) > spareAgeMax {
-			delete(d.sequences, oid)
+// check gives up a reserve whose values must not be given any more. The mutex is held.
+func (s *Source) check(q *reserve, d demand) {
+	switch {
+	case q.moves != s.config.Moves():
+		q.reset()
+	case !d.ordered && s.config.Now().Sub(q.at) > spareAgeMax:
+		q.spare = nil
+	case d.ordered && len(q.spare) > 0:
+		if logged, known := s.config.Logged(d.oid); !known || logged != q.last {
+			q.reset()
 		}
 	}
 }
 
-// draw draws a batch, keeps the first value and leaves the others to all. It
-// releases mu.
-func (d *Source) draw(ctx context.Context, oid uint32, had int, limit time.Duration, q *drawnSequence) (int64, error) {
-	now := d.config.Now()
-	n := q.demand(now.Sub(q.at))
-	if had >= drawSingles {
-		n = max(n, had*drawGrowth)
+// give takes up to so many values out of the reserve, which has some.
+func (q *reserve) give(most int, now time.Time) []int64 {
+	n := min(most, len(q.spare))
+	values := q.spare[:n:n]
+	q.spare, q.given, q.used = q.spare[n:], values[n-1], now
+	return values
+}
+
+// reserveOf finds the reserve of a sequence, or makes it. When there are many it forgets the old ones. The mutex is held.
+func (s *Source) reserveOf(oid uint32) *reserve {
+	if q := s.reserves[oid]; q != nil {
+		return q
+	}
+	if len(s.reserves) >= sequencesMax {
+		for old, q := range s.reserves {
+			if q.drawing == nil && s.config.Now().Sub(q.at) > spareAgeMax {
+				delete(s.reserves, old)
+			}
+		}
+	}
+	s.reserves[oid] = &reserve{}
+	return s.reserves[oid]
+}
+
+// draw fills the reserve through the log, and returns its first values. The mutex is held, but not meanwhile.
+func (s *Source) draw(ctx context.Context, q *reserve, d demand) ([]int64, error) {
+	now := s.config.Now()
+	n := max(q.demand(now.Sub(q.at)), d.most)
+	if d.had >= drawSingles {
+		n = max(n, d.had*drawGrowth)
 	}
 	if n > 1 {
-		n = min(n, d.room(oid, q.last))
+		n = min(n, s.room(d.oid, q.last))
 	}
 	drawing := make(chan struct{})
 	q.drawing, q.waiting, q.stale = drawing, 0, false
-	d.mu.Unlock()
+	s.mu.Unlock()
 
-	moves := d.config.Moves()
-	values, err := d.config.Draw(ctx, oid, n, limit)
+	moves := s.config.Moves()
+	values, err := s.config.Draw(ctx, d.oid, n, d.limit)
 
-	d.mu.Lock()
-	defer d.mu.Unlock()
+	s.mu.Lock()
 	close(drawing)
-	q.drawing = nil
-	if err != nil {
-		return 0, err
+	if q.drawing = nil; err != nil {
+		return nil, err
 	}
-	q.spare, q.last, q.moves, q.at, q.batch = values[1:], values[n-1], moves, now, n
-	q.given, q.used = values[0], now
-	if q.stale {
+	q.spare, q.last, q.moves, q.at, q.batch = values, values[n-1], moves, now, n
+	if values = q.give(d.most, now); q.stale {
 		q.reset()
 	}
-	return values[0], nil
+	return values, nil
 }
 
 // demand is how many values to draw when the last batch has lasted for a while.
-func (q *drawnSequence) demand(lasted time.Duration) int {
+func (q *reserve) demand(lasted time.Duration) int {
 	if q.quick++; q.batch == 0 || lasted > spareAgeMax {
 		q.quick = 0
 	}
@@ -170,13 +208,13 @@ func (q *drawnSequence) demand(lasted time.Duration) int {
 }
 
 // reset gives up what is left, and begins with single values again.
-func (q *drawnSequence) reset() { q.spare, q.batch, q.quick = nil, 0, 0 }
+func (q *reserve) reset() { q.spare, q.batch, q.quick = nil, 0, 0 }
 
 // room is how many values may be drawn at once after the last one, at most
 // drawBatchMax: no batch may fail because the sequence ends within it, for its values
 // would be lost.
-func (d *Source) room(oid uint32, last int64) int {
-	def := d.config.Definition(oid)
+func (s *Source) room(oid uint32, last int64) int {
+	def := s.config.Definition(oid)
 	switch {
 	case def == nil:
 		return 1
@@ -193,100 +231,108 @@ func (d *Source) room(oid uint32, last int64) int {
 }
 
 // Set has the sequence go on from a value, for everybody. The limit is that of Config.Draw.
-func (d *Source) Set(ctx context.Context, oid uint32, value int64, called bool, limit time.Duration) error {
-	defer d.Forget(oid)
-	return d.config.Set(ctx, oid, value, called, limit)
+func (s *Source) Set(ctx context.Context, oid uint32, value int64, called bool, limit time.Duration) error {
+	defer s.Forget(oid)
+	return s.config.Set(ctx, oid, value, called, limit)
 }
 
 // Forget gives up what is left of a sequence whose values somebody here has drawn by
 // other means: later values must not be given before earlier ones.
-func (d *Source) Forget(oid uint32) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if q := d.sequences[oid]; q != nil {
+func (s *Source) Forget(oid uint32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if q := s.reserves[oid]; q != nil {
 		q.reset()
 		q.stale = true
 	}
 }
 
-// Given returns the last value that somebody was given of a sequence that the log has at a value: those that
-// are left here do not count.
-func (d *Source) Given(oid uint32, logged int64) int64 {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if q := d.sequences[oid]; q != nil && len(q.spare) > 0 && q.last == logged && q.moves == d.config.Moves() &&
-		d.config.Now().Sub(q.at) <= spareAgeMax {
-		return q.given
+// putBack returns to the reserve the values that a statement has got after the last one that it used, unless later ones were given since.
+func (s *Source) putBack(oid uint32, used int64, values []int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if q := s.reserves[oid]; q != nil && q.drawing == nil && q.batch > 0 && q.given == values[len(values)-1] {
+		q.spare, q.given = slices.Concat(values, q.spare), used
 	}
-	return logged
 }
 
-// Spare takes away the values that are left of the sequences for which wanted says so, given how long
-// nobody has taken one, and returns the operations that give them back.
-func (d *Source) Spare(wanted func(oid uint32, idle time.Duration) bool) (back []raftlog.Operation) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for oid, q := range d.sequences {
-		if len(q.spare) > 0 && q.moves == d.config.Moves() && wanted(oid, d.config.Now().Sub(q.used)) {
-			params := []types.Value{types.IntValue(int64(oid)), types.IntValue(q.last), types.IntValue(q.given)}
-			back, q.spare, q.last = append(back, raftlog.Operation{Kind: raftlog.OpReturnValues, Params: params}), nil, q.given
+// unused says that the values of a sequence after the one that was given, up to the last, go back to the log.
+type unused struct {
+	oid         uint32
+	last, given int64
+}
+
+// yield takes away the reserves that are wanted. With anew they begin with single values again.
+func (s *Source) yield(anew bool, wanted func(oid uint32, q *reserve) bool) (all []unused) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for oid, q := range s.reserves {
+		if len(q.spare) > 0 && q.moves == s.config.Moves() && wanted(oid, q) {
+			if all, q.spare, q.last = append(all, unused{oid, q.last, q.given}), nil, q.given; anew {
+				q.reset()
+			}
 		}
+	}
+	return all
+}
+
+// operations returns those that give values back.
+func operations(all []unused) (back []raftlog.Operation) {
+	for _, u := range all {
+		params := []types.Value{types.IntValue(int64(u.oid)), types.IntValue(u.last), types.IntValue(u.given)}
+		back = append(back, raftlog.Operation{Kind: raftlog.OpReturnValues, Params: params})
 	}
 	return back
 }
 
-// Log orders entries.
-type Log interface {
-	ProposeWithin(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error)
-}
-
-// Draw draws n values of a sequence through the log, at a time.
-func Draw(ctx context.Context, log Log, now time.Time, oid uint32, n int, limit time.Duration) ([]int64, error) {
-	op := raftlog.Operation{Kind: raftlog.OpExec, SQL: "SELECT nextval_oid(?1)", Sets: n, Returns: true}
-	for range n {
-		op.Params = append(op.Params, types.IntValue(int64(oid)))
-	}
-	result, err := apply(ctx, log, now, op, limit)
-	if err != nil {
-		return nil, err
-	}
-	values, rows := make([]int64, 0, n), result.Rows
-	for row := make([]types.Value, 1); ; {
-		more, err := rows.Next(row)
-		if err != nil || !more {
-			return values, err
+// ReturnIdle has propose give back the reserves of this node from which nobody has drawn for some time. Who wants a value of these
+// sequences meanwhile waits, for a draw that came first would leave a gap.
+func (s *Source) ReturnIdle(atLeast time.Duration, propose func([]raftlog.Operation)) {
+	var held []*reserve
+	returning := make(chan struct{})
+	back := s.yield(false, func(_ uint32, q *reserve) bool {
+		idle := q.drawing == nil && s.config.Now().Sub(q.used) > atLeast
+		if idle {
+			q.drawing, held = returning, append(held, q)
 		}
-		values = append(values, row[0].Int64())
+		return idle
+	})
+	if back == nil {
+		return
 	}
+	propose(operations(back))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, q := range held {
+		q.drawing = nil
+	}
+	close(returning)
 }
 
-// Set is setval through the log, at a time.
-func Set(ctx context.Context, log Log, now time.Time, oid uint32, value int64, called bool, limit time.Duration) error {
-	_, err := apply(ctx, log, now, raftlog.Operation{
-		Kind: raftlog.OpExec, SQL: "SELECT setval3_oid(?1, ?2, ?3)", Returns: true,
-		Params: []types.Value{types.IntValue(int64(oid)), types.IntValue(value), types.BoolValue(called)},
-	}, limit)
-	return err
+// Spare takes away the reserves of the sequences that are wanted, also those from which the leader has given values to this node, and returns
+// the operations that give them back.
+func (s *Source) Spare(ctx context.Context, wanted func(oid uint32) bool) []raftlog.Operation {
+	all := s.yield(false, func(oid uint32, _ *reserve) bool { return wanted(oid) })
+	var atLeader []int64
+	s.mu.Lock()
+	for oid, q := range s.reserves {
+		if q.atLeader && wanted(oid) {
+			atLeader, q.atLeader = append(atLeader, int64(oid)), false
+		}
+	}
+	s.mu.Unlock()
+	if atLeader != nil {
+		all = append(all, s.yieldAtLeader(ctx, atLeader)...)
+	}
+	return operations(all)
 }
 
-// apply has the log apply an operation on a sequence.
-func apply(ctx context.Context, log Log, now time.Time, op raftlog.Operation, limit time.Duration) (raftlog.StatementResult, error) {
-	moment := raftlog.Moment{Time: raftlog.Microseconds(now)}
-	crand.Read(moment.Seed[:])
-	result, _, err := log.ProposeWithin(ctx, &raftlog.Entry{Moment: moment, Operations: []raftlog.Operation{op}}, limit)
-	switch {
-	case pgerr.Code(err) == pgerr.TransactionResolutionUnknown: // drawn or not, nobody was given them
-		err = pgerr.New(pgerr.CannotConnectNow, "the sequence could not be reached").
-			WithDetail("No majority of the nodes could be asked.")
-	case err != nil:
-	case result.Err != nil && ctx.Err() != nil:
-		err = context.Cause(ctx)
-	case result.Err != nil:
-		err = result.Err
-	case result.Status != raftlog.Applied || len(result.Statements) != 1:
-		err = pgerr.New(pgerr.SerializationFailure, "the sequence could not be reached").WithHint("Try again.")
-	default:
-		return result.Statements[0], nil
+// All is Spare for all reserves of this node and of the leader. After these operations the log has the last value that was given of each
+// ordered sequence.
+func (s *Source) All(ctx context.Context) []raftlog.Operation {
+	all := s.yield(true, func(uint32, *reserve) bool { return true })
+	if s.config.LeaderGives() && !s.config.Leads() {
+		all = append(all, s.yieldAtLeader(ctx, nil)...)
 	}
-	return raftlog.StatementResult{}, err
+	return operations(all)
 }

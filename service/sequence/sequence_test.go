@@ -19,6 +19,7 @@ type drawing struct {
 	def     catalog.Sequence
 	value   int64
 	batches []int
+	client  Statement
 }
 
 func newDrawing() *drawing {
@@ -35,9 +36,13 @@ func newDrawing() *drawing {
 			}
 			return values, nil
 		},
-		Moves:      func() uint64 { return d.moved },
-		Now:        func() time.Time { return d.clock },
-		Definition: func(uint32) *catalog.Sequence { return &d.def },
+		Moves:       func() uint64 { return d.moved },
+		Logged:      func(uint32) (int64, bool) { return d.value, true },
+		LeaderGives: func() bool { return true },
+		Leads:       func() bool { return true },
+		CatchUp:     func(context.Context) error { return nil },
+		Now:         func() time.Time { return d.clock },
+		Definition:  func(uint32) *catalog.Sequence { return &d.def },
 	})
 	return d
 }
@@ -47,7 +52,8 @@ func (d *drawing) ask(t *testing.T, n int, pause time.Duration) (values []int64)
 	t.Helper()
 	for range n {
 		d.clock = d.clock.Add(pause)
-		v, err := d.Next(context.Background(), 1, 0, time.Second)
+		d.Finish(&d.client)
+		v, err := d.Next(context.Background(), &d.client, 1, time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,6 +64,7 @@ func (d *drawing) ask(t *testing.T, n int, pause time.Duration) (values []int64)
 
 func TestDrawerFollowsDemand(t *testing.T) {
 	d := newDrawing()
+	d.def.Cache = 2 // its reserves get old
 	if got := d.ask(t, 9, time.Minute); got[8] != 9 || slices.Max(d.batches) > 1 {
 		t.Errorf("now and then: %v in batches of %v", got, d.batches)
 	}
@@ -94,7 +101,6 @@ func TestDrawerDropsWhatIsOld(t *testing.T) {
 	}
 	drawn := d.value + 1 // by a statement outside of blocks
 	d.value = drawn
-	d.Forget(1)
 	if got := d.ask(t, 1, time.Millisecond); got[0] != drawn+1 {
 		t.Errorf("after %d: %v", drawn, got)
 	}
@@ -107,7 +113,7 @@ func TestDrawerAtTheEnd(t *testing.T) {
 	if got := d.ask(t, 25, time.Millisecond); got[24] != 25 {
 		t.Errorf("got %v", got)
 	}
-	if _, err := d.Next(context.Background(), 1, 0, time.Second); err == nil {
+	if _, err := d.Next(context.Background(), &Statement{}, 1, time.Second); err == nil {
 		t.Error("a value beyond the last")
 	}
 	if left := d.room(1, 25); left != 1 {
@@ -122,6 +128,7 @@ func TestDrawerAtTheEnd(t *testing.T) {
 // TestDrawerShares: blocks that ask at once get different values of few draws.
 func TestDrawerShares(t *testing.T) {
 	d := newDrawing()
+	d.def.Cache = 2 // so nobody looks at the sequence while it is drawn from
 	started, let := make(chan struct{}, 100), make(chan struct{})
 	inner := d.config.Draw
 	d.config.Draw = func(ctx context.Context, oid uint32, n int, limit time.Duration) ([]int64, error) {
@@ -134,7 +141,7 @@ func TestDrawerShares(t *testing.T) {
 	var done sync.WaitGroup
 	for i := range asking {
 		done.Go(func() {
-			v, err := d.Next(context.Background(), 1, 0, time.Second)
+			v, err := d.Next(context.Background(), &Statement{}, 1, time.Second)
 			if err != nil {
 				t.Error(err)
 			}
@@ -150,8 +157,8 @@ func TestDrawerShares(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(context.Canceled)
-	d.sequences[1] = &drawnSequence{drawing: make(chan struct{})}
-	if _, err := d.Next(ctx, 1, 0, time.Second); !errors.Is(err, context.Canceled) {
+	d.reserves[1] = &reserve{drawing: make(chan struct{})}
+	if _, err := d.Next(ctx, &Statement{}, 1, time.Second); !errors.Is(err, context.Canceled) {
 		t.Errorf("a canceled wait ends with %v", err)
 	}
 }
@@ -162,11 +169,11 @@ func TestDrawerForgets(t *testing.T) {
 	d := newDrawing()
 	for oid := range uint32(10 * sequencesMax) {
 		d.clock = d.clock.Add(2 * spareAgeMax)
-		if _, err := d.Next(context.Background(), oid, 0, time.Second); err != nil {
+		if _, err := d.Next(context.Background(), &Statement{}, oid, time.Second); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n := len(d.sequences); n > sequencesMax {
+	if n := len(d.reserves); n > sequencesMax {
 		t.Errorf("%d sequences are remembered", n)
 	}
 }
