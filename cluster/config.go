@@ -95,6 +95,7 @@ type About struct {
 	Name     string
 	Version  string // of the release
 	Revision string // the commit that the program was built from, "" if that is not known
+	Zone     string // where it stands, "" if its operator has not said
 	SQLAddr  string
 	HTTPAddr string
 	Note     string // what its operator should know of the node
@@ -119,6 +120,8 @@ type Hooks struct {
 	// Needed returns the first entry of the log that should stay while there is room, 0 for none.
 	Needed func() raftlog.Index
 
+	// Placement, if set, says where the leader should be. Without it the leader stays where it was elected.
+	Placement func(context.Context) Placement
 	// Holders, if set, returns the ids of the nodes whose clients hold advisory locks.
 	Holders func() []string
 	// Databases, if set, returns those that are in use, the first included.

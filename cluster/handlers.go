@@ -30,6 +30,7 @@ const (
 	methodLogEnd
 	methodPledge      // only a node that has no cluster yet has it: formation.go
 	methodJoinWitness // methodJoin, in a way that older releases refuse
+	methodAppoint
 )
 
 func (n *Node) registerCalls() {
@@ -48,6 +49,7 @@ func (n *Node) registerCalls() {
 	}
 	n.calls.handle(methodLeave, n.serveLeave)
 	n.calls.handle(methodTransfer, n.serveTransfer)
+	n.calls.handle(methodAppoint, n.leadership.serveAppoint)
 	n.calls.handle(methodWhereabouts, n.search.serve)
 	n.calls.handle(methodRemoved, n.search.serveRemoved)
 	n.calls.handle(methodDigest, comparison{n}.serve)

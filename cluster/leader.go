@@ -31,6 +31,8 @@ type leadership struct {
 
 	changing  chan struct{}                 // capacity 1: held while the members are changed
 	successor atomic.Pointer[raft.ServerID] // the voter that the leadership is being handed to, or nil
+
+	appointment atomic.Pointer[appointment] // why this node leads or is about to; nil after a plain election
 }
 
 func (l *leadership) init(n *Node) {
@@ -61,7 +63,9 @@ func (l *leadership) follow(ctx context.Context) {
 
 // start starts the leader's work; the function it returns ends it.
 func (l *leadership) start(ctx context.Context) (stop func()) {
-	l.contacts.reset()
+	if l.contacts.reset(); time.Since(l.appointed().at) > appointmentLasts {
+		l.appointment.Store(nil)
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
@@ -94,6 +98,7 @@ func (l *leadership) lead(ctx context.Context) {
 	watch.Go(func() { n.recordNames(ctx) })
 	watch.Go(func() { (&holders{node: n, heard: map[string]time.Time{}}).watch(ctx) })
 	watch.Go(func() { comparison{n}.run(ctx) })
+	watch.Go(func() { (&placer{node: n}).run(ctx) })
 	defer watch.Wait()
 	chases := make(map[raft.ServerID]chase)
 	promote := time.NewTicker(promoteInterval)

@@ -155,7 +155,7 @@ func (n *Node) serveLeave(ctx context.Context, payload []byte) ([]byte, error) {
 
 // TransferLeadership hands the leadership to another voter: the one named by id
 // or name, or the most advanced for "". Without another voter it does nothing. It refuses
-// a voter that does not answer or is behind.
+// a voter that does not answer or is behind. The new leader is pinned: it does not follow the writers.
 func (n *Node) TransferLeadership(ctx context.Context, to string) error {
 	id := ""
 	if to != "" {
@@ -190,14 +190,16 @@ func (n *Node) serveTransfer(ctx context.Context, payload []byte) ([]byte, error
 // transfer is the leader's: it hands over to the voter with the id, or to any.
 func (n *Node) transfer(ctx context.Context, id string) error {
 	others := withData(n.votersBut(n.cfg.ID))
-	if id == n.cfg.ID || id == "" && len(others) == 0 {
+	if id == n.cfg.ID {
+		return n.appoint(ctx, id, byOperator)
+	} else if id == "" && len(others) == 0 {
 		return nil
 	}
 	if id == "" {
 		if err := n.checkSuccessor(ctx, others); err != nil {
 			return err
 		}
-		if err := (succession{n}).handOver(ctx); err != nil {
+		if err := (succession{n, byOperator}).handOver(ctx); err != nil {
 			return fmt.Errorf("transfer leadership: %w", err)
 		}
 		return nil
@@ -212,7 +214,7 @@ func (n *Node) transfer(ctx context.Context, id string) error {
 	if err := n.checkSuccessor(ctx, others[i:i+1]); err != nil {
 		return err
 	}
-	if err := (succession{n}).handTo(others[i]); err != nil {
+	if err := (succession{n, byOperator}).handTo(ctx, others[i]); err != nil {
 		return fmt.Errorf("transfer leadership: %w", err)
 	}
 	return nil

@@ -46,6 +46,7 @@ type Node struct {
 // Stats counts what a node did. Read the fields with their Load methods.
 type Stats struct {
 	Proposals      atomic.Uint64 // entries proposed by this node's clients
+	Writes         atomic.Uint64 // those of them that are transactions which change tables
 	Retries        atomic.Uint64 // attempts beyond the first
 	Fences         atomic.Uint64 // proposals given up with a fence
 	Unknown        atomic.Uint64 // proposals whose outcome stayed unknown (08007)

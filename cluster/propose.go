@@ -45,7 +45,9 @@ func (p *proposals) init(n *Node) {
 
 func (p *proposals) run(ctx context.Context, e *raftlog.Entry, limit time.Duration) (raftlog.Result, raftlog.Index, error) {
 	n := p.node
-	n.stats.Proposals.Add(1)
+	if n.stats.Proposals.Add(1); len(e.Writes) > 0 {
+		n.stats.Writes.Add(1)
+	}
 	if limit == 0 {
 		limit = ever
 	}

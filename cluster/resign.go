@@ -29,7 +29,10 @@ var (
 )
 
 // succession finds a node another leader in its place.
-type succession struct{ node *Node }
+type succession struct {
+	node *Node
+	by   reason
+}
 
 // Resign hands the leadership over, if this node has it, and refuses to be handed it
 // from now on. Where there is no leader the node still stands for election: all others
@@ -39,7 +42,7 @@ func (n *Node) Resign(ctx context.Context) error {
 	if len(withData(n.votersBut(n.cfg.ID))) == 0 || !n.IsLeader() {
 		return nil
 	}
-	return succession{n}.handOver(ctx)
+	return succession{node: n}.handOver(ctx)
 }
 
 // Abdicate is Resign for a node that cannot do a leader's work any more: it never leads
@@ -58,7 +61,7 @@ func (n *Node) Abdicate(ctx context.Context) {
 		}
 	}
 	defer n.reads.grantor.suspend()()
-	next := succession{n}
+	next := succession{node: n}
 	r := n.raft()
 	timeouts := r.ReloadableConfig()
 	timeouts.HeartbeatTimeout, timeouts.ElectionTimeout = never, never // a leader is silent then
@@ -115,7 +118,7 @@ func (s succession) offer(ctx context.Context) error {
 	n, err := s.node, errNoSuccessor
 	for _, next := range s.candidates(ctx, appliedOf, 0) {
 		for {
-			err = s.handTo(next)
+			err = s.handTo(ctx, next)
 			// raft answers before it has forgotten an attempt that failed.
 			if !errors.Is(err, raft.ErrLeadershipTransferInProgress) || !sleep(ctx, leadRetry) {
 				break
@@ -130,8 +133,11 @@ func (s succession) offer(ctx context.Context) error {
 }
 
 // handTo has raft hand over to one voter.
-func (s succession) handTo(next raft.Server) error {
+func (s succession) handTo(ctx context.Context, next raft.Server) error {
 	n := s.node
+	if s.by != byElection {
+		_ = n.appoint(ctx, string(next.ID), s.by) // an older release does not know of appointments, and does not hand over by itself
+	}
 	n.leadership.successor.Store(&next.ID)
 	defer n.leadership.successor.CompareAndSwap(&next.ID, nil)
 	return n.unleased(func(r *raft.Raft) raft.Future { return r.LeadershipTransferToServer(next.ID, next.Address) })

@@ -38,6 +38,9 @@ type Info struct {
 	State    string          `json:"state"`          // what keeps it from taking part, "" for nothing
 	Resigned bool            `json:"resigned"`       // about to stop: does not take the leadership
 	Note     string          `json:"note,omitempty"` // what its operator should know
+	Zone     string          `json:"zone,omitempty"`
+	Pinned   bool            `json:"pinned,omitempty"` // it leads because an operator has said so (placement.go)
+	Writes   uint64          `json:"writes"`           // Stats.Writes
 
 	// ReplaceAfter, of a spare, is how long a voter must have been dead for this node to take its place.
 	ReplaceAfter time.Duration `json:"replace_after_ns,omitempty"`
@@ -99,6 +102,7 @@ func (n *Node) Info() Info {
 		Term: r.CurrentTerm(), Commit: raftlog.Index(r.CommitIndex()),
 		Applied: n.cfg.Machine.AppliedIndex(), LeaderID: leader, State: n.state(), Note: n.cfg.Note,
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
+		Zone: n.cfg.Zone, Pinned: n.IsLeader() && n.leadership.appointed().by == byOperator, Writes: n.stats.Writes.Load(),
 	}
 	i.Warnings, i.Clock = n.Warnings(), n.cfg.Now()
 	switch state := r.State(); {

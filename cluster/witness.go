@@ -59,11 +59,11 @@ func (w witness) understate(to raft.ServerID, r *raft.RequestPreVoteRequest) *ra
 // feed is what a witness does while it leads.
 func (w witness) feed(ctx context.Context) {
 	n := w.node
-	next := succession{n}
+	next := succession{node: n}
 	n.log.Info("this witness leads until a node with data has its log")
 	for pause := retryMin; sleep(ctx, pause); pause = min(2*pause, retryMax) {
 		for _, s := range next.candidates(ctx, lastOf, raftlog.Index(n.raft().LastIndex())) {
-			if err := next.handTo(s); err == nil || !n.elected() {
+			if err := next.handTo(ctx, s); err == nil || !n.elected() {
 				break
 			}
 		}

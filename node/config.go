@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"strings"
 	"time"
 
 	"polyreme/archive/store"
@@ -21,6 +22,7 @@ import (
 type Config struct {
 	DataDir       string
 	Name          string // default: the host's name
+	Zone          string // where the node stands, for polyreme.leader_zones
 	SQLAddr       string
 	PeerAddr      string
 	HTTPAddr      string
@@ -130,6 +132,9 @@ func (c *Config) check() error {
 	}
 	if _, err := settings.ForCluster(settings.Archive, c.Archive); err != nil {
 		return fmt.Errorf("--archive: %w", err)
+	}
+	if strings.ContainsFunc(c.Zone, func(r rune) bool { return r == ',' || r <= ' ' }) {
+		return errors.New("--zone takes one name without commas or blanks, as eu-west-1a")
 	}
 	if c.ReplaceAfter != 0 && c.ReplaceAfter < time.Second {
 		return errors.New("--replace-after takes a second at least: give a time that is longer than a restart, as 10m")

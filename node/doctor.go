@@ -103,7 +103,7 @@ func syncTime(dir string) (time.Duration, error) {
 // examineCluster finds what a status shows. Its advice has commands for the node that can be reached by via.
 func examineCluster(s *Status, via access) []Finding {
 	leader := examineLeader(s.Status, via)
-	all := []Finding{leader}
+	all := append([]Finding{leader}, examineZones(s.Status)...)
 	var releases []string
 	var skew, behind time.Duration
 	for _, n := range s.Nodes {

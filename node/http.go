@@ -41,6 +41,7 @@ const (
 //	POST /cluster/join                 {"to": [PEER_ADDR]}: an empty node joins a cluster
 //	POST /cluster/leave                {"node": ID|NAME}
 //	POST /cluster/transfer-leader      {"node": ID|NAME}
+//	POST /cluster/unpin-leader         the leader may follow the writers again
 //	POST /backup/pages                 all databases (backup.go)
 //	POST /backup/archived              answers when the archive has all that was acknowledged
 //	POST /backup/restore-database      a DatabaseRequest (archive.go)
@@ -60,6 +61,7 @@ func (n *Node) handler() http.Handler {
 	mux.HandleFunc("POST /cluster/rotate-ca", n.postRotate)
 	mux.HandleFunc("POST /cluster/leave", n.postLeave)
 	mux.HandleFunc("POST /cluster/transfer-leader", n.postTransfer)
+	mux.HandleFunc("POST /cluster/unpin-leader", n.postUnpin)
 	if n.config.Witness {
 		mux.HandleFunc("POST /backup/", func(w http.ResponseWriter, _ *http.Request) { fail(w, http.StatusConflict, errWitness) })
 	} else {
@@ -84,7 +86,12 @@ func (n *Node) healthz(w http.ResponseWriter, _ *http.Request) {
 }
 
 // readyz answers 200 when the node is ready. With ?sync it waits longer for that, and for an upgrade that is under way.
+// With ?leader only the leader is ready.
 func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Has("leader") && !n.cluster.IsLeader() {
+		http.Error(w, "not ready: this node does not lead", http.StatusServiceUnavailable)
+		return
+	}
 	limit := readyLimit
 	sync := r.URL.Query().Has("sync")
 	if sync {
@@ -214,6 +221,14 @@ func (n *Node) postTransfer(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	writeJSON(w, http.StatusOK, map[string]string{"result": "transferred"})
+}
+
+func (n *Node) postUnpin(w http.ResponseWriter, r *http.Request) {
+	if err := n.cluster.UnpinLeader(r.Context()); err != nil {
+		fail(w, http.StatusConflict, err)
+		return
+	}
+	writeJSON(w, http.StatusOK, map[string]string{"result": "unpinned"})
 }
 
 func fail(w http.ResponseWriter, code int, err error) {

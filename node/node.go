@@ -33,6 +33,7 @@ import (
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
+	"polyreme/txn/plans"
 )
 
 const (
@@ -61,8 +62,9 @@ type Node struct {
 	store     *databases.Machine // nil on a witness
 	raftLog   *raftlog.Store
 	cluster   *cluster.Node
-	sessions  *session.Manager // nil on a witness
-	keeper    *trust.Keeper    // nil without TLS
+	sessions  *session.Manager               // nil on a witness
+	catalogs  atomic.Pointer[plans.Catalogs] // of the first database; raft runs before they are there
+	keeper    *trust.Keeper                  // nil without TLS
 	gate      *login.Gate
 	serves    atomic.Bool
 	sql       *pgwire.Server
@@ -371,7 +373,7 @@ func (n *Node) openCluster() (err error) {
 		ID: n.identity.ID, Cluster: n.identity.Cluster, Seeds: n.config.Join, Knows: n.config.Knows, Logger: n.log,
 		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial), Resolve: n.config.Network.Resolve,
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
-		About:     cluster.About{Name: n.name(), Version: Version, Revision: Revision(), Note: n.identity.note(), HTTPAddr: n.ports.http.Addr().String()},
+		About:     cluster.About{Name: n.name(), Zone: n.config.Zone, Version: Version, Revision: Revision(), Note: n.identity.note(), HTTPAddr: n.ports.http.Addr().String()},
 		Log:       n.raftLog, Snapshots: n.snapshots,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter, Witness: n.config.Witness,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing, Now: n.config.Now,
@@ -380,7 +382,7 @@ func (n *Node) openCluster() (err error) {
 	if !c.Witness {
 		c.FSM, c.Machine, c.Replica, c.SQLAddr = n.store, n.store, n.store, advertised(n.config.AdvertiseSQL, n.ports.sql)
 		c.Genesis, c.Upgrader, c.Holders, c.Databases = n.genesis, database.Upgrader{Machine: n.store}, n.store.AdvisoryNodes, n.store.Databases
-		c.Needed = n.archiveNeeds
+		c.Needed, c.Placement = n.archiveNeeds, n.placement
 		if n.config.StateMachine != nil {
 			c.FSM = n.config.StateMachine(c.FSM)
 		}
@@ -409,6 +411,7 @@ func (n *Node) openServers() error {
 			Gate:      n.gate, Release: Version, Log: logFacts{n},
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
+		n.catalogs.Store(n.sessions.First.Catalogs)
 		config.Sessions, config.Admit, config.CancelElsewhere = n.sessions, n.sessions.Admit, n.cancelElsewhere
 		if err := n.openArchiver(); err != nil {
 			return err

@@ -118,6 +118,9 @@ func printStatus(out io.Writer, s cluster.Status) error {
 		return err
 	}
 	for _, n := range s.Nodes {
+		if n.Pinned {
+			fmt.Fprintf(out, "\n%s: pinned as the leader by transfer-leader; its flag --unpin ends that", n.Name)
+		}
 		if n.Note != "" {
 			fmt.Fprintf(out, "\n%s: %s", n.Name, n.Note)
 		}
@@ -206,16 +209,23 @@ func clusterLeave(ctx context.Context, args []string, out io.Writer) error {
 }
 
 func clusterTransfer(ctx context.Context, args []string, out io.Writer) error {
-	flags := newFlags("cluster transfer-leader", "Make another node the leader.\n\nExample:\n  polyreme cluster transfer-leader --node n2", out)
+	flags := newFlags("cluster transfer-leader", "Make a node the leader. It stays that until the next election, wherever the writes come from.\n\nExample:\n  polyreme cluster transfer-leader --node n2", out)
 	addr := endpointFlags(flags, "any node")
 	member := flags.String("node", "", "id or name of the new leader (default: the one with the newest log)")
+	unpin := flags.Bool("unpin", false, "move nothing now, and let the leadership follow the writes and the preferred zones again")
 	if err := parse(flags, args); err != nil {
 		return err
 	}
-	if _, err := request(ctx, http.MethodPost, *addr, "/cluster/transfer-leader", map[string]string{"node": *member}); err != nil {
+	path, result := "/cluster/transfer-leader", "transferred"
+	if *unpin && *member != "" {
+		return errors.New("give either --node or --unpin")
+	} else if *unpin {
+		path, result = "/cluster/unpin-leader", "unpinned"
+	}
+	if _, err := request(ctx, http.MethodPost, *addr, path, map[string]string{"node": *member}); err != nil {
 		return err
 	}
-	fmt.Fprintln(out, "transferred")
+	fmt.Fprintln(out, result)
 	return nil
 }
 

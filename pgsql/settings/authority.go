@@ -76,6 +76,7 @@ const (
 )
 
 var ofCluster = []string{
+	LeaderFollowsWriters, LeaderZones,
 	HBA, Ident, Audit, "log_connections", "log_disconnections", "ssl_min_protocol_version",
 	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval,
 }
