@@ -25,6 +25,9 @@ func (l *lockList) ofSchemaChange(st *plan.Statement, stmt ast.Stmt) {
 			d.mode, d.names[0].mode = locks.AccessExclusive, locks.AccessExclusive
 		}
 	}
+	if s, ok := stmt.(*ast.ViewStmt); ok {
+		l.ofViewQuery(st, s)
+	}
 	for _, name := range d.names {
 		switch r := l.find(name.rel, all); {
 		case r == nil:
@@ -112,6 +115,21 @@ func (l *lockList) find(name *ast.RangeVar, among []uint32) *catalog.Relation {
 		}
 	}
 	return nil
+}
+
+// ofViewQuery adds the locks of the relations that the query of a new view names. PostgreSQL takes them before that of the view.
+func (l *lockList) ofViewQuery(st *plan.Statement, s *ast.ViewStmt) {
+	for _, oid := range st.Changes {
+		view := st.NewCatalog.RelationByOID(oid)
+		if view == nil || view.View == nil || view.Name != s.Rel.Name {
+			continue
+		}
+		for _, d := range view.View.Depends {
+			if d.Relation != oid {
+				l.add(d.Relation, locks.AccessShare)
+			}
+		}
+	}
 }
 
 // ofClusterIndex adds the lock of the index that CLUSTER ON names.
@@ -302,6 +320,8 @@ func ddlOf(stmt ast.Stmt) ddl {
 		return on(s.Rel, locks.ShareRowExclusive)
 	case *ast.AlterSeqStmt:
 		return on(s.Rel, locks.ShareRowExclusive)
+	case *ast.ViewStmt:
+		return on(s.Rel, locks.AccessExclusive)
 	case *ast.PolicyStmt:
 		return on(s.Rel, locks.AccessExclusive)
 	case *ast.CreateStmt:

@@ -35,17 +35,15 @@ func tableLocks(st *plan.Statement, stmt ast.Stmt, cat *catalog.Catalog) (named 
 			descendants, l.items = append(descendants, slices.Clone(l.items[before:])), l.items[:before]
 		}
 	}
-	for _, oid := range append([]uint32{st.Target}, st.OtherTargets...) {
-		add(oid, locks.RowExclusive)
-	}
-	for _, oid := range st.DrawsFrom {
-		add(oid, locks.RowExclusive)
+	modes, others := map[uint32]locks.Mode{}, slices.Concat([]uint32{st.Target}, st.OtherTargets, st.DrawsFrom)
+	for _, oid := range others {
+		modes[oid] = locks.RowExclusive
 	}
 	for _, row := range st.Locks {
-		add(row.Relation, locks.RowShare)
+		modes[row.Relation], others = max(modes[row.Relation], locks.RowShare), append(others, row.Relation)
 	}
-	for _, oid := range st.ReadsRelations {
-		add(oid, locks.AccessShare)
+	for _, oid := range slices.Concat(st.ReadsRelations, others) { // in the order in which the statement names them, and a view before its tables
+		add(oid, max(modes[oid], locks.AccessShare))
 	}
 	if st.Kind == plan.Schema {
 		l.ofNewNames(st)

@@ -247,6 +247,7 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 	if c.names.Views > viewDepthMax {
 		c.failf(-1, pgerr.InvalidObjectDefinition, "infinite recursion detected in rules for relation \"%s\"", rel.Name)
 	}
+	c.names.Use(rel) // before its tables, which is the order of their locks
 	var q *tree.Query
 	c.stored(func() {
 		if rel.Says("security_invoker") {
@@ -257,7 +258,6 @@ func (c *selection) textEntry(rel *catalog.Relation, sql string, pos int) *tree.
 		c.names.AsMade(sql)
 		q = c.Query(&Scope{}, sel)
 	})
-	c.names.Use(rel)
 	r := c.QueryEntry(c.s, q)
 	r.Alias, r.Schema, r.View = rel.Name, rel.SchemaName, rel
 	return r
