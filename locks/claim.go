@@ -34,7 +34,7 @@ const (
 
 // OnClaim is a new claim in an index.
 func OnClaim(index uint32, c Claim) Item {
-	return Item{Key: Key{index, Claimed, rand.Int64()}, Mode: Claims, Claim: &c}
+	return Item{Key: Key{Relation: index, Scope: Claimed, Row: rand.Int64()}, Mode: Claims, Claim: &c}
 }
 
 // Await is the lock that waits until a claim is given up.
@@ -49,7 +49,9 @@ func (it Item) Size() int {
 }
 
 // group is the key under which the leader finds the claims that may conflict with this one.
-func (it Item) group() Key { return Key{it.Key.Relation, Claimed, it.Claim.Group} }
+func (it Item) group() Key {
+	return Key{Relation: it.Key.Relation, Scope: Claimed, Row: it.Claim.Group}
+}
 
 // noteClaim files a lock that an owner has got under its group, if it is a claim.
 func (t *Table) noteClaim(o *owner, it Item) {

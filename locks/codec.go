@@ -23,7 +23,7 @@ import (
 //
 //	of opAlive   uvarint owners
 //	of opGates   term, number, opened, fresh, recall, standing, how many are lost and these, then the gates; each as the row of an item
-//	of others    items: uvarint relation, varint row, byte mode, byte scope; in the mode Claims
+//	of others    items: uvarint relation, varint row, byte mode, byte scope; of a range varint last; in the mode Claims
 //	             also a byte that tells whether varint group, uvarint length and the values follow
 //
 // The answer to opAcquire:
@@ -173,7 +173,10 @@ func (d *reader) text(bytesMax uint64) string {
 func appendItem(b []byte, it Item) []byte {
 	b = binary.AppendUvarint(b, uint64(it.Key.Relation))
 	b = binary.AppendVarint(b, it.Key.Row)
-	if b = append(b, byte(it.Mode), byte(it.Key.Scope)); it.Mode != Claims {
+	if b = append(b, byte(it.Mode), byte(it.Key.Scope)); it.Key.Scope == RowRange {
+		b = binary.AppendVarint(b, it.Key.Last)
+	}
+	if it.Mode != Claims {
 		return b
 	}
 	if b = append(b, flag(it.Claim != nil)); it.Claim == nil {
@@ -184,7 +187,10 @@ func appendItem(b []byte, it Item) []byte {
 
 func (d *reader) item() Item {
 	it := Item{Key: Key{Relation: uint32(d.uvarint()), Row: d.varint()}, Mode: Mode(d.byte())}
-	it.Key.Scope = Scope(d.byte())
+	if it.Key.Scope = Scope(d.byte()); it.Key.Scope == RowRange {
+		it.Key.Last = d.varint()
+		d.bad = d.bad || it.Key.Last < it.Key.Row || it.Mode > ForUpdate
+	}
 	if it.Mode >= intendKeyShare || it.Key.Scope >= lifetime || it.Key.Scope == OneRow && rowModes&it.Mode.bit() == 0 {
 		d.bad = true
 	}

@@ -7,7 +7,7 @@ import (
 
 func sample() message {
 	return message{op: opAcquire, owner: Owner{"node", 1 << 40}, request: Request{Wait: Skip, Want: 3, Width: 1, Yields: true, Wary: true, Seen: 1 << 40, number: 9, Items: []Item{
-		OnRow(16384, -5, ForShare), OnTable(1, AccessExclusive), {Key{2, Claimed, 3}, Claims, &Claim{-4, "key"}},
+		OnRow(16384, -5, ForShare), OnTable(1, AccessExclusive), OnRange(3, -7, 9, ForUpdate), {Key{Relation: 2, Scope: Claimed, Row: 3}, Claims, &Claim{-4, "key"}},
 	}}}
 }
 
@@ -29,7 +29,7 @@ func TestCodec(t *testing.T) {
 			t.Errorf("%d of %d bytes are accepted", i, len(b))
 		}
 	}
-	for _, want := range []Grant{{Outcome: Deadlock, at: 1, Waited: true}, {Outcome: Outdated, at: 2, committed: 7}, {committed: 1 << 50, unknown: 3, Held: []bool{true, false, true}, Rivals: whole.request.Items[2:]}} {
+	for _, want := range []Grant{{Outcome: Deadlock, at: 1, Waited: true}, {Outcome: Outdated, at: 2, committed: 7}, {committed: 1 << 50, unknown: 3, Held: []bool{true, false, true, true}, Rivals: whole.request.Items[3:]}} {
 		if got, err := decodeGrant(want.encode(), &whole.request); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v, %v", got, err)
 		}

@@ -26,7 +26,7 @@
 //	Landing                          SIRead
 //	Committing                       Replacing
 //
-// Rows that exclude each other otherwise than by a unique key have claims in the place of locks (claim.go).
+// A large statement locks ranges of rows (ranges.go). Rows that exclude each other otherwise than by a unique key have claims in the place of locks (claim.go).
 //
 // # Faults
 //

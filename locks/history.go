@@ -19,14 +19,14 @@ func (h *history) note(key Key, held modeSet, index raftlog.Index) {
 		return
 	}
 	for m := range held.all {
-		it := Item{Key: key, Mode: m}
+		it := Item{Key: key.widened(), Mode: m}
 		h.forgotten = max(h.forgotten, h.commits.put(it, max(index, h.commits.values[it])))
 	}
 }
 
 // tell adds to a grant what is known of the earlier holders of a lock.
 func (h *history) tell(it Item, g *Grant) {
-	if it.Key.Scope == OneRow {
+	if it.Key.ofRows() {
 		h.tell(OnAllRows(it.Key.Relation, it.Mode.intention()), g)
 	}
 	if it.Key.Scope == OneRow && it.Mode == ForKeyShare {

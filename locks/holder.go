@@ -19,6 +19,7 @@ type Holder struct {
 	id       uint64            // as an Owner; 0 between transactions
 	list     []Item            // what it holds, in the order of the grants
 	set      map[Item]struct{} // the same; nil while the list is short
+	ranges   heldRanges        // among them
 	requests uint64            // how many it has sent
 
 	// known tells that the leader has heard of it, and must be told of its end. Others set it, too.
@@ -57,6 +58,9 @@ func (h *Holder) Has(it Item) bool {
 func (h *Holder) Covers(it Item) bool {
 	if it.Key.Scope != OneRow || it.Mode >= Changed {
 		return h.Has(it)
+	}
+	if h.InRange(it) {
+		return true
 	}
 	for m := min(it.Mode, ForUpdate); m <= ForUpdate; m++ {
 		if h.Has(Item{Key: it.Key, Mode: m}) || h.Has(OnAllRows(it.Key.Relation, m)) {
@@ -217,7 +221,9 @@ func (h *Holder) add(it Item) {
 	if h.Covers(it) || it.Mode == AwaitChange {
 		return
 	}
-	h.begin()
+	if h.begin(); it.Key.Scope == RowRange {
+		h.ranges.add(it)
+	}
 	if h.list = append(h.list, it); h.set != nil {
 		h.set[it] = struct{}{}
 	} else if len(h.list) > searchedMax {
@@ -249,6 +255,9 @@ func (h *Holder) Drop(n int, which func(Item) bool) {
 	h.list = h.list[:n+len(kept)]
 	known := h.known
 	h.client.mu.Unlock()
+	if slices.ContainsFunc(gone, func(it Item) bool { return it.Key.Scope == RowRange }) {
+		h.ranges = rangesAmong(h.list)
+	}
 	if known && len(gone) > 0 {
 		h.undo(0, gone)
 	}
@@ -294,6 +303,7 @@ func (h *Holder) Release(committed raftlog.Index) {
 	if h.set != nil {
 		h.list = nil
 	}
+	h.ranges = heldRanges{}
 	h.id, h.list, h.set, h.known, h.lost, h.named = 0, h.list[:0], nil, false, false, 0
 	c.mu.Unlock()
 	if tell {

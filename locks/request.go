@@ -30,6 +30,7 @@ const (
 	Turn                    // nothing: transactions take turns by it
 	Leaving                 // nothing: it says that the row with this rowid goes to another partition
 	Claimed                 // the key that a new row has in an index, under a number that only this lock has
+	RowRange                // the rows from Row to Last (ranges.go)
 	lifetime                // an owner, which holds it until it ends
 )
 
@@ -38,6 +39,7 @@ type Key struct {
 	Relation uint32
 	Scope    Scope
 	Row      int64
+	Last     int64 // of a RowRange; else 0
 }
 
 // Item is one lock.
@@ -50,23 +52,27 @@ type Item struct {
 
 // OnRow is the lock of a row of a table, or of a key of an index.
 func OnRow(relation uint32, row int64, m Mode) Item {
-	return Item{Key: Key{relation, OneRow, row}, Mode: m}
+	return Item{Key: Key{Relation: relation, Scope: OneRow, Row: row}, Mode: m}
 }
 
 // OnTable is the lock of a table.
-func OnTable(relation uint32, m Mode) Item { return Item{Key: Key{relation, WholeTable, 0}, Mode: m} }
+func OnTable(relation uint32, m Mode) Item {
+	return Item{Key: Key{Relation: relation, Scope: WholeTable}, Mode: m}
+}
 
 // OnAllRows is the lock of all rows of a table, or of all keys of an index.
-func OnAllRows(relation uint32, m Mode) Item { return Item{Key: Key{relation, AllRows, 0}, Mode: m} }
+func OnAllRows(relation uint32, m Mode) Item {
+	return Item{Key: Key{Relation: relation, Scope: AllRows}, Mode: m}
+}
 
 // OnTurn is a lock that one transaction at a time holds under the number of a relation.
 func OnTurn(relation uint32) Item {
-	return Item{Key: Key{relation, Turn, 0}, Mode: ShareUpdateExclusive}
+	return Item{Key: Key{Relation: relation, Scope: Turn}, Mode: ShareUpdateExclusive}
 }
 
 // OnLeaving tells those who wait for a row that its holder moves it to another partition (Grant.Moved).
 func OnLeaving(relation uint32, row int64) Item {
-	return Item{Key: Key{relation, Leaving, row}, Mode: ShareUpdateExclusive}
+	return Item{Key: Key{Relation: relation, Scope: Leaving, Row: row}, Mode: ShareUpdateExclusive}
 }
 
 // AgainstStraight keeps the writes to a table from going straight to the log, where they would pass locks that

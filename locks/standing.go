@@ -128,8 +128,10 @@ func (t *Table) Readopt(list []Held, since raftlog.Index) (lost []uint64) {
 
 // contests tells whether others than an owner, which may be nil, hold what excludes a lock that it relies on.
 func (t *Table) contests(o *owner, it Item) bool {
-	if it.Key.Scope == OneRow && t.contests(o, OnAllRows(it.Key.Relation, it.Mode.intention())) {
-		return true
+	if it.Key.ofRows() {
+		if _, found := t.detour(o, it); found || t.contests(o, OnAllRows(it.Key.Relation, it.Mode.intention())) {
+			return true
+		}
 	}
 	l := t.find(it.Key)
 	return l != nil && it.Mode != Landing && it.Mode != Committing && it.Mode != Changed && l.heldByOthers(o)&conflicts[it.Mode] != 0

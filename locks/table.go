@@ -13,6 +13,7 @@ import (
 type Table struct {
 	mu      sync.Mutex // guards all below
 	locks   map[Key]*lock
+	ranges  map[uint32][]*lock // those of them that are of ranges, by relation
 	owners  map[Owner]*owner
 	history history
 	// ended has the owners that were released last: a request of one of them that comes
@@ -31,6 +32,7 @@ type owner struct {
 	serial  int64 // the Row of the lock of its lifetime
 	holds   map[Key]*lock
 	claims  map[Key]map[Key]*Claim // by their groups, and then by their own keys
+	detours map[Item][]Item        // by the lock that each was taken for (ranges.go)
 	gates   map[gate]struct{}      // that its requests have needed closed
 	waiter  *waiter                // nil while it waits for nothing
 	request *Request               // the one that is being served; an earlier one is given up
@@ -68,7 +70,7 @@ const endedMax = 1 << 14
 // NewTable returns an empty table.
 func NewTable() *Table {
 	return &Table{
-		locks: map[Key]*lock{}, owners: map[Owner]*owner{}, ended: recent[Owner, struct{}]{limit: endedMax}, history: newHistory(),
+		locks: map[Key]*lock{}, ranges: map[uint32][]*lock{}, owners: map[Owner]*owner{}, ended: recent[Owner, struct{}]{limit: endedMax}, history: newHistory(),
 		advisoryWaits: func() []AdvisoryWait { return nil },
 	}
 }
@@ -88,6 +90,7 @@ func (t *Table) Acquire(ctx context.Context, name Owner, r *Request) Grant {
 		if r.Wary && t.outdates(r, g.at, &g) {
 			break
 		}
+		o.noteDetour(wanted.Items[g.at], next)
 		w := t.enqueue(o, next, &g)
 		if w == nil {
 			g.Outcome = Deadlock
@@ -185,7 +188,9 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 			if g.Held != nil {
 				g.Held[g.at] = true
 			}
-			t.noteClaim(o, it)
+			if t.noteClaim(o, it); it.Key.Scope == RowRange {
+				t.tellRange(it, g)
+			}
 			if t.history.tell(it, g); it.Mode == AwaitChange {
 				t.letGo(t.locks[it.Key], o, it.Mode.bit())
 			}
@@ -199,14 +204,17 @@ func (t *Table) advance(o *owner, r *Request, g *Grant) (next Item, done bool) {
 	return next, true
 }
 
-// takeItem takes a lock if it is free, that of a row after its intention lock. Otherwise it returns
+// takeItem takes a lock if it is free, that of a row or a range after its intention lock. Otherwise it returns
 // the one that is busy. passing tells that only statements on their way through the log are in the
 // way, for which even NOWAIT waits: they may be about other rows.
 func (t *Table) takeItem(o *owner, it Item, wait Wait) (next Item, busy, passing bool) {
-	if it.Key.Scope == OneRow {
+	if it.Key.ofRows() {
 		intention := OnAllRows(it.Key.Relation, it.Mode.intention())
 		if !t.take(o, intention, wait == Block) {
 			return intention, true, t.locks[intention.Key].heldByOthers(o)&conflicts[intention.Mode]&rowModes == 0
+		}
+		if next, found := t.detour(o, it); found {
+			return next, true, false
 		}
 	}
 	// PostgreSQL 15 refuses NOWAIT where others wait for a table, even if this owner is whom they wait for.
@@ -237,7 +245,9 @@ func (t *Table) lock(key Key) *lock {
 	if l == nil {
 		t.sweepSome(1)
 		l = &lock{key: key}
-		t.locks[key] = l
+		if t.locks[key] = l; key.Scope == RowRange {
+			t.ranges[key.Relation] = append(t.ranges[key.Relation], l)
+		}
 	}
 	return l
 }
@@ -337,7 +347,9 @@ func (t *Table) wake(l *lock) {
 		return true
 	})
 	if len(l.holders)+len(l.queue) == 0 {
-		delete(t.locks, l.key)
+		if delete(t.locks, l.key); l.key.Scope == RowRange {
+			t.forgetRange(l)
+		}
 	}
 }
 
@@ -367,8 +379,8 @@ func (t *Table) Adopt(list []Held) {
 		if o == nil {
 			continue
 		}
-		if h.Item.Key.Scope == OneRow {
-			t.hold(t.lock(Key{Relation: h.Item.Key.Relation, Scope: AllRows}), o, h.Item.Mode.intention())
+		if h.Item.Key.ofRows() {
+			t.hold(t.lock(h.Item.Key.allRows()), o, h.Item.Mode.intention())
 		}
 		t.hold(t.lock(h.Item.Key), o, h.Item.Mode)
 		t.noteClaim(o, h.Item)
@@ -392,9 +404,12 @@ func (t *Table) Undo(name Owner, request uint64, items []Item) {
 		t.abandon(o)
 	}
 	for _, it := range items {
-		if l := o.holds[it.Key]; l != nil {
-			t.letGo(l, o, it.Mode.bit())
+		for _, held := range append(o.detours[it], it) {
+			if l := o.holds[held.Key]; l != nil {
+				t.letGo(l, o, held.Mode.bit())
+			}
 		}
+		delete(o.detours, it)
 	}
 }
 
@@ -432,7 +447,7 @@ func (t *Table) release(o *owner, index raftlog.Index) {
 	o.ended, o.committed = true, index
 	for key := range o.holds {
 		if key.Scope == Leaving && index != 0 {
-			t.tellMoved(Key{key.Relation, OneRow, key.Row})
+			t.tellMoved(Key{Relation: key.Relation, Scope: OneRow, Row: key.Row})
 		}
 	}
 	if len(o.claims) > sweptAtOnce {
@@ -495,7 +510,7 @@ func (t *Table) List() (list []Held) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	add := func(o *owner, it Item, granted bool) {
-		if it.shown() && !o.ended && len(list) < listMax {
+		if it.Key = it.Key.widened(); it.shown() && !o.ended && len(list) < listMax {
 			list = append(list, Held{o.Owner, it, granted})
 		}
 	}

@@ -54,6 +54,7 @@ type locker struct {
 	found  *space // that the query reads
 	writes int    // Transaction.writes when it began
 	locked int    // how many rows it has locked
+	moves  int    // how often the transaction has moved for it while it held ranges
 	view   view
 	needed raftlog.Index // the state that has all that the last holders of its locks did
 }
@@ -102,6 +103,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 		} else if !stale || t.oneSnapshot() {
 			return k.finish(chosen, skips, stale)
 		}
+		if t.locks.Ranges() > 0 {
+			k.moves++
+		}
 		if err := t.moveAmid(ctx); err != nil {
 			return err
 		} else if err := k.checkTables(); err != nil {
@@ -109,6 +113,13 @@ func (l *locker) Lock(b *exec.Batch) error {
 		}
 	}
 }
+
+// rangeMovesMax is how often a large statement moves the transaction before it locks all rows of its table in the place of ranges. Each move
+// writes all changes so far again, so a statement that others keep overtaking would never end.
+const rangeMovesMax = 4
+
+// locksRanges tells whether the leader knows locks of ranges.
+func (t *Transaction) locksRanges() bool { return t.node.Store.Version().Has(raftlog.RowRanges) }
 
 // ErrRedefined ends a query that has waited for a row, and finds that its table has been dropped or altered meanwhile. That can only happen
 // after a fault has taken the lock of the table.
@@ -251,7 +262,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		if r.Items = rowlocks.ItemsOf(rows[:n]); rows[0].Wait == ast.LockWaitError {
 			r.Wait = locks.Fail
 		} else {
-			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items)
+			r.Items = rowlocks.Condensed(t.locks, k.locked, r.Items, t.locksRanges() && k.moves < rangeMovesMax)
 		}
 		got, err := t.lockFound(k.ctx, &k.view, t.space.Index, r)
 		if g.Join(got); g.Moved && !p.Rival {

@@ -1,6 +1,7 @@
 package rowlocks
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/locks"
@@ -9,11 +10,17 @@ import (
 
 // Very many rows
 //
-// Locks take memory, on the client's node and on the leader. So a statement whose changes come in parts locks all rows of a
-// relation in the place of more than locks.RowsMax, and waits for everybody who holds one. A transaction that holds heldMax
-// locks does so for any number.
+// Locks take memory, on the client's node and on the leader. So after locks.RowsMax single rows a query locks ranges of rowids
+// around the rows that it finds. Other locks of a statement whose changes come in parts, such as those of keys, give way to the lock of
+// all rows of their relation. A transaction that holds heldMax locks does both for any number.
 
-const heldMax = 8 * locks.RowsMax
+const (
+	heldMax = 8 * locks.RowsMax
+	// The rows of one request are split into up to rangesEach ranges, or into one if the transaction holds a quarter of rangesMax.
+	// With rangesMax it locks all rows.
+	rangesEach = 8
+	rangesMax  = 8192
+)
 
 // tally is what a Finder has met in the parts so far.
 type tally struct {
@@ -38,19 +45,54 @@ func (f *Finder) begin() {
 // Crowded tells whether the transaction has so many locks that Items leaves out those which it holds.
 func (f *Finder) Crowded() bool { return f.Holder != nil && len(f.Holder.Items()) > heldMax }
 
-// Condensed returns the locks of some rows, or those of all rows of their tables if the transaction holds too many for more single
-// ones, or the query has locked too many earlier.
-func Condensed(held *locks.Holder, earlier int, rows []locks.Item) []locks.Item {
+// Condensed returns the locks of some rows, or fewer that include them if the transaction holds too many for more single ones, or the query
+// has locked too many earlier. Without byRanges these are the locks of all rows of their tables.
+func Condensed(held *locks.Holder, earlier int, rows []locks.Item, byRanges bool) []locks.Item {
 	if len(held.Items()) <= heldMax && earlier < locks.RowsMax {
 		return rows
 	}
-	var all []locks.Item
+	var tables, all []locks.Item
+	rowids := map[locks.Item][]int64{}
 	for _, it := range rows {
-		if !slices.Contains(all, allRows(it)) {
-			all = append(all, allRows(it))
+		table := allRows(it)
+		if held.InRange(it) || held.Has(table) {
+			continue
+		} else if rowids[table] == nil {
+			tables = append(tables, table)
 		}
+		rowids[table] = append(rowids[table], it.Key.Row)
+	}
+	if !byRanges || held.Ranges() >= rangesMax {
+		return tables
+	}
+	most := rangesEach
+	if held.Ranges() >= rangesMax/4 {
+		most = 1
+	}
+	for _, table := range tables {
+		all = appendRanges(all, table, rowids[table], most)
 	}
 	return all
+}
+
+// appendRanges appends up to so many ranges that include some rowids, and leave out the widest gaps between them. It sorts the rowids.
+func appendRanges(ranges []locks.Item, table locks.Item, rowids []int64, most int) []locks.Item {
+	slices.Sort(rowids)
+	gap := func(before int) uint64 { return uint64(rowids[before]) - uint64(rowids[before-1]) }
+	var cuts []int
+	for i := 1; i < len(rowids); i++ {
+		if gap(i) > 1 {
+			cuts = append(cuts, i)
+		}
+	}
+	slices.SortStableFunc(cuts, func(a, b int) int { return cmp.Compare(gap(b), gap(a)) })
+	cuts = cuts[:min(len(cuts), most-1)]
+	slices.Sort(cuts)
+	from := 0
+	for _, to := range append(cuts, len(rowids)) {
+		ranges, from = append(ranges, locks.OnRange(table.Key.Relation, rowids[from], rowids[to-1], table.Mode)), to
+	}
+	return ranges
 }
 
 // many tells whether the statement has changed more rows of a table than it locks the new keys of.

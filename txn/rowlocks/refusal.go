@@ -52,7 +52,9 @@ func ErrLost() *pgerr.Error {
 
 // WaitEvent is what PostgreSQL calls a wait for items: for a row it waits for the transaction that has changed it.
 func WaitEvent(items []locks.Item) string {
-	if slices.ContainsFunc(items, func(it locks.Item) bool { return it.Key.Scope == locks.OneRow || it.Mode == locks.AwaitChange }) {
+	if slices.ContainsFunc(items, func(it locks.Item) bool {
+		return it.Key.Scope == locks.OneRow || it.Key.Scope == locks.RowRange || it.Mode == locks.AwaitChange
+	}) {
 		return "transactionid"
 	}
 	return "relation"

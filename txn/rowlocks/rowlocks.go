@@ -160,7 +160,7 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	if p := f.Plan; p.Rekeys && p.Target == c.Relation && p.Upserts() { // whatever value ON CONFLICT assigns
 		mode = locks.ForUpdate
 	}
-	if mode <= locks.ForNoKeyUpdate && c.allLocked[0] || c.allLocked[1] {
+	if mode <= locks.ForNoKeyUpdate && c.allLocked[0] || c.allLocked[1] || f.Holder != nil && f.Holder.InRange(locks.OnRow(c.Relation, row.Before, mode)) {
 		return
 	}
 	if !row.Own && !f.inserted(c.relation, row.Before) {
