@@ -4,11 +4,14 @@ import (
 	"context"
 
 	"polyreme/locks"
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
+	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -188,8 +191,8 @@ func errSchemaUnstable() error {
 
 // readWorkspace starts a query that sees what the transaction did.
 func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
-	own, err := t.readsLockedRow(ctx, p)
-	if err == nil && !own {
+	current, err := t.hasCurrentRow(ctx, p)
+	if err == nil && !current {
 		err = t.stateFor(ctx, p)
 	}
 	if err != nil {
@@ -202,9 +205,9 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// readsLockedRow tells whether a query finds one row by its key that the transaction has locked against
-// changes: there is nothing newer to see.
-func (t *Transaction) readsLockedRow(ctx context.Context, p *Portal) (locked bool, err error) {
+// hasCurrentRow tells whether a query finds one row by its key, and the workspace has that row as the newest state would, or lacks it as
+// that would. The transaction need not move for such a query, whatever others have done to the rest of the table.
+func (t *Transaction) hasCurrentRow(ctx context.Context, p *Portal) (bool, error) {
 	if !p.Plan.Simple || t.oneSnapshot() || !t.stands() {
 		return false, nil
 	}
@@ -212,16 +215,48 @@ func (t *Transaction) readsLockedRow(ctx context.Context, p *Portal) (locked boo
 		return false, err
 	}
 	t.equipSession(p.Plan.Catalog)
-	rows, err := t.openText(ctx, p, t.space.Conn, t.space.Env, p.Plan.KeySQL)
+	row, found, err := t.findByKey(ctx, p, t.space.Conn, t.space.Env)
+	if err != nil || found && t.locks.Covers(row) {
+		return found, err
+	}
+	if t.script.Len() < longScript || t.changesSchema() {
+		return false, nil
+	}
+	if found && t.scope(p.Plan).Owns(p.Plan.Catalog.RelationByOID(row.Key.Relation), row.Key.Row) {
+		return true, nil
+	}
+	if behind, err := t.behind(ctx, p.Plan); err != nil || !behind || uint64(t.node.Store.SchemaVersion()) != p.Plan.Version {
+		return false, err
+	}
+	if found {
+		differ, err := rowlocks.State{Conn: t.space.Conn, Index: t.space.Index, Catalog: p.Plan.Catalog}.Differing(ctx, t.node.Store, []locks.Item{row})
+		return differ == nil, err
+	}
+	newest, err := t.node.Store.Reader(ctx)
 	if err != nil {
 		return false, err
 	}
+	defer newest.Release()
+	t.equipReader(newest.Env, p.Plan.Catalog)
+	_, found, err = t.findByKey(ctx, p, newest.Conn, newest.Env)
+	return !found, err
+}
+
+// longScript is the number of steps from which on a move costs more than a look at the newest state.
+const longScript = 8
+
+// findByKey returns the lock FOR SHARE of the row that such a query finds in a state.
+func (t *Transaction) findByKey(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env) (row locks.Item, found bool, err error) {
+	rows, err := t.openText(ctx, p, conn, env, p.Plan.KeySQL)
+	if err != nil {
+		return row, false, err
+	}
 	defer rows.Close()
-	err = t.drain(ctx, rows, func(row []types.Value) error {
-		locked = t.locks.Covers(locks.OnRow(p.Plan.ReadsRelations[0], row[0].Int64(), locks.ForShare))
+	err = t.drain(ctx, rows, func(rowid []types.Value) error {
+		row, found = locks.OnRow(p.Plan.ReadsRelations[0], rowid[0].Int64(), locks.ForShare), true
 		return ErrEnough
 	})
-	return locked, err
+	return row, found, err
 }
 
 // readOnce starts a query that calls functions which must not run twice, as one on the newest state may
