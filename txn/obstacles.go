@@ -279,15 +279,29 @@ type obstructed struct {
 func (o obstructed) Unwrap() error { return o.error }
 
 // tryUnobstructed is tryNewestState. While others are changing the row that is in the way there, it waits and tries again.
-func (t *Transaction) tryUnobstructed(ctx context.Context) error {
+// It does not hold its locks after the first so many while it waits.
+func (t *Transaction) tryUnobstructed(ctx context.Context, keeps int) error {
 	for round := 0; ; round++ {
 		err := t.tryNewestState(ctx, 0)
 		o, ok := errors.AsType[obstructed](err)
 		if !ok || round == clearingsMax {
 			return err
 		}
+		later := append([]locks.Item(nil), t.locks.Items()[keeps:]...)
+		t.locks.Cut(keeps)
 		if g, failure := t.lockRows(ctx, locks.Request{Items: o.waits}); failure != nil || !g.Waited {
 			return cmp.Or(failure, o.error)
+		}
+		if err := t.reachIndex(ctx, t.index); err != nil {
+			return err
+		}
+		if later == nil {
+			continue
+		} else if err := t.tryNewestState(ctx, 0); err != nil { // it would wait for the later locks in vain, and might close a circle
+			return err
+		}
+		if _, err := t.lockRows(ctx, locks.Request{Items: later}); err != nil {
+			return err
 		}
 		if err := t.reachIndex(ctx, t.index); err != nil {
 			return err

@@ -244,6 +244,11 @@ const (
 // learns at the statement what COMMIT would find: that others have changed its rows since the snapshot, or
 // taken its keys (Berenson and others, A Critique of ANSI SQL Isolation Levels, 1995).
 func (t *Transaction) meetOthers(ctx context.Context) error {
+	return t.meetKeeping(ctx, len(t.locks.Items()))
+}
+
+// meetKeeping is meetOthers for a transaction that may wait with only so many of its locks.
+func (t *Transaction) meetKeeping(ctx context.Context, keeps int) error {
 	began := t.node.Now()
 	t.unmet = false
 	lasted := time.Duration(raftlog.Microseconds(began)-t.moment.Time) * time.Microsecond
@@ -251,7 +256,7 @@ func (t *Transaction) meetOthers(ctx context.Context) error {
 		return nil
 	}
 	defer func() { t.met += t.node.Now().Sub(began) }()
-	err := t.tryUnobstructed(ctx)
+	err := t.tryUnobstructed(ctx, keeps)
 	if pgerr.Code(err) == pgerr.UniqueViolation && t.comparesReads() { // it may have read that the key is free
 		err = t.tryNewestState(ctx, t.state)
 	}

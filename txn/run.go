@@ -375,12 +375,24 @@ func (w *writing) finish(ctx context.Context, ran []raftlog.Operation, result *r
 		t.noteRead(st, ran)
 	}
 	if t.push(st); w.stale || t.unmet {
-		if err := t.meetOthers(ctx); err != nil {
+		if err := t.meetKeeping(ctx, w.locksBeforeKeys()); err != nil {
 			return err
 		}
 		t.unmet = st.Open && st.Plan.Direct // the actions of foreign keys are yet to come
 	}
 	return w.done(ctx)
+}
+
+// locksBeforeKeys is how many locks the transaction had up to the first new key of an upsert, or for any other write how many it has. Such a
+// key may be a row's in the newest state. PostgreSQL would wait for that row before it took any later lock.
+func (w *writing) locksBeforeKeys() int {
+	held, p := w.tx.locks.Items(), w.portal.Plan
+	for i := w.before; p.Upserts() && i < len(held); i++ {
+		if key := held[i].Key; key.Scope == locks.OneRow && p.Catalog.Index(key.Relation) != nil {
+			return i + 1
+		}
+	}
+	return len(held)
 }
 
 // takeRows gives a step what it has just done.
