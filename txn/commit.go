@@ -144,21 +144,42 @@ func (t *Transaction) checkDeferred(ctx context.Context) error {
 	return t.checkForeignKeys(ctx, nil)
 }
 
-// checkForeignKeys checks those that are open, but for those that wait on.
+// checkForeignKeys checks those that are open, but for those that wait on. Where the transaction has taken a key away, it waits for
+// others who are deleting the rows that refer to that key.
 func (t *Transaction) checkForeignKeys(ctx context.Context, waits func(constraint uint32) bool) error {
-	err := t.space.CheckConstraints(waits)
-	if pgerr.Code(err) != pgerr.ForeignKeyViolation {
-		return err
+	for {
+		err := t.space.CheckConstraints(waits)
+		if pgerr.Code(err) != pgerr.ForeignKeyViolation {
+			return err
+		}
+		cat, failure := t.Catalog(ctx)
+		if failure != nil {
+			return failure
+		}
+		violation := pgerr.From(err)
+		if err := t.node.Store.BlameParent(ctx, violation, t.script.Wrote); err != nil {
+			return err
+		}
+		children, err := t.scope(nil).Referring(cat, violation)
+		if err != nil {
+			return err
+		}
+		if again, err := t.awaitChildren(ctx, children); err != nil {
+			return err
+		} else if !again {
+			return plan.TranslateError(cat, nil, violation, plans.RawValues, t.ValueEnv(cat))
+		}
 	}
-	cat, failure := t.Catalog(ctx)
-	if failure != nil {
-		return failure
+}
+
+// awaitChildren takes the locks of rows that violate a deferred foreign key. again tells that it has waited for them, and that the
+// workspace has what their holders did.
+func (t *Transaction) awaitChildren(ctx context.Context, children []locks.Item) (again bool, err error) {
+	g, err := t.lockRows(ctx, locks.Request{Items: children})
+	if err != nil || !g.Waited || t.oneSnapshot() {
+		return false, err
 	}
-	violation := pgerr.From(err)
-	if err := t.node.Store.BlameParent(ctx, violation, t.script.Wrote); err != nil {
-		return err
-	}
-	return plan.TranslateError(cat, nil, violation, plans.RawValues, t.ValueEnv(cat))
+	return true, t.moveToNewest(ctx)
 }
 
 func (t *Transaction) moveToNewest(ctx context.Context) error {

@@ -270,5 +270,5 @@ func (t *Transaction) private(table uint32) bool {
 
 // scope is that of a statement in the workspace of the moment.
 func (t *Transaction) scope(p *plans.Plan) rowlocks.Scope {
-	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Private: t.private}
+	return rowlocks.Scope{Workspace: t.space.Workspace, Holder: t.locks, Plan: p, Format: t.node.Store.Version(), Private: t.private}
 }

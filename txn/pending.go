@@ -14,7 +14,8 @@ import (
 //
 // They are the records of one spool, in memory up to work_mem. Each begins with the number of its duty.
 
-// Duty is what is to be done for each of many events: a trigger is fired, or the query of a constraint runs.
+// Duty is what is to be done for each of many events: a trigger is fired, or the query of a constraint runs. With neither, the parents
+// of a foreign key are locked (parents.go).
 type Duty struct {
 	Constraint *catalog.Constraint
 	Of         *plan.RowChange
@@ -30,6 +31,7 @@ type duties struct {
 	numbers map[Duty]int
 	list    []duty
 	events  *spill.Spool // nil before the first
+	firing  bool         // some of them are being fulfilled
 }
 
 type duty struct {
@@ -105,6 +107,8 @@ func (c *Client) DeferredTriggers() int {
 // fireDeferred does what the events wait for, also those that it defers, but for those that wait on.
 func (t *Transaction) fireDeferred(ctx context.Context, waits func(*catalog.Constraint) bool) error {
 	var left pending
+	defer func(was bool) { t.duties.firing = was }(t.duties.firing)
+	t.duties.firing = true
 	for t.constraints.pending.count > 0 {
 		due := t.constraints.pending
 		t.constraints.pending = pending{}

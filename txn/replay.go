@@ -136,11 +136,21 @@ func (r *replayer) run(ctx context.Context, st *script.Step) error {
 		return err
 	}
 	if st.Form == script.Rows && !st.Open { // others may have given a row children, or taken its parent
-		if err := t.space.CheckConstraints(nil); err != nil {
+		if err := t.space.CheckConstraints(r.defers); err != nil {
 			return t.inTheWay(st, err)
 		}
 	}
 	return r.operations(ctx, st, allOf(st.Sequences))
+}
+
+// defers tells whether a foreign key has checks that are yet to come. Others may have taken its parents until then.
+func (r *replayer) defers(constraint uint32) bool {
+	for duty := range r.tx.duties.numbers {
+		if k := duty.Constraint; duty == (Duty{Constraint: k}) && k.OID == constraint {
+			return r.tx.constraints.pending.count > 0 && r.tx.Deferred(k) || r.tx.duties.firing
+		}
+	}
+	return false
 }
 
 // spilled runs the operations that a step has in a file.

@@ -110,7 +110,7 @@ func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err 
 // record runs operations of the write, and keeps what they did to rows.
 func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
 	t := w.tx
-	w.finder, w.inParts = rowlocks.Finder{Scope: t.scope(w.portal.Plan), Earlier: w.portal.Earlier}, false
+	w.finder, w.inParts = t.finder(w.portal), false
 	if w.step.Spilled, w.step.Tables = (script.Spilled{}), nil; w.portal.Plan.Result != nil {
 		defer t.shedding(w.portal)()
 	}
@@ -119,6 +119,11 @@ func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (r
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
 	})
 	return result, err
+}
+
+// finder returns what finds the locks of the rows that the statement of p changes.
+func (t *Transaction) finder(p *Portal) rowlocks.Finder {
+	return rowlocks.Finder{Scope: t.scope(p.Plan), Earlier: p.Earlier, Defers: t.Deferred, Later: t.deferParent}
 }
 
 func (w *writing) source(operations []raftlog.Operation) source {

@@ -186,6 +186,9 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 	for t.yields = simple; ; t.yields = false {
 		results, err := t.runHeld(ctx, writes)
 		if err == nil {
+			err = t.fireDeferred(ctx, nil)
+		}
+		if err == nil {
 			err = t.commitScript(ctx)
 		}
 		if !conflicts(err) || !t.yields {

@@ -37,7 +37,7 @@ func (c Claimant) Claim(ctx context.Context, x *plan.Exclusion, keys [][]types.V
 		return nil, nil
 	}
 	comparisons := 0
-	for left := claimsOf(c.Plan.Catalog, index, keys); len(left) > 0; {
+	for left := c.claimsOf(index, keys); len(left) > 0; {
 		items, before := firstClaims(index, left), len(c.Holder.Items())
 		g, err := c.Lock(ctx, locks.Request{Items: items})
 		if err != nil {
@@ -86,7 +86,7 @@ type claim struct {
 }
 
 // claimsOf leaves out the keys that conflict with none, and those that are too large for a claim.
-func claimsOf(cat *catalog.Catalog, index *catalog.Index, keys [][]types.Value) (claims []claim) {
+func (s Scope) claimsOf(index *catalog.Index, keys [][]types.Value) (claims []claim) {
 	for _, key := range keys {
 		if !index.NullsNotDistinct && slices.ContainsFunc(key, types.Value.IsNull) {
 			continue
@@ -100,7 +100,7 @@ func claimsOf(cat *catalog.Catalog, index *catalog.Index, keys [][]types.Value) 
 			}
 		}
 		if values := raftlog.AppendValues(nil, others); len(values) <= locks.ClaimBytesMax {
-			claims = append(claims, claim{locks.Claim{Group: hash(cat, index, equal), Values: string(values)}, key})
+			claims = append(claims, claim{locks.Claim{Group: s.hash(index, equal), Values: string(values)}, key})
 		}
 	}
 	return claims

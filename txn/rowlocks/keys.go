@@ -27,6 +27,8 @@ type key struct {
 	fresh  bool              // a new row has drawn it
 	parent *catalog.Relation // of a foreign key
 	match  catalog.KeyMatch  // how that is compared
+	// deferred, if not nil, is the foreign key, whose parent is locked only when it is checked.
+	deferred *catalog.Constraint
 }
 
 // isRowID tells whether an index stands for the rowid of its table.
@@ -104,36 +106,53 @@ func and(condition string) string {
 	return " AND (" + condition + ")"
 }
 
-// describeForeignKeys finds the foreign keys whose parents others may change. Of a partitioned parent any
-// partition may have the row.
+// describeForeignKeys finds the foreign keys whose parents others may change.
 func (f *Finder) describeForeignKeys(c *changing) {
 	for _, con := range c.relation.Constraints {
 		if con.Kind != catalog.ForeignKey {
 			continue
 		}
-		named := f.Plan.Catalog.RelationByOID(con.RefRelation)
-		parents := []*catalog.Relation{named}
-		if named.Key != nil {
-			parents = f.Plan.Catalog.Family(named)
+		own := c.over(con.Columns)
+		if !slices.ContainsFunc(c.Rows, func(row sqlfsm.ChangedRow) bool { return row.Stays && row.Differs&own.columns != 0 }) {
+			continue
 		}
-		for _, parent := range parents {
-			k := c.over(con.Columns)
-			if !parent.Stored() || !f.shares(parent) ||
-				!slices.ContainsFunc(c.Rows, func(row sqlfsm.ChangedRow) bool { return row.Stays && row.Differs&k.columns != 0 }) {
-				continue
-			}
-			k.match = f.Plan.Catalog.KeyMatchOf(con, named)
-			columns := make([]string, len(con.RefColumns))
-			for i, num := range con.RefColumns {
-				columns[i] = k.match.Operand(i, parent.Column(named.ColumnByNum(num).Name).Physical)
-			}
-			if k.parent = parent; parent != named || len(columns) > 1 || columns[0] != parent.RowID {
-				k.sql = byValues(parent, columns)
-			}
-			f.lockTable(parent, locks.RowShare)
+		parents := f.parentsOf(f.Plan.Catalog, con)
+		for _, k := range parents {
+			f.lockTable(k.parent, locks.RowShare)
+		}
+		if len(parents) > 0 && f.Defers(con) {
+			parents = []key{{deferred: con}}
+		}
+		for _, k := range parents {
+			k.columns, k.places = own.columns, own.places
 			c.foreign = append(c.foreign, k)
 		}
 	}
+}
+
+// parentsOf returns a key for each table in which a foreign key looks for its row, and which others may change. Of a partitioned parent any
+// partition may have the row.
+func (s Scope) parentsOf(cat *catalog.Catalog, con *catalog.Constraint) (keys []key) {
+	named := cat.RelationByOID(con.RefRelation)
+	parents := []*catalog.Relation{named}
+	if named.Key != nil {
+		parents = cat.Family(named)
+	}
+	for _, parent := range parents {
+		if !parent.Stored() || !s.shares(parent) {
+			continue
+		}
+		k := key{parent: parent, match: cat.KeyMatchOf(con, named)}
+		columns := make([]string, len(con.RefColumns))
+		for i, num := range con.RefColumns {
+			columns[i] = k.match.Operand(i, parent.Column(named.ColumnByNum(num).Name).Physical)
+		}
+		if parent != named || len(columns) > 1 || columns[0] != parent.RowID {
+			k.sql = byValues(parent, columns)
+		}
+		keys = append(keys, k)
+	}
+	return keys
 }
 
 // byValues is the query for the rowids of the rows in which some terms have the values of the parameters.
@@ -161,7 +180,7 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 	}
 	add := func(values []types.Value) {
 		if values != nil && !slices.ContainsFunc(values, types.Value.IsNull) {
-			f.Items = append(f.Items, locks.OnRow(k.index.OID, hash(f.Plan.Catalog, k.index, values), mode))
+			f.Items = append(f.Items, locks.OnRow(k.index.OID, f.hash(k.index, values), mode))
 		}
 	}
 	switch {
@@ -176,7 +195,8 @@ func (f *Finder) newKey(k *key, row *sqlfsm.ChangedRow, values []types.Value) er
 }
 
 // hash is the same for keys that are equal, on every node.
-func hash(cat *catalog.Catalog, ix *catalog.Index, values []types.Value) int64 {
+func (s Scope) hash(ix *catalog.Index, values []types.Value) int64 {
+	cat := s.Plan.Catalog
 	var encoded []byte
 	for i, v := range values {
 		key := ix.Columns[min(i, len(ix.Columns)-1)]
@@ -192,6 +212,10 @@ func hash(cat *catalog.Catalog, ix *catalog.Index, values []types.Value) int64 {
 			v = types.TextBytes(bytes.ToLower(v.Bytes))
 		case collation == types.NumericCollation && bytes.IndexByte(v.Bytes, '.') >= 0:
 			v = types.TextBytes(bytes.TrimSuffix(bytes.TrimRight(v.Bytes, "0"), []byte(".")))
+		case v.Kind == types.Float && v.Float64() == 0 && s.Format.Has(raftlog.EqualKeyLocks):
+			v = types.FloatValue(0) // also for -0
+		case collation != "" && collation != types.NumericCollation && len(v.Bytes) > 0 && s.Format.Has(raftlog.EqualKeyLocks):
+			v = equalKey(key.Type, v)
 		}
 		encoded = raftlog.AppendValue(encoded, v)
 	}
@@ -200,21 +224,53 @@ func hash(cat *catalog.Catalog, ix *catalog.Index, values []types.Value) int64 {
 	return int64(h.Sum64())
 }
 
+// equalKey returns bytes that equal values of a type share, and that others rarely have: their inserters would wait for each other.
+func equalKey(oid types.OID, v types.Value) types.Value {
+	key := types.AppendEqualKey(nil, oid, v)
+	if len(key) == 0 { // the type has no such bytes
+		return v
+	}
+	if oid == types.JSONBOID || types.RangeElem(oid) != 0 { // the key leaves out their signs
+		key = append(key, byte(bytes.Count(v.Bytes, []byte("-"))))
+	}
+	return types.BlobValue(key)
+}
+
 // parent adds the lock of the row that a foreign key refers to.
-func (f *Finder) parent(k *key, row []types.Value) error {
+func (f *Finder) parent(k *key, row []types.Value) (err error) {
+	switch values := k.values(row); {
+	case values == nil:
+	case k.deferred != nil:
+		err = f.Later(k.deferred, values)
+	default:
+		f.parents, err = f.appendParent(f.parents, k, values)
+	}
+	return err
+}
+
+// appendParent appends the lock of the row that has some values of a foreign key.
+func (s Scope) appendParent(items []locks.Item, k *key, values []types.Value) (_ []locks.Item, err error) {
 	add := func(found []types.Value) {
-		if rowid := found[0].Int64(); f.sharesRow(k.parent, rowid) {
-			f.parents = append(f.parents, locks.OnRow(k.parent.OID, rowid, locks.ForKeyShare))
+		if rowid := found[0].Int64(); s.sharesRow(k.parent, rowid) {
+			items = append(items, locks.OnRow(k.parent.OID, rowid, locks.ForKeyShare))
 		}
 	}
-	values := k.values(row)
-	if values != nil && k.sql != "" {
-		return eachRow(f.Workspace.Conn, k.sql, k.match.Parameters(values), add)
-	}
-	if values != nil {
+	if k.sql == "" {
 		add(values)
+	} else {
+		err = eachRow(s.Workspace.Conn, k.sql, k.match.Parameters(values), add)
 	}
-	return nil
+	return items, err
+}
+
+// Parents returns the locks of the rows that have some values of a foreign key.
+func (s Scope) Parents(cat *catalog.Catalog, con *catalog.Constraint, keys [][]types.Value) (items []locks.Item, err error) {
+	for _, k := range s.parentsOf(cat, con) {
+		for i := 0; err == nil && i < len(keys); i++ {
+			items, err = s.appendParent(items, &k, keys[i])
+		}
+	}
+	return slices.Compact(items), s.Workspace.Err(err)
 }
 
 // oidOf returns the OID in the physical name of a table, an index or a foreign key, 0 for none.

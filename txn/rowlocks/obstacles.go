@@ -32,23 +32,30 @@ func Violation(failure error) *pgerr.Error {
 func (s Scope) InTheWay(e *pgerr.Error) ([]locks.Item, error) {
 	if e == nil {
 		return nil, nil
+	} else if e.Code != pgerr.UniqueViolation {
+		return s.Referring(s.Plan.Catalog, e)
 	}
 	values, err := plans.RawValues(e.Detail)
 	if err != nil || len(values) == 0 {
 		return nil, err
 	}
-	r, terms := s.Plan.Catalog.RelationByOID(oidOf(e.Table)), strings.Split(e.Column, ",")
-	switch {
-	case e.Code == pgerr.ForeignKeyViolation && e.DataType == sqlfsm.RawReferenced:
-		return s.having(r, terms, values, "", childMode)
-	case e.Code == pgerr.UniqueViolation:
-		r, terms, where, err := s.violated(e, r, terms)
-		if err != nil {
-			return nil, err
-		}
-		return s.having(r, terms, values, where, locks.AwaitChange)
+	r, terms, where, err := s.violated(e, s.Plan.Catalog.RelationByOID(oidOf(e.Table)), strings.Split(e.Column, ","))
+	if err != nil {
+		return nil, err
 	}
-	return nil, nil
+	return s.having(r, terms, values, where, locks.AwaitChange)
+}
+
+// Referring is InTheWay for the violation of a foreign key. It needs no plan.
+func (s Scope) Referring(cat *catalog.Catalog, e *pgerr.Error) ([]locks.Item, error) {
+	if e.Code != pgerr.ForeignKeyViolation || e.DataType != sqlfsm.RawReferenced {
+		return nil, nil
+	}
+	values, err := plans.RawValues(e.Detail)
+	if err != nil {
+		return nil, err
+	}
+	return s.having(cat.RelationByOID(oidOf(e.Table)), strings.Split(e.Column, ","), values, "", childMode)
 }
 
 // childMode waits for a row that refers to a key. As in PostgreSQL, an UPDATE that is not committed leaves it in the way.

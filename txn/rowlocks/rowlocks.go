@@ -11,6 +11,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
 	"polyreme/txn/plans"
@@ -21,6 +22,7 @@ type Scope struct {
 	Workspace *sqlfsm.Workspace
 	Holder    *locks.Holder // nil in a workspace where others' rows may have the transaction's new keys
 	Plan      *plans.Plan
+	Format    raftlog.Version // that is in force
 	// Private tells whether nobody else can change a table, or lock its rows.
 	Private func(table uint32) bool
 }
@@ -50,6 +52,9 @@ type Finder struct {
 	Scope
 	// Earlier is how many rows the statement has changed before these.
 	Earlier int
+	// Defers tells whether the check of a foreign key waits for the end of the transaction, and Later takes the key of a new row for it.
+	Defers func(*catalog.Constraint) bool
+	Later  func(k *catalog.Constraint, key []types.Value) error
 
 	// Items are the locks in the order in which PostgreSQL would take them: tables; for each row its own
 	// lock, then those of its new keys; last the rows that foreign keys refer to.
