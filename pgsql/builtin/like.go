@@ -193,7 +193,7 @@ func similarEscape(e *Env, pattern, escape []byte) (types.Value, error) {
 	w := similarWriter{out: append(slices.Grow(e.buffer(), len(pattern)), "^(?:"...)}
 	meaning := `[%_(\.^$` + string(escape)
 	for len(pattern) > 0 {
-		if !w.afterEscape && !w.bracket { // most characters stand for themselves
+		if !w.afterEscape && w.brackets == 0 { // most characters stand for themselves
 			n := bytes.IndexAny(pattern, meaning)
 			if n < 0 {
 				n = len(pattern)
@@ -224,12 +224,13 @@ func similarEscape(e *Env, pattern, escape []byte) (types.Value, error) {
 type similarWriter struct {
 	out         []byte
 	afterEscape bool
-	bracket     bool
+	brackets    int  // that are open
+	listed      bool // the outermost has a member already, so that ] closes it
 	quotes      int
 }
 
 func (w *similarWriter) escaped(c []byte) error {
-	if c[0] == '"' && !w.bracket {
+	if c[0] == '"' && w.brackets == 0 {
 		switch w.quotes {
 		case 0:
 			w.out = append(w.out, "){1,1}?("...)
@@ -241,21 +242,16 @@ func (w *similarWriter) escaped(c []byte) error {
 		w.quotes++
 		return nil
 	}
-	w.out = append(append(w.out, '\\'), c...)
+	w.out, w.listed = append(append(w.out, '\\'), c...), true
 	return nil
 }
 
 func (w *similarWriter) plain(c []byte) {
 	switch {
-	case w.bracket:
-		if c[0] == '\\' {
-			w.out = append(w.out, '\\')
-		}
-		w.out = append(w.out, c...)
-		w.bracket = c[0] != ']'
+	case w.brackets > 0:
+		w.member(c)
 	case c[0] == '[':
-		w.out = append(w.out, '[')
-		w.bracket = true
+		w.out, w.brackets, w.listed = append(w.out, '['), 1, false
 	case c[0] == '%':
 		w.out = append(w.out, ".*"...)
 	case c[0] == '_':
@@ -267,4 +263,18 @@ func (w *similarWriter) plain(c []byte) {
 	default:
 		w.out = append(w.out, c...)
 	}
+}
+
+// member writes a character within brackets.
+func (w *similarWriter) member(c []byte) {
+	negates := c[0] == '^' && w.out[len(w.out)-1] == '['
+	switch {
+	case c[0] == '\\':
+		w.out = append(w.out, '\\')
+	case c[0] == '[':
+		w.brackets++
+	case c[0] == ']' && w.listed:
+		w.brackets--
+	}
+	w.out, w.listed = append(w.out, c...), w.listed || !negates
 }

@@ -321,7 +321,7 @@ func (t *translator) step() error {
 		if len(t.in) > 1 && t.in[1] >= '0' && t.in[1] <= '9' {
 			return t.bound()
 		}
-		return invalidRegexp("quantifier operand invalid")
+		t.emit(`\{`, 1, false)
 	case '(':
 		return t.open()
 	case ')':

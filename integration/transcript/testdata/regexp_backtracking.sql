@@ -8,3 +8,7 @@ SELECT repeat('a', 5000) ~ '^(?!b)(a*)*b', 'A' ~ '\101';
 SELECT 'a' ~ '(a\1)';
 SELECT 'a' ~ '(a)(?=\1)';
 SELECT 'a' ~ '(?=a';
+
+-- A brace that begins no bound stands for itself, and brackets of SIMILAR TO nest.
+SELECT '{"a"}' ~ '^{"a"}$', 'a{,2}' ~ '^a{,2}$', 'x{' ~ 'x{', '{{' ~ '^{+$', regexp_replace('a {b} c', '{(\w)}', '\1');
+SELECT '_' SIMILAR TO '[[:alpha:]_]', '.' SIMILAR TO '[[:alpha:]_]', '%' SIMILAR TO '[]%]', 'a' SIMILAR TO '[^]%]', '^x' SIMILAR TO '[a^]_', 'ax' SIMILAR TO '[^^]_';
