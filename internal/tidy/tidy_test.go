@@ -28,6 +28,7 @@ var order = strings.Fields(`
 	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/xpath pgsql/builtin
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
+	logical/changes logical/plugins
 	sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
@@ -44,7 +45,7 @@ var order = strings.Fields(`
 	cluster service/database service/archiver
 
 	pgwire/copyfmt pgwire
-	session/login session/modify session/largeobject session/tablefunc session
+	session/login session/modify session/largeobject session/tablefunc session/walsender session
 	console node/toolchain node sqlitefile cmd/polyreme
 `)
 

@@ -155,7 +155,7 @@ type Relation struct {
 	Tunings     Tunings
 	Tablespace  uint32 // 0 for that of the database
 	Method      uint32 // the user-defined access method of a table, else 0
-	// ReplicaIdentity is relreplident, 0 for the default. It is kept for dumps.
+	// ReplicaIdentity is relreplident, 0 for the default.
 	ReplicaIdentity byte
 	// KeysDisabled tells that DISABLE TRIGGER ALL keeps writes to the table from checking foreign keys, at either end, and
 	// from their actions.

@@ -7,7 +7,7 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Publications, as PostgreSQL has them where wal_level is not logical: nothing is published.
+// Publications say which changes the plugin pgoutput sends.
 // https://www.postgresql.org/docs/15/logical-replication-publication.html
 
 // The classes of publications, and of their members.
@@ -71,6 +71,15 @@ func (c *Catalog) PublishedAs(publication *Entity, r *Relation) (as *Relation) {
 		return r
 	}
 	return as
+}
+
+// PublishedPart returns the row filter and the columns with which a publication has a table. It has all of a table whose schema it has.
+func (c *Catalog) PublishedPart(publication *Entity, r *Relation) *Published {
+	m := c.PublishedTable(publication.OID, r.OID)
+	if m == nil || c.Rival(&Entity{Class: PgPublicationNamespaceOID, Name: PairName(publication.OID, r.Schema)}) != nil {
+		return &Published{}
+	}
+	return m
 }
 
 // IdentityIndex returns the index that tells the rows of a table apart for replication, or nil.

@@ -134,6 +134,7 @@ const (
 	IdleSessionTimeout                             = "57P05"
 	SystemError                                    = "58000"
 	IOError                                        = "58030"
+	UndefinedFile                                  = "58P01"
 	SnapshotTooOld                                 = "72000"
 	InternalError                                  = "XX000"
 	DataCorrupted                                  = "XX001"
