@@ -99,6 +99,7 @@ const (
 	OpFinishPrepared // the prepared transaction Params[0] (TEXT) commits if Params[1] (INTEGER), and goes
 	OpCompact        // each node packs the tables Params (TEXT) and shortens its file, in its own time
 	OpLoad           // the file of the database Params[0] has the bytes Params[2] (BLOB) at the offset Params[1]
+	OpSlot           // something about replication slots: see Slot
 
 	opControlEnd
 )
@@ -147,6 +148,7 @@ const (
 	// OpKeepPart: the first BLOB of the next OpFillTree or OpFillPatch of the build Stage begins with the
 	// Params[0] (BLOB) of all these.
 	OpKeepPart
+	OpMessage // the change stream gets a message with the prefix Params[0] and the content Params[1] (BLOB)
 
 	opStepEnd
 )
@@ -165,6 +167,7 @@ var kindNames = map[OpKind]string{
 	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop what was built",
 	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
 	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept", OpKeepPart: "keep a part of a long record",
+	OpSlot: "replication slots", OpMessage: "emit a message",
 }
 
 // String says what the kind does.

@@ -55,6 +55,7 @@ const (
 	OrderedSequences      // followers ask the leader for the values of a sequence with CACHE 1
 	RowRanges             // a large statement locks ranges of rows
 	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
+	Slots                 // databases have replication slots, and a change stream
 
 	featureCount
 )
@@ -96,6 +97,7 @@ var formats = [featureCount]Version{
 	OrderedSequences:      Version7,
 	RowRanges:             Version7,
 	EqualKeyLocks:         Version7,
+	Slots:                 Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -25,6 +25,7 @@ type applier struct {
 	advisory  advisory
 	prepared  twoPhase
 	written   written
+	capture   capture
 	deferred  bool // some foreign key is DEFERRABLE INITIALLY DEFERRED, or was
 	executor  executor
 	decoder   raftlog.Decoder
@@ -97,6 +98,7 @@ func openApplier(s *Store) (*applier, error) {
 func newApplier(s *Store, writer *connection) *applier {
 	a := &applier{store: s, writer: writer, undoing: undoing{broken: make(map[place]raftlog.Result)}}
 	a.decoder.Known, a.prepared.applier = s.config.Knows, a
+	a.capture.applier, a.executor.capture = a, &a.capture
 	a.advisory.database = cmp.Or(s.config.Database, firstDatabaseOID)
 	a.sequences = newSequences(writer.conn)
 	a.sequences.flushed = map[uint32]int64{}
@@ -127,7 +129,7 @@ func (a *applier) load() (err error) {
 	if a.ledger, err = loadLedger(conn); err != nil {
 		return err
 	}
-	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn)); err != nil {
+	if err := errors.Join(a.advisory.load(conn), a.prepared.load(), a.written.load(conn), a.capture.load()); err != nil {
 		return err
 	}
 	if a.deferred, err = conn.DeclaresDeferred(); err != nil {
@@ -152,6 +154,7 @@ func (a *applier) readSchema(follows bool) error {
 		return err
 	}
 	a.sequences.forget()
+	a.capture.tables = nil
 	if follows {
 		a.store.recent.noteSchema(altered, max(a.applied.index, a.where.index))
 	}
@@ -294,7 +297,7 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			a.entry = raftlog.Entry{}
 		}
 	}
-	if err := errors.Join(a.sequences.flush(), a.written.flush(a.writer.conn, index)); err != nil {
+	if err := errors.Join(a.sequences.flush(), a.capture.flush(), a.written.flush(a.writer.conn, index)); err != nil {
 		return nil, err
 	}
 	return results, a.ledger.flush(a.writer.conn)
@@ -365,7 +368,7 @@ func (a *applier) expireSessions(e *raftlog.Entry) (raftlog.Result, error) {
 		if err := a.ledger.expire(a.writer.conn, params[0].Int64()); err != nil {
 			return raftlog.Result{}, err
 		}
-		if err := errors.Join(a.forgetXacts(), a.written.forgetDropped(a.writer.conn)); err != nil {
+		if err := errors.Join(a.forgetXacts(), a.written.forgetDropped(a.writer.conn), a.capture.retireDropped()); err != nil {
 			return raftlog.Result{}, err
 		}
 	}
@@ -401,6 +404,8 @@ func (a *applier) execute(e *raftlog.Entry, control raftlog.OpKind) (raftlog.Res
 	case raftlog.OpCompact:
 		a.store.reclaimer.ask(textsOf(e.Operations[0].Params))
 		return raftlog.Result{Status: raftlog.Applied}, nil
+	case raftlog.OpSlot:
+		return a.capture.slot(e)
 	case raftlog.OpLoad:
 		return a.loadBytes(e)
 	case raftlog.OpRaiseVersion:

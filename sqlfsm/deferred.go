@@ -52,6 +52,8 @@ func (x *executor) other(op *raftlog.Operation) error {
 		if len(op.Params) == 1 {
 			return x.conn.DropIndex(string(op.Params[0].Bytes))
 		}
+	case raftlog.OpMessage:
+		return x.capture.message(op)
 	case raftlog.OpEstimate:
 		return x.conn.Estimate(textsOf(op.Params))
 	}
@@ -77,6 +79,12 @@ func (x *executor) fillColumn(op *raftlog.Operation) error {
 // clearTables is OpClearTables. The DELETE finds no rows, and tells all who watch which tables have changed. Only while
 // foreign keys are violated it does the work itself, so that SQLite's count of these stays right.
 func (x *executor) clearTables(op *raftlog.Operation, result *raftlog.StatementResult) error {
+	if op.Kind == raftlog.OpClearTables {
+		if err := x.capture.truncate(op); err != nil {
+			return err
+		}
+	}
+	defer x.capture.suspend()()
 	tables := textsOf(op.Params)
 	if !x.conn.DeferredForeignKeys() {
 		if err := x.conn.Clear(tables); err != nil {

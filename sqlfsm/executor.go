@@ -156,6 +156,13 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 	if x.footprint != nil && !stmt.ReadOnly() {
 		defer x.footprint.end(x.conn, stmt, x.footprint.watch(x.conn, op))
 	}
+	captures := x.capture.wants(op) && !stmt.ReadOnly()
+	if captures {
+		defer x.conn.SetChangeHook(nil)
+		if err := x.capture.watch(stmt, op); err != nil {
+			return err
+		}
+	}
 	width := len(params) / sets
 	if width*sets != len(params) {
 		return pgerr.New(pgerr.ProtocolViolation, "operation has %d parameters for %d sets", len(params), sets)
@@ -179,6 +186,11 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		if op.Apart {
 			x.beginSet()
 		}
+		if captures {
+			if err := x.capture.before(op); err != nil {
+				return err
+			}
+		}
 		x.env.Changed = nil
 		before := x.conn.TotalChanges()
 		if columns, err = x.step(stmt, op, result, digest); err != nil {
@@ -195,6 +207,11 @@ func (x *executor) exec(op *raftlog.Operation, result *raftlog.StatementResult, 
 		}
 		if sets > 1 {
 			stmt.Reset()
+		}
+		if captures {
+			if err := x.capture.after(); err != nil {
+				return err
+			}
 		}
 	}
 	if op.Counts {

@@ -26,7 +26,7 @@ const listedSetsMax = 64
 // nodes only, it would take other steps.
 func (f *footprint) watch(conn *sqlite.Conn, op *raftlog.Operation) bool {
 	leaves := op.Kind == raftlog.OpChangeRow && (op.Verb == 0 || op.Moves)
-	lists := !conn.HasChangeHook() && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
+	lists := conn.ChangeHook() == nil && (op.Sets <= listedSetsMax && op.Verb != 0 || leaves)
 	if f.inHalves, f.fills = op.Moves, op.Sequences && op.Kind == raftlog.OpExec; lists {
 		conn.SetChangeHook(f.hook)
 	}

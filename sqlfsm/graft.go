@@ -192,7 +192,7 @@ func (r *reclaimer) takeGraft(b Build) *graft {
 // switchTo applies a patch by its graft, if there is one that fits.
 func (a *applier) switchTo(b Build) (switched bool, err error) {
 	g := a.store.reclaimer.takeGraft(b)
-	if g == nil || g.ready == nil || g.spoiled {
+	if g == nil || g.ready == nil || g.spoiled || a.capture.on {
 		return false, nil
 	}
 	if builds, err := trackedIn(a.writer.conn, g.Tables...); err != nil || !slices.Equal(builds, g.builds) {

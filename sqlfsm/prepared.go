@@ -162,6 +162,7 @@ func (t *twoPhase) holds(p *Prepared, after ...*raftlog.Entry) (bool, error) {
 // try runs entries until one fails, and undoes them.
 func (t *twoPhase) try(entries ...*raftlog.Entry) (result raftlog.Result, err error) {
 	const savepoint = "prepared"
+	defer t.capture.suspend()()
 	if g := t.store.reclaimer.graft.Load(); g != nil {
 		defer func(was bool) { g.spoiled = was }(g.spoiled)
 	}
@@ -308,7 +309,11 @@ func (t *twoPhase) rehearse(e *raftlog.Entry) (result raftlog.Result, kept []typ
 	ok := log.hasRoom() && !log.foreign
 	rows, err := log.operations(t.writer.conn, 0)
 	changes := raftlog.Entry{Moment: e.Moment, Settings: e.Settings, Dependencies: e.Dependencies, Rehearsed: true, Operations: rows}
-	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(raftlog.Version5, &changes)), {}}
+	format := raftlog.Version5
+	if t.format.Has(raftlog.Slots) { // the change stream has to know which rows only move
+		format = raftlog.Version6
+	}
+	kept = []types.Value{types.BlobValue(raftlog.EncodeEntryAs(format, &changes)), {}}
 	var steps int64
 	for i := range e.Operations {
 		steps += e.Operations[i].StepsMax
@@ -335,7 +340,9 @@ func (t *twoPhase) finish(e *raftlog.Entry) (result raftlog.Result, err error) {
 	}
 	p := t.all[at]
 	if result.Status = raftlog.Applied; params[1].Bool() {
-		if result, err = t.run(&p.changes); err != nil || result.Status != raftlog.Applied {
+		committed := p.changes
+		committed.Xact = p.Xact
+		if result, err = t.run(&committed); err != nil || result.Status != raftlog.Applied {
 			return result, err
 		}
 		t.written.note(p.Written()...)

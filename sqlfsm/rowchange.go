@@ -13,6 +13,7 @@ import (
 type rowWatch struct {
 	watched   uint64         // how many rows have changed under the hook
 	footprint *footprint     // where the log is applied, else nil
+	capture   *capture       // the same
 	log       *rowLog        // of the statement, where it is kept
 	immediate *immediateKeys // where foreign keys are checked after the operation, else nil
 	// lowest has the first row that the transaction has inserted, of each table that numbers its rows. It is

@@ -25,6 +25,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	a.executor.begin(e.Moment)
 	a.sequences.begin()
 	a.notifications.begin()
+	a.capture.begin(e)
 	a.remember(e)
 	conn.LimitWork(share(e, a.format))
 	defer conn.LimitWork(0)
@@ -51,7 +52,7 @@ func (a *applier) run(e *raftlog.Entry) (raftlog.Result, error) {
 	} else if a.owner != "" {
 		a.released = append(a.released, Released{Owner: a.owner, Index: a.where.index})
 	}
-	if err := a.executor.checkAgain(); err != nil {
+	if err := errors.Join(a.capture.end(result.Status == raftlog.Applied), a.executor.checkAgain()); err != nil {
 		return result, err
 	}
 	if guarded {
@@ -105,7 +106,7 @@ func (a *applier) writesSequences(e *raftlog.Entry) bool {
 // needsSavepoint tells whether more could have to be undone than the one
 // statement that SQLite undoes by itself when it fails.
 func (a *applier) needsSavepoint(e *raftlog.Entry) bool {
-	if len(e.Operations) != 1 || e.ChangesSchema || a.deferred {
+	if len(e.Operations) != 1 || e.ChangesSchema || a.deferred || a.capture.on {
 		return true
 	}
 	op := &e.Operations[0]
@@ -137,6 +138,7 @@ func (a *applier) operations(e *raftlog.Entry, writesSequences bool) (raftlog.Re
 			if err := a.store.config.LoadSchema(a.writer.conn, a.writer.env, true); err != nil {
 				return raftlog.Result{}, err
 			}
+			a.capture.tables = nil
 		}
 		a.sequences.mark()
 		x.next(op)
@@ -268,6 +270,7 @@ func (a *applier) failure(e *raftlog.Entry, op *raftlog.Operation, err error) (r
 // same values of sequences. A deferred constraint fails because of the entry as
 // a whole, which is undone first and then run again.
 func (a *applier) explain(e *raftlog.Entry, op *raftlog.Operation, err error) (*pgerr.Error, error) {
+	defer a.capture.suspend()()
 	operations := []raftlog.Operation{*op}
 	whole := errors.Is(err, errDeferred)
 	if whole {

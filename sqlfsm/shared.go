@@ -163,4 +163,4 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 }
 
 const forgetClientsSQL = `DELETE FROM polyreme_session; DELETE FROM polyreme_outcome; DELETE FROM polyreme_stage; DELETE FROM polyreme_advisory;
-	DROP TABLE IF EXISTS polyreme_prepared; DROP TABLE IF EXISTS polyreme_prepared_locks`
+	DROP TABLE IF EXISTS polyreme_prepared; DROP TABLE IF EXISTS polyreme_prepared_locks; ` + forgetStreamSQL

@@ -174,6 +174,7 @@ type Store struct {
 
 	fileState
 	drawn     drawnValues
+	stream    atomic.Pointer[streamState]
 	groups    atomic.Uint64
 	proposals atomic.Uint64
 
@@ -254,6 +255,7 @@ func (s *Store) publish(a *applier) {
 	}
 	s.inForce.Store(uint32(a.applied.version))
 	s.drawn.publish(a.sequences)
+	a.capture.publish()
 	s.progress.Advance(a.applied.index)
 }
 

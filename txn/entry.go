@@ -120,7 +120,7 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 			add(*part)
 			return err
 		})
-	})
+	}, t.node.Store.Stream().Captures)
 	if err != nil {
 		return nil, err
 	}

@@ -104,7 +104,7 @@ func (t *Transaction) graft(ctx context.Context, p sqlfsm.Patch) error {
 		ddl := t.script.BeforePatch()
 		e := &raftlog.Entry{Moment: t.moment, Settings: t.entrySettings(ddl.Steps[0].Settings, true)}
 		var err error
-		if e.Operations, _, err = ddl.Operations(t.allSettings, func(*raftlog.Operation, func(raftlog.Operation)) error { return nil }); err != nil {
+		if e.Operations, _, err = ddl.Operations(t.allSettings, func(*raftlog.Operation, func(raftlog.Operation)) error { return nil }, false); err != nil {
 			return err
 		}
 		p.Before = raftlog.EncodeEntryAs(raftlog.Version6, e)

@@ -88,6 +88,8 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 	t.script.Replace(replaced, func(table uint32) bool { return t.script.Made[table] || t.locks.BarsWriters(table) })
 	if patch != nil {
 		replaced.Patch, replaced.PatchPlace = []raftlog.Operation{patch.Apply()}, a.place
+	}
+	if patch != nil && a.slots != 0 {
 		if err := t.graft(ctx, *patch); err != nil {
 			return err
 		}
@@ -102,6 +104,8 @@ func (t *Transaction) replaceTables(ctx context.Context) error {
 type sentAhead struct {
 	whole, patched []uint32
 	place          int // of the patch
+	// slots is the state in which the database had no replication slot; 0 if it has one.
+	slots raftlog.Index
 }
 
 // tables returns both in order, nil for none.
@@ -129,6 +133,11 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	}
 	const partsMax = 64 // a smaller part of what is long is not worth it
 	var larger []uint32 // than their changes, by far
+	if index := t.node.Store.AppliedIndex(); !t.node.Store.Stream().Captures {
+		a.slots = index
+	}
+	// The change stream needs each row that has changed, and a table that is replaced shows none.
+	decoded := func(table uint32) bool { return a.slots == 0 && lastChanged(t.script.Steps, table) != nil }
 	works := map[uint32]int64{}
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
 		table, ok := sqlfsm.TableOID(name)
@@ -147,7 +156,7 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 		}
 		switch works[table] = work; {
 		case !ok || work < t.longBytes()/partsMax:
-		case size.Bytes > copyFactor*work:
+		case size.Bytes > copyFactor*work || decoded(table):
 			larger = append(larger, table)
 		default:
 			a.whole = append(a.whole, table)
@@ -157,7 +166,7 @@ func (t *Transaction) worthSendingAhead(ctx context.Context) (a sentAhead, err e
 	for _, table := range larger {
 		if t.canPatch(table, a.place) {
 			a.patched = append(a.patched, table)
-		} else if works[table] >= t.longBytes() {
+		} else if works[table] >= t.longBytes() && !decoded(table) {
 			a.whole = append(a.whole, table)
 		}
 	}
@@ -268,6 +277,9 @@ func (r *replacement) read(ctx context.Context) (err error) {
 func (r *replacement) inScript() (*script.Replaced, error) {
 	t, tables := r.tx, r.tables()
 	replaced := &script.Replaced{Tables: tables, Conditions: []raftlog.Condition{t.standing}}
+	if r.slots != 0 && r.whole != nil {
+		replaced.Conditions = append(replaced.Conditions, raftlog.Condition{Relation: raftlog.SlotsRelation, Index: r.slots})
+	}
 	var old []string
 	for _, table := range t.existing(tables) {
 		if slices.Contains(r.whole, table) {

@@ -87,7 +87,7 @@ func (c *Client) writeWay(p *plans.Plan, waits bool) way {
 
 // goesStraight tells whether the log may run a write that has run nowhere before.
 func goesStraight(p *plans.Plan) bool {
-	return p.Simple && !p.KeysOff || p.Modify == nil && p.Fill == nil && p.Scans == nil && (p.Kind == plan.Schema || p.Clears)
+	return p.Simple && !p.KeysOff && !p.Effects.Has(effect.SequenceRows) || p.Modify == nil && p.Fill == nil && p.Scans == nil && (p.Kind == plan.Schema || p.Clears)
 }
 
 // validates tells whether the rows that a query returns must still be the same when the transaction

@@ -215,8 +215,8 @@ func (c *Conn) SetChangeHook(hook func(*Change)) {
 	lib.Xsqlite3_preupdate_hook(c.tls, c.db, funcPointer(c.hooks.preupdate), 0)
 }
 
-// HasChangeHook tells whether one is set.
-func (c *Conn) HasChangeHook() bool { return c.hooks.change != nil }
+// ChangeHook returns the one that is set, or nil.
+func (c *Conn) ChangeHook() func(*Change) { return c.hooks.change }
 
 func (c *Conn) preupdate(_ *libc.TLS, _, _ uintptr, op int32, _, table uintptr, oldRow, newRow int64) {
 	defer func() {

@@ -41,6 +41,14 @@ func (c *Conn) LimitWork(share int64) {
 	c.meter.Reset()
 }
 
+// Unmetered runs statements that count for no limit of steps or of work, between those of an entry.
+func (c *Conn) Unmetered(run func() error) error {
+	stepMax, limited := c.stepMax, c.workLimited
+	c.stepMax, c.workLimited = 0, false
+	defer func() { c.stepMax, c.workLimited = stepMax, limited }()
+	return run()
+}
+
 // Worked returns about how many nanoseconds statements have worked since the connection was
 // opened, by their steps and by what their functions charged. Only where these are counted:
 // on connections with a limit of steps, or of workspaces.

@@ -68,14 +68,15 @@ func (t *Script) Values() (all map[uint32][]int64) {
 type Keep func(op *raftlog.Operation, add func(raftlog.Operation)) error
 
 // Operations are those of the entry. carried gives the settings that a statement needs, where they are others than those
-// before it. last is the number of all that have none of their own.
-func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep Keep) (operations []raftlog.Operation, last int, err error) {
+// before it. With inOrder the changes of different tables keep their order, as consumers of the change stream need it. last is the number of all
+// that have none of their own.
+func (t *Script) Operations(carried func(*settings.State) []raftlog.Setting, keep Keep, inOrder bool) (operations []raftlog.Operation, last int, err error) {
 	listed := func(op raftlog.Operation) bool { return op.Listed }
 	if first := t.Steps[0]; len(t.Steps) == 1 && first.Form == Statement && first.Sequences == nil && t.Replaced == nil && !first.KeysOff() && !slices.ContainsFunc(first.Operations, listed) {
 		return slices.Clone(first.Operations), t.numbered, nil
 	}
 	w, under := newWriter(t.numbered), t.Steps[0].Settings
-	if t.Replaced != nil {
+	if w.inOrder = inOrder; t.Replaced != nil {
 		w.share(t.Replaced.Opening...)
 	}
 	for i, st := range t.Steps {
@@ -114,6 +115,7 @@ type writer struct {
 	last      map[string]int
 	sequences map[int64]raftlog.Operation // the last state of each, which is not written yet
 	notified  []types.Value
+	inOrder   bool // only neighbours are joined
 }
 
 func newWriter(shared int) *writer {
@@ -157,7 +159,7 @@ func (w *writer) add(op raftlog.Operation) {
 	switch at, ok := w.last[op.Table]; {
 	case op.Kind != raftlog.OpChangeRow:
 		clear(w.last)
-	case ok && w.operations[at].SQL == op.SQL:
+	case ok && w.operations[at].SQL == op.SQL && w.operations[at].Moves == op.Moves && (!w.inOrder || at == len(w.operations)-1):
 		w.operations[at].Params = append(w.operations[at].Params, op.Params...)
 		w.operations[at].Sets += op.Sets
 		return

@@ -241,6 +241,8 @@ func (t *Script) Prepare(op raftlog.Operation, listens bool) error {
 	switch {
 	case listens || t.Effects().Has(effect.Notifies):
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has executed LISTEN, UNLISTEN, or NOTIFY")
+	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return len(st.Operations) == 1 && st.Operations[0].Kind == raftlog.OpMessage }):
+		return pgerr.Unsupported("cannot PREPARE a transaction that has emitted a message")
 	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Temporary || st.Plan.DefinesTemporary() }):
 		return pgerr.New(pgerr.FeatureNotSupported, "cannot PREPARE a transaction that has operated on temporary objects")
 	case slices.ContainsFunc(t.Steps, func(st *Step) bool { return st.Plan.Kind == plan.Schema || st.Plan.Clears }):

@@ -79,7 +79,7 @@ func TestScriptChangesSettings(t *testing.T) {
 	all, _, _ := s.Operations(func(state *settings.State) []raftlog.Setting {
 		under = append(under, state)
 		return nil
-	}, nil)
+	}, nil, false)
 	if len(all) != 6 || all[1].SQL == "write" || all[4].SQL == "write" || !slices.Equal(under, []*settings.State{other, name}) {
 		t.Errorf("%d operations, settings changed %d times", len(all), len(under))
 	}

@@ -1,0 +1,163 @@
+package sqlfsm
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"polyreme/logical/changes"
+	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
+	"polyreme/sqlfsm/sqlite"
+)
+
+// ChangeReader reads the change stream for a slot. It pins a state only while Read runs, so a slow consumer holds up no checkpoint.
+type ChangeReader struct {
+	store *Store
+	slot  string
+	// from is the LSN at or after which the wanted transactions were committed, until the first Read. next is that of the next chunk then.
+	from, next  int64
+	transaction changes.Transaction
+	relations   map[int64]*changes.Relation
+
+	// Reached is a place before which all transactions have been read whole.
+	Reached changes.LSN
+	// CaughtUp tells that the last Read has come to the end of the stream.
+	CaughtUp bool
+}
+
+const (
+	readBytesMax = 256 << 10 // of the chunks of one Read, but for the last
+	relationsMax = 4096      // that a ChangeReader remembers
+)
+
+// ChangeReader returns one for the transactions that were committed at an LSN or later, as far as the slot needs them.
+func (s *Store) ChangeReader(slot *Slot, from changes.LSN) *ChangeReader {
+	from = max(from, slot.Confirmed)
+	return &ChangeReader{store: s, slot: slot.Name, from: int64(from), Reached: from, relations: map[int64]*changes.Relation{}}
+}
+
+// ErrSlotLost is the error for a slot that has kept too much.
+func ErrSlotLost(name string) *pgerr.Error {
+	return pgerr.New(pgerr.ObjectNotInPrerequisiteState, "can no longer get changes from replication slot \"%s\"", name).
+		WithDetail("This slot has been invalidated because it exceeded the maximum reserved size.").
+		WithHint("Drop the slot, and copy the data anew. max_slot_wal_keep_size is the limit.")
+}
+
+// Position returns the LSN before which all lies that the reader's state has, and after which all that it lacks.
+func (r *Reader) Position() (changes.LSN, error) {
+	var offset int64
+	exists, err := r.Conn.HasTable("polyreme_stream")
+	if exists {
+		offset, err = r.Conn.QueryInt64("SELECT bytes FROM polyreme_stream")
+	}
+	return changes.LSN(int64(r.Index) + offset), r.Err(err)
+}
+
+// Read returns the next records. There may be none.
+func (c *ChangeReader) Read(ctx context.Context) (records []changes.Record, err error) {
+	passed := c.store.AppliedIndex() // the log may have gone on without an entry for this database
+	r, err := c.store.Reader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Release()
+	end, err := r.Position()
+	if err != nil {
+		return nil, err
+	}
+	if records, err = c.read(r.Conn); c.CaughtUp && err == nil {
+		c.Reached = max(c.Reached, end+changes.LSN(max(passed, r.Index)-r.Index))
+	}
+	return records, r.Err(err)
+}
+
+func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err error) {
+	switch slot, err := queryRow(conn, "SELECT lost FROM polyreme_slot WHERE name = ?1", 1, types.TextValue(c.slot)); {
+	case err != nil:
+		return nil, err
+	case slot == nil:
+		return nil, ErrNoSlot(c.slot)
+	case slot[0].Bool():
+		return nil, ErrSlotLost(c.slot)
+	}
+	if c.next == 0 {
+		if c.next, err = firstNeeded(conn, c.from); err != nil {
+			return nil, err
+		}
+	}
+	chunks, err := conn.Prepare("SELECT lsn, commit_lsn, records FROM polyreme_change WHERE lsn >= ?1 ORDER BY lsn")
+	if err != nil {
+		return nil, err
+	}
+	defer chunks.Release()
+	if err := chunks.BindInt64(1, c.next); err != nil {
+		return nil, err
+	}
+	for size := 0; size < readBytesMax; {
+		more, err := chunks.Step()
+		if c.CaughtUp = !more; err != nil || !more {
+			return records, err
+		}
+		lsn, commit, data := chunks.ColumnInt64(0), chunks.ColumnInt64(1), bytes.Clone(chunks.ColumnBytes(2))
+		if records, err = c.decode(conn, records, lsn, commit, data); err != nil {
+			return nil, err
+		}
+		if size, c.next = size+len(data), lsn+int64(len(data)); commit != 0 {
+			c.Reached = max(c.Reached, changes.LSN(c.next))
+		}
+	}
+	return records, nil
+}
+
+// decode appends the records of a chunk.
+func (c *ChangeReader) decode(conn *sqlite.Conn, records []changes.Record, lsn, commit int64, data []byte) ([]changes.Record, error) {
+	find := func(number int64) (*changes.Relation, error) { return c.relation(conn, number) }
+	for rest := data; len(rest) > 0; {
+		at := lsn + int64(len(data)-len(rest))
+		r, after, err := changes.Decode(rest, find)
+		if err == nil && r.Kind == changes.Begin {
+			c.transaction = r.Transaction
+			c.transaction.Commit, err = commitOf(conn, lsn, commit)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if r.LSN, rest = changes.LSN(at), after; r.Kind != changes.Message || r.Transactional {
+			r.Transaction = c.transaction
+		}
+		records = append(records, r)
+	}
+	return records, nil
+}
+
+// commitOf returns the LSN of the last record of the transaction that begins in a chunk.
+func commitOf(conn *sqlite.Conn, chunk, commit int64) (changes.LSN, error) {
+	if commit != 0 {
+		return changes.LSN(commit), nil
+	}
+	last, err := queryRow(conn, "SELECT commit_lsn FROM polyreme_change WHERE lsn > ?1 AND commit_lsn <> 0 ORDER BY lsn LIMIT 1", 1, types.IntValue(chunk))
+	if last == nil {
+		return 0, cmp.Or(err, fmt.Errorf("%w: a transaction of the change stream has no end", raftlog.ErrCorrupt))
+	}
+	return changes.LSN(last[0].Int64()), nil
+}
+
+func (c *ChangeReader) relation(conn *sqlite.Conn, number int64) (*changes.Relation, error) {
+	if r := c.relations[number]; r != nil {
+		return r, nil
+	}
+	row, err := queryRow(conn, "SELECT definition FROM polyreme_decoded WHERE number = ?1", 1, types.IntValue(number))
+	if row == nil {
+		return nil, cmp.Or(err, fmt.Errorf("%w: the change stream lacks the definition of a table", raftlog.ErrCorrupt))
+	}
+	if len(c.relations) >= relationsMax {
+		clear(c.relations)
+	}
+	r := &changes.Relation{Number: number}
+	c.relations[number] = r
+	return r, json.Unmarshal(row[0].Bytes, r)
+}

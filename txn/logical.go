@@ -1,0 +1,79 @@
+package txn
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"polyreme/logical/changes"
+	"polyreme/raftlog"
+	"polyreme/service/advisorylock"
+	"polyreme/sqlfsm"
+	"polyreme/txn/plans"
+	"polyreme/txn/script"
+)
+
+// What logical replication needs of a client and its transactions.
+
+// HoldLock takes an advisory lock of the system's for the session, and tells whether it has got it. It lasts until DropLock.
+func (c *Client) HoldLock(ctx context.Context, l raftlog.AdvisoryLock, wait bool) (bool, error) {
+	got, err := c.advisory.Acquire(ctx, &advisorylock.Call{Try: !wait, Lock: l})
+	if got {
+		c.advisory.Keep(l)
+	}
+	return got, err
+}
+
+// DropLock releases such a lock. A failure ends the session, and with it the lock.
+func (c *Client) DropLock(l raftlog.AdvisoryLock) { _ = c.advisory.Drop(l) }
+
+// ExportState exports the newest state of this node outside of any transaction, until end is called. It returns a name that begins with
+// prefix, and the state's place in the change stream.
+func (c *Client) ExportState(ctx context.Context, prefix string) (name string, lsn changes.LSN, end func(), err error) {
+	reader, err := c.node.Store.Reader(ctx)
+	if err != nil {
+		return "", 0, nil, err
+	}
+	e := &export{pin: reader, readOnly: true}
+	e.users.Store(1)
+	lsn, err = reader.Position()
+	name = fmt.Sprintf("%s%016X", prefix, c.random.Uint64())
+	c.node.Exports.add(name, e)
+	return name, lsn, func() { c.node.Exports.remove(e) }, err
+}
+
+// CannotPin says why Pin must not be called, or returns "".
+func (t *Transaction) CannotPin() string {
+	switch {
+	case !t.isolated():
+		return "must be called in REPEATABLE READ isolation mode transaction"
+	case t.started():
+		return "must be called before any query"
+	case len(t.savepoints) > 0:
+		return "must not be called in a subtransaction"
+	}
+	return ""
+}
+
+// Pin makes the newest state of this node the transaction's snapshot, and returns its place in the change stream.
+func (t *Transaction) Pin(ctx context.Context) (changes.LSN, error) {
+	if err := t.takeSnapshot(ctx); err != nil {
+		return 0, err
+	}
+	t.reads.shown = true
+	return t.reader.Position()
+}
+
+// HasWritten tells whether the transaction has changed anything.
+func (t *Transaction) HasWritten() bool { return t.script.Writes() }
+
+// EmitMessage makes a message for logical decoding a step of the transaction. p is the plan of any query.
+func (t *Transaction) EmitMessage(ctx context.Context, p *plans.Plan, prefix string, content []byte) error {
+	if err := cmp.Or(t.Flush(ctx), t.writeHeldBack(nil), t.makeRoom()); err != nil {
+		return err
+	}
+	st := t.step(&Portal{Plan: p}, script.Rows)
+	st.Operations = []raftlog.Operation{sqlfsm.Message(prefix, content)}
+	t.script.Push(st)
+	return nil
+}
