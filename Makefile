@@ -89,7 +89,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
 # Each test of integration is run by exactly one of the next two targets, or by regress.
-LONG_PACKAGES := backup console drivers dumps hostile manual monitoring
+LONG_PACKAGES := backup console drivers dumps hostile manual monitoring replication
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
 
 integration: build ## real processes: clusters, upgrades, restores, schedules, psql
@@ -162,19 +162,19 @@ bench-large: build ## statements over whole tables beside PostgreSQL, with probe
 	scripts/bench-large.sh
 
 bench-queries: build ## reporting queries, and the queries and writes of applications, beside PostgreSQL
-	scripts/with-postgres.sh scripts/bench-queries.sh
+	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-queries.sh
 
 bench-tpch: build ## the 22 queries of TPC-H at scale 1, beside PostgreSQL
-	scripts/with-postgres.sh scripts/bench-queries.sh tpch
+	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-queries.sh tpch
 
 bench-backup: build ## backup and restore beside pgBackRest, and what the continuous archive costs
 	scripts/bench-backup.sh
 
 bench-functions: build ## built-in functions beside PostgreSQL
-	scripts/with-postgres.sh scripts/bench-functions.sh
+	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-functions.sh
 
 bench-collations: build ## sorting and indexing a million words beside PostgreSQL with ICU
-	scripts/with-postgres.sh scripts/bench-collations.sh
+	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-collations.sh
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...

@@ -6,7 +6,7 @@ import (
 	"polyreme/service/cumulative"
 )
 
-// clientMetrics collects what the clients of a node have done, and the sizes of their databases.
+// clientMetrics collects what the clients of a node have done, and the sizes of their databases and replication slots.
 type clientMetrics struct{ *Node }
 
 var (
@@ -17,14 +17,16 @@ var (
 		"Transactions of this node's clients. The outcome is commit or rollback.", []string{"outcome"}, nil)
 	errorsMetric = prometheus.NewDesc("polyreme_errors_total",
 		"Errors that this node's clients were sent, by SQLSTATE and its first two characters.", []string{"class", "code"}, nil)
-	databaseMetric = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
+	databaseMetric  = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
+	slotBytesMetric = prometheus.NewDesc("polyreme_replication_slot_kept_bytes", "Bytes of changes that a replication slot keeps.", []string{"database", "slot"}, nil)
+	slotLostMetric  = prometheus.NewDesc("polyreme_replication_slot_lost", "1 when a replication slot has kept too much and was given up.", []string{"database", "slot"}, nil)
 )
 
 // alertedCodes are shown before they happen: Prometheus sees no increase in the first value of a series.
 var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "XX000", "XX001", "XX002"}
 
 func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, errorsMetric, databaseMetric} {
+	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric} {
 		to <- d
 	}
 }
@@ -54,6 +56,14 @@ func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
 	for _, d := range cat.Databases {
 		if m, err := prometheus.NewConstMetric(databaseMetric, prometheus.GaugeValue, float64(n.store.Size(d.File())), d.Name); err == nil {
 			to <- m
+		}
+	}
+	slots, _ := n.sessions.Slots(first.Open) // as above
+	for _, s := range slots {
+		for of, value := range map[*prometheus.Desc]float64{slotBytesMetric: float64(s.Kept), slotLostMetric: number(s.Lost)} {
+			if m, err := prometheus.NewConstMetric(of, prometheus.GaugeValue, value, s.Database.Name, s.Name); err == nil {
+				to <- m
+			}
 		}
 	}
 }

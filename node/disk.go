@@ -27,5 +27,8 @@ func (n *Node) warnings() (all []string) {
 	if n.serves.Load() && n.archiver != nil {
 		all = append(all, n.archiver.Warnings()...)
 	}
+	if n.serves.Load() && !n.config.Witness {
+		all = append(all, n.sessions.SlotWarnings(n.sessions.First.Open)...)
+	}
 	return all
 }

@@ -40,6 +40,7 @@ type conn struct {
 	ready      bool // the last answer was ReadyForQuery
 	idle       idleLimit
 	draining   atomic.Bool
+	endsStream atomic.Bool                 // CopyBoth.End waits for the reader of the stream
 	woken      atomic.Bool                 // the session has something to deliver
 	terminated atomic.Pointer[pgerr.Error] // why the connection is to end
 	// busySince is when the current message began to run (by Server.uptime), or 0.

@@ -36,6 +36,7 @@ if $long; then
   need prometheus-postgres-exporter prometheus-postgres-exporter
   need pg_activity pg-activity
   need check_postgres check-postgres
+  [ -e /usr/lib/postgresql/15/lib/wal2json.so ] || missing+=(postgresql-15-wal2json)
   [ -e /usr/share/java/postgresql.jar ] || missing+=(libpostgresql-jdbc-java)
   # Debian's modules belong to Debian's Python and Ruby, whichever come first in $PATH.
   /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing+=(python3-psycopg2)

@@ -17,6 +17,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/session/walsender"
 	"polyreme/txn"
 )
 
@@ -32,9 +33,10 @@ type backend struct {
 	Remote              string
 	Texts               map[string]string // columns of pg_stat_get_activity()
 	Numbers             map[string]int64
-	Building            *txn.BuildProgress `json:",omitempty"`
-	Copying             *copyProgress      `json:",omitempty"`
-	Tending             *tending           `json:",omitempty"`
+	Building            *txn.BuildProgress  `json:",omitempty"`
+	Copying             *copyProgress       `json:",omitempty"`
+	Tending             *tending            `json:",omitempty"`
+	Sending             *walsender.Progress `json:",omitempty"`
 }
 
 func (m *Manager) backendsHere() (all []backend) {
@@ -72,6 +74,12 @@ func (s *Session) backend() backend {
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}
 	b.Numbers["backend_xid"] = int64(uint32(s.client.Xact()))
+	if s.replicates {
+		b.Texts["backend_type"] = "walsender"
+	}
+	if sender := s.sending.Load(); sender != nil {
+		b.Sending = new(sender.Progress())
+	}
 	switch w := a.lock.Load(); {
 	case w != nil:
 		b.Texts["wait_event_type"], b.Texts["wait_event"] = "Lock", w.event
@@ -115,12 +123,7 @@ func (f *functions) listActivity(args []types.Value) (rows []builtin.Row) {
 
 func (b *backend) show(row builtin.Row) {
 	row["ssl"], row["gss_auth"], row["gss_enc"] = types.BoolValue(b.Texts["sslversion"] != ""), types.BoolValue(false), types.BoolValue(false)
-	if host, port, err := net.SplitHostPort(b.Remote); err == nil {
-		n, _ := strconv.Atoi(port)
-		row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(n))
-	} else if b.Remote == pgwire.Local {
-		row["client_port"] = types.IntValue(-1)
-	}
+	b.showClient(row)
 	for column, text := range b.Texts {
 		row[column] = types.TextValue(text)
 	}
@@ -128,6 +131,15 @@ func (b *backend) show(row builtin.Row) {
 		if n != 0 || column == "backend_start" {
 			row[column] = types.IntValue(n)
 		}
+	}
+}
+
+func (b *backend) showClient(row builtin.Row) {
+	if host, port, err := net.SplitHostPort(b.Remote); err == nil {
+		n, _ := strconv.Atoi(port)
+		row["client_addr"], row["client_port"] = addressValue(host), types.IntValue(int64(n))
+	} else if b.Remote == pgwire.Local {
+		row["client_port"] = types.IntValue(-1)
 	}
 }
 

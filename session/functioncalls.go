@@ -28,7 +28,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_tablespace_location":
 		return f.tablespaceLocation(args[0]), nil
 	case "pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn":
-		return lsnValue(f.db.Store.AppliedIndex()), nil
+		lsn, err := (*Session)(f).currentLSN(f.client.Running())
+		return lsn.Value(), err
+	case "pg_control_system":
+		return (*Session)(f).controlRecord(), nil
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
 		return types.BoolValue(true), nil
 	case "pg_create_restore_point":
@@ -64,6 +67,9 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return f.callLargeObject(function, args)
 	}
 	if result, known, err := f.client.CallAdvisory(function, args); known {
+		return result, err
+	}
+	if result, known, err := f.callSlots(function, args); known {
 		return result, err
 	}
 	return types.Value{}, pgerr.Unsupported("function %s is not supported", function)

@@ -32,10 +32,15 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 
 // fallibleLists are those that may fail.
 var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin.Row, error){
-	"pg_event_trigger_ddl_commands":    (*functions).listCommands,
-	"pg_event_trigger_dropped_objects": (*functions).listDropped,
-	"pg_get_publication_tables":        (*functions).listPublished,
-	"pg_tablespace_databases":          (*functions).listTablespaceDatabases,
+	"pg_event_trigger_ddl_commands":       (*functions).listCommands,
+	"pg_event_trigger_dropped_objects":    (*functions).listDropped,
+	"pg_get_publication_tables":           (*functions).listPublished,
+	"pg_get_replication_slots":            (*functions).listSlots,
+	"pg_logical_slot_get_changes":         slotChanges(true, false),
+	"pg_logical_slot_get_binary_changes":  slotChanges(true, true),
+	"pg_logical_slot_peek_changes":        slotChanges(false, false),
+	"pg_logical_slot_peek_binary_changes": slotChanges(false, true),
+	"pg_tablespace_databases":             (*functions).listTablespaceDatabases,
 }
 
 // List runs one of either.

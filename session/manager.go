@@ -127,7 +127,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	}
 	s := &Session{
 		manager: m, db: db, datid: cat.Current().OID, start: start, began: time.Now(), listener: db.Listeners.Listener(start.Wake),
-		defaults: state, reported: state, calls: calls{system: map[string]*plpgsql.Statement{}},
+		replicates: login.Replicates(start), defaults: state, reported: state, calls: calls{system: map[string]*plpgsql.Statement{}},
 		statements: map[string]*prepared{}, portals: map[string]*portal{}, cursors: map[string]*cursor{},
 	}
 	s.client = txn.NewClient(db.Node, (*host)(s), start.PID, state, s.listener)

@@ -18,12 +18,8 @@ func (f *functions) listPublished(args []types.Value) (rows []builtin.Row, err e
 		if cat.PublishedAs(x, r) != r || r.Key != nil && !x.Definition.(*catalog.Publication).ViaRoot {
 			continue
 		}
-		m := cat.PublishedTable(x.OID, r.OID)
-		if m == nil || cat.Rival(&catalog.Entity{Class: catalog.PgPublicationNamespaceOID, Name: catalog.PairName(x.OID, r.Schema)}) != nil {
-			m = &catalog.Published{}
-		}
 		row := builtin.Row{"relid": types.IntValue(int64(r.OID))}
-		row["qual"], row["attrs"] = m.Values()
+		row["qual"], row["attrs"] = cat.PublishedPart(x, r).Values()
 		rows = append(rows, row)
 	}
 	return rows, nil

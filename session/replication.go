@@ -11,13 +11,16 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/logical/changes"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/service/database"
 )
 
-// The log and the other nodes, in the views that PostgreSQL has for its WAL and its standbys. An LSN is an index of the log.
+// The log and the other nodes, in the views that PostgreSQL has for its WAL and its standbys. An LSN is an index of the log,
+// plus the bytes that the change stream of the database has had (package changes).
 
 // LogFacts is what a node knows of its log.
 type LogFacts interface {
@@ -37,9 +40,9 @@ type Archived struct {
 	FailingSince time.Time
 }
 
-func lsnValue(index raftlog.Index) types.Value {
-	v, _ := types.ParseText(types.PgLSNOID, -1, fmt.Appendf(nil, "%X/%X", index>>32, uint32(index)), nil) // each number is one
-	return v
+// lsnValue returns the LSN that is as far behind pg_current_wal_lsn() as an index is behind the log's end.
+func (f *functions) lsnValue(index raftlog.Index) types.Value {
+	return types.LSNValue(uint64(index) + uint64(f.db.Store.Stream().Bytes))
 }
 
 func timeValue(t time.Time) types.Value {
@@ -49,12 +52,13 @@ func timeValue(t time.Time) types.Value {
 	return types.IntValue(raftlog.Microseconds(t))
 }
 
-// listReplication makes the rows of pg_stat_replication: the other nodes that answer.
-func (f *functions) listReplication([]types.Value) (rows []builtin.Row) {
-	if f.manager.config.Nodes == nil || f.manager.config.Log == nil {
-		return nil
-	}
+// listReplication makes the rows of pg_stat_replication: the consumers of slots, and the other nodes that answer.
+func (f *functions) listReplication([]types.Value) []builtin.Row {
 	cat, me := (*Session)(f).authority()
+	rows := f.listConsumers(cat, me)
+	if f.manager.config.Nodes == nil || f.manager.config.Log == nil {
+		return rows
+	}
 	for _, n := range f.manager.config.Nodes(f.client.Running()) {
 		if n.ID == f.manager.Cluster.ID() || n.Error != "" {
 			continue
@@ -65,6 +69,39 @@ func (f *functions) listReplication([]types.Value) (rows []builtin.Row) {
 		}
 		if rows = append(rows, row); cat.ActsAs(me, catalog.ReadAllStatsRole) {
 			f.showReplica(row, &n)
+		}
+	}
+	return rows
+}
+
+func (f *functions) listConsumers(cat *catalog.Catalog, me uint32) (rows []builtin.Row) {
+	ctx := f.client.Running()
+	slots, _ := f.manager.Slots(ctx) // without them the view has the nodes
+	if slots == nil {
+		return nil
+	}
+	for _, b := range f.manager.backends(ctx) {
+		p := b.Sending
+		at := slices.IndexFunc(slots, func(s database.SlotState) bool { return p != nil && s.Name == p.Slot })
+		if at < 0 {
+			continue
+		}
+		row := builtin.Row{
+			"pid": types.IntValue(int64(b.PID)), "application_name": types.TextValue(b.Texts["application_name"]),
+			"usesysid": types.IntValue(int64(b.Role)), "usename": types.TextValue(cat.Attributes(b.Role).Name),
+		}
+		if rows = append(rows, row); !cat.ActsAs(me, catalog.ReadAllStatsRole) {
+			continue
+		}
+		b.showClient(row)
+		maps.Copy(row, builtin.Row{
+			"backend_start": types.IntValue(b.Numbers["backend_start"]), "state": types.TextValue(map[bool]string{false: "catchup", true: "streaming"}[p.CaughtUp]),
+			"sync_state": types.TextValue("async"), "sync_priority": types.IntValue(0), "reply_time": timeValue(p.Replied),
+		})
+		for column, lsn := range map[string]changes.LSN{"sent_lsn": p.Sent, "write_lsn": p.Written, "flush_lsn": p.Flushed, "replay_lsn": p.Applied} {
+			if lsn != 0 {
+				row[column] = (*Session)(f).shifted(lsn, slots[at].Database, slots[at].Shift)
+			}
 		}
 	}
 	return rows
@@ -91,7 +128,7 @@ func (f *functions) showReplica(row builtin.Row, n *cluster.NodeStatus) {
 	}
 	maps.Copy(row, builtin.Row{
 		"state": types.TextValue(state), "sync_state": types.TextValue(sync), "sync_priority": types.IntValue(priority), "reply_time": types.IntValue(f.client.Clock()),
-		"sent_lsn": lsnValue(n.Last), "write_lsn": lsnValue(n.Last), "flush_lsn": lsnValue(n.Last), "replay_lsn": lsnValue(n.Applied),
+		"sent_lsn": f.lsnValue(n.Last), "write_lsn": f.lsnValue(n.Last), "flush_lsn": f.lsnValue(n.Last), "replay_lsn": f.lsnValue(n.Applied),
 		"write_lag": lag(n.Last), "flush_lag": lag(n.Last), "replay_lag": lag(n.Applied),
 	})
 }
@@ -101,7 +138,7 @@ func (f *functions) listSenders([]types.Value) []builtin.Row {
 	rows := f.listReplication(nil)
 	for _, row := range rows {
 		maps.DeleteFunc(row, func(column string, _ types.Value) bool {
-			return slices.Contains([]string{"usesysid", "usename", "application_name", "client_addr", "client_hostname", "client_port"}, column)
+			return slices.Contains([]string{"usesysid", "usename", "application_name", "client_addr", "client_hostname", "client_port", "backend_start"}, column)
 		})
 	}
 	return rows

@@ -22,5 +22,5 @@ func (f *functions) createRestorePoint(name types.Value) (none types.Value, err 
 	} else if result.Status != raftlog.Applied {
 		return none, result.Unexpected()
 	}
-	return lsnValue(index), nil
+	return types.LSNValue(uint64(index)), nil
 }

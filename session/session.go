@@ -11,6 +11,7 @@ import (
 	"polyreme/pgwire/pgerr"
 	"polyreme/service/database"
 	"polyreme/service/notify"
+	"polyreme/session/walsender"
 	"polyreme/txn"
 )
 
@@ -46,6 +47,11 @@ type Session struct {
 	warnings []*pgerr.Error  // of functions, for the client before the next row
 	columns  []pgwire.Column // reused
 
+	replicates     bool     // it is a replication connection
+	temporarySlots []string // that it has made
+	endExport      func()   // ends the snapshot that its last command has exported; else nil
+	sending        atomic.Pointer[walsender.Sender]
+
 	declinedStatistics bool // it has been warned of that
 }
 
@@ -67,6 +73,9 @@ func (s *Session) Fail() { s.client.Fail() }
 func (s *Session) Close() {
 	s.dropPortals()
 	s.cursors.closeAll()
+	if s.dropTemporarySlots(); s.endExport != nil {
+		s.endExport()
+	}
 	s.client.Close()
 	s.countEnd()
 	s.manager.forget(s)

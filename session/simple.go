@@ -50,6 +50,11 @@ func (s *Session) Query(ctx context.Context, sql string, r *pgwire.Reply) error 
 }
 
 func (s *Session) queryAll(ctx context.Context, sql string, r *pgwire.Reply) error {
+	if s.replicates {
+		if known, err := s.replicate(ctx, sql, r); known {
+			return err
+		}
+	}
 	if p := s.cached(ctx, sql); p != nil {
 		return s.runSimple(ctx, p, nil, true, r)
 	}

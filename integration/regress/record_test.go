@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	recordingFormat = "1" // part of the hash: raise it when what is recorded changes
+	recordingFormat = "2" // part of the hash: raise it when what is recorded changes
 	fileLimit       = 5 * time.Minute
 	recordedAnswer  = 2 * time.Minute
 	database        = "regression" // the name that the suite expects

@@ -24,8 +24,8 @@ func registerCumulative(r *registry) {
 		"pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn", "pg_tablespace_size_oid", "pg_tablespace_size_name")
 	r.native("NULL", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn", "pg_last_xact_replay_timestamp") // no node is a standby
 	r.native("(CASE WHEN $1 IS NOT NULL THEN 0 END)", "xid_age", "mxid_age")                               // nothing wraps round
-	// There are no slots, and temporary files have no names.
-	for source, args := range map[string]string{"pg_get_replication_slots": "", "pg_ls_tmpdir_noargs": "", "pg_ls_tmpdir_1arg": "$1"} { // in any order: each for itself
+	// Temporary files have no names.
+	for source, args := range map[string]string{"pg_ls_tmpdir_noargs": "", "pg_ls_tmpdir_1arg": "$1"} { // in any order: each for itself
 		r.set(source, args, outColumns(source), func(*Env, []types.Value) (Rows, error) { return &tableRows{}, nil })
 	}
 }

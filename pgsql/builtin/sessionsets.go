@@ -23,24 +23,29 @@ type Row map[string]types.Value
 
 // listed are the functions that a Lister serves, by their prosrc, and what they are called with.
 var listed = map[string]string{
-	"polyreme_nodes":                   "",
-	"pg_hba_file_rules":                "",
-	"pg_ident_file_mappings":           "",
-	"pg_event_trigger_ddl_commands":    "",
-	"pg_event_trigger_dropped_objects": "",
-	"pg_tablespace_databases":          "$1",
-	"pg_get_publication_tables":        "$1",
-	"pg_cursor":                        "",
-	"pg_listening_channels":            "",
-	"pg_lock_status":                   "",
-	"pg_prepared_statement":            "",
-	"pg_prepared_xact":                 "",
-	"pg_stat_get_activity":             "$1",
-	"pg_stat_get_progress_info":        "$1",
-	"pg_stat_get_wal_senders":          "",
-	"pg_ls_waldir":                     "",
-	"polyreme_replication":             "",
-	"show_all_settings":                "",
+	"polyreme_nodes":                      "",
+	"pg_hba_file_rules":                   "",
+	"pg_ident_file_mappings":              "",
+	"pg_event_trigger_ddl_commands":       "",
+	"pg_event_trigger_dropped_objects":    "",
+	"pg_tablespace_databases":             "$1",
+	"pg_get_publication_tables":           "$1",
+	"pg_get_replication_slots":            "",
+	"pg_logical_slot_get_changes":         "$1, $2, $3, $4",
+	"pg_logical_slot_get_binary_changes":  "$1, $2, $3, $4",
+	"pg_logical_slot_peek_changes":        "$1, $2, $3, $4",
+	"pg_logical_slot_peek_binary_changes": "$1, $2, $3, $4",
+	"pg_cursor":                           "",
+	"pg_listening_channels":               "",
+	"pg_lock_status":                      "",
+	"pg_prepared_statement":               "",
+	"pg_prepared_xact":                    "",
+	"pg_stat_get_activity":                "$1",
+	"pg_stat_get_progress_info":           "$1",
+	"pg_stat_get_wal_senders":             "",
+	"pg_ls_waldir":                        "",
+	"polyreme_replication":                "",
+	"show_all_settings":                   "",
 }
 
 // Listed returns the functions that a Lister serves, by their prosrc.
@@ -57,6 +62,10 @@ func registerSessionSets(r *registry) {
 		r.does(effect.AsksSession, key)
 	}
 	r.does(effect.AsksLocks, "pg_lock_status")
+	r.does(effect.Calls, "pg_logical_slot_get_changes", "pg_logical_slot_get_binary_changes", "pg_logical_slot_peek_changes", "pg_logical_slot_peek_binary_changes")
+	registerCalled(r, effect.Calls, "pg_create_logical_replication_slot", "pg_create_physical_replication_slot", "pg_drop_replication_slot",
+		"pg_replication_slot_advance", "pg_logical_emit_message_text", "pg_logical_emit_message_bytea")
+	registerCalled(r, 0, "pg_control_system")
 	registerCumulative(r)
 	registerCalled(r, 0, "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason",
 		"pg_identify_object", "pg_identify_object_as_address", "pg_get_object_address")

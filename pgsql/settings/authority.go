@@ -76,7 +76,7 @@ const (
 )
 
 var ofCluster = []string{
-	LeaderFollowsWriters, LeaderZones,
+	LeaderFollowsWriters, LeaderZones, slotBytes,
 	HBA, Ident, Audit, "log_connections", "log_disconnections", "ssl_min_protocol_version",
 	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval,
 }

@@ -36,8 +36,11 @@ func Settings(s *catalog.Shared, start pgwire.Startup) (*settings.State, error) 
 	for _, p := range pairs {
 		switch {
 		case err != nil, p[0] == "options", p[0] == "replication" && slices.Contains([]string{"false", "off", "0", "no"}, p[1]):
+		case p[0] == "replication" && !Replicates(start):
+			err = pgerr.Unsupported("physical replication is not supported").WithHint("Connect with replication=database for logical replication.")
+		case p[0] == "replication" && !role.Superuser && !role.Replication:
+			err = pgerr.New(pgerr.InsufficientPrivilege, "must be superuser or replication role to start walsender")
 		case p[0] == "replication":
-			err = pgerr.Unsupported("replication connections are not supported")
 		case !role.Superuser && settings.ForAll(p[0]) != nil:
 			err = settings.ForAll(p[0])
 		case p[0] == "role":
@@ -48,6 +51,9 @@ func Settings(s *catalog.Shared, start pgwire.Startup) (*settings.State, error) 
 	}
 	return state, err
 }
+
+// Replicates tells whether a client has asked for a connection of logical replication.
+func Replicates(start pgwire.Startup) bool { return start.Parameters["replication"] == "database" }
 
 // asked returns the names and values of the settings that a client has sent with its first message.
 func asked(start pgwire.Startup) ([][2]string, error) {

@@ -1,4 +1,4 @@
--- Publications where wal_level is not logical.
+-- The definitions of publications.
 CREATE SCHEMA told;
 SET search_path = told;
 CREATE TABLE keyed (id int PRIMARY KEY, a int, b text);

@@ -58,8 +58,6 @@ func (p publishing) create() {
 	for _, m := range slices.Concat(p.tables(schemas != nil), schemas) {
 		p.add(m)
 	}
-	p.names.Warning(pgerr.ObjectNotInPrerequisiteState, "wal_level is insufficient to publish logical changes")
-	p.names.Hint("Set wal_level to \"logical\" before creating subscriptions.")
 }
 
 func (p publishing) readOptions() {
