@@ -207,7 +207,12 @@ func (c *cluster) connectTo(ctx context.Context, m *member, database string) (*p
 }
 
 func (c *cluster) connectAs(ctx context.Context, m *member, database, user string) (*pgconn.PgConn, error) {
-	config, err := pgconn.ParseConfig("postgres://" + user + "@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/" + database + "?sslmode=disable")
+	return c.connectWith(ctx, m, database, user, "")
+}
+
+// connectWith also has further parameters, each with & before it.
+func (c *cluster) connectWith(ctx context.Context, m *member, database, user, parameters string) (*pgconn.PgConn, error) {
+	config, err := pgconn.ParseConfig("postgres://" + user + "@" + net.JoinHostPort(m.name, strconv.Itoa(sqlPort)) + "/" + database + "?sslmode=disable" + parameters)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,68 @@
+package replication
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"polyreme/integration/harness"
+	"polyreme/internal/sqltest"
+)
+
+// BenchmarkSlot measures, here on three nodes and on PostgreSQL in turn, the time from the answer to a COMMIT until a consumer has the change, and
+// which part of their rate the inserts of eight clients keep while pg_recvlogical reads a slot.
+func BenchmarkSlot(b *testing.B) {
+	c := harness.Start(b, 3)
+	follower := c.Nodes[(slices.Index(c.Nodes, c.Leader())+1)%len(c.Nodes)]
+	postgres := harness.StartPostgres(b, "15") + "?sslmode=disable"
+	for _, server := range []struct{ name, writer, reader string }{{"polyreme", c.Leader().DSN(), follower.DSN()}, {"postgres", postgres, postgres}} {
+		psql(b, server.writer, "CREATE TABLE t (id bigserial PRIMARY KEY, v text); CREATE PUBLICATION p FOR TABLE t")
+		var kept []float64
+		for range 3 {
+			kept = append(kept, insertRate(b, server.writer, server.reader)/insertRate(b, server.writer, ""))
+		}
+		b.ReportMetric(100*median(kept), server.name+"-%-of-inserts")
+		b.ReportMetric(delay(b, server.writer, server.reader), server.name+"-ms-to-consumer")
+	}
+}
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
+
+// insertRate has a consumer at reader, unless that is "".
+func insertRate(b *testing.B, writer, reader string) float64 {
+	script := filepath.Join(b.TempDir(), "insert.sql")
+	if err := os.WriteFile(script, []byte("INSERT INTO t (v) VALUES (repeat('x', 100))"), 0o600); err != nil {
+		b.Fatal(err)
+	}
+	if reader != "" {
+		psql(b, reader, "SELECT pg_create_logical_replication_slot('rate', 'pgoutput')")
+		harness.Background(b, nil, "pg_recvlogical", "-d", reader, "-S", "rate", "--start", "-n", "-f", os.DevNull, "-s", "1", "-o", "proto_version=1", "-o", "publication_names=p")
+		defer harness.Await(b, "the slot is dropped", func() bool {
+			return sqltest.Run(connect(b, reader), "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots; SELECT pg_drop_replication_slot('rate')") == ""
+		})
+	}
+	out := run(b, "pgbench", "-n", "-M", "prepared", "-c", "8", "-T", "4", "-f", script, writer)
+	rate, _ := strconv.ParseFloat(regexp.MustCompile(`tps = ([\d.]+)`).FindStringSubmatch(out)[1], 64)
+	return rate
+}
+
+func delay(b *testing.B, writer, reader string) float64 {
+	psql(b, reader, "SELECT pg_create_logical_replication_slot('delay', 'pgoutput')")
+	conn, consumer := connect(b, writer), newConsumer(b, reader)
+	if err := consumer.start("delay", 0); err != nil {
+		b.Fatal(err)
+	}
+	var delays []float64
+	for i := range 200 {
+		sqltest.Run(conn, fmt.Sprintf("INSERT INTO t VALUES (%d)", -i))
+		committed := time.Now()
+		consumer.expect(strconv.Itoa(-i))
+		delays = append(delays, time.Since(committed).Seconds()*1000)
+	}
+	return median(delays)
+}
