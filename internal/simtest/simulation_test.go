@@ -70,10 +70,10 @@ func simulate(t *testing.T, dir string, seed int64, h *history) {
 	random := rand.New(rand.NewPCG(uint64(seed), 7))
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	var f *follower
+	var f *consumer
 	if seed%2 == 1 { // with a slot, apply takes other ways
-		f = &follower{cluster: c, random: rand.New(rand.NewPCG(uint64(seed), 300))}
-		if err := c.exec(c.members[0], "SELECT pg_create_logical_replication_slot('follower', 'test_decoding') WHERE NOT EXISTS (TABLE pg_replication_slots)"); err != nil {
+		f = &consumer{cluster: c, random: rand.New(rand.NewPCG(uint64(seed), 300))}
+		if err := c.exec(c.members[0], "SELECT pg_create_logical_replication_slot('consumer', 'test_decoding') WHERE NOT EXISTS (TABLE pg_replication_slots)"); err != nil {
 			t.Fatal(err)
 		}
 		running.Go(func() { f.follow(ctx, func() bool { return false }) })

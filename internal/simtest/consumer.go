@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// follower consumes a replication slot through any member. It must see each value of the table counted once, and in order.
-type follower struct {
+// consumer reads a replication slot through any member. It must see each value of the table counted once, and in order.
+type consumer struct {
 	cluster *cluster
 	random  *rand.Rand
 	end     pglogrepl.LSN // of the last transaction that it has read
@@ -21,7 +21,7 @@ type follower struct {
 const countedUpdate = "table public.counted: UPDATE: n[integer]:"
 
 // follow reads until done holds or ctx ends.
-func (f *follower) follow(ctx context.Context, done func() bool) {
+func (f *consumer) follow(ctx context.Context, done func() bool) {
 	for ctx.Err() == nil && !done() {
 		limited, cancel := context.WithTimeout(ctx, time.Duration(1+f.random.IntN(10))*time.Second)
 		err := f.stream(limited, f.cluster.members[f.random.IntN(len(f.cluster.members))])
@@ -33,13 +33,13 @@ func (f *follower) follow(ctx context.Context, done func() bool) {
 	}
 }
 
-func (f *follower) stream(ctx context.Context, m *member) error {
+func (f *consumer) stream(ctx context.Context, m *member) error {
 	conn, err := f.cluster.connectWith(ctx, m, "postgres", "postgres", "&replication=database")
 	if err != nil {
 		return err
 	}
 	defer conn.Close(ctx)
-	if err := pglogrepl.StartReplication(ctx, conn, "follower", f.end, pglogrepl.StartReplicationOptions{}); err != nil {
+	if err := pglogrepl.StartReplication(ctx, conn, "consumer", f.end, pglogrepl.StartReplicationOptions{}); err != nil {
 		return err
 	}
 	for n := f.n; ; {
@@ -66,7 +66,7 @@ func (f *follower) stream(ctx context.Context, m *member) error {
 }
 
 // check makes sure that it gets all, once the faults have ended.
-func (f *follower) check() {
+func (f *consumer) check() {
 	last := f.cluster.numberOn(f.cluster.members[0], "SELECT n FROM counted")
 	ctx, done := context.WithTimeout(context.Background(), readyLimit)
 	defer done()
