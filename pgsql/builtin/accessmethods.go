@@ -1,7 +1,26 @@
 package builtin
 
-// AccessMethod says what the indexes of one of PostgreSQL's access methods can do there.
+import "strconv"
+
+// IndexStorage is how the indexes of an access method are kept.
+type IndexStorage uint8
+
+// The ways to keep an index.
+const (
+	OnlyRecorded IndexStorage = iota // it is in the catalog, and no query uses it
+	AsTree                           // a b-tree of SQLite
+	AsPostings                       // a table of postings, if a column has a class of pgsql/builtin/inverted
+)
+
+// Bounds are the least and the greatest value of an option.
+type Bounds struct{ Least, Most int }
+
+// AccessMethod says what the indexes of an access method can do in PostgreSQL, and how they are kept here.
 type AccessMethod struct {
+	Storage IndexStorage
+	// Options are the integers that WITH takes for an index. Where they are nil, it takes PostgreSQL's own storage parameters.
+	Options map[string]Bounds
+
 	CanOrder, CanUnique, CanMultiColumn, CanExclude, CanInclude bool
 	Clusterable, IndexScan, BitmapScan, BackwardScan            bool
 
@@ -14,25 +33,33 @@ type AccessMethod struct {
 
 var accessMethods = map[string]AccessMethod{
 	"btree": {
-		CanOrder: true, CanUnique: true, CanMultiColumn: true, CanExclude: true, CanInclude: true,
+		Storage: AsTree, CanOrder: true, CanUnique: true, CanMultiColumn: true, CanExclude: true, CanInclude: true,
 		Clusterable: true, IndexScan: true, BitmapScan: true, BackwardScan: true,
 		Strategies: 5, Functions: 5, OptionsFunction: 5, RequiredFunctions: []int{1},
 	},
 	"hash": {
-		CanExclude: true, IndexScan: true, BitmapScan: true, BackwardScan: true,
+		Storage: AsTree, CanExclude: true, IndexScan: true, BitmapScan: true, BackwardScan: true,
 		Strategies: 1, Functions: 3, OptionsFunction: 3, RequiredFunctions: []int{1},
 	},
 	"gist": {
-		CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true, IndexScan: true, BitmapScan: true,
+		Storage: AsPostings, CanMultiColumn: true, CanExclude: true, CanInclude: true, Clusterable: true, IndexScan: true, BitmapScan: true,
 		CanOrderByOperator: true, OwnStorage: true, Functions: 11, OptionsFunction: 10, RequiredFunctions: []int{1, 2, 5, 6, 7},
 	},
 	"spgist": {
-		CanExclude: true, CanInclude: true, IndexScan: true, BitmapScan: true,
+		Storage: AsPostings, CanExclude: true, CanInclude: true, IndexScan: true, BitmapScan: true,
 		CanOrderByOperator: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{1, 2, 3, 4, 5},
 	},
-	"gin":   {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{2, 3}},
+	"gin":   {Storage: AsPostings, CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{2, 3}},
 	"brin":  {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 15, OptionsFunction: 5},
-	"bloom": {CanMultiColumn: true, BitmapScan: true, Strategies: 1, Functions: 2, OptionsFunction: 2},
+	"bloom": {CanMultiColumn: true, BitmapScan: true, Strategies: 1, Functions: 2, OptionsFunction: 2, Options: bloomOptions()},
+}
+
+func bloomOptions() map[string]Bounds {
+	options := map[string]Bounds{"length": {1, 4096}}
+	for column := range 32 {
+		options["col"+strconv.Itoa(column+1)] = Bounds{1, 4095}
+	}
+	return options
 }
 
 // AccessMethodNamed returns the access method of a name. One that does not exist can do nothing.

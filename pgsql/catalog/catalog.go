@@ -367,8 +367,8 @@ const RowIDColumn = "rid"
 
 // SettleRowID sets RowID: the column of a primary key over a single integer
 // column is SQLite's rowid itself, and its index exists in the catalog only;
-// any other table has a hidden column. Indexes of other methods than
-// btree and hash exist in the catalog only, unless they are inverted or have a constraint. ADD and DROP PRIMARY KEY rebuild the
+// any other table has a hidden column. Indexes that are not Kept exist in the catalog only, too.
+// ADD and DROP PRIMARY KEY rebuild the
 // table where that changes.
 func (r *Relation) SettleRowID() {
 	if !r.Stored() || r.System {
@@ -377,7 +377,7 @@ func (r *Relation) SettleRowID() {
 	r.RowID = RowIDColumn
 	for _, i := range r.Indexes {
 		i.Physical = ""
-		if i.Method == "btree" || i.Method == "hash" || i.Inverted || i.Excludes != nil {
+		if i.Kept() {
 			i.Physical = IndexPhysical(i.OID)
 		}
 	}

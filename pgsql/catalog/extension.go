@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"polyreme/pgsql/builtin"
+	_ "polyreme/pgsql/extension/bundled" // a catalog may have any of these extensions
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )

@@ -21,8 +21,13 @@ func (key IndexColumn) InvertedAs() types.OID {
 
 // Invertible tells whether a new index is to be an inverted one.
 func (i *Index) Invertible() bool {
-	return (i.Method == "gin" || i.Method == "gist" || i.Method == "spgist") && i.Excludes == nil &&
+	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsPostings && i.Excludes == nil &&
 		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.InvertedAs() != 0 })
+}
+
+// Kept tells whether SQLite has the entries of the index, as a tree or as a table.
+func (i *Index) Kept() bool {
+	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsTree || i.Inverted || i.Excludes != nil
 }
 
 // StoredTables are the tables that SQLite has of r: its own, and those of its inverted indexes.

@@ -90,8 +90,22 @@ func read() []*Parameter {
 			change(p)
 		}
 	}
-	sort.Slice(all, func(i, j int) bool { return lower(all[i].Name) < lower(all[j].Name) })
+	sortByName(all)
 	return all
+}
+
+func sortByName(all []*Parameter) {
+	sort.Slice(all, func(i, j int) bool { return lower(all[i].Name) < lower(all[j].Name) })
+}
+
+// AddExtension enters the parameters of an extension while the program is initialized. Every user may set them, also where the
+// extension is not installed, and only SHOW with their name shows them.
+func AddExtension(own []Parameter) {
+	for _, p := range own {
+		p.Context, p.Category, p.Flags = User, "Customized Options", []string{noShowAll}
+		parameters, lookup[lower(p.Name)] = append(parameters, &p), &p
+	}
+	sortByName(parameters)
 }
 
 // parameterOf makes the parameter of a line of the table, which is in COPY's format.

@@ -1,11 +1,9 @@
 package syscat
 
 import (
-	"fmt"
 	"iter"
 	"slices"
 	"strings"
-	"sync"
 )
 
 // extensionNames are the extensions that the program has, in the order in which they came to
@@ -33,21 +31,28 @@ type Extension struct {
 	rows    map[string]string // by their catalog
 }
 
-// Extensions returns all extensions, in the order of their names.
-var Extensions = sync.OnceValue(func() []*Extension {
-	all := make([]*Extension, len(extensionNames))
-	for i, name := range extensionNames {
-		text, err := data.ReadFile("data/extensions/" + name + ".txt")
-		if err != nil {
-			panic(fmt.Sprintf("syscat: %v", err))
-		}
-		heading, rest, _ := strings.Cut(string(text), "\n")
-		fields := strings.Split(heading, "\t")
-		all[i] = &Extension{Name: name, Version: fields[0], library: fields[1], Comment: fields[2], Requires: fields[3:], rows: sections("\n" + rest)}
+// extensions are in the order of their names. Only the initialization of packages changes the list.
+var extensions []*Extension
+
+func init() {
+	for _, name := range extensionNames {
+		AddExtension(name, file("extensions/"+name))
 	}
-	slices.SortFunc(all, func(a, b *Extension) int { return strings.Compare(a.Name, b.Name) })
-	return all
-})
+}
+
+// AddExtension enters the rows of an extension while the program is initialized.
+func AddExtension(name, text string) *Extension {
+	heading, rest, _ := strings.Cut(text, "\n")
+	fields := strings.Split(heading, "\t")
+	x := &Extension{Name: name, Version: fields[0], library: fields[1], Comment: fields[2], Requires: fields[3:], rows: sections("\n" + rest)}
+	extensions = append(extensions, x)
+	slices.SortFunc(extensions, func(a, b *Extension) int { return strings.Compare(a.Name, b.Name) })
+	addNames(references["type"].added, x.rows["pg_type"])
+	return x
+}
+
+// Extensions returns all extensions, in the order of their names.
+func Extensions() []*Extension { return extensions }
 
 // ExtensionNamed returns the extension of a name, or nil.
 func ExtensionNamed(name string) *Extension {

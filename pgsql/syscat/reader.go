@@ -1,6 +1,7 @@
 package syscat
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,42 +88,40 @@ var (
 )
 
 // names are the OIDs of a catalog's objects.
-type names struct{ load func() map[string]string }
+type names struct {
+	load  func() map[string]string
+	added map[string]string // by extensions, under names that nothing else has
+}
 
 // references are the catalogs whose objects others name.
 var references = map[string]*names{
-	"type":  {sync.OnceValue(func() map[string]string { return oids("pg_type", extensionTypes()...) })},
-	"class": {sync.OnceValue(func() map[string]string { return oids("pg_class") })},
-	"proc":  {sync.OnceValue(func() map[string]string { return oids("pg_proc") })},
+	"type":  {load: sync.OnceValue(func() map[string]string { return oids("pg_type") }), added: map[string]string{}},
+	"class": {load: sync.OnceValue(func() map[string]string { return oids("pg_class") })},
+	"proc":  {load: sync.OnceValue(func() map[string]string { return oids("pg_proc") })},
 }
 
 // several is instead of the OID of a name that several objects have.
 const several = "several"
 
-// extensionTypes returns the rows that extensions have in pg_type. Each type has a name of its own.
-func extensionTypes() (rows []string) {
-	for _, x := range Extensions() {
-		rows = append(rows, x.rows["pg_type"])
-	}
-	return rows
-}
-
-// oids reads the first two columns of a catalog, and of more rows of it: its objects' OIDs and
-// names.
-func oids(catalog string, more ...string) map[string]string {
+// oids returns the OIDs of a catalog's objects by their names.
+func oids(catalog string) map[string]string {
 	_, rows, _ := strings.Cut(file(catalog), "\n")
 	all := make(map[string]string, strings.Count(rows, "\n"))
-	for _, text := range append([]string{rows, own()[catalog]}, more...) {
-		for line := range strings.Lines(text) {
-			oid, rest, _ := strings.Cut(line, "\t")
-			name := rest[:strings.IndexAny(rest, "\t\n")]
-			if all[name] != "" {
-				oid = several
-			}
-			all[name] = oid
-		}
-	}
+	addNames(all, rows)
+	addNames(all, own()[catalog])
 	return all
+}
+
+// addNames reads the first two columns of some rows: an OID and a name.
+func addNames(all map[string]string, rows string) {
+	for line := range strings.Lines(rows) {
+		oid, rest, _ := strings.Cut(line, "\t")
+		name := rest[:strings.IndexAny(rest, "\t\n")]
+		if all[name] != "" {
+			oid = several
+		}
+		all[name] = oid
+	}
 }
 
 // resolve returns the OID that a field names, or the OIDs of a vector or an array.
@@ -130,7 +129,7 @@ func (n *names) resolve(field string) string {
 	if field == "" || field == Null || field[0] >= '0' && field[0] <= '9' && strings.IndexByte(field, ' ') < 0 {
 		return field
 	}
-	if oid := n.load()[field]; oid == several {
+	if oid := cmp.Or(n.load()[field], n.added[field]); oid == several {
 		panic("syscat: several have the name " + field)
 	} else if oid != "" {
 		return oid

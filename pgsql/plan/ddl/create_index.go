@@ -37,7 +37,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	if index.Name == "" {
 		index.Name = d.relationName(r.Schema, r.Name, keyNames(indexNames(index, r)), "idx")
 	}
-	if d.newIndex(r, index); index.Method != "btree" && index.Method != "hash" && !index.Inverted {
+	if d.newIndex(r, index); !index.Kept() {
 		d.names.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
 	}
 	d.alter(r.OID).build(index)

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/lookup"
@@ -57,6 +58,9 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 
 // addExtension installs an extension, and with cascade those that it requires.
 func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner uint32, cascade bool) *catalog.Extension {
+	if x := extension.Named(of.Name); x != nil && x.Since != nil {
+		d.needFormat(*x.Since, "extension \""+of.Name+"\"")
+	}
 	var requires []uint32
 	for _, name := range of.Requires {
 		other := d.names.Catalog.Extension(name)

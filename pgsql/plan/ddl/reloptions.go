@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -64,12 +65,13 @@ func (d *Planner) readOptions(options []ast.DefElem) []string {
 
 // indexOptions is readOptions for an index with any access method.
 func (d *Planner) indexOptions(method string, options []ast.DefElem) []string {
-	if method != "bloom" {
+	own := builtin.AccessMethodNamed(method).Options
+	if own == nil {
 		return d.readOptions(options)
 	}
-	known := map[string]storageOption{"length": integerOption(1, 4096)}
-	for column := range 32 {
-		known["col"+strconv.Itoa(column+1)] = integerOption(1, 4095)
+	known := map[string]storageOption{}
+	for name, bounds := range own { // in any order: it makes a map
+		known[name] = integerOption(float64(bounds.Least), float64(bounds.Most))
 	}
 	return d.optionsOf(known, options)
 }

@@ -1,0 +1,44 @@
+// Package extension says what an extension is: one value, in a package of its own below this one. The package bundled has the
+// list of all, and no other package knows one by its name. docs/hacking.md tells how to add one.
+//
+// Every extension is part of the program, and CREATE EXTENSION only makes it visible in a schema (decision 0034).
+package extension
+
+import (
+	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/settings"
+	"polyreme/pgsql/syscat"
+	"polyreme/pgsql/types"
+	"polyreme/raftlog"
+)
+
+// Extension is all that the program has of one. Only Name and Rows are required.
+type Extension struct {
+	Name string
+	// Rows is what the extension has in the system catalogs. PostgreSQL writes this text (syscat.Extension).
+	Rows string
+	// Since is the feature that has brought the extension, if the last release lacks it. It cannot be installed before that is in force.
+	Since *raftlog.Feature
+	// Types implements types among the rows, with their casts.
+	Types map[types.OID]types.Definition
+	// Functions implements functions and aggregates among the rows, and so the operators over them. The others answer 0A000.
+	Functions func(builtin.Registry)
+	// Methods describes the access methods among the rows, with their operator classes.
+	Methods map[string]builtin.AccessMethod
+	// Settings are its configuration parameters.
+	Settings []settings.Parameter
+}
+
+// added has the extensions by their names. Only the initialization of packages changes it.
+var added = map[string]*Extension{}
+
+// Add makes an extension a part of the program, while that is initialized. Those that it requires come first.
+func Add(x *Extension) {
+	added[x.Name] = x
+	types.AddExtension(syscat.AddExtension(x.Name, x.Rows), x.Types)
+	builtin.AddExtension(x.Functions, x.Methods)
+	settings.AddExtension(x.Settings)
+}
+
+// Named returns the extension of a name, or nil.
+func Named(name string) *Extension { return added[name] }
