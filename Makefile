@@ -77,7 +77,7 @@ race:
 	$(if $(SEEDS),CGO_ENABLED=1 go test -race -cpu 1 -count=1 -run 'TestSimulationOfLoads$$' ./internal/simtest -sim.seeds=1)
 
 # An emulator runs what this machine cannot: all but arm64 on an amd64, and the other way round.
-processors: PINNED = -vet=off -run Pinned ./pgsql/types/elementary ./pgsql/builtin
+processors: PINNED = -vet=off -run Pinned ./pgsql/types/elementary ./pgsql/builtin ./pgsql/extension/...
 processors: AMD64 = GOARCH=amd64 go test $(if $(filter amd64,$(shell go env GOHOSTARCH)),,-exec qemu-x86_64)
 processors: ## the results of functions on amd64 without FMA, on amd64 v3 and on arm64
 	GODEBUG=cpu.fma=off $(AMD64) -count=1 $(PINNED)

@@ -56,6 +56,7 @@ const (
 	RowRanges             // a large statement locks ranges of rows
 	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
 	Slots                 // databases have replication slots, and a change stream
+	Vectors               // the extension vector can be installed
 
 	featureCount
 )
@@ -98,6 +99,7 @@ var formats = [featureCount]Version{
 	RowRanges:             Version7,
 	EqualKeyLocks:         Version7,
 	Slots:                 Version7,
+	Vectors:               Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

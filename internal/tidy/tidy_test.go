@@ -26,7 +26,7 @@ var order = strings.Fields(`
 
 	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
 	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/xpath pgsql/builtin
-	pgsql/extension pgsql/extension/bundled
+	pgsql/extension pgsql/extension/vector/kernel pgsql/extension/vector pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
 	logical/changes logical/plugins

@@ -130,6 +130,12 @@ func (p *pinner) digest(name string) hash.Hash {
 	return p.digests[name]
 }
 
+// pinnedVectors are samples for the types of the extension vector. The longer ones fill the lanes of its loops.
+var pinnedVectors = []string{
+	"[0,0,0]", "[1,-2.5,0.1]", "[3e-3,60000,-7.7]", "[" + strings.Repeat("0.1,-2.3,4.5e-2,", 12) + "1]", "[" + strings.Repeat("7.1,0.37,", 18) + "-9]",
+	"{}/3", "{1:1.5,3:-0.2}/3", "{2:1e-3,3:7.7}/3",
+}
+
 // values returns the literals that are of a type. Floats get others, too, which have all their bits.
 func (p *pinner) values(oid types.OID) []types.Value {
 	if all, known := p.samples[oid]; known {
@@ -138,6 +144,11 @@ func (p *pinner) values(oid types.OID) []types.Value {
 	var all []types.Value
 	for _, literal := range p.literals {
 		if v, err := types.ParseText(oid, -1, []byte(literal), nil); err == nil {
+			all = append(all, v.Clone())
+		}
+	}
+	for _, literal := range pinnedVectors {
+		if v, err := types.ParseText(oid, -1, []byte(literal), nil); err == nil && strings.Contains(typeName(oid), "vec") && types.OfExtension(oid) {
 			all = append(all, v.Clone())
 		}
 	}

@@ -285,16 +285,13 @@ func (p *Printer) TypeName(oid types.OID, typmod int32) string {
 		return types.FormatType(oid, typmod)
 	}
 	if t.Kind == 'b' && t.Elem != 0 {
-		return p.TypeName(t.Elem, -1) + "[]"
+		return p.TypeName(t.Elem, typmod) + "[]"
 	}
-	if p.Catalog.typeVisible(t, p.Path) {
-		return QuoteIdent(t.Name)
+	name := QuoteIdent(t.Name)
+	if schema := p.Catalog.SchemaByOID(t.Schema); schema != nil && !p.Catalog.typeVisible(t, p.Path) {
+		name = QualifiedName(schema.Name, t.Name)
 	}
-	schema := p.Catalog.SchemaByOID(t.Schema)
-	if schema == nil {
-		return QuoteIdent(t.Name)
-	}
-	return QualifiedName(schema.Name, t.Name)
+	return string(types.AppendTypmod([]byte(name), oid, typmod))
 }
 
 // functionName is a name as SQL has it, perhaps with its schema.

@@ -3,6 +3,8 @@ package syscat
 import (
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -33,8 +35,38 @@ var ofExtension = map[string]string{
 	"pg_amproc":    "amprocfamily IN (SELECT objid FROM pg_depend WHERE refobjid = EXTENSION AND deptype = 'e') ORDER BY oid",
 }
 
-// TestExtensions compares what PostgreSQL's extensions own with the files and, with -rewrite,
-// writes them.
+// ofPostgreSQL18 are the extensions whose rows that version writes, since PostgreSQL 15 is installed without them.
+var ofPostgreSQL18 = []string{"vector"}
+
+// rowsFile is the file of an extension's rows, and the number from which their OIDs follow.
+type rowsFile struct {
+	name, path string
+	number     int
+}
+
+// rowsFiles finds the files NUMBER-NAME.txt in the packages of extensions.
+func rowsFiles(t *testing.T) (files []rowsFile) {
+	for number, name := range extensionNames {
+		files = append(files, rowsFile{name, "data/extensions/" + name + ".txt", number})
+	}
+	paths, err := filepath.Glob("../extension/*/[0-9]*-*.txt")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no files of rows: %v", err)
+	}
+	for _, path := range paths {
+		digits, name, _ := strings.Cut(strings.TrimSuffix(filepath.Base(path), ".txt"), "-")
+		number, err := strconv.Atoi(digits)
+		if err != nil || slices.ContainsFunc(files, func(f rowsFile) bool { return f.number == number }) {
+			t.Fatalf("%s needs a number of its own", path)
+		}
+		files = append(files, rowsFile{name, path, number})
+	}
+	slices.SortFunc(files, func(a, b rowsFile) int { return a.number - b.number })
+	return files
+}
+
+// TestExtensions compares what PostgreSQL's extensions own with the files and, with -rewrite, writes them. A server of
+// version 18 does that for the extensions that are taken from there.
 func TestExtensions(t *testing.T) {
 	conn := golden.Connect(t)
 	called := map[*names]map[string]string{
@@ -44,29 +76,28 @@ func TestExtensions(t *testing.T) {
 	resolve := references["type"].load
 	defer func() { references["type"].load = resolve }()
 	numbers := map[string]string{} // our OIDs by the server's; an extension may name what an earlier one owns
-	for number, name := range extensionNames {
-		if err := conn.Exec(t.Context(), `CREATE EXTENSION "`+name+`"`).Close(); err != nil {
+	for _, f := range rowsFiles(t) {
+		if slices.Contains(ofPostgreSQL18, f.name) != strings.HasPrefix(conn.ParameterStatus("server_version"), "18") {
+			continue
+		}
+		if err := conn.Exec(t.Context(), `CREATE EXTENSION "`+f.name+`"`).Close(); err != nil {
 			t.Fatal(err)
 		}
-		for n := 2; name == "tablefunc" && n <= 4; n++ { // extensions have no composite types here
+		for n := 2; f.name == "tablefunc" && n <= 4; n++ { // extensions have no composite types here
 			sql := "ALTER EXTENSION tablefunc DROP FUNCTION crosstab%d; ALTER EXTENSION tablefunc DROP TYPE tablefunc_crosstab_%[1]d; DROP TYPE tablefunc_crosstab_%[1]d CASCADE"
 			if err := conn.Exec(t.Context(), fmt.Sprintf(sql, n)).Close(); err != nil {
 				t.Fatal(err)
 			}
 		}
-		text := extensionText(t, conn, name, number, numbers, called)
-		path := "data/extensions/" + name + ".txt"
-		if had, _ := os.ReadFile(path); string(had) == text {
+		text := extensionText(t, conn, f.name, f.number, numbers, called)
+		if had, _ := os.ReadFile(f.path); string(had) == text {
 			continue
 		}
 		if !golden.Rewriting() {
-			t.Errorf("%s differs from PostgreSQL's rows: see with -rewrite", path)
-		} else if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Errorf("%s differs from PostgreSQL's rows: see with -rewrite", f.path)
+		} else if err := os.WriteFile(f.path, []byte(text), 0o644); err != nil {
 			t.Error(err)
 		}
-	}
-	if err := conn.Exec(t.Context(), `DROP EXTENSION "`+strings.Join(extensionNames, `", "`)+`"`).Close(); err != nil {
-		t.Fatal(err)
 	}
 }
 

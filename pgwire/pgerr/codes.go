@@ -12,6 +12,7 @@ const (
 	ProtocolViolation                              = "08P01"
 	FeatureNotSupported                            = "0A000"
 	CardinalityViolation                           = "21000"
+	DataException                                  = "22000"
 	StringDataLengthMismatch                       = "22026"
 	StringDataRightTruncation                      = "22001"
 	NumericValueOutOfRange                         = "22003"
