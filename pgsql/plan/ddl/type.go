@@ -228,7 +228,7 @@ func (d *dropper) useOfType(text, name string, u typeUser) {
 
 // partitionedBy tells whether the partition key of a table needs a type.
 func (d *dropper) partitionedBy(r *catalog.Relation, t *catalog.Type) bool {
-	return r.Key != nil && (namesType(r.Key.Expressions(), t) || slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
+	return r.Key != nil && r.Index == nil && (namesType(r.Key.Expressions(), t) || slices.ContainsFunc(r.Columns, func(c *catalog.Column) bool {
 		return (cmp.Or(c.Domain, c.Type) == t.OID || c.Type == t.Array) && !c.Dropped && d.inPartitionKey(r, c)
 	}))
 }
