@@ -99,6 +99,14 @@ COPY items (id, v) FROM STDIN;
 PREPARE nearest(vector, int) AS SELECT *, v <-> $1 AS distance FROM items ORDER BY distance LIMIT $2;
 EXECUTE nearest('[3,3,3]', 3);
 DEALLOCATE nearest;
+CREATE DOMAIN embedding AS vector(2) CHECK (vector_norm(VALUE) > 0);
+SELECT '[1,2]'::embedding <-> '[1,3]', tried($$'[0,0]'::embedding$$), tried($$'[1]'::embedding$$);
+ALTER TABLE items ADD CHECK (many::halfvec(2)[] <> '{"[0,0]"}');
+INSERT INTO items (id, many) VALUES (6, '{"[0,0]"}');
+CREATE VIEW halves AS SELECT v::halfvec(3) AS h, '[1]'::vector(1) AS one FROM items;
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'items'::regclass AND contype = 'c';
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'items'::regclass ORDER BY adnum;
+SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'halves'::regclass ORDER BY attnum;
 
 -- Settings.
 SHOW hnsw.ef_search;

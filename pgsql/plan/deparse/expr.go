@@ -349,8 +349,12 @@ func (p *deparser) typeText(oid types.OID, typmod int32) string {
 		return types.FormatType(oid, typmod)
 	case p.shows():
 		return (&catalog.Printer{Catalog: p.query.Cat, Path: p.query.Path}).TypeName(oid, typmod)
+	case types.TypmodParts(oid, typmod) == nil:
+		return catalog.TypeMark(oid)
+	case types.ElemOf(oid) != 0:
+		return p.typeText(types.ElemOf(oid), typmod) + "[]"
 	}
-	return catalog.TypeMark(oid)
+	return string(types.AppendTypmod([]byte(catalog.TypeMark(oid)), oid, typmod))
 }
 
 func isPlainNumber(text string) bool {
