@@ -25,7 +25,7 @@ var order = strings.Fields(`
 	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 
 	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
-	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/xpath pgsql/builtin
+	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/nearest pgsql/builtin/xpath pgsql/builtin
 	pgsql/extension pgsql/extension/vector/kernel pgsql/extension/vector pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 

@@ -1,6 +1,10 @@
 package builtin
 
-import "strconv"
+import (
+	"strconv"
+
+	"polyreme/pgsql/builtin/nearest"
+)
 
 // IndexStorage is how the indexes of an access method are kept.
 type IndexStorage uint8
@@ -10,6 +14,7 @@ const (
 	OnlyRecorded IndexStorage = iota // it is in the catalog, and no query uses it
 	AsTree                           // a b-tree of SQLite
 	AsPostings                       // a table of postings, if a column has a class of pgsql/builtin/inverted
+	AsCodes                          // a table of codes, by which rows are ordered by their distance from a value
 )
 
 // Bounds are the least and the greatest value of an option.
@@ -18,6 +23,8 @@ type Bounds struct{ Least, Most int }
 // AccessMethod says what the indexes of an access method can do in PostgreSQL, and how they are kept here.
 type AccessMethod struct {
 	Storage IndexStorage
+	// Classes are the operator classes of a method that keeps its indexes AsCodes, by their names.
+	Classes map[string]*nearest.Class
 	// Options are the integers that WITH takes for an index. Where they are nil, it takes PostgreSQL's own storage parameters.
 	Options map[string]Bounds
 

@@ -136,7 +136,7 @@ func implementations() *registry {
 		registerSessionSets,
 		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
 		registerIntarray, registerLtree, registerStatements, registerCube, registerEarthDistance, registerISN,
-		registerOrders, registerInverted, registerXML, registerSnapshots, registerQuerying, registerBRIN,
+		registerOrders, registerInverted, registerNearest, registerXML, registerSnapshots, registerQuerying, registerBRIN,
 	} {
 		register(r)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/builtin/nearest"
 	"polyreme/pgsql/types"
 )
 
@@ -19,9 +20,18 @@ func (key IndexColumn) InvertedAs() types.OID {
 	return 0
 }
 
-// Invertible tells whether a new index is to be an inverted one.
+// NearestClass returns the class of an index that orders rows by distance, and nil for any other index.
+func (i *Index) NearestClass() *nearest.Class {
+	classes := builtin.AccessMethodNamed(i.Method).Classes
+	if class := OpClassByOID(i.Columns[0].OpClass); class != nil {
+		return classes[class.Name]
+	}
+	return nil
+}
+
+// Invertible tells whether a new index is to be an inverted one: a table of postings or of codes.
 func (i *Index) Invertible() bool {
-	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsPostings && i.Excludes == nil &&
+	return i.NearestClass() != nil || builtin.AccessMethodNamed(i.Method).Storage == builtin.AsPostings && i.Excludes == nil &&
 		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.InvertedAs() != 0 })
 }
 

@@ -143,10 +143,12 @@ const (
 	postingRows
 )
 
+var postingColumns = []storage.Column{{Name: "k", Slot: postingKey}, {Name: "b", Slot: postingBlock}, {Name: "p", Slot: postingRows}}
+
 func (it *bitmapHeapScan) searchInverted(search *InvertedSearch, s *bitmapSearch) {
 	if s.entries.cursor == nil {
 		s.entries.cursor = it.r.openCursor(search.Index, storage.ByKey)
-		s.postings = selectFrom(s.entries.cursor, []storage.Column{{Name: "k", Slot: postingKey}, {Name: "b", Slot: postingBlock}, {Name: "p", Slot: postingRows}})
+		s.postings = selectFrom(s.entries.cursor, postingColumns)
 	}
 	var last int64
 	if moved(it.table.Seek(nil, false, true)) {

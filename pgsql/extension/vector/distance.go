@@ -29,11 +29,13 @@ func registerDistances(r builtin.Registry, of string, sum summed) {
 	distance(of+"_l2_squared_distance", kernel.Squares, plain)
 	distance("l2_distance", kernel.Squares, func(sum, _, _ float64) float64 { return math.Sqrt(sum) })
 	distance("l1_distance", kernel.Differences, plain)
-	distance("cosine_distance", kernel.Angles, func(ab, aa, bb float64) float64 { return 1 - asCosine(ab/math.Sqrt(aa*bb)) })
+	distance("cosine_distance", kernel.Angles, cosineDistance)
 	if of != sparsevec.name {
 		distance(of+"_spherical_distance", kernel.Products, func(sum, _, _ float64) float64 { return elementary.Acos(asCosine(sum)) / math.Pi })
 	}
 }
+
+func cosineDistance(ab, aa, bb float64) float64 { return 1 - asCosine(ab/math.Sqrt(aa*bb)) }
 
 // asCosine undoes the rounding that may take a cosine beyond -1 or 1. NaN stays.
 func asCosine(x float64) float64 { return max(-1, min(x, 1)) }

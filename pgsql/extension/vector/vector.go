@@ -7,6 +7,7 @@ import (
 	_ "embed" // the rows
 	"math"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/extension"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
@@ -27,11 +28,15 @@ var Extension = &extension.Extension{
 	Name: "vector", Rows: rows, Since: new(raftlog.Vectors),
 	Types:     map[types.OID]types.Definition{vectorOID: single.definition(), halfvecOID: half.definition(), sparsevecOID: sparseDefinition()},
 	Functions: register,
+	Methods:   map[string]builtin.AccessMethod{"hnsw": hnsw(), "ivfflat": ivfflat()},
 	Settings: []settings.Parameter{
 		integer("hnsw.ef_search", "40", 1000, "Sets how hard a scan of the index tries to miss no near row."),
 		integer("hnsw.max_scan_tuples", "20000", math.MaxInt32, unlimited),
 		{Name: "hnsw.scan_mem_multiplier", Default: "1", Kind: settings.Real, Min: 1, Max: 1000, Description: unlimited},
-		{Name: "hnsw.iterative_scan", Default: "off", Kind: settings.Enum, Values: []string{"off", "relaxed_order", "strict_order"}, Description: unlimited},
+		{
+			Name: "hnsw.iterative_scan", Default: "off", Kind: settings.Enum, Values: []string{"off", "relaxed_order", "strict_order"},
+			Description: unlimited + " With strict_order, the rows of a join are in exact order.",
+		},
 		integer("ivfflat.probes", "1", listsMax, "Sets how hard a scan of the index tries to miss no near row."),
 		integer("ivfflat.max_probes", "32768", listsMax, unlimited),
 		{Name: "ivfflat.iterative_scan", Default: "off", Kind: settings.Enum, Values: []string{"off", "relaxed_order"}, Description: unlimited},

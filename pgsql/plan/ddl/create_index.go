@@ -40,6 +40,7 @@ func (d *Planner) CreateIndex(s *ast.IndexStmt) *Change {
 	if d.newIndex(r, index); !index.Kept() {
 		d.names.Notice(pgerr.SuccessfulCompletion, "access method \"%s\" is not implemented for these columns: the index is recorded but not used", index.Method)
 	}
+	d.checkNearest(index)
 	d.alter(r.OID).build(index)
 	d.passIndex(r, index, s.Rel.Only)
 	return d.Finish()

@@ -6,19 +6,24 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin/inverted"
+	"polyreme/pgsql/builtin/nearest"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse/quote"
 	"polyreme/pgsql/plan/emit"
 	"polyreme/pgsql/types"
+	"polyreme/pgwire/pgerr"
 )
 
-// Inversion writes the SQL that keeps an inverted index: a table of keys, blocks and postings, and
+// Inversion writes the SQL that keeps an inverted index: a table of keys, blocks and postings or codes, and
 // SQLite's triggers on the indexed one. While it is not filled it has a row with the key x'00', whose
 // block is the first rowid that it lacks.
 type Inversion struct {
 	table, index string
 	columns      []string // that it depends on, the rowid first
-	values       string   // the arguments of inverted_postings
 	where        string
+	// add makes the statement that enters the rows of a query, and remove the one that takes out the old row of a trigger.
+	add    func(rows string) string
+	remove func() string
 }
 
 // firstRows is how many rows the statement indexes that makes an index. service/backfill does the others.
@@ -26,7 +31,7 @@ const firstRows = 64
 
 // Invert returns the Inversion of an index.
 func (d *Planner) Invert(r *catalog.Relation, i *catalog.Index) *Inversion {
-	v := &Inversion{table: r.Physical, index: i.Physical, columns: []string{r.RowID}, values: r.RowID, where: "1"}
+	v := &Inversion{table: r.Physical, index: i.Physical, columns: []string{r.RowID}, where: "1"}
 	physical := func(text string) string {
 		for _, num := range usedColumns(r, d.analyzer.CatalogExpr(d.analyzer.RelationScope(r), text)) {
 			if name := r.ColumnByNum(num).Physical; !slices.Contains(v.columns, name) {
@@ -39,17 +44,19 @@ func (d *Planner) Invert(r *catalog.Relation, i *catalog.Index) *Inversion {
 		v.columns = append(v.columns, name)
 		return name
 	}
-	for n, key := range i.Columns {
+	value := func(n int) string {
+		key := i.Columns[n]
 		if key.Num != 0 {
-			key.Expr = catalog.QuoteIdent(r.ColumnByNum(key.Num).Name)
+			return physical(catalog.QuoteIdent(r.ColumnByNum(key.Num).Name))
+		} else if i.Computed {
+			return hidden(i.HiddenKey(n))
 		}
-		switch oid := key.InvertedAs(); {
-		case oid == 0:
-		case i.Computed && key.Num == 0:
-			v.values += fmt.Sprintf(", %d, %d, %s", n, oid, hidden(i.HiddenKey(n)))
-		default:
-			v.values += fmt.Sprintf(", %d, %d, %s", n, oid, physical(key.Expr))
-		}
+		return physical(key.Expr)
+	}
+	if i.NearestClass() != nil {
+		v.keepCodes(i, value(0))
+	} else {
+		v.keepPostings(i, value)
 	}
 	if i.Where != "" && i.Computed {
 		v.where = hidden(i.HiddenPredicate())
@@ -92,17 +99,50 @@ func (v *Inversion) row(which string) string {
 	return "SELECT " + strings.Join(list, ", ") + " WHERE (" + which + ".rowid >= " + v.unfilled() + ") IS NOT TRUE"
 }
 
-func (v *Inversion) postings(rows string) string {
-	return "row_set((SELECT inverted_postings(" + v.values + ") FROM (" + rows + ") WHERE " + v.where + "))"
+// keepPostings makes it the Inversion of a GIN or GiST index. value returns the SQL of a column of the index.
+func (v *Inversion) keepPostings(i *catalog.Index, value func(n int) string) {
+	args := v.columns[0]
+	for n, key := range i.Columns {
+		if oid := key.InvertedAs(); oid != 0 {
+			args += fmt.Sprintf(", %d, %d, %s", n, oid, value(n))
+		}
+	}
+	postings := func(rows string) string {
+		return "row_set((SELECT inverted_postings(" + args + ") FROM (" + rows + ") WHERE " + v.where + "))"
+	}
+	v.add = func(rows string) string {
+		return "INSERT INTO " + v.index + " SELECT m1, m2, m3 FROM " + postings(rows) + " WHERE 1 ON CONFLICT DO UPDATE SET p = inverted_union(p, excluded.p)"
+	}
+	v.remove = func() string {
+		return fmt.Sprintf("UPDATE %s SET p = inverted_without(p, old.rowid) WHERE b = old.rowid >> %d AND k IN (SELECT m1 FROM %s)",
+			v.index, inverted.BlockBits, postings(v.row("old")))
+	}
 }
 
-func (v *Inversion) add(rows string) string {
-	return "INSERT INTO " + v.index + " SELECT m1, m2, m3 FROM " + v.postings(rows) + " WHERE 1 ON CONFLICT DO UPDATE SET p = inverted_union(p, excluded.p)"
+// keepCodes makes it the Inversion of an index that orders rows by distance.
+func (v *Inversion) keepCodes(i *catalog.Index, value string) {
+	key, rowid := i.Columns[0], v.columns[0]
+	rows := nearest.BlockRows(i.NearestClass().CodeBytes(key.Typmod))
+	entry := fmt.Sprintf("nearest_entry(%s, %s, %s & %d, %s)", quote.Literal(i.Method), quote.Literal(catalog.OpClassByOID(key.OpClass).Name), rowid, rows-1, value)
+	v.add = func(from string) string {
+		return fmt.Sprintf("INSERT INTO %s SELECT x'%02x', %s & %d, %s FROM (%s) WHERE %s ON CONFLICT DO UPDATE SET p = nearest_with(p, excluded.p)",
+			v.index, nearest.List, rowid, -rows, entry, from, v.where)
+	}
+	v.remove = func() string {
+		return fmt.Sprintf("UPDATE %s SET p = nearest_without(p, old.rowid & %d) WHERE k = x'%02x' AND b = old.rowid & %d", v.index, rows-1, nearest.List, -rows)
+	}
 }
 
-func (v *Inversion) remove() string {
-	return fmt.Sprintf("UPDATE %s SET p = inverted_without(p, old.rowid) WHERE b = old.rowid >> %d AND k IN (SELECT m1 FROM %s)",
-		v.index, inverted.BlockBits, v.postings(v.row("old")))
+// checkNearest refuses an index whose class of distances cannot have its column or its options.
+func (d *Planner) checkNearest(i *catalog.Index) {
+	class, key := i.NearestClass(), i.Columns[0]
+	if class == nil {
+		return
+	}
+	if of := catalog.OpClassByOID(key.OpClass); key.Type != of.Input {
+		d.failf(-1, pgerr.DatatypeMismatch, "operator class \"%s\" does not accept data type %s", of.Name, d.names.TypeText(key.Type))
+	}
+	d.names.Check(-1, class.Check(key.Typmod, i.Options))
 }
 
 // Fill indexes so many more rows.

@@ -51,6 +51,8 @@ func (r *appended) plan(p *planner, req request) *path {
 			best = req.cheaper(best, r.path(p, pruned, below, false))
 		} else if r.hasKeys(req.order) {
 			best = req.cheaper(best, r.path(p, pruned, below, true))
+		} else if req.order[0].byDistance() {
+			best = req.cheaper(best, r.mergedByDistance(p, pruned, below))
 		}
 	}
 	return p.filtered(best, rest, r.outputs)

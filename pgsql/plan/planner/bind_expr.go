@@ -222,7 +222,7 @@ func (p *planner) bindOperator(x *tree.Op) *expr.Expr {
 	if p.inverted && x.OID == types.BoolOID && len(args) == 2 && x.Op.MatchesAsC() && !y.Volatile() &&
 		(y.Kind != expr.Compare || types.ElemOf(args[0].Type) != 0) && slices.ContainsFunc(args, func(arg *expr.Expr) bool {
 		return builtin.InvertedOperators(arg.Type) != nil || types.IsText(arg.Type)
-	}) {
+	}) || p.inverted && isDistance(x) && y.Kind == expr.Call {
 		return expr.New(expr.Expr{Kind: expr.Operator, Type: x.OID, Name: x.Op.Name, Args: []*expr.Expr{y, args[0], args[1]}})
 	}
 	return y

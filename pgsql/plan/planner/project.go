@@ -84,7 +84,7 @@ func (r *project) plan(p *planner, req request) *path {
 		}
 	}
 	for _, key := range req.order {
-		if key.x = r.overInput(key.x); key.x == nil {
+		if key.x = r.keyOverInput(key); key.x == nil {
 			break
 		}
 		below.order = append(below.order, key)

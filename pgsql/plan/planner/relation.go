@@ -78,6 +78,10 @@ type sortKey struct {
 	desc, nullsFirst bool
 	// loose tells that equal values only have to follow each other, in any order.
 	loose bool
+	// limit is the slot of the Limit that wants only the first rows in this order, or Discard. joined tells that a join is between
+	// the two. Both are for nearestscan.go.
+	limit  expr.Slot
+	joined bool
 }
 
 // path is one way to get the rows of a relation, with its estimates for one run.

@@ -93,7 +93,7 @@ func (s *scan) plan(p *planner, req request) *path {
 			searches = append(searches, found)
 		}
 	}
-	return req.cheaper(best, c.byBitmap(searches))
+	return req.cheaper(req.cheaper(best, c.byBitmap(searches)), c.byNearest(req))
 }
 
 // scanCosting makes the paths of a scan for some conditions.

@@ -29,7 +29,7 @@ func (r *sorted) plan(p *planner, req request) *path {
 	own := request{quals: quals, order: r.keys, repeated: req.repeated}
 	follows := commonKeys(req.order, r.keys)
 	if volatile == nil && follows == len(req.order) {
-		own.rows, own.bound = req.rows, req.bound
+		own.rows, own.bound, own.order = req.rows, req.bound, underLimit(r.keys, req)
 	}
 	t := *p.ordered(r.input, own)
 	t.sorted = follows

@@ -35,11 +35,12 @@ func (w *window) plan(p *planner, req request) *path {
 	below.quals, rest = split(req.quals, passes)
 	tested := len(rest)
 	while, rest := w.runCondition(rest)
+	req.order = withComputedDistance(req.order, w.input)
 	follows := commonKeys(req.order, keys)
 	if while != nil && len(w.partition) == 0 {
 		below.rows = max(p.countOf(while.Args[1], rowsMax), 1)
 	} else if tested == 0 && follows == len(req.order) && !slices.ContainsFunc(w.calls, func(c *windowCall) bool { return !c.ranks() }) {
-		below.rows = req.rows
+		below.rows, below.order = req.rows, underLimit(keys, request{order: req.order})
 	}
 	in := p.ordered(w.input, below)
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*(2*storeCost+float64(len(w.calls))), sorted: follows}
