@@ -23,7 +23,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-micro pg-compare regress docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-micro pg-compare regress docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -148,7 +148,7 @@ fuzz:
 	for target in raftlog:FuzzEntry raftlog:FuzzBatch raftlog:FuzzResult cluster:FuzzFrame cluster:FuzzAppend locks:FuzzLocks snapshot:FuzzDecoder archive:FuzzContents \
 	  pgsql/parse:FuzzParse pgsql/parse:FuzzNormalize pgsql/plpgsql:FuzzCompile pgsql/plan:FuzzPlan pgsql/builtin/textsearch:FuzzText pgsql/builtin/xpath:FuzzPath pgsql/types:FuzzParseText pgsql/types:FuzzParseBinary \
 	  pgsql/types:FuzzStored pgsql/builtin:FuzzRegexp pgsql/builtin:FuzzText pgwire/copyfmt:FuzzDecode sqlfsm/sqlite:FuzzExec pgwire:FuzzConnection \
-	  sqlitefile:FuzzDefinition; do \
+	  sqlitefile:FuzzDefinition pgsql/extension/vector:FuzzFormats; do \
 	  go test -run '^$$' -fuzz "^$${target#*:}\$$" -fuzztime $(FUZZTIME) "./$${target%%:*}"; \
 	done
 
@@ -175,6 +175,9 @@ bench-functions: build ## built-in functions beside PostgreSQL
 
 bench-collations: build ## sorting and indexing a million words beside PostgreSQL with ICU
 	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-collations.sh
+
+bench-vectors: build ## vector search beside pgvector's HNSW (ROWS="100000 1000000" DIMS=768)
+	PG_BIN=$$(scripts/postgres-bin.sh 18) scripts/with-postgres.sh scripts/bench-vectors.sh
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...
