@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/extension/statstatements"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 )
@@ -26,7 +27,7 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_stat_get_wal_senders":   (*functions).listSenders,
 	"pg_ls_waldir":              (*functions).listLogFiles,
 	"polyreme_replication":      (*functions).listReplication,
-	"pg_stat_statements_1_10":   (*functions).listStatements,
+	statstatements.Source:       (*functions).listStatements,
 	"show_all_settings":         (*functions).listSettings,
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension/statstatements"
 	"polyreme/pgsql/types"
 	"polyreme/service/querystats"
 	"polyreme/txn/plans"
@@ -35,7 +36,7 @@ func (m *Manager) serveCounts() {
 }
 
 func (s *Session) tracks(p *plans.Plan) bool {
-	return p.Catalog.Extension("pg_stat_statements") != nil && !s.client.Settings().Is("pg_stat_statements.track", "none")
+	return p.Catalog.Extension(statstatements.Extension.Name) != nil && !s.client.Settings().Is("pg_stat_statements.track", "none")
 }
 
 // countQuery takes down that a statement has ended well.

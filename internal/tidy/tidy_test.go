@@ -25,8 +25,13 @@ var order = strings.Fields(`
 	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 
 	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
-	pgsql/builtin/crypt pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/nearest pgsql/builtin/xpath pgsql/builtin
-	pgsql/extension pgsql/extension/vector/kernel pgsql/extension/vector pgsql/extension/bundled
+	pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/nearest pgsql/builtin/xpath pgsql/builtin
+	pgsql/extension pgsql/extension/pgcrypto/crypt pgsql/extension/vector/kernel
+	pgsql/extension/bloom pgsql/extension/btreegin pgsql/extension/btreegist pgsql/extension/citext pgsql/extension/cube
+	pgsql/extension/earthdistance pgsql/extension/fuzzystrmatch pgsql/extension/hstore pgsql/extension/intarray pgsql/extension/isn
+	pgsql/extension/ltree pgsql/extension/pgcrypto pgsql/extension/statstatements pgsql/extension/tablefunc pgsql/extension/trigram
+	pgsql/extension/unaccent pgsql/extension/uuidossp pgsql/extension/vector
+	pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
 	logical/changes logical/plugins

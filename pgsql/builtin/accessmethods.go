@@ -1,8 +1,6 @@
 package builtin
 
 import (
-	"strconv"
-
 	"polyreme/pgsql/builtin/nearest"
 )
 
@@ -19,6 +17,9 @@ const (
 
 // Bounds are the least and the greatest value of an option.
 type Bounds struct{ Least, Most int }
+
+// SignatureOptions are those of the operator classes of GiST that keep signatures.
+var SignatureOptions = map[string]Bounds{"siglen": {1, 2024}}
 
 // AccessMethod says what the indexes of an access method can do in PostgreSQL, and how they are kept here.
 type AccessMethod struct {
@@ -56,17 +57,8 @@ var accessMethods = map[string]AccessMethod{
 		Storage: AsPostings, CanExclude: true, CanInclude: true, IndexScan: true, BitmapScan: true,
 		CanOrderByOperator: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{1, 2, 3, 4, 5},
 	},
-	"gin":   {Storage: AsPostings, CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{2, 3}},
-	"brin":  {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 15, OptionsFunction: 5},
-	"bloom": {CanMultiColumn: true, BitmapScan: true, Strategies: 1, Functions: 2, OptionsFunction: 2, Options: bloomOptions()},
-}
-
-func bloomOptions() map[string]Bounds {
-	options := map[string]Bounds{"length": {1, 4096}}
-	for column := range 32 {
-		options["col"+strconv.Itoa(column+1)] = Bounds{1, 4095}
-	}
-	return options
+	"gin":  {Storage: AsPostings, CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 7, OptionsFunction: 7, RequiredFunctions: []int{2, 3}},
+	"brin": {CanMultiColumn: true, BitmapScan: true, OwnStorage: true, Functions: 15, OptionsFunction: 5},
 }
 
 // AccessMethodNamed returns the access method of a name. One that does not exist can do nothing.

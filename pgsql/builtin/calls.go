@@ -133,7 +133,7 @@ func (f *Function) ReadsByCall() bool { return f.Volatility == 's' && f.Called()
 // Called tells whether the function has a body of users, which the session runs or the statement
 // takes in.
 func (f *Function) Called() bool {
-	return f.Declared() && (f.Extension == "" || f.Extension == "tablefunc") && f.Language != 'i'
+	return f.Declared() && (f.Extension == "" || runQueries[f.Extension]) && f.Language != 'i'
 }
 
 // firstDeclared is the first OID that objects of users have.

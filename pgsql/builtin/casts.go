@@ -85,10 +85,10 @@ func canCast(from, to types.OID) bool {
 // output functions of the other type.
 func isTextual(t types.OID) bool {
 	switch t {
-	case types.TextOID, types.VarcharOID, types.BpcharOID, types.NameOID, types.UnknownOID, types.CstringOID, types.CitextOID:
+	case types.TextOID, types.VarcharOID, types.BpcharOID, types.NameOID, types.UnknownOID, types.CstringOID:
 		return true
 	}
-	return false
+	return types.IsCaseless(t)
 }
 
 // addCasts registers a function for each pair of pg_cast and between text and

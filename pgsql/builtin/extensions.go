@@ -2,38 +2,48 @@ package builtin
 
 import (
 	"maps"
+	"slices"
 
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
 
-// Registry takes the implementations of an extension's functions. A key is the name of a function with the types of its
-// arguments, as in "l2_distance(vector,vector)". The comparisons of a type follow from its order, and need none.
-type Registry struct{ r *registry }
+// What extensions have added. Only the initialization of packages changes these.
+var (
+	addedFunctions []func(Registry)
+	addedInverted  []Inverted
+	runQueries     = map[string]bool{} // by the name of the extension
+)
 
-// Scalar implements a function that gives one value.
-func (r Registry) Scalar(key string, f Scalar) { r.r.scalar(key, f) }
-
-// Aggregate implements an aggregate that leaves out NULLs.
-func (r Registry) Aggregate(key string, start func() Aggregate) { r.r.aggregate(key, "", true, start) }
-
-// extensions register the functions of the extensions. Only the initialization of packages changes the list.
-var extensions []func(Registry)
-
-// AddExtension enters the functions and the access methods of an extension while the program is initialized. functions may be nil.
-func AddExtension(functions func(Registry), methods map[string]AccessMethod) {
+// AddFunctions enters the functions of an extension while the program is initialized. register may be nil. With queries, sessions
+// run the functions as they run those of users.
+func AddFunctions(extension string, register func(Registry), queries bool) {
 	if builtins.table != nil {
-		panic("builtin: an extension is added after the table was built")
+		panic("builtin: " + extension + " is added after the table was built")
 	}
-	if functions != nil {
-		extensions = append(extensions, functions)
+	if runQueries[extension] = queries; register != nil {
+		addedFunctions = append(addedFunctions, register)
 	}
+}
+
+// AddIndexes enters the access methods of an extension, and what it adds to GIN and GiST.
+func AddIndexes(methods map[string]AccessMethod, classes []Inverted) {
 	maps.Copy(accessMethods, methods)
+	addedInverted = append(addedInverted, classes...)
+}
+
+// AddCollations enters the collations of an extension's types.
+func AddCollations(definitions map[types.OID]types.Definition) {
+	for _, oid := range slices.Sorted(maps.Keys(definitions)) {
+		if d := definitions[oid]; d.Collation != "" {
+			typeCollations = append(typeCollations, typeCollation{d.Collation, d.Compare})
+		}
+	}
 }
 
 // registerExtensions registers the functions of all extensions, and those that tell which can be installed.
 func registerExtensions(r *registry) {
-	for _, register := range extensions {
+	for _, register := range addedFunctions {
 		register(Registry{r})
 	}
 	text, yes := types.TextValue, types.BoolValue(true)

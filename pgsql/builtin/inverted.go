@@ -19,9 +19,36 @@ func InvertedOperators(oid types.OID) []string {
 	return nil
 }
 
+// Inverted is how an extension has the values of a type in GIN and GiST indexes.
+type Inverted struct {
+	Type types.OID
+	// OpClasses are the operator classes whose columns are indexed so, also those of other types of text. Without any, all columns
+	// of the type are.
+	OpClasses []string
+	// Class returns the class for the functions of an Env. That is nil where only the operators are wanted.
+	Class func(*Env) *inverted.Class
+}
+
+// InvertedAs returns the type as which an inverted index has a column of an operator class and a type, or 0 if it has it not.
+func InvertedAs(opClass string, oid types.OID) types.OID {
+	for _, own := range addedInverted {
+		if slices.Contains(own.OpClasses, opClass) && oid != types.BpcharOID { // the blanks of a char(n) are not stored
+			return own.Type
+		} else if own.Type == oid && own.OpClasses == nil {
+			return oid
+		}
+	}
+	if inverted.ClassOf(oid) != nil {
+		return oid
+	}
+	return 0
+}
+
 func invertedClass(e *Env, oid types.OID) *inverted.Class {
-	if oid == types.TextOID {
-		return trigramClass(e)
+	for _, own := range addedInverted {
+		if own.Type == oid {
+			return own.Class(e)
+		}
 	}
 	return inverted.ClassOf(oid)
 }

@@ -21,6 +21,9 @@ func (e *Env) appendJSONField(dst []byte, oid types.OID, typmod int32, v types.V
 	if types.IsRow(oid) {
 		return e.appendJSONRecord(dst, v, false)
 	}
+	if own := types.DefinitionOf(oid).JSON; own != nil {
+		return own(dst, v, &e.Types)
+	}
 	switch oid {
 	case types.BoolOID:
 		return strconv.AppendBool(dst, v.Bool())
@@ -28,8 +31,6 @@ func (e *Env) appendJSONField(dst []byte, oid types.OID, typmod int32, v types.V
 		return strconv.AppendInt(dst, v.Int64(), 10)
 	case types.JSONOID, types.JSONBOID:
 		return append(dst, v.Bytes...)
-	case types.HstoreOID:
-		return types.AppendHstoreJSON(dst, types.HstorePairs(v), false)
 	case types.Float4OID, types.Float8OID, types.NumericOID:
 		from := len(dst)
 		dst = types.AppendText(dst, oid, -1, v, &e.Types)

@@ -76,7 +76,7 @@ func (f *Function) LocaleUse() LocaleUse {
 	if f == nil || len(f.Args) == 0 {
 		return NoLocale
 	}
-	if of := f.Args[0]; (types.IsText(of) || of == types.CitextOID) && comparisonIn(f.SQL) != "" && !strings.Contains(f.Name, "_pattern_") {
+	if of := f.Args[0]; (types.IsText(of) || types.IsCaseless(of)) && comparisonIn(f.SQL) != "" && !strings.Contains(f.Name, "_pattern_") {
 		return comparing
 	}
 	return localeUses()[f.Source]

@@ -78,7 +78,7 @@ func pinnedTables(t *testing.T) []string {
 		fmt.Sprintf("time zones %.6x", sha256.Sum256(read("../types/zoneinfo.zip"))),
 		fmt.Sprintf("stop words %.6x", sha256.Sum256(read("textsearch/stopwords/*.stop"))),
 		fmt.Sprintf("sample dictionaries %.6x", sha256.Sum256(read("textsearch/samples/*_sample*"))),
-		fmt.Sprintf("hyphens of product numbers %.6x", sha256.Sum256(read("../syscat/data/hyphens.txt"))),
+		fmt.Sprintf("hyphens of product numbers %.6x", sha256.Sum256(read("../extension/isn/hyphens.txt"))),
 		"stemmers " + string(regexp.MustCompile(`snowballstem \S+`).Find(read("../../go.mod"))),
 	}
 }
@@ -215,8 +215,8 @@ func (p *pinner) call(stmt *sqlite.Stmt, digest hash.Hash) {
 
 // pinnedType replaces a pseudo-type or a domain.
 func pinnedType(oid types.OID) types.OID {
-	if oid == types.EarthOID {
-		return types.CubeOID
+	if typeName(oid) == "earth" {
+		return FunctionsOf("cube")[0].Result // of cube_in
 	} else if chosen := withElem(oid, types.NumericOID); chosen != oid {
 		return chosen
 	}

@@ -36,19 +36,19 @@ func Register(conn *sqlite.Conn, env *Env) error {
 	return registerOverrides(conn, env)
 }
 
-// typeCollations are the collations that types have of their own.
-var typeCollations = []struct {
+type typeCollation struct {
 	name    string
 	compare func(a, b []byte) int
-}{
+}
+
+// typeCollations are the collations that types have of their own. Extensions add theirs while the program is initialized.
+var typeCollations = []typeCollation{
 	{types.NumericCollation, types.CompareNumericText},
 	{types.IntervalCollation, types.CompareIntervalText},
 	{types.JSONBCollation, types.CompareJSONB},
 	{types.RecordCollation, types.CompareRecords},
 	{types.RangeCollation, types.CompareRanges},
 	{types.TSQueryCollation, types.CompareTSQueries},
-	{types.CitextCollation, types.CompareCitext},
-	{types.CubeCollation, types.CompareCubes},
 }
 
 func registerCollations(conn *sqlite.Conn) error {

@@ -100,9 +100,10 @@ type implementation struct {
 // registry collects implementations by key: prosrc for PostgreSQL's internal
 // functions, name(argtype,argtype) for aggregates and those written in SQL.
 type registry struct {
-	byKey map[string]*implementation
-	extra []scalarEntry // functions that are in no row of pg_proc
-	sets  []setEntry
+	byKey  map[string]*implementation
+	extra  []scalarEntry // functions that are in no row of pg_proc
+	sets   []setEntry
+	listed []string // the sources of the extensions' functions that a Lister serves
 
 	aggregates []aggregateEntry // that are in no row of pg_proc
 }

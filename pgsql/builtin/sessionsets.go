@@ -50,7 +50,7 @@ var listed = map[string]string{
 
 // Listed returns the functions that a Lister serves, by their prosrc.
 func Listed() []string {
-	all := slices.AppendSeq([]string{statementsSource}, maps.Keys(listed))
+	all := slices.AppendSeq(slices.Clone(Builtins().listed), maps.Keys(listed))
 	slices.Sort(all)
 	return all
 }

@@ -25,6 +25,7 @@ type Table struct {
 	aggregates []aggregateEntry
 	sets       []setEntry
 	casts      map[castKey]string
+	listed     []string // as in the registry
 
 	// orphans are implementations whose key is in no row; a test has it empty.
 	orphans []string
@@ -134,8 +135,7 @@ func implementations() *registry {
 		registerPlanner,
 		registerFormat6,
 		registerSessionSets,
-		registerExtensions, registerUUIDs, registerPgcrypto, registerCitext, registerTrigrams, registerHstore, registerFuzzy, registerUnaccent,
-		registerIntarray, registerLtree, registerStatements, registerCube, registerEarthDistance, registerISN,
+		registerExtensions,
 		registerOrders, registerInverted, registerNearest, registerXML, registerSnapshots, registerQuerying, registerBRIN,
 	} {
 		register(r)
@@ -187,7 +187,7 @@ func buildTable() *Table {
 	}
 	t.scalars = append(t.scalars, r.extra...)
 	t.aggregates = append(t.aggregates, r.aggregates...)
-	t.sets = append(t.sets, r.sets...)
+	t.sets, t.listed = append(t.sets, r.sets...), r.listed
 	t.addCasts()
 	t.sortEntries()
 	return t

@@ -1,33 +1,11 @@
 package builtin
 
 import (
-	"crypto/md5"
-	"crypto/sha1"
 	"encoding/binary"
 	"hash"
 
 	"polyreme/pgsql/types"
 )
-
-// registerUUIDs implements the extension uuid-ossp.
-func registerUUIDs(r *registry) {
-	for key, text := range map[string]string{
-		"uuid_nil()": "00000000-0000-0000-0000-000000000000", "uuid_ns_dns()": "6ba7b810-9dad-11d1-80b4-00c04fd430c8",
-		"uuid_ns_url()": "6ba7b811-9dad-11d1-80b4-00c04fd430c8", "uuid_ns_oid()": "6ba7b812-9dad-11d1-80b4-00c04fd430c8",
-		"uuid_ns_x500()": "6ba7b814-9dad-11d1-80b4-00c04fd430c8",
-	} {
-		id, err := types.ParseText(types.UUIDOID, -1, []byte(text), nil)
-		if err != nil {
-			panic(err)
-		}
-		r.scalar(key, func(*Env, []types.Value) (types.Value, error) { return id, nil })
-	}
-	r.scalar("uuid_generate_v1()", timeUUID)
-	r.scalar("uuid_generate_v1mc()", timeUUID)
-	r.scalar("uuid_generate_v4()", randomUUID)
-	r.scalar("uuid_generate_v3(uuid,text)", nameUUID(md5.New, 3))
-	r.scalar("uuid_generate_v5(uuid,text)", nameUUID(sha1.New, 5))
-}
 
 // randomUUID is gen_random_uuid and uuid_generate_v4.
 func randomUUID(e *Env, _ []types.Value) (types.Value, error) {

@@ -1,8 +1,8 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/builtin/nearest"
@@ -11,13 +11,7 @@ import (
 
 // InvertedAs returns the type as which an inverted index has the values of a column, 0 where it has them not.
 func (key IndexColumn) InvertedAs() types.OID {
-	switch class := OpClassByOID(key.OpClass); {
-	case class != nil && strings.HasSuffix(class.Name, "_trgm_ops") && key.Type != types.BpcharOID:
-		return types.TextOID
-	case key.Type != types.TextOID && builtin.InvertedOperators(key.Type) != nil:
-		return key.Type
-	}
-	return 0
+	return builtin.InvertedAs(cmp.Or(OpClassByOID(key.OpClass), &OpClass{}).Name, key.Type)
 }
 
 // NearestClass returns the class of an index that orders rows by distance, and nil for any other index.

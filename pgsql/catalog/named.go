@@ -14,8 +14,8 @@ func (c *Catalog) Named(class, oid uint32) *Entity {
 	o := c.Entity(oid)
 	if oid < FirstUserOID {
 		o = c.systemNamed().byOID[oid]
-	} else if oid == textsearch.UnaccentDictionary {
-		o = c.unaccentEntry()
+	} else if f := textsearch.FilterOf(oid); f != nil && oid == f.Dictionary {
+		o = c.filterEntry(f)
 	}
 	if o == nil || o.Class != class {
 		return nil
@@ -28,8 +28,10 @@ func (c *Catalog) NamedIn(class, schema uint32, name string) *Entity {
 	if schema == PgCatalogOID {
 		return c.systemNamed().byName[objectName{class, name}]
 	}
-	if o := c.unaccentEntry(); o != nil && o.Class == class && o.Schema == schema && o.Name == name {
-		return o
+	for _, f := range textsearch.Filters() {
+		if o := c.filterEntry(f); o != nil && o.Class == class && o.Schema == schema && o.Name == name {
+			return o
+		}
 	}
 	return c.Rival(&Entity{Class: class, Schema: schema, Name: name})
 }

@@ -206,13 +206,14 @@ func TestDomainOfExtensionRoundTrip(t *testing.T) {
 	db := newTestDatabase(t)
 	e := Empty().Edit()
 	public := e.Schema("public")
+	cubeOID, earthOID := builtin.FunctionsOf("cube")[0].Result, types.DomainOID(14*64) // the first types of these two
 	cube := e.NewExtension(public, syscat.ExtensionNamed("cube"), BootstrapUserOID)
 	e.NewExtension(public, syscat.ExtensionNamed("earthdistance"), BootstrapUserOID).Requires = []uint32{cube.OID}
 	e = db.apply(e).Edit()
 	r := addTable(e, public, "t")
-	e.NewColumn(r, "at", types.CubeOID, -1).Domain = types.EarthOID
+	e.NewColumn(r, "at", cubeOID, -1).Domain = earthOID
 	db.apply(e)
-	if c := db.load().RelationByOID(r.OID).Column("at"); c.Type != types.CubeOID || c.Domain != types.EarthOID {
+	if c := db.load().RelationByOID(r.OID).Column("at"); c.Type != cubeOID || c.Domain != earthOID {
 		t.Errorf("after loading: type %d, domain %d", c.Type, c.Domain)
 	}
 }

@@ -55,15 +55,22 @@ func (d *Dictionary) Check() error {
 	return made.Check()
 }
 
-var unaccent = NewDictionary(textsearch.UnaccentDictionary, "unaccent", textsearch.UnaccentTemplate, textsearch.UnaccentTemplate, "rules = 'unaccent'")
+// filterDictionaries has the dictionary that the extension of each filter brings.
+var filterDictionaries = func() map[*textsearch.Filter]*Dictionary {
+	all := map[*textsearch.Filter]*Dictionary{}
+	for _, f := range textsearch.Filters() {
+		all[f] = NewDictionary(f.Dictionary, f.Name, f.Template, f.Template, "rules = '"+f.Name+"'")
+	}
+	return all
+}()
 
-// unaccentEntry is the dictionary of that extension, or nil. Its row is the extension's to write.
-func (c *Catalog) unaccentEntry() *Entity {
-	x := c.Extension("unaccent")
+// filterEntry is the dictionary of a filter if its extension is installed, and else nil. Its row is the extension's to write.
+func (c *Catalog) filterEntry(f *textsearch.Filter) *Entity {
+	x := c.Extension(f.Name)
 	if x == nil {
 		return nil
 	}
-	return &Entity{Class: PgTSDictOID, OID: textsearch.UnaccentDictionary, Schema: x.Schema, Owner: x.Owner, Name: x.Name, Definition: unaccent}
+	return &Entity{Class: PgTSDictOID, OID: f.Dictionary, Schema: x.Schema, Owner: x.Owner, Name: f.Name, Definition: filterDictionaries[f]}
 }
 
 // Mappings returns those of a configuration, also of one of the system's.
@@ -135,7 +142,7 @@ func (x *Entity) Dictionary() *Dictionary {
 
 // Needs implements Definition.
 func (d *Dictionary) Needs() []Named {
-	if d.Template == textsearch.UnaccentTemplate { // no release has recorded that, and the extension drops its dictionaries itself
+	if textsearch.FilterOf(d.Template) != nil { // no release has recorded that, and the extension drops its dictionaries itself
 		return nil
 	}
 	return []Named{{PgTSTemplateOID, d.Template}}
@@ -153,7 +160,7 @@ func readDictionary(v []types.Value) *Entity {
 
 // readRest reads what the template does, if a schema declares that.
 func (d *Dictionary) readRest(l *loader, x *Entity) error {
-	if d.Template < FirstUserOID || d.Template == textsearch.UnaccentTemplate {
+	if d.Template < FirstUserOID || textsearch.FilterOf(d.Template) != nil {
 		return nil
 	}
 	return l.query("SELECT tmpllexize FROM pg_ts_template WHERE oid = ?1", []types.Value{number(d.Template)}, func(v []types.Value) error {

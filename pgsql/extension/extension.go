@@ -1,11 +1,12 @@
 // Package extension says what an extension is: one value, in a package of its own below this one. The package bundled has the
-// list of all, and no other package knows one by its name. docs/hacking.md tells how to add one.
+// list of all, and the core knows none by its name. docs/hacking.md tells how to add one.
 //
 // Every extension is part of the program, and CREATE EXTENSION only makes it visible in a schema (decision 0034).
 package extension
 
 import (
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
@@ -23,6 +24,20 @@ type Extension struct {
 	Types map[types.OID]types.Definition
 	// Functions implements functions and aggregates among the rows, and so the operators over them. The others answer 0A000.
 	Functions func(builtin.Registry)
+	// RunsQueries tells that sessions run its functions as they run those of users, since these run queries.
+	RunsQueries bool
+	// Views are the functions that have a view of their name, which all may read, and their arguments there.
+	Views map[string]string
+	// Restricted are the functions that only the owner may call, until others are granted that.
+	Restricted []string
+	// MayBeImmutable are the stable functions that users may declare immutable, since their results are the same on all nodes.
+	MayBeImmutable []string
+	// Inverted says how GIN and GiST indexes have its values.
+	Inverted []builtin.Inverted
+	// ClassOptions are the options of operator classes, by the names of these.
+	ClassOptions map[string]map[string]builtin.Bounds
+	// Filter is its template and its dictionary of text search.
+	Filter *textsearch.Filter
 	// Methods describes the access methods among the rows, with their operator classes.
 	Methods map[string]builtin.AccessMethod
 	// Settings are its configuration parameters.
@@ -36,8 +51,13 @@ var added = map[string]*Extension{}
 func Add(x *Extension) {
 	added[x.Name] = x
 	types.AddExtension(syscat.AddExtension(x.Name, x.Rows), x.Types)
-	builtin.AddExtension(x.Functions, x.Methods)
+	builtin.AddCollations(x.Types)
+	builtin.AddFunctions(x.Name, x.Functions, x.RunsQueries)
+	builtin.AddIndexes(x.Methods, x.Inverted)
 	settings.AddExtension(x.Settings)
+	if x.Filter != nil {
+		textsearch.AddFilter(x.Filter)
+	}
 }
 
 // Named returns the extension of a name, or nil.

@@ -24,21 +24,7 @@ const ServerVersion = version + " (Polyreme)"
 func own() []*Parameter {
 	hidden := []string{"NO_RESET_ALL", noShowAll, "NOT_IN_SAMPLE"}
 	const category = "Polyreme"
-	threshold := func(name, usual, of string) *Parameter {
-		return &Parameter{
-			Name: name, Default: usual, Kind: Real, Max: 1, Category: "Customized Options", Context: User, Flags: hidden[1:2], Replayed: true,
-			Description: "Sets the threshold used by the " + of + " operator.",
-		}
-	}
 	return append(plpgsqlParameters(), []*Parameter{
-		threshold("pg_trgm.similarity_threshold", "0.3", "%"),
-		threshold("pg_trgm.strict_word_similarity_threshold", "0.5", "<<%"),
-		threshold("pg_trgm.word_similarity_threshold", "0.6", "<%"),
-		{
-			Name: "isn.weak", Default: "off", Kind: Bool, Category: "Customized Options", Flags: hidden[1:2], Replayed: true,
-			keep:    func(s *State, _ *Parameter, value string) { s.Env.WeakISN = value == "on" },
-			Context: User, Description: "Marks product numbers with a wrong check digit, and does not refuse them.",
-		},
 		{
 			Name: "polyreme.commit_timeout", Default: "30s", Kind: String, Category: category, check: checkDuration,
 			keep:    func(s *State, _ *Parameter, value string) { s.CommitTimeout = duration(value) },

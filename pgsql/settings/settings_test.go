@@ -110,6 +110,10 @@ func TestReplay(t *testing.T) {
 	}
 }
 
+func init() {
+	AddExtension([]Parameter{{Name: "isn.weak", Default: "off", Kind: Bool, Replayed: true}})
+}
+
 // Release 0.1 knew neither parameter, so its entries may have any text for them, and must still apply.
 func TestReplayOfFormerlyOwnParameters(t *testing.T) {
 	for _, name := range []string{"isn.weak", "plpgsql.extra_errors"} {
@@ -117,8 +121,8 @@ func TestReplayOfFormerlyOwnParameters(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if got, _ := s.Show(name); got != "maybe" || s.Env.WeakISN {
-			t.Errorf("%s is %q, and WeakISN %v", name, got, s.Env.WeakISN)
+		if got, _ := s.Show(name); got != "maybe" || s.Env.Switches != nil {
+			t.Errorf("%s is %q, and the switches %v are on", name, got, s.Env.Switches)
 		}
 	}
 	if _, err := FromPairs([]Pair{{"polyreme.commit_timeout", "maybe"}}); err == nil {

@@ -103,9 +103,19 @@ func sortByName(all []*Parameter) {
 func AddExtension(own []Parameter) {
 	for _, p := range own {
 		p.Context, p.Category, p.Flags = User, "Customized Options", []string{noShowAll}
+		if p.Kind == Bool {
+			p.keep = keepSwitch
+		}
 		parameters, lookup[lower(p.Name)] = append(parameters, &p), &p
 	}
 	sortByName(parameters)
+}
+
+// keepSwitch lets input functions know a boolean parameter of an extension.
+func keepSwitch(s *State, p *Parameter, value string) {
+	if value == "on" {
+		s.Env.Switches = append(s.Env.Switches, p.Name)
+	}
 }
 
 // parameterOf makes the parameter of a line of the table, which is in COPY's format.

@@ -6,13 +6,6 @@ import (
 	"strings"
 )
 
-// extensionNames are the extensions that the program has, in the order in which they came to
-// it. The OIDs of what they own follow from their places: add new ones at the end.
-var extensionNames = []string{
-	"uuid-ossp", "pgcrypto", "citext", "pg_trgm", "hstore", "btree_gin", "btree_gist", "unaccent", "fuzzystrmatch", "intarray",
-	"ltree", "pg_stat_statements", "tablefunc", "cube", "earthdistance", "isn", "bloom",
-}
-
 // MemberCatalogs are the catalogs in which extensions have rows, in the order in which a
 // database gets them.
 var MemberCatalogs = []string{
@@ -20,8 +13,8 @@ var MemberCatalogs = []string{
 	"pg_ts_template", "pg_ts_dict", "pg_am",
 }
 
-// Extension is one that CREATE EXTENSION can install. PostgreSQL writes its file in
-// data/extensions (TestExtensions -rewrite): the first line has the version, the library, the
+// Extension is one that CREATE EXTENSION can install. PostgreSQL writes the file in its
+// package (TestExtensions -rewrite): the first line has the version, the library, the
 // comment and the extensions that it requires, apart by tabs, and the rows follow as in polyreme.txt. They are in no schema yet.
 type Extension struct {
 	Name, Version, Comment string
@@ -33,12 +26,6 @@ type Extension struct {
 
 // extensions are in the order of their names. Only the initialization of packages changes the list.
 var extensions []*Extension
-
-func init() {
-	for _, name := range extensionNames {
-		AddExtension(name, file("extensions/"+name))
-	}
-}
 
 // AddExtension enters the rows of an extension while the program is initialized.
 func AddExtension(name, text string) *Extension {

@@ -46,9 +46,6 @@ type rowsFile struct {
 
 // rowsFiles finds the files NUMBER-NAME.txt in the packages of extensions.
 func rowsFiles(t *testing.T) (files []rowsFile) {
-	for number, name := range extensionNames {
-		files = append(files, rowsFile{name, "data/extensions/" + name + ".txt", number})
-	}
 	paths, err := filepath.Glob("../extension/*/[0-9]*-*.txt")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files of rows: %v", err)
@@ -125,7 +122,7 @@ func TestHyphens(t *testing.T) {
 	if err := conn.Exec(t.Context(), "ROLLBACK").Close(); err != nil {
 		t.Fatal(err)
 	}
-	golden.File(t, "data/hyphens.txt", text.String())
+	golden.File(t, "../extension/isn/hyphens.txt", text.String())
 }
 
 // TestUnaccent compares the rules of the dictionary unaccent and, with -rewrite, writes them.
@@ -142,7 +139,7 @@ func TestUnaccent(t *testing.T) {
 	if err := conn.Exec(t.Context(), "DROP EXTENSION unaccent").Close(); err != nil {
 		t.Fatal(err)
 	}
-	golden.File(t, "data/unaccent.txt", text.String())
+	golden.File(t, "../extension/unaccent/rules.txt", text.String())
 }
 
 // extensionText makes the file of an extension that the server has installed.

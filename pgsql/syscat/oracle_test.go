@@ -135,7 +135,7 @@ func copyOut(t *testing.T, conn *pgconn.PgConn, sql string) (rows [][]string) {
 	for line := range strings.Lines(out.String()) {
 		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		for i := range fields {
-			fields[i] = unescape(fields[i])
+			fields[i] = Unescape(fields[i])
 		}
 		rows = append(rows, fields)
 	}

@@ -54,14 +54,14 @@ func (r *reader) read(line string) {
 	for _, i := range r.given {
 		r.row[i], line, _ = strings.Cut(line, "\t")
 		if escaped {
-			r.row[i] = unescape(r.row[i])
+			r.row[i] = Unescape(r.row[i])
 		}
 	}
 	for r.pairs && line != "" {
 		var field string
 		field, line, _ = strings.Cut(line, "\t")
 		column, value, _ := strings.Cut(field, "=")
-		r.row[r.column(column)] = unescape(value)
+		r.row[r.column(column)] = Unescape(value)
 	}
 	if r.derive != nil {
 		r.derive()
@@ -71,8 +71,8 @@ func (r *reader) read(line string) {
 	}
 }
 
-// unescape undoes COPY's escapes.
-func unescape(field string) string {
+// Unescape undoes COPY's escapes.
+func Unescape(field string) string {
 	if strings.IndexByte(field, '\\') < 0 {
 		return field
 	}

@@ -42,7 +42,7 @@ func Open(name string) *Table {
 		column, normal, has := strings.Cut(column, "=")
 		column, refers, _ := strings.Cut(column, ":")
 		t.Columns = append(t.Columns, column)
-		t.normal = append(t.normal, unescape(normal))
+		t.normal = append(t.normal, Unescape(normal))
 		t.refers = append(t.refers, references[refers])
 		if !has {
 			t.given = append(t.given, i)

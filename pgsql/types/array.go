@@ -88,6 +88,9 @@ func NewArray(elems []Value) Array {
 	return Array{Dims: []ArrayDim{{Len: int32(len(elems)), Lower: 1}}, Elems: elems}
 }
 
+// ArrayValue returns the storage form of NewArray.
+func ArrayValue(elems []Value) Value { return new(NewArray(elems)).Value() }
+
 // Value returns the storage form of a.
 func (a *Array) Value() Value { return BlobValue(AppendArray(nil, a)) }
 

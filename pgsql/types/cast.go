@@ -55,12 +55,13 @@ func SameStorage(from, to OID) bool {
 	if from == to || IsComposite(from) && to == RecordOID {
 		return true
 	}
-	if to == CitextOID {
+	if IsCaseless(to) {
 		from, to = to, from
 	}
-	switch from {
-	case CitextOID:
+	if IsCaseless(from) {
 		return to == TextOID || to == VarcharOID
+	}
+	switch from {
 	case Int2OID:
 		return to == Int4OID || to == Int8OID
 	case Int4OID:

@@ -47,7 +47,9 @@ type Env struct {
 	ByteaEscape      bool // bytea_output = escape
 	XMLHex           bool // xmlbinary = hex
 	XMLDocument      bool // xmloption = document
-	WeakISN          bool // isn.weak: a wrong check digit is marked, not refused
+
+	// Switches are the names of the boolean settings of extensions that are on.
+	Switches []string
 
 	TextConfig    OID    // the configuration of text search; 0 is DefaultTextConfig
 	OwnTextConfig string // in its place, the name of one that a schema declares

@@ -27,13 +27,13 @@ func AppendEqualKey(dst []byte, oid OID, v Value) []byte {
 		return dst
 	case collation == NumericCollation, collation == JSONBCollation, collation == RangeCollation:
 		return append(appendWithoutScales(dst, v.Bytes), 0)
-	case collation == CitextCollation:
+	case collation == CaselessCollation:
 		return append(AppendLower(dst, v.Bytes), 0)
 	case collation == IntervalCollation:
 		days, micros := IntervalOf(v).span()
 		return binary.AppendVarint(binary.AppendVarint(dst, days), micros)
-	case collation == CubeCollation:
-		return CubeOf(v).appendEqualKey(dst)
+	case collation != "" && DefinitionOf(oid).EqualKey != nil:
+		return DefinitionOf(oid).EqualKey(dst, v)
 	case collation == RecordCollation:
 		for r := ReadRecord(v.Bytes); r.Next(); {
 			dst = AppendEqualKey(dst, r.Type, r.Value)

@@ -72,8 +72,8 @@ func IsText(oid OID) bool {
 	return oid == TextOID || oid == VarcharOID || oid == BpcharOID || oid == NameOID || oid == UnknownOID
 }
 
-// citextPrefix begins the name of the collation that orders values of citext as another does their small letters.
-const citextPrefix = CitextCollation + "_"
+// caselessPrefix begins the name of the collation that orders caseless texts as another does their small letters.
+const caselessPrefix = CaselessCollation + "_"
 
 // Collation is the function of that name for values in this order. SQLite has no collations for arrays and rows
 // of texts: they compare by their Keys.
@@ -81,26 +81,26 @@ func (o Order) Collation(oid OID) string {
 	switch {
 	case o.Text != nil && IsText(oid):
 		return o.Text.Name()
-	case o.Text != nil && oid == CitextOID:
-		return citextPrefix + o.Text.Name()
+	case o.Text != nil && IsCaseless(oid):
+		return caselessPrefix + o.Text.Name()
 	}
 	return Collation(oid)
 }
 
 // ByKeys tells whether values of a type have to be made Keys for SQLite to order them.
-func (o Order) ByKeys(oid OID) bool { return o.Collated() && !IsText(oid) && oid != CitextOID }
+func (o Order) ByKeys(oid OID) bool { return o.Collated() && !IsText(oid) && !IsCaseless(oid) }
 
 // CollationNamed returns the comparison that Order.Collation or Order.ExactCollation has named, or nil.
 func CollationNamed(name string) func(a, b []byte) int {
 	if exact := exactCollationNamed(name); exact != nil {
 		return exact
 	}
-	name, citext := strings.CutPrefix(name, citextPrefix)
+	name, caseless := strings.CutPrefix(name, caselessPrefix)
 	switch c := collate.Named(name); {
 	case c == nil:
 		return nil
-	case citext:
-		return func(a, b []byte) int { return Order{Text: c}.Compare(CitextOID, TextBytes(a), TextBytes(b)) }
+	case caseless:
+		return Order{Text: c}.compareCaseless
 	default:
 		return c.Compare
 	}
@@ -119,11 +119,15 @@ func (o Order) Compare(oid OID, a, b Value) int {
 	switch {
 	case o.Text != nil && IsText(oid):
 		return o.Text.Compare(a.Bytes, b.Bytes)
-	case o.Text != nil && oid == CitextOID:
-		var x, y [64]byte
-		return o.Text.Compare(AppendLower(x[:0], a.Bytes), AppendLower(y[:0], b.Bytes))
+	case o.Text != nil && IsCaseless(oid):
+		return o.compareCaseless(a.Bytes, b.Bytes)
 	}
 	return Compare(oid, o.Keys(oid, a), o.Keys(oid, b))
+}
+
+func (o Order) compareCaseless(a, b []byte) int {
+	var x, y [64]byte
+	return o.Text.Compare(AppendLower(x[:0], a), AppendLower(y[:0], b))
 }
 
 // Keys returns a value that has the key of each text in its place. Such values compare by their bytes as the given
@@ -167,5 +171,5 @@ func OrderNamed(name string) Order {
 	if name == "" {
 		return Order{}
 	}
-	return Order{Text: collate.Named(strings.TrimPrefix(name, citextPrefix))}
+	return Order{Text: collate.Named(strings.TrimPrefix(name, caselessPrefix))}
 }

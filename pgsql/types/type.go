@@ -147,7 +147,7 @@ const (
 	IntervalCollation = "pg_interval"
 	JSONBCollation    = "pg_jsonb"
 	RecordCollation   = "pg_record"
-	CitextCollation   = "pg_citext"
+	CaselessCollation = "pg_citext"
 )
 
 // Collation returns the name of the SQLite collation under which values of

@@ -208,7 +208,7 @@ func (s Scope) hash(ix *catalog.Index, values []types.Value) int64 {
 			v = cat.KeyOrder(key).Canonical(key.Type, v)
 		}
 		switch collation := types.Collation(key.Type); {
-		case collation == types.CitextCollation:
+		case collation == types.CaselessCollation:
 			v = types.TextBytes(bytes.ToLower(v.Bytes))
 		case collation == types.NumericCollation && bytes.IndexByte(v.Bytes, '.') >= 0:
 			v = types.TextBytes(bytes.TrimSuffix(bytes.TrimRight(v.Bytes, "0"), []byte(".")))

@@ -18,15 +18,11 @@ type Class struct {
 	Query func(op string, oid types.OID, v types.Value, meter *types.Meter) (Query, error)
 }
 
-// ClassOf returns the class of a type, nil where it has none.
+// ClassOf returns the class of a built-in type, nil where it has none.
 func ClassOf(oid types.OID) *Class {
 	switch t := types.ByOID(oid); {
 	case oid == types.JSONBOID:
-		return documents(jsonKeys)
-	case t != nil && t.Name == "hstore":
-		return documents(hstoreKeys)
-	case oid == types.CubeOID:
-		return cubes()
+		return Documents(jsonKeys)
 	case oid == types.TsvectorOID:
 		return &Class{[]string{"@@"}, lexemes, textQuery}
 	case types.RangeElem(oid) != 0:
@@ -44,8 +40,8 @@ const (
 	valueKey = "v"
 )
 
-// keyWork is what a key costs, in about nanoseconds.
-const keyWork = 200
+// KeyWork is what a key costs, in about nanoseconds.
+const KeyWork = 200
 
 func arrays(elem types.OID) *Class {
 	keys := func(v types.Value, meter *types.Meter) ([]string, error) {
@@ -70,7 +66,7 @@ func arrays(elem types.OID) *Class {
 // elements are keys that equal elements of an array share.
 func elements(prefix string, elem types.OID, array types.Value, meter *types.Meter) (keys []string, err error) {
 	collation := types.Collation(elem)
-	for r := types.ReadArray(array.Bytes); err == nil && r.Next(); err = meter.Charge(keyWork) {
+	for r := types.ReadArray(array.Bytes); err == nil && r.Next(); err = meter.Charge(KeyWork) {
 		key := []byte(prefix)
 		switch v := r.Elem; {
 		case v.IsNull():
@@ -81,7 +77,7 @@ func elements(prefix string, elem types.OID, array types.Value, meter *types.Met
 			key = binary.BigEndian.AppendUint64(key, types.FloatKey(v.Float64()))
 		case collation == types.NumericCollation:
 			key = binary.BigEndian.AppendUint64(key, decimal(v.Bytes))
-		case collation == types.CitextCollation:
+		case collation == types.CaselessCollation:
 			key = types.AppendLower(key, v.Bytes)
 		case collation == "": // with others, values may be equal that look different
 			key = append(key, v.Bytes...)
@@ -97,8 +93,8 @@ func decimal(text []byte) uint64 {
 	return types.FloatKey(f)
 }
 
-// documents have names at their top, and values at the ends of paths.
-func documents(keys func(types.Value, *types.Meter) ([]string, error)) *Class {
+// Documents returns the class of values that have names at their top, and values at the ends of paths.
+func Documents(keys func(types.Value, *types.Meter) ([]string, error)) *Class {
 	return &Class{[]string{"@>", "?", "?|", "?&"}, keys, func(op string, _ types.OID, v types.Value, meter *types.Meter) (Query, error) {
 		switch op {
 		case "?":
@@ -129,18 +125,17 @@ func (p path) to(name []byte) path {
 
 func (p path) key() string { return string(binary.BigEndian.AppendUint64([]byte(valueKey), uint64(p))) }
 
-func hstoreKeys(v types.Value, meter *types.Meter) (keys []string, err error) {
-	for _, p := range types.HstorePairs(v) {
-		keys = append(keys, nameKey+p.Key, top.to([]byte(p.Key+"\x00"+p.Value)).key())
-	}
-	return keys, meter.Charge(keyWork * len(keys))
-}
+// NameKey is the key of a name at the top of a document.
+func NameKey(name string) string { return nameKey + name }
+
+// ValueKey is the key of a text that says where a document has which value.
+func ValueKey(text string) string { return top.to([]byte(text)).key() }
 
 // jsonKeys leaves arrays out of paths, as jsonb_path_ops does: an array contains its element.
 func jsonKeys(v types.Value, meter *types.Meter) (keys []string, err error) {
 	var walk func(p path, text []byte)
 	walk = func(p path, text []byte) {
-		err = meter.Charge(keyWork + len(text))
+		err = meter.Charge(KeyWork + len(text))
 		switch c := text[0]; {
 		case c == '{' || c == '[':
 			for it := types.IterJSON(text); err == nil && it.Next(); {
@@ -165,7 +160,7 @@ func lexemes(v types.Value, meter *types.Meter) (keys []string, err error) {
 	for it := types.IterTSVector(v.Bytes); it.Next(); {
 		keys = append(keys, valueKey+string(it.Text))
 	}
-	return keys, meter.Charge(keyWork * len(keys))
+	return keys, meter.Charge(KeyWork * len(keys))
 }
 
 func textQuery(_ string, _ types.OID, v types.Value, _ *types.Meter) (Query, error) {

@@ -22,7 +22,7 @@ func ranges(elem types.OID) *Class {
 			return []string{emptyKey}, nil
 		}
 		from, to := hull(elem, all)
-		return []string{rangeKey(valueKey, from, to)}, nil
+		return []string{RangeKey(valueKey, from, to)}, nil
 	}
 	return &Class{[]string{"@>", "<@", "&&", "="}, keys, func(op string, oid types.OID, v types.Value, _ *types.Meter) (Query, error) {
 		point := types.Bound{Value: types.BoundText(elem, v)}
@@ -43,12 +43,13 @@ func ranges(elem types.OID) *Class {
 		if op == "@>" || op == "=" {
 			to = from
 		}
-		q.Of = append(q.Of, overlapping(valueKey, from, to)...)
+		q.Of = append(q.Of, Overlapping(valueKey, from, to)...)
 		return q, nil
 	}}
 }
 
-func rangeKey(prefix string, from, to uint64) string {
+// RangeKey is the key of the range between two numbers.
+func RangeKey(prefix string, from, to uint64) string {
 	return levelKey(prefix, (bits.Len64(to-from)+levelBits-1)/levelBits*levelBits, from)
 }
 
@@ -56,8 +57,8 @@ func levelKey(prefix string, level int, from uint64) string {
 	return string(binary.BigEndian.AppendUint64(append([]byte(prefix), byte(level)), from))
 }
 
-// overlapping returns the spans in which the keys of all ranges are that overlap the given one.
-func overlapping(prefix string, from, to uint64) (spans []Query) {
+// Overlapping returns the spans in which the keys of all ranges are that overlap the given one.
+func Overlapping(prefix string, from, to uint64) (spans []Query) {
 	for level := 0; level <= 64; level += levelBits {
 		spans = append(spans, Query{From: levelKey(prefix, level, from-min(from, 1<<level-1)), To: levelKey(prefix, level, to)})
 	}

@@ -61,8 +61,8 @@ type Dictionary struct {
 	stops map[string]bool
 	lacks string // the language that has no stemmer here
 
-	filters bool // it takes accents away, and hands the word on
-	passes  bool // it knows only its stop words
+	filter *Filter // that changes a word and hands it on, or nil
+	passes bool    // it knows only its stop words
 
 	file wordFile // nil unless its template reads one
 }
@@ -78,7 +78,7 @@ func (d *Dictionary) OID() types.OID { return d.oid }
 
 // Knows tells whether what Lexeme has made of a word is an answer.
 func (d *Dictionary) Knows(word, lexeme []byte) bool {
-	if d.filters {
+	if d.filter != nil {
 		return string(word) != string(lexeme)
 	}
 	return !d.passes || lexeme == nil
@@ -103,8 +103,8 @@ func (d *Dictionary) Lexeme(word []byte, m *types.Meter) ([]byte, error) {
 	if err := m.Charge(work); err != nil {
 		return nil, err
 	}
-	if d.filters {
-		return AppendUnaccented([]byte{}, word), m.Charge(UnaccentWork * len(word))
+	if d.filter != nil {
+		return d.filter.Append([]byte{}, word), m.Charge(d.filter.Work * len(word))
 	}
 	word = lower(word)
 	if d.stem == nil && d.stops[string(word)] {

@@ -86,7 +86,7 @@ func (n *normalizer) normalize(t Token, following []Token) (forms []Form, taken 
 		} else {
 			forms, found, err = n.ask(d, word)
 		}
-		if found && d.filters {
+		if found && d.filter != nil {
 			word = forms[0].Text
 		} else if found || err != nil {
 			return forms, taken, found, err

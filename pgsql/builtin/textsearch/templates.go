@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -14,13 +13,11 @@ import (
 const (
 	DefaultParser = 3722
 
-	SimpleTemplate     = 3727
-	SynonymTemplate    = 3730
-	IspellTemplate     = 3733
-	ThesaurusTemplate  = 3742
-	SnowballTemplate   = 13150
-	UnaccentTemplate   = 2130735108
-	UnaccentDictionary = 2130735109
+	SimpleTemplate    = 3727
+	SynonymTemplate   = 3730
+	IspellTemplate    = 3733
+	ThesaurusTemplate = 3742
+	SnowballTemplate  = 13150
 )
 
 // Options takes a dictinitoption apart: language = 'english', accept = 1. No valid value has a comma or a quote.
@@ -34,14 +31,16 @@ func Options(list string) (all [][2]string) {
 	return all
 }
 
-// templates have what messages call each template, and its options as messages spell them.
-var templates = map[types.OID]struct {
+// template has what messages call one, and its options as messages spell them.
+type template struct {
 	word               string
 	required, optional []string
-}{
+}
+
+// templates are all that there are. Extensions add theirs while the program is initialized.
+var templates = map[types.OID]template{
 	SimpleTemplate:    {"simple dictionary", nil, []string{"StopWords", "Accept"}},
 	SnowballTemplate:  {"Snowball", []string{"Language"}, []string{"StopWords"}},
-	UnaccentTemplate:  {"Unaccent", []string{"Rules"}, nil},
 	SynonymTemplate:   {"synonym", []string{"Synonyms"}, []string{"CaseSensitive"}},
 	IspellTemplate:    {"Ispell", []string{"AffFile", "DictFile"}, []string{"StopWords"}},
 	ThesaurusTemplate: {"Thesaurus", []string{"DictFile", "Dictionary"}, nil},
@@ -105,17 +104,18 @@ func NewDictionary(oid types.OID, name string, template types.OID, list string) 
 
 // setRules follows the options that name no file of words.
 func (d *Dictionary) setRules(template types.OID, given options) error {
+	d.filter = FilterOf(uint32(template))
 	switch language := strings.ToLower(given["language"]); {
 	case template == SnowballTemplate:
 		if d.stem, d.spell = stemmers[language], spellings[language]; d.stem == nil {
 			d.lacks = language
 			return nil
 		}
-	case template == UnaccentTemplate && given["rules"] != "unaccent":
+	case d.filter != nil && given["rules"] != d.filter.Name:
 		return noFile(given["rules"] + ".rules")
 	}
 	accepts, err := given.flag("accept", true)
-	d.filters, d.passes = template == UnaccentTemplate, !accepts
+	d.passes = !accepts
 	return cmp.Or(err, d.loadStops(given["stopwords"]))
 }
 
@@ -170,20 +170,4 @@ func (d *Dictionary) loadStops(list string) error {
 		d.stops[word] = true
 	}
 	return nil
-}
-
-// UnaccentWork is that of looking up a character.
-const UnaccentWork = 20
-
-// AppendUnaccented appends a text as the extension unaccent changes it.
-func AppendUnaccented(b, text []byte) []byte {
-	rules := syscat.Unaccent()
-	for _, c := range string(text) {
-		if to, changes := rules[c]; changes {
-			b = append(b, to...)
-		} else {
-			b = append(b, string(c)...)
-		}
-	}
-	return b
 }

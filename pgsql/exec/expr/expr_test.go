@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"polyreme/pgsql/builtin"
+	_ "polyreme/pgsql/extension/bundled"
 	"polyreme/pgsql/types"
 )
 
@@ -102,12 +103,13 @@ func TestTemplates(t *testing.T) {
 }
 
 func TestEqualValuesHaveOneHash(t *testing.T) {
+	citext := builtin.FunctionsOf("citext")[0].Result // of citextin
 	for _, c := range []struct {
 		oid  types.OID
 		a, b types.Value
 	}{
 		{types.NumericOID, types.TextValue("1.50"), types.TextValue("1.5")},
-		{types.CitextOID, types.TextValue("Ärger"), types.TextValue("äRGER")},
+		{citext, types.TextValue("Ärger"), types.TextValue("äRGER")},
 		{types.Float8OID, types.FloatValue(3), types.IntValue(3)},
 	} {
 		var scratch []byte

@@ -100,7 +100,7 @@ func (o *Order) Same(a, b *types.Value) bool {
 
 // Hashable tells whether Hash tells most values apart that are not equal.
 func (o *Order) Hashable() bool {
-	return o.compare == nil || o.oid != 0 && (o.oid != types.CitextOID || o.texts.Deterministic())
+	return o.compare == nil || o.oid != 0 && (!types.IsCaseless(o.oid) || o.texts.Deterministic())
 }
 
 // Hash adds a value to a hash. Values that are the Same give the same result. scratch is memory that Hash may keep using.
@@ -128,7 +128,7 @@ func (o *Order) Hash(hash uint64, v *types.Value, scratch *[]byte) uint64 {
 // SortKeys returns a function that gives keys for values, and the cheaper order in which these keys sort as the values do. The
 // function is nil where the values themselves are as good.
 func (o Order) SortKeys() (func(types.Value) types.Value, Order) {
-	if !o.texts.Collated() || o.oid == types.CitextOID {
+	if !o.texts.Collated() || types.IsCaseless(o.oid) {
 		return nil, o
 	}
 	return func(v types.Value) types.Value { return o.texts.Keys(o.oid, v) }, OrderOf(o.oid, types.Order{})

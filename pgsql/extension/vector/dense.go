@@ -151,8 +151,7 @@ func (d dense) toArray(v types.Value, _ int32) (types.Value, error) {
 	for i := range elements {
 		elements[i] = types.Float4Value(d.format.At(v.Bytes, i))
 	}
-	array := types.NewArray(elements)
-	return array.Value(), nil
+	return types.ArrayValue(elements), nil
 }
 
 // sum implements summed.

@@ -23,7 +23,7 @@ func (r *reader) errSyntax() *pgerr.Error {
 
 // ended passes over white space, and tells whether nothing follows.
 func (r *reader) ended() bool {
-	for len(r.rest) > 0 && (r.rest[0] == ' ' || r.rest[0] >= '\t' && r.rest[0] <= '\r') {
+	for len(r.rest) > 0 && types.IsSpace(r.rest[0]) {
 		r.rest = r.rest[1:]
 	}
 	return len(r.rest) == 0

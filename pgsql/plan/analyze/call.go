@@ -261,7 +261,7 @@ func (a *Analyzer) coerceArgs(c *typeconv.Candidate, args []tree.Expr, pos int) 
 			}
 			continue
 		}
-		if row := withRowType(args[i]); row != nil && fn.Extension == "hstore" && actual[i] == types.RecordOID {
+		if row := withRowType(args[i]); row != nil && fn.Extension != "" && actual[i] == types.RecordOID {
 			args[i] = row // of a NULL only the type has the fields
 			continue
 		}

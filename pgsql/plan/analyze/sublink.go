@@ -269,8 +269,8 @@ func (a *Analyzer) subscript(s *Scope, x tree.Expr, steps []ast.Indirection, pos
 	if container == types.JSONBOID {
 		return a.jsonSubscript(s, x, steps, pos)
 	}
-	if container == types.HstoreOID {
-		a.fail(pos, pgerr.Unsupported("subscripts of hstore are not supported").WithHint("Use the operators -> and ||."))
+	if hint := types.DefinitionOf(container).SubscriptHint; hint != "" {
+		a.fail(pos, pgerr.Unsupported("subscripts of %s are not supported", types.FormatType(container, -1)).WithHint("%s", hint))
 	}
 	elem := types.ElemOf(container)
 	if container == types.NameOID && len(steps) == 1 && steps[0].Kind == ast.IndexStep {

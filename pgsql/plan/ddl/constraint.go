@@ -389,7 +389,7 @@ var storedAlike = [][]types.OID{
 // matchAsStored tells whether SQLite, which compares storage forms, can find the key of one type for a value of another.
 func matchAsStored(value, key types.OID) bool {
 	isInteger := slices.Contains(storedAlike[0], value)
-	return value == key || isInteger && key == types.OidOID || types.ComparableISNs(value, key) ||
+	return value == key || isInteger && key == types.OidOID || slices.Contains(types.DefinitionOf(value).StoredAlike, key) ||
 		slices.ContainsFunc(storedAlike, func(family []types.OID) bool { return slices.Contains(family, value) && slices.Contains(family, key) })
 }
 

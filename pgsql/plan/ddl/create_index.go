@@ -163,7 +163,7 @@ func (d *Planner) indexOpClass(index *catalog.Index, key *catalog.IndexColumn, e
 		d.failf(-1, pgerr.UndefinedObject, "operator class \"%s\" does not exist for access method \"%s\"", name, index.Method)
 	}
 	if len(e.OpClassOpts) > 0 {
-		known := opClassOptions(index.Method, name)
+		known := opClassOptions(index.Method, c)
 		if known == nil {
 			d.failf(-1, pgerr.InvalidParameterValue, "operator class %s has no options", name)
 		}

@@ -227,8 +227,8 @@ func (d *dropper) targetEntity(s *ast.DropStmt, names []string, with *ast.Object
 	name := d.printer().Describe(x)
 	if x.OID < catalog.FirstUserOID {
 		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because it is required by the database system", name)
-	} else if x.OID == textsearch.UnaccentDictionary {
-		d.required(name, "extension unaccent")
+	} else if f := textsearch.FilterOf(x.OID); f != nil {
+		d.required(name, "extension "+f.Name)
 	} else if d.names.Catalog.Entity(x.OID) == nil {
 		d.failf(-1, pgerr.DependentObjectsStillExist, "cannot drop %s because an extension requires it", name)
 	}

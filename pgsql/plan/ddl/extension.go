@@ -6,6 +6,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -31,10 +32,10 @@ func (d *Planner) alterMember(old *catalog.Function, options []ast.DefElem) *Cha
 	f, call := *old, *old.Function
 	f.Function, f.Config = &call, slices.Clone(old.Config)
 	d.readAttributes(&f, options)
-	unaccents := f.Name == "unaccent" && f.Volatility != 'v'
+	mayBeImmutable := slices.Contains(extension.Named(call.Extension).MayBeImmutable, f.Name) && f.Volatility != 'v'
 	otherOption := func(o ast.DefElem) bool { return o.Name != "volatility" && o.Name != "set" }
 	otherSetting := func(setting string) bool { return optionKey(setting) != "search_path" || f.Called() }
-	if f.Volatility != old.Volatility && !unaccents || slices.ContainsFunc(options, otherOption) || slices.ContainsFunc(f.Config, otherSetting) {
+	if f.Volatility != old.Volatility && !mayBeImmutable || slices.ContainsFunc(options, otherOption) || slices.ContainsFunc(f.Config, otherSetting) {
 		d.fail(-1, pgerr.Unsupported("this change of an extension's function is not supported").WithHint("Call it from a function of your own."))
 	}
 	d.Edit.AlterMember(&f)
@@ -90,8 +91,8 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 			d.order = append(d.order, view.OID)
 		}
 	}
-	if x.Name == "unaccent" {
-		d.unaccentUsers()
+	if f := extension.Named(x.Name).Filter; f != nil {
+		d.filterUsers(f)
 	}
 	functions := builtin.FunctionsOf(x.Name)
 	for _, f := range functions {

@@ -58,8 +58,9 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 
 // addExtension installs an extension, and with cascade those that it requires.
 func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner uint32, cascade bool) *catalog.Extension {
-	if x := extension.Named(of.Name); x != nil && x.Since != nil {
-		d.needFormat(*x.Since, "extension \""+of.Name+"\"")
+	own := extension.Named(of.Name)
+	if own.Since != nil {
+		d.needFormat(*own.Since, "extension \""+of.Name+"\"")
 	}
 	var requires []uint32
 	for _, name := range of.Requires {
@@ -78,18 +79,15 @@ func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner
 	x.Requires = requires
 	d.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
 	for _, f := range builtin.FunctionsOf(x.Name) {
-		if args, shown := extensionViews[f.Name]; shown {
+		if args, shown := own.Views[f.Name]; shown {
 			d.addExtensionView(x, home, f, args)
 		}
-		if f.Name == "pg_stat_statements_reset" {
+		if slices.Contains(own.Restricted, f.Name) {
 			d.Edit.SetACL(&catalog.Object{Class: catalog.PgProcOID, OID: uint32(f.OID)}, acl.List{{Grantee: owner, Grantor: owner, Rights: acl.Execute}})
 		}
 	}
 	return x
 }
-
-// extensionViews are the functions that have a view of their name, which all may read, and their arguments there.
-var extensionViews = map[string]string{"pg_stat_statements": "true", "pg_stat_statements_info": ""}
 
 func (d *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f *builtin.Function, args string) {
 	r := d.Edit.NewView(home, f.Name, x.Owner, &catalog.View{SQL: "SELECT * FROM " + catalog.FunctionMark(f) + "(" + args + ") AS " + f.Name})
@@ -119,7 +117,7 @@ func (d *Planner) checkMembers(of *syscat.Extension, schema *catalog.Schema) {
 		}
 	}
 	for _, f := range builtin.FunctionsOf(of.Name) {
-		if _, shown := extensionViews[f.Name]; shown && d.Edit.TypeNameTaken(schema.OID, f.Name) {
+		if _, shown := extension.Named(of.Name).Views[f.Name]; shown && d.Edit.TypeNameTaken(schema.OID, f.Name) {
 			d.failf(-1, pgerr.DuplicateTable, "relation \"%s\" already exists", f.Name)
 		}
 		if d.names.Catalog.FunctionWith(schema.OID, f.Name, f.Args) != nil {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/builtin"
+	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -65,27 +67,27 @@ func (d *Planner) readOptions(options []ast.DefElem) []string {
 
 // indexOptions is readOptions for an index with any access method.
 func (d *Planner) indexOptions(method string, options []ast.DefElem) []string {
-	own := builtin.AccessMethodNamed(method).Options
-	if own == nil {
-		return d.readOptions(options)
+	if own := builtin.AccessMethodNamed(method).Options; own != nil {
+		return d.optionsOf(integerOptions(own), options)
 	}
-	known := map[string]storageOption{}
-	for name, bounds := range own { // in any order: it makes a map
-		known[name] = integerOption(float64(bounds.Least), float64(bounds.Most))
-	}
-	return d.optionsOf(known, options)
+	return d.readOptions(options)
 }
 
-// signatureClasses are the operator classes of GiST that have the option siglen.
-var signatureClasses = []string{"tsvector_ops", "gist_trgm_ops", "gist_hstore_ops", "gist_ltree_ops", "gist__ltree_ops", "gist__intbig_ops"}
+func integerOptions(all map[string]builtin.Bounds) map[string]storageOption {
+	known := map[string]storageOption{}
+	for name, bounds := range all { // in any order: it makes a map
+		known[name] = integerOption(float64(bounds.Least), float64(bounds.Most))
+	}
+	return known
+}
 
 // opClassOptions returns the options of an operator class, nil where it has none.
-func opClassOptions(method, class string) map[string]storageOption {
-	switch {
-	case method == "gist" && slices.Contains(signatureClasses, class):
-		return map[string]storageOption{"siglen": integerOption(1, 2024)}
-	case class == "gist__int_ops":
-		return map[string]storageOption{"numranges": integerOption(1, 252)}
+func opClassOptions(method string, of *catalog.OpClass) map[string]storageOption {
+	switch class := of.Name; {
+	case of.Extension != "" && extension.Named(of.Extension).ClassOptions[class] != nil:
+		return integerOptions(extension.Named(of.Extension).ClassOptions[class])
+	case method == "gist" && class == "tsvector_ops":
+		return integerOptions(builtin.SignatureOptions)
 	case strings.HasSuffix(class, "_minmax_multi_ops"):
 		return map[string]storageOption{"values_per_range": integerOption(8, 256)}
 	case strings.HasSuffix(class, "_bloom_ops"):

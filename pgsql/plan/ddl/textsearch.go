@@ -125,11 +125,12 @@ func (d *Planner) textTemplate(name []string) uint32 {
 	if x := d.names.FindNamed(catalog.PgTSTemplateOID, name, -1); x != nil {
 		return x.OID
 	}
-	// The extension has a dictionary of the same name beside it.
-	if o := d.names.FindNamed(catalog.PgTSDictOID, name, -1); o == nil || o.OID != textsearch.UnaccentDictionary {
+	// The template of an extension has a dictionary of the same name beside it.
+	o := d.names.FindNamed(catalog.PgTSDictOID, name, -1)
+	if o == nil || textsearch.FilterOf(o.OID) == nil {
 		d.failf(-1, pgerr.UndefinedObject, "text search template \"%s\" does not exist", strings.Join(name, "."))
 	}
-	return textsearch.UnaccentTemplate
+	return textsearch.FilterOf(o.OID).Template
 }
 
 // AlterTSDictionary plans a change of the options of a dictionary.
@@ -223,12 +224,12 @@ func (d *dropper) textSearchUsers(o *catalog.Entity) {
 	d.users(name, func(text string) bool { return catalog.UsesTextSearch(text, o.OID) })
 }
 
-// unaccentUsers notes what depends on the template and the dictionary of that extension.
-func (d *dropper) unaccentUsers() {
+// filterUsers notes what depends on the template and the dictionary of an extension.
+func (d *dropper) filterUsers(f *textsearch.Filter) {
 	for _, o := range d.names.Catalog.Entities(catalog.PgTSDictOID) {
-		if o.Dictionary().Template == textsearch.UnaccentTemplate {
-			d.dropDependentEntity(o, "text search template unaccent")
+		if o.Dictionary().Template == f.Template {
+			d.dropDependentEntity(o, "text search template "+f.Name)
 		}
 	}
-	d.textSearchUsers(d.names.Catalog.Named(catalog.PgTSDictOID, textsearch.UnaccentDictionary))
+	d.textSearchUsers(d.names.Catalog.Named(catalog.PgTSDictOID, f.Dictionary))
 }

@@ -651,7 +651,7 @@ func (p *deparser) caseExpr(x *tree.Case) {
 		if op, ok := when.(*tree.Op); ok && x.Arg != nil && len(op.Args) == 2 {
 			when = op.Args[1]
 			// Without its cast to text, a text of the catalog would mean the operator of citext, which was not in sight.
-			withCast = !p.shows() && x.Arg.Type() == types.CitextOID && tree.WithoutImplicit(when).Type() == types.CitextOID
+			withCast = !p.shows() && types.IsCaseless(x.Arg.Type()) && types.IsCaseless(tree.WithoutImplicit(when).Type())
 		}
 		p.expr(when, withCast)
 		p.s(" THEN ")

@@ -30,7 +30,7 @@ func (e *emitter) collate(x tree.Expr) {
 func (e *emitter) comparedBy(op *builtin.Operator, x tree.Expr) {
 	if e.expr(x); op != nil && op.Collation != "" {
 		e.collation(op.Collation)
-	} else if x.Type() == types.CitextOID { // that of a column would yield to the COLLATE of a cast to text on the right
+	} else if types.IsCaseless(x.Type()) { // that of a column would yield to the COLLATE of a cast to text on the right
 		e.collation(e.common.Collations.SQLite(x))
 	} else {
 		e.collate(x)

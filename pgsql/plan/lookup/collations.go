@@ -59,7 +59,7 @@ func (l *Names) CollationFor(oid types.OID, name []string, pos int) uint32 {
 	switch {
 	case !tree.Collatable(oid):
 		l.Failf(pos, pgerr.DatatypeMismatch, "collations are not supported by type %s", l.TypeText(oid))
-	case !o.Collation().Deterministic && (oid == types.CitextOID || types.ElemOf(oid) == types.CitextOID):
+	case !o.Collation().Deterministic && (types.IsCaseless(oid) || types.IsCaseless(types.ElemOf(oid))):
 		l.Fail(pos, pgerr.Unsupported("nondeterministic collations are not supported for type citext").WithHint("Use text: the collation can ignore case."))
 	}
 	return o.OID

@@ -123,7 +123,7 @@ func (p *planner) boundsOf(x *expr.Expr, own expr.Slots) []*expr.Expr {
 	var bounds []*expr.Expr
 	if syntax := patternSyntaxes[x.Name]; syntax != 0 && known(x.Args[1], own) {
 		bounds = p.prefixBounds(x.Args[0], x.Args[1], syntax)
-	} else if x.Name == "texticlike" && x.Args[0].Type == types.CitextOID && x.Args[1].Kind == expr.Const {
+	} else if x.Name == "texticlike" && types.IsCaseless(x.Args[0].Type) && x.Args[1].Kind == expr.Const {
 		bounds = foldedPrefixBounds(x.Args[0], x.Args[1].Value.Bytes)
 	} else if name := strings.Split(x.Name, "_"); len(name) == 3 && timeTypes[name[0]] != 0 && timeTypes[name[2]] != 0 && timeOps[name[1]] != 0 {
 		if known(x.Args[1], own) {
@@ -153,7 +153,7 @@ func (p *planner) prefixBounds(text, pattern *expr.Expr, syntax builtin.PatternS
 	return []*expr.Expr{bound(expr.GreaterOrEqual, -1), bound(expr.Less, 1)}
 }
 
-// foldedPrefixBounds is for LIKE of a citext, which is compared in lower case. Only the ASCII characters of a prefix count.
+// foldedPrefixBounds is for LIKE of a caseless text, which is compared in lower case. Only the ASCII characters of a prefix count.
 func foldedPrefixBounds(operand *expr.Expr, pattern []byte) []*expr.Expr {
 	prefix := builtin.LikePattern.Prefix(pattern)
 	if end := bytes.IndexFunc(prefix, func(r rune) bool { return r >= utf8.RuneSelf-1 }); end >= 0 {
@@ -163,7 +163,7 @@ func foldedPrefixBounds(operand *expr.Expr, pattern []byte) []*expr.Expr {
 		return nil
 	}
 	bound := func(op expr.Comparison, value []byte) *expr.Expr {
-		return expr.Compared(operand, op, text(string(value)).As(types.CitextOID), expr.OrderOf(types.CitextOID, types.Order{}))
+		return expr.Compared(operand, op, text(string(value)).As(operand.Type), expr.OrderOf(operand.Type, types.Order{}))
 	}
 	return []*expr.Expr{bound(expr.GreaterOrEqual, prefix), bound(expr.Less, builtin.Successor(prefix))}
 }
