@@ -57,6 +57,7 @@ const (
 	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
 	Slots                 // databases have replication slots, and a change stream
 	Vectors               // the extension vector can be installed
+	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
 
 	featureCount
 )
@@ -100,6 +101,7 @@ var formats = [featureCount]Version{
 	EqualKeyLocks:         Version7,
 	Slots:                 Version7,
 	Vectors:               Version7,
+	SmallExtensions:       Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

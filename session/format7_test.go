@@ -79,6 +79,8 @@ func TestNewObjectsWaitForFormat7(t *testing.T) {
 	n := sqltest.StartAt(t, 2, raftlog.Version6).Nodes[0]
 	a := n.Connect()
 	statements := []string{
+		`CREATE EXTENSION moddatetime`,
+		`CREATE EXTENSION tsm_system_rows`,
 		`CREATE OPERATOR FAMILY f USING hash`,
 		`CREATE OPERATOR CLASS c FOR TYPE int USING hash AS OPERATOR 1 =`,
 		`CREATE ACCESS METHOD m TYPE TABLE HANDLER heap_tableam_handler`,

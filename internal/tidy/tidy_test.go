@@ -31,7 +31,7 @@ var order = strings.Fields(`
 	pgsql/extension/earthdistance pgsql/extension/fuzzystrmatch pgsql/extension/hstore pgsql/extension/intarray pgsql/extension/isn
 	pgsql/extension/ltree pgsql/extension/pgcrypto pgsql/extension/statstatements pgsql/extension/tablefunc pgsql/extension/trigram
 	pgsql/extension/unaccent pgsql/extension/uuidossp pgsql/extension/vector
-	pgsql/extension/bundled
+	pgsql/extension/moddatetime pgsql/extension/systemrows pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
 	logical/changes logical/plugins

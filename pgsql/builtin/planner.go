@@ -38,6 +38,7 @@ const NullRowNumber = math.MinInt64
 //	                              inserted it
 //	pg_rival(row)                 false; notes that ON CONFLICT has met the row
 //	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
+//	pg_sample_size(count)         the count, if TABLESAMPLE can take so many rows
 //	pg_row_version(row)           xmin: a number for the content of a row
 //	pg_equal_key(x, type, other)  EqualKey
 //	row_value(fields, value, ...) a row (types.AppendRecord); fields describes them
@@ -81,6 +82,7 @@ func registerPlanner(r *registry) {
 		return types.IntValue(firstXact + int64(crc32.ChecksumIEEE(a[0].Bytes))%(math.MaxUint32-firstXact)), nil
 	})
 	r.support("pg_sample", false, sampled)
+	r.support("pg_sample_size", false, sampleSize)
 	r.support("row_value", false, rowValue)
 	r.support("row_field", true, rowField)
 	r.support(EqualKey, true, equalKey)
@@ -133,6 +135,15 @@ func sampled(_ *Env, a []types.Value) (types.Value, error) {
 		return types.BoolValue(float64(lot) < percent/100*(1<<32)), nil
 	}
 	return types.Value{}, pgerr.New(pgerr.InvalidTablesampleArgument, "sample percentage must be between 0 and 100")
+}
+
+func sampleSize(_ *Env, a []types.Value) (types.Value, error) {
+	if a[0].IsNull() {
+		return a[0], pgerr.New(pgerr.InvalidTablesampleArgument, "TABLESAMPLE parameter cannot be null")
+	} else if a[0].Int64() < 0 {
+		return a[0], pgerr.New(pgerr.InvalidTablesampleArgument, "sample size must not be negative")
+	}
+	return a[0], nil
 }
 
 // ChangedRows has two bits for each rowid, in groups of 64. It may be nil.

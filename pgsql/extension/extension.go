@@ -32,6 +32,10 @@ type Extension struct {
 	Restricted []string
 	// MayBeImmutable are the stable functions that users may declare immutable, since their results are the same on all nodes.
 	MayBeImmutable []string
+	// Triggers are its trigger functions, by their names.
+	Triggers map[string]Trigger
+	// CountsRows are its methods of TABLESAMPLE. Each takes a number of rows.
+	CountsRows []string
 	// Inverted says how GIN and GiST indexes have its values.
 	Inverted []builtin.Inverted
 	// ClassOptions are the options of operator classes, by the names of these.
@@ -42,6 +46,19 @@ type Extension struct {
 	Methods map[string]builtin.AccessMethod
 	// Settings are its configuration parameters.
 	Settings []settings.Parameter
+}
+
+// Trigger is a trigger function that sets one column of the new row. It is asked when a write is planned, and returns the name of
+// that column and an expression for its value.
+type Trigger func(TriggerCall) (column, value string, err error)
+
+// TriggerCall is how a Trigger is fired.
+type TriggerCall struct {
+	Table, Event       string // the event is INSERT, UPDATE or DELETE
+	Before, ForEachRow bool
+	Args               []string
+	// TypeOf returns the type of a column of the table, or 0 if there is none of that name.
+	TypeOf func(column string) types.OID
 }
 
 // added has the extensions by their names. Only the initialization of packages changes it.
@@ -62,3 +79,11 @@ func Add(x *Extension) {
 
 // Named returns the extension of a name, or nil.
 func Named(name string) *Extension { return added[name] }
+
+// TriggerOf returns the trigger function of an extension that has an OID, or nil.
+func TriggerOf(oid uint32) Trigger {
+	if f := builtin.FunctionByOID(types.OID(oid)); f != nil && f.Extension != "" {
+		return added[f.Extension].Triggers[f.Name]
+	}
+	return nil
+}

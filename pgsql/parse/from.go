@@ -185,8 +185,8 @@ func (p *parser) relation() ast.TableExpr {
 	if !p.at(kwTablesample) {
 		return rel
 	}
-	s := &ast.RangeTableSample{At: p.here(), Rel: rel}
 	p.advance()
+	s := &ast.RangeTableSample{At: p.here(), Rel: rel}
 	s.Method = p.funcName()
 	s.Args = p.parenExprs()
 	if p.accept(kwRepeatable) {

@@ -8,6 +8,7 @@ import (
 
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/ddl"
 	"polyreme/pgsql/plan/tree"
@@ -262,9 +263,22 @@ func (c *changing) triggers(sets func(*catalog.Column) bool) {
 				continue
 			}
 			planned.Assigns = c.overRow([]*catalog.Column{vector}, func(*catalog.Column) string { return text })
+		} else if own := extension.TriggerOf(t.Function); own != nil {
+			planned.Assigns = c.assignedBy(own, t)
 		}
 		c.Triggers = append(c.Triggers, planned)
 	}
+}
+
+// assignedBy plans what a trigger does whose function an extension has brought.
+func (c *changing) assignedBy(function extension.Trigger, t *catalog.Trigger) *Formula {
+	events := map[catalog.TriggerType]string{catalog.OnInsert: "INSERT", catalog.OnUpdate: "UPDATE", catalog.OnDelete: "DELETE"}
+	name, value, err := function(extension.TriggerCall{
+		Table: c.Relation.Name, Event: events[c.Event], Before: t.Type.Has(catalog.Before), ForEachRow: t.Type.Has(catalog.ForEachRow), Args: t.Args,
+		TypeOf: func(name string) types.OID { return cmp.Or(c.Relation.Column(name), &catalog.Column{}).Type },
+	})
+	c.names.Check(-1, err)
+	return c.overRow([]*catalog.Column{c.Relation.Column(name)}, func(*catalog.Column) string { return value })
 }
 
 // conflict plans ON CONFLICT: an UPDATE of the row that has the key of the new one.

@@ -11,6 +11,7 @@ const (
 	TransactionResolutionUnknown                   = "08007"
 	ProtocolViolation                              = "08P01"
 	FeatureNotSupported                            = "0A000"
+	TriggeredActionException                       = "09000"
 	CardinalityViolation                           = "21000"
 	DataException                                  = "22000"
 	StringDataLengthMismatch                       = "22026"

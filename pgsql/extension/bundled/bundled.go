@@ -14,8 +14,10 @@ import (
 	"polyreme/pgsql/extension/intarray"
 	"polyreme/pgsql/extension/isn"
 	"polyreme/pgsql/extension/ltree"
+	"polyreme/pgsql/extension/moddatetime"
 	"polyreme/pgsql/extension/pgcrypto"
 	"polyreme/pgsql/extension/statstatements"
+	"polyreme/pgsql/extension/systemrows"
 	"polyreme/pgsql/extension/tablefunc"
 	"polyreme/pgsql/extension/trigram"
 	"polyreme/pgsql/extension/unaccent"
@@ -36,8 +38,10 @@ var all = []*extension.Extension{
 	intarray.Extension,
 	isn.Extension,
 	ltree.Extension,
+	moddatetime.Extension,
 	pgcrypto.Extension,
 	statstatements.Extension,
+	systemrows.Extension,
 	tablefunc.Extension,
 	trigram.Extension,
 	unaccent.Extension,

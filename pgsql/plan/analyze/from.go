@@ -8,6 +8,7 @@ import (
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/deparse"
@@ -115,15 +116,20 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 	return nil, nil
 }
 
-// sample analyzes TABLESAMPLE. Both methods take each row by itself.
+// sample analyzes TABLESAMPLE. Both built-in methods take each row by itself.
 func (c *selection) sample(r *tree.Entry, t *ast.RangeTableSample) []tree.Expr {
+	r.CountsRows = c.countsRows(t.Method)
 	switch method := t.Method[len(t.Method)-1]; {
 	case r.Relation == nil || !r.Relation.Stored():
 		c.failf(t.Rel.Pos(), pgerr.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
-	case method != "system" && method != "bernoulli":
+	case method != "system" && method != "bernoulli" && !r.CountsRows:
 		c.failf(t.Pos(), pgerr.UndefinedObject, "tablesample method %s does not exist", method)
 	case len(t.Args) != 1:
 		c.failf(t.Pos(), pgerr.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(t.Args))
+	case r.CountsRows && t.Repeatable != nil:
+		c.failf(t.Pos(), pgerr.FeatureNotSupported, "tablesample method %s does not support REPEATABLE", method)
+	case r.CountsRows:
+		return []tree.Expr{c.coerceCommon(c.ExprIn(c.s, t.Args[0], inFromFunction), types.Int8OID, "TABLESAMPLE"), c.callNamed("random", nil, -1)}
 	}
 	number := func(e ast.Expr) tree.Expr {
 		return c.coerceCommon(c.ExprIn(c.s, e, inFromFunction), types.Float8OID, "TABLESAMPLE")
@@ -132,6 +138,13 @@ func (c *selection) sample(r *tree.Entry, t *ast.RangeTableSample) []tree.Expr {
 		return []tree.Expr{number(t.Args[0]), c.callNamed("random", nil, -1)}
 	}
 	return []tree.Expr{number(t.Args[0]), number(t.Repeatable)}
+}
+
+// countsRows tells whether a method of TABLESAMPLE is one of an installed extension. These take a number of rows.
+func (c *selection) countsRows(method []string) bool {
+	return slices.ContainsFunc(c.names.Catalog.Extensions(), func(x *catalog.Extension) bool {
+		return slices.Contains(extension.Named(x.Name).CountsRows, method[len(method)-1])
+	})
 }
 
 // ItemOf is the name that an entry brings into its scope.

@@ -115,6 +115,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 		d.sooner(at, func() {
 			d.needing(name, catalog.Named{Class: catalog.PgProcOID, OID: uint32(f.OID)})
 			d.users(name, func(text string) bool { return slices.Contains(catalog.UsedFunctions(text), uint32(f.OID)) })
+			d.triggerUsers(name, func(t *catalog.Trigger) bool { return t.Function == uint32(f.OID) })
 		})
 	}
 	for _, t := range slices.Backward(d.names.Catalog.Types()) {

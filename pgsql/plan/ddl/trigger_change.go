@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -148,7 +149,7 @@ func (p triggerChange) function(name []string) uint32 {
 	}
 	oid := uint32(c.Fn.OID)
 	switch {
-	case c.Fn.Called():
+	case c.Fn.Called(), extension.TriggerOf(oid) != nil:
 		p.names.UseFunction(p.names.Catalog.Function(oid))
 	case oid != catalog.SuppressRedundantUpdates && oid != catalog.TSVectorUpdate && oid != catalog.TSVectorUpdateColumn:
 		p.fail(-1, pgerr.Unsupported("trigger function %s is not supported", c.Fn.Name).WithHint("Write it in PL/pgSQL."))

@@ -135,6 +135,8 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 	}
 	if r.Sample == nil {
 		return rows
+	} else if r.CountsRows {
+		return p.drawnRows(rows, p.bind(r.Sample[0]), p.bind(r.Sample[1]))
 	}
 	arguments, columns := p.inSlots(&oneRow{}, p.bindAll(r.Sample))
 	drawn := call("pg_sample", types.BoolOID, expr.ColumnAt(e.rowid, types.Int8OID), columns[0], columns[1])
@@ -142,6 +144,15 @@ func (p *planner) bindTable(r *tree.Entry) (rows relation) {
 		drawn = p.withSource(drawn, words([]string{"TABLESAMPLE " + r.Method + " (", ")"}, nil), columns[0])
 	}
 	return newJoin(exec.InnerJoin, arguments, rows, []*expr.Expr{drawn})
+}
+
+// drawnRows returns so many of some rows: those for which a random lot is least.
+func (p *planner) drawnRows(rows relation, count, lot *expr.Expr) relation {
+	rows, lots := p.inSlots(rows, []*expr.Expr{lot})
+	rows = newSorted(rows, []sortKey{{x: lots[0], order: expr.OrderOf(lot.Type, types.Order{})}})
+	r := &limit{properties: above(rows), input: rows, count: call("pg_sample_size", types.Int8OID, count), bound: p.newSlot()}
+	r.computes(r.count)
+	return r
 }
 
 // bindMember returns the rows of one table of an entry, in some slots.

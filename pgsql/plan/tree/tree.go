@@ -503,6 +503,7 @@ type Visibility struct {
 	Sample     []Expr // TABLESAMPLE: the percentage and the seed
 	Method     string // as it was written
 	Repeatable bool   // the seed was written, too
+	CountsRows bool   // the method takes a number of rows in the place of the percentage
 	Access     *Access
 	Filter     Expr // of a table: its policies; nil for all rows
 }
