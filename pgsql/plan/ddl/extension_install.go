@@ -3,6 +3,7 @@ package ddl
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
@@ -98,11 +99,18 @@ func (d *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f
 	x.Views = append(x.Views, r.OID)
 }
 
+// writtenInC are the beginnings of the names of well-known extensions that stay out.
+var writtenInC = []string{"postgis", "pgrouting", "timescaledb", "citus", "vectorscale", "vchord", "pg_search", "plpython", "plperl", "pltcl", "plv8"}
+
 // errUnavailable is the error of an extension that is not in the program.
 func errUnavailable(name string) *pgerr.Error {
 	e := pgerr.New(pgerr.FeatureNotSupported, "extension \"%s\" is not available", name)
 	if name == "postgres_fdw" || name == "file_fdw" {
 		return e.WithHint("A node connects to no other server and reads no files for a query. Load the rows with COPY … FROM STDIN.")
+	}
+	if slices.ContainsFunc(writtenInC, func(family string) bool { return strings.HasPrefix(name, family) }) {
+		return e.WithDetail("It is code in C, which a node cannot load: all nodes must compute the same from the log.").
+			WithHint("pg_available_extensions lists the extensions that are built in. Data that needs this one has to stay in PostgreSQL.")
 	}
 	return e.
 		WithDetail("Could not open extension control file \"/usr/share/postgresql/15/extension/%s.control\": No such file or directory.", name).
