@@ -138,6 +138,7 @@ pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL
 	scripts/with-postgres.sh go test -count=1 -skip '^TestWorkloadsWhileLeadersDie$$' ./integration/isolation ./integration/workloads
 	scripts/with-postgres.sh go test -count=1 -skip '^Test(Transcripts|Schedules)$$' ./session
 	scripts/with-postgres.sh go test -count=1 ./pgsql/types ./pgsql/builtin ./pgsql/plan
+	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -run '^TestExtensions$$' ./pgsql/syscat
 
 # Both servers work in memory: what is compared does not depend on the disk.
 regress: setup build ## PostgreSQL's regression suite on both (FILE=int4,text REWRITE=1)
@@ -177,7 +178,7 @@ bench-collations: build ## sorting and indexing a million words beside PostgreSQ
 	WAL_LEVEL=replica scripts/with-postgres.sh scripts/bench-collations.sh
 
 bench-vectors: build ## vector search beside pgvector's HNSW (ROWS="100000 1000000" DIMS=768)
-	PG_BIN=$$(scripts/postgres-bin.sh 18) scripts/with-postgres.sh scripts/bench-vectors.sh
+	PG_VERSION=18 scripts/with-postgres.sh scripts/bench-vectors.sh
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...

@@ -28,12 +28,16 @@ func TestDump(t *testing.T) {
 		script, schema string
 		more           []string
 	}{
+		{"18_vector_tables", "vector_tables", []string{"--extension", "*"}},
 		{"app_shop", "tr_shop", nil},
 		{"functions_in_definitions_describe", "described_definitions", nil},
 		{"rules", "ruled", nil},
 		{"user_objects", "own", nil},
 		{"extension_tables", "ext_tables", []string{"--extension", "*"}},
 	} {
+		if isLater(c.script) && golden.Oracle() != "" {
+			continue // pg_dump 15 dumps no later server
+		}
 		t.Run(c.script, func(t *testing.T) { dumpAndRestore(t, target, c.script, c.schema, c.more) })
 	}
 }
@@ -78,7 +82,9 @@ func dumpAndRestore(t *testing.T, target, name, schema string, more []string) {
 	psql(t, target, script)
 	t.Cleanup(func() { psql(t, target, []byte("SET client_min_messages = warning; DROP SCHEMA "+schema+" CASCADE;")) })
 
-	golden.Transcript(t, "testdata/"+name+"_dump", dump(t, target, schema, append(more, "--schema-only")...))
+	if !isLater(name) {
+		golden.Transcript(t, "testdata/"+name+"_dump", dump(t, target, schema, append(more, "--schema-only")...))
+	}
 
 	whole := dump(t, target, schema, more...)
 	psql(t, target, []byte("SET client_min_messages = warning; DROP SCHEMA "+schema+" CASCADE;"))

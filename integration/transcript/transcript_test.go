@@ -20,6 +20,7 @@ func TestTranscripts(t *testing.T) {
 	if target == "" {
 		target = harness.Start(t, 1).Nodes[0].DSN()
 	}
+	oracleIsLater := golden.Oracle() != "" && !strings.HasPrefix(golden.Connect(t).ParameterStatus("server_version"), "15.")
 	owner := harness.As(t, target, sqltest.Owner)
 	for _, script := range scripts {
 		name := strings.TrimSuffix(script, ".sql")
@@ -29,6 +30,8 @@ func TestTranscripts(t *testing.T) {
 		}
 		if golden.Oracle() == "" && !sqltest.Describes(string(text)) {
 			continue // package session's tests run it, without psql
+		} else if golden.Oracle() != "" && isLater(name) != oracleIsLater {
+			continue // the other version of PostgreSQL writes its answers
 		}
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			golden.Transcript(t, name, run(t, target, script))
@@ -38,6 +41,9 @@ func TestTranscripts(t *testing.T) {
 		})
 	}
 }
+
+// isLater tells whether PostgreSQL 18 writes the answers to a script, and not PostgreSQL 15.
+func isLater(script string) bool { return strings.HasPrefix(filepath.Base(script), "18_") }
 
 // run runs a script and returns what psql printed, statements included.
 func run(t *testing.T, dsn, script string) string {
