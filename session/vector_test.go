@@ -115,6 +115,24 @@ func TestVectorFiltersLoseNoRows(t *testing.T) {
 	})
 }
 
+// TestVectorOrderIsStrict: however many rows are taken, none comes after one that is further away. Under a join that needs strict_order.
+func TestVectorOrderIsStrict(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, source := sqltest.Start(t, 1).Nodes[0].Connect(), embeddings.New(5, 200, 0)
+		loadVectors(t, c, source, 200, 1500, "CREATE INDEX ON items USING hnsw (v vector_l2_ops)")
+		sqltest.Expect(t, c, `CREATE TABLE wanted (id int PRIMARY KEY); INSERT INTO wanted SELECT id FROM items WHERE id % 2 = 0;
+			SET enable_seqscan = off; SET enable_sort = off; SET hnsw.iterative_scan = strict_order`, "")
+		for range 5 {
+			distances := "SELECT v <-> '" + embeddings.Text(source.Next()) + "' FROM items "
+			for _, rest := range []string{"ORDER BY 1 LIMIT 300", "ORDER BY 1 LIMIT NULL", "JOIN wanted ON wanted.id = items.id + 0 ORDER BY 1 LIMIT 300"} {
+				byIndex(t, c, distances+rest)
+				sqltest.Expect(t, c, "SELECT count(*) FROM (SELECT d < lag(d) OVER () AS late FROM ("+distances+rest+") n(d)) l WHERE late", "0")
+			}
+		}
+	})
+}
+
 // TestVectorPlans: a selective filter takes its own index, and a query that cannot do with an approximate order gets an exact one.
 func TestVectorPlans(t *testing.T) {
 	t.Parallel()

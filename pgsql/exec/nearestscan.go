@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"polyreme/pgsql/builtin/nearest"
@@ -16,14 +17,14 @@ import (
 // A row whose bound was too great may miss its batch, and comes in a later one.
 type NearestScan struct {
 	Scan
-	Index   *storage.Tree
-	Class   *nearest.Class
-	Options nearest.Options
-	Joined  bool // nearest.Search.Joined
+	Index    *storage.Tree
+	Class    *nearest.Class
+	Options  nearest.Options
+	Filtered bool // nearest.Search.Filtered
 	// Value is what is searched for. Distance computes how far a row is from that, by the Early and the Measured columns.
 	Value, Distance expr.Eval
 	Measured        []storage.Column
-	// Bound is the slot in which a Limit tells how many rows it wants, or 0.
+	// Bound is the slot in which a Limit tells how many rows it wants, or 0 for all.
 	Bound expr.Slot
 }
 
@@ -87,7 +88,7 @@ func (it *nearestScan) begin() {
 	}
 	it.bound, it.after, it.selects = nil, nil, candidatesFirst
 	if value := *it.Value(&it.r.Frame); !value.IsNull() {
-		it.bound = it.Class.Bound(value, nearest.Search{Options: it.Options, Joined: it.Joined, Setting: it.setting})
+		it.bound = it.Class.Bound(value, nearest.Search{Options: it.Options, Filtered: it.Filtered, Setting: it.setting})
 	}
 	it.selectCandidates()
 }
@@ -101,7 +102,8 @@ func (it *nearestScan) setting(name string) (value string) {
 
 // rankBatch finds the next rows, and reports whether there are any.
 func (it *nearestScan) rankBatch() bool {
-	wanted := int(min(max(it.r.Slots[it.Bound].Int64(), int64(it.given), 1), rankedRowsMax))
+	limit := cmp.Or(it.r.Slots[it.Bound].Int64(), rankedRowsMax)
+	wanted := int(min(max(limit, int64(it.given)), rankedRowsMax))
 	for len(it.batch) < wanted {
 		if len(it.candidates) == 0 && it.after != nil {
 			it.selects = max(min(it.selects*candidatesFactor, int(it.r.Env.SpillSpace().SortBytes/candidateBytes)), candidatesFirst)

@@ -37,9 +37,9 @@ type Search struct {
 	Options Options
 	// Setting returns the value that a parameter has in the session.
 	Setting func(name string) string
-	// Joined tells that a join may leave out rows of the scan. More rows than the LIMIT may then be asked for, and a row whose
-	// bound was too great comes after some that are further away.
-	Joined bool
+	// Filtered tells that a join or a later condition may leave out rows of the scan. More rows than the LIMIT may then be asked
+	// for, and a row whose bound was too great comes after some that are further away.
+	Filtered bool
 }
 
 // Options are those of an index, each as name=value.

@@ -35,7 +35,7 @@ func number(s nearest.Search, setting string) float64 {
 
 func hnsw() builtin.AccessMethod {
 	margin := func(s nearest.Search) float64 {
-		if s.Joined && s.Setting("hnsw.iterative_scan") == "strict_order" {
+		if s.Filtered && s.Setting("hnsw.iterative_scan") == "strict_order" {
 			return sureMargin
 		}
 		return marginFor(number(s, "hnsw.ef_search") / 40)

@@ -27,16 +27,16 @@ func underLimit(order []sortKey, req request) []sortKey {
 	}
 	order = slices.Clone(order)
 	if order[0].limit = req.bound; len(req.order) > 0 {
-		order[0].limit, order[0].joined = req.order[0].limit, req.order[0].joined
+		order[0].limit, order[0].filtered = req.order[0].limit, req.order[0].filtered
 	}
 	return order
 }
 
-// inJoin returns an order for a relation whose rows a join may leave out.
-func inJoin(order []sortKey) []sortKey {
+// filteredAbove returns an order for a relation whose rows a join or a condition above it may leave out.
+func filteredAbove(order []sortKey) []sortKey {
 	if len(order) > 0 && order[0].limit != expr.Discard {
 		order = slices.Clone(order)
-		order[0].joined = true
+		order[0].filtered = true
 	}
 	return order
 }
@@ -120,7 +120,7 @@ func (c *scanCosting) nearestPath(ix *index, key sortKey, value *expr.Expr) *pat
 		need = need.Union(reads)
 		s.node = &exec.NearestScan{
 			Scan: c.reading(s, c.quals, need), Measured: c.stored(reads.Without(c.early(c.quals, need))),
-			Index: ix.tree, Class: class, Options: ix.def.Options, Joined: key.joined, Bound: key.limit,
+			Index: ix.tree, Class: class, Options: ix.def.Options, Filtered: key.filtered, Bound: key.limit,
 			Value: s.eval(value), Distance: s.eval(key.x),
 		}
 		c.showSearch(s, ix, nil)

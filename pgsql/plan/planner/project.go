@@ -91,6 +91,7 @@ func (r *project) plan(p *planner, req request) *path {
 	}
 	if rest != nil {
 		below.rows, below.bound = below.rows/p.selectivity(rest, r.outputs), expr.Discard
+		below.order = filteredAbove(below.order)
 	}
 	if len(below.order) == 0 && len(req.order) > 0 { // all rows go into a sort
 		below.rows, below.bound = 0, expr.Discard

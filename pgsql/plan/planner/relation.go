@@ -78,10 +78,10 @@ type sortKey struct {
 	desc, nullsFirst bool
 	// loose tells that equal values only have to follow each other, in any order.
 	loose bool
-	// limit is the slot of the Limit that wants only the first rows in this order, or Discard. joined tells that a join is between
-	// the two. Both are for nearestscan.go.
-	limit  expr.Slot
-	joined bool
+	// limit is the slot of the Limit that wants only the first rows in this order, or Discard. filtered tells that rows may be
+	// left out on their way there. Both are for nearestscan.go.
+	limit    expr.Slot
+	filtered bool
 }
 
 // path is one way to get the rows of a relation, with its estimates for one run.
@@ -172,6 +172,7 @@ func (p *planner) passDown(r, input relation, req request, passes func(*expr.Exp
 	var rest []*expr.Expr
 	if req.quals, rest = split(req.quals, passes); rest != nil {
 		req.rows, req.bound = req.rows/p.selectivity(rest, r.props().outputs), expr.Discard
+		req.order = filteredAbove(req.order)
 	}
 	return p.filtered(finish(p.best(input, req)), rest, r.props().outputs)
 }
