@@ -56,6 +56,7 @@ const (
 	RowRanges             // a large statement locks ranges of rows
 	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
 	Slots                 // databases have replication slots, and a change stream
+	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
 
@@ -100,6 +101,7 @@ var formats = [featureCount]Version{
 	RowRanges:             Version7,
 	EqualKeyLocks:         Version7,
 	Slots:                 Version7,
+	PatternBrackets:       Version7,
 	Vectors:               Version7,
 	SmallExtensions:       Version7,
 }

@@ -99,3 +99,17 @@ func TestNewObjectsWaitForFormat7(t *testing.T) {
 		sqltest.Expect(t, a, sql, "")
 	}
 }
+
+// Nodes of format 6 must come to the same results while they apply a write.
+func TestPatternsWaitForFormat7(t *testing.T) {
+	t.Parallel()
+	n := sqltest.StartAt(t, 2, raftlog.Version6).Nodes[0]
+	a := n.Connect()
+	const brace, nested = `INSERT INTO t VALUES ('{') RETURNING v ~ '^{'`, `INSERT INTO t VALUES ('.') RETURNING v SIMILAR TO '[[:alpha:]_]'`
+	sqltest.Expect(t, a, "CREATE TABLE t (v text)", "")
+	sqltest.Expect(t, a, brace, "ERROR 2201B")
+	sqltest.Expect(t, a, nested, "t")
+	raiseFormat(t, n)
+	sqltest.Expect(t, a, brace, "t")
+	sqltest.Expect(t, a, nested, "f")
+}

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 func registerLike(r *registry) {
@@ -190,7 +191,7 @@ func similarEscape(e *Env, pattern, escape []byte) (types.Value, error) {
 	if utf8.RuneCount(escape) > 1 {
 		return types.Value{}, invalidEscape()
 	}
-	w := similarWriter{out: append(slices.Grow(e.buffer(), len(pattern)), "^(?:"...)}
+	w := similarWriter{out: append(slices.Grow(e.buffer(), len(pattern)), "^(?:"...), nests: e.Format.Has(raftlog.PatternBrackets)}
 	meaning := `[%_(\.^$` + string(escape)
 	for len(pattern) > 0 {
 		if !w.afterEscape && w.brackets == 0 { // most characters stand for themselves
@@ -224,6 +225,7 @@ func similarEscape(e *Env, pattern, escape []byte) (types.Value, error) {
 type similarWriter struct {
 	out         []byte
 	afterEscape bool
+	nests       bool // brackets do
 	brackets    int  // that are open
 	listed      bool // the outermost has a member already, so that ] closes it
 	quotes      int
@@ -271,9 +273,9 @@ func (w *similarWriter) member(c []byte) {
 	switch {
 	case c[0] == '\\':
 		w.out = append(w.out, '\\')
-	case c[0] == '[':
+	case c[0] == '[' && w.nests:
 		w.brackets++
-	case c[0] == ']' && w.listed:
+	case c[0] == ']' && (w.listed || !w.nests):
 		w.brackets--
 	}
 	w.out, w.listed = append(w.out, c...), w.listed || !negates

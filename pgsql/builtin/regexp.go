@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // PostgreSQL's advanced regular expressions are translated to Go's RE2 syntax.
@@ -29,6 +30,7 @@ type regexpFlags struct {
 	literal     bool
 	basic       bool
 	unicode     bool // allScripts
+	onlyBounds  bool // { always begins a bound, as before raftlog.PatternBrackets
 }
 
 // regexpCacheMax bounds the compiled expressions kept on a connection.
@@ -123,7 +125,7 @@ func (e *Env) regexp(pattern []byte, flags regexpFlags) (*expression, error) {
 const regexpWork = 64
 
 func (e *Env) compiled(pattern []byte, flags regexpFlags) (*expression, error) {
-	flags.global = false
+	flags.global, flags.onlyBounds = false, !e.Format.Has(raftlog.PatternBrackets)
 	if re := e.regexps.entries[regexpKey{string(pattern), flags}]; re != nil {
 		return re, nil
 	}
@@ -320,6 +322,8 @@ func (t *translator) step() error {
 	case '{':
 		if len(t.in) > 1 && t.in[1] >= '0' && t.in[1] <= '9' {
 			return t.bound()
+		} else if t.flags.onlyBounds {
+			return invalidRegexp("quantifier operand invalid")
 		}
 		t.emit(`\{`, 1, false)
 	case '(':
