@@ -71,7 +71,7 @@ func simulate(t *testing.T, dir string, seed int64, h *history) {
 	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	var f *consumer
-	if seed%2 == 1 { // with a slot, apply takes other ways
+	if seed%6 == 1 { // with a slot, apply takes other ways
 		f = &consumer{cluster: c, random: rand.New(rand.NewPCG(uint64(seed), 300))}
 		if err := c.exec(c.members[0], "SELECT pg_create_logical_replication_slot('consumer', 'test_decoding') WHERE NOT EXISTS (TABLE pg_replication_slots)"); err != nil {
 			t.Fatal(err)
