@@ -59,6 +59,7 @@ const (
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
+	LaterDialect          // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
 
 	featureCount
 )
@@ -104,6 +105,7 @@ var formats = [featureCount]Version{
 	PatternBrackets:       Version7,
 	Vectors:               Version7,
 	SmallExtensions:       Version7,
+	LaterDialect:          Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster

@@ -10,6 +10,7 @@ import (
 
 // tablesRead are the tables that templates read.
 const tablesRead = "CREATE TABLE pg_class(oid INTEGER PRIMARY KEY, relname, relnamespace, relkind, relpersistence, relreplident);" +
+	"CREATE TABLE pg_type(oid INTEGER PRIMARY KEY, typbasetype);" +
 	"CREATE TABLE pg_description(objoid, classoid, objsubid, description);" +
 	"CREATE TABLE pg_shdescription(objoid, classoid, description);" +
 	"CREATE TABLE pg_index(indexrelid INTEGER PRIMARY KEY, indkey, indrelid, indimmediate, indisprimary, indisreplident);" +

@@ -34,6 +34,8 @@ type Env struct {
 	Clock func() int64
 	// Seeded is what setseed() begins in a session. Without one it holds until the next Begin.
 	Seeded *Seeded
+	// LastUUID is the time in the session's last result of uuidv7(). Without a session the results ascend until the next Begin.
+	LastUUID *UUIDTime
 
 	// Sequences, Catalog, Session, Notifier and Transactions may be nil: functions
 	// that need them answer 0A000 then.
@@ -58,6 +60,7 @@ type Env struct {
 	names    types.Env    // the functions by which types look up names in Catalog, made once
 	seed     [16]byte
 	random   *rand.ChaCha8
+	lastUUID UUIDTime // in the place of LastUUID
 	scratch  []byte
 	searched []types.Value // the statement's last search, with its index, if that has named all rows (format6_inverted.go)
 	regexps  regexpCache
@@ -104,7 +107,9 @@ func (e *Env) SetTypes(t types.Env) {
 	e.Types.Meter, e.ownTextConfig = e.meter, foundTextConfig{}
 	if e.names.RegIn == nil {
 		e.names = types.Env{RegIn: e.regIn, RegOut: e.regOut, Enum: e.enum, Fields: e.fields}
+		e.names.OldInput = func() bool { return !e.Format.Has(raftlog.LaterDialect) }
 	}
+	e.Types.OldInput = e.names.OldInput
 	e.Types.RegIn, e.Types.RegOut, e.Types.Enum, e.Types.Fields = e.names.RegIn, e.names.RegOut, e.names.Enum, e.names.Fields
 }
 
@@ -113,7 +118,7 @@ func (e *Env) SetTypes(t types.Env) {
 func (e *Env) Begin(transactionTime int64, seed [16]byte) {
 	e.Types.TransactionTime = transactionTime
 	e.StatementTime = transactionTime
-	e.seed = seed
+	e.seed, e.lastUUID = seed, 0
 	e.random, e.searched, e.ownTextConfig = nil, nil, foundTextConfig{}
 }
 

@@ -48,6 +48,10 @@ type Function struct {
 	// Effects is what a call does and asks besides computing its value.
 	Effects effect.Set
 
+	// Later tells that PostgreSQL 16 or a later one has added the function. pg_proc does not list it, and it gives way to any other
+	// function that takes a call (docs/decisions/0102).
+	Later bool
+
 	scalar Scalar
 	since  *raftlog.Feature // that has brought it, if the last release lacks it
 }
@@ -57,7 +61,7 @@ func (f *Function) Implemented() bool { return f.SQL != "" }
 
 // AwaitsUpgrade tells whether some nodes may lack f while a format is in force. No call of it may reach the log or the catalog then.
 func (f *Function) AwaitsUpgrade(format raftlog.Version) bool {
-	return f.since != nil && format.Writable() && !format.Has(*f.since)
+	return format.Writable() && (f.since != nil && !format.Has(*f.since) || f.Later && !format.Has(raftlog.LaterDialect))
 }
 
 // Signature returns name(type, type), as PostgreSQL's messages write it.
@@ -83,6 +87,15 @@ func (f *Function) Try(settings *types.Env, args []types.Value) types.Value {
 		return v
 	}
 	return types.Value{}
+}
+
+// Call computes a call of a strict function that Go implements. The result has memory of its own.
+func (f *Function) Call(e *Env, args []types.Value) (types.Value, error) {
+	if anyNull(args) {
+		return types.Value{}, nil
+	}
+	v, err := f.scalar(e, args)
+	return v.Clone(), err
 }
 
 func anyNull(args []types.Value) bool {

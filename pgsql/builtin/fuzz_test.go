@@ -69,7 +69,7 @@ func FuzzText(f *testing.F) {
 		if types.ValidateJSON([]byte(x)) == nil {
 			env.jsonContains([]byte(x), []byte(x), true)
 			env.appendPretty(nil, []byte(x), 0)
-			stripped, _ := env.appendStripped(nil, []byte(x))
+			stripped, _ := env.appendStripped(nil, []byte(x), false)
 			if _, err := types.CanonicalJSON(stripped, nil); err != nil && pgerr.Code(err) == "" {
 				t.Errorf("stripped %q: %v", x, err)
 			}

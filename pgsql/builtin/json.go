@@ -265,8 +265,8 @@ func (e *Env) canonical(text []byte) (types.Value, error) {
 }
 
 // appendStripped writes text without blanks between its parts, leaving out the members
-// of objects that are null. Each level reads what is inside again.
-func (e *Env) appendStripped(dst, text []byte) ([]byte, error) {
+// of objects that are null, and with inArrays such elements of arrays. Each level reads what is inside again.
+func (e *Env) appendStripped(dst, text []byte, inArrays bool) ([]byte, error) {
 	if err := e.meter.Charge(len(text)); err != nil {
 		return nil, err
 	}
@@ -277,7 +277,7 @@ func (e *Env) appendStripped(dst, text []byte) ([]byte, error) {
 	dst = append(dst, kind)
 	first := true
 	for it := types.IterJSON(text); it.Next(); {
-		if kind == '{' && types.JSONKind(it.Value) == 'z' {
+		if (kind == '{' || inArrays) && types.JSONKind(it.Value) == 'z' {
 			continue
 		}
 		if !first {
@@ -288,7 +288,7 @@ func (e *Env) appendStripped(dst, text []byte) ([]byte, error) {
 			dst = append(append(dst, it.Key...), ':')
 		}
 		var err error
-		if dst, err = e.appendStripped(dst, it.Value); err != nil {
+		if dst, err = e.appendStripped(dst, it.Value, inArrays); err != nil {
 			return nil, err
 		}
 	}

@@ -16,7 +16,8 @@ import (
 // pathRun is the evaluation of a path.
 type pathRun struct {
 	env     *Env
-	vars    []byte // an object
+	vars    []byte       // an object
+	passed  *jsonPassing // in the place of vars, or nil
 	root    []byte
 	current []byte // @
 	size    int    // of the array whose subscript is evaluated; -1 outside of one
@@ -115,14 +116,7 @@ func (r *pathRun) item(x *types.PathItem, v []byte, to *found, unwrap bool) (boo
 	case types.PathPlus, types.PathMinus:
 		return r.sign(x, v, to)
 	case types.PathVariable:
-		if r.vars == nil { // the operators have none: any is null
-			return r.next(x, []byte("null"), to)
-		}
-		value, ok := types.JSONKey(r.vars, x.Text)
-		if !ok {
-			return false, pgerr.New(pgerr.UndefinedObject, "could not find jsonpath variable \"%s\"", x.Text)
-		}
-		return r.over(pathBase{r.vars, 1}, func() (bool, error) { return r.next(x, value, to) })
+		return r.variable(x, to)
 	case types.PathNull, types.PathTrue, types.PathFalse:
 		return r.next(x, []byte(x.Op.String()), to)
 	case types.PathString:
@@ -135,14 +129,29 @@ func (r *pathRun) item(x *types.PathItem, v []byte, to *found, unwrap bool) (boo
 	return r.method(x, v, kind, to)
 }
 
+func (r *pathRun) variable(x *types.PathItem, to *found) (bool, error) {
+	value, ok := types.JSONKey(r.vars, x.Text)
+	base := pathBase{r.vars, 1}
+	if r.passed != nil {
+		value, ok = r.passed.find(x.Text)
+		base.of = value
+	} else if r.vars == nil { // the operators have none: any is null
+		return r.next(x, []byte("null"), to)
+	}
+	if !ok {
+		return false, pgerr.New(pgerr.UndefinedObject, "could not find jsonpath variable \"%s\"", x.Text)
+	}
+	return r.over(base, func() (bool, error) { return r.next(x, value, to) })
+}
+
 // unwraps tells whether an item is applied to the elements of an array in its place.
 func unwraps(op types.PathOp) bool {
 	switch op {
 	case types.PathKey, types.PathAnyKey, types.PathFilter, types.PathAbs, types.PathFloor, types.PathCeiling, types.PathDouble,
-		types.PathKeyValue, types.PathDatetime:
+		types.PathKeyValue:
 		return true
 	}
-	return false
+	return op >= types.PathDatetime
 }
 
 // next gives a value of x to the item after it, or to who has asked.
@@ -543,8 +552,15 @@ func (r *pathRun) method(x *types.PathItem, v []byte, kind byte, to *found) (boo
 		return r.keyValue(x, v, kind, to)
 	case types.PathDouble:
 		return r.double(x, v, kind, to)
-	case types.PathDatetime:
+	}
+	if x.Op.MakesMoment() {
 		return r.datetime(x, v, kind, to)
+	} else if x.Op >= types.PathBigint {
+		converted, err := convertItem(x, v, kind)
+		if err != nil {
+			return false, err
+		}
+		return r.next(x, converted, to)
 	}
 	n, ok := number([][]byte{v})
 	if !ok {
@@ -589,22 +605,16 @@ func (r *pathRun) double(x *types.PathItem, v []byte, kind byte, to *found) (boo
 
 // CheckPatterns compiles the regular expressions of a jsonpath, which its type only keeps.
 func CheckPatterns(path types.Value) error {
-	p, err := types.ParsePath(path.Bytes)
+	p, err := types.ParsePath(path.Bytes, nil)
 	if err != nil {
 		return err
 	}
-	for items := []*types.PathItem{p.First}; len(items) > 0 && err == nil; items = items[1:] {
-		x := items[0]
-		if x == nil {
-			continue
-		}
-		items = append(items, x.Left, x.Right, x.Next)
-		for _, r := range x.Ranges {
-			items = append(items, r.From, r.To)
-		}
+	for x := range p.Items {
 		if x.Op == types.PathLikeRegex && len(x.Text) <= regexpSizeMax {
-			_, err = compileRegexp(string(x.Text), pathRegexpFlags(x.Flags))
+			if _, err := compileRegexp(string(x.Text), pathRegexpFlags(x.Flags)); err != nil {
+				return err
+			}
 		}
 	}
-	return err
+	return nil
 }

@@ -63,7 +63,7 @@ func (ask pathAsker) begin(e *Env, a []types.Value) (r *pathRun, p *types.Path, 
 	if err := e.meter.Charge(pathWork * len(a[1].Bytes)); err != nil {
 		return nil, nil, false, err
 	}
-	p, err = template(&e.paths, a[1].Bytes, func(text string) (*types.Path, error) { return types.ParsePath([]byte(text)) })
+	p, err = template(&e.paths, a[1].Bytes, func(text string) (*types.Path, error) { return types.ParsePath([]byte(text), &e.Types) })
 	if err != nil {
 		return nil, nil, false, err
 	}

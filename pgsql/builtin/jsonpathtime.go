@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 
 	"polyreme/pgsql/types"
@@ -61,15 +62,19 @@ var isoFormats = sync.OnceValue(func() (all []*types.StandardFormat) {
 
 const invalidDatetimeArgument = "22031"
 
-// datetime is .datetime().
+// datetime is .datetime(), or one of the methods that give a date or a time of one type.
 func (r *pathRun) datetime(x *types.PathItem, v []byte, kind byte, to *found) (bool, error) {
 	if !r.env.Format.Has(raftlog.JSONPathDatetime) {
 		return false, pgerr.Unsupported("jsonpath item method .datetime() is not supported")
 	}
 	if kind != 's' {
-		return false, pathFails(invalidDatetimeArgument, "jsonpath item method .datetime() can only be applied to a string")
+		return false, pathFails(invalidDatetimeArgument, "jsonpath item method .%s() can only be applied to a string", x.Op)
 	}
 	text, formats := string(types.JSONUnquote(nil, v)), isoFormats()
+	written := text
+	if local, utc := strings.CutSuffix(text, "Z"); utc && x.Op != types.PathDatetime {
+		text = local + "+00"
+	}
 	if x.Text != nil {
 		f, err := types.ParseStandardFormat(string(x.Text))
 		if err != nil {
@@ -82,13 +87,70 @@ func (r *pathRun) datetime(x *types.PathItem, v []byte, kind byte, to *found) (b
 			return false, err
 		}
 		if m, err := f.Read(text); err == nil {
+			if m, err = r.convertMoment(x, m, written); err != nil {
+				return false, err
+			}
 			return r.next(x, momentItem(m), to)
 		} else if x.Text != nil {
 			return false, softened(err)
 		}
 	}
-	return false, pathFault{pgerr.New(invalidDatetimeArgument, "datetime format is not recognized: \"%s\"", text).
-		WithHint("Use a datetime template argument to specify the input data format.")}
+	return false, unrecognizedMoment(x.Op, written)
+}
+
+func unrecognizedMoment(method types.PathOp, text string) error {
+	err := pgerr.New(invalidDatetimeArgument, "%s format is not recognized: \"%s\"", method, text)
+	if method == types.PathDatetime {
+		err.Hint = "Use a datetime template argument to specify the input data format."
+	}
+	return pathFault{err}
+}
+
+// methodTypes are the types that the methods give.
+var methodTypes = map[types.PathOp]types.OID{
+	types.PathDate: types.DateOID, types.PathTime: types.TimeOID, types.PathTimeTZ: types.TimetzOID,
+	types.PathTimestamp: types.TimestampOID, types.PathTimestampTZ: types.TimestamptzOID,
+}
+
+func hasZone(oid types.OID) bool { return oid == types.TimestamptzOID || oid == types.TimetzOID }
+
+// convertMoment gives what has been read from a text the type and the precision of a method.
+func (r *pathRun) convertMoment(x *types.PathItem, m types.Moment, text string) (_ types.Moment, err error) {
+	to := cmp.Or(methodTypes[x.Op], m.Type)
+	switch {
+	case to == m.Type:
+	case types.CastLookup(m.Type, to) == nil:
+		return m, unrecognizedMoment(x.Op, text)
+	case hasZone(m.Type) != hasZone(to) && !r.zoned:
+		return m, errWithoutZone(m.Type, to)
+	default:
+		if m.Value, err = types.Cast(m.Type, to, -1, m.Value, true, &r.env.Types); err != nil {
+			return m, err
+		}
+		if m.Type = to; to == types.TimestamptzOID {
+			m.Offset = r.env.zoneOffset(m.Value.Int64())
+		}
+	}
+	if x.Digits == nil {
+		return m, nil
+	}
+	const precisionMax = 6
+	precision, ok := int32Of(x.Digits[0])
+	if !ok {
+		return m, pathFails(invalidDatetimeArgument, "time precision of jsonpath item method .%s() is out of range for type integer", x.Op)
+	}
+	m.Value, err = types.ApplyTypmod(to, int32(min(precision, precisionMax)), m.Value, true)
+	return m, err
+}
+
+func errWithoutZone(from, to types.OID) error {
+	return pgerr.New(pgerr.FeatureNotSupported, "cannot convert value from %s to %s without time zone usage", types.ByOID(from).Name, types.ByOID(to).Name).
+		WithHint("Use *_tz() function for time zone support.")
+}
+
+// momentOf is the inverse of momentItem.
+func momentOf(item []byte) (types.Value, error) {
+	return types.ParseText(momentTypes[item[1]], -1, types.JSONUnquote(nil, asJSON(item)), nil)
 }
 
 func momentItem(m types.Moment) []byte {
@@ -97,7 +159,7 @@ func momentItem(m types.Moment) []byte {
 	text := types.AppendText(nil, m.Type, -1, m.Value, iso)
 	text, early := bytes.CutSuffix(text, []byte(" BC"))
 	text = bytes.Replace(text, []byte(" "), []byte("T"), 1)
-	if (m.Type == types.TimestamptzOID || m.Type == types.TimetzOID) && bytes.LastIndexAny(text, "+-") == len(text)-len("+00") {
+	if hasZone(m.Type) && bytes.LastIndexAny(text, "+-") == len(text)-len("+00") {
 		text = append(text, ":00"...)
 	}
 	if early {
@@ -117,14 +179,13 @@ func (r *pathRun) compareMoments(a, b []byte) (order int, ok bool, err error) {
 		return 0, false, nil
 	}
 	if from != to && to != types.TimestampOID && !r.zoned {
-		return 0, false, pgerr.New(pgerr.FeatureNotSupported, "cannot convert value from %s to %s without time zone usage", types.ByOID(from).Name, types.ByOID(to).Name).
-			WithHint("Use *_tz() function for time zone support.")
+		return 0, false, errWithoutZone(from, to)
 	}
-	x, err := types.ParseText(from, -1, types.JSONUnquote(nil, asJSON(a)), nil)
+	x, err := momentOf(a)
 	if err != nil {
 		return 0, false, err
 	}
-	y, err := types.ParseText(to, -1, types.JSONUnquote(nil, asJSON(b)), nil)
+	y, err := momentOf(b)
 	if err != nil {
 		return 0, false, err
 	}

@@ -47,14 +47,14 @@ func registerJSONChanges(r *registry) {
 		return e.jsonEdit(a[0], a[1], insert)
 	})
 	r.scalar("json_strip_nulls", func(e *Env, a []types.Value) (types.Value, error) {
-		b, err := e.appendStripped(e.buffer(), a[0].Bytes)
+		b, err := e.appendStripped(e.buffer(), a[0].Bytes, len(a) > 1 && a[1].Bool())
 		if err != nil {
 			return types.Value{}, err
 		}
 		return e.text(b), types.CheckJSONEscapes(a[0].Bytes)
 	})
 	r.scalar("jsonb_strip_nulls", func(e *Env, a []types.Value) (types.Value, error) {
-		b, err := e.appendStripped(nil, a[0].Bytes)
+		b, err := e.appendStripped(nil, a[0].Bytes, len(a) > 1 && a[1].Bool())
 		if err != nil {
 			return types.Value{}, err
 		}

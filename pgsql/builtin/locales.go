@@ -44,6 +44,7 @@ const (
 	iliking             // ILIKE
 	matching            // regular expressions
 	searching           // for a part of a text
+	sorting             // the elements of an array
 )
 
 var localeUses = sync.OnceValue(func() map[string]LocaleUse {
@@ -56,7 +57,8 @@ var localeUses = sync.OnceValue(func() map[string]LocaleUse {
 		choosing: "text_larger text_smaller bpchar_larger bpchar_smaller array_larger array_smaller",
 		ranking:  "citext_cmp citext_larger citext_smaller",
 		removing: "array_remove array_replace",
-		casing:   "lower upper initcap",
+		casing:   "lower upper initcap casefold",
+		sorting:  "array_sort array_sort_order array_sort_order_nulls_first",
 		liking:   "textlike textnlike namelike namenlike",
 		iliking:  "texticlike texticnlike nameiclike nameicnlike",
 		matching: `textregexeq textregexne texticregexeq texticregexne nameregexeq nameregexne nameicregexeq nameicregexne textregexsubstr
@@ -125,7 +127,9 @@ func (f *Function) Under(c Collating) (string, error) {
 	case use == ranking && c.Order.Collated():
 		return strings.ReplaceAll(rankingSQL[f.Source], "$1 ?", "$1 COLLATE "+c.Collation), nil
 	case use == casing && c.Casing != collate.Simple:
-		return caseSQL(c.Casing, map[string]collate.Case{"upper": collate.Upper, "initcap": collate.Title}[f.Source], 1), nil
+		return caseSQL(c.Casing, map[string]collate.Case{"upper": collate.Upper, "initcap": collate.Title, "casefold": collate.Fold}[f.Source], 1), nil
+	case use == sorting && c.Order.Collated():
+		return strings.Replace(f.SQL, "''", "'"+c.Order.String()+"'", 1), nil
 	case use == matching && (c.Order.Collated() || c.Casing != collate.Simple):
 		return strings.ReplaceAll(f.SQL, "$2", fmt.Sprintf("(x'%x'||$2)", allScripts)), nil
 	case use == iliking && c.Casing != collate.Simple:

@@ -54,12 +54,7 @@ func registerMoment(r *registry) {
 	})
 	r.scalar("statement_timestamp", func(e *Env, _ []types.Value) (types.Value, error) { return types.IntValue(e.StatementTime), nil })
 	r.scalar("clock_timestamp", func(e *Env, _ []types.Value) (types.Value, error) { return types.IntValue(e.clockTime()), nil })
-	r.scalar("drandom", func(e *Env, _ []types.Value) (types.Value, error) {
-		if e.Seeded.Begun() {
-			return types.FloatValue(e.Seeded.next()), nil
-		}
-		return types.FloatValue(float64(e.randomSource().Uint64()>>11) / (1 << 53)), nil
-	})
+	r.scalar("drandom", func(e *Env, _ []types.Value) (types.Value, error) { return types.FloatValue(e.randomFraction()), nil })
 	r.scalar("setseed", func(e *Env, a []types.Value) (types.Value, error) {
 		x := a[0].Float8()
 		if !(x >= -1 && x <= 1) {

@@ -52,6 +52,13 @@ var functionRows = sync.OnceValue(func() []Function {
 	for f := range syscat.Select("pg_proc", columns) {
 		read("", f)
 	}
+	for f := range syscat.SelectLater(columns) {
+		if f[4] == "a" {
+			aggregates[f[0]] = 'n'
+		}
+		read("", f)
+		rows[len(rows)-1].Later = true
+	}
 	for _, x := range syscat.Extensions() {
 		for f := range x.Select("pg_proc", columns) {
 			read(x.Name, f)

@@ -22,8 +22,11 @@ func (s *Seeded) set(seed float64) {
 }
 
 // next returns a number from 0 up to 1.
-func (s *Seeded) next() float64 {
+func (s *Seeded) next() float64 { return float64(s.Uint64()>>12) / (1 << 52) }
+
+// Uint64 returns the next 64 bits.
+func (s *Seeded) Uint64() uint64 {
 	first, mixed := s.state[0], s.state[0]^s.state[1]
 	s.state = [2]uint64{bits.RotateLeft64(first, 24) ^ mixed ^ mixed<<16, bits.RotateLeft64(mixed, 37)}
-	return float64(bits.RotateLeft64(first*5, 7)*9>>12) / (1 << 52)
+	return bits.RotateLeft64(first*5, 7) * 9
 }

@@ -77,12 +77,19 @@ type timeRows struct {
 	step       types.Interval
 	down       bool
 	zoned      bool
+	zone       *string // in the place of TimeZone, or nil
 	env        *Env
 	row        [1]types.Value
 }
 
 func timeSeries(e *Env, a []types.Value, zoned bool) (Rows, error) {
 	rows := &timeRows{env: e, next: a[0].Int64(), last: a[1].Int64(), step: types.IntervalOf(a[2]), zoned: zoned}
+	if len(a) > 3 {
+		rows.zone = new(givenName(a[3]))
+		if _, err := types.TimestamptzAddIn(*rows.zone, 0, types.Interval{}); err != nil {
+			return nil, err
+		}
+	}
 	switch rows.step.Compare(types.Interval{}) {
 	case 0:
 		return nil, stepZero()
@@ -98,7 +105,9 @@ func (r *timeRows) Next() (row []types.Value, err error) {
 		return nil, nil
 	}
 	r.row[0] = types.IntValue(r.next)
-	if r.zoned {
+	if r.zone != nil {
+		r.next, err = types.TimestamptzAddIn(*r.zone, r.next, r.step)
+	} else if r.zoned {
 		r.next, err = types.TimestamptzAdd(r.next, r.step, r.env.Types.TimeZone)
 	} else {
 		r.next, err = types.TimestampAdd(r.next, r.step)

@@ -13,6 +13,7 @@ import (
 type Table struct {
 	functions      []Function
 	functionByName map[string][]*Function
+	laterByName    map[string][]*Function
 	functionByOID  map[types.OID]*Function
 	operators      []Operator
 	operatorByName map[string][]*Operator
@@ -47,6 +48,9 @@ func Builtins() *Table {
 // Functions returns the functions called name, in the order of their OIDs,
 // implemented or not; those with a Schema are outside of pg_catalog.
 func Functions(name string) []*Function { return Builtins().functionByName[name] }
+
+// LaterFunctions returns those of a name that are Later. Functions has none of them.
+func LaterFunctions(name string) []*Function { return Builtins().laterByName[name] }
 
 // FunctionsOf returns the functions of an extension. Functions has none of them.
 func FunctionsOf(extension string) []*Function { return Builtins().functionsOf[extension] }
@@ -130,7 +134,7 @@ func implementations() *registry {
 		registerJSONSets, registerJSONPaths, registerRanges, registerTextSearch,
 		registerSeries,
 		registerRowSets, registerPopulate,
-		registerMoment,
+		registerMoment, registerLater,
 		registerInputOutput,
 		registerPlanner,
 		registerFormat6,
@@ -149,6 +153,7 @@ func buildTable() *Table {
 	t := &Table{
 		functions:      functions,
 		functionByName: make(map[string][]*Function, len(functions)),
+		laterByName:    map[string][]*Function{},
 		functionByOID:  make(map[types.OID]*Function, len(functions)),
 		operators:      operators,
 		operatorByName: make(map[string][]*Operator, 128),
@@ -161,7 +166,10 @@ func buildTable() *Table {
 		if impl := r.byKey[keyOf(f)]; impl != nil {
 			t.implement(f, keyOf(f), impl)
 		}
-		if f.Extension == "" {
+		if f.Later {
+			f.ReturnsSet = f.Columns != nil // a function with OUT arguments gives its one row as a table
+			t.laterByName[f.Name] = append(t.laterByName[f.Name], f)
+		} else if f.Extension == "" {
 			t.functionByName[f.Name] = append(t.functionByName[f.Name], f)
 		} else {
 			t.functionsOf[f.Extension] = append(t.functionsOf[f.Extension], f)

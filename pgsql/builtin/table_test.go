@@ -23,7 +23,7 @@ func TestNoOrphans(t *testing.T) {
 func TestOwnFunctions(t *testing.T) {
 	own := 0
 	for f := range AllFunctions {
-		if f.OID >= 9000 && f.OID < 10000 {
+		if f.OID >= 9000 && f.OID < 10000 && !f.Later {
 			own++
 			if !f.Implemented() || !strings.HasPrefix(f.Name, "polyreme_") && !strings.HasPrefix(f.Name, "pg_restore_") { // those are of PostgreSQL 18
 				t.Errorf("%s is not implemented, or its name does not say whose it is", f.Signature())
@@ -101,7 +101,10 @@ func TestTemplatesCompile(t *testing.T) {
 func TestRowCounts(t *testing.T) {
 	functions, aggregates := 0, 0
 	for f := range AllFunctions {
-		if f.Extension != "" {
+		if f.Later && !f.Implemented() {
+			t.Errorf("%s is in later.txt, but is not implemented", f.Signature())
+		}
+		if f.Extension != "" || f.Later {
 			continue
 		}
 		if f.OID < 9000 || f.OID >= 10000 {

@@ -25,11 +25,10 @@ func (e *Env) uuid(b []byte, version byte) types.Value {
 // timeUUID makes a UUID of the time and, for a node has no address that others would not share,
 // of random bits: each call gives another one, though a write knows only when it began.
 func timeUUID(e *Env, _ []types.Value) (types.Value, error) {
-	const epoch = 0x01b21dd213814000 + postgresEpoch*10_000_000 // of PostgreSQL, in units of 100 ns since 1582-10-15
 	b := append(e.buffer(), make([]byte, 16)...)
 	source := e.randomSource()
 	_, _ = source.Read(b)
-	ticks := uint64(e.clockTime()*10 + epoch)
+	ticks := uint64(e.clockTime()*10 + gregorianTicks)
 	binary.BigEndian.PutUint32(b, uint32(ticks))
 	binary.BigEndian.PutUint16(b[4:], uint16(ticks>>32))
 	binary.BigEndian.PutUint16(b[6:], uint16(ticks>>48))

@@ -43,10 +43,17 @@ const (
 	Lower Case = iota
 	Upper
 	Title // the first letter of each word is upper case
+	Fold  // for comparisons that ignore case
 )
 
 // Changer returns a function that appends a text in a case. It is for one goroutine.
 func (c Casing) Changer(to Case) func(dst, text []byte) []byte {
+	if to == Fold && (c == Simple || c == Turkish) {
+		to = Lower
+	} else if to == Fold {
+		folder := cases.Fold()
+		return func(dst, text []byte) []byte { return append(dst, folder.Bytes(text)...) }
+	}
 	switch c {
 	case Simple:
 		return byCharacter(nil, to)

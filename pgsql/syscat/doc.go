@@ -13,6 +13,8 @@
 //	               function ("proc") that it belongs to, if that has no namesake
 //	pronargs=*     follows from the row and those before it, unless it is given
 //
+// later.txt has rows in the form of pg_proc.txt for the functions of PostgreSQL 16 to 18 (SelectLater).
+//
 // Values are in COPY's text format. docs/hacking.md tells how to add rows.
 //
 // What differs from a server's own rows: privileges (other than public's), statistics and

@@ -388,3 +388,12 @@ func DateBin(stride Interval, ts, origin int64) (int64, error) {
 	}
 	return bin, nil
 }
+
+// TimestamptzAddIn is TimestamptzAdd in a zone with any of the names that AT TIME ZONE takes.
+func TimestamptzAddIn(zone string, ts int64, i Interval) (int64, error) {
+	z, ok := lookupZone(zone)
+	if !ok {
+		return 0, zoneNotRecognized(zone)
+	}
+	return addInterval(ts, i, z)
+}

@@ -38,6 +38,9 @@ func EnumOID(n uint32) OID {
 // DomainOID is EnumOID for a domain.
 func DomainOID(n uint32) OID { return EnumOID(n) + 2 }
 
+// IsDomain tells whether a type is a domain that a schema declares.
+func IsDomain(oid OID) bool { return IsDeclared(oid) && oid%declaredStep == 2 }
+
 // IsDomainArray tells whether a type is the array over a domain, whose OID is the one before.
 func IsDomainArray(oid OID) bool { return IsDeclared(oid) && oid%declaredStep == 3 }
 

@@ -1,6 +1,11 @@
 package types
 
-import "time"
+import (
+	"strings"
+	"time"
+
+	"polyreme/pgwire/pgerr"
+)
 
 // DateOrder says how an ambiguous date such as 1/2/2003 is read.
 type DateOrder uint8
@@ -73,6 +78,9 @@ type Env struct {
 
 	// Fields returns those of a composite type.
 	Fields func(oid OID) []RecordField
+
+	// OldInput tells whether input has to refuse the forms that PostgreSQL 16 and later have added. Where it is nil, they are accepted.
+	OldInput func() bool
 }
 
 // DefaultEnv returns PostgreSQL's default settings: UTC, ISO, MDY.
@@ -93,4 +101,12 @@ func (env *Env) location() *time.Location {
 		return time.UTC
 	}
 	return env.TimeZone
+}
+
+func (env *Env) oldInput() bool { return env != nil && env.OldInput != nil && env.OldInput() }
+
+// IsBadInput tells whether an error says that a text is no value of a type, and not that it could not be read.
+func IsBadInput(err error) bool {
+	code := pgerr.Code(err)
+	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "42")
 }

@@ -27,27 +27,31 @@ func init() {
 			input: withoutMods(input), receive: withoutMods(uint32Recv), output: intOut, send: int4Send, class: "INTEGER", hashed: hashedInt4,
 		})
 	}
-	xid8In := func(text []byte) (Value, error) { return intIn(text, "xid8", math.MinInt64, math.MaxInt64) }
+	decimal := &Env{OldInput: func() bool { return true }}
+	xid8In := func(text []byte) (Value, error) { return intIn(text, "xid8", math.MinInt64, math.MaxInt64, decimal) }
 	implement(Xid8OID, behaviour{
 		input: withoutMods(xid8In), receive: int8Recv, output: intOut, send: int8Send, class: "INTEGER", hashed: hashedInt8,
 		to: map[OID]conversion{XidOID: func(v Value, _ int32) (Value, error) { return IntValue(int64(uint32(v.Int64()))), nil }},
 	})
 }
 
-func int2In(_ int32, text []byte, _ *Env) (Value, error) {
-	return intIn(text, "smallint", math.MinInt16, math.MaxInt16)
+func int2In(_ int32, text []byte, env *Env) (Value, error) {
+	return intIn(text, "smallint", math.MinInt16, math.MaxInt16, env)
 }
 
-func int4In(_ int32, text []byte, _ *Env) (Value, error) {
-	return intIn(text, "integer", math.MinInt32, math.MaxInt32)
+func int4In(_ int32, text []byte, env *Env) (Value, error) {
+	return intIn(text, "integer", math.MinInt32, math.MaxInt32, env)
 }
 
-func int8In(_ int32, text []byte, _ *Env) (Value, error) {
-	return intIn(text, "bigint", math.MinInt64, math.MaxInt64)
+func int8In(_ int32, text []byte, env *Env) (Value, error) {
+	return intIn(text, "bigint", math.MinInt64, math.MaxInt64, env)
 }
 
-func intIn(text []byte, typeName string, low, high int64) (Value, error) {
+func intIn(text []byte, typeName string, low, high int64, env *Env) (Value, error) {
 	n, overflow, ok := parseInt(trimSpace(text))
+	if !ok && !env.oldInput() {
+		n, overflow, ok = parseInt(PlainDigits(trimSpace(text)))
+	}
 	if !ok {
 		return Value{}, invalidSyntax(typeName, text)
 	}

@@ -8,11 +8,11 @@ import (
 
 // A jsonpath is stored as its text in the form that PostgreSQL shows.
 func init() {
-	implement(JsonpathOID, behaviour{input: withoutMods(pathIn), receive: withoutMods(pathRecv), send: pathSend})
+	implement(JsonpathOID, behaviour{input: pathIn, receive: pathRecv, send: pathSend})
 }
 
-func pathIn(text []byte) (Value, error) {
-	p, err := ParsePath(text)
+func pathIn(_ int32, text []byte, env *Env) (Value, error) {
+	p, err := ParsePath(text, env)
 	if err != nil {
 		return Value{}, err
 	}
@@ -22,7 +22,7 @@ func pathIn(text []byte) (Value, error) {
 // pathVersion is the byte in front of jsonpath's binary form.
 const pathVersion = 1
 
-func pathRecv(data []byte) (Value, error) {
+func pathRecv(_ int32, data []byte, env *Env) (Value, error) {
 	if len(data) == 0 {
 		return Value{}, insufficientData()
 	}
@@ -32,7 +32,7 @@ func pathRecv(data []byte) (Value, error) {
 	if err := CheckUTF8(data[1:]); err != nil {
 		return Value{}, err
 	}
-	return pathIn(data[1:])
+	return pathIn(-1, data[1:], env)
 }
 
 func pathSend(dst []byte, v Value, _ *Env) []byte {
@@ -58,6 +58,7 @@ type PathItem struct {
 	From   uint32      // of PathAny: levels
 	To     uint32
 	Flags  PathFlags // of PathLikeRegex
+	Digits []Numeric // of a method: a precision, and for PathDecimal perhaps a scale
 }
 
 // PathRange is a subscript; To is nil for one element.
@@ -131,6 +132,20 @@ const (
 	PathCeiling
 	PathKeyValue
 	PathDatetime
+
+	// The methods of PostgreSQL 17.
+
+	PathDate
+	PathTime
+	PathTimeTZ
+	PathTimestamp
+	PathTimestampTZ
+	PathBigint
+	PathBoolean
+	PathDecimal
+	PathInteger
+	PathToNumber
+	PathToString
 )
 
 var pathOpText = map[PathOp]string{
@@ -138,7 +153,9 @@ var pathOpText = map[PathOp]string{
 	PathOr: "||", PathAnd: "&&", PathEqual: "==", PathNotEqual: "!=", PathLess: "<", PathLessEqual: "<=", PathGreater: ">",
 	PathGreaterEqual: ">=", PathStartsWith: "starts with", PathAdd: "+", PathSub: "-", PathMul: "*", PathDiv: "/", PathMod: "%",
 	PathPlus: "+", PathMinus: "-", PathAbs: "abs", PathSize: "size", PathType: "type", PathFloor: "floor", PathDouble: "double",
-	PathCeiling: "ceiling", PathKeyValue: "keyvalue", PathDatetime: "datetime",
+	PathCeiling: "ceiling", PathKeyValue: "keyvalue", PathDatetime: "datetime", PathDate: "date", PathTime: "time", PathTimeTZ: "time_tz",
+	PathTimestamp: "timestamp", PathTimestampTZ: "timestamp_tz", PathBigint: "bigint", PathBoolean: "boolean", PathDecimal: "decimal",
+	PathInteger: "integer", PathToNumber: "number", PathToString: "string",
 }
 
 // String is the name of an operator or method.
@@ -146,6 +163,9 @@ func (op PathOp) String() string { return pathOpText[op] }
 
 // IsTest tells whether an item is a predicate: true, false or unknown.
 func (op PathOp) IsTest() bool { return op >= PathOr && op <= PathLikeRegex }
+
+// MakesMoment tells whether an item is a method that gives a date or a time.
+func (op PathOp) MakesMoment() bool { return op >= PathDatetime && op <= PathTimestampTZ }
 
 // binds tells how strongly an operator does.
 func (op PathOp) binds() int {
@@ -164,6 +184,22 @@ func (op PathOp) binds() int {
 		return 5
 	}
 	return 6
+}
+
+// Items yields all items of the path, at any depth.
+func (p *Path) Items(yield func(*PathItem) bool) {
+	for items := []*PathItem{p.First}; len(items) > 0; items = items[1:] {
+		x := items[0]
+		if x == nil {
+			continue
+		} else if !yield(x) {
+			return
+		}
+		items = append(items, x.Left, x.Right, x.Next)
+		for _, r := range x.Ranges {
+			items = append(items, r.From, r.To)
+		}
+	}
 }
 
 // Append writes the path as PostgreSQL shows it.
@@ -205,13 +241,11 @@ func (i *PathItem) append(dst []byte, key, brackets bool) []byte {
 	case PathLikeRegex:
 		dst = append(i.operand(bracket(dst, '(', brackets), i.Left), " like_regex "...)
 		dst = bracket(i.appendFlags(AppendJSONString(dst, i.Text)), ')', brackets)
-	case PathAbs, PathSize, PathType, PathFloor, PathDouble, PathCeiling, PathKeyValue, PathDatetime:
-		dst = append(append(append(dst, '.'), i.Op.String()...), '(')
-		if i.Text != nil {
-			dst = AppendJSONString(dst, i.Text)
-		}
-		dst = append(dst, ')')
 	default:
+		if i.Op >= PathAbs {
+			dst = i.appendMethod(dst)
+			break
+		}
 		dst = append(append(append(i.operand(bracket(dst, '(', brackets), i.Left), ' '), i.Op.String()...), ' ')
 		dst = bracket(i.operand(dst, i.Right), ')', brackets)
 	}
@@ -230,6 +264,17 @@ func bracket(dst []byte, c byte, wanted bool) []byte {
 
 func (i *PathItem) operand(dst []byte, x *PathItem) []byte {
 	return x.append(dst, false, x.Op.binds() <= i.Op.binds())
+}
+
+func (i *PathItem) appendMethod(dst []byte) []byte {
+	dst = append(append(append(dst, '.'), i.Op.String()...), '(')
+	if i.Text != nil {
+		dst = AppendJSONString(dst, i.Text)
+	}
+	for n, digits := range i.Digits {
+		dst = digits.Append(bracket(dst, ',', n > 0))
+	}
+	return append(dst, ')')
 }
 
 func (i *PathItem) appendIndex(dst []byte) []byte {

@@ -24,7 +24,8 @@ const (
 // pathWords are the keywords, which may be keys as well. Those of JSON are in small letters only.
 var pathWords = []string{
 	"is", "to", "abs", "lax", "flag", "last", "null", "size", "true", "type", "with", "false", "floor", "double", "exists", "starts",
-	"strict", "ceiling", "datetime", "keyvalue", "like_regex", "unknown",
+	"strict", "ceiling", "datetime", "keyvalue", "like_regex", "unknown", "date", "time", "time_tz", "timestamp", "timestamp_tz", "bigint",
+	"boolean", "decimal", "integer", "number", "string",
 }
 
 // pathLexer is the scanner of PostgreSQL's jsonpath_scan.l.

@@ -13,9 +13,9 @@ const (
 	pathTokensMax = 100_000
 )
 
-// ParsePath reads a jsonpath, as PostgreSQL's jsonpath_gram.y does.
-func ParsePath(text []byte) (path *Path, err error) {
-	p := pathParser{pathLexer: pathLexer{text: text}}
+// ParsePath reads a jsonpath, as PostgreSQL's jsonpath_gram.y does. env may be nil.
+func ParsePath(text []byte, env *Env) (path *Path, err error) {
+	p := pathParser{pathLexer: pathLexer{text: text}, env: env}
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -46,6 +46,7 @@ func ParsePath(text []byte) (path *Path, err error) {
 // pathParser reads by recursive descent; it panics with a pathFailure.
 type pathParser struct {
 	pathLexer
+	env    *Env
 	depth  int
 	tokens int
 }
@@ -339,7 +340,9 @@ func (p *pathParser) accessors(x *PathItem) *PathItem {
 
 var pathMethods = map[string]PathOp{
 	"abs": PathAbs, "size": PathSize, "type": PathType, "floor": PathFloor, "double": PathDouble, "ceiling": PathCeiling,
-	"keyvalue": PathKeyValue, "datetime": PathDatetime,
+	"keyvalue": PathKeyValue, "datetime": PathDatetime, "date": PathDate, "time": PathTime, "time_tz": PathTimeTZ, "timestamp": PathTimestamp,
+	"timestamp_tz": PathTimestampTZ, "bigint": PathBigint, "boolean": PathBoolean, "decimal": PathDecimal, "integer": PathInteger,
+	"number": PathToNumber, "string": PathToString,
 }
 
 // member reads what follows a dot.
@@ -358,15 +361,44 @@ func (p *pathParser) member() *PathItem {
 	x := &PathItem{Op: PathKey, Text: p.value}
 	method, ok := pathMethods[p.word]
 	p.advance()
-	if !ok || !p.accept("(") {
+	if !ok || method > PathDatetime && p.env.oldInput() || !p.accept("(") {
 		return x
 	}
 	x.Op, x.Text = method, nil
-	if method == PathDatetime && p.tok != ")" {
+	switch {
+	case p.tok == ")":
+	case method == PathDatetime:
 		x.Text = p.string()
+	case method == PathDecimal:
+		x.Digits = p.precisionAndScale()
+	case method >= PathTime && method <= PathTimestampTZ:
+		x.Digits = []Numeric{p.integer()}
 	}
 	p.expect(")")
 	return x
+}
+
+func (p *pathParser) integer() Numeric {
+	if p.tok != pathInteger {
+		p.fails(p.unexpected())
+	}
+	return p.primary().Number
+}
+
+// precisionAndScale reads the arguments of .decimal().
+func (p *pathParser) precisionAndScale() (digits []Numeric) {
+	for more := true; more; more = p.accept(",") {
+		if p.accept("-") {
+			digits = append(digits, p.integer().Neg())
+		} else {
+			p.accept("+")
+			digits = append(digits, p.integer())
+		}
+	}
+	if len(digits) > 2 {
+		p.fails(pgerr.New(pgerr.SyntaxError, "invalid input syntax for type jsonpath").WithDetail(".decimal() can only have an optional precision[,scale]."))
+	}
+	return digits
 }
 
 func (p *pathParser) levels() *PathItem {

@@ -13,7 +13,7 @@ import (
 
 func init() {
 	implement(NumericOID, behaviour{
-		input: withMods(numericIn), receive: withMods(numericRecv), send: numericSend,
+		input: numericInput, receive: withMods(numericRecv), send: numericSend,
 		collation: NumericCollation, compare: CompareNumericText, modifier: &numericModifier,
 	})
 }

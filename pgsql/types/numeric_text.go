@@ -10,6 +10,18 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
+// numericInput is numericIn that also reads the forms of PlainDigits.
+func numericInput(typmod int32, text []byte, env *Env) (Value, error) {
+	v, err := numericIn(typmod, text)
+	if err == nil || pgerr.Code(err) != pgerr.InvalidTextRepresentation || env.oldInput() {
+		return v, err
+	}
+	if v, other := numericIn(typmod, PlainDigits(trimSpace(text))); other == nil || pgerr.Code(other) != pgerr.InvalidTextRepresentation {
+		return v, other
+	}
+	return v, err
+}
+
 // numericIn is numeric_in. Text that is canonical already is returned as it is.
 func numericIn(typmod int32, text []byte) (Value, error) {
 	if typmod < typmodHeader && isCanonicalNumeric(text) {

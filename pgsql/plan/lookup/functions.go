@@ -100,6 +100,10 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 		}
 	}
 	if len(matches) == 0 {
+		matches = l.matching(in, laterCandidates(call, len(in), names))
+		best = bestOf(in, matches)
+	}
+	if len(matches) == 0 {
 		l.functionMissing(call, given, names)
 	}
 	if best == nil {
@@ -107,6 +111,16 @@ func (l *Names) Function(call *ast.FuncCall, in []types.OID, names []string) (fo
 			WithHint("Could not choose a best candidate function. You might need to add explicit type casts."))
 	}
 	return l.chosen(best, call), 0
+}
+
+// laterCandidates returns the functions of PostgreSQL 16 to 18 that a call may mean. They count only where no other function takes the
+// arguments: programs may have their own of these names.
+func laterCandidates(call *ast.FuncCall, args int, names []string) []typeconv.Candidate {
+	last := len(call.Name) - 1
+	if last > 0 && call.Name[last-1] != "pg_catalog" {
+		return nil
+	}
+	return typeconv.Candidates(builtin.LaterFunctions(call.Name[last]), args, names, !call.Variadic)
 }
 
 // bestOf returns the best of the functions that match some arguments, or nil if none is.
