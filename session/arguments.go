@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
 	"polyreme/txn"
 )
@@ -55,6 +56,9 @@ func (s *Session) makeCall(ctx context.Context, p *txn.Portal, i int) (types.Val
 		return s.client.RowList(p, func(add func([]types.Value) error) error {
 			return s.callSet(ctx, call.Callee(), call.Defined, args, add)
 		})
+	}
+	if f := builtin.FunctionByOID(types.OID(call.Function)); f != nil && f.Later {
+		return f.Call(s.client.NewEnv(ctx, p.Plan.Catalog), args)
 	}
 	got, err := s.callFunction(ctx, call.Callee(), args, nil)
 	if err != nil {

@@ -105,6 +105,7 @@ type Client struct {
 	pid      uint32
 	random   *rand.ChaCha8
 	seeded   builtin.Seeded
+	lastUUID builtin.UUIDTime
 	listener *notify.Listener
 
 	// settings are those in force, base those outside of SET LOCAL.

@@ -31,7 +31,7 @@ func (t *Transaction) equipLog(st *script.Step) {
 	env := s.Env
 	env.SetTypes(under.settings.Env)
 	env.Types.TransactionTime = t.moment.Time
-	env.Clock, env.Seeded = nil, nil
+	env.Clock, env.Seeded, env.LastUUID = nil, nil, nil
 	env.Session = replay.Session(under.settings.WithTemporary(t.temporary.schema()))
 	env.Sequences = workspaceSequences{s.sequences, t}
 	env.Transactions = writeXact{queryXact{t.Client}}
@@ -63,7 +63,7 @@ func (n stepNotifier) Notify(channel, payload string) error {
 func (c *Client) equipReader(env *builtin.Env, cat *catalog.Catalog) {
 	env.Types = *c.ValueEnv(cat)
 	env.Begin(env.Types.TransactionTime, c.seed())
-	env.Clock, env.Seeded, env.Format = c.Clock, &c.seeded, c.node.Store.Version()
+	env.Clock, env.Seeded, env.LastUUID, env.Format = c.Clock, &c.seeded, &c.lastUUID, c.node.Store.Version()
 	env.StatementTime = max(c.began, env.Types.TransactionTime)
 	env.Session = c.host.Functions()
 	env.Catalog = c.catalogFunctions(cat)

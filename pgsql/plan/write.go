@@ -40,7 +40,7 @@ func (a planner) write(s ast.Stmt, tag string) *Statement {
 	if a.callFirstWritten(st, &own); a.names.Found.Effects.Has(effect.Calls) || a.explained != nil || a.names.Options.ByExecutor {
 		return a.modify(st, own.AsQuery(&a.names.Common))
 	}
-	if own.Insert != nil {
+	if a.callUUIDsFirst(st, &own); own.Insert != nil {
 		a.simpleInsert(st, own.Insert)
 	} else {
 		a.simpleChange(st, own.Change)
@@ -102,7 +102,7 @@ func (a planner) simpleChange(st *Statement, c *tree.Change) {
 func (a planner) merge(s *ast.MergeStmt) *Statement {
 	q := a.analyzer.Modifier().Merge(s)
 	a.analyzer.ParamTypes()
-	return a.modify(writeOf(q.Write.Target.Relation, "MERGE", nil), q)
+	return a.modify(writeOf(q.Write.Target.Relation, "MERGE", q.Targets), q)
 }
 
 // ruled plans the statements that rules have made of a write. kind says which rules, unless these are one change.
