@@ -75,7 +75,7 @@ func wireFormat(c *plan.CopyPlan) int16 {
 
 func copyOptions(c *plan.CopyPlan) copyfmt.Options {
 	o := copyfmt.Options{
-		Delimiter: c.Delimiter, Null: c.Null, Quote: c.Quote, Escape: c.Escape,
+		Delimiter: c.Delimiter, Null: c.Null, Default: c.Default, Quote: c.Quote, Escape: c.Escape,
 		ForceQuote: c.ForceQuote, ForceNotNull: c.ForceNot, ForceNull: c.ForceNull,
 	}
 	switch c.Format {
@@ -103,6 +103,7 @@ func (s *Session) copyIn(ctx context.Context, p *portal, r *pgwire.Reply) error 
 	l := &copyLoader{
 		load: s.client.Load(&p.Portal), plan: c, from: cmp.Or(c.Encoding, r.Encoding), binary: c.Format == plan.CopyBinary,
 		decoder: copyfmt.NewDecoder(copyOptions(c), names), env: s.client.ValueEnv(p.Plan.Catalog),
+		notice: func(e *pgerr.Error) { s.notice(e, r) },
 	}
 	var received int64
 	s.reportCopy(c, 0, 0)
@@ -144,11 +145,13 @@ type copyLoader struct {
 	begun   []byte // of a line that is not converted yet
 	decoder copyfmt.Decoder
 	env     *types.Env
+	notice  func(*pgerr.Error)
 
-	rows   int64
-	params []types.Value // of the rows that are handed over next
-	sets   int           // how many these are
-	memory []byte        // that the params refer to
+	rejected int64 // rows that ON_ERROR has skipped
+	rows     int64
+	params   []types.Value // of the rows that are handed over next
+	sets     int           // how many these are
+	memory   []byte        // that the params refer to
 
 	// For the errors of constraints, which come when all rows have arrived:
 	lines []rowLine // of the first row, and of each that is not in the line after the one before
@@ -193,17 +196,59 @@ func (l *copyLoader) take() error {
 				return err
 			}
 		}
-		for i, field := range fields {
-			v, err := l.value(i, field)
-			if err != nil {
-				return l.where(err, i, field)
-			}
-			l.params = append(l.params, v)
+		if err := l.add(fields); err != nil {
+			return err
 		}
-		l.sets++
-		l.rows++
-		l.noteRow()
 	}
+}
+
+// add converts the fields of a row to parameters.
+func (l *copyLoader) add(fields []copyfmt.Field) error {
+	begin := len(l.params)
+	for i, field := range fields {
+		if field.IsDefault() {
+			if field = nil; !slices.Contains(l.plan.Defaulted, i) {
+				return l.where(pgerr.New(pgerr.BadCopyFileFormat, "unexpected default marker in COPY data").
+					WithDetail("Column \"%s\" has no default value.", l.plan.Columns[i].Name), -1, nil)
+			}
+		}
+		v, err := l.value(i, field)
+		if err != nil {
+			l.params = l.params[:begin]
+			return l.reject(err, i, field)
+		}
+		l.params = append(l.params, v)
+	}
+	for _, i := range l.plan.Defaulted {
+		l.params = append(l.params, types.BoolValue(fields[i].IsDefault()))
+	}
+	l.sets++
+	l.rows++
+	l.noteRow()
+	return nil
+}
+
+// reject is for a field that is no value of its column. It returns nil where ON_ERROR skips the row.
+func (l *copyLoader) reject(err error, column int, field copyfmt.Field) error {
+	if !l.plan.SkipsErrors || !types.IsBadInput(err) || types.CheckUTF8(field) != nil {
+		return l.where(err, column, field)
+	}
+	if l.rejected++; l.plan.Verbosity == "verbose" {
+		e := copyNotice("skipping row due to data type incompatibility at line %d for column \"%s\": \"%s\"",
+			l.decoder.Line(), l.plan.Columns[column].Name, clip(field))
+		e.Where = "COPY " + l.plan.Relation.Name
+		l.notice(e)
+	}
+	if limit := l.plan.RejectLimit; limit > 0 && l.rejected > limit {
+		return l.where(pgerr.New(pgerr.InvalidTextRepresentation, "skipped more than REJECT_LIMIT (%d) rows due to data type incompatibility", limit), column, field)
+	}
+	return nil
+}
+
+func copyNotice(format string, args ...any) *pgerr.Error {
+	e := pgerr.New(pgerr.SuccessfulCompletion, format, args...)
+	e.Severity = "NOTICE"
+	return e
 }
 
 // noteRow keeps the place of the last row.
@@ -318,6 +363,12 @@ func (l *copyLoader) finish(ctx context.Context) error {
 	if err != nil {
 		return l.atRow(err)
 	}
-	l.rows -= skipped
+	switch l.rows -= skipped; {
+	case l.rejected == 0 || l.plan.Verbosity == "silent":
+	case l.rejected == 1:
+		l.notice(copyNotice("1 row was skipped due to data type incompatibility"))
+	default:
+		l.notice(copyNotice("%d rows were skipped due to data type incompatibility", l.rejected))
+	}
 	return nil
 }

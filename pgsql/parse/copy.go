@@ -100,6 +100,9 @@ func (p *parser) copyOptionValue() ast.DefArg {
 	case '*':
 		p.advance()
 		return ast.DefStar{}
+	case kwDefault:
+		p.advance()
+		return ast.DefString("default")
 	case '(':
 		p.advance()
 		var list ast.DefList
@@ -169,16 +172,16 @@ func (p *parser) oldCopyOption() (ast.DefElem, bool) {
 		switch {
 		case p.accept(kwQuote):
 			d.Name = "force_quote"
-			if p.accept('*') {
-				d.Arg = ast.DefStar{}
-				return d, true
-			}
 		case p.accept(kwNot):
 			p.expect(kwNull)
 			d.Name = "force_not_null"
 		default:
 			p.expect(kwNull)
 			d.Name = "force_null"
+		}
+		if p.accept('*') {
+			d.Arg = ast.DefStar{}
+			return d, true
 		}
 		var list ast.DefList
 		for _, n := range p.nameList() {

@@ -45,6 +45,15 @@ type CopyPlan struct {
 	ForceNot   []bool // FORCE_NOT_NULL
 	ForceNull  []bool
 	Freeze     bool
+
+	// Default is the text that stands for the default of a column, or nil. Defaulted are the places of the columns that have one then.
+	// For each of these a parameter after those of the columns tells whether the row takes it.
+	Default   *string
+	Defaulted []int
+
+	SkipsErrors bool   // ON_ERROR ignore
+	RejectLimit int64  // how many rows it may skip; 0 for any number
+	Verbosity   string // "default", "verbose" or "silent"
 }
 
 // copyStatement plans COPY.
@@ -68,9 +77,6 @@ func (a planner) copyStatement(s *ast.CopyStmt) *Statement {
 }
 
 func (a planner) copyQuery(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
-	if _, ok := s.Query.(*ast.MergeStmt); ok {
-		a.failf(-1, pgerr.FeatureNotSupported, "MERGE not supported in COPY")
-	}
 	options := a.names.Options
 	options.Facts = nil
 	inner, err := Plan(ast.RawStmt{Stmt: s.Query, Variables: a.names.Options.Variables}, a.names.SQL, options)
@@ -195,6 +201,9 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 		p.Columns = append(p.Columns, describeColumn(rel, c))
 		row = append(row, &tree.Param{Base: tree.Typed(c.Type, c.Typmod, -1), Num: i + 1})
 	}
+	if slices.ContainsFunc(s.Options, func(d ast.DefElem) bool { return d.Name == "default" }) {
+		a.copyDefaults(p, in.Columns, row)
+	}
 	given := slices.Clone(in.Columns)
 	in.Rows = [][]tree.Expr{row}
 	if s.Where != nil {
@@ -204,12 +213,23 @@ func (a planner) copyFrom(st *Statement, p *CopyPlan, s *ast.CopyStmt) {
 	a.analyzer.Modifier().CompleteColumns(in)
 	step := tree.Step{Insert: in, Counts: true}
 	if q := step.AsQuery(&a.names.Common); !isBounded(&step, q) || !a.isSimple(st, q) || a.names.Found.Effects.Has(effect.Calls) {
-		a.names.Common.Params = len(row)
+		a.names.Common.Params = len(p.Columns) + len(p.Defaulted)
 		a.modify(st, q).Kind = Copy
 		return
 	}
 	st.inserts(a.names.Catalog, func(c *catalog.Column) bool { return slices.Contains(given, c) })
 	st.Ops = []emit.Op{emit.Insert(&a.names.Common, in)}
+}
+
+// copyDefaults lets each column of a row that has a default take it in the place of its parameter.
+func (a planner) copyDefaults(p *CopyPlan, columns []*catalog.Column, row []tree.Expr) {
+	for i, c := range columns {
+		if x := a.analyzer.Modifier().DefaultOf(c); !tree.IsNull(x) {
+			p.Defaulted = append(p.Defaulted, i)
+			marked := &tree.Param{Base: tree.TypedBool(-1), Num: len(row) + len(p.Defaulted)}
+			row[i] = &tree.Case{Base: tree.Typed(c.Type, c.Typmod, -1), Whens: []tree.When{{When: marked, Then: x}}, Else: row[i]}
+		}
+	}
 }
 
 // copyOptions reads the options of COPY.
@@ -219,6 +239,13 @@ func (a planner) copyOptions(p *CopyPlan, options []ast.DefElem) {
 		o.read(&options[i])
 	}
 	o.finish()
+	o.checkDefault()
+	switch {
+	case p.SkipsErrors && p.Format == CopyBinary:
+		o.failf(-1, pgerr.SyntaxError, "only ON_ERROR STOP is allowed in BINARY mode")
+	case p.RejectLimit > 0 && !p.SkipsErrors:
+		o.failf(-1, pgerr.InvalidParameterValue, "COPY REJECT_LIMIT requires ON_ERROR to be set to IGNORE")
+	}
 }
 
 type copyOptions struct {
@@ -283,8 +310,57 @@ func (o *copyOptions) read(d *ast.DefElem) {
 			o.failf(d.Pos(), pgerr.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name")
 		}
 		o.names.Check(-1, o.plan.Encoding.Check())
+	case "default":
+		o.plan.Default = new(defText(d))
+	case "on_error":
+		if !o.plan.From {
+			o.failf(d.Pos(), pgerr.InvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO")
+		}
+		o.plan.SkipsErrors = o.choice(d, "stop", "ignore") == "ignore"
+	case "log_verbosity":
+		o.plan.Verbosity = o.choice(d, "default", "verbose", "silent")
+	case "reject_limit":
+		o.plan.RejectLimit = o.rejectLimit(d)
 	default:
 		o.failf(d.Pos(), pgerr.SyntaxError, "option \"%s\" not recognized", d.Name)
+	}
+}
+
+// choice returns the value of an option that is one of some words.
+func (o *copyOptions) choice(d *ast.DefElem, words ...string) string {
+	word := strings.ToLower(defText(d))
+	if !slices.Contains(words, word) {
+		o.failf(d.Pos(), pgerr.InvalidParameterValue, "COPY %s \"%s\" not recognized", strings.ToUpper(d.Name), defText(d))
+	}
+	return word
+}
+
+func (o *copyOptions) rejectLimit(d *ast.DefElem) int64 {
+	limit, err := strconv.ParseInt(defText(d), 10, 64)
+	if err != nil {
+		o.failf(-1, pgerr.SyntaxError, "%s requires a numeric value", d.Name)
+	} else if limit <= 0 {
+		o.failf(-1, pgerr.InvalidParameterValue, "REJECT_LIMIT (%d) must be greater than zero", limit)
+	}
+	return limit
+}
+
+// checkDefault checks the option DEFAULT against the others.
+func (o *copyOptions) checkDefault() {
+	switch p := o.plan; {
+	case p.Default == nil:
+	case p.Format == CopyBinary:
+		o.failf(-1, pgerr.SyntaxError, "cannot specify DEFAULT in BINARY mode")
+	case strings.ContainsAny(*p.Default, "\r\n"):
+		o.failf(-1, pgerr.InvalidParameterValue, "COPY default representation cannot use newline or carriage return")
+	case !p.From:
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY DEFAULT cannot be used with COPY TO")
+	case strings.IndexByte(*p.Default, p.Delimiter) >= 0:
+		o.failf(-1, pgerr.FeatureNotSupported, "COPY delimiter character must not appear in the DEFAULT specification")
+	case p.Format == CopyCSV && strings.IndexByte(*p.Default, p.Quote) >= 0:
+		o.failf(-1, pgerr.FeatureNotSupported, "CSV quote character must not appear in the DEFAULT specification")
+	case *p.Default == p.Null:
+		o.failf(-1, pgerr.FeatureNotSupported, "NULL specification and DEFAULT specification cannot be the same")
 	}
 }
 

@@ -85,6 +85,8 @@ func (d *csvDecoder) split(line []byte) error {
 		switch {
 		case isNull && !sawQuote && !flag(o.ForceNotNull, k), isNull && sawQuote && flag(o.ForceNull, k):
 			field = nil
+		case !sawQuote && o.marksDefault(field):
+			field = defaultField
 		}
 		d.fields = append(d.fields, field)
 		if i >= len(line) {

@@ -35,6 +35,7 @@ type Options struct {
 	Format    Format
 	Delimiter byte
 	Null      string
+	Default   *string // the text that stands for the default of a column, or nil
 	Header    Header
 	Quote     byte
 	Escape    byte
@@ -60,6 +61,15 @@ const rowBytesMax = 1<<30 - 1
 
 // Field is one field of a row: nil bytes are NULL.
 type Field []byte
+
+// defaultField is the field that Options.Default has marked. It is known by its address.
+var defaultField = Field{0}
+
+// IsDefault tells whether the field stands for the default of its column.
+func (f Field) IsDefault() bool { return len(f) == 1 && &f[0] == &defaultField[0] }
+
+// marksDefault tells whether the text of a field, as it has arrived, is Default.
+func (o *Options) marksDefault(raw []byte) bool { return o.Default != nil && string(raw) == *o.Default }
 
 // Decoder splits a stream into rows.
 type Decoder interface {

@@ -57,6 +57,8 @@ func (d *textDecoder) split(line []byte) error {
 		raw := line[:end]
 		if string(raw) == d.options.Null {
 			d.fields = append(d.fields, nil)
+		} else if d.options.marksDefault(raw) {
+			d.fields = append(d.fields, defaultField)
 		} else {
 			at := len(d.text)
 			d.text = appendUnescaped(d.text, raw)
@@ -79,6 +81,8 @@ func (d *textDecoder) splitPlain(line []byte) error {
 		}
 		if string(field) == d.options.Null {
 			field = nil
+		} else if d.options.marksDefault(field) {
+			field = defaultField
 		}
 		d.fields = append(d.fields, field)
 		if end < 0 {
