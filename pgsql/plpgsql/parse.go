@@ -440,6 +440,11 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 		v.record = true
 		return
 	}
+	if at := slices.IndexFunc(tokens, func(t parse.Token) bool { return is(&t, "%") }) + 2; at > 2 && at < len(tokens) && isAny(&tokens[at], "[", "array") {
+		p.resolve(v, tokens[:at])
+		p.makeArray(v, p.body[tokens[at].Start:last.End], first)
+		return
+	}
 	names := chain(tokens)
 	if n := len(tokens); n >= 3 && is(&tokens[n-2], "%") {
 		names = chain(tokens[:n-2])
@@ -472,6 +477,30 @@ func (p *parser) resolve(v *variable, tokens []parse.Token) {
 		}
 	}
 	p.check(first, err)
+}
+
+// makeArray makes a variable an array over the type that it has got by %TYPE or %ROWTYPE. bounds is the text after these.
+func (p *parser) makeArray(v *variable, bounds string, at *parse.Token) {
+	name, err := parse.ParseTypeName(cmp.Or(v.domain, "record") + " " + bounds)
+	p.check(at, err)
+	elem := cmp.Or(v.domainOID, v.rowType, v.typ.OID)
+	if v.row != nil {
+		_, elem, _ = p.types.Row(v.row)
+	}
+	typmod := v.typ.Typmod
+	switch {
+	case v.domain == "" && types.ElemOf(elem) != 0: // it is an array already
+		return
+	case v.domain == "" && types.IsDeclared(elem):
+		name.OID = uint32(elem)
+	case v.domain == "" && types.ByOID(elem) != nil:
+		name.Names = []string{"pg_catalog", types.ByOID(elem).Name}
+	}
+	v.typ, _, err = p.types.Type(name)
+	if p.check(at, err); !v.record && v.domain == "" {
+		v.typ.Typmod = typmod
+	}
+	v.record, v.row, v.rowType, v.domain, v.domainOID = false, nil, 0, "", 0
 }
 
 // copyType gives a variable the type and the collation of another, or of a column: name%TYPE.
