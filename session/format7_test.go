@@ -90,6 +90,10 @@ func TestNewObjectsWaitForFormat7(t *testing.T) {
 		`CREATE TABLE parts (n numeric) PARTITION BY HASH (n)`,
 		`CREATE TABLE checked (n numeric CHECK (hash_numeric(n) <> 0))`,
 		`CREATE OPERATOR # (RIGHTARG = numeric, FUNCTION = hash_numeric)`,
+		`CREATE TABLE events (id uuid DEFAULT uuidv7(), j jsonb)`,
+		`CREATE TABLE documents (t text CHECK (t IS JSON))`,
+		`CREATE TABLE extracts (j jsonb, n int GENERATED ALWAYS AS (JSON_VALUE(j, '$.n' RETURNING int)) STORED)`,
+		`CREATE VIEW unnamed AS SELECT * FROM (SELECT 1)`,
 	}
 	for _, sql := range statements {
 		sqltest.Expect(t, a, sql, "ERROR 0A000")

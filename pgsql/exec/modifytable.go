@@ -18,6 +18,8 @@ type ModifyTable struct {
 
 	// Row is where RETURNING, the checks and ON CONFLICT read the row of the table. Excluded has the row that was proposed.
 	Row, Excluded RowSlots
+	// Before and After are the old and the new row for RETURNING, where it names them. All their slots are NULL where there is none.
+	Before, After RowSlots
 	Returns       bool
 }
 
@@ -39,6 +41,7 @@ type Row struct {
 type Action struct {
 	Change   int  // the number by which the Writer knows it
 	Inserts  bool // there is no old row
+	Deletes  bool // there is no new row
 	Shared   []Assignment
 	Values   []ColumnValue
 	Checks   []expr.Test // of views and policies
@@ -95,11 +98,16 @@ func (t Turn) Assign(rival, excluded Row, new []types.Value) (err error) {
 }
 
 // Return adds a row to those of the ModifyTable. Its values must not change any more. Only the rows of an INSERT may come
-// after the call of Write that they belong to.
-func (t Turn) Return(row Row) {
+// after the call of Write that they belong to. old is the version that the row has replaced, unless the action inserts.
+func (t Turn) Return(row, old Row) {
 	if t.it.Returns {
-		t.it.written = append(t.it.written, row)
+		t.it.written = append(t.it.written, writtenRow{t.Action, row, old})
 	}
+}
+
+type writtenRow struct {
+	*Action
+	row, old Row
 }
 
 type modifyTable struct {
@@ -107,7 +115,7 @@ type modifyTable struct {
 	r            *Run
 	input        iterator
 	old, new     []types.Value
-	written      []Row
+	written      []writtenRow
 	begun, ended bool
 }
 
@@ -137,7 +145,10 @@ func (it *modifyTable) next() bool {
 			expr.Check(w.End(it.Actions))
 		}
 	}
-	it.show(&it.Row, it.written[0])
+	done := &it.written[0]
+	it.show(&it.Row, done.row)
+	it.showVersion(&it.Before, done.old, !done.Inserts)
+	it.showVersion(&it.After, done.row, !done.Deletes)
 	it.written = it.written[1:]
 	return true
 }
@@ -184,4 +195,18 @@ func (it *modifyTable) show(in *RowSlots, row Row) {
 		slots[slot] = row.Values[i]
 	}
 	slots[in.Table], slots[in.RowID], slots[in.Found] = types.IntValue(int64(row.Table)), types.IntValue(row.RowID), types.BoolValue(row.Found)
+}
+
+// showVersion is show for a row that may not exist, and that RETURNING may not name.
+func (it *modifyTable) showVersion(in *RowSlots, row Row, exists bool) {
+	switch slots := it.r.Slots; {
+	case in.Table == expr.Discard:
+	case exists:
+		it.show(in, row)
+	default:
+		for _, slot := range in.Columns {
+			slots[slot] = types.Value{}
+		}
+		slots[in.Table], slots[in.RowID], slots[in.Found] = types.Value{}, types.Value{}, types.Value{}
+	}
 }

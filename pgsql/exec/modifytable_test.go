@@ -25,9 +25,9 @@ func (w *scribe) Write(t Turn, old Row, new []types.Value) error {
 	w.calls = append(w.calls, fmt.Sprintf("change %d of row %d to %d", t.Change, old.RowID, new[0].Int64()))
 	row := Row{Values: slices.Clone(new), RowID: old.RowID}
 	if w.holds {
-		w.held = append(w.held, func() { t.Return(row) })
+		w.held = append(w.held, func() { t.Return(row, old) })
 	} else {
-		t.Return(row)
+		t.Return(row, old)
 	}
 	return nil
 }

@@ -52,6 +52,10 @@ func (p *parser) application(at ast.At, names []string) *ast.FuncCall {
 		p.arguments(f, false)
 	case p.accept(kwAll):
 		p.arguments(f, false)
+	case f.JSONFunction() != "":
+		p.jsonArguments(f)
+		p.expect(')')
+		return f
 	default:
 		p.arguments(f, true)
 	}

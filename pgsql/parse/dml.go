@@ -23,7 +23,7 @@ func (p *parser) insertStmt(with *ast.WithClause) *ast.InsertStmt {
 	if p.at(kwOn) {
 		s.OnConflict = p.onConflict()
 	}
-	s.Returning = p.returning()
+	s.ReturningClause = p.returning()
 	return s
 }
 
@@ -103,11 +103,21 @@ func (p *parser) onConflict() *ast.OnConflict {
 }
 
 // returning parses an optional RETURNING.
-func (p *parser) returning() []ast.ResTarget {
+func (p *parser) returning() (c ast.ReturningClause) {
 	if !p.accept(kwReturning) {
-		return nil
+		return c
 	}
-	return p.targetList()
+	if p.accept2(kwWith, '(') {
+		for more := true; more; more = p.accept(',') {
+			v := ast.RowVersion{At: p.here(), New: p.expectWord("old", "new") == "NEW"}
+			p.expect(kwAs)
+			v.Name = p.colID()
+			c.Versions = append(c.Versions, v)
+		}
+		p.expect(')')
+	}
+	c.Returning = p.targetList()
+	return c
 }
 
 // targetRelation parses the relation of UPDATE, DELETE or MERGE with its alias;
@@ -175,7 +185,7 @@ func (p *parser) updateStmt(with *ast.WithClause) *ast.UpdateStmt {
 		s.From = p.fromList()
 	}
 	s.Where = p.whereOrCurrent()
-	s.Returning = p.returning()
+	s.ReturningClause = p.returning()
 	return s
 }
 
@@ -189,7 +199,7 @@ func (p *parser) deleteStmt(with *ast.WithClause) *ast.DeleteStmt {
 		s.Using = p.fromList()
 	}
 	s.Where = p.whereOrCurrent()
-	s.Returning = p.returning()
+	s.ReturningClause = p.returning()
 	return s
 }
 
@@ -206,6 +216,7 @@ func (p *parser) mergeStmt(with *ast.WithClause) *ast.MergeStmt {
 	for {
 		s.Whens = append(s.Whens, p.mergeWhen())
 		if !p.at(kwWhen) {
+			s.ReturningClause = p.returning()
 			return s
 		}
 	}
@@ -215,8 +226,13 @@ func (p *parser) mergeStmt(with *ast.WithClause) *ast.MergeStmt {
 func (p *parser) mergeWhen() ast.MergeWhen {
 	w := ast.MergeWhen{At: p.here()}
 	p.expect(kwWhen)
-	w.Matched = !p.accept(kwNot)
-	p.expect(kwMatched)
+	not := p.accept(kwNot)
+	if p.expect(kwMatched); not {
+		w.Match = ast.NotMatchedByTarget
+	}
+	if not && p.accept(kwBy) && p.expectWord("source", "target") == "SOURCE" {
+		w.Match = ast.NotMatchedBySource
+	}
 	if p.accept(kwAnd) {
 		w.Cond = p.expr()
 	}
@@ -224,10 +240,10 @@ func (p *parser) mergeWhen() ast.MergeWhen {
 	switch {
 	case p.accept(kwDo):
 		p.expect(kwNothing)
-	case w.Matched && p.accept(kwUpdate):
+	case w.Match != ast.NotMatchedByTarget && p.accept(kwUpdate):
 		p.expect(kwSet)
 		w.Action, w.Set = ast.MergeUpdate, p.setClauses()
-	case w.Matched:
+	case w.Match != ast.NotMatchedByTarget:
 		p.expect(kwDelete)
 		w.Action = ast.MergeDelete
 	default:

@@ -39,8 +39,9 @@ func TestErrors(t *testing.T) {
 		{"select 1\x00", "22021", 0, `invalid byte sequence for encoding "UTF8": 0x00`},
 		{"select 1 = 2 = 3", "42601", 14, `syntax error at or near "="`},
 		{"select a between 1 and 2 between 3 and 4", "42601", 26, `syntax error at or near "between"`},
-		{"select * from (select 1)", "42601", 15, "subquery in FROM must have an alias"},
-		{"select * from (values (1))", "42601", 15, "VALUES in FROM must have an alias"},
+		{"select * from (select 1), (values (1))", "", 0, ""},
+		{"select 0o", "42601", 8, `invalid octal integer at or near "0o"`},
+		{"select json_value(a returning int)", "42601", 34, `syntax error at or near ")"`},
 		{"select 1 limit 1, 2", "42601", 10, "LIMIT #,# syntax is not supported"},
 		{"(select 1 limit 1) limit 2", "42601", 20, "multiple LIMIT clauses not allowed"},
 		{

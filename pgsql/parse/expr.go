@@ -220,10 +220,7 @@ func (p *parser) infix(left ast.Expr, lowest int, restricted bool) ast.Expr {
 		case precLike:
 			left, open = p.matching(left)
 		case precAt:
-			at := p.here()
-			p.expectAll(kwAt, kwTime, kwZone)
-			zone := p.exprPrec(precAt+1, restricted)
-			left = &ast.FuncCall{At: at, Name: systemName("timezone"), Args: []ast.Expr{zone, left}, Form: ast.AtTimeZoneForm}
+			left = p.atTimeZone(left, restricted)
 		case precCollate:
 			at := p.here()
 			p.advance()
@@ -242,6 +239,16 @@ func (p *parser) infix(left ast.Expr, lowest int, restricted bool) ast.Expr {
 			p.syntaxError() // these do not associate
 		}
 	}
+}
+
+// atTimeZone parses AT TIME ZONE and AT LOCAL.
+func (p *parser) atTimeZone(left ast.Expr, restricted bool) ast.Expr {
+	at := p.here()
+	if p.accept2(kwAt, kwLocal) {
+		return special(at, "timezone", ast.AtLocalForm, left)
+	}
+	p.expectAll(kwAt, kwTime, kwZone)
+	return special(at, "timezone", ast.AtTimeZoneForm, p.exprPrec(precAt+1, restricted), left)
 }
 
 // systemName is a name of pg_catalog.
@@ -314,6 +321,9 @@ func (p *parser) is(left ast.Expr, restricted bool) (_ ast.Expr, open bool) {
 			x = &ast.NotExpr{At: at, X: x}
 		}
 		return x, false
+	}
+	if p.acceptWord("json") {
+		return p.jsonTest(at, left, not), false
 	}
 	if restricted {
 		p.syntaxError()

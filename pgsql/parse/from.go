@@ -2,7 +2,6 @@ package parse
 
 import (
 	"polyreme/pgsql/parse/ast"
-	"polyreme/pgwire/pgerr"
 )
 
 // fromList parses the items of FROM.
@@ -165,17 +164,7 @@ func (p *parser) tableParenthesis() (*ast.SelectStmt, ast.TableExpr) {
 
 // subselect makes a FROM item of a query and parses its alias.
 func (p *parser) subselect(at ast.At, query *ast.SelectStmt, lateral bool) ast.TableExpr {
-	s := &ast.RangeSubselect{At: at, Lateral: lateral, Query: query, Alias: p.optAlias()}
-	if s.Alias == nil {
-		what, hint := "subquery in FROM must have an alias", "For example, FROM (SELECT ...) [AS] foo."
-		if query.Values != nil {
-			what, hint = "VALUES in FROM must have an alias", "For example, FROM (VALUES ...) [AS] foo."
-		}
-		err := pgerr.New(pgerr.SyntaxError, "%s", what)
-		err.Hint = hint
-		panic(bailout{err.At(ast.Character(p.lex.src, at.Pos()))})
-	}
-	return s
+	return &ast.RangeSubselect{At: at, Lateral: lateral, Query: query, Alias: p.optAlias()}
 }
 
 // relation parses a relation_expr with its alias and TABLESAMPLE.

@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"polyreme/pgsql/parse/ast"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
 
@@ -283,19 +284,43 @@ func (l *lexer) prefixed(t *token, c byte) bool {
 
 // number reads a number.
 func (l *lexer) number(t *token) {
-	src, i := l.src, l.pos
-	for i < len(src) && charClass[src[i]]&charDigit != 0 {
-		i++
-	}
 	t.kind = tInteger
+	if radix := types.Radix(l.peek(1)); radix != 0 && l.peek(0) == '0' {
+		l.prefixedNumber(t, radix)
+		return
+	}
+	src, i := l.src, l.digitsEnd(l.pos)
 	if i < len(src) && src[i] == '.' && (i+1 >= len(src) || src[i+1] != '.') {
-		t.kind = tNumber
-		i++
-		for i < len(src) && charClass[src[i]]&charDigit != 0 {
+		t.kind, i = tNumber, l.digitsEnd(i+1)
+	}
+	l.numberEnd(t, i)
+}
+
+// digitsEnd returns the end of the digits that begin at i. One underscore may stand between two of them.
+func (l *lexer) digitsEnd(i int) int {
+	isDigit := func(at int) bool { return at < len(l.src) && charClass[l.src[at]]&charDigit != 0 }
+	for isDigit(i) {
+		if i++; isDigit(i+1) && l.src[i] == '_' {
 			i++
 		}
 	}
-	l.numberEnd(t, i)
+	return i
+}
+
+var radixNames = map[int]string{2: "binary", 8: "octal", 16: "hexadecimal"}
+
+// prefixedNumber reads an integer that begins with 0x, 0o or 0b.
+func (l *lexer) prefixedNumber(t *token, radix int) {
+	start, end := l.pos, l.identEnd(l.pos)
+	if digits := l.src[start+2 : end]; digits == "" || digits == "_" {
+		l.failNear("invalid "+radixNames[radix]+" integer", start, end)
+	}
+	if l.pos, t.str = end, string(types.PlainDigits([]byte(l.src[start:end]))); t.str == "" {
+		l.failNear("trailing junk after numeric literal", start, end)
+	}
+	if !fitsInt4(t.str) {
+		t.kind = tNumber
+	}
 }
 
 // numberEnd reads the exponent after src[l.pos:i], and checks what follows.
@@ -308,10 +333,7 @@ func (l *lexer) numberEnd(t *token, i int) {
 			j++
 		}
 		digits := j
-		for j < len(src) && charClass[src[j]]&charDigit != 0 {
-			j++
-		}
-		switch {
+		switch j = l.digitsEnd(j); {
 		case j > digits:
 			t.kind, i = tNumber, j
 		case signed:
@@ -321,7 +343,7 @@ func (l *lexer) numberEnd(t *token, i int) {
 	if i < len(src) && charClass[src[i]]&charIdentStart != 0 {
 		l.failNear("trailing junk after numeric literal", start, l.identEnd(i))
 	}
-	l.pos, t.str = i, src[start:i]
+	l.pos, t.str = i, strings.ReplaceAll(src[start:i], "_", "")
 	if t.kind == tInteger && !fitsInt4(t.str) {
 		t.kind = tNumber
 	}
@@ -350,11 +372,7 @@ func (l *lexer) punctuation(t *token, c byte, class uint8) {
 	switch {
 	case c == '.' && charClass[next]&charDigit != 0:
 		t.kind = tNumber
-		i := l.pos + 1
-		for i < len(l.src) && charClass[l.src[i]]&charDigit != 0 {
-			i++
-		}
-		l.numberEnd(t, i)
+		l.numberEnd(t, l.digitsEnd(l.pos+1))
 	case c == '.' && next == '.':
 		l.pos += 2
 		t.kind, t.str = tDotDot, ".."

@@ -19,6 +19,7 @@ import (
 //     a number is an ordinal or an expression is compared with another one;
 //   - as a pattern of LIKE and its kin, whose prefix the planner looks at;
 //   - as the name of a sequence or relation (nextval('s'), 't'::regclass);
+//   - as a string after a comma, once a function has been named that takes a path or the name of a type;
 //   - prefixed strings (E'', U&'', B'', X'') and dollar-quoted ones, but for very long ones with E or $.
 //
 // Statements with GROUP BY, DISTINCT or their own parameters, INSERT … SELECT,
@@ -102,6 +103,7 @@ type normalizer struct {
 	inType   bool  // the tokens before are the name of a type
 	target   bool  // between ON CONFLICT and DO
 	insert   bool
+	second   bool // a function has been named whose second argument is to stay a constant
 	key      []byte
 	literals []Literal
 }
@@ -213,6 +215,11 @@ func (n *normalizer) follow(k kind) {
 		n.target = false
 	case '.':
 		return
+	case tIdent:
+		switch n.tok.str {
+		case ast.JSONExists, ast.JSONQuery, ast.JSONValue, ast.JSONTable, "pg_input_is_valid":
+			n.second = n.second || n.next.kind == '('
+		}
 	}
 	if n.inType {
 		n.inType = k == tIdent || k == kwArray || k >= firstKeyword && k.class()&classReserved == 0
@@ -257,7 +264,7 @@ func (n *normalizer) replaceableString() bool {
 	if first != '\'' && !longQuoted || !n.afterOperand(n.prev) {
 		return false
 	}
-	if n.prev == '(' && n.prev2.kind == kwExtract {
+	if n.prev == '(' && n.prev2.kind == kwExtract || n.prev == ',' && n.second {
 		return false
 	}
 	if n.prev == tOp && strings.HasSuffix(n.last.str, "~") || n.prev == tOp && strings.HasPrefix(n.last.str, "~") {

@@ -8,6 +8,8 @@
 //     rejected, with its SQLSTATE, message and position. Statements of kinds that
 //     Polyreme does not have give *ast.Unsupported, and only their outline is
 //     checked. The test over PostgreSQL's regression files measures this.
+//     The exception is syntax of PostgreSQL 16 to 18, which is accepted without
+//     making any word a key word (docs/decisions/0102).
 //  2. Any input ends in a tree or a *pgerr.Error: no panic, no endless loop,
 //     memory in proportion to the input. Nesting deeper than depthMax answers
 //     54001.

@@ -2,6 +2,7 @@ package parse
 
 import (
 	"strconv"
+	"strings"
 
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
@@ -141,6 +142,36 @@ func (p *parser) expect(k kind) {
 		p.syntaxError()
 	}
 	p.advance()
+}
+
+// atWord tells whether the current token is a word. Those that came after PostgreSQL 15 are no key words here, so they stay free as names.
+func (p *parser) atWord(word string) bool { return p.tok.str == word && p.tok.kind.isColLabel() }
+
+// acceptWord moves over the current token if it is a word.
+func (p *parser) acceptWord(word string) bool { return p.atWord(word) && p.accept(p.tok.kind) }
+
+// oneOf moves over the current token if it is one of some words, and returns that word in capitals; else "".
+func (p *parser) oneOf(words ...string) string {
+	for _, word := range words {
+		if p.acceptWord(word) {
+			return strings.ToUpper(word)
+		}
+	}
+	return ""
+}
+
+// expectWord is oneOf where one of the words must follow.
+func (p *parser) expectWord(words ...string) string {
+	word := p.oneOf(words...)
+	if word == "" {
+		p.syntaxError()
+	}
+	return word
+}
+
+// refuse ends the parse at a clause of PostgreSQL 16 or later that the catalogs of 15 cannot describe.
+func (p *parser) refuse(pos int, what, hint string) {
+	panic(bailout{pgerr.Unsupported("%s not supported", what).WithHint("%s", hint).At(ast.Character(p.lex.src, pos))})
 }
 
 // expectAll moves over tokens that must be ks.

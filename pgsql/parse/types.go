@@ -209,8 +209,8 @@ func (p *parser) datetimeType(at ast.At) *ast.TypeName {
 	case p.accept2(kwWithLA, kwTime):
 		p.expect(kwZone)
 		name += "tz"
-	case p.accept(kwWithout):
-		p.expectAll(kwTime, kwZone)
+	case p.accept2(kwWithout, kwTime):
+		p.expect(kwZone)
 	}
 	t := systemType(at, name)
 	t.Typmods = typmods

@@ -48,7 +48,7 @@ func (p rowPlanner) write(stage *Stage, q *tree.Query) {
 		c.target, c.set, c.rows, c.Counts, c.Merges = w.Target, a.Set, w.Rows, w.Counts, w.Merges
 		a.Change, stage.Changes = len(stage.Changes), append(stage.Changes, c.RowChange)
 		if a.Event == catalog.OnInsert {
-			c.ShowsRowID = slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return readsPlace(t.X, w.Target) })
+			c.ShowsRowID = slices.ContainsFunc(q.Targets, func(t tree.Target) bool { return readsPlace(t.X, w.Target) || readsPlace(t.X, w.Target.New) })
 			if c.insert(a); a.Conflict != nil && a.Conflict.Update {
 				stage.Changes = append(stage.Changes, c.Conflict)
 			}

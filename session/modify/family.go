@@ -126,7 +126,7 @@ func (r *run) strays(e event) (bool, error) {
 // finds only after the deletion.
 func (r *run) move(e event, homeless error) error {
 	named := *e.named
-	named.moved = true
+	named.moved, named.left = true, place{e.Relation.OID, e.row().Place}
 	e.RowChange = named.Members[e.Relation.OID].Leave
 	if goesOn, err := r.beforeRow(e); err != nil || !goesOn {
 		return err

@@ -44,6 +44,7 @@ type event struct {
 	turn  exec.Turn // until the row is written
 	line  int       // of COPY
 	moved bool      // the row has gone to another partition
+	left  place     // where such a row was
 }
 
 // eventKind is what many events have in common.
@@ -256,11 +257,15 @@ func (r *run) done(e event) error {
 	if e.Counts {
 		r.result.Changed++
 	}
-	row := e.shown(false)
+	row, old := e.shown(false), e.shown(true)
 	if row.RowID <= 0 && e.Relation.RowIDPrimaryKey() == nil && (row.Found || e.ShowsRowID) {
 		row.RowID = r.tx.RowAt(row.Table, row.RowID)
+		old.RowID = row.RowID
 	}
-	e.turn.Return(row)
+	if e.moved {
+		old.Table, old.RowID = e.left.relation, e.left.row
+	}
+	e.turn.Return(row, old)
 	return nil
 }
 

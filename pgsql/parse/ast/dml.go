@@ -10,6 +10,22 @@ const (
 	OverrideSystem
 )
 
+// ReturningClause is RETURNING. Its list is nil where there is none.
+type ReturningClause struct {
+	Returning []ResTarget
+	Versions  []RowVersion // WITH (OLD AS …, NEW AS …)
+}
+
+// RowVersion is OLD AS name or NEW AS name.
+type RowVersion struct {
+	At
+	New  bool
+	Name string
+}
+
+// Word returns OLD or NEW.
+func (v RowVersion) Word() string { return [...]string{"OLD", "NEW"}[b2i(v.New)] }
+
 // InsertStmt is INSERT. Query is nil for DEFAULT VALUES; plain VALUES is a
 // SelectStmt with Values, where *SetToDefault may stand.
 type InsertStmt struct {
@@ -20,7 +36,7 @@ type InsertStmt struct {
 	Override   Override
 	Query      *SelectStmt
 	OnConflict *OnConflict
-	Returning  []ResTarget
+	ReturningClause
 }
 
 // OnConflict is ON CONFLICT.
@@ -44,22 +60,22 @@ type InferClause struct {
 // Value is a *MultiAssign; the row of literals (a, b) = (1, 2) too.
 type UpdateStmt struct {
 	At
-	With      *WithClause
-	Rel       *RangeVar
-	Set       []ResTarget
-	From      []TableExpr
-	Where     Expr // *CurrentOfExpr for WHERE CURRENT OF
-	Returning []ResTarget
+	With  *WithClause
+	Rel   *RangeVar
+	Set   []ResTarget
+	From  []TableExpr
+	Where Expr // *CurrentOfExpr for WHERE CURRENT OF
+	ReturningClause
 }
 
 // DeleteStmt is DELETE.
 type DeleteStmt struct {
 	At
-	With      *WithClause
-	Rel       *RangeVar
-	Using     []TableExpr
-	Where     Expr
-	Returning []ResTarget
+	With  *WithClause
+	Rel   *RangeVar
+	Using []TableExpr
+	Where Expr
+	ReturningClause
 }
 
 // MergeAction is what a WHEN clause of MERGE does.
@@ -73,10 +89,20 @@ const (
 	MergeDelete
 )
 
+// MergeMatch tells which rows a WHEN clause of MERGE is about.
+type MergeMatch uint8
+
+// Kinds of rows.
+const (
+	Matched            MergeMatch = iota
+	NotMatchedByTarget            // a row of the source alone
+	NotMatchedBySource            // a row of the target alone
+)
+
 // MergeWhen is a WHEN clause of MERGE.
 type MergeWhen struct {
 	At
-	Matched  bool
+	Match    MergeMatch
 	Cond     Expr
 	Action   MergeAction
 	Override Override
@@ -93,6 +119,7 @@ type MergeStmt struct {
 	Source TableExpr
 	On     Expr
 	Whens  []MergeWhen
+	ReturningClause
 }
 
 func (*InsertStmt) stmt() {}

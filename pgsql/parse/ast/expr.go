@@ -312,6 +312,7 @@ const (
 	CollationForForm                 // COLLATION FOR (x): pg_catalog.pg_collation_for(x)
 	TreatForm                        // TREAT(x AS t): pg_catalog.t(x)
 	XMLExistsForm                    // XMLEXISTS(x PASSING y): pg_catalog.xmlexists(x, y)
+	AtLocalForm                      // x AT LOCAL: pg_catalog.timezone(x)
 )
 
 // FuncCall is a call of a function, an aggregate or a window function.
@@ -326,7 +327,8 @@ type FuncCall struct {
 	WithinGroup bool     // OrderBy is that of WITHIN GROUP
 	OrderBy     []SortBy // of the aggregate's input
 	Filter      Expr
-	Over        *WindowDef // nil when not a window call
+	Over        *WindowDef   // nil when not a window call
+	JSON        *JSONClauses // nil unless it has a clause of SQL/JSON
 }
 
 // NamedArg is name => value (or name := value) in a call.

@@ -171,6 +171,8 @@ func (p *printer) expr(e Expr) {
 		p.text(" COLLATE ")
 		p.names(e.Collation)
 		p.text(")")
+	case *JSONTest:
+		p.suffix(e.X, e.Words()[1:])
 	case *FuncCall:
 		p.call(e)
 	default:

@@ -5,6 +5,16 @@ func (p *printer) call(f *FuncCall) {
 	if f.Form != CallForm && p.specialCall(f) {
 		return
 	}
+	if f.JSON != nil {
+		p.text(JSONCall(f, String))
+	} else {
+		p.application(f)
+	}
+	p.aggregateClauses(f)
+}
+
+// application prints the name and the arguments of a call.
+func (p *printer) application(f *FuncCall) {
 	p.callName(f.Name)
 	p.text("(")
 	p.when(f.Star, "*")
@@ -19,6 +29,10 @@ func (p *printer) call(f *FuncCall) {
 		p.orderBy(f.OrderBy)
 	}
 	p.text(")")
+}
+
+// aggregateClauses prints WITHIN GROUP, FILTER and OVER.
+func (p *printer) aggregateClauses(f *FuncCall) {
 	if f.WithinGroup {
 		p.text(" WITHIN GROUP (")
 		p.orderBy(f.OrderBy)
@@ -66,6 +80,8 @@ func (p *printer) specialCall(f *FuncCall) bool {
 	switch f.Form {
 	case AtTimeZoneForm:
 		p.infix(a[1], "AT TIME ZONE", a[0])
+	case AtLocalForm:
+		p.suffix(a[0], "AT LOCAL")
 	case ExtractForm:
 		p.text("EXTRACT(")
 		p.literal(a[0].(*Const).Text)

@@ -18,7 +18,7 @@ func (p *printer) insert(s *InsertStmt) {
 	if s.OnConflict != nil {
 		p.onConflict(s.OnConflict)
 	}
-	p.returning(s.Returning)
+	p.returning(s.ReturningClause)
 }
 
 // targetColumns prints (column, …), nothing for none.
@@ -39,11 +39,17 @@ func (p *printer) override(o Override) {
 	p.text([...]string{OverrideNone: "", OverrideUser: " OVERRIDING USER VALUE", OverrideSystem: " OVERRIDING SYSTEM VALUE"}[o])
 }
 
-func (p *printer) returning(list []ResTarget) {
-	if list != nil {
-		p.text(" RETURNING")
-		p.targets(list)
+func (p *printer) returning(c ReturningClause) {
+	if c.Returning == nil {
+		return
 	}
+	p.text(" RETURNING")
+	for i, v := range c.Versions {
+		p.text([...]string{" WITH (", ", "}[min(i, 1)], v.Word(), " AS ")
+		p.ident(v.Name)
+	}
+	p.when(c.Versions != nil, ")")
+	p.targets(c.Returning)
 }
 
 // onConflict prints ON CONFLICT.
@@ -174,7 +180,7 @@ func (p *printer) update(s *UpdateStmt) {
 	p.assignments(s.Set)
 	p.from(" FROM ", s.From)
 	p.clause(" WHERE ", s.Where)
-	p.returning(s.Returning)
+	p.returning(s.ReturningClause)
 }
 
 // delete prints DELETE.
@@ -184,7 +190,7 @@ func (p *printer) delete(s *DeleteStmt) {
 	p.relation(s.Rel)
 	p.from(" USING ", s.Using)
 	p.clause(" WHERE ", s.Where)
-	p.returning(s.Returning)
+	p.returning(s.ReturningClause)
 }
 
 // merge prints MERGE.
@@ -196,7 +202,8 @@ func (p *printer) merge(s *MergeStmt) {
 	p.table(s.Source)
 	p.clause(" ON ", s.On)
 	for _, w := range s.Whens {
-		p.text(" WHEN ", not(!w.Matched), "MATCHED")
+		p.text(" WHEN ", not(w.Match != Matched), "MATCHED")
+		p.when(w.Match == NotMatchedBySource, " BY SOURCE")
 		p.clause(" AND ", w.Cond)
 		p.text(" THEN ")
 		switch w.Action {
@@ -218,4 +225,5 @@ func (p *printer) merge(s *MergeStmt) {
 			}
 		}
 	}
+	p.returning(s.ReturningClause)
 }

@@ -199,8 +199,7 @@ type RangeVar struct {
 	Alias       *Alias
 }
 
-// RangeSubselect is a sub-query in FROM. Alias may be nil only where
-// PostgreSQL's grammar allows it.
+// RangeSubselect is a sub-query in FROM. Alias may be nil.
 type RangeSubselect struct {
 	At
 	Lateral bool

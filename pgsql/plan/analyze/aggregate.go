@@ -95,7 +95,7 @@ func (a *Analyzer) checkDistinctAggregate(x *tree.Aggregate) {
 // with DISTINCT PostgreSQL sorts it.
 func ordered(fn *builtin.Function) bool {
 	switch fn.Name {
-	case "array_agg", "json_agg", "jsonb_agg", "string_agg":
+	case "array_agg", "json_agg", "jsonb_agg", "json_agg_strict", "jsonb_agg_strict", "string_agg":
 		return true
 	}
 	return false

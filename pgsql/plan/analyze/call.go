@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/parse"
@@ -18,7 +19,10 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	if spelled := overCatalogRows(e); spelled != nil {
 		return a.expr(s, spelled)
 	}
-	args, names := a.callArgs(s, e)
+	args, names, special := a.argsOrSpecial(s, e)
+	if special != nil {
+		return special
+	}
 	var ordered []tree.SortKey
 	if e.WithinGroup {
 		// The aggregated arguments follow the direct ones in resolution.
@@ -48,11 +52,43 @@ func (a *Analyzer) call(s *Scope, e *ast.FuncCall) tree.Expr {
 	if call, ok := x.(*tree.Call); ok && c.Fn.Source == "satisfies_hash_partition" && !a.prints && (s.Query != nil || !a.sent || a.names.Views > 0) {
 		a.hashPartitionArgs(call, a.sent && a.names.Views == 0)
 	}
+	if call, ok := x.(*tree.Call); ok && c.Fn.Later && name == "pg_input_is_valid" && !a.prints && s.clause < InDefault {
+		return a.validForDomain(call)
+	}
 	if c.Fn.ReturnsSet {
 		a.called(c.Fn)
 		return a.populated(x, a.setCall(s, e, x))
 	}
 	return a.populated(x, x)
+}
+
+// argsOrSpecial is callArgs, but analyzes the whole call where that is one of SQL/JSON or merge_action(). Their names are no key words: a
+// function that takes the arguments goes first.
+func (a *Analyzer) argsOrSpecial(s *Scope, e *ast.FuncCall) (args []tree.Expr, names []string, special tree.Expr) {
+	json := e.FitsJSON()
+	if e.JSON != nil && !json {
+		a.failf(e.Pos(), pgerr.SyntaxError, "%s is not an aggregate function", strings.ToUpper(e.Name[0]))
+	} else if e.JSON != nil || json && len(e.Args) > callArgsMax {
+		for _, x := range e.Args {
+			args = append(args, a.expr(s, withoutFormat(x)))
+		}
+		return nil, nil, a.sqlJSON(s, e, args)
+	}
+	switch args, names = a.callArgs(s, e); {
+	case json && len(args) == len(e.Args) && (e.Name[0] != ast.JSONParse || args[0].Type() == types.ByteaOID) && !a.names.Takes(e, rowTypes(args)...):
+		special = a.sqlJSON(s, e, args) // json(x) of another type is a cast, which does the same
+	case len(args) == 0 && len(e.Name) == 1 && e.Name[0] == "merge_action" && !e.Star && e.Over == nil && e.Filter == nil && !a.names.Takes(e):
+		special = a.mergeAction(s, e.Pos())
+	}
+	return args, names, special
+}
+
+func rowTypes(xs []tree.Expr) []types.OID {
+	all := make([]types.OID, len(xs))
+	for i, x := range xs {
+		all[i] = tree.RowType(x)
+	}
+	return all
 }
 
 // withForm notes in a call what only its printing needs.
@@ -116,10 +152,7 @@ func (a *Analyzer) callArgs(s *Scope, e *ast.FuncCall) (args []tree.Expr, names 
 // resolveCall finds the function that a call names, and puts the arguments in its
 // order. A call that is a cast in disguise gives the cast instead.
 func (a *Analyzer) resolveCall(e *ast.FuncCall, args []tree.Expr, names []string) (c *typeconv.Candidate, ordered []tree.Expr, cast tree.Expr) {
-	in := make([]types.OID, len(args))
-	for i, x := range args {
-		in[i] = tree.RowType(x)
-	}
+	in := rowTypes(args)
 	if x := a.fieldByCall(e, args); x != nil {
 		return nil, nil, x
 	}

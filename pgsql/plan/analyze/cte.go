@@ -50,13 +50,10 @@ func (c *selection) with(w *ast.WithClause) {
 	}
 }
 
-// changingCTE analyzes INSERT, UPDATE or DELETE in WITH: what refers to it reads its RETURNING.
+// changingCTE analyzes INSERT, UPDATE, DELETE or MERGE in WITH: what refers to it reads its RETURNING.
 func (c *selection) changingCTE(x *tree.CTE, def *ast.CommonTableExpr) {
 	if c.s.parent != nil {
 		c.failf(def.Pos(), pgerr.FeatureNotSupported, "WITH clause containing a data-modifying statement must be at the top level")
-	}
-	if _, merges := def.Query.(*ast.MergeStmt); merges {
-		c.failf(def.Pos(), pgerr.FeatureNotSupported, "MERGE not supported in WITH query")
 	}
 	step := Modifier{Analyzer: c.Analyzer, outer: c}.inWith(def.Query)
 	step.Counts = false

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/parse"
+	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
@@ -75,6 +77,37 @@ func (a *Analyzer) DomainTests(domain catalog.Domain, physical string) (value *t
 		tests = append(tests, tree.Test{Condition: a.CatalogExpr(s, k.Expr), Error: e})
 	}
 	return value, tests
+}
+
+// belongsTo is the condition that a value passes the tests of a domain, nil where that has none.
+func (a *Analyzer) belongsTo(value tree.Expr, domain types.OID) (all tree.Expr) {
+	entry, tests := a.DomainTests(a.names.Catalog.Domain(domain), "m1")
+	for _, test := range tests {
+		holds := tree.Given(test.Condition, entry, func(int) tree.Expr { return value })
+		all = tree.Both(all, &tree.BoolTest{Base: tree.TypedBool(-1), X: holds, Kind: ast.TestFalse, Not: true})
+	}
+	return all
+}
+
+// validForDomain is pg_input_is_valid where a constant names a domain, whose tests only a statement can compute. Other calls stay as they are.
+func (a *Analyzer) validForDomain(call *tree.Call) tree.Expr {
+	named, _ := call.Args[1].(*tree.Const)
+	if named == nil || named.Val.IsNull() || tree.IsVolatile(call.Args[0]) {
+		return call
+	}
+	name, err := parse.ParseTypeName(string(named.Val.Bytes))
+	a.names.Check(-1, err)
+	name.At = ast.NoPos
+	base, typmod, domain := a.names.ValueType(name)
+	if domain == 0 {
+		return call
+	}
+	call.Args[1] = textConst(a.names.FullTypeText(base, typmod))
+	text := &tree.Case{Base: tree.Typed(types.TextOID, -1, -1), Whens: []tree.When{{When: call, Then: call.Args[0]}}, Else: &tree.Const{Base: tree.Typed(types.TextOID, -1, -1)}}
+	if belongs := a.belongsTo(a.castExplicit(text, base, typmod, -1), domain); belongs != nil {
+		return &tree.Case{Base: call.Base, Whens: []tree.When{{When: call, Then: belongs}}, Else: call}
+	}
+	return call
 }
 
 // DomainScope is a scope in which only VALUE is visible.

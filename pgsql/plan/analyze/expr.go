@@ -120,6 +120,8 @@ func (a *Analyzer) rareExpr(s *Scope, e ast.Expr) tree.Expr {
 		return xml.build(e)
 	case *ast.XMLSerialize:
 		return xml.serialize(e)
+	case *ast.JSONTest:
+		return a.jsonTest(s, e)
 	case *ast.NamedArg:
 		a.failf(e.Pos(), pgerr.SyntaxError, "named argument is not allowed here")
 	}

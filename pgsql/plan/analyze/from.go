@@ -85,6 +85,7 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		r := c.rangeSubselect(t)
 		if r.Lateral && !r.Query.SingleRow {
 			if p, it, ok := pullUp(c.s, r); ok {
+				it.hasRel = t.Alias != nil
 				return p, []Item{it}
 			}
 		}
@@ -92,6 +93,10 @@ func (c *selection) tableExpr(t ast.TableExpr) (tree.FromItem, []Item) {
 		it.hasRel = t.Alias != nil
 		return &tree.FromEntry{Entry: r}, []Item{it}
 	case *ast.RangeFunction:
+		if call := jsonTableCall(t); call != nil {
+			r := c.jsonTable(t, call)
+			return &tree.FromEntry{Entry: r}, []Item{ItemOf(r)}
+		}
 		r := c.rangeFunction(t)
 		if slices.ContainsFunc(r.Columns, isSpread) {
 			return &tree.FromEntry{Entry: r}, []Item{c.spread(r, t.Alias)}
@@ -317,8 +322,10 @@ func (c *selection) rangeSubselect(t *ast.RangeSubselect) *tree.Entry {
 	q := c.subquery(c.s, t.Query, nil)
 	c.s.lateral = saved
 	r := c.QueryEntry(c.s, q)
-	r.Lateral = t.Lateral && readsScope(q, c.s)
-	c.applyAlias(r, t.Alias)
+	r.Alias, r.Lateral = "unnamed_subquery", t.Lateral && readsScope(q, c.s)
+	if c.applyAlias(r, t.Alias); t.Alias == nil && c.names.Options.ChangesSchema {
+		c.needsLaterDialect(t.Pos(), "a subquery without an alias")
+	}
 	return r
 }
 
@@ -484,7 +491,10 @@ func (a *Analyzer) tableCalls(s *Scope, e ast.Expr, columns []ast.ColumnDef) []t
 
 // tableCall analyzes one call in FROM without the rewriting of the select list.
 func (a *Analyzer) tableCall(s *Scope, e *ast.FuncCall, columns []ast.ColumnDef) tree.Expr {
-	args, names := a.callArgs(s, e)
+	args, names, special := a.argsOrSpecial(s, e)
+	if special != nil {
+		return special
+	}
 	c, args, cast := a.resolveCall(e, args, names)
 	if cast != nil {
 		return cast

@@ -35,7 +35,7 @@ func (m Modifier) Insert(s *ast.InsertStmt) *tree.Insert {
 	p.Conflict = m.onConflict(sc, t, s.OnConflict)
 	sc.Items = []Item{t.item}
 	sc.upserts = p.Conflict != nil && p.Conflict.Update
-	p.Returning = m.returning(sc, s.Returning)
+	p.Returning = m.returning(sc, t, s.ReturningClause)
 	g := m.Policies(t.Entry)
 	if sc.upserts {
 		m.names.Upserts(p.Target)

@@ -17,6 +17,7 @@ type Modifier struct {
 	opened **written  // gets what the statement changes, where its rules are applied; else nil
 	into   *written   // of INSERT, whose views may have defaults
 	outer  *selection // the query around it, of a statement in WITH
+	merges []string   // of MERGE: the verbs of its actions; else nil
 }
 
 // Assign makes x what the column stores (transformAssignedExpr).
@@ -98,24 +99,6 @@ func (m Modifier) generatedValue(s *Scope, r *tree.Entry, c *catalog.Column, val
 		}
 		return nil
 	})
-}
-
-// returning analyzes RETURNING.
-func (m Modifier) returning(s *Scope, list []ast.ResTarget) []tree.Target {
-	if len(list) == 0 {
-		return nil
-	}
-	s.clause = inReturning
-	s.Query = nil
-	targets := m.targetList(s, list)
-	if len(targets) == 0 {
-		m.failf(list[0].Pos(), pgerr.SyntaxError, "RETURNING must have at least one column")
-	}
-	for i := range targets {
-		targets[i].X = m.ResolveUnknown(targets[i].X)
-	}
-	s.clause = inOther
-	return targets
 }
 
 // ColumnByNum returns the live column of the relation, or nil.

@@ -336,7 +336,7 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 			c := actions[len(actions)-1].(*ast.InsertStmt).OnConflict
 			c.DoUpdate, c.Set, c.Where = true, set(), sel.Where
 		case "insert":
-			s := &ast.InsertStmt{Rel: sel.From[0].(*ast.RangeVar), Returning: sel.Targets[n:]}
+			s := &ast.InsertStmt{Rel: sel.From[0].(*ast.RangeVar), ReturningClause: ast.ReturningClause{Returning: sel.Targets[n:]}}
 			for i := range n {
 				s.Columns = append(s.Columns, assignedBy(sel.Targets[i].Value))
 			}
@@ -344,11 +344,11 @@ func (a *Analyzer) ruleParts(rule *catalog.Relation) (condition ast.Expr, action
 		case "source":
 			actions[len(actions)-1].(*ast.InsertStmt).Query = overRows(sel, rows)
 		case "update":
-			s := &ast.UpdateStmt{Rel: sel.From[0].(*ast.RangeVar), From: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets[2*n:]}
+			s := &ast.UpdateStmt{Rel: sel.From[0].(*ast.RangeVar), From: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, ReturningClause: ast.ReturningClause{Returning: sel.Targets[2*n:]}}
 			s.Set = set()
 			actions = append(actions, s)
 		case "delete":
-			actions = append(actions, &ast.DeleteStmt{Rel: sel.From[0].(*ast.RangeVar), Using: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, Returning: sel.Targets})
+			actions = append(actions, &ast.DeleteStmt{Rel: sel.From[0].(*ast.RangeVar), Using: append([]ast.TableExpr{rows}, sel.From[1:]...), Where: sel.Where, ReturningClause: ast.ReturningClause{Returning: sel.Targets}})
 		case "notify": // once, also without rows
 			actions = append(actions, sel)
 		default:

@@ -215,6 +215,11 @@ func (a *Analyzer) HasRules(on *catalog.Relation, event catalog.TriggerType) boo
 
 // inWith analyzes a statement of WITH. One rule may put one other statement in its place.
 func (m Modifier) inWith(s ast.Stmt) tree.Step {
+	if merge, ok := s.(*ast.MergeStmt); ok {
+		q := m.Merge(merge)
+		q.Write.Counts = false
+		return tree.Step{Query: q}
+	}
 	again := func() modification { return m.modification(s) }
 	own := again()
 	if m.rulesFor(own) == nil {
@@ -413,6 +418,9 @@ func (a *Analyzer) action(of modification, rule *catalog.Relation, n int) (done 
 	gives := *done.returning()
 	if *done.returning() = nil; gives == nil {
 		return done
+	}
+	if of.Old != nil || of.New != nil {
+		a.fail(-1, pgerr.Unsupported("RETURNING of the old or the new row is not supported for a relation with an INSTEAD rule").WithHint("Use a trigger."))
 	}
 	for _, t := range *of.returning() {
 		t.X = a.given(t.X, of.Entry, func(i int) tree.Expr {

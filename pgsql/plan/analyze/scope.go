@@ -69,6 +69,7 @@ type Scope struct {
 	apart    bool // the item of FROM that is being analyzed cannot give its condition to the join around it (pullUp)
 	nullable bool // an outer join may find no row of that item
 
+	returned    *returned         // while RETURNING is analyzed; else nil
 	upserts     bool              // RETURNING of INSERT … ON CONFLICT DO UPDATE
 	asksSet     bool              // there is a GROUPING (…)
 	direct      []tree.Expr       // the direct arguments of hypothetical-set aggregates, which have to be grouped
@@ -87,6 +88,7 @@ type Item struct {
 	Entry   *tree.Entry
 	cols    []itemColumn
 	whole   tree.Expr    // that cols are the fields of, or nil
+	present tree.Expr    // NULL where cols are of no row, or nil
 	access  *tree.Access // to the view whose columns cols are
 	hasCols bool         // its columns are found by their bare names
 	hasRel  bool         // it is found by its own name
@@ -217,6 +219,9 @@ func (a *Analyzer) bareColumn(s *Scope, ref *ast.ColumnRef) tree.Expr {
 			}
 		}
 	}
+	if it := s.returnedRow(name); it != nil {
+		return a.wholeRow(s, it, ref.Pos())
+	}
 	a.missingColumn(s, "", name, ref.Pos())
 	return nil
 }
@@ -299,7 +304,10 @@ func (a *Analyzer) findItem(s *Scope, schema, rel string, pos int) *Item {
 			return found
 		}
 	}
-	return nil
+	if schema != "" {
+		return nil
+	}
+	return s.returnedRow(rel)
 }
 
 // reachable raises 42P10 where a LATERAL item reads one that it may not.
@@ -410,7 +418,7 @@ func (a *Analyzer) wholeRow(s *Scope, it *Item, pos int) tree.Expr {
 	if it.Entry != nil && it.Entry.Kind == tree.FunctionEntry && len(it.Entry.Columns) == 1 && it.Entry.ResultType == 0 {
 		return it.column(0, pos)
 	}
-	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true, Entry: it.Entry}
+	row := &tree.Row{Base: tree.Typed(types.RecordOID, -1, pos), Whole: true, Entry: it.Entry, Present: it.present}
 	for i, n := 0, it.count(); i < n; i++ {
 		row.Args = append(row.Args, it.column(i, pos))
 		row.Names = append(row.Names, typeFieldName(it, i, row.Args[i]))

@@ -24,7 +24,7 @@ func xmlCall(result types.OID, sql string, args ...tree.Expr) tree.Expr {
 	return &tree.Template{Base: tree.Typed(result, -1, -1), SQL: sql, Args: args}
 }
 
-func xmlText(s string) tree.Expr {
+func textConst(s string) tree.Expr {
 	return &tree.Const{Base: tree.Typed(types.TextOID, -1, -1), Val: types.TextValue(s)}
 }
 
@@ -59,14 +59,14 @@ func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
 	case ast.XMLIsDocument:
 		return xmlCall(types.BoolOID, "xml_formed($1, 1)", b.as(types.XMLOID, e.Args[0], "IS DOCUMENT"))
 	case ast.XMLRoot:
-		return xmlCall(types.XMLOID, "xml_root($1, ifnull($2, ''), $3)", b.as(types.XMLOID, e.Args[0], "XMLROOT"), b.as(types.TextOID, e.Args[1], "XMLROOT"), xmlText(e.Option))
+		return xmlCall(types.XMLOID, "xml_root($1, ifnull($2, ''), $3)", b.as(types.XMLOID, e.Args[0], "XMLROOT"), b.as(types.TextOID, e.Args[1], "XMLROOT"), textConst(e.Option))
 	case ast.XMLPI:
 		if strings.EqualFold(e.Name, "xml") {
 			b.fail(-1, pgerr.New(pgerr.SyntaxError, "invalid XML processing instruction").WithDetail("XML processing instruction target name cannot be \"%s\".", e.Name))
 		} else if e.Args == nil {
-			return xmlConcat(xmlText("<?" + types.XMLName(e.Name, false) + "?>"))
+			return xmlConcat(textConst("<?" + types.XMLName(e.Name, false) + "?>"))
 		}
-		return xmlCall(types.XMLOID, "xml_pi($1, $2)", xmlText(types.XMLName(e.Name, false)), b.as(types.TextOID, e.Args[0], "XMLPI"))
+		return xmlCall(types.XMLOID, "xml_pi($1, $2)", textConst(types.XMLName(e.Name, false)), b.as(types.TextOID, e.Args[0], "XMLPI"))
 	}
 	for _, arg := range e.Args {
 		parts = append(parts, b.as(types.XMLOID, arg, "XMLCONCAT"))
@@ -82,7 +82,7 @@ func (b xmlBuilder) build(e *ast.XMLExpr) tree.Expr {
 func (b xmlBuilder) between(before string, value ast.Expr, after string) tree.Expr {
 	return &tree.Template{
 		Base: tree.Typed(types.XMLOID, -1, -1), SQL: fmt.Sprintf("($1 || xml_value(@2, $2, %t) || $3)", after == `"`),
-		Args: []tree.Expr{xmlText(before), b.ResolveUnknown(b.operand(value)), xmlText(after)}, Shows: true,
+		Args: []tree.Expr{textConst(before), b.ResolveUnknown(b.operand(value)), textConst(after)}, Shows: true,
 	}
 }
 
@@ -99,7 +99,7 @@ func (b xmlBuilder) element(e *ast.XMLExpr) tree.Expr {
 	for _, arg := range e.Args {
 		content = append(content, b.between("", arg, ""))
 	}
-	return xmlCall(types.XMLOID, "xml_element($*)", xmlText(types.XMLName(e.Name, false)), xmlConcat(attributes...), xmlConcat(content...))
+	return xmlCall(types.XMLOID, "xml_element($*)", textConst(types.XMLName(e.Name, false)), xmlConcat(attributes...), xmlConcat(content...))
 }
 
 func (b xmlBuilder) name(t ast.ResTarget, of string) string {

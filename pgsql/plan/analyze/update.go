@@ -19,7 +19,7 @@ func (m Modifier) Update(s *ast.UpdateStmt) *tree.Change {
 	c := &tree.Change{From: q, Target: t.Entry}
 	sc.Items = m.writeFrom(sc, t.item, q, s.From)
 	c.Set = m.assignments(sc, t, s.Set, "update")
-	m.finishChange(sc, c, t, PolicyUpdate, s.Where, s.Returning)
+	m.finishChange(sc, c, t, PolicyUpdate, s.Where, s.ReturningClause)
 	c.Checks = m.checked(m.Policies(t.Entry).newRows(PolicyUpdate, t.reads()), t.checks)
 	return c
 }
@@ -31,11 +31,11 @@ func (m Modifier) Delete(s *ast.DeleteStmt) *tree.Change {
 	c := &tree.Change{From: q, Target: t.Entry, Deletes: true}
 	t.need(acl.Delete, nil)
 	sc.Items = m.writeFrom(sc, t.item, q, s.Using)
-	m.finishChange(sc, c, t, PolicyDelete, s.Where, s.Returning)
+	m.finishChange(sc, c, t, PolicyDelete, s.Where, s.ReturningClause)
 	return c
 }
 
-func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byte, where ast.Expr, returning []ast.ResTarget) {
+func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byte, where ast.Expr, returning ast.ReturningClause) {
 	if cursor, ok := where.(*ast.CurrentOfExpr); ok {
 		c.Where = tree.Both(c.Where, m.currentOf(c.Target, cursor))
 	} else if where != nil {
@@ -45,7 +45,7 @@ func (m Modifier) finishChange(s *Scope, c *tree.Change, t *written, command byt
 		m.names.Changes(c.Target, c.Deletes)
 	}
 	c.Where = tree.Both(c.Where, c.From.Pulled)
-	c.Returning = m.returning(s, returning)
+	c.Returning = m.returning(s, t, returning)
 	shown := tree.Both
 	if t.barrier {
 		shown = tree.Behind

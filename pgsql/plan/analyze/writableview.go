@@ -19,6 +19,7 @@ import (
 type written struct {
 	*tree.Entry                   // the table
 	view        *catalog.Relation // the statement names it, or nil
+	verb        string            // by which it writes to that view
 	item        Item              // what its names mean
 	shown       tree.Expr         // the condition of the view
 	views       []throughView     // it and those under it, the innermost first
@@ -65,12 +66,12 @@ var events = map[string]catalog.TriggerType{"insert into": catalog.OnInsert, "up
 // openRelation opens the scope of a statement that changes a relation: its WITH clause and what it changes
 // under its alias.
 func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string) (*Scope, *written, *tree.Query) {
-	rel := m.names.FindRelation(rv)
+	rel, searches := m.names.FindRelation(rv), events[verb] != catalog.OnInsert || m.merges != nil
 	if rel == nil || rel.Kind != catalog.KindView {
 		rel = m.names.TargetRelation(rv, verb)
 		s, q := m.writeScope(w)
-		r := m.targetEntry(s, rv, rel, rv.Only || events[verb] == catalog.OnInsert && rel.Key == nil)
-		if events[verb] != catalog.OnInsert {
+		r := m.targetEntry(s, rv, rel, rv.Only || !searches && rel.Key == nil)
+		if searches {
 			m.searchTarget(r)
 		}
 		return s, tableWritten(r), q
@@ -80,9 +81,9 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 	s, q := m.writeScope(w)
 	c := &selection{m.Analyzer, s, q}
 	access, from := m.names.Access(rel), c.viewEntry(rel, rv.Pos())
-	t := &written{view: rel}
+	t := &written{view: rel, verb: verb}
 	table, columns, shown := m.table(from, verb, false, t)
-	if events[verb] == catalog.OnInsert {
+	if !searches {
 		table.Gone = nil
 	} else if table.Gone != nil {
 		m.NeedsExecutor = true
@@ -107,7 +108,10 @@ func (m Modifier) openRelation(w *ast.WithClause, rv *ast.RangeVar, verb string)
 // A view with INSTEAD OF triggers is its own table. checked tells that one above has CASCADED CHECK OPTION.
 func (m Modifier) table(r *tree.Entry, verb string, checked bool, t *written) (table *tree.Entry, columns []itemColumn, shown tree.Expr) {
 	q, view := r.Query, r.View
-	if view.WrittenInstead(events[verb]) || m.replaced(view, verb) {
+	if m.merges != nil {
+		m.checkMergedView(view, tree.NotWritable(q))
+	}
+	if onlyReads := m.merges != nil && len(m.merges) == 0; onlyReads || view.WrittenInstead(events[verb]) || m.replaced(view, verb) {
 		r.Relation = view
 		for i, c := range view.Columns {
 			columns = append(columns, itemColumn{c.Name, tree.NewVar(r, i, -1)})
@@ -153,10 +157,10 @@ func (m Modifier) table(r *tree.Entry, verb string, checked bool, t *written) (t
 // itemOver is what a statement changes, under a name, with the rows of another entry of its table.
 func (m Modifier) itemOver(t *written, r *tree.Entry, name string) Item {
 	it := Item{name: name, Entry: r, hasCols: true, hasRel: true}
-	if t.view == nil || t.Relation.Kind == catalog.KindView {
+	if t.view == nil || t.view == t.Relation {
 		return it
 	}
-	columns, table := m.viewColumns(t.view)
+	columns, table := m.viewColumns(t.view, t.verb)
 	other := tree.Substitute(func(x tree.Expr) tree.Expr {
 		if v, ok := x.(*tree.Var); ok && v.Entry == table {
 			if c := table.Columns[v.Col]; c.Hidden {
@@ -174,10 +178,10 @@ func (m Modifier) itemOver(t *written, r *tree.Entry, name string) Item {
 }
 
 // viewColumns analyzes a view that can be written to. It returns its columns, over a new entry of its table.
-func (a *Analyzer) viewColumns(view *catalog.Relation) (columns []itemColumn, table *tree.Entry) {
+func (a *Analyzer) viewColumns(view *catalog.Relation, verb string) (columns []itemColumn, table *tree.Entry) {
 	s := &Scope{}
 	c := &selection{a, s, &tree.Query{Level: &s.Level}}
-	table, columns, _ = Modifier{Analyzer: a}.table(c.viewEntry(view, -1), "", false, &written{})
+	table, columns, _ = Modifier{Analyzer: a}.table(c.viewEntry(view, -1), verb, false, &written{})
 	return columns, table
 }
 
@@ -198,6 +202,8 @@ func (m Modifier) columnOf(t *written, i int, verb string) *catalog.Column {
 	c, isColumn := tableColumn(t.item.cols[i].x)
 	if c != nil {
 		return c
+	} else if m.merges != nil {
+		verb = "merge into"
 	}
 	name, view := t.item.cols[i].name, t.view
 	for _, v := range slices.Backward(t.views) { // to the one that computes it

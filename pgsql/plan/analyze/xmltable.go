@@ -26,7 +26,7 @@ func (c *selection) xmlTable(t *ast.RangeTableFunc) *tree.Entry {
 	var pairs, paths []tree.Expr
 	var categories []byte
 	for _, n := range written.Namespaces {
-		pairs = append(pairs, xmlText(n.Name), n.X)
+		pairs = append(pairs, textConst(n.Name), n.X)
 	}
 	for i, column := range written.Columns {
 		path, category := column.Path, types.ByOID(column.OID).Category
@@ -34,9 +34,9 @@ func (c *selection) xmlTable(t *ast.RangeTableFunc) *tree.Entry {
 			category = builtin.XMLCategory
 		}
 		if column.Ordinality {
-			path = xmlText("0")
+			path = textConst("0")
 		} else if path == nil {
-			path = xmlText(column.Name)
+			path = textConst(column.Name)
 		}
 		paths, categories = append(paths, path), append(categories, category)
 		texts.Columns = append(texts.Columns, tree.Column{Name: column.Name, OID: types.TextOID, Typmod: -1, Physical: fn.Columns[i]})
@@ -47,7 +47,7 @@ func (c *selection) xmlTable(t *ast.RangeTableFunc) *tree.Entry {
 	}
 	texts.Function = &tree.TableFunction{Ordinality: true, Calls: []tree.Expr{&tree.Call{
 		Base: tree.Typed(types.RecordOID, -1, -1), Fn: fn, Name: fn.Name,
-		Args: []tree.Expr{written.Document, written.Rows, array(pairs), array(paths), xmlText(string(categories))},
+		Args: []tree.Expr{written.Document, written.Rows, array(pairs), array(paths), textConst(string(categories))},
 	}}}
 	for i, column := range written.Columns {
 		s.Query.Targets = append(s.Query.Targets, tree.Target{Name: column.Name, X: c.xmlColumn(column, texts, i)})
@@ -106,7 +106,7 @@ func (a *Analyzer) xmlColumn(column tree.XMLColumn, texts *tree.Entry, i int) tr
 		x = &tree.Choice{Base: base, Kind: tree.Coalesce, Args: []tree.Expr{x, column.Default}}
 	}
 	if column.NotNull {
-		x = &tree.Template{Base: base, SQL: "xml_required($1, $2)", Args: []tree.Expr{x, xmlText(column.Name)}}
+		x = &tree.Template{Base: base, SQL: "xml_required($1, $2)", Args: []tree.Expr{x, textConst(column.Name)}}
 	}
 	if column.Domain != 0 {
 		return a.checkedDomain(x, column.Domain, -1)

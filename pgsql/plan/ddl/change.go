@@ -119,6 +119,8 @@ func (d *Planner) checkImmutable(x tree.Expr, message, code string) {
 				}
 				return false
 			}
+		case *tree.Template:
+			mutable = x.Stable
 		case *tree.Cast:
 			mutable = x.Run && !typeconv.Immutable(x.X.Type(), x.OID)
 		}

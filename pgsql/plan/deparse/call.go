@@ -91,9 +91,13 @@ func (p *deparser) parameter(x *tree.Param) {
 
 // windowCall writes the call of a window function as far as its window.
 func (p *deparser) windowCall(x *tree.WindowCall) {
-	p.functionName(x.Fn)
-	p.arguments(x.Args, x.Star)
-	p.s(")")
+	if x.JSON != nil {
+		p.jsonAggregate(x.JSON, x.Args, nil)
+	} else {
+		p.functionName(x.Fn)
+		p.arguments(x.Args, x.Star)
+		p.s(")")
+	}
 	p.filter(x.Filter)
 	p.s(" OVER ")
 }
@@ -150,6 +154,11 @@ func (p *deparser) filter(x tree.Expr) {
 }
 
 func (p *deparser) aggregate(x *tree.Aggregate) {
+	if x.JSON != nil {
+		p.jsonAggregate(x.JSON, x.Args, x.Order)
+		p.filter(x.Filter)
+		return
+	}
 	p.functionName(x.Fn)
 	if x.Distinct {
 		p.s("DISTINCT ")

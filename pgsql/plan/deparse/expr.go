@@ -203,7 +203,7 @@ func (p *deparser) rare(x tree.Expr) {
 			break
 		}
 		if x.Words != nil {
-			p.between(x.Words, x.Args)
+			p.worded(x)
 			break
 		}
 		if !x.Checks {
@@ -226,13 +226,29 @@ func (p *deparser) rare(x tree.Expr) {
 	}
 }
 
-// between writes each expression after one of the words, and then the last word.
-func (p *deparser) between(words []string, xs []tree.Expr) {
-	for i, x := range xs {
-		p.s(words[i])
-		p.expr(x, true)
+// worded writes the words of a template, and its first operands between them.
+func (p *deparser) worded(x *tree.Template) {
+	if x.Postfix {
+		p.open()
+		p.operand(x.Args[0], x, true)
+		p.s(x.Words[1])
+		p.close()
+		return
 	}
-	p.s(words[len(xs)])
+	for i, word := range x.Words {
+		if i > 0 {
+			p.expr(x.Args[i-1], true)
+		}
+		p.withType(word, x.Written, x.Typmod)
+	}
+}
+
+// withType writes words with the name of a type in the place of tree.TypeWord.
+func (p *deparser) withType(words string, oid types.OID, typmod int32) {
+	before, after, found := strings.Cut(words, tree.TypeWord)
+	if p.s(before); found {
+		p.s(p.typeText(oid, typmod), after)
+	}
 }
 
 // element writes x where t.* would stand for the columns of t: get_rule_expr_toplevel.
@@ -481,6 +497,12 @@ func (p *deparser) written(x *tree.Call) bool {
 			p.s(")")
 			return true
 		}
+	}
+	if x.Form == ast.AtLocalForm {
+		p.s("(")
+		p.operand(x.Args[0], nil, false)
+		p.s(" AT LOCAL)")
+		return true
 	}
 	if x.Fn.Name == "timezone" && len(x.Args) == 2 {
 		p.s("(")

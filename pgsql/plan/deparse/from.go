@@ -42,7 +42,7 @@ func (p *deparser) fromItem(item tree.FromItem) {
 
 func (p *deparser) table(r *tree.Entry) {
 	it, rel := p.query.names[r], p.query.relation(r)
-	if r.Lateral || r.XMLTable != nil && r.XMLTable.Lateral {
+	if r.Lateral || r.XMLTable != nil && r.XMLTable.Lateral || r.JSONTable != nil && r.JSONTable.Lateral {
 		p.s("LATERAL ")
 	}
 	own := ""
@@ -58,6 +58,9 @@ func (p *deparser) table(r *tree.Entry) {
 	case r.XMLTable != nil:
 		own = "xmltable"
 		p.xmlTable(r.XMLTable)
+	case r.JSONTable != nil:
+		own = ast.JSONTable
+		p.jsonTable(r.JSONTable)
 	case r.Kind == tree.SubqueryEntry:
 		p.s("(")
 		p.nested(r.Query, true)
@@ -210,6 +213,11 @@ func (p *deparser) callInFrom(x tree.Expr) {
 	case *tree.Call, *tree.Choice, *tree.NullIf:
 		p.expr(x, true)
 		return
+	case *tree.Template:
+		if x.Lax { // a call of SQL/JSON
+			p.expr(x, true)
+			return
+		}
 	case *tree.Cast:
 		if p.timeKeyword(x) != "" {
 			p.expr(x, true)

@@ -11,7 +11,7 @@ func (p *deparser) simple(x, parent tree.Expr, show bool) bool {
 	case *tree.FieldSelect:
 		return true
 	case *tree.Template:
-		return x.Words != nil
+		return x.Words != nil && (!x.Postfix || separated(parent))
 	case *tree.Checked:
 		return x.Result && p.simple(x.X, parent, show)
 	case *tree.Cast:

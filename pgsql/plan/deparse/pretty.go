@@ -110,6 +110,9 @@ func (p *prettyPrinter) expr(e ast.Expr) {
 	case *ast.BooleanTest:
 		p.operand(e.X, e)
 		p.s(" IS ", notWord(e.Not), boolTestWord(e.Kind))
+	case *ast.JSONTest:
+		p.operand(e.X, e)
+		p.s(e.Words())
 	case *ast.DistinctExpr:
 		p.operand(e.Left, e)
 		p.s(" IS ", notWord(e.Not), "DISTINCT FROM ")
@@ -136,6 +139,10 @@ func (p *prettyPrinter) expr(e ast.Expr) {
 func (p *prettyPrinter) compound(e ast.Expr) {
 	switch e := e.(type) {
 	case *ast.FuncCall:
+		if e.FitsJSON() { // the catalog has a mark in the name of any other function that could be meant
+			p.s(ast.JSONCall(e, p.apart))
+			return
+		}
 		if field, ok := extractField(e); ok {
 			p.s("EXTRACT(", field, " FROM ")
 			p.expr(e.Args[1])
@@ -176,6 +183,13 @@ func (p *prettyPrinter) compound(e ast.Expr) {
 	default:
 		p.s(ast.String(e))
 	}
+}
+
+// apart returns the text of an expression.
+func (p *prettyPrinter) apart(e ast.Expr) string {
+	own := prettyPrinter{indent: p.indent}
+	own.expr(e)
+	return string(own.buf)
 }
 
 // extractField returns the field of EXTRACT.
@@ -244,9 +258,10 @@ func simpleNode(x, parent ast.Expr) bool {
 	case *ast.NotExpr:
 		_, ok := parent.(*ast.BoolExpr)
 		return ok
-	case *ast.NullTest, *ast.BooleanTest, *ast.DistinctExpr:
+	case *ast.NullTest, *ast.BooleanTest, *ast.DistinctExpr, *ast.JSONTest:
 		_, ok := parent.(*ast.BoolExpr)
-		return ok
+		_, negated := parent.(*ast.NotExpr)
+		return ok || negated
 	}
 	return false
 }

@@ -13,8 +13,9 @@ import (
 // lockRows is FOR UPDATE or its kin.
 type lockRows struct {
 	properties
-	input relation
-	marks []rowMark
+	input    relation
+	marks    []rowMark
+	noSource *expr.Expr // tree.Write.NoSource
 
 	outermost, sparing, singly bool // see exec.LockRows
 }
@@ -70,7 +71,7 @@ func (r *lockRows) plan(p *planner, req request) *path {
 
 // build makes the operator as a part of a step. buildInput makes the input for some slots.
 func (r *lockRows) build(s *step, need expr.Slots, buildInput func(expr.Slots) *step) *exec.LockRows {
-	p, check := s.p, recheck{planner: s.p}
+	p, check := s.p, recheck{planner: s.p, noSource: r.noSource}
 	for _, m := range r.marks {
 		check.rowids = check.rowids.Union(expr.SlotsOf(m.entry.rowid))
 		need = need.Union(m.table.Reads()).Union(m.strength.Reads())
@@ -106,8 +107,9 @@ func (m *rowMark) columns() map[uint32][]expr.Slot {
 // values above the locked ones are computed again.
 type recheck struct {
 	*planner
-	rowids expr.Slots // of the locked tables
-	reads  expr.Slots // that it needs of the row
+	rowids   expr.Slots // of the locked tables
+	reads    expr.Slots // that it needs of the row
+	noSource *expr.Expr // tree.Write.NoSource
 }
 
 func (c *recheck) of(r relation) *path {
@@ -139,7 +141,12 @@ func (c *recheck) of(r relation) *path {
 }
 
 func (c *recheck) ofJoin(r *join) *path {
-	if r.kind == exec.FullJoin { // a side can be locked only where some condition rejects the rows that lack it
+	if r.kind == exec.FullJoin && c.noSource != nil { // a row of MERGE's source outlasts its match, and a row without one keeps its target
+		r = &join{r.properties, exec.LeftJoin, r.left, r.right, []*expr.Expr{expr.Any(c.noSource, expr.All(r.on...))}}
+		if r.left.props().outputs.Meets(c.rowids) {
+			r.left, r.right = r.right, r.left
+		}
+	} else if r.kind == exec.FullJoin { // a side can be locked only where some condition rejects the rows that lack it
 		r = &join{r.properties, exec.LeftJoin, r.left, r.right, r.on}
 		if !r.left.props().outputs.Meets(c.rowids) {
 			r.left, r.right = r.right, r.left

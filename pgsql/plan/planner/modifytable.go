@@ -26,6 +26,7 @@ type modifyTable struct {
 	table, rowid *expr.Expr
 
 	row, excluded exec.RowSlots
+	before, after exec.RowSlots
 	returns       bool
 	computed      []*expr.Expr // all expressions of the operator
 	label         *label       // nil unless the plan is explained
@@ -77,8 +78,9 @@ func (p *planner) bindWrite(q *tree.Query, rows relation) relation {
 			r.bindChecks(p, a.conflict)
 		}
 	}
+	r.before, r.after = p.bindReturned(w.Target.Old, columns), p.bindReturned(w.Target.New, columns)
 	r.properties = above(r.input)
-	r.sets(slices.Concat(slotsOfRow(r.row), slotsOfRow(r.excluded))...)
+	r.sets(slices.Concat(slotsOfRow(r.row), slotsOfRow(r.excluded), slotsOfRow(r.before), slotsOfRow(r.after))...)
 	for _, a := range r.actions {
 		if r.sets(a.sharedSlots...); a.conflict != nil {
 			r.sets(a.conflict.sharedSlots...)
@@ -146,7 +148,7 @@ func (r *modifyTable) bindOld(p *planner, columns []*catalog.Column) {
 	}
 	mark := p.bindMark(w.Mark, expr.Node(expr.Case, types.Int8OID, append(arms, expr.Null)...))
 	r.table, r.rowid = r.computing(mark.table), r.computing(p.bind(w.Mark.RowID))
-	r.locks = &lockRows{input: r.input, marks: []rowMark{mark}}
+	r.locks = &lockRows{input: r.input, marks: []rowMark{mark}, noSource: p.bindOrNil(w.NoSource)}
 }
 
 // bindAction binds the values that an action assigns. As in PostgreSQL they are computed in the order of their columns.
@@ -199,6 +201,16 @@ func (p *planner) bindWritten(r *tree.Entry, columns []*catalog.Column) exec.Row
 	return row
 }
 
+// bindReturned is bindWritten for the old or the new row of RETURNING, which may be nil.
+func (p *planner) bindReturned(r *tree.Entry, columns []*catalog.Column) exec.RowSlots {
+	if r == nil {
+		return exec.RowSlots{}
+	}
+	row := p.bindWritten(r, columns)
+	p.newLabel(r, r.Alias)
+	return row
+}
+
 var commands = map[catalog.TriggerType]string{catalog.OnInsert: "Insert", catalog.OnUpdate: "Update", catalog.OnDelete: "Delete"}
 
 func (r *modifyTable) plan(p *planner, req request) *path {
@@ -206,7 +218,7 @@ func (r *modifyTable) plan(p *planner, req request) *path {
 	t := &path{rows: in.rows, startup: in.startup, total: in.total + in.rows*(storeCost+p.costOf(r.computed...))}
 	t.build = func(need expr.Slots) *step {
 		s := p.newStep("ModifyTable", t)
-		node := &exec.ModifyTable{Row: r.row, Excluded: r.excluded, Returns: r.returns}
+		node := &exec.ModifyTable{Row: r.row, Excluded: r.excluded, Before: r.before, After: r.after, Returns: r.returns}
 		node.Input = r.buildInput(s, in, need.Union(readsOf(r.computed)))
 		defer p.computingFor(in.rows)()
 		node.Clause, node.Old, node.Table, node.RowID = s.eval(r.clause), s.evals(r.old), s.eval(r.table), s.eval(r.rowid)
@@ -238,7 +250,7 @@ func (r *modifyTable) buildInput(s *step, in *path, need expr.Slots) exec.Node {
 }
 
 func (a *action) build(s *step) *exec.Action {
-	built := &exec.Action{Change: a.change, Inserts: a.Event == catalog.OnInsert}
+	built := &exec.Action{Change: a.change, Inserts: a.Event == catalog.OnInsert, Deletes: a.Event == catalog.OnDelete}
 	for i, x := range a.shared {
 		built.Shared = append(built.Shared, exec.Assignment{Slot: a.sharedSlots[i], Value: s.eval(x)})
 	}

@@ -16,7 +16,7 @@ func Presence(r *Entry, pos int) Expr {
 	}
 	c := Column{OID: types.Int8OID, Typmod: -1, Hidden: true, Presence: true}
 	switch {
-	case r.Kind == RelationEntry && r.Relation != nil && r.Relation.Stored():
+	case r.Kind == RelationEntry && r.Relation != nil && (r.Relation.Stored() || r.Absent):
 		c.Physical = "rowid"
 	case r.Kind == SubqueryEntry && !r.Lateral && PlainTargets(r.Query):
 		r.Query.Targets = append(r.Query.Targets, Target{X: NewInt(1, types.Int8OID), Hidden: true})
@@ -39,7 +39,7 @@ const TableOIDColumn = "tableoid"
 
 // TableOID is the system column of that name.
 func TableOID(r *Entry, pos int) Expr {
-	if r.Family == nil {
+	if r.Family == nil && !r.Absent {
 		return &Const{Base: Typed(types.OidOID, -1, pos), Val: types.IntValue(int64(r.Relation.OID))}
 	}
 	at := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Physical == TableOIDColumn })

@@ -104,7 +104,7 @@ func (n nullRow) nullifies(x Expr) bool {
 	case *Call:
 		return (x.Fn.Strict || x.Body != nil && NullWith(x.Body, len(x.Args))) && slices.ContainsFunc(x.Args, n.nullifies)
 	case *Template:
-		return slices.ContainsFunc(x.Args, n.nullifies)
+		return !x.Lax && slices.ContainsFunc(x.Args, n.nullifies)
 	case *ArrayOp:
 		return n.nullifies(x.Array) || (!x.All || x.Array == nil || x.Literal != nil) && n.nullifies(x.Left)
 	case *Bool:

@@ -269,7 +269,7 @@ func (r *Row) Written() bool { return !r.Whole && r.Column == nil && r.OID == ty
 func (r *Row) Optional() bool {
 	for _, f := range append([]Expr{r.Present}, r.Args...) {
 		if v, ok := f.(*Var); ok && r.Whole {
-			return v.Entry.Owner != nil && v.Entry.Owner.Query != nil && OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
+			return v.Entry.Absent || v.Entry.Owner != nil && v.Entry.Owner.Query != nil && OuterJoinedEntry(v.Entry.Owner.Query, v.Entry)
 		}
 	}
 	return false
@@ -277,7 +277,7 @@ func (r *Row) Optional() bool {
 
 // MayBeNull tells whether the row is a value, or that of a query's relation, for which an outer join may find none.
 func (r *Row) MayBeNull() bool {
-	return r.Column != nil || r.Whole && (r.Entry == nil || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
+	return r.Column != nil || r.Whole && (r.Entry == nil || r.Entry.Absent || r.Entry.Owner != nil && r.Entry.Owner.Query != nil)
 }
 
 // FieldSelect is a field of a value of a composite type.
@@ -345,7 +345,8 @@ type Aggregate struct {
 	Star     bool
 	Filter   Expr
 	Owner    *Level
-	Folds    *Folded // nil unless Fn is builtin.Fold
+	Folds    *Folded        // nil unless Fn is builtin.Fold
+	JSON     *JSONAggregate // nil unless it was written as one of SQL/JSON
 }
 
 // WindowCall is a window function call.
@@ -356,7 +357,8 @@ type WindowCall struct {
 	Star   bool
 	Filter Expr
 	Win    *Window
-	Folds  *Folded // nil unless Fn is builtin.Fold
+	Folds  *Folded        // nil unless Fn is builtin.Fold
+	JSON   *JSONAggregate // nil unless it was written as one of SQL/JSON
 }
 
 // Window is a window definition after names are resolved.
@@ -383,10 +385,14 @@ type Template struct {
 	Base
 	SQL     string
 	Args    []Expr
-	Checks  bool     // it only checks its operand, which is what was written
-	Shows   bool     // it sees the blanks that fill up a char(n)
-	Element bool     // it is printed as a subscript: $1[$2]
-	Words   []string // of one that is only printed: what stands before, between and after its operands
+	Checks  bool      // it only checks its operand, which is what was written
+	Shows   bool      // it sees the blanks that fill up a char(n)
+	Element bool      // it is printed as a subscript: $1[$2]
+	Words   []string  // of one that is printed: what stands before, between and after its first operands; nil for others
+	Written types.OID // the type that TypeWord stands for in these
+	Postfix bool      // the words follow one operand, as an operator does
+	Lax     bool      // it may have a value where an operand is NULL
+	Stable  bool      // its value depends on settings
 }
 
 // Default is DEFAULT where INSERT or UPDATE allows it.
@@ -582,16 +588,21 @@ type Entry struct {
 	Family   []*catalog.Relation // Relation and its descendants, where their rows count; else nil
 	Only     bool                // it was written with ONLY
 	Visibility
-	View     *catalog.Relation // whose query stands here
-	Query    *Query
-	CTE      *CTE
-	Function *TableFunction
-	XMLTable *XMLTable // that Query has been made of, for printing
-	Columns  []Column
-	Target   bool // of INSERT, UPDATE, DELETE
-	Lateral  bool
-	Param    int      // KeptEntry: the number of the parameter
-	Gone     []uint32 // of a relation that is searched: those of its tables that have rows which are gone (lookup.Options.Gone)
+	View      *catalog.Relation // whose query stands here
+	Query     *Query
+	CTE       *CTE
+	Function  *TableFunction
+	XMLTable  *XMLTable  // that Query has been made of, for printing
+	JSONTable *JSONTable // the same
+	Columns   []Column
+	Target    bool // of INSERT, UPDATE, DELETE
+	Lateral   bool
+	Param     int      // KeptEntry: the number of the parameter
+	Gone      []uint32 // of a relation that is searched: those of its tables that have rows which are gone (lookup.Options.Gone)
+
+	// Old and New are the rows that RETURNING sees of a target by these names, or nil. They are Absent: a written row may lack them.
+	Old, New *Entry
+	Absent   bool
 
 	ResultType types.OID // of a function whose columns are those of a composite type: that type; else 0
 }

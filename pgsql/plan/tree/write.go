@@ -31,8 +31,10 @@ type Write struct {
 	Target  *Entry
 	Actions []*Action // one, or the WHEN clauses of MERGE
 	Merges  bool
-	Counts  bool     // its rows are those of the command tag
-	Rows    [][]Expr // of INSERT … VALUES, by the first Action's Set; else nil
+	// NoSource tells which rows of a MERGE have no row of the source. It is nil where the join gives no such rows.
+	NoSource Expr
+	Counts   bool     // its rows are those of the command tag
+	Rows     [][]Expr // of INSERT … VALUES, by the first Action's Set; else nil
 
 	// ReadsFirst tells that all rows are found before the first is written.
 	ReadsFirst bool
