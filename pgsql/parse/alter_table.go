@@ -387,14 +387,18 @@ func (p *parser) alterColumnSet(c *ast.AlterTableCmd) {
 		c.Kind = ast.ATSetNotNull
 	case kwStatistics:
 		p.advance()
-		c.Kind, c.Value = ast.ATSetStatistics, p.signedInt()
+		if c.Kind, c.Value = ast.ATSetStatistics, -1; !p.accept(kwDefault) {
+			c.Value = p.signedInt()
+		}
+	case kwExpression:
+		p.expectAll(kwExpression, kwAs)
+		c.Kind, c.Expr = ast.ATSetExpression, p.parenExpr()
 	case '(':
 		c.Kind, c.Options = ast.ATSetColumnOptions, p.relOptions()
 	case kwStorage:
-		p.advance()
-		c.Kind, c.Word = ast.ATSetStorage, p.colID()
+		c.Kind, c.Word = ast.ATSetStorage, p.nameOrDefault(kwStorage)
 	case kwCompression:
-		c.Kind, c.Word = ast.ATSetCompression, p.compression()
+		c.Kind, c.Word = ast.ATSetCompression, p.nameOrDefault(kwCompression)
 	case kwData:
 		p.advance()
 		p.alterColumnType(c)

@@ -49,6 +49,11 @@ func (p *parser) columnAttr(c *ast.ColumnDef, seen *attrState) bool {
 	at := p.tok.pos
 	clause := ""
 	switch {
+	case p.enforced():
+		if n := len(c.Constraints); n == 0 || !mayBeEnforced(c.Constraints[n-1]) {
+			p.fail(at, "misplaced ENFORCED clause")
+		}
+		return true
 	case p.at(kwDeferrable):
 		clause = "DEFERRABLE"
 	case p.at2(kwNot, kwDeferrable):
@@ -75,6 +80,34 @@ func (p *parser) columnAttr(c *ast.ColumnDef, seen *attrState) bool {
 	}
 	p.setColumnAttr(last, seen, clause, at)
 	return true
+}
+
+// enforced parses an optional ENFORCED, which all constraints are.
+func (p *parser) enforced() bool {
+	if p.at2(kwNot, tIdent) && p.ahead[0].str == "enforced" {
+		p.refuse(p.tok.pos, "NOT ENFORCED is", "Leave the constraint out, or add it as NOT VALID to check only new rows.")
+	}
+	return p.acceptWord("enforced")
+}
+
+func mayBeEnforced(c *ast.Constraint) bool {
+	return c.Kind == ast.ConstraintCheck || c.Kind == ast.ConstraintForeign
+}
+
+// keyColumns parses the columns of a key in parentheses. It refuses those of a temporal key.
+func (p *parser) keyColumns() (list []string) {
+	p.expect('(')
+	for more := true; more; more = p.accept(',') {
+		at := p.tok.pos
+		list = append(list, p.colID())
+		if p.at2(kwWithout, kwOverlaps) {
+			p.refuse(at, "WITHOUT OVERLAPS is", "Use an exclusion constraint: EXCLUDE USING gist (id WITH =, period WITH &&).")
+		} else if len(list) > 1 && list[len(list)-1] == "period" && p.tok.kind.isColID() {
+			p.refuse(at, "a foreign key with PERIOD is", "Check the periods in a constraint trigger.")
+		}
+	}
+	p.expect(')')
+	return list
 }
 
 // setColumnAttr applies one attribute, as transformConstraintAttrs does.
@@ -184,7 +217,9 @@ func (p *parser) generated(c *ast.Constraint) {
 		return
 	}
 	c.Kind, c.Expr = ast.ConstraintGenerated, p.parenExpr()
-	p.expect(kwStored)
+	if !p.accept(kwStored) {
+		p.refuse(at, "virtual generated columns are", "Write STORED after the expression.")
+	}
 	if !c.Always {
 		p.fail(at, "for a generated column, GENERATED ALWAYS must be specified")
 	}
@@ -293,7 +328,7 @@ func (p *parser) tableConstraint() *ast.Constraint {
 	case kwForeign:
 		p.advance()
 		p.expect(kwKey)
-		c.Columns, what = p.parenNames(), "FOREIGN KEY"
+		c.Columns, what = p.keyColumns(), "FOREIGN KEY"
 		p.references(c)
 	default:
 		p.syntaxError()
@@ -315,7 +350,7 @@ func (p *parser) keyConstraint(c *ast.Constraint) {
 	if c.Kind == ast.ConstraintUnique {
 		c.NullsNotDistinct = p.nullsNotDistinct()
 	}
-	c.Columns = p.parenNames()
+	c.Columns = p.keyColumns()
 	if p.accept(kwInclude) {
 		c.Including = p.parenNames()
 	}
@@ -352,7 +387,7 @@ func (p *parser) exclusion(c *ast.Constraint) {
 }
 
 // casBits are the attributes of a table constraint as they are written.
-type casBits struct{ deferrable, notDeferrable, immediate, deferred, notValid, noInherit bool }
+type casBits struct{ deferrable, notDeferrable, immediate, deferred, notValid, noInherit, enforced bool }
 
 // constraintAttrs parses a ConstraintAttributeSpec and checks it as the grammar
 // does; what names the kind of constraint, alter tells of ALTER CONSTRAINT.
@@ -378,6 +413,7 @@ func (p *parser) constraintAttrs(c *ast.Constraint, what string, alter bool) {
 	unsupported((b.deferrable || b.deferred) && (c.Kind == ast.ConstraintCheck), "DEFERRABLE")
 	unsupported(b.notValid && (alter || c.Kind != ast.ConstraintCheck && c.Kind != ast.ConstraintForeign), "NOT VALID")
 	unsupported(b.noInherit && c.Kind != ast.ConstraintCheck, "NO INHERIT")
+	unsupported(b.enforced && !alter && !mayBeEnforced(c), "ENFORCED")
 	c.Deferrable = b.deferrable || b.deferred
 	c.NotDeferrable = b.notDeferrable
 	c.InitiallyDeferred = b.deferred
@@ -388,6 +424,8 @@ func (p *parser) constraintAttrs(c *ast.Constraint, what string, alter bool) {
 // constraintAttr parses one attribute.
 func (p *parser) constraintAttr(b *casBits) bool {
 	switch {
+	case p.enforced():
+		b.enforced = true
 	case p.accept(kwDeferrable):
 		b.deferrable = true
 	case p.accept(kwNot):

@@ -1,6 +1,10 @@
 package parse
 
-import "polyreme/pgsql/parse/ast"
+import (
+	"strings"
+
+	"polyreme/pgsql/parse/ast"
+)
 
 // privileges parses a list of privileges or of roles; all tells of ALL, and
 // then list may hold its columns.
@@ -80,7 +84,10 @@ func (p *parser) membershipOption(s *ast.GrantRoleStmt) {
 	case p.accept(kwSet):
 		s.Set = value()
 	default:
-		p.expectAll(kwAdmin, kwOption)
+		at := p.tok.pos
+		if p.expect(kwAdmin); value() == ast.Off {
+			p.refuse(at, "WITH ADMIN FALSE is", "Leave the option out, or use REVOKE ADMIN OPTION FOR.")
+		}
 		s.AdminOpt = true
 	}
 }
@@ -88,6 +95,9 @@ func (p *parser) membershipOption(s *ast.GrantRoleStmt) {
 // revokeStmt parses REVOKE.
 func (p *parser) revokeStmt() ast.Stmt {
 	p.advance()
+	if p.at2(kwInherit, kwOption) || p.at2(kwSet, kwOption) {
+		p.refuse(p.tok.pos, "REVOKE "+strings.ToUpper(p.tok.str)+" OPTION is", "Revoke the membership, or use ALTER ROLE with NOINHERIT.")
+	}
 	if p.at2(kwAdmin, kwOption) {
 		p.advance()
 		p.advance()

@@ -115,17 +115,20 @@ func (p *parser) addConstraint(s *ast.CreateStmt) {
 func (p *parser) columnDef() *ast.ColumnDef {
 	c := &ast.ColumnDef{At: p.here(), Name: p.colID()}
 	c.Type = p.typeName()
+	if p.at(kwStorage) {
+		c.Storage = p.nameOrDefault(kwStorage)
+	}
 	if p.at(kwCompression) {
-		c.Compression = p.compression()
+		c.Compression = p.nameOrDefault(kwCompression)
 	}
 	c.FDWOptions = p.genericOptions()
 	p.columnConstraints(c)
 	return c
 }
 
-// compression parses COMPRESSION name.
-func (p *parser) compression() string {
-	p.expect(kwCompression)
+// nameOrDefault parses COMPRESSION or STORAGE, and the name after it.
+func (p *parser) nameOrDefault(word kind) string {
+	p.expect(word)
 	if p.accept(kwDefault) {
 		return "default"
 	}

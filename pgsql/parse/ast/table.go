@@ -46,6 +46,7 @@ type ColumnDef struct {
 	At
 	Name        string
 	Type        *TypeName
+	Storage     string
 	Compression string
 	Collation   []string
 	Constraints []*Constraint // including DEFAULT, NOT NULL, GENERATED
@@ -206,6 +207,7 @@ const (
 	ATColumnDefault                              // Name, Expr; nil drops
 	ATDropNotNull                                // Name
 	ATSetNotNull                                 // Name
+	ATSetExpression                              // Name, Expr
 	ATDropExpression                             // Name, MissingOk
 	ATSetStatistics                              // Name or Number (column), Value
 	ATSetColumnOptions                           // Name, Options

@@ -164,6 +164,21 @@ func (t *alteration) columnDefault(cmd *ast.AlterTableCmd) {
 	t.Edit.SetDefault(c, t.defaultText(c, cmd.Expr))
 }
 
+// setExpression is SET EXPRESSION. The table is built anew, which tests its constraints.
+func (t *alteration) setExpression(cmd *ast.AlterTableCmd) {
+	c := t.column(t.r, cmd.Name)
+	if c.Generated == 0 {
+		t.failf(-1, pgerr.ObjectNotInPrerequisiteState, "column \"%s\" of relation \"%s\" is not a generated column", c.Name, t.r.Name)
+	}
+	t.Edit.SetDefault(c, t.generateText(t.r, c, &ast.Constraint{Expr: cmd.Expr}))
+	if slices.ContainsFunc(t.r.Columns, func(other *catalog.Column) bool { return t.source[other.Num] != "" && t.textUses(c.Default, other.Num) }) {
+		t.fail(-1, pgerr.Unsupported("SET EXPRESSION over a column that the same statement adds or changes is not supported").
+			WithHint("Set the expression in a statement of its own."))
+	}
+	t.source[c.Num], t.rewrites, t.again = t.defaultSQL(c), t.rewrites|rewritesDefault, true
+	t.rekey(c)
+}
+
 // identity is ADD GENERATED AS IDENTITY, SET (options), DROP IDENTITY and DROP
 // EXPRESSION.
 func (t *alteration) identity(cmd *ast.AlterTableCmd) {

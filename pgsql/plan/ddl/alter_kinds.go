@@ -30,6 +30,7 @@ var alterActions = map[ast.AlterTableKind]struct {
 	ast.ATColumnDefault:      {"ALTER COLUMN ... SET DEFAULT", onTables | onView},
 	ast.ATDropNotNull:        {"ALTER COLUMN ... DROP NOT NULL", onTables},
 	ast.ATSetNotNull:         {"ALTER COLUMN ... SET NOT NULL", onTables},
+	ast.ATSetExpression:      {"ALTER COLUMN ... SET EXPRESSION", onTables},
 	ast.ATDropExpression:     {"ALTER COLUMN ... DROP EXPRESSION", onTables},
 	ast.ATSetStatistics:      {"ALTER COLUMN ... SET STATISTICS", onTables | onMatview | onIndex},
 	ast.ATSetColumnOptions:   {"ALTER COLUMN ... SET", onTables | onMatview},

@@ -120,6 +120,8 @@ func (t *alteration) command(c *ast.AlterTableCmd) {
 		t.alterType(c)
 	case ast.ATColumnDefault:
 		t.columnDefault(c)
+	case ast.ATSetExpression:
+		t.setExpression(c)
 	case ast.ATSetNotNull:
 		t.setNotNull(t.column(t.r, c.Name))
 	case ast.ATDropNotNull:

@@ -160,7 +160,7 @@ func (t *newTable) typedColumn(def *ast.ColumnDef, state *columnState) *catalog.
 	c := t.Edit.NewColumn(t.r, def.Name, typ, typmod)
 	c.Domain = domain
 	t.setCollation(c, domain, def.Collation)
-	tuning := catalog.Tuning{Compression: t.compression(c, def.Compression)}
+	tuning := catalog.Tuning{Storage: t.storage(c, def.Storage), Compression: t.compression(c, def.Compression)}
 	c = t.declareColumn(t.r)
 	if t.takeStorage(t.r, c, tuning, c.Inherited > 0, "column"); serial != 0 {
 		t.addSerial(c)

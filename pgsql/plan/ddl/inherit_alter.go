@@ -40,7 +40,7 @@ func (d *Planner) alterFamily(r *catalog.Relation, c *ast.AlterTableCmd, only bo
 				WithHint("You may alter the constraint it derives from, instead."))
 		}
 		d.alterFamilyConstraint(r, *c, only)
-	case ast.ATSetStatistics, ast.ATSetStorage:
+	case ast.ATSetStatistics, ast.ATSetStorage, ast.ATSetExpression:
 		d.alter(r.OID).command(c)
 		d.repeatForChildren(r, c, only)
 	case ast.ATColumnDefault, ast.ATSetNotNull, ast.ATDropNotNull, ast.ATDropExpression, ast.ATAlterColumnType:

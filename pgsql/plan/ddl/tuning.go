@@ -64,13 +64,7 @@ func (d *Planner) tuneColumn(r *catalog.Relation, c *ast.AlterTableCmd) {
 	case ast.ATSetStatistics:
 		t.Target = d.statisticsTarget(c.Value) + 1
 	case ast.ATSetStorage:
-		at, usual := slices.Index([]string{"plain", "external", "extended", "main"}, strings.ToLower(c.Word)), catalog.TypeStorage(column.Type)
-		if at < 0 {
-			d.failf(-1, pgerr.InvalidParameterValue, "invalid storage type \"%s\"", c.Word)
-		} else if at > 0 && usual == 'p' {
-			d.failf(-1, pgerr.FeatureNotSupported, "column data type %s can only have storage PLAIN", d.typeText(column.Type))
-		}
-		if t.Storage = "pexm"[at]; t.Storage == usual {
+		if t.Storage = d.storage(column, c.Word); t.Storage == catalog.TypeStorage(column.Type) {
 			t.Storage = 0
 		}
 	case ast.ATSetCompression:
@@ -101,6 +95,22 @@ func (d *Planner) takeStorage(r *catalog.Relation, c *catalog.Column, given cata
 		t.Storage = 0
 	}
 	r.Tunings = r.Tunings.With(c.Num, t)
+}
+
+// storage returns attstorage for a word, 0 for none.
+func (d *Planner) storage(c *catalog.Column, word string) byte {
+	at, usual := slices.Index([]string{"plain", "external", "extended", "main"}, strings.ToLower(word)), catalog.TypeStorage(c.Type)
+	switch {
+	case word == "":
+		return 0
+	case word == "default":
+		return usual
+	case at < 0:
+		d.failf(-1, pgerr.InvalidParameterValue, "invalid storage type \"%s\"", word)
+	case at > 0 && usual == 'p':
+		d.failf(-1, pgerr.FeatureNotSupported, "column data type %s can only have storage PLAIN", d.typeText(c.Type))
+	}
+	return "pexm"[at]
 }
 
 // compression returns attcompression for a method.
