@@ -54,9 +54,9 @@ quick: ## the inner loop
 	go test -short $$(go list ./... | grep -v /integration)
 
 lint:
-	go vet -tags apps,deployments ./...
+	go vet -tags apps,deployments,postgres18 ./...
 	go vet -C integration/drivers/testdata/orm ./...
-	$(TOOL) staticcheck -tags apps,deployments ./...
+	$(TOOL) staticcheck -tags apps,deployments,postgres18 ./...
 	test -z "$$($(TOOL) gofumpt -l $$(git ls-files '*.go' | grep -v /testdata/))"
 	go test -count=1 ./internal/tidy
 
@@ -134,6 +134,7 @@ failover: build ## the profile datacenter: no election under full load, and how 
 
 pg-compare: setup-long ## the SQL transcripts and the drivers against PostgreSQL itself
 	scripts/with-postgres.sh go test -count=1 ./integration/transcript
+	PG_VERSION=18 scripts/with-postgres.sh go test -count=1 -tags postgres18 -run '^Test(Transcripts|LaterRows)$$' ./integration/transcript ./pgsql/syscat
 	scripts/with-postgres.sh go test -count=1 -run TestTransactionHelpers ./integration/drivers
 	scripts/with-postgres.sh go test -count=1 -skip '^TestWorkloadsWhileLeadersDie$$' ./integration/isolation ./integration/workloads
 	scripts/with-postgres.sh go test -count=1 -skip '^Test(Transcripts|Schedules)$$' ./session

@@ -34,6 +34,7 @@ func TestDump(t *testing.T) {
 		{"rules", "ruled", nil},
 		{"user_objects", "own", nil},
 		{"extension_tables", "ext_tables", []string{"--extension", "*"}},
+		{"18_definitions", "later_definitions", nil},
 	} {
 		if isLater(c.script) && golden.Oracle() != "" {
 			continue // pg_dump 15 dumps no later server
