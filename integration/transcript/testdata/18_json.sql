@@ -45,6 +45,7 @@ SELECT JSON_VALUE(j, '$x') FROM docs;
 CREATE DOMAIN small AS int CHECK (VALUE < 10);
 SELECT JSON_VALUE('5', '$' RETURNING small), JSON_VALUE('50', '$' RETURNING small), JSON_VALUE('50', '$' RETURNING small DEFAULT 0 ON ERROR);
 SELECT JSON_VALUE('50', '$' RETURNING small ERROR ON ERROR);
+EXPLAIN (COSTS off) SELECT FROM docs WHERE JSON_VALUE(j, '$.a') = 'x';
 -- JSON_TABLE
 SELECT id, t.* FROM docs, JSON_TABLE(j, '$.items[*]' PASSING 1 AS least COLUMNS (
   place FOR ORDINALITY, n int DEFAULT 0 ON ERROR, whole jsonb PATH '$', sized bool EXISTS PATH '$.sizes',

@@ -49,7 +49,7 @@ func (c jsonCall) path(x tree.Expr) tree.Expr {
 	if !ok || k.Val.IsNull() {
 		return &tree.Template{Base: tree.Typed(types.JsonpathOID, -1, x.Position()), SQL: "($1)", Args: []tree.Expr{path}, Words: []string{"", ""}, Stable: true}
 	}
-	literal := &tree.Template{Base: k.Base, SQL: "($1)", Args: []tree.Expr{k}, Words: []string{"'" + strings.ReplaceAll(string(k.Val.Bytes), "'", "''") + "'"}}
+	literal := &tree.Template{Base: k.Base, SQL: "($1)", Clause: true, Args: []tree.Expr{k}, Words: []string{"'" + strings.ReplaceAll(string(k.Val.Bytes), "'", "''") + "'"}}
 	parsed, err := types.ParsePath(k.Val.Bytes, nil)
 	c.names.Check(k.Pos, err)
 	for item := range parsed.Items {
@@ -75,7 +75,7 @@ func (c jsonCall) variables() (all []tree.Target) {
 
 // passing is the value that has all variables, and is printed as the clause.
 func passing(variables []tree.Target) *tree.Template {
-	x := &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: "x''", Words: []string{""}, Shows: true, Lax: true}
+	x := &tree.Template{Base: tree.Typed(types.ByteaOID, -1, -1), SQL: "x''", Words: []string{""}, Clause: true, Shows: true, Lax: true}
 	names := ""
 	for i, v := range variables {
 		x.Words[i] += [...]string{" PASSING ", ", "}[min(i, 1)]

@@ -43,12 +43,13 @@ func (c *selection) jsonTable(t *ast.RangeFunction, e *ast.FuncCall) *tree.Entry
 	inner.Query, j.items.Columns = j.query, []tree.Column{{OID: types.ByteaOID, Typmod: -1}}
 	written := j.parts(e)
 	written.Lateral = t.Lateral
-	fn := builtin.JSONTable(len(j.paths))
+	fn, variables := builtin.JSONTable(len(j.paths)), passing(written.Passing)
+	variables.Words = nil // it is an argument here
 	array := func(elem types.OID, elems []tree.Expr) tree.Expr {
 		return &tree.Array{Base: tree.Typed(types.ArrayOf(elem), -1, -1), Elem: elem, Elems: elems}
 	}
 	j.items.Function = &tree.TableFunction{Calls: []tree.Expr{&tree.Call{Base: tree.Typed(types.RecordOID, -1, -1), Fn: fn, Name: fn.Name, Args: []tree.Expr{
-		written.Document, passing(written.Passing), array(types.TextOID, j.paths), array(types.Int4OID, j.parents), tree.NewInt(int64(b2i(written.Raises)), types.BoolOID),
+		written.Document, variables, array(types.TextOID, j.paths), array(types.Int4OID, j.parents), tree.NewInt(int64(b2i(written.Raises)), types.BoolOID),
 	}}}}
 	tree.NameSetColumns(j.items)
 	if n := len(j.query.Targets); t.Alias != nil && len(t.Alias.Columns) > n {
@@ -142,6 +143,6 @@ func (j *jsonTabling) column(written *ast.JSONColumn, item tree.Expr) (x tree.Ex
 	q := c.ask(written.Name, item, c.path(j.constant(cmp.Or(written.Path, byName))), tree.NewVar(j.items, 0, -1))
 	x = q.value()
 	clauses = &tree.Template{Base: q.x.Base, Written: q.x.Written, Args: slices.Concat(q.x.Args[1:2], q.x.Args[3:]), Words: q.x.Words[2:]}
-	clauses.Words[0], q.x.Words = " "+tree.TypeWord+kind+" PATH ", nil
+	clauses.Words[0], q.x.Words = " "+tree.TypeWord+kind+" PATH ", []string{c.word() + "(", ", ", ")"} // as EXPLAIN shows it
 	return x, clauses
 }

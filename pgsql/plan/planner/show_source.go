@@ -45,7 +45,7 @@ func (p *planner) boundOperands(x tree.Expr) (operands []*expr.Expr) {
 
 // noteSource notes that x has been bound to y. It returns what is to be used in the place of y.
 func (p *planner) noteSource(x tree.Expr, y *expr.Expr) *expr.Expr {
-	if p.showing == nil || y.Kind == expr.Const {
+	if t, _ := x.(*tree.Template); p.showing == nil || y.Kind == expr.Const && (t == nil || !t.Clause) {
 		return y
 	}
 	switch x := x.(type) {

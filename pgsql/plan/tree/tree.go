@@ -391,6 +391,7 @@ type Template struct {
 	Words   []string  // of one that is printed: what stands before, between and after its first operands; nil for others
 	Written types.OID // the type that TypeWord stands for in these
 	Postfix bool      // the words follow one operand, as an operator does
+	Clause  bool      // the words belong to the call around it: a plan shows them, and not the value
 	Lax     bool      // it may have a value where an operand is NULL
 	Stable  bool      // its value depends on settings
 }
