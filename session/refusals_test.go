@@ -49,6 +49,8 @@ func refusalOf(t *testing.T, c *pgconn.PgConn, example string) string {
 	sql, before := "BEGIN; "+example, 1
 	if statements, err := parse.Parse(example); err == nil {
 		before = len(statements)
+	} else if !strings.Contains(example, ";") { // the parser refuses the only statement, so BEGIN does not run either
+		before = 0
 	}
 	if strings.Contains(example, " DATABASE ") { // no block takes it
 		sql, before = example, 0

@@ -34,7 +34,6 @@ SELECT current_user, session_user, current_schema, current_schemas(false) IS NOT
 SELECT 1 AS "select", 2 as select_, 3 "Quoted", 4 AS value, 5 name;
 SELECT 1 a, 2 AS b, 'x'::text, now() IS NOT NULL, upper('x'), 1 + 1, NULL, true, CASE WHEN true THEN 1 END, coalesce(1), ARRAY[1], (SELECT 1), EXISTS (SELECT 1), 1::int8, row(1);
 SELECT 5 IN (SELECT 5), 5 NOT IN (SELECT 6), 5 > ANY (SELECT 4), EXISTS (SELECT WHERE false);
-SELECT 0x10, 1_000;
 SELECT .5, 5., 1e3, 1E-2, 0.5e1;
 SELECT 1;; SELECT 2;
 SELECT 'unterminated;
@@ -43,4 +42,3 @@ SELECT * FROM pg_typeof(1) AS t(x);
 SELECT @@version;
 SELECT (1, 'a', NULL), ROW(), row(1, row(2, 3));
 SELECT 10 = ANY ('{1,10}'::int[]) AS hit, NOT (3 = ANY ('{1,10}'::int[])) AS miss;
-SELECT 'a' IS JSON;

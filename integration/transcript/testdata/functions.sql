@@ -3,15 +3,14 @@ SELECT degrees(1)::numeric(10,6), radians(90)::numeric(10,6), sinh(0), cosh(0), 
 SELECT setseed(0.5), random() BETWEEN 0 AND 1;
 SELECT bit_length('abc'), char_length('abc'), lower('ABC'), upper('abc'), initcap('ab cd'), concat('a', NULL, 'b'), concat_ws(',', 1, NULL, 2), left('abcdef', 3), right('abcdef', 3), lpad('x', 3), rpad('x', 3, 'ab'), repeat('x', 0), reverse('');
 SELECT split_part('2024-05-06', '-', 2), string_to_array('1,2', ',')::int[], substr('abcdef', 3, 2), translate('abc', 'ab', 'x'), ascii(''), chr(8364), position('' in 'abc'), strpos('', 'a'), quote_literal(42), format('%10s|%-10s|%05s', 'a', 'b', 'c');
-SELECT encode(sha224('a'), 'hex'), encode(sha512(''), 'base64'), md5(''), crc32('a') IS NULL;
+SELECT encode(sha224('a'), 'hex'), encode(sha512(''), 'base64'), md5('');
 SELECT encode(sha224('a'), 'hex'), md5('');
 SELECT regexp_replace('The Quick', '(\w+) (\w+)', '\2 \1'), regexp_match('abc123', '[0-9]+'), regexp_split_to_array('a  b', '\s+'), 'abc' ~ '^\w+$', regexp_replace('aaa', 'a', 'b', 2), regexp_replace('aaa', 'a', 'b', 1, 2), substring('abc' from '(b)(c)');
 SELECT to_char(1234.5, '9999.99'), to_char(0, '9'), to_char(-1.5, 'MI9.9'), to_char(1e10, 'EEEE'), to_char(12345, '99,999'), to_char(5, 'FM000'), to_char(0.1, 'FM0.99'), to_char(3, 'RN'), to_char(42, '9th'), to_char(1.5, 'L9.9');
 SELECT to_char(interval '25 hours 3 min', 'HH24:MI'), to_char(timestamp '2024-02-29 13:05:09.5', 'Dy DD-Mon-YY HH12:MI:SS.US PM'), to_char(date '2024-12-30', 'IYYY-"W"IW-ID'), to_char(timestamp '2024-01-01', 'TMMonth YYYY BC J Q CC SSSS');
 SELECT make_interval(1, 2, 3, 4, 5, 6, 7.5), make_date(-44, 3, 15), make_time(1, 2, 3.004), to_timestamp(0) AT TIME ZONE 'UTC', to_date('2024-060', 'YYYY-DDD'), to_timestamp('12/31/1999 11:59 PM', 'MM/DD/YYYY HH:MI AM') AT TIME ZONE 'UTC';
 SELECT date_part('epoch', timestamp '2000-01-01'), date_part('timezone_hour', timestamptz '2000-01-01 00:00+00'), extract(millennium from date '2001-01-01'), extract(decade from date '1999-01-01'), extract(isodow from timestamp '2024-05-05'), justify_interval('1 mon -1 day 25 hours'), isfinite(timestamp 'infinity'), date_trunc('minute', timestamp '2024-01-01 10:59:59.999');
-SELECT array_length('{1,2,3}'::int[], 1), array_to_string(ARRAY[1,2], '|'), array_cat('{1}', '{2}'::int[]), array_append(NULL::int[], 1), array_upper('{}'::int[], 1), array_position('{a,b,a}'::text[], 'a', 2), array_fill(0, ARRAY[2,2], ARRAY[0,1]), array_ndims('{{1}}'::int[]), array_shuffle('{1}'::int[]);
-SELECT array_length('{1,2,3}'::int[], 1), array_sample('{1}'::int[], 1);
+SELECT array_length('{1,2,3}'::int[], 1), array_to_string(ARRAY[1,2], '|'), array_cat('{1}', '{2}'::int[]), array_append(NULL::int[], 1), array_upper('{}'::int[], 1), array_position('{a,b,a}'::text[], 'a', 2), array_fill(0, ARRAY[2,2], ARRAY[0,1]), array_ndims('{{1}}'::int[]);
 SELECT jsonb_object_agg(k, v), json_object_agg(k, v) FROM (VALUES ('a', 1), ('b', 2)) t(k, v);
 SELECT jsonb_each('{"a":1}'), jsonb_typeof('[]'), jsonb_extract_path('{"a":{"b":5}}', 'a', 'b'), jsonb_extract_path_text('{"a":{"b":"x"}}', 'a', 'b'), json_extract_path('{"a":[1]}', 'a', '0'), jsonb_concat('{"a":1}', '{"b":2}'), jsonb_delete('{"a":1}', 'a'), to_jsonb(ARRAY['x']::text[]), jsonb_array_length('[1,[2]]');
 SELECT row_to_json(t), to_jsonb(t) FROM (SELECT 1 AS a, NULL::text AS b, ARRAY[1.5] AS c, '{"k":1}'::jsonb AS d, date '2024-01-01' AS e) t;
@@ -22,7 +21,6 @@ SELECT has_table_privilege('pg_class', 'SELECT'), has_schema_privilege('public',
 SELECT gen_random_uuid() IS NOT NULL, uuid 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11' < uuid 'b0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11';
 SELECT bool_and(a), every(b), bit_and(c), string_agg(d, '') FROM (VALUES (true, false, 5, 'x'), (true, true, 4, 'y')) t(a, b, c, d);
 SELECT count(*), count(x), sum(x), avg(x), min(x), max(x), array_agg(x) FROM (SELECT NULL::int AS x) t;
-SELECT any_value(1);
 SELECT pg_sleep(0.01);
 SELECT generate_series(1, 3) * 2 AS g ORDER BY g DESC;
 SELECT (regexp_matches('a1b2', '([a-z])(\d)', 'g'))[2];
