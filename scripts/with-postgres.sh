@@ -10,8 +10,6 @@ if [ -n "${PG_VERSION:-}" ]; then
   PG_BIN=$("$(dirname "$0")/postgres-bin.sh" "$PG_VERSION")
   if ! as_postgres test -x "$PG_BIN/postgres"; then # it is in root's cache, where the server's user cannot look
     PG_BIN=$(XDG_CACHE_HOME=$dir "$(dirname "$0")/postgres-bin.sh" "$PG_VERSION")
-    cp -a "$(dirname "$PG_BIN")" "$dir/programs"
-    PG_BIN=$dir/programs/bin
   fi
 fi
 port=$((10000 + $$ % 10000)) # several runs do not meet, and nodes of tests have ports above these
