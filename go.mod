@@ -20,6 +20,7 @@ require (
 	github.com/xdg-go/stringprep v1.0.4
 	github.com/zeebo/xxh3 v1.1.0
 	golang.org/x/crypto v0.57.0
+	lukechampine.com/adiantum v1.1.1
 	modernc.org/libc v1.79.0
 	modernc.org/sqlite v1.61.1
 )

@@ -44,7 +44,7 @@ func (n *Node) openArchiver() error {
 	n.longRequests = make(chan struct{}, longRequestsMax)
 	n.archiver = archiver.New(archiver.Config{
 		Cluster: n.cluster, Machine: n.store, Log: n.raftLog, Catalog: n.sessions.First.Catalogs.Newest,
-		Change: n.sessions.First.Change, Now: n.config.Now, MemoryFile: filepath.Join(n.config.DataDir, archiveFile),
+		Change: n.sessions.First.Change, Now: n.config.Now, MemoryFile: filepath.Join(n.config.DataDir, archiveFile), Key: n.config.key,
 		Name: n.name(), Release: Version, Options: n.archiveOptions(), Job: n.scratchJob("verify"), Logger: n.log,
 	})
 	return os.RemoveAll(filepath.Join(n.config.DataDir, scratchDir))
@@ -97,7 +97,7 @@ func checkArchivePlace(dir string) error {
 
 // scratchJob is a restore aside, of an archive that is yet to be named.
 func (n *Node) scratchJob(name string) restore.Job {
-	return restore.Job{Dir: filepath.Join(n.config.DataDir, scratchDir, name), CheckRoom: n.checkRoom, SpareFiles: n.spareFiles}
+	return restore.Job{Dir: filepath.Join(n.config.DataDir, scratchDir, name), Key: n.config.key, CheckRoom: n.checkRoom, SpareFiles: n.spareFiles}
 }
 
 // checkRoom keeps what the node can do without off a disk that is nearly full. That of an archive may be the node's own.

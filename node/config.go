@@ -15,6 +15,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/service/diskspace"
 )
 
@@ -46,6 +47,7 @@ type Config struct {
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
 	Disk func() diskspace.Disk
 	Security
+	Encryption Encryption
 	Supervisor Supervisor
 	Logger     *slog.Logger
 	Timing     cluster.Timing
@@ -65,6 +67,8 @@ type Config struct {
 	WrapStore func(store.Store) store.Store
 	// Now, if set, is the time of day for the log and the archive: simulations give nodes wrong clocks.
 	Now func() time.Time
+
+	key *atrest.Key // is the key of the data directory once that is unlocked; nil for a plain one
 }
 
 // Network is how a node listens and dials.

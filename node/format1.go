@@ -32,7 +32,7 @@ func leaveFormat1(ctx context.Context, config Config) error {
 	}
 	defer lock.Close()
 	path := filepath.Join(config.DataDir, sqlfsm.FileName)
-	state, err := sqlfsm.Inspect(path)
+	state, err := sqlfsm.Inspect(path, nil)
 	if err == nil {
 		err = rehearseUpgrade(path)
 	}

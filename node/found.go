@@ -10,6 +10,7 @@ import (
 
 	"polyreme/cluster"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm/databases"
@@ -31,21 +32,21 @@ import (
 // foundCluster makes a new cluster of one node, which others can join, of the databases in a data directory. The
 // caller holds its lock, and has nothing in it open. It need not have an identity. If it has a log, all of that is
 // applied first; else the databases must have their entries up to one index. Its CA stays, if it has one.
-func foundCluster(dir string) error {
+func foundCluster(dir string, key *atrest.Key) error {
 	id := newIdentity(nil)
 	id.Founding = true
 	if err := id.save(dir); err != nil {
 		return err
 	}
-	return id.finishFounding(dir)
+	return id.finishFounding(dir, key)
 }
 
 // finishFounding takes the steps after the first, unless they have been taken.
-func (id *identity) finishFounding(dir string) error {
+func (id *identity) finishFounding(dir string, key *atrest.Key) error {
 	if !id.Founding {
 		return nil
 	}
-	if err := beginLog(dir, id.ID); err != nil {
+	if err := beginLog(dir, key, id.ID); err != nil {
 		// Not to be healed: the others of which healing knows are another cluster now.
 		return fmt.Errorf("found a new cluster in %s: %s", dir, err.Error())
 	}
@@ -54,11 +55,11 @@ func (id *identity) finishFounding(dir string) error {
 }
 
 // beginLog takes the steps from apply to begin.
-func beginLog(dir, id string) error {
-	if err := applyWholeLog(dir); err != nil {
+func beginLog(dir string, key *atrest.Key, id string) error {
+	if err := applyWholeLog(dir, key); err != nil {
 		return err
 	}
-	meta, err := databases.Detach(dir, cluster.Alone(id), raftlog.Microseconds(time.Now()))
+	meta, err := databases.Detach(dir, key, cluster.Alone(id), raftlog.Microseconds(time.Now()))
 	if err != nil {
 		return err
 	}
@@ -73,11 +74,11 @@ func beginLog(dir, id string) error {
 
 // applyWholeLog applies the end of the log, too, of which the node does not know whether it is committed: the
 // leader may have known, and told its client.
-func applyWholeLog(dir string) error {
+func applyWholeLog(dir string, key *atrest.Key) error {
 	if _, err := os.Stat(filepath.Join(dir, logDir)); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	n, err := openOffline(dir)
+	n, err := openOffline(dir, key)
 	if err != nil {
 		return err
 	}
@@ -85,8 +86,8 @@ func applyWholeLog(dir string) error {
 }
 
 // openOffline opens the databases and the log of a data directory whose lock the caller holds, and nothing else.
-func openOffline(dir string) (*Node, error) {
-	n := &Node{config: Config{DataDir: dir}}
+func openOffline(dir string, key *atrest.Key) (*Node, error) {
+	n := &Node{config: Config{DataDir: dir, key: key}}
 	if err := n.config.check(); err != nil {
 		return nil, err
 	}
@@ -97,9 +98,12 @@ func openOffline(dir string) (*Node, error) {
 	return n, nil
 }
 
+// droppedLogDir is the name of the old log while it is being removed.
+const droppedLogDir = logDir + ".dropped"
+
 // dropLog removes the log, and what else tells of the old members.
 func dropLog(dir string) error {
-	dropped := filepath.Join(dir, logDir+".dropped")
+	dropped := filepath.Join(dir, droppedLogDir)
 	if err := os.RemoveAll(dropped); err != nil {
 		return err
 	}

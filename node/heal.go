@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"polyreme/cluster"
-	"polyreme/cluster/trust"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
@@ -95,6 +95,9 @@ func heal(config Config, damage error) error {
 	if err != nil || id == nil {
 		return errors.Join(damage, err)
 	}
+	if config.key, err = config.Encryption.Key(dir); err != nil {
+		return errors.Join(damage, err)
+	}
 	note := repair{When: time.Now().UTC(), Why: damage.Error(), Often: 1, Total: 1}
 	if last := id.Repair; last != nil {
 		note.Total += last.Total
@@ -109,7 +112,7 @@ func heal(config Config, damage error) error {
 	config.Logger.Error("this node's data are damaged: it is out of service until they are healed", "err", damage)
 	how := ""
 	if !errors.Is(damage, raftlog.ErrDiverged) {
-		if how, err = healAlone(dir); err != nil {
+		if how, err = healAlone(dir, config.key); err != nil {
 			return errors.Join(damage, err)
 		}
 	}
@@ -152,7 +155,7 @@ func findLeader(config Config, members []string) error {
 
 // healAlone mends what a directory can without others, and says how; "" where it
 // cannot.
-func healAlone(dir string) (how string, err error) {
+func healAlone(dir string, key *atrest.Key) (how string, err error) {
 	log, database := filepath.Join(dir, logDir), filepath.Join(dir, sqlfsm.FileName)
 	state, logErr := raftlog.Examine(log)
 	recorded, recordErr := snapshot.Recorded(dir)
@@ -167,7 +170,7 @@ func healAlone(dir string) (how string, err error) {
 	if _, err := os.Stat(databases.OthersDir(dir)); err == nil { // without the log nobody knows what each lacks
 		return "", nil
 	}
-	meta, err := sqlfsm.Inspect(database)
+	meta, err := sqlfsm.Inspect(database, key)
 	if err != nil || len(meta.Configuration.Servers) == 0 {
 		return "", nil
 	}
@@ -180,7 +183,7 @@ func healAlone(dir string) (how string, err error) {
 	default:
 		return "", nil
 	}
-	if err := errors.Join(sqlfsm.Stamp(database, meta), snapshot.Adopt(dir, meta)); err != nil || logErr == nil {
+	if err := errors.Join(sqlfsm.Stamp(database, key, meta), snapshot.Adopt(dir, meta)); err != nil || logErr == nil {
 		return how, err
 	}
 	return how, raftlog.Empty(log)
@@ -211,7 +214,7 @@ func (id *identity) setAside(dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		if name := e.Name(); name != asideDir && name != trust.Dir && name != identityFile && name != "lock" && name != "lost+found" {
+		if name := e.Name(); name != asideDir && name != identityFile && !isFixture(name) {
 			target := filepath.Join(aside, name)
 			if err := errors.Join(os.RemoveAll(target), os.Rename(filepath.Join(dir, name), target)); err != nil {
 				return fmt.Errorf("set damaged files aside: %w", err)

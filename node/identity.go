@@ -17,8 +17,10 @@ import (
 const (
 	identityFile = "node.json"
 	logDir       = "log"
-	// dataFormat is the version of the layout of the data directory.
-	dataFormat = 1
+	// plainFormat and encryptedFormat are the versions of the layout of the data directory. A release that knows no
+	// encryption refuses the second, and so does not take its files for damaged ones.
+	plainFormat     = 1
+	encryptedFormat = 2
 )
 
 // identity is who a data directory belongs to. The id is random and never
@@ -61,8 +63,8 @@ func loadIdentity(dir string) (*identity, error) {
 	}
 	var id identity
 	err = json.Unmarshal(data, &id)
-	if err == nil && id.Format > dataFormat {
-		return nil, fmt.Errorf("data directory %s has format %d, this release knows up to %d: start it with the newer release that wrote it", dir, id.Format, dataFormat)
+	if err == nil && id.Format > encryptedFormat {
+		return nil, fmt.Errorf("data directory %s has format %d, this release knows up to %d: start it with the newer release that wrote it", dir, id.Format, encryptedFormat)
 	}
 	if err != nil || id.ID == "" || id.Checksum != "" && id.Checksum != id.checksum() {
 		return nil, fmt.Errorf("%s is damaged: restore it from a backup, or remove the whole directory and let the node join again as a new one", path)
@@ -77,7 +79,7 @@ func IsDataDir(dir string) bool {
 }
 
 func newIdentity(joining []string) *identity {
-	id := &identity{Format: dataFormat, ID: randomID(), Joining: joining}
+	id := &identity{Format: plainFormat, ID: randomID(), Joining: joining}
 	if len(joining) == 0 {
 		id.Cluster = randomID()
 	}
@@ -92,6 +94,9 @@ func randomID() string {
 
 // save writes the identity durably: whole or not at all.
 func (id *identity) save(dir string) error {
+	if exists(filepath.Join(dir, dataKeyFile)) {
+		id.Format = encryptedFormat
+	}
 	id.Checksum = id.checksum()
 	data, err := json.MarshalIndent(id, "", "  ")
 	if err != nil {

@@ -66,6 +66,7 @@ func newMetrics(n *Node) *metrics {
 	})
 	gauge("warnings", "Troubles that will make an election, a restart, new connections or writes fail; see cluster status.", func() float64 { return float64(len(n.cluster.Warnings())) })
 	gauge("peers_unreachable", "Members to which this node cannot open a new connection.", func() float64 { return float64(n.cluster.Unreachable()) })
+	gauge("encrypted", "1 when the data directory of this node is encrypted.", func() float64 { return number(n.config.key != nil) })
 	gauge("witness", "1 when this node is a witness, and has no database.", func() float64 { return number(n.config.Witness) })
 	if !n.config.Witness {
 		m.registry.MustRegister(clientMetrics{n})

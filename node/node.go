@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -202,7 +203,10 @@ func (n *Node) listen() error {
 // that is new is written to only when nothing else can be wrong.
 func (n *Node) openDir() error {
 	dir := n.config.DataDir
-	var err error
+	err := n.config.unlock()
+	if err != nil {
+		return err
+	}
 	if n.identity, err = loadIdentity(dir); err != nil {
 		return err
 	}
@@ -218,10 +222,7 @@ func (n *Node) openDir() error {
 			return fmt.Errorf("create data directory: %w", err)
 		}
 	}
-	if n.lock, err = raftlog.LockDir(dir); err != nil {
-		if errors.Is(err, raftlog.ErrLocked) {
-			return fmt.Errorf("data directory %s is in use by another process: stop that process or choose another --data directory", dir)
-		}
+	if n.lock, err = lockToRun(dir); err != nil {
 		return err
 	}
 	if fresh {
@@ -230,10 +231,24 @@ func (n *Node) openDir() error {
 	if err := n.checkKind(); err != nil {
 		return err
 	}
-	if err := n.identity.finishFounding(dir); err != nil {
+	if err := n.identity.finishFounding(dir, n.config.key); err != nil {
 		return err
 	}
 	return errors.Join(n.secure(), n.identity.setAside(dir))
+}
+
+// lockToRun takes the lock of a data directory for a node that starts.
+func lockToRun(dir string) (*raftlog.DirLock, error) {
+	lock, err := raftlog.LockDir(dir)
+	if errors.Is(err, raftlog.ErrLocked) {
+		err = fmt.Errorf("data directory %s is in use by another process: stop that process or choose another --data directory", dir)
+	}
+	return lock, err
+}
+
+// isFixture tells whether a name in a data directory is that of something which a new node may find there.
+func isFixture(name string) bool {
+	return slices.Contains([]string{"lock", "lost+found", trust.Dir, dataKeyFile, encryptingDir}, name)
 }
 
 // firstIdentity returns that of a new node. One that joins knows its cluster before it gets any data, and so takes
@@ -270,7 +285,7 @@ func checkEmpty(dir string) error {
 		return fmt.Errorf("a restore has not come to its end in %s: run it again", dir)
 	}
 	for _, e := range entries {
-		if e.Name() != "lock" && e.Name() != trust.Dir && e.Name() != "lost+found" {
+		if !isFixture(e.Name()) {
 			return fmt.Errorf("data directory %s holds other files (%s) but no node: choose an empty directory with --data", dir, e.Name())
 		}
 	}
@@ -317,7 +332,7 @@ func (n *Node) openData() error {
 	dir := n.config.DataDir
 	var err error
 	n.snapshots, err = snapshot.Open(snapshot.Config{
-		Dir: dir, Database: filepath.Join(dir, sqlfsm.FileName),
+		Dir: dir, Database: filepath.Join(dir, sqlfsm.FileName), Key: n.config.key,
 		Inspect: sqlfsm.Inspect, Stamp: sqlfsm.Stamp, Logger: n.log,
 	})
 	if err != nil {
@@ -325,7 +340,7 @@ func (n *Node) openData() error {
 	}
 	n.store, err = databases.OpenWithin(func() sqlfsm.Config {
 		return sqlfsm.Config{
-			Dir: dir, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
+			Dir: dir, Key: n.config.key, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
 			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load, DiskIsShort: n.diskIsShort,
 			OnUnforeseen: func() { n.applyErrors.Add(1) },
 		}
@@ -346,7 +361,7 @@ func (n *Node) openLog(all, first raftlog.Index) (err error) {
 	n.metrics = newMetrics(n)
 	n.raftLog, err = raftlog.OpenStore(raftlog.StoreConfig{
 		Dir: filepath.Join(dir, logDir), Logger: n.log, OnFatal: n.fatal, OnAppend: n.metrics.appended,
-		SegmentBytes: n.config.LogSegmentBytes,
+		SegmentBytes: n.config.LogSegmentBytes, Key: n.config.key,
 	})
 	if err != nil {
 		return err
@@ -651,13 +666,16 @@ func (n *Node) close() error {
 	return errors.Join(errs...)
 }
 
-// wipe removes the node from its data directory.
+// wipe removes the node from its data directory. The data key stays for the next one.
 func wipe(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
+		if e.Name() == dataKeyFile {
+			continue
+		}
 		if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
 			return fmt.Errorf("clear data directory: %w", err)
 		}

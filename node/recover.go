@@ -29,8 +29,9 @@ type stoppedNode struct {
 	applied raftlog.Index
 }
 
-// lockStopped takes the data directory of a node that does not run.
-func lockStopped(dir string) (*identity, *raftlog.DirLock, error) {
+// lockStopped takes the data directory of a node that does not run, and gets its key.
+func (c *Config) lockStopped() (*identity, *raftlog.DirLock, error) {
+	dir := c.DataDir
 	id, err := loadIdentity(dir)
 	if err != nil {
 		return nil, nil, err
@@ -38,31 +39,39 @@ func lockStopped(dir string) (*identity, *raftlog.DirLock, error) {
 	if id == nil {
 		return nil, nil, fmt.Errorf("%s is not the data directory of a node", dir)
 	}
+	if c.key, err = c.Encryption.Key(dir); err != nil {
+		return nil, nil, err
+	}
 	lock, err := raftlog.LockDir(dir)
 	if errors.Is(err, raftlog.ErrLocked) {
 		err = errors.New("the node runs: stop it first")
+	} else if err == nil && c.key != nil {
+		if err = c.Encryption.moveCopies(dir); err != nil {
+			lock.Close()
+		}
 	}
 	return id, lock, err
 }
 
-func openStopped(dir string) (*stoppedNode, error) {
-	id, lock, err := lockStopped(dir)
+func openStopped(config Config) (*stoppedNode, error) {
+	dir := config.DataDir
+	id, lock, err := config.lockStopped()
 	if err != nil {
 		return nil, err
 	}
 	n := &stoppedNode{lock: lock}
-	meta, err := sqlfsm.Inspect(filepath.Join(dir, sqlfsm.FileName))
+	meta, err := sqlfsm.Inspect(filepath.Join(dir, sqlfsm.FileName), config.key)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, errors.Join(err, n.close())
 	}
 
-	if n.log, err = raftlog.OpenStore(raftlog.StoreConfig{Dir: filepath.Join(dir, logDir)}); err != nil {
+	if n.log, err = raftlog.OpenStore(raftlog.StoreConfig{Dir: filepath.Join(dir, logDir), Key: config.key}); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	if first, err := n.log.FirstIndex(); err == nil && id.Witness { // it may still send any of its entries
 		meta.Index = max(first, 1) - 1
 	}
-	if n.applied, err = databases.Applied(dir, raftlog.Index(meta.Index), n.log); err != nil {
+	if n.applied, err = databases.Applied(dir, config.key, raftlog.Index(meta.Index), n.log); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	return n, nil
@@ -78,8 +87,8 @@ func (n *stoppedNode) close() error {
 
 // ListPending prints the entries that a stopped node has yet to apply: what kills it at
 // each start is among the first.
-func ListPending(dir string, out io.Writer) error {
-	n, err := openStopped(dir)
+func ListPending(config Config, out io.Writer) error {
+	n, err := openStopped(config)
 	if err != nil {
 		return err
 	}
@@ -104,8 +113,8 @@ func ListPending(dir string, out io.Writer) error {
 }
 
 // ShowEntry prints an entry of the log of a stopped node whole.
-func ShowEntry(dir string, index raftlog.Index, out io.Writer) error {
-	n, err := openStopped(dir)
+func ShowEntry(config Config, index raftlog.Index, out io.Writer) error {
+	n, err := openStopped(config)
 	if err != nil {
 		return err
 	}
@@ -123,8 +132,8 @@ func ShowEntry(dir string, index raftlog.Index, out io.Writer) error {
 
 // SkipEntry takes an entry out of the log of a stopped node. Without its digest it only
 // shows the entry and says what to do.
-func SkipEntry(dir string, index raftlog.Index, digest string, out io.Writer) error {
-	n, err := openStopped(dir)
+func SkipEntry(config Config, index raftlog.Index, digest string, out io.Writer) error {
+	n, err := openStopped(config)
 	if err != nil {
 		return err
 	}
@@ -143,7 +152,7 @@ func SkipEntry(dir string, index raftlog.Index, digest string, out io.Writer) er
 	if digest == "" {
 		fmt.Fprintf(out, "%s\nNothing is changed yet. To take this entry out, with all transactions in it, stop all nodes\n"+
 			"and run this on each, with its own --data, before you start any:\n\n"+
-			"  polyreme recover --data %s --skip-entry %d --confirm %s\n", e.Text, shellWord(dir), index, e.Digest)
+			"  polyreme recover --data %s --skip-entry %d --confirm %s\n", e.Text, shellWord(config.DataDir), index, e.Digest)
 		return nil
 	}
 	if err := n.log.Skip(index, digest); err != nil {

@@ -13,6 +13,7 @@ import (
 	"polyreme/archive"
 	"polyreme/archive/restore"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/service/diskspace"
 )
@@ -29,10 +30,16 @@ type Restored struct {
 }
 
 // Restore makes a new cluster of one node, in an empty data directory, of what an archive has up to a target. What the superuser
-// restores belongs to the owner of the directory.
-func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir string, progress func(restore.Progress)) (r Restored, err error) {
+// restores belongs to the owner of the directory. With a master key the files are encrypted from their first byte.
+func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir string, e Encryption, progress func(restore.Progress)) (r Restored, err error) {
 	if _, err := leftByRestore(dir); err != nil {
 		return r, err
+	}
+	var fresh *dataKey
+	if e.wanted() {
+		if fresh, err = e.newDataKey(dir); err != nil {
+			return r, err
+		}
 	}
 	plan, err := a.Plan(ctx, target)
 	if err != nil {
@@ -59,6 +66,12 @@ func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir
 		return r, err
 	}
 	job := restore.Job{Archive: a, Dir: dir, CheckRoom: CheckRoom, Progress: progress}
+	if fresh != nil {
+		if err := fresh.save(dir); err != nil {
+			return r, err
+		}
+		job.Key = atrest.NewKey(fresh.secret)
+	}
 	var ofRelease []string
 	r.Notices, err = job.WithDetours(ctx, plan, func(state *archive.State, plan archive.Plan) (err error) {
 		ofRelease = releaseNotices(state, plan)
@@ -69,7 +82,7 @@ func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir
 		return r, errors.Join(err, clearRestore(dir))
 	}
 	r.Notices, r.Advice = append(r.Notices, ofRelease...), owner.advice(dir)
-	if err := foundCluster(dir); err != nil {
+	if err := foundCluster(dir, job.Key); err != nil {
 		return r, err
 	}
 	return r, os.Remove(marker)

@@ -63,5 +63,5 @@ func (n *Node) takeAuthority(_ context.Context, secret []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, errors.Join(a.Save(n.config.DataDir), n.keeper.Adopt(a))
+	return nil, errors.Join(a.Save(n.config.DataDir, n.config.key), n.keeper.Adopt(a))
 }

@@ -52,7 +52,7 @@ func hostOf(addr string) string {
 
 // keeper returns the certificates of a node, which gets an authority if it needs one; nil without TLS.
 func (c *Config) keeper(hosts ...string) (*trust.Keeper, error) {
-	a, err := trust.Load(c.DataDir)
+	a, err := trust.Load(c.DataDir, c.key)
 	switch {
 	case err != nil, a == nil && !c.wantsTLS():
 		return nil, err
@@ -62,7 +62,7 @@ func (c *Config) keeper(hosts ...string) (*trust.Keeper, error) {
 		if a, err = c.getAuthority(); err != nil {
 			return nil, err
 		}
-		if err := a.Save(c.DataDir); err != nil {
+		if err := a.Save(c.DataDir, c.key); err != nil {
 			return nil, err
 		}
 	}

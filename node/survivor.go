@@ -15,13 +15,13 @@ import (
 
 // NewCluster makes a cluster of one of a stopped node whose cluster has lost its majority. Without the digest of what
 // the node has it only shows that, beside what the other members have, and says what to do. Of config it uses the data
-// directory, and what is needed to reach other nodes.
+// directory with its key, and what is needed to reach other nodes.
 func NewCluster(ctx context.Context, config Config, digest string, out io.Writer) error {
 	if err := config.check(); err != nil {
 		return err
 	}
 	dir := config.DataDir
-	id, lock, err := lockStopped(dir)
+	id, lock, err := config.lockStopped()
 	if err != nil {
 		return err
 	}
@@ -30,7 +30,7 @@ func NewCluster(ctx context.Context, config Config, digest string, out io.Writer
 		return fmt.Errorf("%w: run this command on another one", errWitness)
 	}
 	if id.Founding { // it was confirmed, and cut short
-		return tellFounded(out, dir, id.finishFounding(dir))
+		return tellFounded(out, dir, id.finishFounding(dir, config.key))
 	}
 	s, err := takeSurvey(ctx, config, id)
 	switch {
@@ -41,7 +41,7 @@ func NewCluster(ctx context.Context, config Config, digest string, out io.Writer
 	case digest != s.digest():
 		return fmt.Errorf("--confirm %s is not the digest of what this node has: run the command without it, and look again", digest)
 	}
-	return tellFounded(out, dir, foundCluster(dir))
+	return tellFounded(out, dir, foundCluster(dir, config.key))
 }
 
 func tellFounded(out io.Writer, dir string, err error) error {
@@ -65,7 +65,7 @@ func takeSurvey(ctx context.Context, config Config, id *identity) (s survey, err
 	if err != nil {
 		return s, err
 	}
-	n, err := openOffline(config.DataDir)
+	n, err := openOffline(config.DataDir, config.key)
 	if err != nil {
 		return s, err
 	}

@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 
 	waltypes "github.com/hashicorp/raft-wal/types"
+
+	"polyreme/raftlog/atrest"
 )
 
 // raft-wal checks the CRC of the last append only, when it recovers; a flipped
@@ -14,7 +16,7 @@ import (
 // log when it opens it with another. So the frames themselves are sealed, below
 // the codec:
 //
-//	data      bytes   as the codec wrote it
+//	data      bytes   as the codec wrote it; in an encrypted log, sealed with the index as its label
 //	checksum  uint32  CRC-32C over the index (uint64) and data, little endian
 //
 // A frame with a wrong checksum is an error that reaches raft before any of it
@@ -35,6 +37,7 @@ func checksum(index uint64, data []byte) uint32 {
 type checkedFiler struct {
 	waltypes.SegmentFiler
 	files *lateFiles
+	key   *atrest.Key
 }
 
 func (f checkedFiler) Create(info waltypes.SegmentInfo) (waltypes.SegmentWriter, error) {
@@ -42,7 +45,7 @@ func (f checkedFiler) Create(info waltypes.SegmentInfo) (waltypes.SegmentWriter,
 	if err != nil {
 		return nil, err
 	}
-	return checkedWriter{w, f.files}, nil
+	return checkedWriter{w, f.files, f.key}, nil
 }
 
 func (f checkedFiler) RecoverTail(info waltypes.SegmentInfo) (waltypes.SegmentWriter, error) {
@@ -50,7 +53,7 @@ func (f checkedFiler) RecoverTail(info waltypes.SegmentInfo) (waltypes.SegmentWr
 	if err != nil {
 		return nil, err
 	}
-	return checkedWriter{w, f.files}, nil
+	return checkedWriter{w, f.files, f.key}, nil
 }
 
 func (f checkedFiler) Open(info waltypes.SegmentInfo) (waltypes.SegmentReader, error) {
@@ -58,17 +61,21 @@ func (f checkedFiler) Open(info waltypes.SegmentInfo) (waltypes.SegmentReader, e
 	if err != nil {
 		return nil, err
 	}
-	return checkedReader{r}, nil
+	return checkedReader{r, f.key}, nil
 }
 
 type checkedWriter struct {
 	waltypes.SegmentWriter
 	files *lateFiles
+	key   *atrest.Key
 }
 
 func (w checkedWriter) Append(entries []waltypes.LogEntry) error {
 	for i := range entries {
 		e := &entries[i]
+		if w.key != nil {
+			e.Data = w.key.Seal(e.Data, entryLabel(e.Index))
+		}
 		e.Data = binary.LittleEndian.AppendUint32(e.Data, checksum(e.Index, e.Data))
 	}
 	w.files.late = true
@@ -85,16 +92,21 @@ func (w checkedWriter) Append(entries []waltypes.LogEntry) error {
 }
 
 func (w checkedWriter) GetLog(index uint64) (*waltypes.PooledBuffer, error) {
-	return unseal(w.SegmentWriter, index)
+	return unseal(w.SegmentWriter, index, w.key)
 }
 
-type checkedReader struct{ waltypes.SegmentReader }
+type checkedReader struct {
+	waltypes.SegmentReader
+	key *atrest.Key
+}
 
 func (r checkedReader) GetLog(index uint64) (*waltypes.PooledBuffer, error) {
-	return unseal(r.SegmentReader, index)
+	return unseal(r.SegmentReader, index, r.key)
 }
 
-func unseal(r waltypes.SegmentReader, index uint64) (*waltypes.PooledBuffer, error) {
+func entryLabel(index uint64) []byte { return binary.LittleEndian.AppendUint64([]byte("entry"), index) }
+
+func unseal(r waltypes.SegmentReader, index uint64, key *atrest.Key) (*waltypes.PooledBuffer, error) {
 	b, err := r.GetLog(index)
 	if err != nil {
 		return nil, err
@@ -104,6 +116,12 @@ func unseal(r waltypes.SegmentReader, index uint64) (*waltypes.PooledBuffer, err
 		b.Close()
 		return nil, damaged("the entry at index %d has a wrong checksum", index)
 	}
-	b.Bs = b.Bs[:n]
+	if b.Bs = b.Bs[:n]; key == nil {
+		return b, nil
+	}
+	if b.Bs, err = key.Open(b.Bs, entryLabel(index)); err != nil {
+		b.Close()
+		return nil, damaged("the entry at index %d cannot be decrypted: %v", index, err)
+	}
 	return b, nil
 }

@@ -14,6 +14,8 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/segment"
 	waltypes "github.com/hashicorp/raft-wal/types"
+
+	"polyreme/raftlog/atrest"
 )
 
 // VFS is the file system under the log's segments; tests put faults into it.
@@ -49,6 +51,7 @@ type StoreConfig struct {
 	SegmentBytes int           // 0 means SegmentBytesDefault
 	StallLimit   time.Duration // an append that takes longer is fatal; 0 means StallLimitDefault
 	Files        VFS           // nil means OSFiles()
+	Key          *atrest.Key   // encrypts the entries; nil for a plain log
 }
 
 // Store is a raft LogStore and StableStore over raft-wal.
@@ -137,7 +140,7 @@ func OpenStore(cfg StoreConfig) (*Store, error) {
 		wal.WithLogger(HCLog(cfg.Logger, "raft-wal")),
 		wal.WithSegmentSize(cfg.SegmentBytes),
 		wal.WithMetaStore(meta),
-		wal.WithSegmentFiler(checkedFiler{segment.NewFiler(cfg.Dir, files), files}))
+		wal.WithSegmentFiler(checkedFiler{segment.NewFiler(cfg.Dir, files), files, cfg.Key}))
 	if err != nil {
 		return nil, fmt.Errorf("open log %s: %w", cfg.Dir, err)
 	}

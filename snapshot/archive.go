@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm/sqlite"
 )
@@ -27,6 +28,9 @@ const contentsBytesMax = 64 << 20
 // OthersSuffix is what the name of the directory with all other databases has more than that of the first.
 const OthersSuffix = "-others"
 
+// ManifestName is the one file in that directory that has no pages. It has only numbers, and is never encrypted.
+const ManifestName = "manifest"
+
 // File is a file in that directory.
 type File struct {
 	Name string
@@ -42,6 +46,7 @@ func ArchiveHead(files []File) []byte {
 // unpacker takes the chunks of a stream, and makes each file but the first database durable.
 type unpacker struct {
 	dir   string
+	key   *atrest.Key
 	first io.Writer
 	held  []byte // the beginning of the stream, until the contents are whole
 	begun bool
@@ -94,11 +99,15 @@ func (u *unpacker) add(data []byte) (err error) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			return err
 		}
-		if u.file, err = os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err != nil {
+		if u.file, err = os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600); err != nil {
 			return err
 		}
-		u.sums = sqlite.NewSumWriter(path)
-		u.both = io.MultiWriter(durable.Writer(u.file), u.sums)
+		key := u.key
+		if u.left[0].Name == ManifestName {
+			key = nil
+		}
+		u.sums = sqlite.NewSumWriter(path, key)
+		u.both = io.MultiWriter(key.File(u.file, atrest.Pages).Writer(), u.sums)
 	}
 	_, err = u.both.Write(data)
 	if u.left[0].Size -= int64(len(data)); err != nil || u.left[0].Size > 0 {

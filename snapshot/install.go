@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path/filepath"
 
 	"polyreme/raftlog"
 	"polyreme/sqlfsm/sqlite"
@@ -60,13 +61,13 @@ func (s *Store) swap() error {
 	if err := s.at("log removed"); err != nil {
 		return err
 	}
-	if err := renameDurably(s.path(stagedName), s.config.Database); err != nil {
+	if err := renameDurably(s.path(StagedName), s.config.Database); err != nil {
 		return err
 	}
 	if err := s.at("renamed"); err != nil {
 		return err
 	}
-	if err := moveCompanions(s.path(stagedName), s.config.Database); err != nil {
+	if err := moveCompanions(s.path(StagedName), s.config.Database); err != nil {
 		return err
 	}
 	return s.at("swapped")
@@ -74,7 +75,7 @@ func (s *Store) swap() error {
 
 // recover finishes or forgets what a crash left, and checks the database.
 func (s *Store) recover() error {
-	staged, err := exists(s.path(stagedName))
+	staged, err := exists(s.path(StagedName))
 	if err != nil {
 		return fmt.Errorf("recover snapshot: %w", err)
 	}
@@ -87,19 +88,24 @@ func (s *Store) recover() error {
 		// The rename was done; only the checksums and the settle step are missing.
 		r := *s.recorded
 		r.Kind = kindLive
-		err = errors.Join(moveCompanions(s.path(stagedName), s.config.Database), writeRecord(s.path(metadataName), &r))
+		err = errors.Join(moveCompanions(s.path(StagedName), s.config.Database), writeRecord(s.path(metadataName), &r))
 		s.recorded = &r
 	case staged:
-		err = removeDurably(s.path(stagedName), s.path(stagedName)+sqlite.SumsSuffix)
+		err = removeDurably(s.path(StagedName), s.path(StagedName)+sqlite.SumsSuffix)
 	}
 	if err == nil {
-		incoming := s.path(incomingName)
-		err = removeDurably(incoming, incoming+OthersSuffix, s.path(stagedName)+OthersSuffix, incoming+"-wal", incoming+"-shm", incoming+"-journal", incoming+sqlite.SumsSuffix)
+		err = errors.Join(DropIncoming(s.config.Dir), removeDurably(s.path(StagedName)+OthersSuffix))
 	}
 	if err != nil {
 		return fmt.Errorf("recover snapshot: %w", err)
 	}
 	return s.checkDatabase()
+}
+
+// DropIncoming removes what a crash has left of a snapshot that was being received in a data directory.
+func DropIncoming(dir string) error {
+	incoming := filepath.Join(dir, incomingName)
+	return removeDurably(incoming, incoming+OthersSuffix, incoming+"-wal", incoming+"-shm", incoming+"-journal", incoming+sqlite.SumsSuffix)
 }
 
 // finish installs the staged database, unless the node's own is further on.
@@ -108,12 +114,12 @@ func (s *Store) finish() error {
 	if err != nil {
 		return err
 	}
-	several, err := exists(s.path(stagedName) + OthersSuffix) // then the first does not tell how far the node is
+	several, err := exists(s.path(StagedName) + OthersSuffix) // then the first does not tell how far the node is
 	if err != nil {
 		return err
 	}
 	if present && !several {
-		own, err := s.config.Inspect(s.config.Database)
+		own, err := s.config.Inspect(s.config.Database, s.config.Key)
 		if err == nil && own.Index >= s.recorded.Meta.Index {
 			r := *s.recorded
 			r.Kind = kindLive
@@ -121,7 +127,7 @@ func (s *Store) finish() error {
 				return err
 			}
 			s.recorded = &r
-			return removeDurably(s.path(stagedName), s.path(stagedName)+sqlite.SumsSuffix)
+			return removeDurably(s.path(StagedName), s.path(StagedName)+sqlite.SumsSuffix)
 		}
 		// A database that cannot be read, half way through a swap, is
 		// replaced by the verified one.
@@ -141,7 +147,7 @@ func (s *Store) checkDatabase() error {
 	if !present {
 		return fmt.Errorf("%w: %s is missing, but a snapshot of it at index %d was recorded", raftlog.ErrDamaged, s.config.Database, s.recorded.Applied)
 	}
-	own, err := s.config.Inspect(s.config.Database)
+	own, err := s.config.Inspect(s.config.Database, s.config.Key)
 	if err != nil {
 		return fmt.Errorf("check database: %w", err)
 	}

@@ -260,7 +260,7 @@ func TestCrashWindows(t *testing.T) {
 			} else if !maps.Equal(follower.digest(), before) {
 				t.Error("the old state was changed")
 			}
-			for _, name := range []string{incomingName, stagedName} {
+			for _, name := range []string{incomingName, StagedName} {
 				if left, _ := exists(follower.snapshots.path(name)); left {
 					t.Errorf("%s is left", name)
 				}
@@ -341,7 +341,7 @@ func TestUserRestoreIsStamped(t *testing.T) {
 		t.Errorf("applied index %d", got)
 	}
 	other.close()
-	got, err := sqlfsm.Inspect(filepath.Join(other.dir, sqlfsm.FileName))
+	got, err := sqlfsm.Inspect(filepath.Join(other.dir, sqlfsm.FileName), nil)
 	if err != nil || got.Term != 9 || len(got.Configuration.Servers) != 2 || got.ConfigurationIndex != 2 {
 		t.Errorf("inspect: %+v %v", got, err)
 	}

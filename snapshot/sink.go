@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"polyreme/raftlog/durable"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -50,14 +50,15 @@ func (k *sink) Write(p []byte) (int, error) {
 		return 0, errors.New("receive snapshot: a witness takes no database")
 	}
 	if k.file == nil {
-		f, err := os.OpenFile(k.store.path(incomingName), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+		f, err := os.OpenFile(k.store.path(incomingName), os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
 		if err != nil {
 			return 0, fmt.Errorf("receive snapshot: %w", err)
 		}
+		key := k.store.config.Key
 		k.file = f
-		k.buffer = bufio.NewWriterSize(durable.Writer(f), 1<<20)
-		k.sums = sqlite.NewSumWriter(k.store.path(incomingName))
-		k.unpacker = unpacker{dir: k.store.path(incomingName) + OthersSuffix, first: io.MultiWriter(k.buffer, k.sums)}
+		k.buffer = bufio.NewWriterSize(key.File(f, atrest.Pages).Writer(), 1<<20)
+		k.sums = sqlite.NewSumWriter(k.store.path(incomingName), key)
+		k.unpacker = unpacker{dir: k.store.path(incomingName) + OthersSuffix, key: key, first: io.MultiWriter(k.buffer, k.sums)}
 		k.decoder = newDecoder(&k.unpacker)
 	}
 	n, err := k.decoder.Write(p)
@@ -109,16 +110,16 @@ func (k *sink) seal() error {
 		return fmt.Errorf("close snapshot: %w", err)
 	}
 	s, incoming := k.store, k.store.path(incomingName)
-	if err := s.config.Stamp(incoming, k.meta); err != nil {
+	if err := s.config.Stamp(incoming, s.config.Key, k.meta); err != nil {
 		return fmt.Errorf("close snapshot: %w", err)
 	}
 	if err := s.at("stamped"); err != nil {
 		return err
 	}
-	if err := errors.Join(os.RemoveAll(s.path(stagedName)+OthersSuffix), moveCompanions(incoming, s.path(stagedName))); err != nil {
+	if err := errors.Join(os.RemoveAll(s.path(StagedName)+OthersSuffix), moveCompanions(incoming, s.path(StagedName))); err != nil {
 		return fmt.Errorf("close snapshot: %w", err)
 	}
-	if err := renameDurably(incoming, s.path(stagedName)); err != nil {
+	if err := renameDurably(incoming, s.path(StagedName)); err != nil {
 		return fmt.Errorf("close snapshot: %w", err)
 	}
 	return errors.Join(k.file.Close(), s.at("sealed"))

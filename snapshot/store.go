@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"polyreme/raftlog/atrest"
 )
 
 // Config says where the files are and how the database is read.
@@ -21,12 +23,14 @@ type Config struct {
 	Dir string
 	// Database is the path of the database file, or "" on a witness: its snapshots are metadata alone.
 	Database string
+	// Key encrypts what is received, as it does the database; nil: all files are plain.
+	Key *atrest.Key
 	// Inspect reads the applied index, term and configuration within a
 	// database file that nobody has open.
-	Inspect func(path string) (raft.SnapshotMeta, error)
+	Inspect func(path string, key *atrest.Key) (raft.SnapshotMeta, error)
 	// Stamp makes a database file that nobody has open say that it is the
 	// state at meta, and leaves it whole in one file and durable.
-	Stamp  func(path string, meta raft.SnapshotMeta) error
+	Stamp  func(path string, key *atrest.Key, meta raft.SnapshotMeta) error
 	Logger *slog.Logger
 }
 
@@ -87,7 +91,7 @@ func newStore(config Config) (*Store, error) {
 const (
 	metadataName = "snapshot.json"
 	incomingName = "snapshot.incoming"
-	stagedName   = "snapshot.staged"
+	StagedName   = "snapshot.staged"
 )
 
 // bare tells that there is no database.

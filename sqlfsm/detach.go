@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -22,8 +23,8 @@ const xactLeapMin = 1 << 32
 //
 // The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
 // microseconds: no cluster draws them as fast as that number grows.
-func Detach(path string, meta raft.SnapshotMeta, now int64) error {
-	return rewrite(path, func(conn *sqlite.Conn) error {
+func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) error {
+	return rewrite(path, key, func(conn *sqlite.Conn) error {
 		if err := conn.BeginImmediate(); err != nil {
 			return err
 		}

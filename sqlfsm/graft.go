@@ -9,7 +9,6 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -98,7 +97,7 @@ func (s *Store) rehearse(ctx context.Context, p Patch, equip func(*sqlite.Conn, 
 		return nil, moves, err
 	}
 	defer base.Release()
-	w, err := s.Workspace(ctx, WorkspaceConfig{Space: &spill.Space{Dir: s.config.Dir, LimitBytes: -1}, PagesBytes: graftPagesBytes, At: base})
+	w, err := s.Workspace(ctx, WorkspaceConfig{Space: s.NewSpace(), PagesBytes: graftPagesBytes, At: base})
 	if err != nil {
 		return nil, moves, err
 	}

@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -36,8 +37,8 @@ var ErrNotLoading = pgerr.New(pgerr.ObjectNotInPrerequisiteState, "the cluster h
 
 // Uproot makes a database file that nobody has open one that any cluster can load. It knows nothing of its log and its
 // clients any more, and will take its copy of what databases share from the new cluster. The file is whole afterwards.
-func Uproot(path string) error {
-	return rewrite(path, func(conn *sqlite.Conn) error {
+func Uproot(path string, key *atrest.Key) error {
+	return rewrite(path, key, func(conn *sqlite.Conn) error {
 		written, err := conn.HasTable("polyreme_written")
 		if written {
 			err = conn.Exec("UPDATE polyreme_written SET idx = 0")

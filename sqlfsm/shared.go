@@ -10,7 +10,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/raftlog/durable"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -147,17 +147,17 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 	}
 	defer pages.Close()
 	path := filepath.Join(dir, FileName)
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
-	sums := sqlite.NewSumWriter(path)
-	out := bufio.NewWriterSize(io.MultiWriter(durable.Writer(file), sums), 64*sqlite.PageSize)
+	sums := sqlite.NewSumWriter(path, s.config.Key)
+	out := bufio.NewWriterSize(io.MultiWriter(s.config.Key.File(file, atrest.Pages).Writer(), sums), 64*sqlite.PageSize)
 	_, err = io.Copy(out, pages)
 	if err := errors.Join(err, out.Flush(), file.Close(), sums.Save()); err != nil {
 		return err
 	}
-	return rewrite(path, func(conn *sqlite.Conn) error {
+	return rewrite(path, s.config.Key, func(conn *sqlite.Conn) error {
 		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL))
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -120,12 +121,12 @@ func (f *FSM) install(from installation) error {
 }
 
 // Inspect reads how far a database file is, which nobody may have open.
-func Inspect(path string) (raft.SnapshotMeta, error) {
+func Inspect(path string, key *atrest.Key) (raft.SnapshotMeta, error) {
 	var meta raft.SnapshotMeta
 	if _, err := os.Stat(path); err != nil {
 		return meta, err
 	}
-	conn, err := sqlite.Open(sqlite.Config{Path: path, ReadOnly: true, CacheKiB: 64})
+	conn, err := sqlite.Open(sqlite.Config{Path: path, Key: key, ReadOnly: true, CacheKiB: 64})
 	if err != nil {
 		return meta, err
 	}
@@ -154,20 +155,20 @@ func describe(conn *sqlite.Conn) (raft.SnapshotMeta, error) {
 // Stamp makes a database file that nobody has open say that it is the state at
 // meta, and leaves it whole in one durable file. It refuses a file that is not
 // a database of this version.
-func Stamp(path string, meta raft.SnapshotMeta) error {
-	return rewrite(path, func(conn *sqlite.Conn) error { return stamp(conn, meta) })
+func Stamp(path string, key *atrest.Key, meta raft.SnapshotMeta) error {
+	return rewrite(path, key, func(conn *sqlite.Conn) error { return stamp(conn, meta) })
 }
 
 // rewrite changes a database that nobody has open, and leaves it whole in one durable file.
-func rewrite(path string, change func(*sqlite.Conn) error) error {
+func rewrite(path string, key *atrest.Key, change func(*sqlite.Conn) error) error {
 	if _, err := os.Stat(path); err != nil {
 		return err
 	}
-	sums, err := sqlite.OpenPageSums(path, func(uint32) {})
+	sums, err := sqlite.OpenPageSums(path, key, func(uint32) {})
 	if err != nil {
 		return err
 	}
-	conn, err := sqlite.Open(sqlite.Config{Path: path, CacheKiB: 64, Sums: sums})
+	conn, err := sqlite.Open(sqlite.Config{Path: path, Key: key, CacheKiB: 64, Sums: sums})
 	if err != nil {
 		return err
 	}

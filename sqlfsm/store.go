@@ -12,6 +12,8 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
+	"polyreme/sqlfsm/spill"
 	"polyreme/sqlfsm/sqlite"
 )
 
@@ -32,8 +34,9 @@ const (
 
 // Config says where the file is and how it is used.
 type Config struct {
-	Dir      string // the file is FileName in it
-	Database uint32 // that its entries name
+	Dir      string      // the file is FileName in it
+	Database uint32      // that its entries name
+	Key      *atrest.Key // encrypts the files; nil: they are plain
 	Logger   *slog.Logger
 
 	// OnFatal is told, once, why the state machine stopped. The node must end.
@@ -221,7 +224,7 @@ func Open(config Config) (*Store, error) {
 
 // load opens the writer and reads the state machine's state from the file.
 func (s *Store) load() error {
-	sums, err := sqlite.OpenPageSums(s.path, s.damaged)
+	sums, err := sqlite.OpenPageSums(s.path, s.config.Key, s.damaged)
 	if err != nil {
 		return err
 	}
@@ -330,6 +333,11 @@ func (s *Store) FSM() *FSM { return &s.fsm }
 // Path returns the name of the database file.
 func (s *Store) Path() string { return s.path }
 
+// NewSpace returns a place for temporary files beside the database, without limits. They are encrypted if the database is.
+func (s *Store) NewSpace() *spill.Space {
+	return &spill.Space{Dir: s.config.Dir, Encrypted: s.config.Key != nil, LimitBytes: -1}
+}
+
 // SchemaVersion returns the version of the whole schema in the last committed
 // state.
 func (s *Store) SchemaVersion() raftlog.SchemaVersion {
@@ -364,7 +372,7 @@ func (s *Store) connect(config sqlite.Config) (*connection, error) {
 
 // open opens a connection without functions.
 func (s *Store) open(config sqlite.Config) (*sqlite.Conn, error) {
-	config.Path, config.Sums = s.path, s.sums.Load()
+	config.Path, config.Sums, config.Key = s.path, s.sums.Load(), s.config.Key
 	return sqlite.Open(config)
 }
 

@@ -43,7 +43,7 @@ func (c *crew) Hire() *exec.Worker {
 		return nil
 	}
 	own := c.env.SpillSpace()
-	space := &spill.Space{Dir: own.Dir, SortBytes: own.SortBytes, HashBytes: own.HashBytes, LimitBytes: own.LimitBytes}
+	space := &spill.Space{Dir: own.Dir, Encrypted: own.Encrypted, SortBytes: own.SortBytes, HashBytes: own.HashBytes, LimitBytes: own.LimitBytes}
 	env := reader.Env
 	env.SetTypes(c.env.Types)
 	env.Format, env.StatementTime, env.Session = c.env.Format, c.env.StatementTime, replay.Session(c.settings)

@@ -2,7 +2,6 @@ package txn
 
 import (
 	"cmp"
-	"path/filepath"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
@@ -20,7 +19,7 @@ import (
 func (c *Client) Space() *spill.Space {
 	s, m := &c.spill, c.settings.Memory
 	if s.Dir == "" {
-		s.Dir = filepath.Dir(c.node.Store.Path())
+		*s = *c.node.Store.NewSpace()
 	}
 	s.SortBytes, s.HashBytes, s.LimitBytes = m.WorkBytes, int64(float64(m.WorkBytes)*m.HashFactor), m.TempFileBytes
 	return s
@@ -36,7 +35,7 @@ func (c *Client) maintenanceSpace() *spill.Space {
 // ownSpace returns where the second go.
 func (c *Client) ownSpace() *spill.Space {
 	if c.changes.Dir == "" {
-		c.changes = spill.Space{Dir: c.Space().Dir, LimitBytes: -1}
+		c.changes = *c.node.Store.NewSpace()
 	}
 	c.changes.SortBytes = c.rowsBytes()
 	return &c.changes

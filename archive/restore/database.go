@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
@@ -22,7 +23,8 @@ import (
 // Database is one that was restored by itself, to be loaded into a cluster.
 type Database struct {
 	archive.Position
-	Path    string // of its file, which belongs to no log (sqlfsm.Uproot)
+	Path    string      // of its file, which belongs to no log (sqlfsm.Uproot)
+	Key     *atrest.Key // of that file
 	Format  raftlog.Version
 	Cluster string   // that it was in
 	Notices []string // what the operator should know of the restore
@@ -68,7 +70,7 @@ func (j *Job) databaseBy(ctx context.Context, state *archive.State, plan archive
 	if err != nil {
 		return nil, err
 	}
-	return d, sqlfsm.Uproot(d.Path)
+	return d, sqlfsm.Uproot(d.Path, d.Key)
 }
 
 // layDownNamed lays down the first database, which has the names, and then the one of a name if the state has it.
@@ -103,7 +105,7 @@ func withCatalog(ctx context.Context, f *databases.File, look func(*sqlite.Conn,
 
 // extract applies the log, and then checks and describes the database of a name.
 func (j *Job) extract(ctx context.Context, plan archive.Plan, chosen choice, name string, format raftlog.Version) (*Database, error) {
-	d := &Database{Cluster: j.Archive.Cluster()}
+	d := &Database{Cluster: j.Archive.Cluster(), Key: j.Key}
 	return d, j.withMachine(func(m *databases.Machine) (err error) {
 		if d.Position, err = j.replay(ctx, m, plan, chosen); err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 	"polyreme/archive"
 	"polyreme/pgsql/builtin"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
@@ -26,6 +27,8 @@ import (
 type Job struct {
 	Archive *archive.Archive
 	Dir     string // has no databases yet
+	// Key encrypts the files that are made; nil: they are plain.
+	Key *atrest.Key
 	// CheckRoom refuses to write so many more bytes to the directory.
 	CheckRoom func(dir string, bytes int64) error
 	// SpareFiles, if set, tells how many more files may be opened.
@@ -113,7 +116,7 @@ func (j *Job) layDown(ctx context.Context, state *archive.State, chosen choice) 
 	err := j.Archive.ReadPacks(ctx, packs, func(p databases.Pages) error {
 		done += int64(len(p.Data))
 		defer j.tell("pages", done, total)
-		return errors.Join(j.CheckRoom(j.Dir, 0), writePages(databases.PathOf(j.Dir, p.Database), p, state.Files[p.Database]))
+		return errors.Join(j.CheckRoom(j.Dir, 0), j.writePages(databases.PathOf(j.Dir, p.Database), p, state.Files[p.Database]))
 	})
 	for database, pages := range state.Files {
 		if err == nil && chosen.has(database) {
@@ -127,7 +130,7 @@ func (j *Job) layDown(ctx context.Context, state *archive.State, chosen choice) 
 }
 
 // writePages puts pages into their places in a file that will have so many.
-func writePages(path string, p databases.Pages, pages uint32) error {
+func (j *Job) writePages(path string, p databases.Pages, pages uint32) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
@@ -140,7 +143,7 @@ func writePages(path string, p databases.Pages, pages uint32) error {
 			end++
 		}
 		offset, data := int64(p.Numbers[first]-1)*sqlite.PageSize, p.Data[first*sqlite.PageSize:end*sqlite.PageSize]
-		if _, err = f.WriteAt(data, offset); len(data) == len(p.Data) { // the disk works while the next packs are read
+		if _, err = j.Key.File(f, atrest.Pages).WriteAt(data, offset); len(data) == len(p.Data) { // the disk works while the next packs are read
 			durable.Trickle(path, offset, offset+int64(len(data)))
 		}
 	}
@@ -163,7 +166,7 @@ func (j *Job) withMachine(work func(*databases.Machine) error) error {
 		spare = func() int { return math.MaxInt }
 	}
 	m, err := databases.OpenWithin(func() sqlfsm.Config {
-		return sqlfsm.Config{Dir: j.Dir, Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load}
+		return sqlfsm.Config{Dir: j.Dir, Key: j.Key, Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load}
 	}, spare)
 	if err != nil {
 		return fmt.Errorf("open the restored databases: %w", err)

@@ -21,6 +21,7 @@ import (
 	"slices"
 	"time"
 
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 )
 
@@ -124,27 +125,30 @@ func Decode(secret []byte) (a Authority, err error) {
 const (
 	Dir        = "tls"
 	PublicFile = Dir + "/ca.crt"
-	secretFile = Dir + "/ca.key"
+	SecretFile = Dir + "/ca.key"
 )
 
-// Load reads the authority of a data directory; nil where it has none.
-func Load(dir string) (a Authority, err error) {
-	secret, err := os.ReadFile(filepath.Join(dir, secretFile))
+// Load reads the authority of a data directory, whose files have a key or are plain; nil where it has none.
+func Load(dir string, key *atrest.Key) (a Authority, err error) {
+	secret, err := key.ReadFile(filepath.Join(dir, SecretFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
+	}
+	if errors.Is(err, atrest.ErrNotAuthentic) {
+		return nil, fmt.Errorf("read %s: %w: remove %s, and start the node with --secure, --join and a new token", filepath.Join(dir, SecretFile), err, filepath.Join(dir, Dir))
 	}
 	if err == nil {
 		a, err = Decode(secret)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w: copy it from another node", filepath.Join(dir, secretFile), err)
+		return nil, fmt.Errorf("read %s: %w: copy it from another node", filepath.Join(dir, SecretFile), err)
 	}
 	return a, nil
 }
 
 // Save makes it that of a data directory.
-func (a Authority) Save(dir string) error {
+func (a Authority) Save(dir string, key *atrest.Key) error {
 	public, secret := a.Encode()
 	return errors.Join(os.MkdirAll(filepath.Join(dir, Dir), 0o700), durable.WriteFile(filepath.Join(dir, PublicFile), public),
-		durable.WriteFile(filepath.Join(dir, secretFile), secret), durable.SyncDir(dir))
+		key.WriteFile(filepath.Join(dir, SecretFile), secret), durable.SyncDir(dir))
 }

@@ -20,6 +20,7 @@ import (
 	"polyreme/archive/location"
 	"polyreme/archive/restore"
 	"polyreme/node"
+	"polyreme/raftlog/atrest"
 	"polyreme/service/archiver"
 )
 
@@ -276,7 +277,7 @@ nothing in the archive.
 	if err := a.CheckObjects(ctx, func(done, total int64) { r.progress(restore.Progress{Phase: "objects", Done: done, Total: total}) }); err != nil {
 		return r.fail(err)
 	}
-	report, err := (&restore.Job{Archive: a, Dir: dir, CheckRoom: node.CheckRoom, Progress: r.progress}).Verify(ctx, true)
+	report, err := (&restore.Job{Archive: a, Dir: dir, Key: atrest.NewKey(atrest.NewSecret()), CheckRoom: node.CheckRoom, Progress: r.progress}).Verify(ctx, true)
 	if err != nil {
 		return r.fail(err)
 	}

@@ -136,5 +136,8 @@ func (e *endpoint) configure(path string) error {
 		return err
 	}
 	e.addr, e.dir = node.LocalAddress(s.config.HTTPAddr), s.config.DataDir
+	if e.encryption.KeyFile == "" && e.encryption.KeyCommand == "" {
+		e.encryption = s.config.Encryption
+	}
 	return nil
 }

@@ -31,6 +31,7 @@ func commands() []command {
 		{"backup", "make, list and verify backups, and look into the archived log", runBackup},
 		{"restore", "make a new cluster, or a database in a running one, from an archive", runRestore},
 		{"recover", "go on after the loss of the majority, or past an entry that crashes every node", runRecover},
+		{"encryption", "make and change the master key of encrypted data directories", runEncryption},
 		{"import", "copy a SQLite file into a database", runImport},
 		{"export", "write a database into a SQLite file", runExport},
 		{"doctor", "examine a node and its cluster, and say what to do", runDoctor},
@@ -92,7 +93,7 @@ func isHelp(arg string) bool {
 func usage(out io.Writer) {
 	fmt.Fprintln(out, "Polyreme is a replicated database that speaks the PostgreSQL protocol.\n\nUsage:")
 	for _, c := range commands() {
-		fmt.Fprintf(out, "  polyreme %-9s %s\n", c.name, c.summary)
+		fmt.Fprintf(out, "  polyreme %-10s %s\n", c.name, c.summary)
 	}
 	fmt.Fprintln(out, "\nExample:\n  polyreme demo                      # three nodes; then: psql -h 127.0.0.1 -p 5432\n\nEach command explains itself with --help.")
 }

@@ -37,6 +37,7 @@ func runRecover(ctx context.Context, args []string, out io.Writer) error {
 	digest := flags.String("confirm", "", "carry out --new-cluster or --skip-entry; the value is the digest that the command has shown without this flag")
 	show := flags.Uint64("show-entry", 0, "index of a log entry to show")
 	peerFlags(flags, &config.Peers)
+	encryptionFlags(flags, &config.Encryption)
 	if err := parse(flags, args); err != nil {
 		return err
 	}
@@ -46,17 +47,18 @@ func runRecover(ctx context.Context, args []string, out io.Writer) error {
 	if err := actAsOwner(config.DataDir); err != nil {
 		return err
 	}
-	switch dir := config.DataDir; {
+	config.Encryption = orEnvironment(config.Encryption)
+	switch {
 	case *anew && (*show != 0 || *index != 0):
 		return errors.New("--new-cluster goes with neither --skip-entry nor --show-entry: do one after the other")
 	case *anew:
 		return node.NewCluster(ctx, config, *digest, out)
 	case *show != 0:
-		return node.ShowEntry(dir, raftlog.Index(*show), out)
+		return node.ShowEntry(config, raftlog.Index(*show), out)
 	case *index != 0:
-		return node.SkipEntry(dir, raftlog.Index(*index), *digest, out)
+		return node.SkipEntry(config, raftlog.Index(*index), *digest, out)
 	case *digest != "":
 		return errors.New("--confirm needs --skip-entry or --new-cluster")
 	}
-	return node.ListPending(config.DataDir, out)
+	return node.ListPending(config, out)
 }

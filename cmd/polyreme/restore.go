@@ -63,22 +63,25 @@ func runRestore(ctx context.Context, args []string, out io.Writer) error {
 	case addr.dir == "":
 		return errors.New("no data directory: give an empty one with --data DIR, or name one database with --database")
 	}
-	return restoreCluster(ctx, asked.From, asked.Target, addr.dir, *patience, r)
+	return restoreCluster(ctx, asked.From, asked.Target, addr.dir, orEnvironment(addr.encryption), *patience, r)
 }
 
-func restoreCluster(ctx context.Context, from string, target archive.Target, dir string, patience time.Duration, r *reporter) error {
+func restoreCluster(ctx context.Context, from string, target archive.Target, dir string, e node.Encryption, patience time.Duration, r *reporter) error {
 	a, err := openArchive(ctx, from, patience, r)
 	if err != nil {
 		return err
 	}
 	defer a.Close()
-	restored, err := node.Restore(ctx, a, target, dir, r.progress)
+	restored, err := node.Restore(ctx, a, target, dir, e, r.progress)
 	if err != nil {
 		return r.fail(err)
 	}
 	advice := ""
+	if e.KeyFile != "" || e.KeyCommand != "" {
+		advice = "\nThe directory is encrypted: give the node the same --" + keyFileFlag + " or --" + keyCommandFlag + ".\n"
+	}
 	if restored.Advice != "" {
-		advice = "\n" + restored.Advice + "\n"
+		advice += "\n" + restored.Advice + "\n"
 	}
 	return r.result(restored, "%srestored %s\n\n%s is a new cluster of one node, without a continuous archive. Start it, and let others join:\n\n  polyreme start --data %[3]s\n%[4]s",
 		noticesText(restored), positionText("up to ", restored.Position), dir, advice)

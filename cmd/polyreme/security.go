@@ -38,8 +38,9 @@ func peerFlags(flags *flag.FlagSet, f *trust.Files) {
 	flags.StringVar(&f.CA, "peer-ca", "", "CA that signs the certificates of this cluster's nodes, and of no other server")
 }
 
-func authorityOf(dir string) (trust.Authority, error) {
-	a, err := trust.Load(dir)
+// authority returns the CA in the data directory.
+func (e endpoint) authority() (trust.Authority, error) {
+	a, err := orEnvironment(e.encryption).Authority(e.dir)
 	if a == nil && err == nil {
 		err = errors.New("give the data directory of a node that uses TLS with --data DIR")
 	}
@@ -48,7 +49,8 @@ func authorityOf(dir string) (trust.Authority, error) {
 
 func clusterToken(_ context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster token", "Print a token with which a node can join. Who has it can have all data.\n\nExample:\n  polyreme cluster token --data n1 --uses 2\n  polyreme cluster token --new-cluster", out)
-	dir := flags.String("data", "", "data directory of a member")
+	var member endpoint
+	member.dirFlags(flags, "data directory of a member")
 	anew := flags.Bool("new-cluster", false, "for all nodes of a cluster that --bootstrap-expect is to form; it is valid until the CA is rotated")
 	life := flags.Duration("ttl", time.Hour, "how long it is valid")
 	uses := flags.Uint("uses", 1, "how many nodes can join with it")
@@ -69,7 +71,7 @@ func clusterToken(_ context.Context, args []string, out io.Writer) error {
 	if *uses < 1 || *uses > math.MaxUint16 {
 		return fmt.Errorf("--uses must be between 1 and %d", math.MaxUint16)
 	}
-	a, err := authorityOf(*dir)
+	a, err := member.authority()
 	if err == nil {
 		_, err = fmt.Fprintln(out, a.Token(map[bool]trust.Purpose{false: trust.Join, true: trust.Monitor}[*monitor], *life, uint16(*uses)))
 	}
@@ -78,13 +80,14 @@ func clusterToken(_ context.Context, args []string, out io.Writer) error {
 
 func clusterCertificate(_ context.Context, args []string, out io.Writer) error {
 	flags := newFlags("cluster certificate", "Print a client certificate and its key.\n\nExample:\n  (umask 077; polyreme cluster certificate --data n1 --user shop > shop.pem)", out)
-	dir := flags.String("data", "", "data directory of a member (required)")
+	var member endpoint
+	member.dirFlags(flags, "data directory of a member (required)")
 	user := flags.String("user", "postgres", "the role")
 	life := flags.Duration("ttl", 365*24*time.Hour, "how long it is valid")
 	if err := parse(flags, args); err != nil {
 		return err
 	}
-	a, err := authorityOf(*dir)
+	a, err := member.authority()
 	if err != nil {
 		return err
 	}
@@ -116,16 +119,24 @@ func clusterRotate(ctx context.Context, args []string, out io.Writer) error {
 // endpoint is the HTTP port of a node, and how to be let in.
 type endpoint struct {
 	addr, dir, ca string
-	plainPassword bool // the node has no TLS, and has asked for the password all the same
+	encryption    node.Encryption // of the data directory
+	plainPassword bool            // the node has no TLS, and has asked for the password all the same
 }
 
 func endpointFlags(flags *flag.FlagSet, of string) *endpoint {
 	e := new(endpoint)
 	flags.StringVar(&e.addr, "http-addr", node.DefaultHTTPAddr, "HTTP address of "+of)
-	flags.StringVar(&e.dir, "data", "", "with TLS: data directory of a node, whose keys let you in")
 	flags.StringVar(&e.ca, "ca", "", "with TLS: file of the node's CA; without --data, $PGUSER and $PGPASSWORD let you in")
-	flags.Func("config", "configuration file of a node on this machine, in the place of --http-addr and --data", e.configure)
+	e.dirFlags(flags, "with TLS: data directory of a node, whose keys let you in")
+	flags.Lookup("config").Usage = "configuration file of a node on this machine, in the place of --http-addr and --data"
 	return e
+}
+
+// dirFlags are those that name a data directory and its key.
+func (e *endpoint) dirFlags(flags *flag.FlagSet, usage string) {
+	flags.StringVar(&e.dir, "data", "", usage)
+	flags.Func("config", "configuration file of a node on this machine, in the place of --data", e.configure)
+	encryptionFlags(flags, &e.encryption)
 }
 
 func (e endpoint) String() string { return e.addr }
@@ -135,7 +146,7 @@ func (e endpoint) String() string { return e.addr }
 func (e endpoint) client(r *http.Request) (_ *http.Client, err error) {
 	var keys trust.Authority
 	if e.dir != "" {
-		if keys, err = trust.Load(e.dir); err != nil {
+		if keys, err = orEnvironment(e.encryption).Authority(e.dir); err != nil {
 			return nil, err
 		}
 	}

@@ -87,6 +87,7 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 	})
 	flags.StringVar(&config.Archive, "archive", "", "directory or s3://BUCKET/PATH for the continuous archive: it becomes the setting polyreme.archive, unless the cluster has one")
 	securityFlags(flags, &config.Security)
+	encryptionFlags(flags, &config.Encryption)
 	flags.TextVar(&s.level, "log-level", &s.level, "least severe log messages to print: DEBUG, INFO, WARN or ERROR")
 	flags.Func("log-format", "of the log on stderr: text (default) or json", func(name string) error {
 		if s.json = name == "json"; !s.json && name != "text" {

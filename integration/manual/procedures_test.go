@@ -23,10 +23,11 @@ type operator struct {
 // TestProcedures installs the package on three machines, and follows every example of the operator's pages on them.
 func TestProcedures(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, "install.md", "operations.md", "security.md", "monitoring.md", "connecting.md", "kubernetes.md")
+	s := newSite(t, "install.md", "operations.md", "security.md", "monitoring.md", "connecting.md", "kubernetes.md", "encryption.md")
 	o := &operator{site: s, n1: s.machines[0], n2: s.machines[1], n3: s.machines[2]}
 	for _, chapter := range []func(){
 		o.install, o.watch, o.restart, o.startAfterStop, o.loseOne, o.loseMajority, o.skipEntry, o.loseAll, o.admitClients, o.rotate,
+		o.encrypt,
 	} {
 		chapter()
 		o.checkCluster()
@@ -167,4 +168,14 @@ func (o *operator) rotate() {
 	o.follow("security.md#rotate-the-ca")
 	o.take("THE_TOKEN", `(\S+)`, o.follow("security.md#tokens"))
 	o.n3.mustRun(wipe + "; sed -i 's|^POLYREME_TOKEN=.*|POLYREME_TOKEN=THE_TOKEN|' /etc/polyreme/environment; systemctl start polyreme")
+}
+
+// encrypt also starts a node without its key, and after the rotation with the new key alone.
+func (o *operator) encrypt() {
+	o.follow("encryption.md#encrypt-the-nodes")
+	o.follow("encryption.md#where-the-key-comes-from")
+	o.follow("encryption.md#rotate-the-master-key")
+	o.expectFailure(o.n3, "cp /etc/polyreme/polyreme.conf kept; sed -i /^encryption/d /etc/polyreme/polyreme.conf; systemctl restart polyreme", "ended before it was ready")
+	o.expect(readFile(o.n3.journal()), "is encrypted: give its master key")
+	o.n3.mustRun("cp kept /etc/polyreme/polyreme.conf; systemctl start polyreme")
 }

@@ -159,7 +159,7 @@ func (a *archived) open() *archive.Archive {
 func (a *archived) restored(target archive.Target, database, sql string) string {
 	a.t.Helper()
 	other := newCluster(a.t, must(os.MkdirTemp(a.dir, "restored")), 1)
-	if _, err := node.Restore(a.t.Context(), a.open(), target, other.members[0].dir, nil); err != nil {
+	if _, err := node.Restore(a.t.Context(), a.open(), target, other.members[0].dir, node.Encryption{}, nil); err != nil {
 		return err.Error()
 	}
 	defer other.close()

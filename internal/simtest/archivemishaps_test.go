@@ -516,7 +516,7 @@ func TestCommandsOutlastTrouble(t *testing.T) {
 		}
 		from, trouble := must(archive.Open(a.t.Context(), a.location, options)), troubleOnce("GET pages/")
 		trouble(restore.Progress{})
-		must(node.Restore(a.t.Context(), from, archive.Target{}, filepath.Join(a.dir, "back"), nil))
+		must(node.Restore(a.t.Context(), from, archive.Target{}, filepath.Join(a.dir, "back"), node.Encryption{}, nil))
 		if _, pending := a.stalls.Load("GET pages/"); pending {
 			a.t.Error("no download has stalled")
 		}

@@ -18,7 +18,7 @@ var (
 // usualSeeds says how many seeds each simulation runs in make check. One that is not listed runs one.
 var usualSeeds = map[string]int{
 	"TestSimulation": 30, "TestSimulationOfTransactions": 30, "TestSimulationOfLoads": 6, "TestSimulationOfDatabases": 4,
-	"TestSimulationOfMigrations": 2, "TestSimulationOfMembers": 2, "TestSimulationOfLyingStores": 3,
+	"TestSimulationOfMigrations": 2, "TestSimulationOfMembers": 2, "TestSimulationOfLyingStores": 3, "TestSimulationOfEncryption": 2,
 }
 
 // TestMain lets the heap grow further between two collections than a node does: a simulation has little

@@ -29,6 +29,7 @@ var exempt = map[string]string{
 	"sqlfsm/store.go": "configuration", "sqlfsm/turns.go": "turns of connections that do not apply",
 	"sqlfsm/reclaim.go": "pauses between steps that change no rows", "raftlog/durable/large.go": "pauses while a file is shortened",
 	"pgsql/exec/counters.go": "times for EXPLAIN ANALYZE", "sqlfsm/workers.go": "how many workers a query has",
+	"raftlog/atrest/key.go": "keys and nonces, which change no plain byte",
 }
 
 var banned = map[string][]string{

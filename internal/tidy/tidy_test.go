@@ -22,7 +22,7 @@ var order = strings.Fields(`
 	pgsql/auth/acl pgsql/auth/hba pgsql/auth/password
 	pgsql/types/elementary pgsql/types/geometry pgsql/types/charset pgsql/collate pgsql/types pgsql/exec/storage
 
-	raftlog/durable raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
+	raftlog/durable raftlog/atrest raftlog sqlfsm/spill sqlfsm/sqlite snapshot cluster/trust
 
 	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
 	pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/nearest pgsql/builtin/xpath pgsql/builtin
@@ -62,6 +62,7 @@ var doors = map[string][]string{
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
 	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console"},
 	"github.com/minio/":                {"archive/store"},
+	"lukechampine.com/adiantum":        {"raftlog/atrest"},
 	"filippo.io/age":                   {"archive"},
 	"github.com/klauspost/":            {"archive"},
 	"github.com/prometheus/":           {"node"},

@@ -26,15 +26,21 @@ func (b *Behind) Wrote(fd uintptr, bytes int) error {
 }
 
 // Writer writes to a file with a Behind.
-func Writer(file *os.File) io.Writer { return &writer{file: file} }
+func Writer(file *os.File) io.Writer { return WriterThrough(file, file) }
+
+// WriterThrough is Writer for bytes that reach the file through another writer.
+func WriterThrough(file *os.File, through io.Writer) io.Writer {
+	return &writer{file: file, through: through}
+}
 
 type writer struct {
-	file *os.File
+	file    *os.File
+	through io.Writer
 	Behind
 }
 
 func (w *writer) Write(p []byte) (int, error) {
-	n, err := w.file.Write(p)
+	n, err := w.through.Write(p)
 	if err != nil {
 		return n, err
 	}

@@ -37,6 +37,7 @@ import (
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm/databases"
 )
 
@@ -81,9 +82,11 @@ type Config struct {
 
 	Name, Release string // of the node
 	MemoryFile    string // where the node keeps the last status
-	Options       archive.Options
-	Job           restore.Job // for the verification, without its archive
-	Logger        *slog.Logger
+	// Key encrypts that file; nil: it is plain.
+	Key     *atrest.Key
+	Options archive.Options
+	Job     restore.Job // for the verification, without its archive
+	Logger  *slog.Logger
 }
 
 // policy is the settings of the archive.

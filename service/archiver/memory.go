@@ -8,8 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"time"
-
-	"polyreme/raftlog/durable"
 )
 
 const (
@@ -27,7 +25,7 @@ type memory struct {
 // recall reads the file, if there is one.
 func (a *Archiver) recall() {
 	var m memory
-	data, err := os.ReadFile(a.config.MemoryFile)
+	data, err := a.config.Key.ReadFile(a.config.MemoryFile)
 	if err == nil {
 		err = json.Unmarshal(data, &m)
 	}
@@ -54,7 +52,7 @@ func (a *Archiver) remember(ctx context.Context) {
 		case s.Location == "":
 			_ = os.Remove(a.config.MemoryFile) // if there is one; no later archive takes it for its own
 		default:
-			err = durable.WriteFile(a.config.MemoryFile, data)
+			err = a.config.Key.WriteFile(a.config.MemoryFile, data)
 		}
 		if err == nil {
 			written = data

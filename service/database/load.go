@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"polyreme/pgsql/plan/admin"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm"
 )
 
@@ -66,7 +66,7 @@ func (r *Registry) Load(ctx context.Context, d *restore.Database, name string, p
 		return true
 	})
 	if err == nil {
-		err = r.sendFile(ctx, oid, d.Path, progress)
+		err = r.sendFile(ctx, oid, d, progress)
 	}
 	if err != nil {
 		return nil, err
@@ -117,8 +117,8 @@ func (d *Database) dropAbandoned(ctx context.Context, cat *catalog.Catalog) {
 }
 
 // sendFile gives the log the bytes of a file.
-func (r *Registry) sendFile(ctx context.Context, database uint32, path string, progress func(restore.Progress)) error {
-	f, err := os.Open(path)
+func (r *Registry) sendFile(ctx context.Context, database uint32, d *restore.Database, progress func(restore.Progress)) error {
+	f, err := os.Open(d.Path)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (r *Registry) sendFile(ctx context.Context, database uint32, path string, p
 	r.disks.Done(info.Size())
 	for offset, last := int64(0), raftlog.Index(0); offset < info.Size(); {
 		piece := make([]byte, min(loadPieceBytes, info.Size()-offset))
-		if _, err := io.ReadFull(f, piece); err != nil {
+		if _, err := d.Key.File(f, atrest.Pages).ReadAt(piece, offset); err != nil {
 			return err
 		}
 		result, index, err := r.First.Log.Propose(ctx, &raftlog.Entry{Costly: true, Grows: true, Operations: []raftlog.Operation{{

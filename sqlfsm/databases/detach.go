@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/sqlfsm"
 )
 
@@ -41,7 +42,7 @@ func (m *Machine) ApplyRest(log raft.LogStore) error {
 
 // Detach is sqlfsm.Detach for all databases of a data directory, which have all their entries up to one index. It
 // returns the snapshot that they are then, of a cluster with these members.
-func Detach(dir string, members raft.Configuration, now int64) (raft.SnapshotMeta, error) {
+func Detach(dir string, key *atrest.Key, members raft.Configuration, now int64) (raft.SnapshotMeta, error) {
 	t, err := readManifest(OthersDir(dir))
 	if err != nil {
 		return raft.SnapshotMeta{}, err
@@ -52,7 +53,7 @@ func Detach(dir string, members raft.Configuration, now int64) (raft.SnapshotMet
 	}
 	meta := raft.SnapshotMeta{Index: uint64(t.Applied), Configuration: members}
 	for _, path := range paths { // each knows only the last entry that had something for it
-		own, err := sqlfsm.Inspect(path)
+		own, err := sqlfsm.Inspect(path, key)
 		if err != nil {
 			return meta, err
 		}
@@ -60,7 +61,7 @@ func Detach(dir string, members raft.Configuration, now int64) (raft.SnapshotMet
 	}
 	meta.ConfigurationIndex = meta.Index
 	for _, path := range paths {
-		if err := sqlfsm.Detach(path, meta, now); err != nil {
+		if err := sqlfsm.Detach(path, key, meta, now); err != nil {
 			return meta, err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
 )
@@ -59,7 +60,7 @@ func (m *Machine) OpenImage() (meta raft.SnapshotMeta, size int64, _ io.ReadClos
 	m.mu.Unlock()
 	t.Applied = i.applied
 	text := t.encode()
-	files := []snapshot.File{{Name: manifestName, Size: int64(len(text))}}
+	files := []snapshot.File{{Name: snapshot.ManifestName, Size: int64(len(text))}}
 	if i.left, err = m.incomingPieces(); err != nil {
 		return meta, 0, nil, errors.Join(err, i.Close())
 	}
@@ -166,14 +167,14 @@ func (i *image) woken(f *File) {
 		err = fmt.Errorf("%s has changed while it was closed", f.Path())
 	}
 	if err == nil && !p.due && i.machine.spare() < filesToPin {
-		err = p.spill(i.machine.dir)
+		err = p.spill(i.machine.dir, i.machine.key)
 	}
 	i.broken = err
 }
 
 // spill puts a copy in the place of the pinned database, which can be closed then.
-func (p *piece) spill(dir string) error {
-	copied, err := newSpill(dir, p.pages)
+func (p *piece) spill(dir string, key *atrest.Key) error {
+	copied, err := newSpill(dir, key, p.pages)
 	if err != nil {
 		return err
 	}

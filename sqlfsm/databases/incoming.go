@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 	"polyreme/sqlfsm"
 )
@@ -16,10 +17,11 @@ import (
 // The file of a database that is being loaded (sqlfsm.Loading) is only bytes. They are durable before their entry counts as
 // applied, and to write them again does no harm. The barrier that gives the database its name renames the file.
 
-const incomingPrefix = "incoming-"
+// IncomingPrefix begins the name of such a file.
+const IncomingPrefix = "incoming-"
 
 func (m *Machine) incomingPath(database uint32) string {
-	return filepath.Join(m.dir, fmt.Sprint(incomingPrefix, database))
+	return filepath.Join(m.dir, fmt.Sprint(IncomingPrefix, database))
 }
 
 // loading returns the databases that are being loaded.
@@ -39,11 +41,11 @@ func (m *Machine) writeIncoming(database uint32, offset int64, data []byte) (loa
 	if !slices.Contains(m.loading(), database) {
 		return false, nil
 	}
-	f, err := os.OpenFile(m.incomingPath(database), os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(m.incomingPath(database), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return true, err
 	}
-	_, err = f.WriteAt(data, offset)
+	_, err = m.key.File(f, atrest.Pages).WriteAt(data, offset)
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil && offset == 0 {
 		err = durable.SyncDir(m.dir)
 	}
@@ -65,7 +67,7 @@ func (m *Machine) adoptIncoming(database uint32) error {
 // isAbandoned tells whether a name in the directory of the others is that of a load which has been given up.
 func (m *Machine) isAbandoned(name string) bool {
 	var database uint32
-	_, err := fmt.Sscanf(name, incomingPrefix+"%d", &database)
+	_, err := fmt.Sscanf(name, IncomingPrefix+"%d", &database)
 	return err == nil && !slices.Contains(m.loading(), database)
 }
 
@@ -76,23 +78,26 @@ func (m *Machine) incomingPieces() (pieces []*piece, err error) {
 		if info, err := os.Stat(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		} else if err == nil && info.Size() > 0 {
-			pieces = append(pieces, &piece{database: database, size: info.Size(), pages: io.NopCloser(io.NewSectionReader(incoming(path), 0, info.Size()))})
+			pieces = append(pieces, &piece{database: database, size: info.Size(), pages: io.NopCloser(io.NewSectionReader(incoming{path, m.key}, 0, info.Size()))})
 		}
 	}
 	return pieces, nil
 }
 
 // incoming reads such a file by its path. SQLite may change it once it has another, so that ends the image.
-type incoming string
+type incoming struct {
+	path string
+	key  *atrest.Key
+}
 
-func (path incoming) ReadAt(b []byte, offset int64) (int, error) {
-	f, err := os.Open(string(path))
+func (i incoming) ReadAt(b []byte, offset int64) (int, error) {
+	f, err := os.Open(i.path)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	n, err := f.ReadAt(b, offset)
-	if _, renamed := os.Stat(string(path)); renamed != nil {
+	n, err := i.key.File(f, atrest.Pages).ReadAt(b, offset)
+	if _, renamed := os.Stat(i.path); renamed != nil {
 		return 0, renamed
 	}
 	return n, err

@@ -16,6 +16,7 @@ import (
 
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/snapshot"
 	"polyreme/sqlfsm"
 )
@@ -23,8 +24,9 @@ import (
 // Machine has the databases of a node. Its methods may be called from any goroutine.
 type Machine struct {
 	config   func() sqlfsm.Config
-	spare    func() int // how many more files may be opened
-	dir      string     // of the others
+	spare    func() int  // how many more files may be opened
+	dir      string      // of the others
+	key      *atrest.Key // of all files
 	first    *File
 	progress sqlfsm.Progress
 	fault    atomic.Pointer[error]
@@ -82,13 +84,13 @@ func Open(config func() sqlfsm.Config) (*Machine, error) {
 func OpenWithin(config func() sqlfsm.Config, spare func() int) (m *Machine, err error) {
 	m = &Machine{
 		config: config, spare: spare, applying: make(turn, 1), syncing: make(turn, 1),
-		dir: OthersDir(config().Dir), gate: func(raftlog.Footprint, raftlog.Term) error { return nil },
+		dir: OthersDir(config().Dir), key: config().Key, gate: func(raftlog.Footprint, raftlog.Term) error { return nil },
 	}
 	if m.first, err = m.openFile(0, config().Dir); err != nil {
 		return nil, err
 	}
 	m.open = []*File{m.first}
-	if err := errors.Join(removeSpills(m.dir), m.load()); err != nil {
+	if err := errors.Join(RemoveSpills(m.dir), m.load()); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
 	return m, nil

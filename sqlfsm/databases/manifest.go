@@ -15,11 +15,11 @@ import (
 	"github.com/hashicorp/raft"
 
 	"polyreme/raftlog"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
+	"polyreme/snapshot"
 	"polyreme/sqlfsm"
 )
-
-const manifestName = "manifest"
 
 // manifest is a file of JSON, after its CRC-32 in 8 hexadecimal digits. There is none while a
 // cluster has only its first database.
@@ -44,11 +44,11 @@ func (t *manifest) encode() []byte {
 }
 
 func (t *manifest) write(dir string) error {
-	return durable.WriteFile(filepath.Join(dir, manifestName), t.encode())
+	return durable.WriteFile(filepath.Join(dir, snapshot.ManifestName), t.encode())
 }
 
 func readManifest(dir string) (t manifest, err error) {
-	path := filepath.Join(dir, manifestName)
+	path := filepath.Join(dir, snapshot.ManifestName)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return t, nil
@@ -63,13 +63,13 @@ func readManifest(dir string) (t manifest, err error) {
 
 // Applied returns the index before the first entry that a database of a stopped node lacks. first is
 // how far the first database is.
-func Applied(dir string, first raftlog.Index, log raft.LogStore) (raftlog.Index, error) {
+func Applied(dir string, key *atrest.Key, first raftlog.Index, log raft.LogStore) (raftlog.Index, error) {
 	t, err := readManifest(OthersDir(dir))
 	if err != nil || t.Files == nil {
 		return first, err
 	}
 	for _, database := range slices.Sorted(maps.Keys(t.Files)) {
-		meta, err := sqlfsm.Inspect(filepath.Join(dirOf(OthersDir(dir), database), sqlfsm.FileName))
+		meta, err := sqlfsm.Inspect(filepath.Join(dirOf(OthersDir(dir), database), sqlfsm.FileName), key)
 		if err != nil {
 			return 0, err
 		}

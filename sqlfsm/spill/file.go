@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 )
 
@@ -15,6 +16,7 @@ const tailBytes = 128 << 10
 type File struct {
 	space  *Space
 	file   *os.File
+	plain  atrest.File // reads and writes it
 	size   int64
 	tail   []byte // its last bytes, which the system does not have yet
 	behind durable.Behind
@@ -34,7 +36,11 @@ func (s *Space) Create() (*File, error) {
 	}
 	s.files++
 	s.Made++
-	return &File{space: s, file: file}, nil
+	var key *atrest.Key
+	if s.Encrypted {
+		key = atrest.NewKey(atrest.NewSecret())
+	}
+	return &File{space: s, file: file, plain: key.File(file, atrest.Pages)}, nil
 }
 
 // Size is where the last byte that was written ends.
@@ -76,7 +82,7 @@ func (f *File) write(p []byte, at int64) error {
 
 // store gives the system some bytes.
 func (f *File) store(p []byte, at int64) error {
-	_, err := f.file.WriteAt(p, at)
+	_, err := f.plain.WriteAt(p, at)
 	if err == nil && f.space.used >= cachedBytes {
 		err = f.behind.Wrote(f.file.Fd(), len(p))
 	}
@@ -89,7 +95,7 @@ func (f *File) store(p []byte, at int64) error {
 // ReadAt fills p, or as much of it as the file has.
 func (f *File) ReadAt(p []byte, at int64) (n int, err error) {
 	if stored := f.stored(); at < stored {
-		if n, err = f.file.ReadAt(p[:min(int64(len(p)), stored-at)], at); err != nil {
+		if n, err = f.plain.ReadAt(p[:min(int64(len(p)), stored-at)], at); err != nil {
 			return n, failure("read from", err)
 		}
 	}
@@ -106,7 +112,7 @@ func (f *File) Truncate(size int64) error {
 	}
 	stored := f.stored()
 	if size < stored {
-		if err := f.file.Truncate(size); err != nil {
+		if err := f.plain.Truncate(size); err != nil {
 			return failure("truncate", err)
 		}
 	}

@@ -28,6 +28,7 @@ const (
 // Space is where the files of one client are, and how much memory it may use before it needs them.
 type Space struct {
 	Dir        string
+	Encrypted  bool  // each file has a key of its own, which exists only in memory
 	SortBytes  int64 // work_mem
 	HashBytes  int64 // work_mem times hash_mem_multiplier
 	LimitBytes int64 // temp_file_limit; negative for none

@@ -100,9 +100,17 @@ func TestTable(t *testing.T) {
 	}
 }
 
-func TestFile(t *testing.T) {
+func TestFile(t *testing.T) { testFile(t, newSpace(t, 0)) }
+
+func TestEncryptedFile(t *testing.T) {
+	space := newSpace(t, 0)
+	space.Encrypted = true
+	testFile(t, space)
+}
+
+func testFile(t *testing.T, space *Space) {
 	random := rand.New(rand.NewPCG(3, 4))
-	file, err := newSpace(t, 0).Create()
+	file, err := space.Create()
 	if err != nil {
 		t.Fatal(err)
 	}

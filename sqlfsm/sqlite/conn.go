@@ -9,6 +9,7 @@ import (
 	lib "modernc.org/sqlite/lib"
 
 	"polyreme/pgsql/types"
+	"polyreme/raftlog/atrest"
 )
 
 // DefaultVFS keeps locks and wal-index in the process: the largest single win
@@ -27,15 +28,16 @@ const (
 
 // Config says what Open opens.
 type Config struct {
-	Path               string    // file name, taken literally; ":memory:" is a private database
-	VFS                string    // default DefaultVFS
-	ReadOnly           bool      // PRAGMA query_only: writes fail, the WAL is still used
-	CacheKiB           int       // page cache; default SQLite's 2000 KiB
-	KeepsCache         bool      // all of it outlives the commits of others, and not only a small one
-	StatementCacheSize int       // idle prepared statements kept; default 256, negative none
-	ValueBytesMax      int       // longest string, blob or row; default and at most types.ValueBytesMax
-	Sums               *PageSums // compared with what is read from the file; nil: nothing is
-	Foreign            bool      // the file is another program's, and Path its URI (foreign.go)
+	Path               string      // file name, taken literally; ":memory:" is a private database
+	VFS                string      // default DefaultVFS
+	ReadOnly           bool        // PRAGMA query_only: writes fail, the WAL is still used
+	CacheKiB           int         // page cache; default SQLite's 2000 KiB
+	KeepsCache         bool        // all of it outlives the commits of others, and not only a small one
+	StatementCacheSize int         // idle prepared statements kept; default 256, negative none
+	ValueBytesMax      int         // longest string, blob or row; default and at most types.ValueBytesMax
+	Sums               *PageSums   // compared with what is read from the file; nil: nothing is
+	Key                *atrest.Key // encrypts the file and its WAL (encrypt.go); nil: they are plain
+	Foreign            bool        // the file is another program's, and Path its URI (foreign.go)
 
 	// OnPageWritten, if not nil, is told each page that the connection writes, before its transaction commits.
 	OnPageWritten func(page uint32)
@@ -121,6 +123,13 @@ func (c *Conn) open() error {
 		return err
 	}
 	defer libc.Xfree(c.tls, vfs)
+	if c.config.Key != nil {
+		var unregister func()
+		if vfs, unregister, err = c.registerEncryptingVFS(vfs); err != nil {
+			return err
+		}
+		defer unregister()
+	}
 	flags := int32(lib.SQLITE_OPEN_READWRITE | lib.SQLITE_OPEN_CREATE | lib.SQLITE_OPEN_NOMUTEX | lib.SQLITE_OPEN_EXRESCODE)
 	if c.config.Foreign {
 		flags = foreignFlags

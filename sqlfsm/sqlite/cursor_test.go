@@ -167,7 +167,7 @@ func TestSearchesByRowID(t *testing.T) {
 // A long scan leaves few pages in the cache, and takes those that the WAL has from there.
 func TestLongScans(t *testing.T) {
 	path := tempPath(t)
-	sums, err := OpenPageSums(path, func(page uint32) { t.Errorf("page %d is damaged", page) })
+	sums, err := OpenPageSums(path, nil, func(page uint32) { t.Errorf("page %d is damaged", page) })
 	must(t, err)
 	writer := openConfig(t, Config{Path: path, Sums: sums})
 	mustExec(t, writer, unevenRows+"; VACUUM")

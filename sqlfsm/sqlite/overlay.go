@@ -86,7 +86,7 @@ func (o *Overlay) Pin(pin *Conn) { o.pin = pin }
 // path and VFS are the pin's. Closing the connection ends the workspace.
 func (o *Overlay) Open(cfg Config) (*Conn, error) {
 	cfg.Path, cfg.VFS, cfg.ReadOnly = o.pin.config.Path, o.pin.config.VFS, false
-	cfg.Sums = o.pin.config.Sums
+	cfg.Sums, cfg.Key = o.pin.config.Sums, o.pin.config.Key
 	cfg.workspace = true
 	c, err := Open(cfg)
 	if err != nil {

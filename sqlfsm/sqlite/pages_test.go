@@ -98,7 +98,7 @@ func TestUnlinkedTreesAreFreedInSteps(t *testing.T) {
 
 func TestShrinkAndPack(t *testing.T) {
 	path := tempPath(t)
-	sums, err := OpenPageSums(path, func(page uint32) { t.Errorf("page %d does not fit its checksum", page) })
+	sums, err := OpenPageSums(path, nil, func(page uint32) { t.Errorf("page %d does not fit its checksum", page) })
 	must(t, err)
 	config := Config{Path: path, Schema: new(SchemaLog), Sums: sums}
 	c := openConfig(t, config)

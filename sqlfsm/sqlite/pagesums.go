@@ -14,6 +14,7 @@ import (
 	"modernc.org/libc"
 	lib "modernc.org/sqlite/lib"
 
+	"polyreme/raftlog/atrest"
 	"polyreme/raftlog/durable"
 )
 
@@ -37,8 +38,11 @@ import (
 //	checksum file  for each page 8 bytes, little endian:
 //	               uint32  CRC-32C of the page (1 where that is 0); 0 not known
 //	               uint32  CRC-32C of the page's number and the checksum
+//
+// The checksums tell of the plain pages, so those of an encrypted database are encrypted, too.
 type PageSums struct {
 	path    string // of the checksum file
+	key     *atrest.Key
 	damaged func(page uint32)
 	retired atomic.Bool
 
@@ -63,13 +67,14 @@ type sumBlock struct {
 // OpenPageSums reads the checksums of the database file at path. onDamage is called,
 // on the goroutine that reads, for a page that does not fit its checksum; the read
 // fails with a LocalFault.
-func OpenPageSums(path string, onDamage func(page uint32)) (*PageSums, error) {
-	s := &PageSums{path: path + SumsSuffix, damaged: onDamage}
+func OpenPageSums(path string, key *atrest.Key, onDamage func(page uint32)) (*PageSums, error) {
+	s := &PageSums{path: path + SumsSuffix, key: key, damaged: onDamage}
 	s.blocks.Store(new([]*sumBlock))
 	data, err := os.ReadFile(s.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read checksums: %w", err)
 	}
+	key.Decrypt(atrest.Sums, data[:len(data)-len(data)%sumBlockBytes], 0)
 	for page := uint32(1); len(data) >= sumBytes; page++ {
 		sum := binary.LittleEndian.Uint32(data)
 		if sum != 0 && binary.LittleEndian.Uint32(data[4:]) == sealSum(page, sum) {
@@ -167,7 +172,7 @@ func (s *PageSums) Save() error {
 			binary.LittleEndian.PutUint32(at, sum)
 			binary.LittleEndian.PutUint32(at[4:], sealSum(uint32(i*sumsPerBlock+j+1), sum))
 		}
-		if _, err := file.WriteAt(data[:], int64(i)*sumBlockBytes); err != nil {
+		if _, err := s.key.File(file, atrest.Sums).WriteAt(data[:], int64(i)*sumBlockBytes); err != nil {
 			return fmt.Errorf("write checksums: %w", err)
 		}
 	}
@@ -283,8 +288,8 @@ type SumWriter struct {
 }
 
 // NewSumWriter returns a writer for the database file at path, which is new.
-func NewSumWriter(path string) *SumWriter {
-	s := &PageSums{path: path + SumsSuffix}
+func NewSumWriter(path string, key *atrest.Key) *SumWriter {
+	s := &PageSums{path: path + SumsSuffix, key: key}
 	s.blocks.Store(new([]*sumBlock))
 	return &SumWriter{sums: s, held: make([]byte, 0, PageSize)}
 }

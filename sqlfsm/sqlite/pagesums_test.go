@@ -16,7 +16,7 @@ import (
 // summed opens a connection with checksums; damaged pages are appended to the slice.
 func summed(t testing.TB, path string, damaged *[]uint32) *Conn {
 	t.Helper()
-	sums, err := OpenPageSums(path, func(page uint32) { *damaged = append(*damaged, page) })
+	sums, err := OpenPageSums(path, nil, func(page uint32) { *damaged = append(*damaged, page) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +77,7 @@ func TestDamagedPages(t *testing.T) {
 				continue // a page that had not changed
 			}
 			var found []uint32
-			sums, err := OpenPageSums(path, func(page uint32) { found = append(found, page) })
+			sums, err := OpenPageSums(path, nil, func(page uint32) { found = append(found, page) })
 			must(t, err)
 			c, err := Open(Config{Path: path, Sums: sums})
 			if err == nil {
@@ -183,7 +183,7 @@ func TestSumWriter(t *testing.T) {
 	must(t, os.Remove(path+SumsSuffix))
 	data, err := os.ReadFile(path)
 	must(t, err)
-	w := NewSumWriter(path)
+	w := NewSumWriter(path, nil)
 	for len(data) > 0 {
 		n, err := w.Write(data[:min(len(data), 1000)])
 		must(t, err)
