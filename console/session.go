@@ -33,6 +33,7 @@ func (c *Console) connect(r *http.Request, l *login, asked *request) (*session, 
 		return nil, err
 	}
 	config.User, config.Password, config.Database = l.user, l.password, asked.Database
+	config.OAuthTokenProvider = func(context.Context) (string, error) { return l.password, nil }
 	config.RuntimeParams = map[string]string{"application_name": "console", "client_encoding": "UTF8"}
 	config.DialFunc = func(context.Context, string, string) (net.Conn, error) {
 		near, far, err := socketPair()

@@ -156,6 +156,9 @@ func (c *Config) check() error {
 	if c.Insecure && (c.Secure || c.Token != "" || c.Clients != trust.Files{} || c.Peers != trust.Files{}) {
 		return errors.New("--insecure goes with no flag about TLS: leave one out")
 	}
+	if err := c.Providers.Check(); err != nil {
+		return err
+	}
 	if c.Network == nil {
 		c.Network = tcp{}
 	}

@@ -25,6 +25,7 @@ import (
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
 	"polyreme/session/login"
+	"polyreme/session/login/provider"
 )
 
 // Security says how a node protects itself. One that only its own machine can reach does not, unless it is asked to.
@@ -34,10 +35,11 @@ type Security struct {
 	Token          string   // with which it joins
 	Hosts          []string // by which clients know it, beside its addresses
 	Clients, Peers trust.Files
-	Password       string    // of the first superuser of a new cluster; "" makes one
-	TrustLocal     bool      // superusers on this machine need no password
-	OpenMetrics    bool      // nor do /metrics and /readyz
-	Out            io.Writer // is told once how to connect
+	Providers      provider.Files // for the rules with ldap and oauth
+	Password       string         // of the first superuser of a new cluster; "" makes one
+	TrustLocal     bool           // superusers on this machine need no password
+	OpenMetrics    bool           // nor do /metrics and /readyz
+	Out            io.Writer      // is told once how to connect
 }
 
 func (c *Config) wantsTLS() bool {
@@ -115,6 +117,7 @@ func (n *Node) hosts() []string {
 // secure puts TLS on the peer and HTTP ports, where the node is to have it.
 func (n *Node) secure() (err error) {
 	n.gate = &login.Gate{Default: login.TrustAll, TrustLocal: n.config.TrustLocal, Secret: func() string { return n.cluster.ClusterID() }, Logger: n.log}
+	n.gate.Providers.Files, n.gate.Providers.Dial = n.config.Providers, n.config.Network.Dial
 	if n.keeper, err = n.config.keeper(n.hosts()...); err != nil {
 		return err
 	}
@@ -122,7 +125,7 @@ func (n *Node) secure() (err error) {
 		n.log.Warn("--insecure: nothing is encrypted, and whoever reaches this node may do anything")
 	}
 	if n.keeper != nil {
-		n.gate.Default = login.Passwords
+		n.gate.Default, n.gate.Revoked = login.Passwords, n.keeper.Revoked
 		n.ports.peer = n.keeper.Listen(n.ports.peer, n.spend)
 		n.ports.http = tls.NewListener(n.ports.http, &tls.Config{GetConfigForClient: n.httpTLS})
 	}

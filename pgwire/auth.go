@@ -32,8 +32,8 @@ type Candidate struct {
 // Local is the RemoteAddr of a client of the Unix socket.
 const Local = "[local]"
 
-// answerBytesMax bounds what it may send at once.
-const answerBytesMax = 4096
+// answerBytesMax bounds what it may send at once, as in PostgreSQL. A token may be that long.
+const answerBytesMax = 65535
 
 func (c *Candidate) send(m pgproto3.BackendMessage) error {
 	b, err := m.Encode(nil)
@@ -63,10 +63,30 @@ func (c *Candidate) ask(m pgproto3.BackendMessage) ([]byte, error) {
 	return body, err
 }
 
-// Cleartext asks for the password itself.
-func (c *Candidate) Cleartext(verifier string) (bool, error) {
+// beginSASL offers some mechanisms, and returns the one that the client has chosen, with its first message.
+func (c *Candidate) beginSASL(offered ...string) (chosen, first string, err error) {
+	body, err := c.ask(&pgproto3.AuthenticationSASL{AuthMechanisms: offered})
+	if err != nil {
+		return "", "", err
+	}
+	chosen, body, _ = cutString(body)
+	if !slices.Contains(offered, chosen) || len(body) < 5 || int(binary.BigEndian.Uint32(body)) != len(body)-4 {
+		family, _, _ := strings.Cut(offered[0], "-")
+		return "", "", protocolError("malformed " + family + " message")
+	}
+	return chosen, string(body[4:]), nil
+}
+
+// Password asks for the password itself.
+func (c *Candidate) Password() (string, error) {
 	body, err := c.ask(&pgproto3.AuthenticationCleartextPassword{})
 	given, _, _ := cutString(body)
+	return given, err
+}
+
+// Cleartext compares that with a verifier.
+func (c *Candidate) Cleartext(verifier string) (bool, error) {
+	given, err := c.Password()
 	return given != "" && password.Fits(verifier, c.User, given), err
 }
 
@@ -91,19 +111,16 @@ func (c *Candidate) SCRAM(verifier string) (bool, error) {
 			offered, talk = []string{scramPlus, scramPlain}, server.NewConversationWithChannelBinding(binding)
 		}
 	}
-	body, err := c.ask(&pgproto3.AuthenticationSASL{AuthMechanisms: offered})
+	chosen, first, err := c.beginSASL(offered...)
 	if err != nil {
 		return false, err
 	}
-	chosen, body, _ := cutString(body)
-	if !slices.Contains(offered, chosen) || len(body) < 5 || int(binary.BigEndian.Uint32(body)) != len(body)-4 {
-		return false, protocolError("malformed SCRAM message")
-	}
-	answer, err := talk.Step(string(body[4:]))
-	if err != nil || (chosen == scramPlus) != (body[4] == 'p') {
+	answer, err := talk.Step(first)
+	if err != nil || (chosen == scramPlus) != (first[0] == 'p') {
 		return false, nil
 	}
-	if body, err = c.ask(&pgproto3.AuthenticationSASLContinue{Data: []byte(answer)}); err != nil {
+	body, err := c.ask(&pgproto3.AuthenticationSASLContinue{Data: []byte(answer)})
+	if err != nil {
 		return false, err
 	}
 	if answer, err = talk.Step(string(body)); err != nil || !talk.Valid() {

@@ -51,6 +51,7 @@ const (
 	OldestViolations      // an error names the oldest of the violated keys, and shows the row that a check refuses in an upsert
 	MoreEntities          // the catalog has user-defined operator classes and families, conversions, table access methods, and text search parsers and templates
 	FileDictionaries      // text search has the templates ispell, synonym and thesaurus
+	OperatorSettings      // ALTER SYSTEM sets rules with ldap and oauth, revoked certificates, the audit log, kept backups and a copy of the archive
 	MoreHashes            // floats, numerics, intervals, arrays, ranges, jsonb and some other types have hash functions and hash partitions
 	OrderedSequences      // followers ask the leader for the values of a sequence with CACHE 1
 	RowRanges             // a large statement locks ranges of rows
@@ -97,6 +98,7 @@ var formats = [featureCount]Version{
 	OldestViolations:      Version7,
 	MoreEntities:          Version7,
 	FileDictionaries:      Version7,
+	OperatorSettings:      Version7,
 	MoreHashes:            Version7,
 	OrderedSequences:      Version7,
 	RowRanges:             Version7,

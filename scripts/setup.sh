@@ -32,6 +32,8 @@ if $long; then
   need npm npm
   need ruby ruby
   need chromium chromium # for the console
+  need openssl openssl
+  for server in slapd haproxy pgbouncer; do [ -x "/usr/sbin/$server" ] || missing+=("$server"); done
   need promtool prometheus
   need prometheus-postgres-exporter prometheus-postgres-exporter
   need pg_activity pg-activity
@@ -57,7 +59,7 @@ if [ ${#missing[@]} -gt 0 ]; then
   mkdir -p /etc/postgresql-common
   grep -qs '^create_main_cluster' /etc/postgresql-common/createcluster.conf ||
     echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf
-  # Neither may the packages of Prometheus start theirs.
+  # Neither may the other packages start theirs.
   if [ ! -e /usr/sbin/policy-rc.d ]; then
     printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
     chmod +x /usr/sbin/policy-rc.d

@@ -98,6 +98,7 @@ func (s *Session) backend() backend {
 		if len(t.PeerCertificates) > 0 {
 			c := t.PeerCertificates[0]
 			b.Texts["ssl_client_dn"], b.Texts["ssl_issuer_dn"] = "/"+c.Subject.String(), "/"+c.Issuer.String()
+			b.Texts["ssl_client_serial"] = c.SerialNumber.String() // which is the stored form of a numeric
 		}
 	}
 	return b

@@ -44,6 +44,7 @@ func (s *Session) run(ctx context.Context, p *portal, rowsMax int64, last bool, 
 	case plan.Explain:
 		return false, s.explain(ctx, p)
 	}
+	s.auditRun(p.Plan)
 	return s.utility(ctx, p, last, r)
 }
 

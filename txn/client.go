@@ -91,6 +91,8 @@ type Host interface {
 	CallFirst(ctx context.Context, p *Portal) error
 	// Modify runs a write that has a plan.Modify in the transaction.
 	Modify(ctx context.Context, p *Portal) (raftlog.StatementResult, error)
+	// Audit is told that a query, a write or a COPY FROM begins, if the settings ask for an audit log.
+	Audit(p *plans.Plan)
 	// Redacted returns the beginning of a statement without its strings, which may be passwords.
 	Redacted(p *plans.Plan) string
 	// Terminate ends the connection of the client. Any goroutine may call it.
@@ -247,4 +249,11 @@ func (c *Client) transactionTime() int64 {
 		return c.tx.moment.Time
 	}
 	return c.Clock()
+}
+
+// audit tells the host of a statement that begins.
+func (c *Client) audit(p *Portal) {
+	if c.settings.Auditing.On() {
+		c.host.Audit(p.Plan)
+	}
 }

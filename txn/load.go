@@ -28,6 +28,7 @@ type copied struct {
 
 // Load begins to take the rows of p, which is admitted. The caller must call Close at the end.
 func (c *Client) Load(p *Portal) *Load {
+	c.audit(p)
 	p.Params, p.sets, p.copied = nil, 0, copied{batches: c.ownSpace().NewSpool(c.rowsBytes())}
 	return &Load{client: c, portal: p}
 }

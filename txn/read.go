@@ -20,6 +20,7 @@ func (c *Client) Read(ctx context.Context, p *Portal) error {
 	if err := c.Admit(ctx, p); err != nil {
 		return err
 	}
+	c.audit(p)
 	if err := c.callFirst(ctx, p); err != nil {
 		return err
 	}

@@ -36,6 +36,7 @@ func (c *Client) Write(ctx context.Context, p *Portal, last bool, hold func() An
 	if err := c.Admit(ctx, p); err != nil {
 		return result, false, err
 	}
+	c.audit(p)
 	if err := c.callFirst(ctx, p); err != nil {
 		return result, false, err
 	}

@@ -17,6 +17,7 @@ import (
 type Files struct {
 	Cert, Key string
 	CA        string // of those at the other end
+	CRL       string // the revocation lists of that CA
 }
 
 // nodeLife is how long a node's certificate is valid. It makes the next when half of that is over.
@@ -40,9 +41,10 @@ type side struct {
 	certificate tls.Certificate
 	others      *x509.CertPool
 	roots       []*x509.Certificate // those in others, if they are from a file
-	stamp       string              // of the files
-	made        time.Time           // by the time of day, as certificates count
-	unread      error               // why the files are not what is used
+	revocations []*x509.RevocationList
+	stamp       string    // of the files
+	made        time.Time // by the time of day, as certificates count
+	unread      error     // why the files are not what is used
 }
 
 // Authority returns the cluster's.
@@ -67,7 +69,7 @@ func (k *Keeper) Adopt(a Authority) (err error) {
 }
 
 func (f Files) stamp() (text string) {
-	for _, path := range []string{f.Cert, f.Key, f.CA} {
+	for _, path := range []string{f.Cert, f.Key, f.CA, f.CRL} {
 		if info, err := os.Stat(path); err == nil {
 			text += fmt.Sprint(info.ModTime(), info.Size())
 		}
@@ -85,6 +87,9 @@ func (k *Keeper) read(a Authority, f Files) (s side, err error) {
 	if err == nil && f.CA != "" {
 		s.roots, err = readRoots(f.CA)
 		s.others = poolOf(s.roots)
+	}
+	if err == nil && f.CRL != "" {
+		s.revocations, err = readRevocations(f.CRL)
 	}
 	return s, err
 }
@@ -145,7 +150,7 @@ func (k *Keeper) renewLocked(f Files) error {
 	old := k.sides[f]
 	next, err := k.read(k.authority, f)
 	if err != nil {
-		next.certificate, next.others, next.roots, next.unread = old.certificate, old.others, old.roots, err
+		next.certificate, next.others, next.roots, next.revocations, next.unread = old.certificate, old.others, old.roots, old.revocations, err
 	}
 	k.sides[f] = next
 	return err

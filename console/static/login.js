@@ -16,7 +16,7 @@ export function Login() {
       <h1>Log in</h1>
       <p class="faint">The console can do what this role can do in psql.</p>
       <label>Role <input name="user" defaultValue="postgres" autocomplete="username" required ref=${first} /></label>
-      <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
+      <label>Password or token <input name="password" type="password" autocomplete="current-password" /></label>
       <label>Database <input name="database" defaultValue="postgres" required /></label>
       <${Failure} error=${error} />
       <button class="primary">Log in</button>

@@ -33,6 +33,8 @@ type site struct {
 	examples []example
 	// values replace the placeholders in the examples, such as DIGEST.
 	values map[string]string
+	// servers has the names of other servers in the examples, each followed by what the test has in its place.
+	servers []string
 }
 
 func newSite(t *testing.T, pages ...string) *site {
@@ -71,13 +73,14 @@ func (m *machine) localize(text string) string {
 	text = packagePath.ReplaceAllString(text, m.dir+"$0")
 	text = strings.ReplaceAll(text, "/mnt/backup", m.site.dir)
 	text = placeholder.ReplaceAllStringFunc(text, func(name string) string { return m.site.values[name] })
-	return address.ReplaceAllStringFunc(text, func(addr string) string {
+	text = address.ReplaceAllStringFunc(text, func(addr string) string {
 		parts, owner := address.FindStringSubmatch(addr), m
 		if parts[1] != "" {
 			owner = m.site.machine("n" + parts[1])
 		}
 		return owner.addrs[parts[2]]
 	})
+	return strings.NewReplacer(m.site.servers...).Replace(text)
 }
 
 func (m *machine) journal() string { return filepath.Join(m.dir, "journal") }

@@ -32,8 +32,12 @@ func TestProcedures(t *testing.T) {
 		chapter()
 		o.checkCluster()
 	}
-	for _, e := range s.examples {
-		t.Errorf("this example of %s was not run:\n%s", e.place, e.commands)
+	o.checkAllRun()
+}
+
+func (o *operator) checkAllRun() {
+	for _, e := range o.examples {
+		o.t.Errorf("this example of %s was not run:\n%s", e.place, e.commands)
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"polyreme/service/database"
 	"polyreme/session"
 	"polyreme/session/login"
+	"polyreme/session/login/provider"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/databases"
 	"polyreme/sqlfsm/replay"
@@ -115,7 +116,7 @@ func (n *Node) serve() error {
 	t := n.cluster.t
 	n.Sessions = session.NewManager(session.Config{
 		Databases: database.Open(database.Config{Cluster: n, Machine: n.Store, Logger: logger(n.Name)}),
-		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
+		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Providers: provider.Providers{Dial: dialNobody}, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
 	})
 	n.server = pgwire.NewServer(pgwire.Config{Sessions: n.Sessions, Admit: n.Sessions.Admit, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere})
 	listener, err := n.cluster.net.Host(n.Name).Listen(sqlPort)
@@ -192,3 +193,6 @@ func (n *Node) Connect() *pgconn.PgConn {
 	})
 	return conn
 }
+
+// dialNobody is the network of these nodes for the providers of logins.
+func dialNobody(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }

@@ -51,7 +51,7 @@ var order = strings.Fields(`
 	cluster service/database service/archiver
 
 	pgwire/copyfmt pgwire
-	session/login session/modify session/largeobject session/tablefunc session/walsender session
+	session/login/provider session/login session/modify session/largeobject session/tablefunc session/walsender session
 	console node/toolchain node sqlitefile cmd/polyreme
 `)
 
@@ -62,6 +62,8 @@ var doors = map[string][]string{
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
 	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console"},
 	"github.com/minio/":                {"archive/store"},
+	"github.com/go-ldap/":              {"session/login/provider"},
+	"github.com/go-jose/":              {"session/login/provider"},
 	"lukechampine.com/adiantum":        {"raftlog/atrest"},
 	"filippo.io/age":                   {"archive"},
 	"github.com/klauspost/":            {"archive"},

@@ -15,6 +15,7 @@ import (
 	"polyreme/pgsql/plan/explain"
 	"polyreme/pgsql/plan/lookup"
 	queryplanner "polyreme/pgsql/plan/planner"
+	"polyreme/pgsql/plan/tree"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 )
@@ -102,6 +103,7 @@ type Statement struct {
 type Basis struct {
 	Depends        []Dependency
 	ReadsRelations []uint32
+	Accesses       []*tree.Access // are what it does with each relation that it names, for the audit log
 	// Descendants are those among them that it only uses as children or partitions of others. Prunings tell
 	// which of these it needs for some parameters.
 	Descendants map[uint32]bool
@@ -253,6 +255,7 @@ func (a planner) failf(pos int, code, format string, args ...any) {
 
 // finish fills what all statements have in common.
 func (a planner) finish(st *Statement) {
+	st.Accesses = a.names.Accesses
 	if a.names.Permit(); st.Kind == Utility {
 		return
 	}

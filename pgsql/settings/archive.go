@@ -15,29 +15,37 @@ const (
 	ArchiveRetention      = "polyreme.archive_retention"
 	ArchiveStateInterval  = "polyreme.archive_state_interval"
 	ArchiveVerifyInterval = "polyreme.archive_verify_interval"
+	ArchiveKeepMonthly    = "polyreme.archive_keep_monthly"
+	ArchiveKeepYearly     = "polyreme.archive_keep_yearly"
+	ArchiveCopy           = "polyreme.archive_copy"
 )
 
 func ofArchive() []*Parameter {
 	seconds := func(name, usual string, least float64, description string) *Parameter {
 		return &Parameter{Name: name, Default: usual, Kind: Integer, Unit: "s", Min: least, Max: maxInt, Context: Reload, Category: "Polyreme", Description: description}
 	}
+	count := func(name, description string) *Parameter {
+		return &Parameter{Name: name, Default: "0", Kind: Integer, Max: 1200, Context: Reload, Category: "Polyreme", Description: description}
+	}
 	return []*Parameter{
-		{Name: Archive, Kind: String, Context: Reload, Category: "Polyreme", check: checkArchive, Description: "Sets where the cluster keeps its continuous archive."},
+		count(ArchiveKeepMonthly, "Sets for how many months the first base backup of each outlasts the retention."),
+		count(ArchiveKeepYearly, "Sets for how many years the first base backup of each outlasts the retention."),
+		{Name: ArchiveCopy, Kind: String, Context: Reload, Category: "Polyreme", check: checkLocation(ArchiveCopy), Description: "Sets a second place, which gets a copy of the archive."},
+		{Name: Archive, Kind: String, Context: Reload, Category: "Polyreme", check: checkLocation(Archive), Description: "Sets where the cluster keeps its continuous archive."},
 		seconds(ArchiveRetention, "604800", 1, "Sets for how long each moment can be restored. A value below an hour must be given with its unit."),
 		seconds(ArchiveStateInterval, "300", 1, "Sets how often the archive gets an incremental base backup."),
 		seconds(ArchiveVerifyInterval, "86400", 0, "Sets how often the archive is restored aside, to prove it; 0 is never."),
 	}
 }
 
-// checkArchive does not repeat a value that it refuses: that may have a secret.
-func checkArchive(value string) (string, error) {
-	if value == "" {
-		return "", nil
+// checkLocation returns the check of a parameter. That does not repeat a value which it refuses: it may have a secret.
+func checkLocation(name string) func(string) (string, error) {
+	return func(value string) (string, error) {
+		if err := location.CheckForNodes(value); err != nil && value != "" {
+			return "", pgerr.New(pgerr.InvalidParameterValue, "invalid value for parameter \"%s\": %v", name, err)
+		}
+		return value, nil
 	}
-	if err := location.CheckForNodes(value); err != nil {
-		return "", pgerr.New(pgerr.InvalidParameterValue, "invalid value for parameter \"%s\": %v", Archive, err)
-	}
-	return value, nil
 }
 
 // Seconds returns what a parameter of the archive is, whose value by ALTER SYSTEM get returns.

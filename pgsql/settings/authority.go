@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/auth/hba"
 	"polyreme/pgwire/pgerr"
@@ -70,15 +71,16 @@ func ForRole(name, value string) (_ string, err error) {
 
 // Parameters that only ALTER SYSTEM sets.
 const (
-	HBA   = "polyreme.hba"
-	Ident = "polyreme.ident"
-	Audit = "polyreme.audit"
+	HBA     = "polyreme.hba"
+	Ident   = "polyreme.ident"
+	Audit   = "polyreme.audit"
+	Revoked = "polyreme.revoked_certificates"
 )
 
 var ofCluster = []string{
 	LeaderFollowsWriters, LeaderZones, slotBytes,
-	HBA, Ident, Audit, "log_connections", "log_disconnections", "ssl_min_protocol_version",
-	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval,
+	HBA, Ident, Audit, Revoked, "log_connections", "log_disconnections", "ssl_min_protocol_version",
+	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval, ArchiveKeepMonthly, ArchiveKeepYearly, ArchiveCopy,
 }
 
 // ForCluster is ForRole for ALTER SYSTEM.
@@ -101,12 +103,25 @@ func ForCluster(name, value string) (string, error) {
 	return value, err
 }
 
+// NeedsAllNodes tells whether a value of ALTER SYSTEM is one that nodes of release 0.2.0 would misread or ignore.
+func NeedsAllNodes(name, value string) bool {
+	if name == HBA {
+		rules, _ := hba.Parse(value)
+		return slices.ContainsFunc(rules, hba.Rule.AsksProvider)
+	}
+	return slices.Contains([]string{Revoked, ArchiveKeepMonthly, ArchiveKeepYearly, ArchiveCopy}, name) || strings.HasPrefix(name, "pgaudit.")
+}
+
 func ofAuthority(hidden []string) []*Parameter {
 	return []*Parameter{
 		{Name: SessionOID, Default: "10", Kind: String, Context: Internal, Flags: hidden},
 		{Name: CurrentOID, Default: "10", Kind: String, Context: Internal, Flags: hidden, Replayed: true},
 		{Name: HBA, Kind: String, Context: Reload, Flags: hidden, check: func(v string) (string, error) { _, err := hba.Parse(v); return v, err }},
 		{Name: Ident, Kind: String, Context: Reload, Flags: hidden, check: func(v string) (string, error) { _, err := hba.ParseMaps(v); return v, err }},
+		{
+			Name: Revoked, Kind: String, Context: Reload, Category: "Polyreme", Description: "Sets the serial numbers of the client certificates that are refused.",
+			check: func(v string) (string, error) { _, err := hba.ParseSerials(v); return v, err },
+		},
 		{Name: Audit, Default: "on", Kind: Bool, Context: Reload, Category: "Polyreme", Description: "Logs who changes schemas, roles and privileges."},
 	}
 }

@@ -47,6 +47,7 @@ type State struct {
 	NoViews           bool // restrict_nonsystem_relation_kind has them
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
+	Auditing          Auditing
 	PLpgSQL           PLpgSQL
 	GenericPlans      bool // no plan is chosen by the values of parameters
 

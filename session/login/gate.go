@@ -5,8 +5,10 @@ package login
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"math/big"
 	"net/netip"
 	"slices"
 	"strings"
@@ -19,6 +21,7 @@ import (
 	"polyreme/pgwire"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
+	"polyreme/session/login/provider"
 )
 
 // The rules of a cluster that has none of its own.
@@ -32,8 +35,11 @@ type Gate struct {
 	Default    string        // rules
 	TrustLocal bool          // superusers on this machine, whatever the rules say
 	Secret     func() string // the same on all nodes, and unknown to strangers
-	Logger     *slog.Logger
-	guesses    guesses
+	// Revoked, if set, tells whether a revocation list of the node has a certificate.
+	Revoked   func(*x509.Certificate) bool
+	Providers provider.Providers
+	Logger    *slog.Logger
+	guesses   guesses
 }
 
 // Rules returns those in force. They were checked when they were set.
@@ -87,8 +93,14 @@ func (g *Gate) challenge(ctx context.Context, s *catalog.Shared, c *pgwire.Candi
 	if rule.Method == hba.Reject {
 		return refusal("pg_hba.conf rejects connection for %s", who)
 	}
-	if err := checkCertificate(s, rule, c); err != nil || rule.Method == hba.Trust || rule.Method == hba.Cert {
+	if err := g.checkCertificate(s, rule, c); err != nil || rule.Method == hba.Trust || rule.Method == hba.Cert {
 		return err
+	}
+	switch rule.Method {
+	case hba.LDAP:
+		return g.byDirectory(ctx, rule, c, from)
+	case hba.OAuth:
+		return g.byToken(ctx, s, rule, c)
 	}
 	return g.prove(ctx, role, from, func(verifier, mock string) (bool, error) {
 		switch old := password.IsMD5(verifier); {
@@ -126,25 +138,36 @@ func (g *Gate) prove(ctx context.Context, role *catalog.Role, from netip.Addr, a
 	return pgerr.New("28P01", "password authentication failed for user \"%s\"", role.Name)
 }
 
-func checkCertificate(s *catalog.Shared, rule *hba.Rule, c *pgwire.Candidate) error {
+func (g *Gate) checkCertificate(s *catalog.Shared, rule *hba.Rule, c *pgwire.Candidate) error {
 	if rule.Method != hba.Cert && rule.Option("clientcert") == "" {
 		return nil
 	}
 	if c.TLS == nil || len(c.TLS.VerifiedChains) == 0 {
 		return refusal("connection requires a valid client certificate")
 	}
+	revoked, _ := hba.ParseSerials(s.Setting(settings.Revoked))
+	if slices.ContainsFunc(slices.Concat(c.TLS.VerifiedChains...), func(link *x509.Certificate) bool {
+		return g.Revoked != nil && g.Revoked(link) || slices.ContainsFunc(revoked, func(serial *big.Int) bool { return serial.Cmp(link.SerialNumber) == 0 })
+	}) {
+		return refusal("the client certificate is revoked")
+	}
 	subject := c.TLS.PeerCertificates[0].Subject
 	name := subject.CommonName
 	if rule.Option("clientname") == "DN" {
 		name = subject.String()
 	}
-	fits := name == c.User || rule.Method != hba.Cert && rule.Option("clientcert") == "verify-ca"
-	if which := rule.Option("map"); which != "" {
-		all, _ := hba.ParseMaps(s.Setting(settings.Ident))
-		fits = slices.ContainsFunc(all, func(m hba.Mapping) bool { return m.Map == which && m.Allows(name, c.User) })
-	}
-	if !fits {
+	if anyName := rule.Method != hba.Cert && rule.Option("clientcert") == "verify-ca"; !anyName && !mayBe(s, rule, name, c.User) {
 		return refusal("certificate authentication failed for user \"%s\"", c.User)
 	}
 	return nil
+}
+
+// mayBe tells whether the name in a certificate or a token may log in as a user, by the map of a rule if that has one.
+func mayBe(s *catalog.Shared, rule *hba.Rule, name, user string) bool {
+	which := rule.Option("map")
+	if which == "" {
+		return name == user
+	}
+	all, _ := hba.ParseMaps(s.Setting(settings.Ident))
+	return slices.ContainsFunc(all, func(m hba.Mapping) bool { return m.Map == which && m.Allows(name, user) })
 }

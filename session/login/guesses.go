@@ -16,6 +16,8 @@ const (
 	guessersMax   = 10_000
 )
 
+var errTooManyGuesses = refusal("too many wrong passwords: try again later")
+
 type guesser struct {
 	from netip.Addr
 	user string
@@ -30,7 +32,7 @@ type guesses struct {
 func (g *guesses) hold(ctx context.Context, who guesser, right bool) error {
 	debt := g.charge(who, right)
 	if debt >= guessesQueued*guessTime {
-		return refusal("too many wrong passwords: try again later")
+		return errTooManyGuesses
 	}
 	select {
 	case <-time.After(debt - guessesFree*guessTime):

@@ -21,6 +21,8 @@ const (
 	MD5      = "md5"
 	Password = "password"
 	Cert     = "cert"
+	LDAP     = "ldap"
+	OAuth    = "oauth"
 )
 
 // Rule is a line. Names in quotes keep them: they are no keywords.
@@ -74,31 +76,46 @@ func (r *Rule) read(f []string) (wrong string) {
 		}
 	}
 	r.Databases, r.Users, r.Method, r.Options = nameText.FindAllString(f[1], -1), nameText.FindAllString(f[2], -1), f[4], f[5:]
+	for i, o := range r.Options {
+		r.Options[i] = strings.ReplaceAll(o, `"`, "")
+	}
 	r.Network, _ = netip.ParsePrefix(f[3])
 	switch {
 	case !r.Network.IsValid() && f[3] != "all":
 		return fmt.Sprintf("address %q is neither all nor a network such as 10.0.0.0/8", f[3])
 	case slices.ContainsFunc(slices.Concat(r.Databases, r.Users), func(name string) bool { return name[0] == '@' }):
 		return "names cannot come from files"
-	case !slices.Contains([]string{Trust, Reject, SCRAM, MD5, Password, Cert}, r.Method):
+	case !slices.Contains([]string{Trust, Reject, SCRAM, MD5, Password, Cert, LDAP, OAuth}, r.Method):
 		return fmt.Sprintf("invalid authentication method %q", r.Method)
-	case r.Type != "hostssl" && (r.Method == Cert || len(r.Options) > 0):
+	case r.Type != "hostssl" && (r.Method == Cert || r.has("clientcert") || r.has("clientname")):
 		return "certificates of clients are only supported on hostssl connections"
 	}
 	for _, o := range r.Options {
 		known := []string{"clientcert=verify-ca", "clientcert=verify-full", "clientname=CN", "clientname=DN"}
-		if !slices.Contains(known, o) && (r.Method != Cert || !strings.HasPrefix(o, "map=")) {
+		if name, _, hasValue := strings.Cut(o, "="); !slices.Contains(known, o) && (!hasValue || !slices.Contains(optionsOf[r.Method], name)) {
 			return fmt.Sprintf("invalid authentication option %q", o)
 		}
 	}
-	return ""
+	switch r.Method {
+	case LDAP:
+		_, wrong = r.Directory()
+	case OAuth:
+		_, wrong = r.Issuer()
+	}
+	return wrong
+}
+
+func isOneOf(word string, words ...string) bool { return slices.Contains(words, word) }
+
+func (r *Rule) has(option string) bool {
+	return slices.ContainsFunc(r.Options, func(o string) bool { return strings.HasPrefix(o, option+"=") })
 }
 
 // Option returns the value of one, "" if it is not given.
 func (r *Rule) Option(name string) string {
 	for _, o := range r.Options {
 		if value, ok := strings.CutPrefix(o, name+"="); ok {
-			return bare(value)
+			return value
 		}
 	}
 	return ""
@@ -150,7 +167,7 @@ type Mapping struct {
 func ParseMaps(text string) (all []Mapping, err error) {
 	err = eachLine(text, func(line int, f []string) string {
 		if len(f) != 3 {
-			return "a line has a map, a name in a certificate, and a role"
+			return "a line has a map, a name in a certificate or a token, and a role"
 		}
 		m := Mapping{Line: line, Map: bare(f[0]), Name: bare(f[1]), User: bare(f[2])}
 		source, is := strings.CutPrefix(m.Name, "/")

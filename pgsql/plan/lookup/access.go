@@ -19,7 +19,7 @@ import (
 type Authority struct {
 	Checker  uint32   // the owner of the view whose text is read; 0 is the current role
 	Policed  []uint32 // tables whose policies are being read
-	accesses []*tree.Access
+	Accesses []*tree.Access
 	denied   *pgerr.Error
 }
 
@@ -29,7 +29,9 @@ func (l *Names) Restricted() bool {
 }
 
 // AsksAuthority tells whether the plan depends on anybody's.
-func (l *Names) AsksAuthority() bool { return l.Restricted() || len(l.accesses) > 0 }
+func (l *Names) AsksAuthority() bool {
+	return l.Restricted() || slices.ContainsFunc(l.Accesses, func(a *tree.Access) bool { return a.Role != 0 })
+}
 
 // Role returns the current one.
 func (l *Names) Role() *catalog.Role {
@@ -58,11 +60,13 @@ func (l *Names) InPolicy(table, role uint32, f func()) {
 // Access begins one to a relation.
 func (l *Names) Access(r *catalog.Relation) *tree.Access {
 	role := cmp.Or(l.Checker, l.Options.Role)
-	if l.Options.Role == 0 || l.Options.Defines || role == catalog.BootstrapUserOID {
+	if l.Options.Role == 0 || l.Options.Defines {
 		return nil
+	} else if role == catalog.BootstrapUserOID {
+		role = 0
 	}
-	l.accesses = append(l.accesses, &tree.Access{Relation: r, Role: role, Needs: map[acl.Rights][]int16{}})
-	return l.accesses[len(l.accesses)-1]
+	l.Accesses = append(l.Accesses, &tree.Access{Relation: r, Role: role, Needs: map[acl.Rights][]int16{}})
+	return l.Accesses[len(l.Accesses)-1]
 }
 
 // Lacks tells whether the current role has none of some privileges on an object.
@@ -127,9 +131,9 @@ func (l *Names) PermitCall(fn *builtin.Function, args []tree.Expr) {
 
 // Permit raises 42501 if a privilege that was noted is lacking.
 func (l *Names) Permit() {
-	for _, a := range l.accesses {
+	for _, a := range l.Accesses {
 		for right, columns := range a.Needs { // in any order: the error is the same
-			if !l.Catalog.May(a.Role, a.Relation, right, columns) {
+			if a.Role != 0 && !l.Catalog.May(a.Role, a.Relation, right, columns) {
 				l.Fail(-1, a.Relation.Object().Denied())
 			}
 		}
