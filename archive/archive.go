@@ -126,23 +126,41 @@ func (a *Archive) retry(ctx context.Context, requests func() error) error {
 
 // put writes an object whose content is some parts, and returns the bytes that it takes.
 func (a *Archive) put(ctx context.Context, name string, parts ...[]byte) (int64, error) {
-	data, err := a.codec.seal(a.identity(name), parts...)
-	if err == nil {
-		err = a.retry(ctx, func() error {
-			if err := a.checkLabel(ctx); err != nil {
+	return a.write(ctx, name, a.codec.frame(a.identity(name), parts...))
+}
+
+// write seals an object with the key that the label names, and stores it. While there are several keys, the label may change
+// during the write (rekey.go), so it is looked at again afterwards.
+func (a *Archive) write(ctx context.Context, name string, framed []byte) (size int64, _ error) {
+	err := a.retry(ctx, func() error {
+		for key, written := "", false; !written || len(a.codec.keys()) > 1; written = true {
+			l, err := a.currentLabel(ctx)
+			if err != nil || written && l.Key == key {
 				return err
 			}
-			return a.store.Put(ctx, name, data)
-		})
-	}
+			data, err := a.codec.seal(framed, l.Key)
+			if err == nil {
+				err = a.store.Put(ctx, name, data)
+			}
+			if key, size = l.Key, int64(len(data)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 	if err != nil {
 		return 0, fmt.Errorf("write %s: %w", name, err)
 	}
-	return int64(len(data)), nil
+	return size, nil
 }
 
-// get returns the content of an object. It speaks of damage only while the place still has the archive's label.
-func (a *Archive) get(ctx context.Context, name string) (content []byte, err error) {
+// get returns the content of an object.
+func (a *Archive) get(ctx context.Context, name string) ([]byte, error) {
+	return a.read(ctx, name, func(data []byte) ([]byte, error) { return a.codec.unseal(a.identity(name), data) })
+}
+
+// read returns what open makes of an object. It speaks of damage only while the place still has the archive's label.
+func (a *Archive) read(ctx context.Context, name string, open func(data []byte) ([]byte, error)) (content []byte, err error) {
 	err = a.retry(ctx, func() error {
 		data, err := a.store.Get(ctx, name)
 		absent := errors.Is(err, fs.ErrNotExist)
@@ -150,11 +168,16 @@ func (a *Archive) get(ctx context.Context, name string) (content []byte, err err
 			err = errors.New("is missing")
 		} else if err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
-		} else if content, err = a.codec.unseal(a.identity(name), data); err == nil {
+		} else if content, err = open(data); err == nil {
 			return nil
 		}
 		if gone := a.checkLabel(ctx); gone != nil {
 			return fmt.Errorf("read %s: %w", name, gone)
+		}
+		if !absent { // The look at the label may have brought a new key.
+			if content, err = open(data); err == nil {
+				return nil
+			}
 		}
 		return &Damage{Object: name, How: err.Error(), absent: absent}
 	})

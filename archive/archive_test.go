@@ -143,7 +143,7 @@ func TestExpiry(t *testing.T) {
 		}
 	}
 	for _, want := range [][]string{{"log 12", "log 15", "log 22", "log 30", "log mi", "state 20"}, {"log 22", "log 30", "log mi", "state 20"}} {
-		if err := a.Expire(t.Context(), must(a.NewSurveyor().Survey(t.Context(), Scope{})), time.Hour, time.Now()); err != nil {
+		if err := a.Expire(t.Context(), must(a.NewSurveyor().Survey(t.Context(), Scope{})), Retention{Moments: time.Hour}, time.Now()); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(want, left()); diff != "" {
@@ -168,7 +168,7 @@ func FuzzContents(f *testing.F) {
 		parsePack(content, sumBytes)
 		raftlog.DecodeNote(content)
 		c.unseal("name\n", content)
-		if back, err := c.unseal("name\n", must(c.seal("name\n", content, content))); err != nil || !bytes.Equal(back, bytes.Repeat(content, 2)) {
+		if back, err := c.unseal("name\n", must(c.seal(c.frame("name\n", content, content), c.keys().first()))); err != nil || !bytes.Equal(back, bytes.Repeat(content, 2)) {
 			t.Errorf("an object gives %q, %v", back, err)
 		}
 	})

@@ -45,9 +45,13 @@ func (a *Archive) CheckObjects(ctx context.Context, progress func(done, total in
 		return err
 	}
 	segments = outermost(segments)
+	kept, err := a.kept(ctx)
+	if err != nil {
+		return err
+	}
 	var packs []Pack
 	seen := map[string]bool{}
-	err = inOrder(ctx, states, a.ReadState, func(_ Listed, s *State) error {
+	err = inOrder(ctx, append(kept, states...), a.ReadState, func(_ Listed, s *State) error {
 		for _, p := range s.Packs {
 			if !seen[p.Name] {
 				packs, seen[p.Name] = append(packs, p), true

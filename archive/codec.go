@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -15,16 +16,19 @@ const magic = "plyrobj" + string(rune(format))
 
 // codec makes objects of contents, and contents of objects. The package's doc has the format.
 type codec struct {
-	key        key
+	getenv     func(string) string
+	ring       atomic.Pointer[keyRing]
 	compress   *zstd.Encoder
 	decompress *zstd.Decoder
 }
 
 func newCodec(getenv func(string) string) (c *codec, err error) {
-	c = new(codec)
-	if c.key, err = loadKey(getenv); err != nil {
+	ring, err := loadKeys(getenv)
+	if err != nil {
 		return nil, err
 	}
+	c = &codec{getenv: getenv}
+	c.ring.Store(&ring)
 	c.compress, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(1<<19), zstd.WithEncoderConcurrency(parallel))
 	if err != nil {
 		return nil, err
@@ -33,31 +37,57 @@ func newCodec(getenv func(string) string) (c *codec, err error) {
 	return c, err
 }
 
+func (c *codec) keys() keyRing { return *c.ring.Load() }
+
+// opens tells whether the codec has the keys that a label names. If it lacks one, it reads the keys anew: their file may have got more.
+func (c *codec) opens(l label) bool {
+	if c.keys().opens(l) {
+		return true
+	}
+	ring, _ := loadKeys(c.getenv) // an empty ring opens no label with a key
+	if ring.opens(l) {
+		c.ring.Store(&ring)
+	}
+	return ring.opens(l)
+}
+
 func checksum(data []byte) uint32 { return crc32.Checksum(data, crc32.MakeTable(crc32.Castagnoli)) }
 
-func (c *codec) seal(identity string, parts ...[]byte) ([]byte, error) {
+// frame returns the magic and the body of an object.
+func (c *codec) frame(identity string, parts ...[]byte) []byte {
 	data := []byte(magic + identity)
 	for _, part := range parts {
 		data = c.compress.EncodeAll(part, append(make([]byte, 0, len(data)+len(part)/2+64), data...))
 	}
-	data, err := c.key.encrypt(data, len(magic))
+	return data
+}
+
+// seal makes an object of that, with the key of a fingerprint, or with none for "".
+func (c *codec) seal(framed []byte, key string) ([]byte, error) {
+	ring := c.keys().only(key)
+	if key != "" && len(ring) == 0 {
+		return nil, errors.New("the key has changed meanwhile")
+	}
+	data, err := ring.encrypt(framed, len(magic))
 	return binary.BigEndian.AppendUint32(data, checksum(data)), err
 }
 
 // body returns the identity and the frames of an object. Its errors follow the name of the object.
-func (c *codec) body(data []byte) ([]byte, error) {
+func (c *codec) body(data []byte) ([]byte, error) { return bodyOf(data, c.keys()) }
+
+func bodyOf(data []byte, ring keyRing) ([]byte, error) {
 	end := len(data) - crc32.Size
 	if end < len(magic) || string(data[:len(magic)]) != magic || binary.BigEndian.Uint32(data[end:]) != checksum(data[:end]) {
 		return nil, errors.New("is cut or altered: its checksum is wrong")
 	}
-	body, err := c.key.decrypt(data[len(magic):end])
+	body, err := ring.decrypt(data[len(magic):end])
 	if err != nil {
 		return nil, errors.New("is altered: the key does not open it")
 	}
 	return body, nil
 }
 
-// unseal is the inverse of seal. Its errors follow the name of the object.
+// unseal is the inverse of frame and seal. Its errors follow the name of the object.
 func (c *codec) unseal(identity string, data []byte) ([]byte, error) {
 	body, err := c.body(data)
 	if err != nil {

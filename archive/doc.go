@@ -8,6 +8,8 @@
 //	sums/CHAIN-RANDOM       the hashes of these pages, by which another node finds those that it need not send
 //	log/POSITION-AFTER      a segment: the entries after the index AFTER, with their outcomes (segment.go). Small ones are merged (merge.go)
 //	point/POSITION-PLACE    the name of a restore point
+//	manual/POSITION-CHAIN   a copy of a state that an operator has asked for, which never expires (kept.go)
+//	periodic/POSITION-CHAIN a copy of the first state of a month or a year
 //	proof                   what the last verification by schedule has found
 //	probe/NODE              what a node writes to find out that it can
 //
@@ -15,7 +17,7 @@
 // and tells what can be restored (plan.go) and what is missing (survey.go).
 //
 // A chain begins with a full state. Each later state of it names all packs of the one before, and then those with the pages
-// that have changed since. No pack is ever rewritten: a chain goes as a whole when its last state has expired.
+// that have changed since. No pack ever changes: a chain goes as a whole when its last state has expired, but for the packs of kept states.
 //
 // # Objects
 //

@@ -29,9 +29,12 @@ func (s *Survey) OldestNeeded(moment time.Time) (oldest Position) {
 
 // Expire keeps what is needed to restore each moment of some time before now, by a survey of the whole archive. It removes states
 // at once, and what only they have needed when it is called the next time: a restore that has begun may go on.
-func (a *Archive) Expire(ctx context.Context, s *Survey, retention time.Duration, now time.Time) error {
+func (a *Archive) Expire(ctx context.Context, s *Survey, r Retention, now time.Time) error {
 	if len(s.states) == 0 {
 		return nil
+	}
+	if err := a.keepPeriodic(ctx, s.states, r, now); err != nil {
+		return err
 	}
 	states, err := a.States(ctx)
 	if err != nil {
@@ -40,11 +43,11 @@ func (a *Archive) Expire(ctx context.Context, s *Survey, retention time.Duration
 	// A state counts if either listing has it: the store may leave one out, and somebody may have added one.
 	states = append(states, s.listed...)
 	slices.SortFunc(states, func(a, b Listed) int { return cmp.Compare(a.object.Name, b.object.Name) })
-	names, err := a.unneeded(ctx, states, now.Add(-min(retention, graceMax)))
+	names, err := a.unneeded(ctx, states, now.Add(-min(r.Moments, graceMax)))
 	if err != nil {
 		return err
 	}
-	if oldest := s.OldestNeeded(now.Add(-retention)); oldest.Index != 0 {
+	if oldest := s.OldestNeeded(now.Add(-r.Moments)); oldest.Index != 0 {
 		for _, l := range s.listed[:slices.IndexFunc(s.listed, func(l Listed) bool { return l.Position == oldest })] {
 			names = append(names, l.object.Name)
 		}
@@ -54,7 +57,10 @@ func (a *Archive) Expire(ctx context.Context, s *Survey, retention time.Duration
 
 // unneeded returns the objects that none of the states needs. It leaves out a chain that has been written to since a time.
 func (a *Archive) unneeded(ctx context.Context, states []Listed, since time.Time) (names []string, err error) {
-	needed := map[string]bool{} // chains
+	needed, err := a.keptPacks(ctx) // It also gets whole chains.
+	if err != nil {
+		return nil, err
+	}
 	for _, s := range states {
 		needed[s.suffix] = true
 	}
@@ -69,7 +75,7 @@ func (a *Archive) unneeded(ctx context.Context, states []Listed, since time.Time
 		}
 	}
 	for _, o := range packs {
-		if !needed[chainOf(o.Name)] {
+		if !needed[chainOf(o.Name)] && !needed[o.Name] {
 			names = append(names, o.Name)
 		}
 	}

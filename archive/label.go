@@ -29,8 +29,14 @@ var (
 type label struct {
 	Format  int    `json:"format"`
 	Cluster string `json:"cluster"`
-	ID      string `json:"id,omitempty"`  // random; release 0.2.0 wrote none
-	Key     string `json:"key,omitempty"` // its fingerprint
+	ID      string `json:"id,omitempty"`         // random; release 0.2.0 wrote none
+	Key     string `json:"key,omitempty"`        // its fingerprint
+	Former  string `json:"former_key,omitempty"` // that of the key which some objects still have (rekey.go)
+}
+
+func (l label) encode() []byte {
+	data, _ := json.Marshal(l) // strings and numbers
+	return append(data, '\n')
 }
 
 // Cluster returns the id of the cluster whose archive it is.
@@ -62,7 +68,7 @@ func Open(ctx context.Context, where string, o Options) (*Archive, error) {
 		if cluster == "" {
 			return cmp.Or(failure, err)
 		}
-		a.label, a.lacksLabel = label{Format: format, Cluster: cluster, Key: a.codec.key.fingerprint()}, true
+		a.label, a.lacksLabel = label{Format: format, Cluster: cluster, Key: a.codec.keys().first()}, true
 		return nil
 	})
 }
@@ -115,19 +121,24 @@ func (a *Archive) readLabel(ctx context.Context) error {
 	if err := a.retry(ctx, func() (err error) { a.label, err = a.fetchLabel(ctx); return err }); err != nil {
 		return err
 	}
-	switch key := a.codec.key.fingerprint(); {
-	case key == a.label.Key:
-	case key == "":
-		return fmt.Errorf("the archive at %s is encrypted: give its key in %s", a.location, keyVariables)
-	case a.label.Key != "":
-		return fmt.Errorf("the archive at %s is encrypted with another key than that in %s", a.location, keyVariables)
-	default:
+	if a.label.Key == "" && len(a.codec.keys()) > 0 {
 		a.ignoresKey = true
+		a.codec.ring.Store(new(keyRing))
 	}
-	if a.ignoresKey {
-		a.codec.key = key{}
+	return a.checkKeys(a.label)
+}
+
+// checkKeys makes sure that the environment has the keys that a label names.
+func (a *Archive) checkKeys(l label) error {
+	switch {
+	case a.codec.opens(l):
+		return nil
+	case len(a.codec.keys()) == 0:
+		return fmt.Errorf("the archive at %s is encrypted: give its key in %s", a.location, keyVariables)
+	case l.Former != "":
+		return fmt.Errorf("the key of the archive at %s is being changed: give both keys in %s, each in a line", a.location, keyVariables)
 	}
-	return nil
+	return fmt.Errorf("the archive at %s is encrypted with another key than that in %s", a.location, keyVariables)
 }
 
 // readOwnLabel is readLabel for a writer. A writer with a key must not add plain objects that its operator takes for encrypted.
@@ -145,22 +156,30 @@ func (a *Archive) readOwnLabel(ctx context.Context, cluster string) error {
 // checkLabel makes sure that the place still has the archive that was opened. The mount point of a share that is not mounted
 // looks like an empty directory, and an emptied place may have been given to another cluster.
 func (a *Archive) checkLabel(ctx context.Context) error {
+	_, err := a.currentLabel(ctx)
+	return err
+}
+
+// currentLabel is checkLabel, and returns the label. Only its keys may have changed, and never to none.
+func (a *Archive) currentLabel(ctx context.Context) (label, error) {
 	switch l, err := a.fetchLabel(ctx); {
 	case a.lacksLabel && errors.Is(err, ErrNone):
-		return nil
+		return a.label, nil
 	case errors.Is(err, ErrNone):
-		return fmt.Errorf("%w: %w any more", store.ErrUnavailable, err)
-	case err == nil && l != a.label:
-		return fmt.Errorf("%w at %s now, of cluster %s", ErrReplaced, a.location, l.Cluster)
+		return l, fmt.Errorf("%w: %w any more", store.ErrUnavailable, err)
+	case err != nil:
+		return l, err
+	case l.Cluster != a.label.Cluster || l.ID != a.label.ID || (l.Key == "") != (a.label.Key == ""):
+		return l, fmt.Errorf("%w at %s now, of cluster %s", ErrReplaced, a.location, l.Cluster)
 	default:
-		return err
+		return l, a.checkKeys(l)
 	}
 }
 
 // begin writes the label. Expiry will delete objects in the place, so it must be empty, or an archive of this cluster that has
 // lost nothing but its label.
 func (a *Archive) begin(ctx context.Context, cluster string) error {
-	a.label = label{Format: format, Cluster: cluster, ID: randomName(), Key: a.codec.key.fingerprint()}
+	a.label = label{Format: format, Cluster: cluster, ID: randomName(), Key: a.codec.keys().first()}
 	for o, err := range a.store.List(ctx, "", "") {
 		if err != nil {
 			return fmt.Errorf("open the archive at %s: %w", a.location, err)
@@ -176,8 +195,7 @@ func (a *Archive) begin(ctx context.Context, cluster string) error {
 		}
 		break
 	}
-	data, _ := json.Marshal(a.label) // strings and numbers
-	if err := a.store.Create(ctx, labelName, append(data, '\n')); err != nil {
+	if err := a.store.Create(ctx, labelName, a.label.encode()); err != nil {
 		return fmt.Errorf("begin an archive at %s: %w", a.location, err)
 	}
 	return nil

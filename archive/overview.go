@@ -14,6 +14,7 @@ type Overview struct {
 	Lost      []Window   `json:"lost,omitempty"`   // what could be restored without the damage
 	Damage    []string   `json:"damage,omitempty"` // a sentence for each object
 	States    []Position `json:"states"`
+	Kept      []Kept     `json:"kept,omitempty"` // that outlast the retention
 	Points    []Point    `json:"points"`
 	PageBytes int64      `json:"page_bytes"` // that the states take in the store
 	LogBytes  int64      `json:"log_bytes"`
@@ -32,6 +33,13 @@ func (a *Archive) Overview(ctx context.Context, suspects ...string) (o Overview,
 	}
 	for _, l := range s.states {
 		o.States, o.PageBytes = append(o.States, l.Position), o.PageBytes+l.Bytes()
+	}
+	kept, err := a.kept(ctx)
+	if err != nil {
+		return o, err
+	}
+	for _, l := range kept {
+		o.Kept = append(o.Kept, Kept{l.Position, l.isIn(manualFolder)})
 	}
 	o.LogBytes = s.logBytes
 	for _, folder := range []string{pagesFolder, sumsFolder} {

@@ -71,6 +71,11 @@ func (a *Archive) Plan(ctx context.Context, t Target) (p Plan, err error) {
 	} else if len(states) == 0 {
 		return p, errNoState
 	}
+	if !t.Time.IsZero() && !t.admits(states[0].Position) {
+		if p, found, err := a.planKept(ctx, t); found || err != nil {
+			return p, err
+		}
+	}
 	m := moment{limit: math.MaxInt64}
 	if !t.Time.IsZero() {
 		if m, err = a.findMoment(ctx, t.Time, states[0].Position); err != nil {

@@ -77,7 +77,7 @@ func (n *Node) archiveNeeds() raftlog.Index {
 }
 
 func (n *Node) archiveOptions() archive.Options {
-	return archive.Options{Options: store.Options{Getenv: os.Getenv, CheckRoom: n.checkRoom, CheckPlace: checkArchivePlace}, Wrap: n.config.WrapStore}
+	return archive.Options{Options: store.Options{Getenv: os.Getenv, Role: n.config.S3Role, CheckRoom: n.checkRoom, CheckPlace: checkArchivePlace}, Wrap: n.config.WrapStore}
 }
 
 // checkArchivePlace refuses to begin an archive within the data directory of a node on this machine. It would be lost with

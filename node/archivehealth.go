@@ -55,6 +55,7 @@ var archiveGauges = []struct {
 	{"failing", "1 while the archive is not sound, and polyreme backup status fails.", func(s archiver.Status) float64 { return number(s.Failing()) }},
 	{"damaged", "1 while an object within the retention is missing or altered.", func(s archiver.Status) float64 { return number(s.Damage != "") }},
 	{"expiry_failing", "1 while nothing expires, because the store refuses or a clock is wrong.", func(s archiver.Status) float64 { return number(s.ExpiryError != "") }},
+	{"copy_failing", "1 while the copy in a second place does not follow the archive.", func(s archiver.Status) float64 { return number(s.Copy.Error != "") }},
 	{"lag_seconds", "For how long a write has been waiting for the archive, or the archive has been failing.", func(s archiver.Status) float64 { return s.Lag.Seconds() }},
 	{"restorable_timestamp_seconds", "The newest moment that the archive can restore; 0 for none.", func(s archiver.Status) float64 { return timestamp(s.Newest.Time) }},
 	{"state_timestamp_seconds", "The time of the newest base backup in the archive; 0 for none.", func(s archiver.Status) float64 { return timestamp(s.State.Time) }},

@@ -157,7 +157,7 @@ func (n *Node) sendPages(ctx context.Context, _ []byte, s stream) (message, erro
 	return message{Cut: &cut}, err
 }
 
-// StoreBackup writes a node's answer to POST /backup/pages to an archive, as a full state.
+// StoreBackup writes a node's answer to POST /backup/pages to an archive, as a full state that does not expire.
 func StoreBackup(ctx context.Context, answer io.Reader, to string, options archive.Options, progress func(restore.Progress)) (*archive.State, error) {
 	r := bufio.NewReaderSize(answer, messageBytesMax)
 	first, err := receive(r)
@@ -177,7 +177,11 @@ func StoreBackup(ctx context.Context, answer io.Reader, to string, options archi
 		if err != nil {
 			return nil, err
 		} else if m.Cut != nil {
-			return w.Finish(*m.Cut, first.Release, 0)
+			state, err := w.Finish(*m.Cut, first.Release, 0)
+			if err != nil {
+				return nil, err
+			}
+			return state, a.Keep(ctx, state)
 		}
 		p, err := archive.ReadPages(r)
 		if err != nil {

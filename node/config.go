@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
 	"strings"
 	"time"
 
@@ -42,6 +43,8 @@ type Config struct {
 	Locale string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
 	Archive string
+	// S3Role, if set, may name another source of the credentials of S3 than the environment.
+	S3Role *store.Role
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
 	DiskReserve int64
 	// Disk, if set, measures the disk in the place of the system: simulations fill it.
@@ -139,6 +142,11 @@ func (c *Config) check() error {
 	}
 	if strings.ContainsFunc(c.Zone, func(r rune) bool { return r == ',' || r <= ' ' }) {
 		return errors.New("--zone takes one name without commas or blanks, as eu-west-1a")
+	}
+	if c.S3Role != nil {
+		if err := c.S3Role.Check(os.Getenv); err != nil {
+			return err
+		}
 	}
 	if c.ReplaceAfter != 0 && c.ReplaceAfter < time.Second {
 		return errors.New("--replace-after takes a second at least: give a time that is longer than a restart, as 10m")

@@ -70,7 +70,7 @@ func takeSurvey(ctx context.Context, config Config, id *identity) (s survey, err
 		return s, err
 	}
 	defer func() { err = errors.Join(err, n.close()) }()
-	s.id = id.ID
+	s.id, n.config.S3Role = id.ID, config.S3Role
 	own := cluster.Stopped{ID: id.ID, Cluster: id.Cluster, Log: n.raftLog, Snapshots: n.snapshots}
 	if s.end, s.others, err = cluster.Survey(ctx, own, over(keeper, config.Network.Dial)); err == nil && s.end.Index == 0 {
 		err = errors.New("this node has not got any data from its cluster: take another one")

@@ -35,11 +35,12 @@ type bucket struct {
 	prefix    string
 }
 
-func openBucket(l location.Location, getenv func(string) string) (*bucket, error) {
-	if _, err := (staticKeys{getenv}).Retrieve(); err != nil {
+func openBucket(l location.Location, getenv func(string) string, role *Role) (*bucket, error) {
+	signer, err := role.keys(getenv)
+	if err != nil {
 		return nil, err
 	}
-	l, err := withDefaults(l, getenv)
+	l, err = withDefaults(l, getenv)
 	if err != nil {
 		return nil, err
 	}
@@ -47,14 +48,14 @@ func openBucket(l location.Location, getenv func(string) string) (*bucket, error
 	if err != nil {
 		return nil, err
 	}
-	client, err := newClient(l, getenv, reporting{transport})
+	client, err := newClient(l, signer, reporting{transport})
 	return &bucket{minio.Core{Client: client}, transport, l.Bucket, l.Prefix}, err
 }
 
 // newClient returns a client that sends each request once, to the endpoint of the location.
-func newClient(l location.Location, getenv func(string) string, transport http.RoundTripper) (*minio.Client, error) {
+func newClient(l location.Location, signer keys, transport http.RoundTripper) (*minio.Client, error) {
 	client, err := minio.New(l.Endpoint.Host, &minio.Options{
-		Creds: credentials.New(staticKeys{getenv}), Secure: l.Endpoint.Scheme == "https", Transport: transport,
+		Creds: credentials.New(signer), Secure: l.Endpoint.Scheme == "https", Transport: transport,
 		Region: l.Region, BucketLookup: minio.BucketLookupPath, MaxRetries: 1,
 	})
 	if err == nil { // by default the client replaces Amazon's host by a dual-stack name, which firewalls and VPC endpoints do not know

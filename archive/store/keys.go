@@ -5,18 +5,31 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
 )
 
-// staticKeys are the credentials of S3 in the environment, or in the file that it names. They are read for each request,
-// so that the file can be replaced. The client's own providers are left alone: they run programs and ask other hosts.
-type staticKeys struct{ getenv func(string) string }
+// keys gives the credentials of S3 for each request. The client's own providers are left alone: they choose by the
+// environment, run programs and ask other hosts.
+type keys func() (credentials.Value, error)
 
-func (k staticKeys) Retrieve() (credentials.Value, error) {
-	get := k.getenv
-	if file := get("AWS_SHARED_CREDENTIALS_FILE"); get("AWS_ACCESS_KEY_ID") == "" && file != "" {
+func (k keys) Retrieve() (credentials.Value, error) { return k() }
+
+func (k keys) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
+	return k()
+}
+
+func (keys) IsExpired() bool { return true }
+
+// staticKeys returns the credentials in the environment, or in the file that it names. That file may be replaced at any time.
+func staticKeys(get func(string) string) (credentials.Value, error) {
+	file := get("AWS_SHARED_CREDENTIALS_FILE")
+	if file == "" && get("AWS_PROFILE") != "" {
+		file = filepath.Join(get("HOME"), ".aws", "credentials")
+	}
+	if get("AWS_ACCESS_KEY_ID") == "" && file != "" {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			return credentials.Value{}, fmt.Errorf("read AWS_SHARED_CREDENTIALS_FILE: %w", err)
@@ -29,16 +42,10 @@ func (k staticKeys) Retrieve() (credentials.Value, error) {
 		SignerType: credentials.SignatureV4,
 	}
 	if v.AccessKeyID == "" || v.SecretAccessKey == "" {
-		return v, errors.New("no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with them in AWS_SHARED_CREDENTIALS_FILE")
+		return v, errors.New("no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with them in AWS_SHARED_CREDENTIALS_FILE, or choose a role with --s3-credentials")
 	}
 	return v, nil
 }
-
-func (k staticKeys) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
-	return k.Retrieve()
-}
-
-func (staticKeys) IsExpired() bool { return true }
 
 // profile returns the values in one section of a credentials file, by their names in capitals.
 func profile(text, name string) map[string]string {

@@ -49,8 +49,10 @@ type Object struct {
 
 // Options say how to reach a store.
 type Options struct {
-	// Getenv has the credentials of S3, and its default region, endpoint and CA. Nothing else is asked for them, a cloud's metadata service least of all.
+	// Getenv has the credentials of S3, and its default region, endpoint and CA.
 	Getenv func(string) string
+	// Role, if set, may name another source of the credentials. Without it no other server is asked for them.
+	Role *Role
 	// CheckRoom, if set, can refuse to write some bytes to a directory.
 	CheckRoom func(dir string, bytes int64) error
 	// CheckPlace, if set, can refuse a directory as the place of a first object.
@@ -62,5 +64,5 @@ func Open(l location.Location, o Options) (Store, error) {
 	if l.Dir != "" {
 		return directory{l.Dir, o}, nil
 	}
-	return openBucket(l, o.Getenv)
+	return openBucket(l, o.Getenv, o.Role)
 }

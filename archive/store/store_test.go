@@ -58,7 +58,7 @@ func (s server) RoundTrip(r *http.Request) (*http.Response, error) {
 func (s server) bucket(where string, variables ...string) *bucket {
 	getenv := environment(variables...)
 	l := must(withDefaults(must(location.Parse(where)), getenv))
-	return &bucket{client: minio.Core{Client: must(newClient(l, getenv, reporting{s}))}, name: l.Bucket, prefix: l.Prefix}
+	return &bucket{client: minio.Core{Client: must(newClient(l, must((*Role)(nil).keys(getenv)), reporting{s}))}, name: l.Bucket, prefix: l.Prefix}
 }
 
 func refusal(code string) io.Reader {

@@ -17,7 +17,7 @@ import (
 // withDefaults fills in the region and the endpoint that a location does not name. It reads the variables that Amazon's own
 // tools read, in their order.
 func withDefaults(l location.Location, getenv func(string) string) (_ location.Location, err error) {
-	l.Region = cmp.Or(l.Region, getenv("AWS_REGION"), getenv("AWS_DEFAULT_REGION"), "us-east-1")
+	l.Region = cmp.Or(l.Region, defaultRegion(getenv))
 	if l.Endpoint != nil {
 		return l, nil
 	}
@@ -33,6 +33,10 @@ func withDefaults(l location.Location, getenv func(string) string) (_ location.L
 		return l, fmt.Errorf("%q is not the name of a region", l.Region)
 	}
 	return l, nil
+}
+
+func defaultRegion(getenv func(string) string) string {
+	return cmp.Or(getenv("AWS_REGION"), getenv("AWS_DEFAULT_REGION"), "us-east-1")
 }
 
 // newTransport returns a transport that trusts the system's CAs, and those in SSL_CERT_FILE and AWS_CA_BUNDLE.

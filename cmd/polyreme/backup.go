@@ -19,6 +19,7 @@ import (
 	"polyreme/archive"
 	"polyreme/archive/location"
 	"polyreme/archive/restore"
+	"polyreme/archive/store"
 	"polyreme/node"
 	"polyreme/raftlog/atrest"
 	"polyreme/service/archiver"
@@ -32,7 +33,9 @@ Usage:
   polyreme backup list   --from ARCHIVE
   polyreme backup log    --from ARCHIVE  [--around TIME] [--within DURATION]
   polyreme backup verify --from ARCHIVE  [--scratch DIR]
+  polyreme backup forget --from ARCHIVE  --at TIME
   polyreme backup keygen
+  polyreme backup rekey  --from ARCHIVE
 
 Each of them explains itself with --help. A cluster keeps a continuous archive after
   ALTER SYSTEM SET polyreme.archive = 'ARCHIVE'
@@ -41,13 +44,14 @@ Each of them explains itself with --help. A cluster keeps a continuous archive a
 const archiveText = `
 ARCHIVE is a directory, or s3://BUCKET/PATH with ?region=NAME and, for another server than
 Amazon's, ?endpoint=URL. The environment has the rest:
-  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE
+  AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE; or see --s3-credentials
   AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE, where the defaults do not fit
   POLYREME_ARCHIVE_KEY or POLYREME_ARCHIVE_KEY_FILE, for an archive that is encrypted`
 
 func runBackup(ctx context.Context, args []string, out io.Writer) error {
 	return runAction(ctx, "backup", backupText, actions{
 		"create": backupCreate, "status": backupStatus, "list": backupList, "log": backupLog, "verify": backupVerify, "keygen": backupKeygen,
+		"forget": backupForget, "rekey": backupRekey,
 	}, args, out)
 }
 
@@ -57,7 +61,7 @@ func backupCreate(ctx context.Context, args []string, out io.Writer) error {
 	to := flags.String("to", "", "an empty place, or an archive of the same cluster (required)")
 	addr := endpointFlags(flags, "any node")
 	r := reporterFlags(flags, out)
-	patience := patienceFlag(flags, node.DefaultPatience)
+	patience := r.storeFlags(flags, node.DefaultPatience)
 	if err := parse(flags, args); err != nil {
 		return err
 	}
@@ -162,6 +166,9 @@ func statusText(s archiver.Status) string {
 		fmt.Fprintf(w, "lost:\t%s\n", lost)
 	}
 	fmt.Fprintf(w, "base backup:\t%s\nverified:\t%s\nlag:\t%v\n", positionText("", s.State), proofText(s.Proof), s.Lag.Round(time.Second))
+	if c := s.Copy; c.Location != "" {
+		fmt.Fprintf(w, "copy:\t%s, %s\n", c.Location, positionText("up to ", c.Newest))
+	}
 	for _, p := range s.Problems {
 		fmt.Fprintf(w, "%s:\t%s\n\t%s\n", map[bool]string{true: "failure", false: "warning"}[p.Failure], printable(p.Text), p.Remedy)
 	}
@@ -189,13 +196,25 @@ func proofText(p archive.Proof) string {
 // briefPatience is for how long a command that only looks at an archive waits for its store.
 const briefPatience = 10 * time.Second
 
-func patienceFlag(flags *flag.FlagSet, usual time.Duration) *time.Duration {
+// roleFlags say where the credentials of S3 come from. The result has the values of their variables until they are parsed.
+func roleFlags(flags *flag.FlagSet) *store.Role {
+	const source, metadata = "s3-credentials", "s3-metadata-url"
+	role := new(store.Role)
+	flags.StringVar(&role.Source, source, store.FromEnvironment, "where the credentials of S3 come from: environment, web-identity, container or instance")
+	flags.StringVar(&role.Metadata, metadata, "", "address of the cloud's metadata service, for --"+source+" instance or container")
+	role.Source, role.Metadata = cmp.Or(os.Getenv(variableOf(source)), role.Source), os.Getenv(variableOf(metadata))
+	return role
+}
+
+// storeFlags are those of a command that uses a store. The result is its patience.
+func (r *reporter) storeFlags(flags *flag.FlagSet, usual time.Duration) *time.Duration {
+	r.role = roleFlags(flags)
 	return flags.Duration("retry-for", usual, "for how long to try again while the store is unavailable")
 }
 
 // fromFlags are those for the archive that a command reads.
 func fromFlags(flags *flag.FlagSet, r *reporter, usual time.Duration) (open func(context.Context) (*archive.Archive, error)) {
-	from, patience := flags.String("from", "", "the archive (required)"), patienceFlag(flags, usual)
+	from, patience := flags.String("from", "", "the archive (required)"), r.storeFlags(flags, usual)
 	return func(ctx context.Context) (*archive.Archive, error) { return openArchive(ctx, *from, *patience, r) }
 }
 
@@ -238,6 +257,9 @@ func backupList(ctx context.Context, args []string, out io.Writer) error {
 	}
 	for _, window := range o.Windows {
 		fmt.Fprintf(w, "restorable:\t%s\n", window)
+	}
+	for _, k := range o.Kept {
+		fmt.Fprintf(w, "kept:\t%s  %s\n", archive.FormatTime(k.Time), map[bool]string{true: "manual", false: "periodic"}[k.Manual])
 	}
 	for _, window := range o.Lost {
 		fmt.Fprintf(w, "lost:\t%s\n", window)

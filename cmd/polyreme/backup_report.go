@@ -17,14 +17,16 @@ import (
 
 	"polyreme/archive"
 	"polyreme/archive/restore"
+	"polyreme/archive/store"
 )
 
 // reporter shows progress on a terminal, and a result for people or for scripts.
 type reporter struct {
 	out      io.Writer
 	json     bool
-	terminal io.Writer // nil for none
-	notices  io.Writer // standard error
+	terminal io.Writer   // nil for none
+	notices  io.Writer   // standard error
+	role     *store.Role // of the store that the command uses
 
 	mu           sync.Mutex       // guards what follows: several requests to a store may fail at once
 	troubled     time.Time        // when the last of these failures was shown
@@ -49,7 +51,7 @@ const (
 
 // options have the store of an archive waited for, aloud.
 func (r *reporter) options(patience time.Duration) archive.Options {
-	return archive.Options{Patience: patience, Retrying: func(err error) { r.progress(restore.Progress{Trouble: err.Error()}) }}
+	return archive.Options{Options: store.Options{Role: r.role}, Patience: patience, Retrying: func(err error) { r.progress(restore.Progress{Trouble: err.Error()}) }}
 }
 
 // notice writes a line that is no part of the result.

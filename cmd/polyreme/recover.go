@@ -37,6 +37,7 @@ func runRecover(ctx context.Context, args []string, out io.Writer) error {
 	digest := flags.String("confirm", "", "carry out --new-cluster or --skip-entry; the value is the digest that the command has shown without this flag")
 	show := flags.Uint64("show-entry", 0, "index of a log entry to show")
 	peerFlags(flags, &config.Peers)
+	config.S3Role = roleFlags(flags)
 	encryptionFlags(flags, &config.Encryption)
 	if err := parse(flags, args); err != nil {
 		return err

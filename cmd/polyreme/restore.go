@@ -40,7 +40,7 @@ func runRestore(ctx context.Context, args []string, out io.Writer) error {
 	addr := endpointFlags(flags, "any node, for --database")
 	flags.Lookup("data").Usage = "the empty data directory of the new node; with --database and TLS, that of a node whose keys let you in"
 	r := reporterFlags(flags, out)
-	patience := patienceFlag(flags, node.DefaultPatience)
+	patience := r.storeFlags(flags, node.DefaultPatience)
 	if err := parse(flags, args); err != nil {
 		return err
 	}

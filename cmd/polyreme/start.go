@@ -86,6 +86,7 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 		return err
 	})
 	flags.StringVar(&config.Archive, "archive", "", "directory or s3://BUCKET/PATH for the continuous archive: it becomes the setting polyreme.archive, unless the cluster has one")
+	config.S3Role = roleFlags(flags)
 	securityFlags(flags, &config.Security)
 	encryptionFlags(flags, &config.Encryption)
 	flags.TextVar(&s.level, "log-level", &s.level, "least severe log messages to print: DEBUG, INFO, WARN or ERROR")

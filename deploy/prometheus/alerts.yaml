@@ -116,6 +116,13 @@ groups:
         annotations:
           summary: "Nothing in the archive expires, as {{ $labels.instance }} sees it."
           description: "The store refuses, or a clock is wrong. polyreme backup status says which."
+      - alert: PolyremeArchiveCopyFails
+        expr: polyreme_archive_copy_failing == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of the archive does not follow it, as {{ $labels.instance }} sees it."
+          description: "The archive itself goes on. polyreme backup status says why."
       - alert: PolyremeNoArchive
         expr: polyreme_archive_configured == 0
         for: 1m

@@ -143,6 +143,7 @@ tests:
       - {series: 'polyreme_archive_lag_seconds{instance="b"}', values: '30x4 31x5'}
       - {series: 'polyreme_archive_damaged{instance="a"}', values: '0 1x9'}
       - {series: 'polyreme_archive_expiry_failing{instance="a"}', values: '0 1x9'}
+      - {series: 'polyreme_archive_copy_failing{instance="a"}', values: '0 1x9'}
       - {series: 'polyreme_archive_configured{instance="a"}', values: '1 0x9'}
     alert_rule_test:
       - {eval_time: 0m, alertname: PolyremeArchiveFails}
@@ -171,6 +172,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations: {summary: "Nothing in the archive expires, as a sees it.", description: "The store refuses, or a clock is wrong. polyreme backup status says which."}
+      - eval_time: 2m
+        alertname: PolyremeArchiveCopyFails
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations: {summary: "The copy of the archive does not follow it, as a sees it.", description: "The archive itself goes on. polyreme backup status says why."}
       - eval_time: 2m
         alertname: PolyremeNoArchive
         exp_alerts:

@@ -25,6 +25,23 @@ var (
 
 func readPage(name string) string { return string(must(os.ReadFile("../../" + name))) }
 
+// operatorOf returns what runs commands of the manual in a directory, with some more variables, and returns their output.
+func operatorOf(t *testing.T, n *harness.Node, dir, location string, more ...string) (run func(commands string) string) {
+	host, port, _ := net.SplitHostPort(n.SQL)
+	env := append(os.Environ(), "NODE="+n.HTTP, "ARCHIVE="+location, "PGHOST="+host, "PGPORT="+port, "PGUSER=postgres", "PSQLRC="+os.DevNull,
+		"PATH="+filepath.Dir(harness.Binary(t))+":"+os.Getenv("PATH"))
+	env = append(env, more...)
+	return func(commands string) string {
+		cmd := exec.CommandContext(t.Context(), "bash", "-e", "-o", "pipefail", "-c", commands)
+		cmd.Dir, cmd.Env = dir, env
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s%v\n%s", commands, err, out)
+		}
+		return forRoot.ReplaceAllString(strings.NewReplacer(location, "/mnt/backup/shop", dir, "/root").Replace(string(out)), "")
+	}
+}
+
 // TestManual runs the commands of docs/backup.md, after the mistake with which that begins. A block of text is what the commands
 // before it print.
 func TestManual(t *testing.T) {
@@ -34,18 +51,7 @@ func TestManual(t *testing.T) {
 	n.MustQuery("CREATE USER alice")
 	n.MustQuery("CREATE DATABASE shop OWNER alice")
 	in(t, n, "shop", "SET ROLE alice; CREATE TABLE orders(id int PRIMARY KEY); INSERT INTO orders SELECT generate_series(1, 1000)")
-	host, port, _ := net.SplitHostPort(n.SQL)
-	env := append(os.Environ(), "NODE="+n.HTTP, "ARCHIVE="+location, "PGHOST="+host, "PGPORT="+port, "PGUSER=postgres", "PSQLRC="+os.DevNull,
-		"PATH="+filepath.Dir(harness.Binary(t))+":"+os.Getenv("PATH"))
-	run := func(commands string) string {
-		cmd := exec.CommandContext(t.Context(), "bash", "-e", "-o", "pipefail", "-c", commands)
-		cmd.Dir, cmd.Env = dir, env
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s%v\n%s", commands, err, out)
-		}
-		return forRoot.ReplaceAllString(strings.NewReplacer(location, "/mnt/backup/shop", dir, "/root").Replace(string(out)), "")
-	}
+	run := operatorOf(t, n, dir, location)
 	n.MustQuery("ALTER SYSTEM SET polyreme.archive = '" + location + "'")
 	p.await(n)
 	n.MustQuery("SELECT pg_create_restore_point('before migration')")

@@ -33,7 +33,7 @@ func TestS3(t *testing.T) {
 	defer running.Wait()
 	for name, test := range map[string]func(*testing.T, *gateway){
 		"Store": testBucket, "Transfers": testTransfers, "Refusals": testRefusals, "Troubles": testTroubles,
-		"KilledCommands": testKilledCommands, "KilledArchiver": testKilledArchiver,
+		"KilledCommands": testKilledCommands, "KilledArchiver": testKilledArchiver, "Role": testRole,
 	} {
 		running.Go(func() { t.Run(name, func(t *testing.T) { test(t, newGateway(t, server)) }) })
 	}

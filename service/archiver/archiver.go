@@ -1,12 +1,13 @@
 // Package archiver keeps the continuous archive of a cluster. docs/decisions/0056.
 //
 // Each node has an Archiver. While polyreme.archive is set, it asks the leader a few times a second who is to write (seat.go),
-// and learns how the archive is doing. The one that is named runs a worker (worker.go), which has four jobs:
+// and learns how the archive is doing. The one that is named runs a worker (worker.go), which has five jobs:
 //
 //	the log   once a second, if a client has written: the entries that this node has applied (shipper.go)
 //	chores    one after the other: a state when one is due, and the verification (chores.go)
 //	keeping   a survey of the whole archive, which finds what it has lost (keeper.go), and then the expiry (expiry.go)
 //	merging   of small segments, so that a survey has few objects to list (merging.go)
+//	the copy  in a second place, if polyreme.archive_copy names one (mirror.go)
 //
 // Every node, also one that does not write, looks into the store a few times a minute: could it restore the newest moment, and
 // could it take over (inspector.go)? It keeps the last status on its disk (memory.go), so that a loss is found after a restart, too.
@@ -26,6 +27,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -92,11 +94,17 @@ type Config struct {
 // policy is the settings of the archive.
 type policy struct {
 	location string // "" for none
+	copy     string // is the location of its copy; "" for none
 	id       string // as settings.ArchiveID returns it
 
 	retention, stateEvery, verifyEvery time.Duration
+	months, years                      int // of which the first state is kept
 	// ambiguous is a stored retention that may have lacked its unit, or "". retention is the default then, and nothing expires.
 	ambiguous string
+}
+
+func (p policy) keeps() archive.Retention {
+	return archive.Retention{Moments: p.retention, Months: p.months, Years: p.years}
 }
 
 // Archiver is the part of one node. Its methods may be called from any goroutine.
@@ -108,12 +116,13 @@ type Archiver struct {
 	inspector *inspector
 	clock     clockWatch
 
-	lastPolicy  atomic.Pointer[policy]
-	heard       atomic.Pointer[heard]
-	watchdog    atomic.Pointer[watchdog]
-	surveyIsDue atomic.Bool // somebody has seen damage, and the keeper is to look at once
-	failures    atomic.Uint64
-	requests    atomic.Uint64
+	lastPolicy   atomic.Pointer[policy]
+	heard        atomic.Pointer[heard]
+	watchdog     atomic.Pointer[watchdog]
+	copyWatchdog store.Watchdog
+	surveyIsDue  atomic.Bool // somebody has seen damage, and the keeper is to look at once
+	failures     atomic.Uint64
+	requests     atomic.Uint64
 
 	worker *worker // nil while another node writes; it belongs to Run
 }
@@ -213,6 +222,9 @@ func (a *Archiver) policy(ctx context.Context) policy {
 		location: cat.Setting(settings.Archive), id: settings.ArchiveID(cat.System), retention: settings.Seconds(settings.ArchiveRetention, cat.Setting),
 		stateEvery: settings.Seconds(settings.ArchiveStateInterval, cat.Setting), verifyEvery: settings.Seconds(settings.ArchiveVerifyInterval, cat.Setting),
 	}
+	p.copy = cat.Setting(settings.ArchiveCopy)
+	p.months, _ = strconv.Atoi(cat.Setting(settings.ArchiveKeepMonthly)) // "" is 0
+	p.years, _ = strconv.Atoi(cat.Setting(settings.ArchiveKeepYearly))
 	if settings.RetentionIsAmbiguous(cat.System) {
 		p.ambiguous, p.retention = cat.Setting(settings.ArchiveRetention), settings.Seconds(settings.ArchiveRetention, func(string) string { return "" })
 	}

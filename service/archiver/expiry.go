@@ -47,7 +47,7 @@ func (k *keeper) expire(ctx context.Context, found *archive.Survey, p policy) {
 	if waits = waits || time.Since(s.DamageFound).Abs() < expirePause(p); due && obstacle == "" && !waits {
 		oldest := found.OldestNeeded(now.Add(-p.retention))
 		k.report.update(func(s *Status) { s.Windows, s.Lost = archive.Since(s.Windows, oldest), archive.Since(s.Lost, oldest) })
-		if err := k.archive.Expire(ctx, found, p.retention, now); ctx.Err() != nil {
+		if err := k.archive.Expire(ctx, found, p.keeps(), now); ctx.Err() != nil {
 			return
 		} else if k.owed = err != nil; k.owed {
 			k.node.failures.Add(1)
@@ -58,18 +58,18 @@ func (k *keeper) expire(ctx context.Context, found *archive.Survey, p policy) {
 }
 
 // obstacle returns why the age of a moment cannot be trusted, or "". waits tells that the other clocks are not known now.
-func (k *keeper) obstacle(ctx context.Context, p policy, now time.Time) (obstacle string, waits bool) {
+func (w *worker) obstacle(ctx context.Context, p policy, now time.Time) (obstacle string, waits bool) {
 	if p.ambiguous != "" {
 		return fmt.Sprintf("an earlier release has stored %s = %s, which is seconds and may have been meant as days: set it again, with a unit",
 			settings.ArchiveRetention, p.ambiguous), false
 	}
-	status := k.node.config.Cluster.Status(ctx)
+	status := w.node.config.Cluster.Status(ctx)
 	if obstacle := disagreement(status.Nodes); obstacle != "" {
 		return obstacle, false
 	}
-	if leap, hold := k.node.clock.lastLeap(now, p.retention), min(p.retention/4, leapHoldMax); now.Sub(leap) < hold {
+	if leap, hold := w.node.clock.lastLeap(now, p.retention), min(p.retention/4, leapHoldMax); now.Sub(leap) < hold {
 		return fmt.Sprintf("the clock of %s has leapt ahead to %s, or the node was stopped for long. If that time is right, expiry goes on %v later",
-			k.node.config.Name, archive.FormatTime(leap), hold), false
+			w.node.config.Name, archive.FormatTime(leap), hold), false
 	}
 	return "", status.Leader == ""
 }

@@ -53,6 +53,8 @@ type Status struct {
 	ExpiryError  string       `json:"expiry_error,omitempty"` // why nothing expires
 	CutOff       []NodeReport `json:"cut_off,omitempty"`      // the nodes that cannot use the archive, by name
 
+	Copy CopyStatus `json:"copy,omitzero"`
+
 	// The node that is asked fills these in.
 	Lag      time.Duration `json:"lag_ns"` // for how long a write has been waiting for the archive, or may have been
 	Problems []Problem     `json:"problems,omitempty"`
@@ -183,6 +185,9 @@ func (s Status) problems(informed bool) (all []Problem) {
 	}
 	if s.Proof.Failure != "" {
 		add(true, "the verification of the archive has failed: "+s.Proof.Failure, "It is tried again within an hour. polyreme backup verify tries at once.")
+	}
+	if s.Copy.Error != "" {
+		add(false, "the copy of the archive at "+s.Copy.Location+" fails: "+s.Copy.Error, mendStore)
 	}
 	if s.ExpiryError != "" {
 		add(false, "nothing expires, so the archive grows: "+s.ExpiryError, "Mend that before the store is full.")

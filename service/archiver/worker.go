@@ -82,6 +82,7 @@ func (w *worker) work(ctx context.Context) error {
 		newKeeper(w, a).run(ctx)
 	})
 	running.Go(func() { w.merge(ctx, a) })
+	running.Go(func() { w.mirror(ctx, a) })
 	for tick := time.NewTicker(shipPeriod); ctx.Err() == nil; {
 		w.report.tell(ctx, logJob, log.ship(ctx, 0))
 		select {
