@@ -69,21 +69,21 @@ func TestKeptStates(t *testing.T) {
 	}
 }
 
-// hooked calls a function before each Put, and fails with its error.
-type hooked struct {
+// beforePut calls a function before each Put, and fails with its error.
+type beforePut struct {
 	store.Store
 	before func(name string) error
 }
 
-func (h hooked) Put(ctx context.Context, name string, data []byte) error {
+func (h beforePut) Put(ctx context.Context, name string, data []byte) error {
 	if err := h.before(name); err != nil {
 		return err
 	}
 	return h.Store.Put(ctx, name, data)
 }
 
-func withHook(o Options, before func(name string) error) Options {
-	o.Wrap = func(s store.Store) store.Store { return hooked{s, before} }
+func withBeforePut(o Options, before func(name string) error) Options {
+	o.Wrap = func(s store.Store) store.Store { return beforePut{s, before} }
 	return o
 }
 
@@ -101,7 +101,7 @@ func TestRekey(t *testing.T) {
 		}
 	}
 	for _, folder := range []string{pagesFolder, logFolder, stateFolder, manualFolder} {
-		killed := must(Open(ctx, dir, withHook(withKey(next+"\n"+former), func(name string) error {
+		killed := must(Open(ctx, dir, withBeforePut(withKey(next+"\n"+former), func(name string) error {
 			return map[bool]error{true: fs.ErrClosed}[strings.HasPrefix(name, folder)]
 		})))
 		if _, err := killed.Rekey(ctx, quiet); !errors.Is(err, fs.ErrClosed) {
@@ -118,7 +118,7 @@ func TestRekey(t *testing.T) {
 	refuses(former, "another key")
 
 	changed := false
-	writer := must(OpenOwn(ctx, "c1", "", dir, withHook(withKey(last+"\n"+next), func(string) (err error) {
+	writer := must(OpenOwn(ctx, "c1", "", dir, withBeforePut(withKey(last+"\n"+next), func(string) (err error) {
 		if !changed {
 			changed = true
 			_, err = must(Open(ctx, dir, withKey(last+"\n"+next))).Rekey(ctx, quiet)

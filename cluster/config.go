@@ -98,7 +98,8 @@ type About struct {
 	Zone     string // where it stands, "" if its operator has not said
 	SQLAddr  string
 	HTTPAddr string
-	Note     string // what its operator should know of the node
+	Note     string    // what its operator should know of the node
+	Started  time.Time // is when the node was opened
 }
 
 // Hooks are what a node calls. Each may be nil.

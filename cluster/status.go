@@ -45,7 +45,8 @@ type Info struct {
 	// ReplaceAfter, of a spare, is how long a voter must have been dead for this node to take its place.
 	ReplaceAfter time.Duration `json:"replace_after_ns,omitempty"`
 
-	Clock time.Time `json:"clock,omitzero"` // its time of day
+	Clock   time.Time `json:"clock,omitzero"`   // its time of day
+	Started time.Time `json:"started,omitzero"` // when it was opened; release 0.2.0 does not say
 
 	Warnings []string `json:"warnings,omitempty"` // what will fail unless its operator acts
 }
@@ -104,7 +105,7 @@ func (n *Node) Info() Info {
 		Last: raftlog.Index(r.LastIndex()), Resigned: n.leadership.resigned.Load(),
 		Zone: n.cfg.Zone, Pinned: n.IsLeader() && n.leadership.appointed().by == byOperator, Writes: n.stats.Writes.Load(),
 	}
-	i.Warnings, i.Clock = n.Warnings(), n.cfg.Now()
+	i.Warnings, i.Clock, i.Started = n.Warnings(), n.cfg.Now(), n.cfg.Started
 	switch state := r.State(); {
 	case i.Witness:
 		i.Role = "witness"

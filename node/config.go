@@ -43,6 +43,9 @@ type Config struct {
 	Locale string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
 	Archive string
+	// RestoreFrom, if not "", is an archive of which the founder of BootstrapExpect makes its cluster, as of RestoreAt unless that is zero.
+	RestoreFrom string
+	RestoreAt   time.Time
 	// S3Role, if set, may name another source of the credentials of S3 than the environment.
 	S3Role *store.Role
 	// DiskReserve is how many bytes of the disk are kept from writes that add data; 0 is the default.
@@ -157,6 +160,14 @@ func (c *Config) check() error {
 	c.NonVoter = c.NonVoter || c.ReplaceAfter != 0
 	if c.BootstrapExpect < 0 || c.BootstrapExpect > 0 && len(c.Join) == 0 {
 		return errors.New("--bootstrap-expect takes the number of nodes, and needs the peer addresses of all of them with --join")
+	}
+	switch {
+	case c.RestoreFrom == "" && !c.RestoreAt.IsZero():
+		return errors.New("--restore-at needs --restore-from")
+	case c.RestoreFrom != "" && c.BootstrapExpect == 0:
+		return errors.New("--restore-from needs --bootstrap-expect: for a single node, run polyreme restore")
+	case c.RestoreFrom != "" && c.RestoreFrom == c.Archive:
+		return errors.New("a restored cluster cannot write to the archive of the old one: give --archive a new place")
 	}
 	if p := c.Peers; p != (trust.Files{}) && (p.Cert == "" || p.Key == "" || p.CA == "") {
 		return errors.New("give --peer-cert, --peer-key and --peer-ca together")

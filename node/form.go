@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"polyreme/cluster"
 )
@@ -36,6 +37,12 @@ func Form(ctx context.Context, config Config) (err error) {
 	defer stop()
 	n.running.Go(func() { n.reloadOnRequest(reloading) })
 	id := n.identity
+	if id.Forming == nil { // Another process was faster.
+		return nil
+	}
+	if err := dropDatabases(config.DataDir); err != nil { // A restore may have been cut short.
+		return err
+	}
 	n.log.Info("waiting for the other nodes", "node", id.ID, "expect", config.BootstrapExpect)
 	formed, err := cluster.Form(ctx, cluster.Formation{
 		ID: id.ID, Expect: config.BootstrapExpect, Seeds: config.Join, Backs: id.Forming.Backs,
@@ -47,6 +54,12 @@ func Form(ctx context.Context, config Config) (err error) {
 	})
 	if err != nil {
 		return err
+	}
+	if formed.Founds && config.RestoreFrom != "" {
+		if err := n.foundByRestore(ctx); err != nil {
+			return fmt.Errorf("--restore-from: %w", err)
+		}
+		return nil
 	}
 	if id.Forming, id.Cluster = nil, formed.Cluster; formed.Founds {
 		id.Joining, id.Cluster = nil, randomID()

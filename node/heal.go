@@ -160,12 +160,7 @@ func healAlone(dir string, key *atrest.Key) (how string, err error) {
 	state, logErr := raftlog.Examine(log)
 	recorded, recordErr := snapshot.Recorded(dir)
 	if logErr == nil && recordErr == nil && !recorded && state.First == 1 {
-		for _, suffix := range []string{"-wal", "-shm", sqlite.SumsSuffix, snapshot.OthersSuffix, ""} {
-			if err := os.RemoveAll(database + suffix); err != nil {
-				return "", err
-			}
-		}
-		return "the database from the log", durable.SyncDir(dir)
+		return "the database from the log", dropDatabases(dir)
 	}
 	if _, err := os.Stat(databases.OthersDir(dir)); err == nil { // without the log nobody knows what each lacks
 		return "", nil
@@ -187,6 +182,16 @@ func healAlone(dir string, key *atrest.Key) (how string, err error) {
 		return how, err
 	}
 	return how, raftlog.Empty(log)
+}
+
+// dropDatabases removes those of a data directory.
+func dropDatabases(dir string) error {
+	for _, suffix := range []string{"-wal", "-shm", sqlite.SumsSuffix, snapshot.OthersSuffix, ""} {
+		if err := os.RemoveAll(filepath.Join(dir, sqlfsm.FileName+suffix)); err != nil {
+			return err
+		}
+	}
+	return durable.SyncDir(dir)
 }
 
 // knownMembers returns where others may be found.

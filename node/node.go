@@ -388,7 +388,7 @@ func (n *Node) openCluster() (err error) {
 		ID: n.identity.ID, Cluster: n.identity.Cluster, Seeds: n.config.Join, Knows: n.config.Knows, Logger: n.log,
 		Listener: n.ports.peer, Dial: over(n.keeper, n.config.Network.Dial), Resolve: n.config.Network.Resolve,
 		Advertise: advertised(n.config.AdvertisePeer, n.ports.peer),
-		About:     cluster.About{Name: n.name(), Zone: n.config.Zone, Version: Version, Revision: Revision(), Note: n.identity.note(), HTTPAddr: n.ports.http.Addr().String()},
+		About:     cluster.About{Name: n.name(), Zone: n.config.Zone, Version: Version, Revision: Revision(), Note: n.identity.note(), HTTPAddr: n.ports.http.Addr().String(), Started: time.Now()},
 		Log:       n.raftLog, Snapshots: n.snapshots,
 		Bootstrap: len(n.identity.Joining) == 0, NonVoter: n.config.NonVoter, ReplaceAfter: n.config.ReplaceAfter, Witness: n.config.Witness,
 		Replaces: n.identity.replaces(), Timing: n.config.Timing, Now: n.config.Now,

@@ -72,20 +72,50 @@ func Restore(ctx context.Context, a *archive.Archive, target archive.Target, dir
 		}
 		job.Key = atrest.NewKey(fresh.secret)
 	}
+	if r, err = restoreAll(ctx, job, plan); err != nil {
+		return r, errors.Join(err, clearRestore(dir))
+	}
+	r.Advice = owner.advice(dir)
+	if err := foundCluster(dir, job.Key); err != nil {
+		return r, err
+	}
+	return r, os.Remove(marker)
+}
+
+// restoreAll makes the files of all databases.
+func restoreAll(ctx context.Context, job restore.Job, plan archive.Plan) (r Restored, err error) {
 	var ofRelease []string
 	r.Notices, err = job.WithDetours(ctx, plan, func(state *archive.State, plan archive.Plan) (err error) {
 		ofRelease = releaseNotices(state, plan)
 		r.Position, err = job.Cluster(ctx, state, plan)
 		return err
 	})
+	r.Notices = append(r.Notices, ofRelease...)
+	return r, err
+}
+
+// foundByRestore makes a cluster of Config.RestoreFrom, on the node that the others have chosen as its founder. They wait for
+// that node, also if it fails here and is started again.
+func (n *Node) foundByRestore(ctx context.Context) error {
+	c, options := &n.config, n.archiveOptions()
+	n.log.Info("this node founds the cluster by a restore", "from", c.RestoreFrom)
+	c.Supervisor.report(Waiting, "restoring the cluster")
+	options.Patience, options.Retrying = DefaultPatience, func(err error) { n.log.Warn("the restore waits for its store", "err", err) }
+	a, err := archive.Open(ctx, c.RestoreFrom, options)
 	if err != nil {
-		return r, errors.Join(err, clearRestore(dir))
+		return err
 	}
-	r.Notices, r.Advice = append(r.Notices, ofRelease...), owner.advice(dir)
-	if err := foundCluster(dir, job.Key); err != nil {
-		return r, err
+	defer a.Close()
+	plan, err := a.Plan(ctx, archive.Target{Time: c.RestoreAt})
+	if err != nil {
+		return err
 	}
-	return r, os.Remove(marker)
+	r, err := restoreAll(ctx, restore.Job{Archive: a, Dir: c.DataDir, Key: c.key, CheckRoom: CheckRoom}, plan)
+	if err != nil {
+		return err
+	}
+	n.log.Info("the cluster is restored", "up_to", archive.FormatTime(r.Time), "index", r.Index, "notices", append(a.Notices(), r.Notices...))
+	return foundCluster(c.DataDir, c.key)
 }
 
 // releaseNotices has one if a restore applies the log of another release.

@@ -21,6 +21,7 @@ const clusterText = `Show and change the members of a cluster, through the HTTP 
 Usage:
   polyreme cluster status               [--http-addr ADDR] [--json]
   polyreme cluster wait                 [--voters N] [--timeout DURATION] [--http-addr ADDR]
+  polyreme cluster restart --command CMD [--timeout DURATION] [--http-addr ADDR]
   polyreme cluster join --to PEER_ADDR  [--http-addr ADDR]
   polyreme cluster leave                [--node ID|NAME] [--http-addr ADDR]
   polyreme cluster transfer-leader      [--node ID|NAME] [--http-addr ADDR]
@@ -40,7 +41,7 @@ type actions map[string]func(context.Context, []string, io.Writer) error
 
 func clusterActions() actions {
 	return actions{
-		"status": clusterStatus, "wait": clusterWait, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
+		"status": clusterStatus, "wait": clusterWait, "restart": clusterRestart, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
 		"token": clusterToken, "certificate": clusterCertificate, "rotate-ca": clusterRotate,
 	}
 }

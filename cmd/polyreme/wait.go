@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,14 +46,22 @@ func clusterWait(ctx context.Context, args []string, out io.Writer) error {
 	ctx, done := context.WithTimeout(ctx, *timeout)
 	defer done()
 	w := waiter{addr: *addr, voters: *voters}
+	if err := poll(ctx, *addr, w.check); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(out, "ready")
+	return err
+}
+
+// poll asks a node until check finds nothing missing, or ctx ends. It says from time to time what it waits for.
+func poll(ctx context.Context, addr endpoint, check func(context.Context) error) error {
 	report := time.NewTicker(waitReport)
 	defer report.Stop()
 	for obstacle := errors.New("the node does not answer"); ; {
-		err := w.check(ctx)
+		err := check(ctx)
 		switch {
 		case err == nil:
-			_, err = fmt.Fprintln(out, "ready")
-			return err
+			return nil
 		case errors.Is(err, errNeedsTLS) && addr.dir == "":
 			return err
 		case ctx.Err() == nil: // Otherwise the error tells only that the time is over.
@@ -95,22 +104,14 @@ func (w *waiter) check(ctx context.Context) error {
 }
 
 func (w *waiter) checkVoters(s cluster.Status) error {
-	if w.target == 0 {
-		for _, n := range s.Nodes {
-			w.target = max(w.target, n.Commit)
-		}
-	}
+	w.target = cmp.Or(w.target, committed(s))
 	sound, troubles := uint(0), ""
 	for _, n := range s.Nodes {
-		switch name := printable(n.Name); {
-		case n.Error != "":
-			troubles += "; " + name + " does not answer"
-		case !n.Voter:
-			troubles += "; " + name + " has no vote"
-		case n.Resigned:
-			troubles += "; " + name + " is stopping"
-		case n.State != "" || n.Applied < w.target:
-			troubles += strings.TrimSuffix("; "+name+" is behind: "+n.State, ": ")
+		switch trouble := troubleOf(n, w.target); {
+		case n.Error == "" && !n.Voter:
+			troubles += "; " + printable(n.Name) + " has no vote"
+		case trouble != "":
+			troubles += "; " + trouble
 		default:
 			sound++
 		}
@@ -119,4 +120,25 @@ func (w *waiter) checkVoters(s cluster.Status) error {
 		return fmt.Errorf("%d of %d voters are ready%s", sound, w.voters, troubles)
 	}
 	return nil
+}
+
+// committed returns the highest commit index that a node knows.
+func committed(s cluster.Status) (index raftlog.Index) {
+	for _, n := range s.Nodes {
+		index = max(index, n.Commit)
+	}
+	return index
+}
+
+// troubleOf says why a node has not caught up with an index, or returns "".
+func troubleOf(n cluster.NodeStatus, target raftlog.Index) string {
+	switch name := printable(n.Name); {
+	case n.Error != "":
+		return name + " does not answer"
+	case n.Resigned:
+		return name + " is stopping"
+	case n.State != "" || n.Applied < target:
+		return strings.TrimSuffix(name+" is behind: "+n.State, ": ")
+	}
+	return ""
 }

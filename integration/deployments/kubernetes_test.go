@@ -242,6 +242,11 @@ func TestKubernetes(t *testing.T) {
 	has(t, mounting, `"secretName": "web"`, `"key": "root.pem"`, `"claimName": "nfs"`)
 	has(t, fmt.Sprint(k.spec.Containers[0].VolumeMounts, k.spec.Containers[0].Args, k.env), "{tmp /tmp}", "{share /share}",
 		"{tls /etc/polyreme/tls}", "--tls-key=/etc/polyreme/tls/tls.key", "{archive-ca /etc/polyreme/archive-ca}", "SSL_CERT_FILE=/etc/polyreme/archive-ca/ca.crt")
+	has(t, release("encryption.secretName=master,restore.from=s3://old,restore.at=2026-03-01 14:05Z,serviceAccountName=backups"),
+		`"secretName": "master"`, "POLYREME_ENCRYPTION_KEY_FILE", "--restore-from=s3://old", "--restore-at=2026-03-01 14:05Z", `"serviceAccountName": "backups"`)
+	// This API server lacks the definitions of cert-manager and of the Prometheus operator.
+	has(t, must(t, nil, "helm", "template", "-n", "shop", "db", chart, "--set", "tls.issuerRef.name=company,podMonitor.enabled=true,podMonitor.labels.team=data"),
+		"kind: Certificate", `secretName: "db-tls"`, `"db.shop.svc"`, `"*.`+nodes+`"`, `secret: {secretName: "db-tls"`, "--tls-cert=", "kind: PodMonitor", "    team: data\n")
 	if release("flags.log-level=WARN,replicas=5") != release("flags.log-level=WARN") {
 		t.Error("a change of replicas changes the pod template, and so restarts all pods")
 	}

@@ -86,8 +86,11 @@ func (m *machine) localize(text string) string {
 func (m *machine) journal() string { return filepath.Join(m.dir, "journal") }
 
 // run runs commands as the machine's operator, and returns what they print. Its systemctl asks the test, over two pipes.
+// So does its ssh, which runs nothing but systemctl on another of the test's machines.
 func (m *machine) run(commands string) (string, error) {
 	const functions = `systemctl() { echo "$*" >&3; read -r failure <&4; echo -n "$failure"; [ -z "$failure" ]; }
+mkdir -p tools; PATH=$PWD/tools:$PATH
+printf '#!/bin/sh\necho "@$*" >&3; read -r failure <&4; [ -z "$failure" ]\n' > tools/ssh; chmod +x tools/ssh
 journalctl() { tail -n "$4" journal; }
 `
 	_, port, _ := net.SplitHostPort(m.addrs["5432"])
@@ -100,7 +103,11 @@ journalctl() { tail -n "$4" journal; }
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for lines := bufio.NewScanner(requests); lines.Scan(); fmt.Fprintln(answers) {
-			if err := m.service.systemctl(strings.Fields(lines.Text())...); err != nil {
+			on, args := m, strings.Fields(lines.Text())
+			if name, remote := strings.CutPrefix(args[0], "@"); remote {
+				on, args = m.site.machine(name), args[2:]
+			}
+			if err := on.service.systemctl(args...); err != nil {
 				fmt.Fprintf(answers, "%q", err)
 			}
 		}

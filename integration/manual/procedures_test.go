@@ -10,6 +10,7 @@ import (
 
 const (
 	waitForAll = "polyreme cluster wait --config /etc/polyreme/polyreme.conf --voters 3"
+	roll       = "polyreme cluster restart --config /etc/polyreme/polyreme.conf --command "
 	wipe       = "find /var/lib/polyreme -mindepth 1 -delete"
 )
 
@@ -27,7 +28,7 @@ func TestProcedures(t *testing.T) {
 	o := &operator{site: s, n1: s.machines[0], n2: s.machines[1], n3: s.machines[2]}
 	for _, chapter := range []func(){
 		o.install, o.watch, o.restart, o.startAfterStop, o.loseOne, o.loseMajority, o.skipEntry, o.loseAll, o.admitClients, o.rotate,
-		o.encrypt,
+		o.encrypt, o.balance,
 	} {
 		chapter()
 		o.checkCluster()
@@ -85,6 +86,16 @@ func (o *operator) watch() {
 
 func (o *operator) restart() {
 	o.follow("operations.md#restart-all-nodes")
+	pids := func() [3]int {
+		return [3]int{o.n1.service.process.Process.Pid, o.n2.service.process.Process.Pid, o.n3.service.process.Process.Pid}
+	}
+	before := pids()
+	o.expect(o.follow("operations.md#restart-all-nodes"), "(leader)\n3 nodes are restarted")
+	if after := pids(); after[0] == before[0] || after[1] == before[1] || after[2] == before[2] {
+		o.t.Errorf("the processes were %v, and are %v", before, after)
+	}
+	o.expectFailure(o.n1, roll+"false", "no further node is restarted")
+	o.expectFailure(o.n1, roll+"true --timeout 2s", "has not restarted: check the command")
 	o.follow("operations.md#when-the-leader-dies")
 	o.expect(o.n1.query("SELECT name FROM polyreme_nodes WHERE role = 'leader'"), "n2")
 }
@@ -107,6 +118,7 @@ func (o *operator) loseOne() {
 	o.n1.mustRun("polyreme cluster transfer-leader --config /etc/polyreme/polyreme.conf --node n1")
 	o.n3.service.kill()
 	o.expectFailure(o.n1, waitForAll+" --timeout 2s", "2 of 3 voters are ready; n3 does not answer")
+	o.expectFailure(o.n1, roll+"false --timeout 2s", "stopped after 0 nodes")
 	o.follow("operations.md#a-node-is-down")
 
 	o.n3.service.kill()

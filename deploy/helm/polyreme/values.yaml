@@ -24,6 +24,29 @@ archiveCA:
 # when it is renewed. "" means a certificate of the cluster's own CA.
 tls:
   secretName: ""
+  # An issuer of cert-manager, as {kind: ClusterIssuer, name: company}. The chart then asks it for that certificate.
+  issuerRef: {}
+  dnsNames: [] # beside those of the Services
+
+# A Secret whose key master.key is what polyreme encryption keygen prints. The nodes encrypt their volumes with it.
+encryption:
+  secretName: ""
+
+# An archive from which a new cluster gets its data, and the moment: "2026-03-01 14:05:30+01", or "" for the newest.
+# A cluster that exists is never restored.
+restore:
+  from: ""
+  at: ""
+
+# The service account of the pods, for a role of the cloud. Choose the source with flags.s3-credentials.
+serviceAccountName: ""
+
+# For the Prometheus operator. Without a tlsConfig, Prometheus does not verify the nodes' certificates. It sends no secret.
+podMonitor:
+  enabled: false
+  labels: {}
+  interval: 15s
+  tlsConfig: {}
 
 # Further volumes of the pods, and where they are mounted: for the files of flags, or a shared directory for the archive.
 extraVolumes: []

@@ -1,5 +1,6 @@
 {{- $domain := printf "$(POD_NAMESPACE).svc.%s" .Values.clusterDomain }}
 {{- $nodes := printf "%s-nodes.%s" .Release.Name $domain }}
+{{- $tlsSecret := include "polyreme.tlsSecret" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -24,6 +25,9 @@ spec:
     spec:
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       enableServiceLinks: false # their variables could be taken for flags
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{ toJson . }}
@@ -76,9 +80,15 @@ spec:
             {{- with .Values.archive }}
             - {{ printf "--archive=%s" . | quote }}
             {{- end }}
-            {{- if .Values.tls.secretName }}
+            {{- if $tlsSecret }}
             - --tls-cert=/etc/polyreme/tls/tls.crt
             - --tls-key=/etc/polyreme/tls/tls.key
+            {{- end }}
+            {{- with .Values.restore.from }}
+            - {{ printf "--restore-from=%s" . | quote }}
+            {{- end }}
+            {{- with .Values.restore.at }}
+            - {{ printf "--restore-at=%s" . | quote }}
             {{- end }}
             {{- range $name, $value := .Values.flags }}
             - {{ printf "--%s=%v" $name $value | quote }}
@@ -89,6 +99,9 @@ spec:
             - {name: POLYREME_BOOTSTRAP_EXPECT, valueFrom: {configMapKeyRef: {name: {{ .Release.Name | quote }}, key: replicas}}}
             {{- if .Values.archiveCA.configMapName }}
             - {name: SSL_CERT_FILE, value: /etc/polyreme/archive-ca/ca.crt}
+            {{- end }}
+            {{- if .Values.encryption.secretName }}
+            - {name: POLYREME_ENCRYPTION_KEY_FILE, value: /etc/polyreme/encryption/master.key} # kubectl exec gets it, too
             {{- end }}
           envFrom:
             - secretRef: {name: {{ .Values.secretName | default .Release.Name | quote }}}
@@ -116,22 +129,28 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.secretName }}
+            {{- if $tlsSecret }}
             - {name: tls, mountPath: /etc/polyreme/tls, readOnly: true}
             {{- end }}
             {{- if .Values.archiveCA.configMapName }}
             - {name: archive-ca, mountPath: /etc/polyreme/archive-ca, readOnly: true}
+            {{- end }}
+            {{- if .Values.encryption.secretName }}
+            - {name: encryption, mountPath: /etc/polyreme/encryption, readOnly: true}
             {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
-        {{- with .Values.tls.secretName }}
+        {{- with $tlsSecret }}
         - {name: tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}
         {{- with .Values.archiveCA.configMapName }}
         - {name: archive-ca, configMap: {name: {{ . | quote }}, items: [{key: {{ $.Values.archiveCA.key | quote }}, path: ca.crt}]}}
+        {{- end }}
+        {{- with .Values.encryption.secretName }}
+        - {name: encryption, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
