@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"polyreme/archive/location"
@@ -61,6 +62,7 @@ type Archive struct {
 	codec    *codec
 	patience time.Duration
 	retrying func(error)
+	promoted *atomic.Bool // is label.Promoted, as it was read last
 
 	ignoresKey bool // the environment has a key, and the archive is not encrypted
 	lacksLabel bool // its label is lost, and what that said is taken from a state
@@ -78,7 +80,7 @@ func open(where string, o Options, withLabel func(*Archive) error) (*Archive, er
 	if err != nil {
 		return nil, err
 	}
-	a := &Archive{location: where, patience: o.Patience, retrying: o.Retrying}
+	a := &Archive{location: where, patience: o.Patience, retrying: o.Retrying, promoted: new(atomic.Bool)}
 	if a.codec, err = newCodec(o.Getenv); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@
 //	manual/POSITION-CHAIN   a copy of a state that an operator has asked for, which never expires (kept.go)
 //	periodic/POSITION-CHAIN a copy of the first state of a month or a year
 //	proof                   what the last verification by schedule has found
+//	handover                where the log ends of a cluster that leaves its work to a standby (succession.go)
 //	probe/NODE              what a node writes to find out that it can
 //
 // POSITION is INDEX-TERM-TIME, in decimal, with the time in microseconds since 1970. So a listing is in the order of the log,

@@ -32,6 +32,8 @@ type label struct {
 	ID      string `json:"id,omitempty"`         // random; release 0.2.0 wrote none
 	Key     string `json:"key,omitempty"`        // its fingerprint
 	Former  string `json:"former_key,omitempty"` // that of the key which some objects still have (rekey.go)
+	// Promoted tells that a standby has taken the place of the cluster (succession.go).
+	Promoted bool `json:"promoted,omitempty"`
 }
 
 func (l label) encode() []byte {
@@ -113,6 +115,7 @@ func (a *Archive) fetchLabel(ctx context.Context) (l label, err error) {
 	} else if err != nil || l.Format < 1 || l.Cluster == "" {
 		return l, fmt.Errorf("%s at %s is not the label of an archive", labelName, a.location)
 	}
+	a.promoted.Store(l.Promoted)
 	return l, nil
 }
 
@@ -174,6 +177,18 @@ func (a *Archive) currentLabel(ctx context.Context) (label, error) {
 	default:
 		return l, a.checkKeys(l)
 	}
+}
+
+// changeLabel writes the label anew.
+func (a *Archive) changeLabel(ctx context.Context, change func(*label)) error {
+	return a.retry(ctx, func() error {
+		l, err := a.currentLabel(ctx)
+		if err != nil {
+			return err
+		}
+		change(&l)
+		return a.store.Put(ctx, labelName, l.encode())
+	})
 }
 
 // begin writes the label. Expiry will delete objects in the place, so it must be empty, or an archive of this cluster that has

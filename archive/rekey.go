@@ -30,14 +30,13 @@ func (a *Archive) Rekey(ctx context.Context, progress func(done, total int64)) (
 	case l.Key != next && l.Former != "" && l.Former != next:
 		return 0, errors.New("an earlier change of the key is not finished: run this command with the keys of that change first")
 	case l.Key != next:
-		l.Key, l.Former = next, l.Key
-		if err := a.replaceLabel(ctx, l); err != nil {
+		if err := a.changeLabel(ctx, func(now *label) { now.Key, now.Former = next, l.Key }); err != nil {
 			return 0, err
 		}
 	}
 	// A survey reads the objects that are dated later than those which name them, so this is the order of their first writing.
 	folders := []string{pagesFolder, sumsFolder, logFolder, pointFolder, stateFolder, manualFolder, periodicFolder, probeFolder}
-	names, sizes := []string{proofName}, map[string]int64{}
+	names, sizes := []string{proofName, handoverName}, map[string]int64{}
 	var done, total int64
 	for _, folder := range folders {
 		for o, err := range a.objects(ctx, folder, "") {
@@ -54,8 +53,8 @@ func (a *Archive) Rekey(ctx context.Context, progress func(done, total int64)) (
 		progress(done, total)
 		return nil
 	})
-	if l.Former = ""; err == nil {
-		err = a.replaceLabel(ctx, l)
+	if err == nil {
+		err = a.changeLabel(ctx, func(now *label) { now.Former = "" })
 	}
 	return rewritten, err
 }
@@ -74,13 +73,4 @@ func (a *Archive) rekeyObject(ctx context.Context, name, key string) (wrote bool
 		_, err = a.write(ctx, name, append([]byte(magic), body...))
 	}
 	return err == nil, err
-}
-
-func (a *Archive) replaceLabel(ctx context.Context, l label) error {
-	return a.retry(ctx, func() error {
-		if err := a.checkLabel(ctx); err != nil {
-			return err
-		}
-		return a.store.Put(ctx, labelName, l.encode())
-	})
 }

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,9 +101,9 @@ func TestRekey(t *testing.T) {
 			t.Fatalf("Open: %v, want %s", err, want)
 		}
 	}
-	for _, folder := range []string{pagesFolder, logFolder, stateFolder, manualFolder} {
+	for left := []string{pagesFolder, logFolder, stateFolder, manualFolder}; len(left) > 0; left = left[1:] {
 		killed := must(Open(ctx, dir, withBeforePut(withKey(next+"\n"+former), func(name string) error {
-			return map[bool]error{true: fs.ErrClosed}[strings.HasPrefix(name, folder)]
+			return map[bool]error{true: fs.ErrClosed}[slices.Contains(left, filepath.Dir(name)+"/")]
 		})))
 		if _, err := killed.Rekey(ctx, quiet); !errors.Is(err, fs.ErrClosed) {
 			t.Fatalf("Rekey: %v", err)

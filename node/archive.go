@@ -44,7 +44,7 @@ func (n *Node) openArchiver() error {
 	n.longRequests = make(chan struct{}, longRequestsMax)
 	n.archiver = archiver.New(archiver.Config{
 		Cluster: n.cluster, Machine: n.store, Log: n.raftLog, Catalog: n.sessions.First.Catalogs.Newest,
-		Change: n.sessions.First.Change, Now: n.config.Now, MemoryFile: filepath.Join(n.config.DataDir, archiveFile), Key: n.config.key,
+		Change: n.sessions.First.Change, Yield: n.yield, Now: n.config.Now, MemoryFile: filepath.Join(n.config.DataDir, archiveFile), Key: n.config.key,
 		Name: n.name(), Release: Version, Options: n.archiveOptions(), Job: n.scratchJob("verify"), Logger: n.log,
 	})
 	return os.RemoveAll(filepath.Join(n.config.DataDir, scratchDir))

@@ -43,6 +43,8 @@ type Config struct {
 	Locale string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
 	Archive string
+	// StandbyOf, if not "", makes the node a standby that follows the archive at this location.
+	StandbyOf string
 	// RestoreFrom, if not "", is an archive of which the founder of BootstrapExpect makes its cluster, as of RestoreAt unless that is zero.
 	RestoreFrom string
 	RestoreAt   time.Time
@@ -162,6 +164,8 @@ func (c *Config) check() error {
 		return errors.New("--bootstrap-expect takes the number of nodes, and needs the peer addresses of all of them with --join")
 	}
 	switch {
+	case c.StandbyOf != "" && (len(c.Join) > 0 || c.Witness || c.NonVoter || c.Archive != ""):
+		return errors.New("a standby is in no cluster: --standby-of goes with none of --join, --witness, --non-voter and --archive")
 	case c.RestoreFrom == "" && !c.RestoreAt.IsZero():
 		return errors.New("--restore-at needs --restore-from")
 	case c.RestoreFrom != "" && c.BootstrapExpect == 0:
@@ -191,7 +195,7 @@ func (c *Config) check() error {
 func (c *Config) checkFounder() error {
 	const remedy = "give the peer address of a member with --join"
 	switch {
-	case len(c.Join) > 0:
+	case len(c.Join) > 0, c.StandbyOf != "" && (c.Token == "" || trust.IsFoundingToken(c.Token)):
 	case c.Witness:
 		return errors.New("a witness cannot begin a cluster: " + remedy)
 	case c.NonVoter:

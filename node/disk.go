@@ -1,6 +1,10 @@
 package node
 
-import "polyreme/service/diskspace"
+import (
+	"context"
+
+	"polyreme/service/diskspace"
+)
 
 // disk measures the disk of the data directory. Where that fails nothing is refused, and the next write tells why.
 func (n *Node) disk() diskspace.Disk {
@@ -26,6 +30,9 @@ func (n *Node) warnings() (all []string) {
 	}
 	if n.serves.Load() && n.archiver != nil {
 		all = append(all, n.archiver.Warnings()...)
+		if n.demotable.demoted(context.Background()) {
+			all = append(all, errDemoted.Message)
+		}
 	}
 	if n.serves.Load() && !n.config.Witness {
 		all = append(all, n.sessions.SlotWarnings(n.sessions.First.Open)...)

@@ -42,6 +42,7 @@ const (
 //	POST /cluster/leave                {"node": ID|NAME}
 //	POST /cluster/transfer-leader      {"node": ID|NAME}
 //	POST /cluster/unpin-leader         the leader may follow the writers again
+//	POST /cluster/demote[?undo]        stops all writes for a standby (demote.go)
 //	POST /backup/pages                 all databases (backup.go)
 //	POST /backup/archived              answers when the archive has all that was acknowledged
 //	POST /backup/restore-database      a DatabaseRequest (archive.go)
@@ -65,6 +66,7 @@ func (n *Node) handler() http.Handler {
 	if n.config.Witness {
 		mux.HandleFunc("POST /backup/", func(w http.ResponseWriter, _ *http.Request) { fail(w, http.StatusConflict, errWitness) })
 	} else {
+		mux.HandleFunc("POST /cluster/demote", n.postDemote)
 		mux.HandleFunc("POST /backup/pages", n.long(n.sendPages))
 		mux.HandleFunc("POST /backup/archived", n.postArchived)
 		mux.HandleFunc("POST /backup/restore-database", n.long(n.restoreDatabase))
@@ -111,6 +113,7 @@ func (n *Node) readyz(w http.ResponseWriter, r *http.Request) {
 type Status struct {
 	cluster.Status
 	Archive archiver.Status `json:"archive,omitzero"`
+	Standby *StandbyStatus  `json:"standby,omitempty"` // is all that a standby says
 }
 
 func (n *Node) status(w http.ResponseWriter, r *http.Request) {

@@ -38,8 +38,9 @@ type identity struct {
 	// Forming is set until a node of --bootstrap-expect knows its cluster (form.go).
 	Forming *forming `json:"forming,omitempty"`
 	// Founding is set while the databases of another cluster are made those of this node's own (found.go).
-	Founding bool    `json:"founding,omitempty"`
-	Repair   *repair `json:"repair,omitempty"` // nil: it never was damaged
+	Founding bool       `json:"founding,omitempty"`
+	Standby  *following `json:"standby,omitempty"` // nil unless the node follows an archive (standby.go)
+	Repair   *repair    `json:"repair,omitempty"`  // nil: it never was damaged
 	// Checksum is the CRC-32C of the identity without it, as JSON; "" from an earlier
 	// release.
 	Checksum string `json:"checksum,omitempty"`

@@ -66,6 +66,7 @@ type Node struct {
 	sessions  *session.Manager               // nil on a witness
 	catalogs  atomic.Pointer[plans.Catalogs] // of the first database; raft runs before they are there
 	keeper    *trust.Keeper                  // nil without TLS
+	demotable *demotable                     // is the cluster for its databases; nil on a witness
 	gate      *login.Gate
 	serves    atomic.Bool
 	sql       *pgwire.Server
@@ -101,6 +102,9 @@ type end struct {
 
 // Run runs a node until ctx ends, which drains it, or until it fails.
 func Run(ctx context.Context, config Config) error {
+	if config.StandbyOf != "" {
+		return runStandby(ctx, config)
+	}
 	if err := leaveFormat1(ctx, config); err != nil || ctx.Err() != nil {
 		return err
 	}
@@ -262,6 +266,8 @@ func (n *Node) firstIdentity() (id *identity, err error) {
 	}
 	id = newIdentity(n.config.Join)
 	switch id.Witness = n.config.Witness; {
+	case n.config.StandbyOf != "":
+		id.Cluster, id.Standby = "", &following{}
 	case n.config.BootstrapExpect > 0 && (n.config.NonVoter || id.Witness):
 		id.Forming = &forming{}
 	case n.config.BootstrapExpect > 0:
@@ -338,18 +344,22 @@ func (n *Node) openData() error {
 	if err != nil {
 		return err
 	}
-	n.store, err = databases.OpenWithin(func() sqlfsm.Config {
-		return sqlfsm.Config{
-			Dir: dir, Key: n.config.key, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
-			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load, DiskIsShort: n.diskIsShort,
-			OnUnforeseen: func() { n.applyErrors.Add(1) },
-		}
-	}, n.spareFiles)
-	if err != nil {
+	if n.store, err = n.openMachine(); err != nil {
 		return err
 	}
 	n.snapshots.Serve(n.store.OpenImage)
 	return n.openLog(n.store.AppliedIndex(), n.store.First().AppliedIndex())
+}
+
+// openMachine opens the databases.
+func (n *Node) openMachine() (*databases.Machine, error) {
+	return databases.OpenWithin(func() sqlfsm.Config {
+		return sqlfsm.Config{
+			Dir: n.config.DataDir, Key: n.config.key, Logger: n.log, OnFatal: n.fatal, Knows: n.config.Knows, Readers: n.clients, Forgetful: n.config.Forgetful,
+			Register: builtin.Register, Settings: replay.Settings, LoadSchema: new(replay.Schema).Load, DiskIsShort: n.diskIsShort,
+			OnUnforeseen: func() { n.applyErrors.Add(1) },
+		}
+	}, n.spareFiles)
 }
 
 // openLog opens the log, and checks that it fits databases of which all have its entries up to one index, and the first up to another.
@@ -421,9 +431,14 @@ func (n *Node) genesis() *raftlog.Entry {
 func (n *Node) openServers() error {
 	config := pgwire.Config{Admit: refuseClient, Fault: n.fault, Logger: n.log, ConnectionsMax: n.clients, StrangersMax: strangersMax}
 	if !n.config.Witness {
+		n.demotable = &demotable{Node: n.cluster, node: n}
+		n.cluster.Handle(quietMethod, n.demotable.answerQuiet)
 		n.sessions = session.NewManager(session.Config{
-			Databases: database.Open(database.Config{Cluster: n.cluster, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID}),
-			Gate:      n.gate, Release: Version, Log: logFacts{n},
+			Databases: database.Open(database.Config{
+				Cluster: n.demotable, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID,
+				ReadOnly: func() bool { return n.demotable.demoted(context.Background()) },
+			}),
+			Gate: n.gate, Release: Version, Log: logFacts{n},
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
 		n.catalogs.Store(n.sessions.First.Catalogs)
@@ -638,6 +653,8 @@ func (n *Node) close() error {
 	var errs []error
 	if n.http != nil {
 		errs = append(errs, n.http.Close())
+	}
+	if n.console != nil {
 		n.console.Close()
 	}
 	for _, l := range []net.Listener{n.ports.sql, n.ports.http, n.ports.socket} {

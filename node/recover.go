@@ -60,6 +60,9 @@ func openStopped(config Config) (*stoppedNode, error) {
 		return nil, err
 	}
 	n := &stoppedNode{lock: lock}
+	if id.Standby != nil {
+		return nil, errors.Join(errors.New("this node is a standby, and has no log"), n.close())
+	}
 	meta, err := sqlfsm.Inspect(filepath.Join(dir, sqlfsm.FileName), config.key)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, errors.Join(err, n.close())

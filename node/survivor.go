@@ -29,6 +29,9 @@ func NewCluster(ctx context.Context, config Config, digest string, out io.Writer
 	if id.Witness {
 		return fmt.Errorf("%w: run this command on another one", errWitness)
 	}
+	if id.Standby != nil {
+		return errors.New("this node is a standby: run polyreme promote")
+	}
 	if id.Founding { // it was confirmed, and cut short
 		return tellFounded(out, dir, id.finishFounding(dir, config.key))
 	}

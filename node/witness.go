@@ -16,9 +16,13 @@ import (
 
 var errWitness = errors.New("this node is a witness, and has no database")
 
-// checkKind refuses to start a witness on the directory of a node with data, and the other way round.
+// checkKind refuses to start a witness or a standby on the directory of another kind of node, and the other way round.
 func (n *Node) checkKind() error {
 	switch dir := n.config.DataDir; {
+	case n.identity.Standby != nil && n.config.StandbyOf == "":
+		return fmt.Errorf("%s belongs to a standby: give --standby-of, or run polyreme promote first", dir)
+	case n.identity.Standby == nil && n.config.StandbyOf != "":
+		return fmt.Errorf("%s belongs to the node of a cluster: leave --standby-of out, or give a standby an empty directory", dir)
 	case n.identity.Witness && !n.config.Witness:
 		return fmt.Errorf("%s belongs to a witness: give --witness, or let it leave, and join again with an empty directory", dir)
 	case n.config.Witness && !n.identity.Witness:

@@ -33,6 +33,8 @@ type Config struct {
 	Release string // of this node
 	// Log tells of this node's log, and of the archive. It is nil where there is none on disk.
 	Log LogFacts
+	// Standby tells that the node follows an archive. Its sessions begin read-only, and say so to their clients.
+	Standby bool
 }
 
 // Manager makes the sessions of one node and holds what they share.
@@ -124,6 +126,9 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 	if err != nil {
 		db.Release()
 		return nil, err
+	}
+	if m.config.Standby {
+		state = state.Override("default_transaction_read_only", "on").Override("in_hot_standby", "on")
 	}
 	s := &Session{
 		manager: m, db: db, datid: cat.Current().OID, start: start, began: time.Now(), listener: db.Listeners.Listener(start.Wake),

@@ -45,5 +45,6 @@ func endArchive(conn *sqlite.Conn) error {
 	if has, err := conn.HasTable("polyreme_setting"); !has {
 		return err
 	}
-	return runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1", types.TextValue(settings.Archive+"=*"))
+	return runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1 OR setting GLOB ?2",
+		types.TextValue(settings.Archive+"=*"), types.TextValue(settings.ArchiveCopy+"=*"))
 }

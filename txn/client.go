@@ -56,7 +56,7 @@ type Node struct {
 	Store  *sqlfsm.Store
 	Locks  *locks.Client
 	Now    func() time.Time
-	Leads  func() bool // tells whether this node leads the cluster
+	Leads  func() bool // tells whether this node leads a cluster that takes writes
 	Logger *slog.Logger
 	// AwaitFollowers waits for the other nodes to have applied the log up to an index, but for those that are down or far behind.
 	AwaitFollowers func(context.Context, raftlog.Index)

@@ -24,6 +24,7 @@ Usage:
   polyreme cluster restart --command CMD [--timeout DURATION] [--http-addr ADDR]
   polyreme cluster join --to PEER_ADDR  [--http-addr ADDR]
   polyreme cluster leave                [--node ID|NAME] [--http-addr ADDR]
+  polyreme cluster demote               [--undo] [--http-addr ADDR]
   polyreme cluster transfer-leader      [--node ID|NAME] [--http-addr ADDR]
 
 With TLS, where the commands above need --data DIR as well:
@@ -41,7 +42,8 @@ type actions map[string]func(context.Context, []string, io.Writer) error
 
 func clusterActions() actions {
 	return actions{
-		"status": clusterStatus, "wait": clusterWait, "restart": clusterRestart, "join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
+		"status": clusterStatus, "wait": clusterWait, "restart": clusterRestart, "demote": clusterDemote,
+		"join": clusterJoin, "leave": clusterLeave, "transfer-leader": clusterTransfer,
 		"token": clusterToken, "certificate": clusterCertificate, "rotate-ca": clusterRotate,
 	}
 }
@@ -90,6 +92,9 @@ func clusterStatus(ctx context.Context, args []string, out io.Writer) error {
 	var s node.Status
 	if err := json.Unmarshal(body, &s); err != nil {
 		return fmt.Errorf("answer of %s not understood: %w", *addr, err)
+	}
+	if s.Standby != nil {
+		return printStandby(out, s.Standby)
 	}
 	err = printStatus(out, s.Status)
 	if a := s.Archive; a.Location != "" {

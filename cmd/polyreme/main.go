@@ -30,6 +30,7 @@ func commands() []command {
 		{"cluster", "show and change the members of a cluster", runCluster},
 		{"backup", "make, list and verify backups, and look into the archived log", runBackup},
 		{"restore", "make a new cluster, or a database in a running one, from an archive", runRestore},
+		{"promote", "make a cluster of a standby", runPromote},
 		{"recover", "go on after the loss of the majority, or past an entry that crashes every node", runRecover},
 		{"encryption", "make and change the master key of encrypted data directories", runEncryption},
 		{"import", "copy a SQLite file into a database", runImport},

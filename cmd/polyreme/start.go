@@ -86,6 +86,7 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 		return err
 	})
 	flags.StringVar(&config.Archive, "archive", "", "directory or s3://BUCKET/PATH for the continuous archive: it becomes the setting polyreme.archive, unless the cluster has one")
+	flags.StringVar(&config.StandbyOf, "standby-of", "", "be a standby: follow this archive, and serve reads")
 	flags.StringVar(&config.RestoreFrom, "restore-from", "", "with --bootstrap-expect: an archive from which a cluster that does not exist yet gets its data; without effect later")
 	timeFlag(flags, &config.RestoreAt, "restore-at", "the moment for --restore-from (default: the newest)")
 	config.S3Role = roleFlags(flags)

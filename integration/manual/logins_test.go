@@ -64,11 +64,13 @@ func awaitPort(t *testing.T, addr string) {
 	})
 }
 
+const listenOnLoopback = `printf 'sql-addr = 127.0.0.1:5432\npeer-addr = 127.0.0.1:7432\nhttp-addr = 127.0.0.1:8432\n' >> /etc/polyreme/polyreme.conf`
+
 // startAlone makes a cluster of the first machine, which has some further lines in its configuration.
 func startAlone(s *site, lines string) *operator {
 	o := &operator{site: s, n1: s.machines[0]}
-	o.n1.mustRun(`echo POLYREME_PASSWORD=THE_PASSWORD >> /etc/polyreme/environment
-		printf 'sql-addr = 127.0.0.1:5432\npeer-addr = 127.0.0.1:7432\nhttp-addr = 127.0.0.1:8432\n` + lines + `' >> /etc/polyreme/polyreme.conf
+	o.n1.mustRun(listenOnLoopback + `; echo POLYREME_PASSWORD=THE_PASSWORD >> /etc/polyreme/environment
+		printf '` + lines + `' >> /etc/polyreme/polyreme.conf
 		systemctl start polyreme`)
 	return o
 }

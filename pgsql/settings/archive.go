@@ -76,6 +76,19 @@ const (
 	retentionRecord = "archive retention" // the retention that has passed checkRetention
 )
 
+// demotionRecord has the id of a cluster that takes no writes. A standby copies the record, and has another id once it is promoted.
+const demotionRecord = "demoted cluster"
+
+// IsDemoted tells whether a list of name=value says that of a cluster.
+func IsDemoted(list []string, cluster string) bool {
+	return cluster != "" && valueIn(list, demotionRecord) == cluster
+}
+
+// WithDemotion returns a list that says so, or does not.
+func WithDemotion(list []string, cluster string, demoted bool) []string {
+	return withValue(list, demotionRecord, map[bool]string{true: cluster}[demoted])
+}
+
 // NewArchive is the id of an archive whose location has been set, and which no node has begun yet.
 const NewArchive = "new"
 

@@ -79,6 +79,8 @@ type Config struct {
 	Catalog func(context.Context) (*catalog.Catalog, error) // the newest of the first database
 	// Change has the log take a change of what the databases share.
 	Change func(context.Context, func(*catalog.Shared) (changed bool)) error
+	// Yield stops the writes of the cluster, because a standby has taken its place. It has that confirmed first.
+	Yield func(ctx context.Context, confirm func(context.Context) (bool, error)) error
 	// Now is the node's time of day, by which moments expire; nil is time.Now.
 	Now func() time.Time
 

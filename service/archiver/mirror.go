@@ -70,6 +70,7 @@ func (w *worker) mirrorTo(ctx context.Context, a *archive.Archive, location stri
 		if p.copy != location {
 			return nil
 		}
+		w.heed(ctx, copied)
 		if now := [2]raftlog.Index{s.Shipped, s.State.Index}; now != seen || time.Since(passed) > mirrorPeriod {
 			seen, passed, err = now, time.Now(), m.Pass(ctx)
 			w.report.update(func(s *Status) { s.Copy.Newest = m.Newest() })

@@ -180,7 +180,7 @@ func (s *shipper) add(c raftlog.Command) error {
 		if isPoint {
 			s.points = append(s.points, archive.Point{Name: name, Position: at, Place: i + 1})
 		}
-		if isPoint || isDue(s.entry.Control()) {
+		if isPoint || isDue(&s.entry) {
 			if s.due = c.Index; s.waiting.IsZero() {
 				s.waiting = s.current
 			}
@@ -195,10 +195,13 @@ func (s *shipper) add(c raftlog.Command) error {
 	return nil
 }
 
-// isDue tells whether an entry with a control command, or none, is worth a request. What the nodes do to keep their sessions and
+// isDue tells whether an entry is worth a request. What the nodes do to keep their sessions and
 // to compare their data goes with the next one that is.
-func isDue(control raftlog.OpKind) bool {
-	return control == 0 || control == raftlog.OpFinishPrepared || control == raftlog.OpRaiseVersion || control == raftlog.OpLoad
+func isDue(e *raftlog.Entry) bool { return IsWrite(e) || e.Control() == raftlog.OpRaiseVersion }
+
+// IsWrite tells whether an entry may change what clients read.
+func IsWrite(e *raftlog.Entry) bool {
+	return slices.Contains([]raftlog.OpKind{0, raftlog.OpFinishPrepared, raftlog.OpLoad}, e.Control())
 }
 
 // write writes the next segment. Its restore points go first, so that the next worker does not have to look for them.

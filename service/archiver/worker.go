@@ -84,6 +84,7 @@ func (w *worker) work(ctx context.Context) error {
 	running.Go(func() { w.merge(ctx, a) })
 	running.Go(func() { w.mirror(ctx, a) })
 	for tick := time.NewTicker(shipPeriod); ctx.Err() == nil; {
+		w.heed(ctx, a)
 		w.report.tell(ctx, logJob, log.ship(ctx, 0))
 		select {
 		case <-tick.C:

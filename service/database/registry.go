@@ -25,6 +25,7 @@ type Config struct {
 	ClusterID func() string
 	Name      string                // of the node, for messages
 	Disk      func() diskspace.Disk // measures its disk; nil where that has no limit
+	ReadOnly  func() bool           // tells that the cluster takes no writes, so that background work rests; nil for never
 }
 
 // Registry has those of a node. Its methods may be called from any goroutine.

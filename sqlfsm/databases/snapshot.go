@@ -71,3 +71,18 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 	}
 	return m.stop(m.load())
 }
+
+// Harden makes all files durable where there is no raft to ask for a snapshot.
+func (m *Machine) Harden() error {
+	state, err := m.Snapshot()
+	if err != nil {
+		return err
+	}
+	defer state.Release()
+	return state.Persist(unrecorded{})
+}
+
+// unrecorded is the sink of a snapshot of which nobody keeps a record.
+type unrecorded struct{ raft.SnapshotSink }
+
+func (unrecorded) Live(uint64) {}
