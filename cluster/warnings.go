@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,6 +46,11 @@ func (n *Node) Warnings() []string {
 	}
 	return nil
 }
+
+const outageBegins = "no new connection to node "
+
+// IsOutage tells whether a warning is that of a member to which a node cannot connect.
+func IsOutage(warning string) bool { return strings.HasPrefix(warning, outageBegins) }
 
 // Unreachable returns the number of members to which this node cannot open a new connection.
 func (n *Node) Unreachable() int { return int(n.warnings.unreachable.Load()) }
@@ -100,7 +106,7 @@ func (w *warnings) connect(ctx context.Context) {
 			}
 			o := w.outages[s.ID]
 			if o.failures++; o.failures == 1 {
-				o.warning = fmt.Sprintf("no new connection to node %s can be opened, and an election may need one: %v", n.called(string(s.ID)), err)
+				o.warning = fmt.Sprintf(outageBegins+"%s can be opened, and an election may need one: %v", n.called(string(s.ID)), err)
 			}
 			mu.Lock()
 			defer mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"polyreme/archive"
 	"polyreme/cluster"
+	"polyreme/pgsql/settings"
 	"polyreme/service/archiver"
 )
 
@@ -27,11 +28,7 @@ func examineArchive(s *Status) (all []Finding) {
 		return []Finding{{"backup", Warning, "there is no continuous archive", "ALTER SYSTEM SET polyreme.archive = 's3://BUCKET/PATH', or a directory that all nodes share."}}
 	}
 	for _, p := range a.Problems {
-		level := Warning
-		if p.Failure {
-			level = Failure
-		}
-		all = append(all, Finding{"backup", level, p.Text, p.Remedy})
+		all = append(all, Finding{"backup", levelOf(p), p.Text, p.Remedy})
 	}
 	if a.Failing() || a.State.Index == 0 {
 		return all
@@ -39,6 +36,13 @@ func examineArchive(s *Status) (all []Finding) {
 	text := fmt.Sprintf("the archive can restore up to %s, and its newest base backup is of %s", archive.FormatTime(a.Newest.Time), archive.FormatTime(a.State.Time))
 	return append(all, finding("backup", a.Newest.Time.Sub(a.State.Time) > stateAgeMax, Warning, text,
 		"A restore has much of the log to apply. See the log of "+a.Node+" for why no base backup is written."))
+}
+
+func levelOf(p archiver.Problem) Level {
+	if p.Failure {
+		return Failure
+	}
+	return Warning
 }
 
 // isArchiveProblem reports whether a node's warning is one that examineArchive has, too. All nodes have the same of these.
@@ -84,5 +88,12 @@ func (n consoleNode) Archive(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(o)
+	cat, err := n.sessions.First.Catalogs.Newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(struct {
+		archive.Overview
+		Retention float64 `json:"retention_seconds"`
+	}{o, settings.Seconds(settings.ArchiveRetention, cat.Setting).Seconds()})
 }

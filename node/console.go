@@ -75,21 +75,23 @@ func (n consoleNode) MayMonitor(ctx context.Context, user string) bool {
 // overview is the first page.
 type overview struct {
 	Status
+	past
 	Findings []Finding         `json:"findings"`
 	Reports  map[string]report `json:"reports"` // by the ids of the nodes that answer
 }
 
 // report is what a node tells the console of another.
 type report struct {
-	DiskFree    int64   `json:"disk_free"`
-	DiskTotal   int64   `json:"disk_total"`
-	Connections int     `json:"connections"`
-	Points      []Point `json:"points"`
+	DiskFree    int64    `json:"disk_free"`
+	DiskTotal   int64    `json:"disk_total"`
+	Connections int      `json:"connections"`
+	PIDs        []uint32 `json:"pids"` // of these connections
+	Points      []Point  `json:"points"`
 }
 
 func (n *Node) report(seconds int64) report {
 	disk := n.disk()
-	return report{disk.Free, disk.Total, n.sql.Connections(), n.history.points(min(seconds, int64(historyTime.Seconds())))}
+	return report{disk.Free, disk.Total, n.sql.Connections(), n.sql.PIDs(), n.history.pointsOf(n.identity.ID, seconds)}
 }
 
 func (n *Node) serveReport(_ context.Context, payload []byte) ([]byte, error) {
@@ -103,25 +105,32 @@ func (n *Node) serveReport(_ context.Context, payload []byte) ([]byte, error) {
 const reportLimit = time.Second
 
 func (n consoleNode) Overview(ctx context.Context, seconds int64) ([]byte, error) {
-	o := overview{Status: n.statusNow(ctx), Reports: map[string]report{n.identity.ID: n.report(seconds)}}
-	o.Findings = examineCluster(&o.Status, n.access())
+	o := overview{Status: n.statusNow(ctx), past: n.history.last(seconds)}
+	o.Findings, o.Reports = bannersOf(o.Status, n.access()), n.reportsOfOthers(ctx, o.Status, func(string) int64 { return 0 })
+	o.Reports[n.identity.ID] = n.report(0)
+	return json.Marshal(o)
+}
+
+// reportsOfOthers asks the other nodes that answer for their reports, each with the points of some seconds. It returns them by their ids.
+func (n *Node) reportsOfOthers(ctx context.Context, s Status, seconds func(id string) int64) map[string]report {
 	ctx, done := context.WithTimeout(ctx, reportLimit)
 	defer done()
+	reports := map[string]report{}
 	var turn sync.Mutex
 	var calls sync.WaitGroup
-	for _, other := range o.Nodes {
+	for _, other := range s.Nodes {
 		if other.Error != "" || other.ID == n.identity.ID {
 			continue
 		}
 		calls.Go(func() {
 			var r report
-			if reply, err := n.cluster.Call(ctx, other.ID, reportMethod, strconv.AppendInt(nil, seconds, 10)); err == nil && json.Unmarshal(reply, &r) == nil {
+			if reply, err := n.cluster.Call(ctx, other.ID, reportMethod, strconv.AppendInt(nil, seconds(other.ID), 10)); err == nil && json.Unmarshal(reply, &r) == nil {
 				turn.Lock()
 				defer turn.Unlock()
-				o.Reports[other.ID] = r
+				reports[other.ID] = r
 			}
 		})
 	}
 	calls.Wait()
-	return json.Marshal(o)
+	return reports
 }

@@ -72,7 +72,7 @@ func (d *demotable) letThrough(ctx context.Context, e *raftlog.Entry, propose fu
 
 // refuseEntry answers for an entry that is never sent to the log.
 func refuseEntry(why *pgerr.Error) (raftlog.Result, raftlog.Index, error) {
-	return raftlog.Result{Status: raftlog.Fenced, Err: new(*why)}, 0, nil
+	return raftlog.Result{}, 0, new(*why)
 }
 
 func (d *demotable) answerQuiet(ctx context.Context, _ []byte) ([]byte, error) {

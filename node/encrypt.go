@@ -128,7 +128,7 @@ func (c *Config) encrypt(k *dataKey) error {
 }
 
 // smallSecrets are the files that atrest.Key.WriteFile writes.
-var smallSecrets = []string{trust.SecretFile, archiveFile}
+var smallSecrets = []string{trust.SecretFile, archiveFile, historyFile}
 
 // layoutOf tells whether the file of a name has the pages of a database or their checksums, and in which layout.
 func layoutOf(name string) (_ atrest.Layout, hasPages bool) {

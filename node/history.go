@@ -1,107 +1,198 @@
 package node
 
 import (
+	"cmp"
 	"context"
-	"strings"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"slices"
 	"sync"
 	"time"
-
-	"polyreme/service/cumulative"
 )
+
+// The history that the console shows
+//
+// Each node keeps the figures of all nodes, and what it has seen happen in the cluster. So the past of a node outlives that node.
+// A file has all of it for the next start.
 
 const (
+	historyFile = "history.json"
+
 	samplePeriod = 10 * time.Second
+	savePeriod   = time.Minute
+	// Points that are older than fineTime are merged into one for each coarsePeriod, and those older than historyTime are dropped.
+	fineTime     = time.Hour
+	coarsePeriod = 5 * time.Minute
 	historyTime  = 24 * time.Hour
-	pointsMax    = 180 // of a graph
+	eventsMax    = 200
 )
 
-// history has the traffic of the node's last day, for the graphs of the console.
+// history may be used from any goroutine.
 type history struct {
-	mu      sync.Mutex // guards samples
-	samples []sample   // the oldest first
+	mu   sync.Mutex // guards kept
+	kept past
 }
 
-// sample has counts since the start of the node. They may wrap round: only their differences are used.
-type sample struct {
-	at                int64 // seconds since 1970
-	errors, conflicts uint32
-	took              [cumulative.Buckets]uint32
+// past is the content of historyFile, and a part of the console's first page.
+type past struct {
+	Lines  []line  `json:"lines"`  // by their names
+	Events []event `json:"events"` // the oldest first
 }
 
-// Point is the traffic of a node over some time, per second.
-type Point struct {
-	At         int64   `json:"at"` // when that ended
-	Statements float64 `json:"statements"`
-	Errors     float64 `json:"errors"`
-	Conflicts  float64 `json:"conflicts"`  // serialization failures and deadlocks
-	Latency    float64 `json:"latency_ms"` // that 99 % of the statements stay under
+// line is the points of one node, the oldest first.
+type line struct {
+	ID     string  `json:"id"`
+	Name   string  `json:"name"`
+	Points []Point `json:"points"`
 }
 
-// keep takes samples until ctx ends.
-func (h *history) keep(ctx context.Context, t *cumulative.Traffic) {
+// add appends those points of a node that are new, and lets the old ones of all nodes age.
+func (h *history) add(id, name string, points []Point) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	lines, now := h.kept.Lines, time.Now()
+	if !slices.ContainsFunc(lines, func(l line) bool { return l.ID == id }) {
+		lines = append(lines, line{ID: id})
+	}
+	for i := range lines {
+		l := &lines[i]
+		if l.ID == id {
+			l.Name = name
+			for _, p := range points {
+				if len(l.Points) == 0 || p.At > l.Points[len(l.Points)-1].At {
+					l.Points = append(l.Points, p)
+				}
+			}
+		}
+		l.Points = aged(l.Points, now)
+	}
+	h.kept.Lines = slices.DeleteFunc(lines, func(l line) bool { return len(l.Points) == 0 })
+	slices.SortStableFunc(h.kept.Lines, func(a, b line) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// aged merges and drops points in place. It also drops those that a wrong clock has dated far ahead, which would keep all later ones out.
+func aged(points []Point, now time.Time) []Point {
+	kept, coarse, fineFrom := points[:0], int64(coarsePeriod.Seconds()), now.Add(-fineTime).Truncate(coarsePeriod).Unix()
+	for len(points) > 0 {
+		p, count := points[0], 1
+		if p.At < fineFrom {
+			for count < len(points) && points[count].At/coarse == p.At/coarse {
+				count++
+			}
+			p = merged(points[:count], p.At/coarse*coarse)
+		}
+		if points = points[count:]; p.At > now.Add(-historyTime).Unix() && p.At < now.Add(coarsePeriod).Unix() {
+			kept = append(kept, p)
+		}
+	}
+	return kept
+}
+
+func (h *history) note(events ...event) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	all := append(h.kept.Events, events...)
+	h.kept.Events = all[max(0, len(all)-eventsMax):]
+}
+
+// last returns a copy of all events, and of the points of the last seconds.
+func (h *history) last(seconds int64) past {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	p, since := past{Lines: []line{}, Events: append([]event{}, h.kept.Events...)}, time.Now().Unix()-seconds
+	for _, l := range h.kept.Lines {
+		if from := slices.IndexFunc(l.Points, func(p Point) bool { return p.At > since }); from >= 0 {
+			p.Lines = append(p.Lines, line{l.ID, l.Name, slices.Clone(l.Points[from:])})
+		}
+	}
+	return p
+}
+
+// pointsOf returns the points of one node in the last seconds.
+func (h *history) pointsOf(id string, seconds int64) []Point {
+	for _, l := range h.last(seconds).Lines {
+		if l.ID == id {
+			return l.Points
+		}
+	}
+	return nil
+}
+
+// lacks returns for how many seconds it has no point of a node.
+func (h *history) lacks(id string) int64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, l := range h.kept.Lines {
+		if l.ID == id {
+			return max(time.Now().Unix()-l.Points[len(l.Points)-1].At, 0)
+		}
+	}
+	return int64(historyTime.Seconds())
+}
+
+// keepHistory takes samples until ctx ends.
+func (n *Node) keepHistory(ctx context.Context) {
+	n.loadHistory()
+	defer n.saveHistory()
+	n.history.note(event{time.Now(), Fine, n.name() + " has started, with release " + Version})
+	var seen *Status
 	ticker := time.NewTicker(samplePeriod)
 	defer ticker.Stop()
-	for {
-		s := sampleOf(t)
-		h.mu.Lock()
-		if h.samples = append(h.samples, s); len(h.samples) > int(historyTime/samplePeriod)+1 {
-			h.samples = h.samples[1:]
-		}
-		h.mu.Unlock()
+	for before, saved := n.sample(), time.Now(); ; {
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
 			return
 		}
+		now := n.sample()
+		n.history.add(n.identity.ID, n.name(), []Point{now.since(&before)})
+		before = now
+		status := n.statusNow(ctx)
+		reports := n.reportsOfOthers(ctx, status, n.history.lacks)
+		if ctx.Err() != nil { // No other node seems to answer then.
+			return
+		}
+		for _, other := range status.Nodes {
+			if r, answers := reports[other.ID]; answers {
+				n.history.add(other.ID, other.Name, r.Points)
+			}
+		}
+		if seen != nil {
+			n.history.note(eventsBetween(seen, &status)...)
+		}
+		if seen = &status; time.Since(saved) >= savePeriod {
+			saved = time.Now()
+			n.saveHistory()
+		}
 	}
 }
 
-func sampleOf(t *cumulative.Traffic) sample {
-	s := sample{at: time.Now().Unix()}
-	for _, h := range []*cumulative.Histogram{&t.Reads, &t.Writes, &t.Others} {
-		buckets, _ := h.Read()
-		for i, n := range buckets {
-			s.took[i] += uint32(n)
-		}
+func (n *Node) loadHistory() {
+	var saved past
+	data, err := n.config.key.ReadFile(filepath.Join(n.config.DataDir, historyFile))
+	if err == nil {
+		err = json.Unmarshal(data, &saved)
 	}
-	for code, n := range t.Errors() {
-		if s.errors += uint32(n); strings.HasPrefix(code, "40") {
-			s.conflicts += uint32(n)
-		}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		n.log.Warn("the history of the console cannot be read, and begins anew", "err", err)
+		return
 	}
-	return s
+	for _, l := range saved.Lines {
+		n.history.add(l.ID, l.Name, l.Points)
+	}
+	n.history.note(saved.Events...)
 }
 
-// points returns those of the last seconds. All nodes end theirs at the same multiples of a step.
-func (h *history) points(seconds int64) (points []Point) {
-	step, since := max(seconds/pointsMax, int64(samplePeriod.Seconds())), time.Now().Unix()-seconds
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	from := 0
-	for i, s := range h.samples {
-		switch last := i == len(h.samples)-1; {
-		case s.at <= since:
-			from = i
-		case s.at > h.samples[from].at && (last || h.samples[i+1].at/step != s.at/step):
-			points, from = append(points, s.since(&h.samples[from], s.at/step*step)), i
-		}
+// saveHistory leaves a disk alone that is short of space.
+func (n *Node) saveHistory() {
+	data, err := json.Marshal(n.history.last(int64(historyTime.Seconds())))
+	path := filepath.Join(n.config.DataDir, historyFile)
+	if err == nil && !n.diskIsShort() {
+		err = errors.Join(removeTemporaries(path), n.config.key.WriteFile(path, data))
 	}
-	return points
-}
-
-func (s *sample) since(before *sample, at int64) Point {
-	seconds := float64(s.at - before.at)
-	var took [cumulative.Buckets]float64
-	var all float64
-	for i := range took {
-		took[i] = float64(s.took[i] - before.took[i])
-		all += took[i]
+	if err != nil {
+		n.log.Debug("the history of the console is not saved", "err", err)
 	}
-	p := Point{At: at, Statements: all / seconds, Errors: float64(s.errors-before.errors) / seconds, Conflicts: float64(s.conflicts-before.conflicts) / seconds}
-	for i, wanted := 0, 0.99*all; wanted > 0 && i < len(took); i++ {
-		if wanted -= took[i]; wanted <= 0 { // its place within the bucket, which begins at half its bound
-			p.Latency = 1000 * cumulative.Bound(i).Seconds() * (1 + wanted/took[i]/2)
-		}
-	}
-	return p
 }

@@ -484,6 +484,7 @@ func (n *Node) serve() error {
 	}
 	n.running.Go(func() { n.watchRemoval(ctx) })
 	n.running.Go(func() { n.keepMembers(ctx) })
+	n.running.Go(func() { n.keepHistory(ctx) })
 	n.running.Go(func() { n.reloadOnRequest(ctx) })
 	n.running.Go(func() {
 		if len(n.identity.Joining) > 0 {
@@ -510,7 +511,6 @@ func (n *Node) tendData(ctx context.Context) {
 	if n.config.Archive != "" {
 		n.running.Go(func() { n.setArchive(ctx) })
 	}
-	n.running.Go(func() { n.history.keep(ctx, &n.sessions.Traffic) })
 	n.running.Go(func() { n.sessions.Catalog(ctx) }) // which logs it if nobody can be let in
 }
 

@@ -5,25 +5,34 @@ import { Backups } from './backups.js';
 import { Cluster } from './cluster.js';
 import { Databases } from './databases.js';
 import { Login } from './login.js';
+import { Node } from './node.js';
 import { Pill } from './parts.js';
 import { Query } from './query.js';
 import { Sessions } from './sessions.js';
-import { Statements } from './statements.js';
+import { Statement, Statements } from './statements.js';
+import { OneTable } from './table.js';
 
 const pages = { Cluster, Databases, Sessions, Statements, Backups, Query };
 const withoutSQL = ['Cluster', 'Backups'];
-const pageOf = (hash) => Object.keys(pages).find((name) => '#' + name.toLowerCase() === hash) ?? 'Cluster';
+// The pages of one thing, as #table/16384, each with the page that it belongs to.
+const details = new Map([['#node', ['Cluster', Node]], ['#table', ['Databases', OneTable]], ['#statement', ['Statements', Statement]]]);
+
+function placeOf(hash) {
+  const [kind, subject] = hash.split('/');
+  const [page, Detail] = details.get(kind) ?? [Object.keys(pages).find((name) => '#' + name.toLowerCase() === kind) ?? 'Cluster'];
+  return { page, subject, View: Detail ?? pages[page] };
+}
 
 function App() {
-  const [page, setPage] = useState(pageOf(location.hash));
+  const [{ page, subject, View }, setPlace] = useState(placeOf(location.hash));
   const [who, setWho] = useState(login());
   const [transaction, setTransaction] = useTransaction(who?.token);
   useEffect(() => {
     watchLogin(setWho);
-    addEventListener('hashchange', () => setPage(pageOf(location.hash)));
+    addEventListener('hashchange', () => setPlace(placeOf(location.hash)));
   }, []);
   useEffect(() => { document.title = page + ' · Polyreme'; }, [page]);
-  const Page = who || withoutSQL.includes(page) ? pages[page] : Login;
+  const Page = who || withoutSQL.includes(page) ? View : Login;
   return html`
     <header>
       <span class="brand"><img src="console/static/icon.svg" alt="" width="24" height="24" />Polyreme</span>
@@ -32,7 +41,7 @@ function App() {
       </nav>
       ${who && html`<${Account} who=${who} transaction=${transaction} />`}
     </header>
-    <main><${Page} key=${page + who?.database} database=${who?.database} setTransaction=${setTransaction} /></main>`;
+    <main><${Page} key=${page + subject + who?.database} subject=${subject} database=${who?.database} setTransaction=${setTransaction} /></main>`;
 }
 
 function Account({ who, transaction }) {

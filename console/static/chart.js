@@ -24,7 +24,7 @@ export function Chart({ title, lines, field, seconds }) {
       scales: { x: { range: () => [Date.now() / 1000 - seconds, Date.now() / 1000] }, y: { range: (_, least, most) => [0, 1.1 * most || 1] } },
       axes: [{ ...axis, size: 24, space: 70, values: (_, ticks) => ticks.map((at) => clock(at, 5)) }, { ...axis, size: 56, values: (_, ticks) => ticks.map(count) }],
       series: [{ label: 'time', value: (_, at) => (at ? clock(at, 8) : '–') }, ...lines.map((line, i) => ({
-        label: line.name, stroke: colors[i % colors.length], width: 1.5, points: { show: times.length < 3 }, value: (_, v) => (v == null ? '–' : count(v)),
+        label: line.name, stroke: colors[i % colors.length], width: 1.5, points: { size: 3, show: times.length < 12 }, value: (_, v) => (v == null ? '–' : count(v)),
       }))],
     }, data, box.current);
     const sizes = new ResizeObserver(() => box.current && plot.current.setSize({ width: box.current.clientWidth, height }));

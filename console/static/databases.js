@@ -8,9 +8,9 @@ const sql = `
     CASE WHEN has_database_privilege(d.oid, 'CONNECT') THEN pg_database_size(d.oid) END AS size
   FROM pg_database d JOIN pg_stat_database s ON s.datid = d.oid WHERE NOT d.datistemplate ORDER BY 1;
 
-  SELECT schemaname || '.' || relname AS name, pg_table_size(relid) AS size, pg_indexes_size(relid) AS indexes,
+  SELECT relid::int8, schemaname || '.' || relname AS name, pg_table_size(relid) AS size, pg_indexes_size(relid) AS indexes,
     n_live_tup, seq_scan, idx_scan, n_tup_ins, n_tup_upd, n_tup_del
-  FROM pg_stat_user_tables ORDER BY 2 DESC, 1;
+  FROM pg_stat_user_tables ORDER BY 3 DESC, 2;
 
   SELECT s.indexrelname AS name, s.schemaname || '.' || s.relname AS of, pg_relation_size(s.indexrelid) AS size,
     s.idx_scan, s.idx_tup_read, (s.idx_scan = 0 AND NOT i.indisunique)::int AS unused
@@ -21,7 +21,8 @@ const databases = [
   number('Commits', 'xact_commit'), number('Rollbacks', 'xact_rollback'), number('Deadlocks', 'deadlocks'),
 ];
 const tables = [
-  text('Name', 'name'), number('Rows', 'n_live_tup'), number('Size', 'size', bytes), number('Indexes', 'indexes', bytes),
+  { ...text('Name', 'name'), show: (name, t) => html`<a href="#table/${t.relid}">${name}</a>` },
+  number('Rows', 'n_live_tup'), number('Size', 'size', bytes), number('Indexes', 'indexes', bytes),
   number('Sequential scans', 'seq_scan'), number('Index scans', 'idx_scan'),
   number('Inserted', 'n_tup_ins'), number('Updated', 'n_tup_upd'), number('Deleted', 'n_tup_del'),
 ];

@@ -9,13 +9,32 @@ export function bytes(n) {
   return (n / 1024 ** unit).toLocaleString('en', { maximumFractionDigits: 1 }) + ' ' + ['B', 'kB', 'MB', 'GB', 'TB'][unit];
 }
 
+const units = [[864e5, 'd', 'day'], [36e5, 'h', 'hour'], [6e4, 'min', 'minute'], [1e3, 's', 'second']];
+
 export function duration(ms) {
   if (ms == null) return '';
-  const [size, unit] = [[864e5, 'd'], [36e5, 'h'], [6e4, 'min'], [1e3, 's']].find(([size]) => ms >= size) ?? [1, 'ms'];
-  return (ms / size).toLocaleString('en', { maximumSignificantDigits: 3 }) + ' ' + unit;
+  if (ms < 6e4) return (ms < 1e3 ? ms : ms / 1e3).toLocaleString('en', { maximumSignificantDigits: 3 }) + (ms < 1e3 ? ' ms' : ' s');
+  const at = units.findIndex(([size]) => ms >= size);
+  const [[size, unit], [smaller, next]] = [units[at], units[at + 1]];
+  const rest = Math.floor((ms % size) / smaller);
+  return `${Math.floor(ms / size)} ${unit}` + (rest > 0 ? ` ${rest} ${next}` : '');
+}
+
+/** Says how long ago a time was, as in "3 minutes ago". */
+export function ago(time) {
+  if (!time) return 'never';
+  const ms = Date.now() - new Date(time);
+  const [size, , unit] = units.find(([size]) => ms >= size) ?? [];
+  return ms < 5e3 ? 'just now' : new Intl.RelativeTimeFormat('en').format(-Math.floor(ms / size), unit);
 }
 
 export const moment = (time) => (time ? new Date(time).toISOString().slice(0, 19).replace('T', ' ') + ' UTC' : 'never');
+
+export const When = ({ time }) => html`<span title=${moment(time)}>${ago(time)}</span>`;
+
+/** Shows names and their values. It leaves out those that have none. */
+export const Facts = ({ of }) => html`
+  <dl>${Object.entries(of).filter(([, value]) => value).map(([name, value]) => html`<div><dt class="faint">${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 
 export const Card = ({ title, tools, children }) => html`
   <section class="card" aria-label=${title}>

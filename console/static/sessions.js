@@ -1,11 +1,13 @@
 // The sessions of all nodes, who waits for whom, and the jobs that tell how far they are.
 import { html, useState } from './view.js';
-import { select, usePolled } from './api.js';
+import { ask, select, usePolled } from './api.js';
 import { Card, Failure, Loaded, Pill, Table, bytes, count, duration, number, text } from './parts.js';
 
 const sql = `
   SELECT pid AS key, pid, usename, datname, application_name, state, query, wait_event_type || ': ' || wait_event AS wait,
     1000 * extract(epoch FROM clock_timestamp() - state_change) AS since,
+    1000 * extract(epoch FROM clock_timestamp() - backend_start) AS age, 1000 * extract(epoch FROM clock_timestamp() - xact_start) AS open,
+    CASE WHEN client_port = -1 THEN 'socket' ELSE host(client_addr) END AS client,
     CASE WHEN wait_event_type = 'Lock' THEN array_to_string(pg_blocking_pids(pid), ' ') END AS blockers
   FROM pg_stat_activity WHERE pid <> pg_backend_pid() ORDER BY state = 'idle', state_change;
 
@@ -21,6 +23,8 @@ const progress = (_, j) => html`
 
 export function Sessions() {
   const state = usePolled((signal) => select(sql, signal), 2, []);
+  const cluster = usePolled((signal) => ask('cluster', {}, signal), 2, []).data; // A role that may not monitor learns no nodes.
+  const nodeOf = (s) => cluster?.nodes.find((n) => cluster.reports[n.id]?.pids?.includes(s.pid))?.name;
   const [error, setError] = useState(null);
   const signal = (call, pid) => select(`SELECT ${call}(${Number(pid)})`).then(() => { setError(null); state.reload(); }, setError);
   const end = (pid) => confirm(`End session ${pid}? Its transaction is rolled back.`) && signal('pg_terminate_backend', pid);
@@ -31,6 +35,7 @@ export function Sessions() {
   };
   const sessions = [
     text('PID', 'pid'), text('Role', 'usename'), text('Database', 'datname'), text('Application', 'application_name'),
+    { title: 'Node', of: nodeOf }, text('Client', 'client'), number('Age', 'age', duration),
     { ...text('State', 'state'), show: (is, s) => is && html`<${Pill} level=${s.blockers ? 'failure' : levels[is]}>${is === 'active' ? s.wait ?? is : is}<//>` },
     number('For', 'since', duration), text('Statement', 'query', 'wide code'), actions,
   ];
@@ -42,14 +47,14 @@ export function Sessions() {
     <h1>Sessions</h1>
     <${Failure} error=${error} />
     <${Loaded} state=${state}>${([all, running]) => html`
-      <${Card} title="Who waits for whom"><${Waits} sessions=${all} /><//>
+      <${Card} title="Who waits for whom"><${Waits} sessions=${all} nodeOf=${nodeOf} end=${end} /><//>
       <${Card} title="Running jobs"><${Table} columns=${jobs} rows=${running} empty="No index build, COPY, ANALYZE or VACUUM FULL runs." /><//>
       <${Card} title="All sessions"><${Table} columns=${sessions} rows=${all} search="Find a session" empty="Nobody else is connected." /><//>`}
     <//>`;
 }
 
 /** Draws each session that holds others up, and below it those that wait for it. Each one is shown once. */
-function Waits({ sessions }) {
+function Waits({ sessions, nodeOf, end }) {
   const blockers = (s) => (s.blockers ? s.blockers.split(' ').map(Number) : []);
   const waiting = sessions.filter((s) => s.blockers);
   if (waiting.length === 0) return html`<p class="empty">Nobody waits for a lock.</p>`;
@@ -61,7 +66,11 @@ function Waits({ sessions }) {
     return html`
       <li>
         <div class="step">
-          <span><strong>${s.pid}</strong> ${s.usename} <span class="faint">· ${s.blockers ? 'waits' : s.state} for ${duration(s.since)}</span></span>
+          <span>
+            <strong>${s.pid}</strong> ${s.usename}${' '}
+            <span class="faint">${[nodeOf(s), s.client, `${s.blockers ? 'waits' : s.state} for ${duration(s.since)}`, s.open && `transaction of ${duration(s.open)}`].filter(Boolean).map((part) => '· ' + part).join(' ')}</span>
+            ${below.length > 0 && html`<button aria-label="End the blocker ${s.pid}" onClick=${() => end(s.pid)}>End</button>`}
+          </span>
           <code>${s.query}</code>
         </div>
         ${below.length > 0 && html`<ul>${below}</ul>`}

@@ -101,6 +101,7 @@ func (a *archived) send(m *member, method, path string, body any) *http.Response
 	}}
 	text, _ := json.Marshal(body)
 	request, _ := http.NewRequest(method, fmt.Sprintf("http://%s:%d%s", m.name, httpPort, path), bytes.NewReader(text))
+	request.Header.Set("Content-Type", "application/json")
 	answer, err := client.Do(request)
 	if err != nil {
 		a.t.Fatal(err)

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"io"
 	"net"
 	"net/http"
 	"strconv"
@@ -94,5 +95,22 @@ func TestReadyAfterUpgrade(t *testing.T) {
 		if got := last.run.Store().Version(); got != raftlog.Newest {
 			t.Errorf("the last node is ready with format %d", got)
 		}
+	})
+}
+
+// TestHistoryOutlivesNodes: after a crash a node still has the figures of another that is gone, and knows when that went.
+func TestHistoryOutlivesNodes(t *testing.T) {
+	withArchive(t, nodes, 0, "", func(a *archived) {
+		time.Sleep(time.Minute)
+		a.crash(a.members[2])
+		time.Sleep(2 * time.Minute)
+		a.crash(a.members[0])
+		a.start(a.members[0])
+		time.Sleep(time.Second)
+		page := a.text(a.members[0], http.MethodPost, "/console/cluster")
+		a.expectIn("the first page", page, "n2 has stopped answering")
+		answer := a.ask(a.members[0], http.MethodPost, "/console/cluster", map[string]int{"seconds": 600})
+		defer answer.Close()
+		a.expectIn("the first page", string(must(io.ReadAll(answer))), `"name":"n2","points":[{`)
 	})
 }

@@ -106,17 +106,19 @@ func TestSimulationOfSwitches(t *testing.T) {
 			f := newFollower(a)
 			defer f.end()
 			a.run("postgres", "CREATE DATABASE shop")
-			a.run("shop", "CREATE TABLE t (n int)")
+			names := []string{"postgres", "shop"}
+			for _, name := range names {
+				a.run(name, "CREATE TABLE w (n int)")
+			}
 			a.slowDown(random)
 			var acknowledged [2]atomic.Int64
 			var writing sync.WaitGroup
-			names := []string{"postgres", "shop"}
 			for i, m := range append(a.members[:nodes:nodes], a.members...) {
 				conn := must(a.connectTo(t.Context(), m, names[i%2]))
 				writing.Go(func() {
 					defer conn.Close(t.Context())
 					for ; ; time.Sleep(time.Duration(400+50*i) * time.Millisecond) {
-						if _, err := conn.Exec(t.Context(), "BEGIN; INSERT INTO t VALUES (1); COMMIT").ReadAll(); err != nil {
+						if _, err := conn.Exec(t.Context(), "BEGIN; INSERT INTO w VALUES (1); COMMIT").ReadAll(); err != nil {
 							if !strings.Contains(err.Error(), "demoted") {
 								t.Errorf("a write has failed: %v", err)
 							}
@@ -139,7 +141,7 @@ func TestSimulationOfSwitches(t *testing.T) {
 			}
 			a.expectIn("the promotion", must(f.promote(node.Promotion{})), "nothing is lost")
 			for i, name := range names {
-				a.check("rows of "+name, f.promoted(name, "SELECT count(*) FROM t"), fmt.Sprint(acknowledged[i].Load()))
+				a.check("rows of "+name, f.promoted(name, "SELECT count(*) FROM w"), fmt.Sprint(acknowledged[i].Load()))
 			}
 			refusal := a.send(a.some(), http.MethodPost, "/cluster/demote?undo", nil)
 			defer refusal.Body.Close()
@@ -155,9 +157,9 @@ func TestStandbyServesReads(t *testing.T) {
 		a.run("postgres", "CREATE TABLE u (id serial PRIMARY KEY, v text)", "INSERT INTO u (v) VALUES ('x')", "CREATE DATABASE shop")
 		time.Sleep(4 * time.Second)
 		for sql, want := range map[string]string{
-			"SELECT v FROM u": "x", "SHOW in_hot_standby": "on", "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE u": "x", "SELECT count(*) > 0 FROM pg_stat_activity": "t",
-			"DELETE FROM u": "read-only transaction", "BEGIN READ WRITE; DELETE FROM u; COMMIT": "standby", "BEGIN READ WRITE; DROP TABLE u; COMMIT": "standby",
-			"SELECT pg_advisory_lock(1)": "standby",
+			"SELECT v FROM u": "x", "SHOW in_hot_standby": "on", "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT v FROM u": "x", "SELECT count(*) > 0 FROM pg_stat_activity": "t",
+			"DELETE FROM u": "25006", "BEGIN READ WRITE; DELETE FROM u; COMMIT": "25006", "BEGIN READ WRITE; DROP TABLE u; COMMIT": "25006",
+			"SELECT pg_advisory_lock(1)": "25006",
 		} {
 			a.expectIn(sql, a.in(f.own, "postgres", sql), want)
 		}
@@ -173,7 +175,7 @@ func TestStandbyServesReads(t *testing.T) {
 		if s := f.ownStatus().Standby; s.Error == "" || s.Lag() < time.Minute {
 			a.t.Errorf("without its store the standby says %+v", s)
 		}
-		a.expectIn("a bounded read", a.in(f.own, "postgres", bounded), "behind its archive")
+		a.expectIn("a bounded read", a.in(f.own, "postgres", bounded), "57P03")
 		a.check("a read without the store", a.in(f.own, "postgres", "SELECT w FROM u"), "7")
 		f.end()
 		said, err := f.promote(node.Promotion{AcceptLoss: true})
@@ -216,7 +218,7 @@ func TestStandbyAfterAGap(t *testing.T) {
 		a.crash(a.members[0])
 		a.start(a.members[0])
 		must(0, a.exec(a.members[0], "TABLE t"))
-		a.expectIn("a write to the old cluster", a.in(a.some(), "postgres", "INSERT INTO t VALUES (4)"), "demoted")
+		a.expectIn("a write to the old cluster", a.in(a.some(), "postgres", "INSERT INTO t VALUES (4)"), "25006")
 		a.text(a.some(), http.MethodPost, "/cluster/demote?undo&force")
 		time.Sleep(time.Minute)
 		a.run("postgres", "INSERT INTO t VALUES (4)")

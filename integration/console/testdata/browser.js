@@ -18,7 +18,7 @@ async function main(browser) {
   const see = (text, within = page) => within.getByText(text).first().waitFor();
   const card = (name) => page.getByRole('region', { name });
   const press = (name, within = page) => within.getByRole('button', { name }).first().click();
-  const open = (name) => page.getByRole('link', { name }).click();
+  const open = (name) => page.getByRole('link', { name, exact: true }).click();
   const picture = async (name) => {
     assert.equal(await page.locator('main img, main script').count(), 0, name + ': a text has become markup');
     assert(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), name + ': the page is wider than the window');
@@ -49,6 +49,11 @@ async function main(browser) {
   await page.getByLabel('Find a table').fill('onerror');
   await see(hostile, card('Tables of postgres'));
   await picture('search');
+  await page.getByLabel('Find a table').fill('boat');
+  await open('public.boat');
+  await see('boat_name_idx', card('Indexes'));
+  await see('PRIMARY KEY (id)', card('Constraints'));
+  await picture('table');
 
   await open('Sessions');
   await see('Nobody waits for a lock.');
@@ -56,24 +61,33 @@ async function main(browser) {
   await holder.query('BEGIN; UPDATE boat SET oars = 0 WHERE id = 1');
   const waits = waiter.query(`UPDATE boat SET oars = 1 WHERE id = 1 -- ${hostile}`).catch((e) => e.code);
   await see(hostile, card('Who waits for whom').locator('ul ul'));
+  await see('· n2 · 127.0.0.1 · idle in transaction', card('Who waits for whom'));
   await picture('sessions');
   await press('Cancel the statement of ' + waiter.processID);
   assert.equal(await waits, '57014');
   const ended = new Promise((resolve) => holder.on('error', resolve));
-  await press('End session ' + holder.processID);
+  const goesOn = waiter.query('UPDATE boat SET oars = 1 WHERE id = 1');
+  await press('End the blocker ' + holder.processID);
   assert.equal((await ended).code, '57P01');
+  assert.equal((await goesOn).rowCount, 1);
+  const idle = await connect();
+  const endedToo = new Promise((resolve) => idle.on('error', resolve));
+  await press('End session ' + idle.processID);
+  assert.equal((await endedToo).code, '57P01');
 
   await open('Statements');
   await press('Create the extension');
   await page.getByText('Create the extension').waitFor({ state: 'detached' });
   await waiter.query('SELECT a.name, count(*) FROM boat a JOIN boat b ON b.oars = a.id WHERE a.oars > $1 GROUP BY 1 ORDER BY 2', [3]);
   await page.reload();
-  await press('Plan', page.getByRole('row', { name: 'JOIN boat b' }));
+  await page.getByRole('row', { name: 'JOIN boat b' }).getByRole('link', { name: 'Details' }).click();
   await see('on boat', card('Plan').locator('ul ul'));
   await picture('statements');
 
   await open('Backups');
   await see('before the voyage');
+  await see(process.env.ARCHIVE, card('The archive'));
+  await see('7 d', card('The archive'));
   await picture('backups');
   const label = process.env.ARCHIVE + '/polyreme-archive.json';
   fs.renameSync(label, label + '.away');
@@ -139,9 +153,21 @@ async function main(browser) {
   await open('Cluster');
   await see('3 of 3');
   const [own, second, third] = PIDS.split(' ').map(Number);
+  await see('n3', card('Memory, in MB'));
   process.kill(third, 'SIGKILL');
+  await see('n3 has stopped answering', card('Events'));
+  while ((await (await fetch(url + 'status')).json()).nodes.filter((n) => n.warnings?.join().includes('no new connection')).length < 2) await page.waitForTimeout(200);
+  await page.reload();
   await see(/n3 at .* does not answer/);
+  await page.waitForFunction(() => document.querySelectorAll('.note').length === 1); // The archive may be finding its next writer.
+  assert.doesNotMatch(await page.locator('.note').innerText(), /dial tcp|[0-9a-f]{16}/);
+  await see('n3', card('Memory, in MB'));
   await picture('node-down');
+  await open('n3');
+  await see('n3 has stopped answering', card('Events'));
+  await card('CPU, in % of one core').locator('canvas').waitFor();
+  await picture('node');
+  await open('Cluster');
   process.kill(second, 'SIGKILL');
   await see('there is no leader: 1 of 3 voters answer, and 2 are needed');
   await page.setViewportSize({ width: 390, height: 800 });
