@@ -88,7 +88,7 @@ func bannersOf(s Status, via access) []Finding {
 			continue
 		}
 		down = append(down, fmt.Sprintf("%s at %s does not answer", nameOf(n), n.PeerAddr))
-		remedy = "Start it, or mend the network. If it is gone for good, run on this machine: " + via.command("cluster leave") + " --node " + shellWord(cmp.Or(n.Name, n.ID))
+		remedy = "Start " + nameOf(n) + ", or mend the network. If it is gone for good, run on this machine: " + via.command("cluster leave") + " --node " + shellWord(cmp.Or(n.Name, n.ID))
 	}
 	if down == nil {
 		return examineCluster(&s, via)

@@ -7,6 +7,12 @@ const ink = '#7f8a99'; // which can be read on light and on dark
 const height = 150;
 
 /** lines are [{name, points}]. field is that of the points which is drawn. */
+// span is the time that a graph shows. A history that is shorter than the range, but two minutes at least, fills the graph.
+function span(first, seconds) {
+  const now = Date.now() / 1000;
+  return [Math.max(now - seconds, Math.min(first, now - 120)), now];
+}
+
 export function Chart({ title, lines, field, seconds }) {
   const box = useRef();
   const plot = useRef();
@@ -21,7 +27,7 @@ export function Chart({ title, lines, field, seconds }) {
     const clock = (at, length) => new Date(1000 * at).toTimeString().slice(0, length);
     plot.current = new uPlot({
       width: box.current.clientWidth, height, cursor: { drag: { x: false } },
-      scales: { x: { range: () => [Date.now() / 1000 - seconds, Date.now() / 1000] }, y: { range: (_, least, most) => [0, 1.1 * most || 1] } },
+      scales: { x: { range: (_, first) => span(first, seconds) }, y: { range: (_, least, most) => [0, 1.1 * most || 1] } },
       axes: [{ ...axis, size: 24, space: 70, values: (_, ticks) => ticks.map((at) => clock(at, 5)) }, { ...axis, size: 56, values: (_, ticks) => ticks.map(count) }],
       series: [{ label: 'time', value: (_, at) => (at ? clock(at, 8) : '–') }, ...lines.map((line, i) => ({
         label: line.name, stroke: colors[i % colors.length], width: 1.5, points: { size: 3, show: times.length < 12 }, value: (_, v) => (v == null ? '–' : count(v)),

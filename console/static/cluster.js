@@ -8,7 +8,7 @@ import { Card, Loaded, Note, Pill, Table, Tile, When, bytes, count, text } from 
 const ranges = { '10 minutes': 600, '1 hour': 3600, '6 hours': 21600, '1 day': 86400 };
 const graphs = {
   statements: 'Statements per second', latency_ms: 'Latency of 99 % of the statements, in ms',
-  errors: 'Errors per second', conflicts: 'Serialization failures and deadlocks per second',
+  errors: 'Errors per second', conflicts: 'Conflicts and deadlocks per second',
   cpu: 'CPU, in % of one core', memory_mb: 'Memory, in MB', disk: 'Disk, in % used', sync_ms: 'Time to sync the log, in ms', lag: 'Lag, in log entries',
 };
 
