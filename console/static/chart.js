@@ -6,13 +6,13 @@ const colors = ['#2f7de1', '#e07b1a', '#1fa37a', '#b558d6', '#d6455d', '#8a8f2a'
 const ink = '#7f8a99'; // which can be read on light and on dark
 const height = 150;
 
-/** lines are [{name, points}]. field is that of the points which is drawn. */
-// span is the time that a graph shows. A history that is shorter than the range, but two minutes at least, fills the graph.
+/** The time that a graph shows: from the first point on if that is within the range, but two minutes at least. */
 function span(first, seconds) {
   const now = Date.now() / 1000;
   return [Math.max(now - seconds, Math.min(first, now - 120)), now];
 }
 
+/** lines are [{name, points}]. field is that of the points which is drawn. */
 export function Chart({ title, lines, field, seconds }) {
   const box = useRef();
   const plot = useRef();

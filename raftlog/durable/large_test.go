@@ -28,7 +28,7 @@ func TestBehindLetsLittleGather(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	w := &writer{file: f}
+	w := Writer(f).(*writer)
 	for range 10 {
 		if _, err := w.Write(make([]byte, behindBytes/3)); err != nil || w.bytes >= behindBytes {
 			t.Fatalf("%d bytes have gathered: %v", w.bytes, err)
