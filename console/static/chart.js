@@ -5,6 +5,7 @@ import { Card, count } from './parts.js';
 const colors = ['#2f7de1', '#e07b1a', '#1fa37a', '#b558d6', '#d6455d', '#8a8f2a', '#28a3c2'];
 const ink = '#7f8a99'; // which can be read on light and on dark
 const height = 150;
+const steps = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720].map((minutes) => 60 * minutes); // between the labels of the time
 
 /** The time that a graph shows: from the first point on if that is within the range, but two minutes at least. */
 function span(first, seconds) {
@@ -28,7 +29,7 @@ export function Chart({ title, lines, field, seconds }) {
     plot.current = new uPlot({
       width: box.current.clientWidth, height, cursor: { drag: { x: false } },
       scales: { x: { range: (_, first) => span(first, seconds) }, y: { range: (_, least, most) => [0, 1.1 * most || 1] } },
-      axes: [{ ...axis, size: 24, space: 70, values: (_, ticks) => ticks.map((at) => clock(at, 5)) }, { ...axis, size: 56, values: (_, ticks) => ticks.map(count) }],
+      axes: [{ ...axis, size: 24, space: 70, incrs: steps, values: (_, ticks) => ticks.map((at) => clock(at, 5)) }, { ...axis, size: 56, values: (_, ticks) => ticks.map(count) }],
       series: [{ label: 'time', value: (_, at) => (at ? clock(at, 8) : '–') }, ...lines.map((line, i) => ({
         label: line.name, stroke: colors[i % colors.length], width: 1.5, points: { size: 3, show: times.length < 12 }, value: (_, v) => (v == null ? '–' : count(v)),
       }))],
