@@ -96,8 +96,9 @@ func (o *operator) restart() {
 	}
 	o.expectFailure(o.n1, roll+"false", "no further node is restarted")
 	o.expectFailure(o.n1, roll+"true --timeout 2s", "has not restarted: check the command")
-	o.follow("operations.md#when-the-leader-dies")
+	o.follow("operations.md#where-the-leader-is")
 	o.expect(o.n1.query("SELECT name FROM polyreme_nodes WHERE role = 'leader'"), "n2")
+	o.follow("operations.md#where-the-leader-is")
 }
 
 // startAfterStop also starts one node alone. That is not ready, and still knows the names of the others.
