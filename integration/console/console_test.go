@@ -32,6 +32,7 @@ func TestInBrowser(t *testing.T) {
 	n.MustQuery(`ALTER SYSTEM SET polyreme.archive = '` + archive + `'`)
 	n.MustQuery(`CREATE TABLE boat(id int PRIMARY KEY, name text, oars int); CREATE INDEX ON boat(name); CREATE TABLE "` + hostile + `"();
 		INSERT INTO boat SELECT g, 'boat ' || g, g % 170 FROM generate_series(1, 5000) g`)
+	n.MustQuery("SELECT pg_create_logical_replication_slot('search', 'pgoutput')")
 	var tables strings.Builder
 	for i := range 1000 {
 		fmt.Fprintf(&tables, "CREATE TABLE harbour_%d(name text PRIMARY KEY);", i)

@@ -45,6 +45,7 @@ async function main(browser) {
   await page.keyboard.press('Control+A');
   await page.keyboard.type('postgres\n');
   await see('1 to 50 of 1,002', card('Tables of postgres'));
+  await see('unread', card('Replication slots'));
   await picture('databases');
   await page.getByLabel('Find a table').fill('onerror');
   await see(hostile, card('Tables of postgres'));
