@@ -29,6 +29,7 @@ if [ -n "${DELAY:-}" ]; then
   delay=$!
 fi
 start_clusters "$shift"
+[ -z "${DELAY:-}" ] || psql -Xq -p 16432 -c 'ALTER SYSTEM SET polyreme.leader_follows_writers = off' # so that the follower stays one
 start_postgres "$dir/alone" 16501
 
 cat >"$dir/ten.sql" <<'SQL'
