@@ -16,10 +16,10 @@ import (
 
 // ChangeReader reads the change stream for a slot. It pins a state only while Read runs, so a slow consumer holds up no checkpoint.
 type ChangeReader struct {
-	store *Store
-	slot  string
-	// from is the LSN at or after which the wanted transactions were committed, until the first Read. next is that of the next chunk then.
-	from, next  int64
+	store       *Store
+	slot        string
+	from        changes.LSN // at or after which the wanted transactions are committed
+	next        int64       // the LSN of the next chunk; 0 before the first is found
 	transaction changes.Transaction
 	relations   map[int64]*changes.Relation
 
@@ -37,7 +37,7 @@ const (
 // ChangeReader returns one for the transactions that were committed at an LSN or later, as far as the slot needs them.
 func (s *Store) ChangeReader(slot *Slot, from changes.LSN) *ChangeReader {
 	from = max(from, slot.Confirmed)
-	return &ChangeReader{store: s, slot: slot.Name, from: int64(from), Reached: from, relations: map[int64]*changes.Relation{}}
+	return &ChangeReader{store: s, slot: slot.Name, from: from, Reached: from, relations: map[int64]*changes.Relation{}}
 }
 
 // ErrSlotLost is the error for a slot that has kept too much.
@@ -69,8 +69,12 @@ func (c *ChangeReader) Read(ctx context.Context) (records []changes.Record, err 
 	if err != nil {
 		return nil, err
 	}
+	if end += changes.LSN(max(passed, r.Index) - r.Index); end < c.from { // the first wanted transaction may yet begin before from
+		c.CaughtUp = true
+		return nil, nil
+	}
 	if records, err = c.read(r.Conn); c.CaughtUp && err == nil {
-		c.Reached = max(c.Reached, end+changes.LSN(max(passed, r.Index)-r.Index))
+		c.Reached = max(c.Reached, end)
 	}
 	return records, r.Err(err)
 }
@@ -85,7 +89,7 @@ func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err er
 		return nil, ErrSlotLost(c.slot)
 	}
 	if c.next == 0 {
-		if c.next, err = firstNeeded(conn, c.from); err != nil {
+		if c.next, err = firstNeeded(conn, int64(c.from)); err != nil {
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -135,6 +136,20 @@ func TestSlotIsTheClusters(t *testing.T) {
 		t.Fatal(err)
 	}
 	second.expect("4")
+}
+
+// TestStartAhead: a consumer that asks for an LSN which is yet to come gets the whole transaction that commits after it.
+func TestStartAhead(t *testing.T) {
+	n := harness.Start(t, 1).Nodes[0]
+	psql(t, n.DSN(), "CREATE TABLE t (id int, v text); CREATE PUBLICATION p FOR TABLE t", "SELECT pg_create_logical_replication_slot('s', 'pgoutput')")
+	ahead, err := pglogrepl.ParseLSN(n.MustQuery("SELECT pg_current_wal_lsn() + 100000"))
+	c := newConsumer(t, n.DSN())
+	if err := cmp.Or(err, c.start("s", ahead)); err != nil {
+		t.Fatal(err)
+	}
+	n.MustQuery("INSERT INTO t VALUES (0)")
+	n.MustQuery("INSERT INTO t SELECT i, repeat('x', 70000) FROM generate_series(1, 4) i")
+	c.expect("1 2 3 4")
 }
 
 // TestSlotThatNobodyReads: it warns, is lost at its limit, and gives back its space.
