@@ -30,7 +30,7 @@ func (l *Names) Restricted() bool {
 
 // AsksAuthority tells whether the plan depends on anybody's.
 func (l *Names) AsksAuthority() bool {
-	return l.Restricted() || slices.ContainsFunc(l.Accesses, func(a *tree.Access) bool { return a.Role != 0 })
+	return l.Restricted() || slices.ContainsFunc(l.Accesses, func(a *tree.Access) bool { return a.Role != catalog.BootstrapUserOID })
 }
 
 // Role returns the current one.
@@ -62,8 +62,6 @@ func (l *Names) Access(r *catalog.Relation) *tree.Access {
 	role := cmp.Or(l.Checker, l.Options.Role)
 	if l.Options.Role == 0 || l.Options.Defines {
 		return nil
-	} else if role == catalog.BootstrapUserOID {
-		role = 0
 	}
 	l.Accesses = append(l.Accesses, &tree.Access{Relation: r, Role: role, Needs: map[acl.Rights][]int16{}})
 	return l.Accesses[len(l.Accesses)-1]
@@ -133,7 +131,7 @@ func (l *Names) PermitCall(fn *builtin.Function, args []tree.Expr) {
 func (l *Names) Permit() {
 	for _, a := range l.Accesses {
 		for right, columns := range a.Needs { // in any order: the error is the same
-			if a.Role != 0 && !l.Catalog.May(a.Role, a.Relation, right, columns) {
+			if !l.Catalog.May(a.Role, a.Relation, right, columns) {
 				l.Fail(-1, a.Relation.Object().Denied())
 			}
 		}

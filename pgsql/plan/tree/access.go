@@ -14,7 +14,7 @@ import (
 // Nil needs none.
 type Access struct {
 	Relation *catalog.Relation
-	Role     uint32                 // 0 for the first superuser, whose privileges are not checked
+	Role     uint32
 	Needs    map[acl.Rights][]int16 // each privilege, on which columns; on none is on any
 }
 
@@ -36,7 +36,7 @@ func (a *Access) Need(right acl.Rights, columns ...int16) {
 }
 
 // Reads tells whether the values of rows may matter.
-func (a *Access) Reads() bool { return a == nil || a.Role == 0 || a.Needs[acl.Select] != nil }
+func (a *Access) Reads() bool { return a == nil || a.Needs[acl.Select] != nil }
 
 // Named notes that a statement names what x is made of, and returns x.
 func Named(x Expr) Expr {
