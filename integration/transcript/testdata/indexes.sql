@@ -28,5 +28,9 @@ DROP INDEX t_a_i;
 DROP INDEX IF EXISTS t_a_i;
 DROP INDEX t_a_new, t_part;
 DROP INDEX t_pkey;
+-- A strict call with a NULL is a constant, whatever its function.
+CREATE INDEX t_null ON t (abs(nextval(NULL::regclass) + a), power(random(), NULL::float8));
+INSERT INTO t (id, a) VALUES (77, 77);
+DROP INDEX t_null;
 \set VERBOSITY terse
 DROP SCHEMA tr_indexes CASCADE;

@@ -106,7 +106,7 @@ func (d *Planner) checkImmutable(x tree.Expr, message, code string) {
 		mutable := false
 		switch x := x.(type) {
 		case *tree.Call:
-			if strictOfNull(x) {
+			if tree.StrictOfNull(x) {
 				return false
 			}
 			mutable = x.Fn.Volatility != 'i'
@@ -129,17 +129,6 @@ func (d *Planner) checkImmutable(x tree.Expr, message, code string) {
 		}
 		return true
 	})
-}
-
-// strictOfNull tells whether x is NULL, or a call that is NULL for such an argument. PostgreSQL takes that for a constant.
-func strictOfNull(x tree.Expr) bool {
-	switch x := x.(type) {
-	case *tree.Cast:
-		return strictOfNull(x.X)
-	case *tree.Call:
-		return x.Fn.Strict && slices.ContainsFunc(x.Args, strictOfNull)
-	}
-	return tree.IsNull(x)
 }
 
 // findColumnRef returns the first column reference directly in e, or nil.

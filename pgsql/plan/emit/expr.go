@@ -173,6 +173,9 @@ func (e *emitter) call(x *tree.Call) {
 	if x.Body != nil && !tree.HasQuery(x.Body) { // else only a session runs the text, and calls the function
 		e.inlineCall(x)
 		return
+	} else if tree.StrictOfNull(x) && tree.IsVolatile(x) { // an index may have such a call, and SQLite's may not
+		e.s("NULL")
+		return
 	}
 	args := shown(x.Fn.Name, x.Args)
 	if e.common.Configures && x.Fn.Name == "current_setting" && e.anchor != nil { // SQLite computes a call with constants only once

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"slices"
 	"strconv"
 
 	"polyreme/pgsql/types"
@@ -130,4 +131,15 @@ func Conjuncts(x Expr) []Expr {
 		all = append(all, Conjuncts(arg)...)
 	}
 	return all
+}
+
+// StrictOfNull tells whether x is NULL, or a call that is NULL for such an argument. PostgreSQL takes that for a constant.
+func StrictOfNull(x Expr) bool {
+	switch x := x.(type) {
+	case *Cast:
+		return StrictOfNull(x.X)
+	case *Call:
+		return x.Fn.Strict && x.Fn.Variadic == 0 && slices.ContainsFunc(x.Args, StrictOfNull)
+	}
+	return IsNull(x)
 }
