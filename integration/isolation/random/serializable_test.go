@@ -112,6 +112,9 @@ func (s *serial) finish() bool {
 
 // repeats tells whether a transaction has the same answers now.
 func (s *serial) repeats(one transaction) bool {
+	if strings.Contains(s.theme.schema, "INITIALLY DEFERRED") { // as at a COMMIT; the next transaction is in the same block here
+		one = append(slices.Clip(one), exchange{sql: "SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED", answer: "SET CONSTRAINTS; SET CONSTRAINTS"})
+	}
 	return !slices.ContainsFunc(one, func(e exchange) bool { return execute(s.conn, e.sql) != e.answer })
 }
 
