@@ -23,7 +23,7 @@ var (
 )
 
 // alertedCodes are shown before they happen: Prometheus sees no increase in the first value of a series.
-var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "XX000", "XX001", "XX002"}
+var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "58P01", "XX000", "XX001", "XX002"}
 
 func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric} {
