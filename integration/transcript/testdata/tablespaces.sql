@@ -39,7 +39,10 @@ SELECT has_tablespace_privilege('spaced_user', 'fast', 'CREATE'), has_tablespace
 SELECT spcname, spcacl, spcoptions, shobj_description(oid, 'pg_tablespace') FROM pg_tablespace ORDER BY 1;
 SET ROLE spaced_user;
 CREATE TABLE own (a int) TABLESPACE fast;
+-- PostgreSQL names whichever table of another owner it finds first in pg_class, so only the code is compared.
+\set VERBOSITY sqlstate
 ALTER TABLE ALL IN TABLESPACE fast SET TABLESPACE pg_default;
+\set VERBOSITY default
 ALTER TABLE ALL IN TABLESPACE fast OWNED BY spaced_user SET TABLESPACE pg_default;
 DROP TABLE own;
 RESET ROLE;
