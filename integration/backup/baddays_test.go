@@ -204,16 +204,19 @@ func TestNodeIsLostDuringBackup(t *testing.T) {
 	var requests atomic.Int32
 	node := httputil.NewSingleHostReverseProxy(must(url.Parse("http://" + n.HTTP)))
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch number := requests.Add(1); {
-		case number == 2:
+		number := requests.Add(1)
+		if number == 2 {
 			http.Error(w, "not ready: starting", http.StatusServiceUnavailable)
-		case number == 3:
-			node.ServeHTTP(w, r)
-		default:
-			whole := httptest.NewRecorder()
-			node.ServeHTTP(whole, r)
-			w.Write(whole.Body.Bytes()[:whole.Body.Len()/2])
+			return
 		}
+		// The answer is not streamed: the server closes the request's body at the first write, and the proxy may still be reading it.
+		whole := httptest.NewRecorder()
+		node.ServeHTTP(whole, r)
+		answer := whole.Body.Bytes()
+		if number != 3 {
+			answer = answer[:len(answer)/2]
+		}
+		w.Write(answer)
 	}))
 	defer proxy.Close()
 	location := filepath.Join(t.TempDir(), "backup")
