@@ -61,6 +61,9 @@ const (
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
 	LaterDialect          // definitions and writes may have the syntax, the functions and the input forms of PostgreSQL 16 to 18
+	Subscriptions         // databases have subscriptions and replication origins
+	Levels                // a database has a level, 15 or 18, and at 18 the objects that only 18's catalogs can describe
+	ExtensionObjects      // extensions own tables and SQL: pg_cron, and those that are installed from their own files
 
 	featureCount
 )
@@ -108,6 +111,9 @@ var formats = [featureCount]Version{
 	Vectors:               Version7,
 	SmallExtensions:       Version7,
 	LaterDialect:          Version7,
+	Subscriptions:         Version7,
+	Levels:                Version7,
+	ExtensionObjects:      Version7,
 }
 
 // Writable reports whether this release writes clients' entries in a format: its own, and that of the last release. A cluster
