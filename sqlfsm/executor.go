@@ -20,19 +20,18 @@ type executor struct {
 	digest     []byte                    // of the last operation, if it was asked for
 	digester   *raftlog.Digester
 	row        []types.Value
-	queried    []uint32                  // raftlog.Cost.Read of the last operation, in a workspace
-	how        manner                    // other than asItIs while a failure is looked into
-	enough     func() bool               // not nil then: tells that it may end
-	preparing  bool                      // an operation's own text is being prepared
-	unchecked  bool                      // foreign keys are switched off
-	vacated    bool                      // and stay so
-	deferring  bool                      // foreign keys are checked at the end
-	unlinks    bool                      // the pages of dropped tables are freed later, which no older release would do
-	staged     []types.Value             // reused by stageExec
-	ran        func(*sqlite.Stmt)        // told of each statement that may have written; may be nil
-	tally      func(*sqlite.Usage)       // told of each statement; may be nil
-	shed       func(*raftlog.Rows) error // Workspace.Shed
-	beginSet   func()                    // comes before each set of an operation whose sets are apart
+	queried    []uint32            // raftlog.Cost.Read of the last operation, in a workspace
+	how        manner              // other than asItIs while a failure is looked into
+	enough     func() bool         // not nil then: tells that it may end
+	preparing  bool                // an operation's own text is being prepared
+	unchecked  bool                // foreign keys are switched off
+	vacated    bool                // and stay so
+	deferring  bool                // foreign keys are checked at the end
+	unlinks    bool                // the pages of dropped tables are freed later, which no older release would do
+	staged     []types.Value       // reused by stageExec
+	ran        func(*sqlite.Stmt)  // told of each statement that may have written; may be nil
+	tally      func(*sqlite.Usage) // told of each statement; may be nil
+	beginSet   func()              // comes before each set of an operation whose sets are apart
 	rowWatch
 
 	updatesOnce bool // the running statement asks for env.Changed
@@ -319,11 +318,6 @@ func (x *executor) step(stmt *sqlite.Stmt, op *raftlog.Operation, result *raftlo
 			x.digester.Row(x.row)
 		}
 		if op.Returns {
-			if x.shed != nil {
-				if err := x.shed(&result.Rows); err != nil {
-					return columns, err
-				}
-			}
 			if len(result.Rows.Data) > resultBytesMax {
 				return columns, pgerr.New(pgerr.ProgramLimitExceeded, "result of a write exceeds %d bytes", resultBytesMax)
 			}

@@ -121,13 +121,15 @@ func (w *Workspace) Record(bytes int, part func(Changes) error) {
 		log.tables, log.rivals, log.values, log.overflows = nil, nil, log.values[:0], false
 	}
 	w.view.executor.log, w.notified, w.failure = log, nil, nil
-	w.Env.Rival = log.meet
 }
+
+// Meet records a Rival.
+func (w *Workspace) Meet(row int64) { w.view.executor.log.meet(row) }
 
 // Changes ends Record, and returns those since the last part. Where an operation has failed they are those up to its failure.
 func (w *Workspace) Changes() (Changes, error) {
 	log := w.view.executor.log
-	w.view.executor.log, w.Env.Rival = nil, nil
+	w.view.executor.log = nil
 	return Changes{Tables: log.tables, Rivals: log.rivals, Refused: log.refused, Notified: w.notified, Foreign: log.foreign, log: log}, w.failure
 }
 

@@ -39,8 +39,6 @@ type Workspace struct {
 	// Deferred tells whether a foreign key waits for the end of the transaction. It is nil while each does as it is
 	// declared. Operations that are recorded fail for the others, and their changes stay until they are rolled back.
 	Deferred func(constraint uint32) bool
-	// Shed, unless it is nil, may take the rows so far out of a result before each next one is added.
-	Shed func(*raftlog.Rows) error
 
 	immediate immediateKeys
 	store     *Store
@@ -149,7 +147,7 @@ func (p *pool) giveBackView(v *view, l *lease) error {
 	v.overlay.Pin(v.pin)
 	v.conn.SpillTo(nil)
 	v.env.Catalog, v.env.Session, v.env.Sequences, v.env.Clock = nil, nil, nil, nil
-	v.env.Transactions, v.env.Rival, v.executor.log = nil, nil, nil
+	v.env.Transactions, v.executor.log = nil, nil
 	keep := p.finished(l) && err == nil
 	v.conn.ClearInterrupt()
 	p.mu.Lock()
@@ -218,9 +216,8 @@ func (w *Workspace) Run(op *raftlog.Operation) (raftlog.StatementResult, error) 
 		return raftlog.StatementResult{}, w.Err(err)
 	}
 	steps, work, rows := w.Conn.Stepped(), w.Conn.Worked(), w.Conn.TotalChanges()
-	w.view.executor.shed, w.view.executor.failedSet = w.Shed, 0
+	w.view.executor.failedSet = 0
 	err = w.view.run(op, &w.results[0])
-	w.view.executor.shed = nil
 	w.Conn.FloorForeignKeys()
 	op.Took = raftlog.Cost{Steps: w.Conn.Stepped() - steps, Work: w.Conn.Worked() - work, Rows: w.Conn.TotalChanges() - rows}
 	w.worked += op.Took.Work

@@ -6,7 +6,7 @@
 // A statement runs once, on the client's node, under the locks that PostgreSQL would take. The log has
 // the rows that it changed (row-based logging). Every statement is admitted first: it takes the locks
 // of its tables, and is planned again if it had to wait for DDL (Client.Admit). Then a write goes one of
-// three ways (Client.writeWay):
+// two ways (Client.writeWay):
 //
 // By the executor (modify.go). The transaction has a workspace: a private, writable view of one state of the database.
 // The write's query finds its rows there, and asks the leader for their locks, many in one message (locker.go). Mostly the answer
@@ -14,18 +14,14 @@
 // changes on the newest state (replay.go). The query stays on the old state, and computes only the changed rows again. That is
 // PostgreSQL's READ COMMITTED (manual, 13.2.1). A transaction that keeps one snapshot does not move, and fails if the rows have changed.
 // The host fires the triggers and follows the foreign keys. It holds the changed rows back until they are many or a statement
-// could see them (unwritten.go), and then has them written as the next way does.
+// could see them (unwritten.go). Then SQLite stores them in the workspace, and the transaction asks for the locks of their new keys
+// and of the rows that they refer to, in one message (run.go). The rows of a simple COPY are stored in the same way.
 //
-// As a text in the workspace (run.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
-// SQLite cannot do. SQLite runs it, and what it does to rows is recorded. Then it asks for the locks of these rows, of their new
-// keys, and of the rows that they refer to, in one message. If the transaction has to move for these, the statement looks
-// again at the rows that it had found.
-//
-// Straight to the log (straight.go). A simple write outside of a block that
-// asks nothing of its session is held until its transaction ends and then runs on every node
+// Straight to the log (straight.go). A simple write names its rows by key or VALUES, and the schema adds nothing to it that
+// SQLite cannot do. One outside of a block that asks nothing of its session is held until its transaction ends and then runs on every node
 // (statement-based logging), which saves a round trip. It does not know its rows, so it goes this way only
-// while nobody locks any of its table; otherwise, or if it turns out costly, it is flushed to the
-// workspace. DDL, TRUNCATE and writes to system tables
+// while nobody locks any of its table; otherwise, or if it turns out costly, it goes to the
+// executor after all. DDL, TRUNCATE and writes to system tables
 // are always logged as statements, under their table locks. What DDL would do for each row
 // of a large table is done before that, on the client's node (ahead.go).
 //

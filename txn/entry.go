@@ -93,8 +93,6 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	}
 	if !t.isPrepared() {
 		e.Unchanged = append(e.Unchanged, t.readConditions()...)
-	} else if s, err = withReadsInLog(s); err != nil {
-		return nil, err
 	}
 	effects := s.Effects()
 	if effects.Has(effect.AsksXact) {

@@ -182,7 +182,7 @@ func (k *locking) isShared(in *space, row rowlocks.Row) bool {
 func (k *locking) follow() {
 	if t := k.tx; t.space != k.found {
 		if k.trail == nil {
-			k.trail = rowlocks.NewTrail(t.node.Store, k.found.Workspace, k.rows, 0)
+			k.trail = rowlocks.NewTrail(t.node.Store, k.found.Workspace, k.rows, k.portal.byKey.began(k.portal))
 		}
 		k.trail.Follow(t.space.Workspace)
 		k.trail.DropLeft(t.locks, k.before)
@@ -272,7 +272,7 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 		}
 		rows = rows[n:]
 	}
-	if gone >= 0 {
+	if k.portal.byKey.note(g); gone >= 0 {
 		return false, script.Conflict(nil)
 	}
 	if k.needed = max(k.needed, t.lastHeld(g)); !t.oneSnapshot() {

@@ -186,9 +186,7 @@ func (t *Transaction) writingPart(ctx context.Context, p *Portal) (*writing, err
 	if err := t.freshPlan(ctx, p); err != nil {
 		return nil, err
 	}
-	w := t.writing(p)
-	w.asked = true
-	return w, t.keepSequences()
+	return t.writing(p), t.keepSequences()
 }
 
 func (t *Transaction) rowOperationsOf(w *writing, of *plan.RowChange, rows []plans.Row) []raftlog.Operation {
@@ -213,7 +211,6 @@ func (t *Transaction) Upsert(ctx context.Context, p *Portal, try func(*Upserting
 		return err
 	}
 	u := &Upserting{ctx: ctx, write: w}
-	w.operations = func() []raftlog.Operation { return nil }
 	w.decided = func(do func(*raftlog.Operation) error) error {
 		u.do, u.rivals = do, nil
 		return try(u)
@@ -246,7 +243,7 @@ func (u *Upserting) Write(of *plan.RowChange, row plans.Row) error {
 // Meet notes a row that is in the way of a new one, and stays as it is.
 func (u *Upserting) Meet(rowid int64) {
 	t, p := u.write.tx, u.write.portal.Plan
-	t.space.Env.Rival(rowid)
+	t.space.Meet(rowid)
 	if !t.scope(p).Owns(p.Catalog.RelationByOID(p.Target), rowid) {
 		u.rivals = append(u.rivals, locks.OnRow(p.Target, rowid, locks.ForShare))
 	}

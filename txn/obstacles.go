@@ -117,7 +117,7 @@ func (w *writing) try(ctx context.Context, code string, note func(sqlfsm.Changes
 		return err
 	}
 	operations := func(do func(*raftlog.Operation) error) error {
-		return w.source(w.operations())(func(given *raftlog.Operation) error {
+		return w.source()(func(given *raftlog.Operation) error {
 			op := *given
 			if op.Returns = false; replaces {
 				op.SQL, op.Verb = sqlfsm.Replacing(given), 0

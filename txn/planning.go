@@ -62,7 +62,7 @@ func (c *Client) Key(text string, params []uint32, literals *settings.State) pla
 // Plan plans a statement of text against a catalog. literals are the settings that its
 // constants were read under.
 func (c *Client) Plan(ctx context.Context, raw ast.RawStmt, text string, params []uint32, cat *catalog.Catalog, literals *settings.State) (*plans.Plan, error) {
-	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals})
+	return c.planWith(ctx, raw, text, params, plans.Circumstances{Catalog: cat, Literals: literals, ByExecutor: !c.mayGoStraight()})
 }
 
 // planWith is Plan under some circumstances.

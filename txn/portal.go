@@ -40,6 +40,7 @@ type Portal struct {
 	sets   int           // how many it has then
 
 	line   int          // of these, see Line
+	byKey  *firstLook   // while a write by key runs on a state that may be older than the statement; else nil
 	rivals []locks.Item // that its query has tried to lock last, if the plan is a Rival
 
 	head  resultset.Head      // of the rows that its write returns
@@ -77,14 +78,6 @@ func (p *Portal) expand(operations []raftlog.Operation) source {
 		}
 		return allOf(operations[1:])(do)
 	}
-}
-
-// inWorkspace is operations for a write that runs there.
-func (p *Portal) inWorkspace(number int) []raftlog.Operation {
-	if p.Plan.NotingRivals == nil {
-		return p.operations(number)
-	}
-	return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.NotingRivals, Effects: p.Plan.Effects}, p.Params, number)
 }
 
 // Returned gives all rows of its write, of which the result has the last.

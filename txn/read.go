@@ -89,7 +89,7 @@ func (c *Client) readPinned(ctx context.Context, p *Portal) error {
 	q := c.pinned
 	if t := c.tx; t != nil && t.validates(p.Plan) {
 		st := t.step(p, script.Check)
-		t.noteRead(st, nil)
+		st.Reads = p.Plan.ReadsRelations
 		t.push(st)
 	} else if t != nil && t.isolated() {
 		if err := t.showGone(ctx, p); err != nil {

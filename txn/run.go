@@ -8,7 +8,6 @@ import (
 
 	"polyreme/locks"
 	"polyreme/pgsql/effect"
-	"polyreme/pgsql/plan"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/sequence"
@@ -18,7 +17,7 @@ import (
 	"polyreme/txn/script"
 )
 
-// writing is a write that runs in the workspace.
+// writing stores given rows in the workspace: those that the executor has computed, or those of a simple COPY.
 type writing struct {
 	tx     *Transaction
 	portal *Portal
@@ -28,7 +27,7 @@ type writing struct {
 	// decided, unless it is nil, takes their place: it looks at the workspace before each operation that it gives.
 	decided source
 	before  int  // how many locks the transaction had before the statement
-	asked   bool // the state has all that was committed before the statement
+	asked   bool // the state is known to have all that was committed before the statement
 	// awaited has the rows for whose writers it has waited. Once is enough: a hot row always has a next one.
 	awaited map[locks.Item]bool
 	view    view
@@ -38,14 +37,11 @@ type writing struct {
 	inParts   bool
 	changed   []locks.Item // rowlocks.Finder.Changed
 	obstacles []locks.Item // the rows because of which it has failed
-	grant     locks.Grant
-	stale     bool // the state lacks what the last holders of its locks did
-	overtaken bool // they may have changed one of its rows, and it does not have all locks
-	// trail follows the rows that an UPDATE or DELETE has found at first, once it looks at no others.
-	trail *rowlocks.Trail
+	stale     bool         // the state lacks what the last holders of its locks did
+	overtaken bool         // they may have changed one of its rows, and it does not have all locks
 }
 
-// errModify ends a simple write that turns out to need the executor, as when others have made a trigger.
+// errModify ends a simple COPY that turns out to need the executor, as when others have made a trigger.
 var errModify = errors.New("the write needs the executor")
 
 // runWrite runs a write in the workspace as it is, and makes it a part of the transaction.
@@ -63,8 +59,8 @@ func (t *Transaction) runWrite(ctx context.Context, p *Portal) (result raftlog.S
 
 // writing begins a write whose rows are logged.
 func (t *Transaction) writing(p *Portal) *writing {
-	w := &writing{tx: t, portal: p, step: t.step(p, script.Rows), before: len(t.locks.Items()), asked: t.oneSnapshot() || !p.Plan.ByKey()}
-	w.operations = func() []raftlog.Operation { return p.inWorkspace(w.step.Number) }
+	w := &writing{tx: t, portal: p, step: t.step(p, script.Rows), before: len(t.locks.Items()), asked: t.oneSnapshot()}
+	w.operations = func() []raftlog.Operation { return p.operations(w.step.Number) }
 	return w
 }
 
@@ -79,42 +75,46 @@ func (w *writing) write(ctx context.Context) (raftlog.StatementResult, error) {
 // run runs the write until it has the locks of what it did, on a state that these allow.
 func (w *writing) run(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
-	for round := 0; ; round++ {
-		ran := w.operations()
+	for {
 		var failure error
-		result, failure = w.record(ctx, ran)
+		result, failure = w.record(ctx)
 		if failure != nil && (t.space == nil || !dependsOnData(failure)) {
 			return result, failure
 		}
-		if w.stale, err = w.doubt(ctx, failure != nil || result.Changed == 0); err == nil && !w.stale {
-			if w.stale, err = w.lock(ctx, failure); w.stale && failure == nil && !t.oneSnapshot() && !w.inParts {
-				w.restrict(round)
-			}
+		if w.stale, err = w.doubt(ctx, failure); err == nil && !w.stale {
+			w.stale, err = w.lock(ctx, failure)
 		}
-		switch {
+		switch settled := !w.stale || t.oneSnapshot(); {
 		case err != nil:
 			return result, err
-		case failure != nil && (!w.stale || t.oneSnapshot()):
+		case settled && failure != nil:
 			return result, failure
-		case !w.stale || t.oneSnapshot():
-			return result, w.finish(ctx, ran, &result)
+		case settled:
+			return result, w.finish(ctx)
 		}
-		// A write by key is as well run again, unless it would compute something else.
-		keeps := failure == nil && !w.overtaken && (!w.step.Plan.ByKey() || w.step.Plan.Volatile) && len(w.changes.Tables) > 0 && len(w.changes.Rivals) == 0 && !(w.inParts && w.step.Plan.Upserts()) && !t.Dangles()
-		if done, err := w.moveOn(ctx, keeps); done || err != nil {
+		if done, err := w.moveOn(ctx, failure == nil && w.mayKeepChanges()); done || err != nil {
 			return result, err
 		}
 	}
 }
 
-// record runs operations of the write, and keeps what they did to rows.
-func (w *writing) record(ctx context.Context, operations []raftlog.Operation) (result raftlog.StatementResult, err error) {
+// mayKeepChanges tells whether the changes that the write has made are to be tried on a newer state. Otherwise it stores its rows again there.
+func (w *writing) mayKeepChanges() bool {
+	p := w.step.Plan
+	if w.overtaken || len(w.changes.Tables) == 0 || w.tx.Dangles() {
+		return false
+	} else if p.Upserts() { // the rows that were in its way may not be any more
+		return len(w.changes.Rivals) == 0 && !w.inParts
+	}
+	return p.Volatile // the defaults of COPY would be computed anew
+}
+
+// record runs the operations of the write, and keeps what they did to rows.
+func (w *writing) record(ctx context.Context) (result raftlog.StatementResult, err error) {
 	t := w.tx
 	w.finder, w.inParts = t.finder(w.portal), false
-	if w.step.Spilled, w.step.Tables = (script.Spilled{}), nil; w.portal.Plan.Result != nil {
-		defer t.shedding(w.portal)()
-	}
-	result, w.changes, err = t.record(ctx, w.step, w.source(operations), func(part sqlfsm.Changes) error {
+	w.step.Spilled, w.step.Tables = script.Spilled{}, nil
+	result, w.changes, err = t.record(ctx, w.step, w.source(), func(part sqlfsm.Changes) error {
 		w.inParts = true
 		return cmp.Or(w.finder.Part(part), t.spillRows(w.step, part))
 	})
@@ -126,11 +126,11 @@ func (t *Transaction) finder(p *Portal) rowlocks.Finder {
 	return rowlocks.Finder{Scope: t.scope(p.Plan), Earlier: p.Earlier, Defers: t.Deferred, Later: t.deferParent}
 }
 
-func (w *writing) source(operations []raftlog.Operation) source {
+func (w *writing) source() source {
 	if w.decided != nil {
 		return w.decided
 	}
-	return w.portal.expand(operations)
+	return w.portal.expand(w.operations())
 }
 
 // record runs operations under the session's environment, and returns what they did to rows. Where that is too much for
@@ -178,10 +178,10 @@ func dependsOnData(failure error) bool {
 	return len(code) == 5 && code[0] == '2' && !sqlfsm.RowDiffers(failure)
 }
 
-// doubt tells whether a write by key has run on a state that is too old. It has not asked how new that
-// must be, for the locks of its rows tell it; but one that has failed or found no row has none.
-func (w *writing) doubt(ctx context.Context, empty bool) (stale bool, err error) {
-	if w.asked || !empty {
+// doubt tells whether the write has failed on a state that is too old. A write by key has not asked how new its state must be, and a
+// parent or a free key may be newer than that.
+func (w *writing) doubt(ctx context.Context, failure error) (stale bool, err error) {
+	if w.asked || failure == nil {
 		return false, nil
 	}
 	w.asked = true
@@ -201,10 +201,10 @@ func (w *writing) lock(ctx context.Context, failure error) (stale bool, err erro
 		return false, t.workspaceFailed(ctx, err)
 	}
 	items := slices.DeleteFunc(append(f.Items, w.obstacles...), w.hasAwaited)
-	if p.Upserts() || p.ByKey() && !p.InsertsValues() && w.trail == nil {
+	if p.Upserts() || p.ByKey() && !p.InsertsValues() {
 		w.keepOrder(items)
 	}
-	g, err := w.lockInTurn(ctx, items)
+	g, err := w.request(ctx, items)
 	if g.Outcome == locks.Outdated {
 		for _, it := range items[slices.Index(items, g.Missed):] {
 			delete(w.awaited, it)
@@ -216,41 +216,12 @@ func (w *writing) lock(ctx context.Context, failure error) (stale bool, err erro
 	if err != nil {
 		return false, err
 	}
-	if w.grant = g; g.Moved && failure == nil && !p.Upserts() {
+	if g.Moved && failure == nil && !p.Upserts() {
 		return false, errMoved()
 	}
 	w.step.Unlisted, w.changed = f.Unlisted, f.Changed
 	stale, err = t.outdated(ctx, g, p)
 	return stale || w.overtaken, err
-}
-
-// lockInTurn takes locks. Some may follow from the new values of the write's rows, like those of keys and of the rows of
-// other tables. If it has to wait for a row that is changed then, it does not go on to these (overtaken).
-func (w *writing) lockInTurn(ctx context.Context, items []locks.Item) (g locks.Grant, err error) {
-	t, p := w.tx, w.portal.Plan
-	found := func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && it.Key.Relation == p.Target }
-	follows := func(it locks.Item) bool { return it.Key.Scope == locks.OneRow && it.Key.Relation != p.Target }
-	w.overtaken = false
-	for !t.oneSnapshot() && !p.Upserts() && !w.inParts && p.Effects.Has(effect.Updates|effect.Deletes) && slices.ContainsFunc(items, follows) {
-		got := t.locks.Acquire(ctx, locks.Request{Items: items, Wait: locks.Fail, Patience: t.settings.CommitTimeout, Yields: t.yields})
-		busy := slices.Index(items, got.Missed)
-		if g.Join(got); got.Outcome != locks.Busy || !found(got.Missed) {
-			break
-		}
-		got, err = w.request(ctx, items[:busy+1])
-		if g.Join(got); err == nil {
-			err = t.reachIndex(ctx, t.index)
-		}
-		updated, deleted := rowlocks.Since(t.node.Store, t.space.Index, items[busy:busy+1], 0)
-		if w.overtaken = w.overtaken || updated || deleted != nil; w.overtaken || err != nil {
-			return g, err
-		}
-		items = items[busy+1:]
-	}
-	got, err := w.request(ctx, items)
-	g.Join(got)
-	t.index = max(t.index, g.AsNewAs())
-	return g, err
 }
 
 // request asks for locks of the write. If the leader finds its rows outdated, the write is overtaken. A plain INSERT has found no rows.
@@ -302,35 +273,6 @@ func (w *writing) done(ctx context.Context) error {
 	return err
 }
 
-// restrict has an UPDATE or DELETE that runs again look only at the rows that it has found. One by key has not asked
-// whether its state was new enough. So it does that only after a wait, and heeds only what happened meanwhile.
-func (w *writing) restrict(round int) {
-	t, p, since := w.tx, w.portal, raftlog.Index(0)
-	if p.Plan.ByKey() {
-		if since = w.grant.Began; since == 0 || since > t.space.Index && !p.Plan.ByRowID {
-			return
-		}
-	} else if round > 0 {
-		return
-	}
-	if w.trail != nil || p.Plan.Among == nil && !p.Plan.ByRowID {
-		return
-	}
-	w.trail = rowlocks.NewTrail(t.node.Store, t.space.Workspace, rowlocks.Changed(w.changes, p.Plan.Target), since)
-	w.operations = func() []raftlog.Operation {
-		rows := w.trail.Follow(t.space.Workspace)
-		w.trail.DropLeft(t.locks, w.before)
-		switch {
-		case p.Plan.Among != nil:
-			params := append(slices.Clip(p.Params), rowlocks.Array(rows))
-			return plans.AppendOperations(nil, &plan.Statement{Kind: plan.Write, Ops: p.Plan.Among, Effects: p.Plan.Effects}, params, w.step.Number)
-		case w.trail.Stays():
-			return p.operations(w.step.Number)
-		}
-		return nil
-	}
-}
-
 // moveOn takes the write back, and moves the transaction to the newest state. With keeps it tries the
 // changes there that the write has made: if they fit it is done, and has run once.
 func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error) {
@@ -363,21 +305,17 @@ func (w *writing) moveOn(ctx context.Context, keeps bool) (done bool, err error)
 			return false, err
 		}
 	}
-	if w.step.Plan, w.step.Catalog = p, p.Catalog; w.step.Drawn.Set || w.grant.Waited && p.Effects.Has(effect.Updates) && !p.Upserts() {
-		// nextval must not be given what setval took, and an UPDATE draws anew for a row that it has waited for.
+	if w.step.Plan, w.step.Catalog = p, p.Catalog; w.step.Drawn.Set { // nextval must not be given what setval took
 		w.step.Drawn = sequence.Drawn{}
 	}
 	return false, nil
 }
 
 // finish makes the write a step of the transaction. Its state is stale only if that is the transaction's one.
-func (w *writing) finish(ctx context.Context, ran []raftlog.Operation, result *raftlog.StatementResult) error {
+func (w *writing) finish(ctx context.Context) error {
 	t, st := w.tx, w.step
 	if err := t.takeRows(st, w.changes); err != nil {
 		return err
-	}
-	if p := st.Plan; t.comparesReads() && !p.Direct && !p.InsertsValues() && !(p.ByKey() && result.Changed > 0) {
-		t.noteRead(st, ran)
 	}
 	if t.push(st); w.stale || t.unmet {
 		if err := t.meetKeeping(ctx, w.locksBeforeKeys()); err != nil {

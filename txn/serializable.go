@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"hash/maphash"
@@ -18,7 +17,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/raftlog"
-	"polyreme/sqlfsm"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
@@ -151,50 +149,16 @@ func (t *Transaction) rerun(ctx context.Context, st *script.Step) (digest uint64
 // runsOnce tells whether a statement calls functions that must not run a second time.
 func runsOnce(p *plans.Plan) bool { return p.Effects.Has(effect.Calls | effect.TakesAdvisory) }
 
-// noteRead has a step depend on the tables of its statement. ran is what the statement ran.
-func (t *Transaction) noteRead(st *script.Step, ran []raftlog.Operation) {
-	if st.Reads = st.Plan.ReadsRelations; !runsOnce(st.Plan) {
-		st.Recheck = ran
-	}
-}
-
-// recheck runs the statement of a step again. It must show its client the same, and change the same rows.
+// recheck runs the query of a step again. It must show its client the same, and give its write the same rows.
 func (t *Transaction) recheck(ctx context.Context, st *script.Step) error {
-	if st.Rerun != nil && st.Rerun.Done {
-		digest, err := t.rerun(ctx, st)
-		if err == nil && digest != st.Rerun.Digest || dependsOnData(err) {
-			return script.Conflict(st)
-		}
-		return err
-	}
-	if st.Recheck == nil || !st.Spilled.Empty() {
+	if st.Rerun == nil || !st.Rerun.Done {
 		return script.Conflict(st)
 	}
-	defer func(now *settings.State) { t.settings = now }(t.settings)
-	t.settings = st.Settings
-	again := slices.Clone(st.Recheck)
-	for i := range again {
-		again[i].Returns = again[i].Returns || again[i].Read
-	}
-	_, changes, err := t.record(ctx, st, allOf(again), func(sqlfsm.Changes) error { return script.Conflict(st) })
-	if err != nil {
-		if dependsOnData(err) {
-			return script.Conflict(st)
-		}
-		return err
-	}
-	same := slices.EqualFunc(st.Recheck, again, func(a, b raftlog.Operation) bool { return bytes.Equal(a.Expect, b.Expect) })
-	if same && st.Form == script.Rows {
-		rows, err := t.space.RowOperations(changes, st.Number)
-		if err != nil {
-			return err
-		}
-		same = st.SameChanges(rows)
-	}
-	if !same {
+	digest, err := t.rerun(ctx, st)
+	if err == nil && digest != st.Rerun.Digest || dependsOnData(err) {
 		return script.Conflict(st)
 	}
-	return nil
+	return err
 }
 
 // keepReads keeps what a SERIALIZABLE transaction has read in steps that ROLLBACK TO has undone: the client
@@ -211,7 +175,7 @@ func (t *Transaction) keepReads(ctx context.Context, undone []*script.Step) erro
 			continue
 		}
 		if slices.ContainsFunc(read, func(table uint32) bool { return slices.Contains(written, table) }) && !t.readAgain(ctx, st) {
-			st.Reads, st.Recheck, st.Rerun, st.Operations, st.Tables = read, nil, nil, nil, nil // its tables must be unchanged
+			st.Reads, st.Rerun, st.Operations, st.Tables = read, nil, nil, nil // its tables must be unchanged
 		}
 		t.script.Push(st)
 	}
@@ -227,20 +191,16 @@ func (t *Transaction) readAgain(ctx context.Context, st *script.Step) bool {
 		digest, err := t.rerun(ctx, st)
 		st.Rerun.Digest = digest
 		return err == nil
-	} else if len(st.Operations)+len(st.Recheck) == 0 {
-		return false
 	}
-	for _, queries := range [][]raftlog.Operation{st.Operations, st.Recheck} {
-		for i := range queries {
-			queries[i].Returns = true
-			t.equipSession(st.Catalog)
-			_, err := t.run(ctx, st, queries[i:i+1])
-			if queries[i].Returns = false; err != nil {
-				return false
-			}
+	for i := range st.Operations {
+		st.Operations[i].Returns = true
+		t.equipSession(st.Catalog)
+		_, err := t.run(ctx, st, st.Operations[i:i+1])
+		if st.Operations[i].Returns = false; err != nil {
+			return false
 		}
 	}
-	return true
+	return len(st.Operations) > 0
 }
 
 // checkReads brings a transaction that is about to commit to a state after which the tables that it has

@@ -41,8 +41,8 @@ func (c *Client) ownSpace() *spill.Space {
 	return &c.changes
 }
 
-// Shed comes before each row is added to the result of p. It moves those so far to a file where they are many.
-func (c *Client) Shed(p *Portal, rows *raftlog.Rows) error {
+// shed comes before each row is added to the result of p. It moves those so far to a file where they are many.
+func (c *Client) shed(p *Portal, rows *raftlog.Rows) error {
 	if int64(len(rows.Data)) <= c.rowsBytes() {
 		return nil
 	}
@@ -55,18 +55,9 @@ func (c *Client) AddRow(p *Portal, rows *raftlog.Rows, row []types.Value) error 
 		row = make([]types.Value, 1)
 	}
 	rows.Columns = len(row)
-	err := c.Shed(p, rows)
+	err := c.shed(p, rows)
 	rows.Append(row)
 	return err
-}
-
-// shedding has the workspace do that for the operations of p, which begin anew, until done is called.
-func (t *Transaction) shedding(p *Portal) (done func()) {
-	w := t.space.Workspace
-	if p.head.Drop(); !p.Plan.Simple { // whose answer may be held
-		w.Shed = func(rows *raftlog.Rows) error { return t.Shed(p, rows) }
-	}
-	return func() { w.Shed = nil }
 }
 
 // RowList returns the value by which the statement of p reads the rows that a call gives to add.

@@ -14,12 +14,12 @@ import (
 // At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on
 // one state, and moves to the newest before a statement if a table that this one touches has changed in
 // what was acknowledged before: the leader tells how far that goes. A write by key waits only for
-// changes of the schema and of privileges, since the locks of its rows tell the rest (writing.doubt).
+// changes of the schema and of privileges, since the locks of its rows tell the rest (bykey.go).
 // At the other levels the state stays.
 
 // stateFor has the workspace stand on a state that the statement of p may see, and p planned for it.
 func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
-	byKey, stale := p.Plan.ByKey() && !t.oneSnapshot(), false
+	byKey, stale := p.Plan.GoesByLocks() && !t.oneSnapshot(), false
 	switch {
 	case byKey:
 		err = t.reach(ctx, raftlog.OnlySchema)
@@ -30,11 +30,17 @@ func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
 	default:
 		stale, err = t.behind(ctx, p.Plan)
 	}
-	switch {
-	case err != nil:
-	case stale:
+	if err != nil {
+		return err
+	}
+	return t.takeState(ctx, p, stale)
+}
+
+// takeState is stateFor once it is known whether the state of the workspace is too old.
+func (t *Transaction) takeState(ctx context.Context, p *Portal, stale bool) (err error) {
+	if stale {
 		err = t.move(ctx)
-	default:
+	} else {
 		err = t.enter(ctx)
 	}
 	if err != nil {

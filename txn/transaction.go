@@ -193,13 +193,7 @@ func (t *Transaction) isolated() bool { return t.Isolation == ast.RepeatableRead
 
 // step makes the step of a statement that runs in the workspace only.
 func (t *Transaction) step(p *Portal, form script.Form) *script.Step {
-	st := &script.Step{Form: form, Plan: p.Plan, Settings: t.settings, Catalog: p.Plan.Catalog}
-	if t.comparesReads() && form == script.Rows && !p.Plan.Direct {
-		st.Number, st.Params = t.script.SpareNumber(), p.Params
-	} else {
-		st.Number = t.script.PrivateNumber()
-	}
-	return st
+	return &script.Step{Form: form, Number: t.script.PrivateNumber(), Plan: p.Plan, Settings: t.settings, Catalog: p.Plan.Catalog}
 }
 
 // statementStep makes the step of a statement that the log runs.

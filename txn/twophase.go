@@ -10,7 +10,6 @@ import (
 	"polyreme/pgsql/plan"
 	"polyreme/pgsql/plan/distribution"
 	"polyreme/pgsql/types"
-	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/txn/script"
@@ -91,7 +90,7 @@ func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error 
 func (t *Transaction) isPrepared() bool { return t.script.Ending != nil }
 
 // readsByExecutor tells whether a step has read tables by a query that the log cannot run.
-func readsByExecutor(st *script.Step) bool { return len(st.Reads) > 0 && st.Recheck == nil }
+func readsByExecutor(st *script.Step) bool { return len(st.Reads) > 0 }
 
 // expectReads adds a step by which the log finds that others have changed a row that such a query may have come to.
 func (t *Transaction) expectReads(ctx context.Context) error {
@@ -149,25 +148,4 @@ func (t *Transaction) digestOf(ctx context.Context, st *script.Step, query *raft
 		return nil, t.workspaceFailed(ctx, err)
 	}
 	return got.Digest, nil
-}
-
-// withReadsInLog returns the script in which every step that has read is a statement or a check of the log.
-func withReadsInLog(s *script.Script) (*script.Script, error) {
-	all := *s
-	all.Steps = slices.Clone(s.Steps)
-	for i, was := range s.Steps {
-		if len(was.Reads) == 0 || readsByExecutor(was) { // expectReads has seen to that
-			continue
-		}
-		if was.Form == script.Rows && !was.Numbered() {
-			return nil, pgerr.Unsupported("this SERIALIZABLE transaction cannot be prepared").
-				WithDetail("It has a statement that cannot run twice: %s", was.Plan.Source()).WithHint("Use REPEATABLE READ for it.")
-		}
-		st := *was
-		if st.Operations = slices.Concat(was.Recheck, was.Operations); was.Form == script.Rows {
-			st.Form, st.Spilled, st.Operations, st.Notified, st.Sequences = script.Statement, script.Spilled{}, was.Recheck, nil, nil
-		}
-		all.Steps[i] = &st
-	}
-	return &all, nil
 }

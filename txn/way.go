@@ -22,7 +22,7 @@ const (
 
 	// Writes.
 	writeStraight  // held, and to the log with the end of the transaction
-	writeWorkspace // in the workspace
+	writeWorkspace // in the workspace: DDL, and the rows of a simple COPY
 	writeModify    // there, by the executor
 )
 
@@ -75,14 +75,19 @@ func (c *Client) readsPinned(p *plans.Plan) bool {
 // writeWay chooses the way of a write. waits tells that the client can do without the answer until the
 // transaction ends.
 func (c *Client) writeWay(p *plans.Plan, waits bool) way {
-	switch t := c.tx; {
-	case p.Modify != nil:
-		return writeModify
-	case p.Volatile && c.seeded.Begun(): // only the session knows what random() gives next
-	case waits && goesStraight(p) && (t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil):
+	switch seeded := p.Volatile && c.seeded.Begun(); { // only the session knows what random() gives next then
+	case waits && !seeded && goesStraight(p) && c.mayGoStraight():
 		return writeStraight
+	case p.Modify != nil || p.SelfContained:
+		return writeModify
 	}
 	return writeWorkspace
+}
+
+// mayGoStraight tells whether the client is outside of a block, and has neither read nor written in its transaction.
+func (c *Client) mayGoStraight() bool {
+	t := c.tx
+	return t == nil || !t.Explicit() && !t.inWorkspace() && t.reader == nil
 }
 
 // goesStraight tells whether the log may run a write that has run nowhere before.

@@ -81,16 +81,16 @@ func (t *Transaction) write(ctx context.Context, p *Portal, hold func() Answer) 
 	if err := t.writeHeldBack(p.Plan); err != nil {
 		return result, false, err
 	}
-	// SQLite would take the keys that a statement around this one has left open for this one's.
-	if len(t.unwritten) > 0 && p.Plan.Target != 0 && t.Dangles() && len(p.Plan.Catalog.ReferencingForeignKeys(p.Plan.Target)) > 0 {
-		if err := t.ByExecutor(ctx, p); err != nil {
-			return result, false, err
-		}
-	}
 	if err := t.workAhead(ctx, p); err != nil {
 		return result, false, err
 	}
-	if t.writeWay(p.Plan, hold != nil && !p.long && p.copied.rows == 0) == writeStraight {
+	waits := hold != nil && !p.long && p.copied.rows == 0
+	if p.Plan.Modify != nil && t.writeWay(p.Plan, waits) == writeStraight {
+		if err := t.takeTwin(ctx, p); err != nil {
+			return result, false, err
+		}
+	}
+	if t.writeWay(p.Plan, waits) == writeStraight { // the text may have turned out too long
 		t.hold(p, hold())
 		return result, true, nil
 	}
@@ -112,7 +112,10 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		t.script.Push(st)
 		return result, nil
 	}
-	if p.Plan.Modify != nil {
+	if err := t.ByExecutor(ctx, p); err != nil {
+		return result, err
+	}
+	if p.Plan.Modify != nil && !p.Plan.GoesByLocks() {
 		defer t.AskOnce()()
 	}
 	if err := t.holdReads(ctx, p.Plan); err != nil {
@@ -132,6 +135,9 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 		if result, err = t.runWrite(ctx, p); !errors.Is(err, errModify) {
 			return result, err
 		}
+	}
+	if p.Plan.GoesByLocks() && !p.Plan.InsertsValues() && !t.oneSnapshot() {
+		return t.changeByKey(ctx, p)
 	}
 	return t.runModify(ctx, p)
 }

@@ -47,8 +47,6 @@ type Env struct {
 
 	// Changed has the rows that the running statement has inserted or updated, where it calls UpdateOnce or RowUpdated.
 	Changed ChangedRows
-	// Rival is told of each row (by rowid) that ON CONFLICT meets and leaves as it is. It may be nil.
-	Rival func(row int64)
 
 	kept map[int64][]byte // rows that operations of one statement leave to those after them (format6_kept.go)
 	// Noting tells that a write runs again to find the row that it failed for: NoRowID

@@ -16,9 +16,6 @@ const (
 	RowUpdated = "pg_row_updated"
 )
 
-// Rival is the function that tells Env.Rival of a row.
-const Rival = "pg_rival"
-
 // NoRowID is the function whose value takes the place of a NULL in SQLite's rowid, which
 // would be numbered.
 const NoRowID = "pg_no_rowid"
@@ -36,7 +33,7 @@ const NullRowNumber = math.MinInt64
 //	                              updated the row (ON CONFLICT DO UPDATE)
 //	pg_row_updated(row)           whether the statement has updated the row, and not
 //	                              inserted it
-//	pg_rival(row)                 false; notes that ON CONFLICT has met the row
+//	pg_rival(row)                 false; prepared transactions of format 6 have it in their upserts
 //	pg_sample(row, percent, seed) whether TABLESAMPLE takes a row
 //	pg_sample_size(count)         the count, if TABLESAMPLE can take so many rows
 //	pg_row_version(row)           xmin: a number for the content of a row
@@ -72,10 +69,7 @@ func registerPlanner(r *registry) {
 		_, updated := e.Changed.has(a[0].Int64())
 		return types.BoolValue(updated), nil
 	})
-	r.supportVolatile(Rival, false, func(e *Env, a []types.Value) (types.Value, error) {
-		if e.Rival != nil {
-			e.Rival(a[0].Int64())
-		}
+	r.supportVolatile("pg_rival", false, func(*Env, []types.Value) (types.Value, error) {
 		return types.BoolValue(false), nil
 	})
 	r.support("pg_row_version", true, func(_ *Env, a []types.Value) (types.Value, error) {

@@ -135,22 +135,18 @@ type Writing struct {
 	Rekeys       bool     // it may take a key of columns away from a row that stays
 	DrawsFrom    []uint32 // sequences of nextval and setval, where constants name them
 	Parents      []uint32 // tables that it may make rows of the target refer to
-	// Among is an UPDATE or DELETE for when it runs again after a wait. It has one parameter more, a JSON
-	// array of SQLite rowids, and leaves all other rows alone. It is nil where the statement is to look again.
-	Among []emit.Op
-	// ByRowID tells that it names its one row by a key that is the SQLite rowid, and so has no need of Among.
-	ByRowID bool
-	// NotingRivals is an INSERT … ON CONFLICT for the workspace, which has to know the rows that it leaves as they
-	// are; else nil. LocksRivals tells that it locks them, as DO UPDATE does.
-	NotingRivals []emit.Op
-	LocksRivals  bool
-	Modify       *Modify // in the place of Ops, where the executor runs it
-	Direct       bool    // it is the part of such a write that is given rows to change
-	MeetsRivals  bool    // Direct: these are rows of ON CONFLICT
-	target       *catalog.Relation
-	asserted     []uint32     // Direct: the constraints whose queries have to follow it
-	insertion    []keyValue   // what an INSERT of one row gives each column
-	conversions  []conversion // of such an INSERT, if it draws from sequences
+	// SelfContained tells that the write is simple: SQLite can do all that follows from it. Such a write has two plans. That with Ops
+	// is for the log, and that with Modify (Options.ByExecutor) is for a workspace.
+	SelfContained bool
+	ByRowID       bool    // such a write names its one row by a key that is the SQLite rowid
+	Modify        *Modify // in the place of Ops, where the executor runs it
+	Direct        bool    // it is the part of such a write that is given rows to change
+	MeetsRivals   bool    // Direct: these are rows of ON CONFLICT
+	LocksRivals   bool    // MeetsRivals: it locks the rows in its way, as DO UPDATE does
+	target        *catalog.Relation
+	asserted      []uint32     // Direct: the constraints whose queries have to follow it
+	insertion     []keyValue   // what an INSERT of one row gives each column
+	conversions   []conversion // of such an INSERT, if it draws from sequences
 }
 
 // RowID is a parameter, from 1, or a constant. The zero value is none.

@@ -37,12 +37,19 @@ func (a planner) write(s ast.Stmt, tag string) *Statement {
 	if st.Bounded = true; !a.isSimple(st, q) {
 		return a.modify(st, q)
 	}
-	if a.callFirstWritten(st, &own); a.names.Found.Effects.Has(effect.Calls) || a.explained != nil || a.names.Options.ByExecutor {
+	if a.callFirstWritten(st, &own); a.names.Found.Effects.Has(effect.Calls) || a.explained != nil {
 		return a.modify(st, own.AsQuery(&a.names.Common))
 	}
-	if a.callUUIDsFirst(st, &own); own.Insert != nil {
+	a.callUUIDsFirst(st, &own)
+	st.SelfContained, st.ByRowID = true, own.Change != nil && rowIDOf(own.Change.Target, own.Change.Where).Known()
+	switch {
+	case a.names.Options.ByExecutor:
+		q = own.AsQuery(&a.names.Common)
+		q.Write.SetsFirst = own.Change != nil && a.names.Found.Volatile
+		return a.modify(st, q)
+	case own.Insert != nil:
 		a.simpleInsert(st, own.Insert)
-	} else {
+	default:
 		a.simpleChange(st, own.Change)
 	}
 	return st
@@ -83,7 +90,6 @@ func (a planner) needsWriter(rel *catalog.Relation, event catalog.TriggerType, s
 func (a planner) simpleInsert(st *Statement, i *tree.Insert) {
 	st.insertsAs(a.names.Catalog, i)
 	st.Ops = []emit.Op{emit.Insert(&a.names.Common, i)}
-	st.NotingRivals, st.LocksRivals = emit.NotingRivals(&a.names.Common, i), i.Conflict != nil && i.Conflict.Update
 	if len(i.Rows) == 1 {
 		st.insertion = keyValues(i)
 	}
@@ -93,9 +99,7 @@ func (a planner) simpleChange(st *Statement, c *tree.Change) {
 	if !c.Deletes {
 		st.updates(a.names.Catalog, c.Sets)
 	}
-	if st.Ops, st.ByRowID = emit.Change(&a.names.Common, c), rowIDOf(c.Target, c.Where).Known(); !st.ByRowID {
-		st.Among = emit.Among(&a.names.Common, c)
-	}
+	st.Ops = emit.Change(&a.names.Common, c)
 }
 
 // merge plans MERGE.

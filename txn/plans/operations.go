@@ -1,8 +1,6 @@
 package plans
 
 import (
-	"strconv"
-
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/effect"
@@ -65,18 +63,6 @@ func FillOperation(st *plan.Statement, given []types.Value, number int) *raftlog
 		return nil
 	}
 	return op
-}
-
-// RowArray is the parameter that has the SQLite rowids of rows.
-func RowArray(rows []int64) types.Value {
-	b := []byte{'['}
-	for i, row := range rows {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = strconv.AppendInt(b, row, 10)
-	}
-	return types.TextValue(string(append(b, ']')))
 }
 
 // Validated is a query of the statement that the log makes again: what it gives must be what

@@ -15,7 +15,7 @@ import (
 	"polyreme/sqlfsm/sqlite"
 )
 
-// Plan is a statement with its plan, ready to run. It is immutable, but for Last, Fingerprint and Usage, and shared by
+// Plan is a statement with its plan, ready to run. It is immutable, but for Last, Fingerprint, Usage and Twin, and shared by
 // sessions.
 type Plan struct {
 	*plan.Statement
@@ -47,6 +47,8 @@ type Plan struct {
 	// Fingerprint is set by who needs it first. So is Usage: how a simple write finds its row.
 	Fingerprint *atomic.Pointer[Fingerprint]
 	Usage       *atomic.Pointer[sqlite.Usage]
+	// Twin is the other plan of a simple write (plan.Writing.SelfContained), once somebody has needed that.
+	Twin *atomic.Pointer[Plan]
 }
 
 // Circumstances are those that a plan was made under.
@@ -87,7 +89,7 @@ type Kin struct {
 // New wraps the plan of a statement of text, made for cat, with what running it needs.
 func New(st *plan.Statement, raw ast.RawStmt, text string, cat *catalog.Catalog) *Plan {
 	p := &Plan{Statement: st, Raw: raw, Text: text, indexes: new(indexTexts), Last: new(atomic.Bool), Fingerprint: new(atomic.Pointer[Fingerprint])}
-	p.Version, p.Catalog, p.Usage = cat.Version, cat, new(atomic.Pointer[sqlite.Usage])
+	p.Version, p.Catalog, p.Usage, p.Twin = cat.Version, cat, new(atomic.Pointer[sqlite.Usage]), new(atomic.Pointer[Plan])
 	if st.Kind != plan.Copy && st.Columns != nil {
 		p.Show(st.Columns)
 	}

@@ -22,7 +22,7 @@ const simpleBytesMax = 4 << 20
 // needs nothing of its session but what an entry brings. Every node can run it, in no time.
 func simple(st *plan.Statement, cat *catalog.Catalog) bool {
 	const needsSession = effect.Calls | effect.TakesAdvisory | effect.AsksSession | effect.AsksLocks | effect.AsksXact | effect.Locks
-	if st.Effects.Has(needsSession) || st.Modify != nil {
+	if st.Effects.Has(needsSession) || st.Modify != nil && !st.SelfContained {
 		return false
 	}
 	switch st.Kind {
@@ -79,8 +79,12 @@ func (p *Plan) Searches() bool {
 
 // ByKey tells whether the statement is a write that reads no other rows than those which it changes.
 func (p *Plan) ByKey() bool {
-	return p.Modify == nil && (p.InsertsValues() || p.Target != 0 && p.Bounded && !p.Upserts() && len(p.ReadsRelations) == 1)
+	return (p.Modify == nil || p.SelfContained) && (p.InsertsValues() || p.Target != 0 && p.Bounded && !p.Upserts() && len(p.ReadsRelations) == 1)
 }
+
+// GoesByLocks tells whether such a write need not ask how new its state must be, because its locks tell. An UPDATE with a volatile
+// function would call that function for an outdated row.
+func (p *Plan) GoesByLocks() bool { return p.ByKey() && (p.InsertsValues() || !p.Volatile) }
 
 // AsStatement tells whether the log runs a write itself also where it has run in a workspace, since
 // it changes more than single rows of users' tables.

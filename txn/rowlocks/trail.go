@@ -11,7 +11,6 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/plans"
 )
 
 // Trail follows rows from the state in which a statement found them to newer ones.
@@ -37,16 +36,6 @@ func NewTrail(store *sqlfsm.Store, w *sqlfsm.Workspace, found []Row, since raftl
 		t.rows[i] = followed{Row: c, place: w.PlaceOf(catalog.TablePhysical(c.Key.Relation), c.Key.Row), own: w.Numbers(c.Key.Relation, c.Key.Row)}
 	}
 	return t
-}
-
-// Changed returns the rows of a table that a statement has found and changed.
-func Changed(changes sqlfsm.Changes, table uint32) (found []Row) {
-	for _, t := range changes.Tables {
-		for i := 0; i < len(t.Rows) && t.Relation == table; i++ {
-			found = append(found, Row{Item: locks.OnRow(table, t.Rows[i].Before, locks.ForNoKeyUpdate), Changes: true})
-		}
-	}
-	return found
 }
 
 // Follow goes on to the state of a workspace, and returns the rows that are still there.
@@ -87,15 +76,6 @@ func (c *followed) rowIn(w *sqlfsm.Workspace) int64 {
 func (t *Trail) Stays() bool { return !slices.ContainsFunc(t.rows, followed.left) }
 
 func (c followed) left() bool { return !c.own && (c.gone || c.place != c.Key.Row) }
-
-// Array is the parameter that has the SQLite rowids of rows.
-func Array(rows []Row) types.Value {
-	ids := make([]int64, len(rows))
-	for i, c := range rows {
-		ids[i] = c.Key.Row
-	}
-	return plans.RowArray(ids)
-}
 
 // DropLeft gives up the locks, after the first n, of the places that its rows have left. Other rows may be there now.
 func (t *Trail) DropLeft(held *locks.Holder, n int) {

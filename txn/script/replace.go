@@ -25,7 +25,7 @@ func (t *Script) Replace(r *Replaced, fixed func(table uint32) bool) {
 	t.Replaced = r
 	for i, was := range t.Steps {
 		st := *was
-		t.Steps[i], st.Recheck, st.weights, st.Spilled = &st, nil, was.Weights(), was.Spilled.without(names, replaced)
+		t.Steps[i], st.weights, st.Spilled = &st, was.Weights(), was.Spilled.without(names, replaced)
 		switch st.Form {
 		case Rows:
 			st.Operations = slices.DeleteFunc(slices.Clone(st.Operations), func(op raftlog.Operation) bool { return names[op.Table] })

@@ -61,15 +61,6 @@ func (t *Script) PrivateNumber() int {
 	return unnumberedFirst + t.unnumbered
 }
 
-// SpareNumber is Number while there are many left, for a statement that the log may have to run.
-func (t *Script) SpareNumber() int {
-	const spare = 1 << 12
-	if t.numbered < spare {
-		return t.Number()
-	}
-	return t.PrivateNumber()
-}
-
 // Push appends a step.
 func (t *Script) Push(st *Step) {
 	st.Schema, st.bytes = t.Schema(), t.Bytes()+st.size()

@@ -66,11 +66,10 @@ type Step struct {
 	Violation func(found []types.Value) error
 
 	// Reads are the tables whose content has decided what the client of a SERIALIZABLE transaction was
-	// shown. Where one has changed, Recheck runs on the client's node, and must give the same results
-	// and change the same rows. It is nil for a statement that cannot run twice.
-	Reads   []uint32
-	Recheck []raftlog.Operation
-	Rerun   *Rerun // in the place of Recheck, for a statement that the executor has run
+	// shown. Where one has changed, Rerun runs on the client's node, and must give the same results.
+	// It is nil for a statement that cannot run twice.
+	Reads []uint32
+	Rerun *Rerun
 
 	Schema  OwnSchema // after it
 	bytes   int64     // about the memory of the script up to it
@@ -110,9 +109,6 @@ func (st *Step) EachPart(bytes int64, take func(*raftlog.Operation) error) error
 func (st *Step) AsksSettings() bool {
 	return st.Form != Rows && st.Plan.Effects.Has(effect.AsksSettings)
 }
-
-// Numbered tells whether the step has a number that the log takes.
-func (st *Step) Numbered() bool { return st.Number < unnumberedFirst }
 
 // size is about how much memory the step takes.
 func (st *Step) size() int64 {
@@ -163,13 +159,6 @@ func (st *Step) Carried(cat *catalog.Catalog) *Step {
 	now := *st
 	now.Catalog = cat
 	return &now
-}
-
-// SameChanges tells whether other row changes are those of the step.
-func (st *Step) SameChanges(other []raftlog.Operation) bool {
-	return st.Spilled.Empty() && slices.EqualFunc(st.Operations, other, func(a, b raftlog.Operation) bool {
-		return a.SQL == b.SQL && slices.EqualFunc(a.Params, b.Params, types.Value.Identical)
-	})
 }
 
 // ConflictError ends a transaction that would succeed if it ran again. It is 40001 for the client, but

@@ -17,28 +17,6 @@ func Insert(c *tree.Common, i *tree.Insert) Op {
 	return op
 }
 
-// NotingRivals writes an INSERT that tells of the rows which ON CONFLICT leaves as they are (builtin.Rival), so
-// that they can be locked. It returns nil where there can be none.
-func NotingRivals(c *tree.Common, i *tree.Insert) []Op {
-	if i.Conflict == nil || i.Conflict.Update && i.Conflict.Where == nil {
-		return nil
-	}
-	noting, conflict := *i, *i.Conflict
-	noting.Conflict = &conflict
-	conflict.Where = &rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
-		e.s("CASE WHEN ")
-		if i.Conflict.Update {
-			e.expr(i.Conflict.Where)
-		} else {
-			e.s("0")
-		}
-		e.s(" THEN 1 ELSE " + builtin.Rival + "(")
-		e.alias(i.Target)
-		e.s(".rowid) END")
-	}}
-	return []Op{Insert(c, &noting)}
-}
-
 func (e *emitter) insert(i *tree.Insert) {
 	e.verb = len(e.buf) + VerbFirst
 	e.s("INSERT INTO ")
@@ -99,12 +77,8 @@ func (e *emitter) conflict(i *tree.Insert) {
 	c := i.Conflict
 	e.s(" ON CONFLICT ")
 	e.conflictTarget(c)
-	if !c.Update && c.Where == nil {
+	if !c.Update {
 		e.s(" DO NOTHING")
-		return
-	} else if !c.Update { // NotingRivals: the condition is never true
-		e.s(" DO UPDATE SET rowid = 0 WHERE ")
-		e.expr(c.Where)
 		return
 	}
 	e.s(" DO UPDATE SET ")
@@ -178,21 +152,6 @@ func Change(common *tree.Common, c *tree.Change) []Op {
 	e.conjunction(c.Where)
 	e.writeReturning(c.Target, c.Returning)
 	return []Op{e.changing(c.Returning)}
-}
-
-// Among is Change for a statement that changes no other rows than those in one more parameter, a JSON array of SQLite rowids. Its
-// condition is checked again, as PostgreSQL does after a wait.
-func Among(common *tree.Common, c *tree.Change) []Op {
-	among := *c
-	among.Where = tree.Both(&rawExpr{Base: tree.TypedBool(-1), write: func(e *emitter) {
-		e.alias(c.Target)
-		e.s(".")
-		e.name(c.Target.Relation.RowID)
-		e.s(" IN (SELECT value FROM json_each(")
-		e.parameter(common.Params + 1)
-		e.s("))")
-	}}, c.Where)
-	return Change(common, &among)
 }
 
 func (e *emitter) update(c *tree.Change) {

@@ -168,8 +168,13 @@ func (r *modifyTable) bindAction(p *planner, of *tree.Action, change int, column
 			p.shared[set.Shared] = expr.ColumnAt(slot, set.Shared.Type())
 		}
 		at, _ := slices.BinarySearchFunc(columns, set.Column.Num, func(c *catalog.Column, num int16) int { return cmp.Compare(c.Num, num) })
-		a.columns, a.values = append(a.columns, at), append(a.values, r.computing(p.bind(set.X)))
+		a.columns, a.values = append(a.columns, at), append(a.values, p.bind(set.X))
 	}
+	if r.write.SetsFirst {
+		r.input, a.values = p.inSlots(r.input, a.values)
+		r.locks.input = r.input
+	}
+	r.computed = append(r.computed, a.values...)
 	clear(p.shared)
 	return a
 }

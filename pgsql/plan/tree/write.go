@@ -38,6 +38,8 @@ type Write struct {
 
 	// ReadsFirst tells that all rows are found before the first is written.
 	ReadsFirst bool
+	// SetsFirst tells that an UPDATE of one row computes its new values before it locks the row, and again if others have changed that.
+	SetsFirst bool
 	// Mark locks the rows that are found, with the strength that their action gives. It is nil where there are none.
 	Mark *RowMark
 }

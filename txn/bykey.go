@@ -1,0 +1,61 @@
+package txn
+
+import (
+	"context"
+
+	"polyreme/locks"
+	"polyreme/raftlog"
+)
+
+// UPDATE and DELETE by key
+//
+// Such a write does not ask the leader how new its state must be, since the grant of its row's lock tells that. It locks the row,
+// reads the row anew if others have changed it, and runs once. Only a write that finds no row has no grant to go by. That write asks,
+// and looks again if its state was too old. It has computed nothing for a row by then.
+
+// firstLook is what has happened to a write by key on a state that may be older than the statement.
+type firstLook struct {
+	state raftlog.Index
+	found bool        // it has found a row, and asked for its lock
+	grant locks.Grant // of that lock
+}
+
+// changeByKey runs such a write at READ COMMITTED.
+func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
+	look, held := firstLook{state: t.space.Index}, len(t.locks.Items())
+	p.byKey = &look
+	result, failure := t.runModify(ctx, p)
+	p.byKey = nil
+	missed := failure == nil && result.Changed == 0 || dependsOnData(failure) && !look.found
+	if !missed || !t.stands() || look.began(p) != 0 {
+		return result, failure
+	}
+	stale, err := t.behind(ctx, p.Plan)
+	if err != nil {
+		return result, err
+	} else if !stale && t.space.Index == look.state {
+		return result, failure
+	}
+	t.locks.Cut(held)
+	if err := t.takeState(ctx, p, stale); err != nil {
+		return result, err
+	}
+	return t.runModify(ctx, p)
+}
+
+// began returns a state as new as the statement in which the write would have found its row in the same place, or 0 if none is known.
+// After a wait the grant tells one. What became of the row later happened during that wait, and counts as it does in PostgreSQL.
+func (l *firstLook) began(p *Portal) raftlog.Index {
+	if l == nil || l.grant.Began > l.state && !p.Plan.ByRowID {
+		return 0
+	}
+	return l.grant.Began
+}
+
+// note takes down the grant for the row that the write has found. There may be no look.
+func (l *firstLook) note(g locks.Grant) {
+	if l != nil {
+		l.found = true
+		l.grant.Join(g)
+	}
+}
