@@ -15,6 +15,8 @@ var (
 	lockWaitsMetric    = prometheus.NewDesc("polyreme_lock_wait_seconds", "Time that the statements of this node's clients have waited for locks.", nil, nil)
 	transactionsMetric = prometheus.NewDesc("polyreme_transactions_total",
 		"Transactions of this node's clients. The outcome is commit or rollback.", []string{"outcome"}, nil)
+	replayedMetric = prometheus.NewDesc("polyreme_replayed_rows_total",
+		"Row changes that the open transactions of this node's clients have written again, because others had changed their rows or tables.", nil, nil)
 	errorsMetric = prometheus.NewDesc("polyreme_errors_total",
 		"Errors that this node's clients were sent, by SQLSTATE and its first two characters.", []string{"class", "code"}, nil)
 	databaseMetric  = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
@@ -26,7 +28,7 @@ var (
 var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "58P01", "XX000", "XX001", "XX002"}
 
 func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric} {
+	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, replayedMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric} {
 		to <- d
 	}
 }
@@ -39,6 +41,7 @@ func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
 	to <- histogramMetric(lockWaitsMetric, &t.LockWaits)
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Commits.Load()), "commit")
 	to <- prometheus.MustNewConstMetric(transactionsMetric, prometheus.CounterValue, float64(t.Rollbacks.Load()), "rollback")
+	to <- prometheus.MustNewConstMetric(replayedMetric, prometheus.CounterValue, float64(t.Replayed.Load()))
 	counts := t.Errors()
 	for _, code := range alertedCodes {
 		counts[code] += 0

@@ -22,7 +22,7 @@ type firstLook struct {
 
 // changeByKey runs such a write at READ COMMITTED.
 func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.StatementResult, error) {
-	look, held := firstLook{state: t.space.Index}, len(t.locks.Items())
+	look, held := firstLook{state: t.viewOf(p).Index()}, len(t.locks.Items())
 	p.byKey = &look
 	result, failure := t.runModify(ctx, p)
 	p.byKey = nil
@@ -33,11 +33,11 @@ func (t *Transaction) changeByKey(ctx context.Context, p *Portal) (raftlog.State
 	stale, err := t.behind(ctx, p.Plan)
 	if err != nil {
 		return result, err
-	} else if !stale && t.space.Index == look.state {
+	} else if !stale && t.space.Index <= look.state {
 		return result, failure
 	}
 	t.locks.Cut(held)
-	if err := t.takeState(ctx, p, stale); err != nil {
+	if err := t.takeView(ctx, p, stale); err != nil {
 		return result, err
 	}
 	return t.runModify(ctx, p)

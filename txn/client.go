@@ -73,6 +73,7 @@ type Node struct {
 	Exports    Exports
 	Sizes      cumulative.Sizes
 	LockWaits  *cumulative.Histogram
+	Replayed   *atomic.Uint64 // cumulative.Traffic.Replayed
 }
 
 // Host is the session of a client, as its transactions see it.

@@ -48,6 +48,9 @@
 //	above READ COMMITTED                            readSnapshot   on the transaction's one state
 //	all others                                      readNewest     on a state as new as the consistency level asks
 //
+// At READ COMMITTED the workspace may be older than a statement. The query of that statement then reads the changed rows from the
+// workspace and all others from the newest snapshot (overlaid.go), unless a move is cheaper.
+//
 // A query keeps the workspace that it began in, and never sees what is written later. So before a write to a table that an open
 // query may still read, the transaction leaves the workspace to that query, and is replayed into a new one (workspace.go).
 //

@@ -10,6 +10,7 @@ import (
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/raftlog"
+	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
@@ -51,10 +52,11 @@ func (t *Transaction) shares(p *plans.Plan, table uint32) bool {
 type locker struct {
 	tx     *Transaction
 	portal *Portal
-	found  *space // that the query reads
-	writes int    // Transaction.writes when it began
-	locked int    // how many rows it has locked
-	moves  int    // how often the transaction has moved for it while it held ranges
+	space  *space       // that the query runs in
+	found  overlay.View // that it reads there
+	writes int          // Transaction.writes when it began
+	locked int          // how many rows it has locked
+	moves  int          // how often the transaction has moved for it while it held ranges
 	view   view
 	needed raftlog.Index // the state that has all that the last holders of its locks did
 }
@@ -73,7 +75,7 @@ type locking struct {
 	own   []bool         // the transaction may have changed it since; nil for none
 	asked []rowlocks.Row // whose locks it has asked for last
 	last  tableOfRows
-	trail *rowlocks.Trail // nil while the transaction stands on the query's workspace
+	trail *rowlocks.Trail // nil while the query reads just the workspace that the transaction stands on
 }
 
 // Lock implements exec.Locker.
@@ -88,7 +90,9 @@ func (l *locker) Lock(b *exec.Batch) error {
 	k.list()
 	skips := slices.ContainsFunc(b.Marks, func(m exec.RowMark) bool { return m.Wait == ast.LockWaitSkip })
 	for {
-		if k.follow(); skips {
+		if err := k.follow(); err != nil {
+			return err
+		} else if skips {
 			if err := k.revise(); err != nil {
 				return err
 			}
@@ -150,7 +154,7 @@ func (k *locking) list() {
 		}
 		k.spans = append(k.spans, [2]int{from, len(k.rows)})
 	}
-	for i := 0; t.writes != k.writes && t.space != k.found && i < len(k.rows); i++ {
+	for i := 0; t.writes != k.writes && t.space != k.space && i < len(k.rows); i++ {
 		row := k.rows[i]
 		k.own = append(k.own, !row.Changes && (!k.isShared(k.found, row) || t.locks.Covers(locks.Item{Key: row.Key, Mode: locks.ForNoKeyUpdate})))
 	}
@@ -172,21 +176,31 @@ func (k *locking) tableOf(row rowlocks.Row) *tableOfRows {
 	return &k.last
 }
 
-// isShared tells whether other transactions see a row of a workspace.
-func (k *locking) isShared(in *space, row rowlocks.Row) bool {
+// isShared tells whether other transactions see a row of a view.
+func (k *locking) isShared(in overlay.View, row rowlocks.Row) bool {
 	table := k.tableOf(row)
-	return table.shared && !rowlocks.Scope{Workspace: in.Workspace, Holder: k.tx.locks}.Owns(table.relation, row.Key.Row)
+	return table.shared && !in.Numbers(row.Key.Relation, row.Key.Row) && !(rowlocks.Scope{Holder: k.tx.locks}).Inserted(table.relation, row.Key.Row)
 }
 
 // follow finds the rows in the workspace that the transaction stands on, and gives up the locks of the places that they have left.
-func (k *locking) follow() {
-	if t := k.tx; t.space != k.found {
-		if k.trail == nil {
-			k.trail = rowlocks.NewTrail(t.node.Store, k.found.Workspace, k.rows, k.portal.byKey.began(k.portal))
-		}
-		k.trail.Follow(t.space.Workspace)
-		k.trail.DropLeft(t.locks, k.before)
+// The transaction moves first if its workspace is older than the query's view, and has other versions of these rows.
+func (k *locking) follow() error {
+	t := k.tx
+	if t.space == k.space && k.found.Newer == nil {
+		return nil
+	} else if k.trail == nil {
+		k.trail = rowlocks.NewTrail(t.node.Store, k.found, k.rows, k.portal.byKey.began(k.portal))
 	}
+	lacks, err := k.trail.LackedBy(k.portal.Plan.Catalog, t.space.Workspace)
+	if err == nil && lacks {
+		err = cmp.Or(t.moveAmid(k.ctx), k.checkTables())
+	}
+	if err != nil {
+		return err
+	}
+	k.trail.Follow(t.space.Workspace)
+	k.trail.DropLeft(t.locks, k.before)
+	return nil
 }
 
 // sharedRows appends those rows of a candidate that need locks, where they are now.
@@ -197,7 +211,7 @@ func (k *locking) sharedRows(rows []rowlocks.Row, candidate int) []rowlocks.Row 
 			row, there = k.trail.Now(i, k.tx.space.Workspace)
 		}
 		done := row.Changes && k.tableOf(row).covered && !k.tx.oneSnapshot() // nothing is left to ask or to compare
-		if there && !done && k.isShared(k.tx.space, row) {
+		if there && !done && k.isShared(overlay.View{Workspace: k.tx.space.Workspace}, row) {
 			rows = append(rows, row)
 		}
 	}
@@ -288,13 +302,13 @@ func (k *locking) acquire(chosen []int, g locks.Grant) (stale bool, err error) {
 // transaction itself has changed since the query began, as PostgreSQL does.
 func (k *locking) revise() error {
 	t := k.tx
-	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.found.Index)) {
+	if k.trail == nil || k.own == nil && (t.oneSnapshot() || !t.node.Store.Changed(k.portal.Plan.ReadsRelations, k.found.Index())) {
 		return nil
 	}
 	for n := range k.Candidates {
 		c, versions := &k.Candidates[n], []*exec.Version(nil)
 		for i := k.spans[n][0]; i < k.spans[n][1] && c.Verdict == exec.Pending; i++ {
-			now, differs, err := k.trail.Newest(i, k.portal.Plan.Catalog, k.found.Workspace, t.space.Workspace)
+			now, differs, err := k.trail.Newest(i, k.portal.Plan.Catalog, t.space.Workspace)
 			switch {
 			case err != nil:
 				return err

@@ -63,9 +63,14 @@ type Writing struct {
 // Execute runs the query of such a write, or a part of it, and gives take its rows. Each is valid for the call.
 func (t *Transaction) Execute(ctx context.Context, p *Portal, w Writing, take func(row []types.Value) error) error {
 	defer t.aside()()
+	defer p.dropView()
 	for {
 		if p.Plan.ForPart > 0 {
-			if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.stateFor(ctx, p)); err != nil {
+			see := t.viewFor
+			if w.Writer == nil { // the rowids of its result must be those of the workspace
+				see = t.stateFor
+			}
+			if err := cmp.Or(t.prepareLocks(ctx, p.Plan), see(ctx, p)); err != nil {
 				return err
 			}
 		}
@@ -132,7 +137,7 @@ func (t *Transaction) Writes() int { return t.writes }
 
 // FoundPlace is Place for a row of the query that computes a row now, which may read a workspace that the transaction has left.
 func (t *Transaction) FoundPlace(table uint32, rowid int64) int64 {
-	return t.spaceOf(t.stepping).PlaceOf(catalog.TablePhysical(table), rowid)
+	return t.stepping.Execution().View.PlaceOf(table, rowid)
 }
 
 // LastInserted returns the place of the row that Change has just inserted into a table.

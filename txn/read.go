@@ -3,15 +3,11 @@ package txn
 import (
 	"context"
 
-	"polyreme/locks"
-	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/effect"
 	"polyreme/pgsql/exec"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/sqlfsm"
-	"polyreme/sqlfsm/sqlite"
-	"polyreme/txn/rowlocks"
 	"polyreme/txn/script"
 )
 
@@ -192,11 +188,12 @@ func errSchemaUnstable() error {
 
 // readWorkspace starts a query that sees what the transaction did.
 func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
-	current, err := t.hasCurrentRow(ctx, p)
-	if err == nil && !current {
-		err = t.stateFor(ctx, p)
-	}
-	if err != nil {
+	defer p.dropView()
+	if !t.hasChangedRow(p) {
+		if err := t.viewFor(ctx, p); err != nil {
+			return err
+		}
+	} else if err := t.freshPlan(ctx, p); err != nil {
 		return err
 	}
 	rows, err := t.query(ctx, p, t.hostOf(p))
@@ -206,58 +203,12 @@ func (t *Transaction) readWorkspace(ctx context.Context, p *Portal) error {
 	return err
 }
 
-// hasCurrentRow tells whether a query finds one row by its key, and the workspace has that row as the newest state would, or lacks it as
-// that would. The transaction need not move for such a query, whatever others have done to the rest of the table.
-func (t *Transaction) hasCurrentRow(ctx context.Context, p *Portal) (bool, error) {
-	if !p.Plan.Simple || t.oneSnapshot() || !t.stands() {
-		return false, nil
-	}
-	if err := t.freshPlan(ctx, p); err != nil || !p.Plan.Simple {
-		return false, err
-	}
-	t.equipSession(p.Plan.Catalog)
-	row, found, err := t.findByKey(ctx, p, t.space.Conn, t.space.Env)
-	if err != nil || found && t.locks.Covers(row) {
-		return found, err
-	}
-	if t.script.Len() < longScript || t.changesSchema() {
-		return false, nil
-	}
-	if found && t.scope(p.Plan).Owns(p.Plan.Catalog.RelationByOID(row.Key.Relation), row.Key.Row) {
-		return true, nil
-	}
-	if behind, err := t.behind(ctx, p.Plan); err != nil || !behind || uint64(t.node.Store.SchemaVersion()) != p.Plan.Version {
-		return false, err
-	}
-	if found {
-		differ, err := rowlocks.State{Conn: t.space.Conn, Index: t.space.Index, Catalog: p.Plan.Catalog}.Differing(ctx, t.node.Store, []locks.Item{row})
-		return differ == nil, err
-	}
-	newest, err := t.node.Store.Reader(ctx)
-	if err != nil {
-		return false, err
-	}
-	defer newest.Release()
-	t.equipReader(newest.Env, p.Plan.Catalog)
-	_, found, err = t.findByKey(ctx, p, newest.Conn, newest.Env)
-	return !found, err
-}
-
-// longScript is the number of steps from which on a move costs more than a look at the newest state.
-const longScript = 8
-
-// findByKey returns the lock FOR SHARE of the row that such a query finds in a state.
-func (t *Transaction) findByKey(ctx context.Context, p *Portal, conn *sqlite.Conn, env *builtin.Env) (row locks.Item, found bool, err error) {
-	rows, err := t.openText(ctx, p, conn, env, p.Plan.KeySQL)
-	if err != nil {
-		return row, false, err
-	}
-	defer rows.Close()
-	err = t.drain(ctx, rows, func(rowid []types.Value) error {
-		row, found = locks.OnRow(p.Plan.ReadsRelations[0], rowid[0].Int64(), locks.ForShare), true
-		return ErrEnough
-	})
-	return row, found, err
+// hasChangedRow tells whether a query reads only one row, by its rowid, which the transaction has changed. Nobody else can have a newer
+// version of that row, so the query need not ask how new its state must be.
+func (t *Transaction) hasChangedRow(p *Portal) bool {
+	rowid := p.Plan.RowID.Of(p.Params)
+	return p.Plan.Simple && rowid.Kind == types.Int && !t.oneSnapshot() && t.stands() &&
+		t.changed.Has(sqlfsm.RowID{Relation: p.Plan.ReadsRelations[0], Row: rowid.Int64()})
 }
 
 // readOnce starts a query that calls functions which must not run twice, as one on the newest state may

@@ -269,6 +269,9 @@ func (w *writing) keepOrder(items []locks.Item) {
 
 // done ends a write that is a step of the transaction. Those who find their keys in its rows wait from now on.
 func (w *writing) done(ctx context.Context) error {
+	if w.tx.changed.Note(w.changes); w.inParts {
+		w.tx.changed.Lose()
+	}
 	_, err := w.tx.lockRows(ctx, locks.Request{Items: w.changed})
 	return err
 }
@@ -373,6 +376,7 @@ func (t *Transaction) runStatement(ctx context.Context, p *Portal) (result raftl
 		return result, err
 	}
 	st := t.statementStep(p)
+	t.changed.Lose()
 	t.equipLog(st)
 	t.space.Conn.SpillTo(t.maintenanceSpace())
 	if result, err = t.run(ctx, st, st.Operations); t.isolated() && st.Ahead != nil && dependsOnData(err) { // for rows that are gone

@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/settings"
 	"polyreme/pgwire/pgerr"
+	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
 
@@ -23,6 +24,7 @@ type mark struct {
 	locks     int // of rows and tables
 	advisory  int // requests for advisory locks
 	listens   int // LISTEN and UNLISTEN
+	changed   overlay.Mark
 	sequences ownSequences
 	settings  *settings.State // in force
 	base      *settings.State // outside of SET LOCAL
@@ -35,7 +37,7 @@ type mark struct {
 func (t *Transaction) mark() mark {
 	return mark{
 		steps: len(t.script.Steps), locks: len(t.locks.Items()), advisory: len(t.advisoryLocks), listens: len(t.listens),
-		sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
+		changed: t.changed.Mark(), sequences: t.sequences, settings: t.settings, base: t.base, constraints: t.constraints, readOnly: t.ReadOnly,
 	}
 }
 
@@ -115,6 +117,7 @@ func (t *Transaction) RollbackTo(ctx context.Context, name string) error {
 	}
 	to := t.savepoints[at].mark
 	undone := t.script.Cut(to.steps)
+	t.changed.Cut(to.changed)
 	if w := t.space; w != nil {
 		err := w.RollbackTo(at)
 		if err == nil && script.Deferred(undone) && !script.Deferred(t.script.Steps) {

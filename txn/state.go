@@ -11,29 +11,33 @@ import (
 
 // The state that a statement sees
 //
-// At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on
-// one state, and moves to the newest before a statement if a table that this one touches has changed in
-// what was acknowledged before: the leader tells how far that goes. A write by key waits only for
-// changes of the schema and of privileges, since the locks of its rows tell the rest (bykey.go).
-// At the other levels the state stays.
+// At READ COMMITTED PostgreSQL gives each statement a snapshot of its own. Here the workspace stands on one state. That state is stale
+// for a statement if a table that the statement touches has changed in what was acknowledged before: the leader tells how far that goes.
+// The statement then reads the workspace laid over the newest snapshot (package overlay), or the transaction moves to that snapshot,
+// whichever is cheaper. A write by key waits only for changes of the schema and of privileges, since the locks of its rows tell the
+// rest (bykey.go). At the other levels the state stays.
 
 // stateFor has the workspace stand on a state that the statement of p may see, and p planned for it.
-func (t *Transaction) stateFor(ctx context.Context, p *Portal) (err error) {
-	byKey, stale := p.Plan.GoesByLocks() && !t.oneSnapshot(), false
-	switch {
-	case byKey:
-		err = t.reach(ctx, raftlog.OnlySchema)
-		stale = t.stands() && t.lacks(t.admitted, p.Plan)
-	case !t.stands():
-		err = t.freshen(ctx)
-	case t.oneSnapshot():
-	default:
-		stale, err = t.behind(ctx, p.Plan)
-	}
+func (t *Transaction) stateFor(ctx context.Context, p *Portal) error {
+	stale, err := t.staleFor(ctx, p.Plan)
 	if err != nil {
 		return err
 	}
 	return t.takeState(ctx, p, stale)
+}
+
+// staleFor waits until this node has a state that a statement may see, and tells whether the workspace has an older one.
+func (t *Transaction) staleFor(ctx context.Context, p *plans.Plan) (stale bool, err error) {
+	switch {
+	case p.GoesByLocks() && !t.oneSnapshot():
+		err = t.reach(ctx, raftlog.OnlySchema)
+		return t.stands() && t.lacks(t.admitted, p), err
+	case !t.stands():
+		return false, t.freshen(ctx)
+	case t.oneSnapshot():
+		return false, nil
+	}
+	return t.behind(ctx, p)
 }
 
 // takeState is stateFor once it is known whether the state of the workspace is too old.
@@ -115,6 +119,9 @@ func (t *Transaction) enter(ctx context.Context) error {
 
 // move puts what the transaction did on the newest state. Queries that read the workspace keep that one.
 func (t *Transaction) move(ctx context.Context) (err error) {
+	if t.state != 0 {
+		t.node.Replayed.Add(uint64(t.changed.Count()))
+	}
 	if t.space == nil || len(t.space.open) > 0 || t.space.Grown() {
 		t.closeSpace()
 		t.space, err = t.openSpace(ctx, nil)

@@ -8,6 +8,7 @@ import (
 	"polyreme/locks"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/raftlog"
+	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
 
@@ -196,7 +197,7 @@ func (t *Transaction) commitFlushed(ctx context.Context) error {
 		}
 		t.closeSpace()
 		t.script.Close()
-		t.script = script.Script{}
+		t.script, t.changed = script.Script{}, overlay.Changes{}
 		t.locks.Cut(before)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/service/notify"
 	"polyreme/sqlfsm"
+	"polyreme/txn/overlay"
 	"polyreme/txn/script"
 )
 
@@ -44,6 +45,7 @@ type Transaction struct {
 	xact    int64           // its id, 0 for none
 
 	script      script.Script
+	changed     overlay.Changes // the rows of the script
 	savepoints  []savepoint
 	held        []heldWrite  // the last steps of the script, which have not run yet
 	current     *script.Step // that runs now, or nil

@@ -13,6 +13,7 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/overlay"
 	"polyreme/txn/plans"
 	"polyreme/txn/resultset"
 	"polyreme/txn/script"
@@ -169,6 +170,10 @@ func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*re
 	if err != nil {
 		return nil, err
 	}
+	if e := rows.Execution(); e != nil {
+		e.View = t.viewOf(p)
+		rows.Reader, p.view = e.View.Newer, overlay.View{}
+	}
 	rows.Closed = func() {
 		if s.open = slices.DeleteFunc(s.open, func(other *resultset.Query) bool { return other == rows }); s.left && len(s.open) == 0 {
 			s.Close()
@@ -181,7 +186,7 @@ func (t *Transaction) query(ctx context.Context, p *Portal, host exec.Host) (*re
 // hostOf returns that of a query which is about to start in the workspace, and writes nothing.
 func (t *Transaction) hostOf(p *Portal) (host exec.Host) {
 	if p.Plan.LocksRows() {
-		host.Locker = &locker{tx: t, portal: p, found: t.space, writes: t.writes}
+		host.Locker = &locker{tx: t, portal: p, space: t.space, found: t.viewOf(p), writes: t.writes}
 	}
 	return host
 }

@@ -125,7 +125,8 @@ func (t *Transaction) writeNow(ctx context.Context, p *Portal) (result raftlog.S
 	if err := cmp.Or(t.prepareLocks(ctx, p.Plan), t.protectQueries(p.Plan)); err != nil {
 		return result, err
 	}
-	if err := t.stateFor(ctx, p); err != nil {
+	defer p.dropView()
+	if err := t.viewFor(ctx, p); err != nil {
 		return result, err
 	}
 	if t.metLock = (locks.Key{}); p.Plan.Target != 0 {

@@ -67,7 +67,7 @@ const operatorBytes = 1 << 10
 
 // Bytes is about the memory of the statement's texts and plans.
 func (st *Statement) Bytes() int {
-	bytes := len(st.SQL) + len(st.KeySQL) + len(st.RowSQL)
+	bytes := len(st.SQL) + len(st.RowSQL)
 	for _, op := range st.Ops {
 		bytes += len(op.SQL)
 	}

@@ -15,7 +15,6 @@ type Locking struct {
 	Rival bool
 
 	// Of a query that reads one row of a table by its key:
-	KeySQL string // gives that row's SQLite rowid
 	RowSQL string // gives the columns of that row which the query reads, where it does nothing else
 	RowID  RowID  // is the rowid without a query, where that is the key
 }

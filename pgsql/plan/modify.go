@@ -250,7 +250,7 @@ func (st *Statement) finishParts() {
 		return
 	}
 	for _, part := range st.Modify.Parts {
-		part.Params, part.path, part.Tag = st.Params, st.path, st.Tag
+		part.Params, part.path, part.Tag, part.NamesCtid = st.Params, st.path, st.Tag, st.NamesCtid
 		if len(part.ReadsRelations) > 0 && (!part.Direct || part.Depends == nil) {
 			part.Depends, part.names = st.Depends, st.names
 		}

@@ -82,6 +82,8 @@ type Statement struct {
 	Effects  effect.Set // of its tables and functions, if its rows make it call them
 	Bounded  bool       // its own text bounds the work
 	Volatile bool       // calls a volatile function
+	// NamesCtid tells that it shows or searches the places of rows.
+	NamesCtid bool
 	// NeedsConstants tells that it had better not be planned with parameters for its constants.
 	NeedsConstants bool
 	// Temporary tells that nothing but temporary tables changes, which a read-only
@@ -153,6 +155,14 @@ type Writing struct {
 type RowID struct {
 	Param int
 	Value types.Value
+}
+
+// Of returns the value that it has with some parameters.
+func (r RowID) Of(params []types.Value) types.Value {
+	if r.Param > 0 && r.Param <= len(params) {
+		return params[r.Param-1]
+	}
+	return r.Value
 }
 
 // Known tells whether there is one.
@@ -264,7 +274,7 @@ func (a planner) finish(st *Statement) {
 		a.fail(-1, pgerr.Unsupported("data-modifying statements in WITH are not supported in this place"))
 	}
 	st.Params, st.ParamDomains = a.analyzer.ParamTypes(), a.analyzer.ParamDomains()
-	st.Volatile = st.Volatile || a.names.Found.Volatile
+	st.Volatile, st.NamesCtid = st.Volatile || a.names.Found.Volatile, a.names.Found.NamesCtid
 	st.Effects, st.DrawsFrom = a.names.Found.Effects, a.names.Found.DrawsFrom
 	if st.Notices = append(st.Notices, a.names.Found.Notices...); st.Events != nil {
 		st.Events.Notices, st.Notices = st.Notices, nil

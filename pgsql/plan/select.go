@@ -31,7 +31,7 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	}
 	a.callFirst(st, q)
 	q.RowsFirst, st.Bounded = a.mayChangeOwnRows(q), tree.BoundedQuery(q)
-	a.keyTexts(st, q)
+	a.rowText(st, q)
 	if a.names.Found.Effects.Has(effect.Draws | effect.Notifies) {
 		// nextval() changes the database, and what pg_notify() sends goes through
 		// the log to all nodes: such a query is a write with rows.
@@ -44,18 +44,14 @@ func (a planner) selectStatement(s *ast.SelectStmt) *Statement {
 	return st
 }
 
-// keyTexts gives a query that finds one row by its key the texts by which SQLite finds that row, too.
-func (a planner) keyTexts(st *Statement, q *tree.Query) {
+// rowText gives a query that finds one row by its key the text by which the log reads that row, too.
+func (a planner) rowText(st *Statement, q *tree.Query) {
 	if q.Op != ast.SetOpNone || q.Values != nil || !tree.BoundedFrom(q) || tree.HasQuery(q.Where) {
 		return
 	}
 	r := q.From[0].(*tree.FromEntry).Entry
 	if r.Relation.Kind != catalog.KindTable || r.Relation.System || a.names.Found.Volatile || len(a.names.Found.Relations) != 1 ||
-		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) {
-		return
-	}
-	where := tree.Behind(r.Filter, q.Where)
-	if st.KeySQL = emit.Row(&a.names.Common, r, where, tree.RowIDOf(r)); tree.SubLinks(q) != nil {
+		r.Gone != nil || r.Sample != nil || tree.HasQuery(r.Filter) || tree.SubLinks(q) != nil {
 		return
 	}
 	read := []tree.Expr{tree.NewInt(1, types.Int4OID)}
@@ -65,7 +61,7 @@ func (a planner) keyTexts(st *Statement, q *tree.Query) {
 		}
 		return true
 	})
-	st.RowSQL, st.RowID = emit.Row(&a.names.Common, r, where, read...), rowIDOf(r, q.Where)
+	st.RowSQL, st.RowID = emit.Row(&a.names.Common, r, tree.Behind(r.Filter, q.Where), read...), rowIDOf(r, q.Where)
 }
 
 // rowIDOf finds the one that a condition on a table asks for.

@@ -39,6 +39,8 @@ type Traffic struct {
 	Reads, Writes, Others Histogram // statements
 	LockWaits             Histogram
 	Commits, Rollbacks    atomic.Uint64
+	// Replayed counts the row changes that open transactions have written again, onto a newer state.
+	Replayed atomic.Uint64
 
 	mu     sync.Mutex // guards errors
 	errors map[string]uint64

@@ -349,6 +349,17 @@ func (k *treeCursor) Compare(key []types.Value) (int, error) {
 	return 0, nil
 }
 
+// Keys implements storage.Cursor.
+func (k *treeCursor) Keys(into []types.Value) error {
+	r := recordReader{record: k.record}
+	for i := range into {
+		if !r.next(&into[i]) {
+			return errDamagedCell
+		}
+	}
+	return nil
+}
+
 // RowID implements storage.Cursor. An index has the rowid as the last field of its record.
 func (k *treeCursor) RowID() int64 {
 	if k.fields == 0 {

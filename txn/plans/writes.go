@@ -172,11 +172,8 @@ func seen(st *plan.Statement, cat *catalog.Catalog) (tables raftlog.Marks) {
 
 // Interest is what a query reads with some parameters.
 func (p *Plan) Interest(params []types.Value) raftlog.Interest {
-	in, key := raftlog.Interest{Tables: p.sees}, p.RowID.Value
-	if n := p.RowID.Param; n > 0 && n <= len(params) {
-		key = params[n-1]
-	}
-	if key.Kind == types.Int {
+	in := raftlog.Interest{Tables: p.sees}
+	if key := p.RowID.Of(params); key.Kind == types.Int {
 		in.Row = raftlog.RowMark(p.ReadsRelations[0], key.Int64())
 	}
 	return in

@@ -9,6 +9,7 @@ import (
 	"polyreme/pgsql/plan/planner"
 	"polyreme/pgsql/types"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/overlay"
 )
 
 // Execution is a run of the executor over the trees of a connection. It implements Statement.
@@ -22,6 +23,10 @@ type Execution struct {
 	tell    func(*sqlite.Usage)
 	reading *sqlite.Reading // nil before the first step, and for a query that reads nothing of the database
 	run     *exec.Run       // nil before the first step
+
+	// View is what a query in a workspace reads. It is set before the first step.
+	View  overlay.View
+	newer *sqlite.Reading // of View.Newer, or nil
 }
 
 // NewExecution returns one that has not begun. env is that of the connection's functions. At its end tell is told how it has used the trees.
@@ -37,13 +42,7 @@ func NewExecution(query *planner.Query, conn *sqlite.Conn, env *builtin.Env, par
 // Step implements Statement. The first step pins the state that the query sees.
 func (e *Execution) Step() (more bool, err error) {
 	if e.run == nil {
-		var snapshot storage.Snapshot = noTrees{}
-		if e.query.Stored {
-			e.reading, err = e.conn.BeginReading()
-			snapshot = e.reading
-		} else {
-			err = e.conn.Interrupted()
-		}
+		snapshot, err := e.begin()
 		if err != nil {
 			return false, err
 		}
@@ -54,6 +53,18 @@ func (e *Execution) Step() (more bool, err error) {
 		e.run.Wanted, e.wanted = e.wanted, -1
 	}
 	return e.run.Next()
+}
+
+// begin returns the trees that the query reads.
+func (e *Execution) begin() (_ storage.Snapshot, err error) {
+	if !e.query.Stored {
+		return noTrees{}, e.conn.Interrupted()
+	}
+	if e.reading, err = e.conn.BeginReading(); err != nil || e.View.Newer == nil {
+		return e.reading, err
+	}
+	e.newer, err = e.View.Newer.Conn.BeginReading()
+	return e.View.Merge(e.reading, e.newer), err
 }
 
 // Plan is what it runs.
@@ -86,7 +97,10 @@ func (e *Execution) Release() {
 	if e.run != nil {
 		e.run.Close()
 	}
-	if e.reading != nil {
+	if e.newer != nil {
+		e.newer.End(e.tell)
+		e.reading.End(nil)
+	} else if e.reading != nil {
 		e.reading.End(e.tell)
 	}
 }

@@ -37,11 +37,11 @@ func (s Scope) sharesRow(r *catalog.Relation, rowid int64) bool {
 
 // Owns tells whether the transaction has inserted a row itself.
 func (s Scope) Owns(r *catalog.Relation, rowid int64) bool {
-	return s.Workspace.Numbers(r.OID, rowid) || s.inserted(r, rowid)
+	return s.Workspace.Numbers(r.OID, rowid) || s.Inserted(r, rowid)
 }
 
-// inserted tells whether the transaction has given a row the rowid that is its primary key.
-func (s Scope) inserted(r *catalog.Relation, rowid int64) bool {
+// Inserted tells whether the transaction has given a row the rowid that is its primary key.
+func (s Scope) Inserted(r *catalog.Relation, rowid int64) bool {
 	return s.Holder != nil && slices.ContainsFunc(r.Indexes, func(ix *catalog.Index) bool {
 		return isRowID(r, ix) && (s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.FreshKey)) || s.Holder.Has(locks.OnRow(ix.OID, rowid, locks.ForUpdate)))
 	})
@@ -168,7 +168,7 @@ func (f *Finder) found(c *changing, row *sqlfsm.ChangedRow) {
 	if mode <= locks.ForNoKeyUpdate && c.allLocked[0] || c.allLocked[1] || f.Holder != nil && f.Holder.InRange(locks.OnRow(c.Relation, row.Before, mode)) {
 		return
 	}
-	if !row.Own && !f.inserted(c.relation, row.Before) {
+	if !row.Own && !f.Inserted(c.relation, row.Before) {
 		f.Items = append(f.Items, locks.OnRow(c.Relation, row.Before, mode))
 		rekeyed := row.Stays && slices.ContainsFunc(c.keys, func(k key) bool { return row.Differs&k.columns != 0 })
 		switch changed := locks.OnRow(c.Relation, row.Before, locks.Changed); {

@@ -11,11 +11,13 @@ import (
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
 	"polyreme/sqlfsm/sqlite"
+	"polyreme/txn/overlay"
 )
 
 // Trail follows rows from the state in which a statement found them to newer ones.
 type Trail struct {
 	store *sqlfsm.Store
+	began overlay.View
 	index raftlog.Index // of the state that it has come to
 	rows  []followed
 	texts rowTexts
@@ -29,17 +31,32 @@ type followed struct {
 	gone  bool
 }
 
-// NewTrail begins with rows of a workspace. What has become of them up to the entry since does not count.
-func NewTrail(store *sqlfsm.Store, w *sqlfsm.Workspace, found []Row, since raftlog.Index) *Trail {
-	t := &Trail{store: store, index: max(w.Index, since), rows: make([]followed, len(found))}
+// NewTrail begins with rows of a view. What has become of them up to the entry since does not count.
+func NewTrail(store *sqlfsm.Store, began overlay.View, found []Row, since raftlog.Index) *Trail {
+	t := &Trail{store: store, began: began, index: max(began.Index(), since), rows: make([]followed, len(found)), texts: rowTexts{}}
 	for i, c := range found {
-		t.rows[i] = followed{Row: c, place: w.PlaceOf(catalog.TablePhysical(c.Key.Relation), c.Key.Row), own: w.Numbers(c.Key.Relation, c.Key.Row)}
+		t.rows[i] = followed{Row: c, place: began.PlaceOf(c.Key.Relation, c.Key.Row), own: began.Numbers(c.Key.Relation, c.Key.Row)}
 	}
 	return t
 }
 
-// Follow goes on to the state of a workspace, and returns the rows that are still there.
-func (t *Trail) Follow(w *sqlfsm.Workspace) (now []Row) {
+// LackedBy tells whether a workspace is older than the view in which the trail began, and lacks one of the rows as they were found.
+func (t *Trail) LackedBy(cat *catalog.Catalog, w *sqlfsm.Workspace) (bool, error) {
+	for i := 0; i < len(t.rows) && w.Index < t.began.Index(); i++ {
+		if c := &t.rows[i]; c.own {
+			continue
+		} else if w.Numbers(c.Key.Relation, c.Key.Row) { // a new row of the transaction has that rowid there
+			return true, nil
+		}
+		if _, differs, err := t.Newest(i, cat, w); differs || err != nil {
+			return differs, err
+		}
+	}
+	return false, nil
+}
+
+// Follow goes on to the state of a workspace.
+func (t *Trail) Follow(w *sqlfsm.Workspace) {
 	places := map[uint32][]int64{}
 	for _, c := range t.rows {
 		if !c.own && !c.gone {
@@ -57,12 +74,7 @@ func (t *Trail) Follow(w *sqlfsm.Workspace) (now []Row) {
 			place, there := moved[c.Key.Relation][c.place]
 			c.place, c.gone = place, !there
 		}
-		if row := c.Row; !c.gone {
-			row.Key.Row = c.rowIn(w)
-			now = append(now, row)
-		}
 	}
-	return now
 }
 
 func (c *followed) rowIn(w *sqlfsm.Workspace) int64 {
@@ -72,14 +84,11 @@ func (c *followed) rowIn(w *sqlfsm.Workspace) int64 {
 	return c.place
 }
 
-// Stays tells whether all its rows are where they were found.
-func (t *Trail) Stays() bool { return !slices.ContainsFunc(t.rows, followed.left) }
-
 func (c followed) left() bool { return !c.own && (c.gone || c.place != c.Key.Row) }
 
 // DropLeft gives up the locks, after the first n, of the places that its rows have left. Other rows may be there now.
 func (t *Trail) DropLeft(held *locks.Holder, n int) {
-	if t.Stays() {
+	if !slices.ContainsFunc(t.rows, followed.left) {
 		return
 	}
 	left := map[locks.Key]bool{}
@@ -101,26 +110,25 @@ func (t *Trail) Now(i int, w *sqlfsm.Workspace) (row Row, there bool) {
 	return row, !t.rows[i].gone
 }
 
-// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the one where the trail began. For
+// Newest returns row number i as it is in that workspace, and whether it differs from what it was in the view where the trail began. For
 // FOR KEY SHARE only its keys count.
-func (t *Trail) Newest(i int, cat *catalog.Catalog, began, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
+func (t *Trail) Newest(i int, cat *catalog.Catalog, now *sqlfsm.Workspace) (v exec.Version, differs bool, err error) {
 	c := &t.rows[i]
 	if c.gone {
 		return v, true, nil
-	} else if t.texts == nil {
-		t.texts = rowTexts{}
 	}
 	text := t.texts.of(cat, c.Key.Relation)
 	v.RowID = c.rowIn(now)
 	if v.Values, err = rowOf(now.Conn, text, v.RowID); err != nil {
 		return v, false, now.Err(err)
 	}
-	was, err := rowOf(began.Conn, text, c.Key.Row)
+	source, rowid := t.began.Source(c.Key.Relation, c.Key.Row)
+	was, err := rowOf(source, text, rowid)
 	if c.own { // the query knows it by its first number
 		v.RowID = c.Key.Row
 	}
 	same := slices.EqualFunc(was, v.Values, types.Value.Identical) || c.Mode == locks.ForKeyShare && sameKeys(cat.RelationByOID(c.Key.Relation), was, v.Values)
-	return v, !same || v.Values == nil, began.Err(err)
+	return v, !same || v.Values == nil, t.began.Workspace.Err(err)
 }
 
 // sameKeys tells whether two versions of a row are there, and agree in all columns that a foreign key could refer to.

@@ -63,6 +63,8 @@ type Cursor interface {
 	Step(backward bool) (bool, error)
 	// Compare tells whether the entry is before (negative) or after (positive) a key in the order of the tree.
 	Compare(key []types.Value) (int, error)
+	// Keys gives the first keys of the entry of an index, as many as there is room for. They are valid until the cursor moves.
+	Keys(into []types.Value) error
 	// Reject says that the entry is beyond the range that is searched. The statistics do not count it.
 	Reject()
 	// RowID returns the rowid of the entry.

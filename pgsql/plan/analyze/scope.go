@@ -370,6 +370,7 @@ func (a *Analyzer) systemColumn(s *Scope, r *tree.Entry, name string, pos int) t
 		}
 		a.fail(pos, pgerr.Unsupported("system column \"%s\" is not supported", name))
 	case "ctid":
+		a.names.Found.NamesCtid = true
 		return tree.RowIDAs(types.TidOID, r, pos)
 	}
 	return nil

@@ -51,6 +51,7 @@ func (l *Names) Upserts(r *tree.Entry) {
 type behavior struct {
 	Effects      effect.Set
 	Volatile     bool     // it has a volatile operator or function
+	NamesCtid    bool     // it names the column ctid
 	KeptSequence bool     // it draws from a sequence that is not temporary
 	DrawsFrom    []uint32 // those of them that it names by a constant
 }

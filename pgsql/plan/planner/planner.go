@@ -52,6 +52,8 @@ type Query struct {
 	Parallel bool
 	// Formula, unless it is nil, computes the only value of a query that reads nothing and calls no volatile function.
 	Formula *expr.Formula
+	// Cost is what the planner expects a run to cost, in the units of EXPLAIN.
+	Cost float64
 	// Operators counts them, as a measure of its size.
 	Operators int
 	// Shown is the plan for EXPLAIN, or nil.
@@ -109,7 +111,9 @@ func Plan(q *tree.Query, config Config) *Query {
 	if p.Facts.Cursor {
 		req.rows = cursorRows
 	}
-	top := p.gathered(p.best(rows, req), req).build(expr.SlotsOf(p.query.Columns...))
+	best := p.gathered(p.best(rows, req), req)
+	p.query.Cost = best.total
+	top := best.build(expr.SlotsOf(p.query.Columns...))
 	p.query.Root, p.query.Shown, p.query.Layout = top.finish(), top.shown, p.compiler.Layout
 	p.query.Tables = slices.Compact(slices.Sorted(slices.Values(p.scans)))
 	if p.showing != nil {

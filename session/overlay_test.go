@@ -1,0 +1,103 @@
+package session_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"polyreme/internal/sqltest"
+)
+
+// A long block beside another writer does not write its changes again for each statement.
+func TestLongBlocksAreNotReplayed(t *testing.T) {
+	c := sqltest.Start(t, 2)
+	block, other := c.Nodes[1].Connect(), c.Nodes[0].Connect()
+	sqltest.Expect(t, other, `CREATE TABLE item (code text UNIQUE, batch int, n int); CREATE INDEX ON item (batch);
+		CREATE TABLE line (id int PRIMARY KEY, code text REFERENCES item (code));
+		INSERT INTO item SELECT 'old' || i, -i, 0 FROM generate_series(1, 1000) i; ANALYZE item`, "")
+	sqltest.Expect(t, block, "BEGIN", "")
+	const rounds = 200
+	for i := range rounds {
+		sqltest.Expect(t, other, fmt.Sprintf("INSERT INTO item VALUES ('other%d', %[1]d + 5000, 0); INSERT INTO line VALUES (%[1]d + 5000, 'other%[1]d')", i), "")
+		for _, step := range []struct{ sql, want string }{
+			{"SELECT count(*) FROM item WHERE batch = %d + 5000", "1"},
+			{"SELECT count(*) FROM item WHERE code = 'own%d'", "0"},
+			{"UPDATE item SET n = 1 WHERE code = 'own%d' RETURNING n", ""},
+			{"INSERT INTO item VALUES ('own%d', %[1]d, 0)", ""},
+			{"UPDATE item SET n = n + 1 WHERE batch = %d RETURNING n", "1"},
+			{"UPDATE item SET n = n + 2 WHERE batch = -1 - %d RETURNING n", "2"},
+			{"INSERT INTO line SELECT batch, code FROM item WHERE batch = %d RETURNING id - %[1]d", "0"},
+			{"SELECT n FROM item WHERE batch = %d FOR UPDATE", "1"},
+		} {
+			sqltest.Expect(t, block, fmt.Sprintf(step.sql, i), step.want)
+		}
+	}
+	if replayed := c.Nodes[1].Sessions.Traffic.Replayed.Load(); replayed > rounds {
+		t.Errorf("%d changes were written again in %d rounds", replayed, rounds)
+	}
+	sqltest.Expect(t, block, "COMMIT; SELECT (count(*), sum(n), (SELECT count(*) FROM line)) FROM item", "(1400,600,400)")
+}
+
+// A block sees its own changes and all that others have committed. The reference is a copy of each table, to which both sides'
+// statements are committed at once.
+func TestLongBlocksSeeOthers(t *testing.T) {
+	for seed := range uint64(4) {
+		c := sqltest.Start(t, 1)
+		random, node := rand.New(rand.NewPCG(seed, 0)), c.Nodes[0]
+		block, other, reference := node.Connect(), node.Connect(), node.Connect()
+		key := [...]string{"PRIMARY KEY", "UNIQUE"}[seed%2] // with the second the table numbers its rows
+		for _, table := range []string{"t", "copy"} {
+			sqltest.Expect(t, other, fmt.Sprintf(`CREATE TABLE %s (id int %s, k int, word text, mine bool); CREATE INDEX ON %[1]s (k); CREATE INDEX ON %[1]s (word DESC, k);
+				INSERT INTO %[1]s SELECT i, i %% 20, 'w' || i %% 7, i %% 2 = 0 FROM generate_series(1, 60) i`, table, key), "")
+		}
+		sqltest.Expect(t, block, "CREATE TABLE ballast (n int)", "")
+		sqltest.Expect(t, block, "BEGIN; INSERT INTO ballast SELECT generate_series(1, 1000); SET LOCAL enable_seqscan = "+[...]string{"on", "off"}[seed/2], "")
+		statement := func(step int, mine bool, forms []string) string {
+			return strings.NewReplacer("$new", fmt.Sprint(1000+step), "$id", fmt.Sprint(random.IntN(60)+1), "$k", fmt.Sprint(random.IntN(20)),
+				"$word", fmt.Sprintf("'w%d'", random.IntN(7)), "$mine", fmt.Sprint(mine)).Replace(forms[random.IntN(len(forms))])
+		}
+		for step := range 400 {
+			conn, sql := block, statement(step, true, overlaidQueries)
+			switch random.IntN(8) {
+			case 0, 1:
+				conn, sql = other, statement(step, false, append(overlaidWrites, "UPDATE @ SET mine = true WHERE id = $id AND NOT mine"))
+			case 2, 3:
+				sql = statement(step, true, overlaidWrites)
+			case 4:
+				undone := strings.ReplaceAll(statement(step, true, overlaidWrites), "@", "t")
+				sqltest.Expect(t, block, "SAVEPOINT s; "+undone+"; ROLLBACK TO s; RELEASE s; SELECT 1", "1")
+			}
+			if got, want := sqltest.Run(conn, strings.ReplaceAll(sql, "@", "t")), sqltest.Run(reference, strings.ReplaceAll(sql, "@", "copy")); got != want {
+				t.Fatalf("seed %d, step %d: %s gives %s, want %s", seed, step, sql, got, want)
+			}
+		}
+		t.Logf("seed %d: %d changes were written again", seed, node.Sessions.Traffic.Replayed.Load())
+		sqltest.Expect(t, block, "COMMIT; SELECT count(*) FROM ((TABLE t EXCEPT ALL TABLE copy) UNION ALL (TABLE copy EXCEPT ALL TABLE t)) differences", "0")
+	}
+}
+
+// Neither side writes the rows of the other, so nobody waits.
+var overlaidWrites = []string{
+	"INSERT INTO @ VALUES ($new, $k, $word, $mine)",
+	"INSERT INTO @ VALUES ($new, $k, NULL, true)",
+	"INSERT INTO @ SELECT $new, max(k), min(word), $mine FROM @ WHERE k < $k AND mine = $mine",
+	"UPDATE @ SET k = $k WHERE id = $id AND mine = $mine",
+	"UPDATE @ SET id = $new WHERE id = $id AND mine = $mine",
+	"UPDATE @ SET word = $word, k = (k + 3) % 20 WHERE k = $k AND mine = $mine",
+	"DELETE FROM @ WHERE k = $k AND word = $word AND mine = $mine",
+	"DELETE FROM @ WHERE id = (SELECT max(id) FROM @ WHERE mine = $mine)",
+}
+
+var overlaidQueries = []string{
+	"SELECT string_agg(r::text, ' ' ORDER BY id) FROM @ r",
+	"SELECT max(r::text) FROM @ r WHERE id = $id",
+	"SELECT string_agg(r::text, ' ' ORDER BY id) FROM @ r WHERE k = $k OR word = $word",
+	"SELECT array(SELECT k FROM @ WHERE k > $k ORDER BY k LIMIT 9)",
+	"SELECT array(SELECT k FROM @ WHERE k <= $k ORDER BY k DESC LIMIT 9)",
+	"SELECT array(SELECT id FROM @ WHERE id < $id OR id > 1000 ORDER BY id DESC LIMIT 30)",
+	"SELECT array(SELECT word || k FROM @ WHERE word <= $word ORDER BY word DESC, k LIMIT 12)",
+	"SELECT (min(id), max(id), count(*) FILTER (WHERE word IS NULL)) FROM @",
+	"SELECT sum(a.id * b.k) FROM @ a JOIN @ b ON b.k = a.id % 20 WHERE a.word = $word",
+	"SELECT count(*) FROM (SELECT FROM @ WHERE k = $k AND mine FOR UPDATE) locked",
+}
