@@ -156,8 +156,9 @@ fuzz:
 
 bench: build ## throughput and latency beside PostgreSQL, in one run
 	scripts/bench.sh
+	scripts/setup.sh sysbench
 	scripts/bench-transactions.sh
-	DELAY=1ms SCALES=4 CLIENTS="1 8" scripts/bench-transactions.sh
+	DELAY=1ms WORKLOADS="pgbench inserts counter" SCALES=4 CLIENTS="8 32" scripts/bench-transactions.sh
 
 bench-large: build ## statements over whole tables beside PostgreSQL, with probes (ROWS=500000 ONLY=COPY)
 	scripts/setup.sh curl

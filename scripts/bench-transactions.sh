@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
-# Runs pgbench's transactions on three Polyreme nodes, clients spread over them, and
-# on PostgreSQL 15 alone and with two standbys, alternating, and prints transactions
-# per second and their ratio. All nodes share this machine: so it also prints how much CPU
-# time a transaction takes on the busiest node of either cluster, which is what bounds it
-# where each node has a machine. fsync is on everywhere. SCALES, CLIENTS, SECONDS_EACH and
-# ROUNDS choose what is run. With DELAY=1ms each direction between two nodes takes so long, also
-# between PostgreSQL's, and all clients are first at the leader and then at a follower.
+# Runs transactions on three Polyreme nodes, clients spread over them, and on PostgreSQL 15 alone and with two
+# standbys, alternating, and prints transactions per second and their ratio. All nodes share this machine: so it also
+# prints how much CPU time a transaction takes on the busiest node of either cluster, which is what bounds it
+# where each node has a machine. fsync is on everywhere.
+#
+# WORKLOADS chooses among pgbench, inserts, counter, queue, many, loop, sysbench and tpcc. SCALES, WAREHOUSES, CLIENTS,
+# SECONDS_EACH and ROUNDS choose their sizes. With DELAY=1ms each direction between two nodes takes so long, also between
+# PostgreSQL's. The clients then sit beside all three nodes, so two thirds of PostgreSQL's reach its primary with that delay.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 dir=$(mktemp -d)
 chmod 755 "$dir"
 . scripts/clusters.sh
+. scripts/tpcc.sh
 delay=
 cleanup() {
   stop_clusters
@@ -29,7 +31,6 @@ if [ -n "${DELAY:-}" ]; then
   delay=$!
 fi
 start_clusters "$shift"
-[ -z "${DELAY:-}" ] || psql -Xq -p 16432 -c 'ALTER SYSTEM SET polyreme.leader_follows_writers = off' # so that the follower stays one
 start_postgres "$dir/alone" 16501
 
 cat >"$dir/ten.sql" <<'SQL'
@@ -38,6 +39,11 @@ INSERT INTO bench_ten(n) VALUES (1); INSERT INTO bench_ten(n) VALUES (2); INSERT
 INSERT INTO bench_ten(n) VALUES (4); INSERT INTO bench_ten(n) VALUES (5); INSERT INTO bench_ten(n) VALUES (6);
 INSERT INTO bench_ten(n) VALUES (7); INSERT INTO bench_ten(n) VALUES (8); INSERT INTO bench_ten(n) VALUES (9);
 INSERT INTO bench_ten(n) VALUES (10);
+COMMIT;
+SQL
+cat >"$dir/counter.sql" <<'SQL'
+BEGIN;
+UPDATE bench_counter SET n = n + 1 WHERE id = 1;
 COMMIT;
 SQL
 cat >"$dir/queue.sql" <<'SQL'
@@ -72,9 +78,23 @@ busiest() {
   echo "$tps $((most * 10000 / (tps * ${SECONDS_EACH:-5})))"
 }
 
-# run CLIENTS FLAGS PORT...: transactions per second of pgbench, spread over ports
+# sysbench_at PORT ARGUMENT...
+sysbench_at() {
+  sysbench --db-driver=pgsql --pgsql-host="$PGHOST" --pgsql-port="$1" --pgsql-user="$PGUSER" --pgsql-db="$PGDATABASE" --tables=4 --table-size=25000 "${@:2}"
+}
+
+# drive PORT CLIENTS FLAG...: runs pgbench, or a test of sysbench, and prints a line "tps = N"
+drive() {
+  if [[ $3 == oltp_* ]]; then
+    sysbench_at "$1" --threads="$2" --time="${SECONDS_EACH:-5}" "$3" run | sed -E 's/^ *transactions:.*\(([0-9.]+) per.*/tps = \1/'
+  else
+    pgbench -n -p "$1" -c "$2" -j 1 -T "${SECONDS_EACH:-5}" "${@:3}"
+  fi
+}
+
+# run CLIENTS FLAGS PORT...: transactions per second, spread over ports
 run() {
-  local clients=$1 flags=$2 out sum=0 failed=0
+  local clients=$1 flags=$2
   shift 2
   local each=$(((clients + $# - 1) / $#)) left=$clients pids=() n=0
   for port in "$@"; do
@@ -82,7 +102,7 @@ run() {
     local c=$((each < left ? each : left))
     left=$((left - c))
     # shellcheck disable=SC2086
-    pgbench -n -p "$port" -c "$c" -j 1 -T "${SECONDS_EACH:-5}" $flags >"$dir/out.$n" 2>&1 &
+    drive "$port" "$c" $flags >"$dir/out.$n" 2>&1 &
     pids+=($!)
     n=$((n + 1))
   done
@@ -92,44 +112,61 @@ run() {
 }
 
 compare() { # NAME CLIENTS FLAGS
-  if [ -z "${DELAY:-}" ]; then
-    compare_at "16432 16433 16434" "$@"
-  else
-    compare_at 16432 "$1, leader" "$2" "$3"
-    compare_at 16433 "$1, follower" "$2" "$3"
-  fi
-}
-
-compare_at() { # PORTS NAME CLIENTS FLAGS
-  local ports=$1 name=$2 clients=$3 flags=$4
+  local name=$1 clients=$2 flags=$3 far=$((16502 + shift))
   for _ in $(seq "${ROUNDS:-2}"); do
-    echo "$(busiest "$clients" "$flags" "$ports" $nodes) $(busiest "$clients" "$flags" 16502 "$primary") $(run "$clients" "$flags" 16501)"
+    echo "$(busiest "$clients" "$flags" "16432 16433 16434" $nodes) $(busiest "$clients" "$flags" "16502 $far $far" "$primary") $(run "$clients" "$flags" 16501)"
   done | awk -v name="$name" -v clients="$clients" '{p += $1; pc += $2; r += $3; rc += $4; a += $5}
     END {printf "%-32s %7d %9.0f %9.0f %9.0f %8.2f× %8.2f× %8.0f %8.0f\n", name, clients, p / NR, r / NR, a / NR, p / r, p / a, pc / NR, rc / NR}'
 }
 
-echo "## pgbench, $(bin/polyreme version), $(nproc) cores, fsync on everywhere${DELAY:+, $DELAY between the nodes}"
+echo "## transactions, $(bin/polyreme version), $(nproc) cores, fsync on everywhere${DELAY:+, $DELAY between the nodes}"
 printf '%-32s %7s %9s %9s %9s %9s %9s %8s %8s\n' transaction clients polyreme pg+2 pg "/pg+2" "/pg" "CPU µs" "of pg+2"
 primary=$(head -1 "$dir/primary/postmaster.pid")
-for scale in ${SCALES:-1 50}; do
-  for port in 16432 16502 16501; do pgbench -i -q -s "$scale" -p "$port" >/dev/null 2>&1; done
-  for clients in ${CLIENTS:-1 8 32}; do
-    compare "default, scale $scale" "$clients" "-M prepared --max-tries=20"
-    compare "-N, scale $scale" "$clients" "-N -M prepared --max-tries=20"
+all_ports="16432 16502 16501"
+everywhere() { for port in $all_ports; do psql -X -q -p "$port" -v ON_ERROR_STOP=1 -c "$1"; done; }
+with_each_count() { for clients in ${CLIENTS:-1 8 32}; do compare "$1" "$clients" "$2"; done; } # NAME FLAGS
+everywhere "CREATE TABLE bench_ten(id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n int)"
+
+measure_pgbench() {
+  for scale in ${SCALES:-1 50}; do
+    for port in $all_ports; do pgbench -i -q -s "$scale" -p "$port" >/dev/null 2>&1; done
+    with_each_count "pgbench, scale $scale" "-M prepared --max-tries=20"
+    with_each_count "pgbench -N, scale $scale" "-N -M prepared --max-tries=20"
   done
-done
-for port in 16432 16502 16501; do
-  psql -X -q -p "$port" -c "CREATE TABLE bench_ten(id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n int)" \
-    -c "CREATE TABLE bench_job(id int PRIMARY KEY, done bool NOT NULL)" -c "CREATE INDEX ON bench_job(id) WHERE NOT done" \
-    -c "INSERT INTO bench_job SELECT i, false FROM generate_series(1, 200000) i"
-done
-for clients in ${CLIENTS:-1 8 32}; do compare "ten inserts in a block" "$clients" "-f $dir/ten.sql -M prepared"; done
-[ -z "${DELAY:-}" ] || exit 0
-compare "job queue" 16 "-f $dir/queue.sql -M prepared --max-tries=20"
+}
+
+measure_inserts() { with_each_count "ten inserts in a block" "-f $dir/ten.sql -M prepared"; }
+
+measure_counter() {
+  everywhere "CREATE TABLE bench_counter(id int PRIMARY KEY, n bigint); INSERT INTO bench_counter VALUES (1, 0)"
+  with_each_count "one counter in blocks" "-f $dir/counter.sql -M prepared"
+}
+
+measure_queue() {
+  everywhere "CREATE TABLE bench_job(id int PRIMARY KEY, done bool NOT NULL); CREATE INDEX ON bench_job(id) WHERE NOT done"
+  everywhere "INSERT INTO bench_job SELECT i, false FROM generate_series(1, 200000) i"
+  compare "job queue" 16 "-f $dir/queue.sql -M prepared --max-tries=20"
+}
+
 # Many clients, which PostgreSQL would need a pooler for.
-for clients in 128 256; do
-  printf '%-32s %7d %9.0f\n' "default, many clients" "$clients" "$(run "$clients" "-M prepared --max-tries=20" 16432 16433 16434)"
-done
+measure_many() {
+  pgbench -i -q -s 4 -p 16432 >/dev/null 2>&1
+  for clients in 32 128 256; do
+    printf '%-32s %7d %9.0f\n' "pgbench, scale 4" "$clients" "$(run "$clients" "-M prepared --max-tries=20" 16432 16433 16434)"
+  done
+}
+
+measure_sysbench() {
+  for port in $all_ports; do sysbench_at "$port" oltp_read_write prepare >/dev/null; done
+  for test in oltp_read_write oltp_write_only; do with_each_count "sysbench $test" "$test"; done
+}
+
+measure_tpcc() {
+  local warehouses=${WAREHOUSES:-4}
+  for port in $all_ports; do tpcc_load "$port" "$warehouses"; done
+  for form in statements functions; do with_each_count "TPC-C as $form" "$(tpcc_flags "$dir" "$form" "$warehouses")"; done
+  for port in $all_ports; do tpcc_check "$port"; done
+}
 
 # loop ROWS PORT PID: the ms of CPU that a node takes for so many inserts in a loop of PL/pgSQL
 loop() {
@@ -139,7 +176,12 @@ loop() {
   sleep 0.1 # PostgreSQL's backend has to end
   echo $((($(cpu "$3") - before) * 10))
 }
-read -r _ follower _ <<<"$nodes"
-for rows in 10000 100000; do
-  echo "PL/pgSQL loop of $rows inserts, ms of CPU: $(loop $rows 16433 "$follower") at a follower, $(loop $rows 16502 "$primary") at the primary"
-done
+
+measure_loop() {
+  read -r _ follower _ <<<"$nodes"
+  for rows in 10000 100000; do
+    echo "PL/pgSQL loop of $rows inserts, ms of CPU: $(loop $rows 16433 "$follower") at a follower, $(loop $rows 16502 "$primary") at the primary"
+  done
+}
+
+for workload in ${WORKLOADS:-pgbench inserts counter queue many loop sysbench tpcc}; do "measure_$workload"; done
