@@ -57,6 +57,8 @@ const (
 	RowRanges             // a large statement locks ranges of rows
 	EqualKeyLocks         // unique keys that are equal have one lock, also where their bytes differ
 	Slots                 // databases have replication slots, and a change stream
+	MoreFunctions         // functions may be in the language internal or set a role, and some more of PostgreSQL's own exist
+	BRINTrees             // a new BRIN index over columns is kept as a b-tree
 	PatternBrackets       // a brace that begins no bound is a character of a regular expression, and brackets of SIMILAR TO nest
 	Vectors               // the extension vector can be installed
 	SmallExtensions       // the extensions moddatetime and tsm_system_rows can be installed
@@ -107,6 +109,8 @@ var formats = [featureCount]Version{
 	RowRanges:             Version7,
 	EqualKeyLocks:         Version7,
 	Slots:                 Version7,
+	MoreFunctions:         Version7,
+	BRINTrees:             Version7,
 	PatternBrackets:       Version7,
 	Vectors:               Version7,
 	SmallExtensions:       Version7,

@@ -34,6 +34,7 @@ type calls struct {
 	loops       []*loop            // that they are in, the innermost last
 	pinned      []*cursor          // that their loops run over, the innermost last
 	replays     replays            // of the transaction
+	stack       plpgsql.Stack      // of those that run
 	depth       int                // of the functions that run
 	triggers    int                // among them
 	definers    int                // among them, with SECURITY DEFINER
@@ -261,11 +262,16 @@ func (h *functionHost) configured(f *compiled, run func() error) error {
 // configure puts the SET clauses of a function into force, until restore is called.
 func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 	outside := h.client.Settings()
-	if f.outside != outside {
+	setsRole := slices.ContainsFunc(f.declared.Config, func(set string) bool { return strings.HasPrefix(strings.ToLower(set), "role=") })
+	if f.outside != outside || setsRole { // the session may have lost that role
 		inside := outside
 		for _, set := range f.declared.Config {
-			name, value, _ := strings.Cut(set, "=")
-			if inside, err = inside.With(name, value); err != nil {
+			if name, value, _ := strings.Cut(set, "="); strings.EqualFold(name, "role") {
+				inside, err = h.changedRole(inside, "role", value, false)
+			} else {
+				inside, err = inside.With(name, value)
+			}
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -283,6 +289,9 @@ func (h *functionHost) configure(f *compiled) (restore func(), err error) {
 		if now == inside {
 			h.client.Use(outside, h.client.Base())
 			return
+		}
+		if setsRole {
+			now = now.As(outside.Identity())
 		}
 		for _, set := range f.declared.Config { // others that the function has set stay
 			name, _, _ := strings.Cut(set, "=")

@@ -1,11 +1,13 @@
 package builtin
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // registerStates implements the functions that PostgreSQL's sums and averages are made of, and that aggregates of
@@ -39,6 +41,9 @@ func registerStates(r *registry) {
 		next := types.NewArray([]types.Value{types.Float8Value(n), types.Float8Value(sum), types.Float8Value(squares)})
 		return next.Value(), nil
 	})
+	r.scalar("float8_combine", combining("float8_combine", 1))
+	r.scalar("float8_regr_combine", combining("float8_regr_combine", 2))
+	r.since(raftlog.MoreFunctions, "float8_combine", "float8_regr_combine")
 	r.scalar("float8_avg", func(_ *Env, a []types.Value) (types.Value, error) {
 		s, err := stateOf(a[0], 3, "float8_avg: expected 3-element float8 array")
 		if err != nil || s[0].Float8() == 0 {
@@ -46,6 +51,40 @@ func registerStates(r *registry) {
 		}
 		return types.Float8Value(s[1].Float8() / s[0].Float8()), nil
 	})
+}
+
+// combining joins two states over one or two variables, by the formula of Chan, Golub and LeVeque. A state has the count, then for each
+// variable its sum and the sum of its squared deviations, and with two variables the sum of the products of their deviations.
+func combining(name string, variables int) Scalar {
+	return func(_ *Env, a []types.Value) (types.Value, error) {
+		malformed := name + ": expected " + strconv.Itoa(3*variables) + "-element float8 array"
+		first, err := stateOf(a[0], 3*variables, malformed)
+		second, failure := stateOf(a[1], 3*variables, malformed)
+		if err = cmp.Or(err, failure); err != nil {
+			return types.Value{}, err
+		}
+		n, m := first[0].Float8(), second[0].Float8()
+		if n == 0 {
+			return a[1], nil
+		} else if m == 0 {
+			return a[0], nil
+		}
+		both := make([]types.Value, len(first))
+		sum := func(at int) float64 { return first[at].Float8() + second[at].Float8() }
+		apart := func(at int) float64 { return first[at].Float8()/n - second[at].Float8()/m } // the two means
+		products := func(at, x, y int) types.Value {
+			return types.Float8Value(sum(at) + float64(float64(float64(n*m)*apart(x))*apart(y))/(n+m))
+		}
+		both[0] = types.Float8Value(n + m)
+		for at := 1; at < 2*variables; at += 2 {
+			both[at], both[at+1] = types.Float8Value(sum(at)), products(at+1, at, at)
+		}
+		if variables == 2 {
+			both[5] = products(5, 1, 3)
+		}
+		joined := types.NewArray(both)
+		return joined.Value(), nil
+	}
 }
 
 const numericDivOID = 1727

@@ -27,6 +27,7 @@ type Function struct {
 
 	Language    string   // "sql", "plpgsql"
 	Body        string   // prosrc; of one with BEGIN ATOMIC or RETURN the text of its statements
+	Internal    string   // the built-in function that it calls, if it was declared in the language internal
 	Atomic      bool     // the body is such a text
 	Names       []Named  // what such a body names, so that a dump has that first
 	Config      []string // SET clauses, "name=value"
@@ -186,11 +187,11 @@ func (w *rowWriter) function(f *Function) {
 	if f == nil {
 		return
 	}
-	source, body := text(f.Body), null
+	source, body := text(f.shownBody()), null
 	if f.Atomic {
 		source, body = text(""), text(f.Body)
 	}
-	w.add(pgProc, number(f.OID), text(f.Name), number(f.SchemaOID), number(f.Owner), number(languages()[f.Language]),
+	w.add(pgProc, number(f.OID), text(f.Name), number(f.SchemaOID), number(f.Owner), number(languages()[f.ShownLanguage()]),
 		types.FloatValue(f.Cost), types.FloatValue(f.Rows), number(f.Variadic), zero, char(f.Kind), flag(f.Definer),
 		flag(f.Leakproof), flag(f.Strict), flag(f.ReturnsSet), char(f.Volatility), char(f.Parallel), number(len(f.ArgTypes)),
 		number(len(f.Defaults)), number(f.ResultType), vector(f.ArgTypes), array(f.AllTypes), textArray(strings.Split(f.ArgModes, "")),
@@ -263,6 +264,9 @@ func (l *loader) readFunctions() error {
 		}
 		if !v[22].IsNull() {
 			f.Atomic, f.Body = true, stringOf(v[22])
+		}
+		if f.Language == internalLanguage && f.Kind != 'a' && !f.Constructs() {
+			f.CallInternal()
 		}
 		f.Version = l.versions[uint32(f.OID)]
 		l.functions[uint32(f.OID)] = f

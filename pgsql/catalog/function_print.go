@@ -120,7 +120,7 @@ func (p *Printer) heading(f *Function) string {
 	if !f.Procedure() {
 		b.WriteString(" RETURNS " + p.result(f) + "\n")
 	}
-	b.WriteString(" LANGUAGE " + QuoteIdent(f.Language) + "\n")
+	b.WriteString(" LANGUAGE " + QuoteIdent(f.ShownLanguage()) + "\n")
 	if options := functionOptions(f); options != "" {
 		b.WriteString(options + "\n")
 	}
@@ -133,10 +133,10 @@ func (p *Printer) heading(f *Function) string {
 
 func quotedBody(f *Function) string {
 	tag := "$" + f.Word()
-	for strings.Contains(f.Body, tag) {
+	for strings.Contains(f.shownBody(), tag) {
 		tag += "x"
 	}
-	return tag + "$" + f.Body + tag + "$\n"
+	return tag + "$" + f.shownBody() + tag + "$\n"
 }
 
 // functionOptions are the attributes that are not the usual ones.
@@ -152,7 +152,7 @@ func functionOptions(f *Function) string {
 		}
 	}
 	usual := float64(DefaultCost)
-	if f.Language == "internal" || f.Language == "c" {
+	if f.ShownLanguage() == internalLanguage || f.Language == "c" {
 		usual = 1
 	}
 	if f.Cost != usual {

@@ -32,7 +32,10 @@ func (x *Entity) Operator() *Operator {
 
 // Needs implements Definition.
 func (op *Operator) Needs() []Named {
-	return []Named{{PgProcOID, op.Function}, {PgTypeOID, uint32(op.Operands[0])}, {PgTypeOID, uint32(op.Operands[1])}, {PgTypeOID, uint32(op.Result)}}
+	return []Named{
+		{PgProcOID, op.Function}, {PgProcOID, op.Restrict}, {PgProcOID, op.Join},
+		{PgTypeOID, uint32(op.Operands[0])}, {PgTypeOID, uint32(op.Operands[1])}, {PgTypeOID, uint32(op.Result)},
+	}
 }
 
 var pgOperator = newTable("pg_operator", `oid* oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/types"
@@ -33,7 +34,9 @@ func (e *Edit) NewRange(elem types.OID, inC bool, r, multi *Type) {
 }
 
 // Constructs tells whether the function is a part of the type of ranges that it gives.
-func (f *Function) Constructs() bool { return f.Language == "internal" && f.Kind != 'a' }
+func (f *Function) Constructs() bool {
+	return f.Language == internalLanguage && f.Kind != 'a' && strings.Contains(f.Body, "range_constructor")
+}
 
 // asConstructor has it computed as those of PostgreSQL's own ranges are.
 func (f *Function) asConstructor() {

@@ -42,7 +42,7 @@ type bodyCheck struct {
 func (b *bodyCheck) check() {
 	stmts, err := parse.Parse(b.f.Body)
 	b.fail(err)
-	if slices.ContainsFunc(b.f.ArgTypes, typeconv.IsPolymorphic) {
+	if slices.ContainsFunc(b.f.ArgTypes, typeconv.IsPolymorphic) || slices.Contains(b.f.ArgTypes, types.InternalOID) {
 		return
 	}
 	opt := b.names.Options

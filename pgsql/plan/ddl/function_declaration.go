@@ -14,6 +14,7 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // readFunction makes the function that a statement declares.
@@ -38,6 +39,11 @@ func (d *Planner) readFunction(s *ast.CreateFunctionStmt, owner uint32) *catalog
 	}
 	if !given["cost"] {
 		f.Cost = catalog.DefaultCost
+	}
+	if f.Language == "internal" {
+		if d.internalBody(f); !given["cost"] {
+			f.Cost = 1
+		}
 	}
 	return f
 }
@@ -182,6 +188,9 @@ func (d *Planner) readResult(f *catalog.Function, s *ast.CreateFunctionStmt, out
 	if base := d.names.Catalog.BaseType(f.ResultType); f.ReturnsSet && base != f.ResultType && types.IsComposite(base) {
 		d.fail(-1, pgerr.Unsupported("sets of a domain over a composite type are not supported").WithHint("Return SETOF the composite type."))
 	}
+	if f.Language == "internal" { // it may have any pseudo-type
+		return
+	}
 	if bt := types.ByOID(f.ResultType); bt != nil && bt.Kind == 'p' && !returnable(f, bt) {
 		if f.Language == "sql" {
 			d.failf(-1, pgerr.InvalidFunctionDefinition, "SQL functions cannot return type %s", d.names.TypeText(f.ResultType))
@@ -301,8 +310,8 @@ func (d *Planner) functionAttribute(f *catalog.Function, o *ast.DefElem) {
 
 func (d *Planner) functionLanguage(name string) string {
 	switch name = strings.ToLower(name); name {
-	case "sql", "plpgsql":
-	case "c", "internal":
+	case "sql", "plpgsql", "internal":
+	case "c":
 		d.fail(-1, pgerr.Unsupported("functions in language %s are not supported", name).
 			WithHint("Write the function in SQL or PL/pgSQL."))
 	default:
@@ -334,7 +343,14 @@ func (d *Planner) functionConfig(f *catalog.Function, s *ast.VariableSetStmt) {
 	}
 	value, unset, err := d.ValueToKeep(s)
 	d.names.Check(-1, err)
-	if !unset {
+	if !unset && strings.EqualFold(s.Name, "role") { // each call tests whether its session may take the role
+		d.needFormat(raftlog.MoreFunctions, "SET role in the definition of a function")
+		if value != "none" && d.names.Catalog.Role(value) == nil {
+			if d.names.Notice(pgerr.UndefinedObject, "role \"%s\" does not exist", value); !d.names.Options.SkipBodies {
+				d.failf(-1, pgerr.InvalidParameterValue, "role \"%s\" does not exist", value)
+			}
+		}
+	} else if !unset {
 		state, err := settings.New().With(s.Name, value)
 		if d.names.Check(-1, err); state.Env.OwnTextConfig != "" {
 			if _, err := d.names.Catalog.DefaultTextConfig(value, d.names.Options.SearchPath); !d.names.Options.SkipBodies { // a dump has it later
