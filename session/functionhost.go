@@ -155,6 +155,9 @@ func (h *functionHost) DeclaresOperator(name string) bool {
 	return err != nil || len(cat.EntitiesNamed(catalog.PgOperatorOID, name)) > 0
 }
 
+// Stack implements plpgsql.Host.
+func (h *functionHost) Stack() *plpgsql.Stack { return &h.calls.stack }
+
 // Notice implements plpgsql.Host.
 func (h *functionHost) Notice(e *pgerr.Error) {
 	if h.acts() != nil {

@@ -27,6 +27,8 @@ type Host interface {
 	End(ctx context.Context, commit, chain bool) error
 	// Notice tells the client something.
 	Notice(e *pgerr.Error)
+	// Stack has the functions that run in the session.
+	Stack() *Stack
 	// Env is the environment in which values are read and written.
 	Env() *types.Env
 	// DeclaresOperator tells whether any schema may have an operator of a name.
@@ -119,6 +121,7 @@ type Returned struct {
 // Call runs a function with the values of its IN arguments.
 func Call(ctx context.Context, f *Function, host Host, args []types.Value) (*Returned, error) {
 	c := newCall(f, host)
+	defer c.leave()
 	for i, a := range f.Args {
 		if a.Row != 0 {
 			if err := c.initialize(ctx, i); err != nil { // the first variables are the arguments
@@ -138,9 +141,11 @@ func Call(ctx context.Context, f *Function, host Host, args []types.Value) (*Ret
 	return c.given(j)
 }
 
+// newCall begins a call, which ends with leave.
 func newCall(f *Function, host Host) *call {
 	c := &call{Function: f, host: host, values: make([]value, len(f.variables))}
 	c.values[f.found].scalar = types.BoolValue(false)
+	c.enter()
 	return c
 }
 
@@ -152,6 +157,10 @@ type call struct {
 	count   int64   // of the rows of the last statement
 	handled []*pgerr.Error
 	told    *pgerr.Error // the last error whose place has been added
+
+	caller *call       // the next one on the Stack, or nil
+	at     statement   // that runs, or nil before the first
+	asking *expression // that the host runs for it, or nil
 
 	result   result
 	tables   transitions
@@ -203,6 +212,7 @@ func (c *call) statements(ctx context.Context, list []statement) (jump, error) {
 		if err := context.Cause(ctx); err != nil {
 			return jump{}, err
 		}
+		c.at = s
 		j, err := c.statement(ctx, s)
 		if err != nil {
 			return jump{}, c.locate(err, s.position())

@@ -179,7 +179,7 @@ func (c *call) diagnostics(s *diagnostics) error {
 		case d.item == "row_count":
 			v, t = types.IntValue(c.count), Type{types.Int8OID, -1}
 		case d.item == "pg_context":
-			v = types.TextValue(c.line(s.place))
+			v = types.TextValue(c.context())
 		default:
 			v = types.TextValue(itemOf(c.handled[len(c.handled)-1], d.item))
 		}

@@ -17,8 +17,9 @@ func (c *call) run(ctx context.Context, e *expression, rowsMax int) (*Result, er
 }
 
 func (c *call) runPrepared(ctx context.Context, e *expression, st *Statement, rowsMax int) (*Result, error) {
+	c.asking = e
 	got, err := c.host.Run(ctx, st, c.parameters(st), rowsMax)
-	if err != nil {
+	if c.asking = nil; err != nil {
 		return nil, c.explain(err, e)
 	}
 	return got, nil
@@ -158,9 +159,14 @@ func (c *call) explain(err error, e *expression) error {
 	case e.kind != sqlStatement && len(e.mentioned) > 0 && isSimple(e.raw.Stmt):
 		return err
 	}
-	what := [...]string{sqlStatement: "SQL statement", sqlExpression: "SQL expression", assignment: "PL/pgSQL assignment"}[e.kind]
-	told.Where = joinLines(from.Where, what+" \""+e.shown+"\"")
+	told.Where = joinLines(from.Where, e.quoted())
 	return &told
+}
+
+// quoted is the line that the expression has in a context.
+func (e *expression) quoted() string {
+	what := [...]string{sqlStatement: "SQL statement", sqlExpression: "SQL expression", assignment: "PL/pgSQL assignment"}[e.kind]
+	return what + " \"" + e.shown + "\""
 }
 
 func joinLines(a, b string) string {

@@ -22,6 +22,7 @@ type Trigger struct {
 // CallTrigger runs a trigger function. The row is that of RETURN, nil for NULL.
 func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row []types.Value, err error) {
 	c := newCall(f, host)
+	defer c.leave()
 	c.values[f.trigger], c.values[f.trigger+1] = c.rowOf(t, t.New), c.rowOf(t, t.Old)
 	for i, v := range t.variables() {
 		c.values[f.trigger+2+i].scalar = v
@@ -47,6 +48,7 @@ func CallTrigger(ctx context.Context, f *Function, host Host, t *Trigger) (row [
 // CallEventTrigger runs the function of an event trigger for a command.
 func CallEventTrigger(ctx context.Context, f *Function, host Host, event, tag string) error {
 	c := newCall(f, host)
+	defer c.leave()
 	c.values[f.trigger].scalar, c.values[f.trigger+1].scalar = types.TextValue(event), types.TextValue(tag)
 	_, err := c.block(ctx, f.body)
 	return err
