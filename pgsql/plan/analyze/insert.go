@@ -312,6 +312,7 @@ func (m Modifier) onConflict(s *Scope, t *written, c *ast.OnConflict) *tree.Conf
 	excluded := m.RelationEntry(s, t.Relation)
 	excluded.Kind, excluded.Alias, excluded.Aliased, excluded.Access = tree.ExcludedEntry, "excluded", true, t.Access
 	s.Items = []Item{t.item, m.itemOver(t, excluded, "excluded")}
+	s.covered = append(s.covered, s.Items[1])
 	out.Excluded, out.Set = excluded, m.assignments(s, t, c.Set, "insert into")
 	if c.Where != nil {
 		out.Where = m.CoerceBool(m.ExprIn(s, c.Where, inWhere), "WHERE")

@@ -71,6 +71,7 @@ func (c *selection) finishJoin(j *tree.Join, t *ast.JoinExpr, names []Item) (tre
 	if t.Alias == nil {
 		return j, names
 	}
+	c.s.covered = append(c.s.covered, names...)
 	it := Item{name: t.Alias.Name, hasCols: true, hasRel: true}
 	for i := range names {
 		if !names[i].hasCols {

@@ -59,8 +59,10 @@ const InPublication = inWhere
 type Scope struct {
 	parent *Scope
 	Items  []Item
-	hidden []Item // what else is in FROM while the condition of a join is analyzed
-	ctes   []*tree.CTE
+	// covered are the items within joins that have an alias, and EXCLUDED. They only serve the message for who names them.
+	covered []Item
+	hidden  []Item // what else is in FROM while the condition of a join is analyzed
+	ctes    []*tree.CTE
 	tree.Level
 	clause   Clause
 	windows  []*tree.Window
@@ -321,7 +323,7 @@ func (a *Analyzer) reachable(it *Item, pos int) {
 // missingFrom raises PostgreSQL's error for a relation that is not in FROM.
 func (a *Analyzer) missingFrom(s *Scope, rel string, pos int) {
 	for level := s; level != nil; level = level.parent {
-		for _, it := range slices.Concat(level.Items, level.hidden) {
+		for _, it := range slices.Concat(level.Items, level.hidden, level.covered) {
 			if !it.hasRel {
 				continue
 			}
