@@ -10,6 +10,7 @@ const (
 	computedForm         = 3
 	computedInvertedForm = 4
 	stopsEarlyForm       = 5
+	brinTreeForm         = 6
 
 	exactForm = 8 // is added to another
 )
@@ -26,6 +27,8 @@ func (i *Index) form(plain int) int {
 		form = computedForm
 	case i.StopsEarly:
 		form = stopsEarlyForm
+	case i.BRINTree:
+		form = brinTreeForm
 	}
 	if i.Exact {
 		form += exactForm
@@ -39,5 +42,5 @@ func (i *Index) readForm(relpages int64) {
 	i.Exact = relpages%IndexForms >= exactForm
 	i.Inverted = form == invertedForm || form == computedInvertedForm
 	i.Computed = form == computedForm || form == computedInvertedForm
-	i.StopsEarly = form == stopsEarlyForm
+	i.StopsEarly, i.BRINTree = form == stopsEarlyForm, form == brinTreeForm
 }

@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/builtin/nearest"
@@ -29,9 +30,16 @@ func (i *Index) Invertible() bool {
 		slices.ContainsFunc(i.Columns, func(key IndexColumn) bool { return key.InvertedAs() != 0 })
 }
 
+// OrdersAsTree tells whether a b-tree can answer what a BRIN index is for: its keys are columns, which it compares or tests for equality.
+func (i *Index) OrdersAsTree() bool {
+	return i.Method == "brin" && !slices.ContainsFunc(i.Columns, func(key IndexColumn) bool {
+		return key.Num == 0 || strings.Contains(cmp.Or(OpClassByOID(key.OpClass), &OpClass{}).Name, "inclusion")
+	})
+}
+
 // Kept tells whether SQLite has the entries of the index, as a tree or as a table.
 func (i *Index) Kept() bool {
-	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsTree || i.Inverted || i.Excludes != nil
+	return builtin.AccessMethodNamed(i.Method).Storage == builtin.AsTree || i.BRINTree || i.Inverted || i.Excludes != nil
 }
 
 // StoredTables are the tables that SQLite has of r: its own, and those of its inverted indexes.

@@ -13,6 +13,7 @@ import (
 	"polyreme/pgsql/plan/typeconv"
 	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
+	"polyreme/raftlog"
 )
 
 // CreateIndex plans CREATE INDEX.
@@ -74,6 +75,7 @@ func (d *Planner) readIndex(r *catalog.Relation, s *ast.IndexStmt) *catalog.Inde
 	}
 	index.Computed = d.indexOnClient(r, index)
 	index.StopsEarly = d.needsEarlyStop(r, index)
+	index.BRINTree = index.OrdersAsTree() && !index.Computed && !index.StopsEarly && d.names.Options.Format.Has(raftlog.BRINTrees)
 	return index
 }
 
