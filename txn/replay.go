@@ -192,6 +192,9 @@ func (r *replayer) operations(ctx context.Context, st *script.Step, operations s
 		t.equipLog(st)
 		op, violation := *given, st.ViolationOf(given)
 		op.Returns = op.Returns || violation != nil
+		if op.Kind == raftlog.OpChangeRow {
+			t.node.Replayed.Add(uint64(max(op.Sets, 1)))
+		}
 		got, err := t.space.Run(&op)
 		switch {
 		case err != nil:

@@ -119,9 +119,6 @@ func (t *Transaction) enter(ctx context.Context) error {
 
 // move puts what the transaction did on the newest state. Queries that read the workspace keep that one.
 func (t *Transaction) move(ctx context.Context) (err error) {
-	if t.state != 0 {
-		t.node.Replayed.Add(uint64(t.changed.Count()))
-	}
 	if t.space == nil || len(t.space.open) > 0 || t.space.Grown() {
 		t.closeSpace()
 		t.space, err = t.openSpace(ctx, nil)
