@@ -90,13 +90,14 @@ type Decoder interface {
 // NewDecoder returns a decoder of rows of columns fields; names are the
 // columns' names for MatchHeader and messages.
 func NewDecoder(o Options, names []string) Decoder {
+	fields := []Field{} // A row without columns is not nil, which stands for no row.
 	switch o.Format {
 	case Binary:
-		return &binaryDecoder{columns: len(names)}
+		return &binaryDecoder{columns: len(names), fields: fields}
 	case CSV:
-		return &csvDecoder{lines: lines{options: o, names: names}}
+		return &csvDecoder{lines: lines{options: o, names: names, fields: fields}}
 	}
-	return &textDecoder{lines: lines{options: o, names: names}}
+	return &textDecoder{lines: lines{options: o, names: names, fields: fields}}
 }
 
 func bad(format string, args ...any) *pgerr.Error {
