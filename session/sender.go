@@ -119,6 +119,7 @@ func (s *Session) startReplication(ctx context.Context, c *walsender.Command, r 
 		return err
 	}
 	defer release()
+	s.calls.reply = r // Row filters run as queries.
 	timeout, _ := s.client.Settings().Get("wal_sender_timeout")
 	milliseconds, _ := strconv.Atoi(timeout) // the setting has been checked
 	return s.withPlugin(ctx, slot, c.Options, func(plugin plugins.Plugin) error {
