@@ -78,7 +78,7 @@ func (m *nullMachine) ApplyBatch(logs []*raft.Log) []any {
 			}
 			rs := make([]raftlog.Result, len(m.batch.Entries))
 			for j := range rs {
-				rs[j] = raftlog.Result{Status: raftlog.Applied, Session: 1}
+				rs[j] = raftlog.Result{Status: raftlog.Applied, Number: 1}
 			}
 			out[i] = rs
 		}

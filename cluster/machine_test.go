@@ -194,7 +194,7 @@ func (m *machine) executeLocked(id uint64, e *raftlog.Entry) raftlog.Result {
 	case raftlog.OpOpenSession:
 		m.state.Sessions[id] = map[uint32]ledgerLine{}
 		m.state.Seen[id] = m.state.Clock
-		return raftlog.Result{Status: raftlog.Applied, Session: id}
+		return raftlog.Result{Status: raftlog.Applied, Number: id}
 	case raftlog.OpExpireSessions:
 		before := e.Operations[0].Params[0].Int64()
 		for _, s := range slices.Collect(maps.Keys(m.state.Seen)) {

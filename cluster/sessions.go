@@ -144,11 +144,11 @@ func (s *sessions) open(w patience, database uint32) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if o.result.Status != raftlog.Applied || o.result.Session == 0 {
+	if o.result.Status != raftlog.Applied || o.result.Number == 0 {
 		return 0, statusError(&o.result)
 	}
-	s.node.log.Debug("session opened", "session", o.result.Session)
-	return o.result.Session, nil
+	s.node.log.Debug("session opened", "session", o.result.Number)
+	return o.result.Number, nil
 }
 
 // expired forgets the session id, unless it was replaced already.

@@ -85,12 +85,12 @@ const (
 	OpStageExec                      // run SQL over each staged row of Stage, then discard it
 	OpStageDiscard                   // drop what is kept under Stage
 
-	OpOpenSession    // open a session; Params[0] is the TEXT id of its node; Result.Session
+	OpOpenSession    // open a session; Params[0] is the TEXT id of its node; Result.Number
 	OpExpireSessions // end the sessions not heard of since Params[0] (INTEGER, log clock)
 	OpFence          // the entry's Request is decided: its outcome if applied, else never
 	OpNoop           // nothing; with a Request it keeps the request's session alive
 	OpAdvisory       // take or release advisory locks: see Advisory; a guard may end a transaction
-	OpDrawXacts      // the next transaction ids for the node Params[0] (TEXT); Result.Session is the first
+	OpDrawXacts      // the next transaction ids for the node Params[0] (TEXT); Result.Number is the first
 	OpSettleXact     // the transaction with the id Params[0] (INTEGER) was aborted, unless it is decided
 	OpSkipped        // stands for an entry that an operator has taken out; Params[0] (TEXT) is the Digest of its batch
 	OpCheckSkipped   // this is what was skipped: TEXT lines of index and digest; who has others is another database

@@ -175,7 +175,7 @@ func sampleResults() map[string]*Result {
 			Code: pgerr.UniqueViolation, Message: `duplicate key value violates unique constraint "t_pkey"`,
 			Detail: "Key (id)=(1) already exists.", Position: 12, Schema: "public", Table: "t", Constraint: "t_pkey",
 		}},
-		"session": {Status: Applied, Session: 1 << 50},
+		"session": {Status: Applied, Number: 1 << 50},
 		"fenced":  {Status: Fenced},
 	}
 }

@@ -20,7 +20,7 @@ const (
 	Fenced                // the request was given up before it applied: it never will
 	ResultLost            // applied before, but the outcome was too large to keep
 	Stale                 // a later request of the lane was applied: this one was decided long ago
-	Held                  // the prepared transaction with the id Session is in the way: propose again after its end
+	Held                  // the prepared transaction with the id Number is in the way: propose again after its end
 	Outdated              // the condition number Statement of Entry.Unchanged does not hold
 	TooCostly             // an operation took more work or steps than the entry may; Err, Statement
 	statusEnd
@@ -48,7 +48,7 @@ type Result struct {
 	Status     Status
 	Err        *pgerr.Error // Failed, Conflict
 	Statement  int          // the client statement that failed
-	Session    uint64       // OpOpenSession; the first id of OpDrawXacts
+	Number     uint64       // the id of OpOpenSession's session, the first id of OpDrawXacts, the LSN of OpSlot, or the transaction of Held
 	Statements []StatementResult
 	Draws      []Draw // what nextval and setval gave, for currval
 	LastDrawn  uint32 // the sequence of lastval, 0 for none
@@ -73,7 +73,7 @@ func EncodeResult(r *Result) []byte {
 func AppendResult(dst []byte, r *Result) []byte {
 	dst = append(dst, frameVersion, byte(r.Status))
 	dst = binary.AppendUvarint(dst, uint64(r.Statement))
-	dst = binary.AppendUvarint(dst, r.Session)
+	dst = binary.AppendUvarint(dst, r.Number)
 	dst = AppendError(dst, r.Err)
 	dst = binary.AppendUvarint(dst, uint64(len(r.Statements)))
 	for i := range r.Statements {
@@ -132,7 +132,7 @@ func DecodeResult(b []byte) (Result, error) {
 		in.fail("status")
 	}
 	r.Statement = in.int()
-	r.Session = in.uvarint()
+	r.Number = in.uvarint()
 	r.Err = in.error()
 	n := in.count(5)
 	if n > 0 {

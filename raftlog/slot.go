@@ -20,7 +20,7 @@ const (
 	slotActionEnd
 )
 
-// Slot is what the parameters of an OpSlot say. Result.Session of its entry is the LSN that the stream has reached.
+// Slot is what the parameters of an OpSlot say. Result.Number of its entry is the LSN that the stream has reached.
 type Slot struct {
 	Action     SlotAction
 	Name, Text string

@@ -359,7 +359,7 @@ func (a *applier) openSession(e *raftlog.Entry) (raftlog.Result, error) {
 	if err := a.ledger.open(a.writer.conn, id, node, a.applied.clock); err != nil {
 		return raftlog.Result{}, err
 	}
-	return raftlog.Result{Status: raftlog.Applied, Session: id}, nil
+	return raftlog.Result{Status: raftlog.Applied, Number: id}, nil
 }
 
 // expireSessions ends sessions by the log's clock.

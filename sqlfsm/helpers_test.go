@@ -127,7 +127,7 @@ func (m *machine) script(statements ...string) {
 
 func (m *machine) session() uint64 {
 	m.t.Helper()
-	return m.must(&raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpOpenSession, Params: []types.Value{types.TextValue("n1")}}}}).Session
+	return m.must(&raftlog.Entry{Operations: []raftlog.Operation{{Kind: raftlog.OpOpenSession, Params: []types.Value{types.TextValue("n1")}}}}).Number
 }
 
 // entry makes an entry of statements.

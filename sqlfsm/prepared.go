@@ -142,7 +142,7 @@ func (t *twoPhase) respecting(e *raftlog.Entry) (raftlog.Result, error) {
 }
 
 func heldBy(p *Prepared) raftlog.Result {
-	return raftlog.Result{Status: raftlog.Held, Session: uint64(p.Xact), Err: pgerr.New(pgerr.LockNotAvailable, "prepared transaction \"%s\" is in the way", p.GID)}
+	return raftlog.Result{Status: raftlog.Held, Number: uint64(p.Xact), Err: pgerr.New(pgerr.LockNotAvailable, "prepared transaction \"%s\" is in the way", p.GID)}
 }
 
 // holds tells whether p could commit after some other entries.

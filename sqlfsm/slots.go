@@ -165,7 +165,7 @@ func (c *capture) slot(e *raftlog.Entry) (raftlog.Result, error) {
 	default:
 		err = c.alter("UPDATE polyreme_slot SET confirmed = max(confirmed, ?2) WHERE name = ?1 AND NOT lost", name, types.IntValue(min(s.Number, c.lsn())))
 	}
-	return raftlog.Result{Status: raftlog.Applied, Session: uint64(c.lsn())}, err
+	return raftlog.Result{Status: raftlog.Applied, Number: uint64(c.lsn())}, err
 }
 
 func (c *capture) create(s raftlog.Slot) error {

@@ -68,7 +68,7 @@ func newTrial(t *testing.T) *trial {
 	tr.start()
 	tr.script("CREATE TABLE t16384(c1 INTEGER PRIMARY KEY) STRICT")
 	session := tr.session()
-	xact := int64(tr.must(control(raftlog.OpDrawXacts, types.TextValue("n1"))).Session)
+	xact := int64(tr.must(control(raftlog.OpDrawXacts, types.TextValue("n1"))).Number)
 	insert := func(lane uint32, sequence uint64) *raftlog.Entry {
 		return numbered(entry(fmt.Sprintf("INSERT INTO t16384 VALUES(%d%d)", lane, sequence)), session, lane, sequence)
 	}

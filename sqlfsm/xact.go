@@ -123,7 +123,7 @@ func (a *applier) drawXacts(e *raftlog.Entry) (raftlog.Result, error) {
 		types.IntValue(first), node, types.IntValue(a.applied.clock)); err != nil {
 		return raftlog.Result{}, err
 	}
-	return raftlog.Result{Status: raftlog.Applied, Session: uint64(first)}, a.forgetXacts()
+	return raftlog.Result{Status: raftlog.Applied, Number: uint64(first)}, a.forgetXacts()
 }
 
 // forgetXacts moves the horizon and forgets outcomes below it. The newest range

@@ -18,7 +18,7 @@ import (
 // drawXacts draws a range for a node and returns its first id.
 func (m *machine) drawXacts(node string) int64 {
 	m.t.Helper()
-	return int64(m.must(control(raftlog.OpDrawXacts, types.TextValue(node))).Session)
+	return int64(m.must(control(raftlog.OpDrawXacts, types.TextValue(node))).Number)
 }
 
 func settle(id int64) *raftlog.Entry { return control(raftlog.OpSettleXact, types.IntValue(id)) }

@@ -67,7 +67,7 @@ func (c *Client) proposeAfterPrepared(ctx context.Context, e *raftlog.Entry) (ra
 // awaitPrepared waits for the end of the prepared transaction that has held up the client's last entry. It does not
 // wait for one whose COMMIT would wait for the client.
 func (c *Client) awaitPrepared(ctx context.Context, held *raftlog.Result) error {
-	xact, index := int64(held.Session), c.decided
+	xact, index := int64(held.Number), c.decided
 	ctx, done := c.limitLock(ctx)
 	defer done()
 	defer c.host.Waits("transactionid")()

@@ -120,7 +120,7 @@ func (n *Node) Propose(ctx context.Context, e *raftlog.Entry) (raftlog.Result, r
 	}
 	if n.proposer.sessions[e.Database] == 0 {
 		opened, _ := l.append(&raftlog.Entry{Database: e.Database, Operations: []raftlog.Operation{{Kind: raftlog.OpOpenSession}}})
-		n.proposer.sessions[e.Database] = opened.Session
+		n.proposer.sessions[e.Database] = opened.Number
 	}
 	n.proposer.sequence++
 	e.Request = raftlog.RequestID{Session: n.proposer.sessions[e.Database], Sequence: n.proposer.sequence}

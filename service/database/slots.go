@@ -43,7 +43,7 @@ func (d *Database) AlterSlot(ctx context.Context, s raftlog.Slot) (changes.LSN, 
 	if err == nil {
 		err = d.Log.WaitApplied(ctx, index)
 	}
-	return changes.LSN(result.Session), txn.Failure(ctx, err)
+	return changes.LSN(result.Number), txn.Failure(ctx, err)
 }
 
 // slotBytesOnShortDisk is what a slot may keep at most while the leader's disk is nearly full.

@@ -152,7 +152,7 @@ func (x *IDs) drawRange(ctx context.Context, limit time.Duration) error {
 	if err != nil {
 		return err
 	}
-	x.refill(int64(result.Session), now.Add(rangeUse))
+	x.refill(int64(result.Number), now.Add(rangeUse))
 	return nil
 }
 
