@@ -4,6 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"polyreme/service/cumulative"
+	"polyreme/service/subscription"
 )
 
 // clientMetrics collects what the clients of a node have done, and the sizes of their databases and replication slots.
@@ -22,13 +23,15 @@ var (
 	databaseMetric  = prometheus.NewDesc("polyreme_database_bytes", "Bytes of a database on this node's disk, with its write-ahead log.", []string{"database"}, nil)
 	slotBytesMetric = prometheus.NewDesc("polyreme_replication_slot_kept_bytes", "Bytes of changes that a replication slot keeps.", []string{"database", "slot"}, nil)
 	slotLostMetric  = prometheus.NewDesc("polyreme_replication_slot_lost", "1 when a replication slot has kept too much and was given up.", []string{"database", "slot"}, nil)
+
+	subscriptionMetric = prometheus.NewDesc("polyreme_subscription_failing", "1 while an error stops a subscription. Only the leader has it.", []string{"database", "subscription"}, nil)
 )
 
 // alertedCodes are shown before they happen: Prometheus sees no increase in the first value of a series.
 var alertedCodes = []string{"08007", "40001", "40P01", "53100", "53300", "58000", "58030", "58P01", "XX000", "XX001", "XX002"}
 
 func (clientMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, replayedMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric} {
+	for _, d := range []*prometheus.Desc{statementsMetric, lockWaitsMetric, transactionsMetric, replayedMetric, errorsMetric, databaseMetric, slotBytesMetric, slotLostMetric, subscriptionMetric} {
 		to <- d
 	}
 }
@@ -61,6 +64,11 @@ func (n clientMetrics) Collect(to chan<- prometheus.Metric) {
 			to <- m
 		}
 	}
+	n.sessions.EachWorker(first.Open, func(database, name string, s subscription.Status) {
+		if m, err := prometheus.NewConstMetric(subscriptionMetric, prometheus.GaugeValue, number(s.Failure != nil), database, name); err == nil {
+			to <- m
+		}
+	})
 	slots, _ := n.sessions.Slots(first.Open) // as above
 	for _, s := range slots {
 		for of, value := range map[*prometheus.Desc]float64{slotBytesMetric: float64(s.Kept), slotLostMetric: number(s.Lost)} {

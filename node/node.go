@@ -438,7 +438,7 @@ func (n *Node) openServers() error {
 				Cluster: n.demotable, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID,
 				ReadOnly: func() bool { return n.demotable.demoted(context.Background()) },
 			}),
-			Gate: n.gate, Release: Version, Log: logFacts{n},
+			Gate: n.gate, Release: Version, Log: logFacts{n}, Dial: n.config.Network.Dial,
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
 		n.catalogs.Store(n.sessions.First.Catalogs)

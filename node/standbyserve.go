@@ -30,6 +30,7 @@ func (s *standby) serve() {
 			ReadOnly: func() bool { return true },
 		}),
 		Gate: s.gate, Release: Version, Standby: true,
+		Dial: func(context.Context, string) (net.Conn, error) { return nil, errStandby },
 	})
 	config := pgwire.Config{Sessions: s.sessions, Admit: s.sessions.Admit, Fault: s.store.Fault, Logger: s.log, ConnectionsMax: s.clients, StrangersMax: strangersMax}
 	if s.keeper != nil {

@@ -9,8 +9,9 @@ import (
 
 // CopyIn is the data a client sends for COPY FROM STDIN.
 type CopyIn struct {
-	c    *conn
-	done bool
+	c        *conn // nil where the session is unattended
+	supplied []byte
+	done     bool
 }
 
 // CopyIn asks the client for data in the format (FormatText, also for CSV, or
@@ -18,7 +19,7 @@ type CopyIn struct {
 func (r *Reply) CopyIn(format int16, columns int) *CopyIn {
 	t := r.target()
 	*t = appendCopyResponse(*t, 'G', format, columns)
-	return &CopyIn{c: r.conn}
+	return &CopyIn{c: r.conn, supplied: r.supplied}
 }
 
 // CopyOut announces rows of COPY TO STDOUT.
@@ -53,6 +54,8 @@ func appendCopyResponse(dst []byte, kind byte, format int16, columns int) []byte
 func (in *CopyIn) Next() ([]byte, error) {
 	if in.done {
 		return nil, io.EOF
+	} else if in.c == nil {
+		return in.nextSupplied()
 	}
 	for {
 		in.c.busySince.Store(in.c.server.uptime())

@@ -26,7 +26,7 @@ type Reply struct {
 	// Encoding is that of names and messages. Values come converted.
 	Encoding *charset.Encoding
 
-	conn *conn
+	conn *conn  // nil where the session is unattended
 	out  []byte // answers in order, up to the first held place
 	// held are the places of answers not known yet, each with what follows it.
 	held    []heldPlace
@@ -34,6 +34,8 @@ type Reply struct {
 	rowAt   int
 	tag     int   // where the last CommandComplete in out begins
 	err     error // the first failed write; everything after it is dropped
+
+	supplied []byte // by Supply
 }
 
 type heldPlace struct {
@@ -70,7 +72,7 @@ func (r *Reply) flush() {
 	if len(r.out) == 0 {
 		return
 	}
-	if r.err == nil {
+	if r.err == nil && r.conn != nil {
 		r.conn.net.SetWriteDeadline(time.Now().Add(writeTimeout))
 		_, r.err = r.conn.net.Write(r.out)
 	}

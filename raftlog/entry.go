@@ -149,6 +149,7 @@ const (
 	// Params[0] (BLOB) of all these.
 	OpKeepPart
 	OpMessage // the change stream gets a message with the prefix Params[0] and the content Params[1] (BLOB)
+	OpOrigin  // something about a replication origin: see Origin
 
 	opStepEnd
 )
@@ -167,7 +168,7 @@ var kindNames = map[OpKind]string{
 	OpAdoptIndex: "make the keys an index", OpDropBuild: "drop what was built",
 	OpFillTree: "store records of a table", OpVacateTables: "empty tables that are replaced", OpAdoptTrees: "replace tables",
 	OpFillPatch: "keep changes of rows", OpApplyPatch: "change rows as kept", OpKeepPart: "keep a part of a long record",
-	OpSlot: "replication slots", OpMessage: "emit a message",
+	OpSlot: "replication slots", OpMessage: "emit a message", OpOrigin: "replication origin",
 }
 
 // String says what the kind does.

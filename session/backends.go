@@ -70,12 +70,14 @@ func (s *Session) backend() backend {
 	b := backend{
 		PID: s.start.PID, Role: s.start.Role, Database: s.datid, Remote: s.start.RemoteAddr, Building: s.client.Building(), Copying: s.copying.Load(),
 		Tending: s.tending.Load(),
-		Texts:   map[string]string{"application_name": application, "state": a.state, "query": a.query, "backend_type": "client backend"},
+		Texts:   map[string]string{"application_name": application, "state": a.state, "query": withoutConnection(a.query), "backend_type": "client backend"},
 		Numbers: map[string]int64{"backend_start": raftlog.Microseconds(s.began), "xact_start": a.xactStart, "query_start": a.queryStart, "state_change": a.stateChange},
 	}
 	b.Numbers["backend_xid"] = int64(uint32(s.client.Xact()))
 	if s.replicates {
 		b.Texts["backend_type"] = "walsender"
+	} else if a.settings.Applies {
+		b.Texts["backend_type"] = "logical replication worker"
 	}
 	if sender := s.sending.Load(); sender != nil {
 		b.Sending = new(sender.Progress())

@@ -205,6 +205,9 @@ func (h *host) EnterAction(owner uint32) (leave func()) {
 
 // CallTrigger implements modify.Host.
 func (h *host) CallTrigger(ctx context.Context, function uint32, t *plpgsql.Trigger) (row []types.Value, err error) {
+	if (*Session)(h).skipsTrigger(t) {
+		return nil, nil
+	}
 	host, leave, err := (*Session)(h).enterFunction(ctx, true)
 	if err != nil {
 		return nil, err

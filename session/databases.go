@@ -54,6 +54,9 @@ func (s *Session) beforeChange(ctx context.Context, p *plans.Plan) error {
 		return cmp.Or(s.manager.MakeTemplates(ctx), s.vacate(ctx, "source database", p.Catalog.DatabaseByOID(template), false))
 	case *ast.DropdbStmt:
 		cat, _ := s.currentAuthority(ctx)
+		if err := s.checkUnsubscribed(ctx, cat.Database(t.Name)); err != nil {
+			return err
+		}
 		return s.vacate(ctx, "database", cat.Database(t.Name), len(t.Options) > 0)
 	case *ast.RenameStmt:
 		if t.Object == ast.ObjectDatabase {

@@ -32,6 +32,10 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return lsn.Value(), err
 	case "pg_control_system":
 		return (*Session)(f).controlRecord(), nil
+	case "pg_stat_get_subscription_stats":
+		return f.subscriptionCounts(args[0]), nil
+	case "pg_stat_reset_subscription_stats":
+		return void, f.resetSubscriptionCounts(args[0])
 	case "pg_reload_conf": // ALTER SYSTEM holds for each new session
 		return types.BoolValue(true), nil
 	case "pg_create_restore_point":
@@ -59,6 +63,9 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.IntValue(int64(f.calls.triggers)), nil
 	case "polyreme_version":
 		return types.TextValue(f.manager.config.Release), nil
+	}
+	if name, ok := strings.CutPrefix(function, "pg_replication_origin_"); ok {
+		return f.callOrigins(name, args)
 	}
 	if strings.HasPrefix(function, "pg_stat_") {
 		return f.callStatistics(function, args)

@@ -25,6 +25,7 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 	"pg_stat_get_activity":      (*functions).listActivity,
 	"pg_stat_get_progress_info": (*functions).listProgress,
 	"pg_stat_get_wal_senders":   (*functions).listSenders,
+	"pg_stat_get_subscription":  (*functions).listWorkers,
 	"pg_ls_waldir":              (*functions).listLogFiles,
 	"polyreme_replication":      (*functions).listReplication,
 	statstatements.Source:       (*functions).listStatements,
@@ -41,6 +42,8 @@ var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin
 	"pg_logical_slot_get_binary_changes":  slotChanges(true, true),
 	"pg_logical_slot_peek_changes":        slotChanges(false, false),
 	"pg_logical_slot_peek_binary_changes": slotChanges(false, true),
+	"pg_show_replication_origin_status":   (*functions).listOrigins,
+	"polyreme_subscriptions":              (*functions).listSubscriptions,
 	"pg_tablespace_databases":             (*functions).listTablespaceDatabases,
 }
 

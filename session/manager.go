@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"polyreme/cluster"
+	"polyreme/logical/publisher"
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/plpgsql"
@@ -20,6 +21,7 @@ import (
 	"polyreme/service/cumulative"
 	"polyreme/service/database"
 	"polyreme/service/querystats"
+	"polyreme/service/subscription"
 	"polyreme/session/login"
 	"polyreme/txn"
 )
@@ -35,6 +37,8 @@ type Config struct {
 	Log LogFacts
 	// Standby tells that the node follows an archive. Its sessions begin read-only, and say so to their clients.
 	Standby bool
+	// Dial connects to the publishers of subscriptions.
+	Dial publisher.Dial
 }
 
 // Manager makes the sessions of one node and holds what they share.
@@ -43,6 +47,7 @@ type Manager struct {
 	*database.Registry
 	started time.Time
 	counted querystats.Table
+	workers *subscription.Supervisor
 
 	mu       sync.Mutex // guards sessions
 	sessions map[*Session]struct{}
@@ -52,6 +57,7 @@ type Manager struct {
 func NewManager(config Config) *Manager {
 	m := &Manager{config: config, Registry: config.Databases, started: time.Now(), sessions: map[*Session]struct{}{}}
 	m.serveCounts()
+	m.runSubscriptions()
 	m.Cluster.Handle(signalMethod, m.answerSignal)
 	m.Cluster.Handle(backendsMethod, func(context.Context, []byte) ([]byte, error) { return json.Marshal(m.backendsHere()) })
 	return m

@@ -129,7 +129,7 @@ func (s *Session) createSlot(ctx context.Context, name, plugin string, temporary
 	} else if rival != nil {
 		return 0, sqlfsm.ErrSlotExists(name)
 	}
-	if err := s.manager.NoteSlots(ctx, s.datid); err != nil {
+	if err := s.manager.NoteReplication(ctx, s.datid); err != nil {
 		return 0, txn.Failure(ctx, err)
 	}
 	release, err := s.holdSlot(ctx, name, false)

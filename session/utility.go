@@ -104,6 +104,8 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		return true, nil
 	case *ast.CreateStmt, *ast.AlterTableStmt:
 		return s.withComputedBounds(ctx, p, last, r)
+	case *ast.SubscriptionStmt:
+		return true, s.subscription(ctx, p, t, last, r)
 	case *ast.ReindexStmt:
 		return true, s.reindex(ctx, p, t, r)
 	case *ast.ClusterStmt:

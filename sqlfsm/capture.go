@@ -36,12 +36,14 @@ type capture struct {
 	// Of the running entry:
 	on      bool
 	xid     uint32
-	defines bool   // it changes the schema
-	began   int64  // the offset
-	first   int64  // the LSN of its first chunk; 0 before its first record
-	records []byte // that are not written yet
-	halves  bool   // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
-	moving  []byte // the old columns of the row that such a statement has just deleted, or is about to insert again
+	time    int64          // of its commit
+	source  changes.Origin // that it is replayed from
+	defines bool           // it changes the schema
+	began   int64          // the offset
+	first   int64          // the LSN of its first chunk; 0 before its first record
+	records []byte         // that are not written yet
+	halves  bool           // the operation deletes or inserts rows that only move (raftlog.Operation.Moves)
+	moving  []byte         // the old columns of the row that such a statement has just deleted, or is about to insert again
 	row     [2][]types.Value
 }
 
@@ -58,6 +60,7 @@ func (c *capture) lsn() int64 { return int64(c.where.index) + c.stream.offset }
 func (c *capture) begin(e *raftlog.Entry) {
 	c.on = !c.suspended && c.stream.captures()
 	c.xid, c.defines, c.began, c.first, c.records, c.moving = uint32(e.Xact), e.ChangesSchema, c.stream.offset, 0, c.records[:0], nil
+	c.time, c.source = c.applied.clock, changes.Origin{}
 }
 
 // suspend has no records written until resume is called.
@@ -94,7 +97,7 @@ func (c *capture) add(r *changes.Record) {
 		if c.first = c.lsn(); c.xid == 0 {
 			c.xid = max(uint32(c.first), xactFirst)
 		}
-		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: c.xid, Time: c.applied.clock}}
+		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: c.xid, Time: c.time, Origin: c.source}}
 		c.records = begin.Append(c.records)
 	}
 	c.records = r.Append(c.records)

@@ -54,6 +54,8 @@ func (x *executor) other(op *raftlog.Operation) error {
 		}
 	case raftlog.OpMessage:
 		return x.capture.message(op)
+	case raftlog.OpOrigin:
+		return x.capture.origin(op)
 	case raftlog.OpEstimate:
 		return x.conn.Estimate(textsOf(op.Params))
 	}

@@ -20,6 +20,7 @@ const xactLeapMin = 1 << 32
 // The sessions of the old nodes end, with their staged rows and advisory locks. Temporary relations and index
 // builds have no owner then, and the leader sweeps them. Prepared transactions stay, with their locks. The
 // continuous archive is switched off: it is the old cluster's. So are the replication slots, whose consumers may have seen more.
+// Subscriptions are disabled.
 //
 // The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
 // microseconds: no cluster draws them as fast as that number grows.
@@ -33,7 +34,7 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
 			runWith(conn, `INSERT INTO polyreme_xact_range(first, node, drawn)
 				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
-			conn.Exec(forgetStreamSQL), setPlace(conn, meta), endArchive(conn))
+			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endArchive(conn))
 		if err != nil {
 			return errors.Join(err, conn.Rollback())
 		}

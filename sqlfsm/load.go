@@ -43,6 +43,6 @@ func Uproot(path string, key *atrest.Key) error {
 		if written {
 			err = conn.Exec("UPDATE polyreme_written SET idx = 0")
 		}
-		return errors.Join(err, conn.Exec(forgetClientsSQL+"; UPDATE polyreme_applied SET idx = 0, term = 0; UPDATE polyreme_shared SET generation = 0"))
+		return errors.Join(err, forgetOrigins(conn), conn.Exec(forgetClientsSQL+"; UPDATE polyreme_applied SET idx = 0, term = 0; UPDATE polyreme_shared SET generation = 0"))
 	})
 }

@@ -67,8 +67,12 @@ func (f *FSM) Shared() (s *Shared, err error) {
 	return s, err
 }
 
-func allRows(conn *sqlite.Conn, table string) (rows [][]types.Value, err error) {
-	stmt, err := conn.Prepare("SELECT * FROM " + table + " ORDER BY rowid")
+func allRows(conn *sqlite.Conn, table string) ([][]types.Value, error) {
+	return queryRows(conn, "SELECT * FROM "+table+" ORDER BY rowid")
+}
+
+func queryRows(conn *sqlite.Conn, sql string) (rows [][]types.Value, err error) {
+	stmt, err := conn.Prepare(sql)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +162,7 @@ func (s *Store) CopyTo(dir string, database uint32) error {
 		return err
 	}
 	return rewrite(path, s.config.Key, func(conn *sqlite.Conn) error {
-		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL))
+		return errors.Join(runWith(conn, setOwnSQL, types.IntValue(int64(database))), conn.Exec(forgetClientsSQL), forgetOrigins(conn))
 	})
 }
 

@@ -130,7 +130,8 @@ type Client struct {
 	admitted raftlog.Index
 	lockedAt map[uint32]lockedTable
 
-	tx             *Transaction // in progress, or nil
+	tx             *Transaction    // in progress, or nil
+	origin         *raftlog.Origin // SetOrigin
 	advisory       advisorylock.Session
 	temporary      temporary
 	drawn          sessionValues

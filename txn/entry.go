@@ -128,6 +128,9 @@ func (t *Transaction) entry(ctx context.Context, staged *staging.Stages) (_ *raf
 	if back := t.spareValues(ctx, last); len(back)+len(after)+len(s.Ending) > 0 {
 		e.Operations = slices.Concat(back, operations, after, s.Ending)
 	}
+	if err == nil && t.origin != nil {
+		err = t.addOrigin(e, last)
+	}
 	return e, err
 }
 

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"polyreme/logical/changes"
+	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
 	"polyreme/sqlfsm"
@@ -62,6 +64,23 @@ func (t *Transaction) Pin(ctx context.Context) (changes.LSN, error) {
 	}
 	t.reads.shown = true
 	return t.reader.Position()
+}
+
+// SetOrigin says that the client's transactions are replayed from an origin, which moves with each of them that writes. nil ends that.
+func (c *Client) SetOrigin(o *raftlog.Origin) { c.origin = o }
+
+// Origin is what SetOrigin was given.
+func (c *Client) Origin() *raftlog.Origin { return c.origin }
+
+// addOrigin puts the operation of the origin before all others of the transaction's entry, as a part of the statement with a number.
+func (t *Transaction) addOrigin(e *raftlog.Entry, statement int) error {
+	if t.isPrepared() {
+		return pgerr.Unsupported("cannot PREPARE a transaction of a replication origin")
+	}
+	op := t.origin.Operation()
+	op.Statement = statement
+	e.Operations = slices.Insert(e.Operations, 0, op)
+	return nil
 }
 
 // HasWritten tells whether the transaction has changed anything.

@@ -116,6 +116,7 @@ func (c *Client) optionsOf(ctx context.Context, cat *catalog.Catalog, literals *
 	who := c.settings.Identity()
 	options.Role, options.SessionRole, options.Random = who.Current, who.Session, rand.Text
 	options.NoRowSecurity, options.MD5 = c.settings.Is("row_security", "off"), c.settings.Is("password_encryption", "md5")
+	options.Applies = c.settings.Applies
 	options.Replica, options.NoViews, options.Setting = c.settings.Replica, c.settings.NoViews, c.settings.Show
 	return options
 }

@@ -117,6 +117,7 @@ func (n *Node) serve() error {
 	n.Sessions = session.NewManager(session.Config{
 		Databases: database.Open(database.Config{Cluster: n, Machine: n.Store, Logger: logger(n.Name)}),
 		Gate:      &login.Gate{Default: login.TrustAll, Secret: n.ID, Providers: provider.Providers{Dial: dialNobody}, Logger: logger(n.Name)}, Nodes: n.cluster.status, Release: "test",
+		Dial: n.cluster.net.Host(n.Name).Dial,
 	})
 	n.server = pgwire.NewServer(pgwire.Config{Sessions: n.Sessions, Admit: n.Sessions.Admit, Logger: logger(n.Name), CancelElsewhere: n.cancelElsewhere})
 	listener, err := n.cluster.net.Host(n.Name).Listen(sqlPort)

@@ -34,7 +34,7 @@ var order = strings.Fields(`
 	pgsql/extension/moddatetime pgsql/extension/systemrows pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
-	logical/changes logical/plugins
+	logical/changes logical/plugins logical/publisher
 	sqlfsm sqlfsm/databases locks archive/store archive
 
 	pgsql/plan/distribution pgsql/plan/tree pgsql/plan/typeconv pgsql/plan/lookup
@@ -50,9 +50,9 @@ var order = strings.Fields(`
 
 	cluster service/database service/archiver
 
-	pgwire/copyfmt pgwire
+	pgwire/copyfmt pgwire service/subscription
 	session/login/provider session/login session/modify session/largeobject session/tablefunc session/walsender session
-	console node/toolchain node sqlitefile cmd/polyreme
+	console node/toolchain node sqlitefile migrate cmd/polyreme
 `)
 
 // doors are the modules that only one room may import.
@@ -60,7 +60,7 @@ var doors = map[string][]string{
 	"modernc.org/":                     {"sqlfsm/sqlite"},
 	"github.com/hashicorp/raft-wal":    {"raftlog"},
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
-	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console"},
+	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console", "logical/publisher"},
 	"github.com/minio/":                {"archive/store"},
 	"github.com/go-ldap/":              {"session/login/provider"},
 	"github.com/go-jose/":              {"session/login/provider"},

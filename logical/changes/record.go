@@ -11,7 +11,7 @@
 //
 // A record is its kind, one byte, and then values as raftlog.AppendValue writes them:
 //
-//	Begin      the transaction's id, the time of its commit
+//	Begin      the transaction's id, the time of its commit; the id of its origin or 0, and unless that is 0 its name and LSN
 //	Insert     the number of a Relation; its columns
 //	Update     the number of a Relation; whether old columns follow; these; the new ones
 //	Delete     the number of a Relation; whether old columns follow; these
@@ -35,6 +35,12 @@ type LSN uint64
 // String is the text of a pg_lsn.
 func (l LSN) String() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32(l)) }
 
+// ParseLSN is the inverse of String.
+func ParseLSN(text string) (LSN, error) {
+	v, err := types.ParseText(types.PgLSNOID, -1, []byte(text), nil)
+	return LSN(types.LSNOf(v)), err
+}
+
 // Value is the pg_lsn.
 func (l LSN) Value() types.Value { return types.LSNValue(uint64(l)) }
 
@@ -57,6 +63,14 @@ type Transaction struct {
 	Xid    uint32
 	Time   int64 // of its commit, in microseconds since 2000-01-01
 	Commit LSN   // of its last record
+	Origin Origin
+}
+
+// Origin is the replication origin from which a transaction was replayed. It is zero for one that began here.
+type Origin struct {
+	ID   uint32
+	Name string
+	LSN  LSN // of the transaction there
 }
 
 // End is the first place after the transaction.
@@ -66,7 +80,7 @@ func (t *Transaction) End() LSN { return t.Commit + 1 }
 type Record struct {
 	Kind Kind
 	LSN  LSN
-	// Transaction is zero for a message outside of any. Only Begin has its Xid and Time in the file, and none has its Commit.
+	// Transaction is zero for a message outside of any. Only Begin has its Xid, Time and Origin in the file, and none has its Commit.
 	Transaction Transaction
 
 	Relation *Relation     // of Insert, Update and Delete
@@ -88,6 +102,11 @@ func (r *Record) Append(b []byte) []byte {
 	case Begin:
 		number(int64(r.Transaction.Xid))
 		number(r.Transaction.Time)
+		o := &r.Transaction.Origin
+		if number(int64(o.ID)); o.ID != 0 {
+			b = raftlog.AppendValue(b, types.TextValue(o.Name))
+			number(int64(o.LSN))
+		}
 	case Insert, Update, Delete:
 		if number(r.Relation.Number); r.Kind != Insert {
 			flag(r.Old != nil)
@@ -140,6 +159,9 @@ func Decode(b []byte, find func(number int64) (*Relation, error)) (r Record, res
 	switch r.Kind = Kind(b[0]); r.Kind {
 	case Begin:
 		r.Transaction = Transaction{Xid: uint32(d.value().Int64()), Time: d.value().Int64()}
+		if id := d.value().Int64(); id != 0 {
+			r.Transaction.Origin = Origin{uint32(id), string(d.value().Bytes), LSN(d.value().Int64())}
+		}
 	case Insert, Update, Delete:
 		if r.Relation = d.relation(); r.Kind != Insert && d.value().Bool() {
 			r.Old = d.values(len(r.Relation.Columns))

@@ -19,6 +19,7 @@ type pgoutput struct {
 	host             Host
 	publications     []string
 	binary, messages bool
+	onlyLocal        bool // origin is none
 
 	tables    versions[*published]
 	begin     *changes.Record // of the transaction, until the consumer is sent something of it
@@ -79,7 +80,7 @@ func (p *pgoutput) take(o Option, version *int) (err error) {
 			_, err = o.Boolean()
 		}
 	case "origin":
-		if !strings.EqualFold(o.Value, "any") && !strings.EqualFold(o.Value, "none") {
+		if p.onlyLocal = strings.EqualFold(o.Value, "none"); !p.onlyLocal && !strings.EqualFold(o.Value, "any") {
 			err = pgerr.New(pgerr.InvalidParameterValue, "unrecognized origin value: \"%s\"", o.Value)
 		}
 	case "two_phase":
@@ -174,6 +175,9 @@ func (p *pgoutput) table(r *changes.Relation) *published {
 }
 
 func (p *pgoutput) Decode(r *changes.Record, emit Emit) error {
+	if p.onlyLocal && r.Transaction.Origin.ID != 0 {
+		return nil
+	}
 	switch r.Kind {
 	case changes.Begin:
 		p.begin, p.began = new(*r), false
@@ -202,6 +206,9 @@ func (p *pgoutput) beginOnce(emit Emit) {
 	if t := p.begin.Transaction; !p.began {
 		p.began = true
 		p.send(emit, p.begin.LSN, binary.BigEndian.AppendUint32(appendInt64s(append(p.buffer[:0], 'B'), int64(t.Commit), t.Time), t.Xid))
+		if t.Origin.ID != 0 {
+			p.send(emit, p.begin.LSN, appendString(appendInt64s(append(p.buffer[:0], 'O'), int64(t.Origin.LSN)), t.Origin.Name))
+		}
 	}
 }
 

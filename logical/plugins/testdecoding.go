@@ -15,6 +15,7 @@ type testDecoding struct {
 	host                     Host
 	path                     []string
 	xids, timestamps, binary bool
+	onlyLocal                bool
 	writers                  versions[*columnWriter]
 	line, value              []byte
 }
@@ -24,7 +25,7 @@ func newTestDecoding(host Host, options []Option) (Plugin, error) {
 	// The stream has no empty transactions, no rows of rewrites, and none of transactions in progress, so three options change nothing.
 	flags := map[string]*bool{
 		"include-xids": &p.xids, "include-timestamp": &p.timestamps, "force-binary": &p.binary,
-		"skip-empty-xacts": new(bool), "include-rewrites": new(bool), "stream-changes": new(bool), "only-local": new(bool),
+		"skip-empty-xacts": new(bool), "include-rewrites": new(bool), "stream-changes": new(bool), "only-local": &p.onlyLocal,
 	}
 	for _, o := range options {
 		flag := flags[o.Name]
@@ -42,6 +43,9 @@ func newTestDecoding(host Host, options []Option) (Plugin, error) {
 func (p *testDecoding) Binary() bool { return p.binary }
 
 func (p *testDecoding) Decode(r *changes.Record, emit Emit) error {
+	if p.onlyLocal && r.Transaction.Origin.ID != 0 {
+		return nil
+	}
 	b, lsn := p.line[:0], r.LSN
 	switch r.Kind {
 	case changes.Begin:

@@ -28,13 +28,14 @@ type wal2json struct {
 type wal2jsonOptions struct {
 	version int
 
-	transactions, xids, timestamps, lsns                        bool
+	transactions, xids, timestamps, lsns, origins               bool
 	schemas, types, typmods, typeOIDs, positions, notNull, keys bool
 	numbersAsStrings, pretty, chunks                            bool
 
 	actions                     []string
 	added, filtered             [][2]string // schemas and tables; * is any
 	addedPrefixes, ofNoPrefixes []string
+	filteredOrigins             []uint32
 }
 
 // transactionBytesMax bounds the object of a transaction in format 1, as the size of a value does in PostgreSQL.
@@ -59,7 +60,7 @@ func (w *wal2jsonOptions) take(o Option) (err error) {
 		"include-transaction": &w.transactions, "include-xids": &w.xids, "include-timestamp": &w.timestamps, "include-lsn": &w.lsns,
 		"include-schemas": &w.schemas, "include-types": &w.types, "include-typmod": &w.typmods, "include-type-oids": &w.typeOIDs,
 		"include-column-positions": &w.positions, "include-not-null": &w.notNull, "include-pk": &w.keys,
-		"numeric-data-types-as-string": &w.numbersAsStrings, "pretty-print": &w.pretty, "write-in-chunks": &w.chunks,
+		"numeric-data-types-as-string": &w.numbersAsStrings, "pretty-print": &w.pretty, "write-in-chunks": &w.chunks, "include-origin": &w.origins,
 	}
 	if flag := flags[o.Name]; flag != nil {
 		*flag, err = o.Boolean()
@@ -84,7 +85,15 @@ func (w *wal2jsonOptions) take(o Option) (err error) {
 		w.addedPrefixes = splitEscaped(o.Value, ',', true)
 	case "filter-msg-prefixes":
 		w.ofNoPrefixes = splitEscaped(o.Value, ',', true)
-	case "include-default", "include-domain-data-type", "include-origin", "filter-origins":
+	case "filter-origins":
+		for _, item := range splitEscaped(o.Value, ',', true) {
+			id, err := strconv.ParseUint(item, 10, 32)
+			if err != nil {
+				return o.malformed()
+			}
+			w.filteredOrigins = append(w.filteredOrigins, uint32(id))
+		}
+	case "include-default", "include-domain-data-type":
 		if wanted, err := o.Boolean(); wanted || err != nil {
 			return pgerr.Unsupported("option \"%s\" of wal2json is not supported", o.Name).WithHint("Leave it out.")
 		}
@@ -139,6 +148,9 @@ func (w *wal2jsonOptions) wants(kind changes.Kind, r *changes.Relation) bool {
 func (p *wal2json) Binary() bool { return false }
 
 func (p *wal2json) Decode(r *changes.Record, emit Emit) error {
+	if id := r.Transaction.Origin.ID; id != 0 && slices.Contains(p.filteredOrigins, id) {
+		return nil
+	}
 	switch {
 	case r.Relation != nil && !p.wants(r.Kind, r.Relation):
 	case r.Kind == changes.Message && (slices.Contains(p.ofNoPrefixes, r.Prefix) || p.addedPrefixes != nil && !slices.Contains(p.addedPrefixes, r.Prefix)):

@@ -55,6 +55,9 @@ func (p *wal2json) beginTransaction(t *changes.Transaction, known bool) {
 	if known && p.timestamps {
 		o.text("timestamp", string(appendTime(nil, p.host, t)))
 	}
+	if known && p.origins {
+		o.literal("origin", fmt.Sprint(t.Origin.ID))
+	}
 	p.out, p.changes = append(o.name("change").b, '['), 0
 }
 

@@ -71,6 +71,12 @@ func (p *wal2json) beginRecord(r *changes.Record, lsn changes.LSN) *object {
 	case p.timestamps:
 		o.text("timestamp", string(appendTime(nil, p.host, &r.Transaction)))
 	}
+	switch {
+	case p.origins && lone:
+		o.literal("origin", "null")
+	case p.origins:
+		o.literal("origin", fmt.Sprint(r.Transaction.Origin.ID))
+	}
 	if p.lsns {
 		o.text("lsn", lsn.String())
 	}

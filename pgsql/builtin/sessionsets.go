@@ -35,6 +35,9 @@ var listed = map[string]string{
 	"pg_logical_slot_get_binary_changes":  "$1, $2, $3, $4",
 	"pg_logical_slot_peek_changes":        "$1, $2, $3, $4",
 	"pg_logical_slot_peek_binary_changes": "$1, $2, $3, $4",
+	"pg_show_replication_origin_status":   "",
+	"pg_stat_get_subscription":            "$1",
+	"polyreme_subscriptions":              "",
 	"pg_cursor":                           "",
 	"pg_listening_channels":               "",
 	"pg_lock_status":                      "",
@@ -65,7 +68,10 @@ func registerSessionSets(r *registry) {
 	r.does(effect.Calls, "pg_logical_slot_get_changes", "pg_logical_slot_get_binary_changes", "pg_logical_slot_peek_changes", "pg_logical_slot_peek_binary_changes")
 	registerCalled(r, effect.Calls, "pg_create_logical_replication_slot", "pg_create_physical_replication_slot", "pg_drop_replication_slot",
 		"pg_replication_slot_advance", "pg_logical_emit_message_text", "pg_logical_emit_message_bytea")
-	registerCalled(r, 0, "pg_control_system")
+	registerCalled(r, effect.Calls, "pg_replication_origin_create", "pg_replication_origin_drop", "pg_replication_origin_oid", "pg_replication_origin_advance",
+		"pg_replication_origin_progress", "pg_replication_origin_session_setup", "pg_replication_origin_session_reset", "pg_replication_origin_session_is_setup",
+		"pg_replication_origin_session_progress", "pg_replication_origin_xact_setup", "pg_replication_origin_xact_reset")
+	registerCalled(r, 0, "pg_control_system", "pg_stat_get_subscription_stats", "pg_stat_reset_subscription_stats")
 	registerCumulative(r)
 	registerCalled(r, 0, "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason",
 		"pg_identify_object", "pg_identify_object_as_address", "pg_get_object_address")

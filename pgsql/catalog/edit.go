@@ -401,6 +401,7 @@ func (e *Edit) DropRelation(oid uint32) {
 		e.DropEntity(x)
 	}
 	e.dropPublished(oid)
+	e.unsubscribe(oid)
 	e.dropComments(PgTypeOID, r.RowType)
 	e.dropComments(PgPolicyOID, oid)
 	e.dropComments(PgClassOID, oid)

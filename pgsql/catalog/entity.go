@@ -58,6 +58,7 @@ var entityKinds = []entityKind{
 	{PgPublicationOID, "publication", 0, pgPublication, readPublication},
 	{PgPublicationRelOID, "publication of", 0, pgPublicationRel, readPublished},
 	{PgPublicationNamespaceOID, "publication of", 0, pgPublicationNamespace, readPublished},
+	{PgSubscriptionOID, "subscription", 0, pgSubscription, readSubscription},
 	{PgOpfamilyOID, "operator family", 0, pgOpfamily, readOperatorFamily},
 	{PgOpclassOID, "operator class", 0, pgOpclass, readOperatorClass},
 	{PgAmopOID, "operator", 0, pgAmop, readFamilyMember},

@@ -174,8 +174,8 @@ func (c *Catalog) Owned(oid uint32) (o *Object) {
 }
 
 // Of the system's relations and functions all are for everybody, but for these.
-var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(authid|shadow|statistic(_ext_data)?|largeobject|user_mapping|` +
-	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf|create_restore_point))$`)
+var reserved = regexp.MustCompile(`^(lo_(im|ex)port|_pg_(foreign|user).*|pg_(authid|shadow|statistic(_ext_data)?|largeobject|user_mapping|subscription|` +
+	`config|(hba|ident)_file_.*|(show_all_)?file_settings|.*(shmem_allocations|memory_contexts)|(show_)?replication_origin_.*|ls_.*|read_.*file|stat_(file|reset.*)|reload_conf|create_restore_point))$`)
 
 // Some of these are for pg_monitor, and some for pg_read_all_stats.
 var (
@@ -202,7 +202,7 @@ func (c *Catalog) ACL(o *Object) acl.List {
 		all.Grantee, all.Rights = ReadAllStatsRole, acl.Select
 	case o.Kind == acl.Function && reserved.MatchString(o.Name):
 		return list[1:]
-	case o.Kind == acl.Table && !reserved.MatchString(o.Name):
+	case o.Kind == acl.Table && !reserved.MatchString(o.Name), c.showsSubscriptions(o):
 		all.Rights = acl.Select
 	case o.Kind == acl.Schema && o.OID != PgToastOID:
 		all.Rights = acl.Usage

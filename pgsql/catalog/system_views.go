@@ -9,9 +9,8 @@ import (
 
 // vacantViews show what PostgreSQL has and a node has not: its WAL and shared memory, its kinds of replication, its files,
 // and extended statistics. They have no rows.
-var vacantViews = strings.Fields(`pg_backend_memory_contexts pg_config pg_file_settings pg_replication_origin_status
-	pg_shmem_allocations pg_stat_replication_slots pg_stat_slru pg_stat_subscription
-	pg_stat_subscription_stats pg_stats_ext pg_stats_ext_exprs`)
+var vacantViews = strings.Fields(`pg_backend_memory_contexts pg_config pg_file_settings
+	pg_shmem_allocations pg_stat_replication_slots pg_stat_slru pg_stats_ext pg_stats_ext_exprs`)
 
 // idleViews have one row, in which nothing has been counted.
 var idleViews = []string{"pg_stat_recovery_prefetch"}

@@ -71,7 +71,9 @@ func (p *parser) alterStmt() ast.Stmt {
 		return p.alterTablespace()
 	case kwConversion:
 		return p.alterDefined(ast.ObjectConversion, p.anyName(), nil)
-	case kwLanguage, kwSubscription:
+	case kwSubscription:
+		return p.alterSubscription()
+	case kwLanguage:
 		return p.unsupported("ALTER " + word)
 	}
 	p.failToken(&first)

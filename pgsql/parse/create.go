@@ -148,7 +148,9 @@ func (p *parser) createObject() ast.Stmt {
 		return p.createTablespace()
 	case kwConversion:
 		return p.createConversion(false)
-	case kwSubscription, kwAssertion:
+	case kwSubscription:
+		return p.createSubscription()
+	case kwAssertion:
 		return p.unsupported("CREATE " + word)
 	case kwDefault:
 		p.expect(kwConversion)

@@ -208,8 +208,7 @@ func (p *parser) dropOther(s *ast.DropStmt) ast.Stmt {
 		s.Using, s.Behavior = p.colID(), p.dropBehavior()
 		return s
 	case kwSubscription:
-		s.Object, s.MissingOk, s.Names, s.Behavior = ast.ObjectSubscription, p.ifExists(), [][]string{{p.colID()}}, p.dropBehavior()
-		return s
+		return p.dropSubscription()
 	case kwTablespace:
 		s.Object, s.MissingOk, s.Names = ast.ObjectTablespace, p.ifExists(), [][]string{{p.colID()}}
 		return s

@@ -122,7 +122,7 @@ func TestBackslashEscapes(t *testing.T) {
 // TestUnsupported checks that statements of kinds that we do not have are named.
 func TestUnsupported(t *testing.T) {
 	cases := map[string]string{
-		"ALTER SUBSCRIPTION s ENABLE": "ALTER SUBSCRIPTION",
+		"ALTER LANGUAGE l RENAME TO m": "ALTER LANGUAGE",
 	}
 	for sql, want := range cases {
 		list, err := Parse(sql)

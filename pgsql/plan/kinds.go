@@ -66,6 +66,7 @@ func allKinds() []kind {
 		changesAs(func(s *ast.PublicationStmt) string {
 			return either(s.Verb == "CREATE", "CREATE", "ALTER") + " PUBLICATION"
 		}, (*ddl.Planner).Publication),
+		planned(planner.subscription),
 		changes("CREATE COLLATION", (*ddl.Planner).CreateCollation),
 		changes("ALTER COLLATION", (*ddl.Planner).RefreshCollation),
 		changes("CREATE TEXT SEARCH CONFIGURATION", (*ddl.Planner).CreateTSConfig),

@@ -180,6 +180,7 @@ type SchemaChange struct {
 	Restarts   []uint32          // sequences that go back to their start
 	OnCommit   *ddl.OnCommit     // of a temporary table that is created
 	Function   *catalog.Function // that is made: one in PL/pgSQL is for the session to check
+	Errand     *ddl.Errand       // of a statement about a subscription
 	EventTag   string            // the command tag that event triggers see; "" where it fires none
 	Events     *ddl.Events       // nil where the database has no event triggers
 	change     *ddl.Change       // until the plan is made

@@ -18,7 +18,7 @@ func SlotBytesMax(get func(name string) string) int64 {
 }
 
 // slotsRecord stands among the settings of the cluster, under a name that no parameter can have. Its value has the OIDs of the databases that
-// have had replication slots.
+// have had replication slots or subscriptions.
 const slotsRecord = "databases with slots"
 
 // SlotDatabases returns these OIDs, given a list of name=value.
@@ -28,3 +28,10 @@ func SlotDatabases(list []string) []string { return strings.Fields(valueIn(list,
 func WithSlotDatabases(list, databases []string) []string {
 	return withValue(list, slotsRecord, strings.Join(databases, " "))
 }
+
+// applyingRecord stands among the settings of a session, under a name that no parameter can have.
+const applyingRecord = "applies a subscription"
+
+// Applying returns the settings for the statements by which a subscription changes rows. PostgreSQL's worker runs no statements, so these are
+// not rewritten by rules, and may update an identity column.
+func (s *State) Applying() *State { return s.Override(applyingRecord, "on") }

@@ -44,6 +44,7 @@ type State struct {
 	ConformingStrings bool
 	SkipBodies        bool // check_function_bodies is off
 	Replica           bool // session_replication_role says so
+	Applies           bool // see Applying
 	NoViews           bool // restrict_nonsystem_relation_kind has them
 	MessageLevel      int  // rank of client_min_messages
 	LogStatement      string
@@ -138,7 +139,7 @@ func (s *State) WithTemporary(schema string) *State {
 func (s *State) Changed() []Pair {
 	pairs := make([]Pair, 0, len(s.set))
 	for _, name := range slices.Sorted(maps.Keys(s.set)) {
-		if p := Lookup(name); p == nil || p.Default != s.set[name] {
+		if p := Lookup(name); p == nil && name != applyingRecord || p != nil && p.Default != s.set[name] {
 			pairs = append(pairs, Pair{name, s.set[name]})
 		}
 	}
@@ -335,6 +336,9 @@ func derive(set map[string]string) *State {
 	}
 	if s.Replica {
 		key.WriteString("session_replication_role=replica\x00")
+	}
+	if _, s.Applies = set[applyingRecord]; s.Applies {
+		key.WriteString(applyingRecord + "\x00")
 	}
 	if s.NoViews {
 		key.WriteString("restrict_nonsystem_relation_kind=view\x00")

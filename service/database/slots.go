@@ -12,7 +12,6 @@ import (
 	"polyreme/pgsql/settings"
 	"polyreme/raftlog"
 	"polyreme/sqlfsm"
-	"polyreme/txn"
 )
 
 // Replication slots are in the file of their database (sqlfsm/slots.go). The session that uses one holds an advisory lock for it, which no
@@ -36,14 +35,8 @@ func (d *Database) SlotUser(name string) int64 {
 
 // AlterSlot has the log apply an operation on slots, waits until this node has done so too, and returns the LSN of that moment.
 func (d *Database) AlterSlot(ctx context.Context, s raftlog.Slot) (changes.LSN, error) {
-	result, index, err := d.Log.Propose(ctx, s.Entry())
-	if err == nil && result.Status != raftlog.Applied {
-		err = result.Unexpected()
-	}
-	if err == nil {
-		err = d.Log.WaitApplied(ctx, index)
-	}
-	return changes.LSN(result.Number), txn.Failure(ctx, err)
+	result, err := d.decide(ctx, s.Entry())
+	return changes.LSN(result.Number), err
 }
 
 // slotBytesOnShortDisk is what a slot may keep at most while the leader's disk is nearly full.
@@ -86,8 +79,8 @@ func (r *Registry) SlotBytesMax(ctx context.Context) int64 {
 	return settings.SlotBytesMax(get)
 }
 
-// NoteSlots comes before a database gets a slot. It adds the database to those in which EachWithSlots looks.
-func (r *Registry) NoteSlots(ctx context.Context, database uint32) error {
+// NoteReplication comes before a database gets a slot or a subscription. It adds the database to those in which EachReplicating looks.
+func (r *Registry) NoteReplication(ctx context.Context, database uint32) error {
 	return r.First.Change(ctx, func(s *catalog.Shared) bool {
 		known := settings.SlotDatabases(s.System)
 		lacks := !slices.Contains(known, strconv.FormatUint(uint64(database), 10))
@@ -98,14 +91,14 @@ func (r *Registry) NoteSlots(ctx context.Context, database uint32) error {
 	})
 }
 
-// EachWithSlots gives take each database that has had slots, as far as this node knows. It opens no other.
-func (r *Registry) EachWithSlots(ctx context.Context, take func(*catalog.Database, *Database) error) error {
+// EachReplicating gives take each database that has had slots or subscriptions, as far as this node knows. It opens no other.
+func (r *Registry) EachReplicating(ctx context.Context, take func(*catalog.Database, *Database) error) error {
 	cat, err := r.First.Catalogs.Newest(ctx)
 	if err != nil {
 		return err
 	}
 	for _, number := range settings.SlotDatabases(cat.System) {
-		oid, _ := strconv.ParseUint(number, 10, 32) // NoteSlots has written it
+		oid, _ := strconv.ParseUint(number, 10, 32) // NoteReplication has written it
 		def := cat.DatabaseByOID(uint32(oid))
 		if def == nil {
 			continue
@@ -134,7 +127,7 @@ type SlotState struct {
 
 // Slots returns those of all databases.
 func (r *Registry) Slots(ctx context.Context) (all []SlotState, err error) {
-	err = r.EachWithSlots(ctx, func(def *catalog.Database, d *Database) error {
+	err = r.EachReplicating(ctx, func(def *catalog.Database, d *Database) error {
 		stream := d.Store.Stream()
 		for _, s := range stream.Slots {
 			all = append(all, SlotState{s, def, d.SlotUser(s.Name), stream.Kept(&s), stream.Bytes})

@@ -93,7 +93,7 @@ func (p Planner) DropOwned(s *ast.DropOwnedStmt) *ddl.Change {
 	var owned []*catalog.Object
 	for _, role := range p.owners(s.Roles, "drop", "objects") {
 		for _, h := range p.names.Catalog.Holdings(role) {
-			if h.Owns && h.Kind != acl.Database && h.Kind != acl.Tablespace {
+			if h.Owns && h.Kind != acl.Database && h.Kind != acl.Tablespace && h.Class != catalog.PgSubscriptionOID {
 				owned = append(owned, h.Object)
 			} else if !h.Owns && p.names.Catalog.ActsAs(p.names.Role().OID, h.Owner) {
 				p.ddl.Edit.SetACL(h.Object, slices.DeleteFunc(p.stripped(p.ddl.Edit.ACL(h.Object), h.Owner, role).With(), func(i acl.Item) bool { return i.Grantor == role }))

@@ -76,7 +76,7 @@ func (a *Analyzer) rulesOf(on *catalog.Relation, event byte) []*catalog.Relation
 	return slices.DeleteFunc(a.names.Catalog.Rules(on), func(r *catalog.Relation) bool {
 		a.names.UseWholeSchema()
 		k := r.Rule
-		return k.Event != event || k.Enabled == 'D' || k.Enabled != 'A' && (k.Enabled == 'R') != a.names.Options.Replica
+		return a.names.Options.Applies || k.Event != event || k.Enabled == 'D' || k.Enabled != 'A' && (k.Enabled == 'R') != a.names.Options.Replica
 	})
 }
 

@@ -26,6 +26,7 @@ var roleUsers = []struct {
 	{table: "pg_proc", owner: "proowner", acl: "proacl"},
 	{table: "pg_publication", owner: "pubowner"},
 	{table: "pg_statistic_ext", owner: "stxowner"},
+	{table: "pg_subscription", owner: "subowner", shared: true},
 	{table: "pg_tablespace", owner: "spcowner", acl: "spcacl", shared: true},
 	{table: "pg_ts_config", owner: "cfgowner"},
 	{table: "pg_ts_dict", owner: "dictowner"},

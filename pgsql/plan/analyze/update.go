@@ -116,7 +116,7 @@ func (m Modifier) checkUpdatable(c *catalog.Column) {
 	case c.Generated != 0:
 		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
 			WithDetail("Column \"%s\" is a generated column.", c.Name))
-	case c.Identity == 'a':
+	case c.Identity == 'a' && !m.names.Options.Applies:
 		m.fail(-1, pgerr.New(pgerr.GeneratedAlways, "column \"%s\" can only be updated to DEFAULT", c.Name).
 			WithDetail("Column \"%s\" is an identity column defined as GENERATED ALWAYS.", c.Name))
 	}

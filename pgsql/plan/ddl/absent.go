@@ -15,9 +15,8 @@ type absentKind struct {
 }
 
 var absentKinds = map[ast.ObjectType]absentKind{
-	ast.ObjectLanguage:     {"language", "pg_language", "lanname"},
-	ast.ObjectSubscription: {word: "subscription"},
-	ast.ObjectTransform:    {word: "transform"},
+	ast.ObjectLanguage:  {"language", "pg_language", "lanname"},
+	ast.ObjectTransform: {word: "transform"},
 }
 
 // KindWord is the kind of an entity, or of objects that cannot be created, in a command tag; else "".

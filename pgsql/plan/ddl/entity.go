@@ -33,6 +33,7 @@ var entityClasses = map[ast.ObjectType]uint32{
 	ast.ObjectOperator:           catalog.PgOperatorOID,
 	ast.ObjectPublication:        catalog.PgPublicationOID,
 	ast.ObjectStatistics:         catalog.PgStatisticExtOID,
+	ast.ObjectSubscription:       catalog.PgSubscriptionOID,
 	ast.ObjectTSConfiguration:    catalog.PgTSConfigOID,
 	ast.ObjectTSDictionary:       catalog.PgTSDictOID,
 	ast.ObjectTSParser:           catalog.PgTSParserOID,
@@ -210,6 +211,8 @@ func (d *Planner) GiveEntity(x *catalog.Entity, to *catalog.Role) {
 		} else if slices.ContainsFunc(d.names.Catalog.Published(x.OID), func(m *catalog.Entity) bool { return m.Class == catalog.PgPublicationNamespaceOID }) {
 			refuse("The owner of a FOR TABLES IN SCHEMA publication must be a superuser.")
 		}
+	case x.Class == catalog.PgSubscriptionOID:
+		refuse("The owner of a subscription must be a superuser.")
 	case x.Class == catalog.PgEventTriggerOID:
 		refuse("The owner of an event trigger must be a superuser.")
 	case x.Class == catalog.PgForeignDataWrapperOID:

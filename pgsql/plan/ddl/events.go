@@ -116,6 +116,10 @@ func (r reporter) commands(stmt ast.Stmt) {
 		r.renamed(&ast.RenameStmt{Rel: s.Rel})
 	case *ast.RenameStmt:
 		r.renamed(s)
+	case *ast.SubscriptionStmt:
+		if s.Action != ast.SubscriptionDrop {
+			r.subject()
+		}
 	case *ast.PublicationStmt:
 		r.publication(s)
 	default:

@@ -131,6 +131,7 @@ type Options struct {
 	ChangesSchema     bool                              // the statement does
 	SkipBodies        bool                              // check_function_bodies is off
 	Replica           bool                              // session_replication_role says so: foreign keys are not checked
+	Applies           bool                              // the statement is a change that a subscription has brought
 	Setting           func(name string) (string, error) // the value in the session, for SET … FROM CURRENT; or nil
 	Facts             *distribution.Facts               // that a query is planned for; with nil it gets no plan yet, unless no facts could change that
 
