@@ -33,6 +33,7 @@ func commands() []command {
 		{"promote", "make a cluster of a standby", runPromote},
 		{"recover", "go on after the loss of the majority, or past an entry that crashes every node", runRecover},
 		{"encryption", "make and change the master key of encrypted data directories", runEncryption},
+		{"migrate", "move a database in from a running PostgreSQL, and back", runMigrate},
 		{"import", "copy a SQLite file into a database", runImport},
 		{"export", "write a database into a SQLite file", runExport},
 		{"doctor", "examine a node and its cluster, and say what to do", runDoctor},
