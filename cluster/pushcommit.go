@@ -76,6 +76,13 @@ func (n *Node) PushCommit() {
 	}
 }
 
+// PushCommitIfIdle is PushCommit of a leader that has no entry on its way, which would bring the news soon anyway.
+func (n *Node) PushCommitIfIdle() {
+	if r := n.raft(); r.LastIndex() == r.CommitIndex() {
+		n.PushCommit()
+	}
+}
+
 // news tells the followers what is committed when the log has been silent for
 // Timing.Commit: entries that follow sooner tell them. raft would say it again and
 // again at that pace, also when there is nothing new.

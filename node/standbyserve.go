@@ -117,6 +117,7 @@ func (a alone) Leader() (id, addr string) { return a.ID(), "" }
 func (alone) IsLeader() bool              { return true }
 func (a alone) Members() []string         { return []string{a.ID()} }
 func (alone) PushCommit()                 {}
+func (alone) PushCommitIfIdle()           {}
 
 func (a alone) Leadership() (id string, term raftlog.Term, lasts context.Context) {
 	return a.ID(), 1, context.Background()

@@ -146,7 +146,8 @@ type slotSource struct {
 
 func (x *slotSource) Await(ctx context.Context) {
 	db := x.session.db
-	_ = db.Log.WaitApplied(ctx, x.seen+1) // CheckCurrent reports a log that does not come
+	// A wait through the cluster would keep a follower from applying several entries together. CheckCurrent reports a log that does not come.
+	_ = db.Store.WaitApplied(ctx, x.seen+1)
 	x.seen = db.Store.AppliedIndex()
 }
 

@@ -293,6 +293,9 @@ func (a *applier) command(index raftlog.Index, data []byte) ([]raftlog.Result, e
 			return nil, fmt.Errorf("proposal %d: %w", i, err)
 		}
 		results[i], a.deciding = result, false
+		if err := a.capture.settle(); err != nil {
+			return nil, err
+		}
 		if len(encoded) > entryKeptBytesMax {
 			a.entry = raftlog.Entry{}
 		}

@@ -15,8 +15,8 @@ import (
 // Writing the change stream (docs/decisions/0119)
 //
 // While the database has a slot, SQLite's hook tells the applier of each row that an entry changes. The hook must not write, so the records
-// gather in memory and go to polyreme_change in chunks, between two runs of a statement and at the end of the entry. They are in the entry's
-// savepoint, and are undone with it.
+// gather in memory. The small transactions of one raft entry become one chunk of polyreme_change at its end. A large transaction has chunks of its
+// own, which are written between two runs of a statement. These are in the entry's savepoint, and are undone with it.
 //
 // What DDL does to rows gives no records. A patch runs row by row then, without its graft. No table whose rows a transaction has changed is
 // replaced as a whole: the proposer sees to that, under the condition that the database gets no slot meanwhile (raftlog.SlotsRelation).
@@ -27,8 +27,8 @@ const chunkBytes = 64 << 10
 // capture is the applier's part.
 type capture struct {
 	*applier
-	stream streamState // as the file has it, but for the offset of the running raft entry
-	stored int64       // the offset that the file has
+	stream streamState // as the file has it, but for the offset, which counts whole too
+	whole  chunk       // the last transactions, which are not written yet
 
 	tables    map[string]*capturedTable // by physical name; nil for one that gives no records
 	suspended bool                      // an entry is only tried, runs again to explain its failure, or empties tables
@@ -46,6 +46,14 @@ type capture struct {
 	moving  []byte         // the old columns of the row that such a statement has just deleted, or is about to insert again
 	row     [2][]types.Value
 }
+
+// chunk is a row of polyreme_change.
+type chunk struct {
+	lsn, first, commit int64
+	records            []byte
+}
+
+func (k *chunk) end() int64 { return k.lsn + int64(len(k.records)) }
 
 // capturedTable is a table that gives records.
 type capturedTable struct {
@@ -86,7 +94,15 @@ func (c *capture) end(applied bool) error {
 		c.stream.offset, c.tables = c.began, nil
 	case on && c.first != 0:
 		c.add(&changes.Record{Kind: changes.Commit})
-		return c.write(c.lsn() + int64(len(c.records)) - 1)
+		commit := c.lsn() + int64(len(c.records)) - 1
+		if c.first != c.lsn() || len(c.records) >= chunkBytes {
+			return c.write(commit)
+		}
+		if len(c.whole.records) == 0 {
+			c.whole.lsn, c.whole.first = c.first, c.first
+		}
+		c.whole.commit, c.whole.records = commit, append(c.whole.records, c.records...)
+		c.stream.offset += int64(len(c.records))
 	}
 	return nil
 }
@@ -105,7 +121,7 @@ func (c *capture) add(r *changes.Record) {
 
 // write makes a chunk of the records so far. commit is the LSN of the transaction's last record if the chunk has that, else 0.
 func (c *capture) write(commit int64) error {
-	err := c.run("INSERT INTO polyreme_change VALUES (?1, ?2, ?3, ?4)", types.IntValue(c.lsn()), types.IntValue(c.first), types.IntValue(commit), types.BlobValue(c.records))
+	err := c.insert(&chunk{c.lsn(), c.first, commit, c.records})
 	c.stream.offset += int64(len(c.records))
 	if c.records = c.records[:0]; cap(c.records) > 4*chunkBytes {
 		c.records = nil
@@ -113,18 +129,32 @@ func (c *capture) write(commit int64) error {
 	return err
 }
 
+func (c *capture) insert(k *chunk) error {
+	return c.run("INSERT INTO polyreme_change VALUES (?1, ?2, ?3, ?4, ?5)",
+		types.IntValue(k.lsn), types.IntValue(k.first), types.IntValue(k.commit), types.IntValue(k.end()-int64(c.where.index)), types.BlobValue(k.records))
+}
+
 // run runs a statement of the state machine's own amid an operation.
 func (c *capture) run(sql string, params ...types.Value) error {
 	return c.writer.conn.Unmetered(func() error { return runWith(c.writer.conn, sql, params...) })
 }
 
-// flush writes the offset at the end of a raft entry.
-func (c *capture) flush() error {
-	if c.stream.offset == c.stored {
+// settle follows each proposal, outside of its savepoint. It writes the last transactions if no further one can join them.
+func (c *capture) settle() error {
+	if len(c.whole.records) < chunkBytes && c.whole.end() == c.lsn() {
 		return nil
 	}
-	c.stored = c.stream.offset
-	return runWith(c.writer.conn, "UPDATE polyreme_stream SET bytes = ?1", types.IntValue(c.stored))
+	return c.flush()
+}
+
+// flush writes the last transactions, at the latest at the end of their raft entry.
+func (c *capture) flush() error {
+	if len(c.whole.records) == 0 {
+		return nil
+	}
+	err := c.insert(&c.whole)
+	c.whole.records = c.whole.records[:0]
+	return err
 }
 
 // watch has the rows that a statement changes captured, after the hook that is set has seen them.

@@ -52,7 +52,7 @@ func (r *Reader) Position() (changes.LSN, error) {
 	var offset int64
 	exists, err := r.Conn.HasTable("polyreme_stream")
 	if exists {
-		offset, err = r.Conn.QueryInt64("SELECT bytes FROM polyreme_stream")
+		offset, err = r.Conn.QueryInt64(streamBytesSQL)
 	}
 	return changes.LSN(int64(r.Index) + offset), r.Err(err)
 }
@@ -107,7 +107,7 @@ func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err er
 			return records, err
 		}
 		lsn, commit, data := chunks.ColumnInt64(0), chunks.ColumnInt64(1), bytes.Clone(chunks.ColumnBytes(2))
-		if records, err = c.decode(conn, records, lsn, commit, data); err != nil {
+		if records, err = c.decode(conn, records, lsn, data); err != nil {
 			return nil, err
 		}
 		if size, c.next = size+len(data), lsn+int64(len(data)); commit != 0 {
@@ -117,32 +117,44 @@ func (c *ChangeReader) read(conn *sqlite.Conn) (records []changes.Record, err er
 	return records, nil
 }
 
-// decode appends the records of a chunk.
-func (c *ChangeReader) decode(conn *sqlite.Conn, records []changes.Record, lsn, commit int64, data []byte) ([]changes.Record, error) {
+// decode appends the records of a chunk, but for those of transactions that were committed too early.
+func (c *ChangeReader) decode(conn *sqlite.Conn, records []changes.Record, lsn int64, data []byte) (_ []changes.Record, err error) {
 	find := func(number int64) (*changes.Relation, error) { return c.relation(conn, number) }
-	for rest := data; len(rest) > 0; {
-		at := lsn + int64(len(data)-len(rest))
-		r, after, err := changes.Decode(rest, find)
-		if err == nil && r.Kind == changes.Begin {
-			c.transaction = r.Transaction
-			c.transaction.Commit, err = commitOf(conn, lsn, commit)
+	first := len(records) // of the records that lack their Transaction
+	complete := func() {
+		for i := first; i < len(records); i++ {
+			records[i].Transaction = c.transaction
 		}
+		if c.transaction.Commit < c.from {
+			records = records[:first]
+		}
+		first = len(records)
+	}
+	for rest := data; len(rest) > 0; {
+		r, after, err := changes.Decode(rest, find)
 		if err != nil {
 			return nil, err
 		}
-		if r.LSN, rest = changes.LSN(at), after; r.Kind != changes.Message || r.Transactional {
-			r.Transaction = c.transaction
+		r.LSN, rest = changes.LSN(lsn+int64(len(data)-len(rest))), after
+		switch records = append(records, r); {
+		case r.Kind == changes.Begin:
+			c.transaction = r.Transaction
+		case r.Kind == changes.Commit:
+			c.transaction.Commit = r.LSN
+			complete()
+		case r.Kind == changes.Message && !r.Transactional:
+			first++
 		}
-		records = append(records, r)
 	}
-	return records, nil
+	if first < len(records) && c.transaction.Commit == 0 {
+		c.transaction.Commit, err = commitAfter(conn, lsn)
+	}
+	complete()
+	return records, err
 }
 
-// commitOf returns the LSN of the last record of the transaction that begins in a chunk.
-func commitOf(conn *sqlite.Conn, chunk, commit int64) (changes.LSN, error) {
-	if commit != 0 {
-		return changes.LSN(commit), nil
-	}
+// commitAfter returns the LSN of the last record of the transaction that goes on after a chunk.
+func commitAfter(conn *sqlite.Conn, chunk int64) (changes.LSN, error) {
 	last, err := queryRow(conn, "SELECT commit_lsn FROM polyreme_change WHERE lsn > ?1 AND commit_lsn <> 0 ORDER BY lsn LIMIT 1", 1, types.IntValue(chunk))
 	if last == nil {
 		return 0, cmp.Or(err, fmt.Errorf("%w: a transaction of the change stream has no end", raftlog.ErrCorrupt))

@@ -106,7 +106,7 @@ func (a *applier) writesSequences(e *raftlog.Entry) bool {
 // needsSavepoint tells whether more could have to be undone than the one
 // statement that SQLite undoes by itself when it fails.
 func (a *applier) needsSavepoint(e *raftlog.Entry) bool {
-	if len(e.Operations) != 1 || e.ChangesSchema || a.deferred || a.capture.on {
+	if len(e.Operations) != 1 || e.ChangesSchema || a.deferred {
 		return true
 	}
 	op := &e.Operations[0]

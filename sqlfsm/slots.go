@@ -17,18 +17,22 @@ import (
 // A slot says from where on a consumer needs the change stream. The first slot of a database makes these tables:
 //
 //	polyreme_slot     the slots
-//	polyreme_stream   one row: the bytes of all records so far, which is what an LSN has more than an index
-//	polyreme_change   chunks of records, by the LSN of the first; first is that of the transaction, and commit_lsn is 0 but in its last chunk
+//	polyreme_stream   one row: the bytes of all records when chunks were last deleted
+//	polyreme_change   chunks of records, by the LSN of the first; first is where the first one's transaction begins, commit_lsn is the LSN of the
+//	                  last Commit or 0, and bytes are those of all records up to its end, which is what an LSN has more than an index
 //	polyreme_decoded  definitions of tables (changes.Relation); until is the LSN from which on no record names one, or 0
 //	polyreme_moving   old columns within one entry (capture.before)
 const streamTables = `
 CREATE TABLE polyreme_slot(name TEXT PRIMARY KEY, plugin TEXT NOT NULL, temporary INTEGER NOT NULL, confirmed INTEGER NOT NULL, lost INTEGER NOT NULL) STRICT;
 CREATE TABLE polyreme_stream(bytes INTEGER NOT NULL) STRICT;
-CREATE TABLE polyreme_change(lsn INTEGER PRIMARY KEY, first INTEGER NOT NULL, commit_lsn INTEGER NOT NULL, records BLOB NOT NULL) STRICT;
+CREATE TABLE polyreme_change(lsn INTEGER PRIMARY KEY, first INTEGER NOT NULL, commit_lsn INTEGER NOT NULL, bytes INTEGER NOT NULL, records BLOB NOT NULL) STRICT;
 CREATE TABLE polyreme_decoded(number INTEGER PRIMARY KEY, relation INTEGER NOT NULL, until INTEGER NOT NULL, definition BLOB NOT NULL) STRICT;
 CREATE INDEX polyreme_decoded_until ON polyreme_decoded(until, relation);
 CREATE TABLE polyreme_moving(place INTEGER PRIMARY KEY, old BLOB NOT NULL) STRICT;
 INSERT INTO polyreme_stream VALUES (0)`
+
+// streamBytesSQL gives the bytes of all records so far.
+const streamBytesSQL = "SELECT ifnull((SELECT bytes FROM polyreme_change ORDER BY lsn DESC LIMIT 1), (SELECT bytes FROM polyreme_stream))"
 
 // forgetStreamSQL is for the copy of a database, which no consumer knows.
 const forgetStreamSQL = `DROP TABLE IF EXISTS polyreme_slot; DROP TABLE IF EXISTS polyreme_stream; DROP TABLE IF EXISTS polyreme_change;
@@ -102,6 +106,9 @@ func (s *Store) Stream() Stream {
 func (c *capture) publish() {
 	if was := c.store.stream.Load(); was == nil || was.offset != c.stream.offset || was.excess != c.stream.excess || !slices.Equal(was.slots, c.stream.slots) {
 		c.store.stream.Store(new(c.stream))
+		if was != nil && was.offset != c.stream.offset {
+			c.store.config.OnCaptured()
+		}
 	}
 }
 
@@ -112,10 +119,10 @@ func (c *capture) load() (err error) {
 	if c.stream.exists, err = conn.HasTable("polyreme_stream"); !c.stream.exists {
 		return err
 	}
-	if c.stored, err = conn.QueryInt64("SELECT bytes FROM polyreme_stream"); err != nil {
+	if c.stream.offset, err = conn.QueryInt64(streamBytesSQL); err != nil {
 		return err
 	}
-	c.stream.offset, c.stream.excess = c.stored, true
+	c.stream.excess = true
 	return c.loadSlots()
 }
 
@@ -143,8 +150,9 @@ func ErrSlotExists(name string) *pgerr.Error {
 func (c *capture) slot(e *raftlog.Entry) (raftlog.Result, error) {
 	s, ok := raftlog.ParseSlot(e.Operations[0].Params)
 	at, name := slotNamed(c.stream.slots, s.Name), types.TextValue(s.Name)
-	var err error
+	err := c.flush()
 	switch {
+	case err != nil:
 	case !ok || !c.applied.version.Has(raftlog.Slots):
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "an operation on a replication slot is malformed")), nil
 	case s.Action == raftlog.SlotCreate && at >= 0:
@@ -217,7 +225,8 @@ func (c *capture) alter(sql string, params ...types.Value) error {
 		return err
 	}
 	c.stream.excess = bound[0].Int64() < keep
-	return errors.Join(runWith(conn, "DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
+	return errors.Join(runWith(conn, "UPDATE polyreme_stream SET bytes = ?1", types.IntValue(c.stream.offset)),
+		runWith(conn, "DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
 		runWith(conn, "DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }
 

@@ -63,6 +63,9 @@ type Config struct {
 	// It is called on the goroutine that applies, and must not wait.
 	OnNotify func([]Notification)
 
+	// OnCaptured is told that a committed group has added to the change stream. It must not wait.
+	OnCaptured func()
+
 	// OnReleased gets the owners whose locks ended with the entries of a committed group.
 	// It is called on the goroutine that applies, and must not wait.
 	OnReleased func([]Released)
@@ -135,6 +138,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.OnNotify == nil {
 		c.OnNotify = func([]Notification) {}
+	}
+	if c.OnCaptured == nil {
+		c.OnCaptured = func() {}
 	}
 	if c.OnReleased == nil {
 		c.OnReleased = func([]Released) {}

@@ -64,6 +64,9 @@ func (*Node) HandleNow(uint8, cluster.NowHandler) {}
 // PushCommit does nothing: all nodes follow soon.
 func (*Node) PushCommit() {}
 
+// PushCommitIfIdle implements database.Cluster.
+func (*Node) PushCommitIfIdle() {}
+
 // Call calls another node.
 func (n *Node) Call(ctx context.Context, id string, method uint8, payload []byte) ([]byte, error) {
 	other, err := n.cluster.node(id)

@@ -79,7 +79,7 @@ func start(c *Registry, f *databases.File) *Database {
 	d.Open, d.stop = context.WithCancel(context.Background())
 	d.Listeners.Relay(c.Cluster.PushCommit)
 	f.Observer.Store(&databases.Observer{
-		OnNotify: d.Listeners.Deliver, OnReplaced: d.Listeners.Replaced, OnReleased: d.released, OnGone: d.stop,
+		OnNotify: d.Listeners.Deliver, OnReplaced: d.Listeners.Replaced, OnReleased: d.released, OnGone: d.stop, OnCaptured: c.relayChanges(d),
 		HasLocks: func() bool { return d.Open.Err() == nil && d.locks.Holds() },
 	})
 	d.Advisory.Start()

@@ -31,6 +31,7 @@ type Cluster interface {
 	Handle(method uint8, h cluster.Handler)
 	HandleNow(method uint8, h cluster.NowHandler)
 	PushCommit()
+	PushCommitIfIdle()
 }
 
 // Methods of the peer port that are about the first database. Each next one is the same about another, whose

@@ -6,6 +6,7 @@ import (
 	"hash/fnv"
 	"slices"
 	"strconv"
+	"time"
 
 	"polyreme/logical/changes"
 	"polyreme/pgsql/catalog"
@@ -37,6 +38,25 @@ func (d *Database) SlotUser(name string) int64 {
 func (d *Database) AlterSlot(ctx context.Context, s raftlog.Slot) (changes.LSN, error) {
 	result, err := d.decide(ctx, s.Entry())
 	return changes.LSN(result.Number), err
+}
+
+// relayPause is how long the stream must rest before the followers are told of its end. Under load the next entries tell them, at no cost.
+const relayPause = 2 * time.Millisecond
+
+// relayChanges returns what the state machine calls when the stream has grown. The leader then has the other nodes, where consumers may wait,
+// apply the same sooner than they would by themselves.
+func (r *Registry) relayChanges(d *Database) func() {
+	timer := time.AfterFunc(time.Hour, func() {
+		if d.Open.Err() == nil {
+			r.Cluster.PushCommitIfIdle()
+		}
+	})
+	timer.Stop()
+	return func() {
+		if r.Cluster.IsLeader() {
+			timer.Reset(relayPause)
+		}
+	}
 }
 
 // slotBytesOnShortDisk is what a slot may keep at most while the leader's disk is nearly full.

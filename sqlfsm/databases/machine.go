@@ -67,7 +67,7 @@ type File struct {
 type Observer struct {
 	OnNotify           func([]sqlfsm.Notification)
 	OnReleased         func([]sqlfsm.Released)
-	OnReplaced, OnGone func()
+	OnCaptured, OnReplaced, OnGone func()
 	// HasLocks tells whether there may be row locks in memory, which end when the file is closed.
 	HasLocks func() bool
 }
@@ -105,11 +105,12 @@ func dirOf(others string, database uint32) string {
 
 func (m *Machine) openFile(database uint32, dir string) (f *File, err error) {
 	f = &File{Database: database}
-	f.Observer.Store(&Observer{func([]sqlfsm.Notification) {}, func([]sqlfsm.Released) {}, func() {}, func() {}, func() bool { return false }})
+	f.Observer.Store(&Observer{func([]sqlfsm.Notification) {}, func([]sqlfsm.Released) {}, func() {}, func() {}, func() {}, func() bool { return false }})
 	c := m.config()
 	c.Dir, c.Database, c.OnFatal = dir, database, func(err error) { m.stop(err) }
 	c.OnNotify = func(sent []sqlfsm.Notification) { f.Observer.Load().OnNotify(sent) }
 	c.OnReleased = func(owners []sqlfsm.Released) { f.Observer.Load().OnReleased(owners) }
+	c.OnCaptured = func() { f.Observer.Load().OnCaptured() }
 	c.OnReplaced = func() { f.Observer.Load().OnReplaced() }
 	c.OnPageWritten = func(page uint32) { m.pageWritten(database, page) }
 	if database != 0 {
