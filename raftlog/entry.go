@@ -90,7 +90,7 @@ const (
 	OpFence          // the entry's Request is decided: its outcome if applied, else never
 	OpNoop           // nothing; with a Request it keeps the request's session alive
 	OpAdvisory       // take or release advisory locks: see Advisory; a guard may end a transaction
-	OpDrawXacts      // the next transaction ids for the node Params[0] (TEXT); Result.Number is the first
+	OpDrawXacts      // the next transaction ids for the node Params[0] (TEXT); Result.Number is the first. sqlfsm.Settlement has more Params
 	OpSettleXact     // the transaction with the id Params[0] (INTEGER) was aborted, unless it is decided
 	OpSkipped        // stands for an entry that an operator has taken out; Params[0] (TEXT) is the Digest of its batch
 	OpCheckSkipped   // this is what was skipped: TEXT lines of index and digest; who has others is another database

@@ -45,6 +45,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 	case "pg_stat_statements_reset_oid_oid_int8":
 		f.resetStatements(args)
 		return types.TextValue(""), nil
+	case "pg_current_snapshot":
+		return f.client.CurrentSnapshot()
 	case "pg_export_snapshot":
 		return f.exportSnapshot()
 	case "pg_blocking_pids":

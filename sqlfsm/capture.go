@@ -2,6 +2,7 @@ package sqlfsm
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -28,6 +29,7 @@ const chunkBytes = 64 << 10
 type capture struct {
 	*applier
 	stream streamState // as the file has it, but for the offset, which counts whole too
+	xacts  ownXacts
 	whole  chunk       // the last transactions, which are not written yet
 
 	tables    map[string]*capturedTable // by physical name; nil for one that gives no records
@@ -35,7 +37,7 @@ type capture struct {
 
 	// Of the running entry:
 	on      bool
-	xid     uint32
+	xid     int64 // 0 if it gets the next of xacts
 	time    int64          // of its commit
 	source  changes.Origin // that it is replayed from
 	defines bool           // it changes the schema
@@ -67,7 +69,7 @@ func (c *capture) lsn() int64 { return int64(c.where.index) + c.stream.offset }
 // begin starts an entry.
 func (c *capture) begin(e *raftlog.Entry) {
 	c.on = !c.suspended && c.stream.captures()
-	c.xid, c.defines, c.began, c.first, c.records, c.moving = uint32(e.Xact), e.ChangesSchema, c.stream.offset, 0, c.records[:0], nil
+	c.xid, c.defines, c.began, c.first, c.records, c.moving = e.Xact, e.ChangesSchema, c.stream.offset, 0, c.records[:0], nil
 	c.time, c.source = c.applied.clock, changes.Origin{}
 }
 
@@ -93,7 +95,9 @@ func (c *capture) end(applied bool) error {
 	case on && !applied:
 		c.stream.offset, c.tables = c.began, nil
 	case on && c.first != 0:
-		c.add(&changes.Record{Kind: changes.Commit})
+		if c.add(&changes.Record{Kind: changes.Commit}); c.xid == 0 {
+			c.xacts.next++
+		}
 		commit := c.lsn() + int64(len(c.records)) - 1
 		if c.first != c.lsn() || len(c.records) >= chunkBytes {
 			return c.write(commit)
@@ -107,13 +111,11 @@ func (c *capture) end(applied bool) error {
 	return nil
 }
 
-// add appends a record of the running transaction. One without an id gets a number that follows from its place.
+// add appends a record of the running transaction.
 func (c *capture) add(r *changes.Record) {
 	if c.first == 0 {
-		if c.first = c.lsn(); c.xid == 0 {
-			c.xid = max(uint32(c.first), xactFirst)
-		}
-		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: c.xid, Time: c.time, Origin: c.source}}
+		c.first = c.lsn()
+		begin := changes.Record{Kind: changes.Begin, Transaction: changes.Transaction{Xid: uint32(cmp.Or(c.xid, c.xacts.next)), Time: c.time, Origin: c.source}}
 		c.records = begin.Append(c.records)
 	}
 	c.records = r.Append(c.records)
@@ -130,8 +132,9 @@ func (c *capture) write(commit int64) error {
 }
 
 func (c *capture) insert(k *chunk) error {
-	return c.run("INSERT INTO polyreme_change VALUES (?1, ?2, ?3, ?4, ?5)",
-		types.IntValue(k.lsn), types.IntValue(k.first), types.IntValue(k.commit), types.IntValue(k.end()-int64(c.where.index)), types.BlobValue(k.records))
+	return c.run("INSERT INTO polyreme_change VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+		types.IntValue(k.lsn), types.IntValue(k.first), types.IntValue(k.commit), types.IntValue(k.end()-int64(c.where.index)),
+		types.IntValue(c.xacts.next), types.BlobValue(k.records))
 }
 
 // run runs a statement of the state machine's own amid an operation.
@@ -141,8 +144,8 @@ func (c *capture) run(sql string, params ...types.Value) error {
 
 // settle follows each proposal, outside of its savepoint. It writes the last transactions if no further one can join them.
 func (c *capture) settle() error {
-	if len(c.whole.records) < chunkBytes && c.whole.end() == c.lsn() {
-		return nil
+	if err := c.refillXacts(); err != nil || len(c.whole.records) < chunkBytes && c.whole.end() == c.lsn() {
+		return err
 	}
 	return c.flush()
 }

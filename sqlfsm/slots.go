@@ -17,19 +17,21 @@ import (
 // A slot says from where on a consumer needs the change stream. The first slot of a database makes these tables:
 //
 //	polyreme_slot     the slots
-//	polyreme_stream   one row: the bytes of all records when chunks were last deleted
+//	polyreme_stream   one row: bytes and xact as they were when chunks were last deleted, for when there is none
 //	polyreme_change   chunks of records, by the LSN of the first; first is where the first one's transaction begins, commit_lsn is the LSN of the
-//	                  last Commit or 0, and bytes are those of all records up to its end, which is what an LSN has more than an index
+//	                  last Commit or 0, and bytes are those of all records up to its end, which is what an LSN has more than an index;
+//	                  xact is the next id that the applier gives (xactsnapshot.go)
 //	polyreme_decoded  definitions of tables (changes.Relation); until is the LSN from which on no record names one, or 0
 //	polyreme_moving   old columns within one entry (capture.before)
 const streamTables = `
 CREATE TABLE polyreme_slot(name TEXT PRIMARY KEY, plugin TEXT NOT NULL, temporary INTEGER NOT NULL, confirmed INTEGER NOT NULL, lost INTEGER NOT NULL) STRICT;
-CREATE TABLE polyreme_stream(bytes INTEGER NOT NULL) STRICT;
-CREATE TABLE polyreme_change(lsn INTEGER PRIMARY KEY, first INTEGER NOT NULL, commit_lsn INTEGER NOT NULL, bytes INTEGER NOT NULL, records BLOB NOT NULL) STRICT;
+CREATE TABLE polyreme_stream(bytes INTEGER NOT NULL, xact INTEGER NOT NULL) STRICT;
+CREATE TABLE polyreme_change(lsn INTEGER PRIMARY KEY, first INTEGER NOT NULL, commit_lsn INTEGER NOT NULL, bytes INTEGER NOT NULL, xact INTEGER NOT NULL,
+	records BLOB NOT NULL) STRICT;
 CREATE TABLE polyreme_decoded(number INTEGER PRIMARY KEY, relation INTEGER NOT NULL, until INTEGER NOT NULL, definition BLOB NOT NULL) STRICT;
 CREATE INDEX polyreme_decoded_until ON polyreme_decoded(until, relation);
 CREATE TABLE polyreme_moving(place INTEGER PRIMARY KEY, old BLOB NOT NULL) STRICT;
-INSERT INTO polyreme_stream VALUES (0)`
+INSERT INTO polyreme_stream VALUES (0, 0)`
 
 // streamBytesSQL gives the bytes of all records so far.
 const streamBytesSQL = "SELECT ifnull((SELECT bytes FROM polyreme_change ORDER BY lsn DESC LIMIT 1), (SELECT bytes FROM polyreme_stream))"
@@ -120,6 +122,9 @@ func (c *capture) load() (err error) {
 		return err
 	}
 	if c.stream.offset, err = conn.QueryInt64(streamBytesSQL); err != nil {
+		return err
+	}
+	if c.xacts, _, err = readOwnXacts(conn); err != nil {
 		return err
 	}
 	c.stream.excess = true
@@ -225,7 +230,7 @@ func (c *capture) alter(sql string, params ...types.Value) error {
 		return err
 	}
 	c.stream.excess = bound[0].Int64() < keep
-	return errors.Join(runWith(conn, "UPDATE polyreme_stream SET bytes = ?1", types.IntValue(c.stream.offset)),
+	return errors.Join(runWith(conn, "UPDATE polyreme_stream SET bytes = ?1, xact = ?2", types.IntValue(c.stream.offset), types.IntValue(c.xacts.next)),
 		runWith(conn, "DELETE FROM polyreme_change WHERE lsn < ?1", bound[0]),
 		runWith(conn, "DELETE FROM polyreme_decoded WHERE until BETWEEN 1 AND ?1 AND number < (SELECT max(number) FROM polyreme_decoded)", bound[0]))
 }

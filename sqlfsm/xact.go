@@ -101,6 +101,11 @@ func lookUpXact(conn *sqlite.Conn, id int64) (fate XactFate, node string, err er
 		return XactAborted, "", nil
 	case owner.IsNull():
 		return XactForgotten, "", nil
+	case string(owner.Bytes) == applierNode:
+		return XactCommitted, "", nil
+	}
+	if settled, err := isSettled(conn, id, owner); settled || err != nil {
+		return XactAborted, "", err
 	}
 	return XactUndecided, string(owner.Bytes), nil
 }
@@ -108,22 +113,33 @@ func lookUpXact(conn *sqlite.Conn, id int64) (fate XactFate, node string, err er
 // drawXacts gives a node the next range of ids and forgets old outcomes, so that
 // the tables do not grow by more than a range lives.
 func (a *applier) drawXacts(e *raftlog.Entry) (raftlog.Result, error) {
-	var node types.Value
-	if params := e.Operations[0].Params; len(params) == 1 && params[0].Kind == types.Text {
-		node = params[0]
-	} else {
+	params := e.Operations[0].Params
+	settles := len(params) >= 3 && a.applied.version.Has(raftlog.Slots)
+	if len(params) != 1 && !settles || params[0].Kind != types.Text {
 		return failed(0, pgerr.New(pgerr.ProtocolViolation, "transaction ids are drawn for no node")), nil
 	}
+	if settles {
+		if err := a.settleXacts(params); err != nil || !params[1].Bool() {
+			return raftlog.Result{Status: raftlog.Applied}, err
+		}
+	}
+	a.capture.xacts = ownXacts{} // Its range is not the newest any more.
+	first, err := a.drawRange(params[0])
+	return raftlog.Result{Status: raftlog.Applied, Number: uint64(first)}, err
+}
+
+// drawRange returns the first id of the new range.
+func (a *applier) drawRange(node types.Value) (int64, error) {
 	conn := a.writer.conn
 	first, err := conn.QueryInt64(fmt.Sprintf("SELECT coalesce(max(first) + %d, %d) FROM polyreme_xact_range", XactRangeSize, xactFirst))
 	if err != nil {
-		return raftlog.Result{}, err
+		return 0, err
 	}
 	if err := runWith(conn, "INSERT INTO polyreme_xact_range(first, node, drawn) VALUES(?1, ?2, ?3)",
 		types.IntValue(first), node, types.IntValue(a.applied.clock)); err != nil {
-		return raftlog.Result{}, err
+		return 0, err
 	}
-	return raftlog.Result{Status: raftlog.Applied, Number: uint64(first)}, a.forgetXacts()
+	return first, a.forgetXacts()
 }
 
 // forgetXacts moves the horizon and forgets outcomes below it. The newest range

@@ -1,12 +1,14 @@
 package txn
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	"polyreme/logical/changes"
+	"polyreme/pgsql/types"
 	"polyreme/pgwire/pgerr"
 	"polyreme/raftlog"
 	"polyreme/service/advisorylock"
@@ -81,6 +83,43 @@ func (t *Transaction) addOrigin(e *raftlog.Entry, statement int) error {
 	op.Statement = statement
 	e.Operations = slices.Insert(e.Operations, 0, op)
 	return nil
+}
+
+// CurrentSnapshot is pg_current_snapshot(): that of the state which the running query reads.
+func (c *Client) CurrentSnapshot() (none types.Value, err error) {
+	if !c.node.Store.Version().Has(raftlog.Slots) {
+		return none, pgerr.Unsupported("pg_current_snapshot() is not supported during an upgrade").WithHint("Finish the upgrade of all nodes first.")
+	}
+	var s sqlfsm.XactSnapshot
+	switch q := c.stepping; {
+	case q != nil && q.Conn().InSnapshot():
+		s, err = sqlfsm.SnapshotOf(q.Conn())
+	case c.tx != nil && c.tx.reader != nil:
+		s, err = sqlfsm.SnapshotOf(c.tx.reader.Conn)
+	default: // The query reads no table.
+		s, err = c.newestSnapshot(c.Running())
+	}
+	if err != nil {
+		return none, err
+	}
+	c.node.Xacts.Noticed(s)
+	text := fmt.Appendf(nil, "%d:%d:", append(s.Pending, s.Max)[0], s.Max)
+	for _, id := range s.Pending {
+		text = fmt.Appendf(text, "%d,", id)
+	}
+	return types.TextBytes(bytes.TrimSuffix(text, []byte(","))), nil
+}
+
+func (c *Client) newestSnapshot(ctx context.Context) (s sqlfsm.XactSnapshot, err error) {
+	if err := c.freshen(ctx); err != nil {
+		return s, err
+	}
+	reader, err := c.node.Store.Reader(ctx)
+	if err != nil {
+		return s, err
+	}
+	defer reader.Release()
+	return sqlfsm.SnapshotOf(reader.Conn)
 }
 
 // HasWritten tells whether the transaction has changed anything.

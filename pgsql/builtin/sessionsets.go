@@ -71,6 +71,7 @@ func registerSessionSets(r *registry) {
 	registerCalled(r, effect.Calls, "pg_replication_origin_create", "pg_replication_origin_drop", "pg_replication_origin_oid", "pg_replication_origin_advance",
 		"pg_replication_origin_progress", "pg_replication_origin_session_setup", "pg_replication_origin_session_reset", "pg_replication_origin_session_is_setup",
 		"pg_replication_origin_session_progress", "pg_replication_origin_xact_setup", "pg_replication_origin_xact_reset")
+	registerCalled(r, effect.Calls, "pg_current_snapshot")
 	registerCalled(r, 0, "pg_control_system", "pg_stat_get_subscription_stats", "pg_stat_reset_subscription_stats")
 	registerCumulative(r)
 	registerCalled(r, 0, "pg_event_trigger_table_rewrite_oid", "pg_event_trigger_table_rewrite_reason",

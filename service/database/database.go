@@ -58,7 +58,7 @@ func start(c *Registry, f *databases.File) *Database {
 	d.Node = &txn.Node{
 		Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Leads: leads, Logger: c.Logger, LockWaits: &c.Traffic.LockWaits, Replayed: &c.Traffic.Replayed,
 		Catalogs: plans.NewCatalogs(f.Store), Plans: plans.NewCache(), Statistics: &statistics.Known{Store: f.Store}, OIDs: oid.New(log, time.Now),
-		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Logger: c.Logger}),
+		Xacts:    xactid.New(xactid.Config{Node: log.ID(), Log: log, Store: f.Store, Now: time.Now, Ask: log.askXact, Urge: log.urgeXacts, Logger: c.Logger}),
 		Advisory: advisorylock.New(advisorylock.Config{Node: log.ID(), Log: log, Store: f.Store, Locks: d.locks, Now: time.Now, Logger: c.Logger}),
 	}
 	d.AwaitFollowers = (&followers{cluster: c.Cluster, absent: map[string]time.Time{}}).await
@@ -85,7 +85,7 @@ func start(c *Registry, f *databases.File) *Database {
 	d.Advisory.Start()
 	d.running.Go(func() { d.locks.Run(d.Open) })
 	forget := d.forgetter(c.Counts)
-	d.running.Go(func() { each(d.Open, func() { d.returnValues(); forget() }) })
+	d.running.Go(func() { each(d.Open, func() { d.returnValues(); d.Xacts.Tend(d.Open); forget() }) })
 	d.repeat((&sweep.Sweeper{Propose: d.propose, Store: f.Store, Now: time.Now, Logger: c.Logger}).Sweep)
 	d.repeat((&sweep.Builds{Propose: d.propose, Store: f.Store, Locks: d.locks, Logger: c.Logger}).Sweep)
 	if f.Database == 0 {

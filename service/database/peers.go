@@ -41,6 +41,7 @@ const (
 	xactMethod   = 210 // whether a transaction is in progress
 	usageMethod  = 212 // how full the queues of notifications are; the answer is a float64, big endian
 	graftMethod  = 218 // a graftCall as JSON; it is answered when the node is ready
+	urgeMethod   = 242 // to settle the transaction ids below one (int64, big endian)
 	valuesMethod = 240 // for sequence.Source.Serve
 )
 
@@ -162,6 +163,11 @@ func (w within) askXact(ctx context.Context, id string, xact int64) (xactid.Stat
 	return xactid.State(reply[0]), nil
 }
 
+// urgeXacts has another node settle its transaction ids below one. Whoever still sees them in progress urges it again.
+func (w within) urgeXacts(ctx context.Context, id string, below int64) {
+	_, _ = w.call(ctx, id, urgeMethod, binary.BigEndian.AppendUint64(nil, uint64(below)))
+}
+
 type handler func(*Database, context.Context, []byte) ([]byte, error)
 
 // guardDisks returns what keeps the writes of this node from filling any node's disk.
@@ -183,7 +189,7 @@ func (r *Registry) listen() {
 	r.Cluster.Handle(appliedMethod, r.answerApplied)
 	for method, h := range map[uint8]handler{
 		lockMethod: (*Database).answerLocks, xactMethod: (*Database).answerXact, usageMethod: (*Database).answerUsage, graftMethod: (*Database).answerGraft,
-		valuesMethod: (*Database).answerValues,
+		valuesMethod: (*Database).answerValues, urgeMethod: (*Database).answerUrge,
 	} {
 		r.Cluster.Handle(method, func(ctx context.Context, payload []byte) ([]byte, error) { return h(r.First, ctx, payload) })
 		r.Cluster.Handle(method+1, func(ctx context.Context, payload []byte) ([]byte, error) { return r.pass(ctx, h, payload) })
@@ -225,6 +231,14 @@ func (d *Database) answerXact(_ context.Context, payload []byte) ([]byte, error)
 		return nil, raftlog.ErrCorrupt
 	}
 	return []byte{byte(d.Xacts.State(int64(binary.BigEndian.Uint64(payload))))}, nil
+}
+
+func (d *Database) answerUrge(_ context.Context, payload []byte) ([]byte, error) {
+	if len(payload) != 8 {
+		return nil, raftlog.ErrCorrupt
+	}
+	d.Xacts.SettleSoon(int64(binary.BigEndian.Uint64(payload)))
+	return nil, nil
 }
 
 // answerUsage counts the notifications that were committed before the question.

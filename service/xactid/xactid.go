@@ -54,7 +54,9 @@ type Config struct {
 	Store *sqlfsm.Store
 	Now   func() time.Time
 	// Ask asks another node for its State of an id; nil where there is none.
-	Ask    func(ctx context.Context, node string, id int64) (State, error)
+	Ask func(ctx context.Context, node string, id int64) (State, error)
+	// Urge has another node call SettleSoon.
+	Urge   func(ctx context.Context, node string, below int64)
 	Logger *slog.Logger
 }
 
@@ -65,13 +67,15 @@ type IDs struct {
 
 	mu        sync.Mutex // guards what follows
 	next, end int64      // what is left of the range
+	left      int64      // the end of the ranges so far
 	until     time.Time  // when the range is given up
 	open      map[int64]struct{}
+	urged     map[string]int64 // the nodes that are to settle their ids, and below which
 }
 
 // New returns IDs that have no range yet.
 func New(config Config) *IDs {
-	return &IDs{config: config, drawing: make(chan struct{}, 1), open: map[int64]struct{}{}}
+	return &IDs{config: config, drawing: make(chan struct{}, 1), open: map[int64]struct{}{}, urged: map[string]int64{}}
 }
 
 // take gives out an id of the range, 0 when none is left. The id is open until
@@ -93,6 +97,7 @@ func (x *IDs) take(now time.Time) int64 {
 func (x *IDs) refill(first int64, until time.Time) {
 	x.mu.Lock()
 	x.next, x.end, x.until = first, first+sqlfsm.XactRangeSize, until
+	x.left = x.end
 	x.mu.Unlock()
 }
 
@@ -148,7 +153,7 @@ func (x *IDs) drawRange(ctx context.Context, limit time.Duration) error {
 		}
 	}
 	now := x.config.Now()
-	result, err := x.control(ctx, limit, raftlog.OpDrawXacts, types.TextValue(x.config.Node))
+	result, err := x.control(ctx, limit, raftlog.OpDrawXacts, x.leaveRange(true, 0)...)
 	if err != nil {
 		return err
 	}
