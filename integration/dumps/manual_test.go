@@ -22,6 +22,8 @@ func TestManual(t *testing.T) {
 	t.Setenv("POLYREME_ORACLE", "")
 	w, postgres := newWorkbench(t), reach(t, golden.NeedsOracle(t), "15")
 	postgres.load(t, "testdata/cluster.sql")
+	postgres.run(t, "createdb", "orders")
+	postgres.run(t, "psql", "-d", "orders", "-c", "CREATE TABLE orders (id serial PRIMARY KEY, total numeric); INSERT INTO orders (total) VALUES (5)")
 	var printed []byte
 	for _, block := range fenced.FindAllStringSubmatch(string(page), -1) {
 		if block[1] == "text" {
@@ -35,5 +37,6 @@ func TestManual(t *testing.T) {
 			t.Fatalf("%s%v\n%s", block[2], err, printed)
 		}
 	}
+	compare(t, "orders", "1|5\n2|12\n", postgres.run(t, "psql", "-XAt", "-d", "orders", "-c", "TABLE orders"))
 	compare(t, "shop_again", postgres.run(t, "pg_dump", "--schema-only", "shop"), postgres.run(t, "pg_dump", "--schema-only", "shop_again"))
 }

@@ -46,7 +46,12 @@ func insertRate(b *testing.B, writer, reader string) float64 {
 			return sqltest.Run(connect(b, reader), "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots; SELECT pg_drop_replication_slot('rate')") == ""
 		})
 	}
-	out := run(b, "pgbench", "-n", "-M", "prepared", "-c", "8", "-T", "4", "-f", script, writer)
+	return rateOf(b, "-T", "4", "-f", script, writer)
+}
+
+// rateOf runs pgbench with eight clients.
+func rateOf(b *testing.B, args ...string) float64 {
+	out := run(b, "pgbench", append([]string{"-n", "-M", "prepared", "-c", "8"}, args...)...)
 	rate, _ := strconv.ParseFloat(regexp.MustCompile(`tps = ([\d.]+)`).FindStringSubmatch(out)[1], 64)
 	return rate
 }
@@ -65,4 +70,33 @@ func delay(b *testing.B, writer, reader string) float64 {
 		delays = append(delays, time.Since(committed).Seconds()*1000)
 	}
 	return median(delays)
+}
+
+// BenchmarkSubscription has a cluster of three nodes follow a PostgreSQL to which pgbench writes with eight clients. It measures how long the
+// cluster needs after the last write. Then it lets a backlog gather, and measures how fast that is applied beside how fast it was written.
+func BenchmarkSubscription(b *testing.B) {
+	source, target := harness.StartPostgres(b, "15"), anyNode(harness.Start(b, 3))
+	run(b, "pgbench", "-i", "-q", "-s", "2", source)
+	run(b, "pgbench", "-i", "-q", "-I", "dtp", target)
+	psql(b, source, "CREATE PUBLICATION p FOR ALL TABLES")
+	psql(b, target, "CREATE SUBSCRIPTION s CONNECTION '"+source+"' PUBLICATION p")
+	conn := connect(b, source)
+	catchUp := func() time.Duration {
+		began, end := time.Now(), sqltest.Run(conn, "SELECT pg_current_wal_flush_lsn()")
+		for sqltest.Run(conn, "SELECT bool_and(confirmed_flush_lsn >= '"+end+"' AND NOT temporary) FROM pg_replication_slots") != "t" {
+			time.Sleep(5 * time.Millisecond)
+		}
+		return time.Since(began)
+	}
+	harness.Await(b, "the tables are copied", func() bool {
+		return psql(b, target, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t"
+	})
+	const writing = 10 * time.Second
+	write := func() float64 { return rateOf(b, "-T", fmt.Sprint(writing.Seconds()), source) }
+	b.ReportMetric(write(), "tps-followed")
+	b.ReportMetric(catchUp().Seconds()*1000, "ms-behind")
+	psql(b, target, "ALTER SUBSCRIPTION s DISABLE")
+	b.ReportMetric(write(), "tps-alone")
+	psql(b, target, "ALTER SUBSCRIPTION s ENABLE")
+	b.ReportMetric(writing.Seconds()/catchUp().Seconds(), "times-as-fast-as-written")
 }

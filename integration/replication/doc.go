@@ -1,2 +1,3 @@
-// Package replication has real consumers of logical replication follow real clusters: PostgreSQL as a subscriber, pg_recvlogical and pglogrepl.
+// Package replication has real consumers of logical replication follow real clusters, has clusters subscribe to PostgreSQL, and runs
+// polyreme migrate.
 package replication

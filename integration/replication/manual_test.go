@@ -15,8 +15,8 @@ func TestManual(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	subscriber := harness.StartPostgres(t, "15")
-	env, printed := []string{"POLYREME=" + anyNode(harness.Start(t, 1)), "POSTGRES=" + subscriber}, ""
+	cluster, subscriber := anyNode(harness.Start(t, 1)), harness.StartPostgres(t, "15")
+	env, printed := []string{"POLYREME=" + cluster, "POSTGRES=" + subscriber}, ""
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllSubmatch(page, -1) {
 		out, err := harness.Run(t, env, "bash", "-euo", "pipefail", "-c", string(block[1]))
 		if printed += out; err != nil || strings.Contains(out, "ERROR") {
@@ -27,4 +27,5 @@ func TestManual(t *testing.T) {
 		t.Errorf("the change is not shown:\n%s", printed)
 	}
 	harness.Await(t, "the subscriber has the row", func() bool { return psql(t, subscriber, "TABLE orders") == "1|9.50" })
+	harness.Await(t, "the cluster has the row", func() bool { return psql(t, cluster, "TABLE prices") == "tea|3" })
 }

@@ -78,6 +78,10 @@ func simulate(t *testing.T, dir string, seed int64, h *history) {
 		}
 		running.Go(func() { f.follow(ctx, func() bool { return false }) })
 	}
+	mirrors := seed%6 == 2
+	if mirrors {
+		c.subscribe()
+	}
 	for i := range clients {
 		w := &client{cluster: c, number: i, member: c.members[i%nodes], random: rand.New(rand.NewPCG(uint64(seed), uint64(i)+100)), history: h}
 		running.Go(func() { w.run(ctx) })
@@ -88,7 +92,9 @@ func simulate(t *testing.T, dir string, seed int64, h *history) {
 	}
 	c.suffer(random)
 	stop()
-	running.Wait()
+	if running.Wait(); mirrors {
+		c.checkMirror()
+	}
 	c.compare()
 	if c.checkCounter(k); f != nil {
 		f.check()
