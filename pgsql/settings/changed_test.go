@@ -36,3 +36,11 @@ func TestChanged(t *testing.T) {
 		t.Errorf("got %v\nwant %v", again.Changed(), s.Changed())
 	}
 }
+
+// A session starts from the settings of the cluster, with the records among them. No node would understand an entry that had one.
+func TestChangedLeavesRecordsOut(t *testing.T) {
+	s := New().Override(slotsRecord, "5").Override(archiveRecord, "1 /archive").Applying().Override("app.user", "7")
+	if got := s.Changed(); !slices.Equal(got, []Pair{{"app.user", "7"}}) {
+		t.Errorf("got %v", got)
+	}
+}

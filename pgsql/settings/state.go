@@ -135,11 +135,11 @@ func (s *State) WithTemporary(schema string) *State {
 }
 
 // Changed returns all parameters that are not at their default, ordered by name: what a log
-// entry carries whose operations ask for settings.
+// entry carries whose operations ask for settings. The records that stand among them, such as slotsRecord, are left out.
 func (s *State) Changed() []Pair {
 	pairs := make([]Pair, 0, len(s.set))
 	for _, name := range slices.Sorted(maps.Keys(s.set)) {
-		if p := Lookup(name); p == nil && name != applyingRecord || p != nil && p.Default != s.set[name] {
+		if p := Lookup(name); p == nil && strings.Contains(name, ".") || p != nil && p.Default != s.set[name] {
 			pairs = append(pairs, Pair{name, s.set[name]})
 		}
 	}
