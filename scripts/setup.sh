@@ -7,6 +7,8 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/polyreme
 node_postgres=8.23.1
 knex=3.3.0
 playwright=1.64.1
+pg_logical_replication=2.7.0
+zero=1.11.3
 
 long=false
 if [ "${1:-}" = --long ]; then
@@ -37,6 +39,7 @@ if $long; then
   need promtool prometheus
   need prometheus-postgres-exporter prometheus-postgres-exporter
   need pg_activity pg-activity
+  need pgcopydb pgcopydb
   need check_postgres check-postgres
   [ -e /usr/lib/postgresql/15/lib/wal2json.so ] || missing+=(postgresql-15-wal2json)
   [ -e /usr/share/java/postgresql.jar ] || missing+=(libpostgresql-jdbc-java)
@@ -76,7 +79,7 @@ fi
 
 $long || exit 0
 
-at() { grep -qs "\"version\": \"$2\"" "$cache/node/node_modules/$1/package.json"; }
+at() { grep -qs "\"version\": \"$2\"" "$cache/${3:-node}/node_modules/$1/package.json"; }
 if ! at pg "$node_postgres" || ! at knex "$knex" || ! at playwright-core "$playwright"; then
   mkdir -p "$cache/node"
   npm install --silent --no-audit --no-fund --prefix "$cache/node" "pg@$node_postgres" "knex@$knex" "playwright-core@$playwright"
@@ -84,6 +87,15 @@ fi
 
 # The newest clients, for the tests of dumps.
 "$(dirname "$0")/postgres-bin.sh" 18 >/dev/null
+
+# The oldest publisher, and consumers of logical replication, which need a newer Node.js than Debian's.
+"$(dirname "$0")/postgres-bin.sh" 13 >/dev/null
+[ -x "$cache/nodejs-22/bin/node" ] || micromamba create -q -y -p "$cache/nodejs-22" -c conda-forge nodejs=22
+if ! at pg-logical-replication "$pg_logical_replication" consumers || ! at @rocicorp/zero "$zero" consumers; then
+  mkdir -p "$cache/consumers"
+  PATH=$cache/nodejs-22/bin:$PATH npm install --silent --no-audit --no-fund --ignore-scripts --prefix "$cache/consumers" \
+    "pg-logical-replication@$pg_logical_replication" "@rocicorp/zero@$zero"
+fi
 
 # An S3 server, for the tests of backups.
 "$(dirname "$0")/seaweedfs-bin.sh" >/dev/null
