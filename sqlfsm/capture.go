@@ -30,14 +30,14 @@ type capture struct {
 	*applier
 	stream streamState // as the file has it, but for the offset, which counts whole too
 	xacts  ownXacts
-	whole  chunk       // the last transactions, which are not written yet
+	whole  chunk // the last transactions, which are not written yet
 
 	tables    map[string]*capturedTable // by physical name; nil for one that gives no records
 	suspended bool                      // an entry is only tried, runs again to explain its failure, or empties tables
 
 	// Of the running entry:
 	on      bool
-	xid     int64 // 0 if it gets the next of xacts
+	xid     int64          // 0 if it gets the next of xacts
 	time    int64          // of its commit
 	source  changes.Origin // that it is replayed from
 	defines bool           // it changes the schema

@@ -89,7 +89,8 @@ func TestReference(t *testing.T) {
 	text, _ := os.ReadFile(page)
 	head, _, _ := strings.Cut(string(text), mark)
 	commands, err := harness.Run(t, nil, harness.Binary(t), "describe", "markdown")
-	n.MustQuery("SELECT pg_create_logical_replication_slot('s', 'pgoutput')") // which has metrics of its own
+	n.MustQuery("CREATE SUBSCRIPTION s CONNECTION 'host=127.0.0.1 port=1' PUBLICATION p WITH (connect = false)")
+	n.MustQuery("SELECT pg_create_logical_replication_slot('s', 'pgoutput')") // Both have metrics of their own.
 	metrics, _, failure := n.Get("/metrics")
 	if err != nil || failure != nil {
 		t.Fatal(err, failure)

@@ -65,8 +65,8 @@ type File struct {
 
 // Observer is told what sqlfsm.Config describes, and that a file was closed while it was in use.
 type Observer struct {
-	OnNotify           func([]sqlfsm.Notification)
-	OnReleased         func([]sqlfsm.Released)
+	OnNotify                       func([]sqlfsm.Notification)
+	OnReleased                     func([]sqlfsm.Released)
 	OnCaptured, OnReplaced, OnGone func()
 	// HasLocks tells whether there may be row locks in memory, which end when the file is closed.
 	HasLocks func() bool
