@@ -37,6 +37,7 @@ func (n *Node) warnings() (all []string) {
 	if n.serves.Load() && !n.config.Witness {
 		all = append(all, n.sessions.SlotWarnings(n.sessions.First.Open)...)
 		all = append(all, n.sessions.SubscriptionWarnings(n.sessions.First.Open)...)
+		all = append(all, n.sessions.BackgroundWarnings(n.sessions.First.Open)...)
 	}
 	return all
 }

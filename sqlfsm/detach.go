@@ -19,8 +19,8 @@ const xactLeapMin = 1 << 32
 //
 // The sessions of the old nodes end, with their staged rows and advisory locks. Temporary relations and index
 // builds have no owner then, and the leader sweeps them. Prepared transactions stay, with their locks. The
-// continuous archive is switched off: it is the old cluster's. So are the replication slots, whose consumers may have seen more.
-// Subscriptions are disabled.
+// continuous archive is switched off: it is the old cluster's. So are the replication slots, whose consumers may have seen more,
+// the subscriptions and the scheduled jobs.
 //
 // The old cluster may have given out transaction ids that the file does not know. So the next ones begin at now, in
 // microseconds: no cluster draws them as fast as that number grows.
@@ -34,7 +34,7 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 				DELETE FROM polyreme_advisory WHERE node <> ''`),
 			runWith(conn, `INSERT INTO polyreme_xact_range(first, node, drawn)
 				SELECT max(ifnull(max(first), 0) + ?1, ?2), '', ?2 FROM polyreme_xact_range`, types.IntValue(xactLeapMin), types.IntValue(now)),
-			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endArchive(conn))
+			conn.Exec(forgetStreamSQL), disableSubscriptions(conn), setPlace(conn, meta), endOldWork(conn))
 		if err != nil {
 			return errors.Join(err, conn.Rollback())
 		}
@@ -42,10 +42,15 @@ func Detach(path string, key *atrest.Key, meta raft.SnapshotMeta, now int64) err
 	})
 }
 
-func endArchive(conn *sqlite.Conn) error {
+// endOldWork switches off the archive, and background work if the cluster has had any.
+func endOldWork(conn *sqlite.Conn) error {
 	if has, err := conn.HasTable("polyreme_setting"); !has {
 		return err
 	}
-	return runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1 OR setting GLOB ?2",
-		types.TextValue(settings.Archive+"=*"), types.TextValue(settings.ArchiveCopy+"=*"))
+	named := func(name string) types.Value { return types.TextValue(name + "=*") }
+	return errors.Join(
+		runWith(conn, "DELETE FROM polyreme_setting WHERE setting GLOB ?1 OR setting GLOB ?2 OR setting GLOB ?3",
+			named(settings.Archive), named(settings.ArchiveCopy), named(settings.BackgroundWork)),
+		runWith(conn, "INSERT INTO polyreme_setting (setting) SELECT ?1 FROM polyreme_setting WHERE setting GLOB ?2",
+			types.TextValue(settings.BackgroundWork+"=off"), named(settings.BackgroundRecord)))
 }

@@ -78,7 +78,7 @@ const (
 )
 
 var ofCluster = []string{
-	LeaderFollowsWriters, LeaderZones, slotBytes,
+	LeaderFollowsWriters, LeaderZones, slotBytes, BackgroundWork,
 	HBA, Ident, Audit, Revoked, "log_connections", "log_disconnections", "ssl_min_protocol_version",
 	Archive, ArchiveRetention, ArchiveStateInterval, ArchiveVerifyInterval, ArchiveKeepMonthly, ArchiveKeepYearly, ArchiveCopy,
 }

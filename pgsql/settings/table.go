@@ -81,7 +81,7 @@ var (
 
 // read makes the table of PostgreSQL's parameters, as they are here, and our own.
 func read() []*Parameter {
-	all := slices.Concat(own(), ofAuthority([]string{noShowAll}), ofArchive(), ofAudit(), ofLeader())
+	all := slices.Concat(own(), ofAuthority([]string{noShowAll}), ofArchive(), ofAudit(), ofLeader(), ofBackground())
 	for line := range strings.Lines(postgres) {
 		all = append(all, parameterOf(strings.Split(strings.TrimSuffix(line, "\n"), "\t")))
 	}

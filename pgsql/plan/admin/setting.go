@@ -77,7 +77,7 @@ func (p Planner) configured(list []string, set *ast.VariableSetStmt, check func(
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(item string) bool {
 		had, _, _ := strings.Cut(item, "=")
-		return had == name || set.Kind == ast.VarResetAll && (p.names.Role().Superuser || settings.ForAll(had) == nil)
+		return had == name || set.Kind == ast.VarResetAll && !settings.IsRecord(had) && (p.names.Role().Superuser || settings.ForAll(had) == nil)
 	})
 	switch set.Kind {
 	case ast.VarResetAll, ast.VarReset, ast.VarSetDefault:
