@@ -1,5 +1,7 @@
 package settings
 
+import "strings"
+
 // BackgroundWork is the parameter that lets a cluster act without a client, as scheduled jobs do. Only ALTER SYSTEM sets it.
 // A cluster that is founded on the data of another one begins with it off, since the other one may still do the same work.
 const BackgroundWork = "polyreme.background_work"
@@ -14,8 +16,8 @@ const BackgroundHint = "Make sure that the old cluster has stopped this work, an
 // NoteBackgroundWork returns a list of name=value that has the BackgroundRecord.
 func NoteBackgroundWork(list []string) []string { return withValue(list, BackgroundRecord, "yes") }
 
-// IsRecord tells whether a name among the settings of a cluster is that of a record which ALTER SYSTEM RESET ALL must keep.
-func IsRecord(name string) bool { return name == BackgroundRecord || name == slotsRecord }
+// IsRecord tells whether a name among the settings of a cluster is that of a record, and not of a parameter.
+func IsRecord(name string) bool { return strings.Contains(name, " ") }
 
 // OfCluster returns the value of a known parameter in a list of name=value, or else its default.
 func OfCluster(list []string, name string) string {

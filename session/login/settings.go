@@ -15,7 +15,7 @@ import (
 func Settings(s *catalog.Shared, start pgwire.Startup) (*settings.State, error) {
 	state, role, database := settings.New(), s.Attributes(start.Role), s.Current().OID
 	for _, set := range s.System {
-		if name, value, _ := strings.Cut(set, "="); role.Superuser || name != settings.HBA && name != settings.Ident {
+		if name, value, _ := strings.Cut(set, "="); !settings.IsRecord(name) && (role.Superuser || name != settings.HBA && name != settings.Ident) {
 			state = state.Override(name, value)
 		}
 	}
