@@ -362,7 +362,7 @@ func (h *functionHost) planOf(ctx context.Context, st *plpgsql.Statement) (*plan
 		return nil, err
 	}
 	kept = &planned{Plan: p.Plan, fields: fieldsOf(p.Plan)}
-	if q := kept.Planned; q != nil && q.Formula != nil && onlyComputes(p.Plan) && kept.TableLocks == nil && kept.Notices == nil && len(kept.Params) <= len(st.Params) {
+	if q := kept.Planned; q != nil && q.Formula != nil && onlyComputes(p.Plan) && kept.TableLocks == nil && kept.Notices == nil && kept.Calls == nil && len(kept.Params) <= len(st.Params) {
 		kept.evaluator = q.Formula.Evaluator()
 	}
 	if p.Plan.Kind != plan.Utility && p.Plan.Kind != plan.Schema {
