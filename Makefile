@@ -89,7 +89,7 @@ sim: ## whole clusters on simulated time, with faults (SEEDS=500)
 	$(MEMORY) go test -count=1 -timeout $(if $(SEEDS),0,30m) ./internal/simtest -sim.seeds=$(or $(SEEDS),0)
 
 # Each test of integration is run by exactly one of the next two targets, or by regress.
-LONG_PACKAGES := backup console drivers dumps hostile manual monitoring replication
+LONG_PACKAGES := backup console drivers dumps extensions hostile manual monitoring replication
 RESTORES      := ^Test(Directory|ArchivesOfReleases|ArchiveOfTheLastRelease)$$
 
 integration: build ## real processes: clusters, upgrades, restores, schedules, psql

@@ -41,6 +41,8 @@ type Config struct {
 	Witness bool
 	// Locale is that of the databases of a cluster which the node begins, as libc or ICU names it; "" is C.
 	Locale string
+	// ExtensionDir has the control files and scripts of extensions that are only SQL; "" for none.
+	ExtensionDir string
 	// Archive, if not "", becomes the setting polyreme.archive of a cluster that has none.
 	Archive string
 	// StandbyOf, if not "", makes the node a standby that follows the archive at this location.
@@ -144,6 +146,9 @@ func (c *Config) check() error {
 	}
 	if _, err := settings.ForCluster(settings.Archive, c.Archive); err != nil {
 		return fmt.Errorf("--archive: %w", err)
+	}
+	if _, err := os.ReadDir(c.ExtensionDir); c.ExtensionDir != "" && err != nil {
+		return fmt.Errorf("--extension-dir takes a directory with control files: %w", err)
 	}
 	if strings.ContainsFunc(c.Zone, func(r rune) bool { return r == ',' || r <= ' ' }) {
 		return errors.New("--zone takes one name without commas or blanks, as eu-west-1a")

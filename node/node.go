@@ -28,6 +28,7 @@ import (
 	"polyreme/raftlog/durable"
 	"polyreme/service/archiver"
 	"polyreme/service/database"
+	"polyreme/service/jobs"
 	"polyreme/session"
 	"polyreme/session/login"
 	"polyreme/snapshot"
@@ -77,6 +78,7 @@ type Node struct {
 	applyErrors atomic.Uint64
 	history     history
 	archiver    *archiver.Archiver // nil on a witness
+	jobs        *jobs.Scheduler    // nil on a witness and on a standby
 
 	longRequests chan struct{} // one for each backup or restore that is being served
 
@@ -438,7 +440,7 @@ func (n *Node) openServers() error {
 				Cluster: n.demotable, Machine: n.store, Logger: n.log, Name: n.name(), Disk: n.disk, ClusterID: n.cluster.ClusterID,
 				ReadOnly: func() bool { return n.demotable.demoted(context.Background()) },
 			}),
-			Gate: n.gate, Release: Version, Log: logFacts{n}, Dial: n.config.Network.Dial,
+			Gate: n.gate, Release: Version, Log: logFacts{n}, Dial: n.config.Network.Dial, ExtensionDir: n.config.ExtensionDir,
 			Nodes: func(ctx context.Context) []cluster.NodeStatus { return n.cluster.Status(ctx).Nodes },
 		})
 		n.catalogs.Store(n.sessions.First.Catalogs)
@@ -508,6 +510,7 @@ func (n *Node) tendData(ctx context.Context) {
 	}
 	n.running.Go(func() { n.tellSkipped(ctx) })
 	n.running.Go(func() { n.archiver.Run(ctx) })
+	n.jobs = jobs.Start(jobs.Config{Databases: n.sessions.Registry, Server: n.sql, Logger: n.log})
 	if n.config.Archive != "" {
 		n.running.Go(func() { n.setArchive(ctx) })
 	}
@@ -607,6 +610,9 @@ func (n *Node) drain(limit time.Duration) {
 	}
 	ctx, done := context.WithTimeout(context.Background(), limit)
 	defer done()
+	if n.jobs != nil { // It needs its own session to record how the runs end.
+		n.jobs.Close(limit * 2 / 3)
+	}
 	var waiting sync.WaitGroup
 	if n.sessions != nil {
 		waiting.Go(func() { n.sessions.EndWaiting(ctx) })

@@ -29,7 +29,7 @@ func (s *standby) serve() {
 			Cluster: alone{s, map[uint8]cluster.Handler{}}, Machine: s.store, Logger: s.log, Name: s.name(), Disk: s.disk, ClusterID: clusterID,
 			ReadOnly: func() bool { return true },
 		}),
-		Gate: s.gate, Release: Version, Standby: true,
+		Gate: s.gate, Release: Version, Replayed: func() time.Time { return s.status.Load().Reached.Time },
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errStandby },
 	})
 	config := pgwire.Config{Sessions: s.sessions, Admit: s.sessions.Admit, Fault: s.store.Fault, Logger: s.log, ConnectionsMax: s.clients, StrangersMax: strangersMax}

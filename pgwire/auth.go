@@ -141,7 +141,7 @@ func (s *Server) admit(c *Candidate, first *startup) (err error) {
 	c.User, c.Parameters, c.RemoteAddr = name("user"), first.parameters, fmt.Sprint(c.conn.RemoteAddr())
 	if relayed, ok := c.conn.(*Relayed); ok {
 		c.RemoteAddr, c.TLS = relayed.Remote, relayed.TLS
-	} else if c.conn.LocalAddr().Network() == "unix" {
+	} else if c.Internal() || c.conn.LocalAddr().Network() == "unix" {
 		c.RemoteAddr = Local
 	}
 	c.Database = cmp.Or(name("database"), c.User)

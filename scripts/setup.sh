@@ -42,6 +42,8 @@ if $long; then
   need pgcopydb pgcopydb
   need check_postgres check-postgres
   [ -e /usr/lib/postgresql/15/lib/wal2json.so ] || missing+=(postgresql-15-wal2json)
+  [ -e /usr/lib/postgresql/15/lib/pg_cron.so ] || missing+=(postgresql-15-cron)
+  [ -e /usr/share/postgresql/15/extension/pg_partman.control ] || missing+=(postgresql-15-partman)
   [ -e /usr/share/java/postgresql.jar ] || missing+=(libpostgresql-jdbc-java)
   # Debian's modules belong to Debian's Python and Ruby, whichever come first in $PATH.
   /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing+=(python3-psycopg2)

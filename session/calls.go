@@ -156,6 +156,9 @@ func (s *Session) callFunction(ctx context.Context, callee builtin.Callee, args 
 	}
 	defer leave()
 	h.take = take
+	if routine, declared := h.routine(callee); declared != nil {
+		return h.callRoutine(routine, declared, args)
+	}
 	f, args, err := h.compiled(callee, args)
 	if err != nil {
 		return nil, err

@@ -26,6 +26,7 @@ type events struct {
 	commands []ddl.Command
 	dropped  []builtin.Row
 	rewrite  ddl.TableRewrite
+	scripted bool // it runs the scripts of an extension
 	compound bool // the statements that run now are parts of it, and fire none themselves
 }
 
@@ -185,7 +186,7 @@ func (f *functions) listCommands([]types.Value) (rows []builtin.Row, err error) 
 				continue
 			}
 		}
-		row["command_tag"], row["in_extension"] = types.TextValue(c.Tag), types.BoolValue(false)
+		row["command_tag"], row["in_extension"] = types.TextValue(c.Tag), types.BoolValue(f.calls.events.scripted && c.Class != catalog.PgExtensionOID)
 		rows = append(rows, row)
 	}
 	return rows, nil

@@ -47,6 +47,8 @@ func (f *functions) Call(function string, args []types.Value) (types.Value, erro
 		return types.TextValue(""), nil
 	case "pg_current_snapshot":
 		return f.client.CurrentSnapshot()
+	case "pg_extension_config_dump":
+		return f.dumpWithExtension(args[0], args[1])
 	case "pg_export_snapshot":
 		return f.exportSnapshot()
 	case "pg_blocking_pids":

@@ -34,6 +34,9 @@ var lists = map[string]func(f *functions, args []types.Value) []builtin.Row{
 
 // fallibleLists are those that may fail.
 var fallibleLists = map[string]func(f *functions, args []types.Value) ([]builtin.Row, error){
+	"pg_available_extensions":             (*functions).listAvailable,
+	"pg_available_extension_versions":     (*functions).listAvailableVersions,
+	"pg_extension_update_paths":           (*functions).listUpdatePaths,
 	"pg_event_trigger_ddl_commands":       (*functions).listCommands,
 	"pg_event_trigger_dropped_objects":    (*functions).listDropped,
 	"pg_get_publication_tables":           (*functions).listPublished,

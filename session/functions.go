@@ -55,6 +55,14 @@ func (f *functions) Fact(name string) types.Value {
 		return types.IntValue(raftlog.Microseconds(f.manager.started))
 	case "notification_queue_usage":
 		return types.FloatValue(f.manager.QueueUsage(f.client.Running(), f.db))
+	case "replayed_lsn":
+		if f.manager.config.Replayed != nil {
+			return f.db.Store.Stream().Position.Value()
+		}
+	case "replayed_time":
+		if replayed := f.manager.config.Replayed; replayed != nil {
+			return types.IntValue(raftlog.Microseconds(replayed()))
+		}
 	case "query":
 		return types.TextValue(f.text)
 	case "client_addr":

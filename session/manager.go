@@ -35,10 +35,13 @@ type Config struct {
 	Release string // of this node
 	// Log tells of this node's log, and of the archive. It is nil where there is none on disk.
 	Log LogFacts
-	// Standby tells that the node follows an archive. Its sessions begin read-only, and say so to their clients.
-	Standby bool
+	// Replayed returns the time of the last entry that a standby has applied, and is nil on other nodes. The sessions of a standby
+	// begin read-only, and say so to their clients.
+	Replayed func() time.Time
 	// Dial connects to the publishers of subscriptions.
 	Dial publisher.Dial
+	// ExtensionDir has the files of the extensions that are not built in; "" for none.
+	ExtensionDir string
 }
 
 // Manager makes the sessions of one node and holds what they share.
@@ -133,7 +136,7 @@ func (m *Manager) NewSession(ctx context.Context, start pgwire.Startup, r *pgwir
 		db.Release()
 		return nil, err
 	}
-	if m.config.Standby {
+	if m.config.Replayed != nil {
 		state = state.Override("default_transaction_read_only", "on").Override("in_hot_standby", "on")
 	}
 	s := &Session{

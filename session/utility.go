@@ -102,6 +102,8 @@ func (s *Session) utility(ctx context.Context, p *portal, last bool, r *pgwire.R
 		}
 		r.CommandComplete("CREATE SCHEMA")
 		return true, nil
+	case *ast.CreateExtensionStmt, *ast.AlterExtensionStmt, *ast.AlterObjectSchemaStmt:
+		return true, s.scriptedExtension(ctx, p, r)
 	case *ast.CreateStmt, *ast.AlterTableStmt:
 		return s.withComputedBounds(ctx, p, last, r)
 	case *ast.SubscriptionStmt:

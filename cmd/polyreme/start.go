@@ -77,6 +77,7 @@ func (s *starting) flags(out io.Writer) *flag.FlagSet {
 		return nil
 	})
 	flags.StringVar(&config.Locale, "locale", "", "how the databases of a new cluster sort text, as en_US.UTF-8 or de-AT (default: C, by code points); without effect later")
+	flags.StringVar(&config.ExtensionDir, "extension-dir", "", "directory with the files of extensions that are only SQL, which superusers may install through this node (default: none)")
 	flags.StringVar(&config.Zone, "zone", "", "where the node stands, as eu-west-1a: the setting polyreme.leader_zones names the zones in which the leader should be")
 	flags.BoolVar(&config.NonVoter, "non-voter", false, "with --join: serve clients, but take no part in elections")
 	flags.BoolVar(&config.Witness, "witness", false, "with --join: vote and keep the log, but have no database and serve no clients")

@@ -9,10 +9,11 @@ import (
 )
 
 // StartPostgres runs a new PostgreSQL of a major version on loopback until the test ends, and returns the DSN of its superuser.
-func StartPostgres(t testing.TB, version string) string {
+// settings are further lines of its configuration.
+func StartPostgres(t testing.TB, version string, settings ...string) string {
 	t.Helper()
 	cmd := exec.Command("../../scripts/with-postgres.sh", "sh", "-c", `echo "$POLYREME_ORACLE"; cat`)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "PG_VERSION="+version), os.Stderr
+	cmd.Env, cmd.Stderr = append(os.Environ(), "PG_VERSION="+version, "PG_SETTINGS="+strings.Join(settings, "\n")), os.Stderr
 	stdin, err := cmd.StdinPipe() // the server stops when it is closed, also by the death of the test
 	if err != nil {
 		t.Fatal(err)

@@ -156,10 +156,13 @@ func TestStandbyServesReads(t *testing.T) {
 		defer f.end()
 		a.run("postgres", "CREATE TABLE u (id serial PRIMARY KEY, v text)", "INSERT INTO u (v) VALUES ('x')", "CREATE DATABASE shop")
 		time.Sleep(4 * time.Second)
+		const recovery = `SELECT concat_ws(' ', pg_is_in_recovery()::text, (pg_last_wal_replay_lsn() > '0/0')::text, (pg_last_wal_receive_lsn() > '0/0')::text,
+			(now() - pg_last_xact_replay_timestamp() < '10s')::text)`
+		a.check("recovery in the cluster", a.in(a.some(), "postgres", recovery), "false")
 		for sql, want := range map[string]string{
 			"SELECT v FROM u": "x", "SHOW in_hot_standby": "on", "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT v FROM u": "x", "SELECT count(*) > 0 FROM pg_stat_activity": "t",
 			"DELETE FROM u": "25006", "BEGIN READ WRITE; DELETE FROM u; COMMIT": "25006", "BEGIN READ WRITE; DROP TABLE u; COMMIT": "25006",
-			"SELECT pg_advisory_lock(1)": "25006",
+			"SELECT pg_advisory_lock(1)": "25006", recovery: "true true true true", "SELECT pg_get_wal_replay_pause_state()": "not paused",
 		} {
 			a.expectIn(sql, a.in(f.own, "postgres", sql), want)
 		}

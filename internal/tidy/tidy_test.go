@@ -26,12 +26,12 @@ var order = strings.Fields(`
 
 	archive/location pgsql/parse/ast pgsql/parse pgsql/settings
 	pgsql/builtin/textsearch pgsql/builtin/inverted pgsql/builtin/nearest pgsql/builtin/xpath pgsql/builtin
-	pgsql/extension pgsql/extension/pgcrypto/crypt pgsql/extension/vector/kernel
+	pgsql/extension pgsql/extension/scripts pgsql/extension/pgcrypto/crypt pgsql/extension/vector/kernel
 	pgsql/extension/bloom pgsql/extension/btreegin pgsql/extension/btreegist pgsql/extension/citext pgsql/extension/cube
 	pgsql/extension/earthdistance pgsql/extension/fuzzystrmatch pgsql/extension/hstore pgsql/extension/intarray pgsql/extension/isn
 	pgsql/extension/ltree pgsql/extension/pgcrypto pgsql/extension/statstatements pgsql/extension/tablefunc pgsql/extension/trigram
 	pgsql/extension/unaccent pgsql/extension/uuidossp pgsql/extension/vector
-	pgsql/extension/moddatetime pgsql/extension/systemrows pgsql/extension/bundled
+	pgsql/extension/moddatetime pgsql/extension/systemrows pgsql/extension/cron pgsql/extension/bundled
 	pgsql/catalog pgsql/exec/expr pgsql/exec/rowstore pgsql/exec
 
 	logical/changes logical/plugins logical/publisher
@@ -50,7 +50,7 @@ var order = strings.Fields(`
 
 	cluster service/database service/archiver
 
-	pgwire/copyfmt pgwire service/subscription
+	pgwire/copyfmt pgwire service/subscription service/jobs
 	session/login/provider session/login session/modify session/largeobject session/tablefunc session/walsender session
 	console node/toolchain node sqlitefile migrate cmd/polyreme
 `)
@@ -60,7 +60,7 @@ var doors = map[string][]string{
 	"modernc.org/":                     {"sqlfsm/sqlite"},
 	"github.com/hashicorp/raft-wal":    {"raftlog"},
 	"github.com/hashicorp/raft":        {"raftlog", "sqlfsm", "sqlfsm/databases", "snapshot", "cluster"},
-	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "session", "console", "logical/publisher"},
+	"github.com/jackc/pgx/v5/pgproto3": {"pgwire", "service/jobs", "session", "console", "logical/publisher"},
 	"github.com/minio/":                {"archive/store"},
 	"github.com/go-ldap/":              {"session/login/provider"},
 	"github.com/go-jose/":              {"session/login/provider"},

@@ -177,7 +177,7 @@ type Session interface {
 	// Fact answers what only the server process knows: "server_start_time" and
 	// "conf_load_time" (timestamptz), "client_addr", "client_port",
 	// "server_addr", "server_port", "notification_queue_usage"
-	// (float8) ... NULL where unknown.
+	// (float8), "replayed_lsn" and "replayed_time" of a standby ... NULL where unknown.
 	Fact(name string) types.Value
 }
 

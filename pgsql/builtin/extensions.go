@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"polyreme/pgsql/effect"
 	"polyreme/pgsql/syscat"
 	"polyreme/pgsql/types"
 )
@@ -48,12 +49,12 @@ func registerExtensions(r *registry) {
 	}
 	text, yes := types.TextValue, types.BoolValue(true)
 	const language, comment = "plpgsql", "PL/pgSQL procedural language"
-	r.set("pg_available_extensions", "", outColumns("pg_available_extensions"), func(*Env, []types.Value) (Rows, error) {
+	r.set("pg_available_extensions", "", outColumns("pg_available_extensions"), func(e *Env, _ []types.Value) (Rows, error) {
 		rows := [][]types.Value{{text(language), text("1.0"), text(comment)}}
 		for _, x := range syscat.Extensions() {
 			rows = append(rows, []types.Value{text(x.Name), text(x.Version), text(x.Comment)})
 		}
-		return &tableRows{rows: rows}, nil
+		return withScripted(e, "pg_available_extensions", rows)
 	})
 	r.set("pg_available_extension_versions", "", outColumns("pg_available_extension_versions"), func(e *Env, _ []types.Value) (Rows, error) {
 		null := types.Value{}
@@ -65,6 +66,23 @@ func registerExtensions(r *registry) {
 			}
 			rows = append(rows, []types.Value{text(x.Name), text(x.Version), yes, yes, yes, null, requires, text(x.Comment)})
 		}
-		return &tableRows{rows: rows}, nil
+		return withScripted(e, "pg_available_extension_versions", rows)
 	})
+	r.listed = append(r.listed, "pg_available_extensions", "pg_available_extension_versions")
+	r.does(effect.AsksSession, "pg_available_extensions", "pg_available_extension_versions")
+	registerCalled(r, effect.Calls, "pg_extension_config_dump")
+}
+
+// withScripted adds the rows of the extensions that have scripts, which only a client's session knows.
+func withScripted(e *Env, source string, rows [][]types.Value) (Rows, error) {
+	lister, ok := e.Session.(Lister)
+	if !ok {
+		return &tableRows{rows: rows}, nil
+	}
+	list, err := lister.List(source, nil)
+	if err != nil {
+		return nil, err
+	}
+	more, err := inOrder(outColumns(source), list, func(string) types.Value { return types.Value{} })
+	return &tableRows{rows: append(rows, more...)}, err
 }

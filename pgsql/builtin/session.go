@@ -137,13 +137,8 @@ func registerFacts(r *registry) {
 	r.scalar("inet_server_addr", fact("server_addr"))
 	r.scalar("inet_server_port", fact("server_port"))
 	r.scalar("current_query", fact("query"))
-	r.native("0", "pg_is_in_recovery", "pg_jit_available")
-	for _, key := range []string{"pg_is_wal_replay_paused", "pg_get_wal_replay_pause_state"} {
-		r.scalar(key, func(*Env, []types.Value) (types.Value, error) {
-			return types.Value{}, pgerr.New(pgerr.ObjectNotInPrerequisiteState, "recovery is not in progress").
-				WithHint("Recovery control functions can only be executed during recovery.")
-		})
-	}
+	r.native("0", "pg_jit_available")
+	registerRecovery(r)
 	// A node logs to its standard error, and its collations have no versions.
 	r.native("NULL", "pg_current_logfile")
 	r.native("(CASE WHEN $1 IS NULL THEN NULL END)", "pg_current_logfile_1arg", "pg_collation_actual_version", "pg_database_collation_actual_version")

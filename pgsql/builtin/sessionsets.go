@@ -38,6 +38,7 @@ var listed = map[string]string{
 	"pg_show_replication_origin_status":   "",
 	"pg_stat_get_subscription":            "$1",
 	"polyreme_subscriptions":              "",
+	"pg_extension_update_paths":           "$1",
 	"pg_cursor":                           "",
 	"pg_listening_channels":               "",
 	"pg_lock_status":                      "",

@@ -441,6 +441,7 @@ func (e *Edit) Catalog() *Catalog {
 		return e.done
 	}
 	e.touchUsed()
+	e.forgetDroppedMembers()
 	for _, s := range e.schemas { // in any order: all get the same
 		if s != nil {
 			s.Version = e.Version()

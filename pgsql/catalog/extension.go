@@ -14,18 +14,20 @@ import (
 	"polyreme/pgsql/types"
 )
 
-// Extension is an extension that is installed. What it owns is in the program (pgsql/syscat,
-// pgsql/builtin). Its types and functions are derived from it, as indexes are from their table: they
-// are in the schema that the extension is in, and change with it.
+// Extension is an extension that is installed. The types and functions that a built-in one has in the program (pgsql/syscat,
+// pgsql/builtin) are derived from it, as indexes are from their table: they are in the schema that the extension is in, and change
+// with it. All else that an extension owns is an ordinary object, which Members lists.
 type Extension struct {
 	OID      uint32
 	Name     string
 	Schema   uint32
 	Owner    uint32
-	Edition  string   // extversion
-	Views    []uint32 // that it owns
-	Requires []uint32 // other extensions
-	Version  uint64   // of the schema that made or changed it
+	Edition  string        // extversion
+	Fixed    bool          // it is not relocatable
+	Members  []Named       // are in the order of their OIDs; the list is replaced, never changed
+	Config   []ConfigTable // is replaced, never changed
+	Requires []uint32      // other extensions, in the order of their OIDs
+	Version  uint64        // of the schema that made or changed it
 
 	altered map[types.OID]alteredFunction // it is replaced, never changed
 }
@@ -48,26 +50,6 @@ func (c *Catalog) Extension(name string) *Extension {
 
 // ExtensionByOID returns the installed extension oid, or nil.
 func (c *Catalog) ExtensionByOID(oid uint32) *Extension { return c.extensions[oid] }
-
-// ViewsIn returns those that an extension owns.
-func (x *Extension) ViewsIn(c *Catalog) (all []*Relation) {
-	for _, oid := range x.Views {
-		if view := c.RelationByOID(oid); view != nil {
-			all = append(all, view)
-		}
-	}
-	return all
-}
-
-// ExtensionIn returns the extension that owns a relation, or nil.
-func (r *Relation) ExtensionIn(c *Catalog) *Extension {
-	for _, x := range c.extensions { // in any order: one has it
-		if slices.Contains(x.Views, r.OID) {
-			return x
-		}
-	}
-	return nil
-}
 
 // changeExtensions takes extensions away and adds others, with what they own.
 func (c *Catalog) changeExtensions(changed map[uint32]*Extension) {
@@ -123,6 +105,9 @@ func (c *Catalog) removeMembers(x *Extension) {
 // types are the types of the extension, without the arrays over them.
 func (x *Extension) types() (all []*Type) {
 	of := syscat.ExtensionNamed(x.Name)
+	if of == nil {
+		return nil
+	}
 	for f := range of.Select("pg_type", "oid typname typtype typarray typbasetype") {
 		if f[3] == "0" {
 			continue
@@ -169,8 +154,8 @@ func markMembers(of *syscat.Extension, expr string) string {
 }
 
 // NewExtension installs an extension in the schema.
-func (e *Edit) NewExtension(schema *Schema, of *syscat.Extension, owner uint32) *Extension {
-	x := &Extension{OID: e.NewOID(), Name: of.Name, Schema: schema.OID, Owner: owner, Edition: of.Version}
+func (e *Edit) NewExtension(schema *Schema, name, edition string, owner uint32) *Extension {
+	x := &Extension{OID: e.NewOID(), Name: name, Schema: schema.OID, Owner: owner, Edition: edition}
 	e.extensions[x.OID] = x
 	return x
 }
@@ -185,7 +170,7 @@ func (e *Edit) Extension(oid uint32) *Extension {
 	return &x
 }
 
-// DropExtension drops an extension with what it owns. What uses that is the caller's to drop.
+// DropExtension drops an extension with what it has in the program. Its members, and what uses any of that, are the caller's to drop.
 func (e *Edit) DropExtension(oid uint32) {
 	e.extensions[oid] = nil
 	e.dropComments(PgExtensionOID, oid)
@@ -198,10 +183,15 @@ func (w *rowWriter) extension(x *Extension) {
 	if x == nil {
 		return
 	}
-	w.add(pgExtension, number(x.OID), text(x.Name), number(x.Owner), number(x.Schema), flag(true), text(x.Edition), null, null)
+	var tables []uint32
+	var conditions []string
+	for _, c := range x.Config {
+		tables, conditions = append(tables, c.Relation), append(conditions, c.Condition)
+	}
+	w.add(pgExtension, number(x.OID), text(x.Name), number(x.Owner), number(x.Schema), flag(!x.Fixed), text(x.Edition), array(tables), textArray(conditions))
 	w.depend(PgExtensionOID, x.OID, 0, PgNamespaceOID, x.Schema, 0, 'n')
-	for _, view := range x.Views {
-		w.depend(PgClassOID, view, 0, PgExtensionOID, x.OID, 0, 'e')
+	for _, m := range x.Members {
+		w.depend(m.Class, m.OID, 0, PgExtensionOID, x.OID, 0, 'e')
 	}
 	for _, other := range x.Requires {
 		w.depend(PgExtensionOID, x.OID, 0, PgExtensionOID, other, 0, 'n')
@@ -211,7 +201,7 @@ func (w *rowWriter) extension(x *Extension) {
 	}
 	of := syscat.ExtensionNamed(x.Name)
 	for _, r := range loadSystem().relations {
-		if slices.Contains(syscat.MemberCatalogs, r.Name) {
+		if of != nil && slices.Contains(syscat.MemberCatalogs, r.Name) {
 			w.members(x, r, of.Open(r.Name))
 		}
 	}
@@ -252,12 +242,13 @@ func (w *rowWriter) members(x *Extension, r *Relation, rows *syscat.Table) {
 
 // readExtensions reads the extensions that have changed.
 func (l *loader) readExtensions() error {
-	const views = "(SELECT group_concat(objid, ' ' ORDER BY objid) FROM pg_depend WHERE refclassid = 3079 AND refobjid = relation AND classid = 1259)"
 	const requires = "(SELECT group_concat(refobjid, ' ' ORDER BY refobjid) FROM pg_depend WHERE classid = 3079 AND objid = relation AND refclassid = 3079)"
-	return l.changed("oid, extname, extnamespace, extowner, extversion, "+views+", "+requires, "pg_extension ON oid = relation", func(v []types.Value) error {
-		x := &Extension{OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Edition: stringOf(v[4])}
-		for view := range strings.FieldsSeq(stringOf(v[5])) {
-			x.Views = append(x.Views, fieldOID(view))
+	const columns = "oid, extname, extnamespace, extowner, extversion, extrelocatable, " + requires + ", extconfig, extcondition"
+	return l.changed(columns, "pg_extension ON oid = relation", func(v []types.Value) error {
+		x := &Extension{OID: oidOf(v[0]), Name: stringOf(v[1]), Schema: oidOf(v[2]), Owner: oidOf(v[3]), Edition: stringOf(v[4]), Fixed: !v[5].Bool()}
+		conditions := textsOf(v[8])
+		for i, table := range numbersOf(v[7]) {
+			x.Config = append(x.Config, ConfigTable{uint32(table), conditions[i]})
 		}
 		for other := range strings.FieldsSeq(stringOf(v[6])) {
 			x.Requires = append(x.Requires, fieldOID(other))

@@ -48,7 +48,9 @@ func (l *loader) readAlteredFunctions() error {
 	}
 	const members = "pg_depend ON refclassid = 3079 AND refobjid = relation AND classid = 1255 CROSS JOIN pg_proc ON oid = objid"
 	return l.changed("refobjid, oid, provolatile, proconfig", members, func(v []types.Value) error {
-		l.extensions[oidOf(v[0])].alter(types.OID(oidOf(v[1])), alteredFunction{charOf(v[2]), textsOf(v[3])})
+		if oid := types.OID(oidOf(v[1])); builtin.FunctionByOID(oid) != nil {
+			l.extensions[oidOf(v[0])].alter(oid, alteredFunction{charOf(v[2]), textsOf(v[3])})
+		}
 		return nil
 	})
 }

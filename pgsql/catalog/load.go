@@ -34,6 +34,7 @@ func (c *Catalog) Next(query Query) (*Catalog, error) {
 		{"pg_extension", l.readExtensions},
 		{"pg_proc", l.readAlteredFunctions},
 		{"types of extensions", l.listBrought},
+		{"members of extensions", l.readMembers},
 		{"pg_type", l.readTypes},
 		{"pg_proc", l.readFunctions},
 		{"pg_aggregate", l.readAggregations},

@@ -207,8 +207,8 @@ func TestDomainOfExtensionRoundTrip(t *testing.T) {
 	e := Empty().Edit()
 	public := e.Schema("public")
 	cubeOID, earthOID := builtin.FunctionsOf("cube")[0].Result, types.DomainOID(14*64) // the first types of these two
-	cube := e.NewExtension(public, syscat.ExtensionNamed("cube"), BootstrapUserOID)
-	e.NewExtension(public, syscat.ExtensionNamed("earthdistance"), BootstrapUserOID).Requires = []uint32{cube.OID}
+	cube := e.NewExtension(public, "cube", "1", BootstrapUserOID)
+	e.NewExtension(public, "earthdistance", "1", BootstrapUserOID).Requires = []uint32{cube.OID}
 	e = db.apply(e).Edit()
 	r := addTable(e, public, "t")
 	e.NewColumn(r, "at", cubeOID, -1).Domain = earthOID
@@ -230,7 +230,7 @@ func TestExtensionsRoundTrip(t *testing.T) {
 	}
 	for _, of := range syscat.Extensions() {
 		e = db.load().Edit()
-		x := e.NewExtension(e.Schema("public"), of, BootstrapUserOID)
+		x := e.NewExtension(e.Schema("public"), of.Name, of.Version, BootstrapUserOID)
 		db.apply(e)
 		e = db.load().Edit()
 		e.Extension(x.OID).Schema = s.OID
@@ -463,7 +463,7 @@ func TestFunctions(t *testing.T) {
 func TestAlteredMemberRoundTrip(t *testing.T) {
 	db := newTestDatabase(t)
 	e := Empty().Edit()
-	e.NewExtension(e.Schema("public"), syscat.ExtensionNamed("unaccent"), BootstrapUserOID)
+	e.NewExtension(e.Schema("public"), "unaccent", "1", BootstrapUserOID)
 	c := db.apply(e)
 	f := *c.FunctionsNamed(PublicOID, "unaccent")[0]
 	f.Function = new(*f.Function)

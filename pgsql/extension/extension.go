@@ -1,10 +1,15 @@
 // Package extension says what an extension is: one value, in a package of its own below this one. The package bundled has the
 // list of all, and the core knows none by its name. docs/hacking.md tells how to add one.
 //
-// Every extension is part of the program, and CREATE EXTENSION only makes it visible in a schema (decision 0034).
+// Most are nothing but rows and code in the program, and CREATE EXTENSION only makes them visible in a schema (decision 0034). One
+// that owns tables has scripts, as those have that are installed from files (decision 0125).
 package extension
 
 import (
+	"io/fs"
+	"maps"
+	"slices"
+
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/builtin/textsearch"
 	"polyreme/pgsql/settings"
@@ -13,11 +18,17 @@ import (
 	"polyreme/raftlog"
 )
 
-// Extension is all that the program has of one. Only Name and Rows are required.
+// Extension is all that the program has of one. Only Name is required, and either Rows or Scripts.
 type Extension struct {
 	Name string
 	// Rows is what the extension has in the system catalogs. PostgreSQL writes this text (syscat.Extension).
 	Rows string
+	// Scripts has the control file and the scripts of an extension that has no Rows.
+	Scripts fs.FS
+	// Routines are the functions that its scripts declare with LANGUAGE c, by the names that they have after AS.
+	Routines map[string]Routine
+	// WorksInBackground tells that the cluster acts on its tables without a client, which a restore must switch off.
+	WorksInBackground bool
 	// Since is the feature that has brought the extension, if the last release lacks it. It cannot be installed before that is in force.
 	Since *raftlog.Feature
 	// Types implements types among the rows, with their casts.
@@ -67,7 +78,10 @@ var added = map[string]*Extension{}
 // Add makes an extension a part of the program, while that is initialized. Those that it requires come first.
 func Add(x *Extension) {
 	added[x.Name] = x
-	types.AddExtension(syscat.AddExtension(x.Name, x.Rows), x.Types)
+	maps.Copy(routines, x.Routines)
+	if x.Scripts == nil {
+		types.AddExtension(syscat.AddExtension(x.Name, x.Rows), x.Types)
+	}
 	builtin.AddCollations(x.Types)
 	builtin.AddFunctions(x.Name, x.Functions, x.RunsQueries)
 	builtin.AddIndexes(x.Methods, x.Inverted)
@@ -77,8 +91,16 @@ func Add(x *Extension) {
 	}
 }
 
-// Named returns the extension of a name, or nil.
-func Named(name string) *Extension { return added[name] }
+// Named returns the extension of a name. For one that is not in the program that is an empty value.
+func Named(name string) *Extension {
+	if x := added[name]; x != nil {
+		return x
+	}
+	return &Extension{Name: name}
+}
+
+// Names returns those of all extensions in the program, in order.
+func Names() []string { return slices.Sorted(maps.Keys(added)) }
 
 // TriggerOf returns the trigger function of an extension that has an OID, or nil.
 func TriggerOf(oid uint32) Trigger {

@@ -142,7 +142,14 @@ func (p *parser) alterExtension() ast.Stmt {
 		p.expect(kwSchema)
 		return &ast.AlterObjectSchemaStmt{Object: ast.ObjectExtension, Names: []string{name}, NewSchema: p.colID()}
 	}
-	return p.unsupported("ALTER EXTENSION … ADD and DROP")
+	s := &ast.ExtensionMemberStmt{Name: name, Add: p.accept(kwAdd)}
+	if !s.Add {
+		p.expect(kwDrop)
+	}
+	if !p.commentObject(&s.Member) {
+		return p.unsupported("ALTER EXTENSION with this kind of object")
+	}
+	return s
 }
 
 // alterSchema parses ALTER SCHEMA after its word.

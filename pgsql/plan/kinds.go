@@ -35,8 +35,11 @@ func allKinds() []kind {
 		changes("CREATE VIEW", (*ddl.Planner).CreateView),
 		changes("CREATE SEQUENCE", (*ddl.Planner).CreateSequence),
 		planned(planner.createSchema),
-		changes("CREATE EXTENSION", (*ddl.Planner).CreateExtension),
-		changes("ALTER EXTENSION", (*ddl.Planner).AlterExtension),
+		unlessScripted("CREATE EXTENSION", changes("CREATE EXTENSION", (*ddl.Planner).CreateExtension)),
+		unlessScripted("ALTER EXTENSION", changes("ALTER EXTENSION", (*ddl.Planner).AlterExtension)),
+		changes("ALTER EXTENSION", (*ddl.Planner).ExtensionMember),
+		changes("ALTER EXTENSION", (*ddl.Planner).ExtensionStep),
+		changes("ALTER EXTENSION", (*ddl.Planner).ExtensionConfig),
 		changes("ALTER SEQUENCE", (*ddl.Planner).AlterSequence),
 		changes("CREATE TYPE", (*ddl.Planner).CreateEnum),
 		changes("CREATE TYPE", (*ddl.Planner).CreateRange),
@@ -82,7 +85,7 @@ func allKinds() []kind {
 		planned(planner.upkeep),
 		unlessCompleted(changesAs(alterTableTag, (*ddl.Planner).AlterTable)),
 		changesAs(func(s *ast.AlterTableMoveAllStmt) string { return "ALTER " + objectWord(s.Object) }, (*ddl.Planner).MoveAll),
-		changesAs(setSchemaTag, (*ddl.Planner).SetSchema),
+		unlessScripted("ALTER EXTENSION", changesAs(setSchemaTag, (*ddl.Planner).SetSchema)),
 
 		sessionsAs(transactionTag),
 		sessionsAs(setTag),
@@ -278,6 +281,16 @@ func unlessCompleted(k kind) kind {
 		if ddl.ComputesBounds(a.analyzer, s) {
 			_, creates := s.(*ast.CreateStmt)
 			return &Statement{Kind: Utility, Tag: either(creates, "CREATE TABLE", "ALTER TABLE")}
+		}
+		return k.plan(a, s)
+	}}
+}
+
+// unlessScripted leaves those statements of a kind to the session that are about an extension with scripts.
+func unlessScripted(tag string, k kind) kind {
+	return kind{k.node, func(a planner, s ast.Stmt) *Statement {
+		if ddl.HasScripts(s) {
+			return &Statement{Kind: Utility, Tag: tag}
 		}
 		return k.plan(a, s)
 	}}

@@ -69,6 +69,9 @@ func ForRole(name, value string) (_ string, err error) {
 	return value, err
 }
 
+// ScriptOf is the parameter that has the name of the extension whose script the session runs, and is empty otherwise.
+const ScriptOf = "polyreme.script_of_extension"
+
 // Parameters that only ALTER SYSTEM sets.
 const (
 	HBA     = "polyreme.hba"
@@ -116,6 +119,7 @@ func ofAuthority(hidden []string) []*Parameter {
 	return []*Parameter{
 		{Name: SessionOID, Default: "10", Kind: String, Context: Internal, Flags: hidden},
 		{Name: CurrentOID, Default: "10", Kind: String, Context: Internal, Flags: hidden, Replayed: true},
+		{Name: ScriptOf, Kind: String, Context: Internal, Flags: hidden},
 		{Name: HBA, Kind: String, Context: Reload, Flags: hidden, check: func(v string) (string, error) { _, err := hba.Parse(v); return v, err }},
 		{Name: Ident, Kind: String, Context: Reload, Flags: hidden, check: func(v string) (string, error) { _, err := hba.ParseMaps(v); return v, err }},
 		{

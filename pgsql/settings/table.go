@@ -1,11 +1,14 @@
 package settings
 
 import (
+	"cmp"
 	_ "embed" // parameters.tsv
 	"slices"
 	"sort"
 	"strconv"
 	"strings"
+
+	"polyreme/pgsql/types"
 )
 
 // Kind is the type of a parameter's value (pg_settings.vartype).
@@ -98,17 +101,28 @@ func sortByName(all []*Parameter) {
 	sort.Slice(all, func(i, j int) bool { return lower(all[i].Name) < lower(all[j].Name) })
 }
 
-// AddExtension enters the parameters of an extension while the program is initialized. Every user may set them, also where the
-// extension is not installed, and only SHOW with their name shows them.
+// AddExtension enters the parameters of an extension while the program is initialized. They exist also where the extension is not
+// installed, and only SHOW with their name shows them. ALTER SYSTEM sets those with the context Reload, and every user the others.
 func AddExtension(own []Parameter) {
 	for _, p := range own {
-		p.Context, p.Category, p.Flags = User, "Customized Options", []string{noShowAll}
-		if p.Kind == Bool {
+		p.Context, p.Category, p.Flags = cmp.Or(p.Context, User), "Customized Options", []string{noShowAll}
+		if p.Context == Reload {
+			ofCluster = append(ofCluster, p.Name)
+		} else if p.Kind == Bool {
 			p.keep = keepSwitch
 		}
 		parameters, lookup[lower(p.Name)] = append(parameters, &p), &p
 	}
 	sortByName(parameters)
+}
+
+// ForTimeZone returns a parameter of an extension that takes only the names of time zones.
+func ForTimeZone(p Parameter) Parameter {
+	p.Kind, p.check = String, func(name string) (string, error) {
+		_, err := types.LoadZone(name)
+		return name, err
+	}
+	return p
 }
 
 // keepSwitch lets input functions know a boolean parameter of an extension.

@@ -51,7 +51,7 @@ func (g *Gate) Rules(s *catalog.Shared) []hba.Rule {
 // Admit has a client prove who it is, and returns its role. Until it has, it learns nothing of which roles there are.
 func (g *Gate) Admit(ctx context.Context, s *catalog.Shared, c *pgwire.Candidate) (oid uint32, err error) {
 	role, from := cmp.Or(s.Role(c.User), &catalog.Role{Name: c.User}), addressOf(c.RemoteAddr)
-	if !g.TrustLocal || !from.IsLoopback() || !role.Superuser {
+	if trusted := c.Internal() || g.TrustLocal && from.IsLoopback() && role.Superuser; !trusted {
 		err = g.challenge(ctx, s, c, role, from)
 	}
 	switch {

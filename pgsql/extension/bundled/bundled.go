@@ -7,6 +7,7 @@ import (
 	"polyreme/pgsql/extension/btreegin"
 	"polyreme/pgsql/extension/btreegist"
 	"polyreme/pgsql/extension/citext"
+	"polyreme/pgsql/extension/cron"
 	"polyreme/pgsql/extension/cube"
 	"polyreme/pgsql/extension/earthdistance"
 	"polyreme/pgsql/extension/fuzzystrmatch"
@@ -31,6 +32,7 @@ var all = []*extension.Extension{
 	btreegin.Extension,
 	btreegist.Extension,
 	citext.Extension,
+	cron.Extension,
 	cube.Extension,
 	earthdistance.Extension,
 	fuzzystrmatch.Extension,

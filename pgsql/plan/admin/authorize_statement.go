@@ -18,6 +18,7 @@ func (p Planner) Authorize(stmt ast.Stmt) {
 		*ast.CreateEnumStmt, *ast.CreateRangeStmt, *ast.CompositeTypeStmt, *ast.CreateDomainStmt,
 		*ast.CreateAggregateStmt, *ast.CreateOperatorStmt, *ast.CreateCastStmt, *ast.CreateCollationStmt,
 		*ast.CreateTSConfigStmt, *ast.CreateTSDictionaryStmt, *ast.CreateConversionStmt: // by Change
+	case *ast.ExtensionConfigStmt: // It works only within a script, which a superuser has started.
 	case *ast.CreateEventTrigStmt, *ast.AlterTableMoveAllStmt, *ast.WrapperStmt, *ast.UserMappingStmt, *ast.ImportForeignSchemaStmt,
 		*ast.CreateOpClassStmt, *ast.CreateOpFamilyStmt, *ast.AlterOpFamilyStmt, *ast.CreateTSParserStmt, *ast.CreateTSTemplateStmt, *ast.CreateAmStmt: // by their planners
 	case *ast.ServerStmt:
@@ -60,6 +61,8 @@ func altered(stmt ast.Stmt) (_ namedObject, known bool) {
 	case *ast.RefreshMatViewStmt:
 		return namedObject{rel: s.Rel}, true
 	case *ast.AlterExtensionStmt:
+		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
+	case *ast.ExtensionMemberStmt:
 		return namedObject{kind: ast.ObjectExtension, names: []string{s.Name}}, true
 	case *ast.RefreshCollationStmt:
 		return namedObject{kind: ast.ObjectCollation, names: s.Name}, true

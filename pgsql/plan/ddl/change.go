@@ -41,6 +41,9 @@ func (d *Planner) Finish() *Change {
 	if d.reshapes {
 		d.keepViews()
 	}
+	if x := d.scripted(); x != nil {
+		d.Edit.AdoptNew(x.OID)
+	}
 	c := &Change{planner: d, Catalog: d.Edit.Catalog(), OnCommit: d.onCommit, Relies: d.Edit.ReliesOn, Scans: d.scans}
 	d.checkNames(c.Catalog, d.Edit.Changed())
 	// The catalog's rows first: the default of a new column may draw from a

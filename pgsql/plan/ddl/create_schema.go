@@ -3,6 +3,7 @@ package ddl
 import (
 	"strings"
 
+	"polyreme/pgsql/catalog"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgwire/pgerr"
 )
@@ -24,6 +25,7 @@ func (d *Planner) CreateSchema(s *ast.CreateSchemaStmt) *Change {
 	}
 	if d.Edit.Schema(name) != nil {
 		if s.IfNotExists {
+			d.checkSkipped(catalog.Named{Class: catalog.PgNamespaceOID, OID: d.Edit.Schema(name).OID})
 			d.names.Notice(pgerr.DuplicateSchema, "schema \"%s\" already exists, skipping", name)
 			return d.Nothing()
 		}

@@ -16,6 +16,7 @@ func (d *Planner) CreateSequence(s *ast.CreateSeqStmt) *Change {
 	schema := d.creationSchema(lookup.WithoutPlace(s.Rel))
 	if d.Edit.NameTaken(schema.OID, s.Rel.Name) {
 		if s.IfNotExists {
+			d.checkSkipped(d.names.Catalog.Relation(schema.OID, s.Rel.Name).Named())
 			d.names.Notice(pgerr.DuplicateTable, "relation \"%s\" already exists, skipping", s.Rel.Name)
 			return d.Nothing()
 		}

@@ -158,6 +158,7 @@ func (d *Planner) replaceView(s *ast.ViewStmt, old *catalog.Relation, view *cata
 		d.failf(-1, pgerr.WrongObjectType, "\"%s\" is not a view", s.Rel.Name)
 	}
 	d.CheckChangeable(old)
+	d.checkReplaced(old.Named())
 	r := d.Edit.Relation(old.OID)
 	if len(columns) < len(r.Columns) {
 		d.failf(-1, pgerr.InvalidTableDefinition, "cannot drop columns from view")

@@ -62,6 +62,7 @@ type dropper struct {
 	types   map[types.OID]bool // declared types to be dropped
 
 	functions map[uint32]bool // declared functions to be dropped
+	schemas   []uint32        // to be dropped
 
 	used      map[types.OID]bool // declared types that relations use; nil before it is asked
 	typeUsers []typeUser         // what uses them in tables
@@ -129,9 +130,6 @@ func (d *dropper) target(s *ast.DropStmt, names []string) {
 	if r.System {
 		d.failf(-1, pgerr.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", r.Name)
 	}
-	if x := r.ExtensionIn(d.names.Catalog); x != nil {
-		d.required(d.describe(r), "extension "+x.Name)
-	}
 	if s.Concurrently && r.Key != nil && !r.IsTemporary() {
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot drop partitioned index \"%s\" concurrently", r.Name)
 	}
@@ -167,6 +165,7 @@ func (d *dropper) targetSchema(s *ast.DropStmt, name string) {
 // run drops the roots.
 func (d *dropper) run() {
 	for _, r := range d.roots {
+		d.checkNoMember(r)
 		d.named = append(d.named, r.address())
 		if r.relation != nil && r.index == nil {
 			d.gone[r.relation.OID] = true
@@ -174,24 +173,9 @@ func (d *dropper) run() {
 		}
 	}
 	for _, r := range d.roots {
-		switch {
-		case r.schema != nil:
-			d.schemaContents(r)
-		case r.index != nil:
-			d.dropIndexRoot(r)
-		case r.declared != nil:
-			d.dropType(r.declared, r.name)
-		case r.function != nil:
-			d.dropFunction(r.function, r.name)
-		case r.entity != nil:
-			d.dropEntity(r.entity)
-		case r.extension != nil:
-			d.dropExtension(r.extension)
-		default:
-			d.dependents(r.relation, r.name)
-			d.order = append(d.order, r.relation.OID)
-		}
+		d.collect(r)
 	}
+	d.followMembers()
 	d.report()
 	d.dropTypeUsers()
 	for _, oid := range d.order {
@@ -218,10 +202,32 @@ func (d *dropper) run() {
 			d.Edit.DropExtension(x.OID)
 		}
 	}
-	for _, r := range d.roots {
-		if r.schema != nil {
-			d.Edit.DropSchema(r.schema.OID)
+	for _, oid := range d.schemas {
+		d.Edit.DropSchema(oid)
+	}
+}
+
+// collect notes that an object goes, and what depends on it.
+func (d *dropper) collect(r root) {
+	switch {
+	case r.schema != nil:
+		if !slices.Contains(d.schemas, r.schema.OID) {
+			d.schemas = append(d.schemas, r.schema.OID)
+			d.schemaContents(r)
 		}
+	case r.index != nil:
+		d.dropIndexRoot(r)
+	case r.declared != nil:
+		d.dropType(r.declared, r.name)
+	case r.function != nil:
+		d.dropFunction(r.function, r.name)
+	case r.entity != nil:
+		d.dropEntity(r.entity)
+	case r.extension != nil:
+		d.dropExtension(r.extension)
+	default:
+		d.dependents(r.relation, r.name)
+		d.order = append(d.order, r.relation.OID)
 	}
 }
 
@@ -287,7 +293,7 @@ func (d *dropper) inOrder(list []dependent) {
 func (d *dropper) schemaContents(r root) {
 	var contents []dependent
 	for _, relation := range d.names.Catalog.Relations() {
-		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] || relation.ExtensionIn(d.names.Catalog) != nil {
+		if relation.Schema != r.schema.OID || relation.Kind == catalog.KindIndex || d.gone[relation.OID] {
 			continue
 		}
 		d.going[relation.OID] = true
@@ -424,6 +430,7 @@ func (d *dropper) note(object, on string) {
 
 // report raises 2BP01 for RESTRICT, or tells what CASCADE drops.
 func (d *dropper) report() {
+	d.checkMembersStay()
 	if len(d.blockers) == 0 {
 		return
 	}

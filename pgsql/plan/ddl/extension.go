@@ -84,13 +84,7 @@ func (d *dropper) dropExtension(x *catalog.Extension) {
 		}
 	}
 	at := len(d.blockers)
-	for _, view := range x.ViewsIn(d.names.Catalog) {
-		if !d.gone[view.OID] {
-			d.gone[view.OID] = true
-			d.dependents(view, d.describe(view))
-			d.order = append(d.order, view.OID)
-		}
-	}
+	d.dropMembers(x)
 	if f := extension.Named(x.Name).Filter; f != nil {
 		d.filterUsers(f)
 	}

@@ -3,7 +3,6 @@ package ddl
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"polyreme/pgsql/auth/acl"
 	"polyreme/pgsql/builtin"
@@ -17,8 +16,7 @@ import (
 	"polyreme/pgwire/pgerr"
 )
 
-// This file plans what is done with extensions: they are in the program, and a statement makes
-// one visible in a schema.
+// This file plans what is done with the extensions whose rows are in the program: a statement makes one visible in a schema.
 
 // languageExtension is the extension that every database has.
 const languageExtension = "plpgsql"
@@ -33,9 +31,6 @@ func (d *Planner) installExtension(s *ast.CreateExtensionStmt, owner uint32) boo
 		return false
 	}
 	of := syscat.ExtensionNamed(s.Name)
-	if of == nil {
-		d.fail(-1, errUnavailable(s.Name))
-	}
 	schema, cascade := "", false
 	for _, o := range s.Options {
 		switch text, _ := o.Arg.(ast.DefString); o.Name {
@@ -76,7 +71,7 @@ func (d *Planner) addExtension(of *syscat.Extension, home *catalog.Schema, owner
 		requires = append(requires, other.OID)
 	}
 	d.checkMembers(of, home)
-	x := d.Edit.NewExtension(home, of, owner)
+	x := d.Edit.NewExtension(home, of.Name, of.Version, owner)
 	x.Requires = requires
 	d.Edit.SetComment(catalog.PgExtensionOID, x.OID, 0, of.Comment)
 	for _, f := range builtin.FunctionsOf(x.Name) {
@@ -96,25 +91,7 @@ func (d *Planner) addExtensionView(x *catalog.Extension, home *catalog.Schema, f
 		d.Edit.NewColumn(r, f.ArgNames[i], f.AllArgs[i], -1).Physical = ""
 	}
 	d.Edit.SetACL(r.Object(), append(slices.Clone(d.Edit.ACL(r.Object())), acl.Item{Grantee: acl.Public, Grantor: x.Owner, Rights: acl.Select}))
-	x.Views = append(x.Views, r.OID)
-}
-
-// writtenInC are the beginnings of the names of well-known extensions that stay out.
-var writtenInC = []string{"postgis", "pgrouting", "timescaledb", "citus", "vectorscale", "vchord", "pg_search", "plpython", "plperl", "pltcl", "plv8"}
-
-// errUnavailable is the error of an extension that is not in the program.
-func errUnavailable(name string) *pgerr.Error {
-	e := pgerr.New(pgerr.FeatureNotSupported, "extension \"%s\" is not available", name)
-	if name == "postgres_fdw" || name == "file_fdw" {
-		return e.WithHint("A node connects to no other server and reads no files for a query. Load the rows with COPY … FROM STDIN.")
-	}
-	if slices.ContainsFunc(writtenInC, func(family string) bool { return strings.HasPrefix(name, family) }) {
-		return e.WithDetail("It is code in C, which a node cannot load: all nodes must compute the same from the log.").
-			WithHint("pg_available_extensions lists the extensions that are built in. Data that needs this one has to stay in PostgreSQL.")
-	}
-	return e.
-		WithDetail("Could not open extension control file \"/usr/share/postgresql/15/extension/%s.control\": No such file or directory.", name).
-		WithHint("The extension must first be installed on the system where PostgreSQL is running.")
+	x.Add(r.Named())
 }
 
 // checkMembers refuses a schema that has something of the name of a member.
@@ -155,19 +132,27 @@ func (d *Planner) updateExtension(s *ast.AlterExtensionStmt) {
 	d.names.Notice(pgerr.SuccessfulCompletion, "version \"%s\" of extension \"%s\" is already installed", x.Edition, x.Name)
 }
 
-// moveExtension is ALTER EXTENSION … SET SCHEMA. It returns false where there is nothing to do.
-func (d *Planner) moveExtension(s *ast.AlterObjectSchemaStmt) bool {
+// moveExtension is ALTER EXTENSION … SET SCHEMA.
+func (d *Planner) moveExtension(s *ast.AlterObjectSchemaStmt) *Change {
 	x := d.installedExtension(s.Names[0])
 	schema := d.schemaFor(s.NewSchema, x.Name, -1)
 	switch {
 	case schema.OID == x.Schema:
-		return false
+		return d.Nothing()
 	case lookup.IsTemporaryName(schema.Name):
 		d.failf(-1, pgerr.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
 	d.checkMembers(syscat.ExtensionNamed(x.Name), schema)
 	d.Edit.Extension(x.OID).Schema = schema.OID
-	return true
+	var relations []*catalog.Relation
+	for _, m := range x.Members {
+		if m.Class != catalog.PgClassOID {
+			d.fail(-1, pgerr.Unsupported("moving extension \"%s\" is not supported while it has %s", x.Name, d.rootOf(m).name).
+				WithHint("Take that out with ALTER EXTENSION … DROP first."))
+		}
+		relations = append(relations, d.names.Catalog.RelationByOID(m.OID))
+	}
+	return d.moveAll(relations, schema)
 }
 
 // viewOperators returns the operators of extensions that views use. Their texts are what users wrote,

@@ -60,6 +60,7 @@ func (d *Planner) replaceFunction(s *ast.CreateFunctionStmt, old, f *catalog.Fun
 	if len(f.Defaults) < len(old.Defaults) {
 		refuse("cannot remove parameter defaults from existing function")
 	}
+	d.checkReplaced(catalog.Named{Class: catalog.PgProcOID, OID: uint32(old.OID)})
 	changed := d.Edit.Function(uint32(old.OID))
 	call := *f.Function
 	call.OID, call.Schema = old.OID, old.Schema
@@ -175,9 +176,9 @@ func (d *Planner) findFunction(object ast.ObjectType, o *ast.ObjectWithArgs, mis
 	}
 	args := d.argTypes(o)
 	var found []*catalog.Function
-	for _, name := range schemas {
+	for i, name := range schemas {
 		s := d.names.Catalog.SchemaNamed(d.names.Options.SearchPath, name)
-		if s == nil {
+		if s == nil || slices.Contains(schemas[:i], name) {
 			continue
 		}
 		args := d.storedArgs(s.OID, rv.Name, o.Args, args)

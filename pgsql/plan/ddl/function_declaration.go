@@ -7,6 +7,7 @@ import (
 
 	"polyreme/pgsql/builtin"
 	"polyreme/pgsql/catalog"
+	"polyreme/pgsql/extension"
 	"polyreme/pgsql/parse/ast"
 	"polyreme/pgsql/plan/analyze"
 	"polyreme/pgsql/plan/deparse"
@@ -312,6 +313,11 @@ func (d *Planner) functionLanguage(name string) string {
 	switch name = strings.ToLower(name); name {
 	case "sql", "plpgsql", "internal":
 	case "c":
+		if x := d.scripted(); x != nil && extension.Named(x.Name).Routines != nil {
+			break
+		} else if x != nil {
+			d.fail(-1, extension.LoadsCode(x.Name))
+		}
 		d.fail(-1, pgerr.Unsupported("functions in language %s are not supported", name).
 			WithHint("Write the function in SQL or PL/pgSQL."))
 	default:

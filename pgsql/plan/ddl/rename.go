@@ -112,10 +112,7 @@ func (d *Planner) SetSchema(s *ast.AlterObjectSchemaStmt) *Change {
 	case ast.ObjectFunction, ast.ObjectProcedure, ast.ObjectRoutine, ast.ObjectAggregate:
 		return d.setFunctionSchema(s)
 	case ast.ObjectExtension:
-		if !d.moveExtension(s) {
-			return d.Nothing()
-		}
-		return d.moveAll(d.names.Catalog.Extension(s.Names[0]).ViewsIn(d.names.Catalog), d.schemaFor(s.NewSchema, s.Names[0], -1))
+		return d.moveExtension(s)
 	default:
 		d.fail(-1, pgerr.Unsupported("SET SCHEMA of this kind of object is not supported"))
 	}
