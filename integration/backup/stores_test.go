@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -56,7 +57,10 @@ func testRole(t *testing.T, g *gateway) {
 	}
 	p.refuses("no credentials for S3", "backup", "list", "--from", g.location)
 	refuses.Store(true)
-	p.refuses("ExpiredTokenException", "backup", "list", "--from", g.location, "--s3-credentials", "web-identity", "--retry-for", "0")
+	expired := regexp.MustCompile(`no credentials for S3 by --s3-credentials web-identity: .* ExpiredTokenException`)
+	if out := operatorOf(t, n, dir, g.location, n.Env...)(examplesOf("An expired credential")); !expired.MatchString(out) {
+		t.Errorf("the example has printed %s", out)
+	}
 }
 
 // TestStoresManual runs the other examples of that page on one cluster, while that archives.

@@ -28,7 +28,7 @@ func TestProcedures(t *testing.T) {
 	o := &operator{site: s, n1: s.machines[0], n2: s.machines[1], n3: s.machines[2]}
 	for _, chapter := range []func(){
 		o.install, o.watch, o.restart, o.startAfterStop, o.loseOne, o.loseMajority, o.skipEntry, o.loseAll, o.admitClients, o.rotate,
-		o.encrypt, o.balance,
+		o.encrypt, o.balance, o.place,
 	} {
 		chapter()
 		o.checkCluster()
@@ -195,4 +195,9 @@ func (o *operator) encrypt() {
 	o.expectFailure(o.n3, "cp /etc/polyreme/polyreme.conf kept; sed -i /^encryption/d /etc/polyreme/polyreme.conf; systemctl restart polyreme", "ended before it was ready")
 	o.expect(readFile(o.n3.journal()), "is encrypted: give its master key")
 	o.n3.mustRun("cp kept /etc/polyreme/polyreme.conf; systemctl start polyreme")
+}
+
+func (o *operator) place() {
+	o.follow("operations.md#zones")
+	harness.Await(o.t, "the leader is in its zone", func() bool { return o.n1.query("SELECT name FROM polyreme_nodes WHERE role = 'leader'") == "n3" })
 }

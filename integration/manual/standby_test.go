@@ -25,7 +25,17 @@ func TestStandby(t *testing.T) {
 	o.n1.query("CREATE TABLE t AS SELECT 1 AS n")
 	o.n1.mustRun("polyreme backup status --config /etc/polyreme/polyreme.conf --wait")
 	o.follow("standby.md#start-a-standby")
-	o.n1.query("INSERT INTO t VALUES (2)")
+	has(o.n2, "1")
+	o.checkSessionAttributes()
+
+	const archived = "; polyreme backup status --config /etc/polyreme/polyreme.conf --wait; "
+	o.n2.mustRun("systemctl stop polyreme")
+	o.n1.mustRun("psql -h /run/polyreme -U postgres -c 'INSERT INTO t VALUES (0)'" + archived + "lost=$(ls /mnt/backup/east/log/*)\n" +
+		"psql -h /run/polyreme -U postgres -c 'UPDATE t SET n = 2 WHERE n = 0'" + archived + "rm $lost")
+	o.n2.mustRun("systemctl start polyreme")
+	harness.Await(t, "the standby has looked at its archive", func() bool { return strings.Contains(readFile(o.n2.journal()), "does not follow") })
+	o.follow("standby.md#a-gap-in-the-archive")
+	o.follow("standby.md#a-gap-in-the-archive")
 	has(o.n2, "2")
 	o.expectFailure(o.n2, "polyreme promote --config /etc/polyreme/polyreme.conf", "the node runs")
 
@@ -49,4 +59,16 @@ func TestStandby(t *testing.T) {
 		return strings.Contains(out, "this cluster is demoted")
 	})
 	o.checkAllRun()
+}
+
+// checkSessionAttributes has libpq choose between the cluster of n1 and its standby n2, in either order.
+func (o *operator) checkSessionAttributes() {
+	for attribute, inRecovery := range map[string]string{"read-write": "f", "primary": "f", "read-only": "t", "standby": "t", "prefer-standby": "t"} {
+		for _, hosts := range []string{"10.9.0.1:5432,10.9.0.2:5432", "10.9.0.2:5432,10.9.0.1:5432"} {
+			dsn := "postgres://postgres@" + hosts + "/postgres?target_session_attrs=" + attribute
+			if got := strings.TrimSpace(o.n1.mustRun("psql -Atc 'SELECT pg_is_in_recovery()' '" + dsn + "'")); got != inRecovery {
+				o.t.Errorf("%s: pg_is_in_recovery() is %s", dsn, got)
+			}
+		}
+	}
 }
