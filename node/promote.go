@@ -51,10 +51,13 @@ func Promote(ctx context.Context, config Config, how Promotion, out io.Writer) (
 		return fmt.Errorf("this standby has not finished the restore of a base backup: run polyreme restore --from %s with an empty directory", shellWord(id.Standby.Archive))
 	}
 	s := &standby{Node: &Node{config: config, log: config.Logger, identity: id}}
-	err = s.Node.run(s.planFiles, s.openDatabases)
-	if err == nil {
-		err = s.takeOver(ctx, how, out)
-	}
+	err = s.Node.run(s.planFiles, s.openDatabases, func() error {
+		o, err := s.takeOver(ctx, how)
+		if err != nil {
+			return err
+		}
+		return o.report(out)
+	})
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
@@ -71,58 +74,102 @@ func tellPromoted(out io.Writer, dir string, err error) error {
 	return err
 }
 
-// takeOver catches up, tells the old cluster, and says what is lost.
-func (s *standby) takeOver(ctx context.Context, how Promotion, out io.Writer) error {
-	whole, trouble, err := s.catchUp(ctx)
-	tells := err == nil && !how.Trial && (whole || how.AcceptLoss)
-	told := errors.New("the archive cannot be opened")
-	if tells && s.job.Archive != nil {
-		if told = s.job.Archive.SetPromoted(ctx, true); told == nil { // The old cluster may have taken its handover back meanwhile.
-			whole, trouble, err = s.catchUp(ctx)
-		}
-	}
-	if err != nil {
-		return err
-	}
-	reached := s.status.Load().Reached
-	fmt.Fprintf(out, "The standby has all that was committed up to %s (log position %d).\n", archive.FormatTime(reached.Time), reached.Index)
+// progress is how far a standby has come with its archive.
+type progress struct {
+	reached archive.Position
+	whole   bool  // The old cluster was demoted, and the standby has all that it wrote.
+	trouble error // is what has kept the standby from the end of the archive, or nil
+}
+
+// verdict is how an attempt at a promotion ends.
+type verdict int
+
+const (
+	promoted          verdict = iota
+	promotedUntold            // The loss is accepted, and the old cluster does not know.
+	refusedNotDemoted         // The old cluster may have more.
+	refusedTakenBack          // The old cluster has ended its demotion just before it was told.
+	refusedUntold             // Nothing would be lost, but the old cluster could end its demotion later.
+)
+
+// outcome is all that an operator is told.
+type outcome struct {
+	progress
+	verdict verdict
+	cause   error // is why the old cluster was not told, or why that could not be taken back
+}
+
+// takeOver decides whether the standby becomes a cluster, and leaves word in the archive if so. An error is one after which there is
+// nothing to report.
+func (s *standby) takeOver(ctx context.Context, how Promotion) (outcome, error) {
+	at, err := s.catchUp(ctx)
 	switch {
-	case whole:
+	case err != nil:
+		return outcome{}, err
+	case how.Trial:
+		return outcome{at, promoted, nil}, nil
+	case !at.whole && !how.AcceptLoss:
+		return outcome{at, refusedNotDemoted, nil}, nil
+	}
+	if untold := s.tellOldCluster(ctx); untold != nil && how.AcceptLoss {
+		return outcome{at, promotedUntold, untold}, nil
+	} else if untold != nil {
+		return outcome{at, refusedUntold, untold}, nil
+	}
+	// From now on the old cluster cannot end its demotion, but it may have done so since the first look.
+	if at, err = s.catchUp(ctx); err != nil {
+		return outcome{}, err
+	} else if !at.whole && !how.AcceptLoss {
+		return outcome{at, refusedTakenBack, s.job.Archive.SetPromoted(ctx, false)}, nil
+	}
+	return outcome{at, promoted, nil}, nil
+}
+
+func (s *standby) tellOldCluster(ctx context.Context) error {
+	if s.job.Archive == nil {
+		return errors.New("the archive cannot be opened")
+	}
+	return s.job.Archive.SetPromoted(ctx, true)
+}
+
+// report says what is lost. It returns why nothing is promoted, or nil.
+func (o outcome) report(out io.Writer) error {
+	fmt.Fprintf(out, "The standby has all that was committed up to %s (log position %d).\n", archive.FormatTime(o.reached.Time), o.reached.Index)
+	switch {
+	case o.whole:
 		fmt.Fprintln(out, "The old cluster was demoted there, so nothing is lost.")
-	case trouble != nil:
-		fmt.Fprintf(out, "All later writes are lost, and the archive may have some of them: %v.\n", trouble)
+	case o.trouble != nil:
+		fmt.Fprintf(out, "All later writes are lost, and the archive may have some of them: %v.\n", o.trouble)
 	default:
 		fmt.Fprintln(out, "The old cluster was not demoted there. What it has committed later is lost: as a rule the last second, or more if its archive was behind.")
 	}
-	switch {
-	case how.Trial:
-	case !how.AcceptLoss && !whole:
-		if told == nil {
-			return errors.Join(errors.New("nothing is promoted: the old cluster has taken its demotion back"), s.job.Archive.SetPromoted(ctx, false))
-		}
+	switch o.verdict {
+	case promotedUntold:
+		fmt.Fprintf(out, "The old cluster could not be told (%v). Make sure yourself that it takes no more writes.\n", o.cause)
+	case refusedNotDemoted:
 		return errors.New("nothing is promoted: run polyreme cluster demote on the old cluster first, or give --accept-loss")
-	case !how.AcceptLoss && told != nil:
-		return fmt.Errorf("nothing is promoted, since the old cluster cannot be told: %w: mend that, or give --accept-loss", told)
-	case told != nil:
-		fmt.Fprintf(out, "The old cluster could not be told (%v). Make sure yourself that it takes no more writes.\n", told)
+	case refusedTakenBack:
+		return errors.Join(errors.New("nothing is promoted: the old cluster has taken its demotion back"), o.cause)
+	case refusedUntold:
+		return fmt.Errorf("nothing is promoted, since the old cluster cannot be told: %w: mend that, or give --accept-loss", o.cause)
 	}
 	return nil
 }
 
-// catchUp applies the rest of the archive. It tells whether that is all that the old cluster has written, and what has kept it from
-// the end of the archive. An error is one after which the standby must not be promoted.
-func (s *standby) catchUp(ctx context.Context) (whole bool, trouble, err error) {
+// catchUp applies the rest of the archive. An error is one after which the standby must not be promoted.
+func (s *standby) catchUp(ctx context.Context) (progress, error) {
 	var last archive.Position
-	if trouble = s.openArchive(ctx, promotePatience); trouble == nil {
+	trouble := s.openArchive(ctx, promotePatience)
+	if trouble == nil {
 		last, trouble = s.job.Archive.Handover(ctx)
 		trouble = cmp.Or(s.step(ctx), trouble)
 	}
 	if errors.Is(trouble, restore.ErrDiffers) {
-		return false, nil, errors.Join(trouble, s.record(archive.Position{}))
+		return progress{}, errors.Join(trouble, s.record(archive.Position{}))
 	}
 	reached := s.status.Load().Reached
 	if trouble == nil && reached.Index < last.Index {
 		trouble = fmt.Errorf("it has yet to get the log up to position %d, so try again", last.Index)
 	}
-	return trouble == nil && last.Index != 0, trouble, cmp.Or(ctx.Err(), s.store.Fault(), s.harden())
+	return progress{reached, trouble == nil && last.Index != 0, trouble}, cmp.Or(ctx.Err(), s.store.Fault(), s.harden())
 }
