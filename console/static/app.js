@@ -4,15 +4,17 @@ import { ask, login, select, setLogin, usePolled, useTransaction, watchLogin } f
 import { Backups } from './backups.js';
 import { Cluster } from './cluster.js';
 import { Databases } from './databases.js';
+import { Jobs } from './jobs.js';
 import { Login } from './login.js';
 import { Node } from './node.js';
 import { Pill } from './parts.js';
 import { Query } from './query.js';
+import { Replication } from './replication.js';
 import { Sessions } from './sessions.js';
 import { Statement, Statements } from './statements.js';
 import { OneTable } from './table.js';
 
-const pages = { Cluster, Databases, Sessions, Statements, Backups, Query };
+const pages = { Cluster, Databases, Sessions, Statements, Jobs, Replication, Backups, Query };
 const withoutSQL = ['Cluster', 'Backups'];
 // The pages of one thing, as #table/16384, each with the page that it belongs to.
 const details = new Map([['#node', ['Cluster', Node]], ['#table', ['Databases', OneTable]], ['#statement', ['Statements', Statement]]]);

@@ -1,4 +1,4 @@
-// Databases and replication slots, and the tables and indexes of one database.
+// Databases, and the tables and indexes of one database.
 import { html } from './view.js';
 import { select, usePolled } from './api.js';
 import { Card, Loaded, Pill, Table, bytes, number, text } from './parts.js';
@@ -14,10 +14,7 @@ const sql = `
 
   SELECT s.indexrelname AS name, s.schemaname || '.' || s.relname AS of, pg_relation_size(s.indexrelid) AS size,
     s.idx_scan, s.idx_tup_read, (s.idx_scan = 0 AND NOT i.indisunique)::int AS unused
-  FROM pg_stat_user_indexes s JOIN pg_index i USING (indexrelid) ORDER BY 3 DESC, 1;
-
-  SELECT slot_name, database, plugin, CASE WHEN wal_status = 'lost' THEN 'lost' WHEN active THEN 'read' ELSE 'unread' END AS state,
-    (pg_current_wal_lsn() - restart_lsn)::int8 AS kept, safe_wal_size FROM pg_replication_slots ORDER BY 1`;
+  FROM pg_stat_user_indexes s JOIN pg_index i USING (indexrelid) ORDER BY 3 DESC, 1`;
 
 const databases = [
   text('Name', 'datname'), text('Owner', 'owner'), number('Size', 'size', bytes), number('Sessions', 'numbackends'),
@@ -33,11 +30,6 @@ const indexes = [
   { ...text('Name', 'name'), show: (name, i) => html`${name} ${i.unused === 1 && html`<${Pill} level="warning">unused<//>`}` },
   text('Table', 'of'), number('Size', 'size', bytes), number('Scans', 'idx_scan'), number('Rows read', 'idx_tup_read'),
 ];
-const slots = [
-  text('Name', 'slot_name'), text('Database', 'database'), text('Plugin', 'plugin'),
-  { ...text('State', 'state'), show: (is) => html`<${Pill} level=${{ read: 'ok', unread: 'warning', lost: 'failure' }[is]}>${is}<//>` },
-  number('Keeps', 'kept', bytes), number('Until it is lost', 'safe_wal_size', bytes),
-];
 
 export function Databases({ database }) {
   const state = usePolled((signal) => select(sql, signal), 15, []);
@@ -45,7 +37,6 @@ export function Databases({ database }) {
     <div class="bar"><h1>Databases</h1><button onClick=${state.reload}>Refresh</button></div>
     <${Loaded} state=${state}>${(rows) => html`
       <${Card} title="All databases"><${Table} columns=${databases} rows=${rows[0]} /><//>
-      ${rows[3].length > 0 && html`<${Card} title="Replication slots"><${Table} columns=${slots} rows=${rows[3]} /><//>`}
       <${Card} title="Tables of ${database}"><${Table} columns=${tables} rows=${rows[1]} search="Find a table" empty="This database has no tables." /><//>
       <${Card} title="Indexes of ${database}"><${Table} columns=${indexes} rows=${rows[2]} search="Find an index" empty="This database has no indexes." /><//>`}
     <//>`;

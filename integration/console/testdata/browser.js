@@ -45,7 +45,6 @@ async function main(browser) {
   await page.keyboard.press('Control+A');
   await page.keyboard.type('postgres\n');
   await see('1 to 50 of 1,002', card('Tables of postgres'));
-  await see('unread', card('Replication slots'));
   await picture('databases');
   await page.getByLabel('Find a table').fill('onerror');
   await see(hostile, card('Tables of postgres'));
@@ -84,6 +83,23 @@ async function main(browser) {
   await page.getByRole('row', { name: 'JOIN boat b' }).getByRole('link', { name: 'Details' }).click();
   await see('on boat', card('Plan').locator('ul ul'));
   await picture('statements');
+
+  await open('Jobs');
+  await see('CREATE EXTENSION pg_cron');
+  await waiter.query('CREATE EXTENSION pg_cron');
+  await waiter.query("SELECT cron.schedule('count boats', '1 second', 'SELECT count(*) FROM boat'), cron.schedule($1, '2 seconds', $2)", [hostile, `SELECT '${hostile}'::int`]);
+  await see('1 row', card('Last runs'));
+  await see(`invalid input syntax for type integer: "${hostile}"`, card('Last runs'));
+  await press('Pause job 1');
+  await see('paused', card('Scheduled jobs'));
+  assert.equal((await waiter.query('SELECT FROM cron.job WHERE active')).rowCount, 1);
+  await picture('jobs');
+  await waiter.query('DROP EXTENSION pg_cron');
+
+  await open('Replication');
+  await see('unread', card('Replication slots'));
+  await see('This cluster follows no other server.', card('Subscriptions'));
+  await picture('replication');
 
   await open('Backups');
   await see('before the voyage');
