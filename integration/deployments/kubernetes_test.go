@@ -85,7 +85,11 @@ func (s *apiServer) variables(pod podSpec) (all []string) {
 // podSpec is what the kubelet needs of a pod.
 type podSpec struct {
 	SecurityContext struct{ RunAsUser int }
-	Containers      []struct {
+	Volumes         []struct {
+		Name   string
+		Secret struct{ SecretName string }
+	}
+	Containers []struct {
 		Args []string
 		Env  []struct {
 			Name, Value string
@@ -100,16 +104,18 @@ type podSpec struct {
 	}
 }
 
-type probe struct {
-	HTTPGet struct{ Scheme, Port, Path string }
-}
+type probe struct{ HTTPGet endpoint }
+
+// endpoint is a path at a named port of a pod.
+type endpoint struct{ Scheme, Port, Path string }
 
 // kubelet runs the pods of the StatefulSet. Each start of one has a new address, and the old volume.
 type kubelet struct {
 	t       *testing.T
 	net     *network
 	client  host
-	dir     string // with the volumes and the program
+	dir     string // with the volumes, the Secrets and the program
+	ca      string // is the file that clients trust
 	secrets []string
 	env     []string // of the pod template
 	spec    podSpec
@@ -130,14 +136,30 @@ func (k *kubelet) start(i int) {
 	volume, user := filepath.Join(k.dir, name), fmt.Sprint(k.spec.SecurityContext.RunAsUser)
 	must(k.t, nil, "install", "-d", "-m", "770", "-g", user, volume)
 	args := p.in("setpriv --clear-groups --no-new-privs --pdeathsig KILL --reuid " + user + " --regid " + user + " " + k.dir + "/polyreme")
+	local := strings.NewReplacer(append(k.secretMounts(), "$(POD_NAME)", name, "$(POD_NAMESPACE)", "shop", "="+c.VolumeMounts[0].MountPath, "="+volume)...)
 	for _, arg := range c.Args {
-		args = append(args, strings.NewReplacer("$(POD_NAME)", name, "$(POD_NAMESPACE)", "shop", "="+c.VolumeMounts[0].MountPath, "="+volume).Replace(arg))
+		args = append(args, local.Replace(arg))
 	}
 	p.process = exec.Command("ip", args...)
-	p.process.Env, p.process.Stderr = slices.Concat(k.secrets, k.env, []string{"PATH=" + os.Getenv("PATH")}), k.t.Output()
+	p.process.Env, p.process.Stderr = append(slices.Clone(k.secrets), "PATH="+os.Getenv("PATH")), k.t.Output()
+	for _, variable := range k.env {
+		p.process.Env = append(p.process.Env, local.Replace(variable))
+	}
 	if err := p.process.Start(); err != nil {
 		k.t.Fatal(err)
 	}
+}
+
+// secretMounts returns the path of each Secret in the container, followed by the directory that has its files here.
+func (k *kubelet) secretMounts() (paths []string) {
+	for _, v := range k.spec.Volumes {
+		for _, mount := range k.spec.Containers[0].VolumeMounts {
+			if mount.Name == v.Name && v.Secret.SecretName != "" {
+				paths = append(paths, "="+mount.MountPath, "="+filepath.Join(k.dir, v.Secret.SecretName))
+			}
+		}
+	}
+	return paths
 }
 
 // publish is the DNS of the headless Service. That of the clients leads to the first pod.
@@ -167,15 +189,20 @@ func (k *kubelet) stop(i int, signal syscall.Signal) {
 	}
 }
 
+func (k *kubelet) url(i int, e endpoint) string {
+	for _, port := range k.spec.Containers[0].Ports {
+		if port.Name == e.Port {
+			return fmt.Sprintf("%s://%s:%d%s", e.Scheme, k.pods[i].addr, port.ContainerPort, e.Path)
+		}
+	}
+	k.t.Fatalf("a pod has no port %s", e.Port)
+	return ""
+}
+
 func (k *kubelet) awaitReady(i int) {
 	c := k.spec.Containers[0]
 	for _, probe := range []probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
-		get, url := probe.HTTPGet, ""
-		for _, port := range c.Ports {
-			if port.Name == get.Port {
-				url = fmt.Sprintf("%s://%s:%d%s", get.Scheme, k.pods[i].addr, port.ContainerPort, get.Path)
-			}
-		}
+		url := k.url(i, probe.HTTPGet)
 		harness.Await(k.t, url+" answers 200", func() bool {
 			_, err := harness.Run(k.t, nil, "ip", k.client.in("curl -skf -m 3", url)...)
 			return err == nil
@@ -185,7 +212,7 @@ func (k *kubelet) awaitReady(i int) {
 
 func (k *kubelet) psql(host, sql string) (string, error) {
 	return harness.Run(k.t, nil, "ip", k.client.in("psql -XAtq", "-c", sql,
-		"postgres://postgres:secret@"+host+"/postgres?sslmode=verify-full&sslrootcert="+k.dir+"/db-0/node/tls/ca.crt")...)
+		"postgres://postgres:secret@"+host+"/postgres?sslmode=verify-full&sslrootcert="+k.ca)...)
 }
 
 func TestKubernetes(t *testing.T) {
@@ -210,7 +237,7 @@ func TestKubernetes(t *testing.T) {
 	}
 	defer os.RemoveAll(dir)
 	must(t, nil, "sh", "-c", `chmod 755 "$1" && cp "$2" "$1/polyreme" && install -d -m 777 "$1/archive"`, "sh", dir, harness.Binary(t))
-	k := &kubelet{t: t, net: net, client: net.add("client"), dir: dir}
+	k := &kubelet{t: t, net: net, client: net.add("client"), dir: dir, ca: dir + "/db-0/node/tls/ca.crt"}
 	k.secrets = []string{"POLYREME_PASSWORD=secret", "POLYREME_TOKEN=" + must(t, nil, harness.Binary(t), "cluster", "token", "--new-cluster")}
 	api.namespace("shop")
 	release := func(values string) (template string) {
@@ -242,11 +269,6 @@ func TestKubernetes(t *testing.T) {
 	has(t, mounting, `"secretName": "web"`, `"key": "root.pem"`, `"claimName": "nfs"`)
 	has(t, fmt.Sprint(k.spec.Containers[0].VolumeMounts, k.spec.Containers[0].Args, k.env), "{tmp /tmp}", "{share /share}",
 		"{tls /etc/polyreme/tls}", "--tls-key=/etc/polyreme/tls/tls.key", "{archive-ca /etc/polyreme/archive-ca}", "SSL_CERT_FILE=/etc/polyreme/archive-ca/ca.crt")
-	has(t, release("encryption.secretName=master,restore.from=s3://old,restore.at=2026-03-01 14:05Z,serviceAccountName=backups"),
-		`"secretName": "master"`, "POLYREME_ENCRYPTION_KEY_FILE", "--restore-from=s3://old", "--restore-at=2026-03-01 14:05Z", `"serviceAccountName": "backups"`)
-	// This API server lacks the definitions of cert-manager and of the Prometheus operator.
-	has(t, must(t, nil, "helm", "template", "-n", "shop", "db", chart, "--set", "tls.issuerRef.name=company,podMonitor.enabled=true,podMonitor.labels.team=data"),
-		"kind: Certificate", `secretName: "db-tls"`, `"db.shop.svc"`, `"*.`+nodes+`"`, `secret: {secretName: "db-tls"`, "--tls-cert=", "kind: PodMonitor", "    team: data\n")
 	if release("flags.log-level=WARN,replicas=5") != release("flags.log-level=WARN") {
 		t.Error("a change of replicas changes the pod template, and so restarts all pods")
 	}
@@ -273,4 +295,25 @@ func TestKubernetes(t *testing.T) {
 	all(k.start)
 	all(k.awaitReady)
 	write("UPDATE t SET n = n + 1 RETURNING n, (SELECT count(*) FROM polyreme_nodes WHERE error IS NULL)", "4|3")
+
+	// All volumes are lost. A new release restores the cluster, encrypted, and with a certificate of the company.
+	must(t, nil, "ip", k.pods[0].in(dir+"/polyreme backup status --wait --http-addr 127.0.0.1:8432 --data", dir+"/db-0/node")...)
+	all(func(i int) { k.stop(i, syscall.SIGKILL) })
+	must(t, nil, "sh", "-c", `cd "$1" && rm -r db-? && install -d -m 777 next master && ./polyreme encryption keygen >master/master.key`, "sh", dir)
+	api.define("cert-manager.io", "Certificate")
+	api.define("monitoring.coreos.com", "PodMonitor")
+	template := release("archive=" + dir + "/next,restore.from=" + dir + "/archive,encryption.secretName=master,serviceAccountName=backups," +
+		"tls.issuerRef.name=company,podMonitor.enabled=true,podMonitor.labels.team=data")
+	has(t, template, `"serviceAccountName": "backups"`)
+	k.ca = api.issueCertificate(dir)
+	all(k.start)
+	all(k.awaitReady)
+	write("UPDATE t SET n = n + 1 RETURNING n", "5")
+	for _, metrics := range k.scrape(api, template) {
+		has(t, metrics, "\npolyreme_encrypted 1\n")
+	}
+	if out, err := k.psql("db-2."+nodes, "TABLE t"); err != nil {
+		t.Errorf("the certificate does not cover a pod: %s", out)
+	}
+	has(t, release("restore.from=s3://old,restore.at=2026-03-01 14:05Z"), "--restore-from=s3://old", "--restore-at=2026-03-01 14:05Z")
 }
