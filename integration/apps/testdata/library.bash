@@ -30,6 +30,13 @@ from_conda() {
   PATH=$PATH:$home/conda/bin
 }
 
+# node_of MAJOR: puts a Node.js on PATH that has at least this version.
+node_of() {
+  [ "$(node -p 'parseInt(process.versions.node)')" -lt "$1" ] || return 0
+  once micromamba create -q -y -p "$home/conda" -c conda-forge "nodejs=$1"
+  PATH=$home/conda/bin:$PATH
+}
+
 # go_program MODULE@VERSION…: builds the program on standard input as bin/program.
 go_program() {
   cat >main.go
