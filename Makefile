@@ -23,7 +23,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 LDFLAGS  := -s -w
 LDFLAGS  += $(if $(wildcard .git),-X polyreme/node.commit=$(shell git rev-parse HEAD))
 
-.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-micro pg-compare regress docker clean setup setup-long
+.PHONY: build install dist deployments demo check check-long quick lint test race processors sim integration integration-long isolation apps hostile hostile-states generated effects failover fuzz bench bench-large bench-backup bench-queries bench-tpch bench-functions bench-collations bench-vectors bench-encryption bench-restart bench-micro pg-compare regress docker clean setup setup-long
 
 build: ## the binary, static and stripped
 	go build -ldflags '$(LDFLAGS)' -o $(BIN)/polyreme ./cmd/polyreme
@@ -181,6 +181,12 @@ bench-collations: build ## sorting and indexing a million words beside PostgreSQ
 
 bench-vectors: build ## vector search beside pgvector's HNSW (ROWS="100000 1000000" DIMS=768)
 	PG_VERSION=18 scripts/with-postgres.sh scripts/bench-vectors.sh
+
+bench-encryption: build ## three encrypted nodes beside three plain ones, in one run
+	scripts/bench-encryption.sh
+
+bench-restart: build ## for how long polyreme cluster restart holds writes (ROUNDS=5)
+	go test -run '^$$' -bench ClusterRestart -benchtime $(or $(ROUNDS),5)x ./integration/cluster
 
 bench-micro:
 	go test -run '^$$' -bench . -benchmem ./...
