@@ -93,6 +93,12 @@ func TestOutcomesOfJobs(t *testing.T) {
 		}
 		a.check("the role of a job", a.in(a.some(), "shop", "TABLE seen"), "ann7MB")
 
+		a.run("postgres", "INSERT INTO cron.job (schedule, command) VALUES ('1 second', 'SELECT pg_sleep(2)'), ('1 second', 'SELECT 3')")
+		a.check("runs while a client has locked another job's rows", a.in(a.some(), "postgres", `SELECT pg_sleep(1.5); BEGIN;
+			DELETE FROM cron.job_run_details WHERE command = 'SELECT pg_sleep(2)'; SELECT pg_sleep(7);
+			SELECT count(*) > 5 FROM cron.job_run_details WHERE command = 'SELECT 3'`), "t")
+		a.run("postgres", "DELETE FROM cron.job")
+
 		const runs = "SELECT count(*) FROM cron.job_run_details WHERE command = 'SELECT 2'"
 		a.run("postgres", "ALTER SYSTEM SET cron.launch_active_jobs = off", "INSERT INTO cron.job (schedule, command) VALUES ('1 second', 'SELECT 2'), ('never', 'SELECT 2')")
 		time.Sleep(5 * time.Second)

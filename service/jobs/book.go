@@ -20,7 +20,7 @@ type book struct {
 
 // bookSettings take the place of those that the owner of the database may have given it.
 var bookSettings = map[string]string{
-	"application_name": "pg_cron scheduler", "search_path": "pg_catalog, pg_temp", "role": "none", "statement_timeout": "0", "lock_timeout": "1s",
+	"application_name": "pg_cron scheduler", "search_path": "pg_catalog, pg_temp", "role": "none", "statement_timeout": "0", "lock_timeout": "200ms",
 	"idle_session_timeout": "0", "default_transaction_isolation": "read committed", "default_transaction_read_only": "off",
 	"polyreme.read_consistency": "linearizable", "pg_stat_statements.track": "none", "pgaudit.log": "none",
 }

@@ -154,12 +154,9 @@ func (s *Scheduler) look(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := s.tendRuns(ctx, p, jobs); err != nil || !starts {
-		return err
-	}
-	var failures []error
+	failures := s.tendRuns(ctx, p, jobs) // A client may have locked the rows of its own job, which must not hold up the others.
 	for _, j := range jobs {
-		if s.runs[j.id] == nil && !s.book.conn.IsClosed() {
+		if starts && s.runs[j.id] == nil && !s.book.conn.IsClosed() {
 			failures = append(failures, s.consider(ctx, p, j))
 		}
 	}
@@ -196,7 +193,7 @@ func (s *Scheduler) installedIn(ctx context.Context, home *catalog.Database) (bo
 }
 
 // tendRuns records the runs of this node that have ended. It cancels those whose jobs are gone, and all when the node stops.
-func (s *Scheduler) tendRuns(ctx context.Context, p policy, jobs []job) error {
+func (s *Scheduler) tendRuns(ctx context.Context, p policy, jobs []job) (failures []error) {
 	for id, r := range s.runs {
 		at := slices.IndexFunc(jobs, func(j job) bool { return j.id == id })
 		outcome := r.outcome.Load()
@@ -208,7 +205,8 @@ func (s *Scheduler) tendRuns(ctx context.Context, p policy, jobs []job) error {
 		}
 		if s.book != nil && s.book.database == r.book {
 			if err := s.book.finish(ctx, id, r.id, *outcome); err != nil {
-				return err
+				failures = append(failures, err)
+				continue
 			}
 		}
 		if p.on(cron.LogStatement) || outcome.failed {
@@ -219,7 +217,7 @@ func (s *Scheduler) tendRuns(ctx context.Context, p policy, jobs []job) error {
 			jobs[at].claimed = false
 		}
 	}
-	return nil
+	return failures
 }
 
 // consider starts a run of a job that has none on this node, if one is due.
